@@ -145,7 +145,7 @@ class Story {
  public:
   explicit Story(Monitor& monitor) : monitor_(monitor) {}
   template <class F>
-  void operator()(std::uint32_t node, const F& fact) {
+  [[gnu::cold, gnu::noinline]] void operator()(std::uint32_t node, const F& fact) {
     logs_.Observe(core::NodeId{node}, fact);
     const Monitor::Handler handler = monitor_.HandlerOf(TagOf<F>());
     if (handler == nullptr) return;
@@ -153,7 +153,7 @@ class Story {
   }
   // What it tells from now on happens then.
   void At(core::Duration time) { now_ = core::TrueTime{time}; }
-  void AtEnd() {
+  [[gnu::cold, gnu::noinline]] void AtEnd() {
     for (const Ruling& ruling : monitor_.AtEnd(logs_)) monitor_.Count(ruling);
   }
 
@@ -186,7 +186,7 @@ template <class Rule, class... Facts_>
 class MonitorOf final : public Monitor {
  public:
   std::unique_ptr<Monitor> Clone() const override { return std::make_unique<MonitorOf>(*this); }
-  core::Fingerprint fingerprint() const override { return core::FingerprintOf(rule_); }
+  [[gnu::cold]] core::Fingerprint fingerprint() const override { return core::FingerprintOf(rule_); }
   bool remembers() const override { return !std::is_empty_v<Rule>; }
   Handler HandlerOf(FactTag tag) const override {
     Handler handler = nullptr;

@@ -7,6 +7,12 @@
 
 namespace sim::internal {
 
+void AddLine(std::uint64_t event, core::Duration now, std::string_view text, std::vector<std::string>& lines) {
+  std::string& line = lines.emplace_back(std::to_string(event) + " ");
+  core::AppendDuration(line, now);
+  line.append("  ").append(text);
+}
+
 std::vector<FaultReport> ReportFaults(const std::vector<ActiveFault>& windows, const Physics& physics) {
   std::map<std::uint32_t, FaultReport> by_kind;  // kinds are sorted by name
   for (const ActiveFault& active : windows) {

@@ -45,6 +45,10 @@ struct RunOptions {
   std::optional<FreshChoices> fresh{};
 };
 
+namespace internal {
+void AddLine(std::uint64_t event, core::Duration now, std::string_view text, std::vector<std::string>& lines);
+}  // namespace internal
+
 // Passes facts to a panel of monitors and, if asked, keeps a line for each event.
 // `Panel` has OnFact and OnEngineFact, like a world's observer, and OnTime if it wants to know the time.
 template <class Panel>
@@ -75,9 +79,7 @@ class Watcher {
   // Apart from what is noted: without a recording, which is the rule, nothing is paid for texts.
   template <class MakeText>
   [[gnu::cold, gnu::noinline]] void AddLine(std::uint64_t event, core::Duration now, const MakeText& make) {
-    std::string line = std::to_string(event) + " ";
-    core::AppendDuration(line, now);
-    lines_.push_back(line + "  " + make());
+    internal::AddLine(event, now, make(), lines_);
   }
 
   Panel& panel_;
@@ -97,7 +99,7 @@ void ReportAbsent(const Plan& plan, const std::function<std::string(const std::s
 void SortMonitors(Report& report);
 
 template <class Panel>
-void ReportViolation(Panel& panel, std::uint64_t event, core::Duration now, bool at_end, Report& report) {
+[[gnu::cold]] void ReportViolation(Panel& panel, std::uint64_t event, core::Duration now, bool at_end, Report& report) {
   const auto* seat = panel.broken();
   if (seat == nullptr) return;
   Violation violation{seat->name, event, now, std::nullopt, seat->monitor->violation};

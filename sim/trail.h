@@ -59,7 +59,7 @@ struct StructType {
 };
 
 template <class T>
-core::Fingerprint FingerprintAt(const void* field) {
+[[gnu::cold]] core::Fingerprint FingerprintAt(const void* field) {
   return core::FingerprintOf(*static_cast<const T*>(field));
 }
 template <class T>
@@ -156,7 +156,7 @@ class TrailRecorder {
   Trail Take() { return std::move(changes_.trail); }
 
  private:
-  static ChangeRecorder MakeChanges(std::size_t nodes) {
+  [[gnu::cold, gnu::noinline]] static ChangeRecorder MakeChanges(std::size_t nodes) {
     const N nothing{};
     std::vector<internal::Field> fields;
     internal::DescribeFields("", nothing, fields);

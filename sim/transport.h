@@ -89,8 +89,9 @@ class Transport {
   // it, what the bytes now say is what arrives. A frame that is refused is counted here,
   // since nothing else can happen to it on the way.
   template <class Content, class Carry>
-  void SendDamaged(std::uint32_t from, std::uint32_t to, const Fate& fate, const Content& content, Physics& physics,
-                   core::Chooser& chooser, Carry& carry) {
+  [[gnu::cold, gnu::noinline]] void SendDamaged(std::uint32_t from, std::uint32_t to, const Fate& fate,
+                                                const Content& content, Physics& physics, core::Chooser& chooser,
+                                                Carry& carry) {
     for (std::uint32_t left = fate.copies; left > 0; --left) {
       const std::uint32_t copy = left - 1;
       core::WriteFrame(frame_, content);

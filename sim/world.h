@@ -260,8 +260,7 @@ class World : public Engine {
           if (meter_) meter_->Learn(node, f, physics_.now);
         },
         fact);
-    observer.Note(events_ + 1, now(),
-                  [&] { return core::Text(core::NodeId{node}) + " announces " + core::Text(fact); });
+    observer.Note(events_ + 1, now(), [&] { return core::Texts(core::NodeId{node}, " announces ", fact); });
     observer.OnFact(core::NodeId{node}, fact);
   }
 
@@ -435,9 +434,8 @@ class World : public Engine {
     const core::NodeId from{packet.from};
     Absorb(event, packet.from);
     digest_.Absorb(packet.message);
-    observer.Note(events_ + 1, now(), [&] {
-      return core::Text(from) + "->" + core::Text(core::NodeId{event.to}) + " " + core::Text(packet.message);
-    });
+    observer.Note(events_ + 1, now(),
+                  [&] { return core::Texts(from, "->", core::NodeId{event.to}, " ", packet.message); });
     if constexpr (requires { observer.OnMessage(from, core::NodeId{event.to}, packet.message); }) {
       observer.OnMessage(from, core::NodeId{event.to}, packet.message);
     }
@@ -507,8 +505,7 @@ class World : public Engine {
     const typename N::Timer timer = slot.timer;
     Absorb(event, 0);
     digest_.Absorb(timer);
-    observer.Note(events_ + 1, now(),
-                  [&] { return core::Text(core::NodeId{event.to}) + " timer " + core::Text(timer); });
+    observer.Note(events_ + 1, now(), [&] { return core::Texts(core::NodeId{event.to}, " timer ", timer); });
     RunNode(event.to, observer, [&](N& n, core::Env<N>& env) { n.On(timer, env); });
     return true;
   }
@@ -534,9 +531,8 @@ class World : public Engine {
       typename N::Request request = core::ClientsOf<N>::RandomRequest(DrawOf(event.to), unique);
       if constexpr (MarksSessions<N>) core::ClientsOf<N>::CarryMark(request, clients_[event.to].mark);
       AnnounceInvoked(id, to, request, observer);
-      observer.Note(events_ + 1, now(), [&, id = id, to = to] {
-        return core::Text(id) + " asks " + core::Text(core::NodeId{to}) + " " + core::Text(request);
-      });
+      observer.Note(events_ + 1, now(),
+                    [&, id = id, to = to] { return core::Texts(id, " asks ", core::NodeId{to}, " ", request); });
       PostRequest(id, to, std::move(request));
     }
     return true;
@@ -560,9 +556,8 @@ class World : public Engine {
     ++physics_.network.counts().delivered;
     Absorb(event, core::Number(packet.id.client));
     digest_.Absorb(packet.request);
-    observer.Note(events_ + 1, now(), [&] {
-      return core::Text(packet.id) + "->" + core::Text(core::NodeId{event.to}) + " " + core::Text(packet.request);
-    });
+    observer.Note(events_ + 1, now(),
+                  [&] { return core::Texts(packet.id, "->", core::NodeId{event.to}, " ", packet.request); });
     RunNode(event.to, observer, [&](N& n, core::Env<N>& env) { n.On(packet.id, packet.request, env); });
     return true;
   }
@@ -586,9 +581,8 @@ class World : public Engine {
     ++physics_.network.counts().delivered;
     Absorb(event, packet.from);
     digest_.Absorb(packet.reply);
-    observer.Note(events_ + 1, now(), [&] {
-      return core::Text(core::NodeId{packet.from}) + "->" + core::Text(packet.id) + " " + core::Text(packet.reply);
-    });
+    observer.Note(events_ + 1, now(),
+                  [&] { return core::Texts(core::NodeId{packet.from}, "->", packet.id, " ", packet.reply); });
     Client& client = clients_[event.to];
     if (!client.waiting || packet.id.sequence != client.sequence) return true;  // given up on
     const bool served = Served(packet.reply);

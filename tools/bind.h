@@ -216,7 +216,7 @@ absl::StatusOr<sim::Report> RunCollectors(const Job& job) {
 
 template <template <class> class NodeOf>
 struct Binding {
-  Binding(std::string_view name, std::string_view summary) {
+  [[gnu::cold]] Binding(std::string_view name, std::string_view summary) {
     using Clients = NodeOf<machines::KeyValue>;
     using Collectors = collector::NodeOf<NodeOf<machines::SpanStore>>;
     using Config = typename Clients::Config;
@@ -236,7 +236,7 @@ struct Binding {
 // It cannot carry collectors.
 template <core::Node Node>
 struct NodeBinding {
-  NodeBinding(std::string_view name, std::string_view summary) {
+  [[gnu::cold]] NodeBinding(std::string_view name, std::string_view summary) {
     using Config = typename Node::Config;
     AddToCatalog({std::string(name),
                   std::string(summary),

@@ -27,6 +27,10 @@ void HistoryRecorder::On(core::NodeId node, const facts::ValueStored& f) {
 }
 
 void HistoryRecorder::On(core::NodeId node, const facts::InCore&) { replicas_[node].in_core = true; }
+void HistoryRecorder::OnEngineFact(core::NodeId node, const facts::Engine& fact) {
+  core::Visit([&](const auto& f) { On(node, f); }, fact);
+}
+
 void HistoryRecorder::Removed(core::NodeId node) { replicas_[node].in_core = false; }
 void HistoryRecorder::On(core::NodeId node, const facts::Restarted&) { replicas_[node].up = true; }
 void HistoryRecorder::On(core::NodeId node, const facts::Halted&) { replicas_[node].up = false; }

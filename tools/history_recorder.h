@@ -51,6 +51,7 @@ class HistoryRecorder {
   void On(core::NodeId node, const facts::Halted&);
   template <class F>
   void On(core::NodeId, const F&) {}
+  void OnEngineFact(core::NodeId node, const facts::Engine& fact);
 
   // This member of the core has been removed from the cluster: nobody sends it anything any more.
   void Removed(core::NodeId node);
@@ -100,7 +101,7 @@ class Recording : public Panel {
     Panel::OnFact(node, fact);
   }
   void OnEngineFact(core::NodeId node, const facts::Engine& fact) {
-    Record(node, fact);
+    if (recorder_ != nullptr) recorder_->OnEngineFact(node, fact);
     Panel::OnEngineFact(node, fact);
   }
   void AtEnd() {

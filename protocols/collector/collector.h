@@ -124,7 +124,7 @@ struct NodeOf {
     const auto carried = [&f](const tracing::Batch& batch) {
       for (const tracing::SpanSummary& span : batch.spans()) f(facts::SpanCarried{span.content});
     };
-    std::visit(
+    core::Visit(
         [&](const auto& m) {
           using M = std::decay_t<decltype(m)>;
           if constexpr (std::is_same_v<M, Export>) {

@@ -117,7 +117,8 @@ constexpr void Absorb(Fingerprint& into, const T& value) {
     if constexpr (!requires { std::tuple_size<T>::value; }) into.Mix(value.size());
     for (const auto& element : value) Absorb(into, element);
   } else {
-    ForEachField(value, [&into](const auto& field) { Absorb(into, field); });
+    static_assert(!std::is_floating_point_v<T>, "no floating point in a value");
+    WithFields(value, [&](const auto&... field) { (Absorb(into, field), ...); });
   }
 }
 

@@ -135,7 +135,7 @@ struct Host {
   }
 
   // The power fails within a step: only `count` of its records are written, nothing else of it is seen.
-  void Append(Effects<N>& effects, std::size_t count) {
+  [[gnu::cold]] void Append(Effects<N>& effects, std::size_t count) {
     CHECK(count <= effects.written.size());
     for (std::size_t i = 0; i < count; ++i) Append(std::move(effects.written[i]));
   }
@@ -161,7 +161,7 @@ struct Host {
 
   // Power is gone: what was not durable is lost but for the records the disk
   // kept by luck. The node is an empty one until Recover.
-  void Crash(std::uint64_t survivors) {
+  [[gnu::cold]] void Crash(std::uint64_t survivors) {
     CHECK(survivors >= dropped);
     CHECK(survivors <= written());
     while (written() > survivors) journal.pop_back();
@@ -183,7 +183,7 @@ struct Host {
 
  private:
   // Not by assignment, which most nodes want nowhere else.
-  void Reset() {
+  [[gnu::cold, gnu::noinline]] void Reset() {
     std::destroy_at(&node);
     ::new (static_cast<void*>(&node)) N{};
   }
@@ -206,7 +206,7 @@ struct Host {
     }
   }
 
-  static void Mutate(Effects<N>& effects, const Mutation& mutation) {
+  [[gnu::cold, gnu::noinline]] static void Mutate(Effects<N>& effects, const Mutation& mutation) {
     List<typename N::Record> written;
     for (auto& record : effects.written) {
       if (static_cast<int>(record.index()) != mutation.forget_record) written.Append(std::move(record));

@@ -24,7 +24,7 @@
 
 namespace core {
 
-// All of std::vector's members but those for allocators.
+// All of std::vector's members but the constructors that take an allocator.
 template <class T>
 class List {
  public:
@@ -68,10 +68,10 @@ class List {
   }
   List& operator=(std::initializer_list<T> values) { return *this = List(values); }
   ~List() {
-    if (first_ == nullptr) return;
-    clear();
-    allocator_type().deallocate(first_, room_);
+    if (first_ != nullptr) Release(first_, size_, room_);
   }
+
+  allocator_type get_allocator() const noexcept { return {}; }
 
   iterator begin() noexcept { return first_; }
   iterator end() noexcept { return first_ + size_; }
@@ -119,7 +119,7 @@ class List {
     ++size_;
     return *made;
   }
-  void pop_back() { std::destroy_at(first_ + --size_); }
+  void pop_back() { first_[--size_].~T(); }
 
   template <class... Parts>
   iterator emplace(const_iterator before, Parts&&... parts) {
@@ -147,13 +147,13 @@ class List {
     T* gap = first_ + (first - first_);
     const auto count = static_cast<std::size_t>(last - first);
     if (count == 0) return gap;
-    std::destroy_n(gap, count);
+    Destroy(gap, count);
     Move(gap + count, static_cast<std::size_t>(end() - last), gap);
     size_ -= count;
     return gap;
   }
   void clear() noexcept {
-    std::destroy_n(first_, size_);
+    Destroy(first_, size_);
     size_ = 0;
   }
 
@@ -194,10 +194,24 @@ class List {
     return place;
   }
 
+  // Not inline, like Grow: every struct and every variant that holds a list would have this code again.
+  [[gnu::noinline]] static void Release(T* first, std::size_t size, std::size_t room) noexcept {
+    Destroy(first, size);
+    allocator_type().deallocate(first, room);
+  }
+  static void Destroy(T* first, std::size_t count) noexcept {
+    if constexpr (!std::is_trivially_destructible_v<T>) {
+      for (; count > 0; --count, ++first) first->~T();
+    }
+  }
+
   void Copy(const List& other) {
+    if (other.size_ > 0) CopyElements(other);
+  }
+  [[gnu::noinline]] void CopyElements(const List& other) {
     reserve(other.size_);
     if constexpr (std::is_trivially_copyable_v<T>) {
-      if (other.size_ > 0) std::memcpy(static_cast<void*>(first_), other.first_, other.size_ * sizeof(T));
+      std::memcpy(static_cast<void*>(first_), other.first_, other.size_ * sizeof(T));
       size_ = other.size_;
     } else {
       for (const T& value : other) {
@@ -239,15 +253,17 @@ class List {
   static void Move(T* from, std::size_t count, T* to) noexcept {
     if constexpr (std::is_trivially_copyable_v<T>) {
       if (count > 0) std::memmove(static_cast<void*>(to), from, count * sizeof(T));
-    } else if (to < from) {
-      for (std::size_t i = 0; i < count; ++i) MoveOne(from + i, to + i);
-    } else {
-      for (std::size_t i = count; i-- > 0;) MoveOne(from + i, to + i);
+    } else if (count > 0) {
+      MoveEach(from, count, to);
     }
   }
-  static void MoveOne(T* from, T* to) noexcept {
-    ::new (static_cast<void*>(to)) T(std::move(*from));
-    std::destroy_at(from);
+  [[gnu::noinline]] static void MoveEach(T* from, std::size_t count, T* to) noexcept {
+    const bool forward = to < from;
+    for (std::size_t i = 0; i < count; ++i) {
+      const std::size_t place = forward ? i : count - 1 - i;
+      ::new (static_cast<void*>(to + place)) T(std::move(from[place]));
+      from[place].~T();
+    }
   }
 
   T* first_ = nullptr;

@@ -75,7 +75,7 @@ void AppendEnum(std::string& out, const EnumNames& names, long long value);
 // costs a table and hardly any code.
 using Append = void (*)(std::string& out, const void* value);
 template <class T>
-[[gnu::noinline]] void AppendAt(std::string& out, const void* value);
+[[gnu::cold, gnu::noinline]] void AppendAt(std::string& out, const void* value);
 
 struct Struct {
   std::string_view name;
@@ -88,7 +88,7 @@ void AppendStruct(std::string& out, const Struct& type, const void* value);
 }  // namespace internal
 
 template <class T>
-void AppendText(std::string& out, const T& value);
+[[gnu::cold]] void AppendText(std::string& out, const T& value);
 
 void AppendNumber(std::string& out, std::uint64_t value);
 void AppendText(std::string& out, NodeId id);
@@ -190,9 +190,17 @@ extern template void AppendAt<Fingerprint>(std::string&, const void*);
 }  // namespace internal
 
 template <class T>
-std::string Text(const T& value) {
+[[gnu::noinline]] std::string Text(const T& value) {
   std::string text;
   AppendText(text, value);
+  return text;
+}
+
+// The texts of several values, one after the other.
+template <class... T>
+[[gnu::cold]] std::string Texts(const T&... values) {
+  std::string text;
+  (AppendText(text, values), ...);
   return text;
 }
 

@@ -51,7 +51,7 @@ void AppendWire(std::string& out, const T& value) {
     value.AppendWire(out);
   } else if constexpr (VariantLike<T>) {
     AppendVarint(out, value.index());
-    std::visit([&out](const auto& alternative) { AppendWire(out, alternative); }, value);
+    Visit([&out](const auto& alternative) { AppendWire(out, alternative); }, value);
   } else if constexpr (OptionalLike<T>) {
     AppendVarint(out, value.has_value());
     if (value.has_value()) AppendWire(out, *value);
@@ -69,17 +69,19 @@ void AppendWire(std::string& out, const T& value) {
     AppendVarint(out, value.size());
     for (const auto& element : value) AppendWire(out, element);
   } else {
-    ForEachField(value, [&out](const auto& field) { AppendWire(out, field); });
+    static_assert(!std::is_floating_point_v<T>, "no floating point in a value");
+    WithFields(value, [&](const auto&... field) { (AppendWire(out, field), ...); });
   }
 }
 
+// Cold: a run reads only the packets that a fault has damaged.
 template <class T>
-void ReadWire(WireReader& in, T& value);
+[[gnu::cold]] void ReadWire(WireReader& in, T& value);
 
 namespace internal {
 
 template <class V, std::size_t I = 0>
-void ReadAlternative(WireReader& in, V& value, std::uint64_t index) {
+[[gnu::cold]] void ReadAlternative(WireReader& in, V& value, std::uint64_t index) {
   if constexpr (I < std::variant_size_v<V>) {
     if (index != I) return ReadAlternative<V, I + 1>(in, value, index);
     ReadWire(in, value.template emplace<I>());
@@ -104,7 +106,7 @@ void ReadSigned(WireReader& in, T& value) {
 }
 
 template <class T>
-void ReadElements(WireReader& in, T& value) {
+[[gnu::cold]] void ReadElements(WireReader& in, T& value) {
   value.clear();
   for (std::uint64_t left = in.Length(); left > 0 && in.ok; --left) {
     if constexpr (requires { typename T::key_type; }) {
@@ -165,7 +167,8 @@ void ReadWire(WireReader& in, T& value) {
   } else if constexpr (RangeLike<T>) {
     internal::ReadElements(in, value);
   } else {
-    ForEachField(value, [&in](auto& field) { ReadWire(in, field); });
+    static_assert(!std::is_floating_point_v<T>, "no floating point in a value");
+    WithFields(value, [&](auto&... field) { (ReadWire(in, field), ...); });
   }
 }
 
