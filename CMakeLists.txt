@@ -207,41 +207,7 @@ if(ABSL_ARCHIVE)
   faultline_reads_zstd(faultline_static)
 endif()
 
-# What runs once per run is optimised less: it compiles a third quicker, and a run executes no more instructions.
-foreach(part scenario_proto fuzz_proto scenarios tools main)
-  target_compile_options(faultline_${part} PRIVATE $<$<CONFIG:Release>:-O1>)
-endforeach()
-# Readers of traces gain nothing from -O3.
-target_compile_options(faultline_protocols PRIVATE $<$<CONFIG:Release>:-O2>)
-# Of a protocol's world, inlining is what makes it fast. With more of it than at -O3, and without the passes that gain
-# nothing here, a binding compiles a tenth quicker, and a run takes 1 to 6 % less time.
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT FAULTLINE_PROFILE)
-  set(INLINING early-inlining-insns=24 max-inline-insns-single=200 max-inline-insns-auto=30 inline-min-speedup=15
-    inline-heuristics-hint-percent=600 inline-unit-growth=60)
-  list(TRANSFORM INLINING PREPEND --param=)
-  target_compile_options(faultline_bindings PRIVATE
-    "$<$<CONFIG:Release>:-O2;${INLINING};-fno-tree-pre;-fno-gcse;-fno-tree-vectorize;-fno-schedule-insns2>")
-  foreach(part protocols consistency)
-    target_compile_options(faultline_${part} PRIVATE --param=inline-unit-growth=100)  # as much as one by one
-  endforeach()
-endif()
-
-# Compiled one by one, most sources spend their time on headers that all of them share.
-if(FAULTLINE_UNITY)
-  foreach(part core protocols sim consistency invariants scenarios)
-    set_target_properties(faultline_${part} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 33)
-  endforeach()
-  set_target_properties(faultline_tools faultline_bindings PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
-  set_source_files_properties(${SMALL_BINDINGS} PROPERTIES UNITY_GROUP small)
-  foreach(source ${TOOLS})
-    cmake_path(GET source PARENT_PATH folder)
-    cmake_path(GET folder STEM group)
-    if(source MATCHES "compar|margin|check_command|judgement")  # whose names are others than those of fuzzing
-      set(group comparing)
-    endif()
-    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
-  endforeach()
-endif()
+include(tools/build_speed.cmake)
 
 if(PROJECT_IS_TOP_LEVEL)
   include(tools/install.cmake)

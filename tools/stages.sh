@@ -104,7 +104,8 @@ build() {
       fail "cannot configure $preset" "$build_log" "$needed"
     printf '%s\n' "$root" >"$stamp"
   fi
-  cd_work "$build_log" cmake --build "$folder" --target "$@" ||
+  # Ninja would start more compilers than there are processors, and each takes up to a gigabyte.
+  cd_work "$build_log" cmake --build "$folder" --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}" --target "$@" ||
     fail "cannot build $preset" "$build_log" "all of it: $build_log"
   steps=$(sed -n '/\] Re-/d; s/^\[\([0-9]*\)\/[0-9]*\] .*/\1/p' "$build_log" | tail -n 1)
   finish "$preset, ${steps:-0} steps"
