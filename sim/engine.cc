@@ -20,7 +20,7 @@ Engine::Engine(std::shared_ptr<const Plan> plan, Shape shape, std::uint64_t seed
       physics_(*plan_, shape.members, shape.nodes, plan_->workload.clients),
       agenda_(plan_->schedule, shape.nodes, chooser_),
       liveness_(shape.nodes, plan_->workload.clients),
-      service_(plan_->patience, shape.nodes),
+      service_(plan_->patience, shape.nodes + plan_->workload.clients),
       lines_(shape.nodes),
       clients_(plan_->workload.clients) {
   DrawClocks(plan_->clock, physics_, chooser_);
@@ -135,25 +135,41 @@ ServiceReport Engine::service() const {
   return report;
 }
 
-void Engine::LookWhoCanServe() { service_.Disturbed(HasWholeMajority(), physics_.now); }
+// If no majority is linked with all clients, as when a region is cut off with its own, the others are owed service.
+void Engine::LookWhoCanServe() {
+  const Network& network = physics_.network;
+  const std::vector<std::uint32_t> undisturbed = UndisturbedMembers();
+  if (!LinkedMajority(undisturbed, network.endpoints()).empty()) return service_.Disturbed(true, physics_.now);
+  const std::vector<std::uint32_t> majority = LinkedMajority(undisturbed, physics_.members);
+  std::vector<std::uint32_t> cut_off;
+  for (std::uint32_t client = physics_.members; !majority.empty() && client < network.endpoints(); ++client) {
+    const auto linked = [&](std::uint32_t node) { return network.Linked(node, client); };
+    if (!std::all_of(majority.begin(), majority.end(), linked)) cut_off.push_back(client);
+  }
+  service_.Disturbed(!majority.empty(), physics_.now, cut_off);
+}
 
-// Not any more once the storm is over: then `progress` judges.
-bool Engine::HasWholeMajority() const {
+// None once the storm is over: then `progress` judges.
+std::vector<std::uint32_t> Engine::UndisturbedMembers() const {
   constexpr std::uint32_t kMostEndpoints = 256;  // among more, who is linked with whom would take too long to find
-  if (settling_ || physics_.network.endpoints() > kMostEndpoints) return false;
+  if (settling_ || physics_.network.endpoints() > kMostEndpoints) return {};
   std::vector<std::uint32_t> whole;
   for (std::uint32_t node = 0; node < node_count(); ++node) {
     const Process& process = physics_.processes[node];
     const bool held_up = process.stands() && (process.pauses > 0 || process.slow());
     const bool application = node >= physics_.members;
-    if (application && (held_up || IsVictim(node))) return false;  // it may be what keeps itself waiting
+    if (application && (held_up || IsVictim(node))) return {};  // it may be what keeps itself waiting
     if (!application && process.stands() && !held_up && !IsVictim(node)) whole.push_back(node);
   }
+  return whole;
+}
+
+std::vector<std::uint32_t> Engine::LinkedMajority(std::vector<std::uint32_t> whole, std::uint32_t endpoints) const {
   // Whoever lacks most links goes first: of two sides the smaller one.
   const auto cuts_of = [&](std::uint32_t node) {
     std::uint32_t cuts = 0;
     for (const std::uint32_t other : whole) cuts += !physics_.network.Linked(node, other);
-    for (std::uint32_t client = physics_.members; client < physics_.network.endpoints(); ++client)
+    for (std::uint32_t client = physics_.members; client < endpoints; ++client)
       cuts += !physics_.network.Linked(node, client);
     return cuts;
   };
@@ -164,10 +180,10 @@ bool Engine::HasWholeMajority() const {
       const std::uint32_t cuts = cuts_of(whole[i]);
       if (cuts > most) worst = i, most = cuts;
     }
-    if (most == 0) return true;
+    if (most == 0) return whole;
     whole.erase(whole.begin() + static_cast<std::ptrdiff_t>(worst));
   }
-  return false;
+  return {};
 }
 
 // Of an open fault that does more than cut links, which are looked at themselves. An order harms nobody.

@@ -228,8 +228,11 @@ class Engine {
   // Something is wrong until CalmDown: a window is open, or a process has yet to start again.
   void Disturb();
   void CalmDown();
-  // Whether a majority is up and linked, with one another and with all clients, and no open fault has a victim there.
-  bool HasWholeMajority() const;
+  // Those that are up and the victims of no open fault.
+  std::vector<std::uint32_t> UndisturbedMembers() const;
+  // A majority of `whole` that is linked, with one another and with the clients below `endpoints`; empty: none was
+  // found.
+  std::vector<std::uint32_t> LinkedMajority(std::vector<std::uint32_t> whole, std::uint32_t endpoints) const;
   void LookWhoCanServe();
   bool IsVictim(std::uint32_t node) const;
   core::Duration ServeWithin() const;

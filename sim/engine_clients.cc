@@ -25,7 +25,7 @@ void Engine::AwaitReplayed(std::uint32_t client) {
 // It wants nothing more.
 void Engine::Content(std::uint32_t client) {
   liveness_.Contented(client, physics_.now);
-  service_.Wait(liveness_.owed() > 0, physics_.now);
+  service_.Wait(false, physics_.now, ClientEndpoint(client));
   if (meter_) meter_->Contented(ClientEndpoint(client), physics_.now);
 }
 
@@ -40,7 +40,7 @@ std::optional<Engine::Asking> Engine::BeginRequest(const Event& wake, NodeContro
   ++requests_.sent;
   const bool probe = client.Send(settling_);
   liveness_.Asked(wake.to, physics_.now);
-  service_.Wait(true, physics_.now);
+  service_.Wait(true, physics_.now, ClientEndpoint(wake.to));
   if (meter_) meter_->Asked(ClientEndpoint(wake.to), client.sequence, physics_.now);
   if (probe) control.Tell(EndpointOf(core::ClientId{wake.to}), facts::ProbeSent{});
   const core::RequestId id{core::ClientId{wake.to}, client.sequence};
@@ -67,8 +67,8 @@ void Engine::EndRequest(core::RequestId id, std::uint32_t replica, bool served, 
   const std::uint32_t number = core::Number(id.client);
   if (served) {
     liveness_.Served(number, physics_.now);
-    service_.Served(physics_.now);
-    service_.Wait(liveness_.owed() > 0, physics_.now);
+    service_.Served(physics_.now, ClientEndpoint(number));
+    service_.Wait(false, physics_.now, ClientEndpoint(number));
     if (meter_) meter_->Served(ClientEndpoint(number), physics_.now);
   } else {
     TellAbandoned(id, facts::AbandonReason::kRefused, control);

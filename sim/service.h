@@ -3,7 +3,9 @@
 // Who waits is a client that asked or an application that exports spans. A gap is a time in which somebody waits and
 // nobody is served. Of each, the part counts against the protocol in which a majority is whole: up, linked, and the
 // victim of no open fault. It begins anew whenever a fault begins or ends, since what that changed takes some time to
-// be noticed. It watches: no decision depends on it, and the digest does not know it.
+// be noticed. A client that is cut off from that majority does not count, whether it waits or is served.
+//
+// It watches: no decision depends on it, and the digest does not know it.
 #pragma once
 
 #include <algorithm>
@@ -19,38 +21,49 @@ namespace sim {
 class Service {
  public:
   // Gaps up to `patience` are how the protocol works.
-  explicit Service(core::Duration patience = {}, std::uint32_t nodes = 0) : patience_(patience), exports_(nodes) {}
+  explicit Service(core::Duration patience = {}, std::uint32_t endpoints = 1)
+      : patience_(patience), callers_(endpoints) {}
 
   template <class F>
   void Learn(std::uint32_t, const F&, core::TrueTime) {}
   void Learn(std::uint32_t application, const facts::ExporterLevel& f, core::TrueTime now) {
-    Export(application, f.waits, now);
+    Wait(f.waits, now, application);
   }
-  void Learn(std::uint32_t, const facts::SpanConfirmed&, core::TrueTime now) { Served(now); }
-  void Learn(std::uint32_t, const facts::SpanDropped& f, core::TrueTime now) {
+  void Learn(std::uint32_t application, const facts::SpanConfirmed&, core::TrueTime now) { Served(now, application); }
+  void Learn(std::uint32_t application, const facts::SpanDropped& f, core::TrueTime now) {
     const bool answered = f.reason == facts::DropReason::kRejected || f.reason == facts::DropReason::kRefused;
-    if (answered) Served(now);
+    if (answered) Served(now, application);
   }
-  void Crashed(std::uint32_t application, core::TrueTime now) { Export(application, false, now); }
+  void Crashed(std::uint32_t application, core::TrueTime now) { Wait(false, now, application); }
 
-  // Whether anybody waits, from now on.
-  void Wait(bool somebody, core::TrueTime now) {
-    if (somebody == waits_) return;
+  // Whether this client or application waits, from now on.
+  void Wait(bool waits, core::TrueTime now, std::uint32_t endpoint = 0) {
+    Caller& caller = callers_[endpoint];
+    if (caller.waits == waits) return;
+    caller.waits = waits;
+    const std::int32_t more = waits ? 1 : -1;
+    if (waiting_ == 0 || waiting_ + more == 0) EndGap(now);
+    waiting_ += more;
+    if (!caller.entitled) return;
+    if (entitled_waiting_ == 0 || entitled_waiting_ + more == 0) EndOwedGap(now);
+    entitled_waiting_ += more;
+  }
+  void Served(core::TrueTime now, std::uint32_t endpoint = 0) {
     EndGap(now);
-    waits_ = somebody;
+    if (callers_[endpoint].entitled) EndOwedGap(now);
   }
-  void Served(core::TrueTime now) { EndGap(now); }
-  // A fault has begun or ended. `whole`: a majority is, from now on.
-  void Disturbed(bool whole, core::TrueTime now) {
-    owed_ = OwedBy(now);
-    whole_ = whole;
-    whole_since_ = now;
+  // A fault has begun or ended. `whole`: a majority is, from now on. `cut_off`: the endpoints that do not reach it.
+  void Disturbed(bool whole, core::TrueTime now, const std::vector<std::uint32_t>& cut_off = {}) {
+    EndOwedGap(now);
+    for (Caller& caller : callers_) caller.entitled = whole;
+    for (const std::uint32_t endpoint : cut_off) callers_[endpoint].entitled = false;
+    entitled_waiting_ = 0;
+    for (const Caller& caller : callers_) entitled_waiting_ += caller.entitled && caller.waits ? 1 : 0;
   }
 
-  // The longest time that a whole majority served nobody, the gap at hand included.
+  // The longest time that a whole majority served nobody who reaches it, the gap at hand included.
   core::Duration OwedBy(core::TrueTime now) const {
-    if (!waits_ || !whole_) return owed_;
-    return std::max(owed_, now - std::max(gap_since_, whole_since_));
+    return entitled_waiting_ == 0 ? owed_ : std::max(owed_, now - owed_since_);
   }
   ServiceReport Measured(core::TrueTime now) const {
     Service ended = *this;
@@ -59,10 +72,14 @@ class Service {
   }
 
  private:
+  struct Caller {
+    bool waits = false;
+    bool entitled = true;  // it reaches a whole majority
+  };
+
   void EndGap(core::TrueTime now) {
-    owed_ = OwedBy(now);
-    const core::Duration gap = waits_ ? now - gap_since_ : core::Duration{};
-    if (waits_) report_.waited += gap;
+    const core::Duration gap = waiting_ > 0 ? now - gap_since_ : core::Duration{};
+    report_.waited += gap;
     if (gap > patience_) report_.unserved += gap;
     if (gap > report_.longest) {
       report_.longest = gap;
@@ -70,21 +87,17 @@ class Service {
     }
     gap_since_ = now;
   }
-
-  void Export(std::uint32_t application, bool waits, core::TrueTime now) {
-    if ((exports_[application] != 0) == waits) return;
-    exports_[application] = waits ? 1 : 0;
-    exporting_ += waits ? 1 : -1;
-    Wait(exporting_ > 0, now);
+  void EndOwedGap(core::TrueTime now) {
+    owed_ = OwedBy(now);
+    owed_since_ = now;
   }
 
   core::Duration patience_;
-  std::vector<std::uint8_t> exports_;  // by node: whether it waits for the answer to an export
-  std::int32_t exporting_ = 0;         // how many do
-  bool waits_ = false;
-  bool whole_ = true;
-  core::TrueTime gap_since_{};  // nobody was served since, or waited
-  core::TrueTime whole_since_{};
+  std::vector<Caller> callers_;  // by endpoint
+  std::int32_t waiting_ = 0;
+  std::int32_t entitled_waiting_ = 0;
+  core::TrueTime gap_since_{};   // nobody was served since, or waited
+  core::TrueTime owed_since_{};  // the same of those that are entitled
   core::Duration owed_{};
   ServiceReport report_;
 };

@@ -5,7 +5,7 @@
 
 #include "gtest/gtest.h"
 
-namespace sim {
+namespace sim::service_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -41,6 +41,19 @@ TEST(Service, NothingIsOwedWithoutAWholeMajority) {
   EXPECT_EQ(service.Measured(TrueTime{62s}).longest, 61s) << "clients feel it all the same";
 }
 
+TEST(Service, AClientThatIsCutOffFromTheMajorityNeitherAccusesNorExcuses) {
+  Service service(100ms, 2);
+  service.Disturbed(true, TrueTime{1s}, {1});
+  service.Wait(true, TrueTime{1s}, 1);
+  EXPECT_EQ(service.OwedBy(TrueTime{10s}), 0s);
+  service.Wait(true, TrueTime{10s}, 0);
+  service.Served(TrueTime{12s}, 1);
+  EXPECT_EQ(service.OwedBy(TrueTime{13s}), 3s);
+  service.Wait(false, TrueTime{13s}, 0);
+  service.Disturbed(true, TrueTime{20s});
+  EXPECT_EQ(service.OwedBy(TrueTime{25s}), 5s) << "linked again, it is owed an answer";
+}
+
 TEST(Service, EachFaultGivesTheProtocolTimeAnew) {
   Service service;
   service.Wait(true, TrueTime{0s});
@@ -65,4 +78,4 @@ TEST(Service, ApplicationsWaitForTheAnswersToTheirExports) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::service_test
