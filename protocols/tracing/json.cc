@@ -218,7 +218,7 @@ std::string_view JsonReader::RawString(std::string& decoded) {
       return {};
     }
     if (text_[at_] != '\\') {
-      const std::size_t length = Utf8Length(text_.substr(at_));
+      const std::size_t length = static_cast<unsigned char>(text_[at_]) < 0x80 ? 1 : Utf8Length(text_.substr(at_));
       if (length == 0) {
         FailAt(at_, "not UTF-8");
         return {};

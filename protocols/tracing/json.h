@@ -68,6 +68,8 @@ class JsonReader {
   // The key just returned is another spelling of `name`: a repetition of either
   // is a repetition of both, and errors speak of `name`. False after an error.
   bool RenameKey(std::string name);
+  // The key just returned, under its new name if it has one.
+  std::string_view Key() const { return frames_.back().key; }
 
   // Then NextElement() until it returns false; read or skip one value after each.
   void BeginArray();

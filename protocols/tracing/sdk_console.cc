@@ -43,10 +43,10 @@ void ReadAttributeMap(TraceReader& in, Attributes& attributes) {
 void ReadAttributeList(TraceReader& in, Attributes& attributes) {
   in.ReadEach([&] {
     KeyValue& attribute = *attributes.Add();
-    ReadFields(in, [&](const std::string& field) {
+    ReadFields(in, [&](std::string_view field) {
       if (field == "Key") attribute.set_key(in.ReadString());
       if (field == "Value") {
-        ReadFields(in, [&](const std::string& part) {
+        ReadFields(in, [&](std::string_view part) {
           if (part == "Value") in.ReadPlainValue(*attribute.mutable_value());
           return part == "Value";
         });
@@ -65,8 +65,8 @@ struct Context {
 // {"trace_id": …, "span_id": …}, or with "TraceID" and "SpanID", or "traceId" and "spanId"
 Context ReadContext(TraceReader& in) {
   Context context;
-  ReadFields(in, [&](const std::string& field) {
-    const std::string name = absl::AsciiStrToLower(field);
+  ReadFields(in, [&](std::string_view field) {
+    const std::string name = absl::AsciiStrToLower(std::string(field));
     if (name == "traceid") {
       context.trace = in.ReadShortId(kTraceIdBytes);
     } else if (name == "spanid") {
@@ -91,7 +91,7 @@ void SetContext(Context context, Span& span) {
 void ReadLinks(TraceReader& in, Span& span) {
   in.ReadEach([&] {
     Span::Link& link = *span.add_links();
-    ReadFields(in, [&](const std::string& field) {
+    ReadFields(in, [&](std::string_view field) {
       if (field != "context" && field != "SpanContext") return false;
       Context context = ReadContext(in);
       link.set_trace_id(std::move(context.trace));
@@ -146,7 +146,7 @@ void SetEnd(std::uint64_t duration, Span& span) {
 
 // {name: 'retry', time: [ 1772352000, 40000000 ]}, seconds and nanoseconds
 void ReadJavaScriptEvent(TraceReader& in, Span::Event& event) {
-  ReadFields(in, [&](const std::string& field) {
+  ReadFields(in, [&](std::string_view field) {
     if (field == "name") {
       event.set_name(in.ReadString());
     } else if (field == "time") {
@@ -163,8 +163,8 @@ void ReadJavaScriptEvent(TraceReader& in, Span::Event& event) {
 }
 
 void ReadScope(TraceReader& in, InstrumentationScope& scope) {
-  ReadFields(in, [&](const std::string& field) {
-    const std::string name = absl::AsciiStrToLower(field);
+  ReadFields(in, [&](std::string_view field) {
+    const std::string name = absl::AsciiStrToLower(std::string(field));
     if (in.Peek() != TraceReader::Kind::kString || (name != "name" && name != "version")) return false;
     name == "name" ? scope.set_name(in.ReadString()) : scope.set_version(in.ReadString());
     return true;
@@ -177,7 +177,7 @@ void ReadContextSpan(TraceReader& in, ResourceSpans& into) {
   Span& span = *into.add_scope_spans()->add_spans();
   const auto read_event = [&] {
     Span::Event& event = *span.add_events();
-    ReadFields(in, [&](const std::string& field) {
+    ReadFields(in, [&](std::string_view field) {
       if (field == "name") {
         event.set_name(in.ReadString());
       } else if (field == "timestamp") {
@@ -190,7 +190,7 @@ void ReadContextSpan(TraceReader& in, ResourceSpans& into) {
       return true;
     });
   };
-  ReadFields(in, [&](const std::string& field) {
+  ReadFields(in, [&](std::string_view field) {
     if (field == "name") {
       span.set_name(in.ReadString());
     } else if (field == "context") {
@@ -210,7 +210,7 @@ void ReadContextSpan(TraceReader& in, ResourceSpans& into) {
     } else if (field == "links") {
       ReadLinks(in, span);
     } else if (field == "status") {
-      ReadFields(in, [&](const std::string& part) {
+      ReadFields(in, [&](std::string_view part) {
         if (part != "statusCode" && part != "code") return false;
         span.mutable_status()->set_code(ReadCode(in));
         return true;
@@ -229,7 +229,7 @@ void ReadGoSpan(TraceReader& in, ResourceSpans& into) {
   Span& span = *scope_spans.add_spans();
   const auto read_event = [&] {
     Span::Event& event = *span.add_events();
-    ReadFields(in, [&](const std::string& field) {
+    ReadFields(in, [&](std::string_view field) {
       if (field == "Name") {
         event.set_name(in.ReadString());
       } else if (field == "Time") {
@@ -242,7 +242,7 @@ void ReadGoSpan(TraceReader& in, ResourceSpans& into) {
       return true;
     });
   };
-  ReadFields(in, [&](const std::string& field) {
+  ReadFields(in, [&](std::string_view field) {
     if (field == "Name") {
       span.set_name(in.ReadString());
     } else if (field == "SpanContext") {
@@ -262,7 +262,7 @@ void ReadGoSpan(TraceReader& in, ResourceSpans& into) {
     } else if (field == "Links") {
       ReadLinks(in, span);
     } else if (field == "Status") {
-      ReadFields(in, [&](const std::string& part) {
+      ReadFields(in, [&](std::string_view part) {
         if (part != "Code") return false;
         span.mutable_status()->set_code(ReadCode(in));
         return true;
@@ -282,7 +282,7 @@ void ReadJavaScriptSpan(TraceReader& in, ResourceSpans& into) {
   auto& scope_spans = *into.add_scope_spans();
   Span& span = *scope_spans.add_spans();
   std::uint64_t duration = 0;
-  ReadFields(in, [&](const std::string& field) {
+  ReadFields(in, [&](std::string_view field) {
     if (field == "traceId") {
       span.set_trace_id(in.ReadShortId(kTraceIdBytes));
     } else if (field == "id") {
@@ -306,7 +306,7 @@ void ReadJavaScriptSpan(TraceReader& in, ResourceSpans& into) {
     } else if (field == "links") {
       ReadLinks(in, span);
     } else if (field == "status") {
-      ReadFields(in, [&](const std::string& part) {
+      ReadFields(in, [&](std::string_view part) {
         if (part == "code") span.mutable_status()->set_code(static_cast<Status::StatusCode>(in.ReadInt32()));
         return part == "code";
       });
@@ -325,7 +325,7 @@ void ReadJavaScriptSpan(TraceReader& in, ResourceSpans& into) {
 void ReadListedSpan(TraceReader& in, ResourceSpans& into) {
   Span& span = *into.add_scope_spans()->add_spans();
   std::uint64_t duration = 0;
-  ReadFields(in, [&](const std::string& field) {
+  ReadFields(in, [&](std::string_view field) {
     if (field == "traceid") {
       span.set_trace_id(in.ReadShortId(kTraceIdBytes));
     } else if (field == "spanid") {

@@ -7,6 +7,7 @@
 #include <limits>
 #include <system_error>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "protocols/tracing/base64.h"
 
@@ -17,7 +18,10 @@ using faultline::otlp::AnyValue;
 
 constexpr std::int64_t kSecond = 1'000'000'000;  // nanoseconds
 constexpr std::uint32_t kMaxDays = 100'000;      // of a span, so that its nanoseconds fit
-constexpr std::string_view kIdDigits = "0123456789abcdefABCDEF";
+
+bool IsHexadecimal(std::string_view text) {
+  return std::all_of(text.begin(), text.end(), [](unsigned char c) { return absl::ascii_isxdigit(c); });
+}
 
 template <class Number>
 bool ParseAll(std::string_view text, Number& number) {
@@ -98,14 +102,10 @@ std::optional<std::uint64_t> ParseTimestamp(std::string_view text) {
 
 }  // namespace
 
-std::optional<std::string> TraceReader::NextField() {
+std::optional<std::string_view> TraceReader::NextField() {
   while (const std::optional<std::string_view> key = NextKey()) {
-    std::string field(*key);
-    if (field.find('_') != field.npos) {
-      field = CamelCase(field);
-      if (!RenameKey(field)) return std::nullopt;
-    }
-    if (Peek() != Kind::kNull) return field;
+    if (key->find('_') != key->npos && !RenameKey(CamelCase(*key))) return std::nullopt;
+    if (Peek() != Kind::kNull) return Key();
     ReadNull();
   }
   return std::nullopt;
@@ -119,7 +119,7 @@ bool TraceReader::CountMessage() {
 
 std::string TraceReader::ReadId(std::size_t size) {
   const std::string text = ReadString();
-  if (text.size() % 2 == 0 && text.find_first_not_of(kIdDigits) == text.npos) return absl::HexStringToBytes(text);
+  if (text.size() % 2 == 0 && IsHexadecimal(text)) return absl::HexStringToBytes(text);
   std::optional<std::string> bytes = base64_ids_ ? DecodeBase64(text) : std::nullopt;
   if (bytes && bytes->size() == size) return *std::move(bytes);
   Fail("want an id of hexadecimal digits, got " + Quoted(text));
@@ -129,7 +129,7 @@ std::string TraceReader::ReadId(std::size_t size) {
 std::string TraceReader::ReadShortId(std::size_t size) {
   const std::string text = ReadString();
   const std::string_view digits = std::string_view(text).substr(text.starts_with("0x") ? 2 : 0);
-  if (digits.size() > 2 * size || digits.find_first_not_of(kIdDigits) != digits.npos) {
+  if (digits.size() > 2 * size || !IsHexadecimal(digits)) {
     Fail("want an id of at most " + std::to_string(2 * size) + " hexadecimal digits, got " + Quoted(text));
     return "";
   }

@@ -28,7 +28,7 @@ class TraceReader : public JsonReader {
   }
 
   // The next key whose value is not null, in lowerCamelCase.
-  std::optional<std::string> NextField();
+  std::optional<std::string_view> NextField();
 
   // Three characters make a message of a hundred bytes: the size of the text does
   // not bound the memory. So messages are counted, anew for each export.
