@@ -574,11 +574,13 @@ absl::StatusOr<LoadedScenario> ParseScenario(std::string_view text, const Origin
 }
 
 absl::StatusOr<LoadedScenario> LoadScenario(const std::string& scenario, std::span<const std::string> sets,
-                                            const CheckNames& check) {
+                                            const CheckNames& check, bool own_input) {
   if (!LooksLikePath(scenario)) {
     const EmbeddedFile* shipped = Shipped(scenario);
     if (shipped != nullptr)
-      return ParseScenario(shipped->bytes, {.name = scenario, .file = scenario + ".txtpb", .folder = ""}, sets, check);
+      return ParseScenario(shipped->bytes,
+                           {.name = scenario, .file = scenario + ".txtpb", .folder = "", .own_input = own_input}, sets,
+                           check);
     return absl::NotFoundError("no shipped scenario \"" + Printable(scenario) + "\"" +
                                core::DidYouMean(scenario, ShippedScenarios()) +
                                " (`faultline list scenarios` has them all; a path needs a \"/\" or a \".\")");
@@ -590,8 +592,9 @@ absl::StatusOr<LoadedScenario> LoadScenario(const std::string& scenario, std::sp
                                core::DidYouMean(FileStem(scenario), ShippedScenarios()));
   }
   const std::string folder = std::filesystem::path(scenario).parent_path().string();
-  absl::StatusOr<LoadedScenario> loaded =
-      ParseScenario(*text, {.name = FileStem(scenario), .file = Printable(scenario), .folder = folder}, sets, check);
+  absl::StatusOr<LoadedScenario> loaded = ParseScenario(
+      *text, {.name = FileStem(scenario), .file = Printable(scenario), .folder = folder, .own_input = own_input}, sets,
+      check);
   const absl::Status other = loaded.ok() ? absl::OkStatus() : InsteadOfScenario(scenario);
   if (!other.ok()) return other;
   return loaded;

@@ -61,7 +61,7 @@ struct Origin {
   std::string name;        // of the scenario: the file's stem
   std::string file;        // for messages
   std::string folder;      // what a relative traces.source starts from
-  bool own_input = false;  // a seed file brings its traces: traces.source is only their name
+  bool own_input = false;  // a seed file or --traces brings the traces: traces.source is only a name
 };
 
 struct LoadedScenario {
@@ -80,9 +80,9 @@ struct LoadedScenario {
 // What else is wrong with a scenario that has mistakes, as far as only registries know; asked about no other.
 using CheckNames = std::function<absl::Status(const LoadedScenario&)>;
 
-// `scenario` is a path, or the bare name of a shipped scenario.
+// `scenario` is a path, or the bare name of a shipped scenario. `own_input`: see Origin.
 absl::StatusOr<LoadedScenario> LoadScenario(const std::string& scenario, std::span<const std::string> sets = {},
-                                            const CheckNames& check = {});
+                                            const CheckNames& check = {}, bool own_input = false);
 absl::StatusOr<LoadedScenario> ParseScenario(std::string_view text, const Origin& origin,
                                              std::span<const std::string> sets = {}, const CheckNames& check = {});
 // What ParseScenario does once the text is a message. `prefix` leads to it within its file.

@@ -4,7 +4,9 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/harness/program.h"
+#include "tests/harness/temporary_folder.h"
 
+namespace verdicts_test {
 namespace {
 
 using testing::HasSubstr;
@@ -36,6 +38,38 @@ TEST(Verdicts, ThreeRegionsOfWhichOneIsCutOffNeedTimeoutsAboveARoundTrip) {
   EXPECT_EQ(patient.code, 0) << patient.out;
 }
 
+TEST(Verdicts, ClientsOnTheSideOfTheMajorityAreServedWhileARegionIsCutOffWithItsOwn) {
+  const std::string own = "--seeds 1..10 --set 'faults[0].params.own_clients=true' ";
+  const harness::Result hasty = Play("three_regions", own);
+  EXPECT_EQ(hasty.code, 1) << hasty.out;
+  EXPECT_THAT(hasty.out, HasSubstr("VIOLATED  majority-serves"));
+  const harness::Result patient = Play("three_regions", own + "--set cluster.config.election_timeout=1s..2s");
+  EXPECT_EQ(patient.code, 0) << patient.out;
+}
+
+TEST(Verdicts, AKnownGapFailsNeitherRunNorReplay) {
+  const harness::TemporaryFolder folder;
+  const std::string seed = folder.Path("gap.seed");
+  const std::string gap =
+      " --set 'expect.known_gaps[0].monitor=majority-serves' --set 'expect.known_gaps[0].reason=deaf'";
+  EXPECT_EQ(Play("deaf_leader", "--save " + seed + gap).code, 0);
+  EXPECT_EQ(harness::Faultline("replay --expect holds " + seed).code, 0);
+  EXPECT_EQ(Play("deaf_leader", "--save " + seed).code, 1);
+  EXPECT_EQ(harness::Faultline("replay --expect holds " + seed).code, 1);
+}
+
+TEST(Verdicts, ASwarmHasTheNodesThatItsFaultsName) {
+  const harness::Result result = harness::Faultline(
+      "run swarm --seeds 1..10 --set 'faults[0].kind=crash' --set 'faults[0].at=2s' --set 'faults[0].targets[0]=n4'");
+  EXPECT_EQ(result.code, 0) << result.out;
+}
+
+TEST(Verdicts, TracesOnTheCommandLineReplaceASourceThatIsMissing) {
+  const std::string run = "run leader_crash --set traces.source=gone.json";
+  EXPECT_EQ(harness::Faultline(run).code, 3);
+  EXPECT_EQ(harness::Faultline(run + " --traces " FAULTLINE_SOURCE_DIR "/scenarios/data/sdk-shop-json").code, 0);
+}
+
 // The bound that follows from the timeouts is wide; who operates the cluster may want less.
 TEST(Verdicts, AScenarioSaysHowLongAnybodyMayWait) {
   const harness::Result strict = Play("three_regions",
@@ -58,3 +92,4 @@ TEST(Verdicts, ExportersAreServedToo) {
 TEST(Verdicts, FaultsToComeAreNoQueue) { EXPECT_THAT(Play("soak").out, Not(HasSubstr("VIOLATED"))); }
 
 }  // namespace
+}  // namespace verdicts_test

@@ -26,7 +26,7 @@ absl::Status RefusedMargin(const std::string& why) { return absl::InvalidArgumen
 absl::StatusOr<Experiment> PrepareAt(const RunOptions& options, const MarginRange& range, std::uint64_t value) {
   std::vector<std::string> sets = options.sets;
   sets.push_back(range.path + "=" + range.Text(value));
-  absl::StatusOr<scenarios::LoadedScenario> scenario = Load(options.scenario, sets);
+  absl::StatusOr<scenarios::LoadedScenario> scenario = Load(options.scenario, sets, options.traces);
   if (!scenario.ok()) return scenario.status();
   return Prepare(*std::move(scenario), options.traces);
 }

@@ -90,7 +90,7 @@ int CodeOf(const Replayed& replayed, ReplayExpect expect) {
   if (expect == ReplayExpect::kRecorded) return replayed.outcome == Outcome::kReproduced ? kAsExpected : kUnexpected;
   if (expect == ReplayExpect::kViolated && replayed.violated_as_recorded()) return kAsExpected;
   if (replayed.elsewhere) return kUnexpected;
-  const bool excused = replayed.report.as_expected && !replayed.report.violation;
+  const bool excused = replayed.report.violation ? !replayed.report.known_gap.empty() : replayed.report.as_expected;
   if (excused && expect == ReplayExpect::kHolds) return kAsExpected;
   if (replayed.report.outcome == sim::Outcome::kInconclusive) return kInconclusive;
   const bool holds = replayed.report.outcome == sim::Outcome::kHolds;

@@ -331,7 +331,7 @@ absl::Status CheckOutputs(const RunOptions& options) {
 int RunCommand(const RunOptions& options) {
   if (!options.margin.empty()) return MarginCommand(options);
   if (const absl::Status outputs = CheckOutputs(options); !outputs.ok()) return PrintErrors(outputs);
-  absl::StatusOr<scenarios::LoadedScenario> scenario = Load(options.scenario, options.sets);
+  absl::StatusOr<scenarios::LoadedScenario> scenario = Load(options.scenario, options.sets, options.traces);
   if (!scenario.ok()) return PrintErrors(scenario.status());
   const SeedRange seeds = options.seeds.value_or(SeedRange{scenario->seed, scenario->seed});
   absl::StatusOr<Experiment> experiment = Prepare(*std::move(scenario), options.traces);

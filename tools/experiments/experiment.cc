@@ -301,9 +301,10 @@ Experiment Assemble(scenarios::LoadedScenario scenario, std::vector<tracing::Rec
 
 }  // namespace
 
-absl::StatusOr<scenarios::LoadedScenario> Load(const std::string& scenario, const std::vector<std::string>& sets) {
-  return scenarios::LoadScenario(scenario, sets,
-                                 [](const scenarios::LoadedScenario& loaded) { return CheckNames(loaded, ""); });
+absl::StatusOr<scenarios::LoadedScenario> Load(const std::string& scenario, const std::vector<std::string>& sets,
+                                               const std::string& traces) {
+  return scenarios::LoadScenario(
+      scenario, sets, [](const scenarios::LoadedScenario& loaded) { return CheckNames(loaded, ""); }, !traces.empty());
 }
 
 absl::StatusOr<Experiment> Prepare(scenarios::LoadedScenario scenario, const std::string& traces) {
@@ -357,11 +358,20 @@ absl::StatusOr<Experiment> ForSeed(const Experiment& experiment, std::uint64_t s
     plan.config = config;
     return protocol.needs ? protocol.needs(plan) : core::Needs{};
   };
-  auto drawn = scenarios::Resolve(scenarios::DrawSwarm(open, seed, protocol.draw_config, needs), {}, base.origin);
-  const absl::Status names = drawn.ok() ? CheckNames(*drawn, "") : drawn.status();
-  if (!names.ok()) {
+  const auto draw = [&] {
+    auto drawn = scenarios::Resolve(scenarios::DrawSwarm(open, seed, protocol.draw_config, needs), {}, base.origin);
+    if (absl::Status names = drawn.ok() ? CheckNames(*drawn, "") : absl::OkStatus(); !names.ok()) drawn = names;
+    return drawn;
+  };
+  auto drawn = draw();
+  if (!drawn.ok() && open.cluster().nodes() == 0) {
+    // The nodes and regions that the scenario names fit the size that it was checked with, not every size.
+    open.mutable_cluster()->set_nodes(base.plan.nodes);
+    drawn = draw();
+  }
+  if (!drawn.ok()) {
     return absl::InternalError("internal error: the swarm drew what does not run for seed " + std::to_string(seed) +
-                               ":\n" + std::string(names.message()));
+                               ":\n" + std::string(drawn.status().message()));
   }
   std::vector<tracing::RecordedExport> recorded;
   if (experiment.traffic) recorded = experiment.traffic->recorded;

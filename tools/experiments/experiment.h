@@ -26,7 +26,9 @@ struct Experiment {
 };
 
 // As scenarios::LoadScenario, and with other mistakes names them that Prepare would find.
-absl::StatusOr<scenarios::LoadedScenario> Load(const std::string& scenario, const std::vector<std::string>& sets);
+// `traces` is as for Prepare.
+absl::StatusOr<scenarios::LoadedScenario> Load(const std::string& scenario, const std::vector<std::string>& sets,
+                                               const std::string& traces = "");
 
 // `traces`: a file or folder instead of the scenario's source; empty: none.
 absl::StatusOr<Experiment> Prepare(scenarios::LoadedScenario scenario, const std::string& traces);
