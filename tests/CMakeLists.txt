@@ -3,6 +3,13 @@ find_package(GTest CONFIG REQUIRED)
 find_package(rapidcheck CONFIG REQUIRED)
 include(GoogleTest)
 
+# With the mutants there are some two hundred programs, and gold links them several times as fast.
+include(CheckLinkerFlag)
+check_linker_flag(CXX -fuse-ld=gold HAS_GOLD)
+if(HAS_GOLD AND NOT FAULTLINE_SANITIZE)
+  add_link_options(-fuse-ld=gold)
+endif()
+
 # Where things are, in a file that only those include who ask: all others are compiled alike in every checkout, and found
 # by ccache.
 configure_file(paths.h.in ${CMAKE_CURRENT_BINARY_DIR}/paths.h @ONLY)
@@ -18,6 +25,26 @@ set_source_files_properties(${ORACLE} PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Rele
 # A new conversation must be found by the test that plays them all.
 file(GLOB_RECURSE TESTDATA CONFIGURE_DEPENDS testdata/*.txt)
 
+# Tests of one folder are compiled together, ten at a time: they share most of their templates. A conformance test has whole
+# worlds of its own, and is as large as a compiler should get.
+function(faultline_group_tests target)
+  set_target_properties(${target} PROPERTIES UNITY_BUILD ${FAULTLINE_UNITY} UNITY_BUILD_MODE GROUP)
+  list(FILTER ARGN EXCLUDE REGEX "/conformance_[a-z_]*\\.cc$")
+  foreach(source ${ARGN})
+    cmake_path(GET source PARENT_PATH folder)
+    cmake_path(GET folder FILENAME group)
+    if(source MATCHES "storm_test\\.cc$")  # apart from the tests of values, which mutants link without any world
+      set(group storms)
+    elseif(source MATCHES "/compare_test\\.cc$")  # whose names are others than those of fuzzing
+      continue()
+    endif()
+    list(LENGTH in_${group} count)
+    list(APPEND in_${group} ${source})
+    math(EXPR batch "${count} / 10")
+    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group}_${batch})
+  endforeach()
+endfunction()
+
 file(GLOB TEST_FOLDERS CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/*)
 foreach(folder ${TEST_FOLDERS})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*_test.cc)
@@ -27,6 +54,7 @@ foreach(folder ${TEST_FOLDERS})
   add_executable(${folder}_test ${sources} $<TARGET_OBJECTS:faultline_bindings> $<TARGET_OBJECTS:faultline_invariants>
     $<TARGET_OBJECTS:faultline_tools>)
   add_dependencies(${folder}_test faultline)
+  faultline_group_tests(${folder}_test ${sources})
   target_link_libraries(${folder}_test PRIVATE faultline_harness faultline_scenarios faultline_protocols
     faultline_consistency faultline_fuzz_proto CLI11::CLI11 Threads::Threads GTest::gmock GTest::gtest_main rapidcheck rapidcheck_gtest)
   faultline_reads_zstd(${folder}_test)

@@ -26,7 +26,7 @@
 #include "tests/consistency/random_history.h"
 #include "tests/consistency/stories.h"
 
-namespace consistency {
+namespace consistency::agreement_test {
 namespace {
 
 std::uint64_t Histories() {
@@ -318,4 +318,4 @@ TEST(AgreementBurglars, EveryTwoConsistenciesAreToldApart) {
 }
 
 }  // namespace
-}  // namespace consistency
+}  // namespace consistency::agreement_test

@@ -11,7 +11,7 @@
 #include "tests/consistency/random_history.h"
 #include "tests/consistency/stories.h"
 
-namespace consistency {
+namespace consistency::brute_force_test {
 namespace {
 
 // "ccv cc mr": what a history of registers has besides linearizability, strongest first.
@@ -148,4 +148,4 @@ TEST(RandomHistory, SessionsDoNotTouchThemselves) {
 }
 
 }  // namespace
-}  // namespace consistency
+}  // namespace consistency::brute_force_test

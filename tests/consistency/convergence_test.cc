@@ -13,7 +13,7 @@
 #include "gtest/gtest.h"
 #include "tests/consistency/notation.h"
 
-namespace consistency {
+namespace consistency::convergence_test {
 namespace {
 
 constexpr std::int32_t kUntold = -1;
@@ -248,4 +248,4 @@ TEST(Fate, OnlyOfWritesThatReturned) {
 }
 
 }  // namespace
-}  // namespace consistency
+}  // namespace consistency::convergence_test

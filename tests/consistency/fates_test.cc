@@ -2,7 +2,7 @@
 #include "gtest/gtest.h"
 #include "invariants/consistency/convergence.h"
 
-namespace consistency {
+namespace consistency::fates_test {
 namespace {
 
 // A write that returns at 2, and a read of its value at 3..4, by a replica.
@@ -50,4 +50,4 @@ TEST(Fates, WithAuditsOnlyWhoeverWasAudited) {
 }
 
 }  // namespace
-}  // namespace consistency
+}  // namespace consistency::fates_test

@@ -11,7 +11,7 @@
 #include "tests/consistency/notation.h"
 #include "tests/consistency/random_history.h"
 
-namespace consistency {
+namespace consistency::frontier_test {
 namespace {
 
 using Register = Frontier<PlainRegister>;
@@ -116,4 +116,4 @@ TEST(Frontier, ACopyGoesOnAlike) {
 }
 
 }  // namespace
-}  // namespace consistency
+}  // namespace consistency::frontier_test

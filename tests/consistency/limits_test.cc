@@ -9,7 +9,7 @@
 #include "invariants/consistency/check.h"
 #include "tests/consistency/notation.h"
 
-namespace consistency {
+namespace consistency::limits_test {
 namespace {
 
 constexpr Consistency kLinearizable = Consistency::kLinearizable;
@@ -170,4 +170,4 @@ TEST(Refused, IsAnOutcomeThatIsUnknownThoughItReturned) {
 }
 
 }  // namespace
-}  // namespace consistency
+}  // namespace consistency::limits_test

@@ -22,7 +22,7 @@
 #include "tests/consistency/object.h"
 #include "tests/consistency/random_history.h"
 
-namespace consistency {
+namespace consistency::proof_test {
 namespace {
 
 std::uint64_t Histories() {
@@ -475,4 +475,4 @@ TEST(ProofOfLongHistories, WhatIsAlsoNotCausalIsSaidInTheSameWordsTwice) {
 }
 
 }  // namespace
-}  // namespace consistency
+}  // namespace consistency::proof_test

@@ -7,7 +7,7 @@
 #include "protocols/core/fingerprint.h"
 #include "tests/consistency/random_history.h"
 
-namespace consistency {
+namespace consistency::same_everywhere_test {
 namespace {
 
 void Absorb(const Judgement& judgement, core::Fingerprint& fingerprint) {
@@ -45,4 +45,4 @@ TEST(Judgements, AreTheSameEverywhere) {
 }
 
 }  // namespace
-}  // namespace consistency
+}  // namespace consistency::same_everywhere_test

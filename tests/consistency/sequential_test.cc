@@ -21,7 +21,7 @@
 #include "tests/consistency/notation.h"
 #include "tests/consistency/random_history.h"
 
-namespace consistency {
+namespace consistency::sequential_test {
 namespace {
 
 Verdict Judge(std::string_view notation) {
@@ -98,4 +98,4 @@ TEST(SequentialVersions, LeadStraightToTheOrderOfALog) {
 }
 
 }  // namespace
-}  // namespace consistency
+}  // namespace consistency::sequential_test

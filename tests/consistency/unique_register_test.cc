@@ -9,7 +9,7 @@
 #include "tests/consistency/notation.h"
 #include "tests/consistency/random_history.h"
 
-namespace consistency {
+namespace consistency::unique_register_test {
 namespace {
 
 UniqueRegister::Value Plain(ValueId value) {
@@ -96,4 +96,4 @@ TEST(UniqueRegister, KnowsThatAValueWasWrittenTwice) {
 }
 
 }  // namespace
-}  // namespace consistency
+}  // namespace consistency::unique_register_test

@@ -7,7 +7,7 @@
 #include "gtest/gtest.h"
 #include "protocols/core/failed_check.h"
 
-namespace core {
+namespace core::check_test {
 namespace {
 
 TEST(Check, WhatHoldsCostsNothing) {
@@ -48,4 +48,4 @@ TEST(Check, EachThreadHasItsOwnContext) {
 }
 
 }  // namespace
-}  // namespace core
+}  // namespace core::check_test

@@ -8,7 +8,7 @@
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
 
-namespace core {
+namespace core::chooser_test {
 namespace {
 
 // The greatest sum of squares that chance allows (Pearson's chi-square, p = 0.001),
@@ -176,4 +176,4 @@ RC_GTEST_PROP(Odometer, CountsLikeItsName, ()) {
 }
 
 }  // namespace
-}  // namespace core
+}  // namespace core::chooser_test

@@ -12,7 +12,7 @@
 #include "protocols/core/text.h"
 #include "protocols/core/types.h"
 
-namespace core {
+namespace core::fields_test {
 namespace {
 
 struct Nothing {};
@@ -107,4 +107,4 @@ TEST(Fields, NestByRecursion) {
 }
 
 }  // namespace
-}  // namespace core
+}  // namespace core::fields_test

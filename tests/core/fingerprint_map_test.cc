@@ -6,7 +6,7 @@
 
 #include "gtest/gtest.h"
 
-namespace core {
+namespace core::fingerprint_map_test {
 namespace {
 
 TEST(FingerprintMap, HoldsWhatWasPutInOnce) {
@@ -56,4 +56,4 @@ TEST(FingerprintMap, ACopyGoesItsOwnWay) {
 }
 
 }  // namespace
-}  // namespace core
+}  // namespace core::fingerprint_map_test

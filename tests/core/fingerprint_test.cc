@@ -15,7 +15,7 @@
 #include "protocols/core/types.h"
 #include "rapidcheck/gtest.h"
 
-namespace core {
+namespace core::fingerprint_test {
 namespace {
 
 struct Pair {
@@ -123,4 +123,4 @@ RC_GTEST_PROP(Fingerprint, OfAStringIsThatOfItsView, (const std::string& text)) 
 TEST(Fingerprint, CanBeTakenWhenCompiling) { static_assert(FingerprintOf(Pair{1, 2}) != FingerprintOf(Pair{1, 3})); }
 
 }  // namespace
-}  // namespace core
+}  // namespace core::fingerprint_test

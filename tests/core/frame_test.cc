@@ -7,7 +7,7 @@
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
 
-namespace core {
+namespace core::frame_test {
 namespace {
 
 using Value = std::pair<std::uint64_t, std::string>;
@@ -80,4 +80,4 @@ TEST(Frame, WhatIsCutShortIsRefused) {
 }
 
 }  // namespace
-}  // namespace core
+}  // namespace core::frame_test

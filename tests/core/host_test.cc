@@ -9,7 +9,7 @@
 #include "protocols/core/text.h"
 #include "rapidcheck/gtest.h"
 
-namespace core {
+namespace core::host_test {
 namespace {
 
 // A node that does as it is told: the tests fill in the effects of its steps.
@@ -252,4 +252,4 @@ RC_GTEST_PROP(Host, KeepsItsPromiseOnAnySchedule, ()) {
 }
 
 }  // namespace
-}  // namespace core
+}  // namespace core::host_test

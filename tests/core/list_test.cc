@@ -14,7 +14,7 @@
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
 
-namespace core {
+namespace core::list_test {
 namespace {
 
 // Counts those that are there, and knows when it is used after its end.
@@ -165,4 +165,4 @@ TEST(List, APredicateMaySeeTheListAsLongAsNothingIsErased) {
 }
 
 }  // namespace
-}  // namespace core
+}  // namespace core::list_test

@@ -10,7 +10,7 @@
 #include "gtest/gtest.h"
 #include "protocols/core/types.h"
 
-namespace core {
+namespace core::names_test {
 namespace {
 
 struct Two {
@@ -44,4 +44,4 @@ static_assert(kFieldName<Most, 11> == "last");
 TEST(Names, AreKnownAtCompileTime) { EXPECT_EQ((kFieldName<Two, 1>), "second_one"); }
 
 }  // namespace
-}  // namespace core
+}  // namespace core::names_test

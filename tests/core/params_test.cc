@@ -9,7 +9,7 @@
 #include "protocols/core/nearest.h"
 #include "rapidcheck/gtest.h"
 
-namespace core {
+namespace core::params_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -128,4 +128,4 @@ TEST(Params, ByteRatesHaveUnitsAndAreNeverZero) {
 }
 
 }  // namespace
-}  // namespace core
+}  // namespace core::params_test

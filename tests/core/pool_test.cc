@@ -27,7 +27,7 @@ std::atomic<std::uint64_t> allocations{0};
 [[gnu::noinline]] void operator delete(void* memory, std::size_t) noexcept { std::free(memory); }
 #endif
 
-namespace core {
+namespace core::pool_test {
 namespace {
 
 TEST(Pool, BlocksComeInPowersOfTwo) {
@@ -116,4 +116,4 @@ TEST(Pool, AListMayDieOnAnotherThread) {
 }
 
 }  // namespace
-}  // namespace core
+}  // namespace core::pool_test

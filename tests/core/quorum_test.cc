@@ -9,7 +9,7 @@
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
 
-namespace core {
+namespace core::quorum_test {
 namespace {
 
 TEST(Quorum, IsMoreThanHalf) {
@@ -57,4 +57,4 @@ RC_GTEST_PROP(Quorum, ReachedByMajorityIsWhatCountingSays, ()) {
 }
 
 }  // namespace
-}  // namespace core
+}  // namespace core::quorum_test

@@ -5,7 +5,7 @@
 
 #include "gtest/gtest.h"
 
-namespace core {
+namespace core::saved_text_test {
 namespace {
 
 using namespace std::string_literals;
@@ -69,4 +69,4 @@ TEST(SavedText, MayBeShort) {
 }
 
 }  // namespace
-}  // namespace core
+}  // namespace core::saved_text_test

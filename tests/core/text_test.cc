@@ -12,7 +12,7 @@
 #include "gtest/gtest.h"
 #include "protocols/core/types.h"
 
-namespace core {
+namespace core::text_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -92,4 +92,4 @@ TEST(Text, TypeNamesLeaveOutNamespacesAndArguments) {
 }
 
 }  // namespace
-}  // namespace core
+}  // namespace core::text_test

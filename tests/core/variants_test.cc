@@ -6,7 +6,7 @@
 
 #include "gtest/gtest.h"
 
-namespace core {
+namespace core::variants_test {
 namespace {
 
 struct Name {
@@ -35,4 +35,4 @@ TEST(Variants, WideningMovesWhatItMay) {
 }
 
 }  // namespace
-}  // namespace core
+}  // namespace core::variants_test

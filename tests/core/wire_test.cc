@@ -14,7 +14,7 @@
 #include "protocols/core/types.h"
 #include "rapidcheck/gtest.h"
 
-namespace core {
+namespace core::wire_test {
 namespace {
 
 using namespace std::string_literals;
@@ -196,4 +196,4 @@ TEST(Wire, NothingIsReadAfterAFailure) {
 }
 
 }  // namespace
-}  // namespace core
+}  // namespace core::wire_test

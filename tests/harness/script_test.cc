@@ -4,7 +4,6 @@
 #include <string>
 
 #include "gtest/gtest.h"
-#include "protocols/consensus/raft.h"
 
 namespace harness {
 namespace {
@@ -14,8 +13,8 @@ const std::string kPlain = "config pre_vote off\nconfig check_quorum off\n";
 
 // What playing the text comes to: the transcript, or the mistake.
 std::string Played(const std::string& text) {
-  Script<raft::Node> script;
-  const auto played = Play("story.txt", text, script);
+  const auto script = Interpreters().at("raft")();
+  const auto played = Play("story.txt", text, *script);
   return played.ok() ? *played : std::string(played.status().message());
 }
 

@@ -11,7 +11,7 @@
 #include "invariants/invariant.h"
 #include "tests/paths.h"
 
-namespace invariants {
+namespace invariants::catalogue_readme_test {
 namespace {
 
 using testing::HasSubstr;
@@ -78,4 +78,4 @@ TEST(CatalogueReadme, HasNoOtherRows) {
 }
 
 }  // namespace
-}  // namespace invariants
+}  // namespace invariants::catalogue_readme_test

@@ -14,7 +14,7 @@
 #include "gtest/gtest.h"
 #include "invariants/clock_view.h"
 
-namespace invariants {
+namespace invariants::invariants_test {
 namespace {
 
 using core::ClientId;
@@ -1656,4 +1656,4 @@ TEST(UpdatesSpread, TellsWhoIsSlowFromWhoIsStuck) {
 }
 
 }  // namespace
-}  // namespace invariants
+}  // namespace invariants::invariants_test

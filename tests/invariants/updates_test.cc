@@ -11,7 +11,7 @@
 #include "gtest/gtest.h"
 #include "tests/harness/trial.h"
 
-namespace invariants {
+namespace invariants::updates_test {
 namespace {
 
 using Names = std::set<facts::UpdateName>;
@@ -77,4 +77,4 @@ TEST(NameSet, StopsTellingWhenToldSo) {
 }
 
 }  // namespace
-}  // namespace invariants
+}  // namespace invariants::updates_test

@@ -15,6 +15,7 @@
 #include "tests/harness/interpreter.h"
 #include "tests/paths.h"
 
+namespace conversations_test {
 namespace {
 
 const std::filesystem::path kTestdata = std::filesystem::path(FAULTLINE_SOURCE_DIR) / "tests" / "testdata";
@@ -55,3 +56,4 @@ INSTANTIATE_TEST_SUITE_P(Golden, Conversation, testing::ValuesIn(Conversations()
 });
 
 }  // namespace
+}  // namespace conversations_test

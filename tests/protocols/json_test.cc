@@ -15,7 +15,7 @@
 #include "protocols/tracing/base64.h"
 #include "protocols/tracing/utf8.h"
 
-namespace tracing {
+namespace tracing::json_test {
 namespace {
 
 using ::testing::HasSubstr;
@@ -333,4 +333,4 @@ TEST(Base64, ReadsEitherAlphabetWithOrWithoutPadding) {
 }
 
 }  // namespace
-}  // namespace tracing
+}  // namespace tracing::json_test

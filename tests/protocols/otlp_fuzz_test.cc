@@ -13,7 +13,7 @@
 #include "protocols/tracing/trace_files.h"
 #include "tests/paths.h"
 
-namespace tracing {
+namespace tracing::otlp_fuzz_test {
 namespace {
 
 constexpr int kMutations = 4000;
@@ -126,4 +126,4 @@ TEST(OtlpFuzz, RandomBytesAreAnErrorOrABatch) {
 }
 
 }  // namespace
-}  // namespace tracing
+}  // namespace tracing::otlp_fuzz_test

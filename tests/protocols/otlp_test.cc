@@ -7,7 +7,7 @@
 
 #include <string>
 
-namespace tracing {
+namespace tracing::otlp_test {
 namespace {
 
 using faultline::otlp::AnyValue;
@@ -185,4 +185,4 @@ TEST(OtlpJson, LinesCountFromWhereTheTextBegins) {
 }
 
 }  // namespace
-}  // namespace tracing
+}  // namespace tracing::otlp_test

@@ -11,6 +11,7 @@
 
 extern template struct harness::Stage<raft::Node>;
 
+namespace partial_connectivity_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -112,3 +113,4 @@ TEST(PartialConnectivity, ALeaderThatOnlyOneOtherReachesStepsDown) {
 }
 
 }  // namespace
+}  // namespace partial_connectivity_test

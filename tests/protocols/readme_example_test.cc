@@ -75,6 +75,7 @@ static_assert(core::Node<Node>);
 }  // namespace highest
 // [end of the quotation]
 
+namespace readme_example_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -153,3 +154,4 @@ TEST(ReadmeExample, IsWhatTheReadmeQuotes) {
 }
 
 }  // namespace
+}  // namespace readme_example_test

@@ -9,7 +9,7 @@
 #include "protocols/machines/key_value.h"
 #include "protocols/machines/span_store.h"
 
-namespace machines {
+namespace machines::sessions_test {
 namespace {
 
 using core::ClientId;
@@ -126,4 +126,4 @@ TEST(Sessions, AMachineThatNeedsNoneExecutesWhateverComes) {
 }
 
 }  // namespace
-}  // namespace machines
+}  // namespace machines::sessions_test

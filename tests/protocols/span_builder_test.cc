@@ -11,7 +11,7 @@
 
 #include "protocols/tracing/otlp.h"
 
-namespace tracing {
+namespace tracing::span_builder_test {
 namespace {
 
 TEST(EncodeSpans, MakesWhatAnSdkWouldSend) {
@@ -62,4 +62,4 @@ RC_GTEST_PROP(EncodeSpans, WhoDecodesItReadsTheSame, (const std::string& letters
 }
 
 }  // namespace
-}  // namespace tracing
+}  // namespace tracing::span_builder_test

@@ -16,7 +16,7 @@
 #include "protocols/tracing/otlp.h"
 #include "protocols/tracing/span_builder.h"
 
-namespace tracing {
+namespace tracing::span_test {
 namespace {
 
 using faultline::otlp::ExportTraceServiceRequest;
@@ -261,4 +261,4 @@ TEST(Batch, TravelsInsideOtherValues) {
 }
 
 }  // namespace
-}  // namespace tracing
+}  // namespace tracing::span_test

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace tracing {
+namespace tracing::trace_context_test {
 namespace {
 
 const std::string kTrace = "4bf92f3577b34da6a3ce929d0e0e4736";
@@ -153,4 +153,4 @@ TEST(Tracestate, ShortensByWholeMembersLargeOnesFirst) {
 }
 
 }  // namespace
-}  // namespace tracing
+}  // namespace tracing::trace_context_test

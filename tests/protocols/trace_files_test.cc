@@ -16,7 +16,7 @@
 #include "tests/harness/temporary_folder.h"
 #include "tests/paths.h"
 
-namespace tracing {
+namespace tracing::trace_files_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -214,4 +214,4 @@ TEST_F(TraceFiles, BinaryAndJsonOfOneRequestHaveTheSameContent) {
 }
 
 }  // namespace
-}  // namespace tracing
+}  // namespace tracing::trace_files_test

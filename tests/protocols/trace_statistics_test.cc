@@ -15,7 +15,7 @@
 #include "protocols/tracing/span_builder.h"
 #include "tests/paths.h"
 
-namespace tracing {
+namespace tracing::trace_statistics_test {
 namespace {
 
 using Counts = std::map<std::string, std::uint64_t>;
@@ -174,4 +174,4 @@ TEST(TraceStatistics, ALongChainNeedsNoStack) {
 }
 
 }  // namespace
-}  // namespace tracing
+}  // namespace tracing::trace_statistics_test

@@ -10,6 +10,7 @@
 #include "scenarios/load.h"
 #include "tools/experiments/experiment.h"
 
+namespace applications_test {
 namespace {
 
 // Three collectors, one recording and three services, on a network that loses nothing.
@@ -211,3 +212,4 @@ TEST(Exporters, ThatNeedLongerThanTheTimeToSettleShowNothing) {
 }
 
 }  // namespace
+}  // namespace applications_test

@@ -8,7 +8,7 @@
 #include "scenarios/seed_file.h"
 #include "tests/harness/temporary_folder.h"
 
-namespace scenarios {
+namespace scenarios::kind_test {
 namespace {
 
 using testing::HasSubstr;
@@ -86,4 +86,4 @@ TEST_F(Misplaced, AScenarioWithMistakesIsStillAScenario) {
 }
 
 }  // namespace
-}  // namespace scenarios
+}  // namespace scenarios::kind_test

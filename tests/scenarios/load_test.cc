@@ -12,7 +12,7 @@
 #include "tests/harness/saved.h"
 #include "tests/harness/temporary_folder.h"
 
-namespace scenarios {
+namespace scenarios::load_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -346,4 +346,4 @@ TEST(Latency, WhatItCannotBeIsRefused) {
 }
 
 }  // namespace
-}  // namespace scenarios
+}  // namespace scenarios::load_test

@@ -8,7 +8,7 @@
 #include "scenarios/seed_file.h"
 #include "tests/scenarios/big_storm.h"
 
-namespace scenarios {
+namespace scenarios::reduce_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -246,4 +246,4 @@ TEST(Reduce, SoonerAndRounder) {
 }
 
 }  // namespace
-}  // namespace scenarios
+}  // namespace scenarios::reduce_test

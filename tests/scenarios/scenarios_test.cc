@@ -19,6 +19,7 @@
 #include "tools/experiments/casting.h"
 #include "tools/experiments/experiment.h"
 
+namespace scenarios_test {
 namespace {
 
 using Sets = std::vector<std::string>;
@@ -177,3 +178,4 @@ TEST(RecordedTraces, WhatIsInTheFolderOfTheEnvironmentIsStored) {
 }
 
 }  // namespace
+}  // namespace scenarios_test

@@ -12,7 +12,7 @@
 #include "tests/harness/saved.h"
 #include "tests/harness/temporary_folder.h"
 
-namespace scenarios {
+namespace scenarios::seed_file_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -184,4 +184,4 @@ TEST_F(SeedFiles, FetchesNothingFromOutside) {
 }
 
 }  // namespace
-}  // namespace scenarios
+}  // namespace scenarios::seed_file_test

@@ -9,7 +9,7 @@
 #include "scenarios/seed_file.h"
 #include "tests/scenarios/big_storm.h"
 
-namespace scenarios {
+namespace scenarios::sketch_test {
 namespace {
 
 TEST(Sketch, IsSmallAndASeedFile) {
@@ -96,4 +96,4 @@ TEST(Sketch, IsWhatItsNumberSays) {
 }
 
 }  // namespace
-}  // namespace scenarios
+}  // namespace scenarios::sketch_test

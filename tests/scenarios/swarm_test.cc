@@ -13,7 +13,7 @@
 #include "sim/fault.h"
 #include "tools/experiments/experiment.h"
 
-namespace scenarios {
+namespace scenarios::swarm_test {
 namespace {
 
 using testing::HasSubstr;
@@ -221,4 +221,4 @@ TEST(Swarm, SettleMayBeGivenInTimeouts) {
 }
 
 }  // namespace
-}  // namespace scenarios
+}  // namespace scenarios::swarm_test

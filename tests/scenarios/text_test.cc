@@ -16,7 +16,7 @@
 #include "scenarios/seed_file.h"
 #include "tests/harness/mutator.h"
 
-namespace scenarios {
+namespace scenarios::text_test {
 namespace {
 
 using google::protobuf::TextFormat;
@@ -233,4 +233,4 @@ TEST(Together, ProblemsAreInTheOrderOfTheFileAndEachFieldIsToldOfOnce) {
 }
 
 }  // namespace
-}  // namespace scenarios
+}  // namespace scenarios::text_test

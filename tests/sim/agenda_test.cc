@@ -10,7 +10,7 @@
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
 
-namespace sim {
+namespace sim::agenda_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -76,4 +76,4 @@ TEST(Agenda, WhatComesLastWaitsForAllThatIsDueThen) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::agenda_test

@@ -15,7 +15,7 @@
 
 extern template struct harness::Stage<raft::Node>;
 
-namespace sim {
+namespace sim::anchor_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -163,4 +163,4 @@ TEST(Anchored, IsReplayedAtItsMomentWhenTimesChange) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::anchor_test

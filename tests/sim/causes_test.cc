@@ -12,7 +12,7 @@
 
 RUN_OF_PROGRAM(raft::Node);
 
-namespace sim {
+namespace sim::causes_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -112,4 +112,4 @@ TEST(FreshChoices, LeaveThePastAndChangeTheFuture) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::causes_test

@@ -9,7 +9,7 @@
 #include "rapidcheck/gtest.h"
 #include "tests/sim/fault_bench.h"
 
-namespace sim {
+namespace sim::clock_faults_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -639,4 +639,4 @@ TEST(ClockBoundViolated, MissesByATimeThatIsUniformAndOnEitherSide) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::clock_faults_test

@@ -8,7 +8,7 @@
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
 
-namespace sim {
+namespace sim::clock_test {
 namespace {
 
 using core::Duration;
@@ -248,4 +248,4 @@ RC_GTEST_PROP(Clock, WhatWindowsMadeItGainIsTakenBackExactly, ()) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::clock_test

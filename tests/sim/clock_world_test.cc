@@ -10,7 +10,7 @@
 #include "gtest/gtest.h"
 #include "sim/world.h"
 
-namespace sim {
+namespace sim::clock_world_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -188,4 +188,4 @@ TEST(WallBounds, AreRightUntilTheyAreViolated) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::clock_world_test

@@ -19,7 +19,7 @@
 RUN_OF_PROGRAM(raft::Node);
 extern template struct harness::Stage<raft::Node>;
 
-namespace sim {
+namespace sim::disk_faults_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -733,4 +733,4 @@ TEST(Quorum, AForkOfAWorldWithBadDisksGoesOnAlike) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::disk_faults_test

@@ -12,7 +12,7 @@
 #include "rapidcheck/gtest.h"
 #include "sim/physics.h"
 
-namespace sim {
+namespace sim::disk_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -481,4 +481,4 @@ TEST(Budget, StrikesEveryNodeAlike) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::disk_test

@@ -9,7 +9,7 @@
 #include "protocols/core/fingerprint.h"
 #include "rapidcheck/gtest.h"
 
-namespace sim {
+namespace sim::distribution_test {
 namespace {
 
 using std::chrono::milliseconds;
@@ -205,4 +205,4 @@ TEST(Ratio, NeverAndAlwaysMakeNoDraw) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::distribution_test

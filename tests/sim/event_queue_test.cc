@@ -10,7 +10,7 @@
 #include "sim/queues/radix.h"
 #include "sim/queues/wheel.h"
 
-namespace sim {
+namespace sim::event_queue_test {
 namespace {
 
 using Order = std::pair<std::int64_t, std::uint64_t>;
@@ -249,4 +249,4 @@ TEST(EventQueue, ChangesBothWaysAndDoesNotFlutter) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::event_queue_test

@@ -15,7 +15,7 @@
 #include "rapidcheck/gtest.h"
 #include "tests/sim/fault_bench.h"
 
-namespace sim {
+namespace sim::faults_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -1117,4 +1117,4 @@ TEST(Wipe, EmptiesDisksAndCountsEachOnce) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::faults_test

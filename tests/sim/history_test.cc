@@ -17,7 +17,7 @@
 RUN_OF_PROGRAM(raft::Node);
 extern template struct harness::Stage<raft::Node>;
 
-namespace sim {
+namespace sim::history_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -344,4 +344,4 @@ TEST(History, OnlyClientsThatSayWhatTheyAskHaveOne) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::history_test

@@ -10,7 +10,7 @@
 #include "invariants/invariant.h"
 #include "sim/run.h"
 
-namespace sim {
+namespace sim::liveness_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -165,4 +165,4 @@ TEST(Detectors, WhileAFaultLastsNobodyIsBlamed) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::liveness_test

@@ -12,7 +12,7 @@
 
 RUN_OF_PROGRAM(raft::Node);
 
-namespace sim {
+namespace sim::meter_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -197,4 +197,4 @@ TEST(Measuring, CountsWhatNodesSendOneAnother) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::meter_test

@@ -8,7 +8,7 @@
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
 
-namespace sim {
+namespace sim::network_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -458,4 +458,4 @@ TEST(Network, WhatIsHeldArrivesWhenItsTimeHasCome) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::network_test

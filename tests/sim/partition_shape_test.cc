@@ -11,7 +11,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/core/quorum.h"
 
-namespace sim {
+namespace sim::partition_shape_test {
 namespace {
 
 constexpr std::uint32_t kSmallest = 2, kLargest = 9;
@@ -191,4 +191,4 @@ TEST(PartitionShape, OneNodeIsASideOfItsOwn) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::partition_shape_test

@@ -23,7 +23,7 @@
 
 RUN_OF_PROGRAM(raft::Node);
 
-namespace sim {
+namespace sim::processes_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -667,4 +667,4 @@ TEST(Processes, ASnapshotInTheMiddleGoesOnLikeTheOriginal) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::processes_test

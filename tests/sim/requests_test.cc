@@ -11,7 +11,7 @@
 
 RUN_OF_PROGRAM(raft::Node);
 
-namespace sim {
+namespace sim::requests_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -107,4 +107,4 @@ TEST(Requests, WhoHasNoneIsNotWaitedFor) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::requests_test

@@ -11,6 +11,7 @@
 #include "protocols/core/env.h"
 #include "protocols/core/facts.h"
 
+namespace run_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -151,3 +152,4 @@ TEST(Run, KeepsToItsBudgetAlsoAfterAViolation) {
 }
 
 }  // namespace
+}  // namespace run_test

@@ -10,7 +10,7 @@
 
 #include "gtest/gtest.h"
 
-namespace sim {
+namespace sim::schedule_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -96,4 +96,4 @@ TEST(Schedule, PacketsArriveOnTheGridAndNeverEarly) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::schedule_test

@@ -9,7 +9,7 @@
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
 
-namespace sim {
+namespace sim::slab_test {
 namespace {
 
 RC_GTEST_PROP(Slab, FindsWhatWasPut, ()) {
@@ -76,4 +76,4 @@ TEST(Slab, AValueMayComeFromTheSlab) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::slab_test

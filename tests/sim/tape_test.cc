@@ -10,7 +10,7 @@
 
 extern template struct harness::Stage<raft::Node>;
 
-namespace sim {
+namespace sim::tape_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -58,4 +58,4 @@ TEST_P(Tape, NeedsNoWindowThatWasStillToCome) {
 INSTANTIATE_TEST_SUITE_P(InEveryOrder, Tape, testing::Values(TieOrder::kFifo, TieOrder::kRandom, TieOrder::kPct));
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::tape_test

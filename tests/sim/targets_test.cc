@@ -12,7 +12,7 @@
 #include "gtest/gtest.h"
 #include "protocols/core/quorum.h"
 
-namespace sim {
+namespace sim::targets_test {
 namespace {
 
 constexpr std::uint32_t kMembers = 5;
@@ -248,4 +248,4 @@ TEST(Targets, AllThatAreListedExist) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::targets_test

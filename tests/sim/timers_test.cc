@@ -6,7 +6,7 @@
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
 
-namespace sim {
+namespace sim::timers_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -108,4 +108,4 @@ TEST(Timers, ACrashForgetsThemAll) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::timers_test

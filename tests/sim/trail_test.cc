@@ -15,7 +15,7 @@
 RUN_OF_PROGRAM(raft::Node);
 extern template struct harness::Stage<raft::Node>;
 
-namespace sim {
+namespace sim::trail_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -144,4 +144,4 @@ TEST(Trail, LongListsShowTheirEnd) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::trail_test

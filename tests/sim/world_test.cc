@@ -18,7 +18,7 @@
 RUN_OF_PROGRAM(raft::Node);
 extern template struct harness::Stage<raft::Node>;
 
-namespace sim {
+namespace sim::world_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -531,4 +531,4 @@ TEST(Settle, WhatIsDownOutsideTheCoreStaysDown) {
 }
 
 }  // namespace
-}  // namespace sim
+}  // namespace sim::world_test

@@ -8,7 +8,7 @@
 #include "gtest/gtest.h"
 #include "protocols/consensus/raft.h"
 
-namespace tools::internal {
+namespace tools::internal::bind_test {
 namespace {
 
 enum class Colour : std::uint8_t { kRed, kDarkGreen, kBlue };
@@ -59,4 +59,4 @@ TEST(Parameters, EveryKindOfReadIsDrawn) {
 }
 
 }  // namespace
-}  // namespace tools::internal
+}  // namespace tools::internal::bind_test

@@ -8,7 +8,7 @@
 #include "tools/experiments/parameter_coverage.h"
 #include "tools/views/parameter_text.h"
 
-namespace tools {
+namespace tools::casting_test {
 namespace {
 
 using testing::ElementsAre;
@@ -76,4 +76,4 @@ TEST(Parameters, NamesWhatWasNeverDrawnAloneOrTogether) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::casting_test

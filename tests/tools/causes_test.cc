@@ -11,7 +11,7 @@
 #include "tests/harness/temporary_folder.h"
 #include "tools/exit_code.h"
 
-namespace tools {
+namespace tools::causes_test {
 namespace {
 
 using harness::Faultline;
@@ -147,4 +147,4 @@ TEST_F(Causes, VerboseLeavesNothingOut) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::causes_test

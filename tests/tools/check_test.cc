@@ -17,7 +17,7 @@
 #include "tools/views/judgement_json.h"
 #include "tools/views/judgement_text.h"
 
-namespace tools {
+namespace tools::check_test {
 namespace {
 
 using consistency::Consistency;
@@ -576,4 +576,4 @@ TEST(ClientsView, IsTheSmallestCounterexampleOfAnInvariantOfHistories) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::check_test

@@ -21,6 +21,7 @@ namespace tools {
 
 void AddToCatalog(Protocol protocol);
 
+namespace compare_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -508,4 +509,5 @@ TEST(Exhibits, AreTheSmallestOfTheFirstSeedAndPrintedOnce) {
 }
 
 }  // namespace
+}  // namespace compare_test
 }  // namespace tools

@@ -6,7 +6,7 @@
 
 #include "gtest/gtest.h"
 
-namespace tools {
+namespace tools::difference_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -96,4 +96,4 @@ TEST(Difference, ForeignLinesAreNoReasonToFail) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::difference_test

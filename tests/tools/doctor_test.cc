@@ -15,7 +15,7 @@
 #include "tools/commands/surroundings.h"
 #include "tools/exit_code.h"
 
-namespace tools {
+namespace tools::doctor_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -114,4 +114,4 @@ TEST_F(Doctor, AgreementOnNothingIsNoAgreement) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::doctor_test

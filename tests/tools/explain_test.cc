@@ -14,7 +14,7 @@
 #include "tools/experiments/shrinker.h"
 #include "tools/views/explain_text.h"
 
-namespace tools {
+namespace tools::explain_test {
 namespace {
 
 using harness::Faultline;
@@ -113,4 +113,4 @@ TEST(Explain, AsACommand) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::explain_test

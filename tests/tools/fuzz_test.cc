@@ -21,7 +21,7 @@
 #include "tools/exit_code.h"
 #include "tools/views/fuzz_report.h"
 
-namespace tools {
+namespace tools::fuzz_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -395,4 +395,4 @@ TEST(FuzzResultsTest, CountWhatWasMetOnce) {
 TEST(FuzzReport, AnnotationsAreEscaped) { EXPECT_EQ(Escaped("a\n50 %\r"), "a%0A50 %25%0D"); }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::fuzz_test

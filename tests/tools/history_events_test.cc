@@ -8,7 +8,7 @@
 #include "gtest/gtest.h"
 #include "tools/history_file.h"
 
-namespace tools {
+namespace tools::history_events_test {
 namespace {
 
 using consistency::History;
@@ -298,4 +298,4 @@ TEST(HistoryEvents, AreAsBoundedAsOurs) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::history_events_test

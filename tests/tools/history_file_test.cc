@@ -14,7 +14,7 @@
 #include "scenarios/file.h"
 #include "tests/harness/temporary_folder.h"
 
-namespace tools {
+namespace tools::history_file_test {
 namespace {
 
 using consistency::Audit;
@@ -395,4 +395,4 @@ TEST(HistoryFile, WritesWhatItIsDocumentedToRead) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::history_file_test

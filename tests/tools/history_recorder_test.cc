@@ -10,7 +10,7 @@
 #include "tools/experiments/experiment.h"
 #include "tools/history_file.h"
 
-namespace tools {
+namespace tools::history_recorder_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -170,4 +170,4 @@ TEST(HistoryRecorder, CollectorsHaveNoHistory) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::history_recorder_test

@@ -4,7 +4,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
-namespace tools {
+namespace tools::junit_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -50,4 +50,4 @@ TEST(JUnit, NothingInItBreaksTheXml) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::junit_test

@@ -17,7 +17,7 @@
 #include "tools/commands.h"
 #include "tools/exit_code.h"
 
-namespace tools {
+namespace tools::lease_test {
 namespace {
 
 using invariants::Ruling;
@@ -234,4 +234,4 @@ TEST_F(LeaseMargin, TextSaysWhereItBreaksAndHowToSeeIt) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::lease_test

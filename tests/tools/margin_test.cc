@@ -19,7 +19,7 @@
 #include "tools/exit_code.h"
 #include "tools/views/margin_report.h"
 
-namespace tools {
+namespace tools::margin_test {
 namespace {
 
 using testing::ElementsAre;
@@ -377,4 +377,4 @@ TEST_F(MarginCommandTest, WhatIsNoQuantityGivesThree) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::margin_test

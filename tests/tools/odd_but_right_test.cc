@@ -9,6 +9,7 @@
 #include "tests/harness/temporary_folder.h"
 #include "tools/history_file.h"
 
+namespace odd_but_right_test {
 namespace {
 
 using testing::HasSubstr;
@@ -46,3 +47,4 @@ TEST(OddButRight, AWriteThatItsClientGaveUpOnIsReadLater) {
 }
 
 }  // namespace
+}  // namespace odd_but_right_test

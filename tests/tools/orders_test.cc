@@ -15,7 +15,7 @@
 #include "tools/experiments/casting.h"
 #include "tools/experiments/experiment.h"
 
-namespace tools {
+namespace tools::orders_test {
 namespace {
 
 using testing::AllOf;
@@ -289,4 +289,4 @@ TEST(Targets, AreGivenOneByOne) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::orders_test

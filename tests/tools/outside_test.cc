@@ -71,7 +71,7 @@ static_assert(core::Node<Node>);
 
 }  // namespace outside
 
-namespace tools {
+namespace tools::outside_test {
 namespace {
 
 using testing::HasSubstr;
@@ -137,4 +137,4 @@ TEST(Outside, SoIsAnAddress) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::outside_test

@@ -8,7 +8,7 @@
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 
-namespace tools {
+namespace tools::pages_test {
 namespace {
 
 using harness::Result;
@@ -72,4 +72,4 @@ TEST_F(Pages, ZshIsToldTheSame) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::pages_test

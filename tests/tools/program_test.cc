@@ -14,7 +14,7 @@
 #include "tests/paths.h"
 #include "tools/options.h"
 
-namespace tools {
+namespace tools::program_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -380,4 +380,4 @@ TEST_F(Program, MutatedTracesNeverCrashOrHang) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::program_test

@@ -18,6 +18,7 @@
 #include "tests/paths.h"
 #include "tools/exit_code.h"
 
+namespace readme_test {
 namespace {
 
 std::string Trimmed(std::string_view line) {
@@ -97,3 +98,4 @@ TEST(Readme, ShowsWhatTheProgramPrints) {
 }
 
 }  // namespace
+}  // namespace readme_test

@@ -11,7 +11,7 @@
 #include "tests/tools/found.h"
 #include "tools/exit_code.h"
 
-namespace tools {
+namespace tools::replay_test {
 namespace {
 
 using harness::Faultline;
@@ -103,4 +103,4 @@ TEST(Replay, SaysFixedIfNoSeedIsViolated) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::replay_test

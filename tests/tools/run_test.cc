@@ -15,7 +15,7 @@
 #include "tools/views/report_json.h"
 #include "tools/views/report_text.h"
 
-namespace tools {
+namespace tools::run_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -417,4 +417,4 @@ TEST(ExitCodes, TheWorstWins) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::run_test

@@ -15,7 +15,7 @@
 #include "tools/exit_code.h"
 #include "tools/experiments/experiment.h"
 
-namespace tools {
+namespace tools::shrink_test {
 namespace {
 
 using scenarios::SeedFile;
@@ -244,4 +244,4 @@ TEST(Shrink, WeighsWhatIsLeft) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::shrink_test

@@ -3,7 +3,7 @@
 
 #include "gtest/gtest.h"
 
-namespace tools {
+namespace tools::span_tally_test {
 namespace {
 
 constexpr core::NodeId kApplication{3};
@@ -37,4 +37,4 @@ TEST(SpanTally, ACollectorThatWasRemovedOwesNothing) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::span_tally_test

@@ -11,7 +11,7 @@
 #include "protocols/core/chooser.h"
 #include "tools/catalog.h"
 
-namespace tools {
+namespace tools::timeouts_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -67,4 +67,4 @@ TEST(ShortTimeouts, AreNeverDrawn) {
 }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::timeouts_test

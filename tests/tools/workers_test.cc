@@ -9,7 +9,7 @@
 
 #include "gtest/gtest.h"
 
-namespace tools {
+namespace tools::workers_test {
 namespace {
 
 TEST(Workers, DoEachPieceOnceAndAllBeforeTheyReturn) {
@@ -37,4 +37,4 @@ TEST(Workers, WorkAtTheSameTime) {
 TEST(Workers, MayHaveNothingToDo) { const Workers workers(4); }
 
 }  // namespace
-}  // namespace tools
+}  // namespace tools::workers_test

@@ -56,8 +56,12 @@ foreach(patch ${MUTANTS})
 endforeach()
 
 # The tests alone must not be what kills. As protocols_test has them: compiled once.
+if(FAULTLINE_UNITY)
+  list(TRANSFORM TESTS REPLACE ".*/([^/]+)/[^/]+$" "/unity_\\1_")
+else()
+  list(TRANSFORM TESTS REPLACE ".*/tests/(.*)" "\\1.o")
+endif()
 list(REMOVE_DUPLICATES TESTS)
-list(TRANSFORM TESTS REPLACE ".*/tests/(.*)" "\\1.o")
 list(JOIN TESTS "|" TESTS)
 faultline_killer_of_values(nothing ${CMAKE_SOURCE_DIR} survives $<FILTER:$<TARGET_OBJECTS:protocols_test>,INCLUDE,${TESTS}>)
 

@@ -13,7 +13,7 @@
 #include "protocols/core/text.h"
 #include "tests/harness/trial.h"
 
-namespace clocks {
+namespace clocks::causal_graph_test {
 namespace {
 
 using core::NodeId;
@@ -248,4 +248,4 @@ RC_GTEST_PROP(CausalGraph, TellsWhoLiesAboutTheOrder, ()) {
 }
 
 }  // namespace
-}  // namespace clocks
+}  // namespace clocks::causal_graph_test

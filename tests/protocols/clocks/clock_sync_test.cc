@@ -13,7 +13,7 @@
 
 #include "tests/harness/trial.h"
 
-namespace clocks {
+namespace clocks::clock_sync_test {
 namespace {
 
 using core::Duration;
@@ -308,4 +308,4 @@ RC_GTEST_PROP(SlewedClock, NeverGoesBackAndGetsThere, ()) {
 }
 
 }  // namespace
-}  // namespace clocks
+}  // namespace clocks::clock_sync_test

@@ -10,7 +10,7 @@
 
 #include "tests/harness/trial.h"
 
-namespace clocks {
+namespace clocks::hybrid_logical_clock_test {
 namespace {
 
 using core::Duration;
@@ -280,4 +280,4 @@ TEST(HybridClock, TheCountStaysWithinThePapersBound) {
 }
 
 }  // namespace
-}  // namespace clocks
+}  // namespace clocks::hybrid_logical_clock_test

@@ -20,6 +20,7 @@
 RUN_OF_PROGRAM(ntp::Node);
 extern template struct harness::Stage<ntp::Node>;
 
+namespace ntp_storm_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -210,3 +211,4 @@ TEST(NtpCluster, AMinorityOfLiarsMakesNoClaimWrong) {
 }
 
 }  // namespace
+}  // namespace ntp_storm_test

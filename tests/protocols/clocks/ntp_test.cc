@@ -14,7 +14,7 @@
 
 #include "protocols/core/chooser.h"
 
-namespace ntp {
+namespace ntp::ntp_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -269,4 +269,4 @@ TEST(NtpConfig, AClockThatMayStandStillIsTakenForOneThatIsHalfAsFast) {
 }
 
 }  // namespace
-}  // namespace ntp
+}  // namespace ntp::ntp_test

@@ -10,7 +10,7 @@
 #include "protocols/core/text.h"
 #include "tests/harness/merge_laws.h"
 
-namespace clocks {
+namespace clocks::vector_clock_test {
 namespace {
 
 using core::NodeId;
@@ -87,4 +87,4 @@ RC_GTEST_PROP(VectorClock, TellsExactlyWhatHappenedBefore, ()) {
 }
 
 }  // namespace
-}  // namespace clocks
+}  // namespace clocks::vector_clock_test

@@ -9,7 +9,7 @@
 #include "protocols/core/text.h"
 #include "tests/harness/merge_laws.h"
 
-namespace clocks {
+namespace clocks::version_vector_test {
 namespace {
 
 constexpr core::NodeId kOne{0}, kTwo{1}, kThree{2};
@@ -92,4 +92,4 @@ RC_GTEST_PROP(CausalContext, JoinIsAJoin, ()) {
 }
 
 }  // namespace
-}  // namespace clocks
+}  // namespace clocks::version_vector_test

@@ -14,7 +14,7 @@
 #include "protocols/tracing/otlp.h"
 #include "protocols/tracing/span_builder.h"
 
-namespace collector {
+namespace collector::exporter_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -186,4 +186,4 @@ TEST(Exporter, TheFirstSpansOfABatchAreABatch) {
 }
 
 }  // namespace
-}  // namespace collector
+}  // namespace collector::exporter_test

@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 
+namespace excerpt_test {
 namespace {
 
 using clocks::CausalContext;
@@ -99,3 +100,4 @@ TEST(Excerpt, OfAllNeedsNobodyElse) {
 }
 
 }  // namespace
+}  // namespace excerpt_test

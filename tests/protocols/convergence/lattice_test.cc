@@ -12,7 +12,7 @@
 #include "tests/harness/merge_laws.h"
 #include "tests/harness/stamps.h"
 
-namespace convergence {
+namespace convergence::lattice_test {
 namespace {
 
 using harness::AnyBelow;
@@ -189,4 +189,4 @@ RC_GTEST_PROP(Lattice, RecordsSurviveTheWire, ()) {
 }
 
 }  // namespace
-}  // namespace convergence
+}  // namespace convergence::lattice_test

@@ -14,7 +14,7 @@
 #include "tests/harness/merge_laws.h"
 #include "tests/harness/stamps.h"
 
-namespace convergence {
+namespace convergence::multi_value_test {
 namespace {
 
 using harness::At;
@@ -235,4 +235,4 @@ RC_GTEST_PROP(SiblingUpdates, WhoIsToldAllThatHeLacksHasTheSame, ()) {
 }
 
 }  // namespace
-}  // namespace convergence
+}  // namespace convergence::multi_value_test

@@ -11,7 +11,7 @@
 #include "tests/harness/merge_laws.h"
 #include "tests/harness/stamps.h"
 
-namespace convergence {
+namespace convergence::resolvers_test {
 namespace {
 
 using harness::AnyBelow;
@@ -251,4 +251,4 @@ TEST(ResolverLaws, TheLastWriterIsForLookingAt) {
 }
 
 }  // namespace
-}  // namespace convergence
+}  // namespace convergence::resolvers_test

@@ -12,7 +12,7 @@
 #include "protocols/core/wire.h"
 #include "tests/harness/merge_laws.h"
 
-namespace convergence {
+namespace convergence::siblings_test {
 namespace {
 
 using Key = std::uint32_t;
@@ -384,4 +384,4 @@ RC_GTEST_PROP(Siblings, JoinIsAJoin, ()) {
 }
 
 }  // namespace
-}  // namespace convergence
+}  // namespace convergence::siblings_test

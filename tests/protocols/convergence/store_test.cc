@@ -12,7 +12,7 @@
 #include "protocols/machines/key_value.h"
 #include "tests/harness/merge_laws.h"
 
-namespace convergence {
+namespace convergence::store_test {
 namespace {
 
 using machines::KeyValue;
@@ -156,4 +156,4 @@ RC_GTEST_PROP(Store, WhoKnowsTheSameHasTheSame, ()) {
 }
 
 }  // namespace
-}  // namespace convergence
+}  // namespace convergence::store_test

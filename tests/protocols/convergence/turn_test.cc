@@ -7,6 +7,7 @@
 #include <set>
 #include <vector>
 
+namespace turn_test {
 namespace {
 
 TEST(Turn, EveryOrderIsOneToOne) {
@@ -34,3 +35,4 @@ TEST(Turn, OrdersAreAlike) {
 }
 
 }  // namespace
+}  // namespace turn_test

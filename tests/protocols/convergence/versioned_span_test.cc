@@ -14,7 +14,7 @@
 #include "tests/harness/merge_laws.h"
 #include "tests/harness/stamps.h"
 
-namespace convergence {
+namespace convergence::versioned_span_test {
 namespace {
 
 using harness::AnyBelow;
@@ -233,4 +233,4 @@ RC_GTEST_PROP(VersionedSpan, SurvivesTheWire, ()) {
 }
 
 }  // namespace
-}  // namespace convergence
+}  // namespace convergence::versioned_span_test

@@ -26,6 +26,7 @@ extern template struct harness::Stage<causal_broadcast::NodeOf<convergence::Mult
 extern template struct harness::Stage<async_replication::Node>;
 extern template struct harness::Stage<virtual_synchrony::Node>;
 
+namespace storm_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -229,3 +230,4 @@ TEST(AsyncReplication, AlsoWhereAWriteMustBeOnThreeDisks) {
 }
 
 }  // namespace
+}  // namespace storm_test

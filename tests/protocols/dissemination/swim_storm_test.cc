@@ -20,6 +20,7 @@
 RUN_OF_PROGRAM(swim::Node);
 extern template struct harness::Stage<swim::Node>;
 
+namespace swim_storm_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -281,3 +282,4 @@ TEST(SwimCluster, WhoHearsLittleDoesNotBuryTheHealthy) {
 }
 
 }  // namespace
+}  // namespace swim_storm_test

@@ -18,7 +18,7 @@
 #include "protocols/core/text.h"
 #include "tests/harness/merge_laws.h"
 
-namespace swim {
+namespace swim::swim_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -677,4 +677,4 @@ TEST(Swim, MemoryIsBoundedByTheNumberOfMembers) {
 }
 
 }  // namespace
-}  // namespace swim
+}  // namespace swim::swim_test

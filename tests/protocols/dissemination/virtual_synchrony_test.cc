@@ -19,7 +19,7 @@
 #include "protocols/core/chooser.h"
 #include "protocols/core/text.h"
 
-namespace virtual_synchrony {
+namespace virtual_synchrony::virtual_synchrony_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -569,4 +569,4 @@ TEST(VirtualSynchrony, AClientIsToldWhenEnoughMembersHaveItsWrite) {
 }
 
 }  // namespace
-}  // namespace virtual_synchrony
+}  // namespace virtual_synchrony::virtual_synchrony_test

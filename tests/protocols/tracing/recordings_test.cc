@@ -11,7 +11,7 @@
 #include "protocols/tracing/trace_files.h"
 #include "tests/paths.h"
 
-namespace tracing {
+namespace tracing::recordings_test {
 namespace {
 
 using ::testing::ElementsAre;
@@ -113,4 +113,4 @@ TEST(Recordings, OfTheJavaScriptSdksConsole) {
 }
 
 }  // namespace
-}  // namespace tracing
+}  // namespace tracing::recordings_test

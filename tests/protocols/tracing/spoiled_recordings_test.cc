@@ -14,7 +14,7 @@
 #include "tests/harness/mutator.h"
 #include "tests/paths.h"
 
-namespace tracing {
+namespace tracing::spoiled_recordings_test {
 namespace {
 
 constexpr std::string_view kWords[] = {"{",
@@ -61,4 +61,4 @@ TEST(SpoiledRecordings, AreAnErrorOrTraces) {
 }
 
 }  // namespace
-}  // namespace tracing
+}  // namespace tracing::spoiled_recordings_test

@@ -12,7 +12,7 @@
 #include "google/protobuf/io/zero_copy_stream_impl_lite.h"
 #include "protocols/tracing/zstd.h"
 
-namespace tracing {
+namespace tracing::trace_content_test {
 namespace {
 
 using ::testing::ElementsAre;
@@ -166,4 +166,4 @@ TEST(TraceContent, MessagesMayBeCompressedOneByOne) {
 }
 
 }  // namespace
-}  // namespace tracing
+}  // namespace tracing::trace_content_test

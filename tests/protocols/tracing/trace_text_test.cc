@@ -11,7 +11,7 @@
 #include "absl/strings/str_replace.h"
 #include "protocols/tracing/inspected.h"
 
-namespace tracing {
+namespace tracing::trace_text_test {
 namespace {
 
 using ::testing::ElementsAre;
@@ -155,4 +155,4 @@ TEST(Inspected, BecomesJsonOnTheSameLines) {
 }
 
 }  // namespace
-}  // namespace tracing
+}  // namespace tracing::trace_text_test
