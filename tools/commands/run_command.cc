@@ -67,6 +67,7 @@ class RunSession {
   void ShowProgress();
   void Conclude();
   void ShowViolation();
+  std::string WholeOutage() const;
   void PrintNextStep();
   void WriteFiles();
   void WriteJUnit();
@@ -183,7 +184,17 @@ void RunSession::ShowViolation() {
   std::vector<std::string> tail;
   if (again) tail = again->recording;
   if (tail.size() > kTailLines) tail.erase(tail.begin(), tail.end() - kTailLines);
-  Print(ViolationText(plan_, *kept_, tail, style_) + ClientsView(kept_->violation->monitor, recorded.history));
+  Print(ViolationText(plan_, *kept_, tail, style_) + ClientsView(kept_->violation->monitor, recorded.history) +
+        WholeOutage());
+}
+
+// A run ends as soon as an outage is too long. An operator wants to know how long it gets.
+std::string RunSession::WholeOutage() const {
+  if (!Violates(*kept_, "majority-serves")) return "";
+  const auto whole = tools::Run(experiment_, {.seed = kept_->seed, .stop = &StopRequested(), .keep_going = true});
+  if (!whole.ok() || !whole->service || !whole->cut_short.empty()) return "";
+  return "outage        played to its end, nobody is served for " + Seconds(whole->service->longest) + " from " +
+         Seconds(whole->service->longest_from) + "\n";
 }
 
 // The kept run once more, with more kept of it.
