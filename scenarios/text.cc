@@ -120,7 +120,9 @@ void TextReader::ReadFields(Message& message, const std::string& prefix, const T
     const Token name = tokens_.Take();
     if (name.Is(',') || name.Is(';')) continue;
     if (opened != nullptr && name.Is(opened->Is('{') ? '}' : '>')) return;
-    if (name.kind == Token::Kind::kWord) {
+    if (name.kind == Token::Kind::kWord && static_cast<unsigned char>(name.text.front()) < ' ') {
+      Lose(name, "", "a control character, such as NUL or a terminal's colour code; remove it");
+    } else if (name.kind == Token::Kind::kWord) {
       ReadField(message, prefix, name);
     } else if (name.Is('}') && opened == nullptr) {
       Mistake(name, "", "this \"}\" closes no block");

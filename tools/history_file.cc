@@ -132,7 +132,11 @@ absl::Status HistoryReader::Take(const Record& record) {
                                       std::to_string(most) + what + "; judge a part of them");
   };
   const std::size_t before = history.operations.size() + history.audits.size();
-  if (absl::Status read = events_ ? events_->Read(record) : lines_.Read(record); !read.ok()) return read;
+  if (absl::Status read = events_ ? events_->Read(record) : lines_.Read(record); !read.ok()) {
+    if (events_ || before > 0 || record.text.starts_with('{')) return read;
+    return absl::InvalidArgumentError(std::string(read.message()) +
+                                      "; a history begins with JSON, EDN or a line like \"0 :invoke :read nil\"");
+  }
   const std::size_t after = history.operations.size() + history.audits.size();
   if (after > before && before == limits_.operations) return problem(limits_.operations, " operations");
   if (history.values.size() > limits_.values) return problem(limits_.values, " different values");

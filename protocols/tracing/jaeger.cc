@@ -159,6 +159,8 @@ void ReadProcess(TraceReader& in, Resource& process) {
       KeyValue& name = *process.add_attributes();
       name.set_key("service.name");
       name.mutable_value()->set_string_value(in.ReadString());
+      // First, whatever the order of the keys: the order of attributes is part of a span's fingerprint.
+      for (int i = process.attributes_size() - 1; i > 0; --i) process.mutable_attributes()->SwapElements(i, i - 1);
     } else if (*field == "tags") {
       in.ReadEach([&] { ReadTag(in, *process.add_attributes()); });
     } else {

@@ -89,7 +89,8 @@ absl::Status AddFile(Recording& recording, const std::string& name, ZeroCopyInpu
         return AddMessage(recording, name + ": message " + std::to_string(number), message);
       });
     case TraceContent::Kind::kOther:
-      return NotTraces(name);
+      return absl::NotFoundError(std::string(NotTraces(name).message()) +
+                                 "; it is not read as text, since it has NUL or other control characters");
   }
   if (!content->bytes.empty()) return AddText(recording, name, content->bytes);
   // A request without spans has no bytes at all. Here only the name can tell, and an index counts it.

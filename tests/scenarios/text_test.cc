@@ -118,6 +118,11 @@ TEST(Text, ANulByteDoesNotEndAText) {
             "x.txtpb:1:10: summary: want \"\\0\" for a NUL byte, got \"a?b\"");
 }
 
+TEST(Text, AColourCodeIsCalledAControlCharacter) {
+  EXPECT_EQ(MistakesIn("\x1B[32msummary: \"a\""),
+            "x.txtpb:1:1: a control character, such as NUL or a terminal's colour code; remove it");
+}
+
 TEST(Text, BytesComeBackWhole) {
   SeedFile file;
   std::string all;

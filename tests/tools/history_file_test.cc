@@ -167,6 +167,7 @@ TEST(HistoryFile, RefusesOneLineByFieldAndSaysWhatItWanted) {
   const std::vector<std::pair<std::string, std::string>> cases = {
       // Not JSON, or not this JSON.
       {"# comment", "h.jsonl:1:1: want an object, got \"#\""},
+      {"0,:invoke,:read,nil", "h.jsonl:1:1: want an object, got \"0\"; a history begins with JSON, EDN or a line like"},
       {"[1]", "h.jsonl:1:2: want an object, got \"1\""},
       {"1", "h.jsonl:1:1: want an object, got \"1\""},
       {R"({"process":0,"f":"read","value":1,"start":1,"end")", "; the file ends in the middle of this line"},

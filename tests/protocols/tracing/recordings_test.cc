@@ -93,6 +93,21 @@ TEST(Recordings, OfJaeger) {
   EXPECT_EQ(ship.links(0).trace_id(), std::string(8, '\0') + "\x7B\x1E\x48\x26\xA4\xC8\xE2\xF6");
 }
 
+TEST(Recordings, OfJaegerDoNotDependOnTheOrderOfKeys) {
+  const auto bytes = [](const std::string& process) {
+    const std::string spans = R"({"traceID":"1","spans":[{"spanID":"2","processID":"p"}],"processes":{"p":{)";
+    return std::string(ParseTraces("t", spans + process + "}}}").value().front().batch.bytes());
+  };
+  const std::string name = R"("serviceName":"pay")";
+  const std::string tags = R"("tags":[{"key":"host","type":"string","value":"a"}])";
+  EXPECT_EQ(bytes(name + "," + tags), bytes(tags + "," + name));
+}
+
+TEST(Recordings, WithANulByteAreSaidToBeNoText) {
+  const auto log = ParseTraces("app.log", std::string("started\0\n", 9));
+  EXPECT_THAT(std::string(log.status().message()), testing::HasSubstr("control characters"));
+}
+
 // A span is an export. Among them are lines that the program printed itself.
 TEST(Recordings, OfTheConsolesOfSdks) {
   for (const std::string language : {"cpp", "dotnet", "php", "python"}) {
