@@ -173,7 +173,8 @@ std::vector<std::uint32_t> Engine::LinkedMajority(std::vector<std::uint32_t> who
       cuts += !physics_.network.Linked(node, client);
     return cuts;
   };
-  while (whole.size() >= physics_.quorum) {
+  const bool needs_all = plan_->may_block && plan_->serve_within == core::Duration{};
+  while (whole.size() >= (needs_all ? physics_.members : physics_.quorum)) {
     std::uint32_t most = 0;
     std::size_t worst = 0;
     for (std::size_t i = 0; i < whole.size(); ++i) {

@@ -230,6 +230,8 @@ struct Plan {
   bool pooled = false;                     // a monitor may judge nothing in this run if it does in another
   std::vector<KnownGap> known_gaps;
   std::optional<Ratio> max_dropped;  // of all spans; more is a violation. None: any number
+  // The protocol may need every node: without `serve_within`, it owes service only while all of them are undisturbed.
+  bool may_block = false;
 };
 
 }  // namespace sim

@@ -139,6 +139,18 @@ inline core::Duration TimeToSettle(const sim::Plan& plan, core::Duration patienc
   return patience + (silent + 1) * ask_again;
 }
 
+// A protocol that elects leaders or takes updates at any replica is made to survive a minority. Others, such as
+// two-phase commit, may block by design.
+template <class Node>
+constexpr bool MajorityServes() {
+  if constexpr (requires { Node::kMajorityServes; }) {
+    return Node::kMajorityServes;
+  } else {
+    return core::AlternativeOf<facts::LeaderElected, typename Node::Fact> ||
+           core::AlternativeOf<facts::UpdateAcknowledged, typename Node::Fact>;
+  }
+}
+
 // The protocol under client load: its key-value store, if it replicates one.
 template <class Node>
 absl::StatusOr<sim::Report> RunClients(const Job& job) {
@@ -147,6 +159,7 @@ absl::StatusOr<sim::Report> RunClients(const Job& job) {
   const std::vector<invariants::FactTag> silent = invariants::NotPromised(facts::PromiseOf(*config));
   const auto plan = CopyPlan(*job.plan);
   plan->electorate = ElectorateOf(*config);
+  plan->may_block = !MajorityServes<Node>();
   plan->patience = PatienceOf<typename Node::Config>(*plan);
   plan->settle_needed = TimeToSettle(*plan, plan->patience, plan->workload.timeout + plan->workload.think.max);
   const sim::Shape shape{plan->nodes, plan->nodes};
@@ -189,6 +202,7 @@ absl::StatusOr<sim::Report> RunCollectors(const Job& job) {
   auto substrate = MakeConfig<decltype(typename Node::Config{}.substrate)>(*plan);
   if (!substrate.ok()) return substrate.status();
   plan->electorate = ElectorateOf(*substrate);
+  plan->may_block = !MajorityServes<decltype(Node::substrate)>();
   plan->patience = PatienceOf<decltype(typename Node::Config{}.substrate)>(*plan);
   plan->ask_again = collector::AskAgain(job.traffic->exporter);
   plan->settle_needed = job.traffic->exporter.schedule_delay + TimeToSettle(*plan, plan->patience, plan->ask_again);

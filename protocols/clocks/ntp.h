@@ -98,6 +98,7 @@ struct Node {
                             facts::TimeClaimed, facts::ClockUnsynchronised, facts::ClockRead>;
   using Request = ntp::Request;
   using Reply = ntp::Reply;
+  static constexpr bool kMajorityServes = true;  // each node answers by itself
   enum class Timer : std::uint8_t { kPoll };
   using Config = ntp::Config;
   using Env = core::Env<Node>;

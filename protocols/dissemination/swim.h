@@ -57,6 +57,7 @@ struct Node {
                             facts::MemberDeclaredDead, facts::MemberSeen>;
   using Request = swim::Request;
   using Reply = swim::Reply;
+  static constexpr bool kMajorityServes = true;  // each node answers by itself
   struct Timer {
     Alarm alarm{};
     NodeId member{};  // kNack: for whom we probe; kSuspicion: who is suspected

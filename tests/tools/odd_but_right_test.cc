@@ -46,5 +46,12 @@ TEST(OddButRight, AWriteThatItsClientGaveUpOnIsReadLater) {
   EXPECT_GT(read_later, 0);
 }
 
+// Garcia-Molina & Salem, "Sagas", §1: others may see a step that is compensated later.
+TEST(OddButRight, AStepOfASagaIsSeenBeforeItIsCompensated) {
+  const harness::Result check = harness::Faultline("check --consistency all " FAULTLINE_SOURCE_DIR
+                                                   "/tests/testdata/histories/compensated_saga.jsonl");
+  EXPECT_EQ(check.code, 0) << check.out;
+}
+
 }  // namespace
 }  // namespace odd_but_right_test
