@@ -24,6 +24,7 @@ TEST(Parameters, AnEnumerationIsOneOfItsWords) {
 
 // As before there were words: a protocol of somebody else may have such a default.
 TEST(Parameters, AValueWithoutANameIsItsNumber) {
+  // NOLINTNEXTLINE(readability-identifier-naming): enumerators without a k have no name in texts
   enum class Level : std::uint8_t { low = 1, high = 2 };
   EXPECT_EQ(Format(Level::high), "2");
   EXPECT_EQ(Format(static_cast<Colour>(9)), "9");
