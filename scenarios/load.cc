@@ -122,7 +122,7 @@ void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
     Problem("workload", "a scenario has clients (workload) or collectors (traces), not both");
   if (from.has_traces()) {
     ReadTraces(from.traces(), to.traces.emplace());
-    if (to.traces->source.empty() && to.traces->generated.services == 0 && !from.has_swarm()) {
+    if (to.traces->source.empty() && to.traces->generated.services == 0 && !from.has_swarm() && !origin_.own_input) {
       Problem("traces",
               "want a source (" + absl::StrJoin(EmbeddedSources(), ", ") + ", or a path) or generated services");
     }

@@ -66,9 +66,11 @@ TEST(Verdicts, ASwarmHasTheNodesThatItsFaultsName) {
 }
 
 TEST(Verdicts, TracesOnTheCommandLineReplaceASourceThatIsMissing) {
-  const std::string run = "run leader_crash --set traces.source=gone.json";
-  EXPECT_EQ(harness::Faultline(run).code, 3);
-  EXPECT_EQ(harness::Faultline(run + " --traces " FAULTLINE_SOURCE_DIR "/scenarios/data/sdk-shop-json").code, 0);
+  for (const std::string source : {"gone.json", ""}) {
+    const std::string run = "run leader_crash --set traces.generated= --set traces.source=" + source;
+    EXPECT_EQ(harness::Faultline(run).code, 3);
+    EXPECT_EQ(harness::Faultline(run + " --traces " FAULTLINE_SOURCE_DIR "/scenarios/data/sdk-shop-json").code, 0);
+  }
 }
 
 // The bound that follows from the timeouts is wide; who operates the cluster may want less.
