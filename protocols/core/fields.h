@@ -26,7 +26,9 @@ namespace internal {
 // constructor count as a one-field initialiser.
 struct AnyValue {
   template <class T>
-  operator T() const;
+  operator T() const {
+    __builtin_unreachable();  // never called; defined for the same reason as MakeTuple below
+  }
 };
 
 template <class T, std::size_t... I>
@@ -107,9 +109,12 @@ constexpr void ForEachField(T& value, F&& f) {
 }
 
 namespace internal {
+// Never called; clang wants a body all the same where a field has a type without linkage.
 struct MakeTuple {
   template <class... Fields>
-  std::type_identity<std::tuple<std::remove_cv_t<Fields>...>> operator()(Fields&...) const;
+  std::type_identity<std::tuple<std::remove_cv_t<Fields>...>> operator()(Fields&...) const {
+    return {};
+  }
 };
 }  // namespace internal
 
