@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <new>
+#include <type_traits>
 #include <utility>
 
 namespace core {
@@ -69,6 +70,12 @@ struct PoolAllocator {
   T* allocate(std::size_t n) { return static_cast<T*>(internal::TakeBlock(n * sizeof(T))); }
   void deallocate(T* p, std::size_t n) { internal::GiveBlock(p, n * sizeof(T)); }
 #endif
+
+  // Not inline: deques and maps destroy their elements in many places.
+  template <class U>
+  requires(!std::is_trivially_destructible_v<U>) [[gnu::noinline]] static void destroy(U* value) noexcept {
+    value->~U();
+  }
 
   bool operator==(const PoolAllocator&) const { return true; }
 };

@@ -1,14 +1,14 @@
-// List: std::vector for a simulation, and quicker to compile.
+// List: the std::vector of a simulation, in blocks of the pool.
 //
-// A node's lists are of some hundred types, and std::vector grows in code of its own for each type of argument that is
-// appended: with it, a protocol takes a quarter longer to compile. Here a list of any type has one function that makes
-// room. Elements move without exceptions, those that are bytes all at once, into blocks of the pool.
+// A node's lists are of some hundred types, and the library's vector grows in code of its own for each type of argument
+// that is appended: with it, a protocol takes a quarter longer to compile. So std::vector is specialised for our
+// allocator, which C++20 [namespace.std] allows. One function makes room for all types. Moving an element must not
+// throw.
 #pragma once
 
 #include <algorithm>
-#include <compare>
-#include <concepts>
 #include <cstddef>
+#include <cstdint>
 #include <cstring>
 #include <initializer_list>
 #include <iterator>
@@ -24,12 +24,53 @@
 
 namespace core {
 
-// All of std::vector's members but the constructors that take an allocator.
 template <class T>
-class List {
+using List = std::vector<T, PoolAllocator<T>>;
+
+// Like std::erase_if, whose unrolled search inlines the predicate eight times.
+template <class Container, class Predicate>
+std::size_t EraseIf(Container& values, Predicate predicate) {
+  if constexpr (std::is_pointer_v<typename Container::iterator>) {
+    auto* kept = values.begin();
+    for (auto& value : values) {
+      if (predicate(value)) continue;
+      if (kept != &value) *kept = std::move(value);
+      ++kept;
+    }
+    const auto erased = static_cast<std::size_t>(values.end() - kept);
+    values.erase(kept, values.end());
+    return erased;
+  } else {
+    return erase_if(values, predicate);
+  }
+}
+
+namespace internal {
+
+// What a list needs to know of its elements to grow.
+struct ElementType {
+  std::size_t size;
+  std::size_t least;  // so many fit the smallest block
+  std::size_t most;
+  void (*move)(void* from, std::size_t count, void* to) noexcept;  // null: they are copied as bytes
+};
+struct Storage {
+  void* first;
+  std::size_t room;
+};
+// Moves `size` elements to a block for at least `count`, and frees the old one.
+Storage GrowStorage(Storage old, std::size_t size, std::size_t count, const ElementType& type);
+void FreeStorage(void* first, std::size_t bytes) noexcept;
+
+}  // namespace internal
+}  // namespace core
+
+// A list of bool stays the library's, which packs bits.
+template <class T>
+requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> {
  public:
   using value_type = T;
-  using allocator_type = PoolAllocator<T>;
+  using allocator_type = core::PoolAllocator<T>;
   using size_type = std::size_t;
   using difference_type = std::ptrdiff_t;
   using reference = T&;
@@ -41,34 +82,47 @@ class List {
   using reverse_iterator = std::reverse_iterator<T*>;
   using const_reverse_iterator = std::reverse_iterator<const T*>;
 
-  List() = default;
-  explicit List(std::size_t count) : List() { resize(count); }
-  List(std::size_t count, const T& value) : List() { resize(count, value); }
-  List(std::initializer_list<T> values) : List(values.begin(), values.end()) {}
+  vector() = default;
+  explicit vector(const allocator_type&) noexcept {}
+  explicit vector(std::size_t count, const allocator_type& = {}) : vector() { resize(count); }
+  vector(std::size_t count, const T& value, const allocator_type& = {}) : vector() { resize(count, value); }
+  vector(std::initializer_list<T> values, const allocator_type& = {}) : vector(values.begin(), values.end()) {}
   template <std::input_iterator It>
-  List(It first, It last) : List() {
-    for (; first != last; ++first) emplace_back(*first);
+  vector(It first, It last, const allocator_type& = {}) : vector() {
+    if constexpr (requires { last - first; }) reserve(static_cast<std::size_t>(last - first));
+    if constexpr (std::is_pointer_v<It> && std::is_trivially_copyable_v<T>) {
+      size_ = static_cast<std::size_t>(last - first);
+      for (T* to = first_; first != last; ++first, ++to) ::new (static_cast<void*>(to)) T(*first);
+    } else {
+      for (; first != last; ++first) Append(*first);
+    }
   }
-  // What a List was in 0.1: functions written for either take both.
-  template <std::same_as<std::vector<T, PoolAllocator<T>>> Vector>
-  List(const Vector& other) : List(other.begin(), other.end()) {}
-  operator std::vector<T, PoolAllocator<T>>() const { return {begin(), end()}; }
-  List(const List& other) : List() { Copy(other); }
-  List(List&& other) noexcept { swap(other); }
-  List& operator=(const List& other) {
+  vector(const vector& other) : vector() { Copy(other); }
+  vector(const vector& other, const allocator_type&) : vector(other) {}
+  vector(vector&& other) noexcept : first_(other.first_), size_(other.size_), room_(other.room_) {
+    other.first_ = nullptr;
+    other.size_ = other.room_ = 0;
+  }
+  vector(vector&& other, const allocator_type&) noexcept : vector(std::move(other)) {}
+  vector& operator=(const vector& other) {
     if (this == &other) return *this;
     clear();
     Copy(other);
     return *this;
   }
-  List& operator=(List&& other) noexcept {
-    List taken(std::move(other));
+  vector& operator=(vector&& other) noexcept {
+    vector taken(std::move(other));
     swap(taken);
     return *this;
   }
-  List& operator=(std::initializer_list<T> values) { return *this = List(values); }
-  ~List() {
-    if (first_ != nullptr) Release(first_, size_, room_);
+  vector& operator=(std::initializer_list<T> values) { return *this = vector(values); }
+  ~vector() {
+    if (first_ == nullptr) return;
+    if constexpr (std::is_trivially_destructible_v<T>) {
+      core::internal::FreeStorage(first_, room_ * sizeof(T));
+    } else {
+      Release(first_, size_, room_);
+    }
   }
 
   allocator_type get_allocator() const noexcept { return {}; }
@@ -104,12 +158,22 @@ class List {
   // What it is made of may belong to this list.
   template <class... Parts>
   T& emplace_back(Parts&&... parts) {
-    if (size_ == room_) [[unlikely]]
-      return AppendGrown(T(std::forward<Parts>(parts)...));
-    return Append(std::forward<Parts>(parts)...);
+    return Append(T(std::forward<Parts>(parts)...));
   }
-  void push_back(const T& value) { emplace_back(value); }
-  void push_back(T&& value) { emplace_back(std::move(value)); }
+  void push_back(const T& value) {
+    const T* from = __builtin_addressof(value);
+    if (size_ == room_) [[unlikely]]
+      from = Grow(size_ + 1, const_cast<T*>(from));
+    ::new (static_cast<void*>(first_ + size_)) T(*from);
+    ++size_;
+  }
+  void push_back(T&& value) {
+    T* from = __builtin_addressof(value);
+    if (size_ == room_) [[unlikely]]
+      from = Grow(size_ + 1, from);
+    ::new (static_cast<void*>(first_ + size_)) T(std::move(*from));
+    ++size_;
+  }
   // What it is made of lies elsewhere: cheaper, to compile too.
   template <class... Parts>
   T& Append(Parts&&... parts) {
@@ -123,14 +187,13 @@ class List {
 
   template <class... Parts>
   iterator emplace(const_iterator before, Parts&&... parts) {
-    List added;
-    added.emplace_back(std::forward<Parts>(parts)...);
-    return Insert(before, added);
+    T value = T(std::forward<Parts>(parts)...);
+    return ::new (static_cast<void*>(OpenGap(before, 1))) T(std::move(value));
   }
   iterator insert(const_iterator before, const T& value) { return emplace(before, value); }
   iterator insert(const_iterator before, T&& value) { return emplace(before, std::move(value)); }
   iterator insert(const_iterator before, std::size_t count, const T& value) {
-    List added(count, value);
+    vector added(count, value);
     return Insert(before, added);
   }
   iterator insert(const_iterator before, std::initializer_list<T> values) {
@@ -138,7 +201,15 @@ class List {
   }
   template <std::input_iterator It>
   iterator insert(const_iterator before, It first, It last) {
-    List added(first, last);
+    if constexpr (std::is_pointer_v<It> && std::is_trivially_copyable_v<T>) {
+      const auto count = static_cast<std::size_t>(last - first);
+      if (T* const gap = end(); before == gap && count <= room_ - size_) {
+        size_ += count;
+        for (T* to = gap; first != last; ++first, ++to) ::new (static_cast<void*>(to)) T(*first);
+        return gap;
+      }
+    }
+    vector added(first, last);
     return Insert(before, added);
   }
 
@@ -160,32 +231,33 @@ class List {
   void reserve(std::size_t count) {
     if (count > room_) Grow(count);
   }
-  void shrink_to_fit() { List(*this).swap(*this); }
+  void shrink_to_fit() { vector(*this).swap(*this); }
   void resize(std::size_t count) {
     reserve(count);
-    while (size_ < count) Append();
-    Shorten(count);
+    if constexpr (std::is_trivially_copyable_v<T>) {  // a loop that becomes memset
+      for (T *at = first_ + size_, *last = first_ + count; at < last; ++at) ::new (static_cast<void*>(at)) T();
+      size_ = count;
+    } else {
+      while (size_ < count) Append();
+      Shorten(count);
+    }
   }
   void resize(std::size_t count, const T& value) {
     while (size_ < count) emplace_back(value);
     Shorten(count);
   }
-  void assign(std::size_t count, const T& value) { *this = List(count, value); }
-  void assign(std::initializer_list<T> values) { *this = List(values); }
+  void assign(std::size_t count, const T& value) { *this = vector(count, value); }
+  void assign(std::initializer_list<T> values) { *this = vector(values); }
   template <std::input_iterator It>
   void assign(It first, It last) {
-    *this = List(first, last);
+    *this = vector(first, last);
   }
-  void swap(List& other) noexcept {
-    std::swap(first_, other.first_);
+  void swap(vector& other) noexcept {
+    T* const first = first_;
+    first_ = other.first_;
+    other.first_ = first;
     std::swap(size_, other.size_);
     std::swap(room_, other.room_);
-  }
-  friend void swap(List& a, List& b) noexcept { a.swap(b); }
-
-  friend bool operator==(const List& a, const List& b) { return std::equal(a.begin(), a.end(), b.begin(), b.end()); }
-  friend auto operator<=>(const List& a, const List& b) {
-    return std::lexicographical_compare_three_way(a.begin(), a.end(), b.begin(), b.end());
   }
 
  private:
@@ -197,18 +269,21 @@ class List {
   // Not inline, like Grow: every struct and every variant that holds a list would have this code again.
   [[gnu::noinline]] static void Release(T* first, std::size_t size, std::size_t room) noexcept {
     Destroy(first, size);
-    allocator_type().deallocate(first, room);
+    core::internal::FreeStorage(first, room * sizeof(T));
   }
   static void Destroy(T* first, std::size_t count) noexcept {
     if constexpr (!std::is_trivially_destructible_v<T>) {
-      for (; count > 0; --count, ++first) first->~T();
+      if (count > 0) DestroyEach(first, count);
     }
   }
+  [[gnu::noinline]] static void DestroyEach(T* first, std::size_t count) noexcept {
+    for (; count > 0; --count, ++first) first->~T();
+  }
 
-  void Copy(const List& other) {
+  void Copy(const vector& other) {
     if (other.size_ > 0) CopyElements(other);
   }
-  [[gnu::noinline]] void CopyElements(const List& other) {
+  [[gnu::noinline]] void CopyElements(const vector& other) {
     reserve(other.size_);
     if constexpr (std::is_trivially_copyable_v<T>) {
       std::memcpy(static_cast<void*>(first_), other.first_, other.size_ * sizeof(T));
@@ -224,28 +299,37 @@ class List {
     while (size_ > count) pop_back();
   }
 
-  // Makes room for at least `count`.
-  [[gnu::noinline]] void Grow(std::size_t count) {
-    if (count > max_size()) throw std::length_error("core::List");
-    constexpr std::size_t kLeast = internal::kSmallestBlock / sizeof(T);
-    const std::size_t room = std::max(std::max(count, kLeast), 2 * room_);
-    T* to = allocator_type().allocate(room);
-    Move(first_, size_, to);
-    if (first_ != nullptr) allocator_type().deallocate(first_, room_);
-    first_ = to;
-    room_ = room;
+  // Makes room for at least `count`. Returns where `value` is afterwards, which may be an element.
+  [[gnu::noinline]] T* Grow(std::size_t count, T* value = nullptr) {
+    const std::uintptr_t offset = reinterpret_cast<std::uintptr_t>(value) - reinterpret_cast<std::uintptr_t>(first_);
+    static constexpr core::internal::ElementType kType{sizeof(T), core::internal::kSmallestBlock / sizeof(T),
+                                                       max_size(), Mover()};
+    const core::internal::Storage grown = core::internal::GrowStorage({first_, room_}, size_, count, kType);
+    first_ = static_cast<T*>(grown.first);
+    room_ = grown.room;
+    return offset < size_ * sizeof(T) ? first_ + offset / sizeof(T) : value;
   }
-  [[gnu::noinline]] T& AppendGrown(T&& value) { return Append(std::move(value)); }
+  static constexpr decltype(core::internal::ElementType::move) Mover() {
+    if constexpr (std::is_trivially_copyable_v<T>) {
+      return nullptr;
+    } else {
+      return &MoveEach;
+    }
+  }
 
-  // Takes all that `added` has.
-  [[gnu::noinline]] iterator Insert(const_iterator before, List& added) {
+  // Counts `count` elements more, which the caller makes where this returns.
+  T* OpenGap(const_iterator before, std::size_t count) {
     const auto place = static_cast<std::size_t>(before - first_);
-    if (added.empty()) return first_ + place;
-    reserve(size_ + added.size_);
+    reserve(size_ + count);
     T* gap = first_ + place;
-    Move(gap, size_ - place, gap + added.size_);
-    Move(added.first_, added.size_, gap);
-    size_ += std::exchange(added.size_, 0);
+    if (count > 0) Move(gap, size_ - place, gap + count);
+    size_ += count;
+    return gap;
+  }
+  // Takes all that `added` has.
+  [[gnu::noinline]] iterator Insert(const_iterator before, vector& added) {
+    T* gap = OpenGap(before, added.size_);
+    Move(added.first_, std::exchange(added.size_, 0), gap);
     return gap;
   }
 
@@ -257,7 +341,9 @@ class List {
       MoveEach(from, count, to);
     }
   }
-  [[gnu::noinline]] static void MoveEach(T* from, std::size_t count, T* to) noexcept {
+  [[gnu::noinline]] static void MoveEach(void* source, std::size_t count, void* target) noexcept {
+    T* const from = static_cast<T*>(source);
+    T* const to = static_cast<T*>(target);
     const bool forward = to < from;
     for (std::size_t i = 0; i < count; ++i) {
       const std::size_t place = forward ? i : count - 1 - i;
@@ -270,22 +356,3 @@ class List {
   std::size_t size_ = 0;
   std::size_t room_ = 0;
 };
-template <class It>
-List(It, It) -> List<typename std::iterator_traits<It>::value_type>;
-
-}  // namespace core
-
-// Found by who calls them as they are called for a std::vector.
-namespace std {
-template <class T, class Predicate>
-size_t erase_if(core::List<T>& list, Predicate predicate) {  // NOLINT(cert-dcl58-cpp)
-  const auto kept = remove_if(list.begin(), list.end(), predicate);
-  const auto erased = static_cast<size_t>(list.end() - kept);
-  list.erase(kept, list.end());
-  return erased;
-}
-template <class T, class Value>
-size_t erase(core::List<T>& list, const Value& value) {  // NOLINT(cert-dcl58-cpp)
-  return erase_if(list, [&value](const T& one) { return one == value; });
-}
-}  // namespace std

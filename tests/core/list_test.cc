@@ -147,16 +147,38 @@ TEST(List, KnowsItsEnd) {
 }
 
 // Programs of before List was a class ask for what it was.
-TEST(List, ConvertsFromAndToTheVectorThatItWas) {
-  using Vector = std::vector<int, PoolAllocator<int>>;
-  const auto sum = [](const Vector& numbers) { return std::accumulate(numbers.begin(), numbers.end(), 0); };
-  const List<int> list{1, 2, 3};
-  EXPECT_EQ(sum(list), 6);
-  const auto last = [](const List<int>& numbers) { return numbers.back(); };
-  EXPECT_EQ(last(Vector{4, 5}), 5);
+template <class T, class Allocator>
+void RepeatLast(std::vector<T, Allocator>& values) {
+  values.push_back(values.back());
 }
 
-// As a join with itself does.
+TEST(List, IsAVectorToFunctionsAndTemplates) {
+  static_assert(std::is_same_v<List<int>, std::vector<int, PoolAllocator<int>>>);
+  List<int> list({4, 5}, PoolAllocator<int>());
+  RepeatLast(list);
+  EXPECT_EQ(list, (List<int>{4, 5, 5}));
+  List<bool> bits{true, false};
+  bits.flip();
+  EXPECT_EQ(bits, (List<bool>{false, true}));
+}
+
+TEST(List, AppendsItsOwnElementWhileItGrows) {
+  const std::string text(40, 'x');
+  List<std::string> copied{text}, moved{text};
+  for (int i = 0; i < 20; ++i) {
+    copied.push_back(copied.back());
+    moved.push_back(std::move(moved.back()));
+  }
+  EXPECT_EQ(copied, List<std::string>(21, text));
+  EXPECT_EQ(moved.back(), text);
+}
+
+TEST(List, EraseIfKeepsTheOthersInOrder) {
+  List<std::string> list{"a", "", "b", "", "", "c"};
+  EXPECT_EQ(EraseIf(list, [](const std::string& one) { return one.empty(); }), 3u);
+  EXPECT_EQ(list, (List<std::string>{"a", "b", "c"}));
+}
+
 TEST(List, APredicateMaySeeTheListAsLongAsNothingIsErased) {
   List<std::string> list{"a", "b"};
   EXPECT_EQ(std::erase_if(list, [&](const std::string& one) { return std::ranges::find(list, one) == list.end(); }),
