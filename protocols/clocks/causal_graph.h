@@ -108,6 +108,7 @@ struct CausalGraph {
     if (!at) return std::nullopt;
     const core::List<std::uint32_t> past = Past(*at);
     VectorClock clock;
+    clock.counts.reserve(chains.size());
     for (const auto& [process, chain] : chain_of) clock.Raise(process, past[chain]);
     return clock;
   }
@@ -230,6 +231,7 @@ struct CausalGraph {
 
   // Who lacked nothing else is known, too, and so on.
   void Wake(const Dot& known) {
+    if (waiters.empty()) return;
     core::List<Dot> news{known};
     while (!news.empty()) {
       const auto at = waiters.find(news.back());
@@ -283,9 +285,10 @@ struct CausalGraph {
   // Whether there is a way back from the second event to the first. It leads through events that are known for less
   // long than that, along chains between two landmarks of which one does not know of it and the other does.
   bool Precedes(Position first, Position second) const {
+    if (const std::optional<bool> told = Told(events[first], events[second])) return *told;
     core::List<std::uint32_t> entered(chains.size());
-    core::List<Position> ahead{second};
-    while (!ahead.empty()) {
+    core::List<Position> ahead = WalkFrom(second);
+    while (!ahead.empty() && ahead.front() >= first) {
       const Event at = TakeLatest(ahead);
       if (entered[at.chain] >= at.number) continue;
       entered[at.chain] = at.number;
@@ -305,7 +308,7 @@ struct CausalGraph {
   // The clock of an event, by a walk back to landmarks.
   core::List<std::uint32_t> Past(Position event) const {
     core::List<std::uint32_t> past(chains.size());
-    core::List<Position> ahead{event};
+    core::List<Position> ahead = WalkFrom(event);
     while (!ahead.empty()) {
       const Event at = TakeLatest(ahead);
       const std::uint32_t walked = past[at.chain], stop = LandmarkUpTo(at);
@@ -322,6 +325,13 @@ struct CausalGraph {
     return past;
   }
 
+  // What is ahead at the start of a walk, with room for most walks.
+  core::List<Position> WalkFrom(Position event) const {
+    core::List<Position> ahead;
+    ahead.reserve(64);
+    ahead.push_back(event);
+    return ahead;
+  }
   // Of what is ahead, a heap, what is known for the least time. So no chain is entered again above where it was entered
   // first, and each is walked once.
   Event TakeLatest(core::List<Position>& ahead) const {

@@ -56,6 +56,11 @@ bool WheelQueue::HoldsFew(std::uint32_t list) const {
 }
 
 void WheelQueue::TakeAll(std::uint32_t list) {
+  if (const Block& block = blocks_[list]; block.next == kNone) {  // as a rule: sorted while they are copied
+    for (std::uint32_t i = counts_[list]; i > 0; --i) Insert(block.events[i - 1]);
+    FreeBlock(list);
+    return;
+  }
   for (; list != kNone; list = FreeBlock(list)) {
     const Block& block = blocks_[list];
     due_.insert(due_.end(), block.events.begin(), block.events.begin() + counts_[list]);
