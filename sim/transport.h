@@ -14,6 +14,7 @@
 #include "protocols/core/chooser.h"
 #include "protocols/core/frame.h"
 #include "protocols/core/types.h"
+#include "protocols/core/variants.h"
 #include "sim/network.h"
 #include "sim/physics.h"
 #include "sim/slab.h"
@@ -26,7 +27,12 @@ class Transport {
   struct Packet {
     template <class M>
     Packet(std::uint32_t sender, std::uint32_t number_on_link, M&& content)
-        : from(sender), number(number_on_link), message(std::forward<M>(content)) {}
+        : from(sender), number(number_on_link), message(core::ValueOf(std::forward<M>(content))) {}
+    Packet(Packet&& other) noexcept : Packet(other.from, other.number, std::move(other.message)) {}
+    Packet(const Packet& other) : Packet(other.from, other.number, other.message) {}
+    Packet& operator=(Packet&&) noexcept = default;
+    Packet& operator=(const Packet&) = default;
+
     std::uint32_t from;
     std::uint32_t number;  // see Fate; to itself: its boot
     typename N::Message message;
@@ -66,7 +72,7 @@ class Transport {
     const Fate fate = physics.network.Send(from, to, physics.now, chooser, physics.effects, size);
     if (fate.copies == 0) return;
     if ((fate.flips[0] | fate.flips[1]) != 0) return SendDamaged(from, to, fate, content, physics, chooser, carry);
-    if (fate.copies == 2) carry(fate.delay[1], fate.number, Content(content));
+    if (fate.copies == 2) carry(fate.delay[1], fate.number, core::ValueOf(content));
     carry(fate.delay[0], fate.number, std::move(content));
   }
 

@@ -141,8 +141,10 @@ struct NodeOf {
 
   core::Fingerprint DurableFingerprint() const { return substrate.DurableFingerprint(); }
 
-  static Message Lift(typename Substrate::Message message) { return core::Widen<Message>(std::move(message)); }
-  static Record Lift(typename Substrate::Record record) { return record; }
+  static Message Lift(typename Substrate::Message&& message) { return core::Widen<Message>(std::move(message)); }
+  static Message Lift(const typename Substrate::Message& message) { return core::Widen<Message>(message); }
+  static Record&& Lift(Record&& record) { return std::move(record); }
+  static Record Lift(const Record& record) { return record; }
   static Fact Lift(typename Substrate::Fact fact) { return core::Widen<Fact>(std::move(fact)); }
   static Timer Lift(typename Substrate::Timer timer) { return timer; }
 

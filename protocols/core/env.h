@@ -18,6 +18,7 @@
 #include "protocols/core/fields.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
+#include "protocols/core/variants.h"
 
 namespace core {
 
@@ -28,6 +29,12 @@ struct Effects {
   struct Sent {
     template <class M>
     Sent(NodeId receiver, M&& content) : to(receiver), message(std::forward<M>(content)) {}
+    Sent(NodeId receiver, typename N::Message&& content) : to(receiver), message(ValueOf(std::move(content))) {}
+    Sent(Sent&& other) noexcept : Sent(other.to, std::move(other.message)) {}
+    Sent(const Sent& other) : to(other.to), message(ValueOf(other.message)) {}
+    Sent& operator=(Sent&&) noexcept = default;
+    Sent& operator=(const Sent&) = default;
+
     NodeId to;
     typename N::Message message;
   };

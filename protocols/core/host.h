@@ -68,7 +68,7 @@ struct Held {
     if (outputs.empty()) {
       outputs.swap(from);
     } else {
-      for (T& output : from) outputs.push_back(std::move(output));
+      for (T& output : from) outputs.Append(std::move(output));
     }
     marks.push_back({until, outputs.size()});
   }
@@ -191,7 +191,7 @@ struct Host {
   static bool IsCheckpoint(const typename N::Record& record) {
     return kCheckpoints<typename N::Record>[record.index()];
   }
-  void Append(typename N::Record&& record) {
+  [[gnu::noinline]] void Append(typename N::Record&& record) {
     if constexpr (kHasCheckpoints<typename N::Record>) {
       if (IsCheckpoint(record)) checkpoint = written();
     }

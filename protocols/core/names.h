@@ -7,7 +7,6 @@
 
 #include <cstddef>
 #include <string_view>
-#include <tuple>
 
 #include "protocols/core/fields.h"
 
@@ -22,28 +21,31 @@ template <class T>
 extern const Fake<T> fake;  // never defined: only its address is spoken of
 
 // Clang 14 takes the address of a part of an object only inside a struct.
-template <class P>
 struct AddressOf {
-  P address;
+  const void* address;
 };
-template <class P>
-AddressOf(P) -> AddressOf<P>;
+struct Addresses {
+  AddressOf of[kMaxFields];
+};
+struct TakeAddresses {
+  template <class... F>
+  constexpr Addresses operator()(const F&... fields) const {
+    return {{{&fields}...}};
+  }
+};
 
 #ifdef __clang__
 #pragma clang diagnostic push
 #pragma clang diagnostic ignored "-Wundefined-var-template"
 #endif
-template <class T, std::size_t I>
-constexpr auto AddressOfField() {
-  return WithFields(fake<T>.value,
-                    [](auto&... fields) { return AddressOf{&std::get<I>(std::forward_as_tuple(fields...))}; });
-}
+template <class T>
+inline constexpr Addresses kAddressesOf = WithFields(fake<T>.value, TakeAddresses{});
 #ifdef __clang__
 #pragma clang diagnostic pop
 #endif
 
 template <class T, AddressOf kField>
-constexpr std::string_view NameAt() {
+constexpr auto NameAt() {
   std::string_view name = __PRETTY_FUNCTION__;
   // g++: "... AddressOf<...>{(& core::internal::fake<T>.Fake<T>::value.T::term)}; ..."; clang: "...
   // {&fake.value.term}]"
@@ -56,6 +58,6 @@ constexpr std::string_view NameAt() {
 
 // "term" of raft's node, for its first field.
 template <Aggregate T, std::size_t I>
-inline constexpr std::string_view kFieldName = internal::NameAt<T, internal::AddressOfField<T, I>()>();
+inline constexpr std::string_view kFieldName = internal::NameAt<T, internal::kAddressesOf<T>.of[I]>();
 
 }  // namespace core

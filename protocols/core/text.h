@@ -19,52 +19,79 @@
 
 namespace core {
 
+namespace internal {
+
+// The last name of what a function's signature gives for its template argument T: without its
+// scopes and its own arguments. By pointer, since a compiler evaluates each call of a string_view's member slowly.
+constexpr std::string_view LastName(const char* signature) {
+  const char* at = signature;
+  while (at[0] != 'T' || at[1] != ' ' || at[2] != '=') ++at;
+  const char* begin = at += 4;
+  for (int depth = 0; depth > 0 || (*at != ';' && *at != ']'); ++at) {
+    switch (*at) {
+      case '<':
+      case '(':
+      case '{':
+        ++depth;
+        break;
+      case '>':
+      case ')':
+      case '}':
+        --depth;
+        break;
+      case ':':
+        if (depth == 0) begin = at + 1;
+        break;
+      default:
+        break;
+    }
+  }
+  std::size_t size = 0;
+  while (begin + size != at && begin[size] != '<') ++size;
+  return {begin, size};
+}
+
+template <class T>
+constexpr auto OfType() {
+  return __PRETTY_FUNCTION__;
+}
+template <class T>
+inline constexpr std::string_view kTypeName = LastName(OfType<T>());
+
+}  // namespace internal
+
 // "Append" for raft::NodeOf<KeyValue>::Append; template arguments are left out.
 template <class T>
 constexpr std::string_view TypeName() {
-  std::string_view name = __PRETTY_FUNCTION__;
-  name.remove_prefix(name.find("T = ") + 4);
-  std::size_t begin = 0, end = name.size();
-  int depth = 0;
-  for (std::size_t i = 0; i < name.size(); ++i) {
-    const char c = name[i];
-    if (depth == 0 && (c == ';' || c == ']')) {
-      end = i;
-      break;
-    }
-    if (c == '<' || c == '(' || c == '{') ++depth;
-    if (c == '>' || c == ')' || c == '}') --depth;
-    if (depth == 0 && c == ':') begin = i + 1;
-  }
-  name = name.substr(begin, end - begin);
-  return name.substr(0, name.find('<'));
+  return internal::kTypeName<T>;
 }
 
 // The names of what a variant may hold, in order.
 template <class Variant>
 inline constexpr std::array<std::string_view, 0> kTypeNames{};
 template <class... T>
-inline constexpr std::array<std::string_view, sizeof...(T)> kTypeNames<std::variant<T...>>{TypeName<T>()...};
+inline constexpr std::array<std::string_view, sizeof...(T)> kTypeNames<std::variant<T...>>{internal::kTypeName<T>...};
 
 namespace internal {
 
+// An enumerator without its k, from the end of a signature; empty if the value has no such name.
+constexpr std::string_view EnumeratorIn(const char* end) {
+  const char* begin = end;
+  while (begin[-1] != ':' && begin[-1] != ' ' && begin[-1] != ')') --begin;
+  if (*begin != 'k') return {};
+  return {begin + 1, static_cast<std::size_t>(end - begin - 1)};
+}
 template <class E, E kValue>
-constexpr std::string_view EnumeratorName() {
-  std::string_view name = __PRETTY_FUNCTION__;
-  name.remove_prefix(name.find("kValue = ") + 9);
-  name = name.substr(0, name.find_first_of(";]"));
-  return name.substr(name.rfind(':') + 1);
+constexpr auto EnumeratorName() {
+  return EnumeratorIn(&__PRETTY_FUNCTION__[sizeof(__PRETTY_FUNCTION__) - 2]);
 }
 
-// The enumerators without their k, by value; empty where a value has no such name.
+// The enumerators by value.
 inline constexpr std::size_t kNamedValues = 32;
 using EnumNames = std::array<std::string_view, kNamedValues>;
 template <class E, std::size_t... kValue>
 constexpr EnumNames NamesOf(std::index_sequence<kValue...>) {
-  const auto name = [](std::string_view enumerator) {
-    return enumerator.size() > 1 && enumerator[0] == 'k' ? enumerator.substr(1) : std::string_view{};
-  };
-  return {name(EnumeratorName<E, static_cast<E>(kValue)>())...};
+  return {EnumeratorName<E, static_cast<E>(kValue)>()...};
 }
 template <class E>
 inline constexpr EnumNames kNamesOf = NamesOf<E>(std::make_index_sequence<kNamedValues>{});
@@ -119,13 +146,11 @@ inline constexpr bool kAppend = false;
 template <template <class...> class Types, class... T>
 inline constexpr std::array<Append, sizeof...(T)> kAppend<Types<T...>>{&AppendAt<T>...};
 template <class T>
-inline constexpr Struct kStruct{TypeName<T>(), kFieldCount<T>, &FindFields<T>, kAppend<FieldTuple<T>>.data()};
+inline constexpr Struct kStruct{kTypeName<T>, kFieldCount<T>, &FindFields<T>, kAppend<FieldTuple<T>>.data()};
 
 template <class... A>
 void AppendVariant(std::string& out, const std::variant<A...>& value) {
-  const void* held = nullptr;
-  Visit([&held](const auto& alternative) { held = &alternative; }, value);
-  kAppend<std::variant<A...>>[value.index()](out, held);
+  kAppend<std::variant<A...>>[value.index()](out, HeldBy(value));
 }
 
 }  // namespace internal

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <limits>
+#include <new>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -80,14 +81,21 @@ template <class T>
 
 namespace internal {
 
-template <class V, std::size_t I = 0>
-[[gnu::cold]] void ReadAlternative(WireReader& in, V& value, std::uint64_t index) {
-  if constexpr (I < std::variant_size_v<V>) {
-    if (index != I) return ReadAlternative<V, I + 1>(in, value, index);
-    ReadWire(in, value.template emplace<I>());
+template <class V, std::size_t I>
+[[gnu::cold]] void ReadAlternativeAt(WireReader& in, V& value) {
+  if constexpr (kDistinct<V>) {  // `emplace` would have all of a variant's assignments compiled (variants.h)
+    std::variant_alternative_t<I, V> read{};
+    ReadWire(in, read);
+    value.~V();
+    ::new (static_cast<void*>(&value)) V(std::move(read));
   } else {
-    in.ok = false;
+    ReadWire(in, value.template emplace<I>());
   }
+}
+template <class V, std::size_t... I>
+[[gnu::cold]] void ReadAlternative(WireReader& in, V& value, std::index_sequence<I...>) {
+  const std::uint64_t index = in.Varint();
+  if (!((index == I && (ReadAlternativeAt<V, I>(in, value), true)) || ...)) in.ok = false;
 }
 
 template <class T>
@@ -145,7 +153,7 @@ void ReadWire(WireReader& in, T& value) {
   } else if constexpr (SelfCoding<T>) {
     if (!in.ok || !T::ReadWire(in, value)) in.ok = false;
   } else if constexpr (VariantLike<T>) {
-    internal::ReadAlternative(in, value, in.Varint());
+    internal::ReadAlternative(in, value, std::make_index_sequence<std::variant_size_v<T>>{});
   } else if constexpr (OptionalLike<T>) {
     value.reset();
     bool has_value{};

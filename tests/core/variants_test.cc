@@ -28,6 +28,21 @@ TEST(Variants, AWideOneHoldsTheSameValueOfTheSameType) {
   EXPECT_EQ(std::get<Name>(Widen<Wide>(Small(Name{7}))).value, 7);
 }
 
+TEST(Variants, ValueOfCopiesAnLvalueAndMovesAnRvalue) {
+  const auto shared = std::make_shared<int>(3);
+  std::variant<int, std::shared_ptr<int>> held = shared;
+  const auto copy = ValueOf(held);
+  EXPECT_EQ(shared.use_count(), 3);
+  const auto moved = ValueOf(std::move(held));
+  EXPECT_EQ(shared.use_count(), 3);
+  EXPECT_EQ(copy, moved);
+}
+
+TEST(Variants, ValueOfTellsAlternativesOfOneTypeApart) {
+  const std::variant<std::shared_ptr<int>, std::shared_ptr<int>> second(std::in_place_index<1>);
+  EXPECT_EQ(ValueOf(second).index(), 1u);
+}
+
 TEST(Variants, WideningMovesWhatItMay) {
   using Boxed = std::variant<std::unique_ptr<int>>;
   using Wider = JoinVariants<Boxed, std::variant<int>>;
