@@ -3,7 +3,22 @@
 #include <algorithm>
 #include <set>
 
+#include "protocols/core/check.h"
+
 namespace sim {
+
+void CauseRecorder::Sent(std::size_t kind, std::uint32_t slot, std::uint64_t event) {
+  std::vector<std::uint64_t>& senders = senders_[kind];
+  if (senders.size() <= slot) senders.resize(slot + 1);
+  senders[slot] = event;
+}
+
+void CauseRecorder::Delivered(std::size_t kind, std::uint32_t slot) { sent_by_ = senders_[kind].at(slot); }
+
+void CauseRecorder::Happened(std::uint64_t event, core::Duration time, std::vector<std::uint32_t> places) {
+  CHECK(event == causes_.size() + 1);
+  causes_.push_back({time, std::move(places), std::exchange(sent_by_, 0)});
+}
 
 std::vector<std::uint64_t> CausalPast(const std::vector<Cause>& causes, std::uint64_t last) {
   // From the last event backwards: whoever is behind an event that is in the past is met later.

@@ -12,7 +12,6 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/core/check.h"
 #include "sim/report.h"
 
 namespace sim {
@@ -20,19 +19,12 @@ namespace sim {
 class CauseRecorder {
  public:
   // What lies in this slot of what travels (messages, requests, replies) is sent by event number `event`.
-  void Sent(std::size_t kind, std::uint32_t slot, std::uint64_t event) {
-    std::vector<std::uint64_t>& senders = senders_[kind];
-    if (senders.size() <= slot) senders.resize(slot + 1);
-    senders[slot] = event;
-  }
+  void Sent(std::size_t kind, std::uint32_t slot, std::uint64_t event);
   // The event at hand delivers it.
-  void Delivered(std::size_t kind, std::uint32_t slot) { sent_by_ = senders_[kind].at(slot); }
+  void Delivered(std::size_t kind, std::uint32_t slot);
 
   // The event at hand is number `event`, and happened there.
-  void Happened(std::uint64_t event, core::Duration time, std::vector<std::uint32_t> places) {
-    CHECK(event == causes_.size() + 1);
-    causes_.push_back({time, std::move(places), std::exchange(sent_by_, 0)});
-  }
+  void Happened(std::uint64_t event, core::Duration time, std::vector<std::uint32_t> places);
 
   std::vector<Cause> Take() { return std::move(causes_); }
 

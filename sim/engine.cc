@@ -86,10 +86,31 @@ std::vector<std::uint32_t> Engine::PlacesOf(const Event& event) const {
   return everywhere;
 }
 
-std::vector<facts::Engine> Engine::Stated() const {
-  std::vector<facts::Engine> stated{facts::TimeToSettle{plan_->settle_needed, plan_->settle}};
-  if (plan_->max_dropped) stated.emplace_back(facts::LossesAllowed{plan_->max_dropped->parts_per_billion});
-  return stated;
+void Engine::TellStated(facts::Promise promise, NodeControl& control) const {
+  facts::ForEachPromised(promise, [&](const auto& fact) { control.Tell(facts::kNobody, fact); });
+  control.Tell(facts::kNobody, facts::TimeToSettle{plan_->settle_needed, plan_->settle});
+  if (plan_->max_dropped) control.Tell(facts::kNobody, facts::LossesAllowed{plan_->max_dropped->parts_per_billion});
+}
+
+void Engine::KeepRequests() { sent_.emplace(); }
+std::vector<SentRequest> Engine::SentRequests() const { return sent_.value_or(std::vector<SentRequest>{}); }
+
+void Engine::KeepCauses() { causes_.emplace(); }
+std::vector<Cause> Engine::TakeCauses() { return causes_ ? causes_->Take() : std::vector<Cause>{}; }
+void Engine::RecordCause(const Event& event) { causes_->Happened(events_, now(), PlacesOf(event)); }
+
+void Engine::Reseed(std::uint64_t seed) { chooser_ = core::Tape(seed); }
+
+void Engine::StartMeter(core::Duration patience) {
+  meter_.emplace(patience, physics_.members, node_count(), plan_->workload.clients);
+}
+
+std::vector<std::pair<std::string, std::uint64_t>> Engine::Named(std::span<const std::string_view> names,
+                                                                 const std::uint64_t* counts) {
+  std::vector<std::pair<std::string, std::uint64_t>> named;
+  named.reserve(names.size());
+  for (const std::string_view name : names) named.emplace_back(name, *counts++);
+  return named;
 }
 
 facts::Vitals Engine::VitalsWith(std::size_t held) const {

@@ -99,15 +99,15 @@ class NodeClocks final : public core::Clocks, public core::Admission {
 class Engine {
  public:
   // From now on, which is before the start: what clients ask in the storm.
-  void KeepRequests() { sent_.emplace(); }
-  std::vector<SentRequest> SentRequests() const { return sent_.value_or(std::vector<SentRequest>{}); }
+  void KeepRequests();
+  std::vector<SentRequest> SentRequests() const;
 
   // From now on, which is before the start: what is behind each event.
-  void KeepCauses() { causes_.emplace(); }
-  std::vector<Cause> TakeCauses() { return causes_ ? causes_->Take() : std::vector<Cause>{}; }
+  void KeepCauses();
+  std::vector<Cause> TakeCauses();
 
   // What is chosen from now on is what this seed chooses.
-  void Reseed(std::uint64_t seed) { chooser_ = core::Tape(seed); }
+  void Reseed(std::uint64_t seed);
   // To answer some choices otherwise than the seed does.
   core::Tape& chooser() { return chooser_; }
 
@@ -139,8 +139,8 @@ class Engine {
 
   // --- time and order (engine.cc) ---------------------------------------------------
 
-  // What the plan demands and gives, for who judges.
-  std::vector<facts::Engine> Stated() const;
+  // What the protocol promises, and what the plan demands and gives, for who judges.
+  void TellStated(facts::Promise promise, NodeControl& control) const;
   // Draws the windows of faults, and schedules them and the acts of the run.
   void ScheduleStorm(const NodeControl& control);
   // Answers the event's number.
@@ -158,6 +158,10 @@ class Engine {
   static std::size_t TravelOf(std::uint32_t kind) { return kind == kMessage ? 0 : kind == kRequest ? 1 : 2; }
   // Where it happened: at a node, a client, the victims of a fault, or everywhere.
   std::vector<std::uint32_t> PlacesOf(const Event& event) const;
+  void RecordCause(const Event& event);
+  void StartMeter(core::Duration patience);
+  static std::vector<std::pair<std::string, std::uint64_t>> Named(std::span<const std::string_view> names,
+                                                                  const std::uint64_t* counts);
   // `held`: outputs that wait for disks. Not cheap: it looks at every node.
   facts::Vitals VitalsWith(std::size_t held) const;
 

@@ -85,8 +85,6 @@ void ReportDisks(const Physics& physics, bool coreless, Report& report) {
   report.excused += " (injected)";
 }
 
-}  // namespace
-
 void ReportEngine(const Engine& engine, const Plan& plan, Report& report) {
   const Physics& physics = engine.physics();
   report.scenario = plan.name;
@@ -104,6 +102,60 @@ void ReportEngine(const Engine& engine, const Plan& plan, Report& report) {
   report.sent = engine.SentRequests();
 }
 
+// Those that the plan names and that take no part, each with the reason.
+void ReportAbsent(const Plan& plan, const Watched& watched, Report& report) {
+  std::set<std::string> named(plan.holds.begin(), plan.holds.end());
+  named.insert(plan.violates);
+  named.insert(plan.until);
+  for (const std::string& name : named) {
+    const std::string reason = watched.WhyAbsent(name);
+    if (!reason.empty()) report.monitors.push_back({name, Outcome::kInconclusive, 0, "it takes no part: " + reason});
+  }
+}
+
+void SortMonitors(Report& report) {
+  std::sort(report.monitors.begin(), report.monitors.end(),
+            [](const MonitorReport& a, const MonitorReport& b) { return a.name < b.name; });
+}
+
+void ReportViolation(const Broken& broken, const Engine& engine, bool at_end, Report& report) {
+  if (broken.name == nullptr) return;
+  report.violation = Violation{*broken.name, engine.events(), engine.now(), std::nullopt, *broken.violation};
+  if (!at_end && broken.node != facts::kNobody) report.violation->node = broken.node;
+}
+
+// Vitals are judged, and a request to stop is noticed, once in so many events.
+constexpr std::uint64_t kEventsPerLook = 1024;
+
+// The next event after which there is more to do than another step.
+std::uint64_t NextLook(std::uint64_t events, const Plan& plan, const RunOptions& options) {
+  if (options.trail) return events + 1;
+  const std::uint64_t next = std::min(plan.max_events, (events / kEventsPerLook + 1) * kEventsPerLook);
+  return options.fresh && options.fresh->after_event > events ? std::min(next, options.fresh->after_event) : next;
+}
+
+// Why the run ends before its plan does; empty: it goes on.
+std::string LookAtLimits(Watched& watched, const Plan& plan, const RunOptions& options) {
+  const std::uint64_t events = watched.engine().events();
+  if (events >= plan.max_events) return "budget of " + std::to_string(plan.max_events) + " events";
+  if (events % kEventsPerLook != 0) return "";
+  watched.JudgeVitals();
+  return options.stop != nullptr && options.stop->load(std::memory_order_relaxed) ? "stopped" : "";
+}
+
+void ReportWatched(Watched& watched, const Plan& plan, Report& report) {
+  ReportEngine(watched.engine(), plan, report);
+  report.announced = watched.Announced();
+  report.effort = watched.Measured();
+  report.recording = std::move(watched.lines());
+  report.causes = watched.engine().TakeCauses();
+  watched.ReportMonitors(plan.nodes, report);
+  ReportAbsent(plan, watched, report);
+  SortMonitors(report);
+}
+
+}  // namespace
+
 void ReportMonitor(const std::string& name, std::uint64_t judged, const std::string& violation,
                    const std::string& undecided, std::string_view no_occasion, Report& report) {
   MonitorReport monitor{name, Outcome::kHolds, judged, violation};
@@ -120,19 +172,41 @@ void ReportMonitor(const std::string& name, std::uint64_t judged, const std::str
   report.monitors.push_back(std::move(monitor));
 }
 
-void ReportAbsent(const Plan& plan, const std::function<std::string(const std::string&)>& why, Report& report) {
-  std::set<std::string> named(plan.holds.begin(), plan.holds.end());
-  named.insert(plan.violates);
-  named.insert(plan.until);
-  for (const std::string& name : named) {
-    const std::string reason = why(name);
-    if (!reason.empty()) report.monitors.push_back({name, Outcome::kInconclusive, 0, "it takes no part: " + reason});
+Report Drive(Watched& watched, const Plan& plan, Shape shape, const RunOptions& options) {
+  Engine& engine = watched.engine();
+  std::optional<AnyTrailRecorder> trail;
+  const auto node = [&watched](std::uint32_t number) { return watched.node(number); };
+  if (options.trail) {
+    engine.KeepRequests();
+    trail.emplace(watched.node_type(), node(0), shape.nodes, options.whole_trail);
   }
-}
+  if (options.causes) engine.KeepCauses();
+  watched.Start();
+  if (trail) trail->Note(engine, node);
 
-void SortMonitors(Report& report) {
-  std::sort(report.monitors.begin(), report.monitors.end(),
-            [](const MonitorReport& a, const MonitorReport& b) { return a.name < b.name; });
+  Report report;
+  report.seed = options.seed;
+  bool finished = false;
+  const std::string* reported = nullptr;  // the monitor whose violation the report has
+  while (report.cut_short.empty()) {
+    if (const Broken broken = watched.broken(); broken.name != reported) {
+      reported = broken.name;
+      ReportViolation(broken, engine, false, report);
+      if (!options.keep_going && !watched.GoesOn()) break;
+    }
+    if (options.fresh && engine.events() == options.fresh->after_event) engine.Reseed(options.fresh->seed);
+    finished = !watched.StepTo(NextLook(engine.events(), plan, options));
+    if (finished) break;
+    if (trail) trail->Note(engine, node);
+    report.cut_short = LookAtLimits(watched, plan, options);
+  }
+  if (finished) watched.JudgeVitals();
+  if (finished && (watched.broken().name == nullptr || options.keep_going || watched.GoesOn())) watched.JudgeEnd();
+
+  ReportWatched(watched, plan, report);
+  if (trail) report.trail = trail->Take();
+  if (watched.broken().name != reported) ReportViolation(watched.broken(), engine, finished, report);
+  return report;
 }
 
 }  // namespace sim::internal

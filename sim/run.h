@@ -91,87 +91,104 @@ namespace internal {
 
 std::vector<FaultReport> ReportFaults(const std::vector<ActiveFault>& windows, const Physics& physics);
 std::vector<FaultWindow> ReportWindows(const std::vector<ActiveFault>& windows, core::Duration now);
-void ReportEngine(const Engine& engine, const Plan& plan, Report& report);
 void ReportMonitor(const std::string& name, std::uint64_t judged, const std::string& violation,
                    const std::string& undecided, std::string_view no_occasion, Report& report);
-// Those that the plan names and that take no part, each with the reason that `why(name)` gives.
-void ReportAbsent(const Plan& plan, const std::function<std::string(const std::string&)>& why, Report& report);
-void SortMonitors(Report& report);
 
-template <class Panel>
-[[gnu::cold]] void ReportViolation(Panel& panel, std::uint64_t event, core::Duration now, bool at_end, Report& report) {
-  const auto* seat = panel.broken();
-  if (seat == nullptr) return;
-  Violation violation{seat->name, event, now, std::nullopt, seat->monitor->violation};
-  if (!at_end && panel.broken_at() != facts::kNobody) violation.node = panel.broken_at();
-  report.violation = std::move(violation);
-}
+// The monitor whose violation counts.
+struct Broken {
+  const std::string* name = nullptr;  // null: there is none
+  const std::string* violation = nullptr;
+  core::NodeId node{};
+};
+
+// A world and its panel, whatever their types: so the course of a run is compiled once (Drive).
+class Watched {
+ public:
+  virtual Engine& engine() = 0;
+  virtual const StructType& node_type() const = 0;
+  virtual const void* node(std::uint32_t number) const = 0;
+  virtual void Start() = 0;
+  // Makes one step or more: up to event number `last`, or until `broken()` changes. False: the plan is at its end.
+  virtual bool StepTo(std::uint64_t last) = 0;
+
+  virtual Broken broken() const = 0;
+  virtual bool GoesOn() const = 0;
+  virtual void JudgeVitals() = 0;
+  virtual void JudgeEnd() = 0;
+
+  virtual std::vector<std::pair<std::string, std::uint64_t>> Announced() const = 0;
+  virtual std::optional<Effort> Measured() const = 0;
+  virtual std::vector<std::string>& lines() = 0;
+  virtual void ReportMonitors(std::uint32_t nodes, Report& report) = 0;
+  virtual std::string WhyAbsent(const std::string& monitor) const = 0;
+
+ protected:
+  ~Watched() = default;
+};
+
+Report Drive(Watched& watched, const Plan& plan, Shape shape, const RunOptions& options);
+
+template <class N, class Panel>
+class WatchedWorld final : public Watched {
+ public:
+  WatchedWorld(const std::shared_ptr<const Plan>& plan, const typename N::Config& config, Shape shape, Panel& panel,
+               const RunOptions& options, ReviseConfig<typename N::Config> revise)
+      : world_(plan, config, shape, options.seed, options.mutation), panel_(panel), watcher_(panel, options) {
+    world_.AllowRevisions(revise);
+    if (options.measure) world_.Measure(*options.measure);
+  }
+
+  Engine& engine() override { return world_; }
+  const StructType& node_type() const override { return TypeOf<N>::kValue; }
+  const void* node(std::uint32_t number) const override { return &world_.hosts()[number].node; }
+  void Start() override { world_.Start(watcher_); }
+  bool StepTo(std::uint64_t last) override {
+    core::CheckContext& context = core::ThisThreadsCheckContext();
+    const auto* const before = panel_.broken();
+    do {
+      if (!world_.Step(watcher_)) return false;
+      context.event = world_.events();
+    } while (world_.events() < last && panel_.broken() == before);
+    return true;
+  }
+
+  Broken broken() const override {
+    const auto* seat = panel_.broken();
+    if (seat == nullptr) return {};
+    return {&seat->name, &seat->monitor->violation, panel_.broken_at()};
+  }
+  bool GoesOn() const override { return panel_.GoesOn(); }
+  void JudgeVitals() override { panel_.OnEngineFact(facts::kNobody, world_.Vitals()); }
+  void JudgeEnd() override { panel_.AtEnd(); }
+
+  std::vector<std::pair<std::string, std::uint64_t>> Announced() const override { return world_.Announced(); }
+  std::optional<Effort> Measured() const override { return world_.Measured(); }
+  std::vector<std::string>& lines() override { return watcher_.lines(); }
+  void ReportMonitors(std::uint32_t nodes, Report& report) override {
+    for (const auto& seat : panel_.seats()) {
+      ReportMonitor(seat.name, seat.monitor->judged, seat.monitor->violation, seat.monitor->undecided,
+                    seat.monitor->NoOccasion(nodes), report);
+    }
+  }
+  std::string WhyAbsent(const std::string& monitor) const override { return panel_.WhyAbsent(monitor); }
+
+ private:
+  World<N> world_;
+  Panel& panel_;
+  Watcher<Panel> watcher_;
+};
 
 }  // namespace internal
 
 // Runs a plan over nodes of type N. `Panel` judges; see invariants/invariant.h. `revise` is for plans in which an
 // operator changes parameters.
 template <core::Node N, class Panel>
-Report Run(const std::shared_ptr<const Plan>& plan, const typename N::Config& config, Shape shape, Panel& panel,
-           const RunOptions& options, ReviseConfig<typename N::Config> revise = nullptr) {
-  core::CheckContext& context = core::ThisThreadsCheckContext();
-  context = {options.seed, 0};
+[[gnu::cold]] Report Run(const std::shared_ptr<const Plan>& plan, const typename N::Config& config, Shape shape,
+                         Panel& panel, const RunOptions& options, ReviseConfig<typename N::Config> revise = nullptr) {
+  core::ThisThreadsCheckContext() = {options.seed, 0};
   if (!plan->until.empty()) panel.GoOnTo(plan->until);
-  World<N> world(plan, config, shape, options.seed, options.mutation);
-  world.AllowRevisions(revise);
-  if (options.measure) world.Measure(*options.measure);
-  if (options.trail) world.KeepRequests();
-  if (options.causes) world.KeepCauses();
-  Watcher<Panel> watcher(panel, options);
-  world.Start(watcher);
-  std::optional<TrailRecorder<N>> trail;
-  if (options.trail) trail.emplace(world.hosts().size(), options.whole_trail).Note(world);
-  Report report;
-  bool finished = false;
-  const void* reported = nullptr;  // the seat whose violation the report has
-  while (true) {
-    if (panel.broken() != reported) [[unlikely]] {
-      reported = panel.broken();
-      internal::ReportViolation(panel, world.events(), world.now(), false, report);
-      if (!options.keep_going && !panel.GoesOn()) break;
-    }
-    if (options.fresh && world.events() == options.fresh->after_event) world.Reseed(options.fresh->seed);
-    if (!world.Step(watcher)) {
-      finished = true;
-      break;
-    }
-    context.event = world.events();
-    if (trail) trail->Note(world);
-    if (world.events() >= plan->max_events) {
-      report.cut_short = "budget of " + std::to_string(plan->max_events) + " events";
-      break;
-    }
-    if ((world.events() & 1023) != 0) continue;
-    panel.OnEngineFact(facts::kNobody, world.Vitals());
-    if (options.stop != nullptr && options.stop->load(std::memory_order_relaxed)) {
-      report.cut_short = "stopped";
-      break;
-    }
-  }
-  if (finished) panel.OnEngineFact(facts::kNobody, world.Vitals());
-  if (finished && (panel.broken() == nullptr || options.keep_going || panel.GoesOn())) panel.AtEnd();
-
-  internal::ReportEngine(world, *plan, report);
-  report.seed = options.seed;
-  report.announced = world.Announced();
-  report.effort = world.Measured();
-  report.recording = std::move(watcher.lines());
-  if (trail) report.trail = trail->Take();
-  report.causes = world.TakeCauses();
-  for (const auto& seat : panel.seats()) {
-    internal::ReportMonitor(seat.name, seat.monitor->judged, seat.monitor->violation, seat.monitor->undecided,
-                            seat.monitor->NoOccasion(plan->nodes), report);
-  }
-  internal::ReportAbsent(
-      *plan, [&panel](const std::string& name) { return panel.WhyAbsent(name); }, report);
-  internal::SortMonitors(report);
-  if (panel.broken() != reported) internal::ReportViolation(panel, world.events(), world.now(), finished, report);
-  return report;
+  internal::WatchedWorld<N, Panel> watched(plan, config, shape, panel, options, revise);
+  return internal::Drive(watched, *plan, shape, options);
 }
 
 }  // namespace sim

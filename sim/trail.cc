@@ -1,5 +1,7 @@
 #include "sim/trail.h"
 
+#include "sim/engine.h"
+
 namespace sim {
 namespace internal {
 
@@ -36,6 +38,37 @@ std::string Brief(const Field& field, const void* place) {
   if (field.is_list) return "[..." + text.substr(text.size() - kKept) + fingerprint;
   return text.substr(0, kKept) + "..." + fingerprint;
 }
+
+namespace {
+
+ChangeRecorder RecorderOf(const StructType& type, const void* fresh, std::size_t nodes) {
+  std::vector<Field> fields;
+  DescribeFields("", type, fields);
+  std::vector<const void*> places;
+  FindFields(type, fresh, places);
+  return {std::move(fields), places, nodes};
+}
+
+}  // namespace
+
+AnyTrailRecorder::AnyTrailRecorder(const StructType& type, const void* fresh, std::size_t nodes, bool whole)
+    : type_(&type), nodes_(nodes), changes_(RecorderOf(type, fresh, nodes)), whole_(whole) {}
+
+void AnyTrailRecorder::Note(const Engine& world, absl::FunctionRef<const void*(std::uint32_t)> node) {
+  const std::uint64_t event = world.events();
+  if (event > Trail::kMostMarks && !whole_) return;
+  if (event > 0) changes_.trail.marks.push_back(static_cast<std::uint16_t>(world.digest().state.Finished().high >> 48));
+  if (full_) return;
+  const auto [first, last] = event == 0 ? std::pair<std::uint32_t, std::uint32_t>(0, nodes_) : world.touched();
+  for (std::uint32_t touched = first; touched < last; ++touched) {
+    places_.clear();
+    FindFields(*type_, node(touched), places_);
+    changes_.Note(event, world.now(), touched, places_);
+  }
+  full_ = !changes_.EndEvent(event, whole_);
+}
+
+Trail AnyTrailRecorder::Take() { return std::move(changes_.trail); }
 
 }  // namespace internal
 

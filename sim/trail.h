@@ -20,6 +20,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/names.h"
 #include "protocols/core/text.h"
@@ -27,6 +28,8 @@
 #include "sim/report.h"
 
 namespace sim {
+
+class Engine;
 
 namespace internal {
 
@@ -128,48 +131,41 @@ class ChangeRecorder {
   std::size_t before_ = 0;  // changes of the events before
 };
 
-// Records one run.
-template <class N>
-class TrailRecorder {
+namespace internal {
+
+// Records one run of nodes of any type.
+class AnyTrailRecorder {
  public:
-  explicit TrailRecorder(std::size_t nodes, bool whole = false)
-      : nodes_(nodes), changes_(MakeChanges(nodes)), whole_(whole) {}
+  // `fresh` is a node that has just been made.
+  AnyTrailRecorder(const StructType& type, const void* fresh, std::size_t nodes, bool whole);
 
-  // After the start of `world`, and after each of its events.
-  template <class World>
-  void Note(const World& world) {
-    const std::uint64_t event = world.events();
-    if (event > Trail::kMostMarks && !whole_) return;
-    if (event > 0) {
-      changes_.trail.marks.push_back(static_cast<std::uint16_t>(world.digest().state.Finished().high >> 48));
-    }
-    if (full_) return;
-    const auto [first, last] = event == 0 ? std::pair<std::uint32_t, std::uint32_t>(0, nodes_) : world.touched();
-    for (std::uint32_t node = first; node < last; ++node) {
-      places_.clear();
-      internal::FindFields(world.hosts()[node].node, places_);
-      changes_.Note(event, world.now(), node, places_);
-    }
-    full_ = !changes_.EndEvent(event, whole_);
-  }
-
-  Trail Take() { return std::move(changes_.trail); }
+  // After the start of a world, and after each of its events.
+  void Note(const Engine& world, absl::FunctionRef<const void*(std::uint32_t)> node);
+  Trail Take();
 
  private:
-  [[gnu::cold, gnu::noinline]] static ChangeRecorder MakeChanges(std::size_t nodes) {
-    const N nothing{};
-    std::vector<internal::Field> fields;
-    internal::DescribeFields("", nothing, fields);
-    std::vector<const void*> places;
-    internal::FindFields(nothing, places);
-    return {std::move(fields), places, nodes};
-  }
-
+  const StructType* type_;
   std::size_t nodes_;
   ChangeRecorder changes_;
   std::vector<const void*> places_;
   bool whole_ = false;
   bool full_ = false;
+};
+
+}  // namespace internal
+
+// Records one run.
+template <class N>
+class TrailRecorder : public internal::AnyTrailRecorder {
+ public:
+  explicit TrailRecorder(std::size_t nodes, bool whole = false, const N& fresh = {})
+      : AnyTrailRecorder(internal::TypeOf<N>::kValue, &fresh, nodes, whole) {}
+
+  // After the start of `world`, and after each of its events.
+  template <class World>
+  void Note(const World& world) {
+    AnyTrailRecorder::Note(world, [&world](std::uint32_t node) { return &world.hosts()[node].node; });
+  }
 };
 
 }  // namespace sim

@@ -70,7 +70,7 @@ class World : public Engine {
 
   // From now on, which is before the start: see meter.h.
   void Measure(core::Duration patience) {
-    meter_.emplace(patience, physics_.members, node_count(), plan_->workload.clients);
+    StartMeter(patience);
     transport_.between_members.emplace();
   }
   std::optional<Effort> Measured() const {
@@ -84,10 +84,9 @@ class World : public Engine {
   // Starts every node and schedules faults, load and the end of the storm.
   template <class Observer>
   void Start(Observer& observer) {
-    ScheduleStorm(Hands<Observer>(*this, observer));
-    facts::ForEachPromised(facts::PromiseOf(config_),
-                           [&](const auto& fact) { observer.OnEngineFact(facts::kNobody, fact); });
-    for (const facts::Engine& fact : Stated()) observer.OnEngineFact(facts::kNobody, fact);
+    Hands<Observer> hands(*this, observer);
+    ScheduleStorm(hands);
+    TellStated(facts::PromiseOf(config_), hands);
     for (std::uint32_t node = 0; node < hosts_.size(); ++node) StartNode(node, observer);
     for (std::uint32_t client = 0; client < clients_.size(); ++client) Think(client);
   }
@@ -110,7 +109,7 @@ class World : public Engine {
         FinishIfDrained(event.to, hands);
       }
       ++events_;
-      if (causes_) causes_->Happened(events_, now(), PlacesOf(event));
+      if (causes_) RecordCause(event);
       last_kind_ = static_cast<EventKind>(event.kind);
       last_to_ = event.to;
       agenda_.Advance(events_, event.to);
@@ -135,11 +134,7 @@ class World : public Engine {
   const typename N::Config& config() const { return config_; }
   // How often nodes announced each kind of fact.
   std::vector<std::pair<std::string, std::uint64_t>> Announced() const {
-    std::vector<std::pair<std::string, std::uint64_t>> announced;
-    for (const std::string_view name : core::kTypeNames<typename N::Fact>) {
-      announced.emplace_back(name, announced_[announced.size()]);
-    }
-    return announced;
+    return Named(core::kTypeNames<typename N::Fact>, announced_.data());
   }
   // Not cheap: it looks at every node.
   facts::Vitals Vitals() const {
@@ -169,7 +164,7 @@ class World : public Engine {
     }
     std::uint64_t Written(std::uint32_t node) const override { return world_.hosts_[node].written(); }
     void Start(std::uint32_t node) override { world_.StartNode(node, observer_); }
-    void Crash(std::uint32_t node, std::uint64_t survivors) override {
+    [[gnu::cold]] void Crash(std::uint32_t node, std::uint64_t survivors) override {
       world_.hosts_[node].Crash(survivors);
       world_.timers_[node].Clear();
     }
@@ -186,7 +181,7 @@ class World : public Engine {
     void Append(std::uint32_t node, std::size_t count) override { world_.hosts_[node].Append(world_.effects_, count); }
 
     bool can_drain() const override { return kDrains; }
-    void Drain(std::uint32_t node) override {
+    [[gnu::cold]] void Drain(std::uint32_t node) override {
       if constexpr (kDrains) world_.RunNode(node, observer_, [](N& n, core::Env<N>& env) { n.Drain(env); });
     }
     bool HasDrained(std::uint32_t node) const override {
@@ -194,25 +189,25 @@ class World : public Engine {
       if constexpr (kDrains) return host.holds_nothing() && host.node.Drained();
       return host.holds_nothing();
     }
-    void Stop(std::uint32_t node) override {
+    [[gnu::cold]] void Stop(std::uint32_t node) override {
       if constexpr (kDrains) world_.RunNode(node, observer_, [](N& n, core::Env<N>& env) { n.Stop(env); });
     }
 
     bool IsDue(const Event& event) override { return world_.IsDue(event); }
     void RescheduleTimers(std::uint32_t node) override { world_.RescheduleTimers(node); }
-    void Drop(const Event& event) override {
+    [[gnu::cold]] void Drop(const Event& event) override {
       if (event.kind == kMessage) world_.transport_.messages.Free(event.slot);
       if (event.kind == kRequest) world_.transport_.requests.Free(event.slot);
     }
-    void Obey(std::uint32_t node, const core::Order& order) override {
+    [[gnu::cold]] void Obey(std::uint32_t node, const core::Order& order) override {
       if constexpr (core::TakesOrders<N>) {
         const core::RequestId id{core::kOperator, world_.events_ + 1};
         world_.RunNode(node, observer_, [&](N& n, core::Env<N>& env) { n.On(id, order, env); });
       }
     }
-    void Revise(std::uint32_t node, const core::Parameter& parameter) override {
+    [[gnu::cold]] void Revise(std::uint32_t node, const core::Parameter& parameter) override {
       if (world_.revise_ == nullptr) return;
-      if (world_.revised_.empty()) world_.revised_.assign(world_.hosts_.size(), world_.config_);
+      world_.revised_.resize(world_.hosts_.size(), world_.config_);
       world_.revise_(world_.revised_[node], parameter);
     }
 
@@ -316,7 +311,7 @@ class World : public Engine {
 
   // Nothing of the step is seen if its node does not live to write it.
   template <class Observer>
-  void CommitStep(std::uint32_t node, Observer& observer) {
+  [[gnu::noinline]] void CommitStep(std::uint32_t node, Observer& observer) {
     if (physics_.disks[node].watches_appends()) {
       Hands<Observer> hands(*this, observer);
       if (!AppendAll(node, effects_.written.size(), hands)) return effects_.Clear();
@@ -326,7 +321,7 @@ class World : public Engine {
   }
 
   template <class Observer>
-  void StartNode(std::uint32_t node, Observer& observer) {
+  [[gnu::noinline]] void StartNode(std::uint32_t node, Observer& observer) {
     RunNode(node, observer, [](N& n, core::Env<N>& env) { n.Start(env); });
   }
 
@@ -562,7 +557,7 @@ class World : public Engine {
     return true;
   }
 
-  void PostReply(std::uint32_t from, core::RequestId to, typename N::Reply&& reply) {
+  [[gnu::noinline]] void PostReply(std::uint32_t from, core::RequestId to, typename N::Reply&& reply) {
     const std::uint32_t client = core::Number(to.client);
     if (client >= clients_.size()) return;
     Send(from, ClientEndpoint(client), kReply, client, std::move(reply),
@@ -632,7 +627,7 @@ class World : public Engine {
 
   typename N::Config config_;
   ReviseConfig<typename N::Config> revise_ = nullptr;
-  std::vector<typename N::Config> revised_;  // by node, once one has its own
+  core::List<typename N::Config> revised_;  // by node, once one has its own
   core::Mutation mutation_;
   std::vector<core::Host<N>> hosts_;
   std::vector<Timers<typename N::Timer>> timers_;
