@@ -1,6 +1,6 @@
 #include "tools/catalog.h"
 
-#include "tools/bind.h"
+#include <utility>
 
 namespace tools {
 namespace {
@@ -19,7 +19,5 @@ void AddToCatalog(Protocol protocol) {
   const std::string name = protocol.name;
   All()[name] = std::move(protocol);
 }
-
-std::shared_ptr<sim::Plan> internal::CopyPlan(const sim::Plan& plan) { return std::make_shared<sim::Plan>(plan); }
 
 }  // namespace tools

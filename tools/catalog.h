@@ -71,5 +71,6 @@ struct Protocol {
 
 // By name, sorted.
 const std::map<std::string, Protocol, std::less<>>& Catalog();
+void AddToCatalog(Protocol protocol);
 
 }  // namespace tools

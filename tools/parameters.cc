@@ -70,6 +70,12 @@ absl::Status ParseWord(std::string_view text, const core::internal::EnumNames& n
   return absl::OkStatus();
 }
 
+void AddField(ParameterFields& fields, std::string_view name, std::string_view help, std::ptrdiff_t offset,
+              decltype(ParameterField::parse) parse, decltype(ParameterField::format) format,
+              const core::internal::EnumNames* names) {
+  fields.push_back({std::string(name), std::string(help), offset, parse, format, names});
+}
+
 absl::Status SetParameter(const ParameterFields& fields, const core::Parameter& parameter, void* config) {
   for (const ParameterField& field : fields) {
     if (field.name == parameter.key) return field.parse(parameter.value, static_cast<char*>(config) + field.offset);

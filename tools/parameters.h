@@ -57,6 +57,9 @@ struct ParameterField {
   const core::internal::EnumNames* names;  // null: it is no enumeration
 };
 using ParameterFields = std::vector<ParameterField>;
+void AddField(ParameterFields& fields, std::string_view name, std::string_view help, std::ptrdiff_t offset,
+              decltype(ParameterField::parse) parse, decltype(ParameterField::format) format,
+              const core::internal::EnumNames* names);
 
 template <class T>
 absl::Status ParseAt(std::string_view text, void* value) {
@@ -73,15 +76,15 @@ constexpr const core::internal::EnumNames* NamesOf() {
 }
 
 template <class Config>
-const ParameterFields& ParameterFieldsOf() {
+[[gnu::cold, gnu::noinline]] const ParameterFields& ParameterFieldsOf() {
   static const ParameterFields fields = [] {
     ParameterFields made;
     const Config config;
     Config::ForEachParameter([&](std::string_view name, auto member, std::string_view help) {
       using T = std::remove_cvref_t<decltype(config.*member)>;
       const auto* place = reinterpret_cast<const char*>(&(config.*member));
-      made.push_back({std::string(name), std::string(help), place - reinterpret_cast<const char*>(&config), &ParseAt<T>,
-                      &FormatAt<T>, NamesOf<T>()});
+      AddField(made, name, help, place - reinterpret_cast<const char*>(&config), &ParseAt<T>, &FormatAt<T>,
+               NamesOf<T>());
     });
     return made;
   }();

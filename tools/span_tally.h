@@ -72,6 +72,7 @@ class Tally : public Panel {
     Panel::OnEngineFact(node, fact);
   }
   sim::SpanCounts Counts() const { return tally_.Counts(); }
+  const SpanTally& tally() const { return tally_; }
 
  private:
   SpanTally tally_;

@@ -55,7 +55,7 @@ void MakeLeaseKnown() {
   Protocol protocol;
   protocol.name = "lease";
   protocol.parameters = internal::DescribeParameters<lease::Config>();
-  protocol.check = [](const sim::Plan& plan) { return internal::MakeConfig<lease::Config>(plan).status(); };
+  protocol.check = internal::CheckConfig<lease::Config>;
   protocol.patience = [](const sim::Plan&) { return core::Duration(1); };
   protocol.run = internal::RunClients<lease::Node>;
   AddToCatalog(std::move(protocol));

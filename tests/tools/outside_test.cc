@@ -86,7 +86,7 @@ Said RunWhatReads(const std::string& what, SeedRange seeds = {1, 1}) {
   Protocol protocol;
   protocol.name = "outside";
   protocol.parameters = internal::DescribeParameters<outside::Config>();
-  protocol.check = [](const sim::Plan& plan) { return internal::MakeConfig<outside::Config>(plan).status(); };
+  protocol.check = internal::CheckConfig<outside::Config>;
   protocol.patience = [](const sim::Plan&) { return core::Duration(std::chrono::seconds(1)); };
   protocol.run = internal::RunClients<outside::Node>;
   AddToCatalog(std::move(protocol));

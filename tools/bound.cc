@@ -1,0 +1,105 @@
+#include "tools/bound.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+
+namespace tools::internal {
+namespace {
+
+sim::RunOptions OptionsOf(const Job& job) {
+  return {.seed = job.seed,
+          .record = job.record,
+          .record_from_event = job.record_from_event,
+          .stop = job.stop,
+          .mutation = job.mutation,
+          .keep_going = job.keep_going,
+          .trail = job.trail,
+          .whole_trail = job.whole_trail,
+          .measure = job.measure,
+          .causes = job.causes,
+          .fresh = job.fresh};
+}
+
+std::shared_ptr<sim::Plan> PlanOf(const Job& job, const Cluster& cluster, core::Duration patience) {
+  auto plan = std::make_shared<sim::Plan>(*job.plan);
+  plan->electorate = cluster.electorate;
+  plan->may_block = cluster.may_block;
+  plan->patience = patience;
+  return plan;
+}
+
+// How long it may take after the storm until every client or exporter is served once. There is an election, and then
+// each tries one node after the other, `ask_again` apart. Outside of the core nodes may never answer.
+core::Duration TimeToSettle(const sim::Plan& plan, core::Duration ask_again) {
+  const std::uint32_t silent = plan.core == sim::Core::kQuorum ? (plan.nodes - 1) / 2 : 0;
+  return plan.patience + (silent + 1) * ask_again;
+}
+
+std::string RefusesOrder(const BoundProtocol& bound, const sim::Plan& plan, core::Order::Kind kind) {
+  if (!bound.takes_orders) {
+    return absl::StrCat(plan.protocol,
+                        " follows no such order: its members and its leader are not for operators to choose");
+  }
+  if (kind != core::Order::Kind::kRemove || !bound.config.check(plan).ok()) return "";
+  const Cluster cluster = bound.config.cluster(plan);
+  const std::uint32_t least = cluster.electorate == 0 ? cluster.initial_voters : cluster.electorate;
+  if (least < cluster.initial_voters) return "";
+  return absl::StrCat("no member can be removed, since at least ", least,
+                      " must vote: give cluster.config.least_voters a lower value");
+}
+
+Vocabulary VocabularyOf(const Names& names) {
+  return {{names.facts.begin(), names.facts.end()}, {names.messages.begin(), names.messages.end()}};
+}
+
+}  // namespace
+
+absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients& world) {
+  if (absl::Status status = world.config.check(*job.plan); !status.ok()) return status;
+  const Cluster cluster = world.config.cluster(*job.plan);
+  const auto plan = PlanOf(job, cluster, world.config.patience(*job.plan));
+  plan->settle_needed = TimeToSettle(*plan, plan->workload.timeout + plan->workload.think.max);
+  ClientsRun run{{plan, {plan->nodes, plan->nodes}, OptionsOf(job), invariants::NotPromised(cluster.promise)}};
+  std::optional<HistoryRecorder> recorder;
+  if (world.describes_requests && job.history != nullptr) run.recorder = &recorder.emplace(world.tells_stores);
+  sim::Report report = world.play(run);
+  if (recorder) *job.history = recorder->Take();
+  return report;
+}
+
+void CountSpans(const SpanTally& tally, const CollectorsRun& run) {
+  *run.spans = tally.Counts();
+  for (const tracing::RecordedExport& recorded : run.traffic->recorded)
+    run.spans->read += recorded.batch.spans().size();
+}
+
+absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfCollectors& world) {
+  if (absl::Status status = world.config.check(*job.plan); !status.ok()) return status;
+  const auto plan = PlanOf(job, world.config.cluster(*job.plan), world.config.patience(*job.plan));
+  plan->ask_again = collector::AskAgain(job.traffic->exporter);
+  plan->settle_needed = job.traffic->exporter.schedule_delay + TimeToSettle(*plan, plan->ask_again);
+  plan->workload.clients = 0;
+  plan->storm = std::max(plan->storm, collector::ReplayLength(*job.traffic));
+  const auto assignment = std::make_shared<collector::Assignment>(collector::Assign(*job.traffic));
+  const sim::Shape shape{plan->nodes, plan->nodes + assignment->applications()};
+  sim::SpanCounts spans;
+  CollectorsRun run{{plan, shape, OptionsOf(job), {}}, job.traffic, assignment, &spans};
+  // One service has nobody to call: no child is ever started.
+  if (job.traffic->generated.services < 2) run.silent.push_back(invariants::TagOf<facts::ChildStarted>());
+  if (!plan->max_dropped) run.silent.push_back(invariants::TagOf<facts::LossesAllowed>());
+  sim::Report report = world.play(run);
+  report.spans = std::move(spans);
+  return report;
+}
+
+void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound) {
+  AddToCatalog({std::string(name), std::string(summary), bound.parameters(), bound.config.check, bound.config.patience,
+                bound.draw_config, bound.histories, bound.run, bound.collect, VocabularyOf(bound.of_clients),
+                VocabularyOf(bound.of_collectors), bound.needs,
+                [bound](const sim::Plan& plan, core::Order::Kind kind) { return RefusesOrder(bound, plan, kind); }});
+}
+
+}  // namespace tools::internal

@@ -1,0 +1,86 @@
+// Bound: the half of a binding that is the same for every protocol, and so is compiled once. It makes a job into the
+// plan of a run, and a table of functions into an entry of the catalog. bind.h has the half that knows a protocol's
+// types.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "invariants/invariant.h"
+#include "sim/run.h"
+#include "tools/catalog.h"
+#include "tools/history_recorder.h"
+#include "tools/span_tally.h"
+
+namespace tools::internal {
+
+// What a protocol's configuration means for the plan.
+struct Cluster {
+  std::uint32_t electorate = 0;  // the fewest nodes that ever vote; 0: all always do
+  std::uint32_t initial_voters = 0;
+  bool may_block = false;
+  facts::Promise promise{};
+};
+
+// What is asked of a protocol's configuration. All but `check` want a plan that has been checked.
+struct Configuration {
+  absl::Status (*check)(const sim::Plan&);
+  core::Duration (*patience)(const sim::Plan&);
+  Cluster (*cluster)(const sim::Plan&);
+};
+
+// A run that is ready to be played.
+struct PreparedRun {
+  std::shared_ptr<const sim::Plan> plan;
+  sim::Shape shape;
+  sim::RunOptions options;
+  std::vector<invariants::FactTag> silent;  // facts that cannot be announced in it
+};
+
+struct ClientsRun : PreparedRun {
+  HistoryRecorder* recorder = nullptr;
+};
+struct WorldOfClients {
+  Configuration config;
+  bool describes_requests;
+  bool tells_stores;
+  sim::Report (*play)(const ClientsRun&);
+};
+absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients& world);
+
+struct CollectorsRun : PreparedRun {
+  std::shared_ptr<const collector::Traffic> traffic;
+  std::shared_ptr<const collector::Assignment> assignment;
+  sim::SpanCounts* spans = nullptr;  // filled by CountSpans
+};
+void CountSpans(const SpanTally& tally, const CollectorsRun& run);
+struct WorldOfCollectors {
+  Configuration config;
+  sim::Report (*play)(const CollectorsRun&);
+};
+// A replay longer than the storm prolongs it: every recorded export is made.
+absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfCollectors& world);
+
+struct Names {
+  std::span<const std::string_view> facts, messages;
+};
+// See Protocol.
+struct BoundProtocol {
+  std::vector<Parameter> (*parameters)() = nullptr;
+  Configuration config{};
+  std::vector<core::Parameter> (*draw_config)(core::Duration, const scenarios::SwarmDraw&) = nullptr;
+  core::Needs (*needs)(const sim::Plan&) = nullptr;
+  bool takes_orders = false;
+  bool (*histories)(const sim::Plan&) = nullptr;
+  absl::StatusOr<sim::Report> (*run)(const Job&) = nullptr;
+  absl::StatusOr<sim::Report> (*collect)(const Job&) = nullptr;
+  Names of_clients{}, of_collectors{};
+};
+void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound);
+
+}  // namespace tools::internal
