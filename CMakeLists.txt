@@ -34,6 +34,8 @@ add_compile_options(-ffp-contract=off)
 # first; with more than that, machines with little memory cannot compile two at a time.
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   add_compile_options(--param=ggc-min-heapsize=750000 --param=ggc-min-expand=10)
+  # It would inline the recursion that destroys a map eight deep, for each type of map.
+  add_compile_options(--param=max-inline-recursive-depth-auto=0)
 endif()
 if(FAULTLINE_SANITIZE)
   add_compile_options(-fsanitize=${FAULTLINE_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)

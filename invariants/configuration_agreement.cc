@@ -25,7 +25,7 @@ struct ConfigurationAgreement {
 
   Ruling On(core::NodeId node, const facts::MembershipAdopted& f) {
     core::List<Configured>& opinions = adopted[node];
-    std::erase_if(opinions, [&f](const Configured& opinion) { return opinion.from >= f.index; });
+    core::EraseIf(opinions, [&f](const Configured& opinion) { return opinion.from >= f.index; });
     opinions.push_back({f.index, f.membership});
     if (f.index > core::Index{}) return Ruling::Noted();
     return Settle(node, core::Index{});
@@ -33,7 +33,7 @@ struct ConfigurationAgreement {
   Ruling On(core::NodeId node, const facts::Committed& f) { return Settle(node, f.index); }
   // It was told of the membership then. What its own log said before has been exchanged, and may never have been.
   Ruling On(core::NodeId node, const facts::SnapshotRestored& f) {
-    std::erase_if(adopted[node], [&f](const Configured& opinion) { return opinion.from < f.index; });
+    core::EraseIf(adopted[node], [&f](const Configured& opinion) { return opinion.from < f.index; });
     return Ruling::Noted();
   }
 

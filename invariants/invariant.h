@@ -185,7 +185,11 @@ namespace internal {
 template <class Rule, class... Facts_>
 class MonitorOf final : public Monitor {
  public:
-  std::unique_ptr<Monitor> Clone() const override { return std::make_unique<MonitorOf>(*this); }
+  // Without make_unique, which would compile a std::unique_ptr for each rule.
+  static std::unique_ptr<Monitor> Make() { return std::unique_ptr<Monitor>(new MonitorOf()); }
+  [[gnu::cold]] std::unique_ptr<Monitor> Clone() const override {
+    return std::unique_ptr<Monitor>(new MonitorOf(*this));
+  }
   [[gnu::cold]] core::Fingerprint fingerprint() const override { return core::FingerprintOf(rule_); }
   bool remembers() const override { return !std::is_empty_v<Rule>; }
   Handler HandlerOf(FactTag tag) const override {
@@ -353,10 +357,6 @@ class Panel : public internal::Seats {
 
 // REGISTER_INVARIANT("name", Rule, "statement", "source", facts…): makes the rule known.
 // `Accepted` and `Rejected`, two functions that tell a story, stand before it.
-#define REGISTER_INVARIANT(NAME, RULE, STATEMENT, SOURCE, ...)                            \
-  static const ::invariants::internal::Registrar registrar_##RULE(                        \
-      {NAME, STATEMENT, SOURCE,                                                           \
-       []() -> std::unique_ptr<::invariants::Monitor> {                                   \
-         return std::make_unique<::invariants::internal::MonitorOf<RULE, __VA_ARGS__>>(); \
-       },                                                                                 \
-       Accepted, Rejected})
+#define REGISTER_INVARIANT(NAME, RULE, STATEMENT, SOURCE, ...)     \
+  static const ::invariants::internal::Registrar registrar_##RULE( \
+      {NAME, STATEMENT, SOURCE, &::invariants::internal::MonitorOf<RULE, __VA_ARGS__>::Make, Accepted, Rejected})

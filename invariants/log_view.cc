@@ -29,7 +29,7 @@ void LogViews::Observe(core::NodeId node, const facts::MembershipAdopted& f) {
 
 void LogViews::ForgetMemberships() {
   if (tells_of_logs()) {
-    std::erase_if(memberships_, [&](const Known& known) {
+    core::EraseIf(memberships_, [&](const Known& known) {
       return known.index.value <= committed_.size() && !committed_.Holds(known.index, known.chain);
     });
   }

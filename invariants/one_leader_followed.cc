@@ -41,7 +41,7 @@ struct OneLeaderFollowed {
   }
   std::vector<Ruling> AtEnd(const LogViews& logs) {
     std::vector<Ruling> rulings;
-    std::erase_if(core, [&](core::NodeId node) { return !logs.IsMember(node); });  // nobody leads these
+    core::EraseIf(core, [&](core::NodeId node) { return !logs.IsMember(node); });  // nobody leads these
     if (core.empty()) return rulings;
     const core::List<Followed> candidates = followed[core.front()];
     const bool agreed = std::any_of(candidates.begin(), candidates.end(), [&](const Followed& candidate) {

@@ -121,7 +121,7 @@ struct SiblingsKept {
       return issued[by].past.Contains(what);
     };
     if (std::any_of(unseen.begin(), unseen.end(), [&](const auto& other) { return has_seen(other, name); })) return;
-    std::erase_if(unseen, [&](const auto& other) { return has_seen(name, other); });
+    core::EraseIf(unseen, [&](const auto& other) { return has_seen(name, other); });
     unseen.insert(name);
   }
   Ruling Judge(core::NodeId node, const State& state, const About& about) {

@@ -53,7 +53,7 @@ struct MultiValueOf {
     const Version& version = sibling.version;
     const Command& command = sibling.value;
     Siblings<std::uint64_t>& here = values[command.key];
-    std::erase_if(here, [&](const Versioned<std::uint64_t>& other) { return version.Supersedes(other.version); });
+    core::EraseIf(here, [&](const Versioned<std::uint64_t>& other) { return version.Supersedes(other.version); });
     if (!Removes(command)) here.push_back({version, command.value});
     here = InOrder(std::move(here));
     if (here.empty()) values.erase(command.key);

@@ -213,7 +213,7 @@ struct Replica {
   Durable<M> WithoutOldRemovals(Env& env) {
     Durable<M> rest = durable;
     if constexpr (KeepsSiblings<M>) {
-      std::erase_if(removals, [&](const StandingRemoval& removal) {
+      core::EraseIf(removals, [&](const StandingRemoval& removal) {
         if (removal.holders.size() + 1 < env.config().nodes) return false;
         if (!store().context.Covers(store().standing.at(removal.dot).past)) return false;
         env.Announce(facts::SiblingFalls{NameOf(removal.dot)});
@@ -296,20 +296,20 @@ struct Replica {
   template <class Env>
   void Fall(const Dot& dot, Env& env) {
     env.Announce(facts::SiblingFalls{NameOf(dot)});
-    std::erase_if(removals, [&dot](const StandingRemoval& removal) { return removal.dot == dot; });
+    core::EraseIf(removals, [&dot](const StandingRemoval& removal) { return removal.dot == dot; });
   }
 
   // A client that asks anew has given up on what it asked before.
   template <class Env>
   void Wait(Waiting<M> client, Env& env) {
-    std::erase_if(waiting, [&](const Waiting<M>& other) { return other.request.client == client.request.client; });
+    core::EraseIf(waiting, [&](const Waiting<M>& other) { return other.request.client == client.request.client; });
     waiting.push_back(std::move(client));
     AnswerThoseWhoCanBe(env);
   }
   template <class Env>
   void AnswerThoseWhoCanBe(Env& env) {
     const std::uint32_t acks = AcksOf(env.config());
-    std::erase_if(waiting, [&](Waiting<M>& client) {
+    core::EraseIf(waiting, [&](Waiting<M>& client) {
       if (client.holders.size() + 1 < acks) return false;
       env.Announce(facts::UpdateAcknowledged{NameOf(client.dot), acks});
       env.Reply(client.request, Reply{std::move(client.result), {}, {}});

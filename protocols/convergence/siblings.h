@@ -139,7 +139,7 @@ struct SiblingStore {
     for (const Removal<Key>& removal : other.removals) Take({removal.key, removal.version, std::nullopt});
     for (auto at = siblings.begin(); at != siblings.end();) {
       const Siblings<T>& theirs = other.At(at->first);
-      std::erase_if(at->second, [&](const Versioned<T>& sibling) {
+      core::EraseIf(at->second, [&](const Versioned<T>& sibling) {
         return other.context.Contains(sibling.version.dot()) && !Has(theirs, sibling.version.dot());
       });
       at = at->second.empty() ? siblings.erase(at) : std::next(at);
@@ -187,11 +187,11 @@ struct SiblingStore {
   void Discard(const Key& key, const Version& by) {
     const auto at = siblings.find(key);
     if (at == siblings.end()) return;
-    std::erase_if(at->second, [&by](const Versioned<T>& sibling) { return by.Supersedes(sibling.version); });
+    core::EraseIf(at->second, [&by](const Versioned<T>& sibling) { return by.Supersedes(sibling.version); });
     if (at->second.empty()) siblings.erase(at);
   }
   void ForgetRemovals() {
-    std::erase_if(removals, [this](const Removal<Key>& removal) { return context.Covers(removal.version.past); });
+    core::EraseIf(removals, [this](const Removal<Key>& removal) { return context.Covers(removal.version.past); });
   }
 };
 

@@ -113,7 +113,7 @@ struct Store {
     context.Add(update.dot);
     if (IsSuperseded(update)) return News::kSuperseded;
     core::List<Dot>& dots = subjects[M::Subject(update.command)];
-    std::erase_if(dots, [&](const Dot& dot) {
+    core::EraseIf(dots, [&](const Dot& dot) {
       const auto held = standing.find(dot);
       if (!update.Supersedes(held->second)) return false;
       standing.erase(held);

@@ -153,7 +153,7 @@ struct NodeOf {
     kept.emplace(record.data.update.dot, record.data);
   }
   void Replay(const Stable& record) {
-    std::erase_if(kept, [&](const auto& item) { return convergence::IsIn(item.first, record.everywhere); });
+    core::EraseIf(kept, [&](const auto& item) { return convergence::IsIn(item.first, record.everywhere); });
   }
   void Replay(const Checkpoint& record) {
     local.durable = record.durable;

@@ -131,7 +131,7 @@ struct NodeOf {
     kept.emplace(record.data.update.dot, record.data);
   }
   void Replay(const Stable& record) {
-    std::erase_if(kept, [&](const auto& item) { return convergence::IsIn(item.first, record.everywhere); });
+    core::EraseIf(kept, [&](const auto& item) { return convergence::IsIn(item.first, record.everywhere); });
     standing.current.data.clear();
     standing.base.reset();
   }
@@ -493,11 +493,11 @@ struct NodeOf {
 
   // A client that asks anew has given up on what it asked before.
   void Hold(RequestId id, const Request& request) {
-    std::erase_if(held, [&](const Held& other) { return other.id.client == id.client; });
+    core::EraseIf(held, [&](const Held& other) { return other.id.client == id.client; });
     held.push_back({id, request, watch.now});
   }
   void RefuseOverdue(Env& env) {
-    std::erase_if(held, [&](const Held& waiting) {
+    core::EraseIf(held, [&](const Held& waiting) {
       if (watch.now - waiting.since < env.config().hold) return false;
       env.Reply(waiting.id, Reply{});
       return true;

@@ -45,7 +45,7 @@ struct Reads {
   bool Begin(RequestId id, const typename M::Command& command) {
     if (Find(id) != pending.end()) return false;
     // As with commands: its client has given up on what it asked before.
-    std::erase_if(pending, [&](const Read& read) { return read.request.client == id.client; });
+    core::EraseIf(pending, [&](const Read& read) { return read.request.client == id.client; });
     pending.push_back({id, command, std::nullopt});
     return true;
   }
@@ -57,7 +57,7 @@ struct Reads {
   // Those whose state has been reached.
   template <class Env>
   void Answer(const Replica<M>& replica, Env& env) {
-    std::erase_if(pending, [&](const Read& read) {
+    core::EraseIf(pending, [&](const Read& read) {
       if (!read.index || replica.applied < *read.index) return false;
       env.Reply(read.request, replica.Read(read.command));
       return true;

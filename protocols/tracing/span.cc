@@ -91,6 +91,10 @@ Batch Batch::First(std::size_t count) const {
                  std::string(service()));
 }
 
+Batch::Batch(const Batch& other) noexcept : rep_(other.rep_) {}
+
+void Batch::Release() noexcept { std::destroy_at(&rep_); }
+
 core::Fingerprint Batch::fingerprint() const { return rep_ ? rep_->fingerprint : core::FingerprintOf(std::string()); }
 
 void Batch::AppendTo(std::string& text) const {

@@ -76,7 +76,17 @@ class Batch {
   static constexpr int kMaxMessages = 4'000'000;                   // Protobuf messages; about 1 GB in memory
   static constexpr int kMaxValueDepth = 64;                        // attribute values inside attribute values
 
-  Batch() = default;  // no spans, no bytes
+  Batch() : rep_() {}  // no spans, no bytes
+  // Counting owners is not inline: every message, record and list that holds a batch would have that code again.
+  Batch(const Batch& other) noexcept;
+  Batch(Batch&& other) noexcept : rep_(std::move(other.rep_)) {}
+  Batch& operator=(Batch other) noexcept {
+    rep_.swap(other.rep_);
+    return *this;
+  }
+  ~Batch() {
+    if (rep_) Release();
+  }
 
   // Any bytes are a batch or an error: an OTLP ExportTraceServiceRequest in
   // binary, in UTF-8, within the limits above.
@@ -115,7 +125,11 @@ class Batch {
   // Of what has passed the checks.
   static Batch Make(const faultline::otlp::ExportTraceServiceRequest& request, std::string bytes);
 
-  std::shared_ptr<const Rep> rep_;  // null: the empty batch
+  void Release() noexcept;
+
+  union {                             // so that only Release destroys it
+    std::shared_ptr<const Rep> rep_;  // null: the empty batch
+  };
 };
 
 // A batch with the time of its arrival, from the start of a recording.
