@@ -11,8 +11,8 @@
 #include <cassert>
 #include <cstddef>
 #include <cstdint>
-#include <vector>
 
+#include "protocols/core/list.h"
 #include "sim/event.h"
 
 namespace sim {
@@ -82,7 +82,7 @@ class HeapQueue {
     return earliest;
   }
 
-  std::vector<Event> events_;
+  core::List<Event> events_;
 };
 
 }  // namespace sim

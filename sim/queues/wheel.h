@@ -96,10 +96,11 @@ class WheelQueue {
   // Keeps due_ in falling order, so that the next event is its last. Newcomers
   // are mostly early, since later ones go into the slots.
   void Insert(const Event& event) {
-    due_.push_back(event);
-    std::size_t hole = due_.size() - 1;
-    for (; hole > 0 && Earlier(due_[hole - 1], event); --hole) due_[hole] = due_[hole - 1];
-    due_[hole] = event;
+    Event* hole = &due_.Append(event);
+    const Event* const first = due_.data();
+    if (hole == first || !Earlier(hole[-1], event)) return;
+    for (; hole != first && Earlier(hole[-1], event); --hole) *hole = hole[-1];
+    *hole = event;
   }
 
   // Puts an event whose tick is after now_ into its slot.
