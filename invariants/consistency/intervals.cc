@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <limits>
-#include <map>
 
 #include "invariants/consistency/words.h"
+#include "protocols/core/pool.h"
 
 namespace consistency {
 namespace {
@@ -129,7 +129,7 @@ class Register {
   }
 
   const History& history_;
-  std::map<ValueId, Cluster> clusters_;
+  core::Map<ValueId, Cluster> clusters_;
 };
 
 }  // namespace
