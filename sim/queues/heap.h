@@ -29,7 +29,7 @@ class HeapQueue {
   }
 
   void Push(const Event& event) {
-    events_.push_back(event);
+    events_.Append();
     Rise(events_.size() - 1, event);
   }
 
@@ -44,6 +44,7 @@ class HeapQueue {
 
  private:
   static constexpr std::size_t kArity = 4;
+  static constexpr std::size_t kCached = 1024;  // the grandchildren of so many events stay in the cache
 
   // Fills the hole at `hole`, whose descendants all come after `event`.
   void Rise(std::size_t hole, const Event& event) {
@@ -64,6 +65,8 @@ class HeapQueue {
       if (child >= events_.size() || !Earlier(events_[child], event)) break;
       events_[hole] = events_[child];
       hole = child;
+      if (hole >= kCached) [[unlikely]]
+        PrefetchChildren(hole * kArity + 1);
     }
     events_[hole] = event;
   }
@@ -80,6 +83,13 @@ class HeapQueue {
     for (std::size_t i = first + 1; i < events_.size(); ++i)
       earliest = Earlier(events_[i], events_[earliest]) ? i : earliest;
     return earliest;
+  }
+
+  // The next level is among the children of these four siblings. It loads while they are compared.
+  void PrefetchChildren(std::size_t first_sibling) const {
+    const std::size_t first = first_sibling * kArity + 1;
+    if (first + kArity * kArity > events_.size()) return;
+    for (std::size_t i = 0; i < kArity * kArity; i += 2) __builtin_prefetch(&events_[first + i]);
   }
 
   core::List<Event> events_;
