@@ -288,7 +288,7 @@ struct CausalGraph {
     if (const std::optional<bool> told = Told(events[first], events[second])) return *told;
     core::List<std::uint32_t> entered(chains.size());
     core::List<Position> ahead = WalkFrom(second);
-    while (!ahead.empty() && ahead.front() >= first) {
+    while (!ahead.empty()) {
       const Event at = TakeLatest(ahead);
       if (entered[at.chain] >= at.number) continue;
       entered[at.chain] = at.number;
@@ -299,7 +299,7 @@ struct CausalGraph {
       for (std::uint32_t number = at.number; number > stop; --number) {
         const Position position = chains[at.chain].events[number - 1];
         if (position < first) break;
-        AddCauses(position, entered, ahead);
+        AddCauses(position, first, entered, ahead);
       }
     }
     return false;
@@ -316,7 +316,7 @@ struct CausalGraph {
       past[at.chain] = at.number;
       const Chain& chain = chains[at.chain];
       for (std::uint32_t number = at.number; number > std::max(walked, stop); --number) {
-        AddCauses(chain.events[number - 1], past, ahead);
+        AddCauses(chain.events[number - 1], 0, past, ahead);
       }
       if (stop <= walked) continue;
       const core::List<std::uint32_t>& clock = LandmarkFrom(chain, stop)->clock;
@@ -340,9 +340,11 @@ struct CausalGraph {
     ahead.pop_back();
     return events[latest];
   }
-  // The causes of one event that are not in what has been walked.
-  void AddCauses(Position event, const core::List<std::uint32_t>& walked, core::List<Position>& ahead) const {
+  // The causes of one event, from position `least` on, that are not in what has been walked.
+  void AddCauses(Position event, Position least, const core::List<std::uint32_t>& walked,
+                 core::List<Position>& ahead) const {
     for (Position i = event == 0 ? 0 : events[event - 1].causes_end; i < events[event].causes_end; ++i) {
+      if (causes[i] < least) continue;
       const Event& cause = events[causes[i]];
       if (walked[cause.chain] >= cause.number) continue;
       ahead.push_back(causes[i]);
