@@ -17,6 +17,7 @@
 #include <cassert>
 #include <cstddef>
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 #include "sim/event.h"
@@ -32,7 +33,7 @@ class RadixQueue {
   // since until the next pop events may be pushed before the one found here.
   std::int64_t Min() const {
     assert(!empty());
-    return DueLeft() ? now_ : EarliestTime(buckets_[LowestInUse()]);
+    return DueLeft() ? now_ : kLatest - leads_[LowestInUse()];
   }
 
   // Not before the last event popped.
@@ -50,28 +51,25 @@ class RadixQueue {
   }
 
  private:
+  static constexpr std::int64_t kLatest = INT64_MAX;
+
   // Bucket 0 holds the events of time now_, in order; those before popped_ are gone.
   bool DueLeft() const { return popped_ < buckets_[0].size(); }
 
   std::size_t LowestInUse() const { return static_cast<std::size_t>(std::countr_zero(in_use_)); }
 
-  static std::int64_t EarliestTime(const std::vector<Event>& bucket) {
-    std::int64_t earliest = bucket.front().at;
-    for (const Event& event : bucket) earliest = std::min(earliest, event.at);
-    return earliest;
-  }
-
   void Place(const Event& event) {
     const auto differing = static_cast<std::uint64_t>(event.at ^ now_);
     const auto bucket = static_cast<std::size_t>(std::bit_width(differing));
     buckets_[bucket].push_back(event);
+    leads_[bucket] = std::max(leads_[bucket], kLatest - event.at);
     in_use_ |= (std::uint64_t{1} << bucket) & ~std::uint64_t{1};
   }
 
   void Open(std::size_t bucket) {
     buckets_[0].clear();
     popped_ = 0;
-    now_ = EarliestTime(buckets_[bucket]);
+    now_ = kLatest - std::exchange(leads_[bucket], 0);
     in_use_ &= in_use_ - 1;
     for (const Event& event : buckets_[bucket]) Place(event);
     buckets_[bucket].clear();
@@ -79,8 +77,9 @@ class RadixQueue {
   }
 
   std::array<std::vector<Event>, 64> buckets_;
-  std::uint64_t in_use_ = 0;  // bit b: bucket b holds events; bucket 0 is judged by popped_
-  std::int64_t now_ = 0;      // of the last event popped
+  std::array<std::int64_t, 64> leads_{};  // how long before kLatest each bucket's earliest event is
+  std::uint64_t in_use_ = 0;              // bit b: bucket b holds events; bucket 0 is judged by popped_
+  std::int64_t now_ = 0;                  // of the last event popped
   std::size_t popped_ = 0;
   std::size_t size_ = 0;
 };
