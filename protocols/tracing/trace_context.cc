@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "absl/strings/match.h"
+
 namespace tracing {
 namespace {
 
@@ -148,6 +150,26 @@ std::string FormatTracestate(const Tracestate& state, std::size_t limit) {
   std::string header;
   for (const TracestateMember& member : kept) header += (header.empty() ? "" : ",") + member.key + "=" + member.value;
   return header;
+}
+
+std::optional<PropagatedContext> Extract(std::span<const Header> carrier) {
+  std::vector<std::string_view> parents, states;
+  for (const Header& header : carrier) {
+    if (absl::EqualsIgnoreCase(header.name, "traceparent")) parents.push_back(header.value);
+    if (absl::EqualsIgnoreCase(header.name, "tracestate")) states.push_back(header.value);
+  }
+  const std::optional<TraceContext> context = parents.size() == 1 ? ParseTraceparent(parents.front()) : std::nullopt;
+  if (!context) return std::nullopt;
+  return PropagatedContext{*context, ParseTracestate(states).value_or(Tracestate{})};
+}
+
+void Inject(const PropagatedContext& propagated, std::vector<Header>& carrier) {
+  std::erase_if(carrier, [](const Header& header) {
+    return absl::EqualsIgnoreCase(header.name, "traceparent") || absl::EqualsIgnoreCase(header.name, "tracestate");
+  });
+  carrier.push_back({"traceparent", FormatTraceparent(propagated.context)});
+  const std::string state = FormatTracestate(propagated.state);
+  if (!state.empty()) carrier.push_back({"tracestate", state});
 }
 
 }  // namespace tracing

@@ -57,4 +57,21 @@ bool SetTracestateMember(Tracestate& state, std::string_view key, std::string_vi
 // members go: those over 128 characters first, then from the right (§3.3.1.5).
 std::string FormatTracestate(const Tracestate& state, std::size_t limit = kMinTracestateLength);
 
+// Whatever carries names and values: HTTP headers, gRPC metadata, the headers of a queue's message.
+struct Header {
+  std::string name;
+  std::string value;
+  bool operator==(const Header&) const = default;
+};
+struct PropagatedContext {
+  TraceContext context;
+  Tracestate state;
+  bool operator==(const PropagatedContext&) const = default;
+};
+
+// Names match in any case (§3.2.1). Nothing: there is no valid traceparent, or there are several.
+std::optional<PropagatedContext> Extract(std::span<const Header> carrier);
+// Replaces both headers, and writes their names in lower case.
+void Inject(const PropagatedContext& propagated, std::vector<Header>& carrier);
+
 }  // namespace tracing

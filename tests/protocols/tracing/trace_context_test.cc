@@ -152,5 +152,19 @@ TEST(Tracestate, ShortensByWholeMembersLargeOnesFirst) {
   EXPECT_EQ(FormatTracestate(*Parse(medium + ",b=2"), 130), medium);
 }
 
+TEST(Carrier, NamesMatchInAnyCaseAndInjectingReplacesThem) {
+  const std::string parent = FormatTraceparent({{1, 2}, {3}, kSampled});
+  std::vector<Header> carrier{{"TraceState", "a=1"}, {"Host", "shop"}, {"TRACEPARENT", parent}, {"tracestate", "b=2"}};
+  Inject(Extract(carrier).value(), carrier);
+  EXPECT_EQ(carrier, (std::vector<Header>{{"Host", "shop"}, {"traceparent", parent}, {"tracestate", "a=1,b=2"}}));
+}
+
+TEST(Carrier, ABadStateIsDroppedAloneAndASecondParentRestartsTheTrace) {
+  const Header parent{"traceparent", FormatTraceparent({{1, 2}, {3}, kSampled})};
+  EXPECT_TRUE(Extract(std::vector<Header>{parent, {"tracestate", "a=1,="}}).value().state.empty());
+  EXPECT_FALSE(Extract(std::vector<Header>{parent, parent}));
+  EXPECT_FALSE(Extract(std::vector<Header>{{"tracestate", "a=1"}}));
+}
+
 }  // namespace
 }  // namespace tracing::trace_context_test
