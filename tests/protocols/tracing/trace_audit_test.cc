@@ -1,0 +1,80 @@
+// Real exports with faults planted in them; and regrouped, as collectors do.
+#include "protocols/tracing/trace_audit.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+#include <vector>
+
+#include "protocols/tracing/otlp.h"
+#include "protocols/tracing/trace_files.h"
+#include "protocols/tracing/trace_statistics.h"
+#include "tests/paths.h"
+
+namespace tracing::trace_audit_test {
+namespace {
+
+using namespace std::chrono_literals;
+using Recording = std::vector<RecordedExport>;
+
+Recording Shop() { return ReadTraces(FAULTLINE_SOURCE_DIR "/scenarios/data/sdk-shop-json").value(); }
+
+Recording Shifted(Recording recording, const std::string& service, core::Duration by) {
+  for (RecordedExport& recorded : recording) {
+    if (recorded.batch.service() != service) continue;
+    auto request = Decode(recorded.batch);
+    for (auto& scope : *request.mutable_resource_spans(0)->mutable_scope_spans()) {
+      for (auto& span : *scope.mutable_spans()) {
+        span.set_start_time_unix_nano(span.start_time_unix_nano() + by.count());
+        span.set_end_time_unix_nano(span.end_time_unix_nano() + by.count());
+      }
+    }
+    recorded.batch = Batch::FromRequest(request).value();
+  }
+  return recording;
+}
+
+TEST(TraceAudit, FindsTheOrphansOfUntracedCallersAndARepeatedExport) {
+  Recording shop = Shop();
+  shop.push_back(shop.front());
+  const TraceAudit audit = Audit(shop, 0s);
+  const auto repeated = std::ssize(shop.front().batch.spans());
+  EXPECT_EQ(audit.traces, 144U);
+  EXPECT_EQ(std::ranges::count(audit.findings, Defect::kOrphan, &TraceAudit::Finding::defect), 17);
+  EXPECT_EQ(std::ranges::count(audit.findings, Defect::kDuplicate, &TraceAudit::Finding::defect), repeated);
+  EXPECT_EQ(std::ssize(audit.findings), 17 + repeated);
+}
+
+TEST(TraceAudit, FindsTheOneClockThatIsShifted) {
+  const Recording shop = Shop();
+  const TraceAudit clean = Audit(shop, 0s);
+  ASSERT_EQ(clean.services.size(), 6U);
+  for (const TraceAudit::Service& wrong : clean.services) {
+    for (const core::Duration by : {-350ms, 1200ms}) {
+      for (const TraceAudit::Service& service : Audit(Shifted(shop, wrong.name, by), 0s).services) {
+        const core::Duration error = service.clock.ahead - (service.name == wrong.name ? by : 0s);
+        EXPECT_TRUE(std::chrono::abs(error) < (service.clock.uncertainty ? 5ms : 50ms))
+            << service.name << " when " << wrong.name << " is shifted";
+      }
+    }
+  }
+}
+
+TEST(SpanRef, RegroupedSpansDecodeToWhatTheyWere) {
+  const Recording shop = Shop();
+  core::List<SpanRef> spans;
+  std::uint64_t errors = 0;
+  for (const RecordedExport& recorded : shop) {
+    for (const SpanRef& span : Split(recorded.batch)) errors += spans.Append(span).outline().failed;
+  }
+  EXPECT_EQ(errors, ComputeStatistics(shop).errors);
+  std::ranges::stable_sort(spans, {}, [](const SpanRef& span) { return span.summary().trace; });
+  const Batch decoded = Batch::FromBytes(std::string(Join(spans).bytes())).value();
+  ASSERT_EQ(decoded.spans().size(), 1248U);
+  for (std::size_t i = 0; i < spans.size(); ++i) ASSERT_EQ(decoded.spans()[i], spans[i].summary()) << i;
+}
+
+}  // namespace
+}  // namespace tracing::trace_audit_test
