@@ -250,6 +250,7 @@ struct Announcer {
   std::span<const FactTag> facts;
   bool has_clients;
   bool describes_requests;
+  bool has_tiers;
 };
 
 // The monitors of one run, whatever type of node they watch.
@@ -272,6 +273,7 @@ class Seats {
   std::string WhyAbsent(std::string_view name) const;
   const LogViews& logs() const { return logs_; }
 
+  core::TrueTime now() const { return now_; }
   void OnTime(core::TrueTime now) { now_ = now; }
   void OnEngineFact(core::NodeId node, const facts::Engine& fact) {
     const std::vector<Listener>& listeners = engine_facts_[fact.index()];
@@ -329,9 +331,10 @@ template <class N>
 class Panel : public internal::Seats {
  public:
   // Those rules whose facts this node announces. `silent`: facts that it cannot
-  // announce as this run is configured.
-  explicit Panel(const std::vector<FactTag>& silent = {})
-      : Seats({kTags, !std::is_same_v<typename N::Request, core::None>, facts::DescribesRequests<N>}, silent) {
+  // announce as this run is configured. Without `has_tiers`, so are all of facts::OfTiers.
+  explicit Panel(const std::vector<FactTag>& silent = {}, bool has_tiers = false)
+      : Seats({kTags, !std::is_same_v<typename N::Request, core::None>, facts::DescribesRequests<N>, has_tiers},
+              silent) {
     FindListeners(kTags, node_facts_.data());
   }
   Panel(const Panel& other) : Seats(other) { FindListeners(kTags, node_facts_.data()); }

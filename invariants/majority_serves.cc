@@ -12,8 +12,15 @@ namespace {
 
 struct MajorityServes {
   core::Duration longest{};  // that nobody was served, so far
+  bool behind_tiers{};
+  static constexpr std::string_view kNoOccasion = "applications export to a tier, and run.serve_within is not given";
 
+  Ruling On(core::NodeId, const facts::BehindTiers&) {
+    behind_tiers = true;
+    return Ruling::Noted();
+  }
   Ruling On(core::NodeId, const facts::Vitals& f) {
+    if (behind_tiers && f.serve_within == core::Duration{}) return Ruling::Noted();
     longest = std::max(longest, f.unserved);
     if (f.unserved <= f.serve_within || f.serve_within == core::Duration{}) return Ruling::Fine();
     const auto unserved = std::chrono::floor<std::chrono::milliseconds>(f.unserved);
@@ -31,7 +38,8 @@ void Accepted(Story& story) { story(0, After(std::chrono::seconds(10))); }
 void Rejected(Story& story) { story(0, After(std::chrono::seconds(11))); }
 REGISTER_INVARIANT("majority-serves", MajorityServes,
                    "while a majority is up, linked and undisturbed, requests and exports are answered in time",
-                   "Raft, §2 (fully functional as long as any majority can communicate), made a bound", facts::Vitals);
+                   "Raft, §2 (fully functional as long as any majority can communicate), made a bound", facts::Vitals,
+                   facts::BehindTiers);
 
 }  // namespace
 }  // namespace invariants::majority_serves

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "invariants/invariant.h"
+#include "protocols/core/tier_facts.h"
 
 namespace invariants::internal {
 namespace {
@@ -16,6 +17,7 @@ bool Holds(std::span<const FactTag> tags, FactTag tag) {
 }
 
 bool IsAnnounced(FactTag tag, const Announcer& announcer) {
+  if (Holds(kTagsOf<facts::OfTiers>, tag) && !announcer.has_tiers) return false;
   if (IsOf<facts::ProbeSent, facts::ProbeAnswered>(tag) && !announcer.has_clients) return false;
   if (IsOf<facts::Invoked, facts::Returned, facts::Abandoned, facts::LinearizabilityPromised,
            facts::SequentialConsistencyPromised, facts::SessionGuaranteesPromised>(tag) &&
@@ -32,6 +34,9 @@ std::string WhySilent(FactTag tag, std::string_view name) {
     return "the protocol, as it is configured, does not promise it";
   if (IsOf<facts::ProbeSent, facts::ProbeAnswered>(tag)) return "there are no clients";
   if (IsOf<facts::Invoked, facts::Returned, facts::Abandoned>(tag)) return "no clients say what they ask";
+  if (IsOf<facts::DeliveryPromised>(tag)) return "no tier is durable";
+  if (IsOf<facts::TraceDecided>(tag)) return "no tier decides about traces";
+  if (IsOf<facts::TraceFinalized>(tag)) return "no tier assembles traces";
   return "no node announces " + std::string(name);
 }
 

@@ -21,7 +21,12 @@ struct History {
 
 struct SpanCausality {
   core::FingerprintMap<History> spans;
+  bool behind_tiers{};  // then the first tier acknowledges, and hop-conservation judges that
 
+  Ruling On(core::NodeId, const facts::BehindTiers&) {
+    behind_tiers = true;
+    return Ruling::Noted();
+  }
   Ruling On(core::NodeId node, const facts::SpanCarried& f) {
     spans[f.content].carried_to.Insert(node);
     return Ruling::Noted();
@@ -43,6 +48,7 @@ struct SpanCausality {
     return Ruling::Fine();
   }
   Ruling On(core::NodeId node, const facts::SpanConfirmed& f) {
+    if (behind_tiers) return Ruling::Noted();
     if (spans[f.content].acknowledged) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " takes a span for safe that no collector acknowledged");
   }
@@ -70,7 +76,7 @@ REGISTER_INVARIANT("span-causality", SpanCausality,
                    "a span is stored after a delivered message brought it, acknowledged after it is stored",
                    "Lamport, Time, Clocks, and the Ordering of Events (happened-before)", facts::SpanCarried,
                    facts::SpanStored, facts::StoreEmptied, facts::SpanAcknowledged, facts::SpanConfirmed,
-                   facts::Crashed);
+                   facts::Crashed, facts::BehindTiers);
 
 }  // namespace
 }  // namespace invariants::span_causality

@@ -3,33 +3,32 @@
 #include <algorithm>
 #include <filesystem>
 #include <set>
-#include <type_traits>
 #include <utility>
 
 #include "absl/strings/str_join.h"
 #include "protocols/core/nearest.h"
 #include "protocols/core/params.h"
 #include "scenarios/embedded.h"
+#include "scenarios/field_reader.h"
 #include "scenarios/file.h"
 #include "scenarios/kind.h"
 #include "scenarios/latency.h"
 #include "scenarios/set.h"
+#include "scenarios/tiers.h"
+#include "scenarios/variants.h"
 
 namespace scenarios {
 namespace {
 
 using namespace std::chrono_literals;
-using core::Between;
 using core::Duration;
 
-constexpr Duration kLongest = 24h;
 constexpr std::uint32_t kMostNodes = 1000;
 constexpr std::uint32_t kMostClients = 10'000;
 constexpr int kMostFaults = 1000;
 constexpr int kMostParameters = 100;
 constexpr std::size_t kMostTargets = 1000;
 constexpr std::uint64_t kMostWindows = 100'000;  // of one fault
-constexpr std::size_t kMostProblems = 100;
 
 std::string FileStem(const std::string& path) {
   std::string stem = std::filesystem::path(path).stem().string();
@@ -41,48 +40,14 @@ std::string FileStem(const std::string& path) {
   return stem;
 }
 
-std::string Element(const std::string& list, int index) { return list + "[" + std::to_string(index) + "]"; }
-
-// Reads field after field and collects what is wrong with them.
-class Resolver {
+class Resolver : public FieldReader {
  public:
   Resolver(const Locations& where, const Origin& origin, std::string prefix)
-      : where_(where), origin_(origin), prefix_(std::move(prefix)) {}
+      : FieldReader(where, std::move(prefix)), origin_(origin) {}
 
   void Resolve(const Scenario& from, LoadedScenario& to);
-  absl::Status status() const {
-    return problems_.empty() ? absl::OkStatus() : absl::InvalidArgumentError(absl::StrJoin(problems_, "\n"));
-  }
 
  private:
-  void Problem(const std::string& path, const std::string& problem) {
-    if (problems_.size() < kMostProblems) problems_.push_back(where_.Error(prefix_ + path, problem));
-  }
-
-  // Empty text leaves the default that is in `to`.
-  template <class T, class Parse>
-  void Read(const std::string& path, const std::string& text, Parse parse, T& to) {
-    if (text.empty()) return;
-    const absl::StatusOr<T> value = parse(text);
-    if (!value.ok()) return Problem(path, std::string(value.status().message()));
-    to = *value;
-    if constexpr (std::is_same_v<T, Duration>) CheckLength(path, text, to);
-    if constexpr (std::is_same_v<T, Between>) CheckLength(path, text, to.max);
-  }
-  void CheckLength(const std::string& path, const std::string& text, Duration longest) {
-    if (longest > kLongest) Problem(path, "want at most 24h, got \"" + text + "\"");
-  }
-  // 0 leaves the default that is in `to`.
-  void Count(const std::string& path, std::uint32_t value, std::uint32_t most, std::uint32_t& to) {
-    if (value == 0) return;
-    if (value > most) Problem(path, "want 1.." + std::to_string(most) + ", got " + std::to_string(value));
-    to = std::min(value, most);
-  }
-  void AtLeast(const std::string& path, Duration least, Duration got) {
-    if (got < least)
-      Problem(path, "want at least " + core::FormatDuration(least) + ", got " + core::FormatDuration(got));
-  }
-
   void ReadCluster(const faultline::scenarios::Cluster& from, sim::Plan& to);
   void ReadRegions(const faultline::scenarios::Cluster& from, sim::Plan& to);
   void ReadRegionLinks(const faultline::scenarios::Cluster& from, sim::Plan& to);
@@ -107,14 +72,11 @@ class Resolver {
   void ReadSchedule(const faultline::scenarios::Run& from, sim::SchedulePlan& to);
   void ReadExpect(const faultline::scenarios::Expect& from, sim::Plan& to);
 
-  const Locations& where_;
   const Origin& origin_;
-  const std::string prefix_;
-  std::vector<std::string> problems_;
 };
 
 void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
-  to.plan.name = origin_.name;
+  to.plan.name = origin_.variant.empty() ? origin_.name : origin_.name + "-" + origin_.variant;
   to.plan.summary = from.summary();
   ReadCluster(from.cluster(), to.plan);
   ReadRun(from.run(), to);
@@ -122,6 +84,7 @@ void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
     Problem("workload", "a scenario has clients (workload) or collectors (traces), not both");
   if (from.has_traces()) {
     ReadTraces(from.traces(), to.traces.emplace());
+    to.traces->topology = ReadTiers(from.traces(), *this, to.plan);
     if (to.traces->source.empty() && to.traces->generated.services == 0 && !from.has_swarm() && !origin_.own_input) {
       Problem("traces",
               "want a source (" + absl::StrJoin(EmbeddedSources(), ", ") + ", or a path) or generated services");
@@ -319,6 +282,10 @@ void Resolver::ReadGenerated(const faultline::scenarios::Generated& from, Genera
   Count("traces.generated.depth", from.depth(), 16, to.depth);
   Count("traces.generated.fan_out", from.fan_out(), 16, to.fan_out);
   Read("traces.generated.work", from.work(), core::ParseBetween, to.work);
+  Read("traces.generated.slow", from.slow(), core::ParsePartsPerBillion, to.slow);
+  to.slow_work = {1s, 5s};
+  Read("traces.generated.slow_work", from.slow_work(), core::ParseBetween, to.slow_work);
+  to.shared_ids = from.shared_ids();
   constexpr std::uint64_t kMostSpans = 10'000;
   std::uint64_t spans = 1;
   for (std::uint32_t i = 0; i < to.depth && spans <= kMostSpans; ++i) spans = spans * to.fan_out + 1;
@@ -565,22 +532,26 @@ absl::StatusOr<LoadedScenario> ParseScenario(std::string_view text, const Origin
   Locations where;
   std::vector<absl::Status> wrong{ParseText(text, origin.file, proto, where)};
   if (absl::IsDataLoss(wrong.front())) return Together(where, wrong);
-  for (const std::string& assignment : sets) wrong.push_back(Set(assignment, proto, where));
   LoadedScenario loaded;
+  for (const auto& variant : proto.variants()) loaded.variants.push_back(variant.name());
+  wrong.push_back(ChooseVariant(origin.variant, proto, where));
+  for (const std::string& assignment : sets) wrong.push_back(Set(assignment, proto, where));
   wrong.push_back(ResolveInto(std::move(proto), std::move(where), origin, "", loaded));
   if (std::all_of(wrong.begin(), wrong.end(), [](const absl::Status& status) { return status.ok(); })) return loaded;
   if (check) wrong.push_back(check(loaded));
   return Together(loaded.where, wrong);
 }
 
-absl::StatusOr<LoadedScenario> LoadScenario(const std::string& scenario, std::span<const std::string> sets,
+absl::StatusOr<LoadedScenario> LoadScenario(const std::string& name, std::span<const std::string> sets,
                                             const CheckNames& check, bool own_input) {
+  const auto [scenario, variant] = SplitVariant(name);
   if (!LooksLikePath(scenario)) {
     const EmbeddedFile* shipped = Shipped(scenario);
     if (shipped != nullptr)
-      return ParseScenario(shipped->bytes,
-                           {.name = scenario, .file = scenario + ".txtpb", .folder = "", .own_input = own_input}, sets,
-                           check);
+      return ParseScenario(
+          shipped->bytes,
+          {.name = scenario, .file = scenario + ".txtpb", .folder = "", .own_input = own_input, .variant = variant},
+          sets, check);
     return absl::NotFoundError("no shipped scenario \"" + Printable(scenario) + "\"" +
                                core::DidYouMean(scenario, ShippedScenarios()) +
                                " (`faultline list scenarios` has them all; a path needs a \"/\" or a \".\")");
@@ -592,9 +563,13 @@ absl::StatusOr<LoadedScenario> LoadScenario(const std::string& scenario, std::sp
                                core::DidYouMean(FileStem(scenario), ShippedScenarios()));
   }
   const std::string folder = std::filesystem::path(scenario).parent_path().string();
-  absl::StatusOr<LoadedScenario> loaded = ParseScenario(
-      *text, {.name = FileStem(scenario), .file = Printable(scenario), .folder = folder, .own_input = own_input}, sets,
-      check);
+  absl::StatusOr<LoadedScenario> loaded = ParseScenario(*text,
+                                                        {.name = FileStem(scenario),
+                                                         .file = Printable(scenario),
+                                                         .folder = folder,
+                                                         .own_input = own_input,
+                                                         .variant = variant},
+                                                        sets, check);
   const absl::Status other = loaded.ok() ? absl::OkStatus() : InsteadOfScenario(scenario);
   if (!other.ok()) return other;
   return loaded;

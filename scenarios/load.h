@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -20,6 +21,10 @@
 #include "scenarios/scenario.pb.h"
 #include "scenarios/text.h"
 #include "sim/plan.h"
+
+namespace collector::tiers {
+struct Topology;
+}
 
 namespace scenarios {
 
@@ -34,6 +39,9 @@ struct GeneratedPlan {
   std::uint32_t depth = 0;
   std::uint32_t fan_out = 0;
   core::Between work{};
+  std::uint32_t slow = 0;
+  core::Between slow_work{};
+  bool shared_ids = false;
 };
 
 // As collector::ExporterConfig.
@@ -54,6 +62,7 @@ struct TracesPlan {
   std::uint32_t speed = 1;
   GeneratedPlan generated;
   ExporterPlan exporter;
+  std::shared_ptr<const collector::tiers::Topology> topology{};  // null: no tiers
 };
 
 // Where a scenario's text came from.
@@ -62,6 +71,7 @@ struct Origin {
   std::string file;        // for messages
   std::string folder;      // what a relative traces.source starts from
   bool own_input = false;  // a seed file or --traces brings the traces: traces.source is only a name
+  std::string variant{};   // empty: the scenario itself
 };
 
 struct LoadedScenario {
@@ -75,13 +85,14 @@ struct LoadedScenario {
   // Not 0: plan.settle is so many times the patience of the protocol and its clients,
   // which only tools/ knows.
   std::uint32_t settle_timeouts = 0;
+  std::vector<std::string> variants{};  // that its text has; `proto` is without them
 };
 
 // What else is wrong with a scenario that has mistakes, as far as only registries know; asked about no other.
 using CheckNames = std::function<absl::Status(const LoadedScenario&)>;
 
-// `scenario` is a path, or the bare name of a shipped scenario. `own_input`: see Origin.
-absl::StatusOr<LoadedScenario> LoadScenario(const std::string& scenario, std::span<const std::string> sets = {},
+// `name` is a path or the bare name of a shipped scenario, and may end in ":VARIANT". `own_input`: see Origin.
+absl::StatusOr<LoadedScenario> LoadScenario(const std::string& name, std::span<const std::string> sets = {},
                                             const CheckNames& check = {}, bool own_input = false);
 absl::StatusOr<LoadedScenario> ParseScenario(std::string_view text, const Origin& origin,
                                              std::span<const std::string> sets = {}, const CheckNames& check = {});

@@ -318,7 +318,8 @@ absl::StatusOr<LoadedSeed> Resolve(SeedFile proto, Locations where, const std::s
   reader.Value("seed", proto.seed(), core::ParseCount, loaded.seed);
   std::vector<sim::FaultWindow>& windows = plan.windows.emplace();
   const std::optional<TracesPlan>& traces = loaded.scenario.traces;
-  const std::uint32_t others = traces ? kMostReplaying + traces->generated.services : 0;
+  std::uint32_t others = traces ? kMostReplaying + traces->generated.services : 0;
+  for (const sim::TierPlan& tier : loaded.scenario.plan.tiers) others += tier.nodes;
   for (int i = 0; i < proto.windows_size(); ++i) {
     reader.Read(proto.windows(i), "windows[" + std::to_string(i) + "]", plan.nodes, others, windows.emplace_back());
   }

@@ -7,6 +7,7 @@
 #include "google/protobuf/descriptor.h"
 #include "protocols/core/nearest.h"
 #include "protocols/core/params.h"
+#include "scenarios/scenario.pb.h"
 
 namespace scenarios {
 namespace {
@@ -148,6 +149,18 @@ absl::Status Descend(Message& message, std::string_view path, const std::string&
   return Descend(ByKey(message, *field, std::string(rest)), "value", value);
 }
 
+// A path may begin with the name of a tier: "gateway.nodes" is "traces.tiers[1].nodes".
+std::string WithTierExpanded(std::string_view path, const Message& message) {
+  const auto* scenario = dynamic_cast<const faultline::scenarios::Scenario*>(&message);
+  const std::string first(path.substr(0, path.find('.')));
+  for (int i = 0; scenario != nullptr && i < scenario->traces().tiers_size(); ++i) {
+    if (scenario->traces().tiers(i).name() != first || message.GetDescriptor()->FindFieldByName(first) != nullptr)
+      continue;
+    return "traces.tiers[" + std::to_string(i) + "]" + std::string(path.substr(first.size()));
+  }
+  return std::string(path);
+}
+
 }  // namespace
 
 absl::Status Set(std::string_view assignment, Message& message, Locations& locations) {
@@ -156,12 +169,12 @@ absl::Status Set(std::string_view assignment, Message& message, Locations& locat
   if (equals == std::string_view::npos || equals == 0) {
     return Bad(option + ": want PATH=VALUE as in cluster.nodes=7");
   }
-  const std::string_view path = assignment.substr(0, equals);
+  const std::string path = WithTierExpanded(assignment.substr(0, equals), message);
   const std::string value(assignment.substr(equals + 1));
   if (Printable(value) != value) return Bad(option + ": want UTF-8 text without control characters");
   const absl::Status done = Descend(message, path, value);
   if (!done.ok()) return Bad(option + ": " + Printable(std::string(done.message())));
-  locations.where[std::string(path)] = option;
+  locations.where[path] = option;
   return absl::OkStatus();
 }
 

@@ -89,6 +89,7 @@ std::vector<std::uint32_t> Engine::PlacesOf(const Event& event) const {
 void Engine::TellStated(facts::Promise promise, NodeControl& control) const {
   facts::ForEachPromised(promise, [&](const auto& fact) { control.Tell(facts::kNobody, fact); });
   control.Tell(facts::kNobody, facts::TimeToSettle{plan_->settle_needed, plan_->settle});
+  if (!plan_->tiers.empty()) control.Tell(facts::kNobody, facts::BehindTiers{});
   if (plan_->max_dropped) control.Tell(facts::kNobody, facts::LossesAllowed{plan_->max_dropped->parts_per_billion});
 }
 
@@ -139,6 +140,7 @@ facts::Vitals Engine::VitalsWith(std::size_t held) const {
 core::Duration Engine::ServeWithin() const {
   constexpr int kAttempts = 10;
   if (plan_->serve_within != core::Duration{}) return plan_->serve_within;
+  if (!plan_->tiers.empty()) return {};  // they may refuse exports, however well the cluster is
   const WorkloadPlan& workload = plan_->workload;
   const core::Duration ask_again = workload.clients > 0 ? workload.timeout + workload.think.max : plan_->ask_again;
   if (plan_->patience == core::Duration{} || ask_again == core::Duration{} || workload.sticky) return {};

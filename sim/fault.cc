@@ -219,11 +219,11 @@ absl::Status CheckParameters(const FaultKind& kind, const std::vector<core::Para
 }
 
 absl::Status CheckPlaces(const FaultKind& kind, const std::vector<core::Parameter>& params, std::uint32_t members,
-                         const std::vector<RegionPlan>& regions) {
+                         const std::vector<RegionPlan>& regions, const std::vector<TierPlan>& tiers) {
   for (const FaultParameter& parameter : kind.parameters) {
     const std::string_view text = TextOf(parameter, params);
     if (parameter.form != Form::kPlace || text == kAnyPlace) continue;
-    if (const absl::Status status = CheckPlace(text, members, regions); !status.ok())
+    if (const absl::Status status = CheckPlace(text, members, regions, tiers); !status.ok())
       return Invalid(absl::StrCat(std::string(parameter.name), ": ", std::string(status.message())));
   }
   return absl::OkStatus();
@@ -253,7 +253,8 @@ std::vector<core::Parameter> Revisions(const Plan& plan) {
   return revisions;
 }
 
-absl::Status CheckFault(const FaultPlan& plan, std::uint32_t members, const std::vector<RegionPlan>& regions) {
+absl::Status CheckFault(const FaultPlan& plan, std::uint32_t members, const std::vector<RegionPlan>& regions,
+                        const std::vector<TierPlan>& tiers) {
   const int kind = FindFaultKind(plan.kind);
   if (kind < 0) return Invalid(absl::StrCat("there is no fault \"", plan.kind, "\""));
   if (plan.at.has_value() + plan.every.has_value() + plan.when.has_value() != 1)
@@ -262,11 +263,11 @@ absl::Status CheckFault(const FaultPlan& plan, std::uint32_t members, const std:
     return Invalid("`every` and `lasts` together must be at least 1ms");
   }
   for (const std::string& target : plan.targets) {
-    if (absl::Status status = CheckTarget(target, members, regions); !status.ok()) return status;
+    if (absl::Status status = CheckTarget(target, members, regions, tiers); !status.ok()) return status;
   }
   const FaultKind& known = *FaultKinds()[static_cast<std::size_t>(kind)];
   if (absl::Status status = CheckParameters(known, plan.params); !status.ok()) return status;
-  return CheckPlaces(known, plan.params, members, regions);
+  return CheckPlaces(known, plan.params, members, regions, tiers);
 }
 
 namespace {

@@ -195,12 +195,13 @@ int FindFaultKind(std::string_view name);
 
 // Whether the kind, its parameters and its targets make sense; the message says
 // what does not. `members`: nodes of the cluster.
-absl::Status CheckFault(const FaultPlan& plan, std::uint32_t members, const std::vector<RegionPlan>& regions = {});
+absl::Status CheckFault(const FaultPlan& plan, std::uint32_t members, const std::vector<RegionPlan>& regions = {},
+                        const std::vector<TierPlan>& tiers = {});
 // Whether the parameters of this kind do.
 absl::Status CheckParameters(const FaultKind& kind, const std::vector<core::Parameter>& params);
 // Whether those that name nodes or regions name some of this cluster.
 absl::Status CheckPlaces(const FaultKind& kind, const std::vector<core::Parameter>& params, std::uint32_t members,
-                         const std::vector<RegionPlan>& regions);
+                         const std::vector<RegionPlan>& regions, const std::vector<TierPlan>& tiers = {});
 
 // "election_timeout=1s..2s", of the kSetting among these parameters; nothing: the kind has none.
 std::optional<core::Parameter> SettingOf(const FaultKind& kind, const std::vector<core::Parameter>& params);

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "protocols/core/facts.h"
+#include "protocols/core/tier_facts.h"
 #include "protocols/core/types.h"
 
 namespace sim {
@@ -25,6 +26,8 @@ class Liveness {
   void Learn(std::uint32_t, const facts::Committed&, core::TrueTime now) { moved_ = now; }
   // Without agreement nothing is committed.
   void Learn(std::uint32_t, const facts::UpdateAcknowledged&, core::TrueTime now) { moved_ = now; }
+  // A tier may rightly keep every span from the cluster.
+  void Learn(std::uint32_t, const facts::SpanAccepted&, core::TrueTime now) { moved_ = now; }
   void Learn(std::uint32_t node, const facts::ExporterLevel& f, core::TrueTime now) {
     Owe(f.held, held_[node], now);
     held_[node] = f.held;

@@ -17,6 +17,7 @@
 
 #include "protocols/core/facts.h"
 #include "protocols/core/membership.h"
+#include "protocols/core/tier_facts.h"
 #include "protocols/core/types.h"
 #include "sim/report.h"
 
@@ -66,6 +67,10 @@ class Meter {
   // An export without spans is answered without a word about any.
   void Learn(std::uint32_t application, const facts::ExporterLevel& f, core::TrueTime now) {
     if (f.held == 0) SetWaits(application, false, now);
+  }
+  void Learn(std::uint32_t collector, const facts::SpanForwarded&, core::TrueTime now) { Served(collector, now); }
+  void Learn(std::uint32_t collector, const facts::CollectorLevel& f, core::TrueTime now) {
+    if (f.owed == 0) SetWaits(collector, false, now);
   }
 
   // --- what the engine sees -----------------------------------------------------

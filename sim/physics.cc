@@ -35,7 +35,8 @@ Physics::Physics(const Plan& plan, std::uint32_t members, std::uint32_t nodes, s
       effects(FaultKinds().size() + 1),
       struck(FaultKinds().size() * kRoleNames.size() * kPhaseNames.size()),
       spared(FaultKinds().size()),
-      keep_quorum(plan.keep_quorum) {
+      keep_quorum(plan.keep_quorum),
+      tiers(plan.tiers) {
   for (const RegionPlan& region : plan.regions) zones.push_back(region.name);
 }
 

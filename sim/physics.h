@@ -126,6 +126,7 @@ struct Physics {
   // Whether it can run with all it has promised: not halted, nor bound to halt when it starts again.
   bool Sound(std::uint32_t node) const;
   bool HasSoundQuorum() const;
+  std::uint32_t first_application() const { return tiers.empty() ? members : tiers.back().first + tiers.back().nodes; }
   DiskAccess AccessDisk(std::uint32_t node, core::Chooser& chooser) {
     return {disk_plan, node, chooser, effects, MayFall(node) ? nullptr : &spared};
   }
@@ -158,6 +159,7 @@ struct Physics {
   std::uint32_t draining = 0;          // nodes with drains
   std::vector<std::string> zones;      // names of the regions
   bool keep_quorum = false;
+  std::vector<TierPlan> tiers;
 };
 
 // Chooses whose disks the budget does not protect. An application's always is: nobody has a copy.

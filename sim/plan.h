@@ -72,6 +72,13 @@ struct RegionLink {
   Latency latency{};
 };
 
+// Collectors outside the cluster that faults can name. Their nodes come after the members, before the applications.
+struct TierPlan {
+  std::string name;
+  std::uint32_t first = 0;
+  std::uint32_t nodes = 0;
+};
+
 // In what order records reach the medium, which a power failure stops.
 enum class DiskOrder : std::uint8_t {
   kPrefix,     // as written: a random prefix survives, of which the last record may be torn
@@ -232,6 +239,7 @@ struct Plan {
   std::optional<Ratio> max_dropped;  // of all spans; more is a violation. None: any number
   // The protocol may need every node: without `serve_within`, it owes service only while all of them are undisturbed.
   bool may_block = false;
+  std::vector<TierPlan> tiers{};
 };
 
 }  // namespace sim

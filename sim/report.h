@@ -114,6 +114,42 @@ struct SpanCounts {
   std::map<std::string, std::uint64_t> dropped;  // by reason
 };
 
+// What became of the distinct spans on their way through tiers to one destination. Each is in one count.
+struct DestinationCounts {
+  std::string name;  // "backend", or the tier with the store
+  std::uint64_t stored = 0;
+  std::uint64_t sampled_out = 0;
+  std::uint64_t in_flight = 0;
+  std::map<std::pair<std::string, std::string>, std::uint64_t> lost;  // by tier, or "application", and by reason
+};
+
+// protocols/collector/tiers/README.md defines each.
+struct TraceCounts {
+  // At the backend. Each trace is in one of these five.
+  std::uint64_t whole = 0;
+  std::uint64_t sampled_out = 0;
+  std::uint64_t partial = 0;
+  std::uint64_t lost = 0;
+  std::uint64_t in_flight = 0;
+  // At the tier that decides.
+  std::uint64_t split = 0;
+  std::uint64_t late = 0;
+  std::uint64_t undecided = 0;
+  std::uint64_t decided_twice = 0;
+  std::uint64_t contradicted = 0;
+};
+
+struct TierCounts {
+  std::vector<DestinationCounts> destinations;
+  TraceCounts traces;
+  bool decides = false;                           // a tier does
+  std::map<std::string, std::uint64_t> verdicts;  // of an assembler
+  std::uint64_t decisions = 0;                    // traces that have one
+  // From a trace's first span at the tier to its first decision.
+  core::Duration mean_decision{};
+  core::Duration longest_decision{};
+};
+
 struct Violation {
   std::string monitor;
   std::uint64_t event = 0;
@@ -181,6 +217,7 @@ struct Report {
   Trail trail;                         // likewise
   std::vector<SentRequest> sent;       // likewise: what clients asked in the storm
   std::vector<Cause> causes;           // likewise: of event 1, 2, 3 …
+  std::optional<TierCounts> tiers{};
 };
 
 }  // namespace sim

@@ -120,7 +120,8 @@ void AddMajority(FaultScope& scope) {
 
 void AddApplication(FaultScope& scope) {
   core::List<Node> applications;
-  for (auto node = scope.physics.members; node < scope.physics.processes.size(); ++node) applications.push_back(node);
+  for (auto node = scope.physics.first_application(); node < scope.physics.processes.size(); ++node)
+    applications.push_back(node);
   AddSome(1, applications, scope);
 }
 
@@ -153,6 +154,34 @@ std::optional<std::uint32_t> PlaceOf(std::string_view zone, const std::vector<st
   return static_cast<std::uint32_t>(found - zones.begin());
 }
 
+constexpr std::string_view kTier = "tier:";
+constexpr std::string_view kAnyOfTier = "/any";
+
+// The collectors that the target names, or of which it draws one. Empty: there are none such.
+core::List<Node> TierNodes(std::string_view target, const std::vector<TierPlan>& tiers) {
+  core::List<Node> nodes;
+  for (const TierPlan& tier : tiers) {
+    const std::string name = std::string(kTier) + tier.name;
+    if (!target.starts_with(name)) continue;
+    const std::string_view which = target.substr(name.size());
+    for (Node member = 0; member < tier.nodes; ++member) {
+      if (which.empty() || which == kAnyOfTier || which == absl::StrCat("/", member))
+        nodes.push_back(tier.first + member);
+    }
+  }
+  return nodes;
+}
+
+absl::Status CheckTier(std::string_view target, const std::vector<TierPlan>& tiers) {
+  if (!TierNodes(target, tiers).empty()) return absl::OkStatus();
+  std::string known;
+  for (const TierPlan& tier : tiers) {
+    absl::StrAppend(&known, known.empty() ? "want " : ", ", "tier:", tier.name, " (/any, /0 to /", tier.nodes - 1, ")");
+  }
+  return absl::InvalidArgumentError(
+      absl::StrCat("no target \"", std::string(target), "\": ", known.empty() ? "the scenario has no tiers" : known));
+}
+
 const RoleTarget* FindRole(std::string_view name) {
   const auto* found = std::find_if(kRoleTargets.begin(), kRoleTargets.end(),
                                    [&](const RoleTarget& role) { return role.target.name == name; });
@@ -165,11 +194,14 @@ std::vector<Target> Targets() {
   std::vector<Target> targets;
   for (const RoleTarget& role : kRoleTargets) targets.push_back(role.target);
   targets.push_back({"zone:NAME", "all members of the region of that name"});
+  targets.push_back({"tier:NAME", "all collectors of that tier; tier:NAME/0 is its first, tier:NAME/any one, drawn"});
   targets.push_back({"nN", "the member of that number, from n0 on"});
   return targets;
 }
 
-absl::Status CheckTarget(std::string_view target, std::uint32_t members, const std::vector<RegionPlan>& regions) {
+absl::Status CheckTarget(std::string_view target, std::uint32_t members, const std::vector<RegionPlan>& regions,
+                         const std::vector<TierPlan>& tiers) {
+  if (target.starts_with(kTier)) return CheckTier(target, tiers);
   const int node = NodeNumber(target);
   if (node >= static_cast<int>(members)) {
     return absl::InvalidArgumentError(
@@ -194,16 +226,20 @@ absl::Status CheckTarget(std::string_view target, std::uint32_t members, const s
                                                  "a region like zone:west or a node like n2"));
 }
 
-absl::Status CheckPlace(std::string_view place, std::uint32_t members, const std::vector<RegionPlan>& regions) {
-  if (NodeNumber(place) >= 0 || place.starts_with(kZone)) return CheckTarget(place, members, regions);
+absl::Status CheckPlace(std::string_view place, std::uint32_t members, const std::vector<RegionPlan>& regions,
+                        const std::vector<TierPlan>& tiers) {
+  if (place.starts_with(kTier) && !place.ends_with(kAnyOfTier)) return CheckTier(place, tiers);
+  if (NodeNumber(place) >= 0 || place.starts_with(kZone)) return CheckTarget(place, members, regions, tiers);
   return absl::InvalidArgumentError(
       absl::StrCat("want one node like n0 or one region like zone:west, got \"", std::string(place), "\""));
 }
 
 core::List<core::NodeId> NodesAt(std::string_view place, const Physics& physics) {
   if (const int node = NodeNumber(place); node >= 0) return {core::NodeId{static_cast<Node>(node)}};
-  const std::optional<std::uint32_t> region = PlaceOf(place.substr(kZone.size()), physics.zones);
   core::List<core::NodeId> nodes;
+  for (const Node node : TierNodes(place, physics.tiers)) nodes.push_back(core::NodeId{node});
+  if (!nodes.empty()) return nodes;
+  const std::optional<std::uint32_t> region = PlaceOf(place.substr(kZone.size()), physics.zones);
   for (Node node = 0; node < physics.members; ++node) {
     if (physics.network.region(node) == region) nodes.push_back(core::NodeId{node});
   }
@@ -218,6 +254,10 @@ void AddVictims(std::string_view target, FaultScope& scope) {
   if (const int node = NodeNumber(target); node >= 0) return Add(static_cast<Node>(node), scope);
   if (target.starts_with(kZone)) {
     return AddRegion(*PlaceOf(target.substr(kZone.size()), scope.physics.zones), scope);
+  }
+  if (target.starts_with(kTier)) {
+    const core::List<Node> nodes = TierNodes(target, scope.physics.tiers);
+    return AddSome(target.ends_with(kAnyOfTier) ? 1 : nodes.size(), nodes, scope);
   }
   FindRole(target)->add(scope);
 }

@@ -1,6 +1,7 @@
 // Targets: whom a fault hits. A word names a role, resolved when the window
 // begins from what the nodes have announced so far; "n2" names a node, and
-// "zone:west" all members of the region of that name.
+// "zone:west" all members of the region of that name. "tier:gateway" is all
+// collectors of that tier, "tier:gateway/0" its first, "tier:gateway/any" one, drawn.
 //
 // Where nobody has the role, anybody has: a fault that waited for a role might
 // wait for ever.
@@ -24,10 +25,12 @@ struct Target {
 std::vector<Target> Targets();
 
 // Whether it names a node of the cluster, a region or a role; the message says what else to write.
-absl::Status CheckTarget(std::string_view target, std::uint32_t members, const std::vector<RegionPlan>& regions);
+absl::Status CheckTarget(std::string_view target, std::uint32_t members, const std::vector<RegionPlan>& regions,
+                         const std::vector<TierPlan>& tiers = {});
 
 // The same for one that is to be a node or a region, whoever has which role.
-absl::Status CheckPlace(std::string_view place, std::uint32_t members, const std::vector<RegionPlan>& regions);
+absl::Status CheckPlace(std::string_view place, std::uint32_t members, const std::vector<RegionPlan>& regions,
+                        const std::vector<TierPlan>& tiers = {});
 core::List<core::NodeId> NodesAt(std::string_view place, const Physics& physics);
 
 // Whether a fault with these targets moves on when another node is elected.

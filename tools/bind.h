@@ -173,7 +173,8 @@ template <class Node>
   using Config = typename Node::Config;
   const sim::Plan& plan = *run.plan;
   const Config config{ConfigOf<decltype(Config::substrate)>(plan), plan.nodes, run.traffic, run.assignment, plan.storm};
-  Tally<invariants::Panel<Node>> panel(run.silent);
+  Tally<invariants::Panel<Node>> panel(run.silent, run.tiers != nullptr);
+  panel.TallyTiers(run.tiers);
   // After the run, with no local Report: its destructor would be compiled here.
   const absl::Cleanup count = [&] { CountSpans(panel.tally(), run); };
   return sim::Run<Node>(run.plan, config, run.shape, panel, run.options,

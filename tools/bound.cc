@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "protocols/collector/tiers/topology.h"
 
 namespace tools::internal {
 namespace {
@@ -55,6 +56,26 @@ Vocabulary VocabularyOf(const Names& names) {
   return {{names.facts.begin(), names.facts.end()}, {names.messages.begin(), names.messages.end()}};
 }
 
+// A rule about a component takes part only if some tier has it.
+void SilenceUnused(const collector::tiers::Topology& topology, std::vector<invariants::FactTag>& silent) {
+  using collector::tiers::Tier;
+  const auto needs = [&](invariants::FactTag fact, auto has) {
+    if (std::ranges::none_of(topology.tiers, has)) silent.push_back(fact);
+  };
+  needs(invariants::TagOf<facts::DeliveryPromised>(), &Tier::durable);
+  needs(invariants::TagOf<facts::TraceDecided>(), &Tier::decides);
+  needs(invariants::TagOf<facts::TraceFinalized>(), [](const Tier& tier) { return tier.assemble.has_value(); });
+}
+
+// The report's spans are those of the backend, wherever on the way they were dropped.
+void ReportTiers(const TierTally& tally, sim::Report& report) {
+  const sim::DestinationCounts& backend = report.tiers.emplace(tally.Counts()).destinations.front();
+  report.spans->in_flight = backend.in_flight;
+  report.spans->dropped.clear();
+  for (const auto& [cause, spans] : backend.lost) report.spans->dropped[cause.second] += spans;
+  if (backend.sampled_out > 0) report.spans->dropped["sampled_out"] = backend.sampled_out;
+}
+
 }  // namespace
 
 absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients& world) {
@@ -81,17 +102,32 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   const auto plan = PlanOf(job, world.config.cluster(*job.plan), world.config.patience(*job.plan));
   plan->ask_again = collector::AskAgain(job.traffic->exporter);
   plan->settle_needed = job.traffic->exporter.schedule_delay + TimeToSettle(*plan, plan->ask_again);
+  const auto& topology = job.traffic->tiers.topology;
+  if (topology) plan->settle_needed += TimeToDrain(*topology);
+  if (job.traffic->generated.slow > 0) plan->settle_needed += job.traffic->generated.slow_work.max;
   plan->workload.clients = 0;
   plan->storm = std::max(plan->storm, collector::ReplayLength(*job.traffic));
   const auto assignment = std::make_shared<collector::Assignment>(collector::Assign(*job.traffic));
-  const sim::Shape shape{plan->nodes, plan->nodes + assignment->applications()};
+  const sim::Shape shape{plan->nodes, plan->nodes + job.traffic->tiers.nodes + assignment->applications()};
   sim::SpanCounts spans;
   CollectorsRun run{{plan, shape, OptionsOf(job), {}}, job.traffic, assignment, &spans};
   // One service has nobody to call: no child is ever started.
   if (job.traffic->generated.services < 2) run.silent.push_back(invariants::TagOf<facts::ChildStarted>());
   if (!plan->max_dropped) run.silent.push_back(invariants::TagOf<facts::LossesAllowed>());
+  std::optional<TierTally> tiers;
+  if (topology) {
+    run.tiers = &tiers.emplace(*topology);
+    SilenceUnused(*topology, run.silent);
+  }
   sim::Report report = world.play(run);
   report.spans = std::move(spans);
+  if (tiers) {
+    ReportTiers(*tiers, report);
+  } else {
+    std::erase_if(report.announced, [](const auto& fact) {
+      return std::ranges::count(core::kTypeNames<facts::OfTiers>, fact.first) > 0;
+    });
+  }
   return report;
 }
 

@@ -57,6 +57,7 @@ struct CollectorsRun : PreparedRun {
   std::shared_ptr<const collector::Traffic> traffic;
   std::shared_ptr<const collector::Assignment> assignment;
   sim::SpanCounts* spans = nullptr;  // filled by CountSpans
+  TierTally* tiers = nullptr;        // null: there are none
 };
 void CountSpans(const SpanTally& tally, const CollectorsRun& run);
 struct WorldOfCollectors {

@@ -27,12 +27,14 @@ if(FAULTLINE_UNITY)
   foreach(part core protocols sim consistency invariants scenarios)
     set_target_properties(faultline_${part} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 33)
   endforeach()
+  # Mutants of tiers replace this one object.
+  set_source_files_properties(protocols/collector/tiers/node.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
   set_target_properties(faultline_tools faultline_bindings PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
   set_source_files_properties(${SMALL_BINDINGS} PROPERTIES UNITY_GROUP small)
   foreach(source ${TOOLS})
     cmake_path(GET source PARENT_PATH folder)
     cmake_path(GET folder STEM group)
-    if(source MATCHES "compar|margin|check_command|judgement")  # whose names are others than those of fuzzing
+    if(source MATCHES "compar|margin|sweep|check_command|judgement")  # whose names are others than those of fuzzing
       set(group comparing)
     endif()
     set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})

@@ -21,6 +21,8 @@ int ExplainCommand(const ExplainOptions& options);
 int MergeCommand(const MergeOptions& options);
 int CheckCommand(const CheckOptions& options);
 int CompareCommand(const CompareOptions& options);
+int TracesCommand(const TracesOptions& options);
+int SweepCommand(const SweepOptions& options);
 int ListCommand(const ListOptions& options);
 int DoctorCommand(const DoctorOptions& options);
 

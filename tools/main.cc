@@ -19,6 +19,8 @@ int Do(const tools::MergeOptions& options) { return tools::MergeCommand(options)
 int Do(const tools::ExplainOptions& options) { return tools::ExplainCommand(options); }
 int Do(const tools::CheckOptions& options) { return tools::CheckCommand(options); }
 int Do(const tools::CompareOptions& options) { return tools::CompareCommand(options); }
+int Do(const tools::TracesOptions& options) { return tools::TracesCommand(options); }
+int Do(const tools::SweepOptions& options) { return tools::SweepCommand(options); }
 int Do(const tools::ListOptions& options) { return tools::ListCommand(options); }
 int Do(const tools::DoctorOptions& options) { return tools::DoctorCommand(options); }
 

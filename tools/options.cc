@@ -23,7 +23,8 @@ constexpr std::uint32_t kPermille = 1'000'000;  // in parts per billion
 // saturates what does not fit.
 struct Typed {
   std::string seed, seeds, jobs, format = "text", color = "auto", progress = "auto", expect = "recorded", max_steps,
-                                 max_bytes, max_events, runs, time, shard, max_causes, repeat, odds, shell;
+                                 max_bytes, max_events, runs, time, shard, max_causes, repeat, odds, shell,
+                                 max_skew = "0s";
   bool keep_going = false, no_odds = false;
 };
 
@@ -241,6 +242,44 @@ void DescribeCompare(CLI::App& root, Typed& typed, CompareOptions& options) {
       "Examples:\n"
       "  faultline compare flagship --protocols raft,raft:heartbeat=20ms:election_timeout=100ms..200ms --seeds 1..20\n"
       "  faultline compare consistency --protocols raft,raft:reads=follower --seed 3 --histories found");
+}
+
+void DescribeSweep(CLI::App& root, Typed& typed, SweepOptions& options) {
+  CLI::App& command =
+      *root.add_subcommand("sweep", "Count what becomes of traces under several configurations of tiers");
+  command.add_option("SCENARIO", options.scenario, "with tiers: a file, or a name of `faultline list scenarios`")
+      ->required();
+  command.add_option("--vary", options.vary,
+                     "PATH=A,B,C or PATH=LO..HI: a column for each value (default: for each variant)");
+  CLI::Option* seed = command.add_option("--seed", typed.seed, "run this seed, decimal or 0x...");
+  command.add_option("--seeds", typed.seeds, "run the seeds A..B (default: the scenario's)")->excludes(seed);
+  AddJobs(command, typed);
+  AddSets(command, options.sets);
+  command.add_option("--traces", options.traces, "other input: recorded traces, a file or a folder");
+  AddOutput(command, typed, options.output);
+  command.footer(
+      "Every column has the same seeds, and adds up their runs. A run goes on after a violation.\n"
+      "Exit status: 0 all runs went to their end, whatever was violated; 2 some were cut short.\n"
+      "Examples:\n"
+      "  faultline sweep gateway_restart\n"
+      "  faultline sweep gateway_restart --vary gateway.nodes=2..8");
+}
+
+void DescribeTraces(CLI::App& root, Typed& typed, TracesOptions& options) {
+  CLI::App& command = *root.add_subcommand("traces", "Say what is in recorded traces and what is wrong with them");
+  command.add_option("PATH", options.path, "traces of a collector, SDK, Tempo or Jaeger: a file or a folder")
+      ->required();
+  command.add_option("--max-skew", typed.max_skew, "a child may start so long before its parent (default: 0s)");
+  command.add_flag("--strict", options.strict, "exit with 1 if there is a finding or an invalid span");
+  AddOutput(command, typed, options.output);
+  command.get_option("--verbose")->description("list every finding, not five of each kind");
+  command.footer(
+      "Findings: orphan, cycle, self-parent, several-roots, duplicate, conflicting-duplicate, child-before-parent.\n"
+      "A service's clock offset is estimated from its calls, against the median service.\n"
+      "Exit status: 0 read, whatever was found; 3 could not be read.\n"
+      "Examples:\n"
+      "  faultline traces exported.jsonl\n"
+      "  faultline traces recorded/ --max-skew 5ms --strict --format json");
 }
 
 void DescribeList(CLI::App& root, Typed& typed, ListOptions& options) {
@@ -530,6 +569,21 @@ Invocation ReadCompare(const Typed& typed, CompareOptions compare) {
   return compare;
 }
 
+Invocation ReadSweep(const Typed& typed, SweepOptions sweep) {
+  ReadOutput(typed, sweep.output);
+  const absl::Status numbers = ReadNumbers(typed, sweep);
+  if (!numbers.ok()) return Done{Complain(std::string(numbers.message()), "sweep ")};
+  return sweep;
+}
+
+Invocation ReadTraces(const Typed& typed, TracesOptions traces) {
+  ReadOutput(typed, traces.output);
+  const absl::StatusOr<core::Duration> skew = core::ParseDuration(typed.max_skew);
+  if (!skew.ok()) return Done{Complain(std::string(Refused("--max-skew", skew.status()).message()), "traces ")};
+  traces.max_skew = *skew;
+  return traces;
+}
+
 // Of every command; one of them is meant.
 struct Options {
   RunOptions run;
@@ -540,6 +594,8 @@ struct Options {
   ExplainOptions explain;
   CheckOptions check;
   CompareOptions compare;
+  SweepOptions sweep;
+  TracesOptions traces;
   ListOptions list;
   DoctorOptions doctor;
 };
@@ -579,6 +635,8 @@ Invocation Read(const CLI::App& root, const Typed& typed, Options options) {
   if (command == "explain") return ReadExplain(typed, std::move(options.explain));
   if (command == "check") return ReadCheck(typed, std::move(options.check));
   if (command == "compare") return ReadCompare(typed, std::move(options.compare));
+  if (command == "sweep") return ReadSweep(typed, std::move(options.sweep));
+  if (command == "traces") return ReadTraces(typed, std::move(options.traces));
   if (command == "doctor") return ReadDoctor(typed, std::move(options.doctor));
   if (command == "manual" || command == "completion") return Done{PrintPage(root, command, typed)};
   return ReadRun(typed, std::move(options.run));
@@ -607,6 +665,8 @@ Invocation ParseArguments(int argc, char** argv) {
   DescribeExplain(root, typed, options.explain);
   DescribeCheck(root, typed, options.check);
   DescribeCompare(root, typed, options.compare);
+  DescribeSweep(root, typed, options.sweep);
+  DescribeTraces(root, typed, options.traces);
   DescribeList(root, typed, options.list);
   DescribeDoctor(root, typed, options.doctor);
   DescribePages(root, typed);

@@ -107,6 +107,23 @@ struct CheckOptions {
   OutputOptions output;
 };
 
+struct TracesOptions {
+  std::string path;
+  core::Duration max_skew{};
+  bool strict = false;  // a finding is a failure
+  OutputOptions output;
+};
+
+struct SweepOptions {
+  std::string scenario;
+  std::string vary;                // PATH=A,B,C or PATH=LO..HI; empty: the scenario's variants
+  std::optional<SeedRange> seeds;  // none: the scenario's own
+  std::uint32_t jobs = 1;
+  std::vector<std::string> sets;
+  std::string traces;
+  OutputOptions output;
+};
+
 struct ListOptions {
   std::string what;
   OutputOptions output;
@@ -124,8 +141,9 @@ struct Done {
   int exit_code = 0;
 };
 
-using Invocation = std::variant<Done, RunOptions, ReplayOptions, ShrinkCommandOptions, FuzzOptions, MergeOptions,
-                                ExplainOptions, CheckOptions, CompareOptions, ListOptions, DoctorOptions>;
+using Invocation =
+    std::variant<Done, RunOptions, ReplayOptions, ShrinkCommandOptions, FuzzOptions, MergeOptions, ExplainOptions,
+                 CheckOptions, CompareOptions, ListOptions, DoctorOptions, TracesOptions, SweepOptions>;
 
 Invocation ParseArguments(int argc, char** argv);
 

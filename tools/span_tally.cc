@@ -21,8 +21,7 @@ void SpanTally::On(core::NodeId node, const facts::SpanStored& f) { spans_[f.con
 void SpanTally::On(core::NodeId node, const facts::InCore&) { core_.insert(node); }
 
 void SpanTally::On(core::NodeId node, const facts::SpanDropped& f) {
-  constexpr const char* kReasons[] = {"queue_full", "gave_up", "rejected", "shutdown", "refused"};
-  ++counts_.dropped[kReasons[static_cast<int>(f.reason)]];
+  ++counts_.dropped[std::string(facts::kDiscardReasonNames[static_cast<std::size_t>(f.reason)])];
   --held_[node];
 }
 

@@ -16,6 +16,7 @@
 #include "protocols/core/fingerprint_map.h"
 #include "protocols/core/variants.h"
 #include "sim/report.h"
+#include "tools/tier_tally.h"
 
 namespace tools {
 
@@ -64,18 +65,29 @@ class Tally : public Panel {
   using Panel::Panel;
   template <class Fact>
   void OnFact(core::NodeId node, const Fact& fact) {
-    core::Visit([&](const auto& f) { tally_.On(node, f); }, fact);
+    core::Visit([&](const auto& f) { Note(node, f); }, fact);
     Panel::OnFact(node, fact);
   }
   void OnEngineFact(core::NodeId node, const facts::Engine& fact) {
-    core::Visit([&](const auto& f) { tally_.On(node, f); }, fact);
+    core::Visit([&](const auto& f) { Note(node, f); }, fact);
     Panel::OnEngineFact(node, fact);
   }
   sim::SpanCounts Counts() const { return tally_.Counts(); }
   const SpanTally& tally() const { return tally_; }
+  // Tells this one too; null: none.
+  void TallyTiers(TierTally* tiers) { tiers_ = tiers; }
 
  private:
+  template <class F>
+  void Note(core::NodeId node, const F& f) {
+    tally_.On(node, f);
+    if constexpr (core::AlternativeOf<F, TierTally::Fact> && requires { this->now(); }) {
+      if (tiers_ != nullptr) tiers_->On(node, f, this->now());
+    }
+  }
+
   SpanTally tally_;
+  TierTally* tiers_ = nullptr;
 };
 
 }  // namespace tools

@@ -122,6 +122,11 @@ struct Application {
 
  private:
   template <class Env>
+  static std::uint32_t FirstApplication(const Env& env) {
+    return env.config().collectors + env.config().traffic->tiers.nodes;
+  }
+
+  template <class Env>
   void AnnounceLevel(Env& env) {
     env.Announce(facts::ExporterLevel{exporter.held() + finished.size(), exporter.sending.has_value()});
   }
@@ -149,7 +154,7 @@ struct Application {
 
   template <class Env>
   static const core::List<std::uint32_t>& Share(const Env& env) {
-    return env.config().assignment->recorded[core::Number(env.self()) - env.config().collectors];
+    return env.config().assignment->recorded[core::Number(env.self()) - FirstApplication(env)];
   }
 
   // When the next recorded export leaves.
@@ -192,11 +197,11 @@ struct Application {
 
   template <class Env>
   static bool IsService(const Env& env) {
-    return core::Number(env.self()) >= env.config().collectors + env.config().assignment->replaying;
+    return core::Number(env.self()) >= FirstApplication(env) + env.config().assignment->replaying;
   }
   template <class Env>
   static std::uint32_t ServiceNumber(const Env& env) {
-    return core::Number(env.self()) - env.config().collectors - env.config().assignment->replaying;
+    return core::Number(env.self()) - FirstApplication(env) - env.config().assignment->replaying;
   }
 
   template <class Env>
@@ -236,7 +241,10 @@ struct Application {
     operation.span.kind = 2;  // server
     env.Announce(facts::ChildStarted{ToFact(trace), operation.span.id.value, parent.value});
     CallOthers(operation.span, depth, env);
-    env.Arm(ApplicationTimer{ApplicationTimer::Kind::kWork, operation.number}, env.config().traffic->generated.work);
+    const GeneratedConfig& generated = env.config().traffic->generated;
+    const bool slow = generated.slow > 0 && IsValid(parent) && env.Draw(1'000'000'000) < generated.slow;
+    env.Arm(ApplicationTimer{ApplicationTimer::Kind::kWork, operation.number},
+            slow ? generated.slow_work : generated.work);
     running.push_back(operation);
   }
 
@@ -244,7 +252,7 @@ struct Application {
   void CallOthers(const tracing::GeneratedSpan& span, std::uint32_t depth, Env& env) {
     const GeneratedConfig& generated = env.config().traffic->generated;
     if (depth == 0 || generated.services < 2) return;
-    const std::uint32_t first = env.config().collectors + env.config().assignment->replaying;
+    const std::uint32_t first = FirstApplication(env) + env.config().assignment->replaying;
     for (std::uint64_t calls = env.Draw(generated.fan_out + 1); calls > 0; --calls) {
       // Another service than this one.
       const auto other = static_cast<std::uint32_t>(env.Draw(generated.services - 1));
@@ -259,8 +267,16 @@ struct Application {
         std::find_if(running.begin(), running.end(), [&](const Operation& o) { return o.number == number; });
     if (done == running.end()) return;
     done->span.end_nanos = Nanos(env);
-    const tracing::GeneratedSpan span = done->span;
+    tracing::GeneratedSpan span = done->span;
     running.erase(done);
+    Emit(span, env);
+    if (!env.config().traffic->generated.shared_ids || !IsValid(span.parent)) return;
+    span.kind = 3;  // client
+    Emit(span, env);
+  }
+
+  template <class Env>
+  [[gnu::noinline]] void Emit(const tracing::GeneratedSpan& span, Env& env) {
     const tracing::SpanSummary summary = tracing::SummaryOf(service, span);
     AnnounceEmitted(summary, env);
     if (exporter.queued + finished.size() >= env.config().traffic->exporter.max_queue) {

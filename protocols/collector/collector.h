@@ -7,6 +7,9 @@
 // collector finds it. Anything else is "unavailable", and the exporter comes
 // back. A span without valid ids is rejected for good (partial success). A fault may
 // make a collector turn exports away unread.
+//
+// Tiers of further collectors may stand in between (tiers/README.md). The cluster
+// is then their backend.
 #pragma once
 
 #include <cstdint>
@@ -15,14 +18,17 @@
 #include <utility>
 #include <variant>
 
+#include "absl/functional/function_ref.h"
 #include "protocols/collector/application.h"
 #include "protocols/collector/exporter.h"
 #include "protocols/collector/messages.h"
+#include "protocols/collector/tiers/node.h"
 #include "protocols/collector/traffic.h"
 #include "protocols/core/env.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/order.h"
 #include "protocols/core/variants.h"
+#include "protocols/tracing/decision.h"
 
 namespace collector {
 
@@ -40,22 +46,27 @@ struct NodeOf {
   using Config = collector::Config<Substrate>;
   using Env = core::Env<NodeOf>;
   using Message =
-      core::JoinVariants<typename Substrate::Message, std::variant<Export, ExportAnswer, Call, ExportRefused>>;
-  using Record = typename Substrate::Record;
+      core::JoinVariants<typename Substrate::Message, std::variant<Export, ExportAnswer, Call, ExportRefused,
+                                                                   tiers::TierMessage, tiers::DecisionsLogged>>;
+  using Record = core::JoinVariants<typename Substrate::Record, tiers::Node::Record>;
   using Fact = core::JoinVariants<typename Substrate::Fact,
                                   std::variant<facts::SpanEmitted, facts::SpanDropped, facts::ExporterLevel,
-                                               facts::SpanConfirmed, facts::SpanAcknowledged, facts::ChildStarted>>;
+                                               facts::SpanConfirmed, facts::SpanAcknowledged, facts::ChildStarted>,
+                                  facts::OfTiers>;
   using Request = core::None;
   using Reply = core::None;
-  using Timer = std::variant<typename Substrate::Timer, ApplicationTimer>;
+  using Timer = std::variant<typename Substrate::Timer, ApplicationTimer, tiers::TierTimer>;
 
   Substrate substrate;      // of a collector
-  Application application;  // of any other node
+  Application application;  // of an application
   bool draining{};          // told to stop: begins nothing new
+  tiers::Node tier{};       // of a collector in a tier
 
   void Start(Env& env) {
     if (IsCollector(env)) {
       StepSubstrate(env, [&](auto& inner) { substrate.Start(inner); });
+    } else if (IsInTier(env)) {
+      StepTier(env, [&](auto& inner) { tier.Start(inner); });
     } else {
       application.Start(env);
     }
@@ -65,15 +76,18 @@ struct NodeOf {
   void Replay(const R& record) {
     substrate.Replay(record);
   }
+  void Replay(const tiers::TierRecord& record) { tier.Replay(record); }
 
   // A graceful shutdown. A collector has nothing of its own to hand over: what it acknowledged is
   // on the disks of a majority, and who waits for an answer asks another one.
   void Drain(Env& env) {
     draining = true;
+    if (IsInTier(env)) return StepTier(env, [&](auto& inner) { tier.Drain(inner); });
     if (!IsCollector(env)) application.Drain(env);
   }
-  bool Drained() const { return application.Drained(); }
+  bool Drained() const { return application.Drained() && tier.Drained(); }
   void Stop(Env& env) {
+    if (IsInTier(env)) return StepTier(env, [&](auto& inner) { tier.Stop(inner); });
     if (!IsCollector(env)) application.Stop(env);
   }
 
@@ -88,6 +102,9 @@ struct NodeOf {
       if (draining) application.ExportFinished(env);
       return;
     }
+    if (std::holds_alternative<tiers::TierTimer>(timer)) {
+      return StepTier(env, [&](auto& inner) { tier.On(tiers::TierTimer{}, inner); });
+    }
     StepSubstrate(env, [&](auto& inner) { substrate.On(std::get<0>(timer), inner); });
   }
 
@@ -97,25 +114,30 @@ struct NodeOf {
   }
 
   void On(core::NodeId from, const Export& m, Env& env) {
+    if (IsInTier(env)) return PassToTier(from, m, env);
     if (!IsCollector(env)) return;
     if (draining) return env.Send(from, ExportAnswer{m.sequence, ExportStatus::kUnavailable, 0});
     if (const std::optional<core::Refusal> refusal = env.Refuse()) {
       return env.Send(from, ExportRefused{m.sequence, refusal->permanent, refusal->retry_after});
     }
-    const core::RequestId id{core::ClientId{core::Number(from)}, m.sequence};
+    const core::RequestId id{ClientOf(from, m, env), m.sequence};
     typename Substrate::Request request;
     request.command = m.batch;
     StepSubstrate(env, [&](auto& inner) { substrate.On(id, request, inner); });
   }
-  void On(core::NodeId, const ExportAnswer& m, Env& env) {
+  void On(core::NodeId from, const ExportAnswer& m, Env& env) {
+    if (IsInTier(env)) return PassToTier(from, m, env);
     if (!IsCollector(env)) application.On(m, env);
   }
-  void On(core::NodeId, const ExportRefused& m, Env& env) {
+  void On(core::NodeId from, const ExportRefused& m, Env& env) {
+    if (IsInTier(env)) return PassToTier(from, m, env);
     if (!IsCollector(env)) application.On(m, env);
   }
   void On(core::NodeId, const Call& m, Env& env) {
     if (!IsCollector(env) && !draining) application.On(m, env);
   }
+  void On(core::NodeId from, const tiers::TierMessage& m, Env& env) { PassToTier(from, m, env); }
+  void On(core::NodeId from, const tiers::DecisionsLogged& m, Env& env) { PassToTier(from, m, env); }
 
   // What a delivered message brings its receiver, for monitors of causality.
   static constexpr bool kHasManifest = true;
@@ -143,13 +165,37 @@ struct NodeOf {
 
   static Message Lift(typename Substrate::Message&& message) { return core::Widen<Message>(std::move(message)); }
   static Message Lift(const typename Substrate::Message& message) { return core::Widen<Message>(message); }
-  static Record&& Lift(Record&& record) { return std::move(record); }
-  static Record Lift(const Record& record) { return record; }
+  static Record Lift(typename Substrate::Record&& record) { return core::Widen<Record>(std::move(record)); }
+  static Record Lift(const typename Substrate::Record& record) { return core::Widen<Record>(record); }
   static Fact Lift(typename Substrate::Fact fact) { return core::Widen<Fact>(std::move(fact)); }
   static Timer Lift(typename Substrate::Timer timer) { return timer; }
+  static Message Lift(tiers::Node::Message&& message) { return core::Widen<Message>(std::move(message)); }
+  static Record Lift(tiers::Node::Record&& record) { return core::Widen<Record>(std::move(record)); }
+  static Fact Lift(const facts::OfTiers& fact) { return core::Widen<Fact>(fact); }
+  static Timer Lift(tiers::TierTimer timer) { return timer; }
 
  private:
   static bool IsCollector(const Env& env) { return core::Number(env.self()) < env.config().collectors; }
+  static bool IsInTier(core::NodeId node, const Env& env) {
+    const std::uint32_t first = env.config().collectors;
+    return core::Number(node) >= first && core::Number(node) < first + env.config().traffic->tiers.nodes;
+  }
+  static bool IsInTier(const Env& env) { return IsInTier(env.self(), env); }
+
+  // A client of the substrate asks one thing at a time, so each connection of a tier's collector is a client.
+  static constexpr std::uint32_t kNextConnection = 1'000'000;
+  static core::ClientId ClientOf(core::NodeId from, const Export& m, const Env& env) {
+    const auto connection = static_cast<std::uint32_t>(IsInTier(from, env) ? m.sequence % tiers::kConnections : 0);
+    return core::ClientId{connection * kNextConnection + core::Number(from)};
+  }
+
+  [[gnu::noinline]] static void StepTier(Env& env, absl::FunctionRef<void(tiers::Node::Env&)> step) {
+    core::StepInner<tiers::Node>(env, *env.config().traffic->tiers.topology, step, [](core::RequestId, core::None) {});
+  }
+  template <class M>
+  void PassToTier(core::NodeId from, const M& m, Env& env) {
+    if (IsInTier(env)) StepTier(env, [&](auto& inner) { tier.On(from, m, inner); });
+  }
 
   struct Answers {
     Env& env;
@@ -163,10 +209,13 @@ struct NodeOf {
 
   static void Answer(core::RequestId to, const typename Substrate::Reply& reply, Env& env) {
     if (to.client == core::kOperator) return;
-    const core::NodeId exporter{core::Number(to.client)};
+    const core::NodeId exporter{core::Number(to.client) % kNextConnection};
     if (!reply.result) {
       env.Send(exporter, ExportAnswer{to.sequence, ExportStatus::kUnavailable, 0});
       return;
+    }
+    if (tracing::HasDecisions(reply.result->batch) && IsInTier(exporter, env)) {
+      return env.Send(exporter, tiers::DecisionsLogged{reply.result->batch});
     }
     std::uint64_t rejected = 0;
     for (const tracing::SpanSummary& span : reply.result->batch.spans()) {

@@ -47,7 +47,7 @@ struct Exporter {
     constexpr int kBits = 16;
     const auto started = static_cast<std::uint64_t>(env.now().time_since_epoch().count());
     sequence = (started << kBits) + env.Draw(std::uint64_t{1} << kBits);
-    endpoint = core::Number(env.self()) % env.config().collectors;
+    endpoint = core::Number(env.self()) % Endpoints(env);
   }
 
   bool busy() const { return sending.has_value() || !queue.empty(); }
@@ -121,11 +121,17 @@ struct Exporter {
     if (!sending) return;
     if (IsLate(env)) return DropExport(facts::DropReason::kGaveUp, env);
     ++sending->attempt;
-    endpoint = (endpoint + 1) % env.config().collectors;
+    endpoint = (endpoint + 1) % Endpoints(env);
     Transmit(env);
   }
 
  private:
+  template <class Env>
+  static std::uint32_t Endpoints(const Env& env) {
+    const std::uint32_t entries = env.config().traffic->tiers.entries;
+    return entries > 0 ? entries : env.config().collectors;
+  }
+
   template <class Env>
   void SendNext(Env& env) {
     if (sending || queue.empty()) return;
@@ -139,7 +145,8 @@ struct Exporter {
   void Transmit(Env& env) {
     const core::Duration timeout = InTime(env.config().traffic->exporter.timeout, env);
     sending->pausing = false;
-    env.Send(core::NodeId{endpoint}, Export{sending->sequence, sending->batch});
+    const std::uint32_t first = env.config().traffic->tiers.entries > 0 ? env.config().collectors : 0;
+    env.Send(core::NodeId{first + endpoint}, Export{sending->sequence, sending->batch});
     env.Arm(ApplicationTimer{ApplicationTimer::Kind::kExportTimeout}, {timeout, timeout});
   }
 

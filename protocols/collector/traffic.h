@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,9 @@
 #include "protocols/tracing/span.h"
 
 namespace collector {
+namespace tiers {
+struct Topology;
+}
 
 // A batch processor and an OTLP exporter. The defaults for batches and queue are those of an SDK (OpenTelemetry
 // specification, "Batching processor"), those for retries the ones of the collector's exporters. scenarios/README.md
@@ -38,6 +42,16 @@ struct GeneratedConfig {
   std::uint32_t depth = 3;    // of the call tree
   std::uint32_t fan_out = 2;  // calls that one operation makes at most
   core::Between work{};       // time an operation takes by itself
+  std::uint32_t slow = 0;     // of a billion called operations take `slow_work` instead
+  core::Between slow_work{};
+  bool shared_ids = false;  // a call is reported as two spans with one id, as by Zipkin
+};
+
+// Collectors between the applications and the cluster. Their nodes come after the cluster's, before the applications.
+struct TiersOnTheWay {
+  std::shared_ptr<const tiers::Topology> topology;  // null: there are none
+  std::uint32_t nodes = 0;
+  std::uint32_t entries = 0;  // the first of them, to which applications export
 };
 
 struct Traffic {
@@ -45,6 +59,7 @@ struct Traffic {
   std::uint32_t speed = 1;                        // times the recorded pace
   GeneratedConfig generated;
   ExporterConfig exporter;
+  TiersOnTheWay tiers{};
 };
 
 // Which application replays what: one application for each service.name, in the

@@ -472,6 +472,8 @@ struct TimeToSettle {
   core::Duration needed{};  // 0: it is not known
   core::Duration given{};
 };
+// Applications export to tiers of collectors, not to the cluster. Said once, before anything happens.
+struct BehindTiers {};
 
 // The run ends soon: what has been reached in the core by now must be reached everywhere in it by then.
 struct Closing {};
@@ -488,9 +490,10 @@ struct Vitals {
 };
 inline constexpr NodeId kNobody{0xFFFFFFFF};
 
-using Engine = std::variant<SpanCarried, ContextCarried, Crashed, Restarted, Halted, InCore, ProbeSent, ProbeAnswered,
-                            Vitals, Closing, Invoked, Returned, Abandoned, LinearizabilityPromised,
-                            SequentialConsistencyPromised, SessionGuaranteesPromised, LossesAllowed, TimeToSettle>;
+using Engine =
+    std::variant<SpanCarried, ContextCarried, Crashed, Restarted, Halted, InCore, ProbeSent, ProbeAnswered, Vitals,
+                 Closing, Invoked, Returned, Abandoned, LinearizabilityPromised, SequentialConsistencyPromised,
+                 SessionGuaranteesPromised, LossesAllowed, TimeToSettle, BehindTiers>;
 
 // Says what its clients' requests mean and what their answers told them; the engine fills in who,
 // when and where.

@@ -5,6 +5,9 @@
 // once, and two spans are the same only if resource, scope and every field are
 // equal. The span id alone would merge the client's and the server's half of a
 // shared Zipkin span.
+//
+// An export may carry proposed decisions about traces instead of spans. The first
+// for each trace stands, so replicas agree on it only under a consensus protocol.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +15,7 @@
 #include "protocols/core/facts.h"
 #include "protocols/core/fingerprint_map.h"
 #include "protocols/machines/machine.h"
+#include "protocols/tracing/decision.h"
 #include "protocols/tracing/span.h"
 
 namespace machines {
@@ -34,9 +38,14 @@ struct SpanStore {
   };
   core::List<tracing::Batch> batches;  // those that brought something new
   core::FingerprintMap<Place> spans;
+  core::FingerprintMap<tracing::Decision> decisions{};  // by trace
 
   template <class Announce>
   Result Apply(const Command& command, Announce&& announce) {
+    if (tracing::HasDecisions(command)) {
+      batches.push_back(command);
+      return {tracing::KeepFirstDecisions(command, decisions), 0};
+    }
     Result result{command, 0};
     const auto batch = static_cast<std::uint32_t>(batches.size());
     std::uint32_t position = 0;

@@ -32,7 +32,8 @@ using Nodes = core::List<std::uint32_t>;
 
 // Everybody whom this partition may concern.
 std::uint32_t Concerned(const FaultScope& scope) {
-  return scope.Flag(kOutsiders) || scope.Flag(kOwnClients) ? scope.physics.network.endpoints() : scope.physics.members;
+  return scope.Flag(kOutsiders) || scope.Flag(kOwnClients) ? scope.physics.network.endpoints()
+                                                           : scope.physics.first_application();
 }
 
 // The members, the first victim first; anybody, if no member is a victim.

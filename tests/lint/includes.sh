@@ -25,10 +25,10 @@ BEGIN {
   may["protocols/coordination"] = "absl protocols/core protocols/machines protocols/clocks protocols/consensus" \
                                   " protocols/dissemination"
   may["protocols/collector"] = "absl protocols/core protocols/machines protocols/clocks protocols/consensus" \
-                               " protocols/dissemination protocols/tracing protobuf otlp"
+                               " protocols/dissemination protocols/tracing protobuf otlp topology"
   may["sim"] = "absl protocols/core"
   may["invariants"] = "absl protocols/core"
-  may["scenarios"] = "absl protocols/core sim protobuf"
+  may["scenarios"] = "absl protocols/core sim protobuf topology"
   may["tools"] = "everything"
   may["tests"] = "everything"
 }
@@ -45,6 +45,7 @@ function wanted(target, quoted) {
   if (target == "CLI/CLI.hpp") return "CLI11"
   if (target ~ /^(gtest|gmock|rapidcheck|benchmark)(\/|\.h$)/) return "test libraries"
   if (target ~ /^protocols\/tracing\/.*\.pb\.h$/) return "otlp"
+  if (target == "protocols/collector/tiers/topology.h") return "topology"
   if (target ~ /^(protocols\/[a-z_]+|sim|invariants|scenarios|tools|tests)\//) return folder(target)
   return quoted ? "" : "standard"
 }

@@ -133,6 +133,9 @@ const std::map<std::string, Excuse> kHarmless = {
     {"virtual_synchrony early State", {"how a view begins has been decided"}},
     {"virtual_synchrony ignore Multicast", {"costs time: what is missing is asked for"}},
     {"virtual_synchrony ignore Delivered", {"costs space and time: Ask and Missing say how far one has come, too"}},
+    {"early DecisionsLogged", {"says what is committed, which a majority has on disk"}},
+    {"early TierMessage",
+     {"only a shard that is passed on must wait, in case of a crash; a crash takes a sampler's decisions anyway"}},
     // What collectors never send.
     {"collector early TimeoutNow", {"never sent: collectors have no operators who move the leadership", true}},
     {"collector ignore TimeoutNow", {"never sent: collectors have no operators who move the leadership", true}},
@@ -165,6 +168,7 @@ const Family kZab{"zab",
                    "slow_observers", "tiny_epochs", "left_behind"}};
 const Family kCollector{
     "collector", "raft", {"collectors", "lost_collectors", "patient_exporters", "left_behind_collectors"}};
+const Family kTiers{"tiers", "raft", {"assemblers", "ring_rebalance"}};
 const Family kGossip{"gossip", "gossip", {"small_batches", "digests_first", "lost_writers", "standing_clocks"}};
 const Family kCausalBroadcast{
     "causal_broadcast", "causal_broadcast", {"small_batches", "lost_writers", "standing_clocks"}};
@@ -219,16 +223,22 @@ std::vector<Mutant> AllMutants() {
   AddMutants<async_replication::Node>(kAsyncReplication, mutants);
   AddMutants<virtual_synchrony::Node>(kVirtualSynchrony, mutants);
   AddMutants<collector::NodeOf<raft::NodeOf<machines::SpanStore>>>(kCollector, mutants);
+  for (Mutant& mutant : mutants) {
+    if (mutant.name.find(" Tier") != std::string::npos || mutant.name.ends_with("DecisionsLogged"))
+      mutant.family = kTiers;
+  }
   return mutants;
 }
 
 // A scenario of this folder is played by whatever protocol it is for; one of the protocol's own goes before it.
+// Any other name is that of a shipped scenario.
 tools::Experiment Load(const Family& family, const std::string& scenario) {
   const std::filesystem::path here = std::filesystem::path(FAULTLINE_SOURCE_DIR) / "tests/mutants";
   const std::filesystem::path own = here / family.protocol / (scenario + ".txtpb");
   const std::string file = exists(own) ? own : here / (scenario + ".txtpb");
   const std::vector<std::string> sets{"cluster.protocol=" + family.protocol};
-  return tools::Prepare(scenarios::LoadScenario(file, sets).value(), "").value();
+  return tools::Prepare(scenarios::LoadScenario(std::filesystem::exists(file) ? file : scenario, sets).value(), "")
+      .value();
 }
 
 sim::Report RunMutant(const tools::Experiment& experiment, std::uint64_t seed, const core::Mutation& mutation) {

@@ -77,6 +77,7 @@ struct Tightened {
 template <class Substrate>
 struct Collectors {
   using Node = collector::NodeOf<Substrate>;
+  static constexpr bool kHasTiers = false;
   static Experiment<Node> Prepare(std::uint32_t members) {
     sim::Plan plan = Storm(members);
     plan.faults.push_back({"export_refusal",
@@ -314,6 +315,8 @@ TYPED_TEST_P(Conformance, TheStormShowsEveryMessageThereIs) {
   }
   std::size_t expected = std::variant_size_v<typename TestFixture::Node::Message>;
   if constexpr (requires { TypeParam::kNeverSent; }) expected -= TypeParam::kNeverSent;
+  // TierMessage and DecisionsLogged: conformance_raft_test.cc has a case with tiers.
+  if constexpr (requires { requires !TypeParam::kHasTiers; }) expected -= 2;
   EXPECT_EQ(seen.size(), expected) << core::Text(seen) << ": what is never delivered is never tested";
 }
 

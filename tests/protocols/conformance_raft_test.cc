@@ -2,6 +2,7 @@
 #include <memory>
 
 #include "gtest/gtest.h"
+#include "protocols/collector/tiers/topology.h"
 #include "protocols/consensus/raft.h"
 #include "protocols/machines/span_store.h"
 #include "tests/protocols/conformance.h"
@@ -40,7 +41,30 @@ struct CollectorsOverRaft : Collectors<raft::NodeOf<machines::SpanStore>> {
   static constexpr std::size_t kNeverSent = 3;  // nobody hands over, or reads: no TimeoutNow, ReadIndex, ReadIndexReply
 };
 
-using Cases = testing::Types<RaftWithClients, CollectorsOverRaft>;
+// Two assemblers before them, which crash too.
+struct TiersOverRaft : CollectorsOverRaft {
+  static constexpr bool kHasTiers = true;
+  static Experiment<Node> Prepare(std::uint32_t members) {
+    Experiment<Node> experiment = CollectorsOverRaft::Prepare(members);
+    collector::tiers::Tier tier;
+    tier.nodes = {members, 2};
+    tier.destinations = facts::kBackend;
+    tier.assemble = {.quiet = 300ms, .timeout = 1s, .fetch_timeout = 200ms, .policies = {.latency = 0s}};
+    tier.exporters = {
+        {{0, members}, facts::kBackend, {.persistent = true, .timeout = 500ms, .retry = {true, 100ms, 400ms}}}};
+    auto traffic = std::make_shared<collector::Traffic>(*experiment.config.traffic);
+    traffic->tiers = {std::make_shared<collector::tiers::Topology>(collector::tiers::Topology{{0, members}, {tier}}), 2,
+                      2};
+    experiment.config.traffic = traffic;
+    auto plan = std::make_shared<sim::Plan>(*experiment.plan);
+    plan->tiers = {{"assembler", members, 2}};
+    plan->faults.push_back(plan->faults.front());
+    plan->faults.back().targets = {"tier:assembler/any"};
+    return {plan, experiment.config, {members, experiment.shape.nodes + 2}};
+  }
+};
+
+using Cases = testing::Types<RaftWithClients, CollectorsOverRaft, TiersOverRaft>;
 INSTANTIATE_TYPED_TEST_SUITE_P(Raft, Conformance, Cases, CaseNames);
 
 }  // namespace

@@ -8,6 +8,8 @@
 #include <tuple>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "google/protobuf/struct.pb.h"
 #include "google/protobuf/util/json_util.h"
 #include "gtest/gtest.h"
@@ -53,6 +55,18 @@ TEST_P(ShippedScenario, ComesOutAsExpectedWithEverySeed) {
 
 INSTANTIATE_TEST_SUITE_P(All, ShippedScenario, testing::ValuesIn(scenarios::ShippedScenarios()),
                          [](const auto& info) { return info.param; });
+
+std::vector<std::string> ShippedVariants() {
+  std::vector<std::string> all;
+  for (const std::string& name : scenarios::ShippedScenarios()) {
+    const scenarios::LoadedScenario scenario = scenarios::LoadScenario(name).value();
+    for (const std::string& variant : scenario.variants) all.push_back(absl::StrCat(name, ":", variant));
+  }
+  return all;
+}
+INSTANTIATE_TEST_SUITE_P(Variants, ShippedScenario, testing::ValuesIn(ShippedVariants()), [](const auto& info) {
+  return absl::StrReplaceAll(info.param, {{":", "_"}});
+});
 
 // The scenarios that are for any protocol say Raft because they have to say something.
 class OnEveryProtocol : public testing::TestWithParam<std::tuple<std::string, std::string>> {};
@@ -131,7 +145,7 @@ struct Expected {
   std::uint64_t exact_duplicates = 0;
 };
 
-// Nothing goes wrong and nothing is generated: what is read is stored.
+// Nothing is generated: what is read is stored.
 void ExpectAllStored(const tools::Experiment& experiment, const Expected& expected) {
   const sim::Report report = RunSeed(experiment, 1);
   EXPECT_FALSE(report.violation) << WhyNot(report);
@@ -152,6 +166,9 @@ TEST(RecordedTraces, TheJsonExportsOfTheShopAreStored) {
 }
 TEST(RecordedTraces, TheBinaryExportsOfTheShopAreStored) {
   ExpectAllStored(Load("quiet", {"traces.generated=", "traces.source=sdk-shop-proto"}), {580, 70, 0});
+}
+TEST(RecordedTraces, TheShopIsStoredThroughThreeTiersUnderFaults) {
+  ExpectAllStored(Load("black_friday_replay"), {1248, 144, 0});
 }
 
 Expected ReadExpected(const google::protobuf::Struct& facts) {
@@ -174,6 +191,7 @@ TEST(RecordedTraces, WhatIsInTheFolderOfTheEnvironmentIsStored) {
     SCOPED_TRACE(name);
     const std::string path = std::string(folder) + "/" + name;
     ExpectAllStored(Load("quiet", {"traces.generated=", "run.settle=60s"}, path), ReadExpected(value.struct_value()));
+    ExpectAllStored(Load("black_friday_replay", {}, path), ReadExpected(value.struct_value()));
   }
 }
 

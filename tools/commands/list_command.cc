@@ -88,6 +88,7 @@ absl::StatusOr<std::vector<Item>> ScenarioItems() {
     const absl::StatusOr<scenarios::LoadedScenario> scenario = scenarios::LoadScenario(name);
     if (!scenario.ok()) return scenario.status();
     items.push_back({name, scenario->plan.summary, {}, "protocol", scenario->plan.protocol});
+    if (!scenario->variants.empty()) items.back().words.emplace_back("variants", scenario->variants);
   }
   return items;
 }

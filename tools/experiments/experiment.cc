@@ -7,9 +7,11 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "protocols/collector/tiers/topology.h"
 #include "protocols/core/check.h"
 #include "protocols/core/nearest.h"
 #include "protocols/core/text.h"
+#include "protocols/tracing/span_ref.h"
 #include "protocols/tracing/trace_files.h"
 #include "scenarios/embedded.h"
 #include "scenarios/swarm.h"
@@ -118,18 +120,20 @@ void CheckConfig(NameCheck& check, const std::string& path, const Protocol& prot
 
 // Each target and each parameter by itself, so that each that is wrong is told.
 void CheckFault(NameCheck& check, const std::string& path, const sim::FaultPlan& fault, const sim::Plan& plan) {
-  if (sim::CheckFault(fault, plan.nodes, plan.regions).ok()) return;
+  if (sim::CheckFault(fault, plan.nodes, plan.regions, plan.tiers).ok()) return;
   sim::FaultPlan part = fault;
   part.targets.clear();
   part.params.clear();
-  check.Add(path, sim::CheckFault(part, plan.nodes, plan.regions));
+  check.Add(path, sim::CheckFault(part, plan.nodes, plan.regions, plan.tiers));
   for (std::size_t i = 0; i < fault.targets.size(); ++i)
-    check.Add(absl::StrCat(path, ".targets[", i, "]"), sim::CheckTarget(fault.targets[i], plan.nodes, plan.regions));
+    check.Add(absl::StrCat(path, ".targets[", i, "]"),
+              sim::CheckTarget(fault.targets[i], plan.nodes, plan.regions, plan.tiers));
   const auto kind = static_cast<std::size_t>(sim::FindFaultKind(fault.kind));
   for (const core::Parameter& parameter : fault.params) {
     const std::string about = parameter.key + ": ";
     absl::Status status = sim::CheckParameters(*sim::FaultKinds()[kind], {parameter});
-    if (status.ok()) status = sim::CheckPlaces(*sim::FaultKinds()[kind], {parameter}, plan.nodes, plan.regions);
+    if (status.ok())
+      status = sim::CheckPlaces(*sim::FaultKinds()[kind], {parameter}, plan.nodes, plan.regions, plan.tiers);
     const std::string problem(status.message());
     if (problem.empty()) continue;
     check.Add(path + ".params." + parameter.key,
@@ -180,16 +184,16 @@ absl::Status CheckNames(const scenarios::LoadedScenario& scenario, const std::st
                 check_order(path, fault);
               });
   if (plan.windows) {
-    CheckFaults(check, "windows", *plan.windows, KnownFaults(),
-                [&](const std::string& path, const sim::FaultWindow& window) {
-                  const auto kind = static_cast<std::size_t>(sim::FindFaultKind(window.kind));
-                  check.Add(path + ".params", sim::CheckParameters(*sim::FaultKinds()[kind], window.params));
-                  check.Add(path + ".params",
-                            sim::CheckPlaces(*sim::FaultKinds()[kind], window.params, plan.nodes, plan.regions));
-                  for (const std::string& target : window.targets)
-                    check.Add(path + ".targets", sim::CheckTarget(target, plan.nodes, plan.regions));
-                  check_order(path, window);
-                });
+    CheckFaults(
+        check, "windows", *plan.windows, KnownFaults(), [&](const std::string& path, const sim::FaultWindow& window) {
+          const auto kind = static_cast<std::size_t>(sim::FindFaultKind(window.kind));
+          check.Add(path + ".params", sim::CheckParameters(*sim::FaultKinds()[kind], window.params));
+          check.Add(path + ".params",
+                    sim::CheckPlaces(*sim::FaultKinds()[kind], window.params, plan.nodes, plan.regions, plan.tiers));
+          for (const std::string& target : window.targets)
+            check.Add(path + ".targets", sim::CheckTarget(target, plan.nodes, plan.regions, plan.tiers));
+          check_order(path, window);
+        });
   }
   const std::vector<std::string>& monitors = MonitorNames();
   for (std::size_t i = 0; i < plan.holds.size(); ++i) {
@@ -253,7 +257,8 @@ std::shared_ptr<const collector::Traffic> MakeTraffic(const scenarios::TracesPla
   auto traffic = std::make_shared<collector::Traffic>();
   traffic->recorded = std::move(recorded);
   traffic->speed = plan.speed;
-  traffic->generated = {g.services, g.every, g.depth, g.fan_out, g.work};
+  traffic->generated = {g.services, g.every, g.depth, g.fan_out, g.work, g.slow, g.slow_work, g.shared_ids};
+  if (plan.topology) traffic->tiers = {plan.topology, plan.topology->nodes(), plan.topology->tiers.front().nodes.count};
   traffic->exporter = ExporterOf(plan.exporter);
   return traffic;
 }
@@ -266,6 +271,7 @@ void ResolveSettle(const Protocol& protocol, scenarios::LoadedScenario& scenario
   if (scenario.traces) {
     const collector::ExporterConfig exporter = ExporterOf(scenario.traces->exporter);
     patience += exporter.schedule_delay + collector::AskAgain(exporter);
+    if (scenario.traces->topology) patience += TimeToDrain(*scenario.traces->topology);
   } else {
     patience += scenario.plan.workload.timeout + scenario.plan.workload.think.max;
   }
@@ -279,7 +285,7 @@ absl::Status CheckVictims(const Experiment& experiment) {
   const std::uint32_t applications = collector::Assign(*experiment.traffic).applications();
   for (std::size_t i = 0; i < plan.windows->size(); ++i) {
     for (const core::NodeId node : (*plan.windows)[i].nodes) {
-      if (core::Number(node) < plan.nodes + applications) continue;
+      if (core::Number(node) < plan.nodes + experiment.traffic->tiers.nodes + applications) continue;
       return absl::InvalidArgumentError(experiment.scenario.where.Error(
           absl::StrCat("windows[", i, "].nodes"),
           absl::StrCat("no node ", core::Text(node), " in a cluster of ", plan.nodes, " with ", applications,
@@ -287,6 +293,19 @@ absl::Status CheckVictims(const Experiment& experiment) {
     }
   }
   return absl::OkStatus();
+}
+
+// Tiers may send each span by itself, with a copy of its resource. A small file could fill the memory so.
+absl::Status CheckEnvelopes(const Experiment& experiment) {
+  constexpr std::uint64_t kMostBytes = std::uint64_t{1} << 30;
+  if (!experiment.traffic || !experiment.traffic->tiers.topology) return absl::OkStatus();
+  std::uint64_t bytes = 0;
+  for (const tracing::RecordedExport& recorded : experiment.traffic->recorded) {
+    for (const tracing::SpanRef& span : tracing::Split(recorded.batch)) bytes += span.envelope_size();
+  }
+  if (bytes <= kMostBytes) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      "too many traces for tiers: with a copy for each span, their resources take over 1 GiB; replay fewer");
 }
 
 Experiment Assemble(scenarios::LoadedScenario scenario, std::vector<tracing::RecordedExport> recorded, bool own_input) {
@@ -331,6 +350,7 @@ absl::StatusOr<Experiment> Prepare(scenarios::LoadedScenario scenario, const std
   }
   Experiment experiment = Assemble(std::move(scenario), std::move(recorded), !source.empty() && !embedded);
   experiment.left_out = std::move(left_out);
+  if (absl::Status envelopes = CheckEnvelopes(experiment); !envelopes.ok()) return envelopes;
   return experiment;
 }
 
@@ -342,6 +362,7 @@ absl::StatusOr<Experiment> Prepare(scenarios::LoadedSeed seed) {
   if (!recorded.ok()) return recorded.status();
   Experiment experiment = Assemble(std::move(seed.scenario), *std::move(recorded), own_input);
   if (absl::Status victims = CheckVictims(experiment); !victims.ok()) return victims;
+  if (absl::Status envelopes = CheckEnvelopes(experiment); !envelopes.ok()) return envelopes;
   return experiment;
 }
 

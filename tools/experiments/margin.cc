@@ -83,12 +83,19 @@ absl::StatusOr<MarginRange> ParseMarginRange(std::string_view text) {
                      unit.empty() || IsShare(unit) ? std::string(unit) : "s"};
 }
 
-MarginSearch::MarginSearch(std::uint64_t low, std::uint64_t high) : first_{low, high} {
+std::vector<std::uint64_t> CoarseGrid(std::uint64_t low, std::uint64_t high) {
+  std::vector<std::uint64_t> grid{low};
   const std::uint64_t step = (high - low) / kGridSteps;
   for (std::uint64_t i = 1; i < kGridSteps && step > 0; ++i) {
     const std::uint64_t wish = low + i * step;
-    first_.push_back(Roundest(wish - step / 8, wish + step / 8, wish));
+    grid.push_back(Roundest(wish - step / 8, wish + step / 8, wish));
   }
+  grid.push_back(high);
+  return grid;
+}
+
+MarginSearch::MarginSearch(std::uint64_t low, std::uint64_t high) : first_(CoarseGrid(low, high)) {
+  std::rotate(first_.begin() + 1, first_.end() - 1, first_.end());
 }
 
 std::optional<std::uint64_t> MarginSearch::Next() const {

@@ -33,6 +33,9 @@ struct MarginRange {
 };
 absl::StatusOr<MarginRange> ParseMarginRange(std::string_view text);
 
+// The ends of a range and a few round values between them, in order. low < high.
+std::vector<std::uint64_t> CoarseGrid(std::uint64_t low, std::uint64_t high);
+
 // What one invariant made of one value, under all seeds.
 struct Finding {
   enum class Kind : std::uint8_t { kNotJudged, kHolds, kBroken };

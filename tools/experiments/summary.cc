@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "tools/tier_tally.h"
+
 namespace tools {
 namespace {
 
@@ -65,6 +67,7 @@ void Summary::Add(const sim::Report& report) {
   for (const sim::CoverageCell& cell : report.coverage) {
     coverage[cell.kind][PlaceOf(cell.role, sim::kRoleNames)][PlaceOf(cell.phase, sim::kPhaseNames)] += cell.victims;
   }
+  if (report.tiers) AddTierCounts(*report.tiers, tiers ? *tiers : tiers.emplace());
   parameters.Add(report.drawn);
   if (!report.known_gap.empty()) ++known_gaps[report.known_gap];
   core::Absorb(digests, report.digest);

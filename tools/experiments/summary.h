@@ -66,6 +66,7 @@ struct Summary {
   ParameterCoverage parameters;                     // of swarms
   std::map<std::string, std::uint64_t> known_gaps;  // runs, by reason
   core::Fingerprint digests;                        // of all digests, in the order of the seeds
+  std::optional<sim::TierCounts> tiers;
 
   void Add(const sim::Report& report);
 };

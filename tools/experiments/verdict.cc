@@ -16,11 +16,20 @@ const sim::MonitorReport* Find(const sim::Report& report, const std::string& nam
 }
 
 // What only a healed core owes.
-constexpr std::array<std::string_view, 11> kOfProgress{
-    "clock-resynchronised", "core-convergence",  "membership-settles",
-    "one-leader-followed",  "one-view",          "progress",
-    "quiescence",           "swim-completeness", "swim-probes-answered",
-    "trace-completeness",   "updates-spread"};
+constexpr std::array<std::string_view, 14> kOfProgress{"acknowledged-is-delivered",
+                                                       "end-to-end-delivery",
+                                                       "tiers-drain",
+                                                       "clock-resynchronised",
+                                                       "core-convergence",
+                                                       "membership-settles",
+                                                       "one-leader-followed",
+                                                       "one-view",
+                                                       "progress",
+                                                       "quiescence",
+                                                       "swim-completeness",
+                                                       "swim-probes-answered",
+                                                       "trace-completeness",
+                                                       "updates-spread"};
 
 bool IsOfProgress(std::string_view name) {
   return std::find(kOfProgress.begin(), kOfProgress.end(), name) != kOfProgress.end();

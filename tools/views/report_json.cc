@@ -5,6 +5,7 @@
 #include "scenarios/seed_file.h"
 #include "scenarios/text.h"
 #include "tools/views/json_fields.h"
+#include "tools/views/tier_report.h"
 
 namespace tools {
 namespace {
@@ -169,6 +170,7 @@ std::string ReportJson(const sim::Report& report) {
   if (report.requests) Write(*report.requests, out);
   if (report.service) Write(*report.service, out);
   if (report.spans) Write(*report.spans, out);
+  if (report.tiers) WriteTiers(*report.tiers, out);
   if (!report.announced.empty()) WriteAnnounced(report.announced, out);
   if (report.violation) Write(*report.violation, out);
   out.EndObject();

@@ -1,0 +1,85 @@
+// Completion soundness: a trace is called complete only if its decider knew every span that ever reaches the tier.
+//
+// A violation means that a span was later than the assembler waits, or that a part of the trace was overlooked.
+#include "invariants/invariant.h"
+#include "invariants/node_set.h"
+#include "invariants/span_ledger.h"
+#include "protocols/core/tier_facts.h"
+
+namespace invariants::completion_soundness {
+namespace {
+
+struct CompletionSoundness {
+  struct Span {
+    facts::TraceId trace;
+    bool arrived{};
+  };
+  struct Trace {
+    std::uint64_t arrived{};
+    std::uint64_t complete_with{};  // 0: it was not called complete
+  };
+  core::FingerprintMap<Span> spans;
+  core::FingerprintMap<Trace> traces;
+  NodeSet assemblers;
+  ByNode<core::List<core::Fingerprint>> accepted;  // in the step at hand, which may still reject them
+  static constexpr std::string_view kNoOccasion = "no trace was called complete";
+
+  Ruling On(core::NodeId node, const facts::CollectorStarted& f) {
+    if (f.decides) assemblers.Insert(node);
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId, const facts::SpanEmitted& f) {
+    spans[f.content].trace = f.trace;
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::SpanAccepted& f) {
+    if (assemblers.Contains(node)) accepted[node].push_back(f.content);
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::SpanDiscarded& f) {
+    if (f.reason != facts::DiscardReason::kRejected) return Ruling::Noted();
+    core::EraseIf(accepted[node], [&](const core::Fingerprint& content) { return content == f.content; });
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::CollectorLevel&) {
+    for (const core::Fingerprint& content : std::exchange(accepted[node], {})) {
+      Span& span = spans[content];
+      if (std::exchange(span.arrived, true)) continue;
+      Trace& trace = traces[core::FingerprintOf(span.trace)];
+      if (++trace.arrived > trace.complete_with && trace.complete_with > 0) {
+        return Ruling::Broken(core::Texts("a new span of ", TraceText(span.trace), " reached ", node,
+                                          " after the trace was called complete"));
+      }
+    }
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId, const facts::TraceFinalized& f) {
+    if (f.verdict != facts::TraceVerdict::kComplete) return Ruling::Noted();
+    Trace& trace = traces[core::FingerprintOf(f.trace)];
+    trace.complete_with = f.spans;
+    if (trace.arrived == f.spans) return Ruling::Fine();
+    return Ruling::Broken(core::Texts(f.name.decider, " called ", TraceText(f.trace), " complete with ", f.spans,
+                                      " spans, but ", trace.arrived, " have reached its tier"));
+  }
+};
+
+void Tell(Story& story, core::Fingerprint afterwards) {
+  story(3, facts::CollectorStarted{0, facts::kBackend, true});
+  story(4, facts::SpanEmitted{{1, 1}, {0, 1}, 1, 0});
+  story(3, facts::SpanAccepted{{1, 1}, facts::kBackend, true});
+  story(3, facts::CollectorLevel{});
+  story(3, facts::TraceFinalized{{0, 1}, facts::TraceVerdict::kComplete, 1, {core::NodeId{3}, 1}});
+  story(4, facts::SpanEmitted{afterwards, {0, 1}, 2, 1});
+  story(3, facts::SpanAccepted{afterwards, facts::kBackend, true});
+  story(3, facts::CollectorLevel{});
+}
+void Accepted(Story& story) { Tell(story, {1, 1}); }
+void Rejected(Story& story) { Tell(story, {2, 2}); }
+REGISTER_INVARIANT("completion-soundness", CompletionSoundness,
+                   "a trace that was called complete has no span that its decider did not know",
+                   "OpenTelemetry specification, issue 1720 (a trace has no end marker)", facts::TraceFinalized,
+                   facts::CollectorStarted, facts::SpanEmitted, facts::SpanAccepted, facts::SpanDiscarded,
+                   facts::CollectorLevel);
+
+}  // namespace
+}  // namespace invariants::completion_soundness

@@ -1,0 +1,65 @@
+// End-to-end delivery: on the way to each destination, no larger a share of the spans is lost than the scenario allows.
+//
+// Applications and all tiers count together. A span that is sampled out is not lost.
+#include "invariants/invariant.h"
+#include "invariants/span_ledger.h"
+#include "protocols/core/params.h"
+#include "protocols/core/tier_facts.h"
+
+namespace invariants::end_to_end_delivery {
+namespace {
+
+struct EndToEndDelivery {
+  SpanLedger ledger;
+  std::uint32_t allowed{};  // of a billion
+
+  template <class F>
+  Ruling On(core::NodeId node, const F& f) {
+    ledger.Enter(node, f);
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId, const facts::LossesAllowed& f) {
+    allowed = f.parts_per_billion;
+    return Ruling::Noted();
+  }
+  std::vector<Ruling> AtEnd() const {
+    std::vector<Ruling> rulings;
+    ForEachDestination(ledger.all, [&](facts::Destinations destination) { rulings.push_back(Judge(destination)); });
+    return rulings;
+  }
+
+ private:
+  Ruling Judge(facts::Destinations destination) const {
+    const auto emitted = static_cast<std::uint32_t>(ledger.spans.size());
+    std::uint64_t lost = 0;
+    std::string first;
+    for (const auto& [content, span] : ledger.spans) {
+      if (span.FateAt(destination) == SpanLedger::Fate::kLost && lost++ == 0)
+        first = span.DescribeLoss(content, destination);
+    }
+    if (lost * 1'000'000'000 <= std::uint64_t{allowed} * emitted) return Ruling::Fine(emitted);
+    return Ruling::Broken(core::Texts(lost, " of ", emitted, " spans were lost, and the scenario allows ",
+                                      core::FormatPartsPerBillion(allowed), "; ", first));
+  }
+};
+
+void Tell(Story& story, facts::DiscardReason reason) {
+  story(0, facts::LossesAllowed{0});
+  story(3, facts::CollectorStarted{0, facts::kBackend});
+  story(4, facts::SpanEmitted{{1, 1}, {0, 1}, 1, 0});
+  story(3, facts::SpanAccepted{{1, 1}, facts::kBackend, true});
+  story(4, facts::SpanConfirmed{{1, 1}});
+  story(3, facts::SpanDiscarded{{1, 1}, facts::kBackend, reason});
+  story.AtEnd();
+}
+void Accepted(Story& story) { Tell(story, facts::DiscardReason::kSampledOut); }
+void Rejected(Story& story) { Tell(story, facts::DiscardReason::kGaveUp); }
+REGISTER_INVARIANT("end-to-end-delivery", EndToEndDelivery,
+                   "applications and tiers together lose no larger a share of the spans than the scenario allows",
+                   "OTLP specification, failures (dropped data is counted), with the scenario's own bound",
+                   facts::CollectorStarted, facts::SpanEmitted, facts::SpanConfirmed, facts::SpanDropped,
+                   facts::SpanAccepted, facts::SpanForwarded, facts::SpanDiscarded, facts::SpanFiled, facts::SpanStored,
+                   facts::Crashed, facts::LossesAllowed);
+
+}  // namespace
+}  // namespace invariants::end_to_end_delivery

@@ -1,0 +1,83 @@
+// Hop conservation: at each collector, every span that came in is still there, was acknowledged by the next hop, or was
+// discarded with a reason. A crash takes what was only in memory.
+//
+// A collector accepts only spans that an application emitted and a delivered message brought. After each step it says
+// how many it holds, and the rule has counted for itself.
+#include "invariants/invariant.h"
+#include "invariants/node_set.h"
+#include "invariants/span_ledger.h"
+#include "protocols/core/tier_facts.h"
+
+namespace invariants::hop_conservation {
+namespace {
+
+struct HopConservation {
+  struct Hops {
+    NodeSet carried_to;
+    NodeSet acknowledged_by;
+    bool acknowledged{};
+  };
+  SpanLedger ledger;
+  core::FingerprintMap<Hops> hops;
+
+  template <class F>
+  Ruling On(core::NodeId node, const F& f) {
+    return Enter(node, f);
+  }
+  Ruling On(core::NodeId node, const facts::SpanCarried& f) {
+    hops[f.content].carried_to.Insert(node);
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::SpanAcknowledged& f) {
+    hops[f.content].acknowledged_by.Insert(node);
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::SpanAccepted& f) {
+    Hops& span = hops[f.content];
+    if (!span.carried_to.Contains(node))
+      return Ruling::Broken(core::Texts(node, " holds a span that no message brought it"));
+    if (f.acknowledged) span.acknowledged_by.Insert(node);
+    span.acknowledged = span.acknowledged || f.acknowledged;
+    return Enter(node, f);
+  }
+  Ruling On(core::NodeId node, const facts::SpanForwarded& f) {
+    if (hops[f.content].acknowledged_by.Contains(f.to)) return Enter(node, f);
+    return Ruling::Broken(core::Texts(node, " gave up its copy of a span that ", f.to, " has not acknowledged"));
+  }
+  Ruling On(core::NodeId node, const facts::SpanConfirmed& f) {
+    if (hops[f.content].acknowledged) return Enter(node, f);
+    return Ruling::Broken(core::Texts(node, " gave up its copy of a span that no collector has acknowledged"));
+  }
+  Ruling On(core::NodeId node, const facts::CollectorLevel& f) {
+    if (ledger.owed[node] == f.owed) return Ruling::Fine();
+    return Ruling::Broken(core::Texts(node, " holds ", f.owed, " spans, but has accepted ", ledger.owed[node],
+                                      " that it has neither forwarded nor discarded"));
+  }
+
+ private:
+  template <class F>
+  Ruling Enter(core::NodeId node, const F& f) {
+    if (ledger.Enter(node, f)) return Ruling::Noted();
+    return Ruling::Broken(core::Texts(node, " announces ", core::TypeName<F>(),
+                                      " of a span that it does not hold, or that no application emitted"));
+  }
+};
+
+void Tell(Story& story, std::uint64_t owed) {
+  story(3, facts::SpanCarried{{1, 1}});
+  story(3, facts::CollectorStarted{0, facts::kBackend});
+  story(4, facts::SpanEmitted{{1, 1}, {0, 1}, 1, 0});
+  story(3, facts::SpanAccepted{{1, 1}, facts::kBackend, true});
+  story(3, facts::CollectorLevel{.owed = owed});
+}
+void Accepted(Story& story) { Tell(story, 1); }
+void Rejected(Story& story) { Tell(story, 0); }
+REGISTER_INVARIANT("hop-conservation", HopConservation,
+                   "each span at a collector is held, acknowledged by the next hop, or discarded with a reason",
+                   "OTLP specification, protocol details (acknowledgement per hop) and failures",
+                   facts::CollectorStarted, facts::SpanEmitted, facts::SpanConfirmed, facts::SpanDropped,
+                   facts::SpanAccepted, facts::SpanForwarded, facts::SpanDiscarded, facts::SpanFiled, facts::Crashed,
+                   facts::SpanCarried, facts::SpanAcknowledged, facts::CollectorLevel);
+
+}  // namespace
+}  // namespace invariants::hop_conservation

@@ -1,0 +1,75 @@
+// SpanLedger: where each span is on its way through tiers of collectors, and why a copy of it was lost.
+//
+// A span may have several copies at once, since a sender keeps its own until the next hop has acknowledged. The span is
+// lost for a destination when no copy is left and none has arrived.
+#pragma once
+
+#include <bit>
+#include <cstdint>
+#include <string>
+
+#include "invariants/by_node.h"
+#include "invariants/node_set.h"
+#include "protocols/core/fingerprint_map.h"
+#include "protocols/core/tier_facts.h"
+
+namespace invariants {
+
+// Calls `f` with each destination of the set.
+template <class F>
+void ForEachDestination(facts::Destinations set, F f) {
+  for (unsigned rest = set; rest != 0; rest &= rest - 1)
+    f(static_cast<facts::Destinations>(1U << std::countr_zero(rest)));
+}
+
+std::string TraceText(const facts::TraceId& trace);
+
+struct SpanLedger {
+  struct Copy {
+    core::NodeId at{};
+    facts::Destinations destinations{};
+    bool filed{};  // in that node's store
+  };
+  struct Loss {
+    core::NodeId at{};
+    facts::Destinations destinations{};
+    facts::DiscardReason reason{};
+  };
+  enum class Fate : std::uint8_t { kStored, kInFlight, kSampledOut, kLost };
+
+  struct Span {
+    facts::TraceId trace;
+    core::List<Copy> copies;
+    core::List<Loss> losses;  // the latest last
+    facts::Destinations sampled_out{};
+    bool in_backend{};
+
+    Fate FateAt(facts::Destinations destination) const;
+    Loss LastLoss(facts::Destinations destination) const;
+    // "the span 0f3a… of the trace 41c2… was lost at n4 (crash)"
+    std::string DescribeLoss(const core::Fingerprint& content, facts::Destinations destination) const;
+  };
+
+  core::FingerprintMap<Span> spans;
+  ByNode<std::uint64_t> owed;  // as facts::CollectorLevel counts it
+  facts::Destinations all{};
+  NodeSet collectors;
+
+  // False: the fact cannot be true. Nobody emitted the span, or the node has no such copy.
+  bool Enter(core::NodeId node, const facts::CollectorStarted& f);
+  bool Enter(core::NodeId node, const facts::SpanEmitted& f);
+  bool Enter(core::NodeId node, const facts::SpanConfirmed& f);
+  bool Enter(core::NodeId node, const facts::SpanDropped& f);
+  bool Enter(core::NodeId node, const facts::SpanAccepted& f);
+  bool Enter(core::NodeId node, const facts::SpanForwarded& f);
+  bool Enter(core::NodeId node, const facts::SpanDiscarded& f);
+  bool Enter(core::NodeId node, const facts::SpanFiled& f);
+  bool Enter(core::NodeId node, const facts::SpanStored& f);
+  bool Enter(core::NodeId node, const facts::Crashed& f);
+
+ private:
+  void LoseCopiesAt(core::NodeId node);
+  Span* Remove(core::NodeId node, const core::Fingerprint& content, facts::Destinations destinations);
+};
+
+}  // namespace invariants

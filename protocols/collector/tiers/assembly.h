@@ -1,0 +1,74 @@
+// Assembly: one undecided trace at one collector.
+//
+//   active --quiet or overdue--> collecting --verdict--> proposed --the log--> decided, or timed out
+//      ^------------no verdict yet-----'
+//
+// OTLP has no end marker (opentelemetry-specification #1720), and a tree with all its parents may still lack leaves.
+// So "complete" also needs silence at every collector. It is right only if no span is later than `quiet`.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "protocols/collector/tiers/policies.h"
+#include "protocols/core/pool.h"
+#include "protocols/tracing/span_graph.h"
+
+namespace collector::tiers {
+
+struct Assembly {
+  enum class State : std::uint8_t { kActive, kCollecting, kProposed };
+
+  State state{};
+  Spans spans;
+  core::Set<core::Fingerprint> contents;  // of `spans`
+  core::LocalTime first_span{};
+  core::LocalTime last_span{};
+  core::List<Part> fetched;  // while collecting
+
+  // False: it has an equal span. Exporters deliver at least once.
+  bool Add(const tracing::SpanRef& span, core::LocalTime now) {
+    if (!contents.insert(span.summary().content).second) return false;
+    if (spans.empty()) first_span = now;
+    last_span = now;
+    spans.push_back(span);
+    return true;
+  }
+
+  bool IsQuiet(core::LocalTime now, const AssembleConfig& config) const { return now - last_span >= config.quiet; }
+  bool IsOverdue(core::LocalTime now, const AssembleConfig& config) const { return now - first_span >= config.timeout; }
+
+  // Ends the collecting. Returns the decision to propose, without a name; none: the trace is active again.
+  std::optional<tracing::Decision> Conclude(bool all_answered, core::LocalTime now, const AssembleConfig& config) {
+    core::List<tracing::SpanOutline> all = OutlinesOf(spans);
+    bool quiet = IsQuiet(now, config);
+    for (const Part& part : std::exchange(fetched, {})) {
+      all.insert(all.end(), part.spans.begin(), part.spans.end());
+      quiet = quiet && part.quiet;
+    }
+    const tracing::SpanGraph graph(std::move(all));
+    const facts::TraceVerdict verdict = !all_answered ? facts::TraceVerdict::kUnknown
+                                        : quiet       ? JudgeShape(graph, config)
+                                                      : facts::TraceVerdict::kTimedOut;
+    const bool settled = verdict == facts::TraceVerdict::kComplete || verdict == facts::TraceVerdict::kMalformed;
+    state = settled || IsOverdue(now, config) ? State::kProposed : State::kActive;
+    if (state == State::kActive) return std::nullopt;
+    // The part that is unknown may be the one that a policy looks for.
+    const bool keep = !all_answered || Keeps(config.policies, graph.spans());
+    return tracing::Decision{spans.front().summary().trace, keep, verdict, graph.spans().size(), {}};
+  }
+
+ private:
+  static facts::TraceVerdict JudgeShape(const tracing::SpanGraph& graph, const AssembleConfig& config) {
+    facts::TraceVerdict verdict = facts::TraceVerdict::kComplete;
+    for (const tracing::SpanFinding& finding : graph.Findings(config.max_clock_skew)) {
+      if (finding.defect == tracing::Defect::kDuplicate) continue;
+      if (finding.defect != tracing::Defect::kOrphan) return facts::TraceVerdict::kMalformed;
+      verdict = facts::TraceVerdict::kTimedOut;
+    }
+    return verdict;
+  }
+};
+
+}  // namespace collector::tiers

@@ -1,0 +1,81 @@
+// The exporters `otlp` and `loadbalancing` (opentelemetry-collector-contrib, exporter/loadbalancingexporter).
+//
+// `otlp` has one queue for all its receivers. `loadbalancing` has a queue for each, and picks it by trace id. When a
+// member leaves its list, that queue's spans are dropped (contrib #35378), unless it is configured to route them again.
+#pragma once
+
+#include <cstdint>
+
+#include "protocols/collector/tiers/resolver.h"
+#include "protocols/collector/tiers/routing.h"
+#include "protocols/collector/tiers/sending_queue.h"
+
+namespace collector::tiers {
+
+struct Exporter {
+  std::uint32_t place{};  // in Tier::exporters
+  core::List<SendingQueue> queues;
+  Resolver resolver;
+
+  void Start(std::uint32_t own_place, const Context& context) {
+    place = own_place;
+    const ExporterConfig& config = ConfigIn(context);
+    queues.resize(config.resolver ? config.receivers.count : 1);
+    if (config.resolver) resolver.Start(config.receivers, *config.resolver, context);
+  }
+
+  Route RouteOf(std::uint32_t queue, const Context& context) const {
+    const ExporterConfig& config = ConfigIn(context);
+    const Nodes receivers = config.resolver ? Nodes{config.receivers.first + queue, 1} : config.receivers;
+    return {config.queue, receivers, config.destinations, {place, queue}};
+  }
+
+  bool HasRoom(const Spans& spans, const Context& context) const {
+    bool room = true;
+    ForEachShare(spans, context, [&](std::uint32_t queue, const Spans&) {
+      room = room && queues[queue].HasRoom(RouteOf(queue, context));
+    });
+    return room;
+  }
+  void Offer(const Spans& spans, const Context& context) {
+    ForEachShare(spans, context, [&](std::uint32_t queue, const Spans& share) {
+      queues[queue].Offer(tracing::Join(share), RouteOf(queue, context), context);
+    });
+  }
+
+  void On(core::NodeId from, const Ready& m, const Context& context) {
+    resolver.On(from, m, ConfigIn(context).receivers);
+  }
+
+  void Tick(const Context& context) {
+    if (resolver.due > context.now) return;
+    const ExporterConfig& config = ConfigIn(context);
+    resolver.Tick(config.receivers, *config.resolver, context);
+    for (std::uint32_t member = 0; member < queues.size(); ++member) {
+      if ((resolver.listed & Only(member)) == 0) Remove(member, context);
+    }
+  }
+
+ private:
+  const ExporterConfig& ConfigIn(const Context& context) const { return context.tier.exporters[place]; }
+
+  template <class F>
+  void ForEachShare(const Spans& spans, const Context& context, F f) const {
+    if (spans.empty()) return;
+    if (!ConfigIn(context).resolver) return f(0, spans);
+    const core::List<Spans> shares = RouteSpans(spans, resolver.listed);
+    for (std::uint32_t member = 0; member < shares.size(); ++member) {
+      if (!shares[member].empty()) f(member, shares[member]);
+    }
+  }
+
+  void Remove(std::uint32_t member, const Context& context) {
+    const Route route = RouteOf(member, context);
+    if (!ConfigIn(context).resolver->reroute)
+      return queues[member].DiscardAll(DiscardReason::kEndpointRemoved, route, context);
+    queues[member].Evacuate(route, context,
+                            [&](const tracing::Batch& batch) { Offer(tracing::Split(batch), context); });
+  }
+};
+
+}  // namespace collector::tiers

@@ -1,0 +1,154 @@
+// Hand-over: one sampler for each trace, whatever the balancers believe. The OpenTelemetry Collector has no such thing.
+//
+// Shard s is the traces that go to member s while all members are listed. A shard has one owner, and other members
+// forward its spans there. Only the owner can pass it on, and writes that down first, so there never are two (a token,
+// as in Raymond, "A Tree-Based Algorithm for Distributed Mutual Exclusion", 1989). A member that is told to stop passes
+// its shards to a ready peer, with their decisions and pending spans. A shard returns when its own member is ready.
+//
+// Not promised: anything across a crash. The owner's spans and decisions are lost, and its shards wait for its restart.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "protocols/collector/tiers/routing.h"
+#include "protocols/collector/tiers/sending_queue.h"
+#include "protocols/collector/tiers/tail_sampler.h"
+
+namespace collector::tiers {
+
+struct HandOver {
+  static constexpr core::Duration kHeartbeat = std::chrono::milliseconds(250);
+  static constexpr QueueConfig kForwarding{
+      .timeout = 4 * kHeartbeat, .retry = {.initial_interval = kHeartbeat / 2, .max_interval = 2 * kHeartbeat}};
+
+  struct Shard {
+    Ownership known;
+    bool unconfirmed{};             // we passed it on, and the new owner may not know yet
+    core::List<Sampled> decisions;  // that go with it
+    SendingQueue forwarding;
+  };
+  core::List<Shard> shards;
+  core::List<core::LocalTime> ready_until;  // by member
+  core::LocalTime due = kNever;
+  bool leaving{};
+
+  void Replay(const ShardMoved& record) {
+    AddShards(record.shard + 1);
+    shards[record.shard].known = record.to;
+  }
+
+  void Start(const Context& context) {
+    AddShards(context.tier.nodes.count);
+    for (Shard& shard : shards) shard.unconfirmed = shard.known.epoch > 0 && shard.known.owner != context.member();
+    ready_until.resize(shards.size());
+    due = context.now;
+  }
+
+  Route RouteOf(std::uint32_t shard, const Context& context) const {
+    return {kForwarding, {context.tier.nodes.first + shards[shard].known.owner, 1}, context.tier.destinations};
+  }
+
+  // Forwards the spans of other members' shards, and returns the rest.
+  Spans KeepOwn(const Spans& spans, const Context& context) {
+    Spans own;
+    core::List<Spans> shares = RouteSpans(spans, AllOf(context.tier.nodes));
+    for (std::uint32_t shard = 0; shard < shares.size(); ++shard) {
+      Owns(shard, context) ? MoveTo(own, std::move(shares[shard])) : Forward(shard, shares[shard], context);
+    }
+    return own;
+  }
+
+  void Tick(TailSampler& sampler, const Context& context) {
+    if (due > context.now) return;
+    due = context.now + kHeartbeat;
+    Heartbeat heartbeat{!leaving, {}};
+    for (std::uint32_t number = 0; number < shards.size(); ++number) {
+      const Shard& shard = shards[number];
+      if (const auto next = NextOwner(number, context)) PassOn(number, *next, sampler, context);
+      if (shard.unconfirmed) {
+        context.Send(context.tier.nodes[shard.known.owner], {TakeShard{number, shard.known.epoch, shard.decisions}});
+      }
+      heartbeat.shards.push_back(shard.known);
+    }
+    context.SendToPeers({std::move(heartbeat)});
+  }
+
+  void On(const TakeShard& m, TailSampler& sampler, const Context& context) {
+    if (m.epoch <= shards[m.shard].known.epoch) return;
+    Move({m.shard, {m.epoch, context.member()}}, context);
+    Confirm(shards[m.shard]);
+    for (const Sampled& decision : m.decisions) sampler.Adopt(decision, context);
+    due = context.now;
+  }
+
+  void On(core::NodeId from, const Heartbeat& m, const Context& context) {
+    const std::uint32_t peer = context.tier.nodes.MemberOf(from);
+    ready_until[peer] = m.ready ? context.now + 3 * kHeartbeat : context.now;
+    for (std::uint32_t number = 0; number < shards.size(); ++number) {
+      // Only an owner's own word counts: it shows that the shard has arrived there, with its decisions.
+      if (m.shards[number].owner != peer || m.shards[number].epoch < shards[number].known.epoch) continue;
+      shards[number].known = m.shards[number];
+      Confirm(shards[number]);
+    }
+  }
+
+  void Leave(const Context& context) {
+    leaving = true;
+    due = context.now;
+  }
+  // Nothing is left to pass on, or no peer is ready to take it.
+  bool HasLeft(const Context& context) const {
+    if (!ReadyMemberFrom(0, context)) return true;
+    return std::none_of(shards.begin(), shards.end(), [&](const Shard& shard) {
+      return shard.known.owner == context.member() || shard.unconfirmed || shard.forwarding.requests > 0;
+    });
+  }
+
+ private:
+  void AddShards(std::uint32_t count) {
+    for (auto next = static_cast<std::uint32_t>(shards.size()); next < count; ++next)
+      shards.Append().known.owner = next;
+  }
+  bool Owns(std::uint32_t shard, const Context& context) const { return shards[shard].known.owner == context.member(); }
+
+  std::optional<std::uint32_t> ReadyMemberFrom(std::uint32_t first, const Context& context) const {
+    for (std::uint32_t i = 0; i < context.tier.nodes.count; ++i) {
+      const std::uint32_t member = (first + i) % context.tier.nodes.count;
+      if (ready_until[member] > context.now) return member;
+    }
+    return std::nullopt;
+  }
+  std::optional<std::uint32_t> NextOwner(std::uint32_t shard, const Context& context) const {
+    if (!Owns(shard, context)) return std::nullopt;
+    const std::optional<std::uint32_t> ready = ReadyMemberFrom(shard, context);
+    return leaving || ready == shard ? ready : std::nullopt;
+  }
+
+  void PassOn(std::uint32_t number, std::uint32_t to, TailSampler& sampler, const Context& context) {
+    const auto belongs = [&](TraceId trace) { return RouteTrace(trace, AllOf(context.tier.nodes)) == number; };
+    Shard& shard = shards[number];
+    Move({number, {shard.known.epoch + 1, to}}, context);
+    shard.unconfirmed = true;
+    shard.decisions = sampler.Decisions();
+    core::EraseIf(shard.decisions, [&](const Sampled& decision) { return !belongs(decision.trace); });
+    Forward(number, sampler.TakePendingIf(belongs), context);
+  }
+
+  void Move(const ShardMoved& record, const Context& context) {
+    Replay(record);
+    context.Write({record});
+  }
+  static void Confirm(Shard& shard) {
+    shard.unconfirmed = false;
+    shard.decisions.clear();
+  }
+  void Forward(std::uint32_t shard, const Spans& spans, const Context& context) {
+    if (!spans.empty()) shards[shard].forwarding.Offer(tracing::Join(spans), RouteOf(shard, context), context);
+  }
+};
+
+}  // namespace collector::tiers

@@ -1,0 +1,111 @@
+// What the collectors of tiers say to each other besides OTLP, and what they write to disk.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <variant>
+
+#include "protocols/core/list.h"
+#include "protocols/core/text.h"
+#include "protocols/tracing/decision.h"
+#include "protocols/tracing/span_ref.h"
+
+namespace collector::tiers {
+
+using tracing::TraceId;
+
+// --- resolver.h ---
+
+struct Probe {
+  std::uint64_t round{};
+};
+struct Ready {
+  std::uint64_t round{};
+};
+
+// --- hand_over.h ---
+
+struct Ownership {
+  std::uint64_t epoch{};  // how often the shard has moved
+  std::uint32_t owner{};
+};
+struct Sampled {
+  TraceId trace;
+  bool keep{};
+};
+struct Heartbeat {
+  bool ready{};
+  core::List<Ownership> shards;
+};
+struct TakeShard {
+  std::uint32_t shard{};
+  std::uint64_t epoch{};
+  core::List<Sampled> decisions;
+};
+
+// --- assembler.h, lease_table.h ---
+
+struct Fetch {
+  std::uint64_t round{};
+  core::List<TraceId> traces;
+};
+struct Part {
+  TraceId trace;
+  bool quiet{};
+  core::List<tracing::SpanOutline> spans;
+};
+struct Fetched {
+  std::uint64_t round{};
+  core::List<Part> parts;
+  core::List<tracing::Decision> decisions;
+};
+struct Acquire {
+  std::uint64_t round{};
+  core::List<TraceId> traces;
+};
+struct Granted {
+  std::uint64_t round{};
+  core::List<TraceId> traces;
+};
+
+struct PeerMessage {
+  std::variant<Probe, Ready, Heartbeat, TakeShard, Fetch, Fetched, Acquire, Granted> value;
+  void AppendTo(std::string& text) const { core::AppendText(text, value); }
+};
+
+// --- records ---
+
+struct QueueName {
+  std::uint32_t exporter{};
+  std::uint32_t queue{};
+};
+struct Enqueued {
+  std::uint64_t request{};
+  QueueName in;
+  tracing::Batch batch;
+};
+struct Dequeued {
+  std::uint64_t request{};
+};
+struct Filed {
+  tracing::Batch batch;
+};
+struct ShardMoved {
+  std::uint32_t shard{};
+  Ownership to;
+};
+struct Buffered {
+  tracing::Batch batch;
+};
+struct Finalized {
+  tracing::Decision decision;
+};
+// The buffered spans of all finalized traces have left the assembler.
+struct Released {};
+
+struct JournalEntry {
+  std::variant<Enqueued, Dequeued, Filed, ShardMoved, Buffered, Finalized, Released> value;
+  void AppendTo(std::string& text) const { core::AppendText(text, value); }
+};
+
+}  // namespace collector::tiers

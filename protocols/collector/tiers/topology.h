@@ -1,0 +1,139 @@
+// Topology: the tiers of collectors between applications and their backend, and how each is configured.
+//
+// Names and defaults are those of the OpenTelemetry Collector's components; README.md says which are ours.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "protocols/core/tier_facts.h"
+#include "protocols/core/types.h"
+
+namespace collector::tiers {
+
+inline constexpr std::uint32_t kMostMembers = 64;  // of a tier: a set of them is one word
+inline constexpr std::uint32_t kMostConsumers = 100;
+
+// Consecutive nodes.
+struct Nodes {
+  std::uint32_t first = 0;
+  std::uint32_t count = 0;
+
+  core::NodeId operator[](std::uint32_t member) const { return core::NodeId{first + member}; }
+  std::uint32_t MemberOf(core::NodeId node) const { return core::Number(node) - first; }
+  bool Contains(core::NodeId node) const { return MemberOf(node) < count; }
+};
+
+struct MemoryLimiterConfig {
+  std::uint64_t soft_limit = 0;  // spans
+  core::Duration check_interval{};
+  bool permanent = false;  // its refusal must not be retried
+  core::Duration retry_after{};
+};
+
+struct GroupByTraceConfig {
+  core::Duration wait_duration = std::chrono::seconds(1);
+  std::uint32_t num_traces = 1'000'000;
+};
+
+// A trace is kept if any policy says so.
+struct Policies {
+  std::optional<core::Duration> latency{};  // from its first start to its last end, at least
+  bool errors = false;                      // a span has the status ERROR
+  std::uint32_t probability = 0;            // parts per billion, by a hash of the trace id
+};
+
+struct TailSamplingConfig {
+  core::Duration decision_wait = std::chrono::seconds(30);
+  std::uint32_t num_traces = 50'000;
+  std::uint32_t sampled_cache_size = 0;
+  std::uint32_t non_sampled_cache_size = 0;
+  bool drop_pending_traces_on_shutdown = false;
+  bool hand_over = false;
+  Policies policies{};
+};
+
+struct AssembleConfig {
+  core::Duration quiet = std::chrono::seconds(10);
+  core::Duration timeout = std::chrono::seconds(60);
+  core::Duration fetch_timeout = std::chrono::seconds(1);
+  core::Duration max_clock_skew = std::chrono::seconds(1);
+  core::Duration lease{};  // not 0: an unsafe lock of this length takes the place of the backend's log
+  Policies policies{};
+};
+
+struct BatchConfig {
+  std::uint32_t send_batch_size = 8192;
+  std::uint32_t send_batch_max_size = 0;  // 0: any
+  core::Duration timeout = std::chrono::milliseconds(200);
+};
+
+struct RetryConfig {
+  bool enabled = true;
+  core::Duration initial_interval = std::chrono::seconds(5);
+  core::Duration max_interval = std::chrono::seconds(30);
+  core::Duration max_elapsed_time = std::chrono::seconds(300);  // 0: never give up
+  bool partial_success = false;                                 // resend after one, which OTLP forbids
+};
+
+struct QueueConfig {
+  std::uint32_t queue_size = 1000;  // requests, those in flight included
+  std::uint32_t num_consumers = 10;
+  bool persistent = false;
+  core::Duration timeout = std::chrono::seconds(5);  // of one attempt
+  RetryConfig retry{};
+};
+
+struct ResolverConfig {
+  bool fixed = false;  // the list always has every member
+  core::Duration interval = std::chrono::seconds(5);
+  core::Duration timeout = std::chrono::seconds(1);
+  bool reroute = false;  // what is queued for a removed member goes to the others
+};
+
+struct ExporterConfig {
+  Nodes receivers;
+  facts::Destinations destinations = 0;
+  QueueConfig queue{};
+  std::optional<ResolverConfig> resolver{};  // given: `loadbalancing`; else `otlp`
+};
+
+struct StoreConfig {
+  facts::Destinations destination = 0;
+  bool by_span_id = false;  // spans with equal ids count as equal, whatever else they say
+};
+
+struct Tier {
+  std::string name;
+  Nodes nodes;
+  facts::Destinations destinations = 0;  // of its exporters and its store, which have none in common
+  bool durable = false;                  // a promise: facts::DeliveryPromised
+  bool exporters_stop_first = false;
+  std::uint32_t max_span_size = 0;  // bytes; 0: any
+  std::optional<MemoryLimiterConfig> memory_limiter;
+  std::optional<GroupByTraceConfig> groupbytrace;
+  std::optional<TailSamplingConfig> tail_sampling;
+  std::optional<AssembleConfig> assemble;
+  std::optional<BatchConfig> batch;
+  std::vector<ExporterConfig> exporters;
+  std::optional<StoreConfig> store;
+
+  bool decides() const { return groupbytrace || tail_sampling || assemble; }
+  bool hands_over() const { return tail_sampling && tail_sampling->hand_over; }
+};
+
+// Applications export to the first tier, and a tier exports to later ones or to the backend.
+struct Topology {
+  Nodes backend;
+  std::vector<Tier> tiers;
+
+  std::uint32_t nodes() const { return tiers.back().nodes.first + tiers.back().nodes.count - backend.count; }
+};
+
+// How long a span may take through all tiers once every fault has ended.
+core::Duration TimeToDrain(const Topology& topology);
+
+}  // namespace collector::tiers

@@ -1,0 +1,52 @@
+// TraceBuffer: spans by trace, each trace until a fixed time after its first span.
+#pragma once
+
+#include <cstdint>
+#include <utility>
+
+#include "protocols/collector/tiers/context.h"
+#include "protocols/core/pool.h"
+
+namespace collector::tiers {
+
+struct TraceBuffer {
+  struct Trace {
+    std::uint64_t arrival{};
+    core::LocalTime due{};
+    Spans spans;
+  };
+  core::Map<TraceId, Trace> traces;
+  core::Map<std::uint64_t, TraceId> by_arrival;
+  std::uint64_t arrivals{};
+  std::uint64_t spans{};
+
+  // True: the span is the first of its trace, which is then due at `if_first`.
+  bool Add(tracing::SpanRef span, core::LocalTime if_first) {
+    const auto [at, first] = traces.try_emplace(span.summary().trace, Trace{arrivals, if_first, {}});
+    if (first) by_arrival.emplace_hint(by_arrival.end(), arrivals++, at->first);
+    at->second.spans.Append(std::move(span));
+    ++spans;
+    return first;
+  }
+
+  bool empty() const { return traces.empty(); }
+  TraceId oldest() const { return by_arrival.begin()->second; }
+  core::LocalTime due() const { return empty() ? kNever : traces.find(oldest())->second.due; }
+
+  // Empty if the trace is not here.
+  Spans Take(TraceId id) {
+    const auto at = traces.find(id);
+    if (at == traces.end()) return {};
+    Spans taken = std::move(at->second.spans);
+    spans -= taken.size();
+    by_arrival.erase(at->second.arrival);
+    traces.erase(at);
+    return taken;
+  }
+
+  void DiscardAll(DiscardReason reason, const Context& context) {
+    while (!empty()) context.Discard(Take(oldest()), reason);
+  }
+};
+
+}  // namespace collector::tiers

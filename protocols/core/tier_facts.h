@@ -1,0 +1,127 @@
+// Facts of the collectors between applications and their backend (protocols/collector/tiers/README.md).
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+#include <variant>
+
+#include "protocols/core/facts.h"
+
+namespace facts {
+
+// Places where spans end, a bit each: bit 0 is the backend, bit 1+t the store of tier t. A collector owes each span to
+// all destinations behind it, and accounts for each of them by itself.
+using Destinations = std::uint16_t;
+inline constexpr Destinations kBackend = 1;
+inline constexpr std::size_t kMostTiers = 8;
+
+// Said at each start.
+struct CollectorStarted {
+  std::uint32_t tier{};
+  Destinations destinations{};
+  bool decides{};                   // about whole traces
+  std::uint64_t memory_limit{};     // with so many spans it refuses exports; 0: never
+  core::Duration check_interval{};  // it may take so long to notice
+};
+// Every span that this collector acknowledges reaches its destinations.
+struct DeliveryPromised {};
+
+// --- custody of spans --------------------------------------------------------------
+
+// This collector holds a copy of the span from now on.
+struct SpanAccepted {
+  Fingerprint content;
+  Destinations destinations{};
+  bool acknowledged{};  // false: it was read from disk, or its sender is told to retry
+};
+// The next hop has acknowledged the copy.
+struct SpanForwarded {
+  Fingerprint content;
+  Destinations destinations{};
+  NodeId to{};
+};
+// The copy has reached this collector's own store.
+struct SpanFiled {
+  Fingerprint content;
+  Destinations destinations{};
+  bool repeat{};  // the store takes it for a span that it has
+};
+// The first five are those of DropReason.
+enum class DiscardReason : std::uint8_t {
+  kQueueFull,
+  kGaveUp,
+  kRejected,
+  kShutdown,
+  kRefused,
+  kCrash,  // never announced: the engine sees it
+  kSampledOut,
+  kEvicted,          // undecided, to make room for a newer trace
+  kEndpointRemoved,  // its queue's receiver left the list of members
+  kDuplicate,        // the collector holds an equal copy
+};
+inline constexpr std::array<std::string_view, 10> kDiscardReasonNames{
+    "queue_full", "gave_up",     "rejected", "shutdown",         "refused",
+    "crash",      "sampled_out", "evicted",  "endpoint_removed", "duplicate"};
+struct SpanDiscarded {
+  Fingerprint content;
+  Destinations destinations{};
+  DiscardReason reason{};
+};
+// What the collector finds in its buffers and queues, after each step that may have changed it.
+struct CollectorLevel {
+  std::uint64_t owed{};       // copies, each counted once for each of its destinations
+  std::uint64_t in_memory{};  // copies
+  std::uint64_t undecided{};  // copies that wait for a decision about their trace
+  std::int64_t queue_room{};  // requests that its fullest queue can still take
+  core::LocalTime at{};
+};
+
+// --- retries -------------------------------------------------------------------------
+
+struct ExportAttempted {
+  std::uint64_t request{};  // the same for all attempts
+  core::LocalTime at{};
+  core::Duration least_backoff{};  // as configured, like the next
+  core::Duration give_up{};        // 0: never
+};
+enum class ExportOutcome : std::uint8_t { kSuccess, kPartialSuccess, kPermanentError, kRetryableError, kTimeout };
+struct AttemptEnded {
+  std::uint64_t request{};
+  core::LocalTime at{};
+  ExportOutcome outcome{};
+  core::Duration retry_after{};
+};
+
+// --- decisions -----------------------------------------------------------------------
+
+struct DecisionName {
+  NodeId decider{};
+  std::uint64_t number{};
+  bool operator==(const DecisionName&) const = default;
+};
+// This collector has made the decision, or adopts it from its decider.
+struct TraceDecided {
+  TraceId trace;
+  bool keep{};
+  DecisionName name;
+};
+enum class TraceVerdict : std::uint8_t {
+  kComplete,   // one tree, and no collector has had a new span of it for a while
+  kMalformed,  // no further span can make it a sound tree
+  kTimedOut,   // a parent is missing, or spans kept coming
+  kUnknown,    // timed out while a collector did not say what it holds
+};
+// The decision is final and on this collector's disk.
+struct TraceFinalized {
+  TraceId trace;
+  TraceVerdict verdict{};
+  std::uint64_t spans{};  // different ones that the decider knew
+  DecisionName name;
+};
+
+using OfTiers = std::variant<CollectorStarted, DeliveryPromised, SpanAccepted, SpanForwarded, SpanFiled, SpanDiscarded,
+                             CollectorLevel, ExportAttempted, AttemptEnded, TraceDecided, TraceFinalized>;
+
+}  // namespace facts

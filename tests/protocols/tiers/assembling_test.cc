@@ -1,0 +1,95 @@
+// The assembler: when it decides about a trace, what it decides, and that the decision is final.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/protocols/tiers/bench.h"
+
+namespace collector::tiers::assembling_test {
+namespace {
+
+using namespace std::chrono_literals;
+using facts::DiscardReason;
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+using facts::TraceVerdict;
+
+// Quiet after 10 s, overdue after 60 s. Keeps traces that take a second.
+Tier Assembling(std::uint32_t nodes = 1) {
+  Tier tier = PlainTier(nodes);
+  tier.assemble = {.policies = {.latency = 1s}};
+  tier.exporters[0].queue.timeout = 1h;
+  return tier;
+}
+
+std::vector<TraceVerdict> Verdicts(const Bench& collector) {
+  std::vector<TraceVerdict> verdicts;
+  for (const auto& fact : collector.Announced<facts::TraceFinalized>()) verdicts.push_back(fact.verdict);
+  return verdicts;
+}
+tracing::Decision Proposed(Bench& collector) {
+  return tracing::DecodeDecisions(collector.Take<Export>().at(0).message.batch).at(0);
+}
+
+TEST(Assembler, ARootIsNotCompleteUntilItsTraceIsQuiet) {
+  Bench collector(Assembling());
+  collector.Receive({SpanOf(1)});
+  collector.Wait(9s);
+  collector.Receive({SpanOf(1), SpanOf(1, 2, 1, 1s)});
+  collector.Wait(9s);
+  EXPECT_THAT(Verdicts(collector), IsEmpty());
+  collector.Wait(4s);
+  EXPECT_THAT(Verdicts(collector), ElementsAre(TraceVerdict::kComplete));
+  EXPECT_THAT(collector.Delivered(), ElementsAre(2));
+  EXPECT_EQ(collector.Discarded(DiscardReason::kDuplicate), 1);
+}
+
+TEST(Assembler, AnOrphanTimesOutForGoodAndItsParentFollowsAfterARestart) {
+  Bench collector(Assembling());
+  collector.Receive({SpanOf(1, 2, 1, 1s)});
+  collector.Wait(59s);
+  EXPECT_THAT(Verdicts(collector), IsEmpty());
+  collector.Wait(4s);
+  EXPECT_THAT(Verdicts(collector), ElementsAre(TraceVerdict::kTimedOut));
+  collector.Restart();
+  collector.Receive({SpanOf(1)});
+  EXPECT_THAT(collector.Delivered(), ElementsAre(1));
+}
+
+TEST(Assembler, SpansSurviveARestartAndACycleIsMalformed) {
+  Bench collector(Assembling());
+  collector.Receive({SpanOf(1, 1, 2), SpanOf(1, 2, 1)});
+  collector.Restart();
+  collector.Wait(13s);
+  EXPECT_THAT(Verdicts(collector), ElementsAre(TraceVerdict::kMalformed));
+}
+
+TEST(Assembler, WhatASilentPeerHoldsIsUnknownAndTheTraceIsKept) {
+  Bench collector(Assembling(2));
+  collector.Receive({SpanOf(1)});
+  collector.Wait(65s);
+  const tracing::Decision proposed = Proposed(collector);
+  EXPECT_EQ(proposed.verdict, TraceVerdict::kUnknown);
+  EXPECT_TRUE(proposed.keep);
+}
+
+TEST(Assembler, ProposesOnAllPartsAndFollowsTheDecisionThatTheLogHasFirst) {
+  Bench collector(Assembling(2));
+  collector.Receive({SpanOf(1)});
+  collector.Wait(10s);
+  const Part part{{0, 1}, true, {{BatchOf({SpanOf(1, 2, 1, 1s)}).spans()[0]}}};
+  collector.HearPeer({Fetched{collector.Take<Fetch>().at(0).message.round, {part}, {}}});
+  collector.Wait(0s);
+  const tracing::Decision own = Proposed(collector);
+  EXPECT_TRUE(own.keep && own.spans == 2 && own.verdict == TraceVerdict::kComplete);
+  EXPECT_THAT(Verdicts(collector), IsEmpty());
+
+  core::FingerprintMap<tracing::Decision> log;
+  KeepFirstDecisions(tracing::EncodeDecisions({{{0, 1}, false, TraceVerdict::kTimedOut, 1, {kPeer, 1}}}), log);
+  collector.Hear(kBackendNodes[0], DecisionsLogged{KeepFirstDecisions(tracing::EncodeDecisions({own}), log)});
+  EXPECT_THAT(Verdicts(collector), ElementsAre(TraceVerdict::kTimedOut));
+  EXPECT_EQ(collector.Discarded(DiscardReason::kSampledOut), 1);
+}
+
+}  // namespace
+}  // namespace collector::tiers::assembling_test

@@ -1,0 +1,76 @@
+// Tiers, `sweep` and `traces` as a user meets them.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <utility>
+
+#include "tests/harness/program.h"
+#include "tests/harness/temporary_folder.h"
+
+namespace tiers_test {
+namespace {
+
+using harness::Faultline;
+using testing::HasSubstr;
+
+TEST(Tiers, AMistakeIsNamedAndNothingRuns) {
+  for (const auto& [arguments, problem] : std::initializer_list<std::pair<std::string, std::string>>{
+           {":nope", "no variant \"nope\"; there is: no_retry"},
+           {" --set gateway.nodes=65", "want 1..64"},
+           {" --set gateway.name=agent", "is taken"},
+           {" --set gateway.exporters[0].endpoint=agent", "want a later tier or the backend"},
+           {" --set agent.exporters[0].endpoint=backend", "no tier exports to \"gateway\""},
+           {" --set agent.exporters[1].endpoint=backend", "same destination"},
+           {" --set gateway.exporters= --set gateway.store.deduplicate=content", "no tier exports to the backend"},
+           {" --set gateway.exporters[0].type=loadbalancing", "needs a tier"},
+           {" --set gateway.exporters[0].timeout=0s", "want at least 1ms"},
+           {" --set agent.groupbytrace.num_traces=5 --set gateway.assemble.quiet=1s", "only one tier"},
+           {" --set agent.memory_limiter.status=503", "limit_mib"},
+           {" --set faults[0].kind=crash --set faults[0].at=1s --set faults[0].targets=tier:gateway/2", "/0 to /1"}}) {
+    const harness::Result result = Faultline("run agent_gateway_lossy" + arguments);
+    EXPECT_EQ(result.code, 3) << arguments;
+    EXPECT_THAT(result.out, HasSubstr(problem));
+  }
+}
+
+TEST(Tiers, TheViolationOfAVariantIsSavedAndReplayed) {
+  const harness::TemporaryFolder folder;
+  const std::string seed = folder.Path("lost.seed");
+  EXPECT_THAT(Faultline("run crash_wal_replay:memory_queue --save " + seed).out, HasSubstr("lost at gateway: crash"));
+  EXPECT_THAT(Faultline("replay " + seed).out, HasSubstr("REPRODUCED"));
+}
+
+TEST(Tiers, ABackendWithoutConsensusGivesATraceTwoDeciders) {
+  EXPECT_THAT(Faultline("run leader_finalizes_trace --set cluster.protocol=gossip --seeds 1..20").out,
+              HasSubstr("VIOLATED  one-decider"));
+}
+
+TEST(Sweep, HasAColumnForEachValueWhateverTheThreads) {
+  const std::string command = "sweep tail_sampling_late_spans --seeds 1..2 --vary gateway.nodes=2..4 --format json";
+  const harness::Result result = Faultline(command + " --jobs 1");
+  EXPECT_EQ(result.code, 0);
+  EXPECT_THAT(result.out, testing::ContainsRegex(R"("name":"2","runs":"2".*"name":"3".*"name":"4")"));
+  EXPECT_EQ(Faultline(command + " --jobs 2").out, result.out);
+}
+
+TEST(Sweep, RefusesWhatItCannotVary) {
+  for (const std::string arguments : {"flagship", "backpressure --vary x", "backpressure --vary agent.nodes=1,many",
+                                      "backpressure --vary agent.nodes=3..1"}) {
+    EXPECT_EQ(Faultline("sweep " + arguments).code, 3) << arguments;
+  }
+}
+
+TEST(TracesCommand, FailsForAFindingOnlyIfAsked) {
+  const std::string command = "traces " FAULTLINE_SOURCE_DIR "/scenarios/data/sdk-shop-json";
+  const harness::Result result = Faultline(command + " --format json");
+  EXPECT_EQ(result.code, 0);
+  EXPECT_THAT(result.out, testing::StartsWith(R"({"spans":"1248","traces":"144",)"));
+  EXPECT_THAT(result.out, HasSubstr(R"("findings":[{"kind":"orphan","trace":")"));
+  EXPECT_EQ(Faultline(command + " --strict").code, 1);
+  EXPECT_EQ(Faultline(command + " --max-skew soon").code, 3);
+  EXPECT_EQ(Faultline("traces " FAULTLINE_SOURCE_DIR "/LICENSE").code, 3);
+}
+
+}  // namespace
+}  // namespace tiers_test

@@ -1,0 +1,140 @@
+// sweep: one scenario with tiers under several configurations and the same seeds, counted side by side.
+#include <cstdio>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "tools/commands.h"
+#include "tools/exit_code.h"
+#include "tools/experiments/campaign.h"
+#include "tools/experiments/margin.h"
+#include "tools/interrupt.h"
+#include "tools/views/report_text.h"
+#include "tools/views/tier_report.h"
+
+namespace tools {
+namespace {
+
+struct SweepPoint {
+  std::string name;
+  Experiment experiment;
+};
+
+// A list as it is. Of a range each count, if they are few; else its ends and round values between them.
+absl::StatusOr<std::vector<std::string>> SweptValues(const std::string& vary) {
+  constexpr std::uint64_t kFewCounts = 12;
+  const std::size_t equals = vary.find('=');
+  if (equals == std::string::npos)
+    return absl::InvalidArgumentError("want PATH=A,B,C or PATH=LO..HI, as in gateway.nodes=2..8");
+  std::vector<std::string> values = absl::StrSplit(vary.substr(equals + 1), ',');
+  if (values.size() > 1 || values.front().find("..") == std::string::npos) return values;
+  const absl::StatusOr<MarginRange> range = ParseMarginRange(vary);
+  if (!range.ok()) return range.status();
+  values.clear();
+  if (range->unit.empty() && range->high - range->low < kFewCounts) {
+    for (std::uint64_t step = 0; step <= range->high - range->low; ++step)
+      values.push_back(range->Text(range->low + step));
+  } else {
+    for (const std::uint64_t value : CoarseGrid(range->low, range->high)) values.push_back(range->Text(value));
+  }
+  return values;
+}
+
+// All are prepared before the first runs, so that a wrong value is told at once.
+class SweepPoints {
+ public:
+  explicit SweepPoints(const SweepOptions& options) : options_(options) {}
+
+  absl::StatusOr<std::vector<SweepPoint>> Make() {
+    options_.vary.empty() ? AddVariants() : AddValues();
+    if (!status_.ok()) return status_;
+    return std::move(points_);
+  }
+
+ private:
+  void AddVariants() {
+    Add("as written", options_.scenario, options_.sets);
+    if (!status_.ok() || !points_.front().experiment.scenario.origin.variant.empty()) return;
+    for (const std::string& variant : std::vector(points_.front().experiment.scenario.variants)) {
+      Add(variant, absl::StrCat(options_.scenario, ":", variant), options_.sets);
+    }
+  }
+
+  void AddValues() {
+    const auto values = SweptValues(options_.vary);
+    if (!values.ok()) {
+      return status_.Update(
+          absl::InvalidArgumentError("--vary: " + scenarios::Printable(std::string(values.status().message()))));
+    }
+    for (const std::string& value : *values) {
+      std::vector<std::string> sets = options_.sets;
+      sets.push_back(options_.vary.substr(0, options_.vary.find('=') + 1) + value);
+      Add(value.empty() ? "default" : value, options_.scenario, sets);
+    }
+  }
+
+  void Add(const std::string& name, const std::string& scenario, const std::vector<std::string>& sets) {
+    absl::StatusOr<scenarios::LoadedScenario> loaded = Load(scenario, sets, options_.traces);
+    if (!loaded.ok()) return status_.Update(loaded.status());
+    if (loaded->plan.tiers.empty()) {
+      return status_.Update(absl::InvalidArgumentError(
+          loaded->plan.name + " has no tiers of collectors; `run --margin` and `compare` take any scenario"));
+    }
+    absl::StatusOr<Experiment> experiment = Prepare(*std::move(loaded), options_.traces);
+    if (!experiment.ok()) return status_.Update(experiment.status());
+    points_.push_back({name, *std::move(experiment)});
+  }
+
+  const SweepOptions& options_;
+  std::vector<SweepPoint> points_;
+  absl::Status status_;  // the first mistake
+};
+
+void PrintSweep(const SweepOptions& options, const std::string& scenario, SeedRange seeds,
+                const std::vector<SweepColumn>& columns) {
+  if (columns.empty()) return;
+  if (options.output.json) return Print(SweepJson(scenario, columns) + "\n");
+  const std::string varied = options.vary.empty() ? "variant" : options.vary.substr(0, options.vary.find('='));
+  Print(absl::StrCat(scenario, " by ", varied, ", seeds ", seeds.first, "..", seeds.last, " added up\n",
+                     SweepTable(columns)));
+}
+
+}  // namespace
+
+int SweepCommand(const SweepOptions& options) {
+  const auto points = SweepPoints(options).Make();
+  if (!points.ok()) return PrintErrors(points.status());
+  PrintLeftOut(points->front().experiment);
+  const scenarios::LoadedScenario& first = points->front().experiment.scenario;
+  const SeedRange seeds =
+      options.seeds.value_or(SeedRange{first.seed, std::max(first.seed, first.seed + first.seeds - 1)});
+  CatchInterrupts();
+  Progress progress(options.output.progress);
+  std::vector<SweepColumn> columns;
+  std::uint64_t cut_short = 0;
+  for (const SweepPoint& point : *points) {
+    SweepColumn column{point.name, {}};
+    const auto show = [&] { progress.Show(absl::StrCat("  ", column.name, "  ", Count(column.summary.runs, "run"))); };
+    const auto hear = [&](const sim::Report& report) {
+      column.summary.Add(report);
+      cut_short += !report.cut_short.empty();
+      show();
+    };
+    const CampaignOutcome outcome = RunSeeds(point.experiment, {seeds, options.jobs, true}, hear, show);
+    progress.Clear();
+    if (!outcome.status.ok()) return PrintErrors(outcome.status);
+    if (outcome.stopped) break;
+    columns.push_back(std::move(column));
+  }
+  PrintSweep(options, first.plan.name, seeds, columns);
+  if (columns.size() < points->size()) {
+    std::fprintf(stderr, "interrupted after %zu of %zu configurations\n", columns.size(), points->size());
+    return InterruptCode();
+  }
+  if (cut_short > 0) std::fprintf(stderr, "note: run.max_events cut %s short\n", Count(cut_short, "run").c_str());
+  return cut_short > 0 ? kInconclusive : kAsExpected;
+}
+
+}  // namespace tools

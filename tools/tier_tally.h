@@ -1,0 +1,53 @@
+// Tier tally: counts what became of spans and traces on their way through tiers, from the facts that the rules judge.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <memory>
+#include <string_view>
+#include <utility>
+#include <variant>
+
+#include "protocols/core/tier_facts.h"
+#include "sim/report.h"
+
+namespace collector::tiers {
+struct Topology;
+}
+
+namespace tools {
+
+class TierTally {
+ public:
+  using Fact = std::variant<facts::CollectorStarted, facts::SpanEmitted, facts::SpanConfirmed, facts::SpanDropped,
+                            facts::SpanAccepted, facts::SpanForwarded, facts::SpanDiscarded, facts::SpanFiled,
+                            facts::SpanStored, facts::Crashed, facts::TraceDecided, facts::TraceFinalized>;
+
+  explicit TierTally(const collector::tiers::Topology& topology);
+  ~TierTally();
+
+  void On(core::NodeId node, const Fact& fact, core::TrueTime now);
+  sim::TierCounts Counts() const;
+
+ private:
+  struct State;
+  std::unique_ptr<State> state_;
+};
+
+// Of runs with the same tiers.
+void AddTierCounts(const sim::TierCounts& run, sim::TierCounts& sum);
+
+inline constexpr std::array<std::pair<std::string_view, std::uint64_t sim::TraceCounts::*>, 10> kTraceCountFields{{
+    {"whole", &sim::TraceCounts::whole},
+    {"sampled_out", &sim::TraceCounts::sampled_out},
+    {"partial", &sim::TraceCounts::partial},
+    {"lost", &sim::TraceCounts::lost},
+    {"in_flight", &sim::TraceCounts::in_flight},
+    {"split", &sim::TraceCounts::split},
+    {"late", &sim::TraceCounts::late},
+    {"undecided", &sim::TraceCounts::undecided},
+    {"decided_twice", &sim::TraceCounts::decided_twice},
+    {"contradicted", &sim::TraceCounts::contradicted},
+}};
+
+}  // namespace tools

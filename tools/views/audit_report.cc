@@ -1,0 +1,120 @@
+#include "tools/views/audit_report.h"
+
+#include <array>
+#include <chrono>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "tools/views/columns.h"
+#include "tools/views/json_fields.h"
+#include "tools/views/report_text.h"
+
+namespace tools {
+namespace {
+
+using tracing::TraceAudit;
+
+// In the order of tracing::Defect.
+constexpr std::array<const char*, tracing::kDefectNames.size()> kDefectMeanings{
+    "its parent is not in the input",
+    "it is its own ancestor",
+    "it names itself as its parent",
+    "its trace has an earlier root",
+    "a further copy, equal in every field",
+    "another span has its id and kind, and other content",
+    "it starts before its parent; --max-skew allows for clocks"};
+
+// "12.3 ms", without a sign.
+std::string TenthsOfMilliseconds(core::Duration time) {
+  const auto tenths = (static_cast<std::uint64_t>(std::chrono::abs(time).count()) + 50'000) / 100'000;
+  return absl::StrCat(Grouped(tenths / 10), ".", tenths % 10, " ms");
+}
+
+std::string ServicesTable(const TraceAudit& audit) {
+  std::vector<std::vector<std::string>> rows{{"service", "spans", "traces", "errors", "clock offset", "+/-"}};
+  for (const TraceAudit::Service& service : audit.services) {
+    const tracing::ClockOffset& clock = service.clock;
+    rows.push_back({Readable(service.name), Grouped(service.spans), Grouped(service.traces), Grouped(service.errors)});
+    if (clock.calls == 0) continue;
+    rows.back().push_back((clock.ahead.count() <= -50'000 ? "-" : "+") + TenthsOfMilliseconds(clock.ahead));
+    rows.back().push_back(clock.uncertainty ? TenthsOfMilliseconds(*clock.uncertainty) : "time in queues");
+  }
+  return AlignedColumns(rows, "lrrrrr");
+}
+
+std::string DefectText(std::size_t defect, const TraceAudit& audit, const OutputOptions& output) {
+  constexpr std::uint64_t kShown = 5;
+  std::uint64_t count = 0;
+  std::string lines;
+  for (const TraceAudit::Finding& finding : audit.findings) {
+    if (static_cast<std::size_t>(finding.defect) != defect) continue;
+    if (++count > kShown && !output.verbose) continue;
+    absl::StrAppend(&lines, "  trace ", ToHex(finding.span.trace), "  span ", ToHex(finding.span.id), "  ",
+                    Readable(audit.services[finding.service].name), "\n");
+  }
+  if (count == 0) return "";
+  if (count > kShown && !output.verbose)
+    absl::StrAppend(&lines, "  and ", Grouped(count - kShown), " more: --verbose lists all\n");
+  return absl::StrCat("\n", StyleOf(output.color).Doubtful(tracing::kDefectNames[defect]), "  ", Count(count, "span"),
+                      ": ", kDefectMeanings[defect], "\n", lines);
+}
+
+template <class Items, class WriteFields>
+void WriteObjects(std::string_view key, const Items& items, FieldWriter& out, WriteFields write) {
+  out.Key(key);
+  out.BeginArray();
+  for (const auto& item : items) {
+    out.BeginObject();
+    write(item);
+    out.EndObject();
+  }
+  out.EndArray();
+}
+
+}  // namespace
+
+std::string AuditText(const TraceAudit& audit, const OutputOptions& output) {
+  std::string text;
+  if (!output.quiet) {
+    text = absl::StrCat(Count(audit.spans, "span"), ", ", Count(audit.traces, "trace"), ", ",
+                        Count(audit.services.size(), "service"), ", ", Count(audit.findings.size(), "finding"), "\n",
+                        ServicesTable(audit));
+  }
+  if (audit.invalid > 0) {
+    absl::StrAppend(&text, "\ninvalid  ", Count(audit.invalid, "span"),
+                    ": an id is zero or has a wrong length; not judged\n");
+  }
+  for (std::size_t defect = 0; defect < tracing::kDefectNames.size(); ++defect)
+    text += DefectText(defect, audit, output);
+  return text;
+}
+
+std::string AuditJson(const TraceAudit& audit) {
+  FieldWriter out;
+  out.BeginObject();
+  out.Whole("spans", audit.spans);
+  out.Whole("traces", audit.traces);
+  out.Whole("invalid", audit.invalid);
+  WriteObjects("services", audit.services, out, [&](const TraceAudit::Service& service) {
+    out.Text("service", service.name);
+    out.Whole("spans", service.spans);
+    out.Whole("traces", service.traces);
+    out.Whole("errors", service.errors);
+  });
+  WriteObjects("findings", audit.findings, out, [&](const TraceAudit::Finding& finding) {
+    out.Text("kind", tracing::kDefectNames[static_cast<std::size_t>(finding.defect)]);
+    out.Text("trace", ToHex(finding.span.trace));
+    out.Text("span", ToHex(finding.span.id));
+    out.Text("service", Readable(audit.services[finding.service].name));
+  });
+  WriteObjects("clocks", audit.services, out, [&](const TraceAudit::Service& service) {
+    out.Text("service", service.name);
+    out.Time("offset_ns", service.clock.ahead);
+    if (service.clock.uncertainty) out.Time("uncertainty_ns", *service.clock.uncertainty);
+    out.Whole("calls", service.clock.calls);
+  });
+  out.EndObject();
+  return out.Take();
+}
+
+}  // namespace tools

@@ -1,0 +1,14 @@
+// What `faultline traces` prints.
+#pragma once
+
+#include <string>
+
+#include "protocols/tracing/trace_audit.h"
+#include "tools/options.h"
+
+namespace tools {
+
+std::string AuditText(const tracing::TraceAudit& audit, const OutputOptions& output);
+std::string AuditJson(const tracing::TraceAudit& audit);
+
+}  // namespace tools

@@ -1,0 +1,158 @@
+#include "tools/views/tier_report.h"
+
+#include <chrono>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
+#include "tools/tier_tally.h"
+#include "tools/views/columns.h"
+#include "tools/views/report_text.h"
+
+namespace tools {
+namespace {
+
+constexpr std::size_t kTraceFates = 5;  // the first of kTraceCountFields
+
+std::string WithBlanks(std::string_view name) { return absl::StrReplaceAll(std::string(name), {{"_", " "}}); }
+std::string RoundSeconds(core::Duration time) { return Seconds(std::chrono::round<std::chrono::milliseconds>(time)); }
+
+std::uint64_t LostSpans(const sim::DestinationCounts& counts) {
+  std::uint64_t lost = 0;
+  for (const auto& [cause, spans] : counts.lost) lost += spans;
+  return lost;
+}
+
+std::string TraceCountsText(const sim::TraceCounts& counts, std::size_t begin, std::size_t end) {
+  std::vector<std::string> parts;
+  for (std::size_t i = begin; i < end; ++i) {
+    parts.push_back(Grouped(counts.*kTraceCountFields[i].second) + " " + WithBlanks(kTraceCountFields[i].first));
+  }
+  return absl::StrJoin(parts, ", ");
+}
+
+std::string TierNodesText(const sim::Plan& plan) {
+  std::vector<sim::TierPlan> tiers = plan.tiers;
+  tiers.push_back({"backend", 0, plan.nodes});
+  return absl::StrJoin(tiers, ", ", [](std::string* text, const sim::TierPlan& tier) {
+    absl::StrAppend(text, tier.name, " n", tier.first);
+    if (tier.nodes > 1) absl::StrAppend(text, "..n", tier.first + tier.nodes - 1);
+  });
+}
+
+}  // namespace
+
+std::vector<std::pair<std::string, std::string>> DescribeTiers(const sim::Plan& plan, const sim::TierCounts& counts) {
+  std::vector<std::pair<std::string, std::string>> lines{{"tiers", TierNodesText(plan)}};
+  std::string label = "spans";
+  for (const sim::DestinationCounts& at : counts.destinations) {
+    lines.emplace_back(
+        std::exchange(label, ""),
+        absl::StrCat(at.name, ": ", Grouped(at.stored), " stored, ", Grouped(at.sampled_out), " sampled out, ",
+                     Grouped(LostSpans(at)), " lost, ", Grouped(at.in_flight), " in flight"));
+    for (const auto& [cause, spans] : at.lost) {
+      lines.emplace_back("", absl::StrCat("  ", Grouped(spans), " lost at ", cause.first, ": ", cause.second));
+    }
+  }
+  lines.emplace_back("traces", TraceCountsText(counts.traces, 0, kTraceFates));
+  if (!counts.decides) return lines;
+  lines.emplace_back("", TraceCountsText(counts.traces, kTraceFates, kTraceCountFields.size()));
+  std::string decisions = absl::StrCat(Count(counts.decisions, "trace"), ", after ", RoundSeconds(counts.mean_decision),
+                                       " on average and ", RoundSeconds(counts.longest_decision), " at most");
+  for (const auto& [verdict, traces] : counts.verdicts)
+    absl::StrAppend(&decisions, "; ", Grouped(traces), " ", WithBlanks(verdict));
+  lines.emplace_back("decided", decisions);
+  return lines;
+}
+
+void WriteTiers(const sim::TierCounts& counts, FieldWriter& out) {
+  out.Key("destinations");
+  out.BeginArray();
+  for (const sim::DestinationCounts& at : counts.destinations) {
+    out.BeginObject();
+    out.Text("name", at.name);
+    out.Whole("stored", at.stored);
+    out.Whole("sampled_out", at.sampled_out);
+    out.Whole("in_flight", at.in_flight);
+    out.Key("lost");
+    out.BeginArray();
+    for (const auto& [cause, spans] : at.lost) {
+      out.BeginObject();
+      out.Text("at", cause.first);
+      out.Text("reason", cause.second);
+      out.Whole("spans", spans);
+      out.EndObject();
+    }
+    out.EndArray();
+    out.EndObject();
+  }
+  out.EndArray();
+  out.Key("traces");
+  out.BeginObject();
+  for (const auto& [name, field] : kTraceCountFields) out.Whole(name, counts.traces.*field);
+  out.Whole("decided", counts.decisions);
+  out.Time("mean_decision_ns", counts.mean_decision);
+  out.Time("longest_decision_ns", counts.longest_decision);
+  for (const auto& [verdict, traces] : counts.verdicts) out.Whole(verdict, traces);
+  out.EndObject();
+}
+
+// A column for each configuration: there are fewer of them than of counts.
+std::string SweepTable(const std::vector<SweepColumn>& columns) {
+  std::vector<std::vector<std::string>> table;
+  const auto add = [&](const std::string& title, const auto& cell) {
+    table.push_back({title});
+    for (const SweepColumn& column : columns) table.back().push_back(cell(column));
+  };
+  add("", [](const SweepColumn& column) { return Readable(column.name); });
+  const bool decides =
+      std::ranges::any_of(columns, [](const SweepColumn& column) { return column.summary.tiers->decides; });
+  for (const auto& field : std::span(kTraceCountFields).first(decides ? kTraceCountFields.size() : kTraceFates)) {
+    add("traces " + WithBlanks(field.first),
+        [&](const SweepColumn& column) { return Grouped(column.summary.tiers->traces.*field.second); });
+  }
+  if (decides)
+    add("mean time to decide",
+        [](const SweepColumn& column) { return RoundSeconds(column.summary.tiers->mean_decision); });
+  std::map<std::string, std::map<const SweepColumn*, std::uint64_t>, std::greater<>> others;  // that some columns have
+  for (const SweepColumn& column : columns) {
+    for (const sim::DestinationCounts& at : column.summary.tiers->destinations) {
+      const std::string spans = "spans for " + at.name;
+      others[spans + " stored"][&column] = at.stored;
+      for (const auto& [cause, lost] : at.lost)
+        others[absl::StrCat(spans, " lost at ", cause.first, ": ", cause.second)][&column] = lost;
+    }
+    for (const auto& [name, total] : column.summary.monitors) {
+      if (total.violated > 0) others["runs that violate " + name][&column] = total.violated;
+    }
+  }
+  for (auto& other : others)
+    add(other.first, [&](const SweepColumn& column) { return Grouped(other.second[&column]); });
+  return AlignedColumns(table, "l" + std::string(columns.size(), 'r'));
+}
+
+std::string SweepJson(const std::string& scenario, const std::vector<SweepColumn>& columns) {
+  FieldWriter out;
+  out.BeginObject();
+  out.Text("scenario", scenario);
+  out.Key("configurations");
+  out.BeginArray();
+  for (const SweepColumn& column : columns) {
+    out.BeginObject();
+    out.Text("name", column.name);
+    out.Whole("runs", column.summary.runs);
+    WriteTiers(*column.summary.tiers, out);
+    out.Key("violated");
+    out.BeginObject();
+    for (const auto& [name, total] : column.summary.monitors) {
+      if (total.violated > 0) out.Whole(name, total.violated);
+    }
+    out.EndObject();
+    out.EndObject();
+  }
+  out.EndArray();
+  out.EndObject();
+  return out.Take();
+}
+
+}  // namespace tools

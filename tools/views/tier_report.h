@@ -1,0 +1,25 @@
+// What became of spans and traces in tiers: of one run or many, and of several configurations side by side.
+#pragma once
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/report.h"
+#include "tools/experiments/summary.h"
+#include "tools/views/json_fields.h"
+
+namespace tools {
+
+// Lines of a report, each with its label.
+std::vector<std::pair<std::string, std::string>> DescribeTiers(const sim::Plan& plan, const sim::TierCounts& counts);
+void WriteTiers(const sim::TierCounts& counts, FieldWriter& out);
+
+struct SweepColumn {
+  std::string name;
+  Summary summary;  // with tiers
+};
+std::string SweepTable(const std::vector<SweepColumn>& columns);
+std::string SweepJson(const std::string& scenario, const std::vector<SweepColumn>& columns);
+
+}  // namespace tools
