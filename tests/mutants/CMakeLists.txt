@@ -20,7 +20,9 @@ function(faultline_mutant header name planted)
   set(NAME ${protocol})
   set(BINDING ${BINDING_OF_${protocol}})
   set(WITHOUT_COLLECTORS "")
+  set(world ${CMAKE_CURRENT_BINARY_DIR}/${protocol}/planted_with_collectors.cc)
   if(BINDING MATCHES "NodeOf" AND NOT FAULTLINE_MUTANTS_OF_COLLECTORS AND NOT "${ARGN}" MATCHES "/protocols/collector/")
+    set(world ${CMAKE_CURRENT_BINARY_DIR}/${protocol}/planted.cc)
     set(WITHOUT_COLLECTORS "
 template <>
 absl::StatusOr<sim::Report> tools::internal::RunCollectors<collector::NodeOf<${protocol}::NodeOf<machines::SpanStore>>>(
@@ -30,9 +32,14 @@ absl::StatusOr<sim::Report> tools::internal::RunCollectors<collector::NodeOf<${p
 }
 ")
   endif()
-  configure_file(planted.cc.in ${CMAKE_CURRENT_BINARY_DIR}/${protocol}/planted.cc @ONLY)
-  add_executable(${target} EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/${protocol}/planted.cc ${ARGN}
-    $<TARGET_OBJECTS:faultline_invariants>)
+  configure_file(planted.cc.in ${world} @ONLY)
+  add_executable(${target} EXCLUDE_FROM_ALL ${ARGN} $<TARGET_OBJECTS:faultline_invariants>)
+  if("${ARGN}" MATCHES "/protocols/collector/tiers/")  # one source has all of them, under the program's own bindings
+    target_sources(${target} PRIVATE ${CMAKE_SOURCE_DIR}/protocols/collector/tiers/node.cc
+      $<TARGET_OBJECTS:mutant_${protocol}_nothing> $<TARGET_OBJECTS:faultline_bindings>)
+  else()
+    target_sources(${target} PRIVATE ${world})
+  endif()
   target_include_directories(${target} BEFORE PRIVATE ${planted})
   target_link_libraries(${target} PRIVATE faultline_hunter)
   # Compiling a sample takes longer than hunting it. A mutant may leave something unused; that it is wrong is the point.
