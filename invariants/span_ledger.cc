@@ -4,7 +4,7 @@
 
 namespace invariants {
 
-std::string TraceText(const facts::TraceId& trace) { return "the trace " + core::ToHex({trace.high, trace.low}); }
+std::string TraceText(const facts::TraceId& trace) { return "the trace " + core::Text(trace); }
 
 SpanLedger::Fate SpanLedger::Span::FateAt(facts::Destinations destination) const {
   if (destination == facts::kBackend && in_backend) return Fate::kStored;

@@ -10,6 +10,7 @@
 #include <concepts>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <variant>
 
 #include "protocols/core/clients.h"
@@ -353,6 +354,7 @@ struct TraceId {
   std::uint64_t high{};
   std::uint64_t low{};
   auto operator<=>(const TraceId&) const = default;
+  void AppendTo(std::string& text) const { text += core::ToHex({high, low}); }
 };
 struct SpanEmitted {
   Fingerprint content;
