@@ -6,6 +6,8 @@
 #include <string_view>
 
 #include "protocols/core/chooser.h"
+#include "scenarios/swarm_stream.h"
+#include "scenarios/swarm_tiers.h"
 #include "sim/distribution.h"
 #include "sim/fault.h"
 
@@ -16,40 +18,6 @@ using namespace std::chrono_literals;
 using core::Duration;
 using sim::FaultParameter;
 using Form = FaultParameter::Form;
-
-// Draws for one part of the scenario, named by it: a part more or less shifts no other.
-class Stream {
- public:
-  Stream(core::Chooser& chooser, std::string_view part)
-      : chooser_(chooser), name_{core::Purpose::kSwarm, static_cast<std::uint32_t>(NameOf(part)), 0, 0} {}
-
-  std::uint64_t operator()(std::uint64_t bound) {
-    ++name_.occurrence;
-    return chooser_.Choose(name_, bound);
-  }
-  bool Chance(std::uint32_t percent) { return (*this)(100) < percent; }
-  template <class List>
-  auto OneOf(const List& list) {
-    return list[(*this)(std::size(list))];
-  }
-  // Two digits are enough for a magnitude and easier to read.
-  std::uint64_t Magnitude(std::uint64_t low, std::uint64_t high) {
-    const std::uint64_t drawn = sim::LogUniform(low, high, *this);
-    std::uint64_t unit = 1;
-    while (drawn / unit >= 100) unit *= 10;
-    return std::clamp(drawn / unit * unit, low, high);
-  }
-  Duration Length(Duration low, Duration high) {
-    const auto from = static_cast<std::uint64_t>(low.count());
-    return Duration{static_cast<Duration::rep>(Magnitude(from, static_cast<std::uint64_t>(high.count())))};
-  }
-
- private:
-  static std::uint64_t NameOf(std::string_view part) { return core::FingerprintOf(std::string(part)).high; }
-
-  core::Chooser& chooser_;
-  core::ChoiceName name_;
-};
 
 std::string Range(Duration from, Duration to) { return core::FormatBetween({from, to}); }
 
@@ -110,8 +78,8 @@ const Rhythm& RhythmOf(const sim::FaultKind& kind, Mix mix) {
 
 class Swarm {
  public:
-  Swarm(const Scenario& base, std::uint64_t seed, const DrawConfig& configure, const NeedsOfConfig& needs)
-      : scenario_(base), chooser_(seed), configure_(configure), needs_of_(needs) {}
+  Swarm(const Scenario& base, std::uint64_t seed, const DrawConfig& configure, const NeedsOfConfig& needs, bool has_log)
+      : scenario_(base), chooser_(seed), configure_(configure), needs_of_(needs), has_log_(has_log) {}
 
   Scenario Draw() {
     DrawCluster();
@@ -147,6 +115,7 @@ class Swarm {
   core::Seeded chooser_;
   const DrawConfig& configure_;
   const NeedsOfConfig& needs_of_;
+  const bool has_log_;
   core::Needs needs_;     // of the configuration
   Duration delay_ = 5ms;  // of a packet, as a rule
   Duration sync_ = 5ms;   // of a disk
@@ -263,6 +232,7 @@ void Swarm::DrawClock(faultline::scenarios::Clock& clock) {
 
 void Swarm::DrawLoad() {
   Stream draw = Of("load");
+  if (scenario_.swarm().tiers() && !scenario_.has_workload()) scenario_.mutable_traces();
   if (!scenario_.has_workload() && !scenario_.has_traces()) {
     draw.Chance(50) ? scenario_.mutable_workload()->Clear() : scenario_.mutable_traces()->Clear();
   }
@@ -321,6 +291,7 @@ void Swarm::DrawTraces(faultline::scenarios::Traces& traces) {
   const Duration schedule = draw.Length(50ms, 2s);
   const Duration timeout = DrawTimeout(draw);
   const Duration backoff = draw.Length(50ms, 500ms);
+  if (scenario_.swarm().tiers() && traces.tiers().empty()) DrawTiers(Of("tiers"), timeout, has_log_, traces);
   if (traces.has_exporter()) return;
   faultline::scenarios::Exporter& exporter = *traces.mutable_exporter();
   exporter.set_schedule_delay(core::FormatDuration(schedule));
@@ -455,7 +426,11 @@ void Swarm::DrawFault(const sim::FaultKind& kind, const std::string& which, cons
                                 "majority", "candidate", "all", "voter",    "in_doubt"};
   const char* target = draw.OneOf(kTargets);
   const bool named = draw.Chance(50);
-  if (draw.Chance(rhythm.at_leaders)) {
+  const auto& tiers = scenario_.traces().tiers();
+  if (!tiers.empty() && draw.Chance(60)) {
+    const std::string tier = "tier:" + tiers[static_cast<int>(draw(static_cast<std::uint64_t>(tiers.size())))].name();
+    fault.add_targets(draw.Chance(80) ? tier + "/any" : tier);
+  } else if (draw.Chance(rhythm.at_leaders)) {
     fault.add_targets("leader");
   } else if (named) {
     fault.add_targets(target);
@@ -472,8 +447,9 @@ void Swarm::DrawFault(const sim::FaultKind& kind, const std::string& which, cons
 
 }  // namespace
 
-Scenario DrawSwarm(const Scenario& base, std::uint64_t seed, const DrawConfig& configure, const NeedsOfConfig& needs) {
-  return Swarm(base, seed, configure, needs).Draw();
+Scenario DrawSwarm(const Scenario& base, std::uint64_t seed, const DrawConfig& configure, const NeedsOfConfig& needs,
+                   bool has_log) {
+  return Swarm(base, seed, configure, needs, has_log).Draw();
 }
 
 core::Fingerprint ConfigurationOf(const Scenario& scenario) { return core::FingerprintOf(PrintText(scenario)); }

@@ -23,8 +23,9 @@ namespace scenarios {
 inline constexpr std::uint64_t kFewestTimeouts = 10;
 
 // `base.swarm` must be set; the result's is not. Without `needs` the configuration needs nothing.
+// `has_log`: the protocol orders all commands, so that drawn tiers can decide traces by it.
 Scenario DrawSwarm(const Scenario& base, std::uint64_t seed, const DrawConfig& configure,
-                   const NeedsOfConfig& needs = {});
+                   const NeedsOfConfig& needs = {}, bool has_log = false);
 
 // Tells configurations apart: of the scenario's text, whatever its comments and layout.
 core::Fingerprint ConfigurationOf(const Scenario& scenario);

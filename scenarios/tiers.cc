@@ -90,8 +90,7 @@ tiers::TailSamplingConfig ReadComponent(const TierText::TailSampling& from, cons
 tiers::AssembleConfig ReadComponent(const TierText::Assemble& from, const Block& block) {
   tiers::AssembleConfig to;
   block.Period("quiet", from.quiet(), to.quiet);
-  block.Time("timeout", from.timeout(), to.timeout);
-  block.reader.AtLeast(block.In("timeout").path, to.quiet, to.timeout);
+  block.Period("timeout", from.timeout(), to.timeout);
   block.Period("fetch_timeout", from.fetch_timeout(), to.fetch_timeout);
   block.Time("max_clock_skew", from.max_clock_skew(), to.max_clock_skew);
   block.Time("lease", from.lease(), to.lease);

@@ -140,6 +140,7 @@ struct TraceCounts {
 };
 
 struct TierCounts {
+  std::vector<TierPlan> tiers;
   std::vector<DestinationCounts> destinations;
   TraceCounts traces;
   bool decides = false;                           // a tier does

@@ -1,5 +1,6 @@
 #include "tools/catalog.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace tools {
@@ -19,5 +20,7 @@ void AddToCatalog(Protocol protocol) {
   const std::string name = protocol.name;
   All()[name] = std::move(protocol);
 }
+
+bool HasLog(const Protocol& protocol) { return std::ranges::count(protocol.of_collectors.facts, "EntryApplied") > 0; }
 
 }  // namespace tools

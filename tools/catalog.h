@@ -69,6 +69,9 @@ struct Protocol {
   std::function<std::string(const sim::Plan&, core::Order::Kind)> refuses{};
 };
 
+// Whether its collectors apply all exports in one order.
+bool HasLog(const Protocol& protocol);
+
 // By name, sorted.
 const std::map<std::string, Protocol, std::less<>>& Catalog();
 void AddToCatalog(Protocol protocol);

@@ -127,6 +127,7 @@ sim::TierCounts TierTally::Counts() const {
   counts.decides = state_->deciders.count > 0;
   counts.destinations.push_back(state_->CountSpans("backend", facts::kBackend));
   for (const collector::tiers::Tier& tier : state_->topology.tiers) {
+    counts.tiers.push_back({tier.name, tier.nodes.first, tier.nodes.count});
     if (tier.store) counts.destinations.push_back(state_->CountSpans(tier.name, tier.store->destination));
   }
   state_->CountFates(counts.traces);
@@ -147,6 +148,7 @@ void AddTierCounts(const sim::TierCounts& run, sim::TierCounts& sum) {
   }
   for (const auto& [name, field] : kTraceCountFields) sum.traces.*field += run.traces.*field;
   for (const auto& [verdict, traces] : run.verdicts) sum.verdicts[verdict] += traces;
+  sum.tiers = run.tiers;
   sum.decides = run.decides;
   if (run.decisions == 0) return;
   sum.decisions += run.decisions;

@@ -11,6 +11,7 @@
 #include "tools/experiments/campaign.h"
 #include "tools/experiments/margin.h"
 #include "tools/interrupt.h"
+#include "tools/tier_tally.h"
 #include "tools/views/report_text.h"
 #include "tools/views/tier_report.h"
 
@@ -80,7 +81,7 @@ class SweepPoints {
     if (!loaded.ok()) return status_.Update(loaded.status());
     if (loaded->plan.tiers.empty()) {
       return status_.Update(absl::InvalidArgumentError(
-          loaded->plan.name + " has no tiers of collectors; `run --margin` and `compare` take any scenario"));
+          loaded->plan.name + " names no tiers of collectors; `run --margin` and `compare` take any scenario"));
     }
     absl::StatusOr<Experiment> experiment = Prepare(*std::move(loaded), options_.traces);
     if (!experiment.ok()) return status_.Update(experiment.status());
@@ -115,10 +116,11 @@ int SweepCommand(const SweepOptions& options) {
   std::vector<SweepColumn> columns;
   std::uint64_t cut_short = 0;
   for (const SweepPoint& point : *points) {
-    SweepColumn column{point.name, {}};
+    SweepColumn column{point.name, {}, {}};
     const auto show = [&] { progress.Show(absl::StrCat("  ", column.name, "  ", Count(column.summary.runs, "run"))); };
     const auto hear = [&](const sim::Report& report) {
       column.summary.Add(report);
+      AddTierCounts(*report.tiers, column.counts);
       cut_short += !report.cut_short.empty();
       show();
     };

@@ -66,8 +66,7 @@ std::string WhyNotPlayedBy(const Protocol& protocol, const scenarios::LoadedScen
     return "a violation is expected, but not of it";
   const Vocabulary& known = scenario.traces ? protocol.of_collectors : protocol.of_clients;
   for (const auto& tier : scenario.proto.traces().tiers()) {
-    if (tier.has_assemble() && tier.nodes() > 1 && !Knows(known.facts, "EntryApplied"))
-      return "it has no log to decide traces by";
+    if (tier.has_assemble() && tier.nodes() > 1 && !HasLog(protocol)) return "it has no log to decide traces by";
   }
   for (const sim::FaultPlan& fault : scenario.plan.faults) {
     if (sim::FindFaultKind(fault.kind) >= 0) {

@@ -380,7 +380,8 @@ absl::StatusOr<Experiment> ForSeed(const Experiment& experiment, std::uint64_t s
     return protocol.needs ? protocol.needs(plan) : core::Needs{};
   };
   const auto draw = [&] {
-    auto drawn = scenarios::Resolve(scenarios::DrawSwarm(open, seed, protocol.draw_config, needs), {}, base.origin);
+    auto drawn = scenarios::Resolve(scenarios::DrawSwarm(open, seed, protocol.draw_config, needs, HasLog(protocol)), {},
+                                    base.origin);
     if (absl::Status names = drawn.ok() ? CheckNames(*drawn, "") : absl::OkStatus(); !names.ok()) drawn = names;
     return drawn;
   };

@@ -67,7 +67,8 @@ void Summary::Add(const sim::Report& report) {
   for (const sim::CoverageCell& cell : report.coverage) {
     coverage[cell.kind][PlaceOf(cell.role, sim::kRoleNames)][PlaceOf(cell.phase, sim::kPhaseNames)] += cell.victims;
   }
-  if (report.tiers) AddTierCounts(*report.tiers, tiers ? *tiers : tiers.emplace());
+  // A swarm may draw other tiers for each run, whose counts do not add up.
+  if (report.tiers && !report.configuration) AddTierCounts(*report.tiers, tiers ? *tiers : tiers.emplace());
   parameters.Add(report.drawn);
   if (!report.known_gap.empty()) ++known_gaps[report.known_gap];
   core::Absorb(digests, report.digest);

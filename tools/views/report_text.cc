@@ -135,9 +135,9 @@ std::string SpansLines(const sim::SpanCounts& s) {
   return text;
 }
 
-std::string TierLines(const sim::Plan& plan, const sim::TierCounts& counts) {
+std::string TierLines(const sim::TierCounts& counts) {
   std::string text;
-  for (const auto& [label, line] : DescribeTiers(plan, counts)) text += Label(label) + line + "\n";
+  for (const auto& [label, line] : DescribeTiers(counts)) text += Label(label) + line + "\n";
   return text;
 }
 
@@ -285,7 +285,7 @@ std::string RunText(const sim::Plan& plan, const sim::Report& report, const Styl
   text += DiskLines(report.disk, report.halted);
   if (report.requests) text += RequestsLine(*report.requests);
   if (report.service) text += ServiceLine(*report.service, report.spans.has_value());
-  if (report.spans) text += report.tiers ? TierLines(plan, *report.tiers) : SpansLines(*report.spans);
+  if (report.spans) text += report.tiers ? TierLines(*report.tiers) : SpansLines(*report.spans);
   if (!report.announced.empty()) text += AnnouncedLines(report.announced);
   if (report.configuration) text += Label("drawn") + core::ToHex(*report.configuration) + "\n";
   return text + Label("digest") + core::ToHex(report.digest) + "\n";
@@ -336,7 +336,7 @@ std::string SummaryText(const sim::Plan& plan, const Summary& summary, const Sty
     text += FactTotalLine(std::exchange(label, ""), name, total, style);
   }
   text += MessagesLine(summary.messages);
-  if (summary.tiers) text += TierLines(plan, *summary.tiers);
+  if (summary.tiers) text += TierLines(*summary.tiers);
   if (summary.halted > 0) text += Label("halted") + Count(summary.halted, "node") + ": they cannot trust their disks\n";
   for (const auto& [reason, runs] : summary.known_gaps) {
     text += Label("known gap") + Count(runs, "run") + ": " + scenarios::Printable(reason) + "\n";

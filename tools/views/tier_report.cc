@@ -31,9 +31,8 @@ std::string TraceCountsText(const sim::TraceCounts& counts, std::size_t begin, s
   return absl::StrJoin(parts, ", ");
 }
 
-std::string TierNodesText(const sim::Plan& plan) {
-  std::vector<sim::TierPlan> tiers = plan.tiers;
-  tiers.push_back({"backend", 0, plan.nodes});
+std::string TierNodesText(std::vector<sim::TierPlan> tiers) {
+  tiers.push_back({"backend", 0, tiers.front().first});
   return absl::StrJoin(tiers, ", ", [](std::string* text, const sim::TierPlan& tier) {
     absl::StrAppend(text, tier.name, " n", tier.first);
     if (tier.nodes > 1) absl::StrAppend(text, "..n", tier.first + tier.nodes - 1);
@@ -42,8 +41,8 @@ std::string TierNodesText(const sim::Plan& plan) {
 
 }  // namespace
 
-std::vector<std::pair<std::string, std::string>> DescribeTiers(const sim::Plan& plan, const sim::TierCounts& counts) {
-  std::vector<std::pair<std::string, std::string>> lines{{"tiers", TierNodesText(plan)}};
+std::vector<std::pair<std::string, std::string>> DescribeTiers(const sim::TierCounts& counts) {
+  std::vector<std::pair<std::string, std::string>> lines{{"tiers", TierNodesText(counts.tiers)}};
   std::string label = "spans";
   for (const sim::DestinationCounts& at : counts.destinations) {
     lines.emplace_back(
@@ -105,18 +104,16 @@ std::string SweepTable(const std::vector<SweepColumn>& columns) {
     for (const SweepColumn& column : columns) table.back().push_back(cell(column));
   };
   add("", [](const SweepColumn& column) { return Readable(column.name); });
-  const bool decides =
-      std::ranges::any_of(columns, [](const SweepColumn& column) { return column.summary.tiers->decides; });
+  const bool decides = std::ranges::any_of(columns, [](const SweepColumn& column) { return column.counts.decides; });
   for (const auto& field : std::span(kTraceCountFields).first(decides ? kTraceCountFields.size() : kTraceFates)) {
     add("traces " + WithBlanks(field.first),
-        [&](const SweepColumn& column) { return Grouped(column.summary.tiers->traces.*field.second); });
+        [&](const SweepColumn& column) { return Grouped(column.counts.traces.*field.second); });
   }
   if (decides)
-    add("mean time to decide",
-        [](const SweepColumn& column) { return RoundSeconds(column.summary.tiers->mean_decision); });
+    add("mean time to decide", [](const SweepColumn& column) { return RoundSeconds(column.counts.mean_decision); });
   std::map<std::string, std::map<const SweepColumn*, std::uint64_t>, std::greater<>> others;  // that some columns have
   for (const SweepColumn& column : columns) {
-    for (const sim::DestinationCounts& at : column.summary.tiers->destinations) {
+    for (const sim::DestinationCounts& at : column.counts.destinations) {
       const std::string spans = "spans for " + at.name;
       others[spans + " stored"][&column] = at.stored;
       for (const auto& [cause, lost] : at.lost)
@@ -141,7 +138,7 @@ std::string SweepJson(const std::string& scenario, const std::vector<SweepColumn
     out.BeginObject();
     out.Text("name", column.name);
     out.Whole("runs", column.summary.runs);
-    WriteTiers(*column.summary.tiers, out);
+    WriteTiers(column.counts, out);
     out.Key("violated");
     out.BeginObject();
     for (const auto& [name, total] : column.summary.monitors) {

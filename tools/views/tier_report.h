@@ -12,12 +12,13 @@
 namespace tools {
 
 // Lines of a report, each with its label.
-std::vector<std::pair<std::string, std::string>> DescribeTiers(const sim::Plan& plan, const sim::TierCounts& counts);
+std::vector<std::pair<std::string, std::string>> DescribeTiers(const sim::TierCounts& counts);
 void WriteTiers(const sim::TierCounts& counts, FieldWriter& out);
 
 struct SweepColumn {
   std::string name;
-  Summary summary;  // with tiers
+  Summary summary;
+  sim::TierCounts counts;
 };
 std::string SweepTable(const std::vector<SweepColumn>& columns);
 std::string SweepJson(const std::string& scenario, const std::vector<SweepColumn>& columns);

@@ -123,7 +123,7 @@ struct Assembler {
   }
 
  private:
-  static constexpr int kRoundsPerQuiet = 4;
+  static constexpr int kRoundsPerWait = 4;
 
   bool Buffer(const tracing::SpanRef& span, core::LocalTime now) {
     const bool fresh = undecided[span.summary().trace].Add(span, now);
@@ -176,7 +176,7 @@ struct Assembler {
         Propose(*decision, context);
     }
     round = {};
-    round_due = context.now + config.quiet / kRoundsPerQuiet;
+    round_due = context.now + std::min(config.quiet, config.timeout) / kRoundsPerWait;
   }
 
   void Propose(tracing::Decision decision, const Context& context) {

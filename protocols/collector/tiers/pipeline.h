@@ -162,10 +162,7 @@ struct Pipeline {
     context.env.Arm({}, {wait, wait});
   }
 
-  void AppendTo(std::string& text) const {
-    text +=
-        core::Texts(process.phase, ", owes ", process.level.owed, " spans, ", process.level.undecided, " undecided");
-  }
+  void AppendTo(std::string& text) const { text += core::Texts(process.phase, ", ", process.level.owed, " spans"); }
 
  private:
   std::optional<core::Refusal> Refuse(const Context& context) {

@@ -21,7 +21,7 @@ core::Duration TimeToDrain(const Topology& topology) {
     if (tier.tail_sampling) sum += tier.tail_sampling->decision_wait * (tier.hands_over() ? 2 : 1);
     if (tier.assemble) {
       const AssembleConfig& assemble = *tier.assemble;
-      sum += assemble.timeout + assemble.quiet + assemble.lease + assemble.fetch_timeout * (2 + topology.backend.count);
+      sum += 2 * assemble.timeout + assemble.lease + assemble.fetch_timeout * (2 + topology.backend.count);
     }
     if (tier.batch) sum += tier.batch->timeout;
     if (tier.memory_limiter) sum += tier.memory_limiter->check_interval + tier.memory_limiter->retry_after;

@@ -160,7 +160,7 @@ TEST(TierNode, ACopyIsAValueOfItsOwn) {
   const Node copy = collector.node();
   EXPECT_EQ(core::FingerprintOf(copy), core::FingerprintOf(collector.node()));
   collector.Receive({SpanOf(1)});
-  EXPECT_EQ(core::Text(copy.pipeline), "Running, owes 0 spans, 0 undecided");
+  EXPECT_EQ(core::Text(copy.pipeline), "Running, 0 spans");
   EXPECT_NE(core::FingerprintOf(copy), core::FingerprintOf(collector.node()));
 }
 

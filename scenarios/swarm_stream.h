@@ -1,0 +1,48 @@
+// Stream: a swarm's draws for one part of a scenario, named by it. A part more or less shifts no other.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "protocols/core/chooser.h"
+#include "protocols/core/fingerprint.h"
+#include "sim/distribution.h"
+
+namespace scenarios {
+
+class Stream {
+ public:
+  Stream(core::Chooser& chooser, std::string_view part)
+      : chooser_(chooser), name_{core::Purpose::kSwarm, static_cast<std::uint32_t>(NameOf(part)), 0, 0} {}
+
+  std::uint64_t operator()(std::uint64_t bound) {
+    ++name_.occurrence;
+    return chooser_.Choose(name_, bound);
+  }
+  bool Chance(std::uint32_t percent) { return (*this)(100) < percent; }
+  template <class List>
+  auto OneOf(const List& list) {
+    return list[(*this)(std::size(list))];
+  }
+  // Two digits are enough for a magnitude and easier to read.
+  std::uint64_t Magnitude(std::uint64_t low, std::uint64_t high) {
+    const std::uint64_t drawn = sim::LogUniform(low, high, *this);
+    std::uint64_t unit = 1;
+    while (drawn / unit >= 100) unit *= 10;
+    return std::clamp(drawn / unit * unit, low, high);
+  }
+  core::Duration Length(core::Duration low, core::Duration high) {
+    const auto from = static_cast<std::uint64_t>(low.count());
+    return core::Duration{static_cast<core::Duration::rep>(Magnitude(from, static_cast<std::uint64_t>(high.count())))};
+  }
+
+ private:
+  static std::uint64_t NameOf(std::string_view part) { return core::FingerprintOf(std::string(part)).high; }
+
+  core::Chooser& chooser_;
+  core::ChoiceName name_;
+};
+
+}  // namespace scenarios
