@@ -178,7 +178,8 @@ struct NodeOf {
   static bool IsCollector(const Env& env) { return core::Number(env.self()) < env.config().collectors; }
   static bool IsInTier(core::NodeId node, const Env& env) {
     const std::uint32_t first = env.config().collectors;
-    return core::Number(node) >= first && core::Number(node) < first + env.config().traffic->tiers.nodes;
+    const Traffic* traffic = env.config().traffic.get();  // a cluster without applications needs none
+    return core::Number(node) >= first && traffic != nullptr && core::Number(node) < first + traffic->tiers.nodes;
   }
   static bool IsInTier(const Env& env) { return IsInTier(env.self(), env); }
 
