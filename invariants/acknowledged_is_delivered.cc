@@ -11,28 +11,23 @@ namespace invariants::acknowledged_is_delivered {
 namespace {
 
 struct AcknowledgedIsDelivered {
-  SpanLedger ledger;
   NodeSet durable;
   core::FingerprintMap<facts::Destinations> promised;
 
-  template <class F>
-  Ruling On(core::NodeId node, const F& f) {
-    ledger.Enter(node, f);
-    return Ruling::Noted();
-  }
   Ruling On(core::NodeId node, const facts::DeliveryPromised&) {
     durable.Insert(node);
     return Ruling::Noted();
   }
-  Ruling On(core::NodeId node, const facts::SpanAccepted& f) {
-    if (ledger.Enter(node, f) && f.acknowledged && durable.Contains(node)) promised[f.content] |= f.destinations;
+  Ruling On(core::NodeId node, const facts::SpanAccepted& f, const LogViews& logs) {
+    if (logs.ledger().last_was_possible && f.acknowledged && durable.Contains(node))
+      promised[f.content] |= f.destinations;
     return Ruling::Noted();
   }
-  std::vector<Ruling> AtEnd() const {
+  std::vector<Ruling> AtEnd(const LogViews& logs) const {
     std::uint32_t kept = 0, broken = 0;
     std::string first;
     for (const auto& promise : promised) {
-      const SpanLedger::Span& span = *ledger.spans.Find(promise.first);
+      const SpanLedger::Span& span = *logs.ledger().spans.Find(promise.first);
       ForEachDestination(promise.second, [&](facts::Destinations destination) {
         const SpanLedger::Fate fate = span.FateAt(destination);
         kept += fate == SpanLedger::Fate::kStored || fate == SpanLedger::Fate::kSampledOut;
@@ -65,9 +60,7 @@ void Rejected(Story& story) { Tell(story, false); }
 REGISTER_INVARIANT("acknowledged-is-delivered", AcknowledgedIsDelivered,
                    "a span that a durable tier acknowledged reaches every destination, unless it is sampled out",
                    "OpenTelemetry Collector, exporterhelper (persistent queue); its issues 7460 and 12443",
-                   facts::DeliveryPromised, facts::CollectorStarted, facts::SpanEmitted, facts::SpanConfirmed,
-                   facts::SpanDropped, facts::SpanAccepted, facts::SpanForwarded, facts::SpanDiscarded,
-                   facts::SpanFiled, facts::SpanStored, facts::Crashed);
+                   facts::DeliveryPromised, facts::SpanAccepted);
 
 }  // namespace
 }  // namespace invariants::acknowledged_is_delivered

@@ -10,26 +10,23 @@ namespace invariants::end_to_end_delivery {
 namespace {
 
 struct EndToEndDelivery {
-  SpanLedger ledger;
   std::uint32_t allowed{};  // of a billion
 
-  template <class F>
-  Ruling On(core::NodeId node, const F& f) {
-    ledger.Enter(node, f);
-    return Ruling::Noted();
-  }
+  static Ruling On(core::NodeId, const facts::CollectorStarted&) { return Ruling::Noted(); }
   Ruling On(core::NodeId, const facts::LossesAllowed& f) {
     allowed = f.parts_per_billion;
     return Ruling::Noted();
   }
-  std::vector<Ruling> AtEnd() const {
+  std::vector<Ruling> AtEnd(const LogViews& logs) const {
+    const SpanLedger& ledger = logs.ledger();
     std::vector<Ruling> rulings;
-    ForEachDestination(ledger.all, [&](facts::Destinations destination) { rulings.push_back(Judge(destination)); });
+    ForEachDestination(ledger.all,
+                       [&](facts::Destinations destination) { rulings.push_back(Judge(ledger, destination)); });
     return rulings;
   }
 
  private:
-  Ruling Judge(facts::Destinations destination) const {
+  Ruling Judge(const SpanLedger& ledger, facts::Destinations destination) const {
     const auto emitted = static_cast<std::uint32_t>(ledger.spans.size());
     std::uint64_t lost = 0;
     std::string first;
@@ -57,9 +54,7 @@ void Rejected(Story& story) { Tell(story, facts::DiscardReason::kGaveUp); }
 REGISTER_INVARIANT("end-to-end-delivery", EndToEndDelivery,
                    "applications and tiers together lose no larger a share of the spans than the scenario allows",
                    "OTLP specification, failures (dropped data is counted), with the scenario's own bound",
-                   facts::CollectorStarted, facts::SpanEmitted, facts::SpanConfirmed, facts::SpanDropped,
-                   facts::SpanAccepted, facts::SpanForwarded, facts::SpanDiscarded, facts::SpanFiled, facts::SpanStored,
-                   facts::Crashed, facts::LossesAllowed);
+                   facts::CollectorStarted, facts::LossesAllowed);
 
 }  // namespace
 }  // namespace invariants::end_to_end_delivery

@@ -17,47 +17,47 @@ struct HopConservation {
     NodeSet acknowledged_by;
     bool acknowledged{};
   };
-  SpanLedger ledger;
   core::FingerprintMap<Hops> hops;
 
   template <class F>
-  Ruling On(core::NodeId node, const F& f) {
-    return Enter(node, f);
+  Ruling On(core::NodeId node, const F& f, const LogViews& logs) {
+    return JudgeEntry(node, f, logs);
   }
-  Ruling On(core::NodeId node, const facts::SpanCarried& f) {
+  Ruling On(core::NodeId node, const facts::SpanCarried& f, const LogViews&) {
     hops[f.content].carried_to.Insert(node);
     return Ruling::Noted();
   }
-  Ruling On(core::NodeId node, const facts::SpanAcknowledged& f) {
+  Ruling On(core::NodeId node, const facts::SpanAcknowledged& f, const LogViews&) {
     hops[f.content].acknowledged_by.Insert(node);
     return Ruling::Noted();
   }
-  Ruling On(core::NodeId node, const facts::SpanAccepted& f) {
+  Ruling On(core::NodeId node, const facts::SpanAccepted& f, const LogViews& logs) {
     Hops& span = hops[f.content];
     if (!span.carried_to.Contains(node))
       return Ruling::Broken(core::Texts(node, " holds a span that no message brought it"));
     if (f.acknowledged) span.acknowledged_by.Insert(node);
     span.acknowledged = span.acknowledged || f.acknowledged;
-    return Enter(node, f);
+    return JudgeEntry(node, f, logs);
   }
-  Ruling On(core::NodeId node, const facts::SpanForwarded& f) {
-    if (hops[f.content].acknowledged_by.Contains(f.to)) return Enter(node, f);
+  Ruling On(core::NodeId node, const facts::SpanForwarded& f, const LogViews& logs) {
+    if (hops[f.content].acknowledged_by.Contains(f.to)) return JudgeEntry(node, f, logs);
     return Ruling::Broken(core::Texts(node, " gave up its copy of a span that ", f.to, " has not acknowledged"));
   }
-  Ruling On(core::NodeId node, const facts::SpanConfirmed& f) {
-    if (hops[f.content].acknowledged) return Enter(node, f);
+  Ruling On(core::NodeId node, const facts::SpanConfirmed& f, const LogViews& logs) {
+    if (hops[f.content].acknowledged) return JudgeEntry(node, f, logs);
     return Ruling::Broken(core::Texts(node, " gave up its copy of a span that no collector has acknowledged"));
   }
-  Ruling On(core::NodeId node, const facts::CollectorLevel& f) {
-    if (ledger.owed[node] == f.owed) return Ruling::Fine();
-    return Ruling::Broken(core::Texts(node, " holds ", f.owed, " spans, but has accepted ", ledger.owed[node],
+  static Ruling On(core::NodeId node, const facts::CollectorLevel& f, const LogViews& logs) {
+    const std::uint64_t owed = logs.ledger().OwedBy(node);
+    if (owed == f.owed) return Ruling::Fine();
+    return Ruling::Broken(core::Texts(node, " holds ", f.owed, " spans, but has accepted ", owed,
                                       " that it has neither forwarded nor discarded"));
   }
 
  private:
   template <class F>
-  Ruling Enter(core::NodeId node, const F& f) {
-    if (ledger.Enter(node, f)) return Ruling::Noted();
+  static Ruling JudgeEntry(core::NodeId node, const F&, const LogViews& logs) {
+    if (logs.ledger().last_was_possible) return Ruling::Noted();
     return Ruling::Broken(core::Texts(node, " announces ", core::TypeName<F>(),
                                       " of a span that it does not hold, or that no application emitted"));
   }

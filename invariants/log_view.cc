@@ -2,7 +2,27 @@
 
 #include <algorithm>
 
+#include "invariants/span_ledger.h"
+#include "protocols/core/boxed_definitions.h"
+
+template class core::Boxed<invariants::SpanLedger>;
+
 namespace invariants {
+
+const SpanLedger& LogViews::ledger() const {
+  static const SpanLedger kEmpty;
+  return ledger_.get() != nullptr ? *ledger_.get() : kEmpty;
+}
+
+void LogViews::Observe(core::NodeId node, const facts::CollectorStarted& f) {
+  SpanLedger& ledger = ledger_.Open();
+  ledger.last_was_possible = ledger.Enter(node, f);
+}
+
+void LogViews::EnterInLedger(core::NodeId node, const LedgerFact& fact) {
+  SpanLedger& ledger = ledger_.Open();
+  core::Visit([&](const auto& f) { ledger.last_was_possible = ledger.Enter(node, f); }, fact);
+}
 
 void LogViews::Observe(core::NodeId node, const facts::LogRecovered& f) {
   LogView& log = Of(node);

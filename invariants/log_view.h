@@ -15,11 +15,14 @@
 
 #include "invariants/by_index.h"
 #include "invariants/slot_view.h"
+#include "protocols/core/boxed.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/membership.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/quorum.h"
+#include "protocols/core/tier_facts.h"
+#include "protocols/core/variants.h"
 
 namespace invariants {
 
@@ -57,7 +60,12 @@ struct LogView {
   }
 };
 
-// The logs of all nodes, kept once for all rules.
+struct SpanLedger;
+using LedgerFact =
+    std::variant<facts::SpanEmitted, facts::SpanConfirmed, facts::SpanDropped, facts::SpanAccepted,
+                 facts::SpanForwarded, facts::SpanDiscarded, facts::SpanFiled, facts::SpanStored, facts::Crashed>;
+
+// The logs of all nodes, and the spans in tiers, kept once for all rules.
 class LogViews {
  public:
   // Empty for a node that never told of its log.
@@ -70,6 +78,8 @@ class LogViews {
   const SlotViews& slots() const { return slots_; }
   // What is committed, each entry as the first who knew of it had it.
   const LogView& committed() const { return committed_; }
+  // Empty in a run without tiers.
+  const SpanLedger& ledger() const;
 
   void Observe(core::NodeId node, const facts::LogRecovered& f);
   void Observe(core::NodeId node, const facts::LogTruncated& f) { Of(node).Truncate(f.from); }
@@ -91,8 +101,13 @@ class LogViews {
   void Observe(core::NodeId node, const facts::ValueProposed& f) { slots_.Observe(node, f); }
   void Observe(core::NodeId node, const facts::ValueAccepted& f) { slots_.Observe(node, f); }
   void Observe(core::NodeId node, const facts::ValueRecovered& f) { slots_.Observe(node, f); }
+  void Observe(core::NodeId node, const facts::CollectorStarted& f);
   template <class F>
-  void Observe(core::NodeId, const F&) {}
+  void Observe([[maybe_unused]] core::NodeId node, [[maybe_unused]] const F& f) {
+    if constexpr (core::AlternativeOf<F, LedgerFact>) {
+      if (ledger_.get() != nullptr) EnterInLedger(node, f);
+    }
+  }
 
   // Whether the nodes for which `has(node)` are a majority of those who vote: by the last membership
   // that is known to be committed, or by one that somebody goes by already. Of all that have a log, if nobody tells.
@@ -140,6 +155,8 @@ class LogViews {
   // there.
   void ForgetMemberships();
 
+  void EnterInLedger(core::NodeId node, const LedgerFact& fact);
+
   LogView& Of(core::NodeId node) {
     if (core::Number(node) >= views_.size()) views_.resize(core::Number(node) + 1);
     return views_[core::Number(node)];
@@ -149,6 +166,7 @@ class LogViews {
   core::Index reached_;            // that is known to be committed
   LogView committed_;              // up to there, if logs are told of
   core::List<Known> memberships_;  // by index: one that holds, then later ones
+  core::Boxed<SpanLedger> ledger_;
 };
 
 }  // namespace invariants

@@ -76,6 +76,8 @@ void Seats::FindListeners(std::span<const FactTag> facts, std::vector<Listener>*
 }
 
 void Seats::TellEngineFact(const std::vector<Listener>& listeners, core::NodeId node, const facts::Engine& fact) {
+  // Where there is a ledger, hop-conservation listens to crashes.
+  if (const auto* crashed = std::get_if<facts::Crashed>(&fact)) logs_.Observe(node, *crashed);
   core::Visit([&](const auto& f) { Tell(listeners, node, &f); }, fact);
 }
 

@@ -53,7 +53,7 @@ bool SpanLedger::Enter(core::NodeId node, const facts::SpanAccepted& f) {
   Span* span = spans.Find(f.content);
   if (span == nullptr) return false;
   span->copies.push_back({node, f.destinations});
-  owed[node] += static_cast<std::uint64_t>(std::popcount(f.destinations));
+  Owed(node) += static_cast<std::uint64_t>(std::popcount(f.destinations));
   return true;
 }
 
@@ -92,8 +92,13 @@ bool SpanLedger::Enter(core::NodeId node, const facts::Crashed&) {
   return true;
 }
 
+std::uint64_t& SpanLedger::Owed(core::NodeId node) {
+  if (core::Number(node) >= owed.size()) owed.resize(core::Number(node) + 1);
+  return owed[core::Number(node)];
+}
+
 void SpanLedger::LoseCopiesAt(core::NodeId node) {
-  owed[node] = 0;
+  Owed(node) = 0;
   for (auto& entry : spans) {
     core::EraseIf(entry.second.copies, [&](const Copy& copy) {
       if (copy.at == node) entry.second.losses.push_back({node, copy.destinations, facts::DiscardReason::kCrash});
@@ -111,7 +116,7 @@ SpanLedger::Span* SpanLedger::Remove(core::NodeId node, const core::Fingerprint&
     const facts::Destinations common = copy.destinations & destinations;
     copy.destinations ^= common;
     destinations ^= common;
-    owed[node] -= static_cast<std::uint64_t>(std::popcount(common));
+    Owed(node) -= static_cast<std::uint64_t>(std::popcount(common));
     return copy.destinations == 0;
   });
   return destinations == 0 ? span : nullptr;

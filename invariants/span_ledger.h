@@ -8,9 +8,9 @@
 #include <cstdint>
 #include <string>
 
-#include "invariants/by_node.h"
 #include "invariants/node_set.h"
 #include "protocols/core/fingerprint_map.h"
+#include "protocols/core/list.h"
 #include "protocols/core/tier_facts.h"
 
 namespace invariants {
@@ -51,9 +51,15 @@ struct SpanLedger {
   };
 
   core::FingerprintMap<Span> spans;
-  ByNode<std::uint64_t> owed;  // as facts::CollectorLevel counts it
+  core::List<std::uint64_t> owed;  // by node, as facts::CollectorLevel counts it
   facts::Destinations all{};
   NodeSet collectors;
+  bool last_was_possible = true;  // what Enter answered to LogViews
+
+  std::uint64_t OwedBy(core::NodeId node) const {
+    return core::Number(node) < owed.size() ? owed[core::Number(node)] : 0;
+  }
+  void AppendTo(std::string& text) const { text += std::to_string(spans.size()) + " spans"; }
 
   // False: the fact cannot be true. Nobody emitted the span, or the node has no such copy.
   bool Enter(core::NodeId node, const facts::CollectorStarted& f);
@@ -68,6 +74,7 @@ struct SpanLedger {
   bool Enter(core::NodeId node, const facts::Crashed& f);
 
  private:
+  std::uint64_t& Owed(core::NodeId node);
   void LoseCopiesAt(core::NodeId node);
   Span* Remove(core::NodeId node, const core::Fingerprint& content, facts::Destinations destinations);
 };

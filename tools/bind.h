@@ -176,7 +176,7 @@ template <class Node>
   Tally<invariants::Panel<Node>> panel(run.silent, run.tiers != nullptr);
   panel.TallyTiers(run.tiers);
   // After the run, with no local Report: its destructor would be compiled here.
-  const absl::Cleanup count = [&] { CountSpans(panel.tally(), run); };
+  const absl::Cleanup count = [&] { CountSpans(panel.tally(), panel.logs(), run); };
   return sim::Run<Node>(run.plan, config, run.shape, panel, run.options,
                         [](Config& of_node, const core::Parameter& p) { Revise(of_node.substrate, p); });
 }

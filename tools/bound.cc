@@ -68,8 +68,8 @@ void SilenceUnused(const collector::tiers::Topology& topology, std::vector<invar
 }
 
 // The report's spans are those of the backend, wherever on the way they were dropped.
-void ReportTiers(const TierTally& tally, sim::Report& report) {
-  const sim::DestinationCounts& backend = report.tiers.emplace(tally.Counts()).destinations.front();
+void ReportTiers(const sim::TierCounts& counts, sim::Report& report) {
+  const sim::DestinationCounts& backend = report.tiers.emplace(counts).destinations.front();
   report.spans->in_flight = backend.in_flight;
   report.spans->dropped.clear();
   for (const auto& [cause, spans] : backend.lost) report.spans->dropped[cause.second] += spans;
@@ -91,8 +91,9 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
   return report;
 }
 
-void CountSpans(const SpanTally& tally, const CollectorsRun& run) {
+void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const CollectorsRun& run) {
   *run.spans = tally.Counts();
+  if (run.tiers != nullptr) *run.tier_counts = run.tiers->Counts(logs.ledger());
   for (const tracing::RecordedExport& recorded : run.traffic->recorded)
     run.spans->read += recorded.batch.spans().size();
 }
@@ -115,14 +116,16 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   if (job.traffic->generated.services < 2) run.silent.push_back(invariants::TagOf<facts::ChildStarted>());
   if (!plan->max_dropped) run.silent.push_back(invariants::TagOf<facts::LossesAllowed>());
   std::optional<TierTally> tiers;
+  sim::TierCounts tier_counts;
   if (topology) {
+    run.tier_counts = &tier_counts;
     run.tiers = &tiers.emplace(*topology);
     SilenceUnused(*topology, run.silent);
   }
   sim::Report report = world.play(run);
   report.spans = std::move(spans);
   if (tiers) {
-    ReportTiers(*tiers, report);
+    ReportTiers(tier_counts, report);
   } else {
     std::erase_if(report.announced, [](const auto& fact) {
       return std::ranges::count(core::kTypeNames<facts::OfTiers>, fact.first) > 0;

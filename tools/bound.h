@@ -56,10 +56,11 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
 struct CollectorsRun : PreparedRun {
   std::shared_ptr<const collector::Traffic> traffic;
   std::shared_ptr<const collector::Assignment> assignment;
-  sim::SpanCounts* spans = nullptr;  // filled by CountSpans
-  TierTally* tiers = nullptr;        // null: there are none
+  sim::SpanCounts* spans = nullptr;        // filled by CountSpans
+  TierTally* tiers = nullptr;              // null: there are none
+  sim::TierCounts* tier_counts = nullptr;  // with tiers, filled by CountSpans
 };
-void CountSpans(const SpanTally& tally, const CollectorsRun& run);
+void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const CollectorsRun& run);
 struct WorldOfCollectors {
   Configuration config;
   sim::Report (*play)(const CollectorsRun&);

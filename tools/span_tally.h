@@ -82,7 +82,7 @@ class Tally : public Panel {
   void Note(core::NodeId node, const F& f) {
     tally_.On(node, f);
     if constexpr (core::AlternativeOf<F, TierTally::Fact> && requires { this->now(); }) {
-      if (tiers_ != nullptr) tiers_->On(node, f, this->now());
+      if (tiers_ != nullptr) tiers_->On(node, f, this->now(), this->logs().ledger());
     }
   }
 

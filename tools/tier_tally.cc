@@ -10,7 +10,8 @@
 namespace tools {
 
 struct TierTally::State {
-  using Fate = invariants::SpanLedger::Fate;
+  using Ledger = invariants::SpanLedger;
+  using Fate = Ledger::Fate;
 
   // At the tier that decides.
   struct Trace {
@@ -23,7 +24,6 @@ struct TierTally::State {
 
   const collector::tiers::Topology& topology;
   collector::tiers::Nodes deciders{};
-  invariants::SpanLedger ledger{};
   core::FingerprintMap<core::None> arrived{};  // spans, at the deciders
   core::FingerprintMap<Trace> traces{};
 
@@ -31,16 +31,13 @@ struct TierTally::State {
     return *traces.TryEmplace(core::FingerprintOf(id), {.arrived = now}).first;
   }
 
-  template <class F>
-  void On(core::NodeId node, const F& f, core::TrueTime) {
-    ledger.Enter(node, f);
-  }
-  void On(core::NodeId node, const facts::SpanAccepted& f, core::TrueTime now) {
-    if (!ledger.Enter(node, f) || !deciders.Contains(node) || !arrived.TryEmplace(f.content).second) return;
-    Trace& trace = TraceOf(ledger.spans[f.content].trace, now);
+  void On(core::NodeId node, const facts::SpanAccepted& f, core::TrueTime now, const Ledger& ledger) {
+    const Ledger::Span* span = deciders.Contains(node) ? ledger.spans.Find(f.content) : nullptr;
+    if (span == nullptr || !arrived.TryEmplace(f.content).second) return;
+    Trace& trace = TraceOf(span->trace, now);
     if (trace.decision) trace.late = true;
   }
-  void On(core::NodeId, const facts::TraceDecided& f, core::TrueTime now) {
+  void On(core::NodeId, const facts::TraceDecided& f, core::TrueTime now, const Ledger&) {
     Trace& trace = TraceOf(f.trace, now);
     if (!trace.decision) {
       trace.decision = f;
@@ -50,7 +47,7 @@ struct TierTally::State {
     trace.twice |= f.name != trace.decision->name;
     trace.contradicted |= f.keep != trace.decision->keep;
   }
-  void On(core::NodeId, const facts::TraceFinalized& f, core::TrueTime now) {
+  void On(core::NodeId, const facts::TraceFinalized& f, core::TrueTime now, const Ledger&) {
     Trace& trace = TraceOf(f.trace, now);
     if (!trace.verdict) trace.verdict = f.verdict;
   }
@@ -62,7 +59,8 @@ struct TierTally::State {
     return "application";
   }
 
-  sim::DestinationCounts CountSpans(const std::string& name, facts::Destinations destination) const {
+  sim::DestinationCounts CountSpans(const Ledger& ledger, const std::string& name,
+                                    facts::Destinations destination) const {
     sim::DestinationCounts counts;
     counts.name = name;
     for (const auto& [content, span] : ledger.spans) {
@@ -77,7 +75,7 @@ struct TierTally::State {
     return counts;
   }
 
-  void CountFates(sim::TraceCounts& counts) const {
+  static void CountFates(const Ledger& ledger, sim::TraceCounts& counts) {
     const auto bit = [](Fate fate) { return 1U << static_cast<unsigned>(fate); };
     core::FingerprintMap<unsigned> fates;  // of the spans of each trace
     for (const auto& [content, span] : ledger.spans)
@@ -118,19 +116,19 @@ TierTally::TierTally(const collector::tiers::Topology& topology) : state_(std::m
 }
 TierTally::~TierTally() = default;
 
-void TierTally::On(core::NodeId node, const Fact& fact, core::TrueTime now) {
-  core::Visit([&](const auto& f) { state_->On(node, f, now); }, fact);
+void TierTally::On(core::NodeId node, const Fact& fact, core::TrueTime now, const invariants::SpanLedger& ledger) {
+  core::Visit([&](const auto& f) { state_->On(node, f, now, ledger); }, fact);
 }
 
-sim::TierCounts TierTally::Counts() const {
+sim::TierCounts TierTally::Counts(const invariants::SpanLedger& ledger) const {
   sim::TierCounts counts;
   counts.decides = state_->deciders.count > 0;
-  counts.destinations.push_back(state_->CountSpans("backend", facts::kBackend));
+  counts.destinations.push_back(state_->CountSpans(ledger, "backend", facts::kBackend));
   for (const collector::tiers::Tier& tier : state_->topology.tiers) {
     counts.tiers.push_back({tier.name, tier.nodes.first, tier.nodes.count});
-    if (tier.store) counts.destinations.push_back(state_->CountSpans(tier.name, tier.store->destination));
+    if (tier.store) counts.destinations.push_back(state_->CountSpans(ledger, tier.name, tier.store->destination));
   }
-  state_->CountFates(counts.traces);
+  State::CountFates(ledger, counts.traces);
   state_->CountDecisions(counts);
   return counts;
 }

@@ -15,19 +15,21 @@ namespace collector::tiers {
 struct Topology;
 }
 
+namespace invariants {
+struct SpanLedger;
+}
+
 namespace tools {
 
 class TierTally {
  public:
-  using Fact = std::variant<facts::CollectorStarted, facts::SpanEmitted, facts::SpanConfirmed, facts::SpanDropped,
-                            facts::SpanAccepted, facts::SpanForwarded, facts::SpanDiscarded, facts::SpanFiled,
-                            facts::SpanStored, facts::Crashed, facts::TraceDecided, facts::TraceFinalized>;
+  using Fact = std::variant<facts::SpanAccepted, facts::TraceDecided, facts::TraceFinalized>;
 
   explicit TierTally(const collector::tiers::Topology& topology);
   ~TierTally();
 
-  void On(core::NodeId node, const Fact& fact, core::TrueTime now);
-  sim::TierCounts Counts() const;
+  void On(core::NodeId node, const Fact& fact, core::TrueTime now, const invariants::SpanLedger& ledger);
+  sim::TierCounts Counts(const invariants::SpanLedger& ledger) const;
 
  private:
   struct State;
