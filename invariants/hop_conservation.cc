@@ -76,8 +76,9 @@ REGISTER_INVARIANT("hop-conservation", HopConservation,
                    "each span at a collector is held, acknowledged by the next hop, or discarded with a reason",
                    "OTLP specification, protocol details (acknowledgement per hop) and failures",
                    facts::CollectorStarted, facts::SpanEmitted, facts::SpanConfirmed, facts::SpanDropped,
-                   facts::SpanAccepted, facts::SpanForwarded, facts::SpanDiscarded, facts::SpanFiled, facts::Crashed,
-                   facts::SpanCarried, facts::SpanAcknowledged, facts::CollectorLevel);
+                   facts::SpanAccepted, facts::SpanForwarded, facts::SpanDiscarded, facts::SpanFiled,
+                   facts::ReportMerged, facts::Crashed, facts::SpanCarried, facts::SpanAcknowledged,
+                   facts::CollectorLevel);
 
 }  // namespace
 }  // namespace invariants::hop_conservation

@@ -61,9 +61,9 @@ struct LogView {
 };
 
 struct SpanLedger;
-using LedgerFact =
-    std::variant<facts::SpanEmitted, facts::SpanConfirmed, facts::SpanDropped, facts::SpanAccepted,
-                 facts::SpanForwarded, facts::SpanDiscarded, facts::SpanFiled, facts::SpanStored, facts::Crashed>;
+using LedgerFact = std::variant<facts::SpanEmitted, facts::SpanConfirmed, facts::SpanDropped, facts::SpanAccepted,
+                                facts::SpanForwarded, facts::SpanDiscarded, facts::SpanFiled, facts::SpanStored,
+                                facts::ReportMerged, facts::Crashed>;
 
 // The logs of all nodes, and the spans in tiers, kept once for all rules.
 class LogViews {

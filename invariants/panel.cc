@@ -37,6 +37,7 @@ std::string WhySilent(FactTag tag, std::string_view name) {
   if (IsOf<facts::DeliveryPromised>(tag)) return "no tier is durable";
   if (IsOf<facts::TraceDecided>(tag)) return "no tier decides about traces";
   if (IsOf<facts::TraceFinalized>(tag)) return "no tier assembles traces";
+  if (IsOf<facts::ReplicaStarted>(tag)) return "no tier has a replicated store";
   return "no node announces " + std::string(name);
 }
 

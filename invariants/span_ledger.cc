@@ -79,6 +79,12 @@ bool SpanLedger::Enter(core::NodeId node, const facts::SpanFiled& f) {
   return span != nullptr;
 }
 
+bool SpanLedger::Enter(core::NodeId node, const facts::ReportMerged& f) {
+  Span* span = spans.Find(f.content);
+  if (span != nullptr) span->copies.push_back({node, f.destination, true});
+  return span != nullptr;
+}
+
 // That the backend keeps it is for trace-completeness to judge.
 bool SpanLedger::Enter(core::NodeId, const facts::SpanStored& f) {
   Span* span = spans.Find(f.content);
@@ -101,7 +107,8 @@ void SpanLedger::LoseCopiesAt(core::NodeId node) {
   Owed(node) = 0;
   for (auto& entry : spans) {
     core::EraseIf(entry.second.copies, [&](const Copy& copy) {
-      if (copy.at == node) entry.second.losses.push_back({node, copy.destinations, facts::DiscardReason::kCrash});
+      const auto reason = copy.filed ? facts::DiscardReason::kDiskLost : facts::DiscardReason::kCrash;
+      if (copy.at == node) entry.second.losses.push_back({node, copy.destinations, reason});
       return copy.at == node;
     });
   }

@@ -59,6 +59,11 @@ struct SpanLedger {
   std::uint64_t OwedBy(core::NodeId node) const {
     return core::Number(node) < owed.size() ? owed[core::Number(node)] : 0;
   }
+  // Zero for a span that nobody emitted, which violates hop-conservation.
+  facts::TraceId TraceOf(const core::Fingerprint& content) const {
+    const Span* span = spans.Find(content);
+    return span != nullptr ? span->trace : facts::TraceId{};
+  }
   void AppendTo(std::string& text) const { text += std::to_string(spans.size()) + " spans"; }
 
   // False: the fact cannot be true. Nobody emitted the span, or the node has no such copy.
@@ -70,6 +75,7 @@ struct SpanLedger {
   bool Enter(core::NodeId node, const facts::SpanForwarded& f);
   bool Enter(core::NodeId node, const facts::SpanDiscarded& f);
   bool Enter(core::NodeId node, const facts::SpanFiled& f);
+  bool Enter(core::NodeId node, const facts::ReportMerged& f);
   bool Enter(core::NodeId node, const facts::SpanStored& f);
   bool Enter(core::NodeId node, const facts::Crashed& f);
 

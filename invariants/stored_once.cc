@@ -19,6 +19,10 @@ struct StoredOnce {
     if (!fresh) return Ruling::Broken(core::Texts(node, " stored the span ", f.content, " twice"));
     return Ruling::Broken(core::Texts(node, " dropped the span ", f.content, " as a repeat of a different span"));
   }
+  Ruling On(core::NodeId node, const facts::ReportMerged& f) {
+    stores[node].TryEmplace(f.content);
+    return Ruling::Noted();
+  }
   Ruling On(core::NodeId node, const facts::Crashed&) {
     stores[node] = {};
     return Ruling::Noted();
@@ -32,7 +36,7 @@ void Tell(Story& story, core::Fingerprint second) {
 void Accepted(Story& story) { Tell(story, {1, 1}); }
 void Rejected(Story& story) { Tell(story, {2, 2}); }
 REGISTER_INVARIANT("stored-once", StoredOnce, "a tier's store has each span once, and never merges two different ones",
-                   "OTLP specification, duplicate data", facts::SpanFiled, facts::Crashed);
+                   "OTLP specification, duplicate data", facts::SpanFiled, facts::ReportMerged, facts::Crashed);
 
 }  // namespace
 }  // namespace invariants::stored_once

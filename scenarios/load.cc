@@ -286,6 +286,7 @@ void Resolver::ReadGenerated(const faultline::scenarios::Generated& from, Genera
   to.slow_work = {1s, 5s};
   Read("traces.generated.slow_work", from.slow_work(), core::ParseBetween, to.slow_work);
   to.shared_ids = from.shared_ids();
+  to.early_reports = from.early_reports();
   constexpr std::uint64_t kMostSpans = 10'000;
   std::uint64_t spans = 1;
   for (std::uint32_t i = 0; i < to.depth && spans <= kMostSpans; ++i) spans = spans * to.fan_out + 1;

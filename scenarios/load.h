@@ -42,6 +42,7 @@ struct GeneratedPlan {
   std::uint32_t slow = 0;
   core::Between slow_work{};
   bool shared_ids = false;
+  bool early_reports = false;
 };
 
 // As collector::ExporterConfig.

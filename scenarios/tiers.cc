@@ -143,6 +143,46 @@ tiers::ExporterConfig ReadComponent(const TierText::Exporter& from, const Block&
   return to;
 }
 
+tiers::ReplicateConfig ReadComponent(const TierText::Replicate& from, const Block& block) {
+  tiers::ReplicateConfig to{.last_write_wins = block.Is("merge", from.merge(), "fields", "last_write")};
+  if (from.acks() == "node") {
+    to.acks = tiers::ReplicateConfig::Acks::kNode;
+  } else if (from.acks() == "remote") {
+    to.acks = tiers::ReplicateConfig::Acks::kRemote;
+  } else if (!from.acks().empty() && from.acks() != "region") {
+    block.In("acks").Problem(absl::StrCat(R"(want "node", "region" or "remote", got ")", from.acks(), "\""));
+  }
+  block.Period("interval", from.interval(), to.interval);
+  block.Count("max_batch", from.max_batch(), to.max_batch);
+  return to;
+}
+
+void ReadStore(const TierText& from, const Block& block, tiers::Tier& to) {
+  to.store = {to.destinations, block.Is("deduplicate", from.store().deduplicate(), "content", "span_id")};
+  if (!from.store().has_replicate()) return;
+  to.store->replicate = ReadComponent(from.store().replicate(), block.In("replicate"));
+  if (to.store->by_span_id)
+    block.In("deduplicate").Problem("a replicated store merges spans with equal ids: leave it out");
+  if (to.decides() || to.batch || !from.exporters().empty()) {
+    block.In("replicate")
+        .Problem("its tier may have no exporters, and no processor but memory_limiter: put them in a tier before it");
+  }
+}
+
+void PlaceTier(const TierText& from, const Block& block, tiers::Tier& tier, sim::Plan& plan) {
+  plan.tiers.push_back({tier.name, tier.nodes.first, tier.nodes.count, from.disk_faults()});
+  const auto regions = static_cast<std::uint32_t>(plan.regions.size());
+  if (regions == 0) return;
+  for (std::uint32_t member = 0; member < tier.nodes.count; ++member) {
+    plan.tiers.back().regions.push_back(plan.regions[(tier.nodes.first + member - plan.nodes) % regions].name);
+  }
+  if (!from.regional()) return;
+  tier.regions = regions;
+  if (tier.nodes.count % regions != 0) {
+    block.In("nodes").Problem(absl::StrCat("a regional tier has as many in each region: want a multiple of ", regions));
+  }
+}
+
 void ReadProcessors(const TierText& from, const Block& block, tiers::Tier& to) {
   to.durable = from.durable();
   to.exporters_stop_first = from.exporters_stop_first();
@@ -174,6 +214,7 @@ void AddExporter(const TierText::Exporter& from, const Block& block, std::size_t
   const bool to_backend = next == topology.tiers.size();
   if (to_backend && exporter.resolver) block.In("type").Problem("\"loadbalancing\" needs a tier as its endpoint");
   exporter.receivers = to_backend ? topology.backend : topology.tiers[next].nodes;
+  exporter.regions = to_backend ? 1 : topology.tiers[next].regions;
   exporter.destinations = to_backend ? facts::kBackend : topology.tiers[next].destinations;
   tiers::Tier& tier = topology.tiers[place];
   if ((tier.destinations & exporter.destinations) != 0) {
@@ -187,8 +228,7 @@ void Connect(const TierText& from, const Block& block, std::size_t place, tiers:
   if (from.has_store()) {
     tiers::Tier& tier = topology.tiers[place];
     tier.destinations = static_cast<facts::Destinations>(2U << place);
-    tier.store = {tier.destinations,
-                  block.In("store").Is("deduplicate", from.store().deduplicate(), "content", "span_id")};
+    ReadStore(from, block.In("store"), tier);
   }
   if (from.exporters().empty() && !from.has_store()) AddExporter({}, block, place, topology);
   for (int i = 0; i < from.exporters_size(); ++i) {
@@ -235,7 +275,7 @@ std::shared_ptr<const tiers::Topology> ReadTiers(const faultline::scenarios::Tra
     block.Count("nodes", from.nodes(), tier.nodes.count, tiers::kMostMembers);
     next += tier.nodes.count;
     ReadProcessors(from, block, tier);
-    plan.tiers.push_back({tier.name, tier.nodes.first, tier.nodes.count});
+    PlaceTier(from, block, tier, plan);
   }
   for (std::size_t place = count; place-- > 0;) {
     Connect(traces.tiers(static_cast<int>(place)), BlockOfTier(place, reader), place, *topology);

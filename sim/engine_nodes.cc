@@ -220,11 +220,12 @@ void Engine::BootDamaged(std::uint32_t node, const Disk::Recovery& recovery, Nod
            std::to_string(recovery.intact + recovery.damaged) + " durable records the first " +
            std::to_string(recovery.intact) + " are intact";
   });
-  if (control.handles_damage()) {
+  const bool in_tier = node >= physics_.members;  // it goes on with what it can read
+  if (in_tier || control.handles_damage()) {
     physics_.disks[node].Truncate(recovery.intact);
     control.Crash(node, recovery.intact);
     Recover(node, control);
-    control.StartDamaged(node, {recovery.intact, recovery.damaged});
+    in_tier ? control.Start(node) : control.StartDamaged(node, {recovery.intact, recovery.damaged});
     return;
   }
   physics_.processes[node].halted = true;

@@ -38,6 +38,9 @@ Physics::Physics(const Plan& plan, std::uint32_t members, std::uint32_t nodes, s
       keep_quorum(plan.keep_quorum),
       tiers(plan.tiers) {
   for (const RegionPlan& region : plan.regions) zones.push_back(region.name);
+  for (const TierPlan& tier : tiers) {
+    if (tier.disk_faults) std::fill_n(may_damage.begin() + tier.first, tier.nodes, 1);
+  }
 }
 
 void DrawDiskBudget(DiskBudget budget, Physics& physics, core::Chooser& chooser) {

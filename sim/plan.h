@@ -77,6 +77,8 @@ struct TierPlan {
   std::string name;
   std::uint32_t first = 0;
   std::uint32_t nodes = 0;
+  bool disk_faults = false;            // faults may take what its disks have synced
+  std::vector<std::string> regions{};  // by collector, as Network deals them; empty: the cluster has none
 };
 
 // In what order records reach the medium, which a power failure stops.

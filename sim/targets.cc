@@ -165,7 +165,8 @@ core::List<Node> TierNodes(std::string_view target, const std::vector<TierPlan>&
     if (!target.starts_with(name)) continue;
     const std::string_view which = target.substr(name.size());
     for (Node member = 0; member < tier.nodes; ++member) {
-      if (which.empty() || which == kAnyOfTier || which == absl::StrCat("/", member))
+      const bool in_region = !tier.regions.empty() && which == "/" + tier.regions[member];
+      if (which.empty() || in_region || which == kAnyOfTier || which == absl::StrCat("/", member))
         nodes.push_back(tier.first + member);
     }
   }
@@ -176,7 +177,8 @@ absl::Status CheckTier(std::string_view target, const std::vector<TierPlan>& tie
   if (!TierNodes(target, tiers).empty()) return absl::OkStatus();
   std::string known;
   for (const TierPlan& tier : tiers) {
-    absl::StrAppend(&known, known.empty() ? "want " : ", ", "tier:", tier.name, " (/any, /0 to /", tier.nodes - 1, ")");
+    absl::StrAppend(&known, known.empty() ? "want " : ", ", "tier:", tier.name, " (/any, /0 to /", tier.nodes - 1,
+                    tier.regions.empty() ? "" : ", /REGION", ")");
   }
   return absl::InvalidArgumentError(
       absl::StrCat("no target \"", std::string(target), "\": ", known.empty() ? "the scenario has no tiers" : known));
@@ -194,7 +196,8 @@ std::vector<Target> Targets() {
   std::vector<Target> targets;
   for (const RoleTarget& role : kRoleTargets) targets.push_back(role.target);
   targets.push_back({"zone:NAME", "all members of the region of that name"});
-  targets.push_back({"tier:NAME", "all collectors of that tier; tier:NAME/0 is its first, tier:NAME/any one, drawn"});
+  targets.push_back(
+      {"tier:NAME", "all collectors of that tier; add /0 for its first, /any for one, /REGION for those there"});
   targets.push_back({"nN", "the member of that number, from n0 on"});
   return targets;
 }

@@ -64,6 +64,7 @@ void SilenceUnused(const collector::tiers::Topology& topology, std::vector<invar
   };
   needs(invariants::TagOf<facts::DeliveryPromised>(), &Tier::durable);
   needs(invariants::TagOf<facts::TraceDecided>(), &Tier::decides);
+  needs(invariants::TagOf<facts::ReplicaStarted>(), &Tier::replicates);
   needs(invariants::TagOf<facts::TraceFinalized>(), [](const Tier& tier) { return tier.assemble.has_value(); });
 }
 

@@ -246,6 +246,7 @@ struct Application {
     env.Arm(ApplicationTimer{ApplicationTimer::Kind::kWork, operation.number},
             slow ? generated.slow_work : generated.work);
     running.push_back(operation);
+    if (generated.early_reports) Emit(operation.span, env);
   }
 
   template <class Env>

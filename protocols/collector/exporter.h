@@ -47,7 +47,7 @@ struct Exporter {
     constexpr int kBits = 16;
     const auto started = static_cast<std::uint64_t>(env.now().time_since_epoch().count());
     sequence = (started << kBits) + env.Draw(std::uint64_t{1} << kBits);
-    endpoint = core::Number(env.self()) % Endpoints(env);
+    endpoint = core::Number(env.self()) / env.config().traffic->tiers.regions % Endpoints(env);
   }
 
   bool busy() const { return sending.has_value() || !queue.empty(); }
@@ -133,6 +133,14 @@ struct Exporter {
   }
 
   template <class Env>
+  core::NodeId Receiver(const Env& env) const {
+    const TiersOnTheWay& tiers = env.config().traffic->tiers;
+    if (tiers.entries == 0) return core::NodeId{endpoint};
+    const std::uint32_t first = env.config().collectors;
+    return core::NodeId{first + (core::Number(env.self()) - first) % tiers.regions + endpoint * tiers.regions};
+  }
+
+  template <class Env>
   void SendNext(Env& env) {
     if (sending || queue.empty()) return;
     sending = Sending{std::move(queue.front()), ++sequence, 0, env.now(), false};
@@ -145,8 +153,7 @@ struct Exporter {
   void Transmit(Env& env) {
     const core::Duration timeout = InTime(env.config().traffic->exporter.timeout, env);
     sending->pausing = false;
-    const std::uint32_t first = env.config().traffic->tiers.entries > 0 ? env.config().collectors : 0;
-    env.Send(core::NodeId{first + endpoint}, Export{sending->sequence, sending->batch});
+    env.Send(Receiver(env), Export{sending->sequence, sending->batch});
     env.Arm(ApplicationTimer{ApplicationTimer::Kind::kExportTimeout}, {timeout, timeout});
   }
 

@@ -44,14 +44,16 @@ struct GeneratedConfig {
   core::Between work{};       // time an operation takes by itself
   std::uint32_t slow = 0;     // of a billion called operations take `slow_work` instead
   core::Between slow_work{};
-  bool shared_ids = false;  // a call is reported as two spans with one id, as by Zipkin
+  bool shared_ids = false;     // a call is reported as two spans with one id, as by Zipkin
+  bool early_reports = false;  // a span is also reported when it starts, without an end
 };
 
 // Collectors between the applications and the cluster. Their nodes come after the cluster's, before the applications.
 struct TiersOnTheWay {
   std::shared_ptr<const tiers::Topology> topology;  // null: there are none
   std::uint32_t nodes = 0;
-  std::uint32_t entries = 0;  // the first of them, to which applications export
+  std::uint32_t entries = 0;  // of the first tier, to which one application exports
+  std::uint32_t regions = 1;  // more: each has so many entries, and an application keeps to those of its own
 };
 
 struct Traffic {

@@ -60,10 +60,11 @@ enum class DiscardReason : std::uint8_t {
   kEvicted,          // undecided, to make room for a newer trace
   kEndpointRemoved,  // its queue's receiver left the list of members
   kDuplicate,        // the collector holds an equal copy
+  kDiskLost,         // never announced: a store restarts without it
 };
-inline constexpr std::array<std::string_view, 10> kDiscardReasonNames{
-    "queue_full", "gave_up",     "rejected", "shutdown",         "refused",
-    "crash",      "sampled_out", "evicted",  "endpoint_removed", "duplicate"};
+inline constexpr std::array<std::string_view, 11> kDiscardReasonNames{
+    "queue_full",  "gave_up", "rejected",         "shutdown",  "refused",  "crash",
+    "sampled_out", "evicted", "endpoint_removed", "duplicate", "disk_lost"};
 struct SpanDiscarded {
   Fingerprint content;
   Destinations destinations{};
@@ -121,7 +122,22 @@ struct TraceFinalized {
   DecisionName name;
 };
 
+// --- replicated stores ---------------------------------------------------------------
+
+// Said at each start, before the replica merges again what is on its disk.
+struct ReplicaStarted {};
+// A report of a span has been merged into this replica's record of its trace.
+struct ReportMerged {
+  Fingerprint content;
+  std::uint64_t stamp{};  // a hash of it
+  NodeId stamped_by{};
+  Destinations destination{};
+  std::uint64_t record{};   // a hash of all its fields, afterwards
+  std::uint64_t reports{};  // that the record includes then
+};
+
 using OfTiers = std::variant<CollectorStarted, DeliveryPromised, SpanAccepted, SpanForwarded, SpanFiled, SpanDiscarded,
-                             CollectorLevel, ExportAttempted, AttemptEnded, TraceDecided, TraceFinalized>;
+                             CollectorLevel, ExportAttempted, AttemptEnded, TraceDecided, TraceFinalized,
+                             ReplicaStarted, ReportMerged>;
 
 }  // namespace facts

@@ -25,7 +25,7 @@ BEGIN {
   may["protocols/coordination"] = "absl protocols/core protocols/machines protocols/clocks protocols/consensus" \
                                   " protocols/dissemination"
   may["protocols/collector"] = "absl protocols/core protocols/machines protocols/clocks protocols/consensus" \
-                               " protocols/dissemination protocols/tracing protobuf otlp topology"
+                               " protocols/convergence protocols/dissemination protocols/tracing protobuf otlp topology"
   may["sim"] = "absl protocols/core"
   may["invariants"] = "absl protocols/core"
   may["scenarios"] = "absl protocols/core sim protobuf topology"

@@ -257,8 +257,12 @@ std::shared_ptr<const collector::Traffic> MakeTraffic(const scenarios::TracesPla
   auto traffic = std::make_shared<collector::Traffic>();
   traffic->recorded = std::move(recorded);
   traffic->speed = plan.speed;
-  traffic->generated = {g.services, g.every, g.depth, g.fan_out, g.work, g.slow, g.slow_work, g.shared_ids};
-  if (plan.topology) traffic->tiers = {plan.topology, plan.topology->nodes(), plan.topology->tiers.front().nodes.count};
+  traffic->generated = {g.services, g.every,     g.depth,      g.fan_out,      g.work,
+                        g.slow,     g.slow_work, g.shared_ids, g.early_reports};
+  if (plan.topology) {
+    const collector::tiers::Tier& first = plan.topology->tiers.front();
+    traffic->tiers = {plan.topology, plan.topology->nodes(), first.nodes.count / first.regions, first.regions};
+  }
   traffic->exporter = ExporterOf(plan.exporter);
   return traffic;
 }

@@ -14,20 +14,22 @@ namespace collector::tiers {
 
 struct Exporter {
   std::uint32_t place{};  // in Tier::exporters
+  Nodes receivers;
   core::List<SendingQueue> queues;
   Resolver resolver;
 
   void Start(std::uint32_t own_place, const Context& context) {
     place = own_place;
     const ExporterConfig& config = ConfigIn(context);
-    queues.resize(config.resolver ? config.receivers.count : 1);
-    if (config.resolver) resolver.Start(config.receivers, *config.resolver, context);
+    receivers = config.receivers.InRegionOf(context.env.self(), config.regions);
+    queues.resize(config.resolver ? receivers.count : 1);
+    if (config.resolver) resolver.Start(receivers, *config.resolver, context);
   }
 
   Route RouteOf(std::uint32_t queue, const Context& context) const {
     const ExporterConfig& config = ConfigIn(context);
-    const Nodes receivers = config.resolver ? Nodes{config.receivers.first + queue, 1} : config.receivers;
-    return {config.queue, receivers, config.destinations, {place, queue}};
+    const Nodes to = config.resolver ? Nodes{core::Number(receivers[queue]), 1} : receivers;
+    return {config.queue, to, config.destinations, {place, queue}};
   }
 
   bool HasRoom(const Spans& spans, const Context& context) const {
@@ -43,14 +45,12 @@ struct Exporter {
     });
   }
 
-  void On(core::NodeId from, const Ready& m, const Context& context) {
-    resolver.On(from, m, ConfigIn(context).receivers);
-  }
+  void On(core::NodeId from, const Ready& m) { resolver.On(from, m, receivers); }
 
   void Tick(const Context& context) {
     if (resolver.due > context.now) return;
     const ExporterConfig& config = ConfigIn(context);
-    resolver.Tick(config.receivers, *config.resolver, context);
+    resolver.Tick(receivers, *config.resolver, context);
     for (std::uint32_t member = 0; member < queues.size(); ++member) {
       if ((resolver.listed & Only(member)) == 0) Remove(member, context);
     }

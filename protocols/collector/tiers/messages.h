@@ -5,6 +5,8 @@
 #include <string>
 #include <variant>
 
+#include "protocols/clocks/hybrid_logical_clock.h"
+#include "protocols/clocks/version_vector.h"
 #include "protocols/core/list.h"
 #include "protocols/core/text.h"
 #include "protocols/tracing/decision.h"
@@ -68,8 +70,32 @@ struct Granted {
   core::List<TraceId> traces;
 };
 
+// --- replica.h ---
+
+// One start of a replica: its node, and a number that no other start of that node has.
+using Writer = clocks::Dot;
+using Versions = clocks::CountsOf<Writer>;
+
+// The new spans of one export, stamped by the replica that received it. It is a record too.
+struct Update {
+  Writer writer;
+  std::uint64_t number{};  // among those of its writer, from 1
+  clocks::HybridTime time;
+  std::uint64_t first_report{};  // span i has the dot {writer.node, first_report + i}
+  tracing::Batch batch;
+  clocks::CausalContext seen{};  // only if the last write wins: the reports of these traces that the writer had
+};
+// I have these on disk: send me what I lack.
+struct Pull {
+  Versions versions;
+};
+struct Push {
+  core::List<Update> updates;
+  bool unasked{};  // by its writer, at once
+};
+
 struct PeerMessage {
-  std::variant<Probe, Ready, Heartbeat, TakeShard, Fetch, Fetched, Acquire, Granted> value;
+  std::variant<Probe, Ready, Heartbeat, TakeShard, Fetch, Fetched, Acquire, Granted, Pull, Push> value;
   void AppendTo(std::string& text) const { core::AppendText(text, value); }
 };
 
@@ -104,7 +130,7 @@ struct Finalized {
 struct Released {};
 
 struct JournalEntry {
-  std::variant<Enqueued, Dequeued, Filed, ShardMoved, Buffered, Finalized, Released> value;
+  std::variant<Enqueued, Dequeued, Filed, ShardMoved, Buffered, Finalized, Released, Update> value;
   void AppendTo(std::string& text) const { core::AppendText(text, value); }
 };
 

@@ -19,6 +19,7 @@
 #include "protocols/collector/tiers/hand_over.h"
 #include "protocols/collector/tiers/lease_table.h"
 #include "protocols/collector/tiers/memory_limiter.h"
+#include "protocols/collector/tiers/replica.h"
 #include "protocols/collector/tiers/store.h"
 
 namespace collector::tiers {
@@ -46,6 +47,7 @@ struct Pipeline {
   Batcher batcher;
   core::List<Exporter> exporters;
   Store store;
+  Replica replica;
   core::Map<std::uint64_t, Enqueued> recovered;  // from the journal, until Start
 
   void Replay(const Enqueued& record) {
@@ -54,6 +56,7 @@ struct Pipeline {
   }
   void Replay(const Dequeued& record) { recovered.erase(record.request); }
   void Replay(const Filed& record) { store.Replay(record); }
+  void Replay(const Update& record) { replica.Replay(record); }
   void Replay(const ShardMoved& record) { hand_over.Replay(record); }
   void Replay(const Buffered& record) { assembler.Replay(record); }
   void Replay(const Finalized& record) { assembler.Replay(record); }
@@ -71,7 +74,7 @@ struct Pipeline {
     if (tier.durable) context.env.Announce(facts::DeliveryPromised{});
     if (tier.hands_over()) hand_over.Start(context);
     assembler.Start(context);
-    store.Start(context);
+    tier.replicates() ? replica.Start(context) : store.Start(context);
     for (std::uint32_t place = 0; place < tier.exporters.size(); ++place) exporters.Append().Start(place, context);
     for (const auto& [request, record] : std::exchange(recovered, {})) {
       Exporter& exporter = exporters[record.in.exporter];
@@ -93,12 +96,14 @@ struct Pipeline {
     const bool taken = context.tier.decides() || context.tier.batch ||
                        std::ranges::all_of(exporters, [&](const Exporter& e) { return e.HasRoom(spans, context); });
     for (const tracing::SpanSummary& span : m.batch.spans()) {
-      context.env.Announce(facts::SpanAccepted{span.content, context.tier.destinations, taken});
+      context.env.Announce(
+          facts::SpanAccepted{span.content, context.tier.destinations, taken && !context.tier.replicates()});
     }
     context.Discard(rejected, DiscardReason::kRejected);
+    const ExportAnswer answer{m.sequence, taken ? ExportStatus::kOk : ExportStatus::kUnavailable, rejected.size()};
+    if (context.tier.replicates()) return replica.Add(spans, {from, answer, m.batch}, context);
     context.tier.groupbytrace ? groups.Add(std::move(spans), context) : Sample(std::move(spans), context);
-    context.env.Send(from,
-                     ExportAnswer{m.sequence, taken ? ExportStatus::kOk : ExportStatus::kUnavailable, rejected.size()});
+    context.env.Send(from, answer);
   }
 
   void On(core::NodeId from, const Response& m, const Context& context) {
@@ -107,13 +112,15 @@ struct Pipeline {
   void On(core::NodeId from, const Probe& m, const Context& context) const {
     if (process.phase == Phase::kRunning) context.Send(from, {Ready{m.round}});
   }
-  void On(core::NodeId from, const Ready& m, const Context& context) {
-    for (Exporter& exporter : exporters) exporter.On(from, m, context);
+  void On(core::NodeId from, const Ready& m, const Context&) {
+    for (Exporter& exporter : exporters) exporter.On(from, m);
   }
   void On(core::NodeId from, const Heartbeat& m, const Context& context) { hand_over.On(from, m, context); }
   void On(core::NodeId, const TakeShard& m, const Context& context) {
     if (process.phase != Phase::kClosing) hand_over.On(m, sampler, context);
   }
+  void On(core::NodeId from, const Pull& m, const Context& context) { replica.On(from, m, context); }
+  void On(core::NodeId from, const Push& m, const Context& context) { replica.On(from, m, context); }
   void On(core::NodeId from, const Acquire& m, const Context& context) { leases.On(from, m, context); }
   template <core::AlternativeOf<std::variant<Fetch, Fetched, Granted, DecisionsLogged>> M>
   void On(core::NodeId from, const M& m, const Context& context) {
@@ -125,6 +132,7 @@ struct Pipeline {
     ForEachQueue(context, [&](SendingQueue& queue, const Route& route) { queue.Tick(route, context); });
     if (process.phase == Phase::kClosing) return;
     for (Exporter& exporter : exporters) exporter.Tick(context);
+    if (replica.due <= context.now) replica.Tick(context);
     hand_over.Tick(sampler, context);
     Sample(groups.Tick(context), context);
     Batch(sampler.DecideUntil(context.now, context), context);
@@ -225,7 +233,8 @@ struct Pipeline {
     ForEachQueue(context, [&](const SendingQueue& queue, const Route&) { due = std::min(due, queue.due()); });
     if (process.phase == Phase::kClosing) return due;
     for (const Exporter& exporter : exporters) due = std::min(due, exporter.resolver.due);
-    return std::min({due, groups.pending.due(), hand_over.due, sampler.pending.due(), assembler.due(), batcher.due});
+    return std::min(
+        {due, groups.pending.due(), hand_over.due, sampler.pending.due(), assembler.due(), batcher.due, replica.due});
   }
 
   template <class F>

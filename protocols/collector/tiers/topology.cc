@@ -23,6 +23,7 @@ core::Duration TimeToDrain(const Topology& topology) {
       const AssembleConfig& assemble = *tier.assemble;
       sum += 2 * assemble.timeout + assemble.lease + assemble.fetch_timeout * (2 + topology.backend.count);
     }
+    if (tier.replicates()) sum += 3 * tier.store->replicate->interval;
     if (tier.batch) sum += tier.batch->timeout;
     if (tier.memory_limiter) sum += tier.memory_limiter->check_interval + tier.memory_limiter->retry_after;
     core::Duration slowest{};

@@ -17,14 +17,20 @@ namespace collector::tiers {
 inline constexpr std::uint32_t kMostMembers = 64;  // of a tier: a set of them is one word
 inline constexpr std::uint32_t kMostConsumers = 100;
 
-// Consecutive nodes.
+// Nodes whose numbers are `step` apart.
 struct Nodes {
   std::uint32_t first = 0;
   std::uint32_t count = 0;
+  std::uint32_t step = 1;
 
-  core::NodeId operator[](std::uint32_t member) const { return core::NodeId{first + member}; }
-  std::uint32_t MemberOf(core::NodeId node) const { return core::Number(node) - first; }
-  bool Contains(core::NodeId node) const { return MemberOf(node) < count; }
+  core::NodeId operator[](std::uint32_t member) const { return core::NodeId{first + member * step}; }
+  std::uint32_t MemberOf(core::NodeId node) const { return (core::Number(node) - first) / step; }
+  bool Contains(core::NodeId node) const { return MemberOf(node) < count && (*this)[MemberOf(node)] == node; }
+
+  // Of a whole tier. Nodes outside the cluster are dealt to the regions in turn (sim/network.h).
+  Nodes InRegionOf(core::NodeId node, std::uint32_t regions) const {
+    return {first + (core::Number(node) + regions - first % regions) % regions, count / regions, regions};
+  }
 };
 
 struct MemoryLimiterConfig {
@@ -99,16 +105,32 @@ struct ExporterConfig {
   facts::Destinations destinations = 0;
   QueueConfig queue{};
   std::optional<ResolverConfig> resolver{};  // given: `loadbalancing`; else `otlp`
+  std::uint32_t regions = 1;                 // of the receivers' tier
+};
+
+struct ReplicateConfig {
+  // Who must have an export on disk before it is acknowledged.
+  enum class Acks : std::uint8_t {
+    kNode,
+    kRegion,  // a majority of the region's replicas
+    kRemote,  // and a replica of another region, if there is one
+  };
+  Acks acks = Acks::kRegion;
+  core::Duration interval = std::chrono::seconds(1);
+  std::uint32_t max_batch = 256;  // updates
+  bool last_write_wins = false;   // a known mistake: see trace_records.h
 };
 
 struct StoreConfig {
   facts::Destinations destination = 0;
   bool by_span_id = false;  // spans with equal ids count as equal, whatever else they say
+  std::optional<ReplicateConfig> replicate{};
 };
 
 struct Tier {
   std::string name;
   Nodes nodes;
+  std::uint32_t regions = 1;             // more: it is regional, with as many nodes in each
   facts::Destinations destinations = 0;  // of its exporters and its store, which have none in common
   bool durable = false;                  // a promise: facts::DeliveryPromised
   bool exporters_stop_first = false;
@@ -122,6 +144,7 @@ struct Tier {
   std::optional<StoreConfig> store;
 
   bool decides() const { return groupbytrace || tail_sampling || assemble; }
+  bool replicates() const { return store && store->replicate; }
   bool hands_over() const { return tail_sampling && tail_sampling->hand_over; }
 };
 

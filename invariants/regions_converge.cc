@@ -1,0 +1,70 @@
+// Regions converge: replicas that have merged the same reports of a trace, in any order, have the same record of it.
+// After settling, all have merged the same reports.
+#include "invariants/invariant.h"
+#include "invariants/settle_time.h"
+#include "invariants/span_ledger.h"
+
+namespace invariants::regions_converge {
+namespace {
+
+struct RegionsConverge {
+  // A set of reports is the sum of their stamps' hashes.
+  struct Replica {
+    core::FingerprintMap<std::uint64_t> by_trace;
+    std::uint64_t all{};
+    std::uint64_t count{};
+  };
+  core::Map<core::NodeId, Replica> replicas;
+  core::FingerprintMap<std::uint64_t> records;  // by set of reports
+  facts::TimeToSettle settle;
+
+  Ruling On(core::NodeId, const facts::TimeToSettle& f) {
+    settle = f;
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::ReplicaStarted&) {
+    replicas[node] = {};
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::ReportMerged& f, const LogViews& logs) {
+    const facts::TraceId trace = logs.ledger().TraceOf(f.content);
+    Replica& replica = replicas[node];
+    replica.all += f.stamp;
+    ++replica.count;
+    const std::uint64_t reports = replica.by_trace[core::FingerprintOf(trace)] += f.stamp;
+    const auto [record, first] = records.TryEmplace(core::FingerprintOf(reports), f.record);
+    if (first) return Ruling::Noted();
+    if (*record == f.record) return Ruling::Fine();
+    return Ruling::Broken(
+        core::Texts(node, " has another record of ", TraceText(trace), " than a replica with the same reports had"));
+  }
+  std::vector<Ruling> AtEnd() const {
+    std::vector<Ruling> rulings;
+    for (const auto& [node, replica] : replicas) {
+      const auto& [other, theirs] = *replicas.begin();
+      rulings.push_back(replica.all == theirs.all
+                            ? Ruling::Fine()
+                            : JudgeWaiting(settle, "tiers",
+                                           core::Texts(other, " and ", node, " end with different reports: ",
+                                                       theirs.count, " and ", replica.count)));
+    }
+    return rulings;
+  }
+};
+
+void Tell(Story& story, std::uint64_t record) {
+  story(3, facts::ReportMerged{.content = {1, 1}, .stamp = 1, .record = 1});
+  story(3, facts::ReportMerged{.content = {2, 2}, .stamp = 2, .record = 3});
+  story(4, facts::ReportMerged{.content = {2, 2}, .stamp = 2, .record = 2});
+  story(4, facts::ReportMerged{.content = {1, 1}, .stamp = 1, .record = record});
+  story.AtEnd();
+}
+void Accepted(Story& story) { Tell(story, 3); }
+void Rejected(Story& story) { Tell(story, 1); }
+REGISTER_INVARIANT("regions-converge", RegionsConverge,
+                   "replicas with the same reports of a trace have the same record, and all end with the same reports",
+                   "Shapiro et al., Conflict-free Replicated Data Types (strong eventual consistency)",
+                   facts::ReplicaStarted, facts::ReportMerged, facts::TimeToSettle);
+
+}  // namespace
+}  // namespace invariants::regions_converge

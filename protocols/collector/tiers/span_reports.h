@@ -1,0 +1,16 @@
+// The spans of an export as reports that can be merged field by field.
+#pragma once
+
+#include "protocols/convergence/versioned_span.h"
+
+namespace collector::tiers {
+
+struct KeyedReport {
+  convergence::SpanKey key;
+  convergence::SpanReport report;
+};
+
+// In the order of Batch::spans. Resource and scope are no fields of a span, and are left out.
+core::List<KeyedReport> ReportsOf(const tracing::Batch& batch);
+
+}  // namespace collector::tiers
