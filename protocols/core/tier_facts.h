@@ -122,6 +122,15 @@ struct TraceFinalized {
   DecisionName name;
 };
 
+// The times of one span of a complete trace, as recorded and as corrected for clock skew. All spans of the trace come
+// in a row, by id; then comes one with the id 0.
+struct SpanAdjusted {
+  std::uint64_t span{};
+  std::uint64_t parent{};
+  std::uint64_t recorded_start{}, recorded_end{};
+  std::uint64_t start{}, end{};
+};
+
 // --- replicated stores ---------------------------------------------------------------
 
 // Said at each start, before the replica merges again what is on its disk.
@@ -137,7 +146,7 @@ struct ReportMerged {
 };
 
 using OfTiers = std::variant<CollectorStarted, DeliveryPromised, SpanAccepted, SpanForwarded, SpanFiled, SpanDiscarded,
-                             CollectorLevel, ExportAttempted, AttemptEnded, TraceDecided, TraceFinalized,
+                             CollectorLevel, ExportAttempted, AttemptEnded, TraceDecided, TraceFinalized, SpanAdjusted,
                              ReplicaStarted, ReportMerged>;
 
 }  // namespace facts

@@ -172,8 +172,7 @@ struct Assembler {
     const bool all_answered = round.answered == AllOf(context.tier.nodes);
     for (const TraceId trace : round.traces) {
       if (decided.contains(trace)) continue;
-      if (const auto decision = undecided[trace].Conclude(all_answered, context.now, config))
-        Propose(*decision, context);
+      if (const auto decision = undecided[trace].Conclude(all_answered, context)) Propose(*decision, context);
     }
     round = {};
     round_due = context.now + std::min(config.quiet, config.timeout) / kRoundsPerWait;

@@ -13,7 +13,7 @@
 
 #include "protocols/collector/tiers/policies.h"
 #include "protocols/core/pool.h"
-#include "protocols/tracing/span_graph.h"
+#include "protocols/tracing/clock_adjuster.h"
 
 namespace collector::tiers {
 
@@ -40,7 +40,9 @@ struct Assembly {
   bool IsOverdue(core::LocalTime now, const AssembleConfig& config) const { return now - first_span >= config.timeout; }
 
   // Ends the collecting. Returns the decision to propose, without a name; none: the trace is active again.
-  std::optional<tracing::Decision> Conclude(bool all_answered, core::LocalTime now, const AssembleConfig& config) {
+  std::optional<tracing::Decision> Conclude(bool all_answered, const Context& context) {
+    const AssembleConfig& config = *context.tier.assemble;
+    const core::LocalTime now = context.now;
     core::List<tracing::SpanOutline> all = OutlinesOf(spans);
     bool quiet = IsQuiet(now, config);
     for (const Part& part : std::exchange(fetched, {})) {
@@ -54,12 +56,26 @@ struct Assembly {
     const bool settled = verdict == facts::TraceVerdict::kComplete || verdict == facts::TraceVerdict::kMalformed;
     state = settled || IsOverdue(now, config) ? State::kProposed : State::kActive;
     if (state == State::kActive) return std::nullopt;
+    const bool adjusts = config.adjust_clocks && verdict == facts::TraceVerdict::kComplete;
+    const bool wanted =
+        adjusts ? Keeps(config.policies, Adjust(graph, context)) : Keeps(config.policies, graph.spans());
     // The part that is unknown may be the one that a policy looks for.
-    const bool keep = !all_answered || Keeps(config.policies, graph.spans());
+    const bool keep = !all_answered || wanted;
     return tracing::Decision{spans.front().summary().trace, keep, verdict, graph.spans().size(), {}};
   }
 
  private:
+  static core::List<tracing::SpanOutline> Adjust(const tracing::SpanGraph& graph, const Context& context) {
+    core::List<tracing::SpanOutline> adjusted = tracing::AdjustClocks(graph);
+    for (std::size_t i = 0; i < adjusted.size(); ++i) {
+      const tracing::SpanSummary &was = graph.spans()[i].summary, &is = adjusted[i].summary;
+      context.env.Announce(facts::SpanAdjusted{was.id.value, was.parent.value, was.start_nanos, was.end_nanos,
+                                               is.start_nanos, is.end_nanos});
+    }
+    context.env.Announce(facts::SpanAdjusted{});
+    return adjusted;
+  }
+
   static facts::TraceVerdict JudgeShape(const tracing::SpanGraph& graph, const AssembleConfig& config) {
     facts::TraceVerdict verdict = facts::TraceVerdict::kComplete;
     for (const tracing::SpanFinding& finding : graph.Findings(config.max_clock_skew)) {

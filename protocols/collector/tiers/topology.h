@@ -69,6 +69,7 @@ struct AssembleConfig {
   core::Duration max_clock_skew = std::chrono::seconds(1);
   core::Duration lease{};  // not 0: an unsafe lock of this length takes the place of the backend's log
   Policies policies{};
+  bool adjust_clocks = false;  // of a complete trace, before the policies see it
 };
 
 struct BatchConfig {
