@@ -79,9 +79,8 @@ template <machines::Convergent M>
 bool IsDue(const Data<M>& data, const VectorClock& delivered) {
   const Dot& dot = data.update.dot;
   if (dot.number != delivered[dot.node] + 1) return false;
-  return std::all_of(data.causes.counts.begin(), data.causes.counts.end(), [&](const auto& cause) {
-    return cause.process == dot.node || cause.events <= delivered[cause.process];
-  });
+  return std::all_of(data.causes.counts.begin(), data.causes.counts.end(),
+                     [&](const auto& cause) { return cause.events <= delivered[cause.process]; });
 }
 
 // To be executed when it is due. One that has been executed is no news (F77), and where there is no room for more it

@@ -38,6 +38,9 @@ using core::RequestId;
 inline constexpr std::string_view kSummary =
     "causal broadcast: every node answers by itself, and effects never overtake their causes";
 
+// What ticks a node's own entry of its vector clock.
+enum class Ticks : std::uint8_t { kBroadcasts, kDeliveries };
+
 struct Config {
   std::uint32_t nodes = 5;
   core::Between pause{std::chrono::milliseconds(50), std::chrono::milliseconds(100)};
@@ -47,6 +50,7 @@ struct Config {
   core::Duration max_offset = std::chrono::milliseconds(500);
   std::uint32_t checkpoint_every = 1'000;
   convergence::Conflicts conflicts = convergence::Conflicts::kLastWriter;
+  Ticks ticks = Ticks::kBroadcasts;
 
   template <class F>
   static void ForEachParameter(F&& f) {
@@ -54,6 +58,7 @@ struct Config {
     f("max_batch", &Config::max_batch, "updates in one message at most, where some are missing");
     f("max_pending", &Config::max_pending, "updates that wait for their causes at most; others are asked for again");
     convergence::ForEachReplicaParameter<Config>(f);
+    f("ticks", &Config::ticks, "what a node's own clock entry counts; deliveries is a known mistake");
   }
 
   std::uint32_t Electorate() const { return convergence::ElectorateOf(*this); }
@@ -173,7 +178,7 @@ struct NodeOf {
   // Its writer delivers it to itself at once.
   void On(RequestId id, const Request& request, Env& env) {
     if (local.Answers(id, request, env)) return;
-    const VectorClock causes = Progress();
+    const VectorClock causes = Causes(env);
     const convergence::Write<Machine> write = local.Execute(id, request, env);
     env.Announce(facts::UpdateDelivered{{write.update.dot.node, write.update.dot.number}});
     Persist(Written{write, causes}, env);
@@ -252,6 +257,16 @@ struct NodeOf {
 
   // How far we have come with each node's updates. Nothing is executed out of order, so that says it all.
   const VectorClock& Progress() const { return local.store().context.all; }
+
+  // BSS91, §5.1: a node's own entry counts its broadcasts alone. Others would wait for broadcasts that it never made.
+  VectorClock Causes(const Env& env) const {
+    VectorClock causes = Progress();
+    if (env.config().ticks == Ticks::kBroadcasts) return causes;
+    std::uint64_t deliveries = 0;
+    for (const auto& count : causes.counts) deliveries += count.events;
+    causes.Raise(env.self(), deliveries);
+    return causes;
+  }
 
   void TakeAll(NodeId from, const core::List<Data>& all, Env& env) {
     for (const Data& data : all) Take(from, data, env);
