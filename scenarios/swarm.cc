@@ -291,7 +291,7 @@ void Swarm::DrawTraces(faultline::scenarios::Traces& traces) {
   const Duration schedule = draw.Length(50ms, 2s);
   const Duration timeout = DrawTimeout(draw);
   const Duration backoff = draw.Length(50ms, 500ms);
-  if (scenario_.swarm().tiers() && traces.tiers().empty()) DrawTiers(Of("tiers"), timeout, has_log_, traces);
+  if (scenario_.swarm().tiers() && traces.tiers().empty()) DrawTiers(Of("tiers"), timeout, has_log_, scenario_);
   if (traces.has_exporter()) return;
   faultline::scenarios::Exporter& exporter = *traces.mutable_exporter();
   exporter.set_schedule_delay(core::FormatDuration(schedule));

@@ -1,5 +1,6 @@
 #include "scenarios/swarm_tiers.h"
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <string>
@@ -15,8 +16,12 @@ class TierDrawer {
  public:
   using Tier = faultline::scenarios::Tier;
 
-  TierDrawer(Stream draw, core::Duration timeout, bool has_log)
-      : draw_(draw), timeout_(core::FormatDuration(timeout)), has_log_(has_log), durable_(draw_.Chance(40)) {}
+  TierDrawer(Stream draw, core::Duration timeout, bool has_log, std::uint32_t regions)
+      : draw_(draw),
+        timeout_(core::FormatDuration(timeout)),
+        has_log_(has_log),
+        regions_(regions),
+        durable_(draw_.Chance(40)) {}
 
   void Draw(faultline::scenarios::Traces& traces) {
     constexpr std::array kNames{"agent", "balancer", "gateway", "backend"};
@@ -30,11 +35,12 @@ class TierDrawer {
       Tier::Exporter& exporter = AddExporter(kNames[place + 1], tier);
       place == kLast ? DrawDecider(tier) : DrawBalancing(exporter);
     }
-    if (!draw_.Chance(25)) return;
+    if (!draw_.Chance(40)) return;
     AddExporter("archive", *traces.mutable_tiers(0));
     Tier& archive = *traces.add_tiers();
     archive.set_name("archive");
     archive.mutable_store();
+    if (draw_.Chance(60)) DrawReplicas(archive, traces);
   }
 
  private:
@@ -70,6 +76,17 @@ class TierDrawer {
     return exporter;
   }
 
+  void DrawReplicas(Tier& tier, faultline::scenarios::Traces& traces) {
+    tier.set_regional(regions_ > 1 && regions_ <= 4);
+    tier.set_nodes(tier.regional() ? 2 * regions_ : Size(2, 4));
+    tier.set_disk_faults(!durable_);
+    Tier::Replicate& replicate = *tier.mutable_store()->mutable_replicate();
+    replicate.set_acks(draw_.OneOf(std::array{"node", "region", "remote"}));
+    replicate.set_interval(Time(200ms, 2s));
+    replicate.set_max_batch(Size(16, 256));
+    if (traces.has_generated() && draw_.Chance(50)) traces.mutable_generated()->set_early_reports(true);
+  }
+
   void DrawBalancing(Tier::Exporter& exporter) {
     if (!draw_.Chance(60)) return;
     exporter.set_type("loadbalancing");
@@ -102,13 +119,15 @@ class TierDrawer {
   Stream draw_;
   std::string timeout_;
   bool has_log_;
+  std::uint32_t regions_;
   bool durable_;  // all tiers are, or none
 };
 
 }  // namespace
 
-void DrawTiers(Stream draw, core::Duration timeout, bool has_log, faultline::scenarios::Traces& traces) {
-  TierDrawer(draw, timeout, has_log).Draw(traces);
+void DrawTiers(Stream draw, core::Duration timeout, bool has_log, faultline::scenarios::Scenario& scenario) {
+  const int regions = std::max(scenario.cluster().regions_size(), 1);
+  TierDrawer(draw, timeout, has_log, static_cast<std::uint32_t>(regions)).Draw(*scenario.mutable_traces());
 }
 
 }  // namespace scenarios

@@ -8,6 +8,6 @@
 namespace scenarios {
 
 // `timeout` is long enough for an export to the backend. `has_log`: assemblers can agree through the backend.
-void DrawTiers(Stream draw, core::Duration timeout, bool has_log, faultline::scenarios::Traces& traces);
+void DrawTiers(Stream draw, core::Duration timeout, bool has_log, faultline::scenarios::Scenario& scenario);
 
 }  // namespace scenarios

@@ -96,6 +96,13 @@ absl::StatusOr<FuzzPlan> MakePlan(const FuzzOptions& options) {
       plan.targets.push_back(*std::move(target));
     }
   }
+  // Where nothing is named, tiers count as one more protocol. A program with protocols of its own may lack their
+  // backend.
+  if (options.scenarios.empty() && options.protocols.empty() && options.sets.empty() && Catalog().contains("raft")) {
+    absl::StatusOr<FuzzTarget> tiers = MakeTarget("tier_swarm", "raft", {});
+    if (!tiers.ok()) return tiers.status();
+    plan.targets.push_back(*std::move(tiers));
+  }
   return plan;
 }
 
