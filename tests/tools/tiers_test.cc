@@ -34,6 +34,25 @@ TEST(Tiers, AMistakeIsNamedAndNothingRuns) {
   }
 }
 
+TEST(Tiers, AMistakeAboutRegionsIsNamed) {
+  for (const auto& [setting, problem] : std::initializer_list<std::pair<std::string, std::string>>{
+           {"store.nodes=4", "want a multiple of 3"},
+           {"store.store.replicate.acks=all", "or \"remote\""},
+           {"store.store.deduplicate=span_id", "merges spans with equal ids"},
+           {"store.batch.timeout=1s", "no processor but memory_limiter"},
+           {"faults[1].targets=tier:store/mars", "/REGION"}}) {
+    const harness::Result result = Faultline("run cross_region_gossip --set " + setting);
+    EXPECT_EQ(result.code, 3) << setting;
+    EXPECT_THAT(result.out, HasSubstr(problem));
+  }
+}
+
+TEST(Tiers, LoseTheirDisksOnlyIfTheyAllowIt) {
+  const std::string command = "run cross_region_gossip:local_acks";
+  EXPECT_THAT(Faultline(command).out, HasSubstr("lost at store: disk_lost"));
+  EXPECT_THAT(Faultline(command + " --set store.disk_faults=false").out, testing::Not(HasSubstr("disk_lost")));
+}
+
 TEST(Tiers, TheViolationOfAVariantIsSavedAndReplayed) {
   const harness::TemporaryFolder folder;
   const std::string seed = folder.Path("lost.seed");

@@ -31,6 +31,20 @@ tracing::Decision Proposed(Bench& collector) {
   return tracing::DecodeDecisions(collector.Take<Export>().at(0).message.batch).at(0);
 }
 
+TEST(Assembler, AQuickTraceFromAClockThatIsBehindLooksSlowUnlessItIsAdjusted) {
+  const auto at = [](std::uint64_t id, std::uint64_t parent, std::uint64_t second) {
+    return tracing::GeneratedSpan{{0, 1}, {id}, {parent}, second * 1'000'000'000, second * 1'000'000'000 + 5};
+  };
+  for (const bool adjusts : {false, true}) {
+    Tier tier = Assembling();
+    tier.assemble->adjust_clocks = adjusts;
+    Bench collector(tier);
+    collector.Receive({at(3, 0, 9), at(2, 3, 8), at(1, 2, 8)});
+    collector.Wait(15s);
+    EXPECT_EQ(collector.Discarded(DiscardReason::kSampledOut), adjusts ? 3 : 0);
+  }
+}
+
 TEST(Assembler, ARootIsNotCompleteUntilItsTraceIsQuiet) {
   Bench collector(Assembling());
   collector.Receive({SpanOf(1)});
