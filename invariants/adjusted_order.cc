@@ -36,6 +36,7 @@ void Tell(Story& story, std::uint64_t start) {
   story(3, facts::SpanAdjusted{1, 0, 100, 200, 100, 200});
   story(3, facts::SpanAdjusted{2, 1, 50, 60, start, start + 10});
   story(3, facts::SpanAdjusted{});
+  story(3, facts::SpanAdjusted{3, 1, 10, 20, 10, 20});  // of another trace
 }
 void Accepted(Story& story) { Tell(story, 100); }
 void Rejected(Story& story) { Tell(story, 99); }

@@ -41,7 +41,7 @@ struct EndToEndDelivery {
 };
 
 void Tell(Story& story, facts::DiscardReason reason) {
-  story(0, facts::LossesAllowed{0});
+  story(0, facts::LossesAllowed{10'000'000});
   story(3, facts::CollectorStarted{0, facts::kBackend});
   story(4, facts::SpanEmitted{{1, 1}, {0, 1}, 1, 0});
   story(3, facts::SpanAccepted{{1, 1}, facts::kBackend, true});

@@ -22,6 +22,7 @@ using ::testing::ElementsAre;
 
 // One collector, whose answers the test gives.
 struct Surroundings {
+  static core::NodeId self() { return core::NodeId{3}; }
   struct Config {
     std::shared_ptr<const Traffic> traffic = std::make_shared<Traffic>();
     std::uint32_t collectors = 1;
