@@ -67,7 +67,10 @@ foreach(folder ${TEST_FOLDERS})
   if(NOT FIRST_TEST)
     set(FIRST_TEST ${folder}_test)
     target_precompile_headers(${folder}_test PRIVATE <gmock/gmock.h> <gtest/gtest.h> <rapidcheck/gtest.h> <algorithm>
-      <chrono> <map> <optional> <set> <string> <variant> <vector>)
+      <chrono> <map> <optional> <set> <string> <variant> <vector> <filesystem> <fstream> <span> <thread>
+      <absl/container/btree_map.h> <absl/container/btree_set.h> <absl/container/inlined_vector.h>
+      <absl/functional/function_ref.h> <absl/status/statusor.h> <absl/strings/str_cat.h> <absl/strings/str_join.h>
+      <google/protobuf/generated_message_reflection.h> <google/protobuf/message.h> <google/protobuf/extension_set.h>)
   else()
     target_precompile_headers(${folder}_test REUSE_FROM ${FIRST_TEST})
   endif()
