@@ -29,9 +29,16 @@ if(FAULTLINE_UNITY)
   foreach(part core protocols sim consistency invariants scenarios)
     set_target_properties(faultline_${part} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 33)
   endforeach()
-  # It saves each binding 7 %. GCC's precompiled header differs at each build, so ccache would miss behind it.
+  # A precompiled header saves each binding 7 %. Its 190 MB are kept out of ccache, and in a target that is not installed.
   if(NOT CCACHE)
-    target_precompile_headers(faultline_bindings PRIVATE ${PROJECT_SOURCE_DIR}/tools/bind.h)
+    file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/empty.cc CONTENT "")
+    add_library(faultline_bind_header OBJECT EXCLUDE_FROM_ALL ${PROJECT_BINARY_DIR}/empty.cc)
+    foreach(property COMPILE_OPTIONS LINK_LIBRARIES)
+      get_target_property(value faultline_bindings ${property})
+      set_property(TARGET faultline_bind_header PROPERTY ${property} "${value}")
+    endforeach()
+    target_precompile_headers(faultline_bind_header PRIVATE ${PROJECT_SOURCE_DIR}/tools/bind.h)
+    target_precompile_headers(faultline_bindings REUSE_FROM faultline_bind_header)
   endif()
   # Mutants of tiers replace this one object.
   set_source_files_properties(protocols/collector/tiers/node.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
