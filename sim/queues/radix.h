@@ -45,9 +45,14 @@ class RadixQueue {
 
   Event Pop() {
     assert(!empty());
-    if (!DueLeft()) Open(LowestInUse());
     --size_;
-    return buckets_[0][popped_++];
+    if (DueLeft()) return buckets_[0][popped_++];
+    std::vector<Event>& bucket = buckets_[LowestInUse()];
+    now_ = kLatest - std::exchange(leads_[LowestInUse()], 0);
+    in_use_ &= in_use_ - 1;
+    const Event first = bucket.size() == 1 ? bucket.front() : Open(bucket);
+    bucket.clear();
+    return first;
   }
 
  private:
@@ -66,14 +71,13 @@ class RadixQueue {
     in_use_ |= (std::uint64_t{1} << bucket) & ~std::uint64_t{1};
   }
 
-  void Open(std::size_t bucket) {
+  // Moves the events of the lowest bucket down, and pops the first.
+  Event Open(const std::vector<Event>& bucket) {
     buckets_[0].clear();
-    popped_ = 0;
-    now_ = kLatest - std::exchange(leads_[bucket], 0);
-    in_use_ &= in_use_ - 1;
-    for (const Event& event : buckets_[bucket]) Place(event);
-    buckets_[bucket].clear();
+    for (const Event& event : bucket) Place(event);
     if (buckets_[0].size() > 1) std::sort(buckets_[0].begin(), buckets_[0].end(), Earlier);
+    popped_ = 1;
+    return buckets_[0].front();
   }
 
   std::array<std::vector<Event>, 64> buckets_;
