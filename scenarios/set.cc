@@ -122,6 +122,15 @@ absl::Status SetValue(Message& message, const FieldDescriptor& field, const Step
   return Bad("name one field of it: " + field.name() + "." + field.message_type()->field(0)->name());
 }
 
+// What a path may begin with here.
+std::vector<std::string> NamesIn(const Message& message) {
+  std::vector<std::string> names = FieldNames(*message.GetDescriptor());
+  if (const auto* scenario = dynamic_cast<const faultline::scenarios::Scenario*>(&message)) {
+    for (const auto& tier : scenario->traces().tiers()) names.push_back(Printable(tier.name()));
+  }
+  return names;
+}
+
 // Goes down one step at a time; `path` is what is left.
 absl::Status Descend(Message& message, std::string_view path, const std::string& value) {
   const std::size_t dot = path.find('.');
@@ -130,7 +139,7 @@ absl::Status Descend(Message& message, std::string_view path, const std::string&
   const Descriptor& type = *message.GetDescriptor();
   const FieldDescriptor* field = type.FindFieldByName(step->name);
   if (field == nullptr) {
-    return Bad(type.name() + " has no field \"" + step->name + "\"" + core::DidYouMean(step->name, FieldNames(type)));
+    return Bad(type.name() + " has no field \"" + step->name + "\"" + core::DidYouMean(step->name, NamesIn(message)));
   }
   if (dot == std::string_view::npos) return SetValue(message, *field, *step, value);
   const std::string_view rest = path.substr(dot + 1);
