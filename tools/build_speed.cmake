@@ -24,21 +24,34 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT FAULTLINE_PROFILE)
   endforeach()
 endif()
 
+# A precompiled header saves each binding 7 %, and each part of the tools a third. It has some 200 MB, so it lives in a
+# target of its own, which is not installed. The libraries behind FOR must have equal options.
+function(faultline_precompile name)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "FOR;HEADERS")
+  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/empty.cc CONTENT "")
+  add_library(faultline_${name} OBJECT EXCLUDE_FROM_ALL ${PROJECT_BINARY_DIR}/empty.cc)
+  list(GET arg_FOR 0 first)
+  foreach(property COMPILE_OPTIONS LINK_LIBRARIES)
+    get_target_property(value faultline_${first} ${property})
+    set_property(TARGET faultline_${name} PROPERTY ${property} "${value}")
+  endforeach()
+  target_precompile_headers(faultline_${name} PRIVATE ${arg_HEADERS})
+  foreach(part ${arg_FOR})
+    target_precompile_headers(faultline_${part} REUSE_FROM faultline_${name})
+  endforeach()
+endfunction()
+
 # Compiled one by one, most sources spend their time on headers that all of them share.
 if(FAULTLINE_UNITY)
   foreach(part core protocols sim consistency invariants scenarios)
     set_target_properties(faultline_${part} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 33)
   endforeach()
-  # A precompiled header saves each binding 7 %. Its 190 MB are kept out of ccache, and in a target that is not installed.
-  if(NOT CCACHE)
-    file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/empty.cc CONTENT "")
-    add_library(faultline_bind_header OBJECT EXCLUDE_FROM_ALL ${PROJECT_BINARY_DIR}/empty.cc)
-    foreach(property COMPILE_OPTIONS LINK_LIBRARIES)
-      get_target_property(value faultline_bindings ${property})
-      set_property(TARGET faultline_bind_header PROPERTY ${property} "${value}")
-    endforeach()
-    target_precompile_headers(faultline_bind_header PRIVATE ${PROJECT_SOURCE_DIR}/tools/bind.h)
-    target_precompile_headers(faultline_bindings REUSE_FROM faultline_bind_header)
+  if(NOT CCACHE)  # which they would fill
+    faultline_precompile(bind_header FOR bindings HEADERS ${PROJECT_SOURCE_DIR}/tools/bind.h)
+    faultline_precompile(tools_header FOR tools main HEADERS ${PROJECT_SOURCE_DIR}/tools/experiments/experiment.h
+      ${PROJECT_SOURCE_DIR}/scenarios/seed_file.h ${PROJECT_SOURCE_DIR}/invariants/invariant.h
+      ${PROJECT_SOURCE_DIR}/sim/fault.h <absl/strings/str_cat.h> <absl/strings/str_join.h> <absl/strings/str_split.h>
+      <condition_variable> <filesystem> <fstream> <mutex> <thread>)
   endif()
   # Mutants of tiers replace this one object.
   set_source_files_properties(protocols/collector/tiers/node.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
