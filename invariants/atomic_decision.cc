@@ -11,16 +11,11 @@ namespace invariants::atomic_decision {
 namespace {
 
 struct AtomicDecision {
-  core::FingerprintMap<facts::TraceId> traces;          // by span
   core::FingerprintMap<facts::TraceDecided> decisions;  // the first, by trace
   NodeSet deciders;
 
   Ruling On(core::NodeId node, const facts::CollectorStarted& f) {
     if (f.decides) deciders.Insert(node);
-    return Ruling::Noted();
-  }
-  Ruling On(core::NodeId, const facts::SpanEmitted& f) {
-    traces[f.content] = f.trace;
     return Ruling::Noted();
   }
   Ruling On(core::NodeId, const facts::TraceDecided& f) {
@@ -29,23 +24,25 @@ struct AtomicDecision {
     return Ruling::Broken(core::Texts(first.name.decider, " decided to ", Verb(first.keep), " ", TraceText(f.trace),
                                       ", and then ", f.name.decider, " to ", Verb(f.keep), " it"));
   }
-  Ruling On(core::NodeId node, const facts::SpanDiscarded& f) {
-    return f.reason == facts::DiscardReason::kSampledOut ? Follows(node, f.content, false) : Ruling::Noted();
+  Ruling On(core::NodeId node, const facts::SpanDiscarded& f, const LogViews& logs) {
+    if (f.reason != facts::DiscardReason::kSampledOut) return Ruling::Noted();
+    return Follows(node, logs.ledger().TraceOf(f.content), false);
   }
-  Ruling On(core::NodeId node, const facts::SpanForwarded& f) {
-    return deciders.Contains(node) && !deciders.Contains(f.to) ? Follows(node, f.content, true) : Ruling::Noted();
+  Ruling On(core::NodeId node, const facts::SpanForwarded& f, const LogViews& logs) {
+    if (!deciders.Contains(node) || deciders.Contains(f.to)) return Ruling::Noted();
+    return Follows(node, logs.ledger().TraceOf(f.content), true);
   }
 
  private:
   static std::string_view Verb(bool keep) { return keep ? "keep" : "drop"; }
 
-  Ruling Follows(core::NodeId node, const core::Fingerprint& span, bool keep) {
-    const facts::TraceDecided* decision = decisions.Find(core::FingerprintOf(traces[span]));
+  Ruling Follows(core::NodeId node, const facts::TraceId& trace, bool keep) {
+    const facts::TraceDecided* decision = decisions.Find(core::FingerprintOf(trace));
     // A crash may leave a span in a persistent queue and lose the announcement of its decision.
     if (decision == nullptr && keep) return Ruling::Noted();
     if (decision != nullptr && decision->keep == keep) return Ruling::Fine();
     return Ruling::Broken(
-        core::Texts(node, " ", Verb(keep), "s a span of ", TraceText(traces[span]), " without a decision to do so"));
+        core::Texts(node, " ", Verb(keep), "s a span of ", TraceText(trace), " without a decision to do so"));
   }
 };
 
@@ -57,8 +54,7 @@ void Accepted(Story& story) { Tell(story, true); }
 void Rejected(Story& story) { Tell(story, false); }
 REGISTER_INVARIANT("atomic-decision", AtomicDecision, "a trace is kept or dropped as a whole, its late spans too",
                    "OpenTelemetry Collector contrib, tail sampling (late-arriving spans); its issue 14760",
-                   facts::TraceDecided, facts::CollectorStarted, facts::SpanEmitted, facts::SpanDiscarded,
-                   facts::SpanForwarded);
+                   facts::TraceDecided, facts::CollectorStarted, facts::SpanDiscarded, facts::SpanForwarded);
 
 }  // namespace
 }  // namespace invariants::atomic_decision

@@ -1,6 +1,10 @@
 // Completion soundness: a trace is called complete only if its decider knew every span that ever reaches the tier.
 //
-// A violation means that a span was later than the assembler waits, or that a part of the trace was overlooked.
+// A violation means that a span was later than the assembler waits, or that a part of the trace was overlooked. No wait
+// is long enough for every fault, so a scenario may expect late spans. The decider must then still know every span that
+// had reached the tier when the trace was first fetched.
+#include <optional>
+
 #include "invariants/invariant.h"
 #include "invariants/node_set.h"
 #include "invariants/span_ledger.h"
@@ -10,26 +14,21 @@ namespace invariants::completion_soundness {
 namespace {
 
 struct CompletionSoundness {
-  struct Span {
-    facts::TraceId trace;
-    bool arrived{};
-  };
   struct Trace {
     std::uint64_t arrived{};
     std::uint64_t complete_with{};  // 0: it was not called complete
+    std::optional<std::uint64_t> fetched_with;
   };
-  core::FingerprintMap<Span> spans;
+  core::FingerprintMap<core::None> arrived;  // spans
   core::FingerprintMap<Trace> traces;
   NodeSet assemblers;
   ByNode<core::List<core::Fingerprint>> accepted;  // in the step at hand, which may still reject them
+  bool expects_late_spans{};
   static constexpr std::string_view kNoOccasion = "no trace was called complete";
 
   Ruling On(core::NodeId node, const facts::CollectorStarted& f) {
     if (f.decides) assemblers.Insert(node);
-    return Ruling::Noted();
-  }
-  Ruling On(core::NodeId, const facts::SpanEmitted& f) {
-    spans[f.content].trace = f.trace;
+    if (f.expects_late_spans) expects_late_spans = true;
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::SpanAccepted& f) {
@@ -41,21 +40,31 @@ struct CompletionSoundness {
     core::EraseIf(accepted[node], [&](const core::Fingerprint& content) { return content == f.content; });
     return Ruling::Noted();
   }
-  Ruling On(core::NodeId node, const facts::CollectorLevel&) {
+  Ruling On(core::NodeId node, const facts::CollectorLevel&, const LogViews& logs) {
     for (const core::Fingerprint& content : std::exchange(accepted[node], {})) {
-      Span& span = spans[content];
-      if (std::exchange(span.arrived, true)) continue;
-      Trace& trace = traces[core::FingerprintOf(span.trace)];
+      if (!arrived.TryEmplace(content).second) continue;
+      const facts::TraceId id = logs.ledger().TraceOf(content);
+      Trace& trace = traces[core::FingerprintOf(id)];
       if (++trace.arrived > trace.complete_with && trace.complete_with > 0) {
-        return Ruling::Broken(core::Texts("a new span of ", TraceText(span.trace), " reached ", node,
-                                          " after the trace was called complete"));
+        return Ruling::Broken(
+            core::Texts("a new span of ", TraceText(id), " reached ", node, " after the trace was called complete"));
       }
     }
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId, const facts::TraceFetched& f) {
+    Trace& trace = traces[core::FingerprintOf(f.trace)];
+    if (!trace.fetched_with) trace.fetched_with = trace.arrived;
     return Ruling::Noted();
   }
   Ruling On(core::NodeId, const facts::TraceFinalized& f) {
     if (f.verdict != facts::TraceVerdict::kComplete) return Ruling::Noted();
     Trace& trace = traces[core::FingerprintOf(f.trace)];
+    if (f.spans < trace.fetched_with.value_or(0)) {
+      return Ruling::Broken(core::Texts(f.name.decider, " called ", TraceText(f.trace), " complete with ", f.spans,
+                                        " spans, but its tier held ", *trace.fetched_with, " before the first fetch"));
+    }
+    if (expects_late_spans) return Ruling::Fine();
     trace.complete_with = f.spans;
     if (trace.arrived == f.spans) return Ruling::Fine();
     return Ruling::Broken(core::Texts(f.name.decider, " called ", TraceText(f.trace), " complete with ", f.spans,
@@ -78,7 +87,7 @@ void Rejected(Story& story) { Tell(story, {2, 2}); }
 REGISTER_INVARIANT("completion-soundness", CompletionSoundness,
                    "a trace that was called complete has no span that its decider did not know",
                    "OpenTelemetry specification, issue 1720 (a trace has no end marker)", facts::TraceFinalized,
-                   facts::CollectorStarted, facts::SpanEmitted, facts::SpanAccepted, facts::SpanDiscarded,
+                   facts::TraceFetched, facts::CollectorStarted, facts::SpanAccepted, facts::SpanDiscarded,
                    facts::CollectorLevel);
 
 }  // namespace

@@ -38,6 +38,7 @@ std::string WhySilent(FactTag tag, std::string_view name) {
   if (IsOf<facts::TraceDecided>(tag)) return "no tier decides about traces";
   if (IsOf<facts::TraceFinalized>(tag)) return "no tier assembles traces";
   if (IsOf<facts::ReplicaStarted>(tag)) return "no tier has a replicated store";
+  if (IsOf<facts::DecisionsCached>(tag)) return "no tier has a decision cache";
   if (IsOf<facts::SpanAdjusted>(tag)) return "no tier adjusts clocks";
   return "no node announces " + std::string(name);
 }

@@ -88,7 +88,7 @@ tiers::TailSamplingConfig ReadComponent(const TierText::TailSampling& from, cons
 }
 
 tiers::AssembleConfig ReadComponent(const TierText::Assemble& from, const Block& block) {
-  tiers::AssembleConfig to{.adjust_clocks = from.adjust_clocks()};
+  tiers::AssembleConfig to{.adjust_clocks = from.adjust_clocks(), .late_spans = from.late_spans()};
   block.Period("quiet", from.quiet(), to.quiet);
   block.Period("timeout", from.timeout(), to.timeout);
   block.Period("fetch_timeout", from.fetch_timeout(), to.fetch_timeout);

@@ -66,6 +66,8 @@ void SilenceUnused(const collector::tiers::Topology& topology, std::vector<invar
   needs(invariants::TagOf<facts::TraceDecided>(), &Tier::decides);
   needs(invariants::TagOf<facts::ReplicaStarted>(), &Tier::replicates);
   needs(invariants::TagOf<facts::TraceFinalized>(), [](const Tier& tier) { return tier.assemble.has_value(); });
+  needs(invariants::TagOf<facts::DecisionsCached>(),
+        [](const Tier& tier) { return tier.tail_sampling && tier.tail_sampling->caches(); });
   needs(invariants::TagOf<facts::SpanAdjusted>(),
         [](const Tier& tier) { return tier.assemble && tier.assemble->adjust_clocks; });
 }

@@ -24,6 +24,7 @@ struct CollectorStarted {
   bool decides{};                   // about whole traces
   std::uint64_t memory_limit{};     // with so many spans it refuses exports; 0: never
   core::Duration check_interval{};  // it may take so long to notice
+  bool expects_late_spans{};        // of traces that it has called complete
 };
 // Every span that this collector acknowledges reaches its destinations.
 struct DeliveryPromised {};
@@ -102,6 +103,15 @@ struct DecisionName {
   std::uint64_t number{};
   bool operator==(const DecisionName&) const = default;
 };
+// Said at each start by a sampler with a decision cache: how many decisions of each kind it can hold.
+struct DecisionsCached {
+  std::uint32_t sampled{};
+  std::uint32_t non_sampled{};
+};
+// This assembler asks its peers for their parts of the trace.
+struct TraceFetched {
+  TraceId trace;
+};
 // This collector has made the decision, or adopts it from its decider.
 struct TraceDecided {
   TraceId trace;
@@ -147,6 +157,6 @@ struct ReportMerged {
 
 using OfTiers = std::variant<CollectorStarted, DeliveryPromised, SpanAccepted, SpanForwarded, SpanFiled, SpanDiscarded,
                              CollectorLevel, ExportAttempted, AttemptEnded, TraceDecided, TraceFinalized, SpanAdjusted,
-                             ReplicaStarted, ReportMerged>;
+                             ReplicaStarted, ReportMerged, DecisionsCached, TraceFetched>;
 
 }  // namespace facts

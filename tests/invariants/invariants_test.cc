@@ -1655,5 +1655,32 @@ TEST(UpdatesSpread, TellsWhoIsSlowFromWhoIsStuck) {
   EXPECT_NE(Judge(rule, tell(0)).violation, "");
 }
 
+// Two spans of a trace reach an assembler, which calls the trace complete with one.
+void CompleteWithOneOfTwo(Story& story, std::uint64_t fetched_after) {
+  story(3, facts::CollectorStarted{.destinations = facts::kBackend, .decides = true, .expects_late_spans = true});
+  for (const std::uint64_t span : {1, 2}) {
+    story(4, Emitted(span));
+    story(3, facts::SpanAccepted{{span, span}, facts::kBackend, true});
+    story(3, facts::CollectorLevel{});
+    if (span == fetched_after) story(3, facts::TraceFetched{{0, 1}});
+  }
+  story(3, facts::TraceFinalized{{0, 1}, facts::TraceVerdict::kComplete, 1, {NodeId{3}, 1}});
+}
+
+TEST(CompletionSoundness, AnExpectedLateSpanIsOneThatComesAfterTheFetch) {
+  ExpectAccepted("completion-soundness", [](Story& story) { CompleteWithOneOfTwo(story, 1); });
+  ExpectRejected("completion-soundness", "held 2 before the first fetch",
+                 [](Story& story) { CompleteWithOneOfTwo(story, 2); });
+}
+
+TEST(DecisionCache, ARestartEmptiesIt) {
+  ExpectAccepted("decision-cache", [](Story& story) {
+    for (const std::uint64_t life : {1, 2}) {
+      story(3, facts::DecisionsCached{10, 10});
+      story(3, facts::TraceDecided{{0, 1}, true, {NodeId{3}, life}});
+    }
+  });
+}
+
 }  // namespace
 }  // namespace invariants::invariants_test

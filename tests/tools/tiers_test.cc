@@ -18,6 +18,7 @@ TEST(Tiers, AMistakeIsNamedAndNothingRuns) {
   for (const auto& [arguments, problem] : std::initializer_list<std::pair<std::string, std::string>>{
            {":nope", "no variant \"nope\"; there is: no_retry"},
            {" --set gateway.nodes=65", "want 1..64"},
+           {" --set gatway.nodes=3", "did you mean \"gateway\""},
            {" --set gateway.name=agent", "is taken"},
            {" --set gateway.exporters[0].endpoint=agent", "want a later tier or the backend"},
            {" --set agent.exporters[0].endpoint=backend", "no tier exports to \"gateway\""},
@@ -63,6 +64,17 @@ TEST(Tiers, TheViolationOfAVariantIsSavedAndReplayed) {
 TEST(Tiers, ABackendWithoutConsensusGivesATraceTwoDeciders) {
   EXPECT_THAT(Faultline("run leader_finalizes_trace --set cluster.protocol=gossip --seeds 1..20").out,
               HasSubstr("VIOLATED  one-decider"));
+}
+
+TEST(Tiers, AReportAtTheStartOfASpanMakesNoTraceMalformed) {
+  const harness::Result result = Faultline("run skewed_traces --set traces.generated.early_reports=true");
+  EXPECT_EQ(result.code, 0) << result.out;
+}
+
+TEST(Tiers, AScenarioMayExpectLateSpans) {
+  const std::string command = "run skewed_traces --set collector.assemble.quiet=1s";
+  EXPECT_THAT(Faultline(command).out, HasSubstr("VIOLATED  completion-soundness"));
+  EXPECT_EQ(Faultline(command + " --set collector.assemble.late_spans=true").code, 0);
 }
 
 TEST(Sweep, HasAColumnForEachValueWhateverTheThreads) {

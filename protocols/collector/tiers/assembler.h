@@ -155,7 +155,9 @@ struct Assembler {
   void Collect(const core::List<TraceId>& traces, const Context& context) {
     round = {context.NewNumber(), traces, 0};
     for (const TraceId trace : traces) {
-      if (!decided.contains(trace)) undecided[trace].state = Assembly::State::kCollecting;
+      if (decided.contains(trace)) continue;
+      undecided[trace].state = Assembly::State::kCollecting;
+      context.env.Announce(facts::TraceFetched{ToFact(trace)});
     }
     context.SendToPeers({Fetch{round.number, traces}});
     Heard(context.member(), context);

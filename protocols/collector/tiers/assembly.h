@@ -58,13 +58,22 @@ struct Assembly {
     if (state == State::kActive) return std::nullopt;
     const bool adjusts = config.adjust_clocks && verdict == facts::TraceVerdict::kComplete;
     const bool wanted =
-        adjusts ? Keeps(config.policies, Adjust(graph, context)) : Keeps(config.policies, graph.spans());
+        adjusts ? Keeps(config.policies, Adjust(Ended(graph), context)) : Keeps(config.policies, graph.spans());
     // The part that is unknown may be the one that a policy looks for.
     const bool keep = !all_answered || wanted;
     return tracing::Decision{spans.front().summary().trace, keep, verdict, graph.spans().size(), {}};
   }
 
  private:
+  // A span may also be reported when it starts, without an end. That report is no second span.
+  static tracing::SpanGraph Ended(const tracing::SpanGraph& graph) {
+    core::List<tracing::SpanOutline> ended;
+    for (const tracing::SpanOutline& span : graph.spans()) {
+      if (span.summary.end_nanos != 0) ended.Append(span);
+    }
+    return tracing::SpanGraph(std::move(ended));
+  }
+
   static core::List<tracing::SpanOutline> Adjust(const tracing::SpanGraph& graph, const Context& context) {
     core::List<tracing::SpanOutline> adjusted = tracing::AdjustClocks(graph);
     for (std::size_t i = 0; i < adjusted.size(); ++i) {
@@ -78,8 +87,11 @@ struct Assembly {
 
   static facts::TraceVerdict JudgeShape(const tracing::SpanGraph& graph, const AssembleConfig& config) {
     facts::TraceVerdict verdict = facts::TraceVerdict::kComplete;
-    for (const tracing::SpanFinding& finding : graph.Findings(config.max_clock_skew)) {
-      if (finding.defect == tracing::Defect::kDuplicate) continue;
+    const tracing::SpanGraph ended = Ended(graph);
+    for (const tracing::SpanOutline& span : graph.spans()) {
+      if (ended.WithId(span.summary.id).empty()) verdict = facts::TraceVerdict::kTimedOut;
+    }
+    for (const tracing::SpanFinding& finding : ended.Findings(config.max_clock_skew)) {
       if (finding.defect != tracing::Defect::kOrphan) return facts::TraceVerdict::kMalformed;
       verdict = facts::TraceVerdict::kTimedOut;
     }

@@ -70,8 +70,10 @@ struct Pipeline {
     const MemoryLimiterConfig limit = tier.memory_limiter.value_or(MemoryLimiterConfig{});
     context.env.Announce(facts::CollectorStarted{static_cast<std::uint32_t>(&tier - context.env.config().tiers.data()),
                                                  tier.destinations, tier.decides(), limit.soft_limit,
-                                                 limit.check_interval});
+                                                 limit.check_interval, tier.assemble && tier.assemble->late_spans});
     if (tier.durable) context.env.Announce(facts::DeliveryPromised{});
+    if (const auto& sampling = tier.tail_sampling; sampling && sampling->caches())
+      context.env.Announce(facts::DecisionsCached{sampling->sampled_cache_size, sampling->non_sampled_cache_size});
     if (tier.hands_over()) hand_over.Start(context);
     assembler.Start(context);
     tier.replicates() ? replica.Start(context) : store.Start(context);

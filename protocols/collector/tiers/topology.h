@@ -60,6 +60,8 @@ struct TailSamplingConfig {
   bool drop_pending_traces_on_shutdown = false;
   bool hand_over = false;
   Policies policies{};
+
+  bool caches() const { return sampled_cache_size > 0 || non_sampled_cache_size > 0; }
 };
 
 struct AssembleConfig {
@@ -70,6 +72,7 @@ struct AssembleConfig {
   core::Duration lease{};  // not 0: an unsafe lock of this length takes the place of the backend's log
   Policies policies{};
   bool adjust_clocks = false;  // of a complete trace, before the policies see it
+  bool late_spans = false;     // may come after `quiet`; only completion-soundness asks
 };
 
 struct BatchConfig {

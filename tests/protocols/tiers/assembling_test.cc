@@ -58,6 +58,18 @@ TEST(Assembler, ARootIsNotCompleteUntilItsTraceIsQuiet) {
   EXPECT_EQ(collector.Discarded(DiscardReason::kDuplicate), 1);
 }
 
+TEST(Assembler, ATraceIsNotCompleteWhileASpanHasOnlyStarted) {
+  Bench collector(Assembling());
+  tracing::GeneratedSpan started = SpanOf(1);
+  started.end_nanos = 0;
+  collector.Receive({started});
+  collector.Wait(20s);
+  EXPECT_THAT(Verdicts(collector), IsEmpty());
+  collector.Receive({SpanOf(1)});
+  collector.Wait(13s);
+  EXPECT_THAT(Verdicts(collector), ElementsAre(TraceVerdict::kComplete));
+}
+
 TEST(Assembler, AnOrphanTimesOutForGoodAndItsParentFollowsAfterARestart) {
   Bench collector(Assembling());
   collector.Receive({SpanOf(1, 2, 1, 1s)});
