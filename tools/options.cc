@@ -62,13 +62,16 @@ void DescribeRun(CLI::App& root, Typed& typed, RunOptions& options) {
       "--history", options.history,
       "write what clients asked and were told, for `faultline check`, of the run or of the first violated seed");
   CLI::Option* junit = command.add_option("--junit", options.junit, "write the verdicts for a CI system");
-  command
-      .add_option("--margin", options.margin,
-                  "PATH=LO..HI: find the smallest value of a duration, share or count that breaks each invariant")
-      ->excludes(save)
-      ->excludes(recording)
-      ->excludes(history)
-      ->excludes(junit);
+  CLI::Option* margin =
+      command
+          .add_option("--margin", options.margin,
+                      "PATH=LO..HI: find the smallest value of a duration, share or count that breaks each invariant")
+          ->excludes(save)
+          ->excludes(recording)
+          ->excludes(history)
+          ->excludes(junit);
+  command.add_flag("--downward", options.downward, "with --margin: smaller values are harder, as of a wait or a queue")
+      ->needs(margin);
   AddOutput(command, typed, options.output);
   command.footer(
       "--margin says how much each invariant bears, such as\n"

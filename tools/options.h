@@ -35,6 +35,7 @@ struct RunOptions {
   std::string history;
   std::string junit;
   OutputOptions output;
+  bool downward = false;  // of the margin
 };
 
 struct CompareOptions {

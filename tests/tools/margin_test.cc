@@ -104,6 +104,20 @@ TEST(MarginSearch, TriesTheEndsAndAGridAndThenHalves) {
   EXPECT_EQ(margins[0].holds_again_at, std::nullopt);
 }
 
+TEST(MarginSearch, DownwardFindsTheLargestValueThatBreaks) {
+  MarginSearch search(0, 100, true);
+  while (const auto value = search.Next()) {
+    const bool broken = *value > 10 && *value <= 33;
+    search.Tell(*value, {{"rule", {broken ? Kind::kBroken : Kind::kHolds, 1, ""}}, {"sound", {Kind::kHolds, 1, ""}}});
+  }
+  const std::vector<Margin> margins = search.Margins();
+  EXPECT_EQ(margins[0].breaks_at, 33U);
+  EXPECT_EQ(margins[0].holds_at, 34U);
+  EXPECT_EQ(margins[0].holds_again_at, 0U);
+  EXPECT_EQ(margins[1].holds_at, 0U);
+  EXPECT_EQ(LargestBreak(margins), margins.data());
+}
+
 TEST(MarginSearch, StopsAtTheGridWhereNothingBreaks) {
   std::vector<std::uint64_t> tried;
   const auto margins = Search(

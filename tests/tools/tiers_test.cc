@@ -77,6 +77,15 @@ TEST(Tiers, AScenarioMayExpectLateSpans) {
   EXPECT_EQ(Faultline(command + " --set collector.assemble.late_spans=true").code, 0);
 }
 
+TEST(Tiers, AMarginFindsTheShortestSafeWait) {
+  const std::string out = Faultline("run skewed_traces --margin collector.assemble.quiet=1s..5s --downward").out;
+  // The slowest spans take 3 s.
+  EXPECT_THAT(out, testing::ContainsRegex("completion-soundness +breaks at [23]\\.[0-9]+s +seed 1 +holds at [23]"));
+  EXPECT_THAT(out, testing::ContainsRegex("one-decider +holds down to 1s"));
+  EXPECT_THAT(out, HasSubstr("every smaller one"));
+  EXPECT_EQ(Faultline("run skewed_traces --downward").code, 3);
+}
+
 TEST(Sweep, HasAColumnForEachValueWhateverTheThreads) {
   const std::string command = "sweep tail_sampling_late_spans --seeds 1..2 --vary gateway.nodes=2..4 --format json";
   const harness::Result result = Faultline(command + " --jobs 1");

@@ -57,7 +57,7 @@ void Add(const sim::Report& report, Findings& findings) {
 class MarginSession {
  public:
   MarginSession(const RunOptions& options, const MarginRange& range, const Experiment& lowest)
-      : options_(options), search_(range.low, range.high), progress_(options.output.progress) {
+      : options_(options), search_(range.low, range.high, range.downward), progress_(options.output.progress) {
     const std::uint64_t own = lowest.scenario.seed;
     report_.scenario = lowest.scenario.plan.name;
     report_.range = range;
@@ -71,6 +71,7 @@ class MarginSession {
   void ShowProgress(std::uint64_t value, std::uint64_t runs);
   void Conclude();
   std::string NextStep() const;
+  std::string CommandFor(std::uint64_t first_seed, std::uint64_t last_seed) const;
   int ExitCode() const;
 
   const RunOptions& options_;
@@ -125,10 +126,10 @@ void MarginSession::Conclude() {
   report_.finished = !search_.Next().has_value();
   report_.values = search_.tried();
   report_.margins = search_.Margins();
-  if (const Margin* smallest = SmallestBreak(report_.margins)) {
+  if (const Margin* first = options_.downward ? LargestBreak(report_.margins) : SmallestBreak(report_.margins)) {
     RunOptions there = options_;
-    there.sets.push_back(report_.range.path + "=" + report_.range.Text(*smallest->breaks_at));
-    report_.replay = CommandLine(there, SeedWords(smallest->broken.seed));
+    there.sets.push_back(report_.range.path + "=" + report_.range.Text(*first->breaks_at));
+    report_.replay = CommandLine(there, SeedWords(first->broken.seed));
   }
   if (options_.output.json) return Print(MarginJson(report_) + "\n");
   Print(MarginText(report_, StyleOf(options_.output.color), options_.output.verbose));
@@ -137,21 +138,25 @@ void MarginSession::Conclude() {
 
 std::string MarginSession::NextStep() const {
   if (!report_.replay.empty()) {
-    return "assumed: what breaks at one value breaks at every larger one\nreplay        " + report_.replay + "\n";
+    const std::string harder = options_.downward ? "smaller" : "larger";
+    return "assumed: what breaks at one value breaks at every " + harder + " one\nreplay        " + report_.replay +
+           "\n";
   }
   const SeedRange& seeds = report_.seeds;
   const std::uint64_t count = seeds.single() ? 20 : std::min<std::uint64_t>(seeds.last - seeds.first, 999) + 1;
   if (seeds.last > UINT64_MAX - count) return "";
-  const std::string words = "--margin " + ShellQuoted(options_.margin) + " ";
-  return "try           " + CommandLine(options_, words + SeedWords(seeds.last + 1, seeds.last + count)) + "\n";
+  return "try           " + CommandFor(seeds.last + 1, seeds.last + count) + "\n";
+}
+
+std::string MarginSession::CommandFor(std::uint64_t first_seed, std::uint64_t last_seed) const {
+  const std::string words = "--margin " + ShellQuoted(options_.margin) + (options_.downward ? " --downward " : " ");
+  return CommandLine(options_, words + SeedWords(first_seed, last_seed));
 }
 
 int MarginSession::ExitCode() const {
   if (!report_.finished) {
     std::fprintf(stderr, "interrupted after %zu values; from the start with\n  %s\n", search_.tried(),
-                 CommandLine(options_, "--margin " + ShellQuoted(options_.margin) + " " +
-                                           SeedWords(report_.seeds.first, report_.seeds.last))
-                     .c_str());
+                 CommandFor(report_.seeds.first, report_.seeds.last).c_str());
     return InterruptCode();
   }
   for (const Margin& margin : report_.margins) {
@@ -163,8 +168,9 @@ int MarginSession::ExitCode() const {
 }  // namespace
 
 int MarginCommand(const RunOptions& options) {
-  const absl::StatusOr<MarginRange> range = ParseMarginRange(options.margin);
+  absl::StatusOr<MarginRange> range = ParseMarginRange(options.margin);
   if (!range.ok()) return PrintErrors(RefusedMargin(scenarios::Printable(std::string(range.status().message()))));
+  range->downward = options.downward;
   const absl::StatusOr<Experiment> lowest = PrepareAt(options, *range, range->low);
   if (!lowest.ok()) return PrintErrors(lowest.status());
   PrintLeftOut(*lowest);

@@ -94,7 +94,8 @@ std::vector<std::uint64_t> CoarseGrid(std::uint64_t low, std::uint64_t high) {
   return grid;
 }
 
-MarginSearch::MarginSearch(std::uint64_t low, std::uint64_t high) : first_(CoarseGrid(low, high)) {
+MarginSearch::MarginSearch(std::uint64_t low, std::uint64_t high, bool downward)
+    : first_(CoarseGrid(low, high)), tried_(Order{downward}) {
   std::rotate(first_.begin() + 1, first_.end() - 1, first_.end());
 }
 
@@ -116,18 +117,20 @@ void MarginSearch::Tell(std::uint64_t value, Findings findings) {
   tried_[value] = std::move(findings);
 }
 
-// Between the smallest value that breaks it and the next smaller one tried.
+// Between the first value that breaks it and the one tried before that, in the direction of the search.
 std::optional<std::uint64_t> MarginSearch::Refine(const std::string& invariant) const {
-  std::optional<std::uint64_t> below;
+  std::optional<std::uint64_t> before;
   for (const auto& [value, findings] : tried_) {
     const auto finding = findings.find(invariant);
     if (finding == findings.end() || finding->second.kind != Finding::Kind::kBroken) {
-      below = value;
+      before = value;
       continue;
     }
     const std::uint64_t fine = std::max<std::uint64_t>(1, value / kFinenessShare);
-    if (!below || value - *below <= fine) return std::nullopt;
-    return Middle(*below, value);
+    if (!before) return std::nullopt;
+    const auto [low, high] = std::minmax(*before, value);
+    if (high - low <= fine) return std::nullopt;
+    return Middle(low, high);
   }
   return std::nullopt;
 }

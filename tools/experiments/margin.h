@@ -2,7 +2,7 @@
 //
 // A search by bisection, as pure as a sorted list: it says which value to try
 // next and is told what came of it. It takes for granted that what breaks at one
-// value breaks at every larger one. A coarse grid over the whole range, tried
+// value breaks at every larger one (downward: smaller). A coarse grid, tried
 // first, is the cheap check of that; an invariant that held above a value at
 // which it broke is reported as such, whatever showed it. All invariants share
 // the values tried, so the second one costs little.
@@ -27,8 +27,11 @@ struct MarginRange {
   std::string path;
   std::uint64_t low = 0;
   std::uint64_t high = 0;
-  std::string unit;  // of a share: "%", "ppm" or "ppb"; "s": a duration; empty: a count
+  std::string unit;       // of a share: "%", "ppm" or "ppb"; "s": a duration; empty: a count
+  bool downward = false;  // smaller values are harder to bear
 
+  std::uint64_t start() const { return downward ? high : low; }
+  std::uint64_t end() const { return downward ? low : high; }
   std::string Text(std::uint64_t value) const;  // as --set takes it
 };
 absl::StatusOr<MarginRange> ParseMarginRange(std::string_view text);
@@ -45,6 +48,7 @@ struct Finding {
 };
 using Findings = std::map<std::string, Finding>;  // by invariant
 
+// In a downward search, smallest and largest change places, as do above and below.
 struct Margin {
   std::string invariant;
   std::optional<std::uint64_t> breaks_at;       // the smallest value tried that breaks it
@@ -56,7 +60,7 @@ struct Margin {
 class MarginSearch {
  public:
   // low < high
-  MarginSearch(std::uint64_t low, std::uint64_t high);
+  MarginSearch(std::uint64_t low, std::uint64_t high, bool downward = false);
 
   // The value to try next; nothing when every bracket is within 1 % of its value, or one unit.
   std::optional<std::uint64_t> Next() const;
@@ -66,10 +70,15 @@ class MarginSearch {
   std::size_t tried() const { return tried_.size(); }
 
  private:
+  struct Order {
+    bool downward = false;
+    bool operator()(std::uint64_t a, std::uint64_t b) const { return downward ? b < a : a < b; }
+  };
+
   std::optional<std::uint64_t> Refine(const std::string& invariant) const;
 
   std::vector<std::uint64_t> first_;  // the ends, then the grid
-  std::map<std::uint64_t, Findings> tried_;
+  std::map<std::uint64_t, Findings, Order> tried_;
   std::vector<std::string> invariants_;  // sorted
 };
 

@@ -15,22 +15,22 @@ std::string InWidth(std::string text, std::size_t width) {
   return text + "  ";
 }
 
-// "unjudged" at the upper end, though it may have held at a smaller value.
+// "unjudged" at the end of the search, though it may have held on the way.
 std::string_view ResultOf(const Margin& margin, const MarginRange& range) {
   if (margin.breaks_at) return "breaks";
-  return margin.holds_at == range.high ? "holds" : "unjudged";
+  return margin.holds_at == range.end() ? "holds" : "unjudged";
 }
 
 std::string BreaksWords(const Margin& margin, const MarginRange& range, std::size_t width, const Style& style) {
   const std::uint64_t at = *margin.breaks_at;
   std::string words = style.Bad("breaks at " + InWidth(range.Text(at), width)) + "seed " +
                       InWidth(std::to_string(margin.broken.seed), 4);
-  if (at == range.low) {
-    words += "already at the lower end";
+  if (at == range.start()) {
+    words += range.downward ? "already at the upper end" : "already at the lower end";
   } else if (margin.holds_at) {
     words += "holds at " + range.Text(*margin.holds_at);
   } else {
-    words += style.Doubtful("judged nothing below");
+    words += style.Doubtful(range.downward ? "judged nothing above" : "judged nothing below");
   }
   if (margin.holds_again_at) {
     words += style.Doubtful("  not monotone: holds again at " + range.Text(*margin.holds_again_at));
@@ -41,8 +41,10 @@ std::string BreaksWords(const Margin& margin, const MarginRange& range, std::siz
 std::string Words(const Margin& margin, const MarginRange& range, std::size_t width, const Style& style) {
   if (margin.breaks_at) return BreaksWords(margin, range, width, style);
   if (!margin.holds_at) return style.Doubtful("judged nothing at any value");
-  const std::string holds = style.Good("holds up to " + range.Text(*margin.holds_at));
-  return *margin.holds_at == range.high ? holds : holds + style.Doubtful("  judged nothing above");
+  const std::string holds =
+      style.Good((range.downward ? "holds down to " : "holds up to ") + range.Text(*margin.holds_at));
+  if (*margin.holds_at == range.end()) return holds;
+  return holds + style.Doubtful(range.downward ? "  judged nothing below" : "  judged nothing above");
 }
 
 std::string RangeText(const MarginRange& range) { return range.Text(range.low) + ".." + range.Text(range.high); }
@@ -71,6 +73,11 @@ const Margin* SmallestBreak(const std::vector<Margin>& margins) {
     if (margin.breaks_at && (smallest == nullptr || *margin.breaks_at < *smallest->breaks_at)) smallest = &margin;
   }
   return smallest;
+}
+
+const Margin* LargestBreak(const std::vector<Margin>& margins) {
+  const auto largest = std::ranges::max_element(margins, {}, &Margin::breaks_at);
+  return largest != margins.end() && largest->breaks_at ? &*largest : nullptr;
 }
 
 std::string MarginText(const MarginReport& report, const Style& style, bool explain) {
@@ -106,6 +113,10 @@ std::string MarginJson(const MarginReport& report) {
   out.Text("path", range.path);
   out.Text("low", range.Text(range.low));
   out.Text("high", range.Text(range.high));
+  if (range.downward) {
+    out.Key("downward");
+    out.Bool(true);
+  }
   out.Whole("first_seed", report.seeds.first);
   out.Whole("last_seed", report.seeds.last);
   out.Whole("values", report.values);

@@ -21,11 +21,12 @@ struct MarginReport {
   std::uint64_t cut_short = 0;  // of those, by their budget of events
   bool finished = false;        // false: interrupted, the brackets are wider
   std::vector<Margin> margins;
-  std::string replay;  // the command that shows the smallest break; empty: there is none
+  std::string replay;  // the command that shows the first break; empty: there is none
 };
 
 // The smallest break of any invariant; null: nothing broke.
 const Margin* SmallestBreak(const std::vector<Margin>& margins);
+const Margin* LargestBreak(const std::vector<Margin>& margins);
 
 // `explain`: also why each was broken.
 std::string MarginText(const MarginReport& report, const Style& style, bool explain);
