@@ -17,7 +17,6 @@
 #include <cassert>
 #include <cstddef>
 #include <cstdint>
-#include <utility>
 #include <vector>
 
 #include "sim/event.h"
@@ -33,7 +32,7 @@ class RadixQueue {
   // since until the next pop events may be pushed before the one found here.
   std::int64_t Min() const {
     assert(!empty());
-    return DueLeft() ? now_ : kLatest - leads_[LowestInUse()];
+    return DueLeft() ? now_ : EarliestTime(buckets_[LowestInUse()]);
   }
 
   // Not before the last event popped.
@@ -45,45 +44,43 @@ class RadixQueue {
 
   Event Pop() {
     assert(!empty());
+    if (!DueLeft()) Open(LowestInUse());
     --size_;
-    if (DueLeft()) return buckets_[0][popped_++];
-    std::vector<Event>& bucket = buckets_[LowestInUse()];
-    now_ = kLatest - std::exchange(leads_[LowestInUse()], 0);
-    in_use_ &= in_use_ - 1;
-    const Event first = bucket.size() == 1 ? bucket.front() : Open(bucket);
-    bucket.clear();
-    return first;
+    return buckets_[0][popped_++];
   }
 
  private:
-  static constexpr std::int64_t kLatest = INT64_MAX;
-
   // Bucket 0 holds the events of time now_, in order; those before popped_ are gone.
   bool DueLeft() const { return popped_ < buckets_[0].size(); }
 
   std::size_t LowestInUse() const { return static_cast<std::size_t>(std::countr_zero(in_use_)); }
 
+  static std::int64_t EarliestTime(const std::vector<Event>& bucket) {
+    std::int64_t earliest = bucket.front().at;
+    for (const Event& event : bucket) earliest = std::min(earliest, event.at);
+    return earliest;
+  }
+
   void Place(const Event& event) {
     const auto differing = static_cast<std::uint64_t>(event.at ^ now_);
     const auto bucket = static_cast<std::size_t>(std::bit_width(differing));
     buckets_[bucket].push_back(event);
-    leads_[bucket] = std::max(leads_[bucket], kLatest - event.at);
     in_use_ |= (std::uint64_t{1} << bucket) & ~std::uint64_t{1};
   }
 
-  // Moves the events of the lowest bucket down, and pops the first.
-  Event Open(const std::vector<Event>& bucket) {
+  void Open(std::size_t bucket) {
     buckets_[0].clear();
-    for (const Event& event : bucket) Place(event);
+    popped_ = 0;
+    now_ = EarliestTime(buckets_[bucket]);
+    in_use_ &= in_use_ - 1;
+    for (const Event& event : buckets_[bucket]) Place(event);
+    buckets_[bucket].clear();
     if (buckets_[0].size() > 1) std::sort(buckets_[0].begin(), buckets_[0].end(), Earlier);
-    popped_ = 1;
-    return buckets_[0].front();
   }
 
   std::array<std::vector<Event>, 64> buckets_;
-  std::array<std::int64_t, 64> leads_{};  // how long before kLatest each bucket's earliest event is
-  std::uint64_t in_use_ = 0;              // bit b: bucket b holds events; bucket 0 is judged by popped_
-  std::int64_t now_ = 0;                  // of the last event popped
+  std::uint64_t in_use_ = 0;  // bit b: bucket b holds events; bucket 0 is judged by popped_
+  std::int64_t now_ = 0;      // of the last event popped
   std::size_t popped_ = 0;
   std::size_t size_ = 0;
 };
