@@ -2,11 +2,36 @@
 
 #include <algorithm>
 #include <limits>
+#include <numeric>
 
 namespace sim {
 namespace {
 
-bool Later(const Event& a, const Event& b) { return Earlier(b, a); }
+void SortFalling(Event* first, Event* last) {
+  std::sort(first, last, [](const Event& a, const Event& b) { return Earlier(b, a); });
+}
+
+// A counting sort by 64 parts of the tick leaves few comparisons to mispredict.
+void SortOneTick(core::List<Event>& events, int tick_bits) {
+  constexpr int kPartBits = 6;
+  constexpr std::size_t kParts = std::size_t{1} << kPartBits;
+  const auto part_of = [&](const Event& event) {
+    return kParts - 1 - (static_cast<std::uint64_t>(event.at) >> (tick_bits - kPartBits)) % kParts;
+  };
+  std::array<std::uint32_t, kParts + 1> starts{};
+  for (const Event& event : events) ++starts[part_of(event)];
+  std::partial_sum(starts.begin(), starts.end(), starts.begin());  // each is its part's end, until that is filled
+  for (const Event& event : core::List<Event>(events)) events[--starts[part_of(event)]] = event;
+  for (std::size_t part = 0; part < kParts; ++part) {
+    if (starts[part + 1] - starts[part] > 1)
+      SortFalling(events.begin() + starts[part], events.begin() + starts[part + 1]);
+  }
+}
+
+// More than `few` events are all of one tick.
+void SortDue(core::List<Event>& events, std::size_t few, int tick_bits) {
+  events.size() <= 2 * few ? SortFalling(events.begin(), events.end()) : SortOneTick(events, tick_bits);
+}
 
 }  // namespace
 
@@ -65,7 +90,7 @@ void WheelQueue::TakeAll(std::uint32_t list) {
     const Block& block = blocks_[list];
     due_.insert(due_.end(), block.events.begin(), block.events.begin() + counts_[list]);
   }
-  std::sort(due_.begin(), due_.end(), Later);
+  SortDue(due_, kFew, kTickBits);
 }
 
 // A copy of each block, since placing its events may move all blocks.
@@ -83,7 +108,7 @@ void WheelQueue::DealOut(std::uint32_t list) {
       }
     }
   }
-  std::sort(due_.begin(), due_.end(), Later);
+  SortDue(due_, kFew, kTickBits);
 }
 
 // Deals the opened slot out after all. All levels below its own are empty, since
