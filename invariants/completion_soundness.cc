@@ -5,6 +5,7 @@
 // had reached the tier when the trace was first fetched.
 #include <optional>
 
+#include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "invariants/node_set.h"
 #include "invariants/span_ledger.h"

@@ -41,8 +41,7 @@ std::string BreaksWords(const Margin& margin, const MarginRange& range, std::siz
 std::string Words(const Margin& margin, const MarginRange& range, std::size_t width, const Style& style) {
   if (margin.breaks_at) return BreaksWords(margin, range, width, style);
   if (!margin.holds_at) return style.Doubtful("judged nothing at any value");
-  const std::string holds =
-      style.Good((range.downward ? "holds down to " : "holds up to ") + range.Text(*margin.holds_at));
+  std::string holds = style.Good((range.downward ? "holds down to " : "holds up to ") + range.Text(*margin.holds_at));
   if (*margin.holds_at == range.end()) return holds;
   return holds + style.Doubtful(range.downward ? "  judged nothing below" : "  judged nothing above");
 }
