@@ -24,7 +24,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT FAULTLINE_PROFILE)
   endforeach()
 endif()
 
-# A precompiled header saves each binding 7 %, and each part of the tools a third. It has some 200 MB, so it lives in a
+# Precompiled headers save each binding 7 %, and the tools some 5 s in all. One has some 200 MB, so it lives in a
 # target of its own, which is not installed. The libraries behind FOR must have equal options.
 function(faultline_precompile name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "FOR;HEADERS")
