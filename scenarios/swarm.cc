@@ -244,7 +244,7 @@ void Swarm::DrawLoad() {
 // can be under way at once, the others wait for them.
 Duration Swarm::DrawTimeout(Stream& draw) {
   const auto turns = static_cast<std::int64_t>(kMostDrawn / std::clamp<std::uint64_t>(needs_.room, 1, kMostDrawn));
-  return draw.Length(200ms, 2s) + (10 + 4 * (turns - 1)) * (delay_ + sync_);
+  return draw.Length(200ms, 2s) + (10 + 4 * (turns - 1)) * (delay_ + sync_) + needs_.request;
 }
 
 void Swarm::DrawClients(faultline::scenarios::Workload& workload) {

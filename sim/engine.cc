@@ -114,6 +114,11 @@ std::vector<std::pair<std::string, std::uint64_t>> Engine::Named(std::span<const
   return named;
 }
 
+std::uint64_t Engine::Losses() const {
+  const MessageCounts& counts = physics_.network.counts();
+  return counts.lost + counts.cut + counts.dead + counts.corrupted + counts.overflowed + crashes_;
+}
+
 facts::Vitals Engine::VitalsWith(std::size_t held) const {
   constexpr std::uint64_t kMostPerEndpoint = 5'000;
   facts::Vitals vitals;
@@ -124,6 +129,9 @@ facts::Vitals Engine::VitalsWith(std::size_t held) const {
     vitals.pending += lines_[node].size();
     if (!process.up() || process.pauses > 0 || process.busy) vitals.still = false;  // it will go on
   }
+  // A client whose request was refused or lost wakes a node by asking again.
+  const auto ignored = [losses = Losses()](const Client& client) { return client.waiting && client.losses == losses; };
+  if (!clients_.empty() && std::ranges::none_of(clients_, ignored)) vitals.still = false;
   vitals.most_pending = kMostPerEndpoint * (4 + physics_.network.endpoints());
   vitals.patience = std::max(plan_->settle, plan_->settle_needed);
   if (!physics_.HasSoundQuorum()) return vitals;  // nobody is owed anything
@@ -204,7 +212,11 @@ std::vector<std::uint32_t> Engine::LinkedMajority(std::vector<std::uint32_t> who
       const std::uint32_t cuts = cuts_of(whole[i]);
       if (cuts > most) worst = i, most = cuts;
     }
-    if (most == 0) return whole;
+    if (most == 0) {
+      const auto is_unreplicated = [&](std::uint32_t node) { return node >= physics_.members - physics_.unreplicated; };
+      if (std::ranges::count_if(whole, is_unreplicated) < std::int64_t{physics_.unreplicated}) break;
+      return whole;
+    }
     whole.erase(whole.begin() + static_cast<std::ptrdiff_t>(worst));
   }
   return {};
@@ -252,7 +264,7 @@ void Engine::Await(std::uint32_t window, const NodeControl& control) {
 
 // What waited for this begins, unless the storm is over by then. It lasts as long as was drawn.
 void Engine::Heed(const Anchors::Happening& happening) {
-  anchors_.Heed(happening, [this](std::uint32_t place) {
+  anchors_.Heed(happening, [&](std::uint32_t place) {
     if (!windows_[place].awaited) {  // it is open, and follows the leader
       windows_[place].moves = true;
       Push(physics_.now, kFaultTick, place, 0);
@@ -263,6 +275,7 @@ void Engine::Heed(const Anchors::Happening& happening) {
     const core::Duration begin = now() + window.when->after;
     if (begin >= plan_->storm) return;
     windows_[place].awaited = false;
+    windows_[place].trigger = happening.node;
     window.begin = begin;
     window.end = std::min(begin + length, plan_->storm);
     Push(core::TrueTime{window.begin}, kFaultBegin, place, 0);

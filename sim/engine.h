@@ -164,6 +164,8 @@ class Engine {
                                                                   const std::uint64_t* counts);
   // `held`: outputs that wait for disks. Not cheap: it looks at every node.
   facts::Vitals VitalsWith(std::size_t held) const;
+  // Packets that never arrived, and crashes: each may have taken a request or its answer.
+  std::uint64_t Losses() const;
 
   // --- nodes (engine_nodes.cc) --------------------------------------------------------
 
@@ -275,6 +277,7 @@ class Engine {
   std::vector<ActiveFault> windows_;
   std::vector<std::uint32_t> open_;  // places in windows_
   std::uint32_t disturbances_ = 0;
+  std::uint64_t crashes_ = 0;
   RequestCounts requests_;
   std::optional<std::vector<SentRequest>> sent_;  // if somebody asks
 };

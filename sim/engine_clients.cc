@@ -38,6 +38,7 @@ std::optional<Engine::Asking> Engine::BeginRequest(const Event& wake, NodeContro
   }
   Absorb(wake, 0);
   ++requests_.sent;
+  client.losses = Losses();
   const bool probe = client.Send(settling_);
   liveness_.Asked(wake.to, physics_.now);
   service_.Wait(true, physics_.now, ClientEndpoint(wake.to));

@@ -166,6 +166,7 @@ void Engine::CrashNode(std::uint32_t node, Keeps keeps, NodeControl& control) {
 
 void Engine::TakeDown(std::uint32_t node, std::uint64_t survivors, NodeControl& control) {
   control.Crash(node, survivors);
+  ++crashes_;
   physics_.roles.Crashed(node);
   liveness_.Crashed(node, physics_.now);
   service_.Crashed(node, physics_.now);

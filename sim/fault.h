@@ -85,7 +85,8 @@ struct ActiveFault {
   bool moves = false;               // it is about to move on
   bool over = false;                // it ends now, and not when the window would
   bool begun = false;
-  bool awaited = false;  // its moment is still to come: nobody knows when
+  bool awaited = false;                    // its moment is still to come: nobody knows when
+  std::optional<std::uint32_t> trigger{};  // the node at which that moment came
 
   bool HasCome(core::TrueTime now) const { return !awaited && core::TrueTime{window.begin} <= now; }
 };

@@ -37,6 +37,8 @@ Physics::Physics(const Plan& plan, std::uint32_t members, std::uint32_t nodes, s
       spared(FaultKinds().size()),
       keep_quorum(plan.keep_quorum),
       tiers(plan.tiers) {
+  unreplicated = std::min(plan.unreplicated, members);
+  quorum = std::max(quorum, unreplicated);
   for (const RegionPlan& region : plan.regions) zones.push_back(region.name);
   for (const TierPlan& tier : tiers) {
     if (tier.disk_faults) std::fill_n(may_damage.begin() + tier.first, tier.nodes, 1);
@@ -44,9 +46,10 @@ Physics::Physics(const Plan& plan, std::uint32_t members, std::uint32_t nodes, s
 }
 
 void DrawDiskBudget(DiskBudget budget, Physics& physics, core::Chooser& chooser) {
-  std::vector<std::uint32_t> rest(physics.members);
+  const bool unrestricted = budget == DiskBudget::kUnrestricted;
+  std::vector<std::uint32_t> rest(physics.members - (unrestricted ? 0 : physics.unreplicated));
   std::iota(rest.begin(), rest.end(), 0);
-  const std::size_t intact = budget == DiskBudget::kUnrestricted ? 0 : physics.quorum;
+  const std::size_t intact = unrestricted ? 0 : physics.quorum - physics.unreplicated;
   for (std::uint64_t draw = 0; rest.size() > intact; ++draw) {
     const core::ChoiceName name{core::Purpose::kDisk, 0, static_cast<std::uint32_t>(DiskDraw::kBudget), draw};
     const auto at = rest.begin() + static_cast<std::ptrdiff_t>(chooser.Choose(name, rest.size()));
@@ -83,7 +86,10 @@ bool Physics::Sound(std::uint32_t node) const {
 
 bool Physics::HasSoundQuorum() const {
   std::uint32_t sound = 0;
-  for (std::uint32_t node = 0; node < members; ++node) sound += Sound(node);
+  for (std::uint32_t node = 0; node < members; ++node) {
+    if (node >= members - unreplicated && !Sound(node)) return false;
+    sound += Sound(node);
+  }
   return sound >= quorum;
 }
 
@@ -214,6 +220,7 @@ void Physics::Freeze(std::uint32_t node) {
 
 bool Physics::MayFall(std::uint32_t node) const {
   if (!keep_quorum || node >= members || !processes[node].stands()) return true;
+  if (node >= members - unreplicated) return false;
   const auto standing =
       std::count_if(processes.begin(), processes.begin() + members, [](const Process& p) { return p.stands(); });
   return static_cast<std::uint32_t>(standing) > quorum;

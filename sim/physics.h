@@ -160,6 +160,7 @@ struct Physics {
   std::vector<std::string> zones;      // names of the regions
   bool keep_quorum = false;
   std::vector<TierPlan> tiers;
+  std::uint32_t unreplicated = 0;  // see Plan
 };
 
 // Chooses whose disks the budget does not protect. An application's always is: nobody has a copy.

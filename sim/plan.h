@@ -242,6 +242,7 @@ struct Plan {
   // The protocol may need every node: without `serve_within`, it owes service only while all of them are undisturbed.
   bool may_block = false;
   std::vector<TierPlan> tiers{};
+  std::uint32_t unreplicated = 0;  // the last nodes have state that no other has: every quorum includes them
 };
 
 }  // namespace sim

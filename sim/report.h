@@ -151,6 +151,20 @@ struct TierCounts {
   core::Duration longest_decision{};
 };
 
+// What became of the transactions of an atomic commit.
+struct TransactionCounts {
+  std::uint64_t begun = 0;
+  std::uint64_t committed = 0;
+  // A participant is blocked if its inquiry got no answer. The time counts from its vote, or from its restart.
+  std::uint64_t blocked = 0;      // transactions
+  std::uint64_t unresolved = 0;   // of those, still blocked at the end
+  std::uint64_t locks = 0;        // that blocked participants held
+  core::Duration lock_time{};     // of all those locks together
+  core::Duration longest{};       // that one participant was blocked
+  core::Duration longest_from{};  // when that began
+  core::NodeId longest_waited{};  // the coordinator of that transaction
+};
+
 struct Violation {
   std::string monitor;
   std::uint64_t event = 0;
@@ -219,6 +233,7 @@ struct Report {
   std::vector<SentRequest> sent;       // likewise: what clients asked in the storm
   std::vector<Cause> causes;           // likewise: of event 1, 2, 3 …
   std::optional<TierCounts> tiers{};
+  std::optional<TransactionCounts> transactions{};
 };
 
 }  // namespace sim

@@ -16,7 +16,7 @@ std::vector<std::uint32_t> ChooseCore(Core core, Physics& physics, core::Chooser
   std::uint64_t draws = 0;
   const auto draw = [&](std::uint64_t bound) { return chooser.Choose({core::Purpose::kCore, 0, 0, draws++}, bound); };
   for (std::uint64_t outside = draw(inside.size() - physics.quorum + 1); outside > 0; --outside) {
-    const auto at = inside.begin() + static_cast<std::ptrdiff_t>(draw(inside.size()));
+    const auto at = inside.begin() + static_cast<std::ptrdiff_t>(draw(inside.size() - physics.unreplicated));
     physics.Freeze(*at);
     inside.erase(at);
   }

@@ -55,6 +55,7 @@ void AddLeader(FaultScope& scope) { AddOrAny(scope.physics.roles.leader, scope);
 void AddCurrentLeader(FaultScope& scope) {
   if (scope.physics.roles.leader) Add(*scope.physics.roles.leader, scope);
 }
+void AddTrigger(FaultScope& scope) { AddOrAny(scope.active.trigger, scope); }
 void AddVoter(FaultScope& scope) { AddOrAny(scope.physics.roles.voter, scope); }
 void AddAny(FaultScope& scope) { AddSome(1, Members(scope), scope); }
 void AddAll(FaultScope& scope) { AddSome(scope.physics.members, Members(scope), scope); }
@@ -142,6 +143,7 @@ constexpr std::array kRoleTargets{
     RoleTarget{{"majority", "a majority of the members, drawn"}, AddMajority},
     RoleTarget{{"minority", "fewer members than a majority, at least one, drawn"}, AddMinority},
     RoleTarget{{"shortest_log", "of those who are up and do not lead, the one whose log is shortest"}, AddShortestLog},
+    RoleTarget{{"trigger", "the node that announced the fact of `when`, or received its message"}, AddTrigger},
     RoleTarget{{"voter", "who voted last for somebody else"}, AddVoter},
     RoleTarget{{"zone", "all members of a random region; without regions a third of the cluster in a row"}, AddZone},
 };

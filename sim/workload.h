@@ -39,6 +39,7 @@ struct Client {
   core::ClientMark mark;     // see MarksSessions
   // Of the last request, if its protocol says: what it does to the store; nothing, if it is an order.
   std::optional<facts::Operation> function;
+  std::uint64_t losses = 0;  // Engine::Losses, when it sent the last request
 
   std::uint64_t Draw(std::uint64_t bound, std::uint32_t self, core::Chooser& chooser) {
     return chooser.Choose({core::Purpose::kClient, self, 0, draws++}, bound);

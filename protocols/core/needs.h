@@ -21,6 +21,8 @@ struct Needs {
   // An answer arrives within this, its sync included, or timeouts end what would have succeeded. None: any time.
   std::optional<Duration> answer{};
   std::string_view timeout{};  // the parameter that allows so much
+  // A request may take so long without any fault, since it has many rounds or waits for others. 0: one round.
+  Duration request{};
 };
 
 }  // namespace core

@@ -112,6 +112,20 @@ TEST(Anchored, BeginsWhenItHappens) {
   EXPECT_EQ(counted, 1u);
 }
 
+TEST(Anchored, HitsTheNodeAtWhichItHappened) {
+  Plan plan = WithCrash("Append #3");
+  plan.faults[0].when->node = core::NodeId{2};
+  plan.faults[0].targets = {"trigger"};
+  int hit = 0;
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    for (const FaultWindow& window : Play(plan, seed).windows) {
+      EXPECT_EQ(window.nodes, core::List<core::NodeId>{core::NodeId{2}});
+      ++hit;
+    }
+  }
+  EXPECT_GE(hit, 3) << "n2 is sent no Append while it leads";
+}
+
 TEST(Anchored, CountsAndWaits) {
   Plan plan = WithCrash("LeaderElected");
   plan.faults.push_back(WithCrash("LeaderElected #2 +30ms").faults[0]);

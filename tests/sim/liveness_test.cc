@@ -142,6 +142,13 @@ TEST(Detectors, NodesThatNothingWillEverWakeAreDeadlocked) {
   EXPECT_FALSE(report.violation->node) << "it is nobody's in particular";
 }
 
+// Nodes without timers are idle then, and rightly so.
+TEST(Detectors, AClientWhoseRequestWasLostIsNoDeadlock) {
+  Plan plan = TwoNodes();
+  plan.client.loss = {Ratio::kBillion};
+  EXPECT_NE(Broken(RunIdlers<Vice::kWaits>(plan)), "deadlock-freedom");
+}
+
 TEST(Detectors, NodesThatKeepEachOtherBusyAreLivelocked) {
   const Report report = RunIdlers<Vice::kEchoes>(TwoNodes());
   EXPECT_EQ(Broken(report), "livelock-freedom");
