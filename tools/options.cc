@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "CLI/CLI.hpp"
+#include "invariants/consistency/check.h"
 #include "protocols/core/nearest.h"
 #include "protocols/core/params.h"
 #include "scenarios/embedded.h"
@@ -195,9 +196,15 @@ void DescribeCheck(CLI::App& root, Typed& typed, CheckOptions& options) {
       ->required();
   command.add_option("--model", options.model,
                      "what the operations mean, of `faultline list models` (default: register)");
-  command.add_option("--consistency", options.consistency,
-                     "what the clients were promised, of `faultline list consistencies`, by name or column, "
-                     "or all (default: linearizable)");
+  const CLI::Option* named =
+      command.add_option("--consistency", options.consistency,
+                         "what the clients were promised, of `faultline list consistencies`, by name or column, "
+                         "or all (default: linearizable, or the guarantee of a model of coordination)");
+  command.callback([named, &options] {
+    const consistency::Model* model = consistency::FindModel(options.model);
+    const consistency::ConsistencyName* guarantee = model == nullptr ? nullptr : consistency::GuaranteeOf(*model);
+    if (guarantee != nullptr && named->count() == 0) options.consistency = guarantee->name;
+  });
   command.add_option("--initial", options.initial,
                      "what every key held before the first operation: 0, abc, '' (default: null)");
   command.add_option("--max-steps", typed.max_steps, "give up after so many steps of a search");

@@ -7,6 +7,7 @@
 
 #include "invariants/consistency/causal.h"
 #include "invariants/consistency/convergence.h"
+#include "invariants/consistency/guarantees.h"
 #include "invariants/consistency/linearizability.h"
 #include "invariants/consistency/sequential.h"
 #include "invariants/consistency/sessions.h"
@@ -22,9 +23,11 @@ absl::Status Refused(std::uint32_t line, std::string_view field, const std::stri
 // "; cas-register has it"
 std::string ModelsWith(Function function) {
   std::string names;
-  for (const Model& model : Models()) {
-    const bool has = std::find(model.functions.begin(), model.functions.end(), function) != model.functions.end();
-    if (has) names += Words(names.empty() ? "; judge by " : ", ", model.name);
+  for (const std::vector<Model>* models : {&Models(), &CoordinationModels()}) {
+    for (const Model& model : *models) {
+      const bool has = std::find(model.functions.begin(), model.functions.end(), function) != model.functions.end();
+      if (has) names += Words(names.empty() ? "; judge by " : ", ", model.name);
+    }
   }
   return names;
 }
@@ -61,6 +64,10 @@ class OperationCheck {
       case ModelKind::kSet:
       case ModelKind::kListAppend:
         break;
+      default: {
+        const std::string problem = CheckCoordinationValue(history_.values, o);
+        return problem.empty() ? absl::OkStatus() : Refused(o.line, "value", problem);
+      }
     }
     return o.function == Function::kRead ? Want(o, Kind::kList, "a list", false) : absl::OkStatus();
   }
@@ -87,12 +94,13 @@ class OperationCheck {
 absl::Status CheckInitial(const History& history, const Model& model) {
   const Values::Kind kind = history.values.kind(kNull);
   const bool any = model.kind == ModelKind::kRegister || model.kind == ModelKind::kCasRegister;
-  const bool right = (model.kind == ModelKind::kKvAppend && kind == Values::Kind::kString) ||
-                     (model.kind == ModelKind::kCounter && kind == Values::Kind::kInteger);
+  const bool right =
+      (model.kind == ModelKind::kKvAppend && kind == Values::Kind::kString) ||
+      ((model.kind == ModelKind::kCounter || model.kind == ModelKind::kBank) && kind == Values::Kind::kInteger);
   if (any || right || kind == Values::Kind::kNull) return absl::OkStatus();
   return absl::InvalidArgumentError(Words("the model ", model.name, " does not begin with ", history.values.Text(kNull),
                                           "; a register and a cas-register begin with any value, kv-append with a "
-                                          "string, a counter with an integer"));
+                                          "string, a counter and a bank with an integer"));
 }
 
 // Times that contradict one another: a process does one thing after the other.
@@ -161,12 +169,9 @@ Refute RefuteOf(Consistency consistency) {
       return RefuteWritesFollowReads;
     case Consistency::kPram:
       return RefutePram;
-    case Consistency::kLinearizable:
-    case Consistency::kSequential:
-    case Consistency::kConvergence:
-      break;
+    default:
+      return nullptr;
   }
-  return nullptr;
 }
 
 // Of vector clocks that it takes at a time.
@@ -185,6 +190,14 @@ Judgement Judge(const History& history, const Model& model, Consistency consiste
       return CheckSequential(history, options);
     case Consistency::kConvergence:
       return CheckConvergence(history, options);
+    case Consistency::kMutualExclusion:
+      return CheckMutualExclusion(history);
+    case Consistency::kAtomicity:
+      return CheckAtomicity(history);
+    case Consistency::kSagaGuarantee:
+      return CheckSagaGuarantee(history);
+    case Consistency::kNoEarlyRelease:
+      return CheckNoEarlyRelease(history);
     default:
       return JudgeByRefutation(history, RefuteOf(consistency), MatricesOf(consistency), options);
   }
@@ -210,15 +223,37 @@ const std::vector<ConsistencyName>& Consistencies() {
   return names;
 }
 
+const std::vector<ConsistencyName>& CoordinationGuarantees() {
+  using C = Consistency;
+  static const std::vector<ConsistencyName> names{
+      {C::kMutualExclusion, "mutual-exclusion", "mutual-exclusion", "model resource: no holder returns after another"},
+      {C::kAtomicity, "atomicity", "atomicity", "model bank: every read finds the same total, and no overdraft"},
+      {C::kSagaGuarantee, "saga-guarantee", "saga-guarantee",
+       "model saga: all steps, or compensations in reverse order"},
+      {C::kNoEarlyRelease, "no-early-release", "no-early-release",
+       "model barrier: no party passes before all have come"},
+  };
+  return names;
+}
+
+const ConsistencyName* GuaranteeOf(const Model& model) {
+  for (std::size_t i = 0; i < CoordinationModels().size(); ++i) {
+    if (CoordinationModels()[i].kind == model.kind) return &CoordinationGuarantees()[i];
+  }
+  return nullptr;
+}
+
 const ConsistencyName* FindConsistency(std::string_view name) {
-  for (const ConsistencyName& known : Consistencies()) {
-    if (known.name == name || known.column == name) return &known;
+  for (const std::vector<ConsistencyName>* names : {&Consistencies(), &CoordinationGuarantees()}) {
+    for (const ConsistencyName& known : *names) {
+      if (known.name == name || known.column == name) return &known;
+    }
   }
   return nullptr;
 }
 
 const ConsistencyName& Describe(Consistency consistency) {
-  const auto& all = Consistencies();
+  const auto& all = consistency > Consistency::kConvergence ? CoordinationGuarantees() : Consistencies();
   return *std::find_if(all.begin(), all.end(),
                        [&](const ConsistencyName& known) { return known.consistency == consistency; });
 }
@@ -246,7 +281,15 @@ bool Implies(Consistency stronger, Consistency weaker) {
 
 absl::Status Validate(const History& history, const Model& model, Consistency consistency) {
   const bool linearizable = consistency == Consistency::kLinearizable;
-  if (!linearizable && model.kind != ModelKind::kRegister) {
+  const ConsistencyName* guarantee = GuaranteeOf(model);
+  if (guarantee != nullptr && guarantee->consistency != consistency)
+    return absl::InvalidArgumentError(Words("the model ", model.name, " is judged by ", guarantee->name, " only"));
+  for (const Model& other : CoordinationModels()) {
+    if (GuaranteeOf(other)->consistency == consistency && other.kind != model.kind)
+      return absl::InvalidArgumentError(
+          Words(Describe(consistency).name, " is judged of the model ", other.name, " only"));
+  }
+  if (!linearizable && guarantee == nullptr && model.kind != ModelKind::kRegister) {
     return absl::InvalidArgumentError(Words(Describe(consistency).name, " is judged of the model register only; of ",
                                             model.name, " linearizable can be judged"));
   }
@@ -255,6 +298,7 @@ absl::Status Validate(const History& history, const Model& model, Consistency co
   for (const Operation& o : history.operations) {
     if (absl::Status status = check(o); !status.ok()) return status;
   }
+  if (guarantee != nullptr) return absl::OkStatus();  // no guarantee rests on the order of one process
   if (absl::Status status = CheckProcesses(history); !status.ok()) return status;
   return linearizable ? absl::OkStatus() : CheckUnique(history, consistency);
 }

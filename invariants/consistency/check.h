@@ -28,6 +28,11 @@ enum class Consistency : std::uint8_t {
   kWritesFollowReads,  // likewise
   kPram,
   kConvergence,
+  // The guarantees of coordination, each of one model.
+  kMutualExclusion,
+  kAtomicity,
+  kSagaGuarantee,
+  kNoEarlyRelease,
 };
 
 struct ConsistencyName {
@@ -38,7 +43,11 @@ struct ConsistencyName {
 };
 // Strongest first.
 const std::vector<ConsistencyName>& Consistencies();
-// By name or column.
+// In the order of CoordinationModels().
+const std::vector<ConsistencyName>& CoordinationGuarantees();
+// What the model is judged by; null: it is no model of coordination.
+const ConsistencyName* GuaranteeOf(const Model& model);
+// Of either list, by name or column.
 const ConsistencyName* FindConsistency(std::string_view name);
 const ConsistencyName& Describe(Consistency consistency);
 

@@ -137,8 +137,9 @@ std::string Values::Text(ValueId id) const {
 }
 
 std::string_view NameOf(Function function) {
-  static constexpr std::array<std::string_view, 10> kNames{"read",   "write",   "cas",     "append",  "add",
-                                                           "remove", "enqueue", "dequeue", "acquire", "release"};
+  static constexpr std::array<std::string_view, 16> kNames{
+      "read",    "write",   "cas",    "append",   "add",  "remove",     "enqueue", "dequeue",
+      "acquire", "release", "access", "transfer", "step", "compensate", "finish",  "await"};
   return kNames[static_cast<std::size_t>(function)];
 }
 

@@ -78,6 +78,13 @@ enum class Function : std::uint8_t {
   kDequeue,  // result: the element, or null: it was empty
   kAcquire,  // result: the fencing token
   kRelease,  // argument: the fencing token
+  // Of coordination; see guarantees.h.
+  kAccess,      // argument: the holder
+  kTransfer,    // argument: [from, to, amount]
+  kStep,        // argument: its number
+  kCompensate,  // argument: the number of the step
+  kFinish,      // argument: how many steps stand
+  kAwait,       // argument: how many parties
 };
 
 enum class Outcome : std::uint8_t {

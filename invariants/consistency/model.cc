@@ -420,9 +420,25 @@ const std::vector<Model>& Models() {
   return models;
 }
 
+const std::vector<Model>& CoordinationModels() {
+  using F = Function;
+  static const std::vector<Model> models{
+      {ModelKind::kResource, "resource", "what a lock protects, used by one holder after another", {F::kAccess}},
+      {ModelKind::kBank, "bank", "accounts between which money is moved", {F::kRead, F::kTransfer}},
+      {ModelKind::kSaga,
+       "saga",
+       "steps that all stand, or are all compensated",
+       {F::kStep, F::kCompensate, F::kFinish}},
+      {ModelKind::kBarrier, "barrier", "parties that wait for one another", {F::kAwait}},
+  };
+  return models;
+}
+
 const Model* FindModel(std::string_view name) {
-  for (const Model& model : Models()) {
-    if (model.name == name) return &model;
+  for (const std::vector<Model>* models : {&Models(), &CoordinationModels()}) {
+    for (const Model& model : *models) {
+      if (model.name == name) return &model;
+    }
   }
   return nullptr;
 }
@@ -445,9 +461,10 @@ std::unique_ptr<States> MakeStates(const Model& model, const Values& values) {
     case ModelKind::kMutex:
       return std::make_unique<MutexStates>();
     case ModelKind::kListAppend:
-      break;
+      return std::make_unique<ListStates>(values);
+    default:
+      return nullptr;
   }
-  return std::make_unique<ListStates>(values);
 }
 
 bool IsVoid(const Operation& operation) {

@@ -26,7 +26,12 @@ enum class ModelKind : std::uint8_t {
   kQueue,
   kLock,
   kListAppend,
-  kMutex
+  kMutex,
+  // Judged by a guarantee of their own (guarantees.h): they have no States.
+  kResource,
+  kBank,
+  kSaga,
+  kBarrier
 };
 
 struct Model {
@@ -37,6 +42,8 @@ struct Model {
 };
 
 const std::vector<Model>& Models();
+const std::vector<Model>& CoordinationModels();
+// Of either list.
 const Model* FindModel(std::string_view name);
 
 using StateId = std::uint32_t;

@@ -177,7 +177,7 @@ class Smaller {
         case Function::kAcquire:
           if (operation.outcome == Outcome::kOk) parts[operation.result].operations.push_back(o);
           break;
-        case Function::kCas:
+        default:
           break;
       }
     }

@@ -370,8 +370,7 @@ bool BruteForce(const History& history, ModelKind model, Consistency consistency
       return HasVisibility(history, {.growing = true, .causes = true});
     case Consistency::kPram:
       return HasVisibility(history, {.own_writes = true, .growing = true, .session_writes = true});
-    case Consistency::kLinearizable:
-    case Consistency::kConvergence:
+    default:
       break;
   }
   core::CheckFailed("a consistency that says that some order exists", __FILE__, __LINE__);

@@ -128,7 +128,7 @@ Object Fresh(ModelKind model) {
       return Sequence{};
     case ModelKind::kLock:
       return Lock{};
-    case ModelKind::kMutex:
+    default:
       break;
   }
   return Mutex{};

@@ -44,7 +44,7 @@ std::span<const Function> Asked(ModelKind model) {
     case ModelKind::kLock:
     case ModelKind::kMutex:
       return kLock;
-    case ModelKind::kListAppend:
+    default:
       break;
   }
   return kListAppend;

@@ -57,7 +57,9 @@ absl::Status Unknown(const std::string& option, const std::string& what, const s
 
 absl::StatusOr<Model> ModelOf(const std::string& name) {
   if (const Model* model = consistency::FindModel(name)) return *model;
-  return Unknown("--model", "model", name, NamesOf(consistency::Models()), "models");
+  std::vector<std::string_view> names = NamesOf(consistency::Models());
+  for (const Model& model : consistency::CoordinationModels()) names.push_back(model.name);
+  return Unknown("--model", "model", name, std::move(names), "models");
 }
 
 // Whether the model, whatever the history, can be judged so.
@@ -97,7 +99,9 @@ std::optional<std::string> TypedInitial(const consistency::Values& values, consi
 // Whether keys of the model can begin so.
 absl::Status CheckInitial(const Initial& initial, const Model& model) {
   const absl::StatusOr<History> nothing = ParseHistory("", "--initial", {}, initial);
-  const absl::Status valid = consistency::Validate(*nothing, model, Consistency::kLinearizable);
+  const ConsistencyName* guarantee = consistency::GuaranteeOf(model);
+  const absl::Status valid = consistency::Validate(
+      *nothing, model, guarantee != nullptr ? guarantee->consistency : Consistency::kLinearizable);
   return valid.ok() ? valid
                     : absl::InvalidArgumentError("--initial: " + scenarios::Printable(std::string(valid.message())));
 }
@@ -108,9 +112,11 @@ absl::StatusOr<std::vector<Consistency>> ConsistenciesOf(const std::string& name
   if (const ConsistencyName* one = consistency::FindConsistency(name)) return std::vector{one->consistency};
   if (name != kAll) {
     std::vector<std::string_view> names = NamesOf(consistency::Consistencies());
+    for (const ConsistencyName& guarantee : consistency::CoordinationGuarantees()) names.push_back(guarantee.name);
     names.push_back(kAll);
     return Unknown("--consistency", "consistency", name, std::move(names), "consistencies");
   }
+  if (const ConsistencyName* guarantee = consistency::GuaranteeOf(model)) return std::vector{guarantee->consistency};
   std::vector<Consistency> all;
   for (const ConsistencyName& one : consistency::Consistencies()) {
     // Reads tell it only if somebody waited, which no history says.

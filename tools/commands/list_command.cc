@@ -67,18 +67,22 @@ std::vector<Item> TargetItems() {
 
 std::vector<Item> ModelItems() {
   std::vector<Item> items;
-  for (const consistency::Model& model : consistency::Models()) {
-    items.push_back({std::string(model.name), std::string(model.summary), {}, "", ""});
-    for (const consistency::Function function : model.functions)
-      items.back().functions.emplace_back(consistency::NameOf(function));
+  for (const auto* models : {&consistency::Models(), &consistency::CoordinationModels()}) {
+    for (const consistency::Model& model : *models) {
+      items.push_back({std::string(model.name), std::string(model.summary), {}, "", ""});
+      for (const consistency::Function function : model.functions)
+        items.back().functions.emplace_back(consistency::NameOf(function));
+    }
   }
   return items;
 }
 
 std::vector<Item> ConsistencyItems() {
   std::vector<Item> items;
-  for (const consistency::ConsistencyName& c : consistency::Consistencies())
-    items.push_back({std::string(c.name), std::string(c.summary), {}, "column", std::string(c.column)});
+  for (const auto* names : {&consistency::Consistencies(), &consistency::CoordinationGuarantees()}) {
+    for (const consistency::ConsistencyName& c : *names)
+      items.push_back({std::string(c.name), std::string(c.summary), {}, "column", std::string(c.column)});
+  }
   return items;
 }
 
