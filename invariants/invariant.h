@@ -185,6 +185,8 @@ namespace internal {
 template <class Rule, class... Facts_>
 class MonitorOf final : public Monitor {
  public:
+  MonitorOf() = default;
+  explicit MonitorOf(Rule rule) : rule_(std::move(rule)) {}
   // Without make_unique, which would compile a std::unique_ptr for each rule.
   static std::unique_ptr<Monitor> Make() { return std::unique_ptr<Monitor>(new MonitorOf()); }
   [[gnu::cold]] std::unique_ptr<Monitor> Clone() const override {
@@ -294,6 +296,7 @@ class Seats {
 
   // Who listens to each of these facts.
   void FindListeners(std::span<const FactTag> facts, std::vector<Listener>* listeners) const;
+  void AddObserver(Monitor& observer, std::span<const FactTag> facts, std::vector<Listener>* listeners);
   void Tell(const std::vector<Listener>& listeners, core::NodeId node, const void* fact) {
     for (const Listener& listener : listeners) {
       if (listener.handler(*listener.monitor, node, fact, logs_, now_)) [[unlikely]]
@@ -339,6 +342,9 @@ class Panel : public internal::Seats {
   }
   Panel(const Panel& other) : Seats(other) { FindListeners(kTags, node_facts_.data()); }
   Panel& operator=(const Panel&) = delete;
+
+  // It is told the facts that it listens to, and has no verdict. A copy of the panel does not tell it.
+  void AddObserver(Monitor& observer) { Seats::AddObserver(observer, kTags, node_facts_.data()); }
 
   void OnFact(core::NodeId node, const typename N::Fact& fact) {
     const std::vector<Listener>& listeners = node_facts_[fact.index()];

@@ -78,6 +78,17 @@ void Seats::FindListeners(std::span<const FactTag> facts, std::vector<Listener>*
   }
 }
 
+void Seats::AddObserver(Monitor& observer, std::span<const FactTag> facts, std::vector<Listener>* listeners) {
+  const auto add = [&](std::span<const FactTag> tags, std::vector<Listener>* to) {
+    for (std::size_t fact = 0; fact < tags.size(); ++fact) {
+      if (const Monitor::Handler handler = observer.HandlerOf(tags[fact]))
+        to[fact].push_back({kNone, &observer, handler});
+    }
+  };
+  add(facts, listeners);
+  add(kTagsOf<facts::Engine>, engine_facts_.data());
+}
+
 void Seats::TellEngineFact(const std::vector<Listener>& listeners, core::NodeId node, const facts::Engine& fact) {
   // Where there is a ledger, hop-conservation listens to crashes.
   if (const auto* crashed = std::get_if<facts::Crashed>(&fact)) logs_.Observe(node, *crashed);
