@@ -4,6 +4,7 @@
 #include <charconv>
 #include <set>
 #include <thread>
+#include <utility>
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
@@ -51,10 +52,11 @@ std::string ClientOf(const std::string& text) {
   return who.starts_with("c") ? who.substr(0, who.find('#')) : "";
 }
 
-// One line is a message, a timer or a sync; by itself, nothing came of it.
+// One line is a message, a timer or a sync; by itself, nothing came of it. A pause changes no field, and matters.
 bool ChangesSomething(const Step& step) {
   return step.lines.size() > 1 || !step.changes.empty() ||
-         (!step.lines.empty() && step.lines.front().find(" asks ") != std::string::npos);
+         (!step.lines.empty() &&
+          (step.lines.front().starts_with("fault ") || step.lines.front().find(" asks ") != std::string::npos));
 }
 
 constexpr std::size_t kFew = 30;  // events: of so few all are told
@@ -153,8 +155,9 @@ class Explainer {
                       value = said.text.substr(equals + 1);
     const auto at = steps.find(said.event);
     if (at == steps.end()) return;
-    at->second.changes.push_back(node + " " + field + ": " + value);
-    told_.beliefs[node][field] = value;
+    // A field that shows only a summary of itself may change without a difference in its text.
+    if (std::exchange(told_.beliefs[node][field], value) != value || how_.all)
+      at->second.changes.push_back(node + " " + field + ": " + value);
   }
 
   // The experiment, but that a run which takes much longer counts as one that holds.
