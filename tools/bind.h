@@ -117,33 +117,38 @@ constexpr bool MajorityServes() {
   }
 }
 
-template <class Node>
+template <class Node, class Config>
 [[gnu::cold]] Cluster ClusterOf(const sim::Plan& plan) {
-  const auto config = ConfigOf<typename Node::Config>(plan);
-  return {.electorate = ElectorateOf(config),
-          .initial_voters = InitialVotersOf(config),
-          .may_block = !MajorityServes<Node>(),
-          .promise = facts::PromiseOf(config)};
+  const auto config = ConfigOf<Config>(plan);
+  Cluster cluster{.electorate = ElectorateOf(config),
+                  .initial_voters = InitialVotersOf(config),
+                  .may_block = !MajorityServes<Node>(),
+                  .promise = facts::PromiseOf(config)};
+  if constexpr (requires { config.Unreplicated(); }) cluster.unreplicated = config.Unreplicated();
+  const auto silence = [&]<class F>(const F&) { cluster.silent.push_back(invariants::TagOf<F>()); };
+  if constexpr (requires { config.ForEachSilentFact(silence); }) config.ForEachSilentFact(silence);
+  return cluster;
 }
 
-template <class Node>
-inline constexpr Configuration kConfiguration{CheckConfig<typename Node::Config>, PatienceOf<typename Node::Config>,
-                                              ClusterOf<Node>};
+template <class Node, class Config = typename Node::Config>
+inline constexpr Configuration kConfiguration{CheckConfig<Config>, PatienceOf<Config>, ClusterOf<Node, Config>};
 
-template <class Node>
+template <class Node, class Config>
 [[gnu::cold]] sim::Report PlayClients(const ClientsRun& run) {
-  using Config = typename Node::Config;
   Recording<invariants::Panel<Node>> panel(run.recorder, run.silent);
-  return sim::Run<Node>(run.plan, ConfigOf<Config>(*run.plan), run.shape, panel, run.options, Revise<Config>);
+  for (invariants::Monitor* observer : run.observers) panel.AddObserver(*observer);
+  return sim::Run<Node>(run.plan, ConfigOf<Config>(*run.plan), run.shape, panel, run.options,
+                        Revise<typename Node::Config>);
 }
 
 // The protocol under client load: its key-value store, if it replicates one.
-template <class Node>
+template <class Node, class Config = typename Node::Config>
 absl::StatusOr<sim::Report> RunClients(const Job& job) {
-  return RunWithClients(job, {.config = kConfiguration<Node>,
+  return RunWithClients(job, {.config = kConfiguration<Node, Config>,
                               .describes_requests = facts::DescribesRequests<Node>,
                               .tells_stores = core::AlternativeOf<facts::ValueStored, typename Node::Fact>,
-                              .play = PlayClients<Node>});
+                              .play = PlayClients<Node, Config>,
+                              .facts = invariants::internal::kTagsOf<typename Node::Fact>});
 }
 
 // Whether clients write to a store that keeps siblings.
@@ -190,18 +195,22 @@ absl::StatusOr<sim::Report> RunCollectors(const Job& job) {
 template <class Node>
 inline constexpr Names kNames{core::kTypeNames<typename Node::Fact>, core::kTypeNames<typename Node::Message>};
 
+template <class Config>
+concept KnownBad = Config::kKnownBad;
+
 // A protocol without collectors.
-template <class Node>
+template <class Node, class Config = typename Node::Config>
 constexpr BoundProtocol Bound() {
-  using Config = typename Node::Config;
   return {.parameters = DescribeParameters<Config>,
-          .config = kConfiguration<Node>,
+          .config = kConfiguration<Node, Config>,
           .draw_config = DrawParameters<Config>,
           .needs = NeedsOf<Config>,
           .takes_orders = core::TakesOrders<Node>,
           .histories = [](const sim::Plan&) { return facts::DescribesRequests<Node>; },
-          .run = RunClients<Node>,
-          .of_clients = kNames<Node>};
+          .run = RunClients<Node, Config>,
+          .of_clients = kNames<Node>,
+          .facts = invariants::internal::kTagsOf<typename Node::Fact>,
+          .known_bad = KnownBad<Config>};
 }
 
 }  // namespace internal
@@ -224,11 +233,11 @@ struct Binding {
   }
 };
 
-// It cannot carry collectors.
-template <core::Node Node>
+// It cannot carry collectors. A `Config` that is derived from the node's makes another protocol of the same node.
+template <core::Node Node, class Config = typename Node::Config>
 struct NodeBinding {
   NodeBinding(std::string_view name, std::string_view summary) {
-    internal::AddBound(name, summary, internal::Bound<Node>());
+    internal::AddBound(name, summary, internal::Bound<Node, Config>());
   }
 };
 

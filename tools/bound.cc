@@ -6,6 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/collector/tiers/topology.h"
+#include "tools/transaction_tally.h"
+#include "tools/workload_recorder.h"
 
 namespace tools::internal {
 namespace {
@@ -28,6 +30,7 @@ std::shared_ptr<sim::Plan> PlanOf(const Job& job, const Cluster& cluster, core::
   auto plan = std::make_shared<sim::Plan>(*job.plan);
   plan->electorate = cluster.electorate;
   plan->may_block = cluster.may_block;
+  plan->unreplicated = cluster.unreplicated;
   plan->patience = patience;
   return plan;
 }
@@ -81,6 +84,47 @@ void ReportTiers(const sim::TierCounts& counts, sim::Report& report) {
   if (backend.sampled_out > 0) report.spans->dropped["sampled_out"] = backend.sampled_out;
 }
 
+// A rule that judges nothing, and passes its facts on.
+template <class To>
+struct Forward {
+  To* to;
+
+  template <class F>
+  invariants::Ruling On(core::NodeId node, const F& fact, core::TrueTime now) {
+    to->On(node, fact, now);
+    return invariants::Ruling::Noted();
+  }
+  core::Fingerprint fingerprint() const { return {}; }
+};
+using TallyObserver =
+    invariants::internal::MonitorOf<Forward<TransactionTally>, facts::TransactionBegun, facts::CommitRecorded,
+                                    facts::TransactionPrepared, facts::ParticipantBlocked, facts::TransactionFinished,
+                                    facts::ParticipantRecovered, facts::Crashed>;
+using WorkloadObserver =
+    invariants::internal::MonitorOf<Forward<WorkloadRecorder>, facts::ResourceAccessed, facts::AccessRefused,
+                                    facts::TransferBegun, facts::AuditBegun, facts::BalancesRead, facts::CommitAnswered,
+                                    facts::TransactionAborted, facts::SagaBegun, facts::OrchestratorRecovered,
+                                    facts::StepApplied, facts::StepCompensated, facts::SagaEnded, facts::PartyArrived,
+                                    facts::PartyCounted, facts::PartyPassed, facts::PartyGaveUp>;
+
+// With the counts of its transactions and the history of its workload, if it has those.
+sim::Report PlayObserved(const Job& job, const WorldOfClients& world, ClientsRun& run) {
+  TransactionTally tally;
+  TallyObserver counting({&tally});
+  const bool commits = std::ranges::count(world.facts, invariants::TagOf<facts::TransactionPrepared>()) > 0;
+  if (commits) run.observers.push_back(&counting);
+  const std::string_view workload = WorkloadOf(world.facts);
+  WorkloadRecorder recorder(workload);
+  WorkloadObserver recording({&recorder});
+  const bool records = job.history != nullptr && !workload.empty();
+  if (records) run.observers.push_back(&recording);
+  sim::Report report = world.play(run);
+  run.observers.clear();
+  if (commits) report.transactions = tally.Counts(core::TrueTime{report.simulated});
+  if (records) *job.history = {recorder.Take(), {}};
+  return report;
+}
+
 }  // namespace
 
 absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients& world) {
@@ -89,9 +133,11 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
   const auto plan = PlanOf(job, cluster, world.config.patience(*job.plan));
   plan->settle_needed = TimeToSettle(*plan, plan->workload.timeout + plan->workload.think.max);
   ClientsRun run{{plan, {plan->nodes, plan->nodes}, OptionsOf(job), invariants::NotPromised(cluster.promise)}};
+  run.silent.insert(run.silent.end(), cluster.silent.begin(), cluster.silent.end());
   std::optional<HistoryRecorder> recorder;
-  if (world.describes_requests && job.history != nullptr) run.recorder = &recorder.emplace(world.tells_stores);
-  sim::Report report = world.play(run);
+  if (world.describes_requests && job.history != nullptr && WorkloadOf(world.facts).empty())
+    run.recorder = &recorder.emplace(world.tells_stores);
+  sim::Report report = PlayObserved(job, world, run);
   if (recorder) *job.history = recorder->Take();
   return report;
 }
@@ -143,7 +189,8 @@ void AddBound(std::string_view name, std::string_view summary, const BoundProtoc
   AddToCatalog({std::string(name), std::string(summary), bound.parameters(), bound.config.check, bound.config.patience,
                 bound.draw_config, bound.histories, bound.run, bound.collect, VocabularyOf(bound.of_clients),
                 VocabularyOf(bound.of_collectors), bound.needs,
-                [bound](const sim::Plan& plan, core::Order::Kind kind) { return RefusesOrder(bound, plan, kind); }});
+                [bound](const sim::Plan& plan, core::Order::Kind kind) { return RefusesOrder(bound, plan, kind); },
+                std::string(WorkloadOf(bound.facts)), bound.known_bad});
 }
 
 }  // namespace tools::internal

@@ -25,6 +25,8 @@ struct Cluster {
   std::uint32_t initial_voters = 0;
   bool may_block = false;
   facts::Promise promise{};
+  std::uint32_t unreplicated = 0;
+  std::vector<invariants::FactTag> silent{};  // facts that no node announces, as it is configured
 };
 
 // What is asked of a protocol's configuration. All but `check` want a plan that has been checked.
@@ -44,12 +46,14 @@ struct PreparedRun {
 
 struct ClientsRun : PreparedRun {
   HistoryRecorder* recorder = nullptr;
+  std::vector<invariants::Monitor*> observers{};
 };
 struct WorldOfClients {
   Configuration config;
   bool describes_requests;
   bool tells_stores;
   sim::Report (*play)(const ClientsRun&);
+  std::span<const invariants::FactTag> facts{};  // that its nodes may announce
 };
 absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients& world);
 
@@ -82,6 +86,8 @@ struct BoundProtocol {
   absl::StatusOr<sim::Report> (*run)(const Job&) = nullptr;
   absl::StatusOr<sim::Report> (*collect)(const Job&) = nullptr;
   Names of_clients{}, of_collectors{};
+  std::span<const invariants::FactTag> facts{};  // of of_clients
+  bool known_bad = false;
 };
 void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound);
 

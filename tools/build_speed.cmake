@@ -24,6 +24,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT FAULTLINE_PROFILE)
   endforeach()
 endif()
 
+# The coordination service is three more consensus protocols. Their logic is fuzzed elsewhere, at full speed.
+set_source_files_properties(protocols/coordination/service.cc PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
+
 # Precompiled headers save each binding 7 %, and the tools some 5 s in all. One has some 200 MB, so it lives in a
 # target of its own, which is not installed. The libraries behind FOR must have equal options.
 function(faultline_precompile name)
@@ -53,10 +56,12 @@ if(FAULTLINE_UNITY)
       ${PROJECT_SOURCE_DIR}/sim/fault.h <absl/strings/str_cat.h> <absl/strings/str_join.h> <absl/strings/str_split.h>
       <condition_variable> <filesystem> <fstream> <mutex> <thread>)
   endif()
-  # Mutants of tiers replace this one object.
-  set_source_files_properties(protocols/collector/tiers/node.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  # Mutants of tiers, and of the coordination service, replace one of these objects.
+  set_source_files_properties(protocols/collector/tiers/node.cc protocols/coordination/service.cc PROPERTIES
+    SKIP_UNITY_BUILD_INCLUSION ON)
   set_target_properties(faultline_tools faultline_bindings PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
   set_source_files_properties(${SMALL_BINDINGS} PROPERTIES UNITY_GROUP small)
+  set_source_files_properties(${COORDINATION_BINDINGS} PROPERTIES UNITY_GROUP coordination)
   foreach(source ${TOOLS})
     cmake_path(GET source PARENT_PATH folder)
     cmake_path(GET folder STEM group)

@@ -67,6 +67,9 @@ struct Protocol {
   std::function<core::Needs(const sim::Plan&)> needs{};  // of a checked plan's configuration; none: it needs nothing
   // Why it cannot follow such an order of an operator; empty: it can. None: it follows no orders.
   std::function<std::string(const sim::Plan&, core::Order::Kind)> refuses{};
+  // The model of its histories, if it locks, transfers, books or meets (`faultline list models`); else empty.
+  std::string workload{};
+  bool known_bad = false;  // it ships to be broken: `fuzz` takes it only by name
 };
 
 // Whether its collectors apply all exports in one order.

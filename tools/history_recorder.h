@@ -28,8 +28,8 @@ struct Asked {
 };
 
 struct RecordedHistory {
-  consistency::History history;  // of the model `register`
-  std::vector<Asked> asked;      // by operation
+  consistency::History history;  // of the model `register`, unless the protocol has a Protocol::workload
+  std::vector<Asked> asked;      // by operation; of registers only
 };
 
 class HistoryRecorder {

@@ -61,6 +61,19 @@ std::vector<std::string> WithReads(const Protocol& protocol, bool clients) {
   return names.empty() ? std::vector{protocol.name} : names;
 }
 
+// With each place for its decisions, the scenario's own first.
+std::vector<std::string> WithDecisions(const Protocol& protocol, const sim::Plan& plan) {
+  const auto parameter = std::ranges::find(protocol.parameters, "decision", &Parameter::name);
+  if (parameter == protocol.parameters.end()) return {protocol.name};
+  const auto given = std::ranges::find(plan.config, "decision", &core::Parameter::key);
+  const std::string& own = given == plan.config.end() ? parameter->fallback : given->value;
+  std::vector<std::string> names{protocol.name + ":decision=" + own};
+  for (const std::string& word : parameter->words) {
+    if (word != own) names.push_back(protocol.name + ":decision=" + word);
+  }
+  return names;
+}
+
 // Whether it agrees on one log; others that replicate data answer without agreement.
 bool Commits(const Protocol& protocol) {
   const std::vector<std::string>& facts = protocol.of_clients.facts;
@@ -73,6 +86,13 @@ std::vector<std::string> Comparable(const scenarios::LoadedScenario& scenario) {
   const bool swarm = scenario.proto.has_swarm();
   const auto own = Catalog().find(scenario.plan.protocol);
   if (own == Catalog().end()) return {scenario.plan.protocol};  // which is refused, with the nearest name
+  if (!own->second.workload.empty()) {
+    std::vector<std::string> names = WithDecisions(own->second, scenario.plan);
+    for (const auto& [name, protocol] : Catalog()) {
+      if (name != own->first && protocol.workload == own->second.workload) names.push_back(name);
+    }
+    return names;
+  }
   sim::Plan plan = scenario.plan;
   plan.config.clear();
   const auto replicates = [&](const Protocol& protocol) { return protocol.histories && protocol.histories(plan); };
@@ -186,23 +206,26 @@ consistency::Options Limits() {
   return limits;
 }
 
-std::vector<consistency::Judgement> JudgeByAll(const consistency::History& history) {
-  const consistency::Model& model = *consistency::FindModel("register");
-  std::vector<consistency::Judgement> judgements;
-  for (const consistency::ConsistencyName& name : consistency::Consistencies()) {
-    consistency::Judgement judgement;
-    const absl::Status valid = consistency::Validate(history, model, name.consistency);
-    if (valid.ok()) {
-      judgement = consistency::Check(history, model, name.consistency, Limits());
-    } else {
-      judgement.reason = std::string(valid.message());
-    }
-    if (judgement.judged == 0 && judgement.verdict == consistency::Verdict::kHolds) {
-      judgement.verdict = consistency::Verdict::kInconclusive;
-      judgement.reason = "no operation was judged";
-    }
-    judgements.push_back(std::move(judgement));
+consistency::Judgement JudgeBy(const consistency::History& history, const consistency::Model& model,
+                               consistency::Consistency consistency) {
+  consistency::Judgement judgement;
+  const absl::Status valid = consistency::Validate(history, model, consistency);
+  if (valid.ok()) {
+    judgement = consistency::Check(history, model, consistency, Limits());
+  } else {
+    judgement.reason = std::string(valid.message());
   }
+  if (judgement.judged == 0 && judgement.verdict == consistency::Verdict::kHolds) {
+    judgement.verdict = consistency::Verdict::kInconclusive;
+    judgement.reason = "no operation was judged";
+  }
+  return judgement;
+}
+
+std::vector<consistency::Judgement> JudgeByAll(const consistency::History& history) {
+  std::vector<consistency::Judgement> judgements;
+  for (const consistency::ConsistencyName& name : consistency::Consistencies())
+    judgements.push_back(JudgeBy(history, *consistency::FindModel("register"), name.consistency));
   return judgements;
 }
 
@@ -228,6 +251,7 @@ class CompareSession {
     for (const Contestant& contestant : contestants_) {
       comparison_.standings.emplace_back();
       comparison_.standings.back().protocol = contestant.name;
+      comparison_.standings.back().workload = consistency::FindModel(contestant.experiment.protocol->workload);
     }
   }
 
@@ -287,6 +311,7 @@ absl::StatusOr<Play> CompareSession::PlayOne(const Contestant& contestant, std::
   if (!experiment.ok()) return experiment.status();
   if (tape) experiment->scenario.plan.windows = tape;
   const bool has_history = HasHistory(*experiment);
+  const bool of_registers = has_history && experiment->protocol->workload.empty();
   RecordedHistory recorded;
   absl::StatusOr<sim::Report> report = tools::Run(*experiment, {.seed = seed,
                                                                 .stop = &StopRequested(),
@@ -296,7 +321,7 @@ absl::StatusOr<Play> CompareSession::PlayOne(const Contestant& contestant, std::
   if (!report.ok()) return report.status();
   if (StopRequested() && !report->cut_short.empty()) return absl::CancelledError();
   Play play;
-  play.measures = Measure(experiment->scenario.plan, *report, has_history ? &recorded : nullptr);
+  play.measures = Measure(experiment->scenario.plan, *report, of_registers ? &recorded : nullptr);
   play.report = *std::move(report);
   if (!has_history) return play;
   const absl::Status judged = JudgeHistory(contestant, std::move(recorded), play);
@@ -305,10 +330,14 @@ absl::StatusOr<Play> CompareSession::PlayOne(const Contestant& contestant, std::
 }
 
 absl::Status CompareSession::JudgeHistory(const Contestant& contestant, RecordedHistory recorded, Play& play) const {
-  play.judgements = JudgeByAll(recorded.history);
+  if (const consistency::Model* model = consistency::FindModel(contestant.experiment.protocol->workload)) {
+    play.guarantee = JudgeBy(recorded.history, *model, consistency::GuaranteeOf(*model)->consistency);
+  } else {
+    play.judgements = JudgeByAll(recorded.history);
+  }
   const absl::Status written = Write(contestant, play.report.seed, recorded.history);
-  const bool violated = std::any_of(play.judgements.begin(), play.judgements.end(),
-                                    [](const auto& judgement) { return judgement.counterexample.has_value(); });
+  const auto refutes = [](const consistency::Judgement& judgement) { return judgement.counterexample.has_value(); };
+  const bool violated = play.guarantee ? refutes(*play.guarantee) : std::ranges::any_of(play.judgements, refutes);
   if (violated) play.history = std::make_shared<consistency::History>(std::move(recorded.history));
   return written;
 }
@@ -367,8 +396,11 @@ std::vector<Exhibit> CompareSession::ExhibitsWithCommands() const {
         std::filesystem::path(folder) / FileOf(exhibit.standing->protocol, exhibit.example->seed);
     exhibit.keep = CommandLine(options_, protocols, SeedWords(exhibit.example->seed)) + " --histories " +
                    ShellQuoted(folder) + " --quiet";
-    exhibit.judge = ProgramName() + " check " + ShellQuoted(file.string()) + " --consistency " +
-                    std::string(consistency::Describe(exhibit.refuted.front()).name);
+    const consistency::Model* workload = exhibit.standing->workload;
+    exhibit.judge =
+        ProgramName() + " check " + ShellQuoted(file.string()) +
+        (workload != nullptr ? " --model " + std::string(workload->name)
+                             : " --consistency " + std::string(consistency::Describe(exhibit.refuted.front()).name));
   }
   return exhibits;
 }

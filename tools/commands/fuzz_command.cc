@@ -81,7 +81,9 @@ absl::StatusOr<FuzzPlan> MakePlan(const FuzzOptions& options) {
   const bool all = scenarios == std::vector<std::string>{"all"};
   if (protocols.empty() && !scenarios.empty() && !all) protocols.push_back("");
   if (protocols.empty()) {
-    for (const auto& [name, protocol] : Catalog()) protocols.push_back(name);
+    for (const auto& [name, protocol] : Catalog()) {
+      if (!protocol.known_bad) protocols.push_back(name);
+    }
   }
   if (all) {
     const absl::Status added = AddAll(protocols, options, plan);

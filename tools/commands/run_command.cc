@@ -287,7 +287,10 @@ std::vector<TestCase> RunSession::TestCases() const {
 // Ends every run with the next command worth typing.
 void RunSession::PrintNextStep() {
   if (kept_ && !options_.history.empty())
-    Print("judge         faultline check " + ShellQuoted(options_.history) + " --consistency all\n");
+    Print(
+        "judge         faultline check " + ShellQuoted(options_.history) +
+        (experiment_.protocol->workload.empty() ? " --consistency all" : " --model " + experiment_.protocol->workload) +
+        "\n");
   if (kept_ && kept_->violation) {
     const std::string file = plan_.name + "-" + std::to_string(kept_->seed) + ".seed";
     const std::string again = options_.save.empty()

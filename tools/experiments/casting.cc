@@ -59,6 +59,11 @@ absl::StatusOr<Experiment> CastFor(const std::string& protocol, const std::strin
 std::string WhyNotPlayedBy(const Protocol& protocol, const scenarios::LoadedScenario& scenario) {
   if (scenario.traces && !protocol.collect) return "it carries no collectors";
   if (!scenario.traces && !protocol.run) return "it serves no clients";
+  // Timeouts, faults and expectations of a scenario suit one kind of request.
+  const auto own = Catalog().find(scenario.plan.protocol);
+  if (!scenario.proto.has_swarm() && own != Catalog().end() && own->second.workload != protocol.workload)
+    return "its clients ask for something else";
+  if (protocol.known_bad && protocol.name != scenario.plan.protocol) return "it is known to break";
   // It takes away what every protocol relies on, and says which of them then violates what.
   const auto& expect = scenario.proto.expect();
   const std::vector<std::string> meant(expect.protocols().begin(), expect.protocols().end());

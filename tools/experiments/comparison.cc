@@ -121,6 +121,18 @@ Healing HealingOf(const sim::Report& report) {
   return healing;
 }
 
+void AddJudgement(const Play& play, consistency::Judgement judgement, Cell& cell) {
+  cell.judged += judgement.judged;
+  cell.holds += judgement.verdict == Verdict::kHolds;
+  cell.violated += judgement.verdict == Verdict::kViolated;
+  cell.inconclusive += judgement.verdict == Verdict::kInconclusive;
+  if (judgement.verdict == Verdict::kInconclusive && cell.reason.empty())
+    cell.reason = "seed " + std::to_string(play.report.seed) + ": " + judgement.reason;
+  if (!judgement.counterexample) return;
+  Example example{play.report.seed, play.history, *std::move(judgement.counterexample)};
+  if (!cell.example || example.size() < cell.example->size()) cell.example = std::move(example);
+}
+
 bool SameOperations(const Example& a, const Example& b) {
   return a.seed == b.seed && a.counterexample.operations == b.counterexample.operations &&
          a.counterexample.audits == b.counterexample.audits;
@@ -227,25 +239,15 @@ Measures Measure(const sim::Plan& plan, const sim::Report& report, const Recorde
   const sim::Effort& effort = *report.effort;
   measures.lapses = {effort.patience, effort.patience, effort.storm, effort.unavailable, effort.longest_lapse};
   measures.costs = {effort.commits, effort.messages, effort.bytes, report.disk.syncs};
+  if (report.transactions) measures.costs.commits = report.transactions->committed;
   measures.healing = HealingOf(report);
   return measures;
 }
 
 void Standing::Add(Play play) {
   cells.resize(consistency::Consistencies().size());
-  for (std::size_t i = 0; i < play.judgements.size(); ++i) {
-    Cell& cell = cells[i];
-    consistency::Judgement& judgement = play.judgements[i];
-    cell.judged += judgement.judged;
-    cell.holds += judgement.verdict == Verdict::kHolds;
-    cell.violated += judgement.verdict == Verdict::kViolated;
-    cell.inconclusive += judgement.verdict == Verdict::kInconclusive;
-    if (judgement.verdict == Verdict::kInconclusive && cell.reason.empty())
-      cell.reason = "seed " + std::to_string(play.report.seed) + ": " + judgement.reason;
-    if (!judgement.counterexample) continue;
-    Example example{play.report.seed, play.history, *std::move(judgement.counterexample)};
-    if (!cell.example || example.size() < cell.example->size()) cell.example = std::move(example);
-  }
+  for (std::size_t i = 0; i < play.judgements.size(); ++i) AddJudgement(play, std::move(play.judgements[i]), cells[i]);
+  if (play.guarantee) AddJudgement(play, *std::move(play.guarantee), guarantee);
   if (play.repeated && *play.repeated != play.report.digest) not_deterministic.push_back(play.report.seed);
   cut_short += !play.report.cut_short.empty();
   summary.Add(play.report);
@@ -286,6 +288,9 @@ std::vector<std::string> Doubts(const Comparison& comparison, const Standing& st
     if (standing.cells[i].inconclusive != 0)
       doubts.push_back(std::string(names[i].name) + ": " + standing.cells[i].reason);
   }
+  if (standing.guarantee.inconclusive != 0)
+    doubts.push_back(std::string(consistency::GuaranteeOf(*standing.workload)->name) + ": " +
+                     standing.guarantee.reason);
   for (const auto& [name, total] : standing.summary.monitors) {
     const std::vector<std::string>& holds = comparison.holds;
     const bool required = holds.empty() || std::find(holds.begin(), holds.end(), name) != holds.end();
@@ -309,6 +314,9 @@ bool HasSpans(const Comparison& comparison) {
 std::vector<Exhibit> Exhibits(const Comparison& comparison) {
   std::vector<Exhibit> exhibits;
   for (const Standing& standing : comparison.standings) {
+    if (standing.guarantee.example)
+      exhibits.push_back(
+          {&standing, {consistency::GuaranteeOf(*standing.workload)->consistency}, &*standing.guarantee.example});
     const std::size_t first = exhibits.size();
     for (std::size_t i = 0; i < standing.cells.size(); ++i) {
       const std::optional<Example>& example = standing.cells[i].example;

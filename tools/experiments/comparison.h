@@ -142,6 +142,7 @@ struct Play {
   std::vector<consistency::Judgement> judgements;       // by consistency, strongest first; none: no history
   std::shared_ptr<const consistency::History> history;  // only if one of them is a violation
   std::optional<core::Fingerprint> repeated;            // digest of the same run, made again
+  std::optional<consistency::Judgement> guarantee{};    // instead of `judgements`, of a protocol of coordination
 };
 
 // ---- all of them -------------------------------------------------------------------------------
@@ -168,6 +169,8 @@ struct Standing {
   std::uint64_t cut_short = 0;  // runs
   Measures measures;
   std::vector<std::uint64_t> not_deterministic;  // seeds
+  const consistency::Model* workload = nullptr;  // of a protocol of coordination
+  Cell guarantee{};                              // of that model
 
   void Add(Play play);
 };

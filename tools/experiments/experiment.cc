@@ -417,6 +417,16 @@ std::vector<core::Parameter> DrawnParameters(const sim::Plan& plan) {
   return drawn;
 }
 
+// Why clients may give up on every request before it is done; empty: they wait long enough.
+std::string TooHasty(const Experiment& experiment) {
+  const sim::Plan& plan = experiment.scenario.plan;
+  if (experiment.traffic || !experiment.protocol->needs) return "";
+  const core::Duration request = experiment.protocol->needs(plan).request;
+  if (plan.workload.timeout >= request) return "";
+  return absl::StrCat("clients give up after ", core::FormatDuration(plan.workload.timeout),
+                      ", and a request may take ", core::FormatDuration(request), " (workload.timeout)");
+}
+
 // Why some clients may never be answered, whatever the protocol does; empty: no reason.
 std::string Unservable(const Experiment& experiment) {
   const sim::Plan& plan = experiment.scenario.plan;
@@ -430,8 +440,9 @@ std::string Unservable(const Experiment& experiment) {
 }  // namespace
 
 bool HasHistory(const Experiment& experiment) {
-  return !experiment.traffic && experiment.scenario.plan.workload.clients > 0 && experiment.protocol->histories &&
-         experiment.protocol->histories(experiment.scenario.plan);
+  if (experiment.traffic || experiment.scenario.plan.workload.clients == 0) return false;
+  const Protocol& protocol = *experiment.protocol;
+  return !protocol.workload.empty() || (protocol.histories && protocol.histories(experiment.scenario.plan));
 }
 
 absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& request) {
@@ -470,6 +481,7 @@ absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& 
   try {
     absl::StatusOr<sim::Report> report = entry(job);
     if (report.ok()) Excuse(Unservable(experiment), *report);
+    if (report.ok() && report->violation) ExcuseService(TooHasty(experiment), *report);
     if (report.ok()) NameShortTimeout(*experiment.protocol, experiment.scenario.plan, *report);
     if (report.ok()) Judge(experiment.scenario.plan, *report);
     return report;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "tools/tier_tally.h"
+#include "tools/transaction_tally.h"
 
 namespace tools {
 namespace {
@@ -69,6 +70,8 @@ void Summary::Add(const sim::Report& report) {
   }
   // A swarm may draw other tiers for each run, whose counts do not add up.
   if (report.tiers && !report.configuration) AddTierCounts(*report.tiers, tiers ? *tiers : tiers.emplace());
+  if (report.transactions)
+    AddTransactionCounts(*report.transactions, transactions ? *transactions : transactions.emplace());
   parameters.Add(report.drawn);
   if (!report.known_gap.empty()) ++known_gaps[report.known_gap];
   core::Absorb(digests, report.digest);

@@ -67,6 +67,7 @@ struct Summary {
   std::map<std::string, std::uint64_t> known_gaps;  // runs, by reason
   core::Fingerprint digests;                        // of all digests, in the order of the seeds
   std::optional<sim::TierCounts> tiers;
+  std::optional<sim::TransactionCounts> transactions;
 
   void Add(const sim::Report& report);
 };

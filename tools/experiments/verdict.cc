@@ -16,7 +16,7 @@ const sim::MonitorReport* Find(const sim::Report& report, const std::string& nam
 }
 
 // What only a healed core owes.
-constexpr std::array<std::string_view, 14> kOfProgress{"acknowledged-is-delivered",
+constexpr std::array<std::string_view, 17> kOfProgress{"acknowledged-is-delivered",
                                                        "end-to-end-delivery",
                                                        "tiers-drain",
                                                        "clock-resynchronised",
@@ -26,6 +26,9 @@ constexpr std::array<std::string_view, 14> kOfProgress{"acknowledged-is-delivere
                                                        "one-view",
                                                        "progress",
                                                        "quiescence",
+                                                       "sagas-end",
+                                                       "sessions-end",
+                                                       "transactions-end",
                                                        "swim-completeness",
                                                        "swim-probes-answered",
                                                        "trace-completeness",
@@ -122,6 +125,16 @@ void Excuse(const std::string& why, sim::Report& report) {
     monitor.explanation += ": " + why;
   }
   report.excused = why;
+  report.violation.reset();
+}
+
+void ExcuseService(const std::string& why, sim::Report& report) {
+  Excuse(why, report);
+  if (why.empty() || !(Violates(report, "majority-serves") || Violates(report, "livelock-freedom"))) return;
+  for (sim::MonitorReport& monitor : report.monitors) {
+    if (monitor.name == report.violation->monitor) monitor.outcome = sim::Outcome::kInconclusive;
+  }
+  report.cut_short = why;
   report.violation.reset();
 }
 

@@ -22,6 +22,8 @@ namespace tools {
 // Some clients cannot be served because of `why`. If the violation is that one got no answer, it has shown nothing, and
 // says why. Every other violation stands. Empty: all can be served.
 void Excuse(const std::string& why, sim::Report& report);
+// Likewise where no client at all may be served. A run that this has ended is cut short.
+void ExcuseService(const std::string& why, sim::Report& report);
 
 // Sets `outcome` and `as_expected` from the monitors, the violation and `cut_short`, and of the monitors
 // `no_occasion`, which is left to those that need not have judged.

@@ -5,6 +5,7 @@
 #include "tools/views/comparison_report.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/judgement_json.h"
+#include "tools/views/transaction_report.h"
 
 namespace tools {
 namespace {
@@ -169,6 +170,10 @@ void Write(const Comparison& comparison, const Standing& standing, Writer& out) 
   out.Text("digest", core::ToHex(standing.summary.digests.Finished()));
   const bool histories = HasHistories(comparison);
   if (histories) WriteConsistencies(standing, out);
+  if (standing.workload != nullptr) {
+    out.Key("guarantee");
+    Write(*consistency::GuaranteeOf(*standing.workload), standing.guarantee, out);
+  }
   out.Key("invariants");
   out.BeginArray();
   for (const auto& [name, total] : standing.summary.monitors) Write(name, total, out);
@@ -176,6 +181,7 @@ void Write(const Comparison& comparison, const Standing& standing, Writer& out) 
   Write(standing.measures.lapses, out);
   Write(standing.measures.healing, out);
   Write(standing.measures.costs, out);
+  if (standing.summary.transactions) WriteTransactions(*standing.summary.transactions, out);
   if (HasSpans(comparison)) Write(standing.measures.spans, out);
   if (histories) {
     WriteClients(standing.measures, out);

@@ -4,6 +4,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -196,6 +197,39 @@ void AddConsistencies(Rows& rows) {
   for (std::size_t i = 0; i < names.size(); ++i) {
     rows.Add("  " + std::string(names[i].name), [&](const Standing& standing) { return FieldOf(standing.cells[i]); });
   }
+}
+
+void AddGuarantees(const Comparison& comparison, Rows& rows) {
+  rows.Heading("what the histories show; the number of operations judged");
+  for (const consistency::Model& model : consistency::CoordinationModels()) {
+    if (std::ranges::count(comparison.standings, &model, &Standing::workload) == 0) continue;
+    rows.Add("  " + std::string(consistency::GuaranteeOf(model)->name), [&](const Standing& standing) {
+      return FieldOf(standing.workload == &model ? standing.guarantee : Cell{});
+    });
+  }
+}
+
+void AddTransactions(Rows& rows) {
+  using Counts = sim::TransactionCounts;
+  const auto add = [&](std::string label, auto Counts::*member) {
+    rows.Add(std::move(label), [member](const Standing& standing) {
+      if (!standing.summary.transactions) return Field{"-", "", Tone::kPlain};
+      const auto value = *standing.summary.transactions.*member;
+      if constexpr (std::is_integral_v<decltype(value)>) {
+        return Field{"", Grouped(value), Tone::kPlain};
+      } else {
+        return FieldOf(value);
+      }
+    });
+  };
+  rows.Heading("transactions");
+  add("  begun", &Counts::begun);
+  add("  committed", &Counts::committed);
+  rows.Heading("blocked: a participant has voted yes, and its coordinator does not answer");
+  add("  transactions", &Counts::blocked);
+  add("  longest", &Counts::longest);
+  add("  locks held", &Counts::locks);
+  add("  for, all together", &Counts::lock_time);
 }
 
 void AddInvariants(const Comparison& comparison, Rows& rows) {
@@ -447,10 +481,16 @@ std::string ComparisonText(const Comparison& comparison, const Style& style) {
   Rows rows(comparison);
   AddNames(comparison, rows);
   if (histories) AddConsistencies(rows);
+  const auto coordinates = [](const Standing& standing) { return standing.workload != nullptr; };
+  const auto commits = [](const Standing& standing) { return standing.summary.transactions.has_value(); };
+  const bool logs = !std::ranges::all_of(comparison.standings, coordinates);
+  const bool transactions = std::ranges::any_of(comparison.standings, commits);
+  if (std::ranges::any_of(comparison.standings, coordinates)) AddGuarantees(comparison, rows);
   AddInvariants(comparison, rows);
   AddLapses(rows);
-  AddHealing(rows);
-  AddCosts(rows);
+  if (logs) AddHealing(rows);
+  if (transactions) AddTransactions(rows);
+  if (logs || transactions) AddCosts(rows);
   if (HasSpans(comparison)) AddSpans(comparison, rows);
   if (histories) {
     AddAvailability(rows);
@@ -467,7 +507,9 @@ std::string ExhibitText(const Exhibit& exhibit, const Style& style) {
   std::vector<std::string> names;
   for (const consistency::Consistency refuted : exhibit.refuted)
     names.emplace_back(consistency::Describe(refuted).name);
-  return "\n" + style.Bad(scenarios::Printable(exhibit.standing->protocol) + " is not " + absl::StrJoin(names, ", ")) +
+  return "\n" +
+         style.Bad(scenarios::Printable(exhibit.standing->protocol) +
+                   (exhibit.standing->workload != nullptr ? " violates " : " is not ") + absl::StrJoin(names, ", ")) +
          ": seed " + std::to_string(exhibit.example->seed) + ", " + Count(exhibit.example->size(), "line") + "\n" +
          CounterexampleText(*exhibit.example->history, exhibit.example->counterexample) + "  keep          " +
          exhibit.keep + "\n  judge         " + exhibit.judge + "\n";

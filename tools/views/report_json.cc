@@ -6,6 +6,7 @@
 #include "scenarios/text.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/tier_report.h"
+#include "tools/views/transaction_report.h"
 
 namespace tools {
 namespace {
@@ -171,6 +172,7 @@ std::string ReportJson(const sim::Report& report) {
   if (report.service) Write(*report.service, out);
   if (report.spans) Write(*report.spans, out);
   if (report.tiers) WriteTiers(*report.tiers, out);
+  if (report.transactions) WriteTransactions(*report.transactions, out);
   if (!report.announced.empty()) WriteAnnounced(report.announced, out);
   if (report.violation) Write(*report.violation, out);
   out.EndObject();

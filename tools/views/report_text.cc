@@ -10,6 +10,7 @@
 #include "tools/catalog.h"
 #include "tools/views/parameter_text.h"
 #include "tools/views/tier_report.h"
+#include "tools/views/transaction_report.h"
 
 namespace tools {
 namespace {
@@ -139,6 +140,10 @@ std::string TierLines(const sim::TierCounts& counts) {
   std::string text;
   for (const auto& [label, line] : DescribeTiers(counts)) text += Label(label) + line + "\n";
   return text;
+}
+
+std::string TransactionLines(const sim::TransactionCounts& counts) {
+  return Label("committed") + CommitsText(counts) + "\n" + Label("blocked") + BlockedText(counts) + "\n";
 }
 
 std::string Moment(const sim::Violation& violation) {
@@ -286,6 +291,7 @@ std::string RunText(const sim::Plan& plan, const sim::Report& report, const Styl
   if (report.requests) text += RequestsLine(*report.requests);
   if (report.service) text += ServiceLine(*report.service, report.spans.has_value());
   if (report.spans) text += report.tiers ? TierLines(*report.tiers) : SpansLines(*report.spans);
+  if (report.transactions) text += TransactionLines(*report.transactions);
   if (!report.announced.empty()) text += AnnouncedLines(report.announced);
   if (report.configuration) text += Label("drawn") + core::ToHex(*report.configuration) + "\n";
   return text + Label("digest") + core::ToHex(report.digest) + "\n";
@@ -337,6 +343,7 @@ std::string SummaryText(const sim::Plan& plan, const Summary& summary, const Sty
   }
   text += MessagesLine(summary.messages);
   if (summary.tiers) text += TierLines(*summary.tiers);
+  if (summary.transactions) text += TransactionLines(*summary.transactions);
   if (summary.halted > 0) text += Label("halted") + Count(summary.halted, "node") + ": they cannot trust their disks\n";
   for (const auto& [reason, runs] : summary.known_gaps) {
     text += Label("known gap") + Count(runs, "run") + ": " + scenarios::Printable(reason) + "\n";

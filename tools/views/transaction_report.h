@@ -1,0 +1,17 @@
+// Transaction report: what became of the transactions of a run, or of many, as text and as JSON.
+#pragma once
+
+#include <string>
+
+#include "sim/report.h"
+#include "tools/views/json_fields.h"
+
+namespace tools {
+
+std::string CommitsText(const sim::TransactionCounts& counts);
+std::string BlockedText(const sim::TransactionCounts& counts);
+
+// Under the key "transactions".
+void WriteTransactions(const sim::TransactionCounts& counts, FieldWriter& out);
+
+}  // namespace tools
