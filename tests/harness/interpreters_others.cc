@@ -1,5 +1,7 @@
-// What plays conversations of the protocols that agree on nothing, and of NTP.
+// What plays conversations of the protocols that agree on nothing, of NTP, of two-phase commit and of sagas.
 #include "protocols/clocks/ntp.h"
+#include "protocols/coordination/saga.h"
+#include "protocols/coordination/two_phase_commit.h"
 #include "protocols/dissemination/async_replication.h"
 #include "protocols/dissemination/causal_broadcast.h"
 #include "protocols/dissemination/gossip.h"
@@ -11,5 +13,7 @@ void harness::internal::AddOthers(InterpreterMap& map) {
   map["causal_broadcast"] = MakeScript<causal_broadcast::Node>;
   map["gossip"] = MakeScript<gossip::Node>;
   map["ntp"] = MakeScript<ntp::Node>;
+  map["saga"] = MakeScript<saga::Node>;
+  map["two_phase_commit"] = MakeScript<two_phase_commit::Node>;
   map["virtual_synchrony"] = MakeScript<virtual_synchrony::Node>;
 }

@@ -335,7 +335,7 @@ absl::Status CompareSession::JudgeHistory(const Contestant& contestant, Recorded
   } else {
     play.judgements = JudgeByAll(recorded.history);
   }
-  const absl::Status written = Write(contestant, play.report.seed, recorded.history);
+  absl::Status written = Write(contestant, play.report.seed, recorded.history);
   const auto refutes = [](const consistency::Judgement& judgement) { return judgement.counterexample.has_value(); };
   const bool violated = play.guarantee ? refutes(*play.guarantee) : std::ranges::any_of(play.judgements, refutes);
   if (violated) play.history = std::make_shared<consistency::History>(std::move(recorded.history));

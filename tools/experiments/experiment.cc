@@ -423,8 +423,9 @@ std::string TooHasty(const Experiment& experiment) {
   if (experiment.traffic || !experiment.protocol->needs) return "";
   const core::Duration request = experiment.protocol->needs(plan).request;
   if (plan.workload.timeout >= request) return "";
-  return absl::StrCat("clients give up after ", core::FormatDuration(plan.workload.timeout),
-                      ", and a request may take ", core::FormatDuration(request), " (workload.timeout)");
+  return absl::StrCat(
+      "clients give up after ", core::FormatDuration(plan.workload.timeout), ", and a request may take ",
+      core::FormatDuration(std::chrono::ceil<std::chrono::milliseconds>(request)), " (workload.timeout)");
 }
 
 // Why some clients may never be answered, whatever the protocol does; empty: no reason.

@@ -1,0 +1,25 @@
+// Checkpoint counter: when a node without a replicated log replaces its journal by one record.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+
+#include "protocols/core/fingerprint.h"
+
+namespace coordination {
+
+struct CheckpointCounter {
+  std::uint32_t steps{};
+
+  // Counts one step.
+  bool IsDue(std::uint32_t every) {
+    constexpr std::uint32_t kFewest = 50;
+    if (++steps < std::max(every, kFewest)) return false;
+    steps = 0;
+    return true;
+  }
+  // It changes with every step and explains nothing, so no trail shows it.
+  core::Fingerprint fingerprint() const { return {}; }
+};
+
+}  // namespace coordination

@@ -1,0 +1,153 @@
+// A lock with a lease and a fencing token (Burrows, "The Chubby lock service", §2.4 and §2.8).
+//
+// The first nodes are the service, the last one is the resource, and workers in between take the lock for their
+// clients. The lease gives progress when a holder dies. Safety rests on the token alone, whatever clocks and pauses do.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <variant>
+
+#include "protocols/coordination/callers.h"
+#include "protocols/coordination/critical_section.h"
+#include "protocols/coordination/session_client.h"
+#include "protocols/coordination/with_service.h"
+
+namespace fenced_lock {
+
+using namespace std::chrono_literals;
+using coordination::Nodes;
+using core::NodeId;
+
+inline constexpr std::string_view kSummary =
+    "a lock service with leases, and a resource that checks fencing tokens (Chubby)";
+
+struct Config : coordination::SessionSettings {
+  core::Between work{10ms, 50ms};
+  std::uint32_t writes = 1;
+  bool fence = true;  // no parameter: lease_lock.h
+
+  template <class F>
+  static void ForEachParameter(F&& f) {
+    f("work", &Config::work, coordination::kWorkHelp);
+    f("writes", &Config::writes, coordination::kWritesHelp);
+    f("max_drift", &Config::max_drift, "parts per million that any clock is off at most, as far as holders believe");
+    SessionSettings::ForEachParameter(f);
+  }
+
+  NodeId ResourceNode() const { return NodeId{nodes - 1}; }
+  Nodes Others() const { return NodesBefore(coordination::LastNodes(nodes, 1)); }
+  coordination::ServiceConfig Service() const { return ServiceAmong(Others()); }
+  Nodes Workers() const { return WorkersAmong(Others(), replicas); }
+
+  std::uint32_t Unreplicated() const { return 1; }
+  // A majority of the replicas, and one worker.
+  std::uint32_t Electorate() const { return std::min(Service().replicas, 2 * Workers().count - 1); }
+  core::Duration Section() const { return retry + coordination::Times(writes, work.max + retry / 2); }
+  core::Duration Patience() const { return Election() + ttl + Section(); }
+  core::Needs Needs() const { return NeedsFor(coordination::Times(Others().count, Section())); }
+
+  template <class Draw>
+  void Randomize(core::Duration round_trip, Draw&& draw) {
+    SessionSettings::Randomize(round_trip, draw);
+    work.max = retry / static_cast<std::int64_t>(1 + draw(4));
+    work.min = work.max / 4;
+    writes = draw(4) == 0 ? 2 + static_cast<std::uint32_t>(draw(4)) : 1;
+    max_drift = draw(2) == 0 ? 1'000 : 20'000;
+  }
+};
+
+struct Durable {
+  core::Epoch life;
+  coordination::Resource resource;
+
+  void Replay(const Durable& record) { *this = record; }
+};
+
+struct Recipe {
+  using Config = fenced_lock::Config;
+  using Message = std::variant<coordination::Forwarded, coordination::Access, coordination::AccessReply>;
+  using Record = std::variant<Durable>;
+  using Fact = std::variant<facts::EpochEntered, facts::LeaderElected, facts::LeaseRequested, facts::SessionRenewed,
+                            facts::ExpiryProposed, facts::SessionEnded, facts::LockQueued, facts::LockGranted,
+                            facts::LockEntered, facts::LeaseTrusted, facts::ResourceAccessed, facts::AccessRefused>;
+  using Request = coordination::Job;
+  using Reply = coordination::Done;  // the counter
+  using Timer = std::variant<coordination::RenewTimer, coordination::WorkTimer, coordination::ResendTimer>;
+
+  Durable durable;
+  coordination::Callers callers;
+  coordination::SessionClient session;
+  std::optional<coordination::CriticalSection> section;
+
+  void Start(auto& env) {
+    if (!env.config().Workers().Contains(env.self())) return;
+    ++durable.life;
+    env.Write(durable);
+  }
+
+  void On(core::RequestId id, const Request&, auto& env) {
+    if (callers.Take(id, env.config().Workers(), env)) Advance(env);
+  }
+  void On(NodeId, const coordination::Forwarded& m, auto& env) { On(m.request, {}, env); }
+
+  void On(NodeId from, const coordination::SessionStatus& m, auto& env) {
+    if (session.Hear(from, m, env)) Advance(env);
+  }
+  void On(coordination::RenewTimer timer, auto& env) { session.On(timer, env); }
+
+  void On(NodeId from, const coordination::Access& m, auto& env) {
+    if (durable.resource.On(from, m, env)) env.Write(durable);
+  }
+  void On(NodeId, const coordination::AccessReply& m, auto& env) {
+    if (section) section->On(m, env);
+    Advance(env);
+  }
+  void On(coordination::WorkTimer timer, auto& env) {
+    if (section) section->On(timer, env);
+  }
+  void On(coordination::ResendTimer timer, auto& env) {
+    if (section) section->On(timer, env);
+    Advance(env);
+  }
+
+  template <class Draw>
+  static Request RandomRequest(Draw&&, std::uint64_t) {
+    return {};
+  }
+
+ private:
+  bool Wants() const { return session.open && !session.closing(); }
+
+  void Advance(auto& env) {
+    if (section && section->working()) return;
+    if (section && (section->over() || !session.open)) Leave(env);
+    if (!section && Wants() && session.status.granted) Enter(env);
+    if (section) {
+      const auto until = section->Advance(session.Deadline(env.config().max_drift), env);
+      if (until) env.Announce(facts::LeaseTrusted{session.id(), *until});
+    } else if (!Wants() && !callers.waiting.empty()) {
+      session.Open(durable.life, coordination::Acquire{coordination::kTheLock}, env);
+    }
+  }
+
+  void Enter(auto& env) {
+    const auto token = env.config().fence ? std::optional(session.status.number) : std::nullopt;
+    section = coordination::CriticalSection{{session.id(), token}};
+    callers.BeginServing();
+    env.Announce(facts::LockEntered{coordination::kTheLock, session.id()});
+  }
+
+  void Leave(auto& env) {
+    callers.Answer(section->result(), env);
+    section.reset();
+    session.End(env);
+  }
+};
+
+using Node = coordination::WithService<Recipe>;
+static_assert(core::Node<Node>);
+
+}  // namespace fenced_lock

@@ -1,0 +1,88 @@
+// Party: one node's side of a barrier. It arrives, waits for the release or until `wait` is over, and leaves.
+//
+// A party that stops waiting may have been released a moment before. So it takes the outcome from the service, which
+// tells it with the end of its session: all parties of a generation pass, or none.
+#pragma once
+
+#include <cstdint>
+
+#include "protocols/coordination/session_client.h"
+
+namespace coordination {
+
+struct GiveUpTimer {
+  bool operator==(const GiveUpTimer&) const = default;
+};
+
+using PartyFact = std::variant<facts::LeaseRequested, facts::SessionRenewed, facts::ExpiryProposed, facts::SessionEnded,
+                               facts::PartyArrived, facts::PartyCounted, facts::BarrierReleased, facts::PartyPassed,
+                               facts::PartyGaveUp>;
+
+struct Party {
+  enum class News : std::uint8_t { kNone, kCounted, kPassed, kGaveUp };
+
+  SessionClient session;
+  bool waiting{};
+
+  // 0: it has not been counted.
+  std::uint64_t generation() const { return session.status.number; }
+
+  void Await(core::Epoch life, const Arrive& arrive, auto& env) {
+    session.Open(life, arrive, env);
+    waiting = true;
+    env.Announce(facts::PartyArrived{session.id(), arrive.parties});
+    env.Arm(GiveUpTimer{}, {env.config().wait, env.config().wait});
+  }
+  // Without learning the outcome.
+  void Abandon(auto& env) {
+    waiting = false;
+    session.End(env);
+  }
+
+  void On(GiveUpTimer, auto& env) { session.End(env); }
+
+  // A change of its row is no release: a renewal changes it too.
+  News Hear(NodeId from, const SessionStatus& m, auto& env) {
+    if (!session.Hear(from, m, env) || !waiting) return News::kNone;
+    if (session.status.granted) {
+      env.Announce(facts::PartyPassed{session.id(), generation()});
+      Abandon(env);
+      return News::kPassed;
+    }
+    if (session.open) return generation() == 0 ? News::kNone : News::kCounted;
+    waiting = false;
+    env.Announce(facts::PartyGaveUp{session.id()});
+    return News::kGaveUp;
+  }
+};
+
+// Of protocols whose nodes work, and then meet.
+struct PartySettings : SessionSettings {
+  core::Between work{10ms, 50ms};
+  core::Duration wait = 2s;
+
+  template <class F>
+  static void ForEachParameter(F&& f) {
+    f("work", &PartySettings::work, "what a party does before it arrives");
+    f("wait", &PartySettings::wait, "a party waits so long for the others, and then gives up");
+    SessionSettings::ForEachParameter(f);
+  }
+
+  // From the first party's start to the release, if nothing goes wrong.
+  core::Duration Round() const { return 2 * work.max + 3 * retry; }
+
+  template <class Draw>
+  void Randomize(core::Duration round_trip, Draw&& draw) {
+    SessionSettings::Randomize(round_trip, draw);
+    work.max = retry / static_cast<std::int64_t>(1 + draw(4));
+    work.min = work.max / 10;
+    wait = Round() + ttl * static_cast<std::int64_t>(1 + draw(3)) / 2;
+  }
+};
+
+// Counts the lives of a node, for the ids of its sessions.
+struct Booted {
+  core::Epoch life;
+};
+
+}  // namespace coordination

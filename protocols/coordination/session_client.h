@@ -1,0 +1,89 @@
+// Session client: keeps one session alive, and knows until when it may count on it.
+//
+// The request that opens a session also renews it, so it is simply sent again: after `retry` to the next replica if
+// there was no answer, else after a third of the lease.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "protocols/coordination/service.h"
+
+namespace coordination {
+
+struct RenewTimer {
+  bool operator==(const RenewTimer&) const = default;
+};
+
+// How long a lease lasts on its holder's clock. That clock may be slow and the leader's fast, each by `max_drift`
+// parts per million (Gray & Cheriton, "Leases", §5).
+inline core::Duration TrustedPartOf(core::Duration ttl, std::uint32_t max_drift) {
+  constexpr std::int64_t kMillion = 1'000'000;
+  return core::Duration{
+      static_cast<std::int64_t>(__int128{ttl.count()} * (kMillion - max_drift) / (kMillion + max_drift))};
+}
+
+struct SessionClient {
+  SessionRequest request;  // the last that was sent
+  bool open{};             // its end is not known yet
+  bool answered{};
+  Session status;           // the latest that was heard
+  std::uint32_t contact{};  // the replica that is asked
+
+  const SessionId& id() const { return request.keep_alive.session; }
+  bool closing() const { return std::holds_alternative<Close>(request.purpose); }
+
+  // Ends the session before it, if the service still has that. `life` must be on disk: no restart may repeat an id.
+  void Open(core::Epoch life, const SessionRequest::Purpose& purpose, auto& env) {
+    request = {{{life, id().number + 1, env.self()}, 0, {}, env.config().ttl}, purpose};
+    open = true;
+    status = {};
+    Send(env);
+  }
+  void End(auto& env) {
+    if (!open || closing()) return;
+    request.purpose = Close{};
+    Send(env);
+  }
+
+  void On(RenewTimer, auto& env) {
+    if (!answered) ++contact;
+    Send(env);
+  }
+
+  // False: it is about another session, or older than what is known.
+  bool Hear(NodeId from, const SessionStatus& m, auto& env) {
+    if (!open || m.session.last.session != id() || m.session.changed <= status.changed) return false;
+    status = m.session;
+    contact = core::Number(from);
+    if (!status.live) {
+      open = false;
+      env.Cancel(RenewTimer{});
+    } else if (!answered && status.last.attempt == request.keep_alive.attempt) {
+      answered = true;
+      const core::Duration pause = env.config().ttl / 3;
+      env.Arm(RenewTimer{}, {pause, pause});
+    }
+    return true;
+  }
+
+  // The lease counts from when its last renewal was sent. An answer, or the news that a waiter's turn has come, may
+  // have been under way for any time (Jepsen, "etcd 3.4.3", §3.2).
+  core::LocalTime Deadline(std::uint32_t max_drift) const {
+    return status.last.asked + TrustedPartOf(status.last.ttl, max_drift);
+  }
+
+ private:
+  void Send(auto& env) {
+    KeepAlive& keep_alive = request.keep_alive;
+    ++keep_alive.attempt;
+    keep_alive.asked = env.now();
+    answered = false;
+    env.Announce(facts::LeaseRequested{id(), keep_alive.attempt, keep_alive.asked, keep_alive.ttl,
+                                       env.config().max_drift, closing()});
+    env.Send(NodeId{contact % env.config().Service().replicas}, Propose{request});
+    env.Arm(RenewTimer{}, {env.config().retry, env.config().retry});
+  }
+};
+
+}  // namespace coordination

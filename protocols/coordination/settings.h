@@ -1,0 +1,129 @@
+// Settings: what the configurations of the coordination protocols have in common, and which node has which role.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+
+#include "protocols/core/needs.h"
+#include "protocols/core/types.h"
+
+namespace coordination {
+
+using namespace std::chrono_literals;
+
+// Nodes in a row.
+struct Nodes {
+  std::uint32_t first = 0;
+  std::uint32_t count = 0;
+
+  bool Contains(core::NodeId node) const { return core::Number(node) - first < count; }
+  core::NodeId operator[](std::uint64_t turn) const {
+    return core::NodeId{first + static_cast<std::uint32_t>(turn % count)};
+  }
+};
+
+// The last `wanted` nodes, but never all of several.
+inline Nodes LastNodes(std::uint32_t nodes, std::uint32_t wanted) {
+  const std::uint32_t count = std::min(wanted, std::max(nodes, 2u) - 1);
+  return {nodes - count, count};
+}
+// The nodes before those. A single node has every role.
+inline Nodes NodesBefore(const Nodes& last) { return {0, std::max(last.first, 1u)}; }
+// Workers have nodes of their own if at least two are left for them; else they share those of the replicas.
+inline Nodes WorkersAmong(const Nodes& all, std::uint32_t replicas) {
+  return all.count >= replicas + 2 ? Nodes{replicas, all.count - replicas} : all;
+}
+
+// So many times as long, but no longer than the longest run: parameters may be as large as they like.
+inline core::Duration Times(std::uint32_t count, core::Duration each) {
+  constexpr core::Duration kLongest = 24h;
+  return count > 0 && each > kLongest / count ? kLongest : each * std::int64_t{count};
+}
+
+// How long a node waits for an answer before it asks again, where one takes `round_trip` as a rule.
+inline core::Duration RetryFor(core::Duration round_trip) {
+  return std::chrono::floor<std::chrono::milliseconds>(4 * round_trip) + 20ms;
+}
+inline constexpr const char* kRetryHelp = "how long a node waits for an answer before it asks again";
+
+// The parameter `work` is over.
+struct WorkTimer {
+  bool operator==(const WorkTimer&) const = default;
+};
+
+enum class Consensus : std::uint8_t { kRaft, kMultiPaxos, kZab };
+
+// What a replica of the service goes by.
+struct ServiceConfig {
+  std::uint32_t replicas = 0;  // the first nodes; 0: there is no service
+  Consensus consensus{};
+  core::Between election_timeout{};
+  std::uint32_t snapshot_every = 0;
+};
+
+struct ServiceSettings {
+  std::uint32_t nodes = 5;
+  core::Duration retry = 100ms;
+  core::Between election_timeout{150ms, 300ms};
+  std::uint32_t snapshot_every = 1'000;
+
+  template <class F>
+  static void ForEachParameter(F&& f) {
+    f("retry", &ServiceSettings::retry, kRetryHelp);
+    f("election_timeout", &ServiceSettings::election_timeout,
+      "of the consensus protocol; a third of its minimum is the heartbeat, or ZAB's tick");
+    f("snapshot_every", &ServiceSettings::snapshot_every, "entries from one snapshot of the service to the next");
+  }
+
+  // The slowest of the three protocols, ZAB, needs about so long to replace its leader.
+  core::Duration Election() const { return 2 * election_timeout.max + 3 * election_timeout.min; }
+
+  // `request`: how long one may take.
+  core::Needs NeedsFor(core::Duration request) const {
+    return {.drift = {},
+            .clients = {},
+            .answer = election_timeout.min / 4,
+            .timeout = "election_timeout",
+            .request = request};
+  }
+
+  template <class Draw>
+  void Randomize(core::Duration round_trip, Draw&& draw) {
+    retry = RetryFor(round_trip);
+    election_timeout.min = (retry + 30ms) * static_cast<std::int64_t>(1 + draw(2));
+    election_timeout.max = 2 * election_timeout.min;
+    if (draw(3) != 0) snapshot_every = 1 + static_cast<std::uint32_t>(draw(draw(2) == 0 ? 20 : 200));
+  }
+};
+
+// Of protocols whose nodes have sessions.
+struct SessionSettings : ServiceSettings {
+  Consensus consensus = Consensus::kRaft;
+  std::uint32_t replicas = 3;
+  core::Duration ttl = 1s;
+  std::uint32_t max_drift = 1'000;
+
+  template <class F>
+  static void ForEachParameter(F&& f) {
+    f("consensus", &SessionSettings::consensus, "the protocol that replicates the service");
+    f("replicas", &SessionSettings::replicas, "nodes that run the service, the first ones");
+    f("ttl", &SessionSettings::ttl,
+      "a session ends so long after its last renewal; it is renewed after a third of that");
+    ServiceSettings::ForEachParameter(f);
+  }
+
+  ServiceConfig ServiceAmong(const Nodes& all) const {
+    return {std::min(replicas, all.count), consensus, election_timeout, snapshot_every};
+  }
+
+  template <class Draw>
+  void Randomize(core::Duration round_trip, Draw&& draw) {
+    ServiceSettings::Randomize(round_trip, draw);
+    consensus = static_cast<Consensus>(draw(3));
+    replicas = draw(4) == 0 ? 1 + static_cast<std::uint32_t>(draw(5)) : 3;
+    ttl = retry * static_cast<std::int64_t>(4 + draw(6));
+  }
+};
+
+}  // namespace coordination

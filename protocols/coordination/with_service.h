@@ -1,0 +1,128 @@
+// With service: a recipe and a replica of the coordination service, as one node.
+//
+// A recipe is written like a node, with these differences:
+//   * its handlers take `auto& env`, and it handles each of its timers by type;
+//   * all that is durable is in its field `durable`, which has the `Replay` functions;
+//   * its `Config` has `Service()`, which says which nodes are replicas;
+//   * its `Fact` lists those facts of the service that the invariants shall hear;
+//   * `OnService(service, env)`, if it has that, is called on a replica after each step of the service.
+// It reaches the service by sending `Propose` to a replica, and may handle `SessionStatus`.
+#pragma once
+
+#include <optional>
+#include <utility>
+#include <variant>
+
+#include "absl/functional/function_ref.h"
+#include "protocols/coordination/checkpoint_counter.h"
+#include "protocols/coordination/service.h"
+#include "protocols/core/env.h"
+
+namespace coordination {
+
+template <class Recipe>
+struct WithService {
+  // The host drops all records before a checkpoint, so it holds both parts of the node.
+  struct Checkpoint {
+    static constexpr bool kCheckpoint = true;
+    std::optional<Logged> service;
+    decltype(Recipe::durable) recipe;
+  };
+
+  using Config = typename Recipe::Config;
+  using Env = core::Env<WithService>;
+  using Message = core::JoinVariants<Service::Message, typename Recipe::Message>;
+  using Record = core::JoinVariants<std::variant<Logged, Checkpoint>, typename Recipe::Record>;
+  using Fact = typename Recipe::Fact;
+  using Request = typename Recipe::Request;
+  using Reply = typename Recipe::Reply;
+  using Timer = core::JoinVariants<Service::Timer, typename Recipe::Timer>;
+  using Clients = Recipe;
+  static constexpr bool kMajorityServes = true;  // Config::Electorate says of which nodes
+
+  Service service;
+  Recipe recipe;
+  CheckpointCounter checkpoints;
+
+  void Replay(const Logged& record) { service.Replay(record); }
+  void Replay(const Checkpoint& record) {
+    if (record.service) service.Replay(*record.service);
+    recipe.durable = record.recipe;
+  }
+  template <core::AlternativeOf<typename Recipe::Record> R>
+  void Replay(const R& record) {
+    recipe.durable.Replay(record);
+  }
+  core::Fingerprint DurableFingerprint() const {
+    return core::FingerprintOf(std::pair(service.DurableFingerprint(), core::FingerprintOf(recipe.durable)));
+  }
+
+  void Start(Env& env) {
+    recipe.Start(env);
+    StepService(env, [&](Service::Env& inner) { service.Start(inner); });
+  }
+
+  void On(core::RequestId id, const Request& request, Env& env) { recipe.On(id, request, env); }
+
+  void On(NodeId from, const Replicate& m, Env& env) {
+    StepService(env, [&](Service::Env& inner) { service.On(from, m, inner); });
+  }
+  void On(NodeId from, const Propose& m, Env& env) {
+    StepService(env, [&](Service::Env& inner) { service.On(from, m, inner); });
+  }
+  template <class M>
+  void On([[maybe_unused]] NodeId from, [[maybe_unused]] const M& m, Env& env) {
+    if constexpr (core::AlternativeOf<M, typename Recipe::Message> || requires { recipe.On(from, m, env); })
+      recipe.On(from, m, env);
+    CheckpointNowAndThen(env);
+  }
+
+  void On(const Timer& timer, Env& env) {
+    core::Visit(
+        [&]<class T>(const T& kind) {
+          if constexpr (core::AlternativeOf<T, Service::Timer>) {
+            StepService(env, [&](Service::Env& inner) { service.On(kind, inner); });
+          } else {
+            recipe.On(kind, env);
+          }
+        },
+        timer);
+  }
+
+ private:
+  [[gnu::noinline]] void StepService(Env& env, absl::FunctionRef<void(Service::Env&)> step) {
+    const ServiceConfig config = env.config().Service();
+    if (core::Number(env.self()) >= config.replicas) return;
+    core::Effects<Service> effects;
+    Service::Env inner(env.surroundings(), config, effects);
+    step(inner);
+    service.WatchSessions(inner);
+    PassOn(effects, env);
+    if constexpr (requires { recipe.OnService(service, env); }) recipe.OnService(service, env);
+  }
+
+  void PassOn(core::Effects<Service>& effects, Env& env) {
+    for (Service::Record& record : effects.written) {
+      Logged& logged = *std::get_if<Logged>(&record);
+      logged.checkpoint ? env.Write(Checkpoint{std::move(logged), recipe.durable}) : env.Write(std::move(logged));
+    }
+    for (const auto& change : effects.timers) {
+      const auto timer = core::Widen<Timer>(change.timer);
+      change.after ? env.Arm(timer, *change.after) : env.Cancel(timer);
+    }
+    for (auto& sent : effects.sent_unsynced) env.SendUnsynced(sent.to, core::Widen<Message>(std::move(sent.message)));
+    for (auto& sent : effects.sent) env.Send(sent.to, core::Widen<Message>(std::move(sent.message)));
+    const auto announce = [&]<class F>(const F& fact) {
+      if constexpr (core::AlternativeOf<F, Fact>) env.Announce(fact);
+    };
+    for (const Service::Fact& fact : effects.announced) core::Visit(announce, fact);
+  }
+
+  // A replica has a checkpoint with each snapshot. Another node counts the messages that it has handled.
+  void CheckpointNowAndThen(Env& env) {
+    if (service.log.get() == nullptr && checkpoints.IsDue(env.config().snapshot_every))
+      env.Write(Checkpoint{std::nullopt, recipe.durable});
+  }
+};
+
+}  // namespace coordination
