@@ -40,6 +40,9 @@ absl::StatusOr<sim::Report> tools::internal::RunCollectors<collector::NodeOf<${p
   else()
     target_sources(${target} PRIVATE ${world})
   endif()
+  if("${ARGN}" MATCHES "/protocols/coordination/([a-z]*_table|tables|decision_record)\\.h")  # what the service replicates
+    target_sources(${target} PRIVATE ${CMAKE_SOURCE_DIR}/protocols/coordination/service.cc)
+  endif()
   target_include_directories(${target} BEFORE PRIVATE ${planted})
   target_link_libraries(${target} PRIVATE faultline_hunter)
   # Compiling a sample takes longer than hunting it. A mutant may leave something unused; that it is wrong is the point.

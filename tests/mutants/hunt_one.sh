@@ -18,7 +18,7 @@ if [ "$name" = nothing ]; then patch=/dev/null; fi
 # The control plays every story, and must spoil none.
 stories() {
   if [ "$name" = nothing ]; then
-    find "$testdata/$protocol" -name '*.txt' | LC_ALL=C sort
+    [ ! -d "$testdata/$protocol" ] || find "$testdata/$protocol" -name '*.txt' | LC_ALL=C sort
   else
     for known in $(names Story "$patch"); do story "$protocol" "$known"; done
   fi
