@@ -123,7 +123,7 @@ TEST(Refused, IsAnInitialValueThatTheModelCannotHave) {
   EXPECT_EQ(
       Refusal(zero, "queue"),
       "the model queue does not begin with 0; a register and a cas-register begin with any value, kv-append with a "
-      "string, a counter with an integer");
+      "string, a counter and a bank with an integer");
   EXPECT_NE(Refusal(zero, "kv-append"), "");
   History text;
   text.values.BeginWith(std::string_view("a"));

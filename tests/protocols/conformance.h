@@ -136,6 +136,15 @@ void TightenSnapshots(Config& config) {
   config.snapshot_chunk = 4;
 }
 
+// The facts that no node announces in this configuration.
+template <class Config>
+std::vector<invariants::FactTag> SilentUnder(const Config& config) {
+  std::vector<invariants::FactTag> silent = invariants::NotPromised(facts::PromiseOf(config));
+  const auto silence = [&]<class F>(const F&) { silent.push_back(invariants::TagOf<F>()); };
+  if constexpr (requires { config.ForEachSilentFact(silence); }) config.ForEachSilentFact(silence);
+  return silent;
+}
+
 // Keeps what the engine tells its observers.
 template <class N>
 struct Recorder : harness::Witness<N> {
@@ -298,9 +307,8 @@ TYPED_TEST_P(Conformance, EveryInvariantHoldsInTheStorm) {
   for (std::uint32_t members = 1; members <= 6; ++members) {
     const Experiment<Node> experiment = TypeParam::Prepare(members);
     for (std::uint64_t seed = 0; seed < kSeeds; ++seed) {
-      const sim::Report report =
-          harness::Run<Node>(*experiment.plan, experiment.config, experiment.shape, {.seed = seed},
-                             invariants::NotPromised(facts::PromiseOf(experiment.config)));
+      const sim::Report report = harness::Run<Node>(*experiment.plan, experiment.config, experiment.shape,
+                                                    {.seed = seed}, SilentUnder(experiment.config));
       ASSERT_FALSE(report.violation) << members << " members, seed " << seed << ": " << report.violation->monitor
                                      << ": " << report.violation->explanation;
       EXPECT_EQ(report.cut_short, "");

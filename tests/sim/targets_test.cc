@@ -231,7 +231,7 @@ TEST(Targets, WhatNobodyKnowsIsAnErrorThatSaysWhatToWrite) {
   const auto message = [&](std::string_view target) { return std::string(CheckTarget(target, 5, regions).message()); };
   EXPECT_EQ(message("zone:south"), "no region \"south\" in this cluster, for the target zone:south");
   EXPECT_EQ(message("n5"), "no node n5 in this cluster: it has n0 to n4");
-  EXPECT_NE(message("nobody").find("shortest_log, voter, zone, "), std::string::npos) << message("nobody");
+  EXPECT_NE(message("nobody").find("shortest_log, trigger, voter, zone, "), std::string::npos) << message("nobody");
 }
 
 // What `faultline list targets` shows, a scenario may write.
@@ -243,7 +243,7 @@ TEST(Targets, AllThatAreListedExist) {
     roles.emplace_back(target.name);
     EXPECT_TRUE(CheckTarget(target.name, 3, {}).ok()) << target.name;
   }
-  EXPECT_EQ(roles.size(), 13u);
+  EXPECT_EQ(roles.size(), 14u);
   EXPECT_TRUE(std::is_sorted(roles.begin(), roles.end()));
 }
 

@@ -113,7 +113,7 @@ TEST(Coordination, CompareShowsALocalDecisionBesideTheReplicatedOnes) {
   for (const char* word : {"decision=raft", "decision=local", "decision=multi_paxos", "decision=zab", "atomicity",
                            "locks held", "messages, each"})
     EXPECT_THAT(result.out, HasSubstr(word));
-  const std::string json = Faultline("compare transfers --set run.duration=8s --format json").out;
+  const std::string json = Faultline("compare transfers --seeds 1..3 --format json").out;
   EXPECT_GT(Number(json.substr(json.find("decision=local")), "longest_blocked_ns"),
             3 * Number(json, "longest_blocked_ns"));
 }

@@ -175,7 +175,7 @@ TEST(HistoryEvents, AreRefusedByFieldWithWhatWasWanted) {
   const std::vector<std::pair<std::string, std::string>> cases = {
       {"{:type :invoke, :f :txn, :value [[:r 1 nil]], :process 0}", "h:1: f: transactions are not judged; want"},
       {"{:type :invoke, :value [[:r 1 nil]], :process 0}", "h:1: f: transactions are not judged; want"},
-      {"{:type :invoke, :f :transfer, :process 0}", "h:1: f: want read, write, cas,"},
+      {"{:type :invoke, :f :withdraw, :process 0}", "h:1: f: want read, write, cas,"},
       {"{:type :invoke, :process 0}", "h:1: f: missing; want what was done"},
       {"{:type :invoke, :f 7, :process 0}", "h:1: f: want a name such as read, got \"7\""},
       {"{:type :invoke, :f :read}", "h:1: process: missing; want the number of the client"},

@@ -98,6 +98,7 @@ SeedFile OverPlainLinks(const SeedFile& file) {
 // Who is right recovers in that time, whatever the storm was: else a cause would go on to be violated once it is fixed.
 TEST(Shrink, WhoIsRightSettlesInTheTimeThatIsLeft) {
   for (const auto& [name, protocol] : Catalog()) {
+    if (protocol.known_bad) continue;
     const std::vector<std::string> brief{"cluster.protocol=" + name, "run.duration=1s", "run.warm_up=0s"};
     const auto swarm = scenarios::LoadScenario("swarm", brief);
     ASSERT_TRUE(swarm.ok()) << swarm.status().message();
