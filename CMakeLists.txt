@@ -101,7 +101,7 @@ target_link_libraries(faultline_core PUBLIC $<BUILD_INTERFACE:faultline_options>
 file(GLOB_RECURSE PROTOCOL_SOURCES CONFIGURE_DEPENDS protocols/*.cc)
 list(FILTER PROTOCOL_SOURCES EXCLUDE REGEX "protocols/core/")
 add_library(faultline_protocols STATIC ${PROTOCOL_SOURCES})
-target_link_libraries(faultline_protocols PUBLIC faultline_core faultline_otlp_proto)
+target_link_libraries(faultline_protocols PUBLIC faultline_core faultline_otlp_proto absl::symbolize)
 
 file(GLOB_RECURSE SIM CONFIGURE_DEPENDS sim/*.cc)
 include(sim/fault_table.cmake)
@@ -215,12 +215,12 @@ endif()
 
 include(tools/build_speed.cmake)
 
+foreach(part core protocols sim consistency scenarios invariants tools bindings main fuzz_proto)
+  add_library(faultline::faultline_${part} ALIAS faultline_${part})
+endforeach()
 if(PROJECT_IS_TOP_LEVEL)
   include(tools/install.cmake)
 else()
-  foreach(part core protocols sim consistency scenarios invariants tools bindings main fuzz_proto)
-    add_library(faultline::faultline_${part} ALIAS faultline_${part})
-  endforeach()
   # Ours are found as "sim/plan.h"; and whoever includes them compiles as we compile, or digests would differ.
   target_compile_features(faultline_core PUBLIC cxx_std_20)
   target_compile_options(faultline_core INTERFACE -ffp-contract=off)

@@ -261,6 +261,7 @@ class Seats {
   struct Seat {
     std::string name;
     std::unique_ptr<Monitor> monitor;
+    bool passed = false;  // see GoPast
   };
   Seats& operator=(const Seats&) = delete;
   std::vector<Seat>& seats() { return seats_; }
@@ -269,7 +270,9 @@ class Seats {
   core::NodeId broken_at() const { return broken_at_; }
   // Other violations count only as long as this rule has found none. A rule that takes no part changes nothing.
   void GoOnTo(std::string_view name);
-  // Whether a later violation could still take the place of the one that `broken` has.
+  // A violation of this rule counts only as long as no other rule has found one.
+  void GoPast(std::string_view name);
+  // Whether the rule that `GoOnTo` names could still take the place of the one that `broken` has.
   bool GoesOn() const { return wanted_ < seats_.size() && broken_ != wanted_; }
   // Why this rule of the catalogue takes no part; empty: it does.
   std::string WhyAbsent(std::string_view name) const;

@@ -64,7 +64,7 @@ Seats::Seats(const Seats& other)
       announcer_(other.announcer_),
       silent_(other.silent_),
       wanted_(other.wanted_) {
-  for (const Seat& seat : other.seats_) seats_.push_back({seat.name, seat.monitor->Clone()});
+  for (const Seat& seat : other.seats_) seats_.push_back({seat.name, seat.monitor->Clone(), seat.passed});
   FindListeners(kTagsOf<facts::Engine>, engine_facts_.data());
 }
 
@@ -109,6 +109,10 @@ void Seats::GoOnTo(std::string_view name) {
   wanted_ = seat == seats_.end() ? kNone : static_cast<std::size_t>(seat - seats_.begin());
 }
 
+void Seats::GoPast(std::string_view name) {
+  for (Seat& seat : seats_) seat.passed |= seat.name == name;
+}
+
 std::string Seats::WhyAbsent(std::string_view name) const {
   const Invariant* invariant = Find(name);
   if (invariant == nullptr) return "";
@@ -120,7 +124,10 @@ std::string Seats::WhyAbsent(std::string_view name) const {
 }
 
 void Seats::NoteBroken(std::size_t seat, core::NodeId node) {
-  if (broken_ < seats_.size() && (broken_ == wanted_ || seat != wanted_)) return;
+  if (broken_ < seats_.size()) {
+    const bool outranks = seat == wanted_ || (seats_[broken_].passed && !seats_[seat].passed);
+    if (broken_ == wanted_ || !outranks) return;
+  }
   broken_ = seat;
   broken_at_ = node;
 }

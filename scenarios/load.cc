@@ -429,6 +429,7 @@ void Resolver::ReadRun(const faultline::scenarios::Run& from, LoadedScenario& to
     Problem("run.max_events", "want at most 10^12, got " + std::to_string(from.max_events()));
   if (from.max_events() != 0) to.plan.max_events = from.max_events();
   to.plan.until = from.until();
+  to.plan.keep_going = from.keep_going();
 }
 
 void Resolver::ReadQuiet(const faultline::scenarios::Quiet& from, sim::Plan& to) {

@@ -105,6 +105,21 @@ bool Disk::EndSync(const DiskAccess& access) {
   return true;
 }
 
+void Disk::ShareFaults(const Disk& machine) {
+  stall = machine.stall;
+  slow = machine.slow;
+  stall_kind = machine.stall_kind;
+  slow_kind = machine.slow_kind;
+  lying = machine.lying;
+  errors = machine.errors;
+  // A full disk fails every sync.
+  if (machine.full.on()) errors = {true, true, false, Ratio{Ratio::kBillion}, {}, machine.full.kind};
+}
+
+void Disk::DiscardUnsynced() {
+  while (!damage_.empty() && damage_.back().record >= acknowledged_) damage_.pop_back();
+}
+
 bool Disk::Fails(const DiskAccess& access) {
   if (!Happens(errors.chance, DiskDraw::kSyncFails, counts_.syncs, access)) return false;
   if (errors.once) errors.armed = false;

@@ -108,6 +108,11 @@ class Disk {
   // How many of `written` records survive. A sync that was under way never completes.
   std::uint64_t Crash(std::uint64_t written, Keeps keeps, const DiskAccess& access);
 
+  // For a file beside the journal: the faults that the machine's disk has now are this one's too.
+  void ShareFaults(const Disk& machine);
+  // After a failed sync: the file is cut back to what was acknowledged.
+  void DiscardUnsynced();
+
   struct Recovery {
     std::uint64_t intact = 0;   // the longest prefix that can be read
     std::uint64_t damaged = 0;  // durable records from there on: not all of them are bad

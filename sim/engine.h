@@ -58,6 +58,9 @@ class NodeControl {
   // Of what the step at hand writes, only the first `count` records.
   virtual void Append(std::uint32_t node, std::size_t count) = 0;
 
+  // Before Crash, for each file beside the journal: it keeps its first `survivors` records.
+  virtual void CrashFile(std::uint32_t /*node*/, std::uint32_t /*file*/, std::uint64_t /*survivors*/) {}
+
   // Has a way to finish what it holds, and last words; see protocols/README.md. Who has none is not told.
   virtual bool can_drain() const = 0;
   virtual void Drain(std::uint32_t node) = 0;
@@ -90,6 +93,17 @@ class NodeClocks final : public core::Clocks, public core::Admission {
   core::WallTime Wall() const override;
   core::WallInterval WallBounds() const override;
   std::optional<core::Refusal> Refuse(core::Chooser& chooser) const override;
+
+ private:
+  Physics& physics_;
+  std::uint32_t node_;
+};
+
+class NodeDevices final : public core::Devices {
+ public:
+  NodeDevices(Physics& physics, std::uint32_t node) : physics_(physics), node_(node) {}
+  bool DiskIsFull() const override;
+  bool LinkIsOpen(core::NodeId to) const override;
 
  private:
   Physics& physics_;
@@ -189,6 +203,24 @@ class Engine {
   // Who is told to stop and has nothing left to do goes.
   void FinishIfDrained(std::uint32_t node, NodeControl& control);
 
+  // Throws core::BrokenContract.
+  [[noreturn]] void NoSuchReceiver(std::uint32_t from, std::uint32_t to) const;
+
+  // --- files beside the journal (engine_files.cc) -------------------------------------
+
+  void GiveFiles(std::uint32_t per_node);
+  // The file that this event of a sync is about; none: the journal.
+  static std::optional<std::uint32_t> FileOf(const Event& sync);
+  void WriteFile(std::uint32_t node, std::uint32_t file);
+  // Begins a sync of each file that needs one.
+  void SyncFiles(std::uint32_t node, NodeControl& control);
+  // kStale: nothing has happened. kPowerFailed: the node is down, and has not heard of it.
+  enum class FileSync : std::uint8_t { kStale, kDone, kFailed, kPowerFailed };
+  FileSync EndFileSync(const Event& event, std::uint32_t file, NodeControl& control);
+  FileDisk& FileAt(std::uint32_t node, std::uint32_t file);
+  // The process ends by itself, and a supervisor starts it again.
+  void ExitNode(std::uint32_t node, NodeControl& control);
+
   // --- clients (engine_clients.cc) ----------------------------------------------------
 
   std::uint32_t ClientEndpoint(std::uint32_t client) const { return node_count() + client; }
@@ -249,6 +281,8 @@ class Engine {
   core::Duration DrawWork(std::uint32_t node);
   void DropLine(std::uint32_t node, NodeControl& control);
   void CrashNode(std::uint32_t node, Keeps keeps, NodeControl& control);
+  void CrashFiles(std::uint32_t node, Keeps keeps, NodeControl& control);
+  DiskAccess AccessFile(std::uint32_t node, std::uint32_t file);
   void TakeDown(std::uint32_t node, std::uint64_t survivors, NodeControl& control);
   void StopNode(std::uint32_t node, Keeps keeps, NodeControl& control);
   bool PowerFails(std::uint32_t node);

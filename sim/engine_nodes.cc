@@ -1,10 +1,16 @@
 // What happens to nodes: their lines, their disks, how they go down and come back.
 #include <string>
 
+#include "protocols/core/failed_check.h"
 #include "protocols/core/text.h"
 #include "sim/engine.h"
 
 namespace sim {
+
+void Engine::NoSuchReceiver(std::uint32_t from, std::uint32_t to) const {
+  throw core::BrokenContract(core::Texts(core::NodeId{from}, " sends a message to ", core::NodeId{to},
+                                         ", and the last node is ", core::NodeId{node_count() - 1}));
+}
 
 // --- lines ---------------------------------------------------------------------------
 
@@ -161,6 +167,7 @@ void Engine::CrashNode(std::uint32_t node, Keeps keeps, NodeControl& control) {
     return core::Text(core::NodeId{node}) + " crashes, " + std::to_string(survivors) + " of " +
            std::to_string(written) + " records survive";
   });
+  CrashFiles(node, keeps, control);
   TakeDown(node, survivors, control);
 }
 
@@ -274,6 +281,7 @@ void Engine::FinishNode(std::uint32_t node, NodeControl& control) {
   const std::uint64_t written = control.Written(node);
   physics_.disks[node].Crash(written, Keeps::kAll, physics_.AccessDisk(node, chooser_));
   control.Note([&] { return core::Text(core::NodeId{node}) + " stops"; });
+  CrashFiles(node, Keeps::kAll, control);
   TakeDown(node, written, control);
 }
 

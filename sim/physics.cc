@@ -73,8 +73,15 @@ Role Physics::RoleOf(std::uint32_t node) const {
 
 Phase Physics::PhaseOf(std::uint32_t node) const {
   if (roles.recovering[node] != 0) return Phase::kRecovering;
-  if (disks[node].syncing()) return Phase::kWriting;
+  if (Syncs(node)) return Phase::kWriting;
   return roles.leader ? Phase::kSteady : Phase::kElecting;
+}
+
+bool Physics::Syncs(std::uint32_t node) const {
+  for (std::size_t file = 0; file < files_per_node; ++file) {
+    if (files[std::size_t{node} * files_per_node + file].disk.syncing()) return true;
+  }
+  return disks[node].syncing();
 }
 
 bool Physics::Sound(std::uint32_t node) const {

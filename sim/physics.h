@@ -66,6 +66,12 @@ struct Order {
   std::uint32_t window = 0;     // kRevise: its place in Engine::windows(); it says which parameter changes
 };
 
+// A file syncs by itself, under the faults of its node's disk.
+struct FileDisk {
+  Disk disk;
+  std::uint64_t written = 0;  // records
+};
+
 struct Physics {
   Physics() = default;
   Physics(const Plan& plan, std::uint32_t members, std::uint32_t nodes, std::uint32_t clients);
@@ -127,6 +133,8 @@ struct Physics {
   bool Sound(std::uint32_t node) const;
   bool HasSoundQuorum() const;
   std::uint32_t first_application() const { return tiers.empty() ? members : tiers.back().first + tiers.back().nodes; }
+  // A sync of its journal or of one of its files is under way.
+  bool Syncs(std::uint32_t node) const;
   DiskAccess AccessDisk(std::uint32_t node, core::Chooser& chooser) {
     return {disk_plan, node, chooser, effects, MayFall(node) ? nullptr : &spared};
   }
@@ -160,7 +168,9 @@ struct Physics {
   std::vector<std::string> zones;      // names of the regions
   bool keep_quorum = false;
   std::vector<TierPlan> tiers;
-  std::uint32_t unreplicated = 0;  // see Plan
+  std::uint32_t unreplicated = 0;    // see Plan
+  std::uint32_t files_per_node = 0;  // beside the journal; see protocols/core/process.h
+  std::vector<FileDisk> files;       // by node, then by file
 };
 
 // Chooses whose disks the budget does not protect. An application's always is: nobody has a copy.

@@ -243,6 +243,7 @@ struct Plan {
   bool may_block = false;
   std::vector<TierPlan> tiers{};
   std::uint32_t unreplicated = 0;  // the last nodes have state that no other has: every quorum includes them
+  bool keep_going = false;         // no violation ends the run; the first one that is no known gap counts
 };
 
 }  // namespace sim

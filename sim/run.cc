@@ -66,7 +66,7 @@ std::vector<CoverageCell> ReportCoverage(const Physics& physics) {
 }
 
 void ReportDisks(const Physics& physics, bool coreless, Report& report) {
-  for (const Disk& disk : physics.disks) {
+  const auto add = [&report](const Disk& disk) {
     const DiskCounts& counts = disk.counts();
     report.disk.syncs += counts.syncs;
     report.disk.lost += counts.lost;
@@ -75,7 +75,9 @@ void ReportDisks(const Physics& physics, bool coreless, Report& report) {
     report.disk.damaged += counts.damaged;
     report.disk.found += counts.found;
     report.disk.spared += counts.spared;
-  }
+  };
+  for (const Disk& disk : physics.disks) add(disk);
+  for (const FileDisk& file : physics.files) add(file.disk);
   for (const Process& process : physics.processes) report.halted += process.halted;
   if (!coreless) return;
   report.excused = "no majority has an intact disk:";
@@ -186,13 +188,14 @@ Report Drive(Watched& watched, const Plan& plan, Shape shape, const RunOptions& 
 
   Report report;
   report.seed = options.seed;
+  const bool keep_going = options.keep_going || plan.keep_going;
   bool finished = false;
   const std::string* reported = nullptr;  // the monitor whose violation the report has
   while (report.cut_short.empty()) {
     if (const Broken broken = watched.broken(); broken.name != reported) {
       reported = broken.name;
       ReportViolation(broken, engine, false, report);
-      if (!options.keep_going && !watched.GoesOn()) break;
+      if (!keep_going && !watched.GoesOn()) break;
     }
     if (options.fresh && engine.events() == options.fresh->after_event) engine.Reseed(options.fresh->seed);
     finished = !watched.StepTo(NextLook(engine.events(), plan, options));
@@ -201,7 +204,7 @@ Report Drive(Watched& watched, const Plan& plan, Shape shape, const RunOptions& 
     report.cut_short = LookAtLimits(watched, plan, options);
   }
   if (finished) watched.JudgeVitals();
-  if (finished && (watched.broken().name == nullptr || options.keep_going || watched.GoesOn())) watched.JudgeEnd();
+  if (finished && (watched.broken().name == nullptr || keep_going || watched.GoesOn())) watched.JudgeEnd();
 
   ReportWatched(watched, plan, report);
   if (trail) report.trail = trail->Take();

@@ -7,7 +7,7 @@
 // end, and keeps the first it found. What others make of a world after its first
 // violation is worth less, since a broken promise breaks those that rest on it;
 // but which of them broke in that run is a fact, and the reported violation is
-// the first all the same.
+// the first all the same. With `Plan::keep_going` it is the first that is no known gap.
 //
 // With `Plan::until` a run goes on to the violation of that monitor, and the others count only if it never comes.
 #pragma once
@@ -187,6 +187,11 @@ template <core::Node N, class Panel>
                          Panel& panel, const RunOptions& options, ReviseConfig<typename N::Config> revise = nullptr) {
   core::ThisThreadsCheckContext() = {options.seed, 0};
   if (!plan->until.empty()) panel.GoOnTo(plan->until);
+  if constexpr (requires { panel.GoPast(""); }) {
+    for (const KnownGap& gap : plan->known_gaps) {
+      if (plan->keep_going) panel.GoPast(gap.monitor);
+    }
+  }
   internal::WatchedWorld<N, Panel> watched(plan, config, shape, panel, options, revise);
   return internal::Drive(watched, *plan, shape, options);
 }

@@ -3,7 +3,8 @@
 // Pops the next event, hands it to the node concerned, commits the effects and
 // schedules what follows. All randomness comes from one chooser, all order from
 // (time, sequence), and no member points to another, so `World fork = world;` is
-// a snapshot that goes on like the original.
+// a snapshot that goes on like the original. That line does not compile for nodes
+// that hold a foreign library's object.
 //
 // Here is what handles a protocol's own types: messages, timers, requests, replies, facts.
 // What happens to any protocol alike is an engine's (engine.h).
@@ -54,6 +55,15 @@ struct NoObserver {
 template <class Config>
 using ReviseConfig = void (*)(Config& config, const core::Parameter& parameter);
 
+namespace internal {
+template <bool kCopyable>
+struct Forks {};
+template <>
+struct Forks<false> {
+  std::unique_ptr<char> a_world_of_foreign_nodes_cannot_be_forked;
+};
+}  // namespace internal
+
 template <core::Node N>
 class World : public Engine {
  public:
@@ -63,7 +73,9 @@ class World : public Engine {
         config_(std::move(config)),
         mutation_(mutation),
         hosts_(shape.nodes),
-        timers_(shape.nodes) {}
+        timers_(shape.nodes) {
+    if constexpr (core::ProcessNode<N>) GiveFiles(N::kExtraFiles);
+  }
 
   // Without it no node's parameters change.
   void AllowRevisions(ReviseConfig<typename N::Config> revise) { revise_ = revise; }
@@ -165,8 +177,19 @@ class World : public Engine {
     std::uint64_t Written(std::uint32_t node) const override { return world_.hosts_[node].written(); }
     void Start(std::uint32_t node) override { world_.StartNode(node, observer_); }
     [[gnu::cold]] void Crash(std::uint32_t node, std::uint64_t survivors) override {
+      if constexpr (core::ProcessNode<N>) {
+        const auto announce = [&](const typename N::Fact& fact) { world_.Announce(node, fact, observer_); };
+        world_.hosts_[node].held_facts.Release(survivors, announce);
+      }
       world_.hosts_[node].Crash(survivors);
       world_.timers_[node].Clear();
+    }
+    [[gnu::cold]] void CrashFile([[maybe_unused]] std::uint32_t node, [[maybe_unused]] std::uint32_t file,
+                                 [[maybe_unused]] std::uint64_t survivors) override {
+      if constexpr (core::ProcessNode<N>) {
+        Sink<Observer> sink{world_, node, observer_};
+        world_.hosts_[node].CrashFile(file, survivors, sink);
+      }
     }
     void Recover(std::uint32_t node) override { world_.hosts_[node].Recover(); }
     bool handles_damage() const override { return core::HandlesDamage<N>; }
@@ -235,6 +258,7 @@ class World : public Engine {
     void Announce(const typename N::Fact& fact) { world.Announce(node, fact, observer); }
     void Arm(const typename N::Timer& timer, core::Between after) { world.ArmTimer(node, timer, after); }
     void Cancel(const typename N::Timer& timer) { world.timers_[node].Cancel(timer); }
+    void WriteFile(std::uint32_t file) { world.WriteFile(node, file); }
     void WantSync() {
       Hands<Observer> hands(world, observer);
       world.BeginSync(node, hands);
@@ -303,10 +327,30 @@ class World : public Engine {
   void RunNode(std::uint32_t node, Observer& observer, StepNode&& step) {
     core::Host<N>& host = hosts_[node];
     const NodeClocks clocks(physics_, node);
-    const core::Surroundings surroundings{core::NodeId{node}, &clocks, &chooser_, &host.draws, &clocks};
+    core::Surroundings surroundings{core::NodeId{node}, &clocks, &chooser_, &host.draws, &clocks};
     core::Env<N> env(surroundings, ConfigOf(node), effects_);
-    step(host.node, env);
-    CommitStep(node, observer);
+    if constexpr (core::ProcessNode<N>) {
+      const NodeDevices devices(physics_, node);
+      surroundings.devices = &devices;
+      step(host.node, env);
+      surroundings.devices = nullptr;
+      CommitProcessStep(node, observer);
+    } else {
+      step(host.node, env);
+      CommitStep(node, observer);
+    }
+  }
+
+  template <class Observer>
+  void CommitProcessStep(std::uint32_t node, Observer& observer) {
+    Hands<Observer> hands(*this, observer);
+    if (!effects_.process.exits) {
+      CommitStep(node, observer);
+      return SyncFiles(node, hands);
+    }
+    if (effects_.process.last_fact) Announce(node, *effects_.process.last_fact, observer);
+    effects_.Clear();
+    ExitNode(node, hands);
   }
 
   // Nothing of the step is seen if its node does not live to write it.
@@ -340,6 +384,9 @@ class World : public Engine {
 
   template <class Observer>
   bool Synced(const Event& event, Observer& observer) {
+    if constexpr (core::ProcessNode<N>) {
+      if (const std::optional<std::uint32_t> file = FileOf(event)) return FileSynced(event, *file, observer);
+    }
     Hands<Observer> hands(*this, observer);
     bool happened = false;
     if (!EndSync(event, hands, &happened)) return happened;
@@ -349,6 +396,31 @@ class World : public Engine {
     // What is durable, not what the disk says: else a lie would cost more than what was written since.
     if constexpr (core::kHasCheckpoints<typename N::Record>) disk.Drop(hosts_[event.to].DropObsolete(disk.durable()));
     BeginSync(event.to, hands);
+    if constexpr (core::ProcessNode<N>) SyncFiles(event.to, hands);
+    return true;
+  }
+
+  template <class Observer>
+  bool FileSynced(const Event& event, std::uint32_t file, Observer& observer) {
+    Hands<Observer> hands(*this, observer);
+    const FileSync end = EndFileSync(event, file, hands);
+    if (end == FileSync::kStale || end == FileSync::kPowerFailed) return end == FileSync::kPowerFailed;
+    core::Host<N>& host = hosts_[event.to];
+    Sink<Observer> sink{*this, event.to, observer};
+    FileDisk& medium = FileAt(event.to, file);
+    core::File<N>& contents = host.files.all[file];
+    std::optional<std::uint64_t> records = medium.disk.acknowledged() - contents.stored.size();
+    if (end == FileSync::kDone) {
+      contents.Store(medium.disk.acknowledged(), host.node, [&](const typename N::Fact& fact) { sink.Announce(fact); });
+    } else if (records = host.FailFile(file, sink); records) {
+      medium.disk.DiscardUnsynced();
+      medium.written = medium.disk.acknowledged();
+    } else {
+      ExitNode(event.to, hands);
+      return true;
+    }
+    RunNode(event.to, observer,
+            [&](N& n, core::Env<N>& env) { n.OnWritten(file, *records, end == FileSync::kDone, env); });
     return true;
   }
 
@@ -363,6 +435,8 @@ class World : public Engine {
       agenda_.PushLast(physics_.now, kMessage, slot, to);
       return;
     }
+    if (to >= node_count()) [[unlikely]]
+      NoSuchReceiver(from, to);
     if (meter_ && from >= physics_.members && to < physics_.members) meter_->Asked(from, 0, physics_.now);
     Send(from, to, kMessage, to, std::move(message), [&](std::uint32_t number, typename N::Message&& content) {
       return transport_.messages.Emplace(from, number, std::move(content));
@@ -445,13 +519,10 @@ class World : public Engine {
       return true;
     }
     // Effects are only collected while the handler runs, so the packet stays where it is.
-    core::Host<N>& host = hosts_[event.to];
-    const NodeClocks clocks(physics_, event.to);
-    const core::Surroundings surroundings{core::NodeId{event.to}, &clocks, &chooser_, &host.draws, &clocks};
-    core::Env<N> env(surroundings, ConfigOf(event.to), effects_);
-    core::Visit([&](const auto& message) { host.node.On(from, message, env); }, packet.message);
-    messages.Free(event.slot);
-    CommitStep(event.to, observer);
+    RunNode(event.to, observer, [&](N& n, core::Env<N>& env) {
+      core::Visit([&](const auto& message) { n.On(from, message, env); }, packet.message);
+      messages.Free(event.slot);
+    });
     return true;
   }
 
@@ -636,6 +707,7 @@ class World : public Engine {
   Transport<N> transport_;
   std::array<std::uint64_t, std::variant_size_v<typename N::Fact>> announced_{};
   core::Effects<N> effects_;  // empty between steps
+  [[no_unique_address]] internal::Forks<std::copyable<N>> forks_;
 };
 
 }  // namespace sim

@@ -4,6 +4,7 @@
 #include <exception>
 #include <variant>
 
+#include "protocols/foreign/guard.h"
 #include "tools/commands.h"
 #include "tools/exit_code.h"
 #include "tools/options.h"
@@ -34,6 +35,7 @@ int AfterOutput(int code) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  foreign::ReportCrashes();
   try {
     const tools::Invocation invocation = tools::ParseArguments(argc, argv);
     return AfterOutput(std::visit([](const auto& options) { return Do(options); }, invocation));

@@ -73,6 +73,8 @@ void DescribeRun(CLI::App& root, Typed& typed, RunOptions& options) {
           ->excludes(junit);
   command.add_flag("--downward", options.downward, "with --margin: smaller values are harder, as of a wait or a queue")
       ->needs(margin);
+  command.add_flag("--keep-going", typed.keep_going,
+                   "play each run to its end and tell every violated invariant, as --set run.keep_going=true");
   AddOutput(command, typed, options.output);
   command.footer(
       "--margin says how much each invariant bears, such as\n"
@@ -612,6 +614,7 @@ struct Options {
 
 Invocation ReadRun(const Typed& typed, RunOptions run) {
   ReadOutput(typed, run.output);
+  if (typed.keep_going) run.sets.emplace_back("run.keep_going=true");
   const absl::Status numbers = ReadNumbers(typed, run);
   if (!numbers.ok()) return Done{Complain(std::string(numbers.message()), "run ")};
   return run;

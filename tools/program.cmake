@@ -3,8 +3,9 @@
 #
 # faultline_program(NAME SOURCE...): faultline's command line, with what these sources bind and register beside its own
 # protocols and invariants. faultline_program(NAME LIBRARY SOURCE...): without its `main`, for a test suite.
+# With FOREIGN, a failed `assert` in a static library is a violation that quotes the condition (protocols/foreign).
 function(faultline_program name)
-  cmake_parse_arguments(program LIBRARY "" "" ${ARGN})
+  cmake_parse_arguments(program "LIBRARY;FOREIGN" "" "" ${ARGN})
   add_executable(${name} ${program_UNPARSED_ARGUMENTS} $<TARGET_OBJECTS:faultline::faultline_tools>
     $<TARGET_OBJECTS:faultline::faultline_bindings> $<TARGET_OBJECTS:faultline::faultline_invariants>)
   if(NOT program_LIBRARY)
@@ -13,6 +14,9 @@ function(faultline_program name)
   target_link_libraries(${name} PRIVATE faultline::faultline_scenarios faultline::faultline_protocols
     faultline::faultline_consistency faultline::faultline_fuzz_proto CLI11::CLI11 Threads::Threads)
   faultline_reads_zstd(${name})
+  if(program_FOREIGN)
+    target_link_options(${name} PRIVATE LINKER:--wrap=__assert_fail)
+  endif()
 endfunction()
 
 # Recorded traces that zstd has compressed are read by programs that have its library in them, if it is there (Debian:

@@ -17,6 +17,7 @@
 #include "protocols/core/contract.h"
 #include "protocols/core/fields.h"
 #include "protocols/core/pool.h"
+#include "protocols/core/process.h"
 #include "protocols/core/types.h"
 #include "protocols/core/variants.h"
 
@@ -54,8 +55,12 @@ struct Effects {
   List<Replied> replied;
   List<typename N::Fact> announced;
   List<TimerChange> timers;
+  [[no_unique_address]] ProcessEffects<N> process;
 
   bool empty() const {
+    if constexpr (ProcessNode<N>) {
+      if (!process.filed.empty()) return false;
+    }
     return sent.empty() && timers.empty() && written.empty() && announced.empty() && replied.empty() &&
            sent_unsynced.empty();
   }
@@ -66,6 +71,11 @@ struct Effects {
     replied.clear();
     announced.clear();
     timers.clear();
+    if constexpr (ProcessNode<N>) {
+      process.filed.clear();
+      process.exits = false;
+      process.last_fact.reset();
+    }
   }
 };
 
@@ -102,6 +112,7 @@ struct Surroundings {
   Chooser* chooser = nullptr;
   std::uint64_t* draws = nullptr;        // how many draws this node has made in this run
   const Admission* admission = nullptr;  // null: every request is served
+  const Devices* devices = nullptr;      // null: the disk has room, and every link is open
 };
 
 template <class N>
@@ -153,6 +164,31 @@ class Env {
   // Measured on this node's own clock; arming an armed timer replaces it.
   void Arm(typename N::Timer timer, Between after) { effects_.timers.push_back({timer, after}); }
   void Cancel(typename N::Timer timer) { effects_.timers.push_back({timer, std::nullopt}); }
+
+  // For a ProcessNode (process.h). Each record is answered by `OnWritten(file, records, durable, env)`, in order. When
+  // a write fails, so do all later ones to its file that were made before the node is told.
+  template <class R>
+  void WriteFile(std::uint32_t file, R&& record, OnFailure on_failure) {
+    effects_.process.filed.push_back({file, on_failure, typename N::Record(std::forward<R>(record)), std::nullopt});
+  }
+  // Also waits until every earlier write to this file is durable or has failed.
+  template <class F>
+  void AnnounceAfter(std::uint32_t file, F&& fact) {
+    effects_.process.filed.push_back({file, {}, std::nullopt, typename N::Fact(std::forward<F>(fact))});
+  }
+  // The process ends with this step, and starts again later. The step's effects are dropped, except for `last_fact`.
+  void Exit(std::optional<typename N::Fact> last_fact = std::nullopt) requires ProcessNode<N> {
+    effects_.process.exits = true;
+    effects_.process.last_fact = std::move(last_fact);
+  }
+  // A write to the journal would stop the process.
+  bool DiskIsFull() const requires ProcessNode<N> {
+    return surroundings_.devices != nullptr && surroundings_.devices->DiskIsFull();
+  }
+  // False: that node is down, or a partition cuts the link in some direction.
+  bool LinkIsOpen(NodeId to) const requires ProcessNode<N> {
+    return surroundings_.devices == nullptr || surroundings_.devices->LinkIsOpen(to);
+  }
 
   const Surroundings& surroundings() const { return surroundings_; }
 
@@ -209,12 +245,14 @@ concept HandlesDamage = requires(N n, const Damage& damage, Env<N>& env) {
 };
 
 // A protocol node: an aggregate value with a handler for every alternative of
-// its Message, Record, Timer and Request types. Nothing has a default.
+// its Message, Record, Timer and Request types. Nothing has a default. Only a
+// ProcessNode may be movable and not copyable; then its world cannot be forked.
 template <class N>
-concept Node = Aggregate<N> && std::copyable<N> && std::default_initializable<N> && internal::kPlain<N> &&
-    internal::kHoldsPlain<typename N::Message> && internal::kHoldsPlain<typename N::Record> &&
-    internal::kHandlesAll<N, typename N::Message> && internal::kReplaysAll<N, typename N::Record> &&
-    requires(N n, RequestId id, const typename N::Request& request, typename N::Timer timer, Env<N>& env) {
+concept Node = Aggregate<N> && std::movable<N> &&
+    (std::copyable<N> || ProcessNode<N>)&&std::default_initializable<N>&& internal::kPlain<N>&& internal::kHoldsPlain<
+        typename N::Message>&& internal::kHoldsPlain<typename N::Record>&& internal::
+        kHandlesAll<N, typename N::Message>&& internal::kReplaysAll<N, typename N::Record>&& requires(
+            N n, RequestId id, const typename N::Request& request, typename N::Timer timer, Env<N>& env) {
   n.Start(env);
   n.On(timer, env);
   n.On(id, request, env);

@@ -10,6 +10,11 @@ struct FailedCheck : std::logic_error {
   using std::logic_error::logic_error;
 };
 
+// The engine has caught a node at something that protocols/README.md forbids.
+struct BrokenContract : std::logic_error {
+  using std::logic_error::logic_error;
+};
+
 class CatchChecks {
  public:
   CatchChecks();

@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <memory>
 #include <new>
+#include <optional>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -84,6 +85,14 @@ struct Held {
 };
 
 template <class N>
+struct Files {};
+template <ProcessNode N>
+struct Files<N> {
+  std::array<File<N>, N::kExtraFiles> all;
+  Held<FileOutput<N>> held;  // waits for the journal
+};
+
+template <class N>
 struct Host {
   using Sent = typename Effects<N>::Sent;
   using Replied = typename Effects<N>::Replied;
@@ -98,8 +107,15 @@ struct Host {
   Held<Sent> held_messages;
   Held<Replied> held_replies;
   std::uint64_t draws = 0;
+  [[no_unique_address]] Files<N> files{};
 
-  bool holds_nothing() const { return held_facts.empty() && held_messages.empty() && held_replies.empty(); }
+  bool holds_nothing() const {
+    if constexpr (ProcessNode<N>) {
+      const auto waits = [](const File<N>& file) { return !file.pending.empty(); };
+      if (!files.held.empty() || std::ranges::any_of(files.all, waits)) return false;
+    }
+    return held_facts.empty() && held_messages.empty() && held_replies.empty();
+  }
   std::size_t held() const { return held_facts.size() + held_messages.size() + held_replies.size(); }
 
   // Records in all, from the node's first.
@@ -123,10 +139,14 @@ struct Host {
     for (Sent& sent : effects.sent_unsynced) sink.Send(sent.to, std::move(sent.message));
     if (synced == written() || !wait) {
       for (auto& fact : effects.announced) sink.Announce(fact);
+      if constexpr (ProcessNode<N>) {
+        for (FileOutput<N>& output : effects.process.filed) Submit(output, sink);
+      }
       for (Sent& sent : effects.sent) sink.Send(sent.to, std::move(sent.message));
       for (Replied& replied : effects.replied) sink.Reply(replied.to, std::move(replied.reply));
     } else {
       held_facts.Add(effects.announced, written());
+      if constexpr (ProcessNode<N>) files.held.Add(effects.process.filed, written());
       held_messages.Add(effects.sent, written());
       held_replies.Add(effects.replied, written());
     }
@@ -147,6 +167,7 @@ struct Host {
     CHECK(count <= written());
     synced = count;
     held_facts.Release(synced, [&](const typename N::Fact& fact) { sink.Announce(fact); });
+    if constexpr (ProcessNode<N>) files.held.Release(synced, [&](FileOutput<N>& output) { Submit(output, sink); });
     held_messages.Release(synced, [&](Sent& sent) { sink.Send(sent.to, std::move(sent.message)); });
     held_replies.Release(synced, [&](Replied& replied) { sink.Reply(replied.to, std::move(replied.reply)); });
   }
@@ -157,6 +178,36 @@ struct Host {
     if (checkpoint <= dropped || checkpoint >= durable) return dropped;
     for (; dropped < checkpoint; ++dropped) journal.pop_front();
     return dropped;
+  }
+
+  // A sync of the file has failed. Drops every record of it that is not durable, and announces the facts that waited
+  // for those. Answers how many it dropped; none: one of them must stop the process, and nothing was dropped.
+  template <class Sink>
+  std::optional<std::uint64_t> FailFile(std::uint32_t file, Sink& sink) requires ProcessNode<N> {
+    Queue<FileOutput<N>>& pending = files.all[file].pending;
+    const auto fails = [file](const FileOutput<N>& output) { return output.record && output.file == file; };
+    const auto stops = [&](const FileOutput<N>& out) { return fails(out) && out.on_failure == OnFailure::kStop; };
+    if (std::ranges::any_of(pending, stops) || std::ranges::any_of(files.held.outputs, stops)) return std::nullopt;
+    std::uint64_t failed = 0;
+    for (; !pending.empty(); pending.pop_front()) {
+      if (pending.front().fact) sink.Announce(*pending.front().fact);
+      failed += fails(pending.front());
+    }
+    for (FileOutput<N>& output : files.held.outputs) {
+      if (!fails(output)) continue;
+      output.record.reset();
+      ++failed;
+    }
+    return failed;
+  }
+
+  // Before Crash: the file keeps its first `survivors` records, and their facts are not lost with the process.
+  template <class Sink>
+  void CrashFile(std::uint32_t number, std::uint64_t survivors, Sink& sink) requires ProcessNode<N> {
+    File<N>& file = files.all[number];
+    file.Store(survivors, node, [&](const typename N::Fact& fact) { sink.Announce(fact); });
+    while (file.stored.size() > survivors) file.stored.pop_back();  // the disk had lied
+    file.pending.clear();
   }
 
   // Power is gone: what was not durable is lost but for the records the disk
@@ -170,18 +221,39 @@ struct Host {
     held_facts = {};
     held_messages = {};
     held_replies = {};
+    if constexpr (ProcessNode<N>) files.held = {};
     Reset();
   }
 
-  // The durable fields, from the journal. Start comes after.
+  // The durable fields, from the journal and then from each file. Start comes after.
   void Recover() {
     Reset();
     for (const auto& record : journal) {
       Visit([this](const auto& r) { node.Replay(r); }, record);
     }
+    if constexpr (ProcessNode<N>) {
+      for (const File<N>& file : files.all) {
+        for (const auto& record : file.stored) Visit([this](const auto& r) { node.Replay(r); }, record);
+      }
+    }
   }
 
  private:
+  template <class Output, class Sink>
+  void Submit(Output& output, Sink& sink) {
+    const std::uint32_t file = output.file;
+    CHECK(file < files.all.size());
+    auto& pending = files.all[file].pending;
+    if (output.record) {
+      pending.push_back(std::move(output));
+      sink.WriteFile(file);
+    } else if (output.fact && pending.empty()) {
+      sink.Announce(*output.fact);
+    } else if (output.fact) {
+      pending.push_back(std::move(output));
+    }
+  }
+
   // Not by assignment, which most nodes want nowhere else.
   [[gnu::cold, gnu::noinline]] void Reset() {
     std::destroy_at(&node);

@@ -2,11 +2,24 @@
 
 #include <charconv>
 
+#include "protocols/core/utf8.h"
+
 namespace core {
 
 void AppendNumber(std::string& out, std::uint64_t value) {
   char digits[20];
   out.append(digits, std::to_chars(digits, digits + sizeof(digits), value).ptr);
+}
+void AppendEscaped(std::string& out, std::string_view bytes) {
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  while (!bytes.empty()) {
+    const auto first = static_cast<unsigned char>(bytes.front());
+    const bool control = (first < ' ' && first != '\n' && first != '\t') || first == 0x7f;
+    const std::size_t length = control ? 0 : Utf8Length(bytes);
+    if (length == 0) out.append({'\\', 'x', kDigits[first >> 4], kDigits[first & 0xf]});
+    out.append(bytes.substr(0, length));
+    bytes.remove_prefix(length == 0 ? 1 : length);
+  }
 }
 void AppendText(std::string& out, NodeId id) {
   out += 'n';

@@ -118,6 +118,8 @@ template <class T>
 [[gnu::cold]] void AppendText(std::string& out, const T& value);
 
 void AppendNumber(std::string& out, std::uint64_t value);
+// Bytes that are not UTF-8, and control characters but for line feed and tab, are written as \xNN.
+void AppendEscaped(std::string& out, std::string_view bytes);
 void AppendText(std::string& out, NodeId id);
 void AppendText(std::string& out, ClientId id);
 void AppendText(std::string& out, const RequestId& id);
@@ -183,7 +185,7 @@ void AppendText(std::string& out, const T& value) {
     out += ':';
     internal::AppendAt<std::remove_cvref_t<decltype(value.second)>>(out, &value.second);
   } else if constexpr (std::is_convertible_v<const T&, std::string_view>) {
-    out += value;
+    AppendEscaped(out, value);
   } else if constexpr (RangeLike<T>) {
     bool first = true;
     for (const auto& element : value) {

@@ -21,7 +21,7 @@ enum Reasons { kSteady, kWriting, kLeading, kPhase };
 
 Reasons ReasonOf(std::uint32_t node, const Physics& physics) {
   const Roles& roles = physics.roles;
-  if (physics.disks[node].syncing()) return kWriting;
+  if (physics.Syncs(node)) return kWriting;
   if (roles.leader == node) return kLeading;
   const bool marked = roles.candidate[node] != 0 || roles.in_doubt[node] != 0 || roles.recovering[node] != 0;
   return marked || roles.voter == node ? kPhase : kSteady;

@@ -26,6 +26,7 @@ BEGIN {
                                   " protocols/dissemination"
   may["protocols/collector"] = "absl protocols/core protocols/machines protocols/clocks protocols/consensus" \
                                " protocols/convergence protocols/dissemination protocols/tracing protobuf otlp topology"
+  may["protocols/foreign"] = "absl protocols/core protocols/machines protocols/replication"
   may["sim"] = "absl protocols/core"
   may["invariants"] = "absl protocols/core"
   may["scenarios"] = "absl protocols/core sim protobuf topology"

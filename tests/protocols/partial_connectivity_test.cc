@@ -7,7 +7,7 @@
 #include "gtest/gtest.h"
 #include "protocols/consensus/raft.h"
 #include "sim/world.h"
-#include "tests/harness/witness.h"
+#include "tools/conformance/witness.h"
 
 extern template struct harness::Stage<raft::Node>;
 

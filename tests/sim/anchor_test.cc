@@ -11,7 +11,7 @@
 #include "protocols/consensus/raft.h"
 #include "sim/run.h"
 #include "sim/world.h"
-#include "tests/harness/witness.h"
+#include "tools/conformance/witness.h"
 
 extern template struct harness::Stage<raft::Node>;
 

@@ -8,7 +8,7 @@
 #include "gtest/gtest.h"
 #include "protocols/consensus/raft.h"
 #include "sim/run.h"
-#include "tests/harness/run.h"
+#include "tools/conformance/run.h"
 
 RUN_OF_PROGRAM(raft::Node);
 

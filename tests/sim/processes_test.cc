@@ -18,8 +18,8 @@
 #include "rapidcheck/gtest.h"
 #include "sim/run.h"
 #include "sim/world.h"
-#include "tests/harness/run.h"
 #include "tests/sim/fault_bench.h"
+#include "tools/conformance/run.h"
 
 RUN_OF_PROGRAM(raft::Node);
 

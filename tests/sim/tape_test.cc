@@ -6,7 +6,7 @@
 #include "protocols/consensus/raft.h"
 #include "sim/run.h"
 #include "sim/world.h"
-#include "tests/harness/witness.h"
+#include "tools/conformance/witness.h"
 
 extern template struct harness::Stage<raft::Node>;
 

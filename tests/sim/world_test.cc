@@ -12,8 +12,8 @@
 #include "gtest/gtest.h"
 #include "protocols/consensus/raft.h"
 #include "sim/run.h"
-#include "tests/harness/run.h"
-#include "tests/harness/witness.h"
+#include "tools/conformance/run.h"
+#include "tools/conformance/witness.h"
 
 RUN_OF_PROGRAM(raft::Node);
 extern template struct harness::Stage<raft::Node>;

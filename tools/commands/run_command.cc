@@ -46,6 +46,16 @@ std::string OutputWords(const RunOptions& options) {
   return words + (options.output.json ? " --format json" : "");
 }
 
+// Invariants take part as soon as their facts are declared, so a fact that never comes leaves them inconclusive.
+std::string NeverAnnounced(const sim::Report& report) {
+  std::vector<std::string> facts;
+  for (const auto& [fact, times] : report.announced) {
+    if (times == 0) facts.push_back(fact);
+  }
+  if (facts.empty()) return "";
+  return "declared      and never announced in this run: " + Readable(absl::StrJoin(facts, ", ")) + "\n";
+}
+
 class RunSession {
  public:
   RunSession(const RunOptions& options, Experiment experiment, SeedRange seeds)
@@ -183,6 +193,7 @@ void RunSession::ShowViolation() {
              .history = HasHistory(experiment_) ? &recorded : nullptr});
   std::vector<std::string> tail;
   if (again) tail = again->recording;
+  while (!tail.empty() && plan_.keep_going && std::stoull(tail.back()) > violated_at) tail.pop_back();
   if (tail.size() > kTailLines) tail.erase(tail.begin(), tail.end() - kTailLines);
   Print(ViolationText(plan_, *kept_, tail, style_) + ClientsView(kept_->violation->monitor, recorded.history) +
         WholeOutage());
@@ -298,7 +309,7 @@ void RunSession::PrintNextStep() {
                                   : ProgramName() + " replay " + ShellQuoted(options_.save);
     return Print("replay        " + again + "\n" + Hint());
   }
-  if (exit_code_ == kInconclusive && !many()) Print(Hint());
+  if (exit_code_ == kInconclusive && !many()) Print(NeverAnnounced(*kept_) + Hint());
   if (exit_code_ != kAsExpected && !many() && !options_.output.verbose)
     return Print("try           " + CommandLine(options_, SeedWords(seeds_.first)) + " --verbose\n");
   const std::uint64_t count = many() ? std::min<std::uint64_t>(seeds_.last - seeds_.first, 999) + 1 : 100;

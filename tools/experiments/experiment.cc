@@ -9,6 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/core/check.h"
+#include "protocols/core/failed_check.h"
 #include "protocols/core/nearest.h"
 #include "protocols/core/text.h"
 #include "protocols/tracing/span_ref.h"
@@ -312,6 +313,16 @@ absl::Status CheckEnvelopes(const Experiment& experiment) {
       "too many traces for tiers: with a copy for each span, their resources take over 1 GiB; replay fewer");
 }
 
+// A swarm writes down every parameter, also those that it leaves at their default.
+absl::Status CheckDefaults(const Protocol& protocol) {
+  sim::Plan plan;
+  for (const Parameter& parameter : protocol.parameters) plan.config.push_back({parameter.name, parameter.fallback});
+  const absl::Status status = protocol.check(plan);
+  if (status.ok()) return status;
+  return absl::InvalidArgumentError(
+      absl::StrCat("a default of the protocol ", protocol.name, " is outside its range: ", status.message()));
+}
+
 Experiment Assemble(scenarios::LoadedScenario scenario, std::vector<tracing::RecordedExport> recorded, bool own_input) {
   Experiment experiment;
   if (scenario.traces) experiment.traffic = MakeTraffic(*scenario.traces, std::move(recorded));
@@ -396,6 +407,7 @@ absl::StatusOr<Experiment> ForSeed(const Experiment& experiment, std::uint64_t s
     drawn = draw();
   }
   if (!drawn.ok()) {
+    if (absl::Status defaults = CheckDefaults(protocol); !defaults.ok()) return defaults;
     return absl::InternalError("internal error: the swarm drew what does not run for seed " + std::to_string(seed) +
                                ":\n" + std::string(drawn.status().message()));
   }
@@ -486,6 +498,11 @@ absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& 
     if (report.ok()) NameShortTimeout(*experiment.protocol, experiment.scenario.plan, *report);
     if (report.ok()) Judge(experiment.scenario.plan, *report);
     return report;
+  } catch (const core::BrokenContract& broken) {
+    const core::CheckContext& at = core::ThisThreadsCheckContext();
+    return absl::InternalError(absl::StrCat("internal error: ", broken.what(), "\n  in the run of seed ", at.seed,
+                                            ", after event ", at.event, "\n  this is a bug in the protocol ",
+                                            experiment.protocol->name));
   } catch (const std::exception& thrown) {
     const core::CheckContext& at = core::ThisThreadsCheckContext();
     return absl::InternalError(

@@ -16,7 +16,7 @@
 #include "protocols/dissemination/gossip.h"
 #include "protocols/dissemination/virtual_synchrony.h"
 #include "sim/world.h"
-#include "tests/harness/witness.h"
+#include "tools/conformance/witness.h"
 
 // The conformance_*_test.cc have them.
 extern template struct harness::Stage<gossip::Node>;

@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "protocols/dissemination/swim.h"
-#include "tests/harness/rough_link.h"
-#include "tests/harness/run.h"
-#include "tests/harness/witness.h"
+#include "tools/conformance/rough_link.h"
+#include "tools/conformance/run.h"
+#include "tools/conformance/witness.h"
 
 RUN_OF_PROGRAM(swim::Node);
 extern template struct harness::Stage<swim::Node>;

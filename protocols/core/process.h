@@ -1,0 +1,76 @@
+// Process: what a node needs when it stands for a program that others wrote: files that sync by themselves, the state
+// of its disk and its links, and a way to end.
+//
+// The journal blocks: no output leaves before its records are durable. A file does not. Messages leave while it syncs,
+// and the node is told when a record is durable. A write to a file is an output like a message, so it never overtakes
+// the journal. A node asks for all this with `static constexpr std::uint32_t kExtraFiles`; other nodes pay nothing.
+#pragma once
+
+#include <concepts>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "protocols/core/pool.h"
+#include "protocols/core/types.h"
+
+namespace core {
+
+template <class N>
+concept ProcessNode = requires {
+  { N::kExtraFiles } -> std::convertible_to<std::uint32_t>;
+};
+
+class Devices {
+ public:
+  virtual bool DiskIsFull() const = 0;
+  virtual bool LinkIsOpen(NodeId to) const = 0;
+
+ protected:
+  ~Devices() = default;
+};
+
+// What a failed write does: the node is told, or its process stops and starts again.
+enum class OnFailure : std::uint8_t { kTell, kStop };
+
+// A record for a file, or else a fact that waits for the file's earlier records.
+template <class N>
+struct FileOutput {
+  std::uint32_t file{};
+  OnFailure on_failure{};
+  std::optional<typename N::Record> record;
+  std::optional<typename N::Fact> fact;
+};
+
+template <class N>
+struct ProcessEffects {};
+template <ProcessNode N>
+struct ProcessEffects<N> {
+  List<FileOutput<N>> filed;
+  bool exits = false;                         // nothing else of the step is seen
+  std::optional<typename N::Fact> last_fact;  // but this
+};
+
+// The contents of one file. The driver decides when records are durable, and which survive a crash.
+template <class N>
+struct File {
+  List<typename N::Record> stored;  // acknowledged by the disk
+  Queue<FileOutput<N>> pending;     // empty, or begins with a record
+
+  // The first `count` records are durable. The node's `Stored` announces what each means, and the facts that waited
+  // follow in the order in which the node gave them.
+  template <class Announce>
+  void Store(std::uint64_t count, N& node, Announce&& announce) {
+    for (; !pending.empty() && (pending.front().fact || stored.size() < count); pending.pop_front()) {
+      FileOutput<N>& output = pending.front();
+      if (output.fact) {
+        announce(*output.fact);
+      } else {
+        node.Stored(*output.record, announce);
+        stored.push_back(std::move(*output.record));
+      }
+    }
+  }
+};
+
+}  // namespace core

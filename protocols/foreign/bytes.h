@@ -1,0 +1,16 @@
+// Bytes: what a library sends or stores in a format of its own. Recordings tell only how many there are.
+#pragma once
+
+#include <cstddef>
+#include <string>
+
+namespace foreign {
+
+struct Bytes {
+  std::string data;
+
+  static Bytes Of(const void* begin, std::size_t size) { return {{static_cast<const char*>(begin), size}}; }
+  void AppendTo(std::string& out) const { out += std::to_string(data.size()) + " bytes"; }
+};
+
+}  // namespace foreign

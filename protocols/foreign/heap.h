@@ -1,0 +1,62 @@
+// Heap: the memory of one life of a library. A crash drops all of it at once, whatever the library was doing.
+//
+// New and freed blocks are filled with fixed bytes, and a freed block rests before it is used again. So a read of
+// uninitialised or freed memory gives the same result in every run. A double free, a write just past a block and a
+// write to a freed block end the step with `Fail` (guard.h).
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <memory>
+#include <string_view>
+#include <vector>
+
+namespace foreign {
+
+class Heap {
+ public:
+  // While it lives, the functions below use this heap.
+  class Use {
+   public:
+    explicit Use(Heap& heap);
+    ~Use();
+    Use(const Use&) = delete;
+    Use& operator=(const Use&) = delete;
+
+   private:
+    Heap* before_;
+  };
+
+  void* Allocate(std::size_t size);
+  void Free(void* memory);
+
+ private:
+  struct Block;
+  struct FreeList {
+    Block* first = nullptr;
+    Block* last = nullptr;
+    std::size_t size = 0;
+  };
+  Block* Carve(std::size_t bytes);
+  friend void* Realloc(void* memory, std::size_t size);
+
+  std::array<FreeList, 32> free_{};                   // by the logarithm of their capacity
+  std::vector<std::unique_ptr<std::byte[]>> chunks_;  // NOLINT(modernize-avoid-c-arrays): not initialised
+  std::byte* next_ = nullptr;                         // in the last chunk
+  std::size_t left_ = 0;
+};
+
+// For a library's allocator hooks, within a step. Blocks are aligned to 16 bytes and hold at most 1 GiB.
+void* Malloc(std::size_t size);
+void* Calloc(std::size_t count, std::size_t size);
+void* Realloc(void* memory, std::size_t size);
+void Free(void* memory);
+
+// Zeroed, for a C struct.
+template <class T>
+T* New(std::size_t count = 1) {
+  return static_cast<T*>(Calloc(count, sizeof(T)));
+}
+void* Copy(std::string_view bytes);
+
+}  // namespace foreign

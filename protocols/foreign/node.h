@@ -1,0 +1,180 @@
+// Node: a library that others wrote, as a node. README.md beside this file says how to write its wrapper.
+//
+// The wrapper is an ordinary class with pointers and callbacks, derived from `Process`. It lives from one start to the
+// next crash, with a heap of its own, and is then made again from its records. Each of its steps runs under a guard, so
+// a crash of the library is a violation of `no-crash`. Such a node can be moved and not copied.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <variant>
+
+#include "protocols/core/clients.h"
+#include "protocols/core/env.h"
+#include "protocols/core/foreign_facts.h"
+#include "protocols/core/order.h"
+#include "protocols/core/text.h"
+#include "protocols/core/variants.h"
+#include "protocols/foreign/guard.h"
+#include "protocols/foreign/heap.h"
+
+namespace foreign {
+
+// `P` names the types of a node (protocols/README.md), and `Wrapper`, `State` and `kExtraFiles`.
+template <class P>
+struct Node;
+
+// What a wrapper can do within a step, also from a callback of its library.
+template <class P>
+class Process {
+ public:
+  using Env = core::Env<Node<P>>;
+  using Done = std::function<void(bool durable)>;
+
+  Env& env() const { return *env_; }
+  const typename P::Config& config() const { return env_->config(); }
+
+  template <class M>
+  void Send(core::NodeId to, M&& message) {
+    if (core::Number(to) >= config().nodes)
+      Fail(core::Texts("sends ", core::TypeName<std::remove_cvref_t<M>>(), " to a node that does not exist"));
+    env_->Send(to, std::forward<M>(message));
+  }
+  // Does not block. Without `done`, a failure stops the process.
+  template <class R>
+  void WriteFile(std::uint32_t file, R&& record, Done done = nullptr) {
+    env_->WriteFile(file, std::forward<R>(record), done ? core::OnFailure::kTell : core::OnFailure::kStop);
+    writes_[file].push_back(std::move(done));
+  }
+  // Calls back when the library has returned, within the same step.
+  void Defer(std::function<void()> call) { deferred_.push_back(std::move(call)); }
+  // The process ends with this step, by its own decision, and starts again.
+  void Exit() { exits_ = true; }
+
+ private:
+  friend struct Node<P>;
+
+  Env* env_ = nullptr;
+  std::array<core::Queue<Done>, P::kExtraFiles> writes_;
+  core::Queue<std::function<void()>> deferred_;
+  bool exits_ = false;
+};
+
+// One life of a wrapper. It is no part of the node's fingerprint.
+template <class Wrapper>
+class Life {
+ public:
+  struct Parts {
+    Heap heap;
+    Wrapper wrapper;
+    bool over = false;  // the library must not be called again
+  };
+  std::unique_ptr<Parts> parts;
+
+  Life() = default;
+  core::Fingerprint fingerprint() const { return {}; }
+  void AppendTo(std::string& out) const { out += '-'; }
+};
+
+// The records that survived, between Replay and Start.
+template <class Record>
+struct Recovered {
+  core::List<Record> records;
+
+  core::Fingerprint fingerprint() const { return {}; }
+  void AppendTo(std::string& out) const { out += '-'; }
+};
+
+template <class P>
+struct Node {
+  using Wrapper = typename P::Wrapper;
+  using Config = typename P::Config;
+  using Message = typename P::Message;
+  using Record = typename P::Record;
+  using Fact = core::JoinVariants<typename P::Fact, std::variant<facts::LibraryStarted, facts::LibraryFailed>>;
+  using Request = typename P::Request;
+  using Reply = typename P::Reply;
+  using Clients = core::ClientsOf<P>;
+  using Timer = typename P::Timer;
+  using Env = core::Env<Node>;
+  static constexpr std::uint32_t kExtraFiles = P::kExtraFiles;
+
+  typename P::State library;  // what `Wrapper::Observe` saw last: `explain` tells its changes
+  Life<Wrapper> life;
+  Recovered<Record> recovered;
+
+  template <class R>
+  void Replay(const R& record) {
+    recovered.records.emplace_back(record);
+  }
+  void Start(Env& env) {
+    life.parts = std::make_unique<typename Life<Wrapper>::Parts>();
+    env.Announce(facts::LibraryStarted{});
+    Step(env, [this](Wrapper& wrapper) {
+      if constexpr (requires { wrapper.Install(); }) wrapper.Install();
+      for (const Record& record : recovered.records) Stored(record, [](const auto&) {});
+      wrapper.Start();
+    });
+    recovered.records.clear();
+  }
+
+  template <class M>
+  void On(core::NodeId from, const M& message, Env& env) {
+    Step(env, [&](Wrapper& wrapper) { wrapper.On(from, message); });
+  }
+  void On(const Timer& timer, Env& env) {
+    Step(env, [&](Wrapper& wrapper) { wrapper.On(timer); });
+  }
+  void On(core::RequestId id, const Request& request, Env& env) {
+    Step(env, [&](Wrapper& wrapper) { wrapper.On(id, request); });
+  }
+  void On(core::RequestId id, const core::Order& order, Env& env) requires requires(Wrapper& wrapper) {
+    wrapper.On(id, order);
+  }
+  {
+    Step(env, [&](Wrapper& wrapper) { wrapper.On(id, order); });
+  }
+
+  template <class Announce>
+  void Stored([[maybe_unused]] const Record& record, [[maybe_unused]] Announce&& announce) {
+    if constexpr (!std::is_same_v<Record, std::variant<core::None>>)
+      core::Visit([&](const auto& r) { life.parts->wrapper.Replay(r, announce); }, record);
+  }
+  void OnWritten([[maybe_unused]] std::uint32_t file, [[maybe_unused]] std::uint64_t records,
+                 [[maybe_unused]] bool durable, [[maybe_unused]] Env& env) {
+    if constexpr (kExtraFiles > 0) {
+      Step(env, [&](Wrapper& wrapper) {
+        for (auto& writes = ProcessOf(wrapper).writes_[file]; records > 0; --records, writes.pop_front()) {
+          if (writes.front()) writes.front()(durable);
+        }
+      });
+    }
+  }
+
+ private:
+  static Process<P>& ProcessOf(Wrapper& wrapper) { return wrapper; }
+
+  void Step(Env& env, absl::FunctionRef<void(Wrapper&)> call) {
+    auto& parts = *life.parts;
+    if (parts.over) return;
+    Process<P>& process = ProcessOf(parts.wrapper);
+    process.env_ = &env;
+    const Heap::Use use(parts.heap);
+    std::optional<std::string> crash = Guard([&] {
+      call(parts.wrapper);
+      for (; !process.deferred_.empty(); process.deferred_.pop_front()) process.deferred_.front()();
+      library = parts.wrapper.Observe();
+    });
+    process.env_ = nullptr;
+    parts.over = crash || process.exits_;
+    if (crash) return env.Exit(facts::LibraryFailed{*std::move(crash)});
+    if (process.exits_) env.Exit();
+  }
+};
+
+}  // namespace foreign

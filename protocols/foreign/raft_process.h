@@ -1,0 +1,197 @@
+// RaftProcess: what the wrapper of any Raft library needs. It has the disk, a key-value store for the library to
+// replicate, and the facts by which the invariants of Raft and of clients judge the library.
+//
+// Terms and votes go to the journal and block. The log and snapshots go to one file, in order, and do not block. Facts
+// wait for that file, so invariants hear of a commit only after the entries that were written before it.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
+
+#include "protocols/core/facts.h"
+#include "protocols/core/wire.h"
+#include "protocols/foreign/node.h"
+#include "protocols/foreign/raft_config.h"
+#include "protocols/foreign/raft_disk.h"
+#include "protocols/machines/key_value.h"
+#include "protocols/machines/sessions.h"
+#include "protocols/replication/client.h"
+
+namespace foreign {
+
+enum class Role : std::uint8_t { kStopped, kFollower, kCandidate, kLeader };
+
+// What the library believes.
+struct RaftState {
+  Term term;
+  Role role{};
+  std::optional<NodeId> leader;
+  Index last;    // entry of its log in memory
+  Index stored;  // and on its disk
+  Index commit;
+  Index applied;
+  Servers servers;
+};
+
+// The messages of Figures 2 and 13 that a library holds by pointers, as values.
+struct AppendEntries {
+  Term term;
+  Index previous;
+  Term previous_term;
+  Index commit;
+  core::List<Entry> entries;
+};
+struct InstallSnapshot {
+  Term term;
+  Snapshot snapshot;
+};
+
+// A wrapper's types derive from these, and add `Wrapper`, `Config`, `Message` and `Timer`.
+struct RaftTypes {
+  using Record = std::variant<TermSet, VoteSet, EntriesAppended, EntriesCut, SnapshotPut>;
+  using Fact =
+      std::variant<facts::EpochEntered, facts::VoteCast, facts::LeaderElected, facts::LeaderFollowed,
+                   facts::LogRecovered, facts::EntryAppended, facts::LogTruncated, facts::MatchAdvanced,
+                   facts::Committed, facts::EntryApplied, facts::SnapshotTaken, facts::SnapshotRestored,
+                   facts::CommandExecuted, facts::RequestAcknowledged, facts::ValueStored, facts::MembershipAdopted>;
+  using Request = replication::Request<machines::KeyValue>;
+  using Reply = replication::Reply<machines::KeyValue>;
+  using Clients = replication::Clients<machines::KeyValue>;
+  using State = RaftState;
+  static constexpr std::uint32_t kExtraFiles = 1;
+};
+
+template <class P>
+class RaftProcess : public Process<P> {
+ public:
+  using Request = RaftTypes::Request;
+  using Reply = RaftTypes::Reply;
+
+  // --- the disk ------------------------------------------------------------------
+
+  // What is durable of the log; the term and the vote as they were set last.
+  const RaftDisk& disk() const { return disk_; }
+  template <class R, class Announce>
+  void Replay(const R& record, Announce&& announce) {
+    disk_.Replay(record, announce);
+  }
+  // Before the run, an operator has written the first entry on every node: all of them vote.
+  void Install() {
+    const std::uint32_t nodes = this->config().nodes;
+    if (nodes > core::Membership::kChangeable)
+      Fail("is one of more than 64 nodes, which its wrapper cannot tell apart");
+    disk_.term = {1};
+    disk_.entries = {{{1}, Servers{.voters = core::Membership::Of(nodes, nodes).old_voters}}};
+  }
+  // In `Start`, before the library reads the disk.
+  void AnnounceRecovered() {
+    Announce(facts::EpochEntered{disk_.term});
+    disk_.AnnounceLog([this](const auto& fact) { Announce(fact); });
+  }
+  // False: the disk is full, and nothing was written.
+  bool SetTerm(Term term) {
+    if (!WriteJournal(TermSet{term})) return false;
+    Announce(facts::EpochEntered{term});
+    return true;
+  }
+  bool SetVote(NodeId candidate) {
+    if (!WriteJournal(VoteSet{candidate})) return false;
+    this->env().Announce(facts::VoteCast{disk_.term, candidate});
+    return true;
+  }
+  template <class R>
+  void WriteLog(R&& record, typename Process<P>::Done done = nullptr) {
+    this->WriteFile(kLogFile, std::forward<R>(record), std::move(done));
+  }
+  // In this life `SetTerm` or `SetVote` has failed.
+  bool journal_failed() const { return journal_failed_; }
+
+  // --- the store -----------------------------------------------------------------
+
+  Reply Apply(Index index, const Command& command) {
+    const auto outcome = store_.sessions.Apply(command.request, {}, 0, index, command.command, store_.values,
+                                               [this](const auto& fact) { Announce(fact); });
+    if (outcome.fresh) Announce(facts::CommandExecuted{command.request, index});
+    return outcome.done == nullptr ? Reply{} : Reply{outcome.done->result, outcome.done->index, {}};
+  }
+  void Answer(core::RequestId id, const Reply& reply) {
+    if (reply.result && reply.index > Index{}) Announce(facts::RequestAcknowledged{id, reply.index});
+    this->env().Reply(id, reply);
+  }
+  // What an operator's order asks of the cluster as it is now; none: it cannot be followed.
+  std::optional<Request> RequestFor(const core::Order& order) const {
+    return replication::RequestFor<machines::KeyValue>(order, told_.servers.Members(), this->config().Electorate());
+  }
+  // The answer to an order that was carried out.
+  static Reply Obeyed() { return {machines::KeyValue::Result{}, {}, {}}; }
+  std::string SaveStore() const { return core::ToWire(store_); }
+  // From the snapshot on the disk, which the library has read or installed.
+  void RestoreStore(std::string_view bytes) {
+    if (!core::FromWire(bytes, store_)) Fail("restores a snapshot that is garbage");
+    told_.commit = told_.applied = disk_.snapshot.index;
+    Announce(facts::SnapshotRestored{disk_.snapshot.index, disk_.snapshot.term, disk_.snapshot.Contents()});
+    Announce(disk_.Members());
+    store_.values.ForEachPart([this](const auto& part) { Announce(facts::ValueStored{part.key, part.value}); });
+  }
+
+  // --- facts ---------------------------------------------------------------------
+
+  // Announces what has changed since the last call. `entry_at(index)` is an entry of the library's log in memory.
+  template <class EntryAt>
+  void AnnounceChanges(RaftState now, EntryAt&& entry_at) {
+    // A node may take the first entry for committed at its start, when invariants have not heard of the other nodes.
+    if (now.commit == Index{1}) now.commit = now.applied = Index{};
+    if (now.leader && (now.term != told_.term || now.leader != told_.leader)) {
+      if (now.role == Role::kLeader) Announce(facts::LeaderElected{now.term});
+      Announce(facts::LeaderFollowed{now.term, *now.leader});
+      matches_.assign(this->config().nodes, Index{});
+    }
+    if (now.commit != told_.commit) Announce(facts::Committed{now.commit, now.term});
+    for (Index index = told_.applied + 1; index <= now.applied; ++index) {
+      const Entry entry = entry_at(index);
+      Announce(facts::EntryApplied{index, entry.term, core::FingerprintOf(entry.content)});
+    }
+    told_ = now;
+  }
+  // Of a leader, after AnnounceChanges.
+  void AnnounceMatch(NodeId follower, Index match, Index next) {
+    if (follower == this->env().self() || match == Index{}) return;
+    if (std::exchange(matches_[core::Number(follower)], match) == match) return;
+    Announce(facts::MatchAdvanced{follower, match, told_.term, next});
+  }
+
+ private:
+  static constexpr std::uint32_t kLogFile = 0;
+
+  struct Store {
+    machines::Sessions<machines::KeyValue> sessions;
+    machines::KeyValue values;
+  };
+
+  template <class F>
+  void Announce(F&& fact) {
+    this->env().AnnounceAfter(kLogFile, std::forward<F>(fact));
+  }
+  template <class R>
+  bool WriteJournal(const R& record) {
+    if (this->env().DiskIsFull()) {
+      journal_failed_ = true;
+      return false;
+    }
+    disk_.Replay(record, [](const auto&) {});
+    this->env().Write(record);
+    return true;
+  }
+
+  RaftDisk disk_;
+  Store store_;
+  RaftState told_;
+  core::List<Index> matches_;  // by follower, as announced in this term
+  bool journal_failed_ = false;
+};
+
+}  // namespace foreign

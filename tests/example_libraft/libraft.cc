@@ -1,0 +1,8 @@
+// Makes the library known to the command line.
+#include "libraft.h"
+
+#include "tools/bind.h"
+
+namespace {
+const tools::NodeBinding<libraft::Node> binding("libraft", "Canonical's C library for Raft, unmodified");
+}
