@@ -9,6 +9,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
+#include <span>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -99,14 +100,14 @@ void OnFatalSignal(int number) {
 }
 
 // The functions from the crash outward. Of a C library only its own: their names are the same in every build.
-std::vector<std::string> CrashedFunctions() {
+std::vector<std::string> CrashedFunctions(const void* guards_caller) {
   std::vector<std::string> all;
   std::vector<std::string> of_c;
   FunctionName buffer{};
-  for (int i = 0; i < guarded.depth; ++i) {
-    if (!FindName(guarded.frames[static_cast<std::size_t>(i)], buffer)) continue;
+  for (const void* frame : std::span(guarded.frames).first(static_cast<std::size_t>(guarded.depth))) {
+    if (frame == guards_caller) break;
+    if (!FindName(frame, buffer)) continue;
     const std::string_view name = buffer.data();
-    if (name.starts_with("foreign::Guard")) break;
     const auto has_prefix = [name](auto... prefixes) { return (name.starts_with(prefixes) || ...); };
     if (has_prefix("foreign::", "std::", "absl::", "_", "raise", "gsignal", "abort", "backtrace", "killpg")) continue;
     const bool is_cpp = name.find('(') != std::string_view::npos;
@@ -116,9 +117,9 @@ std::vector<std::string> CrashedFunctions() {
   return of_c.empty() ? all : of_c;
 }
 
-std::string DescribeCrash() {
+std::string DescribeCrash(const void* guards_caller) {
   std::string text = guarded.signal != nullptr ? "gets " + std::string(guarded.signal) : guarded.what;
-  const std::vector<std::string> functions = CrashedFunctions();
+  const std::vector<std::string> functions = CrashedFunctions(guards_caller);
   for (std::size_t i = 0; i < functions.size() && i < kFramesTold; ++i)
     text.append(i == 0 ? " in " : i == 1 ? ", called by " : ", ").append(functions[i]);
   return text;
@@ -161,7 +162,7 @@ void ReportCrashes() {
   const GuardScope scope(back);
   if (sigsetjmp(back, 0) != 0) {
     guarded.back = nullptr;
-    return DescribeCrash();
+    return DescribeCrash(__builtin_return_address(0));
   }
   try {
     call();

@@ -45,12 +45,14 @@ class Process {
       Fail(core::Texts("sends ", core::TypeName<std::remove_cvref_t<M>>(), " to a node that does not exist"));
     env_->Send(to, std::forward<M>(message));
   }
-  // Does not block. Without `done`, a failure stops the process.
+  // Does not block. `done` may be null; then a failure stops the process.
   template <class R>
-  void WriteFile(std::uint32_t file, R&& record, Done done = nullptr) {
-    env_->WriteFile(file, std::forward<R>(record), done ? core::OnFailure::kTell : core::OnFailure::kStop);
+  void WriteFile(std::uint32_t file, R&& record, Done done, core::OnFailure on_failure = core::OnFailure::kTell) {
+    env_->WriteFile(file, std::forward<R>(record), done ? on_failure : core::OnFailure::kStop);
     writes_[file].push_back(std::move(done));
   }
+  // In this life a write to a file has failed.
+  bool file_failed() const { return file_failed_; }
   // Calls back when the library has returned, within the same step.
   void Defer(std::function<void()> call) { deferred_.push_back(std::move(call)); }
   // The process ends with this step, by its own decision, and starts again.
@@ -62,6 +64,7 @@ class Process {
   Env* env_ = nullptr;
   std::array<core::Queue<Done>, P::kExtraFiles> writes_;
   core::Queue<std::function<void()>> deferred_;
+  bool file_failed_ = false;
   bool exits_ = false;
 };
 
@@ -149,6 +152,7 @@ struct Node {
                  [[maybe_unused]] bool durable, [[maybe_unused]] Env& env) {
     if constexpr (kExtraFiles > 0) {
       Step(env, [&](Wrapper& wrapper) {
+        ProcessOf(wrapper).file_failed_ |= !durable;
         for (auto& writes = ProcessOf(wrapper).writes_[file]; records > 0; --records, writes.pop_front()) {
           if (writes.front()) writes.front()(durable);
         }

@@ -16,7 +16,7 @@ struct RaftConfig {
 
   std::uint32_t nodes = 3;
   core::Duration heartbeat = std::chrono::milliseconds(100);
-  core::Duration election_timeout = std::chrono::milliseconds(300);
+  std::uint32_t election_heartbeats = 3;
   std::uint32_t snapshot_threshold = 16;
   std::uint32_t snapshot_trailing = 8;
   Switch pre_vote = Switch::kOff;
@@ -25,7 +25,7 @@ struct RaftConfig {
   template <class F>
   static void ForEachParameter(F&& f) {
     f("heartbeat", &RaftConfig::heartbeat, "from one heartbeat to the next");
-    f("election_timeout", &RaftConfig::election_timeout, "the least; a server waits up to twice as long");
+    f("election_heartbeats", &RaftConfig::election_heartbeats, "the least election timeout, in heartbeats");
     f("snapshot_threshold", &RaftConfig::snapshot_threshold, "entries from one snapshot to the next");
     f("snapshot_trailing", &RaftConfig::snapshot_trailing, "entries that stay in the log behind a snapshot");
     f("pre_vote", &RaftConfig::pre_vote, "a candidate first asks whether it could win");
@@ -34,13 +34,14 @@ struct RaftConfig {
   template <class Draw>
   void Randomize(core::Duration round_trip, Draw&& draw) {
     heartbeat = std::chrono::ceil<std::chrono::milliseconds>(round_trip) + std::chrono::milliseconds(10 + draw(50));
-    election_timeout = heartbeat * (3 + draw(8));
+    election_heartbeats = static_cast<std::uint32_t>(3 + draw(8));
     snapshot_threshold = static_cast<std::uint32_t>(1 + draw(64));
     snapshot_trailing = static_cast<std::uint32_t>(1 + draw(snapshot_threshold));
     pre_vote = static_cast<Switch>(draw(2));
     if (draw(2) == 1) least_voters = static_cast<std::uint32_t>(1 + draw(3));
   }
-  core::Duration Patience() const { return 2 * (election_timeout + heartbeat); }
+  core::Duration ElectionTimeout() const { return heartbeat * election_heartbeats; }
+  core::Duration Patience() const { return 2 * (ElectionTimeout() + heartbeat); }
   std::uint32_t Electorate() const { return std::min(least_voters.value_or(nodes), nodes); }
   static facts::Promise Promises() { return facts::Promise::kLinearizability; }
 };

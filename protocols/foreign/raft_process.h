@@ -5,6 +5,7 @@
 // wait for that file, so invariants hear of a commit only after the entries that were written before it.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -103,12 +104,20 @@ class RaftProcess : public Process<P> {
     this->env().Announce(facts::VoteCast{disk_.term, candidate});
     return true;
   }
+  // A failed write of a configuration stops the process. A leader commits by a configuration at once, and invariants
+  // hear of it only from a disk.
+  void WriteLog(EntriesAppended&& record, typename Process<P>::Done done) {
+    const auto configures = [](const Entry& entry) { return std::holds_alternative<Servers>(entry.content); };
+    const auto on_failure =
+        std::ranges::any_of(record.entries, configures) ? core::OnFailure::kStop : core::OnFailure::kTell;
+    this->WriteFile(kLogFile, std::move(record), std::move(done), on_failure);
+  }
   template <class R>
   void WriteLog(R&& record, typename Process<P>::Done done = nullptr) {
     this->WriteFile(kLogFile, std::forward<R>(record), std::move(done));
   }
-  // In this life `SetTerm` or `SetVote` has failed.
-  bool journal_failed() const { return journal_failed_; }
+  // In this life some write has failed.
+  bool disk_failed() const { return journal_failed_ || this->file_failed(); }
 
   // --- the store -----------------------------------------------------------------
 
@@ -157,11 +166,13 @@ class RaftProcess : public Process<P> {
     }
     told_ = now;
   }
-  // Of a leader, after AnnounceChanges.
-  void AnnounceMatch(NodeId follower, Index match, Index next) {
-    if (follower == this->env().self() || match == Index{}) return;
-    if (std::exchange(matches_[core::Number(follower)], match) == match) return;
-    Announce(facts::MatchAdvanced{follower, match, told_.term, next});
+  // Of a leader, after AnnounceChanges. Only a rise is announced: a library may send again what a follower has, and
+  // forgets the match of a server that it removes.
+  void AnnounceMatch(NodeId follower, Index match) {
+    match = std::min(match, told_.stored);  // the leader's own write may yet fail
+    if (follower == this->env().self() || match <= matches_[core::Number(follower)]) return;
+    matches_[core::Number(follower)] = match;
+    Announce(facts::MatchAdvanced{follower, match, told_.term, match + 1});
   }
 
  private:

@@ -121,12 +121,13 @@ class Server : public RaftProcess<Types> {
     AnnounceRecovered();
     raft_init(&raft_, &io_, &fsm_, IdOf(env().self()), core::Text(env().self()).c_str());
     raft_set_heartbeat_timeout(&raft_, ms(config().heartbeat));
-    raft_set_election_timeout(&raft_, ms(config().election_timeout));
-    raft_set_install_snapshot_timeout(&raft_, ms(2 * config().election_timeout));
-    raft_set_max_catch_up_round_duration(&raft_, ms(config().election_timeout));
+    raft_set_election_timeout(&raft_, ms(config().ElectionTimeout()));
+    raft_set_install_snapshot_timeout(&raft_, ms(2 * config().ElectionTimeout()));
+    raft_set_max_catch_up_round_duration(&raft_, ms(config().ElectionTimeout()));
     raft_set_snapshot_threshold(&raft_, config().snapshot_threshold);
     raft_set_snapshot_trailing(&raft_, config().snapshot_trailing);
     raft_set_pre_vote(&raft_, config().pre_vote == Config::Switch::kOn);
+    phase_ = env().Draw(raft_.heartbeat_timeout);  // processes do not start in step
     if (raft_start(&raft_) != 0) raft_.state = RAFT_UNAVAILABLE;
   }
   void On(Types::Timer) {
@@ -150,7 +151,7 @@ class Server : public RaftProcess<Types> {
 
   // A server that is unavailable stays so. After an error of its disk its user starts it again.
   RaftState Observe() {
-    if (raft_.state == RAFT_UNAVAILABLE && !journal_failed()) Fail("shuts itself down, with no error of its disk");
+    if (raft_.state == RAFT_UNAVAILABLE && !disk_failed()) Fail("shuts itself down, with no error of its disk");
     if (raft_.state == RAFT_UNAVAILABLE) return Exit(), RaftState{};
     raft_id leader = 0;
     const char* address = nullptr;
@@ -166,10 +167,8 @@ class Server : public RaftProcess<Types> {
     AnnounceChanges(now, [&log = raft_.log](Index index) {
       return ValueOf(log.entries[(log.front + index.value - log.offset - 1) % log.size]);
     });
-    for (unsigned i = 0; raft_.state == RAFT_LEADER && i < raft_.configuration.n; ++i) {
-      const raft_progress& progress = raft_.leader_state.progress[i];
-      AnnounceMatch(NodeOf(raft_.configuration.servers[i].id), {progress.match_index}, {progress.next_index});
-    }
+    for (unsigned i = 0; raft_.state == RAFT_LEADER && i < raft_.configuration.n; ++i)
+      AnnounceMatch(NodeOf(raft_.configuration.servers[i].id), {raft_.leader_state.progress[i].match_index});
     ArmTick();
     return now;
   }
@@ -217,7 +216,7 @@ class Server : public RaftProcess<Types> {
     const bool idle = config().idle_ticks == Config::Switch::kOff && raft_.state != RAFT_LEADER && !raft_.transfer;
     const raft_time timeout = raft_.election_timer_start + raft_.follower_state.randomized_election_timeout;
     const raft_time period = raft_.heartbeat_timeout, earliest = std::max(idle ? timeout : 0, Now() + 1);
-    const raft_time due = (earliest + period - 1) / period * period;
+    const raft_time due = earliest + (phase_ + period - earliest % period) % period;
     if (due == next_tick_ || (next_tick_ != 0 && next_tick_ <= Now())) return;
     const core::Duration wait = Milliseconds(next_tick_ = due) - env().now().time_since_epoch();
     env().Arm(Types::Timer::kTick, {wait, wait});
@@ -332,6 +331,7 @@ class Server : public RaftProcess<Types> {
   raft_fsm fsm_ = MakeFsm();
   raft_io_tick_cb tick_ = nullptr;
   raft_io_recv_cb receive_ = nullptr;
+  raft_time phase_ = 0;
   raft_time next_tick_ = 0;  // 0: no timer is armed
   Reply result_;             // of the last command
 };
