@@ -74,7 +74,7 @@ class World : public Engine {
         mutation_(mutation),
         hosts_(shape.nodes),
         timers_(shape.nodes) {
-    if constexpr (core::ProcessNode<N>) GiveFiles(N::kExtraFiles);
+    if constexpr (core::HasFiles<N>) GiveFiles(N::kExtraFiles);
   }
 
   // Without it no node's parameters change.
@@ -186,7 +186,7 @@ class World : public Engine {
     }
     [[gnu::cold]] void CrashFile([[maybe_unused]] std::uint32_t node, [[maybe_unused]] std::uint32_t file,
                                  [[maybe_unused]] std::uint64_t survivors) override {
-      if constexpr (core::ProcessNode<N>) {
+      if constexpr (core::HasFiles<N>) {
         Sink<Observer> sink{world_, node, observer_};
         world_.hosts_[node].CrashFile(file, survivors, sink);
       }
@@ -384,7 +384,7 @@ class World : public Engine {
 
   template <class Observer>
   bool Synced(const Event& event, Observer& observer) {
-    if constexpr (core::ProcessNode<N>) {
+    if constexpr (core::HasFiles<N>) {
       if (const std::optional<std::uint32_t> file = FileOf(event)) return FileSynced(event, *file, observer);
     }
     Hands<Observer> hands(*this, observer);
@@ -396,7 +396,7 @@ class World : public Engine {
     // What is durable, not what the disk says: else a lie would cost more than what was written since.
     if constexpr (core::kHasCheckpoints<typename N::Record>) disk.Drop(hosts_[event.to].DropObsolete(disk.durable()));
     BeginSync(event.to, hands);
-    if constexpr (core::ProcessNode<N>) SyncFiles(event.to, hands);
+    if constexpr (core::HasFiles<N>) SyncFiles(event.to, hands);
     return true;
   }
 

@@ -86,7 +86,7 @@ struct Held {
 
 template <class N>
 struct Files {};
-template <ProcessNode N>
+template <HasFiles N>
 struct Files<N> {
   std::array<File<N>, N::kExtraFiles> all;
   Held<FileOutput<N>> held;  // waits for the journal
@@ -110,7 +110,7 @@ struct Host {
   [[no_unique_address]] Files<N> files{};
 
   bool holds_nothing() const {
-    if constexpr (ProcessNode<N>) {
+    if constexpr (HasFiles<N>) {
       const auto waits = [](const File<N>& file) { return !file.pending.empty(); };
       if (!files.held.empty() || std::ranges::any_of(files.all, waits)) return false;
     }
@@ -139,14 +139,14 @@ struct Host {
     for (Sent& sent : effects.sent_unsynced) sink.Send(sent.to, std::move(sent.message));
     if (synced == written() || !wait) {
       for (auto& fact : effects.announced) sink.Announce(fact);
-      if constexpr (ProcessNode<N>) {
+      if constexpr (HasFiles<N>) {
         for (FileOutput<N>& output : effects.process.filed) Submit(output, sink);
       }
       for (Sent& sent : effects.sent) sink.Send(sent.to, std::move(sent.message));
       for (Replied& replied : effects.replied) sink.Reply(replied.to, std::move(replied.reply));
     } else {
       held_facts.Add(effects.announced, written());
-      if constexpr (ProcessNode<N>) files.held.Add(effects.process.filed, written());
+      if constexpr (HasFiles<N>) files.held.Add(effects.process.filed, written());
       held_messages.Add(effects.sent, written());
       held_replies.Add(effects.replied, written());
     }
@@ -167,7 +167,7 @@ struct Host {
     CHECK(count <= written());
     synced = count;
     held_facts.Release(synced, [&](const typename N::Fact& fact) { sink.Announce(fact); });
-    if constexpr (ProcessNode<N>) files.held.Release(synced, [&](FileOutput<N>& output) { Submit(output, sink); });
+    if constexpr (HasFiles<N>) files.held.Release(synced, [&](FileOutput<N>& output) { Submit(output, sink); });
     held_messages.Release(synced, [&](Sent& sent) { sink.Send(sent.to, std::move(sent.message)); });
     held_replies.Release(synced, [&](Replied& replied) { sink.Reply(replied.to, std::move(replied.reply)); });
   }
@@ -183,7 +183,7 @@ struct Host {
   // A sync of the file has failed. Drops every record of it that is not durable, and announces the facts that waited
   // for those. Answers how many it dropped; none: one of them must stop the process, and nothing was dropped.
   template <class Sink>
-  std::optional<std::uint64_t> FailFile(std::uint32_t file, Sink& sink) requires ProcessNode<N> {
+  std::optional<std::uint64_t> FailFile(std::uint32_t file, Sink& sink) requires HasFiles<N> {
     Queue<FileOutput<N>>& pending = files.all[file].pending;
     const auto fails = [file](const FileOutput<N>& output) { return output.record && output.file == file; };
     const auto stops = [&](const FileOutput<N>& out) { return fails(out) && out.on_failure == OnFailure::kStop; };
@@ -203,7 +203,7 @@ struct Host {
 
   // Before Crash: the file keeps its first `survivors` records, and their facts are not lost with the process.
   template <class Sink>
-  void CrashFile(std::uint32_t number, std::uint64_t survivors, Sink& sink) requires ProcessNode<N> {
+  void CrashFile(std::uint32_t number, std::uint64_t survivors, Sink& sink) requires HasFiles<N> {
     File<N>& file = files.all[number];
     file.Store(survivors, node, [&](const typename N::Fact& fact) { sink.Announce(fact); });
     while (file.stored.size() > survivors) file.stored.pop_back();  // the disk had lied
@@ -221,7 +221,7 @@ struct Host {
     held_facts = {};
     held_messages = {};
     held_replies = {};
-    if constexpr (ProcessNode<N>) files.held = {};
+    if constexpr (HasFiles<N>) files.held = {};
     Reset();
   }
 
@@ -231,7 +231,7 @@ struct Host {
     for (const auto& record : journal) {
       Visit([this](const auto& r) { node.Replay(r); }, record);
     }
-    if constexpr (ProcessNode<N>) {
+    if constexpr (HasFiles<N>) {
       for (const File<N>& file : files.all) {
         for (const auto& record : file.stored) Visit([this](const auto& r) { node.Replay(r); }, record);
       }

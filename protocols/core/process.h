@@ -21,6 +21,9 @@ concept ProcessNode = requires {
   { N::kExtraFiles } -> std::convertible_to<std::uint32_t>;
 };
 
+template <class N>
+concept HasFiles = ProcessNode<N> && N::kExtraFiles > 0;
+
 class Devices {
  public:
   virtual bool DiskIsFull() const = 0;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 
 namespace foreign {
@@ -10,6 +11,7 @@ struct Bytes {
   std::string data;
 
   static Bytes Of(const void* begin, std::size_t size) { return {{static_cast<const char*>(begin), size}}; }
+  const std::uint8_t* octets() const { return reinterpret_cast<const std::uint8_t*>(data.data()); }
   void AppendTo(std::string& out) const { out += std::to_string(data.size()) + " bytes"; }
 };
 

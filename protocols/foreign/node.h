@@ -5,6 +5,7 @@
 // a crash of the library is a violation of `no-crash`. Such a node can be moved and not copied.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <functional>
@@ -38,6 +39,16 @@ class Process {
 
   Env& env() const { return *env_; }
   const typename P::Config& config() const { return env_->config(); }
+
+  // The monotonic clock, and a timer on it. A deadline in the past fires at once.
+  core::Duration Uptime() const { return env_->now().time_since_epoch(); }
+  void ArmAt(typename P::Timer timer, core::Duration deadline) {
+    const core::Duration wait = std::max(deadline - Uptime(), core::Duration{});
+    env_->Arm(timer, {wait, wait});
+  }
+  void FillRandom(std::uint8_t* bytes, std::size_t size) {
+    std::generate_n(bytes, size, [this] { return static_cast<std::uint8_t>(env_->Draw(256)); });
+  }
 
   template <class M>
   void Send(core::NodeId to, M&& message) {

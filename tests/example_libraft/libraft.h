@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstring>
+#include <span>
 
 extern "C" {
 #include <raft.h>
@@ -210,7 +211,7 @@ class Server : public RaftProcess<Types> {
     return refused;
   }
 
-  raft_time Now() const { return std::chrono::floor<Milliseconds>(env().now().time_since_epoch()).count(); }
+  raft_time Now() const { return std::chrono::floor<Milliseconds>(Uptime()).count(); }
   // Ticks are a heartbeat apart. A follower or a candidate does nothing with those before its election timeout.
   void ArmTick() {
     const bool idle = config().idle_ticks == Config::Switch::kOff && raft_.state != RAFT_LEADER && !raft_.transfer;
@@ -218,8 +219,7 @@ class Server : public RaftProcess<Types> {
     const raft_time period = raft_.heartbeat_timeout, earliest = std::max(idle ? timeout : 0, Now() + 1);
     const raft_time due = earliest + (phase_ + period - earliest % period) % period;
     if (due == next_tick_ || (next_tick_ != 0 && next_tick_ <= Now())) return;
-    const core::Duration wait = Milliseconds(next_tick_ = due) - env().now().time_since_epoch();
-    env().Arm(Types::Timer::kTick, {wait, wait});
+    ArmAt(Types::Timer::kTick, Milliseconds(next_tick_ = due));
   }
 
   void Transmit(NodeId to, const raft_message& m) {

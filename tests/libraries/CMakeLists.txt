@@ -1,5 +1,6 @@
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 add_subdirectory(../example_libraft libraft)
+add_subdirectory(../example_ngtcp2 ngtcp2)
 
 # The same wrapper over a library whose guilty functions are corrected.
 set(WEAKENED ${CMAKE_CURRENT_BINARY_DIR}/libraft-weakened.a)

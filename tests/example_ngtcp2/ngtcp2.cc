@@ -1,0 +1,8 @@
+// Makes the library known to the command line.
+#include "ngtcp2.h"
+
+#include "tools/bind.h"
+
+namespace {
+const tools::NodeBinding<ngtcp2::Node> binding("ngtcp2", "the QUIC library ngtcp2, unmodified: an echo over streams");
+}
