@@ -155,9 +155,14 @@ class RaftProcess : public Process<P> {
     // A node may take the first entry for committed at its start, when invariants have not heard of the other nodes.
     if (now.commit == Index{1}) now.commit = now.applied = Index{};
     if (now.leader && (now.term != told_.term || now.leader != told_.leader)) {
-      if (now.role == Role::kLeader) Announce(facts::LeaderElected{now.term});
+      elected_with_ = now.last;
       Announce(facts::LeaderFollowed{now.term, *now.leader});
       matches_.assign(this->config().nodes, Index{});
+    }
+    // A candidate may win with entries whose write then fails. Invariants know only its disk, so they hear of it later.
+    if (now.role == Role::kLeader && elected_with_ && now.stored >= *elected_with_) {
+      elected_with_.reset();
+      Announce(facts::LeaderElected{now.term});
     }
     if (now.commit != told_.commit) Announce(facts::Committed{now.commit, now.term});
     for (Index index = told_.applied + 1; index <= now.applied; ++index) {
@@ -201,7 +206,8 @@ class RaftProcess : public Process<P> {
   RaftDisk disk_;
   Store store_;
   RaftState told_;
-  core::List<Index> matches_;  // by follower, as announced in this term
+  core::List<Index> matches_;          // by follower, as announced in this term
+  std::optional<Index> elected_with_;  // the end of its log, until the election is announced
   bool journal_failed_ = false;
 };
 

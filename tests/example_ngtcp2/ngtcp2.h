@@ -27,23 +27,18 @@ struct Config {
   core::Duration initial_rtt = std::chrono::milliseconds(20);
   Congestion congestion = Congestion::kCubic;
   std::uint32_t window = 4096;
-  std::uint32_t streams = 4;
   std::uint32_t certificate = 2000;
 
-  template <class F>
-  static void ForEachParameter(F&& f) {
+  static void ForEachParameter(auto&& f) {
     f("initial_rtt", &Config::initial_rtt, "before the first sample; a connection may be idle for 40 times as long");
     f("congestion", &Config::congestion, "the algorithm of congestion control");
     f("window", &Config::window, "of flow control, in bytes: of a stream, and half that of a connection");
-    f("streams", &Config::streams, "that a client may have open");
     f("certificate", &Config::certificate, "bytes that the server sends in its handshake");
   }
-  template <class Draw>
-  void Randomize(core::Duration round_trip, Draw&& draw) {
+  void Randomize(core::Duration round_trip, auto&& draw) {
     initial_rtt = round_trip + std::chrono::milliseconds(10);
     congestion = static_cast<Congestion>(draw(4));
     window = static_cast<std::uint32_t>(2048 << draw(6));
-    streams = static_cast<std::uint32_t>(1 + draw(16));
     certificate = static_cast<std::uint32_t>(1 + draw(8000));
   }
   core::Duration Patience() const { return 40 * initial_rtt; }
@@ -63,23 +58,13 @@ struct Types {
   using Config = ngtcp2::Config;
   using Message = std::variant<Datagram>;
   using Record = std::variant<core::None>;
-  using Fact = std::variant<quic::StreamWritten, quic::StreamDelivered, quic::StreamAcknowledged, quic::PacketProtected,
-                            quic::SentUnvalidated, quic::ConnectionClosed>;
+  using Fact = quic::Facts;
   using Request = std::uint32_t;  // bytes
-  struct Reply {
-    std::optional<core::None> result;
-  };
+  using Reply = core::None;
   enum class Timer : std::uint8_t { kExpiry };
-  struct State {
-    std::size_t connections{};
-    bool connected{};  // as a client
-  };
+  using State = std::size_t;  // connections
   static constexpr std::uint32_t kExtraFiles = 0;
-
-  template <class Draw>
-  static Request RandomRequest(Draw&& draw, std::uint64_t) {
-    return static_cast<Request>(draw(std::uint64_t{2} << draw(13)));
-  }
+  static Request RandomRequest(auto&& draw, std::uint64_t) { return Request(draw(std::uint64_t{2} << draw(13))); }
 };
 using Process = foreign::Process<Types>;
 
@@ -89,11 +74,10 @@ inline const auto kContent = [] {
   for (std::size_t i = 0; i < content.size(); ++i) content[i] = static_cast<std::uint8_t>(core::FingerprintOf(i).low);
   return content;
 }();
-inline constexpr ngtcp2_mem kMemory{
-    nullptr, [](std::size_t size, void*) { return foreign::Malloc(size); },
-    [](void* memory, void*) { foreign::Free(memory); },
-    [](std::size_t count, std::size_t size, void*) { return foreign::Calloc(count, size); },
-    [](void* memory, std::size_t size, void*) { return foreign::Realloc(memory, size); }};
+inline constexpr ngtcp2_mem kMemory{nullptr, [](auto size, auto) { return foreign::Malloc(size); },
+                                    [](auto memory, auto) { foreign::Free(memory); },
+                                    [](auto count, auto size, auto) { return foreign::Calloc(count, size); },
+                                    [](auto memory, auto size, auto) { return foreign::Realloc(memory, size); }};
 
 struct Connection {
   struct Stream {
@@ -101,20 +85,22 @@ struct Connection {
     bool complete{}, fin_sent{};  // nothing is added to `size` any more; the library knows that
     core::RequestId request;
   };
+  Connection(Process* at, NodeId with, std::uint64_t of, bool serves)
+      : host(at), peer(with), port(of), server(serves) {}
   Process* host;
   NodeId peer;
   std::uint64_t port;
   bool server;
-  quic::EndpointId id{host->env().Draw(UINT64_MAX)};
+  quic::EndpointId id{host->env().Draw(std::uint64_t{1} << 48)};
   ngtcp2_conn* conn = nullptr;
   core::Map<std::int64_t, Stream> streams{};
-  std::array<std::string, 3> hello{};  // what has come of the handshake, by Space
+  core::Queue<std::pair<core::RequestId, std::uint32_t>> waiting{};  // for a stream
+  std::array<std::string, 3> hello{};                                // what has come of the handshake, by Space
   quic::SentUnvalidated unvalidated{};
-  bool validated = !server;
-  sockaddr_in address{AF_INET, 1, {}, {}};  // one path, whose ends need not differ
-  ngtcp2_path path{{reinterpret_cast<sockaddr*>(&address), sizeof address},
-                   {reinterpret_cast<sockaddr*>(&address), sizeof address},
-                   nullptr};
+  bool validated = !server, confirmed = false;  // the address, and the handshake (RFC 9001, §6.1)
+  sockaddr_in address{AF_INET, 1, {}, {}};      // one path, whose ends need not differ
+  ngtcp2_addr end{reinterpret_cast<sockaddr*>(&address), sizeof address};
+  ngtcp2_path path{end, end, nullptr};
 
   static Connection& Of(void* user) { return *static_cast<Connection*>(user); }
   ngtcp2_tstamp Now() const { return static_cast<ngtcp2_tstamp>(host->Uptime().count()); }
@@ -137,21 +123,22 @@ struct Connection {
     ngtcp2_transport_params_default(&params);
     params.initial_max_stream_data_bidi_local = params.initial_max_stream_data_bidi_remote = config.window;
     params.initial_max_data = 2 * std::uint64_t{config.window};
-    params.initial_max_streams_bidi = config.streams;
+    params.initial_max_streams_bidi = 4;
     params.max_idle_timeout = settings.handshake_timeout;
     params.original_dcid = first.dcid;
     const ngtcp2_callbacks callbacks = Callbacks();
     const ngtcp2_cid own = RandomId(), other = server ? first.scid : RandomId();
-    if (server)
-      ngtcp2_conn_server_new(&conn, &other, &own, &path, NGTCP2_PROTO_VER_V1, &callbacks, &settings, &params, &kMemory,
-                             this);
-    if (!server)
-      ngtcp2_conn_client_new(&conn, &other, &own, &path, NGTCP2_PROTO_VER_V1, &callbacks, &settings, &params, &kMemory,
-                             this);
+    (server ? ngtcp2_conn_server_new_versioned : ngtcp2_conn_client_new_versioned)(
+        &conn, &other, &own, &path, NGTCP2_PROTO_VER_V1, NGTCP2_CALLBACKS_VERSION, &callbacks, NGTCP2_SETTINGS_VERSION,
+        &settings, NGTCP2_TRANSPORT_PARAMS_VERSION, &params, &kMemory, this);
   }
 
   // Sends what flow control, congestion control and pacing allow. Answers the library's error, or 0.
   int Flush() {
+    for (std::int64_t id = 0; !waiting.empty() && ngtcp2_conn_open_bidi_stream(conn, &id, nullptr) == 0;) {
+      Write(id, waiting.front().second, true).request = waiting.front().first;
+      waiting.pop_front();
+    }
     std::array<std::uint8_t, NGTCP2_MAX_PMTUD_UDP_PAYLOAD_SIZE> datagram{};
     for (auto at = streams.begin();;) {
       at = std::find_if(at, streams.end(), [](const auto& s) {
@@ -171,16 +158,16 @@ struct Connection {
       host->Send(peer, Datagram{port, !server, foreign::Bytes::Of(datagram.data(), static_cast<std::size_t>(size))});
     }
   }
-  void Write(std::int64_t stream, std::uint64_t size, bool complete) {
-    std::tie(streams[stream].size, streams[stream].complete) = std::pair(std::min(size, kContent.size() - 1), complete);
+  Stream& Write(std::int64_t stream, std::uint64_t size, bool complete) {
     host->env().Announce(quic::StreamWritten{{port, stream, !server}, size, complete});
+    return streams[stream].size = size, streams[stream].complete = complete, streams[stream];
   }
   int Deliver(std::int64_t stream, std::uint64_t offset, std::span<const std::uint8_t> bytes, bool fin) {
     const bool intact =
         offset + bytes.size() <= kContent.size() && std::equal(bytes.begin(), bytes.end(), &kContent[offset]);
     host->env().Announce(quic::StreamDelivered{{port, stream, server}, offset, bytes.size(), intact, fin});
     if (server) Write(stream, offset + bytes.size(), fin);
-    if (!server && fin) host->env().Reply(streams[stream].request, {core::None{}});
+    if (!server && fin) host->env().Reply(streams[stream].request, {});
     ngtcp2_conn_extend_max_offset(conn, bytes.size());
     return ngtcp2_conn_extend_max_stream_offset(conn, stream, bytes.size());
   }
@@ -273,6 +260,7 @@ struct Connection {
       for (auto* iv : {rx_iv, tx_iv}) std::memset(iv, 0, 8);
       return 0;
     };
+    c.handshake_confirmed = [](auto, void* user) { return Of(user).confirmed = true, 0; };
     c.hp_mask = [](auto mask, auto...) { return std::memset(mask, 0, NGTCP2_HP_MASKLEN), 0; };
     c.recv_retry = [](auto...) { return NGTCP2_ERR_CALLBACK_FAILURE; };  // no server asks for one
     c.delete_crypto_aead_ctx = [](auto...) {};
@@ -305,16 +293,9 @@ class Host : public Process {
       port_ = env().Draw(1'000'000'000);
       Add(NodeId{(core::Number(env().self()) + 1) % config().nodes}, port_, false).Open({});
     }
-    Connection& client = *connections_.at({port_, false});
-    std::int64_t stream = 0;
-    if (ngtcp2_conn_open_bidi_stream(client.conn, &stream, nullptr) == 0) {
-      client.Write(stream, size, true);
-      client.streams[stream].request = id;
-      if (env().Draw(8) == 0)
-        ngtcp2_conn_initiate_key_update(client.conn, client.Now());  // refused while one is under way
-    } else {
-      env().Reply(id, {});
-    }
+    Connection& client = connections_.at({port_, false});
+    client.waiting.emplace_back(id, size);
+    if (client.confirmed && env().Draw(8) == 0) ngtcp2_conn_initiate_key_update(client.conn, client.Now());
     GoOn(client, 0);
   }
   void On(NodeId from, const Datagram& datagram) {
@@ -325,31 +306,28 @@ class Host : public Process {
       if (!datagram.to_server || ngtcp2_accept(&first, bytes, size) != 0) return;
       Add(from, datagram.port, true).Open(first);
     }
-    Connection& connection = *connections_.at({datagram.port, datagram.to_server});
+    Connection& connection = connections_.at({datagram.port, datagram.to_server});
     connection.unvalidated.received += size;
     GoOn(connection, ngtcp2_conn_read_pkt(connection.conn, &connection.path, nullptr, bytes, size, connection.Now()));
   }
   void On(Types::Timer) {
     for (auto next = connections_.begin(); next != connections_.end();) {
-      Connection& connection = *next++->second;
+      Connection& connection = next++->second;
       if (ngtcp2_conn_get_expiry(connection.conn) <= connection.Now())
         GoOn(connection, ngtcp2_conn_handle_expiry(connection.conn, connection.Now()));
     }
   }
   Types::State Observe() {
     ngtcp2_tstamp first = UINT64_MAX;
-    for (const auto& [key, connection] : connections_)
-      first = std::min(first, ngtcp2_conn_get_expiry(connection->conn));
+    for (const auto& [key, connection] : connections_) first = std::min(first, ngtcp2_conn_get_expiry(connection.conn));
     const core::Duration soonest = Uptime() + std::chrono::microseconds(100);  // an event loop takes its time
     if (first != UINT64_MAX) ArmAt(Types::Timer::kExpiry, std::max(core::Duration(first), soonest));
-    const auto client = connections_.find({port_, false});
-    return {connections_.size(),
-            client != connections_.end() && ngtcp2_conn_get_handshake_completed(client->second->conn) != 0};
+    return connections_.size();
   }
 
  private:
   Connection& Add(NodeId peer, std::uint64_t port, bool server) {
-    return *(connections_[{port, server}] = std::unique_ptr<Connection>(new Connection{this, peer, port, server}));
+    return connections_.try_emplace({port, server}, this, peer, port, server).first->second;
   }
   // A server drops, without an error, what begins in the middle of a handshake that it does not know.
   void GoOn(Connection& connection, int error) {
@@ -361,9 +339,8 @@ class Host : public Process {
     connections_.erase({connection.port, connection.server});
   }
 
-  core::Map<std::pair<std::uint64_t, bool>, std::unique_ptr<Connection>>
-      connections_;         // by port, and whether it serves
-  std::uint64_t port_ = 0;  // of its own connection as a client
+  core::Map<std::pair<std::uint64_t, bool>, Connection> connections_;  // by port, and whether it serves
+  std::uint64_t port_ = 0;                                             // of its own connection as a client
 };
 
 using Node = foreign::Node<Types>;

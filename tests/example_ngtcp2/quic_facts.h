@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <variant>
 
 namespace quic {
 
@@ -53,5 +54,8 @@ struct ConnectionClosed {
   bool timed_out{};
   std::string error;
 };
+
+using Facts = std::variant<StreamWritten, StreamDelivered, StreamAcknowledged, PacketProtected, SentUnvalidated,
+                           ConnectionClosed>;
 
 }  // namespace quic
