@@ -41,7 +41,13 @@ namespace internal {
 template <class Config>
 absl::Status CheckConfig(const sim::Plan& plan) {
   Config config;
-  return SetParameters(ParameterFieldsOf<Config>(), plan.config, &config);
+  absl::Status status = SetParameters(ParameterFieldsOf<Config>(), plan.config, &config);
+  if constexpr (requires { std::string_view(config.WhyInvalid()); }) {
+    config.nodes = plan.nodes;
+    const std::string why(config.WhyInvalid());
+    if (status.ok() && !why.empty()) return absl::InvalidArgumentError(why);
+  }
+  return status;
 }
 
 // Of a plan that has been checked.

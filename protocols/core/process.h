@@ -22,7 +22,8 @@ concept ProcessNode = requires {
 };
 
 template <class N>
-concept HasFiles = ProcessNode<N> && N::kExtraFiles > 0;
+concept HasFiles = ProcessNode<N> && N::kExtraFiles >
+0;
 
 class Devices {
  public:

@@ -1,13 +1,16 @@
 #include "protocols/foreign/guard.h"
 
-#include <execinfo.h>
 #include <unistd.h>
+#include <unwind.h>
 
 #include <array>
+#include <bit>
 #include <csetjmp>
 #include <csignal>
+#include <cstdint>
 #include <cstdio>
 #include <cstdlib>
+#include <ctime>
 #include <exception>
 #include <span>
 #include <string_view>
@@ -35,16 +38,37 @@ constexpr std::array<FatalSignal, 6> kFatalSignals{{{SIGSEGV, "SIGSEGV"},
                                                     {SIGILL, "SIGILL"},
                                                     {SIGTRAP, "SIGTRAP"},
                                                     {SIGABRT, "SIGABRT"}}};
-constexpr int kMostFrames = 48;
+constexpr std::size_t kMostFrames = 48;
 constexpr std::size_t kFramesTold = 6;
+
+// An address within the current instruction of each function, from the innermost outward.
+struct Stack {
+  std::array<std::uintptr_t, kMostFrames> frames{};
+  std::size_t depth = 0;
+
+  std::span<const std::uintptr_t> all() const { return std::span(frames).first(depth); }
+};
+
+void Capture(Stack& stack) {
+  const auto add = [](_Unwind_Context* context, void* to) {
+    Stack& captured = *static_cast<Stack*>(to);
+    int interrupted = 0;  // else the address is where a call returns to
+    const std::uintptr_t address = _Unwind_GetIPInfo(context, &interrupted);
+    captured.frames[captured.depth++] = interrupted != 0 ? address : address - 1;
+    return captured.depth < kMostFrames ? _URC_NO_REASON : _URC_END_OF_STACK;
+  };
+  stack.depth = 0;
+  _Unwind_Backtrace(add, &stack);
+}
 
 // The guarded call of one thread.
 struct GuardedCall {
   sigjmp_buf* back = nullptr;  // null: there is none
   const char* signal = nullptr;
   std::string what;  // given to Fail
-  std::array<void*, kMostFrames> frames{};
-  int depth = 0;
+  Stack stack;
+  std::uint64_t calls = 0;       // so far
+  std::uint64_t calls_seen = 0;  // by the watchdog, when it last looked
 };
 thread_local GuardedCall guarded;
 
@@ -65,27 +89,28 @@ class SignalStack {
 };
 
 using FunctionName = std::array<char, 256>;
-bool FindName(const void* frame, FunctionName& name) {
-  return absl::Symbolize(static_cast<const char*>(frame) - 1, name.data(), static_cast<int>(name.size()));
+bool FindName(std::uintptr_t frame, FunctionName& name) {
+  return absl::Symbolize(std::bit_cast<const void*>(frame), name.data(), static_cast<int>(name.size()));
 }
 
 [[noreturn]] void ExitForCrash(const char* signal) {
   const core::CheckContext& at = core::ThisThreadsCheckContext();
   std::fprintf(stderr, "internal error: %s\n  in the run of seed %llu, after event %llu\n", signal,
                static_cast<unsigned long long>(at.seed), static_cast<unsigned long long>(at.event));
-  std::array<void*, kMostFrames> frames{};
-  const int depth = ::backtrace(frames.data(), kMostFrames);
+  Stack stack;
+  Capture(stack);
   FunctionName name{};
-  for (int i = 2; i < depth; ++i) {
-    if (FindName(frames[static_cast<std::size_t>(i)], name)) std::fprintf(stderr, "    %s\n", name.data());
+  for (const std::uintptr_t frame : stack.all()) {
+    if (!FindName(frame, name) || std::string_view(name.data()).starts_with("foreign::(anonymous")) continue;
+    std::fprintf(stderr, "    %s
+", name.data());
   }
-  std::fputs("  unless the crash is in your own protocol or invariant, this is a bug in faultline: please report it\n",
-             stderr);
+  std::fputs("  unless this is in your own protocol, invariant or library, please report it to faultline\n", stderr);
   ::_exit(70);
 }
 
 [[noreturn]] void JumpBack() {
-  guarded.depth = ::backtrace(guarded.frames.data(), kMostFrames);
+  Capture(guarded.stack);
   ::siglongjmp(*guarded.back, 1);
 }
 
@@ -99,17 +124,55 @@ void OnFatalSignal(int number) {
   JumpBack();
 }
 
+// Ends the program when one guarded call takes 5 to 10 s of processor time. That is no violation: the call may be
+// anywhere, so nothing can go on after it, and each run of a shrinker would take as long.
+class Watchdog {
+ public:
+  Watchdog() {
+    struct sigaction action {};
+    action.sa_handler = Look;
+    action.sa_flags = SA_RESTART;
+    ::sigaction(SIGVTALRM, &action, nullptr);
+    sigevent event{};
+    event.sigev_notify = SIGEV_THREAD_ID;
+    event.sigev_signo = SIGVTALRM;
+    event._sigev_un._tid = ::gettid();
+    const itimerspec period{{5, 0}, {5, 0}};
+    runs_ = ::timer_create(CLOCK_THREAD_CPUTIME_ID, &event, &timer_) == 0;
+    if (runs_) ::timer_settime(timer_, 0, &period, nullptr);
+  }
+  ~Watchdog() {
+    if (runs_) ::timer_delete(timer_);
+  }
+  Watchdog(const Watchdog&) = delete;
+  Watchdog& operator=(const Watchdog&) = delete;
+
+ private:
+  static void Look(int) {
+    const bool same_call = std::exchange(guarded.calls_seen, guarded.calls) == guarded.calls;
+    if (same_call && guarded.back != nullptr) ExitForCrash("a call of a foreign library does not return");
+  }
+
+  timer_t timer_{};
+  bool runs_ = false;
+};
+
+// Else a library that calls exit(0) would look like a campaign that found nothing.
+void OnExit() {
+  if (guarded.back != nullptr) ExitForCrash("a foreign library calls exit()");
+}
+
 // The functions from the crash outward. Of a C library only its own: their names are the same in every build.
 std::vector<std::string> CrashedFunctions(const void* guards_caller) {
   std::vector<std::string> all;
   std::vector<std::string> of_c;
   FunctionName buffer{};
-  for (const void* frame : std::span(guarded.frames).first(static_cast<std::size_t>(guarded.depth))) {
-    if (frame == guards_caller) break;
+  for (const std::uintptr_t frame : guarded.stack.all()) {
+    if (frame + 1 == std::bit_cast<std::uintptr_t>(guards_caller)) break;
     if (!FindName(frame, buffer)) continue;
     const std::string_view name = buffer.data();
     const auto has_prefix = [name](auto... prefixes) { return (name.starts_with(prefixes) || ...); };
-    if (has_prefix("foreign::", "std::", "absl::", "_", "raise", "gsignal", "abort", "backtrace", "killpg")) continue;
+    if (has_prefix("foreign::", "std::", "absl::", "_", "raise", "gsignal", "abort", "killpg")) continue;
     const bool is_cpp = name.find('(') != std::string_view::npos;
     all.emplace_back(name.substr(0, name.find(is_cpp ? "()" : ".")));  // without ".constprop.0"
     if (!is_cpp) of_c.push_back(all.back());
@@ -145,8 +208,6 @@ class GuardScope {
 
 void ReportCrashes() {
   [[maybe_unused]] static const bool kInstalled = [] {
-    void* frame = nullptr;
-    ::backtrace(&frame, 1);  // its first call loads a library, which a signal handler must not do
     struct sigaction action {};
     action.sa_handler = OnFatalSignal;
     action.sa_flags = SA_ONSTACK | SA_NODEFER;  // the jump restores no signal mask
@@ -158,6 +219,9 @@ void ReportCrashes() {
 
 [[gnu::noinline]] std::optional<std::string> Guard(absl::FunctionRef<void()> call) {
   ReportCrashes();
+  [[maybe_unused]] static const int kExitIsReported = std::atexit(OnExit);
+  [[maybe_unused]] thread_local const Watchdog watchdog;
+  ++guarded.calls;
   sigjmp_buf back;
   const GuardScope scope(back);
   if (sigsetjmp(back, 0) != 0) {

@@ -2,7 +2,8 @@
 //
 // A segmentation fault, an abort, a failed assert or an exception ends the call, not the simulator. The signal handler
 // jumps back to the guard, so destructors in between do not run. That is sound because the library's memory is dropped
-// with its life (heap.h). *Not caught:* an endless loop, exit(), and a stray write into the simulator's own memory.
+// with its life (heap.h). An endless loop and exit() end the program with the seed, the event and the stack. *Not
+// caught:* a stray write into the simulator's own memory.
 #pragma once
 
 #include <optional>

@@ -68,6 +68,8 @@ class Process {
   void Defer(std::function<void()> call) { deferred_.push_back(std::move(call)); }
   // The process ends with this step, by its own decision, and starts again.
   void Exit() { exits_ = true; }
+  // Likewise, and it is a violation of `no-crash`. `what` goes on from the node's name.
+  void ReportFailure(std::string what) { failure_ = std::move(what); }
 
  private:
   friend struct Node<P>;
@@ -77,6 +79,7 @@ class Process {
   core::Queue<std::function<void()>> deferred_;
   bool file_failed_ = false;
   bool exits_ = false;
+  std::optional<std::string> failure_;
 };
 
 // One life of a wrapper. It is no part of the node's fingerprint.
@@ -186,6 +189,7 @@ struct Node {
       library = parts.wrapper.Observe();
     });
     process.env_ = nullptr;
+    if (!crash) crash = std::move(process.failure_);
     parts.over = crash || process.exits_;
     if (crash) return env.Exit(facts::LibraryFailed{*std::move(crash)});
     if (process.exits_) env.Exit();

@@ -5,8 +5,10 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <string_view>
 
 #include "protocols/core/facts.h"
+#include "protocols/core/membership.h"
 #include "protocols/core/types.h"
 
 namespace foreign {
@@ -39,6 +41,12 @@ struct RaftConfig {
     snapshot_trailing = static_cast<std::uint32_t>(1 + draw(snapshot_threshold));
     pre_vote = static_cast<Switch>(draw(2));
     if (draw(2) == 1) least_voters = static_cast<std::uint32_t>(1 + draw(3));
+  }
+  std::string_view WhyInvalid() const {
+    if (nodes > core::Membership::kChangeable) return "a wrapped Raft library runs on at most 64 nodes";
+    // Libraries count milliseconds in an int.
+    const core::Duration longest = core::Duration(std::chrono::hours(1)) / election_heartbeats;
+    return heartbeat > longest ? "heartbeat times election_heartbeats: want at most 1h" : "";
   }
   core::Duration ElectionTimeout() const { return heartbeat * election_heartbeats; }
   core::Duration Patience() const { return 2 * (ElectionTimeout() + heartbeat); }

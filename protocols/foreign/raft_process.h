@@ -83,8 +83,6 @@ class RaftProcess : public Process<P> {
   // Before the run, an operator has written the first entry on every node: all of them vote.
   void Install() {
     const std::uint32_t nodes = this->config().nodes;
-    if (nodes > core::Membership::kChangeable)
-      Fail("is one of more than 64 nodes, which its wrapper cannot tell apart");
     disk_.term = {1};
     disk_.entries = {{{1}, Servers{.voters = core::Membership::Of(nodes, nodes).old_voters}}};
   }

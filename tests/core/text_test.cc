@@ -70,6 +70,10 @@ TEST(Text, ShowsContainersBriefly) {
   EXPECT_EQ(Text(Secret{5}), "secret") << "a type that describes itself is not taken apart";
 }
 
+TEST(Text, BytesThatAreNoTextAreEscaped) {
+  EXPECT_EQ(Text(std::string("a\0\x1b\xff\xc3\xa9", 6)), "a\\x00\\x1b\\xff\xc3\xa9");
+}
+
 TEST(Text, SmallIntegersAreNumbers) {
   EXPECT_EQ(Text(std::uint8_t{65}), "65");
   EXPECT_EQ(Text(std::int8_t{-1}), "-1");

@@ -152,7 +152,8 @@ class Server : public RaftProcess<Types> {
 
   // A server that is unavailable stays so. After an error of its disk its user starts it again.
   RaftState Observe() {
-    if (raft_.state == RAFT_UNAVAILABLE && !disk_failed()) Fail("shuts itself down, with no error of its disk");
+    if (raft_.state == RAFT_UNAVAILABLE && !disk_failed())
+      ReportFailure("shuts itself down, with no error of its disk");
     if (raft_.state == RAFT_UNAVAILABLE) return Exit(), RaftState{};
     raft_id leader = 0;
     const char* address = nullptr;

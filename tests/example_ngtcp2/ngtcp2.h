@@ -41,6 +41,7 @@ struct Config {
     window = static_cast<std::uint32_t>(2048 << draw(6));
     certificate = static_cast<std::uint32_t>(1 + draw(8000));
   }
+  const char* WhyInvalid() const { return initial_rtt > std::chrono::minutes(1) ? "initial_rtt: at most 1m" : ""; }
   core::Duration Patience() const { return 40 * initial_rtt; }
   core::Needs Needs() const { return {.drift = {}, .clients = {}, .request = Patience()}; }
   std::uint32_t Unreplicated() const { return nodes; }

@@ -40,7 +40,6 @@ int __real_recvInstallSnapshot(raft* r, raft_id id, const char* address, raft_in
 int __real_convertToCandidate(raft* r, bool disrupt_leader);
 int __real_convertToLeader(raft* r);
 int __real_membershipRollback(raft* r);
-int __real_membershipCanChangeConfiguration(raft* r);
 int __real_electionVote(raft* r, const raft_request_vote* args, bool* granted);
 void __real_tickCb(raft_io* io);
 void __real_logTruncate(raft_log* log, raft_index index);
@@ -63,13 +62,11 @@ enum Defect : std::size_t {
   kRestartConfiguration,
   kRollbackCompacted,
   kLateConfiguration,
-  kEarlyChange,
   kTransferVote,
   kCompactedResend,
   kDemotedAbstains,
   kInstallWriteFails,
   kEarlySnapshotAck,
-  kCommitStarves,
   kPreVoteDeadlock,
   kDefects
 };
@@ -78,9 +75,9 @@ constexpr std::array<std::string_view, kDefects> kNames{
     "late-snapshot-ack",      "sole-voter-term",       "leader-write-fails",
     "follower-write-fails",   "truncate-twice",        "election-write-fails",
     "snapshot-configuration", "restart-configuration", "rollback-compacted",
-    "late-configuration",     "early-change",          "transfer-vote",
-    "compacted-resend",       "demoted-abstains",      "install-write-fails",
-    "early-snapshot-ack",     "commit-starves",        "pre-vote-deadlock"};
+    "late-configuration",     "transfer-vote",         "compacted-resend",
+    "demoted-abstains",       "install-write-fails",   "early-snapshot-ack",
+    "pre-vote-deadlock"};
 
 std::bitset<kDefects> ReadCorrections() {
   std::bitset<kDefects> corrected;
@@ -328,13 +325,6 @@ int __wrap_membershipRollback(raft* r) {
   return 0;
 }
 
-// A leader first commits an entry of its own term (Ongaro, "bug in single-server membership changes", raft-dev, 2015).
-int __wrap_membershipCanChangeConfiguration(raft* r) {
-  if (kCorrected[kEarlyChange] && r->state == RAFT_LEADER && logTermOf(&r->log, r->commit_index) != r->current_term)
-    return RAFT_CANTCHANGE;
-  return __real_membershipCanChangeConfiguration(r);
-}
-
 // A transfer of the leadership does not give its old leader a second vote.
 int __wrap_electionVote(raft* r, const raft_request_vote* args, bool* granted) {
   *granted = false;
@@ -378,20 +368,16 @@ void __wrap_logTruncate(raft_log* log, raft_index index) {
 }
 
 // Its callers are in its own object file, so it is replaced and not wrapped (CMakeLists.txt).
-void replicationQuorum(raft* r, raft_index stored) {
-  // Any entry that a majority has is committed, not only the last one on the leader's disk (Raft, Figure 2).
-  const raft_index least = kCorrected[kCommitStarves] ? 0 : stored;
-  for (raft_index index = stored; index >= least && index > r->commit_index; --index) {
-    const raft_term term = logTermOf(&r->log, index);
-    // Replicas are counted only of an entry of the leader's own term (Raft, §5.4.2).
-    if (term == 0 || (kCorrected[kOldTermCommit] && term != r->current_term)) return;
-    unsigned holders = 0;
-    for (unsigned i = 0; i < r->configuration.n; ++i) {
-      const bool votes = r->configuration.servers[i].role == RAFT_VOTER;
-      holders += votes && r->leader_state.progress[i].match_index >= index ? 1 : 0;
-    }
-    if (2 * holders > configurationVoterCount(&r->configuration)) r->commit_index = index;
+void replicationQuorum(raft* r, raft_index index) {
+  const raft_term term = index > r->commit_index ? logTermOf(&r->log, index) : 0;
+  // Replicas are counted only of an entry of the leader's own term (Raft, §5.4.2).
+  if (term == 0 || (kCorrected[kOldTermCommit] && term != r->current_term)) return;
+  unsigned holders = 0;
+  for (unsigned i = 0; i < r->configuration.n; ++i) {
+    const bool votes = r->configuration.servers[i].role == RAFT_VOTER;
+    holders += votes && r->leader_state.progress[i].match_index >= index ? 1 : 0;
   }
+  if (2 * holders > configurationVoterCount(&r->configuration)) r->commit_index = index;
 }
 }
 // NOLINTEND(readability-identifier-naming,bugprone-reserved-identifier)

@@ -8,8 +8,8 @@
 set -eu
 cd "$1"
 
-# tests/example and what tests/released has are other projects' trees.
-find protocols sim invariants scenarios tools tests \( -name '*.h' -o -name '*.cc' \) ! -path 'tests/example/*' ! -path 'tests/released/*' | LC_ALL=C sort | xargs awk '
+# The examples in tests/ and what tests/released has are other projects' trees.
+find protocols sim invariants scenarios tools tests \( -name '*.h' -o -name '*.cc' \) ! -path 'tests/example*' ! -path 'tests/released/*' | LC_ALL=C sort | xargs awk '
 BEGIN {
   # A folder, then what it may include besides itself. Families stand lowest first.
   may["protocols/core"] = "absl"

@@ -77,6 +77,7 @@ struct WithClients {
     typename Node::Config config;
     config.nodes = members;
     plan.electorate = tools::internal::ElectorateOf(config);
+    if constexpr (requires { config.Unreplicated(); }) plan.unreplicated = config.Unreplicated();
     plan.may_block = !tools::internal::MajorityServes<Node>();
     return {std::make_shared<sim::Plan>(plan), config, sim::Shape{members, members}};
   }

@@ -1,0 +1,19 @@
+// The wrapper of libraft takes the conformance suite, over the corrected library.
+#include "tests/example_libraft/libraft.h"
+#include "tools/conformance/suite.h"
+
+RUN_OF_PROGRAM(libraft::Node);
+
+// With operators, and with snapshots that somebody needs.
+struct Libraft : conformance::WithClients<libraft::Node> {
+  static conformance::Experiment<Node> Prepare(std::uint32_t members) {
+    conformance::Experiment<Node> experiment = WithClients::Prepare(members);
+    experiment.config.least_voters = 3;
+    sim::Plan plan = *experiment.plan;
+    plan.electorate = experiment.config.Electorate();
+    plan.workload.mix.changes = plan.workload.mix.transfers = {20'000'000};
+    experiment.plan = std::make_shared<sim::Plan>(plan);
+    return experiment;
+  }
+};
+FAULTLINE_CONFORMANCE(Wrapper, Libraft)
