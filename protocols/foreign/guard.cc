@@ -102,8 +102,7 @@ bool FindName(std::uintptr_t frame, FunctionName& name) {
   FunctionName name{};
   for (const std::uintptr_t frame : stack.all()) {
     if (!FindName(frame, name) || std::string_view(name.data()).starts_with("foreign::(anonymous")) continue;
-    std::fprintf(stderr, "    %s
-", name.data());
+    std::fprintf(stderr, "    %s\n", name.data());
   }
   std::fputs("  unless this is in your own protocol, invariant or library, please report it to faultline\n", stderr);
   ::_exit(70);
@@ -248,7 +247,7 @@ void Fail(const std::string& what) {
 }  // namespace foreign
 
 // In place of the C library's, in programs that are linked with --wrap=__assert_fail (tools/program.cmake).
-extern "C" [[noreturn]] void __wrap___assert_fail(const char* condition, const char*, unsigned,
-                                                  const char*) {  // NOLINT
+// NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming)
+extern "C" [[noreturn]] void __wrap___assert_fail(const char* condition, const char*, unsigned, const char*) {
   foreign::Fail("fails assert(" + std::string(condition) + ")");
 }

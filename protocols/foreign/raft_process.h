@@ -89,7 +89,7 @@ class RaftProcess : public Process<P> {
   // In `Start`, before the library reads the disk.
   void AnnounceRecovered() {
     Announce(facts::EpochEntered{disk_.term});
-    disk_.AnnounceLog([this](const auto& fact) { Announce(fact); });
+    disk_.AnnounceLog([this](const auto& fact) { this->Announce(fact); });
   }
   // False: the disk is full, and nothing was written.
   bool SetTerm(Term term) {
@@ -121,7 +121,7 @@ class RaftProcess : public Process<P> {
 
   Reply Apply(Index index, const Command& command) {
     const auto outcome = store_.sessions.Apply(command.request, {}, 0, index, command.command, store_.values,
-                                               [this](const auto& fact) { Announce(fact); });
+                                               [this](const auto& fact) { this->Announce(fact); });
     if (outcome.fresh) Announce(facts::CommandExecuted{command.request, index});
     return outcome.done == nullptr ? Reply{} : Reply{outcome.done->result, outcome.done->index, {}};
   }
@@ -142,7 +142,7 @@ class RaftProcess : public Process<P> {
     told_.commit = told_.applied = disk_.snapshot.index;
     Announce(facts::SnapshotRestored{disk_.snapshot.index, disk_.snapshot.term, disk_.snapshot.Contents()});
     Announce(disk_.Members());
-    store_.values.ForEachPart([this](const auto& part) { Announce(facts::ValueStored{part.key, part.value}); });
+    store_.values.ForEachPart([this](const auto& part) { this->Announce(facts::ValueStored{part.key, part.value}); });
   }
 
   // --- facts ---------------------------------------------------------------------

@@ -4,5 +4,5 @@
 #include "tools/bind.h"
 
 namespace {
-const tools::NodeBinding<libraft::Node> binding("libraft", "Canonical's C library for Raft, unmodified");
+const tools::NodeBinding<libraft::Node> kBinding("libraft", "Canonical's C library for Raft, unmodified");
 }

@@ -138,7 +138,9 @@ class Server : public RaftProcess<Types> {
   template <class M>
   void On(NodeId from, const M& content) {
     const std::string address = core::Text(from);
-    raft_message message{.type = 0, .server_id = IdOf(from), .server_address = address.c_str(), .request_vote = {}};
+    raft_message message{};
+    message.server_id = IdOf(from);
+    message.server_address = address.c_str();
     message.type = Fill(message, content);
     receive_(&io_, &message);
   }

@@ -4,5 +4,5 @@
 #include "tools/bind.h"
 
 namespace {
-const tools::NodeBinding<ngtcp2::Node> binding("ngtcp2", "the QUIC library ngtcp2, unmodified: an echo over streams");
+const tools::NodeBinding<ngtcp2::Node> kBinding("ngtcp2", "the QUIC library ngtcp2, unmodified: an echo over streams");
 }

@@ -318,7 +318,7 @@ absl::Status CheckDefaults(const Protocol& protocol) {
   sim::Plan plan;
   for (const Parameter& parameter : protocol.parameters) plan.config.push_back({parameter.name, parameter.fallback});
   const absl::Status status = protocol.check(plan);
-  if (status.ok()) return status;
+  if (status.ok()) return absl::OkStatus();
   return absl::InvalidArgumentError(
       absl::StrCat("a default of the protocol ", protocol.name, " is outside its range: ", status.message()));
 }

@@ -1,7 +1,7 @@
 // What foreign code may do under a guard, and to its heap, without ending the simulator.
 #include "protocols/foreign/guard.h"
 
-#include <csignal>
+#include <bit>
 #include <cstdint>
 #include <cstdlib>
 #include <cstring>
@@ -30,9 +30,7 @@ using testing::HasSubstr;
 using testing::Optional;
 using testing::StartsWith;
 
-void ReadWild() {
-  guard_test_read(reinterpret_cast<const int*>(std::uintptr_t{64}));
-}  // NOLINT(performance-no-int-to-ptr)
+void ReadWild() { guard_test_read(std::bit_cast<const int*>(std::uintptr_t{64})); }
 
 TEST(Guard, ACallThatReturnsHasNotCrashed) {
   EXPECT_EQ(Guard([] {}), std::nullopt);
