@@ -18,6 +18,12 @@ function(faultline_library_conformance name)
   set_tests_properties(library.${name}.conformance PROPERTIES TIMEOUT 600 ENVIRONMENT LIBRAFT_CORRECT=all)
 endfunction()
 
+faultline_program(smallest_wrapper FOREIGN smallest_wrapper.cc)
+target_compile_options(smallest_wrapper PRIVATE $<$<CONFIG:Release>:-Og>)
+set_target_properties(smallest_wrapper PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
+add_test(NAME library.smallest_wrapper COMMAND smallest_wrapper run swarm --set cluster.protocol=ping --seeds 1..50)
+set_tests_properties(library.smallest_wrapper PROPERTIES PASS_REGULAR_EXPRESSION "frees a block twice in pinger_receive")
+
 find_library(LIBRAFT libraft.a)
 find_file(LIBRAFT_HEADER raft.h)
 # The wrapper and its corrections know the structs of 0.15. Later versions keep the log behind a pointer.
