@@ -54,6 +54,7 @@ Heap::Block* Heap::Carve(std::size_t bytes) {
   if (bytes > left_) {
     left_ = std::max(bytes, kChunkBytes);
     next_ = chunks_.emplace_back(new std::byte[left_]).get();
+    begins_.emplace(std::bit_cast<std::uintptr_t>(next_) + left_, std::bit_cast<std::uintptr_t>(next_));
   }
   left_ -= bytes;
   return ::new (std::exchange(next_, next_ + bytes)) Block{};
@@ -77,11 +78,21 @@ void* Heap::Allocate(std::size_t size) {
   return block->bytes();
 }
 
+// Nothing is read through a pointer that lies outside the heap.
+Heap::Block* Heap::BlockInUse(void* memory) const {
+  const auto address = std::bit_cast<std::uintptr_t>(memory);
+  const auto chunk = begins_.upper_bound(address);
+  const bool inside =
+      chunk != begins_.end() && address >= chunk->second + sizeof(Block) && address % alignof(Block) == 0;
+  Block* block = inside ? static_cast<Block*>(memory) - 1 : nullptr;
+  if (inside && block->state == kBlockFreed) Fail("frees a block twice");
+  if (!inside || block->state != kBlockInUse) Fail("frees memory that it did not allocate");
+  return block;
+}
+
 void Heap::Free(void* memory) {
   if (memory == nullptr) return;
-  Block* block = static_cast<Block*>(memory) - 1;
-  if (block->state == kBlockFreed) Fail("frees a block twice");
-  if (block->state != kBlockInUse) Fail("frees memory that it did not allocate");
+  Block* block = BlockInUse(memory);
   if (!IsFilled(block->bytes() + block->size, kFenceBytes, kFenceByte)) Fail("has written past a block that it frees");
   block->state = kBlockFreed;
   std::memset(block->bytes(), kFreedByte, block->size);
@@ -101,8 +112,7 @@ void* Calloc(std::size_t count, std::size_t size) {
 
 void* Realloc(void* memory, std::size_t size) {
   void* moved = Malloc(size);
-  if (memory != nullptr)
-    std::memcpy(moved, memory, std::min<std::size_t>(size, (static_cast<Heap::Block*>(memory) - 1)->size));
+  if (memory != nullptr) std::memcpy(moved, memory, std::min<std::size_t>(size, HeapInUse().BlockInUse(memory)->size));
   Free(memory);
   return moved;
 }

@@ -7,6 +7,8 @@
 
 #include <array>
 #include <cstddef>
+#include <cstdint>
+#include <map>
 #include <memory>
 #include <string_view>
 #include <vector>
@@ -38,10 +40,12 @@ class Heap {
     std::size_t size = 0;
   };
   Block* Carve(std::size_t bytes);
+  Block* BlockInUse(void* memory) const;
   friend void* Realloc(void* memory, std::size_t size);
 
   std::array<FreeList, 32> free_{};                   // by the logarithm of their capacity
   std::vector<std::unique_ptr<std::byte[]>> chunks_;  // NOLINT(modernize-avoid-c-arrays): not initialised
+  std::map<std::uintptr_t, std::uintptr_t> begins_;   // of the chunks, by their ends
   std::byte* next_ = nullptr;                         // in the last chunk
   std::size_t left_ = 0;
 };

@@ -109,6 +109,7 @@ TEST(ForeignHeap, MisuseEndsTheCall) {
   EXPECT_THAT(WithHeap(free_twice), Optional(HasSubstr("frees a block twice")));
   EXPECT_THAT(WithHeap([] { Free(std::memset(Malloc(8), 0, 9)); }), Optional(HasSubstr("written past a block")));
   EXPECT_THAT(WithHeap([] { Free(New<char>(64) + 32); }), Optional(HasSubstr("did not allocate")));
+  EXPECT_THAT(WithHeap([] { Free(std::bit_cast<void*>(std::uintptr_t{1})); }), Optional(HasSubstr("did not allocate")));
   const auto write_after_free = [] {
     char* block = New<char>(8);
     Free(block);
