@@ -98,7 +98,36 @@ std::vector<SentRequest> Engine::SentRequests() const { return sent_.value_or(st
 
 void Engine::KeepCauses() { causes_.emplace(); }
 std::vector<Cause> Engine::TakeCauses() { return causes_ ? causes_->Take() : std::vector<Cause>{}; }
-void Engine::RecordCause(const Event& event) { causes_->Happened(events_, now(), PlacesOf(event)); }
+void Engine::KeepPackets() {
+  KeepCauses();
+  packets_.emplace();
+}
+
+void Engine::RecordCause(const Event& event) {
+  causes_->Happened(events_, now(), PlacesOf(event));
+  if (event.kind != kWorked) last_event_ = event;
+}
+
+void Engine::RecordSend(std::uint32_t from, std::uint32_t to, core::internal::Append append, const void* content) {
+  if (!packets_) return;
+  std::string text;
+  append(text, content);
+  packets_->Send(from, to, std::move(text), now(), physics_.network.counts());
+}
+
+void Engine::RecordCopy(EventKind kind, std::uint32_t slot, core::TrueTime arrival) {
+  causes_->Sent(TravelOf(kind), slot, events_ + 1);
+  if (packets_) packets_->Carry(TravelOf(kind), slot, arrival.time_since_epoch());
+}
+
+void Engine::RecordDelivery(const Event& event) {
+  causes_->Delivered(TravelOf(event.kind), event.slot);
+  if (packets_) packets_->Deliver(TravelOf(event.kind), event.slot, now());
+}
+
+void Engine::RecordDrop(const Event& event, Timeline::Fate fate) {
+  if (packets_) packets_->Drop(TravelOf(event.kind), event.slot, fate, now());
+}
 
 void Engine::Reseed(std::uint64_t seed) { chooser_ = core::Tape(seed); }
 

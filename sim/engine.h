@@ -19,6 +19,7 @@
 #include "protocols/core/chooser.h"
 #include "protocols/core/env.h"
 #include "protocols/core/facts.h"
+#include "protocols/core/text.h"
 #include "protocols/core/types.h"
 #include "sim/agenda.h"
 #include "sim/anchor.h"
@@ -28,6 +29,7 @@
 #include "sim/line.h"
 #include "sim/liveness.h"
 #include "sim/meter.h"
+#include "sim/packet_recorder.h"
 #include "sim/physics.h"
 #include "sim/plan.h"
 #include "sim/report.h"
@@ -119,6 +121,13 @@ class Engine {
   // From now on, which is before the start: what is behind each event.
   void KeepCauses();
   std::vector<Cause> TakeCauses();
+  // Likewise: what becomes of each packet, and the causes.
+  void KeepPackets();
+  PacketRecorder& packets() { return *packets_; }
+  // Where causes are kept: the last event. Of a busy node it is the one that the node took up.
+  const Event& last_event() const { return last_event_; }
+  // Where it happened: at a node, a client, the victims of a fault, or everywhere.
+  std::vector<std::uint32_t> PlacesOf(const Event& event) const;
 
   // What is chosen from now on is what this seed chooses.
   void Reseed(std::uint64_t seed);
@@ -170,9 +179,14 @@ class Engine {
   bool Happen(const Event& event, NodeControl& control);
   // Which of what travels this is, as causes.h counts them.
   static std::size_t TravelOf(std::uint32_t kind) { return kind == kMessage ? 0 : kind == kRequest ? 1 : 2; }
-  // Where it happened: at a node, a client, the victims of a fault, or everywhere.
-  std::vector<std::uint32_t> PlacesOf(const Event& event) const;
+  // These are called only where causes are kept. `append` writes the text of `content`.
   void RecordCause(const Event& event);
+  [[gnu::cold]] void RecordSend(std::uint32_t from, std::uint32_t to, core::internal::Append append,
+                                const void* content);
+  [[gnu::cold]] void RecordCopy(EventKind kind, std::uint32_t slot, core::TrueTime arrival);
+  [[gnu::cold]] void RecordDelivery(const Event& event);
+  // This one may always be called.
+  void RecordDrop(const Event& event, Timeline::Fate fate);
   void StartMeter(core::Duration patience);
   static std::vector<std::pair<std::string, std::uint64_t>> Named(std::span<const std::string_view> names,
                                                                   const std::uint64_t* counts);
@@ -314,6 +328,8 @@ class Engine {
   std::uint64_t crashes_ = 0;
   RequestCounts requests_;
   std::optional<std::vector<SentRequest>> sent_;  // if somebody asks
+  std::optional<PacketRecorder> packets_;         // likewise
+  Event last_event_{};
 };
 
 }  // namespace sim

@@ -57,6 +57,7 @@ std::optional<Event> Engine::TakeFromLine(const Event& worked) {
   Event first = lines_[worked.to].front();
   lines_[worked.to].Pop();
   first.at = worked.at;
+  last_event_ = first;
   return first;
 }
 
@@ -65,6 +66,7 @@ void Engine::DropLine(std::uint32_t node, NodeControl& control) {
   physics_.processes[node].busy = false;
   for (const Event& event : lines_[node].waiting()) {
     if (event.kind != kMessage && event.kind != kRequest) continue;
+    RecordDrop(event, Timeline::Fate::kDead);
     control.Drop(event);
     ++physics_.network.counts().dead;
   }

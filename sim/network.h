@@ -212,6 +212,9 @@ class Network {
 
   std::uint32_t endpoints() const { return endpoints_; }
   std::uint32_t members() const { return members_; }
+  bool IsCut(std::uint32_t from, std::uint32_t to) const {
+    return !damage_.empty() && damage_[LinkIndex(from, to)].cuts > 0;
+  }
   // Whether no partition cuts the link between them, in either direction.
   bool Linked(std::uint32_t a, std::uint32_t b) const { return !IsCut(a, b) && !IsCut(b, a); }
   // Between two members, without what faults add.
@@ -262,9 +265,6 @@ class Network {
     return packets_[endpoints_ <= kMostCountedByLink ? LinkIndex(from, to) : from];
   }
   Damage& DamageOf(std::uint32_t from, std::uint32_t to);
-  bool IsCut(std::uint32_t from, std::uint32_t to) const {
-    return !damage_.empty() && damage_[LinkIndex(from, to)].cuts > 0;
-  }
   Transit& TransitOf(std::uint32_t from, std::uint32_t to);
   const LinkPlan& PlanOf(std::uint32_t from, std::uint32_t to) const {
     return plans_[static_cast<std::size_t>(ClassOf(from, to))];

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -200,6 +201,12 @@ struct Trail {
   bool operator==(const Trail&) const = default;
 };
 
+// timeline.h has it, and timeline_recorder.h records it.
+struct Timeline;
+struct TimelineOptions {
+  std::uint64_t fields_from_event = 0;  // before it, the fields of nodes are not looked at
+};
+
 struct Report {
   std::string scenario;
   std::uint64_t seed = 0;
@@ -234,6 +241,7 @@ struct Report {
   std::vector<Cause> causes;           // likewise: of event 1, 2, 3 …
   std::optional<TierCounts> tiers{};
   std::optional<TransactionCounts> transactions{};
+  std::shared_ptr<Timeline> timeline{};  // only if asked for
 };
 
 }  // namespace sim

@@ -5,6 +5,8 @@
 #include <set>
 #include <string>
 
+#include "sim/timeline_recorder.h"
+
 namespace sim::internal {
 
 void AddLine(std::uint64_t event, core::Duration now, std::string_view text, std::vector<std::string>& lines) {
@@ -131,7 +133,7 @@ constexpr std::uint64_t kEventsPerLook = 1024;
 
 // The next event after which there is more to do than another step.
 std::uint64_t NextLook(std::uint64_t events, const Plan& plan, const RunOptions& options) {
-  if (options.trail) return events + 1;
+  if (options.trail || options.timeline) return events + 1;
   const std::uint64_t next = std::min(plan.max_events, (events / kEventsPerLook + 1) * kEventsPerLook);
   return options.fresh && options.fresh->after_event > events ? std::min(next, options.fresh->after_event) : next;
 }
@@ -183,8 +185,14 @@ Report Drive(Watched& watched, const Plan& plan, Shape shape, const RunOptions& 
     trail.emplace(watched.node_type(), node(0), shape.nodes, options.whole_trail);
   }
   if (options.causes) engine.KeepCauses();
+  std::optional<TimelineRecorder> timeline;
+  if (options.timeline) timeline.emplace(watched, shape, *options.timeline);
+  const auto note = [&] {
+    if (trail) trail->Note(engine, node);
+    if (timeline) timeline->Note();
+  };
   watched.Start();
-  if (trail) trail->Note(engine, node);
+  note();
 
   Report report;
   report.seed = options.seed;
@@ -200,7 +208,7 @@ Report Drive(Watched& watched, const Plan& plan, Shape shape, const RunOptions& 
     if (options.fresh && engine.events() == options.fresh->after_event) engine.Reseed(options.fresh->seed);
     finished = !watched.StepTo(NextLook(engine.events(), plan, options));
     if (finished) break;
-    if (trail) trail->Note(engine, node);
+    note();
     report.cut_short = LookAtLimits(watched, plan, options);
   }
   if (finished) watched.JudgeVitals();
@@ -208,6 +216,7 @@ Report Drive(Watched& watched, const Plan& plan, Shape shape, const RunOptions& 
 
   ReportWatched(watched, plan, report);
   if (trail) report.trail = trail->Take();
+  if (timeline) report.timeline = std::make_shared<Timeline>(timeline->Take());
   if (watched.broken().name != reported) ReportViolation(watched.broken(), engine, finished, report);
   return report;
 }

@@ -23,6 +23,7 @@
 #include <vector>
 
 #include "protocols/core/check.h"
+#include "protocols/core/state_name.h"
 #include "protocols/core/text.h"
 #include "sim/plan.h"
 #include "sim/report.h"
@@ -43,6 +44,7 @@ struct RunOptions {
   std::optional<core::Duration> measure{};  // fill Report::effort; the patience of the protocol
   bool causes = false;                      // fill Report::causes
   std::optional<FreshChoices> fresh{};
+  std::optional<TimelineOptions> timeline{};  // fill Report::timeline; with `record`
 };
 
 namespace internal {
@@ -107,6 +109,7 @@ class Watched {
   virtual Engine& engine() = 0;
   virtual const StructType& node_type() const = 0;
   virtual const void* node(std::uint32_t number) const = 0;
+  virtual std::string_view StateName(std::uint32_t number) const = 0;
   virtual void Start() = 0;
   // Makes one step or more: up to event number `last`, or until `broken()` changes. False: the plan is at its end.
   virtual bool StepTo(std::uint64_t last) = 0;
@@ -141,6 +144,9 @@ class WatchedWorld final : public Watched {
   Engine& engine() override { return world_; }
   const StructType& node_type() const override { return TypeOf<N>::kValue; }
   const void* node(std::uint32_t number) const override { return &world_.hosts()[number].node; }
+  std::string_view StateName(std::uint32_t number) const override {
+    return core::StateNameOf(world_.hosts()[number].node, world_.config(), core::NodeId{number});
+  }
   void Start() override { world_.Start(watcher_); }
   bool StepTo(std::uint64_t last) override {
     core::CheckContext& context = core::ThisThreadsCheckContext();

@@ -29,14 +29,15 @@ void FindFields(const StructType& type, const void* value, std::vector<const voi
   }
 }
 
-std::string Brief(const Field& field, const void* place) {
-  constexpr std::size_t kLongest = 40, kKept = 28, kDigits = 8;
+std::string Brief(const Field& field, const void* place, std::size_t longest) {
+  constexpr std::size_t kDigits = 8;
+  const std::size_t kept = longest - kDigits - 4;
   std::string text;
   field.append(text, place);
-  if (text.size() <= kLongest) return text;
+  if (text.size() <= longest) return text;
   const std::string fingerprint = "#" + core::ToHex(field.fingerprint(place)).substr(0, kDigits);
-  if (field.is_list) return "[..." + text.substr(text.size() - kKept) + fingerprint;
-  return text.substr(0, kKept) + "..." + fingerprint;
+  if (field.is_list) return "[..." + text.substr(text.size() - kept) + fingerprint;
+  return text.substr(0, kept) + "..." + fingerprint;
 }
 
 namespace {

@@ -108,7 +108,7 @@ void FindFields(const T& value, std::vector<const void*>& places) {
 
 // The value there in a few letters. One that is too long keeps a fingerprint and its beginning, or, if it is a list,
 // its end, where a log grows.
-std::string Brief(const Field& field, const void* place);
+std::string Brief(const Field& field, const void* place, std::size_t longest = 40);
 
 }  // namespace internal
 

@@ -431,7 +431,10 @@ class World : public Engine {
       ++physics_.network.counts().sent;
       const std::uint32_t boot = physics_.disks[to].boot();
       const std::uint32_t slot = transport_.messages.Emplace(from, boot, std::move(message));
-      if (causes_) causes_->Sent(TravelOf(kMessage), slot, events_ + 1);
+      if (causes_) {
+        RecordSend(from, to, &core::internal::AppendAt<typename N::Message>, &transport_.messages[slot].message);
+        RecordCopy(kMessage, slot, physics_.now);
+      }
       agenda_.PushLast(physics_.now, kMessage, slot, to);
       return;
     }
@@ -447,10 +450,11 @@ class World : public Engine {
   // concerns.
   template <class Content, class Pack>
   void Send(std::uint32_t from, std::uint32_t to, EventKind kind, std::uint32_t about, Content&& content, Pack&& pack) {
+    if (causes_) RecordSend(from, to, &core::internal::AppendAt<Content>, &content);
     transport_.Send(from, to, std::move(content), physics_, chooser_,
                     [&](core::Duration delay, std::uint32_t number, Content&& copy) {
                       const std::uint32_t slot = pack(number, std::move(copy));
-                      if (causes_) causes_->Sent(TravelOf(kind), slot, events_ + 1);
+                      if (causes_) RecordCopy(kind, slot, physics_.now + delay);
                       Push(agenda_.Align(physics_.now + delay), kind, slot, about);
                     });
   }
@@ -476,7 +480,10 @@ class World : public Engine {
   template <class Carried>
   bool ComesThrough(const Event& event, std::uint32_t from, std::uint32_t to, Slab<Carried>& slab) {
     const Passage passage = CheckPassage(event, from, to, slab[event.slot].number);
-    if (passage == Passage::kKilled) slab.Free(event.slot);
+    if (passage == Passage::kKilled) {
+      RecordDrop(event, from == to ? Timeline::Fate::kDead : Timeline::Fate::kKilled);
+      slab.Free(event.slot);
+    }
     return passage == Passage::kArrives;
   }
 
@@ -487,6 +494,7 @@ class World : public Engine {
     const Readiness readiness = CheckReady(event, hands);
     if (readiness == Readiness::kDead) {
       ++physics_.network.counts().dead;
+      RecordDrop(event, Timeline::Fate::kDead);
       slab.Free(event.slot);
     }
     return readiness == Readiness::kReady;
@@ -498,7 +506,7 @@ class World : public Engine {
     if (!ComesThrough(event, messages[event.slot].from, event.to, messages)) return false;
     if (!IsTaken(event, messages, observer)) return false;
     ++physics_.network.counts().delivered;
-    if (causes_) causes_->Delivered(TravelOf(kMessage), event.slot);
+    if (causes_) RecordDelivery(event);
     const auto& packet = messages[event.slot];
     const core::NodeId from{packet.from};
     Absorb(event, packet.from);
@@ -616,7 +624,7 @@ class World : public Engine {
     auto& requests = transport_.requests;
     const std::uint32_t client = ClientEndpoint(core::Number(requests[event.slot].id.client));
     if (!ComesThrough(event, client, event.to, requests) || !IsTaken(event, requests, observer)) return false;
-    if (causes_) causes_->Delivered(TravelOf(kRequest), event.slot);
+    if (causes_) RecordDelivery(event);
     const auto packet = std::move(requests[event.slot]);
     requests.Free(event.slot);
     ++physics_.network.counts().delivered;
@@ -641,7 +649,7 @@ class World : public Engine {
   bool Answer(const Event& event, Observer& observer) {
     auto& replies = transport_.replies;
     if (!ComesThrough(event, replies[event.slot].from, ClientEndpoint(event.to), replies)) return false;
-    if (causes_) causes_->Delivered(TravelOf(kReply), event.slot);
+    if (causes_) RecordDelivery(event);
     const auto packet = std::move(replies[event.slot]);
     replies.Free(event.slot);
     ++physics_.network.counts().delivered;

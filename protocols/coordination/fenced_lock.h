@@ -118,6 +118,13 @@ struct Recipe {
     return {};
   }
 
+  std::string_view StateName(const Config& config, NodeId self) const {
+    if (self == config.ResourceNode()) return "resource";
+    if (section) return "holding";
+    if (Wants()) return "waiting";
+    return core::Number(self) < config.Service().replicas ? "" : "idle";
+  }
+
  private:
   bool Wants() const { return session.open && !session.closing(); }
 

@@ -136,6 +136,13 @@ struct Node {
 
   void Replay(const Durable& record) { durable = record; }
   core::Fingerprint DurableFingerprint() const { return core::FingerprintOf(durable); }
+  std::string_view StateName(const Config& config, NodeId self) const {
+    if (self == config.ResourceNode()) return "resource";
+    if (section) return "holding";
+    if (attempt) return "waiting";
+    if (!config.Stores().Contains(self)) return "idle";
+    return key ? "store with key" : "store";
+  }
 
   void Start(Env& env) {
     key = durable.saved;

@@ -126,6 +126,12 @@ struct Recipe {
   std::optional<NodeId> leader;
   coordination::Participant participant;
 
+  std::string_view StateName(const Config& config, NodeId self) const {
+    if (!durable.shard.prepared.empty()) return "prepared";
+    if (!config.Coordinators().Contains(self)) return "shard";
+    return config.Replicated() ? "" : "coordinator";
+  }
+
   void Start(auto& env) {
     const Config& config = env.config();
     if (config.Shards().Contains(env.self())) participant.Start(durable.shard, env);

@@ -17,6 +17,7 @@
 #include "protocols/coordination/checkpoint_counter.h"
 #include "protocols/coordination/service.h"
 #include "protocols/core/env.h"
+#include "protocols/core/state_name.h"
 
 namespace coordination {
 
@@ -55,6 +56,9 @@ struct WithService {
   }
   core::Fingerprint DurableFingerprint() const {
     return core::FingerprintOf(std::pair(service.DurableFingerprint(), core::FingerprintOf(recipe.durable)));
+  }
+  std::string_view StateName(const Config& config, NodeId self) const {
+    return core::StateNameOf(recipe, config, self);
   }
 
   void Start(Env& env) {

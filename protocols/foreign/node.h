@@ -19,6 +19,7 @@
 #include "protocols/core/env.h"
 #include "protocols/core/foreign_facts.h"
 #include "protocols/core/order.h"
+#include "protocols/core/state_name.h"
 #include "protocols/core/text.h"
 #include "protocols/core/variants.h"
 #include "protocols/foreign/guard.h"
@@ -124,6 +125,10 @@ struct Node {
   typename P::State library;  // what `Wrapper::Observe` saw last: `explain` tells its changes
   Life<Wrapper> life;
   Recovered<Record> recovered;
+
+  std::string_view StateName(const Config& config, core::NodeId self) const {
+    return core::StateNameOf(library, config, self);
+  }
 
   template <class R>
   void Replay(const R& record) {

@@ -1,0 +1,97 @@
+// Timeline: a run in the form that a picture needs. It has every event, every packet with its fate, the states and
+// fields of nodes, and when faults were in force.
+//
+// Events have the numbers that they have everywhere. Event 0 is the start of the run, at all nodes.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "protocols/core/params.h"
+#include "protocols/core/types.h"
+
+namespace sim {
+
+struct Timeline {
+  using Endpoint = std::uint32_t;  // nodes first, then clients
+
+  enum class Kind : std::uint8_t { kStart, kDelivery, kTimer, kSync, kRequest, kTimeout, kFault, kOther };
+  struct Event {
+    core::Duration time{};
+    Kind kind{};
+    std::vector<Endpoint> places;
+    std::vector<std::string> lines;  // of the recording, without number and time
+  };
+
+  enum class Fate : std::uint8_t { kDelivered, kInFlight, kLost, kCut, kCorrupted, kOverflowed, kDead, kKilled };
+  static constexpr std::array<std::string_view, 8> kFateNames{
+      "delivered", "still in flight",         "lost by the link",           "cut by a partition",
+      "corrupted", "dropped by a full queue", "lost: the receiver is down", "lost in flight by a fault"};
+  // A message, a request or a reply. Each copy of a duplicated one is a packet.
+  struct Packet {
+    Endpoint from = 0;
+    Endpoint to = 0;
+    std::uint64_t sent = 0;       // event
+    std::uint64_t delivered = 0;  // event; 0: none
+    core::Duration end{};         // when it was delivered or lost, or is due
+    Fate fate = Fate::kInFlight;
+    std::string text;  // empty once delivered: the event has it
+  };
+
+  // From this event on the node is in this state: "leader", "down".
+  struct State {
+    std::uint64_t event = 0;
+    Endpoint node = 0;
+    std::string name;
+  };
+  // From this event on a field of the node has this value.
+  struct Change {
+    std::uint64_t event = 0;
+    Endpoint node = 0;
+    std::uint32_t field = 0;  // place in `fields`
+    std::string value;
+  };
+
+  // Between two events.
+  struct Interval {
+    std::uint64_t begin = 0;
+    std::optional<std::uint64_t> end{};  // none: it lasts to the end of the run
+  };
+  // A fault that moves to other victims is a new one from there on.
+  struct Fault {
+    Interval during;
+    std::string kind;
+    std::vector<core::Parameter> params;
+    std::vector<Endpoint> victims;
+  };
+  // All directed links that partitions cut in this interval.
+  struct Cut {
+    Interval during;
+    std::vector<std::pair<Endpoint, Endpoint>> links;
+  };
+
+  enum class Ending : std::uint8_t { kOpen, kAnswered, kRefused, kTimedOut };
+  struct Request {
+    Interval during;
+    Ending ending = Ending::kOpen;
+  };
+
+  std::uint32_t nodes = 0;
+  std::uint32_t clients = 0;
+  std::vector<Event> events;
+  std::vector<Packet> packets;  // in the order of sending
+  std::vector<State> states;
+  std::vector<std::string> fields;
+  std::vector<Change> changes;
+  std::uint64_t changes_from = 0;  // this event has all fields of all nodes, and no earlier one has any
+  std::vector<Fault> faults;
+  std::vector<Cut> cuts;
+  std::vector<Request> requests;
+};
+
+}  // namespace sim

@@ -1,0 +1,54 @@
+// Timeline recorder: looks at a world after each event and writes down its timeline. It changes nothing, so the run has
+// the digest that it has unobserved.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "protocols/core/fingerprint.h"
+#include "protocols/core/types.h"
+#include "sim/report.h"
+#include "sim/run.h"
+#include "sim/timeline.h"
+#include "sim/trail.h"
+
+namespace sim::internal {
+
+class TimelineRecorder {
+ public:
+  // Before the world starts. Its watcher must keep a recording.
+  TimelineRecorder(Watched& watched, Shape shape, const TimelineOptions& options);
+
+  // After the start, and after each event.
+  void Note();
+  Timeline Take();
+
+ private:
+  void NoteEvent();
+  void NoteState(std::uint32_t node);
+  std::string StateOf(std::uint32_t node);
+  void NoteFields(std::uint32_t node);
+  void NoteFaults();
+  void NoteCuts();
+  void NoteRequests();
+  std::uint64_t event() const { return engine_.events(); }
+
+  Watched& watched_;
+  Engine& engine_;
+  Timeline timeline_;
+  std::size_t lines_taken_ = 0;
+
+  bool elects_ = false;                          // the protocol announces leaders
+  std::vector<std::optional<core::Epoch>> led_;  // by node: the epoch in which it was last elected
+  std::vector<std::string> states_;              // by node
+  std::vector<Field> fields_;
+  std::vector<std::vector<core::Fingerprint>> known_;   // by node, then by field
+  std::vector<std::optional<std::size_t>> open_fault_;  // by window: its place in Timeline::faults
+  std::vector<std::size_t> last_request_;               // by client: its place in Timeline::requests
+  RequestCounts requests_;
+};
+
+}  // namespace sim::internal
