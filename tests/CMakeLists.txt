@@ -81,6 +81,7 @@ endforeach()
 add_subdirectory(libraries)
 add_subdirectory(lint)
 add_subdirectory(mutants)
+add_subdirectory(pictures)
 add_subdirectory(fuzzers)
 add_subdirectory(survival)
 

@@ -23,7 +23,8 @@ sim::RunOptions OptionsOf(const Job& job) {
           .whole_trail = job.whole_trail,
           .measure = job.measure,
           .causes = job.causes,
-          .fresh = job.fresh};
+          .fresh = job.fresh,
+          .timeline = job.timeline};
 }
 
 std::shared_ptr<sim::Plan> PlanOf(const Job& job, const Cluster& cluster, core::Duration patience) {

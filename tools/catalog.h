@@ -41,6 +41,7 @@ struct Job {
   std::optional<sim::FreshChoices> fresh{};           // behind an event, other choices
   RecordedHistory* history = nullptr;                 // fill it; of protocols with `histories`, under clients
   bool whole_trail = false;                           // with `trail`: however long it gets
+  std::optional<sim::TimelineOptions> timeline{};     // fill Report::timeline; with `record`
 };
 
 struct Parameter {

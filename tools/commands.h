@@ -18,6 +18,7 @@ int ReplayCommand(const ReplayOptions& options);
 int ShrinkCommand(const ShrinkCommandOptions& options);
 int FuzzCommand(const FuzzOptions& options);
 int ExplainCommand(const ExplainOptions& options);
+int ViewCommand(const ViewOptions& options);
 int MergeCommand(const MergeOptions& options);
 int CheckCommand(const CheckOptions& options);
 int CompareCommand(const CompareOptions& options);
@@ -28,6 +29,9 @@ int DoctorCommand(const DoctorOptions& options);
 
 // On standard error, a line each; answers with the exit code it means.
 int PrintErrors(const absl::Status& status);
+
+// The same of what kept a picture from being made, which may be an interruption or two digests.
+int PrintPictureError(const absl::Status& status);
 
 // On standard error: the files beside its traces that hold none.
 void PrintLeftOut(const Experiment& experiment);

@@ -18,6 +18,7 @@ int Do(const tools::ShrinkCommandOptions& options) { return tools::ShrinkCommand
 int Do(const tools::FuzzOptions& options) { return tools::FuzzCommand(options); }
 int Do(const tools::MergeOptions& options) { return tools::MergeCommand(options); }
 int Do(const tools::ExplainOptions& options) { return tools::ExplainCommand(options); }
+int Do(const tools::ViewOptions& options) { return tools::ViewCommand(options); }
 int Do(const tools::CheckOptions& options) { return tools::CheckCommand(options); }
 int Do(const tools::CompareOptions& options) { return tools::CompareCommand(options); }
 int Do(const tools::TracesOptions& options) { return tools::TracesCommand(options); }

@@ -26,7 +26,7 @@ struct Typed {
   std::string seed, seeds, jobs, format = "text", color = "auto", progress = "auto", expect = "recorded", max_steps,
                                  max_bytes, max_events, runs, time, shard, max_causes, repeat, odds, shell,
                                  max_skew = "0s";
-  bool keep_going = false, no_odds = false;
+  bool keep_going = false, no_odds = false, no_twin = false;
 };
 
 void AddOutput(CLI::App& command, Typed& typed, OutputOptions& output) {
@@ -72,6 +72,11 @@ void DescribeRun(CLI::App& root, Typed& typed, RunOptions& options) {
           ->excludes(history)
           ->excludes(junit);
   command.add_flag("--downward", options.downward, "with --margin: smaller values are harder, as of a wait or a queue")
+      ->needs(margin);
+  command
+      .add_option("--view", options.view, "with --margin: write a page of the run that breaks beside one that holds")
+      ->needs(margin);
+  command.add_option("--plot", options.plot, "with --margin: write the values tried and their results as SVG")
       ->needs(margin);
   command.add_flag("--keep-going", typed.keep_going,
                    "play each run to its end and tell every violated invariant, as --set run.keep_going=true");
@@ -192,6 +197,35 @@ void DescribeExplain(CLI::App& root, Typed& typed, ExplainOptions& options) {
       "  faultline explain small.seed");
 }
 
+void DescribeView(CLI::App& root, Typed& typed, ViewOptions& options) {
+  CLI::App& command = *root.add_subcommand("view", "Draw a run: time, messages, states, faults and the broken rule");
+  command
+      .add_option("SEEDFILE|SCENARIO", options.input,
+                  "a seed file, a scenario's file, or a name of `faultline list scenarios`")
+      ->required();
+  command.add_option("-o,--output", options.output_file,
+                     "the file to write, - for standard output (default: named after the input)");
+  command.add_option("--as", options.as, "html, or the format of another viewer (default: html)")
+      ->check(CLI::IsMember({"html", "mermaid", "shiviz", "perfetto", "jaeger", "otlp"}));
+  command.add_option("--events", typed.max_events, "with --as: so many events, up to the violation or the end");
+  command.add_option("--seed", typed.seed, "of a scenario: run this seed, decimal or 0x...");
+  AddSets(command, options.sets);
+  command.add_option("--traces", options.traces, "of a scenario: other recorded traces, a file or a folder");
+  CLI::Option* odds = command.add_option("--odds", typed.odds,
+                                         "runs for each point of the odds (default: 100, and none beyond 2000 events)");
+  command.add_flag("--no-odds", typed.no_odds, "leave out the odds")->excludes(odds);
+  command.add_flag("--no-twin", typed.no_twin, "leave out the twin, the nearest run that holds");
+  AddJobs(command, typed);
+  AddOutput(command, typed, options.output);
+  command.footer(
+      "The page is one file that needs no network. It opens at the violation, and ? lists its keys.\n"
+      "Small causes are easier to read: shrink first. Exit status: 0 written, whatever the run violates.\n"
+      "Examples:\n"
+      "  faultline view small.seed\n"
+      "  faultline view flagship --seed 42 -o run.html\n"
+      "  faultline view small.seed --as mermaid -o -");
+}
+
 void DescribeCheck(CLI::App& root, Typed& typed, CheckOptions& options) {
   CLI::App& command = *root.add_subcommand("check", "Judge a history of clients, from a run or from a real cluster");
   command.add_option("HISTORY", options.history, "ours, or Jepsen's in EDN or JSON; \"-\" is standard input")
@@ -239,6 +273,8 @@ void DescribeCompare(CLI::App& root, Typed& typed, CompareOptions& options) {
   AddJobs(command, typed);
   AddSets(command, options.sets);
   command.add_option("--histories", options.histories, "a folder: write the history of each run to it");
+  command.add_option("--view", options.view,
+                     "write a page with each protocol's run of the first seed, on one time axis");
   AddOutput(command, typed, options.output);
   command.footer(
       "For each seed, the run of the first protocol draws the faults; the others get its very windows and\n"
@@ -354,7 +390,7 @@ OptionPage PageOf(const CLI::Option& option) {
   const std::size_t begin = type.find('{'), end = type.find('}');
   if (end != std::string::npos) page.values = CLI::detail::split(type.substr(begin + 1, end - begin - 1), ',');
   const std::string& name = page.names.front();
-  if (name == "SCENARIO" || name == "--determinism") page.offered = ShippedScenarios();
+  if (name.ends_with("SCENARIO") || name == "--determinism") page.offered = ShippedScenarios();
   if (name == "WHAT") {
     page.offered = {"protocols", "faults", "targets", "invariants", "scenarios", "models", "consistencies"};
   }
@@ -566,6 +602,21 @@ Invocation ReadExplain(const Typed& typed, ExplainOptions explain) {
   return explain;
 }
 
+Invocation ReadView(const Typed& typed, ViewOptions view) {
+  ReadOutput(typed, view.output);
+  std::optional<SeedRange> seeds;
+  absl::Status read = ReadJobs(typed, view);
+  if (read.ok()) read = ReadSeeds(typed, seeds);
+  if (read.ok()) read = ReadCount("--odds", typed.odds, view.odds);
+  if (read.ok()) read = ReadCount("--events", typed.max_events, view.events);
+  if (!read.ok()) return Done{Complain(std::string(read.message()), "view ")};
+  if (view.events && view.as == "html") return Done{Complain("--events needs --as: the page has every event", "view ")};
+  if (seeds) view.seed = seeds->first;
+  if (typed.no_odds) view.odds = 0;
+  view.twin = !typed.no_twin;
+  return view;
+}
+
 Invocation ReadDoctor(const Typed& typed, DoctorOptions doctor) {
   ReadOutput(typed, doctor.output);
   const absl::Status seeds = ReadSeeds(typed, doctor.seeds);
@@ -604,6 +655,7 @@ struct Options {
   FuzzOptions fuzz;
   MergeOptions merge;
   ExplainOptions explain;
+  ViewOptions view;
   CheckOptions check;
   CompareOptions compare;
   SweepOptions sweep;
@@ -646,6 +698,7 @@ Invocation Read(const CLI::App& root, const Typed& typed, Options options) {
   if (command == "fuzz") return ReadFuzz(typed, std::move(options.fuzz));
   if (command == "merge") return ReadPlain(typed, std::move(options.merge));
   if (command == "explain") return ReadExplain(typed, std::move(options.explain));
+  if (command == "view") return ReadView(typed, std::move(options.view));
   if (command == "check") return ReadCheck(typed, std::move(options.check));
   if (command == "compare") return ReadCompare(typed, std::move(options.compare));
   if (command == "sweep") return ReadSweep(typed, std::move(options.sweep));
@@ -676,6 +729,7 @@ Invocation ParseArguments(int argc, char** argv) {
   DescribeFuzz(root, typed, options.fuzz);
   DescribeMerge(root, typed, options.merge);
   DescribeExplain(root, typed, options.explain);
+  DescribeView(root, typed, options.view);
   DescribeCheck(root, typed, options.check);
   DescribeCompare(root, typed, options.compare);
   DescribeSweep(root, typed, options.sweep);

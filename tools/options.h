@@ -36,6 +36,8 @@ struct RunOptions {
   std::string junit;
   OutputOptions output;
   bool downward = false;  // of the margin
+  std::string view{};     // likewise: a page of the runs on both sides of it
+  std::string plot{};     // likewise: an SVG file
 };
 
 struct CompareOptions {
@@ -46,6 +48,7 @@ struct CompareOptions {
   std::vector<std::string> sets;
   std::string histories;  // a folder; empty: none is written
   OutputOptions output;
+  std::string view{};  // a page of the first seed's runs
 };
 
 enum class ReplayExpect { kRecorded, kHolds, kViolated };
@@ -88,6 +91,20 @@ struct FuzzOptions {
 struct ExplainOptions {
   std::string file;
   std::uint64_t odds = 100;  // runs from each of some events on; 0: none
+  std::uint32_t jobs = 1;
+  OutputOptions output;
+};
+
+struct ViewOptions {
+  std::string input;        // a seed file or a scenario
+  std::string output_file;  // empty: named after the input; "-": standard output
+  std::string as = "html";
+  std::optional<std::uint64_t> seed;
+  std::vector<std::string> sets;
+  std::string traces;
+  std::optional<std::uint64_t> events;  // of an export; none: as many as its viewer bears
+  std::optional<std::uint64_t> odds;    // runs from each of some events on; none: as the length of the run allows
+  bool twin = true;
   std::uint32_t jobs = 1;
   OutputOptions output;
 };
@@ -144,7 +161,7 @@ struct Done {
 
 using Invocation =
     std::variant<Done, RunOptions, ReplayOptions, ShrinkCommandOptions, FuzzOptions, MergeOptions, ExplainOptions,
-                 CheckOptions, CompareOptions, ListOptions, DoctorOptions, TracesOptions, SweepOptions>;
+                 CheckOptions, CompareOptions, ListOptions, DoctorOptions, TracesOptions, SweepOptions, ViewOptions>;
 
 Invocation ParseArguments(int argc, char** argv);
 

@@ -27,6 +27,7 @@
 #include "tools/experiments/comparison.h"
 #include "tools/experiments/in_order.h"
 #include "tools/history_file.h"
+#include "tools/pictures/page.h"
 #include "tools/registries.h"
 #include "tools/views/comparison_report.h"
 #include "tools/views/report_text.h"
@@ -269,6 +270,7 @@ class CompareSession {
   void Hear(Plays plays);
   void ShowProgress();
   void Conclude();
+  absl::Status Draw() const;
   std::vector<Exhibit> ExhibitsWithCommands() const;
   int ExitCode(const CampaignOutcome& outcome) const;
 
@@ -286,7 +288,10 @@ int CompareSession::Run() {
   progress_.Clear();
   if (!outcome.status.ok()) return PrintErrors(outcome.status);
   if (comparison_.finished != 0) Conclude();
-  return ExitCode(outcome);
+  if (options_.view.empty() || outcome.stopped) return ExitCode(outcome);
+  const absl::Status drawn = Draw();
+  if (absl::IsCancelled(drawn)) return PrintPictureError(drawn);
+  return drawn.ok() ? ExitCode(outcome) : Worse(ExitCode(outcome), PrintPictureError(drawn));
 }
 
 absl::StatusOr<CompareSession::Plays> CompareSession::PlayAll(std::uint64_t seed) const {
@@ -385,6 +390,27 @@ void CompareSession::Conclude() {
   for (const Exhibit& exhibit : exhibits) Print(ExhibitText(exhibit, style));
 }
 
+// The first seed's runs, to their ends and under one tape, as they were judged.
+absl::Status CompareSession::Draw() const {
+  const std::uint64_t seed = comparison_.seeds.first;
+  std::vector<NamedExperiment> runs;
+  std::optional<std::vector<sim::FaultWindow>> tape;
+  for (const Contestant& contestant : contestants_) {
+    absl::StatusOr<Experiment> experiment = ExperimentOf(contestant, seed);
+    if (!experiment.ok()) return experiment.status();
+    experiment->scenario.plan.keep_going = true;
+    if (!tape) {
+      const absl::StatusOr<sim::Report> first = tools::Run(*experiment, {.seed = seed, .stop = &StopRequested()});
+      if (!first.ok()) return first.status();
+      tape = first->windows;
+    }
+    experiment->scenario.plan.windows = tape;
+    runs.push_back({contestant.name, *std::move(experiment)});
+  }
+  const absl::StatusOr<Picture> picture = DepictSideBySide(runs, seed, {.odds = 0, .stop = &StopRequested()});
+  return picture.ok() ? scenarios::WriteFile(options_.view, PageOf(*picture)) : picture.status();
+}
+
 // The first protocol comes along: its run draws the tape.
 std::vector<Exhibit> CompareSession::ExhibitsWithCommands() const {
   std::vector<Exhibit> exhibits = Exhibits(comparison_);
@@ -438,6 +464,7 @@ int CompareCommand(const CompareOptions& options) {
   absl::StatusOr<std::vector<Contestant>> contestants = AdmitAll(options);
   if (!contestants.ok()) return PrintErrors(contestants.status());
   if (!contestants->empty()) PrintLeftOut(contestants->front().experiment);
+  if (const absl::Status writable = CheckWritable("--view", options.view); !writable.ok()) return PrintErrors(writable);
   if (const absl::Status folder = MakeFolder(options.histories); !folder.ok()) return PrintErrors(folder);
   return CompareSession(options, *std::move(contestants)).Run();
 }

@@ -15,6 +15,7 @@
 #include "tools/experiments/casting.h"
 #include "tools/experiments/fuzz.h"
 #include "tools/interrupt.h"
+#include "tools/pictures/page.h"
 #include "tools/views/explain_text.h"
 #include "tools/views/fuzz_report.h"
 #include "tools/views/junit.h"
@@ -106,6 +107,20 @@ absl::StatusOr<FuzzPlan> MakePlan(const FuzzOptions& options) {
     plan.targets.push_back(*std::move(tiers));
   }
   return plan;
+}
+
+// A cause that cannot be drawn is kept all the same.
+std::string PageOfCause(const scenarios::SeedFile& smallest, std::uint32_t jobs) {
+  constexpr std::uint64_t kOddsUpToEvents = 300;  // the campaign waits for them
+  const absl::StatusOr<scenarios::LoadedSeed> loaded = scenarios::Resolve(smallest, {}, smallest.name());
+  const absl::StatusOr<Experiment> experiment = loaded.ok() ? Prepare(*loaded) : loaded.status();
+  const PictureOptions how{.odds_up_to_events = kOddsUpToEvents, .jobs = jobs, .stop = &StopRequested()};
+  const absl::StatusOr<Picture> picture =
+      experiment.ok() ? Depict(*experiment, loaded->seed, how) : experiment.status();
+  if (picture.ok()) return PageOf(*picture);
+  if (!StopRequested())
+    std::fprintf(stderr, "note: no view.html: %s\n", std::string(picture.status().message()).c_str());
+  return "";
 }
 
 class FuzzSession {
@@ -254,9 +269,11 @@ absl::Status FuzzSession::WriteStats() {
 int FuzzSession::Run() {
   CatchInterrupts();
   if (const absl::Status resumed = Resume(); !resumed.ok()) return PrintErrors(resumed);
-  const FuzzCallbacks callbacks{[this] { return TimeIsUp(); }, [this](std::uint64_t made) { ShowProgress(made); },
-                                [this](const Discovery& found) { return Discover(found); },
-                                [this](const FuzzTarget& target, const sim::Report& report) { Leave(target, report); }};
+  const FuzzCallbacks callbacks{
+      [this] { return TimeIsUp(); }, [this](std::uint64_t made) { ShowProgress(made); },
+      [this](const Discovery& found) { return Discover(found); },
+      [this](const FuzzTarget& target, const sim::Report& report) { Leave(target, report); },
+      [this](const scenarios::SeedFile& smallest) { return PageOfCause(smallest, options_.jobs); }};
   while (Goes()) {
     const absl::Status done = FuzzPiece(plan_, Until(), options_.jobs, corpus_, Version(), results_, callbacks);
     progress_.Clear();

@@ -8,11 +8,14 @@
 #include <string>
 #include <utility>
 
+#include "scenarios/file.h"
 #include "tools/commands.h"
 #include "tools/exit_code.h"
 #include "tools/experiments/campaign.h"
 #include "tools/experiments/margin.h"
 #include "tools/interrupt.h"
+#include "tools/pictures/margin_plot.h"
+#include "tools/pictures/page.h"
 #include "tools/views/margin_report.h"
 #include "tools/views/report_text.h"
 #include "tools/views/terminal.h"
@@ -70,6 +73,9 @@ class MarginSession {
   absl::Status Try(std::uint64_t value);
   void ShowProgress(std::uint64_t value, std::uint64_t runs);
   void Conclude();
+  const Margin* FirstBreak() const;
+  absl::Status Draw() const;
+  absl::StatusOr<Picture> DepictBothSides() const;
   std::string NextStep() const;
   std::string CommandFor(std::uint64_t first_seed, std::uint64_t last_seed) const;
   int ExitCode() const;
@@ -91,6 +97,8 @@ int MarginSession::Run() {
   }
   progress_.Clear();
   if (search_.tried() != 0) Conclude();
+  if (!report_.finished) return ExitCode();
+  if (const absl::Status drawn = Draw(); !drawn.ok()) return PrintPictureError(drawn);
   return ExitCode();
 }
 
@@ -126,7 +134,7 @@ void MarginSession::Conclude() {
   report_.finished = !search_.Next().has_value();
   report_.values = search_.tried();
   report_.margins = search_.Margins();
-  if (const Margin* first = options_.downward ? LargestBreak(report_.margins) : SmallestBreak(report_.margins)) {
+  if (const Margin* first = FirstBreak()) {
     RunOptions there = options_;
     there.sets.push_back(report_.range.path + "=" + report_.range.Text(*first->breaks_at));
     report_.replay = CommandLine(there, SeedWords(first->broken.seed));
@@ -134,6 +142,36 @@ void MarginSession::Conclude() {
   if (options_.output.json) return Print(MarginJson(report_) + "\n");
   Print(MarginText(report_, StyleOf(options_.output.color), options_.output.verbose));
   if (report_.finished && !options_.output.quiet) Print(NextStep());
+}
+
+const Margin* MarginSession::FirstBreak() const {
+  return options_.downward ? LargestBreak(report_.margins) : SmallestBreak(report_.margins);
+}
+
+absl::Status MarginSession::Draw() const {
+  if (!options_.plot.empty()) {
+    absl::Status written = scenarios::WriteFile(options_.plot, MarginPlot(report_, search_.Tried()));
+    if (!written.ok()) return written;
+  }
+  if (options_.view.empty()) return absl::OkStatus();
+  const absl::StatusOr<Picture> picture = DepictBothSides();
+  return picture.ok() ? scenarios::WriteFile(options_.view, PageOf(*picture)) : picture.status();
+}
+
+// The first break, and under its seed the nearest value that holds. Where nothing broke, the hardest value.
+absl::StatusOr<Picture> MarginSession::DepictBothSides() const {
+  const MarginRange& range = report_.range;
+  const Margin* first = FirstBreak();
+  std::vector<std::uint64_t> values{first != nullptr ? *first->breaks_at : range.end()};
+  if (first != nullptr && first->holds_at) values.push_back(*first->holds_at);
+  std::vector<NamedExperiment> sides;
+  for (const std::uint64_t value : values) {
+    absl::StatusOr<Experiment> experiment = PrepareAt(options_, range, value);
+    if (!experiment.ok()) return experiment.status();
+    sides.push_back({range.path + "=" + range.Text(value), *std::move(experiment)});
+  }
+  return DepictSideBySide(sides, first != nullptr ? first->broken.seed : report_.seeds.first,
+                          {.jobs = options_.jobs, .stop = &StopRequested()});
 }
 
 std::string MarginSession::NextStep() const {
@@ -171,6 +209,9 @@ int MarginCommand(const RunOptions& options) {
   absl::StatusOr<MarginRange> range = ParseMarginRange(options.margin);
   if (!range.ok()) return PrintErrors(RefusedMargin(scenarios::Printable(std::string(range.status().message()))));
   range->downward = options.downward;
+  absl::Status writable = CheckWritable("--view", options.view);
+  writable.Update(CheckWritable("--plot", options.plot));
+  if (!writable.ok()) return PrintErrors(writable);
   const absl::StatusOr<Experiment> lowest = PrepareAt(options, *range, range->low);
   if (!lowest.ok()) return PrintErrors(lowest.status());
   PrintLeftOut(*lowest);

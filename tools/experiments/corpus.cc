@@ -23,11 +23,12 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t kMostResultsBytes = std::size_t{64} << 20;
 constexpr std::size_t kMostSeenBytes = std::size_t{64} << 20;
+constexpr const char* kPageName = "view.html";
 constexpr char kReadMe[] =
     "# A corpus of faultline\n\n"
     "Violations that `faultline fuzz` found, one folder for each cause. `faultline replay violations` plays them all\n"
-    "again; `faultline explain violations/NAME/smallest.seed` tells one. Keep what matters in the repository:\n"
-    "this folder is a cache.\n";
+    "again; `faultline explain violations/NAME/smallest.seed` tells one, and `view.html` beside it draws it.\n"
+    "Keep what matters in the repository: this folder is a cache.\n";
 
 absl::Status Cannot(const std::string& path, const std::string& what, const std::string& why) {
   return absl::InvalidArgumentError(scenarios::Printable(path) + ": cannot " + what + ": " + why +
@@ -68,7 +69,8 @@ bool Exists(const std::string& path) {
 bool IsLitter(const fs::path& path) {
   constexpr std::size_t kSuffix = 6;  // scenarios/file.cc
   const std::string suffix = path.extension().string(), kind = path.stem().extension().string();
-  const bool ours = kind == ".seed" || kind == ".txt" || kind == ".results" || kind == ".json" || kind == ".md";
+  const bool ours =
+      kind == ".seed" || kind == ".txt" || kind == ".results" || kind == ".json" || kind == ".md" || kind == ".html";
   return ours && suffix.size() == kSuffix + 1;
 }
 
@@ -118,17 +120,22 @@ absl::StatusOr<Corpus> Corpus::Read(const std::string& folder) {
 
 std::string Corpus::CauseFolder(const std::string& cause) const { return Path("violations/" + cause); }
 
+bool Corpus::Has(const std::string& cause) const { return Exists(CauseFolder(cause) + "/smallest.seed"); }
+
 absl::Status Corpus::Keep(const Finding& finding, const scenarios::SeedFile& first, const scenarios::SeedFile& smallest,
-                          const std::string& explanation) const {
+                          const std::string& explanation, const std::string& page) const {
   const Lock lock(Path(".lock"));
   const std::string folder = CauseFolder(finding.cause) + "/";
-  if (!Exists(folder + "smallest.seed")) {
+  if (!Has(finding.cause)) {
     if (const absl::Status made = MakeFolder(folder); !made.ok()) return made;
     // The last one says that the others are there.
     if (const absl::Status written = scenarios::SaveSeedFile(folder + "first.seed", first); !written.ok())
       return written;
     if (const absl::Status written = scenarios::WriteFile(folder + "explain.txt", explanation); !written.ok())
       return written;
+    if (!page.empty()) {
+      if (absl::Status written = scenarios::WriteFile(folder + kPageName, page); !written.ok()) return written;
+    }
     if (const absl::Status written = scenarios::SaveSeedFile(folder + "smallest.seed", smallest); !written.ok())
       return written;
     if (const absl::Status linked = PointLatestAt(finding.cause); !linked.ok()) return linked;
@@ -197,7 +204,8 @@ absl::Status Corpus::Adopt(const Corpus& other, const Finding& finding) const {
   const Lock lock(Path(".lock"));
   const std::string from = other.CauseFolder(finding.cause) + "/", to = CauseFolder(finding.cause) + "/";
   if (const absl::Status made = MakeFolder(to); !made.ok()) return made;
-  for (const char* name : {"first.seed", "explain.txt", "smallest.seed"}) {
+  for (const char* name : {"first.seed", "explain.txt", kPageName, "smallest.seed"}) {
+    if (name == kPageName && !Exists(from + name)) continue;  // older corpora have none
     const absl::StatusOr<std::string> bytes = scenarios::ReadFile(from + name, scenarios::kMostSeedFileBytes);
     if (!bytes.ok()) return bytes.status();
     if (const absl::Status written = scenarios::WriteFile(to + name, *bytes); !written.ok()) return written;

@@ -34,7 +34,8 @@ class Corpus {
   // A violation as it was found and as it was shrunk, and what people read. One that is there already stays, and is
   // seen once more.
   absl::Status Keep(const Finding& finding, const scenarios::SeedFile& first, const scenarios::SeedFile& smallest,
-                    const std::string& explanation) const;
+                    const std::string& explanation, const std::string& page = "") const;
+  bool Has(const std::string& cause) const;
 
   // Of the campaign with this name: what has been done of it; nothing yet, if there is no such file.
   absl::StatusOr<FuzzResults> ReadResults(const std::string& name) const;

@@ -482,7 +482,8 @@ absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& 
                 .causes = request.causes,
                 .fresh = request.fresh,
                 .history = request.history,
-                .whole_trail = request.whole_trail};
+                .whole_trail = request.whole_trail,
+                .timeline = request.timeline};
   core::ThisThreadsCheckContext() = {request.seed, 0};
   const auto& entry = experiment.traffic ? experiment.protocol->collect : experiment.protocol->run;
   if (!entry) {

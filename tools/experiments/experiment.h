@@ -47,8 +47,9 @@ struct RunRequest {
   bool measure = false;  // fill Report::effort
   bool causes = false;   // fill Report::causes
   std::optional<sim::FreshChoices> fresh{};
-  RecordedHistory* history = nullptr;  // of experiments that have one: HasHistory
-  bool whole_trail = false;            // with `trail`: however long it gets
+  RecordedHistory* history = nullptr;              // of experiments that have one: HasHistory
+  bool whole_trail = false;                        // with `trail`: however long it gets
+  std::optional<sim::TimelineOptions> timeline{};  // fill Report::timeline; with `record`
 };
 
 // Whether it has clients that say what they ask and are told.

@@ -33,13 +33,6 @@ Said Split(const std::string& line) {
   return said;
 }
 
-// "n1->n2 Vote{t3 yes}" is "n2 hears from n1: Vote{t3 yes}".
-std::string InWords(const std::string& text) {
-  const std::size_t arrow = text.find("->"), space = text.find(' ');
-  if (arrow == std::string::npos || space == std::string::npos || arrow > space) return text;
-  return text.substr(arrow + 2, space - arrow - 2) + " hears from " + text.substr(0, arrow) + ":" + text.substr(space);
-}
-
 // "c3" of "c3#7 asks n1 Request{…}" and of "n1->c3#7 Reply{…}"; empty where no client asks or is told anything.
 std::string ClientOf(const std::string& text) {
   const std::size_t space = text.find(' ');
@@ -73,7 +66,8 @@ class Explainer {
                                                            .trail = true,
                                                            .causes = true,
                                                            .history = HasHistory(experiment_) ? &recorded : nullptr,
-                                                           .whole_trail = how_.all});
+                                                           .whole_trail = how_.all,
+                                                           .timeline = how_.timeline});
     if (!report.ok()) return report.status();
     if (!report->violation) {
       return absl::FailedPreconditionError(report->scenario + ": violates nothing now: there is nothing to explain");
@@ -90,7 +84,7 @@ class Explainer {
  private:
   const sim::Violation& violation() const { return *told_.report.violation; }
 
-  // The events in which clients ask or are told what shows the violation.
+  // The events in which clients ask or are told what shows the violation, and in which nodes answer them.
   void FindSeen() {
     std::set<std::pair<std::string, std::int64_t>> moments;  // "c3", when
     for (const std::uint32_t place : told_.seen->operations) {
@@ -103,7 +97,10 @@ class Explainer {
       const Said said = Split(line);
       if (said.event == 0 || said.event > told_.report.causes.size()) continue;
       const std::int64_t at = told_.report.causes[said.event - 1].time.count();
-      if (moments.contains({ClientOf(said.text), at})) seen_.insert(said.event);
+      if (!moments.contains({ClientOf(said.text), at})) continue;
+      seen_.insert(said.event);
+      // A stale read changes nothing at the node that answers it.
+      if (const std::uint64_t answered = told_.report.causes[said.event - 1].sent_by) seen_.insert(answered);
     }
   }
 
@@ -132,6 +129,7 @@ class Explainer {
   void TellPast() {
     const std::set<std::uint64_t> past = Past();
     told_.past = past.size();
+    told_.past_events.assign(past.begin(), past.end());
     std::map<std::uint64_t, Step> steps;
     for (const std::uint64_t event : past)
       steps[event] = {event, told_.report.causes[event - 1].time, {}, {}, seen_.contains(event)};
@@ -203,7 +201,6 @@ class Explainer {
 
   // At even distances, and then where it rises most, until that is one event or enough has been asked.
   void Fork() {
-    constexpr std::uint64_t kEven = 6;
     constexpr int kHalvings = 8;
     told_.runs = how_.runs;
     const std::uint64_t last = violation().event - 1;
@@ -212,7 +209,7 @@ class Explainer {
     const auto ask = [&](std::uint64_t event) {
       if (!violated.contains(event)) violated[event] = CountViolated(hurried, event);
     };
-    for (std::uint64_t i = 0; i <= kEven; ++i) ask(last * i / kEven);
+    for (std::uint64_t i = 0; i <= how_.even_steps; ++i) ask(last * i / how_.even_steps);
     for (int i = 0; i < kHalvings; ++i) {
       std::uint64_t steepest = 0, middle = 0;
       for (auto at = violated.begin(), next = std::next(at); next != violated.end(); at = next++) {
@@ -235,6 +232,12 @@ class Explainer {
 };
 
 }  // namespace
+
+std::string InWords(const std::string& text) {
+  const std::size_t arrow = text.find("->"), space = text.find(' ');
+  if (arrow == std::string::npos || space == std::string::npos || arrow > space) return text;
+  return text.substr(arrow + 2, space - arrow - 2) + " hears from " + text.substr(0, arrow) + ":" + text.substr(space);
+}
 
 std::string Explanation::Last() const {
   if (!report.violation->node || steps.empty() || steps.back().lines.empty()) return "";

@@ -48,6 +48,7 @@ struct Explanation {
   std::optional<consistency::Counterexample> seen;  // what they saw of it; nothing: nothing that shows it
   std::uint64_t runs = 0;                           // for each of the odds
   std::vector<Odds> odds;                           // by event
+  std::vector<std::uint64_t> past_events{};         // the numbers of those `past` events, sorted
 
   // What happened when a node broke the rule, whoever it was: "hears from RequestVote". Empty if it was judged at the
   // end, when anything may have happened last.
@@ -58,8 +59,13 @@ struct ExplainHow {
   std::uint64_t runs = 100;  // for the odds; 0: without
   std::uint32_t jobs = 1;
   const std::atomic<bool>* stop = nullptr;
-  bool all = false;  // tell every event behind the violation, and all that nodes believed
+  bool all = false;              // tell every event behind the violation, and all that nodes believed
+  std::uint64_t even_steps = 6;  // the odds are counted at the ends of so many, and then where they rise most
+  std::optional<sim::TimelineOptions> timeline{};  // fill that of the report
 };
+
+// A line of a recording as a step tells it: "n1->n2 Vote{t3 yes}" is "n2 hears from n1: Vote{t3 yes}".
+std::string InWords(const std::string& text);
 
 // FailedPrecondition: the run violates nothing.
 absl::StatusOr<Explanation> Explain(const Experiment& experiment, std::uint64_t seed, const ExplainHow& how);

@@ -129,7 +129,9 @@ class Piece {
                               shrunk,
                               CauseText(shrunk.last.file, weighed)};
     const std::string text = ExplanationText(*told, kMostSteps, {}) + "matters\n" + discovery.explanation;
-    if (const absl::Status kept = corpus_.Keep(discovery.finding, *first, *smallest, text); !kept.ok()) return kept;
+    const std::string page = callbacks_.draw && !corpus_.Has(cause) ? callbacks_.draw(*smallest) : "";
+    if (StopRequested()) return absl::CancelledError();
+    if (absl::Status kept = corpus_.Keep(discovery.finding, *first, *smallest, text, page); !kept.ok()) return kept;
     results_.findings[run] = discovery.finding;
     enough_ = !callbacks_.discover(discovery);
     return absl::OkStatus();

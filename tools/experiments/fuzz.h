@@ -59,6 +59,8 @@ struct FuzzCallbacks {
   std::function<bool(const Discovery&)> discover;  // a violation that was shrunk and kept: whether to go on
   // One that was not, since a signal came.
   std::function<void(const FuzzTarget&, const sim::Report&)> leave;
+  // The page of a new cause. None, or an empty page: the corpus gets none.
+  std::function<std::string(const scenarios::SeedFile&)> draw{};
 };
 
 // The next piece of the campaign, up to run number `until`: `results` is what has been done when it returns, and what

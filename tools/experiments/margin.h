@@ -67,6 +67,7 @@ class MarginSearch {
   void Tell(std::uint64_t value, Findings findings);
 
   std::vector<Margin> Margins() const;  // by invariant
+  std::vector<std::pair<std::uint64_t, Findings>> Tried() const { return {tried_.begin(), tried_.end()}; }
   std::size_t tried() const { return tried_.size(); }
 
  private:

@@ -169,8 +169,8 @@ std::string DiscoveryText(const FuzzTarget& target, const Discovery& discovery, 
          (discovery.shrunk.finished ? ""
                                     : "; ended early, `" + ProgramName() + " shrink " +
                                           ShellQuoted(folder + "/first.seed") + "` goes further") +
-         "\n" + discovery.explanation + "  wrote   " + smallest + "\n  replay  " + ProgramName() + " replay " +
-         smallest + "\n";
+         "\n" + discovery.explanation + "  wrote   " + smallest + "\n  view    " + ShellQuoted(folder + "/view.html") +
+         "\n  replay  " + ProgramName() + " replay " + smallest + "\n";
 }
 
 int CodeOf(const FuzzResults& results) {

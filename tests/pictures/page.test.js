@@ -1,0 +1,221 @@
+// The page as a reader uses it: opened from disk, with keys, the pointer, a search and a link.
+import assert from "node:assert/strict";
+import fs from "node:fs";
+import {test} from "node:test";
+import {cause, faultline, nextFrame, open, press, require, scratch, view} from "./harness.js";
+
+const votes = view([cause("raft_votes")]), stale = view([cause("raft_stale_read")]), flagship = view(["flagship"]);
+const explained = (name) => JSON.parse(faultline(["explain", cause(name), "--no-odds", "--format", "json"]));
+const selected = (page) => page.evaluate(() => viewer.event);
+const xOf = (page, event) => page.evaluate((event) => viewer.diagram.frame.xOfEvent(viewer.main, event), event);
+const pixels = (page) => page.evaluate(() => document.getElementById("canvas").toDataURL());
+
+for (const name of fs.readdirSync(cause("").replace(/\.seed$/, "")).map((file) => file.replace(/\.seed$/, ""))) {
+  test(`${name} opens at its violation, with the steps that explain tells`, async (t) => {
+    const told = explained(name), page = await open(t, view([cause(name)]));
+    assert.equal(await page.textContent("#verdict"), told.monitor);
+    assert.equal(await page.textContent("#sentence"), told.explanation);
+    assert.equal(await selected(page), Number(told.event));
+    assert.ok((await xOf(page, Number(told.event))) < 1400);
+    const steps = await page.$$eval("#steps .lines", (all) => all.map((step) => step.innerText.split("\n")));
+    assert.equal(steps.at(-1).pop(), `✕ ${told.explanation}`);
+    // `explain` tells what nodes announce as they start with event 1; the page has an event 0 for that.
+    const afterStart = (step, i) => (step.event === "1" ? step.lines.slice(-steps[i].length) : step.lines);
+    assert.deepEqual(steps, told.steps.map(afterStart));
+    assert.equal(await page.evaluate(() => viewer.main.inPast.reduce((sum, one) => sum + one)), Number(told.past));
+  });
+}
+
+test("j and k walk the cause, and stop at its ends", async (t) => {
+  const steps = explained("raft_stale_read").steps.map(({event}) => Number(event)), page = await open(t, stale);
+  for (const event of steps.toReversed()) {
+    assert.equal(await selected(page), event);
+    assert.match(await page.textContent('#steps [aria-current="true"]'), new RegExp(`^${event}0\\.`));
+    const x = await xOf(page, event);
+    assert.ok(x > 84 && x < 1400, `event ${event} is on the screen`);
+    await press(page, "k");
+  }
+  assert.equal(await selected(page), steps[0]);
+  await press(page, "j", "j");
+  assert.equal(await selected(page), steps[2]);
+  await press(page, "v", "j");
+  assert.equal(await selected(page), steps.at(-1));
+});
+
+test("comma and full stop walk the events of one node, J and K change the node", async (t) => {
+  const page = await open(t, votes), visited = [];
+  for (const key of ",,,,.") {
+    await press(page, key);
+    visited.push(await selected(page));
+    assert.match(await page.textContent("#inspector h2"), /n1, /);
+  }
+  assert.deepEqual(visited, [9, 6, 5, 4, 5]);
+  await press(page, "K");
+  assert.match(await page.textContent("#inspector h2"), /n0, pre-candidate, after event 3/);
+});
+
+test("a click shows the node's state with what changed", async (t) => {
+  const page = await open(t, votes), box = await page.locator("#canvas").boundingBox();
+  const y = await page.evaluate(() => viewer.diagram.panels[0].rowOf[1].y);
+  await page.mouse.click(box.x + (await xOf(page, 5)) + 3, box.y + y);
+  assert.match(await page.textContent("#inspector h2"), /n1, candidate, after event 5/);
+  const changed = await page.locator("#inspector tr.changed").allInnerTexts();
+  assert.ok(changed.includes("term\tt0 → t1") && changed.includes("voted_for\t- → n1"), changed.join("; "));
+  assert.match(await page.textContent("#inspector table"), /commit/);
+  await page.click("#inspector button:has-text('event 3')");  // which sent the message
+  assert.equal(await selected(page), 3);
+});
+
+test("dragging moves the diagram, and the wheel zooms around the pointer", async (t) => {
+  const page = await open(t, flagship, "#event=3000&scale=steps"), before = await xOf(page, 3000);
+  await page.mouse.move(700, 300);
+  await page.mouse.down();
+  await page.mouse.move(500, 300, {steps: 4});
+  await page.mouse.up();
+  await nextFrame(page);
+  assert.equal(Math.round(before - (await xOf(page, 3000))), 200);
+  assert.equal(await selected(page), 3000);
+  const under = () => page.evaluate(() => [viewer.diagram.frame.positionAt(500), viewer.to - viewer.from]);
+  const [position, width] = await under();
+  await page.mouse.wheel(0, -300);
+  await page.waitForFunction((width) => viewer.diagram.frame.width / viewer.diagram.frame.zoom < width * 0.9, width);
+  assert.ok(Math.abs((await under())[0] - position) < 0.01);
+});
+
+test("search finds events by their lines, their changes and their lost messages", async (t) => {
+  const page = await open(t, votes);
+  await press(page, "/");
+  await page.keyboard.type("votecast N1 t1");
+  await press(page, "Enter");
+  assert.equal(await page.textContent("#matches"), "1 of 3");
+  assert.equal(await selected(page), 5);
+  await press(page, "Escape", "n", "n", "N");
+  assert.equal(await selected(page), 7);
+  await page.fill("#query", "Candidate{ timer");
+  await page.waitForSelector("#matches:text-is('2 events')");
+  await page.fill("#query", ".*");
+  await page.waitForSelector("#matches:text-is('0 events')");
+  const partitioned = await open(t, stale, "#search=cut+by+a+partition");
+  assert.match(await partitioned.textContent("#matches"), /^[1-9]/);
+});
+
+test("the three scales are true time, even steps, and the logarithm of the gaps", async (t) => {
+  const page = await open(t, votes), time = await page.evaluate(() => [...viewer.main.time]);
+  const ratio = async () => ((await xOf(page, 5)) - (await xOf(page, 4))) / ((await xOf(page, 6)) - (await xOf(page, 5)));
+  const [long, short] = [time[5] - time[4], time[6] - time[5]], log = (gap) => 1 + Math.log10(1 + gap / 1000);
+  const drawings = new Set();
+  for (const [key, name, wanted] of [["1", "time", long / short], ["2", "steps", 1], ["3", "log", log(long) / log(short)]]) {
+    await press(page, key);
+    assert.ok(Math.abs((await ratio()) / wanted - 1) < 1e-6, name);
+    assert.equal(await page.getAttribute(`#scale-${name}`, "aria-pressed"), "true");
+    drawings.add(await pixels(page));
+  }
+  assert.equal(drawings.size, 3);
+});
+
+test("below a pixel events become summaries, and the page has few elements", async (t) => {
+  const page = await open(t, flagship), summarised = () => page.evaluate(() => viewer.diagram.panels[0].summarised);
+  assert.equal(await summarised(), true);
+  assert.ok((await page.locator("*").count()) < 3000);
+  await press(page, ..."++++++++");
+  assert.equal(await summarised(), false);
+});
+
+test("the address holds the place", async (t) => {
+  const page = await open(t, stale);
+  await press(page, ..."3tkkkk+l");
+  await page.fill("#query", "Heartbeat");
+  await page.waitForURL(/search=Heartbeat/);
+  const place = () => [viewer.event, viewer.lane, viewer.scale.name, viewer.runs.length, viewer.query,
+                       viewer.from.toFixed(2), viewer.to.toFixed(2)];
+  const other = await open(t, stale, new URL(page.url()).hash);
+  assert.deepEqual(await other.evaluate(place), await page.evaluate(place));
+  await other.evaluate(() => (location.hash = "#event=7"));
+  await other.waitForFunction(() => viewer.event === 7 && viewer.runs.length === 1);
+});
+
+test("an address that makes no sense opens at the violation", async (t) => {
+  for (const address of ["#event=99999&run=7&scale=constructor&from=x&to=Infinity&node=<b>", "#event=-1&from=9&to=1", "#%"]) {
+    assert.equal(await selected(await open(t, votes, address)), 10);
+  }
+});
+
+test("the twin is aligned with the run until they part", async (t) => {
+  const page = await open(t, votes);
+  await press(page, "t");
+  const twin = await page.evaluate(() => {
+    const [run, twin] = viewer.runs, {frame} = viewer.diagram;
+    return {name: twin.name, faults: twin.faults.length, parts: twin.parting.event, first: run.linesOf(twin.parting.event)[0],
+            aligned: [1, 2, 3, 4, 5, 6].map((event) => frame.xOfEvent(run, event) === frame.xOfEvent(twin, event))};
+  });
+  assert.deepEqual(twin, {name: "twin, without crash n1 at 0.243000s", faults: 0, parts: 6,
+                          first: "fault crash begins [n1]", aligned: [true, true, true, true, true, false]});
+  await press(page, "J");
+  assert.match(await page.textContent("#inspector h2"), /^twin/);
+  await press(page, "t");
+  assert.equal(await selected(page), 10);
+});
+
+test("the odds say when the violation became likely and when inevitable", async (t) => {
+  const page = await open(t, votes);
+  await page.click("summary:has-text('Odds')");
+  const rows = page.locator("details[open] tr:has(td)");
+  await rows.first().waitFor();
+  const cells = (await rows.allInnerTexts()).map((row) => row.split("\t"));
+  assert.equal(cells.length, 10);
+  assert.ok(Number(cells[0][1]) < 50);
+  assert.ok(Number(cells.find((row) => row[2].includes("likely"))[1]) >= 50);
+  assert.equal(cells.find((row) => row[2].includes("inevitable"))[1], "100");
+});
+
+test("a stale read shows the operations that prove it", async (t) => {
+  const page = await open(t, stale), bars = page.locator("#proof .bars button");
+  assert.match((await bars.allInnerTexts()).join("|"), /^write k1 \d+\|read k1 gave null$/);
+  const [write, read] = [await bars.first().boundingBox(), await bars.last().boundingBox()];
+  assert.ok(write.x + write.width < read.x && write.y < read.y);
+  await bars.first().click();
+  assert.match(await page.textContent("#inspector"), / asks n/);
+});
+
+test("compare and --margin draw their runs on one axis, with latency and availability", async (t) => {
+  faultline(["compare", "consistency", "--protocols", "raft,zab", "--view", scratch("compare.html")]);
+  const compared = await open(t, scratch("compare.html"));
+  const panels = await compared.evaluate(() => viewer.diagram.panels.map(({run, latency}) => ({
+    name: run.name, plotted: Boolean(latency), faults: run.faults.map(({text, begin}) => `${text} ${run.time[begin]}`)})));
+  assert.deepEqual(panels.map(({name, plotted}) => [name, plotted]), [["raft", true], ["zab", true]]);
+  assert.ok(panels[0].faults.length > 0);
+  assert.deepEqual(panels[0].faults, panels[1].faults);
+
+  faultline(["run", "paused_holder:no_fence", "--margin", "faults[0].lasts=1s..3s", "--view", scratch("margin.html")]);
+  const margin = await open(t, scratch("margin.html"));
+  assert.deepEqual(await margin.evaluate(() => viewer.runs.map((run) => Boolean(run.violation))), [true, false]);
+});
+
+test("the Tab key reaches every control, and a selection is announced", async (t) => {
+  const page = await open(t, stale), reached = new Set();
+  for (let i = 0; i < 60; ++i) {
+    await page.keyboard.press("Tab");
+    reached.add(await page.evaluate(() => document.activeElement.id || document.activeElement.textContent));
+  }
+  const controls = await page.$$eval("nav button, nav input, #diagram, summary", (all) => all.map((one) => one.id || one.textContent));
+  assert.deepEqual(controls.filter((control) => !reached.has(control)), []);
+  await page.focus("#diagram");
+  await press(page, "v", "k");
+  assert.match(await page.textContent("[role=status]#spoken"), /n0, leader, after event \d+.*hears from c/);
+  await press(page, "?");
+  assert.match(await page.textContent("dialog[open]"), /next step of the cause/);
+});
+
+for (const colorScheme of ["light", "dark"]) {
+  test(`axe finds nothing wrong in the ${colorScheme} theme`, async (t) => {
+    const page = await open(t, stale, "", {colorScheme}), before = await pixels(page);
+    assert.equal(await page.getAttribute("html", "data-theme"), colorScheme);
+    for (const summary of await page.locator("summary").all()) await summary.click();
+    await page.evaluate(require("axe-core").source);
+    const found = await page.evaluate(async () => (await axe.run()).violations.map(({id, nodes}) => `${id}: ${nodes[0].html}`));
+    assert.deepEqual(found, []);
+    await page.click("#theme");
+    await nextFrame(page);
+    assert.notEqual(await pixels(page), before);
+  });
+}

@@ -1,0 +1,171 @@
+// view: a run as a page to look at, or in the format of another viewer.
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+#include <string>
+#include <utility>
+
+#include "scenarios/file.h"
+#include "scenarios/kind.h"
+#include "scenarios/seed_file.h"
+#include "tools/commands.h"
+#include "tools/exit_code.h"
+#include "tools/experiments/elsewhere.h"
+#include "tools/interrupt.h"
+#include "tools/pictures/exports.h"
+#include "tools/pictures/page.h"
+#include "tools/views/json_fields.h"
+#include "tools/views/report_text.h"
+#include "tools/views/terminal.h"
+
+namespace tools {
+namespace {
+
+struct ViewedRun {
+  Experiment experiment;
+  std::uint64_t seed = 0;
+  std::string recorded_violation{};  // of a seed file
+};
+
+bool IsSeedFile(const std::string& path) {
+  constexpr std::size_t kBeginning = 4096;
+  return scenarios::HasEnding(path, ".seed") ||
+         scenarios::KindOf(scenarios::ReadBeginning(path, kBeginning)) == scenarios::FileKind::kSeedFile;
+}
+
+absl::StatusOr<ViewedRun> LoadViewedSeed(const ViewOptions& options) {
+  if (options.seed || !options.sets.empty() || !options.traces.empty()) {
+    return absl::InvalidArgumentError("--seed, --set and --traces are for a scenario: a seed file has its own");
+  }
+  absl::StatusOr<scenarios::LoadedSeed> file = scenarios::LoadSeedFile(options.input);
+  if (!file.ok()) return file.status();
+  const std::uint64_t seed = file->seed;
+  const std::string monitor = file->expected.monitor;
+  absl::StatusOr<Experiment> experiment = Prepare(*std::move(file));
+  if (!experiment.ok()) return experiment.status();
+  return ViewedRun{*std::move(experiment), seed, monitor};
+}
+
+absl::StatusOr<ViewedRun> LoadViewedScenario(const ViewOptions& options) {
+  absl::StatusOr<scenarios::LoadedScenario> scenario = Load(options.input, options.sets, options.traces);
+  if (!scenario.ok()) return scenario.status();
+  const std::uint64_t seed = options.seed.value_or(scenario->seed);
+  absl::StatusOr<Experiment> experiment = Prepare(*std::move(scenario), options.traces);
+  if (!experiment.ok()) return experiment.status();
+  PrintLeftOut(*experiment);
+  return ViewedRun{*std::move(experiment), seed};
+}
+
+// As `explain` does, it looks under other seeds for a recorded violation that its own seed no longer shows.
+absl::StatusOr<Picture> DepictViewed(const ViewedRun& viewed, const PictureOptions& how) {
+  absl::StatusOr<Picture> picture = Depict(viewed.experiment, viewed.seed, how);
+  if (!picture.ok() || picture->runs.front().violation || viewed.recorded_violation.empty()) return picture;
+  const auto other = SeedElsewhere(viewed.experiment, viewed.seed, viewed.recorded_violation, how.stop);
+  if (other) picture = Depict(viewed.experiment, *other, how);
+  if (picture.ok()) {
+    picture->notes.push_back("Under its own seed the file no longer violates " + viewed.recorded_violation + ".");
+  }
+  return picture;
+}
+
+// Null: the page.
+const ExportFormat* FormatNamed(const std::string& name) {
+  const auto found = std::ranges::find(ExportFormats(), name, &ExportFormat::name);
+  return found == ExportFormats().end() ? nullptr : &*found;
+}
+
+// In the current folder, named after the input.
+absl::StatusOr<std::string> ViewPathOf(const ViewOptions& options, const ExportFormat* format) {
+  std::string path = options.output_file;
+  if (path == "-") return path;
+  if (path.empty()) {
+    path = std::filesystem::path(options.input).stem().string() + std::string(format ? format->ending : ".html");
+    std::ranges::replace(path, ':', '-');  // of a scenario's variant
+  }
+  for (const std::string& input : {options.input, options.traces}) {
+    std::error_code ignored;
+    if (std::filesystem::equivalent(path, input, ignored))
+      return absl::InvalidArgumentError("-o " + scenarios::Printable(path) + ": that is the input; want another file");
+  }
+  if (absl::Status writable = CheckWritable("-o", path); !writable.ok()) return writable;
+  return path;
+}
+
+std::string ViewText(const Picture& picture, const std::string& path, const ExportFormat* format, EventWindow window) {
+  const PicturedRun& run = picture.runs.front();
+  std::string text = "view          " + picture.about + ": " + run.result + "\n";
+  if (picture.twin) text += "              " + picture.runs.back().name + ": " + picture.runs.back().result + "\n";
+  for (const std::string& note : picture.notes) text += "note          " + note + "\n";
+  if (window.first > 0) {
+    text += "left out      the events before " + Grouped(window.first) + "; --events " + std::to_string(window.last) +
+            " keeps them\n";
+  }
+  return text + "wrote         " + scenarios::Printable(path) + ": " +
+         std::string(format ? format->viewer : "open it in a browser") + "\n";
+}
+
+std::string ViewJson(const Picture& picture, const std::string& path, const std::string& as, EventWindow window) {
+  const PicturedRun& run = picture.runs.front();
+  FieldWriter out;
+  out.BeginObject();
+  out.Text("file", path);
+  out.Text("as", as);
+  out.Text("digest", run.digest);
+  out.Whole("first_event", window.first);
+  out.Whole("last_event", window.last);
+  if (run.violation) out.Text("monitor", run.violation->monitor);
+  if (picture.twin) out.Text("twin", picture.runs.back().name);
+  out.EndObject();
+  return out.Take() + "\n";
+}
+
+}  // namespace
+
+int PrintPictureError(const absl::Status& status) {
+  if (absl::IsCancelled(status)) {
+    std::fputs("interrupted: no picture was written\n", stderr);
+    return InterruptCode();
+  }
+  const int code = PrintErrors(status);
+  return absl::IsDataLoss(status) ? kNotDeterministic : code;
+}
+
+int ViewCommand(const ViewOptions& options) {
+  const ExportFormat* format = FormatNamed(options.as);
+  const absl::StatusOr<ViewedRun> viewed =
+      IsSeedFile(options.input) ? LoadViewedSeed(options) : LoadViewedScenario(options);
+  if (!viewed.ok()) return PrintErrors(viewed.status());
+  const absl::StatusOr<std::string> path = ViewPathOf(options, format);
+  if (!path.ok()) return PrintErrors(path.status());
+
+  CatchInterrupts();
+  Progress progress(options.output.progress);
+  progress.Show("  plays it with everything recorded");
+  const bool page = format == nullptr;
+  const absl::StatusOr<Picture> picture = DepictViewed(*viewed, {.odds = page ? options.odds : 0,
+                                                                 .twin = page && options.twin,
+                                                                 .fields = page,
+                                                                 .jobs = options.jobs,
+                                                                 .stop = &StopRequested()});
+  progress.Clear();
+  if (!picture.ok()) return PrintPictureError(picture.status());
+
+  const PicturedRun& run = picture->runs.front();
+  const EventWindow window = page ? EventWindow{0, run.timeline.events.size() - 1}
+                                  : WindowOf(run, options.events.value_or(format->most_events));
+  const std::string bytes = page ? PageOf(*picture) : format->write(run, window);
+  if (StopRequested()) return PrintPictureError(absl::CancelledError());
+  if (*path == "-") {
+    Print(bytes);
+    return kAsExpected;
+  }
+  if (const absl::Status written = scenarios::WriteFile(*path, bytes); !written.ok()) return PrintErrors(written);
+  if (options.output.json) {
+    Print(ViewJson(*picture, *path, options.as, window));
+  } else if (!options.output.quiet) {
+    Print(ViewText(*picture, *path, format, window));
+  }
+  return kAsExpected;
+}
+
+}  // namespace tools

@@ -1,0 +1,49 @@
+#include "tools/pictures/exports.h"
+
+#include <algorithm>
+#include <array>
+
+namespace tools {
+
+EventWindow WindowOf(const PicturedRun& run, std::uint64_t most_events) {
+  const std::uint64_t last = run.violation ? run.violation->event : run.timeline.events.size() - 1;
+  return {last <= most_events ? 0 : last - most_events + 1, last};
+}
+
+PacketsOfWindow::PacketsOfWindow(const sim::Timeline& timeline, EventWindow window)
+    : first(window.first), delivered(window.last - window.first + 1), lost(delivered.size()) {
+  using Fate = sim::Timeline::Fate;
+  for (const sim::Timeline::Packet& packet : timeline.packets) {
+    if (packet.fate == Fate::kDelivered) {
+      if (window.Has(packet.delivered)) delivered[packet.delivered - first] = &packet;
+    } else if (packet.fate != Fate::kInFlight && window.Has(packet.sent)) {
+      lost[packet.sent - first].push_back(&packet);
+    }
+  }
+}
+
+std::string TitleOf(const sim::Timeline::Event& event) {
+  using Kind = sim::Timeline::Kind;
+  if (event.kind == Kind::kSync) return "sync";
+  if (event.kind == Kind::kRequest) return "request";
+  const std::string& line = event.lines.front();
+  std::size_t begin = 0;
+  if (event.kind == Kind::kDelivery) begin = line.find(": ") + 2;
+  if (event.kind == Kind::kTimer || event.kind == Kind::kTimeout) begin = line.find(' ') + 1;
+  std::string title = line.substr(begin, line.find_first_of("{[,", begin) - begin);
+  if (title.ends_with(' ')) title.pop_back();
+  return title.empty() ? "message" : title;
+}
+
+std::span<const ExportFormat> ExportFormats() {
+  static constexpr std::array<ExportFormat, 5> kFormats{{
+      {"mermaid", ".mmd", 60, "paste it into a `mermaid` code block of an issue", MermaidOf},
+      {"shiviz", ".shiviz.log", 2'000, "upload it to ShiViz", ShiVizOf},
+      {"perfetto", ".pftrace", kMostPicturedEvents, "open it in Perfetto's UI", PerfettoOf},
+      {"jaeger", ".jaeger.json", 5'000, "upload it in Jaeger's UI, under Search", JaegerOf},
+      {"otlp", ".otlp.jsonl", 100'000, "post its lines to a collector, or give it to --traces", OtlpOf},
+  }};
+  return kFormats;
+}
+
+}  // namespace tools

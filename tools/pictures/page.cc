@@ -1,0 +1,304 @@
+#include "tools/pictures/page.h"
+
+#include <algorithm>
+#include <deque>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_replace.h"
+#include "protocols/core/check.h"
+#include "scenarios/seed_file.h"
+#include "tools/pictures/deflate.h"
+#include "tools/views/json_fields.h"
+#include "tools/views/report_text.h"
+
+namespace tools {
+namespace {
+
+using sim::Timeline;
+
+// The events of a run share a budget of text. It matters in long runs of collectors, whose events announce many spans.
+std::size_t MostBytesOfAnEvent(const Timeline& timeline) {
+  constexpr std::size_t kBudget = 20'000'000, kLeast = 120;
+  std::size_t bytes = 0;
+  for (const Timeline::Event& event : timeline.events) {
+    for (const std::string& line : event.lines) bytes += line.size();
+  }
+  return bytes <= kBudget ? SIZE_MAX : std::max(kBudget / timeline.events.size(), kLeast);
+}
+
+// The first line is always there.
+std::string LinesOf(const Timeline::Event& event, std::size_t most_bytes) {
+  std::string text = event.lines.front();
+  for (std::size_t i = 1; i < event.lines.size(); ++i) {
+    if (text.size() + event.lines[i].size() > most_bytes) {
+      return text + "\nleft out: " + Count(event.lines.size() - i, "more line");
+    }
+    text += "\n" + event.lines[i];
+  }
+  return text;
+}
+
+// Writes a run as page/run.js reads it. Long lists are columns, and sorted numbers are differences: both compress well.
+class RunDataWriter {
+ public:
+  RunDataWriter(const PicturedRun& run, FieldWriter& out) : run_(run), timeline_(run.timeline), out_(out) {}
+
+  void Write() {
+    out_.BeginObject();
+    out_.Text("name", run_.name);
+    out_.Text("result", run_.result);
+    out_.Text("verdict", scenarios::OutcomeName(run_.outcome));
+    out_.Text("digest", run_.digest);
+    Number("end", run_.end.count());
+    if (run_.violation) WriteViolation(*run_.violation);
+    if (run_.proof) WriteProof(*run_.proof);
+    if (run_.parting) Object("parting", [&] { Number("event", *run_.parting); });
+    Differences("past", run_.past, std::identity{});
+    Differences("steps", run_.steps, std::identity{});
+    Object("odds", [&] {
+      Number("runs", run_.odds_runs);
+      List("points", run_.odds, [&](const Odds& odds) { Row(odds.after_event, odds.violated); });
+    });
+    WriteLanes();
+    WriteEvents();
+    WritePackets();
+    WriteNodes();
+    WriteFaults();
+    WriteRequests();
+    List("texts", texts_, [&](const std::string& text) { out_.String(text); });
+    out_.EndObject();
+  }
+
+ private:
+  void WriteViolation(const sim::Violation& violation) {
+    Object("violation", [&] {
+      out_.Text("rule", violation.monitor);
+      out_.Text("sentence", violation.explanation);
+      out_.Text("summary", run_.rule_summary);
+      Number("event", violation.event);
+      Number("lane", violation.node ? std::int64_t{core::Number(*violation.node)} : -1);
+      out_.Flag("atEnd", violation.time > run_.TimeOf(violation.event));
+    });
+  }
+
+  void WriteProof(const Proof& proof) {
+    Object("proof", [&] {
+      List("sentences", proof.sentences, [&](const std::string& sentence) { out_.String(sentence); });
+      List("operations", proof.operations, [&](const Proof::Operation& operation) {
+        out_.BeginObject();
+        out_.Text("client", operation.client);
+        out_.Text("text", operation.text);
+        Number("called", operation.called);
+        NumberOrNull("returned", operation.returned);
+        Number("event", operation.event);
+        out_.EndObject();
+      });
+    });
+  }
+
+  void WriteLanes() {
+    out_.Key("lanes");
+    out_.BeginArray();
+    for (Timeline::Endpoint endpoint = 0; endpoint < timeline_.nodes + timeline_.clients; ++endpoint) {
+      out_.BeginObject();
+      out_.Text("name", run_.NameOf(endpoint));
+      out_.Flag("client", endpoint >= timeline_.nodes);
+      out_.EndObject();
+    }
+    out_.EndArray();
+  }
+
+  void WriteEvents() {
+    using Event = Timeline::Event;
+    Object("events", [&] {
+      Differences("gap", timeline_.events, [](const Event& event) { return event.time.count(); });
+      Column("kind", timeline_.events, [](const Event& event) { return static_cast<int>(event.kind); });
+      Column("lane", timeline_.events,
+             [](const Event& event) { return event.places.size() == 1 ? std::int64_t{event.places.front()} : -1; });
+      const std::size_t most_bytes = MostBytesOfAnEvent(timeline_);
+      Column("text", timeline_.events, [&](const Event& event) {
+        return Intern(LinesOf(event, IsNearTheEnd(&event - timeline_.events.data()) ? SIZE_MAX : most_bytes));
+      });
+    });
+    List("places", timeline_.events, [&](const Event& event) {
+      if (event.places.size() < 2) return;
+      out_.BeginArray();
+      out_.Number(&event - timeline_.events.data());
+      for (const Timeline::Endpoint place : event.places) out_.Number(place);
+      out_.EndArray();
+    });
+  }
+
+  bool IsNearTheEnd(std::uint64_t event) const {
+    constexpr std::uint64_t kNear = 2'000;
+    const std::uint64_t end = run_.violation ? run_.violation->event : timeline_.events.size();
+    return event <= end && event + kNear > end;
+  }
+
+  void WritePackets() {
+    using Packet = Timeline::Packet;
+    const std::vector<Packet>& packets = timeline_.packets;
+    Object("packets", [&] {
+      Column("from", packets, [](const Packet& packet) { return packet.from; });
+      Column("to", packets, [](const Packet& packet) { return packet.to; });
+      Differences("sent", packets, [](const Packet& packet) { return packet.sent; });
+      Column("flight", packets, [&](const Packet& packet) { return (packet.end - run_.TimeOf(packet.sent)).count(); });
+      Column("fate", packets, [](const Packet& packet) { return static_cast<int>(packet.fate); });
+      // Of a delivered packet, how many events later that was; of any other, its text.
+      Column("outcome", packets, [&](const Packet& packet) {
+        return packet.fate == Timeline::Fate::kDelivered ? packet.delivered - packet.sent : Intern(packet.text);
+      });
+    });
+  }
+
+  void WriteNodes() {
+    using Change = Timeline::Change;
+    List("states", timeline_.states,
+         [&](const Timeline::State& state) { Row(state.event, state.node, Intern(state.name)); });
+    List("fields", timeline_.fields, [&](const std::string& name) { out_.String(name); });
+    Object("changes", [&] {
+      Number("from", timeline_.changes_from);
+      Differences("event", timeline_.changes, [](const Change& change) { return change.event; });
+      Column("lane", timeline_.changes, [](const Change& change) { return change.node; });
+      Column("field", timeline_.changes, [](const Change& change) { return change.field; });
+      Column("text", timeline_.changes, [&](const Change& change) { return Intern(change.value); });
+    });
+  }
+
+  void WriteFaults() {
+    List("faults", timeline_.faults, [&](const Timeline::Fault& fault) {
+      out_.BeginObject();
+      WriteInterval(fault.during);
+      out_.Text("kind", fault.kind);
+      out_.Text("text", run_.TextOf(fault));
+      Column("lanes", fault.victims, std::identity{});
+      out_.EndObject();
+    });
+    List("cuts", timeline_.cuts, [&](const Timeline::Cut& cut) {
+      out_.BeginObject();
+      WriteInterval(cut.during);
+      List("links", cut.links, [&](const auto& link) { Row(link.first, link.second); });
+      out_.EndObject();
+    });
+  }
+
+  void WriteRequests() {
+    auto text = run_.request_texts.begin();
+    List("requests", timeline_.requests, [&](const Timeline::Request& request) {
+      Row(request.during.begin, request.during.end.value_or(0), static_cast<int>(request.ending), Intern(*text++));
+    });
+  }
+
+  void WriteInterval(const Timeline::Interval& interval) {
+    Number("begin", interval.begin);
+    NumberOrNull("end", interval.end);
+  }
+
+  // The text's place in the table.
+  std::uint64_t Intern(const std::string& text) {
+    if (const auto known = places_.find(text); known != places_.end()) return known->second;
+    const std::uint64_t place = texts_.size();
+    places_.emplace(texts_.emplace_back(text), place);
+    return place;
+  }
+
+  void Number(std::string_view key, auto value) {
+    out_.Key(key);
+    out_.Number(value);
+  }
+  void NumberOrNull(std::string_view key, const auto& value) {
+    out_.Key(key);
+    value ? out_.Number(*value) : out_.Null();
+  }
+  void Row(auto... numbers) {
+    out_.BeginArray();
+    (out_.Number(numbers), ...);
+    out_.EndArray();
+  }
+  void Object(std::string_view key, const auto& write) {
+    out_.Key(key);
+    out_.BeginObject();
+    write();
+    out_.EndObject();
+  }
+  void List(std::string_view key, const auto& items, const auto& write) {
+    out_.Key(key);
+    out_.BeginArray();
+    for (const auto& item : items) write(item);
+    out_.EndArray();
+  }
+  void Column(std::string_view key, const auto& items, const auto& number_of) {
+    List(key, items, [&](const auto& item) { out_.Number(number_of(item)); });
+  }
+  void Differences(std::string_view key, const auto& items, const auto& number_of) {
+    std::uint64_t last = 0;
+    Column(key, items, [&](const auto& item) {
+      const auto number = static_cast<std::uint64_t>(number_of(item));
+      return number - std::exchange(last, number);
+    });
+  }
+
+  const PicturedRun& run_;
+  const Timeline& timeline_;
+  FieldWriter& out_;
+  std::deque<std::string> texts_;
+  std::unordered_map<std::string_view, std::uint64_t> places_;  // in texts_
+};
+
+std::string DataOf(const Picture& picture) {
+  FieldWriter out;
+  out.BeginObject();
+  out.Text("about", picture.about);
+  out.Flag("twin", picture.twin);
+  const auto write_texts = [&out](std::string_view key, const auto& texts) {
+    out.Key(key);
+    out.BeginArray();
+    for (const std::string_view text : texts) out.String(text);
+    out.EndArray();
+  };
+  write_texts("settings", picture.settings);
+  write_texts("notes", picture.notes);
+  write_texts("fates", Timeline::kFateNames);
+  out.Key("runs");
+  out.BeginArray();
+  for (const PicturedRun& run : picture.runs) RunDataWriter(run, out).Write();
+  out.EndArray();
+  out.EndObject();
+  return out.Take();
+}
+
+// Neither form has a "<" in it, so nothing that a run contains can end the element.
+std::string DataElementOf(const Picture& picture) {
+  constexpr std::size_t kMostPlainBytes = 500'000;
+  const std::string data = DataOf(picture);
+  if (data.size() <= kMostPlainBytes) {
+    return R"(<script id="data" type="application/json">)" + absl::StrReplaceAll(data, {{"<", "\\u003c"}}) +
+           "</script>";
+  }
+  return R"(<script id="data" type="application/octet-stream">)" + absl::Base64Escape(Deflate(data)) + "</script>";
+}
+
+std::string PageFile(std::string_view name) {
+  const auto files = PageFiles();
+  const auto found = std::ranges::find(files, name, &scenarios::EmbeddedFile::path);
+  CHECK(found != files.end());
+  return std::string(found->bytes);
+}
+
+}  // namespace
+
+std::string PageOf(const Picture& picture) {
+  std::string script;
+  for (const char* name : {"run.js", "scale.js", "pen.js", "lanes.js", "clients.js", "diagram.js", "panels.js",
+                           "viewer.js", "controls.js"}) {
+    script += "\n" + PageFile(name);
+  }
+  return absl::StrReplaceAll(
+      PageFile("page.html"),
+      {{"@STYLE@", PageFile("page.css")}, {"@SCRIPT@", script}, {"@DATA@", DataElementOf(picture)}});
+}
+
+}  // namespace tools

@@ -1,0 +1,86 @@
+// What clients saw: their operations as bars, and latency and availability over time.
+
+function requestText(run, request) {
+  const text = run.texts[request.text];
+  return request.ending === Ending.answered ? text : `${text.replace(/, outcome unknown$/, "")}, ${ENDINGS[request.ending]}`;
+}
+
+function drawRequests(frame, {run}, row, first, last) {
+  const {pen} = frame, requests = run.lanes[row.lane].requests;
+  pen.box(frame.left, row.y, frame.width, 1, pen.rule);
+  let drawnTo = -Infinity;
+  let i = Math.max(firstWhere(0, requests.length, (i) => requests[i].asked >= first) - 1, 0);
+  for (; i < requests.length && requests[i].asked <= last; ++i) {
+    const request = requests[i], [x0, x1] = frame.span(run, request.asked, request.ended || null);
+    if (x1 - drawnTo < 2 && !request.proves) continue;
+    drawnTo = x1;
+    const answered = request.ending === Ending.answered, width = Math.max(x1 - x0, 1);
+    const colour = request.proves ? pen.bad : answered ? pen.good : pen.muted;
+    if (width < 6) {
+      pen.box(x0, row.y, width, answered ? row.strip : row.strip / 2, colour);
+      continue;
+    }
+    pen.box(x0, row.y, width, row.strip, colour + "22");
+    pen.context.strokeStyle = colour;
+    pen.context.lineWidth = request.proves ? 2.5 : 1;
+    pen.context.setLineDash(answered ? [] : [3, 3]);
+    pen.context.strokeRect(x0, row.y, width, row.strip);
+    const x = Math.max(x0 + 11, frame.left + 3), room = Math.floor((Math.min(x1, frame.right) - x - 10) / pen.letter);
+    if (row.strip < LINE || (room < 5 && !request.proves)) continue;
+    const text = (request.proves ? "✕ " : "") + requestText(run, request), y = row.y + row.strip / 2 + 1;
+    frame.soon.push(() => {
+      if (!request.proves) frame.label(clipped(text, room), x, y, pen.ink, null);
+      else frame.label(text, text.length <= room ? x : x0 - 12 - pen.widthOf(text), y, pen.bad, null);
+    });
+  }
+}
+
+const BIN = 6;  // pixels
+
+// Of the requests that were made in each bin: how many were answered and how many not, and the extreme latencies.
+function serviceBins(frame, run) {
+  const {requests} = run, from = frame.scale.eventFrom(run, frame.view.from), bins = new Map();
+  for (let i = firstWhere(0, requests.length, (i) => requests[i].asked >= from); i < requests.length; ++i) {
+    const {asked, ending, latency} = requests[i], x = frame.xOfEvent(run, asked);
+    if (x > frame.right) break;
+    if (ending === Ending.open) continue;
+    const place = Math.floor(x / BIN) * BIN;
+    if (!bins.has(place)) bins.set(place, {answered: 0, failed: 0, least: Infinity, most: 0, failedAfter: 0});
+    const bin = bins.get(place);
+    if (ending === Ending.answered) {
+      ++bin.answered;
+      bin.least = Math.min(bin.least, latency);
+      bin.most = Math.max(bin.most, latency);
+    } else {
+      ++bin.failed;
+      bin.failedAfter = Math.max(bin.failedAfter, latency);
+    }
+  }
+  return bins;
+}
+
+// The powers of ten between which the latencies of these runs lie.
+function latencyRange(runs) {
+  let least = Infinity, most = 0;
+  for (const {latency, ending} of runs.flatMap((run) => run.requests)) {
+    if (ending === Ending.open) continue;
+    least = Math.min(least, Math.max(latency, 1000));
+    most = Math.max(most, latency);
+  }
+  const low = Math.floor(Math.log10(Math.min(least, 1e9)));
+  return {low, high: Math.max(Math.ceil(Math.log10(most)), low + 1)};
+}
+
+function drawService(frame, {run, latency, availability}, {low, high}) {
+  const {pen} = frame;
+  shade(pen, faultsOnScreen(frame, run), latency.top, availability.top + availability.height - latency.top);
+  const yOf = (time) => latency.top + latency.height * (1 - Math.max(Math.log10(time) - low, 0) / (high - low));
+  for (let power = low; power <= high; ++power) pen.box(frame.left, yOf(10 ** power), frame.width, 1, pen.rule);
+  for (const [x, bin] of serviceBins(frame, run)) {
+    if (bin.answered > 0) pen.box(x + 1, yOf(bin.most) - 1.5, 3, yOf(bin.least) - yOf(bin.most) + 3, pen.good);
+    if (bin.failed > 0) pen.text("×", x - 1, yOf(bin.failedAfter), pen.bad);
+    const height = (availability.height * bin.answered) / (bin.answered + bin.failed);
+    pen.box(x + 2, availability.top, 1, availability.height - height, pen.bad);
+    pen.box(x, availability.top + availability.height - height, BIN - 1, height, pen.good);
+  }
+}

@@ -1,0 +1,244 @@
+// The diagram: what stands where on the canvas, and the parts that all runs share. One frame draws only what is on the
+// screen, so its cost follows the size of the window and not the length of the run.
+
+const GUTTER = 84;    // for the names of lanes
+const OVERVIEW = 14;  // height of the bar that stands for the whole run
+const AXIS = OVERVIEW + 20;
+const ODDS = 44;
+const MOST_FAULT_ROWS = 4;
+const FEWEST_REQUESTS_PLOTTED = 8;
+
+// Gives overlapping faults rows of their own. Returns the number of rows.
+function stackFaults(run) {
+  const freeFrom = [];
+  for (const fault of run.faults) {
+    fault.row = freeFrom.findIndex((event) => event < fault.begin);
+    if (fault.row < 0) fault.row = Math.min(freeFrom.length, MOST_FAULT_ROWS - 1);
+    freeFrom[fault.row] = Math.max(freeFrom[fault.row] ?? 0, fault.end ?? Infinity);
+  }
+  return freeFrom.length;
+}
+
+const shownLanes = (run) => [...run.lanes.keys()].filter((i) => !run.lanes[i].client || run.lanes[i].events.length > 0);
+
+function layOutPanel(run, top, laneHeight, titled) {
+  const panel = {run, top, rows: [], rowOf: []};
+  let y = top + (titled ? 20 : 2);
+  panel.faultsTop = y;
+  y += stackFaults(run) * (LINE + 4);
+  for (const lane of shownLanes(run)) {
+    const height = run.lanes[lane].client ? Math.min(laneHeight, 34) : laneHeight, strip = height >= 26 ? 16 : 8;
+    const below = Math.round(Math.max((height - strip - 26) / 4, 3));
+    panel.rows.push((panel.rowOf[lane] = {lane, top: y, height, strip, y: y + height - strip - below}));
+    y += height;
+  }
+  panel.lanesBottom = y;
+  y += LINE + 5;
+  if (run.requests.length >= FEWEST_REQUESTS_PLOTTED && run.count > MOST_LABELLED) {
+    panel.latency = {top: y + 4, height: 44};
+    panel.availability = {top: y + 56, height: 14};
+    y += 78;
+  }
+  panel.bottom = y;
+  return panel;
+}
+
+// What one drawing shares: the mapping from the scale to pixels, and the labels that wait until all marks are drawn.
+class Frame {
+  constructor(diagram, view) {
+    Object.assign(this, {pen: diagram.pen, panels: diagram.panels, view, scale: view.scale, soon: [], later: []});
+    this.left = GUTTER;
+    this.right = diagram.width - 8;
+    this.width = this.right - this.left;
+    this.top = diagram.element.scrollTop;
+    this.bottom = this.top + diagram.height;
+    this.zoom = this.width / (view.to - view.from);
+  }
+
+  xOf(position) { return this.left + (position - this.view.from) * this.zoom; }
+  xOfEvent(run, event) { return this.xOf(this.scale.ofEvent(run, event)); }
+  xOfTime(time) { return this.xOf(this.scale.ofTime(time)); }
+  positionAt(x) { return this.view.from + (x - this.left) / this.zoom; }
+  shows(top, height) { return top < this.bottom && top + height > this.top; }
+
+  // From one event to another, or to the run's end (null); cut off a little outside the screen.
+  span(run, begin, end) {
+    const last = Math.max(this.xOfEvent(run, end ?? run.count - 1), end === null ? this.xOfTime(run.end) : -Infinity);
+    const cutOff = (x) => Math.min(Math.max(x, this.left - 40), this.right + 40);
+    const tail = end === null ? 28 : 0;  // the last event's state shows too
+    return [cutOff(this.xOfEvent(run, begin)), cutOff(last + tail)];
+  }
+
+  label(text, x, y, colour, ground) {
+    return x >= this.left && x + this.pen.widthOf(text) <= this.right && this.pen.label(text, x, y, colour, ground);
+  }
+
+  // A label for the vertical line at x, kept on the screen.
+  flag(text, x, y, colour) {
+    if (x < this.left || x > this.right) return;
+    const width = this.pen.widthOf(text);
+    this.label(text, Math.max(this.left, Math.min(x - 4, this.right - width)), y, colour);
+  }
+}
+
+class Diagram {
+  constructor(element, canvas) { Object.assign(this, {element, canvas}); }
+
+  // The height at which every lane has room for its labels.
+  static idealHeight(runs) { return Diagram.stack(runs, 120).at(-1).bottom; }
+
+  static stack(runs, laneHeight) {
+    let top = AXIS + (runs[0].odds.points.length > 0 ? ODDS + 14 : 0);
+    return runs.map((run) => {
+      const panel = layOutPanel(run, top, laneHeight, runs.length > 1);
+      top = panel.bottom;
+      return panel;
+    });
+  }
+
+  // Lanes get as high as the window allows. Where the lowest do not fit, the diagram scrolls.
+  layOut(runs) {
+    this.height = this.element.clientHeight;
+    let laneHeight = 122;
+    do this.panels = Diagram.stack(runs, (laneHeight -= 2));
+    while (this.panels.at(-1).bottom > this.height && laneHeight > 20);
+    this.canvas.parentElement.style.height = `${Math.max(this.panels.at(-1).bottom, this.height)}px`;
+    this.width = this.element.clientWidth;
+    this.pen = new Pen(this.canvas, this.width, this.height);
+    this.latencies = latencyRange(runs);
+  }
+
+  draw(view) {
+    const {pen} = this, context = pen.context, frame = (this.frame = new Frame(this, view));
+    pen.taken = [];
+    pen.box(0, 0, this.width, this.height, pen.paper);
+    context.save();
+    context.translate(0, -frame.top);
+    drawOdds(frame, this.panels[0].run);
+    const panels = this.panels.filter((panel) => frame.shows(panel.top, panel.bottom - panel.top));
+    for (const panel of panels) {
+      if (this.panels.length > 1) drawTitle(frame, panel);
+      drawRun(frame, panel);
+      if (panel.latency) drawService(frame, panel, this.latencies);
+    }
+    for (const write of [...frame.soon, ...frame.later]) write();
+    this.drawGutter(frame, panels);
+    context.restore();
+    pen.taken = [];
+    pen.box(0, 0, this.width, AXIS - 2, pen.paper);
+    drawOverview(frame);
+    if (view.scale.name === "time") drawTimeAxis(frame);
+    else drawMomentAxis(frame);
+  }
+
+  drawGutter(frame, panels) {
+    const {pen} = this;
+    const write = (text, y, colour) => pen.text(clipped(text, 11), GUTTER - 8 - pen.widthOf(clipped(text, 11)), y, colour);
+    pen.box(0, frame.top, GUTTER, this.height, pen.paper);
+    pen.box(frame.right, frame.top, 8, this.height, pen.paper);
+    if (this.panels[0].run.odds.points.length > 0) {
+      write("100 %", AXIS + 6, pen.muted);
+      write("odds", AXIS + 5 + ODDS / 2, pen.ink);
+      write("0 %", AXIS + 4 + ODDS, pen.muted);
+    }
+    for (const {run, rows, latency, availability} of panels) {
+      for (const row of rows) write(run.lanes[row.lane].name, row.y + row.strip / 2, pen.ink);
+      if (!latency) continue;
+      write(duration(10 ** this.latencies.high), latency.top + 2, pen.muted);
+      write("latency", latency.top + latency.height / 2, pen.ink);
+      write(duration(10 ** this.latencies.low), latency.top + latency.height - 2, pen.muted);
+      write("answered", availability.top + availability.height / 2, pen.ink);
+    }
+  }
+
+  // The event nearest to a point of the canvas, in the lane under it.
+  eventAt(x, y) {
+    const {frame} = this, height = y + frame.top;
+    const panel = this.panels.find(({bottom}) => height < bottom) ?? this.panels.at(-1), {run} = panel;
+    const {lane} = panel.rows.find((row) => height < row.top + row.height) ?? panel.rows.at(-1);
+    const events = run.lanes[lane].events, next = countBelow(events, frame.scale.eventFrom(run, frame.positionAt(x)));
+    const distance = (event) => (event === undefined ? Infinity : Math.abs(frame.xOfEvent(run, event) - x));
+    return {run, lane, event: events[distance(events[next]) < distance(events[next - 1]) ? next : next - 1]};
+  }
+
+  scrollTo(run, lane) {
+    const row = this.panels.find((panel) => panel.run === run)?.rowOf[lane], element = this.element;
+    if (!row) return;
+    element.scrollTop = Math.max(Math.min(element.scrollTop, row.top - AXIS), row.top + row.height + LINE - this.height);
+  }
+}
+
+function drawTitle(frame, {run, top}) {
+  const {pen} = frame;
+  pen.box(frame.left, top + 1, frame.width, 18, pen.panel);
+  const text = clipped(`${run.name}: ${run.result}`, Math.floor(frame.width / pen.letter) - 2);
+  frame.label(text, frame.left + 4, top + 11, run.violation ? pen.bad : pen.ink, null);
+}
+
+// The first points from which on at least half of the runs, and all of them, violate the rule.
+function oddsMarks({runs, points}) {
+  const from = (least) => points[points.findLastIndex(([, violated]) => violated < least) + 1];
+  return {likely: from(runs / 2), inevitable: from(runs)};
+}
+
+function drawOdds(frame, run) {
+  const {pen} = frame, {runs, points} = run.odds;
+  if (points.length === 0) return;
+  const top = AXIS + 4, at = ([event, violated]) => [frame.xOfEvent(run, event), top + ODDS * (1 - violated / runs)];
+  pen.box(frame.left, top, frame.width, 1, pen.rule);
+  pen.box(frame.left, top + ODDS, frame.width, 1, pen.rule);
+  const curve = [...points, [run.violation.event, runs]].map(at);
+  curve.forEach(([x, y], i) => {
+    if (i > 0) pen.line(...curve[i - 1], x, y, pen.bad, 1.5);
+    if (i < points.length) pen.box(x - 2, y - 2, 4, 4, pen.bad);
+  });
+  for (const [word, point] of Object.entries(oddsMarks(run.odds)).reverse()) {
+    if (!point) continue;
+    const [x, y] = at(point);
+    pen.ring(x, y, 5, pen.bad, 1.5);
+    frame.flag(word, x, y + 13, pen.bad);
+  }
+}
+
+// The whole run in one bar, with its faults, the violation and the part that is on the screen.
+function drawOverview(frame) {
+  const {pen, scale, view} = frame, {run} = frame.panels[0];
+  const xOf = (position) => frame.left + frame.width * Math.min(Math.max(position / scale.length, 0), 1);
+  pen.box(frame.left, 3, frame.width, OVERVIEW - 5, pen.panel);
+  for (const {begin, end} of run.faults) {
+    const x = xOf(scale.ofEvent(run, begin));
+    pen.box(x, 6, Math.max(xOf(scale.ofEvent(run, end ?? run.count - 1)) - x, 1), 3, pen.fault);
+  }
+  if (run.violation) pen.cross(xOf(scale.ofEvent(run, run.violation.event)), 7.5, pen.bad, 3);
+  pen.context.strokeStyle = pen.chosen;
+  pen.context.lineWidth = 1.5;
+  pen.context.setLineDash([]);
+  pen.context.strokeRect(xOf(view.from), 2, Math.max(xOf(view.to) - xOf(view.from), 2), OVERVIEW - 3);
+  pen.text("whole run", GUTTER - 8 - pen.widthOf("whole run"), 8, pen.muted);
+}
+
+function drawTimeTick(frame, x, text) {
+  const {pen} = frame;
+  if (frame.label(text + " ", x + 4, AXIS - 11, pen.muted, null)) pen.box(x, AXIS - 17, 1, 14, pen.pale);
+}
+
+function drawTimeAxis(frame) {
+  const {view} = frame, least = Math.max(120 / frame.zoom, 1), power = Math.floor(Math.log10(least));
+  const step = [1, 2, 5, 10].map((factor) => factor * 10 ** power).find((step) => step >= least);
+  for (let time = Math.max(Math.ceil(view.from / step), 0) * step; time < view.to; time += step) {
+    drawTimeTick(frame, frame.xOf(time), seconds(time, Math.max(9 - Math.floor(Math.log10(step)), 0)));
+  }
+}
+
+// Times of events, since round times have no regular places here.
+function drawMomentAxis(frame) {
+  const {scale, view} = frame;
+  const digits = scale.timeAt(view.to) - scale.timeAt(view.from) > 2e9 ? 3 : 6;
+  for (let x = frame.left; x < frame.right;) {
+    const moment = countBelow(scale.positions, frame.positionAt(x));
+    if (moment === scale.positions.length) break;
+    x = Math.max(x, frame.xOf(scale.positions[moment]));
+    drawTimeTick(frame, x, seconds(scale.times[moment], digits));
+    x += 96;
+  }
+}

@@ -1,0 +1,307 @@
+#include "tools/pictures/picture.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "invariants/consistency/check.h"
+#include "protocols/core/text.h"
+#include "scenarios/reduce.h"
+#include "scenarios/text.h"
+#include "tools/experiments/twin.h"
+#include "tools/registries.h"
+#include "tools/views/report_text.h"
+
+namespace tools {
+namespace {
+
+using sim::Timeline;
+
+// Fields of nodes are most of a page's size, so a long run has them only for its last events.
+constexpr std::uint64_t kMostEventsWithFields = 50'000;
+constexpr std::uint64_t kMostEventsWithTwin = 50'000;
+
+std::string Displayable(std::string_view text) {
+  constexpr std::size_t kLongest = 400;
+  if (text.size() <= kLongest) return scenarios::Printable(text);
+  std::size_t end = kLongest;
+  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80U) --end;  // inside a character
+  return scenarios::Printable(text.substr(0, end)) + "…";
+}
+
+void MakeDisplayable(Timeline& timeline) {
+  for (Timeline::Event& event : timeline.events) {
+    for (std::string& line : event.lines) line = Displayable(InWords(line));
+  }
+  for (Timeline::Packet& packet : timeline.packets) packet.text = Displayable(packet.text);
+  for (Timeline::State& state : timeline.states) state.name = Displayable(state.name);
+  for (Timeline::Change& change : timeline.changes) change.value = Displayable(change.value);
+}
+
+std::string ResultOf(const sim::Report& report) {
+  if (report.violation) return report.violation->monitor + " is violated at " + Seconds(report.violation->time);
+  const std::string length = Seconds(report.simulated) + " and " + Count(report.events, "event");
+  return "nothing is violated in " + length + (report.cut_short.empty() ? "" : ", cut short: " + report.cut_short);
+}
+
+std::string SummaryOfRule(const std::string& name) {
+  for (const auto& invariant : Invariants()) {
+    if (invariant.name == name) return invariant.statement;
+  }
+  return "";
+}
+
+std::vector<std::string> SettingsOf(const Experiment& experiment) {
+  scenarios::SeedFile file;
+  *file.mutable_scenario() = experiment.scenario.proto;
+  std::vector<std::string> settings(scenarios::CountParts(file, scenarios::Part::kSetting));
+  for (std::size_t i = 0; i < settings.size(); ++i) {
+    settings[i] = Displayable(scenarios::DescribePart(file, scenarios::Part::kSetting, i));
+  }
+  return settings;
+}
+
+// --- clients ---------------------------------------------------------------------------
+
+using RequestPlaces = std::map<std::pair<std::uint32_t, std::int64_t>, std::size_t>;  // by client and time
+
+RequestPlaces PlacesOfRequests(const Timeline& timeline) {
+  RequestPlaces places;
+  for (std::size_t i = 0; i < timeline.requests.size(); ++i) {
+    const Timeline::Event& asked = timeline.events[timeline.requests[i].during.begin];
+    places[{asked.places.front() - timeline.nodes, asked.time.count()}] = i;
+  }
+  return places;
+}
+
+// As the history has them, "read x gave 3", or else as they were asked.
+std::vector<std::string> TextsOfRequests(const Timeline& timeline, const consistency::History& history) {
+  std::vector<std::string> texts;
+  for (const Timeline::Request& request : timeline.requests) {
+    const std::string& line = timeline.events[request.during.begin].lines.front();
+    texts.push_back(line.substr(line.find(' ') + 1));
+  }
+  const RequestPlaces places = PlacesOfRequests(timeline);
+  for (const consistency::Operation& operation : history.operations) {
+    const auto found = places.find({operation.process, operation.called_ns});
+    if (found != places.end()) texts[found->second] = Displayable(consistency::Text(history, operation));
+  }
+  return texts;
+}
+
+// Of a rule that has the name of a consistency. It is none if the clients saw nothing wrong.
+std::optional<consistency::Counterexample> CounterexampleOf(const Explanation& told) {
+  if (told.seen) return told.seen;
+  const consistency::Model& model = *consistency::FindModel("register");
+  const consistency::ConsistencyName* named = consistency::FindConsistency(told.report.violation->monitor);
+  if (named == nullptr || !consistency::Validate(told.history, model, named->consistency).ok()) return std::nullopt;
+  return consistency::Check(told.history, model, named->consistency).counterexample;
+}
+
+Proof ProofOf(const consistency::Counterexample& shown, const consistency::History& history, const Timeline& timeline) {
+  constexpr std::size_t kMostOperations = 40;
+  const RequestPlaces places = PlacesOfRequests(timeline);
+  Proof proof;
+  for (const std::string& sentence : shown.sentences) proof.sentences.push_back(scenarios::Printable(sentence));
+  for (const std::uint32_t place : shown.operations) {
+    if (proof.operations.size() == kMostOperations) break;
+    const consistency::Operation& operation = history.operations[place];
+    const auto request = places.find({operation.process, operation.called_ns});
+    proof.operations.push_back(
+        {core::Text(core::ClientId{operation.process}), Displayable(consistency::Text(history, operation)),
+         operation.called, operation.returned == consistency::kNever ? std::nullopt : std::optional(operation.returned),
+         request == places.end() ? 0 : timeline.requests[request->second].during.begin});
+  }
+  return proof;
+}
+
+// --- one run ---------------------------------------------------------------------------
+
+absl::Status CheckNotStopped(const PictureOptions& options) {
+  return options.stop != nullptr && options.stop->load() ? absl::CancelledError("interrupted") : absl::OkStatus();
+}
+
+// A run without a recording tells how long it is and how it ends.
+absl::StatusOr<sim::Report> Rehearse(const Experiment& experiment, const RunRequest& request,
+                                     const PictureOptions& options) {
+  absl::StatusOr<sim::Report> report = Run(experiment, request);
+  if (absl::Status stopped = CheckNotStopped(options); !stopped.ok()) return stopped;
+  if (!report.ok() || report->events <= kMostPicturedEvents) return report;
+  return absl::InvalidArgumentError(scenarios::Printable(report->scenario) + ": the run has " +
+                                    Count(report->events, "event") + ", and a picture holds " +
+                                    Grouped(kMostPicturedEvents) + "; shrink it, or lower run.max_events");
+}
+
+sim::TimelineOptions TimelineOptionsFor(const sim::Report& report, const PictureOptions& options) {
+  if (!options.fields) return {UINT64_MAX};
+  return {report.events - std::min(report.events, kMostEventsWithFields)};
+}
+
+PicturedRun Pictured(const sim::Report& rehearsed, sim::Report& recorded, const consistency::History& history) {
+  PicturedRun run;
+  run.name = "seed " + std::to_string(rehearsed.seed);
+  run.result = ResultOf(rehearsed);
+  run.outcome = rehearsed.outcome;
+  run.digest = core::ToHex(rehearsed.digest);
+  run.end = recorded.simulated;
+  run.timeline = std::move(*recorded.timeline);
+  MakeDisplayable(run.timeline);
+  run.request_texts = TextsOfRequests(run.timeline, history);
+  return run;
+}
+
+// `rehearsed` may have gone on for longer than the experiment does.
+absl::StatusOr<PicturedRun> DepictHolding(const Experiment& experiment, RunRequest request,
+                                          const sim::Report& rehearsed) {
+  RecordedHistory recorded;
+  request.record = true;
+  request.history = HasHistory(experiment) ? &recorded : nullptr;
+  absl::StatusOr<sim::Report> report = Run(experiment, request);
+  if (!report.ok()) return report.status();
+  PicturedRun run = Pictured(rehearsed, *report, recorded.history);
+  if (report->events == rehearsed.events) run.digest = core::ToHex(report->digest);
+  return run;
+}
+
+std::uint64_t OddsRunsFor(const sim::Report& report, const PictureOptions& options) {
+  constexpr std::uint64_t kRuns = 100;
+  return options.odds.value_or(report.violation->event <= options.odds_up_to_events ? kRuns : 0);
+}
+
+absl::StatusOr<PicturedRun> DepictViolated(const Experiment& experiment, const sim::Report& rehearsed,
+                                           const PictureOptions& options) {
+  constexpr std::uint64_t kSmallCause = 60;  // events: the odds are counted after each of them
+  ExplainHow how{OddsRunsFor(rehearsed, options), options.jobs, options.stop};
+  how.timeline = TimelineOptionsFor(rehearsed, options);
+  if (rehearsed.violation->event <= kSmallCause) how.even_steps = kSmallCause;
+  absl::StatusOr<Explanation> told = Explain(experiment, rehearsed.seed, how);
+  if (!told.ok()) return told.status();
+  PicturedRun run = Pictured(rehearsed, told->report, told->history);
+  run.digest = core::ToHex(told->report.digest);
+  run.violation = told->report.violation;
+  run.violation->explanation = scenarios::Printable(run.violation->explanation);
+  run.rule_summary = scenarios::Printable(SummaryOfRule(run.violation->monitor));
+  run.past = std::move(told->past_events);
+  for (const Step& step : told->steps) run.steps.push_back(step.event);
+  if (const auto shown = CounterexampleOf(*told)) run.proof = ProofOf(*shown, told->history, run.timeline);
+  run.odds_runs = told->runs;
+  run.odds = std::move(told->odds);
+  return run;
+}
+
+absl::StatusOr<PicturedRun> DepictRun(const Experiment& experiment, const sim::Report& rehearsed,
+                                      const PictureOptions& options) {
+  absl::StatusOr<PicturedRun> run =
+      rehearsed.violation
+          ? DepictViolated(experiment, rehearsed, options)
+          : DepictHolding(
+                experiment,
+                {.seed = rehearsed.seed, .stop = options.stop, .timeline = TimelineOptionsFor(rehearsed, options)},
+                rehearsed);
+  if (absl::Status stopped = CheckNotStopped(options); !stopped.ok()) return stopped;
+  if (!run.ok() || run->digest == core::ToHex(rehearsed.digest)) return run;
+  return absl::DataLossError("not deterministic: seed " + std::to_string(rehearsed.seed) +
+                             " gave two digests; `run` names the first event that differs");
+}
+
+// --- several runs ----------------------------------------------------------------------
+
+std::optional<std::uint64_t> PartingOf(const Timeline& first, const Timeline& other) {
+  const auto same = [](const Timeline::Event& a, const Timeline::Event& b) {
+    return a.time == b.time && a.places == b.places && a.lines == b.lines;
+  };
+  const auto parted = std::ranges::mismatch(first.events, other.events, same).in1;
+  if (parted == first.events.end()) return std::nullopt;
+  return parted - first.events.begin();
+}
+
+// The twin is pictured a little beyond the violation.
+absl::StatusOr<PicturedRun> DepictTwin(Twin twin, const sim::Report& violated, const PictureOptions& options) {
+  constexpr std::uint64_t kMoreEvents = 4;
+  RunRequest request{.seed = violated.seed, .stop = options.stop, .fresh = twin.fresh};
+  const absl::StatusOr<sim::Report> whole = Run(twin.experiment, request);
+  if (!whole.ok()) return whole.status();
+  twin.experiment.scenario.plan.max_events = violated.events + violated.events / 8 + kMoreEvents;
+  request.timeline = TimelineOptionsFor(violated, options);
+  absl::StatusOr<PicturedRun> run = DepictHolding(twin.experiment, request, *whole);
+  if (run.ok()) run->name = "twin, " + Displayable(twin.difference);
+  return run;
+}
+
+absl::Status AddTwin(const Experiment& experiment, const sim::Report& violated, const PictureOptions& options,
+                     Picture& picture) {
+  if (violated.events > kMostEventsWithTwin) {
+    picture.notes.push_back("A run of more than " + Count(kMostEventsWithTwin, "event") + " has no twin. Shrink it.");
+    return absl::OkStatus();
+  }
+  std::optional<Twin> twin = FindTwin(experiment, violated, options.stop);
+  if (!twin) {
+    picture.notes.emplace_back("No twin: every nearby run that was tried violates too.");
+    return CheckNotStopped(options);
+  }
+  absl::StatusOr<PicturedRun> run = DepictTwin(*std::move(twin), violated, options);
+  if (!run.ok()) return run.status();
+  run->parting = PartingOf(picture.runs.front().timeline, run->timeline);
+  picture.runs.push_back(*std::move(run));
+  picture.twin = true;
+  return CheckNotStopped(options);
+}
+
+}  // namespace
+
+std::string PicturedRun::NameOf(Timeline::Endpoint endpoint) const {
+  return endpoint < timeline.nodes ? core::Text(core::NodeId{endpoint})
+                                   : core::Text(core::ClientId{endpoint - timeline.nodes});
+}
+
+std::string PicturedRun::TextOf(const Timeline::Fault& fault) const {
+  std::string text = fault.kind;
+  for (const Timeline::Endpoint victim : fault.victims) text += " " + NameOf(victim);
+  for (const core::Parameter& parameter : fault.params) text += " " + parameter.key + "=" + parameter.value;
+  return Displayable(text);
+}
+
+std::string PicturedRun::TextOf(const Timeline::Packet& packet) const {
+  if (packet.fate != Timeline::Fate::kDelivered) return packet.text;
+  const std::string& line = timeline.events[packet.delivered].lines.front();  // "n1 hears from n0: Vote{t1}"
+  return line.substr(line.find(": ") + 2);
+}
+
+absl::StatusOr<Picture> Depict(const Experiment& experiment, std::uint64_t seed, const PictureOptions& options) {
+  const absl::StatusOr<Experiment> drawn = ForSeed(experiment, seed);
+  if (!drawn.ok()) return drawn.status();
+  const absl::StatusOr<sim::Report> report = Rehearse(*drawn, {.seed = seed, .stop = options.stop}, options);
+  if (!report.ok()) return report.status();
+  absl::StatusOr<PicturedRun> run = DepictRun(*drawn, *report, options);
+  if (!run.ok()) return run.status();
+  Picture picture;
+  picture.about = Displayable(report->scenario + " · " + drawn->protocol->name + " · " + run->name);
+  picture.settings = SettingsOf(*drawn);
+  picture.runs.push_back(*std::move(run));
+  if (!report->violation) return picture;
+  if (!options.odds && OddsRunsFor(*report, options) == 0) {
+    picture.notes.emplace_back("The odds of so long a run take time: `view --odds 100` counts them.");
+  }
+  if (!options.twin) return picture;
+  if (absl::Status added = AddTwin(*drawn, *report, options, picture); !added.ok()) return added;
+  return picture;
+}
+
+absl::StatusOr<Picture> DepictSideBySide(const std::vector<NamedExperiment>& experiments, std::uint64_t seed,
+                                         const PictureOptions& options) {
+  Picture picture;
+  PictureOptions each = options;
+  each.twin = false;
+  for (const auto& [name, experiment] : experiments) {
+    absl::StatusOr<Picture> one = Depict(experiment, seed, each);
+    if (!one.ok()) return one.status();
+    PicturedRun& run = picture.runs.emplace_back(std::move(one->runs.front()));
+    run.name = Displayable(name);
+    run.parting = PartingOf(picture.runs.front().timeline, run.timeline);
+    picture.about = Displayable(experiment.scenario.plan.name + " · seed " + std::to_string(seed));
+    each.odds = 0;
+  }
+  return picture;
+}
+
+}  // namespace tools

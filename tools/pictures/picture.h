@@ -1,0 +1,94 @@
+// Picture: runs with all that is known about them, ready to be written as a page (page.h) or for another viewer
+// (exports.h). Those are pure functions of it, and it depends on the experiment and the seed alone.
+//
+// All texts in a picture are UTF-8 without control characters. They may still contain any markup.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "sim/report.h"
+#include "sim/timeline.h"
+#include "tools/experiments/experiment.h"
+#include "tools/experiments/explanation.h"
+
+namespace tools {
+
+// The operations that prove a violation of consistency.
+struct Proof {
+  struct Operation {
+    std::string client;
+    std::string text;
+    std::int64_t called = 0;  // these two only order
+    std::optional<std::int64_t> returned;
+    std::uint64_t event = 0;  // in which it was called
+  };
+  std::vector<Operation> operations;
+  std::vector<std::string> sentences;
+};
+
+struct PicturedRun {
+  std::string name;    // among the runs of its picture
+  std::string result;  // "holds for 45.000 s and 7 612 events"
+  sim::Outcome outcome{};
+  std::string digest;
+  core::Duration end{};                    // of what is pictured
+  sim::Timeline timeline;                  // its lines are worded as `explain` has them
+  std::vector<std::string> request_texts;  // of Timeline::requests
+
+  std::optional<sim::Violation> violation;
+  std::string rule_summary;
+  std::vector<std::uint64_t> past;   // the events behind the violation, sorted
+  std::vector<std::uint64_t> steps;  // those that `explain` tells
+  std::optional<Proof> proof;
+  std::uint64_t odds_runs = 0;
+  std::vector<Odds> odds;
+
+  std::optional<std::uint64_t> parting;  // the first event in which it differs from the picture's first run
+
+  // "n3", "c0".
+  std::string NameOf(sim::Timeline::Endpoint endpoint) const;
+  // "partition n0 n2 shape=halves".
+  std::string TextOf(const sim::Timeline::Fault& fault) const;
+  // Of a packet, whatever became of it.
+  std::string TextOf(const sim::Timeline::Packet& packet) const;
+  core::Duration TimeOf(std::uint64_t event) const { return timeline.events[event].time; }
+  core::Duration EndOf(const sim::Timeline::Interval& during) const { return during.end ? TimeOf(*during.end) : end; }
+};
+
+struct Picture {
+  std::string about;                  // "volatile_votes · raft · seed 1"
+  std::vector<std::string> settings;  // that are not at their defaults: "cluster.disk.no_sync: true"
+  std::vector<PicturedRun> runs;
+  bool twin = false;               // the second run is the first one's twin
+  std::vector<std::string> notes;  // what is left out, and why
+};
+
+struct PictureOptions {
+  // Runs from each of some events on, for the odds. None: 100 up to `odds_up_to_events`, and else no odds.
+  std::optional<std::uint64_t> odds{};
+  std::uint64_t odds_up_to_events = 2'000;
+  bool twin = true;
+  bool fields = true;  // of nodes; only the page shows them
+  std::uint32_t jobs = 1;
+  std::atomic<bool>* stop = nullptr;  // once it is set, the result is a CancelledError
+};
+
+inline constexpr std::uint64_t kMostPicturedEvents = 2'000'000;
+
+// One run, and its twin. A DataLossError: the run gave two digests.
+absl::StatusOr<Picture> Depict(const Experiment& experiment, std::uint64_t seed, const PictureOptions& options);
+
+struct NamedExperiment {
+  std::string name;
+  Experiment experiment;
+};
+// One run of each, under the same seed, without twins. Only the first has odds.
+absl::StatusOr<Picture> DepictSideBySide(const std::vector<NamedExperiment>& experiments, std::uint64_t seed,
+                                         const PictureOptions& options);
+
+}  // namespace tools
