@@ -1,9 +1,9 @@
-# Pages and exports in a real browser. Each test is skipped where try.sh misses what it needs.
+# Pages and exports in a real browser. Each test is skipped where try.sh misses what it needs. speed.test.js wants a
+# machine that does nothing else, so it is run by hand.
 faultline_program(markup_protocol markup_protocol.cc)
 target_link_libraries(markup_protocol PRIVATE faultline_options)
 target_compile_options(markup_protocol PRIVATE $<$<CONFIG:Release>:-Og>)
-foreach(name page markup exports jaeger speed)
+foreach(name page markup exports jaeger)
   add_test(NAME picture.${name} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/try.sh ${PROJECT_BINARY_DIR} ${name})
   set_tests_properties(picture.${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 600)
 endforeach()
-set_tests_properties(picture.speed PROPERTIES RUN_SERIAL ON)

@@ -114,11 +114,22 @@ test("the three scales are true time, even steps, and the logarithm of the gaps"
 });
 
 test("below a pixel events become summaries, and the page has few elements", async (t) => {
-  const page = await open(t, flagship), summarised = () => page.evaluate(() => viewer.diagram.panels[0].summarised);
+  const page = await open(t, flagship), summarised = () => page.evaluate(() => viewer.diagram.frame.summarised);
   assert.equal(await summarised(), true);
   assert.ok((await page.locator("*").count()) < 3000);
   await press(page, ..."++++++++");
   assert.equal(await summarised(), false);
+});
+
+test("100,000 events take under 15 MB, and the last has its node's fields", async (t) => {
+  const file = view(["consistency", "--set", "run.duration=2h", "--set", "run.max_events=100000"]);
+  assert.ok(fs.statSync(file).size < 15e6);
+  const page = await open(t, file);
+  assert.equal(await page.evaluate(() => viewer.main.count), 100_001);
+  await page.evaluate(() => viewer.select(viewer.main, viewer.main.lanes[0].events[5]));
+  assert.match(await page.textContent("#inspector"), /fields from event 50,000 on/);
+  await page.evaluate(() => viewer.select(viewer.main, viewer.main.lanes[0].events.at(-1)));
+  assert.match(await page.textContent("#inspector table"), /voted_for/);
 });
 
 test("the address holds the place", async (t) => {

@@ -36,7 +36,7 @@ async function slowestFrameRate(page) {
   let slowest = {rate: Infinity};
   for (const key of "123") {
     await press(page, key);
-    for (const events of [40, 150, 500, 5000, Infinity]) {
+    for (const events of [40, 150, 430, 5000, Infinity]) {
       let rate = 0;
       for (let i = 0; i < TRIES && rate < 59; ++i) rate = Math.max(rate, await framesPerSecond(page, events));
       if (rate < slowest.rate) slowest = {rate, key, events};

@@ -1,6 +1,7 @@
 #include "tools/pictures/margin_plot.h"
 
 #include <algorithm>
+#include <functional>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
@@ -10,7 +11,7 @@
 namespace tools {
 namespace {
 
-constexpr int kPlotWidth = 900;
+constexpr int kPlotWidth = 940;
 constexpr int kAxisLeft = 230;
 constexpr int kAxisRight = 660;
 constexpr int kRowsTop = 76;
@@ -48,7 +49,7 @@ std::string VerdictOf(const MarginRange& range, const Margin& margin) {
   return "breaks at " + range.Text(*margin.breaks_at) + (margin.holds_again_at ? ", not monotone" : "");
 }
 
-std::string RowOf(const MarginRange& range, const Margin& margin,
+std::string RowOf(const std::string& name, const MarginRange& range, const Margin& margin,
                   const std::vector<std::pair<std::uint64_t, Findings>>& tried, int y) {
   std::string row;
   if (margin.breaks_at) {
@@ -61,7 +62,7 @@ std::string RowOf(const MarginRange& range, const Margin& margin,
     const auto found = findings.find(margin.invariant);
     if (found != findings.end()) row += MarkOf(found->second.kind, XOf(range, value), y);
   }
-  return row + SvgText(kAxisLeft - 16, y, "end", margin.invariant) +
+  return row + SvgText(kAxisLeft - 16, y, "end", name) +
          SvgText(kAxisRight + 16, y, margin.breaks_at ? "bad" : "", VerdictOf(range, margin));
 }
 
@@ -74,6 +75,11 @@ std::string MarginPlot(const MarginReport& report, const std::vector<std::pair<s
     if (!margin.breaks_at) return std::pair{true, std::uint64_t{0}};
     return std::pair{false, range.downward ? range.high - *margin.breaks_at : *margin.breaks_at};
   });
+  // The invariants that hold over the whole range share a row.
+  const auto holds = [&](const Margin& margin) { return !margin.breaks_at && margin.holds_at == range.end(); };
+  const auto holding = std::ranges::stable_partition(margins, std::not_fn(holds));
+  const std::size_t sharing = holding.size();
+  if (sharing > 1) margins.resize(margins.size() - sharing + 1);
   const int bottom = kRowsTop + kRowHeight * static_cast<int>(margins.size());
   const std::string title = report.scenario + ": margin of " + range.path;
   std::string svg =
@@ -93,7 +99,10 @@ std::string MarginPlot(const MarginReport& report, const std::vector<std::pair<s
                     SvgText(x, bottom + 4, "middle", range.Text(value)));
   }
   int y = kRowsTop;
-  for (const Margin& margin : margins) svg += RowOf(range, margin, tried, std::exchange(y, y + kRowHeight));
+  for (const Margin& margin : margins) {
+    const std::string name = sharing > 1 && holds(margin) ? Count(sharing, "invariant") : margin.invariant;
+    svg += RowOf(name, range, margin, tried, std::exchange(y, y + kRowHeight));
+  }
   return svg + "</svg>\n";
 }
 

@@ -292,8 +292,8 @@ std::string PageFile(std::string_view name) {
 
 std::string PageOf(const Picture& picture) {
   std::string script;
-  for (const char* name : {"run.js", "scale.js", "pen.js", "lanes.js", "clients.js", "diagram.js", "panels.js",
-                           "viewer.js", "controls.js"}) {
+  for (const char* name : {"run.js", "scale.js", "pen.js", "pixels.js", "lanes.js", "clients.js", "diagram.js",
+                           "panels.js", "viewer.js", "controls.js"}) {
     script += "\n" + PageFile(name);
   }
   return absl::StrReplaceAll(

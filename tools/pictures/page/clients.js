@@ -11,8 +11,9 @@ function drawRequests(frame, {run}, row, first, last) {
   let drawnTo = -Infinity;
   let i = Math.max(firstWhere(0, requests.length, (i) => requests[i].asked >= first) - 1, 0);
   for (; i < requests.length && requests[i].asked <= last; ++i) {
-    const request = requests[i], [x0, x1] = frame.span(run, request.asked, request.ended || null);
-    if (x1 - drawnTo < 2 && !request.proves) continue;
+    const request = requests[i], x1 = frame.xUntil(run, request.ended || null);
+    if (x1 - drawnTo < 1 && !request.proves) continue;
+    const x0 = frame.xFrom(run, request.asked);
     drawnTo = x1;
     const answered = request.ending === Ending.answered, width = Math.max(x1 - x0, 1);
     const colour = request.proves ? pen.bad : answered ? pen.good : pen.muted;
@@ -20,11 +21,9 @@ function drawRequests(frame, {run}, row, first, last) {
       pen.box(x0, row.y, width, answered ? row.strip : row.strip / 2, colour);
       continue;
     }
-    pen.box(x0, row.y, width, row.strip, colour + "22");
-    pen.context.strokeStyle = colour;
-    pen.context.lineWidth = request.proves ? 2.5 : 1;
-    pen.context.setLineDash(answered ? [] : [3, 3]);
-    pen.context.strokeRect(x0, row.y, width, row.strip);
+    if (answered) pen.box(x0, row.y, width, row.strip, colour + "22");
+    if (answered || request.proves) pen.outline(x0, row.y, width, row.strip, colour, request.proves ? 2 : 1);
+    else pen.box(x0, row.y, width, 2, colour), pen.box(x0, row.y, 1, row.strip, colour);  // a bar that is never closed
     const x = Math.max(x0 + 11, frame.left + 3), room = Math.floor((Math.min(x1, frame.right) - x - 10) / pen.letter);
     if (row.strip < LINE || (room < 5 && !request.proves)) continue;
     const text = (request.proves ? "✕ " : "") + requestText(run, request), y = row.y + row.strip / 2 + 1;
@@ -71,14 +70,14 @@ function latencyRange(runs) {
   return {low, high: Math.max(Math.ceil(Math.log10(most)), low + 1)};
 }
 
-function drawService(frame, {run, latency, availability}, {low, high}) {
+function drawService(frame, {run, faults, latency, availability}, {low, high}) {
   const {pen} = frame;
-  shade(pen, faultsOnScreen(frame, run), latency.top, availability.top + availability.height - latency.top);
+  shade(pen, faults, latency.top, availability.top + availability.height - latency.top);
   const yOf = (time) => latency.top + latency.height * (1 - Math.max(Math.log10(time) - low, 0) / (high - low));
   for (let power = low; power <= high; ++power) pen.box(frame.left, yOf(10 ** power), frame.width, 1, pen.rule);
   for (const [x, bin] of serviceBins(frame, run)) {
     if (bin.answered > 0) pen.box(x + 1, yOf(bin.most) - 1.5, 3, yOf(bin.least) - yOf(bin.most) + 3, pen.good);
-    if (bin.failed > 0) pen.text("×", x - 1, yOf(bin.failedAfter), pen.bad);
+    if (bin.failed > 0) pen.cross(x + 2, yOf(bin.failedAfter), pen.bad, 2);
     const height = (availability.height * bin.answered) / (bin.answered + bin.failed);
     pen.box(x + 2, availability.top, 1, availability.height - height, pen.bad);
     pen.box(x, availability.top + availability.height - height, BIN - 1, height, pen.good);

@@ -5,6 +5,7 @@ const GUTTER = 84;    // for the names of lanes
 const OVERVIEW = 14;  // height of the bar that stands for the whole run
 const AXIS = OVERVIEW + 20;
 const ODDS = 44;
+const SERVICE = 78;   // latency and availability
 const MOST_FAULT_ROWS = 4;
 const FEWEST_REQUESTS_PLOTTED = 8;
 
@@ -25,21 +26,23 @@ function layOutPanel(run, top, laneHeight, titled) {
   const panel = {run, top, rows: [], rowOf: []};
   let y = top + (titled ? 20 : 2);
   panel.faultsTop = y;
-  y += stackFaults(run) * (LINE + 4);
-  for (const lane of shownLanes(run)) {
-    const height = run.lanes[lane].client ? Math.min(laneHeight, 34) : laneHeight, strip = height >= 26 ? 16 : 8;
-    const below = Math.round(Math.max((height - strip - 26) / 4, 3));
+  y += (run.faultRows ??= stackFaults(run)) * (LINE + 4);
+  if (run.requests.length >= FEWEST_REQUESTS_PLOTTED && run.count > MOST_LABELLED) {
+    panel.latency = {top: y + 4, height: 44};
+    panel.availability = {top: y + 56, height: 14};
+    y += SERVICE;
+  }
+  const lanes = shownLanes(run), manyClients = lanes.filter((lane) => run.lanes[lane].client).length > 6;
+  const clientHeight = !manyClients || laneHeight >= 44 ? Math.min(laneHeight, 34) : laneHeight >= 26 ? 12 : 3;
+  for (const lane of lanes) {
+    const height = run.lanes[lane].client ? clientHeight : laneHeight;
+    const strip = height >= 26 ? 16 : Math.min(height - 1, 8);
+    const below = Math.min(Math.round(Math.max((height - strip - 26) / 4, 3)), height - strip);
     panel.rows.push((panel.rowOf[lane] = {lane, top: y, height, strip, y: y + height - strip - below}));
     y += height;
   }
   panel.lanesBottom = y;
-  y += LINE + 5;
-  if (run.requests.length >= FEWEST_REQUESTS_PLOTTED && run.count > MOST_LABELLED) {
-    panel.latency = {top: y + 4, height: 44};
-    panel.availability = {top: y + 56, height: 14};
-    y += 78;
-  }
-  panel.bottom = y;
+  panel.bottom = y + LINE + 5;
   return panel;
 }
 
@@ -53,6 +56,7 @@ class Frame {
     this.top = diagram.element.scrollTop;
     this.bottom = this.top + diagram.height;
     this.zoom = this.width / (view.to - view.from);
+    this.summarised = this.panels.some(({run}) => this.eventsOf(run)[1] - this.eventsOf(run)[0] > this.width / (COLUMN + 1));
   }
 
   xOf(position) { return this.left + (position - this.view.from) * this.zoom; }
@@ -61,13 +65,17 @@ class Frame {
   positionAt(x) { return this.view.from + (x - this.left) / this.zoom; }
   shows(top, height) { return top < this.bottom && top + height > this.top; }
 
-  // From one event to another, or to the run's end (null); cut off a little outside the screen.
-  span(run, begin, end) {
-    const last = Math.max(this.xOfEvent(run, end ?? run.count - 1), end === null ? this.xOfTime(run.end) : -Infinity);
-    const cutOff = (x) => Math.min(Math.max(x, this.left - 40), this.right + 40);
-    const tail = end === null ? 28 : 0;  // the last event's state shows too
-    return [cutOff(this.xOfEvent(run, begin)), cutOff(last + tail)];
+  // The first event on the screen, and the one after the last.
+  eventsOf(run) { return [this.scale.eventFrom(run, this.view.from), this.scale.eventFrom(run, this.view.to)]; }
+
+  // The two ends of a bar, cut off a little outside the screen. An end of null lies beyond the run's, so that the state
+  // after the last event shows.
+  xFrom(run, event) { return this.cutOff(this.xOfEvent(run, event)); }
+  xUntil(run, event) {
+    if (event !== null) return this.xFrom(run, event);
+    return this.cutOff(Math.max(this.xOfEvent(run, run.count - 1), this.xOfTime(run.end)) + 28);
   }
+  cutOff(x) { return Math.min(Math.max(x, this.left - 40), this.right + 40); }
 
   label(text, x, y, colour, ground) {
     return x >= this.left && x + this.pen.widthOf(text) <= this.right && this.pen.label(text, x, y, colour, ground);
@@ -101,17 +109,18 @@ class Diagram {
     this.height = this.element.clientHeight;
     let laneHeight = 122;
     do this.panels = Diagram.stack(runs, (laneHeight -= 2));
-    while (this.panels.at(-1).bottom > this.height && laneHeight > 20);
+    while (this.panels.at(-1).bottom > this.height && laneHeight > (runs.length > 1 ? 14 : 26));
     this.canvas.parentElement.style.height = `${Math.max(this.panels.at(-1).bottom, this.height)}px`;
     this.width = this.element.clientWidth;
-    this.pen = new Pen(this.canvas, this.width, this.height);
+    this.pen = new PixelPen(this.canvas, this.width, this.height);
     this.latencies = latencyRange(runs);
   }
 
   draw(view) {
     const {pen} = this, context = pen.context, frame = (this.frame = new Frame(this, view));
     pen.taken = [];
-    pen.box(0, 0, this.width, this.height, pen.paper);
+    if (frame.summarised) pen.begin(frame.top);
+    else pen.box(0, 0, this.width, this.height, pen.paper);
     context.save();
     context.translate(0, -frame.top);
     drawOdds(frame, this.panels[0].run);
@@ -119,8 +128,9 @@ class Diagram {
     for (const panel of panels) {
       if (this.panels.length > 1) drawTitle(frame, panel);
       drawRun(frame, panel);
-      if (panel.latency) drawService(frame, panel, this.latencies);
+      if (panel.latency && frame.shows(panel.latency.top, SERVICE)) drawService(frame, panel, this.latencies);
     }
+    if (frame.summarised) pen.paint();
     for (const write of [...frame.soon, ...frame.later]) write();
     this.drawGutter(frame, panels);
     context.restore();
@@ -142,7 +152,7 @@ class Diagram {
       write("0 %", AXIS + 4 + ODDS, pen.muted);
     }
     for (const {run, rows, latency, availability} of panels) {
-      for (const row of rows) write(run.lanes[row.lane].name, row.y + row.strip / 2, pen.ink);
+      for (const row of rows.filter(({height}) => height >= 12)) write(run.lanes[row.lane].name, row.y + row.strip / 2, pen.ink);
       if (!latency) continue;
       write(duration(10 ** this.latencies.high), latency.top + 2, pen.muted);
       write("latency", latency.top + latency.height / 2, pen.ink);
@@ -205,15 +215,18 @@ function drawOverview(frame) {
   const {pen, scale, view} = frame, {run} = frame.panels[0];
   const xOf = (position) => frame.left + frame.width * Math.min(Math.max(position / scale.length, 0), 1);
   pen.box(frame.left, 3, frame.width, OVERVIEW - 5, pen.panel);
+  let from = 0, to = -Infinity;  // bands that touch are drawn as one
   for (const {begin, end} of run.faults) {
     const x = xOf(scale.ofEvent(run, begin));
-    pen.box(x, 6, Math.max(xOf(scale.ofEvent(run, end ?? run.count - 1)) - x, 1), 3, pen.fault);
+    if (x > to + 1) {
+      if (to >= from) pen.box(from, 6, to - from, 3, pen.fault);
+      from = x;
+    }
+    to = Math.max(to, xOf(scale.ofEvent(run, end ?? run.count - 1)));
   }
+  if (to >= from) pen.box(from, 6, to - from, 3, pen.fault);
   if (run.violation) pen.cross(xOf(scale.ofEvent(run, run.violation.event)), 7.5, pen.bad, 3);
-  pen.context.strokeStyle = pen.chosen;
-  pen.context.lineWidth = 1.5;
-  pen.context.setLineDash([]);
-  pen.context.strokeRect(xOf(view.from), 2, Math.max(xOf(view.to) - xOf(view.from), 2), OVERVIEW - 3);
+  pen.outline(xOf(view.from), 1, Math.max(xOf(view.to) - xOf(view.from), 3), OVERVIEW - 1, pen.chosen, 1);
   pen.text("whole run", GUTTER - 8 - pen.widthOf("whole run"), 8, pen.muted);
 }
 

@@ -6,17 +6,17 @@ const MOST_LABELLED = 160;  // events on the screen
 const COLUMN = 2;           // pixels that one bar of a summary covers
 
 function drawRun(frame, panel) {
-  const {scale, view} = frame, {run} = panel;
-  const first = scale.eventFrom(run, view.from), last = scale.eventFrom(run, view.to);
+  const {run} = panel, [first, last] = frame.eventsOf(run);
+  panel.faults = faultsOnScreen(frame, run, first, last);
   drawFaults(frame, panel);
   for (const row of panel.rows) {
+    if (!frame.shows(row.top, row.height)) continue;
     if (run.lanes[row.lane].client) drawRequests(frame, panel, row, first, last);
     else drawStates(frame, panel, row, first, last);
   }
-  drawCuts(frame, panel);
+  drawCuts(frame, panel, first, last);
   drawVerticals(frame, panel);
-  panel.summarised = last - first > frame.width / COLUMN;
-  if (panel.summarised) {
+  if (frame.summarised) {
     drawSummaries(frame, panel);
   } else {
     const shown = {first, last, packets: packetsOnScreen(frame, run, last), roomy: last - first <= frame.width / 22};
@@ -29,25 +29,29 @@ function drawRun(frame, panel) {
 
 // --- faults ---
 
-function faultsOnScreen(frame, run) {
-  return run.faults.flatMap((fault) => {
-    const [x0, x1] = frame.span(run, fault.begin, fault.end);
-    return x1 < frame.left || x0 > frame.right ? [] : [{fault, x0, x1: Math.max(x1, x0 + 2)}];
+const meets = ({begin, end}, first, last) => begin <= last && (end === null || end >= first - 1);
+
+function faultsOnScreen(frame, run, first, last) {
+  return run.faults.filter((fault) => meets(fault, first, last)).map((fault) => {
+    const x0 = frame.xFrom(run, fault.begin);
+    return {fault, x0, x1: Math.max(frame.xUntil(run, fault.end), x0 + 2)};
   });
 }
 
 function drawFaults(frame, panel) {
   const {pen} = frame;
-  const shown = faultsOnScreen(frame, panel.run), crowded = shown.length > 8;
-  for (const row of panel.rows) {
-    const strikes = ({fault}) => fault.lanes.length === 0 || fault.lanes.includes(row.lane);
-    shade(pen, shown.filter(strikes), row.top, row.height);
+  const shown = panel.faults, crowded = shown.length > 8;
+  const ofLane = panel.run.lanes.map(() => []), everyLane = [...ofLane.keys()];
+  for (const band of shown) {
+    for (const lane of band.fault.lanes.length > 0 ? band.fault.lanes : everyLane) ofLane[lane].push(band);
   }
+  for (const row of panel.rows) shade(pen, ofLane[row.lane], row.top, row.height);
   for (const {fault, x0, x1} of shown) {
     const y = panel.faultsTop + fault.row * (LINE + 4), x = Math.max(x0, frame.left) + 3;
     pen.box(x0, y + LINE, Math.max(x1 - x0 - 1, 1), 2, pen.fault);
-    const fits = (text) => !crowded || x + pen.widthOf(text) < x1 + 12;
-    [fault.text, fault.kind].some((text) => fits(text) && frame.label(text, x, y + LINE / 2, pen.fault, null));
+    const room = crowded ? x1 + 12 - x : Infinity;
+    if (pen.widthOf(fault.kind) > room) continue;
+    [fault.text, fault.kind].some((text) => pen.widthOf(text) <= room && frame.label(text, x, y + LINE / 2, pen.fault, null));
   }
 }
 
@@ -77,11 +81,12 @@ function sidesOf(cut) {
 }
 
 // A partition is a pair of brackets around each side, and a dashed line between neighbours that it separates.
-function drawCuts(frame, panel) {
+function drawCuts(frame, panel, first, last) {
   const {pen} = frame;
   for (const cut of panel.run.cuts) {
-    const [x0, x1] = frame.span(panel.run, cut.begin, cut.end);
-    if (x1 < frame.left || x0 > frame.right || x1 - x0 < 16) continue;
+    if (!meets(cut, first, last)) continue;
+    const x0 = frame.xFrom(panel.run, cut.begin), x1 = frame.xUntil(panel.run, cut.end);
+    if (x1 - x0 < (frame.summarised ? 40 : 12)) continue;
     cut.sides ??= sidesOf(cut);
     cut.pairs ??= new Set(cut.links.map(([a, b]) => `${Math.min(a, b)} ${Math.max(a, b)}`));
     cut.sides.forEach((side, i) => {
@@ -91,9 +96,8 @@ function drawCuts(frame, panel) {
       if (cut.end !== null) drawBracket(pen, rows, x1 - inset, -6);
     });
     panel.rows.forEach((row, i) => {
-      if (i > 0 && cut.pairs.has(`${panel.rows[i - 1].lane} ${row.lane}`)) {
-        pen.line(x0, row.top, x1, row.top, pen.fault, 1.5, [6, 4]);
-      }
+      if (i === 0 || !cut.pairs.has(`${panel.rows[i - 1].lane} ${row.lane}`)) return;
+      for (let x = x0; x + 6 < x1; x += 10) pen.box(x, row.top, 6, 1, pen.fault);
     });
   }
 }
@@ -105,8 +109,8 @@ function drawBracket(pen, rows, x, serif) {
     const opens = rows[i - 1]?.top !== row.top - row.height, closes = rows[i + 1]?.top !== row.top + row.height;
     const y0 = row.top + (opens ? 4 : 0), y1 = row.top + row.height - (closes ? 4 : 0);
     pen.box(x - 1, y0, 2, y1 - y0, pen.fault);
-    if (opens) pen.box(x, y0, serif, 2, pen.fault);
-    if (closes) pen.box(x, y1 - 2, serif, 2, pen.fault);
+    if (opens) pen.box(Math.min(x, x + serif), y0, Math.abs(serif), 2, pen.fault);
+    if (closes) pen.box(Math.min(x, x + serif), y1 - 2, Math.abs(serif), 2, pen.fault);
   });
 }
 
@@ -118,12 +122,12 @@ function drawStates(frame, {run}, row, first, last) {
   let i = Math.max(firstWhere(0, states.length, (i) => states[i].event >= first) - 1, 0);
   for (; i < states.length && states[i].event <= last; ++i) {
     const {name, event} = states[i];
-    const [x0, x1] = frame.span(run, event, states[i + 1]?.event ?? null);
+    const x0 = frame.xFrom(run, event), x1 = frame.xUntil(run, states[i + 1]?.event ?? null);
     if (x1 - drawnTo < 1) continue;
     const x = Math.max(x0, drawnTo);
     pen.state(name, x, row.y, x1 - x, row.strip);
     drawnTo = x1;
-    if (row.strip >= LINE) frame.soon.push(() => labelState(frame, name, x, x1, row.y + row.strip / 2 + 1));
+    if (row.strip >= LINE && x1 - x > 16) frame.soon.push(() => labelState(frame, name, x, x1, row.y + row.strip / 2 + 1));
   }
 }
 
@@ -267,24 +271,25 @@ function drawSummaries(frame, {run, rows}) {
   const {pen} = frame, edges = [];
   for (let x = frame.left; x <= frame.right; x += COLUMN) edges.push(frame.scale.eventFrom(run, frame.positionAt(x)));
   const countsOf = (events) => {
-    let below = countBelow(events, edges[0]);
-    return edges.slice(1).map((edge) => -below + (below = countBelow(events, edge, below)));
+    const counts = new Int32Array(edges.length - 1);
+    for (let i = 0, below = countBelow(events, edges[0]); i < counts.length; below += counts[i++]) {
+      if (events[below] < edges[i + 1]) counts[i] = countBelow(events, edges[i + 1], below) - below;
+    }
+    return counts;
   };
-  const counts = rows.map((row) => countsOf(run.lanes[row.lane].events));
-  const most = counts.reduce((most, row) => Math.max(most, ...row), 4);
-  rows.forEach((row, i) => {
-    if (!frame.shows(row.top, row.height)) return;
-    const {past, losses} = run.lanes[row.lane], dark = countsOf(past), room = Math.min(row.y - row.top - 3, 30);
-    counts[i].forEach((count, column) => {
-      const height = Math.ceil(room * Math.sqrt(count / most));
-      if (count > 0) pen.box(frame.left + column * COLUMN, row.y - height, COLUMN, height, dark[column] ? pen.muted : pen.pale);
-    });
-    let free = 0;
-    countsOf(losses).forEach((count, column) => {
-      if (count === 0 || column < free) return;
-      pen.text("×", frame.left + column * COLUMN - 2, row.y + row.strip + 4, pen.bad);
+  const nodes = rows.filter((row) => !run.lanes[row.lane].client && frame.shows(row.top, row.height));
+  const counts = nodes.map((row) => countsOf(run.lanes[row.lane].events));
+  const most = Math.max(4, ...counts.map((row) => Math.max(...row)));
+  nodes.forEach((row, i) => {
+    const {past, losses} = run.lanes[row.lane], room = Math.min(row.y - row.top - 3, 30);
+    const dark = run.violation ? countsOf(past) : counts[i], lost = countsOf(losses);
+    for (let column = 0, free = 0; column < lost.length; ++column) {
+      const x = frame.left + column * COLUMN, height = Math.ceil(room * Math.sqrt(counts[i][column] / most));
+      if (height > 0) pen.box(x, row.y - height, COLUMN, height, dark[column] ? pen.muted : pen.pale);
+      if (lost[column] === 0 || column < free) continue;
+      pen.cross(x, row.y + row.strip + 3, pen.bad, 2);
       free = column + 4;
-    });
+    }
   });
 }
 
@@ -292,7 +297,7 @@ function drawSummaries(frame, {run, rows}) {
 function drawVerticals(frame, panel) {
   const {pen} = frame, {run, rowOf} = panel, top = panel.rows[0].top, bottom = panel.lanesBottom;
   const first = frame.panels[0].run, parting = run === first ? frame.panels[1]?.run.parting : run.parting;
-  if (parting) {
+  if (parting?.event > 0) {
     const other = run === first ? frame.panels[1].run : run;
     const x = Math.min(...[first, other].map((run) => frame.xOfEvent(run, Math.min(parting.event, run.count - 1))));
     pen.line(x, top, x, bottom, pen.good, 2, [2, 3]);
@@ -314,7 +319,8 @@ function drawSelection(frame, {run, rowOf, rows}) {
     const event = view.found[countBelow(view.found, frame.scale.eventFrom(run, frame.positionAt(x)))];
     if (event === undefined) break;
     x = Math.max(x, frame.xOfEvent(run, event));
-    pen.text("▼", x - pen.letter / 2, (rowOf[run.laneOf(event)]?.y ?? top) - 12, pen.found);
+    const y = (rowOf[run.laneOf(event)]?.y ?? top) - 16;
+    for (let row = 0; row < 4; ++row) pen.box(x - 4 + row, y + 2 * row, 8 - 2 * row, 2, pen.found);  // a triangle
     x += 3;
   }
   if (rowOf[view.lane]) pen.ring(frame.xOfEvent(run, view.event), rowOf[view.lane].y, radiusOf(view.event) + 1, pen.chosen, 2.5);

@@ -28,6 +28,11 @@ class Panels {
     byId("verdict").textContent = run.violation ? run.violation.rule : run.verdict;
     byId("verdict").className = run.verdict;
     byId("sentence").textContent = run.violation?.sentence ?? run.result;
+    if (!run.violation && picture.runs.length > 1) {
+      byId("verdict").textContent = counted(picture.runs.length, "run");
+      byId("verdict").className = "";
+      byId("sentence").textContent = picture.runs.map(({name}) => name).join(", ");
+    }
     byId("about").textContent = [picture.about, run.violation?.summary].filter(Boolean).join(" · ");
     // The few settings that shrinking leaves are part of the cause.
     if (run.violation && picture.settings.length <= 6) byId("settings").textContent = picture.settings.join(" · ");

@@ -64,7 +64,7 @@ class Pen {
     canvas.height = Math.round(height * devicePixelRatio);
     canvas.style.width = `${width}px`;
     canvas.style.height = `${height}px`;
-    this.context = canvas.getContext("2d");
+    this.context = canvas.getContext("2d", {alpha: canvas.id !== "canvas"});
     this.context.scale(devicePixelRatio, devicePixelRatio);
     this.context.font = FONT;
     this.context.textBaseline = "middle";
@@ -79,7 +79,16 @@ class Pen {
 
   box(x, y, width, height, fill) {
     this.context.fillStyle = fill;
-    this.context.fillRect(x, y, width, height);
+    this.context.fillRect(Math.round(x), y, Math.max(Math.round(x + width) - Math.round(x), 1), height);
+  }
+
+  texture(look, x, y, width, height) { this.box(x, y, width, height, (look.pattern ??= patternOf(look))); }
+
+  outline(x, y, width, height, colour, thickness) {
+    this.box(x, y, width, thickness, colour);
+    this.box(x, y + height - thickness, width, thickness, colour);
+    this.box(x, y, thickness, height, colour);
+    this.box(x + width - thickness, y, thickness, height, colour);
   }
 
   line(x0, y0, x1, y1, colour, width = 1, dashes = []) {
@@ -131,10 +140,10 @@ class Pen {
     const look = lookOf(name);
     if (look.texture === "solid") return this.box(x, y, width, height, look.colour);
     if (look.texture === "thin") {
-      this.box(x, y, width, height, look.colour + "26");
+      this.box(x, y, width, height, (look.tint ??= look.colour + "26"));
       return this.box(x, y, width, 2, look.colour);
     }
-    this.box(x, y, width, height, (look.pattern ??= patternOf(look)));
+    this.texture(look, x, y, width, height);
   }
 
   widthOf(text) { return text.length * this.letter; }

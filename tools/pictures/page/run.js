@@ -35,7 +35,7 @@ function runningSum(differences) {
 
 const grouped = (number) => String(number).replace(/\B(?=(\d{3})+$)/g, ",");
 const counted = (number, noun) => `${grouped(number)} ${noun}${number === 1 ? "" : "s"}`;
-const seconds = (time, digits = 6) => `${(time / 1e9).toFixed(digits)} s`;
+const seconds = (time, digits = 6) => `${(Math.floor(time / 10 ** (9 - digits)) / 10 ** digits).toFixed(digits)} s`;
 function duration(time) {
   const [unit, name] = [[1e9, "s"], [1e6, "ms"], [1e3, "µs"]].find(([unit]) => time >= unit * 0.9995) ?? [1, "ns"];
   return `${Number((time / unit).toPrecision(3))} ${name}`;
@@ -49,7 +49,9 @@ class Run {
     this.kind = data.events.kind;
     this.otherPlaces = new Map(data.places.map(([event, ...lanes]) => [event, lanes]));
     this.steps = runningSum(data.steps);
-    this.inPast = new Uint8Array(this.count).fill(data.violation ? 0 : 1);
+    // A rule that judges the cluster as a whole, as at the end of the run, has every earlier event behind it.
+    this.located = data.violation?.lane >= 0;
+    this.inPast = new Uint8Array(this.count).fill(this.located ? 0 : 1, 0, data.violation ? data.violation.event + 1 : this.count);
     for (const event of runningSum(data.past)) this.inPast[event] = 1;
     this.changes.event = runningSum(data.changes.event);
     this.lanes = data.lanes.map((lane) => ({...lane, events: [], past: [], losses: [], states: [], requests: []}));

@@ -24,13 +24,13 @@ class Viewer {
     const number = (name) => (given.get(name) ? Number(given.get(name)) : NaN);
     const run = picture.runs[number("run")] ?? main;
     const beside = !picture.twin || run !== main || given.get("twin") === "1";
-    const scale = Object.hasOwn(SCALES, given.get("scale")) ? given.get("scale") : main.violation ? "steps" : "time";
+    const scale = Object.hasOwn(SCALES, given.get("scale")) ? given.get("scale") : main.located ? "steps" : "time";
     this.runs = beside ? picture.runs : [main];
     this.scale = new Scale(this.runs, scale);
     this.layOut();
     const named = run.time[number("event")] !== undefined;
     const event = named ? number("event") : run.violation?.event ?? 0;
-    if (named || run.violation) this.showAround(run, event);
+    if (named || run.located) this.showAround(run, event);
     else this.showAll();
     this.select(run, event, run.lanes.findIndex((lane) => lane.name === given.get("node")));
     if (number("from") < number("to") && isFinite(number("to") - number("from"))) this.show(number("from"), number("to"));
