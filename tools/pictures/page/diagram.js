@@ -7,7 +7,7 @@ const AXIS = OVERVIEW + 20;
 const ODDS = 44;
 const SERVICE = 78;   // latency and availability
 const MOST_FAULT_ROWS = 4;
-const FEWEST_REQUESTS_PLOTTED = 8;
+const FEWEST_REQUESTS_PLOTTED = 20;
 
 // Gives overlapping faults rows of their own. Returns the number of rows.
 function stackFaults(run) {
@@ -109,7 +109,7 @@ class Diagram {
     this.height = this.element.clientHeight;
     let laneHeight = 122;
     do this.panels = Diagram.stack(runs, (laneHeight -= 2));
-    while (this.panels.at(-1).bottom > this.height && laneHeight > (runs.length > 1 ? 14 : 26));
+    while (this.panels.at(-1).bottom > this.height && laneHeight > (runs.length > 1 && !runs[0].located ? 14 : 26));
     this.canvas.parentElement.style.height = `${Math.max(this.panels.at(-1).bottom, this.height)}px`;
     this.width = this.element.clientWidth;
     this.pen = new PixelPen(this.canvas, this.width, this.height);

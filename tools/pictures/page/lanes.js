@@ -21,7 +21,7 @@ function drawRun(frame, panel) {
   } else {
     const shown = {first, last, packets: packetsOnScreen(frame, run, last), roomy: last - first <= frame.width / 22};
     for (const packet of shown.packets) drawPacket(frame, panel, packet, shown.roomy);
-    for (let event = first; event < last; ++event) drawEvent(frame, panel, event, shown.roomy);
+    for (let event = last - 1; event >= first; --event) drawEvent(frame, panel, event, shown.roomy);
     if (last - first <= MOST_LABELLED) frame.later.push(() => labelEvents(frame, panel, shown));
   }
   drawSelection(frame, panel);
@@ -199,8 +199,8 @@ function drawEvent(frame, {run, rowOf}, event, roomy) {
     const y = rowOf[lane]?.y;
     if (y === undefined) continue;
     drawTick(pen, kind, x, y, colour);
-    if (!numbered) continue;
     const number = String(event), radius = radiusOf(event);
+    if (!numbered || !pen.isFree(x - radius + 3, y - radius + 3, 2 * radius - 6, 2 * radius - 6)) continue;
     pen.ring(x, y, radius, colour, 1.3, pen.paper);
     pen.text(number, x - pen.widthOf(number) / 2, y + 0.5, colour);
     pen.take(x - radius, y - radius, 2 * radius, 2 * radius);
