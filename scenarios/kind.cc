@@ -104,6 +104,8 @@ FileKind KindOf(std::string_view beginning) {
   return FileKind::kUnknown;
 }
 
+FileKind KindOfFile(const std::string& path) { return BeginningOf(path).kind; }
+
 absl::Status InsteadOfScenario(const std::string& path) {
   const std::string file = FileAsTyped(path);
   const auto [kind, unpacks] = BeginningOf(path);

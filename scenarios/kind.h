@@ -1,5 +1,4 @@
-// Kind: what a file is that was given where another one belongs, and what to type instead. Asked only about files that
-// cannot be read as what they should be.
+// Tells the kind of a file by its content. Where a command gets a file of the wrong kind, says what to type instead.
 #pragma once
 
 #include <cstdint>
@@ -24,6 +23,8 @@ enum class FileKind : std::uint8_t {
 
 // By how it begins.
 FileKind KindOf(std::string_view beginning);
+// Reads the file's beginning, in any encoding that an editor saves.
+FileKind KindOfFile(const std::string& path);
 
 // OK if nothing better can be said than what was wrong with the file.
 absl::Status InsteadOfScenario(const std::string& path);

@@ -28,9 +28,7 @@ struct ViewedRun {
 };
 
 bool IsSeedFile(const std::string& path) {
-  constexpr std::size_t kBeginning = 4096;
-  return scenarios::HasEnding(path, ".seed") ||
-         scenarios::KindOf(scenarios::ReadBeginning(path, kBeginning)) == scenarios::FileKind::kSeedFile;
+  return scenarios::HasEnding(path, ".seed") || scenarios::KindOfFile(path) == scenarios::FileKind::kSeedFile;
 }
 
 absl::StatusOr<ViewedRun> LoadViewedSeed(const ViewOptions& options) {

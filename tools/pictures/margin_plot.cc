@@ -77,8 +77,8 @@ std::string MarginPlot(const MarginReport& report, const std::vector<std::pair<s
   });
   // The invariants that hold over the whole range share a row.
   const auto holds = [&](const Margin& margin) { return !margin.breaks_at && margin.holds_at == range.end(); };
-  const auto holding = std::ranges::stable_partition(margins, std::not_fn(holds));
-  const std::size_t sharing = holding.size();
+  const auto first_holding = std::stable_partition(margins.begin(), margins.end(), std::not_fn(holds));
+  const auto sharing = static_cast<std::size_t>(margins.end() - first_holding);
   if (sharing > 1) margins.resize(margins.size() - sharing + 1);
   const int bottom = kRowsTop + kRowHeight * static_cast<int>(margins.size());
   const std::string title = report.scenario + ": margin of " + range.path;
