@@ -83,6 +83,7 @@ ChangeRecorder::ChangeRecorder(std::vector<internal::Field> fields, const std::v
 
 void ChangeRecorder::Note(std::uint64_t event, core::Duration now, std::uint32_t node,
                           const std::vector<const void*>& places) {
+  const core::WithoutFieldNames as_in_seed_files;  // `replay` compares these lines with those of older versions
   for (std::size_t i = 0; i < fields_.size(); ++i) {
     const core::Fingerprint fingerprint = fields_[i].fingerprint(places[i]);
     if (known_[node][i] == fingerprint) continue;

@@ -17,6 +17,11 @@ template <class T>
 struct Fake {
   const T value;
 };
+#ifdef __clang__
+#pragma clang diagnostic push
+#pragma clang diagnostic ignored "-Wundefined-internal"
+#pragma clang diagnostic ignored "-Wundefined-var-template"
+#endif
 template <class T>
 extern const Fake<T> fake;  // never defined: only its address is spoken of
 
@@ -34,30 +39,33 @@ struct TakeAddresses {
   }
 };
 
-#ifdef __clang__
-#pragma clang diagnostic push
-#pragma clang diagnostic ignored "-Wundefined-var-template"
-#endif
+// No variable: without optimisation GCC would emit that of a local type, and the linker would miss `fake`.
 template <class T>
-inline constexpr Addresses kAddressesOf = WithFields(fake<T>.value, TakeAddresses{});
+consteval Addresses AddressesOf() {
+  return WithFields(fake<T>.value, TakeAddresses{});
+}
 #ifdef __clang__
 #pragma clang diagnostic pop
 #endif
 
+// g++: "... AddressOf<...>{(& core::internal::fake<T>.Fake<T>::value.T::term)}]"; clang: "... {&fake.value.term}]". By
+// pointer, since a compiler evaluates each call of a string_view's member slowly.
+constexpr std::string_view FieldNameBefore(const char* end) {
+  while (*end != '}') --end;
+  while (end[-1] == ')') --end;
+  const char* begin = end;
+  while (begin[-1] != '.' && begin[-1] != ':') --begin;
+  return {begin, static_cast<std::size_t>(end - begin)};
+}
 template <class T, AddressOf kField>
 constexpr auto NameAt() {
-  std::string_view name = __PRETTY_FUNCTION__;
-  // g++: "... AddressOf<...>{(& core::internal::fake<T>.Fake<T>::value.T::term)}; ..."; clang: "...
-  // {&fake.value.term}]"
-  name = name.substr(0, name.find_last_of('}'));
-  name = name.substr(0, name.find_last_not_of(')') + 1);
-  return name.substr(name.find_last_of(".:") + 1);
+  return FieldNameBefore(&__PRETTY_FUNCTION__[sizeof(__PRETTY_FUNCTION__) - 2]);
 }
 
 }  // namespace internal
 
 // "term" of raft's node, for its first field.
 template <Aggregate T, std::size_t I>
-inline constexpr std::string_view kFieldName = internal::NameAt<T, internal::kAddressesOf<T>.of[I]>();
+inline constexpr std::string_view kFieldName = internal::NameAt<T, internal::AddressesOf<T>().of[I]>();
 
 }  // namespace core

@@ -1,10 +1,17 @@
 #include "protocols/core/text.h"
 
 #include <charconv>
+#include <utility>
 
 #include "protocols/core/utf8.h"
 
 namespace core {
+namespace {
+thread_local bool prints_field_names = true;
+}  // namespace
+
+WithoutFieldNames::WithoutFieldNames() : before_(std::exchange(prints_field_names, false)) {}
+WithoutFieldNames::~WithoutFieldNames() { prints_field_names = before_; }
 
 void AppendNumber(std::string& out, std::uint64_t value) {
   char digits[20];
@@ -70,11 +77,16 @@ void AppendStruct(std::string& out, const Struct& type, const void* value) {
   if (type.fields == 0) return;
   const void* fields[kMaxFields];
   type.find(value, fields);
-  char before = '{';
+  out += '{';
+  const char* separator = "";
   for (std::size_t i = 0; i < type.fields; ++i) {
-    out += before;
+    const std::string_view name = type.names != nullptr && prints_field_names ? type.names[i] : "";
+    const bool is_flag = !name.empty() && type.append[i] == &AppendAt<bool>;
+    if (is_flag && !*static_cast<const bool*>(fields[i])) continue;
+    out.append(std::exchange(separator, " ")).append(name);
+    if (is_flag) continue;
+    if (!name.empty()) out += '=';
     type.append[i](out, fields[i]);
-    before = ' ';
   }
   out += '}';
 }

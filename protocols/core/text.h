@@ -1,8 +1,9 @@
 // Text: how values read in recordings, golden conversations and test failures.
 //
-// Derived from the fields: Append{t3 i17 t2 [..] i15}. Strong types label
-// themselves: n3, c1, t7, i42. Not a wire format: nothing parses it back except
-// the script interpreter, which reads field by field.
+// Derived from the fields: Vote{t3 granted}. Strong types label themselves: n3, c1, t7, i42. A bool field prints its
+// name when it is true, and nothing when it is false. A struct with more than four fields prints name=value.
+//
+// It is no wire format: nothing parses it.
 #pragma once
 
 #include <array>
@@ -15,6 +16,7 @@
 #include <variant>
 
 #include "protocols/core/fingerprint.h"
+#include "protocols/core/names.h"
 #include "protocols/core/types.h"
 
 namespace core {
@@ -109,6 +111,7 @@ struct Struct {
   std::size_t fields;
   void (*find)(const void* value, const void** fields);
   const Append* append;
+  const std::string_view* names = nullptr;  // of the fields that print theirs, else empty; null: none does
 };
 void AppendStruct(std::string& out, const Struct& type, const void* value);
 
@@ -131,6 +134,18 @@ void AppendText(std::string& out, Ordinal<kLabel> ordinal) {
 // Seconds with six decimals: 4.120000 s is easier to compare than 4120000000.
 void AppendDuration(std::string& out, Duration duration);
 
+// While it lives, this thread prints structs without names: Vote{t3 yes no}. Trails in seed files have that form.
+class WithoutFieldNames {
+ public:
+  WithoutFieldNames();
+  ~WithoutFieldNames();
+  WithoutFieldNames(const WithoutFieldNames&) = delete;
+  WithoutFieldNames& operator=(const WithoutFieldNames&) = delete;
+
+ private:
+  bool before_;
+};
+
 // Knows how it reads, for example to show only the size of a large payload.
 template <class T>
 concept SelfDescribing = requires(const T& t, std::string& out) {
@@ -147,8 +162,34 @@ template <class Types>
 inline constexpr bool kAppend = false;
 template <template <class...> class Types, class... T>
 inline constexpr std::array<Append, sizeof...(T)> kAppend<Types<T...>>{&AppendAt<T>...};
+
+// Only the names that are printed are asked of the compiler, since each costs it time.
+inline constexpr std::size_t kMostUnnamedFields = 4;
+template <class T, std::size_t kPlace, class F>
+constexpr std::string_view PrintedName() {
+  if constexpr (kMostUnnamedFields < kFieldCount<T> || std::is_same_v<F, bool>) {
+    return kFieldName<T, kPlace>;
+  } else {
+    return {};
+  }
+}
+template <class T, class Fields, class Places>
+inline constexpr bool kPrintedNames = false;
+template <class T, template <class...> class Types, class... F, std::size_t... kPlace>
+inline constexpr std::array<std::string_view, sizeof...(F)>
+    kPrintedNames<T, Types<F...>, std::index_sequence<kPlace...>>{PrintedName<T, kPlace, F>()...};
+template <class T, template <class...> class Types, class... F>
+constexpr const std::string_view* PrintedNames(const Types<F...>* /*fields*/) {
+  if constexpr (sizeof...(F) > kMostUnnamedFields || (std::is_same_v<F, bool> || ...)) {
+    return kPrintedNames<T, Types<F...>, std::index_sequence_for<F...>>.data();
+  } else {
+    return nullptr;
+  }
+}
+
 template <class T>
-inline constexpr Struct kStruct{kTypeName<T>, kFieldCount<T>, &FindFields<T>, kAppend<FieldTuple<T>>.data()};
+inline constexpr Struct kStruct{kTypeName<T>, kFieldCount<T>, &FindFields<T>, kAppend<FieldTuple<T>>.data(),
+                                PrintedNames<T>(static_cast<const FieldTuple<T>*>(nullptr))};
 
 template <class... A>
 void AppendVariant(std::string& out, const std::variant<A...>& value) {

@@ -102,6 +102,7 @@ TEST(Fields, OfEveryCountCanBeWritten) {
 }
 
 TEST(Fields, NestByRecursion) {
+  const WithoutFieldNames values_only;
   Containers value{7, One{8}, {{1}, {2}}, {{3, {4}}}, "five", {6, 7, 8}, {9, {10}}};
   EXPECT_EQ(Text(value), "Containers{7 One{8} [One{1} One{2}] [3:One{4}] five [6 7 8] 9:One{10}}");
 }

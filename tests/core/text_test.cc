@@ -45,9 +45,29 @@ TEST(Text, LabelsWhatHasARole) {
 }
 
 TEST(Text, NamesTypesAndFieldsInOrder) {
-  EXPECT_EQ(Text(Vote{{3}, true}), "Vote{i3 yes}");
+  EXPECT_EQ(Text(Vote{{3}, true}), "Vote{i3 granted}");
   EXPECT_EQ(Text(Empty{}), "Empty");
-  EXPECT_EQ(Text(Holder<std::pair<int, Vote>>::Inner{{1, {{2}, false}}}), "Inner{1:Vote{i2 no}}");
+  EXPECT_EQ(Text(Holder<std::pair<int, Vote>>::Inner{{1, {{2}, false}}}), "Inner{1:Vote{i2}}");
+}
+
+struct Append {
+  Epoch term;
+  Index previous;
+  bool heartbeat{};
+  bool probe{};
+  Index commit;
+};
+
+TEST(Text, NamesEveryFieldOfALargeStruct) {
+  EXPECT_EQ(Text(Append{{3}, {7}, false, true, {5}}), "Append{term=t3 previous=i7 probe commit=i5}");
+}
+
+TEST(Text, HasTheFormOfTrailsWithoutFieldNames) {
+  {
+    const WithoutFieldNames as_in_trails;
+    EXPECT_EQ(Text(Append{{3}, {7}, false, true, {5}}), "Append{t3 i7 no yes i5}");
+  }
+  EXPECT_EQ(Text(Vote{{3}, true}), "Vote{i3 granted}");
 }
 
 TEST(Text, NamesEnumeratorsWithoutTheirPrefix) {
@@ -66,7 +86,7 @@ TEST(Text, ShowsContainersBriefly) {
   EXPECT_EQ(Text(std::map<int, std::string>{{1, "a"}, {2, "b"}}), "[1:a 2:b]");
   EXPECT_EQ(Text(std::optional<int>{}), "-");
   EXPECT_EQ(Text(std::optional<int>{4}), "4");
-  EXPECT_EQ(Text(std::variant<int, Vote>{Vote{}}), "Vote{i0 no}");
+  EXPECT_EQ(Text(std::variant<int, Vote>{Vote{}}), "Vote{i0}");
   EXPECT_EQ(Text(Secret{5}), "secret") << "a type that describes itself is not taken apart";
 }
 

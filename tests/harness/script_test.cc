@@ -89,7 +89,7 @@ TEST(Script, TheNewestMessageOvertakes) {
   const std::string story = kPlain +
                             "quietly nodes 2\nquietly expire n0 Election\nquietly expire n0 Election\nquietly sync n0\n"
                             "quietly deliver n0->n1 newest\nin flight\n";
-  EXPECT_EQ(Played(story), story + "----\nn0->n1 RequestVote{t1 i0 t0 no no}\n");
+  EXPECT_EQ(Played(story), story + "----\nn0->n1 RequestVote{term=t1 last_index=i0 last_term=t0}\n");
 }
 
 TEST(Script, ALostOrRepeatedMessageIsStillOneMessage) {
@@ -125,7 +125,7 @@ TEST(ParseValue, ReadsFieldsInTheirOrder) {
   Everything value;
   ParseValue(line, value);
   EXPECT_TRUE(line.Mistake().ok()) << line.Mistake();
-  EXPECT_EQ(core::Text(value), "Everything{Blue yes hello Inner{n3 -} 7}");
+  EXPECT_EQ(core::Text(value), "Everything{colour=Blue flag word=hello inner=Inner{n3 -} number=7}");
 }
 
 TEST(ParseValue, LeavesOutTheLast) {

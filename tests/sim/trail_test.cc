@@ -72,6 +72,7 @@ std::map<std::string, std::string> LastValues(const Trail& trail) {
 }
 
 std::vector<std::string> ValuesOf(const Node& node, const std::vector<internal::Field>& fields) {
+  const core::WithoutFieldNames as_in_trails;
   std::vector<const void*> places;
   internal::FindFields(node, places);
   std::vector<std::string> values;
