@@ -19,7 +19,8 @@ differ=$(command -v clang-tidy-diff.py || ls /usr/bin/clang-tidy-diff-*.py | tai
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-export base build differ work
+comments='s,(^|[[:space:]]+)//( .*)?$,,' # a new comment does not make its line new code
+export base build differ work comments
 export until="${seconds:+$(($(date +%s) + seconds))}"
 git diff --numstat "$base" -- '*.cc' '*.h' ':!tests/released' ':!tests/mutants' | sort -rn | cut -f 3 >"$work/files"
 
@@ -30,8 +31,10 @@ xargs --arg-file="$work/files" --max-procs="$(nproc)" --max-args=1 sh -c '
   said=$work/$(echo "$1" | tr / .)
   code=0
   if [ "$left" -gt 0 ]; then
-    git diff -U0 "$base" -- "$1" | timeout "$left" python3 "$differ" -p1 -quiet -iregex ".*" \
-      ${until:+-checks=-clang-analyzer-*} -- -xc++ -std=c++20 -I. -I"$build" >"$said" 2>/dev/null || code=$?
+    git show "$base:$1" 2>/dev/null | sed -E "$comments" >"$said.before"
+    sed -E "$comments" "$1" | diff -U0 --ignore-blank-lines --label "a/$1" --label "b/$1" "$said.before" - |
+      timeout "$left" python3 "$differ" -p1 -quiet -iregex ".*" \
+        ${until:+-checks=-clang-analyzer-*} -- -xc++ -std=c++20 -I. -I"$build" >"$said" 2>/dev/null || code=$?
   fi
   if [ "$left" -le 0 ] || [ "$code" = 124 ]; then echo "$1" >>"$work/unseen"; fi' sh
 
