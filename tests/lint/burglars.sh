@@ -118,6 +118,27 @@ REGISTER_INVARIANT("a", A, "b",
   rejects paths scenarios/a.txtpb "traces: \"${elsewhere}/x\""
   accepts paths tools/a.sh 'ls src/root/x ~/root/x /rooted/x'
 
+  ten='one two three four five six seven eight nine ten'
+  rejects prose sim/a.h '// Who follows confirms no round.'
+  rejects prose sim/a.h 'int sent;  // what the leader has sent'
+  rejects prose sim/a.cc 'Fail("whoever asks is refused");'
+  rejects prose sim/a.md '| `a` | that which stands |'
+  rejects prose scenarios/a.txtpb "# $ten $ten
+# $ten more."
+  rejects prose sim/a.md 'See the founding document.'
+  rejects prose sim/a.h '// No zxid is given twice (F43).'
+  rejects prose sim/a.md 'See [the model](model.md).'
+  accepts prose sim/a.h '// A user who runs it is told why. The error says what to do. Who votes?'
+  accepts prose sim/a.md "$ten $ten $ten. And more."
+  accepts prose sim/a.h '// No zxid is given twice (mutant F43a).'
+  accepts prose sim/a.md 'See [this page](a.md#top).'
+  mkdir -p "$tree/tests/lint"
+  echo 'sim/a.md 1 0 0' >"$tree/tests/lint/prose_counts.txt"
+  ! "$here/prose.sh" "$tree" >/dev/null || miss 'prose accepts a count that fell and is not recorded'
+  "$here/prose.sh" "$tree" --lower && "$here/prose.sh" "$tree" || miss 'prose does not record a count that fell'
+  echo 'Whoever reads it.' >"$tree/sim/a.md"
+  ! "$here/prose.sh" "$tree" --lower >/dev/null || miss 'prose records a count that rose'
+
   if "$here/format.sh" "$tree" >/dev/null; then
     rejects format sim/a.h 'int  x;'
     rejects format tests/a.cc 'int* x; int *y;'
