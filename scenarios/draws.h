@@ -1,4 +1,4 @@
-// Draws: how a protocol's configuration is drawn, as a swarm asks for it.
+// The callbacks through which a swarm draws a protocol's configuration.
 #pragma once
 
 #include <cstdint>
@@ -11,12 +11,11 @@
 
 namespace scenarios {
 
-// A number below the bound, from a stream of its own.
+// Returns a random number below `bound`, from the configuration's own stream.
 using SwarmDraw = std::function<std::uint64_t(std::uint64_t bound)>;
-// The parameters of a protocol, drawn to suit a network and disks on which a message
-// is answered within `round_trip` as a rule.
+// Draws a protocol's parameters to suit a network and disks on which a reply usually takes at most `round_trip`.
 using DrawConfig = std::function<std::vector<core::Parameter>(core::Duration round_trip, const SwarmDraw& draw)>;
-// What these parameters need, so that clocks, clients and faults are drawn to suit them.
+// Returns the assumptions of a configuration, so that the swarm can draw clocks, clients and faults that meet them.
 using NeedsOfConfig = std::function<core::Needs(const std::vector<core::Parameter>& config)>;
 
 }  // namespace scenarios

@@ -1,9 +1,9 @@
-# Builds files into the program: one C++ file whose .incbin directives take the
-# bytes and whose table names them. Works for g++ and clang on every ELF target
-# and costs no compile time per byte, unlike an array of numbers.
+# Embeds files in the program. It generates one C++ file with an .incbin directive for each file and a table of their
+# names. This works with g++ and clang on every ELF target. Unlike an array of numbers, it costs no compile time per
+# byte.
 #
-# faultline_embed(OUTPUT NAMESPACE FUNCTION FOLDER FILES…): FILES are absolute and below FOLDER. The function returns the
-# table, as scenarios/embedded.h declares one.
+# faultline_embed(OUTPUT NAMESPACE FUNCTION FOLDER FILES…): FILES are absolute paths below FOLDER. The generated
+# FUNCTION returns the table, like the one declared in scenarios/embedded.h.
 function(faultline_embed output namespace function folder)
   set(table "")
   set(declarations "")
@@ -49,7 +49,6 @@ std::span<const scenarios::EmbeddedFile> @function@() {
 
 }  // namespace @namespace@
 " @ONLY)
-  # The compiler reads the files behind the build system's back. Among sources that are compiled together, this source
-  # would lose what it depends on.
+  # The build system cannot see that .incbin reads the files, so declare the dependency. A unity build would lose it.
   set_source_files_properties(${output} PROPERTIES OBJECT_DEPENDS "${ARGN}" SKIP_UNITY_BUILD_INCLUSION ON)
 endfunction()

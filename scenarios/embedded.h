@@ -13,7 +13,7 @@ struct EmbeddedFile {
   std::string_view bytes;
 };
 
-// By path.
+// Sorted by path.
 std::span<const EmbeddedFile> EmbeddedFiles();
 
 }  // namespace scenarios

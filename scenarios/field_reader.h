@@ -1,4 +1,4 @@
-// FieldReader: reads field after field of a scenario, and collects what is wrong with them.
+// FieldReader: parses the fields of a scenario one by one and collects their errors.
 #pragma once
 
 #include <algorithm>
@@ -20,7 +20,7 @@ class FieldReader {
  public:
   static constexpr core::Duration kLongest = std::chrono::hours(24);
 
-  // `prefix` leads to the scenario within its file.
+  // `prefix` is the path of the scenario within its file.
   FieldReader(const Locations& where, std::string prefix) : where_(where), prefix_(std::move(prefix)) {}
 
   absl::Status status() const {
@@ -32,7 +32,7 @@ class FieldReader {
     if (problems_.size() < kMostProblems) problems_.push_back(where_.Error(prefix_ + path, problem));
   }
 
-  // Empty text leaves the default that is in `to`.
+  // If `text` is empty, `to` keeps its default.
   template <class T, class Parse>
   void Read(const std::string& path, const std::string& text, Parse parse, T& to) {
     if (text.empty()) return;
@@ -45,7 +45,7 @@ class FieldReader {
   void CheckLength(const std::string& path, const std::string& text, core::Duration longest) {
     if (longest > kLongest) Problem(path, "want at most 24h, got \"" + text + "\"");
   }
-  // 0 leaves the default that is in `to`.
+  // If `value` is 0, `to` keeps its default.
   void Count(const std::string& path, std::uint32_t value, std::uint32_t most, std::uint32_t& to) {
     if (value == 0) return;
     if (value > most) Problem(path, "want 1.." + std::to_string(most) + ", got " + std::to_string(value));
@@ -56,7 +56,7 @@ class FieldReader {
       Problem(path, "want at least " + core::FormatDuration(least) + ", got " + core::FormatDuration(got));
   }
 
-  // A name that can stand in a path, a target and a file's name.
+  // Whether `text` is safe to use in a field path, a target and a file name.
   static bool IsName(const std::string& text) {
     constexpr const char* kLetters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-";
     return !text.empty() && text.size() <= 40 && text.find_first_not_of(kLetters) == std::string::npos;

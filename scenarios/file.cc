@@ -14,7 +14,7 @@
 namespace scenarios {
 namespace {
 
-// Closes on every way out.
+// Closes the file descriptor on destruction.
 class OpenFile {
  public:
   explicit OpenFile(int number) : number_(number) {}
@@ -46,7 +46,7 @@ bool WriteAll(int descriptor, std::string_view bytes) {
   return true;
 }
 
-// `whole`: refused if it is longer.
+// If `whole` is set, a file longer than `most_bytes` is an error.
 absl::StatusOr<std::string> ReadRegularFile(const std::string& path, std::size_t most_bytes, bool whole) {
   OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   if (file.number() < 0) return Failed(path, "open");

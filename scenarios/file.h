@@ -1,6 +1,6 @@
-// File: whole files, read with a bound and written all or nothing.
+// File: reads whole files up to a size limit, and writes them atomically.
 //
-// Texts are read as they were meant, however an editor or a shell has saved them: core::ReadSavedText.
+// core::ReadSavedText decodes text files, whichever encoding an editor or a shell saved them in.
 #pragma once
 
 #include <cstddef>
@@ -11,18 +11,18 @@
 
 namespace scenarios {
 
-// Regular files only: a pipe or a device could be read for ever.
+// Regular files only: reading a pipe or a device might never end.
 absl::StatusOr<std::string> ReadFile(const std::string& path, std::size_t most_bytes);
 
 absl::StatusOr<std::string> ReadTextFile(const std::string& path, std::size_t most_bytes);
-// As far as that goes; empty if it cannot be read.
+// Returns at most `most_bytes` from the start of the file, or an empty string if it cannot be read.
 std::string ReadBeginning(const std::string& path, std::size_t most_bytes);
 
-// Whether the name ends so, in letters of either case: Windows writes A.SEED. `ending`: ".seed".
+// Whether `path` has an ending such as ".seed". Ignores case, because Windows writes A.SEED.
 bool HasEnding(std::string_view path, std::string_view ending);
 
-// Under a temporary name in the same folder, then renamed: after a failure or a
-// kill the old file is as it was. Only regular files are replaced.
+// Writes a temporary file in the same folder and renames it, so a failure or a kill leaves the old file intact.
+// Replaces regular files only.
 absl::Status WriteFile(const std::string& path, std::string_view bytes);
 
 }  // namespace scenarios

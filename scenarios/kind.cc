@@ -20,7 +20,7 @@ bool HasAny(std::string_view text, std::initializer_list<std::string_view> words
   return std::any_of(words.begin(), words.end(), [&](std::string_view word) { return text.find(word) != text.npos; });
 }
 
-// OTLP's names and those of Tempo and Jaeger; those of histories are our own and Jepsen's.
+// Recognises traces by the field names of OTLP, Tempo and Jaeger, and histories by ours and Jepsen's.
 FileKind KindOfJson(std::string_view text) {
   if (HasAny(text, {"\"resourceSpans\"", "\"resource_spans\"", "\"scopeSpans\"", "\"traceID\""}))
     return FileKind::kTraces;
@@ -28,7 +28,7 @@ FileKind KindOfJson(std::string_view text) {
   return FileKind::kJson;
 }
 
-// A name by itself on its line, and below it, further to the right, a list or more names.
+// Looks for a key alone on its line, followed by an indented list or more keys.
 bool IsYaml(std::string_view text) {
   if (text.starts_with("---")) return true;
   Tokens tokens(text);
@@ -43,7 +43,7 @@ bool IsYaml(std::string_view text) {
   return false;
 }
 
-// Lengths and tags come first in Protobuf's messages.
+// A binary Protobuf message starts with tags and lengths, which usually include control characters.
 bool IsBinary(std::string_view text) {
   constexpr std::size_t kHead = 16;
   constexpr std::string_view kInTexts = "\t\n\v\f\r\x1b";
@@ -57,7 +57,7 @@ std::string FileAsTyped(const std::string& path) {
   return shown.find_first_of(" '\"\\$&();<>|*?") == std::string::npos ? shown : "FILE";
 }
 
-// For both: neither scenarios nor seed files.
+// The advice for a file that is neither a scenario nor a seed file.
 std::string Elsewhere(FileKind kind, const std::string& file) {
   if (kind == FileKind::kHistory)
     return absl::StrCat("is a history of clients; `faultline check ", file, "` judges it");
@@ -73,7 +73,7 @@ absl::Status Say(const std::string& path, const std::string& what) {
 
 struct Beginning {
   FileKind kind;
-  std::string_view unpacks;  // the command, if the file is compressed
+  std::string_view unpacks;  // the command that unpacks the file, if it is compressed
 };
 
 Beginning BeginningOf(const std::string& path) {

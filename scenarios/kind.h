@@ -1,4 +1,4 @@
-// Tells the kind of a file by its content. Where a command gets a file of the wrong kind, says what to type instead.
+// Detects the kind of a file from its content, so that a command given the wrong kind can suggest the right command.
 #pragma once
 
 #include <cstdint>
@@ -21,12 +21,12 @@ enum class FileKind : std::uint8_t {
   kPacked
 };
 
-// By how it begins.
+// Detects the kind from the first bytes of a file.
 FileKind KindOf(std::string_view beginning);
 // Reads the file's beginning, in any encoding that an editor saves.
 FileKind KindOfFile(const std::string& path);
 
-// OK if nothing better can be said than what was wrong with the file.
+// Each returns an error with advice for a file that is not of the wanted kind, or OK if there is no advice to give.
 absl::Status InsteadOfScenario(const std::string& path);
 absl::Status InsteadOfSeedFile(const std::string& path);
 absl::Status InsteadOfHistory(const std::string& path);

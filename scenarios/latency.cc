@@ -39,7 +39,7 @@ std::optional<Between> Range(std::string_view text) {
   return *range;
 }
 
-// A decimal in millionths: nanoseconds are the millionths of a millisecond.
+// Parses a decimal into millionths by reading it as milliseconds: a nanosecond is a millionth of a millisecond.
 std::optional<std::uint32_t> Millionths(std::string_view text, std::uint32_t most) {
   const std::optional<Duration> value = Length(std::string(text) + "ms");
   if (!value || value->count() > most) return std::nullopt;

@@ -1,4 +1,4 @@
-// Latency: the shapes of delay a scenario can ask for.
+// Latency: parses the delay distributions (shapes) of a scenario.
 //
 //   "5ms"                                      always
 //   "1ms..10ms"                                uniform

@@ -28,7 +28,7 @@ constexpr std::uint32_t kMostClients = 10'000;
 constexpr int kMostFaults = 1000;
 constexpr int kMostParameters = 100;
 constexpr std::size_t kMostTargets = 1000;
-constexpr std::uint64_t kMostWindows = 100'000;  // of one fault
+constexpr std::uint64_t kMostWindows = 100'000;  // per fault
 
 std::string FileStem(const std::string& path) {
   std::string stem = std::filesystem::path(path).stem().string();
@@ -115,7 +115,7 @@ void Resolver::ReadCluster(const faultline::scenarios::Cluster& from, sim::Plan&
   Read("cluster.clock.drift", from.clock().drift(), core::ParsePartsPerBillion, to.clock.max_drift_ppb);
   Read("cluster.clock.uncertainty", from.clock().uncertainty(), core::ParseDuration, to.clock.uncertainty);
   Read("cluster.clock.timer_slack", from.clock().timer_slack(), ParseLatency, to.clock.timer_slack);
-  // Beyond that a clock's arithmetic would no longer be exact (sim/clock.h).
+  // With a larger drift, clock arithmetic would no longer be exact (sim/clock.h).
   if (to.clock.max_drift_ppb > 100'000'000) Problem("cluster.clock.drift", "want at most 10%");
 }
 
@@ -259,7 +259,7 @@ void Resolver::ReadTraces(const faultline::scenarios::Traces& from, TracesPlan& 
   ReadExporter(from.exporter(), to.exporter);
 }
 
-// A bare name is an embedded source or a neighbour of the scenario file.
+// A bare name is an embedded source, or a file or folder next to the scenario file.
 void Resolver::ReadSource(const std::string& source, TracesPlan& to) {
   if (source.empty()) return;
   const std::vector<std::string> known = EmbeddedSources();
@@ -295,8 +295,8 @@ void Resolver::ReadGenerated(const faultline::scenarios::Generated& from, Genera
             "depth and fan_out make up to " + std::to_string(spans) + " spans of one request; want at most 10000");
 }
 
-// An SDK's: its batch processor (OpenTelemetry specification, "Batching processor"), 10 s for an export with all its
-// retries ("OTLP Exporter", Timeout), and the back-off of the SDKs for Java and JavaScript.
+// The defaults of an SDK. Batching follows the OpenTelemetry specification, "Batching processor". An export has 10 s
+// including retries ("OTLP Exporter", Timeout). The back-off is that of the Java and JavaScript SDKs.
 constexpr ExporterPlan kLikeSdk{.schedule_delay = 5s,
                                 .max_batch = 512,
                                 .max_queue = 2048,
@@ -305,7 +305,7 @@ constexpr ExporterPlan kLikeSdk{.schedule_delay = 5s,
                                 .max_backoff = 5s,
                                 .give_up = 0s,
                                 .deadline = 10s};
-// The collector's: its batch processor, and the timeout and the retries that its exporters have in common
+// The defaults of the collector's batch processor, and the timeout and retries that its exporters share
 // (opentelemetry-collector, processor/batchprocessor and exporter/exporterhelper). Their queue holds 1000 batches.
 constexpr ExporterPlan kLikeCollector{.schedule_delay = 200ms,
                                       .max_batch = 8192,
@@ -314,7 +314,7 @@ constexpr ExporterPlan kLikeCollector{.schedule_delay = 200ms,
                                       .initial_backoff = 5s,
                                       .max_backoff = 30s,
                                       .give_up = 300s};
-// Of a scenario that names neither: the batches of an SDK, with the retries of a collector.
+// The defaults without `like`: the batches of an SDK, with the retries of a collector.
 constexpr ExporterPlan kMixed{.schedule_delay = 5s,
                               .max_batch = 512,
                               .max_queue = 2048,
@@ -506,7 +506,7 @@ const EmbeddedFile* Shipped(const std::string& name) {
   return nullptr;
 }
 
-// Whatever is wrong, `to` has the rest.
+// Fills `to` with the valid fields even if others have errors.
 absl::Status ResolveInto(Scenario proto, Locations where, const Origin& origin, const std::string& prefix,
                          LoadedScenario& to) {
   Resolver resolver(where, origin, prefix);

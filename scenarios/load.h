@@ -1,9 +1,8 @@
-// Load: from the text of a scenario to the plan the engine takes.
+// Load: turns the text of a scenario into a plan for the engine.
 //
-// All of a scenario's mistakes are reported at once, each with file, line,
-// field, what was wanted and what was got. Names that only registries know
-// (protocols, fault kinds, parameters, monitors) are checked by tools/, with
-// `where` to say where they stood. Defaults: scenarios/README.md.
+// All errors in a scenario are reported together, each with file, line, field, expected value and actual value. tools/
+// checks the names that only the registries know (protocols, fault kinds, parameters, monitors), and finds their
+// positions in `where`. The defaults are in scenarios/docs/fields.md.
 #pragma once
 
 #include <cstddef>
@@ -32,7 +31,7 @@ using faultline::scenarios::Scenario;
 
 inline constexpr std::size_t kMostScenarioBytes = 1 << 20;
 
-// As collector::GeneratedConfig, which this folder may not include.
+// Mirrors collector::GeneratedConfig, which this folder may not include.
 struct GeneratedPlan {
   std::uint32_t services = 0;
   core::Between every{};
@@ -45,7 +44,7 @@ struct GeneratedPlan {
   bool early_reports = false;
 };
 
-// As collector::ExporterConfig.
+// Mirrors collector::ExporterConfig.
 struct ExporterPlan {
   core::Duration schedule_delay{};
   std::uint32_t max_batch = 0;
@@ -68,28 +67,28 @@ struct TracesPlan {
 
 // Where a scenario's text came from.
 struct Origin {
-  std::string name;        // of the scenario: the file's stem
+  std::string name;        // the scenario's name: the stem of its file
   std::string file;        // for messages
-  std::string folder;      // what a relative traces.source starts from
-  bool own_input = false;  // a seed file or --traces brings the traces: traces.source is only a name
+  std::string folder;      // the base of a relative traces.source
+  bool own_input = false;  // a seed file or --traces supplies the traces, so traces.source is only a name
   std::string variant{};   // empty: the scenario itself
 };
 
 struct LoadedScenario {
   Scenario proto;  // as written, --set applied
   Origin origin;
-  Locations where;  // of its fields
+  Locations where;  // the position of each field
   sim::Plan plan;
   std::optional<TracesPlan> traces;  // present: collectors; absent: clients
   std::uint64_t seed = 1;
   std::uint32_t seeds = 1;
-  // Not 0: plan.settle is so many times the patience of the protocol and its clients,
-  // which only tools/ knows.
+  // If not 0, plan.settle is this multiple of the recovery timeouts of the protocol and its clients. Only tools/ knows
+  // those timeouts.
   std::uint32_t settle_timeouts = 0;
-  std::vector<std::string> variants{};  // that its text has; `proto` is without them
+  std::vector<std::string> variants{};  // the names of the variants in the text; removed from `proto`
 };
 
-// What else is wrong with a scenario that has mistakes, as far as only registries know; asked about no other.
+// Adds the errors that only the registries can find. Called only for a scenario that already has other errors.
 using CheckNames = std::function<absl::Status(const LoadedScenario&)>;
 
 // `name` is a path or the bare name of a shipped scenario, and may end in ":VARIANT". `own_input`: see Origin.
@@ -97,13 +96,13 @@ absl::StatusOr<LoadedScenario> LoadScenario(const std::string& name, std::span<c
                                             const CheckNames& check = {}, bool own_input = false);
 absl::StatusOr<LoadedScenario> ParseScenario(std::string_view text, const Origin& origin,
                                              std::span<const std::string> sets = {}, const CheckNames& check = {});
-// What ParseScenario does once the text is a message. `prefix` leads to it within its file.
+// The part of ParseScenario that follows parsing. `prefix` is the path of the scenario within its file.
 absl::StatusOr<LoadedScenario> Resolve(Scenario proto, Locations where, const Origin& origin,
                                        const std::string& prefix = "");
 
 // Shipped scenarios, sorted.
 std::vector<std::string> ShippedScenarios();
-// As it was written, with its comments.
+// The text of a shipped scenario, including its comments.
 std::optional<std::string> ShippedText(const std::string& name);
 // Sources of traces built into the program, sorted: "sdk-shop-json", …
 std::vector<std::string> EmbeddedSources();

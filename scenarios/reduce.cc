@@ -28,14 +28,14 @@ using google::protobuf::RepeatedPtrField;
 
 // --- settings --------------------------------------------------------------------
 
-// One field that is not at its default, and how to bring it back there.
+// A field with a non-default value, and a function that resets it.
 struct Setting {
   std::string path;
   std::string value;
   std::function<void()> clear;
 };
 
-// What a setting is not: what the experiment is about, and what has parts of its own.
+// Fields that do not count as settings, because they define the experiment or are reduced separately.
 constexpr std::string_view kFixed[] = {"cluster.protocol", "cluster.nodes",   "workload.clients", "run.duration",
                                        "run.settle",       "run.seed",        "run.seeds",        "run.max_events",
                                        "traces.source",    "traces.generated"};
@@ -58,7 +58,7 @@ std::string ValueOf(const Message& message, const FieldDescriptor& field) {
   }
 }
 
-// Lists hold no settings but for parameters, which are added by name.
+// Skips repeated fields. The caller adds the protocol's parameters by name.
 void AddSettings(Message& message, const std::string& prefix, std::vector<Setting>& settings) {
   const Reflection& reflection = *message.GetReflection();
   std::vector<const FieldDescriptor*> fields;
@@ -102,7 +102,7 @@ std::vector<Setting> SettingsOf(SeedFile& file) {
   return settings;
 }
 
-// Blocks in which nothing is left say nothing, but for those that are there or not.
+// Removes empty blocks. Use it only where an empty block means the same as an absent one.
 void Prune(Message& message) {
   const Reflection& reflection = *message.GetReflection();
   std::vector<const FieldDescriptor*> fields;
@@ -127,7 +127,7 @@ SeedFile WithoutSettings(SeedFile file, std::size_t begin, std::size_t end) {
 
 // --- victims ---------------------------------------------------------------------
 
-// Of windows with one victim, that one is no part: the window is.
+// The only victim of a window is not a separate part: the window is removed instead.
 std::size_t CountVictims(const SeedFile& file) {
   std::size_t count = 0;
   for (const Window& window : file.windows()) {
@@ -146,7 +146,7 @@ SeedFile WithoutVictims(SeedFile file, std::size_t begin, std::size_t end) {
         if (place < begin || place >= end) kept.Add(node);
         ++place;
       }
-      if (kept.empty()) continue;  // one that strikes nobody is none
+      if (kept.empty()) continue;  // drop a window that has no victims left
       *window.mutable_nodes() = std::move(kept);
     }
     *windows.Add() = std::move(window);
@@ -157,7 +157,7 @@ SeedFile WithoutVictims(SeedFile file, std::size_t begin, std::size_t end) {
 
 // --- clients ---------------------------------------------------------------------
 
-// Those that ask something, in the order of their numbers.
+// The clients that have requests, in ascending order.
 std::vector<std::uint32_t> ClientsOf(const SeedFile& file) {
   std::vector<std::uint32_t> clients;
   for (const auto& request : file.requests().request()) clients.push_back(request.client());
@@ -182,7 +182,7 @@ SeedFile WithoutClients(SeedFile file, std::size_t begin, std::size_t end) {
 
 // --- times -----------------------------------------------------------------------
 
-// A text that holds a duration. What cannot be read stays: whoever resolves the file says so.
+// Maps a time to a new one. ChangeTime leaves text that it cannot parse, and Resolve reports it later.
 using Change = std::function<Duration(Duration)>;
 
 void ChangeTime(std::string* text, const Change& change) {
@@ -207,9 +207,9 @@ Duration FirstTime(const SeedFile& file) {
   return first == Duration::max() ? Duration{} : first;
 }
 
-constexpr Duration kLeastStorm = 1ms;  // what a scenario must have
+constexpr Duration kLeastStorm = 1ms;  // the shortest duration that a scenario allows
 
-// Without the time from `begin` on: what lay in it happens at once.
+// Cuts `length` out of the timeline at `begin`. Times within the slice move to `begin`.
 Change Without(Duration begin, Duration length) {
   return [begin, length](Duration time) { return time - std::clamp(time - begin, 0ns, length); };
 }
@@ -223,7 +223,7 @@ void ForEachSlice(const SeedFile& file, int most, Take&& take) {
   }
 }
 
-// Takes out what has its time, as `time_of` tells it, from `begin` on.
+// Removes the elements whose time, given by `time_of`, is in [begin, begin + length).
 template <class List, class Of>
 void RemoveFrom(List& list, Duration begin, Duration length, Of&& time_of) {
   list.erase(std::remove_if(list.begin(), list.end(),
@@ -236,12 +236,13 @@ void RemoveFrom(List& list, Duration begin, Duration length, Of&& time_of) {
 
 // --- the time to settle ------------------------------------------------------------
 
-// After a short storm that leaves nothing behind so many timeouts do: of 180,000 swarms of a second each, over all
-// protocols, 27 needed more, and each of those had a fault that went on for seconds. Over plain links and disks,
-// with clients that give up soon, one of 38,000 needed more than three, and none of 47,000 without a fault.
+// The settle time, in timeouts, after a short storm with no lasting faults. Of 180,000 one-second swarm runs over all
+// protocols, 27 needed more than four timeouts, and each of those had a fault that lasted for seconds. With default
+// links and disks and short client timeouts, one run in 38,000 needed more than three. None of 47,000 runs without a
+// fault did.
 constexpr std::uint64_t kTimeoutsAfterAShortStorm = 4, kTimeoutsOverPlainLinks = 3;
 constexpr Duration kShortStorm = 1s, kSoonOver = 100ms;
-// The parameters of faults that say how long something goes on when the window has ended.
+// The fault parameters that set how long an effect can outlast its window.
 constexpr std::string_view kOfWhatGoesOn[] = {"by", "down", "restart"};
 
 bool GoesOn(const Window& window) {
@@ -271,19 +272,18 @@ std::uint64_t TimeoutsToSettle(const SeedFile& file) {
   return HasItsOwnLinksOrDisks(file.scenario().cluster()) ? kTimeoutsAfterAShortStorm : kTimeoutsOverPlainLinks;
 }
 
-// Long enough where links and disks are those that a scenario has if it says nothing of them: over slower ones who asks
-// would give up before an answer can come.
+// Long enough for the default links and disks. With slower ones, a request would time out before its reply can arrive.
 constexpr std::string_view kLeastTimeout = "100ms", kLeastPause = "50ms";
-constexpr std::string_view kRarely = "500ms";  // as seldom as swarms draw that something enters the system
+constexpr std::string_view kRarely = "500ms";  // the longest interval between generated requests that a swarm draws
 
-// Empty is the default, which is longer.
+// An empty field has its default, which is longer than `least`.
 void Shorten(std::string& text, std::string_view least) {
   if (text.empty() || TimeOf(text) > *core::ParseDuration(least)) text = least;
 }
 
 // --- nodes -----------------------------------------------------------------------
 
-// Faults hit whom `place` answers instead, or nobody. A window that has lost all its victims goes.
+// Maps each victim through `place`, which returns nullopt to drop it. Removes a window that loses all its victims.
 template <class Place>
 void ChangeVictims(SeedFile& file, Place&& place) {
   auto& windows = *file.mutable_windows();
@@ -300,7 +300,7 @@ void ChangeVictims(SeedFile& file, Place&& place) {
   }
 }
 
-// Parameters that name one, as `with` does for the other end of a link.
+// Maps the nodes that fault parameters name, such as `with` for the other end of a link.
 template <class Place>
 void ChangeNamedNodes(SeedFile& file, Place&& place) {
   for (Window& window : *file.mutable_windows()) {
@@ -321,7 +321,7 @@ SeedFile WithNodes(SeedFile file, std::uint32_t nodes, bool others_take_part) {
   cluster.clear_regions();
   cluster.clear_region_links();
   const auto place = [&](std::uint32_t node) -> std::optional<std::uint32_t> {
-    if (node >= before) return node - before + nodes;  // an application: they come after the nodes
+    if (node >= before) return node - before + nodes;  // applications are numbered after the nodes
     if (node >= nodes && !others_take_part) return std::nullopt;
     return node % nodes;
   };

@@ -1,11 +1,11 @@
-// Reduce: smaller versions of a seed file, for whoever looks for the smallest that still goes wrong.
+// Reduce: produces smaller versions of a seed file, as candidates for the shrinker.
 //
-// A seed file is a list of parts that can be taken out one by one: windows of faults and their victims, requests of
-// clients, recorded exports, and everything in which cluster, load and run differ from their defaults. What is left
-// is a seed file like any other. Whether it still goes wrong only a run can tell.
+// A seed file is a list of parts that can be removed one by one. The parts are fault windows and their victims, client
+// requests, recorded exports, and the non-default settings of cluster, load and run. Each candidate is an ordinary seed
+// file. Only a run can show whether it still violates the invariant.
 //
-// Never changed: what must hold, and the budget of events. A healed cluster keeps the timeouts that it needs to
-// recover: given less, it breaks promises of its own, and not the one that was looked for.
+// The expectations and the event budget never change. A healed cluster also keeps enough time to recover. With less, it
+// would violate a liveness invariant for a reason unrelated to the bug.
 #pragma once
 
 #include <compare>
@@ -25,17 +25,17 @@ using faultline::scenarios::SeedFile;
 
 enum class Part : std::uint8_t {
   kWindow,
-  kVictim,  // one of several of a window
+  kVictim,  // one victim of a window that has several
   kClient,  // with all of its requests
   kRequest,
-  kExport,   // a recorded one
+  kExport,   // a recorded export
   kSetting,  // a field of the scenario that is not at its default
 };
 inline constexpr Part kParts[] = {Part::kWindow,  Part::kVictim, Part::kClient,
                                   Part::kRequest, Part::kExport, Part::kSetting};
 
 std::size_t CountParts(const SeedFile& file, Part part);
-// Without those from `begin` to before `end`.
+// Removes the parts in [begin, end).
 SeedFile WithoutParts(const SeedFile& file, Part part, std::size_t begin, std::size_t end);
 // "crash n2 1.2s..1.5s", "c0 asks n1 at 1.2s", "cluster.network.loss: 5%".
 std::string DescribePart(const SeedFile& file, Part part, std::size_t place);
@@ -51,46 +51,48 @@ struct SeedFileSize {
 };
 SeedFileSize SizeOf(const SeedFile& file);
 
-// Without what lies behind `end` in the storm, which ends then. None: the storm is no longer than that.
+// Ends the storm at `end` and removes everything later. Returns nullopt if the storm is already that short.
 std::optional<SeedFile> EndingAt(const SeedFile& file, core::Duration end);
 
-// Without a half of the storm and all that begins in it, or a quarter, or an eighth.
+// Each candidate omits a half, a quarter or an eighth of the storm, with everything that begins in that slice.
 std::vector<SeedFile> WithoutATime(const SeedFile& file);
 
-// With no longer to settle than a storm like this needs: no protocol that is right has failed in it. None: it has no
-// more.
+// Sets the settle time to the least that correct protocols have needed after such a storm. Returns nullopt if the file
+// already has that settle time.
 std::optional<SeedFile> SettlingLess(const SeedFile& file);
 
-// With clients or applications that give up as soon as any in a swarm, so that a timeout, and with it the time to
-// settle, is shorter; with one service that seldom does anything, or with a client in place of all applications. None:
-// nobody can ask less.
+// Candidates with a lighter load, if there are any:
+// * one client replaces all applications;
+// * a single service generates traces, and rarely;
+// * clients or exporters use the shortest timeouts that a swarm draws, which also shortens the settle time.
 std::vector<SeedFile> AskingLess(const SeedFile& file);
 
-// With `least` in place of the counts that are set in the configuration, so that what happens every so many entries
-// happens sooner: of all of them, and of each by itself while the others are at their defaults. `least` is a whole
-// configuration in which each count is as low as swarms draw it: one count may bound another.
+// Lowers the counts in the protocol's configuration, so that periodic work such as a snapshot happens sooner. One
+// candidate lowers all counts. Each of the others lowers one count and resets the rest to their defaults. `least` has
+// each count at the lowest value that a swarm draws. It is a whole configuration, because one count may bound another.
 std::vector<SeedFile> WithLeastCounts(const SeedFile& file, const std::vector<core::Parameter>& least);
 
-// With fewer nodes, the fewest first. Who is left out is nobody's victim and asked by nobody; of each number of nodes
-// there is one version in which the nodes with the lowest numbers are left, and one in which others take their part.
+// Candidates with fewer nodes, the fewest first. The nodes with the lowest numbers remain and receive all requests.
+// Each size has two candidates: one drops the faults of the removed nodes, and the other moves them to the remaining
+// nodes.
 std::vector<SeedFile> WithFewerNodes(const SeedFile& file);
 
-// With fewer clients, the fewest first: those whose requests are left, numbered anew from 0 on, and a few besides,
-// since all of them ask after the storm. The last version keeps the numbers.
+// Candidates with fewer clients, the fewest first. They keep the clients that still have requests, renumbered from 0.
+// Some keep a few more, because all clients send requests after the storm. The last candidate does not renumber.
 std::vector<SeedFile> WithFewerClients(const SeedFile& file);
 
-// With a crash for a fault of another kind, or else a partition, as there are some in `before`: everybody knows what
-// those do, and one bug is not found under many names.
+// Each candidate replaces one fault with a crash or a partition, if `before` has a window of that kind. These faults
+// are the easiest to understand, and the replacement keeps one bug from being reported under many causes.
 std::vector<SeedFile> Plainer(const SeedFile& file, const SeedFile& before);
 
-// With everything earlier: in less time, or without a slice of it, what lay in which happens at once; the boldest
-// first.
+// Candidates with earlier times, the largest reduction first. Each scales all times down or cuts out a slice of time.
+// Everything in that slice then happens at its start.
 std::vector<SeedFile> Sooner(const SeedFile& file);
 
-// The texts that hold its times: of the windows, the requests, the exports, and the length of the storm.
+// The fields that hold times: those of the windows, the requests and the exports, and last the storm's duration.
 std::vector<std::string*> TimesOf(SeedFile& file);
 
-// With times that are easier to read: all of them first, then each by itself, the roundest first.
+// Candidates with times rounded to `unit`: first all times together, then each time alone.
 std::vector<SeedFile> Rounder(const SeedFile& file, core::Duration unit);
 
 }  // namespace scenarios

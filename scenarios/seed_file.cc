@@ -39,7 +39,7 @@ void Write(const sim::FaultWindow& from, faultline::scenarios::Window& to) {
 
 constexpr int kMostRequests = 1'000'000;
 constexpr int kMostWindowTargets = 1000;
-// Applications that replay recorded traces, at most. Which there are is known once the traces are read.
+// The most applications that can replay recorded traces. The actual number is known only after the traces are read.
 constexpr std::uint32_t kMostReplaying = 256;
 constexpr std::size_t kMarkDigits = 4, kMarksPerLine = 64;
 
@@ -87,7 +87,7 @@ bool IsDigest(std::string_view text) {
   return text.size() == kDigits && text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
 }
 
-// Reads what Write wrote; keeps the first thing that is wrong.
+// The inverse of Write. Keeps the first error.
 class Reader {
  public:
   explicit Reader(const Locations& where) : where_(where) {}
@@ -114,7 +114,7 @@ class Reader {
     }
   }
 
-  // In order of their times, and of each client in order of its numbers: what the engine relies on.
+  // The engine requires requests sorted by time, and each client's requests sorted by sequence number.
   void Read(const faultline::scenarios::Requests& from, const sim::Plan& plan, std::vector<sim::SentRequest>& to) {
     if (from.request_size() > kMostRequests)
       return Problem("requests", "want at most " + std::to_string(kMostRequests) + ", got more");
@@ -284,7 +284,7 @@ absl::StatusOr<LoadedSeed> ParseSeedFile(std::string_view text, const std::strin
     return absl::InvalidArgumentError(std::string(parsed.message()) +
                                       "\n  want a seed file: `faultline run SCENARIO --save FILE` writes one");
   }
-  if (!format.ok()) return format;  // a newer file's unknown fields are no mistakes of its writer
+  if (!format.ok()) return format;  // a newer format explains any unknown fields, so report it first
   if (!parsed.ok()) return parsed;
 
   Expected expected;

@@ -122,7 +122,7 @@ absl::Status SetValue(Message& message, const FieldDescriptor& field, const Step
   return Bad("name one field of it: " + field.name() + "." + field.message_type()->field(0)->name());
 }
 
-// What a path may begin with here.
+// The names with which a path may begin in this message.
 std::vector<std::string> NamesIn(const Message& message) {
   std::vector<std::string> names = FieldNames(*message.GetDescriptor());
   if (const auto* scenario = dynamic_cast<const faultline::scenarios::Scenario*>(&message)) {
@@ -131,7 +131,7 @@ std::vector<std::string> NamesIn(const Message& message) {
   return names;
 }
 
-// Goes down one step at a time; `path` is what is left.
+// Descends one step per call. `path` is the remaining path.
 absl::Status Descend(Message& message, std::string_view path, const std::string& value) {
   const std::size_t dot = path.find('.');
   const absl::StatusOr<Step> step = ParseStep(path.substr(0, dot));

@@ -1,7 +1,7 @@
 // Set: changes one field of a scenario from the command line.
 //
 //   --set cluster.nodes=7                       a field
-//   --set faults[0].every=2s                    of the first fault; one past the last adds one
+//   --set faults[0].every=2s                    a field of the first fault; the next unused index adds a fault
 //   --set cluster.config.election_timeout=1s    a parameter, by its key
 //   --set faults=                               nothing after "=": back to the default
 #pragma once

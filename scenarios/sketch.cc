@@ -19,11 +19,11 @@ using faultline::scenarios::Window;
 
 constexpr std::uint64_t kMostOfAKind = 3;
 constexpr Duration kShortest = std::chrono::milliseconds(100);
-constexpr std::uint64_t kLengths = 6;  // each twice the one before
+constexpr std::uint64_t kLengths = 6;  // number of storm lengths, each twice the previous one
 constexpr std::uint64_t kSeeds = 1'000'000;
-constexpr std::uint64_t kMostChanges = 4;  // of a variation
+constexpr std::uint64_t kMostChanges = 4;  // per variation
 
-// One draw after another.
+// A sequence of random draws, determined by `number`.
 class Dice {
  public:
   explicit Dice(std::uint64_t number) : chooser_(number) {}
@@ -38,7 +38,7 @@ class Dice {
   std::uint64_t draws_ = 0;
 };
 
-// One of these, if there are any.
+// Replaces `file` with a random one of `versions`, if there are any.
 void TakeOne(std::vector<SeedFile> versions, SeedFile& file, Dice& dice) {
   if (!versions.empty()) file = std::move(versions[dice.Below(versions.size())]);
 }
@@ -88,7 +88,7 @@ class Sketcher {
     return sketch;
   }
 
-  // All settings, none, or each or not.
+  // Keeps all settings, none, or a random subset.
   void DrawSettings(SeedFile& sketch) {
     const std::size_t count = CountParts(sketch, Part::kSetting);
     const std::uint64_t which = Below(3);
@@ -108,13 +108,13 @@ class Sketcher {
       window.set_begin(core::FormatDuration(times.first));
       window.set_end(core::FormatDuration(times.second));
       window.clear_when();
-      if (window.nodes().empty()) continue;  // it strikes links
+      if (window.nodes().empty()) continue;  // the fault affects links
       window.clear_nodes();
       window.add_nodes(static_cast<std::uint32_t>(Below(nodes_)));
     }
   }
 
-  // Clients with one request each, in place of those who ask by themselves all the time.
+  // Replaces the generated load with clients that send one request each.
   void AskAtDrawnTimes(SeedFile& sketch) {
     constexpr std::uint64_t kContents = 100;
     std::vector<Duration> times;
@@ -133,7 +133,7 @@ class Sketcher {
     }
   }
 
-  // In the order in which they were.
+  // Copies up to three random elements, in their original order but at new times.
   template <class List>
   void DrawSome(const List& from, List& to) {
     if (from.empty()) return;
@@ -158,7 +158,7 @@ class Sketcher {
   Duration storm_{};
 };
 
-// One part of any kind, or two, or four … behind one another.
+// Removes 1, 2, 4, … consecutive parts of a random kind.
 SeedFile WithoutSome(const SeedFile& file, Dice& dice) {
   const Part part = kParts[dice.Below(std::size(kParts))];
   const std::size_t count = CountParts(file, part);

@@ -1,9 +1,9 @@
-// Sketch: a small storm out of parts of a big one, for whoever looks for the smallest that still goes wrong.
+// Sketch: random small candidates for the shrinker, built from the parts of a large storm.
 //
-// What is left when parts are taken out one by one (scenarios/reduce.h) hangs on all that was there when each was
-// tried. A bug that a big storm has shown is met by many small ones too, and most of those are nowhere near it. What is
-// small already may become smaller where several things change at once, which nobody tries in order: there are too
-// many.
+// Removing parts one by one (scenarios/reduce.h) ends in a local minimum that depends on the order of the attempts.
+// Many small storms trigger the same bug, and most of them do not resemble that minimum: Sketch samples those. A small
+// storm may also shrink further if several things change together. There are too many combinations to enumerate, so
+// Variation samples them.
 #pragma once
 
 #include <cstdint>
@@ -12,15 +12,17 @@
 
 namespace scenarios {
 
-// At most so many nodes; at most three of the faults, of the requests and of the recorded exports, at other times and
-// on other nodes, or as many requests of new clients in place of those who ask or export by themselves; all, some or
-// none of the settings; and no longer to settle than it needs. `number` says which. It
-// holds or not, as any seed file: only a run can tell.
+// Returns the random candidate that `number` selects. Only a run can show whether it violates the invariant. It has:
+// * at most `most_nodes` nodes;
+// * at most three each of the file's faults, requests and recorded exports, at new times and on new nodes;
+// * sometimes, up to three requests of new clients in place of a generated load;
+// * all, some or none of the settings;
+// * the shortest safe settle time.
 faultline::scenarios::SeedFile Sketch(const faultline::scenarios::SeedFile& file, std::uint32_t most_nodes,
                                       std::uint64_t number);
 
-// The same, but for up to four changes and another seed: something is taken out, everything is sooner, there are fewer
-// nodes, or one time is another. `number` says which. It holds or not, likewise, and may be refused as no sound file.
+// Returns the mutation of `file` that `number` selects: a new seed and up to four changes. A change removes parts,
+// nodes or load, makes all times earlier, or moves one time. The result may be an invalid seed file.
 faultline::scenarios::SeedFile Variation(const faultline::scenarios::SeedFile& file, std::uint64_t number);
 
 }  // namespace scenarios

@@ -29,8 +29,8 @@ enum class Mix {
   kNone,
   kAll,
   kSingle,
-  kReturns,  // leaders are gone for a moment, again and again, while links are cut
-  kFew,      // mostly the usual ones
+  kReturns,  // leaders disappear briefly and repeatedly, while links are cut
+  kFew,      // mostly the kinds in kUsual
   kHalf,     // each with a chance of one half
 };
 using enum Mix;
@@ -42,12 +42,12 @@ constexpr std::array<Mix, 20> kMixes{kNone,    kNone,    kAll,     kSingle, kRet
 struct Rhythm {
   Duration every_low, every_high;
   Duration lasts_low, lasts_high;
-  std::uint32_t at_leaders = 0;  // the chance, in percent, that whoever leads is the victim
-  std::string_view shapes = "";  // of partitions, if not all
+  std::uint32_t at_leaders = 0;  // the chance, in percent, that the victim is the leader
+  std::string_view shapes = "";  // the allowed partition shapes; empty: all
 };
 constexpr Rhythm kAnyRhythm{500ms, 5s, 20ms, 2500ms};
-constexpr Rhythm kLong{500ms, 5s, 100ms, 5s, 50};  // the others get on without the victims
-// The victims come back about when they are replaced, and not all have heard by whom.
+constexpr Rhythm kLong{500ms, 5s, 100ms, 5s, 50};  // the other nodes progress without the victims
+// The victims return at about the time when they are replaced, before all nodes know the new leader.
 constexpr Rhythm kBrief{500ms, 3s, 200ms, 1500ms, 90};
 constexpr Rhythm kPartial{500ms, 5s, 100ms, 5s, 50, "random_edges|random_edges|majorities_ring|bridge"};
 
@@ -116,14 +116,14 @@ class Swarm {
   const DrawConfig& configure_;
   const NeedsOfConfig& needs_of_;
   const bool has_log_;
-  core::Needs needs_;     // of the configuration
-  Duration delay_ = 5ms;  // of a packet, as a rule
-  Duration sync_ = 5ms;   // of a disk
+  core::Needs needs_;     // the assumptions of the configuration
+  Duration delay_ = 5ms;  // typical packet delay
+  Duration sync_ = 5ms;   // typical sync latency
 };
 
 void Swarm::DrawCluster() {
   faultline::scenarios::Cluster& cluster = *scenario_.mutable_cluster();
-  // Of few nodes each has seen nearly all that the others have.
+  // In a small cluster, every node has seen nearly everything that the others have.
   constexpr std::array<std::uint32_t, 12> kNodes{1, 2, 3, 3, 3, 4, 5, 5, 5, 6, 7, 7};
   if (cluster.nodes() == 0) cluster.set_nodes(Of("nodes").OneOf(kNodes));
   if (!cluster.has_network()) {
@@ -135,14 +135,14 @@ void Swarm::DrawCluster() {
   DrawConfiguration(cluster);
 }
 
-// Parts per million, by nature.
+// The clocks' baseline drift without faults, in parts per million.
 std::uint32_t Swarm::ClocksAreOff() const {
   constexpr std::uint32_t kPerMillion = 1000;
   const auto drift = core::ParsePartsPerBillion(scenario_.cluster().clock().drift());
   return drift.ok() ? (*drift + kPerMillion - 1) / kPerMillion : 0;
 }
 
-// What promises something only while clocks are better than these is drawn anew.
+// Redraws a configuration whose guarantees need less clock drift than this cluster has.
 void Swarm::DrawConfiguration(faultline::scenarios::Cluster& cluster) {
   constexpr int kMostAttempts = 100;
   std::vector<core::Parameter> config;
@@ -162,13 +162,12 @@ void Swarm::DrawConfiguration(faultline::scenarios::Cluster& cluster) {
   }
 }
 
-// Mostly slow enough that something is under way when a fault strikes: what a leader had proposed, or a disk not
-// written.
+// Favours long delays, so that a fault is likely to find a proposal in flight or a write not yet synced.
 Duration DrawDelay(Stream& draw, Duration low, Duration high) {
   return draw.Chance(75) ? draw.Length(high / 10, high) : draw.Length(low, high / 10);
 }
 
-// What goes wrong is the business of the faults: by nature a network is only slow.
+// The baseline network only delays packets. Loss and other failures are left to the faults.
 void Swarm::DrawNetwork(faultline::scenarios::Link& link) {
   Stream draw = Of("network");
   delay_ = DrawDelay(draw, 100us, 30ms);
@@ -210,7 +209,7 @@ void Swarm::DrawRegions(faultline::scenarios::Cluster& cluster) {
       link.set_latency(Range(between, between * 11 / 10));
     }
   }
-  delay_ += between;  // what the configuration must suit
+  delay_ += between;  // the configuration must allow for the delay between regions
 }
 
 void Swarm::DrawDisk(faultline::scenarios::Disk& disk) {
@@ -240,8 +239,8 @@ void Swarm::DrawLoad() {
   if (scenario_.has_traces()) DrawTraces(*scenario_.mutable_traces());
 }
 
-// Who gives up before an answer can come is never served; that is a misconfiguration, not a fault. Where few requests
-// can be under way at once, the others wait for them.
+// The timeout must be long enough for a reply to arrive. A shorter one would be a misconfiguration, not a fault. If the
+// protocol admits few concurrent requests, the timeout also covers the wait for earlier ones.
 Duration Swarm::DrawTimeout(Stream& draw) {
   const auto turns = static_cast<std::int64_t>(kMostDrawn / std::clamp<std::uint64_t>(needs_.room, 1, kMostDrawn));
   return draw.Length(200ms, 2s) + (10 + 4 * (turns - 1)) * (delay_ + sync_) + needs_.request;
@@ -257,7 +256,7 @@ void Swarm::DrawClients(faultline::scenarios::Workload& workload) {
   DrawMix(workload);
 }
 
-// Who reads often and few keys sees most of what goes wrong; who writes often makes it.
+// Frequent reads of few keys expose the most anomalies, and frequent writes cause them.
 void Swarm::DrawMix(faultline::scenarios::Workload& workload) {
   Stream draw = Of("mix");
   const auto keys = static_cast<std::uint32_t>(draw.Magnitude(1, 64));
@@ -326,7 +325,7 @@ void Swarm::DrawRun() {
   if (run.quantum().empty() && !run.order().empty() && coarse) run.set_quantum(core::FormatDuration(quantum));
 }
 
-// Among few faults a cluster gets on, and has something to lose when its old leaders come back.
+// With few faults a cluster makes progress, so it has data to lose when its old leaders return.
 void Swarm::DrawFaults() {
   std::vector<const sim::FaultKind*> kinds;
   const auto& without = scenario_.swarm().without();
@@ -350,8 +349,8 @@ void Swarm::DrawFaults() {
   }
 }
 
-// Half of the storms end with a power failure that spares nobody. All that a node says again it has from its disk, so a
-// disk that does not hold what was promised shows, however long ago it went wrong.
+// Half of the storms end with a power failure of all nodes. Each node must then recover its state from disk, which
+// exposes any earlier failure to persist promised data.
 void Swarm::DrawBlackout() {
   Stream draw = Of("blackout");
   const auto duration = core::ParseDuration(scenario_.run().duration());
@@ -366,7 +365,7 @@ void Swarm::DrawBlackout() {
 
 std::uint32_t Parts(std::string_view text) { return core::ParsePartsPerBillion(text).value(); }
 
-// A value within `range`, "low..high", drawn log-uniformly; times as a range that ends there.
+// Draws a value log-uniformly from `range`, "low..high". A duration is returned as a range that ends at that value.
 std::string DrawValue(const FaultParameter& parameter, std::string_view range, Stream& draw) {
   const std::size_t dots = range.find("..");
   const std::string_view low = range.substr(0, dots);
@@ -383,7 +382,7 @@ std::string DrawValue(const FaultParameter& parameter, std::string_view range, S
       return std::to_string(draw.Magnitude(core::ParseCount(low).value(), core::ParseCount(high).value()));
     case Form::kPlace:
     case Form::kSetting:
-      break;  // what a swarm does not draw
+      break;  // a swarm does not draw these
     case Form::kFlag:
     case Form::kWord: {
       std::vector<std::string_view> words;
@@ -398,8 +397,8 @@ std::string DrawValue(const FaultParameter& parameter, std::string_view range, S
   return "";
 }
 
-// Where a promise rests on clocks, they are never off by more than it allows for. Two kinds of faults change their
-// pace, and may meet at one node.
+// If a guarantee assumes bounded drift, keeps the clock faults within that bound. Two kinds of faults change a clock's
+// rate and can affect the same node, so each gets half of the allowance.
 std::string Swarm::RangeOf(const FaultParameter& parameter) const {
   if (!needs_.drift || parameter.steady.empty()) return std::string(parameter.swarm);
   if (parameter.steady != sim::kMostDrift) return std::string(parameter.steady);

@@ -1,14 +1,11 @@
-// Swarm: what one seed makes of a scenario that leaves things open.
+// Swarm: fills in, from a seed, the fields that a scenario leaves open.
 //
-// A test that switches everything on finds less than many tests that each leave
-// something out: faults mask one another, and a run in which everything breaks
-// gets nowhere (Groce et al., "Swarm Testing", 2012). So the seed draws which
-// faults take part and how big they are, and what the scenario does not fix:
-// size, network, disks, clocks, configuration, load, and the order of what is
-// due at the same instant. What it does fix stays as written.
+// One test with every fault enabled finds fewer bugs than many tests that each omit some (Groce et al., "Swarm
+// Testing", 2012). Faults mask one another, and a run in which everything breaks makes no progress. So the seed selects
+// the faults and their magnitudes. It also draws size, network, disks, clocks, configuration, load, and the order of
+// simultaneous events, unless the scenario sets them.
 //
-// The result is a scenario like any other: it can be printed, saved and run
-// without the seed's having drawn it.
+// The result is an ordinary scenario, which can be printed, saved and run without the swarm.
 #pragma once
 
 #include <cstdint>
@@ -19,15 +16,15 @@
 
 namespace scenarios {
 
-// A cluster is given so many timeouts to settle, or more: no protocol that is right has ever needed them.
+// The shortest settle time that a swarm draws, in timeouts. No correct protocol has needed that long.
 inline constexpr std::uint64_t kFewestTimeouts = 10;
 
-// `base.swarm` must be set; the result's is not. Without `needs` the configuration needs nothing.
-// `has_log`: the protocol orders all commands, so that drawn tiers can decide traces by it.
+// `base.swarm` must be set, and is cleared in the result. Without `needs`, the configuration makes no assumptions.
+// `has_log`: the protocol orders all commands, so drawn tiers can use its log to agree on decisions about traces.
 Scenario DrawSwarm(const Scenario& base, std::uint64_t seed, const DrawConfig& configure,
                    const NeedsOfConfig& needs = {}, bool has_log = false);
 
-// Tells configurations apart: of the scenario's text, whatever its comments and layout.
+// A fingerprint that identifies a drawn scenario. Comments and layout do not affect it.
 core::Fingerprint ConfigurationOf(const Scenario& scenario);
 
 }  // namespace scenarios

@@ -1,4 +1,4 @@
-// Stream: a swarm's draws for one part of a scenario, named by it. A part more or less shifts no other.
+// Stream: a swarm's random draws for one named part of a scenario. Adding or removing a part changes no other part.
 #pragma once
 
 #include <algorithm>

@@ -103,13 +103,14 @@ class TierDrawer {
     sampling.set_decision_wait(Time(200ms, 2s));
     sampling.set_num_traces(Size(8, 256));
     sampling.set_hand_over(draw_.Chance(50));
-    sampling.mutable_policies()->set_probabilistic("50%");  // the one policy that a crash cannot make contradict itself
+    sampling.mutable_policies()->set_probabilistic("50%");  // the only policy that decides the same after a crash
     if (!draw_.Chance(60)) return;
     sampling.mutable_decision_cache()->set_sampled_cache_size(Size(8, 1000));
     sampling.mutable_decision_cache()->set_non_sampled_cache_size(Size(8, 1000));
   }
 
-  // Faults can delay a span for any time. So either late spans are expected, or no trace is ever quiet: all time out.
+  // Faults can delay a span indefinitely. So either the assembler expects late spans, or it ends every trace by timeout
+  // and never by a quiet period.
   void DrawAssembler(Tier& tier) {
     if (!has_log_) tier.set_nodes(1);
     Tier::Assemble& assemble = *tier.mutable_assemble();
@@ -117,7 +118,7 @@ class TierDrawer {
     assemble.set_timeout(core::FormatDuration(timeout));
     assemble.set_late_spans(draw_.Chance(70));
     assemble.set_quiet(assemble.late_spans() ? Time(timeout / 10, timeout) : "24h");
-    assemble.set_max_clock_skew("1m");  // a swarm sets the clocks of applications off by seconds
+    assemble.set_max_clock_skew("1m");  // a swarm offsets the applications' clocks by seconds
     assemble.set_adjust_clocks(draw_.Chance(50));
     assemble.set_fetch_timeout(timeout_);
     assemble.mutable_policies()->set_latency(Time(2ms, 100ms));
@@ -127,7 +128,7 @@ class TierDrawer {
   std::string timeout_;
   bool has_log_;
   std::uint32_t regions_;
-  bool durable_;  // all tiers are, or none
+  bool durable_;  // applies to all tiers
 };
 
 }  // namespace

@@ -1,5 +1,5 @@
-// The tiers that a swarm draws. Every invariant must hold in them under any fault, so they have no known mistake and
-// promise only what their queues can keep.
+// Draws the collector tiers of a swarm. Every invariant must hold for them under any fault. They therefore contain no
+// known misconfiguration, and promise only as much durability as their queues provide.
 #pragma once
 
 #include "scenarios/scenario.pb.h"

@@ -27,7 +27,7 @@ using google::protobuf::TextFormat;
 
 bool IsControl(char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; }
 
-// How many bytes the UTF-8 sequence at the start of `text` has; 0: it is none.
+// The length in bytes of the UTF-8 sequence at the start of `text`, or 0 if the sequence is invalid.
 std::size_t SequenceLength(std::string_view text) {
   const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
   if (byte(0) < 0x80) return 1;
@@ -56,8 +56,8 @@ std::string At(const std::string& file, const Token& token) {
 
 constexpr std::size_t kMostMistakes = 100;
 
-// What stands in the text, as the fields of a message. Every mistake is noted, and what was probably meant is taken for
-// it, so that one mistake is not told twice.
+// Parses text into the fields of a message. It records each error and continues with the probably intended value, so
+// that one mistake is not reported twice.
 class TextReader {
  public:
   TextReader(std::string_view text, Locations& locations) : tokens_(text), locations_(locations) {}
@@ -91,7 +91,7 @@ class TextReader {
         Printable(absl::StrCat(At(locations_.file, at), ": ", path, path.empty() ? "" : ": ", problem)));
     lost_ = lost_ || mistakes_.size() == kMostMistakes;
   }
-  // Nobody can say what the rest belongs to.
+  // Records an error after which the structure of the remaining text is unknown.
   void Lose(const Token& at, const std::string& path, const std::string& problem) {
     Mistake(at, path, problem);
     lost_ = true;
@@ -114,7 +114,7 @@ std::string Got(const Token& token) {
   return token.kind == Token::Kind::kText ? quoted.substr(1, quoted.size() - 2) : quoted;
 }
 
-// `opened`: where the block begins; null: the whole file.
+// `opened` is the bracket that opens the block, or null for the whole file.
 void TextReader::ReadFields(Message& message, const std::string& prefix, const Token* opened) {
   while (!lost_) {
     const Token name = tokens_.Take();
@@ -151,13 +151,14 @@ void TextReader::ReadField(Message& message, const std::string& prefix, const To
     const Token at = tokens_.next();
     if (at.kind == Token::Kind::kEnd) return Lose(list, path, "want a \"]\" that closes this list");
     ReadValue(message, *field, prefix, at);
-    if (tokens_.next().text.data() == at.text.data()) lost_ = true;  // it was no value, as has been said
+    // no value was consumed; the error is already recorded
+    if (tokens_.next().text.data() == at.text.data()) lost_ = true;
     if (tokens_.next().Is(',')) tokens_.Take();
   }
   tokens_.Take();
 }
 
-// The field that was probably meant, if there is one that such a value suits.
+// Reports an unknown field. Returns the probably intended field, if the following value fits it.
 const FieldDescriptor* TextReader::ReadUnknown(const Message& message, const std::string& prefix, const Token& name) {
   const Descriptor& type = *message.GetDescriptor();
   const std::vector<std::string> known = FieldNames(type);
@@ -171,7 +172,7 @@ const FieldDescriptor* TextReader::ReadUnknown(const Message& message, const std
   return block == (field->cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE) ? field : nullptr;
 }
 
-// Whether a value may follow.
+// Returns whether a value may follow.
 bool TextReader::ReadSeparator(const std::string& path, const Token& name, bool optional) {
   const Token next = tokens_.next();
   if (next.Is(':') || next.Is('=')) tokens_.Take();
@@ -180,7 +181,7 @@ bool TextReader::ReadSeparator(const std::string& path, const Token& name, bool 
   return next.Is('=') || next.kind == Token::Kind::kWord || next.kind == Token::Kind::kText;
 }
 
-// `at`: what the value is known by, its field's name or itself in a list.
+// `at` is the position to report: the field's name, or the value itself within a list.
 void TextReader::ReadValue(Message& message, const FieldDescriptor& field, const std::string& prefix, const Token& at) {
   const std::string list = prefix + field.name();
   const int before = field.is_repeated() ? message.GetReflection()->FieldSize(message, &field) : 0;
@@ -206,7 +207,7 @@ void TextReader::ReadBlock(Message& message, const FieldDescriptor& field, const
   locations_.where.emplace(list + "." + inner.GetReflection()->GetString(inner, key), At(locations_.file, at));
 }
 
-// What Protobuf's own reader would refuse (io/tokenizer.h).
+// Whether `text` has an escape that Protobuf's own parser would reject (io/tokenizer.h).
 bool HasUnknownEscape(std::string_view text) {
   constexpr std::string_view kHexadecimal = "0123456789abcdefABCDEF";
   for (std::size_t at = text.find('\\'); at != text.npos; at = text.find('\\', at + 2)) {
@@ -218,7 +219,7 @@ bool HasUnknownEscape(std::string_view text) {
   return false;
 }
 
-// Some pieces in quotes beside one another are one text.
+// Adjacent quoted strings are concatenated.
 void TextReader::ReadText(Message& message, const FieldDescriptor& field, const std::string& path, const Token& at) {
   std::string value;
   if (tokens_.next().kind == Token::Kind::kWord) {
@@ -242,19 +243,19 @@ std::string TextReader::PieceOfText(const std::string& path) {
   const Token piece = tokens_.Take();
   if (piece.text.size() < 2 || piece.text.back() != piece.text.front()) {
     Mistake(piece, path, "want a closing quote before the line ends, got " + Got(piece));
-    lost_ = lost_ || piece.text.find_first_of("{}") != piece.text.npos;  // whose blocks are those?
+    lost_ = lost_ || piece.text.find_first_of("{}") != piece.text.npos;  // the string may have swallowed braces
     return std::string(piece.text.substr(1));
   }
   if (HasUnknownEscape(piece.text.substr(1, piece.text.size() - 2)))
     Mistake(piece, path, "want \"\\\\\" for a backslash, got " + Got(piece));
-  // Protobuf's function for escapes would end there, and say nothing.
+  // Protobuf's unescaping would silently stop at a NUL byte.
   if (piece.text.find('\0') != piece.text.npos) Mistake(piece, path, "want \"\\0\" for a NUL byte, got " + Got(piece));
   std::string text;
   google::protobuf::io::Tokenizer::ParseString(std::string(piece.text), &text);
   return text;
 }
 
-// Words up to the next field's name or the end of the line, without the quotes that word processors make.
+// Reads words up to the next field name or the end of the line, and strips typographic quotes.
 std::string TextReader::BareText() {
   const std::size_t line = tokens_.next().line;
   std::string text(tokens_.Take().text);
@@ -287,7 +288,7 @@ void TextReader::ReadWord(Message& message, const FieldDescriptor& field, const 
     Mistake(at, path, absl::StrCat("want it without quotes: ", field.name(), ": ", std::string(word)));
 }
 
-// As --set reads it: 010 is 8 to Protobuf and 10 to everybody else.
+// Parses a count as --set does. Rejects 010, which Protobuf reads as 8 and people read as 10.
 void TextReader::ReadCount(Message& message, const FieldDescriptor& field, const std::string& path, const Token& at,
                            std::string_view word) {
   const bool small = field.cpp_type() == FieldDescriptor::CPPTYPE_UINT32;
@@ -308,7 +309,7 @@ void TextReader::ReadCount(Message& message, const FieldDescriptor& field, const
   field.is_repeated() ? reflection.AddUInt64(&message, &field, value) : reflection.SetUInt64(&message, &field, value);
 }
 
-// The words that Protobuf takes.
+// Accepts the same spellings as Protobuf.
 void TextReader::ReadFlag(Message& message, const FieldDescriptor& field, const std::string& path, const Token& at,
                           std::string_view word) {
   const bool yes = word == "true" || word == "True" || word == "t" || word == "1";
@@ -317,12 +318,12 @@ void TextReader::ReadFlag(Message& message, const FieldDescriptor& field, const 
   message.GetReflection()->SetBool(&message, &field, yes);
 }
 
-// What cannot be the value of `name`, or is that of a field that nobody knows.
+// Skips the value of `name`, which is malformed or belongs to an unknown field.
 void TextReader::Skip(const Token& name) {
   const bool separated = tokens_.next().Is(':') || tokens_.next().Is('=');
   if (separated) tokens_.Take();
   if (tokens_.next().kind == Token::Kind::kWord) {
-    if (separated || tokens_.next().line == name.line) BareText();  // else `name` was a word by itself
+    if (separated || tokens_.next().line == name.line) BareText();  // otherwise `name` was a stray word
     return;
   }
   while (tokens_.next().kind == Token::Kind::kText) tokens_.Take();
@@ -381,7 +382,7 @@ absl::Status ParseText(std::string_view text, const std::string& file, Message& 
 
 namespace {
 
-// "x.txtpb:7:12: cluster.nodes: want …": where it stands, and what it is about.
+// An error such as "x.txtpb:7:12: cluster.nodes: want …", with its position and the field that it concerns.
 struct Problem {
   std::pair<std::uint64_t, std::uint64_t> place;
   std::string about, text;

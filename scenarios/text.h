@@ -1,10 +1,8 @@
-// Text: reads protobuf text and remembers where every field stood, so that
-// whoever finds a value wrong, however much later, can say file, line and
+// Text: parses Protobuf text and records the position of every field. A later check can then report file, line and
 // field: `raft.txtpb:7:12: cluster.network.latency: want …, got …`.
 //
-// Protobuf's own reader ends at the first mistake, takes 010 for 8, and is
-// called again for each level of a block that it does not know, however deep.
-// So this one reads for itself, and goes on.
+// Protobuf's own parser stops at the first error, reads 010 as 8, and recurses into unknown blocks without a depth
+// limit. This parser replaces it and continues after an error.
 //
 // A path names a field as --set does: "cluster.nodes", "faults[0].every",
 // "expect.holds[1]". A list of key-value parameters is also addressed by key,
@@ -25,27 +23,26 @@ struct Locations {
   std::string file;
   std::map<std::string, std::string, std::less<>> where;  // path to "raft.txtpb:7:12"
 
-  // Where `path` stands; its nearest enclosing field if it stands nowhere.
+  // The position of `path`, or of its nearest enclosing field if `path` is not in the file.
   std::string Of(std::string_view path) const;
-  // One line: where, path, problem. What a terminal would obey is replaced.
+  // Formats one line: position, path, problem. Replaces control characters.
   std::string Error(std::string_view path, std::string_view problem) const;
 };
 
 // Replaces control characters, so that a hostile file cannot drive a terminal.
 std::string Printable(std::string_view text);
 
-// Parses all of `text` into `message`. Strings must be UTF-8 without control
-// characters; an unknown field is an error that names the nearest known one.
-// The error has all mistakes, a line each, and `message` what was probably
-// meant; of kDataLoss, if nobody can say what the rest of the text belongs to.
+// Parses all of `text` into `message`. Strings must be UTF-8 without control characters. An unknown field is an error
+// that names the nearest known one. The status lists all errors, one per line, and `message` holds the best guess at
+// the intended content. Its code is kDataLoss if the parser lost track of the structure and stopped.
 absl::Status ParseText(std::string_view text, const std::string& file, google::protobuf::Message& message,
                        Locations& locations);
 
-// The problems of all parts, a line each, in the order of the file. What a part says of a field that an earlier
-// part has found wrong is left out: it is often an echo.
+// Merges the errors of all parts, one per line, in file order. Omits an error about a field that an earlier part
+// already reported, because it is often a consequence of the first.
 absl::Status Together(const Locations& locations, const std::vector<absl::Status>& parts);
 
-// Of a message of this type.
+// The field names of a message type.
 std::vector<std::string> FieldNames(const google::protobuf::Descriptor& type);
 
 // Fields in the order of their numbers, one a line.

@@ -14,7 +14,7 @@ using TierText = faultline::scenarios::Tier;
 
 constexpr const char* kBackendName = "backend";
 
-// One block of a tier's text. A field that is empty or 0 leaves the default that is in `to`.
+// One block of a tier's text. If a field is empty or 0, `to` keeps its default.
 struct Block {
   FieldReader& reader;
   std::string path;
@@ -25,7 +25,7 @@ struct Block {
   void Time(const char* field, const std::string& text, core::Duration& to) const {
     reader.Read(In(field).path, text, core::ParseDuration, to);
   }
-  // A time after which something happens again.
+  // Reads the interval of a periodic action.
   void Period(const char* field, const std::string& text, core::Duration& to) const {
     Time(field, text, to);
     reader.AtLeast(In(field).path, std::chrono::milliseconds(1), to);
@@ -33,7 +33,7 @@ struct Block {
   void Count(const char* field, std::uint32_t value, std::uint32_t& to, std::uint32_t most = 100'000'000) const {
     reader.Count(In(field).path, value, most, to);
   }
-  // Whether it is `other` instead of the default, `usual`.
+  // Whether `text` is `other` and not the default, `usual`. Any third value is an error.
   bool Is(const char* field, const std::string& text, const char* usual, const char* other) const {
     if (!text.empty() && text != usual && text != other) {
       In(field).Problem(absl::StrCat("want \"", usual, "\" or \"", other, "\", got \"", text, "\""));
@@ -126,7 +126,7 @@ tiers::ResolverConfig ReadComponent(const TierText::Resolver& from, const Block&
   return to;
 }
 
-// All but its endpoint.
+// Reads everything but the exporter's endpoint.
 tiers::ExporterConfig ReadComponent(const TierText::Exporter& from, const Block& block) {
   tiers::ExporterConfig to;
   const Block queue = block.In("sending_queue");
@@ -197,7 +197,7 @@ void ReadProcessors(const TierText& from, const Block& block, tiers::Tier& to) {
   }
 }
 
-// The tiers behind `place` are connected already.
+// The tiers after `place` must already be connected.
 void AddExporter(const TierText::Exporter& from, const Block& block, std::size_t place, tiers::Topology& topology) {
   tiers::ExporterConfig exporter = ReadComponent(from, block);
   std::vector<std::string> names;
@@ -280,7 +280,7 @@ std::shared_ptr<const tiers::Topology> ReadTiers(const faultline::scenarios::Tra
   for (std::size_t place = count; place-- > 0;) {
     Connect(traces.tiers(static_cast<int>(place)), BlockOfTier(place, reader), place, *topology);
   }
-  if (reader.status().ok()) CheckTopology(*topology, reader);  // else it would echo a wrong endpoint
+  if (reader.status().ok()) CheckTopology(*topology, reader);  // a wrong endpoint would be reported twice
   return topology;
 }
 

@@ -1,4 +1,4 @@
-// From the `tiers` of a scenario to their topology.
+// Builds the collector topology from the `tiers` of a scenario.
 #pragma once
 
 #include <memory>
@@ -10,7 +10,8 @@
 
 namespace scenarios {
 
-// Null: there are none. `plan` has its cluster already, and gets the tiers' names. Mistakes go to `reader`.
+// Returns null if there are no tiers. `plan` must already have its cluster, and receives the tiers' names. Errors go to
+// `reader`.
 std::shared_ptr<const collector::tiers::Topology> ReadTiers(const faultline::scenarios::Traces& traces,
                                                             FieldReader& reader, sim::Plan& plan);
 

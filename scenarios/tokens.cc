@@ -8,7 +8,7 @@ namespace {
 constexpr std::string_view kSymbols = "{}<>[],;:=";
 constexpr std::string_view kSpaces = " \t\r\v\f\n";
 constexpr std::string_view kEndOfWord = "{}<>[],;:= \t\r\v\f\n#\"'";
-constexpr std::string_view kNoBreakSpace = "\xC2\xA0";  // what is copied from a web page has them
+constexpr std::string_view kNoBreakSpace = "\xC2\xA0";  // common in text copied from a web page
 
 }  // namespace
 
@@ -26,7 +26,7 @@ void Tokens::SkipSpace() {
   }
 }
 
-// Behind the closing quote, or where the line ends without one.
+// The offset after the closing quote, or the end of the line if the quote is missing.
 std::size_t Tokens::EndOfText() const {
   const char quote = text_[at_];
   for (std::size_t end = at_ + 1; end < text_.size() && text_[end] != '\n'; ++end) {

@@ -1,5 +1,5 @@
-// Tokens of Protobuf text, as people type it: `30s`, `10.5%` and `“raft”` are words here, so that a message can quote
-// them and say what to write instead. Protobuf's own tokenizer stops at each.
+// A lenient tokenizer for Protobuf text. `30s`, `10.5%` and `“raft”` are single words here, so that an error message
+// can quote them and suggest a correction. Protobuf's own tokenizer rejects each of them.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +12,7 @@ struct Token {
   enum class Kind : std::uint8_t {
     kEnd,
     kWord,
-    kText,    // with its quotes, as far as its line goes
+    kText,    // includes its quotes; ends at the end of the line at the latest
     kSymbol,  // one of { } < > [ ] , ; : =
   };
   Kind kind = Kind::kEnd;
@@ -22,7 +22,7 @@ struct Token {
   bool Is(char symbol) const { return kind == Kind::kSymbol && text[0] == symbol; }
 };
 
-// A copy reads ahead.
+// Copy it to look ahead.
 class Tokens {
  public:
   explicit Tokens(std::string_view text) : text_(text) { Advance(); }

@@ -10,10 +10,10 @@
 
 namespace scenarios {
 
-// "SCENARIO:VARIANT" in its two parts. The name of a file that exists has no variant, whatever it contains.
+// Splits "SCENARIO:VARIANT". The name of an existing file is never split, even if it contains a colon.
 std::pair<std::string, std::string> SplitVariant(const std::string& name);
 
-// Makes the scenario its variant of this name, if one is given, and takes all variants out.
+// Applies the variant `name`, unless `name` is empty, and removes all variants from the scenario.
 absl::Status ChooseVariant(const std::string& name, faultline::scenarios::Scenario& scenario, Locations& where);
 
 }  // namespace scenarios
