@@ -1,8 +1,7 @@
-// Agenda: what will happen, in the order of (time, number).
+// Agenda: the scheduler. It holds the pending events in the order of (time, sequence number), and assigns the numbers.
 //
-// The pending events and the numbers that order ties. What is known from the start,
-// such as both ends of every window, waits outside of the queue with only the next one
-// of it inside: a storm with a hundred windows to come makes no event dearer.
+// Events known from the start, such as both ends of every window, wait outside the queue. Only the next of them is
+// inside, so a storm with a hundred future windows does not slow down other events.
 #pragma once
 
 #include <cstddef>
@@ -18,7 +17,7 @@
 namespace sim {
 
 enum EventKind : std::uint8_t {
-  kMessage,  // what wakes nodes comes first, up to kLastOfNodes
+  kMessage,  // the kinds that wake nodes come first, up to kLastOfNodes
   kTimer,
   kSync,
   kRequest,
@@ -31,7 +30,7 @@ enum EventKind : std::uint8_t {
   kSettle,
   kRestart,
   kRead,
-  kWorked,   // a busy node is done with what it was at
+  kWorked,   // a busy node has finished processing an event
   kClosing,  // the run ends soon
 };
 inline constexpr EventKind kLastOfNodes = kReply;
@@ -42,40 +41,40 @@ class Agenda {
 
   bool empty() const { return queue_.empty(); }
   std::size_t pending() const { return queue_.size() + foreseen_.size(); }
-  // Without what was known from the start, which no protocol has made.
+  // Excludes the events that were known from the start and still wait outside the queue. No protocol created those.
   std::size_t queued() const { return queue_.size(); }
-  // Whether any node has something to wake it.
+  // Whether any queued event will wake a node.
   bool wakes_nodes() const { return of_nodes_ > 0; }
 
-  // Answers the event's number.
+  // Returns the event's sequence number.
   std::uint64_t Push(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t to, core::Chooser& chooser) {
     const std::uint32_t rank = schedule_.ranks() ? schedule_.RankOf(StreamOf(kind), to, chooser) : 0;
     return Push(Numbered(at, rank, kind, slot, to));
   }
-  // After everything else that is due then.
+  // Schedules the event after all others that are due at that time.
   void PushLast(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t to) {
     Push(Numbered(at, Schedule::kLast, kind, slot, to));
   }
 
-  // What only Foresee schedules: fault windows, and the acts of the run, which are window 0 of no fault. When all is
-  // known, Unfold.
+  // Schedules an event that is known from the start: an end of a fault window, kSettle or kClosing. The last two count
+  // as window 0 of no fault. Call Unfold after the last such event.
   void Foresee(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t fault, std::uint32_t ordinal,
                core::Chooser& chooser);
   void Unfold();
 
-  // The next; there must be one.
+  // Removes the next event; there must be one.
   Event Pop() {
     const Event event = queue_.Pop();
     of_nodes_ -= event.kind <= kLastOfNodes;
     if (IsForeseen(event.kind)) PushForeseen();
     return event;
   }
-  // What was popped last shall wait after all.
+  // Undoes the last Pop.
   void PutBack(const Event& event);
 
   // Event number `event` is about to happen at this node.
   void Advance(std::uint64_t event, std::uint32_t node) { schedule_.Advance(event, node); }
-  // When a packet arrives that would at this time; never early.
+  // Rounds a packet's arrival time up to the schedule's grid.
   core::TrueTime Align(core::TrueTime arrival) const { return schedule_.Align(arrival); }
 
  private:

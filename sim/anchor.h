@@ -1,10 +1,10 @@
-// Anchor: a moment that is known by what happens then, whenever that is.
+// Anchor: a trigger. It identifies a moment of a run by an event instead of a time.
 //
-//   LeaderElected              the first time that anybody announces this fact
+//   LeaderElected              the first time that any node announces this fact
 //   LeaderElected n1 #2        the second time that n1 does
 //   Append n2->n4 #3 +5ms      5 ms after the third such message from n2 has reached n4
 //
-// Where latencies, timers or the code change, the times of a run change with them; what a fault was about does not.
+// A change to latencies, timers or code shifts the times of a run. An anchored fault still hits the same situation.
 #pragma once
 
 #include <cstdint>
@@ -20,8 +20,8 @@ namespace sim {
 
 struct Anchor {
   std::string what;                  // a type of fact or message
-  std::optional<core::NodeId> from;  // of a message: who sent it; none: anybody
-  std::optional<core::NodeId> node;  // who announces the fact, or gets the message; none: anybody
+  std::optional<core::NodeId> from;  // a message's sender; unset: any node
+  std::optional<core::NodeId> node;  // the node that announces the fact or receives the message; unset: any node
   std::uint32_t occurrence = 1;
   core::Duration after{};
 
@@ -31,11 +31,11 @@ struct Anchor {
 absl::StatusOr<Anchor> ParseAnchor(std::string_view text);
 std::string FormatAnchor(const Anchor& anchor);
 
-// Anchors that are still to come, each for somebody with a number.
+// The anchors that have not triggered yet, each with a number that identifies its owner.
 class Anchors {
  public:
   enum class Kind : std::uint8_t { kFact, kMessage };
-  // Of this kind and type, a number; of a fact, `from` and `node` are the same.
+  // One occurrence of a fact or message. `type` is the index of its type. For a fact, `from` equals `node`.
   struct Happening {
     Kind kind;
     std::uint32_t type;
@@ -47,7 +47,7 @@ class Anchors {
   void Await(std::uint32_t who, const Anchor& anchor, Kind kind, std::uint32_t type) {
     awaited_.push_back({who, kind, type, anchor.from, anchor.node, anchor.occurrence});
   }
-  // Calls `come` with those whose moment this is.
+  // Matches an occurrence against the anchors, and calls `come` with the owner of each anchor that triggers.
   template <class Come>
   void Heed(const Happening& happening, Come&& come) {
     for (std::size_t i = 0; i < awaited_.size();) {

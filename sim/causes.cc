@@ -21,9 +21,9 @@ void CauseRecorder::Happened(std::uint64_t event, core::Duration time, std::vect
 }
 
 std::vector<std::uint64_t> CausalPast(const std::vector<Cause>& causes, std::uint64_t last) {
-  // From the last event backwards: whoever is behind an event that is in the past is met later.
+  // Scan backwards from the last event: the causes of an event precede it, so the scan reaches them later.
   std::vector<std::uint64_t> past;
-  std::set<std::uint32_t> places;  // something that happened there later is in the past
+  std::set<std::uint32_t> places;  // those with a later event that is in the causal past
   std::vector<bool> sends(causes.size() + 1);
   for (std::uint64_t event = std::min<std::uint64_t>(last, causes.size()); event > 0; --event) {
     const Cause& cause = causes[event - 1];

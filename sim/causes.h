@@ -1,9 +1,10 @@
-// Causes: which event of a run could have had a part in which (Lamport, "Time, Clocks, and the Ordering of Events in a
-// Distributed System", 1978: happened-before).
+// Causes: the happened-before relation between the events of a run (Lamport, "Time, Clocks, and the Ordering of Events
+// in a Distributed System", 1978).
 //
-// An event happens at places, nodes or clients: a message at its receiver, a fault at its victims. Behind it are the
-// event before at each of its places, and the one that sent what it delivers. What is not behind a violation had no
-// part in it. Recorded only for a run that is to be explained: that run is made again.
+// An event happens at places, which are nodes or clients: a message at its receiver, a fault at its victims. Its direct
+// causes are the previous event at each of its places and, for a delivery, the event that sent the packet. An event
+// outside the causal past of a violation had no part in it. Causes are recorded only when a run is repeated to explain
+// it.
 #pragma once
 
 #include <array>
@@ -18,12 +19,12 @@ namespace sim {
 
 class CauseRecorder {
  public:
-  // What lies in this slot of what travels (messages, requests, replies) is sent by event number `event`.
+  // Event number `event` sends the packet in this slot. `kind` distinguishes messages, requests and replies.
   void Sent(std::size_t kind, std::uint32_t slot, std::uint64_t event);
-  // The event at hand delivers it.
+  // The current event delivers that packet.
   void Delivered(std::size_t kind, std::uint32_t slot);
 
-  // The event at hand is number `event`, and happened there.
+  // The current event has number `event` and happened at these places.
   void Happened(std::uint64_t event, core::Duration time, std::vector<std::uint32_t> places);
 
   std::vector<Cause> Take() { return std::move(causes_); }
@@ -34,7 +35,7 @@ class CauseRecorder {
   std::vector<Cause> causes_;
 };
 
-// The numbers of the events behind event number `last`, itself included, in order.
+// The numbers of the events in the causal past of event `last`, itself included, in order.
 std::vector<std::uint64_t> CausalPast(const std::vector<Cause>& causes, std::uint64_t last);
 
 }  // namespace sim

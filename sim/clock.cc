@@ -9,11 +9,11 @@ namespace {
 
 using Wide = __int128;
 
-constexpr std::int64_t kSlowest = 900'000'000;  // billionths of a nanosecond in one
+constexpr std::int64_t kSlowest = 900'000'000;  // billionths of a nanosecond per nanosecond of true time
 constexpr std::int64_t kFastest = 1'100'000'000;
 constexpr std::int64_t kHundredYears = 3'155'760'000 * Clock::kBillion;
 
-// Rounded down, also below zero, where C++ rounds up.
+// Rounds down, even for negative quotients, which C++ rounds up.
 Wide DivideDown(Wide a, Wide b) { return a / b - (a % b < 0); }
 Wide DivideUp(Wide a, Wide b) { return -DivideDown(-a, b); }
 
@@ -29,9 +29,8 @@ Exact Split(Wide billionths) {
           static_cast<std::int64_t>(billionths - whole * Clock::kBillion)};
 }
 
-// How far a line has gone after `elapsed`, in whole nanoseconds. Whole seconds are split off,
-// so that what is left to multiply and divide fits 64 bits: the pace keeps a second within 1.1
-// billion billionths.
+// How far a clock advances in `elapsed`, in whole nanoseconds. Whole seconds are split off so that the remaining
+// product fits in 64 bits, given a pace of at most 1.1 billion billionths.
 core::Duration Gone(core::Duration elapsed, std::int64_t pace, std::int64_t fraction) {
   const std::int64_t count = elapsed.count();
   if (count >= 0 && pace >= 0 && pace <= kFastest) {
@@ -58,7 +57,7 @@ core::TrueTime Clock::DriftingWhenLocal(core::LocalTime local) const {
   if (pace == 0) return ahead <= 0 ? since : core::TrueTime::max();
   if (ahead >= 0 && ahead < kHundredYears && pace <= kFastest && pace >= kSlowest) {
     const std::int64_t rest = ahead % pace * kBillion - fraction;
-    // Rounded up; a negative rest is less than one step below zero, and becomes it.
+    // Round up. A negative rest is less than one step below zero, so it rounds to zero.
     const std::int64_t steps = rest > 0 ? (rest + pace - 1) / pace : 0;
     return since + core::Duration(ahead / pace * kBillion + steps);
   }

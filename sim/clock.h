@@ -1,16 +1,15 @@
-// One node's clocks: two lines from true time, exact to the nanosecond.
+// One node's two clocks: piecewise linear functions of true time, exact to the nanosecond.
 //
-// Real oscillators run fast or slow by some parts per million, and the wall clock
-// on top of them is set by hand or by a daemon, also backwards. So there are two
-// readings. Local time drifts but never goes back while the node is up; timers use
-// it. Wall time drifts likewise, and may besides be stepped, slewed and frozen.
+// Real oscillators run fast or slow by some parts per million. The wall clock on top of them is set by hand or by a
+// daemon, sometimes backwards. So there are two readings. Local time drifts but never goes back while the node is up;
+// timers use it. Wall time drifts too, and may also be stepped, slewed and frozen.
 //
-// No rounding is lost: a change of pace carries the fraction of a nanosecond over,
-// and WhenLocal is the exact inverse, so that a timer fires at the first instant at
-// which the node's own clock agrees that it is due, and never before. Changes add
-// up and each has an exact opposite, so windows may overlap in any order. What a
-// window made the wall clock gain is taken back when it ends (PaceChange); a
-// monotonic clock cannot go back, keeps what it gained, and goes on at its old pace.
+// Rounding errors do not accumulate: a change of rate (pace) carries over the fraction of a nanosecond. WhenLocal is
+// the exact inverse of Local, so a timer fires at the first instant at which it is due by the node's own clock.
+//
+// Changes add up and each has an exact opposite, so windows may overlap in any order. When a window ends, the time that
+// it added to the wall clock is taken back (PaceChange). The monotonic clock cannot go back: it keeps its gain and
+// continues at its old rate.
 #pragma once
 
 #include <cstdint>
@@ -24,46 +23,42 @@ struct PaceChange;
 struct Clock {
   static constexpr std::int64_t kBillion = 1'000'000'000;
 
-  // For times from the last change of pace or the last boot on: the line before
-  // is forgotten. Between |drift| <= 1e8 and a hundred years nothing overflows.
+  // Valid for times since the last change of rate or the last boot; earlier segments are forgotten. Nothing overflows
+  // within a hundred years if |drift| <= 1e8.
   core::LocalTime Local(core::TrueTime t) const { return IsPerfect() ? local_since + (t - since) : DriftingLocal(t); }
   core::WallTime Wall(core::TrueTime t) const { return WallIsPerfect() ? wall + (t - wall_since) : BentWall(t); }
 
-  // The earliest time at which Local is at least `local`; the end of time if it
-  // never is. In the past if the clock is already there.
+  // The earliest time at which Local is at least `local`, or TrueTime::max() if it never is. The result is in the past
+  // if the clock has already passed `local`.
   core::TrueTime WhenLocal(core::LocalTime local) const {
     return IsPerfect() ? since + (local - local_since) : DriftingWhenLocal(local);
   }
 
-  // From `now` on both clocks gain so much on true time; more than -1e9.
+  // From `now` on, both clocks gain on true time at this rate, which must exceed -1e9.
   void SetDrift(core::TrueTime now, std::int64_t parts_per_billion);
 
-  // Faster or slower by so much, and back by the opposite. Changes add up, but no
-  // monotonic clock runs off by more than half: what exceeds that only the wall
-  // clock does, which may stand still or go back.
+  // Adds to the drift; adding the opposite undoes it. The monotonic clock's rate is never off by more than half. Any
+  // excess applies only to the wall clock, which may stand still or run backwards.
   void AddDrift(core::TrueTime now, std::int64_t parts_per_billion);
 
-  // The wall clock alone: faster or slower by so much of true time, and back by the opposite.
+  // Adds to the rate of the wall clock only, relative to true time; adding the opposite undoes it.
   void AddSlew(core::TrueTime now, std::int64_t parts_per_billion);
 
-  // Moves the wall clock only, in either direction; also one that stands still.
+  // Moves the wall clock only, in either direction, even while it is frozen.
   void Step(core::Duration by);
-  // Moves the wall clock back by what it gained, so that it is where it would be without.
+  // Removes from the wall clock the time that it gained through `change`.
   void TakeBack(core::TrueTime now, const PaceChange& change);
 
-  // The wall clock stands still until it is thawed as often as it was frozen; then
-  // it is where it would be.
+  // The wall clock stands still until every Freeze has had its Thaw. It then jumps to where it would have been.
   void Freeze(core::TrueTime now);
   void Thaw();
 
-  // Local time stands still until it was started as often as it was stopped; then
-  // it goes on from there.
+  // Local time stands still until every StopLocal has had its StartLocal. It then continues from where it stopped.
   void StopLocal(core::TrueTime now);
   void StartLocal(core::TrueTime now);
 
-  // A new life of the node: local time is zero again, as a monotonic clock is after
-  // a boot of the machine, so a node that wrote one to its disk will be found out.
-  // The oscillator and the wall clock, which has a battery, go on.
+  // Starts a new incarnation of the node. Local time restarts at zero, like a monotonic clock after a reboot, which
+  // exposes a node that persisted a local time. The oscillator and the battery-backed wall clock continue.
   void Boot(core::TrueTime now);
 
   bool operator==(const Clock&) const = default;
@@ -75,12 +70,12 @@ struct Clock {
   core::LocalTime DriftingLocal(core::TrueTime t) const;
   core::WallTime BentWall(core::TrueTime t) const;
   core::TrueTime DriftingWhenLocal(core::LocalTime local) const;
-  // Let the lines begin now, as they go; nobody sees a difference.
+  // Start a new segment now, at the same rate. No reading changes.
   void BeginLocal(core::TrueTime now);
   void BeginWall(core::TrueTime now);
 
-  // The lines: at `since` local time was `local_since`, and `fraction` billionths
-  // of a nanosecond; wall time likewise.
+  // The current segments. At `since`, local time was `local_since` plus `fraction` billionths of a nanosecond; likewise
+  // for wall time.
   core::TrueTime since{};
   core::LocalTime local_since{};
   std::int64_t fraction{};
@@ -89,25 +84,25 @@ struct Clock {
   std::int64_t wall_fraction{};
 
   std::int64_t drift{};     // parts per billion
-  std::int64_t excess{};    // asked for by AddDrift, but too much for a monotonic clock
+  std::int64_t excess{};    // drift that AddDrift requested beyond the limit of the monotonic clock
   std::int64_t slew{};      // of the wall clock alone
-  std::int64_t stops{};     // reasons for local time to stand still
-  std::int64_t freezes{};   // reasons for the wall clock to
-  core::WallTime frozen{};  // its reading then, if there are any
+  std::int64_t stops{};     // outstanding StopLocal calls
+  std::int64_t freezes{};   // outstanding Freeze calls
+  core::WallTime frozen{};  // the wall clock's reading while it is frozen
 
-  // How far outside of the interval of WallBounds (physics.h) true time is; 0: inside.
+  // How far true time lies outside the interval of WallBounds (physics.h); 0: inside.
   core::Duration bound_error{};
 };
 
-// What one window does to the pace of one clock, and what the wall clock has gained
-// by it so far: to be taken back when the window ends.
+// One window's change to the rate of one clock, and the time that the wall clock has gained from it so far. The gain is
+// taken back when the window ends.
 struct PaceChange {
   std::int64_t parts_per_billion = 0;  // now
   core::TrueTime since{};
-  core::Duration gained{};  // until then
+  core::Duration gained{};  // up to `since`
   std::int64_t billionths = 0;
 
-  // From now on it is another one.
+  // Changes the rate from now on.
   void Set(core::TrueTime now, std::int64_t ppb);
 };
 

@@ -1,7 +1,7 @@
-// Digest: what a run was, in 128 bits, with a ladder of checkpoints on the way.
+// Digest: a 128-bit hash of a run, with a ladder of checkpoints along the way.
 //
-// Absorbs every event and message as it happens. Two runs with equal digests
-// made the same steps; where they differ, the ladder tells within which stretch.
+// It absorbs every event and message as it happens. Two runs with equal digests made the same steps. If the digests
+// differ, the ladder shows between which checkpoints the runs diverge.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ class Digest {
  public:
   core::Fingerprint state;
 
-  // Flat, and on a copy, so that the state stays in registers from one field to the next: every message comes here.
+  // Every message passes here. Flattening and working on a copy keep the state in registers between fields.
   template <class T>
   [[gnu::flatten]] void Absorb(const T& value) {
     core::Fingerprint next = state;
@@ -25,8 +25,8 @@ class Digest {
     state = next;
   }
 
-  // After each event: a rung every `stride_` events. When there are too many,
-  // every other rung goes and the stride doubles, so the ladder stays short.
+  // Call after each event. Adds a rung (a checkpoint) every `stride_` events. When there are too many, every other rung
+  // is dropped and the stride doubles, so the ladder stays short.
   void Climb(std::uint64_t event, core::Duration time) {
     if ((event & (stride_ - 1)) == 0) AddRung(event, time);
   }

@@ -52,7 +52,7 @@ core::List<Remains> DrawRemains(std::uint64_t first, const core::List<std::uint6
       remain = DrawRemain(Occurrence(crash, record - first), access);
       complete = complete && remain == Remains::kPersisted;
     }
-    // A barrier: nothing of a sync is sent before all of the one before it has arrived.
+    // A barrier: no record of a sync is issued before all records of the previous sync have arrived.
     if (access.plan.order == DiskOrder::kBarrier && !complete) break;
   }
   return remains;
@@ -99,7 +99,7 @@ bool Disk::EndSync(const DiskAccess& access) {
     lies_.push_back(covering_);
     return true;
   }
-  // An honest sync empties the whole cache, whatever was said of it before.
+  // An honest sync flushes the whole cache, including the records that earlier syncs lied about.
   durable_ = covering_;
   lies_.clear();
   return true;
@@ -126,7 +126,7 @@ bool Disk::Fails(const DiskAccess& access) {
   return true;
 }
 
-// Some of the records have arrived, and nothing will send the others again.
+// Only some of the records reach the medium, and the others are never written again.
 void Disk::LoseSync(const DiskAccess& access) {
   ++access.effects[errors.kind];
   ++counts_.failed;
@@ -141,7 +141,7 @@ std::uint64_t Disk::Crash(std::uint64_t written, Keeps keeps, const DiskAccess& 
   std::uint64_t survivors = durable_;
   if (keeps == Keeps::kAll) survivors = written;
   if (keeps == Keeps::kRandom && written > durable_) survivors = SurvivorsOfPowerFailure(written, access);
-  // What a failed sync has dropped lies beyond the watermark and ends the journal like what the crash took.
+  // A record dropped by a failed sync lies beyond the watermark, so it ends the journal like one lost in the crash.
   for (const BadRecord& bad : damage_) {
     if (bad.record >= durable_) survivors = std::min(survivors, bad.record);
   }
@@ -150,7 +150,7 @@ std::uint64_t Disk::Crash(std::uint64_t written, Keeps keeps, const DiskAccess& 
   syncing_ = false;
   ++boot_;
   acknowledged_ = survivors;
-  // Recovery syncs what it has found. Where the machine kept its power, the disk may lie about that too.
+  // Recovery syncs the records that it found. If the machine kept its power, the disk may lie about that sync too.
   if (keeps == Keeps::kAll && lying.on()) {
     lies_.push_back(survivors);
     return survivors;

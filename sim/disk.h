@@ -1,21 +1,18 @@
-// Disk: when a sync completes, what a crash leaves, and what recovery finds. It
-// sees counts of records, never what they hold.
+// Disk: decides when a sync completes, and which records survive a crash and are found by recovery. It sees only counts
+// of records, never their contents.
 //
-// A node appends records to its journal and asks for a sync. One sync is under
-// way at a time and covers what was written when it began; what is written
-// meanwhile waits for the next one (group commit). A node reads only when it
-// starts.
+// A node appends records to its journal and requests a sync. One sync is in progress at a time and covers the records
+// written before it began. Later records wait for the next sync (group commit). A node reads only when it starts.
 //
-// On the medium each record carries a checksum, its position and the number of
-// its sync. The last thing a sync makes durable is the watermark: how many
-// records are. So recovery can tell what a crash leaves from what a failing
-// medium has done (Alagappan et al., "Protocol-Aware Recovery for
-// Consensus-Based Storage", FAST 2018, §3): it keeps the longest intact prefix;
-// a bad or missing record at or beyond the watermark is the trace of a crash and
-// ends the journal, one below it is damage to what was promised. Records that a
-// crash left beyond a hole have the number of a sync that is over, so that they
-// are never taken for those written there later. The watermark itself is kept
-// twice, written in turn, and never damaged.
+// On the medium, each record carries a checksum, its position and the number of its sync. The last write of a sync is
+// the watermark: the number of durable records. Recovery can therefore tell a crash from a media failure (Alagappan et
+// al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018, §3):
+// * It keeps the longest intact prefix.
+// * A bad or missing record at or beyond the watermark results from a crash and ends the journal.
+// * A bad or missing record below the watermark is damage to acknowledged data.
+//
+// Records that a crash left beyond a hole carry the number of an old sync, so they are never mistaken for records
+// written there later. The watermark has two copies, written alternately, and is never damaged.
 #pragma once
 
 #include <cstdint>
@@ -29,25 +26,25 @@
 
 namespace sim {
 
-// What a crash does to records that are not durable.
+// Which of the records that are not yet durable survive a crash.
 enum class Keeps : std::uint8_t {
-  kRandom,  // what the power failure leaves of each; see DiskOrder
+  kRandom,  // drawn for each record, as in a power failure; see DiskOrder
   kSynced,  // none survives
   kAll,     // all survive: the process died, the machine did not
 };
 
-// What a power failure left of a record.
+// The state of a record after a power failure.
 enum class Remains : std::uint8_t { kPersisted, kLost, kTorn };
 
-// What is wrong with a durable record.
+// The defect of a durable record.
 enum class Flaw : std::uint8_t {
-  kUnreadable,  // the sector answers with an error
+  kUnreadable,  // reading the sector returns an error
   kRotten,      // the checksum does not match
-  kMisplaced,   // another record, sound but of another position
-  kStale,       // never written: what was there before, of another sync or empty
+  kMisplaced,   // an intact record that belongs at another position
+  kStale,       // never written: the sector is empty or holds a record of another sync
 };
 
-// What a disk needs of the world around it.
+// The context that a disk's operations need.
 struct DiskAccess {
   const DiskPlan& plan;
   std::uint32_t node;
@@ -56,10 +53,10 @@ struct DiskAccess {
   std::vector<std::uint64_t>* spared = nullptr;  // by kind of fault; not null: the node must not be stopped
 };
 
-// Which of a disk's decisions; see core::Purpose::kDisk.
+// Identifies a disk's random decisions; see core::Purpose::kDisk.
 enum class DiskDraw : std::uint32_t { kBudget, kRead, kRestart, kSyncFails, kArrives, kPersists, kTears };
 
-// A kind of fault that some open windows cause at this disk.
+// Counts the open windows of one kind of fault at this disk.
 struct Trouble {
   std::uint32_t windows = 0;
   std::uint32_t kind = 0;
@@ -72,45 +69,44 @@ struct Trouble {
   void End() { --windows; }
 };
 
-// Syncs that fail within a window. A disk has one such window at a time; another that begins
-// meanwhile does nothing to it.
+// Syncs that fail within a window. A disk has one such window at a time, and ignores another that begins meanwhile.
 struct SyncErrors {
   bool open = false;   // the window
   bool armed = false;  // the next sync may fail
-  bool once = false;   // then no other does
+  bool once = false;   // disarm after the first failure
   Ratio chance{};      // of each sync
   core::Between restart{};
   std::uint32_t kind = 0;
 };
 
-// Power that fails at the end of a count of operations. One window at a time, too.
+// A countdown of storage operations that ends in a power failure. A disk has one such window at a time.
 struct Fuse {
   bool open = false;       // the window
-  std::uint64_t left = 0;  // operations; 0: none is counted
+  std::uint64_t left = 0;  // operations; 0: not counting
   core::Between restart{};
   std::uint32_t kind = 0;
 };
 
-// What a power failure leaves of records `first` to `ends.back()`. `ends`: where the records
-// of each sync end, in order; the last ones are of a sync that has not begun.
+// The state of records `first` to `ends.back()` after a power failure. `ends` lists, in order, where the records of
+// each sync end. The last group belongs to a sync that has not begun.
 core::List<Remains> DrawRemains(std::uint64_t first, const core::List<std::uint64_t>& ends, std::uint64_t crash,
                                 const DiskAccess& access);
 
 class Disk {
  public:
-  // Begins a sync of the first `written` records, unless one is under way.
-  // Answers whether it began; it completes after `*latency`.
+  // Begins a sync of the first `written` records, unless one is in progress. Returns whether it began; it completes
+  // after `*latency`.
   bool BeginSync(std::uint64_t written, const DiskAccess& access, core::Duration* latency);
-  // The sync that began last is over. False: it failed. The kernel marks the pages clean, so
-  // that a second sync would succeed with some of the records gone ("fsyncgate"; Rebello et
-  // al., "Can Applications Recover from fsync Failures?", ATC 2020, §3): do not ask for one.
+  // Completes the sync in progress. False: it failed and must not be retried. The kernel marks the pages clean, so a
+  // second sync would succeed although some records are lost. This is "fsyncgate" (Rebello et al., "Can Applications
+  // Recover from fsync Failures?", ATC 2020, §3).
   bool EndSync(const DiskAccess& access);
-  // How many of `written` records survive. A sync that was under way never completes.
+  // Returns how many of the `written` records survive. A sync in progress never completes.
   std::uint64_t Crash(std::uint64_t written, Keeps keeps, const DiskAccess& access);
 
-  // For a file beside the journal: the faults that the machine's disk has now are this one's too.
+  // For a file other than the journal: copies the current faults of the machine's disk.
   void ShareFaults(const Disk& machine);
-  // After a failed sync: the file is cut back to what was acknowledged.
+  // After a failed sync: truncates the file to the acknowledged records.
   void DiscardUnsynced();
 
   struct Recovery {
@@ -118,17 +114,17 @@ class Disk {
     std::uint64_t damaged = 0;  // durable records from there on: not all of them are bad
   };
   Recovery Recover();
-  // Goes on with the first `intact` records; what followed is overwritten.
+  // Keeps the first `intact` records; later ones will be overwritten.
   void Truncate(std::uint64_t intact);
-  // The records before `first` are not needed any more, and nothing that happens to them matters.
+  // The records before `first` are no longer needed, so damage to them is ignored.
   void Drop(std::uint64_t first);
   core::Duration ReadLatency(const DiskAccess& access) const;
 
-  // The medium fails at a durable record that is still needed. False: it had already.
+  // Damages a durable record that is still needed. False: it was already damaged.
   bool Damage(std::uint64_t record, Flaw flaw);
   void Spare() { ++counts_.spared; }
 
-  // Counts an append of a record, a sync's begin or its end. True: the power fails now.
+  // Counts an append, or the beginning or end of a sync. True: the power fails now.
   bool Operation() { return fuse.left > 0 && --fuse.left == 0; }
   bool watches_appends() const { return fuse.left > 0 || full.on(); }
 
@@ -136,14 +132,14 @@ class Disk {
   std::uint32_t boot() const { return boot_; }
   // The first record that is needed.
   std::uint64_t first() const { return first_; }
-  // Records on stable storage; `acknowledged` of them as the disk says, which may lie.
+  // `durable` counts the records on stable storage. `acknowledged` is the disk's claim, which may be a lie.
   std::uint64_t durable() const { return durable_; }
   std::uint64_t acknowledged() const { return acknowledged_; }
   bool damaged() const { return !damage_.empty(); }
   const DiskCounts& counts() const { return counts_; }
 
   core::Between stall{};   // added to each sync
-  std::uint64_t slow = 0;  // and this many times its latency on top
+  std::uint64_t slow = 0;  // each sync also takes this multiple of its latency in addition
   std::uint32_t stall_kind = 0;
   std::uint32_t slow_kind = 0;
   Trouble full;   // nothing can be appended
@@ -166,11 +162,11 @@ class Disk {
   std::uint64_t first_ = 0;
   std::uint64_t durable_ = 0;
   std::uint64_t acknowledged_ = 0;
-  std::uint64_t covering_ = 0;  // records the sync under way covers
+  std::uint64_t covering_ = 0;  // records covered by the sync in progress
   bool syncing_ = false;
-  std::uint32_t boot_ = 0;          // crashes so far: tells a sync of this boot from one of the last
-  core::List<std::uint64_t> lies_;  // where the syncs end that were acknowledged and did nothing
-  core::List<BadRecord> damage_;    // in order; empty but after faults
+  std::uint32_t boot_ = 0;          // crashes so far: identifies the syncs of earlier boots
+  core::List<std::uint64_t> lies_;  // the ends of the syncs that were acknowledged but did nothing
+  core::List<BadRecord> damage_;    // in order; empty unless a fault caused damage
   DiskCounts counts_;
 };
 

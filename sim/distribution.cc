@@ -18,8 +18,8 @@ constexpr std::uint64_t kLn2 = 2'977'044'472;    // ln 2, 32 fractional bits
 constexpr std::uint64_t kLog2E = 6'196'328'019;  // 1 / ln 2, 32 fractional bits
 constexpr std::int64_t kMillion = 1'000'000;
 
-// log2 of a mantissa in [1, 2) with 62 fractional bits: squaring it doubles its
-// logarithm, and what passes 2 is the next binary digit.
+// log2 of a mantissa in [1, 2) with 62 fractional bits. Squaring doubles the logarithm, and the next binary digit is 1
+// if the square reaches 2.
 constexpr std::uint64_t Log2BySquaring(std::uint64_t mantissa) {
   std::uint64_t log = 0;
   for (int digit = 0; digit < 32; ++digit) {
@@ -68,7 +68,7 @@ constexpr Table kExp2 = [] {
   return table;
 }();
 
-// The table's value at a fraction with 32 bits.
+// Interpolates the table at a 32-bit fraction.
 std::uint64_t Between(const Table& table, std::uint32_t fraction) {
   constexpr int kRestBits = 32 - kIndexBits;
   const std::size_t i = fraction >> kRestBits;
@@ -116,8 +116,8 @@ std::uint64_t ThreeUniforms(std::uint64_t draw) {
   return (draw & kMask) + (draw >> 21 & kMask) + (draw >> 42 & kMask);
 }
 
-// mean * e^(sigma z - sigma^2 / 2): the second term keeps the mean in its place. The sum of
-// twelve uniforms of [0, 1) has variance 1; z is it less its mean.
+// mean * e^(sigma z - sigma^2 / 2), where the second term preserves the mean. The sum of twelve uniforms of [0, 1) has
+// variance 1; z is that sum minus its mean.
 core::Duration LogNormal(std::uint64_t sum, core::Duration mean, std::uint32_t sigma_ppm) {
   constexpr std::int64_t kMeanOfSum = 6 * ((1 << 21) - 1);
   const std::int64_t sigma = sigma_ppm;

@@ -1,13 +1,12 @@
 // Random latencies and chances in integers only.
 //
-// The standard library's distributions differ from library to library, and libm's
-// logarithm from machine to machine; a run must not. So logarithm and power of two
-// are tables of fixed-point numbers, computed by the compiler from exact integer
-// square roots and squares, with straight lines between their entries.
+// The standard distributions differ between libraries, and libm's logarithm between machines, but a run must be the
+// same everywhere. So logarithms and powers of two come from fixed-point tables with linear interpolation. The compiler
+// computes the tables from exact integer square roots and squares.
 //
-// A draw source is any `std::uint64_t draw(std::uint64_t bound)`, uniform below
-// `bound`, 1 <= bound <= 2^63. How many draws a sample makes depends on the shape
-// alone, except where noted, and a choice without an alternative makes none.
+// A draw source is any `std::uint64_t draw(std::uint64_t bound)`, uniform below `bound`, 1 <= bound <= 2^63. The number
+// of draws per sample depends only on the shape, except where noted. A choice with only one possible result makes no
+// draw.
 #pragma once
 
 #include <array>
@@ -17,7 +16,7 @@
 
 namespace sim {
 
-// A probability. Never and always make no draw.
+// A probability. The values 0 and 1 make no draw.
 struct Ratio {
   static constexpr std::uint32_t kBillion = 1'000'000'000;
   std::uint32_t parts_per_billion{};
@@ -32,7 +31,7 @@ struct Ratio {
   }
 };
 
-// How long so many bytes take at so many bytes per second, rounded down.
+// The time to send `bytes` at this rate, rounded down.
 constexpr core::Duration TimeToSend(std::uint64_t bytes, std::uint64_t bytes_per_second) {
   return core::Duration{
       static_cast<std::int64_t>(static_cast<unsigned __int128>(bytes) * Ratio::kBillion / bytes_per_second)};
@@ -44,7 +43,7 @@ struct Latency {
   Shape shape = Shape::kConstant;
   core::Duration min{};       // every shape: never less
   core::Duration max{};       // not kConstant: never more (kBimodal: when not slow)
-  core::Duration mean{};      // kExponential, kLogNormal: before what exceeds the bounds is moved to them
+  core::Duration mean{};      // kExponential, kLogNormal: before clamping to the bounds
   std::uint32_t sigma_ppm{};  // kLogNormal: standard deviation of the natural logarithm, up to 2'000'000
   Ratio slow_share{};         // kBimodal: how often the latency is drawn from `slow`
   core::Between slow{};       // kBimodal
@@ -59,7 +58,7 @@ struct Latency {
     return latency;
   }
 
-  // What it seldom exceeds.
+  // A latency that is rarely exceeded.
   core::Duration Longest() const {
     constexpr int kMeans = 8;
     switch (shape) {
@@ -74,14 +73,15 @@ struct Latency {
     }
   }
 
-  // kConstant     min. No draw.
-  // kUniform      each nanosecond of [min, max] alike; mean (min + max) / 2, exact. One draw.
-  // kExponential  min + an exponential of mean `mean - min`, of at most 44 times its mean, in
-  //               error by less than 3e-6 of it. One draw.
-  // kLogNormal    the normal below it is a sum of twelve uniforms: within 0.003 of the true
-  //               distribution function, thinner beyond 3 sigma, nothing beyond 6. This makes
-  //               the mean too small by 0.03 % at sigma 0.5, 0.4 % at 1, 6 % at 2. Four draws.
-  // kBimodal      uniform in [min, max], or in `slow` with probability slow_share. Two draws.
+  // Draws a latency:
+  //   kConstant     min. No draw.
+  //   kUniform      uniform over the nanoseconds of [min, max]; the mean is exactly (min + max) / 2. One draw.
+  //   kExponential  min + an exponential with mean `mean - min`. The exponential is at most 44 times its mean, and its
+  //                 error is below 3e-6 of that mean. One draw.
+  //   kLogNormal    the underlying normal is a sum of twelve uniforms. It is within 0.003 of the true distribution
+  //                 function, thinner beyond 3 sigma, and zero beyond 6. This makes the mean too small by 0.03 % at
+  //                 sigma 0.5, 0.4 % at 1, and 6 % at 2. Four draws.
+  //   kBimodal      uniform in [min, max], or in `slow` with probability slow_share. Two draws.
   template <class Draw>
   core::Duration Sample(Draw&& draw) const;
 };
@@ -92,13 +92,13 @@ inline constexpr std::uint64_t kDrawBits = 63;
 
 // From one draw below 2^63: min + exponential, not yet bounded above; saturates.
 core::Duration Exponential(std::uint64_t draw, core::Duration min, core::Duration mean);
-// The sum of the draw's three 21-bit numbers: a quarter of what LogNormal wants.
+// The sum of the draw's three 21-bit numbers: a quarter of LogNormal's input.
 std::uint64_t ThreeUniforms(std::uint64_t draw);
 // From the sum of twelve 21-bit numbers; saturates.
 core::Duration LogNormal(std::uint64_t sum, core::Duration mean, std::uint32_t sigma_ppm);
 
-// Fixed point with 32 fractional bits: log2 of v >= 1, in error by less than 3e-6,
-// and 2^x, in error by less than 2e-6 of itself and one unit, saturated from x = 31.
+// Fixed point with 32 fractional bits. Log2 takes v >= 1 and has an error below 3e-6. Exp2 has a relative error below
+// 2e-6, plus one unit, and saturates from x = 31.
 std::uint64_t Log2(std::uint64_t v);
 std::uint64_t Exp2(std::int64_t x);
 // 2^x for x from 0 to below 63, in whole numbers.
@@ -113,8 +113,8 @@ core::Duration Uniform(core::Duration min, core::Duration max, Draw& draw) {
 
 }  // namespace internal
 
-// A magnitude of [low, high], 1 <= low, each factor of two alike: how big a fault is
-// should not be decided by how many digits its unit has. One draw.
+// A log-uniform value in [low, high], 1 <= low: each factor of two is equally likely. The size of a fault should not
+// depend on how many digits its unit has. One draw.
 template <class Draw>
 std::uint64_t LogUniform(std::uint64_t low, std::uint64_t high, Draw&& draw) {
   const std::uint64_t from = internal::Log2(low);

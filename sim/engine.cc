@@ -156,14 +156,14 @@ facts::Vitals Engine::VitalsWith(std::size_t held) const {
   for (std::uint32_t node = 0; node < node_count(); ++node) {
     const Process& process = physics_.processes[node];
     vitals.pending += lines_[node].size();
-    if (!process.up() || process.pauses > 0 || process.busy) vitals.still = false;  // it will go on
+    if (!process.up() || process.pauses > 0 || process.busy) vitals.still = false;  // it will continue
   }
-  // A client whose request was refused or lost wakes a node by asking again.
+  // A client whose request was refused or lost will wake a node with its next request.
   const auto ignored = [losses = Losses()](const Client& client) { return client.waiting && client.losses == losses; };
   if (!clients_.empty() && std::ranges::none_of(clients_, ignored)) vitals.still = false;
   vitals.most_pending = kMostPerEndpoint * (4 + physics_.network.endpoints());
   vitals.patience = std::max(plan_->settle, plan_->settle_needed);
-  if (!physics_.HasSoundQuorum()) return vitals;  // nobody is owed anything
+  if (!physics_.HasSoundQuorum()) return vitals;  // progress is not required
   vitals.owed = liveness_.owed();
   vitals.stalled = liveness_.StalledFor(physics_.now);
   vitals.unserved = service_.OwedBy(physics_.now);
@@ -172,19 +172,19 @@ facts::Vitals Engine::VitalsWith(std::size_t held) const {
 }
 
 // "Fully functional as long as any majority of the servers are operational and can communicate with each other and with
-// clients" (Raft, §2), with a bound: elections may fail a few times, each of their steps takes a round trip and a sync,
-// and a client may ask all others before it asks who leads.
+// clients" (Raft, §2), with a time bound. Elections may fail a few times, and each step of one takes a round trip and a
+// sync. A client may try every other node before it reaches the leader.
 core::Duration Engine::ServeWithin() const {
   constexpr int kAttempts = 10;
   if (plan_->serve_within != core::Duration{}) return plan_->serve_within;
-  if (!plan_->tiers.empty()) return {};  // they may refuse exports, however well the cluster is
+  if (!plan_->tiers.empty()) return {};  // tiers may refuse exports even if the cluster is healthy
   const WorkloadPlan& workload = plan_->workload;
   const core::Duration ask_again = workload.clients > 0 ? workload.timeout + workload.think.max : plan_->ask_again;
   if (plan_->patience == core::Duration{} || ask_again == core::Duration{} || workload.sticky) return {};
   return kAttempts * (plan_->patience + LongestAnswer()) + physics_.members * ask_again;
 }
 
-// Both nodes sync what they write before they send.
+// Both nodes sync their writes before they send.
 core::Duration Engine::LongestAnswer() const {
   return 2 * physics_.network.LongestLatency() + 2 * plan_->disk.sync_latency.Longest();
 }
@@ -195,7 +195,7 @@ ServiceReport Engine::service() const {
   return report;
 }
 
-// If no majority is linked with all clients, as when a region is cut off with its own, the others are owed service.
+// If no majority reaches all clients (say, a region is cut off with its clients), it must still serve those it reaches.
 void Engine::LookWhoCanServe() {
   const Network& network = physics_.network;
   const std::vector<std::uint32_t> undisturbed = UndisturbedMembers();
@@ -209,23 +209,23 @@ void Engine::LookWhoCanServe() {
   service_.Disturbed(!majority.empty(), physics_.now, cut_off);
 }
 
-// None once the storm is over: then `progress` judges.
+// Empty once the storm is over: the `progress` monitor takes over then.
 std::vector<std::uint32_t> Engine::UndisturbedMembers() const {
-  constexpr std::uint32_t kMostEndpoints = 256;  // among more, who is linked with whom would take too long to find
+  constexpr std::uint32_t kMostEndpoints = 256;  // beyond this, finding a linked majority would take too long
   if (settling_ || physics_.network.endpoints() > kMostEndpoints) return {};
   std::vector<std::uint32_t> whole;
   for (std::uint32_t node = 0; node < node_count(); ++node) {
     const Process& process = physics_.processes[node];
     const bool held_up = process.stands() && (process.pauses > 0 || process.slow());
     const bool application = node >= physics_.members;
-    if (application && (held_up || IsVictim(node))) return {};  // it may be what keeps itself waiting
+    if (application && (held_up || IsVictim(node))) return {};  // it may be the cause of its own wait
     if (!application && process.stands() && !held_up && !IsVictim(node)) whole.push_back(node);
   }
   return whole;
 }
 
 std::vector<std::uint32_t> Engine::LinkedMajority(std::vector<std::uint32_t> whole, std::uint32_t endpoints) const {
-  // Whoever lacks most links goes first: of two sides the smaller one.
+  // Repeatedly remove the node with the most cut links. Of two sides, this removes the smaller one.
   const auto cuts_of = [&](std::uint32_t node) {
     std::uint32_t cuts = 0;
     for (const std::uint32_t other : whole) cuts += !physics_.network.Linked(node, other);
@@ -251,7 +251,7 @@ std::vector<std::uint32_t> Engine::LinkedMajority(std::vector<std::uint32_t> who
   return {};
 }
 
-// Of an open fault that does more than cut links, which are looked at themselves. An order harms nobody.
+// Only open faults count. Faults that only cut links do not, since links are checked directly; nor do harmless orders.
 bool Engine::IsVictim(std::uint32_t node) const {
   return std::any_of(open_.begin(), open_.end(), [&](std::uint32_t place) {
     const auto& victims = windows_[place].window.nodes;
@@ -264,7 +264,7 @@ bool Engine::IsVictim(std::uint32_t node) const {
 void Engine::ScheduleStorm(const NodeControl& control) {
   windows_ = DrawWindows(*plan_, chooser_);
   for (std::uint32_t i = 0; i < windows_.size(); ++i) windows_[i].slot = i;
-  // Before the windows that end with the storm: what they broke outside the core must stay broken.
+  // Schedule this before the windows that end with the storm: their damage outside the core must not be healed.
   agenda_.Foresee(core::TrueTime{plan_->storm}, kSettle, 0, 0, 0, chooser_);
   agenda_.Foresee(core::TrueTime{plan_->storm + plan_->settle - plan_->settle / 5}, kClosing, 0, 0, 0, chooser_);
   for (std::uint32_t i = 0; i < windows_.size(); ++i) {
@@ -279,7 +279,7 @@ void Engine::ScheduleStorm(const NodeControl& control) {
   agenda_.Unfold();
 }
 
-// Facts have no sender, and whoever prepared the plan knows that there is something of this name.
+// An anchor with a sender can only be a message. The plan has been validated, so the name exists.
 void Engine::Await(std::uint32_t window, const NodeControl& control) {
   const Anchor& anchor = *windows_[window].window.when;
   for (const Anchors::Kind kind : {Anchors::Kind::kFact, Anchors::Kind::kMessage}) {
@@ -291,7 +291,7 @@ void Engine::Await(std::uint32_t window, const NodeControl& control) {
   }
 }
 
-// What waited for this begins, unless the storm is over by then. It lasts as long as was drawn.
+// A triggered window keeps its drawn length. It does not begin if the storm is over by then.
 void Engine::Heed(const Anchors::Happening& happening) {
   anchors_.Heed(happening, [&](std::uint32_t place) {
     if (!windows_[place].awaited) {  // it is open, and follows the leader
@@ -376,7 +376,7 @@ bool Engine::Move(const Event& event, NodeControl& control) {
   return true;
 }
 
-// What a fault does by itself within its window.
+// An action that a fault has scheduled within its window.
 bool Engine::Tick(const Event& event, NodeControl& control) {
   ActiveFault& active = windows_[event.slot];
   if (active.moves) return Move(event, control);

@@ -1,8 +1,8 @@
-// Engine: what happens in a world whatever protocol runs in it. Faults, crashes and restarts, what waits for a node,
-// what clients do, the end of the storm.
+// Engine: the protocol-independent part of a world. It handles faults, crashes and restarts, the nodes' inboxes, the
+// clients and the end of the storm.
 //
-// A world is an engine with nodes (world.h). What the engine does to them goes through `NodeControl`, so that all of
-// this is compiled once, and for each protocol only what handles its own types.
+// A world is an engine with nodes (world.h). The engine reaches the nodes through `NodeControl`. It is therefore
+// compiled once, and only the code that handles a protocol's own types is compiled per protocol.
 #pragma once
 
 #include <cstddef>
@@ -44,40 +44,40 @@ struct Shape {
   std::uint32_t nodes = 0;
 };
 
-// The nodes of a world and who observes them, whose types an engine does not know.
+// The type-erased interface to a world's nodes and its observer.
 class NodeControl {
  public:
-  // The types of fact or message of the protocol.
+  // The names of the protocol's fact types or message types.
   virtual std::span<const std::string_view> NamesOf(Anchors::Kind kind) const = 0;
 
-  virtual std::uint64_t Written(std::uint32_t node) const = 0;  // records in all
+  virtual std::uint64_t Written(std::uint32_t node) const = 0;  // the total number of records
   virtual void Start(std::uint32_t node) = 0;
-  // Its memory and its timers are gone, and all records but the first `survivors`.
+  // The node loses its memory, its timers, and all records but the first `survivors`.
   virtual void Crash(std::uint32_t node, std::uint64_t survivors) = 0;
   virtual void Recover(std::uint32_t node) = 0;
   virtual bool handles_damage() const = 0;
   virtual void StartDamaged(std::uint32_t node, const core::Damage& damage) = 0;
-  // Of what the step at hand writes, only the first `count` records.
+  // Appends only the first `count` of the records that the current step writes.
   virtual void Append(std::uint32_t node, std::size_t count) = 0;
 
-  // Before Crash, for each file beside the journal: it keeps its first `survivors` records.
+  // Called before Crash for each file other than the journal. The file keeps its first `survivors` records.
   virtual void CrashFile(std::uint32_t /*node*/, std::uint32_t /*file*/, std::uint64_t /*survivors*/) {}
 
-  // Has a way to finish what it holds, and last words; see protocols/README.md. Who has none is not told.
+  // Whether nodes support graceful shutdown (protocols/README.md). If not, Drain and Stop do not reach the node.
   virtual bool can_drain() const = 0;
   virtual void Drain(std::uint32_t node) = 0;
   virtual bool HasDrained(std::uint32_t node) const = 0;
   virtual void Stop(std::uint32_t node) = 0;
 
-  // Whether this event of a timer may fire; one that has been put off moves on.
+  // Whether this timer event may fire. If the timer was postponed, the event is scheduled again.
   virtual bool IsDue(const Event& event) = 0;
   virtual void RescheduleTimers(std::uint32_t node) = 0;
-  // Nobody gets what this event carries.
+  // Discards the event's packet.
   virtual void Drop(const Event& event) = 0;
 
-  // Of an operator. One whose protocol follows no orders hears nothing.
+  // Delivers an operator's order. Does nothing if the protocol accepts no orders.
   virtual void Obey(std::uint32_t node, const core::Order& order) = 0;
-  // From now on this node, which is down, has another value for a parameter of its protocol.
+  // Changes a protocol parameter for this node, which is down.
   virtual void Revise(std::uint32_t node, const core::Parameter& parameter) = 0;
 
   virtual void Tell(core::NodeId about, const facts::Engine& fact) = 0;
@@ -87,7 +87,7 @@ class NodeControl {
   ~NodeControl() = default;
 };
 
-// The clocks of one node, as the node may read them, and the requests that it must turn away.
+// A node's view of its clocks, and of the requests that a fault makes it refuse.
 class NodeClocks final : public core::Clocks, public core::Admission {
  public:
   NodeClocks(Physics& physics, std::uint32_t node) : physics_(physics), node_(node) {}
@@ -114,32 +114,32 @@ class NodeDevices final : public core::Devices {
 
 class Engine {
  public:
-  // From now on, which is before the start: what clients ask in the storm.
+  // Records the clients' requests during the storm. Call before the run starts.
   void KeepRequests();
   std::vector<SentRequest> SentRequests() const;
 
-  // From now on, which is before the start: what is behind each event.
+  // Records the causes of each event. Call before the run starts.
   void KeepCauses();
   std::vector<Cause> TakeCauses();
-  // Likewise: what becomes of each packet, and the causes.
+  // Like KeepCauses, and also records the fate of each packet.
   void KeepPackets();
   PacketRecorder& packets() { return *packets_; }
-  // Where causes are kept: the last event. Of a busy node it is the one that the node took up.
+  // The last event, if causes are recorded. For a busy node, this is the event that it took from its inbox.
   const Event& last_event() const { return last_event_; }
-  // Where it happened: at a node, a client, the victims of a fault, or everywhere.
+  // Where the event happened: at a node, a client, the victims of a fault, or everywhere.
   std::vector<std::uint32_t> PlacesOf(const Event& event) const;
 
-  // What is chosen from now on is what this seed chooses.
+  // Re-randomises the run: all later choices come from this seed.
   void Reseed(std::uint64_t seed);
-  // To answer some choices otherwise than the seed does.
+  // For overriding some of the seed's choices.
   core::Tape& chooser() { return chooser_; }
 
   core::Duration now() const { return physics_.now.time_since_epoch(); }
   std::uint64_t events() const { return events_; }
-  // The nodes, from the first to before the second, that the last event may have changed.
+  // The half-open range of nodes that the last event may have changed.
   std::pair<std::uint32_t, std::uint32_t> touched() const;
   bool settling() const { return settling_; }
-  // The storm is over and there is no core: too few nodes can trust their disks. Nobody is owed progress.
+  // The storm is over and there is no core, because too few nodes can trust their disks. Progress is not required.
   bool coreless() const { return settling_ && core_.empty(); }
   const std::vector<std::uint32_t>& core() const { return core_; }
   const Digest& digest() const { return digest_; }
@@ -162,24 +162,24 @@ class Engine {
 
   // --- time and order (engine.cc) ---------------------------------------------------
 
-  // What the protocol promises, and what the plan demands and gives, for who judges.
+  // Tells the monitors the protocol's promises and the plan's demands and allowances.
   void TellStated(facts::Promise promise, NodeControl& control) const;
-  // Draws the windows of faults, and schedules them and the acts of the run.
+  // Draws and schedules the fault windows, and schedules the end of the storm and the closing event.
   void ScheduleStorm(const NodeControl& control);
-  // Answers the event's number.
+  // Returns the event's sequence number.
   std::uint64_t Push(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t to);
   void Absorb(const Event& event, std::uint32_t about) {
     digest_.state.Mix(static_cast<std::uint64_t>(event.at));
     digest_.state.Mix((static_cast<std::uint64_t>(event.kind) << 56) ^ (static_cast<std::uint64_t>(event.to) << 32) ^
                       about);
   }
-  // What begins with a moment that some fault waits for begins.
+  // Matches a fact or message against the triggers, and schedules the fault windows that waited for it.
   void Heed(const Anchors::Happening& happening);
-  // An event that is nobody's own: a fault, an act of the run, a start. False: nothing happened.
+  // Handles a protocol-independent event, such as a fault, the end of the storm or a restart. False: nothing happened.
   bool Happen(const Event& event, NodeControl& control);
-  // Which of what travels this is, as causes.h counts them.
+  // The packet kind (message, request or reply) as causes.h numbers it.
   static std::size_t TravelOf(std::uint32_t kind) { return kind == kMessage ? 0 : kind == kRequest ? 1 : 2; }
-  // These are called only where causes are kept. `append` writes the text of `content`.
+  // Call these only if causes are recorded. `append` writes the text of `content`.
   void RecordCause(const Event& event);
   [[gnu::cold]] void RecordSend(std::uint32_t from, std::uint32_t to, core::internal::Append append,
                                 const void* content);
@@ -190,31 +190,32 @@ class Engine {
   void StartMeter(core::Duration patience);
   static std::vector<std::pair<std::string, std::uint64_t>> Named(std::span<const std::string_view> names,
                                                                   const std::uint64_t* counts);
-  // `held`: outputs that wait for disks. Not cheap: it looks at every node.
+  // `held`: outputs that wait for a sync. Expensive: it visits every node.
   facts::Vitals VitalsWith(std::size_t held) const;
-  // Packets that never arrived, and crashes: each may have taken a request or its answer.
+  // Counts lost packets and crashes. Each of them may have lost a request or its answer.
   std::uint64_t Losses() const;
 
   // --- nodes (engine_nodes.cc) --------------------------------------------------------
 
-  // Whether this node can take an event now; if not, what becomes of the event.
+  // Whether the node can handle an event now. If not, the event waits in the inbox or is dropped.
   enum class Readiness : std::uint8_t { kReady, kWaits, kDead };
   Readiness CheckReady(const Event& event, NodeControl& control) {
     if (physics_.processes[event.to].attentive() || serving_) [[likely]]
       return Readiness::kReady;
     return PutInLine(event, control);
   }
-  // What a node takes up when this time of work is over. It is `serving_` while it happens; then TakeUpNext.
+  // The event that a node handles when this processing delay ends. Set `serving_` while handling it, then call
+  // TakeUpNext.
   std::optional<Event> TakeFromLine(const Event& worked);
-  // The first in line that is still of use. It is handled when its time of work is over.
+  // Starts the processing delay of the first event in the inbox that is not obsolete.
   void TakeUpNext(std::uint32_t node, NodeControl& control);
 
-  // Of a step that writes `records`, all are appended. False: that was the node's end.
+  // Accounts for the `records` appends of a step. False: the node went down during them.
   bool AppendAll(std::uint32_t node, std::size_t records, NodeControl& control);
   void BeginSync(std::uint32_t node, NodeControl& control);
-  // True: what the disk acknowledges has been synced. `happened`: whether anything has.
+  // True: the records that the disk acknowledges have been synced. `*happened`: whether the event had any effect.
   bool EndSync(const Event& event, NodeControl& control, bool* happened);
-  // Who is told to stop and has nothing left to do goes.
+  // Stops a node that was told to shut down and has no work left.
   void FinishIfDrained(std::uint32_t node, NodeControl& control);
 
   // Throws core::BrokenContract.
@@ -223,12 +224,12 @@ class Engine {
   // --- files beside the journal (engine_files.cc) -------------------------------------
 
   void GiveFiles(std::uint32_t per_node);
-  // The file that this event of a sync is about; none: the journal.
+  // The file that this sync event concerns; nullopt: the journal.
   static std::optional<std::uint32_t> FileOf(const Event& sync);
   void WriteFile(std::uint32_t node, std::uint32_t file);
   // Begins a sync of each file that needs one.
   void SyncFiles(std::uint32_t node, NodeControl& control);
-  // kStale: nothing has happened. kPowerFailed: the node is down, and has not heard of it.
+  // kStale: nothing happened. kPowerFailed: the node went down before it learned of the sync.
   enum class FileSync : std::uint8_t { kStale, kDone, kFailed, kPowerFailed };
   FileSync EndFileSync(const Event& event, std::uint32_t file, NodeControl& control);
   FileDisk& FileAt(std::uint32_t node, std::uint32_t file);
@@ -240,7 +241,7 @@ class Engine {
   std::uint32_t ClientEndpoint(std::uint32_t client) const { return node_count() + client; }
   core::NodeId EndpointOf(core::ClientId client) const { return core::NodeId{ClientEndpoint(core::Number(client))}; }
   void Think(std::uint32_t client);
-  // A client asks something of node `to`, if it wants anything.
+  // The request that a waking client sends to node `to`, if it has one.
   struct Asking {
     core::RequestId id;
     std::uint32_t to;
@@ -255,15 +256,15 @@ class Engine {
   Agenda agenda_;
   Liveness liveness_;
   Service service_;
-  std::optional<Meter> meter_;  // if somebody asks
+  std::optional<Meter> meter_;  // only if requested
   std::uint64_t events_ = 0;
   EventKind last_kind_ = kSettle;
   std::uint32_t last_to_ = 0;
-  std::vector<Line> lines_;  // events that wait for a node that stands still or is busy
-  bool serving_ = false;     // the event at hand comes from a line: it has arrived before
+  std::vector<Line> lines_;  // inboxes: events that wait for a paused or busy node
+  bool serving_ = false;     // the current event comes from an inbox, so it has already arrived
   std::vector<Client> clients_;
-  std::optional<CauseRecorder> causes_;  // if somebody asks
-  Anchors anchors_;                      // what windows wait for that have one
+  std::optional<CauseRecorder> causes_;  // only if requested
+  Anchors anchors_;                      // the triggers that fault windows wait for
   Digest digest_;
 
  private:
@@ -274,15 +275,15 @@ class Engine {
   bool Move(const Event& event, NodeControl& control);
   bool End(const Event& event, NodeControl& control);
   void Close(std::uint32_t window, NodeControl& control);
-  // What its kind has just done is carried out; it ends, or waits for its next tick.
+  // Carries out the orders that the fault has just left, then closes its window or schedules its next tick.
   void GoOn(std::uint32_t window, NodeControl& control);
   bool Settle(const Event& event, NodeControl& control);
-  // Something is wrong until CalmDown: a window is open, or a process has yet to start again.
+  // The cluster is disturbed until the matching CalmDown: a window is open, or a process has yet to restart.
   void Disturb();
   void CalmDown();
-  // Those that are up and the victims of no open fault.
+  // The members that are up and are not victims of an open fault.
   std::vector<std::uint32_t> UndisturbedMembers() const;
-  // A majority of `whole` that is linked, with one another and with the clients below `endpoints`; empty: none was
+  // A majority of `whole` whose nodes are linked to one another and to the clients below `endpoints`. Empty: none was
   // found.
   std::vector<std::uint32_t> LinkedMajority(std::vector<std::uint32_t> whole, std::uint32_t endpoints) const;
   void LookWhoCanServe();
@@ -317,17 +318,17 @@ class Engine {
   void Content(std::uint32_t client);
   bool TimeOut(const Event& event, NodeControl& control);
   void TellAbandoned(core::RequestId id, facts::AbandonReason reason, NodeControl& control);
-  // Those of a node that is down for good must turn to another one some time.
+  // Only during the storm: the clients of a permanently failed node must eventually switch to another.
   bool ClientsStay() const { return plan_->workload.sticky && !settling_; }
 
   bool settling_ = false;
   std::vector<std::uint32_t> core_;  // once the storm is over
   std::vector<ActiveFault> windows_;
-  std::vector<std::uint32_t> open_;  // places in windows_
+  std::vector<std::uint32_t> open_;  // indices in windows_
   std::uint32_t disturbances_ = 0;
   std::uint64_t crashes_ = 0;
   RequestCounts requests_;
-  std::optional<std::vector<SentRequest>> sent_;  // if somebody asks
+  std::optional<std::vector<SentRequest>> sent_;  // only if requested
   std::optional<PacketRecorder> packets_;         // likewise
   Event last_event_{};
 };

@@ -1,4 +1,4 @@
-// What clients do, whatever they ask.
+// The protocol-independent behaviour of clients.
 #include <algorithm>
 
 #include "protocols/core/text.h"
@@ -11,7 +11,7 @@ void Engine::Think(std::uint32_t client) {
   Push(physics_.now + clients_[client].Think(plan_->workload, client, chooser_), kClientWake, 0, client);
 }
 
-// Its next request that the plan brings. A wake of one has its place, counted from 1.
+// Schedules the client's next request from the plan. The wake event's slot is the request's position, counted from 1.
 void Engine::AwaitReplayed(std::uint32_t client) {
   const std::vector<SentRequest>& sent = *plan_->workload.sent;
   std::size_t& next = clients_[client].replayed;
@@ -22,7 +22,7 @@ void Engine::AwaitReplayed(std::uint32_t client) {
   Push(std::max(physics_.now, at), kClientWake, static_cast<std::uint32_t>(next), client);
 }
 
-// It wants nothing more.
+// The client becomes idle: it has no more requests.
 void Engine::Content(std::uint32_t client) {
   liveness_.Contented(client, physics_.now);
   service_.Wait(false, physics_.now, ClientEndpoint(client));
@@ -93,7 +93,7 @@ bool Engine::TimeOut(const Event& event, NodeControl& control) {
   return true;
 }
 
-// Only of what was said to be asked.
+// Only for requests that were announced as invoked.
 void Engine::TellAbandoned(core::RequestId id, facts::AbandonReason reason, NodeControl& control) {
   if (!clients_[core::Number(id.client)].function) return;
   control.Tell(EndpointOf(id.client), facts::Abandoned{id, reason, physics_.now});

@@ -1,4 +1,4 @@
-// The files of a node beside its journal (protocols/core/process.h): when each syncs, and what a crash leaves of it.
+// A node's files other than its journal (protocols/core/process.h): when each syncs, and how much survives a crash.
 #include <chrono>
 #include <string>
 
@@ -9,8 +9,8 @@
 namespace sim {
 namespace {
 
-// The event of a sync has the boot in its slot, and a choice has the node as its subject. Both have the file, counted
-// from 1, above these bits.
+// A sync event has the boot number in its slot, and a choice has the node as its subject. Both store the file's number,
+// counted from 1, above this many bits.
 constexpr std::uint32_t kFileShift = 24;
 constexpr std::uint32_t kMostFiles = 255;
 

@@ -1,4 +1,4 @@
-// What happens to nodes: their lines, their disks, how they go down and come back.
+// The nodes' inboxes (lines), disks, crashes and restarts.
 #include <string>
 
 #include "protocols/core/failed_check.h"
@@ -17,7 +17,7 @@ void Engine::NoSuchReceiver(std::uint32_t from, std::uint32_t to) const {
 Engine::Readiness Engine::PutInLine(const Event& event, NodeControl& control) {
   const Process& process = physics_.processes[event.to];
   if (!process.up() || (process.frozen && process.pauses > 0)) return Readiness::kDead;
-  // Who can only be stopped gets its syncs done and hears of nothing else.
+  // A node without `Drain` finishes its pending syncs and gets no other event.
   if (process.drains > 0 && !control.can_drain() && event.kind != kSync) return Readiness::kDead;
   if (process.pauses == 0 && !process.busy && !process.slow()) return Readiness::kReady;
   lines_[event.to].Push(event);
@@ -53,7 +53,7 @@ std::optional<Event> Engine::TakeFromLine(const Event& worked) {
   Process& process = physics_.processes[worked.to];
   if (!process.busy || worked.slot != process.tasks) return std::nullopt;  // it crashed since
   process.busy = false;
-  if (process.pauses > 0) return std::nullopt;  // what it was at, it begins anew
+  if (process.pauses > 0) return std::nullopt;  // the interrupted event starts again after the pause
   Event first = lines_[worked.to].front();
   lines_[worked.to].Pop();
   first.at = worked.at;
@@ -61,7 +61,7 @@ std::optional<Event> Engine::TakeFromLine(const Event& worked) {
   return first;
 }
 
-// What waited for a node that now crashes was in its memory.
+// The inbox was in the memory of the crashing node, so its packets are lost.
 void Engine::DropLine(std::uint32_t node, NodeControl& control) {
   physics_.processes[node].busy = false;
   for (const Event& event : lines_[node].waiting()) {
@@ -96,19 +96,19 @@ bool Engine::EndSync(const Event& event, NodeControl& control, bool* happened) {
     return done ? node + " synced " + std::to_string(disk.acknowledged()) + " records" : node + ": a sync failed";
   });
   if (!done) {
-    // Never again: a second sync would succeed, with records gone.
+    // Never retry: a second sync would succeed although records are lost.
     StopNode(event.to, Keeps::kAll, control);
     RestartAfter(event.to, disk.errors.restart);
     return false;
   }
-  if (PowerFails(event.to)) {  // it is done, and nobody has heard of it
+  if (PowerFails(event.to)) {  // the sync completed, but the node has not learned of it
     FailPower(event.to, control);
     return false;
   }
   return true;
 }
 
-// One by one, where something waits for one of them.
+// Counts the appends one by one, since a fault may be waiting for a particular one.
 bool Engine::AppendAll(std::uint32_t node, std::size_t records, NodeControl& control) {
   Disk& disk = physics_.disks[node];
   if (records == 0) return true;
@@ -127,7 +127,7 @@ bool Engine::AppendAll(std::uint32_t node, std::size_t records, NodeControl& con
   return true;
 }
 
-// Whether the fuse of a `crash_at_storage_op` burns down with this operation.
+// Whether this operation is the one that a `crash_at_storage_op` counts down to.
 bool Engine::PowerFails(std::uint32_t node) {
   Disk& disk = physics_.disks[node];
   return disk.Operation() && !physics_.Spares(node, disk.fuse.kind);
@@ -185,7 +185,7 @@ void Engine::TakeDown(std::uint32_t node, std::uint64_t survivors, NodeControl& 
   control.Tell(core::NodeId{node}, facts::Crashed{});
 }
 
-// It reads its disk first, which takes time.
+// The node first reads its disk, which takes time.
 void Engine::RestartNode(std::uint32_t node, NodeControl& control) {
   const Disk& disk = physics_.disks[node];
   const core::Duration latency = disk.ReadLatency(physics_.AccessDisk(node, chooser_));
@@ -216,21 +216,21 @@ void Engine::BootNode(std::uint32_t node, NodeControl& control) {
 
 void Engine::Recover(std::uint32_t node, NodeControl& control) {
   control.Recover(node);
-  // An application is one process of a machine that stays up, and so does the machine's clock.
+  // An application is one process on a machine that stays up, so its clock is not reset.
   if (node < physics_.members) physics_.clocks[node].Boot(physics_.now);
   control.Note([&] { return core::Text(core::NodeId{node}) + " restarts"; });
   control.Tell(core::NodeId{node}, facts::Restarted{});
 }
 
-// Halt, never lie: who may have promised what it cannot read any more takes no further part,
-// unless its protocol knows what to do.
+// Halt, never lie: a node may have made promises in the records that it can no longer read. It takes no further part,
+// unless its protocol handles damage.
 void Engine::BootDamaged(std::uint32_t node, const Disk::Recovery& recovery, NodeControl& control) {
   control.Note([&] {
     return core::Text(core::NodeId{node}) + " cannot read its disk: of " +
            std::to_string(recovery.intact + recovery.damaged) + " durable records the first " +
            std::to_string(recovery.intact) + " are intact";
   });
-  const bool in_tier = node >= physics_.members;  // it goes on with what it can read
+  const bool in_tier = node >= physics_.members;  // it continues with the readable records
   if (in_tier || control.handles_damage()) {
     physics_.disks[node].Truncate(recovery.intact);
     control.Crash(node, recovery.intact);
@@ -239,7 +239,7 @@ void Engine::BootDamaged(std::uint32_t node, const Disk::Recovery& recovery, Nod
     return;
   }
   physics_.processes[node].halted = true;
-  DropLine(node, control);  // what came while its start was held up
+  DropLine(node, control);  // packets that arrived while its start was delayed
   control.Note([&] { return core::Text(core::NodeId{node}) + " halts"; });
   control.Tell(core::NodeId{node}, facts::Halted{});
 }
@@ -256,7 +256,7 @@ void Engine::ResumeNode(std::uint32_t node, NodeControl& control) {
 
 void Engine::TellToFinish(std::uint32_t node, NodeControl& control) {
   Process& process = physics_.processes[node];
-  if (process.pauses > 0 || !process.up()) return;  // hears it when it goes on
+  if (process.pauses > 0 || !process.up()) return;  // a paused node is notified when it resumes
   process.told = true;
   control.Note([&] { return core::Text(core::NodeId{node}) + " is told to stop"; });
   control.Drain(node);
@@ -269,14 +269,15 @@ bool Engine::IsDrained(std::uint32_t node, const NodeControl& control) const {
   return !physics_.disks[node].syncing() && control.HasDrained(node);
 }
 
-// What a node does changes nobody but itself, so only who has just acted may have finished.
+// A step changes only its own node, so only the node that has just acted can have finished.
 void Engine::FinishIfDrained(std::uint32_t node, NodeControl& control) {
   if (node >= node_count() || !IsDrained(node, control)) return;
   physics_.Finish(node);
   CarryOutOrders(control);
 }
 
-// Finished or not. Only who hears it has last words, and of those, the ones that wait for the disk are lost.
+// Stops the node, drained or not. Only a notified, unpaused node runs `Stop`; its outputs that wait for a sync are
+// lost.
 void Engine::FinishNode(std::uint32_t node, NodeControl& control) {
   const Process& process = physics_.processes[node];
   if (process.told && process.pauses == 0) control.Stop(node);

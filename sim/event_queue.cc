@@ -2,7 +2,7 @@
 
 namespace sim {
 
-// A wheel out of use stays behind.
+// An unused wheel is not copied.
 EventQueue& EventQueue::operator=(const EventQueue& other) {
   if (this == &other) return *this;
   now_ = other.now_;

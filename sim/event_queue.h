@@ -1,15 +1,13 @@
-// The pending-event set of the engine: a heap while events are few, a wheel else.
+// The engine's pending-event set: a heap while there are few events, a timing wheel otherwise.
 //
-// A cluster of five nodes has some ten to fifty events pending, a fleet of
-// collectors tens of thousands, and one run can go from one to the other and back.
-// Because events leave in a total order, changing the structure in mid-run cannot be
-// observed, and so it is no option of a scenario but a matter for this class.
+// A cluster of five nodes has ten to fifty events pending, and a fleet of collectors tens of thousands. One run can
+// move between these extremes. Events leave in a total order, so switching the structure during a run is unobservable.
+// This class therefore decides, and scenarios have no option for it.
 //
-// The surprise is why it changes at all. Since our wheel sorts small slots at once,
-// it beats the heap at every size, by a fifth to a half up to a thousand events and
-// by more beyond (tests/benchmarks/event_queue.cc). But a wheel is 160 KiB, and
-// copying it takes 2 us where a heap of 16 events takes 10 ns: worlds with next to
-// nothing pending are the ones that are forked and kept by the thousand.
+// The surprise is that it switches at all. Our wheel sorts small slots immediately, so it beats the heap at every size
+// (tests/benchmarks/event_queue.cc). It wins by a fifth to a half up to a thousand events, and by more beyond. But a
+// wheel is 160 KiB and takes 2 us to copy, while a heap of 16 events takes 10 ns. Worlds with few pending events are
+// the ones that are forked and kept by the thousand.
 #pragma once
 
 #include <cstddef>
@@ -24,9 +22,9 @@ namespace sim {
 
 class EventQueue {
  public:
-  // Up to kMany events the heap costs at most 9 ns an event more than the wheel. Far
-  // below it the change back is rare: a population that swings between the two pays
-  // for at most one change in kMany - kFew events, a few nanoseconds for each.
+  // Up to kMany events, the heap costs at most 9 ns per event more than the wheel. kFew is far lower, so switching back
+  // is rare. A size that oscillates between the two causes at most one switch per kMany - kFew events, which costs a
+  // few nanoseconds per event.
   static constexpr std::size_t kMany = 16;
   static constexpr std::size_t kFew = 4;
 
@@ -41,7 +39,7 @@ class EventQueue {
   // The time of the next event; there must be one.
   std::int64_t Min() const { return is_wheel_ ? wheel_->Min() : heap_.Min(); }
 
-  // Not before the last event popped.
+  // The event must not be earlier than the last one popped.
   void Push(const Event& event) {
     if (is_wheel_) return wheel_->Push(event);
     heap_.Push(event);
@@ -63,10 +61,10 @@ class EventQueue {
   void ToWheel();
   void ToHeap(std::int64_t now);
 
-  std::int64_t now_ = 0;   // while a heap: of the last event popped, where a wheel would have to start
-  bool is_wheel_ = false;  // the other one is empty
+  std::int64_t now_ = 0;   // in heap mode: the time of the last event popped, where a wheel would start
+  bool is_wheel_ = false;  // the other structure is empty
   HeapQueue heap_;
-  std::optional<WheelQueue> wheel_;  // from the first change on, so that later ones allocate nothing
+  std::optional<WheelQueue> wheel_;  // kept after the first switch, so that later switches allocate nothing
 };
 
 }  // namespace sim

@@ -20,7 +20,7 @@ constexpr int kTickBits = 12;  // draws of one tick
 
 absl::Status Invalid(std::string text) { return absl::InvalidArgumentError(text); }
 
-// The place of a word in "both|in|out", or -1.
+// The index of a word in "both|in|out", or -1.
 int WordPlace(std::string_view word, std::string_view words) {
   for (int place = 0; !words.empty(); ++place) {
     const std::size_t bar = words.find('|');
@@ -60,7 +60,7 @@ absl::StatusOr<ParameterValue> Parse(Form form, std::string_view limits, std::st
       if (!value.ok()) return value.status();
       return ParameterValue{*value, *value};
     }
-    case Form::kPlace:  // what it names depends on the cluster; see CheckPlaces
+    case Form::kPlace:  // its validity depends on the cluster; see CheckPlaces
       return ParameterValue{};
     case Form::kSetting: {
       const std::size_t equals = text.find('=');
@@ -281,8 +281,8 @@ ActiveFault Waiting(FaultWindow window, std::uint32_t place = 0) {
   return active;
 }
 
-// From kind, times and targets: with other parameters it strikes the same nodes at the same
-// times, only harder. Twins, and faults whose fingerprints collide, count on.
+// The number depends only on kind, times and targets. With other parameters, a fault still hits the same nodes at the
+// same times. Duplicates, and faults whose fingerprints collide, take the next free number.
 std::uint32_t NumberOf(const FaultPlan& fault, std::set<std::uint32_t>& taken) {
   struct Strikes {
     std::string kind;
@@ -300,7 +300,7 @@ std::uint32_t NumberOf(const FaultPlan& fault, std::set<std::uint32_t>& taken) {
   return number;
 }
 
-// Lengths of time from a stream of its own.
+// Draws durations from a separate random stream.
 class LengthDraw {
  public:
   LengthDraw(std::uint32_t fault, FaultScope::Act act, core::Chooser& chooser)
@@ -333,7 +333,7 @@ std::vector<Period> DrawQuiet(const Plan& plan, std::uint32_t number, core::Choo
   return periods;
 }
 
-// When a window must end that would be open from `begin` to `end`; not after its beginning: it must not be.
+// The end of a window from `begin` to `end`, cut short by the next quiet period. If not after `begin`, drop the window.
 core::Duration EndBeforeQuiet(core::Duration begin, core::Duration end, const std::vector<Period>& quiet) {
   const auto next = std::partition_point(quiet.begin(), quiet.end(), [&](const Period& p) { return p.end <= begin; });
   return next == quiet.end() ? end : std::min(end, next->begin);
@@ -347,7 +347,7 @@ std::vector<ActiveFault> DrawWindows(const Plan& plan, core::Chooser& chooser) {
   std::set<std::uint32_t> numbers{kNoFault};
   if (plan.windows) {
     for (const FaultWindow& window : *plan.windows) {
-      if (!window.when && window.begin >= plan.storm) continue;  // who settles is left alone
+      if (!window.when && window.begin >= plan.storm) continue;  // no fault begins during settle
       ActiveFault& added = windows.emplace_back(Waiting(window));
       if (!window.when) added.window.end = std::min(window.end, plan.storm);
     }

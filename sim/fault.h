@@ -1,14 +1,12 @@
-// Fault: a kind of thing that goes wrong, in a window of time, to some victims.
+// Fault: a kind of failure that affects some victims during a window of time.
 //
-// Each kind is one file in sim/faults/ that defines a FaultKind named like the
-// file; the build collects them. A kind changes the physics when its window
-// begins and undoes it when the window ends; what it did to packets, syncs and
-// processes in between is counted under its name, and a kind that did nothing
-// is reported. A kind that acts on its own within the window has ticks.
+// Each kind is one file in sim/faults/ that defines a FaultKind named like the file; the build collects them. A kind
+// changes the physics when its window begins and undoes the change when the window ends. Its effects on packets, syncs
+// and processes are counted under its name, and a kind without effects is reported. A kind that acts during its window
+// schedules ticks.
 //
-// Parameters are declared with their form, limits and the range that a swarm
-// draws from, so that a kind checks nothing by hand. They are read when a window
-// begins: inside it a kind knows them by position.
+// Each parameter declares its form, its limits and the range that a swarm draws from, so a kind needs no validation
+// code. Parameters are parsed when a window begins, and the kind accesses them by position.
 #pragma once
 
 #include <algorithm>
@@ -36,7 +34,7 @@ struct FaultParameter {
     kCount,     // "3" or "2..10"
     kFlag,      // "true" or "false"
     kWord,      // one of `limits`
-    kPlace,     // "n0" or "zone:west": who is at the other end of a link; "all": anybody
+    kPlace,     // "n0" or "zone:west": the other end of a link; "all": any endpoint
     kSetting,   // "election_timeout=1s..2s": a parameter of the protocol
   };
   std::string_view name;
@@ -44,22 +42,23 @@ struct FaultParameter {
   std::string_view fallback;
   std::string_view help;
   std::string_view limits = "";  // kWord: the words, "both|in|out"; else the widest range, "0%..10%"; empty: none
-  // What a swarm draws from, within the limits: some of the words, or the range in which a
-  // magnitude is drawn log-uniformly. Empty: the fallback.
+  // The values that a swarm draws from, within the limits: some of the words, or a range for a log-uniform draw. Empty:
+  // the fallback.
   std::string_view swarm = "";
-  // Concerns monotonic clocks. What a swarm draws where a promise rests on them: of the words these, of a share
-  // (kMostDrift) no more than the protocol allows for.
+  // Set if the parameter affects monotonic clocks. It restricts a swarm's draws when the protocol's guarantees rely on
+  // those clocks. For a word it lists the permitted words; for a share, kMostDrift means at most the drift that the
+  // protocol tolerates.
   std::string_view steady = "";
 };
 inline constexpr std::string_view kMostDrift = "most drift";
 
-// A parameter as read: a word is its place among the words, a flag 0 or 1.
+// A parsed parameter. A word is stored as its index among the words, a flag as 0 or 1.
 struct ParameterValue {
   std::int64_t min = 0;
   std::int64_t max = 0;
 };
 
-// What becomes of a packet that was sent to a node before it went down and is still under way when it restarts.
+// The fate of a packet that was sent to a node before it went down and is still in flight when it restarts.
 enum class Mail : std::uint8_t { kDeliver, kDrop };
 inline constexpr FaultParameter kMailParameter{
     "mail",
@@ -69,29 +68,29 @@ inline constexpr FaultParameter kMailParameter{
     "deliver|drop",
     "deliver|drop"};
 
-// A window that has begun: who suffers, and what to undo at the end.
+// The state of a fault window: its victims, and the changes to undo at its end.
 struct ActiveFault {
-  std::uint32_t kind = 0;   // place in FaultKinds()
-  std::uint32_t place = 0;  // in Plan::faults, unless the plan brings its windows
+  std::uint32_t kind = 0;   // index in FaultKinds()
+  std::uint32_t place = 0;  // index in Plan::faults, unless the plan has fixed windows
   FaultWindow window;
   core::List<ParameterValue> values;  // in the order of the kind's parameters
-  core::List<std::uint64_t> undo;     // the kind's own notes
-  core::TrueTime next_tick{};         // never at the beginning of time
+  core::List<std::uint64_t> undo;     // private state of the kind
+  core::TrueTime next_tick{};         // zero: no tick is scheduled
   std::uint32_t ticks = 0;
   core::List<std::uint64_t> tally;  // by FaultKind::reasons
-  core::List<core::NodeId> others;  // whom the kind's kPlace names
-  core::List<core::NodeId> before;  // victims until it moved on; see FaultWindow::targets
-  std::uint32_t slot = 0;           // in Engine::windows()
-  bool moves = false;               // it is about to move on
-  bool over = false;                // it ends now, and not when the window would
+  core::List<core::NodeId> others;  // the nodes that the kind's kPlace parameter names
+  core::List<core::NodeId> before;  // earlier victims, if it follows the leader; see FaultWindow::targets
+  std::uint32_t slot = 0;           // index in Engine::windows()
+  bool moves = false;               // it is about to move to a new leader
+  bool over = false;                // it ends now, before the end of its window
   bool begun = false;
-  bool awaited = false;                    // its moment is still to come: nobody knows when
-  std::optional<std::uint32_t> trigger{};  // the node at which that moment came
+  bool awaited = false;                    // its trigger has not occurred, so its time is unknown
+  std::optional<std::uint32_t> trigger{};  // the node at which the trigger occurred
 
   bool HasCome(core::TrueTime now) const { return !awaited && core::TrueTime{window.begin} <= now; }
 };
 
-// What a kind is given at the ends of a window and at its ticks.
+// The context that a kind receives at both ends of a window and at its ticks.
 class FaultScope {
  public:
   enum class Act : std::uint8_t { kVictims, kBegin, kEnd, kSchedule, kTick, kQuiet };
@@ -104,7 +103,7 @@ class FaultScope {
   const core::List<core::NodeId>& victims() const { return active.window.nodes; }
   bool IsVictim(std::uint32_t node) const;
 
-  // The parameter at this position. A range is drawn from anew at each call.
+  // The parameter at this position. For a range, each call draws a new value.
   core::Between Between(std::size_t parameter) const;
   core::Duration Duration(std::size_t parameter);
   Ratio Share(std::size_t parameter);
@@ -116,39 +115,39 @@ class FaultScope {
   std::uint64_t Draw(std::uint64_t bound);
   core::Duration DrawFrom(const core::Between& between);
 
-  // The kind's notes about its i-th victim: a value of whole words.
+  // Stores or reads the kind's state for its i-th victim. The size of `Notes` must be a multiple of 64 bits.
   template <class Notes>
   void Note(std::size_t victim, const Notes& notes);
   template <class Notes>
   Notes Noted(std::size_t victim) const;
 
-  // What really happened, not what was tried.
+  // Counts actual effects, not attempts.
   void Effect(std::uint64_t count = 1) { physics.effects[active.kind] += count; }
-  // One that has this place among the kind's reasons.
+  // Counts an effect under this index of the kind's reasons.
   void EffectOf(std::size_t reason) {
     Effect();
     ++active.tally[reason];
   }
 
-  // For kinds that take victims down. Whether this one stays up, so that a quorum does; counted.
+  // For kinds that take victims down: whether this node must stay up to keep a quorum. If so, it is counted as spared.
   bool Spares(std::uint32_t node);
-  // A crash until the kind's `end`, noted in `undo`. False: the node is spared.
+  // Crashes the node until the kind's `end`, and notes it in `undo`. False: the node is spared.
   bool Crash(std::uint32_t node, Keeps keeps);
   void Restart(std::uint32_t node, Mail mail);
-  // All in `undo`.
+  // Restarts all nodes in `undo`.
   void RestartAll(Mail mail);
 
-  // The kind's `tick` is called then, unless the window has ended.
+  // Calls the kind's `tick` after `delay`, unless the window has ended by then.
   void TickAfter(core::Duration delay) { active.next_tick = physics.now + std::max(delay, core::Duration{1}); }
-  // There is nothing left to do; for the kind's `tick`.
+  // Ends the window early; for the kind's `tick`.
   void Finish() { active.over = true; }
 
   // From now to the end of the window, `edit` is called for every packet on these links.
   void Interfere(EditPacket edit, Links links, std::array<std::int64_t, 4> numbers = {});
-  // Gives `edit` a number for each link, 0 at first, or sizes; call after Interfere.
+  // Give `edit` a number for each link (initially 0), or the packet sizes. Call after Interfere.
   void Remember() { physics.network.Remember(static_cast<std::uint32_t>(active.undo.back())); }
   void WantSizes() { physics.network.WantSizes(static_cast<std::uint32_t>(active.undo.back())); }
-  // The end of it; for the kind's `end`.
+  // Undoes Interfere; for the kind's `end`.
   void StopInterfering();
 
  private:
@@ -181,48 +180,46 @@ struct FaultKind {
   void (*begin)(FaultScope&);
   void (*end)(FaultScope&);
   void (*tick)(FaultScope&) = nullptr;
-  // Not empty: no swarm draws it, since it breaks what every protocol here relies on or does nothing to most; the
-  // reason.
+  // If not empty, the reason why no swarm draws this kind. Typically it breaks an assumption of every protocol here, or
+  // has no effect on most of them.
   std::string_view beyond = "";
-  std::vector<std::string_view> reasons = {};  // that its effects are counted by, too; see EffectOf
-  bool cuts_links = false;                     // it does nothing else, and its victims are only one side of the links
-  std::optional<core::Order::Kind> order{};    // an operator's, about the victims; see operator.h
+  std::vector<std::string_view> reasons = {};  // categories in which its effects are also counted; see EffectOf
+  bool cuts_links = false;                     // it only cuts links, and its victims are only one side of them
+  std::optional<core::Order::Kind> order{};    // the operator's order about the victims; see operator.h
 };
 
-// By name. The table is generated from the files of sim/faults/.
+// Sorted by name. The table is generated from the files of sim/faults/.
 const std::vector<const FaultKind*>& FaultKinds();
-// Its place in FaultKinds(), or -1.
+// The kind's index in FaultKinds(), or -1.
 int FindFaultKind(std::string_view name);
 
-// Whether the kind, its parameters and its targets make sense; the message says
-// what does not. `members`: nodes of the cluster.
+// Validates the kind, its parameters and its targets. `members`: the number of nodes in the cluster.
 absl::Status CheckFault(const FaultPlan& plan, std::uint32_t members, const std::vector<RegionPlan>& regions = {},
                         const std::vector<TierPlan>& tiers = {});
-// Whether the parameters of this kind do.
+// Validates only the parameters.
 absl::Status CheckParameters(const FaultKind& kind, const std::vector<core::Parameter>& params);
-// Whether those that name nodes or regions name some of this cluster.
+// Checks that parameters which name nodes or regions refer to this cluster.
 absl::Status CheckPlaces(const FaultKind& kind, const std::vector<core::Parameter>& params, std::uint32_t members,
                          const std::vector<RegionPlan>& regions, const std::vector<TierPlan>& tiers = {});
 
-// "election_timeout=1s..2s", of the kSetting among these parameters; nothing: the kind has none.
+// The key and value of the kSetting parameter, such as "election_timeout=1s..2s"; nullopt: the kind has none.
 std::optional<core::Parameter> SettingOf(const FaultKind& kind, const std::vector<core::Parameter>& params);
 
-// What operators change in the plan, in no order of time.
+// The parameter changes that operators make in the plan, not sorted by time.
 std::vector<core::Parameter> Revisions(const Plan& plan);
 
-// The windows of a storm, in order of their beginning. Times of quiet end those that are open and take
-// those that would begin in them, and change nothing about the others. Victims are chosen only
-// when a window begins, since some are chosen by their role.
-// A plan with windows of its own has them replayed.
+// The windows of a storm, sorted by their beginning. A quiet period ends the open windows and removes those that would
+// begin in it; the others are unchanged. Victims are chosen only when a window begins, since some are chosen by role.
+// If the plan has fixed windows, those are replayed.
 std::vector<ActiveFault> DrawWindows(const Plan& plan, core::Chooser& chooser);
 
 void BeginFault(const Plan& plan, ActiveFault& active, Physics& physics, core::Chooser& chooser);
 void TickFault(ActiveFault& active, Physics& physics, core::Chooser& chooser);
-// Another node leads: a fault that follows the leader ends where it is and begins there.
+// After a change of leader: ends a fault that follows the leader, and begins it again at the new leader.
 void MoveFault(const Plan& plan, ActiveFault& active, Physics& physics, core::Chooser& chooser);
 void EndFault(ActiveFault& active, Physics& physics, core::Chooser& chooser);
 
-// The end of kinds that only interfere with packets.
+// The `end` function of kinds that only interfere with packets.
 void StopInterfering(FaultScope& scope);
 
 // The links of a window's victims: those on which they send, receive, or both.
@@ -233,7 +230,7 @@ inline constexpr FaultParameter kDirectionParameter{
     "both|in|out", "both|in|out"};
 Links LinksOfVictims(const FaultScope& scope, Side side);
 
-// Of those, the links of one class.
+// Restricts those links to one class.
 inline constexpr FaultParameter kLinksParameter{
     "links",
     FaultParameter::Form::kWord,
@@ -242,7 +239,7 @@ inline constexpr FaultParameter kLinksParameter{
     "all|peer|client|export",
     "all|peer|client|export"};
 void RequireClass(std::size_t word, Links& links);
-// By the parameters at these positions, and only those with the other end that the kind's kPlace names.
+// Applies the parameters at these positions. Keeps only links whose other end is named by the kind's kPlace parameter.
 Links LinksOfVictims(const FaultScope& scope, std::size_t direction, std::size_t links);
 inline constexpr std::string_view kAnyPlace = "all";
 inline constexpr FaultParameter kWithParameter{

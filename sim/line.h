@@ -1,8 +1,7 @@
-// Line: the events that wait for one node, in the order in which they came.
+// Line: a node's inbox, which holds the events that wait for it in order of arrival.
 //
-// A node that stands still or is busy takes its mail later, one after the other.
-// What has been taken stays in memory until it is half of what is there, so that
-// a line that never empties costs a constant time for each event all the same.
+// A paused or busy node handles its events later, one at a time. Popped events stay in memory until they make up half
+// of the list. The amortised cost per event is therefore constant, even if the inbox never empties.
 #pragma once
 
 #include <cstddef>

@@ -1,10 +1,9 @@
-// Liveness: whether anything still gets done, seen while the run goes on.
+// Liveness: detects during a run that the cluster has stopped making progress.
 //
-// Waiting is no failure while faults strike, and silence is none when nobody
-// waits. So time counts as stalled only while something is owed (a client waits,
-// an application holds spans), nothing disturbs the cluster, and nothing is
-// committed or answered. It watches: no decision depends on it, and the digest does not
-// know it.
+// Waiting is not a failure while faults are active, nor is silence while no work is pending. Time counts as stalled
+// only while work is pending, the cluster is undisturbed, and nothing is committed or answered. Work is pending while a
+// client waits or an application holds spans. This class only observes: it affects neither the run's decisions nor the
+// digest.
 #pragma once
 
 #include <algorithm>
@@ -24,22 +23,22 @@ class Liveness {
   template <class F>
   void Learn(std::uint32_t, const F&, core::TrueTime) {}
   void Learn(std::uint32_t, const facts::Committed&, core::TrueTime now) { moved_ = now; }
-  // Without agreement nothing is committed.
+  // A protocol without consensus commits nothing.
   void Learn(std::uint32_t, const facts::UpdateAcknowledged&, core::TrueTime now) { moved_ = now; }
-  // A tier may rightly keep every span from the cluster.
+  // A tier may legitimately pass no span on to the cluster.
   void Learn(std::uint32_t, const facts::SpanAccepted&, core::TrueTime now) { moved_ = now; }
   void Learn(std::uint32_t node, const facts::ExporterLevel& f, core::TrueTime now) {
     Owe(f.held, held_[node], now);
     held_[node] = f.held;
   }
-  // A crash takes what an application held; what it owed is lost, and counted elsewhere.
+  // A crash loses the spans that an application held. They are no longer pending, and the loss is counted elsewhere.
   void Crashed(std::uint32_t node, core::TrueTime now) {
     Owe(0, held_[node], now);
     held_[node] = 0;
   }
 
-  // A client wants something until it is served, however often it is refused or gives up
-  // waiting and asks anew; or until it stops asking.
+  // A client has pending work until it is served or becomes idle (`Contented`), however often it is refused or times
+  // out.
   void Asked(std::uint32_t client, core::TrueTime now) { SetWants(client, 1, now); }
   void Contented(std::uint32_t client, core::TrueTime now) { SetWants(client, 0, now); }
   void Served(std::uint32_t client, core::TrueTime now) {
@@ -47,7 +46,7 @@ class Liveness {
     Contented(client, now);
   }
 
-  // A fault begins or ends somewhere; `calm`: none is left.
+  // A fault begins or ends. `calm`: no fault remains.
   void Disturbed(core::TrueTime now, bool calm) {
     calm_ = calm;
     calm_since_ = now;
@@ -74,7 +73,7 @@ class Liveness {
   std::vector<std::uint8_t> wants_;  // by client
   std::uint64_t owed_ = 0;
   core::TrueTime owed_since_{};
-  core::TrueTime moved_{};  // something was committed or answered last
+  core::TrueTime moved_{};  // the time of the last commit or answer
   core::TrueTime calm_since_{};
   bool calm_ = true;
 };

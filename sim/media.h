@@ -1,8 +1,7 @@
-// Media: how a fault harms records that were durable.
+// Media: how a fault damages durable records.
 //
-// The damage stays when the window ends, and nobody notices it before a node
-// reads its disk, which it does when it starts. Disks that the budget protects
-// are spared, and that is counted too.
+// The damage remains after the window ends. A node notices it only when it reads its disk, which it does when it
+// starts. Disks that the budget protects are spared, and each such attempt is counted.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +10,7 @@
 
 namespace sim {
 
-// As many records of each victim as the parameter says, any of them alike.
+// Damages uniformly chosen records of each victim. The parameter gives their number.
 void DamageRecords(FaultScope& scope, std::size_t parameter, Flaw flaw);
 
 }  // namespace sim

@@ -1,12 +1,13 @@
-// Meter: what a cluster gets done, at what cost, and when it does nothing for those who wait.
+// Meter: measures a cluster's completed work, its cost, and the periods in which it serves no waiting client.
 //
-// For comparing protocols under one tape of faults. Liveness asks whether a calm cluster has stopped; this looks at
-// the storm itself and at what comes right after. It watches: no decision depends on it, nor does the digest.
+// It is for comparing protocols under one fault schedule. Liveness checks whether a calm cluster has stopped; the meter
+// covers the storm itself and the recovery after it. It only observes: it affects neither the run's decisions nor the
+// digest.
 //
-// An entry is committed once, when the first node knows it; who catches up adds nothing. Where nothing is agreed on, an
-// update is what an entry is elsewhere: it counts when it is written. Who waits: a client from its first request until
-// it is served, however often it is refused or asks anew; an application from the first attempt at an export until that
-// is answered, or given up.
+// An entry counts once, when the first node knows that it is committed; a node that catches up adds nothing. Without
+// consensus, updates take the place of entries and count when they are written. A client waits from its first request
+// until it is served, however often it is refused or tries again. An application waits from its first attempt at an
+// export until the export is answered or abandoned.
 #pragma once
 
 #include <algorithm>
@@ -27,14 +28,14 @@ class Meter {
  public:
   Meter(core::Duration patience, std::uint32_t members, std::uint32_t nodes, std::uint32_t clients);
 
-  // --- what nodes say ---------------------------------------------------------
+  // --- facts from nodes -------------------------------------------------------
 
   template <class F>
   void Learn(std::uint32_t, const F&, core::TrueTime) {}
 
-  // Logs have no gaps, so the highest index that anybody knows to be committed counts the entries.
+  // Logs have no gaps, so the highest index that any node knows to be committed is the number of entries.
   void Learn(std::uint32_t, const facts::Committed& f, core::TrueTime now) {
-    if (f.index <= committed_) return;  // others knew
+    if (f.index <= committed_) return;  // already counted
     committed_ = f.index;
     Advance(now);
   }
@@ -46,11 +47,11 @@ class Meter {
   void Learn(std::uint32_t node, const facts::RequestAcknowledged& f, core::TrueTime now) {
     if (!storm_ended_ || healed_ || !IsAskedSince(f.request)) return;
     healed_ = now;
-    // A repetition took effect earlier, but what says so is the entry that the node has just applied.
+    // A retried request took effect earlier, but the evidence for that is the entry that the node has just applied.
     all_need_ = std::max(f.index, applied_[node]);
     LookAtCore(now);
   }
-  // Without agreement an update is what an entry is with it.
+  // Without consensus, updates take the place of entries.
   void Learn(std::uint32_t, const facts::UpdateIssued& f, core::TrueTime) {
     ++updates_;
     if (storm_ended_ && !healed_) since_.try_emplace(f.name, members_);
@@ -59,12 +60,12 @@ class Meter {
   void Learn(std::uint32_t node, const facts::UpdateKnown& f, core::TrueTime now);
   void Learn(std::uint32_t application, const facts::SpanConfirmed&, core::TrueTime now) { Served(application, now); }
   void Learn(std::uint32_t application, const facts::SpanDropped& f, core::TrueTime now) {
-    if (f.reason == facts::DropReason::kQueueFull) return;  // it was never asked about
+    if (f.reason == facts::DropReason::kQueueFull) return;  // it was never exported
     if (f.reason == facts::DropReason::kRejected) return Served(application, now);
     SetWaits(application, false, now);
   }
 
-  // An export without spans is answered without a word about any.
+  // The answer to an export without spans produces no fact about a span, so the level ends the wait.
   void Learn(std::uint32_t application, const facts::ExporterLevel& f, core::TrueTime now) {
     if (f.held == 0) SetWaits(application, false, now);
   }
@@ -73,9 +74,9 @@ class Meter {
     if (f.owed == 0) SetWaits(collector, false, now);
   }
 
-  // --- what the engine sees -----------------------------------------------------
+  // --- calls from the engine ----------------------------------------------------
 
-  // An endpoint asks: a client its request of this number, an application any.
+  // An endpoint sends a request. A client passes the request's sequence number, an application any number.
   void Asked(std::uint32_t endpoint, std::uint64_t sequence, core::TrueTime now) {
     SetWaits(endpoint, true, now);
     if (storm_ended_ && !asks_[endpoint]) asks_[endpoint] = sequence;
@@ -98,7 +99,7 @@ class Meter {
     core_ = core;
   }
 
-  // All but what the transport counts.
+  // Fills all fields except those that the transport counts.
   Effort Measured(core::TrueTime now) const;
 
  private:
@@ -115,7 +116,7 @@ class Meter {
     if (!waits && --waiting_ == 0) EndLapse(now);
   }
 
-  // Shorter ones are how the protocol works, and what it waits before it does something about it.
+  // Lapses up to `patience_` are normal: the protocol waits that long before it reacts.
   void EndLapse(core::TrueTime now) {
     const core::Duration lapse = now - std::max(waited_since_, advanced_);
     if (storm_ended_ || lapse <= patience_) return;
@@ -136,7 +137,7 @@ class Meter {
   }
   void LookAtCore(core::TrueTime now);
   void LookWhoKnows(core::TrueTime now);
-  // The last one that is committed, as far as nodes say; null: they say nothing.
+  // The last committed membership that nodes have announced; null: they announced none.
   const core::Membership* LastMembership() const;
 
   core::Duration patience_;
@@ -144,14 +145,14 @@ class Meter {
   std::uint32_t clients_;
   core::Index committed_{};
   std::vector<std::uint8_t> waits_;  // by endpoint, nodes first
-  std::uint32_t waiting_ = 0;        // how many do
-  core::TrueTime waited_since_{};    // somebody always has
+  std::uint32_t waiting_ = 0;        // the number of waiting endpoints
+  core::TrueTime waited_since_{};    // since then, some endpoint has always been waiting
   core::TrueTime advanced_{};
   core::Duration unavailable_{};
   core::Duration longest_{};
   std::optional<core::TrueTime> storm_ended_;
   std::vector<std::optional<std::uint64_t>> asks_;                    // the first request since then, by endpoint
-  std::vector<core::Index> applied_;                                  // by member, in its present life
+  std::vector<core::Index> applied_;                                  // by member, in its current incarnation
   std::vector<std::optional<facts::MembershipAdopted>> memberships_;  // by member, the last
   std::vector<std::uint32_t> core_;
   core::Index all_need_{};

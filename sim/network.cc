@@ -9,7 +9,7 @@ namespace {
 
 using PacketDraws = LinkDraws<core::Chooser>;
 
-// One draw of them at most. The name is made only if it is drawn, which as a rule it is not.
+// For at most one draw. The draw's name is built only if the draw is made, which is rare.
 auto DrawOnce(core::Chooser& chooser, core::Purpose purpose, std::uint32_t from, std::uint32_t to, std::uint64_t copy) {
   return [=, &chooser](std::uint64_t bound) { return PacketDraws(chooser, purpose, from, to, copy)(bound); };
 }
@@ -122,7 +122,7 @@ Network::Network(const Plan& plan, std::uint32_t members, std::uint32_t nodes, s
   }
 }
 
-// Members that the regions do not provide for are dealt in turn too.
+// Members beyond the regions' total size are also assigned round-robin.
 void Network::Deal(const std::vector<RegionPlan>& regions) {
   regions_ = static_cast<std::uint32_t>(regions.size());
   for (std::uint32_t place = 0; place < regions_; ++place) {
@@ -187,9 +187,8 @@ Network::LinkState& Network::StateOf(std::uint32_t from, std::uint32_t to) {
   return states_[from][to];
 }
 
-// What goes on in a link from packet to packet, whatever becomes of the packet, so
-// that a cut or a fault leaves what comes later as it was. Answers whether the
-// link loses the packet in a burst.
+// Advances the link's state by one packet, regardless of the packet's fate, so that a cut or a fault does not affect
+// later packets. Returns whether the link loses the packet in a burst.
 bool Network::Advance(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, std::uint32_t number,
                       core::Chooser& chooser) {
   LinkState& state = StateOf(from, to);
@@ -210,7 +209,7 @@ bool Network::Advance(const LinkPlan& plan, std::uint32_t from, std::uint32_t to
   return state.in_burst && plan.loss_burst.loss.Happens(draw);
 }
 
-// Sends the packet after those that are being sent. False: there was no room.
+// Queues the packet after those that are being sent. False: there was no room.
 bool Network::Enqueue(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, core::TrueTime now,
                       std::uint64_t size, core::Chooser& chooser, Fate& fate) {
   if (plan.queue > 0 && Overflows(plan, from, to, now, fate.number, chooser)) {
@@ -242,7 +241,7 @@ bool Network::Overflows(const LinkPlan& plan, std::uint32_t from, std::uint32_t 
 void Network::FlipBits(std::uint32_t from, std::uint32_t to, const Fate& fate, std::uint32_t copy,
                        core::Chooser& chooser, std::string& bytes) {
   PacketDraws draw(chooser, core::Purpose::kFlip, from, to, 2 * std::uint64_t{fate.number} + copy);
-  // Different ones: each is chosen among those that are left.
+  // The bits are distinct: each is chosen among those not yet flipped.
   std::array<std::uint64_t, kMostFlips> flipped;
   const std::uint64_t bits = 8 * bytes.size();
   for (std::size_t i = 0; i < fate.flips[copy]; ++i) {
@@ -254,12 +253,12 @@ void Network::FlipBits(std::uint32_t from, std::uint32_t to, const Fate& fate, s
   }
 }
 
-// Lets every fault that lies on the link have its say.
+// Lets every fault on the link edit the packet's fate.
 void Network::Edit(std::uint32_t from, std::uint32_t to, core::TrueTime now, core::Chooser& chooser,
                    std::vector<std::uint64_t>& effects, std::uint64_t size, Fate& fate) {
   constexpr std::uint64_t kDrawsPerPacket = 16;
   const LinkClass link = ClassOf(from, to);
-  std::optional<std::uint32_t> counted;  // those of one fault lie side by side
+  std::optional<std::uint32_t> counted;  // the interferences of one fault are adjacent
   for (const std::uint32_t number : active_) {
     Interference& interference = interferences_[number];
     if (!interference.links.Contains(from, to) || !interference.links.Admits(link)) continue;
@@ -281,7 +280,7 @@ void Network::Edit(std::uint32_t from, std::uint32_t to, core::TrueTime now, cor
   }
 }
 
-// What the link's shape, its jitter and the regions at its ends make of this copy.
+// This copy's delay from the link's latency distribution, its jitter and the regions at its ends.
 core::Duration Network::Drawn(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, std::uint64_t copy,
                               core::Chooser& chooser) const {
   core::Duration delay = Takes(plan, from, to, copy, chooser);
@@ -302,7 +301,7 @@ core::Duration Network::Delay(const LinkPlan& plan, std::uint32_t from, std::uin
   if (plan.correlation.parts_per_billion == 0) {
     delay = Drawn(plan, from, to, copy, chooser);
   } else {
-    // The first copy's has been drawn; a second one is close to it.
+    // The first copy's delay has been drawn; that of a second copy is close to it.
     delay = StateOf(from, to).delay;
     if (copy % 2 != 0) delay = Mix(delay, Drawn(plan, from, to, copy, chooser), plan.correlation);
   }

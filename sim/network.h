@@ -1,11 +1,9 @@
-// Network: decides the fate of each packet, and nothing else. It sees ids and
-// times, never what a packet carries.
+// Network: decides the fate of each packet, and nothing else. It sees ids and times, never a packet's contents.
 //
-// Endpoints are nodes first, clients after them. The plan of its class decides
-// what a link does by nature; then every fault whose links it is on may edit the
-// packet's fate, each from draws of its own, in the order in which the faults
-// began. A cut is where packets enter a link: what is under way arrives, unless
-// the partition says otherwise.
+// Endpoints are numbered nodes first, then clients. The plan of a link's class decides its behaviour without faults.
+// Then every fault on the link may edit the packet's fate, in the order in which the faults began. Each fault has its
+// own draws. A cut acts where packets enter a link: packets in flight still arrive, unless the partition specifies
+// otherwise.
 #pragma once
 
 #include <array>
@@ -24,7 +22,7 @@ namespace sim {
 
 class Network;
 
-// Draws for one packet copy: each distribution may draw a few times, and every draw of a link has a name of its own.
+// Draws for one packet copy. A distribution may draw several times, and every draw of a link has its own name.
 template <class Choices>
 class LinkDraws {
  public:
@@ -42,29 +40,29 @@ class LinkDraws {
   core::ChoiceName name_;
 };
 
-// Who is at the ends of a link: two members of the cluster, a client and a member, or an application and a member.
+// The ends of a link: two members of the cluster, a client and a member, or an application and a member.
 enum class LinkClass : std::uint8_t { kPeer, kClient, kExport };
 
-// What happens to one packet: it arrives `copies` times, each after its delay.
+// The fate of one packet: it arrives `copies` times, each after its delay.
 struct Fate {
   std::uint32_t copies = 0;
   core::Duration delay[2] = {};
-  std::uint8_t flips[2] = {};  // bits of each copy that have flipped
-  std::uint32_t number = 0;    // which of its link's packets it is
-  core::Duration queued{};     // of each delay: until it had left its sender
+  std::uint8_t flips[2] = {};  // the number of flipped bits in each copy
+  std::uint32_t number = 0;    // its sequence number on its link
+  core::Duration queued{};     // the part of each delay that was spent at the sender
 };
 
-// A set of directed links, told by their ends.
+// A set of directed links, defined by their ends.
 class Links {
  public:
   explicit Links(std::uint32_t endpoints) : ends_(endpoints) {}
   void AddSender(std::uint32_t endpoint) { ends_[endpoint] |= kSends; }
   void AddReceiver(std::uint32_t endpoint) { ends_[endpoint] |= kReceives; }
-  // From now on a link belongs only if both of its ends are in, as a sender and as a receiver.
+  // Restricts the set to links from an added sender to an added receiver.
   void RequireBothEnds() { both_ = true; }
-  // From now on a link belongs only if it is of this class.
+  // Restricts the set to links of this class.
   void RequireClass(LinkClass wanted) { class_ = wanted; }
-  // From now on a link belongs only if what was added is at one end and one of these at the other.
+  // Restricts the set to links between an added endpoint and one of `others`.
   void RequireOther(const core::List<core::NodeId>& others) {
     for (const core::NodeId other : others) ends_[core::Number(other)] |= kOther;
     has_others_ = true;
@@ -88,7 +86,7 @@ class Links {
   std::optional<LinkClass> class_;
 };
 
-// One packet on its way into a link, as a fault may look at it and edit its fate.
+// A fault's view of one packet that enters a link. The fault may edit the packet's fate.
 class PacketScope {
  public:
   PacketScope(Network& network, Fate& packet_fate) : fate(packet_fate), network_(network) {}
@@ -97,21 +95,21 @@ class PacketScope {
   std::uint32_t from = 0;
   std::uint32_t to = 0;
   core::TrueTime now{};
-  std::array<std::int64_t, 4> numbers{};  // the fault's own
-  std::int64_t* memory = nullptr;         // of this fault about this link; see Interference
+  std::array<std::int64_t, 4> numbers{};  // the values that the fault passed to Interfere
+  std::int64_t* memory = nullptr;         // this fault's state for this link; see Interference
   std::uint64_t size = 0;                 // in bytes, if this fault wants sizes
 
   bool lost() const { return fate.copies == 0; }
   // Uniform in [0, bound), from the fault's own stream.
   std::uint64_t Draw(std::uint64_t bound);
   std::uint64_t operator()(std::uint64_t bound) { return Draw(bound); }
-  // Whether what has the chance numbers[chance], in parts per billion, happens.
+  // True with probability numbers[chance], in parts per billion.
   bool Happens(std::size_t chance) { return Ratio{static_cast<std::uint32_t>(numbers[chance])}.Happens(*this); }
   // Uniform from numbers[min] to numbers[max].
   std::int64_t DrawBetween(std::size_t min, std::size_t max) {
     return numbers[min] + static_cast<std::int64_t>(Draw(static_cast<std::uint64_t>(numbers[max] - numbers[min]) + 1));
   }
-  // Once for each fault, however many of its interferences lie on the link.
+  // Counts once per fault and packet, even if the fault has several interferences on the link.
   void Effect() {
     if (*counted_ == name_.subject) return;
     *counted_ = name_.subject;
@@ -119,16 +117,16 @@ class PacketScope {
   }
 
   void Lose();
-  // One copy more, with a delay of its own; a packet has two at most.
+  // Adds a copy with its own delay. A packet has at most two copies.
   void Duplicate();
   void Delay(core::Duration by);
-  // Each copy takes so many times as long, but what is still on its way `until` then arrives.
+  // Multiplies each copy's delay by `times`, but does not delay a copy beyond `until`.
   void Slow(std::int64_t times, core::TrueTime until);
   // A copy that would arrive between these times arrives at the later one.
   void HoldBetween(core::TrueTime begin, core::TrueTime end);
-  // So many bits of each copy flip.
+  // Flips this many bits of each copy.
   void Corrupt(std::uint8_t bits);
-  // What is under way between both ends now, in both directions, this packet too, is lost.
+  // Loses all packets in flight between the two ends, in both directions, including this one.
   void ResetConnection();
 
  private:
@@ -143,14 +141,14 @@ class PacketScope {
 };
 using EditPacket = void (*)(PacketScope&);
 
-// What one window does to the packets on its links.
+// The effect of one window on the packets of its links.
 struct Interference {
   EditPacket edit = nullptr;
-  std::uint32_t kind = 0;   // its effects count for it
+  std::uint32_t kind = 0;   // the kind of fault under which its effects are counted
   std::uint32_t fault = 0;  // names its draws
   Links links{0};
   std::array<std::int64_t, 4> numbers{};
-  core::List<std::int64_t> memory;  // by link, from Network::Remember on; else empty
+  core::List<std::int64_t> memory;  // by link; empty unless Network::Remember was called
   bool wants_sizes = false;
 };
 
@@ -160,8 +158,7 @@ class Network {
   // `members` nodes form the cluster, the other nodes are applications.
   Network(const Plan& plan, std::uint32_t members, std::uint32_t nodes, std::uint32_t clients);
 
-  // Inlined into who sends, with the chooser's own type, since as a rule a link loses some packets, takes its time,
-  // and that is all.
+  // Inlined into the sender with the chooser's concrete type, because most links have only loss and latency.
   template <class Choices>
   Fate Send(std::uint32_t from, std::uint32_t to, core::TrueTime now, Choices& chooser,
             std::vector<std::uint64_t>& effects, std::uint64_t size = 0) {
@@ -180,34 +177,34 @@ class Network {
     return fate;
   }
 
-  // Whether Send must be told sizes, in bytes.
+  // Whether Send needs packet sizes, in bytes.
   bool needs_sizes() const { return need_sizes_ > 0; }
-  // Flips the bits of this copy that its fate says have flipped.
+  // Flips as many bits of this copy as its fate specifies.
   static void FlipBits(std::uint32_t from, std::uint32_t to, const Fate& fate, std::uint32_t copy,
                        core::Chooser& chooser, std::string& bytes);
 
-  // Partitions may overlap: a link carries again once every cut is mended.
+  // Partitions may overlap: a link works again once every cut is mended.
   void Cut(std::uint32_t from, std::uint32_t to, std::uint32_t fault);
   void Mend(std::uint32_t from, std::uint32_t to);
 
-  // What is on this link now never arrives; counted for this kind of fault.
+  // Drops the packets now in flight on this link, and counts them for this kind of fault.
   void KillInFlight(std::uint32_t from, std::uint32_t to, std::uint32_t fault);
-  // What is on this link now arrives no earlier than that.
+  // The packets now in flight on this link arrive no earlier than `until`.
   void HoldInFlight(std::uint32_t from, std::uint32_t to, core::TrueTime until, std::uint32_t fault);
 
-  // Whether Arrive has anything to say.
+  // Whether Arrive must be called.
   bool watches_arrivals() const { return !transits_.empty(); }
   enum class Arrival : std::uint8_t { kArrives, kKilled, kHeld };
-  // A packet that was sent as number `number` has come to the end of its link; `*until`: kHeld, when to ask again.
+  // Packet `number` has reached the end of its link. For kHeld, `*until` is the time at which to call again.
   Arrival Arrive(std::uint32_t from, std::uint32_t to, std::uint32_t number, core::TrueTime now,
                  std::vector<std::uint64_t>& effects, core::TrueTime* until);
 
-  // From now on, until it is removed by the number given here.
+  // Activates the interference. Returns the number to pass to Remove.
   std::uint32_t Add(Interference interference);
   void Remove(std::uint32_t number);
   // Gives the interference one number for each link, 0 at first.
   void Remember(std::uint32_t number) { interferences_[number].memory.resize(std::size_t{endpoints_} * endpoints_); }
-  // From now on its packets have sizes.
+  // From now on, the interference sees the sizes of packets.
   void WantSizes(std::uint32_t number);
 
   std::uint32_t endpoints() const { return endpoints_; }
@@ -215,12 +212,12 @@ class Network {
   bool IsCut(std::uint32_t from, std::uint32_t to) const {
     return !damage_.empty() && damage_[LinkIndex(from, to)].cuts > 0;
   }
-  // Whether no partition cuts the link between them, in either direction.
+  // Whether the link between them is uncut in both directions.
   bool Linked(std::uint32_t a, std::uint32_t b) const { return !IsCut(a, b) && !IsCut(b, a); }
-  // Between two members, without what faults add.
+  // Between two members, excluding the delays of faults.
   core::Duration LongestLatency() const;
   std::uint32_t nodes() const { return nodes_; }
-  // Members are dealt to the regions in order; applications and clients, each from the first on, in turn.
+  // Members fill the regions in order. Applications and clients are each assigned round-robin, from the first region.
   std::uint32_t region(std::uint32_t endpoint) const { return region_.empty() ? 0 : region_[endpoint]; }
   std::uint32_t regions() const { return regions_; }
   LinkClass ClassOf(std::uint32_t from, std::uint32_t to) const {
@@ -233,12 +230,12 @@ class Network {
 
  private:
   friend class PacketScope;
-  // What faults have done to a link.
+  // The cuts of a link.
   struct Damage {
     std::uint16_t cuts = 0;    // partitions that cut it
     std::uint16_t cut_by = 0;  // the kind of the last of them
   };
-  // What faults have done to the packets on a link.
+  // The effects of faults on a link's packets in flight.
   struct Transit {
     std::uint32_t killed_before = 0;  // packets with smaller numbers
     std::uint32_t held_before = 0;
@@ -246,18 +243,17 @@ class Network {
     std::uint16_t held_by = 0;
     core::TrueTime held_until{};
   };
-  // What a link whose plan is more than latency and chances has to remember.
+  // The state of a link whose plan has more than latency and independent probabilities.
   struct LinkState {
     core::Duration base{-1};   // negative: not drawn yet
     core::Duration delay{-1};  // the last drawn, for the correlation of the next; negative: there was none
     bool in_burst = false;
     core::TrueTime free_at{};            // when the last packet will have left
     core::List<core::TrueTime> leaving;  // when each of the last `queue` packets leaves, a ring
-    std::uint32_t oldest = 0;            // in it
+    std::uint32_t oldest = 0;            // index in the ring
   };
-  // Up to so many endpoints each link counts its own packets, so that a packet
-  // more on one link leaves the fates of all others alone. Beyond, the table
-  // would not fit a cache, and senders count.
+  // Up to this many endpoints, each link numbers its own packets, so an extra packet on one link does not affect the
+  // others. With more endpoints the table would not fit in a cache, so packets are numbered per sender.
   static constexpr std::uint32_t kMostCountedByLink = 256;
 
   std::size_t LinkIndex(std::uint32_t from, std::uint32_t to) const { return std::size_t{from} * endpoints_ + to; }
@@ -269,7 +265,7 @@ class Network {
   const LinkPlan& PlanOf(std::uint32_t from, std::uint32_t to) const {
     return plans_[static_cast<std::size_t>(ClassOf(from, to))];
   }
-  // What every link does: a packet is lost, or its copy takes so long.
+  // The basic behaviour of every link: whether a packet is lost, and the latency of a copy.
   template <class Choices>
   static bool Loses(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, std::uint32_t number,
                     Choices& chooser) {
@@ -280,9 +276,9 @@ class Network {
                               Choices& chooser) {
     return plan.latency.Sample(LinkDraws<Choices>(chooser, core::Purpose::kLatency, from, to, copy));
   }
-  // Copies have numbers of their own, by which their draws are named.
+  // Each copy has its own number, which names its draws.
   static std::uint64_t FirstCopy(const Fate& fate) { return 2 * std::uint64_t{fate.number}; }
-  // The fate of any packet on any link.
+  // The general path, for any packet on any link.
   void Decide(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, core::TrueTime now, core::Chooser& chooser,
               std::vector<std::uint64_t>& effects, std::uint64_t size, Fate& fate);
 
@@ -306,18 +302,18 @@ class Network {
   void Connect(const std::vector<RegionLink>& links);
 
   std::array<LinkPlan, 3> plans_;  // by class
-  std::array<bool, 3> plain_{};    // likewise: all there is to them is loss and latency
-  bool has_states_ = false;        // some plan needs them
-  std::uint32_t need_sizes_ = 0;   // so many do: plans and faults
+  std::array<bool, 3> plain_{};    // by class: the plan has only loss and latency
+  bool has_states_ = false;        // some plan needs a LinkState
+  std::uint32_t need_sizes_ = 0;   // the number of plans and faults that need packet sizes
   std::uint32_t members_ = 0;
   std::uint32_t nodes_ = 0;
   std::uint32_t endpoints_ = 0;
   std::uint32_t regions_ = 1;
-  std::vector<std::uint32_t> region_;           // by endpoint; empty: there is one
-  std::vector<Latency> between_regions_;        // by region from, then to; empty: no time at all
+  std::vector<std::uint32_t> region_;           // by endpoint; empty: there is one region
+  std::vector<Latency> between_regions_;        // by source region, then destination; empty: no extra latency
   std::vector<std::vector<LinkState>> states_;  // by from, then to; empty where nothing was sent
   std::vector<std::uint32_t> packets_;          // sent so far, by link or by sender: names the decisions
-  std::vector<Damage> damage_;                  // by from, then to; empty until a fault does some
+  std::vector<Damage> damage_;                  // by from, then to; empty until the first cut
   std::vector<Transit> transits_;               // likewise
   std::vector<core::TrueTime> last_arrival_;    // likewise, only if some link is fifo
   std::vector<Interference> interferences_;     // by number; those removed have no edit

@@ -8,9 +8,9 @@ namespace {
 constexpr core::Duration kLooksEvery = std::chrono::milliseconds{100};
 
 // A kind's notes in `undo`.
-enum OrderNotes { kDone, kGiven, kNotes };  // victims whose order is done; whether the next one's has been given
+enum OrderNotes { kDone, kGiven, kNotes };  // victims whose order is done; whether the next victim's order was given
 
-// As the leader sees it. A membership in between two others is not settled: the change may still be lost.
+// In the leader's view. A joint membership does not count as done, because the change may still be lost.
 bool IsDone(const core::Order& order, const Physics& physics) {
   const std::optional<std::uint32_t>& leader = physics.roles.leader;
   if (!leader) return false;
@@ -26,7 +26,7 @@ bool IsDone(const core::Order& order, const Physics& physics) {
   return false;
 }
 
-// The next order that is not done; nothing: all are.
+// The next order that is not done; nullopt: all are done.
 std::optional<core::Order> NextOrder(FaultScope& scope) {
   core::List<std::uint64_t>& notes = scope.active.undo;
   notes.resize(kNotes);

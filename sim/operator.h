@@ -1,19 +1,19 @@
-// Operator: gives an order about each victim of a window, one after the other, and again until it is done.
+// Operator: gives an order about each victim of a window in turn, and repeats it until it is carried out.
 //
-// The operator asks the node that leads, at its machine, so that no link is in between, and looks ten times a second at
-// what the nodes have announced. The window ends as soon as all is done. An order stands: nothing undoes it at the end.
+// The operator gives the order on the leader's machine, so no link is involved. It checks the nodes' announcements ten
+// times a second. The window ends as soon as all orders are done. An order is not undone when the window ends.
 #pragma once
 
 #include "sim/fault.h"
 
 namespace sim {
 
-// For the `begin` and the `tick` of kinds that have an `order`, and for their `end`. An effect is an order that was
-// given and has been carried out.
+// The `begin` and `tick` function, and the `end` function, of kinds that have an `order`. An effect is an order that
+// was given and has been carried out.
 void GiveOrders(FaultScope& scope);
 void StopGivingOrders(FaultScope& scope);
 
-// Why no swarm draws them.
+// The reason why no swarm draws these kinds.
 inline constexpr std::string_view kClientsGiveOrders =
     "it is an order, and in a swarm clients give those (workload.changes and workload.transfers)";
 

@@ -1,4 +1,4 @@
-// Packet recorder: what became of each packet of a run, for its timeline.
+// Packet recorder: records the fate of each packet of a run, for its timeline.
 #pragma once
 
 #include <array>
@@ -15,12 +15,12 @@
 
 namespace sim {
 
-// A packet in flight is known by its kind and slot, as in causes.h.
+// A packet in flight is identified by its kind and slot, as in causes.h.
 class PacketRecorder {
  public:
-  // The event at hand gives a packet to the network, whose counts are still those of before.
+  // The current event sends a packet. `counts` are the network's counts before the send.
   void Send(std::uint32_t from, std::uint32_t to, std::string text, core::Duration now, const MessageCounts& counts);
-  // A copy of that packet is on its way. A packet without a copy is lost, and the counts say how.
+  // A copy of that packet is in flight. A packet without a copy is lost, and the change in the counts shows how.
   void Carry(std::size_t kind, std::uint32_t slot, core::Duration arrival);
   void Deliver(std::size_t kind, std::uint32_t slot, core::Duration now);
   void Drop(std::size_t kind, std::uint32_t slot, Timeline::Fate fate, core::Duration now);
@@ -35,7 +35,7 @@ class PacketRecorder {
   std::uint64_t event_ = 0;
   std::vector<Timeline::Packet> packets_;
   std::optional<MessageCounts> before_send_;         // while the last packet has no copy
-  std::array<std::vector<std::size_t>, 3> in_slot_;  // places in packets_
+  std::array<std::vector<std::size_t>, 3> in_slot_;  // indices in packets_
 };
 
 }  // namespace sim

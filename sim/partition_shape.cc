@@ -25,9 +25,8 @@ std::size_t SizeOfSide(PartitionShape shape, std::size_t nodes, const Draws& dra
   }
 }
 
-// All subsets that hold the first node but not everybody, alike: such a subset and
-// the rest are one way to divide them. Beyond 63 nodes a coin for each, which puts
-// everybody on one side once in 2^63 times.
+// Chooses uniformly among the proper subsets that contain the first node. Each such subset corresponds to one division
+// into two sides. Beyond 63 nodes it tosses a coin for each node, which puts all on one side once in 2^63 times.
 Nodes UniformSide(const Nodes& nodes, const Draws& draw) {
   constexpr std::size_t kMostBits = 62;
   const std::size_t others = nodes.size() - 1;
@@ -66,8 +65,8 @@ Division Divide(PartitionShape shape, Nodes nodes, const Draws& draw) {
   return {nodes, {}};
 }
 
-// Node i hears the nodes i - before .. i + after of the ring: windows that begin at
-// different nodes and leave somebody out are different.
+// Node i receives from the nodes i - before .. i + after of the ring. These ranges are all different, because they
+// begin at different nodes and none covers the whole ring.
 core::List<Edge> CutRing(const Nodes& nodes) {
   const std::size_t size = nodes.size();
   const std::size_t majority = core::Majority(static_cast<std::uint32_t>(size));

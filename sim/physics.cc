@@ -86,7 +86,7 @@ bool Physics::Syncs(std::uint32_t node) const {
 
 bool Physics::Sound(std::uint32_t node) const {
   const Process& process = processes[node];
-  // Who hangs or is told to stop starts again before long.
+  // A node that hangs or is shutting down will restart soon, and then read its disk.
   const bool need_not_read = process.stands() && !process.start_due;
   return !process.halted && (need_not_read || !disks[node].damaged());
 }
@@ -118,7 +118,7 @@ bool Physics::Crash(std::uint32_t node, Keeps keeps) {
 bool Physics::Stop(std::uint32_t node) {
   Process& process = processes[node];
   if (process.frozen) return false;
-  // Who was to finish will not: what made it finish now keeps it down.
+  // A draining node will not finish: its reasons to drain become reasons to stay down.
   if (process.drains > 0) --draining;
   const bool ran = process.crashes == 0 && !process.halted;
   process.crashes += 1 + std::exchange(process.drains, 0);
@@ -152,7 +152,7 @@ bool Physics::Hang(std::uint32_t node) {
   Process& process = processes[node];
   if (process.frozen) return false;
   Pause(node);
-  return process.hangs++ == 0 && process.up();  // also in a pause: the end of that does not wake it
+  return process.hangs++ == 0 && process.up();  // even if it is paused: the end of the pause does not wake it
 }
 
 void Physics::Unhang(std::uint32_t node) {
@@ -201,7 +201,7 @@ void Physics::Accept(std::uint32_t node, std::uint32_t fault, std::uint32_t ordi
   std::erase_if(rejections[node], [&](const Rejection& one) { return one.fault == fault && one.ordinal == ordinal; });
 }
 
-// Windows may overlap: the first of them that turns the request away answers it.
+// Windows may overlap: the first one that refuses the request supplies the answer.
 std::optional<core::Refusal> Physics::Refuse(std::uint32_t node, core::Chooser& chooser) {
   for (Rejection& one : rejections[node]) {
     const std::uint64_t occurrence = (std::uint64_t{one.ordinal} << 32) + one.asked++;

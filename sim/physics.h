@@ -1,8 +1,7 @@
-// Physics: everything of a world that does not know what protocol runs in it.
+// Physics: the protocol-independent state of a world.
 //
-// Network, disks, clocks and processes as plain values side by side, so that a
-// world can be copied. Faults act on it through the few verbs below; what needs
-// the nodes themselves (a crash, a restart) they leave as orders, which the
+// Network, disks, clocks and processes are plain values, so that a world can be copied. Faults act on them through the
+// few operations below. An operation that needs the nodes themselves (a crash, a restart) leaves an order, which the
 // world carries out.
 #pragma once
 
@@ -26,31 +25,31 @@ namespace sim {
 
 struct Process {
   std::uint32_t crashes = 0;    // reasons to be down; 0: up
-  std::uint32_t pauses = 0;     // reasons to stand still
+  std::uint32_t pauses = 0;     // reasons to be paused
   std::uint32_t hangs = 0;      // of those, the ones that end in a kill
-  std::uint32_t drains = 0;     // reasons to go down as soon as it has finished; it is up
-  core::Between work{};         // that each event takes it; 0: none
-  std::uint32_t slowed_by = 0;  // the kind of the last fault that did
-  std::uint32_t tasks = 0;      // that it has begun while something waited in its line
-  bool busy = false;            // with one of them; nothing else is taken up
-  bool told = false;            // it knows that it shall finish
-  bool frozen = false;          // outside the core: nothing heals it any more
-  bool start_due = false;       // restarted during a pause: it starts when it goes on
-  bool reading = false;         // restarted: it reads its disk
-  bool halted = false;          // for good: its disk lost what was durable
+  std::uint32_t drains = 0;     // reasons to go down once it has finished its work; it is still up
+  core::Between work{};         // processing time per event; 0: none
+  std::uint32_t slowed_by = 0;  // the kind of the last fault that slowed it
+  std::uint32_t tasks = 0;      // events from its inbox that it has begun to process
+  bool busy = false;            // processing one of them; other events wait
+  bool told = false;            // it has been notified of the shutdown
+  bool frozen = false;          // outside the core: it is never healed
+  bool start_due = false;       // restarted during a pause: it starts when it resumes
+  bool reading = false;         // restarted and still reading its disk
+  bool halted = false;          // permanently: its disk lost durable records
 
   bool up() const { return crashes == 0 && !reading && !halted; }
   bool slow() const { return work.max.count() > 0; }
-  // Takes what comes at once.
+  // Handles events immediately.
   bool attentive() const { return up() && (pauses | drains) == 0 && !busy && !slow(); }
-  // Up, and nobody has said that it will go down.
+  // Up, and neither hanging nor shutting down.
   bool stands() const { return up() && (hangs | drains) == 0; }
 };
 
-// Some of the requests that come to a node are turned away, for as long as a fault wants it.
+// During a fault's window, a node refuses some of the requests that it receives.
 struct Rejection {
   std::uint32_t kind = 0;     // of the fault
-  std::uint32_t fault = 0;    // its number, and that of the window, name the draws
+  std::uint32_t fault = 0;    // the numbers of the fault and the window name the draws
   std::uint32_t ordinal = 0;  // of the window
   std::uint32_t asked = 0;    // requests so far
   Ratio chance{};
@@ -63,10 +62,10 @@ struct Order {
   std::uint32_t node = 0;
   Keeps keeps{};
   core::Order from_operator{};  // kObey
-  std::uint32_t window = 0;     // kRevise: its place in Engine::windows(); it says which parameter changes
+  std::uint32_t window = 0;     // kRevise: the index in Engine::windows() of the window that names the parameter
 };
 
-// A file syncs by itself, under the faults of its node's disk.
+// A file syncs independently, but shares the faults of its node's disk.
 struct FileDisk {
   Disk disk;
   std::uint64_t written = 0;  // records
@@ -76,64 +75,64 @@ struct Physics {
   Physics() = default;
   Physics(const Plan& plan, std::uint32_t members, std::uint32_t nodes, std::uint32_t clients);
 
-  // Verbs for faults. Each answers whether it changed anything.
+  // Operations for faults. Each returns whether it changed anything.
   bool Crash(std::uint32_t node, Keeps keeps);
-  // A crash that the world makes itself, at once: what is left to do is the node's own end.
+  // Like Crash, but leaves no order: the world calls it and then crashes the node itself.
   bool Stop(std::uint32_t node);
   bool Restart(std::uint32_t node);
   bool Pause(std::uint32_t node);
   bool Resume(std::uint32_t node);
-  // One of the victim's durable records goes bad, unless its disk is protected or it has none.
+  // Damages one of the node's durable records, unless its disk is protected or the node has halted.
   bool Damage(std::uint32_t node, std::uint64_t record, Flaw flaw);
-  // A pause that ends with a crash of the caller's.
+  // A pause that the caller ends with a crash.
   bool Hang(std::uint32_t node);
   void Unhang(std::uint32_t node);
-  // Tells it to finish. It goes down when it has, or when Finish says so; Restart brings it back. Each drain needs
-  // both.
+  // Begins a graceful shutdown. The node goes down when it has drained or when Finish is called. Each Drain needs both
+  // a Finish and a Restart, which brings the node back.
   bool Drain(std::uint32_t node);
   bool Finish(std::uint32_t node);
-  // Each event takes so much longer. Windows may overlap, so times add up.
+  // Adds `by` to the processing time of each event. Windows may overlap, so times add up.
   void Slow(std::uint32_t node, const core::Between& by, std::uint32_t fault);
   void Quicken(std::uint32_t node, const core::Between& by);
-  // Requests that the node asks about are turned away, until the window of that fault ends.
+  // Until that fault's window ends, the node's admission checks (Refuse) may fail.
   void Reject(std::uint32_t node, const Rejection& rejection) { rejections[node].push_back(rejection); }
   void Accept(std::uint32_t node, std::uint32_t fault, std::uint32_t ordinal);
-  // Whether the request at hand is turned away; counted.
+  // Whether the current request is refused. A refusal counts as an effect.
   std::optional<core::Refusal> Refuse(std::uint32_t node, core::Chooser& chooser);
-  // For good: nothing heals it any more, and nobody hears of it.
+  // Permanently cuts all links of the node and excludes it from healing.
   void Freeze(std::uint32_t node);
   void StepClock(std::uint32_t node, core::Duration by);
-  // From now on the window that keeps `change` makes both clocks of the node, or only the wall
-  // clock, gain so much. Windows may overlap, so changes add up.
+  // Sets the rate that the window owning `change` adds to both clocks of the node (drift) or to its wall clock (slew).
+  // Windows may overlap, so changes add up.
   void SetDrift(std::uint32_t node, PaceChange& change, std::int64_t ppb);
   void SetSlew(std::uint32_t node, PaceChange& change, std::int64_t ppb);
-  // The end of it: the pace is as before, and the wall clock where it would be without.
+  // Undo the change: the previous rate returns, and the wall clock loses the time that it gained.
   void EndDrift(std::uint32_t node, PaceChange change);
   void EndSlew(std::uint32_t node, PaceChange change);
 
-  // Local time of the node stands still, and goes on from there; starts and stops add up.
+  // Stop the node's local time, and let it continue from there. Calls nest.
   void StopLocal(std::uint32_t node);
   void StartLocal(std::uint32_t node);
 
-  // The interval in which true time is, and the clock's reading in its middle: clocks that know
-  // their error tell it, so the half width grows with that. A fault may make it a lie.
+  // An interval that contains true time, centred on the clock's reading. The clock knows its error, so the half width
+  // grows with that error. A fault may make the interval wrong.
   core::WallInterval WallBounds(std::uint32_t node);
 
-  // Whether a policy that keeps a quorum lets this node be taken down.
+  // Whether `keep_quorum` allows this node to be taken down.
   bool MayFall(std::uint32_t node) const;
-  // Whether it keeps the node up against a fault of this kind; counted.
+  // Whether `keep_quorum` protects the node from a fault of this kind. If so, the node is counted as spared.
   bool Spares(std::uint32_t node, std::uint32_t kind);
 
   Role RoleOf(std::uint32_t node) const;
   Phase PhaseOf(std::uint32_t node) const;
-  // Whether the budget allows that this node loses what was durable (see DiskBudget). Ask before
-  // anything that makes it do so, and call Spare on its disk if not.
+  // Whether the budget allows this node to lose durable records (see DiskBudget). Check before causing such a loss, and
+  // call Spare on its disk if it is not allowed.
   bool MayDamage(std::uint32_t node) const { return may_damage[node] != 0; }
-  // Whether it can run with all it has promised: not halted, nor bound to halt when it starts again.
+  // Whether the node can run with its durable state intact: it has not halted, and is not about to halt at a restart.
   bool Sound(std::uint32_t node) const;
   bool HasSoundQuorum() const;
   std::uint32_t first_application() const { return tiers.empty() ? members : tiers.back().first + tiers.back().nodes; }
-  // A sync of its journal or of one of its files is under way.
+  // A sync of its journal or of one of its files is in progress.
   bool Syncs(std::uint32_t node) const;
   DiskAccess AccessDisk(std::uint32_t node, core::Chooser& chooser) {
     return {disk_plan, node, chooser, effects, MayFall(node) ? nullptr : &spared};
@@ -150,8 +149,8 @@ struct Physics {
   core::Duration uncertainty{};    // ClockPlan::uncertainty
   std::uint32_t lying_bounds = 0;  // the kind of the fault that last made bounds wrong
   std::uint32_t members = 0;       // of the cluster; other nodes are applications
-  // So many members hold a majority of the voters, whoever those are: the others are fewer than half
-  // of the smallest electorate.
+  // Any set of this many members contains a majority of the voters, for every membership. The remaining members are
+  // fewer than half of the smallest electorate.
   std::uint32_t quorum = 0;
   Network network;
   std::vector<Disk> disks;  // by node, like the next two
@@ -164,7 +163,7 @@ struct Physics {
   std::vector<std::uint64_t> struck;   // victims by kind, role and phase; see StruckAt
   std::vector<std::uint64_t> spared;   // by kind: victims that were left alone to keep a quorum
   std::vector<Order> orders;           // for the world, in order
-  std::uint32_t draining = 0;          // nodes with drains
+  std::uint32_t draining = 0;          // the number of draining nodes
   std::vector<std::string> zones;      // names of the regions
   bool keep_quorum = false;
   std::vector<TierPlan> tiers;
@@ -173,9 +172,9 @@ struct Physics {
   std::vector<FileDisk> files;       // by node, then by file
 };
 
-// Chooses whose disks the budget does not protect. An application's always is: nobody has a copy.
+// Chooses the disks that the budget does not protect. An application's disk is always protected: it has no replica.
 void DrawDiskBudget(DiskBudget budget, Physics& physics, core::Chooser& chooser);
-// Gives each node the offset and drift that its clock has by nature.
+// Draws the offset and drift that each node's clock has without faults.
 void DrawClocks(const ClockPlan& plan, Physics& physics, core::Chooser& chooser);
 
 }  // namespace sim

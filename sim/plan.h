@@ -1,8 +1,7 @@
-// Plan: one experiment as the engine takes it, every quantity resolved to
-// integers. scenarios/ makes plans from files; tests make them by hand.
+// Plan: the engine's input for one experiment, with every quantity resolved to integers. scenarios/ builds plans from
+// files; tests build them by hand.
 //
-// A plan is data: the same plan and seed give the same run, and a seed file is
-// a plan with its fault windows pinned down.
+// A plan is plain data: the same plan and seed give the same run. A seed file is a plan with fixed fault windows.
 #pragma once
 
 #include <cstdint>
@@ -18,28 +17,27 @@
 
 namespace sim {
 
-// Loss in bursts, as on radio and on overloaded routers: a link is in a good state
-// or in a bad one, and may change it with each packet (Gilbert, "Capacity of a
-// Burst-Noise Channel", 1960; Elliott 1963). Of all packets, begins / (begins + ends)
-// find it bad, for 1 / ends packets at a time.
+// Loss in bursts, as on radio links and overloaded routers (Gilbert, "Capacity of a Burst-Noise Channel", 1960; Elliott
+// 1963). A link is in a good or a bad state and may switch with each packet. The fraction of packets sent in the bad
+// state is begins / (begins + ends). A burst lasts 1 / ends packets on average.
 struct LossBurst {
   Ratio begins{};  // per packet, while good
   Ratio ends{};    // per packet, while bad
-  Ratio loss{};    // per packet, while bad; while good a link has its plain loss
+  Ratio loss{};    // per packet, while bad; in the good state only LinkPlan::loss applies
 
   bool operator==(const LossBurst&) const = default;
 };
 
-// What becomes of a packet that finds its link's queue full.
+// How a link treats a packet when its queue is full.
 enum class Overflow : std::uint8_t {
-  kTail,  // it is dropped
-  // So is, ever likelier, one that finds the queue more than half full (Floyd and Jacobson, "Random Early
-  // Detection Gateways for Congestion Avoidance", 1993): chance 0 at half, 1 at full.
+  kTail,  // the packet is dropped
+  // Like kTail, but the drop probability already rises from 0 at half full to 1 at full (Floyd and Jacobson, "Random
+  // Early Detection Gateways for Congestion Avoidance", 1993).
   kRandom,
-  kBackpressure,  // it waits at its sender and is never lost
+  kBackpressure,  // the packet waits at its sender and is never lost
 };
 
-// What a link of one class does to the packets on it, before any fault.
+// The behaviour of one class of links in the absence of faults.
 struct LinkPlan {
   Latency latency{};
   core::Duration jitter{};  // uniform extra delay in [0, jitter]
@@ -49,58 +47,58 @@ struct LinkPlan {
   core::Duration reorder_delay{};
   bool fifo = false;             // a packet never overtakes an earlier one of its link
   core::Between base_latency{};  // always added: drawn once for each pair of endpoints, the same both ways
-  // Of successive delays of a link: each is so much of the last and the rest a fresh one. Keeps the mean.
+  // Between successive delays of a link: the weight of the previous delay against a fresh draw. Keeps the mean.
   Ratio correlation{};
   LossBurst loss_burst{};
-  Ratio corrupt{};              // per copy: a bit of it flips
+  Ratio corrupt{};              // per copy: one bit flips
   std::uint64_t bandwidth = 0;  // bytes per second; 0: a packet takes no time to send
-  std::uint32_t queue = 0;      // packets that wait or are being sent, given a bandwidth; 0: any number
+  std::uint32_t queue = 0;      // with a bandwidth: the most packets waiting or being sent; 0: no limit
   Overflow overflow = Overflow::kTail;
 
   bool operator==(const LinkPlan&) const = default;
 };
 
-// Some of the cluster's members, who are near to one another.
+// A group of cluster members that are close to one another.
 struct RegionPlan {
   std::string name;
-  std::uint32_t nodes = 0;  // members; regions take them in order
+  std::uint32_t nodes = 0;  // members; they are assigned to the regions in order
 };
-// What a packet from one region to another takes besides its link's own latency.
+// The latency that a packet between two regions has in addition to that of its link.
 struct RegionLink {
-  std::uint32_t from = 0;  // places in Plan::regions
+  std::uint32_t from = 0;  // indices in Plan::regions
   std::uint32_t to = 0;
   Latency latency{};
 };
 
-// Collectors outside the cluster that faults can name. Their nodes come after the members, before the applications.
+// Collectors outside the cluster that faults can target. They are numbered after the members, before the applications.
 struct TierPlan {
   std::string name;
   std::uint32_t first = 0;
   std::uint32_t nodes = 0;
-  bool disk_faults = false;            // faults may take what its disks have synced
-  std::vector<std::string> regions{};  // by collector, as Network deals them; empty: the cluster has none
+  bool disk_faults = false;            // faults may destroy synced records on its disks
+  std::vector<std::string> regions{};  // by collector, as Network assigns them; empty: the cluster has none
 };
 
-// In what order records reach the medium, which a power failure stops.
+// The order in which records reach the medium. It decides which of them survive a power failure.
 enum class DiskOrder : std::uint8_t {
   kPrefix,     // as written: a random prefix survives, of which the last record may be torn
-  kBarrier,    // within a sync in any order; nothing of a sync before all of the one before it
+  kBarrier,    // in any order within a sync; a sync's records only after all those of the previous sync
   kArbitrary,  // in any order
 };
 
-// Whose disks may lose what was durable. Protocols count on a majority of disks.
+// Which disks may lose durable records. Protocols rely on a majority of intact disks.
 enum class DiskBudget : std::uint8_t {
-  kQuorum,        // those of a minority, fixed by the seed; elsewhere damage is spared
-  kUnrestricted,  // anybody's: then a node that cannot trust its disk must halt, and progress may end
+  kQuorum,        // those of a minority chosen by the seed; all other disks are spared
+  kUnrestricted,  // any disk: a node that cannot trust its disk must halt, so progress may end
 };
 
 struct DiskPlan {
-  Latency sync_latency{};  // of a sync with the writes it covers
+  Latency sync_latency{};  // of a sync, including the writes that it covers
   Latency read_latency{};  // of a recovery: how long a restart takes
   bool sync = true;        // false: outputs do not wait for the disk (a misconfiguration)
   DiskOrder order = DiskOrder::kPrefix;
   Ratio persist{500'000'000};  // not kPrefix: chance that a record which was not durable survives
-  Ratio torn{};                // of the survivors (kPrefix: of the last) are torn
+  Ratio torn{};                // fraction of the survivors that are torn (kPrefix: chance that the last is)
   DiskBudget budget = DiskBudget::kQuorum;
 };
 
@@ -109,43 +107,43 @@ struct ClockPlan {
   core::Duration max_offset{};      // wall clock: uniform in [-max_offset, max_offset]
   std::uint32_t max_drift_ppb = 0;  // both clocks: uniform in [-max_drift, max_drift]
   core::Duration uncertainty{};     // of WallBounds: half the width, unless the clock is off by more
-  Latency timer_slack{};            // how late timers fire, each by a draw of its own
+  Latency timer_slack{};            // how late timers fire, drawn for each timer
 };
 
-// What clients ask of a store.
+// The mix of requests that clients send to a store.
 struct OperationMix {
-  std::uint32_t keys = 16;   // how many different ones
+  std::uint32_t keys = 16;   // the number of distinct keys
   Ratio reads{500'000'000};  // of operations; the others write
-  Ratio hot{};               // of operations that go to key 0; the others go to any key, all alike
-  // Of requests that are orders, not operations: to change who votes, or to hand over the leadership.
+  Ratio hot{};               // of operations that go to key 0; the others choose a key uniformly
+  // The fractions of requests that are administrative orders: membership changes, and leadership transfers.
   Ratio changes{};
   Ratio transfers{};
 };
 
-// A request as a client sent it in the storm. Seed files hold these, so that one can be taken out and the others
-// stay what they were.
+// A request as a client sent it during the storm. Seed files store these, so that removing one request leaves the
+// others unchanged.
 struct SentRequest {
   std::uint32_t client = 0;
-  std::uint64_t sequence = 0;  // of its client's, from 1
+  std::uint64_t sequence = 0;  // per client, from 1
   core::Duration at{};
-  std::uint64_t draws = 0;  // what its client had drawn before: this names the draws that its content is made of
-  std::uint32_t node = 0;   // whom it asked
+  std::uint64_t draws = 0;  // the client's count of earlier draws; it identifies the draws that generate the content
+  std::uint32_t node = 0;   // the receiver
   bool operator==(const SentRequest&) const = default;
 };
 
 struct WorkloadPlan {
   std::uint32_t clients = 0;
   core::Between think{};       // between a reply and the next request
-  core::Duration timeout{};    // then the outcome is unknown and the client goes on
+  core::Duration timeout{};    // after it the outcome is unknown and the client continues
   std::uint64_t requests = 0;  // per client; 0: until the storm ends
-  bool sticky = false;         // who is not served does not turn to another node, in the storm
+  bool sticky = false;         // during the storm, an unserved client does not switch to another node
   OperationMix mix{};
-  // Given: the storm has these, in the order of their times, instead of what clients would ask by themselves. One whose
-  // client still waits for the answer before is sent when it has that.
+  // If set, clients replay these requests in time order during the storm and generate none. A request is delayed while
+  // its client still waits for the previous answer.
   std::optional<std::vector<SentRequest>> sent{};
 };
 
-// A fault as the scenario asks for it: windows are drawn from it.
+// A fault as the scenario specifies it. Its windows are drawn from this.
 struct FaultPlan {
   std::string kind;                  // a file stem of sim/faults/
   std::optional<core::Duration> at;  // one window, at this time
@@ -156,7 +154,7 @@ struct FaultPlan {
   std::optional<Anchor> when{};         // instead of `at` and `every`: one window, when this happens
 };
 
-// Short times of calm in the midst of a storm: what recovers only then is seen to.
+// Short calm periods within a storm. They exercise recovery that happens only in the absence of faults.
 struct QuietPlan {
   Latency every{};
   Latency lasts{};
@@ -165,23 +163,22 @@ struct QuietPlan {
 // A fault as it happened: a window with its victims. Seed files hold these.
 struct FaultWindow {
   std::string kind;
-  // The number of the fault and of the window in it: they name the random
-  // decisions made within the window. A fault has its number from its kind, times
-  // and targets, so taking another one out of the plan changes nothing about it.
+  // The numbers of the fault and of its window identify the random decisions made within the window. A fault's number
+  // is derived from its kind, times and targets, so removing another fault from the plan does not affect it.
   std::uint32_t fault = 0;
   std::uint32_t ordinal = 0;
   core::Duration begin{};
   core::Duration end{};
   core::List<core::NodeId> nodes;  // in the order the kind chose them
   std::vector<core::Parameter> params;
-  // Given: it begins then and lasts as long as it did, whatever `begin` says.
+  // If set, the window begins at this trigger and not at `begin`. Its length stays the same.
   std::optional<Anchor> when{};
-  // Given: it follows the leader, so that victims are chosen by these whenever another node is elected. `nodes` are all
-  // whom it hit.
+  // If not empty, the fault follows the leader: these targets are resolved again whenever another node is elected.
+  // `nodes` then lists every node that the fault affected.
   std::vector<std::string> targets{};
 };
 
-// What comes first of what is due at the same instant; see schedule.h.
+// The order of events that are due at the same instant; see schedule.h.
 enum class TieOrder : std::uint8_t { kFifo, kRandom, kPct };
 struct SchedulePlan {
   TieOrder order = TieOrder::kFifo;
@@ -191,16 +188,16 @@ struct SchedulePlan {
 
 enum class Core : std::uint8_t {
   kAll,     // settle heals everything
-  kQuorum,  // settle heals a random quorum and cuts the rest off for good, down or up as they are
+  kQuorum,  // settle heals a random quorum and permanently cuts off the other nodes, whether up or down
 };
 
-// Behind this event, choices are those of another seed: what else could have come of it.
+// After this event, choices are re-randomised with another seed, to explore other continuations of the run.
 struct FreshChoices {
   std::uint64_t after_event = 0;
   std::uint64_t seed = 0;
 };
 
-// A monitor whose violation is counted as such and no failure of the run.
+// A monitor whose violation is counted as a known gap and does not fail the run.
 struct KnownGap {
   std::string monitor;
   std::string reason;
@@ -211,10 +208,10 @@ struct Plan {
   std::string summary;
   std::string protocol;
   std::uint32_t nodes = 0;              // collectors or replicas: n0 … n(nodes-1)
-  std::uint32_t electorate = 0;         // the fewest of them that ever make up the voters; 0: all always do
-  core::Duration patience{};            // the longest time that the protocol waits by itself; 0: not known
-  core::Duration ask_again{};           // an exporter that is not answered tries the next collector within this
-  core::Duration serve_within{};        // what the scenario allows a majority; 0: what follows from the timeouts
+  std::uint32_t electorate = 0;         // the smallest number of voters at any time; 0: all nodes always vote
+  core::Duration patience{};            // the protocol's longest timeout; 0: unknown
+  core::Duration ask_again{};           // an exporter without an answer tries the next collector within this time
+  core::Duration serve_within{};        // a majority must serve within this time; 0: derived from the timeouts
   std::vector<core::Parameter> config;  // the protocol's own
   LinkPlan peer, client, exporter;
   std::vector<RegionPlan> regions;  // empty: one
@@ -223,27 +220,27 @@ struct Plan {
   ClockPlan clock;
   WorkloadPlan workload;
   std::vector<FaultPlan> faults;
-  std::optional<std::vector<FaultWindow>> windows;  // given: replayed instead of drawing `faults`
+  std::optional<std::vector<FaultWindow>> windows;  // if set, replayed instead of drawing from `faults`
   SchedulePlan schedule;
-  core::Duration warm_up{};        // of the storm: until then no window that comes `every` so often begins
-  std::optional<QuietPlan> quiet;  // nor is any of them open then
+  core::Duration warm_up{};        // the first part of the storm, in which no periodic (`every`) window begins
+  std::optional<QuietPlan> quiet;  // no periodic window is open during these periods
   core::Duration storm{};
   core::Duration settle{};
-  core::Duration settle_needed{};  // after the storm, by the timeouts of clients or exporters; 0: not known
+  core::Duration settle_needed{};  // needed after the storm, given client or exporter timeouts; 0: unknown
   Core core = Core::kAll;
-  bool keep_quorum = false;                // faults that take nodes down leave a majority of the cluster standing
+  bool keep_quorum = false;                // faults that take nodes down leave a majority of the cluster up
   std::uint64_t max_events = 100'000'000;  // a run that needs more is inconclusive
   std::vector<std::string> holds;          // empty: every applicable monitor must hold
   std::string violates;                    // expected violation; empty: none
   std::string until;                       // the monitor whose violation ends the run; empty: any does
-  bool pooled = false;                     // a monitor may judge nothing in this run if it does in another
+  bool pooled = false;                     // a monitor may make no check in this run if it makes some in another
   std::vector<KnownGap> known_gaps;
-  std::optional<Ratio> max_dropped;  // of all spans; more is a violation. None: any number
-  // The protocol may need every node: without `serve_within`, it owes service only while all of them are undisturbed.
+  std::optional<Ratio> max_dropped;  // fraction of all spans; dropping more is a violation. Unset: no limit
+  // The protocol may need every node. Without `serve_within`, it must serve only while all nodes are undisturbed.
   bool may_block = false;
   std::vector<TierPlan> tiers{};
-  std::uint32_t unreplicated = 0;  // the last nodes have state that no other has: every quorum includes them
-  bool keep_going = false;         // no violation ends the run; the first one that is no known gap counts
+  std::uint32_t unreplicated = 0;  // the last N nodes hold unreplicated state, so every quorum includes them
+  bool keep_going = false;         // no violation ends the run; the first that is not a known gap is reported
 };
 
 }  // namespace sim

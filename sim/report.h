@@ -1,5 +1,5 @@
-// Report: what one run says of itself, in plain values. The command line prints
-// it; nothing in it depends on wall time, host or addresses.
+// Report: the result of one run, in plain values. The command line prints it. Nothing in it depends on wall time, the
+// host or memory addresses.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ namespace sim {
 
 enum class Outcome : std::uint8_t { kHolds, kViolated, kInconclusive };
 
-// The explanation of a monitor that took part and had nothing to judge.
+// The explanation for a monitor that was active but made no check.
 inline constexpr std::string_view kJudgedNothing = "it judged nothing";
 
 struct MonitorReport {
@@ -28,7 +28,7 @@ struct MonitorReport {
   Outcome outcome = Outcome::kInconclusive;
   std::uint64_t judged = 0;
   std::string explanation;  // why it is violated or inconclusive
-  // It judged nothing since what it judges did not happen, which may be in a correct run; the explanation says what.
+  // It made no check because the situation it checks never arose, as a correct run allows. See `explanation`.
   bool no_occasion = false;
 };
 
@@ -37,10 +37,10 @@ struct FaultReport {
   std::uint64_t windows = 0;
   std::uint64_t effects = 0;                       // packets cut, crashes made, clocks stepped …
   std::uint64_t spared = 0;                        // victims left alone to keep a quorum
-  std::map<std::string, std::uint64_t> reasons{};  // effects by reason, where the kind tells them apart
+  std::map<std::string, std::uint64_t> reasons{};  // effects by reason, if the kind distinguishes reasons
 };
 
-// How many victims a kind of fault met in this role, in the middle of this.
+// The number of victims that a kind of fault hit in this role and phase.
 struct CoverageCell {
   std::string kind;
   std::string_view role;   // of kRoleNames
@@ -55,19 +55,19 @@ struct MessageCounts {
   std::uint64_t duplicated = 0;
   std::uint64_t cut = 0;         // by a partition
   std::uint64_t dead = 0;        // arrived at a node that was down
-  std::uint64_t corrupted = 0;   // refused: their checksum was wrong
+  std::uint64_t corrupted = 0;   // rejected for a wrong checksum
   std::uint64_t overflowed = 0;  // dropped by a full queue
-  std::uint64_t held_back = 0;   // waited at their sender for a full queue
+  std::uint64_t held_back = 0;   // waited at their sender because the queue was full
 };
 
 struct DiskCounts {
   std::uint64_t syncs = 0;
-  std::uint64_t lost = 0;     // records that a crash took
-  std::uint64_t torn = 0;     // of those, torn and found by their checksum
+  std::uint64_t lost = 0;     // records lost in crashes
+  std::uint64_t torn = 0;     // of those, torn and detected by their checksum
   std::uint64_t failed = 0;   // syncs that failed; each stopped its process
-  std::uint64_t damaged = 0;  // durable records that the medium failed at
+  std::uint64_t damaged = 0;  // durable records damaged on the medium
   std::uint64_t found = 0;    // of those, found by recovery
-  std::uint64_t spared = 0;   // attempts on disks that the budget protects
+  std::uint64_t spared = 0;   // attempts to damage disks that the budget protects
 };
 
 struct RequestCounts {
@@ -79,27 +79,27 @@ struct RequestCounts {
 
 // When clients were served; see service.h.
 struct ServiceReport {
-  core::Duration waited{};        // in all, while at least one client waited for an answer
-  core::Duration longest{};       // time in which somebody waited and nobody was served
-  core::Duration longest_from{};  // when that began
-  core::Duration unserved{};      // all such times together, as far as each was longer than the protocol's patience
-  core::Duration answer{};  // what one node's answer to another takes at most, without faults: two packets and a sync
+  core::Duration waited{};        // total time in which at least one client waited for an answer
+  core::Duration longest{};       // the longest gap: a client was waiting and none was served
+  core::Duration longest_from{};  // when that gap began
+  core::Duration unserved{};      // the sum of all gaps longer than the protocol's longest timeout
+  core::Duration answer{};        // the longest fault-free round trip between nodes: two packets and two syncs
 };
 
-// What the cluster got done and what it took; see meter.h.
+// The work that the cluster completed, and its cost; see meter.h.
 struct Effort {
-  std::uint64_t commits = 0;   // entries, each once for the whole cluster; without agreement, updates
-  std::uint64_t messages = 0;  // that nodes of the cluster sent one another, whatever became of them
-  std::uint64_t bytes = 0;     // of those, with the headers of IP and TCP
-  core::Duration patience{};   // the protocol's own
+  std::uint64_t commits = 0;   // entries, each counted once for the whole cluster; without consensus, updates
+  std::uint64_t messages = 0;  // sent between members of the cluster, delivered or not
+  std::uint64_t bytes = 0;     // of those messages, including IP and TCP headers
+  core::Duration patience{};   // the protocol's longest timeout
   core::Duration storm{};
-  // Unavailable is the time from one commit or answer to the next while somebody waits for an answer (from when the
-  // waiting began, if that was later), wherever it is longer than the patience.
-  core::Duration unavailable{};    // in the storm, all such times together
-  core::Duration longest_lapse{};  // one of them
+  // A lapse is a period in which a request is pending and nothing is committed or answered. The cluster counts as
+  // unavailable during each lapse that is longer than `patience`.
+  core::Duration unavailable{};    // the sum of those lapses during the storm
+  core::Duration longest_lapse{};  // the longest of them
   std::uint32_t waiting = 0;       // clients and applications, at the end
-  // From the end of the storm until a node acknowledges something asked since, which was therefore committed, and
-  // until every node of the core has applied it. None: not by the end.
+  // Two times from the end of the storm: until a node acknowledges (and so has committed) a request sent after the
+  // storm, and until every core node has applied it. Unset: this did not happen before the run ended.
   std::optional<core::Duration> healed_after;
   std::optional<core::Duration> healed_everywhere_after;
 };
@@ -108,14 +108,14 @@ struct SpanCounts {
   std::uint64_t read = 0;        // spans in the input, repeats included
   std::uint64_t traces = 0;      // distinct trace ids emitted
   std::uint64_t emitted = 0;     // handed to an exporter's queue so far
-  std::uint64_t duplicates = 0;  // of those, exact repeats of one before
+  std::uint64_t duplicates = 0;  // of those, exact repeats of an earlier span
   std::uint64_t stored = 0;      // distinct spans that every node of the core holds at the end
   std::uint64_t acknowledged = 0;
   std::uint64_t in_flight = 0;                   // queued or being exported at the end
   std::map<std::string, std::uint64_t> dropped;  // by reason
 };
 
-// What became of the distinct spans on their way through tiers to one destination. Each is in one count.
+// The fate of the distinct spans on their way through the tiers to one destination. Each span is counted once.
 struct DestinationCounts {
   std::string name;  // "backend", or the tier with the store
   std::uint64_t stored = 0;
@@ -144,15 +144,15 @@ struct TierCounts {
   std::vector<TierPlan> tiers;
   std::vector<DestinationCounts> destinations;
   TraceCounts traces;
-  bool decides = false;                           // a tier does
+  bool decides = false;                           // some tier makes decisions
   std::map<std::string, std::uint64_t> verdicts;  // of an assembler
-  std::uint64_t decisions = 0;                    // traces that have one
+  std::uint64_t decisions = 0;                    // traces with a decision
   // From a trace's first span at the tier to its first decision.
   core::Duration mean_decision{};
   core::Duration longest_decision{};
 };
 
-// What became of the transactions of an atomic commit.
+// The outcomes of the transactions of an atomic commit protocol.
 struct TransactionCounts {
   std::uint64_t begun = 0;
   std::uint64_t committed = 0;
@@ -160,8 +160,8 @@ struct TransactionCounts {
   std::uint64_t blocked = 0;      // transactions
   std::uint64_t unresolved = 0;   // of those, still blocked at the end
   std::uint64_t locks = 0;        // that blocked participants held
-  core::Duration lock_time{};     // of all those locks together
-  core::Duration longest{};       // that one participant was blocked
+  core::Duration lock_time{};     // summed over those locks
+  core::Duration longest{};       // the longest time that one participant was blocked
   core::Duration longest_from{};  // when that began
   core::NodeId longest_waited{};  // the coordinator of that transaction
 };
@@ -181,30 +181,30 @@ struct Checkpoint {
   core::Fingerprint digest;
 };
 
-// What is behind an event; causes.h records it.
+// The direct causes of an event; causes.h records them.
 struct Cause {
   core::Duration time{};
-  std::vector<std::uint32_t> places;  // nodes, and behind them clients, at which it happened
-  std::uint64_t sent_by = 0;          // the event that sent what it delivers; 0: it delivers nothing
+  std::vector<std::uint32_t> places;  // where it happened: nodes, and clients numbered after them
+  std::uint64_t sent_by = 0;          // the event that sent the delivered packet; 0: not a delivery
 };
 
-// What a run did, event by event; trail.h records it.
+// A record of a run, event by event; trail.h writes it.
 struct Trail {
   static constexpr std::size_t kMostMarks = 20'000;
   static constexpr std::size_t kMostChangeBytes = std::size_t{128} << 10;
 
   std::vector<std::uint16_t> marks;  // after event 1, 2, 3 …
-  // "204 1.230000s n3 term=t7" in the order they happened; event 0 is what the start made of an empty node.
+  // Lines like "204 1.230000s n3 term=t7", in order. Event 0 has the changes that starting made to a fresh node.
   std::vector<std::string> changes;
-  std::uint64_t changes_until = 0;  // no change up to this event is left out
+  std::uint64_t changes_until = 0;  // `changes` is complete up to this event
 
   bool operator==(const Trail&) const = default;
 };
 
-// timeline.h has it, and timeline_recorder.h records it.
+// Defined in timeline.h and recorded by timeline_recorder.h.
 struct Timeline;
 struct TimelineOptions {
-  std::uint64_t fields_from_event = 0;  // before it, the fields of nodes are not looked at
+  std::uint64_t fields_from_event = 0;  // the fields of nodes are not recorded before this event
 };
 
 struct Report {
@@ -212,10 +212,10 @@ struct Report {
   std::uint64_t seed = 0;
   Outcome outcome = Outcome::kInconclusive;
   bool as_expected = false;
-  std::optional<core::Fingerprint> configuration;  // of what a swarm made of the scenario
-  std::vector<core::Parameter> drawn;              // of that, what the protocol and its clients were given
-  std::string known_gap;                           // why the violation is no failure; empty: it is, or there is none
-  std::string excused;    // why nobody is owed progress ("no majority has an intact disk: n1 n3 n4"); empty: it is owed
+  std::optional<core::Fingerprint> configuration;  // of the variant of the scenario that a swarm drew
+  std::vector<core::Parameter> drawn;              // that variant's parameters for the protocol and its clients
+  std::string known_gap;  // why the violation is tolerated; empty: it fails the run, or there is none
+  std::string excused;    // why progress is not required ("no majority has an intact disk: n1 n3 n4"); empty: it is
   std::string cut_short;  // why the run ended early ("budget of 20000000 events"); empty: it did not
   core::Fingerprint digest;
   std::uint64_t events = 0;
@@ -223,25 +223,25 @@ struct Report {
   MessageCounts messages;
   DiskCounts disk;
   std::uint64_t halted = 0;               // nodes that will not run again: they cannot trust their disks
-  std::optional<RequestCounts> requests;  // where there are clients
+  std::optional<RequestCounts> requests;  // only if there are clients
   std::optional<ServiceReport> service;   // likewise
-  // How often nodes announced each kind of fact that the protocol has, in its order.
+  // How often nodes announced each of the protocol's fact types, in the order of their declaration.
   std::vector<std::pair<std::string, std::uint64_t>> announced;
   std::vector<MonitorReport> monitors;  // by name
   std::vector<FaultReport> faults;      // by kind
   std::vector<CoverageCell> coverage;   // by kind, role, phase; without the empty ones
   std::optional<SpanCounts> spans;
-  std::optional<Effort> effort;        // only if asked for
+  std::optional<Effort> effort;        // only if requested
   std::optional<Violation> violation;  // the first, or that of Plan::until
   std::vector<Checkpoint> ladder;      // by event; the last one is the end of the run
-  std::vector<FaultWindow> windows;    // what the faults really were
-  std::vector<std::string> recording;  // one line per event; only if asked for
+  std::vector<FaultWindow> windows;    // the fault windows that actually occurred
+  std::vector<std::string> recording;  // one line per event; only if requested
   Trail trail;                         // likewise
-  std::vector<SentRequest> sent;       // likewise: what clients asked in the storm
+  std::vector<SentRequest> sent;       // likewise: the clients' requests during the storm
   std::vector<Cause> causes;           // likewise: of event 1, 2, 3 …
   std::optional<TierCounts> tiers{};
   std::optional<TransactionCounts> transactions{};
-  std::shared_ptr<Timeline> timeline{};  // only if asked for
+  std::shared_ptr<Timeline> timeline{};  // only if requested
 };
 
 }  // namespace sim

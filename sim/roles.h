@@ -1,10 +1,8 @@
-// Roles: who leads, who votes, whose log is shortest, as far as the nodes'
-// own announcements tell.
+// Roles: the leader, the last voter, the log lengths and so on, derived from the nodes' own announcements.
 //
-// Faults that aim (the leader, the node that just voted, the coordinator in
-// doubt) and the table of what was hit in which state read it. Nothing here
-// decides anything for a node, and no node can see it. Facts leave a node when
-// its writes are durable, so a role lags behind the node's own view by one sync.
+// Faults use them to choose targets (the leader, the node that just voted, the coordinator in doubt). The coverage
+// table uses them to classify victims. Nothing here decides anything for a node, and no node can see it. Facts leave a
+// node when its writes are durable, so a role lags behind the node's own view by one sync.
 #pragma once
 
 #include <array>
@@ -24,9 +22,9 @@ namespace sim {
 enum class Role : std::uint8_t { kLeader, kCandidate, kFollower, kDown };
 inline constexpr std::array<std::string_view, 4> kRoleNames{"leader", "candidate", "follower", "down"};
 
-// What a node is in the middle of; the first that applies.
+// A node's current activity. The first that applies counts.
 enum class Phase : std::uint8_t {
-  kRecovering,  // restarted, and has not learnt since what is committed
+  kRecovering,  // restarted, and has not yet learned of a commit
   kWriting,     // records wait for the disk
   kElecting,    // the cluster has no leader
   kSteady,
@@ -37,16 +35,16 @@ struct Roles {
   explicit Roles(std::uint32_t nodes = 0)
       : log_length(nodes), candidate(nodes), in_doubt(nodes), recovering(nodes), epoch(nodes), membership(nodes) {}
 
-  std::optional<std::uint32_t> leader;  // the last that was elected, until it steps down or crashes
-  std::optional<std::uint32_t> voter;   // the last that voted for somebody else
+  std::optional<std::uint32_t> leader;  // the last node elected, until it steps down or crashes
+  std::optional<std::uint32_t> voter;   // the last node that voted for another node
   std::vector<std::uint64_t> log_length;
   std::vector<std::uint8_t> candidate;   // voted for itself in its epoch
   std::vector<std::uint8_t> in_doubt;    // bound by a promise whose outcome it does not know
   std::vector<std::uint8_t> recovering;  // see Phase
   std::vector<core::Epoch> epoch;
-  std::vector<core::Membership> membership;  // that each goes by, if its protocol has one
+  std::vector<core::Membership> membership;  // each node's current membership, if its protocol has one
 
-  // One fact, not a variant of them, which would teach nothing in silence.
+  // Takes a single fact. A variant of facts would match this overload and be silently ignored.
   template <class F>
   void Learn(std::uint32_t, const F&) {
     static_assert(!core::VariantLike<F>);

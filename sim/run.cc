@@ -106,7 +106,7 @@ void ReportEngine(const Engine& engine, const Plan& plan, Report& report) {
   report.sent = engine.SentRequests();
 }
 
-// Those that the plan names and that take no part, each with the reason.
+// Reports the monitors that the plan names but that are inactive, each with the reason.
 void ReportAbsent(const Plan& plan, const Watched& watched, Report& report) {
   std::set<std::string> named(plan.holds.begin(), plan.holds.end());
   named.insert(plan.violates);
@@ -128,17 +128,17 @@ void ReportViolation(const Broken& broken, const Engine& engine, bool at_end, Re
   if (!at_end && broken.node != facts::kNobody) report.violation->node = broken.node;
 }
 
-// Vitals are judged, and a request to stop is noticed, once in so many events.
+// Vitals are checked, and a stop request is noticed, at intervals of this many events.
 constexpr std::uint64_t kEventsPerLook = 1024;
 
-// The next event after which there is more to do than another step.
+// The number of the next event after which the run loop has work besides stepping.
 std::uint64_t NextLook(std::uint64_t events, const Plan& plan, const RunOptions& options) {
   if (options.trail || options.timeline) return events + 1;
   const std::uint64_t next = std::min(plan.max_events, (events / kEventsPerLook + 1) * kEventsPerLook);
   return options.fresh && options.fresh->after_event > events ? std::min(next, options.fresh->after_event) : next;
 }
 
-// Why the run ends before its plan does; empty: it goes on.
+// Why the run ends before its plan does; empty: it continues.
 std::string LookAtLimits(Watched& watched, const Plan& plan, const RunOptions& options) {
   const std::uint64_t events = watched.engine().events();
   if (events >= plan.max_events) return "budget of " + std::to_string(plan.max_events) + " events";

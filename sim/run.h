@@ -1,15 +1,14 @@
-// Run: one world and what only watches it: monitors, recording, limits.
+// Run: one world with its passive observers: monitors, recording, limits.
 //
-// Stops at the first violation, at the end of the plan, when the budget of
-// events is used up, or when asked to. Says in a Report what happened.
+// A run stops at the first violation, at the end of the plan, when the event budget is used up, or on request. It
+// returns a Report.
 //
-// With `keep_going` a violation does not end the run: each monitor judges to the
-// end, and keeps the first it found. What others make of a world after its first
-// violation is worth less, since a broken promise breaks those that rest on it;
-// but which of them broke in that run is a fact, and the reported violation is
-// the first all the same. With `Plan::keep_going` it is the first that is no known gap.
+// With `keep_going`, a violation does not end the run: each monitor checks to the end and keeps its first violation.
+// Later violations mean less, because one broken guarantee breaks those that depend on it. They still show which
+// invariants failed in that run. The reported violation is the first one; with `Plan::keep_going`, the first that is
+// not a known gap.
 //
-// With `Plan::until` a run goes on to the violation of that monitor, and the others count only if it never comes.
+// With `Plan::until`, the run continues until that monitor is violated. Other violations count only if it never is.
 #pragma once
 
 #include <atomic>
@@ -40,8 +39,8 @@ struct RunOptions {
   core::Mutation mutation{};
   bool keep_going = false;
   bool trail = false;                       // fill Report::trail and Report::sent
-  bool whole_trail = false;                 // however long it gets
-  std::optional<core::Duration> measure{};  // fill Report::effort; the patience of the protocol
+  bool whole_trail = false;                 // without the size limits
+  std::optional<core::Duration> measure{};  // fill Report::effort; the value is the protocol's longest timeout
   bool causes = false;                      // fill Report::causes
   std::optional<FreshChoices> fresh{};
   std::optional<TimelineOptions> timeline{};  // fill Report::timeline; with `record`
@@ -51,8 +50,8 @@ namespace internal {
 void AddLine(std::uint64_t event, core::Duration now, std::string_view text, std::vector<std::string>& lines);
 }  // namespace internal
 
-// Passes facts to a panel of monitors and, if asked, keeps a line for each event.
-// `Panel` has OnFact and OnEngineFact, like a world's observer, and OnTime if it wants to know the time.
+// Passes facts to a panel of monitors and, if requested, records a line for each event. `Panel` has OnFact and
+// OnEngineFact, like a world's observer, and OnTime if it needs the time.
 template <class Panel>
 class Watcher {
  public:
@@ -78,7 +77,7 @@ class Watcher {
   std::vector<std::string>& lines() { return lines_; }
 
  private:
-  // Apart from what is noted: without a recording, which is the rule, nothing is paid for texts.
+  // Kept out of line, so that the usual run without a recording pays nothing for formatting.
   template <class MakeText>
   [[gnu::cold, gnu::noinline]] void AddLine(std::uint64_t event, core::Duration now, const MakeText& make) {
     internal::AddLine(event, now, make(), lines_);
@@ -103,7 +102,7 @@ struct Broken {
   core::NodeId node{};
 };
 
-// A world and its panel, whatever their types: so the course of a run is compiled once (Drive).
+// A world and its panel with their types erased, so that the run loop (Drive) is compiled once.
 class Watched {
  public:
   virtual Engine& engine() = 0;
@@ -111,7 +110,7 @@ class Watched {
   virtual const void* node(std::uint32_t number) const = 0;
   virtual std::string_view StateName(std::uint32_t number) const = 0;
   virtual void Start() = 0;
-  // Makes one step or more: up to event number `last`, or until `broken()` changes. False: the plan is at its end.
+  // Runs at least one step: up to event number `last`, or until `broken()` changes. False: the plan has ended.
   virtual bool StepTo(std::uint64_t last) = 0;
 
   virtual Broken broken() const = 0;
@@ -186,8 +185,8 @@ class WatchedWorld final : public Watched {
 
 }  // namespace internal
 
-// Runs a plan over nodes of type N. `Panel` judges; see invariants/invariant.h. `revise` is for plans in which an
-// operator changes parameters.
+// Runs a plan over nodes of type N. `Panel` checks the invariants; see invariants/invariant.h. `revise` is for plans in
+// which an operator changes parameters.
 template <core::Node N, class Panel>
 [[gnu::cold]] Report Run(const std::shared_ptr<const Plan>& plan, const typename N::Config& config, Shape shape,
                          Panel& panel, const RunOptions& options, ReviseConfig<typename N::Config> revise = nullptr) {

@@ -1,14 +1,13 @@
-// Schedule: in which order things happen that are due at the same instant.
+// Schedule: the order of events that are due at the same instant.
 //
-// Real machines do not order them by when they were scheduled, so neither should
-// every run. `random` draws a rank for each event. `pct` gives each node a
-// priority and, at depth - 1 random moments, moves the node that is about to act
-// to the end of the line: a bug that needs d ordering constraints is then found
-// with a probability of at least 1 / (n k^(d-1)) in n nodes and k events
-// (Burckhardt et al., "A Randomized Scheduler with Probabilistic Guarantees of
-// Finding Bugs", 2010). That bound is for schedules without time; here only ties
-// are ordered, so packets can be made to arrive on a coarse grid, which makes
-// ties of what is nearly simultaneous.
+// Real machines do not order such events by when they were scheduled, so neither should every run. `random` draws a
+// rank for each event. `pct` gives each node a priority and, at depth - 1 random moments, gives the node that is about
+// to act the lowest priority. With n nodes and k events, it finds a bug that needs d ordering constraints with
+// probability at least 1 / (n k^(d-1)). See Burckhardt et al., "A Randomized Scheduler with Probabilistic Guarantees of
+// Finding Bugs", 2010.
+//
+// That bound is for schedules without time, whereas here only ties are ordered. Packets can therefore be made to arrive
+// on a coarse grid, which turns nearly simultaneous events into ties.
 #pragma once
 
 #include <algorithm>
@@ -40,13 +39,13 @@ class Schedule {
     std::sort(changes_.begin(), changes_.end(), std::greater<>());
   }
 
-  // Whose draws are its own: one more or less for a client leaves those of the nodes as they were.
+  // Independent random streams: an extra draw for a client does not change the draws of the nodes.
   enum class Stream : std::uint8_t { kNodes, kClients, kFaults };
   static constexpr std::size_t kStreams = 3;
 
-  // Whether any event has a rank but 0.
+  // Whether any event has a nonzero rank.
   bool ranks() const { return plan_.order != TieOrder::kFifo; }
-  // The rank, among what is due at the same instant, of the next event for this node, or client, or for a fault.
+  // The rank, among simultaneous events, of the next event for this node, client or fault.
   std::uint32_t RankOf(Stream stream, std::uint32_t node, core::Chooser& chooser) {
     if (!ranks()) return 0;
     if (plan_.order == TieOrder::kPct) return PriorityOf(node);
@@ -54,8 +53,8 @@ class Schedule {
     if (node >= ranked.size()) ranked.resize(node + 1);
     return DrawRank({core::Purpose::kOrder, 1 + static_cast<std::uint32_t>(stream), node, ranked[node]++}, chooser);
   }
-  // The same of what is known from the start. A tape may have fewer windows than were drawn, and those that are left
-  // keep their ranks: one end of window number `ordinal` of a fault.
+  // The rank of an event that is known from the start: one end of window `ordinal` of a fault. A replayed fault
+  // schedule may have fewer windows than were drawn, and the remaining windows keep their ranks.
   std::uint32_t RankOfEnd(std::uint32_t end, std::uint32_t fault, std::uint32_t ordinal, core::Chooser& chooser) const {
     if (!ranks()) return 0;
     if (plan_.order == TieOrder::kPct) return PriorityOf(0);
@@ -79,7 +78,7 @@ class Schedule {
   }
 
  private:
-  // Changes of priority fall into the first so many events.
+  // Priorities change only within this many events from the start.
   static constexpr std::uint64_t kPctEvents = 10'000;
 
   std::uint64_t Draw(std::uint64_t bound, core::Chooser& chooser) {
@@ -97,7 +96,7 @@ class Schedule {
 
   SchedulePlan plan_;
   std::uint64_t draws_ = 0;
-  std::array<std::vector<std::uint64_t>, kStreams> ranked_;  // so many so far, by stream and number
+  std::array<std::vector<std::uint64_t>, kStreams> ranked_;  // ranks drawn so far, by stream and number
   std::vector<std::uint32_t> priority_;                      // by node; small comes first
   std::uint32_t last_ = 0;                                   // the largest given so far
   std::vector<std::uint64_t> changes_;                       // events at which a priority changes, the next one last

@@ -1,11 +1,12 @@
-// Service: whether clients are served, and whether a cluster that could serve them does.
+// Service: measures whether clients are served, especially while the cluster is able to serve them.
 //
-// Who waits is a client that asked or an application that exports spans. A gap is a time in which somebody waits and
-// nobody is served. Of each, the part counts against the protocol in which a majority is whole: up, linked, and the
-// victim of no open fault. It begins anew whenever a fault begins or ends, since what that changed takes some time to
-// be noticed. A client that is cut off from that majority does not count, whether it waits or is served.
+// A caller is a client with a pending request or an application that exports spans. A gap is a period in which some
+// caller waits and none is served. A gap counts against the protocol only while a majority is healthy (`whole`): up,
+// linked, and not the victim of an open fault. That count restarts whenever a fault begins or ends, because the nodes
+// need time to notice the change. A client that is cut off from that majority does not count, whether it waits or is
+// served.
 //
-// It watches: no decision depends on it, and the digest does not know it.
+// This class only observes: it affects neither the run's decisions nor the digest.
 #pragma once
 
 #include <algorithm>
@@ -20,7 +21,7 @@ namespace sim {
 
 class Service {
  public:
-  // Gaps up to `patience` are how the protocol works.
+  // Gaps up to `patience`, the protocol's longest timeout, are normal.
   explicit Service(core::Duration patience = {}, std::uint32_t endpoints = 1)
       : patience_(patience), callers_(endpoints) {}
 
@@ -52,7 +53,7 @@ class Service {
     EndGap(now);
     if (callers_[endpoint].entitled) EndOwedGap(now);
   }
-  // A fault has begun or ended. `whole`: a majority is, from now on. `cut_off`: the endpoints that do not reach it.
+  // A fault has begun or ended. `whole`: a majority is now healthy. `cut_off`: the endpoints that cannot reach it.
   void Disturbed(bool whole, core::TrueTime now, const std::vector<std::uint32_t>& cut_off = {}) {
     EndOwedGap(now);
     for (Caller& caller : callers_) caller.entitled = whole;
@@ -61,7 +62,7 @@ class Service {
     for (const Caller& caller : callers_) entitled_waiting_ += caller.entitled && caller.waits ? 1 : 0;
   }
 
-  // The longest time that a whole majority served nobody who reaches it, the gap at hand included.
+  // The longest time in which a healthy majority served none of the callers that reach it, including the current gap.
   core::Duration OwedBy(core::TrueTime now) const {
     return entitled_waiting_ == 0 ? owed_ : std::max(owed_, now - owed_since_);
   }
@@ -74,7 +75,7 @@ class Service {
  private:
   struct Caller {
     bool waits = false;
-    bool entitled = true;  // it reaches a whole majority
+    bool entitled = true;  // it reaches a healthy majority
   };
 
   void EndGap(core::TrueTime now) {
@@ -96,8 +97,8 @@ class Service {
   std::vector<Caller> callers_;  // by endpoint
   std::int32_t waiting_ = 0;
   std::int32_t entitled_waiting_ = 0;
-  core::TrueTime gap_since_{};   // nobody was served since, or waited
-  core::TrueTime owed_since_{};  // the same of those that are entitled
+  core::TrueTime gap_since_{};   // the start of the current gap
+  core::TrueTime owed_since_{};  // the same, counting only entitled callers
   core::Duration owed_{};
   ServiceReport report_;
 };

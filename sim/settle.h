@@ -1,8 +1,7 @@
-// Settle: who is healed when the storm is over.
+// Settle: chooses the nodes that are healed when the storm is over.
 //
-// A core that contains a majority is healed for good; the nodes outside it stay down
-// or paused if they are, and nobody hears of them again, so that progress cannot hang
-// on them.
+// A core that contains a majority is healed permanently. The nodes outside it are cut off, and stay down or paused if
+// they already are. Progress therefore cannot depend on them.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +13,7 @@
 
 namespace sim {
 
-// Freezes the nodes outside and answers those inside, in order; none if too few can trust their disks.
+// Freezes the nodes outside the core and returns those inside, in order. Empty: too few nodes can trust their disks.
 std::vector<std::uint32_t> ChooseCore(Core core, Physics& physics, core::Chooser& chooser);
 
 }  // namespace sim

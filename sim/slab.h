@@ -1,12 +1,11 @@
-// Slab: values that stay where they are put and are found by number.
+// Slab: a pool of values, each addressed by a stable slot number.
 //
-// The event queue moves 24-byte events; what an event carries lies here, at
-// `event.slot`. Slots come from a list of free ones, the last freed first: warm
-// in the cache, and the same numbers in every run. Once the slab has held its
-// greatest number of values it never allocates again, and because slots are
-// numbers and not pointers, a copied slab serves a copied queue.
+// The event queue moves 24-byte events, and an event's payload is stored here, at `event.slot`. Free slots are reused
+// last-in first-out, so they are warm in the cache and their numbers are the same in every run. The slab stops
+// allocating once it has reached its peak size. Slots are numbers, not pointers, so a copied slab works with a copied
+// queue.
 //
-// A reference into the slab dies at the next Put, which may move all values, and when its slot is freed.
+// A reference into the slab is invalidated by the next Put, which may move all values, and by freeing its slot.
 #pragma once
 
 #include <cassert>
@@ -27,7 +26,7 @@ class Slab {
 
   std::uint32_t Put(T&& value) { return Emplace(std::move(value)); }
 
-  // Makes the value in its slot: saves moving it there.
+  // Constructs the value in its slot, which saves a move.
   template <class... Args>
   std::uint32_t Emplace(Args&&... args) {
     if (free_.empty()) {
@@ -49,7 +48,7 @@ class Slab {
     return *slots_[slot];
   }
 
-  // Gives the slot back, once for each Put.
+  // Releases the slot. Call once for each Put.
   void Free(std::uint32_t slot) {
     assert(size() > 0);
     slots_[slot].reset();

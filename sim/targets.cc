@@ -29,7 +29,7 @@ void Add(Node node, FaultScope& scope) {
   if (!scope.IsVictim(node)) scope.active.window.nodes.push_back(core::NodeId{node});
 }
 
-// `count` different ones of these, in the order drawn.
+// Adds `count` distinct nodes of `rest`, in the order drawn.
 void AddSome(std::uint64_t count, core::List<Node> rest, FaultScope& scope) {
   for (; count > 0 && !rest.empty(); --count) {
     const auto at = static_cast<std::ptrdiff_t>(scope.Draw(rest.size()));
@@ -44,14 +44,14 @@ core::List<Node> Members(const FaultScope& scope) {
   return members;
 }
 
-// Whoever has the role; if nobody has, anybody.
+// Adds the node that has the role, or a random member if none has it.
 void AddOrAny(const std::optional<Node>& node, FaultScope& scope) {
   if (node) return Add(*node, scope);
   AddSome(1, Members(scope), scope);
 }
 
 void AddLeader(FaultScope& scope) { AddOrAny(scope.physics.roles.leader, scope); }
-// Nobody until somebody is elected: then the fault moves there.
+// Without a leader there is no victim; the fault moves to the next node elected.
 void AddCurrentLeader(FaultScope& scope) {
   if (scope.physics.roles.leader) Add(*scope.physics.roles.leader, scope);
 }
@@ -60,7 +60,7 @@ void AddVoter(FaultScope& scope) { AddOrAny(scope.physics.roles.voter, scope); }
 void AddAny(FaultScope& scope) { AddSome(1, Members(scope), scope); }
 void AddAll(FaultScope& scope) { AddSome(scope.physics.members, Members(scope), scope); }
 
-// One of those that are so; if nobody is, anybody.
+// Adds one member that satisfies `is`, or a random member if none does.
 template <class Is>
 void AddOneThat(Is&& is, FaultScope& scope) {
   core::List<Node> some;
@@ -84,7 +84,7 @@ void AddFlagged(const std::vector<std::uint8_t>& flags, FaultScope& scope) {
 void AddCandidate(FaultScope& scope) { AddFlagged(scope.physics.roles.candidate, scope); }
 void AddInDoubt(FaultScope& scope) { AddFlagged(scope.physics.roles.in_doubt, scope); }
 
-// The follower that knows least: the one a leader needs last and an election hurts most.
+// The most lagging follower: a leader needs it last, and an election hurts it most.
 void AddShortestLog(FaultScope& scope) {
   const Roles& roles = scope.physics.roles;
   std::optional<std::uint64_t> least;
@@ -94,7 +94,7 @@ void AddShortestLog(FaultScope& scope) {
   AddOneThat([&](Node node) { return Follows(node, scope) && roles.log_length[node] == least; }, scope);
 }
 
-// All members of one region. Without regions a third of the cluster, in a row, stands for one.
+// All members of one region. Without regions, AddZone uses a contiguous third of the cluster.
 void AddRegion(std::uint32_t region, FaultScope& scope) {
   for (const Node node : Members(scope)) {
     if (scope.physics.network.region(node) == region) Add(node, scope);
@@ -159,7 +159,7 @@ std::optional<std::uint32_t> PlaceOf(std::string_view zone, const std::vector<st
 constexpr std::string_view kTier = "tier:";
 constexpr std::string_view kAnyOfTier = "/any";
 
-// The collectors that the target names, or of which it draws one. Empty: there are none such.
+// The collectors that the target names, or from which it draws one. Empty: none matches.
 core::List<Node> TierNodes(std::string_view target, const std::vector<TierPlan>& tiers) {
   core::List<Node> nodes;
   for (const TierPlan& tier : tiers) {

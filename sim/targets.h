@@ -1,10 +1,8 @@
-// Targets: whom a fault hits. A word names a role, resolved when the window
-// begins from what the nodes have announced so far; "n2" names a node, and
-// "zone:west" all members of the region of that name. "tier:gateway" is all
-// collectors of that tier, "tier:gateway/0" its first, "tier:gateway/any" one, drawn.
+// Targets: how a fault's victims are chosen. A word names a role, which is resolved from the nodes' announcements when
+// the window begins. "n2" names a node, and "zone:west" all members of that region. "tier:gateway" is all collectors of
+// that tier, "tier:gateway/0" its first, and "tier:gateway/any" a random one.
 //
-// Where nobody has the role, anybody has: a fault that waited for a role might
-// wait for ever.
+// If no node has the role, a random member is chosen, because a fault that waited for a role might wait forever.
 #pragma once
 
 #include <cstdint>
@@ -21,23 +19,23 @@ struct Target {
   std::string_view name;
   std::string_view summary;
 };
-// What a scenario may write.
+// All targets that a scenario may use.
 std::vector<Target> Targets();
 
-// Whether it names a node of the cluster, a region or a role; the message says what else to write.
+// Checks that the target names a node of the cluster, a region or a role. The error lists the alternatives.
 absl::Status CheckTarget(std::string_view target, std::uint32_t members, const std::vector<RegionPlan>& regions,
                          const std::vector<TierPlan>& tiers = {});
 
-// The same for one that is to be a node or a region, whoever has which role.
+// The same for a place, which must be a node or a region and cannot be a role.
 absl::Status CheckPlace(std::string_view place, std::uint32_t members, const std::vector<RegionPlan>& regions,
                         const std::vector<TierPlan>& tiers = {});
 core::List<core::NodeId> NodesAt(std::string_view place, const Physics& physics);
 
-// Whether a fault with these targets moves on when another node is elected.
+// Whether a fault with these targets moves when another node is elected.
 inline constexpr std::string_view kCurrentLeader = "current_leader";
 bool FollowsLeader(const std::vector<std::string>& targets);
 
-// Adds who the target now is to the window's victims, nobody twice.
+// Resolves the target now and adds its nodes to the window's victims, without duplicates.
 void AddVictims(std::string_view target, FaultScope& scope);
 
 }  // namespace sim

@@ -1,7 +1,7 @@
-// Timeline: a run in the form that a picture needs. It has every event, every packet with its fate, the states and
-// fields of nodes, and when faults were in force.
+// Timeline: the data for drawing a run. It has every event, every packet with its fate, the states and fields of nodes,
+// and the periods in which faults were active.
 //
-// Events have the numbers that they have everywhere. Event 0 is the start of the run, at all nodes.
+// Events have the same numbers as everywhere else. Event 0 is the start of the run, at all nodes.
 #pragma once
 
 #include <array>
@@ -53,7 +53,7 @@ struct Timeline {
   struct Change {
     std::uint64_t event = 0;
     Endpoint node = 0;
-    std::uint32_t field = 0;  // place in `fields`
+    std::uint32_t field = 0;  // index in `fields`
     std::string value;
   };
 
@@ -62,7 +62,7 @@ struct Timeline {
     std::uint64_t begin = 0;
     std::optional<std::uint64_t> end{};  // none: it lasts to the end of the run
   };
-  // A fault that moves to other victims is a new one from there on.
+  // A fault that moves to other victims is recorded as a new fault from then on.
   struct Fault {
     Interval during;
     std::string kind;

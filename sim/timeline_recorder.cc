@@ -116,7 +116,7 @@ void TimelineRecorder::NoteState(std::uint32_t node) {
 std::string TimelineRecorder::StateOf(std::uint32_t node) {
   const Physics& physics = engine_.physics();
   const Process& process = physics.processes[node];
-  // Roles knows one leader. A deposed leader goes on leading until it learns of a later epoch, or crashes.
+  // Roles tracks only one leader. A deposed leader still acts as one until it learns of a later epoch or crashes.
   if (physics.roles.leader == node) led_[node] = physics.roles.epoch[node];
   if (!process.up()) led_[node].reset();
   if (process.halted) return "halted";
@@ -162,14 +162,14 @@ void TimelineRecorder::NoteFaults() {
     if (active.begun) {
       open = timeline_.faults.size();
     } else {
-      during.end = event();  // it was over at once
+      during.end = event();  // it ended immediately
     }
     timeline_.faults.push_back({during, active.window.kind, active.window.params, VictimsOf(active)});
   }
 }
 
 void TimelineRecorder::NoteCuts() {
-  constexpr std::uint32_t kMostEndpoints = 256;  // of more, the links would outweigh the rest of the timeline
+  constexpr std::uint32_t kMostEndpoints = 256;  // with more, the links would outweigh the rest of the timeline
   const Network& network = engine_.physics().network;
   const std::uint32_t endpoints = network.endpoints() <= kMostEndpoints ? network.endpoints() : timeline_.nodes;
   if (endpoints > kMostEndpoints) return;

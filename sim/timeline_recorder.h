@@ -1,5 +1,5 @@
-// Timeline recorder: looks at a world after each event and writes down its timeline. It changes nothing, so the run has
-// the digest that it has unobserved.
+// Timeline recorder: inspects a world after each event and records its timeline. It changes nothing, so the run's
+// digest stays the same.
 #pragma once
 
 #include <cstddef>
@@ -19,7 +19,7 @@ namespace sim::internal {
 
 class TimelineRecorder {
  public:
-  // Before the world starts. Its watcher must keep a recording.
+  // Construct before the world starts. The world's watcher must keep a recording.
   TimelineRecorder(Watched& watched, Shape shape, const TimelineOptions& options);
 
   // After the start, and after each event.
@@ -46,8 +46,8 @@ class TimelineRecorder {
   std::vector<std::string> states_;              // by node
   std::vector<Field> fields_;
   std::vector<std::vector<core::Fingerprint>> known_;   // by node, then by field
-  std::vector<std::optional<std::size_t>> open_fault_;  // by window: its place in Timeline::faults
-  std::vector<std::size_t> last_request_;               // by client: its place in Timeline::requests
+  std::vector<std::optional<std::size_t>> open_fault_;  // by window: its index in Timeline::faults
+  std::vector<std::size_t> last_request_;               // by client: its index in Timeline::requests
   RequestCounts requests_;
 };
 

@@ -1,9 +1,9 @@
 // Timers of one host. Deadlines are on the node's own clock; the queue holds at
 // most one live event per timer.
 //
-// An election timer is put off at every heartbeat. Queueing an event each time
-// would fill the queue with the dead, so an event that comes before its
-// deadline simply moves there: putting a timer off costs one store.
+// An election timer is postponed at every heartbeat. Queueing an event each time would fill the queue with dead events.
+// Instead, an event that fires before its deadline is rescheduled for the deadline, so postponing a timer costs one
+// store.
 #pragma once
 
 #include <algorithm>
@@ -19,7 +19,7 @@ template <class Timer>
 struct TimerSlot {
   Timer timer{};
   core::LocalTime deadline{};
-  core::TrueTime due{};       // the deadline in true time, as the clock now goes
+  core::TrueTime due{};       // the deadline in true time, at the clock's current rate
   core::TrueTime fires_at{};  // of the event in the queue
   std::uint64_t event = 0;    // its sequence number, if `queued`
   bool queued = false;
@@ -50,8 +50,8 @@ struct Timers {
     return Schedule(index, clock, now);
   }
 
-  // Again after the clock has changed its pace or the node has stood still. What
-  // came due meanwhile fires now: time does not go back.
+  // Recomputes the due time after a change of the clock's rate or a pause. A timer that came due meanwhile fires now,
+  // since time does not go back.
   bool Schedule(std::uint32_t index, const Clock& clock, core::TrueTime now) {
     TimerSlot<Timer>& slot = slots[index];
     if (!slot.armed) return false;
@@ -59,10 +59,10 @@ struct Timers {
     return Queue(index);
   }
 
-  // The event came too early: the deadline has been put off since.
+  // Also used when an event fired early because its deadline was postponed. True: the caller must queue an event.
   bool Queue(std::uint32_t index) {
     TimerSlot<Timer>& slot = slots[index];
-    if (slot.due == core::TrueTime::max()) return false;  // a clock that stands still: once it goes on
+    if (slot.due == core::TrueTime::max()) return false;  // the clock is stopped: queue when it resumes
     if (slot.queued && slot.fires_at <= slot.due) return false;
     slot.fires_at = slot.due;
     slot.queued = true;
@@ -75,7 +75,7 @@ struct Timers {
     }
   }
 
-  // A crash: no event that is in the queue may find its slot again.
+  // For a crash: invalidates all queued timer events.
   void Clear() {
     for (TimerSlot<Timer>& slot : slots) slot.armed = slot.queued = false;
   }

@@ -99,7 +99,7 @@ void ChangeRecorder::Note(std::uint64_t event, core::Duration now, std::uint32_t
 bool ChangeRecorder::EndEvent(std::uint64_t event, bool whole) {
   const bool full = bytes_ > Trail::kMostChangeBytes && !whole;
   if (full) {
-    trail.changes.resize(before_);  // an event's changes are there as a whole or not at all
+    trail.changes.resize(before_);  // keep all of an event's changes or none
   } else {
     trail.changes_until = event;
   }

@@ -1,14 +1,12 @@
-// Trail: what a run did, event by event, short enough to keep in a seed file.
+// Trail: a record of a run, event by event, that is short enough to keep in a seed file.
 //
-// A mark per event, 16 bits of the digest, finds the first event that differs
-// between two runs; the changed fields of the node that acted say in what. The
-// fields are found by fields.h and named by names.h, so that a protocol owes this
-// nothing. It is recorded only for a run that is to be kept: that run is made a
-// second time.
+// Each event has a mark, 16 bits of the digest, which locates the first event that differs between two runs. The
+// changed fields of the acting node show how they differ. fields.h finds the fields and names.h names them, so a
+// protocol needs no code for this. A trail is recorded only when a run is repeated in order to save it.
 //
-// Bounded: marks for the first 20,000 events, changes until their text has 128 KiB.
-// Beyond, the digest's ladder says between which two rungs two runs part. Who tells a story, and keeps
-// nothing, may ask for all of it.
+// A trail is bounded: it has marks for the first 20,000 events, and up to 128 KiB of changes. Beyond that, the digest's
+// ladder shows between which two checkpoints two runs diverge. A caller that explains a run and does not store it may
+// request an unbounded trail.
 #pragma once
 
 #include <array>
@@ -33,7 +31,7 @@ class Engine;
 
 namespace internal {
 
-// A struct with several fields is looked into; one with a single field is a unit, and so is what is not a struct.
+// A struct with several fields is expanded into them. Any other type, including a one-field struct, is a single value.
 template <class T>
 concept LooksInto = core::Aggregate<T> && !core::RangeLike<T> && !core::SelfFingerprinting<T> &&
                     !core::SelfDescribing<T> && (core::kFieldCount<T> > 1);
@@ -46,14 +44,14 @@ struct Field {
   bool is_list;
 };
 
-// What a type says of its fields: tables, which one function walks, so that a protocol's state costs no code.
+// Tables that describe a type's fields. One function walks them, so a protocol's state needs no generated code.
 struct StructType;
 struct FieldType {
   std::string_view name;
   core::Fingerprint (*fingerprint)(const void* field);
   core::internal::Append append;
   bool is_list;
-  const StructType* inner;  // null: a unit
+  const StructType* inner;  // null: a single value
 };
 struct StructType {
   std::size_t fields;
@@ -95,31 +93,31 @@ constinit const StructType TypeOf<T>::kValue{
 void DescribeFields(const std::string& prefix, const StructType& type, std::vector<Field>& fields);
 void FindFields(const StructType& type, const void* value, std::vector<const void*>& places);
 
-// The fields of a value, those of the structs in it one by one.
+// Lists the fields of a value, with nested structs expanded.
 template <class T>
 void DescribeFields(const std::string& prefix, const T&, std::vector<Field>& fields) {
   DescribeFields(prefix, TypeOf<T>::kValue, fields);
 }
-// Where they are in this value, in the same order.
+// The addresses of those fields in this value, in the same order.
 template <class T>
 void FindFields(const T& value, std::vector<const void*>& places) {
   FindFields(TypeOf<T>::kValue, &value, places);
 }
 
-// The value there in a few letters. One that is too long keeps a fingerprint and its beginning, or, if it is a list,
-// its end, where a log grows.
+// A short text for the value at `place`. A value that is too long is cut to its beginning plus a fingerprint. A list
+// keeps its end instead, because a log grows there.
 std::string Brief(const Field& field, const void* place, std::size_t longest = 40);
 
 }  // namespace internal
 
-// Records what changes in nodes. Knows the state of each by the fingerprints of its fields.
+// Records the changes to the nodes' fields, which it detects by their fingerprints.
 class ChangeRecorder {
  public:
-  // `places` are those of the fields in a node that has just been made.
+  // `places` are the addresses of the fields in a newly constructed node.
   ChangeRecorder(std::vector<internal::Field> fields, const std::vector<const void*>& places, std::size_t nodes);
 
   void Note(std::uint64_t event, core::Duration now, std::uint32_t node, const std::vector<const void*>& places);
-  // All changes of an event have been noted. False: there is no room for more. `whole`: there always is.
+  // Call after noting all changes of an event. False: the size limit is reached. `whole`: there is no limit.
   bool EndEvent(std::uint64_t event, bool whole = false);
 
   Trail trail;
@@ -128,7 +126,7 @@ class ChangeRecorder {
   std::vector<internal::Field> fields_;
   std::vector<std::vector<core::Fingerprint>> known_;  // by node, then by field
   std::size_t bytes_ = 0;
-  std::size_t before_ = 0;  // changes of the events before
+  std::size_t before_ = 0;  // the number of changes before the current event
 };
 
 namespace internal {
@@ -136,7 +134,7 @@ namespace internal {
 // Records one run of nodes of any type.
 class AnyTrailRecorder {
  public:
-  // `fresh` is a node that has just been made.
+  // `fresh` is a newly constructed node.
   AnyTrailRecorder(const StructType& type, const void* fresh, std::size_t nodes, bool whole);
 
   // After the start of a world, and after each of its events.

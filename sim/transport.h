@@ -1,8 +1,7 @@
-// Transport: what is under way between endpoints, and its way onto the wire.
+// Transport: the contents of the packets in flight, and their serialisation.
 //
-// The network decides the fate of a packet by its ends alone. Here is what it carries:
-// for each copy that will be accepted, the content. A packet is written out as bytes
-// only where somebody asks: where its size counts or is counted, or where bits of it flip.
+// The network decides the fate of a packet from its endpoints alone. The transport stores the content of each copy that
+// will be accepted. A packet is serialised only when its size is needed or its bits are flipped.
 #pragma once
 
 #include <cstddef>
@@ -34,7 +33,7 @@ class Transport {
     Packet& operator=(const Packet&) = default;
 
     std::uint32_t from;
-    std::uint32_t number;  // see Fate; to itself: its boot
+    std::uint32_t number;  // see Fate; for a message to the sender itself, its boot number
     typename N::Message message;
   };
   struct RequestPacket {
@@ -53,7 +52,7 @@ class Transport {
   Slab<RequestPacket> requests;
   Slab<ReplyPacket> replies;
 
-  // What members have sent one another so far. Counted if it is here.
+  // The traffic between members so far. It is counted only if `between_members` is set.
   struct Traffic {
     std::uint64_t messages = 0;
     std::uint64_t bytes = 0;
@@ -82,7 +81,7 @@ class Transport {
     between_members->bytes += size;
   }
 
-  // Of its content, and the headers of IP and TCP.
+  // The size of the content plus the IP and TCP headers.
   template <class Content>
   std::uint64_t SizeOf(const Content& content) {
     constexpr std::uint64_t kHeaders = 40;
@@ -91,9 +90,8 @@ class Transport {
     return frame_.size() + kHeaders;
   }
 
-  // Each copy goes through the wire, and its checksum is looked at. If damage ever passes
-  // it, what the bytes now say is what arrives. A frame that is refused is counted here,
-  // since nothing else can happen to it on the way.
+  // Serialises each copy, flips its bits and verifies its checksum. If the damage ever passes the checksum, the damaged
+  // content is delivered. A rejected frame is counted here, since nothing else can happen to it in flight.
   template <class Content, class Carry>
   [[gnu::cold, gnu::noinline]] void SendDamaged(std::uint32_t from, std::uint32_t to, const Fate& fate,
                                                 const Content& content, Physics& physics, core::Chooser& chooser,
@@ -111,7 +109,7 @@ class Transport {
     }
   }
 
-  std::string frame_;  // bytes of the packet that is being sent, if anybody asks for them
+  std::string frame_;  // the bytes of the packet being sent, if they are needed
 };
 
 }  // namespace sim

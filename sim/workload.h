@@ -1,10 +1,8 @@
-// Workload: clients that ask one thing at a time, wait for the answer or a
-// timeout, think, and ask again.
+// Workload: closed-loop clients. Each sends one request, waits for the answer or a timeout, thinks, and sends the next.
 //
-// A client stays with the node that served it last and tries the next after a
-// refusal or a timeout. After a timeout the outcome of the request is unknown
-// and it is never sent again. When the storm is over, each client goes on until
-// one request that it sent after the storm has been served: its probe.
+// A client stays with the node that served it last, and tries the next node after a refusal or a timeout. After a
+// timeout the outcome of the request is unknown, and it is never sent again. When the storm is over, each client
+// continues until one request that it sent after the storm has been served: its probe.
 #pragma once
 
 #include <concepts>
@@ -19,8 +17,8 @@
 
 namespace sim {
 
-// A protocol whose clients remember something of the answers they got, refusals included, and
-// bring it along with what they ask next.
+// A protocol whose clients derive a session mark from their replies, including refusals, and attach it to their next
+// request.
 template <class N>
 concept MarksSessions = requires(typename N::Request& request, const typename N::Reply& reply,
                                  const core::ClientMark& mark) {
@@ -32,12 +30,12 @@ struct Client {
   std::uint64_t sequence = 0;           // of the last request
   bool waiting = false;                 // for its answer
   bool probing = false;                 // it was sent after the storm
-  bool served = false;                  // a probe has been
+  bool served = false;                  // a probe has been served
   std::optional<std::uint32_t> target;  // the node that answered last
   std::uint64_t draws = 0;
-  std::size_t replayed = 0;  // of WorkloadPlan::sent, if that is given: what stands before is done
+  std::size_t replayed = 0;  // index in WorkloadPlan::sent, if set: earlier entries are done
   core::ClientMark mark;     // see MarksSessions
-  // Of the last request, if its protocol says: what it does to the store; nothing, if it is an order.
+  // The last request's operation on the store, if its protocol describes it. Unset for an order.
   std::optional<facts::Operation> function;
   std::uint64_t losses = 0;  // Engine::Losses, when it sent the last request
 
@@ -56,14 +54,14 @@ struct Client {
     return plan.requests == 0 || sequence < plan.requests;
   }
 
-  // The next request is to be this one, whatever was asked before.
+  // Restores the client's state so that its next request is this one, regardless of earlier requests.
   void Resume(const SentRequest& request) {
     sequence = request.sequence - 1;
     draws = request.draws;
     target = request.node;
   }
 
-  // Counts a request out. True: it is the first probe.
+  // Counts a sent request. True: it is the first probe.
   bool Send(bool settling) {
     const bool first_probe = settling && !probing;
     ++sequence;
@@ -78,7 +76,7 @@ struct Client {
     return *target;
   }
 
-  // True: a probe has been served, for the first time. Who is not served turns to the next node, unless he stays.
+  // True: a probe has been served for the first time. An unserved client switches to the next node, unless it `stays`.
   bool Answered(bool ok, std::uint32_t from, bool stays) {
     waiting = false;
     if (!ok) {
@@ -97,8 +95,8 @@ struct Client {
   }
 };
 
-// What a random request is made from: `draw(bound)` answers in [0, bound), and the rest is what
-// the scenario wants asked. Nobody gives orders when the storm is over.
+// The inputs for a random request. `draw(bound)` returns a value in [0, bound), and the other fields describe the
+// scenario's request mix. Clients give no orders after the storm.
 struct RequestDraw {
   Client& client;
   std::uint32_t self;

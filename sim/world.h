@@ -1,16 +1,15 @@
 // World: a cluster of hosts in simulated time.
 //
-// Pops the next event, hands it to the node concerned, commits the effects and
-// schedules what follows. All randomness comes from one chooser, all order from
-// (time, sequence), and no member points to another, so `World fork = world;` is
-// a snapshot that goes on like the original. That line does not compile for nodes
-// that hold a foreign library's object.
+// A world pops the next event, passes it to its node, commits the effects and schedules the resulting events. All
+// randomness comes from one chooser and all ordering from (time, sequence). No member points to another, so `World fork
+// = world;` is a snapshot that continues like the original. That line does not compile for nodes that hold an object of
+// a foreign library.
 //
-// Here is what handles a protocol's own types: messages, timers, requests, replies, facts.
-// What happens to any protocol alike is an engine's (engine.h).
+// This file handles a protocol's own types: messages, timers, requests, replies, facts. The protocol-independent part
+// is in engine.h.
 //
-// Messages from a node to itself arrive at once and are lost only with it. Observers
-// see facts and, if they ask, a line of text per event, and the time before each event
+// A message from a node to itself arrives immediately and is lost only if the node crashes. Observers receive facts
+// and, optionally, a line of text per event and the time before each event (`OnTime`). They change nothing.
 // (`OnTime`); they change nothing.
 #pragma once
 
@@ -41,7 +40,7 @@
 
 namespace sim {
 
-// Sees nothing: the world alone.
+// An observer that ignores everything.
 struct NoObserver {
   template <class Fact>
   void OnFact(core::NodeId, const Fact&) {}
@@ -51,7 +50,7 @@ struct NoObserver {
   static constexpr bool kWantsManifests = false;
 };
 
-// Gives a parameter of a configuration another value. The plan has been checked: there is one, and it fits.
+// Changes one parameter of a configuration. The plan has been validated: the parameter exists and the value is valid.
 template <class Config>
 using ReviseConfig = void (*)(Config& config, const core::Parameter& parameter);
 
@@ -77,10 +76,10 @@ class World : public Engine {
     if constexpr (core::HasFiles<N>) GiveFiles(N::kExtraFiles);
   }
 
-  // Without it no node's parameters change.
+  // Without this call, no node's parameters change.
   void AllowRevisions(ReviseConfig<typename N::Config> revise) { revise_ = revise; }
 
-  // From now on, which is before the start: see meter.h.
+  // Enables the meter (meter.h). Call before Start.
   void Measure(core::Duration patience) {
     StartMeter(patience);
     transport_.between_members.emplace();
@@ -103,14 +102,14 @@ class World : public Engine {
     for (std::uint32_t client = 0; client < clients_.size(); ++client) Think(client);
   }
 
-  // Makes the next step. False: nothing more happens before the end of the plan.
+  // Runs the next event. False: no event remains before the end of the plan.
   template <class Observer>
   bool Step(Observer& observer) {
     const core::TrueTime end{plan_->storm + plan_->settle};
     while (!agenda_.empty()) {
       const Event event = agenda_.Pop();
       if (event.at > end.time_since_epoch().count()) {
-        agenda_.PutBack(event);  // cheaper, once, than a look before each step
+        agenda_.PutBack(event);  // happens once, so it is cheaper than peeking before each step
         break;
       }
       physics_.now = core::TrueTime{core::Duration{event.at}};
@@ -133,7 +132,8 @@ class World : public Engine {
     return false;
   }
 
-  // Somebody outside asks this node, now. Not a client of the world's: nobody waits for the answer.
+  // Delivers an external request to this node now. The sender is not a client of this world, so nothing awaits the
+  // reply.
   template <class Observer>
   void Inject(std::uint32_t node, core::RequestId id, const typename N::Request& request, Observer& observer) {
     CHECK(core::Number(id.client) >= clients_.size());
@@ -148,13 +148,13 @@ class World : public Engine {
   std::vector<std::pair<std::string, std::uint64_t>> Announced() const {
     return Named(core::kTypeNames<typename N::Fact>, announced_.data());
   }
-  // Not cheap: it looks at every node.
+  // Expensive: it visits every node.
   facts::Vitals Vitals() const {
     std::size_t held = 0;
     for (const core::Host<N>& host : hosts_) held += host.held();
     return VitalsWith(held);
   }
-  // Messages, requests and replies that are under way or wait in a line.
+  // Messages, requests and replies that are in flight or in a node's inbox.
   std::size_t carried() const { return transport_.size(); }
 
  private:
@@ -164,7 +164,7 @@ class World : public Engine {
     n.Stop(env);
   };
 
-  // What the engine may do to these nodes, while this observer watches.
+  // The engine's interface to these nodes and this observer.
   template <class Observer>
   class Hands final : public NodeControl {
    public:
@@ -244,7 +244,7 @@ class World : public Engine {
     Observer& observer_;
   };
 
-  // What a host does to the world, on behalf of one node.
+  // Applies the outputs of one node's host to the world.
   template <class Observer>
   struct Sink {
     World& world;
@@ -265,7 +265,7 @@ class World : public Engine {
     }
   };
 
-  // One copy of it, for who announces at once and who does after a sync.
+  // Not inlined, so that facts announced immediately and facts announced after a sync share one copy of the code.
   template <class Observer>
   [[gnu::noinline]] void Announce(std::uint32_t node, const typename N::Fact& fact, Observer& observer) {
     ++announced_[fact.index()];
@@ -283,7 +283,7 @@ class World : public Engine {
     observer.OnFact(core::NodeId{node}, fact);
   }
 
-  // Facts of nodes have no time of their own: whoever wants it is told what time it is.
+  // The facts of nodes carry no timestamp, so an observer with `OnTime` is given the time separately.
   template <class Observer>
   void TellTime(Observer& observer) {
     if constexpr (requires { observer.OnTime(core::TrueTime{}); }) observer.OnTime(physics_.now);
@@ -315,14 +315,14 @@ class World : public Engine {
 
   // --- nodes -------------------------------------------------------------------
 
-  // All nodes have the same until one is given a parameter of its own.
+  // All nodes share one configuration until a parameter is changed for one of them.
   const typename N::Config& ConfigOf(std::uint32_t node) const {
     if (revised_.empty()) [[likely]]
       return config_;
     return revised_[node];
   }
 
-  // Runs `step(node, env)` and commits what it did.
+  // Runs `step(node, env)` and commits its effects.
   template <class Observer, class StepNode>
   void RunNode(std::uint32_t node, Observer& observer, StepNode&& step) {
     core::Host<N>& host = hosts_[node];
@@ -353,7 +353,7 @@ class World : public Engine {
     ExitNode(node, hands);
   }
 
-  // Nothing of the step is seen if its node does not live to write it.
+  // If the node goes down while it appends the step's records, none of the step's outputs becomes visible.
   template <class Observer>
   [[gnu::noinline]] void CommitStep(std::uint32_t node, Observer& observer) {
     if (physics_.disks[node].watches_appends()) {
@@ -369,7 +369,7 @@ class World : public Engine {
     RunNode(node, observer, [](N& n, core::Env<N>& env) { n.Start(env); });
   }
 
-  // What a busy node takes up next.
+  // A busy node handles the next event in its inbox.
   template <class Observer>
   bool Serve(const Event& event, Observer& observer) {
     const std::optional<Event> first = TakeFromLine(event);
@@ -393,7 +393,7 @@ class World : public Engine {
     Disk& disk = physics_.disks[event.to];
     Sink<Observer> sink{*this, event.to, observer};
     hosts_[event.to].Synced(disk.acknowledged(), sink);
-    // What is durable, not what the disk says: else a lie would cost more than what was written since.
+    // Use the durable count, not the acknowledged one. Otherwise a lying sync would lose older records too.
     if constexpr (core::kHasCheckpoints<typename N::Record>) disk.Drop(hosts_[event.to].DropObsolete(disk.durable()));
     BeginSync(event.to, hands);
     if constexpr (core::HasFiles<N>) SyncFiles(event.to, hands);
@@ -446,8 +446,8 @@ class World : public Engine {
     });
   }
 
-  // `pack(number, content)` stores each copy that will arrive, and answers its slot; `about` is whom the event
-  // concerns.
+  // `pack(number, content)` stores each copy that will arrive and returns its slot. `about` is the node or client that
+  // the event concerns.
   template <class Content, class Pack>
   void Send(std::uint32_t from, std::uint32_t to, EventKind kind, std::uint32_t about, Content&& content, Pack&& pack) {
     if (causes_) RecordSend(from, to, &core::internal::AppendAt<Content>, &content);
@@ -459,12 +459,12 @@ class World : public Engine {
                     });
   }
 
-  // Whether a packet that has come to the end of its link arrives. If it is only held up, it comes again.
+  // Whether a packet at the end of its link arrives. A held packet is scheduled again.
   enum class Passage : std::uint8_t { kArrives, kKilled, kHeld };
   Passage CheckPassage(const Event& event, std::uint32_t from, std::uint32_t to, std::uint32_t number) {
     if (from == to) {
       if (number == physics_.disks[to].boot()) return Passage::kArrives;
-      ++physics_.network.counts().dead;  // it was in the memory of a process that is no more
+      ++physics_.network.counts().dead;  // it was in the memory of a process that has crashed
       return Passage::kKilled;
     }
     if (!physics_.network.watches_arrivals() || serving_) return Passage::kArrives;
@@ -476,7 +476,7 @@ class World : public Engine {
     return Passage::kHeld;
   }
 
-  // Whether what this event carries over the link is at its end now. If not, it is gone, or comes again.
+  // Whether this event's packet gets through its link now. If not, the packet is dropped or scheduled again.
   template <class Carried>
   bool ComesThrough(const Event& event, std::uint32_t from, std::uint32_t to, Slab<Carried>& slab) {
     const Passage passage = CheckPassage(event, from, to, slab[event.slot].number);
@@ -487,7 +487,7 @@ class World : public Engine {
     return passage == Passage::kArrives;
   }
 
-  // Whether the node that it has come to takes it now. If not, it waits, or is gone.
+  // Whether the receiver handles the packet now. If not, the packet waits in the inbox or is dropped.
   template <class Carried, class Observer>
   bool IsTaken(const Event& event, Slab<Carried>& slab, Observer& observer) {
     Hands<Observer> hands(*this, observer);
@@ -554,7 +554,8 @@ class World : public Engine {
     timer.event = Push(timer.fires_at, kTimer, slot, node);
   }
 
-  // Whether a timer's live event may fire. One that was cancelled ends here; one that was put off moves on.
+  // Whether a timer's live event may fire. The event is dropped if the timer was cancelled, and moved if it was
+  // postponed.
   bool IsDue(const Event& event) {
     auto& slot = timers_[event.to].slots[event.slot];
     slot.queued = slot.armed && physics_.now >= slot.due;
@@ -600,7 +601,7 @@ class World : public Engine {
     if (!asking) return false;
     if constexpr (requires(const RequestDraw& draw) { core::ClientsOf<N>::RandomRequest(draw, 0); }) {
       const auto [id, to] = *asking;
-      // One of a kind, and a person can tell whose: 7000000012 is the 12th request of c7.
+      // Unique and readable: 7000000012 is the 12th request of c7.
       const std::uint64_t unique = std::uint64_t{event.to} * 1'000'000'000 + id.sequence;
       typename N::Request request = core::ClientsOf<N>::RandomRequest(DrawOf(event.to), unique);
       if constexpr (MarksSessions<N>) core::ClientsOf<N>::CarryMark(request, clients_[event.to].mark);
@@ -658,7 +659,7 @@ class World : public Engine {
     observer.Note(events_ + 1, now(),
                   [&] { return core::Texts(core::NodeId{packet.from}, "->", packet.id, " ", packet.reply); });
     Client& client = clients_[event.to];
-    if (!client.waiting || packet.id.sequence != client.sequence) return true;  // given up on
+    if (!client.waiting || packet.id.sequence != client.sequence) return true;  // it has timed out
     const bool served = Served(packet.reply);
     if constexpr (MarksSessions<N>) client.mark = core::ClientsOf<N>::MarkAfter(client.mark, packet.reply);
     if (served) AnnounceReturned(packet.id, packet.from, packet.reply, observer);
@@ -689,7 +690,7 @@ class World : public Engine {
     }
   }
 
-  // Of a write only that it took effect, whatever else its answer says.
+  // For a write, reports only that it took effect and drops any value in the reply.
   template <class Observer>
   void AnnounceReturned(core::RequestId id, std::uint32_t from, const typename N::Reply& reply, Observer& observer) {
     if constexpr (facts::DescribesRequests<N>) {
@@ -706,7 +707,7 @@ class World : public Engine {
 
   typename N::Config config_;
   ReviseConfig<typename N::Config> revise_ = nullptr;
-  core::List<typename N::Config> revised_;  // by node, once one has its own
+  core::List<typename N::Config> revised_;  // by node; empty until a parameter changes
   core::Mutation mutation_;
   std::vector<core::Host<N>> hosts_;
   std::vector<Timers<typename N::Timer>> timers_;

@@ -1,7 +1,6 @@
-// Scarce bandwidth: each of the victims' links sends one packet at a time, at so
-// many bytes per second, so that large packets take long and those behind them wait.
-// The queue has no end; a bounded one is a property of links (LinkPlan). When the window
-// ends the bandwidth is back, so what still waits then leaves at once.
+// Scarce bandwidth: each of the victims' links sends one packet at a time, at `rate` bytes per second. Large packets
+// take long and delay the packets after them. The queue is unbounded; for a bounded queue, see LinkPlan. When the
+// window ends, the packets that still wait leave immediately.
 #include <algorithm>
 #include "sim/fault.h"
 
@@ -10,7 +9,7 @@ namespace {
 
 enum Parameters { kRate, kDirection, kLinks };
 
-// The memory of a link is when it will have sent what it was given.
+// A link's memory holds the time at which it will have sent its queued packets.
 void Edit(PacketScope& packet) {
   if (packet.lost()) return;
   const core::TrueTime free_at{core::Duration{*packet.memory}};

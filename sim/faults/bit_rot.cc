@@ -1,7 +1,6 @@
-// Bit rot: the bits of a durable record change on the medium, for good. The
-// record's checksum tells when the node starts again and reads its disk
-// (Bairavasundaram et al., "An Analysis of Data Corruption in the Storage Stack",
-// FAST 2008).
+// Bit rot: the bits of a durable record change permanently on the medium (Bairavasundaram et al., "An Analysis of Data
+// Corruption in the Storage Stack", FAST 2008). The record's checksum reveals this when the node restarts and reads its
+// disk.
 #include "sim/media.h"
 
 namespace sim::faults::of_bit_rot {
@@ -11,7 +10,7 @@ enum Parameters { kRecords };
 
 void Begin(FaultScope& scope) { DamageRecords(scope, kRecords, Flaw::kRotten); }
 
-void End(FaultScope&) {}  // it stays
+void End(FaultScope&) {}  // the damage is permanent
 
 }  // namespace
 

@@ -1,5 +1,5 @@
-// An operator stops the victims, changes a parameter of their protocol, and starts them again at the end of the window.
-// It stays changed. The other nodes go on with the old value, as in any rollout.
+// An operator stops the victims, changes a parameter of their protocol, and restarts them at the end of the window. The
+// change is permanent. The other nodes keep the old value, as in any rollout.
 #include "sim/fault.h"
 
 namespace sim::faults::of_change_parameter {

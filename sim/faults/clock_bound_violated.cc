@@ -1,8 +1,6 @@
-// A violated clock bound: the victims' bounds on the wall clock (Env::wall_bounds)
-// do not contain true time while the window lasts, but miss it, on one side or the
-// other. The bound is wrong, not the clock: its reading is as ever. Who acts on
-// bounds trusts them by construction ("Spanner", OSDI 2012, §3 and §4.2), so this
-// shows what a protocol's safety is worth without them.
+// A violated clock bound: during the window, true time lies before or after the victims' bounds on the wall clock
+// (Env::wall_bounds). Only the bounds are wrong; the clock's reading is unchanged. A protocol that acts on such bounds
+// trusts them by design ("Spanner", OSDI 2012, §3 and §4.2). This fault shows how much of its safety depends on them.
 #include "sim/fault.h"
 
 namespace sim::faults::of_clock_bound_violated {

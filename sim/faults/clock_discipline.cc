@@ -1,13 +1,11 @@
-// Clock discipline: a daemon on each victim keeps its wall clock right, as NTP does
-// (RFC 5905). It measures the clock's offset from true time, with an error, at every
-// poll; one beyond 128 ms it steps away, a smaller one it slews away until the next
-// poll, never faster than 500 ppm. What is left although the last correction should
-// have removed it all is the fault of the oscillator, and an eighth of that goes
-// into a lasting correction of its frequency.
+// Clock discipline: a daemon on each victim corrects its wall clock, as NTP does (RFC 5905). At every poll it measures
+// the clock's offset from true time, with an error. It corrects an offset beyond 128 ms with a step. It slews a smaller
+// one away until the next poll, at no more than 500 ppm. An offset that remains after a complete correction is
+// attributed to the oscillator. An eighth of that offset goes into a lasting correction of the frequency.
 //
-// Simpler than the standard: one true server, no filter, one poll interval per
-// window, and a step at once, where RFC 5905 §11.3 waits 900 s in case it is a
-// spike. When the window ends the clock is where it would be without the daemon.
+// This is simpler than the standard: one true server, no filter, and one poll interval per window. Steps are immediate,
+// whereas RFC 5905 §11.3 waits 900 s to rule out a spike. When the window ends, the clock returns to where it would be
+// without the daemon.
 #include "sim/fault.h"
 
 namespace sim::faults::of_clock_discipline {
@@ -16,8 +14,8 @@ namespace {
 enum Parameters { kPoll, kError };
 
 constexpr core::Duration kStepThreshold{128'000'000};  // RFC 5905 appendix A.1.1: STEPT
-constexpr std::int64_t kFastest = 500'000;             // parts per billion; there: MAXFREQ
-constexpr std::int64_t kFrequencyGain = 8;             // one part in so many per poll: does not chase errors
+constexpr std::int64_t kFastest = 500'000;             // parts per billion; MAXFREQ in the same appendix
+constexpr std::int64_t kFrequencyGain = 8;             // correct 1/8 per poll, so as not to chase measurement errors
 
 struct Daemon {
   PaceChange slew;

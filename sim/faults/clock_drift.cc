@@ -1,6 +1,5 @@
-// Clock drift: both clocks of the victims run fast or slow while the window
-// lasts, so their timers fire early or late by everybody else's reckoning. When
-// it ends somebody sets the wall clock right; local time keeps what it gained.
+// Clock drift: both clocks of the victims run fast or slow during the window, so their timers fire early or late. When
+// the window ends, the wall clock is corrected; local time keeps its gain.
 #include "sim/fault.h"
 
 namespace sim::faults::of_clock_drift {

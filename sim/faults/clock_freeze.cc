@@ -1,6 +1,5 @@
-// A frozen clock: the victims' wall clocks stand still while the window lasts and
-// then jump to where they would be, as when a host's time source hangs. Monotonic
-// clocks, and so timers, go on.
+// A frozen clock: the victims' wall clocks stand still during the window, as when a host's time source hangs. They then
+// jump to where they would have been. Monotonic clocks, and therefore timers, keep running.
 #include "sim/fault.h"
 
 namespace sim::faults::of_clock_freeze {

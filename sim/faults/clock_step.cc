@@ -1,7 +1,6 @@
-// A clock step: the victims' wall clocks jump, forward or back, and jump back
-// when the window ends, as when somebody corrects a machine's time. Monotonic
-// clocks, and so timers, do not notice: a protocol that does has used the wrong
-// clock.
+// A clock step: the victims' wall clocks jump forward or back, as when an administrator corrects a machine's time. The
+// jump is undone when the window ends. Monotonic clocks, and therefore timers, are unaffected. A protocol that is
+// affected has used the wrong clock.
 #include "sim/fault.h"
 
 namespace sim::faults::of_clock_step {

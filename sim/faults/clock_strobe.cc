@@ -1,7 +1,6 @@
-// A clock strobe: the victims' wall clocks flip between where they are and a place
-// `delta` away, at every period, which a step alone does not exercise: each reading
-// may contradict the one before. Kingsbury's test of that name, with its ranges
-// (Jepsen, nemesis/time). When the window ends they are where they were.
+// A clock strobe: at every period, the victims' wall clocks flip between their normal time and a time `delta` away.
+// Unlike with a single step, each reading may contradict the previous one. This is Kingsbury's test of that name, with
+// its ranges (Jepsen, nemesis/time). When the window ends, the clocks return to their normal time.
 #include "sim/fault.h"
 
 namespace sim::faults::of_clock_strobe {

@@ -1,7 +1,6 @@
-// Clock wander: the pace of the victims' clocks does a random walk, as an
-// oscillator's does with temperature and age. Each step is uniform among those of
-// at most `step` that stay within `bound`; steps come at random times. When the
-// window ends the pace is what it was and somebody sets the wall clock right.
+// Clock wander: the rate of the victims' clocks follows a random walk, as an oscillator's does with temperature and
+// age. Steps come at random times. Each is drawn uniformly from the steps of at most `step` that stay within `bound`.
+// When the window ends, the rate is restored and the wall clock is corrected.
 #include "sim/fault.h"
 
 namespace sim::faults::of_clock_wander {

@@ -1,7 +1,6 @@
-// A clog: the victims' links are there but carry nothing until the window ends, or
-// lose everything, or are many times slower; what is then still on its way when the
-// window ends arrives at its end. Unlike in a partition nothing need be
-// lost: what was said arrives late and all at once, in a world that has moved on.
+// A clog: until the window ends, the victims' links hold all packets, lose them, or are many times slower. Packets that
+// are still held or slowed arrive when the window ends. Unlike a partition, a clog need not lose anything: stale
+// messages arrive late and in a burst.
 #include <utility>
 
 #include "sim/fault.h"
@@ -37,7 +36,7 @@ void ClogLinks(FaultScope& scope, Links links, std::int64_t times) {
                   {static_cast<std::int64_t>(scope.Word(kMode)), begin, scope.active.window.end.count(), times});
 }
 
-// From the victim to one other member, drawn.
+// Clogs the link from the victim to one other random member.
 void ClogOneLink(FaultScope& scope, std::uint32_t victim, std::int64_t times) {
   const std::uint32_t members = scope.physics.members;
   const bool is_member = victim < members;

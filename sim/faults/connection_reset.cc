@@ -1,7 +1,6 @@
-// Connection reset: with some packets on the victims' links the connection breaks,
-// and all that is under way on it, in both directions, is lost with the packet. What
-// is sent afterwards goes over a new one, so messages are lost in runs, and never
-// only in one direction.
+// Connection reset: each packet on the victims' links may break its connection. That packet and all others in flight on
+// the connection, in both directions, are lost. Later packets use a new connection. Messages are therefore lost in
+// runs, and never in only one direction.
 #include <utility>
 
 #include "sim/fault.h"

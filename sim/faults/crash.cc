@@ -1,8 +1,6 @@
-// A crash: the victims lose all that is not on disk, and restart from their
-// journals when the window ends.
+// A crash: the victims lose all state that is not on disk, and restart from their journals when the window ends.
 //
-// What the disk keeps of records that were written but not synced is the
-// difference between a process that dies and a machine that loses power.
+// A process crash and a power failure differ in which unsynced records survive; `keeps` selects between them.
 #include <array>
 
 #include "sim/fault.h"

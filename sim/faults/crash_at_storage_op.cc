@@ -1,7 +1,6 @@
-// The power fails at a storage operation: each record appended, each sync begun and
-// each sync completed is one, counted from the beginning of the window. Trying all
-// of them, one run each, tries every state in which a crash can leave a disk
-// (Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014).
+// The power fails at a given storage operation, counted from the beginning of the window. An operation is the append of
+// a record, the beginning of a sync, or its completion. One run for each operation tries every state in which a crash
+// can leave a disk (Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014).
 #include "sim/fault.h"
 
 namespace sim::faults::of_crash_at_storage_op {

@@ -1,6 +1,5 @@
-// A full disk: nothing can be appended. A process that cannot write cannot go on,
-// so the first record that it wants to write ends it; it starts again when there
-// is space.
+// A full disk: nothing can be appended. A process cannot continue without writing, so it stops at its next write. It
+// restarts when there is space again.
 #include "sim/fault.h"
 
 namespace sim::faults::of_disk_full {

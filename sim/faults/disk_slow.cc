@@ -1,5 +1,5 @@
-// A slow disk: every sync of the victims takes a multiple of its time, as on a disk
-// that rebuilds its array or that others keep busy.
+// A slow disk: every sync of the victims takes a multiple of its normal time, as during an array rebuild or under load
+// from other processes.
 #include "sim/fault.h"
 
 namespace sim::faults::of_disk_slow {

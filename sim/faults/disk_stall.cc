@@ -1,5 +1,5 @@
-// A disk stall: every sync of the victims takes longer, so what they write is
-// not durable, and what they promise is not said, for a long time.
+// A disk stall: every sync of the victims takes longer. Their writes become durable late, which also delays the
+// messages that wait for those writes.
 #include "sim/fault.h"
 
 namespace sim::faults::of_disk_stall {

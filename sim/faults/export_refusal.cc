@@ -1,12 +1,10 @@
-// Refused exports: collectors turn away what applications export, as one does that
-// is over its quota, out of memory, or misconfigured.
+// Refused exports: collectors refuse the applications' exports, like a collector that is over its quota, out of memory,
+// or misconfigured.
 //
-// `throttled` is 429 or 503 with Retry-After, or UNAVAILABLE or RESOURCE_EXHAUSTED
-// with RetryInfo: the exporter waits so long and tries again. With a `retry_after`
-// of 0 the collector does not say how long, and the exporter backs off by itself.
-// `permanent` is 400, 413 and the like, or INVALID_ARGUMENT, or RESOURCE_EXHAUSTED
-// without RetryInfo: the exporter must drop what it sent (OTLP specification,
-// "Failures", "Bad Data" and "Throttling").
+// `throttled` is 429 or 503 with Retry-After, or UNAVAILABLE or RESOURCE_EXHAUSTED with RetryInfo. The exporter waits
+// for the given time and retries. With a `retry_after` of 0 the collector gives no time, and the exporter uses its own
+// backoff. `permanent` is 400, 413 and the like, or INVALID_ARGUMENT, or RESOURCE_EXHAUSTED without RetryInfo. The
+// exporter must then drop the data (OTLP specification, "Failures", "Bad Data" and "Throttling").
 #include "sim/fault.h"
 
 namespace sim::faults::of_export_refusal {

@@ -1,9 +1,8 @@
-// A hang: the victims stand still, as in a deadlock, until a watchdog kills them
-// at the end of the window, and they start again.
+// A hang: the victims stop responding, as in a deadlock. At the end of the window a watchdog kills them, and they
+// restart.
 //
-// Unlike after a pause, nobody ever reads the mail that came meanwhile: it waited
-// in the memory of a process that is no more. The machine stays up, so what was
-// written stays written.
+// Unlike after a pause, the messages that arrived meanwhile are lost: they were in the memory of the killed process.
+// The machine stays up, so all written records survive.
 #include "sim/fault.h"
 
 namespace sim::faults::of_hang {

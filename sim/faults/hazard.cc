@@ -1,13 +1,10 @@
-// A hazard: each victim may crash at any time, and does so more often when that
-// hurts most.
+// A hazard: each victim may crash at any time, and is more likely to crash at critical moments.
 //
-// Crashes at constant rates seldom hit the few milliseconds that matter. So the
-// chance is raised while a node has writes on their way to the disk, while it
-// leads, and in the phases of a protocol that are easiest to get wrong: a
-// candidacy, a vote just cast, a promise of unknown outcome, a recovery.
+// Crashes at a constant rate seldom hit the few milliseconds that matter. So the chance is higher while a node syncs,
+// while it leads, and in the most error-prone phases of a protocol. These are a candidacy, a vote just cast, a promise
+// of unknown outcome, and a recovery.
 //
-// `undo` holds when the next round of draws is, and then for each victim when it
-// restarts, 0 while it is up.
+// `undo` holds the time of the next round of draws, and then each victim's restart time (0 while it is up).
 #include <algorithm>
 
 #include "sim/fault.h"

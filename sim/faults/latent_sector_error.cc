@@ -1,8 +1,6 @@
-// A latent sector error: a durable record of the victim can no longer be read.
-// Nobody notices before the node starts again and reads its disk (Bairavasundaram
-// et al., "An Analysis of Latent Sector Errors in Disk Drives", SIGMETRICS 2007).
-// Of the media faults this is the common one: about 100 to 10 to 1 against rot
-// and misdirected writes.
+// A latent sector error: a durable record of the victim can no longer be read (Bairavasundaram et al., "An Analysis of
+// Latent Sector Errors in Disk Drives", SIGMETRICS 2007). The node notices only when it restarts and reads its disk.
+// This is the most common media fault: its ratio to bit rot and misdirected writes is about 100 to 10 to 1.
 #include "sim/media.h"
 
 namespace sim::faults::of_latent_sector_error {
@@ -12,7 +10,7 @@ enum Parameters { kRecords };
 
 void Begin(FaultScope& scope) { DamageRecords(scope, kRecords, Flaw::kUnreadable); }
 
-void End(FaultScope&) {}  // it stays
+void End(FaultScope&) {}  // the damage is permanent
 
 }  // namespace
 

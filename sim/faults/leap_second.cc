@@ -1,11 +1,9 @@
-// A leap second, inserted: the victims' wall clocks lose one second, all at once at
-// one instant of the window (mode=repeat: that second is told twice, as POSIX time
-// does) or evenly over the whole window (mode=smear).
+// An inserted leap second: the victims' wall clocks lose one second. With mode=repeat, one second of the window occurs
+// twice, as in POSIX time. With mode=smear, the second is spread evenly over the whole window.
 //
-// True time has no leap seconds, so a clock that applied one is a second behind
-// those that have not, which is what hurts: some hosts step, some smear, some
-// never hear of it. When the window ends that disagreement is over and the victims
-// are back in the common time, which they reach with a jump of one second.
+// True time has no leap seconds, so a clock that applied one is a second behind those that have not. That disagreement
+// is the danger: some hosts step, some smear, and some never learn of the leap second. When the window ends, the
+// victims jump forward by one second and agree with the others again.
 #include "sim/fault.h"
 
 namespace sim::faults::of_leap_second {
@@ -16,7 +14,7 @@ enum Mode { kRepeat, kSmear };
 
 constexpr core::Duration kSecond{Clock::kBillion};
 
-// A window shorter than the second can make a clock stand still, but not go back.
+// In a window shorter than a second, the clock stands still but does not run backwards.
 std::int64_t SmearOver(core::Duration length) {
   return -std::min(Clock::kBillion, Clock::kBillion * Clock::kBillion / length.count());
 }

@@ -1,7 +1,6 @@
-// Loss in bursts: each of the victims' links is in a good state or in a bad one, in
-// which it loses most packets, and may change it with each packet (the model of
-// Gilbert and Elliott; see LossBurst). Retries that come soon after one another,
-// which plain loss would let through, are lost together.
+// Loss in bursts (the model of Gilbert and Elliott; see LossBurst). Each of the victims' links is in a good or a bad
+// state, and may switch with each packet. In the bad state it loses most packets. Quick retries, which would get
+// through independent loss, are lost together.
 #include "sim/fault.h"
 
 namespace sim::faults::of_loss_burst {

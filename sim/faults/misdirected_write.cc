@@ -1,7 +1,6 @@
-// A misdirected write: a record was written in the place of another. Both are
-// damaged: the one is not where it should be, and the other one's place holds
-// a sound record of another position (Krioukov et al., "Parity Lost and Parity
-// Regained", FAST 2008, §3).
+// A misdirected write: a record was written at the position of another (Krioukov et al., "Parity Lost and Parity
+// Regained", FAST 2008, §3). Both are damaged. The first is missing from its position, and the second is replaced by an
+// intact record that belongs elsewhere.
 #include "sim/media.h"
 
 namespace sim::faults::of_misdirected_write {
@@ -27,7 +26,7 @@ void Begin(FaultScope& scope) {
   }
 }
 
-void End(FaultScope&) {}  // it stays
+void End(FaultScope&) {}  // the damage is permanent
 
 }  // namespace
 

@@ -1,7 +1,6 @@
-// Packet corruption: bits of some packets on the victims' links flip under way. The
-// receiver looks at the checksum (protocols/core/frame.h) and refuses what is not
-// as it was sent, so to a protocol it is a loss; a frame that passed would arrive
-// as what its bytes say.
+// Packet corruption: bits of some packets on the victims' links flip in flight. The receiver verifies the checksum
+// (protocols/core/frame.h) and rejects damaged frames, so a protocol sees a loss. A damaged frame that passed the
+// checksum would be delivered with its damaged content.
 #include "sim/fault.h"
 
 namespace sim::faults::of_packet_corruption {

@@ -1,5 +1,4 @@
-// Packet delay: packets on the victims' links take longer, each by a time of its own,
-// so that they overtake each other too.
+// Packet delay: each packet on the victims' links gets its own extra delay, so packets also overtake each other.
 #include "sim/fault.h"
 
 namespace sim::faults::of_packet_delay {

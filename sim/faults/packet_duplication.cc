@@ -1,5 +1,5 @@
-// Packet duplication: some packets on the victims' links arrive twice, the copy with
-// a delay of its own, so that either may come first.
+// Packet duplication: some packets on the victims' links arrive twice. The copy has its own delay, so either may arrive
+// first.
 #include "sim/fault.h"
 
 namespace sim::faults::of_packet_duplication {

@@ -1,5 +1,4 @@
-// Packet loss: each packet on the victims' links is lost with a chance of its own,
-// drawn once per window.
+// Packet loss: each packet on the victims' links is lost independently. The probability is drawn once per window.
 #include "sim/fault.h"
 
 namespace sim::faults::of_packet_loss {

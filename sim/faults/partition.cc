@@ -1,16 +1,14 @@
 // A partition: no packet passes between two sides, in both directions or in one,
 // or between some pairs of nodes, in one of the shapes of partition_shape.h.
 //
-// One-way partitions are where protocols fail that take "I hear nobody" for
-// "nobody hears me". Applications and clients count as the other side unless
-// told otherwise, so that a cut-off leader goes on getting requests. With `own_clients` those of a region that is
-// cut off as a whole are cut off with it.
+// One-way partitions break protocols that mistake "I receive nothing" for "my messages do not arrive". By default,
+// applications and clients reach both sides, so that a cut-off leader still gets requests. With `outsiders` they are on
+// the other side. With `own_clients`, those of a region that is cut off as a whole are cut off with it.
 //
-// The first victim decides who is on which side, and the rest is drawn: shape
-// isolate_one with the target leader cuts the leader off, bridge makes it the
-// bridge. From then on the window's victims are that side (after the bridge, if
-// there is one), which replaying the window divides in the same way again. In the
-// ring and among random links everybody is a victim.
+// The first victim determines its side, and the rest is drawn. With the target leader, the shape isolate_one cuts the
+// leader off, and bridge makes it the bridge. The window's victims then become that side (preceded by the bridge, if
+// there is one), so a replay divides the nodes in the same way. For the ring and for random links, every member is a
+// victim.
 #include <algorithm>
 #include <string>
 #include <string_view>
@@ -30,13 +28,13 @@ enum InFlight { kDeliver, kKill, kHold };
 
 using Nodes = core::List<std::uint32_t>;
 
-// Everybody whom this partition may concern.
+// The number of endpoints that this partition may affect.
 std::uint32_t Concerned(const FaultScope& scope) {
   return scope.Flag(kOutsiders) || scope.Flag(kOwnClients) ? scope.physics.network.endpoints()
                                                            : scope.physics.first_application();
 }
 
-// The members, the first victim first; anybody, if no member is a victim.
+// The members, starting with the first victim, or with a random member if no member is a victim.
 Nodes MembersInOrder(FaultScope& scope) {
   Nodes nodes(scope.physics.members);
   for (std::uint32_t node = 0; node < nodes.size(); ++node) nodes[node] = node;
@@ -61,7 +59,7 @@ Flags FlagsOf(const FaultScope& scope, const Nodes& nodes) {
   return flags;
 }
 
-// With `own_clients`: and the applications and clients of each region whose members are all among them.
+// With `own_clients`, adds the applications and clients of each region whose members are all in `nodes`.
 Nodes WithOwnClients(const FaultScope& scope, Nodes nodes) {
   if (!scope.Flag(kOwnClients)) return nodes;
   const Network& network = scope.physics.network;
@@ -76,12 +74,12 @@ Nodes WithOwnClients(const FaultScope& scope, Nodes nodes) {
   return nodes;
 }
 
-// Whether one may send something to the other: clients talk to members only.
+// Whether a link exists between the two: clients talk only to members.
 bool AreLinked(const Network& network, std::uint32_t a, std::uint32_t b) {
   return std::max(a, b) < network.nodes() || std::min(a, b) < network.members();
 }
 
-// Between a side and everybody else but the bridge; in: the side hears nothing, out: nobody hears it.
+// The links between a side and all others but the bridge. in: the side receives nothing; out: its packets are lost.
 core::List<Edge> EdgesBetween(const FaultScope& scope, const Nodes& members, const Nodes& bridge) {
   const auto direction = static_cast<Side>(scope.Word(kDirection));
   const Nodes side = WithOwnClients(scope, members);
@@ -101,7 +99,7 @@ core::List<Edge> EdgesBetween(const FaultScope& scope, const Nodes& members, con
   return edges;
 }
 
-// Where everybody is a victim: those that lead to whom `with` names, or from there.
+// For shapes in which every member is a victim: keeps only the edges to or from the nodes that `with` names.
 core::List<Edge> OnlyWithOthers(const FaultScope& scope, core::List<Edge> edges) {
   const auto& others = scope.active.others;
   const auto named = [&](std::uint32_t node) {
@@ -113,7 +111,7 @@ core::List<Edge> OnlyWithOthers(const FaultScope& scope, core::List<Edge> edges)
 
 core::List<Edge> CutSides(FaultScope& scope, PartitionShape shape, const Draws& draw) {
   const Division division = Divide(shape, MembersInOrder(scope), draw);
-  // The first victim first: a run that is replayed begins with it.
+  // The first victim stays first, because a replay begins with it.
   Nodes named = shape == PartitionShape::kBridge ? division.bridge : division.side;
   const Nodes& rest = shape == PartitionShape::kBridge ? division.side : division.bridge;
   named.insert(named.end(), rest.begin(), rest.end());
@@ -121,7 +119,7 @@ core::List<Edge> CutSides(FaultScope& scope, PartitionShape shape, const Draws& 
   return EdgesBetween(scope, division.side, division.bridge);
 }
 
-// out: it is a majority that hears each node, instead of one that it hears.
+// out: each node reaches a majority, instead of receiving from one.
 core::List<Edge> CutMajoritiesRing(FaultScope& scope, const Draws& draw) {
   Nodes ring = MembersInOrder(scope);
   ShuffleRest(ring, draw);
@@ -132,7 +130,7 @@ core::List<Edge> CutMajoritiesRing(FaultScope& scope, const Draws& draw) {
   return edges;
 }
 
-// in: the spurs hear only those they hang on; out: only those hear them.
+// in: a spur receives only from the node that it is attached to; out: it reaches only that node.
 core::List<Edge> CutSpursOff(FaultScope& scope, const Draws& draw) {
   Nodes nodes = MembersInOrder(scope);
   ShuffleRest(nodes, draw);
@@ -206,10 +204,10 @@ void End(FaultScope& scope) {
 
 }  // namespace
 
-// Random links are cut five times as often as in any other way: that has all the others in it, and leaves nodes that
-// know different halves of what happened.
+// random_edges is drawn five times as often as any other shape. It includes all the others, and leaves nodes with
+// different partial knowledge of the history.
 const std::string kDrawnShapes = std::string(kPartitionShapes) + "|random_edges|random_edges|random_edges|random_edges";
-// Mostly in both directions: who is still heard tells others of what they missed, and less goes wrong.
+// Mostly in both directions: a node whose packets still arrive helps the others catch up, so less goes wrong.
 constexpr std::string_view kDrawnDirections = "both|both|both|both|in|out";
 
 using Form = FaultParameter::Form;

@@ -1,6 +1,6 @@
-// A pause: the victims stand still, as under a long collection of garbage or a
-// suspended virtual machine. What arrives meanwhile waits; timers that came due
-// fire all at once when they go on, with the world moved on around them.
+// A pause: the victims stop running, as in a long garbage collection or a suspended virtual machine. Packets that
+// arrive meanwhile wait. When the victims resume, all overdue timers fire together, while the rest of the cluster has
+// moved on.
 #include "sim/fault.h"
 
 namespace sim::faults::of_pause {

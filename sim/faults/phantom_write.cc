@@ -1,7 +1,6 @@
-// A phantom write: the disk said that a record was written, and it never was. What
-// stood there before has a sound checksum, but the number of another sync; where
-// nothing did, the watermark tells that something should (Krioukov et al.,
-// "Parity Lost and Parity Regained", FAST 2008, §3).
+// A phantom write: the disk acknowledged a record but never wrote it (Krioukov et al., "Parity Lost and Parity
+// Regained", FAST 2008, §3). An older record at that position has a valid checksum but the number of another sync. If
+// the position is empty, the watermark shows that a record is missing.
 #include "sim/media.h"
 
 namespace sim::faults::of_phantom_write {
@@ -11,7 +10,7 @@ enum Parameters { kRecords };
 
 void Begin(FaultScope& scope) { DamageRecords(scope, kRecords, Flaw::kStale); }
 
-void End(FaultScope&) {}  // it stays
+void End(FaultScope&) {}  // the damage is permanent
 
 }  // namespace
 

@@ -1,4 +1,4 @@
-// An operator takes the victims out of the cluster: they run on, and have no vote any more.
+// An operator removes the victims from the cluster: they keep running but no longer vote.
 #include "sim/operator.h"
 
 namespace sim::faults::of_remove_member {

@@ -1,9 +1,8 @@
-// A graceful shutdown: the victims are told to stop, get until the deadline to
-// finish what they hold, are stopped, and start again when the window ends.
+// A graceful shutdown: the victims are told to stop and have until the deadline to finish their work. They are then
+// stopped, and restart when the window ends.
 //
-// Who has finished early stops early. A process is stopped and not a machine, so
-// what it has written stays; what it still holds it may give up in its own words
-// (protocols/README.md), except when it stands still and hears nothing.
+// A node that finishes early stops early. Only the process stops, not the machine, so its written records survive. In
+// `Stop` it may report the work that it abandons (protocols/README.md), unless it is paused.
 #include "sim/fault.h"
 
 namespace sim::faults::of_shutdown {

@@ -1,10 +1,8 @@
-// A slow processor: every event takes the victims a while, and what comes in the
-// meantime waits in line.
+// A slow processor: the victims need time to process each event, and events that arrive meanwhile wait in the inbox.
 //
-// A message, a request, a timer, a sync that is complete: each is handled when
-// its time of work is over, in the order in which they came. So a node that gets
-// more than it can do falls further and further behind, and its timers with it,
-// which no delay of the network imitates.
+// Messages, requests, timers and completed syncs are handled in order of arrival, each at the end of its processing
+// time. An overloaded node therefore falls further and further behind, and so do its timers. No network delay has this
+// effect.
 #include "sim/fault.h"
 
 namespace sim::faults::of_slow_cpu {

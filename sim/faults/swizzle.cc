@@ -1,12 +1,10 @@
-// Swizzle: some of the victims are clogged one by one in the first half of the
-// window, and released one by one, in another order, in the second. FoundationDB's
-// testers found that this brings out more than most faults (Zhou et al.,
-// "FoundationDB: A Distributed Unbundled Transactional Key Value Store", 2021):
-// every node sees the others go and come back in an order of its own.
+// Swizzle: some of the victims are clogged one by one in the first half of the window. In the second half they are
+// released one by one, in another order. Every node sees the others leave and return in a different order.
+// FoundationDB's testers found that this exposes more bugs than most faults (Zhou et al., "FoundationDB: A Distributed
+// Unbundled Transactional Key Value Store", 2021).
 //
-// While a node is clogged nothing that it sent or was sent arrives; it all comes
-// when the node is released. Packets are edited in the order of the releases: what
-// the first end of a link to come back lets go, the other one must still hold.
+// While a node is clogged, its incoming and outgoing packets are held until it is released. Packets are edited in the
+// order of the releases: when one end of a link releases a packet, the other end must still hold it.
 #include <algorithm>
 #include <utility>
 #include <vector>

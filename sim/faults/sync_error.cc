@@ -1,8 +1,7 @@
-// Failing syncs. Afterwards some of the records are on the disk and some are not,
-// and the kernel has marked all of them clean: a second sync would succeed with
-// records gone (PostgreSQL's "fsyncgate", 2018; Rebello et al., "Can Applications
-// Recover from fsync Failures?", ATC 2020). So the host never asks twice: the
-// process stops, and starts again from what the disk really holds.
+// Failing syncs. Afterwards only some of the records are on the disk, but the kernel has marked all of them clean. A
+// second sync would succeed although records are lost (PostgreSQL's "fsyncgate", 2018; Rebello et al., "Can
+// Applications Recover from fsync Failures?", ATC 2020). So the host never retries: the process stops, and restarts
+// from the records that are really on the disk.
 #include "sim/fault.h"
 
 namespace sim::faults::of_sync_error {

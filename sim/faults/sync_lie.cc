@@ -1,6 +1,5 @@
-// Lying syncs: the disk says "durable" and keeps everything in a cache that a power
-// failure empties, the watermark included, so that nobody can tell. The next
-// honest sync writes all of it.
+// Lying syncs: the disk acknowledges a sync but keeps the records in a cache that a power failure empties. The
+// watermark is lost too, so recovery cannot detect the loss. The next honest sync writes the whole cache.
 #include "sim/fault.h"
 
 namespace sim::faults::of_sync_lie {

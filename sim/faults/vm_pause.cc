@@ -1,8 +1,7 @@
-// A suspended virtual machine: the victims stand still for the first part of the
-// window. With mono=frozen their clocks stand still with them: their timers have
-// as long to go as before, and their wall clocks are behind by the length of the
-// pause until the window ends, when the host sets them right. With mono=running
-// both clocks went on, and what came due meanwhile fires at once.
+// A suspended virtual machine: the victims are paused for the first part of the window. With mono=frozen their clocks
+// stop too, so their timers keep their remaining time. Their wall clocks then lag by the length of the pause, until the
+// host corrects them at the end of the window. With mono=running both clocks keep running, and overdue timers fire as
+// soon as the pause ends.
 #include "sim/fault.h"
 
 namespace sim::faults::of_vm_pause {
@@ -13,7 +12,7 @@ enum Mono { kFrozen, kRunning };
 
 struct Sleep {
   core::Duration length{};
-  std::int64_t stands_still = 0;  // it ran when it fell asleep
+  std::int64_t stands_still = 0;  // it was running when it was suspended
   std::int64_t awake = 0;
 };
 

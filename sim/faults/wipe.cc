@@ -1,11 +1,8 @@
-// A wiped disk: the victims lose power, and the machines come back with nothing
-// on their disks.
+// A wiped disk: the victims lose power, and the machines come back with empty disks.
 //
-// A node that takes an empty disk for a new beginning has forgotten its votes and
-// its promises, and may break them. So what identifies the node is gone with the
-// rest, recovery takes note (sim/disk.h), and the node halts unless its protocol
-// knows how to come back as somebody who knows nothing. Whose disks may be lost
-// at all is for the budget of disks to say.
+// A node that mistakes an empty disk for a first start has forgotten its votes and promises, and may break them. So the
+// node's identity is lost with its records, and recovery detects that (sim/disk.h). The node halts, unless its protocol
+// can rejoin without state. The disk budget decides which disks may be wiped.
 #include "sim/fault.h"
 
 namespace sim::faults::of_wipe {
@@ -22,7 +19,7 @@ void Begin(FaultScope& scope) {
       continue;
     }
     const bool was_down = physics.processes[node].crashes > 0;
-    if (!scope.Crash(node, Keeps::kSynced)) continue;  // else it counts what was up
+    if (!scope.Crash(node, Keeps::kSynced)) continue;  // Crash counts the effect if the node was up
     const Disk& disk = physics.disks[node];
     if (physics.processes[node].halted || disk.durable() == 0) continue;
     const bool wiped = physics.Damage(node, disk.first(), Flaw::kStale);

@@ -1,11 +1,10 @@
 // An implicit 4-ary heap (Johnson, "Priority queues with update and finding
 // minimum spanning trees", 1975).
 //
-// The pending set for few events: one vector, no parameters, any push order.
-// Four children rather than two halve the depth, and their comparisons need no
-// branch. A displaced event is carried down or up as a hole and written once.
-// What bounds a heap is its unpredictable comparisons, not its memory; its merit is
-// that it is as small as its events.
+// The pending set for few events: one vector, no parameters, any push order. Four children rather than two halve the
+// depth, and their comparisons need no branch. Sifting moves a hole up or down, so the displaced event is written once.
+// A heap's speed is limited by unpredictable comparisons, not by memory. Its merit is that it needs no space beyond its
+// events.
 #pragma once
 
 #include <cassert>
@@ -44,7 +43,7 @@ class HeapQueue {
 
  private:
   static constexpr std::size_t kArity = 4;
-  static constexpr std::size_t kCached = 1024;  // the grandchildren of so many events stay in the cache
+  static constexpr std::size_t kCached = 1024;  // the grandchildren of the first kCached events stay in the cache
 
   // Fills the hole at `hole`, whose descendants all come after `event`.
   void Rise(std::size_t hole, const Event& event) {
@@ -71,7 +70,7 @@ class HeapQueue {
     events_[hole] = event;
   }
 
-  // A leaf's answer lies behind the end.
+  // For a leaf, returns an index past the end.
   std::size_t EarliestChild(std::size_t parent) const {
     const std::size_t first = parent * kArity + 1;
     if (first + kArity <= events_.size()) {
@@ -85,7 +84,7 @@ class HeapQueue {
     return earliest;
   }
 
-  // The next level is among the children of these four siblings. It loads while they are compared.
+  // The next level is among the children of these four siblings. They load while the siblings are compared.
   void PrefetchChildren(std::size_t first_sibling) const {
     const std::size_t first = first_sibling * kArity + 1;
     if (first + kArity * kArity > events_.size()) return;

@@ -1,14 +1,13 @@
 // A radix heap (Ahuja, Mehlhorn, Orlin & Tarjan, "Faster algorithms for the
 // shortest path problem", 1990).
 //
-// Simulated time never goes back, so compare times with the last one popped: an
-// event lies in the bucket of the highest bit in which they differ, and the lowest
-// bucket in use holds the next event. Opening a bucket moves each of its events at
-// least one bucket down, so an event moves at most 64 times in its life, however
-// many others there are. Events of the very same time are sorted by sequence.
+// Simulated time never goes back, so times can be compared with the last one popped. An event is stored in the bucket
+// of the highest bit in which the two differ. The lowest bucket in use holds the next event. Opening a bucket moves
+// each of its events at least one bucket down, so an event moves at most 64 times, whatever the queue's size. Events
+// with equal times are sorted by sequence.
 //
-// The engine does not use it: it is never the best of the three by much, and the
-// benchmark keeps it as the judge of the other two.
+// The engine does not use this queue, because it never beats the other two by much. The benchmark keeps it as a
+// reference for them.
 #pragma once
 
 #include <algorithm>
@@ -28,14 +27,14 @@ class RadixQueue {
   std::size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
 
-  // The time of the next event; there must be one. Looks without opening a bucket,
-  // since until the next pop events may be pushed before the one found here.
+  // The time of the next event; there must be one. It opens no bucket, because earlier events may still be pushed
+  // before the next pop.
   std::int64_t Min() const {
     assert(!empty());
     return DueLeft() ? now_ : EarliestTime(buckets_[LowestInUse()]);
   }
 
-  // Not before the last event popped.
+  // The event must not be earlier than the last one popped.
   void Push(const Event& event) {
     assert(event.at >= now_);
     ++size_;
@@ -79,7 +78,7 @@ class RadixQueue {
   }
 
   std::array<std::vector<Event>, 64> buckets_;
-  std::uint64_t in_use_ = 0;  // bit b: bucket b holds events; bucket 0 is judged by popped_
+  std::uint64_t in_use_ = 0;  // bit b: bucket b holds events; for bucket 0, see popped_
   std::int64_t now_ = 0;      // of the last event popped
   std::size_t popped_ = 0;
   std::size_t size_ = 0;

@@ -28,7 +28,7 @@ void SortOneTick(core::List<Event>& events, int tick_bits) {
   }
 }
 
-// More than `few` events are all of one tick.
+// If there are more than `few` events, they all have the same tick.
 void SortDue(core::List<Event>& events, std::size_t few, int tick_bits) {
   events.size() <= 2 * few ? SortFalling(events.begin(), events.end()) : SortOneTick(events, tick_bits);
 }
@@ -81,7 +81,7 @@ bool WheelQueue::HoldsFew(std::uint32_t list) const {
 }
 
 void WheelQueue::TakeAll(std::uint32_t list) {
-  if (const Block& block = blocks_[list]; block.next == kNone) {  // as a rule: sorted while they are copied
+  if (const Block& block = blocks_[list]; block.next == kNone) {  // the common case: sort while copying
     for (std::uint32_t i = counts_[list]; i > 0; --i) Insert(block.events[i - 1]);
     FreeBlock(list);
     return;
@@ -93,7 +93,7 @@ void WheelQueue::TakeAll(std::uint32_t list) {
   SortDue(due_, kFew, kTickBits);
 }
 
-// A copy of each block, since placing its events may move all blocks.
+// Works on a copy of each block, since placing its events may move all blocks.
 void WheelQueue::DealOut(std::uint32_t list) {
   while (list != kNone) {
     const Block block = blocks_[list];
@@ -111,8 +111,8 @@ void WheelQueue::DealOut(std::uint32_t list) {
   SortDue(due_, kFew, kTickBits);
 }
 
-// Deals the opened slot out after all. All levels below its own are empty, since
-// the wheel stands at its end, so what is pushed from now on finds its place.
+// Cascades the opened slot to the lower levels after all. Those levels are empty, because the wheel is at the slot's
+// end. Later pushes therefore find the right slot.
 void WheelQueue::TurnBack() {
   now_ = opened_;
   std::size_t later = 0;

@@ -1,23 +1,22 @@
 // A hierarchical timing wheel (Varghese & Lauck, "Hashed and hierarchical timing
 // wheels", 1987) that keeps the exact order of events.
 //
-// Time in ticks is a number in base 64. An event waits at the level of the highest
-// digit in which its tick differs from `now_`, in the slot of its digit there. So
-// every event of a lower level comes before every event of a higher one, and one
-// bit scan finds the slot that holds the next event. A slot that comes due is
-// sorted; a slot with many events is first dealt out to the level below.
+// Time in ticks is a number in base 64. An event waits at the level of the highest digit in which its tick differs from
+// `now_`, in the slot of that digit. So every event of a lower level precedes every event of a higher one, and one bit
+// scan finds the slot with the next event. A slot that comes due is sorted. A slot with many events is first cascaded
+// (dealt out) to the level below.
 //
 // Two departures from the paper, both for speed when events are sparse:
-// * A slot with few events is sorted at once, whatever its level: the wheel then
-//   stands at that slot's *end*, and what is pushed inside it is inserted in order.
-// * Should too many be inserted there, the wheel turns back to the slot's start and
-//   deals it out after all. That is sound because all levels below are empty.
-// The wheel thus chooses how finely to look by how many events it finds. Its weak
-// side: each push within the tick of the last event popped costs time proportional
-// to the number of events left in that tick.
+// * A slot with few events is sorted immediately, whatever its level. The wheel then moves to that slot's *end*, and
+//   events pushed within the slot's range are inserted in order.
+// * If too many are inserted there, the wheel turns back to the slot's start and cascades it after all. That is correct
+//   because all lower levels are empty.
 //
-// The slots' events lie in blocks of one vector, linked by index: once the blocks
-// suffice the wheel never allocates again, and copying it is copying two vectors.
+// The wheel thus adapts its resolution to the density of events. It has one weakness: a push within the tick of the
+// last event popped costs time proportional to the events left in that tick.
+//
+// The slots' events are stored in blocks of one vector, linked by index. Once there are enough blocks the wheel stops
+// allocating, and copying it copies two vectors.
 #pragma once
 
 #include <array>
@@ -39,14 +38,14 @@ class WheelQueue {
   std::size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
 
-  // The time of the next event; there must be one. Looks without turning the wheel,
-  // since until the next pop events may be pushed before the one found here.
+  // The time of the next event; there must be one. It does not turn the wheel, because earlier events may still be
+  // pushed before the next pop.
   std::int64_t Min() const {
     assert(!empty());
     return due_.empty() ? EarliestWaiting() : due_.back().at;
   }
 
-  // Not before the last event popped.
+  // The event must not be earlier than the last one popped.
   void Push(const Event& event) {
     assert(event.at >= 0);
     ++size_;
@@ -75,8 +74,8 @@ class WheelQueue {
 
  private:
   static constexpr int kTickBits = 12;      // a tick is 4 us
-  static constexpr std::size_t kFew = 16;   // a slot of so many is sorted at once
-  static constexpr std::size_t kMany = 64;  // so many due, and the wheel turns back if it can
+  static constexpr std::size_t kFew = 16;   // a slot with at most this many events is sorted immediately
+  static constexpr std::size_t kMany = 64;  // with more events due, the wheel turns back if it can
 
   static constexpr int kDigitBits = 6;
   static constexpr int kLevels = (63 - kTickBits + kDigitBits - 1) / kDigitBits;
@@ -84,8 +83,8 @@ class WheelQueue {
   static constexpr std::uint32_t kNone = 0xFFFFFFFF;
   static constexpr std::size_t kBlockSize = 10;
 
-  // Four cache lines. The first block of a slot is its own and is the one being
-  // filled; when full, it is copied to a block behind it.
+  // Four cache lines. Each slot owns its first block, which is the one being filled. When it is full, it is copied to
+  // an overflow block that is linked after it.
   struct alignas(64) Block {
     std::array<Event, kBlockSize> events;
     std::uint32_t next = kNone;
@@ -93,8 +92,8 @@ class WheelQueue {
 
   static std::uint64_t Tick(const Event& event) { return static_cast<std::uint64_t>(event.at) >> kTickBits; }
 
-  // Keeps due_ in falling order, so that the next event is its last. Newcomers
-  // are mostly early, since later ones go into the slots.
+  // Keeps due_ in descending order, so that the next event is its last. New events are mostly early, since later ones
+  // go into the slots.
   void Insert(const Event& event) {
     Event* hole = &due_.Append(event);
     const Event* const first = due_.data();
@@ -116,7 +115,7 @@ class WheelQueue {
   }
 
   void Overflow(std::size_t slot);
-  std::uint32_t FreeBlock(std::uint32_t block);  // returns the next of its slot
+  std::uint32_t FreeBlock(std::uint32_t block);  // returns the next block of its slot
   std::int64_t EarliestWaiting() const;
   void Turn();
   void Open(std::uint32_t list, int level);
@@ -125,11 +124,11 @@ class WheelQueue {
   void TakeAll(std::uint32_t list);
   void TurnBack();
 
-  std::uint64_t now_ = 0;             // the tick the wheel stands at
+  std::uint64_t now_ = 0;             // the wheel's current tick
   std::uint64_t opened_ = 0;          // the first tick of the slot opened last: how far back the wheel may turn
-  core::List<Event> due_;             // all events whose tick is at most now_, in falling order
+  core::List<Event> due_;             // all events whose tick is at most now_, in descending order
   std::vector<Block> blocks_;         // one for each slot, then those that overflowed and the free ones
-  std::vector<std::uint8_t> counts_;  // events in each block, apart so that they stay in the nearest cache
+  std::vector<std::uint8_t> counts_;  // events per block; kept separately to stay in the L1 cache
   std::uint32_t free_ = kNone;
   std::uint32_t levels_in_use_ = 0;
   std::array<std::uint64_t, kLevels> in_use_{};
