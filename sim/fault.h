@@ -64,7 +64,7 @@ inline constexpr FaultParameter kMailParameter{
     "mail",
     FaultParameter::Form::kWord,
     "deliver",
-    "to the node as it was before: deliver it to its successor, or drop what is under way at the restart",
+    "packets still in flight to the node when it restarts: deliver them to the new incarnation, or drop them",
     "deliver|drop",
     "deliver|drop"};
 
@@ -226,7 +226,7 @@ void StopInterfering(FaultScope& scope);
 enum class Side : std::uint8_t { kBoth, kIn, kOut };
 inline constexpr FaultParameter kDirectionParameter{
     "direction",   FaultParameter::Form::kWord,
-    "both",        "packets from and to the victims, or only those they get (in) or send (out)",
+    "both",        "packets from and to the victims (both), or only those they receive (in) or send (out)",
     "both|in|out", "both|in|out"};
 Links LinksOfVictims(const FaultScope& scope, Side side);
 
@@ -235,7 +235,7 @@ inline constexpr FaultParameter kLinksParameter{
     "links",
     FaultParameter::Form::kWord,
     "all",
-    "which: between nodes (peer), with clients (client), with applications (export)",
+    "all links, or only those between members (peer), with clients (client) or with applications (export)",
     "all|peer|client|export",
     "all|peer|client|export"};
 void RequireClass(std::size_t word, Links& links);
@@ -244,6 +244,6 @@ Links LinksOfVictims(const FaultScope& scope, std::size_t direction, std::size_t
 inline constexpr std::string_view kAnyPlace = "all";
 inline constexpr FaultParameter kWithParameter{
     "with", FaultParameter::Form::kPlace, kAnyPlace,
-    "only links between the victims and this node or region, as n0 or zone:eu"};
+    "only links between the victims and this node or region, such as n0 or zone:eu"};
 
 }  // namespace sim

@@ -15,6 +15,6 @@ void StopGivingOrders(FaultScope& scope);
 
 // The reason why no swarm draws these kinds.
 inline constexpr std::string_view kClientsGiveOrders =
-    "it is an order, and in a swarm clients give those (workload.changes and workload.transfers)";
+    "it is an operator's order, and in a swarm the clients give orders (workload.changes and workload.transfers)";
 
 }  // namespace sim

@@ -132,20 +132,20 @@ struct RoleTarget {
 };
 constexpr std::array kRoleTargets{
     RoleTarget{{"all", "every member of the cluster"}, AddAll},
-    RoleTarget{{"any", "one member, drawn"}, AddAny},
-    RoleTarget{{"application", "one of the applications, drawn"}, AddApplication},
-    RoleTarget{{"candidate", "one who has voted for itself in its epoch"}, AddCandidate},
-    RoleTarget{{kCurrentLeader, "the leader, and whoever is elected during the window instead: the fault moves on"},
+    RoleTarget{{"any", "one random member"}, AddAny},
+    RoleTarget{{"application", "one random application"}, AddApplication},
+    RoleTarget{{"candidate", "a member that has voted for itself in its current epoch"}, AddCandidate},
+    RoleTarget{{kCurrentLeader, "the leader; the fault moves to each new leader elected during the window"},
                AddCurrentLeader},
-    RoleTarget{{"follower", "one who is up and does not lead"}, AddFollower},
-    RoleTarget{{"in_doubt", "one who is bound by a promise whose outcome it does not know"}, AddInDoubt},
-    RoleTarget{{"leader", "who was elected last and has not stepped down or crashed"}, AddLeader},
-    RoleTarget{{"majority", "a majority of the members, drawn"}, AddMajority},
-    RoleTarget{{"minority", "fewer members than a majority, at least one, drawn"}, AddMinority},
-    RoleTarget{{"shortest_log", "of those who are up and do not lead, the one whose log is shortest"}, AddShortestLog},
+    RoleTarget{{"follower", "a member that is up and is not the leader"}, AddFollower},
+    RoleTarget{{"in_doubt", "a member bound by a promise whose outcome it does not know"}, AddInDoubt},
+    RoleTarget{{"leader", "the member elected last, unless it has stepped down or crashed"}, AddLeader},
+    RoleTarget{{"majority", "a random majority of the members"}, AddMajority},
+    RoleTarget{{"minority", "a random minority of the members, at least one"}, AddMinority},
+    RoleTarget{{"shortest_log", "the follower with the shortest log, among those that are up"}, AddShortestLog},
     RoleTarget{{"trigger", "the node that announced the fact of `when`, or received its message"}, AddTrigger},
-    RoleTarget{{"voter", "who voted last for somebody else"}, AddVoter},
-    RoleTarget{{"zone", "all members of a random region; without regions a third of the cluster in a row"}, AddZone},
+    RoleTarget{{"voter", "the last member that voted for another member"}, AddVoter},
+    RoleTarget{{"zone", "all members of a random region; without regions, a contiguous third of the cluster"}, AddZone},
 };
 
 constexpr std::string_view kZone = "zone:";
@@ -199,8 +199,9 @@ std::vector<Target> Targets() {
   for (const RoleTarget& role : kRoleTargets) targets.push_back(role.target);
   targets.push_back({"zone:NAME", "all members of the region of that name"});
   targets.push_back(
-      {"tier:NAME", "all collectors of that tier; add /0 for its first, /any for one, /REGION for those there"});
-  targets.push_back({"nN", "the member of that number, from n0 on"});
+      {"tier:NAME",
+       "all collectors of that tier; add /0 for its first, /any for a random one, /REGION for those in a region"});
+  targets.push_back({"nN", "the member with that number, counted from n0"});
   return targets;
 }
 

@@ -4,16 +4,16 @@
 namespace sim::faults::of_add_member {
 
 extern const FaultKind add_member;
-const FaultKind add_member{.name = "add_member",
-                           .summary =
-                               "an operator adds the victims to the members that vote, and tries until the window "
-                               "ends; effects: members added",
-                           .targets = "any",
-                           .parameters = {},
-                           .begin = GiveOrders,
-                           .end = StopGivingOrders,
-                           .tick = GiveOrders,
-                           .beyond = kClientsGiveOrders,
-                           .order = core::Order::Kind::kAdd};
+const FaultKind add_member{
+    .name = "add_member",
+    .summary =
+        "an operator adds the victims to the voting members, retrying until the window ends; effects: members added",
+    .targets = "any",
+    .parameters = {},
+    .begin = GiveOrders,
+    .end = StopGivingOrders,
+    .tick = GiveOrders,
+    .beyond = kClientsGiveOrders,
+    .order = core::Order::Kind::kAdd};
 
 }  // namespace sim::faults::of_add_member

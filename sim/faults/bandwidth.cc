@@ -34,9 +34,9 @@ using Form = FaultParameter::Form;
 extern const FaultKind bandwidth;
 const FaultKind bandwidth{
     "bandwidth",
-    "links of the victims send few bytes per second; effects: packets delayed",
+    "the victims' links have limited bandwidth; effects: packets delayed",
     "any",
-    {{"rate", Form::kCount, "10000", "bytes per second, drawn once", "1..1000000000000", "1000..1000000"},
+    {{"rate", Form::kCount, "10000", "bytes per second; drawn once per window", "1..1000000000000", "1000..1000000"},
      kDirectionParameter,
      kLinksParameter,
      kWithParameter},

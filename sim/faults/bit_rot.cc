@@ -17,8 +17,8 @@ void End(FaultScope&) {}  // the damage is permanent
 using Form = FaultParameter::Form;
 extern const FaultKind bit_rot;
 const FaultKind bit_rot{
-    "bit_rot", "bits of durable records change, found by checksum at the next start; effects: records",
-    "any",     {{"records", Form::kCount, "1", "of each victim, when the window begins", "0..1000", "1..3"}},
+    "bit_rot", "bits of durable records flip; checksums detect it at the next start; effects: records damaged",
+    "any",     {{"records", Form::kCount, "1", "number per victim, applied when the window begins", "0..1000", "1..3"}},
     Begin,     End};
 
 }  // namespace sim::faults::of_bit_rot

@@ -21,10 +21,10 @@ extern const FaultKind change_parameter;
 const FaultKind change_parameter{
     .name = "change_parameter",
     .summary =
-        "an operator stops the victims and restarts them with another parameter when the window ends; effects: stops",
+        "an operator stops the victims and restarts them with a changed parameter when the window ends; effects: stops",
     .targets = "all",
     .parameters = {{"set", FaultParameter::Form::kSetting, "",
-                    "required: a key of cluster.config and its new value, as election_timeout=1s..2s"}},
+                    "required: a key of cluster.config and its new value, such as election_timeout=1s..2s"}},
     .begin = Begin,
     .end = End,
     .beyond = "a swarm draws the parameters of a whole cluster"};

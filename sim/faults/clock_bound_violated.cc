@@ -30,12 +30,12 @@ using Form = FaultParameter::Form;
 extern const FaultKind clock_bound_violated;
 const FaultKind clock_bound_violated{
     "clock_bound_violated",
-    "true time is outside of the victims' bounds on it; effects: wrong bounds that were read",
+    "the victims' wall clock bounds do not contain true time; effects: wrong bounds that were read",
     "any",
-    {{"by", Form::kDuration, "1ms..1s", "by which the bounds miss true time", "0s..24h", "1us..10s"}},
+    {{"by", Form::kDuration, "1ms..1s", "distance between the bounds and true time", "0s..24h", "1us..10s"}},
     Begin,
     End,
     nullptr,
-    "bounds on the wall clock are there to be relied on"};
+    "protocols may rely on the bounds of the wall clock"};
 
 }  // namespace sim::faults::of_clock_bound_violated

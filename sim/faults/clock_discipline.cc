@@ -90,8 +90,8 @@ const FaultKind clock_discipline{
     "clock_discipline",
     "a daemon steps and slews the victims' wall clocks towards true time, as NTP does; effects: corrections",
     "all",
-    {{"poll", Form::kDuration, "1s..64s", "between two measurements; drawn once per window", "1s..1024s", "1s..64s"},
-     {"error", Form::kDuration, "1ms", "of a measurement, at most, either way", "0s..10s", "10us..10ms"}},
+    {{"poll", Form::kDuration, "1s..64s", "time between measurements; drawn once per window", "1s..1024s", "1s..64s"},
+     {"error", Form::kDuration, "1ms", "largest error of a measurement, in either direction", "0s..10s", "10us..10ms"}},
     Begin,
     End,
     Poll};

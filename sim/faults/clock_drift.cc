@@ -35,7 +35,8 @@ const FaultKind clock_drift{
     "clocks of the victims run fast or slow; effects: clocks changed",
     "any",
     {{"by", Form::kShare, "0%..1%", "how much faster or slower", "0%..10%", "10ppm..10%", kMostDrift},
-     {"direction", Form::kWord, "either", "either, faster or slower", "either|faster|slower", "either|faster|slower"}},
+     {"direction", Form::kWord, "either", "faster, slower, or either at random", "either|faster|slower",
+      "either|faster|slower"}},
     Begin,
     End};
 

@@ -20,12 +20,9 @@ void End(FaultScope& scope) {
 }  // namespace
 
 extern const FaultKind clock_freeze;
-const FaultKind clock_freeze{"clock_freeze",
-                             "the victims' wall clocks stand still, and jump to where they would be when the window "
-                             "ends; effects: clocks frozen",
-                             "any",
-                             {},
-                             Begin,
-                             End};
+const FaultKind clock_freeze{
+    "clock_freeze", "the victims' wall clocks stop, and catch up when the window ends; effects: clocks frozen",
+    "any",          {},
+    Begin,          End};
 
 }  // namespace sim::faults::of_clock_freeze

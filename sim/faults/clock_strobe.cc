@@ -50,8 +50,9 @@ const FaultKind clock_strobe{
     "clock_strobe",
     "the victims' wall clocks flip back and forth; effects: flips",
     "any",
-    {{"delta", Form::kDuration, "4ms..262s", "how far, ahead or behind; drawn once per victim", "0s..24h", "4ms..262s"},
-     {"period", Form::kDuration, "1ms..1s", "between two flips; drawn once per window", "1ms..1h", "1ms..1s"}},
+    {{"delta", Form::kDuration, "4ms..262s", "size of a flip, forward or back; drawn once per victim", "0s..24h",
+      "4ms..262s"},
+     {"period", Form::kDuration, "1ms..1s", "time between flips; drawn once per window", "1ms..1h", "1ms..1s"}},
     Begin,
     End,
     FlipAll};

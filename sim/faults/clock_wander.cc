@@ -51,11 +51,11 @@ using Form = FaultParameter::Form;
 extern const FaultKind clock_wander;
 const FaultKind clock_wander{
     "clock_wander",
-    "clocks of the victims run fast and slow in a random walk; effects: changes of pace",
+    "the rate of the victims' clocks follows a random walk; effects: rate changes",
     "any",
-    {{"step", Form::kShare, "50ppm", "the largest change of pace at once", "0%..10%", "1ppm..200ppm"},
-     {"bound", Form::kShare, "500ppm", "the pace is never off by more", "0%..10%", "50ppm..1%", kMostDrift},
-     {"every", Form::kDuration, "1s..60s", "between two changes", "1ms..24h", "1s..60s"}},
+    {{"step", Form::kShare, "50ppm", "largest single change of the rate", "0%..10%", "1ppm..200ppm"},
+     {"bound", Form::kShare, "500ppm", "largest total deviation of the rate", "0%..10%", "50ppm..1%", kMostDrift},
+     {"every", Form::kDuration, "1s..60s", "time between changes", "1ms..24h", "1s..60s"}},
     Begin,
     End,
     TakeSteps};

@@ -68,14 +68,16 @@ using Form = FaultParameter::Form;
 extern const FaultKind clog;
 const FaultKind clog{
     "clog",
-    "links of the victims carry nothing until the window ends; effects: packets held, lost or slowed",
+    "the victims' links hold, drop or slow all packets until the window ends; effects: packets held, lost or slowed",
     "any",
     {{"scope", Form::kWord, "both",
-      "what the victims send and receive, one of these, or one link from each victim to a member",
+      "packets that the victims send, receive, or both; link: one link from each victim to a member",
       "both|send|receive|link", "both|send|receive|link"},
-     {"mode", Form::kWord, "hold", "hold: what is under way too arrives at the end; drop: what is sent is lost; slow",
+     {"mode", Form::kWord, "hold",
+      "hold: packets arrive at the window's end, even those in flight; drop: new packets are lost; slow: see times",
       "hold|drop|slow", "hold|drop|slow"},
-     {"times", Form::kCount, "2..100", "slow: how many times as long a packet takes, drawn once", "1..1000", "2..100"},
+     {"times", Form::kCount, "2..100", "for mode slow: factor on each packet's delay; drawn once per window", "1..1000",
+      "2..100"},
      kWithParameter},
     Begin,
     StopInterfering};

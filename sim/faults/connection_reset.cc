@@ -27,9 +27,9 @@ using Form = FaultParameter::Form;
 extern const FaultKind connection_reset;
 const FaultKind connection_reset{
     "connection_reset",
-    "connections of the victims break and lose what is under way; effects: packets lost",
+    "the victims' connections break and lose the packets in flight; effects: packets lost",
     "any",
-    {{"chance", Form::kShare, "1%", "that a connection breaks with a packet", "", "0.01%..5%"},
+    {{"chance", Form::kShare, "1%", "probability per packet that its connection breaks", "", "0.01%..5%"},
      kLinksParameter,
      kWithParameter},
     Begin,

@@ -22,11 +22,11 @@ void End(FaultScope& scope) { scope.RestartAll(static_cast<Mail>(scope.Word(kMai
 using Form = FaultParameter::Form;
 extern const FaultKind crash;
 const FaultKind crash{"crash",
-                      "the victims lose what is not on disk and restart when the window ends; effects: crashes",
+                      "the victims lose their volatile state and restart when the window ends; effects: crashes",
                       "any",
                       {{"keeps", Form::kWord, "random",
-                        "of unsynced records: random (power failure, by cluster.disk), synced (power failure: none), "
-                        "all (the process died)",
+                        "which unsynced records survive: random (power failure, as set in cluster.disk), synced (power "
+                        "failure, none survives), all (process crash)",
                         "random|synced|all", "random|synced|all"},
                        kMailParameter},
                       Begin,

@@ -30,9 +30,9 @@ const FaultKind crash_at_storage_op{
     "crash_at_storage_op",
     "the victims' power fails at a storage operation; effects: power failures",
     "any",
-    {{"op", Form::kCount, "1", "which append, begin or end of a sync since the window began", "1..1000000000",
-      "1..200"},
-     {"restart", Form::kDuration, "100ms..1s", "until the node starts again", "0s..1h", "10ms..5s"}},
+    {{"op", Form::kCount, "1", "number of the operation within the window; each append, sync start and sync end counts",
+      "1..1000000000", "1..200"},
+     {"restart", Form::kDuration, "100ms..1s", "time until the node restarts", "0s..1h", "10ms..5s"}},
     Begin,
     End};
 

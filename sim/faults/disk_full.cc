@@ -27,8 +27,11 @@ void End(FaultScope& scope) {
 
 extern const FaultKind disk_full;
 const FaultKind disk_full{
-    "disk_full", "what the victims want to write ends them, until the window does; effects: processes stopped",
-    "any",       {},
-    Begin,       End};
+    "disk_full",
+    "the disk is full: a process stops at its next write and restarts when the window ends; effects: processes stopped",
+    "any",
+    {},
+    Begin,
+    End};
 
 }  // namespace sim::faults::of_disk_full

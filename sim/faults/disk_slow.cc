@@ -27,8 +27,9 @@ void End(FaultScope& scope) {
 
 using Form = FaultParameter::Form;
 extern const FaultKind disk_slow;
-const FaultKind disk_slow{"disk_slow", "syncs of the victims take a multiple of their time; effects: syncs delayed",
-                          "any",       {{"times", Form::kCount, "2..20", "how many times as long", "1..1000", "2..20"}},
-                          Begin,       End};
+const FaultKind disk_slow{
+    "disk_slow", "the victims' syncs take several times as long; effects: syncs delayed",
+    "any",       {{"times", Form::kCount, "2..20", "factor on each sync's latency", "1..1000", "2..20"}},
+    Begin,       End};
 
 }  // namespace sim::faults::of_disk_slow

@@ -30,7 +30,7 @@ using Form = FaultParameter::Form;
 extern const FaultKind disk_stall;
 const FaultKind disk_stall{
     "disk_stall", "syncs of the victims take longer; effects: syncs delayed",
-    "any",        {{"by", Form::kDuration, "50ms..500ms", "added to each sync", "0s..1h", "1ms..5s"}},
+    "any",        {{"by", Form::kDuration, "50ms..500ms", "delay added to each sync", "0s..1h", "1ms..5s"}},
     Begin,        End};
 
 }  // namespace sim::faults::of_disk_stall

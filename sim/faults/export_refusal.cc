@@ -40,12 +40,13 @@ using Form = FaultParameter::Form;
 extern const FaultKind export_refusal;
 const FaultKind export_refusal{
     "export_refusal",
-    "collectors turn exports away, for now or for good; effects: exports refused",
+    "collectors refuse exports, temporarily or permanently; effects: exports refused",
     "all",
     {{"answer", Form::kWord, "throttled", "throttled: try again later; permanent: never send this again",
       "throttled|permanent"},
-     {"retry_after", Form::kDuration, "30s", "throttled: the wait that is asked for; 0s: none is named", "0s..24h"},
-     {"chance", Form::kShare, "100%", "that an export is refused"}},
+     {"retry_after", Form::kDuration, "30s",
+      "for throttled: the delay that the collector requests; 0s: it requests none", "0s..24h"},
+     {"chance", Form::kShare, "100%", "probability that an export is refused"}},
     Begin,
     End,
     nullptr,

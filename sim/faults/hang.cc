@@ -32,7 +32,7 @@ void End(FaultScope& scope) {
 
 extern const FaultKind hang;
 const FaultKind hang{
-    "hang", "the victims stand still, and are killed and restarted when the window ends; effects: hangs",
+    "hang", "the victims stop responding, and are killed and restarted when the window ends; effects: hangs",
     "any",  {kMailParameter},
     Begin,  End};
 

@@ -18,9 +18,9 @@ using Form = FaultParameter::Form;
 extern const FaultKind latent_sector_error;
 const FaultKind latent_sector_error{
     "latent_sector_error",
-    "durable records become unreadable, found at the next start; effects: records",
+    "durable records become unreadable; detected at the next start; effects: records damaged",
     "any",
-    {{"records", Form::kCount, "1", "of each victim, when the window begins", "0..1000", "1..10"}},
+    {{"records", Form::kCount, "1", "number per victim, applied when the window begins", "0..1000", "1..10"}},
     Begin,
     End};
 

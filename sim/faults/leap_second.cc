@@ -60,10 +60,11 @@ using Form = FaultParameter::Form;
 extern const FaultKind leap_second;
 const FaultKind leap_second{
     "leap_second",
-    "the victims' wall clocks lose a second, and have it back when the window ends; effects: clocks that lost it",
+    "the victims' wall clocks lose a second and regain it when the window ends; effects: clocks changed",
     "all",
-    {{"mode", Form::kWord, "repeat", "one second told twice (repeat), or slow all through the window (smear)",
-      "repeat|smear", "repeat|smear"}},
+    {{"mode", Form::kWord, "repeat",
+      "one second occurs twice (repeat), or the clock runs slow throughout the window (smear)", "repeat|smear",
+      "repeat|smear"}},
     Begin,
     End,
     Repeat};

@@ -34,9 +34,9 @@ using Form = FaultParameter::Form;
 extern const FaultKind misdirected_write;
 const FaultKind misdirected_write{
     "misdirected_write",
-    "durable records were written over others, found by their positions at the next start; effects: writes",
+    "durable records overwrite others; their positions reveal it at the next start; effects: writes misdirected",
     "any",
-    {{"writes", Form::kCount, "1", "of each victim, when the window begins", "0..1000", "1"}},
+    {{"writes", Form::kCount, "1", "number per victim, applied when the window begins", "0..1000", "1"}},
     Begin,
     End};
 

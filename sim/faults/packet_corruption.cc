@@ -23,15 +23,16 @@ void Begin(FaultScope& scope) {
 
 using Form = FaultParameter::Form;
 extern const FaultKind packet_corruption;
-const FaultKind packet_corruption{"packet_corruption",
-                                  "bits of some packets of the victims flip; effects: packets corrupted",
-                                  "any",
-                                  {{"chance", Form::kShare, "1%", "that bits of a packet flip", "", "0.01%..10%"},
-                                   {"bits", Form::kCount, "1..4", "how many", "1..16", "1..16"},
-                                   kDirectionParameter,
-                                   kLinksParameter,
-                                   kWithParameter},
-                                  Begin,
-                                  StopInterfering};
+const FaultKind packet_corruption{
+    "packet_corruption",
+    "bits of some packets of the victims flip; effects: packets corrupted",
+    "any",
+    {{"chance", Form::kShare, "1%", "probability that a packet is corrupted", "", "0.01%..10%"},
+     {"bits", Form::kCount, "1..4", "bits flipped per corrupted packet", "1..16", "1..16"},
+     kDirectionParameter,
+     kLinksParameter,
+     kWithParameter},
+    Begin,
+    StopInterfering};
 
 }  // namespace sim::faults::of_packet_corruption

@@ -17,14 +17,15 @@ void Begin(FaultScope& scope) {
 
 using Form = FaultParameter::Form;
 extern const FaultKind packet_delay;
-const FaultKind packet_delay{"packet_delay",
-                             "packets of the victims take longer; effects: packets delayed",
-                             "any",
-                             {{"by", Form::kDuration, "0ms..50ms", "added to each packet", "0s..1h", "100us..500ms"},
-                              kDirectionParameter,
-                              kLinksParameter,
-                              kWithParameter},
-                             Begin,
-                             StopInterfering};
+const FaultKind packet_delay{
+    "packet_delay",
+    "packets of the victims take longer; effects: packets delayed",
+    "any",
+    {{"by", Form::kDuration, "0ms..50ms", "delay added to each packet", "0s..1h", "100us..500ms"},
+     kDirectionParameter,
+     kLinksParameter,
+     kWithParameter},
+    Begin,
+    StopInterfering};
 
 }  // namespace sim::faults::of_packet_delay

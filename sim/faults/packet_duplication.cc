@@ -20,14 +20,15 @@ void Begin(FaultScope& scope) {
 
 using Form = FaultParameter::Form;
 extern const FaultKind packet_duplication;
-const FaultKind packet_duplication{"packet_duplication",
-                                   "packets of the victims arrive twice; effects: packets repeated",
-                                   "any",
-                                   {{"chance", Form::kShare, "10%", "that a packet arrives twice", "", "0.1%..50%"},
-                                    kDirectionParameter,
-                                    kLinksParameter,
-                                    kWithParameter},
-                                   Begin,
-                                   StopInterfering};
+const FaultKind packet_duplication{
+    "packet_duplication",
+    "packets of the victims arrive twice; effects: packets repeated",
+    "any",
+    {{"chance", Form::kShare, "10%", "probability that a packet arrives twice", "", "0.1%..50%"},
+     kDirectionParameter,
+     kLinksParameter,
+     kWithParameter},
+    Begin,
+    StopInterfering};
 
 }  // namespace sim::faults::of_packet_duplication

@@ -22,7 +22,7 @@ extern const FaultKind packet_loss;
 const FaultKind packet_loss{"packet_loss",
                             "links of the victims lose packets; effects: packets lost",
                             "any",
-                            {{"chance", Form::kShare, "20%", "that a packet is lost", "", "0.1%..30%"},
+                            {{"chance", Form::kShare, "20%", "probability that a packet is lost", "", "0.1%..30%"},
                              kDirectionParameter,
                              kLinksParameter,
                              kWithParameter},

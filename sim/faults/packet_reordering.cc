@@ -22,15 +22,16 @@ void Begin(FaultScope& scope) {
 
 using Form = FaultParameter::Form;
 extern const FaultKind packet_reordering;
-const FaultKind packet_reordering{"packet_reordering",
-                                  "some packets of the victims are held back and overtaken; effects: packets held back",
-                                  "any",
-                                  {{"chance", Form::kShare, "10%", "that a packet is held back", "", "0.1%..50%"},
-                                   {"by", Form::kDuration, "1ms..50ms", "for how long", "0s..1h", "1ms..500ms"},
-                                   kDirectionParameter,
-                                   kLinksParameter,
-                                   kWithParameter},
-                                  Begin,
-                                  StopInterfering};
+const FaultKind packet_reordering{
+    "packet_reordering",
+    "some packets of the victims are held back and overtaken; effects: packets held back",
+    "any",
+    {{"chance", Form::kShare, "10%", "probability that a packet is held back", "", "0.1%..50%"},
+     {"by", Form::kDuration, "1ms..50ms", "time for which it is held back", "0s..1h", "1ms..500ms"},
+     kDirectionParameter,
+     kLinksParameter,
+     kWithParameter},
+    Begin,
+    StopInterfering};
 
 }  // namespace sim::faults::of_packet_reordering

@@ -217,23 +217,23 @@ const FaultKind partition{
     "no packet passes between two sides, or between some pairs of nodes; effects: packets cut or held",
     "minority",
     {{"shape", Form::kWord, "victims",
-      "who is cut off from whom; except in `victims`, the first victim is on the side that is cut off (bridge: it is "
-      "the bridge; spurs: it is no spur), and the rest is drawn",
+      "which links are cut. Except in `victims`, the first victim is on the isolated side (bridge: it is the bridge; "
+      "spurs: it is not a spur) and the rest is random",
       kPartitionShapes, kDrawnShapes},
      {"direction", Form::kWord, "both",
-      "both, in (the side hears nothing) or out (nobody hears it); the ring is of whom a node hears, out: who hears it",
+      "cut both directions, packets to the side (in) or packets from it (out). In the ring, each node receives from a "
+      "majority; with out, it reaches one",
       "both|in|out", kDrawnDirections},
      {"outsiders", Form::kFlag, "false",
-      "true: applications and clients are on the other side (random_edges: have links that may be cut)", "",
+      "true: applications and clients are on the other side (random_edges: their links may be cut too)", "",
       "true|false"},
      {"in_flight", Form::kWord, "deliver",
-      "what is under way on a link when it is cut arrives, is lost, or waits for "
-      "the end",
+      "packets in flight on a cut link arrive (deliver), are lost (kill) or wait until the window ends (hold)",
       "deliver|kill|hold", "deliver|kill|hold"},
      kWithParameter,
      {"own_clients", Form::kFlag, "false",
-      "true: as outsiders, but the applications and clients of a region that is cut off as a whole are on its side and "
-      "reach only its nodes"}},
+      "true: like outsiders, but if a whole region is cut off, its applications and clients are on its side and reach "
+      "only its nodes"}},
     Begin,
     End,
     nullptr,

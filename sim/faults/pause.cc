@@ -25,7 +25,7 @@ void End(FaultScope& scope) {
 }  // namespace
 
 extern const FaultKind pause;
-const FaultKind pause{
-    "pause", "the victims stand still and go on when the window ends; effects: pauses", "any", {}, Begin, End};
+const FaultKind pause{"pause", "the victims pause and resume when the window ends; effects: pauses", "any", {}, Begin,
+                      End};
 
 }  // namespace sim::faults::of_pause

@@ -17,8 +17,11 @@ void End(FaultScope&) {}  // the damage is permanent
 using Form = FaultParameter::Form;
 extern const FaultKind phantom_write;
 const FaultKind phantom_write{
-    "phantom_write", "durable records were never written, found by sync number or watermark; effects: records",
-    "any",           {{"records", Form::kCount, "1", "of each victim, when the window begins", "0..1000", "1..2"}},
-    Begin,           End};
+    "phantom_write",
+    "acknowledged records were never written; the sync number or the watermark reveals it; effects: records lost",
+    "any",
+    {{"records", Form::kCount, "1", "number per victim, applied when the window begins", "0..1000", "1..2"}},
+    Begin,
+    End};
 
 }  // namespace sim::faults::of_phantom_write

@@ -7,7 +7,7 @@ extern const FaultKind remove_member;
 const FaultKind remove_member{
     .name = "remove_member",
     .summary =
-        "an operator removes the victims from the members, and tries until the window ends; effects: members removed",
+        "an operator removes the victims from the cluster, retrying until the window ends; effects: members removed",
     .targets = "follower",
     .parameters = {},
     .begin = GiveOrders,

@@ -36,9 +36,11 @@ using Form = FaultParameter::Form;
 extern const FaultKind shutdown;
 const FaultKind shutdown{
     "shutdown",
-    "the victims are told to stop, may finish until a deadline, and restart when the window ends; effects: shutdowns",
+    "the victims shut down gracefully within a deadline and restart when the window ends; effects: shutdowns",
     "any",
-    {{"deadline", Form::kDuration, "1s", "then they are stopped, or when the window ends", "0s..1h", "10ms..5s"},
+    {{"deadline", Form::kDuration, "1s",
+      "time to finish their work; they are stopped after it, or at the window's end if that is earlier", "0s..1h",
+      "10ms..5s"},
      kMailParameter},
     Begin,
     End,

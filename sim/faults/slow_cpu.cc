@@ -25,8 +25,8 @@ void End(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind slow_cpu;
 const FaultKind slow_cpu{
-    "slow_cpu", "each event takes the victims a while, and what comes meanwhile waits; effects: events slowed",
-    "any",      {{"by", Form::kDuration, "100us..10ms", "that each event takes", "0s..1h", "100us..50ms"}},
+    "slow_cpu", "the victims need time to process each event, and later events queue up; effects: events slowed",
+    "any",      {{"by", Form::kDuration, "100us..10ms", "processing time per event", "0s..1h", "100us..50ms"}},
     Begin,      End};
 
 }  // namespace sim::faults::of_slow_cpu

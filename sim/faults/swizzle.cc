@@ -54,7 +54,7 @@ using Form = FaultParameter::Form;
 extern const FaultKind swizzle;
 const FaultKind swizzle{
     "swizzle", "victims are clogged one by one and released one by one in another order; effects: packets held",
-    "all",     {{"share", Form::kShare, "50%", "that a victim takes part", "", "20%..100%"}},
+    "all",     {{"share", Form::kShare, "50%", "probability that a victim is clogged", "", "20%..100%"}},
     Begin,     StopInterfering};
 
 }  // namespace sim::faults::of_swizzle

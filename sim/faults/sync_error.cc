@@ -31,12 +31,12 @@ using Form = FaultParameter::Form;
 extern const FaultKind sync_error;
 const FaultKind sync_error{
     "sync_error",
-    "syncs of the victims fail, which stops them; effects: syncs failed",
+    "the victims' syncs fail, which stops their processes; effects: syncs failed",
     "any",
-    {{"mode", Form::kWord, "once", "once: the first sync that fails is the last of the window; sticky: any may fail",
+    {{"mode", Form::kWord, "once", "once: at most one sync per victim fails in the window; sticky: any sync may fail",
       "once|sticky", "once|sticky"},
-     {"chance", Form::kShare, "100%", "that a sync fails", "", "1%..100%"},
-     {"restart", Form::kDuration, "100ms..1s", "until the process starts again", "0s..1h", "10ms..5s"}},
+     {"chance", Form::kShare, "100%", "probability that a sync fails", "", "1%..100%"},
+     {"restart", Form::kDuration, "100ms..1s", "time until the process restarts", "0s..1h", "10ms..5s"}},
     Begin,
     End};
 

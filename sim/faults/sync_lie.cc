@@ -26,9 +26,9 @@ void End(FaultScope& scope) {
 
 extern const FaultKind sync_lie;
 const FaultKind sync_lie{
-    "sync_lie", "syncs of the victims are acknowledged and do nothing; effects: syncs",
+    "sync_lie", "the victims' syncs are acknowledged but persist nothing; effects: syncs",
     "any",      {},
     Begin,      End,
-    nullptr,    "who answers for what a disk only says it has must break its word when the power fails"};
+    nullptr,    "if a disk lies about a sync, no protocol can keep its promises through a power failure"};
 
 }  // namespace sim::faults::of_sync_lie

@@ -6,8 +6,7 @@ namespace sim::faults::of_transfer_leadership {
 extern const FaultKind transfer_leadership;
 const FaultKind transfer_leadership{
     .name = "transfer_leadership",
-    .summary =
-        "an operator hands the leadership over to the victim, and tries until the window ends; effects: transfers",
+    .summary = "an operator transfers the leadership to the victim, retrying until the window ends; effects: transfers",
     .targets = "follower",
     .parameters = {},
     .begin = GiveOrders,

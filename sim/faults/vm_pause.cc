@@ -64,11 +64,11 @@ using Form = FaultParameter::Form;
 extern const FaultKind vm_pause;
 const FaultKind vm_pause{
     "vm_pause",
-    "the victims stand still, their clocks perhaps with them, and go on with wall clocks behind; effects: pauses",
+    "the victims are suspended; if their clocks stop too, they resume with lagging wall clocks; effects: pauses",
     "any",
-    {{"mono", Form::kWord, "frozen", "whether their clocks stand still too (frozen) or go on (running)",
+    {{"mono", Form::kWord, "frozen", "whether their clocks stop too (frozen) or keep running (running)",
       "frozen|running", "frozen|running", "running"},
-     {"asleep", Form::kShare, "50%", "of the window they stand still", "1%..100%", "10%..100%"}},
+     {"asleep", Form::kShare, "50%", "fraction of the window for which they are suspended", "1%..100%", "10%..100%"}},
     Begin,
     End,
     WakeUp};
