@@ -1,13 +1,13 @@
 # faultline: a deterministic simulator for distributed systems.
 #
-# One library per folder of the tree; who may link whom is who may include whom
-# (tests/lint/includes.sh enforces the table of protocols/README.md).
+# There is one library per folder. A library may link only the folders that it may include (tests/lint/includes.sh
+# enforces the table in protocols/README.md).
 cmake_minimum_required(VERSION 3.25)
 file(READ VERSION FAULTLINE_VERSION)
 string(STRIP "${FAULTLINE_VERSION}" FAULTLINE_VERSION)
 project(faultline VERSION ${FAULTLINE_VERSION} LANGUAGES CXX)
 
-# Of another project we are a part without tests, whose flags stay as they are (tools/program.cmake).
+# As a subproject, faultline builds no tests and leaves the parent's flags unchanged (tools/program.cmake).
 option(FAULTLINE_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(FAULTLINE_BENCHMARKS "Build the benchmarks" ${PROJECT_IS_TOP_LEVEL})
 option(FAULTLINE_UNITY "Compile sources together: a first build is a third quicker, a change of one of them slower" ON)
@@ -23,34 +23,34 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 find_program(CCACHE ccache)
 if(CCACHE AND NOT FAULTLINE_PROFILE)
-  # What one checkout has compiled without debug information serves the others. Precompiled headers want to be allowed.
+  # Checkouts share objects compiled without debug information. Precompiled headers need the sloppiness settings.
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}
     CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
 endif()
 
 # No fused multiply-add anywhere: arm64 would contract by default (sim/README.md).
 add_compile_options(-ffp-contract=off)
-# GCC spends a fifth of its time on our largest sources on collecting garbage of its own, unless it is let to have 750 MB
-# first; with more than that, machines with little memory cannot compile two at a time.
+# On our largest sources GCC spends a fifth of its time in its garbage collector, unless its heap may first grow to 750
+# MB. With a larger heap, machines with little memory cannot compile two sources at a time.
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   add_compile_options(--param=ggc-min-heapsize=750000 --param=ggc-min-expand=10)
-  # It would inline the recursion that destroys a map eight deep, for each type of map.
+  # Otherwise GCC inlines the recursive destructor of each map type eight levels deep.
   add_compile_options(--param=max-inline-recursive-depth-auto=0)
 endif()
 if(FAULTLINE_SANITIZE)
   add_compile_options(-fsanitize=${FAULTLINE_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
   add_link_options(-fsanitize=${FAULTLINE_SANITIZE})
-  # GCC 12 takes what sanitizers add for uses of uninitialised values; its manual advises against -Werror with them
-  # (-fsanitize). The other builds do warn of it.
+  # GCC 12 mistakes sanitizer instrumentation for uses of uninitialised values, and its manual advises against -Werror
+  # with -fsanitize. The other builds keep this warning.
   if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
     add_compile_options(-Wno-maybe-uninitialized)
   endif()
-  # GCC tells the code by itself, and the pool steps aside (protocols/core/pool.h).
+  # GCC defines this macro itself. It turns off the memory pool (protocols/core/pool.h).
   if(FAULTLINE_SANITIZE MATCHES address AND CMAKE_CXX_COMPILER_ID MATCHES Clang)
     add_compile_definitions(__SANITIZE_ADDRESS__)
   endif()
 endif()
-# Of an object the counts are the file of its name, in a folder that both builds know.
+# Each object's profile counts are in a file named after the object, in a folder that both builds share.
 if(FAULTLINE_PROFILE STREQUAL "generate")
   add_compile_options(-fprofile-generate=${FAULTLINE_COUNTS} -fprofile-update=prefer-atomic)
   add_link_options(-fprofile-generate)
@@ -65,7 +65,7 @@ endif()
 include_directories(${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 
 if(NOT PROJECT_IS_TOP_LEVEL)
-  set(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL ON)  # who links us links them
+  set(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL ON)  # the parent project must link our dependencies too
 endif()
 find_package(absl CONFIG REQUIRED)
 find_package(Protobuf 3.21 REQUIRED)
@@ -85,11 +85,11 @@ faultline_proto(faultline_fuzz_proto tools/experiments/fuzz.proto)
 add_library(faultline_options INTERFACE)
 if(PROJECT_IS_TOP_LEVEL)
   target_compile_options(faultline_options INTERFACE -Wall -Wextra)
-  if(NOT FAULTLINE_PROFILE)  # what is inlined by counts is warned of falsely
+  if(NOT FAULTLINE_PROFILE)  # profile-guided inlining causes false warnings
     target_compile_options(faultline_options INTERFACE -Werror)
   endif()
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    # GCC 12 warns falsely of `"literal" + std::string(...)` at -O3 (GCC bug 105651).
+    # GCC 12 gives a false warning for `"literal" + std::string(...)` at -O3 (GCC bug 105651).
     target_compile_options(faultline_options INTERFACE -Wno-restrict)
   endif()
 endif()
@@ -129,11 +129,11 @@ file(GLOB SCENARIO_SOURCES CONFIGURE_DEPENDS scenarios/*.cc)
 add_library(faultline_scenarios STATIC ${SCENARIO_SOURCES} ${PROJECT_BINARY_DIR}/scenarios/embedded.cc)
 target_link_libraries(faultline_scenarios PUBLIC faultline_sim faultline_scenario_proto)
 
-# Everything the command line is made of, so that tests can link it too: the bindings of the protocols, and the rest.
+# The command line is built from libraries, so that tests can link it too: the protocol bindings, and the rest.
 file(GLOB TOOLS CONFIGURE_DEPENDS tools/*.cc tools/*/*.cc)
 list(REMOVE_ITEM TOOLS ${PROJECT_SOURCE_DIR}/tools/main.cc)
-# Each protocol is bound by a generated file: adding one is adding its header, which has a kSummary. Those that replicate
-# machines have a NodeOf, and a Node is one that stands for itself.
+# A generated file binds each header that has a kSummary, so adding a protocol means adding only its header. A protocol
+# that replicates a state machine defines NodeOf; a standalone protocol defines Node.
 file(GLOB HEADERS CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} protocols/*/*.h)
 foreach(HEADER ${HEADERS})
   file(STRINGS ${HEADER} SUMMARY REGEX "^inline constexpr std::string_view kSummary")
@@ -153,7 +153,7 @@ foreach(HEADER ${HEADERS})
       list(APPEND SMALL_BINDINGS ${PROJECT_BINARY_DIR}/bindings/${NAME}.cc)
     endif()
   endif()
-  set(BINDING_OF_${NAME} ${BINDING})  # mutants of it are bound so too
+  set(BINDING_OF_${NAME} ${BINDING})  # its mutants use the same binding
   set(ELSEWHERE "")
   if(NAME MATCHES "^(virtual_synchrony|zab)$")  # the largest
     set(COLLECTORS "collector::NodeOf<${NAME}::NodeOf<machines::SpanStore>>")
@@ -170,7 +170,7 @@ add_library(faultline_bindings OBJECT ${BINDINGS})
 file(GLOB PAGE CONFIGURE_DEPENDS tools/pictures/page/*)
 faultline_embed(${PROJECT_BINARY_DIR}/tools/page_files.cc tools PageFiles ${PROJECT_SOURCE_DIR}/tools/pictures/page ${PAGE})
 add_library(faultline_tools OBJECT ${TOOLS} ${PROJECT_BINARY_DIR}/tools/page_files.cc)
-# What `faultline doctor` says this build is. Which commit, is looked up at each build.
+# Build information for `faultline doctor`. The commit is looked up at each build.
 string(TOUPPER "${CMAKE_BUILD_TYPE}" BUILD_TYPE)
 string(STRIP "${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${BUILD_TYPE}}" BUILD_FLAGS)
 if(FAULTLINE_SANITIZE)
@@ -188,7 +188,7 @@ foreach(part faultline_tools faultline_bindings faultline_main)
     CLI11::CLI11 Threads::Threads)
 endforeach()
 
-# Of a function that several have, the linker takes the first one: those that are optimised most stand first.
+# If several objects define a function, the linker takes the first definition. So the most optimised objects come first.
 add_executable(faultline $<TARGET_OBJECTS:faultline_bindings> $<TARGET_OBJECTS:faultline_invariants>
   $<TARGET_OBJECTS:faultline_tools> $<TARGET_OBJECTS:faultline_main>)
 target_link_libraries(faultline PRIVATE faultline_scenarios faultline_protocols faultline_consistency
@@ -197,7 +197,8 @@ target_link_libraries(faultline PRIVATE faultline_scenarios faultline_protocols 
 include(tools/program.cmake)
 faultline_reads_zstd(faultline)
 
-# The same program in one file that needs no library, for tools/package. Abseil's archives need one another in no order.
+# A statically linked program, for tools/package. Abseil's archives depend on one another, so they are linked as a
+# group.
 find_library(ABSL_ARCHIVE libabsl_strings.a)
 if(ABSL_ARCHIVE)
   cmake_path(GET ABSL_ARCHIVE PARENT_PATH ARCHIVES)
@@ -223,7 +224,7 @@ endforeach()
 if(PROJECT_IS_TOP_LEVEL)
   include(tools/install.cmake)
 else()
-  # Ours are found as "sim/plan.h"; and whoever includes them compiles as we compile, or digests would differ.
+  # The parent includes our headers as "sim/plan.h". It must use our compiler options, or digests would differ.
   target_compile_features(faultline_core PUBLIC cxx_std_20)
   target_compile_options(faultline_core INTERFACE -ffp-contract=off)
   target_include_directories(faultline_core INTERFACE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})

@@ -1,6 +1,6 @@
-// Bind: how a protocol becomes something the command line can run. One generated
-// file per header of protocols/ that has a kSummary calls this with the header's NodeOf, or with its
-// Node if it replicates nothing.
+// Bind: makes a protocol available to the command line. A file is generated for each header under protocols/ that has a
+// kSummary. It instantiates Binding with the header's NodeOf, or NodeBinding with its Node if the protocol replicates
+// nothing.
 #pragma once
 
 #include <algorithm>
@@ -37,7 +37,7 @@ namespace tools {
 
 namespace internal {
 
-// Whether the plan's words on the protocol make sense.
+// Validates the plan's protocol parameters.
 template <class Config>
 absl::Status CheckConfig(const sim::Plan& plan) {
   Config config;
@@ -50,7 +50,7 @@ absl::Status CheckConfig(const sim::Plan& plan) {
   return status;
 }
 
-// Of a plan that has been checked.
+// The plan must have passed CheckConfig.
 template <class Config>
 [[gnu::noinline]] Config ConfigOf(const sim::Plan& plan) {
   Config config;
@@ -59,13 +59,13 @@ template <class Config>
   return config;
 }
 
-// Whose operators change no parameter that was not checked.
+// Applies an operator's parameter change. All such changes were validated before the run.
 template <class Config>
 void Revise(Config& config, const core::Parameter& parameter) {
   CHECK(SetParameter(parameter, config).ok());
 }
 
-// The longest that any node waits by itself, also once an operator has changed its parameters.
+// The recovery timeout: the longest that any node waits before it acts, over all of the operator's parameter changes.
 template <class Config>
 [[gnu::cold]] core::Duration PatienceOf(const sim::Plan& plan) {
   Config config = ConfigOf<Config>(plan);
@@ -92,7 +92,7 @@ core::Needs NeedsOf(const sim::Plan& plan) {
   return {};
 }
 
-// The fewest nodes that ever vote; 0: all always do.
+// The smallest number of voters at any time; 0: all nodes always vote.
 template <class Config>
 std::uint32_t ElectorateOf(const Config& config) {
   if constexpr (requires { config.Electorate(); }) {
@@ -111,8 +111,8 @@ std::uint32_t InitialVotersOf(const Config& config) {
   }
 }
 
-// A protocol that elects leaders or takes updates at any replica is made to survive a minority. Others, such as
-// two-phase commit, may block by design.
+// A protocol that elects leaders or accepts updates at any replica is meant to survive the failure of a minority.
+// Others, such as two-phase commit, may block by design.
 template <class Node>
 constexpr bool MajorityServes() {
   if constexpr (requires { Node::kMajorityServes; }) {
@@ -167,7 +167,7 @@ bool KeepsSiblings(const Config& config) {
   }
 }
 
-// Over the machine that the configuration asks for.
+// Runs clients against the state machine that the configuration selects.
 template <template <class> class NodeOf>
 absl::StatusOr<sim::Report> RunClientsOf(const Job& job) {
   using Config = typename NodeOf<machines::KeyValue>::Config;
@@ -228,7 +228,7 @@ struct Binding {
     using Collectors = collector::NodeOf<NodeOf<machines::SpanStore>>;
     internal::BoundProtocol bound = internal::Bound<Clients>();
     bound.histories = [](const sim::Plan& plan) {
-      // What siblings a read is told is no value of a history.
+      // A read that returns several siblings cannot be expressed in a history.
       return facts::DescribesRequests<Clients> &&
              !internal::KeepsSiblings(internal::ConfigOf<typename Clients::Config>(plan));
     };
@@ -239,7 +239,8 @@ struct Binding {
   }
 };
 
-// It cannot carry collectors. A `Config` that is derived from the node's makes another protocol of the same node.
+// Binds a protocol that cannot carry collectors. A `Config` derived from the node's own defines another protocol with
+// the same node.
 template <core::Node Node, class Config = typename Node::Config>
 struct NodeBinding {
   NodeBinding(std::string_view name, std::string_view summary) {

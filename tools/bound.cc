@@ -36,8 +36,8 @@ std::shared_ptr<sim::Plan> PlanOf(const Job& job, const Cluster& cluster, core::
   return plan;
 }
 
-// How long it may take after the storm until every client or exporter is served once. There is an election, and then
-// each tries one node after the other, `ask_again` apart. Outside of the core nodes may never answer.
+// The time after the storm until every client or exporter has been served once. First there is an election. Then each
+// tries one node after another, `ask_again` apart. Nodes outside the core may never answer.
 core::Duration TimeToSettle(const sim::Plan& plan, core::Duration ask_again) {
   const std::uint32_t silent = plan.core == sim::Core::kQuorum ? (plan.nodes - 1) / 2 : 0;
   return plan.patience + (silent + 1) * ask_again;
@@ -60,7 +60,7 @@ Vocabulary VocabularyOf(const Names& names) {
   return {{names.facts.begin(), names.facts.end()}, {names.messages.begin(), names.messages.end()}};
 }
 
-// A rule about a component takes part only if some tier has it.
+// An invariant about a component is checked only if some tier has that component.
 void SilenceUnused(const collector::tiers::Topology& topology, std::vector<invariants::FactTag>& silent) {
   using collector::tiers::Tier;
   const auto needs = [&](invariants::FactTag fact, auto has) {
@@ -76,7 +76,7 @@ void SilenceUnused(const collector::tiers::Topology& topology, std::vector<invar
         [](const Tier& tier) { return tier.assemble && tier.assemble->adjust_clocks; });
 }
 
-// The report's spans are those of the backend, wherever on the way they were dropped.
+// The report counts spans from the backend's point of view, including those dropped in any tier on the way.
 void ReportTiers(const sim::TierCounts& counts, sim::Report& report) {
   const sim::DestinationCounts& backend = report.tiers.emplace(counts).destinations.front();
   report.spans->in_flight = backend.in_flight;
@@ -85,7 +85,7 @@ void ReportTiers(const sim::TierCounts& counts, sim::Report& report) {
   if (backend.sampled_out > 0) report.spans->dropped["sampled_out"] = backend.sampled_out;
 }
 
-// A rule that judges nothing, and passes its facts on.
+// An invariant that checks nothing and only forwards its facts.
 template <class To>
 struct Forward {
   To* to;
@@ -108,7 +108,7 @@ using WorkloadObserver =
                                     facts::StepApplied, facts::StepCompensated, facts::SagaEnded, facts::PartyArrived,
                                     facts::PartyCounted, facts::PartyPassed, facts::PartyGaveUp>;
 
-// With the counts of its transactions and the history of its workload, if it has those.
+// Runs the protocol, and also counts its transactions and records its workload's history, if it has those.
 sim::Report PlayObserved(const Job& job, const WorldOfClients& world, ClientsRun& run) {
   TransactionTally tally;
   TallyObserver counting({&tally});
@@ -164,7 +164,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   const sim::Shape shape{plan->nodes, plan->nodes + job.traffic->tiers.nodes + assignment->applications()};
   sim::SpanCounts spans;
   CollectorsRun run{{plan, shape, OptionsOf(job), {}}, job.traffic, assignment, &spans};
-  // One service has nobody to call: no child is ever started.
+  // A single service calls no other, so it never starts a child span.
   if (job.traffic->generated.services < 2) run.silent.push_back(invariants::TagOf<facts::ChildStarted>());
   if (!plan->max_dropped) run.silent.push_back(invariants::TagOf<facts::LossesAllowed>());
   std::optional<TierTally> tiers;

@@ -1,6 +1,5 @@
-// Bound: the half of a binding that is the same for every protocol, and so is compiled once. It makes a job into the
-// plan of a run, and a table of functions into an entry of the catalog. bind.h has the half that knows a protocol's
-// types.
+// Bound: the protocol-independent half of a binding, which is compiled only once. It turns a job into the plan of a
+// run, and a table of functions into a catalog entry. bind.h has the half that depends on a protocol's types.
 #pragma once
 
 #include <cstdint>
@@ -19,24 +18,24 @@
 
 namespace tools::internal {
 
-// What a protocol's configuration means for the plan.
+// The properties of the cluster that follow from a protocol's configuration.
 struct Cluster {
-  std::uint32_t electorate = 0;  // the fewest nodes that ever vote; 0: all always do
+  std::uint32_t electorate = 0;  // the smallest number of voters at any time; 0: all nodes always vote
   std::uint32_t initial_voters = 0;
   bool may_block = false;
   facts::Promise promise{};
   std::uint32_t unreplicated = 0;
-  std::vector<invariants::FactTag> silent{};  // facts that no node announces, as it is configured
+  std::vector<invariants::FactTag> silent{};  // facts that no node announces in this configuration
 };
 
-// What is asked of a protocol's configuration. All but `check` want a plan that has been checked.
+// Queries on a protocol's configuration. All but `check` require a plan that has passed `check`.
 struct Configuration {
   absl::Status (*check)(const sim::Plan&);
   core::Duration (*patience)(const sim::Plan&);
   Cluster (*cluster)(const sim::Plan&);
 };
 
-// A run that is ready to be played.
+// A run that is ready to start.
 struct PreparedRun {
   std::shared_ptr<const sim::Plan> plan;
   sim::Shape shape;
@@ -69,7 +68,7 @@ struct WorldOfCollectors {
   Configuration config;
   sim::Report (*play)(const CollectorsRun&);
 };
-// A replay longer than the storm prolongs it: every recorded export is made.
+// If replaying the recorded traces takes longer than the storm, the storm is extended so that every export is sent.
 absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfCollectors& world);
 
 struct Names {
@@ -86,7 +85,7 @@ struct BoundProtocol {
   absl::StatusOr<sim::Report> (*run)(const Job&) = nullptr;
   absl::StatusOr<sim::Report> (*collect)(const Job&) = nullptr;
   Names of_clients{}, of_collectors{};
-  std::span<const invariants::FactTag> facts{};  // of of_clients
+  std::span<const invariants::FactTag> facts{};  // the tags of of_clients.facts
   bool known_bad = false;
 };
 void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound);

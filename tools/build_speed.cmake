@@ -1,9 +1,10 @@
-# How the libraries are compiled so that a first build is short and a run stays fast. `.ci/run` prints the slowest files.
+# Compiler settings that keep a first build short and runs fast. `.ci/run` prints the slowest files.
 #
-# To compare two settings, run both compilers at once on one processor (`taskset`) and take their processor times: a shared
-# machine changes its speed by more than any of these gains.
+# To compare two settings, run both compilers at the same time on one processor (`taskset`) and compare their processor
+# times. The speed of a shared machine varies by more than any of these gains.
 
-# What runs once per run is optimised less: it compiles a third quicker, and a run executes no more instructions.
+# Code that executes once per run is optimised less. It compiles a third quicker, and a run executes no more
+# instructions.
 foreach(part scenario_proto fuzz_proto scenarios tools main)
   target_compile_options(faultline_${part} PRIVATE $<$<CONFIG:Release>:-O1>)
 endforeach()
@@ -11,8 +12,8 @@ endforeach()
 foreach(part protocols otlp_proto)
   target_compile_options(faultline_${part} PRIVATE $<$<CONFIG:Release>:-O2>)
 endforeach()
-# Of a protocol's world, inlining is what makes it fast. With more of it than at -O3, and without the passes that gain
-# nothing here, a binding compiles a tenth quicker, and a run takes 1 to 6 % less time. With fewer passes it takes longer.
+# Inlining makes a protocol's world fast. These options inline more than -O3 and drop the passes that gain nothing here.
+# A binding compiles a tenth quicker, and a run takes 1 to 6 % less time. Dropping more passes slows runs down.
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT FAULTLINE_PROFILE)
   set(INLINING early-inlining-insns=24 max-inline-insns-single=200 max-inline-insns-auto=30 inline-min-speedup=15
     inline-heuristics-hint-percent=600 inline-unit-growth=60)
@@ -20,15 +21,16 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT FAULTLINE_PROFILE)
   target_compile_options(faultline_bindings PRIVATE
     "$<$<CONFIG:Release>:-O2;${INLINING};-fno-tree-pre;-fno-gcse;-fno-tree-vectorize;-fno-schedule-insns2>")
   foreach(part protocols consistency)
-    target_compile_options(faultline_${part} PRIVATE --param=inline-unit-growth=100)  # as much as one by one
+    # as much inlining as without unity
+    target_compile_options(faultline_${part} PRIVATE --param=inline-unit-growth=100)
   endforeach()
 endif()
 
-# The coordination service is three more consensus protocols. Their logic is fuzzed elsewhere, at full speed.
+# The coordination service instantiates three more consensus protocols. Their logic is fuzzed elsewhere, at full speed.
 set_source_files_properties(protocols/coordination/service.cc PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
 
-# Precompiled headers save each binding 7 %, and the tools some 5 s in all. One has some 200 MB, so it lives in a
-# target of its own, which is not installed. The libraries behind FOR must have equal options.
+# Precompiled headers save 7 % for each binding, and about 5 s for the tools in total. Each takes about 200 MB, so it
+# has its own target, which is not installed. The libraries listed after FOR must have equal options.
 function(faultline_precompile name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "FOR;HEADERS")
   file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/empty.cc CONTENT "")
@@ -49,7 +51,7 @@ if(FAULTLINE_UNITY)
   foreach(part core protocols sim consistency invariants scenarios)
     set_target_properties(faultline_${part} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 33)
   endforeach()
-  if(NOT CCACHE)  # which they would fill
+  if(NOT CCACHE)  # precompiled headers would fill the cache
     faultline_precompile(bind_header FOR bindings HEADERS ${PROJECT_SOURCE_DIR}/tools/bind.h)
     faultline_precompile(tools_header FOR tools main HEADERS ${PROJECT_SOURCE_DIR}/tools/experiments/experiment.h
       ${PROJECT_SOURCE_DIR}/scenarios/seed_file.h ${PROJECT_SOURCE_DIR}/invariants/invariant.h
@@ -65,7 +67,7 @@ if(FAULTLINE_UNITY)
   foreach(source ${TOOLS})
     cmake_path(GET source PARENT_PATH folder)
     cmake_path(GET folder STEM group)
-    if(source MATCHES "compar|margin|sweep|check_command|judgement")  # whose names are others than those of fuzzing
+    if(source MATCHES "compar|margin|sweep|check_command|judgement")  # their identifiers clash with those of fuzzing
       set(group comparing)
     endif()
     set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})

@@ -1,6 +1,5 @@
-// Catalog: what the command line can run. Each protocol header under
-// protocols/ that a cluster can be made of is bound here by a generated file,
-// so that adding a protocol is adding its header. One indirect call per run.
+// Catalog: the protocols that the command line can run. A generated file registers each protocol header under
+// protocols/, so adding a protocol means adding only its header. The cost is one indirect call per run.
 #pragma once
 
 #include <atomic>
@@ -34,22 +33,22 @@ struct Job {
   std::uint64_t record_from_event = 0;                // keep lines from this event on
   std::atomic<bool>* stop = nullptr;                  // set: end the run early, inconclusive
   core::Mutation mutation{};                          // a bug planted by the host; none by default
-  bool keep_going = false;                            // past the first violation, so that every monitor judges
-  bool trail = false;                                 // fill Report::trail
-  std::optional<core::Duration> measure{};            // fill Report::effort; the protocol's patience
-  bool causes = false;                                // fill Report::causes
-  std::optional<sim::FreshChoices> fresh{};           // behind an event, other choices
-  RecordedHistory* history = nullptr;                 // fill it; of protocols with `histories`, under clients
-  bool whole_trail = false;                           // with `trail`: however long it gets
-  std::optional<sim::TimelineOptions> timeline{};     // fill Report::timeline; with `record`
+  bool keep_going = false;                   // continue after the first violation, so that every monitor gets a verdict
+  bool trail = false;                        // fill Report::trail
+  std::optional<core::Duration> measure{};   // fill Report::effort; the value is the protocol's recovery timeout
+  bool causes = false;                       // fill Report::causes
+  std::optional<sim::FreshChoices> fresh{};  // re-randomise all choices after an event
+  RecordedHistory* history = nullptr;        // fill it; needs clients and a protocol with `histories`
+  bool whole_trail = false;                  // with `trail`: no limit on its length
+  std::optional<sim::TimelineOptions> timeline{};  // fill Report::timeline; with `record`
 };
 
 struct Parameter {
   std::string name, fallback, help;
-  std::vector<std::string> words{};  // one of which it is; empty: a quantity
+  std::vector<std::string> words{};  // the allowed values; empty: it is a quantity
 };
 
-// What happens in its runs that a fault may wait for.
+// The facts and messages of a protocol that can trigger a fault.
 struct Vocabulary {
   std::vector<std::string> facts, messages;
 };
@@ -57,20 +56,22 @@ struct Vocabulary {
 struct Protocol {
   std::string name;
   std::string summary;
-  std::vector<Parameter> parameters;                               // of cluster.config
-  std::function<absl::Status(const sim::Plan&)> check;             // whether cluster.config makes sense
-  std::function<core::Duration(const sim::Plan&)> patience;        // a checked plan's; see run.settle
-  scenarios::DrawConfig draw_config;                               // for swarms
-  std::function<bool(const sim::Plan&)> histories;                 // whether its clients say what they ask and are told
-  std::function<absl::StatusOr<sim::Report>(const Job&)> run;      // it, or its key-value store, under client load
-  std::function<absl::StatusOr<sim::Report>(const Job&)> collect;  // collectors over it; none: it replicates nothing
+  std::vector<Parameter> parameters;                           // of cluster.config
+  std::function<absl::Status(const sim::Plan&)> check;         // validates cluster.config
+  std::function<core::Duration(const sim::Plan&)> patience;    // recovery timeout; see run.settle
+  scenarios::DrawConfig draw_config;                           // for swarms
+  std::function<bool(const sim::Plan&)> histories;             // whether its clients record their requests and replies
+  std::function<absl::StatusOr<sim::Report>(const Job&)> run;  // it, or its key-value store, under client load
+  // runs collectors over it; none: it replicates nothing
+  std::function<absl::StatusOr<sim::Report>(const Job&)> collect;
   Vocabulary of_clients{}, of_collectors{};
-  std::function<core::Needs(const sim::Plan&)> needs{};  // of a checked plan's configuration; none: it needs nothing
-  // Why it cannot follow such an order of an operator; empty: it can. None: it follows no orders.
+  // the requirements of a validated configuration; none: it has none
+  std::function<core::Needs(const sim::Plan&)> needs{};
+  // Why the protocol cannot execute this kind of operator command; empty: it can. No function: it executes none.
   std::function<std::string(const sim::Plan&, core::Order::Kind)> refuses{};
-  // The model of its histories, if it locks, transfers, books or meets (`faultline list models`); else empty.
+  // The history model of a lock, transfer, saga or barrier protocol (`faultline list models`); otherwise empty.
   std::string workload{};
-  bool known_bad = false;  // it ships to be broken: `fuzz` takes it only by name
+  bool known_bad = false;  // a deliberately broken example: `fuzz` runs it only if it is named
 };
 
 // Whether its collectors apply all exports in one order.

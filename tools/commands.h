@@ -1,4 +1,4 @@
-// Commands: each takes its options and answers with the exit code.
+// Commands: each takes its options and returns the exit code.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@
 namespace tools {
 
 int RunCommand(const RunOptions& options);
-// The same for an experiment made by hand.
+// Like RunCommand, for an experiment that the caller has prepared.
 int RunExperiment(const RunOptions& options, Experiment experiment, SeedRange seeds);
 // `run --margin`.
 int MarginCommand(const RunOptions& options);
@@ -27,13 +27,13 @@ int SweepCommand(const SweepOptions& options);
 int ListCommand(const ListOptions& options);
 int DoctorCommand(const DoctorOptions& options);
 
-// On standard error, a line each; answers with the exit code it means.
+// Prints the errors on standard error, one per line. Returns the matching exit code.
 int PrintErrors(const absl::Status& status);
 
-// The same of what kept a picture from being made, which may be an interruption or two digests.
+// Like PrintErrors, for a picture that could not be made. The cause may also be an interruption or non-determinism.
 int PrintPictureError(const absl::Status& status);
 
-// On standard error: the files beside its traces that hold none.
+// Lists on standard error the input files that were skipped because they hold no traces.
 void PrintLeftOut(const Experiment& experiment);
 
 // Whether `path` can be written later, so that a long run does not end in an error.

@@ -1,8 +1,8 @@
-# Writes the commit that a build is of to a header, if it is another one than at the last build.
+# Writes the current commit to a header, if it has changed since the last build.
 #
 #   cmake -D SOURCE=TREE -D RELEASE=v0.1.0 -D HEADER=FILE -P commit.cmake
 #
-# Without git, or in a tree that is not a repository of its own, there is none to name.
+# The commit is empty without git, or if the tree is not the root of a repository.
 set(commit "")
 execute_process(COMMAND git -C ${SOURCE} rev-parse --show-prefix
   OUTPUT_VARIABLE prefix OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET RESULT_VARIABLE failed)

@@ -8,7 +8,7 @@
 namespace tools {
 namespace {
 
-// Where a word ends.
+// The characters that end a word.
 constexpr std::array<bool, 256> kEndsWord = [] {
   std::array<bool, 256> ends{};
   for (int c = 0; c <= ' '; ++c) ends[static_cast<std::size_t>(c)] = true;
@@ -41,7 +41,7 @@ std::string_view EdnReader::Word() {
   return text_.substr(from, at_ - from);
 }
 
-// With the colon that comes after a key of JSON.
+// Also consumes the colon after a JSON key.
 EdnReader::Piece EdnReader::Text() {
   const std::size_t from = ++at_;
   while (at_ < text_.size() && text_[at_] != '"') at_ += text_[at_] == '\\' ? 2 : 1;
@@ -84,7 +84,7 @@ EdnReader::Piece EdnReader::Next() {
 }
 
 bool EdnReader::Skip(Piece first) {
-  std::string open;  // the brackets that are to come
+  std::string open;  // the closing brackets still expected
   for (Piece piece = first;; piece = Next()) {
     if (piece.kind == Kind::kEnd || piece.kind == Kind::kBroken) return false;
     if (piece.kind == Kind::kOpen) open += ClosingOf(piece.text);

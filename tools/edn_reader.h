@@ -1,5 +1,5 @@
-// EDN (github.com/edn-format/edn), piece by piece, as far as histories need it: nothing is built, and what nobody asks
-// for is stepped over. JSON reads alike, since the colons and commas between its pieces say nothing.
+// A tokenizer for the subset of EDN (github.com/edn-format/edn) that histories need. It builds no tree, and the caller
+// can skip values. It also reads JSON, whose colons and commas it ignores.
 //
 //   {:type :ok, :f :read, :value [1 nil]}   and   {"type": "ok", "f": "read", "value": [1, null]}
 //
@@ -17,11 +17,11 @@ class EdnReader {
  public:
   enum class Kind : std::uint8_t {
     kEnd,
-    kBroken,  // text without its end
+    kBroken,  // an unterminated string
     kNull,
     kBool,
     kNumber,
-    kText,   // what was in quotes, escapes as they were
+    kText,   // a string without its quotes, not unescaped
     kName,   // a keyword without its colon, a symbol, a character
     kOpen,   // "{", "[", "(" or "#{"
     kClose,  // "}", "]" or ")"
@@ -35,12 +35,12 @@ class EdnReader {
   // `text` must outlive the reader.
   explicit EdnReader(std::string_view text) : text_(text) {}
 
-  // Tags are left out, with what `#_` discards.
+  // Skips tags, and values that `#_` discards.
   Piece Next();
-  // The rest of the value that begins with `first`. False: it does not end, or with another bracket than it should.
+  // Skips the rest of the value that begins with `first`. False: the value is unterminated or a bracket does not match.
   bool Skip(Piece first);
 
-  // Where the next piece is looked for; to come back to a value.
+  // The read position, so that the caller can return to a value.
   std::size_t at() const { return at_; }
   void GoTo(std::size_t at) { at_ = at; }
 

@@ -1,4 +1,4 @@
-# find_package(faultline): the libraries, and programs of one's own with all of them in it.
+# find_package(faultline): provides the libraries, and faultline_program to build your own programs with them.
 include(CMakeFindDependencyMacro)
 find_dependency(absl CONFIG)
 find_dependency(Protobuf)

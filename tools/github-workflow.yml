@@ -1,14 +1,15 @@
-# Copy to .github/workflows/faultline.yml of a project that tests a protocol of its own, such as tests/example, and put
-# your program's name for `ledger`, and for OWNER whoever you have faultline from.
+# A workflow for a project that tests its own protocol, such as tests/example. Copy it to
+# .github/workflows/faultline.yml. Replace `ledger` with your program's name, and OWNER with the owner of the faultline
+# repository that you use.
 #
-# Every change replays the failures of the past, kept in `seeds`, and hunts for five minutes; every night hunts for two
-# hours, from seeds of its own. Violations are annotations, and their seed files are kept as artifacts.
+# Every pull request replays the past failures kept in `seeds`, and fuzzes for five minutes. The nightly job fuzzes for
+# two hours with new seeds. Violations become annotations, and their seed files are kept as artifacts.
 name: faultline
 on:
   pull_request:
   schedule: [{cron: "17 2 * * *"}]
 env:
-  FAULTLINE: main  # better a tag or a commit: its packages are built once and kept
+  FAULTLINE: main  # prefer a tag or a commit: its packages are built once and cached
 
 jobs:
   hunt:

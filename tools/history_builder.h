@@ -1,4 +1,4 @@
-// What all readers of histories need: a history that grows, keys by name, and functions by theirs.
+// Shared by all history readers: the history under construction, and the lookup of keys and functions by name.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ namespace tools {
 
 struct HistoryBuilder {
   consistency::History history;
-  std::map<std::string, std::uint32_t, std::less<>> keys;  // places in history.keys
+  std::map<std::string, std::uint32_t, std::less<>> keys;  // indices into history.keys
 
   std::uint32_t KeyOf(std::string_view name) {
     const auto known = keys.find(name);
@@ -26,18 +26,18 @@ struct HistoryBuilder {
   }
 };
 
-// Times beyond this are broken, and leave no room for what never returns.
+// Later times are rejected: larger values are reserved for operations that never return.
 inline constexpr std::int64_t kLatestTime = std::int64_t{1} << 62;
 
 inline constexpr std::string_view kAudit = "audit";
-inline constexpr std::string_view kRefused = "refused";  // under "ok"
+inline constexpr std::string_view kRefused = "refused";  // a value of the field "ok"
 
 // "read" and "get", "write" and "put", and so on.
 std::optional<consistency::Function> FunctionNamed(std::string_view name);
-// Why there is none: what could be meant, or that transactions are not judged.
+// The error for an unknown function name: suggests a known name, or says that transactions cannot be checked.
 std::string UnknownFunction(std::string_view name);
 
-// What these do is told by their answer, not by an argument.
+// Whether the function's value is its result rather than its argument.
 inline bool Answers(consistency::Function function) {
   using consistency::Function;
   return function == Function::kRead || function == Function::kDequeue || function == Function::kAcquire;

@@ -37,7 +37,7 @@ std::optional<std::int64_t> IntegerOf(std::string_view text) {
   return number;
 }
 
-// What the value of a call looks like, if it is a list of two of which the first could be a key.
+// The shape of a call's value, if it is a list of two whose first element could be a key.
 enum class Pair : std::uint8_t { kNone, kWithNull, kWithList, kWithOther };
 
 Pair PairAt(EdnReader in) {
@@ -55,7 +55,7 @@ Pair PairAt(EdnReader in) {
 
 constexpr std::string_view kBlanks = " \t";
 
-// Where ":invoke" or another type stands as a word of its own, with a word before it; npos: nowhere.
+// The position of ":invoke" or another event type, as a separate word that is not the first; npos: there is none.
 std::size_t PrintedTypeAt(std::string_view text) {
   for (std::size_t at = text.find(':'); at != text.npos; at = text.find(':', at + 1)) {
     const std::string_view word = text.substr(at + 1, text.find_first_of(kBlanks, at) - at - 1);
@@ -101,7 +101,7 @@ absl::Status HistoryEvents::Read(const Record& record) {
   return calls ? Call(*event, number, *at) : Return(*event, number, *at);
 }
 
-// The fields that say something; all others are stepped over.
+// Reads the known fields and skips all others.
 absl::StatusOr<HistoryEvents::Event> HistoryEvents::ReadEvent() const {
   EdnReader in(record_->text);
   if (const Piece open = in.Next(); !open.Is("{")) return Problem("want a map for each event, got " + InWords(open));
@@ -125,12 +125,12 @@ absl::StatusOr<HistoryEvents::Event> HistoryEvents::ReadEvent() const {
   return event;
 }
 
-// The process, its type, `f` and the value. What a logger put before them and an error behind them say nothing.
+// Reads the process, the type, `f` and the value. Ignores a logger's prefix and a trailing error message.
 absl::StatusOr<HistoryEvents::Event> HistoryEvents::ReadPrinted() const {
   const std::string_view text = record_->text;
   const std::size_t type_at = PrintedTypeAt(text);
   const std::size_t process_ends = text.find_last_not_of(kBlanks, std::min(type_at, text.size()) - 1);
-  // An error may go on over several lines, unless one of them is the next event: then a bracket did not end.
+  // An error message may span several lines. If one of them is the next event, a bracket was left open.
   const std::size_t line_ends = std::min(text.find('\n'), text.size());
   const bool swallows = PrintedTypeAt(text.substr(line_ends)) != text.npos;
   if (type_at >= line_ends || process_ends == text.npos || swallows)
@@ -252,7 +252,7 @@ absl::Status HistoryEvents::Return(const Event& event, std::uint32_t process, st
   if (!event[Field::kValue] && answers && operation.function != Function::kAcquire)
     return Problem(Field::kValue, "missing; want what the " + std::string(consistency::NameOf(operation.function)) +
                                       " gave, nil if there was nothing");
-  // Some stores choose what they add, and say it when they have.
+  // Some stores choose the value to add themselves, and report it in the reply.
   const bool chosen = !answers && operation.argument == to_.history.values.Null() && event[Field::kValue];
   if (!answers && !chosen) return absl::OkStatus();
   std::uint32_t key = 0;
@@ -303,7 +303,7 @@ absl::Status HistoryEvents::DecideKeys(const Event& event, Function function) {
   return absl::OkStatus();
 }
 
-// All operations so far wrote pairs.
+// Fixes the key format and converts the earlier operations, all of which wrote pairs.
 void HistoryEvents::Settle(Keys keys) {
   keys_ = keys;
   Values& values = to_.history.values;
@@ -390,12 +390,12 @@ absl::StatusOr<std::string> HistoryEvents::ReadText(Piece piece) const {
   return text;
 }
 
-// As it is read, lists within lists.
+// The value as it was read, with nested lists.
 ValueId HistoryEvents::ValueOf(const Content& content) {
   return content.is_list ? to_.history.values.List(content.elements) : content.value;
 }
 
-// Lists of a history do not nest: what is in them is compared, never looked into.
+// Lists in a history do not nest. Elements are only compared, so an inner list becomes its text.
 ValueId HistoryEvents::AsElement(ValueId value) {
   Values& values = to_.history.values;
   return values.kind(value) == Values::Kind::kList ? values.String(values.Text(value)) : value;
@@ -411,7 +411,7 @@ ValueId HistoryEvents::Flat(ValueId value) {
   return values.List(elements);
 }
 
-// What is added to a list or a set is found there again.
+// An argument that is added to a list or a set must equal the element that a later read returns.
 ValueId HistoryEvents::ArgumentOf(Function function, ValueId value) {
   const bool is_element = function == Function::kAdd || function == Function::kRemove || function == Function::kAppend;
   return is_element ? AsElement(value) : Flat(value);

@@ -4,19 +4,19 @@
 //   {:type :invoke, :f :write, :value 4, :process 0, :time 1000, :index 0}
 //   {:type :ok, :f :write, :value 4, :process 0, :time 3000, :index 1}
 //
-// `ok`: it happened; `fail`: it did not, which says nothing about the state; `info`, or nothing at all: nobody knows.
-// Processes that are no numbers, such as :nemesis, are no clients. Other fields are for people.
+// `ok`: the operation took effect. `fail`: it did not, which says nothing about the state. `info`, or no second record:
+// the outcome is unknown. Non-numeric processes, such as :nemesis, are not clients. Other fields are ignored.
 //
-// Keys: jepsen.independent makes every value a pair [key value], which looks like any other list of two. Calls tell: a
-// read asks with [key nil], a cas with [key [expected new]]. Until one of them comes, writes of pairs are kept as they
-// are. `:key`, as in the histories of Porcupine's tests, needs no guessing.
+// jepsen.independent makes every value a pair [key value], which looks like any other list of two. Only some calls
+// reveal this format: a read has [key nil], and a cas has [key [expected new]]. Until such a call appears, written
+// pairs are kept as they are. An explicit `:key`, as in the histories of Porcupine's tests, needs no guessing.
 //
-// Jepsen's history.txt, and logs with such lines, say the same without names and times:
+// Jepsen's history.txt, and logs with such lines, hold the same events without field names and times:
 //
 //   INFO  jepsen.util - 0  :invoke  :write  4
 //
-// Order is that of :index; without it, of :time if all events have one, since logs of several clients may stand one
-// after the other; else of the records.
+// Events are ordered by :index. Without it they are ordered by :time if all have one, since the logs of several clients
+// may be concatenated. Otherwise they keep the order of the file.
 #pragma once
 
 #include <array>
@@ -40,11 +40,11 @@ class HistoryEvents {
  public:
   HistoryEvents(std::string name, HistoryBuilder& to) : name_(std::move(name)), to_(to) {}
 
-  // Whether a record is an event as Jepsen prints it for people.
+  // Whether the record is an event in the format of history.txt.
   static bool IsPrinted(std::string_view record);
 
   absl::Status Read(const Record& record);
-  // When all are read, before the operations are sorted.
+  // Call after the last record, before the operations are sorted.
   absl::Status Finish();
 
  private:
@@ -53,15 +53,15 @@ class HistoryEvents {
   static constexpr std::size_t Place(Field field) { return static_cast<std::size_t>(field); }
 
   struct Event {
-    std::array<std::optional<EdnReader::Piece>, 7> fields;  // what their values begin with
-    std::size_t value_at = 0;                               // in the record
+    std::array<std::optional<EdnReader::Piece>, 7> fields;  // the first token of each value
+    std::size_t value_at = 0;                               // offset in the record
     const std::optional<EdnReader::Piece>& operator[](Field field) const { return fields[Place(field)]; }
   };
-  // A value without its key: a list, or not.
+  // A value without its key. It may be a list.
   struct Content {
     bool is_list = false;
     consistency::ValueId value{};
-    std::vector<consistency::ValueId> elements;  // of a cas they are two values, and no list
+    std::vector<consistency::ValueId> elements;  // for a cas, two separate values rather than a list
   };
   enum class Keys : std::uint8_t { kUndecided, kInValues, kNotInValues };
 
@@ -90,8 +90,8 @@ class HistoryEvents {
   const std::string name_;
   HistoryBuilder& to_;
   const Record* record_ = nullptr;                         // the one being read
-  bool printed_ = false;                                   // as for people
-  std::unordered_map<std::uint32_t, std::uint32_t> open_;  // by process: the place of its operation
+  bool printed_ = false;                                   // in the format of history.txt
+  std::unordered_map<std::uint32_t, std::uint32_t> open_;  // by process: the index of its pending operation
   Keys keys_ = Keys::kUndecided;
 
   std::optional<std::int64_t> last_index_;

@@ -28,7 +28,7 @@ using tracing::JsonWriter;
 
 constexpr std::size_t kPieceBytes = std::size_t{1} << 20;
 
-// ---- Who wrote it ----
+// ---- Format detection ----
 
 enum class Writing : std::uint8_t { kOperations, kEvents, kPorcupine };
 
@@ -40,7 +40,7 @@ bool HasJsonKey(std::string_view text, std::string_view key) {
   return false;
 }
 
-// By the first record, since names of files tell little.
+// Uses the first record, since file names are unreliable.
 Writing Recognise(std::string_view record) {
   const std::size_t first = record.find_first_not_of(" \t\n", 1);
   const char next = first == record.npos ? '\0' : record[first];
@@ -78,7 +78,7 @@ class HistoryReader {
   Records records_;
   HistoryBuilder built_;
   HistoryLines lines_;
-  std::optional<HistoryEvents> events_;  // if that is what the file holds
+  std::optional<HistoryEvents> events_;  // set if the file holds events
   bool begun_ = false;
 };
 

@@ -31,7 +31,7 @@ constexpr std::uint32_t Bit(Column field) { return 1u << static_cast<int>(field)
 constexpr std::uint32_t kFieldsOfAudits = Bit(Column::kF) | Bit(Column::kReplica) | Bit(Column::kKey) |
                                           Bit(Column::kValue) | Bit(Column::kStart) | Bit(Column::kStartNs);
 
-// One line as it stands there. What it means depends on `f`, which may come last.
+// The uninterpreted fields of one line. Their meaning depends on `f`, which may come last.
 struct Line {
   std::uint32_t given = 0;  // bits of fields
   bool audit = false;
@@ -40,7 +40,7 @@ struct Line {
   std::string key;
   ValueId value = consistency::kNull;
   bool is_list = false;           // then `elements` are the value
-  std::vector<ValueId> elements;  // not interned yet: of a cas they are two values, not one
+  std::vector<ValueId> elements;  // not interned yet: for a cas they are two separate values
   std::int64_t start = 0;
   std::optional<std::int64_t> end;
   std::optional<bool> ok;
@@ -212,7 +212,7 @@ bool LineReader::TakeNull() {
 
 // ---- Lines to a history ----
 
-// What is wrong with a line that could be read.
+// Builds the error for a line that parses but is invalid.
 class LineProblem {
  public:
   LineProblem(const std::string& name, const Record& record) : name_(name), line_(record.line) {}
@@ -241,7 +241,7 @@ absl::Status CheckOutcome(const Line& line, const LineProblem& problem) {
   return absl::OkStatus();
 }
 
-// Locks without tokens have nothing to say.
+// Lock operations without tokens need no value.
 absl::Status CheckValue(const Line& line, const LineProblem& problem) {
   if (line.function == Function::kCas && (!line.is_list || line.elements.size() != 2))
     return problem(Column::kValue, "want [expected, new] of a cas");
@@ -276,7 +276,7 @@ ValueId ValueOf(const Line& line, consistency::Values& values) {
   return line.Has(Column::kValue) ? line.value : values.Null();
 }
 
-// When somebody gave up waiting says nothing about when the operation takes effect.
+// A client's timeout says nothing about when the operation takes effect.
 bool HasEnded(const Line& line) { return line.end && (line.ok || !line.Has(Column::kOk)); }
 
 Outcome OutcomeOf(const Line& line) {
@@ -334,10 +334,10 @@ absl::Status HistoryLines::Read(const Record& record) {
   return absl::OkStatus();
 }
 
-// A client does one thing after another. Of what returned, the checkers see to it; of what was given up on, only its
-// line tells when that was.
+// Checks that each client has one operation pending at a time. The checkers verify this for operations that returned.
+// For an operation that timed out, only the file has the end time.
 absl::Status HistoryLines::Finish() const {
-  std::map<std::uint32_t, std::pair<std::int64_t, std::uint32_t>> given_up;  // of each process, the last: end, line
+  std::map<std::uint32_t, std::pair<std::int64_t, std::uint32_t>> given_up;  // each process's last timeout: end, line
   for (const Operation& operation : to_.history.operations) {
     const auto before = given_up.find(operation.process);
     if (before != given_up.end() && before->second.first > operation.called)

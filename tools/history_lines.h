@@ -1,5 +1,5 @@
-// Histories as we write them ourselves: a record for each operation, with its call and its return (README.md lists the
-// fields). Whatever else is in a record is an error, since it may have been meant to matter.
+// Our own history format: one record per operation, with its call and its return. The documentation in this folder
+// lists the fields. An unknown field is an error, since its author may have expected it to affect the verdict.
 #pragma once
 
 #include <cstdint>
@@ -18,13 +18,13 @@ class HistoryLines {
   HistoryLines(std::string name, HistoryBuilder& to) : name_(std::move(name)), to_(to) {}
 
   absl::Status Read(const Record& record);
-  // When all are read, and the operations sorted.
+  // Call after the last record, once the operations are sorted.
   absl::Status Finish() const;
 
  private:
   const std::string name_;
   HistoryBuilder& to_;
-  std::map<std::uint32_t, std::int64_t> ends_of_unknown_;  // by line: when its client gave up
+  std::map<std::uint32_t, std::int64_t> ends_of_unknown_;  // by line: when its client timed out
 };
 
 }  // namespace tools

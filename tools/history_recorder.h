@@ -1,9 +1,10 @@
-// History recorder: what a run's clients asked and were told, as a history that `faultline check`
-// takes, with what only the simulator knows: whom they asked, how it ended, what replicas held.
+// History recorder: records the requests and replies of a run's clients as a history for `faultline check`. It adds
+// data that only the simulator has: the node that was asked, how each operation ended, and the values that replicas
+// held.
 //
-// Replicas are audited: when each first stored a value, and what it holds in the end. Only those
-// of the healed core that are members and up when the run ends, since no other is owed convergence. A node that
-// restarts executes its log anew; what it stored before is then no news.
+// An audit records when a replica first stored a value, and its final values. Only members of the healed core that are
+// up at the end are audited, since only they must converge. A restarted node executes its log again; values that it had
+// already stored are not recorded twice.
 #pragma once
 
 #include <cstdint>
@@ -19,11 +20,11 @@
 
 namespace tools {
 
-// How an operation ended, for who counts; a history knows all but the first as unknown.
+// How an operation ended, for statistics. In the history, all but kAnswered have an unknown outcome.
 enum class Ending : std::uint8_t { kAnswered, kRefused, kTimedOut, kUnfinished };
 
 struct Asked {
-  core::NodeId target{};  // whom the client asked; who answered may be another
+  core::NodeId target{};  // the node that the client asked; another node may have answered
   Ending ending = Ending::kUnfinished;
 };
 
@@ -34,7 +35,8 @@ struct RecordedHistory {
 
 class HistoryRecorder {
  public:
-  // `stores_told`: nodes say what they store (facts::ValueStored). If not, nobody is audited: silence is no loss.
+  // `stores_told`: nodes announce facts::ValueStored. Otherwise no replica is audited, since silence does not mean
+  // loss.
   explicit HistoryRecorder(bool stores_told = true);
   HistoryRecorder(const HistoryRecorder&) = delete;
   ~HistoryRecorder();
@@ -53,22 +55,21 @@ class HistoryRecorder {
   void On(core::NodeId, const F&) {}
   void OnEngineFact(core::NodeId node, const facts::Engine& fact);
 
-  // This member of the core has been removed from the cluster: nobody sends it anything any more.
+  // This member of the core has been removed from the cluster, and receives no more updates.
   void Removed(core::NodeId node);
-  // The run has come to its end. Without that nobody is audited: what a replica would still have
-  // stored is not known.
+  // The run has reached its end. Without this call no replica is audited, since replicas might still have stored more.
   void AtEnd();
 
   RecordedHistory Take();
 
  private:
-  // A number as facts have it: a key, a value.
+  // A key or a value, as facts carry them.
   using Number = std::uint64_t;
   struct Replica {
     bool in_core = false;
     bool up = true;
-    std::map<Number, Number> holds;              // by key, in this life
-    std::set<std::pair<Number, Number>> stored;  // ever
+    std::map<Number, Number> holds;              // by key, in this incarnation
+    std::set<std::pair<Number, Number>> stored;  // in any incarnation
     std::vector<consistency::Audit> audits;
   };
 
@@ -82,8 +83,8 @@ class HistoryRecorder {
   std::map<core::NodeId, Replica> replicas_;
 };
 
-// A panel that records on the side, if somebody wants that. One type for both, since each type of panel
-// is another run to compile.
+// A panel that can also record a history. Recording is a run-time option, because each panel type instantiates the
+// whole run again.
 template <class Panel>
 class Recording : public Panel {
  public:

@@ -6,7 +6,7 @@
 namespace tools {
 namespace {
 
-// What matters between the brackets of a record.
+// The characters that are significant inside a record.
 constexpr std::array<bool, 256> kMarks = [] {
   std::array<bool, 256> marks{};
   for (const char c : std::string_view("{}[]()\"\\;\n")) marks[static_cast<unsigned char>(c)] = true;
@@ -18,7 +18,7 @@ bool IsMark(char c) { return kMarks[static_cast<unsigned char>(c)]; }
 }  // namespace
 
 absl::Status Records::Add(std::string_view piece, Take take) {
-  std::size_t from = 0;  // of the record, as far as it is in this piece
+  std::size_t from = 0;  // where the record begins in this piece
   for (std::size_t at = 0; at < piece.size();) {
     switch (place_) {
       case Place::kBetween:
@@ -102,7 +102,7 @@ void Records::NextLine(std::size_t at) {
   line_from_ = read_ + at + 1;
 }
 
-// To the next mark, and past it; or to the end of the record.
+// Advances past the next significant character, or to the end of the record.
 std::size_t Records::Inside(std::string_view piece, std::size_t at) {
   if (line_begins_ && piece[at] == '{') {
     ended_ = true;
@@ -119,7 +119,7 @@ std::size_t Records::Inside(std::string_view piece, std::size_t at) {
     case '"':
       place_ = Place::kText;
       break;
-    case '\\':  // a character, of EDN
+    case '\\':  // an EDN character literal
       escaped_ = true;
       break;
     case ';':
@@ -152,7 +152,7 @@ std::size_t Records::Inside(std::string_view piece, std::size_t at) {
 
 std::size_t Records::InText(std::string_view piece, std::size_t at) {
   if (escaped_) {
-    escaped_ = piece[at] == '\n';  // which ends the text all the same
+    escaped_ = piece[at] == '\n';  // a newline ends the string even if escaped
     if (!escaped_) return at + 1;
   }
   escaped_ = false;
@@ -167,8 +167,8 @@ std::size_t Records::InText(std::string_view piece, std::size_t at) {
   return at + 1;
 }
 
-// Without an array around it, a record has its line for itself. What else is in it is taken with the record, whose
-// reader will complain.
+// Without an enclosing array, a record must be alone on its line. Trailing text is passed on with the record, whose
+// parser will reject it.
 std::size_t Records::After(std::string_view piece, std::size_t at) {
   const char c = piece[at];
   if (c == ' ' || c == '\t') return at + 1;

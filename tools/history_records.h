@@ -1,8 +1,8 @@
-// Records: the maps that a history file consists of, one for each operation or event, wherever its lines end.
+// Records: splits a history file into its maps, one per operation or event, regardless of line breaks.
 //
-// Tools write one a line, several in one line, or one over many lines, with or without an array or a vector around
-// them. A record ends where its brackets do; what is inside is for others to read. Two rules keep a mistake near its
-// line: no text goes on in the next line, and a line that begins with "{" begins a record.
+// Tools write one record per line, several per line, or one over many lines, with or without an enclosing array or
+// vector. A record ends where its brackets close; other classes parse its content. Two rules keep a syntax error close
+// to its line: a string cannot span lines, and a line that begins with "{" begins a record.
 #pragma once
 
 #include <cstddef>
@@ -31,10 +31,10 @@ class Records {
 
   // The next piece of the file, UTF-8 with lines that end in LF, cut anywhere.
   absl::Status Add(std::string_view piece, Take take);
-  // What was begun and has no end is taken, too: whoever reads it finds what is missing.
+  // Also passes on an unterminated last record, so that its parser reports the error.
   absl::Status Finish(Take take);
 
-  std::uint64_t lines() const { return line_ - 1; }  // that have ended
+  std::uint64_t lines() const { return line_ - 1; }  // complete lines
 
  private:
   enum class Place : std::uint8_t { kBetween, kComment, kInside, kText, kRemark, kAfter, kRest };
@@ -53,15 +53,15 @@ class Records {
 
   Place place_ = Place::kBetween;
   bool ended_ = false;    // the record is complete
-  bool escaped_ = false;  // the next character means nothing
+  bool escaped_ = false;  // the next character is escaped
   bool line_begins_ = false;
   std::uint32_t depth_ = 0;  // open brackets of the record
-  char array_ends_ = '\0';   // the bracket that closes what is around the records
+  char array_ends_ = '\0';   // the bracket that closes the array around the records
   std::uint64_t line_ = 1;
   std::uint64_t read_ = 0;       // bytes before this piece
   std::uint64_t line_from_ = 0;  // where the line begins, in bytes
   Record record_;
-  std::string begun_;  // of a record that began in an earlier piece
+  std::string begun_;  // the start of a record that began in an earlier piece
 };
 
 }  // namespace tools

@@ -1,11 +1,12 @@
-# What `cmake --install` puts elsewhere: the program, and what another project needs to put a protocol, an invariant or a
-# test of its own beside ours (tests/example shows how).
+# Rules for `cmake --install`: the program, and the files that another project needs to add its own protocols,
+# invariants or tests (tests/example shows how).
 include(CMakePackageConfigHelpers)
 include(GNUInstallDirs)
 set(FAULTLINE_INCLUDE ${CMAKE_INSTALL_INCLUDEDIR}/faultline)
 set(FAULTLINE_CMAKE ${CMAKE_INSTALL_LIBDIR}/cmake/faultline)
 
-# Ours are found as "sim/plan.h", in the tree and elsewhere; and compiled as we compile, or digests would differ.
+# Users include our headers as "sim/plan.h", as in the tree. They must use our compiler options, or digests would
+# differ.
 target_compile_features(faultline_core PUBLIC cxx_std_20)
 target_compile_options(faultline_core INTERFACE $<INSTALL_INTERFACE:-ffp-contract=off>)
 foreach(target faultline_core faultline_otlp_proto faultline_scenario_proto faultline_fuzz_proto)

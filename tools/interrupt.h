@@ -1,5 +1,4 @@
-// Interrupt: the first Ctrl-C (or SIGTERM) asks for a clean stop, the second
-// ends the process at once.
+// Interrupt: the first Ctrl-C (or SIGTERM) requests a clean stop, and the second ends the process immediately.
 #pragma once
 
 #include <atomic>
@@ -8,7 +7,7 @@ namespace tools {
 
 void CatchInterrupts();
 
-// Set by the first signal. Runs look at it now and then.
+// Set by the first signal. Runs poll it.
 std::atomic<bool>& StopRequested();
 
 // 130 or 143 after a signal, otherwise 0.

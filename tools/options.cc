@@ -20,8 +20,7 @@ namespace {
 constexpr std::uint64_t kMostJobs = 256;
 constexpr std::uint32_t kPermille = 1'000'000;  // in parts per billion
 
-// As typed; numbers are parsed by us, because CLI11 reads 010 as 8 and
-// saturates what does not fit.
+// The arguments as typed. We parse numbers ourselves, because CLI11 reads 010 as 8 and saturates on overflow.
 struct Typed {
   std::string seed, seeds, jobs, format = "text", color = "auto", progress = "auto", expect = "recorded", max_steps,
                                  max_bytes, max_events, runs, time, shard, max_causes, repeat, odds, shell,
@@ -31,8 +30,8 @@ struct Typed {
 
 void AddOutput(CLI::App& command, Typed& typed, OutputOptions& output) {
   command.add_option("--format", typed.format, "text or json")->check(CLI::IsMember({"text", "json"}));
-  command.add_flag("--quiet", output.quiet, "say only what is not as expected");
-  command.add_flag("--verbose", output.verbose, "say more: every seed, every fault window");
+  command.add_flag("--quiet", output.quiet, "print only unexpected results");
+  command.add_flag("--verbose", output.verbose, "also print every seed and every fault window");
   command.add_option("--color", typed.color, "auto, always or never")
       ->check(CLI::IsMember({"auto", "always", "never"}));
   command.add_option("--progress", typed.progress, "auto or never")->check(CLI::IsMember({"auto", "never"}));
@@ -48,21 +47,21 @@ void AddSets(CLI::App& command, std::vector<std::string>& sets) {
 
 void DescribeRun(CLI::App& root, Typed& typed, RunOptions& options) {
   CLI::App& command = *root.add_subcommand("run", "Run a scenario and check every invariant on every step");
-  command.add_option("SCENARIO", options.scenario, "a file, or a name of `faultline list scenarios`")->required();
+  command.add_option("SCENARIO", options.scenario, "a file, or a name from `faultline list scenarios`")->required();
   CLI::Option* seed = command.add_option("--seed", typed.seed, "run this seed, decimal or 0x...");
   command.add_option("--seeds", typed.seeds, "run the seeds A..B, both included")->excludes(seed);
   AddJobs(command, typed);
   AddSets(command, options.sets);
   command.add_option("--traces", options.traces,
-                     "other input: traces of a collector, SDK, Tempo or Jaeger, a file or a folder");
+                     "use these traces instead: a file or folder from a collector, SDK, Tempo or Jaeger");
   CLI::Option* save =
       command.add_option("--save", options.save, "write a seed file of the run, or of the first violated seed");
   CLI::Option* recording = command.add_option("--recording", options.recording,
                                               "write every event of the run, or of the first violated seed");
-  CLI::Option* history = command.add_option(
-      "--history", options.history,
-      "write what clients asked and were told, for `faultline check`, of the run or of the first violated seed");
-  CLI::Option* junit = command.add_option("--junit", options.junit, "write the verdicts for a CI system");
+  CLI::Option* history =
+      command.add_option("--history", options.history,
+                         "write the client history of the run, or of the first violated seed, for `faultline check`");
+  CLI::Option* junit = command.add_option("--junit", options.junit, "write the verdicts as JUnit XML");
   CLI::Option* margin =
       command
           .add_option("--margin", options.margin,
@@ -71,39 +70,41 @@ void DescribeRun(CLI::App& root, Typed& typed, RunOptions& options) {
           ->excludes(recording)
           ->excludes(history)
           ->excludes(junit);
-  command.add_flag("--downward", options.downward, "with --margin: smaller values are harder, as of a wait or a queue")
+  command
+      .add_flag("--downward", options.downward, "with --margin: search from HI to LO, as for a wait or a queue size")
       ->needs(margin);
   command
-      .add_option("--view", options.view, "with --margin: write a page of the run that breaks beside one that holds")
+      .add_option("--view", options.view,
+                  "with --margin: write an HTML page of a run that breaks beside one that holds")
       ->needs(margin);
   command.add_option("--plot", options.plot, "with --margin: write the values tried and their results as SVG")
       ->needs(margin);
   command.add_flag("--keep-going", typed.keep_going,
-                   "play each run to its end and tell every violated invariant, as --set run.keep_going=true");
+                   "continue after a violation and report every violated invariant (--set run.keep_going=true)");
   AddOutput(command, typed, options.output);
   command.footer(
-      "--margin says how much each invariant bears, such as\n"
+      "--margin finds the value at which each invariant breaks, for example:\n"
       "  faultline run lossy_links --seeds 1..10 --margin cluster.network.loss=0%..50%\n"
       "  faultline run leader_crash --seeds 1..10 --margin cluster.config.heartbeat=10ms..2s\n"
-      "It tries the two ends and a coarse grid between them, then bisects where an invariant\n"
-      "first breaks, until that is known within 1 % or one unit. It assumes that what breaks at\n"
-      "one value breaks at every larger one, and says so where the values tried show otherwise.\n"
-      "Its exit status is 0 when anything was judged, whatever broke.\n"
+      "It tries both ends and a coarse grid, then bisects each invariant's first break to within 1 % or one\n"
+      "unit. It assumes that an invariant that breaks at one value breaks at every larger one, and reports any\n"
+      "exception that it finds.\n"
+      "With --margin the exit status is 0 if any invariant was checked, even if some broke.\n"
       "Examples:\n"
       "  faultline run flagship --seed 42\n"
       "  faultline run leader_crash --seeds 1..100 --set cluster.nodes=7 --save first.seed");
 }
 
 void DescribeReplay(CLI::App& root, Typed& typed, ReplayOptions& options) {
-  CLI::App& command = *root.add_subcommand("replay", "Run recorded runs again and compare");
+  CLI::App& command = *root.add_subcommand("replay", "Repeat recorded runs and compare the results");
   command.add_option("SEEDFILE", options.paths, "seed files, or folders of *.seed")->required();
-  command.add_option("--expect", typed.expect, "recorded, holds or violated: what gives exit 0")
+  command.add_option("--expect", typed.expect, "the outcome that gives exit status 0: recorded, holds or violated")
       ->check(CLI::IsMember({"recorded", "holds", "violated"}));
   command.add_flag("--bisect", options.bisect,
-                   "for `git bisect run`: 0 holds, 1 violated as recorded, 125 anything else; with\n"
-                   "--expect violated 0 and 1 are swapped, to find what repaired it");
+                   "for `git bisect run`: 0 holds, 1 violated as recorded, 125 anything else;\n"
+                   "--expect violated swaps 0 and 1, to find the commit with the fix");
   command.add_option("--recording", options.recording, "write every event of the first file's run");
-  command.add_option("--junit", options.junit, "write the outcomes for a CI system");
+  command.add_option("--junit", options.junit, "write the outcomes as JUnit XML");
   AddOutput(command, typed, options.output);
   command.footer(
       "Examples:\n"
@@ -115,54 +116,57 @@ void DescribeShrink(CLI::App& root, Typed& typed, ShrinkCommandOptions& options)
   CLI::App& command = *root.add_subcommand("shrink", "Find the smallest cause of a violation");
   command.add_option("SEEDFILE", options.file, "a seed file whose run violates an invariant")->required();
   command.add_option("-o,--output", options.output_file,
-                     "the seed file to write (default: SEEDFILE's name .shrunk.seed)");
+                     "the seed file to write (default: NAME.shrunk.seed for NAME.seed)");
   AddJobs(command, typed);
   command.add_option("--max-events", typed.max_events,
-                     "events to spend, of all runs together, and 350 for each run (default: 45000000)");
+                     "event budget of all runs together; starting a run costs 350 (default: 45000000)");
   AddOutput(command, typed, options.output);
   command.footer(
-      "Takes out faults, requests, nodes and settings as long as the same invariant is violated, and says of each\n"
-      "that is left how much depends on it. The result depends on the seed file and --max-events alone.\n"
-      "Interrupted, it writes the smallest so far. Exit status: 0 written; 1 the file violates nothing any more.\n"
+      "Removes faults, requests, nodes and settings as long as the same invariant is violated, then reports the\n"
+      "effect of each remaining part. The result depends only on the seed file and --max-events.\n"
+      "If interrupted, it writes the smallest version so far.\n"
+      "Exit status: 0 written; 1 the file no longer violates any invariant.\n"
       "Examples:\n"
       "  faultline run volatile_votes --save found.seed\n"
       "  faultline shrink found.seed -o small.seed");
 }
 
 void DescribeFuzz(CLI::App& root, Typed& typed, FuzzOptions& options) {
-  CLI::App& command = *root.add_subcommand("fuzz", "Hunt violations in many generated runs, shrink and keep them");
+  CLI::App& command =
+      *root.add_subcommand("fuzz", "Search many generated runs for violations, then shrink and save them");
   command.add_option("SCENARIO", options.scenarios,
-                     "files, or names of `faultline list scenarios` (default: swarm); all: each of these, on each "
-                     "protocol that can play it");
+                     "files, or names from `faultline list scenarios` (default: swarm); all: every shipped scenario on "
+                     "every protocol that can run it");
   command.add_option("--protocol", options.protocols, "run them on this protocol; may be given several times")
       ->allow_extra_args(false);
   AddSets(command, options.sets);
-  CLI::Option* runs = command.add_option("--runs", typed.runs, "so many runs in all (default: 1000)");
+  CLI::Option* runs = command.add_option("--runs", typed.runs, "total number of runs (default: 1000)");
   CLI::Option* seeds = command.add_option("--seeds", typed.seeds,
                                           "run the seeds A..B, both included, of each scenario on each protocol");
   seeds->excludes(runs);
-  command.add_option("--for", typed.time, "so long, such as 90s, 10m or 2h; what was found by then is still shrunk")
+  command
+      .add_option("--for", typed.time, "time limit, such as 90s, 10m or 2h; violations found by then are still shrunk")
       ->excludes(runs)
       ->excludes(seeds);
   command.add_option("--seed", typed.seed, "the first seed, decimal or 0x... (default: 1)")->excludes(seeds);
   AddJobs(command, typed);
-  command.add_option("--shard", typed.shard, "I/N: of N machines this is number I, from 0");
+  command.add_option("--shard", typed.shard, "I/N: run shard I of N, counted from 0");
   command.add_option("--corpus", options.corpus, "the folder to write to (default: found)");
   CLI::Option* most = command.add_option("--max-violations", typed.max_causes,
-                                         "end after violations with so many different causes (default: 1)");
-  command.add_flag("--keep-going", typed.keep_going, "never end for a violation")->excludes(most);
-  command.add_option("--recheck", typed.repeat, "share of the runs to make twice and compare (default: 5%)");
+                                         "stop after this many violations with distinct causes (default: 1)");
+  command.add_flag("--keep-going", typed.keep_going, "do not stop at violations")->excludes(most);
+  command.add_option("--recheck", typed.repeat, "share of the runs to repeat as a determinism check (default: 5%)");
   command.add_option("--shrink-events", typed.max_events,
-                     "events to spend on shrinking each violation (default: 5000000)");
-  command.add_option("--junit", options.junit, "write the verdicts for a CI system");
+                     "event budget for shrinking each violation (default: 5000000)");
+  command.add_option("--junit", options.junit, "write the verdicts as JUnit XML");
   AddOutput(command, typed, options.output);
   command.footer(
-      "Each violation is shrunk and kept in a folder named by the invariant and its cause. What a run is depends on\n"
-      "its number alone: started again with the same arguments and corpus, a campaign goes on where it was, unless\n"
-      "the program has changed; and shards that are joined by `faultline merge` are the campaign in one piece, if\n"
-      "none of them ended early for what it found: --keep-going.\n"
-      "Exit status: 0 nothing found, 1 violations, 2 a run told nothing or none was made, 3 could not run,\n"
-      "4 a run that was repeated gave another digest.\n"
+      "Each violation is shrunk and saved in a folder named after the invariant and its cause.\n"
+      "A run depends only on its number. So a campaign resumes if it is restarted with the same arguments and\n"
+      "corpus, unless the program has changed. Shards joined by `faultline merge` equal the unsharded campaign\n"
+      "if none of them stopped at a violation: use --keep-going.\n"
+      "Exit status: 0 nothing found, 1 violations, 2 a run was inconclusive or none was made, 3 could not run,\n"
+      "4 a repeated run gave another digest.\n"
       "Examples:\n"
       "  faultline fuzz --for 10m\n"
       "  faultline fuzz all --seeds 1..1000 --keep-going\n"
@@ -170,56 +174,60 @@ void DescribeFuzz(CLI::App& root, Typed& typed, FuzzOptions& options) {
 }
 
 void DescribeMerge(CLI::App& root, Typed& typed, MergeOptions& options) {
-  CLI::App& command = *root.add_subcommand("merge", "Join what the shards of a campaign found");
-  command.add_option("OUT", options.out, "the corpus to write to; by itself: say what is in it")->required();
-  command.add_option("IN", options.in, "the corpora to join, in any order");
+  CLI::App& command = *root.add_subcommand("merge", "Merge the results of the shards of a fuzz campaign");
+  command.add_option("OUT", options.out, "the corpus to write to; without IN, print its results")->required();
+  command.add_option("IN", options.in, "the corpora to merge, in any order");
   AddOutput(command, typed, options.output);
   command.footer(
-      "Exit status: 0 nothing was found, 1 violations, 2 a shard is missing, 3 they are not of one campaign.\n"
+      "Exit status: 0 nothing found, 1 violations, 2 a shard is missing, 3 the corpora are not of one campaign.\n"
       "Examples:\n"
       "  faultline merge all shard-0 shard-1\n"
       "  faultline merge all shard-* --format json");
 }
 
 void DescribeExplain(CLI::App& root, Typed& typed, ExplainOptions& options) {
-  CLI::App& command = *root.add_subcommand("explain", "Tell how a violation came about, in order, in words");
+  CLI::App& command = *root.add_subcommand("explain", "Describe the events that led to a violation");
   command.add_option("SEEDFILE", options.file, "a seed file whose run violates an invariant")->required();
-  command.add_option("--odds", typed.odds, "runs from each of some events on, with other choices (default: 100)");
-  command.add_flag("--no-odds", typed.no_odds, "tell only what happened");
+  command.add_option("--odds", typed.odds, "re-randomised runs per sampled event, to estimate the odds (default: 100)");
+  command.add_flag("--no-odds", typed.no_odds, "show only the events, without the odds");
   AddJobs(command, typed);
   AddOutput(command, typed, options.output);
   command.footer(
-      "Tells what is behind the violation, by the order that messages make, and leaves out the rest; what each node\n"
-      "believed; when it became likely, and when it could not be helped any more; and what of it matters.\n"
-      "Small causes are easier to read: shrink first. Exit status: 0 told; 1 the file violates nothing any more.\n"
+      "Shows the causal past of the violation and the state of each node. It also shows when the violation\n"
+      "became likely and inevitable (the odds), and which faults and requests matter.\n"
+      "Small causes are easier to read, so shrink first.\n"
+      "Exit status: 0 explained; 1 the file no longer violates any invariant.\n"
       "Examples:\n"
       "  faultline shrink found.seed -o small.seed\n"
       "  faultline explain small.seed");
 }
 
 void DescribeView(CLI::App& root, Typed& typed, ViewOptions& options) {
-  CLI::App& command = *root.add_subcommand("view", "Draw a run: time, messages, states, faults and the broken rule");
+  CLI::App& command = *root.add_subcommand("view", "Draw a run: time, messages, states, faults and the violation");
   command
       .add_option("SEEDFILE|SCENARIO", options.input,
-                  "a seed file, a scenario's file, or a name of `faultline list scenarios`")
+                  "a seed file, a scenario file, or a name from `faultline list scenarios`")
       ->required();
   command.add_option("-o,--output", options.output_file,
                      "the file to write, - for standard output (default: named after the input)");
   command.add_option("--as", options.as, "html, or the format of another viewer (default: html)")
       ->check(CLI::IsMember({"html", "mermaid", "shiviz", "perfetto", "jaeger", "otlp"}));
-  command.add_option("--events", typed.max_events, "with --as: so many events, up to the violation or the end");
-  command.add_option("--seed", typed.seed, "of a scenario: run this seed, decimal or 0x...");
+  command.add_option("--events", typed.max_events,
+                     "with --as: the number of events to export, up to the violation or the end");
+  command.add_option("--seed", typed.seed, "with a scenario: run this seed, decimal or 0x...");
   AddSets(command, options.sets);
-  command.add_option("--traces", options.traces, "of a scenario: other recorded traces, a file or a folder");
-  CLI::Option* odds = command.add_option("--odds", typed.odds,
-                                         "runs for each point of the odds (default: 100, and none beyond 2000 events)");
+  command.add_option("--traces", options.traces,
+                     "with a scenario: use these recorded traces instead, a file or a folder");
+  CLI::Option* odds = command.add_option(
+      "--odds", typed.odds, "re-randomised runs per sampled event (default: 100; no odds beyond 2000 events)");
   command.add_flag("--no-odds", typed.no_odds, "leave out the odds")->excludes(odds);
   command.add_flag("--no-twin", typed.no_twin, "leave out the twin, the nearest run that holds");
   AddJobs(command, typed);
   AddOutput(command, typed, options.output);
   command.footer(
-      "The page is one file that needs no network. It opens at the violation, and ? lists its keys.\n"
-      "Small causes are easier to read: shrink first. Exit status: 0 written, whatever the run violates.\n"
+      "The page is one file that needs no network. It opens at the violation; press ? for its keys.\n"
+      "Small causes are easier to read, so shrink first.\n"
+      "Exit status: 0 written, even if the run has a violation.\n"
       "Examples:\n"
       "  faultline view small.seed\n"
       "  faultline view flagship --seed 42 -o run.html\n"
@@ -227,66 +235,69 @@ void DescribeView(CLI::App& root, Typed& typed, ViewOptions& options) {
 }
 
 void DescribeCheck(CLI::App& root, Typed& typed, CheckOptions& options) {
-  CLI::App& command = *root.add_subcommand("check", "Judge a history of clients, from a run or from a real cluster");
-  command.add_option("HISTORY", options.history, "ours, or Jepsen's in EDN or JSON; \"-\" is standard input")
+  CLI::App& command =
+      *root.add_subcommand("check", "Check the consistency of a client history, from a run or a real cluster");
+  command
+      .add_option("HISTORY", options.history,
+                  "a file in faultline's format, or Jepsen's in EDN or JSON; \"-\" is standard input")
       ->required();
-  command.add_option("--model", options.model,
-                     "what the operations mean, of `faultline list models` (default: register)");
+  command.add_option("--model", options.model, "the data model, from `faultline list models` (default: register)");
   const CLI::Option* named =
       command.add_option("--consistency", options.consistency,
-                         "what the clients were promised, of `faultline list consistencies`, by name or column, "
-                         "or all (default: linearizable, or the guarantee of a model of coordination)");
+                         "the consistency to check: a name or column from `faultline list consistencies`, or all "
+                         "(default: linearizable, or the guarantee of a coordination model)");
   command.callback([named, &options] {
     const consistency::Model* model = consistency::FindModel(options.model);
     const consistency::ConsistencyName* guarantee = model == nullptr ? nullptr : consistency::GuaranteeOf(*model);
     if (guarantee != nullptr && named->count() == 0) options.consistency = guarantee->name;
   });
-  command.add_option("--initial", options.initial,
-                     "what every key held before the first operation: 0, abc, '' (default: null)");
-  command.add_option("--max-steps", typed.max_steps, "give up after so many steps of a search");
-  command.add_option("--max-memory", typed.max_bytes, "give up when a search holds so many bytes");
+  command.add_option("--initial", options.initial, "the initial value of every key: 0, abc, '' (default: null)");
+  command.add_option("--max-steps", typed.max_steps, "stop a search after this many steps");
+  command.add_option("--max-memory", typed.max_bytes, "stop a search when it uses this many bytes");
   AddOutput(command, typed, options.output);
   command.footer(
-      "Exit status: 0 holds, 1 violated, 2 inconclusive (the limits were reached, or nothing was judged),\n"
-      "3 could not judge. A violation comes with the fewest operations found that show it; --quiet leaves\n"
-      "them out, and is quicker. With all, a line for each consistency the model has, strongest first;\n"
-      "convergence only where the history has audits.\n"
-      "\"ok\":false of a cas, an acquire or a release says that it was tried, and saw another value, or that the lock\n"
-      "was held or was not; \"ok\":\"refused\" says that it was never tried, as Jepsen's :fail does.\n"
+      "A violation is shown with the smallest counterexample found; --quiet omits it, and is quicker.\n"
+      "--consistency all prints a line for each consistency of the model, strongest first. It includes\n"
+      "convergence only if the history has audits.\n"
+      "\"ok\":false says that a cas, acquire or release was tried and found another value or lock state.\n"
+      "\"ok\":\"refused\" says that it was never tried, as Jepsen's :fail does.\n"
+      "Exit status: 0 holds, 1 violated, 2 inconclusive (a limit was reached, or no operation was checked),\n"
+      "3 could not check.\n"
       "Examples:\n"
       "  faultline check history.edn --model cas-register --initial 0\n"
       "  faultline check history.jsonl --consistency all --format json");
 }
 
 void DescribeCompare(CLI::App& root, Typed& typed, CompareOptions& options) {
-  CLI::App& command = *root.add_subcommand(
-      "compare", "Play one tape of faults to several protocols: what each keeps, and at what cost");
-  command.add_option("SCENARIO", options.scenario, "a file, or a name of `faultline list scenarios`")->required();
+  CLI::App& command =
+      *root.add_subcommand("compare", "Compare the guarantees and costs of several protocols under the same faults");
+  command.add_option("SCENARIO", options.scenario, "a file, or a name from `faultline list scenarios`")->required();
   command
       .add_option("--protocols", options.protocols,
-                  "A,B,...: each a NAME, or NAME:key=value[:key=value...] with parameters of its own (default: the "
-                  "scenario's own, with each kind of reads that it has, and those that promise the same)")
+                  "A,B,...: each is NAME or NAME:key=value[:key=value...] (default: the scenario's protocol in each "
+                  "read mode, and those with the same kind of guarantee)")
       ->delimiter(',')
       ->allow_extra_args(false);
-  CLI::Option* seed = command.add_option("--seed", typed.seed, "play this seed, decimal or 0x...");
-  command.add_option("--seeds", typed.seeds, "play the seeds A..B, both included")->excludes(seed);
+  CLI::Option* seed = command.add_option("--seed", typed.seed, "run this seed, decimal or 0x...");
+  command.add_option("--seeds", typed.seeds, "run the seeds A..B, both included")->excludes(seed);
   AddJobs(command, typed);
   AddSets(command, options.sets);
-  command.add_option("--histories", options.histories, "a folder: write the history of each run to it");
+  command.add_option("--histories", options.histories, "write the history of each run to this folder");
   command.add_option("--view", options.view,
                      "write a page with each protocol's run of the first seed, on one time axis");
   AddOutput(command, typed, options.output);
   command.footer(
-      "For each seed, the run of the first protocol draws the faults; the others get its very windows and\n"
-      "victims, so that a \"leader\" is the same node for all of them. Every history is judged by every\n"
-      "consistency of `faultline list consistencies`; where there are collectors, their spans are counted.\n"
+      "For each seed, the first protocol's run draws the faults. The others get the same windows and victims,\n"
+      "so \"leader\" is the same node for all. Every history is checked against every consistency in\n"
+      "`faultline list consistencies`. If there are collectors, their spans are counted.\n"
       "A swarm draws each seed's cluster once; every protocol draws its own parameters to suit it.\n"
-      "Unavailable is, in the storm, the time from one commit or answer to the next while somebody waits for\n"
-      "an answer, wherever it is longer than the protocol's own patience. Healing is from the end of the\n"
-      "storm until something asked since is committed, and until all the core has applied it. A commit is an\n"
-      "entry, once for the cluster; messages and bytes are those between its nodes.\n"
-      "Exit status: 0 everything was judged, whatever was found; 1 an invariant is violated; 2 something\n"
-      "is inconclusive; 4 a run that was repeated gave another digest.\n"
+      "Unavailable is the time in the storm between commits or replies while a request is pending. Only gaps\n"
+      "longer than the protocol's recovery timeout (its patience) count.\n"
+      "Healing is the time from the end of the storm until a new request is committed, and until the whole core\n"
+      "has applied it.\n"
+      "A commit is one entry, counted once per cluster. Messages and bytes are those between its nodes.\n"
+      "Exit status: 0 everything was checked, even if a consistency is violated; 1 an invariant is violated;\n"
+      "2 a result is inconclusive; 4 a repeated run gave another digest.\n"
       "Examples:\n"
       "  faultline compare flagship --protocols raft,raft:heartbeat=20ms:election_timeout=100ms..200ms --seeds 1..20\n"
       "  faultline compare consistency --protocols raft,raft:reads=follower --seed 3 --histories found");
@@ -294,8 +305,10 @@ void DescribeCompare(CLI::App& root, Typed& typed, CompareOptions& options) {
 
 void DescribeSweep(CLI::App& root, Typed& typed, SweepOptions& options) {
   CLI::App& command =
-      *root.add_subcommand("sweep", "Count what becomes of traces under several configurations of tiers");
-  command.add_option("SCENARIO", options.scenario, "with tiers: a file, or a name of `faultline list scenarios`")
+      *root.add_subcommand("sweep", "Count the outcomes of traces under several configurations of collector tiers");
+  command
+      .add_option("SCENARIO", options.scenario,
+                  "a scenario with tiers: a file, or a name from `faultline list scenarios`")
       ->required();
   command.add_option("--vary", options.vary,
                      "PATH=A,B,C or PATH=LO..HI: a column for each value (default: for each variant)");
@@ -303,40 +316,39 @@ void DescribeSweep(CLI::App& root, Typed& typed, SweepOptions& options) {
   command.add_option("--seeds", typed.seeds, "run the seeds A..B (default: the scenario's)")->excludes(seed);
   AddJobs(command, typed);
   AddSets(command, options.sets);
-  command.add_option("--traces", options.traces, "other input: recorded traces, a file or a folder");
+  command.add_option("--traces", options.traces, "use these recorded traces instead: a file or a folder");
   AddOutput(command, typed, options.output);
   command.footer(
-      "Every column has the same seeds, and adds up their runs. A run goes on after a violation.\n"
-      "Exit status: 0 all runs went to their end, whatever was violated; 2 some were cut short.\n"
+      "Every column sums the runs of the same seeds. Runs continue after a violation.\n"
+      "Exit status: 0 all runs reached their end, even with violations; 2 some were cut short.\n"
       "Examples:\n"
       "  faultline sweep gateway_restart\n"
       "  faultline sweep gateway_restart --vary gateway.nodes=2..8");
 }
 
 void DescribeTraces(CLI::App& root, Typed& typed, TracesOptions& options) {
-  CLI::App& command = *root.add_subcommand("traces", "Say what is in recorded traces and what is wrong with them");
+  CLI::App& command = *root.add_subcommand("traces", "Summarise recorded traces and report their defects");
   command.add_option("PATH", options.path, "traces of a collector, SDK, Tempo or Jaeger: a file or a folder")
       ->required();
-  command.add_option("--max-skew", typed.max_skew, "a child may start so long before its parent (default: 0s)");
+  command.add_option("--max-skew", typed.max_skew, "how long a child span may start before its parent (default: 0s)");
   command.add_flag("--strict", options.strict, "exit with 1 if there is a finding or an invalid span");
   AddOutput(command, typed, options.output);
   command.get_option("--verbose")->description("list every finding, not five of each kind");
   command.footer(
       "Findings: orphan, cycle, self-parent, several-roots, duplicate, conflicting-duplicate, child-before-parent.\n"
       "A service's clock offset is estimated from its calls, against the median service.\n"
-      "Exit status: 0 read, whatever was found; 3 could not be read.\n"
+      "Exit status: 0 read, even with findings; 3 could not be read.\n"
       "Examples:\n"
       "  faultline traces exported.jsonl\n"
       "  faultline traces recorded/ --max-skew 5ms --strict --format json");
 }
 
 void DescribeList(CLI::App& root, Typed& typed, ListOptions& options) {
-  CLI::App& command = *root.add_subcommand("list", "Say what there is, one line each");
+  CLI::App& command = *root.add_subcommand("list", "List protocols, faults, invariants, scenarios and more");
   command
-      .add_option(
-          "WHAT", options.what,
-          "protocols, faults, targets (whom faults hit), invariants, scenarios, models or consistencies; or the\n"
-          "name of a scenario: its text, to begin one's own with")
+      .add_option("WHAT", options.what,
+                  "protocols, faults, targets (of faults), invariants, scenarios, models or consistencies; or the\n"
+                  "name of a scenario, to print it as a template for your own")
       ->required();
   AddOutput(command, typed, options.output);
   command.footer(
@@ -346,9 +358,9 @@ void DescribeList(CLI::App& root, Typed& typed, ListOptions& options) {
 }
 
 void DescribeDoctor(CLI::App& root, Typed& typed, DoctorOptions& options) {
-  CLI::App& command = *root.add_subcommand("doctor", "Say what this program is, or whether it is deterministic here");
+  CLI::App& command = *root.add_subcommand("doctor", "Describe this build and machine, or check determinism on them");
   command.add_option("--determinism", options.determinism,
-                     "SCENARIO: run it again in processes whose surroundings differ, and compare");
+                     "SCENARIO: run it in processes with perturbed environments, and compare the results");
   CLI::Option* seed = command.add_option("--seed", typed.seed, "compare this seed, decimal or 0x...");
   command.add_option("--seeds", typed.seeds, "compare the seeds A..B, both included")->excludes(seed);
   AddOutput(command, typed, options.output);
@@ -358,10 +370,10 @@ void DescribeDoctor(CLI::App& root, Typed& typed, DoctorOptions& options) {
       "  faultline doctor --determinism flagship --seeds 1..20");
 }
 
-// What is said of the command line in another form.
+// The commands that print the help in another form: the manual page and shell completions.
 void DescribePages(CLI::App& root, Typed& typed) {
   root.add_subcommand("manual", "Print the manual page")->footer("Examples:\n  faultline manual | man -l -");
-  CLI::App& command = *root.add_subcommand("completion", "Print what a shell needs to complete commands");
+  CLI::App& command = *root.add_subcommand("completion", "Print a shell completion script");
   command.add_option("SHELL", typed.shell, "bash or zsh")->required()->check(CLI::IsMember({"bash", "zsh"}));
   command.footer("Examples:\n  source <(faultline completion bash)");
 }
@@ -385,7 +397,7 @@ OptionPage PageOf(const CLI::Option& option) {
   for (const std::string& name : option.get_snames()) page.names.push_back("-" + name);
   for (const std::string& name : option.get_lnames()) page.names.push_back("--" + name);
   if (page.positional) page.names = {option.get_name()};
-  // "TEXT:{text,json}" of what can only be one of them.
+  // An option with a fixed set of values has a type name such as "TEXT:{text,json}".
   const std::string type = option.get_type_name();
   const std::size_t begin = type.find('{'), end = type.find('}');
   if (end != std::string::npos) page.values = CLI::detail::split(type.substr(begin + 1, end - begin - 1), ',');
@@ -432,7 +444,7 @@ int Complain(const std::string& problem, const std::string& command) {
   return kCouldNotRun;
 }
 
-// "--sed" of `faultline run x --sed 4`, with the option it resembles.
+// The message for an unknown option, such as "--sed" in `faultline run x --sed 4`. It suggests the closest option.
 std::string Unknown(const CLI::App& command, const std::string& word) {
   std::vector<std::string> known;
   for (const CLI::Option* option : command.get_options()) {
@@ -647,7 +659,7 @@ Invocation ReadTraces(const Typed& typed, TracesOptions traces) {
   return traces;
 }
 
-// Of every command; one of them is meant.
+// The options of all commands. Only those of the chosen command are used.
 struct Options {
   RunOptions run;
   ReplayOptions replay;
@@ -679,7 +691,7 @@ Invocation ReadReplay(const Typed& typed, ReplayOptions replay) {
   return replay;
 }
 
-// Of a command that has no numbers.
+// For commands without numeric options.
 template <class CommandOptions>
 Invocation ReadPlain(const Typed& typed, CommandOptions options) {
   ReadOutput(typed, options.output);
@@ -783,7 +795,7 @@ std::string CommandLine(const FuzzOptions& options) {
   line += " --corpus " + ShellQuoted(options.corpus);
   if (options.max_causes != 1)
     line += options.max_causes == 0 ? " --keep-going" : " --max-violations " + std::to_string(options.max_causes);
-  // With others it would be another campaign.
+  // These options must be repeated too: other values would make it a different campaign.
   const FuzzOptions usual;
   if (options.repeat_permille != usual.repeat_permille)
     line += " --recheck " + core::FormatPartsPerBillion(options.repeat_permille * kPermille);

@@ -1,5 +1,5 @@
-// Options: what the arguments ask for, checked. options.cc is the one file that
-// includes the argument parser, which takes ten seconds to compile.
+// Options: the parsed and validated command line. Only options.cc includes the argument parser, which takes ten seconds
+// to compile.
 #pragma once
 
 #include <cstdint>
@@ -35,14 +35,14 @@ struct RunOptions {
   std::string history;
   std::string junit;
   OutputOptions output;
-  bool downward = false;  // of the margin
-  std::string view{};     // likewise: a page of the runs on both sides of it
-  std::string plot{};     // likewise: an SVG file
+  bool downward = false;  // with `margin`: search from HI to LO
+  std::string view{};     // with `margin`: a page of the runs on both sides of the limit
+  std::string plot{};     // with `margin`: an SVG file
 };
 
 struct CompareOptions {
   std::string scenario;
-  std::vector<std::string> protocols;  // NAME or NAME:key=value…; none: all there are
+  std::vector<std::string> protocols;  // NAME or NAME:key=value…; none: all comparable protocols
   std::optional<SeedRange> seeds;      // none: the scenario's own first seed
   std::uint32_t jobs = 1;
   std::vector<std::string> sets;
@@ -72,16 +72,16 @@ struct ShrinkCommandOptions {
 
 struct FuzzOptions {
   std::vector<std::string> scenarios;  // none: the swarm
-  std::vector<std::string> protocols;  // none: each scenario's own, or of the swarm all there are
+  std::vector<std::string> protocols;  // none: each scenario's own; for the swarm, all
   std::vector<std::string> sets;
   std::optional<std::uint64_t> runs;          // of all shards together
-  std::optional<std::uint64_t> seeds_each{};  // instead: of each scenario on each protocol
-  std::optional<core::Duration> for_;         // one of the two is given
+  std::optional<std::uint64_t> seeds_each{};  // instead of `runs`: per scenario and protocol
+  std::optional<core::Duration> for_;         // instead of `runs`: a time limit
   std::uint64_t first_seed = 1;
   std::uint32_t jobs = 1;
   std::uint64_t shard = 0, shards = 1;
   std::string corpus = "found";
-  std::uint64_t max_causes = 1;  // different ones, then it ends; 0: it goes on
+  std::uint64_t max_causes = 1;  // stop after this many distinct causes; 0: no limit
   std::uint32_t repeat_permille = 50;
   std::uint64_t shrink_events = 5'000'000;
   std::string junit;
@@ -90,7 +90,7 @@ struct FuzzOptions {
 
 struct ExplainOptions {
   std::string file;
-  std::uint64_t odds = 100;  // runs from each of some events on; 0: none
+  std::uint64_t odds = 100;  // re-randomised runs per sampled event; 0: none
   std::uint32_t jobs = 1;
   OutputOptions output;
 };
@@ -102,8 +102,8 @@ struct ViewOptions {
   std::optional<std::uint64_t> seed;
   std::vector<std::string> sets;
   std::string traces;
-  std::optional<std::uint64_t> events;  // of an export; none: as many as its viewer bears
-  std::optional<std::uint64_t> odds;    // runs from each of some events on; none: as the length of the run allows
+  std::optional<std::uint64_t> events;  // to export; none: as many as the format's viewer can handle
+  std::optional<std::uint64_t> odds;    // runs per sampled event; none: depends on the length of the run
   bool twin = true;
   std::uint32_t jobs = 1;
   OutputOptions output;
@@ -119,7 +119,7 @@ struct CheckOptions {
   std::string history;  // "-": standard input
   std::string model = "register";
   std::string consistency = "linearizable";  // a name, a column, or "all"
-  std::optional<std::string> initial;        // what every key held at first, as typed; none: null
+  std::optional<std::string> initial;        // the initial value of every key, as typed; none: null
   std::optional<std::uint64_t> max_steps;
   std::optional<std::uint64_t> max_bytes;
   OutputOptions output;
@@ -148,13 +148,13 @@ struct ListOptions {
 };
 
 struct DoctorOptions {
-  std::string determinism;  // a scenario; empty: say what this program is and where it runs
+  std::string determinism;  // a scenario; empty: describe the build and the machine
   std::optional<SeedRange> seeds;
-  std::string program;  // what to run; empty: the running one
+  std::string program;  // the program to run; empty: this one
   OutputOptions output;
 };
 
-// Nothing to do: help was printed, or what is wrong.
+// Nothing is left to do: the help or an error has been printed.
 struct Done {
   int exit_code = 0;
 };
@@ -165,20 +165,19 @@ using Invocation =
 
 Invocation ParseArguments(int argc, char** argv);
 
-// What this program is called in the commands that it prints: "faultline", or as it was typed where it is a project's
-// own.
+// The program's name in the commands that it prints: "faultline", or the name as typed for a project's own program.
 const std::string& ProgramName();
 
-// What to type to run this again, with `seeds` such as "--seed 7".
+// The command that repeats this run, with `seeds` such as "--seed 7".
 std::string CommandLine(const RunOptions& options, const std::string& seeds);
 
-// The same of a campaign.
+// The command that repeats this campaign.
 std::string CommandLine(const FuzzOptions& options);
 
-// The same of a check, of another consistency.
+// The command that repeats this check with another consistency.
 std::string CommandLine(const CheckOptions& options, const std::string& consistency);
 
-// The same of a comparison, of these protocols.
+// The command that repeats this comparison with these protocols.
 std::string CommandLine(const CompareOptions& options, const std::vector<std::string>& protocols,
                         const std::string& seeds);
 
@@ -186,7 +185,7 @@ std::string CommandLine(const CompareOptions& options, const std::vector<std::st
 std::string SeedWords(std::uint64_t seed);
 std::string SeedWords(std::uint64_t first, std::uint64_t last);
 
-// As a shell reads it back.
+// Quotes the word, if necessary, so that a shell reads it back unchanged.
 std::string ShellQuoted(const std::string& word);
 
 }  // namespace tools

@@ -12,12 +12,12 @@
 namespace tools {
 namespace {
 
-// As it is called in a folder of programs; a project's own may have been called by its path.
+// The program's name without its folder: a project's own program may have been called by its path.
 std::string ProgramOf(const ProgramPage& page) {
   return page.program.name.substr(page.program.name.find_last_of('/') + 1);
 }
 
-// A shell's function.
+// The name of the shell's completion function.
 std::string FunctionOf(std::string program) {
   std::replace_if(
       program.begin(), program.end(), [](char c) { return !absl::ascii_isalnum(c); }, '_');
@@ -55,12 +55,12 @@ void AppendExample(const std::string& text, std::string& out) {
 
 std::string Quoted(const std::string& text) { return "'" + absl::StrReplaceAll(text, {{"'", "'\\''"}}) + "'"; }
 
-// Of an _arguments specification, what is no part of its form.
+// Escapes the characters that have a meaning in an _arguments specification.
 std::string ZshText(const std::string& text) {
   return absl::StrReplaceAll(OneLine(text), {{"\\", "\\\\"}, {":", "\\:"}, {"[", "\\["}, {"]", "\\]"}});
 }
 
-// What comes after the colon: the values there are, or files.
+// The action of an _arguments specification: offer the possible values, or files.
 std::string ZshAction(const OptionPage& option) {
   if (!option.values.empty()) return ":(" + absl::StrJoin(option.values, " ") + ")";
   if (option.offered.empty()) return ":_files";

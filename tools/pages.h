@@ -1,4 +1,4 @@
-// Pages: the command line as a manual and as shells want to read it, made from what describes it (options.cc).
+// Pages: the manual page and the shell completions, generated from the command descriptions in options.cc.
 #pragma once
 
 #include <string>
@@ -7,13 +7,13 @@
 namespace tools {
 
 struct OptionPage {
-  std::vector<std::string> names{};  // "-h", "--help"; of an argument without one, "SCENARIO"
+  std::vector<std::string> names{};  // "-h", "--help"; for a positional argument, "SCENARIO"
   std::string description{};
   bool positional = false;
   bool many = false;                   // it may be given several times
-  bool takes_value = false;            // of one with a name
-  std::vector<std::string> values{};   // what it can only be; empty: anything
-  std::vector<std::string> offered{};  // what it may be, besides a file
+  bool takes_value = false;            // never set for a positional argument
+  std::vector<std::string> values{};   // the only allowed values; empty: anything
+  std::vector<std::string> offered{};  // values to suggest besides file names
 };
 struct CommandPage {
   std::string name, description, footer;
@@ -27,7 +27,7 @@ struct ProgramPage {
 // In the form of man(7).
 std::string ManualPage(const ProgramPage& page, const std::string& version);
 
-// What a shell may offer behind what is typed: commands, options, their values, and the names of scenarios.
+// Completion scripts for commands, options, their values, and the names of scenarios.
 std::string BashCompletion(const ProgramPage& page);
 std::string ZshCompletion(const ProgramPage& page);
 

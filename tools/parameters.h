@@ -1,7 +1,7 @@
-// Parameters: what a protocol's configuration can be given by name.
+// Parameters: the fields of a protocol's configuration that can be set by name.
 //
-// ForEachParameter of a configuration is called once, for a table. Who reads, writes and describes parameters walks it,
-// and is not compiled again for each protocol.
+// A configuration's ForEachParameter is called once, to build a table. The functions that read, write and describe
+// parameters walk that table, so they are not compiled again for each protocol.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +20,7 @@
 
 namespace tools::internal {
 
-// A value that is refused changes nothing.
+// On error, `into` is unchanged.
 absl::Status ParseInto(std::string_view text, core::Between& into);
 absl::Status ParseInto(std::string_view text, core::Duration& into);
 absl::Status ParseInto(std::string_view text, std::uint32_t& into);
@@ -48,13 +48,13 @@ absl::Status ParseInto(std::string_view text, E& into) {
   return status;
 }
 
-// One parameter, whatever its type, at its place in a configuration.
+// One type-erased parameter, with its offset in the configuration.
 struct ParameterField {
   std::string name, help;
   std::ptrdiff_t offset;
   absl::Status (*parse)(std::string_view text, void* value);
   std::string (*format)(const void* value);
-  const core::internal::EnumNames* names;  // null: it is no enumeration
+  const core::internal::EnumNames* names;  // null: not an enumeration
 };
 using ParameterFields = std::vector<ParameterField>;
 void AddField(ParameterFields& fields, std::string_view name, std::string_view help, std::ptrdiff_t offset,
@@ -91,9 +91,9 @@ template <class Config>
   return fields;
 }
 
-// `config` is one whose fields these are.
+// `config` must have the type that `fields` describes.
 absl::Status SetParameter(const ParameterFields& fields, const core::Parameter& parameter, void* config);
-// Those that a scenario gives; a mistake is told with the parameter's path there.
+// Sets the parameters that a scenario gives. An error names the parameter's path in the scenario.
 absl::Status SetParameters(const ParameterFields& fields, const std::vector<core::Parameter>& given, void* config);
 std::vector<core::Parameter> WriteParameters(const ParameterFields& fields, const void* config);
 std::vector<Parameter> DescribeParameters(const ParameterFields& fields, const void* defaults);

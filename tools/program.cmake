@@ -1,9 +1,9 @@
-# Programs of one's own with all of faultline in them, where it is installed and where it is a part of the project:
-# by find_package(faultline), FetchContent or add_subdirectory.
+# Builds your own programs that contain all of faultline. Works with find_package(faultline), FetchContent and
+# add_subdirectory.
 #
-# faultline_program(NAME SOURCE...): faultline's command line, with what these sources bind and register beside its own
-# protocols and invariants. faultline_program(NAME LIBRARY SOURCE...): without its `main`, for a test suite.
-# With FOREIGN, a failed `assert` in a static library is a violation that quotes the condition (protocols/foreign).
+# faultline_program(NAME SOURCE...) builds faultline's command line, extended by the protocols and invariants that these
+# sources register. With LIBRARY it leaves out `main`, for a test suite. With FOREIGN, a failed `assert` in a static
+# library becomes a violation that quotes the condition (protocols/foreign).
 function(faultline_program name)
   cmake_parse_arguments(program "LIBRARY;FOREIGN" "" "" ${ARGN})
   add_executable(${name} ${program_UNPARSED_ARGUMENTS} $<TARGET_OBJECTS:faultline::faultline_tools>
@@ -19,8 +19,8 @@ function(faultline_program name)
   endif()
 endfunction()
 
-# Recorded traces that zstd has compressed are read by programs that have its library in them, if it is there (Debian:
-# libzstd-dev). Our own calls are weak (protocols/tracing/zstd.cc), and nothing of an archive is linked for those alone.
+# Links zstd, if it is installed (Debian: libzstd-dev), so that the program can read compressed traces. Our references
+# to it are weak (protocols/tracing/zstd.cc). Weak references pull nothing from an archive, hence -u.
 function(faultline_reads_zstd name)
   find_library(ZSTD_ARCHIVE libzstd.a)
   if(ZSTD_ARCHIVE)
@@ -31,8 +31,8 @@ function(faultline_reads_zstd name)
   endif()
 endfunction()
 
-# Sources that several programs have, compiled once: faultline_part(ledger_node ledger.cc), then
-# target_link_libraries(PROGRAM PRIVATE ledger_node) for each.
+# Compiles sources that several programs share only once: faultline_part(ledger_node ledger.cc), then
+# target_link_libraries(PROGRAM PRIVATE ledger_node) for each program.
 function(faultline_part name)
   add_library(${name} OBJECT ${ARGN})
   target_link_libraries(${name} PUBLIC faultline::faultline_scenarios faultline::faultline_protocols

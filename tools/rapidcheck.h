@@ -6,8 +6,8 @@
 //     RC_ASSERT(tools::ViolatedBy(run) == "");
 //   }
 //
-// A run is drawn as the swarm draws it: cluster, network, disks, clocks, configuration, load, faults and their sizes.
-// Of one that fails RapidCheck takes out what it can, as `faultline shrink` does, and prints a seed file.
+// Each run is drawn like a swarm's: cluster, network, disks, clocks, configuration, load, faults and their sizes.
+// RapidCheck shrinks a failing run, as `faultline shrink` does, and prints a seed file.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Registries: the names a scenario may use, from wherever they register.
+// Registries: the names of the faults and invariants that a scenario may use.
 #pragma once
 
 #include <string>

@@ -25,7 +25,7 @@ void SpanTally::On(core::NodeId node, const facts::SpanDropped& f) {
   --held_[node];
 }
 
-// What a node stored, it stores again from its journal; what an application held is gone.
+// After a crash, a node stores its spans again from its journal. The spans that an application held are lost.
 void SpanTally::On(core::NodeId node, const facts::Crashed&) {
   for (auto& [content, track] : spans_) track.stored.Remove(node);
   const auto held = held_.find(node);
@@ -42,7 +42,7 @@ sim::SpanCounts SpanTally::Counts() const {
   sim::SpanCounts counts = counts_;
   counts.traces = traces_.size();
   for (const auto& [node, spans] : held_) counts.in_flight += spans;
-  std::set<core::NodeId> owed = core_;  // a node that was removed gets nothing any more
+  std::set<core::NodeId> owed = core_;  // a removed node receives no more spans
   if (members_) std::erase_if(owed, [&](core::NodeId node) { return !members_->membership.Contains(node); });
   for (const auto& [content, track] : spans_) {
     counts.acknowledged += track.acknowledged;

@@ -1,5 +1,4 @@
-// Span tally: counts what became of the spans of a run, from the same facts that
-// the monitors judge.
+// Span tally: counts the outcomes of a run's spans, from the same facts that the monitors check.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +19,7 @@
 
 namespace tools {
 
-// Where one distinct span is.
+// The state of one distinct span.
 struct SpanTrack {
   invariants::NodeSet stored;
   bool acknowledged = false;
@@ -55,10 +54,10 @@ class SpanTally {
   core::FingerprintMap<SpanTrack> spans_;
   absl::btree_set<facts::TraceId> traces_;
   std::set<core::NodeId> core_;
-  std::optional<facts::MembershipAdopted> members_;  // the last ones; none: the protocol does not say
+  std::optional<facts::MembershipAdopted> members_;  // the latest; none: the protocol announces no membership
 };
 
-// A panel that tallies on the side.
+// A panel that also counts spans.
 template <class Panel>
 class Tally : public Panel {
  public:
@@ -74,7 +73,7 @@ class Tally : public Panel {
   }
   sim::SpanCounts Counts() const { return tally_.Counts(); }
   const SpanTally& tally() const { return tally_; }
-  // Tells this one too; null: none.
+  // Also forwards facts to `tiers`, unless it is null.
   void TallyTiers(TierTally* tiers) { tiers_ = tiers; }
 
  private:

@@ -1,12 +1,11 @@
-# One line per stage on standard error, and movement while a stage works.
+# Prints one line per stage on standard error, and progress while a stage runs.
 #
-# Sourced by the scripts of this folder, which set $root, the repository, first. A stage
-# that takes minutes must not look like one that hangs: on a terminal one line is rewritten
-# with what the log says last, elsewhere a line comes every 30 s, so that no job is killed
-# for its silence.
+# The scripts of this folder set $root to the repository and then source this file. A slow stage must not look hung. On
+# a terminal, one line shows the last line of the log. Elsewhere a line is printed every 30 s, so that no CI job is
+# killed for silence.
 
 logs="$root/build/log"
-failure=3                                     # "could not run" in the command line's contract
+failure=3                                     # faultline's exit status for "could not run"
 
 say() { printf '%s\n' "$*" >&2; }
 
@@ -29,7 +28,7 @@ finish() {
   printf '\n' >&2
 }
 
-# fail WHAT LOG [ADVICE]: ends the script
+# fail MESSAGE LOG [ADVICE]: ends the script
 fail() {
   finish "$1"
   say "the last lines of $2:"
@@ -56,7 +55,7 @@ move() {
   done
 }
 
-# work LOG COMMAND…: runs the command, all it prints goes to the log
+# work LOG COMMAND…: runs the command and appends its output to the log
 work() {
   log=$1
   shift
@@ -85,7 +84,8 @@ lock() {
 
 unlock() { exec 9>&-; }
 
-# $first_build, if set: how long that takes, to tell who has never seen it
+# If $first_build is set, it is printed as the expected duration of a first build.
+#
 # build "[2/3] " PRESET TARGET…: configures once, and again when the presets change or the tree has moved
 build() {
   preset=$2 folder="$root/build/$2" build_log="$logs/build-$2.log"
@@ -112,7 +112,7 @@ build() {
   unlock
 }
 
-# Presets are looked up in the current folder; the caller's must stay as it is.
+# CMake looks for presets in the current folder. The caller's current folder must stay unchanged.
 cd_work() {
   here=$(pwd)
   cd "$root"

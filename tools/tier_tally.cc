@@ -13,7 +13,7 @@ struct TierTally::State {
   using Ledger = invariants::SpanLedger;
   using Fate = Ledger::Fate;
 
-  // At the tier that decides.
+  // A trace as the deciding tier sees it.
   struct Trace {
     core::TrueTime arrived{};
     std::optional<facts::TraceDecided> decision{};  // the first

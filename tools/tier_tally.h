@@ -1,4 +1,4 @@
-// Tier tally: counts what became of spans and traces on their way through tiers, from the facts that the rules judge.
+// Tier tally: counts the outcomes of spans and traces in tiers of collectors, from the facts that the invariants check.
 #pragma once
 
 #include <array>
@@ -36,7 +36,7 @@ class TierTally {
   std::unique_ptr<State> state_;
 };
 
-// Of runs with the same tiers.
+// The runs must have the same tiers.
 void AddTierCounts(const sim::TierCounts& run, sim::TierCounts& sum);
 
 inline constexpr std::array<std::pair<std::string_view, std::uint64_t sim::TraceCounts::*>, 10> kTraceCountFields{{

@@ -24,7 +24,7 @@ void TransactionTally::On(core::NodeId node, const facts::ParticipantRecovered& 
   for (const facts::TransactionPrepared& prepared : f.prepared) On(node, prepared, now);
 }
 
-// While a participant is down, it is not its coordinator that keeps it waiting.
+// A participant's downtime does not count as waiting for the coordinator.
 void TransactionTally::On(core::NodeId node, const facts::Crashed&, core::TrueTime now) {
   for (auto wait = waits_.lower_bound({node, {}}); wait != waits_.end() && wait->first.first == node;) {
     Count(*wait, now, counts_);

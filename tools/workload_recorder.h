@@ -1,7 +1,7 @@
-// Workload recorder: the facts of locks, transfers, sagas and barriers as a history that `faultline check` takes.
+// Workload recorder: turns the facts of locks, transfers, sagas and barriers into a history for `faultline check`.
 //
-// Operations are seen where they happen: at the resource, the coordinator, the service or the party. A process is the
-// node that asks. Times are sequence numbers of the facts, with true time beside them.
+// Operations are observed where they happen: at the resource, the coordinator, the service or the party. The process of
+// an operation is the requesting node. Times are the facts' sequence numbers; true time is recorded too.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +20,7 @@
 
 namespace tools {
 
-// The model of the histories of nodes that announce these facts; empty: none of coordination.
+// The history model for nodes that announce these facts; empty: they run no coordination workload.
 std::string_view WorkloadOf(std::span<const invariants::FactTag> facts);
 
 class WorkloadRecorder {
@@ -64,7 +64,7 @@ class WorkloadRecorder {
   consistency::History history_;
   std::int64_t sequence_ = 0;
   std::map<std::string, std::uint32_t> keys_;
-  std::map<facts::UniqueId, std::size_t> open_;  // places of operations
+  std::map<facts::UniqueId, std::size_t> open_;  // indices of pending operations
   std::map<facts::SagaId, std::uint32_t> steps_;
   std::set<std::tuple<facts::SagaId, Function, std::uint32_t>> effects_;
 };

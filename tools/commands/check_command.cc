@@ -1,4 +1,4 @@
-// check: judges a history that came from anywhere.
+// check: checks a client history from any source.
 #include <unistd.h>
 
 #include <algorithm>
@@ -62,10 +62,10 @@ absl::StatusOr<Model> ModelOf(const std::string& name) {
   return Unknown("--model", "model", name, std::move(names), "models");
 }
 
-// Whether the model, whatever the history, can be judged so.
+// Whether this consistency is defined for the model, regardless of the history.
 bool Defined(const Model& model, Consistency consistency) { return consistency::Validate({}, model, consistency).ok(); }
 
-// As typed: null, an integer, a string in quotes as JSON has it, or any other string as it is.
+// Parses --initial: null, an integer, a quoted JSON string, or any other text as a plain string.
 absl::StatusOr<Initial> InitialOf(const std::optional<std::string>& typed) {
   if (!typed || *typed == "null") return Initial();
   std::int64_t number = 0;
@@ -83,7 +83,7 @@ absl::StatusOr<Initial> InitialOf(const std::optional<std::string>& typed) {
   return Initial(std::move(text));
 }
 
-// What InitialOf reads as this value; nothing for lists, and for what must not reach a terminal.
+// The inverse of InitialOf. Nothing for lists, and for values that are unsafe to print on a terminal.
 std::optional<std::string> TypedInitial(const consistency::Values& values, consistency::ValueId value) {
   using Kind = consistency::Values::Kind;
   if (values.kind(value) == Kind::kList) return std::nullopt;
@@ -96,7 +96,7 @@ std::optional<std::string> TypedInitial(const consistency::Values& values, consi
   return scenarios::Printable(typed) == typed ? std::optional(typed) : std::nullopt;
 }
 
-// Whether keys of the model can begin so.
+// Whether the model allows this initial value.
 absl::Status CheckInitial(const Initial& initial, const Model& model) {
   const absl::StatusOr<History> nothing = ParseHistory("", "--initial", {}, initial);
   const ConsistencyName* guarantee = consistency::GuaranteeOf(model);
@@ -106,7 +106,7 @@ absl::Status CheckInitial(const Initial& initial, const Model& model) {
                     : absl::InvalidArgumentError("--initial: " + scenarios::Printable(std::string(valid.message())));
 }
 
-// In the order in which they are judged.
+// The consistencies to check, in order.
 absl::StatusOr<std::vector<Consistency>> ConsistenciesOf(const std::string& name, const Model& model,
                                                          const History& history) {
   if (const ConsistencyName* one = consistency::FindConsistency(name)) return std::vector{one->consistency};
@@ -119,14 +119,14 @@ absl::StatusOr<std::vector<Consistency>> ConsistenciesOf(const std::string& name
   if (const ConsistencyName* guarantee = consistency::GuaranteeOf(model)) return std::vector{guarantee->consistency};
   std::vector<Consistency> all;
   for (const ConsistencyName& one : consistency::Consistencies()) {
-    // Reads tell it only if somebody waited, which no history says.
+    // Reads show convergence only after a quiet period, which histories do not record. So it needs audits.
     const bool observed = one.consistency != Consistency::kConvergence || !history.audits.empty();
     if (observed && Defined(model, one.consistency)) all.push_back(one.consistency);
   }
   return all;
 }
 
-// A pass that looked at nothing is none.
+// A check that examined no operation is inconclusive.
 Judgement Settled(Judgement judgement) {
   if (judgement.judged != 0 || judgement.verdict != Verdict::kHolds) return judgement;
   judgement.verdict = Verdict::kInconclusive;
@@ -199,8 +199,8 @@ int CheckSession::One(Consistency consistency) {
   return ExitCodeOf(judgement.verdict);
 }
 
-// What needs unique values cannot be judged without, unless something stronger holds. That leaves the rest of the
-// answer incomplete but right. Only where nothing can be judged is the file at fault.
+// A consistency that needs unique values cannot be checked without them, unless a stronger one holds and implies it.
+// The other results are still valid. The file is an error only if no consistency can be checked.
 int CheckSession::All(const std::vector<Consistency>& consistencies) {
   std::vector<absl::Status> valid;
   for (const Consistency consistency : consistencies) {
@@ -210,8 +210,8 @@ int CheckSession::All(const std::vector<Consistency>& consistencies) {
   if (std::none_of(valid.begin(), valid.end(), [](const absl::Status& status) { return status.ok(); }))
     return PrintErrors(absl::InvalidArgumentError(Where(valid.front())));
   int code = kAsExpected;
-  std::optional<Consistency> violated;                      // the weakest: what broke it breaks the stronger ones
-  std::vector<std::pair<Consistency, std::uint64_t>> held;  // with how many operations were judged
+  std::optional<Consistency> violated;                      // the weakest: its violation also refutes the stronger ones
+  std::vector<std::pair<Consistency, std::uint64_t>> held;  // each with its number of checked operations
   for (std::size_t i = 0; i < consistencies.size(); ++i) {
     const auto stronger = std::find_if(held.begin(), held.end(), [&](const auto& known) {
       return consistency::Implies(known.first, consistencies[i]);
@@ -238,7 +238,7 @@ int CheckSession::All(const std::vector<Consistency>& consistencies) {
   return code;
 }
 
-// Validate names the line and the field; the file is ours to say.
+// Adds the file's name to an error from Validate, which names only the line and the field.
 std::string CheckSession::Where(const absl::Status& invalid) const {
   constexpr std::string_view kLine = "line ";
   const std::string whole(invalid.message());
@@ -263,7 +263,7 @@ void CheckSession::Report(Consistency consistency, const Judgement& judgement) c
     Print("  searched " + Grouped(judgement.steps) + " steps, held at most " + Grouped(judgement.bytes) + " bytes\n");
 }
 
-// What became of the writes; how long it took only where the history has true times.
+// The outcomes of the writes. Delays are included only if the history has true times.
 std::string CheckSession::FatesText() const {
   const Fates fates = FatesIn(history_);
   const std::uint64_t everywhere = fates.acknowledged - fates.nowhere;
@@ -292,7 +292,7 @@ std::string CheckSession::Typed(Consistency consistency, std::uint64_t steps, st
   return line;
 }
 
-// A store that is right may look wrong in a file that leaves something out.
+// Hints for the cases in which a correct store looks wrong because the file omits something.
 std::string CheckSession::OtherReadings(Consistency consistency,
                                         const consistency::Counterexample& counterexample) const {
   std::string text;
@@ -329,7 +329,7 @@ std::string CheckSession::NextStep(Consistency consistency, const Judgement& jud
 
 namespace {
 
-// A checker is not asked to stop: it holds nothing that could be lost.
+// On a signal the process exits immediately: a checker has no results to save.
 char interrupted[4096];
 
 void OnSignal(int signal) {
@@ -352,7 +352,7 @@ int CheckCommand(const CheckOptions& options) {
   CatchInterruptsOf(options);
   const absl::StatusOr<Model> model = ModelOf(options.model);
   if (!model.ok()) return PrintErrors(model.status());
-  // Before the file, which may take long.
+  // Validate the options first, since reading the file may take long.
   const absl::StatusOr<std::vector<Consistency>> known = ConsistenciesOf(options.consistency, *model, {});
   if (!known.ok()) return PrintErrors(known.status());
   const absl::StatusOr<Initial> initial = InitialOf(options.initial);

@@ -1,14 +1,13 @@
-// compare: one tape of faults, several protocols, side by side.
+// compare: runs several protocols under one fault schedule (the "tape") and prints the results side by side.
 //
-// The tape: for each seed the first protocol's run draws the windows of faults and their victims. The
-// others are given these very windows, as a seed file gives them, so that "leader" means the same
-// node at the same time for all. Without that, each would be tested by other faults, namely by those
-// that hit its own leaders.
+// For each seed, the first protocol's run draws the fault windows and their victims. The other protocols get exactly
+// these windows, as from a seed file, so "leader" means the same node at the same time for all. Otherwise each protocol
+// would face different faults, aimed at its own leaders.
 //
-// A swarm gives each seed one cluster, network, load and set of faults, the same for all; only its own
-// parameters each protocol draws for itself, to suit that network, and what it is named with overrides those.
+// A swarm gives each seed one cluster, network, load and set of faults, shared by all protocols. Each protocol draws
+// only its own parameters, to suit that network. Parameters given in --protocols override the drawn ones.
 //
-// Runs go on after a violation of an invariant: it is reported, and the history is judged to its end.
+// Runs continue after a violation of an invariant. The violation is reported, and the whole history is checked.
 #include <algorithm>
 #include <filesystem>
 #include <optional>
@@ -36,12 +35,12 @@
 namespace tools {
 namespace {
 
-// ---- who takes part ----------------------------------------------------------------------------
+// ---- the protocols -----------------------------------------------------------------------------
 
 struct Contestant {
-  std::string name;  // as it was, or could have been, typed
+  std::string name;  // in the syntax of --protocols
   Experiment experiment;
-  std::vector<std::string> overrides;  // "reads=leader", of what a swarm draws for it
+  std::vector<std::string> overrides;  // "reads=leader": override the swarm's draws
 };
 
 absl::Status RefusedProtocols(const std::string& why) { return absl::InvalidArgumentError("--protocols: " + why); }
@@ -52,7 +51,7 @@ std::vector<std::string> KnownProtocols() {
   return names;
 }
 
-// With each kind of reads that it offers, where clients read.
+// One name for each read mode of the protocol, if the scenario has clients.
 std::vector<std::string> WithReads(const Protocol& protocol, bool clients) {
   std::vector<std::string> names;
   for (const Parameter& parameter : protocol.parameters) {
@@ -62,7 +61,7 @@ std::vector<std::string> WithReads(const Protocol& protocol, bool clients) {
   return names.empty() ? std::vector{protocol.name} : names;
 }
 
-// With each place for its decisions, the scenario's own first.
+// One name for each value of the parameter `decision`, the scenario's own first.
 std::vector<std::string> WithDecisions(const Protocol& protocol, const sim::Plan& plan) {
   const auto parameter = std::ranges::find(protocol.parameters, "decision", &Parameter::name);
   if (parameter == protocol.parameters.end()) return {protocol.name};
@@ -75,18 +74,18 @@ std::vector<std::string> WithDecisions(const Protocol& protocol, const sim::Plan
   return names;
 }
 
-// Whether it agrees on one log; others that replicate data answer without agreement.
+// Whether the protocol agrees on one log. Other replication protocols answer without agreement.
 bool Commits(const Protocol& protocol) {
   const std::vector<std::string>& facts = protocol.of_clients.facts;
   return std::find(facts.begin(), facts.end(), "Committed") != facts.end();
 }
 
-// What is worth comparing: the scenario's own protocol, whose run draws the tape, and those that promise the same kind
-// of thing.
+// The default for --protocols: the scenario's own protocol, whose run draws the fault schedule, and those with the same
+// kind of guarantee.
 std::vector<std::string> Comparable(const scenarios::LoadedScenario& scenario) {
   const bool swarm = scenario.proto.has_swarm();
   const auto own = Catalog().find(scenario.plan.protocol);
-  if (own == Catalog().end()) return {scenario.plan.protocol};  // which is refused, with the nearest name
+  if (own == Catalog().end()) return {scenario.plan.protocol};  // rejected later, with the closest name
   if (!own->second.workload.empty()) {
     std::vector<std::string> names = WithDecisions(own->second, scenario.plan);
     for (const auto& [name, protocol] : Catalog()) {
@@ -143,8 +142,8 @@ absl::StatusOr<scenarios::LoadedScenario> WithSettings(const scenarios::LoadedSc
   return scenarios::Resolve(std::move(proto), std::move(where), scenario.origin);
 }
 
-// The scenario as it is for this protocol. What it says of its own protocol's parameters, --set
-// included, means nothing to another one.
+// The scenario for this protocol. Parameters of the scenario's own protocol, including those from --set, are dropped
+// for any other protocol.
 absl::StatusOr<scenarios::LoadedScenario> PlayedBy(const std::string& protocol,
                                                    const scenarios::LoadedScenario& scenario) {
   faultline::scenarios::Scenario proto = scenario.proto;
@@ -199,7 +198,7 @@ absl::StatusOr<Experiment> ExperimentOf(const Contestant& contestant, std::uint6
   return Prepare(*std::move(set), "");
 }
 
-// Twenty times what the histories of the shipped scenarios need: what takes more is inconclusive.
+// Twenty times the needs of the shipped scenarios' histories. A check that needs more is inconclusive.
 consistency::Options Limits() {
   consistency::Options limits;
   limits.max_steps = 20'000'000;
@@ -347,8 +346,8 @@ absl::Status CompareSession::JudgeHistory(const Contestant& contestant, Recorded
   return written;
 }
 
-// From the tape for the first one too: so it is known to be the same tape that it drew. Without measures: so it is
-// known that they change nothing.
+// Repeats the run to compare digests. The first protocol also gets the fault schedule, which verifies that it is the
+// one it drew. Measuring is off, which verifies that it does not affect the run.
 absl::Status CompareSession::Repeat(const Contestant& contestant, const std::vector<sim::FaultWindow>& tape,
                                     Play& play) const {
   absl::StatusOr<Experiment> experiment = ExperimentOf(contestant, play.report.seed);
@@ -390,7 +389,7 @@ void CompareSession::Conclude() {
   for (const Exhibit& exhibit : exhibits) Print(ExhibitText(exhibit, style));
 }
 
-// The first seed's runs, to their ends and under one tape, as they were judged.
+// Writes the page of the first seed's runs, as they were checked: to their ends and under one fault schedule.
 absl::Status CompareSession::Draw() const {
   const std::uint64_t seed = comparison_.seeds.first;
   std::vector<NamedExperiment> runs;
@@ -411,7 +410,7 @@ absl::Status CompareSession::Draw() const {
   return picture.ok() ? scenarios::WriteFile(options_.view, PageOf(*picture)) : picture.status();
 }
 
-// The first protocol comes along: its run draws the tape.
+// Each command includes the first protocol, since its run draws the fault schedule.
 std::vector<Exhibit> CompareSession::ExhibitsWithCommands() const {
   std::vector<Exhibit> exhibits = Exhibits(comparison_);
   const std::string folder = options_.histories.empty() ? "histories" : options_.histories;

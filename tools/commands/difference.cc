@@ -13,7 +13,7 @@ std::string Point(std::uint64_t event, core::Duration time) {
   return "event " + Grouped(event) + " (" + Seconds(time) + ")";
 }
 
-// Between the last rung that agrees and the first that does not.
+// Locates the difference between the last checkpoint (rung) that agrees and the first that does not.
 std::string BetweenRungs(const scenarios::Expected& then, const scenarios::Expected& now) {
   std::string after = "the start";
   const std::size_t common = std::min(then.ladder.size(), now.ladder.size());
@@ -29,7 +29,7 @@ std::string BetweenRungs(const scenarios::Expected& then, const scenarios::Expec
 
 // "204 1.230000s n3 term=t7" in its parts.
 struct Change {
-  std::uint64_t event = UINT64_MAX;     // no change any more
+  std::uint64_t event = UINT64_MAX;     // UINT64_MAX: no more changes
   std::string_view time, field, value;  // the field with its node, "n3 term"
 };
 
@@ -39,14 +39,14 @@ Change Parse(std::string_view line) {
   const std::size_t equals = std::min(line.find('='), line.size());
   const std::size_t next = std::min(line.find(' ', space + 1), equals);
   std::from_chars(line.data(), line.data() + std::min(space, line.size()), change.event);
-  if (space >= next || next >= equals) return change;  // not written by us: only its event counts
+  if (space >= next || next >= equals) return change;  // unknown format: use only the event number
   change.time = line.substr(space + 1, next - space - 1);
   change.field = line.substr(next + 1, equals - next - 1);
   change.value = line.substr(std::min(equals + 1, line.size()));
   return change;
 }
 
-// Where the states of the nodes part.
+// The first difference in the nodes' states.
 class StateDifference {
  public:
   StateDifference(const sim::Trail& then, const sim::Trail& now)
@@ -60,7 +60,7 @@ class StateDifference {
   std::uint64_t event() const { return std::min(was_.event, is_.event); }
   std::string_view time() const { return was_.event <= is_.event ? was_.time : is_.time; }
 
-  // "n3 term: t7, now t8", where one of the two may not have changed at all.
+  // "n3 term: t7, now t8". The field may have changed in only one of the runs.
   std::string Text() const {
     if (was_.event == is_.event && was_.field == is_.field) {
       const bool later = was_.value == is_.value;  // or earlier
@@ -79,7 +79,7 @@ class StateDifference {
   Change ChangeAt(const std::vector<std::string>& changes) const {
     return at_ < changes.size() ? Parse(changes[at_]) : Change{};
   }
-  // Whether the same field changed at the same event, further down.
+  // Whether a later entry changes the same field in the same event.
   bool Has(const std::vector<std::string>& changes, const Change& wanted) const {
     for (std::size_t i = at_; i < changes.size(); ++i) {
       const Change change = Parse(changes[i]);
@@ -88,7 +88,7 @@ class StateDifference {
     }
     return false;
   }
-  // The value that both had agreed on.
+  // The field's last value on which both runs agreed.
   std::string Before(std::string_view field) const {
     for (std::size_t i = at_; i > 0; --i) {
       const Change change = Parse(then_[i - 1]);
@@ -104,7 +104,7 @@ class StateDifference {
   Change was_, is_;
 };
 
-// The first event whose mark differs; nothing if all that both have are equal.
+// The first event whose mark differs; nothing if the marks agree as far as both trails go.
 std::optional<std::uint64_t> FirstMark(const sim::Trail& then, const sim::Trail& now) {
   const auto [was, is] = std::mismatch(then.marks.begin(), then.marks.end(), now.marks.begin(), now.marks.end());
   if (was == then.marks.end() || is == now.marks.end()) return std::nullopt;

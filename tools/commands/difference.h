@@ -1,4 +1,4 @@
-// Difference: where two runs of one seed part, as exactly as what was kept of them allows.
+// Difference: finds where two runs of one seed diverge, as exactly as their recorded data allows.
 #pragma once
 
 #include <string>
@@ -7,8 +7,8 @@
 
 namespace tools {
 
-// "first difference at event 204 (1.230000s): n3 term: t7, now t8". Without a trail of both, or beyond
-// what it covers, "first difference between event 128 (1.000 s) and event 192 (1.500 s)".
+// "first difference at event 204 (1.230000s): n3 term: t7, now t8". If a run has no trail, or the trails end earlier:
+// "first difference between event 128 (1.000 s) and event 192 (1.500 s)".
 std::string FirstDifference(const scenarios::Expected& then, const scenarios::Expected& now);
 
 }  // namespace tools

@@ -1,10 +1,9 @@
-// doctor: what this program is and where it runs, to paste into an issue; and
-// whether a run depends on more than its seed here.
+// doctor: describes the build and the machine, for bug reports. With --determinism, it checks that a run depends only
+// on its seed on this machine.
 //
-// The second plays a scenario in child processes whose surroundings differ in
-// what must not matter (surroundings.h). Every line that they print must be the
-// same, byte for byte: verdict, counts, digest and ladder. Where two differ, both
-// are played once more and saved, and the first event at which they part is named.
+// That check runs a scenario in child processes under perturbations that must not matter (surroundings.h). Their output
+// must be equal, byte for byte: verdict, counts, digest and ladder. If two differ, both are run again and saved, to
+// name the first event at which they diverge.
 #include <sys/utsname.h>
 
 #include <bit>
@@ -35,7 +34,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// ---- what this is -------------------------------------------------------------
+// ---- build and machine --------------------------------------------------------
 
 using Facts = std::vector<std::pair<std::string, std::string>>;
 
@@ -84,7 +83,7 @@ std::string System() {
   return distribution + name.sysname + " " + name.release;
 }
 
-// The variables that have changed a program's behaviour before.
+// The environment variables that are known to change the behaviour of programs.
 std::string Environment() {
   std::vector<std::string> set;
   for (const char* name : {"LANG", "LC_ALL", "TZ", "LD_PRELOAD", "GLIBC_TUNABLES", "MALLOC_PERTURB_"}) {
@@ -127,9 +126,9 @@ int PrintFacts(bool json) {
   return invariants::MisjudgedExamples().empty() ? kAsExpected : kUnexpected;
 }
 
-// ---- whether it is deterministic ------------------------------------------------
+// ---- determinism ----------------------------------------------------------------
 
-// A run as its line of JSON tells it.
+// The fields that we need from a run's line of JSON.
 struct Line {
   std::string seed, digest;
 };
@@ -184,7 +183,7 @@ class Examination {
         program_(options.program.empty() ? OwnProgram() : options.program),
         style_(StyleOf(options.output.color)),
         progress_(options.output.progress) {
-    // A way may start in another folder.
+    // Make the path absolute, since a child may start in another folder.
     std::error_code error;
     const fs::path absolute = fs::absolute(options.determinism, error);
     scenario_ = !error && fs::exists(absolute, error) ? absolute.string() : options.determinism;
@@ -224,7 +223,7 @@ int Examination::Run() {
   const absl::StatusOr<ChildResult> plain = RunChild(program_, Arguments("1"), ways.front());
   if (!plain.ok()) return PrintErrors(plain.status());
   const std::vector<std::string> lines = Lines(plain->out);
-  // It has said why on standard error. Two empty outputs would be equal too.
+  // The child has printed its error. Stop here, since two empty outputs would compare equal.
   if (plain->code > kInconclusive) return plain->code;
   if (lines.empty()) return PrintErrors(absl::InternalError(program_ + " printed nothing"));
   runs_ = lines.size();
@@ -261,7 +260,7 @@ int Examination::Run() {
   return different_.empty() ? kAsExpected : kNotDeterministic;
 }
 
-// The first run in which the two differ.
+// Reports the first run in which the two outputs differ.
 void Examination::Tell(const Way& way, const ChildResult& plain, const ChildResult& other) {
   std::fprintf(stderr, "NOT DETERMINISTIC  %s: plain, and %s\n", scenarios::Printable(scenario_).c_str(),
                way.name.c_str());
@@ -278,7 +277,7 @@ void Examination::Tell(const Way& way, const ChildResult& plain, const ChildResu
   }
 }
 
-// A seed file of each knows more of the run than its line does.
+// Saves a seed file of each run, since seed files locate the difference more exactly than the JSON lines.
 void Examination::TellWhere(const std::string& seed, const Way& plain, const Way& way) {
   const absl::StatusOr<scenarios::Expected> then = Save(seed, plain, "plain.seed");
   const absl::StatusOr<scenarios::Expected> now = Save(seed, way, "other.seed");

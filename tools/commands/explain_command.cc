@@ -1,4 +1,4 @@
-// explain: how a violation came about, in order, in words.
+// explain: describes the events that led to a violation, in order.
 #include <cstdio>
 
 #include "scenarios/seed_file.h"
@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t kMostSteps = 40;
 
-// What the parts of a small cause are worth; a large one is to be shrunk first.
+// The effect of each part of a small cause. For a large cause, a hint to shrink it first.
 std::string Matters(const ExplainOptions& options, const Explanation& explanation) {
   const absl::StatusOr<scenarios::SeedFile> file = scenarios::ReadSeedFile(options.file);
   if (!file.ok()) return "";
@@ -53,7 +53,7 @@ int ExplainCommand(const ExplainOptions& options) {
     return absl::IsFailedPrecondition(explanation.status()) ? kUnexpected : code;
   }
   const bool stopped = StopRequested();
-  if (stopped) explanation->odds.clear();  // counted in part
+  if (stopped) explanation->odds.clear();  // the counts are incomplete
   const int code = stopped ? InterruptCode() : kAsExpected;
   if (options.output.json) {
     Print(ExplanationJson(*explanation));

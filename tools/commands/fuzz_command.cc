@@ -1,7 +1,7 @@
-// fuzz: generates runs, hunts violations, shrinks each new one and keeps it.
+// fuzz: searches generated runs for violations, and shrinks and stores each new one.
 //
-// Standard output says what was found, which depends on the numbers of the runs alone; how fast, and how long it will
-// take, is said on standard error and in stats.json.
+// The findings go to standard output and depend only on the run numbers. Speed and remaining time go to standard error
+// and stats.json.
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
@@ -27,7 +27,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-// Without a protocol the scenario's own.
+// An empty `protocol` means the scenario's own.
 absl::StatusOr<Experiment> MakeExperiment(const std::string& scenario, const std::string& protocol,
                                           const std::vector<std::string>& sets) {
   if (!protocol.empty()) return CastFor(protocol, scenario, sets);
@@ -44,7 +44,7 @@ absl::StatusOr<FuzzTarget> MakeTarget(const std::string& scenario, const std::st
   return FuzzTarget{scenario, name, *std::move(experiment)};
 }
 
-// Each shipped scenario on each of the protocols that can play it.
+// Adds each shipped scenario on each of the protocols that can run it.
 absl::Status AddAll(const std::vector<std::string>& protocols, const FuzzOptions& options, FuzzPlan& plan) {
   for (const std::string& scenario : scenarios::ShippedScenarios()) {
     const absl::StatusOr<scenarios::LoadedScenario> own = scenarios::LoadScenario(scenario, {});
@@ -59,7 +59,7 @@ absl::Status AddAll(const std::vector<std::string>& protocols, const FuzzOptions
       }
       absl::StatusOr<FuzzTarget> target = MakeTarget(scenario, protocol, options.sets);
       if (!target.ok()) return target.status();
-      // Who plays all scenarios looks for what nobody expects.
+      // `fuzz all` looks for unexpected violations, so those listed in `expect.sooner` count as known gaps.
       sim::Plan& played = target->experiment.scenario.plan;
       if (!played.violates.empty()) {
         for (const auto& gap : own->proto.expect().sooner()) played.known_gaps.push_back({gap.monitor(), gap.reason()});
@@ -70,7 +70,8 @@ absl::Status AddAll(const std::vector<std::string>& protocols, const FuzzOptions
   return absl::OkStatus();
 }
 
-// Every scenario on every protocol; without protocols each on its own; without either, the swarm on all.
+// Every given scenario on every given protocol. Without protocols, each scenario on its own protocol. Without either,
+// the swarm on all protocols.
 absl::StatusOr<FuzzPlan> MakePlan(const FuzzOptions& options) {
   FuzzPlan plan;
   plan.first_seed = options.first_seed;
@@ -99,8 +100,7 @@ absl::StatusOr<FuzzPlan> MakePlan(const FuzzOptions& options) {
       plan.targets.push_back(*std::move(target));
     }
   }
-  // Where nothing is named, tiers count as one more protocol. A program with protocols of its own may lack their
-  // backend.
+  // The default campaign also includes the tier swarm. It runs on Raft, which a project's own program may lack.
   if (options.scenarios.empty() && options.protocols.empty() && options.sets.empty() && Catalog().contains("raft")) {
     absl::StatusOr<FuzzTarget> tiers = MakeTarget("tier_swarm", "raft", {});
     if (!tiers.ok()) return tiers.status();
@@ -109,9 +109,9 @@ absl::StatusOr<FuzzPlan> MakePlan(const FuzzOptions& options) {
   return plan;
 }
 
-// A cause that cannot be drawn is kept all the same.
+// Returns an empty page on failure, so that the cause is still stored.
 std::string PageOfCause(const scenarios::SeedFile& smallest, std::uint32_t jobs) {
-  constexpr std::uint64_t kOddsUpToEvents = 300;  // the campaign waits for them
+  constexpr std::uint64_t kOddsUpToEvents = 300;  // low, since the campaign waits for the odds
   const absl::StatusOr<scenarios::LoadedSeed> loaded = scenarios::Resolve(smallest, {}, smallest.name());
   const absl::StatusOr<Experiment> experiment = loaded.ok() ? Prepare(*loaded) : loaded.status();
   const PictureOptions how{.odds_up_to_events = kOddsUpToEvents, .jobs = jobs, .stop = &StopRequested()};
@@ -158,15 +158,15 @@ class FuzzSession {
   FuzzResults results_;
   std::uint64_t runs_before_ = 0;
   std::uint64_t found_ = 0;       // violations that were shrunk
-  std::set<std::string> causes_;  // in this sitting
+  std::set<std::string> causes_;  // found by this process
   std::size_t annotations_ = 0;
   Clock::time_point began_ = Clock::now(), minute_began_ = began_, wrote_stats_{};
   std::size_t cells_then_ = 0;  // when the minute began
   std::string of_late_;
 };
 
-// What this program has done of it in this corpus is not done again. What another did proves nothing of the code of
-// now.
+// Resumes from the results that this build left in the corpus. Results of another build are discarded, since they prove
+// nothing about the current code.
 absl::Status FuzzSession::Resume() {
   absl::StatusOr<FuzzResults> before = corpus_.ReadResults(plan_.Name());
   if (!before.ok()) return before.status();
@@ -202,7 +202,7 @@ std::uint64_t FuzzSession::Until() const {
   return options_.runs ? std::min(piece, *options_.runs) : piece;
 }
 
-// ", 12 in the last minute": whether it is still worth going on.
+// ", 12 in the last minute": the newly covered cells, which show whether continuing is worthwhile.
 std::string FuzzSession::NewOfLate() {
   if (const auto now = Clock::now(); now - minute_began_ >= std::chrono::minutes(1)) {
     minute_began_ = now;
@@ -228,7 +228,7 @@ void FuzzSession::ShowProgress(std::uint64_t made) {
   progress_.Show(line);
 }
 
-// Whether to go on.
+// Returns whether the campaign should continue.
 bool FuzzSession::Discover(const Discovery& discovery) {
   ++found_;
   progress_.Clear();
@@ -248,7 +248,7 @@ void FuzzSession::Leave(const FuzzTarget& target, const sim::Report& report) {
                report.violation->monitor.c_str(), target.name().c_str(), static_cast<unsigned long long>(report.seed));
 }
 
-// GitHub shows ten of a step.
+// GitHub shows at most ten annotations per step.
 void FuzzSession::Annotate(const Discovery& discovery) {
   constexpr std::size_t kMostAnnotations = 10;
   if (std::getenv("GITHUB_ACTIONS") == nullptr || ++annotations_ > kMostAnnotations) return;
@@ -307,7 +307,7 @@ int FuzzSession::Conclude(int code) {
   return code;
 }
 
-// `error`: what ended the campaign; empty: nothing did.
+// `error`: the error that ended the campaign; empty: none.
 absl::Status FuzzSession::WriteJUnit(const std::string& error) const {
   if (options_.junit.empty()) return absl::OkStatus();
   std::vector<TestCase> cases = TestCases();
@@ -343,7 +343,7 @@ int FuzzCommand(const FuzzOptions& given) {
   absl::StatusOr<FuzzPlan> plan = MakePlan(given);
   if (!plan.ok()) return PrintErrors(plan.status());
   const std::string* last = nullptr;
-  for (const FuzzTarget& target : plan->targets) {  // those of one scenario stand together
+  for (const FuzzTarget& target : plan->targets) {  // the targets of one scenario are adjacent
     if (last == nullptr || *last != target.scenario) PrintLeftOut(target.experiment);
     last = &target.scenario;
   }

@@ -1,4 +1,4 @@
-// list: what there is, one line each.
+// list: prints the available protocols, faults, invariants and so on, one per line.
 #include <algorithm>
 
 #include "absl/strings/str_join.h"
@@ -16,15 +16,15 @@
 namespace tools {
 namespace {
 
-// One thing, with whatever it says about itself.
+// One entry of a list, with its description.
 struct Item {
   std::string name;
   std::string summary;
   std::vector<Parameter> parameters;
-  std::string source_key;  // of JSON: "source", "protocol"
+  std::string source_key;  // the JSON key of `source`: "source" or "protocol"
   std::string source;
   std::vector<std::string> functions{};
-  std::vector<std::pair<std::string, std::vector<std::string>>> words{};  // that scenarios may use, by what they are
+  std::vector<std::pair<std::string, std::vector<std::string>>> words{};  // names for scenarios, by category
 };
 
 std::vector<std::string> Without(std::vector<std::string> list, const std::vector<std::string>& others) {

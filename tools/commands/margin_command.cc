@@ -1,9 +1,8 @@
-// run --margin: tries one quantity of a scenario at one value after another, each
-// under all seeds, and says of every invariant where it breaks.
+// run --margin: varies one quantity of a scenario, runs each value under all seeds, and reports where each invariant
+// breaks.
 //
-// The runs go on after a violation, so that one invariant's break does not hide
-// another's. An invariant breaks at a value if any seed breaks it there; it holds
-// there if it judged something in at least one run that went to its end.
+// Runs continue after a violation, so that one invariant's break does not hide another's. An invariant breaks at a
+// value if any seed breaks it there. Otherwise it holds there if it made checks in at least one complete run.
 #include <optional>
 #include <string>
 #include <utility>
@@ -25,7 +24,7 @@ namespace {
 
 absl::Status RefusedMargin(const std::string& why) { return absl::InvalidArgumentError("--margin: " + why); }
 
-// The scenario as --set would make it.
+// The experiment with this value applied as by --set.
 absl::StatusOr<Experiment> PrepareAt(const RunOptions& options, const MarginRange& range, std::uint64_t value) {
   std::vector<std::string> sets = options.sets;
   sets.push_back(range.path + "=" + range.Text(value));
@@ -34,7 +33,7 @@ absl::StatusOr<Experiment> PrepareAt(const RunOptions& options, const MarginRang
   return Prepare(*std::move(scenario), options.traces);
 }
 
-// What a run depends on besides its seed.
+// The serialised fields that affect a run, apart from its seed.
 std::string Substance(const Experiment& experiment) {
   scenarios::Scenario proto = experiment.scenario.proto;
   proto.clear_summary();
@@ -44,7 +43,7 @@ std::string Substance(const Experiment& experiment) {
   return proto.SerializeAsString();
 }
 
-// Of one run that may have gone on after a violation.
+// Adds the results of one run, which may have several violations.
 void Add(const sim::Report& report, Findings& findings) {
   for (const sim::MonitorReport& monitor : report.monitors) {
     Finding& finding = findings[monitor.name];
@@ -158,7 +157,7 @@ absl::Status MarginSession::Draw() const {
   return picture.ok() ? scenarios::WriteFile(options_.view, PageOf(*picture)) : picture.status();
 }
 
-// The first break, and under its seed the nearest value that holds. Where nothing broke, the hardest value.
+// Draws the first break and, under its seed, the nearest value that holds. If nothing broke, draws the hardest value.
 absl::StatusOr<Picture> MarginSession::DepictBothSides() const {
   const MarginRange& range = report_.range;
   const Margin* first = FirstBreak();

@@ -1,5 +1,5 @@
-// merge: joins the corpora of shards. Any of them, in any order, come to the same bytes; all of them to those of the
-// campaign in one piece. One corpus by itself is read, and said what it has.
+// merge: joins the corpora of shards. The result does not depend on their order. Merging all shards gives the same
+// bytes as an unsharded campaign. Given a single corpus, the command only prints its results.
 #include <map>
 #include <set>
 
@@ -16,7 +16,7 @@ namespace {
 // "0123456789abcdef" of "0123456789abcdef-2-of-5".
 std::string CampaignOf(const std::string& name) { return name.substr(0, name.find('-')); }
 
-// Where a cause is taken from: the corpus in which the run with the lowest number led to it.
+// The corpus to copy a cause from: the one whose run with that cause has the lowest number.
 struct Source {
   const Corpus* corpus = nullptr;
   Finding finding;
@@ -39,7 +39,7 @@ class Merge {
     return absl::OkStatus();
   }
 
-  // What is there already of a campaign must be what is written, or the two parts would count the same runs.
+  // Rejects an output corpus that has other shards of the same campaign, since runs could then be counted twice.
   absl::Status CheckOut(const Corpus& out) const {
     const auto there = out.AllResults();
     if (!there.ok()) return there.status();
@@ -78,7 +78,7 @@ class Merge {
     return absl::OkStatus();
   }
 
-  // One share has its own name; several that are not all of them are named by those that are there.
+  // The name of the results file, which lists the shards that it contains.
   static std::string NameOf(const std::string& campaign, const FuzzResults& results) {
     std::string name = campaign;
     for (const Share& share : results.shares) name += "-" + std::to_string(share.index);
@@ -89,7 +89,7 @@ class Merge {
   std::map<std::pair<std::string, std::uint64_t>, Source> found_;
 };
 
-// Why these shards are not the whole campaign.
+// Lists the shards, to show which are missing or incomplete.
 std::string Missing(const std::vector<Share>& shares) {
   const std::uint64_t of = shares.front().of;
   std::string text;
@@ -105,7 +105,7 @@ std::string Missing(const std::vector<Share>& shares) {
   return text + (shares.size() == of ? "              not equally far: let each go on with the same --runs\n" : "");
 }
 
-// What came of one campaign or several.
+// Prints the results of the campaigns and returns the exit code.
 int Say(const std::map<std::string, FuzzResults>& campaigns, const OutputOptions& output) {
   int code = campaigns.empty() ? kInconclusive : kAsExpected;
   const Style style = StyleOf(output.color);

@@ -1,12 +1,11 @@
-// replay: recorded runs again.
+// replay: repeats recorded runs and compares the results.
 //
 //   REPRODUCED  the same verdict and the same digest
-//   DIVERGED    the same verdict by another way: the code changed, the bug may not have
-//   FIXED       violated when it was recorded, holds now, under its seed and those behind it
+//   DIVERGED    the same verdict by another path: the code changed, but the bug may be the same
+//   FIXED       violated when recorded; holds now, under its own seed and the following ones
 //   CHANGED     anything else
 //
-// A digest that differs may also mean that runs are not deterministic; a second
-// run tells the two apart.
+// A different digest may also mean that runs are not deterministic. A second run distinguishes the two cases.
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
@@ -72,7 +71,7 @@ void Compare(Replayed& replayed) {
     replayed.explanation = then + " as recorded, digest equal";
   } else if (expected.verdict == sim::Outcome::kInconclusive && report.outcome == sim::Outcome::kHolds &&
              core::ToHex(report.digest) == expected.digest) {
-    // The same run, by a version that knows which rules had no occasion to judge.
+    // The same run, recorded by a version that counted invariants without occasion as inconclusive.
     replayed.outcome = Outcome::kReproduced;
     replayed.explanation = now + ", digest equal; inconclusive when recorded";
   } else if (then == now) {
@@ -85,7 +84,7 @@ void Compare(Replayed& replayed) {
   }
 }
 
-// What this one replay means for the exit code.
+// The exit code of this one replay.
 int CodeOf(const Replayed& replayed, ReplayExpect expect) {
   if (expect == ReplayExpect::kRecorded) return replayed.outcome == Outcome::kReproduced ? kAsExpected : kUnexpected;
   if (expect == ReplayExpect::kViolated && replayed.violated_as_recorded()) return kAsExpected;
@@ -97,7 +96,8 @@ int CodeOf(const Replayed& replayed, ReplayExpect expect) {
   return holds && expect == ReplayExpect::kHolds ? kAsExpected : kUnexpected;
 }
 
-// 0 as it was, 1 as it is, everything else "skip this commit": of what broke it, or of what repaired it.
+// The exit code for `git bisect run`: 0 the old behaviour, 1 the new one, 125 skip this commit. With --expect violated
+// the old behaviour is the violation, so that bisection finds the fix.
 int BisectCode(const Replayed& replayed, ReplayExpect expect) {
   const bool repair = expect == ReplayExpect::kViolated;
   if (replayed.violated_as_recorded()) return repair ? kAsExpected : kUnexpected;
@@ -105,7 +105,7 @@ int BisectCode(const Replayed& replayed, ReplayExpect expect) {
   return repair ? kUnexpected : kAsExpected;
 }
 
-// How to find the commit that repaired it.
+// The commands that find the commit with the fix.
 std::string SinceWhen(const std::string& file) {
   return "since when    git bisect start --term-old violated --term-new fixed HEAD COMMIT-THAT-VIOLATES\n"
          "              git bisect run sh -c " +
@@ -134,7 +134,7 @@ std::string JsonLine(const Replayed& replayed) {
   return out.Take() + "\n";
 }
 
-// Files as given, folders as their *.seed files in order of path; `first.SEED` is one too.
+// Expands each folder to its *.seed files, sorted by path. The extension is matched in any case.
 absl::StatusOr<std::vector<std::string>> SeedFiles(const std::vector<std::string>& paths) {
   namespace fs = std::filesystem;
   std::vector<std::string> files;
@@ -182,7 +182,7 @@ class ReplaySession {
   std::map<Outcome, std::uint64_t> totals_;
   std::vector<TestCase> cases_;
   Clock::time_point began_ = Clock::now(), file_began_ = began_;
-  std::string fixed_;  // the first one that is
+  std::string fixed_;  // the first FIXED file
   std::uint64_t unreadable_ = 0, unexpected_ = 0;
   bool recorded_ = false;
   int exit_code_ = kAsExpected;
@@ -210,7 +210,7 @@ void ReplaySession::WriteJUnit() {
   if (!written.ok()) Worsen(PrintErrors(written));
 }
 
-// It has an outcome too: a report that leaves it out is green.
+// A file that cannot be run still gets a test case: without one, the CI report would be green.
 void ReplaySession::Refuse(const std::string& file, const absl::Status& why) {
   progress_.Clear();
   cases_.push_back({"replay", scenarios::Printable(file), "", "", "", std::string(why.message()), Since(file_began_)});
@@ -238,7 +238,7 @@ void ReplaySession::ReplayOne(const std::string& file) {
   Say(replayed);
 }
 
-// Whether it is violated as recorded under one of the seeds behind its own.
+// Looks for the recorded violation under the seeds that follow the file's own.
 void ReplaySession::LookElsewhere(const Experiment& experiment, Replayed& replayed) {
   const std::string& monitor = replayed.expected.monitor;
   if (monitor.empty() || replayed.violated_as_recorded()) return;
@@ -249,7 +249,7 @@ void ReplaySession::LookElsewhere(const Experiment& experiment, Replayed& replay
                          std::to_string(*replayed.elsewhere) + " instead of " + std::to_string(replayed.report.seed);
 }
 
-// Runs it once more, with a trail, to say where it parts from the recorded run. False: it is not even itself.
+// Runs the seed again with a trail, to find where it diverges from the recorded run. False: the two new runs differ.
 bool ReplaySession::Explain(const Experiment& experiment, Replayed& replayed) {
   const absl::StatusOr<sim::Report> again = tools::Run(experiment, {.seed = replayed.report.seed, .trail = true});
   if (again.ok() && again->digest == replayed.report.digest) {

@@ -1,11 +1,10 @@
-// run: one scenario under one seed or many, every verdict checked against what
-// the scenario expects.
+// run: runs one scenario under one seed or many, and compares every verdict with the scenario's expectation.
 //
-// A violation is shown by running its seed again with the recording on. That
-// run must have the digest of the first: if it has not, something in the run
-// depends on more than the seed, and that outranks the violation. A run that nothing else plays again is played again
-// in part, as long as that costs next to nothing: a protocol that reads a clock should not have to fail to be found
-// out.
+// To show a violation, its seed is run again with recording on. That run must have the same digest. Otherwise the run
+// depends on more than its seed, and this error outranks the violation.
+//
+// If no run is repeated for another reason, the beginning of the first one is, which costs almost nothing. So a
+// protocol that reads a real clock is detected even if it violates nothing.
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
@@ -36,7 +35,7 @@ namespace {
 constexpr std::uint64_t kTailEvents = 60;
 constexpr std::size_t kTailLines = 25;
 
-// What a resumed run needs besides its seeds.
+// The output options to repeat in the command that resumes a run.
 std::string OutputWords(const RunOptions& options) {
   std::string words;
   if (!options.save.empty()) words += " --save " + ShellQuoted(options.save);
@@ -46,7 +45,7 @@ std::string OutputWords(const RunOptions& options) {
   return words + (options.output.json ? " --format json" : "");
 }
 
-// Invariants take part as soon as their facts are declared, so a fact that never comes leaves them inconclusive.
+// An invariant is enabled as soon as its facts are declared, so a fact that is never announced leaves it inconclusive.
 std::string NeverAnnounced(const sim::Report& report) {
   std::vector<std::string> facts;
   for (const auto& [fact, times] : report.announced) {
@@ -101,8 +100,8 @@ class RunSession {
   Progress progress_;
   Summary summary_;
   std::optional<sim::Report> kept_;   // the run that files and explanations are about
-  std::optional<sim::Report> first_;  // of all
-  bool repeated_ = false;             // one of them has been made again
+  std::optional<sim::Report> first_;  // the first seed's run
+  bool repeated_ = false;             // some run has been repeated
   int exit_code_ = kAsExpected;
   const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
 };
@@ -142,7 +141,7 @@ void RunSession::PrintOne(const sim::Report& report) {
   if (!report.as_expected || options_.output.verbose) Print(SeedLine(plan_, report, style_));
 }
 
-// What a swarm made of the scenario, ready to be saved as one.
+// Prints the scenario that a swarm drew, in a form that can be saved as a scenario file.
 void RunSession::PrintDrawn(const sim::Report& report) {
   if (!report.configuration || !options_.output.verbose) return;
   const absl::StatusOr<Experiment> drawn = ForSeed(experiment_, report.seed);
@@ -150,7 +149,7 @@ void RunSession::PrintDrawn(const sim::Report& report) {
   Print("\n# what seed " + std::to_string(report.seed) + " drew\n" + scenarios::PrintText(drawn->scenario.proto));
 }
 
-// The first unexpected violation; failing that the first violation; failing that the only run.
+// Keeps the first unexpected violation, or else the first violation, or else the only run.
 void RunSession::Keep(const sim::Report& report) {
   const bool violated = report.outcome == sim::Outcome::kViolated;
   const bool better = !kept_ || (violated && !report.as_expected && kept_->as_expected);
@@ -165,7 +164,7 @@ void RunSession::ShowProgress() {
   progress_.Show(line);
 }
 
-// Many seeds of a swarm must together have given every monitor something to judge.
+// Over all seeds of a swarm, every monitor must have made at least one check.
 void RunSession::CheckPooled() {
   if (!plan_.pooled || !many()) return;
   for (const auto& [name, total] : summary_.monitors) {
@@ -199,7 +198,7 @@ void RunSession::ShowViolation() {
         WholeOutage());
 }
 
-// A run ends as soon as an outage is too long. An operator wants to know how long it gets.
+// A run ends as soon as an outage is too long. This repeats it to its end, to report the outage's full length.
 std::string RunSession::WholeOutage() const {
   if (!Violates(*kept_, "majority-serves")) return "";
   const auto whole = tools::Run(experiment_, {.seed = kept_->seed, .stop = &StopRequested(), .keep_going = true});
@@ -208,7 +207,7 @@ std::string RunSession::WholeOutage() const {
          Seconds(whole->service->longest_from) + "\n";
 }
 
-// The kept run once more, with more kept of it.
+// Repeats the kept run with more recording.
 std::optional<sim::Report> RunSession::Again(RunRequest how) {
   how.seed = kept_->seed;
   absl::StatusOr<sim::Report> again = tools::Run(experiment_, how);
@@ -227,7 +226,7 @@ void RunSession::Recheck() {
   Doubt(*first_, again.ok() ? *again : *first_);
 }
 
-// Said once.
+// Reports non-determinism, at most once.
 void RunSession::Doubt(const sim::Report& first, const sim::Report& second) {
   if (exit_code_ != kNotDeterministic) {
     const std::string why = WhyTwoDigests(experiment_, "seed " + std::to_string(first.seed), first, second);
@@ -261,7 +260,7 @@ void RunSession::WriteFiles() {
   if (!options_.recording.empty()) WriteOne(options_.recording, absl::StrJoin(again->recording, "\n") + "\n");
 }
 
-// Last: that a run is not deterministic may have come out only when it was made again.
+// Called last, since non-determinism may show only when a run is repeated.
 void RunSession::WriteJUnit() {
   if (options_.junit.empty()) return;
   const auto took = std::chrono::steady_clock::now() - began_;
@@ -295,7 +294,7 @@ std::vector<TestCase> RunSession::TestCases() const {
   return cases;
 }
 
-// Ends every run with the next command worth typing.
+// Suggests the next command to type.
 void RunSession::PrintNextStep() {
   if (kept_ && !options_.history.empty())
     Print(
@@ -317,7 +316,7 @@ void RunSession::PrintNextStep() {
   Print("try           " + CommandLine(options_, SeedWords(seeds_.last + 1, seeds_.last + count)) + "\n");
 }
 
-// What to change in the scenario, for who wanted to see something else.
+// Suggests a change to the scenario when the run did not show the wanted result.
 std::string RunSession::Hint() const {
   const std::string& wanted = plan_.violates;
   if (kept_->violation) {

@@ -1,4 +1,4 @@
-// shrink: a seed file with nothing in it that need not be there, and what each thing that is left does to the outcome.
+// shrink: reduces a seed file to the parts that its violation needs, and reports the effect of each remaining part.
 #include <cstdio>
 #include <filesystem>
 
@@ -60,7 +60,7 @@ int ShrinkCommand(const ShrinkCommandOptions& options) {
   if (!saved.ok()) return PrintErrors(saved);
   Counterfactuals weighed;
   if (!options.output.quiet) weighed = Weigh(outcome->last, outcome->monitor, how);
-  if (StopRequested()) weighed = {};  // counted in part
+  if (StopRequested()) weighed = {};  // the counts are incomplete
   Print(options.output.json ? ShrinkJson(*outcome, output, weighed)
                             : Text(*outcome, output, weighed, StyleOf(options.output.color)));
   return StopRequested() ? InterruptCode() : kAsExpected;

@@ -21,7 +21,7 @@ namespace {
 
 constexpr std::size_t kPadding = 9999;
 
-// The kernel's switch for the address layout is inherited, so it is set here for a moment.
+// Turns off address randomisation in this process for the object's lifetime, so that a child inherits the setting.
 class FixedAddresses {
  public:
   explicit FixedAddresses(bool wanted) : before_(wanted ? ::personality(kAsk) : -1) {
@@ -63,7 +63,7 @@ std::vector<char*> Pointers(std::vector<std::string>& words) {
   return pointers;
 }
 
-// What a child is started with, beside its arguments.
+// Owns the file actions of posix_spawn.
 class FileActions {
  public:
   FileActions() { ::posix_spawn_file_actions_init(&actions_); }

@@ -1,8 +1,7 @@
-// Surroundings: a process in conditions that must not matter to a run.
+// Surroundings: starts a child process under perturbations that must not affect a run.
 //
-// What breaks determinism in practice is an address that became an order, memory
-// that was read before it was written, a locale, an environment, a processor's
-// feature. Each way changes one of them; the run must not notice.
+// In practice, determinism is broken by ordering by address, uninitialised memory, the locale, the environment or a
+// processor feature. Each Way perturbs one of these.
 #pragma once
 
 #include <string>
@@ -14,13 +13,13 @@ namespace tools {
 
 struct Way {
   std::string name;
-  std::vector<std::string> set{};  // NAME=VALUE, over the caller's environment
+  std::vector<std::string> set{};  // NAME=VALUE, added to the caller's environment
   bool empty_environment = false;  // nothing but `set`
   bool fixed_addresses = false;    // no address randomisation
   std::string folder{};            // to start in; empty: the caller's
 };
 
-// The first is the caller's own surroundings.
+// The first Way changes nothing.
 std::vector<Way> Ways();
 
 struct ChildResult {
@@ -32,10 +31,10 @@ struct ChildResult {
 absl::StatusOr<ChildResult> RunChild(const std::string& program, const std::vector<std::string>& arguments,
                                      const Way& way);
 
-// The running program, however it was called.
+// The path of the running program, however it was called.
 std::string OwnProgram();
 
-// A fingerprint of its bytes, another one after every change of the code; empty if they cannot be read.
+// A fingerprint of the program's file, which changes with the code; empty if the file cannot be read.
 std::string OwnFingerprint();
 
 }  // namespace tools

@@ -1,4 +1,4 @@
-// sweep: one scenario with tiers under several configurations and the same seeds, counted side by side.
+// sweep: runs one scenario with tiers under several configurations and the same seeds, and tabulates the counts.
 #include <cstdio>
 #include <string>
 #include <utility>
@@ -23,7 +23,8 @@ struct SweepPoint {
   Experiment experiment;
 };
 
-// A list as it is. Of a range each count, if they are few; else its ends and round values between them.
+// A list is used as given. A short range of counts gives every count; any other range gives its ends and round values
+// between them.
 absl::StatusOr<std::vector<std::string>> SweptValues(const std::string& vary) {
   constexpr std::uint64_t kFewCounts = 12;
   const std::size_t equals = vary.find('=');
@@ -43,7 +44,7 @@ absl::StatusOr<std::vector<std::string>> SweptValues(const std::string& vary) {
   return values;
 }
 
-// All are prepared before the first runs, so that a wrong value is told at once.
+// All configurations are prepared before the first run, so that an invalid value is reported immediately.
 class SweepPoints {
  public:
   explicit SweepPoints(const SweepOptions& options) : options_(options) {}
@@ -90,7 +91,7 @@ class SweepPoints {
 
   const SweepOptions& options_;
   std::vector<SweepPoint> points_;
-  absl::Status status_;  // the first mistake
+  absl::Status status_;  // the first error
 };
 
 void PrintSweep(const SweepOptions& options, const std::string& scenario, SeedRange seeds,

@@ -1,4 +1,4 @@
-// traces: what is in recorded traces and what is wrong with them. Nothing is simulated.
+// traces: summarises recorded traces and reports their defects. Nothing is simulated.
 #include <cstdio>
 #include <string>
 #include <vector>

@@ -1,4 +1,4 @@
-// view: a run as a page to look at, or in the format of another viewer.
+// view: writes a run as an HTML page, or in the format of another viewer.
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
@@ -54,7 +54,7 @@ absl::StatusOr<ViewedRun> LoadViewedScenario(const ViewOptions& options) {
   return ViewedRun{*std::move(experiment), seed};
 }
 
-// As `explain` does, it looks under other seeds for a recorded violation that its own seed no longer shows.
+// Like `explain`, tries other seeds if the file's own seed no longer shows the recorded violation.
 absl::StatusOr<Picture> DepictViewed(const ViewedRun& viewed, const PictureOptions& how) {
   absl::StatusOr<Picture> picture = Depict(viewed.experiment, viewed.seed, how);
   if (!picture.ok() || picture->runs.front().violation || viewed.recorded_violation.empty()) return picture;
@@ -66,13 +66,13 @@ absl::StatusOr<Picture> DepictViewed(const ViewedRun& viewed, const PictureOptio
   return picture;
 }
 
-// Null: the page.
+// Null: the HTML page.
 const ExportFormat* FormatNamed(const std::string& name) {
   const auto found = std::ranges::find(ExportFormats(), name, &ExportFormat::name);
   return found == ExportFormats().end() ? nullptr : &*found;
 }
 
-// In the current folder, named after the input.
+// By default the file is in the current folder, and is named after the input.
 absl::StatusOr<std::string> ViewPathOf(const ViewOptions& options, const ExportFormat* format) {
   std::string path = options.output_file;
   if (path == "-") return path;

@@ -1,4 +1,4 @@
-// A link that does to packets what links do: delays, loses, repeats and reorders them.
+// An unreliable link: it delays, loses, duplicates and reorders packets.
 #pragma once
 
 #include <chrono>

@@ -1,8 +1,8 @@
-// Run: a run as the program makes it, judged by all monitors.
+// Run: runs a protocol in a test exactly as the program does, checked by all monitors.
 //
-// A protocol's world takes ten seconds to compile for each type that watches it, and the program, which every test
-// program links, has this one already. RUN_OF_PROGRAM(raft::Node), outside all namespaces, says that it need not be
-// compiled again; each kind of node with a binding has it.
+// A protocol's world takes ten seconds to compile for each observer type. Every test links the program, which already
+// has this instantiation. Write RUN_OF_PROGRAM(raft::Node) outside all namespaces to reuse it. This works for every
+// node type that has a binding.
 #pragma once
 
 #include <memory>
@@ -16,7 +16,7 @@
 
 namespace harness {
 
-// The type that watches in the program.
+// The observer type that the program uses.
 template <class N>
 struct PanelOf {
   using Type = tools::Recording<invariants::Panel<N>>;

@@ -1,11 +1,12 @@
-// Conformance: what every protocol owes the simulator, whatever it promises its
-// users. `FAULTLINE_CONFORMANCE(Name, Case)`, at the end of this file, makes
-// GoogleTest tests of it; protocols/README.md shows how.
+// Conformance: the requirements that the simulator places on every protocol, whatever the protocol guarantees to its
+// users. `FAULTLINE_CONFORMANCE(Name, Case)`, at the end of this file, instantiates them as GoogleTest tests;
+// protocols/README.md shows how.
 //
-// Same seed, same run; a copy of a running world goes on like the original and
-// does not disturb it; every message that was ever delivered survives the wire,
-// and mutilated it is refused or another message, never a crash; a journal
-// replayed after any step restores what the node says is durable.
+// * The same seed gives the same run.
+// * A copy of a running world continues like the original and does not affect it.
+// * Every delivered message survives encoding and decoding.
+// * A corrupted message is rejected or decodes as another message. It never causes a crash.
+// * Replaying the journal after any step restores the state that the node declares durable.
 #pragma once
 
 #include <cstdint>
@@ -33,9 +34,9 @@ namespace conformance {
 using namespace std::chrono_literals;
 
 inline constexpr std::uint32_t kMembers = 5;
-inline constexpr std::uint64_t kSeeds = 40;  // where one will not do
+inline constexpr std::uint64_t kSeeds = 40;  // for tests that need more than one seed
 
-// Everything that the engine can do to a protocol, often.
+// A plan with frequent faults of links, disks, processes and clocks.
 inline sim::Plan Storm(std::uint32_t members) {
   sim::Plan plan;
   plan.name = "conformance";
@@ -92,7 +93,7 @@ std::vector<invariants::FactTag> SilentUnder(const Config& config) {
   return silent;
 }
 
-// Keeps what the engine tells its observers.
+// Stores the facts and messages that the engine passes to its observers.
 template <class N>
 struct Recorder : harness::Witness<N> {
   std::vector<std::string> facts;
@@ -152,7 +153,7 @@ struct Suite {
     return messages;
   }
 
-  // The rules that a cheat could break, each with its first mistake; empty: none.
+  // Checks that a faulty protocol could fail. Each returns the first problem; empty: none.
   static std::string RunsDiffer(std::uint64_t seed);
   static std::string ForkDiffers(std::uint64_t seed);
   static std::string ReplayDiffers(std::uint64_t seed);
@@ -166,8 +167,8 @@ std::string Suite<Case>::RunsDiffer(std::uint64_t seed) {
   return RunToEnd(again) == course ? "" : "seed " + std::to_string(seed) + " gives two runs";
 }
 
-// The forks run to their end while the original stands still, and so do forks of
-// forks; then the original does the same steps as if nobody had looked.
+// Forks, and forks of forks, run to their end while the original is paused. The original must then take the same steps
+// as a world that was never forked.
 template <class Case>
 std::string Suite<Case>::ForkDiffers(std::uint64_t seed) {
   World undisturbed = Started(seed);
@@ -191,8 +192,8 @@ std::string Suite<Case>::ForkDiffers(std::uint64_t seed) {
   return observer.facts == expected.facts ? "" : "the original announces other facts";
 }
 
-// At every step of a storm with crashes: were the power to fail now and the disk to
-// keep all, the node would come back with exactly its durable fields.
+// Checks at every step of a storm with crashes: if the power failed now and the disk kept every write, the node would
+// recover exactly its durable fields.
 template <class Case>
 std::string Suite<Case>::ReplayDiffers(std::uint64_t seed) {
   World world = Started(seed);
@@ -205,7 +206,7 @@ std::string Suite<Case>::ReplayDiffers(std::uint64_t seed) {
       if (!process.up() || process.start_due) continue;  // it has not read its disk yet
       const auto& host = world.hosts()[i];
       const std::pair now{host.written(), host.node.DurableFingerprint()};
-      if (checked.count(i) > 0 && checked[i] == now) continue;  // this step was not its own, or wrote nothing
+      if (checked.count(i) > 0 && checked[i] == now) continue;  // the step was another node's, or wrote nothing
       checked[i] = now;
       auto copy = host;
       copy.Crash(copy.written());
@@ -260,7 +261,7 @@ TYPED_TEST_P(Conformance, ReplayRestoresWhatIsDurable) {
   }
 }
 
-// Also in clusters of an even number, where half is not a majority.
+// Includes clusters of even size, where half is not a majority.
 TYPED_TEST_P(Conformance, EveryInvariantHoldsInTheStorm) {
   using Node = typename TestFixture::Node;
   for (std::uint32_t members = 1; members <= 6; ++members) {
@@ -299,7 +300,7 @@ TYPED_TEST_P(Conformance, EveryMessageSurvivesTheWire) {
   }
 }
 
-// A few of each type, the longest among them.
+// A few encoded messages of each type, including the longest.
 template <class Message>
 std::vector<std::string> Samples(const std::vector<Message>& messages) {
   constexpr std::size_t kOfEach = 4;
@@ -368,13 +369,13 @@ REGISTER_TYPED_TEST_SUITE_P(Conformance, SameSeedSameRun, OtherSeedsOtherRuns,
                             EveryMessageSurvivesTheWire, NoBeginningOfAMessageIsAMessage,
                             AMutilatedMessageIsRefusedOrAnotherMessage);
 
-// What a protocol says of itself is true.
+// Checks that a protocol's declarations are true.
 template <class Case>
 class Declarations : public testing::Test {};
 TYPED_TEST_SUITE_P(Declarations);
 
-// An invariant takes part as soon as its facts are declared. If one never comes, the invariant judges nothing or
-// accuses falsely.
+// An invariant is enabled as soon as its facts are declared. If one of them is never announced, the invariant checks
+// nothing or reports false violations.
 TYPED_TEST_P(Declarations, EveryFactIsAnnounced) {
   using Node = typename TypeParam::Node;
   std::map<std::string, std::uint64_t> announced;

@@ -1,7 +1,7 @@
-// Witness: who watches a world step by step in a test, whatever it looks for.
+// Witness: the base class of observers that watch a world step by step in tests.
 //
-// A protocol's world is compiled anew for each type that watches it, which takes ten seconds. So all witnesses are one
-// type to it, and a file that says `extern template struct harness::Stage<raft::Node>;` uses the world of another one.
+// A protocol's world takes ten seconds to compile for each observer type, so all test observers share this type. A file
+// that declares `extern template struct harness::Stage<raft::Node>;` reuses another file's instantiation.
 #pragma once
 
 #include <cstdint>
@@ -49,7 +49,7 @@ template <class N>
 bool Step(sim::World<N>& world, std::type_identity_t<Witness<N>>& witness) {
   return Stage<N>::Step(world, witness);
 }
-// Unwatched.
+// Without an observer.
 template <class N>
 void Start(sim::World<N>& world) {
   Witness<N> nobody;

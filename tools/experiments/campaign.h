@@ -1,5 +1,5 @@
-// Campaign: one experiment under many seeds, one run per thread, heard of in
-// the order of the seeds however many threads there are.
+// Campaign: one experiment under many seeds, one run per thread. Results are reported in seed order, whatever the
+// number of threads.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ namespace tools {
 struct CampaignOptions {
   SeedRange seeds;
   std::uint32_t jobs = 1;
-  bool keep_going = false;  // each run, past its first violation
+  bool keep_going = false;  // each run continues after its first violation
 };
 
 // `each` gets every report, in the calling thread; `idle` is called about ten

@@ -49,7 +49,7 @@ absl::StatusOr<Experiment> CastFor(const std::string& protocol, const std::strin
             return !IsTyped(given.key(), sets) && !Accepts(known->second, cast->plan, {given.key(), given.value()});
           }),
       config.end());
-  // Whether each rule has something to judge was seen to for its own protocol.
+  // The scenario guarantees that each invariant has something to check only on its own protocol.
   if (cast->plan.holds.empty()) proto.mutable_expect()->set_pooled(true);
   absl::StatusOr<scenarios::LoadedScenario> fitted = scenarios::Resolve(std::move(proto), cast->where, cast->origin);
   if (!fitted.ok()) return fitted.status();
@@ -64,7 +64,7 @@ std::string WhyNotPlayedBy(const Protocol& protocol, const scenarios::LoadedScen
   if (!scenario.proto.has_swarm() && own != Catalog().end() && own->second.workload != protocol.workload)
     return "its clients ask for something else";
   if (protocol.known_bad && protocol.name != scenario.plan.protocol) return "it is known to break";
-  // It takes away what every protocol relies on, and says which of them then violates what.
+  // Such a scenario breaks an assumption of every protocol, and lists the protocols that then show its violation.
   const auto& expect = scenario.proto.expect();
   const std::vector<std::string> meant(expect.protocols().begin(), expect.protocols().end());
   if (!expect.violates().empty() && !meant.empty() && !Knows(meant, protocol.name))

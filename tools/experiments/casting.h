@@ -1,4 +1,4 @@
-// Casting: a scenario as another protocol than its own plays it, and which protocols can.
+// Casting: adapts a scenario to another protocol than its own, and decides which protocols can run it.
 #pragma once
 
 #include <string>
@@ -11,14 +11,13 @@
 
 namespace tools {
 
-// The scenario with `sets`, on `protocol`. Of what it configures for its own protocol, this one is given what it knows
-// by the same name, since that means the same. What `sets` say must make sense to it. An invariant may find nothing to
-// judge in a run.
+// The scenario with `sets`, on `protocol`. The protocol inherits those configured parameters that it has under the same
+// name, since equal names mean the same. `sets` must be valid for it. An invariant may make no checks in a given run.
 absl::StatusOr<Experiment> CastFor(const std::string& protocol, const std::string& scenario,
                                    const std::vector<std::string>& sets);
 
-// Why this protocol cannot play it: it serves no clients, carries no collectors, or never does what a fault waits for.
-// Empty: it can.
+// Why this protocol cannot run the scenario. For example, it serves no clients, carries no collectors, or never
+// produces a fault's trigger. Empty: it can.
 std::string WhyNotPlayedBy(const Protocol& protocol, const scenarios::LoadedScenario& scenario);
 
 }  // namespace tools

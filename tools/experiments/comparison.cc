@@ -24,7 +24,7 @@ std::string ParameterOf(const sim::FaultWindow& window, const std::string& key, 
   return fallback;
 }
 
-// Whether its nodes are one side and the rest of the cluster the other, with clients at both.
+// Whether the window's nodes form one side and the rest of the cluster the other, with clients reaching both.
 bool HasTwoSides(const sim::FaultWindow& window) {
   const std::string shape = ParameterOf(window, "shape", "victims");
   const bool divides =
@@ -185,7 +185,7 @@ Partitions::Partitions(const std::vector<sim::FaultWindow>& windows, std::uint32
   }
 }
 
-// Of several at a time, a node needs a majority on its side of each.
+// If several partitions are open, a node is in the majority only if that is true for each of them.
 std::optional<Place> Partitions::PlaceOf(core::NodeId node, core::Duration at) const {
   for (const sim::FaultWindow& window : odd_) {
     if (IsOpen(window, at)) return std::nullopt;

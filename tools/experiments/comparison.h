@@ -1,8 +1,8 @@
-// Comparison: what one tape of faults did to several protocols, counted and added up.
+// Comparison: the effects of one fault schedule on several protocols, summed over seeds.
 //
-// Asks of each protocol what Gilbert and Lynch ask ("Brewer's Conjecture and the Feasibility of
-// Consistent, Available, Partition-Tolerant Web Services", 2002): which consistency its clients got,
-// who was answered while the network was divided, and whether the replicas agreed in the end.
+// The questions are those of Gilbert and Lynch ("Brewer's Conjecture and the Feasibility of Consistent, Available,
+// Partition-Tolerant Web Services", 2002). Which consistency did clients get? Which requests were answered during a
+// partition? Did the replicas agree in the end?
 #pragma once
 
 #include <array>
@@ -22,13 +22,13 @@
 
 namespace tools {
 
-// Durations, to the microsecond.
+// A distribution of durations, to the microsecond.
 class Spread {
  public:
   void Add(core::Duration duration) { ++counts_[duration / std::chrono::microseconds(1)]; }
   void Add(const Spread& other);
   std::uint64_t count() const;
-  core::Duration Median() const;  // the lower one of two; 0 of none
+  core::Duration Median() const;  // the lower median; 0 if empty
   core::Duration Longest() const;
 
  private:
@@ -37,34 +37,34 @@ class Spread {
 
 // ---- availability ------------------------------------------------------------------------------
 
-// Whom a client asked, when it asked.
+// The situation of the node that a client asked, at the time of the request.
 enum class Place : std::uint8_t {
   kWhole,     // no partition is open
-  kMajority,  // one is, and the node is on a side with a majority of the cluster
-  kMinority,  // or on one without
+  kMajority,  // the node is on a side with a majority of the cluster
+  kMinority,  // the node is on a side without a majority
 };
 inline constexpr std::size_t kPlaces = 3;
 
 struct Share {
-  std::uint64_t answered = 0;  // before the client gave up
+  std::uint64_t answered = 0;  // before the client timed out
   std::uint64_t asked = 0;
-  // How often it is answered at least half as often as `usual`.
+  // Whether the answer rate is at least half that of `usual`.
   bool NearlyAsGoodAs(const Share& usual) const { return answered * usual.asked * 2 >= usual.answered * asked; }
 };
 
 struct Availability {
   std::array<Share, kPlaces> reads, writes;  // by place
-  std::uint64_t windows = 0;                 // of partitions with two sides, which were counted
-  std::uint64_t left_out = 0;                // and of others
+  std::uint64_t windows = 0;                 // two-sided partitions, which were counted
+  std::uint64_t left_out = 0;                // other partitions
 };
 
-// The partitions of a run that divide the cluster in two: one side is named, nothing passes either
-// way, and clients still reach both. During any other nobody can say who is on which side.
+// The partitions of a run that divide the cluster in two: the victims form one side, nothing passes either way, and
+// clients still reach both sides. During any other partition, a node's side is undefined.
 class Partitions {
  public:
   Partitions(const std::vector<sim::FaultWindow>& windows, std::uint32_t members);
 
-  // Nothing: a partition that has no two sides is open.
+  // Nothing: a partition without two clear sides is open.
   std::optional<Place> PlaceOf(core::NodeId node, core::Duration at) const;
   std::uint64_t windows() const { return sided_.size(); }
   std::uint64_t left_out() const { return odd_.size(); }
@@ -76,27 +76,27 @@ class Partitions {
 
 // ---- convergence -------------------------------------------------------------------------------
 
-// What became of the writes that were acknowledged.
+// The outcomes of acknowledged writes.
 struct Fates {
   std::uint64_t acknowledged = 0;
-  Spread visible;             // of those that reached all the core: how long that took after the acknowledgement
-  std::uint64_t nowhere = 0;  // that did not, as far as was seen
-  std::uint64_t stale = 0;    // that some later read missed
-  core::Duration stalest{};   // the longest that one was missed for
+  Spread visible;             // time from the acknowledgement until the whole core had the write
+  std::uint64_t nowhere = 0;  // never seen to reach the whole core
+  std::uint64_t stale = 0;    // missed by a later read
+  core::Duration stalest{};   // the longest time for which a write was missed
   std::uint64_t lost = 0;
-  std::uint64_t resurrected = 0;  // missed by a replica that had given it
-  // Of runs in which no replica was audited: what became of them in the end is not known.
+  std::uint64_t resurrected = 0;  // missed by a replica that had returned it before
+  // Writes in runs without audits, whose final outcome is unknown.
   std::uint64_t unjudged = 0;
 };
 
 Fates FatesIn(const consistency::History& history);
 
-// ---- what the cluster got done -------------------------------------------------------------------
+// ---- progress and cost ---------------------------------------------------------------------------
 
-// See sim::Effort, which says what each of these is.
+// sim::Effort defines these fields.
 struct Lapses {
-  std::optional<core::Duration> least_patience, most_patience;  // of the protocol, as it was configured
-  core::Duration storm{};                                       // all of them
+  std::optional<core::Duration> least_patience, most_patience;  // range of the configured recovery timeout
+  core::Duration storm{};                                       // summed over runs
   core::Duration unavailable{};
   core::Duration longest{};
 };
@@ -106,20 +106,19 @@ struct Costs {
   std::uint64_t bytes = 0;     // of those
   std::uint64_t syncs = 0;
 };
-// Of runs that came to their end with a core: else nobody is owed anything.
+// Counts only runs that reached their end and had a core. Other runs need not make progress.
 struct Healing {
-  Spread committed;           // something that was asked after the storm
-  Spread everywhere;          // applied by every node of the core
-  std::uint64_t not_yet = 0;  // runs that ended first, while somebody waited
+  Spread committed;           // time to commit a request made after the storm
+  Spread everywhere;          // time until every node of the core has applied it
+  std::uint64_t not_yet = 0;  // runs that ended before that commit, with a request pending
   std::uint64_t not_everywhere = 0;
-  std::uint64_t not_needed =
-      0;  // runs that ended with nobody waiting: all that was asked since were reads, if anything
+  std::uint64_t not_needed = 0;  // runs that ended with no request pending, and had at most reads after the storm
 };
 
 // ---- one run -----------------------------------------------------------------------------------
 
 struct Measures {
-  std::uint64_t with_clients = 0;  // runs, whose histories were judged; the next three are theirs
+  std::uint64_t with_clients = 0;  // runs with a checked history; the next three fields cover only these
   Availability availability;
   Spread latency;  // of answers
   Fates fates;
@@ -131,9 +130,8 @@ struct Measures {
   void Add(const Measures& other);
 };
 
-// `plan` is what was run, with its effort measured. Only what was asked in the storm counts for
-// availability: after it nobody is disturbed, or cut off for good. `recorded`: null if nobody says
-// what clients asked.
+// `plan` is the plan that was run, with effort measured. Availability counts only requests made during the storm:
+// afterwards a node is either healthy or permanently cut off. `recorded` is null if clients record no history.
 Measures Measure(const sim::Plan& plan, const sim::Report& report, const RecordedHistory* recorded);
 
 struct Play {
@@ -141,11 +139,11 @@ struct Play {
   Measures measures;
   std::vector<consistency::Judgement> judgements;       // by consistency, strongest first; none: no history
   std::shared_ptr<const consistency::History> history;  // only if one of them is a violation
-  std::optional<core::Fingerprint> repeated;            // digest of the same run, made again
-  std::optional<consistency::Judgement> guarantee{};    // instead of `judgements`, of a protocol of coordination
+  std::optional<core::Fingerprint> repeated;            // digest of a repetition of the run
+  std::optional<consistency::Judgement> guarantee{};    // replaces `judgements` for coordination protocols
 };
 
-// ---- all of them -------------------------------------------------------------------------------
+// ---- all runs ----------------------------------------------------------------------------------
 
 struct Example {
   std::uint64_t seed = 0;
@@ -157,20 +155,20 @@ struct Example {
 struct Cell {
   std::uint64_t holds = 0, violated = 0, inconclusive = 0;  // seeds
   std::uint64_t judged = 0;                                 // operations
-  std::string reason;                                       // of the first that is inconclusive
-  std::optional<Example> example;                           // the smallest; of equals the first seed's
+  std::string reason;                                       // of the first inconclusive seed
+  std::optional<Example> example;                           // the smallest; on a tie, the first seed's
   std::uint64_t seeds() const { return holds + violated + inconclusive; }
 };
 
 struct Standing {
-  std::string protocol;     // as named
-  std::vector<Cell> cells;  // as consistency::Consistencies()
+  std::string protocol;     // as typed
+  std::vector<Cell> cells;  // in the order of consistency::Consistencies()
   Summary summary;
   std::uint64_t cut_short = 0;  // runs
   Measures measures;
   std::vector<std::uint64_t> not_deterministic;  // seeds
-  const consistency::Model* workload = nullptr;  // of a protocol of coordination
-  Cell guarantee{};                              // of that model
+  const consistency::Model* workload = nullptr;  // the model of a coordination protocol
+  Cell guarantee{};                              // results for that model's guarantee
 
   void Add(Play play);
 };
@@ -178,13 +176,13 @@ struct Standing {
 struct Comparison {
   std::string scenario;
   std::string violates;            // the invariant that the scenario expects to be violated; empty: none
-  std::vector<std::string> holds;  // those that must judge something; none: all
+  std::vector<std::string> holds;  // invariants that must make checks; none: all
   SeedRange seeds;
   std::uint64_t finished = 0;  // seeds
   std::vector<Standing> standings;
 };
 
-// Theorem 1.1 asks for availability, tolerance of partitions and eventual consistency.
+// Which operations were available in a place: answered at least half as often as without a partition.
 enum class Served : std::uint8_t { kUntested, kNothing, kReads, kWrites, kAll };
 Served ServedAt(const Availability& availability, Place place);
 
@@ -192,22 +190,22 @@ Served ServedAt(const Availability& availability, Place place);
 const consistency::ConsistencyName* Kept(const Standing& standing);
 // Invariants that were violated and not expected to be, sorted.
 std::vector<std::string> Broken(const Comparison& comparison, const Standing& standing);
-// What is missing for a verdict, in words: empty if everything was judged.
+// The reasons why the verdict is incomplete, in words; empty if everything was checked.
 std::vector<std::string> Doubts(const Comparison& comparison, const Standing& standing);
-// Whether some run of some protocol had clients whose histories were judged, or had collectors.
+// Whether any run of any protocol had a checked history, or had collectors.
 bool HasHistories(const Comparison& comparison);
 bool HasSpans(const Comparison& comparison);
 
-// Counterexamples of one protocol that are the same operations.
+// A counterexample of one protocol, with all consistencies that the same operations refute.
 struct Exhibit {
   const Standing* standing = nullptr;
   std::vector<consistency::Consistency> refuted;  // strongest first
-  const Example* example = nullptr;               // of the first
-  std::string keep{}, judge{};                    // what to type to see it again; the command's to say
+  const Example* example = nullptr;               // for the first of `refuted`
+  std::string keep{}, judge{};                    // commands that reproduce it; set by the caller
 };
 std::vector<Exhibit> Exhibits(const Comparison& comparison);
 
-// Of the table above; 3 cannot happen here.
+// The exit code of `faultline compare`. Never kCouldNotRun.
 int ExitCodeOf(const Comparison& comparison);
 
 }  // namespace tools

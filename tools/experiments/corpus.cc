@@ -64,8 +64,8 @@ bool Exists(const std::string& path) {
   return fs::exists(path, ignored);
 }
 
-// "smallest.seed.a1B2c3": what a process that was killed while it wrote has left. All write under the lock, so who
-// holds it knows that nobody is about to rename one.
+// Whether this is a temporary file, such as "smallest.seed.a1B2c3", left by a process that was killed while writing.
+// All writers hold the lock, so the lock holder knows that no other process is about to rename the file.
 bool IsLitter(const fs::path& path) {
   constexpr std::size_t kSuffix = 6;  // scenarios/file.cc
   const std::string suffix = path.extension().string(), kind = path.stem().extension().string();
@@ -128,7 +128,7 @@ absl::Status Corpus::Keep(const Finding& finding, const scenarios::SeedFile& fir
   const std::string folder = CauseFolder(finding.cause) + "/";
   if (!Has(finding.cause)) {
     if (const absl::Status made = MakeFolder(folder); !made.ok()) return made;
-    // The last one says that the others are there.
+    // smallest.seed is written last: its presence means that the other files are complete.
     if (const absl::Status written = scenarios::SaveSeedFile(folder + "first.seed", first); !written.ok())
       return written;
     if (const absl::Status written = scenarios::WriteFile(folder + "explain.txt", explanation); !written.ok())
@@ -143,7 +143,7 @@ absl::Status Corpus::Keep(const Finding& finding, const scenarios::SeedFile& fir
   return See(finding.cause, SeenLine(finding));
 }
 
-// Sorted, each line once: the order in which processes came does not matter.
+// Lines are sorted and unique, so the file does not depend on the order of the processes.
 absl::Status Corpus::See(const std::string& cause, const std::string& line) const {
   const std::string path = CauseFolder(cause) + "/seen.txt";
   std::set<std::string> lines = {line};
@@ -221,7 +221,7 @@ absl::Status Corpus::SeeAgain(const Finding& finding) const {
 
 std::string CauseOf(const std::string& protocol, const std::string& monitor, const scenarios::SeedFile& smallest,
                     const std::string& last) {
-  // Which kinds of faults, whether anybody must ask anything, and the last straw.
+  // The fingerprint covers the kinds of faults, whether any request is needed, and the last event.
   std::set<std::string> kinds;
   for (const auto& window : smallest.windows()) kinds.insert(window.kind());
   std::string cause = protocol + "\n" + monitor + "\n";

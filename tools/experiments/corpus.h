@@ -1,13 +1,13 @@
-// Corpus: the folder of a campaign, and nothing outside it.
+// Corpus: the folder in which a campaign keeps all of its results.
 //
-//   README.md                       what this is, and how to replay all of it
-//   latest                          the violation that was found last (a link)
-//   stats.json                      how it goes: the one file that knows the time
+//   README.md                       describes the folder, and how to replay all of it
+//   latest                          a link to the violation that was found last
+//   stats.json                      progress: the only file that depends on wall-clock time
 //   shards/<campaign>-0-of-1.results
 //   violations/<invariant>-<cause>/ first.seed  smallest.seed  explain.txt  seen.txt
 //
-// Names come from content, never from time or host, so that who finds the same writes the same. Files are written whole
-// or not at all, under a lock, so that several processes may use one corpus, and a kill loses nothing finished.
+// Names derive from content, never from time or host, so processes that find the same cause write the same files. Files
+// are written atomically and under a lock. So several processes may share a corpus, and a kill loses no finished work.
 #pragma once
 
 #include <filesystem>
@@ -23,30 +23,30 @@ namespace tools {
 
 class Corpus {
  public:
-  // Makes the folder if there is none. An error says what stands in its place, or that it cannot be written.
+  // Creates the folder if necessary. Fails if the path is not a folder or cannot be written.
   static absl::StatusOr<Corpus> Open(const std::string& folder);
 
-  // One that is there already; nothing is written.
+  // Opens an existing corpus without writing to it.
   static absl::StatusOr<Corpus> Read(const std::string& folder);
 
   // "found/violations/vote-once-5f1c0e2a", the folder of a cause.
   std::string CauseFolder(const std::string& cause) const;
-  // A violation as it was found and as it was shrunk, and what people read. One that is there already stays, and is
-  // seen once more.
+  // Stores a violation as found and as shrunk, with its explanation and page. If the cause is already stored, only
+  // records that it was seen again.
   absl::Status Keep(const Finding& finding, const scenarios::SeedFile& first, const scenarios::SeedFile& smallest,
                     const std::string& explanation, const std::string& page = "") const;
   bool Has(const std::string& cause) const;
 
-  // Of the campaign with this name: what has been done of it; nothing yet, if there is no such file.
+  // The results so far of the campaign with this name; empty results if it has no file.
   absl::StatusOr<FuzzResults> ReadResults(const std::string& name) const;
   absl::Status WriteResults(const std::string& name, const FuzzResults& results) const;
-  // All there are, by name.
+  // The results of all campaigns, by name.
   absl::StatusOr<std::vector<std::pair<std::string, FuzzResults>>> AllResults() const;
 
   absl::Status WriteStats(const std::string& json) const;
-  // Takes over a cause from another corpus.
+  // Copies a cause from another corpus.
   absl::Status Adopt(const Corpus& other, const Finding& finding) const;
-  // Another run that led to a cause that is here.
+  // Records another run that led to a stored cause.
   absl::Status SeeAgain(const Finding& finding) const;
 
   const std::string& folder() const { return folder_; }
@@ -61,8 +61,8 @@ class Corpus {
   std::string folder_;
 };
 
-// What a violation is filed under: the invariant, and a fingerprint of what brought it about, whatever the seed. `last`
-// is what happened when it was noticed: Explanation::Last.
+// The name under which a violation is filed: the invariant, and a seed-independent fingerprint of its cause. `last`
+// describes the event at which the violation was detected (Explanation::Last).
 std::string CauseOf(const std::string& protocol, const std::string& monitor, const scenarios::SeedFile& smallest,
                     const std::string& last);
 

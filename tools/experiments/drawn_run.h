@@ -9,18 +9,18 @@
 
 namespace tools {
 
-// The run that this seed draws, whatever comes of it, with what happened in it as parts. `scenario`: a file, or a
-// shipped name. What cannot be drawn is a std::invalid_argument.
+// The run that this seed draws, whatever its outcome, with its faults and requests as removable parts. `scenario` is a
+// file or a shipped name. Throws std::invalid_argument if the run cannot be drawn.
 scenarios::SeedFile DrawRun(const std::string& protocol, std::uint64_t seed, const std::string& scenario = "swarm");
 
-// "vote-once: n1 voted twice in t3", what it violates; empty: nothing. What cannot run violates nothing.
+// The run's violation, such as "vote-once: n1 voted twice in t3". Empty if there is none or the file cannot be run.
 std::string ViolatedBy(const scenarios::SeedFile& run);
 
-// As a seed file, which `faultline replay` plays.
+// The text of a seed file for `faultline replay`.
 std::string Describe(const scenarios::SeedFile& run);
 
-// Smaller ones, the boldest first: without all of a kind of parts, without halves, quarters and eighths, with fewer
-// nodes.
+// Shrinking candidates, the largest reduction first: without all parts of a kind, without halves, quarters and eighths
+// of them, and with fewer nodes.
 std::vector<scenarios::SeedFile> SmallerRuns(const scenarios::SeedFile& run);
 
 }  // namespace tools

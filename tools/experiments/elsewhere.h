@@ -1,7 +1,7 @@
-// Elsewhere: a violation that a seed file tells of, under another seed.
+// Elsewhere: looks for a seed file's violation under nearby seeds.
 //
-// What the code draws, and when, changes with the code; the faults and requests of a seed file do not. So what does not
-// violate any more under its own seed is tried with those behind it, before anybody calls it fixed.
+// A code change shifts the random draws, while the faults and requests of a seed file stay the same. So a file that no
+// longer violates under its own seed is tried with the following seeds before it counts as fixed.
 #pragma once
 
 #include <atomic>
@@ -13,7 +13,7 @@
 
 namespace tools {
 
-// The first seed behind this one under which the invariant is violated, of 64 or as many as 500,000 events allow.
+// The first seed after `seed` that violates the invariant. Tries 64 seeds, or as many as 500,000 events allow.
 std::optional<std::uint64_t> SeedElsewhere(const Experiment& experiment, std::uint64_t seed, const std::string& monitor,
                                            std::atomic<bool>* stop);
 

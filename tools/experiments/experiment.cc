@@ -28,8 +28,7 @@ namespace {
 
 constexpr std::size_t kMostProblems = 100;
 
-// Collects what is wrong: names that no registry knows, each with the nearest one that is, and values that nobody
-// takes.
+// Collects errors: unknown names, each with the closest known name, and invalid values.
 class NameCheck {
  public:
   explicit NameCheck(const scenarios::Locations& where) : where_(where) {}
@@ -60,7 +59,7 @@ class NameCheck {
   std::vector<std::string> problems_;
 };
 
-// What there is, once and for all: a swarm asks for every run.
+// These lists are cached, because a swarm needs them for every run.
 const std::vector<std::string>& ProtocolNames() {
   static const std::vector<std::string> names = [] {
     std::vector<std::string> all;
@@ -86,8 +85,8 @@ void CheckParameters(NameCheck& check, const std::string& path, const std::strin
   }
 }
 
-// What faults wait for must be something that happens in such runs: who announces a fact is one node, and only messages
-// go from one to another.
+// A fault's trigger must be a fact or message of this protocol. A trigger with a sender must be a message, since a fact
+// belongs to a single node.
 template <class Faults>
 void CheckAnchors(NameCheck& check, const std::string& list, const Faults& faults, const Vocabulary& known) {
   std::vector<std::string> all = known.facts;
@@ -100,7 +99,7 @@ void CheckAnchors(NameCheck& check, const std::string& list, const Faults& fault
   }
 }
 
-// Each value that cannot be read; then, unless there was one, what does not fit together.
+// Reports each value that cannot be parsed. If all can, reports values that are inconsistent with each other.
 void CheckConfig(NameCheck& check, const std::string& path, const Protocol& protocol, const sim::Plan& plan) {
   if (!protocol.check) return;
   absl::Status status = protocol.check(plan);
@@ -119,7 +118,7 @@ void CheckConfig(NameCheck& check, const std::string& path, const Protocol& prot
   if (read) check.Add(path, status);
 }
 
-// Each target and each parameter by itself, so that each that is wrong is told.
+// Checks each target and parameter separately, so that every error is reported.
 void CheckFault(NameCheck& check, const std::string& path, const sim::FaultPlan& fault, const sim::Plan& plan) {
   if (sim::CheckFault(fault, plan.nodes, plan.regions, plan.tiers).ok()) return;
   sim::FaultPlan part = fault;
@@ -142,7 +141,7 @@ void CheckFault(NameCheck& check, const std::string& path, const sim::FaultPlan&
   }
 }
 
-// `judge` is for a fault whose names are known.
+// `judge` is called only for faults whose names are valid.
 template <class Faults, class Judge>
 void CheckFaults(NameCheck& check, const std::string& list, const Faults& faults, const std::vector<FaultEntry>& known,
                  const Judge& judge) {
@@ -159,7 +158,7 @@ void CheckFaults(NameCheck& check, const std::string& list, const Faults& faults
   }
 }
 
-// `prefix` leads to the scenario within its file: "scenario." in a seed file.
+// `prefix` is the path of the scenario within its file: "scenario." in a seed file.
 absl::Status CheckNames(const scenarios::LoadedScenario& scenario, const std::string& prefix) {
   const sim::Plan& plan = scenario.plan;
   NameCheck check(scenario.where);
@@ -211,7 +210,7 @@ absl::Status CheckNames(const scenarios::LoadedScenario& scenario, const std::st
   return scenarios::Together(scenario.where, {check.status()});
 }
 
-// A rule that takes no part, and a limit that nobody judges, would look like a promise that is kept.
+// Rejects span-delivery without a limit, and a limit without collectors. Both would look like a checked guarantee.
 absl::Status CheckLosses(const scenarios::LoadedScenario& scenario) {
   constexpr std::string_view kRule = "span-delivery";
   const sim::Plan& plan = scenario.plan;
@@ -268,8 +267,8 @@ std::shared_ptr<const collector::Traffic> MakeTraffic(const scenarios::TracesPla
   return traffic;
 }
 
-// "20 timeouts" in true time. What must be over before the next attempt counts as one: an
-// election of the protocol, and the longest silence of whoever asks it.
+// Converts "20 timeouts" to true time. One timeout is the longest wait before the next attempt: the protocol's recovery
+// timeout plus the longest silence of a client or exporter.
 void ResolveSettle(const Protocol& protocol, scenarios::LoadedScenario& scenario) {
   if (scenario.settle_timeouts == 0) return;
   core::Duration patience = protocol.patience(scenario.plan);
@@ -283,7 +282,7 @@ void ResolveSettle(const Protocol& protocol, scenarios::LoadedScenario& scenario
   scenario.plan.settle = std::min<core::Duration>(scenario.settle_timeouts * patience, std::chrono::hours(1));
 }
 
-// A fault may have hit applications. Which there are follows from the traces.
+// A fault's victims may include applications, whose number follows from the traces.
 absl::Status CheckVictims(const Experiment& experiment) {
   const sim::Plan& plan = experiment.scenario.plan;
   if (!experiment.traffic || !plan.windows) return absl::OkStatus();
@@ -300,7 +299,7 @@ absl::Status CheckVictims(const Experiment& experiment) {
   return absl::OkStatus();
 }
 
-// Tiers may send each span by itself, with a copy of its resource. A small file could fill the memory so.
+// Tiers may send each span separately, with a copy of its resource. A small file could exhaust memory that way.
 absl::Status CheckEnvelopes(const Experiment& experiment) {
   constexpr std::uint64_t kMostBytes = std::uint64_t{1} << 30;
   if (!experiment.traffic || !experiment.traffic->tiers.topology) return absl::OkStatus();
@@ -313,7 +312,7 @@ absl::Status CheckEnvelopes(const Experiment& experiment) {
       "too many traces for tiers: with a copy for each span, their resources take over 1 GiB; replay fewer");
 }
 
-// A swarm writes down every parameter, also those that it leaves at their default.
+// A swarm sets every parameter explicitly, including those left at their default, so the defaults must be valid.
 absl::Status CheckDefaults(const Protocol& protocol) {
   sim::Plan plan;
   for (const Parameter& parameter : protocol.parameters) plan.config.push_back({parameter.name, parameter.fallback});
@@ -385,7 +384,7 @@ absl::StatusOr<Experiment> ForSeed(const Experiment& experiment, std::uint64_t s
   const scenarios::LoadedScenario& base = experiment.scenario;
   if (!base.proto.has_swarm()) return experiment;
   scenarios::Scenario open = base.proto;
-  // What cannot carry collectors is left with clients.
+  // A protocol that cannot carry collectors always gets clients.
   if (!experiment.protocol->collect && !open.has_traces()) open.mutable_workload();
   const Protocol& protocol = *experiment.protocol;
   const scenarios::NeedsOfConfig needs = [&](const std::vector<core::Parameter>& config) {
@@ -402,7 +401,7 @@ absl::StatusOr<Experiment> ForSeed(const Experiment& experiment, std::uint64_t s
   };
   auto drawn = draw();
   if (!drawn.ok() && open.cluster().nodes() == 0) {
-    // The nodes and regions that the scenario names fit the size that it was checked with, not every size.
+    // The nodes and regions that the scenario names may exist only at the cluster size that it was validated with.
     open.mutable_cluster()->set_nodes(base.plan.nodes);
     drawn = draw();
   }
@@ -418,7 +417,7 @@ absl::StatusOr<Experiment> ForSeed(const Experiment& experiment, std::uint64_t s
 
 namespace {
 
-// What a report of many runs tells of, besides faults: the protocol's parameters, and who may vote and lead.
+// The drawn values that a summary reports besides faults: protocol parameters, cluster size and operator workload.
 std::vector<core::Parameter> DrawnParameters(const sim::Plan& plan) {
   std::vector<core::Parameter> drawn = plan.config;
   drawn.push_back({"nodes", std::to_string(plan.nodes)});
@@ -429,7 +428,7 @@ std::vector<core::Parameter> DrawnParameters(const sim::Plan& plan) {
   return drawn;
 }
 
-// Why clients may give up on every request before it is done; empty: they wait long enough.
+// Why clients may time out on every request before it completes; empty: they wait long enough.
 std::string TooHasty(const Experiment& experiment) {
   const sim::Plan& plan = experiment.scenario.plan;
   if (experiment.traffic || !experiment.protocol->needs) return "";

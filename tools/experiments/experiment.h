@@ -1,5 +1,4 @@
-// Experiment: a scenario whose every name is known and whose traces are read,
-// ready to run with any seed.
+// Experiment: a scenario with all names resolved and its traces loaded, ready to run with any seed.
 #pragma once
 
 #include <cstdint>
@@ -22,11 +21,11 @@ struct Experiment {
   std::shared_ptr<const collector::Traffic> traffic;  // null: clients instead of collectors
   bool own_input = false;                             // the traces are not built in: a seed file must carry them
   const Protocol* protocol = nullptr;
-  std::vector<std::string> left_out{};  // files beside the traces that hold none, each with the reason
+  std::vector<std::string> left_out{};  // skipped input files without traces, each with the reason
 };
 
-// As scenarios::LoadScenario, and with other mistakes names them that Prepare would find.
-// `traces` is as for Prepare.
+// Like scenarios::LoadScenario. If loading fails, the error also lists the problems that Prepare would find. `traces`
+// is as for Prepare.
 absl::StatusOr<scenarios::LoadedScenario> Load(const std::string& scenario, const std::vector<std::string>& sets,
                                                const std::string& traces = "");
 
@@ -34,7 +33,7 @@ absl::StatusOr<scenarios::LoadedScenario> Load(const std::string& scenario, cons
 absl::StatusOr<Experiment> Prepare(scenarios::LoadedScenario scenario, const std::string& traces);
 absl::StatusOr<Experiment> Prepare(scenarios::LoadedSeed seed);
 
-// What this seed makes of it: the experiment itself, unless its scenario is a swarm.
+// The experiment that a swarm draws for this seed. Any other experiment is returned unchanged.
 absl::StatusOr<Experiment> ForSeed(const Experiment& experiment, std::uint64_t seed);
 
 struct RunRequest {
@@ -42,25 +41,25 @@ struct RunRequest {
   bool record = false;
   std::uint64_t record_from_event = 0;
   std::atomic<bool>* stop = nullptr;
-  bool keep_going = false;  // past the first violation
+  bool keep_going = false;  // continue after the first violation
   bool trail = false;
   bool measure = false;  // fill Report::effort
   bool causes = false;   // fill Report::causes
   std::optional<sim::FreshChoices> fresh{};
-  RecordedHistory* history = nullptr;              // of experiments that have one: HasHistory
-  bool whole_trail = false;                        // with `trail`: however long it gets
+  RecordedHistory* history = nullptr;              // fill it; requires HasHistory
+  bool whole_trail = false;                        // with `trail`: no limit on its length
   std::optional<sim::TimelineOptions> timeline{};  // fill Report::timeline; with `record`
 };
 
-// Whether it has clients that say what they ask and are told.
+// Whether the experiment has clients that record their requests and replies.
 bool HasHistory(const Experiment& experiment);
 
-// Judged. What the engine throws is an error of code kInternal.
+// Runs the experiment and sets the report's verdict. An exception from the engine becomes a kInternal error.
 absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& request);
 
-// Its recorded exports, wherever they are from.
+// All recorded exports of the experiment, built in or not.
 std::vector<scenarios::InputExport> AllInput(const Experiment& experiment);
-// What a seed file of this experiment must carry: those that are not built in.
+// The exports that are not built in, which a seed file of this experiment must carry.
 std::vector<scenarios::InputExport> OwnInput(const Experiment& experiment);
 
 }  // namespace tools

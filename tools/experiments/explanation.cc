@@ -16,8 +16,8 @@
 namespace tools {
 namespace {
 
-// "204 1.230000s  n1->n2 Vote{t3 yes}" and "204 1.230000s n3 term=t7" begin with the event's number; what follows the
-// time is what is said.
+// A line of a recording, such as "204 1.230000s  n1->n2 Vote{t3 yes}" or "204 1.230000s n3 term=t7". `event` is the
+// leading number, and `text` follows the time.
 struct Said {
   std::uint64_t event = 0;
   std::string text;
@@ -33,7 +33,7 @@ Said Split(const std::string& line) {
   return said;
 }
 
-// "c3" of "c3#7 asks n1 Request{…}" and of "n1->c3#7 Reply{…}"; empty where no client asks or is told anything.
+// "c3" for "c3#7 asks n1 Request{…}" and for "n1->c3#7 Reply{…}"; empty if the line is no client's request or reply.
 std::string ClientOf(const std::string& text) {
   const std::size_t space = text.find(' ');
   if (space == std::string::npos) return "";
@@ -45,14 +45,15 @@ std::string ClientOf(const std::string& text) {
   return who.starts_with("c") ? who.substr(0, who.find('#')) : "";
 }
 
-// One line is a message, a timer or a sync; by itself, nothing came of it. A pause changes no field, and matters.
+// A step with one line is a message, timer or sync without effect. Faults and requests count even so: a pause changes
+// no field, but matters.
 bool ChangesSomething(const Step& step) {
   return step.lines.size() > 1 || !step.changes.empty() ||
          (!step.lines.empty() &&
           (step.lines.front().starts_with("fault ") || step.lines.front().find(" asks ") != std::string::npos));
 }
 
-constexpr std::size_t kFew = 30;  // events: of so few all are told
+constexpr std::size_t kFew = 30;  // events: a causal past this small is shown in full
 
 class Explainer {
  public:
@@ -84,7 +85,8 @@ class Explainer {
  private:
   const sim::Violation& violation() const { return *told_.report.violation; }
 
-  // The events in which clients ask or are told what shows the violation, and in which nodes answer them.
+  // Finds the events of the client requests and replies that show the violation, and the events that sent those
+  // replies.
   void FindSeen() {
     std::set<std::pair<std::string, std::int64_t>> moments;  // "c3", when
     for (const std::uint32_t place : told_.seen->operations) {
@@ -104,8 +106,8 @@ class Explainer {
     }
   }
 
-  // What is behind the violation; and, as a rule compares what several nodes said, behind what each node that it names
-  // had said last.
+  // The causal past of the violation. An invariant compares the facts of several nodes, so this includes the causal
+  // past of the last fact of each node that the violation names.
   std::set<std::uint64_t> Past() const {
     std::set<std::uint64_t> past;
     const auto add = [&](std::uint64_t event) {
@@ -158,7 +160,7 @@ class Explainer {
       at->second.changes.push_back(node + " " + field + ": " + value);
   }
 
-  // The experiment, but that a run which takes much longer counts as one that holds.
+  // The experiment with an event limit: a run that takes much longer than the original counts as holding.
   Experiment Hurried() const {
     Experiment hurried = experiment_;
     std::uint64_t& most = hurried.scenario.plan.max_events;
@@ -166,7 +168,7 @@ class Explainer {
     return hurried;
   }
 
-  // How many of the runs that are chosen anew behind this event violate the same.
+  // How many runs that are re-randomised after this event have the same violation.
   std::uint64_t CountViolated(const Experiment& hurried, std::uint64_t after_event) const {
     std::atomic<std::uint64_t> next = 0, violated = 0;
     const auto work = [&] {
@@ -175,7 +177,7 @@ class Explainer {
         if (number >= how_.runs) return;
         // Seeds far from those that people type.
         constexpr std::uint64_t kFar = std::uint64_t{1} << 63;
-        // What nodes draw as they start comes before the first event.
+        // Nodes draw at startup, before the first event, so re-randomising everything needs another seed.
         const RunRequest request =
             after_event == 0 ? RunRequest{.seed = kFar + number}
                              : RunRequest{.seed = seed_, .fresh = sim::FreshChoices{after_event, kFar + number}};
@@ -199,7 +201,7 @@ class Explainer {
     return "";
   }
 
-  // At even distances, and then where it rises most, until that is one event or enough has been asked.
+  // Samples the odds at even intervals, then bisects the steepest rise, down to one event or for kHalvings steps.
   void Fork() {
     constexpr int kHalvings = 8;
     told_.runs = how_.runs;

@@ -1,10 +1,11 @@
-// Explanation: how a violation came about, from what is behind it alone.
+// Explanation: how a violation came about, based on its causal past.
 //
-// The run is made again with everything recorded. What is not in the causal past of the violation is left out, and so
-// is what changed nothing. A stale read does not know of the write that it missed, so what clients saw of a violation
-// is part of the story too, and what is behind that. Then the odds: the run as it was up to some event, and other
-// choices from there on, many times; the share that violates the same tells when it became likely, and when it could
-// not be helped any more.
+// The run is repeated with everything recorded. Events outside the causal past of the violation are left out, as are
+// events that changed nothing. A missed write is not in the causal past of a stale read. So the client operations that
+// show the violation are included too, with their causal past.
+//
+// The odds come from many runs that are identical up to some event and re-randomised after it. The share with the same
+// violation shows when it became likely, and when it became inevitable.
 #pragma once
 
 #include <atomic>
@@ -22,36 +23,36 @@
 
 namespace tools {
 
-// What happened in one event, and what a node then believed that it had not before.
+// One event, with the changes that it made to a node's state.
 struct Step {
   std::uint64_t event = 0;
   core::Duration time{};
   std::vector<std::string> lines;    // "n2 hears from n1: Vote{t3 yes}", "n2 announces LeaderElected{t3}"
   std::vector<std::string> changes;  // "n2 term: t3"
-  bool seen = false;                 // a client asks or is told what shows the violation
+  bool seen = false;                 // a client's request or reply that shows the violation
 };
 
-// Of so many runs that are the same up to this event and then chosen anew, so many violate the same.
+// How many runs, identical up to this event and re-randomised after it, have the same violation.
 struct Odds {
   std::uint64_t after_event = 0;
   std::uint64_t violated = 0;
-  std::string what{};  // happened in that event
+  std::string what{};  // the event's description
 };
 
 struct Explanation {
   sim::Report report;
-  std::size_t past = 0;     // events behind the violation
-  std::vector<Step> steps;  // of these, those in which anything changed
-  // By node, what it believed last; of what changed at all.
+  std::size_t past = 0;     // number of events in the violation's causal past
+  std::vector<Step> steps;  // those of them that changed anything
+  // By node, the last value of each field that changed.
   std::map<std::string, std::map<std::string, std::string>> beliefs;
-  consistency::History history;                     // of the clients; empty if they do not say what they ask
-  std::optional<consistency::Counterexample> seen;  // what they saw of it; nothing: nothing that shows it
-  std::uint64_t runs = 0;                           // for each of the odds
+  consistency::History history;                     // empty if clients record no history
+  std::optional<consistency::Counterexample> seen;  // client operations that show the violation, if any
+  std::uint64_t runs = 0;                           // for each entry of `odds`
   std::vector<Odds> odds;                           // by event
   std::vector<std::uint64_t> past_events{};         // the numbers of those `past` events, sorted
 
-  // What happened when a node broke the rule, whoever it was: "hears from RequestVote". Empty if it was judged at the
-  // end, when anything may have happened last.
+  // The violating event without node names, such as "hears from RequestVote". Empty if the violation was found by the
+  // final check, since the last event is then arbitrary.
   std::string Last() const;
 };
 
@@ -59,12 +60,12 @@ struct ExplainHow {
   std::uint64_t runs = 100;  // for the odds; 0: without
   std::uint32_t jobs = 1;
   const std::atomic<bool>* stop = nullptr;
-  bool all = false;              // tell every event behind the violation, and all that nodes believed
-  std::uint64_t even_steps = 6;  // the odds are counted at the ends of so many, and then where they rise most
-  std::optional<sim::TimelineOptions> timeline{};  // fill that of the report
+  bool all = false;              // include every event of the causal past, and every state change
+  std::uint64_t even_steps = 6;  // sample the odds at this many even intervals, then where they rise most
+  std::optional<sim::TimelineOptions> timeline{};  // fill Report::timeline
 };
 
-// A line of a recording as a step tells it: "n1->n2 Vote{t3 yes}" is "n2 hears from n1: Vote{t3 yes}".
+// Rewords a line of a recording for a step: "n1->n2 Vote{t3 yes}" becomes "n2 hears from n1: Vote{t3 yes}".
 std::string InWords(const std::string& text);
 
 // FailedPrecondition: the run violates nothing.

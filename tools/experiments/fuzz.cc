@@ -13,7 +13,7 @@
 namespace tools {
 namespace {
 
-// Made twice, if it is to be.
+// Makes the run, and repeats it to compare digests if the plan selects it for that.
 absl::StatusOr<sim::Report> RunOnce(const FuzzPlan& plan, std::uint64_t run) {
   const Experiment& experiment = plan.TargetOf(run).experiment;
   const RunRequest request{.seed = plan.SeedOf(run), .stop = &StopRequested()};
@@ -27,14 +27,14 @@ absl::StatusOr<sim::Report> RunOnce(const FuzzPlan& plan, std::uint64_t run) {
   return absl::DataLossError(WhyTwoDigests(experiment, who, *report, *again));
 }
 
-// Of the smallest cause, without the odds.
+// Explains the smallest cause, without the odds.
 absl::StatusOr<Explanation> ExplanationOf(const scenarios::SeedFile& smallest) {
   const absl::StatusOr<scenarios::LoadedSeed> loaded = scenarios::Resolve(smallest, {}, smallest.name());
   const absl::StatusOr<Experiment> experiment = loaded.ok() ? Prepare(*loaded) : loaded.status();
   return experiment.ok() ? Explain(*experiment, loaded->seed, {.runs = 0}) : experiment.status();
 }
 
-constexpr std::size_t kMostSteps = 40;  // that explain.txt tells
+constexpr std::size_t kMostSteps = 40;  // in explain.txt
 
 class Piece {
  public:
@@ -78,7 +78,7 @@ class Piece {
   FuzzResults Take() { return std::move(results_); }
 
  private:
-  // What is interrupted in the middle of a violation has not been heard of, and is made again.
+  // If shrinking is interrupted, the run is not counted, and a resumed campaign repeats it.
   absl::Status Hear(std::uint64_t run, sim::Report report) {
     if (report.violation && !report.as_expected) {
       const absl::Status done = LookInto(run, report);
@@ -90,7 +90,7 @@ class Piece {
     return absl::OkStatus();
   }
 
-  // Shrinks it and keeps it, if it is one of the first of its kind.
+  // Shrinks and stores the violation, if it is one of the first of its kind.
   absl::Status LookInto(std::uint64_t run, const sim::Report& report) {
     const FuzzTarget& target = plan_.TargetOf(run);
     const FuzzResults::Kind kind{target.name(), report.violation->monitor};
@@ -110,7 +110,7 @@ class Piece {
     return Keep(run, report, as_found, *std::move(shrunk));
   }
 
-  // Under what brought it about, and with its story.
+  // Stores the violation under its cause, with its explanation.
   absl::Status Keep(std::uint64_t run, const sim::Report& report, const scenarios::SeedFile& as_found,
                     ShrinkOutcome shrunk) {
     const FuzzTarget& target = plan_.TargetOf(run);
@@ -137,7 +137,7 @@ class Piece {
     return absl::OkStatus();
   }
 
-  // What a seed file writes down of a run did not lead to its violation.
+  // The error for a seed file that does not reproduce the violation of the run it was made from.
   static absl::Status NotAgain(const sim::Report& report, const std::string& scenario) {
     return absl::InternalError(
         "internal error: seed " + std::to_string(report.seed) + " of " + scenario + " violated " +

@@ -1,8 +1,8 @@
-// Fuzz: a campaign of generated runs over scenarios and protocols, in pieces that can be stopped, gone on with, and
-// shared out to machines.
+// Fuzz: a campaign of generated runs over scenarios and protocols. It runs in batches ("pieces"), so it can be stopped,
+// resumed and sharded across machines.
 //
-// Run number n is of target n mod T, under seed first + n / T; a shard takes every so-manieth run. So what a run is
-// depends on its number alone, and a campaign in one piece, in shards or in several sittings comes to the same.
+// With T targets, run n uses target n mod T and seed first + n / T. Each of N shards takes every N-th run. So a run
+// depends only on its number, and sharding or resuming a campaign does not change its results.
 #pragma once
 
 #include <cstdint>
@@ -32,20 +32,20 @@ struct FuzzPlan {
   std::vector<FuzzTarget> targets;
   std::uint64_t first_seed = 1;
   std::uint64_t shard = 0, shards = 1;
-  std::uint32_t repeat_permille = 50;  // of the runs are made twice, and their digests compared
+  std::uint32_t repeat_permille = 50;  // share of runs that are repeated to compare digests
   std::uint64_t shrink_events = 5'000'000;
 
   const FuzzTarget& TargetOf(std::uint64_t run) const { return targets[run % targets.size()]; }
   std::uint64_t SeedOf(std::uint64_t run) const { return first_seed + run / targets.size(); }
   bool IsRepeated(std::uint64_t run) const;
-  // "0123456789abcdef-0-of-1": of the same campaign and shard, always the same.
+  // "0123456789abcdef-0-of-1": depends only on the campaign and the shard.
   std::string Name() const;
 };
 
-// What a campaign that begins has: nothing done.
+// The empty results of a new campaign.
 FuzzResults Nothing(const FuzzPlan& plan, std::string_view version, std::string_view program);
 
-// A violation found in this sitting.
+// A violation found by this process.
 struct Discovery {
   Finding finding;
   sim::Report report;  // of the run that found it
@@ -54,22 +54,22 @@ struct Discovery {
 };
 
 struct FuzzCallbacks {
-  std::function<bool()> enough;                    // asked before each run, on any thread: begin no more of them
-  std::function<void(std::uint64_t)> progress;     // ten times a second: runs of this piece that were made
-  std::function<bool(const Discovery&)> discover;  // a violation that was shrunk and kept: whether to go on
-  // One that was not, since a signal came.
+  std::function<bool()> enough;                    // called before each run, on any thread; true: start no more runs
+  std::function<void(std::uint64_t)> progress;     // called ten times a second with this piece's finished runs
+  std::function<bool(const Discovery&)> discover;  // gets each shrunk and stored violation; false: stop
+  // Gets a violation that was not stored because a signal arrived.
   std::function<void(const FuzzTarget&, const sim::Report&)> leave;
-  // The page of a new cause. None, or an empty page: the corpus gets none.
+  // Renders the page of a new cause. If it is unset or returns an empty string, the corpus gets no page.
   std::function<std::string(const scenarios::SeedFile&)> draw{};
 };
 
-// The next piece of the campaign, up to run number `until`: `results` is what has been done when it returns, and what
-// is in the corpus. An error of code kDataLoss: a run gave two digests.
+// Runs the next piece of the campaign, up to run number `until`. On return, `results` holds all work done so far and
+// matches the corpus. A kDataLoss error means that a run gave two digests.
 absl::Status FuzzPiece(const FuzzPlan& plan, std::uint64_t until, std::uint32_t jobs, const Corpus& corpus,
                        std::string_view version, FuzzResults& results, const FuzzCallbacks& callbacks);
 
-// How many runs a piece has: small, so that little is lost and a limit is kept; always the same, so that the number of
-// threads changes nothing.
+// Runs per piece. The number is small, so that a kill loses little and limits are respected. It is fixed, so that
+// results do not depend on the number of threads.
 inline constexpr std::uint64_t kRunsOfAPiece = 64;
 
 }  // namespace tools

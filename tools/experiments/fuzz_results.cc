@@ -29,7 +29,7 @@ absl::StatusOr<core::Fingerprint> FromHex(const std::string& text) {
   return read;
 }
 
-// Shares of one size that follow each other make a larger one: all of them, at the same place, the whole.
+// If all shards are present and have reached the same point, replaces them with one share for the whole campaign.
 std::vector<Share> Joined(std::vector<Share> shares) {
   std::sort(shares.begin(), shares.end());
   const std::uint64_t of = shares.front().of;
@@ -47,7 +47,7 @@ std::vector<Share> Joined(std::vector<Share> shares) {
 
 bool SameRuns(const Share& a, const Share& b) { return a.index == b.index && a.of == b.of; }
 
-// Shrunk, but not among the first few of its kind any more.
+// After a merge, shrunk violations that are no longer among the first of their kind are only counted.
 void KeepFirstOfEachKind(FuzzResults& results) {
   std::map<FuzzResults::Kind, std::size_t> seen;
   for (auto at = results.findings.begin(); at != results.findings.end();) {

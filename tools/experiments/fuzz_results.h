@@ -1,5 +1,4 @@
-// Fuzz results: what many runs of many scenarios came to, added up so that parts of a campaign can be joined in any
-// order.
+// Fuzz results: totals over many runs of many scenarios. The parts of a campaign can be merged in any order.
 #pragma once
 
 #include <cstdint>
@@ -16,16 +15,16 @@
 
 namespace tools {
 
-inline namespace fuzzing {  // comparison.h and margin.h have others of these names
+inline namespace fuzzing {  // comparison.h and margin.h use the same names for other types
 
-// Of the runs whose number leaves `index` divided by `of`, those below `next` are done.
+// A shard's progress. The shard has the runs n with n % of == index; those below `next` are done.
 struct Share {
   std::uint64_t index = 0;
   std::uint64_t of = 1;
   std::uint64_t next = 0;
   auto operator<=>(const Share&) const = default;
 
-  // The first of its runs that is still to do.
+  // The shard's first run that is not done.
   std::uint64_t First() const { return next <= index ? index : index + (next - index + of - 1) / of * of; }
 };
 
@@ -51,7 +50,7 @@ struct FuzzResults {
   using Kind = std::pair<std::string, std::string>;  // of violations: target and monitor
 
   std::string version;
-  std::string program;  // a fingerprint: what another one did proves nothing. Empty: several did it
+  std::string program;  // fingerprint of the build, since results hold only for that build; empty: several builds
   std::uint64_t first_seed = 0;
   std::vector<std::string> targets;
   std::vector<Share> shares;
@@ -60,29 +59,30 @@ struct FuzzResults {
   core::Fingerprint digests{0, 0};  // a sum: the order of the runs does not matter
   std::map<std::string, Judged> judged;
   std::map<std::string, Struck> struck;
-  std::map<std::string, std::uint64_t> cells;           // "raft crash leader writing" to the runs that met it
+  std::map<std::string, std::uint64_t> cells;           // number of runs per cell, such as "raft crash leader writing"
   std::map<std::string, ParameterCoverage> parameters;  // of swarms, by protocol
   std::map<std::uint64_t, Finding> findings;            // by run
   std::map<Kind, std::uint64_t> further;                // violations that were only counted
   std::map<std::string, std::uint64_t> known_gaps;      // violations that are no failure, by reason
 
   void Add(const std::string& protocol, const sim::Report& report);
-  // The runs of a kind that were shrunk, fewest first.
+  // The numbers of the shrunk runs of a kind, in ascending order.
   std::vector<std::uint64_t> Shrunk(const Kind& kind) const;
 
-  // Cells that one run met, of all. Divided by the runs it is about how many new ones the next run meets, if it is
-  // drawn like those before (Good, "The population frequencies of species and the estimation of population parameters",
-  // 1953; for samples of several species each, Chao & Colwell, "Thirty years of progeny from Chao's inequality", 2017).
+  // The number of cells that exactly one run reached. Divided by the number of runs, it estimates the new cells that
+  // the next run reaches, if drawn from the same distribution. See Good, "The population frequencies of species and the
+  // estimation of population parameters", 1953. For samples of several species each, see Chao & Colwell, "Thirty years
+  // of progeny from Chao's inequality", 2017.
   std::uint64_t MetOnce() const;
 };
 
-// Which violations of a kind are shrunk: the first few, by their runs' numbers.
+// Only this many violations of a kind are shrunk: those with the lowest run numbers.
 inline constexpr std::size_t kShrunkOfAKind = 3;
 
 std::string PrintFuzzResults(const FuzzResults& results);
 absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::string& file);
 
-// Of one campaign: an error says in what they differ, or which runs both have.
+// Merges two parts of one campaign. An error says how their campaigns differ, or which runs overlap.
 absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b);
 
 }  // namespace tools

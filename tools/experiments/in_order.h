@@ -1,5 +1,4 @@
-// In order: something done for each of many seeds, on as many threads as there may be, and heard of
-// in the order of the seeds however many there are.
+// In order: processes many seeds on several threads, and reports the results in seed order.
 #pragma once
 
 #include <algorithm>
@@ -22,15 +21,15 @@
 namespace tools {
 
 struct CampaignOutcome {
-  absl::Status status;         // of the first seed that could not be done, if any
+  absl::Status status;         // the error of the first seed that failed, if any
   std::uint64_t finished = 0;  // seeds reported
   bool stopped = false;        // by a signal: the seeds from first + finished on are still to do
 };
 
 namespace internal {
 
-// What the threads share. Offsets count from the first seed, so that a range
-// which ends at 2^64-1 needs no special case.
+// The state that the threads share. Offsets count from the first seed, so that a range ending at 2^64-1 needs no
+// special case.
 template <class T>
 class Pool {
  public:
@@ -75,7 +74,7 @@ class Pool {
   }
 
  private:
-  // The next offset; waits while the results that nobody has read pile up.
+  // The next offset to work on. Blocks while too many results are unread.
   std::optional<std::uint64_t> Take() {
     using namespace std::chrono_literals;
     std::unique_lock lock(mutex_);
@@ -100,9 +99,9 @@ class Pool {
 
 }  // namespace internal
 
-// `work` is called on the threads. What a signal cut short proves nothing: then it answers with a
-// cancelled status, and is not reported. `each` gets every result, in the calling thread; `idle` is
-// called there about ten times a second while waiting.
+// `work` is called on the worker threads. If a signal cuts it short, it returns a cancelled status, which is not
+// reported. `each` gets every result, in the calling thread. `idle` is called there about ten times a second while
+// waiting.
 template <class T>
 CampaignOutcome DoInOrder(SeedRange seeds, std::uint32_t jobs, const typename internal::Pool<T>::Work& work,
                           const std::function<void(T)>& each, const std::function<void()>& idle) {

@@ -19,7 +19,7 @@ absl::Status Want(const std::string& want, std::string_view got) {
 
 bool IsDigit(char c) { return c >= '0' && c <= '9'; }
 
-// What follows the number; "0x1f" has none.
+// The unit after the number; "0x1f" has none.
 std::string_view UnitOf(std::string_view quantity) {
   if (core::ParseCount(quantity).ok()) return {};
   const auto end = std::find_if(quantity.begin(), quantity.end(), [](char c) { return !IsDigit(c) && c != '.'; });
@@ -50,7 +50,7 @@ std::uint64_t Roundest(std::uint64_t from, std::uint64_t to, std::uint64_t wish)
   return above ? below + grain : below;
 }
 
-// Strictly between; in the middle half, so that no step halves less than it must.
+// A round value strictly between the two. It lies in the middle half, so that every step narrows the range enough.
 std::uint64_t Middle(std::uint64_t low, std::uint64_t high) {
   const std::uint64_t quarter = std::max<std::uint64_t>(1, (high - low) / 4);
   return Roundest(low + quarter, high - quarter, low + (high - low) / 2);
@@ -117,7 +117,7 @@ void MarginSearch::Tell(std::uint64_t value, Findings findings) {
   tried_[value] = std::move(findings);
 }
 
-// Between the first value that breaks it and the one tried before that, in the direction of the search.
+// The next value for this invariant: between its first break and the value before that, in the direction of the search.
 std::optional<std::uint64_t> MarginSearch::Refine(const std::string& invariant) const {
   std::optional<std::uint64_t> before;
   for (const auto& [value, findings] : tried_) {

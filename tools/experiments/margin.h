@@ -1,14 +1,12 @@
 // Margin: how far one quantity of a scenario may go before each invariant breaks.
 //
-// A search by bisection, as pure as a sorted list: it says which value to try
-// next and is told what came of it. It takes for granted that what breaks at one
-// value breaks at every larger one (downward: smaller). A coarse grid, tried
-// first, is the cheap check of that; an invariant that held above a value at
-// which it broke is reported as such, whatever showed it. All invariants share
-// the values tried, so the second one costs little.
+// The search is a bisection that runs nothing itself: it proposes the next value, and the caller supplies the result.
+// It assumes monotonicity: an invariant that breaks at one value breaks at every larger one (downward: smaller). A
+// coarse grid, tried first, is a cheap check of that assumption. An invariant that holds beyond a value where it broke
+// is reported as not monotone. All invariants share the values tried, so each further invariant costs little.
 //
-// Values are integers, nanoseconds or parts per billion or pieces, and the search
-// prefers round ones, so that what it prints is short and exact.
+// Values are integers: nanoseconds, parts per billion or counts. The search prefers round values, so that its output is
+// short and exact.
 #pragma once
 
 #include <cstdint>
@@ -22,13 +20,13 @@
 
 namespace tools {
 
-// PATH=LO..HI. The unit of HI says what is measured and how it is printed.
+// PATH=LO..HI. The unit of HI determines the kind of quantity and how it is printed.
 struct MarginRange {
   std::string path;
   std::uint64_t low = 0;
   std::uint64_t high = 0;
-  std::string unit;       // of a share: "%", "ppm" or "ppb"; "s": a duration; empty: a count
-  bool downward = false;  // smaller values are harder to bear
+  std::string unit;       // "%", "ppm" or "ppb": a share; "s": a duration; empty: a count
+  bool downward = false;  // smaller values are more likely to break
 
   std::uint64_t start() const { return downward ? high : low; }
   std::uint64_t end() const { return downward ? low : high; }
@@ -39,12 +37,12 @@ absl::StatusOr<MarginRange> ParseMarginRange(std::string_view text);
 // The ends of a range and a few round values between them, in order. low < high.
 std::vector<std::uint64_t> CoarseGrid(std::uint64_t low, std::uint64_t high);
 
-// What one invariant made of one value, under all seeds.
+// The result of one invariant at one value, over all seeds.
 struct Finding {
   enum class Kind : std::uint8_t { kNotJudged, kHolds, kBroken };
   Kind kind = Kind::kNotJudged;
   std::uint64_t seed = 0;   // the first that broke it
-  std::string explanation;  // of that
+  std::string explanation;  // of that seed's violation
 };
 using Findings = std::map<std::string, Finding>;  // by invariant
 
@@ -52,7 +50,7 @@ using Findings = std::map<std::string, Finding>;  // by invariant
 struct Margin {
   std::string invariant;
   std::optional<std::uint64_t> breaks_at;       // the smallest value tried that breaks it
-  Finding broken;                               // there
+  Finding broken;                               // the result at `breaks_at`
   std::optional<std::uint64_t> holds_at;        // the largest value tried below at which it held
   std::optional<std::uint64_t> holds_again_at;  // the smallest value tried above at which it held: not monotone
 };

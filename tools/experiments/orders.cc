@@ -13,7 +13,7 @@
 namespace tools {
 namespace {
 
-// Of a plan whose own configuration is right.
+// Checks the new value only if the plan's own configuration is valid.
 OrderProblem CheckChange(const Protocol& protocol, sim::Plan plan, const core::Parameter& changed) {
   constexpr const char* kField = "params.set";
   if (changed.key.empty()) return {kField, "want a parameter and its new value, as in \"election_timeout=1s..2s\""};
@@ -27,7 +27,7 @@ OrderProblem CheckChange(const Protocol& protocol, sim::Plan plan, const core::P
   const absl::Status status = protocol.check(plan);
   if (status.ok()) return {};
   std::string text(status.message());
-  constexpr std::string_view kOfCluster = "cluster.config.";  // here it is the operator's
+  constexpr std::string_view kOfCluster = "cluster.config.";  // wrong path here: the operator sets the value
   if (text.starts_with(kOfCluster)) text.erase(0, kOfCluster.size());
   return {kField, std::move(text)};
 }

@@ -1,4 +1,4 @@
-// Orders: whether a protocol can do what an operator asks of it in a scenario.
+// Orders: checks that a protocol supports the operator commands in a scenario.
 #pragma once
 
 #include <string>
@@ -10,14 +10,14 @@
 
 namespace tools {
 
-// What is wrong with a fault, and where in it.
+// An error in a fault, and the field that has it.
 struct OrderProblem {
   std::string field;  // "kind", "targets" or "params.set"; empty: nothing is wrong
   std::string text;
 };
 
-// Of a fault whose kind is known: whether the protocol follows such orders, has leaders to follow and the parameter
-// that is to change, and takes its new value.
+// Checks a fault of a known kind. The protocol must support such commands and have leaders if the fault targets them. A
+// parameter to be changed must exist and accept its new value.
 OrderProblem CheckOrder(const Protocol& protocol, const Vocabulary& known, const sim::Plan& plan,
                         const std::string& kind, const std::vector<std::string>& targets,
                         const std::vector<core::Parameter>& params);

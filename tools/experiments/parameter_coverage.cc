@@ -7,7 +7,7 @@
 namespace tools {
 namespace {
 
-// "2..9" for 7, "lease" for itself; none: a duration.
+// The class of a value: "2..9" for 7, "lease" for "lease", and none for a duration.
 std::optional<std::string> ClassOf(const std::string& value) {
   const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
   if (value.empty() || !is_digit(value.front())) return value;

@@ -1,6 +1,6 @@
-// Parameter coverage: which values the runs of a swarm gave to parameters, and which of them met in one run. Most bugs
-// that hang on the configuration hang on two of its parameters (Kuhn, Wallace & Gallo, "Software Fault Interactions and
-// Implications for Software Testing", 2004).
+// Parameter coverage: which parameter values, and which pairs of values, the runs of a swarm had. Most
+// configuration-dependent bugs depend on at most two parameters (Kuhn, Wallace & Gallo, "Software Fault Interactions
+// and Implications for Software Testing", 2004).
 #pragma once
 
 #include <cstdint>
@@ -13,18 +13,19 @@
 
 namespace tools {
 
-// Of one protocol. A count is taken by its magnitude, "voters=2..9"; durations are not counted, since all are drawn to
-// suit the network.
+// The coverage of one protocol. Counts are grouped by magnitude, as in "voters=2..9". Durations are ignored, since all
+// of them are drawn to suit the network.
 struct ParameterCoverage {
-  std::map<std::string, std::uint64_t> met;  // "reads=lease" and "reads=lease voters=2..9" to the runs that had it
+  std::map<std::string, std::uint64_t> met;  // runs per value, "reads=lease", and pair, "reads=lease voters=2..9"
 
   void Add(const std::vector<core::Parameter>& drawn);
   void Join(const ParameterCoverage& other);
 };
 
-// What could have been and was not: of all words that parameters have, and the counts that were met.
+// The values and pairs that no run had. The possible values are all words of enumerations, and the counts that
+// occurred.
 struct ParameterGaps {
-  std::uint64_t values = 0, pairs = 0;  // there could be
+  std::uint64_t values = 0, pairs = 0;  // how many are possible
   std::vector<std::string> never;       // "reads=lease"
   std::vector<std::string> never_together;
 };

@@ -10,7 +10,7 @@
 namespace tools {
 namespace {
 
-// Whether two ladders agree where both have a rung. They need not end at the same event.
+// Whether two ladders have equal digests at every checkpoint that both have. They need not end at the same event.
 bool Agree(const std::vector<sim::Checkpoint>& one, const std::vector<sim::Checkpoint>& other) {
   return std::all_of(one.begin(), one.end(), [&](const sim::Checkpoint& rung) {
     const auto same = std::find_if(other.begin(), other.end(),
@@ -19,7 +19,7 @@ bool Agree(const std::vector<sim::Checkpoint>& one, const std::vector<sim::Check
   });
 }
 
-// On a thread of its own, whose memory has other addresses than that of the caller.
+// Runs on a new thread, whose memory has other addresses than the caller's.
 absl::StatusOr<sim::Report> RunElsewhere(const Experiment& experiment, const RunRequest& request) {
   absl::StatusOr<sim::Report> report = absl::UnknownError("");
   std::jthread([&] { report = Run(experiment, request); }).join();

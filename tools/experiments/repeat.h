@@ -1,5 +1,5 @@
-// Repeat: a seed that is played twice must come to the same run. If it does not, a handler has read something from
-// outside the run, such as a clock, an address or a random number, and no other result can be trusted.
+// Repeat: running a seed twice must give the same run. Otherwise a handler has read something from outside the run,
+// such as a clock, an address or a random number. No other result can then be trusted.
 #pragma once
 
 #include <cstdint>
@@ -10,15 +10,15 @@
 
 namespace tools {
 
-// So many events are played again in about 50 ms.
+// Repeating this many events takes about 50 ms.
 inline constexpr std::uint64_t kCheapEvents = 50'000;
 
-// Whether the first events of this run are the same when they are played again: `kCheapEvents` of them at most. True if
-// that cannot be told, since the run could not be made again.
+// Repeats at most `kCheapEvents` events of the run, and returns whether they are the same. Also true if the run could
+// not be repeated.
 bool BeginsTheSame(const Experiment& experiment, const sim::Report& report);
 
-// What to say when a seed gave two digests: which, the first event that differs, and what that means. Plays it again to
-// find out. `who` is the seed, or the file that has it.
+// The error message for a seed that gave two digests: the digests, the first event that differs, and the likely cause.
+// Runs the seed again to find that event. `who` names the seed or its seed file.
 std::string WhyTwoDigests(const Experiment& experiment, const std::string& who, const sim::Report& first,
                           const sim::Report& second);
 

@@ -1,4 +1,4 @@
-// Seeds: as people type them. "1..100", both ends included.
+// Seeds: a range as typed on the command line, such as "1..100". Both ends are included.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,7 @@ struct SeedRange {
 inline absl::StatusOr<SeedRange> ParseSeedRange(std::string_view text) {
   const std::size_t dots = text.find("..");
   const absl::StatusOr<std::uint64_t> first = core::ParseCount(text.substr(0, dots));
-  // Some mean a hundred seeds by it, and some the hundredth.
+  // A bare "100" is ambiguous: a hundred seeds, or seed 100.
   if (dots == std::string_view::npos && first.ok() && *first > 0) {
     const std::string number(text);
     return absl::InvalidArgumentError("want A..B, got \"" + number + "\": type 1.." + number + " for " + number +

@@ -18,7 +18,7 @@ namespace {
 using scenarios::Part;
 using scenarios::SeedFile;
 
-// One version of the seed file, run.
+// One version of the seed file, with the result of its run.
 struct Trial {
   SeedFile file;
   absl::StatusOr<sim::Report> report = absl::UnknownError("not run");
@@ -31,14 +31,14 @@ absl::StatusOr<Experiment> PrepareFile(const SeedFile& file, std::uint64_t& seed
   return Prepare(*std::move(loaded));
 }
 
-// A version that needs more events than `most` is as good as one that holds, and so is one that a protocol trips over.
+// A version that needs more than `most` events, or that fails a protocol's CHECK, counts as not violating.
 absl::StatusOr<sim::Report> RunFile(const SeedFile& file, std::uint64_t most) {
   std::uint64_t seed = 0;
   absl::StatusOr<Experiment> experiment = PrepareFile(file, seed);
   if (!experiment.ok()) return experiment.status();
   sim::Plan& plan = experiment->scenario.plan;
   plan.max_events = std::min(plan.max_events, most);
-  const core::CatchChecks catcher;  // Run answers with what is thrown
+  const core::CatchChecks catcher;  // Run turns the exception into a status
   return Run(*experiment, {.seed = seed});
 }
 
@@ -49,7 +49,7 @@ SeedFile WithSeed(SeedFile file, std::uint64_t seed) {
   return file;
 }
 
-// Runs versions, several at a time, and spends the budget.
+// The trial runner: runs versions in parallel and charges them to the budget.
 class Bench {
  public:
   using Make = std::function<SeedFile(std::size_t)>;
@@ -62,8 +62,8 @@ class Bench {
   std::uint64_t left() const { return options_.max_events - std::min(options_.max_events, spent_); }
   bool spent() const { return spent_ >= options_.max_events || stopped(); }
 
-  // The first of `count` versions that is accepted, with its place among them. What is run at the same time as an
-  // earlier one that is accepted does not count, so that the number of threads changes nothing.
+  // The first of `count` versions that is accepted, with its index. Later versions that ran in parallel with it are not
+  // charged, so that the result does not depend on the number of threads.
   std::optional<std::pair<std::size_t, Trial>> First(std::size_t count, const Make& make, std::uint64_t most,
                                                      const Accept& accept) {
     std::size_t at_once = options_.jobs;
@@ -90,9 +90,9 @@ class Bench {
  private:
   bool stopped() const { return options_.stop != nullptr && options_.stop->load(std::memory_order_relaxed); }
 
-  // The more were refused, the less likely one is taken soon, and what runs behind it is in vain.
+  // Batches grow with each rejection, since an acceptance becomes less likely. Runs after an accepted one are wasted.
   static constexpr std::size_t kMostAtOnce = 16;
-  // Reading a version and setting up its cluster takes as long as some 350 events, measured over 89 causes.
+  // Loading a version and setting up its cluster takes as long as about 350 events, measured over 89 causes.
   static constexpr std::uint64_t kEventsToBegin = 350;
 
   const ShrinkOptions& options_;
@@ -101,27 +101,27 @@ class Bench {
   std::uint64_t spent_ = 0;
 };
 
-// How many seeds a smaller version is tried with at most: its own, and those behind it.
+// The most seeds that a smaller version is tried with: its own and the following ones.
 constexpr std::uint64_t kFewSeeds = 4, kManySeeds = 16, kMostSeeds = 48;
-// All of them together may take this part of what is left of the budget.
+// These seeds together may use 1/kPartOfBudget of the remaining budget.
 constexpr std::uint64_t kPartOfBudget = 20;
-// Above so many of them, times are rounded together or not at all.
+// If there are more times than this, they are rounded all together or not at all.
 constexpr std::size_t kMostTimes = 40;
 
-// Sketches that are tried, from the cheapest on: this part of what is left of the budget for each length, at first and
-// when nothing more can be taken out.
+// Sketches (small candidate storms) are tried from the shortest length up. Each length gets 1/N of the remaining
+// budget, with one N for the start and one for when nothing more can be removed.
 constexpr std::uint64_t kPartForFirstSketches = 40, kPartForSketches = 6, kMostSketches = 20'000;
-constexpr std::uint64_t kShortSketch = 250, kLongerSketch = 4;  // events; and times so many
-// The part of the whole budget that it may take to see whether other seeds show the same.
+constexpr std::uint64_t kShortSketch = 250, kLongerSketch = 4;  // events; growth factor
+// Checking whether other seeds show the same violation may use 1/kPartForOthers of the whole budget.
 constexpr std::uint64_t kPartForOthers = 400;
-// Variations of one file, until none of so many costs less.
+// The search for variations (random mutations) ends after this many in a row without a cheaper one.
 constexpr std::uint64_t kMostVariations = 30'000;
-// A round tries to take out this many pieces of a kind, or more of them if the last one took out less than this part of
-// the whole.
+// A round splits each kind of part into kFewPieces pieces. The number grows by kMorePieces times if the last round
+// removed less than 1/kWorthARound of the cost.
 constexpr std::size_t kFewPieces = 16, kMorePieces = 8;
 constexpr std::uint64_t kWorthARound = 20;
-// Who wants to understand a run reads its events, and each part of its cause is as much as so many. That somebody asks
-// something is less: it is what always happens.
+// The cost of a cause is the effort to read it, in events. A request costs less than other parts, since every run has
+// requests.
 constexpr std::uint64_t kEventsOfAPart = 100, kEventsOfARequest = 30;
 
 std::uint64_t Cost(const SeedFile& file, std::uint64_t events) {
@@ -132,7 +132,7 @@ std::uint64_t Cost(const SeedFile& file, std::uint64_t events) {
 
 class Search {
  public:
-  // `least`: the configuration of its protocol with counts as low as swarms draw them.
+  // `least`: the protocol's LeastConfiguration.
   Search(const ShrinkOptions& options, std::vector<core::Parameter> least, ShrinkOutcome& outcome,
          const std::function<void(const ShrinkOutcome&)>& progress)
       : bench_(options, outcome), least_(std::move(least)), outcome_(outcome), progress_(progress) {}
@@ -150,10 +150,10 @@ class Search {
   }
 
  private:
-  // First what takes out much at once, of all kinds; the smaller the runs, the smaller the pieces.
+  // Tries large removals of every kind first. The pieces get smaller as the runs do.
   void Reduce() {
     EndAtViolation();
-    SettleLess();  // first, since all runs behind it take so much less
+    SettleLess();  // first, since it makes all later runs much shorter
     for (std::size_t pieces = kFewPieces; !bench_.spent();) {
       const std::uint64_t before = Cost(best().file, best().events);
       TakeTimeOut();
@@ -173,8 +173,8 @@ class Search {
     }
   }
 
-  // Small storms, out of what there was and of what is left, are worth a try where one of them costs less. Most of them
-  // hold, and a run that holds is as long as it may be.
+  // Tries small storms drawn from the parts of the original and of the best version, and takes one that costs less.
+  // Most of them hold, and such a run uses its whole event limit.
   bool TrySketches(std::uint64_t part, std::uint64_t longest) {
     const std::uint64_t enough = Cost(best().file, best().events);
     const std::uint32_t nodes = best().file.scenario().cluster().nodes();
@@ -194,7 +194,7 @@ class Search {
     return false;
   }
 
-  // Small changes of what is left, several at a time.
+  // Tries random mutations of the best version, each with several small changes.
   bool TryVariations() {
     const std::uint64_t enough = Cost(best().file, best().events);
     std::vector<SeedFile> sources{best().file};
@@ -214,12 +214,12 @@ class Search {
   }
 
   const Shrunk& best() const { return outcome_.last; }
-  // A version may take its time to go wrong, but no longer than what it was made of. One event more, since a run that
-  // has spent all of them is not judged at its end.
+  // The event limit of a version. It may take longer to fail than the best one, but not longer than the original. The
+  // limit is one event higher, since a run that exhausts its events skips the final checks.
   std::uint64_t Most() const { return std::min(2 * best().events + 2'000, outcome_.first.events + 1); }
 
-  // Whether one of the seeds behind its own shows it too, which are those that `replay` tries. What its own alone shows
-  // may be gone with the next change of the code, however unrelated.
+  // Whether one of the following seeds, which `replay` also tries, shows the violation too. A violation under a single
+  // seed may vanish with the next code change, however unrelated.
   bool HappensUnderOthers(const SeedFile& file, std::uint64_t events) {
     const auto another = [&](std::size_t place) { return WithSeed(file, SeedOf(file) + 1 + place); };
     const auto violates = [&](const SeedFile&, const sim::Report& report) {
@@ -229,7 +229,7 @@ class Search {
     return bench_.First(std::clamp<std::uint64_t>(seeds, 1, kMostSeeds), another, most, violates).has_value();
   }
 
-  // Of those that violate the same, the first that `wanted` takes: how many events did it need?
+  // Adopts the first version that has the same violation and that `wanted` accepts, given its number of events.
   using Wanted = std::function<bool(const SeedFile&, std::uint64_t)>;
   std::optional<std::size_t> TryAll(std::size_t count, const Bench::Make& make, const Wanted& wanted,
                                     std::uint64_t most) {
@@ -252,7 +252,7 @@ class Search {
         count, make, [enough](const SeedFile&, std::uint64_t events) { return events < enough; }, Most());
   }
 
-  // Each with so many seeds, the first that costs no more.
+  // Tries each version with `seeds` seeds, and adopts the first that costs no more.
   std::optional<std::size_t> TrySeeds(std::size_t count, std::uint64_t seeds, const Bench::Make& make) {
     const std::uint64_t own = SeedOf(best().file), cost = Cost(best().file, best().events);
     const auto found = TryAll(
@@ -261,16 +261,17 @@ class Search {
     return found ? std::optional(*found / seeds) : std::nullopt;
   }
 
-  // So many, for each of these versions, that the budget lasts.
+  // The number of seeds per version that the budget allows, at most `seeds`.
   std::uint64_t Affordable(std::uint64_t seeds, std::size_t versions = 1) const {
     return std::clamp<std::uint64_t>(bench_.left() / kPartOfBudget / Most() / versions, 1, seeds);
   }
-  // The more is taken out at once, the more often it is worth a try.
+  // A larger removal is worth more seeds.
   std::uint64_t SeedsFor(std::size_t size, std::size_t count) const {
     return Affordable(2 * size >= count ? kMostSeeds : 8 * size >= count ? kManySeeds : kFewSeeds);
   }
 
-  // In so many pieces at most. Whether these were as small as can be.
+  // Removes parts of one kind, split into at most `pieces` pieces. Returns whether the pieces were as small as
+  // possible.
   bool TakeOut(Part part, std::size_t pieces) {
     const std::size_t all = scenarios::CountParts(best().file, part), least = std::max<std::size_t>(all / pieces, 1);
     for (std::size_t size = all; size >= least; size = size == 1 ? 0 : (size + 1) / 2) {
@@ -289,7 +290,7 @@ class Search {
     return least == 1;
   }
 
-  // The first of these that does, if any.
+  // Adopts the first of these versions that still violates, if any.
   bool TakeFirst(const std::vector<SeedFile>& versions, std::uint64_t seeds) {
     return TrySeeds(versions.size(), seeds, [&](std::size_t place) { return versions[place]; }).has_value();
   }
@@ -300,13 +301,13 @@ class Search {
     while (!bench_.spent() && TakeFirst(scenarios::WithoutATime(best().file), Affordable(kManySeeds))) continue;
   }
 
-  // What comes behind the violation has no part in it.
+  // Nothing after the violation can contribute to it, so the storm may end there.
   void EndAtViolation() {
     const auto end = std::chrono::ceil<std::chrono::milliseconds>(best().time) + std::chrono::milliseconds(1);
     if (const auto shorter = scenarios::EndingAt(best().file, end)) TakeFirst({*shorter}, 1);
   }
 
-  // What is judged at the end is judged sooner; what goes wrong before is looked for in shorter runs.
+  // Shortens the settle phase. Final checks then happen sooner, and searches for earlier violations have shorter runs.
   void SettleLess() {
     TakeFirst(scenarios::AskingLess(best().file), Affordable(kManySeeds));
     const auto less = scenarios::SettlingLess(best().file);
@@ -339,14 +340,14 @@ class Search {
   }
 
   Bench bench_;
-  bool lasts_ = false;                           // the best happens under other seeds too: no smaller one is worth that
+  bool lasts_ = false;                           // the best also fails under other seeds; smaller versions must too
   std::uint64_t sketches_ = 0, variations_ = 0;  // so far
   std::vector<core::Parameter> least_;
   ShrinkOutcome& outcome_;
   const std::function<void(const ShrinkOutcome&)>& progress_;
 };
 
-// Once it is fixed, so little happens that others have nothing to judge.
+// Once the bug is fixed, so little happens in the shrunk run that other invariants have nothing to check.
 void ExpectOnly(const std::string& monitor, SeedFile& file) {
   faultline::scenarios::Expect& expect = *file.mutable_scenario()->mutable_expect();
   expect.clear_violates();
@@ -354,8 +355,8 @@ void ExpectOnly(const std::string& monitor, SeedFile& file) {
   expect.add_holds(monitor);
 }
 
-// When clients ask after the storm follows from all that they drew in it, which is not written down with what they
-// asked: where that matters they go on asking by themselves.
+// The times of requests after the storm depend on all of the clients' draws during it, which a seed file does not
+// record. If the violation depends on those times, clients keep generating their own requests.
 absl::StatusOr<ShrinkOutcome> Begin(const SeedFile& file) {
   std::uint64_t seed = 0;
   const absl::StatusOr<Experiment> experiment = PrepareFile(file, seed);
@@ -386,9 +387,9 @@ absl::StatusOr<ShrinkOutcome> Begin(const SeedFile& file) {
 }
 
 constexpr std::uint32_t kWeighedSeeds = 20;
-constexpr std::uint32_t kRareSeeds = 200;  // where fewer than kRarelyViolated of them violate
+constexpr std::uint32_t kRareSeeds = 200;  // used if fewer than kRarelyViolated of those seeds violate
 constexpr std::uint32_t kRarelyViolated = 5;
-constexpr std::uint64_t kMostEventsOfRare = 20'000;  // what takes longer is weighed under few seeds all the same
+constexpr std::uint64_t kMostEventsOfRare = 20'000;  // longer runs get only kWeighedSeeds
 constexpr std::size_t kMostWeighed = 12;             // parts
 
 }  // namespace
@@ -404,7 +405,7 @@ SeedFile PartsOf(const Experiment& experiment, const sim::Report& report, std::s
   SeedFile parts = scenarios::SeedFileOf(scenario, report, AllInput(experiment), version);
   parts.clear_expected();
   parts.mutable_scenario()->clear_faults();
-  // Said even where the scenario says nothing of clients, since only a number can become smaller.
+  // Set explicitly even if the scenario omits it, since the shrinker can only reduce a number that is there.
   if (!parts.scenario().has_traces())
     parts.mutable_scenario()->mutable_workload()->set_clients(scenario.plan.workload.clients);
   return parts;

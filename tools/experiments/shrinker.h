@@ -1,11 +1,12 @@
-// Shrinker: the smallest cause it can find of a violation.
+// Shrinker: searches for the smallest cause of a violation.
 //
-// Takes out of a seed file whatever need not be there for the same invariant to be violated, and keeps what a run has
-// shown to do it: halves first, then smaller and smaller pieces, down to each part by itself (delta debugging; Zeller &
-// Hildebrandt, "Simplifying and isolating failure-inducing input", 2002). All random decisions have names, so taking a
-// part out leaves the others as they were as long as nothing depends on it. Where something does, another seed may
-// show the same: a smaller version is tried with a few. What is left in the end hangs on what was there at first, so
-// small storms are tried besides, drawn out of its parts.
+// It removes parts of a seed file, and keeps each version whose run still violates the same invariant. It removes
+// halves first, then smaller pieces, down to single parts (delta debugging; Zeller & Hildebrandt, "Simplifying and
+// isolating failure-inducing input", 2002).
+//
+// Every random decision has a name, so removing a part leaves the decisions that do not depend on it unchanged.
+// Dependent decisions do change, so each smaller version is tried with a few seeds. The result of removal depends on
+// the starting point, so the shrinker also tries small storms drawn from the original's parts ("sketches").
 //
 // The result depends on the seed file and the budget alone, not on the number of threads or on the machine's speed.
 #pragma once
@@ -27,7 +28,7 @@
 
 namespace tools {
 
-// A seed file that violates what it should, and how far its run got before.
+// A seed file with the wanted violation, and the event count and time at which it occurs.
 struct Shrunk {
   scenarios::SeedFile file;
   std::uint64_t events = 0;
@@ -36,7 +37,7 @@ struct Shrunk {
 
 struct ShrinkOptions {
   std::uint32_t jobs = 1;
-  std::uint64_t max_events = 45'000'000;  // to spend, of all runs together; to begin one costs 350
+  std::uint64_t max_events = 45'000'000;  // budget for all runs together; starting a run costs 350
   const std::atomic<bool>* stop = nullptr;
 };
 
@@ -45,28 +46,28 @@ struct ShrinkOutcome {
   Shrunk first, last;  // as given, and the smallest found
   std::uint64_t runs = 0;
   std::uint64_t events = 0;  // of all runs
-  bool finished = false;     // nothing smaller was found; else the budget ran out, or it was stopped
+  bool finished = false;     // nothing smaller was found; false: out of budget, or stopped
 };
 
-// A run, made with a trail, as a seed file without expectations, with everything that happened in it as parts: what
-// clients asked, what applications exported, and the faults as they were. Or clients go on asking by themselves.
+// Converts a run, made with a trail, to a seed file without expectations. Client requests, application exports and
+// fault windows become removable parts. With kLoad, clients instead keep generating their own requests.
 enum class RequestsAs : std::uint8_t { kParts, kLoad };
 scenarios::SeedFile PartsOf(const Experiment& experiment, const sim::Report& report, std::string_view version,
                             RequestsAs requests = RequestsAs::kParts);
 
-// `file` must be violated: an error says what happened instead. `progress` is called between runs, in the calling
-// thread.
+// `file` must violate an invariant; otherwise the error gives its actual outcome. `progress` is called between runs, in
+// the calling thread.
 absl::StatusOr<ShrinkOutcome> Shrink(const scenarios::SeedFile& file, const ShrinkOptions& options,
                                      const std::function<void(const ShrinkOutcome&)>& progress);
 
-// With counts as low as swarms draw them, and as one allows another: what a draw of 0 gives.
+// The configuration with the lowest compatible counts that a swarm can draw: the result if every draw is 0.
 std::vector<core::Parameter> LeastConfiguration(const Protocol& protocol);
 
-// The run of a seed file as it is, written down as a seed file keeps it.
+// Runs the seed file unchanged, and returns it with the outcome recorded.
 absl::StatusOr<scenarios::SeedFile> Recorded(const scenarios::SeedFile& file, std::string_view version);
 
-// What each part of a cause is worth: under so many seeds, its own and those behind it, how many runs violate the same
-// with all parts, and how many without one.
+// Ablation of a cause: how many runs have the same violation with all parts, and how many without each part. It uses
+// `seeds` consecutive seeds, starting with the file's own.
 struct Counterfactual {
   scenarios::Part part{};
   std::size_t place = 0;
@@ -76,7 +77,7 @@ struct Counterfactuals {
   std::uint32_t seeds = 0;
   std::uint32_t with_all = 0;
   std::vector<Counterfactual> parts;  // windows, requests and exports
-  std::size_t more = 0;               // of these, that were not weighed: there are too many
+  std::size_t more = 0;               // parts that were not tested, because there are too many
 };
 Counterfactuals Weigh(const Shrunk& cause, const std::string& monitor, const ShrinkOptions& options);
 

@@ -1,6 +1,5 @@
-// Summary: what many runs of one scenario did, added up. It answers "was
-// anything tested at all": which faults had no effect, which monitors never
-// judged.
+// Summary: totals over many runs of one scenario. It shows whether anything was tested at all: which faults had no
+// effect, and which monitors made no checks.
 #pragma once
 
 #include <array>
@@ -24,11 +23,11 @@ struct MonitorTotal {
   std::uint64_t judged = 0;
   std::uint64_t least_judged = std::numeric_limits<std::uint64_t>::max();  // of one run
   std::optional<std::uint64_t> first_violated;                             // seed
-  std::string explanation;                                                 // of that
-  std::uint64_t no_occasion = 0;                                           // runs; of those that are inconclusive
-  std::string why_no_occasion;                                             // in the first of them
+  std::string explanation;                                                 // of that seed's violation
+  std::uint64_t no_occasion = 0;  // inconclusive runs in which the checked situation did not arise
+  std::string why_no_occasion;    // in the first of them
 
-  // What it judges did not happen in any run, and need not.
+  // The situation that the monitor checks arose in no run, and was not required to.
   bool never_had_occasion() const { return no_occasion > 0 && no_occasion == holds + violated + inconclusive; }
 };
 
@@ -42,7 +41,7 @@ struct FaultTotal {
 // A kind of fact that nodes announce.
 struct FactTotal {
   std::uint64_t times = 0;
-  std::uint64_t runs = 0;  // in which it was at all
+  std::uint64_t runs = 0;  // in which it was announced at least once
 };
 
 // Victims of a kind of fault, by role and phase, in the order of the engine's names.
@@ -53,11 +52,11 @@ struct Summary {
   std::uint64_t as_expected = 0;
   std::uint64_t violated = 0;
   std::uint64_t inconclusive = 0;
-  std::uint64_t excused = 0;  // runs in which nobody was owed progress
+  std::uint64_t excused = 0;  // runs in which progress was not required
   std::uint64_t halted = 0;   // nodes, in all runs
   std::uint64_t events = 0;
   std::optional<std::uint64_t> first_violated;    // seed
-  std::optional<std::uint64_t> first_unexpected;  // violation: seed
+  std::optional<std::uint64_t> first_unexpected;  // seed of the first unexpected violation
   sim::MessageCounts messages;
   std::map<std::string, MonitorTotal> monitors;
   std::map<std::string, FaultTotal> faults;

@@ -23,7 +23,7 @@ std::string& ValueOf(const core::Needs& needs, const Protocol& protocol, sim::Pl
   return plan.config.back().value;
 }
 
-// The first value that allows such answers, of those twice as long each.
+// Doubles the timeout until it allows an answer that takes `answer`, and returns that value.
 std::optional<std::string> Enough(const Protocol& protocol, sim::Plan plan, core::Duration answer) {
   constexpr int kMostDoublings = 20;
   std::string& value = ValueOf(protocol.needs(plan), protocol, plan);

@@ -1,5 +1,5 @@
-// Timeouts: whether a protocol served nobody because a timeout is shorter than an answer takes. That is no bug of the
-// protocol, so the verdict names the parameter and a value that would do.
+// Timeouts: detects that a protocol served no client because a timeout is shorter than the time an answer takes. That
+// is a configuration error and not a protocol bug, so the verdict names the parameter and a sufficient value.
 #pragma once
 
 #include "sim/plan.h"
@@ -8,7 +8,7 @@
 
 namespace tools {
 
-// Adds it to what the report says of a violation of `majority-serves`, `progress` or `livelock-freedom`.
+// Adds this diagnosis to the report of a violation of `majority-serves`, `progress` or `livelock-freedom`.
 void NameShortTimeout(const Protocol& protocol, const sim::Plan& plan, sim::Report& report);
 
 }  // namespace tools

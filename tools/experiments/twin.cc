@@ -53,7 +53,7 @@ class TwinSearch {
     return second_best_;
   }
 
-  // From one event before the violation, then two, four and so on.
+  // Re-randomises from one event before the violation, then from two, four and so on.
   std::optional<Twin> WithOtherChoices() {
     constexpr std::uint64_t kSeedsEach = 8;
     const std::uint64_t last = violated_.violation->event;
@@ -88,7 +88,7 @@ class TwinSearch {
   Experiment base_;
   const sim::Report& violated_;
   std::atomic<bool>* stop_;
-  std::optional<Twin> second_best_;  // the first that violates only another rule, and later
+  std::optional<Twin> second_best_;  // the first that violates only another invariant, and later
   std::uint64_t spent_ = 0;          // events
 };
 

@@ -1,10 +1,11 @@
-// Twin: the nearest run that does not fail, beside one that does.
+// Twin: the passing run that is closest to a failing one.
 //
-// It has one fault less. Of the faults whose removal is enough it lacks the latest, so that the two runs agree for as
-// long as possible. If no fault will do, it has one request less; failing that, other random choices near the end.
+// The twin has one fault fewer. Of the faults whose removal is enough, the latest is removed, so that the two runs
+// agree for as long as possible. If no fault works, one request is removed. As a last resort, the choices near the end
+// are re-randomised.
 //
-// A shrunk cause may leave the cluster too little time to recover. So a run that gets past the violation and later
-// breaks another rule counts too, where no run of its kind holds.
+// A shrunk cause may leave the cluster too little time to recover. So if no candidate of a kind holds, a run that
+// avoids the violation and later violates another invariant also counts.
 #pragma once
 
 #include <atomic>
@@ -23,7 +24,8 @@ struct Twin {
   std::string difference;  // "without crash n1 at 0.243 s"
 };
 
-// `violated` is a run of `experiment`, which is no swarm. Nothing: none was found within five million events.
+// `violated` is a run of `experiment`, which must not be a swarm. Nothing: no twin was found within five million
+// events.
 std::optional<Twin> FindTwin(const Experiment& experiment, const sim::Report& violated, std::atomic<bool>* stop);
 
 }  // namespace tools

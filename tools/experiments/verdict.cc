@@ -15,7 +15,7 @@ const sim::MonitorReport* Find(const sim::Report& report, const std::string& nam
   return found == report.monitors.end() ? nullptr : &*found;
 }
 
-// What only a healed core owes.
+// The progress invariants, which only a healed core must satisfy.
 constexpr std::array<std::string_view, 17> kOfProgress{"acknowledged-is-delivered",
                                                        "end-to-end-delivery",
                                                        "tiers-drain",
@@ -38,7 +38,7 @@ bool IsOfProgress(std::string_view name) {
   return std::find(kOfProgress.begin(), kOfProgress.end(), name) != kOfProgress.end();
 }
 
-// What is about updates alone, and has nothing to judge where clients only read.
+// The invariants about updates, which have nothing to check if clients only read.
 constexpr std::array<std::string_view, 8> kOfUpdates{
     "acknowledged-is-known", "causal-delivery",    "known-is-held",     "no-resurrection",
     "sending-view-delivery", "strong-convergence", "update-named-once", "updates-spread"};
@@ -52,20 +52,19 @@ bool LacksUpdates(const sim::Plan& plan, const sim::MonitorReport& monitor) {
 
 bool Holds(const sim::MonitorReport* monitor) { return monitor != nullptr && monitor->outcome == sim::Outcome::kHolds; }
 
-// What a swarm makes of a scenario may leave a monitor nothing to judge: other seeds will.
+// One run of a swarm may give a monitor nothing to check. Other seeds will exercise it.
 bool SomeHold(const sim::Report& report) {
   return std::any_of(report.monitors.begin(), report.monitors.end(),
                      [](const sim::MonitorReport& monitor) { return Holds(&monitor); });
 }
 
-// Faults were to strike, and none had any effect.
+// Faults were planned, and none had any effect.
 bool NothingStruck(const sim::Plan& plan, const sim::Report& report) {
   return !plan.faults.empty() && std::all_of(report.faults.begin(), report.faults.end(),
                                              [](const sim::FaultReport& fault) { return fault.effects == 0; });
 }
 
-// That a monitor had no occasion to judge is fine, unless the scenario names it, or the run was not what the scenario
-// asks for.
+// A monitor may have had no occasion to check, unless the scenario names it or no planned fault had an effect.
 void CheckOccasions(const sim::Plan& plan, sim::Report& report) {
   const bool nothing_struck = NothingStruck(plan, report);
   for (sim::MonitorReport& monitor : report.monitors) {
@@ -95,7 +94,7 @@ bool RequiredHold(const sim::Plan& plan, const sim::Report& report, bool owes_pr
                      [&](const std::string& name) { return required(name, Find(report, name)); });
 }
 
-// Not a violation, and nothing is missing but progress that was not owed.
+// Whether the run has no violation and lacks only progress that was not required.
 bool IsExcused(const sim::Plan& plan, const sim::Report& report) {
   const bool safe = !report.violation && report.cut_short.empty() && RequiredHold(plan, report, false);
   return safe && !report.excused.empty();

@@ -1,14 +1,14 @@
 // Verdict: whether a run came out as its scenario expects.
 //
-// `expect.violates: X` wants X to be the first violation. Any other violation
-// is unexpected, whatever `expect.holds` lists: the list says which monitors
-// must have judged something and hold; the others may be inconclusive. Without
-// a list that is all of them, but for those that had no occasion: what they judge
-// did not happen, and need not in a correct run. If faults were to strike and none had
-// an effect, the run was not the experiment, and that excuse does not count.
+// `expect.violates: X` requires X to be the first violation. Any other violation is unexpected, whatever `expect.holds`
+// lists. That list names the monitors that must make checks and hold; the others may be inconclusive.
 //
-// Where too few nodes can trust their disks, or the configuration cannot serve all clients (`Report::excused`),
-// nobody is owed progress: monitors of progress may then be inconclusive, and every other one must still hold.
+// Without a list, all monitors are required, except those with "no occasion": the situation that they check did not
+// arise, and need not in a correct run. This exception does not apply if faults were planned and none had an effect,
+// since the run then did not test the scenario.
+//
+// Progress is not required if too few nodes have intact disks, or if the configuration cannot serve all clients
+// (`Report::excused`). Progress monitors may then be inconclusive, and all others must still hold.
 #pragma once
 
 #include <string>
@@ -19,21 +19,20 @@
 
 namespace tools {
 
-// Some clients cannot be served because of `why`. If the violation is that one got no answer, it has shown nothing, and
-// says why. Every other violation stands. Empty: all can be served.
+// Records that some clients cannot be served because of `why`; empty: all can. A violation for an unanswered client
+// then proves nothing, and becomes inconclusive with that reason. Every other violation is kept.
 void Excuse(const std::string& why, sim::Report& report);
-// Likewise where no client at all may be served. A run that this has ended is cut short.
+// Like Excuse, when possibly no client at all can be served. A run that such a violation ended counts as cut short.
 void ExcuseService(const std::string& why, sim::Report& report);
 
-// Sets `outcome` and `as_expected` from the monitors, the violation and `cut_short`, and of the monitors
-// `no_occasion`, which is left to those that need not have judged.
+// Sets `outcome` and `as_expected` from the monitors, the violation and `cut_short`. Leaves `no_occasion` set only on
+// monitors that were not required to make checks.
 void Judge(const sim::Plan& plan, sim::Report& report);
 
-// Of a judged report. A planted bug that its monitor looked for and did not
-// find is a failure; one that nobody looked for is inconclusive.
+// Call after Judge. A missing expected violation is a failure if its monitor made checks, and inconclusive otherwise.
 int ExitCodeOf(const sim::Plan& plan, const sim::Report& report);
 
-// Whether this monitor was the first that a run violated; and whether there was a run at all.
+// Whether the run's first violation was of this monitor. False if the run could not be made.
 inline bool Violates(const sim::Report& report, const std::string& monitor) {
   return report.violation && report.violation->monitor == monitor;
 }

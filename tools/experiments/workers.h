@@ -1,5 +1,5 @@
-// Workers: threads that stay, for work that comes in small pieces. To begin a thread takes longer than many a run, and
-// one that begins anew has no memory of its own yet.
+// Workers: a thread pool for small pieces of work. Starting a thread takes longer than many runs do, and a new thread
+// has no memory pool yet.
 #pragma once
 
 #include <condition_variable>
@@ -15,14 +15,14 @@ namespace tools {
 
 class Workers {
  public:
-  // As many as there are jobs, with whoever calls Do.
+  // Starts jobs - 1 threads: the caller of Do works too.
   explicit Workers(std::uint32_t jobs) {
     for (std::uint32_t i = 1; i < jobs; ++i) {
       threads_.emplace_back([this](const std::stop_token& stop) { Help(stop); });
     }
   }
 
-  // Calls `work` with 0 to count - 1, on all threads, and returns when all of it is done. Not to be called by `work`.
+  // Calls `work` with 0 to count - 1 on all threads, and returns when all calls are done. `work` must not call Do.
   void Do(std::size_t count, const std::function<void(std::size_t)>& work) {
     std::unique_lock lock(mutex_);
     work_ = &work;
@@ -54,7 +54,7 @@ class Workers {
   std::condition_variable all_done_;
   const std::function<void(std::size_t)>* work_ = nullptr;
   std::size_t count_ = 0, next_ = 0, done_ = 0;
-  std::vector<std::jthread> threads_;  // last: they end before what they use
+  std::vector<std::jthread> threads_;  // last, so that they are joined before the other members are destroyed
 };
 
 }  // namespace tools

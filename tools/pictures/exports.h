@@ -21,10 +21,10 @@ struct EventWindow {
     return during.begin <= last && during.end.value_or(last) >= first;
   }
 };
-// At most so many events, up to the violation or the end. The start of the run does not count.
+// At most `most_events` events, up to the violation or the end. The start of the run does not count.
 EventWindow WindowOf(const PicturedRun& run, std::uint64_t most_events);
 
-// The packets that the events of a window deliver, by event, or null; those that each loses.
+// For each event of a window: the packet that it delivers, or null, and the packets that it sends and that are lost.
 struct PacketsOfWindow {
   PacketsOfWindow(const sim::Timeline& timeline, EventWindow window);
 
@@ -36,7 +36,8 @@ struct PacketsOfWindow {
   std::vector<std::vector<const sim::Timeline::Packet*>> lost;  // by the event that sent them
 };
 
-// "Vote" of a delivery of "Vote{t1 yes}", "timer Election", "fault crash begins": few different ones.
+// A short title with few distinct values: "Vote" for a delivery of "Vote{t1 yes}", "timer Election", "fault crash
+// begins".
 std::string TitleOf(const sim::Timeline::Event& event);
 
 std::string MermaidOf(const PicturedRun& run, EventWindow window);

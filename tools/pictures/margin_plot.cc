@@ -17,7 +17,7 @@ constexpr int kAxisRight = 660;
 constexpr int kRowsTop = 76;
 constexpr int kRowHeight = 22;
 
-// The ground is white of its own, so that the plot reads on a dark page too.
+// The plot has its own white background, so that it is readable on a dark page too.
 constexpr char kPlotStyle[] =
     "<style>text{font:13px sans-serif;fill:#16191d}.title{font-size:15px;font-weight:600}.end{text-anchor:end}"
     ".middle{text-anchor:middle}.grid{stroke:#d9dde3}.holds{fill:none;stroke:#0072b2;stroke-width:1.5}"
@@ -70,7 +70,7 @@ std::string RowOf(const std::string& name, const MarginRange& range, const Margi
 
 std::string MarginPlot(const MarginReport& report, const std::vector<std::pair<std::uint64_t, Findings>>& tried) {
   const MarginRange& range = report.range;
-  std::vector<Margin> margins = report.margins;  // the first to break stands first
+  std::vector<Margin> margins = report.margins;  // sorted so that the first to break comes first
   std::ranges::stable_sort(margins, {}, [&](const Margin& margin) {
     if (!margin.breaks_at) return std::pair{true, std::uint64_t{0}};
     return std::pair{false, range.downward ? range.high - *margin.breaks_at : *margin.breaks_at};

@@ -1,4 +1,4 @@
-// A Mermaid sequence diagram of the causal past within the window. A message stands where it is delivered, a lost one
+// A Mermaid sequence diagram of the causal past within the window. A message appears where it is delivered, a lost one
 // where it was sent.
 #include <algorithm>
 #include <cstddef>
@@ -12,7 +12,7 @@
 namespace tools {
 namespace {
 
-// One short line. What Mermaid reads as syntax or markup becomes an entity code.
+// One short line. Characters that Mermaid reads as syntax or markup become entity codes.
 std::string MermaidText(const std::string& text, std::size_t most_letters = 70) {
   std::string escaped;
   std::size_t letters = 0;
@@ -30,7 +30,7 @@ class MermaidWriter {
   MermaidWriter(const PicturedRun& run, EventWindow window)
       : run_(run), window_(window), packets_(run.timeline, window) {}
 
-  // From the last event backwards, for as long as Mermaid draws it: beyond 50,000 characters it shows an error.
+  // Adds events from the last one backwards, up to Mermaid's limit: beyond 50,000 characters it shows an error.
   std::string Write() {
     constexpr std::size_t kMostBytes = 45'000;
     std::string body = run_.violation ? ViolationNote(*run_.violation) : "";

@@ -29,7 +29,7 @@ std::size_t MostBytesOfAnEvent(const Timeline& timeline) {
   return bytes <= kBudget ? SIZE_MAX : std::max(kBudget / timeline.events.size(), kLeast);
 }
 
-// The first line is always there.
+// The first line is always included.
 std::string LinesOf(const Timeline::Event& event, std::size_t most_bytes) {
   std::string text = event.lines.front();
   for (std::size_t i = 1; i < event.lines.size(); ++i) {
@@ -147,7 +147,7 @@ class RunDataWriter {
       Differences("sent", packets, [](const Packet& packet) { return packet.sent; });
       Column("flight", packets, [&](const Packet& packet) { return (packet.end - run_.TimeOf(packet.sent)).count(); });
       Column("fate", packets, [](const Packet& packet) { return static_cast<int>(packet.fate); });
-      // Of a delivered packet, how many events later that was; of any other, its text.
+      // For a delivered packet, the number of events until its delivery. For any other, its text.
       Column("outcome", packets, [&](const Packet& packet) {
         return packet.fate == Timeline::Fate::kDelivered ? packet.delivered - packet.sent : Intern(packet.text);
       });
@@ -197,7 +197,7 @@ class RunDataWriter {
     NumberOrNull("end", interval.end);
   }
 
-  // The text's place in the table.
+  // The text's index in the table.
   std::uint64_t Intern(const std::string& text) {
     if (const auto known = places_.find(text); known != places_.end()) return known->second;
     const std::uint64_t place = texts_.size();

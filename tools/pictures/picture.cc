@@ -74,7 +74,7 @@ RequestPlaces PlacesOfRequests(const Timeline& timeline) {
   return places;
 }
 
-// As the history has them, "read x gave 3", or else as they were asked.
+// The text from the history, such as "read x gave 3", or else the text of the request.
 std::vector<std::string> TextsOfRequests(const Timeline& timeline, const consistency::History& history) {
   std::vector<std::string> texts;
   for (const Timeline::Request& request : timeline.requests) {
@@ -89,7 +89,7 @@ std::vector<std::string> TextsOfRequests(const Timeline& timeline, const consist
   return texts;
 }
 
-// Of a rule that has the name of a consistency. It is none if the clients saw nothing wrong.
+// For an invariant that is named after a consistency. Nothing if the violation was invisible to clients.
 std::optional<consistency::Counterexample> CounterexampleOf(const Explanation& told) {
   if (told.seen) return told.seen;
   const consistency::Model& model = *consistency::FindModel("register");
@@ -121,7 +121,7 @@ absl::Status CheckNotStopped(const PictureOptions& options) {
   return options.stop != nullptr && options.stop->load() ? absl::CancelledError("interrupted") : absl::OkStatus();
 }
 
-// A run without a recording tells how long it is and how it ends.
+// A first run without recording, to learn its length and outcome.
 absl::StatusOr<sim::Report> Rehearse(const Experiment& experiment, const RunRequest& request,
                                      const PictureOptions& options) {
   absl::StatusOr<sim::Report> report = Run(experiment, request);
@@ -150,7 +150,7 @@ PicturedRun Pictured(const sim::Report& rehearsed, sim::Report& recorded, const 
   return run;
 }
 
-// `rehearsed` may have gone on for longer than the experiment does.
+// `rehearsed` may be longer than this experiment's run.
 absl::StatusOr<PicturedRun> DepictHolding(const Experiment& experiment, RunRequest request,
                                           const sim::Report& rehearsed) {
   RecordedHistory recorded;

@@ -1,5 +1,5 @@
-// Picture: runs with all that is known about them, ready to be written as a page (page.h) or for another viewer
-// (exports.h). Those are pure functions of it, and it depends on the experiment and the seed alone.
+// Picture: runs with all their recorded data, ready to be written as a page (page.h) or for another viewer (exports.h).
+// Those writers are pure functions of the picture, which depends only on the experiment and the seed.
 //
 // All texts in a picture are UTF-8 without control characters. They may still contain any markup.
 #pragma once
@@ -23,7 +23,7 @@ struct Proof {
   struct Operation {
     std::string client;
     std::string text;
-    std::int64_t called = 0;  // these two only order
+    std::int64_t called = 0;  // `called` and `returned` give only an order
     std::optional<std::int64_t> returned;
     std::uint64_t event = 0;  // in which it was called
   };
@@ -36,14 +36,14 @@ struct PicturedRun {
   std::string result;  // "holds for 45.000 s and 7 612 events"
   sim::Outcome outcome{};
   std::string digest;
-  core::Duration end{};                    // of what is pictured
+  core::Duration end{};                    // of the pictured part
   sim::Timeline timeline;                  // its lines are worded as `explain` has them
   std::vector<std::string> request_texts;  // of Timeline::requests
 
   std::optional<sim::Violation> violation;
   std::string rule_summary;
-  std::vector<std::uint64_t> past;   // the events behind the violation, sorted
-  std::vector<std::uint64_t> steps;  // those that `explain` tells
+  std::vector<std::uint64_t> past;   // the causal past of the violation, sorted
+  std::vector<std::uint64_t> steps;  // the events that `explain` shows
   std::optional<Proof> proof;
   std::uint64_t odds_runs = 0;
   std::vector<Odds> odds;
@@ -54,7 +54,7 @@ struct PicturedRun {
   std::string NameOf(sim::Timeline::Endpoint endpoint) const;
   // "partition n0 n2 shape=halves".
   std::string TextOf(const sim::Timeline::Fault& fault) const;
-  // Of a packet, whatever became of it.
+  // Works for delivered and undelivered packets.
   std::string TextOf(const sim::Timeline::Packet& packet) const;
   core::Duration TimeOf(std::uint64_t event) const { return timeline.events[event].time; }
   core::Duration EndOf(const sim::Timeline::Interval& during) const { return during.end ? TimeOf(*during.end) : end; }
@@ -65,11 +65,11 @@ struct Picture {
   std::vector<std::string> settings;  // that are not at their defaults: "cluster.disk.no_sync: true"
   std::vector<PicturedRun> runs;
   bool twin = false;               // the second run is the first one's twin
-  std::vector<std::string> notes;  // what is left out, and why
+  std::vector<std::string> notes;  // omissions, with their reasons
 };
 
 struct PictureOptions {
-  // Runs from each of some events on, for the odds. None: 100 up to `odds_up_to_events`, and else no odds.
+  // Runs per sampled event, for the odds. None: 100 for runs of up to `odds_up_to_events` events, otherwise no odds.
   std::optional<std::uint64_t> odds{};
   std::uint64_t odds_up_to_events = 2'000;
   bool twin = true;

@@ -21,7 +21,7 @@
 namespace tools {
 namespace {
 
-// Viewers take a start of 0 for a missing one. This is 2020-01-01.
+// Viewers treat a start time of 0 as missing. This is 2020-01-01.
 constexpr std::chrono::seconds kTraceEpoch{1'577'836'800};
 constexpr std::size_t kRootSpan = 0;
 constexpr char kOwnService[] = "faultline";
@@ -31,7 +31,7 @@ struct RunSpan {
   std::string name;
   core::Duration start{};
   core::Duration end{};
-  std::size_t parent = kRootSpan;  // place among the spans
+  std::size_t parent = kRootSpan;  // index among the spans
   std::vector<std::pair<std::string, std::string>> attributes{};
   std::string error{};  // empty: none
 };
@@ -39,7 +39,7 @@ struct RunSpan {
 std::string SpanIdOf(std::size_t place) { return absl::StrCat(absl::Hex(place + 1, absl::kZeroPad16)); }
 
 std::vector<RunSpan> SpansOf(const PicturedRun& run, EventWindow window) {
-  constexpr int kDeepest = 24;  // a longer chain of messages starts anew at the root, or viewers indent it out of sight
+  constexpr int kDeepest = 24;  // a longer chain of messages restarts at the root, or viewers indent it out of sight
   const sim::Timeline& timeline = run.timeline;
   const PacketsOfWindow packets(timeline, window);
   const core::Duration first_time = run.TimeOf(window.first);

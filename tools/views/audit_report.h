@@ -1,4 +1,4 @@
-// What `faultline traces` prints.
+// The output of `faultline traces`.
 #pragma once
 
 #include <string>

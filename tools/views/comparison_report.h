@@ -1,4 +1,4 @@
-// Comparison report: what several protocols made of one tape, side by side, for people and for programs.
+// Comparison report: the results of several protocols under one fault schedule, side by side, as text and as JSON.
 #pragma once
 
 #include <string>
@@ -9,10 +9,10 @@
 
 namespace tools {
 
-// A column for each protocol, then Theorem 1.1, a line for each.
+// A table with a column per protocol. Then a line per protocol on availability, partition tolerance and convergence.
 std::string ComparisonText(const Comparison& comparison, const Style& style);
 
-// Whom it is about, the sentences, the operations and the picture, and the commands.
+// One counterexample: the protocol, the description, the operations, their diagram, and the commands to reproduce it.
 std::string ExhibitText(const Exhibit& exhibit, const Style& style);
 
 // One object, with the exhibits.

@@ -33,7 +33,7 @@ std::string Right(const std::string& text, std::size_t width) {
 
 enum class Tone : std::uint8_t { kPlain, kGood, kBad, kDoubtful };
 
-// `number` stands to the right of the words.
+// `number` is printed to the right of the words.
 struct Field {
   std::string words;
   std::string number;
@@ -50,7 +50,7 @@ std::string Painted(const std::string& text, Tone tone, const Style& style) {
   return tone == Tone::kDoubtful ? style.Doubtful(text) : text;
 }
 
-constexpr std::size_t kBetween = 2;  // the words and the number, at least
+constexpr std::size_t kBetween = 2;  // the least gap between the words and the number
 
 std::size_t WidthOf(const Field& field) {
   return field.words.size() + (field.number.empty() ? 0 : kBetween + field.number.size());
@@ -62,7 +62,7 @@ std::size_t WidestOf(const std::vector<Row>& rows, std::size_t protocol) {
   return widest;
 }
 
-// Padded beside the paint: escapes have no width.
+// The padding is computed without the colour escapes, which have no width.
 std::string FieldText(const Field& field, std::size_t width, const Style& style) {
   return Painted(field.words, field.tone, style) + Right(field.number, width - field.words.size());
 }
@@ -81,7 +81,7 @@ std::string BlockText(const std::vector<Row>& rows, const std::vector<std::size_
   return text;
 }
 
-// As many protocols beside one another as a line takes, the others below.
+// Prints as many protocols side by side as fit into a line, and the others in further blocks.
 std::string TableText(const std::vector<Row>& rows, std::size_t protocols, const Style& style) {
   std::size_t label = 0;
   for (const Row& row : rows) label = std::max(label, row.fields.empty() ? 0 : row.label.size());
@@ -100,7 +100,7 @@ std::string TableText(const std::vector<Row>& rows, std::size_t protocols, const
   return text;
 }
 
-// ---- what stands in it ------------------------------------------------------------------------------
+// ---- the table's content ----------------------------------------------------------------------------
 
 class Rows {
  public:
@@ -120,7 +120,7 @@ class Rows {
   std::vector<Row> rows_;
 };
 
-// "raft:heartbeat=20ms:election_timeout=1s" in pieces that leave room for others, each with its colon.
+// Splits "raft:heartbeat=20ms:election_timeout=1s" before colons, to keep its column narrow.
 std::vector<std::string> PiecesOf(std::string_view name) {
   constexpr std::size_t kLongest = 40;
   std::vector<std::string> pieces;
@@ -167,7 +167,7 @@ Field Invariants(const Comparison& comparison, const Standing& standing) {
 // "1 234.5", rounded down.
 std::string Tenths(std::uint64_t tenths) { return Grouped(tenths / 10) + "." + std::to_string(tenths % 10); }
 
-// "98.2 %", rounded down: 100 % is all of them.
+// "98.2 %", rounded down, so that 100 % means all.
 std::string Percent(std::uint64_t part, std::uint64_t whole) { return Tenths(part * 1000 / whole) + " %"; }
 std::string Percent(const Share& share) { return Percent(share.answered, share.asked); }
 
@@ -259,7 +259,7 @@ void AddFates(Rows& rows) {
       return Field{"", Grouped(number_of(standing.measures.fates)), Tone::kPlain};
     });
   };
-  // What only audits tell.
+  // Rows that need audits.
   const auto add_end = [&](std::string label, auto&& number_of) {
     rows.Add(std::move(label), [&](const Standing& standing) {
       const Fates& fates = standing.measures.fates;
@@ -359,7 +359,7 @@ void AddHealing(Rows& rows) {
   add(&Healing::everywhere, &Healing::not_everywhere);
 }
 
-// ---- Theorem 1.1 ------------------------------------------------------------------------------------
+// ---- availability, partition tolerance, convergence -------------------------------------------------
 
 std::string Available(const Standing& standing) {
   const auto say = [&](Place place) {
@@ -378,7 +378,7 @@ std::string Tolerant(const Comparison& comparison, const Standing& standing) {
   return kept == nullptr ? "keeps no consistency" : "yes, and " + std::string(kept->name);
 }
 
-// A line for each protocol. Where that is too long for a terminal, its name has one of its own.
+// A line for each protocol. If the lines are too long for a terminal, each name gets its own line.
 std::string TheoremText(const Comparison& comparison) {
   std::vector<std::vector<std::string>> lines{{"Theorem 1.1", "available", "tolerant of partitions", "converges"}};
   for (const Standing& standing : comparison.standings) {
@@ -401,9 +401,9 @@ std::string TheoremText(const Comparison& comparison) {
   return text;
 }
 
-// ---- what was not judged, or cannot be believed -------------------------------------------------------
+// ---- notes on unchecked or unreliable results ---------------------------------------------------------
 
-// Broken between words where a line ends; `begun` characters of the first one are there already.
+// Wraps the text between words. The first line already has `begun` characters.
 std::string Wrapped(const std::string& text, std::size_t begun) {
   constexpr std::string_view kIndent = "          ";
   std::string wrapped;

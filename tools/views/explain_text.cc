@@ -22,9 +22,9 @@ std::string Arrow(std::uint64_t from, std::uint64_t to, const char* one, const c
   return Grouped(from) + " -> " + Grouped(to) + " " + (to == 1 ? one : many) + ", ";
 }
 
-// Without it nothing happens, or less often, or as often.
+// Classifies a part by how often the violation occurs without it: never, less often, or as often.
 std::string_view WorthOf(const Counterfactual& part, const Counterfactuals& weighed) {
-  constexpr std::uint32_t kFew = 3;  // of which none would often be none by chance
+  constexpr std::uint32_t kFew = 3;  // with fewer violations, zero is often chance
   if (part.without == 0 && weighed.with_all < kFew) return "too rare to tell";
   if (part.without == 0) return "necessary";
   return part.without < weighed.with_all ? "contributing" : "irrelevant under most seeds";
@@ -35,7 +35,7 @@ bool TellsOfFault(const Step& step) {
                      [](const std::string& line) { return line.starts_with("fault "); });
 }
 
-// `whole`: however long it is.
+// `whole`: never cut the text.
 std::string Told(const std::string& text, bool whole) { return whole ? scenarios::Printable(text) : Readable(text); }
 
 std::string StepText(const Step& step, bool whole, const Style& style) {

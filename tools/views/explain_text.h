@@ -1,4 +1,4 @@
-// Explain text: a cause as people read it.
+// Explain text: formats a cause and its explanation.
 #pragma once
 
 #include <cstddef>
@@ -13,15 +13,15 @@ namespace tools {
 // "9 -> 2 faults, 214 -> 1 requests, 7 -> 3 nodes, 31 -> 4 settings, 18 226 -> 143 events".
 std::string Steps(const ShrinkOutcome& outcome);
 
-// The parts of what was shrunk, one a line, each with what it does to the outcome, and the settings that are left.
+// The parts of a shrunk cause, one per line with its effect on the outcome, and the remaining settings.
 std::string CauseText(const scenarios::SeedFile& file, const Counterfactuals& weighed);
 
-// All that shrinking came to, with the file that it was written to.
+// The result of shrinking, with the name of the file that was written.
 std::string ShrinkJson(const ShrinkOutcome& outcome, const std::string& file, const Counterfactuals& weighed);
 
-// What happened, in order; then the violation, what clients saw of it, what nodes believed, and the odds. `most`: of
-// the steps, so many at the end, with the faults before, and with what clients saw. SIZE_MAX: all, and long lines as
-// they are.
+// The steps in order, then the violation, the client operations that show it, the nodes' final state, and the odds.
+// Shows the last `most` steps, plus earlier faults and those client operations. SIZE_MAX shows all steps and cuts no
+// line.
 std::string ExplanationText(const Explanation& explanation, std::size_t most, const Style& style);
 std::string ExplanationJson(const Explanation& explanation);
 

@@ -27,12 +27,12 @@ std::set<std::string> Protocols(const FuzzResults& results) {
   return protocols;
 }
 
-// Cells there could be: for each protocol, every fault in every role and phase.
+// The number of possible cells: for each protocol, every fault in every role and phase.
 std::size_t AllCells(const FuzzResults& results) {
   return Protocols(results).size() * results.struck.size() * sim::kRoleNames.size() * sim::kPhaseNames.size();
 }
 
-// "  not met     raft crash: leader joining, learner idle", a line for each protocol and fault that have such.
+// "  not met     raft crash: leader joining, learner idle": a line for each protocol and fault with uncovered cells.
 std::string UnmetText(const FuzzResults& results) {
   std::string text;
   for (const std::string& protocol : Protocols(results)) {
@@ -51,7 +51,7 @@ std::string UnmetText(const FuzzResults& results) {
   return text;
 }
 
-// "0.72"; of integers, so that it is the same everywhere.
+// "0.72". Uses integer arithmetic, so that the text is the same on every machine.
 std::string Ratio(std::uint64_t part, std::uint64_t whole) {
   if (whole == 0) return "0";
   const std::uint64_t hundredths = (part * 100 + whole / 2) / whole;
@@ -65,7 +65,7 @@ std::string Names(const std::set<std::string>& names) {
   return text;
 }
 
-// What all protocols together could have been given, and were.
+// The gaps in parameter coverage, over all protocols.
 ParameterGaps AllGaps(const FuzzResults& results) {
   ParameterGaps all;
   for (const auto& [protocol, coverage] : results.parameters) {
@@ -175,7 +175,7 @@ std::string DiscoveryText(const FuzzTarget& target, const Discovery& discovery, 
 
 int CodeOf(const FuzzResults& results) {
   if (!results.findings.empty() || results.missed > 0) return kUnexpected;
-  // As `run` has it: a run that told nothing is no success. Those whose progress was excused are as expected.
+  // As in `run`, an inconclusive run is not a success. Runs that need not make progress count as expected.
   const std::uint64_t told = results.as_expected + results.violated + results.missed;
   return results.runs == 0 || told < results.runs ? kInconclusive : kAsExpected;
 }

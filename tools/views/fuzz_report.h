@@ -1,4 +1,4 @@
-// Fuzz report: a campaign as people and programs read it.
+// Fuzz report: the results of a campaign, as text and as JSON.
 #pragma once
 
 #include <cstdint>
@@ -9,22 +9,22 @@
 
 namespace tools {
 
-// One violation: what, where, how much smaller it became, where it is kept, and what to type next.
+// One violation: the invariant, the run, how much it was shrunk, its folder, and the next command to type.
 std::string DiscoveryText(const FuzzTarget& target, const Discovery& discovery, const std::string& folder,
                           const Style& style);
 
-// The exit code of a campaign that came to this.
+// The exit code of a campaign with these results.
 int CodeOf(const FuzzResults& results);
 
-// All of it: what was run, what was judged, what was met and what never was, and how likely something new is.
-// `verbose`: each cell that was not met, by name.
+// The full report: runs, checks, coverage and its gaps, and the chance that another run covers something new. `verbose`
+// also names each cell that was not reached.
 std::string FuzzText(const FuzzResults& results, const Style& style, bool verbose);
 std::string FuzzJson(const FuzzResults& results);
 
-// With the speed of this sitting, for who watches.
+// The content of stats.json, for monitoring: the results and the speed of this process.
 std::string StatsJson(const FuzzResults& results, std::uint64_t runs, double seconds);
 
-// As a GitHub annotation carries it: `%`, and line ends, are written as %25, %0A and %0D.
+// Escapes text for a GitHub annotation: `%` and line ends become %25, %0A and %0D.
 std::string Escaped(const std::string& text);
 
 }  // namespace tools

@@ -33,7 +33,7 @@ void Small(std::string_view key, T value, JsonWriter& out) {
   out.Number(value);
 }
 
-// Keys and values are data: they stand as the history has them.
+// Keys and values are data, so they are written unchanged.
 void WriteKey(const History& history, std::uint32_t key, JsonWriter& out) {
   out.Key("key");
   out.String(history.keys[key]);

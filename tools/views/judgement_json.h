@@ -1,5 +1,5 @@
-// Judgement JSON: what a consistency checker found, for programs. Names are stable; 64-bit
-// numbers are strings, but for the values of the history, which stand as they do there.
+// Judgement JSON: the result of a consistency checker. Names are stable. 64-bit numbers are strings, except for the
+// history's values, which keep their type.
 #pragma once
 
 #include <string>
@@ -13,7 +13,7 @@ namespace tools {
 std::string JudgementJson(const std::string& name, const consistency::History& history, std::string_view model,
                           consistency::Consistency consistency, const consistency::Judgement& judgement);
 
-// The same of a consistency that could not be judged: verdict "unjudged".
+// The object for a consistency that could not be checked: verdict "unjudged".
 std::string UnjudgedJson(const std::string& name, std::string_view model, consistency::Consistency consistency,
                          std::string_view reason);
 

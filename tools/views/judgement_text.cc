@@ -27,7 +27,7 @@ using consistency::Verdict;
 
 constexpr std::size_t kMostListed = 40;  // operations of a counterexample; JSON has them all
 
-// On a terminal. Every character counts for one column, which is right for most.
+// The width on a terminal. Every character counts as one column, which is right for most.
 std::size_t Columns(std::string_view text) {
   return static_cast<std::size_t>(
       std::count_if(text.begin(), text.end(), [](char c) { return (static_cast<unsigned char>(c) & 0xC0) != 0x80; }));
@@ -70,7 +70,7 @@ std::string Painted(Verdict verdict, const Style& style) {
 
 // ---- The operations, one a line ----
 
-// What stands in one line of the table, padded when all of them are known.
+// The cells of one table row. They are padded once all rows are known.
 using Cells = std::vector<std::string>;
 
 constexpr std::size_t kLongestText = 60;  // of an operation, whose value may be a list of thousands
@@ -117,7 +117,7 @@ std::string OperationsText(const History& history, const Counterexample& counter
 
 // ---- The diagram ----
 
-// A moment of the picture. Operations that touch overlap, so at one time calls come first.
+// A point in time in the diagram. Operations that touch count as overlapping, so at equal times calls come first.
 struct Moment {
   std::int64_t time{};
   bool is_return = false;
@@ -125,15 +125,15 @@ struct Moment {
 };
 
 struct Bar {
-  std::pair<bool, std::uint32_t> row;  // whether it is a replica's, and whose
+  std::pair<bool, std::uint32_t> row;  // whether it is a replica's row, and the replica or process
   std::string words;                   // "write x 1"
   std::string short_words;             // "w x 1"
   std::string line;                    // its number in the file
   Moment from;
-  std::optional<Moment> to;  // none: it returned never
+  std::optional<Moment> to;  // none: it never returned
 };
 
-// The arrow says that the outcome is unknown.
+// Drops ", outcome unknown", which the arrow already shows.
 std::string WordsOf(const History& history, const Operation& operation) {
   constexpr std::string_view kUnknown = ", outcome unknown";
   std::string words = consistency::Text(history, operation);
@@ -185,13 +185,13 @@ constexpr Scale kScales[] = {{&Bar::words, 40, 2},       {&Bar::words, 30, 1}, {
 
 std::string LabelOf(const Bar& bar, const Scale& scale) { return Shortened(bar.*scale.words, scale.longest); }
 
-// Of the bar's first and last character, apart.
+// The distance between the bar's first and last character.
 std::size_t Length(const Bar& bar, const Scale& scale) { return Columns(LabelOf(bar, scale)) + 2 * scale.dashes + 1; }
 
 // The column of each moment: as far left as the words between moments allow.
 struct Layout {
   std::map<Moment, std::size_t> columns;
-  std::size_t end = 0;  // of what returned never
+  std::size_t end = 0;  // the column at which unreturned operations end
 };
 
 Layout LayOut(const std::vector<Bar>& bars, const Scale& scale) {
@@ -222,7 +222,7 @@ std::string Drawn(const std::string& words, std::size_t begin, std::size_t end, 
   return "|" + std::string(dashes / 2, '-') + words + std::string(dashes - dashes / 2, '-') + last;
 }
 
-// One line of a row. A process has several if it went on after an operation that returned never.
+// One line of a row. A process needs several if it continued after an operation that never returned.
 struct Track {
   std::string text;
   std::size_t columns = 0;

@@ -42,7 +42,7 @@ std::string XmlLine(std::string_view line) {
   return out;
 }
 
-// `end`: how a line ends; a reader makes a space of a bare line break in an attribute.
+// `end` separates the lines. Attributes need an entity, since XML parsers turn a bare line break there into a space.
 std::string XmlLines(std::string_view text, const char* end) {
   std::vector<std::string> lines = absl::StrSplit(std::string(text), '\n');
   if (lines.size() > 1 && lines.back().empty()) lines.pop_back();

@@ -1,11 +1,9 @@
-// JUnit: the file that GitHub, GitLab and Jenkins read. One test case per
-// scenario and invariant, or per seed file; the failure's message is the
-// command that shows it again.
+// JUnit: the XML report that GitHub, GitLab and Jenkins read. There is one test case per scenario and invariant, or per
+// seed file. A failure's message is the command that reproduces it.
 //
-// What they show differs. GitLab has the text of an element and no attributes;
-// Jenkins and the reporters for GitHub have both, and take a case without
-// `time` for one that lasted NaN. So texts say everything, and nothing that a
-// reader looks for is left out.
+// The CI systems differ. GitLab shows an element's text but no attributes. Jenkins and the reporters for GitHub show
+// both, and display NaN for a case without `time`. So the text holds all information, and every attribute that a system
+// expects is written.
 #pragma once
 
 #include <chrono>
@@ -19,13 +17,13 @@ struct TestCase {
   std::string suite;    // the scenario
   std::string name;     // the invariant
   std::string failure;  // one line; empty: passed
-  std::string skipped;  // why it could not be judged; empty: it was
+  std::string skipped;  // why it could not be checked; empty: it was
   std::string details;  // lines
   std::string error{};  // lines: why it could not run; empty: it did
   std::chrono::milliseconds took{};
 };
 
-// `took`: all of them; the time of invariants that are judged in the same runs cannot be told apart.
+// `took` is the total time. Invariants that are checked in the same runs have no separate times.
 std::string JUnitText(const std::vector<TestCase>& cases, std::chrono::milliseconds took);
 
 }  // namespace tools

@@ -15,7 +15,7 @@ std::string InWidth(std::string text, std::size_t width) {
   return text + "  ";
 }
 
-// "unjudged" at the end of the search, though it may have held on the way.
+// "unjudged" refers to the end of the range: the invariant may have held at earlier values.
 std::string_view ResultOf(const Margin& margin, const MarginRange& range) {
   if (margin.breaks_at) return "breaks";
   return margin.holds_at == range.end() ? "holds" : "unjudged";

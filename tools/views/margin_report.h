@@ -1,4 +1,4 @@
-// Margin report: what a tolerance search found, for people and for programs.
+// Margin report: the result of a margin search, as text and as JSON.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ struct MarginReport {
   SeedRange seeds;
   std::uint64_t values = 0;  // tried
   std::uint64_t runs = 0;
-  std::uint64_t cut_short = 0;  // of those, by their budget of events
+  std::uint64_t cut_short = 0;  // runs that exhausted their event budget
   bool finished = false;        // false: interrupted, the brackets are wider
   std::vector<Margin> margins;
   std::string replay;  // the command that shows the first break; empty: there is none

@@ -9,8 +9,8 @@
 
 namespace tools {
 
-// "41 of 42 values, never reads=lease; 903 of 904 pairs of them, never alpha=1 reads=lease": `most` names of a kind at
-// most, then how many more there are.
+// "41 of 42 values, never reads=lease; 903 of 904 pairs of them, never alpha=1 reads=lease". Names at most `most`
+// values and `most` pairs, and counts the rest.
 std::string ParameterText(const ParameterGaps& gaps, std::size_t most);
 
 }  // namespace tools

@@ -28,7 +28,7 @@ std::string Padded(std::string text, std::size_t width) {
 
 std::string Label(const std::string& label) { return "  " + Padded(label, kLabelWidth); }
 
-// Padded before it is painted: escapes have no width.
+// Pad `words` before this call: colour escapes have no width.
 std::string Painted(sim::Outcome outcome, const std::string& words, const Style& style) {
   if (outcome == sim::Outcome::kHolds) return style.Good(words);
   return outcome == sim::Outcome::kViolated ? style.Bad(words) : style.Doubtful(words);
@@ -56,14 +56,14 @@ std::string MonitorLine(const sim::MonitorReport& monitor, const Style& style) {
   const std::string verdict = Padded(std::string(scenarios::OutcomeName(monitor.outcome)), kVerdictWidth);
   std::string line = "  " + Padded(monitor.name, kNameWidth - 2) + Painted(monitor.outcome, verdict, style) +
                      "judged " + Grouped(monitor.judged);
-  // One that gave up says why.
+  // A monitor that could not finish gives its reason.
   const bool says_why = !monitor.explanation.empty() && monitor.explanation != sim::kJudgedNothing;
   if (monitor.judged == 0 && !says_why) return line + style.Doubtful("  never judged") + "\n";
   if (says_why) line += "  " + scenarios::Printable(monitor.explanation);
   return line + "\n";
 }
 
-// By reason, and what was left undone.
+// The fault's effects by reason, and how many victims it spared.
 std::string Particulars(const sim::FaultReport& fault) {
   std::string text;
   for (const auto& [reason, effects] : fault.reasons) {
@@ -103,8 +103,8 @@ std::string RequestsLine(const sim::RequestCounts& r) {
          " refused, " + Grouped(r.timed_out) + " timed out\n";
 }
 
-// Availability: of the time in which somebody waited, how much had answers within the protocol's own patience.
-// Exporters back off for longer than that, so that of them it says little.
+// Availability is the share of waiting time in which answers came within the protocol's recovery timeout. Exporters
+// back off for longer than that, so for them only the longest outage is printed.
 std::string ServiceLine(const sim::ServiceReport& s, bool exporters) {
   if (s.waited.count() == 0) return "";
   constexpr std::int64_t kPerMille = 1000;
@@ -152,7 +152,7 @@ std::string Moment(const sim::Violation& violation) {
   return text + Seconds(violation.time) + ")";
 }
 
-// Many protocols have no leaders.
+// Whether any fault hit a node of this role. Many protocols have no leaders.
 bool IsMet(const std::map<std::string, Coverage>& coverage, std::size_t role) {
   return std::any_of(coverage.begin(), coverage.end(), [role](const auto& kind) {
     const auto& cells = kind.second[role];
@@ -160,7 +160,7 @@ bool IsMet(const std::map<std::string, Coverage>& coverage, std::size_t role) {
   });
 }
 
-// Whom each kind of fault met in the middle of what, and what it never met.
+// For each kind of fault, its victims by role and phase, and the combinations that it never hit.
 std::string CoverageText(const std::map<std::string, Coverage>& coverage) {
   constexpr std::size_t kCellWidth = 11;
   std::string text;
@@ -231,7 +231,7 @@ std::string FaultTotalLine(const std::string& label, const std::string& kind, co
   return line + "\n";
 }
 
-// What happened in one run, as many to a line as there is room for.
+// The counts of the facts that a run announced, as many per line as fit.
 std::string AnnouncedLines(const std::vector<std::pair<std::string, std::uint64_t>>& announced) {
   constexpr std::size_t kWidth = 110;
   std::string text;

@@ -1,5 +1,4 @@
-// Report text: a run as people read it. Aligned, one thing a line, nothing in
-// it from the clock or the machine.
+// Report text: a run as aligned text, one item per line. Nothing in it depends on the clock or the machine.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +26,7 @@ std::string RunText(const sim::Plan& plan, const sim::Report& report, const Styl
 // On one line, and cut where it is too long to read.
 std::string Readable(const std::string& text);
 
-// What, where, when, which node, why, and the last lines of the recording.
+// The violation: invariant, event, time, node, explanation, and the last lines of the recording.
 std::string ViolationText(const sim::Plan& plan, const sim::Report& report, const std::vector<std::string>& tail,
                           const Style& style);
 

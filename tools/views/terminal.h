@@ -1,9 +1,8 @@
 // Terminal: colour and the one progress line.
 //
-// Colour only on a terminal and never alone: every coloured word says the same
-// without it. Progress goes to standard error: on a terminal one line, rewritten
-// at most ten times a second; elsewhere a line every 30 s, so that a CI system
-// does not take a long run for a dead one.
+// Colour is used only on a terminal, and the text means the same without it. Progress goes to standard error. On a
+// terminal it is one line, rewritten at most ten times a second. Elsewhere it is a line every 30 s, so that a CI system
+// does not mistake a long run for a hung one.
 #pragma once
 
 #include <chrono>

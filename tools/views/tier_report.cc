@@ -111,7 +111,7 @@ std::string SweepTable(const std::vector<SweepColumn>& columns) {
   }
   if (decides)
     add("mean time to decide", [](const SweepColumn& column) { return RoundSeconds(column.counts.mean_decision); });
-  std::map<std::string, std::map<const SweepColumn*, std::uint64_t>, std::greater<>> others;  // that some columns have
+  std::map<std::string, std::map<const SweepColumn*, std::uint64_t>, std::greater<>> others;  // only in some columns
   for (const SweepColumn& column : columns) {
     for (const sim::DestinationCounts& at : column.counts.destinations) {
       const std::string spans = "spans for " + at.name;

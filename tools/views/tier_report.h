@@ -1,4 +1,4 @@
-// What became of spans and traces in tiers: of one run or many, and of several configurations side by side.
+// The outcomes of spans and traces in tiers: for one run or many, and for several configurations side by side.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// Transaction report: what became of the transactions of a run, or of many, as text and as JSON.
+// Transaction report: the outcomes of the transactions of one run or many, as text and as JSON.
 #pragma once
 
 #include <string>

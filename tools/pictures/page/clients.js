@@ -1,4 +1,4 @@
-// What clients saw: their operations as bars, and latency and availability over time.
+// The clients' view: their operations as bars, and latency and availability over time.
 
 function requestText(run, request) {
   const text = run.texts[request.text];
@@ -36,7 +36,7 @@ function drawRequests(frame, {run}, row, first, last) {
 
 const BIN = 6;  // pixels
 
-// Of the requests that were made in each bin: how many were answered and how many not, and the extreme latencies.
+// For the requests made in each bin: the numbers of answered and failed ones, and the extreme latencies.
 function serviceBins(frame, run) {
   const {requests} = run, from = frame.scale.eventFrom(run, frame.view.from), bins = new Map();
   for (let i = firstWhere(0, requests.length, (i) => requests[i].asked >= from); i < requests.length; ++i) {

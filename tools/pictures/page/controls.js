@@ -1,6 +1,6 @@
 // Keys, buttons and the pointer, and the start of the page.
 
-// Each row: the keys, what they do, and the action for the first key (-1) and for the second (1).
+// Each row has the keys, their description, and the action. The action gets -1 for the first key and 1 for the second.
 const KEYS = [
   [["k", "j"], "previous, next step of the cause", (viewer, direction) => viewer.walkCause(direction)],
   [[",", "."], "previous, next event of this node", (viewer, direction) => viewer.walkLane(direction)],

@@ -1,8 +1,8 @@
-// The diagram: what stands where on the canvas, and the parts that all runs share. One frame draws only what is on the
-// screen, so its cost follows the size of the window and not the length of the run.
+// The diagram: the layout of the canvas, and the parts that all runs share. A frame draws only the visible part, so its
+// cost depends on the size of the window and not on the length of the run.
 
 const GUTTER = 84;    // for the names of lanes
-const OVERVIEW = 14;  // height of the bar that stands for the whole run
+const OVERVIEW = 14;  // height of the bar that represents the whole run
 const AXIS = OVERVIEW + 20;
 const ODDS = 44;
 const SERVICE = 78;   // latency and availability
@@ -46,7 +46,7 @@ function layOutPanel(run, top, laneHeight, titled) {
   return panel;
 }
 
-// What one drawing shares: the mapping from the scale to pixels, and the labels that wait until all marks are drawn.
+// The state of one drawing: the mapping from the scale to pixels, and the labels that wait until all marks are drawn.
 class Frame {
   constructor(diagram, view) {
     Object.assign(this, {pen: diagram.pen, panels: diagram.panels, view, scale: view.scale, soon: [], later: []});
@@ -104,7 +104,7 @@ class Diagram {
     });
   }
 
-  // Lanes get as high as the window allows. Where the lowest do not fit, the diagram scrolls.
+  // Lanes are as tall as the window allows. If they do not fit at their minimum height, the diagram scrolls.
   layOut(runs) {
     this.height = this.element.clientHeight;
     let laneHeight = 122;
@@ -185,7 +185,7 @@ function drawTitle(frame, {run, top}) {
   frame.label(text, frame.left + 4, top + 11, run.violation ? pen.bad : pen.ink, null);
 }
 
-// The first points from which on at least half of the runs, and all of them, violate the rule.
+// The first points from which at least half of the runs, and all of them, violate the invariant.
 function oddsMarks({runs, points}) {
   const from = (least) => points[points.findLastIndex(([, violated]) => violated < least) + 1];
   return {likely: from(runs / 2), inevitable: from(runs)};
@@ -243,7 +243,7 @@ function drawTimeAxis(frame) {
   }
 }
 
-// Times of events, since round times have no regular places here.
+// Labels the times of events, since round times are not evenly spaced on this scale.
 function drawMomentAxis(frame) {
   const {scale, view} = frame;
   const digits = scale.timeAt(view.to) - scale.timeAt(view.from) > 2e9 ? 3 : 6;

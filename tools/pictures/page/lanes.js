@@ -1,6 +1,6 @@
 // One run in the diagram: a lane for each node and client, with faults behind them and messages between them.
 //
-// `frame` is what one drawing shares (diagram.js), `panel` where this run stands in it.
+// `frame` is the state of one drawing (diagram.js), and `panel` is this run's position in it.
 
 const MOST_LABELLED = 160;  // events on the screen
 const COLUMN = 2;           // pixels that one bar of a summary covers
@@ -189,7 +189,7 @@ function drawTick(pen, kind, x, y, colour) {
 
 const radiusOf = (event) => (event >= 100 && event < 1000 ? 11 : 8);
 
-// With room, a step of the cause carries its number, which the list of steps has too.
+// If there is room, a step of the cause is labelled with its number from the list of steps.
 function drawEvent(frame, {run, rowOf}, event, roomy) {
   const {pen} = frame, x = frame.xOfEvent(run, event), kind = run.kind[event];
   if (kind === Kind.start) return;
@@ -207,8 +207,8 @@ function drawEvent(frame, {run, rowOf}, event, roomy) {
   }
 }
 
-// What to write above an event: its lines without the node's name. An arrow has the text of a delivery, and a tick
-// stands for a sync. The facts that a node repeats as it restarts are no news.
+// The captions above an event: its lines without the node's name. Deliveries are left out because their arrow has the
+// text, and syncs because a tick shows them. So are the facts that a node repeats when it restarts.
 function captionsOf(run, event, lane) {
   const name = run.lanes[lane].name + " ";
   if (run.lanes[lane].client) return [];
@@ -219,8 +219,8 @@ function captionsOf(run, event, lane) {
 
 const typeOf = (text) => text.replace(/[{,].*/, "");
 
-// The later an event, the nearer the violation, and the sooner it gets a free place. The causal past goes first. Where
-// events stand close, labels have only the names of types; the selected event is labelled in full.
+// Later events are closer to the violation, so they get free space first. The causal past has priority. Where events
+// are dense, labels have only type names. The selected event is labelled in full.
 function labelEvents(frame, panel, {first, last, packets, roomy}) {
   const {run} = panel, {pen, view} = frame, wide = last - first <= frame.width / 42;
   for (const row of panel.rows) pen.take(frame.left, row.y - 3, frame.width, row.strip + 3);
@@ -293,7 +293,7 @@ function drawSummaries(frame, {run, rows}) {
   });
 }
 
-// The violation, and where this run parts from the first; in the first, where the second parts from it.
+// Marks the violation, and where this run diverges from the first. The first run shows where the second diverges.
 function drawVerticals(frame, panel) {
   const {pen} = frame, {run, rowOf} = panel, top = panel.rows[0].top, bottom = panel.lanesBottom;
   const first = frame.panels[0].run, parting = run === first ? frame.panels[1]?.run.parting : run.parting;
@@ -311,7 +311,7 @@ function drawVerticals(frame, panel) {
   }
 }
 
-// What a search found, and the selected event.
+// Marks the search results and the selected event.
 function drawSelection(frame, {run, rowOf, rows}) {
   const {pen, view} = frame, top = rows[0].top;
   if (view.run !== run) return;

@@ -18,7 +18,7 @@ function table(headings, rows) {
 }
 
 class Panels {
-  // `select(run, event, lane)` is what a click on an event calls.
+  // A click on an event calls `select(run, event, lane)`.
   constructor(select) { this.select = select; }
 
   eventLink(run, event, lane) { return link(`event ${grouped(event)}`, () => this.select(run, event, lane)); }
@@ -84,7 +84,7 @@ class Panels {
                           ...sentences.map((sentence) => element("p", {}, sentence.replace(/ \(lines? [^)]*\)/g, ""))));
   }
 
-  // The steps of the cause, or of a run that holds all events. The list has those around the selected event.
+  // Lists the steps of the cause, or all events if the run holds. Only those around the selected event are listed.
   showSteps({run, event}) {
     const AROUND = 60, total = run.violation ? run.steps.length : run.count - 1;
     const eventOf = (step) => (run.violation ? run.steps[step] : step + 1);

@@ -29,7 +29,7 @@ class PixelPen extends Pen {
     for (const draw of waiting) draw();
   }
 
-  // "#rrggbb", or "#rrggbbaa", which is mixed with the paper and not with what lies below.
+  // "#rrggbb" or "#rrggbbaa". A translucent colour is mixed with the page's background, not with the pixels below.
   colourOf(text) {
     if (!this.colours.has(text)) {
       const part = (colour, i) => parseInt(colour.slice(1 + 2 * i, 3 + 2 * i) || "ff", 16), cover = part(text, 3) / 255;

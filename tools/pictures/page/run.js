@@ -49,7 +49,7 @@ class Run {
     this.kind = data.events.kind;
     this.otherPlaces = new Map(data.places.map(([event, ...lanes]) => [event, lanes]));
     this.steps = runningSum(data.steps);
-    // A rule that judges the cluster as a whole, as at the end of the run, has every earlier event behind it.
+    // For a violation by the cluster as a whole, as at the end of the run, every earlier event is in the causal past.
     this.located = data.violation?.lane >= 0;
     this.inPast = new Uint8Array(this.count).fill(this.located ? 0 : 1, 0, data.violation ? data.violation.event + 1 : this.count);
     for (const event of runningSum(data.past)) this.inPast[event] = 1;
@@ -106,7 +106,7 @@ class Run {
   linesOf(event) { return this.texts[this.events.text[event]].split("\n"); }
   deliveryOf(packet) { return this.packets.sent[packet] + this.packets.outcome[packet]; }
 
-  // A delivered packet's text stands in the first line of its delivery: "n1 hears from n0: Vote{t1}".
+  // A delivered packet's text is in the first line of its delivery: "n1 hears from n0: Vote{t1}".
   packetText(packet) {
     if (this.packets.fate[packet] !== Fate.delivered) return this.texts[this.packets.outcome[packet]];
     const line = this.linesOf(this.deliveryOf(packet))[0];

@@ -1,7 +1,7 @@
-// What the reader looks at: the shown runs, the scale, the part of it on the screen, and the selected event. The page's
-// address holds all of it.
+// The state of the view: the shown runs, the scale, its visible part, and the selected event. The page's address holds
+// all of it.
 
-const OPENING_EVENTS = 44;  // that the page shows of a long run, up to its violation
+const OPENING_EVENTS = 44;  // how many events of a long run are shown at first, up to its violation
 
 class Viewer {
   constructor(picture) {
@@ -49,7 +49,7 @@ class Viewer {
     return `#${address}`;
   }
 
-  // Browsers limit how often the address may change, so it follows once the view rests.
+  // Browsers limit how often the address may change, so it is updated once the view stops moving.
   changed() {
     clearTimeout(this.addressTimer);
     this.addressTimer = setTimeout(() => history.replaceState(null, "", this.address()), 150);
@@ -59,7 +59,7 @@ class Viewer {
     });
   }
 
-  // --- what is on the screen ---
+  // --- the visible part ---
 
   layOut() {
     const share = (100 * Diagram.idealHeight(this.runs)) / document.querySelector("main").clientHeight;
@@ -88,7 +88,7 @@ class Viewer {
     else this.showWithMargins(this.scale.ofEvent(run, first), Math.max(this.scale.ofEvent(run, last), this.positionOf(run, event)));
   }
 
-  // A violation that is judged at the end stands after the last event.
+  // A violation that the final checks found is placed after the last event.
   positionOf(run, event) {
     const atEnd = run.violation?.atEnd && event === run.violation.event;
     return atEnd ? this.scale.ofTime(run.end) : this.scale.ofEvent(run, event);
