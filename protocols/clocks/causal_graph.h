@@ -1,17 +1,17 @@
-// CausalGraph: which events happened before which (Lamport, "Time, clocks, and the ordering of events in a distributed
-// system", 1978), of as many events as one has asked for, told in any order.
+// CausalGraph: the happened-before relation (Lamport, "Time, clocks, and the ordering of events in a distributed
+// system", 1978) over a bounded number of events, which may be added in any order.
 //
-// An event is named by its process and its number there, so that it follows its process's last one need not be said
-// (founding document F70). One whose causes are not all known yet waits, and is not in the graph until they are (F71).
+// An event is named by its process and its number in that process, so process order is implicit. An event with an
+// unknown cause waits, and enters the graph when all its causes are known.
 //
-// A process's events are a chain, so the past of an event is one number a chain: a vector clock (Mattern 1989; for
-// graphs in general Jagadish, "A compression technique to materialize transitive closure", 1990). To keep one with each
-// of n events over p processes takes n·p. Here one event in p/8 of a chain has one, or in 16; the clocks of the others
-// are found by walking back to the next that has. What that costs:
-//   Add            O(p) on average, beside the look-ups of names
-//   HappenedBefore O(log n) if the clocks around the later event tell, and at worst a walk of p/8 events on p chains
-//   ClockOf        such a walk, and p clocks of p numbers
-//   memory         O(n + causes): a clock of p numbers every p/8 events is eight numbers an event
+// A process's events form a chain, so one number per chain describes an event's causal past: a vector clock (Mattern
+// 1989; for general graphs Jagadish, "A compression technique to materialize transitive closure", 1990). A clock for
+// each of n events over p processes would take n·p memory. Here only one event in max(16, p/8) of a chain, a landmark,
+// stores its clock. The other clocks are computed by walking back to the nearest landmarks. Costs:
+//   Add            O(p) on average, plus the look-ups of names
+//   HappenedBefore O(log n) if the landmarks around the later event decide it, at worst a walk of p/8 events on p
+//   chains ClockOf        such a walk, and p clocks of p numbers memory         O(n + causes): a clock of p numbers
+//   every p/8 events is eight numbers an event
 #pragma once
 
 #include <algorithm>
@@ -29,20 +29,20 @@ namespace clocks {
 
 struct CausalGraph {
   enum class Added : std::uint8_t {
-    kKnown,       // it and all that happened before it
-    kWaits,       // for what Lacks says
-    kRepeated,    // it had been added; what is said of it first holds
-    kImpossible,  // it would happen before itself, or has no name
-    kFull,        // more events or causes than asked for
+    kKnown,       // the event and its whole causal past are known
+    kWaits,       // it waits for the events that Lacks returns
+    kRepeated,    // it was added before; the first list of causes counts
+    kImpossible,  // it would happen before itself, or it or a cause has number 0
+    kFull,        // `most_events` or `most_causes` would be exceeded
   };
-  using Position = std::uint32_t;  // among the known events, each behind its causes
+  using Position = std::uint32_t;  // index of a known event; higher than that of any cause
 
   struct Event {
     std::uint32_t chain{};
     std::uint32_t number{};
-    Position causes_end{};  // in `causes`; they begin where those of the event before end
+    Position causes_end{};  // in `causes`; the range starts at the previous event's `causes_end`
   };
-  // The clock of one event: of each chain how many of its events are not after it; a chain that is missing has none.
+  // The clock of one event: for each chain, how many of its events are at or before this one. A missing chain has 0.
   struct Landmark {
     std::uint32_t number{};
     core::List<std::uint32_t> clock;
@@ -53,21 +53,21 @@ struct CausalGraph {
     core::List<Landmark> landmarks;  // by number
   };
 
-  // An event that is not known yet.
+  // An event with an unknown cause.
   struct Waiting {
     core::List<Dot> causes;      // each of another process
-    std::size_t known_causes{};  // so many of them, from the front, are known
+    std::size_t known_causes{};  // length of the prefix of `causes` that is known
   };
 
   std::uint32_t most_events{};  // known and waiting
-  std::uint32_t most_causes{};  // of other processes than the event's
+  std::uint32_t most_causes{};  // counts only causes in other processes
 
   core::Map<core::NodeId, std::uint32_t> chain_of;
   core::List<Chain> chains;
   core::List<Event> events;     // by position
-  core::List<Position> causes;  // of the known, but for those in their own process
+  core::List<Position> causes;  // of the known events; only causes in other processes
   core::Map<Dot, Waiting> waiting;
-  core::Map<Dot, core::List<Dot>> waiters;  // for an event: those that lack it, each in one place only
+  core::Map<Dot, core::List<Dot>> waiters;  // the waiting events, each under one missing cause
   std::size_t waiting_causes{};
 
   Added Add(const Dot& event, const core::List<Dot>& its_causes) {
@@ -90,7 +90,7 @@ struct CausalGraph {
 
   bool Knows(const Dot& event) const { return Find(event).has_value(); }
 
-  // None: one of them is not known, so nothing can be said (F72).
+  // None: one of the events is unknown, so their order is unknown too.
   std::optional<Order> Compare(const Dot& a, const Dot& b) const {
     const auto at = Find(a), other = Find(b);
     if (!at || !other) return std::nullopt;
@@ -98,11 +98,11 @@ struct CausalGraph {
     if (*at < *other) return Precedes(*at, *other) ? Order::kBefore : Order::kConcurrent;
     return Precedes(*other, *at) ? Order::kAfter : Order::kConcurrent;
   }
-  // Neither holds of an event and itself.
+  // Both are false for an event and itself.
   std::optional<bool> HappenedBefore(const Dot& a, const Dot& b) const { return Is(Order::kBefore, Compare(a, b)); }
   std::optional<bool> Concurrent(const Dot& a, const Dot& b) const { return Is(Order::kConcurrent, Compare(a, b)); }
 
-  // Of each process how many events happened before this one, which is counted too. None: it is not known.
+  // For each process, how many of its events are at or before `event`. None: `event` is unknown.
   std::optional<VectorClock> ClockOf(const Dot& event) const {
     const auto at = Find(event);
     if (!at) return std::nullopt;
@@ -113,7 +113,7 @@ struct CausalGraph {
     return clock;
   }
 
-  // All that happened before it, each once, by process. None: it is not known.
+  // The causal past of `event`, without duplicates, sorted by process. None: `event` is unknown.
   std::optional<core::List<Dot>> History(const Dot& event) const {
     const auto clock = ClockOf(event);
     if (!clock) return std::nullopt;
@@ -125,7 +125,7 @@ struct CausalGraph {
     return history;
   }
 
-  // What a waiting event waits for: of its causes and its process's last event those that are not known.
+  // The unknown events among a waiting event's causes and its predecessor in its own process.
   core::List<Dot> Lacks(const Dot& event) const {
     core::List<Dot> lacked;
     const auto at = waiting.find(event);
@@ -137,10 +137,10 @@ struct CausalGraph {
     return lacked;
   }
 
-  // Waiting events each of which can happen only after the next one, and the last after the first: all lie, or some.
-  // None of them will ever be known. Empty: there are none such. O(w log w) for w waiting events and their causes.
+  // A cycle of waiting events: each must happen after the next, and the last after the first. At least one of them has
+  // false causes, and none can ever become known. Empty: there is no cycle. O(w log w) for w waiting events and causes.
   core::List<Dot> Cycle() const {
-    core::Map<Dot, bool> ends;  // false: it is on the way; true: no cycle is reached from it
+    core::Map<Dot, bool> ends;  // false: on the current path; true: leads to no cycle
     for (const auto& [event, unused] : waiting) {
       if (ends.count(event) > 0) continue;
       core::List<Step> way{{event, 0}};
@@ -161,12 +161,12 @@ struct CausalGraph {
   }
 
  private:
-  // How far apart landmarks are: nearer they take more memory, further apart questions more time.
+  // The distance between landmarks: a smaller one costs memory, a larger one slows queries.
   std::uint32_t Apart() const { return std::max(std::uint32_t{16}, static_cast<std::uint32_t>(chains.size()) / 8); }
 
   struct Step {
     Dot event;
-    std::size_t next{};  // of its causes
+    std::size_t next{};  // index of the next cause to visit
   };
 
   static std::optional<bool> Is(Order wanted, std::optional<Order> order) {
@@ -182,8 +182,7 @@ struct CausalGraph {
     return chain[event.number - 1];
   }
 
-  // The causes in other processes, of each the last one alone, since that follows the rest. None: one of them
-  // cannot be.
+  // Keeps only the latest cause in each other process, since it implies the earlier ones. None: a cause is impossible.
   static std::optional<Waiting> OfOthers(const Dot& event, core::List<Dot> all) {
     for (const Dot& cause : all) {
       if (cause.number == 0 || (cause.node == event.node && cause.number >= event.number)) return std::nullopt;
@@ -198,15 +197,15 @@ struct CausalGraph {
     return Waiting{std::move(others)};
   }
 
-  // The i-th of what happened directly before it; after its causes its process's last event, which may have number 0:
-  // none.
+  // The i-th direct predecessor: first the listed causes, then the process's previous event (number 0 if there is
+  // none).
   static Dot CauseOf(const std::pair<const Dot, Waiting>& event, std::size_t i) {
     const core::List<Dot>& others = event.second.causes;
     return i < others.size() ? others[i] : Dot{event.first.node, event.first.number - 1};
   }
 
-  // What it waits for next. What is known stays so, so no cause is looked for again: however many an event names, to
-  // wake it as often costs no more.
+  // The next missing predecessor. Known events stay known, so the scan resumes where it stopped: all wake-ups of an
+  // event together take one pass over its causes.
   std::optional<Dot> NextLacked(const Dot& event, Waiting& waits) const {
     if (event.number > 1 && !Knows({event.node, event.number - 1})) return Dot{event.node, event.number - 1};
     for (; waits.known_causes < waits.causes.size(); ++waits.known_causes) {
@@ -215,7 +214,7 @@ struct CausalGraph {
     return std::nullopt;
   }
 
-  // All that happened before it is known.
+  // Inserts an event whose whole causal past is known.
   void Know(const Dot& event, const core::List<Dot>& others) {
     const auto [at, first] = chain_of.try_emplace(event.node, static_cast<std::uint32_t>(chains.size()));
     if (first) chains.push_back({event.node, {}, {}});
@@ -229,7 +228,7 @@ struct CausalGraph {
     chain.landmarks.push_back({number, Past(chain.events.back())});
   }
 
-  // Who lacked nothing else is known, too, and so on.
+  // Inserts the waiting events that lacked only `known`, and so on transitively.
   void Wake(const Dot& known) {
     if (waiters.empty()) return;
     core::List<Dot> news{known};
@@ -253,12 +252,12 @@ struct CausalGraph {
     }
   }
 
-  // Of a chain the first landmark from there on.
+  // The chain's first landmark at or after `number`.
   static auto LandmarkFrom(const Chain& chain, std::uint32_t number) {
     return std::lower_bound(chain.landmarks.begin(), chain.landmarks.end(), number,
                             [](const Landmark& landmark, std::uint32_t sought) { return landmark.number < sought; });
   }
-  // The number of the last landmark up to an event, that included; 0: none.
+  // The number of the last landmark at or before the event; 0: none.
   std::uint32_t LandmarkUpTo(const Event& event) const {
     const Chain& chain = chains[event.chain];
     const auto after = LandmarkFrom(chain, event.number + 1);
@@ -268,8 +267,8 @@ struct CausalGraph {
     return chain < clock.size() ? clock[chain] : 0;
   }
 
-  // What the landmarks around an event of another chain say of whether `a` happened before it. None: that it
-  // came to know of it between them.
+  // Whether `a` happened before `b`, decided by the landmarks around `b`. None: `a` entered the causal past of `b`'s
+  // chain between these landmarks, or there is no later landmark.
   std::optional<bool> Told(const Event& a, const Event& b) const {
     if (a.chain == b.chain) return a.number <= b.number;
     const Chain& chain = chains[b.chain];
@@ -282,8 +281,8 @@ struct CausalGraph {
     return std::nullopt;
   }
 
-  // Whether there is a way back from the second event to the first. It leads through events that are known for less
-  // long than that, along chains between two landmarks of which one does not know of it and the other does.
+  // Whether a path leads back from `second` to `first`. The walk visits only events inserted after `first`, on
+  // stretches of chains that the landmarks leave undecided.
   bool Precedes(Position first, Position second) const {
     if (const std::optional<bool> told = Told(events[first], events[second])) return *told;
     core::List<std::uint32_t> entered(chains.size());
@@ -325,22 +324,22 @@ struct CausalGraph {
     return past;
   }
 
-  // What is ahead at the start of a walk, with room for most walks.
+  // The initial frontier of a walk, with enough capacity for most walks.
   core::List<Position> WalkFrom(Position event) const {
     core::List<Position> ahead;
     ahead.reserve(64);
     ahead.push_back(event);
     return ahead;
   }
-  // Of what is ahead, a heap, what is known for the least time. So no chain is entered again above where it was entered
-  // first, and each is walked once.
+  // Pops the most recently inserted event from the heap `ahead`. In this order a walk enters each chain at its highest
+  // event first, and so traverses it only once.
   Event TakeLatest(core::List<Position>& ahead) const {
     std::pop_heap(ahead.begin(), ahead.end());
     const Position latest = ahead.back();
     ahead.pop_back();
     return events[latest];
   }
-  // The causes of one event, from position `least` on, that are not in what has been walked.
+  // Pushes the event's causes that are at position `least` or later and have not been walked yet.
   void AddCauses(Position event, Position least, const core::List<std::uint32_t>& walked,
                  core::List<Position>& ahead) const {
     for (Position i = event == 0 ? 0 : events[event - 1].causes_end; i < events[event].causes_end; ++i) {
@@ -352,13 +351,13 @@ struct CausalGraph {
     }
   }
 
-  // Of a process's waiting events the last one that is not above that: it is that, or happens before it.
+  // The last waiting event of the same process at or before `event`.
   std::optional<Dot> WaitingUpTo(const Dot& event) const {
     auto at = waiting.upper_bound(event);
     if (at == waiting.begin() || (--at)->first.node != event.node) return std::nullopt;
     return at->first;
   }
-  // The next of the waiting events that happen before that of the step.
+  // The next waiting event that happens before the step's event.
   std::optional<Dot> NextWaiting(Step& step) const {
     const auto& event = *waiting.find(step.event);
     while (step.next <= event.second.causes.size()) {

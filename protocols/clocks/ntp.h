@@ -1,17 +1,16 @@
 // Clock synchronisation, after the Network Time Protocol (Mills et al., RFC 5905) and Marzullo & Owicki, "Maintaining
-// the time in a distributed system", 1983: each node asks some servers from time to time what time it is, and says
-// between which two instants the right time is, or that it cannot tell.
+// the time in a distributed system", 1983. Each node polls the servers periodically. It reports an interval that
+// contains true time, or that it is unsynchronised.
 //
-// The servers are the first nodes. Each has a reference, a receiver for example, and so a wall clock that knows how
-// far off it may be (Env::wall_bounds): what it states is an interval, and true time is in there unless it lies. Which
-// of them lie nobody knows; fewer than half do. Everybody asks all servers, and a server asks itself among them.
+// The first nodes are the servers. Each has a time reference, such as a receiver, and so a wall clock with a known
+// error bound (Env::wall_bounds). A server states an interval, which contains true time unless the server lies. Fewer
+// than half of the servers lie, and it is not known which. Every node polls all servers; a server also polls itself.
 //
-// The founding document believes one server if no other answers, and the median of two that contradict each other
-// (F85). Here whoever is not vouched for by a majority of all servers says that he is unsynchronised, and gives no
-// time.
+// A single answer, or the median of two contradictory answers, may come from a liar. So a node reports a time only if a
+// majority of all servers agrees on it (mutant F85a).
 //
-// Time passes on the monotonic clock alone. A wall clock that is set would take the questions and the answers with it,
-// and the time of the next poll as well (F87).
+// Time is measured only on the monotonic clock. Setting the wall clock would otherwise distort the exchanges and move
+// the next poll.
 #pragma once
 
 #include <algorithm>
@@ -52,13 +51,13 @@ struct Config {
   }
 
   std::uint32_t Servers() const { return std::min(servers.value_or(nodes), nodes); }
-  // A clock that may stand still tells nothing.
+  // A clock that may stop gives no bound, so the drift is capped.
   std::uint32_t Drift() const { return std::min<std::uint32_t>(max_drift, clocks::kMillion / 2); }
 
-  // Whoever is cut off with the others needs a majority of the servers there.
+  // A partition makes progress only if it contains a majority of the servers.
   std::uint32_t Electorate() const { return Servers(); }
-  // After so long all that a healthy cluster goes by was said in it: as many polls as samples are kept, and the one
-  // under way.
+  // After this time, all of a node's samples date from the healthy period: one poll for each kept sample, plus the poll
+  // in progress.
   core::Duration Patience() const { return poll.max * static_cast<std::int64_t>(ClockSync::kSamples + 1); }
 
   template <class Draw>
@@ -75,15 +74,15 @@ struct Config {
 struct Question {
   std::uint64_t number{};
 };
-// True time is in there, now.
+// An interval that contains true time at the moment of sending.
 struct Answer {
   std::uint64_t number{};  // of the question
   core::WallInterval time;
 };
 
-// What a client is told.
+// The reply to a client.
 struct Time {
-  core::WallTime reading{};  // of a clock that never goes back, on its way into the interval
+  core::WallTime reading{};  // of a clock that never goes back and slews into `bounds`
   core::WallInterval bounds;
 };
 struct Request {};
@@ -103,15 +102,15 @@ struct Node {
   using Config = ntp::Config;
   using Env = core::Env<Node>;
 
-  // All volatile: what was known in an earlier life was by a clock that has begun anew.
+  // All volatile: samples refer to the monotonic clock, which restarts with the node.
   ClockSync sync;
-  core::List<std::uint8_t> reach;     // by server: which of the last eight polls it has answered, the last one first
-  std::uint64_t question{};           // of the last poll
-  core::LocalTime asked{};            // then
-  std::optional<SlewedClock> output;  // none: nobody has been told the time in this life
+  core::List<std::uint8_t> reach;     // by server: a bit for each of the last 8 polls, latest in bit 0
+  std::uint64_t question{};           // the number of the last poll
+  core::LocalTime asked{};            // when the last poll was sent
+  std::optional<SlewedClock> output;  // none: this incarnation has not reported a time yet
 
   void Replay(const core::None&) {}
-  // The durable fields, for whoever proves that a crash restores them.
+  // The durable fields, for the check that recovery restores them.
   core::Fingerprint DurableFingerprint() const { return {}; }
 
   void Start(Env& env) {
@@ -136,10 +135,10 @@ struct Node {
     env.Arm(Timer::kPoll, env.config().poll);
     for (std::size_t server = 0; server < reach.size(); ++server) {
       reach[server] = static_cast<std::uint8_t>(reach[server] << 1);
-      // RFC 5905, §13: eight polls without an answer, and it is out of reach. What it said is forgotten.
+      // RFC 5905, §13: after eight unanswered polls the server is unreachable, and its samples are dropped.
       if (reach[server] == 0) sync.servers[server].clear();
     }
-    // Drawn, and not counted: an answer to an earlier life must not pass for one to this.
+    // Random rather than a counter, so that a reply to an earlier incarnation cannot match.
     question = env.Draw(std::numeric_limits<std::uint64_t>::max());
     asked = env.now();
     env.Announce(facts::ServersPolled{question, asked});
@@ -154,7 +153,7 @@ struct Node {
     env.Send(from, Answer{m.number, time});
   }
 
-  // RFC 5905, §8: an answer is to the last question, or it is bogus, and the first one to it, or it is a duplicate.
+  // RFC 5905, §8: only the first answer to the latest question counts. Other answers are bogus or duplicates.
   void On(NodeId from, const Answer& m, Env& env) {
     if (!IsServer(from) || m.number != question || !IsSane(m.time)) return;
     std::uint8_t& answered = reach[Number(from)];
@@ -169,7 +168,7 @@ struct Node {
 
   // --- what time it is ------------------------------------------------------------------------------------
 
-  // Says it aloud, and steers the clock that others read.
+  // Announces the current estimate, and steers the clock that clients read.
   std::optional<Time> Claim(Env& env) {
     const core::LocalTime now = env.now();
     const std::optional<OffsetBounds> offset = sync.Estimate(now);
@@ -180,7 +179,7 @@ struct Node {
     const core::WallTime local{now.time_since_epoch()};
     const core::WallInterval bounds{local + offset->low, local + offset->high};
     env.Announce(facts::TimeClaimed{now, bounds});
-    // Who has read it must not see it go back, nor run away (F84): only the first time is taken at once.
+    // Readers must not see the clock jump in either direction, so only the first estimate steps it (mutant F84).
     if (!output) output = SlewedClock{now, offset->Middle(), offset->Middle()};
     output->Steer(now, offset->Middle());
     const core::WallTime reading = output->Read(now);
@@ -190,7 +189,7 @@ struct Node {
 
  private:
   bool IsServer(NodeId node) const { return Number(node) < reach.size(); }
-  // A hundred years are enough, and leave room to calculate.
+  // A limit of a hundred years is ample, and keeps the arithmetic from overflowing.
   static bool IsSane(const core::WallInterval& time) {
     constexpr core::WallTime kEnd{std::chrono::hours(24 * 36'525)};
     return -kEnd.time_since_epoch() <= time.earliest.time_since_epoch() && time.earliest <= time.latest &&

@@ -1,12 +1,12 @@
-// VectorClock: how many events of each process an event knows of (Fidge, "Timestamps in
-// message-passing systems that preserve the partial ordering", 1988; Mattern, "Virtual time and global states of
-// distributed systems", 1989).
+// VectorClock: how many events of each process are in an event's causal past (Fidge, "Timestamps in message-passing
+// systems that preserve the partial ordering", 1988; Mattern, "Virtual time and global states of distributed systems",
+// 1989).
 //
-// Of two events one happened before the other exactly if its clock is below the other's (the strong clock
-// condition), provided that each event of a process continues the process's own clock, and counts itself.
+// One event happened before another if and only if its clock is lower (the strong clock condition). This requires that
+// each event starts from its process's previous clock, and counts itself.
 //
-// It is a function from processes to counts, and who is not named has 0. So a count of 0 is never kept, or
-// two clocks that are equal would not compare so.
+// A clock is a function from processes to counts, and an absent process has count 0. Zero counts are never stored, so
+// that equal clocks compare equal.
 #pragma once
 
 #include <algorithm>
@@ -19,10 +19,10 @@
 
 namespace clocks {
 
-// Of two things that may be ordered or not.
+// The result of a comparison in a partial order.
 enum class Order : std::uint8_t { kEqual, kBefore, kAfter, kConcurrent };
 
-// `Process` is what counts: a node, or one life of it.
+// `Process` identifies a source of events: a node, or one incarnation of a node.
 template <class Process>
 struct CountsOf {
   struct Count {
@@ -39,7 +39,7 @@ struct CountsOf {
     const auto at = Find(process);
     return at != counts.end() && at->process == process ? at->events : 0;
   }
-  // The process has come to `events`, if it is not further already.
+  // Raises the process's count to at least `events`.
   void Raise(const Process& process, std::uint64_t events) {
     if (events == 0) return;
     const auto at = counts.begin() + (Find(process) - counts.cbegin());
@@ -49,20 +49,19 @@ struct CountsOf {
       at->events = std::max(at->events, events);
     }
   }
-  // One more event of the process. Answers which it is, from 1.
+  // Counts one more event of the process, and returns its number, from 1.
   std::uint64_t Tick(const Process& process) {
     const std::uint64_t events = (*this)[process] + 1;
     Raise(process, events);
     return events;
   }
 
-  // The least that is not below either: what the two know together. It counts no event of its own, so to be
-  // told what one knows already changes nothing.
+  // The least upper bound of both clocks. Joining counts no event, so it is idempotent.
   void Join(const CountsOf& other) {
     for (const Count& count : other.counts) Raise(count.process, count.events);
   }
 
-  // Whether nothing that `other` knows is unknown here.
+  // Whether every count is at least that of `other`.
   bool Covers(const CountsOf& other) const {
     auto at = counts.begin();
     for (const Count& count : other.counts) {

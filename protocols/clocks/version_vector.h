@@ -1,10 +1,10 @@
-// Dotted version vectors: which writes a replica knows, to the single write (Preguiça, Baquero, Almeida, Fonte &
-// Gonçalves, "Dotted Version Vectors", 2010; Almeida, Shoker & Baquero, "Delta state replicated data types", 2018, §7).
+// Dotted version vectors: the exact set of writes that a replica knows (Preguiça, Baquero, Almeida, Fonte & Gonçalves,
+// "Dotted Version Vectors", 2010; Almeida, Shoker & Baquero, "Delta state replicated data types", 2018, §7).
 //
-// Each write has a name of its own, its dot. A context is a set of dots, and what it says is: these have been
-// here. A write whose dot is in the context and that is not here has been overwritten or removed; one
-// whose dot is not in it has never been seen. So no deletion needs a marker, as long as two rules are kept:
-// nobody gives a dot twice, and nobody has a dot in his context before he has what it stands for.
+// Each write has a unique name, its dot. A context is the set of dots that a replica has seen. If a write is absent but
+// its dot is in the context, it has been overwritten or removed. If its dot is not in the context, it has never
+// arrived. So deletions need no tombstones, given two rules: no dot is issued twice, and no dot enters a context before
+// its data.
 #pragma once
 
 #include <algorithm>
@@ -20,8 +20,8 @@
 
 namespace clocks {
 
-// The name of one write: who names it, and which of his it is, from 1. How far he has counted must be durable before
-// anybody hears of it, or he counts anew when he comes back (founding document F66).
+// The name of one write: the issuing node and a sequence number, from 1. The counter must be durable before the dot
+// leaves the node, or a restarted node would reuse dots.
 struct Dot {
   core::NodeId node{};
   std::uint64_t number{};
@@ -29,11 +29,10 @@ struct Dot {
   void AppendTo(std::string& out) const { out += core::Text(node) + ':' + std::to_string(number); }  // "n2:7"
 };
 
-// A set of dots. Nearly all of a node's are there up to some number, so that is what is kept, and beyond it
-// one by one: what overtook others.
+// A set of dots, stored as a gapless prefix for each node plus the few dots that arrived out of order.
 struct CausalContext {
-  VectorClock all;             // of each node everything up to there
-  core::List<Dot> exceptions;  // in order, none that `all` says already, nor the next after it
+  VectorClock all;             // for each node, all dots up to this number
+  core::List<Dot> exceptions;  // sorted; each lies beyond a gap after `all`
 
   bool operator==(const CausalContext&) const = default;
   bool empty() const { return all.empty() && exceptions.empty(); }
@@ -48,7 +47,7 @@ struct CausalContext {
     Close(dot.node);
   }
 
-  // The next dot of this node, which is then in the set. Only the node itself may ask.
+  // Issues the node's next dot and adds it to the set. Only that node may call it.
   Dot Next(core::NodeId node) { return {node, all.Tick(node)}; }
 
   void Join(const CausalContext& other) {
@@ -66,7 +65,7 @@ struct CausalContext {
     }
   }
 
-  // Calls `f(dot)` for each that is not in `other`.
+  // Calls `f(dot)` for each dot that is not in `other`.
   template <class F>
   void ForEachBeyond(const CausalContext& other, F&& f) const {
     const auto unless_there = [&](const Dot& dot) {
@@ -80,15 +79,15 @@ struct CausalContext {
     for (const Dot& dot : exceptions) unless_there(dot);
   }
 
-  // Whether all that is in `other` is in here.
+  // Whether this set contains every dot of `other`.
   bool Covers(const CausalContext& other) const {
     const auto contains = [this](const Dot& dot) { return Contains(dot); };
-    // What is here up to some number is in `all`, or there would be a gap, which no exceptions close.
+    // A gapless prefix is always stored in `all`, so our exceptions cannot help to cover `other.all`.
     return all.Covers(other.all) && std::all_of(other.exceptions.begin(), other.exceptions.end(), contains);
   }
 
  private:
-  // `exceptions` and `all` may meet by now: what is said twice or follows on goes.
+  // Moves into `all` the node's exceptions that it already contains or that directly follow it.
   void Close(core::NodeId node) {
     const auto first = std::lower_bound(exceptions.begin(), exceptions.end(), Dot{node, 0});
     auto end = first;

@@ -1,8 +1,8 @@
 // Anti-entropy (Demers et al., "Epidemic algorithms for replicated database maintenance", 1987, §1.3): two replicas
-// tell each other what they know, by name, and each sends what the other lacks (push and pull). Whatever else a
-// protocol does to be quick, this makes good what that misses.
+// exchange their contexts, and each sends the updates that the other lacks (push and pull). This repairs any update
+// that a protocol's faster path has missed.
 //
-// It is a replica with its journal, for a node to have and hand its messages and records to.
+// AntiEntropy is a replica with its journal. A node owns one, and passes its messages and records to it.
 #pragma once
 
 #include <algorithm>
@@ -20,22 +20,22 @@ namespace convergence {
 
 // --- messages ------------------------------------------------------------------------------------
 
-// Do we know the same?
+// Asks whether both contexts are equal.
 struct Probe {
   core::List<RangeDigest> digests;  // of ranges of one size
 };
-// This is what I know.
+// The sender's context.
 struct Syn {
   Excerpt known;
 };
-// This is what you lack of what I have, and what I know.
+// Answers Syn: the updates that the receiver lacks, and the sender's context.
 template <machines::Convergent M>
 struct Ack {
   core::List<Update<M>> updates;
-  bool all{};  // there are no more that you lack
+  bool all{};  // the receiver lacks no further updates
   Excerpt known;
 };
-// And this is what you lacked.
+// Answers Ack: the updates that the receiver lacks in turn.
 template <machines::Convergent M>
 struct Ack2 {
   core::List<Update<M>> updates;
@@ -45,12 +45,12 @@ struct Ack2 {
 
 // --- records ----------------------------------------------------------------------------------------
 
-// A client's update, here.
+// An update from a client of this node.
 template <machines::Convergent M>
 struct Written {
   Write<M> write;
 };
-// Another node's.
+// An update from another node.
 template <machines::Convergent M>
 struct Learned {
   Update<M> update;
@@ -79,7 +79,7 @@ void RandomizeAntiEntropy(Config& config, Draw&& draw) {
 
 template <machines::Convergent M>
 struct AntiEntropy {
-  Replica<M> replica;  // of it `durable` is, and changed only by Replay
+  Replica<M> replica;  // `replica.durable` is durable, and changed only by Replay
   // Volatile.
   Turn turn;
   std::uint32_t records{};  // since the last checkpoint
@@ -91,14 +91,14 @@ struct AntiEntropy {
   void Replay(const Known& record) { replica.durable.store.TakeContext(record.context); }
   void Replay(const Checkpoint<M>& record) { replica.durable = record.durable; }
 
-  // A new write of a client's, here.
+  // Executes and journals a client's new write.
   template <class Env>
   Write<M> Execute(core::RequestId id, const typename Replica<M>::Request& request, Env& env) {
     Write<M> write = replica.Execute(id, request, env);
     Persist(Written<M>{write}, env);
     return write;
   }
-  // Whether it was news.
+  // Returns whether the update was new.
   template <class Env>
   bool Learn(core::NodeId from, const Update<M>& update, Env& env) {
     if (context().Contains(update.dot)) {
@@ -110,7 +110,7 @@ struct AntiEntropy {
     return true;
   }
 
-  // Tells the next one in turn; if that is much, asks first whether it knows the same.
+  // Starts an exchange with the next peer. If the context is large, digests are compared first.
   template <class Env>
   void Tell(Env& env) {
     if (env.config().nodes < 2) return;
@@ -121,14 +121,14 @@ struct AntiEntropy {
       TellAll(next, env);
     }
   }
-  // Of whom they do not know the same: closer each time, down to single nodes.
+  // Narrows down the ranges whose digests differ, one level per message, down to single nodes.
   template <class Env>
   void On(core::NodeId from, const Probe& m, Env& env) {
     core::List<Range> differ;
     for (const RangeDigest& theirs : m.digests) {
       if (DigestOf(context(), theirs.range).digest != theirs.digest) differ.push_back(theirs.range);
     }
-    if (differ.empty()) return KnowTheSame(from, m, env);  // or they have come to meanwhile
+    if (differ.empty()) return KnowTheSame(from, m, env);  // equal from the start, or converged meanwhile
     if (differ.size() > kMostRanges) return TellAll(from, env);
     if (differ.front().level == 0) return env.Send(from, Syn{Excerpt::Of(context(), std::move(differ))});
     Probe probe;
@@ -140,9 +140,9 @@ struct AntiEntropy {
   template <class Env>
   void On(core::NodeId from, const Syn& m, Env& env) {
     const std::optional<CausalContext> theirs = m.known.CompletedBy(context());
-    if (!theirs) return TellAll(from, env);  // one of the two has gone on since
+    if (!theirs) return TellAll(from, env);  // one of the contexts has changed since the probe
     replica.Hear(from, *theirs, env);
-    // Who knows the same need say no more.
+    // Equal contexts end the exchange.
     if (context() == *theirs) return;
     env.Send(from, AnswerTo<Ack<M>>(*theirs, m.known.ranges, env));
   }
@@ -161,9 +161,10 @@ struct AntiEntropy {
   }
 
  private:
-  static constexpr std::size_t kMostRanges = 64;  // so different that everything is as soon told
+  static constexpr std::size_t kMostRanges = 64;  // beyond this, sending the whole context is as cheap
 
-  // Who waits for it to be known hears so. Clients have their own ways (see AskToKeep), removals have none.
+  // Equal contexts prove that the peer has our tombstones. Client writes are confirmed separately (see AskToKeep), but
+  // tombstones have no such path.
   template <class Env>
   void KnowTheSame(core::NodeId with, const Probe& m, Env& env) {
     if constexpr (KeepsSiblings<M>) {
@@ -176,7 +177,7 @@ struct AntiEntropy {
   void TellAll(core::NodeId to, Env& env) const {
     env.Send(to, Syn{Excerpt::Of(context(), {})});
   }
-  // What one who knows `theirs` lacks, and what is known here of the nodes that were spoken of.
+  // The updates that `theirs` lacks, and our context for the nodes in `ranges`.
   template <class Answer, class Env>
   Answer AnswerTo(const CausalContext& theirs, const core::List<Range>& ranges, const Env& env) const {
     Delta<M> delta = replica.store().Since(theirs, env.config().max_batch);
@@ -189,7 +190,7 @@ struct AntiEntropy {
     Replay(record);
     env.Write(std::move(record));
     ++records;
-    // A journal of what stands and what does not is as long as there were updates; what stands is less.
+    // The journal grows with every update, while a checkpoint holds only the live ones.
     if (records < std::max<std::uint64_t>(env.config().checkpoint_every, replica.store().standing.size())) return;
     Checkpoint<M> checkpoint{replica.WithoutOldRemovals(env)};
     Replay(checkpoint);
@@ -197,7 +198,7 @@ struct AntiEntropy {
     records = 0;
   }
 
-  // `known`: what is known once all of these are.
+  // `known`: the context that we may adopt once `updates` are applied.
   template <class Env>
   void Take(core::NodeId from, const core::List<Update<M>>& updates, const std::optional<CausalContext>& known,
             Env& env) {

@@ -1,8 +1,8 @@
 // Causal delivery (Birman, Schiper & Stephenson, "Lightweight causal and atomic group multicast", 1991, §5.1): an
-// update travels with what its writer had executed, and nobody executes it before that.
+// update carries its writer's vector clock, and no node executes it before the updates in that clock.
 //
-// Nobody executes anything out of order, so one number for each writer says all that a node has executed: how far it
-// has come. What came too early waits; what was executed is kept for those who lack it.
+// Nothing is executed out of order, so one number per writer describes all updates that a node has executed: its
+// progress. An early update waits. An executed update is kept for the nodes that lack it.
 #pragma once
 
 #include <algorithm>
@@ -23,7 +23,7 @@ using clocks::VectorClock;
 template <machines::Convergent M>
 struct Data {
   Update<M> update;
-  VectorClock causes;  // what its writer had executed of others
+  VectorClock causes;  // the updates that its writer had executed
 };
 
 template <machines::Convergent M>
@@ -31,18 +31,18 @@ using DataByDot = core::Map<Dot, Data<M>>;
 
 inline bool IsIn(const Dot& dot, const VectorClock& clock) { return dot.number <= clock[dot.node]; }
 
-// Whom we have asked for what lies behind our progress, and from where.
+// Open fetches: which peers we have asked for missing updates, and at which progress.
 //
-// Who is sent as much as a question may bring asks for the next at once, however little of it was news: another one may
-// have brought it first, and have no more. But not before it is answered, and once only from where he has come to, or
-// whatever the network repeats would be another conversation, and each of these again.
+// A node that receives a full batch immediately asks for the next, even if few updates in it were new. Another peer may
+// have supplied them first and have no more. But the node asks only after its last request was answered, and only once
+// for the same progress. Otherwise each duplicated packet would start another exchange, and these would multiply.
 struct Inquiries {
   struct Inquiry {
-    std::uint64_t executed{};  // here, when it was made
+    std::uint64_t executed{};  // our total progress when we asked
     bool open{};               // the answer may still come
   };
-  core::Map<core::NodeId, Inquiry> last;  // by whom we asked
-  core::List<core::NodeId> lately;        // for what lies before something pending, since the timer ran last
+  core::Map<core::NodeId, Inquiry> last;  // by peer
+  core::List<core::NodeId> lately;        // peers asked for a pending update's causes since the last timer
 
   void Ask(core::NodeId whom, const VectorClock& progress) { last[whom] = {Total(progress), true}; }
   void Answered(core::NodeId whom) {
@@ -53,13 +53,13 @@ struct Inquiries {
     const auto at = last.find(whom);
     return at == last.end() || (!at->second.open && at->second.executed != Total(progress));
   }
-  // True: not since the timer ran last.
+  // True: this peer has not been asked since the last timer.
   bool BeginLately(core::NodeId whom) {
     if (std::find(lately.begin(), lately.end(), whom) != lately.end()) return false;
     lately.push_back(whom);
     return true;
   }
-  // What was lost is asked for again.
+  // Allows lost requests to be retried.
   void OnTimer() {
     lately.clear();
     for (auto& [whom, inquiry] : last) inquiry.open = false;
@@ -73,8 +73,8 @@ struct Inquiries {
   }
 };
 
-// For one who has come so far: it is the next one of its writer's, and all that he had executed has been executed
-// (§5.1, step 2).
+// Whether the update can be executed after `delivered`: it is its writer's next, and all its causes are executed (§5.1,
+// step 2).
 template <machines::Convergent M>
 bool IsDue(const Data<M>& data, const VectorClock& delivered) {
   const Dot& dot = data.update.dot;
@@ -83,8 +83,8 @@ bool IsDue(const Data<M>& data, const VectorClock& delivered) {
                      [&](const auto& cause) { return cause.events <= delivered[cause.process]; });
 }
 
-// To be executed when it is due. One that has been executed is no news (F77), and where there is no room for more it
-// will be asked for again.
+// Buffers an update until it is due. An update that was already executed is dropped. So is an early update if the
+// buffer is full; it will be requested again.
 template <machines::Convergent M>
 void TakePending(const Data<M>& data, const VectorClock& delivered, std::size_t most, DataByDot<M>& pending) {
   if (IsIn(data.update.dot, delivered)) return;
@@ -92,8 +92,8 @@ void TakePending(const Data<M>& data, const VectorClock& delivered, std::size_t 
   pending.emplace(data.update.dot, data);
 }
 
-// Calls `execute(data)`, which moves `delivered` on, with whatever is due until nothing is. Only the next one of each
-// writer can be.
+// Calls `execute(data)`, which must advance `delivered`, until no pending update is due. Only each writer's next update
+// can be due.
 template <machines::Convergent M, class Execute>
 void DeliverPending(const VectorClock& delivered, DataByDot<M>& pending, Execute&& execute) {
   for (auto at = pending.begin(); at != pending.end();) {
@@ -108,8 +108,8 @@ void DeliverPending(const VectorClock& delivered, DataByDot<M>& pending, Execute
   }
 }
 
-// Of what is kept by one who has come as far as `progress`, what one lacks who has come as far as `delivered`, in an
-// order in which he can execute it: so that a small batch brings him on, whatever comes behind.
+// Up to `most` kept updates that a peer at `delivered` lacks; `progress` is our own. They are in causal order, so the
+// peer can execute even a small batch without waiting for later ones.
 template <machines::Convergent M>
 core::List<Data<M>> Beyond(const DataByDot<M>& kept, const VectorClock& progress, VectorClock delivered,
                            std::size_t most) {
@@ -127,10 +127,10 @@ core::List<Data<M>> Beyond(const DataByDot<M>& kept, const VectorClock& progress
   return beyond;
 }
 
-// So many messages answer a question at most. With one, who lacks much comes on by a message in a round trip.
+// The maximum number of messages in one answer. With only one, a lagging node would gain one batch per round trip.
 inline constexpr int kMostAnswers = 8;
 
-// The same, in messages of so many: calls `send(data)` with all but the last, and returns that.
+// Like Beyond, in batches of `most` updates. Calls `send(data)` for every batch but the last, and returns the last.
 template <machines::Convergent M, class Send>
 core::List<Data<M>> LastBeyond(const DataByDot<M>& kept, const VectorClock& progress, VectorClock delivered,
                                std::size_t most, Send&& send) {
@@ -144,7 +144,7 @@ core::List<Data<M>> LastBeyond(const DataByDot<M>& kept, const VectorClock& prog
   return batch;
 }
 
-// How far all have come: one who has come as far as `progress`, and each of the others.
+// The pointwise minimum of `progress` and the clocks of `others`.
 template <class Others>
 VectorClock ReachedByAll(const VectorClock& progress, const Others& others) {
   VectorClock all;

@@ -1,13 +1,13 @@
-// Excerpt: what a node knows, told to one who knows the same of most nodes. Of some it says everything, of all others
-// only a digest, which who hears it compares with his own.
+// Excerpt: a partial context, for a peer whose context agrees with ours on most nodes. It has the full entries of some
+// nodes, and one digest of all other entries, which the receiver compares with its own.
 //
-// Of which nodes it must speak two find out as along a Merkle tree (Merkle, "A digital signature based on a
-// conventional encryption function", 1987; DeCandia et al., "Dynamo", 2007, §4.7): the nodes are the leaves, in order,
-// four to a branch, and where digests are equal nobody looks further. Ten thousand nodes that differ in one take seven
-// steps of a few digests, where the context has ten thousand entries.
+// Two peers find the nodes on which they differ by descending a Merkle tree (Merkle, "A digital signature based on a
+// conventional encryption function", 1987; DeCandia et al., "Dynamo", 2007, §4.7). The nodes are the leaves, in order,
+// four to a branch. Subtrees with equal digests are skipped. Contexts of ten thousand entries that differ in one take
+// seven steps of a few digests each.
 //
-// An excerpt is only worth as much as the equality of the rest: if that has gone, it says nothing (a part of a context
-// without the rest may tell that an update is known, and not of the one that has replaced it).
+// An excerpt is usable only while the digest of the other entries matches. A partial context alone could mark an update
+// as known while omitting the update that replaced it.
 #pragma once
 
 #include <algorithm>
@@ -25,13 +25,13 @@ namespace convergence {
 using clocks::CausalContext;
 using clocks::Dot;
 
-// Of the ranges of 4^level nodes the `place`th.
+// The range number `place` among the ranges of 4^level nodes.
 struct Range {
   std::uint32_t level{};
   std::uint32_t place{};
   auto operator<=>(const Range&) const = default;
 
-  static constexpr std::uint32_t kTop = 16;  // holds all nodes that there can be
+  static constexpr std::uint32_t kTop = 16;  // the level that covers every possible node
 
   static Range Of(std::uint32_t nodes) {
     std::uint32_t level = 0;
@@ -52,7 +52,7 @@ struct RangeDigest {
   core::Fingerprint digest;
 };
 
-// Of what is known of the nodes in the range.
+// The digest of the context's entries for the nodes in the range.
 inline RangeDigest DigestOf(const CausalContext& context, const Range& range) {
   core::Fingerprint digest;
   const auto& counts = context.all.counts;
@@ -61,7 +61,7 @@ inline RangeDigest DigestOf(const CausalContext& context, const Range& range) {
     if (!range.Contains(at->process)) break;
     core::Absorb(digest, *at);
   }
-  digest.Mix(~std::uint64_t{});  // "n1:3" is all up to there before this, and only that one behind it
+  digest.Mix(~std::uint64_t{});  // separator: "n1:3" is a prefix before it, and a single dot after it
   for (const Dot& dot : context.exceptions) {
     if (range.Contains(dot.node)) core::Absorb(digest, dot);
   }
@@ -69,9 +69,9 @@ inline RangeDigest DigestOf(const CausalContext& context, const Range& range) {
 }
 
 struct Excerpt {
-  core::List<Range> ranges;  // that it speaks of; none: of all nodes
-  CausalContext told;        // what is known of these
-  core::Fingerprint others;  // the digest of what is known of all other nodes
+  core::List<Range> ranges;  // the nodes with full entries; empty: all nodes
+  CausalContext told;        // the entries of these nodes
+  core::Fingerprint others;  // the digest of all other entries
 
   static Excerpt Of(const CausalContext& context, core::List<Range> ranges) {
     if (ranges.empty()) return {{}, context, {}};
@@ -82,7 +82,7 @@ struct Excerpt {
     return excerpt;
   }
 
-  // What who wrote it knows, for one who knows `own`. Nothing: of other nodes the two do not know the same.
+  // The sender's full context, rebuilt from the receiver's `own`. None: the two differ outside `ranges`.
   std::optional<CausalContext> CompletedBy(const CausalContext& own) const {
     if (ranges.empty()) return told;
     CausalContext whole = Divide(own).second;
@@ -92,7 +92,7 @@ struct Excerpt {
   }
 
  private:
-  // What is known of the nodes it speaks of, and what of the others.
+  // Splits a context into the entries inside `ranges` and those outside.
   std::pair<CausalContext, CausalContext> Divide(const CausalContext& context) const {
     std::pair<CausalContext, CausalContext> parts;
     const auto part = [&](core::NodeId node) -> CausalContext& {

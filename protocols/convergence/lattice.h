@@ -1,11 +1,11 @@
-// Lattices: small values that merge. A record whose fields are such values merges field by field, and all who have
-// merged the same have the same record, data and bookkeeping alike (Shapiro, Preguiça, Baquero & Zawirski, "A
-// comprehensive study of convergent and commutative replicated data types", 2011, §3).
+// Lattices: small values that merge. A record of such values merges field by field. Replicas that have merged the same
+// inputs have the same record, both data and metadata (Shapiro, Preguiça, Baquero & Zawirski, "A comprehensive study of
+// convergent and commutative replicated data types", 2011, §3).
 //
-// Which value a field keeps is a property of the two values, never of which of them is "ours" or "the second argument"
-// (founding document F55, F56). And to merge counts no event: who is told what he knows stays as he is (F63).
+// A merge is commutative: the result never depends on which value is local or is the second argument. A merge is also
+// idempotent: it counts no event, so merging known information changes nothing.
 //
-// Each of them has a least value, which says nothing, and is what it has before anything was said: `T{}`.
+// Each type has a least value, `T{}`, which is its initial value and carries no information.
 #pragma once
 
 #include <algorithm>
@@ -24,8 +24,8 @@
 
 namespace convergence {
 
-// `Join` takes over what the other has; `Covers` is whether that would change nothing.
-// tests/harness/merge_laws.h says what they owe each other.
+// `Join` merges the other value into this one. `Covers` returns whether that would change nothing.
+// tests/harness/merge_laws.h states their laws.
 template <class T>
 concept Mergeable = std::equality_comparable<T> && std::default_initializable<T> && requires(T into, const T& with) {
   into.Join(with);
@@ -50,7 +50,7 @@ bool FieldsCover(const T& value, const T& other) {
 
 // --- the least and the most -----------------------------------------------------------------------
 
-// What only ever grows, such as a count of which each report tells how far it has come.
+// A value that only grows, such as a counter whose running total is reported repeatedly.
 template <class T>
 struct Max {
   T value{};
@@ -62,19 +62,19 @@ struct Max {
 
 // --- registers -------------------------------------------------------------------------------------
 
-// When something was written, and which write it was. The order is total, since no dot is given twice; and
-// who writes after what he has read is given a time above that, so it contradicts no causality (F55, F58).
+// The time and the identity of a write. The order is total, since dots are unique. It also respects causality, since a
+// write gets a higher time than the values that its writer has read.
 struct Stamp {
   clocks::HybridTime time;
   clocks::Dot dot;
   auto operator<=>(const Stamp&) const = default;
 };
 
-// What was written last stands.
+// A last-writer-wins register.
 template <class T>
 struct LastWritten {
   Stamp stamp;
-  std::optional<T> value;  // none: nobody has written
+  std::optional<T> value;  // none: never written
   bool operator==(const LastWritten&) const = default;
 
   void Join(const LastWritten& other) {
@@ -82,21 +82,20 @@ struct LastWritten {
   }
   bool Covers(const LastWritten& other) const { return !other.IsLaterThan(*this); }
 
-  // Should a stamp have been given twice, all must still keep the same one.
+  // Even if a stamp was issued twice, all replicas must keep the same value.
   bool IsLaterThan(const LastWritten& other) const {
     if (stamp != other.stamp) return stamp > other.stamp;
     return value != other.value && core::FingerprintOf(other.value) < core::FingerprintOf(value);
   }
 };
 
-// What may be said once, and is the same wherever it is told. Two who tell it differently contradict each other, and
-// neither is newer: the lesser is shown, and that there is another is not forgotten. Two are proof enough, so no more
-// are kept, whatever is sent.
+// A write-once value. Two different claims are a contradiction, and neither is newer. The lesser is shown, and the
+// contradiction is remembered. Two claims prove it, so no more are kept, however many arrive.
 template <class T>
 struct SetOnce {
   static constexpr std::size_t kMost = 2;
 
-  core::List<T> claims;  // the least of all that were made, in order
+  core::List<T> claims;  // the smallest claims made, sorted
   bool operator==(const SetOnce&) const = default;
 
   std::optional<T> value() const { return claims.empty() ? std::nullopt : std::optional<T>(claims.front()); }
@@ -118,7 +117,7 @@ struct SetOnce {
 
 // --- sets and maps ----------------------------------------------------------------------------------
 
-// What has been added stays.
+// A grow-only set.
 template <class T>
 struct AddOnlySet {
   core::Set<T> elements;
@@ -131,8 +130,8 @@ struct AddOnlySet {
   }
 };
 
-// A function from keys to values: a key that is not there has the least one. So that one is never kept,
-// or two that are equal would not compare so (F61).
+// A function from keys to values, in which an absent key has the least value. The least value is never stored, so that
+// equal maps compare equal.
 template <class Key, Mergeable Value>
 struct MapOf {
   core::Map<Key, Value> entries;

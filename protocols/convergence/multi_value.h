@@ -1,9 +1,9 @@
 // MultiValue: a key-value store whose keys may have several values (the MV-Register of Shapiro, Preguiça, Baquero &
 // Zawirski, "A comprehensive study of convergent and commutative replicated data types", 2011, §3.2.2; DeCandia et al.,
-// "Dynamo", 2007, §4.4). What was written about a key by writers who knew nothing of each other is all there, until
-// somebody writes who has it before him; and a removal takes what its writer had seen, for good, and nothing else.
+// "Dynamo", 2007, §4.4). All concurrent writes to a key are kept, until a later write that has seen them replaces them.
+// A removal permanently deletes exactly the values that its writer had seen.
 //
-// Readers are told all of it, and what a resolver makes of it: a view, so to read decides nothing.
+// A read returns all siblings and the resolver's result. That result is only a view, so reading changes nothing.
 #pragma once
 
 #include <cstdint>
@@ -29,10 +29,10 @@ struct MultiValueOf {
     std::uint64_t value{};  // kPut: to store
     bool operator==(const Command&) const = default;
   };
-  // The values of a key, the last written last.
+  // The values of a key, sorted by stamp.
   struct Values {
     core::List<std::uint64_t> siblings;
-    std::optional<std::uint64_t> resolved;  // none: there are none
+    std::optional<std::uint64_t> resolved;  // none: the key has no value
     bool operator==(const Values&) const = default;
   };
   using Result = Values;  // before the command
@@ -40,7 +40,8 @@ struct MultiValueOf {
 
   core::Map<std::uint32_t, Siblings<std::uint64_t>> values;  // InOrder, none empty
 
-  // By one who has seen all that is here. Its version comes when it stands: that of nobody is in every past.
+  // Applies the command as a writer that has seen all local values. Stand then replaces the placeholder version, whose
+  // empty dot is in every causal past.
   template <class Announce>
   Result Apply(const Command& command, Announce&&) {
     Result before = At(command.key);
@@ -48,7 +49,7 @@ struct MultiValueOf {
     if (command.operation == Operation::kPut) values[command.key] = {{{}, command.value}};
     return before;
   }
-  // What one sibling has removed and another has written is there: who removed it had not seen that.
+  // A write survives a concurrent removal, which had not seen it.
   void Stand(const Versioned<Command>& sibling) {
     const Version& version = sibling.version;
     const Command& command = sibling.value;
@@ -72,7 +73,7 @@ struct MultiValueOf {
 
   static core::Fingerprint Subject(const Command& command) { return core::FingerprintOf(command.key); }
 
-  // As KeyValue's, but that one write of eight removes.
+  // Like KeyValue's, except that one write in eight is a removal.
   template <class Draw>
   static Command RandomCommand(Draw&& draw, std::uint64_t unique) {
     const bool hot = draw.mix.hot.Happens(draw);

@@ -1,13 +1,13 @@
-// Replica: a machine, the store of its updates, and the clients that wait: what all protocols have in common that
-// spread updates without agreement, however they do it.
+// Replica: a state machine, the store of its updates, and the waiting clients. Shared by all protocols that spread
+// updates without consensus.
 //
-// What a client writes gets a name and a time, both on disk before anybody hears of them, so that no other life of the
-// node gives them again (founding document F66). Its client is told once `acks` nodes have it on disk, which is known
-// from what they say that they know.
+// A client's write gets a dot and a timestamp. Both are on disk before they leave the node, so no later incarnation
+// reuses them. The client gets its reply once `acks` nodes have the write on disk, as shown by the contexts that they
+// report.
 //
-// With a machine that keeps siblings a removal stands like a value, for who has not heard of it would bring back what
-// it removed. It goes with the next checkpoint after all nodes are known to have it (Demers et al., "Epidemic
-// algorithms for replicated database maintenance", 1987, §2.1: a death certificate is deleted once every site has it).
+// If the machine keeps siblings, a removal is stored as a tombstone. Otherwise a node that missed the removal would
+// bring the value back. The tombstone is dropped at the first checkpoint after all nodes are known to have it (the
+// death certificates of Demers et al., "Epidemic algorithms for replicated database maintenance", 1987, §2.1).
 #pragma once
 
 #include <algorithm>
@@ -35,7 +35,7 @@ using core::RequestId;
 
 // --- settings that mean the same everywhere --------------------------------------------------
 
-// What becomes of what is written about one key by writers who knew nothing of each other.
+// How concurrent writes to one key are handled.
 enum class Conflicts : std::uint8_t { kLastWriter, kSiblings };
 
 template <class Config, class F>
@@ -57,8 +57,8 @@ template <class Config>
 std::uint32_t AcksOf(const Config& config) {
   return std::min(config.acks, config.nodes);
 }
-// Fewer than half of so many may be out of reach for ever: else nobody may be left who has what was acknowledged, or
-// too few to acknowledge anything.
+// Fewer than half of this number of nodes may be permanently unreachable. Otherwise an acknowledged write may be lost,
+// or too few nodes may remain to acknowledge one.
 template <class Config>
 std::uint32_t ElectorateOf(const Config& config) {
   return 2 * std::min(AcksOf(config), config.nodes - AcksOf(config) + 1) - 1;
@@ -76,7 +76,7 @@ using Facts = core::JoinVariants<std::variant<facts::UpdatesRecovered, facts::Up
                                               facts::UpdateRepeated, facts::UpdateAcknowledged>,
                                  core::JoinVariants<StandingFacts<M>, typename M::Fact>>;
 
-// What a client wrote here last. The network may bring it again, later than something that came after it.
+// A client's last write at this node. The network may deliver the request again, even after a later one.
 template <machines::Convergent M>
 struct Served {
   std::uint64_t sequence{};
@@ -84,7 +84,7 @@ struct Served {
   typename M::Result result;
 };
 
-// A client's update, and what it is told.
+// A client's update, and its result.
 template <machines::Convergent M>
 struct Write {
   Update<M> update;
@@ -92,12 +92,12 @@ struct Write {
   typename M::Result result;
 };
 
-// What a crash must not take.
+// The state that must survive a crash.
 template <machines::Convergent M>
 struct Durable {
   Store<M> store;
-  HybridTime last_written;                      // time given here
-  core::Map<core::ClientId, Served<M>> served;  // if the machine minds to be told twice
+  HybridTime last_written;                      // the last timestamp issued here
+  core::Map<core::ClientId, Served<M>> served;  // only if the machine is not idempotent
 
   void Take(const Write<M>& write) {
     last_written = write.update.time;
@@ -108,31 +108,31 @@ struct Durable {
   }
 };
 
-// A client that is told once enough nodes have its write.
+// A client that gets its reply once enough nodes have its write.
 template <machines::Convergent M>
 struct Waiting {
   RequestId request;
   Dot dot;
-  core::List<NodeId> holders;  // but ourselves
+  core::List<NodeId> holders;  // other than this node
   typename M::Result result;
 
   bool IsHeldBy(NodeId node) const { return std::find(holders.begin(), holders.end(), node) != holders.end(); }
 };
 
-// A removal that stands here until all have it.
+// A tombstone, kept until all nodes have it.
 struct StandingRemoval {
   Dot dot;
-  core::List<NodeId> holders;  // but ourselves
+  core::List<NodeId> holders;  // other than this node
 };
 
-// What a node says that it knows is on its disk: notes that it has what `held` is about, if so.
+// Records `node` as a holder if its context contains the dot. A node reports a context only once it is on disk.
 template <class Held>
 void NoteHolder(Held& held, NodeId node, const CausalContext& known) {
   const bool noted = std::find(held.holders.begin(), held.holders.end(), node) != held.holders.end();
   if (!noted && known.Contains(held.dot)) held.holders.push_back(node);
 }
 
-// Calls `f(node)` for those who are not known to have what this client waits for.
+// Calls `f(node)` for each node that is not known to have this client's write.
 template <class M, class Env, class F>
 void ForEachMissing(const Waiting<M>& client, const Env& env, F&& f) {
   ForEachOther(env, [&](NodeId other) {
@@ -146,15 +146,15 @@ struct Replica {
   using Reply = replication::Reply<M>;
 
   Durable<M> durable;  // its owner changes it in Replay only
-  M machine;           // after all updates that stand
+  M machine;           // the result of all live updates
   clocks::HybridClock clock;
   core::List<Waiting<M>> waiting;
-  core::List<StandingRemoval> removals;  // that stand, and were heard of since we started
+  core::List<StandingRemoval> removals;  // the live tombstones seen since this node started
 
   const Store<M>& store() const { return durable.store; }
 
-  // What a node that starts has, said from the beginning; first what stands: at every moment what is known is what a
-  // store can be made of.
+  // Announces the recovered state from scratch. Live updates come first, so that the facts describe a valid store at
+  // every moment.
   template <class Env>
   void Recover(Env& env) {
     clock.last = durable.last_written;
@@ -170,10 +170,10 @@ struct Replica {
     if constexpr (KeepsSiblings<M>) env.Announce(facts::SiblingsRecovered{});
   }
 
-  // Answers what need not be written, from what is here. False: it is a new write.
+  // Handles a request that needs no new write, from local state. False: it is a new write.
   template <class Env>
   bool Answers(RequestId id, const Request& request, Env& env) {
-    if (request.ordered()) return Refuse(id, env);  // nobody votes, nobody leads
+    if (request.ordered()) return Refuse(id, env);  // there is no membership to change and no leader
     if constexpr (machines::Readable<M>) {
       if (auto result = machine.Read(request.command)) {
         env.Reply(id, Reply{std::move(result), {}, {}});
@@ -186,7 +186,7 @@ struct Replica {
     return true;
   }
 
-  // A client's update, executed here. The owner makes it durable, and then calls Wait.
+  // Executes a client's update. The owner makes it durable, and then calls Wait.
   template <class Env>
   Write<M> Execute(RequestId id, const Request& request, Env& env) {
     const Dot dot{env.self(), store().context.all[env.self()] + 1};
@@ -200,7 +200,7 @@ struct Replica {
     return {std::move(update), id, std::move(result)};
   }
 
-  // Another node's, which is news: tells everybody here, before the owner makes it durable.
+  // Applies and announces a new update from another node. The owner then makes it durable.
   template <class Env>
   void Learn(const Update<M>& update, Env& env) {
     clock.Receive(env.self(), update.time, env.wall(), env.config().max_offset);
@@ -208,7 +208,7 @@ struct Replica {
     AnnounceKnown(update.dot, env);
   }
 
-  // What a checkpoint is made of.
+  // The state for a checkpoint: without the tombstones that are no longer needed.
   template <class Env>
   Durable<M> WithoutOldRemovals(Env& env) {
     Durable<M> rest = durable;
@@ -233,16 +233,16 @@ struct Replica {
     env.Announce(facts::UpdateRepeated{NameOf(dot), from});
   }
 
-  // --- who is told, and when -------------------------------------------------------------------
+  // --- replies to clients ----------------------------------------------------------------------
 
-  // What a node says that it knows is on its disk.
+  // Notes a peer's context, which is on that peer's disk.
   template <class Env>
   void Hear(NodeId from, const CausalContext& theirs, Env& env) {
     for (Waiting<M>& client : waiting) NoteHolder(client, from, theirs);
     for (StandingRemoval& removal : removals) NoteHolder(removal, from, theirs);
     AnswerThoseWhoCanBe(env);
   }
-  // Null: it is told already.
+  // Null: the client has already been answered.
   template <class Env>
   const Waiting<M>* Wait(const Write<M>& write, Env& env) {
     Wait({write.request, write.update.dot, {}, write.result}, env);
@@ -258,7 +258,8 @@ struct Replica {
     return true;
   }
 
-  // Above that of whatever the client may have read here of the same thing; else as near the wall clock as can be.
+  // A timestamp above every local update of the same subject, which the client may have read. Otherwise it is as close
+  // to the wall clock as possible.
   template <class Env>
   HybridTime TimeFor(const typename M::Command& command, Env& env) {
     HybridTime time = clock.Tick(env.self(), env.wall());
@@ -268,7 +269,7 @@ struct Replica {
     return time;
   }
 
-  // Nothing that is here has replaced it.
+  // Makes the update live. No local update may supersede it.
   template <class Env>
   void Stand(const Update<M>& update, Env& env) {
     AnnounceStanding(update, env);
@@ -279,7 +280,7 @@ struct Replica {
     }
   }
 
-  // And what it replaces no longer does.
+  // Announces that the update is live, and that the updates it supersedes no longer are.
   template <class Env>
   void AnnounceStanding(const Update<M>& update, Env& env) {
     const core::Fingerprint subject = M::Subject(update.command);
@@ -299,7 +300,7 @@ struct Replica {
     core::EraseIf(removals, [&dot](const StandingRemoval& removal) { return removal.dot == dot; });
   }
 
-  // A client that asks anew has given up on what it asked before.
+  // A client's new request replaces its previous one, which it has abandoned.
   template <class Env>
   void Wait(Waiting<M> client, Env& env) {
     core::EraseIf(waiting, [&](const Waiting<M>& other) { return other.request.client == client.request.client; });

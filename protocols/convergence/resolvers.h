@@ -1,13 +1,12 @@
 // Resolvers: how siblings become one value.
 //
-// A resolver is a pure function of the set of siblings. It is handed them in an order that is total, the last written
-// last, so what it answers cannot depend on the way they came here, nor on which of them is whose (founding document
-// F55). And it is handed values and versions apart, and answers a value: what it makes holds no bookkeeping of what it
-// was made from (F59).
+// A resolver is a pure function of the set of siblings. It receives them sorted by stamp, so its result depends neither
+// on their arrival order nor on which sibling is local. It receives values and versions separately and returns only a
+// value, so metadata cannot leak into the result.
 //
-// Most resolutions are views: nothing is written, all who have the same siblings see the same, and there is an end of
-// messages once all have. A resolution that is to be kept is a write like any other, and has seen all that it was made
-// from: so it supersedes them wherever it comes, and is no new conflict with any (F57).
+// Most resolutions are views: nothing is written, replicas with the same siblings show the same value, and messages
+// stop once all have them. A resolution can also be stored as an ordinary write whose causal past contains all its
+// inputs. It then supersedes them on every replica, and conflicts with none of them.
 #pragma once
 
 #include <algorithm>
@@ -20,20 +19,20 @@
 
 namespace convergence {
 
-// What it owes, beside being such a function (tests/harness/merge_laws.h checks it, for the tests of who writes one):
-// 1. It asks nothing else: no clock, no generator, no state.
-// 2. If all siblings have the same value, that is the answer. Two nodes may write one resolution at a time; these are
-//    siblings again, and if they came out otherwise it would go on for ever.
-// If what it answers is written, also:
-// 3. It makes no difference whether some of the siblings were resolved before: else what all have in the end depends on
-//    who met whom. A join of values does so; the last writer does not, since a resolution has a stamp of its own.
+// The laws of a resolver (tests/harness/merge_laws.h checks them, and is meant for the tests of new resolvers):
+// 1. It uses no other input: no clock, no random generator, no state.
+// 2. If all siblings have the same value, it returns that value. Two nodes may write the same resolution concurrently,
+//    which makes new siblings. If these resolved to another value, resolution would never end.
+// 3. Only if its result is written: resolving some of the siblings first does not change the result. Otherwise the
+//    final value depends on the order in which replicas met. A join obeys this law. LastWriterWins does not, since a
+//    resolution has a stamp of its own.
 template <class R, class T>
 concept ResolverOf = requires(const R& resolve, std::span<const Versioned<T>> siblings) {
   { resolve(siblings) } -> std::same_as<T>;
 };
 
-// The value of the last write, by hybrid time and then dot. Only among siblings: what a write has seen it supersedes
-// whatever anybody's clock says (F58). A view; see the third law.
+// The value of the last write, by hybrid time and then dot. Time decides only among siblings: a write supersedes its
+// causal past regardless of clocks. Use it only as a view; see the third law.
 struct LastWriterWins {
   template <class T>
   T operator()(std::span<const Versioned<T>> siblings) const {
@@ -41,7 +40,7 @@ struct LastWriterWins {
   }
 };
 
-// For records whose fields merge, each by itself.
+// For records whose fields merge independently.
 struct FieldWise {
   template <core::Aggregate T>
   T operator()(std::span<const Versioned<T>> siblings) const {
@@ -51,7 +50,7 @@ struct FieldWise {
   }
 };
 
-// As resolvers are handed them.
+// Sorts siblings into the order in which resolvers receive them.
 template <class T>
 Siblings<T> InOrder(Siblings<T> siblings) {
   std::sort(siblings.begin(), siblings.end(),
@@ -59,7 +58,7 @@ Siblings<T> InOrder(Siblings<T> siblings) {
   return siblings;
 }
 
-// None: there is no value. One that has no siblings is not asked about.
+// None: there is no value. A single value is returned without calling the resolver.
 template <class T, ResolverOf<T> Resolver>
 std::optional<T> View(const Siblings<T>& siblings, const Resolver& resolve) {
   if (siblings.empty()) return std::nullopt;
@@ -68,7 +67,7 @@ std::optional<T> View(const Siblings<T>& siblings, const Resolver& resolve) {
   return resolve(std::span<const Versioned<T>>(ordered));
 }
 
-// Writes what the siblings of a key resolve to. None: they are not in conflict, and nothing is written.
+// Writes the resolution of a key's siblings. None: there is no conflict, and nothing is written.
 template <class Key, class T, ResolverOf<T> Resolver>
 std::optional<Change<Key, T>> WriteResolved(SiblingStore<Key, T>& store, const Key& key, const Stamp& stamp,
                                             const Resolver& resolve) {

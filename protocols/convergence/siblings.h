@@ -1,20 +1,20 @@
-// Siblings: what is written about one key by writers who knew nothing of each other is all kept, side by side, until
-// somebody who has seen it writes again. A conflict is so neither lost nor decided by chance; who decides it, and when,
-// is for resolvers.h.
+// Siblings: all concurrent writes to a key are kept side by side, until a write that has seen them replaces them. So a
+// conflict is neither lost nor decided by chance. resolvers.h decides conflicts.
 //
-// Each write has a dot and the causal past it was made in, and supersedes exactly the dots in that past (dotted version
-// vectors: Preguiça, Baquero, Almeida, Fonte & Gonçalves, 2010 and 2012). Of two writes one has seen the other or they
-// conflict, and a look at one dot tells; writes of many clients through one node stay apart, which a vector of nodes
-// would take for one (Riak's sibling explosion, B121).
+// Each write has a dot and a causal past, and supersedes exactly the dots in that past (dotted version vectors:
+// Preguiça, Baquero, Almeida, Fonte & Gonçalves, 2010 and 2012). Looking up one dot shows whether one write has seen
+// another. Writes of different clients through one node stay distinct. A plain vector of nodes cannot tell them apart
+// (Riak's sibling explosion).
 //
 // One context serves all keys (Gonçalves, Almeida, Baquero & Fonte, "DottedDB: Anti-entropy without Merkle trees,
-// deletes without tombstones", SRDS 2017). So a removal leaves no tombstone: who has its dot, and has no value for the
-// dots that it removed, refuses them whenever they come, and whoever still holds them learns it from the context.
-// A key's own context would have to be kept as long as a late copy may come, or a key that is made anew would count
-// from 1 again (F60; B115); this one is kept anyway, and is as long as there are nodes.
+// deletes without tombstones", SRDS 2017). So a removal leaves no tombstone. A replica refuses removed writes because
+// their dots are in its context. A replica that still holds them learns of the removal from that context.
 //
-// Replicas of this value meet whole. Where updates travel one by one (store.h), a removal is one that stands until all
-// have it.
+// A per-key context would have to be kept as long as a late copy can arrive, or a recreated key would reuse dots. The
+// shared context is kept anyway, and its size is the number of nodes.
+//
+// Replicas of a SiblingStore merge their whole state. Where updates travel one by one (store.h), a removal is a
+// tombstone that is kept until all nodes have it.
 #pragma once
 
 #include <algorithm>
@@ -33,10 +33,10 @@ using clocks::CausalContext;
 using clocks::Dot;
 using clocks::HybridTime;
 
-// What is known of a write beside what it wrote; no resolver is given it to change (F59, F125).
+// The metadata of a write. Resolvers cannot change it.
 struct Version {
   Stamp stamp;
-  CausalContext past;  // what its writer had seen, as it was then: a copy, without the dot of the write itself (F123)
+  CausalContext past;  // a copy of its writer's context at the time, without the write's own dot
   bool operator==(const Version&) const = default;
 
   const Dot& dot() const { return stamp.dot; }
@@ -57,11 +57,11 @@ struct Versioned {
   bool operator==(const Versioned&) const = default;
 };
 
-// In the order of their dots; none has seen another.
+// Sorted by dot, and pairwise concurrent.
 template <class T>
 using Siblings = core::List<Versioned<T>>;
 
-// A write, as it is made, sent and kept: the same everywhere. To write nothing is to remove.
+// A write, identical at its origin, in messages and in storage. A write without a value is a removal.
 template <class Key, class T>
 struct Change {
   Key key{};
@@ -79,11 +79,11 @@ struct Removal {
 
 template <class Key, class T>
 struct SiblingStore {
-  CausalContext context;                 // the dots of all that has come, what is gone included
+  CausalContext context;                 // the dots of all writes received, including superseded ones
   core::Map<Key, Siblings<T>> siblings;  // by key, none empty
-  // Those that have seen what has not come here yet, and must not when it does; by dot. The others the context
-  // remembers. That is all that is ever collected, and it asks nobody: what is in the context is refused here for
-  // ever, so no other replica need have heard of it (which is what causal stability would say).
+  // Removals whose causal past has not fully arrived, sorted by dot. They suppress those writes on arrival. A removal
+  // is dropped once the context covers its past. This is the only garbage collection, and it needs no causal stability:
+  // this replica permanently refuses the dots in its context, whether or not other replicas have the removal.
   core::List<Removal<Key>> removals;
 
   bool operator==(const SiblingStore&) const = default;
@@ -94,17 +94,17 @@ struct SiblingStore {
     return at == siblings.end() ? none : at->second;
   }
 
-  // What a reader of the key is given beside its siblings, and brings along when he writes. It holds whatever those
-  // have seen: what supersedes a write supersedes all that the write did, here or not. So do contexts
-  // that were joined; any other is not one to write with.
+  // The context that a reader gets with the siblings, and passes to its next write. It includes the siblings' causal
+  // pasts, even the parts that have not arrived here, so that superseding is transitive. A write must use such a
+  // context, or a join of several.
   CausalContext Seen(const Key& key) const {
     CausalContext seen = context;
     ForEachVersion(key, [&seen](const Version& version) { seen.Join(version.past); });
     return seen;
   }
 
-  // A new write here, of one who has seen that. None: he cannot have. The owner gives the stamp, with the next dot of
-  // this node, and makes that durable (F66). It is not from the key's own context, which may forget.
+  // A new local write by a client that has seen `seen`. None: `seen` is impossible. The owner supplies the stamp with
+  // this node's next dot, and makes the dot durable. Dots must not come from a per-key context, which may be forgotten.
   std::optional<Change<Key, T>> Write(const Key& key, const CausalContext& seen, const Stamp& stamp,
                                       std::optional<T> value) {
     CHECK(!context.Contains(stamp.dot));
@@ -114,8 +114,9 @@ struct SiblingStore {
     return change;
   }
 
-  // Anybody's write, as it was made: it gets no dot of ours, nor does ours count (F124). Data and context in one
-  // step, and no more of the context than this one dot: its past has perhaps not come yet (F65). False: it was known.
+  // Applies a write from any node unchanged: it gets no new dot, and our counter does not advance. Data and context
+  // change in one step. Only the write's own dot enters the context, since its past may not have arrived. False: the
+  // write was already known.
   bool Take(const Change<Key, T>& change) {
     if (context.Contains(change.version.dot())) return false;
     const bool outdated = IsSuperseded(change.key, change.version);
@@ -130,8 +131,8 @@ struct SiblingStore {
     return true;
   }
 
-  // The dotted join (Almeida, Shoker & Baquero, 2018, §7.2): a sibling stays if both have it, or one has it and the
-  // other has never heard of it. All of a dominating replica is taken over so, not its context alone (F62).
+  // The dotted join (Almeida, Shoker & Baquero, 2018, §7.2): a sibling stays if both replicas have it, or if one has it
+  // and the other has never seen its dot. So a dominating replica's data is adopted along with its context.
   void Join(const SiblingStore& other) {
     for (const auto& [key, theirs] : other.siblings) {
       for (const Versioned<T>& sibling : theirs) Take({key, sibling.version, sibling.value});
@@ -147,7 +148,7 @@ struct SiblingStore {
     context.Join(other.context);
     ForgetRemovals();
   }
-  // What is here is a function of what is known.
+  // The context determines the data.
   bool Covers(const SiblingStore& other) const { return context.Covers(other.context); }
 
  private:
@@ -165,8 +166,8 @@ struct SiblingStore {
     return at != list.end() && at->version.dot() == dot;
   }
 
-  // Only we give our dots: who claims to know one before it is given would supersede what is yet to be written here. Of
-  // others' dots only they can tell.
+  // Whether `seen` claims a dot that this node has not issued yet. Such a write would supersede future local writes.
+  // Only the issuing node can check this.
   static bool KnowsFrom(const CausalContext& seen, const Dot& next) {
     const auto early = [&next](const Dot& dot) { return dot.node == next.node && dot.number >= next.number; };
     return seen.all[next.node] >= next.number || std::any_of(seen.exceptions.begin(), seen.exceptions.end(), early);

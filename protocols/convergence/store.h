@@ -1,15 +1,15 @@
-// Store: the updates of a machine that is replicated without agreement. Replicas that know the same updates have the
-// same state, in whatever order they came and however often (strong eventual consistency; Shapiro, Preguiça, Baquero &
+// Store: the updates of a state machine that is replicated without consensus. Replicas that know the same updates have
+// the same state, regardless of order and duplicates (strong eventual consistency; Shapiro, Preguiça, Baquero &
 // Zawirski, "Conflict-free replicated data types", 2011, §2.1).
 //
-// Of the updates about one thing the last one stands: last in an order that is total and that causality is part of,
-// since each is given a time above all that its writer had of that thing (founding document F55, F58). Or, if the
-// machine keeps siblings, all stand that none of the others has seen (dotted version vectors; see siblings.h, which is
-// the same as a value by itself). The others leave nothing but their dots in the context, which says: known, and no
-// longer needed.
+// An update is live ("standing" in identifiers) until another supersedes it. By default, the last update of each
+// subject is live. The order is total and respects causality, since each update gets a higher time than all that its
+// writer had for that subject. If the machine keeps siblings, every update is live that no other has seen (dotted
+// version vectors; siblings.h has the same as a standalone value). A superseded update leaves only its dot in the
+// context.
 //
-// The context is never ahead of the data. A single update brings its own dot; only who has been given all that
-// it lacked takes over the other's context as a whole (the causal delta-merging condition; Almeida, Shoker &
+// The context is never ahead of the data. A single update adds only its own dot. A replica adopts a peer's whole
+// context only after it has received every update that it lacked (the causal delta-merging condition; Almeida, Shoker &
 // Baquero, "Delta state replicated data types", 2018, §4.3).
 #pragma once
 
@@ -29,10 +29,9 @@
 
 namespace convergence {
 
-// A machine that keeps side by side what is written about one subject by writers who knew nothing of each other.
-// `Stand(sibling)`: this command stands from now on, beside those that it has not seen; none that stands has seen it.
-// `Removes` is whether a command leaves nothing behind. Its own Apply is that of a writer who has seen all that is
-// there.
+// A machine that keeps concurrent writes to one subject side by side. `Stand(sibling)` makes a command live, beside the
+// live commands that it has not seen; no live command has seen it. `Removes` returns whether a command leaves no value.
+// `Apply` acts as a writer that has seen all local values.
 template <class M>
 concept KeepsSiblings = machines::Convergent<M> &&
     requires(M machine, const typename M::Command& command, const Versioned<typename M::Command>& sibling) {
@@ -47,7 +46,7 @@ struct Update {
   HybridTime time;
   typename M::Command command;
 
-  // Of two about the same thing one does: no two are equal, since one writer gives no time twice.
+  // Of two updates of one subject, exactly one supersedes the other: no writer issues a time twice.
   bool Supersedes(const Update& other) const { return std::pair(other.time, other.dot) < std::pair(time, dot); }
 };
 
@@ -56,25 +55,25 @@ struct Update<M> {
   Dot dot;
   HybridTime time;
   typename M::Command command;
-  CausalContext past{};  // what its writer had seen (F123), and whatever that had: see Store::SeenOf
+  CausalContext past{};  // its writer's causal past, transitively closed: see Store::SeenOf
 
   bool Supersedes(const Update& other) const { return past.Contains(other.dot); }
   Versioned<typename M::Command> AsSibling() const { return {{{time, dot}, past}, command}; }
 };
 
-// What one replica lacks of what another one has.
+// The updates that one replica has and another lacks.
 template <machines::Convergent M>
 struct Delta {
   core::List<Update<M>> updates;  // by dot
-  CausalContext context;          // what is known once all of these are; empty if there are more to come
+  CausalContext context;          // to adopt once `updates` are applied; empty if more updates follow
 
   bool empty() const { return updates.empty() && context.empty(); }
 };
 
-// What taking an update did.
+// The effect of Store::Take.
 enum class News : std::uint8_t {
-  kNone,        // it was known
-  kSuperseded,  // it is known now, and something stands that supersedes it
+  kNone,        // it was already known
+  kSuperseded,  // it is new, but a live update supersedes it
   kStands,
 };
 
@@ -82,32 +81,32 @@ template <machines::Convergent M>
 struct Store {
   CausalContext context;
   core::Map<Dot, Update<M>> standing;
-  core::Map<core::Fingerprint, core::List<Dot>> subjects;  // those that stand, by what they are about; none empty
+  core::Map<core::Fingerprint, core::List<Dot>> subjects;  // the live updates, by subject; no list is empty
 
   bool operator==(const Store& other) const { return context == other.context && subjects == other.subjects; }
 
-  // Calls `f(update)` for those that stand on it.
+  // Calls `f(update)` for each live update of the subject.
   template <class F>
   void ForEachAbout(const core::Fingerprint& subject, F&& f) const {
     const auto at = subjects.find(subject);
     if (at == subjects.end()) return;
     for (const Dot& dot : at->second) f(standing.at(dot));
   }
-  // Whether something stands that has replaced it.
+  // Whether a live update supersedes this one.
   bool IsSuperseded(const Update<M>& update) const {
     bool superseded = false;
     ForEachAbout(M::Subject(update.command), [&](const Update<M>& held) { superseded |= held.Supersedes(update); });
     return superseded;
   }
-  // What who writes about it here has seen. It holds whatever what stands had seen, known here or not: what supersedes
-  // an update supersedes all that the update did.
+  // The causal past for a local write to the subject. It includes the pasts of the live updates, even the parts that
+  // have not arrived here, so that superseding is transitive.
   CausalContext SeenOf(const core::Fingerprint& subject) const requires KeepsSiblings<M> {
     CausalContext seen = context;
     ForEachAbout(subject, [&seen](const Update<M>& held) { seen.Join(held.past); });
     return seen;
   }
 
-  // Data and context in one step.
+  // Changes data and context in one step.
   News Take(const Update<M>& update) {
     if (context.Contains(update.dot)) return News::kNone;
     context.Add(update.dot);
@@ -123,8 +122,7 @@ struct Store {
     standing.emplace(update.dot, update);
     return News::kStands;
   }
-  // A removal that stands and that nobody needs any more: all know of it, and all that it had seen is known here and
-  // refused.
+  // Drops a tombstone that is no longer needed: all nodes have it, and our context covers its causal past.
   void Forget(const Dot& removal) {
     const auto held = standing.find(removal);
     CHECK(held != standing.end());
@@ -133,16 +131,16 @@ struct Store {
     if (at->second.empty()) subjects.erase(at);
     standing.erase(held);
   }
-  // Whoever sent it had all of that context, and his updates that were not known here have been taken: what of it is
-  // neither among them nor known has been superseded by one of them, or by what is.
+  // Call it only after taking all of the sender's updates that we lacked. Every other new dot of its context has then
+  // been superseded, directly or transitively, by an update that is here.
   void TakeContext(const CausalContext& theirs) { context.Join(theirs); }
 
-  // What one who knows `theirs` lacks, at most so many updates.
+  // Up to `most` updates that a replica with the context `theirs` lacks.
   Delta<M> Since(const CausalContext& theirs, std::size_t most) const {
     Delta<M> delta;
     for (auto at = standing.begin(); at != standing.end();) {
       const core::NodeId node = at->first.node;
-      // What he has of this node without a gap need not be looked at.
+      // Skip the gapless prefix that the peer has of this node's updates.
       at = standing.upper_bound(Dot{node, std::max(theirs.all[node], at->first.number - 1)});
       for (; at != standing.end() && at->first.node == node; ++at) {
         if (theirs.Contains(at->first)) continue;
@@ -154,7 +152,7 @@ struct Store {
     return delta;
   }
 
-  // As replicas meet: takes over all that the other has.
+  // Merges the whole state of another replica.
   void Join(const Store& other) {
     const Delta<M> delta = other.Since(context, other.standing.size());
     for (const Update<M>& update : delta.updates) Take(update);

@@ -1,10 +1,11 @@
-// Turn: whom a node meets next. All others in turn, in another order each time: a partner that is drawn anew each time
-// can be missed for long (memberlist 8c0d992; Das, Gupta & Motivala, "SWIM", 2002, §4.3).
+// Turn: a peer shuffle. A node visits all other nodes round-robin, in a new random order each round. With independent
+// random choices, a peer could be missed for a long time (memberlist 8c0d992; Das, Gupta & Motivala, "SWIM", 2002,
+// §4.3).
 //
-// The order is never written down, or ten thousand nodes would each hold a list of ten thousand. It is a permutation by
-// a Feistel network over just enough bits, walked until it lands on a node (Black & Rogaway, "Ciphers with arbitrary
-// finite domains", 2002, §§3 and 4). Eight rounds: with four, some orders of few nodes come four times as often as
-// others.
+// The order is never stored, or ten thousand nodes would each hold a list of ten thousand. It is computed by a Feistel
+// network over just enough bits, with cycle walking until the result is a valid node (Black & Rogaway, "Ciphers with
+// arbitrary finite domains", 2002, §§3 and 4). The network has eight rounds: with four, some orders of a few nodes are
+// four times as likely as others.
 #pragma once
 
 #include <bit>
@@ -17,21 +18,21 @@
 
 namespace convergence {
 
-// The `place`th of all nodes but ourselves.
+// The node at index `place` among all nodes except this one.
 template <class Env>
 core::NodeId OtherNode(std::uint64_t place, const Env& env) {
   return core::NodeId{static_cast<std::uint32_t>(place + (place >= core::Number(env.self())))};
 }
 
-// Calls `f(node)` for all nodes but ourselves.
+// Calls `f(node)` for all nodes except this one.
 template <class Env, class F>
 void ForEachOther(const Env& env, F&& f) {
   for (std::uint64_t place = 0; place + 1 < env.config().nodes; ++place) f(OtherNode(place, env));
 }
 
-// Where `place`, below `size`, stands in the order of that number: one to one.
+// Maps `place` through the permutation of [0, size) that the key `order` selects.
 inline std::uint32_t Shuffled(std::uint32_t place, std::uint32_t size, std::uint64_t order) {
-  const int half = (std::bit_width(size) + 1) / 2;  // of the bits that a place has
+  const int half = (std::bit_width(size) + 1) / 2;  // half of the bits of a place
   const std::uint64_t mask = (std::uint64_t{1} << half) - 1;
   std::uint64_t at = place;
   do {
@@ -49,7 +50,7 @@ inline std::uint32_t Shuffled(std::uint32_t place, std::uint32_t size, std::uint
 
 struct Turn {
   std::uint64_t order{};
-  std::uint32_t place{};  // of the next one; 0: another order begins
+  std::uint32_t place{};  // of the next peer; 0: a new round begins
 
   // There must be another node.
   template <class Env>

@@ -1,9 +1,8 @@
-// VersionedSpan: one span of a trace, of which collectors have been told parts. A span may be reported while it
-// runs, and again, through another collector; what they were told is merged, field by field, and is a join. So
-// collectors that have the same reports have the same span, and the way there leaves no trace in it (founding document
-// §5.3, F56, F62).
+// VersionedSpan: one span of a trace, merged from partial reports. A span may be reported while it runs, and again
+// through another collector. Reports are merged field by field, and the merge is a join. So collectors with the same
+// reports have the same span, regardless of the order and route of the reports.
 //
-// How a field merges follows from what OpenTelemetry lets a program do with it (specification, "Trace API", Span):
+// A field's merge rule follows from the operations that OpenTelemetry allows on it (specification, "Trace API", Span):
 //
 // | field                             | a program may                         | so it is                   |
 // | ---                               | ---                                   | ---                        |
@@ -15,12 +14,12 @@
 // | events, links                     | add                                   | add-only sets              |
 // | dropped counts                    | nothing: the SDK counts upwards       | maxima                     |
 //
-// So the end is not the latest of those told: a span is ended by the one process that started it, once, and of two
-// different ends one is a mistake. A maximum would keep the mistake of the clock that is furthest ahead, and say
-// nothing. The lesser is shown, as the first call counts, and that they contradict each other stays visible.
+// The end is deliberately not the maximum of the reported ends. The process that started a span ends it once, so one of
+// two different ends is a mistake. A maximum would silently keep the error of the clock that is furthest ahead. The
+// earlier end is shown, since the first call counts, and the contradiction stays visible.
 //
-// How much a span may hold is for whoever takes reports to say, as tracing::Batch does: a merge that left something out
-// would be no join.
+// The receiver of reports must limit a span's size, as tracing::Batch does. A merge that dropped data would not be a
+// join.
 #pragma once
 
 #include <compare>
@@ -35,8 +34,8 @@
 
 namespace convergence {
 
-// Which span it is. The kind is part of that: the client's and the server's half of a call may share a span id
-// (Zipkin), and to merge them would make one span of two.
+// Identifies a span. The kind is part of the key: the client and server halves of a call may share a span id (Zipkin),
+// and must not be merged.
 struct SpanKey {
   tracing::TraceId trace;
   tracing::SpanId id;
@@ -44,7 +43,7 @@ struct SpanKey {
   auto operator<=>(const SpanKey&) const = default;
 };
 
-// In OTLP an attribute's value is of several types; here it is the bytes of its encoding.
+// In OTLP an attribute's value has one of several types; here it is the bytes of its encoding.
 using Attributes = core::Map<std::string, std::string>;
 
 struct SpanEvent {
@@ -63,14 +62,14 @@ struct SpanLink {
   auto operator<=>(const SpanLink&) const = default;
 };
 
-// In the order of the specification, which is not that of the numbers in OTLP.
+// In the specification's order of precedence, which differs from the numbers in OTLP.
 enum class StatusCode : std::uint8_t { kUnset, kError, kOk };
 
-// Of equal codes what was said last counts. Ok is final: what is set on top of it is as good.
+// Among equal codes the latest wins. Ok is final: only another Ok can replace it.
 struct SpanStatus {
   StatusCode code{};
   Stamp stamp;
-  std::string description;  // of an error alone
+  std::string description;  // only for kError
   auto operator<=>(const SpanStatus&) const = default;
 };
 
@@ -82,11 +81,11 @@ struct DroppedCounts {
   bool Covers(const DroppedCounts& other) const { return FieldsCover(*this, other); }
 };
 
-// What one report says. What is not in it is not said, which is not the same as being empty.
+// The content of one report. An absent field is unknown, which is different from empty.
 struct SpanReport {
   std::optional<tracing::SpanId> parent;  // zero: it is a root
-  std::uint64_t start_nanos{};            // zero is no time (OTLP; F64)
-  std::uint64_t end_nanos{};              // likewise: the span has not ended yet, or nobody knows
+  std::uint64_t start_nanos{};            // zero: not set (OTLP)
+  std::uint64_t end_nanos{};              // zero: the span has not ended, or its end is unknown
   std::string trace_state;
   std::optional<std::uint32_t> flags;
   std::string name;  // empty: not known (OTLP)
@@ -99,7 +98,7 @@ struct SpanReport {
 };
 
 struct VersionedSpan {
-  clocks::CausalContext reports;  // what is in here
+  clocks::CausalContext reports;  // the reports merged into this span
   SetOnce<tracing::SpanId> parent;
   SetOnce<std::uint64_t> start_nanos;
   SetOnce<std::uint64_t> end_nanos;
@@ -108,13 +107,13 @@ struct VersionedSpan {
   LastWritten<std::string> name;
   Max<SpanStatus> status;
   MapOf<std::string, LastWritten<std::string>> attributes;
-  AddOnlySet<SpanEvent> events;  // two that are equal are one: a repetition cannot be told from a retry
+  AddOnlySet<SpanEvent> events;  // equal events merge: a repeated event looks like a retried report
   AddOnlySet<SpanLink> links;
   DroppedCounts dropped;
   bool operator==(const VersionedSpan&) const = default;
 
-  // What a report says, as the span that is known of it alone. Whoever receives a report stamps it; from then on it
-  // goes round as it is, and is joined, never stamped again (F124).
+  // The span as known from one report alone. The collector that receives a report stamps it. After that the span is
+  // forwarded and joined unchanged, and never stamped again.
   static VersionedSpan Of(const SpanReport& report, const Stamp& stamp) {
     VersionedSpan span;
     span.reports.Add(stamp.dot);
@@ -132,11 +131,11 @@ struct VersionedSpan {
     return span;
   }
 
-  // Data and reports in one step (F65).
+  // Merges the data and `reports` in one step.
   void Join(const VersionedSpan& other) { JoinFields(*this, other); }
   bool Covers(const VersionedSpan& other) const { return FieldsCover(*this, other); }
 
-  // What a well-behaved SDK never makes.
+  // Never true for spans from a well-behaved SDK.
   bool Contradicted() const {
     return parent.Contradicted() || start_nanos.Contradicted() || end_nanos.Contradicted() ||
            trace_state.Contradicted() || flags.Contradicted();
@@ -144,7 +143,7 @@ struct VersionedSpan {
 
  private:
   static SpanStatus StatusOf(const SpanReport& report, const Stamp& stamp) {
-    if (report.status == StatusCode::kUnset) return {};  // to unset is ignored
+    if (report.status == StatusCode::kUnset) return {};  // setting Unset is ignored
     return {report.status, stamp, report.status == StatusCode::kError ? report.description : std::string()};
   }
 };
