@@ -1,7 +1,8 @@
 // Workers that meet at a barrier after each round of work (Hunt et al., "ZooKeeper", §2.4).
 //
-// The first nodes are the service. All workers are parties, so one that is gone stops every round: the others give up
-// after `wait`. A client's request starts a round at one worker, which calls the others once it is counted.
+// The first nodes run the service. All workers are parties, so one missing worker stops every round: the others time
+// out after `wait`. A client's request starts a round at one worker, which calls the others once the barrier has
+// counted it.
 #pragma once
 
 #include <algorithm>
@@ -55,7 +56,7 @@ struct Recipe {
   coordination::Party party;
   bool working{};
   std::uint64_t called{};  // the latest generation in which another party waited
-  std::uint64_t passed{};  // the latest that this one has passed
+  std::uint64_t passed{};  // the latest generation that this party has passed
 
   void Start(auto& env) {
     if (!env.config().Workers().Contains(env.self())) return;

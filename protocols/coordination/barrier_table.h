@@ -61,7 +61,7 @@ struct BarrierTable {
     }
   }
 
-  // Each party's row keeps the release, so it learns of it however many others have left by then.
+  // The release is stored in each party's session row, so a party learns of it even after others have left.
   template <class Announce>
   static void Release(Barrier& barrier, SessionTable& sessions, Announce&& announce) {
     barrier.released = true;

@@ -65,7 +65,7 @@ struct Reply {
 struct Submit {
   core::RequestId id;
   std::uint64_t trace{};
-  bool by_replica{};  // then it goes no further
+  bool by_replica{};  // forwarded by a replica, so it is not forwarded again
 };
 struct Assign {
   BatchId batch;
@@ -96,18 +96,18 @@ struct Recipe {
   using Timer = std::variant<coordination::CoordinatorTimer, coordination::InquiryTimer, coordination::RenewTimer,
                              coordination::GiveUpTimer, coordination::WorkTimer, AssignTimer>;
 
-  // What the leader has assigned, until it has passed the barrier.
+  // The batch that the leader has assigned, kept until the leader has passed the barrier.
   struct Running {
     BatchId batch;
     core::List<Submit> traces;
   };
 
   Durable durable;
-  // Of a leader.
+  // Leader only.
   coordination::Coordinator coordinator;
   core::List<Submit> submitted;
   std::optional<Running> running;
-  // Of every collector.
+  // Every collector.
   std::optional<NodeId> leader;
   Assign batch;  // the latest
   bool processed{};
@@ -147,7 +147,7 @@ struct Recipe {
     CarryOut(env);
   }
 
-  // A barrier fills only if every collector hears of the batch.
+  // Resends the batch, since the barrier fills only if every collector receives it.
   void On(AssignTimer, auto& env) {
     if (!running) return;
     Assign assign{running->batch, {}};

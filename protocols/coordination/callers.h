@@ -1,4 +1,4 @@
-// Callers: the clients that wait at a node, which serves all of them at once.
+// Callers: the clients that wait at a node. One piece of work serves all of them together.
 #pragma once
 
 #include <cstdint>
@@ -16,16 +16,16 @@ struct Done {
   std::optional<std::uint64_t> result;  // none: unavailable
 };
 
-// A request that came to a node which is no worker.
+// A request that arrived at a node that is not a worker.
 struct Forwarded {
   core::RequestId request;
 };
 
 struct Callers {
   core::List<core::RequestId> waiting;
-  core::List<core::RequestId> served;  // by the work at hand
+  core::List<core::RequestId> served;  // by the work in progress
 
-  // False: this node is no worker, and has passed the request on. A client that asks anew has given up on its last.
+  // False: this node is not a worker, and has forwarded the request. A client's new request replaces its previous one.
   bool Take(core::RequestId request, const Nodes& workers, auto& env) {
     if (!workers.Contains(env.self())) {
       env.Send(workers[core::Number(request.client) + request.sequence], Forwarded{request});

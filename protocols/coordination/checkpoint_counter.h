@@ -1,4 +1,4 @@
-// Checkpoint counter: when a node without a replicated log replaces its journal by one record.
+// Checkpoint counter: decides when a node without a replicated log replaces its journal with one record.
 #pragma once
 
 #include <algorithm>
@@ -18,7 +18,7 @@ struct CheckpointCounter {
     steps = 0;
     return true;
   }
-  // It changes with every step and explains nothing, so no trail shows it.
+  // The counter changes with every step and explains nothing, so it is hidden from trails.
   core::Fingerprint fingerprint() const { return {}; }
 };
 

@@ -16,7 +16,7 @@ using facts::TransactionId;
 
 struct Prepare {
   TransactionId id;
-  TransactionId oldest;  // that this coordinator still has: no earlier one needs a vote or a tombstone
+  TransactionId oldest;  // the coordinator's oldest open transaction: earlier ones need no vote or tombstone
   core::List<Change> changes;
 };
 struct Vote {
@@ -34,7 +34,7 @@ struct Decision {
   TransactionId id;
   Outcome outcome{};
 };
-// Of a commit only: nobody needs to know that an abort has arrived.
+// Only commits are acknowledged: under presumed abort, the coordinator forgets an abort immediately.
 struct Ack {
   TransactionId id;
 };
@@ -45,7 +45,7 @@ struct Inquiry {
 using ToCoordinator = std::variant<Vote, Ack, Inquiry>;
 using CommitMessage = core::JoinVariants<std::variant<Prepare, Decision>, ToCoordinator>;
 
-// What coordinators, their records and participants announce.
+// The facts that coordinators, decision records and participants announce.
 using CommitFact =
     std::variant<facts::TransactionBegun, facts::TransactionPrepared, facts::VotesCollected, facts::CommitRecorded,
                  facts::CommitAnswered, facts::TransactionAborted, facts::TransactionFinished, facts::CommitForgotten,

@@ -22,7 +22,7 @@ struct CoordinatorTimer {
 // A transaction's changes, by participant.
 using Parts = core::Map<core::NodeId, core::List<Change>>;
 
-// What the client of a transaction is told.
+// The outcome to report to a transaction's client.
 struct Verdict {
   TransactionId id;
   core::RequestId request;
@@ -44,12 +44,12 @@ struct Coordinator {
   };
 
   core::Epoch wanted;  // the term in which this node may coordinate
-  core::Epoch term;    // in which it does; 0: it does not
-  core::Epoch latest;  // of the record, as last seen
+  core::Epoch term;    // the term in which it coordinates; 0: none
+  core::Epoch latest;  // the decision record's term, as last seen
   std::uint64_t number{};
   core::Map<TransactionId, Transaction> open;
   bool timer_armed{};
-  // For the node to carry out after each call.
+  // Outputs, which the node must process after each call.
   core::List<RecordCommand> to_record;
   core::List<Verdict> verdicts;
 
@@ -60,14 +60,14 @@ struct Coordinator {
   // A term is on disk or in the log before it is used, so no restart repeats an id.
   TransactionId NewId(core::NodeId self) { return {term, ++number, self}; }
 
-  // This node has restarted, or has been elected. 0: it has learnt that it no longer leads.
+  // Call it when this node has restarted or has been elected, or with 0 when it learns that it no longer leads.
   void Claim(core::Epoch claimed, auto& env) {
     if (std::exchange(wanted, claimed) == claimed || wanted <= latest) return;
     to_record.emplace_back(Lead{wanted});
     ArmTimer(env);
   }
 
-  // It must be in office.
+  // Requires in_office().
   void Begin(const TransactionId& id, core::RequestId request, Parts parts, auto& env) {
     Transaction& transaction = open[id];
     transaction = {request, std::move(parts), Phase::kVoting, {}, {}, env.now(), false};
@@ -89,7 +89,7 @@ struct Coordinator {
     Enter(Phase::kRecording, m.id, transaction, env);
   }
 
-  // R*, §3: a commit is forgotten only when nobody can ask about it any more.
+  // R*, §3: a commit is forgotten only when no participant can ask about it any more.
   void On(core::NodeId from, const Ack& m, auto& env) {
     const auto found = open.find(m.id);
     if (found == open.end() || found->second.phase != Phase::kCommitted) return;
@@ -97,7 +97,7 @@ struct Coordinator {
       Enter(Phase::kForgetting, m.id, found->second, env);
   }
 
-  // A coordinator knows the fate of its own term and of all before it, also once it is deposed.
+  // A coordinator knows the outcomes of its own and all earlier terms, even after it is deposed.
   void On(core::NodeId from, const Inquiry& m, auto& env) {
     if (m.id.term > term) return;
     const auto found = open.find(m.id);
@@ -120,7 +120,7 @@ struct Coordinator {
     if (wanted > latest || !open.empty()) ArmTimer(env);
   }
 
-  // The record may have changed.
+  // Call it whenever the record may have changed.
   void Observe(const DecisionRecord& record, auto& env) {
     if (term != core::Epoch{} && record.term > term) Resign();
     latest = record.term;
@@ -156,7 +156,7 @@ struct Coordinator {
     Drive(id, transaction, env);
   }
 
-  // Asks for what the phase waits for, for the first time or again.
+  // Sends or resends the requests of the current phase.
   void Drive(const TransactionId& id, const Transaction& transaction, auto& env) {
     switch (transaction.phase) {
       case Phase::kVoting:
@@ -175,7 +175,7 @@ struct Coordinator {
     }
   }
 
-  // The decision is durable, so the client is told now. Whether participants have heard it makes no difference.
+  // The decision is durable, so the client is answered now, without waiting for the participants.
   void Committed(const TransactionId& id, Transaction& transaction, auto& env) {
     env.Announce(facts::CommitAnswered{id});
     verdicts.push_back({id, transaction.request, true, std::move(transaction.values)});
@@ -183,7 +183,7 @@ struct Coordinator {
     Enter(Phase::kCommitted, id, transaction, env);
   }
 
-  // Neither recorded nor repeated: a participant that misses it asks.
+  // An abort is neither recorded nor resent: a participant that misses it sends an inquiry.
   void Abort(Place place, facts::AbortReason reason, auto& env) {
     const auto& [id, transaction] = *place;
     env.Announce(facts::TransactionAborted{id, reason});
@@ -193,7 +193,7 @@ struct Coordinator {
     open.erase(place);
   }
 
-  // R*, §2.2: recovery sends every recorded commit again. All else of earlier terms has aborted.
+  // R*, §2.2: recovery resends every recorded commit. All other transactions of earlier terms have aborted.
   void TakeOffice(const DecisionRecord& record, auto& env) {
     term = wanted;
     number = 0;

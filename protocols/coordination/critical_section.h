@@ -1,7 +1,7 @@
-// Critical section: what the holder of a lock does. It reads the counter, and then increments it `writes` times.
+// Critical section: the work of a lock holder. It reads the counter, and then increments it `writes` times.
 //
-// Before each increment it checks its lease, works, and writes. The check cannot cover a pause during the work, nor a
-// write that is slow to arrive.
+// For each increment the holder checks its lease, works, and writes. The check cannot cover a pause during the work, or
+// a write that is delayed in the network.
 #pragma once
 
 #include <cstdint>
@@ -20,9 +20,9 @@ struct ResendTimer {
 struct CriticalSection {
   enum class Phase : std::uint8_t {
     kSend,     // `access` is to be sent, if the lease allows
-    kSent,     // and its answer has not come
+    kSent,     // `access` was sent and is unanswered
     kWork,     // the work for `access` is to be done, if the lease allows
-    kWorking,  // the check is over
+    kWorking,  // the lease was checked, and the work is in progress
     kDone,
     kRefused,
   };
@@ -30,12 +30,12 @@ struct CriticalSection {
   Phase phase = Phase::kSend;
 
   bool over() const { return phase >= Phase::kDone; }
-  // Between its check and its write, a holder listens to nothing.
+  // Between its lease check and its write, a holder ignores all news of its session.
   bool working() const { return phase == Phase::kWorking; }
-  // False: it waits for a longer lease.
+  // False: it is over, or waits for its lease to be extended.
   bool busy() const { return phase == Phase::kSent || phase == Phase::kWorking; }
 
-  // Does what comes next, if the lease lasts for it. Answers until when it counts on the lease.
+  // Takes the next step if the lease lasts long enough. Returns the time until which that step relies on the lease.
   std::optional<core::LocalTime> Advance(core::LocalTime deadline, auto& env) {
     if (busy() || over()) return std::nullopt;
     const core::LocalTime until = env.now() + (phase == Phase::kWork ? env.config().work.max : core::Duration{});
@@ -69,7 +69,7 @@ struct CriticalSection {
     }
   }
 
-  // Of one that is over: the value that it wrote last, if it came so far.
+  // Once over(): the last value written, or none if the section did not complete.
   std::optional<std::uint64_t> result() const {
     return phase == Phase::kDone ? std::optional(access.value) : std::nullopt;
   }

@@ -32,9 +32,9 @@ using RecordCommand = std::variant<Lead, Commit, Forget>;
 struct DecisionRecord {
   core::Epoch term;
   core::Map<TransactionId, Commit> committed;
-  core::Map<core::ClientId, std::uint64_t> sequences;  // of each client's last request that committed
+  core::Map<core::ClientId, std::uint64_t> sequences;  // the sequence number of each client's last commit
 
-  // This request, or a later one of its client, has committed. That never changes back.
+  // Whether this request, or a later one of its client, has committed. Once true, it stays true.
   bool Supersedes(const core::RequestId& request) const {
     const auto last = sequences.find(request.client);
     return last != sequences.end() && last->second >= request.sequence;

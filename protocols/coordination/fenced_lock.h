@@ -1,7 +1,8 @@
 // A lock with a lease and a fencing token (Burrows, "The Chubby lock service", §2.4 and §2.8).
 //
-// The first nodes are the service, the last one is the resource, and workers in between take the lock for their
-// clients. The lease gives progress when a holder dies. Safety rests on the token alone, whatever clocks and pauses do.
+// The first nodes run the service, the last one is the resource, and the workers in between take the lock for their
+// clients. The lease ensures progress when a holder dies. Safety depends only on the token, regardless of clocks and
+// pauses.
 #pragma once
 
 #include <algorithm>
@@ -27,7 +28,7 @@ inline constexpr std::string_view kSummary =
 struct Config : coordination::SessionSettings {
   core::Between work{10ms, 50ms};
   std::uint32_t writes = 1;
-  bool fence = true;  // no parameter: lease_lock.h
+  bool fence = true;  // not a parameter: lease_lock.h turns it off
 
   template <class F>
   static void ForEachParameter(F&& f) {

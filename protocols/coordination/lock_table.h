@@ -29,7 +29,7 @@ struct LockTable {
   }
 
  private:
-  // Chubby, §2.4: the token grows with every grant. A revision does, across all leaders.
+  // Chubby, §2.4: the token must grow with every grant. The revision does so, even across leader changes.
   template <class Announce>
   static void Grant(std::uint32_t lock, const SessionId& id, SessionTable& sessions, Announce&& announce) {
     Session& session = sessions.Change(id);

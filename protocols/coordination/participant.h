@@ -1,8 +1,8 @@
 // Participant: a shard of a key-value store that takes part in two-phase commit.
 //
-// Its yes is on disk, with the keys that it locks, before the coordinator hears it. From then on it may not decide by
-// itself: it asks until it is told (Bernstein, Hadzilacos & Goodman, "Concurrency Control and Recovery in Database
-// Systems", §7.4). A transaction that meets a lock is refused at once, so there are no deadlocks.
+// A yes vote and its locks are on disk before the vote is sent. From then on the participant may not decide alone: it
+// inquires until it learns the outcome (Bernstein, Hadzilacos & Goodman, "Concurrency Control and Recovery in Database
+// Systems", §7.4). A transaction that conflicts with a lock is refused immediately, so there are no deadlocks.
 #pragma once
 
 #include <algorithm>
@@ -16,7 +16,7 @@
 
 namespace coordination {
 
-// What a participant does when its coordinator is silent. All but the first break atomicity (XA's heuristic decisions).
+// A participant's reaction to a silent coordinator. kCommit and kAbort break atomicity (XA's heuristic decisions).
 enum class OnSilence : std::uint8_t { kWait, kCommit, kAbort };
 
 struct Prepared {
@@ -38,16 +38,16 @@ struct TermSeen {
   core::Epoch term;
 };
 
-// What is durable of a participant.
+// The durable state of a participant.
 struct Shard {
   using Record = std::variant<Prepared, Finished, FloorRaised, TermSeen>;
-  // What is known of the coordinators of one decision record.
+  // The fencing state for the coordinators of one decision record.
   struct Fence {
-    core::Epoch term;     // the highest
+    core::Epoch term;     // the highest seen
     TransactionId floor;  // earlier transactions get no vote
   };
 
-  core::Map<std::uint64_t, std::int64_t> values;  // 0 where there is none
+  core::Map<std::uint64_t, std::int64_t> values;  // an absent key has the value 0
   core::Map<TransactionId, core::List<Change>> prepared;
   core::Map<TransactionId, bool> tombstones;  // whether it committed
   core::Map<core::NodeId, Fence> fences;
@@ -103,7 +103,7 @@ struct Participant {
     env.Announce(std::move(recovered));
   }
 
-  // False: a later coordinator has been here, so the one of this term is deposed.
+  // False: this shard has seen a later term, so the coordinator of `id` is deposed.
   static bool Obeys(const facts::UniqueId& id, Shard& shard, auto& env) {
     const core::NodeId record = RecordOf(id, env);
     const auto fence = shard.fences.find(record);
@@ -113,7 +113,7 @@ struct Participant {
     return id.term >= highest;
   }
 
-  // `willing`: the changes keep the store's own rules.
+  // `willing`: the changes satisfy the store's own constraints.
   void On(core::NodeId from, const Prepare& m, bool willing, Shard& shard, auto& env) {
     if (!shard.prepared.contains(m.id)) {
       if (!Obeys(m.id, shard, env) || IsOver(m.id, shard, env)) return env.Send(from, Vote{m.id, false, {}});
@@ -140,7 +140,7 @@ struct Participant {
       case Outcome::kPending:
         if (prepared) silence[m.id] = 1;
         return;
-      case Outcome::kCommit:  // one that is not prepared here has committed before (R*, §2.2)
+      case Outcome::kCommit:  // if it is not prepared here, it has already committed (R*, §2.2)
         if (prepared) Finish(m.id, true, shard, env);
         return env.Send(from, Ack{m.id});
       case Outcome::kAbort:  // it may have overtaken its Prepare, which the tombstone then refuses
@@ -149,7 +149,7 @@ struct Participant {
     }
   }
 
-  // The first period is for the decision to come by itself, the second for the answer to an inquiry.
+  // Waits one period for the decision, then inquires. After another period without an answer, it is blocked.
   void On(InquiryTimer, Shard& shard, auto& env) {
     constexpr std::uint32_t kAsk = 2, kBlocked = 3;
     core::List<TransactionId> blocked;

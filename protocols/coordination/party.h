@@ -1,7 +1,7 @@
 // Party: one node's side of a barrier. It arrives, waits for the release or until `wait` is over, and leaves.
 //
-// A party that stops waiting may have been released a moment before. So it takes the outcome from the service, which
-// tells it with the end of its session: all parties of a generation pass, or none.
+// A party that times out may have been released a moment earlier. So it takes the outcome from the service, which
+// reports it when the session ends. Thus all parties of a generation pass, or none.
 #pragma once
 
 #include <cstdint>
@@ -33,7 +33,7 @@ struct Party {
     env.Announce(facts::PartyArrived{session.id(), arrive.parties});
     env.Arm(GiveUpTimer{}, {env.config().wait, env.config().wait});
   }
-  // Without learning the outcome.
+  // Leaves without learning the outcome.
   void Abandon(auto& env) {
     waiting = false;
     session.End(env);
@@ -41,7 +41,7 @@ struct Party {
 
   void On(GiveUpTimer, auto& env) { session.End(env); }
 
-  // A change of its row is no release: a renewal changes it too.
+  // A changed row does not imply a release: a renewal changes it too.
   News Hear(NodeId from, const SessionStatus& m, auto& env) {
     if (!session.Hear(from, m, env) || !waiting) return News::kNone;
     if (session.status.granted) {
@@ -56,7 +56,7 @@ struct Party {
   }
 };
 
-// Of protocols whose nodes work, and then meet.
+// Settings of the protocols whose nodes work, and then meet at a barrier.
 struct PartySettings : SessionSettings {
   core::Between work{10ms, 50ms};
   core::Duration wait = 2s;
@@ -80,7 +80,7 @@ struct PartySettings : SessionSettings {
   }
 };
 
-// Counts the lives of a node, for the ids of its sessions.
+// Counts a node's incarnations, which keeps its session ids unique.
 struct Booted {
   core::Epoch life;
 };

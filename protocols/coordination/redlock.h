@@ -1,9 +1,11 @@
 // Known to break: a lock that is a key on a majority of independent stores (Redis, "Distributed Locks with Redis").
 //
-// A store answers before the key is safe, and lets it expire by its wall clock. So a restart or a step of that clock
-// frees a lock that is held, and the stores share no counter that could be a fencing token (Kleppmann, "How to do
-// distributed locking"). A store saves its key every `save_every`. After a crash it is what an asynchronous replica
-// would be after a failover: behind by up to that time. With `stores=1` it is that failover alone.
+// A store answers before the key is durable, and expires the key by its wall clock. So a restart or a clock step frees
+// a lock that is still held. The stores also share no counter that could serve as a fencing token (Kleppmann, "How to
+// do distributed locking").
+//
+// A store saves its key every `save_every`. After a crash it lags by up to that time, like an asynchronous replica
+// after a failover. `stores=1` models just that failover.
 //
 // The first nodes are the stores, the last one is the resource.
 #pragma once
@@ -234,7 +236,7 @@ struct Node {
     }
   }
 
-  // The algorithm's validity time: the ttl, less the time to acquire and a hundredth for drift.
+  // The algorithm's validity time: the ttl, minus the time to acquire and 1% for drift.
   void Try(Env& env) {
     const Config& config = env.config();
     attempt = Attempt{{durable.life, ++attempts, env.self()}, env.now() + config.ttl - config.ttl / 100, {}};

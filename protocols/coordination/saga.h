@@ -1,8 +1,8 @@
-// Saga: steps at several services, which all stand or are compensated in reverse order (Garcia-Molina & Salem,
-// "Sagas").
+// Saga: steps at several services, which either all take effect or are compensated in reverse order (Garcia-Molina &
+// Salem, "Sagas").
 //
-// The last nodes are the services, the others orchestrate. An orchestrator logs each call before it makes it, and after
-// a crash makes the last one again (§4 and §5). A saga holds no locks, so others see its steps before it ends.
+// The last nodes are the services, and the others are orchestrators. An orchestrator logs each call before it makes it,
+// and repeats the last call after a crash (§4 and §5). A saga holds no locks, so others see its steps before it ends.
 #pragma once
 
 #include <algorithm>
@@ -22,11 +22,11 @@ namespace saga {
 inline constexpr std::string_view kSummary =
     "a saga: steps, or their compensations in reverse order (Garcia-Molina & Salem)";
 
-// The call that a saga is at.
+// A saga's current call.
 struct Position {
   std::uint32_t step{};
   bool compensating{};
-  bool unknown{};  // it compensates since a step was not answered
+  bool unknown{};  // it compensates because a step timed out
 };
 
 struct Booted {
@@ -45,7 +45,7 @@ struct Ended {
   SagaId saga;
 };
 
-// What the log says of the sagas that have not ended.
+// The logged state of the sagas that have not ended.
 struct SagaLog {
   struct Open {
     core::RequestId client;
@@ -54,7 +54,7 @@ struct SagaLog {
   };
   core::Epoch life;
   core::Map<SagaId, Open> open;
-  core::Map<core::ClientId, std::uint64_t> sequences;  // of each client's last request: a copy begins no second saga
+  core::Map<core::ClientId, std::uint64_t> sequences;  // of each client's last request, to drop duplicates
 
   void Replay(const Booted& record) { life = record.life; }
   void Replay(const Begun& record) {
@@ -89,7 +89,7 @@ struct Node {
 
   SagaLog log;
   Bookings bookings;
-  std::uint64_t begun{};  // in this life
+  std::uint64_t begun{};  // sagas begun in this incarnation
   core::Map<SagaId, Calls> calls;
   coordination::CheckpointCounter checkpoints;
 
@@ -135,7 +135,7 @@ struct Node {
     m.step + 1 < env.config().Steps() ? Move(m.saga, {m.step + 1}, env) : End(m.saga, true, env);
   }
 
-  // "Sagas", §6: a compensation is tried until it succeeds. There is nothing else to fall back on.
+  // "Sagas", §6: a compensation is retried until it succeeds. There is no other fallback.
   void On(NodeId, const Compensated& m, Env& env) {
     if (IsAt(m.saga, m.step, true) && m.ok) StepBack(m.saga, env);
   }
@@ -162,7 +162,7 @@ struct Node {
     CheckpointNowAndThen(env);
   }
 
-  // One saga in four is declined somewhere, unless it is too short for that step.
+  // One saga in four is declined at a random step, unless it has too few steps to reach that one.
   template <class Draw>
   static Request RandomRequest(Draw&& draw, std::uint64_t) {
     if (draw(4) != 0) return {};
@@ -206,7 +206,7 @@ struct Node {
     CheckpointNowAndThen(env);
   }
 
-  // Nothing stands from its present step on.
+  // The current step and all later ones have no effect left: compensates the previous step, or ends the saga.
   void StepBack(const SagaId& saga, Env& env) {
     const Position position = log.open[saga].position;
     position.step == 0 ? End(saga, false, env) : Move(saga, {position.step - 1, true, position.unknown}, env);

@@ -1,4 +1,4 @@
-// The consensus protocols over the tables, and how their effects become those of the service.
+// Runs a consensus protocol over the tables, and translates its effects into those of the service.
 #include "protocols/coordination/service.h"
 
 #include <algorithm>
@@ -17,8 +17,8 @@ using Raft = raft::NodeOf<Tables>;
 using MultiPaxos = multi_paxos::NodeOf<Tables>;
 using Zab = zab::NodeOf<Tables>;
 
-// The alternatives are in the order of Consensus. An operator may give one node other parameters. So a replica keeps to
-// the protocol and the number of replicas that are on its disk, and ignores messages of any other.
+// The alternatives are in the order of Consensus. An operator may give one node different parameters. So a replica
+// keeps the protocol and the replica count that are on its disk, and ignores messages that do not match them.
 struct LogReplica {
   std::uint32_t replicas{};
   std::variant<Raft, MultiPaxos, Zab> node;
@@ -125,7 +125,7 @@ void StepLog(Service& service, Service::Env& env, Step&& step) {
 
 }  // namespace
 
-// A whole log would drown every explanation.
+// Prints only the applied index: a whole log would swamp every explanation.
 void LogReplica::AppendTo(std::string& text) const {
   core::Visit([&](const auto& of) { text += core::Texts("applied ", of.replica.applied); }, node);
 }

@@ -1,8 +1,8 @@
 // Service: one replica of the tables, over Raft, Multi-Paxos or ZAB.
 //
-// Any replica takes a command into the log. The leader tells each node when its session's row has changed, and times
-// the leases. Those timers are not replicated: a new leader starts each of them at the full ttl, so a change of leader
-// can only lengthen a lease (Burrows, "The Chubby lock service", §2.9).
+// Any replica accepts commands for the log. The leader notifies each node when its session's row has changed, and times
+// the leases. The lease timers are not replicated: a new leader starts each at the full ttl. So a change of leader can
+// only lengthen a lease (Burrows, "The Chubby lock service", §2.9).
 //
 // The consensus protocols are boxed, so they are compiled once for all recipes (service.cc).
 #pragma once
@@ -59,7 +59,7 @@ struct Service {
   using Reply = core::None;
   using Timer = std::variant<LogTimer, ExpiryTimer>;
 
-  // What the leader has last seen of a node's row.
+  // A node's session row, as the leader last saw it.
   struct Watch {
     SessionId session;
     std::uint64_t attempt{};
@@ -78,11 +78,11 @@ struct Service {
   void On(NodeId from, const Propose& m, Env& env);
   void On(LogTimer timer, Env& env);
 
-  // As far as this replica has applied the log. It must have started.
+  // The state as far as this replica has applied the log. Requires Start.
   const Tables& tables() const;
   core::Fingerprint DurableFingerprint() const;
 
-  // After every step.
+  // Call it after every step.
   void WatchSessions(Env& env) {
     if (leads == core::Epoch{}) return watches.clear();
     bool changed = false;

@@ -1,7 +1,7 @@
-// Session client: keeps one session alive, and knows until when it may count on it.
+// Session client: keeps one session alive, and computes until when its lease can be trusted.
 //
-// The request that opens a session also renews it, so it is simply sent again: after `retry` to the next replica if
-// there was no answer, else after a third of the lease.
+// The request that opens a session also renews it, so the client simply resends it. An unanswered request goes to the
+// next replica after `retry`. An answered one is repeated after a third of the lease.
 #pragma once
 
 #include <cstdint>
@@ -25,15 +25,16 @@ inline core::Duration TrustedPartOf(core::Duration ttl, std::uint32_t max_drift)
 
 struct SessionClient {
   SessionRequest request;  // the last that was sent
-  bool open{};             // its end is not known yet
+  bool open{};             // the session is not known to have ended
   bool answered{};
-  Session status;           // the latest that was heard
+  Session status;           // the latest received
   std::uint32_t contact{};  // the replica that is asked
 
   const SessionId& id() const { return request.keep_alive.session; }
   bool closing() const { return std::holds_alternative<Close>(request.purpose); }
 
-  // Ends the session before it, if the service still has that. `life` must be on disk: no restart may repeat an id.
+  // This also ends the previous session, if the service still has it. `life`, the incarnation, must be on disk, so that
+  // no restart repeats an id.
   void Open(core::Epoch life, const SessionRequest::Purpose& purpose, auto& env) {
     request = {{{life, id().number + 1, env.self()}, 0, {}, env.config().ttl}, purpose};
     open = true;
@@ -51,7 +52,7 @@ struct SessionClient {
     Send(env);
   }
 
-  // False: it is about another session, or older than what is known.
+  // False: the status is about another session, or is outdated.
   bool Hear(NodeId from, const SessionStatus& m, auto& env) {
     if (!open || m.session.last.session != id() || m.session.changed <= status.changed) return false;
     status = m.session;
@@ -67,8 +68,8 @@ struct SessionClient {
     return true;
   }
 
-  // The lease counts from when its last renewal was sent. An answer, or the news that a waiter's turn has come, may
-  // have been under way for any time (Jepsen, "etcd 3.4.3", §3.2).
+  // The lease counts from when its last renewal was sent. A reply, or the grant to a waiter, may have been delayed for
+  // any length of time (Jepsen, "etcd 3.4.3", §3.2).
   core::LocalTime Deadline(std::uint32_t max_drift) const {
     return status.last.asked + TrustedPartOf(status.last.ttl, max_drift);
   }

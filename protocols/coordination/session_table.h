@@ -1,8 +1,8 @@
 // Session table: which nodes the service believes alive (Burrows, "The Chubby lock service", §2.8).
 //
-// A session stands for one acquisition of a lock or one wait at a barrier, so a late request about an earlier one can
-// do no harm. A node has one session at a time. Its ids only grow, so one row for each node is enough to refuse every
-// session that has ended.
+// A session covers one acquisition of a lock or one wait at a barrier, so a late request about an earlier session does
+// no harm. A node has one session at a time, and its session ids only grow. So one row per node is enough to refuse
+// every session that has ended.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +29,7 @@ struct Session {
   bool live{};
   bool granted{};           // it holds the lock, or its barrier is released; stays when the session ends
   std::uint64_t number{};   // the fencing token, or the barrier's generation; 0: none yet
-  std::uint64_t changed{};  // the revision
+  std::uint64_t changed{};  // the revision of its last change
 };
 
 struct SessionTable {
@@ -42,13 +42,13 @@ struct SessionTable {
     return found != latest.end() && found->second.last.session == id ? &found->second : nullptr;
   }
 
-  // False: the request is a repetition or has been overtaken.
+  // False: the request is a duplicate or is outdated.
   bool IsNews(const KeepAlive& request) {
     const KeepAlive& last = latest[request.session.node].last;
     return request.session > last.session || (request.session == last.session && request.attempt > last.attempt);
   }
 
-  // A session that has ended stays so: its node is only told that again.
+  // An ended session stays ended: its row changes only so that its node is notified again.
   template <class Announce>
   void Renew(Session& session, const KeepAlive& request, Announce&& announce) {
     session.last = request;

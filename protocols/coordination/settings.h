@@ -1,4 +1,4 @@
-// Settings: what the configurations of the coordination protocols have in common, and which node has which role.
+// The settings that the coordination protocols share, and the assignment of roles to nodes.
 #pragma once
 
 #include <algorithm>
@@ -12,7 +12,7 @@ namespace coordination {
 
 using namespace std::chrono_literals;
 
-// Nodes in a row.
+// A range of consecutive nodes.
 struct Nodes {
   std::uint32_t first = 0;
   std::uint32_t count = 0;
@@ -23,38 +23,38 @@ struct Nodes {
   }
 };
 
-// The last `wanted` nodes, but never all of several.
+// The last `wanted` nodes. At least one node is left over, unless the cluster has only one.
 inline Nodes LastNodes(std::uint32_t nodes, std::uint32_t wanted) {
   const std::uint32_t count = std::min(wanted, std::max(nodes, 2u) - 1);
   return {nodes - count, count};
 }
 // The nodes before those. A single node has every role.
 inline Nodes NodesBefore(const Nodes& last) { return {0, std::max(last.first, 1u)}; }
-// Workers have nodes of their own if at least two are left for them; else they share those of the replicas.
+// Workers get their own nodes if at least two are left for them. Otherwise they share the replicas' nodes.
 inline Nodes WorkersAmong(const Nodes& all, std::uint32_t replicas) {
   return all.count >= replicas + 2 ? Nodes{replicas, all.count - replicas} : all;
 }
 
-// So many times as long, but no longer than the longest run: parameters may be as large as they like.
+// `count` * `each`, capped at the longest run, so that huge parameters cannot overflow.
 inline core::Duration Times(std::uint32_t count, core::Duration each) {
   constexpr core::Duration kLongest = 24h;
   return count > 0 && each > kLongest / count ? kLongest : each * std::int64_t{count};
 }
 
-// How long a node waits for an answer before it asks again, where one takes `round_trip` as a rule.
+// The retry timeout for a network in which an answer usually takes `round_trip`.
 inline core::Duration RetryFor(core::Duration round_trip) {
   return std::chrono::floor<std::chrono::milliseconds>(4 * round_trip) + 20ms;
 }
 inline constexpr const char* kRetryHelp = "how long a node waits for an answer before it asks again";
 
-// The parameter `work` is over.
+// Fires when the time `work` has passed.
 struct WorkTimer {
   bool operator==(const WorkTimer&) const = default;
 };
 
 enum class Consensus : std::uint8_t { kRaft, kMultiPaxos, kZab };
 
-// What a replica of the service goes by.
+// The configuration of a replica of the service.
 struct ServiceConfig {
   std::uint32_t replicas = 0;  // the first nodes; 0: there is no service
   Consensus consensus{};
@@ -76,10 +76,10 @@ struct ServiceSettings {
     f("snapshot_every", &ServiceSettings::snapshot_every, "entries from one snapshot of the service to the next");
   }
 
-  // The slowest of the three protocols, ZAB, needs about so long to replace its leader.
+  // About how long ZAB, the slowest of the three protocols, needs to replace its leader.
   core::Duration Election() const { return 2 * election_timeout.max + 3 * election_timeout.min; }
 
-  // `request`: how long one may take.
+  // `request`: how long a client's request may take.
   core::Needs NeedsFor(core::Duration request) const {
     return {.drift = {},
             .clients = {},
@@ -97,7 +97,7 @@ struct ServiceSettings {
   }
 };
 
-// Of protocols whose nodes have sessions.
+// Settings of the protocols whose nodes have sessions.
 struct SessionSettings : ServiceSettings {
   Consensus consensus = Consensus::kRaft;
   std::uint32_t replicas = 3;

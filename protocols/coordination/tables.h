@@ -1,7 +1,7 @@
 // Tables: the machine that the coordination service replicates.
 //
-// Every command may come twice or late without harm, so the machine needs no sessions of the consensus protocol.
-// Commands have no results: the leader tells a node when its row has changed (service.h).
+// Duplicate and late commands are harmless, so the machine does not need the consensus protocol's client sessions.
+// Commands have no results: the leader notifies a node when its row has changed (service.h).
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@
 
 namespace coordination {
 
-// What a session is for.
+// The purposes of a session.
 struct Acquire {
   std::uint32_t lock{};
 };
@@ -95,7 +95,7 @@ struct Tables {
       barriers.Arrive(arrive->barrier, arrive->parties, id, sessions, announce);
   }
 
-  // A renewal that came into the log first wins: its sender already counts on it.
+  // A renewal that reached the log first wins, since its sender already relies on it.
   template <class Announce>
   void On(const Expire& command, Announce&& announce) {
     Session* session = sessions.Find(command.session);

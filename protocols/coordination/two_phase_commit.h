@@ -1,8 +1,9 @@
 // Two-phase commit between the shards of a bank (Gray, "Notes on Data Base Operating Systems", §5.8.3.3).
 //
-// The last nodes are the shards, the others coordinate. With `decision=local` each of those is a coordinator by itself,
-// with the decision record on its own disk: while it is down, its prepared transactions keep their locks. Otherwise
-// they replicate one record, and their leader coordinates (Gray & Lamport, "Consensus on Transaction Commit", §4).
+// The last nodes are the shards, and the others coordinate. With `decision=local` each of these is an independent
+// coordinator, with the decision record on its own disk. While it is down, its prepared transactions keep their locks.
+// With any other `decision` they replicate one record, and their leader coordinates (Gray & Lamport, "Consensus on
+// Transaction Commit", §4).
 #pragma once
 
 #include <algorithm>
@@ -89,7 +90,7 @@ struct Reply {
 struct Forwarded {
   core::RequestId id;
   Request request;
-  bool by_coordinator{};  // then it goes no further
+  bool by_coordinator{};  // forwarded by a coordinator, so it is not forwarded again
 };
 
 struct Decided {
@@ -214,7 +215,8 @@ struct Recipe {
     CarryOut(env);
   }
 
-  // A local record takes effect at once. What follows from it leaves the node only when it is on disk (output commit).
+  // A local record takes effect immediately. The resulting messages leave the node only once it is on disk (output
+  // commit).
   void CarryOut(auto& env) {
     while (!coordinator.to_record.empty()) {
       Decided decided{std::move(coordinator.to_record.front())};

@@ -1,12 +1,12 @@
 // With service: a recipe and a replica of the coordination service, as one node.
 //
 // A recipe is written like a node, with these differences:
-//   * its handlers take `auto& env`, and it handles each of its timers by type;
-//   * all that is durable is in its field `durable`, which has the `Replay` functions;
+//   * its handlers take `auto& env`, and it has one handler for each timer type;
+//   * all its durable state is in its field `durable`, which has the `Replay` functions;
 //   * its `Config` has `Service()`, which says which nodes are replicas;
-//   * its `Fact` lists those facts of the service that the invariants shall hear;
-//   * `OnService(service, env)`, if it has that, is called on a replica after each step of the service.
-// It reaches the service by sending `Propose` to a replica, and may handle `SessionStatus`.
+//   * its `Fact` lists the facts of the service that the invariants should receive;
+//   * the optional `OnService(service, env)` is called on a replica after each step of the service.
+// A recipe reaches the service by sending `Propose` to a replica, and may handle `SessionStatus`.
 #pragma once
 
 #include <optional>
@@ -23,7 +23,7 @@ namespace coordination {
 
 template <class Recipe>
 struct WithService {
-  // The host drops all records before a checkpoint, so it holds both parts of the node.
+  // The host drops all records before a checkpoint, so the checkpoint must hold both parts of the node.
   struct Checkpoint {
     static constexpr bool kCheckpoint = true;
     std::optional<Logged> service;
@@ -39,7 +39,7 @@ struct WithService {
   using Reply = typename Recipe::Reply;
   using Timer = core::JoinVariants<Service::Timer, typename Recipe::Timer>;
   using Clients = Recipe;
-  static constexpr bool kMajorityServes = true;  // Config::Electorate says of which nodes
+  static constexpr bool kMajorityServes = true;  // Config::Electorate gives the nodes that count
 
   Service service;
   Recipe recipe;
@@ -122,7 +122,7 @@ struct WithService {
     for (const Service::Fact& fact : effects.announced) core::Visit(announce, fact);
   }
 
-  // A replica has a checkpoint with each snapshot. Another node counts the messages that it has handled.
+  // A replica writes a checkpoint with each snapshot. Other nodes write one after a number of handled messages.
   void CheckpointNowAndThen(Env& env) {
     if (service.log.get() == nullptr && checkpoints.IsDue(env.config().snapshot_every))
       env.Write(Checkpoint{std::nullopt, recipe.durable});

@@ -1,10 +1,10 @@
-// Asynchronous replication: every node answers by itself and streams what it has written to each of the others, one
-// batch at a time, again and less and less often until it is told that they have it (hinted hand-off, with the
-// hints in the store itself; DeCandia et al., "Dynamo", 2007, §4.6).
+// Asynchronous replication: every node answers locally and streams its writes to each other node, one batch at a time.
+// It retries with exponential backoff until the batch is acknowledged (hinted hand-off, with the hints in the store
+// itself; DeCandia et al., "Dynamo", 2007, §4.6).
 //
-// What is written is on disk before its client hears of it; a stream has no queue of its own, so nothing in it
-// can be lost, overflow or block another (founding document F49, F54); what comes twice is known by its name (F53);
-// and what a node wrote that is gone for good, whoever has it passes on by anti-entropy (F51).
+// A write is on disk before its client gets the reply. A stream reads from the store and has no queue, so it cannot
+// lose writes, overflow or block another stream. Duplicates are recognised by their dots. If a writer is gone
+// permanently, the nodes that have its writes pass them on by anti-entropy.
 #pragma once
 
 #include <algorithm>
@@ -57,7 +57,7 @@ struct Config {
   }
 
   std::uint32_t Electorate() const { return convergence::ElectorateOf(*this); }
-  // How long a healthy cluster may take to tell everybody: a stream that has backed off, then repairs in turn.
+  // How long a healthy cluster may take to spread a write: the longest backoff, then repairs with each peer in turn.
   core::Duration Patience() const { return tick * (max_backoff + repair_every * (2 * nodes + 4)); }
 
   template <class Draw>
@@ -85,11 +85,11 @@ struct NodeOf {
   using Ack = convergence::Ack<Machine>;
   using Ack2 = convergence::Ack2<Machine>;
 
-  // What the sender has written, in its order.
+  // The sender's own writes, in order.
   struct Batch {
     core::List<Update> updates;
   };
-  // It is on disk here, and so is all of that.
+  // Acknowledges a Batch: all of `context` is on the sender's disk.
   struct Took {
     CausalContext context;
   };
@@ -98,12 +98,12 @@ struct NodeOf {
   using Fact = convergence::Facts<Machine>;
   enum class Timer : std::uint8_t { kTick };
 
-  // To one other node.
+  // The stream to one peer.
   struct Stream {
-    CausalContext known;      // there, as it said last
-    std::uint32_t wait{};     // ticks until the batch under way is sent again; 0: none is
-    Dot last;                 // of that batch
-    std::uint32_t backoff{};  // ticks it was waited the last time
+    CausalContext known;      // the context that the peer has reported
+    std::uint32_t wait{};     // ticks until the batch in flight is resent; 0: none in flight
+    Dot last;                 // the last dot of that batch
+    std::uint32_t backoff{};  // the previous wait, in ticks
   };
 
   convergence::AntiEntropy<Machine> anti_entropy;
@@ -116,7 +116,7 @@ struct NodeOf {
   void Start(Env& env) {
     anti_entropy.replica.Recover(env);
     streams.resize(env.config().nodes);
-    // Nobody knows any more what the others have: they will say.
+    // The peers' contexts were lost in the restart; their replies will report them.
     convergence::ForEachOther(env, [&](NodeId other) { SendBatch(other, env); });
     env.Arm(Timer::kTick, OneTick(env));
   }
@@ -126,7 +126,7 @@ struct NodeOf {
     anti_entropy.Replay(record);
   }
 
-  // The durable fields, for whoever proves that a crash restores them.
+  // The durable fields, for the check that recovery restores them.
   core::Fingerprint DurableFingerprint() const { return core::FingerprintOf(replica().durable); }
 
   // --- streams ----------------------------------------------------------------------------------
@@ -134,7 +134,7 @@ struct NodeOf {
   void On(RequestId id, const Request& request, Env& env) {
     if (anti_entropy.replica.Answers(id, request, env)) return;
     const convergence::Write<Machine> write = anti_entropy.Execute(id, request, env);
-    // Those who have a batch under way get it with the next.
+    // A peer with a batch in flight gets this write in the next batch.
     convergence::ForEachOther(env, [&](NodeId other) {
       if (StreamTo(other).wait == 0) SendBatch(other, env);
     });
@@ -150,7 +150,8 @@ struct NodeOf {
     Stream& stream = StreamTo(from);
     stream.known.Join(m.context);
     anti_entropy.replica.Hear(from, m.context, env);
-    // One answer is enough to go on: what the network repeats would begin another conversation each time.
+    // Only the acknowledgement of the batch in flight sends the next. Otherwise each duplicate would start another
+    // exchange.
     if (stream.wait > 0 && !m.context.Contains(stream.last)) return;
     stream.wait = stream.backoff = 0;
     SendBatch(from, env);
@@ -176,7 +177,7 @@ struct NodeOf {
 
   // --- what a message carries ------------------------------------------------------------------
 
-  // The commands, from node to node.
+  // Calls `f` for each command in a message between nodes.
   template <class M, class F>
   static void ForEachCommand(const M& message, F&& f) {
     if constexpr (requires { message.updates; }) {
@@ -188,8 +189,8 @@ struct NodeOf {
   static core::Between OneTick(const Env& env) { return {env.config().tick, env.config().tick}; }
   Stream& StreamTo(NodeId node) { return streams[core::Number(node)]; }
 
-  // The first that we have written and this one is not known to have. What something later has replaced goes without
-  // saying. Each attempt waits twice as long as the last, whatever became of that (F52).
+  // Sends our oldest writes that the peer is not known to have. Superseded writes are skipped. Each retry waits twice
+  // as long as the last, however that attempt failed.
   void SendBatch(NodeId to, Env& env) {
     Stream& stream = StreamTo(to);
     Batch batch;

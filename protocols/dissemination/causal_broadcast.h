@@ -1,13 +1,13 @@
 // Causal broadcast (Birman, Schiper & Stephenson, "Lightweight causal and atomic group multicast", 1991, §5, here
-// "BSS91"): every node answers by itself, and tells all others what it writes; nobody executes an update before all
-// that its writer had executed before it.
+// "BSS91"): every node answers locally and broadcasts its writes. No node executes an update before all updates that
+// its writer had executed earlier.
 //
-// The network loses packets and writers crash half-way, so whoever has executed an update keeps it until it knows
-// that all others have executed it too, and gives it to whoever lacks it; a gap is asked for at once, everything else
-// by telling each other, from time to time, how far one has come.
+// Packets get lost and writers crash in mid-broadcast. So a node keeps each executed update until it knows that all
+// nodes have executed it, and supplies it to any node that lacks it. A node that sees a gap requests the missing
+// updates immediately. Other losses are found by periodic exchanges of progress.
 //
-// Of concurrent updates about the same thing the later one stands, as everywhere here, so replicas converge as
-// well (causal+ consistency; Lloyd et al., "Don't settle for eventual", 2011, §3).
+// Concurrent updates of one subject are resolved as in convergence/store.h, so replicas also converge (causal+
+// consistency; Lloyd et al., "Don't settle for eventual", 2011, §3).
 #pragma once
 
 #include <algorithm>
@@ -38,7 +38,7 @@ using core::RequestId;
 inline constexpr std::string_view kSummary =
     "causal broadcast: every node answers by itself, and effects never overtake their causes";
 
-// What ticks a node's own entry of its vector clock.
+// Which events increment a node's own entry of its vector clock.
 enum class Ticks : std::uint8_t { kBroadcasts, kDeliveries };
 
 struct Config {
@@ -86,35 +86,35 @@ struct NodeOf {
   using Reply = replication::Reply<Machine>;
 
   using Data = convergence::Data<Machine>;
-  // So far have I come.
+  // The sender's progress.
   struct Delivered {
     VectorClock delivered;
   };
-  // Give me what lies behind that.
+  // Requests the updates after `delivered`.
   struct Ask {
     VectorClock delivered;
   };
-  // You lacked these, after the others that have left before; and so far have I come.
+  // The last batch of the answer to Ask, and the sender's progress.
   struct Missing {
     core::List<Data> data;
     VectorClock delivered;
   };
-  // And you lacked these, too.
+  // Further updates that the receiver lacks.
   struct Rest {
     core::List<Data> data;
   };
   using Message = std::variant<Data, Delivered, Ask, Missing, Rest>;
 
-  // A client's, here.
+  // An update from a client of this node.
   struct Written {
     convergence::Write<Machine> write;
     VectorClock causes;
   };
-  // Another node's, executed here.
+  // An update from another node, executed here.
   struct Executed {
     Data data;
   };
-  // All have executed what is in it.
+  // All nodes have executed the updates in `everywhere`.
   struct Stable {
     VectorClock everywhere;
   };
@@ -129,12 +129,12 @@ struct NodeOf {
       core::JoinVariants<convergence::Facts<Machine>, std::variant<facts::UpdateDelivered, facts::DeliveryRecovered>>;
   enum class Timer : std::uint8_t { kTell };
 
-  // Durable: changed only by Replay. Of the replica, `durable` is.
+  // Durable, and changed only by Replay: `local.durable` and `kept`.
   Replica local;
-  convergence::DataByDot<Machine> kept;  // executed here, and not known to be so everywhere
+  convergence::DataByDot<Machine> kept;  // executed here, and not yet known to be stable
   // Volatile.
-  convergence::DataByDot<Machine> pending;  // came before its causes
-  core::Map<NodeId, VectorClock> reached;   // how far others have come, they said last
+  convergence::DataByDot<Machine> pending;  // arrived before their causes
+  core::Map<NodeId, VectorClock> reached;   // the progress that each peer has reported
   convergence::Turn turn;
   convergence::Inquiries inquiries;
   std::uint32_t records{};  // since the last checkpoint
@@ -165,7 +165,7 @@ struct NodeOf {
     kept = record.kept;
   }
 
-  // The durable fields, for whoever proves that a crash restores them.
+  // The durable fields, for the check that recovery restores them.
   core::Fingerprint DurableFingerprint() const {
     core::Fingerprint fingerprint;
     core::Absorb(fingerprint, local.durable);
@@ -175,7 +175,7 @@ struct NodeOf {
 
   // --- broadcast (BSS91, §5.1) -----------------------------------------------------------------
 
-  // Its writer delivers it to itself at once.
+  // The writer delivers its own update immediately.
   void On(RequestId id, const Request& request, Env& env) {
     if (local.Answers(id, request, env)) return;
     const VectorClock causes = Causes(env);
@@ -191,7 +191,7 @@ struct NodeOf {
     Take(from, m, env);
     Deliver(env);
     if (pending.count(m.update.dot) > 0) AskForCauses(from, env);
-    // Whoever wrote it may be counting who has it.
+    // The writer may be counting acknowledgements.
     if (from == m.update.dot.node && convergence::AcksOf(env.config()) > 1) env.Send(from, Delivered{Progress()});
   }
   void On(NodeId from, const Delivered& m, Env& env) {
@@ -199,7 +199,7 @@ struct NodeOf {
     Hear(from, m.delivered, env);
   }
 
-  // --- what got lost ------------------------------------------------------------------------------
+  // --- repair of losses ---------------------------------------------------------------------------
 
   void On(Timer, Env& env) {
     env.Arm(Timer::kTell, env.config().pause);
@@ -229,7 +229,7 @@ struct NodeOf {
 
   // --- what a message carries ------------------------------------------------------------------
 
-  // The commands, from node to node.
+  // Calls `f` for each command in a message between nodes.
   template <class M, class F>
   static void ForEachCommand(const M& message, F&& f) {
     if constexpr (requires { message.data; }) {
@@ -247,7 +247,7 @@ struct NodeOf {
     ++records;
   }
 
-  // A journal is as long as there were updates; what stands or is kept is less.
+  // The journal grows with every update, while a checkpoint holds only the live and the kept ones.
   void CheckpointIfDue(Env& env) {
     const std::uint64_t size = local.store().standing.size() + kept.size();
     if (records < std::max<std::uint64_t>(env.config().checkpoint_every, size)) return;
@@ -255,10 +255,10 @@ struct NodeOf {
     records = 0;
   }
 
-  // How far we have come with each node's updates. Nothing is executed out of order, so that says it all.
+  // How many of each node's updates we have executed. Execution is in order, so this identifies them.
   const VectorClock& Progress() const { return local.store().context.all; }
 
-  // BSS91, §5.1: a node's own entry counts its broadcasts alone. Others would wait for broadcasts that it never made.
+  // BSS91, §5.1: a node's own entry counts only its broadcasts. Otherwise peers wait for broadcasts that it never made.
   VectorClock Causes(const Env& env) const {
     VectorClock causes = Progress();
     if (env.config().ticks == Ticks::kBroadcasts) return causes;
@@ -290,7 +290,7 @@ struct NodeOf {
     CheckpointIfDue(env);
   }
 
-  // Once for each, until the timer runs again: what is on its way comes by itself.
+  // At most once per peer and timer period, since the causes may already be in flight.
   void AskForCauses(NodeId from, Env& env) {
     if (inquiries.BeginLately(from)) AskFor(from, env);
   }
@@ -298,14 +298,14 @@ struct NodeOf {
     inquiries.Ask(whom, Progress());
     env.Send(whom, Ask{Progress()});
   }
-  // Those who are not known to have what this client waits for, until enough have it.
+  // Resends the client's write to the nodes that are not known to have it.
   void AskToKeep(const convergence::Waiting<Machine>& client, Env& env) {
     const auto data = kept.find(client.dot);
     if (data == kept.end()) return;
     convergence::ForEachMissing(client, env, [&](NodeId other) { env.Send(other, data->second); });
   }
 
-  // What we have that one who has come so far lacks.
+  // The kept updates that a peer at `delivered` lacks.
   core::List<Data> Beyond(const VectorClock& delivered, std::size_t most) const {
     return convergence::Beyond(kept, Progress(), delivered, most);
   }
@@ -315,7 +315,7 @@ struct NodeOf {
     local.Hear(from, {delivered, {}}, env);
   }
 
-  // What all have executed nobody will ask for any more.
+  // Drops the updates that all nodes have executed, since no node will request them again.
   void DropStable(Env& env) {
     if (kept.empty() || reached.size() + 1 < env.config().nodes) return;
     const bool stable =

@@ -1,10 +1,11 @@
-// Gossip (Demers et al., "Epidemic algorithms for replicated database maintenance", 1987): from time to time each node
-// exchanges with one other, in turn, what either lacks. Every node answers every request by itself, on
-// whichever side of a partition it is.
+// Gossip (Demers et al., "Epidemic algorithms for replicated database maintenance", 1987): each node periodically
+// exchanges missing updates with one peer, taking the peers in turn. Every node answers every request locally, on
+// either side of a partition.
 //
-// With rumours on, who learns of something new tells it to a few others at once and then no more (Demers et
-// al., §1.4, "blind" and "coin" with k=1); what that misses anti-entropy brings. Whom a client waits for is asked at
-// once and again, or its answer would take as long as anti-entropy does.
+// With rumours on, a node that learns a new update immediately forwards it to a few peers, once (Demers et al., §1.4,
+// "blind" and "coin" with k=1). Anti-entropy delivers the updates that rumours miss. While a client waits for
+// acknowledgements, its write is sent to the peers directly and retried. Otherwise the reply would take as long as
+// anti-entropy.
 #pragma once
 
 #include <chrono>
@@ -49,7 +50,7 @@ struct Config {
   }
 
   std::uint32_t Electorate() const { return convergence::ElectorateOf(*this); }
-  // How long a healthy cluster may take to tell everybody: some rounds, for who is asked in turn.
+  // How long a healthy cluster may take to spread a write: a few rounds of exchanges with each peer in turn.
   core::Duration Patience() const { return pause.max * (2 * nodes + 4); }
 
   template <class Draw>
@@ -103,7 +104,7 @@ struct NodeOf {
     anti_entropy.Replay(record);
   }
 
-  // The durable fields, for whoever proves that a crash restores them.
+  // The durable fields, for the check that recovery restores them.
   core::Fingerprint DurableFingerprint() const { return core::FingerprintOf(replica().durable); }
 
   void On(RequestId id, const Request& request, Env& env) {
@@ -130,7 +131,7 @@ struct NodeOf {
 
   void On(NodeId from, const Rumour& m, Env& env) {
     if (anti_entropy.Learn(from, m.update, env)) Spread(m.update, env);
-    // Whoever wrote it may be counting who has it.
+    // The writer may be counting acknowledgements.
     if (from == m.update.dot.node && convergence::AcksOf(env.config()) > 1) {
       env.Send(from, Ack{{}, false, convergence::Excerpt::Of(anti_entropy.context(), {})});
     }
@@ -138,7 +139,7 @@ struct NodeOf {
 
   // --- what a message carries ------------------------------------------------------------------
 
-  // The commands, from node to node.
+  // Calls `f` for each command in a message between nodes.
   template <class M, class F>
   static void ForEachCommand(const M& message, F&& f) {
     if constexpr (requires { message.updates; }) {
@@ -154,10 +155,10 @@ struct NodeOf {
       env.Send(convergence::OtherNode(env.Draw(env.config().nodes - 1), env), Rumour{update});
     }
   }
-  // Those who are not known to have what this client waits for, until enough have it.
+  // Sends the client's write to the nodes that are not known to have it.
   void AskToKeep(const convergence::Waiting<Machine>& client, Env& env) {
     const auto update = replica().store().standing.find(client.dot);
-    if (update == replica().store().standing.end()) return;  // something later is on its way to them
+    if (update == replica().store().standing.end()) return;  // superseded: the later update is on its way to them
     convergence::ForEachMissing(client, env, [&](NodeId other) { env.Send(other, Rumour{update->second}); });
   }
 };

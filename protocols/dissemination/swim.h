@@ -1,18 +1,17 @@
 // SWIM (Das, Gupta & Motivala, "SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol",
-// DSN 2002): who is there, as each member believes. Each probes one other in every period, so the load of a member does
-// not grow with the cluster; what it finds out travels on the probes and their answers. (The founding document's peers
-// are a list for ever, and nobody notices that one is gone: F69.)
+// DSN 2002): each member keeps its own view of which members are up. A member probes one other member per period, so
+// its load does not grow with the cluster. Membership updates are piggybacked on the probes and their answers.
 //
-// The network loses packets, so silence is only a suspicion. The suspect hears of it and contradicts, with an
-// incarnation that nobody else may raise; if it does not in time it is taken for dead. A dead member is remembered,
-// and comes back only in a later incarnation, however old the gossip is that still calls it alive.
+// Packets get lost, so silence only raises a suspicion. The suspect learns of it and refutes it with a higher
+// incarnation, which only the suspect itself may issue. If it does not refute in time, it is declared dead. A dead
+// member is remembered and returns only with a higher incarnation, so old gossip cannot revive it.
 //
-// Who is slow itself finds everybody else silent. So a member that misses answers, or is suspected, trusts itself less:
-// it waits longer, and what it alone suspects stands longer (Dadgar, Phillips & Currey, "Lifeguard: Local Health
+// To a slow member, all others seem silent. So a member that misses answers, or is suspected, lengthens its timeouts. A
+// suspicion that no other member confirms also lasts longer (Dadgar, Phillips & Currey, "Lifeguard: Local Health
 // Awareness for More Accurate Failure Detection", 2018).
 //
-// Probes do not reach those who are taken for dead. Whole tables are exchanged with everybody in turn, dead or not: so
-// the halves of a partition find each other again, and what gossip missed is made good.
+// Dead members are not probed. But whole tables are exchanged with all members in turn, dead or not. This reunites the
+// sides of a partition, and repairs the updates that gossip missed.
 #pragma once
 
 #include <algorithm>
@@ -43,9 +42,9 @@ inline constexpr std::string_view kSummary = "SWIM: who is up, as each member be
 struct Probe {
   ProbeId id;
   NodeId target{};
-  Incarnation incarnation;     // the target's, as it was believed to be
+  Incarnation incarnation;     // the target's, in our view when the probe began
   bool indirect{};             // others have been asked to probe as well
-  core::List<NodeId> helpers;  // those of them from whom nothing has been heard
+  core::List<NodeId> helpers;  // the helpers that have not responded
 };
 
 enum class Alarm : std::uint8_t { kProbe, kTimeout, kNack, kSuspicion, kGossip, kPushPull };
@@ -60,30 +59,30 @@ struct Node {
   static constexpr bool kMajorityServes = true;  // each node answers by itself
   struct Timer {
     Alarm alarm{};
-    NodeId member{};  // kNack: for whom we probe; kSuspicion: who is suspected
+    NodeId member{};  // kNack: the member that we probe for; kSuspicion: the suspect
     bool operator==(const Timer&) const = default;
   };
   using Config = swim::Config;
   using Env = core::Env<Node>;
 
-  std::optional<Incarnation> incarnation;  // durable; none: this is the first life
+  std::optional<Incarnation> incarnation;  // durable; none: the node has never started
   // Volatile.
-  std::vector<View> views;  // by number; our own is what we say of ourselves
+  std::vector<View> views;  // by node number; our own entry is our claim about ourselves
   Rumours rumours;
-  convergence::Turn probing;     // whose turn it is to be probed
-  convergence::Turn exchanging;  // and to be sent our table
+  convergence::Turn probing;     // the order of probe targets
+  convergence::Turn exchanging;  // the order of table exchanges
   std::optional<Probe> probe;
-  std::uint64_t probes{};              // in this life
-  core::Map<NodeId, ProbeId> relayed;  // whom we have not answered yet, and what he wants to know
-  std::uint32_t health{};              // Lifeguard's local health multiplier, less one: 0 is well
+  std::uint64_t probes{};              // since this node started
+  core::Map<NodeId, ProbeId> relayed;  // unanswered PingReqs, by requester
+  std::uint32_t health{};              // Lifeguard's local health multiplier minus one; 0 is healthy
   bool leaving{};
 
   void Replay(const Incarnated& record) { incarnation = record.incarnation; }
-  // The durable fields, for whoever proves that a crash restores them.
+  // The durable fields, for the check that recovery restores them.
   core::Fingerprint DurableFingerprint() const { return core::FingerprintOf(incarnation); }
 
-  // Everybody believes at first that all are there, so the first life begins in silence. Any other one contradicts
-  // what has been said of the last, whether or not anything has.
+  // All members start out assuming that all are alive, so a first start sends nothing. A restart always raises the
+  // incarnation, which refutes any claim about the previous one.
   void Start(Env& env) {
     views.assign(env.config().nodes, View{});
     env.Announce(facts::ViewRecovered{env.config().nodes, env.config().LeastSuspicion()});
@@ -145,7 +144,7 @@ struct Node {
     env.Send(from, Ack{m.probe, m.origin, NewsFor(from, env)});
   }
 
-  // However late: an answer within the period is an answer.
+  // An answer after the probe timeout still counts, if it arrives within the period.
   void On(NodeId from, const Ack& m, Env& env) {
     Hear(m.updates, env);
     if (m.origin) return PassOn(*m.origin, m.probe, env);
@@ -156,7 +155,7 @@ struct Node {
     if (health > 0) --health;
   }
 
-  // It may be the way to it that is broken, so others try theirs.
+  // Only our path to the target may be broken, so other members probe it indirectly.
   void AskOthers(Env& env) {
     if (!probe) return;
     probe->helpers = Some(env.config().indirect_probes.value_or(0), probe->target, env);
@@ -166,13 +165,14 @@ struct Node {
     }
   }
 
-  // Of two questions of one member it is the last that we answer: it has given up on the other.
+  // We track only a member's latest request, since it has abandoned the earlier one.
   void On(NodeId from, const PingReq& m, Env& env) {
     Hear(m.updates, env);
     if (!IsOther(m.target, env) || !IsOther(from, env)) return;
     relayed[from] = m.probe;
     env.Send(m.target, Ping{m.probe, from, NewsFor(m.target, env)});
-    const core::Duration patience = env.config().probe_timeout * 4 / 5;  // in time for who asked (Lifeguard, LHA-Probe)
+    // so the Nack arrives in time (Lifeguard, LHA-Probe)
+    const core::Duration patience = env.config().probe_timeout * 4 / 5;
     env.Arm({Alarm::kNack, from}, {patience, patience});
   }
   void TellSilence(NodeId origin, Env& env) {
@@ -191,7 +191,7 @@ struct Node {
   void Tell(Env& env) {
     env.Arm({Alarm::kGossip, {}}, env.config().gossip_interval);
     if (rumours.empty()) return;
-    // Who leaves has no probes to put it on.
+    // A leaving member sends no probes to piggyback on.
     const std::uint32_t least = leaving ? 1 : 0;
     const core::List<NodeId> others = Some(std::max(env.config().fan_out.value_or(0), least), env.self(), env);
     if (others.empty() && leaving) rumours.Clear();  // there is nobody to tell
@@ -213,7 +213,7 @@ struct Node {
 
   // --- leaving -----------------------------------------------------------------------------------------
 
-  // Leaving is no failure: the member says itself that it goes, and only it can.
+  // Leaving is not a failure: the member announces it itself, and no other member can.
   void Drain(Env& env) {
     leaving = true;
     probe.reset();
@@ -226,11 +226,11 @@ struct Node {
     rumours.Add(env.self());
   }
   bool Drained() const { return leaving && rumours.empty(); }
-  // Whoever has not heard it will find out as of any other death.
+  // Members that missed the announcement will detect a failure as usual.
   void Stop(Env&) {}
 
  private:
-  static constexpr std::uint64_t kMostIncarnations = std::uint64_t{1} << 62;  // a member that counts so far lies
+  static constexpr std::uint64_t kMostIncarnations = std::uint64_t{1} << 62;  // a claim this high is corrupt
 
   const View& ViewOf(NodeId member) const { return views[Number(member)]; }
   bool IsOther(NodeId member, const Env& env) const { return Number(member) < views.size() && member != env.self(); }
@@ -239,7 +239,7 @@ struct Node {
     return {member, view.incarnation, view.status, view.accusers};
   }
 
-  // --- what is heard -----------------------------------------------------------------------------------
+  // --- incoming claims ---------------------------------------------------------------------------------
 
   void Hear(const Claims& claims, Env& env) {
     for (const Claim& claim : claims) Hear(claim, env);
@@ -257,8 +257,8 @@ struct Node {
            std::all_of(claim.accusers.begin(), claim.accusers.end(), is_witness);
   }
 
-  // What others believe may be as old as the partition that has just healed, so their dead are only suspect here: if
-  // they live they have time to say so (memberlist, mergeState).
+  // A peer's table may be as old as the partition that has just healed. So its dead members are only suspected here,
+  // which gives live ones time to refute (memberlist, mergeState).
   void Import(const Claims& table, Env& env) {
     for (Claim claim : table) {
       if (claim.status == Status::kDead) claim.status = Status::kSuspect;
@@ -266,12 +266,12 @@ struct Node {
     }
   }
 
-  // Contradicts it, unless what it says is old: whatever is said of us that we have not said is wrong. That of an
-  // incarnation which we have not reached is from before a disk was lost.
+  // Refutes a claim about this node, unless it is outdated: any newer claim than our own is wrong. A claim with an
+  // incarnation that we have not reached dates from before a disk loss.
   void HearOfSelf(const Claim& claim, Env& env) {
     if (leaving || !ViewOf(env.self()).IsBefore(claim)) return;
     TakeIncarnation(claim.incarnation + 1, env);
-    Worsen(1, env);  // whoever suspects us has not heard from us in time (Lifeguard, LHA-Probe)
+    Worsen(1, env);  // a suspicion means that we did not answer in time (Lifeguard, LHA-Probe)
   }
   void TakeIncarnation(Incarnation next, Env& env) {
     const Incarnated record{next};
@@ -305,21 +305,21 @@ struct Node {
 
   // --- suspicion (SWIM, §4.2; Lifeguard, LHA-Suspicion) ----------------------------------------------------------
 
-  // Neither it nor, through whoever has been asked, anybody has answered.
+  // The target has answered neither directly nor through a helper.
   void MissAnswer(Env& env) {
-    // Who hears not even from those he asked has himself to blame, rather than the one whom they do not reach either.
+    // A helper that sent no Nack either points to a problem at this node rather than at the target.
     Worsen(probe->indirect ? static_cast<std::uint32_t>(probe->helpers.size()) : 1, env);
     Accuse(*probe, env);
     probe.reset();
   }
   void Accuse(const Probe& missed, Env& env) {
     const View& view = ViewOf(missed.target);
-    // It may have spoken up meanwhile, and that is another incarnation.
+    // The target may have refuted meanwhile, with a higher incarnation.
     if (!view.MayBeUp() || view.incarnation != missed.incarnation) return;
     env.Announce(facts::MemberAccused{missed.target, missed.incarnation});
     Believe({missed.target, missed.incarnation, Status::kSuspect, {env.self()}}, env);
   }
-  // From the first suspicion on, however often it is confirmed.
+  // The timeout counts from the first suspicion; confirmations do not restart it.
   void AwaitRefutation(NodeId member, Env& env) {
     const View& view = ViewOf(member);
     const core::LocalTime deadline = view.suspect_since + env.config().SuspicionOf(view.accusers.size());
@@ -335,10 +335,10 @@ struct Node {
 
   void Worsen(std::uint32_t by, Env& env) { health = std::min(health + by, env.config().max_health.value_or(0)); }
 
-  // --- who, and what ----------------------------------------------------------------------------------------
+  // --- choosing peers and updates ---------------------------------------------------------------------------
 
-  // The next in turn who may be up. The only one may have come first in this round and come last in the next, so one
-  // round is not enough to look for it (memberlist 8c0d992).
+  // The next member in turn that may be up. The only such member may be first in this round and last in the next, so
+  // the search covers two rounds (memberlist 8c0d992).
   std::optional<NodeId> NextToProbe(Env& env) {
     for (std::uint32_t tries = 2 * (env.config().nodes - 1); tries > 0; --tries) {
       const NodeId next = probing.Next(env);
@@ -346,7 +346,7 @@ struct Node {
     }
     return std::nullopt;
   }
-  // So many others who may be up, at random, but not this one.
+  // Up to `most` random other members that may be up, excluding `but`.
   core::List<NodeId> Some(std::size_t most, NodeId but, Env& env) {
     core::List<NodeId> some;
     for (std::uint32_t number = 0; number < views.size(); ++number) {
@@ -371,8 +371,8 @@ struct Node {
     env.Send(origin, Ack{answered, std::nullopt, NewsFor(origin, env)});
   }
 
-  // What to tell this one. Whom we do not take for alive hears that from us before anything else (Lifeguard's buddy
-  // system): he must know to contradict it.
+  // The updates to piggyback on a message to `to`. If we do not consider it alive, that claim goes first, so that it
+  // can refute it (Lifeguard's buddy system).
   Claims NewsFor(NodeId to, Env& env) {
     const bool doubted = Number(to) < views.size() && ViewOf(to).status != Status::kAlive;
     Claims news;

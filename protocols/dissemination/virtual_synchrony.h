@@ -1,21 +1,21 @@
 // Virtual synchrony (Birman & Joseph, "Exploiting virtual synchrony in distributed systems", 1987; Birman, Schiper &
-// Stephenson, "Lightweight causal and atomic group multicast", 1991, here "BSS91"): causal broadcast in views. Who goes
-// from one view to the next together has executed the same in the first, so whoever is silent can be put out, and
-// nobody keeps anything for him.
+// Stephenson, "Lightweight causal and atomic group multicast", 1991, here "BSS91"): causal broadcast in views. Members
+// that move from one view to the next together have executed the same updates in the first. So a silent member can be
+// excluded, and no node has to keep updates for it.
 //
-// Views form one chain: what follows a view its members decide by majority, once, as Paxos decides a value (Lamport,
-// "Paxos Made Simple", 2001, §2), so there is one primary component (Ricciardi & Birman, "Using process groups to
-// implement failure detection in asynchronous environments", 1991; Chockler, Keidar & Vitenberg, "Group communication
-// specifications: a comprehensive study", 2001, here "CKV01").
+// Views form one chain. The members of a view decide its successor once, by majority, as Paxos decides a value
+// (Lamport, "Paxos Made Simple", 2001, §2). So there is one primary component (Ricciardi & Birman, "Using process
+// groups to implement failure detection in asynchronous environments", 1991; Chockler, Keidar & Vitenberg, "Group
+// communication specifications: a comprehensive study", 2001, here "CKV01").
 //
-// Phase 1 of that is the flush (BSS91, §§5, 6): who promises a ballot stops for good in that view, and reports
-// what it has executed. So what a report says stays true, whichever ballot decides; who has reported is in the next
-// view, and what any of these has executed all of them execute before they install it. It rides in the decision, where
-// a majority of the old members has it on disk.
+// Phase 1 of Paxos is the flush (BSS91, §§5, 6). A member that promises a ballot stops permanently in that view, and
+// reports the updates that it has executed. So a report stays true, whichever ballot decides. The nodes that reported
+// form the next view. Each executes all reported updates before it installs that view. These updates are part of the
+// decided value, so a majority of the old members has them on disk.
 //
-// Who was put out stops as soon as it knows. What it had executed that nobody else has is not lost: it asks to join, is
-// flushed like a member, and the others execute that as the last of the old view. It is given the state with which
-// the new one begins.
+// An excluded node stops as soon as it learns of its exclusion. Updates that only this node has executed are not lost.
+// It asks to join and is flushed like a member, and the others execute its updates as the last of the old view. It then
+// receives the initial state of the new view.
 #pragma once
 
 #include <algorithm>
@@ -48,15 +48,15 @@ using core::RequestId;
 inline constexpr std::string_view kSummary =
     "virtual synchrony: causal broadcast in views, each chosen by a majority of the one before";
 
-// What was heard lately, and of whom. Times are pauses since the node started.
+// Failure detection and the timing of view changes. Times count pauses since the node started.
 struct Watch {
   std::uint64_t now{};
-  core::Map<NodeId, std::uint64_t> heard;    // in this view
-  core::Map<NodeId, std::uint64_t> joining;  // who want to be in the next one
-  bool called{};                             // a member has stopped, so there will be a next one
-  std::uint64_t stopped_at{};                // we have
-  std::uint64_t patient_until{};             // somebody else is at it
-  Epoch highest;                             // ballot that anybody has promised
+  core::Map<NodeId, std::uint64_t> heard;    // each node's last message in this view
+  core::Map<NodeId, std::uint64_t> joining;  // each node's last request to be in the next view
+  bool called{};                             // a member has stopped, so a view change must follow
+  std::uint64_t stopped_at{};                // when this node stopped
+  std::uint64_t patient_until{};             // until then, leave the change to another coordinator
+  Epoch highest;                             // the highest ballot that a Refused has reported
 };
 
 template <machines::Convergent Machine>
@@ -78,7 +78,7 @@ struct NodeOf {
                                                facts::ValueAccepted, facts::ValueRecovered, facts::ValueChosen>>;
   enum class Timer : std::uint8_t { kTell };
 
-  // A view later than ours that we know of, and as a member of it what we were given of its state so far.
+  // A known view later than ours and, if we are a member of it, the part of its state received so far.
   struct Outside {
     Successor latest;
     core::List<convergence::Update<Machine>> updates;
@@ -91,13 +91,13 @@ struct NodeOf {
     std::uint64_t since{};
   };
 
-  // Durable: changed only by Replay. Of the replica, `durable` is.
+  // Durable, and changed only by Replay: `local.durable`, `kept` and `standing`.
   Replica local;
-  convergence::DataByDot<Machine> kept;  // executed here in this view, and not known to be so by all members
+  convergence::DataByDot<Machine> kept;  // executed here in this view, and not yet known to be stable
   Standing<Machine> standing;
   // Volatile.
-  convergence::DataByDot<Machine> pending;  // came before its causes
-  core::Map<NodeId, VectorClock> reached;   // how far other members have come, they said last, in this view
+  convergence::DataByDot<Machine> pending;  // arrived before their causes
+  core::Map<NodeId, VectorClock> reached;   // the progress that each peer has reported in this view
   Watch watch;
   convergence::Turn turn;
   convergence::Inquiries inquiries;
@@ -108,7 +108,7 @@ struct NodeOf {
 
   const Replica& replica() const { return local; }
   const View& view() const { return standing.current.view; }
-  // It executes nothing until it installs a later view.
+  // A stopped node executes nothing until it installs a later view.
   bool stopped() const { return standing.stopped >= view().number; }
 
   void Start(Env& env) {
@@ -141,7 +141,7 @@ struct NodeOf {
   }
   void Replay(const Voted<Machine>& record) { standing.vote = record.vote; }
   void Replay(const Stopped& record) { standing.stopped = std::max(standing.stopped, record.view); }
-  // All of it that is not everywhere is in the data of the view.
+  // `kept` can go: the view's data has every update that some survivor lacks.
   void Replay(const Installed<Machine>& record) {
     kept.clear();
     standing.current = record.successor;
@@ -160,7 +160,7 @@ struct NodeOf {
     standing = record.standing;
   }
 
-  // The durable fields, for whoever proves that a crash restores them.
+  // The durable fields, for the check that recovery restores them.
   core::Fingerprint DurableFingerprint() const {
     core::Fingerprint fingerprint;
     core::Absorb(fingerprint, local.durable);
@@ -171,8 +171,8 @@ struct NodeOf {
 
   // --- broadcast in a view (BSS91, §5.1) ---------------------------------------------------------
 
-  // Its writer delivers it to itself at once; but not between two views, or others would deliver it in another one than
-  // it was sent in (CKV01, Sending View Delivery, which costs that senders block).
+  // The writer delivers its own update immediately. During a view change the write is held, or others would deliver it
+  // in a different view than it was sent in (CKV01, Sending View Delivery, which requires senders to block).
   void On(RequestId id, const Request& request, Env& env) {
     if (local.Answers(id, request, env)) return;
     if (stopped()) return Hold(id, request);
@@ -185,14 +185,15 @@ struct NodeOf {
     CheckpointIfDue(env);
   }
 
-  // One of another view is late: what of it counts is part of a decision, or will be when its writer joins.
+  // A multicast of another view is dropped. If its update counts, it is part of a decision, or will be when its writer
+  // joins.
   void On(NodeId from, const Multicast<Machine>& m, Env& env) {
     if (!IsInView(from, m.view, env) || stopped()) return;
     const Dot dot = m.data.update.dot;
     Take(from, m.data, env);
     Deliver(env);
     if (pending.count(dot) > 0) AskOnce(from, env);
-    // Whoever wrote it may be counting who has it.
+    // The writer may be counting acknowledgements.
     if (from == dot.node && convergence::AcksOf(env.config()) > 1) Tell(from, env);
   }
   void On(NodeId from, const Delivered& m, Env& env) {
@@ -201,7 +202,7 @@ struct NodeOf {
     if (m.stopped) watch.called = true;
   }
 
-  // --- what got lost ------------------------------------------------------------------------------
+  // --- repair of losses ---------------------------------------------------------------------------
 
   void On(Timer, Env& env) {
     env.Arm(Timer::kTell, env.config().pause);
@@ -216,7 +217,7 @@ struct NodeOf {
     Lead(env);
   }
 
-  // To all nodes in turn, whoever they take for members: so those who have fallen behind hear of it.
+  // Ask goes to all nodes in turn, members or not, so that a node in an old view learns of the newer one.
   void On(NodeId from, const Ask& m, Env& env) {
     if (TellsOfLater(from, m.view, env) || !IsInView(from, m.view, env)) return;
     Hear(from, m.delivered, env);
@@ -306,7 +307,8 @@ struct NodeOf {
     const Successor& next = m.successor;
     if (next.view.number <= Latest().view.number) return;
     const bool member = next.view.Has(env.self());
-    if (member && next.view.number <= standing.stopped) return;  // we have told a later one that we are not in it
+    // we have reported as an outsider to this or a later view
+    if (member && next.view.number <= standing.stopped) return;
     if (member && next.view.number == view().number + 1 && !IsAmong(env.self(), next.joined)) return Survive(next, env);
     if (!stopped()) Persist(Stopped{view().number}, env);
     change.reset();
@@ -314,11 +316,11 @@ struct NodeOf {
     GetIn(env);
   }
 
-  // The state with which the view began, whatever was executed since.
+  // Sends the view's initial state, without the updates executed since.
   void On(NodeId from, const Fetch& m, Env& env) {
     if (TellsOfLater(from, m.view, env) || m.view != view().number || !standing.base) return;
     State<Machine> state{m.view, m.after, {}, true};
-    const std::size_t most = std::max(env.config().max_batch, 1u);  // or there would be no end
+    const std::size_t most = std::max(env.config().max_batch, 1u);  // empty batches would never finish
     const auto& updates = standing.base->standing;
     for (auto at = updates.upper_bound(m.after); at != updates.end() && state.all; ++at) {
       if (convergence::IsIn(at->first, m.executed)) continue;
@@ -337,7 +339,7 @@ struct NodeOf {
 
   // --- what a message carries ------------------------------------------------------------------
 
-  // The commands, from node to node.
+  // Calls `f` for each command in a message between nodes.
   template <class M, class F>
   static void ForEachCommand(const M& message, F&& f) {
     const auto each = [&f](const core::List<Data>& list) {
@@ -365,7 +367,7 @@ struct NodeOf {
     ++records;
   }
 
-  // A journal is as long as there were updates; what stands or is kept is less.
+  // The journal grows with every update, while a checkpoint holds only the live and the kept ones.
   void CheckpointIfDue(Env& env) {
     const std::uint64_t size = local.store().standing.size() + kept.size();
     if (records < std::max<std::uint64_t>(env.config().checkpoint_every, size)) return;
@@ -377,7 +379,7 @@ struct NodeOf {
 
   static core::Fingerprint NameOf(const Successor& successor) { return core::FingerprintOf(successor); }
 
-  // A view is an entry of a log whose every entry is decided by the members that the one before it has.
+  // For the invariants, views are the entries of a log, each decided by the members of the previous entry.
   void AnnounceView(Env& env) const {
     env.Announce(facts::ViewInstalled{view().number, view().members});
     if (env.config().nodes > core::Membership::kChangeable) return;
@@ -392,9 +394,9 @@ struct NodeOf {
     }
   }
 
-  // --- who is where ------------------------------------------------------------------------------------
+  // --- views and members -------------------------------------------------------------------------------
 
-  // Everybody begins with it, so nobody need decide it.
+  // All nodes start in this view, so it needs no decision.
   static Successor FirstView(const Env& env) {
     Successor first;
     first.view.number = Index{1};
@@ -410,7 +412,7 @@ struct NodeOf {
     }
   }
 
-  // Whether it is said in the view that we are in. If in a later one, we ask for that.
+  // Whether a message belongs to our view. If it belongs to a later, unknown view, we request that view.
   bool IsInView(NodeId from, Index said, Env& env) {
     if (said == view().number) {
       watch.heard[from] = watch.now;
@@ -419,7 +421,7 @@ struct NodeOf {
     if (said > Latest().view.number) AskOnce(from, env);
     return false;
   }
-  // Tells one who knows of nothing later than `known` of the view that has come since.
+  // Sends the latest view to a node that knows only the older view `known`. Returns whether it did.
   bool TellsOfLater(NodeId to, Index known, Env& env) const {
     if (known >= Latest().view.number) return false;
     env.Send(to, Install<Machine>{Latest()});
@@ -429,7 +431,7 @@ struct NodeOf {
 
   // --- delivery ---------------------------------------------------------------------------------------
 
-  // How far we have come with each node's updates. Nothing is executed out of order, so that says it all.
+  // How many of each node's updates we have executed. Execution is in order, so this identifies them.
   const VectorClock& Progress() const { return local.store().context.all; }
   core::List<Data> Beyond(const VectorClock& delivered, std::size_t most) const {
     return convergence::Beyond(kept, Progress(), delivered, most);
@@ -456,7 +458,7 @@ struct NodeOf {
     CheckpointIfDue(env);
   }
 
-  // Once for each, until the timer runs again: what is on its way comes by itself.
+  // At most once per peer and timer period, since the missing data may already be in flight.
   void AskOnce(NodeId from, Env& env) {
     if (inquiries.BeginLately(from)) AskFor(from, env);
   }
@@ -464,7 +466,7 @@ struct NodeOf {
     inquiries.Ask(whom, Progress());
     env.Send(whom, Ask{view().number, Progress()});
   }
-  // Those members who are not known to have what this client waits for, until enough have it.
+  // Resends the client's write to the members that are not known to have it.
   void AskToKeep(const convergence::Waiting<Machine>& client, Env& env) {
     const auto data = kept.find(client.dot);
     if (data == kept.end() || stopped()) return;
@@ -478,7 +480,8 @@ struct NodeOf {
     local.Hear(from, {delivered, {}}, env);
   }
 
-  // What all members have executed nobody will ask for any more, and who has said so has installed the view.
+  // Drops the updates that all members have executed. A member's report of progress also proves that it has installed
+  // the view.
   void DropStable(Env& env) {
     if (reached.size() + 1 < view().members.size()) return;
     const auto stable = [this](const auto& item) {
@@ -491,7 +494,7 @@ struct NodeOf {
 
   // --- writes between two views ---------------------------------------------------------------------
 
-  // A client that asks anew has given up on what it asked before.
+  // A client's new request replaces its previous one, which it has abandoned.
   void Hold(RequestId id, const Request& request) {
     core::EraseIf(held, [&](const Held& other) { return other.id.client == id.client; });
     held.push_back({id, request, watch.now});
@@ -511,7 +514,7 @@ struct NodeOf {
     const auto at = watch.heard.find(member);
     return watch.now > (at == watch.heard.end() ? 0 : at->second) + env.config().silence;
   }
-  // Calls `f(node)` for those who want to join, and have said so lately.
+  // Calls `f(node)` for each non-member that has recently asked to join.
   template <class F>
   void ForEachJoining(const Env& env, F&& f) const {
     for (const auto& [node, since] : watch.joining) {
@@ -519,15 +522,16 @@ struct NodeOf {
     }
   }
 
-  // Some member is still being given the state of this view. In the next it would begin anew, so whoever else wants to
-  // join waits: or two who are given much would put each other out for ever.
+  // Whether a member is still fetching this view's state. A view change would restart that transfer, so other joiners
+  // wait. Otherwise two nodes with long transfers would exclude each other forever.
   bool IsBeingJoined(const Env& env) const {
     const auto getting_in = [&](NodeId member) {
       return member != env.self() && reached.count(member) == 0 && !IsSilent(member, env);
     };
     return std::any_of(view().members.begin(), view().members.end(), getting_in);
   }
-  // Members come and go. Who cannot be put out, since too few would be left, stays; but a minority stops.
+  // Whether a view change is needed. Silent members stay if the view would become too small without them. But a
+  // minority always starts a change, and so stops.
   bool MustChange(const Env& env) const {
     std::size_t joining = 0;
     ForEachJoining(env, [&](NodeId) { ++joining; });
@@ -537,8 +541,9 @@ struct NodeOf {
     if (left == view().members.size()) return false;
     return left >= env.config().Smallest() || !view().HasMajority(present);
   }
-  // The first member who is not silent (Ricciardi & Birman 1991: by rank). If nothing has come of that for long,
-  // because he hears too few of us, another one after the other. Who is to lead is never sure: ballots decide.
+  // Whether this node should coordinate. Normally the first member that is not silent does (Ricciardi & Birman 1991: by
+  // rank). That member may hear too few others to succeed, so after a long stall the others try, one after another.
+  // Several may coordinate at the same time: ballots decide.
   bool IsMine(const Env& env) const {
     const auto& members = view().members;
     const auto first =
@@ -552,8 +557,8 @@ struct NodeOf {
     if (watch.now >= watch.patient_until && MustChange(env) && IsMine(env)) Begin(env);
   }
 
-  // Ours are those that leave our number when divided by how many nodes there are. A ballot is on disk before anybody
-  // hears of it, so no other life of ours uses it again.
+  // Our ballots equal our node number modulo the cluster size. A ballot is on disk before it leaves the node, so no
+  // later incarnation reuses it.
   void Begin(Env& env) {
     const std::uint64_t nodes = env.config().nodes;
     const std::uint64_t round = std::max(standing.promised, watch.highest).value / nodes + 1;
@@ -566,7 +571,7 @@ struct NodeOf {
     change->vote = standing.vote;
     GoOn(env);
   }
-  // What may have got lost is said again.
+  // Sends the current phase's messages, or resends them in case they were lost.
   void GoOn(Env& env) {
     if (!change->proposal) ProposeIfReady(env);
     if (change->proposal) return SendProposal(env);
@@ -577,7 +582,7 @@ struct NodeOf {
     ForEachJoining(env, flush);
   }
 
-  // A majority has reported, and either all whom we hear have, or we have waited for them.
+  // Proposes once a majority has reported, and all responsive nodes have either reported or timed out.
   void ProposeIfReady(Env& env) {
     const auto reported = [&](NodeId node) { return change->HasReportOf(node); };
     if (!view().HasMajority(reported)) return;
@@ -585,13 +590,13 @@ struct NodeOf {
                            [&](NodeId member) { return reported(member) || IsSilent(member, env); });
     ForEachJoining(env, [&](NodeId node) { all = all && reported(node); });
     if (!all && watch.now < change->since + env.config().silence) return;
-    // What an acceptor has voted for may be decided already (Paxos Made Simple, P2c).
+    // A value that an acceptor has voted for may already be decided (Paxos Made Simple, P2c).
     if (!change->vote && change->reports.size() < env.config().Smallest()) return;
     change->proposal = change->vote ? change->vote->successor : change->After(view());
     env.Announce(facts::ValueProposed{change->ballot, change->proposal->view.number, NameOf(*change->proposal)});
     SendProposal(env);
   }
-  // To ourselves as well: our vote counts like any other when it is on disk.
+  // Also to this node: its vote counts like any other, once it is on disk.
   void SendProposal(Env& env) const {
     for (const NodeId member : view().members) {
       if (IsAmong(member, change->agreed)) continue;
@@ -599,9 +604,9 @@ struct NodeOf {
     }
   }
 
-  // --- those who stop ------------------------------------------------------------------------------------
+  // --- stopping ------------------------------------------------------------------------------------------
 
-  // On disk before the report leaves: what is executed here in this view will never be more than it says.
+  // The promise is on disk before the report leaves, so this node never executes more in this view than it reports.
   void Promise(Epoch ballot, Env& env) {
     if (ballot == standing.promised && stopped()) return;
     if (!stopped()) watch.stopped_at = watch.now;
@@ -609,22 +614,23 @@ struct NodeOf {
     env.Announce(facts::BallotPromised{ballot});
     pending.clear();
   }
-  // To the coordinator of a ballot that is not below what we have promised.
+  // Yields to the coordinator of a ballot that is at least our promise.
   void LeaveItTo(NodeId from, Epoch ballot, Env& env) {
     if (from == env.self()) return;
     change.reset();
     if (ballot > standing.promised) watch.patient_until = watch.now + env.config().silence;
   }
-  // To a view that we are not in, and now install none up to it: or what we have would not stay what we report.
+  // Reports to the flush of a view that we are not in. From now on we install no view up to that one, or the report
+  // would become false.
   void ReportFromOutside(NodeId from, const Flush& m, Env& env) {
-    if (m.view.Has(env.self())) return AskOnce(from, env);  // but we have not installed it yet
+    if (m.view.Has(env.self())) return AskOnce(from, env);  // we are a member, but have not installed it yet
     if (standing.stopped < m.view.number) Persist(Stopped{m.view.number}, env);
     env.Send(from, Flushed<Machine>{m.ballot, Progress(), Beyond(m.executed, kAll), {}});
   }
 
-  // --- those who go on ------------------------------------------------------------------------------------
+  // --- entering the next view -----------------------------------------------------------------------------
 
-  // What others executed in the old view is executed in the old view here, too.
+  // Executes the rest of the old view's updates, and then installs the next view.
   void Survive(const Successor& next, Env& env) {
     pending.clear();
     for (const Data& data : next.data) convergence::TakePending(data, Progress(), kAll, pending);
@@ -632,7 +638,7 @@ struct NodeOf {
     Persist(Installed<Machine>{next}, env);
     Enter(env);
   }
-  // Once we have all of its state.
+  // Installs the latest view, once all of its state has arrived.
   void JoinLatest(Env& env) {
     convergence::CausalContext known = local.store().context;
     for (const auto& update : outside->updates) {
@@ -659,7 +665,7 @@ struct NodeOf {
     CheckpointIfDue(env);
   }
 
-  // All are told, or who is given much of a state would be taken for silent before it has it.
+  // Join goes to all members. Otherwise they would consider this node silent during a long state transfer.
   void GetIn(Env& env) {
     const View& latest = outside->latest.view;
     for (const NodeId member : latest.members) {

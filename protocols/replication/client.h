@@ -1,5 +1,5 @@
-// What clients and operators ask of a replicated machine, and what they are told:
-// the same whatever protocol replicates it.
+// The requests that clients and operators send to a replicated state machine, and the replies. They are the same for
+// every replication protocol.
 #pragma once
 
 #include <algorithm>
@@ -19,12 +19,12 @@ using core::Index;
 using core::NodeId;
 using core::RequestId;
 
-// With a change or a transfer it is an operator's, and the command is not looked at.
+// A request with `change` or `transfer` comes from an operator, and its command is ignored.
 template <machines::Machine M>
 struct Request {
   typename M::Command command;
-  Index seen;     // by its client: the highest `index` of a reply
-  Index session;  // that it has opened; 0: none
+  Index seen;     // the highest `index` in any reply that the client has received
+  Index session;  // the client's open session; 0: none
   std::optional<core::MembershipChange> change;
   std::optional<NodeId> transfer;  // of the leadership, to this node
 
@@ -34,12 +34,12 @@ struct Request {
 template <machines::Machine M>
 struct Reply {
   std::optional<typename M::Result> result;  // none: unavailable, the outcome is unknown
-  Index index;                               // of the state that was read or made
-  std::optional<Index> session;              // the client's is this from now on; 0: it has none any more
+  Index index;                               // of the state that was read or produced
+  std::optional<Index> session;              // the client's session from now on; 0: its session has ended
 };
 
-// What an operator's order asks of a cluster with this membership. Nothing: it cannot be followed, since fewer than
-// `least` would be left to vote, or since the member's vote is for ever.
+// The request that carries out an operator's order under the membership `now`. None: the order is impossible, because
+// fewer than `least` voters would remain, or because the member's role cannot be changed.
 template <machines::Machine M>
 std::optional<Request<M>> RequestFor(const core::Order& order, const core::Membership& now, std::uint32_t least) {
   Request<M> request;
@@ -59,12 +59,11 @@ std::optional<Request<M>> RequestFor(const core::Order& order, const core::Membe
   return request;
 }
 
-// The static functions by which the engine's clients know what to ask (protocols/README.md).
+// The static functions that the engine's clients use to make requests (protocols/README.md).
 template <machines::Machine M>
 struct Clients {
-  // Mostly commands; see the machine's RandomCommand. `draw.changes` and `draw.transfers` are
-  // what shares of the requests are orders, and `draw.members` and `draw.electorate` how many
-  // nodes there are and how many must vote.
+  // Mostly commands; see the machine's RandomCommand. `draw.changes` and `draw.transfers` are the shares of operator
+  // requests. `draw.members` is the number of nodes, and `draw.electorate` the minimum number of voters.
   template <class Draw>
   static Request<M> RandomRequest(Draw&& draw, std::uint64_t unique) {
     Request<M> request;
@@ -78,7 +77,7 @@ struct Clients {
     return request;
   }
 
-  // Nothing: it asks the machine for nothing.
+  // None: an operator's request, which does not reach the machine.
   static std::optional<facts::Invoked> Describe(const Request<M>& request) requires machines::Described<M> {
     if (request.ordered()) return std::nullopt;
     return M::Describe(request.command);
@@ -106,7 +105,7 @@ struct Clients {
     core::MembershipChange change;
     std::uint64_t voters = draw.electorate + draw(draw.members - draw.electorate + 1);
     for (std::uint32_t node = 0; node < draw.members; ++node) {
-      // Each subset of that size is as likely: of those left, so many are still to be taken.
+      // Selection sampling: every subset of this size is equally likely. `voters` counts those still to be chosen.
       if (draw(draw.members - node) < voters) {
         change.voters.push_back(NodeId{node});
         --voters;

@@ -1,13 +1,13 @@
-// FifoSession: what one TCP connection gives, over a network that loses, repeats and
-// reorders packets: a number on each message in each direction, taken in order, sent again
-// until it is acknowledged, and nothing of an older connection (Postel, RFC 793, §1.5, §3.4).
+// FifoSession: the guarantees of one TCP connection, over a network that loses, duplicates and reorders packets
+// (Postel, RFC 793, §1.5, §3.4). Messages are numbered in each direction, delivered in order, and resent until they are
+// acknowledged. Messages of older connections are ignored.
 //
-// Who opens a connection names it by its own life and a count, so that its connections are
-// in order; a life is durable before anything of it is sent. Who accepts it adds a name of its own,
-// since it may forget the connection and the opener not know.
+// The opener names a connection by its incarnation and a counter, so its connections are ordered. The incarnation is
+// durable before any of its messages is sent. The acceptor adds a name of its own, since it may forget the connection
+// without the opener noticing.
 //
-// A session is a value and sends nothing: its owner does, also what is overdue. Messages carry a
-// `stamp`; a message that carries none may bring `received` too.
+// A session is a value and sends nothing: its owner sends and resends. Messages carry a `stamp`. A message without one
+// may still carry `received` as an acknowledgement.
 #pragma once
 
 #include <compare>
@@ -21,7 +21,7 @@
 
 namespace replication {
 
-// Nobody gives the same name twice. The default is nobody's.
+// An incarnation (`life`) and a counter. A node never uses a name twice, and never uses the default.
 struct EndName {
   std::uint32_t life{};
   std::uint32_t count{};
@@ -32,7 +32,7 @@ struct Connection {
   EndName opener;
   EndName acceptor;  // the default: not known to the opener yet
   bool operator==(const Connection&) const = default;
-  // "2.1~1.3": the first connection of its opener's second life, to the third reign in the other's first.
+  // "2.1~1.3": connection 1 of the opener's incarnation 2, to leadership 3 of the acceptor's incarnation 1.
   void AppendTo(std::string& out) const {
     opener.AppendTo(out);
     out += '~';
@@ -42,7 +42,7 @@ struct Connection {
 struct Stamp {
   Connection connection;
   std::uint64_t number{};  // from 1, in each direction
-  std::uint64_t ack{};     // everything up to there has come the other way
+  std::uint64_t ack{};     // cumulative acknowledgement for the other direction
   // "2.1~1.3 #7 ack 5"
   void AppendTo(std::string& out) const {
     connection.AppendTo(out);
@@ -54,30 +54,30 @@ struct Stamp {
 template <class Content>
 struct FifoSession {
   Connection connection;
-  std::uint64_t sent{};                 // the last number given out
-  std::uint64_t received{};             // everything up to there was taken
-  std::uint64_t overdue{};              // what was sent up to there should have been acknowledged by now
-  core::Queue<Content> unacknowledged;  // those before `sent` and it, in order
-  // What came before its turn, each in the place of its number: the first is that of received + 1.
+  std::uint64_t sent{};                 // the last number assigned
+  std::uint64_t received{};             // all messages up to this number were delivered
+  std::uint64_t overdue{};              // messages up to this number should be acknowledged by now
+  core::Queue<Content> unacknowledged;  // in order, ending with number `sent`
+  // Messages that arrived out of order, indexed by number: the first slot is for received + 1.
   core::Queue<std::optional<Content>> early;
 
   bool open() const { return connection != Connection{}; }
   std::uint64_t acknowledged() const { return sent - unacknowledged.size(); }
 
-  // The message with its stamp, kept until it is acknowledged.
+  // Stamps the message, and keeps it until it is acknowledged.
   template <class M>
   const M& Stamped(M message) {
     message.stamp = {connection, ++sent, received};
     return std::get<M>(unacknowledged.emplace_back(std::move(message)));
   }
 
-  // The other end has everything up to there. One that acknowledges what was not sent is not believed.
+  // The other end has all messages up to `ack`. An acknowledgement of unsent messages is ignored.
   void Acknowledge(std::uint64_t ack) {
     if (ack <= acknowledged() || ack > sent) return;
     for (std::uint64_t count = ack - acknowledged(); count > 0; --count) unacknowledged.pop_front();
   }
 
-  // Whether it is the message's turn now. One that comes too early is kept, a repeated one is not.
+  // Whether the message is the next in order. An early message is buffered, and a duplicate is dropped.
   template <class M>
   bool Takes(const M& message) {
     if (message.stamp.number <= received) return false;
@@ -91,7 +91,7 @@ struct FifoSession {
     if (!early[place]) early[place].emplace(message);
     return false;
   }
-  // What came early and has its turn now.
+  // The buffered message that is now next in order, if any.
   std::optional<Content> Next() {
     if (early.empty() || !early.front()) return std::nullopt;
     std::optional<Content> next(std::move(early.front()));
@@ -99,8 +99,8 @@ struct FifoSession {
     return next;
   }
 
-  // From time to time, and longer apart than an answer takes: calls `send(message)` with what was under way
-  // last time already and has not been acknowledged since, as it would be sent now.
+  // Call it periodically, at intervals longer than a round trip. Calls `send(message)`, with an updated stamp, for each
+  // message that has been unacknowledged since before the previous call.
   template <class F>
   void ForEachOverdue(F&& send) {
     for (Content& content : unacknowledged) {
@@ -117,7 +117,7 @@ struct FifoSession {
   }
 
  private:
-  // Messages further ahead are not kept: they come again.
+  // Messages further ahead are dropped; they will be resent.
   static constexpr std::uint64_t kFarthest = 1 << 14;
 
   void Advance() {

@@ -1,9 +1,7 @@
-// Log: a replicated log of which the beginning may be gone, because a snapshot
-// stands for it.
+// Log: a replicated log whose prefix may have been replaced by a snapshot.
 //
-// Entries are numbered from 1; those up to `base` are not here any more. Of the
-// last of them the epoch is kept, since whoever continues a log says what it
-// continues.
+// Entries are numbered from 1, and those up to `base` have been dropped. The epoch of entry `base` is kept, since an
+// append names the entry that it follows.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +18,7 @@ using core::Index;
 
 template <class Entry>
 struct Log {
-  Index base;                 // the last entry that is gone
+  Index base;                 // the last dropped entry
   core::Epoch base_epoch;     // of that entry
   core::List<Entry> entries;  // entry i is entries[i - base - 1]
 
@@ -30,19 +28,19 @@ struct Log {
   Entry& operator[](Index index) { return entries[Place(index)]; }
 
   void Append(Entry entry) { entries.push_back(std::move(entry)); }
-  // Entries from `index` on are gone.
+  // Drops the entries from `index` on.
   void CutFrom(Index index) {
     CHECK(index > base);
     if (index <= last()) entries.resize(Place(index));
   }
-  // So are those up to `index`, which is of `epoch` and may lie behind the end.
+  // Drops the entries up to `index`, which has the epoch `epoch` and may lie beyond the end.
   void DropUpTo(Index index, core::Epoch epoch) {
     if (index <= base) return;
     entries.erase(entries.begin(), index >= last() ? entries.end() : entries.begin() + Offset(index + 1));
     base = index;
     base_epoch = epoch;
   }
-  // What DropUpTo would leave, without a copy of what it drops.
+  // The log that DropUpTo would leave, without copying the dropped entries.
   Log After(Index index, core::Epoch epoch) const {
     if (index <= base) return *this;
     const auto first = index >= last() ? entries.end() : entries.begin() + Offset(index + 1);

@@ -1,5 +1,5 @@
-// Reads that take no place in the log (Ongaro's thesis, §6.4). Who was asked finds out from its leader
-// what must have been applied before it may answer, and the leader makes sure that it still leads.
+// Reads that bypass the log (Ongaro's thesis, §6.4). The node that received the read asks its leader which index it
+// must apply before it answers. The leader first confirms that it still leads.
 #pragma once
 
 #include <algorithm>
@@ -14,7 +14,7 @@
 
 namespace replication {
 
-// --- messages, where a protocol has no others for the same ----------------------------
+// --- messages, for protocols that have no equivalent of their own ---------------------
 
 // At what index may this be read?
 struct ReadIndex {
@@ -24,37 +24,37 @@ struct ReadIndexReply {
   RequestId request;
   Index index;
 };
-// The node that a request was forwarded to does not lead, or does not take it now.
+// The node that a request was forwarded to is not the leader, or cannot accept it now.
 struct Refused {
   RequestId request;
 };
 
-// --- by who was asked -------------------------------------------------------------------
+// --- at the node that received the read -------------------------------------------------
 
-// What this node was asked to read and has not answered yet.
+// The reads that this node has not answered yet.
 template <machines::Divisible M>
 struct Reads {
   struct Read {
     RequestId request;
     typename M::Command command;
-    std::optional<Index> index;  // to be applied before; none: not known yet
+    std::optional<Index> index;  // to be applied before the answer; none: not known yet
   };
   core::List<Read> pending;
 
-  // False: it is here already, this is the same packet again.
+  // False: a duplicate of a pending read.
   bool Begin(RequestId id, const typename M::Command& command) {
     if (Find(id) != pending.end()) return false;
-    // As with commands: its client has given up on what it asked before.
+    // As with commands, the client has abandoned its previous request.
     core::EraseIf(pending, [&](const Read& read) { return read.request.client == id.client; });
     pending.push_back({id, command, std::nullopt});
     return true;
   }
-  // It may be read from the state after `index`, or any later one.
+  // The read may be served from the state at `index`, or any later one.
   void Permit(RequestId request, Index index) {
     const auto read = Find(request);
     if (read != pending.end()) read->index = index;
   }
-  // Those whose state has been reached.
+  // Answers the reads whose index has been applied.
   template <class Env>
   void Answer(const Replica<M>& replica, Env& env) {
     core::EraseIf(pending, [&](const Read& read) {
@@ -63,7 +63,7 @@ struct Reads {
       return true;
     });
   }
-  // Whether it was here.
+  // Returns whether the read was pending.
   bool Drop(RequestId request) {
     const auto read = Find(request);
     if (read == pending.end()) return false;
@@ -82,25 +82,25 @@ struct Reads {
   }
 };
 
-// --- by the leader ------------------------------------------------------------------------
+// --- at the leader ------------------------------------------------------------------------
 
-// When a leader sent something, by its own count and clock: what answers it proves that it was the
-// leader then.
+// Marks when a leader sent a message, by its own counter and clock. A reply proves that the follower still accepted it
+// as leader at that time.
 struct Round {
   std::uint64_t number{};
   core::LocalTime sent{};
 };
 
-// A read that waits until it is certain that this node still leads. The round is one that began after the read
-// came, and is named by our own count, never by the request, which may come twice (etcd #20418).
+// A read that waits until this node has confirmed its leadership. The round must begin after the read arrived. Rounds
+// are named by our own counter, never by the request, which may be duplicated (etcd #20418).
 struct Unconfirmed {
   RequestId request;
   NodeId asker{};
-  Index index;            // has to be applied before
-  std::uint64_t round{};  // that has to be answered
+  Index index;            // to be applied before the answer
+  std::uint64_t round{};  // the round that must be confirmed
 };
 
-// Takes out those that have been confirmed, which the first ones are first, and calls `f` with each.
+// Removes the confirmed reads, which are always a prefix, and calls `f` for each.
 template <class Confirmed, class F>
 void TakeConfirmed(core::List<Unconfirmed>& reads, Confirmed&& confirmed, F&& f) {
   const auto rest = std::find_if_not(reads.begin(), reads.end(), confirmed);

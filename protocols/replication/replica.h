@@ -1,10 +1,8 @@
-// Replica: a machine with its clients' sessions, and how far the log has been
-// executed on it (Schneider, "Implementing Fault-Tolerant Services Using the State
-// Machine Approach", 1990).
+// Replica: a state machine with its clients' sessions, and the index up to which the log has been applied (Schneider,
+// "Implementing Fault-Tolerant Services Using the State Machine Approach", 1990).
 //
-// All replicas execute the same proposals in the same order, so all are equal after
-// the same entry. A snapshot is that state cut into pieces, and stands for the log
-// up to its index.
+// All replicas execute the same proposals in the same order, so all have the same state after the same entry. A
+// snapshot is that state cut into pieces, and replaces the log up to its index.
 #pragma once
 
 #include <algorithm>
@@ -29,22 +27,22 @@ namespace replication {
 
 using core::Epoch;
 
-// --- what a log holds at one place ------------------------------------------------
+// --- the content of a log entry ---------------------------------------------------
 
-struct Nothing {};      // a new leader's first entry, or a place that was left empty
+struct Nothing {};      // a no-op: a new leader's first entry, or the filler of a gap
 struct OpenSession {};  // for the client that asked; see machines::Sessions
 
 template <machines::Machine M>
 struct Proposal {
-  RequestId request;  // the default: nobody waits for it
-  Index session;      // that the command belongs to
+  RequestId request;  // the default: no client waits for it
+  Index session;      // the session that the command belongs to
   std::variant<Nothing, typename M::Command, OpenSession, core::Membership> content;
 
   const typename M::Command* command() const { return std::get_if<1>(&content); }
   const core::Membership* membership() const { return std::get_if<3>(&content); }
 };
-// Only to be compared, so that its last bits need not be spread: that would cost as much again. Flat, since it is asked
-// for twice for each entry of each node.
+// The result is only compared for equality, so the final mixing step, which would double the cost, is skipped.
+// Flattened, since it is called twice for each entry on each node.
 template <machines::Machine M>
 [[gnu::flatten]] core::Fingerprint FingerprintOf(const Proposal<M>& proposal) {
   core::Fingerprint fingerprint;
@@ -52,7 +50,7 @@ template <machines::Machine M>
   return fingerprint;
 }
 
-// What a client's command becomes: one that needs a session and has none opens it instead.
+// The proposal for a client's command. If the command needs a session and has none, the proposal opens one instead.
 template <machines::Machine M>
 Proposal<M> ProposalFor(RequestId id, const Request<M>& request, std::uint32_t sessions) {
   if constexpr (!machines::Idempotent<M>) {
@@ -66,9 +64,9 @@ Proposal<M> ProposalFor(RequestId id, const Request<M>& request, std::uint32_t s
 template <machines::Divisible M>
 struct Snapshot {
   using Piece = std::variant<typename M::Part, typename machines::Sessions<M>::Part>;
-  Index index;                  // of the last entry that it stands for
+  Index index;                  // of the last entry that it covers
   Epoch epoch;                  // of that entry
-  core::Membership membership;  // after it
+  core::Membership membership;  // as of that entry
   core::List<Piece> pieces;
 };
 
@@ -96,15 +94,14 @@ Chunk<M> ChunkOf(const Snapshot<M>& snapshot, std::uint64_t offset, std::uint32_
           end == snapshot.pieces.size()};
 }
 
-// A snapshot that is arriving, piece by piece. It is in memory only: who crashes in the middle asks
-// for all of it again.
+// A snapshot that is being received in chunks. It is in memory only, so a crash restarts the transfer.
 template <machines::Divisible M>
 struct Arriving {
-  Epoch sender;  // the reign in which it is sent: another leader cuts the same snapshot differently
+  Epoch sender;  // the sending leader's epoch: another leader cuts the same snapshot differently
   Snapshot<M> snapshot;
   bool whole{};
 
-  // Takes the chunk if it is the next one; a chunk of another snapshot begins anew.
+  // Takes the chunk if it is the next one. A chunk of another snapshot restarts the transfer.
   void Take(Epoch from, const Chunk<M>& chunk) {
     if (sender != from || snapshot.index != chunk.index) {
       *this = {from, {chunk.index, chunk.epoch, chunk.membership, {}}, false};
@@ -113,11 +110,11 @@ struct Arriving {
     snapshot.pieces.insert(snapshot.pieces.end(), chunk.pieces.begin(), chunk.pieces.end());
     whole = chunk.last;
   }
-  // How many pieces are here: what is wanted next.
+  // The number of pieces received, which is the offset of the next chunk.
   std::uint64_t offset() const { return snapshot.pieces.size(); }
 };
 
-// Calls `f(command)` for what a message carries of commands, for those that judge causality.
+// Calls `f(command)` for each command in a message, for the invariants that check causality.
 template <machines::Machine M, class F>
 void ForEachCommand(const Proposal<M>& proposal, F&& f) {
   if (const auto* command = proposal.command()) f(*command);
@@ -133,7 +130,7 @@ void ForEachCommand(const Chunk<M>& chunk, F&& f) {
 
 // --- the replica ----------------------------------------------------------------------
 
-// What a replica announces of itself.
+// The facts that a replica announces.
 template <machines::Machine M>
 using Facts = core::JoinVariants<
     std::variant<facts::EntryApplied, facts::RequestAcknowledged, facts::SnapshotTaken, facts::SnapshotRestored>,
@@ -145,14 +142,14 @@ struct Replica {
   Index applied;
   M machine;
   machines::Sessions<M> sessions;
-  core::List<RequestId> waiting;  // requests that this node was asked and owes an answer
+  core::List<RequestId> waiting;  // requests that this node has received and must answer
 
-  // The next entry is executed; who waits for it here is answered.
+  // Executes the next entry, and answers its client if it waits at this node.
   template <class Env>
   void Apply(const Proposal<M>& proposal, Epoch epoch, Env& env) {
     Apply(proposal, epoch, FingerprintOf(proposal), env);
   }
-  // For who knows its fingerprint already.
+  // For callers that already have the proposal's fingerprint.
   template <class Env>
   void Apply(const Proposal<M>& proposal, Epoch epoch, const core::Fingerprint& content, Env& env) {
     ++applied;
@@ -166,7 +163,7 @@ struct Replica {
     }
   }
 
-  // Whether the machine answers it from its state, which it leaves as it is.
+  // Whether the command is read-only, so that the machine can answer it from its state.
   bool IsRead([[maybe_unused]] const typename M::Command& command) const {
     if constexpr (machines::Readable<M>) return machine.Read(command).has_value();
     return false;
@@ -176,7 +173,7 @@ struct Replica {
     return {};
   }
 
-  // The state after the last entry that was executed, which is of `epoch`.
+  // A snapshot of the state after the last applied entry, whose epoch is `epoch`.
   Snapshot<M> Take(Epoch epoch, core::Membership membership) const {
     Snapshot<M> snapshot{applied, epoch, std::move(membership), {}};
     machine.ForEachPart([&](const typename M::Part& part) {
@@ -188,7 +185,7 @@ struct Replica {
     return snapshot;
   }
 
-  // Becomes what the snapshot says.
+  // Replaces the state with the snapshot's.
   template <class Env>
   void Restore(const Snapshot<M>& snapshot, Env& env) {
     applied = snapshot.index;
@@ -202,17 +199,16 @@ struct Replica {
         sessions.Add(std::get<1>(piece));
       }
     }
-    // Of what it has become, not of what it was told.
+    // The fingerprint is of the restored state, not of the received snapshot.
     env.Announce(facts::SnapshotRestored{applied, snapshot.epoch,
                                          core::FingerprintOf(Take(snapshot.epoch, snapshot.membership))});
   }
 
-  // A client that asks anew has given up on what it asked before: one request of
-  // each is enough, and what the network lost does not pile up.
+  // A client's new request replaces its previous one, which it has abandoned. So lost requests do not pile up.
   void Wait(RequestId request) {
     for (RequestId& other : waiting) {
       if (other.client == request.client) {
-        if (request.sequence > other.sequence) other = request;  // else a late copy of an older one
+        if (request.sequence > other.sequence) other = request;  // otherwise a late copy of an older request
         return;
       }
     }
@@ -224,7 +220,7 @@ struct Replica {
     waiting.erase(found);
     return true;
   }
-  // What we owe an answer may be lost, or take effect later.
+  // Replies "unavailable" to all waiting requests: each may be lost, or may still take effect.
   template <class Env>
   void GiveUpWaiting(Env& env) {
     for (const RequestId request : waiting) env.Reply(request, Reply<M>{});
@@ -243,7 +239,7 @@ struct Replica {
     if (!StopWaiting(proposal.request)) return;
     if (outcome.over) return env.Reply(proposal.request, Reply<M>{std::nullopt, {}, Index{}});
     if (outcome.done == nullptr) return;
-    // A repetition is acknowledged where the command took effect.
+    // A duplicate is acknowledged with the index at which the command took effect.
     env.Announce(facts::RequestAcknowledged{proposal.request, outcome.done->index});
     env.Reply(proposal.request, Reply<M>{outcome.done->result, outcome.done->index, {}});
   }

@@ -1,5 +1,5 @@
-// What the configurations of all replicated logs have in common, as functions of them: each names its own fields,
-// these say what they mean, and draw them.
+// The settings that all replicated logs share. Each protocol's Config declares its own fields, and these functions
+// describe and randomise them.
 #pragma once
 
 #include <algorithm>
@@ -32,7 +32,7 @@ void ForEachSessionParameter(F&& f) {
 
 template <class Config, class Draw>
 void RandomizeSnapshots(Config& config, Draw&& draw) {
-  if (draw(3) == 0) return;  // none in a short run: old entries are still there when somebody asks for them
+  if (draw(3) == 0) return;  // no snapshots in a short run, so old entries stay available
   config.snapshot_every = 1 + static_cast<std::uint32_t>(draw(draw(2) == 0 ? 20 : 500));
   if (draw(2) == 0) config.snapshot_keep = 1 + static_cast<std::uint32_t>(draw(config.snapshot_every));
   config.snapshot_chunk = std::uint32_t{1} << draw(6);
@@ -42,7 +42,7 @@ void RandomizeSessions(Config& config, Draw&& draw) {
   if (draw(2) == 0) config.sessions = 1 + static_cast<std::uint32_t>(draw(16));
 }
 
-// --- who votes, where that can change ---------------------------------------------------------
+// --- voters, for protocols with membership changes --------------------------------------------
 
 template <class Config, class F>
 void ForEachVoterParameter(F&& f) {
@@ -58,7 +58,7 @@ template <class Config>
 std::uint32_t InitialVoters(const Config& config) {
   return std::min(config.voters.value_or(config.nodes), config.nodes);
 }
-// The fewest that ever vote.
+// The minimum number of voters at any time.
 template <class Config>
 std::uint32_t Electorate(const Config& config) {
   return std::min(config.least_voters.value_or(config.nodes), InitialVoters(config));
@@ -66,19 +66,19 @@ std::uint32_t Electorate(const Config& config) {
 
 // --- time ---------------------------------------------------------------------------------------
 
-// What voters wait for at least on their clocks, as a leader may count on it on its own: theirs may be fast and its
-// own slow, each by `max_drift` parts per million (Ongaro's thesis, §6.4.1).
+// How long a leader may trust a lease on its own clock, if voters wait at least `wait` on theirs. Their clocks may be
+// fast and the leader's slow, each by `max_drift` parts per million (Ongaro's thesis, §6.4.1).
 inline core::Duration LeaseFor(core::Duration wait, std::uint32_t max_drift) {
   constexpr std::int64_t kMillion = 1'000'000;
   const __int128 count = wait.count();
   return core::Duration{static_cast<std::int64_t>(count * (kMillion - max_drift) / (kMillion + max_drift))};
 }
 
-// Broadcast time << election timeout (Raft, §5.6): so many answers, and some time more.
+// Broadcast time << election timeout (Raft, §5.6): the timeout is at least this many round trips, plus the slack.
 inline constexpr std::int64_t kAnswersPerElection = 4;
 inline constexpr core::Duration kElectionSlack = std::chrono::milliseconds(50);
 
-// Elections among nodes that answer within `round_trip` as a rule.
+// Draws election timeouts for nodes that usually answer within `round_trip`.
 template <class Config, class Draw>
 void RandomizeElections(Config& config, core::Duration round_trip, Draw&& draw) {
   const auto least = std::chrono::floor<std::chrono::milliseconds>(kAnswersPerElection * round_trip) + kElectionSlack;
@@ -93,14 +93,15 @@ void RandomizeBatches(Config& config, Draw&& draw) {
   config.max_batch = std::uint32_t{1} << draw(9);
   config.max_inflight = std::uint32_t{1} << draw(6);
 }
-// How wrong clocks may be, as far as leases believe: from what a quartz is to what a bad virtual machine does.
+// The clock drift that leases assume: from that of a quartz to that of a bad virtual machine.
 template <class Draw>
 std::uint32_t RandomDrift(Draw&& draw) {
   constexpr std::uint32_t kDrifts[] = {1'000, 5'000, 20'000, 50'000};
   return kDrifts[draw(std::size(kDrifts))];
 }
 
-// What a replicated log asks of what is around it. Clients with more sessions than there are end each other's.
+// The assumptions of a replicated log about its environment. If there are more clients than sessions, the clients evict
+// each other's sessions.
 template <class Config>
 core::Needs NeedsOf(const Config& config, std::optional<std::uint32_t> drift) {
   core::Needs needs{drift, config.sessions,

@@ -1,7 +1,7 @@
 // Bookings: a service that takes part in sagas. A step books one unit, and its compensation gives it back.
 //
-// A fence for each step makes both idempotent. A compensation that finds no booking leaves the fence too, since the
-// step may still be on its way (Apache Seata, "TCC fence": idempotence, empty rollback and suspension).
+// A fence record for each step makes both idempotent. A compensation that finds no booking also leaves a fence, since
+// the step may still be in flight (Apache Seata, "TCC fence": idempotence, empty rollback and suspension).
 #pragma once
 
 #include <cstdint>
@@ -44,7 +44,7 @@ struct Bookings {
       at = at->first.first.node == record.floor.node ? fences.erase(at) : std::next(at);
   }
 
-  // A crash may have kept a record and lost its announcement.
+  // Announces all fences again, since a crash may have kept a record but lost its announcement.
   void Start(auto& env) const {
     for (const auto& [key, fence] : fences) {
       if (fence != Fence::kBarred) env.Announce(facts::StepApplied{key.first, key.second, true});

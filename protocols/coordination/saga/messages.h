@@ -77,12 +77,12 @@ struct Forwarded {
   Request request;
 };
 
-// Saga and step are the idempotency key: every retry has the same.
+// Saga and step form the idempotency key, which is the same in every retry.
 struct Execute {
   SagaId saga;
   std::uint32_t step{};
   bool decline{};
-  SagaId oldest;  // that its orchestrator still has: no earlier one needs a fence
+  SagaId oldest;  // the orchestrator's oldest open saga: earlier ones need no fence
 };
 struct Executed {
   SagaId saga;

@@ -1,5 +1,5 @@
-// How fast failures are detected, and how sure a node is before it says so: the settings of SWIM and what follows from
-// them. Logarithms are integers, in 65536ths: what they decide must be the same on every machine.
+// SWIM's parameters, which trade detection speed against false positives, and the values derived from them. Logarithms
+// are fixed-point integers, in 65536ths, so that results are the same on every machine.
 #pragma once
 
 #include <algorithm>
@@ -71,11 +71,11 @@ struct Config {
       "from one exchange of all that is known to the next; longer in large clusters");
   }
 
-  // Nobody votes: however few can reach one another must agree on who they are.
+  // There is no quorum: any group of connected members, however small, must agree on its membership.
   std::uint32_t Electorate() const { return 1; }
 
-  // How long a healthy cluster may take until all know who is there: each finds out by a probe in turn, suspects,
-  // and has met everybody.
+  // How long a healthy cluster may take until all views are right: each member probes all others in turn, waits out a
+  // suspicion, and exchanges tables with all.
   core::Duration Patience() const {
     return LongestSuspicion() + (probe_interval.max + PushPullInterval().max) * (2 * nodes + 4);
   }
@@ -86,19 +86,19 @@ struct Config {
     return Scale(probe_interval.max * suspicion_multiplier, std::max(kOne, Log10(nodes)));
   }
   core::Duration LongestSuspicion() const { return LeastSuspicion() * suspicion_max_multiplier; }
-  // A member whom so many suspect: the first who does counts for nothing, and each further one for less than the
-  // one before it.
+  // The suspicion timeout with this number of accusers. The first accuser does not shorten it, and each further one
+  // shortens it less than the one before.
   core::Duration SuspicionOf(std::size_t accusers) const {
     const std::size_t others = std::min<std::size_t>(std::max<std::size_t>(accusers, 1), MostAccusers()) - 1;
     const core::Duration least = LeastSuspicion();
-    if (MostAccusers() == 1) return least;  // there is nobody to wait for
+    if (MostAccusers() == 1) return least;  // no confirmations are expected
     const std::uint64_t share =
         Log2(static_cast<std::uint32_t>(others + 1)) * kOne / Log2(static_cast<std::uint32_t>(MostAccusers()));
     return LongestSuspicion() - Scale(LongestSuspicion() - least, share);
   }
-  // More make no difference. The accused and the first accuser leave nodes - 2 to confirm a suspicion. Where those are
-  // fewer than wanted none is waited for, since one of them may be down too (hashicorp/memberlist, state.go,
-  // suspectNode).
+  // Accusers beyond this number have no effect. Besides the suspect and the first accuser, nodes - 2 members can
+  // confirm a suspicion. If they are fewer than `confirmations`, none is awaited, since one of them may be down too
+  // (hashicorp/memberlist, state.go, suspectNode).
   std::size_t MostAccusers() const {
     const std::size_t wanted = confirmations.value_or(0);
     return nodes >= wanted + 2 ? 1 + wanted : 1;
@@ -106,11 +106,11 @@ struct Config {
 
   // --- dissemination ---------------------------------------------------------------------------------
 
-  // Of one piece of news (SWIM, §4.1: lambda times log n).
+  // How often one update is sent (SWIM, §4.1: lambda times log n).
   std::uint32_t MostTransmissions() const {
     return retransmit_multiplier * static_cast<std::uint32_t>((Log10(nodes + 1) + kOne - 1) / kOne);
   }
-  // A table has a line for each node, and each node is sent one: so from 32 nodes on there is more time in between.
+  // A table has a row for each node, and each node is sent one. So the interval grows above 32 nodes.
   core::Between PushPullInterval() const {
     const std::uint64_t times = nodes <= 32 ? 1 : 1 + (Log2(nodes) - Log2(32) + kOne - 1) / kOne;
     return {push_pull_interval.min * static_cast<std::int64_t>(times),
@@ -124,7 +124,7 @@ struct Config {
       return static_cast<std::int64_t>(from + draw(kinds));
     };
     probe_timeout = least * times(1, 3);
-    probe_interval.min = probe_timeout * times(3, 3);  // an answer by a detour takes two more round trips
+    probe_interval.min = probe_timeout * times(3, 3);  // an indirect probe takes two more round trips
     probe_interval.max = probe_interval.min + least * times(0, 3);
     indirect_probes = NoneOr(draw(5));
     suspicion_multiplier = 3 + static_cast<std::uint32_t>(draw(4));

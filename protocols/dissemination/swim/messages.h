@@ -1,4 +1,4 @@
-// What members say to one another, and keep. Every message but the exchange of tables carries news along.
+// SWIM's messages and its journal record. All messages except the table exchanges carry piggybacked updates.
 #pragma once
 
 #include <compare>
@@ -14,34 +14,33 @@ namespace swim {
 
 using Claims = core::List<Claim>;
 
-// One probe, in all lives of its prober: the incarnation is on disk, so no answer to an earlier life is taken for one
-// to this.
+// Identifies a probe across restarts. The incarnation is on disk, so an answer to an earlier incarnation cannot match.
 struct ProbeId {
   Incarnation incarnation;  // the prober's
   std::uint64_t number{};
   auto operator<=>(const ProbeId&) const = default;
 };
 
-// Are you there?
+// A probe.
 struct Ping {
   ProbeId probe;
-  std::optional<NodeId> origin;  // who asked the sender to ask; none: nobody
+  std::optional<NodeId> origin;  // the member that requested this indirect probe; none: a direct probe
   Claims updates;
 };
-// I am.
+// Answers a Ping.
 struct Ack {
   ProbeId probe;
-  std::optional<NodeId> origin;  // to be passed on to
+  std::optional<NodeId> origin;  // the member to relay this answer to
   Claims updates;
 };
-// Ask the target for me.
+// Asks the receiver to probe `target` for the sender.
 struct PingReq {
   ProbeId probe;
   NodeId target{};
   Claims updates;
 };
-// I asked, and have heard nothing yet: so it is not for want of a way to you that you do not hear either (Lifeguard,
-// LHA-Probe).
+// The helper has probed the target and has no answer yet. This shows the requester that its own link to the helper
+// works (Lifeguard, LHA-Probe).
 struct Nack {
   ProbeId probe;
   Claims updates;
@@ -49,7 +48,7 @@ struct Nack {
 struct Gossip {
   Claims updates;
 };
-// All that I believe. What do you?
+// The sender's whole table; requests the receiver's.
 struct PushPull {
   Claims table;
 };
@@ -58,13 +57,13 @@ struct PushPullReply {
 };
 using Message = std::variant<Ping, Ack, PingReq, Nack, Gossip, PushPull, PushPullReply>;
 
-// On disk before anybody is told of it. It is all that there is to remember.
+// On disk before the incarnation leaves the node. It is the only durable state.
 struct Incarnated {
   static constexpr bool kCheckpoint = true;
   Incarnation incarnation;
 };
 
-// Who is a member, as the one asked believes?
+// Asks a node which members it considers up.
 struct Request {};
 struct Reply {
   core::List<NodeId> members;

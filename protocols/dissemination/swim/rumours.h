@@ -1,7 +1,7 @@
-// Rumours: whose news a member still tells, and how often it has. What has been told least goes first, so that what is
-// new gets out even where much is told; what has been told often enough is told no more (SWIM, §4.1).
+// Rumours: the members whose state this node is still spreading, and how often it has sent each. The least-sent rumour
+// goes first, so that new updates get out under load. A rumour is dropped after enough transmissions (SWIM, §4.1).
 //
-// What is told is what is believed of the member by then. So there is at most one rumour about each.
+// A transmission carries the current view of the member, so there is at most one rumour per member.
 #pragma once
 
 #include <algorithm>
@@ -15,15 +15,15 @@
 namespace swim {
 
 struct Rumours {
-  core::Map<core::NodeId, std::uint32_t> told;  // how often
+  core::Map<core::NodeId, std::uint32_t> told;  // transmissions so far, by member
 
   bool empty() const { return told.empty(); }
   bool Contains(core::NodeId member) const { return told.count(member) > 0; }
-  // There is something new about it.
+  // The member's state has changed.
   void Add(core::NodeId member) { told[member] = 0; }
   void Clear() { told.clear(); }
 
-  // The `most` members to tell this one of now, but itself. Each is told of `limit` times in all.
+  // Up to `most` members to report to `to` now, excluding `to` itself. Each rumour is sent `limit` times in total.
   core::List<core::NodeId> Take(core::NodeId to, std::size_t most, std::uint32_t limit) {
     core::List<std::pair<std::uint32_t, core::NodeId>> next;
     for (const auto& [member, times] : told) {

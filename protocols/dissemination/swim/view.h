@@ -1,11 +1,11 @@
-// Views: what one member believes of another, and what it says of it (SWIM, §4.2).
+// Views and claims: one member's belief about another, as it is stored and as it is sent (SWIM, §4.2).
 //
-// Beliefs are ordered, first by incarnation and then alive, suspect, dead, left; the later one stands, in whatever
-// order they come. So members who have heard the same believe the same, and old gossip can bring nobody back. Only
-// the member itself raises its incarnation, and by that it contradicts whatever was said of it before.
+// Beliefs are ordered by incarnation, and then by status: alive, suspect, dead, left. The higher one wins, in any
+// arrival order. So members that have received the same claims agree, and old gossip cannot revive a member. Only the
+// member itself raises its incarnation, which refutes all earlier claims about it.
 //
-// SWIM's own Confirm stands against every incarnation, since its dead never return. Ours do, in a higher one:
-// that somebody died says nothing of his next life.
+// In the paper, Confirm overrides every incarnation, since dead members never return. Here they return with a higher
+// incarnation, so a death applies only to its own incarnation.
 #pragma once
 
 #include <algorithm>
@@ -27,35 +27,35 @@ struct Claim {
   NodeId member{};
   Incarnation incarnation;
   Status status{};
-  core::List<NodeId> accusers;  // kSuspect: who has found so by himself, as far as the speaker knows
+  core::List<NodeId> accusers;  // kSuspect: members known to suspect it from their own probes
 };
 
-// What taking a claim did.
+// The effect of View::Take.
 enum class News : std::uint8_t {
-  kNone,       // it is old, or known
-  kConfirmed,  // more members suspect than was known
+  kNone,       // the claim is outdated or already known
+  kConfirmed,  // it adds an accuser
   kChanged,
 };
 
 struct View {
   Incarnation incarnation;
   Status status{};
-  core::List<NodeId> accusers;    // kSuspect; in order
-  core::LocalTime suspect_since;  // kSuspect: here
+  core::List<NodeId> accusers;    // kSuspect; sorted
+  core::LocalTime suspect_since;  // kSuspect: on this node's clock
 
   bool operator==(const View& other) const {
     return incarnation == other.incarnation && status == other.status && accusers == other.accusers;
   }
   bool MayBeUp() const { return status <= Status::kSuspect; }
-  // What everybody believes at first need not be said.
+  // The initial belief of all members, which need not be sent.
   bool IsInitial() const { return incarnation == Incarnation{} && status == Status::kAlive; }
 
-  // Whether the claim would stand against it.
+  // Whether the claim overrides this view.
   bool IsBefore(const Claim& claim) const {
     return std::pair(incarnation, status) < std::pair(claim.incarnation, claim.status);
   }
 
-  // Of the accusers the first `most` are kept, by number: also then it does not matter who is heard of first.
+  // Keeps the `most` accusers with the lowest numbers, so the result does not depend on arrival order.
   News Take(const Claim& claim, std::size_t most) {
     const bool changed = IsBefore(claim);
     if (changed) {

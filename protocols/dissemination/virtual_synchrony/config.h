@@ -1,5 +1,5 @@
-// Settings of virtual synchrony. Time is counted in pauses, by which a node that stood still for a while has not missed
-// what it could not hear.
+// Settings of virtual synchrony. Time is counted in periods of the timer `pause`. So a node that was frozen for a while
+// does not mistake that time for the silence of others.
 #pragma once
 
 #include <algorithm>
@@ -36,13 +36,13 @@ struct Config {
   }
 
   std::uint32_t Smallest() const { return std::clamp(smallest, 1u, nodes); }
-  // Fewer than half of so many may be out of reach for ever. Of a view that is as small as can be more than half are
-  // left then, who decide on the next one, and of all nodes enough to make it up; and what was acknowledged is left.
+  // Fewer than half of this number of nodes may be permanently unreachable. Then a majority of even the smallest view
+  // remains to decide the next view, and enough nodes remain to fill it. Acknowledged writes survive too.
   std::uint32_t Electorate() const {
     const std::uint32_t of_views = 2 * std::min((Smallest() + 1) / 2, nodes - Smallest() + 1) - 1;
     return std::min(of_views, convergence::ElectorateOf(*this));
   }
-  // Whoever is silent is missed, somebody else takes the change over, who was put out hears of it and asks to join.
+  // Time to detect a silent member, for another coordinator to take over, and for an excluded node to ask to rejoin.
   core::Duration Patience() const { return pause.max * (2 * nodes + 4 * silence + 8); }
 
   template <class Draw>

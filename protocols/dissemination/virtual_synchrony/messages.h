@@ -1,5 +1,5 @@
-// What members say to one another, and keep. `view` is that which the sender is in, unless it says otherwise: what is
-// said in one view means nothing in another.
+// The messages and journal records of virtual synchrony. `view` is the sender's current view, unless noted otherwise. A
+// message of one view has no meaning in another.
 #pragma once
 
 #include <cstdint>
@@ -25,45 +25,45 @@ struct Multicast {
   Index view;
   convergence::Data<M> data;
 };
-// I am here, and so far have I come.
+// A heartbeat with the sender's progress.
 struct Delivered {
   Index view;
   VectorClock delivered;
-  bool stopped{};  // the next view is being made
+  bool stopped{};  // a view change is in progress
 };
-// Give me what lies behind that; or, if your view is a later one, tell me of it.
+// Requests the updates after `delivered`, or the receiver's view if that is later.
 struct Ask {
   Index view;
   VectorClock delivered;
 };
-// You lacked these; and so far have I come.
+// Updates that the receiver lacks, and the sender's progress.
 template <machines::Convergent M>
 struct Missing {
   Index view;
   core::List<convergence::Data<M>> data;
   VectorClock delivered;
 };
-// And you lacked these.
+// Further updates that the receiver lacks.
 template <machines::Convergent M>
 struct Rest {
   Index view;
   core::List<convergence::Data<M>> data;
 };
 
-// --- from one to the next ------------------------------------------------------------------------------
+// --- view changes --------------------------------------------------------------------------------------
 
-// That is the latest view that I know of, and I have not installed it: I want to be in the next one; or, as a member,
-// I am being given the state.
+// `view` is the latest view that the sender knows, and it has not installed it. A non-member asks to be in the next
+// view. A member reports that it is still fetching the state.
 struct Join {
   Index view;
 };
-// Stop, and tell me what you have that I lack: I have executed this. To acceptors, phase 1a.
+// Asks the receiver to stop, and to report its updates beyond `executed`. For acceptors, this is phase 1a.
 struct Flush {
   View view;
   Epoch ballot;
   VectorClock executed;
 };
-// I have stopped. From an acceptor, phase 1b.
+// The sender has stopped. From an acceptor, this is phase 1b.
 template <machines::Convergent M>
 struct Flushed {
   Epoch ballot;
@@ -81,16 +81,16 @@ struct Propose {
 struct Agreed {
   Epoch ballot;
 };
-// I have promised this one.
+// The sender has promised a higher ballot.
 struct Refused {
   Epoch promised;
 };
-// So it is decided.
+// The next view is decided.
 template <machines::Convergent M>
 struct Install {
   Successor<M> successor;
 };
-// I am a new member of the view, and have executed this. How did it begin, behind `after`?
+// A new member requests the view's initial state: the updates after the dot `after` that `executed` lacks.
 struct Fetch {
   Index view;
   VectorClock executed;
@@ -99,9 +99,9 @@ struct Fetch {
 template <machines::Convergent M>
 struct State {
   Index view;
-  Dot after;  // as it was asked
+  Dot after;  // echoes the Fetch
   core::List<convergence::Update<M>> updates;
-  bool all{};  // there are no more
+  bool all{};  // this is the last part
 };
 
 template <machines::Convergent M>
@@ -110,18 +110,18 @@ using Messages = std::variant<Multicast<M>, Delivered, Ask, Missing<M>, Rest<M>,
 
 // --- records ----------------------------------------------------------------------------------------
 
-// A client's, here.
+// An update from a client of this node.
 template <machines::Convergent M>
 struct Written {
   convergence::Write<M> write;
   VectorClock causes;
 };
-// Another node's, executed here.
+// An update from another node, executed here.
 template <machines::Convergent M>
 struct Executed {
   convergence::Data<M> data;
 };
-// All members have executed what is in it, so all have installed the view.
+// All members have executed the updates in `everywhere`, and so have installed the view.
 struct Stable {
   VectorClock everywhere;
 };
@@ -132,7 +132,7 @@ template <machines::Convergent M>
 struct Voted {
   Vote<M> vote;
 };
-// Nothing more is executed here before a view behind this one is installed.
+// This node executes nothing more until it installs a view later than this one.
 struct Stopped {
   Index view;
 };
@@ -140,18 +140,18 @@ template <machines::Convergent M>
 struct Installed {
   Successor<M> successor;
 };
-// Installed by one who was not in the view before, and lacked these.
+// A view installed by a new member, with the updates that it lacked.
 template <machines::Convergent M>
 struct Joined {
   Successor<M> successor;
   core::List<convergence::Update<M>> updates;
 };
 
-// Where a node stands in the chain of views, and what it owes as an acceptor.
+// A node's view state: its place in the chain of views, and its promise and vote as an acceptor.
 template <machines::Convergent M>
 struct Standing {
-  Successor<M> current;                       // installed last; with its data, until all members have installed it
-  std::optional<convergence::Store<M>> base;  // how it began, until all who joined have it
+  Successor<M> current;                       // installed last; keeps its data until all members install it
+  std::optional<convergence::Store<M>> base;  // the view's initial state, until all new members have it
   Index stopped;
   Epoch promised;
   std::optional<Vote<M>> vote;  // on the successor of `current`

@@ -1,4 +1,4 @@
-// Views, and what a coordinator needs to make the next one.
+// Views, and the coordinator's state during a view change.
 #pragma once
 
 #include <algorithm>
@@ -23,13 +23,13 @@ inline bool IsAmong(NodeId node, const core::List<NodeId>& nodes) {
   return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
 }
 
-// Which of the chain it is, from 1, and who is in it.
+// A view's number in the chain, from 1, and its members.
 struct View {
   Index number;
-  core::List<NodeId> members;  // in their order
+  core::List<NodeId> members;  // sorted
 
   bool Has(NodeId node) const { return IsAmong(node, members); }
-  // Whether those members for whom `has(node)` are a majority.
+  // Whether `has(node)` is true for a majority of the members.
   template <class Predicate>
   bool HasMajority(Predicate&& has) const {
     const auto have = std::count_if(members.begin(), members.end(), has);
@@ -37,36 +37,36 @@ struct View {
   }
 };
 
-// What the members of a view decide, once: the next one, and what everybody has executed who installs it.
+// The value that a view's members decide, once: the next view, and the updates to execute before installing it.
 template <machines::Convergent M>
 struct Successor {
   View view;
-  core::List<NodeId> joined;              // its members who were not in the view before
-  VectorClock cut;                        // to be executed by all before they install it, and nothing else
-  core::List<convergence::Data<M>> data;  // of that, what some survivor lacks
+  core::List<NodeId> joined;              // its members that were not in the previous view
+  VectorClock cut;                        // every member executes exactly these before it installs the view
+  core::List<convergence::Data<M>> data;  // the updates in `cut` that some survivor lacks
 };
 
-// An acceptor's, on disk.
+// An acceptor's durable vote.
 template <machines::Convergent M>
 struct Vote {
   Epoch ballot;
   Successor<M> successor;
 };
 
-// A coordinator's, from its Flush on.
+// The coordinator's state, from its Flush on.
 template <machines::Convergent M>
 struct Change {
   Epoch ballot;
-  std::uint64_t since{};                   // pauses had gone by
-  core::Map<NodeId, VectorClock> reports;  // what those have executed who stopped, and will be in the next view
-  convergence::DataByDot<M> data;          // of that, what came with the reports or is kept here
+  std::uint64_t since{};                   // when the change began, in pauses
+  core::Map<NodeId, VectorClock> reports;  // the progress of the stopped nodes, which form the next view
+  convergence::DataByDot<M> data;          // the updates from the reports, and those kept here
   std::optional<Vote<M>> vote;             // the highest that an acceptor reported
   std::optional<Successor<M>> proposal;    // none: reports are still coming
-  core::List<NodeId> agreed;               // acceptors who have voted for it
+  core::List<NodeId> agreed;               // acceptors that have voted for the proposal
 
   bool HasReportOf(NodeId node) const { return reports.count(node) > 0; }
 
-  // Who has reported are the members, and all that any of them has executed is the cut.
+  // The nodes that reported become the members. The cut is the union of the updates that they executed.
   Successor<M> After(const View& view) const {
     Successor<M> next;
     next.view.number = view.number + 1;
