@@ -1,5 +1,5 @@
-// Accepted epoch: a node's current epoch is one that it has accepted, also as its disk has them after a crash
-// (ZOOKEEPER-2307). Else it could promise an older epoch than the one its history is of.
+// Accepted epoch: a node's current epoch is at most its accepted epoch, also when it recovers both from disk
+// (ZOOKEEPER-2307). Otherwise it could promise an epoch older than that of its history.
 #include "invariants/invariant.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
@@ -30,7 +30,7 @@ void Rejected(Story& story) {
   story(0, facts::EpochEntered{{1}});
   story(0, facts::CurrentEpochSet{{2}, core::NodeId{1}});
 }
-REGISTER_INVARIANT("accepted-epoch", AcceptedEpoch, "a node's current epoch is at most the one it has accepted",
+REGISTER_INVARIANT("accepted-epoch", AcceptedEpoch, "a node's current epoch is at most its accepted epoch",
                    "ZOOKEEPER-2307; Medeiros, ZooKeeper's atomic broadcast protocol, §3", facts::EpochEntered,
                    facts::CurrentEpochSet);
 

@@ -1,9 +1,8 @@
-// Acknowledged is accepted: what a client was told took effect is on the disks of a majority of the members
-// who decide its slot, at that moment and for ever. For logs that may have holes what
-// acknowledged-is-durable is for the others.
+// Acknowledged is accepted: an acknowledged request is on the disks of a majority of the members that decide its slot,
+// from the acknowledgement on. This is the counterpart of acknowledged-is-durable for logs that may have holes.
 //
-// Judged at each acknowledgement; the furthest one again whenever a leader is elected and at the end, so that
-// a disk that forgets what it had is found when it matters.
+// Each acknowledgement is checked. The highest acknowledged slot is checked again at each election and at the end, so a
+// disk that lost data is found when the loss matters.
 #include <algorithm>
 #include <vector>
 
@@ -15,10 +14,10 @@
 namespace invariants::acknowledged_is_accepted {
 namespace {
 
-// What one acceptor's disk holds.
+// The contents of one acceptor's disk.
 struct AcceptorDisk {
-  core::Index base;                    // a snapshot stands for what is chosen up to here
-  ByIndex<core::Fingerprint> by_slot;  // behind it; {}: nothing
+  core::Index base;                    // a snapshot covers the chosen values up to here
+  ByIndex<core::Fingerprint> by_slot;  // the slots after `base`; {} means empty
 
   bool Holds(core::Index slot, const core::Fingerprint& value) const {
     return slot <= base || (slot.value < by_slot.size() && by_slot[slot.value] == value);
@@ -28,9 +27,9 @@ struct AcceptorDisk {
 struct AcknowledgedIsAccepted {
   ByNode<AcceptorDisk> disks;
   ByIndex<core::Fingerprint> applied;  // by slot
-  core::Index furthest;                // that was acknowledged
+  core::Index furthest;                // the highest acknowledged slot
 
-  // Who decides is kept for us.
+  // LogViews stores the memberships.
   Ruling On(core::NodeId, const facts::MembershipAdopted&) { return Ruling::Noted(); }
   Ruling On(core::NodeId node, const facts::VotesRecovered& f) {
     disks[node] = {f.base, {}};
@@ -44,7 +43,7 @@ struct AcknowledgedIsAccepted {
     disks[node].by_slot.At(f.slot.value) = f.value;
     return Ruling::Noted();
   }
-  // What has a snapshot, its own or another's, has it on its disk.
+  // A node's snapshot is on its disk, whether the node took it or received it.
   Ruling On(core::NodeId node, const facts::SnapshotTaken& f) {
     StandFor(disks[node], f.index);
     return Ruling::Noted();
@@ -94,7 +93,7 @@ void Accepted(Story& story) { Tell(story, 2); }
 void Rejected(Story& story) { Tell(story, 1); }
 REGISTER_INVARIANT(
     "acknowledged-is-accepted", AcknowledgedIsAccepted,
-    "what was acknowledged is on the disks of a majority of those who decide its slot, then and for ever",
+    "an acknowledged request is and stays on the disks of a majority of the members that decide its slot",
     "Lamport, Paxos Made Simple, §2.2 and §3", facts::MembershipAdopted, facts::VotesRecovered, facts::ValueRecovered,
     facts::ValueAccepted, facts::SnapshotTaken, facts::SnapshotRestored, facts::EntryApplied,
     facts::RequestAcknowledged, facts::LeaderElected);

@@ -1,7 +1,8 @@
-// Acknowledged is delivered: a span that a durable tier has acknowledged reaches every destination behind that tier.
+// Acknowledged is delivered: a span that a durable tier has acknowledged reaches every destination downstream of that
+// tier.
 //
-// It may be sampled out, or rejected in a partial success. It is judged at the end, since a crashed collector may find
-// the span on its disk. Spans still in flight then are for tiers-drain.
+// The span may instead be sampled out, or rejected in a partial success. The check runs at the end, since a crashed
+// collector may still find the span on its disk. tiers-drain checks the spans that are in flight at the end.
 #include "invariants/invariant.h"
 #include "invariants/node_set.h"
 #include "invariants/span_ledger.h"
@@ -59,7 +60,7 @@ void Accepted(Story& story) { Tell(story, true); }
 void Rejected(Story& story) { Tell(story, false); }
 REGISTER_INVARIANT("acknowledged-is-delivered", AcknowledgedIsDelivered,
                    "a span that a durable tier acknowledged reaches every destination, unless it is sampled out",
-                   "OpenTelemetry Collector, exporterhelper (persistent queue); its issues 7460 and 12443",
+                   "OpenTelemetry Collector, exporterhelper (persistent queue), issues 7460 and 12443",
                    facts::DeliveryPromised, facts::SpanAccepted);
 
 }  // namespace

@@ -1,9 +1,8 @@
-// Acknowledged is durable: what a client was told took effect is on the disks
-// of a majority, at that moment and for ever.
+// Acknowledged is durable: an acknowledged request is on the disks of a majority, from the acknowledgement on.
 //
-// Judged at each acknowledgement; again whenever a leader is elected and at the
-// end, so that a disk that forgets what it had is found when it matters. Names LogRecovered to take part only where
-// logs have no holes; for the others there is acknowledged-is-accepted.
+// It is checked at each acknowledgement, at each election and at the end, so a disk that lost data is found when the
+// loss matters. The invariant lists LogRecovered so that it applies only to logs without holes.
+// acknowledged-is-accepted covers the others.
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
 
@@ -11,7 +10,7 @@ namespace invariants::acknowledged_is_durable {
 namespace {
 
 struct AcknowledgedIsDurable {
-  core::Index furthest;  // entry that was acknowledged, and its chain
+  core::Index furthest;  // the highest acknowledged entry, and its chain
   std::uint64_t chain{};
 
   Ruling On(core::NodeId node, const facts::RequestAcknowledged& f, const LogViews& logs) {
@@ -29,7 +28,7 @@ struct AcknowledgedIsDurable {
   Ruling On(core::NodeId, const facts::LeaderElected&, const LogViews& logs) {
     return furthest.value == 0 ? Ruling::Noted() : Judge(furthest, chain, logs);
   }
-  // The logs are kept for us.
+  // LogViews stores the logs.
   Ruling On(core::NodeId, const facts::LogRecovered&) { return Ruling::Noted(); }
   std::vector<Ruling> AtEnd(const LogViews& logs) {
     std::vector<Ruling> rulings;
@@ -56,7 +55,7 @@ void TellThree(Story& story, std::uint32_t holders) {
 void Accepted(Story& story) { TellThree(story, 2); }
 void Rejected(Story& story) { TellThree(story, 1); }
 REGISTER_INVARIANT("acknowledged-is-durable", AcknowledgedIsDurable,
-                   "what was acknowledged is on the disks of a majority, then and for ever",
+                   "an acknowledged request is and stays on the disks of a majority",
                    "Raft, §5.3 and §8; Ongaro's thesis, §3.8", facts::RequestAcknowledged, facts::LeaderElected,
                    facts::LogRecovered);
 

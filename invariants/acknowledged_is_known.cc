@@ -1,5 +1,5 @@
-// Acknowledged is known: when a client is told that its update is safe, as many nodes as it is told have it on disk,
-// the one that says so among them. So it outlives as many failures as one less.
+// Acknowledged is known: when an update is acknowledged as durable on W nodes, at least W nodes have it on disk,
+// including the acknowledging node. The update therefore survives W - 1 failures.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "invariants/updates.h"
@@ -43,7 +43,7 @@ void Rejected(Story& story) {
   story(0, facts::UpdateAcknowledged{kOne, 2});
 }
 REGISTER_INVARIANT("acknowledged-is-known", AcknowledgedIsKnown,
-                   "what a client is told is safe is on the disks of as many nodes as it is told",
+                   "an update acknowledged as durable on W nodes is on the disks of at least W nodes",
                    "DeCandia et al., Dynamo, §4.5 (W)", facts::UpdatesRecovered, facts::UpdateKnown,
                    facts::UpdateAcknowledged);
 

@@ -1,4 +1,5 @@
-// Adjusted order: correcting a trace for clock skew keeps each span's duration, and leaves no child before its parent.
+// Adjusted order: correcting a trace for clock skew preserves each span's duration, and no child starts before its
+// parent afterwards.
 #include <algorithm>
 
 #include "invariants/invariant.h"
@@ -7,7 +8,7 @@ namespace invariants::adjusted_order {
 namespace {
 
 struct AdjustedOrder {
-  core::List<facts::SpanAdjusted> trace;  // so far, by id
+  core::List<facts::SpanAdjusted> trace;  // the spans of the current trace, sorted by id
   static constexpr std::string_view kNoOccasion = "no trace was complete";
 
   Ruling On(core::NodeId node, const facts::SpanAdjusted& f) {
@@ -41,7 +42,7 @@ void Tell(Story& story, std::uint64_t start) {
 void Accepted(Story& story) { Tell(story, 100); }
 void Rejected(Story& story) { Tell(story, 99); }
 REGISTER_INVARIANT("adjusted-order", AdjustedOrder,
-                   "correcting clock skew keeps durations, and leaves no child before its parent",
+                   "correcting clock skew preserves durations, and no child span then starts before its parent",
                    "Lamport, Time, Clocks, and the Ordering of Events (clock condition); Jaeger, issue 8167",
                    facts::SpanAdjusted);
 

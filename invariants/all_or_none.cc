@@ -1,4 +1,4 @@
-// All or none: no party gives up on a generation that has released it. A party that crashes says nothing.
+// All or none: no party abandons a barrier whose generation has released it. A crash does not count as abandoning.
 #include "invariants/barrier_view.h"
 #include "invariants/coordination_view.h"
 
@@ -38,7 +38,7 @@ void Rejected(Story& story) {
   story(0, facts::BarrierReleased{2, 1});
   story(3, facts::PartyGaveUp{StoryId(3)});
 }
-REGISTER_INVARIANT("all-or-none", AllOrNone, "of the parties that a generation has released, none gives up",
+REGISTER_INVARIANT("all-or-none", AllOrNone, "no party abandons a barrier after its generation has released it",
                    "Java, CyclicBarrier (all-or-none breakage)", facts::PartyCounted, facts::SessionEnded,
                    facts::BarrierReleased, facts::PartyPassed, facts::PartyGaveUp);
 

@@ -1,5 +1,5 @@
-// Applied in order: a node applies one entry after the other, from the beginning or from a snapshot,
-// and none but those that it knows to be committed. It may say so of several together, before or after it
+// Applied in order: a node applies entries consecutively, from the start of the log or from a snapshot. It applies only
+// entries that it knows to be committed. It may announce the commit of several entries together, before or after it
 // applies them.
 #include <algorithm>
 
@@ -11,7 +11,7 @@ namespace invariants::applied_in_order {
 namespace {
 
 struct AppliedInOrder {
-  struct Progress {  // in this boot
+  struct Progress {  // since the node last started
     core::Index applied;
     core::Index committed;
   };
@@ -68,7 +68,7 @@ void Rejected(Story& story) {
   story(1, facts::EntryApplied{{3}, {1}, {}});
 }
 REGISTER_INVARIANT("applied-in-order", AppliedInOrder,
-                   "a node applies committed entries only, each right after the one before it",
+                   "a node applies only committed entries, in order and without gaps",
                    "Raft, Figure 2, lastApplied; Schneider, The State Machine Approach, §2", facts::EntryApplied,
                    facts::Committed, facts::SnapshotRestored, facts::Crashed);
 

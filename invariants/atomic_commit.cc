@@ -1,7 +1,7 @@
-// Atomic commit: AC1 to AC4 of Bernstein, Hadzilacos & Goodman, and what presumed abort adds to them.
+// Atomic commit: AC1 to AC4 of Bernstein, Hadzilacos & Goodman, plus the requirements of presumed abort.
 //
-// A transaction is committed from when its decision is durable. All else is judged against that: what participants do,
-// what the client is told, and when the record may forget it.
+// A transaction is committed once its decision is durable. Everything else is checked against that decision: the
+// participants' actions, the reply to the client, and the moment when the decision record forgets the transaction.
 #include "invariants/coordination_view.h"
 #include "invariants/node_set.h"
 #include "protocols/core/fingerprint_map.h"
@@ -43,7 +43,7 @@ struct AtomicCommit {
     return Ruling::Fine();
   }
   Ruling On(core::NodeId node, const facts::CommitAnswered& f) { return Commits(node, f.id, " tells the client of "); }
-  // AC4: only a no or a failure is a reason to abort.
+  // AC4: only a no vote or a failure justifies an abort.
   Ruling On(core::NodeId node, const facts::TransactionAborted& f) {
     const Transaction& transaction = Of(f.id);
     if (f.reason == facts::AbortReason::kVotedNo && !transaction.aborted_by &&
@@ -56,7 +56,7 @@ struct AtomicCommit {
     in_doubt.erase({node, f.id});
     return f.committed ? Commits(node, f.id, " carries out ") : Aborts(node, f.id);
   }
-  // R*, §3: a participant that asks later would be told to abort.
+  // R*, §3: once the commit is forgotten, a participant that inquires would be told to abort.
   Ruling On(core::NodeId, const facts::CommitForgotten& f) {
     const Transaction& transaction = Of(f.id);
     const auto missing = FirstNotIn(transaction.finished, transaction);
@@ -112,7 +112,7 @@ void Accepted(Story& story) { Tell(story, true); }
 void Rejected(Story& story) { Tell(story, false); }
 REGISTER_INVARIANT(
     "atomic-commit", AtomicCommit,
-    "a transaction commits only with every yes, and then for its client and all participants, restarts included",
+    "a transaction commits only if all vote yes, and its client and all participants see the same outcome",
     "Bernstein, Hadzilacos & Goodman, Concurrency Control and Recovery, §7.3 (AC1 to AC4); Mohan et al., R*, §3",
     facts::TransactionBegun, facts::TransactionPrepared, facts::CommitRecorded, facts::CommitAnswered,
     facts::TransactionAborted, facts::TransactionFinished, facts::CommitForgotten, facts::ParticipantRecovered);

@@ -11,7 +11,7 @@ namespace invariants::atomic_decision {
 namespace {
 
 struct AtomicDecision {
-  core::FingerprintMap<facts::TraceDecided> decisions;  // the first, by trace
+  core::FingerprintMap<facts::TraceDecided> decisions;  // the first decision about each trace
   NodeSet deciders;
 
   Ruling On(core::NodeId node, const facts::CollectorStarted& f) {
@@ -52,8 +52,8 @@ void Tell(Story& story, bool second) {
 }
 void Accepted(Story& story) { Tell(story, true); }
 void Rejected(Story& story) { Tell(story, false); }
-REGISTER_INVARIANT("atomic-decision", AtomicDecision, "a trace is kept or dropped as a whole, its late spans too",
-                   "OpenTelemetry Collector contrib, tail sampling (late-arriving spans); its issue 14760",
+REGISTER_INVARIANT("atomic-decision", AtomicDecision, "a trace is kept or dropped as a whole, including its late spans",
+                   "OpenTelemetry Collector contrib, tail sampling (late-arriving spans), issue 14760",
                    facts::TraceDecided, facts::CollectorStarted, facts::SpanDiscarded, facts::SpanForwarded);
 
 }  // namespace

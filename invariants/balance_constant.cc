@@ -1,4 +1,4 @@
-// Balance constant: transfers move money and make none, so every audit finds the opening total and no overdraft.
+// Balance constant: transfers move money but create none, so every audit finds the opening total and no overdraft.
 #include "invariants/coordination_view.h"
 
 namespace invariants::balance_constant {
@@ -29,7 +29,7 @@ void Tell(Story& story, std::int64_t second) {
 }
 void Accepted(Story& story) { Tell(story, 110); }
 void Rejected(Story& story) { Tell(story, 100); }
-REGISTER_INVARIANT("balance-constant", BalanceConstant, "every audit finds the opening total, and no account overdrawn",
+REGISTER_INVARIANT("balance-constant", BalanceConstant, "every audit finds the opening total and no overdrawn account",
                    "Jepsen, the bank workload", facts::AuditBegun, facts::BalancesRead);
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Barrier view: which parties each generation has counted, in the order of the service's log.
+// BarrierView: the parties that each generation of a barrier has counted, in the order of the service's log.
 #pragma once
 
 #include <cstdint>
@@ -10,8 +10,8 @@ namespace invariants {
 
 struct BarrierView {
   Revisions revisions;
-  core::Map<facts::SessionId, std::uint64_t> waiting;  // live parties of generations that are not released
-  core::FingerprintMap<std::uint64_t> released;        // by session: its generation
+  core::Map<facts::SessionId, std::uint64_t> waiting;  // live parties of unreleased generations
+  core::FingerprintMap<std::uint64_t> released;        // the generation that released each session
 
   void Count(const facts::PartyCounted& f) {
     if (revisions.IsNew(f.revision)) waiting[f.session] = f.generation;
@@ -19,7 +19,7 @@ struct BarrierView {
   void End(const facts::SessionEnded& f) {
     if (revisions.IsNew(f.revision)) waiting.erase(f.session);
   }
-  // The parties that it releases. It must be new.
+  // Returns the released parties. The caller must have checked that the revision is new.
   core::List<facts::SessionId> Release(const facts::BarrierReleased& f) {
     core::List<facts::SessionId> parties;
     for (const auto& [session, generation] : waiting) {
@@ -31,7 +31,7 @@ struct BarrierView {
     }
     return parties;
   }
-  // Null: the party was not released.
+  // Null if the party was not released.
   const std::uint64_t* GenerationOf(const facts::SessionId& session) const {
     return released.Find(core::FingerprintOf(session));
   }

@@ -11,7 +11,7 @@ struct BoundedMemory {
   struct Collector {
     facts::CollectorStarted limits;
     std::optional<core::LocalTime> full_since;
-    bool acknowledged{};  // in the step at hand
+    bool acknowledged{};  // in the current step
   };
   ByNode<Collector> collectors;
 
@@ -46,7 +46,7 @@ void Tell(Story& story, std::uint64_t before) {
 void Accepted(Story& story) { Tell(story, 9); }
 void Rejected(Story& story) { Tell(story, 10); }
 REGISTER_INVARIANT("bounded-memory", BoundedMemory,
-                   "queues keep their size, and a collector at its memory limit acknowledges nothing",
+                   "no queue exceeds its configured size, and a collector at its memory limit acknowledges nothing",
                    "OpenTelemetry Collector, memory limiter and exporterhelper", facts::CollectorStarted,
                    facts::SpanAccepted, facts::CollectorLevel);
 

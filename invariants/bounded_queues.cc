@@ -1,7 +1,6 @@
-// Bounded queues: what waits somewhere (packets under way, timers, events of a
-// paused node, outputs that wait for a disk) stays below a bound that grows only
-// with the number of nodes. A protocol that answers each message with two is
-// found by this long before memory runs out.
+// Bounded queues: the number of pending items stays below a bound that grows only with the number of nodes. Pending
+// items are packets in flight, timers, events of a paused node, and outputs that wait for a disk. This catches a
+// protocol that answers each message with two, long before memory runs out.
 #include <algorithm>
 
 #include "invariants/invariant.h"
@@ -11,7 +10,7 @@ namespace invariants::bounded_queues {
 namespace {
 
 struct BoundedQueues {
-  std::uint64_t most{};  // that ever waited at once
+  std::uint64_t most{};  // the peak number of pending items
 
   Ruling On(core::NodeId, const facts::Vitals& f) {
     most = std::max(most, f.pending);
@@ -23,8 +22,9 @@ struct BoundedQueues {
 
 void Accepted(Story& story) { story(0, facts::Vitals{.pending = 10, .most_pending = 10}); }
 void Rejected(Story& story) { story(0, facts::Vitals{.pending = 11, .most_pending = 10}); }
-REGISTER_INVARIANT("bounded-queues", BoundedQueues, "what waits in queues stays below a bound",
-                   "Little's law: a stable system holds a bounded number", facts::Vitals);
+REGISTER_INVARIANT("bounded-queues", BoundedQueues,
+                   "the number of pending packets, timers and other events stays below a bound",
+                   "Little's law: a stable system holds a bounded number of items", facts::Vitals);
 
 }  // namespace
 }  // namespace invariants::bounded_queues

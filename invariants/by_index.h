@@ -1,7 +1,6 @@
-// One value for each place of a log, or for each slot: rules are told facts millions of times.
+// ByIndex: one value for each log index or slot. Lookups must be cheap, since invariants receive millions of facts.
 //
-// Grows in blocks, so that nothing ever moves, and the blocks are recycled from run to run
-// (protocols/core/pool.h).
+// It grows in blocks, so values never move. The blocks are reused from run to run (protocols/core/pool.h).
 #pragma once
 
 #include <algorithm>
@@ -18,7 +17,7 @@ template <class T>
 struct ByIndex {
   static constexpr std::uint64_t kBlock = std::bit_floor(std::max<std::size_t>(16'384 / sizeof(T), 1));
 
-  core::List<core::List<T>> blocks;  // of kBlock values each, but for the last
+  core::List<core::List<T>> blocks;  // kBlock values each, except the last
   std::uint64_t count{};
 
   std::uint64_t size() const { return count; }
@@ -32,12 +31,12 @@ struct ByIndex {
     blocks.back().push_back(std::move(value));
     ++count;
   }
-  // With defaults up to there, if it is not there yet.
+  // Grows with default values if `place` is past the end.
   T& At(std::uint64_t place) {
     while (count <= place) push_back({});
     return (*this)[place];
   }
-  // What comes behind the first `size` is gone.
+  // Keeps only the first `size` values.
   void CutTo(std::uint64_t size) {
     if (size >= count) return;
     count = size;

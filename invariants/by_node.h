@@ -1,4 +1,4 @@
-// One value for each node, found by its number: rules are told facts millions of times.
+// ByNode: one value for each node, indexed by node number. Lookups must be cheap: invariants receive millions of facts.
 #pragma once
 
 #include "protocols/core/pool.h"
@@ -10,7 +10,7 @@ template <class T>
 struct ByNode {
   core::List<T> values;
 
-  // A node that was never spoken of has a default.
+  // A node that is looked up for the first time has a default value.
   [[gnu::always_inline]] T& operator[](core::NodeId node) {
     if (core::Number(node) >= values.size()) [[unlikely]]
       GrowTo(node);

@@ -5,7 +5,7 @@
 namespace invariants {
 namespace {
 
-// Filled before main, in whatever order the linker chose; sorted by name.
+// Filled before main, in link order, and kept sorted by name.
 std::vector<Invariant>& All() {
   static std::vector<Invariant> all;
   return all;

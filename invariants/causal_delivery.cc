@@ -1,8 +1,7 @@
-// Causal delivery: no node executes an update before all that its writer had executed when it was issued; each
-// writer's one by one, none twice.
+// Causal delivery: a node executes an update only after every update that the writer had executed before issuing it.
+// Each writer's updates are executed in order, exactly once.
 //
-// What happened before what is not read off the protocol's clocks: it is what the writer itself had said to execute
-// by then.
+// The causal order comes from the deliveries that the writer announced, not from the protocol's own clocks.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "invariants/updates.h"
@@ -12,7 +11,7 @@ namespace invariants::causal_delivery {
 namespace {
 
 struct CausalDelivery {
-  using Counts = core::Map<core::NodeId, std::uint64_t>;  // of each writer's
+  using Counts = core::Map<core::NodeId, std::uint64_t>;  // the number of updates from each writer
   ByNode<Counts> executed;
   core::Map<facts::UpdateName, Counts> causes;
 
@@ -33,7 +32,7 @@ struct CausalDelivery {
     }
     last = f.name.number;
     const auto known = causes.find(f.name);
-    if (known == causes.end()) return Ruling::Noted();  // nobody heard when it was issued: its writer lost power
+    if (known == causes.end()) return Ruling::Noted();  // its writer lost power before announcing it
     for (const auto& [writer, number] : known->second) {
       if (writer == f.name.node || counts[writer] >= number) continue;
       return Ruling::Broken(core::Text(node) + " executes " + Name(f.name) + " before its cause " +
@@ -62,7 +61,7 @@ void Rejected(Story& story) {
 }
 REGISTER_INVARIANT(
     "causal-delivery", CausalDelivery,
-    "an update is executed after all that its writer had executed, each writer's in their order",
+    "a node executes an update only after its causal past, and each writer's updates in order",
     "Birman, Schiper & Stephenson, Lightweight causal and atomic group multicast, §5; Lamport's happened-before",
     facts::UpdateIssued, facts::UpdateDelivered, facts::DeliveryRecovered);
 

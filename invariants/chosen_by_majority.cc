@@ -1,7 +1,7 @@
-// Chosen by a majority: whoever says that a value is chosen in a ballot has proposed it there, and a majority of
-// those who decide the slot has accepted it in that very ballot, on disk.
+// Chosen by a majority: a value announced as chosen in a ballot was proposed in that ballot. A majority of the members
+// that decide the slot has durably accepted it in the same ballot.
 //
-// A ghost of the protocol: a leader counts answers, this counts disks.
+// The check uses global knowledge: a leader counts replies, but the invariant counts disks.
 #include "invariants/invariant.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
@@ -39,7 +39,7 @@ void Tell(Story& story, std::uint32_t acceptors) {
 void Accepted(Story& story) { Tell(story, 2); }
 void Rejected(Story& story) { Tell(story, 1); }
 REGISTER_INVARIANT("chosen-by-majority", ChosenByMajority,
-                   "what is chosen was proposed, and a majority of the members who decide its slot has accepted it",
+                   "a chosen value was proposed, and accepted by a majority of the members that decide its slot",
                    "Lamport, Paxos Made Simple, §2.1 and §2.2; Reconfiguring a State Machine", facts::ValueChosen);
 
 }  // namespace

@@ -1,6 +1,6 @@
-// Chosen is stable: once a value is chosen in a slot, that ballot and every higher one propose that value there.
+// Chosen is stable: once a value is chosen in a slot, that ballot and every higher one propose the same value there.
 //
-// Who chose may be heard of late, so the highest proposal in a slot is kept as well.
+// A choice may be announced late, so the invariant also keeps the highest proposal of each slot.
 #include "invariants/by_index.h"
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
@@ -13,8 +13,8 @@ struct InBallot {
   core::Fingerprint value;
 };
 struct SlotHistory {
-  InBallot chosen;   // in the lowest ballot that is known
-  InBallot highest;  // proposal
+  InBallot chosen;   // in the lowest ballot known to have chosen
+  InBallot highest;  // the proposal with the highest ballot
 };
 
 struct ChosenIsStable {
@@ -55,7 +55,7 @@ void Rejected(Story& story) {
   story(2, facts::ValueProposed{{4}, {1}, {8, 8}});
 }
 REGISTER_INVARIANT("chosen-is-stable", ChosenIsStable,
-                   "once a value is chosen in a slot, its ballot and every higher one propose that value there",
+                   "once a value is chosen in a slot, that ballot and every higher one propose the same value there",
                    "Lamport, Paxos Made Simple, P2b", facts::ValueChosen, facts::ValueProposed);
 
 }  // namespace

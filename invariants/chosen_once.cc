@@ -1,5 +1,5 @@
-// Chosen once: in a slot only one value is ever chosen, in whatever ballots and by whomever it is counted. Who executes
-// a slot says as well what is chosen there.
+// Chosen once: only one value is ever chosen in a slot, across all ballots and all nodes. A node that executes a slot
+// also counts as announcing the chosen value.
 #include "invariants/by_index.h"
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
@@ -9,7 +9,7 @@ namespace {
 
 struct Choice {
   core::Fingerprint value;
-  core::NodeId node{};  // who said so first
+  core::NodeId node{};  // the first node to announce it
   bool known{};
 };
 
@@ -41,7 +41,7 @@ void Rejected(Story& story) {
   story(1, facts::ValueChosen{{3}, {1}, {7, 7}});
   story(2, facts::ValueChosen{{4}, {1}, {8, 8}});
 }
-REGISTER_INVARIANT("chosen-once", ChosenOnce, "in a slot one value is chosen, and executed",
+REGISTER_INVARIANT("chosen-once", ChosenOnce, "only one value is ever chosen or executed in a slot",
                    "Lamport, Paxos Made Simple, §2.1", facts::ValueChosen, facts::EntryApplied);
 
 }  // namespace

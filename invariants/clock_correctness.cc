@@ -1,6 +1,8 @@
-// Correctness: true time is in the interval that a node claims, as long as fewer than half of the servers are wrong.
-// Wrong is who has stated an interval without it, and every answer to whose hearer's own clock has not kept to its
-// drift since (clock_view.h): all eight answers that may count are looked at, whichever did.
+// Clock correctness: the interval that a node claims contains true time, as long as fewer than half of the servers are
+// wrong.
+//
+// A server is wrong if it stated an interval without true time, or if the receiver's clock has exceeded its drift since
+// the answer (clock_view.h). The check considers all eight answers that the node may use, whichever it did use.
 #include "invariants/clock_view.h"
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
@@ -19,7 +21,7 @@ struct ClockCorrectness {
   Ruling On(core::NodeId node, const facts::TimeClaimed& f, core::TrueTime now) {
     const ClockView& view = views[node];
     const std::uint32_t wrong = view.InReach() - view.Right({now, f.at});
-    if (wrong > view.Minority()) return Ruling::Noted();  // it has been told so
+    if (wrong > view.Minority()) return Ruling::Noted();  // too many wrong answers to require anything
     const core::WallTime truth{now.time_since_epoch()};
     if (f.time.earliest <= truth && truth <= f.time.latest) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " claims that it is between " + core::Text(f.time.earliest) + " and " +
@@ -29,7 +31,7 @@ struct ClockCorrectness {
 };
 
 using namespace std::chrono_literals;
-// One of three servers lies; the node claims to know the time to so much, ten seconds later.
+// One of three servers lies. Ten seconds later the node claims to know the time to within `error`.
 void TellClaim(Story& story, core::Duration error) {
   story(3, facts::ClockStarted{3, 1'000, 500});
   TellPoll(story, 3, 1s, 3, 1);
@@ -39,7 +41,7 @@ void TellClaim(Story& story, core::Duration error) {
 void Accepted(Story& story) { TellClaim(story, 3ms); }
 void Rejected(Story& story) { TellClaim(story, 2ms); }
 REGISTER_INVARIANT("clock-correctness", ClockCorrectness,
-                   "true time is where a node says it is, as long as fewer than half of the servers are wrong",
+                   "the interval that a node claims contains true time, if fewer than half of the servers are wrong",
                    "Marzullo & Owicki, Maintaining the time in a distributed system; RFC 5905, §11.2.1",
                    facts::ClockStarted, facts::ServersPolled, facts::TimeStated, facts::TimeHeard, facts::TimeClaimed);
 

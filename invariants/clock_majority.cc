@@ -1,6 +1,7 @@
-// A node says what time it is only if a majority of all servers has answered lately, and says that it cannot tell only
-// if there is no majority whose answers are right: those would agree. A majority of those who answer is none: a few
-// liars may be all who do.
+// Clock majority: a node claims a time only if a majority of all servers has answered recently. It reports itself
+// unsynchronised only if no majority gave correct answers, since correct answers would agree.
+//
+// A majority of the responding servers is not enough, because a few liars may be the only ones to respond.
 #include "invariants/clock_view.h"
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
@@ -32,7 +33,7 @@ struct ClockMajority {
 };
 
 using namespace std::chrono_literals;
-// The node has heard so many of four servers, one of whom lied, and cannot tell what time it is.
+// The node has answers from `answers` of four servers, one of which lied, and reports itself unsynchronised.
 void TellDoubt(Story& story, std::uint32_t answers) {
   story(4, facts::ClockStarted{4, 1'000, 500});
   TellPoll(story, 4, 1s, answers, 1);
@@ -41,7 +42,7 @@ void TellDoubt(Story& story, std::uint32_t answers) {
 void Accepted(Story& story) { TellDoubt(story, 3); }
 void Rejected(Story& story) { TellDoubt(story, 4); }
 REGISTER_INVARIANT("clock-majority", ClockMajority,
-                   "a node knows the time only of a majority of all servers, and of a majority that is right it does",
+                   "a node claims a time only if a majority of all servers answered, and must if a majority is correct",
                    "RFC 5905, §11.2.1 (a majority clique of truechimers) and §13 (reach)", facts::ClockStarted,
                    facts::ServersPolled, facts::TimeStated, facts::TimeHeard, facts::TimeClaimed,
                    facts::ClockUnsynchronised);

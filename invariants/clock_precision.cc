@@ -1,7 +1,9 @@
-// Precision: where no server is wrong, a claim is no wider than it must be. Each end of it is vouched for by so many
-// servers that one of them, by the best of what it has answered, had an interval that reaches from there to the right
-// time. So it is not further away than the widest of the narrowest majority: half a round trip and what the clock may
-// have drifted since, on either side (RFC 5905, appendix A.5.5.2: the root distance).
+// Clock precision: if no server is wrong, a claimed interval is no wider than necessary.
+//
+// Each endpoint of a claim lies in the intervals of several servers, taking each server's best answer. Those intervals
+// also contain true time. So the endpoint's distance from true time is at most the width of the widest interval in the
+// narrowest majority. An interval extends on each side by half a round trip plus the possible drift since the answer
+// (RFC 5905, appendix A.5.5.2: the root distance).
 #include <algorithm>
 #include <vector>
 
@@ -31,8 +33,8 @@ struct ClockPrecision {
   }
 
  private:
-  // A point is claimed if all but a minority of those who answered allow it: on either side of the right time so far
-  // away, or on both together if all must.
+  // A point belongs to the claim if at most a minority of the responding servers excludes it. The claim can then extend
+  // by one width on each side of true time. If no server may be wrong, the whole claim fits in one width.
   static core::Duration Most(const ClockView& view, core::LocalTime now) {
     std::vector<core::Duration> widths;
     for (const HeardServer& server : view.servers) {
@@ -44,7 +46,7 @@ struct ClockPrecision {
 };
 
 using namespace std::chrono_literals;
-// Three servers stated true time to a millisecond, and it took one to ask and to be told.
+// Three servers state true time to within a millisecond, and the round trip takes a millisecond.
 void TellClaim(Story& story, core::Duration error) {
   story(3, facts::ClockStarted{3, 1'000, 500});
   TellPoll(story, 3, 1s, 3, 0);
@@ -54,7 +56,7 @@ void Accepted(Story& story) { TellClaim(story, 3ms); }
 void Rejected(Story& story) { TellClaim(story, 3100us); }
 REGISTER_INVARIANT(
     "clock-precision", ClockPrecision,
-    "with servers that are right, a claim is no wider than a majority's best answers and drift make it",
+    "if no server is wrong, a claimed interval is no wider than a majority's best answers and drift allow",
     "RFC 5905, §10 (the clock filter) and appendix A.5.5.2 (root distance); Cristian, Probabilistic clock "
     "synchronization",
     facts::ClockStarted, facts::ServersPolled, facts::TimeStated, facts::TimeHeard, facts::TimeClaimed);

@@ -1,5 +1,6 @@
-// A healed core knows the time again: at the end each of its nodes has lately heard a majority of all servers, has
-// claimed to know, and has not taken it back. How well it knows is for clock-precision to judge, at each claim.
+// Clock resynchronised: the healed core knows the time again. During the closing phase, each of its nodes receives
+// answers from a majority of all servers and claims a time. It has not withdrawn the claim at the end. clock-precision
+// checks the width of each claim.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "invariants/node_set.h"
@@ -10,9 +11,9 @@ namespace invariants::clock_resynchronised {
 namespace {
 
 struct ClockResynchronised {
-  struct Lately {  // since the run is closing
+  struct Lately {  // since the closing phase began
     NodeSet servers;
-    std::uint32_t heard{};  // so many of them
+    std::uint32_t heard{};  // the size of `servers`
     bool knows{};
   };
   core::List<core::NodeId> core;
@@ -60,7 +61,7 @@ struct ClockResynchronised {
   }
 };
 
-// One of three servers is down; n1 has heard the two others.
+// One of three servers is down; n1 has answers from the other two.
 void TellEnd(Story& story, bool takes_it_back) {
   story(1, facts::ClockStarted{3, 1'000, 500});
   story(1, facts::InCore{});
@@ -73,8 +74,8 @@ void TellEnd(Story& story, bool takes_it_back) {
 void Accepted(Story& story) { TellEnd(story, false); }
 void Rejected(Story& story) { TellEnd(story, true); }
 REGISTER_INVARIANT("clock-resynchronised", ClockResynchronised,
-                   "at the end each node of the healed core has lately heard a majority, and knows what time it is",
-                   "RFC 5905, §11.2.1 and §13, with 'eventually' made a bound", facts::ClockStarted, facts::TimeHeard,
+                   "at the end, each node of the healed core has recent answers from a majority and is synchronised",
+                   "RFC 5905, §11.2.1 and §13, with a time bound", facts::ClockStarted, facts::TimeHeard,
                    facts::TimeClaimed, facts::ClockUnsynchronised, facts::InCore, facts::Closing);
 
 }  // namespace

@@ -1,6 +1,6 @@
-// The time that a node gives out in one life never goes back, and is never faster or slower than the clock that it is
-// made of by more than the slew that the node has named. However wrong it is: it is corrected in small steps, for
-// those who measure spans with it.
+// Clock slew: between restarts, the time that a node reports never goes backwards. Its rate differs from that of the
+// underlying clock by at most the node's declared slew. Even a large error is corrected in small steps, because callers
+// measure durations with this time.
 #include <chrono>
 #include <optional>
 #include <utility>
@@ -55,7 +55,7 @@ void Accepted(Story& story) {
 }
 void Rejected(Story& story) { TellReadings(story, -1001us); }
 REGISTER_INVARIANT("clock-slew", ClockSlew,
-                   "the time that a node gives out never goes back, and is slewed no faster than it may be",
+                   "the time that a node reports never goes backwards, and is slewed no faster than the declared rate",
                    "RFC 5905, §11.3 and appendix A.1.1 (MAXFREQ)", facts::ClockStarted, facts::ClockRead);
 
 }  // namespace

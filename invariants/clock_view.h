@@ -1,10 +1,10 @@
-// What each node was told of the time, and what of it was right: rebuilt from facts, for rules that judge what it makes
-// of that.
+// ClockViews: the answers that each node received from time servers, and which of them were correct. The clock
+// invariants rebuild this from facts and check the node's conclusions against it.
 //
-// Only here true time and a node's clock are side by side. So an answer is known to be right: its server stated an
-// interval that true time was in, and the clock of who heard it has since kept to the drift that it counts on. From
-// right answers alone the right time can be told (Marzullo & Owicki, "Maintaining the time in a distributed system",
-// 1983); of whoever has heard half of the servers wrong, nobody can ask for it.
+// Only the checker sees true time next to a node's clock. An answer is correct if the server's interval contained true
+// time and the receiver's clock has since stayed within its assumed drift. Correct answers alone determine the time
+// (Marzullo & Owicki, "Maintaining the time in a distributed system", 1983). A node that has wrong answers from half of
+// the servers cannot be required to know it.
 #pragma once
 
 #include <algorithm>
@@ -23,15 +23,15 @@ namespace invariants {
 
 struct Moment {
   core::TrueTime truth{};
-  core::LocalTime shown{};  // by the clock of a node
+  core::LocalTime shown{};  // on a node's clock
 };
 
-// How much longer a span may have been than a clock has shown, if it is off by at most so many parts per million.
-// Readings are whole: up to a nanosecond more had passed on it.
+// The most by which a true duration can exceed the measured one, on a clock that drifts by at most `drift` parts per
+// million. Readings are whole nanoseconds, so up to one more may have passed on that clock.
 inline core::Duration MostAmiss(core::Duration shown, std::uint32_t drift) {
   const std::int64_t right = 1'000'000 - std::int64_t{drift};
   const __int128 parts = __int128{shown.count() + 1} * drift + right - 1;
-  const auto narrow = static_cast<std::int64_t>(parts);  // almost always all of it, and quicker to divide by far
+  const auto narrow = static_cast<std::int64_t>(parts);  // almost always fits, and divides much faster
   return core::Duration{narrow == parts ? narrow / right : static_cast<std::int64_t>(parts / right)};
 }
 inline bool Kept(const Moment& from, const Moment& to, std::uint32_t drift) {
@@ -41,17 +41,18 @@ inline bool Kept(const Moment& from, const Moment& to, std::uint32_t drift) {
 
 struct HeardAnswer {
   Moment asked, heard;
-  core::Duration stated{};  // the width of what the server stated
-  bool wrong{};             // the server lied, or our clock went astray meanwhile
+  core::Duration stated{};  // the width of the server's interval
+  bool wrong{};             // the server lied, or our clock exceeded its drift during the round trip
 };
 
-// Of one server, by one node.
+// One node's record of one server.
 struct HeardServer {
-  static constexpr std::size_t kMost = 8;  // answers, and polls without one (RFC 5905, §10, NSTAGE; §13, reach)
+  // answers kept, and unanswered polls allowed (RFC 5905, §10 NSTAGE, §13 reach)
+  static constexpr std::size_t kMost = 8;
 
-  core::List<HeardAnswer> answers;  // the last ones, oldest first
+  core::List<HeardAnswer> answers;  // the most recent, oldest first
   std::uint32_t silent{};           // polls without an answer
-  core::Duration stated{};          // to the last question; it may have come twice
+  core::Duration stated{};          // the widest interval stated for the last poll, which may have been duplicated
   bool lied{};
 
   bool InReach() const { return !answers.empty(); }
@@ -59,13 +60,13 @@ struct HeardServer {
     return std::all_of(answers.begin(), answers.end(),
                        [&](const HeardAnswer& answer) { return !answer.wrong && Kept(answer.heard, now, drift); });
   }
-  // Of the interval in which the best of the answers says that the right time is (RFC 5905, §10, the clock filter).
+  // The width of the interval that the best answer gives for the current time (RFC 5905, §10, the clock filter).
   core::Duration Width(core::LocalTime now, std::uint32_t drift) const {
     core::Duration best = core::Duration::max();
     for (const HeardAnswer& answer : answers) {
       const core::Duration delay = answer.heard.shown - answer.asked.shown;
       const core::Duration aged = MostAmiss(delay, drift) + 2 * MostAmiss(now - answer.heard.shown, drift);
-      best = std::min(best, answer.stated + core::Duration{1} + delay + aged);  // half of what is stated is rounded up
+      best = std::min(best, answer.stated + core::Duration{1} + delay + aged);  // half of `stated` is rounded up
     }
     return best;
   }
@@ -79,7 +80,7 @@ struct ClockView {
 
   std::uint32_t Servers() const { return static_cast<std::uint32_t>(servers.size()); }
   std::uint32_t Majority() const { return core::Majority(Servers()); }
-  // As many as may be wrong.
+  // The number of servers that may be wrong.
   std::uint32_t Minority() const { return Servers() - Majority(); }
   std::uint32_t InReach() const {
     return Count([](const HeardServer& server) { return server.InReach(); });
@@ -113,7 +114,8 @@ struct ClockViews {
       server.lied = false;
     }
   }
-  // A question that has come twice is answered twice: which answer is heard does not matter, if either is a lie.
+  // A duplicated poll is answered twice. If either answer is a lie, the server counts as lying, whichever answer
+  // arrives.
   void Learn(core::NodeId node, const facts::TimeStated& f, core::TrueTime now) {
     ClockView& view = views[f.to];
     if (f.question != view.question || core::Number(node) >= view.servers.size()) return;
@@ -134,15 +136,15 @@ struct ClockViews {
   }
 };
 
-// --- for stories ------------------------------------------------------------------------------------------
+// --- for examples -----------------------------------------------------------------------------------------
 
 // A clock that shows true time.
 inline core::LocalTime Shown(core::Duration at) { return core::LocalTime{at}; }
 inline core::WallInterval Around(core::Duration at, core::Duration error) {
   return {core::WallTime{at - error}, core::WallTime{at + error}};
 }
-// At `at` the node asks all servers, and hears the first of them, one after the other, a millisecond later. Half-way
-// they stated true time to a millisecond; the liars, who are the first of those, a time that is a minute ahead.
+// At time `at` the node polls all servers. A millisecond later it receives answers from the first `answers` of them.
+// Halfway between, they state true time to within a millisecond, except that the first `liars` are a minute ahead.
 inline void TellPoll(Story& story, std::uint32_t node, core::Duration at, std::uint32_t answers, std::uint32_t liars) {
   constexpr core::Duration kMillisecond = std::chrono::milliseconds(1);
   const auto question = static_cast<std::uint64_t>(at.count());

@@ -1,6 +1,6 @@
-// Commit monotone: while a node is up its commit index only grows, and no snapshot of its own is ahead of it.
+// Commit monotone: while a node is up, its commit index never decreases, and it takes no snapshot beyond that index.
 //
-// After a crash a node knows less, so it may begin anew, with what a snapshot says.
+// A crash loses the commit index, so the node may start again from the index of a snapshot.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
@@ -9,10 +9,10 @@ namespace invariants::commit_monotone {
 namespace {
 
 struct CommitMonotone {
-  ByNode<core::Index> committed;  // in this boot
+  ByNode<core::Index> committed;  // since the node last started
 
   Ruling On(core::NodeId node, const facts::Committed& f) { return GoOn(node, f.index, "committed"); }
-  // What a snapshot stands for is committed.
+  // The entries that a snapshot covers are committed.
   Ruling On(core::NodeId node, const facts::SnapshotRestored& f) { return GoOn(node, f.index, "went back to"); }
   Ruling On(core::NodeId node, const facts::SnapshotTaken& f) {
     if (f.index <= committed[node]) return Ruling::Fine();
@@ -47,7 +47,7 @@ void Rejected(Story& story) {
   story(1, facts::Committed{{2}, {1}});
 }
 REGISTER_INVARIANT("commit-monotone", CommitMonotone,
-                   "while a node is up its commit index only grows, and no snapshot is ahead of it",
+                   "while a node is up, its commit index never decreases and it takes no snapshot beyond that index",
                    "Raft, Figure 2, commitIndex, and §7", facts::Committed, facts::SnapshotTaken,
                    facts::SnapshotRestored, facts::Crashed);
 

@@ -1,7 +1,7 @@
-// Committed by a majority: what is committed is in the logs of a majority of those who vote.
+// Committed by a majority: every committed entry is in the logs of a majority of the voters.
 //
-// Judged when a commit index is heard of that is higher than all before. Again whenever a leader is
-// elected and at the end, so that a disk that forgets what it had is found when it matters.
+// It is checked at each new highest commit index, at each election and at the end. A disk that lost data is thus found
+// when the loss matters.
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
 
@@ -9,7 +9,7 @@ namespace invariants::committed_by_majority {
 namespace {
 
 struct CommittedByMajority {
-  core::Index furthest;  // that is committed, and its chain
+  core::Index furthest;  // the highest committed entry, and its chain
   std::uint64_t chain{};
 
   Ruling On(core::NodeId node, const facts::Committed& f, const LogViews& logs) {
@@ -27,7 +27,7 @@ struct CommittedByMajority {
     return rulings;
   }
 
-  // The logs are kept for us. It takes part only where there are any: Paxos has slots, with holes.
+  // LogViews stores the logs. Listing this fact excludes Paxos, whose slots may have holes.
   Ruling On(core::NodeId, const facts::LogRecovered&) { return Ruling::Noted(); }
 
  private:
@@ -51,7 +51,7 @@ void TellThree(Story& story, std::uint32_t holders) {
 void Accepted(Story& story) { TellThree(story, 2); }
 void Rejected(Story& story) { TellThree(story, 1); }
 REGISTER_INVARIANT("committed-by-majority", CommittedByMajority,
-                   "what is committed is in the logs of a majority of those who vote, then and for ever",
+                   "a committed entry is and stays in the logs of a majority of the voters",
                    "etcd, etcdraft.tla, QuorumLogInv", facts::Committed, facts::LeaderElected, facts::LogRecovered);
 
 }  // namespace

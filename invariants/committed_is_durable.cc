@@ -1,7 +1,7 @@
-// Committed is durable: what a node calls committed is within its own durable log, and stays there.
+// Committed is durable: the entries that a node considers committed are in its own durable log, and stay there.
 //
-// A log that was recovered is told of entry by entry, at one moment, in which nobody commits. What is missing from it
-// is found as soon as anybody does, or at the end.
+// A node announces a recovered log entry by entry in a single step, during which no node commits. Missing entries are
+// therefore detected at the next commit of any node, or at the end.
 #include <optional>
 #include <utility>
 #include <vector>
@@ -16,7 +16,7 @@ namespace {
 struct CommittedPart {
   core::Index index;
   std::uint64_t chain{};
-  bool recovered = false;  // and not looked at since
+  bool recovered = false;  // and not checked since
 };
 
 struct CommittedIsDurable {
@@ -56,7 +56,7 @@ struct CommittedIsDurable {
   }
 
  private:
-  // Who has lost something, if anybody has.
+  // Returns a node whose recovered log lacks committed entries, if there is one.
   std::optional<core::NodeId> LookAtRecovered(const LogViews& logs) {
     if (!std::exchange(any_recovered, false)) return std::nullopt;
     for (std::uint32_t node = 0; node < parts.values.size(); ++node) {
@@ -83,7 +83,7 @@ void Rejected(Story& story) {
   story(1, facts::Committed{{2}, {1}});
 }
 REGISTER_INVARIANT("committed-is-durable", CommittedIsDurable,
-                   "what a node calls committed is within its durable log, and stays there",
+                   "the entries that a node considers committed are in its durable log, and stay there",
                    "etcd, etcdraft.tla, CommittedIsDurableInv", facts::Committed, facts::LogTruncated,
                    facts::LogRecovered);
 

@@ -1,7 +1,7 @@
-// Committed prefixes: of any two nodes' committed logs one is a prefix of the other.
+// Committed prefixes: of any two nodes' committed logs, one is a prefix of the other.
 //
-// All are compared with the longest, which the views keep: a node that commits further has had all
-// of it, one that commits less far a part of it.
+// Each is compared with the longest committed log, which LogViews stores. A longer log must contain all of it, and a
+// shorter one must be a prefix of it.
 #include <algorithm>
 
 #include "invariants/invariant.h"
@@ -11,7 +11,7 @@ namespace invariants::committed_prefixes {
 namespace {
 
 struct CommittedPrefixes {
-  core::Index longest;  // before the commit that is told
+  core::Index longest;  // the length of the committed log before the current fact
 
   Ruling On(core::NodeId node, const facts::Committed& f, const LogViews& logs) {
     const core::Index shared = std::min(f.index, longest);
@@ -22,7 +22,7 @@ struct CommittedPrefixes {
     return Ruling::Broken(core::Text(node) + " takes up to " + core::Text(f.index) +
                           " for committed; what others did up to " + core::Text(shared) + " differs");
   }
-  // The logs are kept for us. It takes part only where there are any: Paxos has slots, with holes.
+  // LogViews stores the logs. Listing this fact excludes Paxos, whose slots may have holes.
   Ruling On(core::NodeId, const facts::LogRecovered&) { return Ruling::Noted(); }
 };
 
@@ -42,7 +42,7 @@ void Rejected(Story& story) {
   story(2, facts::Committed{{2}, {1}});
 }
 REGISTER_INVARIANT("committed-prefixes", CommittedPrefixes,
-                   "of any two nodes' committed logs one is a prefix of the other", "etcd, etcdraft.tla, LogInv",
+                   "of any two nodes' committed logs, one is a prefix of the other", "etcd, etcdraft.tla, LogInv",
                    facts::Committed, facts::LogRecovered);
 
 }  // namespace

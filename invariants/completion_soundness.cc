@@ -1,8 +1,8 @@
-// Completion soundness: a trace is called complete only if its decider knew every span that ever reaches the tier.
+// Completion soundness: a trace is declared complete only if its decider knew every span that ever reaches the tier.
 //
-// A violation means that a span was later than the assembler waits, or that a part of the trace was overlooked. No wait
-// is long enough for every fault, so a scenario may expect late spans. The decider must then still know every span that
-// had reached the tier when the trace was first fetched.
+// A violation means that a span arrived after the assembler stopped waiting, or that part of the trace was overlooked.
+// No wait is long enough for every fault, so a scenario may expect late spans. The decider must then still know every
+// span that had reached the tier when the trace was first fetched.
 #include <optional>
 
 #include "invariants/by_node.h"
@@ -17,13 +17,13 @@ namespace {
 struct CompletionSoundness {
   struct Trace {
     std::uint64_t arrived{};
-    std::uint64_t complete_with{};  // 0: it was not called complete
+    std::uint64_t complete_with{};  // 0: not declared complete
     std::optional<std::uint64_t> fetched_with;
   };
   core::FingerprintMap<core::None> arrived;  // spans
   core::FingerprintMap<Trace> traces;
   NodeSet assemblers;
-  ByNode<core::List<core::Fingerprint>> accepted;  // in the step at hand, which may still reject them
+  ByNode<core::List<core::Fingerprint>> accepted;  // in the current step, which may still reject them
   bool expects_late_spans{};
   static constexpr std::string_view kNoOccasion = "no trace was called complete";
 
@@ -86,7 +86,7 @@ void Tell(Story& story, core::Fingerprint afterwards) {
 void Accepted(Story& story) { Tell(story, {1, 1}); }
 void Rejected(Story& story) { Tell(story, {2, 2}); }
 REGISTER_INVARIANT("completion-soundness", CompletionSoundness,
-                   "a trace that was called complete has no span that its decider did not know",
+                   "a trace is declared complete only if its decider knew all of its spans",
                    "OpenTelemetry specification, issue 1720 (a trace has no end marker)", facts::TraceFinalized,
                    facts::TraceFetched, facts::CollectorStarted, facts::SpanAccepted, facts::SpanDiscarded,
                    facts::CollectorLevel);

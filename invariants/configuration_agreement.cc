@@ -1,5 +1,5 @@
-// Configuration agreement: all nodes agree which members decide which entry, once it is committed. Before,
-// opinions may differ, since a change that is not committed yet may never be.
+// Configuration agreement: all nodes agree on the membership that decides each committed entry. They may disagree about
+// uncommitted entries, since an uncommitted change may be overwritten.
 #include <algorithm>
 #include <utility>
 
@@ -19,9 +19,9 @@ struct Configured {
 struct ConfigurationAgreement {
   static constexpr std::string_view kNoOccasionAlone = "there is one node only";
 
-  ByNode<core::List<Configured>> adopted;  // from entries that it does not know to be committed
-  core::List<Configured> agreed;           // by the entry that it decides first
-  core::Index settled;                     // somebody knows all changes up to here
+  ByNode<core::List<Configured>> adopted;  // from entries that the node does not yet know to be committed
+  core::List<Configured> agreed;           // sorted by the first entry that each decides
+  core::Index settled;                     // some node knows all changes up to here
 
   Ruling On(core::NodeId node, const facts::MembershipAdopted& f) {
     core::List<Configured>& opinions = adopted[node];
@@ -31,7 +31,8 @@ struct ConfigurationAgreement {
     return Settle(node, core::Index{});
   }
   Ruling On(core::NodeId node, const facts::Committed& f) { return Settle(node, f.index); }
-  // It was told of the membership then. What its own log said before has been exchanged, and may never have been.
+  // The node announces the snapshot's membership separately. Earlier ones came from the replaced log, and may never
+  // have been committed.
   Ruling On(core::NodeId node, const facts::SnapshotRestored& f) {
     core::EraseIf(adopted[node], [&f](const Configured& opinion) { return opinion.from < f.index; });
     return Ruling::Noted();
@@ -72,7 +73,7 @@ void Tell(Story& story, std::uint32_t voters) {
 void Accepted(Story& story) { Tell(story, 2); }
 void Rejected(Story& story) { Tell(story, 3); }
 REGISTER_INVARIANT("configuration-agreement", ConfigurationAgreement,
-                   "all nodes agree which members decide which entry, once it is committed",
+                   "all nodes agree on the membership that decides each committed entry",
                    "Lamport, Malkhi & Zhou, Reconfiguring a State Machine; Raft, §6", facts::MembershipAdopted,
                    facts::Committed, facts::SnapshotRestored);
 

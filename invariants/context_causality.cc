@@ -1,6 +1,5 @@
-// Context causality: a child span starts in a service only after a delivered
-// message brought its parent's context there, and what is stored of it names
-// that trace and that parent. Roots have no parent and need no message.
+// Context causality: a child span starts in a service only after a delivered message brought its parent's context
+// there. The stored span names the same trace and parent. Roots have no parent and need no message.
 #include <utility>
 #include <variant>
 
@@ -14,7 +13,7 @@ namespace {
 using SpanName = std::pair<facts::TraceId, std::uint64_t>;
 
 struct ContextCausality {
-  core::FingerprintMap<std::monostate> brought;  // parent contexts, by where
+  core::FingerprintMap<std::monostate> brought;  // parent contexts, by receiving node
   core::FingerprintMap<std::uint64_t> parents;   // of the spans that were started
 
   static core::Fingerprint Key(const facts::TraceId& trace, std::uint64_t span) {
@@ -36,7 +35,7 @@ struct ContextCausality {
   }
   Ruling On(core::NodeId node, const facts::SpanStored& f) {
     const std::uint64_t* started = parents.Find(Key(f.trace, f.span));
-    if (started == nullptr) return Ruling::Noted();  // recorded, not generated
+    if (started == nullptr) return Ruling::Noted();  // the span comes from a recorded trace
     if (*started == f.parent) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " stored a span under another parent than it was started with");
   }

@@ -1,4 +1,4 @@
-// What the rules of coordination share: events of replicated tables, and things that must come to an end.
+// Helpers of the coordination invariants: revisions of replicated tables, and activities that must finish.
 #pragma once
 
 #include <algorithm>
@@ -15,7 +15,8 @@
 
 namespace invariants {
 
-// Every replica announces each event. The first to do so is never ahead of an event that nobody has announced.
+// Recognises the first announcement of each event. Every replica announces each event, and first announcements arrive
+// in revision order.
 struct Revisions {
   std::uint64_t seen{};
 
@@ -30,7 +31,7 @@ struct Revisions {
 struct Unfinished {
   core::Map<std::pair<core::NodeId, facts::UniqueId>, core::TrueTime> since;
   facts::TimeToSettle settle;
-  std::optional<core::TrueTime> storm_end;  // none: no core was healed, and nothing is owed
+  std::optional<core::TrueTime> storm_end;  // empty if no core was healed, in which case no progress is required
 
   void Open(core::NodeId node, const facts::UniqueId& id, core::TrueTime now) { since.try_emplace({node, id}, now); }
   Ruling End(core::NodeId node, const facts::UniqueId& id) {
@@ -40,7 +41,7 @@ struct Unfinished {
     core::EraseIf(since, [&](const auto& open) { return open.first.first == node; });
   }
 
-  // What began after the storm is judged only if it has had the time that a client's request needs.
+  // An activity that began after the storm is checked only if it has had as much time as a client's request needs.
   std::vector<Ruling> AtEnd(const std::string& what) const {
     std::vector<Ruling> rulings;
     if (!storm_end) return rulings;
@@ -53,7 +54,7 @@ struct Unfinished {
   }
 };
 
-// An id for stories.
+// An id for examples.
 constexpr facts::UniqueId StoryId(std::uint32_t node, std::uint64_t number = 1, std::uint64_t term = 1) {
   return {core::Epoch{term}, number, core::NodeId{node}};
 }

@@ -1,7 +1,9 @@
-// Core convergence: what one node of the healed core had applied some time before the
-// run ended, every node of it has applied at the end, and has in its log. (What is committed in the
-// very last moment is still under way to the others.) That what they applied is equal is the
-// business of state-machine safety; together they say that all states converge.
+// Core convergence: take the entries that any node of the healed core had applied when the closing phase began. At the
+// end, every node of the core has them in its log and has applied them. Later commits are exempt, since they may still
+// be in flight.
+//
+// state-machine-safety checks that the applied entries are equal. Together the two invariants show that all states
+// converge.
 #include <algorithm>
 
 #include "invariants/by_node.h"
@@ -12,9 +14,9 @@ namespace invariants::core_convergence {
 namespace {
 
 struct CoreConvergence {
-  ByNode<core::Index> applied;  // by each node since it started last
+  ByNode<core::Index> applied;  // by each node since it last started
   core::List<core::NodeId> core;
-  core::Index owed{};  // to every node of the core, from when the run is closing
+  core::Index owed{};  // every node of the core must reach this index; set when the closing phase begins
 
   Ruling On(core::NodeId node, const facts::EntryApplied& f) {
     applied[node] = f.index;
@@ -38,9 +40,9 @@ struct CoreConvergence {
   }
   std::vector<Ruling> AtEnd(const LogViews& logs) {
     std::vector<Ruling> rulings;
-    if (owed == core::Index{}) return rulings;  // nobody ever asked for anything
+    if (owed == core::Index{}) return rulings;  // no entry was applied
     for (const core::NodeId node : core) {
-      if (!logs.IsMember(node)) continue;  // nobody sends it anything any more
+      if (!logs.IsMember(node)) continue;  // a removed node receives no more entries
       rulings.push_back(Judge(node, logs));
     }
     return rulings;
@@ -78,7 +80,7 @@ void Rejected(Story& story) {
   story.AtEnd();
 }
 REGISTER_INVARIANT("core-convergence", CoreConvergence,
-                   "what one node of the core had applied in good time, all have in their logs and applied at the end",
+                   "at the end, all nodes of the core hold and have applied every entry that one applied well before",
                    "Raft, §5.3: the leader brings every follower up to date", facts::EntryApplied,
                    facts::SnapshotRestored, facts::Crashed, facts::InCore, facts::Closing);
 

@@ -1,6 +1,5 @@
-// No deadlock: while somebody waits, some node has something to do: a message
-// under way, a timer running, a sync to complete. Where all is still, nothing
-// will ever happen again.
+// Deadlock freedom: while a request is pending, some node has a future event: a message in flight, a running timer, or
+// a pending sync. Without one, nothing will ever happen again.
 #include <algorithm>
 
 #include "invariants/invariant.h"
@@ -10,7 +9,7 @@ namespace invariants::deadlock_freedom {
 namespace {
 
 struct DeadlockFreedom {
-  std::uint64_t most{};  // that ever waited at once
+  std::uint64_t most{};  // the peak number of pending requests
 
   Ruling On(core::NodeId, const facts::Vitals& f) {
     most = std::max(most, f.owed);
@@ -24,7 +23,8 @@ void Accepted(Story& story) {
   story(0, facts::Vitals{.owed = 0, .still = true});
 }
 void Rejected(Story& story) { story(0, facts::Vitals{.owed = 1, .still = true}); }
-REGISTER_INVARIANT("deadlock-freedom", DeadlockFreedom, "while somebody waits, some node has something to do",
+REGISTER_INVARIANT("deadlock-freedom", DeadlockFreedom,
+                   "while a request is pending, some node has a message, a timer or a sync to wake it",
                    "Coffman et al., System Deadlocks", facts::Vitals);
 
 }  // namespace

@@ -13,7 +13,7 @@ namespace {
 struct DecisionCache {
   struct Cache {
     std::uint64_t size{};
-    std::uint64_t decisions{};  // of the whole tier
+    std::uint64_t decisions{};  // made by the whole tier
     bool MayHaveEvicted() const { return decisions > size; }
   };
   Cache sampled;

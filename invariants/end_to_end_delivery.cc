@@ -1,6 +1,6 @@
-// End-to-end delivery: on the way to each destination, no larger a share of the spans is lost than the scenario allows.
+// End-to-end delivery: the share of spans lost on the way to each destination is at most the scenario's limit.
 //
-// Applications and all tiers count together. A span that is sampled out is not lost.
+// Losses in applications and in all tiers count together. A span that is sampled out is not lost.
 #include "invariants/invariant.h"
 #include "invariants/span_ledger.h"
 #include "protocols/core/params.h"
@@ -10,7 +10,7 @@ namespace invariants::end_to_end_delivery {
 namespace {
 
 struct EndToEndDelivery {
-  std::uint32_t allowed{};  // of a billion
+  std::uint32_t allowed{};  // parts per billion
 
   static Ruling On(core::NodeId, const facts::CollectorStarted&) { return Ruling::Noted(); }
   Ruling On(core::NodeId, const facts::LossesAllowed& f) {
@@ -52,8 +52,8 @@ void Tell(Story& story, facts::DiscardReason reason) {
 void Accepted(Story& story) { Tell(story, facts::DiscardReason::kSampledOut); }
 void Rejected(Story& story) { Tell(story, facts::DiscardReason::kGaveUp); }
 REGISTER_INVARIANT("end-to-end-delivery", EndToEndDelivery,
-                   "applications and tiers together lose no larger a share of the spans than the scenario allows",
-                   "OTLP specification, failures (dropped data is counted), with the scenario's own bound",
+                   "the share of spans lost in applications and tiers together is at most the scenario's limit",
+                   "OTLP specification, failures (dropped data is counted), with the scenario's own limit",
                    facts::CollectorStarted, facts::LossesAllowed);
 
 }  // namespace

@@ -1,8 +1,8 @@
 // Epoch monotone: a node never goes back to an earlier epoch, restarts included.
 //
-// A node that starts says which epoch its disk remembers. That alone does no harm if it is an
-// earlier one; it is held against the node when it enters one that it has left. If it goes on in
-// the very epoch that it has forgotten, what it does in it twice is for vote-once to say.
+// At startup a node announces the epoch on its disk. An earlier epoch there is harmless by itself. The violation comes
+// when the running node enters an epoch that it had already left. If it re-enters exactly the epoch that it forgot,
+// vote-once detects a second vote there.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
@@ -12,8 +12,8 @@ namespace {
 
 struct EpochMonotone {
   struct Past {
-    core::Epoch latest;  // in any boot
-    bool running{};      // has said which epoch it starts in
+    core::Epoch latest;  // across restarts
+    bool running{};      // the node has announced its starting epoch
   };
   ByNode<Past> nodes;
 
@@ -45,8 +45,7 @@ void Rejected(Story& story) {
   story(1, facts::Crashed{});
   for (std::uint64_t epoch : {0u, 2u}) story(1, facts::EpochEntered{{epoch}});
 }
-REGISTER_INVARIANT("epoch-monotone", EpochMonotone,
-                   "a node enters no epoch earlier than one it was in, restarts included",
+REGISTER_INVARIANT("epoch-monotone", EpochMonotone, "a node never returns to an earlier epoch, even across restarts",
                    "Raft, §5.1 and Figure 2, currentTerm", facts::EpochEntered, facts::Crashed);
 
 }  // namespace

@@ -1,9 +1,9 @@
-// Exactly once: a request is executed at one entry only, and a client's requests in their order.
+// Exactly once: a request is executed at only one log index, and each client's requests are executed in order.
 //
-// Clients number their requests and have given up on one before they send the next, so one memory
-// for each client is enough: what comes later in the log has a higher number. All nodes execute the
-// same log, hence who goes first at an index is judged against the whole past. Who comes after is judged
-// against its own, since its machine was last restored.
+// A client numbers its requests and finishes or abandons one before it sends the next. One record per client is
+// therefore enough: a later entry must have a higher number. All nodes execute the same log, so the first node to reach
+// an index is checked against the whole history. Each later node is checked against its own history since its state
+// machine was last restored.
 #include <algorithm>
 
 #include "invariants/by_node.h"
@@ -21,9 +21,9 @@ struct ExactlyOnce {
   };
   using Latest = core::List<Execution>;  // by client
 
-  core::Index front;       // the furthest entry whose command was executed
-  Latest at_front;         // by anybody
-  ByNode<Latest> by_node;  // since its machine became what it is
+  core::Index front;       // the highest entry whose command was executed
+  Latest at_front;         // across all nodes
+  ByNode<Latest> by_node;  // since the node's state machine was last reset or restored
 
   Ruling On(core::NodeId node, const facts::CommandExecuted& f) {
     Execution& own = Of(by_node[node], f.request.client);
@@ -69,7 +69,7 @@ void Rejected(Story& story) {
   story(2, facts::CommandExecuted{kFirst, {5}});
 }
 REGISTER_INVARIANT("exactly-once", ExactlyOnce,
-                   "a request is executed at one entry only, and a client's requests in their order",
+                   "a request is executed at only one log index, and each client's requests are executed in order",
                    "Raft, §8; Ongaro's thesis, §6.3", facts::CommandExecuted, facts::SnapshotRestored, facts::Crashed);
 
 }  // namespace

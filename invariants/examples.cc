@@ -7,7 +7,7 @@
 namespace invariants {
 namespace {
 
-// Whether it judged the story, and found what it should.
+// Whether the invariant made at least one check on the example and reached the expected verdict.
 bool Judges(const Invariant& invariant, void (*tell)(Story&), bool violated) {
   const std::unique_ptr<Monitor> monitor = invariant.make();
   Story story(*monitor);

@@ -1,5 +1,5 @@
-// Examples: whether the rules judge their own stories as they should. A rule that accepts everything looks like a
-// protocol without a bug.
+// Checks that each invariant accepts its passing example and rejects its failing one. An invariant that accepts
+// everything would make every protocol look correct.
 #pragma once
 
 #include <string>
@@ -7,7 +7,8 @@
 
 namespace invariants {
 
-// Of each rule that does not: its name, and which story. In order of name; of a project's own rules too.
+// Names each invariant that gets an example wrong, and the example. Sorted by name; includes a project's own
+// invariants.
 std::vector<std::string> MisjudgedExamples();
 
 }  // namespace invariants

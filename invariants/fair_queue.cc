@@ -1,4 +1,4 @@
-// Fair queue: a lock goes to the session that has waited longest. A request that is repeated takes no second place.
+// Fair queue: a lock goes to the session that has waited longest. A repeated request does not queue a session twice.
 #include "invariants/coordination_view.h"
 
 namespace invariants::fair_queue {
@@ -6,7 +6,7 @@ namespace {
 
 struct FairQueue {
   Revisions revisions;
-  core::Map<std::uint32_t, core::List<facts::SessionId>> queues;  // with the holder
+  core::Map<std::uint32_t, core::List<facts::SessionId>> queues;  // including the holder
 
   Ruling On(core::NodeId, const facts::LockQueued& f) {
     if (!revisions.IsNew(f.revision)) return Ruling::Noted();
@@ -37,7 +37,7 @@ void Tell(Story& story, std::uint32_t winner) {
 void Accepted(Story& story) { Tell(story, 3); }
 void Rejected(Story& story) { Tell(story, 4); }
 REGISTER_INVARIANT("fair-queue", FairQueue,
-                   "a lock goes to the live session that asked first, and no session waits twice",
+                   "a lock goes to the live session that requested it first, and no session is queued twice",
                    "Hunt et al., ZooKeeper, §2.4 (locks without herd effect)", facts::LockQueued, facts::LockGranted,
                    facts::SessionEnded);
 

@@ -1,4 +1,4 @@
-// Global primary order: who delivers transactions of two primaries delivers those of the earlier one first.
+// Global primary order: a node that delivers transactions of two primaries delivers those of the earlier primary first.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
@@ -9,7 +9,7 @@ namespace {
 struct GlobalPrimaryOrder {
   static constexpr std::string_view kNoOccasion = "no node delivered transactions of two primaries";
 
-  ByNode<core::Epoch> last;  // of what each node has delivered since it started
+  ByNode<core::Epoch> last;  // the epoch of each node's last delivery since it started
 
   Ruling On(core::NodeId node, const facts::TransactionDelivered& f) {
     core::Epoch& before = last[node];
@@ -42,7 +42,7 @@ void Rejected(Story& story) {
   story(0, facts::TransactionDelivered{{1}, 1, {3}, {}});
 }
 REGISTER_INVARIANT("global-primary-order", GlobalPrimaryOrder,
-                   "of two primaries' transactions the earlier one's are delivered first",
+                   "transactions of an earlier primary are delivered before those of a later primary",
                    "Zab (Junqueira, Reed & Serafini), §III, Global primary order", facts::TransactionDelivered,
                    facts::SnapshotRestored, facts::Crashed);
 

@@ -1,8 +1,8 @@
-// Hop conservation: at each collector, every span that came in is still there, was acknowledged by the next hop, or was
-// discarded with a reason. A crash takes what was only in memory.
+// Hop conservation: every span that entered a collector is still there, was acknowledged by the next hop, or was
+// discarded with a reason. A crash loses the spans that were only in memory.
 //
-// A collector accepts only spans that an application emitted and a delivered message brought. After each step it says
-// how many it holds, and the rule has counted for itself.
+// A collector accepts only spans that an application emitted and a delivered message brought. After each step it
+// announces how many spans it holds, and the invariant compares that with its own count.
 #include "invariants/invariant.h"
 #include "invariants/node_set.h"
 #include "invariants/span_ledger.h"

@@ -1,8 +1,8 @@
-// Integrity: what is delivered was broadcast, by the primary of its epoch, as it is delivered.
+// Integrity: every delivered transaction was broadcast by the primary of its epoch, and is unchanged.
 //
-// A primary's facts wait for its disk, so others may deliver what it has not told of yet. Its next
-// broadcast comes after all before it: what is delivered under the zxid of one that has been told of must be
-// that one. What it had not told of when it crashed cannot be judged.
+// A primary's facts wait for its disk, so other nodes may deliver a transaction before the primary announces it.
+// Broadcasts are announced in order, and a delivery under an announced zxid must match that broadcast. Transactions
+// that the primary had not announced when it crashed cannot be checked.
 #include "invariants/by_index.h"
 #include "invariants/invariant.h"
 #include "protocols/core/pool.h"
@@ -23,7 +23,7 @@ struct Integrity {
 
   Ruling On(core::NodeId node, const facts::TransactionBroadcast& f) {
     Transaction& transaction = Of(f.epoch, f.counter);
-    // Others were told of it first. Whether it is given twice is for zxid-unique to judge.
+    // Another node announced the delivery first. zxid-unique checks that no zxid is assigned twice.
     const bool known = transaction.delivered && !transaction.broadcast;
     if (known && (transaction.index != f.index || transaction.command != f.command)) {
       return Ruling::Broken(core::Text(node) + " broadcasts another transaction " + Name(f) +
@@ -69,7 +69,7 @@ void Rejected(Story& story) {
   story(1, facts::TransactionDelivered{{1}, 1, {1}, {8, 8}});
 }
 REGISTER_INVARIANT("integrity", Integrity,
-                   "what is delivered was broadcast by the primary of its epoch, and is unchanged",
+                   "every delivered transaction was broadcast by the primary of its epoch, and is unchanged",
                    "Zab (Junqueira, Reed & Serafini), §III, Integrity", facts::TransactionBroadcast,
                    facts::TransactionDelivered);
 

@@ -1,20 +1,18 @@
-// Invariants: rules that judge facts as they are announced.
+// Invariants: checks that run on facts as they are announced. docs/writing.md explains how to write one.
 //
-// A rule is an aggregate with one `Ruling On(NodeId, const F&)` for each fact it
-// listens to and, if something can only be judged at the end, a
-// `std::vector<Ruling> AtEnd()`. Either may take a `const LogViews&` last: the
-// replicated logs as all facts so far, this one included, have shown them. `On` may
-// take a `core::TrueTime now` instead, which no node knows. The
-// adaptor derives copying, fingerprint and dispatch. A rule
-// applies to whatever announces all the facts it names; nobody lists pairs. A
-// rule that judged nothing has shown nothing, and says so.
+// An invariant (`Rule` in the code) is an aggregate with one `Ruling On(NodeId, const F&)` for each fact that it
+// handles. Checks that need the whole run go into `std::vector<Ruling> AtEnd()`. Both may take a last parameter `const
+// LogViews&`: the replicated logs as rebuilt from all facts so far, including the current one. `On` may instead take
+// `core::TrueTime now`, which no node can see. MonitorOf derives copying, fingerprinting and dispatch.
 //
-// Not every correct run brings about what some rules judge: a second election, say. Such a rule has a
-// `static constexpr std::string_view kNoOccasion`, which says what did not happen when it judged nothing. If only a
-// cluster of one node lacks it, the constant is called `kNoOccasionAlone`. A rule without them must judge in every run.
+// An invariant applies to every protocol that announces all the facts it names, so no list pairs invariants with
+// protocols. Each invariant reports how many checks it made. Zero checks prove nothing.
 //
-// Dispatch costs no search: a Panel knows, for each alternative of a node's
-// Fact variant, which rules listen to it.
+// Some invariants check events that a correct run may lack, such as a second election. They define `static constexpr
+// std::string_view kNoOccasion`, which names the missing event. If only a single-node cluster can lack the event, the
+// constant is called `kNoOccasionAlone`. An invariant with neither must make a check in every run.
+//
+// Dispatch needs no search: a Panel keeps a list of listeners for each alternative of a node's Fact variant.
 #pragma once
 
 #include <array>
@@ -37,31 +35,31 @@
 
 namespace invariants {
 
-// What a rule makes of one fact. Converts from the explanation of a violation.
+// An invariant's result for one fact.
 class [[nodiscard]] Ruling {
  public:
-  // Remembered for later; nothing was judged.
+  // The fact was recorded for later, and no check was made.
   static Ruling Noted() { return Ruling(Kind::kNoted); }
   static Ruling Fine(std::uint32_t times = 1) {
     Ruling ruling(Kind::kFine);
     ruling.times_ = times;
     return ruling;
   }
-  // Cold, like Undecided: what leads there is kept out of the way of what is judged all the time.
+  // Cold, like Undecided, so that the code that builds the message stays out of the hot path.
   [[gnu::cold, gnu::noinline]] static Ruling Broken(std::string why) {
     Ruling ruling(Kind::kBroken);
     ruling.times_ = 1;
     ruling.why_ = std::make_unique<std::string>(std::move(why));
     return ruling;
   }
-  // It cannot be told any more, because of `why`: whatever was judged before, the verdict is inconclusive.
+  // The invariant cannot be decided, for the reason `why`. The verdict is inconclusive even if earlier checks passed.
   [[gnu::cold, gnu::noinline]] static Ruling Undecided(std::string why) {
     Ruling ruling(Kind::kUndecided);
     ruling.why_ = std::make_unique<std::string>(std::move(why));
     return ruling;
   }
   std::uint32_t judged() const { return times_; }
-  bool explained() const { return why_ != nullptr; }  // it is not as usual
+  bool explained() const { return why_ != nullptr; }  // broken or undecided
   bool broken() const { return kind_ == Kind::kBroken; }
   bool undecided() const { return kind_ == Kind::kUndecided; }
   const std::string& why() const { return *why_; }
@@ -70,16 +68,16 @@ class [[nodiscard]] Ruling {
   enum class Kind : std::uint8_t { kNoted, kFine, kBroken, kUndecided };
   explicit Ruling(Kind kind) : kind_(kind) {}
   Kind kind_;
-  std::uint32_t times_ = 0;           // judged
-  std::unique_ptr<std::string> why_;  // only of what is broken or undecided
+  std::uint32_t times_ = 0;           // the number of checks made
+  std::unique_ptr<std::string> why_;  // set only if broken or undecided
 };
 
-// Stands for a type of fact.
+// Identifies a type of fact.
 using FactTag = const char*;
 
 namespace internal {
 
-// The address of a type's tag stands for the type.
+// The address of kTag<F> identifies the type F.
 template <class F>
 inline constexpr char kTag = 0;
 
@@ -99,33 +97,33 @@ constexpr FactTag TagOf() {
   return &internal::kTag<F>;
 }
 
-// One rule with its type erased.
+// One invariant with its type erased.
 class Monitor {
  public:
-  // Tells the monitor of a fact, and answers what Count does. It counts by itself, so that where the rule is inlined
-  // its ruling never is in memory.
+  // Passes a fact to the monitor and returns the result of Count. The handler calls Count itself, so the Ruling of an
+  // inlined invariant never has to be stored in memory.
   using Handler = bool (*)(Monitor& monitor, core::NodeId node, const void* fact, const LogViews& logs,
                            core::TrueTime now);
 
   virtual ~Monitor() = default;
   virtual std::unique_ptr<Monitor> Clone() const = 0;
   virtual core::Fingerprint fingerprint() const = 0;
-  // False: all that it judges by is kept for it, in LogViews.
+  // False if the invariant has no state of its own and uses only LogViews.
   virtual bool remembers() const = 0;
-  // Null: the rule does not listen to this fact.
+  // Null if the invariant does not handle this fact.
   virtual Handler HandlerOf(FactTag tag) const = 0;
   virtual std::vector<FactTag> Facts() const = 0;
   virtual std::vector<Ruling> AtEnd(const LogViews& logs) = 0;
-  // Why it may have judged nothing in a correct run of so many nodes; empty: in every such run it judges something.
+  // Why a correct run with this number of nodes may give it nothing to check. Empty if every such run makes a check.
   virtual std::string_view NoOccasion(std::uint32_t nodes) const = 0;
-  // How a fact that it listens to is called; empty: it does not.
+  // The name of a fact that the invariant handles; empty for other facts.
   virtual std::string_view NameOf(FactTag tag) const = 0;
 
   std::uint64_t judged = 0;
-  std::string violation;  // the first; empty: none
-  std::string undecided;  // why it could not go on judging; empty: it could
+  std::string violation;  // the first violation; empty if there is none
+  std::string undecided;  // why the invariant could not be decided; otherwise empty
 
-  // True: it is the first violation.
+  // Records the ruling. Returns true if it is the first violation.
   bool Count(const Ruling& ruling) {
     judged += ruling.judged();
     return ruling.explained() && Keep(ruling);
@@ -140,7 +138,7 @@ class Monitor {
   }
 };
 
-// Tells a monitor facts, one by one: `story(1, facts::LeaderElected{{7}})`.
+// A scripted example, which passes facts to a monitor one by one: `story(1, facts::LeaderElected{{7}})`.
 class Story {
  public:
   explicit Story(Monitor& monitor) : monitor_(monitor) {}
@@ -151,7 +149,7 @@ class Story {
     if (handler == nullptr) return;
     handler(monitor_, core::NodeId{node}, &fact, logs_, now_);
   }
-  // What it tells from now on happens then.
+  // Sets the true time of the facts that follow.
   void At(core::Duration time) { now_ = core::TrueTime{time}; }
   [[gnu::cold, gnu::noinline]] void AtEnd() {
     for (const Ruling& ruling : monitor_.AtEnd(logs_)) monitor_.Count(ruling);
@@ -168,16 +166,17 @@ struct Invariant {
   std::string_view statement;  // one sentence
   std::string_view source;
   std::unique_ptr<Monitor> (*make)();
-  // A story that the rule must accept after judging something, and one it must reject.
+  // An example that the invariant must accept after at least one check, and an example that it must reject.
   void (*accepted)(Story&);
   void (*rejected)(Story&);
 };
 
-// All of them, by name.
+// All invariants, sorted by name.
 const std::vector<Invariant>& Catalogue();
 const Invariant* Find(std::string_view name);
 
-// The facts that are not announced under this promise, for a Panel: a rule about what is not promised takes no part.
+// The facts that are not announced under this promise. A Panel uses them to leave out the invariants of guarantees that
+// the protocol does not make.
 std::vector<FactTag> NotPromised(facts::Promise promise);
 
 namespace internal {
@@ -187,7 +186,7 @@ class MonitorOf final : public Monitor {
  public:
   MonitorOf() = default;
   explicit MonitorOf(Rule rule) : rule_(std::move(rule)) {}
-  // Without make_unique, which would compile a std::unique_ptr for each rule.
+  // Avoids make_unique, which would instantiate a std::unique_ptr for each invariant.
   static std::unique_ptr<Monitor> Make() { return std::unique_ptr<Monitor>(new MonitorOf()); }
   [[gnu::cold]] std::unique_ptr<Monitor> Clone() const override {
     return std::unique_ptr<Monitor>(new MonitorOf(*this));
@@ -247,7 +246,7 @@ struct Registrar {
 
 namespace internal {
 
-// What nodes of one type announce, and what is asked of them.
+// The facts that nodes of one type announce, and the kind of workload that they serve.
 struct Announcer {
   std::span<const FactTag> facts;
   bool has_clients;
@@ -255,7 +254,7 @@ struct Announcer {
   bool has_tiers;
 };
 
-// The monitors of one run, whatever type of node they watch.
+// The monitors of one run, independent of the node type. A seat is a monitor with its name.
 class Seats {
  public:
   struct Seat {
@@ -265,16 +264,16 @@ class Seats {
   };
   Seats& operator=(const Seats&) = delete;
   std::vector<Seat>& seats() { return seats_; }
-  // The first monitor that found a violation, or the one that `GoOnTo` names once it has; null: none has.
+  // The monitor whose violation is reported: the first, unless GoOnTo or GoPast prefers another. Null if there is none.
   const Seat* broken() const { return broken_ < seats_.size() ? &seats_[broken_] : nullptr; }
   core::NodeId broken_at() const { return broken_at_; }
-  // Other violations count only as long as this rule has found none. A rule that takes no part changes nothing.
+  // Prefers a violation of this invariant to all others. Has no effect if the invariant does not apply to the run.
   void GoOnTo(std::string_view name);
-  // A violation of this rule counts only as long as no other rule has found one.
+  // Reports a violation of this invariant only if no other invariant is violated.
   void GoPast(std::string_view name);
-  // Whether the rule that `GoOnTo` names could still take the place of the one that `broken` has.
+  // Whether the invariant named by GoOnTo could still replace the result of `broken`.
   bool GoesOn() const { return wanted_ < seats_.size() && broken_ != wanted_; }
-  // Why this rule of the catalogue takes no part; empty: it does.
+  // Why this invariant of the catalogue does not apply to the run. Empty if it applies.
   std::string WhyAbsent(std::string_view name) const;
   const LogViews& logs() const { return logs_; }
 
@@ -289,7 +288,7 @@ class Seats {
  protected:
   struct Listener {
     std::size_t seat;
-    Monitor* monitor;  // that sits there
+    Monitor* monitor;  // the monitor of that seat
     Monitor::Handler handler;
   };
 
@@ -297,7 +296,7 @@ class Seats {
   Seats(const Seats& other);
   ~Seats();
 
-  // Who listens to each of these facts.
+  // Appends the listeners of `facts[i]` to `listeners[i]`.
   void FindListeners(std::span<const FactTag> facts, std::vector<Listener>* listeners) const;
   void AddObserver(Monitor& observer, std::span<const FactTag> facts, std::vector<Listener>* listeners);
   void Tell(const std::vector<Listener>& listeners, core::NodeId node, const void* fact) {
@@ -315,7 +314,7 @@ class Seats {
 
   static constexpr std::size_t kNone = static_cast<std::size_t>(-1);
 
-  core::TrueTime now_{};  // of what it is told next
+  core::TrueTime now_{};  // the time of the next fact
   Announcer announcer_;
   std::vector<FactTag> silent_;
   std::vector<Seat> seats_;
@@ -336,8 +335,8 @@ inline constexpr std::array<FactTag, sizeof...(F)> kTagsOf<std::variant<F...>>{T
 template <class N>
 class Panel : public internal::Seats {
  public:
-  // Those rules whose facts this node announces. `silent`: facts that it cannot
-  // announce as this run is configured. Without `has_tiers`, so are all of facts::OfTiers.
+  // Selects the invariants whose facts N announces. `silent` lists the facts that it cannot announce in this run's
+  // configuration. Without `has_tiers`, all of facts::OfTiers are silent too.
   explicit Panel(const std::vector<FactTag>& silent = {}, bool has_tiers = false)
       : Seats({kTags, !std::is_same_v<typename N::Request, core::None>, facts::DescribesRequests<N>, has_tiers},
               silent) {
@@ -346,7 +345,7 @@ class Panel : public internal::Seats {
   Panel(const Panel& other) : Seats(other) { FindListeners(kTags, node_facts_.data()); }
   Panel& operator=(const Panel&) = delete;
 
-  // It is told the facts that it listens to, and has no verdict. A copy of the panel does not tell it.
+  // An observer receives the facts that it handles, but has no verdict. A copy of the panel does not notify it.
   void AddObserver(Monitor& observer) { Seats::AddObserver(observer, kTags, node_facts_.data()); }
 
   void OnFact(core::NodeId node, const typename N::Fact& fact) {
@@ -367,8 +366,8 @@ class Panel : public internal::Seats {
 
 }  // namespace invariants
 
-// REGISTER_INVARIANT("name", Rule, "statement", "source", facts…): makes the rule known.
-// `Accepted` and `Rejected`, two functions that tell a story, stand before it.
+// REGISTER_INVARIANT("name", Rule, "statement", "source", facts…) adds an invariant to the catalogue. Define its two
+// examples, the functions `Accepted` and `Rejected`, before it.
 #define REGISTER_INVARIANT(NAME, RULE, STATEMENT, SOURCE, ...)     \
   static const ::invariants::internal::Registrar registrar_##RULE( \
       {NAME, STATEMENT, SOURCE, &::invariants::internal::MonitorOf<RULE, __VA_ARGS__>::Make, Accepted, Rejected})

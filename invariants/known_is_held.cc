@@ -1,7 +1,8 @@
-// Known is held: what a node says that it knows it has, or something later about the same. Who is ahead of its data
-// in what it says is not told any more, and its next write erases what it never had (founding document F65).
+// Known is held: a node that claims to know an update holds that update, or a later one to the same subject. If its
+// claim runs ahead of its data, peers stop sending the update, and its next write overwrites a value that it never saw
+// (mutant F65).
 //
-// And only what somebody issued is known anywhere.
+// Also, every known update was issued by some node.
 #include <optional>
 
 #include "invariants/by_node.h"
@@ -16,7 +17,7 @@ namespace {
 struct KnownIsHeld {
   struct Issued {
     core::Fingerprint subject;
-    std::optional<UpdatePlace> place;  // none: it stood nowhere that anybody saw
+    std::optional<UpdatePlace> place;  // empty until some node announces that it stores the update
   };
   core::Map<facts::UpdateName, Issued> issued;
   ByNode<core::FingerprintMap<UpdatePlace>> standing;  // by subject
@@ -47,7 +48,7 @@ struct KnownIsHeld {
   }
 
  private:
-  // What reached a disk just before it lost power nobody has heard of, until its writer comes back and has it.
+  // An update that reached the disk just before a power loss is first announced when its writer restarts.
   Issued* Find(core::NodeId node, const facts::UpdateName& name) {
     if (name.node == node) return &issued[name];
     const auto at = issued.find(name);
@@ -79,7 +80,7 @@ void Rejected(Story& story) {
   story(1, facts::UpdateKnown{kSecond});
 }
 REGISTER_INVARIANT(
-    "known-is-held", KnownIsHeld, "a node has what it says that it knows, or something later about the same",
+    "known-is-held", KnownIsHeld, "a node that claims to know an update holds it, or a later update to the same key",
     "Almeida, Shoker & Baquero, Delta state replicated data types, §4.3 (causal delta-merging condition)",
     facts::UpdatesRecovered, facts::UpdateIssued, facts::UpdateStands, facts::UpdateKnown);
 

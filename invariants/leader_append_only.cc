@@ -1,5 +1,4 @@
-// Leader append-only: while it leads, a leader never takes anything out of its
-// log; it only appends.
+// Leader append-only: a leader only appends to its log. It removes no entries while it leads.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
@@ -8,7 +7,7 @@ namespace invariants::leader_append_only {
 namespace {
 
 struct LeaderAppendOnly {
-  ByNode<core::Epoch> leading;  // 0: it does not
+  ByNode<core::Epoch> leading;  // 0: the node is not a leader
 
   Ruling On(core::NodeId node, const facts::LeaderElected& f) {
     leading[node] = f.epoch;
@@ -30,7 +29,7 @@ struct LeaderAppendOnly {
     return Ruling::Broken(core::Text(node) + ", leader of " + core::Text(leading[node]) + ", cut its log at " +
                           core::Text(f.from));
   }
-  // What a snapshot stands for replaces what was there.
+  // Installing a snapshot replaces the existing log.
   Ruling On(core::NodeId node, const facts::LogRecovered& f) {
     if (leading[node] == core::Epoch{}) return Ruling::Noted();
     return Ruling::Broken(core::Text(node) + ", leader of " + core::Text(leading[node]) +

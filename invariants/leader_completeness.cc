@@ -1,10 +1,10 @@
-// Leader completeness: what is committed in one epoch is in the log of the
-// leader of every later one.
+// Leader completeness: an entry committed in one epoch is in the log of the leader of every later epoch.
 //
-// Judged when a leader is elected, against the furthest commit of each earlier
-// epoch, and when a commit of an earlier epoch is heard of late; comparing
-// chains compares the whole prefix. Names LogRecovered to take part only where logs have no holes: in Paxos
-// phase 1 brings a new leader what its own log lacks.
+// Each new leader is checked against the highest commit of each earlier epoch. A commit that is announced late is
+// checked against the leaders elected since. Comparing chains compares the whole prefix.
+//
+// The invariant lists LogRecovered so that it applies only to logs without holes. In Paxos, phase 1 gives a new leader
+// the entries that it lacks.
 #include "invariants/invariant.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
@@ -29,7 +29,7 @@ struct LeaderCompleteness {
     if (f.index.value > log.size()) return Ruling::Noted();  // see committed-is-durable
     FurthestCommit& furthest = commits[f.epoch];
     if (f.index > furthest.index) furthest = {f.index, log.ChainAt(f.index), node};
-    // A commit that is heard of late binds the leaders elected in the meantime as well.
+    // A commit that is announced late also binds the leaders elected in the meantime.
     bool judged = false;
     for (auto leader = leaders.upper_bound(f.epoch); leader != leaders.end(); ++leader) {
       if (!logs[leader->second].Holds(f.index, log.ChainAt(f.index))) {
@@ -52,7 +52,7 @@ struct LeaderCompleteness {
     }
     return commits.empty() ? Ruling::Noted() : Ruling::Fine();
   }
-  // The logs are kept for us.
+  // LogViews stores the logs.
   Ruling On(core::NodeId, const facts::LogRecovered&) { return Ruling::Noted(); }
 };
 
@@ -69,7 +69,7 @@ void Rejected(Story& story) {
   story(3, facts::LeaderElected{{2}});
 }
 REGISTER_INVARIANT("leader-completeness", LeaderCompleteness,
-                   "what is committed in one epoch is in the log of every later epoch's leader", "Raft, Figure 3",
+                   "an entry committed in one epoch is in the log of every later epoch's leader", "Raft, Figure 3",
                    facts::Committed, facts::LeaderElected, facts::LogRecovered);
 
 }  // namespace

@@ -1,7 +1,8 @@
-// Lease deadline: a holder counts on a lock only if it was granted, and only as long as its last renewal allows.
+// Lease deadline: a holder relies on a lock only if it was granted, and only as long as its last renewal allows.
 //
-// That is the ttl from when the renewal was sent, less what two clocks may drift apart. With lease-kept, the holder's
-// interval then lies within the service's, as long as no clock is off by more than the holder assumes.
+// That period is the ttl, counted from when the renewal was sent, minus the possible drift between two clocks. Together
+// with lease-kept, this puts the holder's interval inside the service's, provided that no clock drifts more than the
+// holder assumes.
 #include "invariants/by_node.h"
 #include "invariants/coordination_view.h"
 
@@ -12,7 +13,7 @@ struct LeaseDeadline {
   struct Holder {
     facts::SessionId session;
     bool granted{};
-    core::Map<std::uint64_t, core::LocalTime> asked;  // attempts that are not in the log: until when each would last
+    core::Map<std::uint64_t, core::LocalTime> asked;  // the expiry of each attempt that is not yet in the log
     core::LocalTime until{};
   };
   ByNode<Holder> holders;
@@ -57,7 +58,7 @@ void Tell(Story& story, std::chrono::milliseconds until) {
 void Accepted(Story& story) { Tell(story, std::chrono::milliseconds(998)); }
 void Rejected(Story& story) { Tell(story, std::chrono::milliseconds(999)); }
 REGISTER_INVARIANT("lease-deadline", LeaseDeadline,
-                   "a holder counts its lease from when it sent the last renewal that took effect, less the drift",
+                   "a holder counts its lease from when it sent the last effective renewal, minus the clock drift",
                    "Gray & Cheriton, Leases, §5; Jepsen, etcd 3.4.3, §3.2", facts::LeaseRequested,
                    facts::SessionRenewed, facts::LockGranted, facts::LeaseTrusted);
 

@@ -1,8 +1,8 @@
-// Lease kept: the service ends a session only if its node asks, or a whole ttl after its last renewal. It never
-// revives one.
+// Lease kept: the service ends a session only at its node's request, or a full ttl after its last renewal. It never
+// revives a session.
 //
 // The ttl is measured on the clock of the leader that proposes the expiry, from when that leader applied the renewal.
-// So the rule holds whatever clocks do, and catches a new leader that takes over less than a whole lease.
+// The invariant therefore holds under any clock fault. It catches a new leader that allows less than a full lease.
 #include "invariants/by_node.h"
 #include "invariants/coordination_view.h"
 
@@ -22,7 +22,7 @@ struct LeaseKept {
   Revisions revisions;
   ByNode<ByNode<Renewal>> applied;  // by replica, then by the session's node
   ByNode<Latest> in_log;            // by the session's node
-  ByNode<facts::SessionId> wanted;  // the earliest session that each node has not given up
+  ByNode<facts::SessionId> wanted;  // the earliest session that each node has not abandoned
 
   Ruling On(core::NodeId node, const facts::LeaseRequested& f) {
     facts::SessionId next = f.session;

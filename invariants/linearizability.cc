@@ -1,9 +1,9 @@
-// Linearizability: what clients were answered is what one store could have answered that does
-// each request at an instant between its call and its return (Herlihy & Wing, 1990).
+// Linearizability: the replies match those of a single store that executes each request at one instant between its call
+// and its return (Herlihy & Wing, 1990).
 //
-// Judged key by key at each return, in memory that does not grow with the run: the simulator's
-// clients write every value once, so no search is needed (consistency/unique_register.h). It says
-// which values clash; the smallest history that shows it is shown by `faultline run`.
+// Each return is checked for its key, in memory that does not grow with the run. The simulator's clients write every
+// value once, so no search is needed (consistency/unique_register.h). A violation names the conflicting values, and
+// `faultline run` prints the smallest history that shows the conflict.
 #include "invariants/consistency/unique_register.h"
 #include "invariants/invariant.h"
 #include "protocols/core/pool.h"
@@ -21,7 +21,7 @@ struct Linearizability {
   };
 
   core::Map<std::uint64_t, consistency::UniqueRegister> keys;
-  core::List<Asked> asked;  // last, by client: each has one request at a time
+  core::List<Asked> asked;  // the last request of each client, which has one at a time
   std::uint64_t now{};      // calls and returns so far
 
   Ruling On(core::NodeId, const facts::LinearizabilityPromised&) { return Ruling::Noted(); }
@@ -67,7 +67,8 @@ constexpr facts::Operation kRead = facts::Operation::kRead;
 constexpr facts::Operation kWrite = facts::Operation::kWrite;
 constexpr core::RequestId kFirst{core::ClientId{0}, 1}, kSecond{core::ClientId{1}, 1}, kThird{core::ClientId{1}, 2};
 
-// c1 writes 7 and is told so; what c0, who asked meanwhile, is answered may be either; what is asked later may not.
+// c1 writes 7 and gets its acknowledgement. The concurrent read of c0 may return either value, but a later read must
+// return 7.
 void TellOfAWrite(Story& story) {
   story(5, facts::Invoked{kFirst, kRead, 3, 0, {}});
   story(6, facts::Invoked{kSecond, kWrite, 3, 7, {}});
@@ -85,7 +86,7 @@ void Rejected(Story& story) {
   story(6, facts::Returned{kThird, std::nullopt, {}, {}, {}});
 }
 REGISTER_INVARIANT("linearizability", Linearizability,
-                   "clients are answered as if each request happened at an instant between its call and its return",
+                   "each request appears to take effect at one instant between its call and its return",
                    "Herlihy & Wing, Linearizability; Raft, §8", facts::LinearizabilityPromised, facts::Invoked,
                    facts::Returned, facts::Abandoned);
 

@@ -1,6 +1,6 @@
-// No livelock: while nothing disturbs the cluster and somebody waits, something
-// is committed within the time the scenario gives it to recover. A cluster that
-// is busy electing, or resending, for longer is busy with itself.
+// Livelock freedom: while no fault is active and a request is pending, something commits within the time that the
+// scenario allows for recovery (`patience`). A cluster that spends longer on elections or retransmissions is
+// livelocked.
 #include <algorithm>
 
 #include "invariants/invariant.h"
@@ -11,7 +11,7 @@ namespace invariants::livelock_freedom {
 namespace {
 
 struct LivelockFreedom {
-  core::Duration longest{};  // stall so far
+  core::Duration longest{};  // the longest stall so far
 
   Ruling On(core::NodeId, const facts::Vitals& f) {
     longest = std::max(longest, f.stalled);
@@ -29,8 +29,9 @@ facts::Vitals After(core::Duration stalled) {
 void Accepted(Story& story) { story(0, After(std::chrono::seconds(10))); }
 void Rejected(Story& story) { story(0, After(std::chrono::seconds(11))); }
 REGISTER_INVARIANT("livelock-freedom", LivelockFreedom,
-                   "with nothing wrong and somebody waiting, something is committed in time",
-                   "Raft, §5.6 (availability); Alpern & Schneider, Defining liveness, made a bound", facts::Vitals);
+                   "while no fault is active and a request is pending, something commits within a time bound",
+                   "Raft, §5.6 (availability); Alpern & Schneider, Defining liveness, with a time bound",
+                   facts::Vitals);
 
 }  // namespace
 }  // namespace invariants::livelock_freedom

@@ -1,9 +1,10 @@
-// Local primary order: who delivers a transaction has delivered before it all that its primary broadcast
-// before it, of all pairs. (In ZooKeeper's TLA+ specification the formula is an existence and holds of
-// anything.)
+// Local primary order: a node that delivers a transaction has already delivered every transaction that the same primary
+// broadcast earlier. This must hold for all pairs. (The formula in ZooKeeper's TLA+ specification is existential, and
+// so always true.)
 //
-// A primary counts its transactions from 1 (zxid-unique), so it is enough to look at the one before. A
-// snapshot stands for what it holds, of which somebody has delivered the last.
+// A primary numbers its transactions from 1 (zxid-unique), so comparing with the previous delivery is enough. A
+// restored snapshot counts as delivering its transactions. The zxid of its last one is known from another delivery at
+// that index.
 #include <utility>
 
 #include "invariants/by_index.h"
@@ -20,8 +21,8 @@ struct Zxid {
 };
 
 struct LocalPrimaryOrder {
-  ByNode<Zxid> last;        // delivered by each node since it started
-  ByIndex<Zxid> delivered;  // by whoever was last; index i is at i - 1
+  ByNode<Zxid> last;        // each node's last delivery since it started
+  ByIndex<Zxid> delivered;  // the latest delivery at each index; index i is at i - 1
 
   Ruling On(core::NodeId node, const facts::TransactionDelivered& f) {
     delivered.At(f.index.value - 1) = {f.epoch, f.counter};
@@ -55,7 +56,7 @@ void Rejected(Story& story) {
   story(0, facts::TransactionDelivered{{1}, 3, {2}, {}});
 }
 REGISTER_INVARIANT("local-primary-order", LocalPrimaryOrder,
-                   "who delivers a transaction has delivered all that its primary broadcast before it",
+                   "a node delivers a transaction only after all earlier transactions of the same primary",
                    "Zab (Junqueira, Reed & Serafini), §III, Local primary order", facts::TransactionDelivered,
                    facts::SnapshotRestored, facts::Crashed);
 

@@ -1,8 +1,8 @@
 // Log matching: if two logs hold an entry with the same index and epoch, they
 // are equal up to there.
 //
-// Incremental: whoever first appends (index, epoch) fixes the chain that every
-// other log must have at that place. No log is ever walked.
+// The check is incremental and never walks a log. The first node to append (index, epoch) fixes the chain that every
+// other log must have for that entry.
 #include "invariants/by_index.h"
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
@@ -10,10 +10,10 @@
 namespace invariants::log_matching {
 namespace {
 
-// What is known of one index: the chain that goes with each epoch seen there.
+// The chain for each epoch seen at one index.
 struct Place {
   Link first;
-  core::List<Link> others;  // rarely any
+  core::List<Link> others;  // usually empty
 
   std::uint64_t& ChainOf(core::Epoch epoch, std::uint64_t chain) {
     if (first.epoch == epoch) return first.chain;
@@ -59,7 +59,8 @@ void Rejected(Story& story) {
   story(2, Entry(1, 1, 11));
   story(2, Entry(2, 2, 20));
 }
-REGISTER_INVARIANT("log-matching", LogMatching, "two logs with an entry of the same index and epoch are equal up to it",
+REGISTER_INVARIANT("log-matching", LogMatching,
+                   "two logs that hold an entry with the same index and epoch are equal up to that entry",
                    "Raft, Figure 3", facts::EntryAppended);
 
 }  // namespace

@@ -1,13 +1,11 @@
-// What the replicated logs look like from outside, rebuilt from facts.
+// LogViews: the replicated logs of all nodes, rebuilt from facts.
 //
-// A log is kept as a chain: the fingerprint at index i covers entries 1 to i
-// with their epochs. Two logs agree up to i if and only if their chains at i are
-// equal, so every comparison of whole prefixes costs one comparison of two
-// words. Since facts wait for the disk, a view shows what is durable.
+// A log is stored as a hash chain: the fingerprint at index i covers entries 1 to i with their epochs. Two logs agree
+// up to i if and only if their chains at i are equal, so comparing two prefixes compares two words. Facts are announced
+// only after the disk has synced, so a view shows the durable log.
 //
-// A snapshot stands for the beginning of a log, and nobody tells of entries that it
-// stands for: up to there a log is what is committed, which is kept here as one more
-// chain. Who votes is kept as well, since what a majority holds depends on it.
+// A snapshot replaces a prefix of a log, and the node does not announce the entries of that prefix. The view takes them
+// from the committed log, which is stored as one more chain. Memberships are stored too, since they define majorities.
 #pragma once
 
 #include <algorithm>
@@ -28,13 +26,13 @@ namespace invariants {
 
 struct Link {
   core::Epoch epoch;
-  std::uint64_t chain{};  // of this entry and all before it
+  std::uint64_t chain{};  // covers this entry and all earlier ones
 };
 
 struct LogView {
   ByIndex<Link> links;   // entry i is links[i - 1]
-  core::Index base;      // up to here a snapshot stands for it
-  bool followed = true;  // the entry told of last came right after the one before it
+  core::Index base;      // a snapshot covers the log up to here
+  bool followed = true;  // the last announced entry directly followed its predecessor
 
   std::uint64_t size() const { return links.size(); }
   std::uint64_t ChainAt(core::Index index) const { return index.value == 0 ? 0 : links[index.value - 1].chain; }
@@ -42,8 +40,8 @@ struct LogView {
     return index.value <= links.size() && ChainAt(index) == chain;
   }
 
-  // An entry that does not follow the last one is left out, for log matching to
-  // judge. The size does not tell: the log may hold another entry at that place.
+  // An entry that does not directly follow the last one is ignored, and log-matching reports it. The size cannot show
+  // this, since the log may hold another entry at that index.
   void Append(const facts::EntryAppended& f) {
     followed = f.index.value == links.size() + 1;
     if (followed) links.push_back({f.epoch, Next(ChainAt({links.size()}), f)});
@@ -65,18 +63,18 @@ using LedgerFact = std::variant<facts::SpanEmitted, facts::SpanConfirmed, facts:
                                 facts::SpanForwarded, facts::SpanDiscarded, facts::SpanFiled, facts::SpanStored,
                                 facts::ReportMerged, facts::Crashed>;
 
-// The logs of all nodes, and the spans in tiers, kept once for all rules.
+// The logs of all nodes and the spans in tiers. All invariants share one instance.
 class LogViews {
  public:
-  // Empty for a node that never told of its log.
+  // Empty for a node that never announced a log.
   [[gnu::always_inline]] const LogView& operator[](core::NodeId node) const {
     return core::Number(node) < views_.size() ? views_[core::Number(node)] : Nothing();
   }
   // Nodes that ever had a log: 0 to members() - 1.
   std::uint32_t members() const { return static_cast<std::uint32_t>(views_.size()); }
-  // Of a log that is a row of slots, and may have holes.
+  // For protocols whose log is a sequence of slots that may have holes.
   const SlotViews& slots() const { return slots_; }
-  // What is committed, each entry as the first who knew of it had it.
+  // The committed log. Each entry comes from the first node that announced its commit.
   const LogView& committed() const { return committed_; }
   // Empty in a run without tiers.
   const SpanLedger& ledger() const;
@@ -95,8 +93,8 @@ class LogViews {
     for (std::uint64_t i = committed_.size(); i < known; ++i) committed_.links.push_back(links[i]);
     if (memberships_.size() > 1) ForgetMemberships();
   }
-  // Two logs may say different things at one place until one of them is committed, and a node that was
-  // away may tell of the other long after that.
+  // Two logs may hold different memberships at one index until one is committed. A node that was disconnected may
+  // announce the other membership much later.
   void Observe(core::NodeId node, const facts::MembershipAdopted& f);
   void Observe(core::NodeId node, const facts::ValueProposed& f) { slots_.Observe(node, f); }
   void Observe(core::NodeId node, const facts::ValueAccepted& f) { slots_.Observe(node, f); }
@@ -109,11 +107,11 @@ class LogViews {
     }
   }
 
-  // Whether the nodes for which `has(node)` are a majority of those who vote: by the last membership
-  // that is known to be committed, or by one that somebody goes by already. Of all that have a log, if nobody tells.
+  // Whether the nodes that satisfy `has(node)` are a majority of the voters. The last committed membership counts, and
+  // so does any later one that a node already uses. If no membership was announced, every node with a log is a voter.
   //
-  // A leader goes by a membership as soon as it appends it, and what it commits by that is heard of before the
-  // membership itself is on any disk: where one in between is committed, what it leads to counts.
+  // A leader uses a membership as soon as it appends it. Commits under that membership can be announced before the
+  // membership itself is on any disk. So once a joint membership is committed, its successor counts too.
   template <class Has>
   bool HasMajority(Has&& has) const {
     if (!memberships_.empty()) {
@@ -128,7 +126,7 @@ class LogViews {
     return holders >= core::Majority(members());
   }
 
-  // Whether the node is a member, by the last membership that holds; if nobody tells, it is.
+  // Whether the node belongs to the membership in effect. True if no membership was announced.
   bool IsMember(core::NodeId node) const {
     return memberships_.empty() || memberships_.front().membership.Contains(node);
   }
@@ -139,20 +137,20 @@ class LogViews {
     return kEmpty;
   }
 
-  // What the log says at `index`; `chain` tells which log.
+  // The membership at `index` of the log that `chain` identifies.
   struct Known {
     core::Index index;
     std::uint64_t chain{};
     core::Membership membership;
   };
 
-  // Paxos does not: its logs have holes.
+  // False for Paxos, whose logs have holes.
   bool tells_of_logs() const { return !views_.empty(); }
 
-  // Those that have come to nothing, and those before the last that holds. In a log a membership is an entry, and holds
-  // for good when that is committed. Without one it has been chosen long before the first slot that it decides, and
-  // holds when that slot is the next: whom it leaves out nobody serves from then on, even if nothing is ever chosen
-  // there.
+  // Drops the memberships that were overwritten, and those older than the one in effect. In a log, a membership is an
+  // entry and takes effect permanently when that entry is committed. With slots, a membership is chosen long before the
+  // first slot that it governs, and takes effect when that slot is next. From then on removed nodes are not served,
+  // even if no value is ever chosen in that slot.
   void ForgetMemberships();
 
   void EnterInLedger(core::NodeId node, const LedgerFact& fact);
@@ -163,9 +161,9 @@ class LogViews {
   }
   core::List<LogView> views_;
   SlotViews slots_;
-  core::Index reached_;            // that is known to be committed
-  LogView committed_;              // up to there, if logs are told of
-  core::List<Known> memberships_;  // by index: one that holds, then later ones
+  core::Index reached_;            // the highest index known to be committed
+  LogView committed_;              // up to `reached_`, if the protocol announces logs
+  core::List<Known> memberships_;  // sorted by index: the one in effect, then later ones
   core::Boxed<SpanLedger> ledger_;
 };
 

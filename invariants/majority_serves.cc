@@ -1,6 +1,6 @@
-// A majority serves: while one is up, linked and disturbed by no fault, a client or an exporter that waits is answered
-// within a bound: the scenario's `run.serve_within`, or what follows from the timeouts and the links. `progress` asks
-// for the same only once all faults are over.
+// Majority serves: while a majority is up, connected and free of faults, a waiting client or exporter gets a reply
+// within a bound. The bound is the scenario's `run.serve_within`, or is derived from the timeouts and the links.
+// `progress` requires replies only after all faults have ended.
 #include <algorithm>
 
 #include "invariants/invariant.h"
@@ -11,7 +11,7 @@ namespace invariants::majority_serves {
 namespace {
 
 struct MajorityServes {
-  core::Duration longest{};  // that nobody was served, so far
+  core::Duration longest{};  // the longest time without a reply so far
   bool behind_tiers{};
   static constexpr std::string_view kNoOccasion = "applications export to a tier, and run.serve_within is not given";
 
@@ -37,9 +37,9 @@ facts::Vitals After(core::Duration unserved) {
 void Accepted(Story& story) { story(0, After(std::chrono::seconds(10))); }
 void Rejected(Story& story) { story(0, After(std::chrono::seconds(11))); }
 REGISTER_INVARIANT("majority-serves", MajorityServes,
-                   "while a majority is up, linked and undisturbed, requests and exports are answered in time",
-                   "Raft, §2 (fully functional as long as any majority can communicate), made a bound", facts::Vitals,
-                   facts::BehindTiers);
+                   "while a majority is up, connected and free of faults, requests and exports are answered in time",
+                   "Raft, §2 (fully functional as long as any majority can communicate), with a time bound",
+                   facts::Vitals, facts::BehindTiers);
 
 }  // namespace
 }  // namespace invariants::majority_serves

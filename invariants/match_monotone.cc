@@ -1,8 +1,8 @@
-// Match monotone: in one reign, what a leader counts on a follower to have only grows, and what it
-// sends next comes after that.
+// Match monotone: within one epoch, a leader's match index for a follower never decreases, and the next index is above
+// it.
 //
-// An answer that comes late tells of less than is known. A leader that believes it sends again what
-// was acknowledged, or forgets what it has committed by; one that sends nothing new stands still.
+// A delayed reply carries an outdated index. A leader that adopts it resends acknowledged entries, or forgets the
+// acknowledgements that justified a commit. A leader whose next index is too low sends nothing new and stalls.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
@@ -46,7 +46,7 @@ void Accepted(Story& story) {
 }
 void Rejected(Story& story) { story(1, Match(2, 1, 2)); }
 REGISTER_INVARIANT("match-monotone", MatchMonotone,
-                   "in one reign a leader's match index of a follower only grows, and its next index is above it",
+                   "within an epoch, a leader's match index for a follower never decreases and is below the next index",
                    "Raft, Figure 2, nextIndex and matchIndex", facts::MatchAdvanced);
 
 }  // namespace

@@ -1,9 +1,7 @@
-// Match soundness: a follower's durable log agrees with its leader's up to the
-// match index that the leader counts on.
+// Match soundness: a follower's durable log agrees with its leader's up to the leader's match index for that follower.
 //
-// A ghost of the protocol: nobody in it can check this, the simulator can. It
-// catches wrong acknowledgements long before they cost a client anything. A
-// follower that has moved on to a later epoch owes the old leader nothing.
+// No node could check this, but the simulator sees both disks. It catches wrong acknowledgements long before they
+// affect a client. A follower that has entered a later epoch is exempt.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"

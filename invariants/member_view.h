@@ -1,4 +1,4 @@
-// What a node has last said that it believes of a member, for rules about failure detection.
+// A node's last announced belief about a member, for the invariants of failure detection.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace invariants {
 
-// Beliefs in the order in which one replaces another (SWIM, §4.2): the member's life first.
+// Ordered so that a greater belief overrides a lesser one: by incarnation, then by status (SWIM, §4.2).
 using MemberPlace = std::pair<core::Incarnation, facts::MemberStatus>;
 
 inline MemberPlace PlaceOf(const facts::MemberSeen& f) { return {f.incarnation, f.status}; }

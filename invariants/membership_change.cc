@@ -1,9 +1,11 @@
-// Membership change: a log holds at most one membership that is not committed, and every majority of
-// the membership before a change meets every one of that after it.
+// Membership change: a log holds at most one uncommitted membership. Every majority before a change intersects every
+// majority after it.
 //
-// Committed: somebody has said so, or a majority of those who vote by that membership has it on
-// disk, since a leader's word may wait for its own disk while followers have the next one already.
-// A log that is cut goes back to a membership that it has had, and a snapshot leaves some out: neither is a change.
+// A membership counts as committed if a node has announced the commit, or if a majority of its voters has it on disk.
+// The second case is needed because the leader's announcement may wait for its disk while followers already have the
+// next membership.
+//
+// A truncated log returns to an earlier membership, and a snapshot skips some. Neither counts as a change.
 #include <algorithm>
 #include <bit>
 #include <cstdint>
@@ -17,16 +19,17 @@
 namespace invariants::membership_change {
 namespace {
 
-// Whether every majority of the voters `one` meets every majority of `other`; `beyond` more vote in both.
+// Whether every majority of the voters `one` intersects every majority of `other`. Both have `beyond` further voters in
+// common.
 bool MajoritiesMeet(std::uint64_t one, std::uint64_t other, std::uint32_t beyond) {
   const auto count = [](std::uint64_t set) { return static_cast<std::uint32_t>(std::popcount(set)); };
   const std::uint32_t only_one = count(one & ~other), only_other = count(other & ~one);
   const std::uint32_t both = count(one & other) + beyond;
-  // Two that miss each other take of those who vote in both as few as they can, and there are enough of these.
+  // Two disjoint majorities exist if the common voters suffice when each majority takes as few of them as possible.
   const auto lacks = [](std::uint32_t majority, std::uint32_t have) { return majority > have ? majority - have : 0; };
   return lacks(core::Majority(only_one + both), only_one) + lacks(core::Majority(only_other + both), only_other) > both;
 }
-// In between an old and a new one, a majority of each is needed: one that meets is enough.
+// A joint membership needs a majority of both its old and its new voters, so one intersecting pair is enough.
 bool AlwaysMeet(const core::Membership& a, const core::Membership& b) {
   const std::uint32_t beyond = std::min(a.beyond, b.beyond);
   return MajoritiesMeet(a.old_voters, b.old_voters, beyond) || MajoritiesMeet(a.old_voters, b.new_voters, beyond) ||
@@ -36,11 +39,11 @@ bool AlwaysMeet(const core::Membership& a, const core::Membership& b) {
 struct MembershipChange {
   struct Current {
     core::Index index;
-    std::uint64_t chain{};                       // of the log up to there
-    std::optional<core::Membership> membership;  // none: nothing was told
+    std::uint64_t chain{};                       // of the log up to `index`
+    std::optional<core::Membership> membership;  // empty if the node has announced none
   };
   ByNode<Current> nodes;
-  std::optional<core::Membership> first;  // by configuration, of whoever told first
+  std::optional<core::Membership> first;  // the first initial membership that any node announced
 
   Ruling On(core::NodeId node, const facts::MembershipAdopted& f, const LogViews& logs) {
     const LogView& log = logs[node];
@@ -54,7 +57,7 @@ struct MembershipChange {
   }
 
  private:
-  // Nodes that are configured differently must not elect two leaders at once.
+  // Nodes with different initial memberships must not be able to elect two leaders at the same time.
   Ruling JudgeFirst(core::NodeId node, const core::Membership& membership) {
     if (!first) first = membership;
     if (AlwaysMeet(*first, membership)) return Ruling::Fine();
@@ -75,7 +78,7 @@ struct MembershipChange {
   }
 };
 
-// n0 goes from three voters to these, at its first entry.
+// With its first entry, n0 changes from three voters to the membership `to`.
 void TellChange(Story& story, const core::Membership& to) {
   for (std::uint32_t node = 0; node < 3; ++node) story(node, facts::MembershipAdopted{{}, core::Membership::Of(3, 3)});
   story(0, facts::EntryAppended{{1}, {1}, {7, 7}});
@@ -84,7 +87,7 @@ void TellChange(Story& story, const core::Membership& to) {
 void Accepted(Story& story) { TellChange(story, core::Membership::Of(4, 4)); }
 void Rejected(Story& story) { TellChange(story, {0b11001, 0b11001, 0, 0}); }
 REGISTER_INVARIANT("membership-change", MembershipChange,
-                   "a log has at most one membership that is not committed, and old majorities meet new ones",
+                   "a log has at most one uncommitted membership, and majorities before and after a change intersect",
                    "Raft, §6; Ongaro's thesis, §4.1; Ongaro, Bug in single-server membership changes",
                    facts::MembershipAdopted);
 

@@ -1,7 +1,7 @@
-// Membership settles: at the end no member of the healed core is in between an old and a new membership.
+// Membership settles: at the end, no member of the healed core is in a joint membership.
 //
-// Operators order nothing any more once the storm is over. In between, a cluster needs two
-// majorities, so one that stays there is one failure closer to its end, and takes no further change.
+// Operators request no changes after the storm. A cluster that stays in a joint membership needs two majorities, so it
+// is closer to losing its quorum. It also accepts no further change.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
@@ -24,7 +24,7 @@ struct MembershipSettles {
   std::vector<Ruling> AtEnd(const LogViews& logs) {
     std::vector<Ruling> rulings;
     for (const core::NodeId node : core) {
-      if (!logs.IsMember(node)) continue;  // nobody tells it
+      if (!logs.IsMember(node)) continue;  // a removed node receives no more entries
       const core::Membership& membership = memberships[node];
       rulings.push_back(membership.joint()
                             ? Ruling::Broken(core::Text(node) + " is still in the middle of a change of members: " +
@@ -47,7 +47,7 @@ constexpr core::Membership kUnderWay{0b111, 0b011, 0b100, 0};
 void Accepted(Story& story) { TellChange(story, kUnderWay.Settled()); }
 void Rejected(Story& story) { TellChange(story, kUnderWay); }
 REGISTER_INVARIANT("membership-settles", MembershipSettles,
-                   "at the end no change of members is under way in the healed core", "Raft, §6",
+                   "at the end, no membership change is in progress in the healed core", "Raft, §6",
                    facts::MembershipAdopted, facts::InCore);
 
 }  // namespace

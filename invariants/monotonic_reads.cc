@@ -1,4 +1,4 @@
-// Monotonic reads: a session reads from no state older than one it has read from.
+// Monotonic reads: a session never reads a state older than one that it has already read.
 #include "invariants/session_versions.h"
 
 namespace invariants::monotonic_reads {
@@ -17,7 +17,7 @@ struct MonotonicReads {
 void Accepted(Story& story) { TellSession(story, 0, 5, 5, 0); }
 void Rejected(Story& story) { TellSession(story, 0, 5, 4, 0); }
 using Rule = SessionRule<MonotonicReads>;
-REGISTER_INVARIANT("monotonic-reads", Rule, "a session reads from no state older than one it has read from",
+REGISTER_INVARIANT("monotonic-reads", Rule, "a session never reads a state older than one that it has already read",
                    "Terry et al., Session Guarantees", facts::SessionGuaranteesPromised, facts::Invoked,
                    facts::Returned);
 

@@ -1,4 +1,4 @@
-// Monotonic writes: a session's writes take effect in the order in which it made them.
+// Monotonic writes: a session's writes take effect in the order in which it issued them.
 #include "invariants/session_versions.h"
 
 namespace invariants::monotonic_writes {
@@ -17,7 +17,7 @@ struct MonotonicWrites {
 void Accepted(Story& story) { TellSession(story, 5, 0, 0, 6); }
 void Rejected(Story& story) { TellSession(story, 5, 0, 0, 4); }
 using Rule = SessionRule<MonotonicWrites>;
-REGISTER_INVARIANT("monotonic-writes", Rule, "a session's writes take effect in the order in which it made them",
+REGISTER_INVARIANT("monotonic-writes", Rule, "a session's writes take effect in the order in which it issued them",
                    "Terry et al., Session Guarantees", facts::SessionGuaranteesPromised, facts::Invoked,
                    facts::Returned);
 

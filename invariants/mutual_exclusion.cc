@@ -1,7 +1,8 @@
-// Mutual exclusion, where it matters: once a resource has served another holder, it never serves the earlier one again.
+// Mutual exclusion at the resource: once a resource has served a new holder, it never serves an earlier holder again.
 //
-// Two nodes may both believe that they hold the lock. That does no harm until their accesses interleave. The rule needs
-// no tokens, so it judges any lock; of a resource that checks tokens it also wants that they never go down.
+// Two nodes may both believe that they hold the lock. That is harmless until their accesses interleave. The check needs
+// no fencing tokens, so it applies to any lock. If the resource checks tokens, the accepted tokens must also never
+// decrease.
 #include "invariants/coordination_view.h"
 #include "protocols/core/fingerprint_map.h"
 
@@ -40,10 +41,10 @@ void Accepted(Story& story) {
 void Rejected(Story& story) {
   for (const std::uint32_t holder : {3, 4, 3}) story(5, facts::ResourceAccessed{0, StoryId(holder), {}});
 }
-REGISTER_INVARIANT("mutual-exclusion", MutualExclusion,
-                   "the accesses of two holders never interleave at the resource, and its tokens never go down",
-                   "Burrows, The Chubby lock service, §2.4; Kleppmann, How to do distributed locking",
-                   facts::ResourceAccessed);
+REGISTER_INVARIANT(
+    "mutual-exclusion", MutualExclusion,
+    "the accesses of two lock holders never interleave at the resource, and fencing tokens never decrease",
+    "Burrows, The Chubby lock service, §2.4; Kleppmann, How to do distributed locking", facts::ResourceAccessed);
 
 }  // namespace
 }  // namespace invariants::mutual_exclusion

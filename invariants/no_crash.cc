@@ -1,4 +1,4 @@
-// No crash: whatever its machine and its network do, a foreign library neither crashes nor misuses its interface.
+// No crash: a foreign library neither crashes nor misuses its interface, under any machine or network fault.
 #include "invariants/invariant.h"
 #include "protocols/core/foreign_facts.h"
 #include "protocols/core/text.h"

@@ -1,5 +1,5 @@
-// No early release: a barrier opens only when enough different nodes wait in one generation, each with a live session.
-// A party passes only the generation that it was released in.
+// No early release: a barrier opens only when enough distinct nodes wait in one generation, each with a live session. A
+// party passes only the generation that released it.
 #include "invariants/barrier_view.h"
 #include "invariants/coordination_view.h"
 #include "invariants/node_set.h"
@@ -9,7 +9,7 @@ namespace {
 
 struct NoEarlyRelease {
   BarrierView view;
-  core::FingerprintMap<std::uint32_t> wanted;  // parties, by the session that has arrived
+  core::FingerprintMap<std::uint32_t> wanted;  // the number of parties that each arrived session expects
 
   Ruling On(core::NodeId, const facts::PartyArrived& f) {
     wanted[core::FingerprintOf(f.session)] = f.parties;
@@ -56,10 +56,11 @@ void Tell(Story& story, std::uint32_t parties) {
 }
 void Accepted(Story& story) { Tell(story, 2); }
 void Rejected(Story& story) { Tell(story, 3); }
-REGISTER_INVARIANT("no-early-release", NoEarlyRelease,
-                   "a party passes a barrier only once all parties have been counted, live, in its generation",
-                   "Hunt et al., ZooKeeper, §2.4 (double barrier); CURATOR-318", facts::PartyArrived,
-                   facts::PartyCounted, facts::SessionEnded, facts::BarrierReleased, facts::PartyPassed);
+REGISTER_INVARIANT(
+    "no-early-release", NoEarlyRelease,
+    "a party passes a barrier only after its generation has counted all parties, each with a live session",
+    "Hunt et al., ZooKeeper, §2.4 (double barrier); CURATOR-318", facts::PartyArrived, facts::PartyCounted,
+    facts::SessionEnded, facts::BarrierReleased, facts::PartyPassed);
 
 }  // namespace
 }  // namespace invariants::no_early_release

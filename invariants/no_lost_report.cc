@@ -1,6 +1,6 @@
 // No lost report: a replica's record of a trace includes every report that the replica has merged into it.
 //
-// Replicas that keep the last write of a trace agree too, but on a trace that lacks what was reported concurrently.
+// Last-writer-wins replicas also agree, but on a trace that lacks the concurrent reports.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "invariants/span_ledger.h"

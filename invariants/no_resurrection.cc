@@ -1,5 +1,5 @@
-// No resurrection: what stands about a subject at a node is only ever replaced by something later, restarts
-// included. What has been overwritten does not come back.
+// No resurrection: a node replaces its value for a subject only with a later update, even across restarts. An
+// overwritten value never returns.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "invariants/updates.h"
@@ -33,7 +33,7 @@ void Rejected(Story& story) {
   story(1, facts::UpdateStands{kSecond, {7, 7}, {}, 2});
   story(1, facts::UpdateStands{kFirst, {7, 7}, {}, 1});
 }
-REGISTER_INVARIANT("no-resurrection", NoResurrection, "what has been overwritten at a node does not come back there",
+REGISTER_INVARIANT("no-resurrection", NoResurrection, "a value that was overwritten at a node never returns there",
                    "Demers et al., Epidemic algorithms, §2 (death certificates)", facts::UpdateStands);
 
 }  // namespace

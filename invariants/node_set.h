@@ -10,15 +10,15 @@
 namespace invariants {
 
 struct NodeSet {
-  std::uint64_t first{};             // nodes 0 to 63: as a rule all there are
-  core::List<std::uint64_t> others;  // 64 in each
+  std::uint64_t first{};             // nodes 0 to 63, usually the whole cluster
+  core::List<std::uint64_t> others;  // 64 nodes in each word
 
   bool Contains(core::NodeId node) const {
     const std::size_t word = core::Number(node) / 64;
     if (word == 0) return (first & BitOf(node)) != 0;
     return word <= others.size() && (others[word - 1] & BitOf(node)) != 0;
   }
-  // False: it was there already.
+  // Returns false if the node was already in the set.
   bool Insert(core::NodeId node) {
     const std::size_t word = core::Number(node) / 64;
     if (word > others.size()) others.resize(word);

@@ -1,6 +1,6 @@
-// One decider: a trace is finalised once. Every collector adopts that very decision, also after a restart.
+// One decider: a trace is finalised once. Every collector adopts that same decision, also after a restart.
 //
-// Two decisions are a violation even if they agree: whatever a decider does once would be done twice.
+// Two decisions are a violation even if they agree, since the decider's side effects would happen twice.
 #include "invariants/invariant.h"
 #include "invariants/span_ledger.h"
 #include "protocols/core/tier_facts.h"

@@ -1,8 +1,8 @@
-// One leader followed: when the run ends, all members of the healed core have taken the same node
-// for the leader of the same epoch since the run was closing.
+// One leader followed: at some point in the closing phase, each member of the healed core has followed the same leader
+// in the same epoch.
 //
-// Not necessarily at the very end: an election may be under way there. By then whoever has no leader
-// has had a fifth of the time of settling to find one.
+// They need not follow it at the very end, when an election may be in progress. The closing phase gives a node without
+// a leader a fifth of the settle time to find one.
 #include <algorithm>
 
 #include "invariants/by_node.h"
@@ -18,8 +18,8 @@ struct OneLeaderFollowed {
     core::NodeId leader{};
     bool operator==(const Followed&) const = default;
   };
-  // By node: the last one, none if it has entered another epoch or crashed since. Once the run
-  // is closing, all of them.
+  // The leaders that each node has followed. Before the closing phase, only the last one is kept, until the node
+  // crashes or enters another epoch. During the closing phase, all are kept.
   ByNode<core::List<Followed>> followed;
   core::List<core::NodeId> core;
   bool closing{};
@@ -41,7 +41,7 @@ struct OneLeaderFollowed {
   }
   std::vector<Ruling> AtEnd(const LogViews& logs) {
     std::vector<Ruling> rulings;
-    core::EraseIf(core, [&](core::NodeId node) { return !logs.IsMember(node); });  // nobody leads these
+    core::EraseIf(core, [&](core::NodeId node) { return !logs.IsMember(node); });  // removed nodes have no leader
     if (core.empty()) return rulings;
     const core::List<Followed> candidates = followed[core.front()];
     const bool agreed = std::any_of(candidates.begin(), candidates.end(), [&](const Followed& candidate) {
@@ -81,7 +81,7 @@ void Tell(Story& story, std::uint32_t leader) {
 void Accepted(Story& story) { Tell(story, 0); }
 void Rejected(Story& story) { Tell(story, 1); }
 REGISTER_INVARIANT("one-leader-followed", OneLeaderFollowed,
-                   "at the end all members of the healed core have followed one leader of one epoch",
+                   "near the end, all members of the healed core follow the same leader in the same epoch",
                    "Raft, §5.2 and §5.6 (availability under the timing requirement)", facts::LeaderFollowed,
                    facts::EpochEntered, facts::Crashed, facts::InCore, facts::Closing);
 

@@ -1,7 +1,7 @@
-// One value per ballot: whatever is proposed or accepted in a slot in one ballot is one value, restarts of
-// the proposer included. OneValuePerBallot and OneVote of Lamport's Voting.tla; the first implies the second.
+// One value per ballot: all proposals and acceptances in one slot and ballot carry the same value, even if the proposer
+// restarts. This is OneValuePerBallot of Lamport's Voting.tla, which implies its OneVote.
 //
-// An acceptance may be heard of before its proposal, so the first of either says what the value is.
+// An acceptance may be announced before its proposal, so the first announcement of either kind fixes the value.
 #include "invariants/invariant.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
@@ -43,7 +43,7 @@ void Rejected(Story& story) {
   story(1, facts::ValueProposed{{3}, {1}, {8, 8}});
 }
 REGISTER_INVARIANT("one-value-per-ballot", OneValuePerBallot,
-                   "in a slot and a ballot one value is proposed and accepted, restarts included",
+                   "only one value is proposed or accepted in a slot and ballot, even across restarts",
                    "Lamport, Voting.tla (OneValuePerBallot, OneVote)", facts::ValueProposed, facts::ValueAccepted,
                    facts::ValueRecovered);
 

@@ -1,7 +1,8 @@
-// One view: after the storm all members of the healed core are in one view together, which none of the core had left
-// before that.
+// One view: after the storm, all members of the healed core install a common view. It must be at least as recent as
+// every view that they had when the core healed.
 //
-// Not that they are so at the very end: whoever hears nothing for a while has to ask for another view, and may.
+// They need not be in it at the very end: a member that receives nothing for a while must be free to request another
+// view.
 #include <algorithm>
 #include <vector>
 
@@ -15,7 +16,7 @@ namespace {
 struct OneView {
   ByNode<std::vector<core::Index>> installed;  // by each node, in order
   core::List<core::NodeId> core;
-  core::Index latest;  // that any of the core had installed when it healed
+  core::Index latest;  // the highest view in the core when it healed
 
   Ruling On(core::NodeId node, const facts::ViewInstalled& f) {
     std::vector<core::Index>& views = installed[node];
@@ -62,7 +63,7 @@ void Rejected(Story& story) {
   Begin(story);
   story.AtEnd();
 }
-REGISTER_INVARIANT("one-view", OneView, "after the storm all of the healed core are in one view together",
+REGISTER_INVARIANT("one-view", OneView, "after the storm, all members of the healed core install a common view",
                    "Chockler, Keidar & Vitenberg, Group communication specifications (Membership Precision)",
                    facts::ViewInstalled, facts::InCore);
 

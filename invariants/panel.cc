@@ -1,4 +1,4 @@
-// Which rules watch a run, and how they are told of it.
+// Selects the invariants that apply to a run, and dispatches facts to them.
 #include <algorithm>
 
 #include "invariants/invariant.h"
@@ -27,7 +27,7 @@ bool IsAnnounced(FactTag tag, const Announcer& announcer) {
   return Holds(announcer.facts, tag) || Holds(kTagsOf<facts::Engine>, tag);
 }
 
-// Why nobody will say this in a run, in the words of who wrote the scenario.
+// Why no node announces this fact in the run, in terms that the scenario's author knows.
 std::string WhySilent(FactTag tag, std::string_view name) {
   if (IsOf<facts::ChildStarted>(tag)) return "no application calls another one";
   if (IsOf<facts::LinearizabilityPromised, facts::SequentialConsistencyPromised, facts::SessionGuaranteesPromised>(tag))
@@ -90,7 +90,7 @@ void Seats::AddObserver(Monitor& observer, std::span<const FactTag> facts, std::
 }
 
 void Seats::TellEngineFact(const std::vector<Listener>& listeners, core::NodeId node, const facts::Engine& fact) {
-  // Where there is a ledger, hop-conservation listens to crashes.
+  // A run with a ledger always gets here on a crash, because hop-conservation listens to Crashed.
   if (const auto* crashed = std::get_if<facts::Crashed>(&fact)) logs_.Observe(node, *crashed);
   core::Visit([&](const auto& f) { Tell(listeners, node, &f); }, fact);
 }

@@ -36,7 +36,7 @@ void Tell(Story& story, std::int64_t first) {
 void Accepted(Story& story) { Tell(story, 0); }
 void Rejected(Story& story) { Tell(story, -5); }
 REGISTER_INVARIANT("prepared-locks", PreparedLocks,
-                   "a prepared transaction keeps its locks until its outcome, restarts included",
+                   "a prepared transaction keeps its locks until it commits or aborts, even across restarts",
                    "Bernstein, Hadzilacos & Goodman, Concurrency Control and Recovery, §3.5 and §7.4",
                    facts::TransactionPrepared, facts::TransactionFinished, facts::ParticipantRecovered);
 

@@ -1,8 +1,8 @@
-// Primary integrity: before a primary broadcasts, it has delivered all transactions of earlier epochs that
-// anybody ever delivers. What it broadcasts rests on them.
+// Primary integrity: before a primary broadcasts, it has delivered every transaction of earlier epochs that any node
+// ever delivers. Its broadcasts depend on those transactions.
 //
-// Judged when it begins, against what has been delivered by then, and again when something of an
-// earlier epoch is delivered further on than the primary had come.
+// The primary's first broadcast is checked against the deliveries so far. Each later delivery from an earlier epoch is
+// checked against the index that the primary had reached.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "protocols/core/pool.h"
@@ -16,11 +16,11 @@ struct PrimaryIntegrity {
 
   struct Reign {
     core::NodeId primary{};
-    core::Index delivered;  // by it, before its first broadcast
+    core::Index delivered;  // by the primary, before its first broadcast
   };
   core::Map<core::Epoch, Reign> reigns;
   ByNode<core::Index> delivered;                 // by each node since it started
-  core::Map<core::Epoch, core::Index> furthest;  // by anybody, of this epoch
+  core::Map<core::Epoch, core::Index> furthest;  // the highest index that any node delivered, by epoch
 
   Ruling On(core::NodeId node, const facts::TransactionBroadcast& f) {
     const auto [reign, first] = reigns.try_emplace(f.epoch, Reign{node, delivered[node]});
@@ -67,10 +67,11 @@ void Rejected(Story& story) {
   story(1, facts::TransactionBroadcast{{2}, 1, {1}, {}});
   story(0, facts::TransactionDelivered{{1}, 1, {1}, {}});
 }
-REGISTER_INVARIANT("primary-integrity", PrimaryIntegrity,
-                   "before it broadcasts, a primary has delivered all of earlier epochs that is ever delivered",
-                   "Zab (Junqueira, Reed & Serafini), §III, Primary integrity", facts::TransactionBroadcast,
-                   facts::TransactionDelivered, facts::SnapshotRestored, facts::Crashed);
+REGISTER_INVARIANT(
+    "primary-integrity", PrimaryIntegrity,
+    "before broadcasting, a primary has delivered every earlier-epoch transaction that any node delivers",
+    "Zab (Junqueira, Reed & Serafini), §III, Primary integrity", facts::TransactionBroadcast,
+    facts::TransactionDelivered, facts::SnapshotRestored, facts::Crashed);
 
 }  // namespace
 }  // namespace invariants::primary_integrity

@@ -1,6 +1,5 @@
-// Progress: once the storm is over and a core that contains a majority is
-// healed, every client gets an answer to a request that it sends after that, if the
-// time to settle is longer than its own timeouts.
+// Progress: after the storm, once a core with a majority has healed, every client gets a reply to a new request. This
+// is required only if the settle time is longer than the client's own timeouts.
 #include "invariants/invariant.h"
 #include "invariants/settle_time.h"
 #include "protocols/core/pool.h"
@@ -10,7 +9,7 @@ namespace invariants::progress {
 namespace {
 
 struct Progress {
-  core::Map<core::NodeId, bool> answered;  // by client, once its probe is out
+  core::Map<core::NodeId, bool> answered;  // by client, once it has sent its probe
   facts::TimeToSettle settle;
 
   Ruling On(core::NodeId, const facts::TimeToSettle& f) {

@@ -1,5 +1,5 @@
-// Promises are kept: what an acceptor has promised never decreases, restarts included, and it accepts only in the
-// ballot that it has promised last. (Accepting in a higher one promises that one.)
+// Promises kept: an acceptor's promised ballot never decreases, even across restarts. It accepts values only in its
+// last promised ballot. (Accepting in a higher ballot first promises that ballot.)
 #include <vector>
 
 #include "invariants/by_node.h"
@@ -41,7 +41,7 @@ void Rejected(Story& story) {
   story(1, facts::ValueAccepted{{3}, {1}, {7, 7}});
 }
 REGISTER_INVARIANT("promises-kept", PromisesKept,
-                   "an acceptor's promises only rise, restarts included, and it accepts in the last one only",
+                   "an acceptor's promise never decreases, even across restarts, and it accepts only in that ballot",
                    "Lamport, Paxos Made Simple, P1a; Voting.tla (maxBal)", facts::BallotPromised, facts::ValueAccepted);
 
 }  // namespace

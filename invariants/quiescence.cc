@@ -1,9 +1,9 @@
-// Quiescence: once all of the healed core know the same, they say so to each other and no more. Nobody goes on sending
-// another one what that one knows.
+// Quiescence: once all nodes of the healed core know the same updates, they only tell each other so. No node keeps
+// sending an update that the receiver already knows.
 //
-// An update may come twice: it was on its way, or who sent it could not know better. So it counts only where there has
-// been no news in the core since the run began to close, for half of the time from then to the end; and then it is
-// one too many when one node has sent another the same update for the third time.
+// An update may legitimately arrive twice: it was already in flight, or the sender had outdated information. So
+// repetitions count only in the second half of the closing phase, and only if the core learns no new update during that
+// phase. It is a violation when one node then sends another the same known update three times.
 #include <optional>
 
 #include "invariants/invariant.h"
@@ -25,11 +25,11 @@ struct Repetition {
 
 struct Quiescence {
   NodeSet core;
-  core::List<core::NodeId> members;  // of it
+  core::List<core::NodeId> members;  // the nodes of `core`
   core::TrueTime healed{};
   std::optional<core::TrueTime> closing;
-  bool news{};                                    // in the core, since then
-  core::Map<Repetition, std::uint32_t> repeated;  // in the core, while there should be silence
+  bool news{};                                    // the core has learnt an update in the closing phase
+  core::Map<Repetition, std::uint32_t> repeated;  // within the core, while it should be silent
 
   Ruling On(core::NodeId node, const facts::InCore&, core::TrueTime now) {
     core.Insert(node);
@@ -45,7 +45,7 @@ struct Quiescence {
     news |= closing && core.Contains(node);
     return Ruling::Noted();
   }
-  // Who asked again had all be asked again.
+  // This counts as news: after a client's retry, the replica needs its peers to confirm the update again.
   Ruling On(core::NodeId node, const facts::UpdateAcknowledged&) {
     news |= closing && core.Contains(node);
     return Ruling::Noted();
@@ -62,7 +62,7 @@ struct Quiescence {
   }
 
  private:
-  // The run closes for a quarter of the time that it took to get there.
+  // The closing phase lasts a quarter of the time from healing to its start, so an eighth is half of it.
   bool IsSilence(core::TrueTime now) const { return closing && !news && now >= *closing + (*closing - healed) / 8; }
 
   Ruling Judge(core::NodeId node) const {
@@ -77,7 +77,7 @@ struct Quiescence {
 };
 
 constexpr facts::UpdateName kOne{core::NodeId{0}, 1};
-// The run is closing at 12 s, and silence is due from 13 s on.
+// The closing phase begins at 12 s, and the core must be silent from 13 s on.
 void Close(Story& story) {
   story(0, facts::UpdateKnown{kOne});
   story(1, facts::UpdateKnown{kOne});
@@ -95,7 +95,7 @@ void Accepted(Story& story) {
   Repeat(story, 0);
   story.At(std::chrono::seconds(13));
   story(1, facts::UpdateRepeated{kOne, core::NodeId{0}});
-  Repeat(story, 2);  // who may not hear us
+  Repeat(story, 2);  // n2 is outside the core and may not receive our replies
   story.AtEnd();
 }
 void Rejected(Story& story) {
@@ -105,7 +105,7 @@ void Rejected(Story& story) {
   story.AtEnd();
 }
 REGISTER_INVARIANT("quiescence", Quiescence,
-                   "once there is no news, nobody in the core goes on sending another one what that one knows",
+                   "once updates stop, no node of the core keeps sending an update that the receiver already knows",
                    "Aguilera, Chen & Toueg, Heartbeat: A timeout-free failure detector for quiescent reliable "
                    "communication; Demers et al., Epidemic algorithms, §1.4",
                    facts::InCore, facts::Closing, facts::UpdateKnown, facts::UpdateAcknowledged, facts::UpdateRepeated);

@@ -1,4 +1,4 @@
-// Read your writes: a session reads from no state that lacks what it has written.
+// Read your writes: every read of a session sees all earlier writes of that session.
 #include "invariants/session_versions.h"
 
 namespace invariants::read_your_writes {
@@ -17,7 +17,7 @@ struct ReadYourWrites {
 void Accepted(Story& story) { TellSession(story, 5, 5, 0, 0); }
 void Rejected(Story& story) { TellSession(story, 5, 4, 0, 0); }
 using Rule = SessionRule<ReadYourWrites>;
-REGISTER_INVARIANT("read-your-writes", Rule, "a session reads from no state that lacks what it has written",
+REGISTER_INVARIANT("read-your-writes", Rule, "every read of a session sees all earlier writes of that session",
                    "Terry et al., Session Guarantees", facts::SessionGuaranteesPromised, facts::Invoked,
                    facts::Returned);
 

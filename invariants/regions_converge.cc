@@ -8,7 +8,7 @@ namespace invariants::regions_converge {
 namespace {
 
 struct RegionsConverge {
-  // A set of reports is the sum of their stamps' hashes.
+  // A set of reports is represented by the sum of their stamps' hashes.
   struct Replica {
     core::FingerprintMap<std::uint64_t> by_trace;
     std::uint64_t all{};

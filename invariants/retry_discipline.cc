@@ -35,11 +35,11 @@ struct RetryDiscipline {
       return broken("after " + core::FormatDuration(f.at - last->at) + ", but had to wait " +
                     core::FormatDuration(least));
     }
-    // By the earliest time for the retry, since a timer may fire late.
+    // Uses the earliest allowed time of the retry, since a timer may fire late.
     const bool late = f.give_up.count() > 0 && last->at + least - at->second.first_attempt > f.give_up;
     return late ? broken("for longer than " + core::FormatDuration(f.give_up)) : Ruling::Fine();
   }
-  // A persistent queue does not know what became of its last attempts.
+  // After a crash, a persistent queue does not know the outcome of its last attempts.
   Ruling On(core::NodeId node, const facts::Crashed&) {
     requests[node].clear();
     return Ruling::Noted();
@@ -54,7 +54,7 @@ void Tell(Story& story, facts::ExportOutcome outcome) {
 void Accepted(Story& story) { Tell(story, facts::ExportOutcome::kTimeout); }
 void Rejected(Story& story) { Tell(story, facts::ExportOutcome::kPartialSuccess); }
 REGISTER_INVARIANT("retry-discipline", RetryDiscipline,
-                   "a collector retries only what may be retried, after its back-off, and gives up in time",
+                   "a collector retries only retryable failures, backs off first, and stops at its time limit",
                    "OTLP specification, partial success, failures and throttling", facts::ExportAttempted,
                    facts::AttemptEnded, facts::Crashed);
 

@@ -1,4 +1,5 @@
-// The saga guarantee: a saga's effects are T0 … Tn, or T0 … Tj Cj … C0. Each happens once, and none after the end.
+// The saga guarantee: a saga's effects are the steps T0 … Tn, or the steps T0 … Tj followed by their compensations Cj …
+// C0. Each effect happens once, and none happens after the saga ends.
 #include <bit>
 #include <initializer_list>
 
@@ -60,7 +61,7 @@ struct SagaGuarantee {
                               : "stands, but the saga has ended without completing");
   }
 
-  // A saga that its orchestrator does not resume must be whole or gone.
+  // A saga that its orchestrator does not resume must be fully applied or fully compensated.
   Ruling On(core::NodeId node, const facts::OrchestratorRecovered& f) {
     core::List<facts::SagaId> gone;
     for (const facts::SagaId& id : open) {
@@ -96,7 +97,7 @@ void Tell(Story& story, std::initializer_list<std::uint32_t> compensated) {
 void Accepted(Story& story) { Tell(story, {1, 0}); }
 void Rejected(Story& story) { Tell(story, {0}); }
 REGISTER_INVARIANT("saga-guarantee", SagaGuarantee,
-                   "all steps of a saga take effect once and in order, or those that did are compensated in reverse",
+                   "a saga's steps all take effect once and in order, or the applied ones are compensated in reverse",
                    "Garcia-Molina & Salem, Sagas, §1", facts::SagaBegun, facts::StepApplied, facts::StepCompensated,
                    facts::SagaEnded, facts::OrchestratorRecovered);
 

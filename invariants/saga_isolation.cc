@@ -1,6 +1,7 @@
 // Saga isolation: no saga takes a step at a service between another saga's step there and its compensation.
 //
-// No saga promises this, and a correct one violates it. It takes part only where a scenario asks, to show that.
+// Sagas do not promise isolation, so correct implementations violate this invariant. It applies only to scenarios that
+// request it, to demonstrate the anomaly.
 #include "invariants/by_node.h"
 #include "invariants/coordination_view.h"
 
@@ -8,7 +9,7 @@ namespace invariants::saga_isolation {
 namespace {
 
 struct SagaIsolation {
-  ByNode<facts::SagaId> last;  // whose step took effect at each service
+  ByNode<facts::SagaId> last;  // the saga whose step last took effect at each service
 
   Ruling On(core::NodeId, const facts::IsolationExpected&) { return Ruling::Noted(); }
   Ruling On(core::NodeId node, const facts::StepApplied& f) {
@@ -31,8 +32,8 @@ void Tell(Story& story, std::uint32_t other_service) {
 void Accepted(Story& story) { Tell(story, 2); }
 void Rejected(Story& story) { Tell(story, 1); }
 REGISTER_INVARIANT("saga-isolation", SagaIsolation,
-                   "no saga builds on a step that is compensated later; no saga promises this",
-                   "Garcia-Molina & Salem, Sagas, §1 (partial results are seen)", facts::IsolationExpected,
+                   "no saga builds on a step that is compensated later (sagas do not promise this)",
+                   "Garcia-Molina & Salem, Sagas, §1 (partial results are visible)", facts::IsolationExpected,
                    facts::StepApplied, facts::StepCompensated);
 
 }  // namespace

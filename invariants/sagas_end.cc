@@ -39,9 +39,9 @@ void Rejected(Story& story) {
   story(0, facts::InCore{});
   story.AtEnd();
 }
-REGISTER_INVARIANT("sagas-end", SagasEnd, "after the storm every saga reaches its end",
-                   "Garcia-Molina & Salem, Sagas, §4 and §5, with 'eventually' made a bound", facts::SagaBegun,
-                   facts::SagaEnded, facts::OrchestratorRecovered, facts::TimeToSettle, facts::InCore);
+REGISTER_INVARIANT("sagas-end", SagasEnd, "after the storm, every saga completes or is compensated",
+                   "Garcia-Molina & Salem, Sagas, §4 and §5, with a time bound", facts::SagaBegun, facts::SagaEnded,
+                   facts::OrchestratorRecovered, facts::TimeToSettle, facts::InCore);
 
 }  // namespace
 }  // namespace invariants::sagas_end

@@ -1,8 +1,10 @@
-// Sending view delivery: an update is executed in the view in which its writer issued it. What the others lacked when
-// its writer was put out they may execute later, if somebody who has it joins them: as the last of the view before
-// that.
+// Sending view delivery: an update is executed in the view in which its writer issued it.
 //
-// So it must not be executed because a packet came late: whether others have it is then luck.
+// There is one exception. The other members may lack an update when its writer is excluded. If a node that has the
+// update joins them later, they may execute it at the end of the view before the join.
+//
+// A delayed packet alone must not cause the execution, since it would be luck whether the other members have the
+// update.
 #include <algorithm>
 #include <utility>
 #include <vector>
@@ -19,12 +21,12 @@ namespace {
 struct SendingViewDelivery {
   struct Member {
     std::vector<core::Index> installed;  // in order
-    core::List<core::NodeId> others;     // its view's members, itself among them
+    core::List<core::NodeId> others;     // the members of its view, including itself
     core::Map<core::NodeId, std::uint64_t> executed;
-    core::List<facts::UpdateName> late;  // of those of earlier views, executed in this one
+    core::List<facts::UpdateName> late;  // updates of earlier views that it executed in this one
   };
   ByNode<Member> members;
-  core::Map<facts::UpdateName, core::Index> issued;  // in which view
+  core::Map<facts::UpdateName, core::Index> issued;  // the view in which each update was issued
 
   Ruling On(core::NodeId node, const facts::ViewInstalled& f) {
     Member& member = members[node];
@@ -85,7 +87,7 @@ void Begin(Story& story) {
   story(2, facts::UpdateIssued{kUpdate, {}});
   for (std::uint32_t node : {0u, 1u}) story(node, facts::ViewInstalled{{2}, {kZero, kOne}});
 }
-// Its writer lost power before it could say that it had executed it, and finds it on its disk.
+// The writer loses power before announcing that it executed the update, and later finds the update on its disk.
 void Accepted(Story& story) {
   Begin(story);
   story(2, facts::DeliveryRecovered{kTwo, 1});
@@ -100,11 +102,10 @@ void Rejected(Story& story) {
   story(0, facts::UpdateDelivered{kUpdate});
   story(0, facts::ViewInstalled{{3}, {kZero, kOne}});
 }
-REGISTER_INVARIANT(
-    "sending-view-delivery", SendingViewDelivery,
-    "an update is executed in the view it was issued in, or as the last of that before one who has it joins",
-    "Chockler, Keidar & Vitenberg, Group communication specifications (Sending View Delivery)", facts::ViewInstalled,
-    facts::UpdateIssued, facts::UpdateDelivered, facts::DeliveryRecovered);
+REGISTER_INVARIANT("sending-view-delivery", SendingViewDelivery,
+                   "an update is executed in the view in which it was issued, or just before a node that has it joins",
+                   "Chockler, Keidar & Vitenberg, Group communication specifications (Sending View Delivery)",
+                   facts::ViewInstalled, facts::UpdateIssued, facts::UpdateDelivered, facts::DeliveryRecovered);
 
 }  // namespace
 }  // namespace invariants::sending_view_delivery

@@ -1,9 +1,9 @@
-// Sequential consistency: one order of all requests, in which each client's stand as it made them
-// and every answer is right, explains the whole run. Its real time may be another.
+// Sequential consistency: some total order of all requests preserves each client's own order and explains every reply.
+// That order may differ from real time.
 //
-// Judged at the end, since what an answer allows may depend on what others did much later; the
-// history is kept until then. Takes part where that much is promised and not more: where more is,
-// `linearizability` says it sooner.
+// The check runs at the end on the whole history, since a reply's validity may depend on much later operations. It
+// applies if the protocol promises exactly this guarantee. Under a stronger promise, `linearizability` finds violations
+// sooner.
 #include <algorithm>
 
 #include "absl/strings/str_join.h"
@@ -34,8 +34,8 @@ struct SequentialConsistency {
     return Ruling::Noted();
   }
 
-  // The question is NP-complete, and a rule must not cost much more than its run: an operation costs the run some 10
-  // us, a step of the search 0.15 us.
+  // The problem is NP-complete, and a check must not cost much more than its run. Simulating an operation takes about
+  // 10 us, and a search step 0.15 us.
   static constexpr std::uint64_t kStepsOfAnOperation = 100;
 
   Ruling Judge() const {
@@ -64,10 +64,10 @@ void Tell(Story& story, std::optional<std::uint64_t> first, std::optional<std::u
   tell(1, 2, facts::Operation::kRead, second);
   story.AtEnd();
 }
-void Accepted(Story& story) { Tell(story, std::nullopt, 7); }  // late, but in order
+void Accepted(Story& story) { Tell(story, std::nullopt, 7); }  // stale, but in order
 void Rejected(Story& story) { Tell(story, 7, std::nullopt); }
 REGISTER_INVARIANT("sequential-consistency", SequentialConsistency,
-                   "clients are answered as if all requests happened in one order that keeps each client's own",
+                   "all requests appear to take effect in one total order that preserves each client's own order",
                    "Lamport, How to Make a Multiprocessor Computer That Correctly Executes Multiprocess Programs",
                    facts::SequentialConsistencyPromised, facts::Invoked, facts::Returned, facts::Abandoned);
 

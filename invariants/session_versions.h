@@ -1,7 +1,7 @@
-// Session guarantees, white box: every answer says which version of the replicated state it was
-// given from, or made (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data",
-// 1994). So each guarantee is one comparison per answer, and finds what clients did not happen to
-// see. Judged where versions are told and the guarantees promised.
+// White-box checks of the session guarantees (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data",
+// 1994). Every reply names the version of the replicated state that it read or created. Each guarantee is therefore one
+// comparison per reply, and it finds violations that clients did not happen to observe. The checks apply if the
+// protocol reports versions and promises the guarantees.
 #pragma once
 
 #include <algorithm>
@@ -12,14 +12,15 @@
 
 namespace invariants {
 
-// The latest versions that a client has been answered from.
+// The latest versions that a client has read and written.
 struct SessionVersions {
-  bool writes{};  // what it asks for now
+  bool writes{};  // the pending request is a write
   core::Index read;
   core::Index written;
 };
 
-// A rule of the four: `Compare` is told the session and the answer, before the answer becomes part of the session.
+// The common part of the four guarantees. `Compare` receives the session and the reply, before the reply updates the
+// session.
 template <class Compare>
 struct SessionRule {
   static constexpr std::string_view kNoOccasion = Compare::kNoOccasion;
@@ -34,7 +35,7 @@ struct SessionRule {
     return Ruling::Noted();
   }
   Ruling On(core::NodeId, const facts::Returned& f) {
-    if (f.version.value == 0) return Ruling::Noted();  // not told
+    if (f.version.value == 0) return Ruling::Noted();  // no version was reported
     SessionVersions& session = sessions[core::Number(f.request.client)];
     Ruling ruling = Compare()(session, f);
     core::Index& latest = session.writes ? session.written : session.read;
@@ -49,7 +50,7 @@ inline Ruling SessionBroken(const facts::Returned& f, const std::string& what, c
                         core::Text(f.version) + ", although its session had " + what + " " + core::Text(version));
 }
 
-// For stories: client 0 writes, then reads, then writes again, from these versions; 0: it does not.
+// For examples: client 0 writes, reads twice, and writes again, at these versions. Version 0 skips the operation.
 inline void TellSession(Story& story, std::uint64_t written, std::uint64_t read, std::uint64_t read_again,
                         std::uint64_t written_again) {
   std::uint64_t sequence = 0;

@@ -1,4 +1,4 @@
-// Sessions end: after the storm no session stays, so no lock is held and no party counted for a node that is gone.
+// Sessions end: after the storm every session ends, so a dead node holds no lock and counts in no barrier.
 #include "invariants/coordination_view.h"
 
 namespace invariants::sessions_end {
@@ -37,8 +37,8 @@ void Accepted(Story& story) {
   story(0, facts::SessionEnded{2, StoryId(3), 1});
   story.AtEnd();
 }
-REGISTER_INVARIANT("sessions-end", SessionsEnd, "after the storm every session is closed or expires",
-                   "Burrows, The Chubby lock service, §2.8, with 'eventually' made a bound", facts::SessionRenewed,
+REGISTER_INVARIANT("sessions-end", SessionsEnd, "after the storm, every session is closed or expires",
+                   "Burrows, The Chubby lock service, §2.8, with a time bound", facts::SessionRenewed,
                    facts::SessionEnded, facts::TimeToSettle, facts::InCore);
 
 }  // namespace

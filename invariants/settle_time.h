@@ -1,4 +1,4 @@
-// Settle time: what it means that somebody still waits at the end of a run.
+// The ruling for a request that is still pending at the end of a run.
 #pragma once
 
 #include <chrono>
@@ -9,7 +9,8 @@
 
 namespace invariants {
 
-// Clients or exporters still wait at the end. That breaks a rule only if they had the time that their timeouts need.
+// Clients or exporters still wait at the end. That is a violation only if the settle time was long enough for their
+// timeouts.
 inline Ruling JudgeWaiting(const facts::TimeToSettle& settle, const std::string& who, const std::string& problem) {
   if (settle.given >= settle.needed) return Ruling::Broken(problem);
   const auto enough = std::chrono::ceil<std::chrono::seconds>(settle.needed);

@@ -1,9 +1,13 @@
-// Siblings kept: of what a node knows about a subject exactly that stands there which nothing else that it knows had
-// seen. So nothing is lost that was written without knowledge of what is kept, nothing is in conflict that is not, what
-// was replaced or removed does not come back, and who knows the same has the same.
+// Siblings kept: for each subject, a node keeps exactly the versions that no other version it knows supersedes. An
+// update supersedes the updates in its causal past. It follows that:
+// * No concurrent write is lost.
+// * There are no false conflicts.
+// * Replaced or removed versions never return.
+// * Nodes that know the same updates have the same state.
 //
-// What an update had seen is what its writer knew when it was issued, by what it said until then; not the past that the
-// update itself carries, which may be wrong. A removal may be forgotten, but not before all nodes know of it.
+// An update's causal past is the set of updates that its writer had announced as known when issuing it. The invariant
+// ignores the past that the update itself carries, which may be wrong. A tombstone (`removal`) may be discarded, but
+// only after all nodes know it.
 #include <algorithm>
 #include <optional>
 
@@ -19,26 +23,26 @@ using Names = core::Set<facts::UpdateName>;
 
 struct SiblingsKept {
   struct Issued {
-    std::optional<core::Fingerprint> subject;  // none: nobody has said so yet
-    NameSet past;                              // with all that those had seen which it replaced
-    // More than that it cannot have seen. What reached a disk just before it lost power nobody has heard of, until its
-    // writer comes back and has it: what that had seen can only be guessed, and what they had who have seen it.
+    std::optional<core::Fingerprint> subject;  // empty until some node announces it
+    NameSet past;                              // includes the pasts of the updates that it replaced
+    // An upper bound on the causal past. An update that reached the disk just before a power loss is first announced
+    // when its writer restarts. Its past is then uncertain, and so is the past of every update that supersedes it.
     NameSet bound;
     bool removal{};
     bool certain() const { return past.Covers(bound); }
   };
   struct About {
-    Names unseen;    // known here, and seen by nothing else that is
-    Names standing;  // by the node's word
+    Names unseen;    // known here, and superseded by no other known update
+    Names standing;  // the versions that the node says it keeps
   };
   struct State {
     bool recovering{};
     NameSet known;
-    Names unsaid;  // of these, those of which nobody said what they are about when they were
+    Names unsaid;  // known updates whose subject was unannounced when the node learnt them
     core::Map<core::Fingerprint, About> subjects;
   };
   core::Map<facts::UpdateName, Issued> issued;
-  NameSet said;  // whatever anybody has spoken of
+  NameSet said;  // every update that any node has announced
   ByNode<State> nodes;
 
   Ruling On(core::NodeId node, const facts::UpdatesRecovered&) {
@@ -84,7 +88,7 @@ struct SiblingsKept {
       return !issued[name].certain() || issued[name].past.Contains(f.name);
     };
     if (!update.removal || std::any_of(about.standing.begin(), about.standing.end(), may_replace_it)) {
-      return Ruling::Noted();  // judged as soon as the node knows what replaces it
+      return Ruling::Noted();  // checked once the node knows the update that replaces it
     }
     for (std::uint32_t other = 0; other < nodes.values.size(); ++other) {
       if (nodes.values[other].known.Contains(f.name)) continue;
@@ -108,7 +112,7 @@ struct SiblingsKept {
   }
 
  private:
-  // Null: nobody can have it.
+  // Null if the update was never issued, so no node can have it.
   Issued* Find(core::NodeId node, const facts::UpdateName& name) {
     const auto at = issued.find(name);
     if (at != issued.end()) return &at->second;
@@ -129,7 +133,7 @@ struct SiblingsKept {
     if (std::any_of(about.unseen.begin(), about.unseen.end(), uncertain)) return Ruling::Noted();
     for (const facts::UpdateName& name : about.unseen) {
       if (about.standing.count(name) > 0 || issued[name].removal) continue;
-      // It may have been removed by what nobody heard of, which may be forgotten already.
+      // An unannounced removal may have deleted it, and that tombstone may already be discarded.
       const auto said_by_now = [this](const facts::UpdateName& other) { return issued[other].subject.has_value(); };
       if (!std::all_of(state.unsaid.begin(), state.unsaid.end(), said_by_now)) return Ruling::Noted();
       return Ruling::Broken(core::Text(node) + " does not keep " + Name(name) +
@@ -180,7 +184,7 @@ void Rejected(Story& story) {
   story(1, facts::UpdateKnown{kOne});
 }
 REGISTER_INVARIANT("siblings-kept", SiblingsKept,
-                   "what stands is exactly what nothing else that the node knows about the same had seen",
+                   "a node keeps exactly the versions of a key that no other version it knows supersedes",
                    "Preguiça et al., Dotted Version Vectors, 2012, §3", facts::UpdatesRecovered,
                    facts::SiblingsRecovered, facts::UpdateIssued, facts::SiblingStands, facts::SiblingFalls,
                    facts::UpdateKnown);

@@ -1,7 +1,7 @@
-// Skew tolerance: an assembler does not call a trace malformed whose spans truly caused one another.
+// Skew tolerance: an assembler does not declare a trace malformed if its spans are causally ordered in true time.
 //
-// Generated services make such traces: context-causality judges that in true time. Their timestamps come from skewed
-// clocks, so an assembler must allow for the skew. Recorded traces are not judged.
+// Generated services produce such traces, as context-causality checks. Their timestamps come from skewed clocks, so an
+// assembler must allow for the skew. Recorded traces are not checked.
 #include "invariants/invariant.h"
 #include "invariants/span_ledger.h"
 #include "protocols/core/tier_facts.h"
@@ -31,7 +31,7 @@ void Tell(Story& story, facts::TraceVerdict verdict) {
 void Accepted(Story& story) { Tell(story, facts::TraceVerdict::kComplete); }
 void Rejected(Story& story) { Tell(story, facts::TraceVerdict::kMalformed); }
 REGISTER_INVARIANT("skew-tolerance", SkewTolerance,
-                   "a trace that is in causal order in true time is not called malformed",
+                   "a trace that is causally ordered in true time is not declared malformed",
                    "Lamport, Time, Clocks, and the Ordering of Events (physical clocks)", facts::TraceFinalized,
                    facts::ChildStarted);
 

@@ -1,7 +1,7 @@
-// What happened in the slots of Paxos, as seen from outside, rebuilt from facts: which values were proposed and
-// accepted there, in which ballots and by whom, and who decides.
+// SlotViews: the slots of Paxos, rebuilt from facts. For each slot it stores the proposed and accepted values with
+// their ballots and acceptors, and the membership that decides the slot.
 //
-// Since facts wait for the disk, an acceptance that is told of is on one.
+// Facts are announced only after the disk has synced, so every announced acceptance is durable.
 #pragma once
 
 #include <algorithm>
@@ -17,27 +17,27 @@
 
 namespace invariants {
 
-// A value that somebody proposed or accepted in a ballot.
+// A value that some node proposed or accepted ("named") in a ballot.
 struct NamedValue {
   core::Epoch ballot;
   core::Fingerprint value;
-  core::NodeId node{};    // who named it first
-  std::uint64_t named{};  // so often, by anybody
+  core::NodeId node{};    // the first node to name it
+  std::uint64_t named{};  // how often any node has named it
   bool proposed{};
-  NodeSet voters;  // who have accepted it
+  NodeSet voters;  // the nodes that have accepted it
 };
 
-// Kept once for all rules.
+// All invariants share one instance.
 class SlotViews {
  public:
   void Observe(core::NodeId node, const facts::ValueProposed& f) { Name(node, f).proposed = true; }
   void Observe(core::NodeId node, const facts::ValueAccepted& f) { Name(node, f).voters.Insert(node); }
-  // It crashed when this was on disk, but before it could say so.
+  // The node may have crashed after the acceptance reached its disk, but before announcing it.
   void Observe(core::NodeId node, const facts::ValueRecovered& f) {
     if (f.ballot > core::Epoch{}) Name(node, f).voters.Insert(node);
   }
-  // The first who told which membership decides which slot is believed: that all tell the same is for
-  // configuration-agreement to judge.
+  // The first announcement of a slot's membership is trusted. configuration-agreement checks that all nodes agree on
+  // it.
   void Observe(const facts::MembershipAdopted& f) {
     const core::Membership* before = DecidersOf(f.index);
     if (before != nullptr && *before == f.membership) return;
@@ -47,7 +47,7 @@ class SlotViews {
     memberships_.insert(at, {f.index, f.membership});
   }
 
-  // Who decides this slot; null: nobody has told.
+  // The membership that decides this slot. Null if none was announced.
   const core::Membership* DecidersOf(core::Index slot) const {
     for (auto known = memberships_.rbegin(); known != memberships_.rend(); ++known) {
       if (known->first <= slot) return &known->second;
@@ -55,8 +55,7 @@ class SlotViews {
     return nullptr;
   }
 
-  // Calls `f(named)` for each value that was named in the slot, in the order in which it was heard of, as long
-  // as that answers true.
+  // Calls `f(named)` for each value named in the slot, in the order of announcement, until `f` returns false.
   template <class F>
   void ForEachNamed(core::Index slot, F&& f) const {
     if (slot.value >= slots_.size()) return;
@@ -66,7 +65,7 @@ class SlotViews {
       if (!f(named)) return;
     }
   }
-  // Null: nobody named it there.
+  // Null if no node named the value in this slot and ballot.
   const NamedValue* Find(core::Index slot, core::Epoch ballot, const core::Fingerprint& value) const {
     const NamedValue* found = nullptr;
     ForEachNamed(slot, [&](const NamedValue& named) {
@@ -79,7 +78,7 @@ class SlotViews {
  private:
   struct Slot {
     NamedValue first;
-    core::List<NamedValue> others;  // rarely any
+    core::List<NamedValue> others;  // usually empty
   };
 
   template <class F>
@@ -92,14 +91,14 @@ class SlotViews {
     const auto is = [&](const NamedValue& named) { return named.ballot == ballot && named.value == value; };
     if (slot.first.named == 0) slot.first = {ballot, value, {}, 0, false, {}};
     if (is(slot.first)) return slot.first;
-    // Of late ballots there is more to come than of early ones.
+    // Search from the end: most facts are about recent ballots.
     const auto known = std::find_if(slot.others.rbegin(), slot.others.rend(), is);
     if (known != slot.others.rend()) return *known;
     return slot.others.emplace_back(NamedValue{ballot, value, {}, 0, false, {}});
   }
 
   ByIndex<Slot> slots_;
-  core::List<std::pair<core::Index, core::Membership>> memberships_;  // by the slot that they decide first
+  core::List<std::pair<core::Index, core::Membership>> memberships_;  // sorted by the first slot that each decides
 };
 
 }  // namespace invariants

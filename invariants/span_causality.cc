@@ -1,10 +1,10 @@
-// Span causality: a span is where it is because a delivered message brought it.
+// Span causality: a span reaches a node only through a delivered message.
 //
-// A node stores a span only after a message that carried it was delivered to
-// that node, acknowledges it only while it stores it, and an application takes
-// it for safe only after some collector acknowledged it. What was delivered is
-// the engine's knowledge, not the nodes'; clocks and arrival order play no part,
-// since children normally arrive before their parents.
+// A node stores a span only after receiving a message that carried it, and acknowledges the span only while storing it.
+// An application considers a span safe only after a collector has acknowledged it.
+//
+// Deliveries are reported by the engine, not by the nodes. Clocks and arrival order are ignored, since children
+// normally arrive before their parents.
 #include "invariants/invariant.h"
 #include "invariants/node_set.h"
 #include "protocols/core/fingerprint_map.h"
@@ -21,7 +21,7 @@ struct History {
 
 struct SpanCausality {
   core::FingerprintMap<History> spans;
-  bool behind_tiers{};  // then the first tier acknowledges, and hop-conservation judges that
+  bool behind_tiers{};  // if so, the first tier acknowledges, and hop-conservation checks that
 
   Ruling On(core::NodeId, const facts::BehindTiers&) {
     behind_tiers = true;
@@ -72,11 +72,11 @@ void Rejected(Story& story) {
   story(0, facts::SpanCarried{{1, 1}});
   story(0, facts::SpanAcknowledged{{1, 1}});
 }
-REGISTER_INVARIANT("span-causality", SpanCausality,
-                   "a span is stored after a delivered message brought it, acknowledged after it is stored",
-                   "Lamport, Time, Clocks, and the Ordering of Events (happened-before)", facts::SpanCarried,
-                   facts::SpanStored, facts::StoreEmptied, facts::SpanAcknowledged, facts::SpanConfirmed,
-                   facts::Crashed, facts::BehindTiers);
+REGISTER_INVARIANT(
+    "span-causality", SpanCausality,
+    "a span is stored only after a delivered message brought it, and acknowledged only after it is stored",
+    "Lamport, Time, Clocks, and the Ordering of Events (happened-before)", facts::SpanCarried, facts::SpanStored,
+    facts::StoreEmptied, facts::SpanAcknowledged, facts::SpanConfirmed, facts::Crashed, facts::BehindTiers);
 
 }  // namespace
 }  // namespace invariants::span_causality

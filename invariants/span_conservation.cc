@@ -1,9 +1,8 @@
-// Span conservation: every span that an application emitted is waiting there,
-// being exported, confirmed to it, or dropped and counted with a reason.
+// Span conservation: every span that an application emitted is queued there, being exported, confirmed, or dropped and
+// counted with a reason.
 //
-// After each change the application says how many spans it believes it holds;
-// the rule has counted for itself. A span that vanishes without a word shows at
-// the next change.
+// After each change the application announces how many spans it holds, and the invariant compares that with its own
+// count. A span that vanishes silently is detected at the next change.
 #include "invariants/invariant.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
@@ -33,7 +32,7 @@ struct SpanConservation {
     ++accounts[node].dropped;
     return Ruling::Noted();
   }
-  // What the application held is gone with it; that is its loss, not a false account.
+  // A crash loses the spans that the application held. That is a loss, but not an accounting error.
   Ruling On(core::NodeId node, const facts::Crashed&) {
     accounts.erase(node);
     return Ruling::Noted();

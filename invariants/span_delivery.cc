@@ -1,9 +1,8 @@
-// Span delivery: applications drop no larger a share of their spans than the scenario
-// allows.
+// Span delivery: the share of spans that applications drop is at most the scenario's limit.
 //
-// Where none may be dropped, the first that is ends the run, which then tells when it
-// was and why. A larger share can only be judged at the end: what is many of the spans
-// so far may be few of all. What an application held when it crashed counts as dropped.
+// If the limit is zero, the first drop ends the run, and the report gives its time and reason. Any other limit is
+// checked at the end, since a large share of the early spans may be a small share of all. The spans that an application
+// held when it crashed count as dropped.
 #include <array>
 #include <string>
 #include <string_view>
@@ -27,7 +26,7 @@ std::string_view ReasonOf(facts::DropReason reason) {
 constexpr std::uint32_t kAll = 1'000'000'000;
 
 struct SpanDelivery {
-  std::uint32_t allowed = kAll;  // of a billion
+  std::uint32_t allowed = kAll;  // parts per billion
   std::uint64_t emitted{};
   std::uint64_t dropped{};
   core::Map<core::NodeId, std::uint64_t> held;  // by application
@@ -86,8 +85,8 @@ void TellDropped(Story& story, std::uint64_t emitted, std::uint64_t dropped) {
 void Accepted(Story& story) { TellDropped(story, 4, 2); }
 void Rejected(Story& story) { TellDropped(story, 4, 3); }
 REGISTER_INVARIANT("span-delivery", SpanDelivery,
-                   "applications drop no larger a share of their spans than the scenario allows",
-                   "OTLP specification, failures (dropped data is counted), with the scenario's own bound",
+                   "the share of spans that applications drop is at most the scenario's limit",
+                   "OTLP specification, failures (dropped data is counted), with the scenario's own limit",
                    facts::LossesAllowed, facts::SpanEmitted, facts::SpanConfirmed, facts::SpanDropped, facts::Crashed);
 
 }  // namespace

@@ -1,5 +1,4 @@
-// Span integrity: what is stored was emitted, and is what was emitted: nothing
-// invented, nothing altered.
+// Span integrity: every stored span was emitted by an application, and is unchanged.
 #include "invariants/invariant.h"
 #include "protocols/core/fingerprint_map.h"
 #include "protocols/core/text.h"
@@ -8,7 +7,8 @@ namespace invariants::span_integrity {
 namespace {
 
 struct SpanIntegrity {
-  // By content, which covers every field; the ids stand apart to be compared as ids.
+  // Keyed by content, which covers every field. The ids are also stored separately, so that they can be compared
+  // directly.
   core::FingerprintMap<facts::SpanEmitted> emitted;
 
   Ruling On(core::NodeId, const facts::SpanEmitted& f) {
@@ -32,8 +32,7 @@ void Rejected(Story& story) {
   story(0, facts::SpanStored{{1, 1}, {0, 1}, 1, 5});
 }
 REGISTER_INVARIANT("span-integrity", SpanIntegrity, "every stored span was emitted, and is unchanged",
-                   "OTLP specification: receivers do not alter what they forward", facts::SpanEmitted,
-                   facts::SpanStored);
+                   "OTLP specification: receivers forward data unchanged", facts::SpanEmitted, facts::SpanStored);
 
 }  // namespace
 }  // namespace invariants::span_integrity

@@ -31,7 +31,7 @@ std::string SpanLedger::Span::DescribeLoss(const core::Fingerprint& content, fac
                      facts::kDiscardReasonNames[static_cast<std::size_t>(loss.reason)], ")");
 }
 
-// After a restart the collector announces again what it finds on its disk.
+// After a restart, the collector announces again the spans that it finds on its disk.
 bool SpanLedger::Enter(core::NodeId node, const facts::CollectorStarted& f) {
   if (!collectors.Insert(node)) LoseCopiesAt(node);
   all |= f.destinations;
@@ -85,14 +85,14 @@ bool SpanLedger::Enter(core::NodeId node, const facts::ReportMerged& f) {
   return span != nullptr;
 }
 
-// That the backend keeps it is for trace-completeness to judge.
+// trace-completeness checks that the backend keeps the span.
 bool SpanLedger::Enter(core::NodeId, const facts::SpanStored& f) {
   Span* span = spans.Find(f.content);
   if (span != nullptr) span->in_backend = true;
   return span != nullptr;
 }
 
-// What a collector has lost shows only when it restarts.
+// A collector's losses are known only when it restarts.
 bool SpanLedger::Enter(core::NodeId node, const facts::Crashed&) {
   if (!collectors.Contains(node)) LoseCopiesAt(node);
   return true;

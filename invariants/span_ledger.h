@@ -1,7 +1,7 @@
 // SpanLedger: where each span is on its way through tiers of collectors, and why a copy of it was lost.
 //
-// A span may have several copies at once, since a sender keeps its own until the next hop has acknowledged. The span is
-// lost for a destination when no copy is left and none has arrived.
+// A span may have several copies at a time, since a sender keeps its copy until the next hop acknowledges it. The span
+// is lost for a destination when no copy is left and none has arrived.
 #pragma once
 
 #include <bit>
@@ -40,7 +40,7 @@ struct SpanLedger {
   struct Span {
     facts::TraceId trace;
     core::List<Copy> copies;
-    core::List<Loss> losses;  // the latest last
+    core::List<Loss> losses;  // oldest first
     facts::Destinations sampled_out{};
     bool in_backend{};
 
@@ -51,22 +51,22 @@ struct SpanLedger {
   };
 
   core::FingerprintMap<Span> spans;
-  core::List<std::uint64_t> owed;  // by node, as facts::CollectorLevel counts it
+  core::List<std::uint64_t> owed;  // spans held by each node, counted as in facts::CollectorLevel
   facts::Destinations all{};
   NodeSet collectors;
-  bool last_was_possible = true;  // what Enter answered to LogViews
+  bool last_was_possible = true;  // the result of the last Enter that LogViews called
 
   std::uint64_t OwedBy(core::NodeId node) const {
     return core::Number(node) < owed.size() ? owed[core::Number(node)] : 0;
   }
-  // Zero for a span that nobody emitted, which violates hop-conservation.
+  // Zero for a span that no application emitted, which violates hop-conservation.
   facts::TraceId TraceOf(const core::Fingerprint& content) const {
     const Span* span = spans.Find(content);
     return span != nullptr ? span->trace : facts::TraceId{};
   }
   void AppendTo(std::string& text) const { text += std::to_string(spans.size()) + " spans"; }
 
-  // False: the fact cannot be true. Nobody emitted the span, or the node has no such copy.
+  // Each returns false if the fact is impossible: no application emitted the span, or the node has no such copy.
   bool Enter(core::NodeId node, const facts::CollectorStarted& f);
   bool Enter(core::NodeId node, const facts::SpanEmitted& f);
   bool Enter(core::NodeId node, const facts::SpanConfirmed& f);

@@ -1,7 +1,7 @@
 // Stamped once: a replica stamps a span at most once for each export that brought it.
 //
-// So what comes from another replica keeps its stamp. Stamped anew, it would be news to its sender, and would echo
-// between the regions for ever.
+// A span from another replica therefore keeps its stamp. With a new stamp it would look new to its sender, and would
+// bounce between the regions forever.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "invariants/node_set.h"
@@ -39,7 +39,8 @@ void Tell(Story& story, std::uint32_t second) {
 }
 void Accepted(Story& story) { Tell(story, 3); }
 void Rejected(Story& story) { Tell(story, 4); }
-REGISTER_INVARIANT("stamped-once", StampedOnce, "only an export makes a new stamp, so replicas come to rest",
+REGISTER_INVARIANT("stamped-once", StampedOnce,
+                   "only an export creates a new stamp, so replication between regions terminates",
                    "Petersen et al., Flexible Update Propagation for Weakly Consistent Replication (accept-stamps)",
                    facts::ReplicaStarted, facts::ReportMerged, facts::SpanCarried);
 

@@ -1,7 +1,8 @@
-// State machine safety: no two nodes apply different entries at one index,
-// restarts included, and no two have different states after it.
+// State machine safety: no two nodes apply different entries at one index, even across restarts, or have different
+// states after that index.
 //
-// States show where a snapshot is taken or restored: the machine, the sessions and the membership.
+// States are compared when a snapshot is taken or restored. They cover the state machine, the sessions and the
+// membership.
 #include "invariants/by_index.h"
 #include "invariants/invariant.h"
 #include "protocols/core/pool.h"
@@ -25,7 +26,7 @@ struct StateMachineSafety {
     core::NodeId node{};
   };
   ByIndex<FirstApplied> applied;         // entry i is at i - 1
-  core::Map<core::Index, State> states;  // of whoever told first
+  core::Map<core::Index, State> states;  // the first announced at each index
 
   Ruling On(core::NodeId node, const facts::EntryApplied& f) {
     FirstApplied& first = applied.At(f.index.value - 1);

@@ -1,4 +1,4 @@
-// Stored once: a tier's store keeps each span once, and takes a span for a repeat only if it has an equal one.
+// Stored once: a tier's store keeps each span once, and treats a span as a duplicate only if it holds an equal one.
 //
 // trace-completeness and span-causality demand the same of the backend.
 #include "invariants/by_node.h"
@@ -35,7 +35,8 @@ void Tell(Story& story, core::Fingerprint second) {
 }
 void Accepted(Story& story) { Tell(story, {1, 1}); }
 void Rejected(Story& story) { Tell(story, {2, 2}); }
-REGISTER_INVARIANT("stored-once", StoredOnce, "a tier's store has each span once, and never merges two different ones",
+REGISTER_INVARIANT("stored-once", StoredOnce,
+                   "a tier's store holds each span once, and never treats a different span as a duplicate",
                    "OTLP specification, duplicate data", facts::SpanFiled, facts::ReportMerged, facts::Crashed);
 
 }  // namespace

@@ -1,7 +1,7 @@
-// Strong convergence: nodes that know the same updates have the same state, whatever the order in which they came.
-// Judged each time that a node gets to know one, against all who know just that.
+// Strong convergence: nodes that know the same updates have the same state, in whatever order the updates arrived. Each
+// time a node learns an update, its state is compared with that of the first node that knew the same set.
 //
-// Sets are told apart by the sum of their elements' fingerprints: 128 bits, so two sets are not taken for one.
+// A set is identified by the sum of its elements' fingerprints. The sum has 128 bits, so collisions are negligible.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "invariants/updates.h"
@@ -10,7 +10,7 @@
 namespace invariants::strong_convergence {
 namespace {
 
-// Of a set, whatever the order in which it grew.
+// An order-independent fingerprint of a set.
 struct Sum {
   core::Fingerprint value;
   void Add(const core::Fingerprint& element) {
@@ -33,10 +33,10 @@ struct StrongConvergence {
   };
   struct Seen {
     core::Fingerprint standing;
-    core::NodeId by{};  // the first
+    core::NodeId by{};  // the first node with this set
   };
   ByNode<State> nodes;
-  core::FingerprintMap<Seen> states;  // by what is known; of every moment
+  core::FingerprintMap<Seen> states;  // by set of known updates, over the whole run
 
   Ruling On(core::NodeId node, const facts::UpdatesRecovered&) {
     nodes[node] = {};

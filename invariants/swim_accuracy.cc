@@ -1,9 +1,9 @@
-// Accuracy: a member is declared dead only by one who has suspected it, in that incarnation, for the least time that a
-// suspicion must stand, on its own clock and in one life. And who is suspected or dead somewhere was accused or
-// declared dead by somebody, in the same incarnation: nobody makes it up.
+// Accuracy: a node declares a member dead only after suspecting that incarnation for the minimum suspicion timeout. The
+// time is measured on the node's own clock, without a restart in between. Also, no node invents a status: each suspect
+// or dead status comes from some node's accusation or declaration about that incarnation.
 //
-// A live member may be suspected, and even be taken for dead while it cannot answer: silence is all that there is to go
-// by, and it contradicts later.
+// Not promised: that live members are never suspected, or declared dead while they cannot reply. The failure detector
+// sees only silence, and the member refutes the status later.
 #include <chrono>
 #include <optional>
 #include <string>
@@ -86,11 +86,11 @@ void TellDeath(Story& story, int seconds) {
 }
 void Accepted(Story& story) { TellDeath(story, 2); }
 void Rejected(Story& story) { TellDeath(story, 1); }
-REGISTER_INVARIANT("swim-accuracy", SwimAccuracy,
-                   "nobody is declared dead but after a suspicion that stood for as long as it must, nor suspected but "
-                   "after a probe without an answer",
-                   "Das, Gupta & Motivala, SWIM, §4.2; Dadgar, Phillips & Currey, Lifeguard, LHA-Suspicion",
-                   facts::ViewRecovered, facts::MemberAccused, facts::MemberDeclaredDead, facts::MemberSeen);
+REGISTER_INVARIANT(
+    "swim-accuracy", SwimAccuracy,
+    "a member is suspected only after an unanswered probe, and declared dead only after the full timeout",
+    "Das, Gupta & Motivala, SWIM, §4.2; Dadgar, Phillips & Currey, Lifeguard, LHA-Suspicion", facts::ViewRecovered,
+    facts::MemberAccused, facts::MemberDeclaredDead, facts::MemberSeen);
 
 }  // namespace
 }  // namespace invariants::swim_accuracy

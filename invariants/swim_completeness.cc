@@ -1,8 +1,9 @@
-// Completeness: at the end every node of the healed core takes for dead, or for gone, whoever is down for good; and has
-// lately taken for alive each other node of the core, in the last incarnation that this one had taken some time before
-// the end. So a refutation wins, whatever was believed before, and the halves of a partition find each other again.
+// Completeness: at the end, every node of the healed core considers each permanently down member dead or departed.
+// During the closing phase it has also considered every other node of the core alive. That belief must be about the
+// incarnation that the other node had when the phase began, or a later one. So a refutation overrides any earlier
+// belief, and the sides of a partition find each other again.
 //
-// Lately, and not at the end: a packet that is lost then may have made a suspect of anybody, which is no fault.
+// Members need not be considered alive at the very end, since one lost packet can make any of them a suspect.
 #include <optional>
 #include <vector>
 
@@ -20,12 +21,12 @@ struct SwimCompleteness {
   struct View {
     std::uint32_t members{};
     ByNode<MemberPlace> places;
-    // Since the run is closing: in which incarnation the member was last seen alive.
+    // The incarnation in which each member was last seen alive during the closing phase.
     ByNode<std::optional<core::Incarnation>> alive;
   };
   ByNode<View> views;
   ByNode<core::Incarnation> taken;
-  ByNode<core::Incarnation> owed;  // taken when the run was closing
+  ByNode<core::Incarnation> owed;  // `taken` when the closing phase began
   NodeSet down, core_set;
   core::List<core::NodeId> core;
   NodeSet down_at_closing;
@@ -101,7 +102,7 @@ struct SwimCompleteness {
 };
 
 using enum facts::MemberStatus;
-// n0 and n1 are the core, n2 is down; n1 was taken for dead, and came back.
+// n0 and n1 are the core, and n2 is down. n1 was declared dead and came back.
 void TellEnd(Story& story, core::Incarnation last, facts::MemberStatus of_the_dead) {
   for (const std::uint32_t node : {0u, 1u}) story(node, facts::ViewRecovered{3, {}});
   story(0, facts::MemberSeen{core::NodeId{1}, {0}, kDead, {}});
@@ -117,11 +118,11 @@ void TellEnd(Story& story, core::Incarnation last, facts::MemberStatus of_the_de
 }
 void Accepted(Story& story) { TellEnd(story, {1}, kDead); }
 void Rejected(Story& story) { TellEnd(story, {1}, kSuspect); }
-REGISTER_INVARIANT("swim-completeness", SwimCompleteness,
-                   "at the end the whole core knows that all of it is alive, and that whoever is down is not",
-                   "Das, Gupta & Motivala, SWIM, §2 (strong completeness) and §4.2 (refutation)", facts::ViewRecovered,
-                   facts::IncarnationTaken, facts::MemberSeen, facts::Crashed, facts::Halted, facts::InCore,
-                   facts::Closing);
+REGISTER_INVARIANT(
+    "swim-completeness", SwimCompleteness,
+    "at the end, each node of the core sees the rest of the core as alive and down members as dead or left",
+    "Das, Gupta & Motivala, SWIM, §2 (strong completeness) and §4.2 (refutation)", facts::ViewRecovered,
+    facts::IncarnationTaken, facts::MemberSeen, facts::Crashed, facts::Halted, facts::InCore, facts::Closing);
 
 }  // namespace
 }  // namespace invariants::swim_completeness

@@ -1,8 +1,8 @@
-// Incarnations are owned: a member takes each of its own once, restarts included, and nobody is believed to be in one
-// that he has not taken. Were two lives of a member to have the same, the death of the first would be the second's, and
-// neither could contradict it.
+// Incarnations are owned: a member uses each incarnation number once, even across restarts. No node attributes an
+// incarnation to a member that has not reached it. If a restarted member reused a number, its earlier death would apply
+// to the new process, which could not refute it.
 //
-// Nor is anybody believed to have left who has not said so: others can only take him for dead.
+// Only the member itself can announce that it leaves. Other nodes can only declare it dead.
 #include <optional>
 
 #include "invariants/by_node.h"
@@ -13,7 +13,7 @@ namespace invariants::swim_incarnation_owned {
 namespace {
 
 struct SwimIncarnationOwned {
-  ByNode<std::optional<core::Incarnation>> taken;  // last
+  ByNode<std::optional<core::Incarnation>> taken;  // the latest of each member
   ByNode<std::optional<core::Incarnation>> left;
 
   Ruling On(core::NodeId node, const facts::IncarnationTaken& f) {
@@ -53,8 +53,7 @@ void Rejected(Story& story) {
   story(0, facts::IncarnationTaken{{1}});
 }
 REGISTER_INVARIANT("swim-incarnation-owned", SwimIncarnationOwned,
-                   "a member takes each incarnation once, restarts included, and nobody else raises it or says that it "
-                   "leaves",
+                   "a member never reuses an incarnation, and only the member raises it or announces that it leaves",
                    "Das, Gupta & Motivala, SWIM, §4.2", facts::IncarnationTaken, facts::MemberSeen);
 
 }  // namespace

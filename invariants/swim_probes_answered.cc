@@ -1,5 +1,6 @@
-// Probes are answered: in a healed core of two or more, each member has lately answered a probe of another one. Else
-// everybody is a suspect all the time and saves himself by refuting it, which looks healthy from afar.
+// Probes are answered: in a healed core of two or more nodes, each member answers another node's probe during the
+// closing phase. Otherwise all members could be suspected constantly and survive by refuting, which would look healthy
+// from outside.
 #include "invariants/invariant.h"
 #include "invariants/node_set.h"
 #include "protocols/core/text.h"
@@ -11,7 +12,7 @@ struct SwimProbesAnswered {
   static constexpr std::string_view kNoOccasionAlone = "there is one node only";
 
   core::List<core::NodeId> core;
-  NodeSet answered;  // since the run is closing
+  NodeSet answered;  // since the closing phase began
 
   Ruling On(core::NodeId, const facts::MemberAnswered& f) {
     answered.Insert(f.member);
@@ -27,7 +28,7 @@ struct SwimProbesAnswered {
   }
   std::vector<Ruling> AtEnd() {
     std::vector<Ruling> rulings;
-    if (core.size() < 2) return rulings;  // there is nobody to ask
+    if (core.size() < 2) return rulings;  // there is no other node to probe
     for (const core::NodeId node : core) {
       rulings.push_back(answered.Contains(node)
                             ? Ruling::Fine()
@@ -49,7 +50,7 @@ void TellRound(Story& story, std::uint32_t who) {
 void Accepted(Story& story) { TellRound(story, 1); }
 void Rejected(Story& story) { TellRound(story, 0); }
 REGISTER_INVARIANT("swim-probes-answered", SwimProbesAnswered,
-                   "lately each member of the healed core has answered a probe of another one",
+                   "near the end, each member of the healed core answers another node's probe",
                    "Das, Gupta & Motivala, SWIM, §3.1", facts::MemberAnswered, facts::InCore, facts::Closing);
 
 }  // namespace

@@ -1,6 +1,6 @@
-// Views only rise: what a node believes of a member is only ever replaced by what stands against it, a later
-// incarnation or, in the same one, alive by suspect by dead by left. So old gossip brings nobody back, and all who have
-// heard the same believe the same.
+// Views are monotone: a node replaces its belief about a member only with one that overrides it. A later incarnation
+// overrides an earlier one. Within an incarnation the order is alive, suspect, dead, left. So stale gossip revives no
+// member, and nodes that received the same messages believe the same.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "invariants/member_view.h"
@@ -44,7 +44,7 @@ void Rejected(Story& story) {
   story(1, facts::MemberSeen{kMember, {2}, kAlive, {}});
 }
 REGISTER_INVARIANT("swim-view-monotone", SwimViewMonotone,
-                   "what a node believes of a member rises: by incarnation, then alive, suspect, dead, left",
+                   "a node's belief about a member only advances: by incarnation, then alive, suspect, dead, left",
                    "Das, Gupta & Motivala, SWIM, §4.2", facts::ViewRecovered, facts::MemberSeen);
 
 }  // namespace

@@ -1,5 +1,5 @@
-// Term fence: whatever a deposed leader still does is refused. A collector takes no batch and no transaction of a term
-// lower than one it has acted on, and the decision record commits only transactions of its own term.
+// Term fence: every action of a deposed leader is refused. A collector accepts no batch or transaction from a term
+// lower than one it has acted on. The decision record commits only transactions of its own term.
 #include "invariants/by_node.h"
 #include "invariants/coordination_view.h"
 
@@ -31,7 +31,8 @@ void Tell(Story& story, std::uint64_t second) {
 }
 void Accepted(Story& story) { Tell(story, 3); }
 void Rejected(Story& story) { Tell(story, 1); }
-REGISTER_INVARIANT("term-fence", TermFence, "no collector and no decision record obeys a leader after a later one",
+REGISTER_INVARIANT("term-fence", TermFence,
+                   "no collector or decision record obeys a leader after obeying one of a later term",
                    "Burrows, The Chubby lock service, §2.9 (epoch numbers); Raft, §5.1", facts::BatchAccepted,
                    facts::TransactionPrepared, facts::CommitRecorded);
 

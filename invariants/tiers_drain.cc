@@ -10,7 +10,7 @@ namespace {
 struct TiersDrain {
   core::Map<core::NodeId, facts::CollectorLevel> levels;
   facts::TimeToSettle settle;
-  bool has_core{};  // without one the backend takes nothing
+  bool has_core{};  // without a core, the backend accepts nothing
 
   Ruling On(core::NodeId, const facts::TimeToSettle& f) {
     settle = f;
@@ -46,8 +46,8 @@ void Accepted(Story& story) { Tell(story, 0); }
 void Rejected(Story& story) { Tell(story, 1); }
 REGISTER_INVARIANT("tiers-drain", TiersDrain,
                    "after settling, every trace is decided or timed out, and no collector holds a span",
-                   "Alpern & Schneider, Defining liveness, made a bound", facts::CollectorLevel, facts::TimeToSettle,
-                   facts::InCore);
+                   "Alpern & Schneider, Defining liveness, with a time bound", facts::CollectorLevel,
+                   facts::TimeToSettle, facts::InCore);
 
 }  // namespace
 }  // namespace invariants::tiers_drain

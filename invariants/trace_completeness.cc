@@ -1,12 +1,11 @@
-// Trace completeness: after the storm has settled, every span is accounted for,
-// and every acknowledged one is stored on every node of the core, exactly once.
+// Trace completeness: after the settle time, every span is accounted for, and every acknowledged span is stored exactly
+// once on every node of the core.
 //
-// What was emitted is known from the applications themselves. A span that its
-// application gave up on is complete in being counted; one that still waits at
-// the end is not. What an application held in its memory when it crashed is
-// excused, for the engine saw the crash; if it was acknowledged, it is safe all
-// the same. Where the time to settle is shorter than the exporters' own timeouts, a
-// span that still waits shows nothing.
+// The applications announce the spans that they emit. A span that its application dropped and counted is accounted for;
+// a span that still waits at the end is not. Spans that an application held in memory when it crashed are exempt, since
+// the engine saw the crash. If they were acknowledged, they must still be stored.
+//
+// If the settle time is shorter than the exporters' own timeouts, a waiting span makes the verdict inconclusive.
 #include <algorithm>
 #include <string>
 #include <utility>
@@ -23,8 +22,8 @@ namespace invariants::trace_completeness {
 namespace {
 
 struct Whereabouts {
-  NodeSet stored;             // in this boot of each node
-  std::uint64_t emitted{};    // exact repeats are emitted more than once; without those that a crash took
+  NodeSet stored;             // since each node last started
+  std::uint64_t emitted{};    // counts exact duplicates; excludes spans lost in a crash
   std::uint64_t accounted{};  // confirmed or dropped
   bool acknowledged{};
 };
@@ -58,7 +57,7 @@ struct TraceCompleteness {
     for (auto& [content, whereabouts] : spans) whereabouts.stored.Remove(node);
     return Ruling::Noted();
   }
-  // Stores are volatile: they are built again from the log.
+  // Stores are volatile and are rebuilt from the log.
   Ruling On(core::NodeId node, const facts::Crashed&) {
     for (auto& [content, whereabouts] : spans) whereabouts.stored.Remove(node);
     for (const auto& [content, number] : held[node]) spans[content].emitted -= number;
@@ -73,7 +72,7 @@ struct TraceCompleteness {
     std::vector<Ruling> rulings;
     std::uint64_t waiting = 0;
     for (const auto& [content, span] : Sorted()) {
-      // Judged span by span: one that is accounted for twice must not make up for one that is lost.
+      // Checked span by span: a span that is counted twice must not hide one that is lost.
       if (span.accounted > span.emitted) {
         rulings.push_back(Ruling::Broken("the span " + core::Text(content) + " was emitted " +
                                          std::to_string(span.emitted) + " times, confirmed or dropped " +
@@ -85,7 +84,7 @@ struct TraceCompleteness {
       rulings.push_back(JudgeStored(content, span, logs));
       if (rulings.back().broken()) return rulings;
     }
-    const bool owed = !core_nodes.empty();  // without a core nobody can be served
+    const bool owed = !core_nodes.empty();  // without a core, no export can be served
     if (waiting > 0 && owed) {
       rulings.push_back(JudgeWaiting(settle, "exporters",
                                      std::to_string(waiting) + " spans are neither confirmed nor dropped at the end"));
@@ -107,7 +106,7 @@ struct TraceCompleteness {
   }
   Ruling JudgeStored(const core::Fingerprint& content, const Whereabouts& span, const LogViews& logs) const {
     for (const core::NodeId node : core_nodes) {
-      if (span.stored.Contains(node) || !logs.IsMember(node)) continue;  // who is none gets nothing any more
+      if (span.stored.Contains(node) || !logs.IsMember(node)) continue;  // a removed node receives no more spans
       return Ruling::Broken(core::Text(node) + " does not hold the acknowledged span " + core::Text(content));
     }
     return Ruling::Fine();
@@ -124,11 +123,12 @@ void TellStored(Story& story, std::uint32_t nodes) {
 }
 void Accepted(Story& story) { TellStored(story, 3); }
 void Rejected(Story& story) { TellStored(story, 2); }
-REGISTER_INVARIANT("trace-completeness", TraceCompleteness,
-                   "after settling, every span is accounted for and every acknowledged one is stored once on each node",
-                   "founding definition 1.2, with 'eventually' made a bound", facts::SpanEmitted, facts::SpanConfirmed,
-                   facts::SpanDropped, facts::SpanAcknowledged, facts::SpanStored, facts::StoreEmptied, facts::Crashed,
-                   facts::InCore, facts::TimeToSettle);
+REGISTER_INVARIANT(
+    "trace-completeness", TraceCompleteness,
+    "after settling, every span is accounted for, and each acknowledged one is stored once per core node",
+    "Alpern & Schneider, Defining liveness, with a time bound", facts::SpanEmitted, facts::SpanConfirmed,
+    facts::SpanDropped, facts::SpanAcknowledged, facts::SpanStored, facts::StoreEmptied, facts::Crashed, facts::InCore,
+    facts::TimeToSettle);
 
 }  // namespace
 }  // namespace invariants::trace_completeness

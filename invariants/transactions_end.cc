@@ -29,7 +29,7 @@ struct TransactionsEnd {
     forgotten[core::FingerprintOf(f.id)] = true;
     return recorded.erase(f.id) > 0 ? Ruling::Fine() : Ruling::Noted();
   }
-  // The crash may hide that it has forgotten one. Its successor announces those that are left.
+  // A crash may hide that the node has forgotten a commit. Its successor announces the remaining commits again.
   Ruling On(core::NodeId node, const facts::Crashed&) {
     core::EraseIf(recorded, [&](const auto& commit) { return commit.first.node == node; });
     return Ruling::Noted();
@@ -62,8 +62,8 @@ void Rejected(Story& story) {
   story.AtEnd();
 }
 REGISTER_INVARIANT("transactions-end", TransactionsEnd,
-                   "after the storm no transaction is in doubt or holds a lock, and every commit is forgotten",
-                   "Bernstein, Hadzilacos & Goodman, Concurrency Control and Recovery, §7.3 (AC5), made a bound",
+                   "after the storm, no transaction is in doubt or holds a lock, and every commit record is released",
+                   "Bernstein, Hadzilacos & Goodman, Concurrency Control and Recovery, §7.3 (AC5), with a time bound",
                    facts::TransactionPrepared, facts::TransactionFinished, facts::ParticipantRecovered,
                    facts::CommitRecorded, facts::CommitForgotten, facts::Crashed, facts::TimeToSettle, facts::InCore);
 

@@ -1,4 +1,5 @@
-// Unique transactions: no restart and no change of coordinator repeats an id, and a request commits once.
+// Unique transactions: no id is reused, even after a restart or a change of coordinator, and a request commits at most
+// once.
 #include "invariants/coordination_view.h"
 #include "protocols/core/fingerprint_map.h"
 
@@ -30,7 +31,7 @@ void Tell(Story& story, std::uint64_t second) {
 void Accepted(Story& story) { Tell(story, 2); }
 void Rejected(Story& story) { Tell(story, 1); }
 REGISTER_INVARIANT("unique-transactions", UniqueTransactions,
-                   "no two transactions have one id, and no request commits twice",
+                   "no two transactions have the same id, and no request commits twice",
                    "Mohan et al., R*, §2 (globally unique transaction identifiers)", facts::TransactionBegun,
                    facts::CommitRecorded);
 

@@ -1,16 +1,18 @@
-// Up to date is complete: a log that may win a vote against what is committed contains it.
+// Up to date is complete: a log that could win a vote against the committed log contains all committed entries.
 //
-// Votes go by the end of a log, the epoch of its last entry first and its length next (Raft,
-// §5.4.1). What was committed in an epoch must be in every log that ends in a later one, or in this
-// one and is as long. That is why leader completeness holds; here it is judged of all logs, elected or not.
+// Voters compare logs by the epoch of the last entry, then by length (Raft, §5.4.1). An entry committed in epoch E must
+// be in every log that ends in a later epoch, or that ends in E and is long enough. Leader completeness follows from
+// this. Here it is checked for all logs, not only those of leaders.
 //
-// etcdraft.tla compares with the end of the whole log of a node that knows of the commit. That is
-// false of a correct Raft, since such a node may hold no entry of the epoch that committed:
-// 1. n1, term 2: x reaches n1 only. n5 wins term 3, appends y in its place, crashes.
+// etcdraft.tla instead compares with the last entry of a node that knows of the commit. A correct Raft violates that
+// version, since such a node may hold no entry of the committing epoch:
+// 1. n1, term 2: x reaches n1 only. n5 wins term 3, appends y at the same index, crashes.
 // 2. n1 wins term 4, copies x and its own z to n1 to n3, and so commits both.
-// 3. n4 gets x in one message and z in the next. After the first it knows that x is committed, and
-//    its log ends in term 2; n5's ends in term 3, and lacks x.
-// So the epoch counts in which a node knows of the commit, as that of the leader who told it.
+// 3. n4 gets x in one message and z in the next. After the first, it knows that x is committed, and its own log ends in
+//    term 2. The log of n5 ends in term 3, but lacks x.
+//
+// So this invariant uses the epoch in which a node learns of the commit, which is the epoch of the leader that reports
+// it.
 #include "invariants/invariant.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
@@ -19,15 +21,15 @@ namespace invariants::up_to_date_is_complete {
 namespace {
 
 struct Mark {
-  core::Epoch epoch;  // that it is committed in
+  core::Epoch epoch;  // in which the entry was committed
   core::Index index;
   std::uint64_t chain{};
 };
 
 struct UpToDateIsComplete {
-  core::List<Mark> marks;  // of rising epochs, and indices
+  core::List<Mark> marks;  // both epochs and indices increase
 
-  // Where nobody votes, a new leader may collect what it lacks: no part is taken there.
+  // Listing this fact excludes protocols without such votes, where a new leader may fetch the entries that it lacks.
   Ruling On(core::NodeId, const facts::VoteCast&) { return Ruling::Noted(); }
   Ruling On(core::NodeId node, const facts::EntryAppended&, const LogViews& logs) { return Judge(node, logs); }
   Ruling On(core::NodeId node, const facts::Committed& f, const LogViews& logs) {
@@ -43,12 +45,12 @@ struct UpToDateIsComplete {
   }
 
  private:
-  // False: what is known says as much.
+  // Returns false if an existing mark already implies this one.
   bool Remember(const Mark& mark) {
     auto at = marks.end();
     while (at != marks.begin() && (at - 1)->epoch > mark.epoch) --at;
     if (at != marks.begin() && (at - 1)->index >= mark.index) return false;
-    // Those that it makes superfluous: of its own epoch, and of later ones that are not further.
+    // Replace the marks that it implies: the one of its own epoch, and those of later epochs without a higher index.
     auto first = at != marks.begin() && (at - 1)->epoch == mark.epoch ? at - 1 : at;
     while (at != marks.end() && at->index <= mark.index) ++at;
     if (first == at) {
@@ -59,7 +61,7 @@ struct UpToDateIsComplete {
     }
     return true;
   }
-  // Against the furthest commit that its log is up to date with; those before it are a part of that.
+  // Checks the highest commit that the log is up to date with. Earlier commits are a prefix of that one.
   Ruling Judge(core::NodeId node, const LogViews& logs) const {
     const LogView& log = logs[node];
     if (log.links.empty()) return Ruling::Noted();
@@ -92,7 +94,7 @@ void Rejected(Story& story) {
   story(2, Entry(1, 2, 20));
 }
 REGISTER_INVARIANT("up-to-date-is-complete", UpToDateIsComplete,
-                   "a log at least as up to date as what was committed in an epoch contains it",
+                   "a log that is at least as up to date as a committed entry contains that entry",
                    "Raft, §5.4.1; etcd, etcdraft.tla, MoreUpToDateCorrectInv", facts::VoteCast, facts::EntryAppended,
                    facts::Committed);
 

@@ -1,5 +1,6 @@
-// Update named once: no two updates have one name, restarts included. Who has heard of the first one takes the
-// second for known and drops it, and it is lost without a trace (Riak's per-key actor epochs; founding document F66).
+// Update named once: no two updates have the same name (dot), even across restarts. A node that knows the first would
+// drop the second as a duplicate, and the second would be lost silently. See Riak's per-key actor epochs, and mutant
+// F66.
 #include "invariants/invariant.h"
 #include "invariants/updates.h"
 
@@ -26,7 +27,8 @@ void Rejected(Story& story) {
   story(0, facts::UpdateIssued{{core::NodeId{0}, 1}, {1, 1}});
   story(0, facts::UpdateIssued{{core::NodeId{0}, 1}, {2, 2}});
 }
-REGISTER_INVARIANT("update-named-once", UpdateNamedOnce, "no two updates have one name, restarts included",
+REGISTER_INVARIANT("update-named-once", UpdateNamedOnce,
+                   "no two updates have the same name (dot), even across restarts",
                    "Preguiça et al., Dotted Version Vectors, §3; Almeida et al., Delta state replicated data types, §7",
                    facts::UpdateIssued);
 

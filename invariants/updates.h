@@ -1,4 +1,4 @@
-// Updates that spread without agreement, as their facts show them: names, and places among those about one subject.
+// Updates that spread without consensus: sets of their names, and the order of the updates to one subject (a key).
 #pragma once
 
 #include <algorithm>
@@ -12,7 +12,7 @@
 
 namespace invariants {
 
-// Of the updates about one subject the one with the highest place stands in the end.
+// Orders the updates to one subject. The highest one wins in the end.
 struct UpdatePlace {
   core::WallTime at{};
   std::uint32_t count{};
@@ -21,11 +21,12 @@ struct UpdatePlace {
 };
 inline UpdatePlace PlaceOf(const facts::UpdateStands& f) { return {f.at, f.count, f.name}; }
 
-// A set of names. Nearly all of a node's are in it up to some number, so that is what is kept of these.
+// A set of update names. It usually holds all of a node's names up to some number, so it stores that number and the few
+// names above it.
 struct NameSet {
   struct OfNode {
-    std::uint64_t all{};              // from 1 up to there
-    core::Set<std::uint64_t> beyond;  // not the next one
+    std::uint64_t all{};              // the set contains 1 to `all`
+    core::Set<std::uint64_t> beyond;  // higher numbers; never `all` + 1
   };
   core::Map<core::NodeId, OfNode> nodes;
 
@@ -33,7 +34,7 @@ struct NameSet {
     const auto at = nodes.find(name.node);
     return at != nodes.end() && Has(at->second, name.number);
   }
-  // Whether it was not in it yet.
+  // Returns true if the name is new.
   bool Add(const facts::UpdateName& name) {
     OfNode& of = nodes[name.node];
     if (Has(of, name.number)) return false;
@@ -50,7 +51,7 @@ struct NameSet {
       Close(of);
     }
   }
-  // Whether all that is in `other` is in here.
+  // Whether `other` is a subset of this set.
   bool Covers(const NameSet& other) const {
     static const OfNode kNone;
     return std::all_of(other.nodes.begin(), other.nodes.end(), [this](const auto& entry) {
@@ -61,7 +62,7 @@ struct NameSet {
                                                    [&](std::uint64_t number) { return Has(ours, number); });
     });
   }
-  // Calls `f(name)` for what is in here and not in `other`, until it answers false.
+  // Calls `f(name)` for each name that is in this set but not in `other`, until `f` returns false.
   template <class F>
   void ForEachNotIn(const NameSet& other, F&& f) const {
     static const OfNode kNone;
@@ -90,7 +91,7 @@ struct NameSet {
   }
 };
 
-// "n2:7", as a dot reads.
+// Prints the name as a dot: "n2:7".
 inline std::string Name(const facts::UpdateName& name) {
   return core::Text(name.node) + ':' + std::to_string(name.number);
 }

@@ -1,8 +1,8 @@
-// Updates spread: what one node of the healed core knew some time before the run ended, and whatever a client was ever
-// told is safe, every node of the core knows at the end.
+// Updates spread: at the end, every node of the healed core knows every update that was acknowledged, or known in the
+// core, when the closing phase began.
 //
-// A node that would know it if it had as long again as it was given to settle is slow, not wrong: there is more to tell
-// than its configuration lets through.
+// A node that would catch up in a second settle time is slow, not wrong, and the verdict is inconclusive. Its backlog
+// is larger than its configuration can transfer in time.
 #include <algorithm>
 
 #include "invariants/by_node.h"
@@ -16,8 +16,8 @@ namespace {
 struct UpdatesSpread {
   ByNode<NameSet> known;
   NameSet acknowledged;
-  NameSet owed;                  // to every node of the core, once the run is closing
-  ByNode<std::uint64_t> lacked;  // of these, by each node then
+  NameSet owed;                  // every node of the core must learn these; set when the closing phase begins
+  ByNode<std::uint64_t> lacked;  // how many of them each node lacked at that time
   core::List<core::NodeId> core;
 
   Ruling On(core::NodeId node, const facts::UpdatesRecovered&) {
@@ -44,7 +44,7 @@ struct UpdatesSpread {
   }
   std::vector<Ruling> AtEnd() {
     std::vector<Ruling> rulings;
-    if (owed.nodes.empty()) return rulings;  // nobody ever asked for anything
+    if (owed.nodes.empty()) return rulings;  // there were no updates
     for (const core::NodeId node : core) rulings.push_back(Judge(node));
     return rulings;
   }
@@ -57,7 +57,7 @@ struct UpdatesSpread {
   }
 
   Ruling Judge(core::NodeId node) {
-    // The run closes when a fifth of the time to settle is left.
+    // The closing phase is the last fifth of the settle time.
     constexpr std::uint64_t kFifths = 5;
     const std::uint64_t lacks = LackedBy(node), learnt = lacked[node] - std::min(lacked[node], lacks);
     if (lacks > 0 && lacks < kFifths * learnt) {
@@ -98,7 +98,7 @@ void Rejected(Story& story) {
   story.AtEnd();
 }
 REGISTER_INVARIANT("updates-spread", UpdatesSpread,
-                   "what was known in the core in good time, and whatever was acknowledged, all of it know at the end",
+                   "at the end, all nodes of the core know every update acknowledged or known in the core well before",
                    "Demers et al., Epidemic algorithms, §1.3: anti-entropy reaches every site", facts::UpdatesRecovered,
                    facts::UpdateKnown, facts::UpdateAcknowledged, facts::InCore, facts::Closing);
 

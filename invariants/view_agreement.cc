@@ -1,7 +1,7 @@
-// View agreement: a view has one membership, whoever installs it; each member installs itself among them, and later
-// views only; and a majority of the members of a view goes on to the next one, so views form one chain.
+// View agreement: all nodes that install a view agree on its members. A node installs only views that include itself,
+// in increasing order. A majority of each view's members continues into the next view, so the views form one chain.
 //
-// What a node installed unseen, just before it lost power, it says when it starts.
+// A node that installed a view just before a power loss announces that view when it restarts.
 #include <algorithm>
 #include <utility>
 
@@ -20,7 +20,7 @@ struct ViewAgreement {
   using Members = core::List<core::NodeId>;
   struct Known {
     Members members;
-    core::NodeId node{};  // who installed it first
+    core::NodeId node{};  // the first node to install it
   };
   core::Map<core::Index, Known> views;
   ByNode<core::Index> last;
@@ -45,7 +45,7 @@ struct ViewAgreement {
   }
 
  private:
-  // Against the views before it and after it, as far as they are known.
+  // Checks the view against its predecessor and its successor, if they are known.
   Ruling JudgeChain(core::Map<core::Index, Known>::const_iterator at) const {
     std::uint32_t judged = 0;
     for (const auto& [from, to] :
@@ -83,7 +83,8 @@ void Rejected(Story& story) {
 }
 REGISTER_INVARIANT(
     "view-agreement", ViewAgreement,
-    "a view has one membership, a member installs itself in rising views, and of each a majority goes on",
+    "nodes agree on each view's members, install only later views that include them, and each view keeps a majority of "
+    "the previous one",
     "Chockler, Keidar & Vitenberg, Group communication specifications (Self Inclusion, Local Monotonicity, "
     "Primary Component Membership)",
     facts::ViewInstalled);

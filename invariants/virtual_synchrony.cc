@@ -1,8 +1,9 @@
-// Virtual synchrony: nodes that go from one view to the next together have executed the same updates in the first.
+// Virtual synchrony: nodes that move together from one view to the next have executed the same updates in the first
+// view.
 //
-// A sum over the names of what a node has executed since it installed its view stands for them: it does not depend on
-// the order, which may differ. What a node has executed by the time it starts again it has executed in the view that it
-// says it is in; but if it installed that unseen, before it lost power, nobody knows what belongs where.
+// The updates of a view are compared by a sum over their names, since nodes may execute them in different orders.
+// Updates recovered at a restart count towards the view that the node then announces. If it installed that view
+// unannounced, just before a power loss, the updates cannot be attributed to a view and are not checked.
 #include <utility>
 
 #include "invariants/by_node.h"
@@ -29,16 +30,16 @@ struct VirtualSynchrony {
   struct Member {
     core::Index view;
     Sum executed;        // since it installed the view
-    bool seen = true;    // that it did
-    bool began = false;  // a life of which it has not said yet in which view
+    bool seen = true;    // the installation was announced when it happened
+    bool began = false;  // the node has crashed and not announced a view since
     core::Map<core::NodeId, std::uint64_t> counts;
   };
   struct Ended {
     Sum executed;
-    core::NodeId node{};  // who said so first
+    core::NodeId node{};  // the first node to announce it
   };
   ByNode<Member> members;
-  core::Map<core::Index, Ended> ended;  // by view, of those who installed the next one
+  core::Map<core::Index, Ended> ended;  // by view, from nodes that installed the next view
 
   Ruling On(core::NodeId node, const facts::Crashed&) {
     members[node].began = true;
@@ -99,7 +100,7 @@ void Rejected(Story& story) {
   story(1, facts::ViewInstalled{{2}, {kZero, kOne}});
 }
 REGISTER_INVARIANT("virtual-synchrony", VirtualSynchrony,
-                   "who go from one view to the next together have executed the same in the first",
+                   "nodes that move together from one view to the next have executed the same updates in the first",
                    "Birman & Joseph, Exploiting virtual synchrony in distributed systems; Chockler, Keidar & "
                    "Vitenberg, Group communication specifications (Virtual Synchrony)",
                    facts::ViewInstalled, facts::UpdateDelivered, facts::DeliveryRecovered, facts::Crashed);

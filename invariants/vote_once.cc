@@ -1,5 +1,5 @@
-// A node votes at most once in an epoch, restarts included: votes are facts
-// only once they are on disk. Fires long before two leaders meet.
+// Vote once: a node votes at most once in an epoch, even across restarts. A vote is announced only once it is on disk.
+// This catches a double vote long before it produces two leaders.
 #include "invariants/invariant.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
@@ -8,7 +8,7 @@ namespace invariants::vote_once {
 namespace {
 
 struct VoteOnce {
-  core::Map<core::NodeId, facts::VoteCast> last;  // by voter; epochs only rise
+  core::Map<core::NodeId, facts::VoteCast> last;  // by voter; epochs only increase
 
   Ruling On(core::NodeId node, const facts::VoteCast& f) {
     const auto [at, first] = last.try_emplace(node, f);
@@ -31,7 +31,7 @@ void Rejected(Story& story) {
   story(1, facts::Crashed{});
   story(1, facts::VoteCast{{2}, core::NodeId{3}});
 }
-REGISTER_INVARIANT("vote-once", VoteOnce, "a node votes at most once in an epoch, restarts included",
+REGISTER_INVARIANT("vote-once", VoteOnce, "a node votes at most once in an epoch, even across restarts",
                    "Raft, Figure 2, RequestVote RPC 2", facts::VoteCast);
 
 }  // namespace

@@ -1,8 +1,8 @@
-// Votes are safe: what is proposed in a ballot is the only value that can have been chosen, or can still be, in
-// any lower one. SafeAt and VotesSafe of Lamport's Voting.tla; what P2c of Paxos Made Simple is for.
+// Votes are safe: the value proposed in a ballot is the only one that any lower ballot has chosen or can still choose.
+// This is SafeAt and VotesSafe of Lamport's Voting.tla, and the purpose of P2c in Paxos Made Simple.
 //
-// A ghost: no proposer can see all promises and votes. A lower ballot can still choose a value if a majority
-// of those who decide the slot has voted for it there, or is not bound by a higher promise yet.
+// The check uses global knowledge, since no proposer sees all promises and votes. A lower ballot can still choose a
+// value if each member of some majority has voted for it there or has made no higher promise.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "protocols/core/pool.h"
@@ -43,7 +43,7 @@ struct VotesSafe {
   }
 };
 
-// Of three, n0 and n1 vote in ballot 3; then n1 and n2 promise ballot 4.
+// Of three nodes, n0 and n1 vote in ballot 3. Then n1 and n2 promise ballot 4.
 void Tell(Story& story, std::uint64_t value) {
   story(0, facts::MembershipAdopted{{}, core::Membership::Of(3, 3)});
   for (std::uint32_t node : {0u, 1u}) {
@@ -56,7 +56,7 @@ void Tell(Story& story, std::uint64_t value) {
 void Accepted(Story& story) { Tell(story, 7); }
 void Rejected(Story& story) { Tell(story, 8); }
 REGISTER_INVARIANT("votes-safe", VotesSafe,
-                   "what is proposed in a ballot is the only value that a lower one has chosen or still can choose",
+                   "the value proposed in a ballot is the only one that a lower ballot has chosen or can still choose",
                    "Lamport, Voting.tla (SafeAt, VotesSafe); Paxos Made Simple, P2c", facts::BallotPromised,
                    facts::ValueProposed);
 

@@ -1,4 +1,4 @@
-// Writes follow reads: a write takes effect after all that its session has read before it.
+// Writes follow reads: a write takes effect after all writes that its session has already read.
 #include "invariants/session_versions.h"
 
 namespace invariants::writes_follow_reads {
@@ -17,7 +17,8 @@ struct WritesFollowReads {
 void Accepted(Story& story) { TellSession(story, 0, 5, 0, 6); }
 void Rejected(Story& story) { TellSession(story, 0, 5, 0, 4); }
 using Rule = SessionRule<WritesFollowReads>;
-REGISTER_INVARIANT("writes-follow-reads", Rule, "a write takes effect after all that its session has read before it",
+REGISTER_INVARIANT("writes-follow-reads", Rule,
+                   "a write takes effect after all writes that its session has already read",
                    "Terry et al., Session Guarantees", facts::SessionGuaranteesPromised, facts::Invoked,
                    facts::Returned);
 

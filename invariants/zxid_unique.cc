@@ -1,5 +1,6 @@
-// Zxid unique: no two transactions have one zxid. A primary counts its transactions from 1, each epoch anew, so
-// they are told apart even where a counter would run over into the epoch (ZOOKEEPER-1277).
+// Zxid unique: no two transactions have the same zxid. A primary numbers its transactions from 1 in each epoch. Epoch
+// and counter are compared separately, so they stay distinct even where a counter would overflow into the epoch
+// (ZOOKEEPER-1277).
 #include "invariants/invariant.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
@@ -8,7 +9,7 @@ namespace invariants::zxid_unique {
 namespace {
 
 struct ZxidUnique {
-  core::Map<core::Epoch, std::uint64_t> last;  // counter that was given
+  core::Map<core::Epoch, std::uint64_t> last;  // the last counter assigned in each epoch
 
   Ruling On(core::NodeId node, const facts::TransactionBroadcast& f) {
     const std::uint64_t before = std::exchange(last[f.epoch], f.counter);
@@ -27,7 +28,8 @@ void Rejected(Story& story) {
   story(0, facts::TransactionBroadcast{{1}, 1, {1}, {}});
   story(1, facts::TransactionBroadcast{{1}, 1, {1}, {}});
 }
-REGISTER_INVARIANT("zxid-unique", ZxidUnique, "a primary counts its transactions from 1, and no zxid is given twice",
+REGISTER_INVARIANT("zxid-unique", ZxidUnique,
+                   "a primary numbers its transactions from 1, and no zxid is assigned twice",
                    "Zab (Junqueira, Reed & Serafini), §III; ZOOKEEPER-1277", facts::TransactionBroadcast);
 
 }  // namespace
