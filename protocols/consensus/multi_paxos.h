@@ -1,14 +1,13 @@
-// Multi-Paxos (Lamport, "Paxos Made Simple" [PMS] and "The Part-Time Parliament"; Chandra, Griesemer
-// & Redstone, "Paxos Made Live" [PML]; Lamport, Malkhi & Zhou, "Reconfiguring a State Machine" [RSM]).
-// Replicates any machine.
+// Multi-Paxos (Lamport, "Paxos Made Simple" [PMS] and "The Part-Time Parliament"). Also follows Chandra, Griesemer &
+// Redstone, "Paxos Made Live" [PML], and Lamport, Malkhi & Zhou, "Reconfiguring a State Machine" [RSM]. Replicates any
+// state machine.
 //
-// The log is a row of slots, and each slot is an instance of Paxos of its own: what is chosen in one
-// says nothing about its neighbours, so a log may have holes. What makes it fast is that one phase 1
-// serves all slots from some place on: after it a leader needs one exchange for each value, or for many.
+// The log is a sequence of slots, and each slot is a separate instance of Paxos. Slots are chosen independently, so a
+// log may have holes. One phase 1 covers all slots from some index on. After it, a leader needs only one round trip for
+// each value or batch of values.
 //
-// Proposer, acceptor and learner are one node here, with one disk. What an acceptor promises and
-// accepts changes only in Replay; that it is durable before an answer leaves is the host's business
-// (output commit), and the exceptions are marked SendUnsynced.
+// Each node is proposer, acceptor and learner, with one disk. Promises and accepted values change only in Replay. The
+// host holds each message until the writes before it are durable (output commit). The exceptions use SendUnsynced.
 #pragma once
 
 #include <algorithm>
@@ -42,25 +41,25 @@ using replication::Unconfirmed;
 
 inline constexpr std::string_view kSummary = "Multi-Paxos: one phase 1, then a majority accepts each slot (Lamport)";
 
-// What every node is first.
+// The initial role.
 struct Follower {
-  std::optional<NodeId> leader;    // of the ballot that is promised, once it has been heard
-  std::optional<LocalTime> heard;  // when a leader was last, of this ballot or an earlier one
-  Index before;                    // what had been applied at its last heartbeat
+  std::optional<NodeId> leader;    // of the promised ballot, once a message from it has arrived
+  std::optional<LocalTime> heard;  // time of the last message from a leader, of this or an earlier ballot
+  Index before;                    // the applied index at the previous heartbeat
 };
-// Has not heard a leader, and asks whether others have.
+// Has timed out on its leader, and probes whether the other nodes still hear from one (like Raft's pre-vote).
 struct Doubting {
-  Ballot highest;  // that any of them has promised
+  Ballot highest;  // the highest promised ballot in the replies
   core::List<NodeId> agree;
 };
-// What the leader knows of one node, and how it sends to it.
+// The leader's replication state for one node.
 struct Progress {
-  Index next;                  // to send
-  Index match;                 // accepted in our ballot: all that is neither chosen nor behind this
-  core::List<Index> inflight;  // where each Accept under way ends
-  Index told;                  // what it was told last of what is chosen
-  Index before;                // `match` at its last heartbeat
-  Round round;                 // the last that it has confirmed
+  Index next;                  // next slot to send
+  Index match;                 // each slot up to here is chosen, or the node accepted it in our ballot
+  core::List<Index> inflight;  // the last slot of each Accept in flight
+  Index told;                  // the chosen index last sent to the node
+  Index before;                // `match` at the previous heartbeat reply
+  Round round;                 // the last heartbeat round that the node confirmed
   Index applied;
 };
 
@@ -76,28 +75,28 @@ struct NodeOf {
   using Request = replication::Request<Machine>;
   using Reply = replication::Reply<Machine>;
 
-  // What an acceptor has accepted in a slot: the last in time, which is the highest in ballot (PMS §2.2).
-  // With nobody's ballot: it did not, but has learnt that the value is chosen.
+  // The value that an acceptor last accepted in a slot, which is also the one with the highest ballot (PMS §2.2). The
+  // zero ballot means that the node did not accept the value but learnt that it is chosen.
   struct Vote {
     Ballot ballot;
     Proposal value;
   };
   using Log = replication::Log<std::optional<Vote>>;  // a slot may be empty while later ones are not
 
-  // 1b: `votes` in the slots from `first` of the request on, without those up to `chosen`.
+  // 1b. `votes` covers the slots from the request's `first` on, except those up to `chosen`.
   struct Promise {
     Ballot ballot;
     core::Map<Index, Vote> votes;
     Index chosen;
   };
-  // 2a, for as many slots in a row as there are values; without any it only tells what is chosen.
+  // 2a, for consecutive slots, one per value. Without values it only carries the chosen index.
   struct Accept {
     Ballot ballot;
     Index first;
     Proposals values;
     Index chosen;
   };
-  // What was chosen from `first` on; the sender knows it up to `chosen`.
+  // The chosen values from slot `first` on. The sender knows all values up to `chosen`.
   struct Learn {
     Index first;
     Proposals values;
@@ -106,9 +105,9 @@ struct NodeOf {
   struct InstallSnapshot {
     replication::Chunk<Machine> chunk;
   };
-  // To ourselves: what the snapshot stands for is durable here.
+  // Sent to ourselves. Arrives once the slots that the snapshot covers are durable here.
   struct SnapshotDue {};
-  // A request that came to a node which does not lead.
+  // A client request that a follower forwards to the leader.
   struct Propose {
     Proposal proposal;
   };
@@ -123,13 +122,13 @@ struct NodeOf {
     Ballot ballot;
     Index first;
     Proposals values;
-    Index decided;  // known to be chosen by then: costs nothing here, and saves a restarted node from asking
+    Index decided;  // the chosen index at that time: it costs no extra write, and a restarted node need not ask for it
   };
   struct Learned {
     Index first;
     Proposals values;
   };
-  // All that is durable.
+  // The whole durable state.
   struct Checkpoint {
     static constexpr bool kCheckpoint = true;
     Ballot promised;
@@ -149,27 +148,27 @@ struct NodeOf {
   // Phase 1 of our ballot, for all slots from `first` on.
   struct PhaseOne {
     Index first;
-    std::optional<Ballot> appointed;  // whose leader told us to
+    std::optional<Ballot> appointed;  // the ballot of the leader that told us to take over
     core::List<NodeId> promises;      // distinct acceptors: a repeated promise is one promise
-    core::Map<Index, Vote> votes;     // of those in slots that are not chosen, the one with the highest ballot
-    Index target;                     // what one of them knows to be chosen,
-    NodeId ahead{};                   // and which one
+    core::Map<Index, Vote> votes;     // for each slot not yet chosen, the reported vote with the highest ballot
+    Index target;                     // the highest chosen index that an acceptor reported
+    NodeId ahead{};                   // the acceptor that reported it
   };
   struct Candidate {
     PhaseOne one;
   };
   struct Leader {
     PhaseOne one;
-    Index inherited;             // up to here slots may hold what others proposed: only they, or nothing, can go there
-    std::optional<Index> limit;  // no quorum has promised us this slot yet; none: all slots are open to us
-    Index next;                  // to propose; what is proposed before is in our log, accepted in our ballot
+    Index inherited;             // slots up to here get an earlier leader's value or a no-op
+    std::optional<Index> limit;  // the first slot without a quorum of promises; empty: there is none
+    Index next;                  // next slot to propose; earlier proposals are in our log, accepted in our ballot
     Proposals backlog;
-    std::uint64_t rounds{};           // begun so far
-    LocalTime since{};                // it has led
-    core::List<Progress> progress;    // by node; our own holds what is durable here
-    core::List<Unconfirmed> reads;    // by round
-    std::optional<NodeId> successor;  // a transfer of the leadership is under way
-    bool handed_over{};               // and it was told to take over: no lease holds any more
+    std::uint64_t rounds{};           // heartbeat rounds begun so far
+    LocalTime since{};                // when this node became leader
+    core::List<Progress> progress;    // indexed by node; our own element tracks our durable log
+    core::List<Unconfirmed> reads;    // ordered by round
+    std::optional<NodeId> successor;  // set during a leadership transfer
+    bool handed_over{};               // TakeOver was sent, so no lease is valid
   };
   // A membership that decides the slots from `from` on.
   struct Adopted {
@@ -179,17 +178,17 @@ struct NodeOf {
 
   // Durable: changed only by Replay.
   Ballot promised;
-  Log log;            // acceptances; up to `decided` what is chosen
-  Snapshot snapshot;  // stands for the slots up to its index, which is not before the log's base
-  Index decided;      // known to be chosen, as far as the disk tells: not less than the snapshot
+  Log log;            // accepted values; those up to `decided` are chosen
+  Snapshot snapshot;  // covers the slots up to its index, which is at least the log's base
+  Index decided;      // the chosen index recorded on disk; at least the snapshot's index
   // Volatile.
   core::List<Adopted> memberships;  // the one that decides the next slot to be chosen, then later ones (PMS §3)
   std::variant<Follower, Doubting, Candidate, Leader> role;
-  replication::Replica<Machine> replica;  // what is chosen without a hole before it is applied at once
+  replication::Replica<Machine> replica;  // applies a chosen slot as soon as no hole precedes it
   replication::Reads<Machine> reads;
   std::optional<Snapshot> taken;                           // waits for SnapshotDue
-  std::optional<replication::Arriving<Machine>> arriving;  // from who answers CatchUp
-  std::uint64_t refused_at{};                              // pieces of it when another snapshot was refused last
+  std::optional<replication::Arriving<Machine>> arriving;  // a partly received snapshot, in reply to CatchUp
+  std::uint64_t refused_at{};                              // its offset when we last refused a competing snapshot
 
   void Start(Env& env) {
     if (snapshot.index == Index{}) {
@@ -205,15 +204,16 @@ struct NodeOf {
     }
     if (snapshot.index > Index{}) replica.Restore(snapshot, env);
     Execute(decided, env);
-    // Who forgets that it heard a leader must not promise anything to another node in the lease that this may
-    // have given it (PML §5.2). Who never promised anything has heard nobody.
+    // Before its crash this node may have granted a leader a lease, and it must not promise to another node during that
+    // lease (PML §5.2). So it assumes that it has just heard from a leader. A node that never promised has granted no
+    // lease.
     if (promised > Ballot{}) std::get<Follower>(role).heard = env.now();
     ArmElection(env);
   }
 
   void Replay(const Promised& record) { promised = record.ballot; }
   void Replay(const Voted& record) {
-    promised = std::max(promised, record.ballot);  // accepting promises as well (PMS §2.2, P1a)
+    promised = std::max(promised, record.ballot);  // accepting implies a promise (PMS §2.2, P1a)
     decided = std::max(decided, record.decided);
     Fill(record.first, record.values, record.ballot);
   }
@@ -228,7 +228,7 @@ struct NodeOf {
     log = record.log;
   }
 
-  // The durable fields, for whoever proves that a crash restores them.
+  // Hashes the durable fields, so that a test can check that recovery restores them.
   core::Fingerprint DurableFingerprint() const {
     core::Fingerprint fingerprint;
     core::Absorb(fingerprint, promised);
@@ -241,24 +241,24 @@ struct NodeOf {
   void On(Timer timer, Env& env) {
     switch (timer) {
       case Timer::kElection:
-        ArmElection(env);  // drawn anew: two candidates that tie now need not tie again (PMS §2.4)
+        ArmElection(env);  // re-randomised, so two candidates that tie now are unlikely to tie again (PMS §2.4)
         return Doubt(env);
       case Timer::kHeartbeat:
         return OnHeartbeatDue(env);
       case Timer::kTransfer:
-        std::get<Leader>(role).successor.reset();  // it has not come to pass: go on
+        std::get<Leader>(role).successor.reset();  // the transfer timed out: keep leading
         return;
     }
   }
 
-  // --- does anybody lead? (PMS §2.4) ----------------------------------------------
+  // --- leader probe (PMS §2.4) ----------------------------------------------------
 
   void On(NodeId from, const Suspect& m, Env& env) {
     env.Send(from, Opinion{m.promised, !HearsLeader(from, env), promised, replica.applied});
   }
 
   void On(NodeId from, const Opinion& m, Env& env) {
-    // Whoever campaigns will need it, and whoever was left out of the group hears of it in this way.
+    // A candidate will need the chosen values, and this is how a removed node learns of its removal.
     if (m.chosen > replica.applied) AskWhatWasChosen(from, env);
     auto* doubting = std::get_if<Doubting>(&role);
     if (doubting == nullptr || m.asked != promised) return;
@@ -268,11 +268,11 @@ struct NodeOf {
     CampaignIfAllAgree(env);
   }
 
-  // --- phase 1: for all slots from some place on (PMS §2.2, §3) --------------------------
+  // --- phase 1: for all slots from some index on (PMS §2.2, §3) --------------------------
 
   void On(NodeId from, const Prepare& m, Env& env) {
-    // Promises nothing to another node while a leader may count on its lease (PML §5.2), unless that very leader
-    // wants it: what an earlier one wanted may come late.
+    // Promise nothing to another node while a leader may rely on its lease (PML §5.2), unless that leader appointed the
+    // candidate. An appointment by an earlier leader may arrive late and does not count.
     const bool wanted = m.appointed && *m.appointed >= promised;
     const bool refused = m.ballot > promised && !wanted && RefusesWhileLed(env) && HearsLeader(from, env);
     if (refused || m.ballot < promised) return env.Send(from, Nack{m.ballot, promised});
@@ -288,7 +288,7 @@ struct NodeOf {
 
   void On(NodeId from, const Promise& m, Env& env) {
     PhaseOne* one = OurPhaseOne();
-    // It echoes the ballot that it is given to: any other is of an earlier candidacy of ours.
+    // A promise echoes its ballot. Any other ballot belongs to an earlier candidacy of ours.
     if (one == nullptr || m.ballot != promised) return;
     if (!Include(from, one->promises)) return;
     if (m.chosen > one->target) {
@@ -298,20 +298,20 @@ struct NodeOf {
     }
     for (const auto& [slot, vote] : m.votes) {
       const auto [at, fresh] = one->votes.try_emplace(slot, vote);
-      // P2c: what was accepted in the highest ballot may be chosen, and nothing else can be (PMS §2.2).
+      // P2c: only the value accepted in the highest ballot can have been chosen (PMS §2.2).
       if (!fresh && vote.ballot > at->second.ballot) at->second = vote;
     }
     GoOn(env);
   }
 
   void On(NodeId, const Nack& m, Env& env) {
-    if (m.promised <= promised) return;  // old, or it was refused because a leader is heard
-    // We do not propose any more. Who follows a leader and heeded what an earlier ballot of its own was refused for
-    // would have promised that ballot, and could not refuse its Prepare while the leader counts on a lease.
+    if (m.promised <= promised) return;  // stale, or the sender refused because it hears from a leader
+    // We no longer propose, so ignore the Nack. A follower that adopted its ballot would have promised that ballot. It
+    // could then not refuse that ballot's Prepare while its leader relies on a lease.
     if (OurPhaseOne() == nullptr) return;
     const bool led = std::holds_alternative<Leader>(role);
-    // Our next ballot is above this one, however far we were behind. Who was only a candidate gives way until its
-    // timer expires, so that two do not outbid each other for ever (PMS §2.4).
+    // Our next ballot will be above this one, however far behind we were. A mere candidate backs off until its timer
+    // expires, so that two candidates do not outbid each other forever (PMS §2.4).
     Enter(m.promised, env);
     if (led) Doubt(env);
   }
@@ -325,14 +325,14 @@ struct NodeOf {
 
   void On(NodeId from, const Accept& m, Env& env) {
     if (!Follows(from, m.ballot, env)) return;
-    // The leader is deposed and has not heard of it: tell it what was chosen.
+    // The sender is a deposed leader and does not know it yet: send it the chosen values.
     if (Contradicts(m)) return On(from, CatchUp{m.chosen + 1, {}, 0}, env);
     if (!m.values.empty()) {
       Persist(Voted{m.ballot, m.first, m.values, replica.applied}, env);
-      // A slot that a snapshot stands for is chosen: accepting this value there, which it must be, needs no record.
+      // A slot that our snapshot covers is chosen, and this must be its value. Accepting it needs no log entry.
       Index last = m.first - 1;
       for (const Proposal& value : m.values) AnnounceVote(++last, value, env);
-      // Also what overtook this message.
+      // Also acknowledge later slots whose Accept overtook this one.
       while (HasAccepted(last + 1, m.ballot)) ++last;
       env.Send(from, Accepted{m.ballot, m.first, last});
     }
@@ -343,7 +343,7 @@ struct NodeOf {
   void On(NodeId from, const Accepted& m, Env& env) {
     Progress* progress = ProgressOf(from, m.ballot);
     if (progress == nullptr || m.last >= std::get<Leader>(role).next) return;
-    // Something before it is still missing: it will be sent again, and what is here will be said again.
+    // An earlier slot is still missing. We will resend it, and the reply will acknowledge these slots again.
     if (m.first > std::max(progress->match, replica.applied) + 1) return;
     if (m.last <= progress->match) return;
     progress->match = m.last;
@@ -359,7 +359,7 @@ struct NodeOf {
     if (!Follows(from, m.ballot, env)) return;
     LearnUpTo(m.chosen, m.ballot, env);
     env.Send(from, HeartbeatReply{m.ballot, m.round, replica.applied});
-    // Nothing has come for a whole heartbeat though something is missing: nobody else will tell us.
+    // We lack chosen values and made no progress for a whole heartbeat interval. They will come only if we ask.
     auto& follower = std::get<Follower>(role);
     const bool stuck = follower.before == replica.applied && m.chosen > replica.applied;
     follower.before = replica.applied;
@@ -385,7 +385,7 @@ struct NodeOf {
     RetireIfOthersCan(env);
   }
 
-  // --- learning what was chosen without its 2a ------------------------------------------------
+  // --- catch-up: learning chosen values without their 2a --------------------------------------
 
   void On(NodeId from, const CatchUp& m, Env& env) {
     if (m.first > replica.applied) return;
@@ -403,7 +403,7 @@ struct NodeOf {
   void On(NodeId from, const Learn& m, Env& env) {
     const Index next = replica.applied + 1;
     const Index last = m.first + m.values.size() - 1;
-    if (m.values.empty() || m.first > next || last < next) return;  // it brings nothing: another answer was faster
+    if (m.values.empty() || m.first > next || last < next) return;  // nothing new: another reply arrived first
     const auto fresh = m.values.begin() + static_cast<std::ptrdiff_t>(next.value - m.first.value);
     const bool deposed = std::holds_alternative<Leader>(role) && DiffersFromOurs(next, {fresh, m.values.end()});
     Persist(Learned{next, {fresh, m.values.end()}}, env);
@@ -414,16 +414,16 @@ struct NodeOf {
   }
 
   void On(NodeId from, const InstallSnapshot& m, Env& env) {
-    if (m.chunk.index <= replica.applied) return;  // late: everything in it is here
+    if (m.chunk.index <= replica.applied) return;  // stale: we have everything in the snapshot
     const core::Epoch sender{core::Number(from)};
     if (arriving && arriving->sender != sender && m.chunk.index <= arriving->snapshot.index) {
-      // Two that answer must not take turns and undo each other's work. The other gets its turn when nothing has come
-      // since it tried last.
+      // Two senders must not keep restarting each other's transfer. Switch to the second sender only if the first has
+      // made no progress since the second last tried.
       if (arriving->offset() != std::exchange(refused_at, arriving->offset())) return;
     }
     if (!arriving) arriving.emplace();
     const bool goes_on = arriving->sender == sender && arriving->snapshot.index == m.chunk.index;
-    // Pieces again, or from the middle of what another node sends.
+    // A duplicate chunk, or one from the middle of another sender's snapshot.
     if (m.chunk.offset != (goes_on ? arriving->offset() : 0)) return;
     arriving->Take(sender, m.chunk);
     if (arriving->whole) Install(env);
@@ -433,7 +433,7 @@ struct NodeOf {
 
   void On(NodeId, const SnapshotDue&, Env& env) {
     if (!taken || taken->index <= snapshot.index) return;
-    // Some slots stay for followers that are only a little behind.
+    // Keep some slots for followers that are only slightly behind.
     const std::uint64_t keep = env.config().snapshot_keep;
     const Index index = taken->index;
     const Index gone = index.value > keep ? index - keep : Index{};
@@ -490,9 +490,9 @@ struct NodeOf {
     reads.Answer(replica, env);
   }
 
-  // --- what a message carries --------------------------------------------------------------------
+  // --- commands in messages ----------------------------------------------------------------------
 
-  // The commands, from node to node.
+  // Calls `f` for each command that the message carries.
   template <class M, class F>
   static void ForEachCommand(const M& message, F&& f) {
     if constexpr (std::is_same_v<M, Accept> || std::is_same_v<M, Learn>) {
@@ -507,7 +507,7 @@ struct NodeOf {
   }
 
  private:
-  // In the order of ballots; the shared facts know no more of a reign than a number.
+  // Maps ballots to numbers in the same order, because the shared facts identify a leadership by one number.
   static core::Epoch EpochOf(Ballot ballot, const Env& env) {
     return {ballot.round * env.config().nodes + core::Number(ballot.node)};
   }
@@ -521,7 +521,7 @@ struct NodeOf {
   void Fill(Index first, const Proposals& values, Ballot ballot) {
     Index slot = first;
     for (const Proposal& value : values) {
-      // What the log does not hold any more is chosen, and it is this value.
+      // A compacted slot is already chosen, with this value.
       if (slot > log.base) {
         while (log.last() < slot) log.Append(std::nullopt);
         log[slot] = Vote{ballot, value};
@@ -530,13 +530,13 @@ struct NodeOf {
     }
   }
 
-  // Whether a message proposes another value for a slot of which this node knows the chosen one. As an acceptor it
-  // might accept: it has promised no higher ballot. But a log holds one value for each slot, and the chosen one must
-  // stay, since others learn it from here (PMS §2.3):
-  // 1. n0 leads ballot 2 and has x chosen in slot 1. n4 has not promised ballot 2. It learns x and executes it.
+  // Whether the message proposes a different value for a slot whose chosen value we know. Paxos would let us accept it,
+  // since we have promised no higher ballot. But the log holds one value per slot, and other nodes learn the chosen
+  // value from it (PMS §2.3). Accepting would allow this:
+  // 1. n0 leads ballot 2 and gets x chosen in slot 1. n4 has not promised ballot 2. It learns x and executes it.
   // 2. n2, leader of ballot 1, was paused. It proposes y for slot 1 to n4, which is still in ballot 1.
-  // 3. n4 writes y over x. n2 asks n4 what was chosen, and executes y.
-  // The values that a snapshot replaced cannot be compared. They count as different unless the leader knows them, too.
+  // 3. n4 overwrites x with y. n2 asks n4 for the chosen value, and executes y.
+  // Compacted values cannot be compared. They count as different unless the leader also knows that the slot is chosen.
   bool Contradicts(const Accept& m) const {
     const Index last = std::min(replica.applied, m.first + m.values.size() - 1);
     for (Index slot = std::max(m.first, m.chosen + 1); slot <= last; ++slot) {
@@ -545,8 +545,8 @@ struct NodeOf {
     }
     return false;
   }
-  // Whether one of the values chosen from `first` on differs from the one that we proposed as leader. Then a higher
-  // ballot has chosen it. We may not go on: we would send the chosen value in our ballot, in which it was another one.
+  // Whether a value chosen from `first` on differs from the one that we proposed as leader. If so, a higher ballot
+  // chose it, and we must step down. Otherwise we would send a second value for that slot in our ballot.
   bool DiffersFromOurs(Index first, const Proposals& chosen) const {
     Index slot = first;
     for (const Proposal& value : chosen) {
@@ -560,7 +560,7 @@ struct NodeOf {
     return log.Holds(slot) && log[slot] && log[slot]->ballot == ballot;
   }
 
-  // False: it was there already.
+  // Returns false if the node was already in the list.
   static bool Include(NodeId node, core::List<NodeId>& nodes) {
     if (Has(nodes, node)) return false;
     nodes.push_back(node);
@@ -572,7 +572,7 @@ struct NodeOf {
 
   // --- memberships -------------------------------------------------------------------------
 
-  // The one that decides the next slot to be chosen.
+  // The membership that decides the next slot to be chosen.
   const core::Membership& membership() const { return memberships.front().membership; }
 
   static std::uint64_t Batch(const Env& env) { return std::max(env.config().max_batch, 1u); }
@@ -583,7 +583,7 @@ struct NodeOf {
     env.Announce(facts::MembershipAdopted{memberships.back().from, memberships.back().membership});
   }
 
-  // Calls `f(node)` for everybody else who is a member, now or as soon as it is known to become one.
+  // Calls `f(node)` for every other node in the current membership or in a known future one.
   template <class F>
   void ForEachOther(const Env& env, F&& f) {
     if (memberships.size() == 1) {
@@ -598,9 +598,9 @@ struct NodeOf {
     }
   }
 
-  // --- does anybody lead? -----------------------------------------------------------------------
+  // --- leader probe -----------------------------------------------------------------------------
 
-  // Who has no vote can propose like anybody, and must if the voters do not know yet that they are; it waits longer.
+  // A non-voter waits longer, but may campaign too. It must if the new voters do not yet know that they are voters.
   void ArmElection(Env& env) {
     constexpr int kPatience = 4;
     core::Between timeout = env.config().election_timeout;
@@ -619,8 +619,8 @@ struct NodeOf {
     return env.now() - *follower->heard < env.config().election_timeout.min;
   }
 
-  // To a candidate, until our timer expires (PMS §2.4). Also if we have just begun to ask whether anybody leads: a
-  // deposed leader does so at once, and two that each answer the other's candidacy with their own go on for ever.
+  // Backs off for another candidate until our timer expires (PMS §2.4). This also cancels a leader probe. A deposed
+  // leader probes immediately, so two nodes could otherwise answer each other's candidacies with their own forever.
   void GiveWay(Env& env) {
     if (std::holds_alternative<Doubting>(role)) StepDown(env);
     ArmElection(env);
@@ -639,8 +639,8 @@ struct NodeOf {
     Campaign(doubting.highest, std::nullopt, env);
   }
 
-  // Above all ballots that we have heard of, and durably so before anybody hears of it: after a restart we
-  // do not use it again (PML §4).
+  // Picks a ballot above all that we know of. The ballot is durable before any message carries it, so we never reuse it
+  // after a restart (PML §4).
   void Campaign(Ballot above, std::optional<Ballot> appointed, Env& env) {
     Enter({std::max(promised.round, above.round) + 1, env.self()}, env);
     role = Candidate{{replica.applied + 1, appointed, {}, {}, Index{}, env.self()}};
@@ -665,7 +665,7 @@ struct NodeOf {
     return leader == nullptr ? nullptr : &leader->one;
   }
 
-  // A higher ballot ends whatever we were.
+  // A higher ballot ends any role.
   void Enter(Ballot higher, Env& env) {
     CHECK(higher > promised);
     Persist(Promised{higher}, env);
@@ -673,7 +673,7 @@ struct NodeOf {
     StepDown(env);
   }
 
-  // Back to following, whom is not known. The promise stays. When a leader was heard is not forgotten.
+  // Becomes a follower with no known leader. Keeps the promise and the time of the last message from a leader.
   void StepDown(Env& env) {
     if (OurPhaseOne() != nullptr) {
       env.Cancel(Timer::kHeartbeat);
@@ -682,20 +682,20 @@ struct NodeOf {
     }
     const auto* follower = std::get_if<Follower>(&role);
     role = Follower{std::nullopt, follower == nullptr ? std::nullopt : follower->heard, replica.applied};
-    // What we owe an answer may be lost with the old leader, or take effect later.
+    // Pending requests have an unknown outcome: they may be lost with the old leader, or take effect later.
     replica.GiveUpWaiting(env);
     reads.GiveUp(env);
   }
 
-  // Whether `from` leads the ballot that we have promised, or a higher one; then we follow it. Not while another leader
-  // may count on its lease: members of old may have elected `from`, who knows of no others yet.
-  // 1. n1 leads, and has n0, n1 and n2 chosen as the new members. n3 and n4, who were members before, elect n3.
-  // 2. n1 answers reads alone, since n0 has heard it of late. n3's heartbeat comes to n0.
-  // 3. If n0 followed n3, n0 and n2 could choose what n3 proposes, and n1 would still answer from the state before.
+  // Returns whether `from` leads our promised ballot or a higher one, and follows it if so. Refuses while another
+  // leader may rely on its lease, because an old membership may have elected `from`, which knows of no newer one:
+  // 1. n1 leads, and gets n0, n1 and n2 chosen as the new members. The former members n3 and n4 elect n3.
+  // 2. n1 serves lease reads, since n0 heard from it recently. n3's heartbeat reaches n0.
+  // 3. If n0 followed n3, n0 and n2 could choose n3's proposals while n1 still served reads from the older state.
   bool Follows(NodeId from, Ballot ballot, Env& env) {
     const bool held = ballot > promised && env.config().reads == Reads::kLease && HearsLeader(from, env);
     if (held || ballot < promised) {
-      env.Send(from, Nack{ballot, promised});  // a refusal is said, and is no answer to what was asked
+      env.Send(from, Nack{ballot, promised});  // refuse explicitly, with a message that cannot count as an acceptance
       return false;
     }
     if (ballot > promised) Enter(ballot, env);
@@ -713,9 +713,8 @@ struct NodeOf {
 
   // --- phase 1 -------------------------------------------------------------------------------
 
-  // The first slot for which no majority has promised us our ballot. A membership that we have come to know of
-  // since we asked may have decided slots for an older leader that knew of it before us: its
-  // members have to be asked as well (RSM).
+  // The first slot for which no majority has promised our ballot. We may learn of a membership only after sending
+  // Prepare. An older leader may have used it to decide slots, so its members must promise as well (RSM).
   std::optional<Index> Limit(const PhaseOne& one) const {
     for (const Adopted& adopted : memberships) {
       if (!adopted.membership.HasMajority([&](NodeId node) { return Has(one.promises, node); })) return adopted.from;
@@ -723,28 +722,30 @@ struct NodeOf {
     return std::nullopt;
   }
 
-  // What is known to be chosen, by anybody, we must know before we propose in its slot or behind it: who knows it
-  // leaves it out of its promise, so that an older vote of somebody else may seem to be the highest. It may come to
-  // light long after we lead, when a new membership promises:
-  // 1. n2 proposes x in slot 5 and crashes. n4 leads, changes the members, and these choose y there.
-  // 2. n0 leads with the old members, of whom n2 reports x. It comes to know of the new ones and asks them as well.
-  // 3. They promise, and that everything up to 5 is chosen. Until n0 has learnt y, it would propose x.
+  // We must learn every slot that an acceptor reports as chosen before we propose in that slot or a later one. The
+  // acceptor omits such slots from its promise, so another acceptor's older vote may appear to be the highest. This can
+  // happen long after our election, when a new membership promises:
+  // 1. n2 proposes x in slot 5 and crashes. n4 leads and changes the membership, and the new members choose y in slot
+  //    5.
+  // 2. n0 leads with the old members, and n2 reports x. n0 learns of the new members and sends them Prepare too.
+  // 3. They promise, and report that all slots up to 5 are chosen. Until n0 has learnt y, it would propose x.
   bool KnowsEnough(const PhaseOne& one) const { return replica.applied >= one.target; }
 
-  // Whether those who decide the next slot have told us what was chosen there and behind it. New members may not have.
+  // Whether the membership of the next slot has reported its state for that slot and later ones. A new one may not
+  // have.
   bool IsThroughPhaseOne(const Leader& leader) const {
     const std::optional<Index> limit = Limit(leader.one);
     return KnowsEnough(leader.one) && (!limit || *limit > replica.applied + 1);
   }
 
-  // Whatever has changed: leads if it can now, proposes what it can, and sends it.
+  // Makes all possible progress after a change of state: becomes leader, proposes and replicates.
   void GoOn(Env& env) {
     PhaseOne* one = OurPhaseOne();
     if (one == nullptr) return;
     one->votes.erase(one->votes.begin(), one->votes.upper_bound(replica.applied));
     const std::optional<Index> limit = Limit(*one);
     if (std::holds_alternative<Candidate>(role)) {
-      // All memberships that we know of, not only the newest (RSM), or the oldest.
+      // Needs a majority of every known membership, not only of the newest (RSM) or the oldest.
       if (KnowsEnough(*one) && !limit) Lead(env);
       return;
     }
@@ -775,7 +776,7 @@ struct NodeOf {
     GoOn(env);
   }
 
-  // Slots before `next` are chosen: nobody needs to accept them in our ballot.
+  // Slots before `next` are chosen: no node needs to accept them in our ballot.
   static void SkipTo(Index next, Leader& leader) {
     leader.next = next;
     for (Progress& progress : leader.progress) {
@@ -789,10 +790,10 @@ struct NodeOf {
   void OnHeartbeatDue(Env& env) {
     ArmExactly(Timer::kHeartbeat, env.config().heartbeat, env);
     PhaseOne& one = *OurPhaseOne();
-    if (Limit(one)) SendPrepares(env);  // to who has not answered
+    if (Limit(one)) SendPrepares(env);  // to the nodes that have not promised
     if (one.target > replica.applied) AskWhatWasChosen(one.ahead, env);
     if (std::holds_alternative<Candidate>(role)) return;
-    // Who does not hear from a majority may be the only one who thinks that it leads.
+    // A leader that does not hear from a majority may have been deposed, so it steps down.
     const Leader& leader = std::get<Leader>(role);
     if (env.now() - std::max(leader.since, HeardByMajority(leader, env)) >= env.config().election_timeout.max) {
       return StepDown(env);
@@ -803,7 +804,7 @@ struct NodeOf {
   void BeginRound(Env& env) {
     Leader& leader = std::get<Leader>(role);
     const Round round{++leader.rounds, env.now()};
-    // Nothing in it waits for our disk: our promise is durable, or nobody would have promised us anything.
+    // A heartbeat depends on no pending write: our promise was durable before our Prepare left.
     ForEachOther(env, [&](NodeId node) { env.SendUnsynced(node, Heartbeat{promised, round, replica.applied}); });
   }
 
@@ -811,7 +812,7 @@ struct NodeOf {
 
   void Queue(Proposal proposal, Env& env) {
     Leader& leader = std::get<Leader>(role);
-    // As with waiting: its client has given up on what it asked before.
+    // Queue one request per client, as Replica::Wait does: a newer request means that the client abandoned the older.
     const auto same = std::find_if(leader.backlog.begin(), leader.backlog.end(), [&](const Proposal& other) {
       return other.request.client == proposal.request.client;
     });
@@ -836,13 +837,13 @@ struct NodeOf {
     std::size_t queued = 0;
     for (; leader.next < end; ++leader.next) {
       if (leader.next <= leader.inherited) {
-        // What may be chosen already; a no-op fills a hole, so that what is behind it can be executed (PMS §3).
+        // Re-propose a value that may already be chosen. Fill a hole with a no-op, so later slots can execute (PMS §3).
         const auto vote = leader.one.votes.find(leader.next);
         record.values.push_back(vote == leader.one.votes.end() ? Proposal{} : vote->second.value);
       } else if (queued < leader.backlog.size()) {
         record.values.push_back(std::move(leader.backlog[queued++]));
       } else if (leader.next < memberships.back().from) {
-        record.values.push_back({});  // a new membership takes hold no later for want of clients (RSM)
+        record.values.push_back({});  // no-ops let a new membership take effect without client requests (RSM)
       } else {
         break;
       }
@@ -860,19 +861,19 @@ struct NodeOf {
     env.Send(env.self(), Accepted{promised, first, leader.next - 1});
   }
 
-  // Sends what this acceptor lacks, as far as the window allows.
+  // Sends the slots that this acceptor lacks, up to max_inflight messages.
   void Replicate(NodeId to, Progress& progress, Env& env) {
     const Leader& leader = std::get<Leader>(role);
-    if (progress.next <= log.base) progress.next = replica.applied + 1;  // chosen, and gone here: it will ask
+    if (progress.next <= log.base) progress.next = replica.applied + 1;  // compacted: the node will send CatchUp
     while (progress.next < leader.next && progress.inflight.size() < env.config().max_inflight) {
       SendAccept(to, progress, env);
     }
-    // It has everything, and nothing else will tell it soon that this is chosen.
+    // The acceptor has every slot, and no other message will bring it the new chosen index soon.
     if (progress.inflight.empty() && progress.told < replica.applied) SendAccept(to, progress, env);
   }
 
-  // Our own acceptance need not be durable when others get theirs: it counts only after our sync. And no other
-  // value follows in this ballot, since after a crash we propose in a higher one.
+  // Values may be sent before our own acceptance is durable, because it counts only after our sync. No different value
+  // can follow in this ballot, since after a crash we propose in a higher one.
   void SendAccept(NodeId to, Progress& progress, Env& env) {
     const std::uint64_t left = std::get<Leader>(role).next.value - progress.next.value;
     const Index end = progress.next + std::min<std::uint64_t>(left, Batch(env));
@@ -886,14 +887,14 @@ struct NodeOf {
     progress.inflight.push_back(end - 1);
   }
 
-  // What is known of the sender of a reply; null: it is not to us as the leader of our ballot.
+  // The progress of a reply's sender. Null unless we lead and the reply belongs to our ballot.
   Progress* ProgressOf(NodeId from, Ballot ballot) {
     auto* leader = std::get_if<Leader>(&role);
     if (leader == nullptr || ballot != promised) return nullptr;
     return &leader->progress[core::Number(from)];
   }
 
-  // Whether anything is. A slot is, once a majority of the members that decide it has accepted it in our ballot.
+  // A slot is chosen once a majority of its membership has accepted it in our ballot. Returns whether any slot was.
   bool ChooseByMajority(Env& env) {
     const Leader& leader = std::get<Leader>(role);
     const Index before = replica.applied;
@@ -911,11 +912,11 @@ struct NodeOf {
 
   // --- learning ------------------------------------------------------------------------------
 
-  // Only where we have accepted what this very leader proposed. What was accepted in an older ballot need not be
-  // what was chosen:
+  // Learns only the slots that we accepted in this leader's ballot. A value from an older ballot need not be the chosen
+  // one:
   // 1. n1 proposes x in slot 5 to n3 only, and crashes.
-  // 2. n2 leads in a higher ballot, and has y chosen there by n2 and n4.
-  // 3. n3 hears from n2 that everything up to 5 is chosen; it holds x.
+  // 2. n2 leads in a higher ballot, and n2 and n4 choose y in slot 5.
+  // 3. n2 tells n3 that all slots up to 5 are chosen, but n3 holds x.
   void LearnUpTo(Index chosen, Ballot ballot, Env& env) {
     Index to = replica.applied;
     while (to < chosen && HasAccepted(to + 1, ballot)) ++to;
@@ -933,13 +934,13 @@ struct NodeOf {
       const bool settled = TakesHold(env);
       if (IsSnapshotPoint(settled, env) && !taken) taken = replica.Take({}, membership());
     }
-    // Last, so that who hears it knows of all changes of the membership up to there.
+    // Announced last, so that the invariants already know every membership change up to `to`.
     env.Announce(facts::Committed{to, EpochOf(promised, env)});
     if (taken && !waits) env.Send(env.self(), SnapshotDue{});
     reads.Answer(replica, env);
   }
 
-  // Whether another membership decides the next slot than did the last one.
+  // Switches to the membership of the next slot. Returns whether it differs from that of the last applied slot.
   bool TakesHold(Env& env) {
     bool news = false;
     while (memberships.size() > 1 && memberships[1].from <= replica.applied + 1) {
@@ -948,14 +949,15 @@ struct NodeOf {
     }
     auto* leader = std::get_if<Leader>(&role);
     if (!news || leader == nullptr) return news;
-    // Confirmed by whom? Those who decided the slots before cannot tell what others decide in the next ones.
+    // Refuse unconfirmed reads: confirmations from the old members say nothing about slots that the new members decide.
     for (const Unconfirmed& read : leader->reads) Refuse(read, env);
     leader->reads.clear();
     return news;
   }
 
-  // All nodes at the same slots, so that their snapshots can be compared; and none while a change waits to take hold,
-  // since a snapshot holds one membership. The one that was due in the meantime is taken when it has.
+  // All nodes take snapshots at the same slots, so that the snapshots can be compared. A snapshot holds one membership,
+  // so none is taken while a change is pending. A snapshot that fell due meanwhile is taken when the change takes
+  // effect.
   bool IsSnapshotPoint(bool settled, const Env& env) const {
     if (memberships.size() > 1) return false;
     const std::uint64_t every = std::max(env.config().snapshot_every, 1u);
@@ -978,10 +980,10 @@ struct NodeOf {
     arriving.reset();
     taken.reset();
     Log rest = log;
-    rest.DropUpTo(whole.index, {});  // what we accepted there need not be what was chosen
+    rest.DropUpTo(whole.index, {});  // the values that we accepted there need not be the chosen ones
     const Index index = whole.index;
     Persist(Checkpoint{promised, std::max(decided, index), std::move(whole), std::move(rest)}, env);
-    replica.GiveUpWaiting(env);  // whether theirs is in it, it does not say
+    replica.GiveUpWaiting(env);  // the snapshot does not show whether it includes the pending requests
     replica.Restore(snapshot, env);
     memberships.clear();
     Adopt({index + 1, snapshot.membership}, env);
@@ -989,7 +991,7 @@ struct NodeOf {
     reads.Answer(replica, env);
   }
 
-  // --- orders: who votes, who leads ---------------------------------------------------------------
+  // --- operator orders: membership change, leadership transfer ------------------------------------
 
   void Obey(RequestId id, const Request& request, Env& env) {
     auto* leader = std::get_if<Leader>(&role);
@@ -1002,8 +1004,8 @@ struct NodeOf {
     Queue({id, {}, std::move(next)}, env);
   }
 
-  // No change is under way: a kindness to operators, who see what came of one before the next begins. It is not
-  // needed for safety, since each slot has the membership that the log says.
+  // Whether no membership change is in progress. Waiting for this lets operators see the result of one change before
+  // the next begins. Safety does not need it, since the log determines each slot's membership.
   bool IsSettled(const Leader& leader) const {
     if (memberships.size() > 1 || replica.applied < leader.inherited) return false;
     for (Index slot = replica.applied + 1; slot < leader.next; ++slot) {
@@ -1031,8 +1033,8 @@ struct NodeOf {
     HandOver(env);
   }
 
-  // As soon as the successor has accepted all that we have proposed, so that it has little to find out. Whether it wins
-  // or not, the message may arrive at any time, so no lease holds from here on.
+  // Sends TakeOver once the successor has accepted all our proposals, so that its phase 1 has little to recover. The
+  // message may arrive at any later time, so no lease is valid from now on, whether or not the successor wins.
   void HandOver(Env& env) {
     Leader& leader = std::get<Leader>(role);
     const Progress& progress = leader.progress[core::Number(*leader.successor)];
@@ -1043,9 +1045,9 @@ struct NodeOf {
     if (!membership().Votes(env.self())) StepDown(env);
   }
 
-  // We have no vote any more. Those who have may not know yet that it is so: we lead until a majority of them has
-  // learnt what made them what they are (Lorch et al., "The SMART way to migrate replicated stateful
-  // services", 2006, §3).
+  // Hands over if we are no longer a voter. The new voters may not know yet that they are voters, so we lead until a
+  // majority of them has applied the change. See Lorch et al., "The SMART way to migrate replicated stateful services",
+  // 2006, §3.
   void RetireIfOthersCan(Env& env) {
     Leader& leader = std::get<Leader>(role);
     if (membership().Votes(env.self()) || leader.successor) return;
@@ -1072,9 +1074,9 @@ struct NodeOf {
     env.Send(*leader, ReadIndex{id});
   }
 
-  // What is chosen now is what the read must see: what we know, and what phase 1 found, since that may have been
-  // chosen (PML §5.2). That nothing is chosen without us, only a round that begins after the read has come can
-  // tell.
+  // The read must see every slot that is chosen now. That includes the votes found in phase 1, since they may have been
+  // chosen (PML §5.2). Only a heartbeat round that starts after the read arrived can confirm that no other leader has
+  // chosen more.
   void ConfirmRead(RequestId id, NodeId asker, Env& env) {
     Leader& leader = std::get<Leader>(role);
     const Unconfirmed read{id, asker, std::max(replica.applied, leader.inherited), leader.rounds + 1};
@@ -1085,8 +1087,8 @@ struct NodeOf {
     ConfirmReads(env);
   }
 
-  // By those who decide the slot behind what is read: another leader needs their promises before it can have
-  // anything chosen there.
+  // The membership of the slot after the read index confirms a read. Another leader needs its promises before it can
+  // get a value chosen in that slot.
   void ConfirmReads(Env& env) {
     Leader& leader = std::get<Leader>(role);
     if (leader.reads.empty()) return;
@@ -1098,8 +1100,8 @@ struct NodeOf {
         [&](const Unconfirmed& read) { ReadAt(read, env); });
   }
 
-  // When a round was sent that a majority has answered: from then on, for the shortest election timeout,
-  // nobody of it promises anything to another node.
+  // The send time of the latest round that a majority answered. From then on, no node of that majority promises to
+  // another candidate during the minimum election timeout.
   LocalTime HeardByMajority(const Leader& leader, const Env& env) const {
     return membership().template ReachedByMajority<LocalTime>(
         [&](NodeId node) { return node == env.self() ? env.now() : leader.progress[core::Number(node)].round.sent; });
@@ -1130,7 +1132,7 @@ struct NodeOf {
     return follower == nullptr ? std::nullopt : follower->leader;
   }
 
-  // --- what invariants are told ------------------------------------------------------------------------------
+  // --- facts for the invariants ------------------------------------------------------------------------------
 
   void AnnouncePromise(Env& env) {
     const core::Epoch epoch = EpochOf(promised, env);

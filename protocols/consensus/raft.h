@@ -1,10 +1,8 @@
-// Raft (Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm",
-// extended version; section numbers are of that text, those of Ongaro's thesis are
-// marked as such). Replicates any machine.
+// Raft (Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", extended version). Section numbers
+// refer to that paper unless they are marked "thesis" (Ongaro's). Replicates any state machine.
 //
-// What Figure 2 calls persistent state changes only in Replay, so running and
-// recovering take the same path; what must be durable before a message leaves is
-// the host's business (output commit), and the exceptions are marked SendUnsynced.
+// The persistent state of Figure 2 changes only in Replay, so normal operation and recovery share one code path. The
+// host holds each message until the writes before it are durable (output commit). The exceptions use SendUnsynced.
 #pragma once
 
 #include <algorithm>
@@ -37,13 +35,13 @@ using replication::Unconfirmed;
 
 inline constexpr std::string_view kSummary = "Raft: a leader appends, a majority has it (Ongaro & Ousterhout)";
 
-// What every node is first, and what a leader's rivals are to it.
+// The initial role. A node returns to it when it learns of a higher term or another leader.
 struct Follower {
-  std::optional<NodeId> leader;    // of `term`, once it has been heard
-  std::optional<LocalTime> heard;  // when a leader was last, in this term or an earlier one
+  std::optional<NodeId> leader;    // of `term`, once a message from it has arrived
+  std::optional<LocalTime> heard;  // time of the last message from a leader, of this or an earlier term
 };
-// Asks whether it could win, in a term that it has not entered (thesis, §9.6). It has no
-// leader any more, or it would refuse itself to others.
+// Runs a pre-vote: asks whether it could win the next term, without entering that term (thesis, §9.6). It has forgotten
+// its leader; otherwise it would refuse the pre-votes of other nodes.
 struct PreCandidate {
   core::List<NodeId> votes;
 };
@@ -51,24 +49,24 @@ struct Candidate {
   core::List<NodeId> votes;  // distinct voters: a repeated grant is one vote (§5.2)
 };
 
-// What the leader knows of one node, and how it sends to it.
+// How the leader sends entries to one follower.
 enum class Pace : std::uint8_t {
-  kProbe,      // where do the logs agree? One message at a time
-  kReplicate,  // as fast as the window allows, counting on arrival
-  kSnapshot,   // it needs entries that are gone
+  kProbe,      // searches for the point where the logs agree, one message at a time
+  kReplicate,  // pipelines up to max_inflight messages, assuming that they arrive
+  kSnapshot,   // the follower needs entries that have been compacted
 };
 struct Progress {
-  Index next;   // to send; always above match
-  Index match;  // known to be equal to ours up to here
+  Index next;   // next entry to send; always above `match`
+  Index match;  // the follower's log is known to equal ours up to here
   Pace pace = Pace::kProbe;
-  bool waiting{};              // kProbe: for the answer
-  core::List<Index> inflight;  // kReplicate: where each message under way ends
-  Index snapshot;              // kSnapshot: which one is being sent,
-  std::uint64_t offset{};      // and how many of its pieces are there
-  Index told;                  // the commit index it was told last
-  Index before;                // `match` at its last heartbeat
-  Round round;                 // the last that it has confirmed
-  bool active{};               // it has answered since the quorum was checked
+  bool waiting{};              // kProbe: a probe is unanswered
+  core::List<Index> inflight;  // kReplicate: the last index of each message in flight
+  Index snapshot;              // kSnapshot: the index of the snapshot being sent
+  std::uint64_t offset{};      // kSnapshot: the number of pieces that the follower has
+  Index told;                  // the commit index last sent to the follower
+  Index before;                // `match` at the previous heartbeat reply
+  Round round;                 // the last heartbeat round that the follower confirmed
+  bool active{};               // the follower has replied since the last quorum check
 };
 template <machines::Divisible Machine>
 struct NodeOf {
@@ -87,7 +85,7 @@ struct NodeOf {
   };
   using Log = replication::Log<Entry>;
 
-  // AppendEntries; without entries it only tells what is committed.
+  // AppendEntries. Without entries it only carries the commit index.
   struct Append {
     Term term;
     Index prev;
@@ -99,9 +97,9 @@ struct NodeOf {
     Term term;
     replication::Chunk<Machine> chunk;
   };
-  // To ourselves: what the snapshot stands for is durable here.
+  // Sent to ourselves. Arrives once the entries that the snapshot covers are durable here.
   struct SnapshotDue {};
-  // A request that came to a node which does not lead.
+  // A client request that a follower forwards to the leader.
   struct Propose {
     Proposal proposal;
   };
@@ -119,7 +117,7 @@ struct NodeOf {
   struct Truncated {
     Index from;
   };
-  // All that is durable.
+  // The whole durable state.
   struct Checkpoint {
     static constexpr bool kCheckpoint = true;
     Voted voted;
@@ -135,7 +133,7 @@ struct NodeOf {
       replication::Facts<Machine>>;
   enum class Timer : std::uint8_t { kElection, kHeartbeat, kCheckQuorum, kTransfer };
 
-  // A membership that the log holds.
+  // A membership and the index of its log entry.
   struct Adopted {
     Index index;
     core::Membership membership;
@@ -143,21 +141,21 @@ struct NodeOf {
 
   struct Leader {
     Index first;                    // the first entry of this term
-    std::uint64_t rounds{};         // begun so far
-    core::List<Progress> progress;  // by node; our own holds what is durable here
-    // Being sent. A newer one does not take its place, or a slow follower might never have a whole one.
+    std::uint64_t rounds{};         // heartbeat rounds begun so far
+    core::List<Progress> progress;  // indexed by node; our own element tracks our durable log
+    // The snapshot being sent. A newer one does not replace it, or a slow follower might never receive a whole one.
     std::optional<Snapshot> outgoing;
-    core::List<Unconfirmed> reads;    // by round
-    std::optional<NodeId> successor;  // a transfer of the leadership is under way
-    bool handed_over{};               // and it was told to campaign, in this term: no lease holds any more
+    core::List<Unconfirmed> reads;    // ordered by round
+    std::optional<NodeId> successor;  // set during a leadership transfer
+    bool handed_over{};               // TimeoutNow was sent in this term, so no lease is valid
   };
 
   // Durable (Figure 2, "Persistent state on all servers"): changed only by Replay.
   Term term;
   std::optional<NodeId> voted_for;
   Log log;
-  Snapshot snapshot;  // stands for the log up to its index, which is not before the log's base
-  // The memberships in the snapshot and the log. The last one counts, committed or not (§6).
+  Snapshot snapshot;  // covers the log up to its index, which is at least the log's base
+  // The memberships in the snapshot and the log. The last one is in force, committed or not (§6).
   core::List<Adopted> memberships;
   // Volatile.
   std::variant<Follower, PreCandidate, Candidate, Leader> role;
@@ -165,7 +163,7 @@ struct NodeOf {
   replication::Replica<Machine> replica;
   replication::Reads<Machine> reads;
   std::optional<Snapshot> taken;                           // waits for SnapshotDue
-  std::optional<replication::Arriving<Machine>> arriving;  // from the leader
+  std::optional<replication::Arriving<Machine>> arriving;  // a partly received snapshot from the leader
 
   void Start(Env& env) {
     if (snapshot.index == Index{}) {
@@ -176,8 +174,8 @@ struct NodeOf {
     env.Announce(facts::EpochEntered{term});
     AnnounceLog(env);
     if (snapshot.index > Index{}) replica.Restore(snapshot, env);
-    // Who forgets that it heard a leader must not elect another one in the lease that this may have given
-    // it. A node that never was in any term has heard nobody.
+    // Before its crash this node may have granted a leader a lease, and it must not elect another leader during that
+    // lease. So it assumes that it has just heard from a leader. A node that never entered a term has granted no lease.
     if (term > Term{}) std::get<Follower>(role).heard = env.now();
     ArmElection(env);
   }
@@ -190,7 +188,7 @@ struct NodeOf {
     log.Append(record.entry);
     if (const auto* membership = record.entry.proposal.membership()) memberships.push_back({log.last(), *membership});
   }
-  // §6: what was cut off does not count any more, and the membership before it does again.
+  // §6: a truncated membership entry no longer applies, and the previous membership is in force again.
   void Replay(const Truncated& record) {
     log.CutFrom(record.from);
     while (!memberships.empty() && memberships.back().index >= record.from) memberships.pop_back();
@@ -205,7 +203,7 @@ struct NodeOf {
     }
   }
 
-  // The durable fields, for whoever proves that a crash restores them.
+  // Hashes the durable fields, so that a test can check that recovery restores them.
   core::Fingerprint DurableFingerprint() const {
     core::Fingerprint fingerprint;
     core::Absorb(fingerprint, term);
@@ -224,7 +222,7 @@ struct NodeOf {
       case Timer::kCheckQuorum:
         return CheckQuorum(env);
       case Timer::kTransfer:
-        std::get<Leader>(role).successor.reset();  // it has not come to pass: go on
+        std::get<Leader>(role).successor.reset();  // the transfer timed out: keep leading
         return;
     }
   }
@@ -232,22 +230,23 @@ struct NodeOf {
   // --- elections (§5.2, §5.4.1) ---------------------------------------------------
 
   void On(NodeId from, const RequestVote& m, Env& env) {
-    // A leader is alive: who cannot hear it must not depose it (thesis, §4.2.3), nor may anybody
-    // vote while it may count on a lease. But the leader itself may campaign anew, and may say who shall.
+    // While a leader is alive, a node that cannot reach it must not depose it (thesis, §4.2.3). Nor may we vote while
+    // the leader may rely on a lease. There are two exceptions: the leader itself campaigns again, or it named this
+    // successor.
     if (!m.transfer && (m.pre || RefusesWhileLed(env)) && HearsLeader(from, env)) {
       env.Send(from, Vote{term, false, m.pre});
       return;
     }
     if (m.pre) {
-      // Changes nothing here: not the term, not the vote, not the timer (thesis, §9.6). One of an older term is
-      // answered too, or two nodes might wait for each other for ever.
+      // A pre-vote changes neither our term, our vote nor our timer (thesis, §9.6). A request with an older term is
+      // answered too; otherwise two nodes could wait for each other forever.
       const bool could_win = m.term > term && UpToDate(m);
       env.Send(from, Vote{could_win ? m.term : term, could_win, true});
       return;
     }
     if (m.term > term) EnterTerm(m.term, env);
-    // Nobody asks whether the candidate is a member, or we are: a majority may only exist among
-    // those who know of a later membership than we do (§6).
+    // We do not check whether the candidate or this node is a member. The only possible majority may belong to a later
+    // membership than the one we know (§6).
     const bool may_vote = !voted_for || *voted_for == from;
     if (m.term < term || !may_vote || !UpToDate(m)) {
       env.Send(from, Vote{term, false, false});
@@ -257,8 +256,8 @@ struct NodeOf {
       Persist(Voted{term, from}, env);
       env.Announce(facts::VoteCast{term, from});
     }
-    // Only a vote that was granted puts off our own candidacy (Figure 2, "Followers"):
-    // a stale node with a high term must not silence the one that can win.
+    // Reset the election timer only when granting a vote (Figure 2, "Followers"). Otherwise a stale node with a high
+    // term could keep the only viable candidate from campaigning.
     ArmElection(env);
     env.Send(from, Vote{term, true, false});
   }
@@ -266,7 +265,7 @@ struct NodeOf {
   void On(NodeId from, const Vote& m, Env& env) {
     if (m.pre && m.granted) {
       auto* asking = std::get_if<PreCandidate>(&role);
-      // It echoes the term that was asked about: any other is from an earlier time.
+      // A granted pre-vote echoes the requested term. Any other term belongs to an earlier pre-vote.
       if (asking == nullptr || m.term != term + 1) return;
       if (HasWon(asking->votes, from)) Campaign(false, env);
       return;
@@ -282,11 +281,11 @@ struct NodeOf {
 
   void On(NodeId from, const Append& m, Env& env) {
     if (!Follows(from, m.term, env)) {
-      // A leader of an older term, and if nobody answered it, it would never learn that we have gone on.
+      // The sender led an older term. Without a reply it would never learn of the newer one.
       if (m.term < term) env.Send(from, AppendReply{term, false, m.prev, Index{}, Term{}});
       return;
     }
-    // What is committed is equal everywhere, and its terms may be forgotten here.
+    // Committed entries are equal on all nodes, and we may have compacted their terms.
     if (m.prev < commit) {
       env.Send(from, AppendReply{term, true, m.prev, commit, Term{}});
       return;
@@ -297,8 +296,8 @@ struct NodeOf {
       return;
     }
     if (!Accept(m, env)) return;
-    // No further than what this very message verified: beyond it our log may
-    // still differ from the leader's (§5.3, Figure 2 "AppendEntries", 5).
+    // Commit no further than the entries that this message verified. Beyond them our log may still differ from the
+    // leader's (§5.3, Figure 2 "AppendEntries", 5).
     const Index verified = m.prev + m.entries.size();
     env.Send(from, AppendReply{term, true, m.prev, verified, Term{}});
     AdvanceCommit(std::min(m.commit, verified), env);
@@ -308,7 +307,7 @@ struct NodeOf {
     Progress* progress = ProgressOf(from, m.term, env);
     if (progress == nullptr) return;
     if (m.success) return OnMatch(from, m.index, *progress, env);
-    // Stale: what it refused is known to match, or has been stepped back from already.
+    // A stale rejection: the rejected entry is known to match, or `next` has already moved back past it.
     if (m.prev <= progress->match || m.prev >= progress->next || progress->pace == Pace::kSnapshot) return;
     // Skip a whole term at a time: our last entry that can agree with the hint (end of §5.3).
     const Index agree = LastWithTermAtMost(m.hint_term, std::min(m.index, m.prev - 1), log.base);
@@ -318,7 +317,7 @@ struct NodeOf {
 
   void On(NodeId from, const Heartbeat& m, Env& env) {
     const bool follows = Follows(from, m.term, env);
-    // Who does not follow confirms no round: the count of one that was sent in another term means nothing in its own.
+    // Confirm a round only to our own leader: round numbers are comparable only within a term.
     if (follows || m.term < term) env.Send(from, HeartbeatReply{term, follows ? m.round : Round{}});
     if (follows) AdvanceCommit(std::min(m.commit, log.last()), env);
   }
@@ -330,12 +329,12 @@ struct NodeOf {
       progress->round = m.round;
       ConfirmReads(env);
     }
-    // Nothing has arrived for a whole heartbeat though something is missing: it was lost.
+    // The follower lacks entries and made no progress for a whole heartbeat interval: assume that a message was lost.
     const bool stuck = progress->match == progress->before && progress->match < log.last();
     progress->before = progress->match;
     if (!stuck) return;
     if (progress->pace == Pace::kSnapshot) return SendSnapshot(from, *progress, env);
-    // A question is asked again where it was: further back it may need entries that are gone, and a snapshot for them.
+    // Repeat a probe at the same index. Further back the entries may be compacted, which would force a snapshot.
     StartProbing(progress->pace == Pace::kProbe ? progress->next : progress->match + 1, *progress);
     Replicate(from, *progress, env);
   }
@@ -350,7 +349,7 @@ struct NodeOf {
       if (m.term < term) answer(0, false);
       return;
     }
-    if (m.chunk.index <= commit) return answer(0, true);  // late: everything in it is here
+    if (m.chunk.index <= commit) return answer(0, true);  // stale: we have everything in the snapshot
     if (!arriving) arriving.emplace();
     arriving->Take(term, m.chunk);
     if (arriving->whole) {
@@ -366,7 +365,7 @@ struct NodeOf {
     if (progress == nullptr) return;
     if (m.done) return OnMatch(from, m.index, *progress, env);
     const bool stale = progress->pace != Pace::kSnapshot || progress->snapshot != m.index;
-    // It tells how much it has. After a restart that is nothing, and we begin again.
+    // The follower reports how many pieces it has. After a restart it has none, and the transfer starts over.
     if (stale || progress->offset == m.offset) return;
     progress->offset = std::min<std::uint64_t>(m.offset, std::get<Leader>(role).outgoing->pieces.size());
     SendSnapshot(from, *progress, env);
@@ -374,7 +373,7 @@ struct NodeOf {
 
   void On(NodeId, const SnapshotDue&, Env& env) {
     if (!taken || taken->index <= snapshot.index) return;
-    // Some entries stay for followers that are only a little behind.
+    // Keep some entries for followers that are only slightly behind.
     const std::uint64_t keep = env.config().snapshot_keep;
     const Index index = taken->index;
     const Index gone = std::max(log.base, index.value > keep ? index - keep : Index{});
@@ -384,7 +383,7 @@ struct NodeOf {
     Persist(std::move(record), env);
   }
 
-  // --- handing over the leadership (thesis, §3.10) -------------------------------------
+  // --- leadership transfer (thesis, §3.10) ---------------------------------------------
 
   void On(NodeId, const TimeoutNow& m, Env& env) {
     if (m.term > term) EnterTerm(m.term, env);
@@ -445,9 +444,9 @@ struct NodeOf {
     reads.Answer(replica, env);
   }
 
-  // --- what a message carries --------------------------------------------------------------------
+  // --- commands in messages ----------------------------------------------------------------------
 
-  // The commands, from node to node.
+  // Calls `f` for each command that the message carries.
   template <class M, class F>
   static void ForEachCommand(const M& message, F&& f) {
     if constexpr (std::is_same_v<M, Append>) {
@@ -497,7 +496,7 @@ struct NodeOf {
   }
 
   void OnElectionTimeout(Env& env) {
-    ArmElection(env);  // drawn anew: two candidates that tie now need not tie again
+    ArmElection(env);  // re-randomised, so two candidates that tie now are unlikely to tie again
     if (!MayBeNeeded(env)) return;
     if (env.config().pre_vote == Switch::kOff) return Campaign(false, env);
     role = PreCandidate{{env.self()}};
@@ -505,11 +504,11 @@ struct NodeOf {
     if (HasWon(std::get<PreCandidate>(role).votes, env.self())) Campaign(false, env);
   }
 
-  // Who votes; and until it knows that the membership that takes its vote away is committed, who did
-  // before. It does not count itself, but it may be the only one who can win (thesis, §4.2.2):
-  // 1. n0, n1 and n2 vote. From now on n0, n3 and n4 shall; what is in between reaches all and is committed.
-  // 2. n1 leads, appends the new membership, and n2 has it as well when n0 crashes for good.
-  // 3. n3 and n4 lack it, so they need two of n0, n1 and n2; n1 and n2 refuse, their logs are longer.
+  // Whether this node may campaign. A voter may. So may a removed voter, until it knows that its removal is committed.
+  // It does not count its own vote, but it may be the only node that can win (thesis, §4.2.2):
+  // 1. The voters change from n0, n1, n2 to n0, n3, n4. The joint membership reaches all nodes and is committed.
+  // 2. n1 leads and appends the new membership. n2 has received it when n0 crashes permanently.
+  // 3. n3 and n4 lack it, so they need two of n0, n1 and n2. n1 and n2 refuse, because their logs are longer.
   // 4. n1 needs two of n0, n3 and n4, and gets them.
   bool MayBeNeeded(const Env& env) const {
     if (membership().Votes(env.self())) return true;
@@ -524,8 +523,8 @@ struct NodeOf {
     ArmElection(env);
     role = Candidate{{env.self()}};
     AskForVotes({term, log.last(), TermAt(log.last()), false, transfer}, env);
-    // The only voter. Its vote counts when it is durable, like any other: what a leader sends does not wait for the
-    // disk, and after a crash this node could lead the same term again, with other entries.
+    // We are the only voter. Our vote counts only once it is durable, like any other. A leader's messages do not wait
+    // for the disk, so after a crash we could otherwise lead the same term again, with different entries.
     if (HasWon(std::get<Candidate>(role).votes, env.self())) env.Send(env.self(), Vote{term, true});
   }
 
@@ -535,14 +534,14 @@ struct NodeOf {
     });
   }
 
-  // One more vote: of the members that count, distinct ones, and of both majorities during a change (§6).
+  // Adds a vote and checks for a majority of distinct voters. A joint membership needs both majorities (§6).
   bool HasWon(core::List<NodeId>& votes, NodeId voter) const {
     const auto has = [&votes](NodeId node) { return std::find(votes.begin(), votes.end(), node) != votes.end(); };
     if (!has(voter)) votes.push_back(voter);
     return membership().HasMajority(has);
   }
 
-  // A higher term ends whatever we were, and only a higher term frees our vote (§5.1).
+  // A higher term ends any role, and only a higher term frees our vote (§5.1).
   void EnterTerm(Term higher, Env& env) {
     CHECK(higher > term);
     Persist(Voted{higher, std::nullopt}, env);
@@ -550,7 +549,7 @@ struct NodeOf {
     StepDown(env);
   }
 
-  // Back to following, whom is not known. The vote stays. When a leader was heard is not forgotten.
+  // Becomes a follower with no known leader. Keeps the vote and the time of the last message from a leader.
   void StepDown(Env& env) {
     if (std::holds_alternative<Leader>(role)) {
       env.Cancel(Timer::kHeartbeat);
@@ -560,27 +559,26 @@ struct NodeOf {
     }
     const auto* follower = std::get_if<Follower>(&role);
     role = Follower{std::nullopt, follower == nullptr ? std::nullopt : follower->heard};
-    // What we owe an answer may be lost with the old leader, or take effect later.
+    // Pending requests have an unknown outcome: they may be lost with the old leader, or take effect later.
     replica.GiveUpWaiting(env);
     reads.GiveUp(env);
   }
 
-  // Whether `from` leads our term; then we follow it.
+  // Returns whether `from` is the leader of our term, and follows it if so.
   bool Follows(NodeId from, Term its_term, Env& env) {
     if (its_term < term) return false;
     if (its_term > term) EnterTerm(its_term, env);
-    // Another leader of our own term: election safety is broken already. Obeying
-    // it would hide that.
+    // A second leader in our own term: election safety is already violated. Following it would hide the violation.
     if (std::holds_alternative<Leader>(role)) return false;
     const auto* follower = std::get_if<Follower>(&role);
     if (follower == nullptr || follower->leader != from) env.Announce(facts::LeaderFollowed{term, from});
-    role = Follower{from, env.now()};  // a candidate gives up its candidacy but keeps its vote (§5.2)
+    role = Follower{from, env.now()};  // a candidate steps down but keeps its vote (§5.2)
     ArmElection(env);
     return true;
   }
 
   void Lead(Env& env) {
-    // Nothing learned in an earlier reign holds: followers' logs may have been cut since (Figure 2, "Leaders").
+    // Progress from an earlier leadership is void: followers may have truncated their logs since (Figure 2, "Leaders").
     Leader leader{log.last() + 1, 0, core::List<Progress>(env.config().nodes), {}, {}, {}, {}};
     for (Progress& progress : leader.progress) progress.next = log.last() + 1;
     role = std::move(leader);
@@ -596,8 +594,8 @@ struct NodeOf {
   }
   static void ArmLeader(Timer timer, core::Duration after, Env& env) { env.Arm(timer, {after, after}); }
 
-  // Who does not hear from a majority may be the only one who thinks that it leads (thesis, §6.2). It
-  // keeps its term and its vote.
+  // A leader that does not hear from a majority may have been deposed, so it steps down (thesis, §6.2). It keeps its
+  // term and its vote.
   void CheckQuorum(Env& env) {
     Leader& leader = std::get<Leader>(role);
     const bool heard = membership().HasMajority(
@@ -616,7 +614,7 @@ struct NodeOf {
     });
   }
 
-  // What is known of the sender of a reply; null: it is not to us as the leader of our term.
+  // The progress of a reply's sender. Null unless we lead and the reply belongs to our term.
   Progress* ProgressOf(NodeId from, Term its_term, Env& env) {
     if (its_term > term) EnterTerm(its_term, env);
     auto* leader = std::get_if<Leader>(&role);
@@ -644,13 +642,13 @@ struct NodeOf {
     Leader& leader = std::get<Leader>(role);
     const Round round{++leader.rounds, env.now()};
     ForEachFollower(leader, env, [&](NodeId node, Progress& progress) {
-      // Nothing in it waits for our disk. It may tell no more of the commit index than what we know the
-      // follower to have: beyond that its log may differ.
+      // A heartbeat depends on no pending write. Its commit index is capped at `match`, because the follower's log may
+      // differ beyond that.
       env.SendUnsynced(node, Heartbeat{term, round, std::min(progress.match, commit)});
     });
   }
 
-  // Sends what this follower lacks, as far as its pace allows.
+  // Sends the entries that this follower lacks, as far as its pace allows.
   void Replicate(NodeId to, Progress& progress, Env& env) {
     CHECK(progress.next > progress.match);
     switch (progress.pace) {
@@ -660,13 +658,13 @@ struct NodeOf {
       case Pace::kReplicate:
         while (progress.next <= log.last() && progress.inflight.size() < env.config().max_inflight) {
           SendAppend(to, progress, env);
-          if (progress.pace != Pace::kReplicate) return;  // what it needs is gone
+          if (progress.pace != Pace::kReplicate) return;  // the entries that it needs are compacted
         }
-        // It has everything, and nothing else will tell it soon that this is committed.
+        // The follower has every entry, and no other message will bring it the new commit index soon.
         if (progress.inflight.empty() && progress.told < commit) SendAppend(to, progress, env);
         return;
       case Pace::kSnapshot:
-        return;  // goes on with its answer
+        return;  // SnapshotReply drives the transfer
     }
   }
 
@@ -677,12 +675,11 @@ struct NodeOf {
     progress.inflight.clear();
   }
 
-  // Our own copy need not be durable when others get theirs: it counts toward
-  // commit only after our sync (Ongaro's thesis, §10.2.1). Term and vote are
-  // durable already, or we would not have been elected.
+  // Entries may be sent before our own copy is durable, because that copy counts toward commit only after our sync
+  // (thesis, §10.2.1). Term and vote are already durable, or we would not have been elected.
   void SendAppend(NodeId to, Progress& progress, Env& env) {
     const Index prev = progress.next - 1;
-    // Never with a `prev` whose term is forgotten, except the last of those.
+    // We need the term of `prev`. Of the compacted entries, only the last one's term is kept.
     if (prev < log.base) return SendSnapshot(to, progress, env);
     const std::uint64_t count = std::min<std::uint64_t>(log.last().value - prev.value, env.config().max_batch);
     const auto first = log.entries.begin() + static_cast<std::ptrdiff_t>(prev.value - log.base.value);
@@ -690,14 +687,14 @@ struct NodeOf {
     progress.told = commit;
     progress.waiting = true;
     if (progress.pace == Pace::kProbe || count == 0) return;
-    // Count on its arrival; a refusal steps back.
+    // Assume that the message arrives. A rejection moves `next` back.
     progress.next = progress.next + count;
     progress.inflight.push_back(progress.next - 1);
   }
 
   void OnMatch(NodeId from, Index match, Progress& progress, Env& env) {
-    // It has more of our log than we have: we have led this term before and our disk has
-    // forgotten it. Counting on it would send entries that do not exist.
+    // The follower has more of our log than we do: we led this term before, and our disk lost the entries. Trusting
+    // this match would make us send entries that do not exist.
     if (match > log.last()) return;
     const bool news = match > progress.match;
     if (news) {
@@ -710,7 +707,7 @@ struct NodeOf {
       progress.pace = Pace::kReplicate;
       progress.next = progress.match + 1;
     }
-    // What is committed already cannot commit anything further back.
+    // A match at or below the commit index cannot commit anything new.
     if (news && match > commit) CommitByMajority(env);
     if (from == env.self() || !std::holds_alternative<Leader>(role)) return;
     Replicate(from, progress, env);
@@ -719,7 +716,7 @@ struct NodeOf {
 
   void CommitByMajority(Env& env) {
     const Leader& leader = std::get<Leader>(role);
-    // Only members count, so a leader that is none does not count itself; of both majorities during a change (§6).
+    // Only voters count, so a removed leader does not count itself. A joint membership needs both majorities (§6).
     const Index reached = membership().template ReachedByMajority<Index>(
         [&](NodeId node) { return leader.progress[core::Number(node)].match; });
     // §5.4.2: an entry of an older term commits only under one of ours (Figure 8):
@@ -735,9 +732,9 @@ struct NodeOf {
   void GoOnAfterCommit(Env& env) {
     Leader& leader = std::get<Leader>(role);
     if (memberships.back().index <= commit) {
-      // Both majorities have the membership in between: it is left for the new one, whoever began it (§6).
+      // The joint membership is committed: append the new one, even if another leader began the change (§6).
       if (membership().joint()) return AppendAndSend({term, {{}, {}, membership().Settled()}}, env);
-      // The new one is committed, and we have no vote in it: our work is done (§6).
+      // The new membership is committed and we are not a voter in it: step down (§6).
       if (!membership().Votes(env.self())) return StepDown(env);
     }
     ForEachFollower(leader, env, [&](NodeId node, Progress& progress) { Replicate(node, progress, env); });
@@ -745,15 +742,15 @@ struct NodeOf {
 
   // --- replication, by a follower -------------------------------------------------------------
 
-  // Takes the entries that are new. False: the leader contradicts what we know
-  // to be committed. Leader completeness has failed; we stop rather than lie.
+  // Appends the new entries. Returns false if the leader contradicts an entry that we know is committed. Leader
+  // completeness is then violated, and we must not acknowledge the message.
   bool Accept(const Append& m, Env& env) {
     Index index = m.prev;
     for (const Entry& entry : m.entries) {
       ++index;
       if (index <= log.last()) {
-        // Cut only where the logs really differ: a late, shorter message must not
-        // take away what a newer one brought and we have acknowledged.
+        // Truncate only at a real conflict. A late, shorter message must not remove entries that we acknowledged for a
+        // newer message.
         if (TermAt(index) == entry.term) continue;
         if (index <= commit) return false;
         CutFrom(index, env);
@@ -781,7 +778,7 @@ struct NodeOf {
     while (replica.applied < commit) {
       const Entry& entry = log[replica.applied + 1];
       replica.Apply(entry.proposal, entry.term, env);
-      // All nodes at the same indices, so that their snapshots can be compared.
+      // All nodes take snapshots at the same indices, so that the snapshots can be compared.
       if (replica.applied.value % env.config().snapshot_every == 0 && !taken) {
         taken = replica.Take(entry.term, MembershipAt(replica.applied));
       }
@@ -803,7 +800,8 @@ struct NodeOf {
     if (progress.pace != Pace::kSnapshot) {
       bool sending = false;
       ForEachFollower(leader, env, [&](NodeId, const Progress& other) { sending |= other.pace == Pace::kSnapshot; });
-      // Unless it is of no use to this one, who has that much already: somebody who is cut off may take for ever.
+      // Share the snapshot being sent, unless this follower is already past it: a partitioned follower may never
+      // finish.
       if (!sending || leader.outgoing->index <= progress.match) leader.outgoing = snapshot;
     }
     if (progress.pace != Pace::kSnapshot || progress.snapshot != leader.outgoing->index) {
@@ -815,8 +813,8 @@ struct NodeOf {
     env.Send(to, InstallSnapshot{term, ChunkOf(*leader.outgoing, progress.offset, env.config().snapshot_chunk)});
   }
 
-  // What follows the snapshot in our log stays only if our log holds the snapshot's last entry
-  // (Figure 13, 6); otherwise nothing of it does, on disk as in memory.
+  // Entries after the snapshot are kept only if our log holds the snapshot's last entry (Figure 13, 6). Otherwise the
+  // whole log is discarded, on disk and in memory.
   void Install(Env& env) {
     Snapshot whole = std::move(arriving->snapshot);
     arriving.reset();
@@ -827,22 +825,22 @@ struct NodeOf {
     rest.DropUpTo(whole.index, whole.epoch);
     Persist(Checkpoint{{term, voted_for}, std::move(whole), std::move(rest)}, env);
     AnnounceLog(env);
-    replica.GiveUpWaiting(env);  // whether theirs is in it, it does not say
+    replica.GiveUpWaiting(env);  // the snapshot does not show whether it includes the pending requests
     replica.Restore(snapshot, env);
     commit = snapshot.index;
     env.Announce(facts::Committed{commit, term});
     reads.Answer(replica, env);
   }
 
-  // --- orders: who votes (§6), who leads (thesis, §3.10) --------------------------------------------
+  // --- operator orders: membership change (§6), leadership transfer (thesis, §3.10) -----------------
 
   void Obey(RequestId id, const Request& request, Env& env) {
     auto* leader = std::get_if<Leader>(&role);
     if (leader == nullptr || leader->successor) return env.Reply(id, Reply{});
     if (request.transfer) return Transfer(id, *request.transfer, *leader, env);
-    // One change at a time, and none before an entry of our term is committed: else an earlier leader's
-    // change, which we do not know of, could be committed beside ours (Ongaro, "bug in single-server
-    // membership changes", raft-dev, 2015).
+    // Allow one change at a time, and none before an entry of our term is committed. Otherwise an earlier leader's
+    // change, unknown to us, could be committed as well as ours (Ongaro, "bug in single-server membership changes",
+    // raft-dev, 2015).
     const bool settled = memberships.back().index <= commit && !membership().joint() && commit >= leader->first;
     if (!settled || !IsSensible(*request.change, env)) return env.Reply(id, Reply{});
     core::Membership next = membership().Towards(*request.change);
@@ -865,8 +863,8 @@ struct NodeOf {
     HandOver(env);
   }
 
-  // As soon as the successor has our whole log. Whether it wins or not, the message may arrive at any time
-  // of this term, so no lease holds from here on.
+  // Sends TimeoutNow once the successor has our whole log. The message may arrive at any later time in this term, so no
+  // lease is valid from now on, whether or not the successor wins.
   void HandOver(Env& env) {
     Leader& leader = std::get<Leader>(role);
     if (!leader.successor || leader.progress[core::Number(*leader.successor)].match < log.last()) return;
@@ -877,21 +875,20 @@ struct NodeOf {
 
   // --- reads -------------------------------------------------------------------------------------------
 
-  // What this node answers by itself; nothing: it is for the leader, or the log.
+  // Answers a read from local state, if the read mode allows it. Empty: the read must go to the leader or the log.
   //
-  // It has applied a prefix of the committed log, so what it reads is the state after entry
-  // `applied`. If its client has seen more it says "unavailable", and the client tries another one
-  // (Hunt et al., "ZooKeeper", 2010, §4.4). A node that has restarted is behind like any other.
+  // This node has applied a prefix of the committed log, so it reads the state after entry `applied`. If the client has
+  // seen a later state, the node answers "unavailable" and the client tries another node (Hunt et al., "ZooKeeper",
+  // 2010, §4.4). A restarted node is treated like any other lagging node.
   //
-  // So histories are sequentially consistent. Order the writes by their entries, and the reads of the
-  // state after an entry right behind it, each client's as it asked for them. Then
-  // - each read gives the last value written to its key before it;
-  // - a client's own order is kept. What it reads is never older than what it has seen, its own writes
-  //   included. What it writes comes after what it has seen: those entries had been applied
-  //   before it asked.
+  // Histories are therefore sequentially consistent. Order the writes by log index. Place each read directly after the
+  // entry whose state it saw, keeping each client's reads in request order. Then:
+  // - each read returns the last value written to its key before it;
+  // - each client's order is kept. Its reads are never older than a state it has seen, including its own writes. Its
+  //   writes follow every state it has seen, since those entries were applied before it sent the request.
   //
-  // They are not linearizable: a follower may be behind, a leader deposed without knowing, or new and
-  // not yet sure how far its log is committed. Then it misses writes that others were told of.
+  // Histories are not linearizable. A follower may lag, a leader may be deposed without knowing it, and a new leader
+  // may not know its commit index yet. Such a node misses writes that were acknowledged to other clients.
   std::optional<Reply> AnswerHere(const Request& request, const Env& env) const {
     const Reads how = env.config().reads;
     const bool may = how == Reads::kFollower || (how == Reads::kLeader && std::holds_alternative<Leader>(role));
@@ -909,11 +906,11 @@ struct NodeOf {
     env.Send(*leader, ReadIndex{id});
   }
 
-  // What is committed now is what the read must see. That we still lead now, only a round that begins
-  // after the read has come can tell.
+  // The read must see every entry that is committed now. Only a heartbeat round that starts after the read arrived can
+  // confirm that we still lead.
   void ConfirmRead(RequestId id, NodeId asker, Env& env) {
     Leader& leader = std::get<Leader>(role);
-    // Not less than our first entry: before that is committed, more may be than we know of (thesis, §6.4, step 1).
+    // At least our first entry: until it commits, our commit index may be too low (thesis, §6.4, step 1).
     const Index index = std::max(commit, leader.first);
     if (HasLease(leader, env)) return ReadAt(id, asker, index, env);
     BeginRound(env);
@@ -932,8 +929,8 @@ struct NodeOf {
         [&](const Unconfirmed& read) { ReadAt(read.request, read.asker, read.index, env); });
   }
 
-  // From when a round was sent that a majority has answered, nobody of that majority votes for another for the
-  // shortest election timeout.
+  // The lease starts when the latest round that a majority answered was sent. From then on, no node of that majority
+  // votes for another candidate during the minimum election timeout.
   bool HasLease(const Leader& leader, const Env& env) const {
     if (env.config().reads != Reads::kLease || leader.handed_over || leader.successor) return false;
     const LocalTime since = membership().template ReachedByMajority<LocalTime>(
@@ -958,14 +955,14 @@ struct NodeOf {
     return follower == nullptr ? std::nullopt : follower->leader;
   }
 
-  // --- what invariants are told ------------------------------------------------------------------------------
+  // --- facts for the invariants ------------------------------------------------------------------------------
 
   void AnnounceLog(Env& env) {
     env.Announce(facts::LogRecovered{log.base});
     Announce(memberships.front(), env);
     for (Index index = log.base + 1; index <= log.last(); ++index) AnnounceAppended(index, env);
   }
-  // One membership after the other, each with its entry. Those up to the snapshot are in the snapshot's.
+  // Announces each membership with its entry. The snapshot's membership replaces those up to the snapshot's index.
   void AnnounceAppended(Index index, Env& env) {
     const Entry& entry = log[index];
     env.Announce(facts::EntryAppended{index, entry.term, FingerprintOf(entry.proposal)});

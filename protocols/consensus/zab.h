@@ -1,14 +1,14 @@
-// ZAB, ZooKeeper's atomic broadcast (Junqueira, Reed & Serafini, "Zab: High-performance broadcast
-// for primary-backup systems", DSN 2011, here "Zab"; and what ZooKeeper made of it, Zab 1.0: Medeiros,
-// "ZooKeeper's atomic broadcast protocol", 2012). Rules that ZooKeeper's TLA+ specification found missing
-// are cited as "ZKspec". Replicates any machine.
+// ZAB, ZooKeeper's atomic broadcast. Replicates any state machine. The sources:
+// - "Zab": Junqueira, Reed & Serafini, "Zab: High-performance broadcast for primary-backup systems", DSN 2011.
+// - Zab 1.0, the version in ZooKeeper: Medeiros, "ZooKeeper's atomic broadcast protocol", 2012.
+// - "ZKspec": ZooKeeper's TLA+ specification, for the rules that it found missing.
 //
-// A leader is elected by a mere guess, and becomes one in three phases: it learns of a quorum's
-// epochs and opens a higher one (discovery), brings a quorum's histories to its own (synchronisation), and
-// only then broadcasts. What was in its history before is committed by that, not by counting copies.
+// The election only guesses a leader, which then runs three phases. It collects a quorum's epochs and opens a higher
+// one (discovery). It makes a quorum's histories equal to its own (synchronisation). Only then does it broadcast.
+// Synchronisation, not counting copies, commits the history that the leader inherited.
 //
-// Everything from discovery on travels in sessions that keep their order; whoever loses one elects again.
-// What must be durable before a message leaves is the host's business (output commit).
+// From discovery on, messages travel in FIFO sessions. A follower that loses its session returns to the election. The
+// host holds each message until the writes before it are durable (output commit).
 #pragma once
 
 #include <algorithm>
@@ -41,7 +41,7 @@ using replication::Unconfirmed;
 
 inline constexpr std::string_view kSummary = "ZAB: a primary broadcasts in order, a quorum logs (ZooKeeper)";
 
-// What this node proposes, in which round of elections. Kept while it follows or leads, for those who look.
+// This node's vote and its election round. Kept while it follows or leads, to answer nodes that are still looking.
 struct Ballot {
   std::uint64_t round{};
   Vote vote;
@@ -50,43 +50,43 @@ struct Opinion {
   NodeId voter{};
   Vote vote;
 };
-// Of one who looks no more.
+// The notification of a voter that has finished its election.
 struct Outcome {
   NodeId voter{};
   State state{};
   NodeId leader{};
 };
 struct Looking {
-  core::List<Opinion> tally;      // of this round, our own included if we vote
-  core::List<Outcome> elsewhere;  // what those say who have a leader, whatever their round
+  core::List<Opinion> tally;      // the votes of this round, including our own if we are a voter
+  core::List<Outcome> elsewhere;  // from voters that have a leader, whatever their round
   bool settling{};                // a quorum agrees with us; we wait for a better vote
 };
 
-// How far a server has come on its way to its leader.
+// A server's progress in connecting to its leader and synchronising with it.
 enum class Stage : std::uint8_t {
   kApart,         // no connection
   kConnected,     // FOLLOWERINFO was sent
-  kAcknowledged,  // ACKEPOCH was
-  kSyncing,       // its history is being made that of the leader
+  kAcknowledged,  // ACKEPOCH was sent
+  kSyncing,       // the leader's history is being copied to it
   kAnnounced,     // NEWLEADER was sent
-  kSynced,        // and acknowledged
+  kSynced,        // NEWLEADER was acknowledged
   kServing,       // UPTODATE was sent
 };
-// How a leader's own office stands.
+// The leader's own phase.
 enum class Phase : std::uint8_t { kDiscovery, kSynchronisation, kBroadcast };
 
-// A snapshot on its way.
+// A snapshot transfer in progress.
 struct Transfer {
   Index index;
   std::uint64_t offset{};  // pieces sent
 };
-// What a server has been sent of the leader's history.
+// How much of the leader's history a server has been sent.
 struct Feed {
-  Index initial;  // ends what NEWLEADER comes behind
+  Index initial;  // NEWLEADER is sent after the history up to here
   Index sent;
-  Index acked;                 // durable there
-  Index told;                  // committed, it was told last
-  core::List<Index> inflight;  // where each PROPOSAL under way ends
+  Index acked;                 // durable on the server up to here
+  Index told;                  // the commit index last sent to it
+  core::List<Index> inflight;  // the last index of each PROPOSAL in flight
   std::optional<Transfer> transfer;
 };
 
@@ -105,10 +105,10 @@ struct NodeOf {
     Zxid zxid;
     Proposal proposal;
   };
-  // All transactions so far, of which the beginning may be gone.
+  // All transactions so far. A prefix may be compacted.
   struct History {
     replication::Log<Entry> log;
-    std::uint64_t base_counter{};  // with the log's base_epoch, names the last that is gone
+    std::uint64_t base_counter{};  // with the log's base_epoch, the zxid of the last compacted transaction
 
     Index last() const { return log.last(); }
     Zxid At(Index index) const { return index == log.base ? Zxid{log.base_epoch, base_counter} : log[index].zxid; }
@@ -117,46 +117,46 @@ struct NodeOf {
       log.DropUpTo(index, zxid.epoch);
       base_counter = zxid.counter;
     }
-    // What DropUpTo would leave.
+    // A copy of the history as DropUpTo would leave it.
     History After(Index index, const Zxid& zxid) const {
       return index <= log.base ? *this : History{log.After(index, zxid.epoch), zxid.counter};
     }
   };
 
-  // A part of a snapshot, for one whose history ends before ours begins.
+  // A chunk of a snapshot, for a server whose history ends before our log begins.
   struct Snap {
     Stamp stamp;
     std::uint64_t counter{};  // of its last transaction
     replication::Chunk<Machine> chunk;
   };
-  // Transactions to be logged, and, for some before, that they are committed.
+  // Transactions to log, and the commit index.
   struct Propose {
     Stamp stamp;
-    Index prev;  // what they come behind
+    Index prev;  // the index before the first entry
     core::List<Entry> entries;
     Index commit;
   };
-  // To an observer: transactions that are committed.
+  // Committed transactions, for an observer.
   struct Inform {
     Stamp stamp;
     Index prev;
     core::List<Entry> entries;
     Index commit;
   };
-  // REQUEST: what a client asked of a server that does not lead.
+  // REQUEST: a client request that a follower or an observer forwards to the leader.
   struct Forward {
     Stamp stamp;
     Proposal proposal;
   };
-  // To ourselves: what the snapshot stands for is durable here.
+  // Sent to ourselves. Arrives once the transactions that the snapshot covers are durable here.
   struct SnapshotDue {};
-  // What travels in sessions.
+  // The messages that travel in sessions.
   using Content = std::variant<FollowerInfo, LeaderInfo, AckEpoch, Diff, Trunc, Snap, NewLeader, AckNewLeader, UpToDate,
                                Propose, Ack, Commit, Inform, Forward, Refused, Sync, Synced>;
   using Message = core::JoinVariants<std::variant<Notification, Closed, Ping, Pong, Logged, SnapshotDue>, Content>;
   using Session = replication::FifoSession<Content>;
 
-  // This life of the node has a number, for the names that it gives.
+  // The node's incarnation number, which keeps connection names unique across restarts.
   struct Booted {
     std::uint32_t life{};
   };
@@ -172,7 +172,7 @@ struct NodeOf {
   struct Truncated {
     Index from;
   };
-  // All that is durable.
+  // The whole durable state.
   struct Checkpoint {
     static constexpr bool kCheckpoint = true;
     Booted booted;
@@ -195,29 +195,29 @@ struct NodeOf {
     NodeId leader{};
     Stage stage = Stage::kConnected;
     Session session;
-    Epoch epoch;             // the leader's, once it has told
-    std::uint32_t silent{};  // ticks since it was heard
+    Epoch epoch;             // the leader's, once LeaderInfo has arrived
+    std::uint32_t silent{};  // ticks since the last message from the leader
     std::optional<replication::Arriving<Machine>> arriving;
   };
-  // What the leader knows of one server. Its own place holds what is durable here.
+  // The leader's state for one server. The leader's own element tracks its durable history.
   struct Learner {
     Stage stage = Stage::kApart;
     Session session;
-    Epoch accepted;   // before our epoch
-    bool promised{};  // it has accepted our epoch, and no other leader's of that number. For this reign
+    Epoch accepted;   // its accepted epoch when it connected
+    bool promised{};  // it promised our epoch to us and to no other leader; survives a reconnection
     Outline outline;
     Feed feed;
-    std::uint32_t silent{};  // ticks since it was heard
+    std::uint32_t silent{};  // ticks since the last message from it
     std::uint64_t round{};   // the last ping that it has answered
   };
   struct Leading {
-    replication::EndName reign;
+    replication::EndName reign;  // a unique name for this leadership
     Phase phase = Phase::kDiscovery;
     Epoch epoch;             // 0: not chosen yet
     std::uint32_t age{};     // ticks without a quorum
-    std::uint64_t rounds{};  // of pings begun so far
+    std::uint64_t rounds{};  // ping rounds begun so far
     core::List<Learner> learners;
-    core::List<Unconfirmed> reads;  // by round
+    core::List<Unconfirmed> reads;  // ordered by round
   };
 
   // Durable: changed only by Replay.
@@ -225,9 +225,9 @@ struct NodeOf {
   Epoch accepted_epoch;  // the last NEWEPOCH that it has acknowledged
   Epoch current_epoch;   // the last NEWLEADER; at most accepted_epoch
   History history;
-  Snapshot snapshot;  // stands for the history up to its index, which is not before the log's base
+  Snapshot snapshot;  // covers the history up to its index, which is at least the log's base
   // Volatile.
-  std::uint32_t names{};  // given in this life
+  std::uint32_t names{};  // the number of names issued in this incarnation
   Ballot ballot;
   std::variant<Looking, Following, Leading> role;
   Index commit;  // known to be committed; at most the end of the history
@@ -259,7 +259,7 @@ struct NodeOf {
     history = record.history;
   }
 
-  // The durable fields, for whoever proves that a crash restores them.
+  // Hashes the durable fields, so that a test can check that recovery restores them.
   core::Fingerprint DurableFingerprint() const {
     core::Fingerprint fingerprint;
     core::Absorb(fingerprint, life);
@@ -274,7 +274,7 @@ struct NodeOf {
     switch (timer) {
       case Timer::kNotify:
         env.Arm(Timer::kNotify, OneTick(env));
-        return NotifyAll(env);  // what was lost, and who has come back in the meantime
+        return NotifyAll(env);  // repeats lost notifications, and reaches servers that have restarted
       case Timer::kSettle:
         return Decide(env);
       case Timer::kTick:
@@ -291,14 +291,14 @@ struct NodeOf {
       if (m.state == State::kLooking) env.Send(from, OurNotification());
       return;
     }
-    // Observers ask and are told, but have no vote and get none.
+    // Observers send and receive notifications, but they neither vote nor get votes.
     if (!IsVoter(from, env) || !IsVoter(m.vote.leader, env)) return;
     if (m.state != State::kLooking) {
       Put(looking->elsewhere, Outcome{from, m.state, m.vote.leader});
       if (IsEstablished(m.vote.leader, *looking, env)) return Join(m.vote.leader, m.round, env);
       if (m.round != ballot.round) return;
     } else if (m.round < ballot.round) {
-      env.Send(from, OurNotification());  // its votes do not count, it must enter our round
+      env.Send(from, OurNotification());  // its vote does not count until it enters our round
       return;
     } else if (m.round > ballot.round) {
       ballot.round = m.round;
@@ -313,7 +313,7 @@ struct NodeOf {
 
   // --- sessions -----------------------------------------------------------------------------
 
-  // What comes in a session comes to `Take`, in order and once.
+  // Delivers each session message to `Take` once and in order.
   template <class M>
   requires core::AlternativeOf<M, Content>
   void On(NodeId from, const M& m, Env& env) {
@@ -327,7 +327,7 @@ struct NodeOf {
     TakeEarly(from, connection, env);
   }
 
-  // What came before its turn, one copy of it for all that may come.
+  // Delivers the buffered messages that arrived out of order. Not a template, so all message types share one copy.
   void TakeEarly(NodeId from, Connection connection, Env& env) {
     while (Session* session = SessionWith(from, connection)) {
       const std::optional<Content> next = session->Next();
@@ -351,7 +351,7 @@ struct NodeOf {
     Session* session = SessionWith(from, m.connection);
     if (following == nullptr || session == nullptr) return Reject(from, m.connection, env);
     session->Acknowledge(m.ack);
-    // Says what has come, not what is durable.
+    // Reports which messages have arrived, not which are durable, so it need not wait for the disk.
     env.SendUnsynced(from, Pong{session->connection, session->received, m.round});
   }
 
@@ -375,8 +375,8 @@ struct NodeOf {
     learner.stage = Stage::kConnected;
     learner.accepted = m.accepted_epoch;
     if (leading->epoch == Epoch{}) return ChooseEpoch(*leading, env);
-    // It would never follow us, having promised itself to a higher epoch that came to nothing. Nobody owes it
-    // a new one (ZooKeeper leaves it out), but it is for us to open: we promise as much and begin anew.
+    // This server accepted a higher epoch that was never established, so it would never follow us. ZooKeeper leaves
+    // such a server out. We accept that epoch too and return to the election, so that the next epoch is above it.
     if (m.accepted_epoch > leading->epoch) {
       Accept(m.accepted_epoch, env);
       return Look(env);
@@ -388,8 +388,8 @@ struct NodeOf {
     auto* following = std::get_if<Following>(&role);
     if (following == nullptr) return;
     if (m.epoch < accepted_epoch) return Look(env);  // Zab, step f.1.1: only a higher epoch
-    // An epoch that was accepted before may have been another leader's: following this one is no harm, since
-    // it needs a quorum of promises all the same, but ours is given (Learner.registerWithLeader answers -1).
+    // If we accepted this epoch before, we may have promised it to another leader. Following this leader is safe, since
+    // it still needs a quorum of promises. But we must not promise twice (Learner.registerWithLeader answers -1).
     const bool promises = m.epoch > accepted_epoch;
     if (promises) Accept(m.epoch, env);  // durable before ACKEPOCH leaves (ZOOKEEPER-1291)
     following->epoch = m.epoch;
@@ -406,8 +406,8 @@ struct NodeOf {
     learner.outline = m.outline;
     if (leading->phase != Phase::kDiscovery) return StartSyncing(from, *leading, env);
     if (!IsVoter(from, env)) return;
-    // Our history is to become that of all, so none of the quorum may have a more recent one: it could
-    // hold what is committed (Zab, step l.1.2; Leader.waitForEpochAck). Election was a guess.
+    // Our history will replace all others, so no server of the quorum may have a more recent one: it could hold
+    // committed transactions (Zab, step l.1.2; Leader.waitForEpochAck). The election does not guarantee this.
     if (std::pair(current_epoch, history.At(history.last())) < std::pair(m.current_epoch, m.last)) return Look(env);
     learner.promised = learner.promised || m.promised;
     OpenEpoch(*leading, env);
@@ -421,7 +421,7 @@ struct NodeOf {
   }
 
   void Take(NodeId, const Trunc& m, Env& env) {
-    // What is committed is in every leader's history; one that has not got it must not take it from us.
+    // Every leader's history holds all committed transactions. Never truncate them for a leader that lacks them.
     if (!Agrees(m.index, m.zxid) || m.index < commit) return Look(env);
     std::get<Following>(role).stage = Stage::kSyncing;
     if (m.index >= history.last()) return;
@@ -432,12 +432,12 @@ struct NodeOf {
   void Take(NodeId from, const Snap& m, Env& env) {
     auto* following = std::get_if<Following>(&role);
     if (following == nullptr) return;
-    if (m.chunk.index <= commit) return Look(env);  // nobody who has all that is committed sends this
+    if (m.chunk.index <= commit) return Look(env);  // a leader with all committed transactions never sends this
     if (following->stage < Stage::kSyncing) following->stage = Stage::kSyncing;
     auto& arriving = following->arriving;
     if (!arriving) arriving.emplace();
     arriving->Take(following->epoch, m.chunk);
-    // The next part comes when this one is known to be here.
+    // The leader sends the next chunk when this one is acknowledged.
     env.SendUnsynced(from, Pong{following->session.connection, following->session.received, 0});
     if (arriving->whole) Install(m.counter, *following, env);
   }
@@ -445,8 +445,8 @@ struct NodeOf {
   void Take(NodeId from, const NewLeader& m, Env& env) {
     auto* following = std::get_if<Following>(&role);
     if (following == nullptr || following->stage != Stage::kSyncing) return;
-    // The history is in the journal before this record is: else a crash might leave an old history that
-    // claims to be that of the new epoch, and wins elections by that (ZOOKEEPER-4643, 3911).
+    // The history is in the journal before this record. Otherwise a crash could leave an old history labelled with the
+    // new epoch, and that history would win elections (ZOOKEEPER-4643, 3911).
     Enter(m.epoch, from, env);
     following->stage = Stage::kSynced;
     env.Send(from, following->session.Stamped(AckNewLeader{{}, history.last()}));
@@ -479,7 +479,7 @@ struct NodeOf {
     auto* leading = std::get_if<Leading>(&role);
     if (leading == nullptr) return;
     CountOn(from, m.index, env);
-    // What is committed already cannot commit anything further back.
+    // An acknowledgement at or below the commit index cannot commit anything new.
     if (m.index > commit && IsVoter(from, env)) CommitByQuorum(*leading, env);
   }
 
@@ -499,7 +499,7 @@ struct NodeOf {
 
   void On(NodeId, const SnapshotDue&, Env& env) {
     if (!taken || taken->index <= snapshot.index) return;
-    // Some transactions stay for followers that are only a little behind.
+    // Keep some transactions for followers that are only slightly behind.
     const std::uint64_t keep = env.config().snapshot_keep;
     const Index index = taken->index;
     const Index gone = std::max(history.log.base, index.value > keep ? index - keep : Index{});
@@ -513,7 +513,7 @@ struct NodeOf {
   // --- requests ---------------------------------------------------------------------------------------
 
   void On(RequestId id, const Request& request, Env& env) {
-    // Who votes is fixed, and a leader that gave up would most likely be elected again.
+    // Operator orders are refused: the voters are fixed, and a leader that resigned would probably be re-elected.
     if (request.ordered() || !Serves()) return env.Reply(id, Reply{});
     if (replica.IsRead(request.command) && env.config().reads != Reads::kStrong) {
       if (env.config().reads == Reads::kSync) return StartReading(id, request.command, env);
@@ -550,9 +550,9 @@ struct NodeOf {
 
   void Take(NodeId, const Synced& m, Env& env) { ReadAt(m.request, m.index, env); }
 
-  // --- what a message carries --------------------------------------------------------------------
+  // --- commands in messages ----------------------------------------------------------------------
 
-  // The commands, from node to node.
+  // Calls `f` for each command that the message carries.
   template <class M, class F>
   static void ForEachCommand(const M& message, F&& f) {
     if constexpr (std::is_same_v<M, Propose> || std::is_same_v<M, Inform>) {
@@ -584,7 +584,7 @@ struct NodeOf {
   static core::Membership MembershipOf(const Env& env) {
     return core::Membership::Of(env.config().Voters(), env.config().nodes);
   }
-  // Whether the voters for whom `has(node)` are more than half.
+  // Whether `has(node)` holds for a majority of the voters.
   template <class Has>
   static bool IsQuorum(const Env& env, Has&& has) {
     const std::uint32_t voters = env.config().Voters();
@@ -597,7 +597,7 @@ struct NodeOf {
   // --- election -------------------------------------------------------------------------------
 
   Vote OwnVote(const Env& env) const {
-    if (!IsVoter(env.self(), env)) return {};  // the least of all
+    if (!IsVoter(env.self(), env)) return {};  // the lowest possible vote
     return {env.self(), history.At(history.last()), current_epoch};
   }
   State OurState() const {
@@ -606,11 +606,11 @@ struct NodeOf {
   }
   Notification OurNotification() const { return {ballot.round, OurState(), ballot.vote}; }
 
-  // Whatever goes wrong in any phase ends here (Zab, "if it loses its quorum or its leader, a process
+  // Starts an election. Every failure in any phase leads here (Zab, "if it loses its quorum or its leader, a process
   // goes to phase 0").
   void Look(Env& env) {
     Part(env);
-    // What we owe an answer may be lost with the old leader, or take effect later.
+    // Pending requests have an unknown outcome: they may be lost with the old leader, or take effect later.
     replica.GiveUpWaiting(env);
     reads.GiveUp(env);
     env.Cancel(Timer::kTick);
@@ -621,7 +621,7 @@ struct NodeOf {
     Consider(env);
   }
 
-  // A new vote of ours: what agreed with the last one may not agree with this.
+  // Changes our vote. Voters that agreed with the previous vote may not agree with this one.
   void Support(const Vote& vote, Env& env) {
     auto& looking = std::get<Looking>(role);
     ballot.vote = vote;
@@ -650,7 +650,7 @@ struct NodeOf {
     return at == list.end() ? nullptr : &*at;
   }
 
-  // A quorum for our vote may still change its mind when a better vote comes: wait for it (finalizeWait).
+  // A better vote may still arrive after a quorum agrees with ours, so wait before deciding (finalizeWait).
   void Consider(Env& env) {
     auto& looking = std::get<Looking>(role);
     const bool agreed = IsQuorum(env, [&](NodeId node) {
@@ -668,8 +668,8 @@ struct NodeOf {
 
   void Decide(Env& env) { return ballot.vote.leader == env.self() ? Lead(env) : Follow(ballot.vote.leader, env); }
 
-  // A quorum has this leader, and it says so itself: the others may not know yet that it has gone
-  // (FastLeaderElection.checkLeader).
+  // Whether a quorum follows this leader and the leader itself says that it leads. The followers alone may not have
+  // noticed that it is gone (FastLeaderElection.checkLeader).
   static bool IsEstablished(NodeId leader, const Looking& looking, const Env& env) {
     const Outcome* own = Find(looking.elsewhere, leader);
     if (own == nullptr || own->state != State::kLeading || leader == env.self()) return false;
@@ -713,7 +713,7 @@ struct NodeOf {
 
   // --- sessions -----------------------------------------------------------------------------------
 
-  // Our end of this connection, of which something has just come; null: we have none.
+  // Our end of the connection on which a message has just arrived, or null. Resets the peer's silence counter.
   Session* SessionWith(NodeId from, const Connection& connection) {
     if (auto* following = std::get_if<Following>(&role)) {
       Session& session = following->session;
@@ -734,7 +734,7 @@ struct NodeOf {
     return &learner.session;
   }
 
-  // A server connects; if it was connected before, it is no more.
+  // Accepts a server's new connection, which replaces its previous one.
   void Admit(NodeId from, const Connection& connection) {
     auto* leading = std::get_if<Leading>(&role);
     if (leading == nullptr || connection.acceptor != replication::EndName{}) return;
@@ -745,14 +745,15 @@ struct NodeOf {
     learner.session.connection = {connection.opener, leading->reign};
   }
 
-  // Without a connection; what it has promised stands. The name stays, so that nothing older is taken for new.
+  // Drops the connection but keeps the server's promise. Keeps the connection's name too, to recognise older
+  // connections.
   static void Forget(Learner& learner) {
     const Connection last = learner.session.connection;
     learner = {Stage::kApart, {}, {}, learner.promised, {}, {}, 0, 0};
     learner.session.connection = last;
   }
 
-  // Who wants to connect tries again: we may only be slow in finding out that we lead.
+  // Sends Closed, except to a server that is still connecting. That server retries: we may be about to become leader.
   static void Reject(NodeId from, const Connection& connection, Env& env) {
     if (connection.acceptor != replication::EndName{}) env.Send(from, Closed{connection});
   }
@@ -789,7 +790,7 @@ struct NodeOf {
       }
       learner.session.ForEachOverdue([&](const auto& message) { env.Send(NodeId{node}, message); });
     }
-    // A leader without a quorum, or not even one at first, resigns (Leader.lead).
+    // A leader resigns if it loses its quorum, or gets none within init_limit (Leader.lead).
     const bool led = leading.phase == Phase::kBroadcast && IsQuorum(env, [&](NodeId node) {
                        return node == env.self() || leading.learners[core::Number(node)].stage >= Stage::kSynced;
                      });
@@ -809,8 +810,8 @@ struct NodeOf {
 
   // --- discovery --------------------------------------------------------------------------------------
 
-  // Above all that a quorum has accepted, so above all that any leader before us has opened: any two quorums
-  // share a server (Zab, step l.1.1). Above our own alone is not enough (F39).
+  // Chooses an epoch above all that a quorum has accepted. Any two quorums share a server, so it is above every epoch
+  // that an earlier leader opened (Zab, step l.1.1). Exceeding only our own epoch is not enough (mutant F39a).
   void ChooseEpoch(Leading& leading, Env& env) {
     const bool quorum =
         IsQuorum(env, [&](NodeId node) { return leading.learners[core::Number(node)].stage != Stage::kApart; });
@@ -828,7 +829,7 @@ struct NodeOf {
     OpenEpoch(leading, env);
   }
 
-  // With a quorum's promise no other leader can open it, and ours is its most recent history.
+  // Once a quorum has promised, no other leader can open this epoch, and our history is the quorum's most recent.
   void OpenEpoch(Leading& leading, Env& env) {
     if (!IsQuorum(env, [&](NodeId node) { return leading.learners[core::Number(node)].promised; })) return;
     leading.phase = Phase::kSynchronisation;
@@ -852,8 +853,8 @@ struct NodeOf {
 
   // --- synchronisation, by the leader ---------------------------------------------------------------------
 
-  // How far a history is ours; less than our log's base: unknown, somewhere before. A transaction's epoch and
-  // index name it and all before it.
+  // The last index at which the outlined history equals ours. A result below our log's base means that the index is
+  // unknown. Equal epochs at an index imply equal transactions up to that index.
   Index CommonWith(const Outline& outline) const {
     Index index = std::min(history.last(), outline.last());
     auto run = outline.runs.rbegin();
@@ -864,7 +865,7 @@ struct NodeOf {
     return index;
   }
 
-  // Where a server's history leaves ours, ours begins to be sent. Observers get only what is committed.
+  // Starts sending our history from the point where the server's diverges. Observers get only committed transactions.
   void StartSyncing(NodeId node, Leading& leading, Env& env) {
     Learner& learner = leading.learners[core::Number(node)];
     if (!IsVoter(node, env) && leading.phase != Phase::kBroadcast) return;
@@ -876,7 +877,7 @@ struct NodeOf {
     if (common < history.log.base) {
       learner.feed.transfer = Transfer{};
     } else if (common < learner.outline.last()) {
-      // (ZooKeeper must take care with a zxid whose counter is 0, which is no transaction. Ours all are.)
+      // (ZooKeeper must handle a zxid with counter 0, which is not a transaction. Our histories hold no such zxid.)
       env.Send(node, learner.session.Stamped(Trunc{{}, common, history.At(common)}));
     } else {
       env.Send(node, learner.session.Stamped(Diff{{}, common, history.At(common)}));
@@ -884,8 +885,8 @@ struct NodeOf {
     Continue(node, env);
   }
 
-  // A quorum has our history on disk: it is committed, and we are the epoch's primary (Zab, step l.2.2). To
-  // broadcast earlier would commit what comes on servers that lack what came before (F42).
+  // Once a quorum has our history on disk, it is committed and we are the epoch's primary (Zab, step l.2.2).
+  // Broadcasting earlier could commit new transactions on servers that lack older ones (mutant F42a).
   void Establish(Leading& leading, Env& env) {
     if (leading.phase != Phase::kSynchronisation) return;
     if (!IsQuorum(env, [&](NodeId node) { return leading.learners[core::Number(node)].stage >= Stage::kSynced; })) {
@@ -907,8 +908,8 @@ struct NodeOf {
 
   Index FeedEnd(NodeId node, const Env& env) const { return IsVoter(node, env) ? history.last() : commit; }
 
-  // Sends what this server can be sent now. From ACKEPOCH on it gets every proposal there will be, those that
-  // are made while it is brought up to date as well (ZKspec, issue 1).
+  // Sends this server everything that it can be sent now. From ACKEPOCH on it gets every proposal, including those made
+  // while it synchronises (ZKspec, issue 1).
   void Continue(NodeId node, Env& env) {
     auto& leading = std::get<Leading>(role);
     Learner& learner = leading.learners[core::Number(node)];
@@ -924,13 +925,13 @@ struct NodeOf {
     if (leading.phase != Phase::kBroadcast) return;
     const Index known = std::min(commit, feed.sent);
     if (learner.stage == Stage::kSynced) {
-      // What is committed now, not when NEWLEADER was sent: what was in between it has not been told (ZKspec,
+      // Send the current commit index, not the one at NEWLEADER: the server has missed the commits in between (ZKspec,
       // issue 3).
       env.Send(node, learner.session.Stamped(UpToDate{{}, known}));
       learner.stage = Stage::kServing;
       feed.told = known;
     } else if (learner.stage == Stage::kServing && feed.inflight.empty() && feed.told < known) {
-      env.Send(node, learner.session.Stamped(Commit{{}, known}));  // nothing else will tell it soon
+      env.Send(node, learner.session.Stamped(Commit{{}, known}));  // no other message will carry it soon
       feed.told = known;
     }
   }
@@ -939,7 +940,7 @@ struct NodeOf {
     Feed& feed = learner.feed;
     while (feed.sent < end && !feed.transfer && feed.inflight.size() < env.config().max_inflight) {
       if (feed.sent < history.log.base) {
-        feed.transfer = Transfer{};  // what it needs has gone since
+        feed.transfer = Transfer{};  // the entries that it needs have been compacted meanwhile
         return SendSnapshot(node, learner, env);
       }
       const std::uint64_t count = std::min<std::uint64_t>(end.value - feed.sent.value, env.config().max_batch);
@@ -950,8 +951,8 @@ struct NodeOf {
       feed.sent = prev + count;
       feed.inflight.push_back(feed.sent);
       feed.told = std::min(commit, feed.sent);
-      // Our own copy need not be durable when others get theirs: it counts only after our sync (Logged). Our
-      // epoch is durable, or nobody would have been told of it.
+      // Proposals may be sent before our own copy is durable, because it counts only after our sync (Logged). Our epoch
+      // was durable before LeaderInfo left.
       if (IsVoter(node, env)) {
         env.SendUnsynced(node, learner.session.Stamped(Propose{{}, prev, std::move(entries), feed.told}));
       } else {
@@ -960,7 +961,7 @@ struct NodeOf {
     }
   }
 
-  // As many parts under way as proposals may be; a snapshot that was replaced begins anew.
+  // Keeps up to max_inflight chunks in flight. The transfer restarts if a newer snapshot has replaced the old one.
   void SendSnapshot(NodeId node, Learner& learner, Env& env) {
     Transfer& transfer = *learner.feed.transfer;
     if (transfer.index != snapshot.index) transfer = {snapshot.index, 0};
@@ -970,7 +971,7 @@ struct NodeOf {
       transfer.offset += chunk.pieces.size();
       const bool last = chunk.last;
       env.Send(node, learner.session.Stamped(Snap{{}, counter, std::move(chunk)}));
-      std::get<Leading>(role).age = 0;  // it takes as long as it takes
+      std::get<Leading>(role).age = 0;  // a transfer that makes progress does not count against init_limit
       if (!last) continue;
       learner.feed.sent = snapshot.index;
       learner.feed.initial = std::max(learner.feed.initial, snapshot.index);
@@ -993,7 +994,7 @@ struct NodeOf {
     }
   }
 
-  // It begins anew with each epoch, so that no zxid is given twice (F43).
+  // The counter restarts in each epoch, so that it never overflows into the next epoch's zxids (mutant F43a).
   std::uint64_t NextCounter(const Leading& leading) const {
     const Zxid last = history.At(history.last());
     return last.epoch == leading.epoch ? last.counter + 1 : 1;
@@ -1004,7 +1005,7 @@ struct NodeOf {
            NextCounter(*leading) <= env.config().CounterLimit();
   }
 
-  // It is durable there up to `index`.
+  // Records that the history up to `index` is durable on `from`.
   void CountOn(NodeId from, Index index, Env& env) {
     auto& leading = std::get<Leading>(role);
     Feed& feed = leading.learners[core::Number(from)].feed;
@@ -1014,8 +1015,8 @@ struct NodeOf {
     env.Announce(facts::MatchAdvanced{from, index, leading.epoch, feed.sent + 1});
   }
 
-  // An acknowledgement is of all that came before as well, and of our epoch, so there is no more to it. What
-  // a server has that is not in our epoch yet does not count.
+  // Acknowledgements are cumulative and belong to our epoch, so a quorum of them is enough to commit. A server that has
+  // not entered our epoch yet does not count.
   Index AckedByQuorum(const Leading& leading, const Env& env) const {
     core::List<Index> acked;
     acked.reserve(env.config().Voters());
@@ -1030,7 +1031,7 @@ struct NodeOf {
     const Index acked = AckedByQuorum(leading, env);
     if (leading.phase != Phase::kBroadcast || acked <= commit) return;
     AdvanceCommit(acked, env);
-    // No zxid of this epoch is left: another epoch, by another election (ZOOKEEPER-1277).
+    // The epoch has run out of zxids: force an election, which opens a new epoch (ZOOKEEPER-1277).
     if (NextCounter(leading) > env.config().CounterLimit() && commit == history.last()) return Look(env);
     ContinueWithAll(leading, env);
   }
@@ -1049,7 +1050,7 @@ struct NodeOf {
            index <= history.last() && history.At(index) == zxid;
   }
 
-  // A session has no gaps, so neither have histories: whatever does not follow is no leader's.
+  // Sessions have no gaps, so a correct leader's entries always continue our history. Otherwise return to the election.
   template <class M>
   void Log(NodeId from, const M& m, Env& env) {
     auto* following = std::get_if<Following>(&role);
@@ -1061,11 +1062,11 @@ struct NodeOf {
       AnnounceAppended(history.last(), env);
     }
     env.Send(from, following->session.Stamped(Ack{{}, history.last()}));
-    // Not before UPTODATE: until then it is not our epoch in which it is committed.
+    // Not before UPTODATE: until then, the epoch in which these transactions are committed is not ours.
     if (following->stage == Stage::kServing) CommitAsTold(m.commit, env);
   }
 
-  // The whole history up to there, on disk as in memory in one step (ZOOKEEPER-5094).
+  // The snapshot replaces the whole history, on disk and in memory in one step (ZOOKEEPER-5094).
   void Install(std::uint64_t counter, Following& following, Env& env) {
     Snapshot whole = std::move(following.arriving->snapshot);
     following.arriving.reset();
@@ -1074,7 +1075,7 @@ struct NodeOf {
     rest.DropUpTo(whole.index, {whole.epoch, counter});
     Persist(Checkpoint{{life}, {accepted_epoch}, {current_epoch}, std::move(whole), std::move(rest)}, env);
     AnnounceHistory(env);
-    replica.GiveUpWaiting(env);  // whether theirs is in it, it does not say
+    replica.GiveUpWaiting(env);  // the snapshot does not show whether it includes the pending requests
     replica.Restore(snapshot, env);
     commit = snapshot.index;
     reads.Answer(replica, env);
@@ -1082,7 +1083,8 @@ struct NodeOf {
 
   // --- commit and execution ------------------------------------------------------------------------------------
 
-  // A leader tells of no more than it has sent, and a session has no gaps.
+  // A correct leader's commit index never exceeds our history: it is capped at the entries sent, and sessions have no
+  // gaps.
   void CommitAsTold(Index to, Env& env) { to > history.last() ? Look(env) : AdvanceCommit(to, env); }
 
   void AdvanceCommit(Index to, Env& env) {
@@ -1098,7 +1100,7 @@ struct NodeOf {
       const core::Fingerprint content = FingerprintOf(entry.proposal);
       env.Announce(facts::TransactionDelivered{epoch, entry.zxid.counter, index, content});
       replica.Apply(entry.proposal, epoch, content, env);
-      // All nodes at the same indices, so that their snapshots can be compared.
+      // All nodes take snapshots at the same indices, so that the snapshots can be compared.
       if (index.value % env.config().snapshot_every == 0 && !taken) taken = replica.Take(epoch, MembershipOf(env));
     }
     if (taken && !waits) env.Send(env.self(), SnapshotDue{});
@@ -1107,15 +1109,15 @@ struct NodeOf {
 
   // --- reads ------------------------------------------------------------------------------------------------------
 
-  // Only with a leader, as ZooKeeper's servers do.
+  // A server serves clients only while it has a leader, as in ZooKeeper.
   bool Serves() const {
     if (const auto* following = std::get_if<Following>(&role)) return following->stage == Stage::kServing;
     const auto* leading = std::get_if<Leading>(&role);
     return leading != nullptr && leading->phase == Phase::kBroadcast;
   }
 
-  // From our own state, which is that after a prefix of the history: sequentially consistent as long as nobody is
-  // told of less than he has seen (Hunt et al., "ZooKeeper", 2010, §4.4). It may be stale.
+  // Reads our own state, which reflects a prefix of the history and may be stale. This is sequentially consistent as
+  // long as no client gets an older state than it has seen (Hunt et al., "ZooKeeper", 2010, §4.4).
   Reply AnswerHere(const Request& request) const {
     return replica.applied < request.seen ? Reply{} : replica.Read(request.command);
   }
@@ -1127,9 +1129,9 @@ struct NodeOf {
     env.Send(following.leader, following.session.Stamped(Sync{{}, id}));
   }
 
-  // What is committed now is what the read must see, if we still lead now. ZooKeeper does not ask whether we
-  // do, and its sync may be answered by a leader that has been deposed; here a quorum has to answer a ping that is
-  // sent from now on. Who answers it had not promised a higher epoch then, so no leader of one had been established.
+  // The read must see every transaction that is committed now, and our commit index is right only if we still lead.
+  // ZooKeeper does not check that, so a deposed leader may answer its sync. Here a quorum must answer a ping sent after
+  // the read arrived. Those servers had not promised a higher epoch, so no later leader had been established.
   void ConfirmRead(RequestId id, NodeId asker, Leading& leading, Env& env) {
     PingAll(leading, env);
     leading.reads.push_back({id, asker, commit, leading.rounds});
@@ -1163,7 +1165,7 @@ struct NodeOf {
     reads.Answer(replica, env);
   }
 
-  // --- what invariants are told --------------------------------------------------------------------------------------
+  // --- facts for the invariants ------------------------------------------------------------------------------------
 
   void AnnounceHistory(Env& env) {
     env.Announce(facts::LogRecovered{history.log.base});

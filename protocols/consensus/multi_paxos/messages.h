@@ -1,4 +1,4 @@
-// What the nodes of Multi-Paxos say to one another, and how they are configured.
+// The messages and the configuration of Multi-Paxos.
 #pragma once
 
 #include <algorithm>
@@ -22,8 +22,8 @@ using core::RequestId;
 using replication::Round;
 using replication::Switch;
 
-// Unique: nobody but `node` proposes in it, and it does so in each round once, since it has promised
-// the ballot to itself, durably, before anybody hears of it. The smallest one is nobody's.
+// Only `node` proposes in a ballot, and it uses each round once: it durably promises the ballot to itself before any
+// message carries it. The zero ballot belongs to no node.
 struct Ballot {
   std::uint64_t round{};
   NodeId node{};
@@ -33,23 +33,23 @@ struct Ballot {
   }
 };
 
-// Who answers a read, and how sure it is of the answer.
+// How a read is served.
 enum class Reads : std::uint8_t {
-  kStrong,  // the log: a read takes a slot like a write
-  kIndex,   // the leader, once a majority has confirmed that it led when it was asked
-  kLease,   // the leader, while no other can have been elected as far as its clock tells (PML §5.2)
+  kStrong,  // through the log, in a slot like a write
+  kIndex,   // by the leader, after a majority confirms that it still led when the read arrived
+  kLease,   // by the leader, while its clock shows that no other can have been elected (PML §5.2)
 };
 
 struct Config {
   std::uint32_t nodes = 5;
   core::Between election_timeout{std::chrono::milliseconds(150), std::chrono::milliseconds(300)};
   core::Duration heartbeat = std::chrono::milliseconds(50);
-  std::uint32_t alpha = 128;       // slots that may be open at once
+  std::uint32_t alpha = 128;       // slots that may be proposed but not yet chosen
   std::uint32_t max_batch = 64;    // slots in one Accept
-  std::uint32_t max_inflight = 4;  // Accepts under way to one acceptor
+  std::uint32_t max_inflight = 4;  // Accepts in flight to one acceptor
   Switch leases = Switch::kOn;
   Reads reads = Reads::kStrong;
-  std::uint32_t max_drift = 1'000;  // parts per million that any clock is off, as far as leases believe
+  std::uint32_t max_drift = 1'000;  // the bound on clock drift that leases assume, in parts per million
   std::optional<std::uint32_t> voters;
   std::optional<std::uint32_t> least_voters;
   std::uint32_t snapshot_every = 1'000;
@@ -60,17 +60,17 @@ struct Config {
   template <class F>
   static void ForEachParameter(F&& f) {
     f("election_timeout", &Config::election_timeout,
-      "how long nobody leads before a node asks the others; drawn anew each time");
-    f("heartbeat", &Config::heartbeat, "how often a leader shows that it lives");
+      "time without a leader before a node asks the others whether they hear from one; re-randomised each time");
+    f("heartbeat", &Config::heartbeat, "interval between a leader's heartbeats");
     f("alpha", &Config::alpha,
-      "slots that are open at once at most; a change of the membership holds so many slots later");
-    f("max_batch", &Config::max_batch, "slots in one Accept at most");
-    f("max_inflight", &Config::max_inflight, "Accepts under way to one acceptor at most; fewer make larger batches");
-    f("leases", &Config::leases, "on: acceptors promise nothing to another node while a leader is heard");
+      "maximum slots proposed but not yet chosen; a membership change takes effect this number of slots later");
+    f("max_batch", &Config::max_batch, "maximum slots in one Accept");
+    f("max_inflight", &Config::max_inflight, "maximum Accepts in flight to one acceptor; fewer make larger batches");
+    f("leases", &Config::leases, "on: an acceptor that hears from a leader promises nothing to another node");
     f("reads", &Config::reads,
-      "strong: through the log; index: by the leader, confirmed by a majority; lease: by the leader, as long as its "
-      "clock allows. All are linearizable, lease only if no clock is off by more than max_drift");
-    f("max_drift", &Config::max_drift, "parts per million that any clock is off at most, for lease");
+      "strong: through the log; index: by the leader, confirmed by a majority; lease: by the leader, while its lease "
+      "lasts. All are linearizable, lease only if no clock drifts by more than max_drift");
+    f("max_drift", &Config::max_drift, "bound on clock drift that lease reads assume, in parts per million");
     replication::ForEachVoterParameter<Config>(f);
     replication::ForEachSnapshotParameter<Config>(f);
     replication::ForEachSessionParameter<Config>(f);
@@ -81,11 +81,11 @@ struct Config {
 
   facts::Promise Promises() const { return facts::Promise::kLinearizability; }
 
-  // How long a healthy cluster may take to get going again: one election.
+  // The recovery timeout: how long a healthy cluster may take to resume work. One election.
   core::Duration Patience() const { return election_timeout.max; }
 
-  // How long no other node is promised anything once a majority has heard a leader, on the leader's
-  // clock: the acceptors' clocks may be fast and the leader's slow.
+  // How long, on the leader's clock, no other node gets a promise from a majority that has heard from the leader.
+  // Allows for fast clocks on the acceptors and a slow clock on the leader.
   core::Duration Lease() const { return replication::LeaseFor(election_timeout.min, max_drift); }
 
   core::Needs Needs() const {
@@ -94,7 +94,7 @@ struct Config {
     return needs;
   }
 
-  // Timers for a network where a message is answered within `round_trip` as a rule.
+  // Draws a configuration for a network with this typical `round_trip`.
   template <class Draw>
   void Randomize(core::Duration round_trip, Draw&& draw) {
     replication::RandomizeElections(*this, round_trip, draw);
@@ -109,38 +109,38 @@ struct Config {
   }
 };
 
-// --- who leads --------------------------------------------------------------------------
+// --- leader election --------------------------------------------------------------------
 
-// Nobody seems to lead: does anybody hear a leader? A failure detector that asks a majority before it
-// disturbs anyone.
+// The leader probe: asks whether the receiver still hears from a leader. A node campaigns only if a majority replies
+// (Opinion) that it does not, so one node's timeout disrupts nothing.
 struct Suspect {
-  Ballot promised;  // by who asks
+  Ballot promised;  // the sender's promised ballot
 };
 struct Opinion {
   Ballot asked;  // echoes Suspect
   bool agrees{};
   Ballot promised;
-  Index chosen;  // everything up to here, as far as this node knows
+  Index chosen;  // the sender knows that all slots up to here are chosen
 };
 
 // 1a: for all slots from `first` on.
 struct Prepare {
   Ballot ballot;
   Index first;
-  std::optional<Ballot> appointed;  // the leader of this ballot told it to
+  std::optional<Ballot> appointed;  // the ballot of the leader that told the sender to take over
 };
-// Refuses whatever came in the ballot `refused`.
+// Refuses a message of the ballot `refused`.
 struct Nack {
   Ballot refused;
   Ballot promised;
 };
-struct TakeOver {  // run phase 1 at once
+struct TakeOver {  // run phase 1 immediately
   Ballot ballot;   // the leader's
 };
 
 // --- replication --------------------------------------------------------------------------
 
-// 2b: of the slots first to last, each of them accepted in exactly this ballot.
+// 2b: the sender accepted each slot from `first` to `last` in exactly this ballot.
 struct Accepted {
   Ballot ballot;
   Index first;
@@ -150,7 +150,7 @@ struct Accepted {
 struct Heartbeat {
   Ballot ballot;
   Round round;
-  Index chosen;  // everything up to here
+  Index chosen;  // all slots up to here are chosen
 };
 struct HeartbeatReply {
   Ballot ballot;
@@ -158,11 +158,11 @@ struct HeartbeatReply {
   Index applied;  // by this follower
 };
 
-// What was chosen from `first` on? Whoever knows may answer, in Learn or InstallSnapshot.
+// Requests the chosen values from slot `first` on. Any node that knows them may answer, with Learn or InstallSnapshot.
 struct CatchUp {
   Index first;
-  Index snapshot;          // that is arriving; 0: none
-  std::uint64_t offset{};  // and its pieces that are here
+  Index snapshot;          // the index of the snapshot being received; 0: none
+  std::uint64_t offset{};  // the number of its pieces received so far
 };
 
 }  // namespace multi_paxos

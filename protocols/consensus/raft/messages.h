@@ -1,4 +1,4 @@
-// What Raft's nodes say to one another, and how they are configured.
+// The messages and the configuration of Raft.
 #pragma once
 
 #include <algorithm>
@@ -22,14 +22,13 @@ using replication::Round;
 using replication::Switch;
 using Term = core::Epoch;
 
-// Who answers a read, and how sure it is of the answer.
+// How a read is served. kLeader is the mistake of early etcd and Consul (Kingsbury, "Jepsen: etcd and Consul", 2014).
 enum class Reads : std::uint8_t {
-  kStrong,    // the log: a read is an entry like a write (§8)
-  kIndex,     // the leader, once a majority has confirmed that it led when it was asked (thesis, §6.4)
-  kLease,     // the leader, while no other can have been elected as far as its clock tells (thesis, §6.4.1)
-  kLeader,    // a node that believes it leads, at once. Others may have elected another since: the
-              // mistake of early etcd and Consul (Kingsbury, "Jepsen: etcd and Consul", 2014)
-  kFollower,  // any node, as far as it has come
+  kStrong,    // through the log, as an entry like a write (§8)
+  kIndex,     // by the leader, after a majority confirms that it still led when the read arrived (thesis, §6.4)
+  kLease,     // by the leader, while its clock shows that no other can have been elected (thesis, §6.4.1)
+  kLeader,    // immediately, by a node that believes it leads but may be deposed
+  kFollower,  // by any node, from the state that it has applied
 };
 
 struct Config {
@@ -37,11 +36,11 @@ struct Config {
   core::Between election_timeout{std::chrono::milliseconds(150), std::chrono::milliseconds(300)};
   core::Duration heartbeat = std::chrono::milliseconds(50);
   std::uint32_t max_batch = 64;    // entries in one AppendEntries
-  std::uint32_t max_inflight = 4;  // AppendEntries under way to one follower
+  std::uint32_t max_inflight = 4;  // AppendEntries in flight to one follower
   Switch pre_vote = Switch::kOn;
   Switch check_quorum = Switch::kOn;
   Reads reads = Reads::kStrong;
-  std::uint32_t max_drift = 1'000;  // parts per million that any clock is off, as far as leases believe
+  std::uint32_t max_drift = 1'000;  // the bound on clock drift that leases assume, in parts per million
   std::optional<std::uint32_t> voters;
   std::optional<std::uint32_t> least_voters;
   std::uint32_t snapshot_every = 1'000;
@@ -51,19 +50,20 @@ struct Config {
 
   template <class F>
   static void ForEachParameter(F&& f) {
-    f("election_timeout", &Config::election_timeout, "drawn anew for each election; §9.3 advises 150ms..300ms");
-    f("heartbeat", &Config::heartbeat, "how often a leader shows that it lives");
-    f("max_batch", &Config::max_batch, "entries in one AppendEntries at most");
+    f("election_timeout", &Config::election_timeout, "re-randomised for each election; §9.3 advises 150ms..300ms");
+    f("heartbeat", &Config::heartbeat, "interval between a leader's heartbeats");
+    f("max_batch", &Config::max_batch, "maximum entries in one AppendEntries");
     f("max_inflight", &Config::max_inflight,
-      "AppendEntries under way to one follower at most; fewer make larger batches");
+      "maximum AppendEntries in flight to one follower; fewer make larger batches");
     f("pre_vote", &Config::pre_vote, "on: a node asks whether it could win before it enters a new term");
     f("check_quorum", &Config::check_quorum,
-      "on: a leader that does not hear from a majority steps down, and nobody votes while a leader is heard");
+      "on: a leader that does not hear from a majority steps down, and a node that hears from a leader refuses to "
+      "vote");
     f("reads", &Config::reads,
-      "strong: through the log; index: by the leader, confirmed by a majority; lease: by the leader, as long as its "
-      "clock allows; leader: at once by who believes that it leads; follower: by any node, as far as it has come. "
-      "The first three are linearizable, lease only if no clock is off by more than max_drift");
-    f("max_drift", &Config::max_drift, "parts per million that any clock is off at most, for lease");
+      "strong: through the log; index: by the leader, confirmed by a majority; lease: by the leader, while its lease "
+      "lasts. These are linearizable, lease only if no clock drifts by more than max_drift. May be stale: leader: "
+      "immediately, by a node that believes it leads; follower: by any node, from its own state");
+    f("max_drift", &Config::max_drift, "bound on clock drift that lease reads assume, in parts per million");
     replication::ForEachVoterParameter<Config>(f);
     replication::ForEachSnapshotParameter<Config>(f);
     replication::ForEachSessionParameter<Config>(f);
@@ -76,18 +76,18 @@ struct Config {
     return reads <= Reads::kLease ? facts::Promise::kLinearizability : facts::Promise::kSequentialConsistency;
   }
 
-  // How long a healthy cluster may take to get going again: one election.
+  // The recovery timeout: how long a healthy cluster may take to resume work. One election.
   core::Duration Patience() const { return election_timeout.max; }
 
-  // How long nobody else can be elected once a majority has heard a leader, on the leader's clock: the
-  // voters' clocks may be fast and the leader's slow (thesis, §6.4.1).
+  // How long, on the leader's clock, no other node can be elected after a majority has heard from the leader. Allows
+  // for fast clocks on the voters and a slow clock on the leader (thesis, §6.4.1).
   core::Duration Lease() const { return replication::LeaseFor(election_timeout.min, max_drift); }
 
   core::Needs Needs() const {
     return replication::NeedsOf(*this, reads == Reads::kLease ? std::optional(max_drift) : std::nullopt);
   }
 
-  // Where a message is answered within `round_trip` as a rule. Reads that promise less are drawn less often.
+  // Draws a configuration for a network with this typical `round_trip`. Weaker read modes are drawn less often.
   template <class Draw>
   void Randomize(core::Duration round_trip, Draw&& draw) {
     replication::RandomizeElections(*this, round_trip, draw);
@@ -107,18 +107,18 @@ struct Config {
 // --- elections ------------------------------------------------------------------------
 
 struct RequestVote {
-  Term term;  // that the candidate campaigns in
+  Term term;  // the term that the candidate campaigns in
   Index last_index;
   Term last_term;
-  bool pre{};       // it only asks whether it could win (thesis, §9.6)
-  bool transfer{};  // the leader itself told it to campaign (thesis, §3.10)
+  bool pre{};       // a pre-vote: only asks whether it could win (thesis, §9.6)
+  bool transfer{};  // the leader told the candidate to campaign (thesis, §3.10)
 };
 struct Vote {
-  Term term;  // that it is granted in, or else the voter's own
+  Term term;  // the term of the grant; in a refusal, the voter's own term
   bool granted{};
   bool pre{};
 };
-struct TimeoutNow {  // do not wait: campaign
+struct TimeoutNow {  // campaign immediately
   Term term;
 };
 
@@ -127,18 +127,18 @@ struct TimeoutNow {  // do not wait: campaign
 struct Heartbeat {
   Term term;
   Round round;
-  Index commit;  // of what this follower is known to have
+  Index commit;  // the commit index, capped at this follower's match index
 };
 struct HeartbeatReply {
   Term term;
   Round round;  // of the heartbeat
 };
-// Answers Append. `index` is the last entry now known to be equal, or, after a
-// refusal, the follower's last entry with a term of at most prev_term; `hint_term` is its term.
+// Answers Append. On success, `index` is the last entry now known to match. On rejection, it is the follower's last
+// entry with a term of at most prev_term, and `hint_term` is that entry's term.
 struct AppendReply {
   Term term;
   bool success{};
-  Index prev;  // of the request, to tell an old answer from a new one
+  Index prev;  // of the request, to recognise stale replies
   Index index;
   Term hint_term;
 };
@@ -146,8 +146,8 @@ struct AppendReply {
 struct SnapshotReply {
   Term term;
   Index index;             // of the snapshot
-  std::uint64_t offset{};  // pieces that are here
-  bool done{};             // it is installed, or was not needed: everything up to `index` is here
+  std::uint64_t offset{};  // the number of pieces that the follower has
+  bool done{};             // installed or not needed: the follower has everything up to `index`
 };
 
 }  // namespace raft

@@ -1,4 +1,4 @@
-// What ZAB's servers say to one another, and how they are configured.
+// The messages and the configuration of ZAB.
 #pragma once
 
 #include <algorithm>
@@ -24,8 +24,8 @@ using core::RequestId;
 using replication::Connection;
 using replication::Stamp;
 
-// Names a transaction: the epoch of the primary that broadcast it, and which of its it is, from 1.
-// ZooKeeper has both in 64 bits, 32 each.
+// Identifies a transaction: the epoch of the primary that broadcast it, and its number in that epoch, from 1. ZooKeeper
+// packs both into 64 bits, 32 each.
 struct Zxid {
   Epoch epoch;
   std::uint64_t counter{};
@@ -35,11 +35,11 @@ struct Zxid {
   }
 };
 
-// Who answers a read, and how sure it is of the answer.
+// How a read is served.
 enum class Reads : std::uint8_t {
-  kStrong,  // a read is a transaction like a write
-  kSync,    // the server that was asked, once the leader has told it how far it must have come
-  kLocal,   // the server that was asked, at once: ZooKeeper's reads
+  kStrong,  // as a transaction, like a write
+  kSync,    // by the contacted server, once it has applied the commit index that the leader gave it
+  kLocal,   // by the contacted server, immediately: ZooKeeper's reads
 };
 
 struct Config {
@@ -60,23 +60,24 @@ struct Config {
 
   template <class F>
   static void ForEachParameter(F&& f) {
-    f("tick", &Config::tick, "how often a leader pings and what was lost is sent again; longer than an answer takes");
-    f("init_limit", &Config::init_limit, "ticks that it may take to become a leader with a quorum, or its follower");
-    f("sync_limit", &Config::sync_limit, "ticks of silence after which a leader or a follower is given up");
-    f("settle", &Config::settle, "how long a better vote is waited for before an election is over");
-    f("max_batch", &Config::max_batch, "transactions in one PROPOSAL at most");
-    f("max_inflight", &Config::max_inflight, "PROPOSALs under way to one server at most; fewer make larger batches");
-    f("observers", &Config::observers, "how many nodes, the last ones, only listen; none: all vote");
+    f("tick", &Config::tick, "interval of the leader's pings and of retransmissions; must exceed a round trip");
+    f("init_limit", &Config::init_limit,
+      "timeout in ticks for a new leader to gather a quorum, and for a follower to join it");
+    f("sync_limit", &Config::sync_limit, "ticks of silence after which a leader or a follower is considered lost");
+    f("settle", &Config::settle, "how long a node waits for a better vote before it ends an election");
+    f("max_batch", &Config::max_batch, "maximum transactions in one PROPOSAL");
+    f("max_inflight", &Config::max_inflight, "maximum PROPOSALs in flight to one server; fewer make larger batches");
+    f("observers", &Config::observers, "number of non-voting nodes, the last ones; none: all vote");
     f("counter_limit", &Config::counter_limit,
-      "transactions in one epoch, after which another one begins; none: 2^32-1");
+      "maximum transactions in one epoch, after which a new epoch begins; none: 2^32-1");
     f("reads", &Config::reads,
-      "strong: through the log; sync: by any server once it has what was committed when it was asked; local: by any "
-      "server, as far as it has come. The first two are linearizable");
+      "strong: through the log; sync: by any server, after it catches up with the leader's commit index; local: by any "
+      "server, from its own state. The first two are linearizable");
     replication::ForEachSnapshotParameter<Config>(f);
     replication::ForEachSessionParameter<Config>(f);
   }
 
-  // The first ones vote.
+  // The first nodes are voters; the rest are observers.
   std::uint32_t Voters() const { return nodes - std::min(observers.value_or(0), nodes - 1); }
   std::uint32_t Electorate() const { return Voters(); }
   std::uint64_t CounterLimit() const { return counter_limit.value_or(0xFFFFFFFF); }
@@ -85,8 +86,8 @@ struct Config {
     return reads <= Reads::kSync ? facts::Promise::kLinearizability : facts::Promise::kSequentialConsistency;
   }
 
-  // How long a healthy cluster may take to get going again: what is gone is given up, a leader is elected
-  // and brings a quorum up to date.
+  // The recovery timeout: how long a healthy cluster may take to resume work. It must time out on lost peers, elect a
+  // leader and synchronise a quorum.
   core::Duration Patience() const { return tick * (init_limit + sync_limit) + 5 * settle.max; }
 
   core::Needs Needs() const {
@@ -96,7 +97,7 @@ struct Config {
     return needs;
   }
 
-  // Ticks in which a message is answered, where that takes `round_trip` as a rule.
+  // Draws a configuration whose tick is longer than the network's typical `round_trip`.
   template <class Draw>
   void Randomize(core::Duration round_trip, Draw&& draw) {
     const auto least = std::chrono::floor<std::chrono::milliseconds>(round_trip) + std::chrono::milliseconds(10);
@@ -116,7 +117,7 @@ struct Config {
 
 // --- phase 0: election ------------------------------------------------------------------
 
-// For whom, and how far it has come: the order is that of ZooKeeper's totalOrderPredicate.
+// A proposed leader, and how recent its history is. Ordered like ZooKeeper's totalOrderPredicate.
 struct Vote {
   NodeId leader{};
   Zxid zxid;         // the last in its history
@@ -135,11 +136,11 @@ struct Notification {
 
 // --- sessions -----------------------------------------------------------------------------
 
-// This connection is over, or was never known here.
+// The connection is closed, or the sender never knew it.
 struct Closed {
   Connection connection;
 };
-// Neither is numbered: what is lost is made good by the next.
+// Ping and Pong have no sequence numbers: the next one replaces a lost one.
 struct Ping {
   Connection connection;
   std::uint64_t ack{};
@@ -161,34 +162,34 @@ struct LeaderInfo {  // NEWEPOCH
   Stamp stamp;
   Epoch epoch;
 };
-// Which epochs a history consists of. Of one epoch any two histories hold the same transactions from the
-// same index on, so this tells the whole of it.
+// A history is summarised as runs of transactions of one epoch. Any two histories hold the same transactions of an
+// epoch from the same index on, so the runs determine the whole history.
 struct Run {
   Epoch epoch;
   Index last;
 };
 struct Outline {
-  Index base;            // up to there it is committed, and of what epochs is forgotten
-  core::List<Run> runs;  // what follows
+  Index base;            // up to here the history is committed and compacted, and its epochs are unknown
+  core::List<Run> runs;  // the history after `base`
 
   Index last() const { return runs.empty() ? base : runs.back().last; }
 };
 struct AckEpoch {
   Stamp stamp;
   bool promised{};      // it had not accepted this epoch before
-  Epoch current_epoch;  // with `last`, how recent its history is,
+  Epoch current_epoch;  // with `last`, how recent its history is
   Zxid last;
-  Outline outline;  // and what there is in it
+  Outline outline;  // the contents of its history
 };
 
 // --- phase 2: synchronisation --------------------------------------------------------------------
 
-struct Diff {  // your history is mine up to there, and so it goes on
+struct Diff {  // the follower's history is a prefix of the leader's and ends at `index`
   Stamp stamp;
   Index index;
   Zxid zxid;
 };
-struct Trunc {  // your history is mine up to there; cut off the rest
+struct Trunc {  // the histories agree up to `index`; the follower truncates the rest
   Stamp stamp;
   Index index;
   Zxid zxid;
@@ -210,13 +211,13 @@ struct UpToDate {
 
 struct Ack {
   Stamp stamp;
-  Index index;  // everything up to there is durable here
+  Index index;  // the history up to here is durable on the sender
 };
 struct Commit {
   Stamp stamp;
-  Index index;  // everything up to there
+  Index index;  // the history up to here is committed
 };
-// To ourselves: a leader's own history is durable up to there.
+// Sent by a leader to itself. Arrives once its history up to `index` is durable.
 struct Logged {
   replication::EndName reign;
   Index index;
@@ -226,7 +227,7 @@ struct Refused {
   Stamp stamp;
   RequestId request;
 };
-// What must a read see that was asked for now?
+// Asks the leader for the index that a read starting now must see.
 struct Sync {
   Stamp stamp;
   RequestId request;
