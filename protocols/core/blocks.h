@@ -1,9 +1,9 @@
-// Blocks: memory for what comes and goes while a simulation runs, and for what grows with it, so that the
-// system is asked for next to none.
+// Blocks: a memory pool for a simulation's short-lived and growing objects, so that it rarely calls the system
+// allocator.
 //
-// Blocks come in powers of two, are cut out of slabs that double, and go back to a free list of the thread that
-// frees them. Addresses are never observed, so recycling changes no result.
-// Under AddressSanitizer the pool steps aside, so that a use after free is seen.
+// Block sizes are powers of two. Blocks are cut from slabs that double in size, and return to a free list of the thread
+// that frees them. Addresses are never observed, so reuse changes no result. Under AddressSanitizer the pool is
+// disabled, so that a use after free is detected.
 #pragma once
 
 #include <array>
@@ -37,7 +37,7 @@ inline void* TakeBlock(std::size_t bytes) {
   FreeBlock* block = free_blocks[block_class];
   if (block == nullptr) return NewBlock(block_class);
   free_blocks[block_class] = block->next;
-  // The next one may have left the cache long ago: fetched before it is wanted.
+  // Prefetch the next block, which may have left the cache long ago.
   __builtin_prefetch(block->next, 1);
   return block;
 }

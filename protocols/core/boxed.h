@@ -1,7 +1,7 @@
-// Boxed: a value whose type is complete in one source only.
+// Boxed: a value whose type is complete in only one source file.
 //
-// The code that copies, fingerprints and prints a node is derived again for every protocol that the node is combined
-// with. For a boxed part it is compiled once, by `template class core::Boxed<T>;` after boxed_definitions.h.
+// The code that copies, fingerprints and prints a node is instantiated again for every protocol that the node is
+// combined with. For a boxed part it is compiled once, by `template class core::Boxed<T>;` after boxed_definitions.h.
 #pragma once
 
 #include <string>

@@ -1,6 +1,5 @@
-// CHECK: what must be true of our own code, also in release. A failure is a bug
-// in faultline or in a protocol under test; it names the seed and the event, so
-// that the report is a reproduction, and exits with 70.
+// CHECK: an assertion about our own code, also active in release builds. A failure is a bug in faultline or in a
+// protocol under test. It prints the seed and the event, which reproduce it, and exits with 70.
 #pragma once
 
 #include <cstdint>

@@ -1,12 +1,11 @@
-// Choosers: where every random decision of a run comes from.
+// Choosers: the source of every random decision in a run.
 //
-// A decision is asked for by name: what it is about (purpose, subject, object)
-// and its occurrence, "the 7th loss decision of the link n1->n2". Three choosers
-// answer. Seeded is a pure function of seed and name, so a new decision in one
-// place shifts nothing elsewhere and taking a fault away leaves the others as
-// they were. Tape overrides chosen answers and asks Seeded for the rest, so an
-// edited reproduction stays a run. Odometer enumerates all answers, for the
-// explorer.
+// Each decision has a name: its topic (purpose, subject, object) and its occurrence, as in "the 7th loss decision of
+// the link n1->n2". There are three choosers:
+// - Seeded is a pure function of seed and name. A new decision in one place shifts no other, and removing a fault
+//   leaves the other faults unchanged.
+// - Tape overrides selected answers and takes the rest from Seeded, so an edited reproduction is still a valid run.
+// - Odometer enumerates all answers, for the explorer.
 #pragma once
 
 #include <cstdint>
@@ -26,24 +25,24 @@ enum class Purpose : std::uint8_t {
   kDuplicate,
   kReorder,
   kSync,       // a sync's latency; subject: the node
-  kSurvivors,  // what a power failure leaves; subject: the node
+  kSurvivors,  // which writes survive a power failure; subject: the node
   kTorn,
   kClock,         // offset and drift; subject: the node
-  kFault,         // a fault's windows and victims; subject: its place in the plan
+  kFault,         // a fault's windows and victims; subject: its index in the plan
   kClient,        // think times, targets and requests; subject: the client
   kCore,          // which nodes settle heals
-  kInterference,  // what a fault does to a packet; subject: the fault, object: the link
+  kInterference,  // a fault's effect on a packet; subject: the fault, object: the link
   kOrder,         // ranks of events that are due at the same instant
-  kSwarm,         // what a swarm makes of a scenario; subject: which part of it
+  kSwarm,         // a swarm's changes to a scenario; subject: the part of the scenario
   kRegion,        // latency between regions; subject, object: the link
-  kBase,          // what a link always takes; subject, object: its ends, the smaller first
-  kBurst,         // when a link begins to lose in bursts, when it stops, and what it loses then
-  kQueue,         // whom a queue that is nearly full drops
+  kBase,          // a link's base latency; subject, object: its ends, the smaller first
+  kBurst,         // the start and end of a link's loss bursts, and the packets lost in them
+  kQueue,         // which packets a nearly full queue drops
   kCorrupt,       // whether bits of a packet flip
-  kFlip,          // which ones
-  kDisk,          // what a failing disk does; subject: the node, object: which decision
-  kWork,          // how long an event takes a slow node; subject: the node
-  kRefusal,       // whether a node must turn a request away; subject: the fault, object: the node
+  kFlip,          // which bits flip
+  kDisk,          // the behaviour of a failing disk; subject: the node, object: which decision
+  kWork,          // how long a slow node takes for an event; subject: the node
+  kRefusal,       // whether a node must refuse a request; subject: the fault, object: the node
 };
 
 struct ChoiceName {
@@ -77,8 +76,8 @@ class Seeded final : public Chooser {
   std::uint64_t seed() const { return seed_; }
 
  private:
-  // Both halves of a 64x64 product, folded: the mixing step of wyhash (Wang Yi),
-  // which like us takes two for 16 bytes.
+  // XORs both halves of a 64x64 product. This is the mixing step of wyhash (Wang Yi), which also uses two steps for 16
+  // bytes.
   static std::uint64_t Fold(std::uint64_t a, std::uint64_t b) {
     const unsigned __int128 product = static_cast<unsigned __int128>(a) * b;
     return static_cast<std::uint64_t>(product) ^ static_cast<std::uint64_t>(product >> 64);
@@ -110,11 +109,11 @@ class Tape final : public Chooser {
   }
 
  private:
-  // Apart from Choose, which is called a few times for each message and must not pay for it.
+  // Kept out of Choose, which runs several times per message and must stay cheap.
   [[gnu::noinline]] std::uint64_t LookUp(const ChoiceName& name, std::uint64_t bound) {
     const auto found = answers_.find(name);
     if (found == answers_.end()) return seeded_.Choose(name, bound);
-    // An answer recorded under another bound is brought into range: the run goes on.
+    // An answer recorded with another bound is brought into range, so that the run can continue.
     return found->second % bound;
   }
 

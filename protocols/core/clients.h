@@ -1,6 +1,6 @@
-// Where a protocol says what its clients ask, what that means, and what they remember of the
-// answers (protocols/README.md, "Clients"): in static functions of its own, or of a
-// type `Clients` that it names because several protocols have the same.
+// Finds the functions that generate and describe a protocol's client requests, and that keep client state
+// (protocols/README.md, "Clients"). They are static functions of the node, or of a type `Clients` that several
+// protocols share.
 #pragma once
 
 namespace core {

@@ -1,7 +1,8 @@
-// Contract: what a node owes, told by the compiler in one sentence that stands beside the names of type and field.
+// Contract: compile-time checks of a node's types. Each error is one sentence, next to the names of the type and field.
 //
-// A value that differs between machines, libraries or copies has no place in a node, its messages or its records, for
-// then the same seed would not give the same run. Deriving code would notice most of it, pages later; this comes first.
+// A node, its messages and its records must hold no value that differs between machines, libraries or copies. Otherwise
+// the same seed would not give the same run. The derived code would reject most such types too, but with pages of
+// errors.
 #pragma once
 
 #include <cstddef>
@@ -17,7 +18,7 @@
 
 namespace core::internal {
 
-// A name that may stand among template arguments, and so in what a compiler prints.
+// A string that can be a template argument, so that it appears in compiler messages.
 template <std::size_t kSize>
 struct Word {
   char letters[kSize + 1]{};
@@ -34,7 +35,7 @@ concept Unordered = requires {
   typename T::hasher;
 };
 
-// Only made where something is wrong.
+// Instantiated only for a forbidden field.
 template <class Struct, Word kField, class Type>
 struct Field {
   static_assert(!std::is_floating_point_v<Type>,
@@ -47,7 +48,7 @@ struct Field {
   static constexpr bool kPlain = false;
 };
 
-// `Struct` and `kPlace` say which field this is, or is within. Types may hold themselves, so there is an end.
+// `Struct` and `kPlace` identify the field that is or contains T. `depth` bounds the recursion for recursive types.
 template <class Struct, std::size_t kPlace, class T>
 constexpr bool IsPlain(int depth);
 
@@ -98,7 +99,7 @@ constexpr bool IsPlain(int depth) {
 
 template <class T>
 inline constexpr bool kPlain = HasPlainFields<T>();
-// The structs that a variant may hold.
+// Checks each alternative of a variant.
 template <class Variant>
 inline constexpr bool kHoldsPlain = true;
 template <class... T>

@@ -1,7 +1,7 @@
 // Facts of locks, barriers, atomic commit and sagas (protocols/coordination/README.md).
 //
-// A fact with a `revision` is an event of a replicated table. Every replica announces it, and again after a restart.
-// Revisions grow with the log, so a rule judges an event the first time that it sees its revision.
+// A fact with a `revision` is an event of a replicated table. Every replica announces it, and does so again after a
+// restart. Revisions grow with the log, so an invariant checks an event the first time that it sees its revision.
 #pragma once
 
 #include <compare>
@@ -14,7 +14,8 @@
 
 namespace facts {
 
-// A name that no restart repeats. `term` is the node's life, or its term as a leader; `number` counts within it.
+// An id that is unique across restarts. `term` is the node's incarnation or its term as leader; `number` counts within
+// it.
 struct UniqueId {
   Epoch term;
   std::uint64_t number{};
@@ -36,7 +37,7 @@ struct LeaseRequested {
   std::uint64_t attempt{};
   core::LocalTime at{};
   core::Duration ttl{};
-  std::uint32_t max_drift{};  // parts per million that this node allows any clock to be off
+  std::uint32_t max_drift{};  // the bound on clock drift that this node assumes, in parts per million
   bool closes{};              // it asks to end the session instead
 };
 struct SessionRenewed {
@@ -76,7 +77,7 @@ struct LockEntered {
   std::uint32_t lock{};
   SessionId holder;
 };
-// This node acts as the holder, and counts on its lease until then.
+// This node acts as the holder, and relies on its lease until `until`.
 struct LeaseTrusted {
   SessionId session;
   core::LocalTime until{};
@@ -87,7 +88,7 @@ struct ResourceAccessed {
   SessionId holder;
   std::optional<std::uint64_t> token;  // none: the resource checks no tokens
 };
-// This resource has seen a higher token.
+// This resource has refused an access, because it has seen a higher token.
 struct AccessRefused {
   std::uint32_t lock{};
   SessionId holder;
@@ -95,7 +96,7 @@ struct AccessRefused {
 
 // --- barriers ------------------------------------------------------------------------
 
-// This node waits until so many parties have arrived.
+// This node waits until this number of parties have arrived.
 struct PartyArrived {
   SessionId session;
   std::uint32_t parties{};
@@ -172,11 +173,11 @@ struct TransactionFinished {
   TransactionId id;
   bool committed{};
 };
-// What this participant has on its disk at its start. A transaction that it had prepared and that is in neither list
-// counts as aborted.
+// The transactions on this participant's disk at its start. A transaction that it had prepared and that is in neither
+// list counts as aborted.
 struct ParticipantRecovered {
   core::List<TransactionPrepared> prepared;
-  core::List<TransactionId> committed;  // as far as it still remembers them
+  core::List<TransactionId> committed;  // those that it still remembers
 };
 
 // The transaction moves money between two accounts.
@@ -188,14 +189,14 @@ struct TransferBegun {
 // The transaction reads all accounts.
 struct AuditBegun {
   TransactionId id;
-  std::int64_t total{};  // with which they were opened
+  std::int64_t total{};  // the sum of the opening balances
 };
 struct BalancesRead {
   TransactionId id;
   core::List<std::int64_t> balances;
 };
 
-// This participant has seen a later term than that of this transaction or batch.
+// This participant refuses the transaction or batch, because it has seen a later term.
 struct TermRefused {
   UniqueId id;
 };
@@ -217,7 +218,7 @@ struct SagaBegun {
   SagaId saga;
   std::uint32_t steps{};
 };
-// `recovered`: this service has it on its disk at its start, and may have announced it before.
+// `recovered`: this service found the step on its disk at its start, and may have announced it before.
 struct StepApplied {
   SagaId saga;
   std::uint32_t step{};  // from 0
@@ -237,7 +238,7 @@ struct SagaEnded {
 struct OrchestratorRecovered {
   core::List<SagaBegun> open;
 };
-// The scenario wants what no saga promises: that no saga sees a step that is compensated later.
+// The scenario expects isolation, which sagas do not promise: no saga sees a step that is later compensated.
 struct IsolationExpected {};
 
 }  // namespace facts

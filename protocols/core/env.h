@@ -1,10 +1,9 @@
-// Env: what a node may ask of the world, and the concept of a node.
+// Env: a node's interface to the outside world, and the Node concept.
 //
-// A node is a value: an aggregate with a handler for every message, record,
-// timer and request. Handlers are total and atomic; all they can do is change
-// the node and leave effects here. Nothing they send, reply or announce is seen
-// by anyone before everything they have written is durable: that is the host's
-// job (host.h), so no protocol can get it wrong by accident.
+// A node is a value: an aggregate with a handler for every message, record, timer and request. Handlers are total and
+// atomic. They can only change the node and record effects in the Env. Their messages, replies and facts become visible
+// only after all earlier writes are durable. The host (host.h) enforces that, so no protocol can get it wrong by
+// accident.
 #pragma once
 
 #include <concepts>
@@ -23,8 +22,7 @@
 
 namespace core {
 
-// What one step of a node did, each kind in order. Recycled by the driver:
-// clearing keeps the capacity.
+// The effects of one step of a node, each kind in order. The driver reuses the object: clearing keeps the capacity.
 template <class N>
 struct Effects {
   struct Sent {
@@ -43,7 +41,7 @@ struct Effects {
     RequestId to;
     typename N::Reply reply;
   };
-  // Armed, or cancelled where `after` is empty.
+  // Arms the timer, or cancels it if `after` is empty.
   struct TimerChange {
     typename N::Timer timer;
     std::optional<Between> after;
@@ -79,7 +77,7 @@ struct Effects {
   }
 };
 
-// A node's two clocks. Reading one costs a division, so only who asks pays.
+// A node's two clocks. Reading one costs a division, so they are read only on demand.
 class Clocks {
  public:
   virtual LocalTime Local() const = 0;
@@ -90,13 +88,13 @@ class Clocks {
   ~Clocks() = default;
 };
 
-// The answer to a request that a node must turn away instead of serving it.
+// The answer to a request that a node must refuse.
 struct Refusal {
   bool permanent = false;  // the same request would be refused again
-  Duration retry_after{};  // not permanent: no sooner than that; 0: nothing is said about it
+  Duration retry_after{};  // if not permanent, the earliest retry; 0: unspecified
 };
 
-// Decides which requests a node must turn away: a quota, a full memory, a configuration that accepts nothing.
+// Decides which requests a node must refuse. Models a quota, full memory, or a configuration that accepts nothing.
 class Admission {
  public:
   virtual std::optional<Refusal> Refuse(Chooser& chooser) const = 0;
@@ -105,7 +103,7 @@ class Admission {
   ~Admission() = default;
 };
 
-// What a node can see of its surroundings during one step.
+// The context of a node during one step.
 struct Surroundings {
   NodeId self{};
   const Clocks* clocks = nullptr;
@@ -124,10 +122,10 @@ class Env {
   NodeId self() const { return surroundings_.self; }
   // Monotonic while the node is up; drifts. For measuring and for timers.
   LocalTime now() const { return surroundings_.clocks->Local(); }
-  // Settable: offset, drift and steps. For timestamps that people read, never for decisions.
+  // Settable: has an offset, drift and steps. For timestamps that people read, never for decisions.
   WallTime wall() const { return surroundings_.clocks->Wall(); }
-  // What the wall clock of a machine that knows its own error is good for: a right clock stands
-  // within the interval, however wrong this one is, so decisions may rest on it.
+  // The wall clock with its error bound. The interval contains the true time however wrong this clock is, so decisions
+  // may rely on it.
   WallInterval wall_bounds() const { return surroundings_.clocks->WallBounds(); }
   const typename N::Config& config() const { return config_; }
   // The only randomness: a number in [0, bound).
@@ -135,13 +133,13 @@ class Env {
     return surroundings_.chooser->Choose({Purpose::kNode, Number(self()), 0, (*surroundings_.draws)++}, bound);
   }
 
-  // Whether this node must turn away the request at hand, and how. Each call counts as one request.
+  // Whether this node must refuse the current request, and how. Each call counts as one request.
   std::optional<Refusal> Refuse() {
     return surroundings_.admission == nullptr ? std::nullopt : surroundings_.admission->Refuse(*surroundings_.chooser);
   }
 
-  // To stable storage. Durable fields change only through the node's Replay, so
-  // the usual call is `Replay(record); env.Write(record);`.
+  // Appends to the journal. Durable fields change only through the node's Replay, so the usual call is `Replay(record);
+  // env.Write(record);`.
   template <class R>
   void Write(R&& record) {
     effects_.written.Append(std::forward<R>(record));
@@ -150,8 +148,8 @@ class Env {
   void Send(NodeId to, M&& message) {
     effects_.sent.Append(to, std::forward<M>(message));
   }
-  // Leaves at once, whatever is still being written. The one way around output
-  // commit: say at the call why it is safe.
+  // Sends immediately, without waiting for pending writes. This is the only way to bypass output commit: explain at
+  // each call why it is safe.
   template <class M>
   void SendUnsynced(NodeId to, M&& message) {
     effects_.sent_unsynced.Append(to, std::forward<M>(message));
@@ -165,27 +163,27 @@ class Env {
   void Arm(typename N::Timer timer, Between after) { effects_.timers.push_back({timer, after}); }
   void Cancel(typename N::Timer timer) { effects_.timers.push_back({timer, std::nullopt}); }
 
-  // For a ProcessNode (process.h). Each record is answered by `OnWritten(file, records, durable, env)`, in order. When
-  // a write fails, so do all later ones to its file that were made before the node is told.
+  // For a ProcessNode (process.h). `OnWritten(file, records, durable, env)` reports the result of each record, in
+  // order. When a write fails, so do all later writes to that file until the node is notified.
   template <class R>
   void WriteFile(std::uint32_t file, R&& record, OnFailure on_failure) {
     effects_.process.filed.push_back({file, on_failure, typename N::Record(std::forward<R>(record)), std::nullopt});
   }
-  // Also waits until every earlier write to this file is durable or has failed.
+  // Like Announce, but also waits until every earlier write to this file is durable or has failed.
   template <class F>
   void AnnounceAfter(std::uint32_t file, F&& fact) {
     effects_.process.filed.push_back({file, {}, std::nullopt, typename N::Fact(std::forward<F>(fact))});
   }
-  // The process ends with this step, and starts again later. The step's effects are dropped, except for `last_fact`.
+  // The process ends with this step and restarts later. The step's effects are dropped, except for `last_fact`.
   void Exit(std::optional<typename N::Fact> last_fact = std::nullopt) requires ProcessNode<N> {
     effects_.process.exits = true;
     effects_.process.last_fact = std::move(last_fact);
   }
-  // A write to the journal would stop the process.
+  // Whether a write to the journal would stop the process.
   bool DiskIsFull() const requires ProcessNode<N> {
     return surroundings_.devices != nullptr && surroundings_.devices->DiskIsFull();
   }
-  // False: that node is down, or a partition cuts the link in some direction.
+  // False if that node is down, or a partition cuts the link in either direction.
   bool LinkIsOpen(NodeId to) const requires ProcessNode<N> {
     return surroundings_.devices == nullptr || surroundings_.devices->LinkIsOpen(to);
   }
@@ -209,7 +207,7 @@ concept Replays = requires(N n, const R& r) {
   n.Replay(r);
 };
 
-// What is missing is told with the names of both types; see contract.h.
+// The error for a missing handler names both types; see contract.h.
 template <class Node, class Message>
 struct HandlerOf {
   static constexpr bool kThere = Handles<Node, Message>;
@@ -232,21 +230,20 @@ inline constexpr bool kReplaysAll<N, std::variant<R...>> = (ReplayOf<N, R>::kThe
 
 }  // namespace internal
 
-// Durable records that cannot be read back: not what a crash leaves, which recovery drops in silence.
+// Durable records that cannot be read back. Not the unsynced tail that a crash leaves, which recovery drops silently.
 struct Damage {
-  std::uint64_t first{};  // those before it have been replayed
-  std::uint64_t lost{};   // records that were durable, from there on
+  std::uint64_t first{};  // the first damaged record; those before it have been replayed
+  std::uint64_t lost{};   // the number of durable records lost from there on
 };
-// A node that knows what to do about it. Any other one must not run again: it may have promised
-// what it no longer knows.
+// A node that can recover from a damaged journal. Any other node must not restart, since it may have forgotten its
+// promises.
 template <class N>
 concept HandlesDamage = requires(N n, const Damage& damage, Env<N>& env) {
   n.OnDamage(damage, env);
 };
 
-// A protocol node: an aggregate value with a handler for every alternative of
-// its Message, Record, Timer and Request types. Nothing has a default. Only a
-// ProcessNode may be movable and not copyable; then its world cannot be forked.
+// A protocol node: an aggregate value with a handler for every alternative of its Message, Record, Timer and Request
+// types. There are no default handlers. Only a ProcessNode may be move-only, and its world then cannot be forked.
 template <class N>
 concept Node = Aggregate<N> && std::movable<N> &&
     (std::copyable<N> || ProcessNode<N>)&&std::default_initializable<N>&& internal::kPlain<N>&& internal::kHoldsPlain<
@@ -260,7 +257,7 @@ concept Node = Aggregate<N> && std::movable<N> &&
 
 namespace internal {
 
-// One copy of it for all steps of an inner node.
+// Not inline, so that all steps of an inner node share one copy.
 template <class Inner, class Outer, class OnReply>
 [[gnu::noinline]] void PassOn(Effects<Inner>& effects, Env<Outer>& outer, OnReply&& on_reply) {
   for (auto& record : effects.written) outer.Write(Outer::Lift(std::move(record)));
@@ -279,10 +276,8 @@ template <class Inner, class Outer, class OnReply>
 
 }  // namespace internal
 
-// Runs one step of a node that is part of a larger one. `Outer` says how the
-// inner node's types become its own: `Outer::Lift(x)` for a message, a record,
-// a timer or a fact. Replies are handed to `on_reply`: the outer node decides
-// what they mean.
+// Runs one step of a node that is embedded in a larger one. `Outer::Lift(x)` converts an inner message, record, timer
+// or fact to the outer node's type. Replies go to `on_reply`, where the outer node interprets them.
 template <class Inner, class Outer, class Step, class OnReply>
 void StepInner(Env<Outer>& outer, const typename Inner::Config& config, Step&& step, OnReply&& on_reply) {
   Effects<Inner> effects;

@@ -1,10 +1,9 @@
-// Facts: what invariants are told. Several protocols announce the same ones, so
-// that one invariant judges them all.
+// Facts: the events that invariants receive. Several protocols announce the same facts, so that one invariant checks
+// them all.
 //
-// A node's facts leave with its messages: after everything it has written is
-// durable. What a monitor knows of a node's log is therefore its durable log.
-// The engine's facts are announced by the engine itself, which saw every
-// packet, and never by the node that they are about.
+// A node's facts are released with its messages, after its earlier writes are durable. A monitor therefore sees a
+// node's durable log. Engine facts come from the engine itself, which sees every packet, and never from the node that
+// they describe.
 #pragma once
 
 #include <concepts>
@@ -29,7 +28,7 @@ using core::RequestId;
 
 // --- elections -------------------------------------------------------------
 
-// This node has entered the epoch; it goes back only if its disk forgets.
+// This node has entered the epoch. Its epoch decreases only if its disk loses data.
 struct EpochEntered {
   Epoch epoch;
 };
@@ -40,32 +39,31 @@ struct VoteCast {
 struct LeaderElected {
   Epoch epoch;
 };
-// This node takes that one for the leader of the epoch.
+// This node regards `leader` as the leader of the epoch.
 struct LeaderFollowed {
   Epoch epoch;
   NodeId leader;
 };
-// This node has promised something whose outcome another one decides (a prepared
-// transaction, a coordinator before its decision), or has learnt the outcome.
+// This node now waits for an outcome that it does not know yet (`entered`), or has learnt the outcome. Examples: a
+// prepared transaction, a coordinator before its decision.
 struct InDoubt {
   bool entered{};
 };
 
 // --- a replicated log --------------------------------------------------------
 
-// The entry now ends this node's log. `command` is the fingerprint of what it holds.
+// The entry is now the last in this node's log. `command` is the fingerprint of its content.
 struct EntryAppended {
   Index index;
   Epoch epoch;
   Fingerprint command;
 };
-// Entries from `from` on are gone.
+// Entries from `from` on are removed.
 struct LogTruncated {
   Index from;
 };
-// This node's log is what EntryAppended says from here on, behind the entry `base`: up to
-// there it is what is committed, and a snapshot stands for it. Announced when the node
-// starts, and when it takes a snapshot for a log that differs.
+// Resets this node's log. Up to `base` it is the committed log, covered by a snapshot. The EntryAppended facts that
+// follow give the rest. Announced when the node starts, and when it installs a snapshot in place of a log that differs.
 struct LogRecovered {
   Index base;
 };
@@ -74,7 +72,7 @@ struct MatchAdvanced {
   NodeId follower;
   Index match;
   Epoch epoch;  // the leader's
-  Index next;   // that it will send
+  Index next;   // the next entry that the leader will send
 };
 // This node knows that everything up to `index` is committed.
 struct Committed {
@@ -86,12 +84,12 @@ struct EntryApplied {
   Epoch epoch;
   Fingerprint command;
 };
-// A client was told that its request took effect, at this entry.
+// A client was told that its request took effect at this entry.
 struct RequestAcknowledged {
   RequestId request;
   Index index;
 };
-// This node's machine executed the request, which it had not before, at this entry.
+// This node's state machine executed the request for the first time, at this entry.
 struct CommandExecuted {
   RequestId request;
   Index index;
@@ -99,36 +97,36 @@ struct CommandExecuted {
 
 // --- Paxos -----------------------------------------------------------------------
 
-// In this section `ballot` is the number of the ballot, in their order, and a slot is an entry of the log
-// that is decided by itself, whatever became of those before it.
+// In this section `ballot` is a number that preserves the order of ballots. A slot is a log entry that is decided
+// independently of earlier slots.
 
-// 1b: this acceptor takes part in no ballot below this one any more. Said again when the node starts.
+// 1b: this acceptor no longer takes part in any lower ballot. Announced again when the node starts.
 struct BallotPromised {
   Epoch ballot;
 };
-// Of what this acceptor has accepted it has on its disk what ValueRecovered says from here on, and a
-// snapshot stands for what is chosen up to `base`. Announced when the node starts.
+// Resets this acceptor's votes when it starts. A snapshot covers the chosen values up to `base`. The ValueRecovered
+// facts that follow list the votes on its disk.
 struct VotesRecovered {
   Index base;
 };
 struct ValueRecovered {
-  Epoch ballot;  // 0: it has not accepted it, but learnt that it is chosen
+  Epoch ballot;  // 0: the node did not accept the value, but learnt that it is chosen
   Index slot;
   Fingerprint value;
 };
-// 2a: its leader proposes this value in this slot.
+// 2a: the ballot's leader proposes this value in this slot.
 struct ValueProposed {
   Epoch ballot;
   Index slot;
   Fingerprint value;
 };
-// 2b. It may be known before its 2a is, since a leader need not wait for its own disk.
+// 2b. It may be announced before its 2a, since a leader need not wait for its own disk.
 struct ValueAccepted {
   Epoch ballot;
   Index slot;
   Fingerprint value;
 };
-// Its leader has counted a majority.
+// The ballot's leader has counted a majority of acceptances.
 struct ValueChosen {
   Epoch ballot;
   Index slot;
@@ -137,14 +135,14 @@ struct ValueChosen {
 
 // --- snapshots -----------------------------------------------------------------
 
-// This node's own: what the machine, the sessions and the membership are after `index`.
-// On its disk, it stands for the log up to there.
+// This node has taken a snapshot of its state machine, sessions and membership after `index`. On its disk, the snapshot
+// covers the log up to that index.
 struct SnapshotTaken {
   Index index;
   Epoch epoch;  // of the entry `index`
   Fingerprint state;
 };
-// This node's machine became what a snapshot says: one it was sent, or its own after a crash.
+// This node has loaded a snapshot into its state machine: one that it received, or its own after a crash.
 struct SnapshotRestored {
   Index index;
   Epoch epoch;
@@ -153,8 +151,8 @@ struct SnapshotRestored {
 
 // --- membership ------------------------------------------------------------------
 
-// This node goes by this membership from now on, for the entries from `index` on: its log or its snapshot says so, or,
-// with 0, its configuration.
+// This node now uses this membership for the entries from `index` on. It comes from the node's log or snapshot or, with
+// index 0, from its configuration.
 struct MembershipAdopted {
   Index index;
   core::Membership membership;
@@ -167,20 +165,20 @@ struct LeadershipTransferred {
 
 // --- failure detection -------------------------------------------------------------
 
-// What one node believes of a member, in the order in which one belief replaces another of the same incarnation.
+// One node's belief about a member. Within an incarnation, a later enumerator overrides an earlier one.
 enum class MemberStatus : std::uint8_t { kAlive, kSuspect, kDead, kLeft };
 
-// This node has started, maybe not for the first time. It believes that members 0 to members-1 are alive, in the
-// incarnation 0, and it takes nobody for dead whom it has not suspected for so long on its own clock.
+// This node has started or restarted. It believes that members 0 to members-1 are alive in incarnation 0. It declares a
+// member dead only after suspecting it for `least_suspicion`, on its own clock.
 struct ViewRecovered {
   std::uint32_t members{};
   core::Duration least_suspicion{};
 };
-// This node, which is on its disk in this incarnation, speaks in it from now on.
+// This node has stored this incarnation number on its disk, and uses it from now on.
 struct IncarnationTaken {
   core::Incarnation incarnation;
 };
-// This node has probed the member, and got an answer: from it, or from who has one.
+// This node has probed the member and got an answer, directly or through another node.
 struct MemberAnswered {
   NodeId member{};
 };
@@ -189,13 +187,13 @@ struct MemberAccused {
   NodeId member{};
   core::Incarnation incarnation;
 };
-// This node has suspected the member for long enough, and says that it is dead.
+// This node's suspicion of the member has timed out, and it declares the member dead.
 struct MemberDeclaredDead {
   NodeId member{};
   core::Incarnation incarnation;
   core::LocalTime at{};
 };
-// This node believes so of the member from now on; of itself only that it leaves.
+// This node's new belief about the member. About itself, it announces only that it leaves.
 struct MemberSeen {
   NodeId member{};
   core::Incarnation incarnation;
@@ -205,50 +203,49 @@ struct MemberSeen {
 
 // --- views of a group ----------------------------------------------------------------
 
-// This node goes by this view from now on: these are the members, and the first view, which all begin with, is
-// number 1. Said again when the node starts.
+// This node now uses this view. All nodes begin with view number 1. Announced again when the node starts.
 struct ViewInstalled {
   Index view;
   core::List<NodeId> members;  // in their order
 };
 
-// --- clocks that are kept right --------------------------------------------------------
+// --- clock synchronisation -------------------------------------------------------------
 
-// This node has started, maybe not for the first time. Nodes 0 to servers-1 are asked for the time. It takes its own
-// monotonic clock to be off by at most so many parts per million, and the time that it gives out gains or loses at most
-// `slew` of them on that clock.
+// This node has started or restarted. Nodes 0 to servers-1 are the time servers. The node assumes that its monotonic
+// clock drifts by at most `drift` parts per million. The time that it reports gains or loses at most `slew` parts per
+// million against that clock.
 struct ClockStarted {
   std::uint32_t servers{};
   std::uint32_t drift{};
   std::uint32_t slew{};
 };
-// This node asks all servers, and listens to no answer to an earlier question from now on.
+// This node polls all servers, and ignores answers to earlier polls from now on.
 struct ServersPolled {
-  std::uint64_t question{};  // one of a kind
+  std::uint64_t question{};  // unique
   core::LocalTime at{};
 };
-// A server answers: true time, now, is in there.
+// A server answers that the true time is now within this interval.
 struct TimeStated {
   NodeId to{};
   std::uint64_t question{};
   core::WallInterval time;
 };
-// This node has heard the server's answer, the first to its last question.
+// This node has received the server's first answer to its latest poll.
 struct TimeHeard {
   NodeId server{};
   std::uint64_t question{};
   core::LocalTime at{};
 };
-// From what it has heard, this node says: true time, now, is in there.
+// This node concludes from the answers that the true time is now within this interval.
 struct TimeClaimed {
   core::LocalTime at{};
   core::WallInterval time;
 };
-// It cannot tell.
+// This node cannot determine the time.
 struct ClockUnsynchronised {
   core::LocalTime at{};
 };
-// Whoever asks this node now what time it is reads that.
+// The time that this node reports to any reader now.
 struct ClockRead {
   core::LocalTime at{};
   core::WallTime reading{};
@@ -256,11 +253,11 @@ struct ClockRead {
 
 // --- ZAB ---------------------------------------------------------------------------
 
-// This node's history is that of the epoch's primary from here on. EpochEntered says that it has
-// accepted the epoch, which comes before.
+// This node now has the history of the epoch's primary. EpochEntered comes earlier, and says that it has accepted the
+// epoch.
 struct CurrentEpochSet {
   Epoch epoch;
-  std::optional<NodeId> leader;  // whose epoch it is; none: so it is on disk
+  std::optional<NodeId> leader;  // the epoch's leader; empty: the epoch was recovered from disk
 };
 // A primary broadcasts the `counter`th transaction of its epoch.
 struct TransactionBroadcast {
@@ -269,7 +266,7 @@ struct TransactionBroadcast {
   Index index;
   Fingerprint command;
 };
-// This node delivers it to its machine.
+// This node delivers the transaction to its state machine.
 struct TransactionDelivered {
   Epoch epoch;
   std::uint64_t counter{};
@@ -279,8 +276,8 @@ struct TransactionDelivered {
 
 // --- a replicated store -------------------------------------------------------
 
-// This node's copy of the store holds this value of the key from now on, and no older one. A node
-// that rebuilds its copy says so again.
+// This node's copy of the store now holds this value for the key, in place of any older one. A node that rebuilds its
+// copy announces it again.
 struct ValueStored {
   std::uint64_t key{};
   std::uint64_t value{};
@@ -288,59 +285,58 @@ struct ValueStored {
 
 // --- updates that spread without agreement -----------------------------------------
 
-// The name of one update: whose, and which of his.
+// Identifies an update: the node that issued it, and its number at that node.
 struct UpdateName {
   NodeId node{};
   std::uint64_t number{};
   auto operator<=>(const UpdateName&) const = default;
 };
-// A client has asked this node for the update, which names it.
+// A client has requested the update from this node, which gives it its name.
 struct UpdateIssued {
   UpdateName name;
   Fingerprint subject;
 };
-// This node knows of the update from now on: what stands here about its subject is that or something later.
+// This node now knows the update. It stores that update, or a later one, for the update's subject.
 struct UpdateKnown {
   UpdateName name;
 };
-// Of all that this node knows about the subject this update stands: the last one, by `at`, then `count`, then the
-// name.
+// This update wins among all that this node knows for the subject. It is the last by `at`, then `count`, then name.
 struct UpdateStands {
   UpdateName name;
   Fingerprint subject;
   core::WallTime at{};
   std::uint32_t count{};
 };
-// This node has started, maybe not for the first time: what stands here and what it knows is said from the beginning.
+// This node has started or restarted. It announces its known and winning updates again from the beginning.
 struct UpdatesRecovered {};
-// Where what was written without knowledge of each other is kept side by side: this update stands here, beside
-// others about its subject that have not seen it nor been seen by it. A removal stands like a value.
+// For stores that keep concurrent writes as siblings: this node keeps this update, beside any concurrent updates of its
+// subject. A removal is kept like a value.
 struct SiblingStands {
   UpdateName name;
   Fingerprint subject;
   bool removal{};
 };
-// It stands here no longer: one that has seen it does, or it is a removal that is not needed any more.
+// This node drops the sibling: a kept update supersedes it, or it is a removal that is no longer needed.
 struct SiblingFalls {
   UpdateName name;
 };
-// That was all that stood here and all that this node knew when it started.
+// Ends the list of the siblings and known updates that this node recovered at its start.
 struct SiblingsRecovered {};
-// This node executes the update now, in an order that keeps that of cause and effect.
+// This node executes the update now, in causal order.
 struct UpdateDelivered {
   UpdateName name;
 };
-// This node has started, and has executed that one's updates up to this number.
+// This node has started, and has already executed the updates of node `of` up to this number.
 struct DeliveryRecovered {
   NodeId of{};
   std::uint64_t number{};
 };
-// That one sent it to this node, which knew of it already.
+// This node has received from `from` an update that it already knew.
 struct UpdateRepeated {
   UpdateName name;
   NodeId from{};
 };
-// A client is told that it is safe: so many nodes have it on disk.
+// A client is told that the update is durable on `holders` nodes.
 struct UpdateAcknowledged {
   UpdateName name;
   std::uint32_t holders{};
@@ -348,8 +344,8 @@ struct UpdateAcknowledged {
 
 // --- spans ---------------------------------------------------------------------
 
-// `content` is the fingerprint of resource, scope and span together: two spans
-// are the same span if and only if it is equal.
+// In this section `content` is the fingerprint of resource, scope and span together. Two spans are the same if and only
+// if their `content` is equal.
 struct TraceId {
   std::uint64_t high{};
   std::uint64_t low{};
@@ -373,19 +369,18 @@ struct SpanDropped {
   Fingerprint content;
   DropReason reason;
 };
-// How many spans the application itself believes it holds, waiting or in an
-// unanswered export; announced after every change.
+// How many spans the application believes it holds, queued or in an unanswered export. Announced after every change.
 struct ExporterLevel {
   std::uint64_t held;
   bool waits{};  // for the answer to an export
 };
-// The application got the answer that this span was taken.
+// The application has received the acknowledgement of this span.
 struct SpanConfirmed {
   Fingerprint content;
 };
-// This node's copy of the store is empty, and will be built anew.
+// This node's copy of the store is empty, and will be rebuilt.
 struct StoreEmptied {};
-// A collector answers for this span: it is safe.
+// A collector acknowledges this span, and so guarantees that it is safe.
 struct SpanAcknowledged {
   Fingerprint content;
 };
@@ -395,7 +390,7 @@ struct SpanStored {
   std::uint64_t span;
   std::uint64_t parent;
 };
-// An application starts work on behalf of a parent in another one.
+// An application starts a span whose parent is in another application.
 struct ChildStarted {
   TraceId trace;
   std::uint64_t span;
@@ -415,7 +410,7 @@ struct ContextCarried {
 };
 struct Crashed {};
 struct Restarted {};
-// This node's disk lost what was durable: it will not run again.
+// This node's disk lost durable data, and the node will not restart.
 struct Halted {};
 // The storm is over; this member of the cluster is in the healed core.
 struct InCore {};
@@ -424,31 +419,31 @@ struct InCore {};
 struct ProbeSent {};
 struct ProbeAnswered {};
 
-// What clients asked and were told, for who judges consistency; of protocols that say which of
-// their requests read and which write (DescribesRequests). The node is the client's endpoint. A
-// client asks one thing at a time, and each request ends in one of the two below, or the run ends
-// first. An answer that comes after its client has given up changes nothing: the outcome stays unknown.
+// The client history, for the consistency checkers. Announced for protocols that say which requests read and which
+// write (DescribesRequests). The fact's node is the client's endpoint. A client has one request at a time, which ends
+// in Returned or Abandoned unless the run ends first. A reply that arrives after the client timed out is ignored: the
+// outcome stays unknown.
 enum class Operation : std::uint8_t { kRead, kWrite };
 struct Invoked {
   RequestId request;
   Operation function{};
   std::uint64_t key{};
   std::uint64_t value{};  // kWrite: to store
-  NodeId target{};        // whom the client asks
+  NodeId target{};        // the node that the client sends the request to
   core::TrueTime at{};
 };
 struct Returned {
   RequestId request;
   std::optional<std::uint64_t> value;  // of a read; none: the key has none
   NodeId replica{};                    // that answered
-  Index version;                       // of the state that was read or made: an entry of the log
+  Index version;                       // the log index of the state that was read or written
   core::TrueTime at{};
 };
-// It may still take effect, once, at any later time.
+// An abandoned request may still take effect, once, at any later time.
 enum class AbandonReason : std::uint8_t {
   kTimedOut,
   kRefused,        // the answer was "unavailable"
-  kClientCrashed,  // no client of the engine's does
+  kClientCrashed,  // the engine's clients never crash
 };
 struct Abandoned {
   RequestId request;
@@ -456,39 +451,39 @@ struct Abandoned {
   core::TrueTime at{};
 };
 
-// What the protocol, as it is configured, promises its clients (by `Config::Promises`): said once, before anything
-// happens. A monitor that listens takes part only where it is promised.
+// The consistency that the configured protocol promises its clients (`Config::Promises`). Announced once, at the start
+// of the run. A monitor that listens for a promise checks only the runs that make it.
 enum class Promise : std::uint8_t { kNothing, kSessionGuarantees, kSequentialConsistency, kLinearizability };
 struct LinearizabilityPromised {};
-struct SequentialConsistencyPromised {};  // and no more than that
-struct SessionGuaranteesPromised {};      // or more than that
+struct SequentialConsistencyPromised {};  // and nothing stronger
+struct SessionGuaranteesPromised {};      // or something stronger
 
-// The scenario allows that of all spans this share is dropped, and no more. Said once, before anything happens, and
-// only if the scenario states a share.
+// The largest share of all spans that may be dropped. Announced once, at the start of the run, and only if the scenario
+// states a share.
 struct LossesAllowed {
   std::uint32_t parts_per_billion{};
 };
-// After the storm, clients or exporters may need so long because of their own timeouts, and the scenario gives them so
-// long. Said once, before anything happens.
+// How long clients or exporters may need after the storm because of their own timeouts, and how long the scenario gives
+// them. Announced once, at the start of the run.
 struct TimeToSettle {
-  core::Duration needed{};  // 0: it is not known
+  core::Duration needed{};  // 0: unknown
   core::Duration given{};
 };
-// Applications export to tiers of collectors, not to the cluster. Said once, before anything happens.
+// Applications export to tiers of collectors, not to the cluster. Announced once, at the start of the run.
 struct BehindTiers {};
 
-// The run ends soon: what has been reached in the core by now must be reached everywhere in it by then.
+// The run ends soon. Any state that some node of the core has reached by now must reach the whole core by the end.
 struct Closing {};
-// How the run is doing: from time to time, and at its end. About nobody in particular.
+// The health of the whole run, announced periodically and at its end. It describes no particular node.
 struct Vitals {
   std::uint64_t pending{};        // packets, timers, syncs and outputs that wait somewhere
-  std::uint64_t most_pending{};   // more means that something grows without bound
+  std::uint64_t most_pending{};   // the limit; more means unbounded growth
   std::uint64_t owed{};           // clients that wait for an answer, spans that wait to be stored
-  bool still{};                   // no node has a message, a timer or a sync to wake it, and none is held up
-  core::Duration stalled{};       // so long nothing was committed or answered, though it was owed and nothing wrong
-  core::Duration patience{};      // longer is too long
-  core::Duration unserved{};      // the longest time yet that a majority could serve who waited, and served nobody
-  core::Duration serve_within{};  // longer is too long; 0: it is not known how long that may take
+  bool still{};                   // no node has a pending message, timer or sync, and none is held up
+  core::Duration stalled{};       // fault-free time with work pending but no commit or reply
+  core::Duration patience{};      // the limit for `stalled`
+  core::Duration unserved{};      // the longest time so far that a majority could serve waiting clients and did not
+  core::Duration serve_within{};  // the limit for `unserved`; 0: unknown
 };
 inline constexpr NodeId kNobody{0xFFFFFFFF};
 
@@ -497,15 +492,15 @@ using Engine =
                  Closing, Invoked, Returned, Abandoned, LinearizabilityPromised, SequentialConsistencyPromised,
                  SessionGuaranteesPromised, LossesAllowed, TimeToSettle, BehindTiers>;
 
-// Says what its clients' requests mean and what their answers told them; the engine fills in who,
-// when and where.
+// A protocol that describes its clients' requests and replies as reads and writes. The engine fills in the client, the
+// time and the node.
 template <class N>
 concept DescribesRequests = requires(const typename N::Request& request, const typename N::Reply& reply) {
   { core::ClientsOf<N>::Describe(request) } -> std::same_as<std::optional<Invoked>>;
   { core::ClientsOf<N>::Describe(reply) } -> std::same_as<Returned>;
 };
 
-// Calls `f(fact)` with what follows from a promise.
+// Calls `f(fact)` for each fact that the promise implies.
 template <class F>
 constexpr void ForEachPromised(Promise promise, F&& f) {
   if (promise == Promise::kLinearizability) f(LinearizabilityPromised{});

@@ -1,5 +1,5 @@
-// FailedCheck: what a CHECK throws when it fails while its thread has a CatchChecks, instead of ending the process. For
-// whoever makes runs that may well trip over one: it costs them that run.
+// FailedCheck: thrown by a failing CHECK while its thread has a CatchChecks, instead of ending the process. A caller
+// whose runs may well fail a CHECK then loses only that run.
 #pragma once
 
 #include <stdexcept>
@@ -10,7 +10,7 @@ struct FailedCheck : std::logic_error {
   using std::logic_error::logic_error;
 };
 
-// The engine has caught a node at something that protocols/README.md forbids.
+// The engine has detected that a node violates the contract in protocols/README.md.
 struct BrokenContract : std::logic_error {
   using std::logic_error::logic_error;
 };

@@ -1,11 +1,10 @@
 // Fields: visits the members of a plain aggregate in their order.
 //
-// A node, its messages and its records are plain structs. Fingerprint, text,
-// wire form and script parsing are derived from their fields by this header, so
-// that adding a field is one line and forgetting it somewhere is impossible.
-// The count is found by asking how many initialisers `T{...}` accepts; the
-// members come from structured bindings. Floating point is refused: it has no
-// place in a state whose fingerprint must be equal on every machine.
+// A node, its messages and its records are plain structs. Fingerprint, text, wire form and script parsing are derived
+// from their fields through this header. So a new field takes one line and cannot be forgotten anywhere.
+//
+// The field count is the number of initialisers that `T{...}` accepts, and the members come from structured bindings.
+// Floating point is rejected, because a state's fingerprint must be equal on every machine.
 #pragma once
 
 #include <cstddef>
@@ -109,7 +108,7 @@ constexpr void ForEachField(T& value, F&& f) {
 }
 
 namespace internal {
-// Never called; clang wants a body all the same where a field has a type without linkage.
+// Never called, but clang requires a body if a field has a type without linkage.
 struct MakeTuple {
   template <class... Fields>
   std::type_identity<std::tuple<std::remove_cv_t<Fields>...>> operator()(Fields&...) const {

@@ -5,7 +5,7 @@
 namespace core {
 namespace {
 
-// Little-endian whatever the machine: the loop compiles to one load where it can.
+// Little-endian on every machine. The loop compiles to one load where possible.
 std::uint64_t LoadLittleEndian(const char* bytes, std::size_t count) {
   std::uint64_t word = 0;
   for (std::size_t i = 0; i < count; ++i) {

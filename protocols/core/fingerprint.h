@@ -1,10 +1,9 @@
 // Fingerprint: 128 bits that depend on every field of a value and their order.
 //
-// Equal on every compiler, option and machine: integers only, bytes taken in
-// little-endian order whatever the machine's. Each step folds one 64-bit word
-// with one 64x64->128 multiplication; for a fixed word the step is a bijection
-// of the state, and for a fixed state it is a bijection of the word, so no two
-// sequences that differ in one word collide. Not cryptographic.
+// It is equal for every compiler, option and machine, because it uses only integers and reads bytes in little-endian
+// order. Each step folds in one 64-bit word with one 64x64->128 multiplication. The step is a bijection of the state
+// for a fixed word, and of the word for a fixed state. So two sequences that differ in one word never collide. Not
+// cryptographic.
 #pragma once
 
 #include <array>
@@ -35,10 +34,10 @@ struct Fingerprint {
     low = std::rotl(static_cast<std::uint64_t>(product), 32) + 0x9E3779B97F4A7C15;
   }
 
-  // The bytes, then their number.
+  // Mixes in the bytes, then their count.
   void MixBytes(std::string_view bytes);
 
-  // Spreads the last words over all bits; call once, on the way out.
+  // Spreads the last words over all bits. Call once, at the end.
   constexpr Fingerprint Finished() const {
     Fingerprint out = *this;
     for (const std::uint64_t word : {0x8EBC6AF09C88C6E3u, 0x589965CC75374CC3u, 0x9D8E4E27C47D124Fu}) {
@@ -51,7 +50,7 @@ struct Fingerprint {
 // 32 hexadecimal digits, high half first.
 std::string ToHex(const Fingerprint& fingerprint);
 
-// How deriving code tells one kind of field from another.
+// The concepts by which derived code distinguishes kinds of fields.
 template <class T>
 concept VariantLike = requires(const T& t) {
   t.index();
@@ -82,7 +81,7 @@ template <class T>
 concept TimePointLike = requires(const T& t) {
   t.time_since_epoch();
 };
-// Knows its own fingerprint, for example because it was computed once and kept.
+// A type that supplies its own fingerprint, for example a cached one.
 template <class T>
 concept SelfFingerprinting = requires(const T& t) {
   { t.fingerprint() } -> std::convertible_to<Fingerprint>;

@@ -1,8 +1,7 @@
-// Fingerprint map: from a fingerprint to a value, in the time of one look.
+// Fingerprint map: a hash table from fingerprints to values, with deterministic iteration.
 //
-// A fingerprint is a hash already, the same on every machine, so it says where to look without another; and what is
-// walked over comes in the order in which it was put in. Nothing is ever taken out: clear it, or keep a value that
-// means nothing.
+// A fingerprint is already a hash, equal on every machine, so it selects the slot directly. Iteration is in insertion
+// order. Entries cannot be erased: reset the map, or store a value that means "absent".
 #pragma once
 
 #include <cstddef>
@@ -26,7 +25,7 @@ class FingerprintMap {
   auto begin() { return entries_.begin(); }
   auto end() { return entries_.end(); }
 
-  // Null: it is not there.
+  // Null if the key is absent.
   const V* Find(const Fingerprint& key) const {
     if (entries_.empty()) return nullptr;
     const std::uint32_t place = places_[SlotOf(key)];
@@ -34,7 +33,7 @@ class FingerprintMap {
   }
   V* Find(const Fingerprint& key) { return const_cast<V*>(std::as_const(*this).Find(key)); }
 
-  // The value that is there, or else this one, put in; and whether it was. Valid until the next is put in.
+  // Inserts unless the key is present. Returns its value, valid until the next insertion, and whether it is new.
   std::pair<V*, bool> TryEmplace(const Fingerprint& key, V value = {}) {
     if (2 * (entries_.size() + 1) > places_.size()) Grow();
     std::uint32_t& place = places_[SlotOf(key)];
@@ -49,10 +48,10 @@ class FingerprintMap {
 
  private:
   std::uint32_t Mask() const { return static_cast<std::uint32_t>(places_.size() - 1); }
-  // A place has bits to spare. They hold some of its key, so that another key's entry is seldom read: a cache miss.
+  // The spare bits of a slot hold part of the key. That avoids most reads of other keys' entries, which miss the cache.
   std::uint32_t TagOf(const Fingerprint& key) const { return static_cast<std::uint32_t>(key.high) & ~Mask(); }
 
-  // Where it is, or would be put.
+  // The key's slot, or the free slot where it would be inserted.
   std::size_t SlotOf(const Fingerprint& key) const {
     const std::uint32_t* const places = places_.data();
     const Entry* const entries = entries_.data();
@@ -72,7 +71,7 @@ class FingerprintMap {
   }
 
   std::vector<Entry> entries_;
-  std::vector<std::uint32_t> places_;  // a power of two of them; the place of an entry, from 1, and its tag; 0: free
+  std::vector<std::uint32_t> places_;  // 2^n slots, each with an entry's number (from 1) and its tag; 0: free
 };
 
 }  // namespace core

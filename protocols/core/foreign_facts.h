@@ -6,7 +6,8 @@
 namespace facts {
 
 struct LibraryStarted {};
-// The library has crashed, or has broken a rule of its own interface. `what` goes on from the node's name.
+// The library has crashed, or has violated its own interface. `what` completes a sentence that starts with the node's
+// name.
 struct LibraryFailed {
   std::string what;
 };

@@ -7,7 +7,7 @@ namespace {
 
 constexpr std::size_t kChecksumBytes = 4;
 
-// What each byte adds, lowest bit first: 0x1EDC6F41 reversed.
+// The remainder for each byte, lowest bit first. The polynomial is 0x1EDC6F41, bit-reversed.
 constexpr std::array<std::uint32_t, 256> kTable = [] {
   std::array<std::uint32_t, 256> table{};
   for (std::uint32_t byte = 0; byte < 256; ++byte) {

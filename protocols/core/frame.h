@@ -1,11 +1,9 @@
-// Frame: a value's wire bytes and their checksum, as they would stand on a wire.
+// Frame: a value's wire bytes followed by their checksum.
 //
-// The checksum is CRC-32C (Castagnoli, Bräuer and Herrmann, "Optimization of Cyclic
-// Redundancy-Check Codes", 1993; RFC 3720, appendix B.4 has its test vectors). It
-// comes last, its lowest byte first, so that a frame is one word of the code and
-// these are always refused: up to three flipped bits in frames below 2^31 bits, and
-// any burst of at most 32 bits, counted from the lowest bit of each byte. Of other
-// damage one part in 2^32 passes.
+// The checksum is CRC-32C (Castagnoli, Bräuer and Herrmann, "Optimization of Cyclic Redundancy-Check Codes", 1993; test
+// vectors in RFC 3720, appendix B.4). It comes last, lowest byte first, so that a frame is one codeword. It always
+// detects up to three flipped bits in frames below 2^31 bits. It also detects any burst of at most 32 bits, counted
+// from the lowest bit of each byte. Other damage passes with probability 2^-32.
 #pragma once
 
 #include <cstdint>
@@ -18,9 +16,9 @@ namespace core {
 
 std::uint32_t Crc32c(std::string_view bytes);
 
-// Ends a frame that begins with these bytes.
+// Turns these bytes into a frame.
 void AppendChecksum(std::string& bytes);
-// Takes the checksum off the end. False: it is not that of the bytes before it.
+// Removes the checksum from the end. False if it does not match the bytes before it.
 bool RemoveChecksum(std::string_view& frame);
 
 template <class T>

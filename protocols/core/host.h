@@ -1,12 +1,11 @@
-// Host: one node plus what any driver of it needs: its journal, and the outputs
-// held back until what it wrote before them is durable (output commit; Strom &
-// Yemini, "Optimistic Recovery in Distributed Systems", §2).
+// Host: one node, its journal, and the outputs that wait until the writes before them are durable. That is output
+// commit (Strom & Yemini, "Optimistic Recovery in Distributed Systems", §2).
 //
-// The driver (the simulator, the explorer, a script) is a Sink. Output commit,
-// crash and replay are written here once.
+// The driver (the simulator, the explorer or a script) is a Sink. All drivers share this implementation of output
+// commit, crash and replay.
 //
-// A journal begins with the last checkpoint that is durable: what stood before is never read
-// again. Records keep their numbers, so whoever counts them need not know.
+// A journal begins with the last durable checkpoint, and earlier records are never read again. Records keep their
+// numbers, so code that counts records can ignore checkpoints.
 #pragma once
 
 #include <algorithm>
@@ -26,18 +25,18 @@
 
 namespace core {
 
-// Bugs that exist for every protocol, derived from its types: an index into the
-// Record or Message variant, or -1.
+// Bugs that can be injected into any protocol, derived from its types. Each field is an index into the Record or
+// Message variant, or -1.
 struct Mutation {
-  int forget_record = -1;   // never written, though the node goes on as if it were
-  int early_message = -1;   // leaves before the writes it depends on
+  int forget_record = -1;   // never written, though the node continues as if it were
+  int early_message = -1;   // sent before the writes that it depends on are durable
   int ignore_message = -1;  // its handler is not called
 
   bool any() const { return forget_record >= 0 || early_message >= 0 || ignore_message >= 0; }
 };
 
-// A record that holds everything its node had written before it says so with
-// `static constexpr bool kCheckpoint = true`.
+// A checkpoint holds everything that its node wrote before it. The record type declares this with `static constexpr
+// bool kCheckpoint = true`.
 template <class R>
 concept CheckpointRecord = requires {
   requires R::kCheckpoint;
@@ -52,7 +51,7 @@ inline constexpr bool kHasCheckpoints = std::ranges::find(kCheckpoints<Records>,
 // Outputs of one kind that wait for the disk, in order.
 template <class T>
 struct Held {
-  // Those before `end` leave once `until` records are durable.
+  // The outputs before `end` are released once `until` records are durable.
   struct Mark {
     std::uint64_t until;
     std::size_t end;
@@ -63,7 +62,7 @@ struct Held {
   bool empty() const { return outputs.empty(); }
   std::size_t size() const { return outputs.size(); }
 
-  // As a rule the last sync has released all that waited, and the list is taken over as it is.
+  // Usually the last sync has released every output, and the lists can simply be swapped.
   void Add(List<T>& from, std::uint64_t until) {
     if (from.empty()) return;
     if (outputs.empty()) {
@@ -99,10 +98,10 @@ struct Host {
 
   N node;
   Queue<typename N::Record> journal;  // as written; a driver decides what survives a crash
-  std::uint64_t dropped = 0;          // records that came before those of the journal
-  std::uint64_t checkpoint = 0;       // the number of the last one; 0: none but what the journal begins with
+  std::uint64_t dropped = 0;          // the number of records dropped from the journal's front
+  std::uint64_t checkpoint = 0;       // the last checkpoint's record number; 0: none after the journal's start
   std::uint64_t synced = 0;           // records known to be durable; at most written()
-  // What waits for a sync. What one sync releases leaves by kind: facts, messages, replies.
+  // Outputs that wait for a sync. A sync releases them by kind: facts, then messages, then replies.
   Held<typename N::Fact> held_facts;
   Held<Sent> held_messages;
   Held<Replied> held_replies;
@@ -118,11 +117,10 @@ struct Host {
   }
   std::size_t held() const { return held_facts.size() + held_messages.size() + held_replies.size(); }
 
-  // Records in all, from the node's first.
+  // The number of records ever written, including dropped ones.
   std::uint64_t written() const { return dropped + journal.size(); }
 
-  // Takes the effects of one step. `wait` is false only under a configuration
-  // that does not wait for its disk.
+  // Takes the effects of one step. `wait` is false only in a configuration that does not wait for the disk.
   template <class Sink>
   void Commit(Effects<N>& effects, Sink& sink, const Mutation& mutation, bool wait) {
     if (effects.empty()) return;
@@ -154,7 +152,7 @@ struct Host {
     effects.Clear();
   }
 
-  // The power fails within a step: only `count` of its records are written, nothing else of it is seen.
+  // A power failure within a step: only `count` of its records are written, and its other effects are lost.
   [[gnu::cold]] void Append(Effects<N>& effects, std::size_t count) {
     CHECK(count <= effects.written.size());
     for (std::size_t i = 0; i < count; ++i) Append(std::move(effects.written[i]));
@@ -172,16 +170,17 @@ struct Host {
     held_replies.Release(synced, [&](Replied& replied) { sink.Reply(replied.to, std::move(replied.reply)); });
   }
 
-  // The first `durable` records are on stable storage for certain. Drops those that a checkpoint
-  // among them stands for. Answers how many are dropped in all.
+  // Drops the records that a checkpoint among the first `durable` replaces. Those must really be on stable storage.
+  // Returns the total number of dropped records.
   std::uint64_t DropObsolete(std::uint64_t durable) {
     if (checkpoint <= dropped || checkpoint >= durable) return dropped;
     for (; dropped < checkpoint; ++dropped) journal.pop_front();
     return dropped;
   }
 
-  // A sync of the file has failed. Drops every record of it that is not durable, and announces the facts that waited
-  // for those. Answers how many it dropped; none: one of them must stop the process, and nothing was dropped.
+  // Handles a failed sync of the file. Drops its records that are not durable, announces the facts that waited for
+  // them, and returns the number dropped. Returns nothing and drops nothing if one of the records must stop the
+  // process.
   template <class Sink>
   std::optional<std::uint64_t> FailFile(std::uint32_t file, Sink& sink) requires HasFiles<N> {
     Queue<FileOutput<N>>& pending = files.all[file].pending;
@@ -201,17 +200,17 @@ struct Host {
     return failed;
   }
 
-  // Before Crash: the file keeps its first `survivors` records, and their facts are not lost with the process.
+  // Call before Crash. The file keeps its first `survivors` records, and their facts are still announced.
   template <class Sink>
   void CrashFile(std::uint32_t number, std::uint64_t survivors, Sink& sink) requires HasFiles<N> {
     File<N>& file = files.all[number];
     file.Store(survivors, node, [&](const typename N::Fact& fact) { sink.Announce(fact); });
-    while (file.stored.size() > survivors) file.stored.pop_back();  // the disk had lied
+    while (file.stored.size() > survivors) file.stored.pop_back();  // the disk had acknowledged them falsely
     file.pending.clear();
   }
 
-  // Power is gone: what was not durable is lost but for the records the disk
-  // kept by luck. The node is an empty one until Recover.
+  // A power failure. Unsynced records are lost, except those that the disk happened to keep. The node is empty until
+  // Recover.
   [[gnu::cold]] void Crash(std::uint64_t survivors) {
     CHECK(survivors >= dropped);
     CHECK(survivors <= written());
@@ -225,7 +224,7 @@ struct Host {
     Reset();
   }
 
-  // The durable fields, from the journal and then from each file. Start comes after.
+  // Rebuilds the durable fields from the journal and then from each file. Call Start afterwards.
   void Recover() {
     Reset();
     for (const auto& record : journal) {
@@ -254,7 +253,7 @@ struct Host {
     }
   }
 
-  // Not by assignment, which most nodes want nowhere else.
+  // Avoids assignment, which most nodes would otherwise never need to compile.
   [[gnu::cold, gnu::noinline]] void Reset() {
     std::destroy_at(&node);
     ::new (static_cast<void*>(&node)) N{};

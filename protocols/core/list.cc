@@ -4,7 +4,7 @@ namespace core::internal {
 
 namespace {
 
-// Not inline: most lists that grow are empty, and those save no registers.
+// Not inline: most lists that grow are empty, and their path then need not save registers.
 [[gnu::noinline]] Storage MoveToLarger(Storage old, std::size_t size, std::size_t count, const ElementType& type) {
   const std::size_t room = std::max(count, 2 * old.room);
   void* first = PoolAllocator<char>().allocate(room * type.size);

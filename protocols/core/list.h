@@ -1,8 +1,8 @@
-// List: the std::vector of a simulation, in blocks of the pool.
+// List: a std::vector that allocates from the pool (blocks.h).
 //
-// A node's lists are of some hundred types, and the library's vector grows in code of its own for each type of argument
-// that is appended: with it, a protocol takes a quarter longer to compile. So std::vector is specialised for our
-// allocator, which C++20 [namespace.std] allows. One function makes room for all types. Moving an element must not
+// Nodes use a few hundred list types, and the standard vector instantiates its growth code for each type of
+// appended argument. That makes a protocol take a quarter longer to compile. So std::vector is specialised for our
+// allocator, as C++20 [namespace.std] allows, and one function grows lists of all types. Moving an element must not
 // throw.
 #pragma once
 
@@ -27,7 +27,7 @@ namespace core {
 template <class T>
 using List = std::vector<T, PoolAllocator<T>>;
 
-// Like std::erase_if, whose unrolled search inlines the predicate eight times.
+// Replaces std::erase_if, whose unrolled search inlines the predicate eight times.
 template <class Container, class Predicate>
 std::size_t EraseIf(Container& values, Predicate predicate) {
   if constexpr (std::is_pointer_v<typename Container::iterator>) {
@@ -47,10 +47,10 @@ std::size_t EraseIf(Container& values, Predicate predicate) {
 
 namespace internal {
 
-// What a list needs to know of its elements to grow.
+// The properties of the element type that are needed to grow a list.
 struct ElementType {
   std::size_t size;
-  std::size_t least;  // so many fit the smallest block
+  std::size_t least;  // the number of elements that fit the smallest block
   std::size_t most;
   void (*move)(void* from, std::size_t count, void* to) noexcept;  // null: they are copied as bytes
 };
@@ -65,7 +65,7 @@ void FreeStorage(void* first, std::size_t bytes) noexcept;
 }  // namespace internal
 }  // namespace core
 
-// A list of bool stays the library's, which packs bits.
+// A list of bool keeps the standard implementation, which packs bits.
 template <class T>
 requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> {
  public:
@@ -155,7 +155,7 @@ requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> 
   T& back() { return first_[size_ - 1]; }
   const T& back() const { return first_[size_ - 1]; }
 
-  // What it is made of may belong to this list.
+  // The arguments may refer to elements of this list.
   template <class... Parts>
   T& emplace_back(Parts&&... parts) {
     return Append(T(std::forward<Parts>(parts)...));
@@ -174,7 +174,7 @@ requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> 
     ::new (static_cast<void*>(first_ + size_)) T(std::move(*from));
     ++size_;
   }
-  // What it is made of lies elsewhere: cheaper, to compile too.
+  // The arguments must not refer to elements of this list. Faster than emplace_back, also to compile.
   template <class... Parts>
   T& Append(Parts&&... parts) {
     if (size_ == room_) [[unlikely]]
@@ -266,7 +266,7 @@ requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> 
     return place;
   }
 
-  // Not inline, like Grow: every struct and every variant that holds a list would have this code again.
+  // Not inline, like Grow: otherwise every struct and variant that holds a list would repeat this code.
   [[gnu::noinline]] static void Release(T* first, std::size_t size, std::size_t room) noexcept {
     Destroy(first, size);
     core::internal::FreeStorage(first, room * sizeof(T));
@@ -291,7 +291,7 @@ requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> 
     } else {
       for (const T& value : other) {
         ::new (static_cast<void*>(first_ + size_)) T(value);
-        ++size_;  // one by one: what is made so far goes if the next one throws
+        ++size_;  // one at a time, so that the copies so far are destroyed if the next one throws
       }
     }
   }
@@ -299,7 +299,7 @@ requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> 
     while (size_ > count) pop_back();
   }
 
-  // Makes room for at least `count`. Returns where `value` is afterwards, which may be an element.
+  // Makes room for at least `count`. `value` may point to an element; returns its address after the move.
   [[gnu::noinline]] T* Grow(std::size_t count, T* value = nullptr) {
     const std::uintptr_t offset = reinterpret_cast<std::uintptr_t>(value) - reinterpret_cast<std::uintptr_t>(first_);
     static constexpr core::internal::ElementType kType{sizeof(T), core::internal::kSmallestBlock / sizeof(T),
@@ -317,7 +317,7 @@ requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> 
     }
   }
 
-  // Counts `count` elements more, which the caller makes where this returns.
+  // Opens a gap of `count` elements and returns it. The caller must construct them.
   T* OpenGap(const_iterator before, std::size_t count) {
     const auto place = static_cast<std::size_t>(before - first_);
     reserve(size_ + count);
@@ -326,14 +326,14 @@ requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> 
     size_ += count;
     return gap;
   }
-  // Takes all that `added` has.
+  // Moves all elements out of `added`.
   [[gnu::noinline]] iterator Insert(const_iterator before, vector& added) {
     T* gap = OpenGap(before, added.size_);
     Move(added.first_, std::exchange(added.size_, 0), gap);
     return gap;
   }
 
-  // To another place, which may overlap and holds nothing else.
+  // The target may overlap the source, and must hold no other elements.
   static void Move(T* from, std::size_t count, T* to) noexcept {
     if constexpr (std::is_trivially_copyable_v<T>) {
       if (count > 0) std::memmove(static_cast<void*>(to), from, count * sizeof(T));

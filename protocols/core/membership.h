@@ -1,14 +1,11 @@
-// Membership: who votes in a group of replicas and who only listens; while that
-// changes, who did and who will.
+// Membership: the voters and learners of a group of replicas. During a change it holds both the old and the new voters.
 //
-// A change goes through a state in between in which whatever needs a majority
-// needs one of the old voters and one of the new (joint consensus; Ongaro &
-// Ousterhout, "In Search of an Understandable Consensus Algorithm", extended
-// version, §6). So old and new can differ in any way, and no two majorities miss
-// each other on the way.
+// A change passes through a joint state, in which every quorum needs a majority of the old voters and a majority of the
+// new. This is joint consensus (Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", extended
+// version, §6). Old and new voters may differ arbitrarily, and quorums still intersect throughout the change.
 //
-// Sets are bits, since memberships travel in log entries, which are copied all the time. So only
-// nodes 0 to 63 can come and go; in a larger group the others vote for ever.
+// Sets are bit masks, since memberships travel in log entries, which are copied often. So only nodes 0 to 63 can join
+// or leave. In a larger group the other nodes are permanent voters.
 #pragma once
 
 #include <algorithm>
@@ -25,7 +22,7 @@
 
 namespace core {
 
-// What a membership is asked to become.
+// The target of a membership change.
 struct MembershipChange {
   List<NodeId> voters;
   List<NodeId> learners;
@@ -35,14 +32,14 @@ struct MembershipChange {
 struct Membership {
   static constexpr std::uint32_t kChangeable = 64;
 
-  std::uint64_t old_voters{};  // nodes, by bit. Those who vote; while that changes, those who did
-  std::uint64_t new_voters{};  // and those who will; the same if nothing changes
-  std::uint64_t learners{};    // get the log and have no vote; some may have one until the change is over
-  std::uint32_t beyond{};      // so many nodes from kChangeable on vote as well
+  std::uint64_t old_voters{};  // one bit per node: the voters, or during a change the old voters
+  std::uint64_t new_voters{};  // equal to old_voters except during a change
+  std::uint64_t learners{};    // get the log but do not vote; a demoted voter votes until the change ends
+  std::uint32_t beyond{};      // the number of permanent voters, from kChangeable on
 
   bool operator==(const Membership&) const = default;
 
-  // Nodes 0 to voters-1 vote, the next ones up to nodes-1 learn.
+  // Nodes 0 to voters-1 are voters, and the rest up to nodes-1 are learners.
   static Membership Of(std::uint32_t voters, std::uint32_t nodes) {
     const std::uint64_t voting = Below(voters);
     return {voting, voting, Below(nodes) & ~voting, voters > kChangeable ? voters - kChangeable : 0};
@@ -53,10 +50,10 @@ struct Membership {
     return Has(old_voters | new_voters, node);
   }
   bool Contains(NodeId node) const { return Votes(node) || (Number(node) < kChangeable && Has(learners, node)); }
-  // It is in between an old membership and a new one.
+  // Whether a change is in progress.
   bool joint() const { return old_voters != new_voters; }
 
-  // Calls `f(node)` for each member; for each that votes, in the old or in the new.
+  // Call `f(node)` for each member, or for each old or new voter.
   template <class F>
   void ForEachMember(F&& f) const {
     ForEach(old_voters | new_voters | learners, f);
@@ -66,29 +63,28 @@ struct Membership {
     ForEach(old_voters | new_voters, f);
   }
 
-  // Whether those voters for whom `has(node)` make a majority; in between, one of each.
+  // Whether `has(node)` holds for a majority of the voters. A joint membership needs both majorities.
   template <class Predicate>
   bool HasMajority(Predicate&& has) const {
     return IsMajority(old_voters, has) && (!joint() || IsMajority(new_voters, has));
   }
 
-  // The largest value that a majority has reached, given what each voter has; in between, that a
-  // majority of each has.
+  // The largest value that a majority has reached, given each voter's value. A joint membership needs both majorities.
   template <class T, class Value>
   T ReachedByMajority(Value&& reached) const {
     const T by_old = Reach<T>(old_voters, reached);
     return joint() ? std::min(by_old, Reach<T>(new_voters, reached)) : by_old;
   }
 
-  // The membership in between this one and what the change asks for. Not to be asked of one that is
-  // in between already; and the change must be a possible one.
+  // The joint membership between this one and the change's target. This one must not be joint, and the change must
+  // satisfy IsPossible.
   Membership Towards(const MembershipChange& change) const;
-  // The new one, at the end of a change.
+  // The new membership that ends a change.
   Membership Settled() const { return {new_voters, new_voters, learners & ~new_voters, beyond}; }
 
   static bool IsPossible(const MembershipChange& change);
 
-  // "n0 n1 -n2 +n3 ~n4": n2 leaves and n3 joins the voters, n4 learns; "-~n2" will.
+  // "n0 n1 -n2 +n3 ~n4": n2 leaves the voters, n3 joins them, n4 is a learner. "-~n2": n2 becomes a learner.
   void AppendTo(std::string& out) const;
 
  private:

@@ -1,8 +1,8 @@
-// Names: how the fields of an aggregate are called in its source.
+// Names: the source names of an aggregate's fields.
 //
-// The compiler knows: it prints the address of a field of an object that is only
-// declared, `&fake<T>.value.term`, where a template takes that address as its
-// argument. Only for people: a name is never part of a digest or a file's key.
+// A template takes the address of a field of a declared but undefined object as its argument. The compiler then prints
+// that address, `&fake<T>.value.term`, in the function's signature. Names are only for display: they are never part of
+// a digest or a file's key.
 #pragma once
 
 #include <cstddef>
@@ -23,9 +23,9 @@ struct Fake {
 #pragma clang diagnostic ignored "-Wundefined-var-template"
 #endif
 template <class T>
-extern const Fake<T> fake;  // never defined: only its address is spoken of
+extern const Fake<T> fake;  // never defined: only its address is used
 
-// Clang 14 takes the address of a part of an object only inside a struct.
+// Clang 14 accepts the address of a subobject as a template argument only inside a struct.
 struct AddressOf {
   const void* address;
 };
@@ -39,7 +39,7 @@ struct TakeAddresses {
   }
 };
 
-// No variable: without optimisation GCC would emit that of a local type, and the linker would miss `fake`.
+// Not a variable: without optimisation GCC would emit it for a local type, and the linker would not find `fake`.
 template <class T>
 consteval Addresses AddressesOf() {
   return WithFields(fake<T>.value, TakeAddresses{});
@@ -48,8 +48,8 @@ consteval Addresses AddressesOf() {
 #pragma clang diagnostic pop
 #endif
 
-// g++: "... AddressOf<...>{(& core::internal::fake<T>.Fake<T>::value.T::term)}]"; clang: "... {&fake.value.term}]". By
-// pointer, since a compiler evaluates each call of a string_view's member slowly.
+// g++: "... AddressOf<...>{(& core::internal::fake<T>.Fake<T>::value.T::term)}]"; clang: "... {&fake.value.term}]".
+// Uses pointers, because calls of string_view members are slow at compile time.
 constexpr std::string_view FieldNameBefore(const char* end) {
   while (*end != '}') --end;
   while (end[-1] == ')') --end;
@@ -64,7 +64,7 @@ constexpr auto NameAt() {
 
 }  // namespace internal
 
-// "term" of raft's node, for its first field.
+// The name of field I of T: "term" for the first field of Raft's node.
 template <Aggregate T, std::size_t I>
 inline constexpr std::string_view kFieldName = internal::NameAt<T, internal::AddressesOf<T>().of[I]>();
 

@@ -1,5 +1,4 @@
-// Nearest: the known word somebody probably meant. "did you mean" of every
-// error message about a name.
+// Nearest: the known word that a user probably meant, for the "did you mean" in every error message about a name.
 #pragma once
 
 #include <algorithm>
@@ -28,9 +27,8 @@ inline std::size_t EditDistance(std::string_view a, std::string_view b) {
   return previous[b.size()];
 }
 
-// The candidate at the least distance, if that is at most about a third of the
-// word; the first of equals. Otherwise the first candidate that contains the
-// word or is contained in it. Otherwise empty.
+// The candidate with the least edit distance, if that is at most about a third of the word's length. The first wins a
+// tie. Otherwise the first candidate that contains the word or is contained in it. Otherwise empty.
 template <class Candidates>
 std::string_view Nearest(std::string_view word, const Candidates& candidates) {
   constexpr std::size_t kLongestWord = 64;  // the cost is quadratic and words come from files

@@ -1,5 +1,5 @@
-// Needs: what a configuration asks of what is around it, so that the protocol can keep its promises. Swarms draw
-// clocks, clients and faults that meet it, and a verdict names it where it was not met.
+// Needs: the assumptions about its environment under which a configured protocol keeps its promises. Swarms draw
+// clocks, clients and faults that satisfy them, and a verdict names any that was not met.
 #pragma once
 
 #include <cstdint>
@@ -12,16 +12,16 @@
 namespace core {
 
 struct Needs {
-  // Monotonic clocks are off by at most so many parts per million. None: no promise rests on clocks.
+  // The bound on the drift of monotonic clocks, in parts per million. Empty: no promise depends on clocks.
   std::optional<std::uint32_t> drift;
-  // At most so many clients ask at the same time. None: any number.
+  // The maximum number of concurrent clients. Empty: any number.
   std::optional<std::uint32_t> clients;
-  // So many requests can be under way at once; others wait for them, and their clients must have the patience.
+  // The maximum number of requests in progress. Further requests wait, and client timeouts must allow for that.
   std::uint64_t room = std::numeric_limits<std::uint32_t>::max();
-  // An answer arrives within this, its sync included, or timeouts end what would have succeeded. None: any time.
+  // The bound on a reply's delay, including its sync. Beyond it, timeouts abort healthy operations. Empty: no bound.
   std::optional<Duration> answer{};
-  std::string_view timeout{};  // the parameter that allows so much
-  // A request may take so long without any fault, since it has many rounds or waits for others. 0: one round.
+  std::string_view timeout{};  // the name of the parameter that sets `answer`
+  // How long a request may take without any fault, if it needs many rounds or waits for others. 0: one round.
   Duration request{};
 };
 

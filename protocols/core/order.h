@@ -1,7 +1,7 @@
-// Order: what an operator asks of a running cluster: that a member leaves, that one joins, that another one leads.
+// Order: an operator's command to a running cluster: remove a member, add one, or transfer the leadership.
 //
-// It is about one member, whatever the others are by then. A protocol that can follow orders has a handler for
-// them, and turns each into what its clients could ask too.
+// An order names one member, and applies to the membership at the time it arrives. A protocol that supports orders has
+// a handler for them, which turns each into a request that a client could also send.
 #pragma once
 
 #include <array>
@@ -20,8 +20,8 @@ struct Order {
 };
 inline constexpr std::array<std::string_view, 3> kOrderWords{"remove", "add", "hand over to"};
 
-// The node that is asked need not lead, nor is the order possible at all times: the operator looks at what comes of it,
-// and asks again. An answer is not read.
+// The receiver need not be the leader, and the order may be impossible at the moment. The operator ignores the reply,
+// observes the result, and retries.
 template <class N>
 concept TakesOrders = requires(N n, RequestId id, const Order& order, Env<N>& env) {
   n.On(id, order, env);

@@ -1,11 +1,11 @@
-// Packed files: what compressed one, by its first bytes, and the command that unpacks it.
+// Recognises a compressed file by its first bytes, and names the command that unpacks it.
 #pragma once
 
 #include <string_view>
 
 namespace core {
 
-// Leaves only what it unpacked. Empty: the file is not compressed, or nobody knows how.
+// The command leaves only the unpacked file. Empty: the file is not compressed, or its format is unknown.
 constexpr std::string_view UnpackingCommand(std::string_view beginning) {
   struct Packer {
     std::string_view magic;

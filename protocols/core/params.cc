@@ -56,8 +56,8 @@ std::optional<std::uint64_t> Digits(std::string_view text, unsigned base) {
   return value;
 }
 
-// "1.5" of units of 1000 is 1500; nothing if the text is no such number, does
-// not come out whole, or exceeds `limit`.
+// Multiplies a decimal number by `unit`: "1.5" and 1000 give 1500. Empty if the text is not a number, or the result is
+// not an integer or exceeds `limit`.
 std::optional<std::uint64_t> Scale(std::string_view number, std::uint64_t unit, std::uint64_t limit) {
   constexpr std::size_t kMostFractionDigits = 18;  // keeps the product within 128 bits
   const std::size_t point = number.find('.');
@@ -88,7 +88,7 @@ std::optional<std::uint64_t> Quantity(std::string_view text, std::span<const Uni
   return std::nullopt;
 }
 
-// In one unit, as few digits as it takes; nothing if that has no finite expansion.
+// Formats in this unit with as few digits as possible. Empty if the decimal expansion does not end.
 std::optional<std::string> InUnit(std::uint64_t value, const Unit& unit) {
   std::string text = std::to_string(value / unit.size);
   Wide rest = value % unit.size;

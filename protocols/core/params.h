@@ -1,9 +1,8 @@
 // Params: quantities as people write them, "150ms..300ms", "0.1%", "200ppm".
 //
-// Every parser takes the text of one value and answers with the value or with
-// what it wanted: `want "1ms" or "1ms..10ms", got "fast"`. Integers only; a
-// fraction is read as decimal digits, never through floating point. Overflow
-// is an error.
+// Every parser takes the text of one value. It returns the value, or an error that gives the expected form: `want "1ms"
+// or "1ms..10ms", got "fast"`. Only integers are used: a fraction is read as decimal digits, never through floating
+// point. Overflow is an error.
 #pragma once
 
 #include <cstdint>
@@ -37,8 +36,7 @@ struct ShareBetween {
 };
 absl::StatusOr<ShareBetween> ParseShareBetween(std::string_view text);  // "5%" or "0%..5%"
 
-// The shortest text that parses back to the same value, "1.5s" or "250ms";
-// of a duration the shortest that does not begin with "0.".
+// The shortest text that parses back to the same value: "1.5s" or "250ms". A duration never begins with "0.".
 std::string FormatDuration(Duration duration);
 std::string FormatBetween(const Between& between);
 std::string FormatPartsPerBillion(std::uint32_t parts);

@@ -12,18 +12,18 @@ constinit thread_local FreeBlocks free_blocks = {};
 
 namespace {
 
-// What threads that have ended had left, for those to come: a block may outlive the thread that cut it, so no slab is
-// ever given back to the system.
+// The free lists of finished threads, for reuse by new threads. A block may outlive the thread that allocated it, so no
+// slab is ever returned to the system.
 struct Depot {
   std::mutex mutex;
   std::vector<FreeBlocks> left;
 };
 Depot& TheDepot() {
-  static Depot& depot = *new Depot;  // threads may end after everything static has
+  static Depot& depot = *new Depot;  // never destroyed: threads may end after static destructors have run
   return depot;
 }
 
-// Cuts the blocks of one thread out of slabs. What is not touched yet of a slab is no memory of the machine's.
+// Cuts one thread's blocks from slabs. The untouched part of a slab uses no physical memory.
 class Slabs {
  public:
   Slabs() {
@@ -56,7 +56,7 @@ class Slabs {
  private:
   static constexpr std::size_t kSmallestSlab = std::size_t{64} << 20;  // a minute of consensus under load
 
-  // Into the largest blocks that fit.
+  // Splits the rest of the slab into the largest free blocks that fit.
   void CutRest() {
     for (std::size_t block_class = kBlockClasses; block_class-- > 0;) {
       const std::size_t bytes = kSmallestBlock << block_class;
@@ -65,15 +65,15 @@ class Slabs {
   }
 
   char* next_ = nullptr;
-  std::size_t rest_ = 0;   // bytes from there on
-  std::size_t taken_ = 0;  // from the system, ever
+  std::size_t rest_ = 0;   // bytes left after next_
+  std::size_t taken_ = 0;  // total bytes taken from the system
 };
 
 }  // namespace
 
 void* NewBlock(std::size_t block_class) {
   thread_local Slabs slabs;
-  if (free_blocks[block_class] != nullptr) return TakeBlock(kSmallestBlock << block_class);  // of a thread that ended
+  if (free_blocks[block_class] != nullptr) return TakeBlock(kSmallestBlock << block_class);  // from a finished thread
   return slabs.Cut(kSmallestBlock << block_class);
 }
 

@@ -1,4 +1,4 @@
-// Pool: containers of which a simulation has many, in memory that is used again and again (blocks.h).
+// Pool: standard containers that allocate from the pool (blocks.h), for types of which a simulation has many.
 #pragma once
 
 #include <deque>
@@ -6,18 +6,16 @@
 #include <map>
 #include <set>
 #include <utility>
-#include <vector>  // for those who include it from here
+#include <vector>  // re-exported for files that include this header
 
 #include "protocols/core/blocks.h"
 #include "protocols/core/list.h"
 
 namespace core {
 
-// What comes first goes first.
 template <class T>
 using Queue = std::deque<T, PoolAllocator<T>>;
 
-// In order of their keys.
 template <class K, class V>
 using Map = std::map<K, V, std::less<K>, PoolAllocator<std::pair<const K, V>>>;
 template <class T>

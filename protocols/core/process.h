@@ -1,9 +1,9 @@
-// Process: what a node needs when it stands for a program that others wrote: files that sync by themselves, the state
-// of its disk and its links, and a way to end.
+// Process: extra facilities for a node that wraps a foreign program. It gets files that sync independently, the state
+// of its disk and links, and a way to exit.
 //
-// The journal blocks: no output leaves before its records are durable. A file does not. Messages leave while it syncs,
-// and the node is told when a record is durable. A write to a file is an output like a message, so it never overtakes
-// the journal. A node asks for all this with `static constexpr std::uint32_t kExtraFiles`; other nodes pay nothing.
+// The journal blocks: no output leaves before its records are durable. A file does not block. Messages leave while it
+// syncs, and the node is notified when a record is durable. A write to a file is an output like a message, so it never
+// overtakes the journal. A node opts in with `static constexpr std::uint32_t kExtraFiles`; other nodes pay nothing.
 #pragma once
 
 #include <concepts>
@@ -34,10 +34,10 @@ class Devices {
   ~Devices() = default;
 };
 
-// What a failed write does: the node is told, or its process stops and starts again.
+// The effect of a failed write: the node is notified, or its process stops and restarts.
 enum class OnFailure : std::uint8_t { kTell, kStop };
 
-// A record for a file, or else a fact that waits for the file's earlier records.
+// Either a record for a file, or a fact that waits for the file's earlier records.
 template <class N>
 struct FileOutput {
   std::uint32_t file{};
@@ -51,8 +51,8 @@ struct ProcessEffects {};
 template <ProcessNode N>
 struct ProcessEffects<N> {
   List<FileOutput<N>> filed;
-  bool exits = false;                         // nothing else of the step is seen
-  std::optional<typename N::Fact> last_fact;  // but this
+  bool exits = false;                         // the step's other effects are dropped
+  std::optional<typename N::Fact> last_fact;  // announced even if the process exits
 };
 
 // The contents of one file. The driver decides when records are durable, and which survive a crash.
@@ -61,8 +61,8 @@ struct File {
   List<typename N::Record> stored;  // acknowledged by the disk
   Queue<FileOutput<N>> pending;     // empty, or begins with a record
 
-  // The first `count` records are durable. The node's `Stored` announces what each means, and the facts that waited
-  // follow in the order in which the node gave them.
+  // The first `count` records are durable. The node's `Stored` announces the facts of each record, and the waiting
+  // facts follow in their original order.
   template <class Announce>
   void Store(std::uint64_t count, N& node, Announce&& announce) {
     for (; !pending.empty() && (pending.front().fact || stored.size() < count); pending.pop_front()) {

@@ -1,5 +1,4 @@
-// Quorum: majorities of a voter set. Any two majorities meet, which is what
-// every consensus protocol here stands on.
+// Quorum: majorities of a voter set. Every consensus protocol here relies on any two majorities intersecting.
 #pragma once
 
 #include <algorithm>
@@ -14,12 +13,11 @@ namespace core {
 // The smallest number of voters that is a majority of `voters`: floor(n/2) + 1.
 constexpr std::uint32_t Majority(std::uint32_t voters) { return voters / 2 + 1; }
 
-// The largest value that a majority of the voters has reached, given what each
-// has reached. Reorders `reached`.
+// The largest value that a majority of the voters has reached, given each voter's value. Reorders `reached`.
 template <class T>
 T ReachedByMajority(std::span<T> reached) {
   CHECK(!reached.empty());
-  // To sort a few takes less than to look for the middle one.
+  // For a few elements, sorting is faster than selecting the median.
   std::sort(reached.begin(), reached.end(), [](const T& a, const T& b) { return b < a; });
   // From the top: floor(n/2) voters have reached at least as much, and this one makes the majority.
   return reached[reached.size() / 2];

@@ -15,8 +15,8 @@ constexpr bool IsTrailing(std::uint32_t unit) { return unit >= 0xDC00 && unit < 
 
 }  // namespace
 
-// By the mark, whose length is returned. Without one, a zero beside the first byte is UTF-16, since all of our formats
-// begin in ASCII (RFC 4627, section 3).
+// Detects the encoding from the byte-order mark, and returns the mark's length. Without a mark, a zero in the first two
+// bytes means UTF-16, since all our formats begin in ASCII (RFC 4627, section 3).
 std::size_t SavedText::Recognise(std::string_view head) {
   const auto byte = [head](std::size_t i) { return static_cast<unsigned char>(head[i]); };
   form_ = Form::kUtf8;
@@ -115,7 +115,7 @@ std::string_view SavedText::FromUtf16(std::string_view piece) {
 std::string ReadSavedText(std::string bytes) {
   SavedText text;
   const std::string_view read = text.Read(bytes);
-  if (read.data() == bytes.data()) return bytes;  // as nearly always
+  if (read.data() == bytes.data()) return bytes;  // the usual case
   std::string saved(read);
   return saved.append(text.Finish());
 }

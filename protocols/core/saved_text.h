@@ -1,8 +1,8 @@
-// Saved text: what editors, shells and spreadsheets make of a text file, as the text that was meant.
+// Saved text: normalises the encoding and line ends of files saved by editors, shells and spreadsheets.
 //
-// Notepad writes a byte-order mark, PowerShell's `>` UTF-16, Windows ends a line with CR LF, old programs with CR. A
-// reader of one of our formats should not have to know. Everything else about the text is left to it, bytes that are no
-// UTF-8 too.
+// Notepad writes a byte-order mark, and PowerShell's `>` writes UTF-16. Windows ends lines with CR LF, and old programs
+// with CR. The parsers of our formats should not have to know that. Everything else, including invalid UTF-8, is left
+// to the parser.
 #pragma once
 
 #include <cstddef>
@@ -13,14 +13,14 @@
 
 namespace core {
 
-// Takes a file in pieces that may be cut anywhere, and gives UTF-8 without a mark, with lines that end in LF. Half a
-// surrogate pair becomes U+FFFD, as in the Unicode Standard, section 3.9.
+// Takes a file in pieces that may be cut anywhere. Returns UTF-8 with LF line ends and no byte-order mark. An unpaired
+// surrogate becomes U+FFFD, as in the Unicode Standard, section 3.9.
 class SavedText {
  public:
-  // The text of this piece, as far as it is complete. Valid until the next call, or as long as `piece`: what needs no
-  // change is not copied.
+  // Returns the complete characters of this piece. Unchanged text is not copied, so the result is valid only until the
+  // next call and while `piece` lives.
   std::string_view Read(std::string_view piece);
-  // What was still waiting for its other half at the end of the file.
+  // Returns the incomplete input that was still buffered at the end of the file.
   std::string_view Finish();
 
  private:
@@ -32,9 +32,9 @@ class SavedText {
   std::string_view FromUtf16(std::string_view piece);
 
   Form form_ = Form::kUnknown;
-  std::string begun_;                     // bytes that are too few to tell the form, or half a unit of UTF-16
+  std::string begun_;                     // too few bytes to detect the encoding, or half a UTF-16 code unit
   std::optional<std::uint32_t> leading_;  // half of a surrogate pair
-  bool after_cr_ = false;                 // the last piece ended in CR; its LF is already there
+  bool after_cr_ = false;                 // the last piece ended in CR, and an LF was already emitted for it
   std::string utf8_;
   std::string unix_;
 };

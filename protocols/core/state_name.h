@@ -1,4 +1,4 @@
-// State name: what pictures call the state that a node is in.
+// State name: the label that diagrams show for a node's current state.
 #pragma once
 
 #include <cstddef>
@@ -10,8 +10,8 @@
 
 namespace core {
 
-// A node says it with `StateName(config, self)`, or by its field `role`, a variant or an enum. A node around a
-// `substrate` is in the state of that. Empty: the node does not say, and its facts tell whether it leads.
+// Comes from the node's `StateName(config, self)`, or from its field `role`, a variant or an enum. A node that wraps a
+// `substrate` has the substrate's state. Empty: the node has no state name, and its facts show whether it leads.
 template <class Node, class Config>
 std::string_view StateNameOf(const Node& node, const Config& config, NodeId self) {
   if constexpr (requires { node.StateName(config, self); }) {

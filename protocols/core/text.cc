@@ -47,7 +47,7 @@ void AppendText(std::string& out, const RequestId& id) {
 }
 
 void AppendDuration(std::string& out, Duration duration) {
-  // Unsigned: the least duration has no opposite.
+  // Unsigned, because negating the minimum duration would overflow.
   auto nanos = static_cast<std::uint64_t>(duration.count());
   if (duration.count() < 0) {
     out += '-';

@@ -1,9 +1,9 @@
-// Text: how values read in recordings, golden conversations and test failures.
+// Text: the printed form of values in recordings, golden conversations and test failures.
 //
 // Derived from the fields: Vote{t3 granted}. Strong types label themselves: n3, c1, t7, i42. A bool field prints its
 // name when it is true, and nothing when it is false. A struct with more than four fields prints name=value.
 //
-// It is no wire format: nothing parses it.
+// It is not a wire format: nothing parses it.
 #pragma once
 
 #include <array>
@@ -23,8 +23,8 @@ namespace core {
 
 namespace internal {
 
-// The last name of what a function's signature gives for its template argument T: without its
-// scopes and its own arguments. By pointer, since a compiler evaluates each call of a string_view's member slowly.
+// Extracts the name of the template argument T from a function's signature, without scopes or template arguments. Uses
+// pointers, because calls of string_view members are slow at compile time.
 constexpr std::string_view LastName(const char* signature) {
   const char* at = signature;
   while (at[0] != 'T' || at[1] != ' ' || at[2] != '=') ++at;
@@ -68,7 +68,7 @@ constexpr std::string_view TypeName() {
   return internal::kTypeName<T>;
 }
 
-// The names of what a variant may hold, in order.
+// The names of a variant's alternatives, in order.
 template <class Variant>
 inline constexpr std::array<std::string_view, 0> kTypeNames{};
 template <class... T>
@@ -100,8 +100,8 @@ inline constexpr EnumNames kNamesOf = NamesOf<E>(std::make_index_sequence<kNamed
 
 void AppendEnum(std::string& out, const EnumNames& names, long long value);
 
-// How to append the value at an address. What is made of parts is a table of these, which one function walks: so a type
-// costs a table and hardly any code.
+// Appends the text of the value at an address. A compound type is a table of these functions, and one shared function
+// walks the tables. So a type costs a table and hardly any code.
 using Append = void (*)(std::string& out, const void* value);
 template <class T>
 [[gnu::cold, gnu::noinline]] void AppendAt(std::string& out, const void* value);
@@ -111,7 +111,7 @@ struct Struct {
   std::size_t fields;
   void (*find)(const void* value, const void** fields);
   const Append* append;
-  const std::string_view* names = nullptr;  // of the fields that print theirs, else empty; null: none does
+  const std::string_view* names = nullptr;  // the printed field names, empty for unnamed fields; null: all are unnamed
 };
 void AppendStruct(std::string& out, const Struct& type, const void* value);
 
@@ -121,7 +121,7 @@ template <class T>
 [[gnu::cold]] void AppendText(std::string& out, const T& value);
 
 void AppendNumber(std::string& out, std::uint64_t value);
-// Bytes that are not UTF-8, and control characters but for line feed and tab, are written as \xNN.
+// Invalid UTF-8, and control characters other than line feed and tab, are written as \xNN.
 void AppendEscaped(std::string& out, std::string_view bytes);
 void AppendText(std::string& out, NodeId id);
 void AppendText(std::string& out, ClientId id);
@@ -134,7 +134,7 @@ void AppendText(std::string& out, Ordinal<kLabel> ordinal) {
 // Seconds with six decimals: 4.120000 s is easier to compare than 4120000000.
 void AppendDuration(std::string& out, Duration duration);
 
-// While it lives, this thread prints structs without names: Vote{t3 yes no}. Trails in seed files have that form.
+// While it exists, this thread prints structs without names: Vote{t3 yes no}. Trails in seed files have that form.
 class WithoutFieldNames {
  public:
   WithoutFieldNames();
@@ -146,7 +146,7 @@ class WithoutFieldNames {
   bool before_;
 };
 
-// Knows how it reads, for example to show only the size of a large payload.
+// A type that prints itself, for example to show only the size of a large payload.
 template <class T>
 concept SelfDescribing = requires(const T& t, std::string& out) {
   t.AppendTo(out);
@@ -163,7 +163,7 @@ inline constexpr bool kAppend = false;
 template <template <class...> class Types, class... T>
 inline constexpr std::array<Append, sizeof...(T)> kAppend<Types<T...>>{&AppendAt<T>...};
 
-// Only the names that are printed are asked of the compiler, since each costs it time.
+// Only printed names are computed, since each costs compile time.
 inline constexpr std::size_t kMostUnnamedFields = 4;
 template <class T, std::size_t kPlace, class F>
 constexpr std::string_view PrintedName() {
@@ -244,7 +244,7 @@ template <class T>
 void internal::AppendAt(std::string& out, const void* value) {
   AppendText(out, *static_cast<const T*>(value));
 }
-// Of what every protocol has, text.cc has the code.
+// text.cc instantiates the types that every protocol uses.
 namespace internal {
 extern template void AppendAt<bool>(std::string&, const void*);
 extern template void AppendAt<std::uint32_t>(std::string&, const void*);

@@ -11,22 +11,22 @@
 
 namespace facts {
 
-// Places where spans end, a bit each: bit 0 is the backend, bit 1+t the store of tier t. A collector owes each span to
-// all destinations behind it, and accounts for each of them by itself.
+// The final destinations of spans, one bit each: bit 0 is the backend, bit 1+t the store of tier t. A collector must
+// deliver each span to all destinations downstream of it, and accounts for each destination separately.
 using Destinations = std::uint16_t;
 inline constexpr Destinations kBackend = 1;
 inline constexpr std::size_t kMostTiers = 8;
 
-// Said at each start.
+// Announced at each start.
 struct CollectorStarted {
   std::uint32_t tier{};
   Destinations destinations{};
-  bool decides{};                   // about whole traces
-  std::uint64_t memory_limit{};     // with so many spans it refuses exports; 0: never
-  core::Duration check_interval{};  // it may take so long to notice
-  bool expects_late_spans{};        // of traces that it has called complete
+  bool decides{};                   // it makes decisions about whole traces
+  std::uint64_t memory_limit{};     // the number of spans at which it refuses exports; 0: no limit
+  core::Duration check_interval{};  // how long it may take to notice the limit
+  bool expects_late_spans{};        // of traces that it has declared complete
 };
-// Every span that this collector acknowledges reaches its destinations.
+// Promises that every span that this collector acknowledges reaches its destinations.
 struct DeliveryPromised {};
 
 // --- custody of spans --------------------------------------------------------------
@@ -47,9 +47,9 @@ struct SpanForwarded {
 struct SpanFiled {
   Fingerprint content;
   Destinations destinations{};
-  bool repeat{};  // the store takes it for a span that it has
+  bool repeat{};  // the store treats it as a duplicate of a span that it has
 };
-// The first five are those of DropReason.
+// The first five equal those of DropReason.
 enum class DiscardReason : std::uint8_t {
   kQueueFull,
   kGaveUp,
@@ -71,7 +71,7 @@ struct SpanDiscarded {
   Destinations destinations{};
   DiscardReason reason{};
 };
-// What the collector finds in its buffers and queues, after each step that may have changed it.
+// The contents of the collector's buffers and queues, after each step that may have changed them.
 struct CollectorLevel {
   std::uint64_t owed{};       // copies, each counted once for each of its destinations
   std::uint64_t in_memory{};  // copies
@@ -85,8 +85,8 @@ struct CollectorLevel {
 struct ExportAttempted {
   std::uint64_t request{};  // the same for all attempts
   core::LocalTime at{};
-  core::Duration least_backoff{};  // as configured, like the next
-  core::Duration give_up{};        // 0: never
+  core::Duration least_backoff{};  // the configured minimum
+  core::Duration give_up{};        // the configured retry deadline; 0: none
 };
 enum class ExportOutcome : std::uint8_t { kSuccess, kPartialSuccess, kPermanentError, kRetryableError, kTimeout };
 struct AttemptEnded {
@@ -103,7 +103,7 @@ struct DecisionName {
   std::uint64_t number{};
   bool operator==(const DecisionName&) const = default;
 };
-// Said at each start by a sampler with a decision cache: how many decisions of each kind it can hold.
+// The capacity of a sampler's decision cache, for each kind of decision. Announced at each start.
 struct DecisionsCached {
   std::uint32_t sampled{};
   std::uint32_t non_sampled{};
@@ -119,21 +119,21 @@ struct TraceDecided {
   DecisionName name;
 };
 enum class TraceVerdict : std::uint8_t {
-  kComplete,   // one tree, and no collector has had a new span of it for a while
-  kMalformed,  // no further span can make it a sound tree
+  kComplete,   // one tree, and no collector has received a new span of it for a while
+  kMalformed,  // no further span can make it a valid tree
   kTimedOut,   // a parent is missing, or spans kept coming
-  kUnknown,    // timed out while a collector did not say what it holds
+  kUnknown,    // timed out while a collector had not reported its spans
 };
 // The decision is final and on this collector's disk.
 struct TraceFinalized {
   TraceId trace;
   TraceVerdict verdict{};
-  std::uint64_t spans{};  // different ones that the decider knew
+  std::uint64_t spans{};  // the number of distinct spans that the decider knew
   DecisionName name;
 };
 
-// The times of one span of a complete trace, as recorded and as corrected for clock skew. All spans of the trace come
-// in a row, by id; then comes one with the id 0.
+// The times of one span of a complete trace, as recorded and as corrected for clock skew. The spans of a trace are
+// announced consecutively, ordered by id. A fact with id 0 ends the trace.
 struct SpanAdjusted {
   std::uint64_t span{};
   std::uint64_t parent{};
@@ -143,16 +143,16 @@ struct SpanAdjusted {
 
 // --- replicated stores ---------------------------------------------------------------
 
-// Said at each start, before the replica merges again what is on its disk.
+// Announced at each start, before the replica merges the reports on its disk again.
 struct ReplicaStarted {};
 // A report of a span has been merged into this replica's record of its trace.
 struct ReportMerged {
   Fingerprint content;
-  std::uint64_t stamp{};  // a hash of it
+  std::uint64_t stamp{};  // a hash of the report's stamp
   NodeId stamped_by{};
   Destinations destination{};
-  std::uint64_t record{};   // a hash of all its fields, afterwards
-  std::uint64_t reports{};  // that the record includes then
+  std::uint64_t record{};   // a hash of all fields of the record after the merge
+  std::uint64_t reports{};  // the number of reports in the record after the merge
 };
 
 using OfTiers = std::variant<CollectorStarted, DeliveryPromised, SpanAccepted, SpanForwarded, SpanFiled, SpanDiscarded,

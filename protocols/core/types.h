@@ -1,6 +1,5 @@
-// The types every protocol shares: who (NodeId, ClientId), which request, and
-// what time it is. Each carries its role in its type and its label in its text
-// form: n3, c1, t7, i42.
+// The types that all protocols share: identifiers of nodes, clients and requests, and time. Each role has its own type,
+// and a label in its text form: n3, c1, t7, i42.
 #pragma once
 
 #include <chrono>
@@ -14,11 +13,11 @@ enum class ClientId : std::uint32_t {};
 
 constexpr std::uint32_t Number(NodeId id) { return static_cast<std::uint32_t>(id); }
 constexpr std::uint32_t Number(ClientId id) { return static_cast<std::uint32_t>(id); }
-// Gives orders (order.h); no client has this number.
+// The sender of operator orders (order.h). No client has this number.
 inline constexpr ClientId kOperator{0xffff'ffff};
 
-// One request of one client; `sequence` rises by one per request, from 1.
-// The default stands for "no client asked for this".
+// One request of one client. `sequence` rises by one per request, from 1. The default value means "not requested by a
+// client".
 struct RequestId {
   ClientId client{};
   std::uint64_t sequence{};
@@ -38,15 +37,15 @@ struct Ordinal {
     return *this;
   }
 };
-using Epoch = Ordinal<'t'>;  // a reign of one leader: Raft's term, Paxos' ballot, ZAB's epoch
+using Epoch = Ordinal<'t'>;  // one leadership: Raft's term, Paxos' ballot, ZAB's epoch
 using Index = Ordinal<'i'>;  // a position in a replicated log, from 1; 0 is "before the first"
-// How often a member has contradicted what is said of it, by coming back or by speaking up (SWIM, §4.2).
+// A member's incarnation number. It rises when the member restarts or refutes a suspicion (SWIM, §4.2).
 using Incarnation = Ordinal<'v'>;
 
-// What a client keeps of the answers it got, and brings along with what it asks next.
+// The state that a client keeps from its replies and sends with its next request.
 struct ClientMark {
-  Index seen;     // the latest state that it knows of
-  Index session;  // that it has opened
+  Index seen;     // the latest state that it has seen
+  Index session;  // the session that it has opened
 };
 
 using Duration = std::chrono::nanoseconds;  // always integer nanoseconds
@@ -59,7 +58,7 @@ struct Between {
 };
 
 namespace internal {
-// A clock that cannot be read: only the engine makes its time points.
+// A clock without now(): only the engine creates its time points.
 template <int kTag>
 struct Clock {
   using rep = Duration::rep;
@@ -69,20 +68,20 @@ struct Clock {
 };
 }  // namespace internal
 
-// Three times that do not mix, because mixing them does not compile.
+// Three distinct time types. Mixing them does not compile.
 using TrueTime = internal::Clock<0>::time_point;   // the engine's; nodes never see it
 using LocalTime = internal::Clock<1>::time_point;  // a node's monotonic clock: drifts, never goes back while it is up
 using WallTime = internal::Clock<2>::time_point;   // a node's settable clock: offset, drift and steps
 
-// Between which two readings a right clock stands now (TrueTime's TT.now; Corbett et al.,
-// "Spanner: Google's Globally-Distributed Database", OSDI 2012, §3); both ends included.
+// An interval that contains the true time, both ends included. It is TrueTime's TT.now (Corbett et al., "Spanner:
+// Google's Globally-Distributed Database", OSDI 2012, §3).
 struct WallInterval {
   WallTime earliest{};
   WallTime latest{};
   bool operator==(const WallInterval&) const = default;
 };
 
-// Stands for an alternative that a protocol has no use for.
+// A placeholder for a type that a protocol does not use.
 struct None {
   bool operator==(const None&) const = default;
 };

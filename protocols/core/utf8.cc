@@ -5,8 +5,7 @@ namespace {
 
 constexpr bool IsContinuation(unsigned char byte) { return (byte & 0xC0) == 0x80; }
 
-// The second byte's range is what excludes overlong forms, surrogates and code
-// points that are too large (RFC 3629 §4).
+// The range of the second byte excludes overlong forms, surrogates and code points that are too large (RFC 3629 §4).
 constexpr bool SecondByteFits(unsigned char first, unsigned char second) {
   if (first == 0xE0) return second >= 0xA0;
   if (first == 0xED) return second <= 0x9F;

@@ -8,12 +8,12 @@
 
 namespace core {
 
-// The length of the character that `text` begins with, 0 if it begins with none.
+// The length of the first character of `text`; 0 if `text` does not begin with a valid one.
 std::size_t Utf8Length(std::string_view text);
 
 bool IsUtf8(std::string_view text);
 
-// Appends a code point up to U+10FFFF that is no surrogate.
+// Appends a code point up to U+10FFFF that is not a surrogate.
 void AppendUtf8(std::uint32_t code_point, std::string& text);
 
 }  // namespace core

@@ -1,4 +1,4 @@
-// Variants: joining the alternatives of two, for nodes made of nodes; and what is done with the one that is there.
+// Variants: joins the alternatives of variants, for composed nodes. Also visits and copies variants cheaply.
 #pragma once
 
 #include <cstddef>
@@ -32,9 +32,9 @@ concept AlternativeOf = internal::kHolds<T, V>;
 
 namespace internal {
 
-// For each alternative, the library compiles some ten functions to copy a variant, as many to move it, to assign it and
-// to visit it, and again for each kind of reference. What follows needs only those that are there anyway: those that
-// destroy a variant, and those that make it from an rvalue.
+// For each alternative, the standard library instantiates about ten functions each to copy, move, assign and visit a
+// variant. It repeats them for each kind of reference. The code below uses only functions that are instantiated anyway:
+// the destructor and the constructors from an rvalue.
 template <class Variant, class Places = std::make_index_sequence<std::variant_size_v<Variant>>>
 struct Alternatives;
 template <class... A, std::size_t... I>
@@ -73,7 +73,7 @@ const void* HeldBy(const std::variant<A...>& variant) {
   return Alternatives<std::variant<A...>>::Held(const_cast<std::variant<A...>&>(variant));
 }
 
-// A variant whose alternatives are told apart by their types.
+// Whether the alternatives of a variant have distinct types.
 template <class T>
 inline constexpr bool kDistinct = false;
 template <class... A>
@@ -82,9 +82,8 @@ inline constexpr bool kDistinct<std::variant<A...>> = (requires(A a) { std::vari
 
 }  // namespace internal
 
-// Calls `f(alternative)`, like std::visit. That calls through a table of functions if there are more than eleven
-// alternatives, as there are of messages and facts; this is a switch, in which what is done is inlined and what is
-// nothing costs nothing.
+// Calls `f(alternative)`, like std::visit. With more than eleven alternatives, as messages and facts have, std::visit
+// calls through a table of functions. This compiles to a switch, so handlers are inlined and empty ones cost nothing.
 template <class F, class... A>
 constexpr void Visit(F&& f, const std::variant<A...>& variant) {
   internal::Alternatives<std::variant<A...>>::Visit(f, const_cast<std::variant<A...>&>(variant));
@@ -101,7 +100,7 @@ Wide Widen(Narrow&& narrow) {
   }
 }
 
-// A copy of `value`, or `value` moved, as by its constructors; of a variant, quicker to compile.
+// Copies or moves `value` as its constructors would. For a variant it compiles faster than they do.
 template <class T>
 std::remove_cvref_t<T> ValueOf(T&& value) {
   using Value = std::remove_cvref_t<T>;

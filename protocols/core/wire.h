@@ -1,10 +1,9 @@
 // Wire: the byte form of any value, derived from its fields.
 //
-// Unsigned integers are LEB128 varints, signed ones are zig-zag first, ranges
-// carry their length, variants their index. Reading is for hostile bytes: it is
-// bounded by the input, refuses what does not fit its type, and says so through
-// `ok`. A value that was read writes the same bytes it was read from only if
-// those were in shortest form; what was written always reads back.
+// Unsigned integers are LEB128 varints, and signed ones are zig-zag encoded first. Ranges carry their length, variants
+// their index. Reading is safe on hostile bytes: it is bounded by the input, rejects values that do not fit their type,
+// and reports failure through `ok`. Every written value reads back. Reading and writing again gives the same bytes only
+// if they were in shortest form.
 #pragma once
 
 #include <cstdint>
@@ -28,11 +27,11 @@ struct WireReader {
 
   std::uint64_t Varint();
   std::string_view Bytes(std::uint64_t size);
-  // A length that could still fit: each element takes at least a byte.
+  // Reads a length, which must fit the remaining input: each element takes at least a byte.
   std::uint64_t Length();
 };
 
-// Writes itself: `void AppendWire(std::string&) const` and `static bool ReadWire(WireReader&, T&)`.
+// A type with its own encoding: `void AppendWire(std::string&) const` and `static bool ReadWire(WireReader&, T&)`.
 template <class T>
 concept SelfCoding = requires(const T& t, T& into, std::string& out, WireReader& in) {
   t.AppendWire(out);
@@ -83,7 +82,7 @@ namespace internal {
 
 template <class V, std::size_t I>
 [[gnu::cold]] void ReadAlternativeAt(WireReader& in, V& value) {
-  if constexpr (kDistinct<V>) {  // `emplace` would have all of a variant's assignments compiled (variants.h)
+  if constexpr (kDistinct<V>) {  // `emplace` would instantiate all of a variant's assignments (variants.h)
     std::variant_alternative_t<I, V> read{};
     ReadWire(in, read);
     value.~V();
