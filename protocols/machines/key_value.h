@@ -1,5 +1,4 @@
-// A key-value store: the smallest machine worth replicating, and the one that
-// clients drive when a protocol runs by itself.
+// A key-value store: the smallest state machine worth replicating. Clients use it when a protocol runs by itself.
 #pragma once
 
 #include <cstdint>
@@ -71,7 +70,7 @@ struct KeyValue {
 
   static core::Fingerprint Subject(const Command& command) { return core::FingerprintOf(command.key); }
 
-  // What a command and its result mean to who judges consistency: see facts::DescribesRequests.
+  // Describes commands and results for the consistency checkers: see facts::DescribesRequests.
   static facts::Invoked Describe(const Command& command) {
     facts::Invoked invoked;
     invoked.function = command.operation == Operation::kGet ? facts::Operation::kRead : facts::Operation::kWrite;
@@ -81,9 +80,9 @@ struct KeyValue {
   }
   static std::optional<std::uint64_t> Describe(const Result& result) { return result.value; }
 
-  // What clients ask: by default reads and writes in equal parts over a few contended keys.
-  // `draw(bound)` answers in [0, bound), and `draw.mix` says how many keys there are, and what shares
-  // of the operations read and go to key 0; `unique` makes each written value one of a kind.
+  // Draws a client command: by default reads and writes in equal parts, over a few contended keys. `draw(bound)`
+  // returns a number in [0, bound). `draw.mix` gives the number of keys, the share of reads and the share of operations
+  // on key 0. `unique` makes each written value distinct.
   template <class Draw>
   static Command RandomCommand(Draw&& draw, std::uint64_t unique) {
     Command command;

@@ -1,19 +1,17 @@
 // Sessions: a command takes effect once, however often it is proposed (Raft, §8; Ongaro's
 // thesis, §6.3).
 //
-// Packets come twice, and who forwards a request does not know whether another one did. So what
-// is replicated remembers, for each session, the last of its commands that took effect, and the
-// result. This table changes only with the machine and in the same order, and is part of its
-// snapshots, so all replicas agree on what is a repetition.
+// Packets may be duplicated, and a node that forwards a request does not know whether another node did too. So the
+// replicated state holds each session's last executed command and its result. This table changes in step with the
+// machine and is part of its snapshots, so all replicas agree on which commands are duplicates.
 //
-// A table of limited size must forget somebody, and who is forgotten may not ask as if nothing had
-// been: an old packet of his would take effect again. So where there is a limit a client opens a
-// session first, by an entry of the log whose index is the session's name, and a command that names
-// none, or one that is over, does not take effect. The one not used for longest ends first. Its age is
-// counted in entries, never by a clock, on which replicas would not agree (thesis, §6.3).
+// A table of limited size must evict sessions. An evicted client must not continue as before, or an old packet from it
+// would take effect again. So with a limit, a client first opens a session through a log entry, whose index names the
+// session. A command with no session, or an expired one, does not take effect. The least recently used session expires
+// first. Age is counted in entries, never by a clock, on which replicas would not agree (thesis, §6.3).
 //
-// Rests on clients that number their requests from 1 upward and have given up on one before they
-// send the next: then one result for each is enough.
+// Assumes that clients number their requests from 1 upward, and finish or abandon each before they send the next. One
+// result per session is then enough.
 #pragma once
 
 #include <algorithm>
@@ -36,26 +34,26 @@ struct Done {
   typename M::Result result;
 };
 
-// What became of a command.
+// The outcome of applying a command.
 template <Machine M>
 struct Outcome {
-  const Done<M>* done = nullptr;  // null: it does not take effect. Good until the next call
+  const Done<M>* done = nullptr;  // null: it does not take effect. Valid until the next call
   bool fresh = false;             // it took effect now, for the first time
-  bool over = false;              // because its session is
+  bool over = false;              // it does not take effect, because its session has expired
 };
 
 template <Machine M>
 struct Sessions {
   struct Session {
-    core::Index name;  // the entry that opened it; 0: its client never had to
+    core::Index name;  // the entry that opened it; 0: opened implicitly, without a limit
     core::ClientId client{};
     std::uint64_t sequence{};  // of the last command that took effect
-    core::Index used;          // the entry that came for it last
+    core::Index used;          // the last entry that used it
     Done<M> last;
   };
-  core::List<Session> sessions;  // by client, then by name
+  core::List<Session> sessions;  // ordered by client, then by name
 
-  // The entry `index` opens a session, and may end another one: at most `limit` are left.
+  // The entry `index` opens a session. Evicts others so that at most `limit` remain.
   void Open(core::ClientId client, core::Index index, std::uint32_t limit) {
     const auto used_before = [](const Session& a, const Session& b) { return a.used < b.used; };
     while (sessions.size() >= limit) {
@@ -64,7 +62,7 @@ struct Sessions {
     sessions.insert(Find(client, index), Session{index, client, 0, index, {}});
   }
 
-  // The entry `index` is applied. With `limit` 0 its client needs no session.
+  // Applies the entry `index`. With `limit` 0 the client need not have opened a session.
   template <class Announce>
   Outcome<M> Apply(core::RequestId request, core::Index name, std::uint32_t limit, core::Index index,
                    const typename M::Command& command, M& machine, Announce&& announce) {
@@ -75,7 +73,7 @@ struct Sessions {
       session = sessions.insert(session, Session{name, request.client, 0, index, {}});
     }
     session->used = index;
-    // Older than what its client asked last: nobody waits for it any more.
+    // Older than the client's latest request: the client no longer waits for it.
     if (request.sequence < session->sequence) return {};
     const bool fresh = request.sequence > session->sequence;
     if (fresh) {
@@ -85,7 +83,7 @@ struct Sessions {
     return {&session->last, fresh, false};
   }
 
-  // As Machine's: see machines::Divisible.
+  // For snapshots: see machines::Divisible.
   using Part = Session;
   template <class F>
   void ForEachPart(F&& f) const {
@@ -94,7 +92,8 @@ struct Sessions {
   void Add(const Part& part) { sessions.push_back(part); }
 
  private:
-  // Where this session is, or would be. If each client has one, its number is its place.
+  // The session's position, or its insertion point. If each client has one session, the client's number is the
+  // position.
   typename core::List<Session>::iterator Find(core::ClientId client, core::Index name) {
     const std::size_t guess = core::Number(client);
     if (guess < sessions.size() && sessions[guess].client == client && sessions[guess].name == name) {
@@ -107,11 +106,11 @@ struct Sessions {
   }
 };
 
-// Nothing to remember: each command takes effect as it comes.
+// An idempotent machine needs no sessions: every command is applied.
 template <Machine M>
 requires Idempotent<M>
 struct Sessions<M> {
-  Done<M> last;  // only to be pointed at
+  Done<M> last;  // only there for Outcome::done to point to
 
   void Open(core::ClientId, core::Index, std::uint32_t) {}
   template <class Announce>

@@ -1,13 +1,11 @@
-// A store of spans: what collectors replicate.
+// A store of spans: the state machine that collectors replicate.
 //
-// A command is one export. Exporters resend what they got no answer for, so
-// duplicates are normal (OTLP specification, "Duplicate Data"); a span is kept
-// once, and two spans are the same only if resource, scope and every field are
-// equal. The span id alone would merge the client's and the server's half of a
-// shared Zipkin span.
+// A command is one export. Exporters resend unanswered exports, so duplicates are normal (OTLP specification,
+// "Duplicate Data"). A span is stored once, and two spans are the same only if resource, scope and every field are
+// equal. The span id alone would merge the client's and the server's half of a shared Zipkin span.
 //
-// An export may carry proposed decisions about traces instead of spans. The first
-// for each trace stands, so replicas agree on it only under a consensus protocol.
+// An export may carry proposed decisions about traces instead of spans. The first decision for each trace wins, so
+// replicas agree on it only under a consensus protocol.
 #pragma once
 
 #include <cstdint>
@@ -22,16 +20,16 @@ namespace machines {
 
 struct SpanStore {
   using Command = tracing::Batch;
-  // The export that was taken, for the answer to who sent it.
+  // The accepted export, for the reply to its sender.
   struct Result {
     tracing::Batch batch;
     std::uint64_t fresh{};  // spans not stored before
   };
   using Fact = std::variant<facts::SpanStored, facts::StoreEmptied>;
-  // By content. Sessions would lose spans: an application that restarts numbers its exports from 1 again.
+  // Deduplicates by content. Sessions would lose spans: a restarted application numbers its exports from 1 again.
   static constexpr bool kIdempotent = true;
 
-  // Where a span is: the export it came with, and its place therein.
+  // The location of a span: its export, and its position in that export.
   struct Place {
     std::uint32_t batch{};
     std::uint32_t span{};
@@ -59,7 +57,7 @@ struct SpanStore {
     return result;
   }
 
-  // Every export is about itself: none replaces another.
+  // Every export is its own subject: none replaces another.
   static core::Fingerprint Subject(const Command& command) { return command.fingerprint(); }
 
   // An export that brought something new.
