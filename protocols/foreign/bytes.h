@@ -1,4 +1,4 @@
-// Bytes: what a library sends or stores in a format of its own. Recordings tell only how many there are.
+// Bytes: data that a library sends or stores in its own format. Recordings show only the size.
 #pragma once
 
 #include <cstddef>

@@ -21,7 +21,7 @@
 #include "protocols/core/check.h"
 #include "protocols/core/failed_check.h"
 
-// LeakSanitizer's, where it is linked. What a crash jumps over is never freed.
+// From LeakSanitizer, if it is linked. Memory owned by the frames that a crash jumps over is never freed.
 extern "C" [[gnu::weak]] void __lsan_disable();  // NOLINT
 extern "C" [[gnu::weak]] void __lsan_enable();   // NOLINT
 
@@ -52,7 +52,7 @@ struct Stack {
 void Capture(Stack& stack) {
   const auto add = [](_Unwind_Context* context, void* to) {
     Stack& captured = *static_cast<Stack*>(to);
-    int interrupted = 0;  // else the address is where a call returns to
+    int interrupted = 0;  // 0: the address is a return address
     const std::uintptr_t address = _Unwind_GetIPInfo(context, &interrupted);
     captured.frames[captured.depth++] = interrupted != 0 ? address : address - 1;
     return captured.depth < kMostFrames ? _URC_NO_REASON : _URC_END_OF_STACK;
@@ -72,7 +72,7 @@ struct GuardedCall {
 };
 thread_local GuardedCall guarded;
 
-// Lets the handler run when the crash is an overflow of the stack.
+// Lets the handler run after a stack overflow.
 class SignalStack {
  public:
   SignalStack() {
@@ -123,8 +123,8 @@ void OnFatalSignal(int number) {
   JumpBack();
 }
 
-// Ends the program when one guarded call takes 5 to 10 s of processor time. That is no violation: the call may be
-// anywhere, so nothing can go on after it, and each run of a shrinker would take as long.
+// Ends the program when one guarded call takes 5 to 10 s of processor time. This is not reported as a violation. The
+// call may be interrupted anywhere, so the program cannot continue, and each run of the shrinker would take as long.
 class Watchdog {
  public:
   Watchdog() {
@@ -156,12 +156,12 @@ class Watchdog {
   bool runs_ = false;
 };
 
-// Else a library that calls exit(0) would look like a campaign that found nothing.
+// Without this, a library that calls exit(0) would look like a campaign that found nothing.
 void OnExit() {
   if (guarded.back != nullptr) ExitForCrash("a foreign library calls exit()");
 }
 
-// The functions from the crash outward. Of a C library only its own: their names are the same in every build.
+// The functions from the crash outward. For a C library, only its own: their names are the same in every build.
 std::vector<std::string> CrashedFunctions(const void* guards_caller) {
   std::vector<std::string> all;
   std::vector<std::string> of_c;
@@ -246,7 +246,7 @@ void Fail(const std::string& what) {
 
 }  // namespace foreign
 
-// In place of the C library's, in programs that are linked with --wrap=__assert_fail (tools/program.cmake).
+// Replaces the C library's function in programs that are linked with --wrap=__assert_fail (tools/program.cmake).
 // NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming)
 extern "C" [[noreturn]] void __wrap___assert_fail(const char* condition, const char*, unsigned, const char*) {
   foreign::Fail("fails assert(" + std::string(condition) + ")");

@@ -13,10 +13,10 @@
 
 namespace foreign {
 
-// Stands before its bytes.
+// The header that precedes a block's bytes.
 struct alignas(16) Heap::Block {
   std::uint32_t state;
-  std::uint32_t size;  // that was asked for
+  std::uint32_t size;  // as requested
   Block* next;         // in its free list
 
   unsigned char* bytes() { return reinterpret_cast<unsigned char*>(this + 1); }
@@ -25,10 +25,10 @@ struct alignas(16) Heap::Block {
 namespace {
 
 constexpr std::uint32_t kBlockInUse = 0x05ed'b10c, kBlockFreed = 0xf4ee'b10c;
-// As pointers these are invalid, and as counts absurd.
+// These bytes form invalid pointers and absurdly large counts.
 constexpr unsigned char kNewByte = 0xa5, kFreedByte = 0xdd, kFenceByte = 0xfe;
-constexpr std::size_t kFenceBytes = 8;      // behind each block
-constexpr std::size_t kRestingBlocks = 16;  // of each capacity
+constexpr std::size_t kFenceBytes = 8;      // after each block
+constexpr std::size_t kRestingBlocks = 16;  // quarantined, for each capacity
 constexpr std::size_t kChunkBytes = std::size_t{32} << 10;
 constexpr std::size_t kLargestBlock = std::size_t{1} << 30;
 

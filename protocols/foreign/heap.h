@@ -1,6 +1,6 @@
-// Heap: the memory of one life of a library. A crash drops all of it at once, whatever the library was doing.
+// Heap: the memory of one incarnation of a library. A crash drops all of it, whatever the library was doing.
 //
-// New and freed blocks are filled with fixed bytes, and a freed block rests before it is used again. So a read of
+// New and freed blocks are filled with fixed bytes, and a freed block is quarantined before reuse. So a read of
 // uninitialised or freed memory gives the same result in every run. A double free, a write just past a block and a
 // write to a freed block end the step with `Fail` (guard.h).
 #pragma once
@@ -17,7 +17,7 @@ namespace foreign {
 
 class Heap {
  public:
-  // While it lives, the functions below use this heap.
+  // While it exists, the functions below use this heap.
   class Use {
    public:
     explicit Use(Heap& heap);
@@ -43,9 +43,9 @@ class Heap {
   Block* BlockInUse(void* memory) const;
   friend void* Realloc(void* memory, std::size_t size);
 
-  std::array<FreeList, 32> free_{};                   // by the logarithm of their capacity
+  std::array<FreeList, 32> free_{};                   // indexed by the logarithm of the capacity
   std::vector<std::unique_ptr<std::byte[]>> chunks_;  // NOLINT(modernize-avoid-c-arrays): not initialised
-  std::map<std::uintptr_t, std::uintptr_t> begins_;   // of the chunks, by their ends
+  std::map<std::uintptr_t, std::uintptr_t> begins_;   // each chunk's start, keyed by its end
   std::byte* next_ = nullptr;                         // in the last chunk
   std::size_t left_ = 0;
 };

@@ -1,8 +1,8 @@
-// Node: a library that others wrote, as a node. README.md beside this file says how to write its wrapper.
+// Node: runs a foreign library as a node. README.md beside this file explains how to write its wrapper.
 //
-// The wrapper is an ordinary class with pointers and callbacks, derived from `Process`. It lives from one start to the
-// next crash, with a heap of its own, and is then made again from its records. Each of its steps runs under a guard, so
-// a crash of the library is a violation of `no-crash`. Such a node can be moved and not copied.
+// The wrapper is an ordinary class with pointers and callbacks, derived from `Process`. It has its own heap, lives from
+// one start to the next crash, and is then rebuilt from its records. Each step runs under a guard, so a crash of the
+// library is a violation of `no-crash`. Such a node can be moved but not copied.
 #pragma once
 
 #include <algorithm>
@@ -31,7 +31,7 @@ namespace foreign {
 template <class P>
 struct Node;
 
-// What a wrapper can do within a step, also from a callback of its library.
+// The operations available to a wrapper within a step, including from its library's callbacks.
 template <class P>
 class Process {
  public:
@@ -41,7 +41,7 @@ class Process {
   Env& env() const { return *env_; }
   const typename P::Config& config() const { return env_->config(); }
 
-  // The monotonic clock, and a timer on it. A deadline in the past fires at once.
+  // The monotonic clock, and a timer on it. A deadline in the past fires immediately.
   core::Duration Uptime() const { return env_->now().time_since_epoch(); }
   void ArmAt(typename P::Timer timer, core::Duration deadline) {
     const core::Duration wait = std::max(deadline - Uptime(), core::Duration{});
@@ -63,13 +63,13 @@ class Process {
     env_->WriteFile(file, std::forward<R>(record), done ? on_failure : core::OnFailure::kStop);
     writes_[file].push_back(std::move(done));
   }
-  // In this life a write to a file has failed.
+  // Whether a write to a file has failed in this incarnation.
   bool file_failed() const { return file_failed_; }
   // Calls back when the library has returned, within the same step.
   void Defer(std::function<void()> call) { deferred_.push_back(std::move(call)); }
-  // The process ends with this step, by its own decision, and starts again.
+  // The process exits voluntarily at the end of this step, and restarts.
   void Exit() { exits_ = true; }
-  // Likewise, and it is a violation of `no-crash`. `what` goes on from the node's name.
+  // Like Exit, but violates `no-crash`. `what` follows the node's name in the report.
   void ReportFailure(std::string what) { failure_ = std::move(what); }
 
  private:
@@ -83,7 +83,7 @@ class Process {
   std::optional<std::string> failure_;
 };
 
-// One life of a wrapper. It is no part of the node's fingerprint.
+// One incarnation of a wrapper. It is not part of the node's fingerprint.
 template <class Wrapper>
 class Life {
  public:
@@ -122,7 +122,7 @@ struct Node {
   using Env = core::Env<Node>;
   static constexpr std::uint32_t kExtraFiles = P::kExtraFiles;
 
-  typename P::State library;  // what `Wrapper::Observe` saw last: `explain` tells its changes
+  typename P::State library;  // the last result of `Wrapper::Observe`; `explain` shows its changes
   Life<Wrapper> life;
   Recovered<Record> recovered;
 

@@ -26,12 +26,13 @@ struct RaftConfig {
 
   template <class F>
   static void ForEachParameter(F&& f) {
-    f("heartbeat", &RaftConfig::heartbeat, "from one heartbeat to the next");
-    f("election_heartbeats", &RaftConfig::election_heartbeats, "the least election timeout, in heartbeats");
-    f("snapshot_threshold", &RaftConfig::snapshot_threshold, "entries from one snapshot to the next");
-    f("snapshot_trailing", &RaftConfig::snapshot_trailing, "entries that stay in the log behind a snapshot");
+    f("heartbeat", &RaftConfig::heartbeat, "interval between heartbeats");
+    f("election_heartbeats", &RaftConfig::election_heartbeats, "minimum election timeout, in heartbeats");
+    f("snapshot_threshold", &RaftConfig::snapshot_threshold, "entries between two snapshots");
+    f("snapshot_trailing", &RaftConfig::snapshot_trailing, "entries kept in the log although a snapshot covers them");
     f("pre_vote", &RaftConfig::pre_vote, "a candidate first asks whether it could win");
-    f("least_voters", &RaftConfig::least_voters, "operators leave so many voters; none: all nodes always vote");
+    f("least_voters", &RaftConfig::least_voters,
+      "minimum number of voters that operators leave; none: all nodes always vote");
   }
   template <class Draw>
   void Randomize(core::Duration round_trip, Draw&& draw) {

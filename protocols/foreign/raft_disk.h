@@ -1,5 +1,5 @@
-// RaftDisk: the stable storage that any Raft library asks of its user (Ongaro & Ousterhout, Figure 2 and §7), and the
-// facts that follow from each record. Invariants therefore judge what is on the disk, not what the library believes.
+// RaftDisk: the stable storage that any Raft library requires (Ongaro & Ousterhout, Figure 2 and §7), and the facts
+// that each record implies. Invariants therefore check the contents of the disk, not the library's state in memory.
 #pragma once
 
 #include <algorithm>
@@ -37,7 +37,7 @@ struct Command {
 // A spare is known to the cluster, and gets no entries.
 enum class ServerRole : std::uint8_t { kVoter, kLearner, kSpare, kAbsent };
 
-// A configuration of nodes 0 to 63, by bit.
+// A configuration of nodes 0 to 63, one bit per node.
 struct Servers {
   std::uint64_t voters{};
   std::uint64_t learners{};
@@ -46,11 +46,11 @@ struct Servers {
   ServerRole RoleOf(NodeId node) const;
   void Add(NodeId node, ServerRole role);
   core::Membership Members() const { return {voters, voters, learners, 0}; }
-  // The next single-server change on the way to `wanted`; none: there is nothing to do. New voters come first, so that
-  // there are never fewer voters than wanted.
+  // The next single-server change towards `wanted`; empty if none is needed. New voters are added first, so that there
+  // are never fewer voters than wanted.
   std::optional<std::pair<NodeId, ServerRole>> NextChange(const core::MembershipChange& wanted,
                                                           std::uint32_t nodes) const;
-  // "{n0 n1 ~n2 (n3)}": n2 learns, n3 is a spare.
+  // "{n0 n1 ~n2 (n3)}": n2 is a learner, n3 a spare.
   void AppendTo(std::string& out) const;
 };
 
@@ -62,7 +62,7 @@ struct Snapshot {
   Index index;
   Term term;
   Servers servers;
-  Index servers_index;  // of the entry that holds them
+  Index servers_index;  // the index of the entry that holds `servers`
   Bytes state;
 
   // Equal on every node that has applied the same entries.
@@ -70,13 +70,13 @@ struct Snapshot {
 };
 
 // In the journal.
-struct TermSet {  // with no vote in it
+struct TermSet {  // also clears the vote
   Term term;
 };
 struct VoteSet {
   NodeId candidate{};
 };
-// In the file of the log.
+// In the log file.
 struct EntriesAppended {
   core::List<Entry> entries;
 };
@@ -85,7 +85,7 @@ struct EntriesCut {
 };
 struct SnapshotPut {
   Snapshot snapshot;
-  std::uint64_t trailing{};  // entries before its end that stay; 0: it replaces the whole log
+  std::uint64_t trailing{};  // entries to keep up to the snapshot's index; 0: it replaces the whole log
 };
 
 struct RaftDisk {
@@ -145,7 +145,7 @@ struct RaftDisk {
       announce(facts::EntryAppended{++index, entry.term, core::FingerprintOf(entry.content)});
     announce(Members());
   }
-  // A server goes by the latest configuration in its log, committed or not (Ongaro's thesis, §4.1).
+  // A server uses the latest configuration in its log, committed or not (Ongaro's thesis, §4.1).
   facts::MembershipAdopted Members() const;
 };
 

@@ -1,8 +1,8 @@
-// RaftProcess: what the wrapper of any Raft library needs. It has the disk, a key-value store for the library to
-// replicate, and the facts by which the invariants of Raft and of clients judge the library.
+// RaftProcess: the base class for the wrapper of any Raft library. It provides the disk, a key-value store for the
+// library to replicate, and the facts for the Raft and client invariants.
 //
 // Terms and votes go to the journal and block. The log and snapshots go to one file, in order, and do not block. Facts
-// wait for that file, so invariants hear of a commit only after the entries that were written before it.
+// wait for that file, so invariants see a commit only after the entries that were written before it.
 #pragma once
 
 #include <algorithm>
@@ -26,19 +26,19 @@ namespace foreign {
 
 enum class Role : std::uint8_t { kStopped, kFollower, kCandidate, kLeader };
 
-// What the library believes.
+// The library's own view of its state.
 struct RaftState {
   Term term;
   Role role{};
   std::optional<NodeId> leader;
-  Index last;    // entry of its log in memory
-  Index stored;  // and on its disk
+  Index last;    // the last entry of its log in memory
+  Index stored;  // the last entry on its disk
   Index commit;
   Index applied;
   Servers servers;
 };
 
-// The messages of Figures 2 and 13 that a library holds by pointers, as values.
+// Value forms of the messages of Figures 2 and 13, which a library holds through pointers.
 struct AppendEntries {
   Term term;
   Index previous;
@@ -74,13 +74,13 @@ class RaftProcess : public Process<P> {
 
   // --- the disk ------------------------------------------------------------------
 
-  // What is durable of the log; the term and the vote as they were set last.
+  // The durable part of the log, and the term and vote as last set.
   const RaftDisk& disk() const { return disk_; }
   template <class R, class Announce>
   void Replay(const R& record, Announce&& announce) {
     disk_.Replay(record, announce);
   }
-  // Before the run, an operator has written the first entry on every node: all of them vote.
+  // Bootstraps the disk, as an operator would before the run: the first entry makes every node a voter.
   void Install() {
     const std::uint32_t nodes = this->config().nodes;
     disk_.term = {1};
@@ -102,8 +102,8 @@ class RaftProcess : public Process<P> {
     this->env().Announce(facts::VoteCast{disk_.term, candidate});
     return true;
   }
-  // A failed write of a configuration stops the process. A leader commits by a configuration at once, and invariants
-  // hear of it only from a disk.
+  // A failed write of a configuration stops the process. A leader uses a new configuration for commits immediately, but
+  // invariants learn of it only from a disk.
   void WriteLog(EntriesAppended&& record, typename Process<P>::Done done) {
     const auto configures = [](const Entry& entry) { return std::holds_alternative<Servers>(entry.content); };
     const auto on_failure =
@@ -114,7 +114,7 @@ class RaftProcess : public Process<P> {
   void WriteLog(R&& record, typename Process<P>::Done done = nullptr) {
     this->WriteFile(kLogFile, std::forward<R>(record), std::move(done));
   }
-  // In this life some write has failed.
+  // Whether any write has failed in this incarnation.
   bool disk_failed() const { return journal_failed_ || this->file_failed(); }
 
   // --- the store -----------------------------------------------------------------
@@ -129,14 +129,14 @@ class RaftProcess : public Process<P> {
     if (reply.result && reply.index > Index{}) Announce(facts::RequestAcknowledged{id, reply.index});
     this->env().Reply(id, reply);
   }
-  // What an operator's order asks of the cluster as it is now; none: it cannot be followed.
+  // Turns an operator's order into a request for the current membership; empty if the order cannot be followed.
   std::optional<Request> RequestFor(const core::Order& order) const {
     return replication::RequestFor<machines::KeyValue>(order, told_.servers.Members(), this->config().Electorate());
   }
   // The answer to an order that was carried out.
   static Reply Obeyed() { return {machines::KeyValue::Result{}, {}, {}}; }
   std::string SaveStore() const { return core::ToWire(store_); }
-  // From the snapshot on the disk, which the library has read or installed.
+  // Restores the store from the snapshot on the disk, which the library has read or installed.
   void RestoreStore(std::string_view bytes) {
     if (!core::FromWire(bytes, store_)) Fail("restores a snapshot that is garbage");
     told_.commit = told_.applied = disk_.snapshot.index;
@@ -147,17 +147,17 @@ class RaftProcess : public Process<P> {
 
   // --- facts ---------------------------------------------------------------------
 
-  // Announces what has changed since the last call. `entry_at(index)` is an entry of the library's log in memory.
+  // Announces the changes since the last call. `entry_at(index)` is an entry of the library's log in memory.
   template <class EntryAt>
   void AnnounceChanges(RaftState now, EntryAt&& entry_at) {
-    // A node may take the first entry for committed at its start, when invariants have not heard of the other nodes.
+    // A node may treat the first entry as committed at its start, before invariants have seen the other nodes' logs.
     if (now.commit == Index{1}) now.commit = now.applied = Index{};
     if (now.leader && (now.term != told_.term || now.leader != told_.leader)) {
       elected_with_ = now.last;
       Announce(facts::LeaderFollowed{now.term, *now.leader});
       matches_.assign(this->config().nodes, Index{});
     }
-    // A candidate may win with entries whose write then fails. Invariants know only its disk, so they hear of it later.
+    // A candidate may win with entries whose write then fails. Invariants see only its disk, so wait for that write.
     if (now.role == Role::kLeader && elected_with_ && now.stored >= *elected_with_) {
       elected_with_.reset();
       Announce(facts::LeaderElected{now.term});
@@ -169,8 +169,8 @@ class RaftProcess : public Process<P> {
     }
     told_ = now;
   }
-  // Of a leader, after AnnounceChanges. Only a rise is announced: a library may send again what a follower has, and
-  // forgets the match of a server that it removes.
+  // For a leader, after AnnounceChanges. Announces only increases, because a library may resend entries that a follower
+  // has, and forgets the match index of a server that it removes.
   void AnnounceMatch(NodeId follower, Index match) {
     match = std::min(match, told_.stored);  // the leader's own write may yet fail
     if (follower == this->env().self() || match <= matches_[core::Number(follower)]) return;
@@ -204,8 +204,8 @@ class RaftProcess : public Process<P> {
   RaftDisk disk_;
   Store store_;
   RaftState told_;
-  core::List<Index> matches_;          // by follower, as announced in this term
-  std::optional<Index> elected_with_;  // the end of its log, until the election is announced
+  core::List<Index> matches_;          // indexed by follower, as announced in this term
+  std::optional<Index> elected_with_;  // the end of its log when elected, until the election is announced
   bool journal_failed_ = false;
 };
 
