@@ -5,13 +5,13 @@
 // unknown cause waits, and enters the graph when all its causes are known.
 //
 // A process's events form a chain, so one number per chain describes an event's causal past: a vector clock (Mattern
-// 1989; for general graphs Jagadish, "A compression technique to materialize transitive closure", 1990). A clock for
-// each of n events over p processes would take n·p memory. Here only one event in max(16, p/8) of a chain, a landmark,
-// stores its clock. The other clocks are computed by walking back to the nearest landmarks. Costs:
+// 1989). For general graphs see Jagadish, "A compression technique to materialize transitive closure", 1990. A clock
+// for each of n events over p processes would take n·p memory. Here only one event in max(16, p/8) of a chain, a
+// landmark, stores its clock. The other clocks are computed by walking back to the nearest landmarks. Costs:
 //   Add            O(p) on average, plus the look-ups of names
-//   HappenedBefore O(log n) if the landmarks around the later event decide it, at worst a walk of p/8 events on p
-//   chains ClockOf        such a walk, and p clocks of p numbers memory         O(n + causes): a clock of p numbers
-//   every p/8 events is eight numbers an event
+//   HappenedBefore O(log n) if the later event's landmarks decide it, at worst a walk of p/8 events on p chains
+//   ClockOf        such a walk, and p clocks of p numbers
+//   memory         O(n + causes): a clock of p numbers every p/8 events is eight numbers an event
 #pragma once
 
 #include <algorithm>

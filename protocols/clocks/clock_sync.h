@@ -1,6 +1,6 @@
-// Clock synchronisation over a network with delays (Cristian, "Probabilistic clock synchronization", 1989; Mills et
-// al., "Network Time Protocol Version 4", RFC 5905; Marzullo & Owicki, "Maintaining the time in a distributed system",
-// 1983).
+// Clock synchronisation over a network with delays. Sources: Cristian, "Probabilistic clock synchronization", 1989;
+// Mills et al., "Network Time Protocol Version 4", RFC 5905; Marzullo & Owicki, "Maintaining the time in a distributed
+// system", 1983.
 //
 // One exchange yields an interval for the offset of the server's clock from ours. The true offset lies in the interval
 // of every honest server. So a point is wrong if it is excluded by more servers than can be liars. The estimate is the

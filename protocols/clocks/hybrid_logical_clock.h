@@ -1,5 +1,5 @@
 // Hybrid logical clock (Kulkarni, Demirbas, Madappa, Avva & Leone, "Logical Physical Clocks", OPODIS 2014, here
-// "HLC14"): timestamps that stay near the wall clock and never contradict causality, whatever the wall clock does.
+// "HLC14"). Its timestamps stay near the wall clock and never contradict causality, whatever the wall clock does.
 //
 // A timestamp is the highest wall-clock reading in its event's causal past, plus a count of events since that reading.
 // The count stays small as long as some node's clock advances. If the count overflows, one nanosecond is carried into

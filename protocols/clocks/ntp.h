@@ -45,9 +45,9 @@ struct Config {
 
   template <class F>
   static void ForEachParameter(F&& f) {
-    f("servers", &Config::servers, "how many nodes have a reference and are asked for the time; none: all");
-    f("poll", &Config::poll, "from one question to the next, and how long there is to answer it");
-    f("max_drift", &Config::max_drift, "a monotonic clock is off by at most so many parts per million");
+    f("servers", &Config::servers, "number of nodes that have a time reference and are polled; none: all");
+    f("poll", &Config::poll, "interval between polls, which is also the timeout of a poll");
+    f("max_drift", &Config::max_drift, "maximum drift of a monotonic clock, in parts per million");
   }
 
   std::uint32_t Servers() const { return std::min(servers.value_or(nodes), nodes); }
@@ -166,7 +166,7 @@ struct Node {
     Claim(env);
   }
 
-  // --- what time it is ------------------------------------------------------------------------------------
+  // --- the time estimate ----------------------------------------------------------------------------------
 
   // Announces the current estimate, and steers the clock that clients read.
   std::optional<Time> Claim(Env& env) {

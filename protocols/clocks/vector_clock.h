@@ -1,6 +1,6 @@
-// VectorClock: how many events of each process are in an event's causal past (Fidge, "Timestamps in message-passing
-// systems that preserve the partial ordering", 1988; Mattern, "Virtual time and global states of distributed systems",
-// 1989).
+// VectorClock: how many events of each process are in an event's causal past. Sources: Fidge, "Timestamps in
+// message-passing systems that preserve the partial ordering", 1988; Mattern, "Virtual time and global states of
+// distributed systems", 1989.
 //
 // One event happened before another if and only if its clock is lower (the strong clock condition). This requires that
 // each event starts from its process's previous clock, and counts itself.

@@ -1,5 +1,5 @@
-// Dotted version vectors: the exact set of writes that a replica knows (Preguiça, Baquero, Almeida, Fonte & Gonçalves,
-// "Dotted Version Vectors", 2010; Almeida, Shoker & Baquero, "Delta state replicated data types", 2018, §7).
+// Dotted version vectors: the exact set of writes that a replica knows. Sources: Preguiça, Baquero, Almeida, Fonte &
+// Gonçalves, "Dotted Version Vectors", 2010; Almeida, Shoker & Baquero, "Delta state replicated data types", 2018, §7.
 //
 // Each write has a unique name, its dot. A context is the set of dots that a replica has seen. If a write is absent but
 // its dot is in the context, it has been overwritten or removed. If its dot is not in the context, it has never

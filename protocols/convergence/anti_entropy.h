@@ -70,7 +70,8 @@ using Records = std::variant<Written<M>, Learned<M>, Known, Checkpoint<M>>;
 
 template <class Config, class F>
 void ForEachAntiEntropyParameter(F&& f) {
-  f("digest_above", &Config::digest_above, "entries of what is known; above it digests are compared before it is told");
+  f("digest_above", &Config::digest_above,
+    "a causal context with more entries than this is compared by digests before it is sent");
 }
 template <class Config, class Draw>
 void RandomizeAntiEntropy(Config& config, Draw&& draw) {

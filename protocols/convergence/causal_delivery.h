@@ -1,4 +1,4 @@
-// Causal delivery (Birman, Schiper & Stephenson, "Lightweight causal and atomic group multicast", 1991, §5.1): an
+// Causal delivery (Birman, Schiper & Stephenson, "Lightweight causal and atomic group multicast", 1991, §5.1). An
 // update carries its writer's vector clock, and no node executes it before the updates in that clock.
 //
 // Nothing is executed out of order, so one number per writer describes all updates that a node has executed: its

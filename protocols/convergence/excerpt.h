@@ -1,9 +1,9 @@
 // Excerpt: a partial context, for a peer whose context agrees with ours on most nodes. It has the full entries of some
 // nodes, and one digest of all other entries, which the receiver compares with its own.
 //
-// Two peers find the nodes on which they differ by descending a Merkle tree (Merkle, "A digital signature based on a
-// conventional encryption function", 1987; DeCandia et al., "Dynamo", 2007, §4.7). The nodes are the leaves, in order,
-// four to a branch. Subtrees with equal digests are skipped. Contexts of ten thousand entries that differ in one take
+// Two peers find the nodes on which they differ by descending a Merkle tree. The nodes are the leaves, in order, four
+// to a branch. Subtrees with equal digests are skipped (Merkle, "A digital signature based on a conventional encryption
+// function", 1987; DeCandia et al., "Dynamo", 2007, §4.7). Contexts of ten thousand entries that differ in one take
 // seven steps of a few digests each.
 //
 // An excerpt is usable only while the digest of the other entries matches. A partial context alone could mark an update

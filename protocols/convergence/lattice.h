@@ -1,6 +1,6 @@
-// Lattices: small values that merge. A record of such values merges field by field. Replicas that have merged the same
-// inputs have the same record, both data and metadata (Shapiro, Preguiça, Baquero & Zawirski, "A comprehensive study of
-// convergent and commutative replicated data types", 2011, §3).
+// Lattices: small values that merge (Shapiro, Preguiça, Baquero & Zawirski, "A comprehensive study of convergent and
+// commutative replicated data types", 2011, §3). A record of such values merges field by field. Replicas that have
+// merged the same inputs have the same record, both data and metadata.
 //
 // A merge is commutative: the result never depends on which value is local or is the second argument. A merge is also
 // idempotent: it counts no event, so merging known information changes nothing.

@@ -1,7 +1,7 @@
-// MultiValue: a key-value store whose keys may have several values (the MV-Register of Shapiro, Preguiça, Baquero &
-// Zawirski, "A comprehensive study of convergent and commutative replicated data types", 2011, §3.2.2; DeCandia et al.,
-// "Dynamo", 2007, §4.4). All concurrent writes to a key are kept, until a later write that has seen them replaces them.
-// A removal permanently deletes exactly the values that its writer had seen.
+// MultiValue: a key-value store whose keys may have several values. It is the MV-Register of Shapiro, Preguiça, Baquero
+// & Zawirski, "A comprehensive study of convergent and commutative replicated data types", 2011, §3.2.2. See also
+// DeCandia et al., "Dynamo", 2007, §4.4. All concurrent writes to a key are kept, until a later write that has seen
+// them replaces them. A removal permanently deletes exactly the values that its writer had seen.
 //
 // A read returns all siblings and the resolver's result. That result is only a view, so reading changes nothing.
 #pragma once

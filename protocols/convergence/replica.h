@@ -6,8 +6,8 @@
 // report.
 //
 // If the machine keeps siblings, a removal is stored as a tombstone. Otherwise a node that missed the removal would
-// bring the value back. The tombstone is dropped at the first checkpoint after all nodes are known to have it (the
-// death certificates of Demers et al., "Epidemic algorithms for replicated database maintenance", 1987, §2.1).
+// bring the value back. The tombstone is dropped at the first checkpoint after all nodes are known to have it. These
+// are the death certificates of Demers et al., "Epidemic algorithms for replicated database maintenance", 1987, §2.1.
 #pragma once
 
 #include <algorithm>
@@ -40,11 +40,11 @@ enum class Conflicts : std::uint8_t { kLastWriter, kSiblings };
 
 template <class Config, class F>
 void ForEachReplicaParameter(F&& f) {
-  f("acks", &Config::acks, "nodes that have a write on disk before its client is told so");
-  f("max_offset", &Config::max_offset, "timestamps that are further ahead do not move our own clock");
-  f("checkpoint_every", &Config::checkpoint_every, "records from one checkpoint of the journal to the next");
-  f("conflicts", &Config::conflicts,
-    "of what clients write about one key without knowledge of each other the last stands, or all as siblings");
+  f("acks", &Config::acks, "number of nodes that must have a write on disk before it is acknowledged");
+  f("max_offset", &Config::max_offset,
+    "received timestamps that are further ahead than this do not advance the node's clock");
+  f("checkpoint_every", &Config::checkpoint_every, "minimum number of journal records between checkpoints");
+  f("conflicts", &Config::conflicts, "concurrent writes to one key: the last writer wins, or all are kept as siblings");
 }
 template <class Config, class Draw>
 void RandomizeReplica(Config& config, Draw&& draw) {

@@ -4,13 +4,12 @@
 //
 // An update is live ("standing" in identifiers) until another supersedes it. By default, the last update of each
 // subject is live. The order is total and respects causality, since each update gets a higher time than all that its
-// writer had for that subject. If the machine keeps siblings, every update is live that no other has seen (dotted
-// version vectors; siblings.h has the same as a standalone value). A superseded update leaves only its dot in the
-// context.
+// writer had for that subject. If the machine keeps siblings, an update is live until another has seen it (dotted
+// version vectors; siblings.h is the standalone form). A superseded update leaves only its dot in the context.
 //
 // The context is never ahead of the data. A single update adds only its own dot. A replica adopts a peer's whole
-// context only after it has received every update that it lacked (the causal delta-merging condition; Almeida, Shoker &
-// Baquero, "Delta state replicated data types", 2018, §4.3).
+// context only after it has received every update that it lacked. This is the causal delta-merging condition (Almeida,
+// Shoker & Baquero, "Delta state replicated data types", 2018, §4.3).
 #pragma once
 
 #include <algorithm>

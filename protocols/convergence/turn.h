@@ -3,9 +3,8 @@
 // §4.3).
 //
 // The order is never stored, or ten thousand nodes would each hold a list of ten thousand. It is computed by a Feistel
-// network over just enough bits, with cycle walking until the result is a valid node (Black & Rogaway, "Ciphers with
-// arbitrary finite domains", 2002, §§3 and 4). The network has eight rounds: with four, some orders of a few nodes are
-// four times as likely as others.
+// network with cycle walking (Black & Rogaway, "Ciphers with arbitrary finite domains", 2002, §§3 and 4). The network
+// has just enough bits, and eight rounds: with four, some orders of a few nodes are four times as likely as others.
 #pragma once
 
 #include <bit>

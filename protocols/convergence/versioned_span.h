@@ -4,15 +4,14 @@
 //
 // A field's merge rule follows from the operations that OpenTelemetry allows on it (specification, "Trace API", Span):
 //
-// | field                             | a program may                         | so it is                   |
-// | ---                               | ---                                   | ---                        |
-// | parent, start, trace state, flags | give it when the span starts          | set once                   |
-// | end                               | end the span; later calls are ignored | set once                   |
-// | name                              | give another one                      | last written               |
-// | attributes                        | set each again, and remove none       | each last written          |
-// | status                            | set it upwards, Ok > Error > Unset    | the highest, then the last |
-// | events, links                     | add                                   | add-only sets              |
-// | dropped counts                    | nothing: the SDK counts upwards       | maxima                     |
+//   field                               a program may                           merge rule
+//   parent, start, trace state, flags   set it when the span starts             set once
+//   end                                 end the span; later calls are ignored   set once
+//   name                                change it                               last writer wins
+//   attributes                          overwrite each, but remove none         last writer wins, per key
+//   status                              raise it: Ok > Error > Unset            the highest, then the last
+//   events, links                       add                                     add-only sets
+//   dropped counts                      do nothing: the SDK counts upwards      maxima
 //
 // The end is deliberately not the maximum of the reported ends. The process that started a span ends it once, so one of
 // two different ends is a mistake. A maximum would silently keep the error of the clock that is furthest ahead. The

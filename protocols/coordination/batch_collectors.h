@@ -35,9 +35,9 @@ struct Config : coordination::PartySettings {
 
   template <class F>
   static void ForEachParameter(F&& f) {
-    f("vote_timeout", &Config::vote_timeout, "a trace is not finalised if a vote is missing for so long");
+    f("vote_timeout", &Config::vote_timeout, "a trace is not finalised if a vote is still missing after this time");
     f("on_silence", &Config::on_silence,
-      "what a prepared collector does if no leader answers; commit and abort are known to break");
+      "a prepared collector's action if no leader answers; commit and abort are known to break");
     PartySettings::ForEachParameter(f);
   }
 

@@ -82,7 +82,8 @@ struct CriticalSection {
   }
 };
 
-inline constexpr const char* kWorkHelp = "from a holder's check of its lease to its write";
-inline constexpr const char* kWritesHelp = "in one critical section; with many, the lock elects a leader";
+inline constexpr const char* kWorkHelp = "time between a holder's lease check and its write";
+inline constexpr const char* kWritesHelp =
+    "writes in one critical section; with many, the lock acts as a leader election";
 
 }  // namespace coordination

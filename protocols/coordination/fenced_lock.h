@@ -34,7 +34,7 @@ struct Config : coordination::SessionSettings {
   static void ForEachParameter(F&& f) {
     f("work", &Config::work, coordination::kWorkHelp);
     f("writes", &Config::writes, coordination::kWritesHelp);
-    f("max_drift", &Config::max_drift, "parts per million that any clock is off at most, as far as holders believe");
+    f("max_drift", &Config::max_drift, "maximum clock drift that holders assume, in parts per million");
     SessionSettings::ForEachParameter(f);
   }
 

@@ -63,8 +63,8 @@ struct PartySettings : SessionSettings {
 
   template <class F>
   static void ForEachParameter(F&& f) {
-    f("work", &PartySettings::work, "what a party does before it arrives");
-    f("wait", &PartySettings::wait, "a party waits so long for the others, and then gives up");
+    f("work", &PartySettings::work, "time that a party works before it arrives at the barrier");
+    f("wait", &PartySettings::wait, "how long a party waits for the others before it times out");
     SessionSettings::ForEachParameter(f);
   }
 

@@ -44,12 +44,12 @@ struct Config {
 
   template <class F>
   static void ForEachParameter(F&& f) {
-    f("stores", &Config::stores, "nodes that keep the key, the first ones");
-    f("ttl", &Config::ttl, "the key expires so long after it was set; it is not renewed");
-    f("save_every", &Config::save_every, "how far a store's disk, or its replica, may be behind");
+    f("stores", &Config::stores, "number of nodes that store the key (the first nodes)");
+    f("ttl", &Config::ttl, "time until the key expires; it is not renewed");
+    f("save_every", &Config::save_every, "how far a store's disk, or its replica, may lag");
     f("retry", &Config::retry, coordination::kRetryHelp);
     f("work", &Config::work, coordination::kWorkHelp);
-    f("writes", &Config::writes, "in one critical section");
+    f("writes", &Config::writes, "writes in one critical section");
   }
 
   NodeId ResourceNode() const { return NodeId{nodes - 1}; }

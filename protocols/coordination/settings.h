@@ -45,7 +45,7 @@ inline core::Duration Times(std::uint32_t count, core::Duration each) {
 inline core::Duration RetryFor(core::Duration round_trip) {
   return std::chrono::floor<std::chrono::milliseconds>(4 * round_trip) + 20ms;
 }
-inline constexpr const char* kRetryHelp = "how long a node waits for an answer before it asks again";
+inline constexpr const char* kRetryHelp = "how long a node waits for an answer before it retries";
 
 // Fires when the time `work` has passed.
 struct WorkTimer {
@@ -72,8 +72,8 @@ struct ServiceSettings {
   static void ForEachParameter(F&& f) {
     f("retry", &ServiceSettings::retry, kRetryHelp);
     f("election_timeout", &ServiceSettings::election_timeout,
-      "of the consensus protocol; a third of its minimum is the heartbeat, or ZAB's tick");
-    f("snapshot_every", &ServiceSettings::snapshot_every, "entries from one snapshot of the service to the next");
+      "the consensus protocol's election timeout; a third of its minimum is the heartbeat, or ZAB's tick");
+    f("snapshot_every", &ServiceSettings::snapshot_every, "log entries between snapshots of the service");
   }
 
   // About how long ZAB, the slowest of the three protocols, needs to replace its leader.
@@ -107,9 +107,9 @@ struct SessionSettings : ServiceSettings {
   template <class F>
   static void ForEachParameter(F&& f) {
     f("consensus", &SessionSettings::consensus, "the protocol that replicates the service");
-    f("replicas", &SessionSettings::replicas, "nodes that run the service, the first ones");
+    f("replicas", &SessionSettings::replicas, "number of nodes that run the service (the first nodes)");
     f("ttl", &SessionSettings::ttl,
-      "a session ends so long after its last renewal; it is renewed after a third of that");
+      "time from a session's last renewal to its expiry; it is renewed after a third of this time");
     ServiceSettings::ForEachParameter(f);
   }
 

@@ -40,10 +40,10 @@ struct Config : coordination::ServiceSettings {
   template <class F>
   static void ForEachParameter(F&& f) {
     f("decision", &Config::decision, "where commits are recorded: on each coordinator's disk, or in a replicated log");
-    f("shards", &Config::shards, "nodes that keep the accounts, the last ones");
-    f("vote_timeout", &Config::vote_timeout, "a transaction aborts if a vote is missing for so long");
+    f("shards", &Config::shards, "number of nodes that store the accounts (the last nodes)");
+    f("vote_timeout", &Config::vote_timeout, "a transaction aborts if a vote is still missing after this time");
     f("on_silence", &Config::on_silence,
-      "what a prepared shard does if its coordinator does not answer; commit and abort are known to break");
+      "a prepared shard's action if its coordinator does not answer; commit and abort are known to break");
     ServiceSettings::ForEachParameter(f);
   }
 

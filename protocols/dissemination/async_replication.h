@@ -48,10 +48,10 @@ struct Config {
 
   template <class F>
   static void ForEachParameter(F&& f) {
-    f("tick", &Config::tick, "how long a batch may be without an answer, the first time; longer than an answer takes");
-    f("max_batch", &Config::max_batch, "updates in one message at most");
-    f("max_backoff", &Config::max_backoff, "ticks between two attempts at most; each is twice as long as the last");
-    f("repair_every", &Config::repair_every, "ticks from one exchange of all that is known to the next");
+    f("tick", &Config::tick, "time before the first retry of a batch; should exceed a round trip");
+    f("max_batch", &Config::max_batch, "maximum number of updates in one message");
+    f("max_backoff", &Config::max_backoff, "maximum ticks between retries; the wait doubles with each retry");
+    f("repair_every", &Config::repair_every, "ticks between anti-entropy exchanges");
     convergence::ForEachAntiEntropyParameter<Config>(f);
     convergence::ForEachReplicaParameter<Config>(f);
   }
@@ -175,7 +175,7 @@ struct NodeOf {
   void On(NodeId from, const Ack& m, Env& env) { anti_entropy.On(from, m, env); }
   void On(NodeId from, const Ack2& m, Env& env) { anti_entropy.On(from, m, env); }
 
-  // --- what a message carries ------------------------------------------------------------------
+  // --- commands in messages --------------------------------------------------------------------
 
   // Calls `f` for each command in a message between nodes.
   template <class M, class F>

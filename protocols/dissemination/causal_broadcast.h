@@ -54,11 +54,12 @@ struct Config {
 
   template <class F>
   static void ForEachParameter(F&& f) {
-    f("pause", &Config::pause, "from telling one node how far we have come to telling the next");
-    f("max_batch", &Config::max_batch, "updates in one message at most, where some are missing");
-    f("max_pending", &Config::max_pending, "updates that wait for their causes at most; others are asked for again");
+    f("pause", &Config::pause, "interval between progress exchanges, each with the next peer");
+    f("max_batch", &Config::max_batch, "maximum number of updates in one repair message");
+    f("max_pending", &Config::max_pending,
+      "maximum number of updates that wait for their causes; others are dropped and requested again");
     convergence::ForEachReplicaParameter<Config>(f);
-    f("ticks", &Config::ticks, "what a node's own clock entry counts; deliveries is a known mistake");
+    f("ticks", &Config::ticks, "the events that a node's own clock entry counts; deliveries is a known mistake");
   }
 
   std::uint32_t Electorate() const { return convergence::ElectorateOf(*this); }
@@ -227,7 +228,7 @@ struct NodeOf {
   }
   void On(NodeId from, const Rest& m, Env& env) { TakeAll(from, m.data, env); }
 
-  // --- what a message carries ------------------------------------------------------------------
+  // --- commands in messages --------------------------------------------------------------------
 
   // Calls `f` for each command in a message between nodes.
   template <class M, class F>

@@ -42,9 +42,9 @@ struct Config {
 
   template <class F>
   static void ForEachParameter(F&& f) {
-    f("pause", &Config::pause, "from one exchange with another node to the next");
-    f("max_batch", &Config::max_batch, "updates in one message at most");
-    f("rumours", &Config::rumours, "how many others are told of something new at once; none: nobody");
+    f("pause", &Config::pause, "interval between anti-entropy exchanges");
+    f("max_batch", &Config::max_batch, "maximum number of updates in one message");
+    f("rumours", &Config::rumours, "number of peers that a new update is forwarded to immediately; none: no rumours");
     convergence::ForEachAntiEntropyParameter<Config>(f);
     convergence::ForEachReplicaParameter<Config>(f);
   }
@@ -137,7 +137,7 @@ struct NodeOf {
     }
   }
 
-  // --- what a message carries ------------------------------------------------------------------
+  // --- commands in messages --------------------------------------------------------------------
 
   // Calls `f` for each command in a message between nodes.
   template <class M, class F>

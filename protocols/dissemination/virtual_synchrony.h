@@ -5,8 +5,8 @@
 //
 // Views form one chain. The members of a view decide its successor once, by majority, as Paxos decides a value
 // (Lamport, "Paxos Made Simple", 2001, §2). So there is one primary component (Ricciardi & Birman, "Using process
-// groups to implement failure detection in asynchronous environments", 1991; Chockler, Keidar & Vitenberg, "Group
-// communication specifications: a comprehensive study", 2001, here "CKV01").
+// groups to implement failure detection in asynchronous environments", 1991). "CKV01" below is Chockler, Keidar &
+// Vitenberg, "Group communication specifications: a comprehensive study", 2001, which also covers this.
 //
 // Phase 1 of Paxos is the flush (BSS91, §§5, 6). A member that promises a ballot stops permanently in that view, and
 // reports the updates that it has executed. So a report stays true, whichever ballot decides. The nodes that reported
@@ -172,7 +172,7 @@ struct NodeOf {
   // --- broadcast in a view (BSS91, §5.1) ---------------------------------------------------------
 
   // The writer delivers its own update immediately. During a view change the write is held, or others would deliver it
-  // in a different view than it was sent in (CKV01, Sending View Delivery, which requires senders to block).
+  // in a different view than it was sent in. This is CKV01's Sending View Delivery, which requires senders to block.
   void On(RequestId id, const Request& request, Env& env) {
     if (local.Answers(id, request, env)) return;
     if (stopped()) return Hold(id, request);
@@ -337,7 +337,7 @@ struct NodeOf {
     env.Send(from, Fetch{m.view, Progress(), outside->after});
   }
 
-  // --- what a message carries ------------------------------------------------------------------
+  // --- commands in messages --------------------------------------------------------------------
 
   // Calls `f` for each command in a message between nodes.
   template <class M, class F>

@@ -19,15 +19,15 @@ enum class Switch : std::uint8_t { kOff, kOn };
 
 template <class Config, class F>
 void ForEachSnapshotParameter(F&& f) {
-  f("snapshot_every", &Config::snapshot_every, "entries from one snapshot to the next");
+  f("snapshot_every", &Config::snapshot_every, "log entries between snapshots");
   f("snapshot_keep", &Config::snapshot_keep,
-    "entries that stay in the log for slow followers, though a snapshot has them");
-  f("snapshot_chunk", &Config::snapshot_chunk, "pieces of a snapshot in one message at most");
+    "entries kept in the log for slow followers, although a snapshot covers them");
+  f("snapshot_chunk", &Config::snapshot_chunk, "maximum number of snapshot pieces in one message");
 }
 template <class Config, class F>
 void ForEachSessionParameter(F&& f) {
   f("sessions", &Config::sessions,
-    "clients that are remembered at most, and each opens a session first; none: all are, for ever");
+    "maximum number of client sessions, which clients must open first; none: all clients are remembered forever");
 }
 
 template <class Config, class Draw>
@@ -46,8 +46,9 @@ void RandomizeSessions(Config& config, Draw&& draw) {
 
 template <class Config, class F>
 void ForEachVoterParameter(F&& f) {
-  f("voters", &Config::voters, "how many nodes vote at first, the others learn; none: all vote");
-  f("least_voters", &Config::least_voters, "operators leave at least so many; none: as many as vote at first");
+  f("voters", &Config::voters, "initial number of voters; the other nodes are learners; none: all vote");
+  f("least_voters", &Config::least_voters,
+    "minimum number of voters after a membership change; none: the initial number");
 }
 template <class Config, class Draw>
 void RandomizeVoters(Config& config, Draw&& draw) {

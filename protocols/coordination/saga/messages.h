@@ -31,13 +31,13 @@ struct Config {
   template <class F>
   static void ForEachParameter(F&& f) {
     f("steps", &Config::steps,
-      "of each saga, at most 16; the last nodes are the services, one for each if there are enough");
-    f("attempts", &Config::attempts, "at one step; without an answer to any, its outcome is unknown");
+      "steps of each saga, at most 16; the last nodes are the services, one per step if there are enough");
+    f("attempts", &Config::attempts, "attempts at one step; if none is answered, the step's outcome is unknown");
     f("retry", &Config::retry, coordination::kRetryHelp);
-    f("busy", &Config::busy, "a service fails one in so many compensations, which must be tried again; none: never");
+    f("busy", &Config::busy, "a service fails one in this many compensations, which must then be retried; none: never");
     f("checkpoint_every", &Config::checkpoint_every,
       "messages that a node handles between two checkpoints, at least 50");
-    f("isolation", &Config::isolation, "expected: saga-isolation judges the run, though no saga promises it");
+    f("isolation", &Config::isolation, "expected: check saga-isolation, although sagas do not promise it");
   }
 
   std::uint32_t Steps() const { return std::min(steps, kMostSteps); }

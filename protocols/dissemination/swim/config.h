@@ -51,24 +51,27 @@ struct Config {
 
   template <class F>
   static void ForEachParameter(F&& f) {
-    f("probe_interval", &Config::probe_interval, "from one probe to the next, and how long there is to answer it");
-    f("probe_timeout", &Config::probe_timeout, "without an answer for so long, others are asked to probe as well");
-    f("indirect_probes", &Config::indirect_probes, "how many others; none: nobody");
+    f("probe_interval", &Config::probe_interval,
+      "interval between probes; an unanswered probe then raises a suspicion");
+    f("probe_timeout", &Config::probe_timeout, "time without an answer before indirect probes start");
+    f("indirect_probes", &Config::indirect_probes,
+      "number of members asked to probe indirectly; none: direct probes only");
     f("suspicion_multiplier", &Config::suspicion_multiplier,
-      "a suspicion stands for so many probe intervals at least, times the decimal logarithm of the nodes");
+      "minimum suspicion timeout, in probe intervals; multiplied by log10(nodes) above 10 nodes");
     f("suspicion_max_multiplier", &Config::suspicion_max_multiplier,
-      "and for so many times as long, while only one member suspects");
+      "timeout of an unconfirmed suspicion, as a multiple of the minimum");
     f("confirmations", &Config::confirmations,
-      "how many more must suspect until it stands no longer than it must; in a cluster with fewer others, none");
+      "further accusers that cut a suspicion's timeout to the minimum; a cluster too small for them awaits none");
     f("max_health", &Config::max_health,
-      "a node that misses answers probes more and more slowly, up to so many times more; none: it takes no notice");
-    f("gossip_interval", &Config::gossip_interval, "from one round of telling what is new to the next");
-    f("fan_out", &Config::fan_out, "how many others are told in a round; none: probes and their answers must do");
+      "a node that misses answers slows its probes, by a factor of up to 1 plus this; none: it never slows");
+    f("gossip_interval", &Config::gossip_interval, "interval between gossip rounds");
+    f("fan_out", &Config::fan_out,
+      "number of peers in a gossip round; none: updates travel only on probes and their answers");
     f("retransmit_multiplier", &Config::retransmit_multiplier,
-      "what is new is told so many times, times the decimal logarithm of the nodes");
-    f("max_updates", &Config::max_updates, "what is new in one message at most");
+      "transmissions of each update; multiplied by log10(nodes + 1), rounded up");
+    f("max_updates", &Config::max_updates, "maximum number of membership updates in one message");
     f("push_pull_interval", &Config::push_pull_interval,
-      "from one exchange of all that is known to the next; longer in large clusters");
+      "interval between exchanges of whole tables; longer above 32 nodes");
   }
 
   // There is no quorum: any group of connected members, however small, must agree on its membership.

@@ -26,12 +26,13 @@ struct Config {
 
   template <class F>
   static void ForEachParameter(F&& f) {
-    f("pause", &Config::pause, "from telling the members how far we have come to telling them again");
-    f("silence", &Config::silence, "pauses without a word from a member, after which it is to be put out");
-    f("smallest", &Config::smallest, "members that every view has, if there are so many nodes");
+    f("pause", &Config::pause, "interval between heartbeats, which carry a member's progress");
+    f("silence", &Config::silence, "pauses without a message from a member before it is excluded");
+    f("smallest", &Config::smallest, "minimum number of members in a view, capped at the number of nodes");
     f("hold", &Config::hold, "pauses that a write waits for the next view before its client is refused");
-    f("max_batch", &Config::max_batch, "updates in one message at most, where some are missing");
-    f("max_pending", &Config::max_pending, "updates that wait for their causes at most; others are asked for again");
+    f("max_batch", &Config::max_batch, "maximum number of updates in one repair message");
+    f("max_pending", &Config::max_pending,
+      "maximum number of updates that wait for their causes; others are dropped and requested again");
     convergence::ForEachReplicaParameter<Config>(f);
   }
 
