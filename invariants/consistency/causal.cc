@@ -9,7 +9,7 @@ void Append(const std::vector<Edge>& more, std::vector<Edge>& edges) {
   edges.insert(edges.end(), more.begin(), more.end());
 }
 
-// Causality, once its graph is known to have no cycle.
+// The causal order. A cycle in its graph is already a refutation.
 class Causality {
  public:
   explicit Causality(const Relations& relations)
@@ -21,8 +21,9 @@ class Causality {
   const std::vector<NodeId>& order() const { return order_; }
   const std::optional<Refutation>& refutation() const { return refutation_; }
 
-  // Calls `f(write, read)` with the last writes of the read's key before it, of each chain, but for the one it read;
-  // until that answers false. Also refutes what is wrong under every causal consistency.
+  // For each read, takes each chain's last write to the key in the read's causal past. Calls `f(write, read)` if that
+  // write is concurrent with the one that the read returned. Stops at a violation of all three consistencies, and
+  // records it.
   template <class F>
   void ForEachSeen(F&& f) {
     const Clocks clocks = CausalClocks(relations_, order_);
@@ -60,7 +61,7 @@ std::optional<Refutation> RefuteCausal(const Relations& relations) {
   return causality.refutation();
 }
 
-// One order of the writes for all: what a read may not have missed comes before what it returned.
+// All processes share one order of writes. Every write that a read must see precedes the write that it returned.
 std::optional<Refutation> RefuteCausalConvergence(const Relations& relations) {
   Causality causality(relations);
   if (causality.refutation()) return causality.refutation();
@@ -77,7 +78,7 @@ std::optional<Refutation> RefuteCausalConvergence(const Relations& relations) {
   return refutation;
 }
 
-// An order for each process, in which its own reads are right; theirs may differ.
+// Each process needs an order in which its own reads are legal. The orders of two processes may differ.
 std::optional<Refutation> RefuteCausalMemory(const Relations& relations) {
   Causality causality(relations);
   if (causality.refutation()) return causality.refutation();

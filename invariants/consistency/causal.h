@@ -1,9 +1,9 @@
-// Causal consistencies: convergence, memory, and the weak one, by the patterns that refute them
-// (Bouajjani, Enea, Guerraoui & Hamza, "On Verifying Causal Consistency", POPL 2017; written values
-// are unique). README.md of this folder has the definitions.
+// Causal convergence, causal memory and weak causal consistency, checked by the patterns that refute them (Bouajjani,
+// Enea, Guerraoui & Hamza, "On Verifying Causal Consistency", POPL 2017). Written values must be unique. README.md has
+// the definitions.
 //
-// All three ask the same of every read: which writes of its key lie before it? The last of each
-// chain is enough, since those before it in the chain are before it in every order at issue.
+// For every read, all three need the writes to its key in its causal past. The last such write of each chain is enough,
+// because the chain's earlier writes precede it in every order considered.
 #pragma once
 
 #include "invariants/consistency/refutation.h"

@@ -20,7 +20,7 @@ absl::Status Refused(std::uint32_t line, std::string_view field, const std::stri
   return absl::InvalidArgumentError(Words("line ", line, ": ", field, ": ", problem));
 }
 
-// "; cas-register has it"
+// A hint for an error message: the models that have `function`.
 std::string ModelsWith(Function function) {
   std::string names;
   for (const std::vector<Model>* models : {&Models(), &CoordinationModels()}) {
@@ -32,7 +32,7 @@ std::string ModelsWith(Function function) {
   return names;
 }
 
-// What the model wants of one operation.
+// Validates one operation against the model.
 class OperationCheck {
  public:
   OperationCheck(const History& history, const Model& model) : history_(history), model_(model) {}
@@ -90,7 +90,7 @@ class OperationCheck {
   const Model& model_;
 };
 
-// What keys hold at first, if not null.
+// Validates the initial value of the keys, if it is not null.
 absl::Status CheckInitial(const History& history, const Model& model) {
   const Values::Kind kind = history.values.kind(kNull);
   const bool any = model.kind == ModelKind::kRegister || model.kind == ModelKind::kCasRegister;
@@ -103,9 +103,9 @@ absl::Status CheckInitial(const History& history, const Model& model) {
                                           "string, a counter and a bank with an integer"));
 }
 
-// Times that contradict one another: a process does one thing after the other.
+// Rejects contradictory times: a process runs one operation at a time.
 absl::Status CheckProcesses(const History& history) {
-  std::map<std::uint32_t, const Operation*> last;  // that returned, of each process
+  std::map<std::uint32_t, const Operation*> last;  // by process: its last operation that returned
   std::int64_t before = std::numeric_limits<std::int64_t>::min();
   for (const Operation& o : history.operations) {
     if (o.called < before) return Refused(o.line, "start", "operations are not in the order of their calls");
@@ -132,7 +132,7 @@ std::string OfKey(const History& history, const Operation& o) {
   return key.empty() ? "" : "to " + key + " ";
 }
 
-// Reads-from must be known.
+// Written values must be unique, so that the reads-from relation is known.
 absl::Status CheckUnique(const History& history, Consistency consistency) {
   std::map<std::pair<std::uint32_t, ValueId>, std::uint32_t> writers;  // lines
   for (const Operation& o : history.operations) {
@@ -174,7 +174,7 @@ Refute RefuteOf(Consistency consistency) {
   }
 }
 
-// Of vector clocks that it takes at a time.
+// How many matrices of vector clocks the check holds at a time.
 std::uint32_t MatricesOf(Consistency consistency) {
   if (consistency == Consistency::kCausalMemory) return 2;
   const bool of_sessions = consistency == Consistency::kReadYourWrites || consistency == Consistency::kMonotonicReads ||
@@ -208,17 +208,20 @@ Judgement Judge(const History& history, const Model& model, Consistency consiste
 const std::vector<ConsistencyName>& Consistencies() {
   using C = Consistency;
   static const std::vector<ConsistencyName> names{
-      {C::kLinearizable, "linearizable", "linearizable", "one order, in real time"},
-      {C::kSequential, "sequential", "sequential", "one order, in that of each process"},
-      {C::kCausalConvergence, "causal-convergence", "ccv", "causes before effects, one order of writes for all"},
-      {C::kCausalMemory, "causal-memory", "cm", "causes before effects, an order for each process"},
-      {C::kCausal, "causal", "cc", "causes before effects, an order for each read"},
+      {C::kLinearizable, "linearizable", "linearizable", "one total order that respects real time"},
+      {C::kSequential, "sequential", "sequential", "one total order that respects each process's order"},
+      {C::kCausalConvergence, "causal-convergence", "ccv",
+       "causes before effects, all processes share one order of writes"},
+      {C::kCausalMemory, "causal-memory", "cm", "causes before effects, each process has its own order"},
+      {C::kCausal, "causal", "cc", "causes before effects, each read has its own order"},
       {C::kPram, "pram", "pram_conv", "read-your-writes and monotonic-writes together"},
-      {C::kWritesFollowReads, "writes-follow-reads", "wfr_mr", "a write comes with what its session had read"},
-      {C::kMonotonicWrites, "monotonic-writes", "mw_mr", "a write comes with its session's earlier ones"},
-      {C::kMonotonicReads, "monotonic-reads", "mr", "what a session has seen it goes on seeing"},
+      {C::kWritesFollowReads, "writes-follow-reads", "wfr_mr",
+       "seeing a write implies seeing the writes that its session had read"},
+      {C::kMonotonicWrites, "monotonic-writes", "mw_mr", "seeing a write implies seeing its session's earlier writes"},
+      {C::kMonotonicReads, "monotonic-reads", "mr", "a session keeps seeing every write that it has seen"},
       {C::kReadYourWrites, "read-your-writes", "ryw", "a session sees its own writes"},
-      {C::kConvergence, "convergence", "convergence", "in the end all replicas agree, and nothing is lost"},
+      {C::kConvergence, "convergence", "convergence",
+       "all replicas agree in the end, and no acknowledged write is lost"},
   };
   return names;
 }
@@ -226,12 +229,13 @@ const std::vector<ConsistencyName>& Consistencies() {
 const std::vector<ConsistencyName>& CoordinationGuarantees() {
   using C = Consistency;
   static const std::vector<ConsistencyName> names{
-      {C::kMutualExclusion, "mutual-exclusion", "mutual-exclusion", "model resource: no holder returns after another"},
-      {C::kAtomicity, "atomicity", "atomicity", "model bank: every read finds the same total, and no overdraft"},
+      {C::kMutualExclusion, "mutual-exclusion", "mutual-exclusion",
+       "model resource: the accesses of two holders never interleave"},
+      {C::kAtomicity, "atomicity", "atomicity", "model bank: every read finds the same total and no negative balance"},
       {C::kSagaGuarantee, "saga-guarantee", "saga-guarantee",
-       "model saga: all steps, or compensations in reverse order"},
+       "model saga: all steps complete, or are compensated in reverse order"},
       {C::kNoEarlyRelease, "no-early-release", "no-early-release",
-       "model barrier: no party passes before all have come"},
+       "model barrier: no party passes before all have arrived"},
   };
   return names;
 }
@@ -298,7 +302,7 @@ absl::Status Validate(const History& history, const Model& model, Consistency co
   for (const Operation& o : history.operations) {
     if (absl::Status status = check(o); !status.ok()) return status;
   }
-  if (guarantee != nullptr) return absl::OkStatus();  // no guarantee rests on the order of one process
+  if (guarantee != nullptr) return absl::OkStatus();  // no guarantee depends on session order
   if (absl::Status status = CheckProcesses(history); !status.ok()) return status;
   return linearizable ? absl::OkStatus() : CheckUnique(history, consistency);
 }

@@ -1,8 +1,8 @@
-// Check: whether a history is what a model and a consistency allow. The one entrance to
-// this folder; the definitions are in README.md.
+// Check: decides whether a model and a consistency allow a history. This is the entry point of the folder; README.md
+// has the definitions.
 //
-// A pure function, without clock, thread or chance: equal histories get equal answers, down
-// to the order of the words. Limits are therefore counted in steps and bytes, not in seconds.
+// The check is a pure function without clocks, threads or randomness: equal histories get equal results, including the
+// text. Limits are therefore counted in steps and bytes, not in seconds.
 #pragma once
 
 #include <cstdint>
@@ -24,11 +24,11 @@ enum class Consistency : std::uint8_t {
   kCausal,
   kReadYourWrites,
   kMonotonicReads,
-  kMonotonicWrites,    // with monotonic reads: alone it cannot be refuted by clients
+  kMonotonicWrites,    // includes monotonic reads: clients cannot refute it alone
   kWritesFollowReads,  // likewise
   kPram,
   kConvergence,
-  // The guarantees of coordination, each of one model.
+  // The coordination guarantees. Each belongs to one model.
   kMutualExclusion,
   kAtomicity,
   kSagaGuarantee,
@@ -45,17 +45,17 @@ struct ConsistencyName {
 const std::vector<ConsistencyName>& Consistencies();
 // In the order of CoordinationModels().
 const std::vector<ConsistencyName>& CoordinationGuarantees();
-// What the model is judged by; null: it is no model of coordination.
+// Returns the guarantee of a coordination model, or null for any other model.
 const ConsistencyName* GuaranteeOf(const Model& model);
-// Of either list, by name or column.
+// Searches both lists, by name or column.
 const ConsistencyName* FindConsistency(std::string_view name);
 const ConsistencyName& Describe(Consistency consistency);
 
-// Whether every history that is `stronger` is `weaker`.
+// Whether every history that satisfies `stronger` also satisfies `weaker`.
 bool Implies(Consistency stronger, Consistency weaker);
 
-// Whether the history can be judged: functions that the model knows, values of the right
-// kind, unique where the consistency needs that. The error names the line and the field.
+// Checks that the model knows every function, that values have the right kind, and that they are unique if the
+// consistency requires it. The error names the line and the field.
 absl::Status Validate(const History& history, const Model& model, Consistency consistency);
 
 // `history` must be valid.

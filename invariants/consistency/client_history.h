@@ -1,9 +1,8 @@
-// Client history: the facts about what clients asked and were told, as a history of the model
-// `register`.
+// Client history: turns the facts about client requests and replies into a history of the model `register`.
 //
-// Times are sequence numbers of the facts, so that no two are equal and what the engine knows to
-// have come first did; true time stands beside them. A client is a process, and stays one after an
-// unknown outcome: that operation merely never returns. What a run does not finish is unknown.
+// Times are the facts' sequence numbers, so they are distinct and preserve the engine's order. True time is recorded as
+// well. A client keeps its process number after an unknown outcome: that operation just never returns. Operations still
+// open at the end of a run have an unknown outcome.
 #pragma once
 
 #include <cstdint>
@@ -17,12 +16,12 @@ namespace consistency {
 
 class ClientHistory {
  public:
-  // Each answers the operation's place in the history.
+  // Each returns the operation's index in the history.
   std::size_t On(const facts::Invoked& f);
   std::size_t On(const facts::Returned& f);
   std::size_t On(const facts::Abandoned& f);
 
-  // For what else was seen meanwhile: the next moment, a key, a value.
+  // For callers that record other observations: the next time, and the ids of a key and of a value.
   std::int64_t Tick() { return ++sequence_; }
   std::uint32_t KeyOf(std::uint64_t key);
   ValueId ValueOf(std::uint64_t value) { return history_.values.Integer(static_cast<std::int64_t>(value)); }
@@ -36,7 +35,7 @@ class ClientHistory {
   std::int64_t sequence_ = 0;
   History history_;
   std::map<std::uint64_t, std::uint32_t> keys_;
-  std::map<core::ClientId, std::size_t> open_;  // the operation that each client waits for
+  std::map<core::ClientId, std::size_t> open_;  // each client's pending operation
   core::Fingerprint heard_;                     // of all facts
 };
 

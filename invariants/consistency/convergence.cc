@@ -10,21 +10,21 @@
 namespace consistency {
 namespace {
 
-// That a replica held a value for a key: a read or an audit.
+// An observation of a replica's value for a key: a read or an audit.
 struct Sight {
   std::uint32_t replica{};
   ValueId value{};
   std::int64_t began{}, ended{};
   std::int64_t began_ns = -1, ended_ns = -1;
-  std::uint32_t place{};  // in the operations, or the audits
+  std::uint32_t place{};  // index into the operations or the audits
   bool is_audit{};
 };
 
-// All about one key.
+// The writes and observations of one key.
 struct KeySights {
-  std::vector<std::uint32_t> writes;        // that did not fail, by call
-  std::map<ValueId, std::uint32_t> writer;  // of a value
-  std::vector<Sight> sights;                // by begin
+  std::vector<std::uint32_t> writes;        // that did not fail, in call order
+  std::map<ValueId, std::uint32_t> writer;  // the write of each value
+  std::vector<Sight> sights;                // sorted by `began`
 };
 
 std::map<std::uint32_t, KeySights> ByKey(const History& history) {
@@ -53,7 +53,7 @@ std::map<std::uint32_t, KeySights> ByKey(const History& history) {
   return keys;
 }
 
-// Who should come to hold what is written: whoever was audited, if anybody was; else whoever was read.
+// The replicas that must converge: the audited ones or, if there are no audits, those that served a read.
 std::set<std::uint32_t> Replicas(const History& history, const std::map<std::uint32_t, KeySights>& keys) {
   std::set<std::uint32_t> replicas;
   for (const auto& [id, key] : keys) {
@@ -70,14 +70,15 @@ bool IsOlder(const History& history, const KeySights& key, ValueId value, const 
   return writer != key.writer.end() && Precedes(history.operations[writer->second], write);
 }
 
-// The last sight of each replica at the end: after every write of the key has returned, or can do so no more.
+// The last observation of each replica, provided that it began after every write to the key returned. For a write with
+// an unknown outcome, its call counts instead.
 std::map<std::uint32_t, Sight> Ends(const History& history, const KeySights& key) {
   const bool audited = !history.audits.empty();
   std::int64_t quiet = std::numeric_limits<std::int64_t>::min();
   for (const std::uint32_t o : key.writes) {
     const Operation& write = history.operations[o];
     const bool unknown = write.outcome == Outcome::kUnknown;
-    if (unknown && !audited) return {};  // it may take effect between one look and the next
+    if (unknown && !audited) return {};  // the write may take effect between two reads
     quiet = std::max(quiet, unknown ? write.called : write.returned);
   }
   std::map<std::uint32_t, Sight> ends;
@@ -92,13 +93,13 @@ class Ending {
   Ending(const History& history, const KeySights& key) : history_(history), key_(key), ends_(Ends(history, key)) {}
 
   std::size_t judged() const { return ends_.size(); }
-  // A replica ended with what nobody wrote.
+  // Whether a replica ended with a value that no operation wrote.
   bool IsThinAir() const {
     return std::any_of(ends_.begin(), ends_.end(), [&](const auto& end) {
       return end.second.value != kNull && key_.writer.count(end.second.value) == 0;
     });
   }
-  // Why the key did not converge; nothing: it did, as far as anybody looked.
+  // Returns why the key did not converge, or nothing if the observations show no violation.
   std::optional<Counterexample> Find() const {
     if (ends_.empty()) return std::nullopt;
     const Sight& first = ends_.begin()->second;
@@ -159,12 +160,13 @@ class Ending {
   const std::map<std::uint32_t, Sight> ends_;
 };
 
-// Follows one write through what was seen.
+// Follows one write through the observations of its key.
 Fate FateOf(const History& history, const KeySights& key, std::uint32_t o, const std::set<std::uint32_t>& replicas,
             const std::map<std::uint32_t, Sight>& ends) {
   const Operation& write = history.operations[o];
   Fate fate{o, std::nullopt, 0, false, false, false};
-  std::map<std::uint32_t, std::int64_t> reached, given;  // by replica: when it was first seen with it; when a read had
+  // by replica: the first observation, and the first read, of a value that is not older than the write
+  std::map<std::uint32_t, std::int64_t> reached, given;
   std::int64_t last = write.returned_ns;
   for (const Sight& sight : key.sights) {
     const bool older = IsOlder(history, key, sight.value, write);
@@ -214,7 +216,7 @@ Judgement CheckConvergence(const History& history, const Options&) {
     std::optional<Counterexample> example = ending.Find();
     if (!example) continue;
     if (history.audits.empty() && !ending.IsThinAir()) {
-      // Who wrote the history may not have waited.
+      // The recorder of the history may not have waited for the replicas to converge.
       judgement.verdict = Verdict::kInconclusive;
       judgement.reason = example->sentences.front() + "; only audits say that the replicas had had the time to agree";
     } else {

@@ -1,9 +1,9 @@
-// Convergence: what became of each write, and whether the replicas agree in the end.
+// Convergence: the fate of each write, and whether the replicas agree in the end.
 //
-// Judged by what replicas were seen to hold: audits, and reads that say which replica served them.
-// Who was never audited, where others were, is not waited for: perhaps it was cut off for good.
-// A value is older than a write if the write of that value had returned before the write was
-// called; null is older than all. What overlaps may win either way.
+// The evidence is audits, and reads that name the replica that served them. If the history has audits, a replica
+// without one need not converge: it may have been partitioned permanently. A value is older than a write if the value's
+// own write returned before that write was called. Null is older than every write. Of two overlapping writes, either
+// may win.
 #pragma once
 
 #include <optional>
@@ -14,23 +14,25 @@
 
 namespace consistency {
 
-// What became of an acknowledged write, as far as was seen. Times are true ones, in nanoseconds.
+// The observed fate of an acknowledged write. Durations are in nanoseconds of true time.
 struct Fate {
   std::uint32_t operation{};
-  // From its return until each replica had been seen with it or something that is not older.
+  // From its return until every replica had been seen with a value that is not older than the write.
   std::optional<std::int64_t> visible_after_ns;
-  std::int64_t stale_for_ns = 0;  // from its return until the last read that returned something older was called
+  std::int64_t stale_for_ns = 0;  // from its return to the call of the last read of an older value
   bool stale = false;             // there was such a read
-  bool lost = false;              // in the end some replica holds something older
-  bool resurrected = false;       // a replica that had given it, or what is not older, later gave something older
+  bool lost = false;              // some replica ends with an older value
+  bool resurrected = false;       // a replica returned a value that is not older, and later an older one
 };
-// Of every write that returned, in order. Written values are unique.
+// The fates of all acknowledged writes, in call order. Written values must be unique.
 std::vector<Fate> FatesOf(const History& history);
 
-// In the end, the last that each replica was seen to hold of a key is the same for all, somebody wrote it, and
-// it is not older than an acknowledged write. The end is when every write of the key has returned, or was given up on
-// and called. Only audits refute: whoever makes them knows that the replicas have had their time. A history of reads
-// alone, in which they differ, is inconclusive; so is one whose keys all have a write of unknown outcome.
+// Checks that all replicas end with the same value for each key, that some operation wrote it, and that it is not older
+// than an acknowledged write. The end begins when every write to the key has returned or, if its outcome is unknown,
+// has been called.
+//
+// Only audits can prove a disagreement or a loss, because the auditor knows that the replicas had time to converge.
+// Without audits, the result is inconclusive if the reads differ, or if every key has a write with an unknown outcome.
 Judgement CheckConvergence(const History& history, const Options& options);
 
 }  // namespace consistency

@@ -1,19 +1,17 @@
-// Frontier: linearizability of one object, of any kind, while its history is being made, in memory
-// that does not grow with its length but by what nobody waits for any more. (A register whose values are written once
-// needs less: unique_register.h.)
+// Frontier: an online linearizability check for one object of any kind. Memory grows only with the number of abandoned
+// operations, not with the length of the history. (unique_register.h is cheaper for a register with unique values.)
 //
-// The set of configurations that what has happened allows (Lowe, "Testing for Linearizability",
-// 2017, just-in-time linearization). What an open operation will answer is not known yet, so the
-// frontier stays behind at a watermark, the call of the oldest operation of the object that is
-// still open, and is exact up to there. Whoever gave up waiting, or crashed, answers never: its
-// operation may take effect at any later time or not at all, and holds nothing up.
+// The frontier is the set of configurations that the history so far allows (Lowe, "Testing for Linearizability", 2017,
+// just-in-time linearization). The result of an open operation is not known yet, so the frontier stops at a watermark:
+// the call of the object's oldest open operation. It is exact up to there. An operation whose client timed out or
+// crashed never returns. It may take effect at any later time or never, and does not hold back the watermark.
 //
-// `Object` says what the operations are and do:
-//   struct State; struct Operation;              plain values
-//   bool Step(State&, const Operation&, bool known)   false: with that result it cannot happen now
-//   bool OnlyWatches(const Operation&)                it never changes a state
+// `Object` defines the operations and their effects:
+//   struct State; struct Operation;                   plain values
+//   bool Step(State&, const Operation&, bool known)   false if the result is impossible in this state
+//   bool OnlyWatches(const Operation&)                whether the operation is read-only
 //   bool MayMatter(const Operation& unknown, const Operation& known)
-//                                                one whose outcome is unknown is worth doing before `known`
+//                                                     whether `unknown` is worth trying before `known`
 #pragma once
 
 #include <algorithm>
@@ -33,15 +31,15 @@ class Frontier {
   using State = typename Object::State;
   using Operation = typename Object::Operation;
 
-  // More of them at once, and the frontier gives up.
+  // With more configurations than this, the frontier stops checking.
   static constexpr std::size_t kMostConfigurations = 2'000;
 
-  // `id` rises with each call.
+  // `id` must increase with each call.
   void Call(std::uint64_t id, Operation operation) {
     calls_.push_back({id, std::move(operation), Stage::kOpen});
     ahead_.push_back({id, false});
   }
-  // `operation` with its result. Answers how many returns have been judged because of it.
+  // `operation` includes its result. Returns how many returns could be checked as a consequence.
   std::uint64_t Return(std::uint64_t id, Operation operation) {
     Called& called = Find(id);
     called.operation = std::move(operation);
@@ -53,7 +51,7 @@ class Frontier {
     Find(id).stage = Stage::kUnknown;
     return Advance();
   }
-  // No more comes: what is open stays so.
+  // Ends the history: the outcome of every open operation becomes unknown.
   std::uint64_t Finish() {
     for (Called& called : calls_) {
       if (called.stage == Stage::kOpen) called.stage = Stage::kUnknown;
@@ -61,15 +59,15 @@ class Frontier {
     return Advance();
   }
 
-  // What has happened up to the watermark is not linearizable.
+  // Whether the history up to the watermark is not linearizable.
   bool broken() const { return configurations_.empty(); }
-  // Nothing has been judged since there were too many configurations.
+  // Whether checking has stopped because there were too many configurations.
   bool overflowed() const { return overflowed_; }
-  // Then, the operation whose return nothing explains, and how the object may have stood before it.
+  // If broken(): the operation whose return no configuration explains, and the object's possible states before it.
   std::uint64_t unexplained() const { return unexplained_; }
   const Operation& unexplained_operation() const { return unexplained_operation_; }
   const core::List<State>& stood() const { return stood_; }
-  // Operations and configurations that are kept.
+  // The number of stored operations and configurations.
   std::size_t size() const { return calls_.size() + unknown_.size() + configurations_.size(); }
 
   core::Fingerprint fingerprint() const {
@@ -93,10 +91,10 @@ class Frontier {
     std::uint64_t id{};
     bool is_return{};
   };
-  // One way in which what happened may have happened.
+  // The result of one possible linearization of the history so far.
   struct Configuration {
     State state{};
-    core::List<std::uint64_t> done;  // of open_ and unknown_, in order
+    core::List<std::uint64_t> done;  // the linearized operations among open_ and unknown_, sorted
   };
 
   static std::size_t PlaceOf(std::uint64_t id, const core::List<Called>& calls) {
@@ -137,7 +135,7 @@ class Frontier {
     return returns;
   }
 
-  // As mostly, nothing else is open on the object: then there is one way to go on, or none.
+  // Fast path for the common case: no other operation is open, so there is at most one successor.
   bool PassAlone(const Called& returning) {
     if (configurations_.size() != 1 || open_.size() != 1 || !unknown_.empty()) return false;
     if (!configurations_.front().done.empty()) return false;
@@ -147,11 +145,11 @@ class Frontier {
     return true;
   }
 
-  // The return of an operation: it has happened by now, wherever it had not.
+  // Processes a return. Every configuration that has not linearized the operation yet must do so now.
   void Pass(const Called& returning) {
     if (PassAlone(returning)) return;
     core::List<Configuration> next, here = std::exchange(configurations_, {});
-    for (std::size_t i = 0; i < here.size() && !overflowed_; ++i) {  // it grows
+    for (std::size_t i = 0; i < here.size() && !overflowed_; ++i) {  // `here` grows in the loop
       overflowed_ = here.size() > kMostConfigurations;
       Configuration configuration = here[i];
       DoWatchers(configuration);
@@ -175,7 +173,7 @@ class Frontier {
     }
   }
 
-  // What only watches and is right hinders nothing.
+  // Linearizes every read-only operation that is legal now. That never rules out a later step.
   void DoWatchers(Configuration& configuration) const {
     for (const std::uint64_t id : open_) {
       const Operation& operation = OperationOf(id);
@@ -184,7 +182,7 @@ class Frontier {
     }
   }
 
-  // Every operation that may come next.
+  // Adds a configuration for every operation that may be linearized next.
   void Spread(const Configuration& from, core::List<Configuration>& here) const {
     const auto add = [&](const Called& called, bool known) {
       Configuration next = from;
@@ -205,7 +203,7 @@ class Frontier {
     });
   }
 
-  // Unless one that is at least as good is there: the same but for operations of unknown outcome that it has not used.
+  // Adds the configuration unless another dominates it: one that is equal except that it used fewer unknown operations.
   void Keep(Configuration configuration, core::List<Configuration>& among) const {
     for (const Configuration& other : among) {
       if (other.state == configuration.state && IsAtLeastAsGood(other, configuration)) return;
@@ -217,7 +215,7 @@ class Frontier {
     return std::all_of(b.done.begin(), b.done.end(), [&](std::uint64_t id) { return IsDone(id, a) || IsUnknown(id); });
   }
 
-  // An operation of unknown outcome that all have used lies behind everything.
+  // Forgets an operation with an unknown outcome once every configuration has linearized it.
   void ForgetUsed() {
     std::erase_if(unknown_, [&](const Called& unknown) {
       const auto used = [&](const Configuration& configuration) { return IsDone(unknown.id, configuration); };
@@ -240,10 +238,10 @@ class Frontier {
     return true;
   }
 
-  core::List<Called> calls_;                     // that have not returned before the watermark, by id
-  core::List<Event> ahead_;                      // of the watermark
-  core::List<std::uint64_t> open_;               // called before the watermark, and returned behind it
-  core::List<Called> unknown_;                   // called before the watermark, and never to return
+  core::List<Called> calls_;                     // that had not returned by the watermark, sorted by id
+  core::List<Event> ahead_;                      // events after the watermark
+  core::List<std::uint64_t> open_;               // called before the watermark, returned after it
+  core::List<Called> unknown_;                   // called before the watermark, will never return
   core::List<Configuration> configurations_{1};  // at the watermark
   bool overflowed_ = false;
   std::uint64_t unexplained_ = 0;
@@ -251,7 +249,7 @@ class Frontier {
   core::List<State> stood_;
 };
 
-// A register whose reads and writes are told by value.
+// An `Object` for a read/write register.
 struct PlainRegister {
   struct State {
     std::optional<std::uint64_t> value;

@@ -27,7 +27,7 @@ Counterexample Found(const History& history, const Operations& operations, std::
   return found;
 }
 
-// `refute` gets the operations of one key that may have happened, in the order of their calls.
+// `refute` receives one key's operations that may have happened, in call order.
 Judgement JudgeEachKey(const History& history, Finding (*refute)(const History&, const Operations&)) {
   Judgement judgement;
   judgement.verdict = Verdict::kHolds;
@@ -47,11 +47,12 @@ Judgement JudgeEachKey(const History& history, Finding (*refute)(const History&,
 
 // --- resource: Burrows, "The Chubby lock service", §2.4 ---------------------------------------------------
 
-// For each access, the one called after its return that returns first: if any lies between two accesses, this one does.
-// Of those, the best of another holder than the best one's is kept too.
+// Looks for an access between a holder's first and last. The best candidate is the earliest to return among those
+// called after the first returned. It may belong to the same holder, so `from` also keeps the best of another holder.
 Finding RefuteExclusion(const History& history, const Operations& all) {
   Operations accesses;
-  std::map<ValueId, std::pair<const Operation*, const Operation*>> holds;  // the first to return, the last called
+  // by holder: the first access to return, and the last to be called
+  std::map<ValueId, std::pair<const Operation*, const Operation*>> holds;
   for (const Operation* o : all) {
     if (!IsOk(*o)) continue;
     accesses.push_back(o);
@@ -90,7 +91,7 @@ Finding RefuteExclusion(const History& history, const Operations& all) {
 // --- bank: Gray & Reuter, "Transaction Processing", §1.2; Jepsen's workload of that name ---------------------
 
 bool IsBalances(const Values& values, ValueId list) {
-  constexpr std::int64_t kMost = 1'000'000'000'000;  // a line has room for fewer than a million: no sum overflows
+  constexpr std::int64_t kMost = 1'000'000'000'000;  // a line holds fewer than a million balances, so no sum overflows
   return values.kind(list) == Values::Kind::kList && std::ranges::all_of(values.list(list), [&](ValueId element) {
            return values.kind(element) == Values::Kind::kInteger && values.integer(element) >= -kMost &&
                   values.integer(element) <= kMost;
@@ -133,7 +134,7 @@ Finding RefuteAtomicity(const History& history, const Operations& operations) {
 
 // --- saga: Garcia-Molina & Salem, "Sagas", §1 ------------------------------------------------------------------
 
-// Where an effect stands in T0 … Tn Cn … C0, with the end behind all.
+// The position of an effect in T0 … Tn Cn … C0. The finish comes last.
 std::pair<int, std::int64_t> PlaceInSaga(const Values& values, const Operation& o) {
   if (o.function == Function::kFinish) return {2, 0};
   const std::int64_t step = values.integer(o.argument);
@@ -147,7 +148,7 @@ Finding RefuteSagaOrder(const History& history, const Operations& operations) {
     const auto [at, first] = effects.emplace(PlaceInSaga(history.values, *o), o);
     if (!first) return Found(history, {at->second, o}, Words(Name(history, *o), " repeats line ", at->second->line));
   }
-  const Operation* latest = nullptr;  // of those that belong before this one, the last called
+  const Operation* latest = nullptr;  // the last called of the effects that must precede this one
   for (const auto& [place, o] : effects) {
     if (latest != nullptr && Precedes(*o, *latest))
       return Found(history, {o, latest}, Words(Name(history, *latest), " came after ", Name(history, *o)));
@@ -159,7 +160,7 @@ Finding RefuteSagaOrder(const History& history, const Operations& operations) {
 Finding RefuteSagaEnd(const History& history, const Operations& operations, const Operation& finish) {
   const Values& values = history.values;
   const std::int64_t standing = values.integer(finish.argument);
-  std::map<std::int64_t, const Operation*> steps, compensations;  // that may have happened before the end
+  std::map<std::int64_t, const Operation*> steps, compensations;  // that may have happened before the finish
   for (const Operation* o : operations) {
     if (o->function == Function::kFinish || Precedes(finish, *o)) continue;
     const Operation*& known = (o->function == Function::kStep ? steps : compensations)[values.integer(o->argument)];
@@ -191,7 +192,7 @@ Finding RefuteSaga(const History& history, const Operations& operations) {
 
 Finding RefuteRelease(const History& history, const Operations& operations) {
   std::map<std::uint32_t, const Operation*> seen;
-  Operations arrivals;  // the first of each process, in the order of their calls
+  Operations arrivals;  // the first operation of each process, in call order
   for (const Operation* o : operations) {
     if (seen.emplace(o->process, o).second) arrivals.push_back(o);
   }
@@ -238,7 +239,7 @@ Judgement CheckMutualExclusion(const History& history) {
   return guarantees::JudgeEachKey(history, guarantees::RefuteExclusion);
 }
 
-// Transfers alone show nothing.
+// A history without a successful read proves nothing, so it counts as zero checks.
 Judgement CheckAtomicity(const History& history) {
   Judgement judgement = guarantees::JudgeEachKey(history, guarantees::RefuteAtomicity);
   const auto reads = [](const Operation& o) { return o.function == Function::kRead && guarantees::IsOk(o); };

@@ -1,7 +1,7 @@
-// Guarantees: what a history of locking, transfers, sagas or barriers must show (README.md, "Coordination").
+// Guarantees: checks for histories of locks, transfers, sagas and barriers (README.md, "Coordination").
 //
-// None needs a search. Each reports only what is certain: operations that overlap may have happened in either order,
-// and one whose outcome is unknown may have happened or not.
+// None needs a search. Each reports only certain violations: overlapping operations may have happened in either order,
+// and an operation with an unknown outcome may or may not have happened.
 #pragma once
 
 #include <string>
@@ -11,10 +11,10 @@
 
 namespace consistency {
 
-// What is wrong with the value of an operation of these models; empty: nothing.
+// Validates the value of a coordination operation. Returns the problem, or an empty string.
 std::string CheckCoordinationValue(const Values& values, const Operation& operation);
 
-// The history must be valid for the model: resource, bank, saga and barrier, in this order.
+// The history must be valid for the model: resource, bank, saga and barrier, respectively.
 Judgement CheckMutualExclusion(const History& history);
 Judgement CheckAtomicity(const History& history);
 Judgement CheckSagaGuarantee(const History& history);

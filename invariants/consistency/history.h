@@ -1,11 +1,10 @@
-// History: what clients asked, when, and what they were answered. It is all that a
-// consistency checker looks at; where it was observed does not matter.
+// History: the clients' operations, with their times and results. It is the only input of a consistency checker, and
+// may come from a simulated run or a real cluster.
 //
-// Times only order: an operation precedes another if it returned before the other was
-// called, and two that touch overlap. An operation whose outcome nobody knows, because its
-// client crashed, gave up waiting or was told so, may still take effect at any later time,
-// once or never: it returns at kNever, and so precedes nothing, not even what its own
-// process did next.
+// Only the order of times matters. An operation precedes another if it returned before the other was called; if the two
+// times are equal, the operations overlap. An outcome is unknown if the client crashed, timed out, or received an
+// indeterminate reply. Such an operation may take effect once at any later time, or never. It returns at kNever, so it
+// precedes nothing, not even later operations of its own process.
 #pragma once
 
 #include <cstdint>
@@ -20,19 +19,19 @@
 
 namespace consistency {
 
-// A value of a history: its place in `Values`. Equal values have equal ids.
+// An index into `Values`. Equal values have equal ids.
 using ValueId = std::uint32_t;
-// What a key holds before the first write: null, unless `Values::BeginWith` names another value.
+// The initial value of every key: null, unless `Values::BeginWith` sets another.
 inline constexpr ValueId kNull = 0;
 
-// The values of a history, each kept once: null, integers, strings, and lists of values.
+// The interned values of a history: null, integers, strings, and lists of values.
 class Values {
  public:
   enum class Kind : std::uint8_t { kNull, kInteger, kString, kList };
 
   Values();
 
-  // From now on `kNull` is this value, and null is a value like any other. Only before the first value is added.
+  // Makes `kNull` denote this value; null becomes an ordinary value. Call it before any value is added.
   void BeginWith(std::int64_t number);
   void BeginWith(std::string_view text);
 
@@ -42,18 +41,18 @@ class Values {
   ValueId List(std::span<const ValueId> elements);
 
   Kind kind(ValueId id) const { return contents_[id].kind; }
-  std::int64_t integer(ValueId id) const { return contents_[id].integer; }  // of an integer
+  std::int64_t integer(ValueId id) const { return contents_[id].integer; }  // `id` must be an integer
   const std::string& string(ValueId id) const { return strings_[contents_[id].place]; }
   const std::vector<ValueId>& list(ValueId id) const { return lists_[contents_[id].place]; }
   std::uint32_t size() const { return static_cast<std::uint32_t>(contents_.size()); }
 
-  // As JSON writes it: null, 7, "x", [1,2].
+  // In JSON syntax: null, 7, "x", [1,2].
   std::string Text(ValueId id) const;
 
  private:
   struct Content {
     Kind kind{};
-    std::uint32_t place{};  // of strings and lists
+    std::uint32_t place{};  // index into strings_ or lists_
     std::int64_t integer{};
   };
   std::uint64_t HashOf(ValueId id) const;
@@ -66,34 +65,34 @@ class Values {
   IdTable table_;
 };
 
-// What an operation does; the models say what it means (model.h).
+// The kind of an operation. The models define its meaning (model.h).
 enum class Function : std::uint8_t {
-  kRead,     // result: the value; of a set or list, a list
+  kRead,     // result: the value; for a set or a list, a list
   kWrite,    // argument: the new value
   kCas,      // expected, argument: the new value
-  kAppend,   // argument: what is added at the end
-  kAdd,      // argument: an element, or what is added to a counter
+  kAppend,   // argument: the suffix or element to append
+  kAdd,      // argument: an element, or a counter's increment
   kRemove,   // argument: an element
   kEnqueue,  // argument: an element
-  kDequeue,  // result: the element, or null: it was empty
+  kDequeue,  // result: the element, or null if the queue was empty
   kAcquire,  // result: the fencing token
   kRelease,  // argument: the fencing token
-  // Of coordination; see guarantees.h.
+  // Functions of the coordination models; see guarantees.h.
   kAccess,      // argument: the holder
   kTransfer,    // argument: [from, to, amount]
-  kStep,        // argument: its number
+  kStep,        // argument: the number of the step
   kCompensate,  // argument: the number of the step
-  kFinish,      // argument: how many steps stand
+  kFinish,      // argument: how many steps remain in effect
   kAwait,       // argument: how many parties
 };
 
 enum class Outcome : std::uint8_t {
   kOk,
-  // It had no effect. A cas found another value, an acquire or a release did not get its way;
-  // any other operation did not happen.
+  // The operation had no effect. A failed cas found another value, and a failed acquire or release was denied. Any
+  // other failed operation did not happen.
   kFailed,
   kUnknown,
-  kRefused,  // it did not happen, whatever the function: nothing was compared, and nothing is known of the state
+  kRefused,  // did not happen, whatever the function, and reveals nothing about the state
 };
 
 inline constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::max();
@@ -102,37 +101,37 @@ struct Operation {
   std::uint32_t process{};  // a session: its operations that return do not overlap
   Function function{};
   Outcome outcome{};
-  std::uint32_t key{};  // a place in History::keys
+  std::uint32_t key{};  // index into History::keys
   ValueId argument{};
   ValueId expected{};
   ValueId result{};
   std::int64_t called{};
   std::int64_t returned = kNever;  // kNever exactly if the outcome is kUnknown
-  std::int32_t replica = -1;       // that served it; -1: not told
-  std::uint64_t version = 0;       // of the state that it read or made, counted by the replicas; 0: not told
-  std::int64_t called_ns = -1;     // in true time; -1: not told
+  std::int32_t replica = -1;       // that served the operation; -1 if not reported
+  std::uint64_t version = 0;       // the replicas' version of the state read or written; 0 if not reported
+  std::int64_t called_ns = -1;     // in true time; -1 if not reported
   std::int64_t returned_ns = -1;
-  std::uint32_t line = 0;  // of the file it came from, or its number in the run; names it in explanations
+  std::uint32_t line = 0;  // line in the input file, or number in the run; explanations cite it
 };
 
-// What a replica held for a key when somebody looked, who is no client.
+// A replica's value for a key, as inspected by an observer that is not a client.
 struct Audit {
   std::uint32_t replica{};
   std::uint32_t key{};
   ValueId value{};
-  std::int64_t at{};  // as Operation::called
+  std::int64_t at{};  // on the same scale as Operation::called
   std::int64_t at_ns = -1;
   std::uint32_t line = 0;
 };
 
 struct History {
-  std::vector<Operation> operations;  // by `called`; equal ones as they came
-  std::vector<Audit> audits;          // by `at`
+  std::vector<Operation> operations;  // sorted by `called`; ties are in input order
+  std::vector<Audit> audits;          // sorted by `at`
   std::vector<std::string> keys;
   Values values;
 };
 
-// As JSON writes a string.
+// Quotes and escapes `text` as a JSON string.
 std::string InQuotes(std::string_view text);
 
 // "read", "write", …
@@ -141,7 +140,7 @@ std::string_view NameOf(Function function);
 // "write x 7", "read x gave null", "cas x from 1 to 2 failed", "append x 4, outcome unknown", "add x 1 did not happen".
 std::string Text(const History& history, const Operation& operation);
 
-// True: `a` had returned before `b` was called.
+// Whether `a` returned before `b` was called.
 inline bool Precedes(const Operation& a, const Operation& b) { return a.returned < b.called; }
 
 }  // namespace consistency

@@ -1,8 +1,7 @@
-// IdTable: finds the small integer that stands for something, by its hash.
+// IdTable: a hash index from an object to its small integer id.
 //
-// Open addressing over 32-bit ids; what an id stands for is kept by the caller, who also
-// compares. So one table serves values, states, tries and configurations, and never needs
-// to move what it indexes. It is looked up and never iterated, hence nothing depends on
+// It uses open addressing over 32-bit ids. The caller stores and compares the objects, so the same class indexes
+// values, states, tries and configurations, and never moves them. The table is never iterated, so nothing depends on
 // its order.
 #pragma once
 
@@ -15,7 +14,7 @@
 
 namespace consistency {
 
-// Spreads one more word over a hash; a bijection of either argument.
+// Mixes one more word into a hash. It is a bijection in each argument.
 constexpr std::uint64_t Mix(std::uint64_t hash, std::uint64_t word) {
   hash = (hash ^ word) * 0x9E3779B97F4A7C15;
   return hash ^ (hash >> 29);
@@ -25,8 +24,8 @@ class IdTable {
  public:
   static constexpr std::uint32_t kNone = 0xFFFFFFFF;
 
-  // The id for which `equal(id)` holds, or kNone. Ids that share a hash come latest first.
-  // `steps`, if given, is raised by one for every few slots looked at: many that share a hash take long.
+  // Returns the id for which `equal(id)` holds, or kNone. Increments `steps`, if given, once per kFew probes, because
+  // long runs of colliding hashes take time.
   template <class Equal>
   std::uint32_t Find(std::uint64_t hash, Equal&& equal, std::uint64_t* steps = nullptr) const {
     constexpr std::size_t kFew = 16;
@@ -39,7 +38,7 @@ class IdTable {
     }
   }
 
-  // `hash_of(id)` is asked again when the table grows.
+  // `hash_of(id)` is called to rehash the ids when the table grows.
   template <class HashOf>
   void Add(std::uint64_t hash, std::uint32_t id, HashOf&& hash_of) {
     CHECK(id != kNone);
@@ -58,7 +57,7 @@ class IdTable {
  private:
   struct Slot {
     std::uint32_t id = kNone;
-    std::uint32_t tag = 0;  // of the hash, to compare before looking further
+    std::uint32_t tag = 0;  // high bits of the hash, compared before `equal` is called
   };
 
   std::size_t mask() const { return slots_.size() - 1; }

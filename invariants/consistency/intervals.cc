@@ -12,14 +12,15 @@ namespace {
 constexpr std::uint32_t kNone = 0xFFFFFFFF;
 constexpr std::int64_t kEver = std::numeric_limits<std::int64_t>::min();
 
-// The operations on one value. Null was there from ever, without a write.
+// The operations on one value. The cluster of null has no write and begins before all operations.
 struct Cluster {
   std::uint32_t write = kNone;
   std::uint32_t first_returned = kNone;  // of its operations
   std::uint32_t last_called = kNone;
-  std::int64_t returned = kNever;  // when the first of them had returned
-  std::int64_t called = kEver;     // when the last of them was called
-  // Between the two the register had this value all the time; otherwise it may have had it for a moment only.
+  std::int64_t returned = kNever;  // the earliest return
+  std::int64_t called = kEver;     // the latest call
+  // If true, the register held this value from `returned` to `called`. Otherwise it may have held it for just an
+  // instant.
   bool spans() const { return returned < called; }
 };
 
@@ -47,7 +48,7 @@ class Register {
       if (Clashes(*spans[i - 1], *spans[i])) return Describe(*spans[i - 1], *spans[i]);
     }
     for (const Cluster* moment : moments) {
-      // Spans do not overlap now, so only the last that begins before it can enclose it.
+      // The spans are disjoint here, so only the last one that begins before the moment can enclose it.
       const auto after = std::lower_bound(spans.begin(), spans.end(), moment->called,
                                           [](const Cluster* span, std::int64_t t) { return span->returned < t; });
       if (after == spans.begin()) continue;
@@ -75,7 +76,7 @@ class Register {
     }
   }
 
-  // Something of `b` had returned before something of `a` was called.
+  // Whether an operation of `b` returned before an operation of `a` was called.
   static bool CannotPrecede(const Cluster& a, const Cluster& b) { return b.returned < a.called; }
   static bool Clashes(const Cluster& a, const Cluster& b) { return CannotPrecede(a, b) && CannotPrecede(b, a); }
 
@@ -113,14 +114,14 @@ class Register {
     clash.operations.erase(std::unique(clash.operations.begin(), clash.operations.end()), clash.operations.end());
     return clash;
   }
-  // What everybody means by a stale read; who saw that the other value was there may have been a read.
+  // Describes the classic stale read. The evidence for the newer value is the return of its write or of a read.
   std::string Stale(const Cluster& old, const Cluster& fresh) const {
     std::string sentence = Words(Name(old.last_called), " although ", Name(fresh.write), ", called after ",
                                  Name(old.write), " had returned, ");
     if (fresh.first_returned == fresh.write) return sentence + "had returned before it was called";
     return sentence + Words("had been seen: ", Name(fresh.first_returned), " had returned before it was called");
   }
-  // "1 was there before 2, since …": why `b` is not wholly before `a`.
+  // "1 was there before 2, since …": why `b` cannot entirely precede `a`.
   std::string Separately(const Cluster& a, const Cluster& b) const {
     const std::string value = history_.values.Text(At(a.write).argument);
     const std::string other = history_.values.Text(At(b.write).argument);
@@ -134,7 +135,7 @@ class Register {
 
 }  // namespace
 
-// Where a write does what a read was named for, the read is not needed.
+// Drops each read from the clash if the remaining operations still clash without it.
 Clash FindClash(const History& history, const std::vector<std::uint32_t>& operations) {
   Clash clash = Register(history, operations).Find();
   const std::vector<std::uint32_t> named = clash.operations;

@@ -1,10 +1,9 @@
 // Intervals: linearizability of a register whose written values are unique, without a search
 // (Gibbons & Korach, "Testing Shared Memories", 1997, §4).
 //
-// All operations on one value, the write and its reads, stand next to each other in a
-// linearization. Such a cluster cannot come before another one if something of the other has
-// returned before something of it was called. Two clusters of which neither can come before the
-// other refute linearizability, and if there are no such two, the register is linearizable.
+// A cluster is the write of one value and its reads. In a linearization, a cluster's operations are adjacent. Cluster A
+// cannot precede cluster B if an operation of B returned before an operation of A was called. If neither of two
+// clusters can precede the other, the register is not linearizable. If there is no such pair, it is.
 #pragma once
 
 #include <cstdint>
@@ -19,12 +18,12 @@ namespace consistency {
 
 // Why a register is not linearizable: at most six operations, and a sentence.
 struct Clash {
-  std::vector<std::uint32_t> operations;  // empty: it is linearizable
+  std::vector<std::uint32_t> operations;  // empty if the register is linearizable
   std::string sentence;
-  std::optional<ValueId> unwritten = {};  // as of a counterexample
+  std::optional<ValueId> unwritten = {};  // see Counterexample::unwritten
 };
 
-// The operations, none void, are the reads and writes of one register; no value is written twice, none is null.
+// `operations` are the non-void reads and writes of one register. Written values must be unique and not null.
 Clash FindClash(const History& history, const std::vector<std::uint32_t>& operations);
 
 }  // namespace consistency

@@ -13,7 +13,7 @@
 namespace consistency {
 namespace {
 
-// The first budget of a key; those that need more wait for the next round.
+// A key's step budget in the first round. Keys that need more wait for the next round.
 constexpr std::uint64_t kFirstSteps = 4096;
 constexpr std::uint64_t kFactor = 8;
 
@@ -28,7 +28,7 @@ std::set<std::pair<std::uint32_t, ValueId>> ReadValues(const History& history) {
   return read;
 }
 
-// A linearization needs no write of a register that nobody waits for and whose value nobody read.
+// Omits a register's writes that have an unknown outcome and were never read: no linearization needs them.
 std::vector<Operations> ByKey(const History& history, const Model& model, std::uint64_t& judged) {
   const bool is_register = model.kind == ModelKind::kRegister;
   std::optional<std::set<std::pair<std::uint32_t, ValueId>>> read;
@@ -48,7 +48,7 @@ std::vector<Operations> ByKey(const History& history, const Model& model, std::u
   return keys;
 }
 
-// Only reads and writes, and no value written twice or null.
+// Whether there are only reads and writes, and the written values are unique and not null.
 bool HasUniqueValues(const History& history, const Operations& operations) {
   std::vector<ValueId> written;
   for (const std::uint32_t o : operations) {
@@ -70,7 +70,8 @@ class Checker {
     std::vector<Operations> keys = ByKey(history_, model_, judgement_.judged);
     if (options_.zones && (model_.kind == ModelKind::kRegister || model_.kind == ModelKind::kCasRegister))
       JudgeByIntervals(keys);
-    // One key must not hide another: none gets a large budget before all had a small one.
+    // Every key gets a small budget before any gets a large one, so an expensive key cannot hide a violation in
+    // another.
     for (std::uint64_t budget = kFirstSteps; !keys.empty() && !Violated(); budget *= kFactor)
       JudgeBySearch(keys, budget);
     if (!Violated() && judgement_.reason.empty()) judgement_.verdict = Verdict::kHolds;
@@ -98,7 +99,7 @@ class Checker {
     keys = std::move(rest);
   }
 
-  // Leaves those keys that need more steps.
+  // Leaves in `keys` those that need more steps.
   void JudgeBySearch(std::vector<Operations>& keys, std::uint64_t budget) {
     std::vector<Operations> rest;
     for (Operations& operations : keys) {

@@ -1,5 +1,5 @@
-// Linearizability of a whole history: each object by itself, for that is enough (Herlihy & Wing,
-// "Linearizability: A Correctness Condition for Concurrent Objects", 1990, theorem 1).
+// Linearizability of a whole history. Checking each object separately is enough (Herlihy & Wing, "Linearizability: A
+// Correctness Condition for Concurrent Objects", 1990, theorem 1).
 #pragma once
 
 #include "invariants/consistency/history.h"

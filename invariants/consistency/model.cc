@@ -27,8 +27,8 @@ class RegisterStates final : public States {
   const Values& values_;
 };
 
-// Sequences that grow at their end, kept as a tree: a state is a node, its sequence the way to
-// it from the root. So sequences share their beginnings, and equal ones are the same node.
+// Append-only sequences, stored as a trie. A state is a node, and its sequence is the path from the root. Sequences
+// share their prefixes, and equal sequences are the same node.
 class Sequences {
  public:
   static constexpr StateId kRoot = 0;
@@ -48,7 +48,7 @@ class Sequences {
     return id;
   }
   std::uint32_t LengthOf(StateId state) const { return nodes_[state].length; }
-  // The element at that place, from 1.
+  // The element at position `place`, counted from 1.
   std::uint32_t ElementAt(StateId state, std::uint32_t place) const {
     while (nodes_[state].length > place) {
       const StateId jump = nodes_[state].jump;
@@ -56,7 +56,7 @@ class Sequences {
     }
     return nodes_[state].element;
   }
-  // From the root.
+  // In order from the root.
   std::vector<std::uint32_t> ElementsOf(StateId state) const {
     std::vector<std::uint32_t> elements;
     for (; state != kRoot; state = nodes_[state].parent) elements.push_back(nodes_[state].element);
@@ -69,7 +69,7 @@ class Sequences {
   struct Link {
     StateId parent;
     std::uint32_t element;
-    StateId jump;          // some node above
+    StateId jump;          // an ancestor
     std::uint32_t length;  // of its sequence
   };
   static std::uint64_t HashOf(StateId parent, std::uint32_t element) { return Mix(Mix(5, parent), element); }
@@ -78,7 +78,7 @@ class Sequences {
   IdTable table_;
 };
 
-// What a value is as a state, found once.
+// Caches the state that corresponds to each value.
 class Remembered {
  public:
   template <class Find>
@@ -131,7 +131,7 @@ class ListStates final : public States {
   Remembered remembered_;
 };
 
-// The sequence is of bytes; a mark at its beginning tells a string, the empty one too, from null.
+// A state is a sequence of bytes. A leading mark distinguishes a string, even an empty one, from null.
 class StringStates final : public States {
  public:
   explicit StringStates(const Values& values) : values_(values) {}
@@ -167,9 +167,8 @@ class StringStates final : public States {
   Remembered remembered_;
 };
 
-// Sets as binary trees over the bits of their elements' ids, each subtree kept once: whatever
-// the order in which elements came, the same set is the same node. An empty subtree is 0, an
-// element present is 1.
+// A set is a binary trie over the bits of its elements' ids. Subtrees are interned, so equal sets are the same node,
+// whatever the insertion order. Node 0 is the empty subtree, and node 1 is a present element.
 class SetStates final : public States {
  public:
   explicit SetStates(const Values& values)
@@ -219,7 +218,7 @@ class SetStates final : public States {
       StateId state = kEmpty;
       for (const ValueId element : values_.list(value)) {
         const StateId more = With(state, levels_, element, true);
-        if (more == state) return kNoSet;  // an element twice
+        if (more == state) return kNoSet;  // duplicate element
         state = more;
       }
       return state;
@@ -237,12 +236,12 @@ class SetStates final : public States {
 
   const Values& values_;
   const std::uint32_t levels_;                                     // bits of an element's id
-  std::vector<Halves> nodes_{{kEmpty, kEmpty}, {kEmpty, kEmpty}};  // 0 and 1 are no nodes
+  std::vector<Halves> nodes_{{kEmpty, kEmpty}, {kEmpty, kEmpty}};  // 0 and 1 are placeholders
   IdTable table_;
   Remembered remembered_;
 };
 
-// States that are plain values, each kept once.
+// Interns states that are plain values.
 template <class T, class Hash>
 class Kept {
  public:
@@ -285,11 +284,11 @@ class CounterStates final : public States {
   std::uint64_t NumberOf(ValueId value) const { return static_cast<std::uint64_t>(values_.integer(value)); }
 
   const Values& values_;
-  Kept<std::uint64_t, Hash> numbers_;  // unsigned, since sums of hostile numbers may wrap
+  Kept<std::uint64_t, Hash> numbers_;  // unsigned, because sums of untrusted input may overflow
 };
 
-// All that was ever enqueued is a sequence, of which the first have been dequeued. So queues share their elements, and
-// a step takes the time to find one, not to copy all.
+// A queue is a sequence of enqueued elements and the length of its dequeued prefix. Queues therefore share their
+// elements, and a step costs one lookup instead of a copy.
 class QueueStates final : public States {
  public:
   explicit QueueStates(const Values& values) : values_(values) {}
@@ -314,8 +313,8 @@ class QueueStates final : public States {
 
  private:
   struct Queue {
-    std::uint32_t gone = 0;          // so many of
-    StateId all = Sequences::kRoot;  // the root: the queue is empty
+    std::uint32_t gone = 0;          // length of the dequeued prefix of `all`
+    StateId all = Sequences::kRoot;  // kRoot if the queue is empty
     bool operator==(const Queue&) const = default;
   };
   struct Hash {
@@ -345,7 +344,7 @@ class LockStates final : public States {
  private:
   enum class Hold : std::uint8_t { kFree, kHeld, kUntold };
   struct Lock {
-    std::int64_t token = 0;  // the last that is known
+    std::int64_t token = 0;  // the last known token
     Hold hold = Hold::kFree;
     bool operator==(const Lock&) const = default;
   };
@@ -377,8 +376,8 @@ class LockStates final : public States {
   Kept<Lock, Hash> locks_;
 };
 
-// A lock that says only whether it was acquired. Anybody may release it, as in Knossos' model of the same name: a
-// session that was lost may have another number now.
+// A lock without tokens. Any process may release it, as in Knossos' model of the same name, because a client that lost
+// its session may have a new process number.
 class MutexStates final : public States {
  public:
   StateId Initial() override { return kFree; }
@@ -387,7 +386,7 @@ class MutexStates final : public States {
     const StateId to = o.function == Function::kAcquire ? kHeld : kFree;
     if (o.outcome == Outcome::kUnknown) return to;
     if (o.outcome == Outcome::kOk) return state == from ? std::optional(to) : std::nullopt;
-    // Who did not hold it could not release it, though somebody else did hold it.
+    // A release by a process that is not the holder fails even while the mutex is held.
     const bool fits = o.function == Function::kRelease || state == kHeld;
     return fits ? std::optional(state) : std::nullopt;
   }
@@ -411,11 +410,11 @@ const std::vector<Model>& Models() {
        "a string that is written and appended to; null at first, or --initial ''",
        {F::kRead, F::kWrite, F::kAppend}},
       {ModelKind::kSet, "set", "a set of elements", {F::kRead, F::kAdd, F::kRemove}},
-      {ModelKind::kCounter, "counter", "a number that is added to", {F::kRead, F::kAdd}},
+      {ModelKind::kCounter, "counter", "an integer that supports addition", {F::kRead, F::kAdd}},
       {ModelKind::kQueue, "queue", "first in, first out", {F::kEnqueue, F::kDequeue}},
       {ModelKind::kLock, "lock", "mutual exclusion with fencing tokens", {F::kAcquire, F::kRelease}},
       {ModelKind::kMutex, "mutex", "mutual exclusion without tokens", {F::kAcquire, F::kRelease}},
-      {ModelKind::kListAppend, "list-append", "a list that grows at its end", {F::kRead, F::kAppend}},
+      {ModelKind::kListAppend, "list-append", "an append-only list", {F::kRead, F::kAppend}},
   };
   return models;
 }
@@ -423,11 +422,11 @@ const std::vector<Model>& Models() {
 const std::vector<Model>& CoordinationModels() {
   using F = Function;
   static const std::vector<Model> models{
-      {ModelKind::kResource, "resource", "what a lock protects, used by one holder after another", {F::kAccess}},
-      {ModelKind::kBank, "bank", "accounts between which money is moved", {F::kRead, F::kTransfer}},
+      {ModelKind::kResource, "resource", "a resource protected by a lock, used by one holder at a time", {F::kAccess}},
+      {ModelKind::kBank, "bank", "accounts with transfers between them", {F::kRead, F::kTransfer}},
       {ModelKind::kSaga,
        "saga",
-       "steps that all stand, or are all compensated",
+       "steps that all complete or are all compensated",
        {F::kStep, F::kCompensate, F::kFinish}},
       {ModelKind::kBarrier, "barrier", "parties that wait for one another", {F::kAwait}},
   };

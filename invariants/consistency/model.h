@@ -1,9 +1,8 @@
-// Models: what operations mean when they happen one at a time.
+// Models: the sequential specification of each kind of object.
 //
-// Each key is an object of its own (linearizability is local: Herlihy & Wing, "Linearizability",
-// 1990, §3.3), so a model is the state machine of one object. States are integers: `States`
-// keeps each state once, so that equal states have equal ids and a step that was taken before
-// is looked up.
+// Each key is a separate object (linearizability is local: Herlihy & Wing, "Linearizability", 1990, §3.3), so a model
+// is the state machine of one object. `States` interns states as integers: equal states have equal ids, and a repeated
+// step is a lookup.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +26,7 @@ enum class ModelKind : std::uint8_t {
   kLock,
   kListAppend,
   kMutex,
-  // Judged by a guarantee of their own (guarantees.h): they have no States.
+  // Coordination models. Each is checked by its own guarantee (guarantees.h) and has no States.
   kResource,
   kBank,
   kSaga,
@@ -43,18 +42,18 @@ struct Model {
 
 const std::vector<Model>& Models();
 const std::vector<Model>& CoordinationModels();
-// Of either list.
+// Searches both lists.
 const Model* FindModel(std::string_view name);
 
 using StateId = std::uint32_t;
 
-// The states of one object that have been met so far.
+// The states of one object that have been reached so far.
 class States {
  public:
   virtual ~States() = default;
   virtual StateId Initial() = 0;
-  // The state after the operation, if it may happen in `state` with the result it had; an
-  // unknown result may be any. Operations that failed see the state and leave it.
+  // Returns the state after the operation, or nothing if its result is impossible in `state`. An unknown result matches
+  // any result. A failed operation observes the state without changing it.
   virtual std::optional<StateId> Step(StateId state, const Operation& operation) = 0;
   // For explanations: "7", "[1,2]", "held, token 3".
   virtual std::string Text(StateId state) const = 0;
@@ -63,11 +62,10 @@ class States {
 
 std::unique_ptr<States> MakeStates(const Model& model, const Values& values);
 
-// Whether the operation can be left out of any judgement: it did not happen, or it is a read
-// that nobody heard the answer of.
+// Whether every check can ignore the operation: it did not happen, or it is a read with an unknown outcome.
 bool IsVoid(const Operation& operation);
 
-// Whether it sees the state and leaves it, in whatever state: a read, a failed operation, a dequeue that found nothing.
+// Whether the operation is read-only in every state: a read, a failed operation, or a dequeue from an empty queue.
 bool OnlyWatches(const Operation& operation);
 
 }  // namespace consistency

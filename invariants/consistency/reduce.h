@@ -1,5 +1,5 @@
-// Reduce: a small part of something that fails and still does (Zeller & Hildebrandt, "Simplifying
-// and Isolating Failure-Inducing Input", 2002; the complement half of ddmin).
+// Reduce: shrinks a failing input to a small subset that still fails (Zeller & Hildebrandt, "Simplifying and Isolating
+// Failure-Inducing Input", 2002; the complement half of ddmin).
 #pragma once
 
 #include <algorithm>
@@ -9,8 +9,8 @@
 
 namespace consistency {
 
-// `parts` fail. The answer fails too, and would not without any one of its parts, as far as
-// `fails(parts)` goes on answering; it may give up at any time by answering false.
+// `parts` must fail. The result fails too, and would pass without any single one of its parts. `fails` may give up at
+// any time by returning false; the result then still fails but may not be minimal.
 template <class Part, class Fails>
 std::vector<Part> Reduce(std::vector<Part> parts, Fails&& fails) {
   std::size_t chunk = (parts.size() + 1) / 2;

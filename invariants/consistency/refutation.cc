@@ -42,7 +42,7 @@ class Teller {
   const Relations& relations_;
 };
 
-// What can be taken out of a history of registers without making a violation: a value with its reads, or a read.
+// A unit whose removal from a register history cannot create a violation: a value with its reads, or one read.
 struct Part {
   std::vector<std::uint32_t> operations;
 };
@@ -78,7 +78,7 @@ History Restricted(const History& history, const std::vector<std::uint32_t>& ope
 
 using Fails = std::function<bool(const History&, const Relations&)>;
 
-// `operations` without as many of `parts` as possible.
+// Removes as many of `parts` from `operations` as possible, while the rest still fails.
 std::vector<std::uint32_t> Without(const History& history, const std::vector<std::uint32_t>& operations,
                                    const std::vector<Part>& parts, const Fails& fails) {
   std::vector<const Part*> all;

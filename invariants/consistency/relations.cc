@@ -22,7 +22,7 @@ class WriteIndex {
       });
     }
   }
-  // kNoNode: there is none.
+  // Returns kNoNode if there is no such write.
   std::uint32_t Find(std::uint32_t key, ValueId value) const {
     return table_.Find(HashOf(key, value), [&](std::uint32_t o) {
       return history_.operations[o].key == key && history_.operations[o].argument == value;
@@ -35,7 +35,7 @@ class WriteIndex {
   IdTable table_;
 };
 
-// What hangs on a chain: its number and its last node.
+// A process's chain: its number and its last node.
 struct Chain {
   std::uint32_t number = kNoNode;
   NodeId last = kNoNode;
@@ -45,7 +45,8 @@ struct Chain {
 
 Relations::Relations(const History& history) : keys(static_cast<std::uint32_t>(history.keys.size())) {
   const WriteIndex writes(history);
-  std::vector<std::uint32_t> source(history.operations.size(), kNoNode);  // of reads: an operation
+  // by read: the index of the write that it read from
+  std::vector<std::uint32_t> source(history.operations.size(), kNoNode);
   std::vector<bool> counts(history.operations.size(), false);
   for (std::uint32_t o = 0; o < history.operations.size(); ++o) {
     const Operation& operation = history.operations[o];
@@ -117,10 +118,10 @@ std::vector<NodeId> Graph::Order() const {
   return order;
 }
 
-// Nodes that lie on cycles, or between two of them: what is left when nothing can be taken off that has nothing
-// before it, or nothing behind it.
+// The nodes on cycles or between two cycles. They remain after repeatedly removing nodes that have no predecessor or no
+// successor.
 std::vector<bool> Graph::Knot() const {
-  std::vector<bool> in_knot(nodes_, true);  // or behind one
+  std::vector<bool> in_knot(nodes_, true);  // at first also the nodes downstream of a cycle
   for (const NodeId n : Order()) in_knot[n] = false;
   std::vector<std::uint32_t> behind(nodes_, 0);
   std::vector<std::vector<NodeId>> before(nodes_);
@@ -157,7 +158,7 @@ std::vector<Edge> Graph::Cycle() const {
   return best;
 }
 
-// Breadth first from `start` back to it, if in fewer than `below` steps.
+// Breadth-first search for a cycle through `start` with fewer than `below` edges.
 std::vector<Edge> Graph::ShortestCycle(const Index& outgoing, const std::vector<bool>& in_cycle, NodeId start,
                                        std::size_t below, std::size_t& budget) const {
   std::map<NodeId, std::uint32_t> came_by;  // edges

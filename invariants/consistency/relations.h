@@ -1,11 +1,11 @@
-// Relations: a history of registers as a graph of operations, session order and reads-from.
+// Relations: a register history as a graph of operations, with session order and reads-from as edges.
 //
-// Made for histories whose written values are unique, so that what a read read is known. The
-// operations of a process that returned are a chain; a write whose outcome is unknown but whose
-// value somebody read is a chain of its own that hangs on its process, since it precedes nothing.
-// With k chains, what lies before an operation in an order that contains session order is a
-// vector of k numbers, how many of each chain (Fidge; Mattern, 1988), and the last write to a key
-// among them is found by bisection.
+// Written values must be unique, so that reads-from is known. The completed operations of a process form a chain. A
+// write that has an unknown outcome but was read precedes nothing in its session, so it forms its own chain, which
+// branches off the process's chain.
+//
+// With k chains, an operation's past in any order that contains session order is a vector clock: k prefix lengths
+// (Fidge; Mattern, 1988). Binary search finds the last write to a key in a prefix.
 #pragma once
 
 #include <cstdint>
@@ -26,24 +26,24 @@ struct Node {
   std::uint32_t index{};  // in its chain, from 1
   std::uint32_t key{};
   NodeId previous = kNoNode;  // in session order
-  NodeId source = kNoNode;    // of a read: the write whose value it returned; none: it returned null
+  NodeId source = kNoNode;    // for a read: the write whose value it returned, or kNoNode if it returned null
   bool is_write{};
 };
 
 struct Relations {
   explicit Relations(const History& history);
 
-  std::vector<Node> nodes;  // by call
+  std::vector<Node> nodes;  // in call order
   std::vector<std::vector<NodeId>> chains;
-  std::vector<std::uint32_t> thin_air;  // operations that read what nobody wrote
+  std::vector<std::uint32_t> thin_air;  // reads of a value that no operation wrote
   std::uint32_t keys = 0;
 };
 
-// Why an edge is there.
+// Why `from` precedes `to`.
 enum class Reason : std::uint8_t {
-  kSession,  // one process did the one, then the other
-  kRead,     // the other read what the one wrote
-  kSeen,     // the read `because` may not have missed the one, and returned the other's value all the same
+  kSession,  // one process ran `from`, then `to`
+  kRead,     // `to` read the value that `from` wrote
+  kSeen,     // the read `because` had to see `from`, but returned the value of `to`
   kMissed,   // the read `from` returned the value of the write `because`, which the write `to` replaced
 };
 struct Edge {
@@ -53,7 +53,7 @@ struct Edge {
   NodeId because = kNoNode;
 };
 
-// A directed graph over nodes, compact, to be asked for cycles and ways.
+// A compact directed graph that finds cycles and paths.
 class Graph {
  public:
   explicit Graph(std::size_t nodes) : nodes_(nodes) {}
@@ -63,12 +63,11 @@ class Graph {
   const std::vector<Edge>& edges() const { return edges_; }
   std::size_t bytes() const { return edges_.capacity() * sizeof(Edge); }
 
-  // Every node after all before it, as far as there is no cycle in the way: shorter than the number
-  // of nodes exactly if there is a cycle.
+  // A topological order. It omits the nodes on or after a cycle, so it is incomplete exactly if there is a cycle.
   std::vector<NodeId> Order() const;
-  // Empty: there is no cycle. Otherwise a short one: its edges, each beginning where the last ended.
+  // The edges of a short cycle, in order. Empty if the graph is acyclic.
   std::vector<Edge> Cycle() const;
-  // The edges of a shortest way; empty if there is none, or from == to.
+  // The edges of a shortest path. Empty if there is none, or if from == to.
   std::vector<Edge> Way(NodeId from, NodeId to) const;
 
  private:
@@ -85,7 +84,7 @@ class Graph {
   std::vector<Edge> edges_;
 };
 
-// For each node, how many of each chain lie before it or are it.
+// Vector clocks: for each node, how many nodes of each chain precede or equal it.
 class Clocks {
  public:
   Clocks(std::size_t nodes, std::size_t chains) : chains_(chains), counts_(nodes * chains, 0) {}
@@ -93,7 +92,7 @@ class Clocks {
   std::uint32_t* of(NodeId node) { return &counts_[std::size_t{node} * chains_]; }
   const std::uint32_t* of(NodeId node) const { return &counts_[std::size_t{node} * chains_]; }
   std::size_t chains() const { return chains_; }
-  // True: something changed.
+  // Returns whether the clock of `into` changed.
   bool Join(NodeId into, NodeId from) {
     std::uint32_t* a = of(into);
     const std::uint32_t* b = of(from);
@@ -111,15 +110,15 @@ class Clocks {
   std::vector<std::uint32_t> counts_;
 };
 
-// The nodes of one kind, by key, chain and place: finds the last of a key in the beginning of a chain.
+// Indexes selected nodes by key, chain and position, to find the last one for a key in a prefix of a chain.
 class LastOf {
  public:
   struct Group {
     std::uint32_t chain{};
-    std::uint32_t begin{}, end{};  // in nodes()
+    std::uint32_t begin{}, end{};  // range in nodes_
   };
 
-  // Those with `take(node)`.
+  // Indexes the nodes for which `take(node)` holds.
   template <class Take>
   LastOf(const Relations& relations, Take&& take) {
     std::vector<NodeId> taken;
@@ -129,7 +128,7 @@ class LastOf {
     Build(relations, std::move(taken));
   }
 
-  // Calls `f(node)` with the last on `key` among the first counts[c] of each chain c.
+  // For each chain c, calls `f(node)` with the last node on `key` among the chain's first counts[c] nodes.
   template <class F>
   void ForEach(std::uint32_t key, const std::uint32_t* counts, F&& f) const {
     for (std::uint32_t g = groups_of_[key]; g < groups_of_[key + 1]; ++g) {
@@ -138,7 +137,7 @@ class LastOf {
       if (last != kNoNode) f(last);
     }
   }
-  // With the first on `key` of each chain.
+  // For each chain, calls `f(node)` with its first node on `key`.
   template <class F>
   void ForEachFirst(std::uint32_t key, F&& f) const {
     for (std::uint32_t g = groups_of_[key]; g < groups_of_[key + 1]; ++g) f(nodes_[groups_[g].begin]);
@@ -149,15 +148,15 @@ class LastOf {
   NodeId Last(const Group& group, std::uint32_t count) const;
 
   std::vector<NodeId> nodes_;
-  std::vector<std::uint32_t> indices_;  // of nodes_ in their chains
+  std::vector<std::uint32_t> indices_;  // the position of each of nodes_ in its chain
   std::vector<Group> groups_;
   std::vector<std::uint32_t> groups_of_;  // by key
 };
 
-// so and rf.
+// The graph of session order (so) and reads-from (rf).
 Graph CausalGraph(const Relations& relations);
 
-// co = (so ∪ rf)⁺; the order comes from CausalGraph and has all nodes in it.
+// The clocks of co = (so ∪ rf)⁺. `order` must be a complete topological order of CausalGraph.
 Clocks CausalClocks(const Relations& relations, const std::vector<NodeId>& order);
 
 }  // namespace consistency

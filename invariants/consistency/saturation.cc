@@ -62,7 +62,7 @@ void Saturation::MarkDirty(NodeId n) {
   dirty_.push_back(n);
 }
 
-// In rounds: all that is to be looked at first, then all that changed, so that a node is visited once a round
+// Works in rounds: first examines all dirty nodes, then propagates all changes. A node is thus examined once per round,
 // however many edges change it.
 bool Saturation::Settle() {
   while (!dirty_.empty()) {
@@ -96,7 +96,7 @@ bool Saturation::LookAtRead(NodeId read) {
   return fine;
 }
 
-// What lay behind it on its key has been read by then, for the last time.
+// Every read of an earlier write to the same key must precede this write.
 bool Saturation::LookAtWrite(NodeId write) {
   const Node& node = relations_.nodes[write];
   std::vector<std::uint32_t> before(clocks_.of(write), clocks_.of(write) + clocks_.chains());
@@ -109,7 +109,7 @@ bool Saturation::LookAtWrite(NodeId write) {
   return fine;
 }
 
-// False: the edge closes a cycle.
+// Returns false if the edge closes a cycle.
 bool Saturation::Require(const Edge& edge) {
   const Node& from = relations_.nodes[edge.from];
   const Node& to = relations_.nodes[edge.to];
@@ -130,8 +130,8 @@ bool Saturation::Join(NodeId into, NodeId from) {
   return true;
 }
 
-// What changed before a node changes before those behind it. The earliest call goes first: causes are mostly
-// called before their effects. False: something lies before itself.
+// Propagates changed clocks to successors. It takes the earliest call first, because causes are usually called before
+// their effects. Returns false on a cycle.
 bool Saturation::FollowChanges() {
   while (!changed_.empty()) {
     const NodeId n = changed_.top();
@@ -153,10 +153,11 @@ void Saturation::Touch(NodeId n) {
   touched_.push_back(n);
 }
 
-// An implied edge rests on what was known when it was implied: on the edges before it.
+// An implied edge is explained only by the edges that existed when it was added.
 Refutation Saturation::refutation() const {
   Refutation refutation = null_;
-  std::deque<std::pair<std::size_t, Edge>> open;  // edges to be explained by the first so many implied ones
+  // edges to explain, each with the number of implied edges that it may use
+  std::deque<std::pair<std::size_t, Edge>> open;
   if (null_.null_read != kNoNode) {
     open.push_back({implied_.size(), {null_.seen, null_.seen, Reason::kSeen, null_.null_read}});
   } else {
@@ -179,7 +180,7 @@ Refutation Saturation::refutation() const {
   return refutation;
 }
 
-// Causality and the first `count` implied edges.
+// The causal graph plus the first `count` implied edges.
 Graph Saturation::Known(std::size_t count) const {
   Graph graph = causal_;
   for (std::size_t e = 0; e < count; ++e) graph.Add(implied_[e]);

@@ -1,9 +1,8 @@
-// Saturation: an order that grows until it holds all that its reads imply.
+// Saturation: extends an order until it contains every edge that the reads imply.
 //
-// It begins as causality, so ∪ rf. Where a write v lies before a read that returned the value of
-// another write w of that key, v must lie before w; that may put more writes before other reads,
-// and so on until nothing changes or something lies before itself. New edges are followed only as
-// far as they change what lies before a node.
+// The order starts as causality, so ∪ rf. If a write v precedes a read that returned another write w to the same key, v
+// must precede w. The new edge may put more writes before other reads. This repeats until a fixed point or a cycle is
+// reached. A new edge is propagated only as far as it changes vector clocks.
 #pragma once
 
 #include <functional>
@@ -18,20 +17,20 @@ namespace consistency {
 
 class Saturation {
  public:
-  // `order` is that of CausalGraph and complete.
+  // `order` must be a complete topological order of CausalGraph.
   Saturation(const Relations& relations, const std::vector<NodeId>& order);
 
-  // As one process sees it: only the reads of `chain` imply anything. True: no contradiction.
+  // Saturates for one process: only the reads of `chain` imply edges. Returns false on a contradiction.
   bool SeenBy(std::uint32_t chain);
-  // Back to causality.
+  // Drops all implied edges.
   void Reset();
 
-  // As in one order of all operations: every read implies, and also that it comes before any write
-  // that lies behind the write it read, on its key (so nobody overwrote it first).
+  // Saturates for a single order of all operations: every read implies edges. In addition, a read precedes every write
+  // that overwrites the value it returned.
   bool InOneOrder();
 
   const Clocks& clocks() const { return clocks_; }
-  // Of the contradiction.
+  // Explains the contradiction.
   Refutation refutation() const;
 
  private:
@@ -52,15 +51,15 @@ class Saturation {
   Clocks clocks_;
   const LastOf writes_;
   std::vector<std::vector<NodeId>> after_;          // successors in causality
-  std::vector<std::vector<NodeId>> implied_after_;  // and by new edges
-  std::vector<std::vector<NodeId>> last_readers_;   // of a write: its last read in each chain
+  std::vector<std::vector<NodeId>> implied_after_;  // successors by implied edges
+  std::vector<std::vector<NodeId>> last_readers_;   // by write: its last read in each chain
   std::vector<Edge> implied_;
-  std::vector<NodeId> touched_;  // whose clock is not that of base_
+  std::vector<NodeId> touched_;  // nodes whose clock may differ from base_
   std::vector<bool> is_touched_, is_dirty_, is_changed_;
-  std::vector<NodeId> dirty_;                                                 // to be looked at (again)
-  std::priority_queue<NodeId, std::vector<NodeId>, std::greater<>> changed_;  // whose successors are to be visited
+  std::vector<NodeId> dirty_;                                                 // nodes to examine (again)
+  std::priority_queue<NodeId, std::vector<NodeId>, std::greater<>> changed_;  // nodes with a change to propagate
   std::optional<std::uint32_t> only_;                                         // the chain whose reads count
-  Refutation null_;                                                           // a read of null with a write before it
+  Refutation null_;                                                           // a null read that follows a write
 };
 
 }  // namespace consistency

@@ -32,8 +32,8 @@ void Search::MakeItems(const std::vector<std::uint32_t>& operations) {
   }
 }
 
-// Whoever returns hands its slot on; who never does has one of its own behind all others, so that
-// a bit tells the same operation at every position.
+// An operation frees its slot for reuse when it returns. An operation that never returns gets its own slot after the
+// reusable ones, so that its bit means the same operation at every position.
 void Search::DealSlots() {
   opening_.assign(by_return_.size() + 2, 0);
   for (const Item& item : items_) ++opening_[item.opens + 1];
@@ -65,7 +65,7 @@ void Search::Classify() {
   std::map<std::tuple<Function, ValueId, ValueId>, std::uint32_t> effects;
   for (Item& item : items_) {
     const Operation& o = history_.operations[item.operation];
-    // The token of an acquisition is part of what it does; nobody knows it if nobody knows the result.
+    // An acquire's token is part of its effect. It is unknown if the outcome is unknown.
     const ValueId extra = o.function == Function::kAcquire ? o.result : o.expected;
     item.effect = effects.emplace(std::tuple(o.function, o.argument, extra), effects.size()).first->second;
     item.watches = OnlyWatches(o);
@@ -107,7 +107,7 @@ void Search::MoveTo(std::uint32_t position) {
 
 // --- one configuration -----------------------------------------------------------
 
-// Goes past every return whose operation is done, and does what can be done eagerly.
+// Advances past every return whose operation is done, and applies the eager reduction.
 void Search::Normalise() {
   do {
     while (position_ < by_return_.size() && Done(by_return_[position_])) {
@@ -118,7 +118,7 @@ void Search::Normalise() {
   } while (options_.eager && DoEager());
 }
 
-// True: the first return is among what was done.
+// Linearizes the legal read-only operations. Returns whether the operation of the next return is now done.
 bool Search::DoEager() {
   if (position_ == by_return_.size()) return false;
   for (const std::uint32_t item : in_slot_) {
@@ -129,8 +129,8 @@ bool Search::DoEager() {
   return Done(by_return_[position_]);
 }
 
-// What is tried first. It decides how soon a linearization is found, never whether: the replicas'
-// own order where they told it, then who returns first.
+// The order in which candidates are tried: by the replicas' versions if reported, then by return. It affects only how
+// soon a linearization is found.
 bool Search::Precedes(std::uint32_t a, std::uint32_t b) const {
   const Operation& first = history_.operations[items_[a].operation];
   const Operation& second = history_.operations[items_[b].operation];
@@ -149,8 +149,8 @@ void Search::FindCandidates() {
   for (std::uint32_t k = 0; k < unwaited_open_; ++k) {
     if (!Done(unwaited_items_[k])) candidates_.push_back(unwaited_items_[k]);
   }
-  // Those that are right now; of those that are alike, the first: they stand in the order of their returns, those that
-  // never return last.
+  // Keep the candidates that are legal now, and of equivalent ones only the first. They are sorted by return, with
+  // those that never return last.
   ++round_;
   std::size_t kept = from;
   for (std::size_t i = from; i < candidates_.size(); ++i) {
@@ -167,7 +167,7 @@ void Search::FindCandidates() {
             [this](std::uint32_t a, std::uint32_t b) { return Precedes(a, b); });
 }
 
-// --- what has been met -------------------------------------------------------------
+// --- visited configurations --------------------------------------------------------
 
 std::uint64_t Search::HashOf(const Word* record) const {
   std::uint64_t hash = Mix(11, record[0]);
@@ -177,7 +177,7 @@ std::uint64_t Search::HashOf(const Word* record) const {
   return hash;
 }
 
-// False: this configuration, or one at least as good, has been met before.
+// Records the current configuration. Returns false if it, or one that dominates it, was visited before.
 bool Search::Remember() {
   const std::size_t at = records_.size();
   records_.push_back(Word{position_} << 32 | state_);

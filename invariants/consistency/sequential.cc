@@ -11,8 +11,8 @@
 namespace consistency {
 namespace {
 
-// The version that each write made, as replicas told: the writer, or if it gave up waiting the first reader. 0: nobody
-// was told.
+// The version that each write created, as reported to the writer or, failing that, the lowest reported to a reader. 0
+// if no version was reported.
 std::vector<std::uint64_t> VersionsOf(const History& history, const Relations& relations) {
   std::vector<std::uint64_t> versions(relations.nodes.size());
   for (NodeId n = 0; n < relations.nodes.size(); ++n) {
@@ -27,7 +27,7 @@ std::vector<std::uint64_t> VersionsOf(const History& history, const Relations& r
   return versions;
 }
 
-// One order of all nodes, by depth-first search over how far each chain has come.
+// Searches depth first for one order of all nodes. A search state is the progress of each chain.
 class Interleaving {
  public:
   enum class Answer : std::uint8_t { kFound, kNone, kOutOfSteps, kOutOfMemory };
@@ -72,15 +72,15 @@ class Interleaving {
  private:
   struct Frame {
     std::uint32_t next;        // in candidates_
-    std::uint32_t candidates;  // where its own begin
-    std::uint32_t trail;       // where what was done from the last frame on begins
+    std::uint32_t candidates;  // where this frame's candidates begin
+    std::uint32_t trail;       // where the steps since the previous frame begin in trail_
   };
   struct Done {
     NodeId node;
-    NodeId replaced;  // by a write
+    NodeId replaced;  // the key's previous write, if `node` is a write
   };
 
-  // Reads of the same write that are still to be done.
+  // The number of pending reads with the same source as `read`.
   std::uint32_t& Unread(const Node& read) {
     return read.source == kNoNode ? null_unread_[read.key] : unread_[read.source];
   }
@@ -88,7 +88,7 @@ class Interleaving {
     return current_[key] == kNoNode ? null_unread_[key] : unread_[current_[key]];
   }
 
-  // The next of the chain, if all before it is done.
+  // The chain's next node, if all its predecessors are done.
   NodeId Ready(std::uint32_t chain) const {
     if (done_[chain] == relations_.chains[chain].size()) return kNoNode;
     const NodeId n = relations_.chains[chain][done_[chain]];
@@ -123,7 +123,7 @@ class Interleaving {
     trail_.pop_back();
   }
 
-  // What is right now hinders nothing later.
+  // Does every read that is legal now. That never rules out a later step.
   void DoReads() {
     for (bool again = true; again;) {
       again = false;
@@ -150,7 +150,7 @@ class Interleaving {
     for (std::uint32_t chain = 0; chain < done_.size(); ++chain) {
       ++steps_;
       const NodeId n = Ready(chain);
-      // A value that is gone never comes back, since each is written once.
+      // Values are unique, so a value with pending reads must not be overwritten.
       if (n != kNoNode && relations_.nodes[n].is_write && UnreadAt(relations_.nodes[n].key) == 0)
         candidates_.push_back(n);
     }
@@ -164,8 +164,8 @@ class Interleaving {
     while (trail_.size() > frame.trail) Undo();
   }
 
-  // It decides how soon an order is found, never whether. A write whose version only readers know may be older than
-  // another one of that version.
+  // This order affects only how soon a solution is found. A write whose version is known only from readers may be older
+  // than another write with that version, so it goes first.
   bool IsTriedBefore(NodeId a, NodeId b) const {
     const auto rank = [this](NodeId n) {
       const Operation& write = history_.operations[relations_.nodes[n].operation];
@@ -174,8 +174,8 @@ class Interleaving {
     return rank(a) < rank(b);
   }
 
-  // How far the chains have come tells all: a value that is still to be read is there, since nothing was written over
-  // it, and which of those is there that nobody will read does not matter.
+  // The progress of the chains identifies the search state. A value with pending reads is current, because it is never
+  // overwritten. If the current value has no pending reads, it does not matter which value it is.
   bool Remember() {
     const std::size_t at = records_.size();
     records_.insert(records_.end(), done_.begin(), done_.end());
@@ -200,11 +200,11 @@ class Interleaving {
   const History& history_;
   const Relations& relations_;
   const Clocks& before_;
-  std::vector<std::uint32_t> done_;         // of each chain
+  std::vector<std::uint32_t> done_;         // by chain: the number of nodes done
   std::vector<NodeId> current_;             // the last write of each key
-  std::vector<std::uint32_t> unread_;       // of each write: its reads that are still to be done
-  std::vector<std::uint32_t> null_unread_;  // likewise of null, by key
-  std::vector<std::uint64_t> versions_;     // of writes
+  std::vector<std::uint32_t> unread_;       // by write: the number of pending reads
+  std::vector<std::uint32_t> null_unread_;  // by key: the number of pending reads of null
+  std::vector<std::uint64_t> versions_;     // by write
   std::size_t done_in_all_ = 0;
   std::vector<Done> trail_;
   std::vector<Frame> frames_;
@@ -215,7 +215,7 @@ class Interleaving {
   std::uint64_t steps_ = 0;
 };
 
-// What saturation refutes. Whatever causal memory or convergence would refute is among it.
+// Refutes by saturation. This finds every violation of causal memory or causal convergence, among others.
 std::optional<Refutation> RefuteSaturated(const Relations& relations) {
   const Graph graph = CausalGraph(relations);
   const std::vector<NodeId> order = graph.Order();
@@ -236,7 +236,7 @@ Interleaving::Answer SearchOrders(const History& history, const Relations& relat
   return answer;
 }
 
-// Refuted by the search alone: what is left when as much as possible is taken out.
+// Minimises a history that only the search could refute.
 Counterexample Smallest(const History& history, const Relations& relations, const Options& options) {
   const std::uint64_t steps_in_all = std::min<std::uint64_t>(options.max_steps, 50'000'000);
   Judgement spent;
@@ -255,7 +255,7 @@ Counterexample Smallest(const History& history, const Relations& relations, cons
   return example;
 }
 
-// Stronger, and much easier to find out.
+// Linearizability implies sequential consistency and is much cheaper to check.
 bool IsLinearizable(const History& history, const Options& options, Judgement& judgement) {
   if (!options.zones) return false;
   judgement = CheckLinearizable(history, *FindModel("register"), options);

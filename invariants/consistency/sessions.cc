@@ -8,13 +8,13 @@ namespace {
 
 Edge Session(NodeId from, NodeId to) { return {from, to, Reason::kSession, kNoNode}; }
 
-// `read` returned null although it could not miss `seen`.
+// `read` returned null although it had to see the write `seen`.
 Refutation NullRead(NodeId read, NodeId seen, std::vector<Edge> ways) { return {{}, read, seen, std::move(ways)}; }
 
 // --- read your writes ------------------------------------------------------------------
 
-// A read sees all earlier writes of its session, and nothing orders those among themselves. One edge from
-// each of them for each read would be too many: a sum stands for all that came before it in the session.
+// A read sees all earlier writes of its session, and this guarantee does not order those writes. An edge from each
+// write for each read would be too many. So an auxiliary node, a sum, represents a prefix of the session's writes.
 class OwnWrites {
  public:
   explicit OwnWrites(const Relations& relations)
@@ -43,9 +43,9 @@ class OwnWrites {
 
  private:
   struct Own {
-    std::vector<NodeId> writes;          // of one key, so far
-    std::vector<NodeId> sums;            // sums[i]: of writes 0 to i
-    std::map<NodeId, std::size_t> upto;  // an own write that was read: so many of the writes are ordered before it
+    std::vector<NodeId> writes;          // to one key, so far
+    std::vector<NodeId> sums;            // sums[i] represents writes 0 to i
+    std::map<NodeId, std::size_t> upto;  // by own write that was read: how many of `writes` are ordered before it
   };
 
   void Write(NodeId n, Own& own) {
@@ -60,7 +60,8 @@ class OwnWrites {
     if (own.writes.empty()) return std::nullopt;
     const NodeId source = relations_.nodes[read].source;
     if (source == kNoNode) return NullRead(read, own.writes.back(), {Session(own.writes.back(), read)});
-    const auto place = std::lower_bound(own.writes.begin(), own.writes.end(), source);  // by call, as nodes are
+    // `writes` is sorted: node ids are in call order
+    const auto place = std::lower_bound(own.writes.begin(), own.writes.end(), source);
     if (place == own.writes.end() || *place != source) {
       edges_.push_back({own.sums.back(), source, Reason::kSeen, read});
       return std::nullopt;
@@ -73,7 +74,7 @@ class OwnWrites {
     return std::nullopt;
   }
 
-  // From write to write.
+  // Contracts the sum nodes, so that every edge connects two writes.
   std::vector<Edge> WithoutSums(std::vector<Edge> cycle) const {
     const auto is_real = [&](const Edge& edge) { return edge.from < relations_.nodes.size(); };
     std::rotate(cycle.begin(), std::find_if(cycle.begin(), cycle.end(), is_real), cycle.end());
@@ -90,13 +91,13 @@ class OwnWrites {
 
   const Relations& relations_;
   NodeId next_sum_;
-  std::map<std::uint32_t, Own> own_;  // by key, of the chain at hand
+  std::map<std::uint32_t, Own> own_;  // by key, for the current chain
   std::vector<Edge> edges_;
 };
 
 // --- monotonic writes, PRAM -----------------------------------------------------------
 
-// Where a write is seen, so are its session's earlier ones: of each chain a beginning.
+// A read that sees a write also sees the earlier writes of that write's session. So it sees a prefix of each chain.
 class Beginnings {
  public:
   Beginnings(const Relations& relations, bool own_too)
@@ -131,7 +132,8 @@ class Beginnings {
 
  private:
   void OrderWrites() {
-    std::vector<NodeId> last(relations_.nodes.size(), kNoNode);  // the last write of the session, this one included
+    // by node: its session's last write up to and including it
+    std::vector<NodeId> last(relations_.nodes.size(), kNoNode);
     for (NodeId n = 0; n < relations_.nodes.size(); ++n) {
       const Node& node = relations_.nodes[n];
       const NodeId before = node.previous == kNoNode ? kNoNode : last[node.previous];
@@ -149,7 +151,7 @@ class Beginnings {
     for (NodeId n = write; n != kNoNode; n = relations_.nodes[n].previous) {
       const Node& node = relations_.nodes[n];
       Raise(node);
-      if (node.index > 1) return;  // the rest of the chain is counted; what the chain hangs on is not yet
+      if (node.index > 1) return;  // the prefix is covered; continue only where a chain branches off another
     }
   }
 
@@ -168,7 +170,8 @@ class Beginnings {
     return refutation;
   }
 
-  // How the read came to see the write: it, or an earlier read of its session, read a later one of the write's.
+  // The path that made `write` visible: `read`, or an earlier read of its session, returned `write` or a later write of
+  // the same session.
   std::vector<Edge> Way(NodeId write, NodeId read) const {
     const Node& seen = relations_.nodes[write];
     const Node& reader = relations_.nodes[read];
@@ -196,14 +199,15 @@ class Beginnings {
   const bool own_too_;
   Graph graph_;
   const LastOf writes_;
-  std::vector<std::uint32_t> seen_;     // of each chain, by the session at hand
-  std::vector<std::uint32_t> touched_;  // chains of which something was
+  std::vector<std::uint32_t> seen_;     // by chain: the length of the prefix that the current session sees
+  std::vector<std::uint32_t> touched_;  // chains with a nonzero entry in seen_
 };
 
 // --- writes follow reads -----------------------------------------------------------------
 
-// Where a write is seen, so is what its session had read before it, and so on: of the reads of each chain a
-// beginning. An order of its own leads from a write to who read it, and on to what that session did later.
+// A read that sees a write also sees the writes that the writer's session had read before, transitively. So it inherits
+// a prefix of each chain's reads. The graph has edges from a write to its reads, and from a read to its session's later
+// operations.
 class ReadBeginnings {
  public:
   explicit ReadBeginnings(const Relations& relations)
@@ -235,7 +239,7 @@ class ReadBeginnings {
       if (last_read_[n] != kNoNode) clocks_.Join(n, last_read_[n]);
       if (node.source != kNoNode) clocks_.Join(n, node.source);
       if (node.is_write) continue;
-      clocks_.of(n)[node.chain] = node.index - 1;  // what it reads itself is no reason
+      clocks_.of(n)[node.chain] = node.index - 1;  // exclude the read itself
       ForEachSeen(n, [&](NodeId write, NodeId reader) {
         if (node.source == kNoNode) {
           if (!refutation) refutation = NullRead(n, write, Way(reader, n));
@@ -261,7 +265,8 @@ class ReadBeginnings {
     return found;
   }
 
-  // Calls `f(write, reader)` with what others had read of the key, as far as `read` sees it, but for what it returned.
+  // Calls `f(write, reader)` for the writes to the key that `read` inherits from other reads, except the one that it
+  // returned.
   template <class F>
   void ForEachSeen(NodeId read, F&& f) const {
     const Node& node = relations_.nodes[read];
@@ -271,7 +276,7 @@ class ReadBeginnings {
     });
   }
 
-  // What `other` read is seen by `read`.
+  // The path by which `read` sees the write that `other` returned.
   std::vector<Edge> Way(NodeId other, NodeId read) const {
     std::vector<Edge> way{{relations_.nodes[other].source, other, Reason::kRead, kNoNode}};
     const std::vector<Edge> rest = graph_.Way(other, read);
@@ -280,18 +285,18 @@ class ReadBeginnings {
   }
 
   const Relations& relations_;
-  std::vector<NodeId> last_read_;  // of the session, before
+  std::vector<NodeId> last_read_;  // by node: the previous read of its session
   Graph graph_;
   const LastOf reads_;
-  Clocks clocks_;  // so many reads of each chain, those of the session itself included
+  Clocks clocks_;  // the prefix of each chain whose reads a node inherits, its own session included
 };
 
 }  // namespace
 
 std::optional<Refutation> RefuteReadYourWrites(const Relations& relations) { return OwnWrites(relations).Refute(); }
 
-// A read sees what its session had read before. On each key the order of the values read is then fixed, so that
-// the last of them stands for all.
+// A read sees every write that its session read before. That fixes the order of the values read on each key, so
+// comparing with the previous read is enough.
 std::optional<Refutation> RefuteMonotonicReads(const Relations& relations) {
   Graph graph(relations.nodes.size());
   std::vector<NodeId> before(relations.nodes.size(), kNoNode);  // the session's last read of the key

@@ -2,9 +2,9 @@
 // Consistent Replicated Data", 1994; as formal models: Viotti & Vukolić, "Consistency in
 // Non-Transactional Distributed Storage Systems", 2016). README.md of this folder has the definitions.
 //
-// Each says which writes a read may see at least, and in what order some writes must come. The
-// smallest such sets are the easiest to satisfy, for a read that sees more must explain more; so
-// the checker takes those, orders every write seen before the one returned, and looks for a cycle.
+// Each guarantee defines the writes that a read must see, and an order on some writes. A read that sees more writes has
+// more constraints, so the minimal sets are the easiest to satisfy. The checker takes those sets, orders every visible
+// write before the returned one, and looks for a cycle.
 #pragma once
 
 #include "invariants/consistency/refutation.h"

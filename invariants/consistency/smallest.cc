@@ -19,11 +19,11 @@ constexpr std::uint64_t kStepsPerTry = 2'000'000;
 constexpr std::uint64_t kStepsInAll = 50'000'000;
 constexpr std::size_t kFewWrites = 50;
 
-// Operations that may be taken out together.
+// Operations that may be removed together.
 struct Group {
   std::vector<std::uint32_t> operations;
-  ValueId element = kNull;       // not null: taken out of lists, too
-  bool spoils_failures = false;  // only if no failed operation stays
+  ValueId element = kNull;       // unless kNull, also removed from the lists that reads returned
+  bool spoils_failures = false;  // removable only if no failed operation remains
 };
 
 // The writes and reads of one value of a register.
@@ -32,7 +32,8 @@ class Sightings {
   void AddWrite(const Operation& write) { writes_.emplace_back(write.returned, write.called); }
   void AddRead(const Operation& read) { reads_.push_back(read.called); }
 
-  // After all are added: when the last write was called that had returned before the first read was.
+  // Call after adding all operations. Finds the latest call among the writes that returned before the first read's
+  // call.
   void Finish() {
     if (reads_.empty()) return;
     const std::int64_t first = *std::min_element(reads_.begin(), reads_.end());
@@ -42,7 +43,8 @@ class Sightings {
     }
   }
 
-  // Every read of the value came after another write of it, which came after this one.
+  // Whether no read can have returned `write`: there is no read, or another write of the value lies between it and all
+  // reads.
   bool IsUnread(const Operation& write) const { return reads_.empty() || write.returned < before_reads_; }
 
  private:
@@ -78,7 +80,7 @@ class Smaller {
   }
 
  private:
-  // Whether these operations of work_ have no linearization. False also if that is not known.
+  // Whether these operations of work_ have no linearization. Returns false if the search is inconclusive.
   bool Fails(const std::vector<std::uint32_t>& operations) {
     if (steps_ > kStepsInAll) return false;
     Search search(work_, model_, operations, options_);
@@ -87,9 +89,10 @@ class Smaller {
     return answer == Search::Answer::kNone;
   }
 
-  // Returns are passed in order; what is open after `count` of them is unknown from then on. What only watches is
-  // taken out instead: unknown, it might no longer be taken out later. So no shorter prefix of what is left in the
-  // end fails: the last return cannot have gone, since a prefix without it has a linearization.
+  // Cuts the history after `count` returns. Operations that are open at the cut get an unknown outcome. Read-only ones
+  // are removed instead, because with an unknown outcome they might not be removable later. As a result, no shorter
+  // prefix of the final counterexample fails. Its last return is never removed, because the prefix without it has a
+  // linearization.
   std::vector<Operation> PrefixOf(std::size_t count, std::vector<std::uint32_t>& kept) const {
     std::vector<std::int64_t> returns;
     for (const Operation& o : work_.operations) returns.push_back(o.returned);
@@ -110,7 +113,8 @@ class Smaller {
     return cut;
   }
 
-  // A prefix of `explained` returns has a linearization. The longer a prefix, the sooner it fails.
+  // Finds the shortest failing prefix by bisection; every longer prefix fails too. The first `explained` returns have a
+  // linearization.
   void CutAt(std::size_t explained) {
     const std::vector<Operation> whole = work_.operations;
     const auto fails = [&](std::size_t count) {
@@ -134,9 +138,9 @@ class Smaller {
     if (fails(bad)) work_.operations = cut_;
   }
 
-  // --- what may go ---------------------------------------------------------------
+  // --- removable groups ----------------------------------------------------------
 
-  // What sees the state and leaves it.
+  // Each read-only operation.
   std::vector<Group> WatcherParts() const {
     std::vector<Group> parts;
     for (const std::uint32_t o : kept_) {
@@ -145,7 +149,7 @@ class Smaller {
     return parts;
   }
 
-  // Values that a cas saw or wrote: what else there is of them may explain it.
+  // Values that a cas saw or wrote. Other operations on them must stay, because they may explain the cas.
   std::set<ValueId> ValuesOfCas() const {
     std::set<ValueId> values;
     for (const std::uint32_t o : kept_) {
@@ -156,7 +160,7 @@ class Smaller {
     return values;
   }
 
-  // Everything about one value.
+  // All operations on one value.
   std::vector<Group> ValueParts() const {
     std::map<ValueId, Group> parts;
     std::set<ValueId> barred = ValuesOfCas();
@@ -195,7 +199,7 @@ class Smaller {
     return allowed;
   }
 
-  // Writes of a register that no read can have returned, one by one.
+  // Each write to a register that no read can have returned.
   std::vector<Group> UnreadWrites() const {
     const bool spoils = model_.kind == ModelKind::kCasRegister;
     if (model_.kind != ModelKind::kRegister && !spoils) return {};
@@ -216,7 +220,7 @@ class Smaller {
     return parts;
   }
 
-  // Of a mutex: as many acquisitions as releases, while nothing else was open that returned.
+  // For a mutex: groups with equally many acquires and releases, which overlap no other operation that returned.
   std::vector<Group> Rounds() const {
     if (model_.kind != ModelKind::kMutex) return {};
     std::vector<Group> parts;
@@ -235,7 +239,7 @@ class Smaller {
     return parts;
   }
 
-  // Without what had returned before `write` was called, and what watched beside it.
+  // Omits the operations that returned before `write` was called, and the read-only operations that overlap it.
   std::vector<std::uint32_t> Since(const Operation& write) const {
     std::vector<std::uint32_t> since;
     for (const std::uint32_t o : kept_) {
@@ -246,7 +250,7 @@ class Smaller {
     return since;
   }
 
-  // The writes behind which the state is known, the last one first.
+  // The writes after which the state is known, latest first.
   std::vector<std::uint32_t> Beginnings() const {
     std::vector<std::uint32_t> writes;
     if (model_.kind != ModelKind::kCasRegister && model_.kind != ModelKind::kKvAppend) return writes;
@@ -266,9 +270,12 @@ class Smaller {
     return writes;
   }
 
-  // Begins with the last write since which it fails. What fails since a write fails since an earlier one, too, but for
-  // what watched beside that: so, of many, the steps back grow until it fails, and then each write of the last step is
-  // tried. The write itself stays: without it, nobody would see why the state is what it is. False: nothing went.
+  // Drops the history before the latest write from which the rest still fails. That write stays, because it explains
+  // the state. Returns false if nothing was removed.
+  //
+  // A failing suffix usually still fails when it starts at an earlier write; the exception is the read-only operations
+  // that overlap that write. So with many writes, the search steps back exponentially until a suffix fails, then tries
+  // each write of the last step.
   bool ForgetPast() {
     const std::vector<std::uint32_t> writes = Beginnings();
     const auto fails_since = [&](std::uint32_t write) {
@@ -303,7 +310,7 @@ class Smaller {
     Try(parts, staying, true);
   }
 
-  // Without the parts that do not stay. `keep`: from now on.
+  // Returns whether the history fails with only the `staying` parts. With `keep`, removes the other parts permanently.
   bool Try(const std::vector<Group>& parts, const std::vector<std::uint32_t>& staying, bool keep) {
     if (!keep && steps_ > kStepsInAll) return false;
     std::vector<bool> stays(parts.size(), false), gone(work_.operations.size(), false);
@@ -334,7 +341,7 @@ class Smaller {
     return fails;
   }
 
-  // Lists without these elements.
+  // Removes these elements from the lists that reads returned.
   void Project(const std::set<ValueId>& elements, const std::vector<std::uint32_t>& operations) {
     for (const std::uint32_t o : operations) {
       Operation& operation = work_.operations[o];
@@ -347,7 +354,7 @@ class Smaller {
     }
   }
 
-  // --- what it says ----------------------------------------------------------------
+  // --- explanation -----------------------------------------------------------------
 
   Counterexample Explain() {
     Counterexample example;
@@ -375,8 +382,8 @@ class Smaller {
     return example;
   }
 
-  // A read of a value that it could only have from before the first operation. Of strings that grow only the empty one
-  // is surely not put together from others.
+  // Whether the read returned a value that can only be an initial one. For kv-append only the empty string qualifies,
+  // because any other may be a concatenation.
   bool IsUnwritten(const Operation& read) const {
     const bool text = model_.kind == ModelKind::kKvAppend;
     const bool whole = model_.kind == ModelKind::kRegister || model_.kind == ModelKind::kCasRegister;
@@ -387,7 +394,7 @@ class Smaller {
                         [&](const Operation& o) { return o.function != Function::kRead && o.argument == read.result; });
   }
 
-  // What was taken out of lists is still shown in them.
+  // Names the elements that matter, because the printed reads still include the removed ones.
   std::string Elements() const {
     std::set<ValueId> rest;
     for (const std::uint32_t o : kept_) {
@@ -406,13 +413,13 @@ class Smaller {
 
   const Model& model_;
   const Options& options_;
-  std::vector<std::uint32_t> places_;       // in the history, by place in work_
-  std::vector<Operation> originals_;        // likewise
-  History work_;                            // the object's operations, as far as they are cut
-  std::vector<std::uint32_t> kept_;         // of work_
-  std::set<ValueId> elements_;              // taken out of what reads gave
-  std::optional<std::uint32_t> beginning_;  // of work_: the write that stands for all before it, and stays
-  std::vector<Operation> cut_;              // work_'s, of the shortest prefix found so far
+  std::vector<std::uint32_t> places_;       // by index in work_: the index in the history
+  std::vector<Operation> originals_;        // by index in work_: the unmodified operation
+  History work_;                            // the object's operations, after the cut
+  std::vector<std::uint32_t> kept_;         // indices into work_
+  std::set<ValueId> elements_;              // removed from the results of reads
+  std::optional<std::uint32_t> beginning_;  // index into work_: the write that replaces the dropped past; never removed
+  std::vector<Operation> cut_;              // the operations of the shortest failing prefix so far
   std::uint64_t steps_ = 0;
 };
 

@@ -1,20 +1,19 @@
-// Smallest: the part of a history that proves by itself that no linearization exists.
+// Smallest: finds a small part of a history that proves on its own that no linearization exists.
 //
-// First the shortest prefix that fails: linearizability is closed under prefixes, if what is
-// open at its end counts as unknown. Then operations are taken out, only in ways that leave
-// every linearizable history linearizable, so that what is left is a proof about the whole:
-//   * what sees the state and leaves it: a read, an operation that failed;
-//   * of a register, all writes and all reads of one value;
-//   * of a register, a write that no read can have returned: nobody read its value, or only after the same value had
-//     been written again;
-//   * of a cas-register or kv-append, all that had returned before a write was called that returned, with what watched
-//     beside that write: behind it the state is known, whatever came before. Not if a cas beside it succeeded, which
-//     may have needed the state before;
-//   * of a set, a list or a queue, one element, everywhere: its additions, its removals, and its
-//     place in what others read;
-//   * of a lock, an acquisition with its release, if no failed acquire is left that it may explain;
-//   * of a mutex, operations between two moments at which nothing was open, if they leave it as it was.
-// Any other lone write may not go: without it, a read of its value would be refuted by our own doing.
+// It starts with the shortest failing prefix. Linearizability is prefix-closed if the operations open at the cut count
+// as unknown. It then removes operations, but only in ways that keep every linearizable history linearizable. The
+// remainder is therefore a proof about the whole history. These may be removed:
+// * A read-only operation: a read, or a failed operation.
+// * Register: all writes and reads of one value.
+// * Register: a write that no read can have returned. Its value was never read, or only after it was written again.
+// * cas-register, kv-append: all operations that returned before an acknowledged write was called, and the read-only
+//   operations that overlap that write. The write determines the state, whatever came before. This is not allowed if a
+//   successful cas overlaps the write, because the cas may have needed the earlier state.
+// * Set, list, queue: one element everywhere, in additions, removals and the results of reads.
+// * Lock: an acquire with its release, unless a failed acquire remains that it might explain.
+// * Mutex: the operations between two moments with no open operation, if they leave the state unchanged.
+//
+// No other write may be removed alone: a read of its value would become a violation that the history does not contain.
 #pragma once
 
 #include <cstdint>
@@ -26,8 +25,8 @@
 
 namespace consistency {
 
-// `operations`, none of them void, are those on one object; a search found no linearization, but one that explains
-// the first `explained` returns.
+// `operations` are the non-void operations on one object. A search must have found no linearization of them, but one
+// that explains the first `explained` returns.
 Counterexample Smallest(const History& history, const Model& model, const std::vector<std::uint32_t>& operations,
                         std::uint32_t explained, const Options& options);
 

@@ -1,13 +1,14 @@
-// Unique register: linearizability of one register while its history is being made, each value
-// written once. No search, and nothing kept of what is behind but the values that somebody gave up
-// writing: they may still be read.
+// Unique register: an online linearizability check for one register whose written values are unique. It needs no
+// search. From the past it keeps only the values of abandoned writes, because they may still be read.
 //
-// As in intervals.h, all operations on one value stand together, and two values clash if something
-// of each was called after something of the other had returned. So a value v has a time at which it
-// is over: the first return of any value of which something was called after v's first return. What
-// is called later and gives v makes a clash, and a read that gives a value not known here gives one
-// that nobody wrote, or that is long over. A clash needs only returns, so it is found at the return
-// that completes it.
+// As in intervals.h, the operations on one value are adjacent in a linearization. Two values clash if each has an
+// operation that was called after an operation of the other returned. So each value v has a time at which it is over
+// (overwritten). That time is the earliest return among the other values that have an operation called after v's first
+// return.
+//
+// An operation that is called later and returns v is a clash. A read of a value that is not stored here is a violation
+// too: the value was never written, or is long over. A clash depends only on completed operations, so it is found at
+// the return that completes it.
 #pragma once
 
 #include <algorithm>
@@ -24,11 +25,11 @@ namespace consistency {
 
 class UniqueRegister {
  public:
-  using Value = std::optional<std::uint64_t>;  // none: as before the first write
-  using Time = std::uint64_t;                  // of calls and returns; each has its own, from 1
+  using Value = std::optional<std::uint64_t>;  // nullopt is the initial value
+  using Time = std::uint64_t;                  // of calls and returns; distinct, starting at 1
 
-  // What cannot be: `other` was there before `value`, and after it. Without `other`: nobody wrote `value`, or it was
-  // over.
+  // A violation: the register held `other` both before and after `value`. Without `other`, `value` was never written or
+  // was already over.
   struct Clash {
     Value value;
     std::optional<Value> other;
@@ -41,7 +42,7 @@ class UniqueRegister {
     open_.push_back(now);
   }
   void ReadCalled(Time now) { open_.push_back(now); }
-  // It was called at `called`.
+  // Abandons the operation that was called at `called`.
   void GivenUp(Time called) { Close(called); }
   std::optional<Clash> Returned(Value value, Time called, Time now) {
     Close(called);
@@ -51,7 +52,7 @@ class UniqueRegister {
     return clash;
   }
 
-  // A value was written twice: what is said from then on need not be right.
+  // Whether a value was written twice. From then on, results may be wrong.
   bool repeated() const { return repeated_; }
   std::size_t size() const { return written_.size() + values_.size() + open_.size(); }
   core::Fingerprint fingerprint() const {
@@ -66,13 +67,13 @@ class UniqueRegister {
  private:
   static constexpr Time kNever = std::numeric_limits<Time>::max();
   struct Seen {
-    Time returned = kNever;  // the first of its operations
-    Time called = 0;         // the last of its operations that returned
+    Time returned = kNever;  // the earliest return of its operations
+    Time called = 0;         // the latest call of its completed operations
     Time over = kNever;
   };
   using Place = std::map<Value, Seen>::iterator;
 
-  // What returns for the first time has been written: its write has happened, whether it returns or not.
+  // The first return of a value proves that its write took effect, even if the write itself never returns.
   bool IsKnown(Value value) {
     if (values_.count(value) != 0) return true;
     const auto written = value ? written_.find(*value) : written_.end();
@@ -92,7 +93,7 @@ class UniqueRegister {
     auto& [value, seen] = *place;
     seen.called = std::max(seen.called, called);
     seen.returned = std::min(seen.returned, now);
-    // Whatever ended this value is remembered at least as long, and clashes from its side.
+    // The value that overwrote this one is remembered at least as long, so the clash can be detected from either.
     for (auto& [other, earlier] : values_) {
       if (&earlier == &seen || earlier.returned >= seen.called || earlier.over <= seen.returned) continue;
       earlier.over = seen.returned;
@@ -101,16 +102,16 @@ class UniqueRegister {
     return std::nullopt;
   }
 
-  // What is over and can be given by nothing that is open: whoever gives it yet gives it too late.
+  // Forgets the values that were over before the oldest open call. Any later return of one is a violation.
   void Forget() {
     const Time oldest = open_.empty() ? kNever : open_.front();
     std::erase_if(values_, [&](const auto& entry) { return entry.second.over < oldest; });
   }
 
   std::map<std::uint64_t, Time>
-      written_;                   // called, and nothing of the value has returned; for ever, if it was given up
-  std::map<Value, Seen> values_;  // of which something has returned, and not over for all that is open
-  core::List<Time> open_;         // when what is open was called, in order
+      written_;                   // writes whose value has not been returned yet; an abandoned one may stay forever
+  std::map<Value, Seen> values_;  // returned at least once, and not yet forgotten
+  core::List<Time> open_;         // call times of the open operations, sorted
   bool repeated_ = false;
 };
 

@@ -1,4 +1,4 @@
-// Words: sentences put together from pieces.
+// Words: helpers that build the sentences of explanations.
 #pragma once
 
 #include <string>
@@ -16,7 +16,7 @@ std::string Words(const Pieces&... pieces) {
   return text;
 }
 
-// A store whose keys held something before the history began is right to give it.
+// The caveat is needed because a store may correctly return a value that it held before the history began.
 inline constexpr std::string_view kNobodyWrote =
     ", but nobody wrote that, unless it was there before the first operation";
 
