@@ -1,10 +1,9 @@
-// Application: where spans come from.
+// Application: the source of spans.
 //
-// It replays its share of the recorded exports at their own pace, or is a
-// virtual service: requests enter at the first service, each operation makes a
-// span, works for a while and calls other services, whose spans become its
-// children through the context in the message. Callers do not wait, so children
-// outlive their parents as often as they do in production.
+// An application either replays its share of the recorded exports at the recorded pace, or is a virtual service.
+// Requests enter at the first service. Each operation creates a span, works for a while and calls other services. Their
+// spans become its children through the trace context in the call. Callers do not wait, so children can outlive their
+// parents, as in production.
 #pragma once
 
 #include <cstdint>
@@ -26,12 +25,12 @@ struct Application {
   };
 
   Exporter exporter;
-  tracing::Service service;                     // that it is, if it is one
+  tracing::Service service;                     // set only for a virtual service
   std::uint32_t replayed{};                     // recorded exports emitted so far
   core::List<tracing::GeneratedSpan> finished;  // spans that wait for a batch
   core::List<Operation> running;
   std::uint64_t operations{};  // started so far
-  bool due{};                  // the schedule delay ended while an export was under way
+  bool due{};                  // the schedule delay ended while an export was in flight
 
   template <class Env>
   void Start(Env& env) {
@@ -70,8 +69,8 @@ struct Application {
     AnnounceLevel(env);
   }
 
-  // Nothing new is begun. What runs goes on, and its spans are exported as they end instead of
-  // waiting for a batch (OpenTelemetry specification, "Shutdown" and "ForceFlush").
+  // Starts no new work. Running operations continue, and their spans are exported as they end, without batching
+  // (OpenTelemetry specification, "Shutdown" and "ForceFlush").
   template <class Env>
   void Drain(Env& env) {
     env.Cancel(ApplicationTimer{ApplicationTimer::Kind::kRecorded});
@@ -79,7 +78,7 @@ struct Application {
     ExportFinished(env);
   }
   bool Drained() const { return running.empty() && finished.empty() && exporter.held() == 0; }
-  // Drained or not. Nothing waits for a batch any more; what waits for an answer has no more time.
+  // Called whether or not draining has finished. Drops and counts all unconfirmed spans.
   template <class Env>
   void Stop(Env& env) {
     exporter.Stop(env);
@@ -114,7 +113,7 @@ struct Application {
     StartOperation(trace, context ? context->parent : tracing::SpanId{}, m.depth, env);
   }
 
-  // Exports what waits for a batch.
+  // Exports all spans that are waiting for a batch.
   template <class Env>
   void ExportFinished(Env& env) {
     while (!finished.empty()) CutBatch(env);
@@ -131,9 +130,8 @@ struct Application {
     env.Announce(facts::ExporterLevel{exporter.held() + finished.size(), exporter.sending.has_value()});
   }
 
-  // One export at a time, and a batch is cut only when it can leave: while one is under way the
-  // spans go on gathering, so that a slow collector is sent larger batches and not more of them
-  // (OpenTelemetry specification, "Batching processor").
+  // Only one export is in flight, and a batch is cut only when it can be sent. Spans accumulate meanwhile, so a slow
+  // collector gets larger batches, not more of them (OpenTelemetry specification, "Batching processor").
   template <class Env>
   void ExportDue(Env& env) {
     if (exporter.busy() || finished.empty()) return;
@@ -157,14 +155,14 @@ struct Application {
     return env.config().assignment->recorded[core::Number(env.self()) - FirstApplication(env)];
   }
 
-  // When the next recorded export leaves.
+  // When the next recorded export is due.
   template <class Env>
   core::Duration NextRecorded(const Env& env) const {
     const Traffic& traffic = *env.config().traffic;
     return traffic.recorded[Share(env)[replayed]].at / traffic.speed;
   }
 
-  // What was due before this life of the application is done, or was never made.
+  // Skips the exports that were due before this incarnation: they were already emitted, or never will be.
   template <class Env>
   void SkipRecorded(Env& env) {
     const core::Duration now = env.now().time_since_epoch();
@@ -208,7 +206,7 @@ struct Application {
   static tracing::TraceId NewTrace(Env& env) {
     const std::uint64_t high = env.Draw(std::uint64_t{1} << 63);
     const std::uint64_t low = env.Draw(std::uint64_t{1} << 63);
-    return {high, low + 1};  // all zeros is no id
+    return {high, low + 1};  // an all-zero id is invalid
   }
 
   template <class Env>
@@ -255,7 +253,7 @@ struct Application {
     if (depth == 0 || generated.services < 2) return;
     const std::uint32_t first = FirstApplication(env) + env.config().assignment->replaying;
     for (std::uint64_t calls = env.Draw(generated.fan_out + 1); calls > 0; --calls) {
-      // Another service than this one.
+      // Call any service but this one.
       const auto other = static_cast<std::uint32_t>(env.Draw(generated.services - 1));
       const core::NodeId callee{first + other + (other >= ServiceNumber(env) ? 1 : 0)};
       env.Send(callee, Call{tracing::FormatTraceparent({span.trace, span.id, tracing::kSampled}), depth - 1});
@@ -293,7 +291,7 @@ struct Application {
     ArmSchedule(env);
   }
 
-  // Timestamps are the host's wall clock, skewed as it is, from a fixed date on.
+  // Timestamps are the host's skewed wall clock, added to a fixed date.
   template <class Env>
   static std::uint64_t Nanos(Env& env) {
     constexpr std::uint64_t kStart = 1'767'225'600'000'000'000;  // 2026-01-01, so that no skew makes it negative

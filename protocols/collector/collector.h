@@ -1,15 +1,13 @@
-// The virtual collector, over any substrate that replicates a span store.
+// The virtual collector. It runs on any substrate: a protocol that replicates a span store.
 //
-// Collectors are nodes 0 to collectors-1; the others are the applications that
-// export to them. A collector proposes what it gets to the substrate and answers
-// "ok" only when the substrate has committed it and this very collector has
-// stored it: then it is on the disks of a majority, and whoever asks this
-// collector finds it. Anything else is "unavailable", and the exporter comes
-// back. A span without valid ids is rejected for good (partial success). A fault may
-// make a collector turn exports away unread.
+// Nodes 0 to collectors-1 are collectors, and applications export to them. A collector proposes each export to the
+// substrate. It answers "ok" only after the substrate has committed the export and this collector has stored it. The
+// spans are then on a majority of disks, and a query to this collector finds them. Otherwise it answers "unavailable",
+// and the exporter retries. A span without valid ids is rejected permanently (partial success). A fault can make a
+// collector refuse exports without reading them.
 //
-// Tiers of further collectors may stand in between (tiers/README.md). The cluster
-// is then their backend.
+// Tiers of further collectors may sit between the applications and this cluster, which is then their backend
+// (tiers/README.md).
 #pragma once
 
 #include <cstdint>
@@ -57,10 +55,10 @@ struct NodeOf {
   using Reply = core::None;
   using Timer = std::variant<typename Substrate::Timer, ApplicationTimer, tiers::TierTimer>;
 
-  Substrate substrate;      // of a collector
-  Application application;  // of an application
-  bool draining{};          // told to stop: begins nothing new
-  tiers::Node tier{};       // of a collector in a tier
+  Substrate substrate;      // used by a collector
+  Application application;  // used by an application
+  bool draining{};          // shutting down: starts no new work
+  tiers::Node tier{};       // used by a collector in a tier
 
   void Start(Env& env) {
     if (IsCollector(env)) {
@@ -78,8 +76,8 @@ struct NodeOf {
   }
   void Replay(const tiers::TierRecord& record) { tier.Replay(record); }
 
-  // A graceful shutdown. A collector has nothing of its own to hand over: what it acknowledged is
-  // on the disks of a majority, and who waits for an answer asks another one.
+  // A graceful shutdown. A backend collector has nothing to hand over: acknowledged spans are on a majority of disks,
+  // and waiting exporters retry at another collector.
   void Drain(Env& env) {
     draining = true;
     if (IsInTier(env)) return StepTier(env, [&](auto& inner) { tier.Drain(inner); });
@@ -139,7 +137,7 @@ struct NodeOf {
   void On(core::NodeId from, const tiers::TierMessage& m, Env& env) { PassToTier(from, m, env); }
   void On(core::NodeId from, const tiers::DecisionsLogged& m, Env& env) { PassToTier(from, m, env); }
 
-  // What a delivered message brings its receiver, for monitors of causality.
+  // Lists the spans and trace contexts that a message carries, for the causality monitors.
   static constexpr bool kHasManifest = true;
   template <class F>
   static void Manifest(const Message& message, F&& f) {
@@ -183,7 +181,7 @@ struct NodeOf {
   }
   static bool IsInTier(const Env& env) { return IsInTier(env.self(), env); }
 
-  // A client of the substrate asks one thing at a time, so each connection of a tier's collector is a client.
+  // A substrate client has one request at a time, so each connection of a tier's collector is a separate client.
   static constexpr std::uint32_t kNextConnection = 1'000'000;
   static core::ClientId ClientOf(core::NodeId from, const Export& m, const Env& env) {
     const auto connection = static_cast<std::uint32_t>(IsInTier(from, env) ? m.sequence % tiers::kConnections : 0);

@@ -1,14 +1,15 @@
 // Exporter: the SDK's batch span processor and its OTLP exporter.
 //
-// Spans wait in a bounded queue and leave in batches, one export at a time. Spans
-// that find the queue full are dropped and counted, the others of their batch
-// are not. An export that is not answered or answered "unavailable" is sent again,
-// to the next collector, after a back-off that grows and jitters, until it has been
-// tried for too long; then its spans are dropped and counted. A collector may ask
-// for a longer wait, or refuse an export for good: then it is dropped at once.
-// (OpenTelemetry specification, "Batching processor"; OTLP specification, "Failures",
-// "Throttling" and "Duplicate Data": a resent export may be stored twice, which is
-// the store's business.)
+// Spans wait in a bounded queue and are sent in batches, one export at a time. Spans that do not fit into the queue are
+// dropped and counted; the rest of their batch is kept.
+//
+// After a timeout or an "unavailable" answer, the export is retried at the next collector, with exponential back-off
+// and jitter. When the retry time is used up, its spans are dropped and counted. A collector may request a longer wait.
+// It may also refuse an export permanently, and the export is then dropped immediately. A retried export may arrive
+// twice, and the store must deduplicate it.
+//
+// Sources: OpenTelemetry specification, "Batching processor"; OTLP specification, "Failures", "Throttling" and
+// "Duplicate Data".
 #pragma once
 
 #include <algorithm>
@@ -30,18 +31,18 @@ struct Exporter {
     std::uint64_t sequence{};
     std::uint32_t attempt{};  // from 0
     core::LocalTime first{};  // of the first attempt
-    bool pausing{};           // backing off: the answer was no, or none
+    bool pausing{};           // backing off after an error or a timeout
   };
 
   core::List<tracing::Batch> queue;
-  std::uint64_t queued{};  // spans in it
+  std::uint64_t queued{};  // spans in `queue`
   std::optional<Sending> sending;
   std::uint64_t sequence{};  // of the last export
   std::uint32_t endpoint{};  // the collector tried last
 
-  // An incarnation of its own: answers to an earlier one must not be taken for ours. And a later
-  // one, since a collector that still owes the last one an answer takes smaller numbers for old
-  // copies. The monotonic clock outlives an application; nobody exports 65536 times in a nanosecond.
+  // Each incarnation starts above the sequence numbers of the previous one. So it cannot mistake old answers for its
+  // own, and a collector with an old request pending does not take new exports for stale duplicates. This works because
+  // the monotonic clock outlives the process, and no application exports 65536 times in a nanosecond.
   template <class Env>
   void Start(Env& env) {
     constexpr int kBits = 16;
@@ -53,8 +54,8 @@ struct Exporter {
   bool busy() const { return sending.has_value() || !queue.empty(); }
   std::uint64_t held() const { return queued + (sending ? sending->batch.spans().size() : 0); }
 
-  // A batch is ready. `waiting` spans are held elsewhere on behalf of the same bound. A batch that leaves
-  // at once needs no room: a recorded one may be larger than the queue.
+  // Queues a batch. `waiting` spans are held elsewhere but count towards the same bound. A batch that is sent
+  // immediately needs no room, so a recorded batch may be larger than the queue.
   template <class Env>
   void Enqueue(tracing::Batch batch, std::uint64_t waiting, Env& env) {
     const std::uint64_t most = env.config().traffic->exporter.max_queue;
@@ -71,9 +72,9 @@ struct Exporter {
 
   template <class Env>
   void OnAnswer(const ExportAnswer& m, Env& env) {
-    if (!sending || m.sequence != sending->sequence) return;  // an answer to what we gave up on
+    if (!sending || m.sequence != sending->sequence) return;  // an answer to an earlier export
     if (m.status == ExportStatus::kUnavailable) {
-      if (!sending->pausing) BackOff({}, env);  // else the same answer again
+      if (!sending->pausing) BackOff({}, env);  // otherwise a duplicate answer
       return;
     }
     for (const tracing::SpanSummary& span : sending->batch.spans()) {
@@ -89,19 +90,19 @@ struct Exporter {
   template <class Env>
   void OnRefusal(const ExportRefused& m, Env& env) {
     if (!sending || m.sequence != sending->sequence) return;
-    // OTLP specification, "Failures": the client must drop what got a not-retryable error. "Bad Data": nor may it be
-    // sent again.
+    // OTLP specification, "Failures" and "Bad Data": after a non-retryable error, the client must drop the data and
+    // must not resend it.
     if (m.permanent) return DropExport(facts::DropReason::kRefused, env);
     if (!sending->pausing) BackOff(m.retry_after, env);
   }
 
-  // What can no longer be exported is counted, with the reason.
+  // Announces each dropped span with the reason.
   template <class Env>
   static void Drop(std::span<const tracing::SpanSummary> spans, facts::DropReason reason, Env& env) {
     for (const tracing::SpanSummary& span : spans) env.Announce(facts::SpanDropped{span.content, reason});
   }
 
-  // The application ends: what was not confirmed until now is lost, and counted.
+  // When the application stops, unconfirmed spans are dropped and counted.
   template <class Env>
   void Stop(Env& env) {
     if (sending) Drop(sending->batch.spans(), facts::DropReason::kShutdown, env);
@@ -157,13 +158,13 @@ struct Exporter {
     env.Arm(ApplicationTimer{ApplicationTimer::Kind::kExportTimeout}, {timeout, timeout});
   }
 
-  // OpenTelemetry specification, "OTLP Exporter", Timeout: an SDK's export has so long, with all its retries.
+  // An SDK's timeout covers an export with all its retries (OpenTelemetry specification, "OTLP Exporter", Timeout).
   template <class Env>
   bool IsLate(Env& env) const {
     const core::Duration deadline = env.config().traffic->exporter.deadline;
     return deadline.count() > 0 && env.now() - sending->first >= deadline;
   }
-  // `wait`, or what is left until the deadline.
+  // `wait`, capped at the time left until the deadline.
   template <class Env>
   core::Duration InTime(core::Duration wait, Env& env) const {
     const core::Duration deadline = env.config().traffic->exporter.deadline;
@@ -171,8 +172,8 @@ struct Exporter {
     return std::clamp<core::Duration>(deadline - (env.now() - sending->first), core::Duration{}, wait);
   }
 
-  // OTLP exporter retry: initial × 1.5^attempt, at most max, half to one and a half of that; but no less than the
-  // collector asks for (OTLP specification, "Throttling").
+  // The interval is initial × 1.5^attempt, capped at max. The wait is 0.5 to 1.5 times that, but at least the
+  // collector's `retry_after` (OTLP specification, "Throttling").
   template <class Env>
   void BackOff(core::Duration retry_after, Env& env) {
     const ExporterConfig& config = env.config().traffic->exporter;

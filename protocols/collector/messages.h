@@ -1,4 +1,4 @@
-// What applications and collectors say to each other, and the timers of both.
+// The messages between applications and collectors, and the applications' timers.
 #pragma once
 
 #include <cstdint>
@@ -26,20 +26,20 @@ struct ExportAnswer {
   std::uint64_t rejected{};
 };
 
-// The export was turned away unread, and none of its spans is stored.
+// The collector refused the export without reading it. None of its spans is stored.
 struct ExportRefused {
   std::uint64_t sequence{};
   bool permanent{};              // the exporter must not send it again
-  core::Duration retry_after{};  // else: it waits at least so long; 0: as long as it likes
+  core::Duration retry_after{};  // if not permanent: the minimum wait before a retry; 0: no minimum
 };
 
 // One service calls another; the header carries the caller's context (W3C Trace Context).
 struct Call {
   std::string traceparent;
-  std::uint32_t depth{};  // calls that may follow from this one
+  std::uint32_t depth{};  // remaining depth of the call tree
 };
 
-// Timers of an application, beside those of the substrate.
+// The timers of an application. The substrate has its own.
 struct ApplicationTimer {
   enum class Kind : std::uint8_t {
     kRecorded,       // the next recorded export is due

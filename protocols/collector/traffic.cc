@@ -6,8 +6,8 @@
 namespace collector {
 namespace {
 
-// Links are kept for every pair of nodes, so an input with thousands of services
-// shares applications between them.
+// The network keeps a link for every pair of nodes, so in an input with more services than this, services share
+// applications.
 constexpr std::uint32_t kMostApplications = 256;
 
 }  // namespace

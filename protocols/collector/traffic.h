@@ -1,6 +1,5 @@
-// Traffic: what the virtual applications of a run export. Recorded exports are
-// replayed at their own pace; generated services make spans by calling one
-// another inside the simulation.
+// Traffic: the exports of a run's virtual applications. Recorded exports are replayed at the recorded pace. Generated
+// services create spans by calling one another inside the simulation.
 #pragma once
 
 #include <cstdint>
@@ -17,9 +16,9 @@ namespace tiers {
 struct Topology;
 }
 
-// A batch processor and an OTLP exporter. The defaults for batches and queue are those of an SDK (OpenTelemetry
-// specification, "Batching processor"), those for retries the ones of the collector's exporters. scenarios/README.md
-// has the defaults of each by name.
+// A batch processor and an OTLP exporter. The batch and queue defaults are an SDK's (OpenTelemetry specification,
+// "Batching processor"). The retry defaults are those of the Collector's exporters. scenarios/README.md lists both
+// sets.
 struct ExporterConfig {
   core::Duration schedule_delay = std::chrono::seconds(5);
   std::uint32_t max_batch = 512;   // spans
@@ -30,19 +29,19 @@ struct ExporterConfig {
   core::Duration give_up = std::chrono::seconds(300);  // after the first attempt; 0: never
   core::Duration deadline{};                           // for an export with all its retries; 0: none
 };
-// An exporter that is not answered has asked another collector within this.
+// The longest time until an exporter without an answer retries at another collector.
 inline core::Duration AskAgain(const ExporterConfig& exporter) {
   return exporter.timeout + exporter.max_backoff * 3 / 2;
 }
 
-// Virtual services that call one another; no services, no generated traffic.
+// Virtual services that call one another. With no services, no traffic is generated.
 struct GeneratedConfig {
   std::uint32_t services = 0;
   core::Between every{};      // between two requests that enter the system
   std::uint32_t depth = 3;    // of the call tree
-  std::uint32_t fan_out = 2;  // calls that one operation makes at most
-  core::Between work{};       // time an operation takes by itself
-  std::uint32_t slow = 0;     // of a billion called operations take `slow_work` instead
+  std::uint32_t fan_out = 2;  // maximum number of calls per operation
+  core::Between work{};       // duration of an operation
+  std::uint32_t slow = 0;     // parts per billion of the called operations that take `slow_work` instead
   core::Between slow_work{};
   bool shared_ids = false;     // a call is reported as two spans with one id, as by Zipkin
   bool early_reports = false;  // a span is also reported when it starts, without an end
@@ -50,30 +49,31 @@ struct GeneratedConfig {
 
 // Collectors between the applications and the cluster. Their nodes come after the cluster's, before the applications.
 struct TiersOnTheWay {
-  std::shared_ptr<const tiers::Topology> topology;  // null: there are none
+  std::shared_ptr<const tiers::Topology> topology;  // null if there are no tiers
   std::uint32_t nodes = 0;
-  std::uint32_t entries = 0;  // of the first tier, to which one application exports
-  std::uint32_t regions = 1;  // more: each has so many entries, and an application keeps to those of its own
+  std::uint32_t entries = 0;  // how many nodes of the first tier one application exports to
+  // if above 1, each region has `entries` nodes, and an application uses only its own region's
+  std::uint32_t regions = 1;
 };
 
 struct Traffic {
-  std::vector<tracing::RecordedExport> recorded;  // by time
-  std::uint32_t speed = 1;                        // times the recorded pace
+  std::vector<tracing::RecordedExport> recorded;  // sorted by time
+  std::uint32_t speed = 1;                        // multiple of the recorded pace
   GeneratedConfig generated;
   ExporterConfig exporter;
   TiersOnTheWay tiers{};
 };
 
-// Which application replays what: one application for each service.name, in the
-// order they first export, then the generated services.
+// Assigns the recorded exports to applications. There is one application per service.name, in the order of their first
+// exports. The generated services follow.
 struct Assignment {
-  std::vector<core::List<std::uint32_t>> recorded;  // by application: places in Traffic::recorded
+  std::vector<core::List<std::uint32_t>> recorded;  // by application: indices into Traffic::recorded
   std::uint32_t replaying = 0;                      // applications that replay
   std::uint32_t applications() const { return static_cast<std::uint32_t>(recorded.size()); }
 };
 Assignment Assign(const Traffic& traffic);
 
-// When the last recorded export leaves, from the start of the run.
+// The time from the start of the run to the last recorded export.
 core::Duration ReplayLength(const Traffic& traffic);
 
 }  // namespace collector

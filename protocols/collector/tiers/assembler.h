@@ -1,9 +1,9 @@
-// Assembler: collectors that each hold parts of a trace finalise it exactly once. They need no routing by trace id.
+// Assembler: collectors that each hold part of a trace finalise it exactly once, without routing by trace id.
 //
-// In rounds, a collector fetches the outlines of its quiet traces from its peers and proposes a decision for each.
-// Several collectors may do so for one trace: the backend's log picks the first proposal (proposer.h). Each collector
-// then exports or drops its own spans, and every late one, by that decision. Spans are on disk before they are
-// acknowledged, and a decision is before a span follows it. Decisions are never forgotten.
+// In each round, a collector fetches the outlines of its quiet traces from its peers and proposes a decision for each.
+// Several collectors may propose for one trace; the first proposal in the backend's log wins (proposer.h). Each
+// collector then exports or drops its own spans, including late ones, according to that decision. A span is on disk
+// before it is acknowledged, and a decision is on disk before it is applied. Decisions are never forgotten.
 #pragma once
 
 #include <algorithm>
@@ -27,7 +27,7 @@ struct Assembler {
   core::List<TraceId> to_release;  // decided, with spans still in `undecided`
   std::uint64_t spans{};           // in `undecided`
   Round round;
-  core::LocalTime round_due{};  // the open round ends, or the next begins
+  core::LocalTime round_due{};  // when the open round ends, or the next begins
   Proposer proposer;
 
   void Replay(const Buffered& record) {
@@ -37,14 +37,14 @@ struct Assembler {
     decided[record.decision.trace] = record.decision;
     to_release.push_back(record.decision.trace);
   }
-  // Dropped spans stay, and Start drops them again: a crash may have lost the announcement of their fate.
+  // Keeps dropped spans, so that they are dropped again after Start: a crash may have lost their announcement.
   void Replay(const Released&) {
     for (const TraceId trace : std::exchange(to_release, {})) {
       if (decided[trace].keep) Take(trace);
     }
   }
 
-  // A crash may have kept a decision on disk and lost its announcement.
+  // Announces all decisions again: a crash may have lost the announcement of one that reached the disk.
   void Start(const Context& context) {
     for (auto& [trace, assembly] : undecided) {
       if (decided.contains(trace)) to_release.push_back(trace);
@@ -72,7 +72,7 @@ struct Assembler {
     return kept;
   }
 
-  // By a timer, not by the next span: a trace whose last span is lost times out too.
+  // Driven by a timer, not by the next span, so that a trace whose last span is lost also times out.
   core::LocalTime due() const { return undecided.empty() ? kNever : std::min(round_due, proposer.due()); }
   void Tick(const Context& context) {
     if (round_due <= context.now) round.number == 0 ? BeginRound(context) : EndRound(context);
@@ -111,7 +111,8 @@ struct Assembler {
     proposer.Answered(from, context);
   }
 
-  // Passes on the spans of newly kept traces. They leave our journal after a persistent queue has them in its own.
+  // Passes on the spans of newly kept traces. A persistent queue journals them before the assembler records their
+  // release.
   template <class PassOn>
   void Release(const Context& context, PassOn pass_on) {
     if (to_release.empty()) return;
@@ -170,7 +171,7 @@ struct Assembler {
 
   void EndRound(const Context& context) {
     const AssembleConfig& config = *context.tier.assemble;
-    // What a silent peer holds is unknown, not empty.
+    // A peer that did not answer may hold spans.
     const bool all_answered = round.answered == AllOf(context.tier.nodes);
     for (const TraceId trace : round.traces) {
       if (decided.contains(trace)) continue;

@@ -3,8 +3,9 @@
 //   active --quiet or overdue--> collecting --verdict--> proposed --the log--> decided, or timed out
 //      ^------------no verdict yet-----'
 //
-// OTLP has no end marker (opentelemetry-specification #1720), and a tree with all its parents may still lack leaves.
-// So "complete" also needs silence at every collector. It is right only if no span is later than `quiet`.
+// OTLP has no end marker (opentelemetry-specification #1720), and a tree without missing parents may still lack leaves.
+// So "complete" also requires that the trace is quiet at every collector. That is correct only if no span arrives after
+// the `quiet` period.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +28,7 @@ struct Assembly {
   core::LocalTime last_span{};
   core::List<Part> fetched;  // while collecting
 
-  // False: it has an equal span. Exporters deliver at least once.
+  // Returns false for a duplicate. Exporters deliver at least once.
   bool Add(const tracing::SpanRef& span, core::LocalTime now) {
     if (!contents.insert(span.summary().content).second) return false;
     if (spans.empty()) first_span = now;
@@ -39,7 +40,8 @@ struct Assembly {
   bool IsQuiet(core::LocalTime now, const AssembleConfig& config) const { return now - last_span >= config.quiet; }
   bool IsOverdue(core::LocalTime now, const AssembleConfig& config) const { return now - first_span >= config.timeout; }
 
-  // Ends the collecting. Returns the decision to propose, without a name; none: the trace is active again.
+  // Ends the collecting state. Returns the decision to propose, still without a name, or nothing if the trace becomes
+  // active again.
   std::optional<tracing::Decision> Conclude(bool all_answered, const Context& context) {
     const AssembleConfig& config = *context.tier.assemble;
     const core::LocalTime now = context.now;
@@ -59,13 +61,13 @@ struct Assembly {
     const bool adjusts = config.adjust_clocks && verdict == facts::TraceVerdict::kComplete;
     const bool wanted =
         adjusts ? Keeps(config.policies, Adjust(Ended(graph), context)) : Keeps(config.policies, graph.spans());
-    // The part that is unknown may be the one that a policy looks for.
+    // Keep the trace if a peer did not answer: its spans might match a policy.
     const bool keep = !all_answered || wanted;
     return tracing::Decision{spans.front().summary().trace, keep, verdict, graph.spans().size(), {}};
   }
 
  private:
-  // A span may also be reported when it starts, without an end. That report is no second span.
+  // Omits the early reports of spans, which have no end time. They must not count as additional spans.
   static tracing::SpanGraph Ended(const tracing::SpanGraph& graph) {
     core::List<tracing::SpanOutline> ended;
     for (const tracing::SpanOutline& span : graph.spans()) {

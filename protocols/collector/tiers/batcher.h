@@ -1,7 +1,7 @@
 // The batch processor (opentelemetry-collector, processor/batchprocessor).
 //
-// Its spans are acknowledged and only in memory. If the queue behind it is full, the sender cannot be told any more,
-// and the batch is dropped (opentelemetry-collector #12443).
+// Its spans are already acknowledged, and exist only in memory. If the next queue is full, it is too late to notify the
+// sender, and the batch is dropped (opentelemetry-collector #12443).
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,6 @@
-// Context: what a component of a collector can see and do during one step.
+// Context: the environment of a collector's components during one step.
 //
-// Components have no timers. Each says when it is due next, and the pipeline calls its Tick then.
+// Components have no timers. Each reports when it is next due, and the pipeline calls its Tick at that time.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ using Spans = core::List<tracing::SpanRef>;
 
 inline constexpr core::LocalTime kNever = core::LocalTime::max();
 
-// Members of one tier, a bit each.
+// A set of members of one tier, as a bit mask.
 using Members = std::uint64_t;
 constexpr Members Only(std::uint32_t member) { return Members{1} << member; }
 constexpr Members AllOf(Nodes nodes) { return ~Members{} >> (kMostMembers - nodes.count); }
@@ -35,7 +35,7 @@ struct Context {
   std::uint64_t& last_number;
 
   std::uint32_t member() const { return tier.nodes.MemberOf(env.self()); }
-  // For requests, rounds and decisions. It rises across restarts too.
+  // A unique number for a request, round or decision. Numbers also increase across restarts.
   std::uint64_t NewNumber() const { return ++last_number; }
   core::Duration DrawUpTo(core::Duration most) const {
     return core::Duration{env.Draw(static_cast<std::uint64_t>(most.count()) + 1)};
@@ -57,14 +57,14 @@ struct Context {
     env.Write(std::move(boxed));
   }
 
-  // In a processor: the span reaches no destination.
+  // Discards a span in a processor, so for all destinations.
   void Discard(const tracing::SpanRef& span, DiscardReason reason) const {
     env.Announce(facts::SpanDiscarded{span.summary().content, tier.destinations, reason});
   }
   void Discard(const Spans& spans, DiscardReason reason) const {
     for (const tracing::SpanRef& span : spans) Discard(span, reason);
   }
-  // Spans follow the decision about their trace.
+  // Applies a trace's decision: moves the spans to `kept`, or discards them as sampled out.
   void Follow(bool keep, Spans spans, Spans& kept) const {
     keep ? MoveTo(kept, std::move(spans)) : Discard(spans, DiscardReason::kSampledOut);
   }

@@ -1,7 +1,8 @@
 // The exporters `otlp` and `loadbalancing` (opentelemetry-collector-contrib, exporter/loadbalancingexporter).
 //
-// `otlp` has one queue for all its receivers. `loadbalancing` has a queue for each, and picks it by trace id. When a
-// member leaves its list, that queue's spans are dropped (contrib #35378), unless it is configured to route them again.
+// `otlp` has one queue for all its receivers. `loadbalancing` has one queue per receiver, and picks it by trace id.
+// When a member leaves the resolver's list, the spans in its queue are dropped (contrib #35378), unless `reroute` is
+// set.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +14,7 @@
 namespace collector::tiers {
 
 struct Exporter {
-  std::uint32_t place{};  // in Tier::exporters
+  std::uint32_t place{};  // index into Tier::exporters
   Nodes receivers;
   core::List<SendingQueue> queues;
   Resolver resolver;

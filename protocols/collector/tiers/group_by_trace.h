@@ -1,6 +1,6 @@
 // The groupbytrace processor (opentelemetry-collector-contrib, processor/groupbytraceprocessor).
 //
-// It releases a trace `wait_duration` after its first span and then forgets it: a later span opens the trace again.
+// It releases a trace `wait_duration` after its first span and then forgets it. A later span reopens the trace.
 #pragma once
 
 #include <utility>

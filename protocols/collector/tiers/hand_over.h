@@ -1,9 +1,11 @@
-// Hand-over: one sampler for each trace, whatever the balancers believe. The OpenTelemetry Collector has no such thing.
+// Hand-over: each trace has one sampler, even if the balancers' member lists differ. The OpenTelemetry Collector has no
+// equivalent.
 //
-// Shard s is the traces that go to member s while all members are listed. A shard has one owner, and other members
-// forward its spans there. Only the owner can pass it on, and writes that down first, so there never are two (a token,
-// as in Raymond, "A Tree-Based Algorithm for Distributed Mutual Exclusion", 1989). A member that is told to stop passes
-// its shards to a ready peer, with their decisions and pending spans. A shard returns when its own member is ready.
+// Shard s consists of the traces that are routed to member s when all members are listed. A shard has one owner, and
+// the other members forward its spans there. Only the owner can transfer a shard, and it journals the transfer first,
+// so there are never two owners. (Ownership is a token, as in Raymond, "A Tree-Based Algorithm for Distributed Mutual
+// Exclusion", 1989.) A member that shuts down transfers its shards to a ready peer, with their decisions and pending
+// spans. Shard s moves back when member s is ready again.
 //
 // Not promised: anything across a crash. The owner's spans and decisions are lost, and its shards wait for its restart.
 #pragma once
@@ -27,8 +29,8 @@ struct HandOver {
 
   struct Shard {
     Ownership known;
-    bool unconfirmed{};             // we passed it on, and the new owner may not know yet
-    core::List<Sampled> decisions;  // that go with it
+    bool unconfirmed{};             // we transferred it, and the new owner may not know yet
+    core::List<Sampled> decisions;  // sent with the transfer
     SendingQueue forwarding;
   };
   core::List<Shard> shards;
@@ -89,7 +91,7 @@ struct HandOver {
     const std::uint32_t peer = context.tier.nodes.MemberOf(from);
     ready_until[peer] = m.ready ? context.now + 3 * kHeartbeat : context.now;
     for (std::uint32_t number = 0; number < shards.size(); ++number) {
-      // Only an owner's own word counts: it shows that the shard has arrived there, with its decisions.
+      // Trust only the owner's own heartbeat: it proves that the shard and its decisions have arrived there.
       if (m.shards[number].owner != peer || m.shards[number].epoch < shards[number].known.epoch) continue;
       shards[number].known = m.shards[number];
       Confirm(shards[number]);
@@ -100,7 +102,7 @@ struct HandOver {
     leaving = true;
     due = context.now;
   }
-  // Nothing is left to pass on, or no peer is ready to take it.
+  // Whether nothing is left to transfer, or no peer is ready to take it.
   bool HasLeft(const Context& context) const {
     if (!ReadyMemberFrom(0, context)) return true;
     return std::none_of(shards.begin(), shards.end(), [&](const Shard& shard) {

@@ -1,7 +1,7 @@
-// Locks on traces that expire and have no fencing token: the known-bad way to one decider.
+// Expiring locks on traces, without fencing tokens: a deliberately unsafe way to choose one decider.
 //
-// A holder that is slow or paused decides after its lease has gone to another collector (Kleppmann, "How to do
-// distributed locking", 2016). The first member of the tier keeps the table.
+// A slow or paused holder can decide after its lease has passed to another collector (Kleppmann, "How to do distributed
+// locking", 2016). The first member of the tier keeps the table.
 #pragma once
 
 #include "protocols/collector/tiers/context.h"

@@ -1,6 +1,7 @@
 // The memory limiter (opentelemetry-collector, processor/memorylimiterprocessor).
 //
-// Above its soft limit a collector refuses exports. It looks only once in `check_interval`, so a burst can overshoot.
+// Above its soft limit, a collector refuses exports. It checks only once per `check_interval`, so a burst can
+// overshoot.
 #pragma once
 
 #include <cstdint>

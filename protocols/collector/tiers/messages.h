@@ -1,4 +1,4 @@
-// What the collectors of tiers say to each other besides OTLP, and what they write to disk.
+// The messages between the collectors of tiers, other than OTLP, and their journal records.
 #pragma once
 
 #include <cstdint>
@@ -72,26 +72,26 @@ struct Granted {
 
 // --- replica.h ---
 
-// One start of a replica: its node, and a number that no other start of that node has.
+// One incarnation of a replica: its node, and a number that is unique among that node's starts.
 using Writer = clocks::Dot;
 using Versions = clocks::CountsOf<Writer>;
 
-// The new spans of one export, stamped by the replica that received it. It is a record too.
+// The new spans of one export, stamped by the replica that received it. Also used as a journal record.
 struct Update {
   Writer writer;
-  std::uint64_t number{};  // among those of its writer, from 1
+  std::uint64_t number{};  // sequence number per writer, from 1
   clocks::HybridTime time;
   std::uint64_t first_report{};  // span i has the dot {writer.node, first_report + i}
   tracing::Batch batch;
-  clocks::CausalContext seen{};  // only if the last write wins: the reports of these traces that the writer had
+  clocks::CausalContext seen{};  // only with last_write_wins: the writer's known reports of these traces
 };
-// I have these on disk: send me what I lack.
+// Reports the updates on the sender's disk, and requests the missing ones.
 struct Pull {
   Versions versions;
 };
 struct Push {
   core::List<Update> updates;
-  bool unasked{};  // by its writer, at once
+  bool unasked{};  // sent by its writer immediately, not in answer to a Pull
 };
 
 struct PeerMessage {

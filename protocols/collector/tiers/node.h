@@ -1,6 +1,6 @@
-// A collector of a tier, as the world sees it. Its state is a Pipeline (pipeline.h).
+// The node interface of a collector in a tier. Its state is a Pipeline (pipeline.h).
 //
-// State, records and the messages among collectors are boxed: they are compiled once, whatever the backend's protocol.
+// State, records and peer messages are boxed, so that they are compiled once and not for each backend protocol.
 #pragma once
 
 #include <cstdint>
@@ -21,19 +21,19 @@ struct JournalEntry;
 struct TierMessage {
   core::WireBoxed<PeerMessage> content;
 };
-// The backend's answer to proposed decisions: those that its log has first.
+// The backend's answer to proposed decisions: for each trace, the first decision in its log.
 struct DecisionsLogged {
   tracing::Batch decisions;
 };
 struct TierRecord {
   core::WireBoxed<JournalEntry> content;
 };
-// The earliest deadline of any component.
+// Fires at the earliest deadline of any component.
 struct TierTimer {
   bool operator==(const TierTimer&) const = default;
 };
 
-// A collector has several exports in flight, one on each connection. Export::sequence modulo this names the connection.
+// A collector has one export in flight per connection. Export::sequence modulo this identifies the connection.
 inline constexpr std::uint32_t kConnections = 128;
 
 struct Node {

@@ -1,9 +1,9 @@
-// Pipeline: the components of one collector, in the order that spans take through those that are configured.
+// Pipeline: the components of one collector. Spans pass through the configured ones in this order:
 //
 //   receiver -> memory_limiter -> groupbytrace -> tail_sampling or assemble -> batch -> each exporter, and the store
 //
-// The receiver acknowledges an export as soon as a processor or every queue has it. An acknowledgement is for one hop
-// only (OTLP specification, "Protocol Details").
+// The receiver acknowledges an export as soon as a processor, or every queue, has it. An acknowledgement covers only
+// one hop (OTLP specification, "Protocol Details").
 #pragma once
 
 #include <algorithm>
@@ -33,7 +33,7 @@ struct Pipeline {
   struct Process {
     Phase phase{};
     std::uint64_t last_number{};
-    core::LocalTime timer = kNever;  // as it is armed
+    core::LocalTime timer = kNever;  // the deadline of the armed timer
     facts::CollectorLevel level;     // after the last step
   };
 
@@ -64,7 +64,7 @@ struct Pipeline {
 
   void Start(const Context& context) {
     const Tier& tier = context.tier;
-    // Above the numbers of every earlier start: the machine's monotonic clock outlives a process.
+    // Start above the numbers of every earlier incarnation. The machine's monotonic clock outlives the process.
     const auto started = static_cast<std::uint64_t>(context.now.time_since_epoch().count());
     process.last_number = std::max(process.last_number, started << 8) + context.env.Draw(1 << 24);
     const MemoryLimiterConfig limit = tier.memory_limiter.value_or(MemoryLimiterConfig{});
@@ -94,7 +94,7 @@ struct Pipeline {
       const bool oversized = context.tier.max_span_size > 0 && span.encoded_size() > context.tier.max_span_size;
       (span.summary().valid && !oversized ? spans : rejected).Append(std::move(span));
     }
-    // One full queue fails the export, though the other queues take it: the retry repeats it there.
+    // One full queue fails the export. The other queues still take it, so the retry duplicates it there.
     const bool taken = context.tier.decides() || context.tier.batch ||
                        std::ranges::all_of(exporters, [&](const Exporter& e) { return e.HasRoom(spans, context); });
     for (const tracing::SpanSummary& span : m.batch.spans()) {
@@ -147,7 +147,7 @@ struct Pipeline {
     if (context.tier.hands_over()) hand_over.Leave(context);
   }
   bool Drained() const { return process.phase == Phase::kClosing && process.timer == kNever; }
-  // What is only in memory is lost, and counted.
+  // Spans that are only in memory are dropped and counted.
   void Stop(const Context& context) {
     process.phase = Phase::kClosing;
     groups.pending.DiscardAll(DiscardReason::kShutdown, context);
@@ -158,7 +158,7 @@ struct Pipeline {
     });
   }
 
-  // After every handler.
+  // Runs after every handler.
   void EndStep(const Context& context) {
     if (process.phase == Phase::kRunning)
       assembler.Release(context, [&](Spans kept) { Batch(std::move(kept), context); });

@@ -1,5 +1,6 @@
-// Sampling policies `latency`, `status_code` and `probabilistic` (opentelemetry-collector-contrib,
-// processor/tailsamplingprocessor). The first two depend on which spans are there, so parts of one trace can differ.
+// The sampling policies `latency`, `status_code` and `probabilistic` (opentelemetry-collector-contrib,
+// processor/tailsamplingprocessor). The first two depend on which spans are present, so two parts of one trace can get
+// different decisions.
 #pragma once
 
 #include <algorithm>
@@ -17,7 +18,7 @@ inline core::List<tracing::SpanOutline> OutlinesOf(const Spans& spans) {
   return outlines;
 }
 
-// Of at least one span, all of one trace.
+// `spans` must be nonempty and belong to one trace.
 inline bool Keeps(const Policies& policies, std::span<const tracing::SpanOutline> spans) {
   if (core::FingerprintOf(spans.front().summary.trace).high % 1'000'000'000 < policies.probability) return true;
   std::uint64_t start = UINT64_MAX, end = 0;

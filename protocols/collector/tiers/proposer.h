@@ -1,6 +1,7 @@
-// Proposer: brings decisions into the backend's log, where the first one for each trace wins.
+// Proposer: submits decisions to the backend's log, where the first one for each trace wins.
 //
-// It needs no leader and no lock. A deposed leader cannot commit, and a proposal that comes late loses.
+// The tier needs no leader and no lock of its own. A deposed leader of the backend cannot commit, and a late proposal
+// loses.
 #pragma once
 
 #include <cstdint>
@@ -15,8 +16,8 @@ struct Proposer {
   static_assert(kConnection >= kMostConsumers);
 
   core::Map<TraceId, tracing::Decision> open;  // until a decision for the trace is known
-  std::uint32_t turn{};                        // names the node of the backend to ask
-  core::LocalTime retry{};                     // no proposal leaves before
+  std::uint32_t turn{};                        // selects the next backend node
+  core::LocalTime retry{};                     // the earliest time of the next proposal
 
   core::LocalTime due() const { return open.empty() ? kNever : retry; }
 

@@ -1,11 +1,11 @@
-// Replica: a store that spreads traces to all nodes of its tier, in every region, without agreement (Petersen et al.,
+// Replica: a store that spreads traces to all nodes of its tier, in every region, without consensus (Petersen et al.,
 // "Flexible Update Propagation for Weakly Consistent Replication", 1997, §2).
 //
-// A replica stamps what an export brings, and pushes that update to its peers. Each writer's updates are applied in
-// order, so a version vector says which ones a replica has. Replicas send their vectors at intervals, and any peer
-// answers with the updates beyond. A replica without its disk is one with an empty vector.
+// A replica stamps the new spans of an export and pushes them to its peers as an update. Each writer's updates are
+// applied in order, so a version vector identifies the updates that a replica has. Replicas send their vectors
+// periodically, and any peer answers with the missing updates. A replica that lost its disk just has an empty vector.
 //
-// Each start is a new writer: a damaged disk may have forgotten numbers that peers still have.
+// Each incarnation is a new writer, because a damaged disk may have lost update numbers that peers still have.
 #pragma once
 
 #include <algorithm>
@@ -33,7 +33,7 @@ struct Replica {
   TraceRecords records;
   Writer self;
   clocks::HybridClock clock;
-  core::List<Versions> peers;  // by member, as last heard
+  core::List<Versions> peers;  // by member: its last reported version vector
   core::List<Unanswered> unanswered;
   core::LocalTime due = kNever;
 
@@ -55,7 +55,7 @@ struct Replica {
     }
   }
 
-  // `spans`: those of the export that are not rejected.
+  // `spans` are the export's spans that were not rejected.
   void Add(const Spans& spans, Unanswered request, const Context& context) {
     Spans fresh;
     for (const tracing::SpanRef& span : spans) {
@@ -69,7 +69,7 @@ struct Replica {
       Apply(update, context);
       context.SendToPeers({Push{{update}, true}});
     }
-    // A sender has given up an earlier attempt on the same connection.
+    // A new attempt on a connection means that the sender has abandoned the earlier ones.
     core::EraseIf(unanswered, [&](const Unanswered& old) {
       return old.sender == request.sender && old.answer.sequence <= request.answer.sequence &&
              old.answer.sequence % kConnections == request.answer.sequence % kConnections;
@@ -84,7 +84,7 @@ struct Replica {
   }
 
   void On(core::NodeId from, const Pull& m, const Context& context) {
-    peers[context.tier.nodes.MemberOf(from)] = m.versions;  // not joined: it may have lost its disk
+    peers[context.tier.nodes.MemberOf(from)] = m.versions;  // replaced, not joined: the peer may have lost its disk
     Answer(context);
     Push push;
     for (const auto& [writer, log] : logs) {
@@ -96,8 +96,9 @@ struct Replica {
     if (!push.updates.empty()) context.Send(from, {std::move(push)});
   }
 
-  // The answer acknowledges, and asks for more. Repeats get none, or each would begin another exchange; but a writer
-  // waits for one, even if a peer has brought its update first.
+  // Answers with a Pull, which acknowledges the updates and requests more. A duplicate gets no answer, because each
+  // answer would start another exchange. The writer's own push is always answered: the writer waits for that, even if a
+  // peer delivered the update first.
   void On(core::NodeId from, const Push& m, const Context& context) {
     bool answers = m.unasked;
     for (const Update& update : m.updates) {
@@ -120,7 +121,7 @@ struct Replica {
     return update;
   }
 
-  // As it came, whoever has stamped it.
+  // Applies an update with its original stamp, whether local or from a peer.
   void Apply(const Update& update, const Context& context) {
     Replay(update);
     context.Write({update});
@@ -143,7 +144,8 @@ struct Replica {
   void Answer(const Context& context) {
     core::EraseIf(unanswered, [&](const Unanswered& request) {
       if (!IsSafe(request.needs, context)) return false;
-      // The promise is made now. The copy that it is about repeats what was filed or rejected on arrival.
+      // The delivery promise starts now. It is announced on a second copy of each span, which is then discarded,
+      // because the first was stored or rejected on arrival.
       for (const tracing::SpanSummary& span : request.batch.spans()) {
         const auto reason = index.Find(span.content) != nullptr ? DiscardReason::kDuplicate : DiscardReason::kRejected;
         context.env.Announce(facts::SpanAccepted{span.content, context.tier.destinations, true});

@@ -1,7 +1,8 @@
-// Resolver: a balancer's list of the members that are ready. It lags behind the truth, and differs between balancers.
+// Resolver: a balancer's list of ready members. The list can be stale, and can differ between balancers.
 //
-// It stands for DNS over readiness probes. Once in `interval` the balancer probes every member, up to three times. The
-// members that have answered after `timeout` are the new list. If none has, the list stays, as after a failed look-up.
+// It models DNS backed by readiness probes. Once per `interval`, the balancer probes every member up to three times.
+// The members that answer within `timeout` form the new list. If none answers, the old list is kept, as after a failed
+// lookup.
 #pragma once
 
 #include <cstdint>

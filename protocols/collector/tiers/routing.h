@@ -1,8 +1,8 @@
-// Which member of a tier gets a trace: the one whose hash with the trace id is highest (Thaler & Ravishankar, "Using
+// Rendezvous hashing: a trace goes to the member whose hash with the trace id is highest (Thaler & Ravishankar, "Using
 // Name-Based Mappings to Increase Hit Rates", 1998).
 //
-// As on the hash ring of the loadbalancing exporter, a member that leaves or joins moves its own traces and no others.
-// Unlike there, all members get equal shares.
+// As on the loadbalancing exporter's hash ring, only the traces of a member that leaves or joins move. Unlike on the
+// ring, all members get equal shares.
 #pragma once
 
 #include <bit>
@@ -13,7 +13,7 @@
 
 namespace collector::tiers {
 
-// Of at least one member.
+// `members` must be nonempty.
 inline std::uint32_t RouteTrace(TraceId trace, Members members) {
   std::pair<std::uint64_t, std::uint32_t> best;
   for (; members != 0; members &= members - 1) {
@@ -23,7 +23,7 @@ inline std::uint32_t RouteTrace(TraceId trace, Members members) {
   return best.second;
 }
 
-// The spans of each member, up to the last of `members`.
+// Groups the spans by member. The result has an entry for every member up to the highest in `members`.
 inline core::List<Spans> RouteSpans(const Spans& spans, Members members) {
   core::List<Spans> shares(static_cast<std::size_t>(std::bit_width(members)));
   for (const tracing::SpanRef& span : spans) shares[RouteTrace(span.summary().trace, members)].Append(span);

@@ -1,9 +1,9 @@
 // The sending queue with its retries (opentelemetry-collector, exporter/exporterhelper).
 //
-// Each consumer takes one request and keeps it through all its back-offs, so a receiver that is down soon stops the
-// whole queue. Attempts go to the receivers in turn. A request that timed out may have arrived: duplicates are normal
-// (OTLP specification, "Duplicate Data"). A persistent queue has a request on disk from before the acknowledgement
-// upstream until after the one from downstream.
+// Each consumer takes one request and holds it through all its back-offs, so a receiver that is down soon blocks the
+// whole queue. Attempts go to the receivers round-robin. A request that timed out may have arrived, so duplicates are
+// normal (OTLP specification, "Duplicate Data"). A persistent queue writes a request to disk before it acknowledges
+// upstream, and removes it after the acknowledgement from downstream.
 #pragma once
 
 #include <algorithm>
@@ -16,7 +16,7 @@
 
 namespace collector::tiers {
 
-// Where one queue sends, and by which rules.
+// The configuration and receivers of one queue.
 struct Route {
   const QueueConfig& config;
   Nodes receivers;
@@ -38,7 +38,7 @@ struct SendingQueue {
   struct Consumer {
     std::optional<Request> request;
     std::uint64_t sequence{};  // of the attempt in flight; 0: none
-    std::uint32_t turn{};      // names its receiver
+    std::uint32_t turn{};      // selects the next receiver
     core::LocalTime first_attempt{};
     core::Duration interval{};     // of the next back-off, before jitter
     core::LocalTime due = kNever;  // the timeout, or the end of the back-off
@@ -48,7 +48,7 @@ struct SendingQueue {
   core::List<Consumer> consumers;
   std::uint32_t turns{};
   std::uint32_t requests{};  // waiting, or with a consumer
-  std::uint64_t spans{};     // in them
+  std::uint64_t spans{};     // in those requests
   bool closed{};
 
   bool HasRoom(const Route& route) const { return requests < route.config.queue_size; }
@@ -62,7 +62,7 @@ struct SendingQueue {
     Dispatch(route, context);
   }
 
-  // After a restart: Restore for each request on disk, in order, then Start.
+  // After a restart, call Restore for each request on disk, in order, and then Start.
   void Restore(const Enqueued& record, const Route& route, const Context& context) {
     for (const auto& span : record.batch.spans()) {
       context.env.Announce(facts::SpanAccepted{span.content, route.destinations, false});
@@ -81,7 +81,7 @@ struct SendingQueue {
     if (connection >= consumers.size() || consumers[connection].sequence != response.sequence) return;
     Consumer& consumer = consumers[connection];
     EndAttempt(consumer, response, context);
-    // OTLP specification, "Partial Success" and "Failures": neither that nor a permanent error is retried.
+    // Partial successes and permanent errors are not retried (OTLP specification, "Partial Success" and "Failures").
     const bool partial = response.outcome == facts::ExportOutcome::kPartialSuccess;
     if (response.outcome == facts::ExportOutcome::kRetryableError || (partial && route.config.retry.partial_success)) {
       BackOff(consumer, response.retry_after, route, context);
@@ -123,7 +123,7 @@ struct SendingQueue {
     Dispatch(route, context);
   }
 
-  // Empties the queue. Each batch goes to `take` before it leaves the disk, so that a crash between loses nothing.
+  // Empties the queue. Each batch goes to `take` before it is removed from disk, so a crash in between loses nothing.
   template <class Take>
   void Evacuate(const Route& route, const Context& context, Take take) {
     for (Consumer& consumer : consumers) {
@@ -177,8 +177,8 @@ struct SendingQueue {
     consumer.due = kNever;
   }
 
-  // Half to one and a half of an interval that grows by half. The receiver's wish is the least wait (OTLP
-  // specification, "Throttling").
+  // Waits 0.5 to 1.5 times the interval, which grows by half each time. The receiver's `retry_after` is the minimum
+  // wait (OTLP specification, "Throttling").
   void BackOff(Consumer& consumer, core::Duration retry_after, const Route& route, const Context& context) {
     const RetryConfig& retry = route.config.retry;
     if (closed && route.config.persistent) return waiting.push_front(*std::exchange(consumer, {}).request);

@@ -15,7 +15,7 @@ convergence::Attributes AttributesOf(const google::protobuf::RepeatedPtrField<ot
   return attributes;
 }
 
-// Eight bytes of an id, or as many as it has.
+// Reads up to eight bytes of an id, starting at `first`.
 std::uint64_t WordAt(std::string_view id, std::size_t first) {
   std::uint64_t word = 0;
   for (std::size_t i = first; i < first + 8 && i < id.size(); ++i) word = word << 8 | static_cast<std::uint8_t>(id[i]);

@@ -10,7 +10,7 @@ struct KeyedReport {
   convergence::SpanReport report;
 };
 
-// In the order of Batch::spans. Resource and scope are no fields of a span, and are left out.
+// In the order of Batch::spans. Resource and scope are omitted, because they are not fields of a span.
 core::List<KeyedReport> ReportsOf(const tracing::Batch& batch);
 
 }  // namespace collector::tiers

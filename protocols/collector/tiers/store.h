@@ -32,7 +32,7 @@ struct Store {
   }
 
  private:
-  // False: the store has it already.
+  // Returns false if the store already has the span.
   bool Index(const tracing::SpanSummary& span, const Context& context) {
     const StoreConfig& config = *context.tier.store;
     const core::Fingerprint key =

@@ -1,8 +1,9 @@
 // The tail sampling processor (opentelemetry-collector-contrib, processor/tailsamplingprocessor).
 //
-// A trace is decided `decision_wait` after its first span, on the spans that are here. The last `num_traces` traces
-// stay in memory, decided or not; a newer one evicts the oldest. A late span follows a decision that is in memory or in
-// a cache. Otherwise it opens the trace again and may get the other decision (contrib #14760). Nothing is on disk.
+// A trace is decided `decision_wait` after its first span, based on the spans at this collector. The last `num_traces`
+// traces stay in memory, decided or not; a newer one evicts the oldest. A late span follows a decision that is in
+// memory or in a cache. Otherwise it reopens the trace and may get the opposite decision (contrib #14760). Nothing is
+// on disk.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +15,7 @@
 
 namespace collector::tiers {
 
-// The most recently used trace ids.
+// An LRU set of trace ids.
 struct DecisionCache {
   core::Map<TraceId, std::uint64_t> used;
   core::Map<std::uint64_t, TraceId> by_use;
@@ -83,7 +84,7 @@ struct TailSampler {
     }
     return all;
   }
-  // An adopted decision evicts no trace: without room, only a cache keeps it.
+  // An adopted decision evicts no trace. If memory is full, it goes only into a cache.
   void Adopt(const Sampled& decision, const Context& context) {
     if (Recall(decision.trace)) return;
     if (in_memory.size() >= context.tier.tail_sampling->num_traces) return Cache(decision, context);

@@ -5,7 +5,7 @@
 namespace collector::tiers {
 namespace {
 
-// One attempt is under way, and a minority of the receivers may never answer.
+// Allows for one attempt in flight, and for a minority of receivers that never answer.
 core::Duration TimeToExport(const ExporterConfig& exporter) {
   const core::Duration attempt = exporter.queue.timeout + exporter.queue.retry.max_interval * 3 / 2;
   return exporter.resolver ? attempt + exporter.resolver->interval : attempt * (1 + exporter.receivers.count / 2);

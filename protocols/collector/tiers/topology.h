@@ -1,6 +1,6 @@
 // Topology: the tiers of collectors between applications and their backend, and how each is configured.
 //
-// Names and defaults are those of the OpenTelemetry Collector's components; README.md says which are ours.
+// Names and defaults are those of the OpenTelemetry Collector's components. README.md marks faultline's additions.
 #pragma once
 
 #include <chrono>
@@ -14,7 +14,7 @@
 
 namespace collector::tiers {
 
-inline constexpr std::uint32_t kMostMembers = 64;  // of a tier: a set of them is one word
+inline constexpr std::uint32_t kMostMembers = 64;  // per tier, so that a set of members fits in one word
 inline constexpr std::uint32_t kMostConsumers = 100;
 
 // Nodes whose numbers are `step` apart.
@@ -27,7 +27,8 @@ struct Nodes {
   std::uint32_t MemberOf(core::NodeId node) const { return (core::Number(node) - first) / step; }
   bool Contains(core::NodeId node) const { return MemberOf(node) < count && (*this)[MemberOf(node)] == node; }
 
-  // Of a whole tier. Nodes outside the cluster are dealt to the regions in turn (sim/network.h).
+  // The nodes of a whole tier that share `node`'s region. Nodes outside the cluster are assigned to regions round-robin
+  // (sim/network.h).
   Nodes InRegionOf(core::NodeId node, std::uint32_t regions) const {
     return {first + (core::Number(node) + regions - first % regions) % regions, count / regions, regions};
   }
@@ -36,7 +37,7 @@ struct Nodes {
 struct MemoryLimiterConfig {
   std::uint64_t soft_limit = 0;  // spans
   core::Duration check_interval{};
-  bool permanent = false;  // its refusal must not be retried
+  bool permanent = false;  // refusals must not be retried
   core::Duration retry_after{};
 };
 
@@ -45,9 +46,9 @@ struct GroupByTraceConfig {
   std::uint32_t num_traces = 1'000'000;
 };
 
-// A trace is kept if any policy says so.
+// A trace is kept if any policy matches.
 struct Policies {
-  std::optional<core::Duration> latency{};  // from its first start to its last end, at least
+  std::optional<core::Duration> latency{};  // minimum time from the trace's first start to its last end
   bool errors = false;                      // a span has the status ERROR
   std::uint32_t probability = 0;            // parts per billion, by a hash of the trace id
 };
@@ -69,15 +70,15 @@ struct AssembleConfig {
   core::Duration timeout = std::chrono::seconds(60);
   core::Duration fetch_timeout = std::chrono::seconds(1);
   core::Duration max_clock_skew = std::chrono::seconds(1);
-  core::Duration lease{};  // not 0: an unsafe lock of this length takes the place of the backend's log
+  core::Duration lease{};  // if not 0, an unsafe lock of this duration replaces the backend's log
   Policies policies{};
   bool adjust_clocks = false;  // of a complete trace, before the policies see it
-  bool late_spans = false;     // may come after `quiet`; only completion-soundness asks
+  bool late_spans = false;     // spans may arrive after `quiet`; affects only completion-soundness
 };
 
 struct BatchConfig {
   std::uint32_t send_batch_size = 8192;
-  std::uint32_t send_batch_max_size = 0;  // 0: any
+  std::uint32_t send_batch_max_size = 0;  // 0: unlimited
   core::Duration timeout = std::chrono::milliseconds(200);
 };
 
@@ -86,7 +87,7 @@ struct RetryConfig {
   core::Duration initial_interval = std::chrono::seconds(5);
   core::Duration max_interval = std::chrono::seconds(30);
   core::Duration max_elapsed_time = std::chrono::seconds(300);  // 0: never give up
-  bool partial_success = false;                                 // resend after one, which OTLP forbids
+  bool partial_success = false;                                 // retry after a partial success, which OTLP forbids
 };
 
 struct QueueConfig {
@@ -101,19 +102,19 @@ struct ResolverConfig {
   bool fixed = false;  // the list always has every member
   core::Duration interval = std::chrono::seconds(5);
   core::Duration timeout = std::chrono::seconds(1);
-  bool reroute = false;  // what is queued for a removed member goes to the others
+  bool reroute = false;  // a removed member's queued spans go to the others
 };
 
 struct ExporterConfig {
   Nodes receivers;
   facts::Destinations destinations = 0;
   QueueConfig queue{};
-  std::optional<ResolverConfig> resolver{};  // given: `loadbalancing`; else `otlp`
+  std::optional<ResolverConfig> resolver{};  // set for `loadbalancing`, unset for `otlp`
   std::uint32_t regions = 1;                 // of the receivers' tier
 };
 
 struct ReplicateConfig {
-  // Who must have an export on disk before it is acknowledged.
+  // Which replicas must have an export on disk before it is acknowledged.
   enum class Acks : std::uint8_t {
     kNode,
     kRegion,  // a majority of the region's replicas
@@ -127,18 +128,18 @@ struct ReplicateConfig {
 
 struct StoreConfig {
   facts::Destinations destination = 0;
-  bool by_span_id = false;  // spans with equal ids count as equal, whatever else they say
+  bool by_span_id = false;  // treat spans with equal ids as duplicates, even if their content differs
   std::optional<ReplicateConfig> replicate{};
 };
 
 struct Tier {
   std::string name;
   Nodes nodes;
-  std::uint32_t regions = 1;             // more: it is regional, with as many nodes in each
-  facts::Destinations destinations = 0;  // of its exporters and its store, which have none in common
-  bool durable = false;                  // a promise: facts::DeliveryPromised
+  std::uint32_t regions = 1;             // above 1 for a regional tier, which has equally many nodes in each
+  facts::Destinations destinations = 0;  // of its exporters and its store; no two of those share one
+  bool durable = false;                  // announces facts::DeliveryPromised
   bool exporters_stop_first = false;
-  std::uint32_t max_span_size = 0;  // bytes; 0: any
+  std::uint32_t max_span_size = 0;  // bytes; 0: unlimited
   std::optional<MemoryLimiterConfig> memory_limiter;
   std::optional<GroupByTraceConfig> groupbytrace;
   std::optional<TailSamplingConfig> tail_sampling;

@@ -1,4 +1,4 @@
-// TraceBuffer: spans by trace, each trace until a fixed time after its first span.
+// TraceBuffer: holds spans by trace. A trace is due a fixed time after its first span.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ struct TraceBuffer {
   std::uint64_t arrivals{};
   std::uint64_t spans{};
 
-  // True: the span is the first of its trace, which is then due at `if_first`.
+  // Returns whether the span is the first of its trace. If so, the trace is due at `if_first`.
   bool Add(tracing::SpanRef span, core::LocalTime if_first) {
     const auto [at, first] = traces.try_emplace(span.summary().trace, Trace{arrivals, if_first, {}});
     if (first) by_arrival.emplace_hint(by_arrival.end(), arrivals++, at->first);
@@ -33,7 +33,7 @@ struct TraceBuffer {
   TraceId oldest() const { return by_arrival.begin()->second; }
   core::LocalTime due() const { return empty() ? kNever : traces.find(oldest())->second.due; }
 
-  // Empty if the trace is not here.
+  // Removes a trace and returns its spans, if any.
   Spans Take(TraceId id) {
     const auto at = traces.find(id);
     if (at == traces.end()) return {};

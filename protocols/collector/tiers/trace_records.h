@@ -1,8 +1,8 @@
-// Trace records: what a replica makes of its updates. A trace is the union of its spans, and the reports of one span
-// merge field by field (convergence/versioned_span.h).
+// Trace records: the state that a replica derives from its updates. A trace is the union of its spans, and the reports
+// of one span merge field by field (convergence/versioned_span.h).
 //
-// `last_write_wins` is the known mistake. A trace is then one value: its writer adds to what it has, and that replaces
-// the trace wherever its wall clock is later.
+// `last_write_wins` is a deliberate mistake that treats a trace as one value. A writer adds spans to its own copy, and
+// that copy replaces every copy with an earlier wall-clock time.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ struct TraceRecord {
   core::Map<convergence::SpanKey, convergence::VersionedSpan> spans;
   std::uint64_t hash{};     // the sum of the spans' hashes
   std::uint64_t reports{};  // in all spans
-  // Only if the last write wins: its time, and the reports that it stands for.
+  // Only with last_write_wins: the time of the last write, and the reports that it includes.
   clocks::HybridTime written{core::WallTime::min()};
   clocks::CausalContext seen;
 
