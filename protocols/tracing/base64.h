@@ -1,5 +1,4 @@
-// Base64 (RFC 4648) as ProtoJSON reads it: either alphabet, padding optional,
-// nothing else allowed.
+// Base64 (RFC 4648) as ProtoJSON reads it: either alphabet, optional padding, and no other characters.
 #pragma once
 
 #include <optional>

@@ -1,8 +1,8 @@
 // Clock adjuster: moves the spans of one trace so that no child starts before its parent.
 //
-// Each span moves forward by the least that it must, as a receive event does in Lamport's rule IR2' ("Time, Clocks, and
-// the Ordering of Events", 1978). Its end moves with its start (Jaeger #8167). Unlike in Jaeger, no span is centred in
-// its parent, since a child may outlive it. So a clock that is ahead of its caller's is not corrected.
+// Each span moves forward by the minimum necessary, like a receive event in Lamport's rule IR2' ("Time, Clocks, and the
+// Ordering of Events", 1978). Its end moves with its start (Jaeger #8167). Unlike Jaeger, this never centres a span in
+// its parent, because a child may outlive the parent. So a clock that is ahead of its caller's is not corrected.
 #pragma once
 
 #include <cstddef>
@@ -13,10 +13,10 @@
 
 namespace tracing {
 
-// In the order of SpanGraph::spans. A time of 0 is absent, and stays so. A cycle is cut at one of its links.
+// The result is in the order of SpanGraph::spans. A time of 0 means absent and stays 0. A cycle is cut at one link.
 inline core::List<SpanOutline> AdjustClocks(const SpanGraph& graph) {
   core::List<SpanOutline> spans(graph.spans().begin(), graph.spans().end());
-  const auto parent_of = [&](std::size_t child) {  // the child itself, if it has none
+  const auto parent_of = [&](std::size_t child) {  // the child itself if it has no parent
     const auto parents = graph.WithId(spans[child].summary.parent);
     return parents.empty() ? child : static_cast<std::size_t>(parents.data() - graph.spans().data());
   };

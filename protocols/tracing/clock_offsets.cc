@@ -9,7 +9,7 @@ namespace tracing {
 namespace offsets {
 namespace {
 
-// 73 years. Differences and their sums are cut off there, so that nothing overflows.
+// 73 years. Differences and their sums are clamped to this, to prevent overflow.
 constexpr std::int64_t kUnbounded = std::int64_t{1} << 61;
 
 std::int64_t Bounded(__int128 nanos) {
@@ -20,7 +20,7 @@ struct Link {
   std::int64_t uncertainty{};
   std::size_t from{};
   std::size_t to{};
-  std::int64_t ahead{};  // the clock of `to`
+  std::int64_t ahead{};  // how far the clock of `to` is ahead
   auto operator<=>(const Link&) const = default;
 };
 using Links = std::vector<std::vector<Link>>;  // by `from`
@@ -38,7 +38,7 @@ Link LinkOf(std::size_t caller, std::size_t callee, const std::vector<ClockEstim
     const std::int64_t half = (std::min(sample.at_most, at_most) - *sample.at_least) / 2;
     calls.emplace_back(half, *sample.at_least + half);
   }
-  // One way only: the quickest messages are taken to need no time.
+  // Only one-way messages: assume that the fastest had no delay.
   if (calls.empty()) return {kUnbounded, caller, callee, at_most};
   std::sort(calls.begin(), calls.end());
   calls.resize(std::min(calls.size(), calls.size() / 4 + 3));
@@ -48,7 +48,7 @@ Link LinkOf(std::size_t caller, std::size_t callee, const std::vector<ClockEstim
   return {uncertainty, caller, callee, ahead};
 }
 
-// Every service that is linked with the reference, along the least uncertain path (Dijkstra 1959).
+// The least uncertain path from the reference to every service connected with it (Dijkstra 1959).
 std::map<std::size_t, Link> PathsFrom(std::size_t reference, const Links& links) {
   std::map<std::size_t, Link> reached;
   std::set<Link> next{{0, reference, reference, 0}};
@@ -63,7 +63,7 @@ std::map<std::size_t, Link> PathsFrom(std::size_t reference, const Links& links)
   return reached;
 }
 
-// Of two in the middle, the one nearer to where the paths begin.
+// The service with the median clock. Of two medians, it picks the one whose clock is nearer to the paths' origin.
 std::size_t MedianService(const std::map<std::size_t, Link>& paths) {
   std::vector<std::pair<std::int64_t, std::int64_t>> clocks;
   for (const auto& [service, path] : paths) {
@@ -83,7 +83,7 @@ void ClockEstimator::AddCall(std::size_t caller, const SpanOutline& outer, std::
   if (caller == callee || parent.start_nanos == 0 || child.start_nanos == 0) return;
   const std::int64_t starts = offsets::Bounded(__int128{child.start_nanos} - parent.start_nanos);
   const std::int64_t ends = offsets::Bounded(__int128{child.end_nanos} - parent.end_nanos);
-  constexpr std::int64_t kGrain = 1'000'000;  // some SDKs cut timestamps to milliseconds
+  constexpr std::int64_t kGrain = 1'000'000;  // some SDKs truncate timestamps to milliseconds
   const bool fits = parent.end_nanos > parent.start_nanos && ends - starts <= kGrain;
   const bool waited = fits && outer.kind != SpanKind::kProducer && inner.kind != SpanKind::kConsumer;
   samples_[{caller, callee}].push_back({starts, waited ? std::optional(std::min(starts, ends)) : std::nullopt});

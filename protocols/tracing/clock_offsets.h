@@ -1,10 +1,11 @@
 // Clock offsets of services, estimated from the calls between them.
 //
 // A call has the four timestamps of an NTP exchange: the caller's span encloses the callee's (RFC 5905, §8). The offset
-// that centres the inner span is wrong by at most half the difference of their lengths, so the tightest calls count
-// (§10). Services are linked along their best estimates. No clock is known to be right, so the median one counts as 0.
+// that centres the inner span is wrong by at most half the difference of their durations, so the tightest calls are
+// used (§10). Offsets are summed along the least uncertain paths between services. No clock is known to be right, so
+// the median clock is defined as offset 0.
 //
-// Not promised: an offset that changes, or differs between the hosts of one service.
+// Not modelled: an offset that changes over time, or that differs between the hosts of one service.
 #pragma once
 
 #include <cstddef>
@@ -21,7 +22,8 @@ namespace tracing {
 
 struct ClockOffset {
   core::Duration ahead{};
-  // If callers waited for their callees. None: only messages link the service, and `ahead` includes their delay.
+  // Set if callers waited for their callees. Otherwise only one-way messages link the service, and `ahead` includes
+  // their delay.
   std::optional<core::Duration> uncertainty;
   std::uint64_t calls{};  // to and from other services
 };
@@ -32,10 +34,10 @@ class ClockEstimator {
   void AddCall(std::size_t caller, const SpanOutline& outer, std::size_t callee, const SpanOutline& inner);
   std::vector<ClockOffset> Estimate(std::size_t services) const;
 
-  // How far the callee's clock is ahead of the caller's, by one call.
+  // One call's bounds on how far the callee's clock is ahead of the caller's.
   struct Sample {
-    std::int64_t at_most{};                // it started after its caller did
-    std::optional<std::int64_t> at_least;  // it ended before its caller did; none: the caller did not wait
+    std::int64_t at_most{};                // because the callee started after the caller
+    std::optional<std::int64_t> at_least;  // because it ended before the caller; unset if the caller did not wait
   };
 
  private:

@@ -9,7 +9,7 @@
 namespace tracing {
 namespace {
 
-constexpr std::string_view kDecisionsTag = "\xFA\x7F";  // field 2047, with a length
+constexpr std::string_view kDecisionsTag = "\xFA\x7F";  // field 2047, length-delimited
 
 }  // namespace
 

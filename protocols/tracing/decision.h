@@ -1,7 +1,7 @@
-// The final decision about a trace, and its way through a span store's log.
+// The final decision about a trace, and its encoding in a span store's log.
 //
-// Decisions travel as an export without spans, in a field that OTLP does not have. So every protocol that replicates
-// exports orders them too, and is compiled for one kind of command only.
+// Decisions are sent as an export without spans, in a field that OTLP does not define. So every protocol that
+// replicates exports also orders decisions, and needs to be compiled for only one command type.
 #pragma once
 
 #include <cstdint>
@@ -17,12 +17,12 @@ struct Decision {
   TraceId trace;
   bool keep{};
   facts::TraceVerdict verdict{};
-  std::uint64_t spans{};  // different ones that the decider knew
+  std::uint64_t spans{};  // number of distinct spans that the decider knew
   facts::DecisionName name;
 };
 
 Batch EncodeDecisions(const core::List<Decision>& decisions);
-// Empty for any other export.
+// Returns an empty list for an export without decisions.
 core::List<Decision> DecodeDecisions(const Batch& batch);
 bool HasDecisions(const Batch& batch);
 

@@ -18,12 +18,12 @@ std::size_t BlanksAt(std::string_view text, std::size_t at) {
   return std::min(text.find_first_not_of(kBlanks, at), text.size()) - at;
 }
 
-// Keeps line numbers right.
+// Preserves line numbers for error messages.
 void AppendNewlines(std::string_view text, std::string& json) {
   json.append(static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n')), '\n');
 }
 
-// The text in any of the three quotes that begins at `at`, which moves behind it.
+// Reads the string at `at`, in any of JavaScript's three kinds of quotes, and advances `at` past it.
 std::string TakeQuoted(std::string_view text, std::size_t& at) {
   constexpr std::string_view kNames = "bfnrtv0";
   constexpr std::string_view kMeanings("\b\f\n\r\t\v\0", 7);
@@ -42,7 +42,7 @@ std::string TakeQuoted(std::string_view text, std::size_t& at) {
   return content;
 }
 
-// The name of a class, as in `Resource { … }` and `[Object: null prototype] { … }`.
+// Whether the text before `at` is a class name, as in `Resource { … }` and `[Object: null prototype] { … }`.
 bool NamesWhatFollows(std::string_view text, std::size_t at) { return text.substr(at).starts_with(" {"); }
 
 }  // namespace
@@ -62,7 +62,7 @@ Translated ReadInspected(std::string_view text) {
     const char c = text[at];
     if (c == '\'' || c == '"' || c == '`') {
       std::string content = TakeQuoted(text, at);
-      // Older versions break long texts: 'one ' +\n 'two'.
+      // Older Node.js versions split long strings: 'one ' +\n 'two'.
       for (std::size_t next = at; text.substr(next).starts_with(" +\n");) {
         next += 2;
         next += BlanksAt(text, next);

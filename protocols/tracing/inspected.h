@@ -1,4 +1,4 @@
-// Objects as Node.js shows them (util.inspect, console.dir, console.log), as JSON.
+// Translates objects printed by Node.js (util.inspect, console.dir, console.log) into JSON.
 #pragma once
 
 #include <cstddef>
@@ -9,14 +9,14 @@ namespace tracing {
 
 struct Translated {
   std::string json;
-  std::size_t length{};  // of what it was made of
+  std::size_t length{};  // bytes of input consumed
 };
 
-// Whether `text` begins with an object in this notation: its first key has no quotes.
+// Whether `text` begins with an object in this notation: its first key has no double quotes.
 bool BeginsInspected(std::string_view text);
 
-// The object that `text` begins with, on the same lines. What is shown by its type alone, such as
-// [Object], becomes null. A text that breaks off gives JSON that does so too.
+// Translates the object at the start of `text`, preserving line numbers. A placeholder such as [Object] becomes null.
+// Truncated input gives truncated JSON.
 Translated ReadInspected(std::string_view text);
 
 }  // namespace tracing

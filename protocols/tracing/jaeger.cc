@@ -18,7 +18,7 @@ using faultline::otlp::Span;
 using faultline::otlp::Status;
 using google::protobuf::RepeatedPtrField;
 
-// A tag of a span or a process, a field of a log.
+// Reads a tag of a span or a process, or a field of a log.
 void ReadTag(TraceReader& in, KeyValue& tag) {
   in.BeginObject();
   while (const auto field = in.NextField()) {
@@ -27,7 +27,7 @@ void ReadTag(TraceReader& in, KeyValue& tag) {
     } else if (*field == "value") {
       in.ReadPlainValue(*tag.mutable_value());
     } else {
-      in.Skip();  // the type, which shows in the value
+      in.Skip();  // the type is evident from the value
     }
   }
 }
@@ -42,7 +42,7 @@ Span::SpanKind KindOfTag(const std::string& kind) {
   return known == kKinds.end() ? Span::SPAN_KIND_UNSPECIFIED : known->second;
 }
 
-// What OTLP has fields for.
+// Converts the tags for which OTLP has dedicated fields.
 void Interpret(const KeyValue& tag, Span& span) {
   if (tag.key() == "span.kind") span.set_kind(KindOfTag(tag.value().string_value()));
   if (tag.key() == "error" && (tag.value().bool_value() || tag.value().string_value() == "true")) {
@@ -90,7 +90,8 @@ Reference ReadReference(TraceReader& in) {
   return reference;
 }
 
-// The parent is the first CHILD_OF in the same trace, or else the first reference into it. All others are links.
+// The parent is the first CHILD_OF reference in the same trace, or failing that the first of any type. The rest are
+// links.
 void Refer(const std::vector<Reference>& references, Span& span) {
   const Reference* parent = nullptr;
   for (const Reference& reference : references) {
@@ -159,7 +160,7 @@ void ReadProcess(TraceReader& in, Resource& process) {
       KeyValue& name = *process.add_attributes();
       name.set_key("service.name");
       name.mutable_value()->set_string_value(in.ReadString());
-      // First, whatever the order of the keys: the order of attributes is part of a span's fingerprint.
+      // Move it to the front, whatever the order of the keys: attribute order affects a span's fingerprint.
       for (int i = process.attributes_size() - 1; i > 0; --i) process.mutable_attributes()->SwapElements(i, i - 1);
     } else if (*field == "tags") {
       in.ReadEach([&] { ReadTag(in, *process.add_attributes()); });
@@ -169,7 +170,7 @@ void ReadProcess(TraceReader& in, Resource& process) {
   }
 }
 
-// One for each process, in the order of their first spans.
+// One export per process, in the order of the processes' first spans.
 std::vector<ExportTraceServiceRequest> ExportsOf(JaegerTrace trace) {
   std::vector<ExportTraceServiceRequest> requests;
   std::map<std::string, std::size_t> places;

@@ -1,17 +1,15 @@
-// Traces as Jaeger's user interface and its HTTP API give them out
-// ({"data":[{"traceID":…,"spans":[…],"processes":…}]}; jaegertracing/jaeger,
-// internal/uimodel/model.go).
+// Reads traces from Jaeger's user interface and HTTP API ({"data":[{"traceID":…,"spans":[…],"processes":…}]};
+// jaegertracing/jaeger, internal/uimodel/model.go).
 //
-// Times are in microseconds, a span names its parent among `references`, and its
-// service in the `processes` of the trace. How spans came to the store is not
-// known any more: the spans of one process in one trace become one export.
+// Times are in microseconds. A span's parent is among its `references`, and its service is in the trace's `processes`.
+// The original batching is lost, so the spans of one process in one trace become one export.
 #pragma once
 
 #include "protocols/tracing/trace_reader.h"
 
 namespace tracing {
 
-// The next value of the text: a download, or one trace of it. False: stop, of an error or since `take` says so.
+// Read the next value: a whole download, or one trace. They return false after an error or if `take` returns false.
 bool ReadJaegerTraces(TraceReader& in, const TakeExport& take);
 bool ReadJaegerTrace(TraceReader& in, const TakeExport& take);
 

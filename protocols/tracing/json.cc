@@ -31,7 +31,7 @@ std::size_t DigitsAt(std::string_view text, std::size_t at) {
   return end - at;
 }
 
-// The length of the number that `text` begins with (RFC 8259 §6), 0 if none.
+// The length of the number at the start of `text` (RFC 8259 §6), or 0 if there is none.
 std::size_t NumberLength(std::string_view text) {
   std::size_t at = text.starts_with('-') ? 1 : 0;
   const std::size_t whole = DigitsAt(text, at);
@@ -54,7 +54,7 @@ std::size_t NumberLength(std::string_view text) {
 
 bool IsNumber(std::string_view text) { return !text.empty() && NumberLength(text) == text.size(); }
 
-// Large enough that anything beyond is out of range whatever the digits are.
+// With a larger exponent, a number is out of range whatever its digits are.
 constexpr std::int64_t kHugeExponent = std::int64_t{1} << 40;
 
 std::int64_t ParseExponent(std::string_view text) {
@@ -65,7 +65,7 @@ std::int64_t ParseExponent(std::string_view text) {
   return negative ? -exponent : exponent;
 }
 
-// What may be shown to a person of a text that may be anything.
+// A short, printable excerpt of untrusted text.
 std::string Printable(std::string_view text) {
   constexpr std::size_t kLongest = 40;
   std::string printable;
@@ -165,7 +165,7 @@ bool JsonReader::RenameKey(std::string name) {
 
 bool JsonReader::NextElement() { return NextItem(']'); }
 
-// Steps over "," to the next item or over the closing bracket.
+// Consumes the "," before the next item, or the closing bracket.
 bool JsonReader::NextItem(char closing) {
   if (!ok()) return false;
   SkipBlanks();
@@ -207,8 +207,8 @@ std::string JsonReader::ReadString() {
   return decoded.empty() ? std::string(raw) : decoded;
 }
 
-// Stands at the opening quote. The result is a piece of the text if the string
-// has no escapes; else it is `decoded`, which is then not empty.
+// Reads a string, starting at its opening quote. Without escapes, the result is a view of the text. Otherwise it is a
+// view of `decoded`, which is then not empty.
 std::string_view JsonReader::RawString(std::string& decoded) {
   ++at_;
   std::size_t copied = at_;
@@ -256,8 +256,8 @@ void JsonReader::DecodeEscape(std::string& decoded) {
   if (!first) return FailAt(escape_at, "want four hexadecimal digits after \\u");
   if (!IsHighSurrogate(*first) && !IsLowSurrogate(*first)) return AppendUtf8(*first, decoded);
 
-  // RFC 8259 §7: above U+FFFF a character is a pair of escapes. A lone half is
-  // no character and has no UTF-8 form.
+  // RFC 8259 §7: a character above U+FFFF is a surrogate pair of escapes. A lone surrogate is not a character and has
+  // no UTF-8 form.
   const std::size_t second_at = at_;
   std::optional<std::uint32_t> second;
   if (IsHighSurrogate(*first) && TakeWord("\\u")) second = FourHexDigits();
@@ -290,7 +290,7 @@ std::string_view JsonReader::NumberToken() {
   return text_.substr(at_ - length, length);
 }
 
-// A number's text, whether it is in quotes or not; unchecked if it is.
+// A number's text, quoted or not. Quoted text is not validated.
 std::string_view JsonReader::NumberText(std::string& storage, std::string_view want) {
   const Kind kind = Peek();
   if (kind == Kind::kNumber) return NumberToken();
@@ -311,7 +311,7 @@ std::optional<JsonReader::Integer> JsonReader::ReadInteger(std::string_view want
   return integer;
 }
 
-// The number is digits * 10^shift; it is an integer that fits, or nothing.
+// Treats the number as digits * 10^shift. Returns nothing unless that is an integer that fits.
 std::optional<JsonReader::Integer> JsonReader::ParseInteger(std::string_view number) {
   Integer integer{number.starts_with('-'), 0};
   if (integer.negative) number.remove_prefix(1);

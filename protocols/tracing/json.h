@@ -1,13 +1,11 @@
-// JSON (RFC 8259), read by pulling and written by pushing; no tree in between.
+// JSON (RFC 8259): a pull parser and a streaming writer, without a document tree.
 //
-// The reader is strict and bounded: UTF-8 only, no comments, no trailing commas,
-// no half surrogates unless asked to replace them, a limit on nesting, and two
-// equal keys in one object are an error. RFC 8259 §4 leaves the meaning of
-// repeated keys open, and readers differ, so such a file would be different data
-// to different programs.
-// The first error stops everything: later reads return defaults and loops end,
-// so the caller looks at status() once, at the end. It names line, column (both
-// from 1, the column in bytes) and the path to the value.
+// The reader is strict. It requires UTF-8 and limits nesting. It rejects comments, trailing commas, lone surrogates
+// (unless told to replace them) and duplicate keys. RFC 8259 §4 leaves the meaning of duplicate keys open, so different
+// programs would read different data.
+//
+// The first error is sticky: later reads return defaults and loops end, so the caller checks status() once, at the end.
+// The error names the line, the column (both from 1, the column in bytes) and the path to the value.
 //
 //   JsonReader in(text, "history.json");
 //   in.BeginObject();
@@ -40,46 +38,45 @@ class JsonReader {
 
   static constexpr std::size_t kDefaultDepth = 64;
 
-  // `text` must outlive the reader. `first_line` and `first_column` are for a text
-  // that is a piece of a larger file.
+  // `text` must outlive the reader. If it is part of a larger file, `first_line` and `first_column` give its position.
   JsonReader(std::string_view text, std::string_view name, std::size_t first_line = 1,
              std::size_t max_depth = kDefaultDepth, std::size_t first_column = 1);
 
-  // Reads "\ud83d" without its other half as U+FFFD instead of refusing the text.
+  // Reads a lone surrogate such as "\ud83d" as U+FFFD instead of failing.
   void ReplaceHalfSurrogates() { replaces_halves_ = true; }
 
-  // For a text of several values, one after the other: whether there is a next
-  // one. Not inside an object, since it forgets the keys of those before.
+  // For a text with several top-level values: whether another follows. Do not call it inside an object, because it
+  // invalidates earlier keys.
   bool NextValue();
-  // What is not read yet, and a step over some of it that is no JSON. If nothing
-  // is left after an error, the text was cut short.
+  // The unread text, and a way to skip text that is not JSON. If Rest() is empty after an error, the input was
+  // truncated.
   std::string_view Rest() const { return text_.substr(at_); }
   void StepOver(std::size_t bytes) { at_ += std::min(bytes, text_.size() - at_); }
 
   // The kind of the next value; kNothing at the end or after an error.
   Kind Peek();
-  // The line of the next value. Each call goes on where the last one stopped.
+  // The line of the next value. Counting resumes where the last call stopped.
   std::size_t Line();
 
-  // Then NextKey() until it returns nothing; read or skip one value after each.
-  // The key lives as long as the reader.
+  // After BeginObject(), call NextKey() until it returns nothing, and read or skip one value after each key. A key
+  // lives as long as the reader.
   void BeginObject();
   std::optional<std::string_view> NextKey();
-  // The key just returned is another spelling of `name`: a repetition of either
-  // is a repetition of both, and errors speak of `name`. False after an error.
+  // Declares the last key to be another spelling of `name`. The two count as duplicates, and errors use `name`. Returns
+  // false after an error.
   bool RenameKey(std::string name);
   // The key just returned, under its new name if it has one.
   std::string_view Key() const { return frames_.back().key; }
 
-  // Then NextElement() until it returns false; read or skip one value after each.
+  // After BeginArray(), call NextElement() until it returns false, and read or skip one value after each call.
   void BeginArray();
   bool NextElement();
 
   void ReadNull();
   bool ReadBool();
   std::string ReadString();
-  // Numbers, also inside a string as ProtoJSON writes 64-bit ones. Integers are
-  // exact, "12e3" and "5.0" included: they never pass through a double.
+  // These also accept quoted numbers, which is how ProtoJSON writes 64-bit integers. Integers are exact, including
+  // "12e3" and "5.0": they never pass through a double.
   std::int64_t ReadInt64();
   std::uint64_t ReadUint64();
   std::int32_t ReadInt32();
@@ -87,11 +84,11 @@ class JsonReader {
   // Also the strings "NaN", "Infinity" and "-Infinity".
   double ReadDouble();
 
-  // A number as it is written.
+  // The text of a number.
   std::string_view ReadNumber();
 
   void Skip();    // one value of any kind
-  void Finish();  // only blanks may follow
+  void Finish();  // only whitespace may follow
 
   // Reports a problem with the value read last, or about to be read.
   void Fail(std::string problem);
@@ -142,11 +139,11 @@ class JsonReader {
   std::size_t newlines_ = 0;  // before newlines_to_
   std::size_t newlines_to_ = 0;
   std::vector<Frame> frames_;
-  std::deque<std::string> own_keys_;  // keys that are not a piece of the text
+  std::deque<std::string> own_keys_;  // keys that are not substrings of the text
   absl::Status status_;
 };
 
-// Writes JSON without blanks. The caller keeps the order and the nesting right.
+// Writes compact JSON. The caller is responsible for correct order and nesting.
 class JsonWriter {
  public:
   void BeginObject() { Open('{'); }
@@ -162,13 +159,12 @@ class JsonWriter {
   void Number(T value) {
     Literal(std::to_string(value));
   }
-  // As ProtoJSON does: 64-bit integers do not survive readers that use doubles.
+  // As in ProtoJSON, because readers that use doubles would round 64-bit integers.
   template <std::integral T>
   void NumberAsString(T value) {
     String(std::to_string(value));
   }
-  // The shortest digits that read back as the same double; NaN and the
-  // infinities as the strings of ProtoJSON.
+  // Writes the shortest digits that round-trip. NaN and the infinities become ProtoJSON's strings.
   void Double(double value);
 
   std::string Take() { return std::move(out_); }
@@ -180,7 +176,7 @@ class JsonWriter {
   void Separate();
 
   std::string out_;
-  bool comma_ = false;  // the next value needs one before it
+  bool comma_ = false;  // whether the next value needs a comma before it
 };
 
 // `text` in quotes, shortened and printable, for messages.

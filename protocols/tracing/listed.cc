@@ -11,8 +11,8 @@ namespace tracing {
 namespace {
 
 constexpr std::string_view kDotNet = "Activity.TraceId:";
-constexpr std::string_view kCpp = "  name  ";           // below its "{"
-constexpr std::string_view kNoBreakSpace = "\xC2\xA0";  // what is copied from a web page has them
+constexpr std::string_view kCpp = "  name  ";           // the line after its "{"
+constexpr std::string_view kNoBreakSpace = "\xC2\xA0";  // common in text copied from a web page
 
 std::string_view Trimmed(std::string_view text) {
   while (true) {
@@ -30,14 +30,14 @@ std::string_view Trimmed(std::string_view text) {
   }
 }
 
-// The C++ SDK's span begins with "{" alone in its line.
+// The C++ SDK's span begins with "{" on its own line.
 bool BeginsCpp(std::string_view text) {
   const std::size_t end = text.find('\n');
   return end != text.npos && text.starts_with('{') && Trimmed(text.substr(1, end - 1)).empty() &&
          text.substr(end + 1).starts_with(kCpp);
 }
 
-// "Activity.Tags" and "attributes" are the same.
+// Normalises a field name: "Activity.Tags" and "attributes" give the same result.
 std::string FieldOf(std::string_view name) {
   std::string field;
   constexpr std::string_view kPrefix = "Activity.";
@@ -52,7 +52,7 @@ bool IsList(std::string_view field) { return field == "attributes" || field == "
 
 class Lister {
  public:
-  // False: the line is behind the span.
+  // Returns false if the line ends the span.
   bool Add(std::string_view line, bool is_first) {
     const std::size_t indent = std::min(line.find_first_not_of(" \t"), line.size());
     const bool is_field = indent == indent_ && !line.starts_with('\t');

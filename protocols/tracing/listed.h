@@ -1,4 +1,4 @@
-// Spans as the console exporters for .NET and C++ list them, a field a line, as JSON.
+// Translates the output of the .NET and C++ console exporters, which has one field per line, into JSON.
 //
 //   Activity.TraceId:            3f0c…        {
 //   Activity.DisplayName:        pay            name          : pay
@@ -18,8 +18,8 @@ namespace tracing {
 
 bool BeginsListed(std::string_view text);
 
-// The span that `text` begins with. Of the names only letters are left, in lower case:
-// "traceid", "resources". Lines that are no fields, such as the second of a long value, are left out.
+// Translates the span at the start of `text`. Field names are reduced to their letters, in lower case: "traceid",
+// "resources". Other lines, such as the continuation of a long value, are skipped.
 Translated ReadListed(std::string_view text);
 
 }  // namespace tracing

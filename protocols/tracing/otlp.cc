@@ -35,7 +35,7 @@ std::string ReadBytes(TraceReader& in) {
   return "";
 }
 
-// An enum value is an integer, known or not, also in quotes. `parse` knows the names.
+// An enum value is a name that `parse` knows, or any integer, quoted or not.
 template <class Enum>
 Enum ReadEnum(TraceReader& in, bool (*parse)(google::protobuf::ConstStringParam, Enum*)) {
   if (in.Peek() != TraceReader::Kind::kString) return static_cast<Enum>(in.ReadInt32());
@@ -233,7 +233,7 @@ void Read(TraceReader& in, ScopeSpans& scope_spans) {
   }
 }
 
-// What a scope was called before OTLP 0.15.
+// Before OTLP 0.15, a scope was called an instrumentation library.
 void ReadLibrarySpans(TraceReader& in, ScopeSpans& scope_spans) {
   in.BeginObject();
   while (const auto field = in.NextField()) {
@@ -264,7 +264,7 @@ void Read(TraceReader& in, Resource& resource) {
 
 // ---- Writing ----
 
-// A field is written if it is not its default; a message if it is there.
+// A scalar field is written unless it has its default value. A message is written if it is present.
 
 void WriteText(JsonWriter& out, std::string_view key, const std::string& text) {
   if (text.empty()) return;
@@ -278,7 +278,7 @@ void WriteId(JsonWriter& out, std::string_view key, const std::string& id) {
   out.String(absl::BytesToHexString(id));
 }
 
-// Also enums.
+// Also used for enums.
 void WriteNumber(JsonWriter& out, std::string_view key, std::int64_t number) {
   if (number == 0) return;
   out.Key(key);
@@ -463,7 +463,7 @@ void ReadResourceSpans(TraceReader& in, ResourceSpans& resource_spans) {
       in.Skip();
     }
   }
-  // Programs of the time between wrote both, the same spans twice.
+  // During the transition, programs wrote the same spans under both keys.
   if (resource_spans.scope_spans().empty()) resource_spans.mutable_scope_spans()->Swap(&old);
 }
 

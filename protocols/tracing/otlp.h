@@ -1,9 +1,7 @@
-// OTLP/JSON, read and written by us.
+// A reader and a writer for OTLP/JSON.
 //
-// It looks like Protobuf's own JSON form and is not: trace and span ids are
-// hexadecimal, so a ProtoJSON reader takes them for base64 and makes wrong
-// bytes of them without an error (OTLP specification, "JSON Protobuf
-// Encoding").
+// The format resembles ProtoJSON, but trace and span ids are hexadecimal. A ProtoJSON reader would silently decode them
+// as base64 and get the wrong bytes (OTLP specification, "JSON Protobuf Encoding").
 #pragma once
 
 #include <string>
@@ -15,28 +13,29 @@
 
 namespace tracing {
 
-// Reads one TracesData or ExportTraceServiceRequest. As the specification asks:
-// ids in either case, 64-bit integers as strings or numbers, unknown keys
-// ignored, null for a default. Beyond it, as the OpenTelemetry collector:
-// snake_case keys, names of enum values, and U+FFFD for half a surrogate pair; and
-// instrumentationLibrarySpans, which scopeSpans were before OTLP 0.15. Stricter:
-// one key twice is an error (json.h says why), and so are two types in one value.
-// An id of a wrong length is read as it is: the span is invalid, not the file.
-// Errors say `name`, line (counted from `first_line`), column and field.
+// Reads one TracesData or ExportTraceServiceRequest.
+// * As the specification requires, it accepts ids in either case, 64-bit integers as strings or numbers, and null for a
+//   default. It ignores unknown keys.
+// * Like the OpenTelemetry Collector, it accepts snake_case keys and names of enum values, and reads a lone surrogate
+//   as U+FFFD.
+// * It accepts instrumentationLibrarySpans, the name of scopeSpans before OTLP 0.15.
+// * It rejects duplicate keys (json.h explains why), and two types in one value.
+// * An id of the wrong length is kept. It makes the span invalid, not the file.
+//
+// Errors give `name`, the line (counted from `first_line`), the column and the field.
 absl::StatusOr<faultline::otlp::ExportTraceServiceRequest> ParseJson(std::string_view text, std::string_view name,
                                                                      std::size_t first_line = 1);
 
-// The next value of a text that has more than a request, or has it in parts.
+// These read the next value of a text that contains more than one request, or parts of requests.
 class TraceReader;
 void ReadRequest(TraceReader& in, faultline::otlp::ExportTraceServiceRequest& request);
 void ReadResourceSpans(TraceReader& in, faultline::otlp::ResourceSpans& resource_spans);
 
-// The canonical form: one line, keys in the order of the schema, no defaults,
-// lower-case ids, 64-bit integers as strings. What the collector writes.
-// The request must be one that a Batch accepts.
+// Writes the canonical form, as the Collector does: one line, keys in schema order, no defaults, lower-case ids, 64-bit
+// integers as strings. The request must be valid for a Batch.
 std::string WriteJson(const faultline::otlp::ExportTraceServiceRequest& request);
 
-// What a batch carries; the spans come in the order of batch.spans().
+// Decodes a batch. The spans are in the order of batch.spans().
 faultline::otlp::ExportTraceServiceRequest Decode(const Batch& batch);
 
 }  // namespace tracing

@@ -18,7 +18,7 @@ using faultline::otlp::Status;
 using google::protobuf::RepeatedPtrField;
 using Attributes = RepeatedPtrField<KeyValue>;
 
-// Calls `read` with each field that an object has; what `read` leaves is skipped.
+// Calls `read` with each field of an object. If `read` returns false, the value is skipped.
 template <class ReadOne>
 void ReadFields(TraceReader& in, ReadOne read) {
   in.BeginObject();
@@ -27,7 +27,7 @@ void ReadFields(TraceReader& in, ReadOne read) {
   }
 }
 
-// {"http.method": "GET"}. PHP has [] for an empty one.
+// {"http.method": "GET"}. PHP prints an empty map as [].
 void ReadAttributeMap(TraceReader& in, Attributes& attributes) {
   if (in.Peek() == TraceReader::Kind::kArray) return in.Skip();
   in.BeginObject();
@@ -73,7 +73,7 @@ Context ReadContext(TraceReader& in) {
       context.span = in.ReadShortId(kSpanIdBytes);
     } else if (name == "tracestate" && in.Peek() == TraceReader::Kind::kString) {
       context.state = in.ReadString();
-      if (context.state == "[]") context.state.clear();  // Python's
+      if (context.state == "[]") context.state.clear();  // Python's empty state
     } else {
       return false;
     }
@@ -105,7 +105,7 @@ std::string_view Without(std::string_view prefix, std::string_view text) {
   return text.substr(text.starts_with(prefix) ? prefix.size() : 0);
 }
 
-// What the values of an enum are called, behind a prefix of OTLP's: "SpanKind.SERVER", "KIND_SERVER", "Server".
+// Reads an enum value such as "SpanKind.SERVER", "KIND_SERVER" or "Server". `prefix` is that of OTLP's names.
 template <class Enum>
 Enum ReadName(TraceReader& in, std::string_view prefix, bool (*parse)(google::protobuf::ConstStringParam, Enum*)) {
   const std::string text = in.ReadString();
@@ -138,7 +138,7 @@ void ReadResource(TraceReader& in, Attributes& attributes) {
   }
 }
 
-// One that lasts for ever has a broken duration; the reader of the file says so.
+// Saturates on overflow. The file reader then reports the broken timestamp.
 void SetEnd(std::uint64_t duration, Span& span) {
   const std::uint64_t start = span.start_time_unix_nano();
   span.set_end_time_unix_nano(start + std::min(duration, std::numeric_limits<std::uint64_t>::max() - start));
@@ -294,7 +294,8 @@ void ReadJavaScriptSpan(TraceReader& in, ResourceSpans& into) {
     } else if (field == "name") {
       span.set_name(in.ReadString());
     } else if (field == "kind") {
-      span.set_kind(static_cast<Span::SpanKind>(in.ReadUint32() + 1));  // its API counts from 0: internal
+      // JavaScript numbers the kinds from 0 (internal)
+      span.set_kind(static_cast<Span::SpanKind>(in.ReadUint32() + 1));
     } else if (field == "timestamp") {
       span.set_start_time_unix_nano(in.ReadMicroseconds());
     } else if (field == "duration") {

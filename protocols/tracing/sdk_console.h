@@ -1,22 +1,22 @@
-// What the console exporters of SDKs print: an object for each span.
+// Reads the output of the SDKs' console exporters, which print one object per span.
 //
 //   Python, PHP  JSON, `"context": {"trace_id": "0x…"}`
 //   Go           JSON, `"SpanContext": {"TraceID": "…"}` (package stdouttrace)
-//   JavaScript   as Node.js shows objects, `traceId: '…'`; inspected.h makes JSON of it
-//   .NET, C++    a field a line, `Activity.TraceId: …`, `trace_id : …`; listed.h makes JSON of it
+//   JavaScript   Node.js object notation, `traceId: '…'`; inspected.h translates it into JSON
+//   .NET, C++    one field per line, `Activity.TraceId: …`, `trace_id : …`; listed.h translates it into JSON
 //
-// (opentelemetry.io, "Getting Started" of each language.) The Java SDK logs OTLP's
-// resource spans, or lines that have no times and cannot be replayed.
+// (opentelemetry.io, "Getting Started" of each language.) The Java SDK logs either OTLP's resource spans, or lines that
+// have no times and cannot be replayed.
 //
-// Meant for the eye, but in many a first try it is all that there is. Each span
-// is an export: which were batched together is not shown.
+// These formats are meant for humans, but are often all that a new user has. They do not show batches, so each span
+// becomes one export.
 #pragma once
 
 #include "protocols/tracing/trace_reader.h"
 
 namespace tracing {
 
-// The next value of the text. It gets one span.
+// Each reads the next value of the text, and adds one span to `into`.
 void ReadContextSpan(TraceReader& in, faultline::otlp::ResourceSpans& into);  // Python, PHP
 void ReadGoSpan(TraceReader& in, faultline::otlp::ResourceSpans& into);
 void ReadJavaScriptSpan(TraceReader& in, faultline::otlp::ResourceSpans& into);

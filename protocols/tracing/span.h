@@ -1,11 +1,11 @@
-// What the simulator knows of OpenTelemetry spans.
+// The simulator's representation of OpenTelemetry spans.
 //
-// A node handles a Batch, one export as an application sent it: opaque bytes
-// and a summary of each span in them, decoded once and shared by every copy, so
-// that copying a node copies a pointer. Two spans are the same span if and only
-// if their `content` is equal. Ids do not decide that: the client and the server
-// half of one call may share a span id (Zipkin's "shared" spans), and a retried
-// export repeats a span in every field.
+// Nodes handle a Batch: one export, as an application sent it. A batch has opaque bytes and a summary of each span. It
+// is decoded once and shared by all copies, so copying a node copies only a pointer.
+//
+// Two spans are the same if and only if their `content` is equal. Ids are not enough, because the client and server
+// halves of a call may share a span id (Zipkin's "shared" spans). A retried export, in contrast, repeats every field of
+// a span.
 #pragma once
 
 #include <compare>
@@ -42,7 +42,7 @@ struct SpanId {
   auto operator<=>(const SpanId&) const = default;
 };
 
-// All zeros is no id (OTLP specification; W3C Trace Context Level 2 §3.2.2).
+// An all-zero id is invalid (OTLP specification; W3C Trace Context Level 2 §3.2.2).
 constexpr bool IsValid(TraceId id) { return id != TraceId{}; }
 constexpr bool IsValid(SpanId id) { return id != SpanId{}; }
 
@@ -57,27 +57,27 @@ void AppendHex(SpanId id, std::string& text);
 struct SpanSummary {
   TraceId trace{};
   SpanId id{};
-  SpanId parent{};  // zero: a root
+  SpanId parent{};  // zero for a root
   std::uint64_t start_nanos{};
-  std::uint64_t end_nanos{};  // the clock of a host may have made it less than start
-  // Of the resource, the scope and the span in every field that our schema has,
-  // read in the order of the schema. The encoding, JSON or binary, and unknown
-  // fields do not change it; nor does writing out an empty message or leaving
-  // it away, which mean the same.
+  std::uint64_t end_nanos{};  // may be less than the start if the host's clock stepped back
+  // A fingerprint of every field of the resource, the scope and the span that otlp.proto defines, in schema order. It
+  // does not depend on the encoding (JSON or binary), on unknown fields, or on whether an empty message is written or
+  // omitted.
   core::Fingerprint content{};
-  bool valid{};  // trace and span id have their length and are not zero; the parent id has its length or is empty
+  // trace and span id are nonzero and have the right length; the parent id has the right length or is empty
+  bool valid{};
   bool operator==(const SpanSummary&) const = default;
 };
 
 // One export: an immutable value.
 class Batch {
  public:
-  static constexpr std::size_t kMaxBytes = std::size_t{64} << 20;  // what OTLP recommends servers to accept
+  static constexpr std::size_t kMaxBytes = std::size_t{64} << 20;  // the limit that OTLP recommends for servers
   static constexpr int kMaxMessages = 4'000'000;                   // Protobuf messages; about 1 GB in memory
-  static constexpr int kMaxValueDepth = 64;                        // attribute values inside attribute values
+  static constexpr int kMaxValueDepth = 64;                        // nesting of attribute values
 
   Batch() : rep_() {}  // no spans, no bytes
-  // Counting owners is not inline: every message, record and list that holds a batch would have that code again.
+  // Reference counting is out of line. Otherwise every message, record and list with a batch would repeat that code.
   Batch(const Batch& other) noexcept;
   Batch(Batch&& other) noexcept : rep_(std::move(other.rep_)) {}
   Batch& operator=(Batch other) noexcept {
@@ -88,11 +88,11 @@ class Batch {
     if (rep_) Release();
   }
 
-  // Any bytes are a batch or an error: an OTLP ExportTraceServiceRequest in
-  // binary, in UTF-8, within the limits above.
+  // Safe for untrusted input. Returns an error unless it is a binary OTLP ExportTraceServiceRequest with UTF-8 text,
+  // within the limits above.
   static absl::StatusOr<Batch> FromBytes(std::string bytes);
   static absl::StatusOr<Batch> FromRequest(const faultline::otlp::ExportTraceServiceRequest& request);
-  // One that this program has made, within the limits: its bytes and what they say.
+  // For an export that this program built, with its summaries. Nothing is checked: it must be within the limits.
   static Batch FromOwn(std::string bytes, std::vector<SpanSummary> spans, std::string service);
 
   std::string_view bytes() const { return rep_ ? std::string_view(rep_->bytes) : std::string_view(); }
@@ -102,14 +102,14 @@ class Batch {
   // The attribute service.name of the first resource; "" if there is none.
   std::string_view service() const { return rep_ ? std::string_view(rep_->service) : std::string_view(); }
 
-  // The same export with its first `count` spans alone.
+  // The same export with only its first `count` spans.
   Batch First(std::size_t count) const;
 
   core::Fingerprint fingerprint() const;  // of the bytes
   bool operator==(const Batch& other) const { return fingerprint() == other.fingerprint(); }
 
-  // How core/text.h and core/wire.h treat a batch inside another value: as
-  // "checkout(35 spans)", and as its bytes with their length.
+  // Hooks for core/text.h and core/wire.h. A batch prints as "checkout(35 spans)", and is encoded as its
+  // length-prefixed bytes.
   void AppendTo(std::string& text) const;
   void AppendWire(std::string& out) const;
   static bool ReadWire(core::WireReader& in, Batch& into);
@@ -122,17 +122,17 @@ class Batch {
     core::Fingerprint fingerprint;
   };
 
-  // Of what has passed the checks.
+  // `request` must have passed the checks.
   static Batch Make(const faultline::otlp::ExportTraceServiceRequest& request, std::string bytes);
 
   void Release() noexcept;
 
   union {                             // so that only Release destroys it
-    std::shared_ptr<const Rep> rep_;  // null: the empty batch
+    std::shared_ptr<const Rep> rep_;  // null for the empty batch
   };
 };
 
-// A batch with the time of its arrival, from the start of a recording.
+// A batch with its arrival time, measured from the start of the recording.
 struct RecordedExport {
   core::Duration at{};
   Batch batch;

@@ -44,7 +44,7 @@ Service Service::Named(std::string name) {
   return {std::move(name), SurroundingsOf(resource_spans, *resource_spans.add_scope_spans())};
 }
 
-// The service's name is UTF-8 and the spans are not 64 MiB: nothing has to be checked.
+// No validation is needed: the service's name is UTF-8, and the spans are far below 64 MiB.
 Batch EncodeSpans(const Service& service, std::span<const GeneratedSpan> spans) {
   if (spans.empty()) return {};  // "senders should not make empty envelopes" (OTLP specification)
   char room[4096];

@@ -1,5 +1,4 @@
-// Makes batches of spans that the simulator invents, so that a virtual
-// application exports what a real one would.
+// Encodes generated spans as batches, so that a virtual application's exports look like a real one's.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +13,7 @@ namespace tracing {
 struct GeneratedSpan {
   TraceId trace{};
   SpanId id{};
-  SpanId parent{};  // zero: a root
+  SpanId parent{};  // zero for a root
   std::uint64_t start_nanos{};
   std::uint64_t end_nanos{};
   std::uint32_t name{};  // written as "op-7"
@@ -22,7 +21,7 @@ struct GeneratedSpan {
   bool operator==(const GeneratedSpan&) const = default;
 };
 
-// Who exports: its name, which must be UTF-8, and what the content of each of its spans begins with.
+// An exporting service. `name` must be UTF-8. `surroundings` is the fingerprint of its resource and scope.
 struct Service {
   std::string name;
   core::Fingerprint surroundings;
@@ -30,10 +29,10 @@ struct Service {
   static Service Named(std::string name);
 };
 
-// One export of this service. Equal arguments make equal bytes; no spans make the empty batch.
+// One export of this service. Equal arguments give equal bytes. Without spans, it is the empty batch.
 Batch EncodeSpans(const Service& service, std::span<const GeneratedSpan> spans);
 
-// What such an export says of this span, whatever its neighbours.
+// The summary that the span has in any export of this service.
 SpanSummary SummaryOf(const Service& service, const GeneratedSpan& span);
 
 }  // namespace tracing

@@ -29,12 +29,12 @@ using google::protobuf::RepeatedPtrField;
 using google::protobuf::internal::WireFormatLite;
 using google::protobuf::io::CodedInputStream;
 
-// Protobuf counts messages. One level of values is at most three of them
-// (AnyValue, KeyValueList, KeyValue), below at most six.
+// Protobuf limits the depth in messages. Each level of values takes at most three (AnyValue, KeyValueList, KeyValue),
+// and at most six more enclose the outermost value.
 constexpr int kMaxMessageDepth = 3 * Batch::kMaxValueDepth + 16;
 
-// Two bytes make a message of a hundred: the size does not bound the memory, so
-// the messages are counted before they are made. False: too many, too deep, or malformed.
+// Two input bytes can decode to a message of a hundred, so the input size does not bound memory. Messages are therefore
+// counted before decoding. Returns false if they are too many, too deep or malformed.
 bool CountMessages(CodedInputStream& in, const Descriptor& type, int& left) {
   while (const std::uint32_t tag = in.ReadTag()) {
     const FieldDescriptor* field = type.FindFieldByNumber(WireFormatLite::GetTagFieldNumber(tag));
@@ -53,8 +53,8 @@ bool CountMessages(CodedInputStream& in, const Descriptor& type, int& left) {
   return true;
 }
 
-// Each Check names the field it objects to, by its path below the message; ""
-// is no objection. A path is built only on the way out of a failure.
+// Each Check returns the path of the invalid field within the message, or "" if all are valid. The path is built only
+// after a failure.
 
 std::string CheckText(const std::string& text, std::string_view field) {
   return IsUtf8(text) ? "" : std::string(field) + ": not UTF-8";
@@ -69,7 +69,7 @@ std::string CheckEach(const RepeatedPtrField<Message>& elements, std::string_vie
   return "";
 }
 
-// The first objection of several.
+// The first nonempty problem.
 template <class... Problems>
 std::string First(Problems... problems) {
   std::string first;
@@ -79,8 +79,7 @@ std::string First(Problems... problems) {
 
 std::string Check(const KeyValue& pair, int depth_left);
 
-// Values nest without a limit on the wire; going on here would be a way to
-// exhaust the stack of whoever reads them.
+// The wire format does not limit the nesting of values. Without a limit here, an input could overflow a reader's stack.
 std::string Check(const AnyValue& value, int depth_left) {
   if (depth_left == 0) return "value: nested too deep";
   switch (value.value_case()) {
@@ -136,16 +135,15 @@ std::string Check(const ResourceSpans& resource_spans, int max_depth) {
                CheckText(resource_spans.schema_url(), "schema_url"));
 }
 
-// Each Mix takes the fields of a message in the order of the schema. Texts
-// and lists bring their length and a oneof its case, so that no two different
-// messages make one sequence of words.
+// Each Mix hashes the fields of a message in schema order. Strings and lists include their length, and a oneof includes
+// its case, so different messages never give the same sequence of words.
 
 void Mix(Fingerprint& into, const AnyValue& value);
 void Mix(Fingerprint& into, const KeyValue& pair);
 void Mix(Fingerprint& into, const Span::Event& event);
 void Mix(Fingerprint& into, const Span::Link& link);
 
-// The sign and the payload of a NaN do not survive JSON: all NaNs are one.
+// JSON loses a NaN's sign and payload, so all NaNs hash alike.
 std::uint64_t BitsOf(double value) {
   return value == value ? std::bit_cast<std::uint64_t>(value) : std::uint64_t{0x7FF8000000000000};
 }

@@ -1,5 +1,5 @@
-// The content of spans: walks a decoded request once to check it and once to
-// take fingerprints. See SpanSummary::content for what counts as content.
+// The content of spans: one pass over a decoded request validates it, and another computes fingerprints.
+// SpanSummary::content defines which fields count.
 #pragma once
 
 #include <cstdint>
@@ -13,20 +13,20 @@
 
 namespace tracing {
 
-// At most Batch::kMaxMessages, found without decoding any.
+// Whether there are at most Batch::kMaxMessages messages. It counts them without decoding.
 bool HasFewMessages(std::string_view bytes);
 
-// At most Batch::kMaxBytes bytes, nested a little deeper than a batch may be.
+// `bytes` must not exceed Batch::kMaxBytes. The nesting limit is slightly above that of a batch.
 bool DecodeRequest(std::string_view bytes, faultline::otlp::ExportTraceServiceRequest& request);
 
-// Every text is UTF-8 and no value is nested deeper than `max_value_depth`.
+// Checks that every string is UTF-8 and that no value is nested deeper than `max_value_depth`.
 absl::Status CheckRequest(const faultline::otlp::ExportTraceServiceRequest& request, int max_value_depth);
 
-// In the order of the request, which must have passed the check: the walk
-// follows nesting as deep as it goes.
+// The summaries are in request order. The request must have passed CheckRequest, because this recursion has no depth
+// limit.
 std::vector<SpanSummary> Summarise(const faultline::otlp::ExportTraceServiceRequest& request);
 
-// The first fields of a span, of which the simplest has no others.
+// The first fields of a span. A minimal span has no others.
 struct SpanHead {
   std::string_view trace_id;
   std::string_view span_id;
@@ -37,10 +37,10 @@ struct SpanHead {
   std::uint64_t start_nanos{};
   std::uint64_t end_nanos{};
 };
-// What the content of all spans of one scope begins with.
+// The fingerprint of a resource and a scope. The content fingerprint of each of their spans starts from it.
 core::Fingerprint SurroundingsOf(const faultline::otlp::ResourceSpans& resource_spans,
                                  const faultline::otlp::ScopeSpans& scope_spans);
-// All other fields are `rest`'s.
+// The fields that are not in `head` come from `rest`.
 SpanSummary Summarise(const SpanHead& head, const faultline::otlp::Span& rest, const core::Fingerprint& surroundings);
 
 // The string attribute service.name, or "".

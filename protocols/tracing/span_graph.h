@@ -1,9 +1,9 @@
-// SpanGraph: what is wrong with the shape of one trace.
+// SpanGraph: finds the structural defects of one trace.
 //
-// A sound trace is a tree: one root, and a parent for every other span (OpenTelemetry specification, "Trace API",
-// Span). Two things that look wrong are normal. A child may end, or even start, after its parent has ended, so only
-// starts are compared. The client's and the server's half of a call may share a span id (Zipkin's "shared" spans), so
-// two copies conflict only if they are of the same kind.
+// A well-formed trace is a tree: one root, and a parent for every other span (OpenTelemetry specification, "Trace API",
+// Span). Two apparent defects are normal. A child may end, or even start, after its parent has ended, so only starts
+// are compared. The client and server halves of a call may share a span id (Zipkin's "shared" spans), so two copies
+// conflict only if they are of the same kind.
 #pragma once
 
 #include <algorithm>
@@ -23,12 +23,12 @@ namespace tracing {
 
 enum class Defect : std::uint8_t {
   kOrphan,                // its parent is not in the trace
-  kCycle,                 // once for each cycle, at its least span id
+  kCycle,                 // reported once per cycle, at its smallest span id
   kSelfParent,            // a cycle of one span
   kSeveralRoots,          // at each root but the earliest
   kDuplicate,             // at each further copy that is equal in every field
   kConflictingDuplicate,  // at each further span of the same id and kind
-  kChildBeforeParent,     // by more than clocks may differ
+  kChildBeforeParent,     // by more than the allowed clock skew
 };
 inline constexpr std::array<std::string_view, 7> kDefectNames{
     "orphan", "cycle", "self-parent", "several-roots", "duplicate", "conflicting-duplicate", "child-before-parent"};
@@ -52,7 +52,7 @@ class SpanGraph {
     }
   }
 
-  // Without exact duplicates; by id, then by start.
+  // Without exact duplicates, sorted by id and then by start.
   std::span<const SpanOutline> spans() const { return spans_; }
   std::span<const SpanOutline> WithId(SpanId id) const {
     const auto* first =
@@ -60,7 +60,7 @@ class SpanGraph {
     return {first, std::partition_point(first, spans_.end(), [&](const auto& s) { return s.summary.id == id; })};
   }
 
-  // `max_skew`: two clocks may differ by so much.
+  // `max_skew` is the largest allowed difference between two clocks.
   core::List<SpanFinding> Findings(core::Duration max_skew) const {
     core::List<SpanFinding> findings;
     FindCopies(findings);
@@ -82,7 +82,7 @@ class SpanGraph {
 
  private:
   enum class Mark : std::uint8_t { kUnseen, kOnPath, kOnCycle, kDone };
-  // An id on the path towards a root, with those of its spans whose parents are still to be followed.
+  // An id on the path towards a root, with its spans whose parents have not been visited yet.
   struct Step {
     std::size_t place;
     std::span<const SpanOutline> left;
@@ -93,7 +93,7 @@ class SpanGraph {
   void FindCopies(core::List<SpanFinding>& findings) const {
     for (const SpanOutline& span : repeats_) findings.push_back({Defect::kDuplicate, span.summary});
     SpanId id;
-    unsigned kinds = 0;  // met under this id, a bit each
+    unsigned kinds = 0;  // bit mask of the kinds seen with this id
     for (const SpanOutline& span : spans_) {
       if (std::exchange(id, span.summary.id) != span.summary.id) kinds = 0;
       const unsigned kind = 1U << static_cast<unsigned>(span.kind);
@@ -108,7 +108,7 @@ class SpanGraph {
       if (IsValid(span.summary.parent)) continue;
       if (roots.empty() || roots.back().id != span.summary.id) roots.push_back(span.summary);
     }
-    // Of roots that start together, the longest is the true one.
+    // Of roots that start together, the longest counts as the real root.
     const auto* earliest = std::min_element(roots.begin(), roots.end(), [](const auto& a, const auto& b) {
       return std::tie(a.start_nanos, b.end_nanos) < std::tie(b.start_nanos, a.end_nanos);
     });
@@ -117,7 +117,8 @@ class SpanGraph {
     }
   }
 
-  // Depth first from every span, since no root leads to a cycle. Without recursion: a chain may be of any length.
+  // Searches depth first from every span, because a cycle is not reachable from a root. It is iterative, because a
+  // chain may be arbitrarily long.
   core::List<Mark> FindCycles(core::List<SpanFinding>& findings) const {
     core::List<Mark> marks(spans_.size());
     core::List<Step> path;
@@ -144,7 +145,7 @@ class SpanGraph {
     return marks;
   }
 
-  // The path has come back to `first`. Cycles that share a span count as one.
+  // Called when the path returns to `first`. Cycles that share a span count as one.
   void CloseCycle(std::size_t first, const core::List<Step>& path, core::List<Mark>& marks,
                   core::List<SpanFinding>& findings) const {
     std::size_t least = first;
@@ -155,7 +156,7 @@ class SpanGraph {
     findings.push_back({Defect::kCycle, spans_[least].summary});
   }
 
-  // Against the earliest span with the parent's id. A start of 0 is absent.
+  // Compares with the earliest span that has the parent's id. A start of 0 means absent.
   bool StartsTooEarly(const SpanSummary& child, core::Duration max_skew) const {
     const SpanSummary& parent = WithId(child.parent).front().summary;
     if (child.start_nanos == 0 || child.start_nanos >= parent.start_nanos) return false;

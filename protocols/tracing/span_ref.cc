@@ -24,7 +24,7 @@ constexpr std::uint32_t kStatusCode = 3 << 3;
 struct Field {
   std::uint32_t tag;
   std::string_view whole;
-  std::string_view value;  // behind the tag
+  std::string_view value;  // the bytes after the tag
 
   std::uint64_t Number() const { return core::WireReader{value}.Varint(); }
   std::string_view Message() const {
@@ -95,7 +95,7 @@ struct SpanRef::Layout {
   static const Bytes& ResourceOf(const SpanRef& span) { return span.layout_->resources[PlaceOf(span).resource]; }
   static const Bytes& ScopeOf(const SpanRef& span) { return span.layout_->scopes[PlaceOf(span).scope]; }
 
-  // Writes one ResourceSpans with the first spans, as far as they share their scope. Returns how many they are.
+  // Writes one ResourceSpans with the longest prefix of `spans` that shares a scope. Returns the prefix's length.
   static std::size_t AppendFirst(std::span<const SpanRef> spans, std::string& out) {
     const Bytes& resource = ResourceOf(spans.front());
     const Bytes& scope = ScopeOf(spans.front());

@@ -1,7 +1,7 @@
 // SpanRef: one span of an export, for collectors that regroup spans by trace, by receiver or into larger batches.
 //
-// Splitting finds where each span lies in the bytes of its export, and joining copies those bytes. Nothing is decoded
-// and encoded again, so unknown fields arrive as they were sent.
+// Split locates each span in the bytes of its export, and Join copies those bytes. Nothing is re-encoded, so unknown
+// fields are preserved.
 #pragma once
 
 #include <cstddef>
@@ -16,10 +16,10 @@
 
 namespace tracing {
 
-// OTLP's numbers. A number that OTLP does not have reads as kUnspecified.
+// Numbered as in OTLP. An unknown number is read as kUnspecified.
 enum class SpanKind : std::uint8_t { kUnspecified, kInternal, kServer, kClient, kProducer, kConsumer };
 
-// What it takes to judge the shape of a trace and to sample it.
+// The fields needed to check a trace's structure and to sample it.
 struct SpanOutline {
   SpanSummary summary;
   SpanKind kind{};
@@ -49,7 +49,7 @@ class SpanRef {
 };
 
 core::List<SpanRef> Split(const Batch& batch);
-// One export with these spans in this order, each under its own resource and scope. A new export names no service.
+// One export with these spans in this order, each under its own resource and scope. A new export's service() is empty.
 Batch Join(std::span<const SpanRef> spans);
 
 }  // namespace tracing

@@ -73,8 +73,8 @@ class Auditor {
     for (const std::size_t service : services) ++audit_.services[service].traces;
   }
 
-  // Where two halves share an id, the client's half calls the server's, and the server's half has the children.
-  // Null: there is no caller, or several spans could be it.
+  // If two halves share an id, the client half calls the server half, and the server half is the parent of the
+  // children. Returns null if there is no caller, or if it is ambiguous.
   static const SpanOutline* CallerOf(const SpanOutline& span, const SpanGraph& graph) {
     const auto halves = graph.WithId(span.summary.id);
     if (halves.size() > 1 && span.kind == SpanKind::kServer) return HalfOf(halves, SpanKind::kClient);

@@ -1,4 +1,4 @@
-// Audit of recorded traces: what each service exported, what is wrong with the traces, and how far clocks differ.
+// An audit of recorded traces: span counts per service, structural defects, and clock offsets.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +14,7 @@ namespace tracing {
 
 struct TraceAudit {
   struct Service {
-    std::string name;  // "unknown_service" if its resource has none, as SDKs say
+    std::string name;  // "unknown_service" if its resource has none, as in the SDKs
     std::uint64_t spans{};
     std::uint64_t traces{};
     std::uint64_t errors{};
@@ -23,14 +23,14 @@ struct TraceAudit {
   struct Finding {
     Defect defect{};
     SpanSummary span;
-    std::size_t service{};  // in `services`
+    std::size_t service{};  // index into `services`
   };
 
-  std::uint64_t spans{};    // repeats and invalid ones included
+  std::uint64_t spans{};    // including duplicates and invalid spans
   std::uint64_t invalid{};  // without usable ids: they belong to no trace
   std::uint64_t traces{};
-  std::vector<Service> services;  // by name
-  std::vector<Finding> findings;  // by trace
+  std::vector<Service> services;  // sorted by name
+  std::vector<Finding> findings;  // sorted by trace
 };
 
 // The result does not depend on the order of exports or of spans. `max_skew`: see SpanGraph::Findings.

@@ -16,7 +16,7 @@ namespace {
 using google::protobuf::io::GzipInputStream;
 using google::protobuf::io::ZeroCopyInputStream;
 
-constexpr std::size_t kHeadBytes = 4096;  // tell what a file holds
+constexpr std::size_t kHeadBytes = 4096;  // enough to detect the format
 constexpr std::size_t kLengthBytes = 4;
 constexpr std::string_view kGzip = "\x1F\x8B";
 
@@ -31,7 +31,8 @@ std::size_t LengthAt(std::string_view bytes) {
   return length;
 }
 
-// A length that a batch may have begins with a byte that begins no text and no request. A zero beside it is UTF-16.
+// No text or request starts with the first byte of a valid length, except UTF-16 text. The byte after the length rules
+// that out.
 bool IsLengthPrefixed(std::string_view head) {
   while (head.size() > kLengthBytes && LengthAt(head) == 0) head.remove_prefix(kLengthBytes);
   if (head.size() <= kLengthBytes || LengthAt(head) > Batch::kMaxBytes) return false;
@@ -39,7 +40,7 @@ bool IsLengthPrefixed(std::string_view head) {
   return head.starts_with('\n') || head.starts_with('{') || head.starts_with(kZstd);
 }
 
-// In UTF-16 without a mark, what is not ASCII may look like text and be anything.
+// Binary data can look like UTF-16 without a byte order mark, so such input counts as text only if it starts like JSON.
 bool IsText(std::string_view head) {
   const std::string text = core::ReadSavedText(std::string(head));
   const std::size_t first = text.find_first_not_of(" \t\n");
@@ -64,7 +65,7 @@ std::optional<std::string_view> NextPiece(ZeroCopyInputStream& in) {
   return std::string_view(static_cast<const char*>(data), static_cast<std::size_t>(size));
 }
 
-// Only as much as it takes to see that it is of no use, if it is.
+// Stops after the first bytes if they show an unsupported format.
 absl::StatusOr<TraceContent> ReadAll(ZeroCopyInputStream& in, std::string_view name) {
   std::string head;
   while (head.size() < kHeadBytes) {
@@ -87,7 +88,7 @@ absl::StatusOr<TraceContent> ReadAll(ZeroCopyInputStream& in, std::string_view n
   return content;
 }
 
-// Tells whether the last member of a gzip file came to its end, which GzipInputStream keeps to itself.
+// Reports whether the last member of a gzip file is complete, which GzipInputStream does not expose.
 class CheckedGzip : public ZeroCopyInputStream {
  public:
   explicit CheckedGzip(ZeroCopyInputStream* file) : unpacked_(file, GzipInputStream::GZIP) {}
@@ -117,7 +118,7 @@ absl::StatusOr<TraceContent> ReadPacked(ZeroCopyInputStream& unpacked, std::stri
   return Refused(name, "is cut short or damaged: " + packer + " cannot unpack all of it; copy it again");
 }
 
-// With `compression: zstd` the collector packs each message by itself.
+// With `compression: zstd`, the Collector compresses each message separately.
 absl::Status UnpackMessage(std::string_view message, std::size_t most, std::string& unpacked) {
   if (!ReadsZstd()) {
     return absl::InvalidArgumentError(
@@ -156,7 +157,7 @@ absl::StatusOr<TraceContent> ReadTraceContent(ZeroCopyInputStream& file, std::st
 absl::Status ForEachMessage(std::string_view bytes, std::string_view name,
                             const std::function<absl::Status(std::string_view message, std::size_t number)>& take) {
   const std::size_t size = bytes.size();
-  std::size_t room = kMaxTraceFileBytes;  // for what is unpacked
+  std::size_t room = kMaxTraceFileBytes;  // remaining budget for unpacked bytes
   for (std::size_t number = 1; !bytes.empty(); ++number) {
     const std::size_t length = LengthAt(bytes);
     const std::size_t at = size - bytes.size();

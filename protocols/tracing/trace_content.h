@@ -1,9 +1,8 @@
-// What a file of recorded traces holds, whatever it is called: unpacked, and told
-// apart by its first bytes.
+// Unpacks a file of recorded traces and detects its format from its first bytes, not from its name.
 //
-// The OpenTelemetry collector's file exporter puts JSON into any file, or, with
-// `format: proto`, binary messages behind their lengths; log rotation compresses
-// the older ones (opentelemetry-collector-contrib, exporter/fileexporter/README.md).
+// The OpenTelemetry Collector's file exporter writes JSON under any file name, or length-prefixed binary messages with
+// `format: proto`. Log rotation compresses the older files (opentelemetry-collector-contrib,
+// exporter/fileexporter/README.md).
 #pragma once
 
 #include <cstddef>
@@ -17,24 +16,24 @@
 
 namespace tracing {
 
-// Of one file, also unpacked.
+// The size limit of one file. It also applies after unpacking.
 inline constexpr std::size_t kMaxTraceFileBytes = std::size_t{256} << 20;
 
 struct TraceContent {
   enum class Kind : std::uint8_t {
-    kText,      // in UTF-8, its lines end in LF
+    kText,      // converted to UTF-8 with LF line ends
     kRequest,   // one binary ExportTraceServiceRequest
-    kMessages,  // each behind its length
-    kOther,     // without its bytes
+    kMessages,  // length-prefixed messages
+    kOther,     // unrecognised; `bytes` is empty
   };
   Kind kind{};
   std::string bytes;
 };
 
-// gzip and zstd are unpacked. Of other packers the error says how to unpack the file.
+// Unpacks gzip and zstd. For other compression formats, the error says how to unpack the file.
 absl::StatusOr<TraceContent> ReadTraceContent(google::protobuf::io::ZeroCopyInputStream& file, std::string_view name);
 
-// Calls `take` with each of kMessages and with its number, from 1, until there is an error.
+// Calls `take` with each message of kMessages content and its number, from 1. Stops at the first error.
 absl::Status ForEachMessage(std::string_view bytes, std::string_view name,
                             const std::function<absl::Status(std::string_view message, std::size_t number)>& take);
 

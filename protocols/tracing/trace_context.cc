@@ -10,7 +10,7 @@ namespace {
 constexpr std::size_t kVersion00Length = 55;  // version-trace-parent-flags: 2+1+32+1+16+1+2
 constexpr std::uint8_t kKnownFlags = kSampled | kRandomTraceId;
 
-// Exactly as many digits as there are characters, lower case only.
+// Every character must be a lower-case hexadecimal digit.
 std::optional<std::uint64_t> ParseHex(std::string_view digits) {
   std::uint64_t value = 0;
   for (const char c : digits) {
@@ -25,14 +25,14 @@ std::optional<std::uint64_t> ParseHex(std::string_view digits) {
   return value;
 }
 
-// RFC 9110 §5.5: blanks around a header's value are not part of it.
+// RFC 9110 §5.5: whitespace around a header's value is not part of it.
 std::string_view WithoutBlanksAround(std::string_view text) {
   const std::size_t first = text.find_first_not_of(" \t");
   if (first == text.npos) return {};
   return text.substr(first, text.find_last_not_of(" \t") - first + 1);
 }
 
-// §3.2.4: version 00 ends after its flags; a higher version may go on after a "-".
+// §3.2.4: version 00 ends after its flags; a higher version may continue after a "-".
 bool LengthFitsVersion(std::string_view header, std::uint64_t version) {
   if (header.size() == kVersion00Length) return true;
   return version != 0 && header[kVersion00Length] == '-';
@@ -48,7 +48,7 @@ bool IsKey(std::string_view key) {
          std::all_of(key.begin(), key.end(), IsKeyCharacter);
 }
 
-// A leading blank belongs to the value, a trailing one cannot be told from padding.
+// A leading space is part of the value. A trailing space is invalid, because it cannot be distinguished from padding.
 bool IsValue(std::string_view value) {
   return !value.empty() && value.size() <= 256 && value.back() != ' ' &&
          std::all_of(value.begin(), value.end(), IsValueCharacter);
@@ -58,9 +58,8 @@ bool HasKey(const Tracestate& state, std::string_view key) {
   return std::any_of(state.begin(), state.end(), [key](const TracestateMember& member) { return member.key == key; });
 }
 
-// False: the member is bad, or one too many. Of a key that is here twice the first
-// value is the later one, since writers add to the left: it stays, and the other goes
-// (w3c/trace-context, test/test.py, test_tracestate_duplicated_keys).
+// Returns false if the member is invalid or exceeds the limit. For a duplicate key it keeps the first value, which is
+// the newer one because writers prepend (w3c/trace-context, test/test.py, test_tracestate_duplicated_keys).
 bool ParseMember(std::string_view text, Tracestate& state) {
   const std::size_t equals = text.find('=');
   if (equals == text.npos) return false;

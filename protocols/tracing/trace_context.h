@@ -1,10 +1,8 @@
-// W3C Trace Context Level 2: the two headers by which a trace crosses a process.
+// W3C Trace Context Level 2: the two headers that carry a trace from one process to another.
 //
-// A reader must be strict where lenience would invent a trace (upper case, zero
-// ids, version ff) and lenient where strictness would break the future (higher
-// versions, unknown flags). A traceparent that is not accepted is ignored as a
-// whole, its tracestate too, and a new trace starts; a bad tracestate never
-// harms the traceparent.
+// The parser is strict where lenience would invent a trace (upper case, zero ids, version ff). It is lenient where
+// forward compatibility requires it (higher versions, unknown flags). An invalid traceparent is ignored together with
+// its tracestate, and a new trace starts. An invalid tracestate does not affect the traceparent.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +18,7 @@
 namespace tracing {
 
 inline constexpr std::uint8_t kSampled = 1;
-inline constexpr std::uint8_t kRandomTraceId = 2;  // copied along, never invented
+inline constexpr std::uint8_t kRandomTraceId = 2;  // propagated, but never set here
 
 struct TraceContext {
   TraceId trace{};
@@ -29,10 +27,10 @@ struct TraceContext {
   bool operator==(const TraceContext&) const = default;
 };
 
-// The value of the one traceparent header. Nothing: start a new trace.
+// Parses the value of a traceparent header. If it returns nothing, start a new trace.
 std::optional<TraceContext> ParseTraceparent(std::string_view header);
 
-// Always version 00, the one we know.
+// Always writes version 00, the only one implemented.
 std::string FormatTraceparent(const TraceContext& context);
 
 struct TracestateMember {
@@ -43,21 +41,20 @@ struct TracestateMember {
 using Tracestate = std::vector<TracestateMember>;  // the latest writer first, keys distinct
 
 inline constexpr std::size_t kMaxTracestateMembers = 32;
-inline constexpr std::size_t kMinTracestateLength = 512;  // this much must be passed on
+inline constexpr std::size_t kMinTracestateLength = 512;  // the minimum length that must be propagated
 
-// The values of all tracestate headers in order. Nothing: the list is dropped.
+// Parses the values of all tracestate headers, in order. Returns nothing if the whole list must be dropped.
 std::optional<Tracestate> ParseTracestate(std::span<const std::string_view> headers);
 
-// Puts our entry to the left, where a new or changed one goes (§3.5), and
-// forgets the oldest if there are too many. False, and no change, if key or
-// value may not stand in the header.
+// Puts a new or changed member at the front (§3.5), and drops the oldest if there are too many. Returns false and
+// changes nothing if the key or the value is invalid.
 bool SetTracestateMember(Tracestate& state, std::string_view key, std::string_view value);
 
-// The header's value; "" needs no header. If it were longer than `limit`, whole
-// members go: those over 128 characters first, then from the right (§3.3.1.5).
+// The header's value; omit the header if it is "". To fit into `limit`, whole members are dropped: first those over 128
+// characters, then from the right (§3.3.1.5).
 std::string FormatTracestate(const Tracestate& state, std::size_t limit = kMinTracestateLength);
 
-// Whatever carries names and values: HTTP headers, gRPC metadata, the headers of a queue's message.
+// An entry of any carrier: HTTP headers, gRPC metadata, or the headers of a queued message.
 struct Header {
   std::string name;
   std::string value;
@@ -69,7 +66,7 @@ struct PropagatedContext {
   bool operator==(const PropagatedContext&) const = default;
 };
 
-// Names match in any case (§3.2.1). Nothing: there is no valid traceparent, or there are several.
+// Names are case-insensitive (§3.2.1). Returns nothing unless there is exactly one traceparent and it is valid.
 std::optional<PropagatedContext> Extract(std::span<const Header> carrier);
 // Replaces both headers, and writes their names in lower case.
 void Inject(const PropagatedContext& propagated, std::vector<Header>& carrier);

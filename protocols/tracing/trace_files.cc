@@ -26,10 +26,10 @@ constexpr std::string_view kIndexName = "index.json";
 constexpr std::string_view kDecodedName = "decoded.jsonl";
 constexpr int kPieceBytes = 1 << 20;
 
-// A recording longer than this is one with a broken timestamp in it.
+// A longer recording must contain a broken timestamp.
 constexpr core::Duration kLongestRecording = std::chrono::hours(24 * 366 * 10);
 
-// An export whose time is not known yet unless an index gave it.
+// An export. At this stage it has a time only if an index gave one.
 struct Export {
   std::optional<core::Duration> at;
   Batch batch;
@@ -69,13 +69,13 @@ absl::Status AddText(Recording& recording, const std::string& name, std::string_
   return added.ok() ? read : added;
 }
 
-// Binary, unless an encoding of the collector's made text of it.
+// A message is binary, unless the Collector was configured with a JSON encoding.
 absl::Status AddMessage(Recording& recording, const std::string& origin, std::string_view message) {
   if (message.starts_with('{')) return AddText(recording, origin, message);
   return recording.Add(Batch::FromBytes(std::string(message)), origin);
 }
 
-// NotFound: the file holds no traces.
+// Returns NotFound if the file holds no traces.
 absl::Status AddFile(Recording& recording, const std::string& name, ZeroCopyInputStream& file) {
   absl::StatusOr<TraceContent> content = ReadTraceContent(file, name);
   if (!content.ok()) return content.status();
@@ -93,12 +93,12 @@ absl::Status AddFile(Recording& recording, const std::string& name, ZeroCopyInpu
                                  "; it is not read as text, since it has NUL or other control characters");
   }
   if (!content->bytes.empty()) return AddText(recording, name, content->bytes);
-  // A request without spans has no bytes at all. Here only the name can tell, and an index counts it.
+  // A request without spans is an empty file, so only the name identifies it. It is kept because an index counts it.
   if (name.ends_with(".bin") || name.ends_with(".pb")) return recording.Add(Batch(), name);
   return absl::NotFoundError(name + ": the file is empty; record it again or remove it");
 }
 
-// Opens a path, on a disk or in memory, for whoever reads it.
+// Opens a path, on disk or in memory, and passes the stream to `read`.
 using ReadStream = std::function<absl::Status(ZeroCopyInputStream& file)>;
 using Open = std::function<absl::Status(const fs::path& path, const ReadStream& read)>;
 
@@ -160,7 +160,7 @@ absl::StatusOr<Index> ParseIndex(std::string_view name, std::string_view content
   return index;
 }
 
-// Gives the exports from `first` on, those of one folder, their times.
+// Sets the times of one folder's exports, which start at index `first`.
 absl::Status ApplyIndex(const fs::path& path, Recording& recording, std::size_t first, const Open& open) {
   absl::StatusOr<Index> index;
   absl::Status opened = open(path, [&](ZeroCopyInputStream& file) {
@@ -180,7 +180,7 @@ absl::Status ApplyIndex(const fs::path& path, Recording& recording, std::size_t 
   return absl::OkStatus();
 }
 
-// One folder's own files, sorted. Symbolic links to folders are not followed.
+// By folder: the files directly in it, sorted. Symbolic links to folders are not followed.
 using Folders = std::map<std::string, std::vector<fs::path>>;
 
 absl::StatusOr<Folders> ListFiles(const fs::path& root) {
@@ -195,7 +195,7 @@ absl::StatusOr<Folders> ListFiles(const fs::path& root) {
   return folders;
 }
 
-// What holds no traces is left out, and named.
+// Files without traces are skipped and listed in `left_out`.
 absl::Status AddFolder(Recording& recording, const std::vector<fs::path>& files, const Open& open) {
   const std::size_t first = recording.exports.size();
   const bool has_binary =
@@ -239,7 +239,7 @@ std::optional<std::uint64_t> EarliestStart(const std::vector<Export>& exports) {
   return earliest;
 }
 
-// An export without a usable timestamp arrives at once.
+// An export without a usable timestamp arrives at time 0.
 core::Duration LatestEnd(const Export& e, std::uint64_t origin) {
   std::uint64_t latest = origin;
   for (const SpanSummary& span : e.batch.spans()) latest = std::max(latest, span.end_nanos);
@@ -247,7 +247,7 @@ core::Duration LatestEnd(const Export& e, std::uint64_t origin) {
   return core::Duration(static_cast<core::Duration::rep>(std::min(latest - origin, longest)));
 }
 
-// Without the exports that have no spans: OTLP's senders make none.
+// Drops the exports that have no spans, because OTLP senders produce none.
 absl::StatusOr<std::vector<RecordedExport>> Timed(std::string_view name, Recording recording) {
   std::erase_if(recording.exports, [](const Export& e) { return e.batch.spans().empty(); });
   if (recording.exports.empty()) return Problem(name, "holds no span; nothing to replay");

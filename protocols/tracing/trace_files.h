@@ -1,21 +1,19 @@
 // Reads recorded traces from files, for replay.
 //
-// A file is what it holds, not what it is called: text as trace_text.h describes
-// it, one binary ExportTraceServiceRequest, or many behind their lengths
-// (trace_content.h), each also compressed by gzip or zstd. A folder is all files below it,
-// in the order of their paths; those that hold no traces are left out and named.
+// A file's content determines its format, not its name. It may be text (trace_text.h), one binary
+// ExportTraceServiceRequest, or length-prefixed requests (trace_content.h), each optionally compressed with gzip or
+// zstd. A folder is read recursively, in path order. Files without traces are skipped and reported.
 //
-// Each object or request is one export. When it arrived is in a folder's
-// index.json, {"requests":[{"no":0,"t_ms":306},...]}: request `no` is the export
-// of that number, from 0, among the files directly in that folder. Without an
-// index an export arrives at its latest span end, counted from the earliest
-// span start of the whole input (timestamps of 0 are absent ones). That is the
-// earliest it can have been complete; it also keeps the order of exports that
-// real batching makes, children often before their parents. Exports without spans
-// count in an index and are then left out.
+// Each object or request is one export. A folder's index.json may give the arrival times:
+// {"requests":[{"no":0,"t_ms":306},...]}. `no` numbers the exports of the files directly in that folder, from 0.
+// Exports without spans count in that numbering and are then dropped.
 //
-// Not traces: a folder's index.json, and next to .bin files their readable copy
-// decoded.jsonl, which would double every span.
+// Without an index, an export arrives at its latest span end, measured from the earliest span start of the whole input.
+// Timestamps of 0 count as absent. That is the earliest time at which the export could have been complete. It also
+// preserves the order that real batching produces, in which children often precede their parents.
+//
+// Two files are not read as traces: index.json, and decoded.jsonl next to .bin files. The latter is their readable
+// copy, and would duplicate every span.
 #pragma once
 
 #include <string>
@@ -27,13 +25,13 @@
 
 namespace tracing {
 
-// Of one input; a file has its own limit, kMaxTraceFileBytes.
+// Limits for one whole input. Each file is also limited by kMaxTraceFileBytes.
 inline constexpr std::size_t kMaxExports = 1'000'000;
 inline constexpr std::size_t kMaxSpans = 16'000'000;  // about 4 GB in memory
 
-// In the order of `at`; equal times keep the order of the input. At least one
-// span, or an error that names the file, the line, the field and the remedy.
-// `left_out` gets a sentence for each file of a folder that holds no traces.
+// Returns the exports sorted by `at`; ties keep the input order. The result has at least one span. An error names the
+// file, the line, the field and the remedy. `left_out` receives a sentence for each file in a folder that holds no
+// traces.
 absl::StatusOr<std::vector<RecordedExport>> ReadTraces(const std::string& path,
                                                        std::vector<std::string>* left_out = nullptr);
 

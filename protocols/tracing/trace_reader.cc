@@ -17,7 +17,7 @@ namespace {
 using faultline::otlp::AnyValue;
 
 constexpr std::int64_t kSecond = 1'000'000'000;  // nanoseconds
-constexpr std::uint32_t kMaxDays = 100'000;      // of a span, so that its nanoseconds fit
+constexpr std::uint32_t kMaxDays = 100'000;      // of a span's duration, so that its nanoseconds do not overflow
 
 bool IsHexadecimal(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](unsigned char c) { return absl::ascii_isxdigit(c); });
@@ -43,7 +43,7 @@ std::string CamelCase(std::string_view snake_case) {
   return camel;
 }
 
-// Takes a number of exactly `digits` digits and the character after it off the text.
+// Consumes a number of exactly `digits` digits, followed by `after`.
 std::optional<int> TakeNumber(std::string_view& text, std::size_t digits, std::string_view after) {
   if (text.size() < digits + after.size()) return std::nullopt;
   int number = 0;
@@ -56,7 +56,7 @@ std::optional<int> TakeNumber(std::string_view& text, std::size_t digits, std::s
   return number;
 }
 
-// Nanoseconds; more digits are too fine for us.
+// Consumes a decimal fraction and returns it in nanoseconds. Further digits are ignored.
 std::int64_t TakeFraction(std::string_view& text) {
   if (!text.starts_with('.')) return 0;
   text.remove_prefix(1);
@@ -191,7 +191,7 @@ void TraceReader::ReadPlainValue(AnyValue& value, int depth_left) {
       std::int64_t whole = 0;
       if (ParseAll(number, whole)) return value.set_int_value(whole);
       double fraction = 0;
-      static_cast<void>(ParseAll(number, fraction));  // one out of range stays 0
+      static_cast<void>(ParseAll(number, fraction));  // an out-of-range number stays 0
       return value.set_double_value(fraction);
     }
     case Kind::kString:
@@ -212,7 +212,7 @@ void TraceReader::ReadPlainValue(AnyValue& value, int depth_left) {
       return;
     }
     case Kind::kNothing:
-      return Skip();  // says what is wrong
+      return Skip();  // reports the error
   }
 }
 

@@ -1,4 +1,4 @@
-// What the readers of recorded traces in JSON share, whichever program wrote them.
+// Helpers shared by the readers of all JSON trace formats.
 #pragma once
 
 #include <cstddef>
@@ -14,12 +14,12 @@
 
 namespace tracing {
 
-// One level of values is at most four of JSON ({"kvlistValue":{"values":[{"value":),
-// below at most fifteen.
+// Each level of attribute values takes at most four JSON levels ({"kvlistValue":{"values":[{"value":). At most fifteen
+// more enclose the outermost value.
 inline constexpr std::size_t kMaxTraceJsonDepth = 4 * Batch::kMaxValueDepth + 20;
 
-// SDKs cut long texts between the halves of a surrogate pair (JavaScript's
-// `substring`), and the OpenTelemetry collector reads U+FFFD there; so do we.
+// SDKs may truncate a long string inside a surrogate pair (JavaScript's `substring`). Like the OpenTelemetry Collector,
+// this reader substitutes U+FFFD.
 class TraceReader : public JsonReader {
  public:
   TraceReader(std::string_view text, std::string_view name, std::size_t first_line = 1)
@@ -30,8 +30,8 @@ class TraceReader : public JsonReader {
   // The next key whose value is not null, in lowerCamelCase.
   std::optional<std::string_view> NextField();
 
-  // Three characters make a message of a hundred bytes: the size of the text does
-  // not bound the memory. So messages are counted, anew for each export.
+  // Three characters can become a message of a hundred bytes, so the size of the text does not bound memory. Messages
+  // are therefore counted per export.
   bool CountMessage();
   void BeginExport() { messages_left_ = Batch::kMaxMessages; }
   template <class ReadElement>
@@ -40,21 +40,21 @@ class TraceReader : public JsonReader {
     while (NextElement() && CountMessage()) read();
   }
 
-  // An id in hexadecimal digits, as OTLP has it; from then on also in base64, as
-  // ProtoJSON writes it. Such an id has `size` bytes.
+  // Reads a hexadecimal id, as in OTLP. After AllowBase64Ids(), it also accepts ProtoJSON's base64 if that decodes to
+  // `size` bytes.
   std::string ReadId(std::size_t size);
   void AllowBase64Ids() { base64_ids_ = true; }
-  // Of programs that leave leading zeros out, or write "0x" before it. All zeros are no id.
+  // Reads an id that may omit leading zeros or start with "0x". Returns "" for an all-zero id.
   std::string ReadShortId(std::size_t size);
 
-  // Microseconds, also with decimals or in quotes, as nanoseconds.
+  // Reads microseconds, which may have decimals or quotes, and returns nanoseconds.
   std::uint64_t ReadMicroseconds();
-  // Nanoseconds since 1970, also written as a date and time of RFC 3339; 0 for those before.
+  // Reads nanoseconds since 1970, or an RFC 3339 timestamp. Returns 0 for an earlier time.
   std::uint64_t ReadTimestamp();
-  // Nanoseconds, also written as "00:00:00.0400000" or, with days, "1.00:00:00".
+  // Reads a duration: nanoseconds, "00:00:00.0400000" or, with days, "1.00:00:00".
   std::uint64_t ReadElapsed();
 
-  // Any JSON as the value of an attribute.
+  // Reads any JSON value as an attribute value.
   void ReadPlainValue(faultline::otlp::AnyValue& value, int depth_left = Batch::kMaxValueDepth);
 
  private:
@@ -65,7 +65,7 @@ class TraceReader : public JsonReader {
 inline constexpr std::size_t kTraceIdBytes = 16;
 inline constexpr std::size_t kSpanIdBytes = 8;
 
-// Takes the exports of a text as they are read. False: enough, the caller knows why.
+// Receives each export as it is read. Returning false stops the reader without an error.
 using TakeExport = std::function<bool(const faultline::otlp::ExportTraceServiceRequest& request, std::size_t line)>;
 
 }  // namespace tracing

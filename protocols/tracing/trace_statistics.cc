@@ -17,7 +17,7 @@ using faultline::otlp::ScopeSpans;
 using faultline::otlp::Span;
 using faultline::otlp::Status;
 
-// A span with what the statistics of its trace need.
+// A span with the name of its service.
 struct Member {
   SpanSummary span;
   std::string service;
@@ -98,8 +98,8 @@ class Shape {
     std::uint64_t longest;
     bool cyclic;
   };
-  // Peels off nodes whose parents are all peeled off; a cycle, and what hangs
-  // below it, remains. A loop, because a hostile chain is as long as it likes.
+  // Repeatedly removes the nodes whose parents are all removed. Only cycles and their descendants remain. It is
+  // iterative, because a chain in untrusted input may be arbitrarily long.
   Chains MeasureChains() const {
     std::vector<std::size_t> waiting_for = parents_left_;
     std::vector<std::uint64_t> depth(children_.size());

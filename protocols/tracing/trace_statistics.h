@@ -1,10 +1,8 @@
-// Counts what is in a recording, odd things above all: what a reader of real
-// traces must expect and an ideal trace would not have.
+// Statistics of a recording, above all the anomalies that real traces have and ideal ones do not.
 //
-// A pair is a span (exact duplicates removed) with every other span of its trace
-// that carries its parent id; when several spans share an id one child makes
-// several pairs. Invalid spans are counted under `spans`, `invalid` and what a
-// single span shows; they belong to no trace.
+// A pair is a span and another span of its trace whose id is the first one's parent id, ignoring exact duplicates. If
+// several spans share that id, one child forms several pairs. Invalid spans belong to no trace. They count only in
+// `spans`, `invalid` and the statistics of single spans.
 #pragma once
 
 #include <array>
@@ -18,28 +16,28 @@
 namespace tracing {
 
 struct TraceStatistics {
-  std::uint64_t spans{};  // repeats included
+  std::uint64_t spans{};  // including duplicates
   std::uint64_t invalid{};
   std::uint64_t traces{};
-  std::uint64_t services{};          // distinct, not empty
+  std::uint64_t services{};          // distinct nonempty names
   std::uint64_t exact_duplicates{};  // equal in content to a span read before
-  std::uint64_t span_id_reuse{};     // (trace, span id) carried by several spans that are no duplicates
+  std::uint64_t span_id_reuse{};     // (trace, span id) pairs used by several distinct spans
   std::uint64_t roots{};             // distinct (trace, span id) without a parent
   std::uint64_t rootless_traces{};
   std::uint64_t multi_root_traces{};
-  std::uint64_t orphans{};  // without duplicates: spans whose parent is not in the trace
+  std::uint64_t orphans{};  // distinct spans whose parent is not in the trace
   std::uint64_t traces_with_orphans{};
   std::uint64_t disconnected_traces{};  // more than one component
   std::uint64_t parent_cycles{};        // traces in which some span is its own ancestor
   std::uint64_t negative_duration{};
   std::uint64_t zero_duration{};
-  std::uint64_t zero_start{};  // absent
+  std::uint64_t zero_start{};  // spans without a start time
   std::uint64_t parent_child_pairs{};
   std::uint64_t child_starts_before_parent{};
   std::uint64_t child_ends_after_parent{};
   std::uint64_t child_after_parent_ended{};  // asynchronous work
-  std::uint64_t cross_service_edges{};       // pairs of different services
-  std::uint64_t max_depth{};                 // edges from a span without a parent in the trace downwards
+  std::uint64_t cross_service_edges{};       // pairs whose spans are in different services
+  std::uint64_t max_depth{};                 // edges on the longest path down from a root or an orphan
   std::uint64_t max_spans_in_trace{};        // without duplicates
   std::uint64_t links{};
   std::uint64_t events{};

@@ -21,7 +21,7 @@ using faultline::otlp::ResourceSpans;
 enum class Form : std::uint8_t {
   kOther,
   kRequest,
-  kResourceSpans,  // for itself, as the Java SDK logs it
+  kResourceSpans,  // without an enclosing request, as the Java SDK logs it
   kStoredTrace,
   kTraceAnswer,
   kJaegerTraces,
@@ -32,7 +32,7 @@ enum class Form : std::uint8_t {
 
 bool IsConsole(Form form) { return form >= Form::kContextSpan; }
 
-// An object is what its first telling key says.
+// The first recognised key determines an object's format.
 Form FormOf(std::string_view object) {
   static const std::map<std::string_view, Form> kForms = {
       {"resourceSpans", Form::kRequest},
@@ -88,7 +88,7 @@ class TraceText {
  private:
   enum class Seen : std::uint8_t { kNothing, kConsole, kExports };
 
-  // What cannot be read may be no traces at all.
+  // An error before the first trace gives NotFound, because the file may not contain traces at all.
   absl::Status Judged(const TraceReader& in) const {
     if (in.ok()) return absl::OkStatus();
     std::string message(in.status().message());
@@ -117,7 +117,8 @@ class TraceText {
     return go_on && in_.ok();
   }
 
-  // A span that is no JSON yet. Other objects may be shown in the same way.
+  // Reads a span that was translated into JSON. Skips objects without the key `telling`: a program may print others
+  // too.
   bool ReadTranslated(const Translated& object, std::string_view telling, void (*read)(TraceReader&, ResourceSpans&)) {
     const std::size_t line = in_.Line();
     in_.StepOver(object.length);
@@ -181,9 +182,9 @@ class TraceText {
   std::string_view name_;
   const TakeExport& take_;
   Seen seen_ = Seen::kNothing;
-  std::uint64_t others_ = 0;  // objects without spans that nobody was told of, since nothing was known to be a trace
-  absl::Status stray_;        // the first line that is no JSON
-  absl::Status span_;         // of the last span that was no JSON
+  std::uint64_t others_ = 0;  // objects without spans, held back until the next object with traces
+  absl::Status stray_;        // the error for the first line that is not JSON
+  absl::Status span_;         // the status of the last translated span
 };
 
 }  // namespace

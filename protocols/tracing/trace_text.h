@@ -1,13 +1,12 @@
-// Recorded traces as text: objects of JSON, one after another, whoever wrote them.
+// Reads recorded traces from text: a sequence of JSON objects in any of these formats.
 //
 //   OTLP                {"resourceSpans":[…]}: the OpenTelemetry collector's file exporter, SDKs
 //   a trace store       tempo.h, jaeger.h
 //   an SDK's console    sdk_console.h
 //
-// The objects may be on one line each, over many lines, or in an array. What a
-// program printed between the spans on its console is passed over; anywhere else
-// a line that is no JSON is an error. Objects that hold no spans, such as metrics
-// that a collector wrote into the same file, are exports without spans.
+// The objects may be on one line each, span many lines, or be in an array. In console output, other lines between the
+// spans are skipped. In all other formats, a line that is not JSON is an error. Objects without spans, such as metrics
+// that a collector wrote into the same file, count as empty exports.
 #pragma once
 
 #include <string_view>
@@ -17,10 +16,10 @@
 
 namespace tracing {
 
-// NotFound, with what is read.
+// A NotFound error that lists the supported sources.
 absl::Status NotTraces(std::string_view name);
 
-// NotFound: these are no traces. Ok also when `take` has had enough.
+// Returns NotFound if the text holds no traces. Returns OK also if `take` stopped the reading.
 absl::Status ReadTraceText(std::string_view text, std::string_view name, const TakeExport& take);
 
 }  // namespace tracing

@@ -1,4 +1,4 @@
-// The home of these is protocols/core/utf8.h.
+// Aliases for the functions of protocols/core/utf8.h.
 #pragma once
 
 #include "protocols/core/utf8.h"

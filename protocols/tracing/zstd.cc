@@ -4,8 +4,8 @@
 
 namespace tracing {
 
-// What we call of its library, as zstd.h declares it ("Streaming decompression"). Weak symbols are null in a program
-// that was linked without the library.
+// The parts of libzstd that this file uses, as the library's zstd.h declares them ("Streaming decompression"). The weak
+// symbols are null in a program that was linked without the library.
 namespace zstd {
 struct Stream;
 struct Input {
@@ -33,8 +33,8 @@ struct ZstdReader::State {
   google::protobuf::io::ZeroCopyInputStream* file;
   std::unique_ptr<zstd::Stream, Free> stream{zstd::ZSTD_createDStream()};
   zstd::Input input{nullptr, 0, 0};
-  bool waits = false;    // for room: there is more of what was put in
-  bool complete = true;  // no frame is begun
+  bool waits = false;    // the output buffer was full, and more output may be pending
+  bool complete = true;  // not inside a frame
   bool damaged = false;
 };
 

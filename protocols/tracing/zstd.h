@@ -1,8 +1,8 @@
-// Zstandard (RFC 8878): what the OpenTelemetry collector's file exporter writes with `compression: zstd`, and what some
-// programs that rotate logs make of the older ones.
+// Zstandard (RFC 8878) decompression. The OpenTelemetry Collector's file exporter uses the format with `compression:
+// zstd`, and so do some log rotation tools.
 //
-// Its library is no condition for using ours: a program that was linked without it reads none of this, and its callers
-// say what unpacks the file. faultline itself has it where Debian's libzstd-dev was installed (tools/program.cmake).
+// libzstd is optional. In a program linked without it, ReadsZstd() is false, and callers tell the user how to unpack
+// the file. faultline links it if Debian's libzstd-dev is installed at build time (tools/program.cmake).
 #pragma once
 
 #include <cstddef>
@@ -16,19 +16,19 @@
 
 namespace tracing {
 
-inline constexpr std::string_view kZstd = "\x28\xB5\x2F\xFD";  // what it begins with
+inline constexpr std::string_view kZstd = "\x28\xB5\x2F\xFD";  // the magic number
 
 bool ReadsZstd();
 
-// For a CopyingInputStreamAdaptor. Only if ReadsZstd().
+// For use with a CopyingInputStreamAdaptor. Requires ReadsZstd().
 class ZstdReader : public google::protobuf::io::CopyingInputStream {
  public:
-  // `file` must outlive it.
+  // `file` must outlive the reader.
   explicit ZstdReader(google::protobuf::io::ZeroCopyInputStream* file);
   ~ZstdReader() override;
 
   int Read(void* buffer, int size) override;
-  // Whether all that was read came to an end, and nothing was damaged.
+  // Whether the input so far is undamaged and ends with a complete frame.
   bool complete() const;
 
  private:
@@ -36,7 +36,7 @@ class ZstdReader : public google::protobuf::io::CopyingInputStream {
   std::unique_ptr<State> state_;
 };
 
-// Nothing: it is damaged, or unpacks to more than `most` bytes.
+// Returns nothing if the input is damaged, or unpacks to more than `most` bytes.
 std::optional<std::string> UnpackZstd(std::string_view packed, std::size_t most);
 
 }  // namespace tracing
