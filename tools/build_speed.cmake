@@ -70,6 +70,9 @@ if(FAULTLINE_UNITY)
     if(source MATCHES "compar|margin|sweep|check_command|judgement")  # their identifiers clash with those of fuzzing
       set(group comparing)
     endif()
+    if(source MATCHES "commands/(command_line|pages)")  # so that a change of a command does not compile CLI11 again
+      set(group parsing)
+    endif()
     set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
   endforeach()
 endif()

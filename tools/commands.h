@@ -18,12 +18,9 @@ int ReplayCommand(const ReplayOptions& options);
 int ShrinkCommand(const ShrinkCommandOptions& options);
 int FuzzCommand(const FuzzOptions& options);
 int ExplainCommand(const ExplainOptions& options);
-int ViewCommand(const ViewOptions& options);
 int MergeCommand(const MergeOptions& options);
 int CheckCommand(const CheckOptions& options);
 int CompareCommand(const CompareOptions& options);
-int TracesCommand(const TracesOptions& options);
-int SweepCommand(const SweepOptions& options);
 int ListCommand(const ListOptions& options);
 int DoctorCommand(const DoctorOptions& options);
 

@@ -1,5 +1,5 @@
-// Options: the parsed and validated command line. Only options.cc includes the argument parser, which takes ten seconds
-// to compile.
+// The options of the commands that other programs may call (tools/commands.h). Other commands keep theirs in their own
+// file.
 #pragma once
 
 #include <cstdint>
@@ -10,18 +10,10 @@
 
 #include "protocols/core/types.h"
 #include "tools/experiments/seeds.h"
+#include "tools/shell_words.h"
+#include "tools/views/output_options.h"
 
 namespace tools {
-
-enum class Color { kAuto, kAlways, kNever };
-
-struct OutputOptions {
-  bool json = false;
-  bool quiet = false;
-  bool verbose = false;
-  bool progress = true;
-  Color color = Color::kAuto;
-};
 
 struct RunOptions {
   std::string scenario;
@@ -95,20 +87,6 @@ struct ExplainOptions {
   OutputOptions output;
 };
 
-struct ViewOptions {
-  std::string input;        // a seed file or a scenario
-  std::string output_file;  // empty: named after the input; "-": standard output
-  std::string as = "html";
-  std::optional<std::uint64_t> seed;
-  std::vector<std::string> sets;
-  std::string traces;
-  std::optional<std::uint64_t> events;  // to export; none: as many as the format's viewer can handle
-  std::optional<std::uint64_t> odds;    // runs per sampled event; none: depends on the length of the run
-  bool twin = true;
-  std::uint32_t jobs = 1;
-  OutputOptions output;
-};
-
 struct MergeOptions {
   std::string out;
   std::vector<std::string> in;
@@ -122,23 +100,6 @@ struct CheckOptions {
   std::optional<std::string> initial;        // the initial value of every key, as typed; none: null
   std::optional<std::uint64_t> max_steps;
   std::optional<std::uint64_t> max_bytes;
-  OutputOptions output;
-};
-
-struct TracesOptions {
-  std::string path;
-  core::Duration max_skew{};
-  bool strict = false;  // a finding is a failure
-  OutputOptions output;
-};
-
-struct SweepOptions {
-  std::string scenario;
-  std::string vary;                // PATH=A,B,C or PATH=LO..HI; empty: the scenario's variants
-  std::optional<SeedRange> seeds;  // none: the scenario's own
-  std::uint32_t jobs = 1;
-  std::vector<std::string> sets;
-  std::string traces;
   OutputOptions output;
 };
 
@@ -159,14 +120,15 @@ struct Done {
   int exit_code = 0;
 };
 
-using Invocation =
-    std::variant<Done, RunOptions, ReplayOptions, ShrinkCommandOptions, FuzzOptions, MergeOptions, ExplainOptions,
-                 CheckOptions, CompareOptions, ListOptions, DoctorOptions, TracesOptions, SweepOptions, ViewOptions>;
+using Invocation = std::variant<Done, RunOptions, ReplayOptions, ShrinkCommandOptions, FuzzOptions, MergeOptions,
+                                ExplainOptions, CheckOptions, CompareOptions, ListOptions, DoctorOptions>;
 
+// Parses the arguments and runs the command. Returns the exit code.
+int RunCommandLine(int argc, char** argv);
+
+// For a program that dispatches commands itself. A command without an alternative in `Invocation` is run here, and the
+// result is `Done`.
 Invocation ParseArguments(int argc, char** argv);
-
-// The program's name in the commands that it prints: "faultline", or the name as typed for a project's own program.
-const std::string& ProgramName();
 
 // The command that repeats this run, with `seeds` such as "--seed 7".
 std::string CommandLine(const RunOptions& options, const std::string& seeds);
@@ -180,12 +142,5 @@ std::string CommandLine(const CheckOptions& options, const std::string& consiste
 // The command that repeats this comparison with these protocols.
 std::string CommandLine(const CompareOptions& options, const std::vector<std::string>& protocols,
                         const std::string& seeds);
-
-// "--seed 7", "--seeds 1..20".
-std::string SeedWords(std::uint64_t seed);
-std::string SeedWords(std::uint64_t first, std::uint64_t last);
-
-// Quotes the word, if necessary, so that a shell reads it back unchanged.
-std::string ShellQuoted(const std::string& word);
 
 }  // namespace tools

@@ -1,5 +1,5 @@
-// The manual page and the completions say what the command line says of itself.
-#include "tools/pages.h"
+// The manual page and the shell completions match the command line's own help.
+#include "tools/commands/pages.h"
 
 #include <string>
 
@@ -13,10 +13,10 @@ namespace {
 
 using harness::Result;
 
-// A command line with all that has a form of its own in some page.
+// A command line with every feature that some page formats specially.
 class Pages : public testing::Test {
  protected:
-  // What bash offers when the last of these words is being typed.
+  // The completions that bash offers for the last of these words.
   std::string Offered(const std::string& words) const {
     const std::string script = folder_.Path("kitchen.bash");
     EXPECT_TRUE(scenarios::WriteFile(script, BashCompletion(page_)).ok());

@@ -22,6 +22,7 @@
 #include "scenarios/kind.h"
 #include "scenarios/text.h"
 #include "tools/commands.h"
+#include "tools/commands/command.h"
 #include "tools/exit_code.h"
 #include "tools/experiments/comparison.h"
 #include "tools/history_file.h"
@@ -371,6 +372,54 @@ int CheckCommand(const CheckOptions& options) {
   CheckSession session(options, *model, *std::move(history));
   if (options.consistency != kAll) return session.One(known->front());
   return session.All(*ConsistenciesOf(options.consistency, session.model(), session.history()));
+}
+
+namespace {
+
+void DescribeCheck(Command& command) {
+  CheckOptions& options = command.Runs(&CheckCommand);
+  command
+      .Add("HISTORY", options.history,
+           "a file in faultline's format, or Jepsen's in EDN or JSON; \"-\" is standard input")
+      .Required();
+  command.Add("--model", options.model, "the data model, from `faultline list models` (default: register)");
+  auto& named = command.Variable<std::optional<std::string>>();
+  command.Add("--consistency", named,
+              "the consistency to check: a name or column from `faultline list consistencies`, or all "
+              "(default: linearizable, or the guarantee of a coordination model)");
+  command.Add("--initial", options.initial, "the initial value of every key: 0, abc, '' (default: null)");
+  command.AddCount("--max-steps", options.max_steps, "stop a search after this many steps");
+  command.AddCount("--max-memory", options.max_bytes, "stop a search when it uses this many bytes");
+  command.AddOutput(options.output);
+  command.Then([&] {
+    const consistency::Model* model = consistency::FindModel(options.model);
+    const consistency::ConsistencyName* guarantee = model == nullptr ? nullptr : consistency::GuaranteeOf(*model);
+    if (guarantee != nullptr) options.consistency = guarantee->name;
+    if (named) options.consistency = *named;
+    return absl::OkStatus();
+  });
+  command.SetFooter(
+      "A violation is shown with the smallest counterexample found; --quiet omits it, and is quicker.\n"
+      "--consistency all prints a line for each consistency of the model, strongest first. It includes\n"
+      "convergence only if the history has audits.\n"
+      "\"ok\":false says that a cas, acquire or release was tried and found another value or lock state.\n"
+      "\"ok\":\"refused\" says that it was never tried, as Jepsen's :fail does.\n"
+      "Exit status: 0 holds, 1 violated, 2 inconclusive (a limit was reached, or no operation was checked),\n"
+      "3 could not check.\n"
+      "Examples:\n"
+      "  faultline check history.edn --model cas-register --initial 0\n"
+      "  faultline check history.jsonl --consistency all --format json");
+}
+REGISTER_COMMAND(80, "check", "Check the consistency of a client history, from a run or a real cluster", DescribeCheck);
+
+}  // namespace
+
+std::string CommandLine(const CheckOptions& options, const std::string& consistency) {
+  return ProgramName() + " check " + ShellQuoted(options.history) + " --model " + ShellQuoted(options.model) +
+         " --consistency " + ShellQuoted(consistency) +
+         (!options.initial           ? ""
+          : options.initial->empty() ? " --initial ''"  // nothing after "=" would take the next argument
+                                     : " --initial=" + ShellQuoted(*options.initial));
 }
 
 }  // namespace tools

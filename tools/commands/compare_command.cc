@@ -22,6 +22,7 @@
 #include "scenarios/set.h"
 #include "scenarios/text.h"
 #include "tools/commands.h"
+#include "tools/commands/command.h"
 #include "tools/exit_code.h"
 #include "tools/experiments/comparison.h"
 #include "tools/experiments/in_order.h"
@@ -466,6 +467,53 @@ int CompareCommand(const CompareOptions& options) {
   if (const absl::Status writable = CheckWritable("--view", options.view); !writable.ok()) return PrintErrors(writable);
   if (const absl::Status folder = MakeFolder(options.histories); !folder.ok()) return PrintErrors(folder);
   return CompareSession(options, *std::move(contestants)).Run();
+}
+
+namespace {
+
+void DescribeCompare(Command& command) {
+  CompareOptions& options = command.Runs(&CompareCommand);
+  command.Add("SCENARIO", options.scenario, "a file, or a name from `faultline list scenarios`").Required();
+  command
+      .Add("--protocols", options.protocols,
+           "A,B,...: each is NAME or NAME:key=value[:key=value...] (default: the scenario's protocol in each "
+           "read mode, and those with the same kind of guarantee)")
+      .SplitAt(',');
+  command.AddSeeds(options.seeds);
+  command.AddJobs(options.jobs);
+  command.AddSets(options.sets);
+  command.Add("--histories", options.histories, "write the history of each run to this folder");
+  command.Add("--view", options.view, "write a page with each protocol's run of the first seed, on one time axis");
+  command.AddOutput(options.output);
+  command.SetFooter(
+      "For each seed, the first protocol's run draws the faults. The others get the same windows and victims,\n"
+      "so \"leader\" is the same node for all. Every history is checked against every consistency in\n"
+      "`faultline list consistencies`. If there are collectors, their spans are counted.\n"
+      "A swarm draws each seed's cluster once; every protocol draws its own parameters to suit it.\n"
+      "Unavailable is the time in the storm between commits or replies while a request is pending. Only gaps\n"
+      "longer than the protocol's recovery timeout (its patience) count.\n"
+      "Healing is the time from the end of the storm until a new request is committed, and until the whole core\n"
+      "has applied it.\n"
+      "A commit is one entry, counted once per cluster. Messages and bytes are those between its nodes.\n"
+      "Exit status: 0 everything was checked, even if a consistency is violated; 1 an invariant is violated;\n"
+      "2 a result is inconclusive; 4 a repeated run gave another digest.\n"
+      "Examples:\n"
+      "  faultline compare flagship --protocols raft,raft:heartbeat=20ms:election_timeout=100ms..200ms --seeds 1..20\n"
+      "  faultline compare consistency --protocols raft,raft:reads=follower --seed 3 --histories found");
+}
+REGISTER_COMMAND(90, "compare", "Compare the guarantees and costs of several protocols under the same faults",
+                 DescribeCompare);
+
+}  // namespace
+
+std::string CommandLine(const CompareOptions& options, const std::vector<std::string>& protocols,
+                        const std::string& seeds) {
+  std::string line = ProgramName() + " compare " + ShellQuoted(options.scenario);
+  for (const std::string& set : options.sets) line += " --set " + ShellQuoted(set);
+  std::string names;
+  for (const std::string& protocol : protocols) names += (names.empty() ? "" : ",") + protocol;
+  if (!names.empty()) line += " --protocols " + ShellQuoted(names);
+  return line + " " + seeds;
 }
 
 }  // namespace tools

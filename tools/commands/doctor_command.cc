@@ -23,6 +23,7 @@
 #include "scenarios/file.h"
 #include "tools/build_info.h"
 #include "tools/commands.h"
+#include "tools/commands/command.h"
 #include "tools/commands/difference.h"
 #include "tools/commands/surroundings.h"
 #include "tools/exit_code.h"
@@ -348,4 +349,25 @@ int DoctorCommand(const DoctorOptions& options) {
   return options.determinism.empty() ? PrintFacts(options.output.json) : Examination(options).Run();
 }
 
+namespace {
+
+void DescribeDoctor(Command& command) {
+  DoctorOptions& options = command.Runs(&DoctorCommand);
+  command.Add("--determinism", options.determinism,
+              "SCENARIO: run it in processes with perturbed environments, and compare the results");
+  command.AddSeeds(options.seeds, "compare the seeds A..B, both included");
+  command.AddOutput(options.output);
+  command.Then([&] {
+    return options.seeds && options.determinism.empty()
+               ? absl::InvalidArgumentError("--seed and --seeds need --determinism")
+               : absl::OkStatus();
+  });
+  command.SetFooter(
+      "Examples:\n"
+      "  faultline doctor\n"
+      "  faultline doctor --determinism flagship --seeds 1..20");
+}
+REGISTER_COMMAND(130, "doctor", "Describe this build and machine, or check determinism on them", DescribeDoctor);
+
+}  // namespace
 }  // namespace tools

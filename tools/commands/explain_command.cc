@@ -3,6 +3,7 @@
 
 #include "scenarios/seed_file.h"
 #include "tools/commands.h"
+#include "tools/commands/command.h"
 #include "tools/exit_code.h"
 #include "tools/experiments/elsewhere.h"
 #include "tools/experiments/explanation.h"
@@ -65,4 +66,30 @@ int ExplainCommand(const ExplainOptions& options) {
   return code;
 }
 
+namespace {
+
+void DescribeExplain(Command& command) {
+  ExplainOptions& options = command.Runs(&ExplainCommand);
+  command.Add("SEEDFILE", options.file, "a seed file whose run violates an invariant").Required();
+  command.AddCount("--odds", options.odds, "re-randomised runs per sampled event, to estimate the odds (default: 100)");
+  auto& no_odds = command.Variable<bool>();
+  command.Add("--no-odds", no_odds, "show only the events, without the odds");
+  command.AddJobs(options.jobs);
+  command.AddOutput(options.output);
+  command.Then([&] {
+    if (no_odds) options.odds = 0;
+    return absl::OkStatus();
+  });
+  command.SetFooter(
+      "Shows the causal past of the violation and the state of each node. It also shows when the violation\n"
+      "became likely and inevitable (the odds), and which faults and requests matter.\n"
+      "Small causes are easier to read, so shrink first.\n"
+      "Exit status: 0 explained; 1 the file no longer violates any invariant.\n"
+      "Examples:\n"
+      "  faultline shrink found.seed -o small.seed\n"
+      "  faultline explain small.seed");
+}
+REGISTER_COMMAND(60, "explain", "Describe the events that led to a violation", DescribeExplain);
+
+}  // namespace
 }  // namespace tools

@@ -7,9 +7,11 @@
 #include <cstdlib>
 #include <set>
 
+#include "protocols/core/params.h"
 #include "scenarios/file.h"
 #include "tools/build_info.h"
 #include "tools/commands.h"
+#include "tools/commands/command.h"
 #include "tools/commands/surroundings.h"
 #include "tools/exit_code.h"
 #include "tools/experiments/casting.h"
@@ -352,6 +354,123 @@ int FuzzCommand(const FuzzOptions& given) {
   absl::StatusOr<Corpus> corpus = Corpus::Open(options.corpus);
   if (!corpus.ok()) return PrintErrors(corpus.status());
   return FuzzSession(options, *std::move(plan), *std::move(corpus)).Run();
+}
+
+namespace {
+
+constexpr std::uint32_t kPermille = 1'000'000;  // in parts per billion
+
+absl::Status ReadFuzzSeeds(FuzzOptions& options, const std::string& typed) {
+  constexpr std::uint64_t kMostSeeds = 1'000'000'000'000;
+  const absl::StatusOr<SeedRange> seeds = ParseSeedRange(typed);
+  if (!seeds.ok()) return seeds.status();
+  if (seeds->last - seeds->first >= kMostSeeds) return absl::InvalidArgumentError("want at most 10^12 seeds");
+  options.first_seed = seeds->first;
+  options.seeds_each = seeds->last - seeds->first + 1;
+  return absl::OkStatus();
+}
+
+absl::Status ReadTimeLimit(FuzzOptions& options, const std::string& typed) {
+  const absl::StatusOr<core::Duration> limit = core::ParseDuration(typed);
+  if (limit.ok()) options.for_ = *limit;
+  return limit.status();
+}
+
+absl::Status ReadShard(FuzzOptions& options, const std::string& typed) {
+  constexpr std::uint64_t kMostShards = 1'000'000;
+  const std::size_t slash = typed.find('/');
+  const auto index = core::ParseCount(typed.substr(0, slash));
+  const auto of = core::ParseCount(slash == std::string::npos ? "" : typed.substr(slash + 1));
+  if (!index.ok() || !of.ok() || *of == 0 || *of > kMostShards || *index >= *of) {
+    return absl::InvalidArgumentError("want I/N with I from 0 to N-1, got \"" + typed + "\"");
+  }
+  options.shard = *index;
+  options.shards = *of;
+  return absl::OkStatus();
+}
+
+absl::Status ReadRecheck(FuzzOptions& options, const std::string& typed) {
+  const absl::StatusOr<std::uint32_t> share = core::ParsePartsPerBillion(typed);
+  if (!share.ok()) return share.status();
+  if (*share % kPermille != 0)
+    return absl::InvalidArgumentError("want whole tenths of a percent, got \"" + typed + "\"");
+  options.repeat_permille = *share / kPermille;
+  return absl::OkStatus();
+}
+
+void DescribeFuzz(Command& command) {
+  FuzzOptions& options = command.Runs(&FuzzCommand);
+  command.Add("SCENARIO", options.scenarios,
+              "files, or names from `faultline list scenarios` (default: swarm); all: every shipped scenario on "
+              "every protocol that can run it");
+  command.Add("--protocol", options.protocols, "run them on this protocol; may be given several times");
+  command.AddSets(options.sets);
+  command.AddCount("--runs", options.runs, "total number of runs (default: 1000)");
+  command
+      .AddParsed("--seeds", "run the seeds A..B, both included, of each scenario on each protocol",
+                 std::bind_front(ReadFuzzSeeds, std::ref(options)))
+      .Excludes({"--runs"});
+  command
+      .AddParsed("--for", "time limit, such as 90s, 10m or 2h; violations found by then are still shrunk",
+                 std::bind_front(ReadTimeLimit, std::ref(options)))
+      .Excludes({"--runs", "--seeds"});
+  command
+      .AddSeed("the first seed, decimal or 0x... (default: 1)",
+               [&options](std::uint64_t seed) { options.first_seed = seed; })
+      .Excludes({"--seeds"});
+  command.AddJobs(options.jobs);
+  command.AddParsed("--shard", "I/N: run shard I of N, counted from 0", std::bind_front(ReadShard, std::ref(options)));
+  command.Add("--corpus", options.corpus, "the folder to write to (default: found)");
+  command.AddCount("--max-violations", options.max_causes,
+                   "stop after this many violations with distinct causes (default: 1)");
+  auto& keep_going = command.Variable<bool>();
+  command.Add("--keep-going", keep_going, "do not stop at violations").Excludes({"--max-violations"});
+  command.AddParsed("--recheck", "share of the runs to repeat as a determinism check (default: 5%)",
+                    std::bind_front(ReadRecheck, std::ref(options)));
+  command.AddCount("--shrink-events", options.shrink_events,
+                   "event budget for shrinking each violation (default: 5000000)");
+  command.Add("--junit", options.junit, "write the verdicts as JUnit XML");
+  command.AddOutput(options.output);
+  command.Then([&] {
+    constexpr std::uint64_t kDefaultRuns = 1000;
+    if (keep_going) options.max_causes = 0;
+    if (!options.runs && !options.for_ && !options.seeds_each) options.runs = kDefaultRuns;
+    return absl::OkStatus();
+  });
+  command.SetFooter(
+      "Each violation is shrunk and saved in a folder named after the invariant and its cause.\n"
+      "A run depends only on its number. So a campaign resumes if it is restarted with the same arguments and\n"
+      "corpus, unless the program has changed. Shards joined by `faultline merge` equal the unsharded campaign\n"
+      "if none of them stopped at a violation: use --keep-going.\n"
+      "Exit status: 0 nothing found, 1 violations, 2 a run was inconclusive or none was made, 3 could not run,\n"
+      "4 a repeated run gave another digest.\n"
+      "Examples:\n"
+      "  faultline fuzz --for 10m\n"
+      "  faultline fuzz all --seeds 1..1000 --keep-going\n"
+      "  faultline fuzz --protocol raft --runs 100000 --shard 3/16 --corpus shard-3 --keep-going");
+}
+REGISTER_COMMAND(40, "fuzz", "Search many generated runs for violations, then shrink and save them", DescribeFuzz);
+
+}  // namespace
+
+std::string CommandLine(const FuzzOptions& options) {
+  std::string line = ProgramName() + " fuzz";
+  for (const std::string& scenario : options.scenarios) line += " " + ShellQuoted(scenario);
+  for (const std::string& protocol : options.protocols) line += " --protocol " + ShellQuoted(protocol);
+  for (const std::string& set : options.sets) line += " --set " + ShellQuoted(set);
+  if (options.runs) line += " --runs " + std::to_string(*options.runs);
+  if (options.for_) line += " --for " + core::FormatDuration(*options.for_);
+  if (options.first_seed != 1) line += " " + SeedWords(options.first_seed);
+  if (options.shards != 1) line += " --shard " + std::to_string(options.shard) + "/" + std::to_string(options.shards);
+  line += " --corpus " + ShellQuoted(options.corpus);
+  if (options.max_causes != 1)
+    line += options.max_causes == 0 ? " --keep-going" : " --max-violations " + std::to_string(options.max_causes);
+  // These options must be repeated too: other values would make it a different campaign.
+  const FuzzOptions usual;
+  if (options.repeat_permille != usual.repeat_permille)
+    line += " --recheck " + core::FormatPartsPerBillion(options.repeat_permille * kPermille);
+  if (options.shrink_events != usual.shrink_events) line += " --shrink-events " + std::to_string(options.shrink_events);
+  return line;
 }
 
 }  // namespace tools

@@ -10,6 +10,7 @@
 #include "sim/targets.h"
 #include "tools/catalog.h"
 #include "tools/commands.h"
+#include "tools/commands/command.h"
 #include "tools/exit_code.h"
 #include "tools/registries.h"
 
@@ -200,4 +201,22 @@ int ListCommand(const ListOptions& options) {
   return items->empty() ? kInconclusive : kAsExpected;
 }
 
+namespace {
+
+void DescribeList(Command& command) {
+  ListOptions& options = command.Runs(&ListCommand);
+  command
+      .Add("WHAT", options.what,
+           "protocols, faults, targets (of faults), invariants, scenarios, models or consistencies; or the\n"
+           "name of a scenario, to print it as a template for your own")
+      .Required();
+  command.AddOutput(options.output);
+  command.SetFooter(
+      "Examples:\n"
+      "  faultline list invariants --format json\n"
+      "  faultline list always_available >mine.txtpb");
+}
+REGISTER_COMMAND(120, "list", "List protocols, faults, invariants, scenarios and more", DescribeList);
+
+}  // namespace
 }  // namespace tools

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "tools/commands.h"
+#include "tools/commands/command.h"
 #include "tools/exit_code.h"
 #include "tools/experiments/corpus.h"
 #include "tools/views/fuzz_report.h"
@@ -142,4 +143,20 @@ int MergeCommand(const MergeOptions& options) {
   return written.ok() ? Say(merge.campaigns(), options.output) : PrintErrors(written);
 }
 
+namespace {
+
+void DescribeMerge(Command& command) {
+  MergeOptions& options = command.Runs(&MergeCommand);
+  command.Add("OUT", options.out, "the corpus to write to; without IN, print its results").Required();
+  command.Add("IN", options.in, "the corpora to merge, in any order");
+  command.AddOutput(options.output);
+  command.SetFooter(
+      "Exit status: 0 nothing found, 1 violations, 2 a shard is missing, 3 the corpora are not of one campaign.\n"
+      "Examples:\n"
+      "  faultline merge all shard-0 shard-1\n"
+      "  faultline merge all shard-* --format json");
+}
+REGISTER_COMMAND(50, "merge", "Merge the results of the shards of a fuzz campaign", DescribeMerge);
+
+}  // namespace
 }  // namespace tools

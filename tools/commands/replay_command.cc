@@ -18,6 +18,7 @@
 #include "scenarios/file.h"
 #include "scenarios/seed_file.h"
 #include "tools/commands.h"
+#include "tools/commands/command.h"
 #include "tools/commands/difference.h"
 #include "tools/exit_code.h"
 #include "tools/experiments/elsewhere.h"
@@ -349,4 +350,30 @@ int ReplayCommand(const ReplayOptions& options) {
   return ReplaySession(options).Run(*files);
 }
 
+namespace {
+
+void DescribeReplay(Command& command) {
+  ReplayOptions& options = command.Runs(&ReplayCommand);
+  command.Add("SEEDFILE", options.paths, "seed files, or folders of *.seed").Required();
+  const auto read_expect = [&options](const std::string& typed) {
+    if (typed == "holds") options.expect = ReplayExpect::kHolds;
+    if (typed == "violated") options.expect = ReplayExpect::kViolated;
+    return absl::OkStatus();
+  };
+  command.AddParsed("--expect", "the outcome that gives exit status 0: recorded, holds or violated", read_expect)
+      .OneOf({"recorded", "holds", "violated"});
+  command.Add("--bisect", options.bisect,
+              "for `git bisect run`: 0 holds, 1 violated as recorded, 125 anything else;\n"
+              "--expect violated swaps 0 and 1, to find the commit with the fix");
+  command.Add("--recording", options.recording, "write every event of the first file's run");
+  command.Add("--junit", options.junit, "write the outcomes as JUnit XML");
+  command.AddOutput(options.output);
+  command.SetFooter(
+      "Examples:\n"
+      "  faultline replay first.seed\n"
+      "  faultline replay tests/seeds --expect holds");
+}
+REGISTER_COMMAND(20, "replay", "Repeat recorded runs and compare the results", DescribeReplay);
+
+}  // namespace
 }  // namespace tools

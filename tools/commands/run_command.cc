@@ -16,6 +16,7 @@
 #include "scenarios/text.h"
 #include "tools/build_info.h"
 #include "tools/commands.h"
+#include "tools/commands/command.h"
 #include "tools/exit_code.h"
 #include "tools/experiments/campaign.h"
 #include "tools/experiments/repeat.h"
@@ -372,6 +373,62 @@ int RunCommand(const RunOptions& options) {
 
 int RunExperiment(const RunOptions& options, Experiment experiment, SeedRange seeds) {
   return RunSession(options, std::move(experiment), seeds).Run();
+}
+
+namespace {
+
+void DescribeRun(Command& command) {
+  RunOptions& options = command.Runs(&RunCommand);
+  command.Add("SCENARIO", options.scenario, "a file, or a name from `faultline list scenarios`").Required();
+  command.AddSeeds(options.seeds);
+  command.AddJobs(options.jobs);
+  command.AddSets(options.sets);
+  command.Add("--traces", options.traces,
+              "use these traces instead: a file or folder from a collector, SDK, Tempo or Jaeger");
+  command.Add("--save", options.save, "write a seed file of the run, or of the first violated seed");
+  command.Add("--recording", options.recording, "write every event of the run, or of the first violated seed");
+  command.Add("--history", options.history,
+              "write the client history of the run, or of the first violated seed, for `faultline check`");
+  command.Add("--junit", options.junit, "write the verdicts as JUnit XML");
+  command
+      .Add("--margin", options.margin,
+           "PATH=LO..HI: find the smallest value of a duration, share or count that breaks each invariant")
+      .Excludes({"--save", "--recording", "--history", "--junit"});
+  command.Add("--downward", options.downward, "with --margin: search from HI to LO, as for a wait or a queue size")
+      .Needs("--margin");
+  command.Add("--view", options.view, "with --margin: write an HTML page of a run that breaks beside one that holds")
+      .Needs("--margin");
+  command.Add("--plot", options.plot, "with --margin: write the values tried and their results as SVG")
+      .Needs("--margin");
+  auto& keep_going = command.Variable<bool>();
+  command.Add("--keep-going", keep_going,
+              "continue after a violation and report every violated invariant (--set run.keep_going=true)");
+  command.AddOutput(options.output);
+  command.Then([&] {
+    if (keep_going) options.sets.emplace_back("run.keep_going=true");
+    return absl::OkStatus();
+  });
+  command.SetFooter(
+      "--margin finds the value at which each invariant breaks, for example:\n"
+      "  faultline run lossy_links --seeds 1..10 --margin cluster.network.loss=0%..50%\n"
+      "  faultline run leader_crash --seeds 1..10 --margin cluster.config.heartbeat=10ms..2s\n"
+      "It tries both ends and a coarse grid, then bisects each invariant's first break to within 1 % or one\n"
+      "unit. It assumes that an invariant that breaks at one value breaks at every larger one, and reports any\n"
+      "exception that it finds.\n"
+      "With --margin the exit status is 0 if any invariant was checked, even if some broke.\n"
+      "Examples:\n"
+      "  faultline run flagship --seed 42\n"
+      "  faultline run leader_crash --seeds 1..100 --set cluster.nodes=7 --save first.seed");
+}
+REGISTER_COMMAND(10, "run", "Run a scenario and check every invariant on every step", DescribeRun);
+
+}  // namespace
+
+std::string CommandLine(const RunOptions& options, const std::string& seeds) {
+  std::string line = ProgramName() + " run " + ShellQuoted(options.scenario);
+  for (const std::string& set : options.sets) line += " --set " + ShellQuoted(set);
+  if (!options.traces.empty()) line += " --traces " + ShellQuoted(options.traces);
+  return line + " " + seeds;
 }
 
 }  // namespace tools

@@ -5,6 +5,7 @@
 #include "scenarios/seed_file.h"
 #include "tools/build_info.h"
 #include "tools/commands.h"
+#include "tools/commands/command.h"
 #include "tools/exit_code.h"
 #include "tools/experiments/shrinker.h"
 #include "tools/interrupt.h"
@@ -66,4 +67,26 @@ int ShrinkCommand(const ShrinkCommandOptions& options) {
   return StopRequested() ? InterruptCode() : kAsExpected;
 }
 
+namespace {
+
+void DescribeShrink(Command& command) {
+  ShrinkCommandOptions& options = command.Runs(&ShrinkCommand);
+  command.Add("SEEDFILE", options.file, "a seed file whose run violates an invariant").Required();
+  command.Add("-o,--output", options.output_file, "the seed file to write (default: NAME.shrunk.seed for NAME.seed)");
+  command.AddJobs(options.jobs);
+  command.AddCount("--max-events", options.max_events,
+                   "event budget of all runs together; starting a run costs 350 (default: 45000000)");
+  command.AddOutput(options.output);
+  command.SetFooter(
+      "Removes faults, requests, nodes and settings as long as the same invariant is violated, then reports the\n"
+      "effect of each remaining part. The result depends only on the seed file and --max-events.\n"
+      "If interrupted, it writes the smallest version so far.\n"
+      "Exit status: 0 written; 1 the file no longer violates any invariant.\n"
+      "Examples:\n"
+      "  faultline run volatile_votes --save found.seed\n"
+      "  faultline shrink found.seed -o small.seed");
+}
+REGISTER_COMMAND(30, "shrink", "Find the smallest cause of a violation", DescribeShrink);
+
+}  // namespace
 }  // namespace tools

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "tools/commands.h"
+#include "tools/commands/command.h"
 #include "tools/exit_code.h"
 #include "tools/experiments/campaign.h"
 #include "tools/experiments/margin.h"
@@ -17,6 +18,16 @@
 
 namespace tools {
 namespace {
+
+struct SweepOptions {
+  std::string scenario;
+  std::string vary;                // PATH=A,B,C or PATH=LO..HI; empty: the scenario's variants
+  std::optional<SeedRange> seeds;  // none: the scenario's own
+  std::uint32_t jobs = 1;
+  std::vector<std::string> sets;
+  std::string traces;
+  OutputOptions output;
+};
 
 struct SweepPoint {
   std::string name;
@@ -103,8 +114,6 @@ void PrintSweep(const SweepOptions& options, const std::string& scenario, SeedRa
                      SweepTable(columns)));
 }
 
-}  // namespace
-
 int SweepCommand(const SweepOptions& options) {
   const auto points = SweepPoints(options).Make();
   if (!points.ok()) return PrintErrors(points.status());
@@ -140,4 +149,25 @@ int SweepCommand(const SweepOptions& options) {
   return cut_short > 0 ? kInconclusive : kAsExpected;
 }
 
+void DescribeSweep(Command& command) {
+  SweepOptions& options = command.Runs(&SweepCommand);
+  command.Add("SCENARIO", options.scenario, "a scenario with tiers: a file, or a name from `faultline list scenarios`")
+      .Required();
+  command.Add("--vary", options.vary, "PATH=A,B,C or PATH=LO..HI: a column for each value (default: for each variant)");
+  command.AddSeeds(options.seeds, "run the seeds A..B (default: the scenario's)");
+  command.AddJobs(options.jobs);
+  command.AddSets(options.sets);
+  command.Add("--traces", options.traces, "use these recorded traces instead: a file or a folder");
+  command.AddOutput(options.output);
+  command.SetFooter(
+      "Every column sums the runs of the same seeds. Runs continue after a violation.\n"
+      "Exit status: 0 all runs reached their end, even with violations; 2 some were cut short.\n"
+      "Examples:\n"
+      "  faultline sweep gateway_restart\n"
+      "  faultline sweep gateway_restart --vary gateway.nodes=2..8");
+}
+REGISTER_COMMAND(100, "sweep", "Count the outcomes of traces under several configurations of collector tiers",
+                 DescribeSweep);
+
+}  // namespace
 }  // namespace tools

@@ -3,12 +3,22 @@
 #include <string>
 #include <vector>
 
+#include "protocols/core/params.h"
 #include "protocols/tracing/trace_files.h"
 #include "tools/commands.h"
+#include "tools/commands/command.h"
 #include "tools/exit_code.h"
 #include "tools/views/audit_report.h"
 
 namespace tools {
+namespace {
+
+struct TracesOptions {
+  std::string path;
+  core::Duration max_skew{};
+  bool strict = false;  // a finding is a failure
+  OutputOptions output;
+};
 
 int TracesCommand(const TracesOptions& options) {
   std::vector<std::string> left_out;
@@ -23,4 +33,26 @@ int TracesCommand(const TracesOptions& options) {
   return options.strict && (!audit.findings.empty() || audit.invalid > 0) ? kUnexpected : kAsExpected;
 }
 
+void DescribeTraces(Command& command) {
+  TracesOptions& options = command.Runs(&TracesCommand);
+  command.Add("PATH", options.path, "traces of a collector, SDK, Tempo or Jaeger: a file or a folder").Required();
+  command.AddParsed("--max-skew", "how long a child span may start before its parent (default: 0s)",
+                    [&options](const std::string& typed) {
+                      const absl::StatusOr<core::Duration> skew = core::ParseDuration(typed);
+                      if (skew.ok()) options.max_skew = *skew;
+                      return skew.status();
+                    });
+  command.Add("--strict", options.strict, "exit with 1 if there is a finding or an invalid span");
+  command.AddOutput(options.output, "list every finding, not five of each kind");
+  command.SetFooter(
+      "Findings: orphan, cycle, self-parent, several-roots, duplicate, conflicting-duplicate, child-before-parent.\n"
+      "A service's clock offset is estimated from its calls, against the median service.\n"
+      "Exit status: 0 read, even with findings; 3 could not be read.\n"
+      "Examples:\n"
+      "  faultline traces exported.jsonl\n"
+      "  faultline traces recorded/ --max-skew 5ms --strict --format json");
+}
+REGISTER_COMMAND(110, "traces", "Summarise recorded traces and report their defects", DescribeTraces);
+
+}  // namespace
 }  // namespace tools

@@ -9,6 +9,7 @@
 #include "scenarios/kind.h"
 #include "scenarios/seed_file.h"
 #include "tools/commands.h"
+#include "tools/commands/command.h"
 #include "tools/exit_code.h"
 #include "tools/experiments/elsewhere.h"
 #include "tools/interrupt.h"
@@ -20,6 +21,20 @@
 
 namespace tools {
 namespace {
+
+struct ViewOptions {
+  std::string input;        // a seed file or a scenario
+  std::string output_file;  // empty: named after the input; "-": standard output
+  std::string as = "html";
+  std::optional<std::uint64_t> seed;
+  std::vector<std::string> sets;
+  std::string traces;
+  std::optional<std::uint64_t> events;  // to export; none: as many as the format's viewer can handle
+  std::optional<std::uint64_t> odds;    // runs per sampled event; none: depends on the length of the run
+  bool twin = true;
+  std::uint32_t jobs = 1;
+  OutputOptions output;
+};
 
 struct ViewedRun {
   Experiment experiment;
@@ -117,17 +132,6 @@ std::string ViewJson(const Picture& picture, const std::string& path, const std:
   return out.Take() + "\n";
 }
 
-}  // namespace
-
-int PrintPictureError(const absl::Status& status) {
-  if (absl::IsCancelled(status)) {
-    std::fputs("interrupted: no picture was written\n", stderr);
-    return InterruptCode();
-  }
-  const int code = PrintErrors(status);
-  return absl::IsDataLoss(status) ? kNotDeterministic : code;
-}
-
 int ViewCommand(const ViewOptions& options) {
   const ExportFormat* format = FormatNamed(options.as);
   const absl::StatusOr<ViewedRun> viewed =
@@ -166,4 +170,46 @@ int ViewCommand(const ViewOptions& options) {
   return kAsExpected;
 }
 
+void DescribeView(Command& command) {
+  ViewOptions& options = command.Runs(&ViewCommand);
+  command
+      .Add("SEEDFILE|SCENARIO", options.input,
+           "a seed file, a scenario file, or a name from `faultline list scenarios`")
+      .Required();
+  command.Add("-o,--output", options.output_file,
+              "the file to write, - for standard output (default: named after the input)");
+  command.Add("--as", options.as, "html, or the format of another viewer (default: html)")
+      .OneOf({"html", "mermaid", "shiviz", "perfetto", "jaeger", "otlp"});
+  command.AddCount("--events", options.events,
+                   "with --as: the number of events to export, up to the violation or the end");
+  command.AddSeed("with a scenario: run this seed, decimal or 0x...",
+                  [&options](std::uint64_t seed) { options.seed = seed; });
+  command.AddSets(options.sets);
+  command.Add("--traces", options.traces, "with a scenario: use these recorded traces instead, a file or a folder");
+  command.AddCount("--odds", options.odds,
+                   "re-randomised runs per sampled event (default: 100; no odds beyond 2000 events)");
+  auto& no_odds = command.Variable<bool>();
+  auto& no_twin = command.Variable<bool>();
+  command.Add("--no-odds", no_odds, "leave out the odds").Excludes({"--odds"});
+  command.Add("--no-twin", no_twin, "leave out the twin, the nearest run that holds");
+  command.AddJobs(options.jobs);
+  command.AddOutput(options.output);
+  command.Then([&] {
+    if (no_odds) options.odds = 0;
+    options.twin = !no_twin;
+    if (!options.events || options.as != "html") return absl::OkStatus();
+    return absl::InvalidArgumentError("--events needs --as: the page has every event");
+  });
+  command.SetFooter(
+      "The page is one file that needs no network. It opens at the violation; press ? for its keys.\n"
+      "Small causes are easier to read, so shrink first.\n"
+      "Exit status: 0 written, even if the run has a violation.\n"
+      "Examples:\n"
+      "  faultline view small.seed\n"
+      "  faultline view flagship --seed 42 -o run.html\n"
+      "  faultline view small.seed --as mermaid -o -");
+}
+REGISTER_COMMAND(70, "view", "Draw a run: time, messages, states, faults and the violation", DescribeView);
+
+}  // namespace
 }  // namespace tools

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "protocols/tracing/trace_audit.h"
-#include "tools/options.h"
+#include "tools/views/output_options.h"
 
 namespace tools {
 

@@ -9,7 +9,8 @@
 #include <string>
 #include <string_view>
 
-#include "tools/options.h"
+#include "tools/shell_words.h"
+#include "tools/views/output_options.h"
 
 namespace tools {
 

@@ -10,6 +10,7 @@
 
 #include "scenarios/text.h"
 #include "tools/exit_code.h"
+#include "tools/interrupt.h"
 
 namespace tools {
 
@@ -27,6 +28,15 @@ int PrintErrors(const absl::Status& status) {
     std::fprintf(stderr, "%s%s\n", goes_on ? "" : "error: ", line.c_str());
   }
   return internal ? kInternalError : kCouldNotRun;
+}
+
+int PrintPictureError(const absl::Status& status) {
+  if (absl::IsCancelled(status)) {
+    std::fputs("interrupted: no picture was written\n", stderr);
+    return InterruptCode();
+  }
+  const int code = PrintErrors(status);
+  return absl::IsDataLoss(status) ? kNotDeterministic : code;
 }
 
 void PrintLeftOut(const Experiment& experiment) {

@@ -1,4 +1,4 @@
-// Pages: the manual page and the shell completions, generated from the command descriptions in options.cc.
+// Pages: the manual page and the shell completions, generated from the descriptions of the commands.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-#include "tools/pages.h"
+#include "tools/commands/pages.h"
 
 #include <algorithm>
 #include <string_view>

@@ -1,0 +1,144 @@
+#include "tools/commands/command.h"
+
+#include <algorithm>
+#include <thread>
+
+#include "protocols/core/params.h"
+#include "scenarios/text.h"
+
+namespace tools {
+namespace {
+
+constexpr std::uint64_t kMostJobs = 256;
+
+std::vector<CommandEntry>& CommandTable() {
+  static std::vector<CommandEntry> table;
+  return table;
+}
+
+// We parse numbers ourselves, because CLI11 reads 010 as 8 and saturates on overflow.
+template <class Count>
+Command::Reader CountReader(Count& count) {
+  return [&count](const std::string& typed) {
+    const absl::StatusOr<std::uint64_t> parsed = core::ParseCount(typed);
+    if (!parsed.ok()) return parsed.status();
+    if (*parsed == 0) return absl::InvalidArgumentError("want at least 1");
+    count = *parsed;
+    return absl::OkStatus();
+  };
+}
+
+}  // namespace
+
+Argument& Argument::Required() {
+  required = true;
+  return *this;
+}
+
+Argument& Argument::OneOf(std::vector<std::string> allowed) {
+  values = std::move(allowed);
+  return *this;
+}
+
+Argument& Argument::SplitAt(char separator) {
+  delimiter = separator;
+  return *this;
+}
+
+Argument& Argument::Excludes(std::vector<std::string> options) {
+  excludes = std::move(options);
+  return *this;
+}
+
+Argument& Argument::Needs(std::string option) {
+  needs.push_back(std::move(option));
+  return *this;
+}
+
+Argument& Command::AddParsed(const std::string& name, std::string help, Reader read) {
+  auto& typed = Variable<std::string>();
+  Then([name, &typed, read = std::move(read)] {
+    const absl::Status status = typed.empty() ? absl::OkStatus() : read(typed);
+    if (status.ok()) return absl::OkStatus();
+    return absl::InvalidArgumentError(name + ": " + scenarios::Printable(std::string(status.message())));
+  });
+  return Add(name, typed, std::move(help));
+}
+
+Argument& Command::AddCount(const std::string& name, std::optional<std::uint64_t>& count, std::string help) {
+  return AddParsed(name, std::move(help), CountReader(count));
+}
+
+Argument& Command::AddCount(const std::string& name, std::uint64_t& count, std::string help) {
+  return AddParsed(name, std::move(help), CountReader(count));
+}
+
+Argument& Command::AddSeed(std::string help, std::function<void(std::uint64_t)> take) {
+  return AddParsed("--seed", std::move(help), [take = std::move(take)](const std::string& typed) {
+    const absl::StatusOr<std::uint64_t> seed = core::ParseCount(typed);
+    if (seed.ok()) take(*seed);
+    return seed.status();
+  });
+}
+
+void Command::AddSeeds(std::optional<SeedRange>& seeds, std::string help_of_range) {
+  AddSeed("run this seed, decimal or 0x...", [&seeds](std::uint64_t seed) { seeds = SeedRange{seed, seed}; });
+  AddParsed("--seeds", std::move(help_of_range), [&seeds](const std::string& typed) {
+    const absl::StatusOr<SeedRange> range = ParseSeedRange(typed);
+    if (range.ok()) seeds = *range;
+    return range.status();
+  }).Excludes({"--seed"});
+}
+
+void Command::AddJobs(std::uint32_t& jobs) {
+  Then([&jobs] {
+    jobs = std::max(1U, std::thread::hardware_concurrency());
+    return absl::OkStatus();
+  });
+  AddParsed("--jobs", "threads, one run each (default: one per processor)", [&jobs](const std::string& typed) {
+    const absl::StatusOr<std::uint64_t> count = core::ParseCount(typed);
+    if (!count.ok()) return count.status();
+    if (*count < 1 || *count > kMostJobs) return absl::InvalidArgumentError("want 1..256, got " + typed);
+    jobs = static_cast<std::uint32_t>(*count);
+    return absl::OkStatus();
+  });
+}
+
+void Command::AddSets(std::vector<std::string>& sets) {
+  Add("--set", sets, "PATH=VALUE: change one field, as in cluster.nodes=7");
+}
+
+void Command::AddOutput(OutputOptions& output, std::string help_of_verbose) {
+  auto& format = Variable<std::string>();
+  auto& color = Variable<std::string>();
+  auto& progress = Variable<std::string>();
+  Add("--format", format, "text or json").OneOf({"text", "json"});
+  Add("--quiet", output.quiet, "print only unexpected results");
+  Add("--verbose", output.verbose, std::move(help_of_verbose));
+  Add("--color", color, "auto, always or never").OneOf({"auto", "always", "never"});
+  Add("--progress", progress, "auto or never").OneOf({"auto", "never"});
+  Then([&] {
+    output.json = format == "json";
+    output.progress = progress != "never" && !output.quiet;
+    if (color == "always") output.color = Color::kAlways;
+    if (color == "never") output.color = Color::kNever;
+    return absl::OkStatus();
+  });
+}
+
+absl::Status Command::Complete() const {
+  for (const auto& step : steps_) {
+    if (absl::Status status = step(); !status.ok()) return status;
+  }
+  return absl::OkStatus();
+}
+
+const std::vector<CommandEntry>& RegisteredCommands() { return CommandTable(); }
+
+bool RegisterCommand(const CommandEntry& entry) {
+  std::vector<CommandEntry>& table = CommandTable();
+  table.insert(std::ranges::upper_bound(table, entry.place, {}, &CommandEntry::place), entry);
+  return true;
+}
+
+}  // namespace tools

@@ -1,0 +1,198 @@
+// Parses the command line with CLI11, by the descriptions of the registered commands (command.h).
+#include <cstdio>
+#include <filesystem>
+#include <map>
+
+#include "CLI/CLI.hpp"
+#include "absl/strings/str_replace.h"
+#include "protocols/core/nearest.h"
+#include "scenarios/embedded.h"
+#include "scenarios/text.h"
+#include "tools/build_info.h"
+#include "tools/commands/command.h"
+#include "tools/commands/pages.h"
+#include "tools/exit_code.h"
+
+namespace tools {
+namespace {
+
+// Help texts write their examples with "faultline".
+std::string WithProgramName(const std::string& help) {
+  const std::string name = ProgramName() + " ";
+  return absl::StrReplaceAll(
+      help, {{"  faultline ", "  " + name}, {"`faultline ", "`" + name}, {"<(faultline ", "<(" + name}});
+}
+
+void AddArgument(CLI::App& parser, const Argument& argument) {
+  const std::string help = WithProgramName(argument.help);
+  const auto add = [&]<class T>(T* target) {
+    if constexpr (std::is_same_v<T, bool>) {
+      return parser.add_flag(argument.name, *target, help);
+    } else {
+      return parser.add_option(argument.name, *target, help);
+    }
+  };
+  CLI::Option& option = *std::visit(add, argument.target);
+  if (argument.required) option.required();
+  if (!argument.values.empty()) option.check(CLI::IsMember(argument.values));
+  if (argument.delimiter != '\0') option.delimiter(argument.delimiter);
+  // An option that may be repeated takes one value each time, so that a positional argument may follow it.
+  if (option.nonpositional() && std::holds_alternative<std::vector<std::string>*>(argument.target)) {
+    option.allow_extra_args(false);
+  }
+  for (const std::string& other : argument.excludes) option.excludes(parser.get_option(other));
+  for (const std::string& other : argument.needs) option.needs(parser.get_option(other));
+}
+
+// The commands that print the help in another form: the manual page and shell completions.
+void DescribePages(CLI::App& root, std::string& shell) {
+  root.add_subcommand("manual", "Print the manual page")
+      ->footer(WithProgramName("Examples:\n  faultline manual | man -l -"));
+  CLI::App& command = *root.add_subcommand("completion", "Print a shell completion script");
+  command.add_option("SHELL", shell, "bash or zsh")->required()->check(CLI::IsMember({"bash", "zsh"}));
+  command.footer(WithProgramName("Examples:\n  source <(faultline completion bash)"));
+}
+
+std::vector<std::string> ShippedScenarios() {
+  constexpr std::string_view kEnding = ".txtpb";
+  std::vector<std::string> names;
+  for (const scenarios::EmbeddedFile& file : scenarios::EmbeddedFiles()) {
+    if (!file.path.ends_with(kEnding) || file.path.find('/') != std::string_view::npos) continue;
+    names.emplace_back(file.path.substr(0, file.path.size() - kEnding.size()));
+  }
+  return names;
+}
+
+OptionPage PageOf(const CLI::Option& option) {
+  OptionPage page;
+  page.description = option.get_description();
+  page.positional = option.get_positional();
+  page.many = option.get_expected_max() > 1;
+  page.takes_value = !page.positional && option.get_items_expected_max() > 0;
+  for (const std::string& name : option.get_snames()) page.names.push_back("-" + name);
+  for (const std::string& name : option.get_lnames()) page.names.push_back("--" + name);
+  if (page.positional) page.names = {option.get_name()};
+  // An option with a fixed set of values has a type name such as "TEXT:{text,json}".
+  const std::string type = option.get_type_name();
+  const std::size_t begin = type.find('{'), end = type.find('}');
+  if (end != std::string::npos) page.values = CLI::detail::split(type.substr(begin + 1, end - begin - 1), ',');
+  const std::string& name = page.names.front();
+  if (name.ends_with("SCENARIO") || name == "--determinism") page.offered = ShippedScenarios();
+  if (name == "WHAT") {
+    page.offered = {"protocols", "faults", "targets", "invariants", "scenarios", "models", "consistencies"};
+  }
+  return page;
+}
+
+CommandPage PageOf(const CLI::App& command) {
+  CommandPage page{command.get_name(), command.get_description(), command.get_footer(), {}};
+  for (const CLI::Option* option : command.get_options()) page.options.push_back(PageOf(*option));
+  return page;
+}
+
+int PrintPage(const CLI::App& root, const std::string& command, const std::string& shell) {
+  ProgramPage page{PageOf(root), {}};
+  for (const CLI::App* one : root.get_subcommands([](const CLI::App*) { return true; })) {
+    page.commands.push_back(PageOf(*one));
+  }
+  const std::string text = command == "manual" ? ManualPage(page, std::string(Version()))
+                           : shell == "zsh"    ? ZshCompletion(page)
+                                               : BashCompletion(page);
+  std::fputs(text.c_str(), stdout);
+  return kAsExpected;
+}
+
+int Complain(const std::string& problem, const std::string& command) {
+  std::fprintf(stderr, "error: %s\n  see `%s %s--help`\n", problem.c_str(), ProgramName().c_str(), command.c_str());
+  return kCouldNotRun;
+}
+
+// The message for an unknown option, such as "--sed" in `faultline run x --sed 4`. It suggests the closest option.
+std::string Unknown(const CLI::App& command, const std::string& word) {
+  std::vector<std::string> known;
+  for (const CLI::Option* option : command.get_options()) {
+    for (const std::string& name : option->get_lnames()) known.push_back("--" + name);
+  }
+  const std::string typed = word.substr(0, word.find('='));
+  return "unknown argument \"" + scenarios::Printable(word) + "\"" + core::DidYouMean(typed, known);
+}
+
+int ExplainParseError(const CLI::App& root, const CLI::ParseError& error) {
+  const std::vector<CLI::App*> commands = root.get_subcommands();
+  const CLI::App& command = commands.empty() ? root : *commands.front();
+  const std::string name = commands.empty() ? "" : command.get_name() + " ";
+  const std::vector<std::string> extras = root.remaining(true);
+  // A misspelt option's argument looks like one more positional: blame the option.
+  for (const std::string& extra : extras) {
+    if (extra.starts_with("-")) return Complain(Unknown(command, extra), name);
+  }
+  if (!extras.empty()) return Complain(Unknown(command, extras.front()), name);
+  return Complain(scenarios::Printable(error.what()), name);
+}
+
+// The first word must be a command: CLI11 would only say that one is missing.
+std::optional<std::string> UnknownCommand(const CLI::App& root, int argc, char** argv) {
+  if (argc < 2 || argv[1][0] == '-') return std::nullopt;
+  std::vector<std::string> names;
+  for (const CLI::App* command : root.get_subcommands({})) names.push_back(command->get_name());
+  const std::string word = argv[1];
+  if (std::find(names.begin(), names.end(), word) != names.end()) return std::nullopt;
+  return "unknown command \"" + scenarios::Printable(word) + "\"" + core::DidYouMean(word, names);
+}
+
+// Returns the result of `execute` for the chosen command, or `Done` if help or an error was printed instead.
+Invocation ParseAnd(int argc, char** argv, Invocation (*execute)(const Command&)) {
+  if (argc > 0 && std::filesystem::path(argv[0]).filename() != "faultline") {
+    scenarios::SetProgramName(ShellQuoted(argv[0]));
+  }
+  CLI::App root("A deterministic simulator for distributed systems: same scenario, same seed, same run.",
+                ProgramName());
+  root.set_version_flag("--version", "faultline " + std::string(Version()));
+  root.footer(
+      WithProgramName("Examples:\n"
+                      "  faultline list scenarios\n"
+                      "  faultline run flagship --seed 42\n"
+                      "Exit status: 0 as expected, 1 not as expected, 2 inconclusive, 3 could not run,\n"
+                      "4 not deterministic, 70 internal error, 130 and 143 interrupted."));
+  std::map<std::string, Command> commands;
+  for (const CommandEntry& entry : RegisteredCommands()) {
+    Command& command = commands[entry.name];
+    entry.describe(command);
+    CLI::App& parser = *root.add_subcommand(entry.name, entry.summary);
+    for (const Argument& argument : command.arguments()) AddArgument(parser, argument);
+    parser.footer(WithProgramName(command.footer()));
+  }
+  std::string shell;
+  DescribePages(root, shell);
+  if (const auto unknown = UnknownCommand(root, argc, argv)) return Done{Complain(*unknown, "")};
+  try {
+    root.parse(argc, argv);
+  } catch (const CLI::Success& help) {
+    return Done{root.exit(help)};
+  } catch (const CLI::ParseError& error) {
+    return Done{ExplainParseError(root, error)};
+  }
+  if (root.get_subcommands().empty()) {
+    std::fputs(root.help().c_str(), stdout);
+    return Done{kAsExpected};
+  }
+  const std::string& name = root.get_subcommands().front()->get_name();
+  const auto chosen = commands.find(name);
+  if (chosen == commands.end()) return Done{PrintPage(root, name, shell)};
+  const absl::Status complete = chosen->second.Complete();
+  if (!complete.ok()) return Done{Complain(std::string(complete.message()), name + " ")};
+  return execute(chosen->second);
+}
+
+}  // namespace
+
+int RunCommandLine(int argc, char** argv) {
+  const auto run = [](const Command& command) { return Invocation(Done{command.Run()}); };
+  return std::get<Done>(ParseAnd(argc, argv, run)).exit_code;
+}
+
+Invocation ParseArguments(int argc, char** argv) {
+  return ParseAnd(argc, argv, [](const Command& command) { return command.ToInvocation(); });
+}
+
+}  // namespace tools
