@@ -13,6 +13,7 @@
 #include "scenarios/file.h"
 #include "scenarios/kind.h"
 #include "scenarios/latency.h"
+#include "scenarios/program_name.h"
 #include "scenarios/set.h"
 #include "scenarios/tiers.h"
 #include "scenarios/variants.h"
@@ -101,7 +102,7 @@ void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
 
 void Resolver::ReadCluster(const faultline::scenarios::Cluster& from, sim::Plan& to) {
   to.protocol = from.protocol();
-  if (to.protocol.empty()) Problem("cluster.protocol", "name one of `faultline list protocols`");
+  if (to.protocol.empty()) Problem("cluster.protocol", "name one of `" + ProgramName() + " list protocols`");
   to.nodes = 5;
   Count("cluster.nodes", from.nodes(), kMostNodes, to.nodes);
   ReadParameters("cluster.config", from.config(), to.config);
@@ -359,7 +360,7 @@ void Resolver::ReadFault(int number, const faultline::scenarios::Fault& from, co
                          sim::FaultPlan& to) {
   const std::string path = Element("faults", number);
   to.kind = from.kind();
-  if (to.kind.empty()) Problem(path + ".kind", "name one of `faultline list faults`");
+  if (to.kind.empty()) Problem(path + ".kind", "name one of `" + ProgramName() + " list faults`");
   if (from.at().empty() + from.every().empty() + from.when().empty() != 2)
     Problem(path,
             "want one of `at` (one window), `every` (windows that far apart) and `when` (one, when that happens)");
@@ -555,8 +556,8 @@ absl::StatusOr<LoadedScenario> LoadScenario(const std::string& name, std::span<c
           {.name = scenario, .file = scenario + ".txtpb", .folder = "", .own_input = own_input, .variant = variant},
           sets, check);
     return absl::NotFoundError("no shipped scenario \"" + Printable(scenario) + "\"" +
-                               core::DidYouMean(scenario, ShippedScenarios()) +
-                               " (`faultline list scenarios` has them all; a path needs a \"/\" or a \".\")");
+                               core::DidYouMean(scenario, ShippedScenarios()) + " (`" + ProgramName() +
+                               " list scenarios` has them all; a path needs a \"/\" or a \".\")");
   }
   const absl::StatusOr<std::string> text = ReadTextFile(scenario, kMostScenarioBytes);
   if (!text.ok()) {

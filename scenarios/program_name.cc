@@ -16,6 +16,4 @@ const std::string& ProgramName() { return StoredProgramName(); }
 
 void SetProgramName(std::string name) { StoredProgramName() = std::move(name); }
 
-std::string Hint(std::string_view arguments) { return "`" + ProgramName() + " " + std::string(arguments) + "`"; }
-
 }  // namespace scenarios

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 namespace scenarios {
 
@@ -10,8 +9,5 @@ namespace scenarios {
 const std::string& ProgramName();
 // Call it before other threads start.
 void SetProgramName(std::string name);
-
-// A command to suggest in a message: Hint("list faults") is "`faultline list faults`".
-std::string Hint(std::string_view arguments);
 
 }  // namespace scenarios

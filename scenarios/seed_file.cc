@@ -8,6 +8,7 @@
 #include "protocols/core/params.h"
 #include "scenarios/file.h"
 #include "scenarios/kind.h"
+#include "scenarios/program_name.h"
 
 namespace scenarios {
 namespace {
@@ -204,9 +205,8 @@ class Reader {
 absl::Status CheckFormat(std::uint32_t format, const std::string& file) {
   if (format == kSeedFileFormat) return absl::OkStatus();
   if (format == 0)
-    return absl::InvalidArgumentError(
-        file +
-        ": format: not a seed file: it does not say `format: 1`; `faultline run SCENARIO --save FILE` writes one");
+    return absl::InvalidArgumentError(file + ": format: not a seed file: it does not say `format: 1`; `" +
+                                      ProgramName() + " run SCENARIO --save FILE` writes one");
   return absl::InvalidArgumentError(
       file + ": format: " + std::to_string(format) +
       " is newer than this program, which reads 1: replay it with the version that wrote it");
@@ -281,8 +281,8 @@ absl::StatusOr<LoadedSeed> ParseSeedFile(std::string_view text, const std::strin
   const absl::Status parsed = Together(where, {ParseText(text, file, proto, where)});
   const absl::Status format = CheckFormat(proto.format(), file);
   if (!parsed.ok() && proto.format() == 0) {
-    return absl::InvalidArgumentError(std::string(parsed.message()) +
-                                      "\n  want a seed file: `faultline run SCENARIO --save FILE` writes one");
+    return absl::InvalidArgumentError(std::string(parsed.message()) + "\n  want a seed file: `" + ProgramName() +
+                                      " run SCENARIO --save FILE` writes one");
   }
   if (!format.ok()) return format;  // a newer format explains any unknown fields, so report it first
   if (!parsed.ok()) return parsed;

@@ -8,7 +8,6 @@
 
 namespace tools {
 
-using scenarios::Hint;
 using scenarios::ProgramName;
 
 // "--seed 7", "--seeds 1..20".

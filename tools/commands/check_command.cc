@@ -53,7 +53,8 @@ std::vector<std::string_view> NamesOf(const std::vector<Named>& all) {
 absl::Status Unknown(const std::string& option, const std::string& what, const std::string& name,
                      std::vector<std::string_view> names, const std::string& list) {
   return absl::InvalidArgumentError(option + ": no " + what + " \"" + scenarios::Printable(name) + "\"" +
-                                    core::DidYouMean(name, names) + "\n  see `faultline list " + list + "`");
+                                    core::DidYouMean(name, names) + "\n  see `" + ProgramName() + " list " + list +
+                                    "`");
 }
 
 absl::StatusOr<Model> ModelOf(const std::string& name) {
@@ -382,11 +383,12 @@ void DescribeCheck(Command& command) {
       .Add("HISTORY", options.history,
            "a file in faultline's format, or Jepsen's in EDN or JSON; \"-\" is standard input")
       .Required();
-  command.Add("--model", options.model, "the data model, from `faultline list models` (default: register)");
+  command.Add("--model", options.model, "the data model, from `" + ProgramName() + " list models` (default: register)");
   auto& named = command.Variable<std::optional<std::string>>();
   command.Add("--consistency", named,
-              "the consistency to check: a name or column from `faultline list consistencies`, or all "
-              "(default: linearizable, or the guarantee of a coordination model)");
+              "the consistency to check: a name or column from `" + ProgramName() +
+                  " list consistencies`, or all "
+                  "(default: linearizable, or the guarantee of a coordination model)");
   command.Add("--initial", options.initial, "the initial value of every key: 0, abc, '' (default: null)");
   command.AddCount("--max-steps", options.max_steps, "stop a search after this many steps");
   command.AddCount("--max-memory", options.max_bytes, "stop a search when it uses this many bytes");

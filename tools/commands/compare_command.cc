@@ -118,7 +118,7 @@ absl::StatusOr<Named> ParseNamed(const std::string& text) {
   const std::vector<std::string> known = KnownProtocols();
   if (std::find(known.begin(), known.end(), named.protocol) == known.end()) {
     return RefusedProtocols("no protocol \"" + scenarios::Printable(named.protocol) + "\"" +
-                            core::DidYouMean(named.protocol, known) + "\n  see `faultline list protocols`");
+                            core::DidYouMean(named.protocol, known) + "\n  see `" + ProgramName() + " list protocols`");
   }
   const std::vector<std::string> parameters = Names(Catalog().find(named.protocol)->second.parameters);
   for (const std::string& setting : named.settings) {
@@ -126,7 +126,8 @@ absl::StatusOr<Named> ParseNamed(const std::string& text) {
     if (key == setting) return RefusedProtocols("want NAME:key=value, got \"" + scenarios::Printable(text) + "\"");
     if (std::find(parameters.begin(), parameters.end(), key) == parameters.end()) {
       return RefusedProtocols(named.protocol + " has no parameter \"" + scenarios::Printable(key) + "\"" +
-                              core::DidYouMean(key, parameters) + "\n  see `faultline list protocols --verbose`");
+                              core::DidYouMean(key, parameters) + "\n  see `" + ProgramName() +
+                              " list protocols --verbose`");
     }
   }
   return named;
@@ -473,7 +474,7 @@ namespace {
 
 void DescribeCompare(Command& command) {
   CompareOptions& options = command.Runs(&CompareCommand);
-  command.Add("SCENARIO", options.scenario, "a file, or a name from `faultline list scenarios`").Required();
+  command.Add("SCENARIO", options.scenario, "a file, or a name from `" + ProgramName() + " list scenarios`").Required();
   command
       .Add("--protocols", options.protocols,
            "A,B,...: each is NAME or NAME:key=value[:key=value...] (default: the scenario's protocol in each "
@@ -488,7 +489,9 @@ void DescribeCompare(Command& command) {
   command.SetFooter(
       "For each seed, the first protocol's run draws the faults. The others get the same windows and victims,\n"
       "so \"leader\" is the same node for all. Every history is checked against every consistency in\n"
-      "`faultline list consistencies`. If there are collectors, their spans are counted.\n"
+      "`" +
+      ProgramName() +
+      " list consistencies`. If there are collectors, their spans are counted.\n"
       "A swarm draws each seed's cluster once; every protocol draws its own parameters to suit it.\n"
       "Unavailable is the time in the storm between commits or replies while a request is pending. Only gaps\n"
       "longer than the protocol's recovery timeout (its patience) count.\n"

@@ -299,7 +299,7 @@ std::vector<TestCase> RunSession::TestCases() const {
 void RunSession::PrintNextStep() {
   if (kept_ && !options_.history.empty())
     Print(
-        "judge         faultline check " + ShellQuoted(options_.history) +
+        "judge         " + ProgramName() + " check " + ShellQuoted(options_.history) +
         (experiment_.protocol->workload.empty() ? " --consistency all" : " --model " + experiment_.protocol->workload) +
         "\n");
   if (kept_ && kept_->violation) {
