@@ -207,6 +207,13 @@ struct TimelineOptions {
   std::uint64_t fields_from_event = 0;  // the fields of nodes are not recorded before this event
 };
 
+// A new option of a run goes here. tools::RunRequest, tools::Job and sim::RunOptions pass the struct on whole. Their
+// other fields stay where they are, because released programs initialise them by name.
+struct RunExtras {
+  bool whole_trail = false;                   // with `trail`: no limit on its length
+  std::optional<TimelineOptions> timeline{};  // with `record`: fill Report::timeline
+};
+
 struct Report {
   std::string scenario;
   std::uint64_t seed = 0;

@@ -133,7 +133,7 @@ constexpr std::uint64_t kEventsPerLook = 1024;
 
 // The number of the next event after which the run loop has work besides stepping.
 std::uint64_t NextLook(std::uint64_t events, const Plan& plan, const RunOptions& options) {
-  if (options.trail || options.timeline) return events + 1;
+  if (options.trail || options.extras.timeline) return events + 1;
   const std::uint64_t next = std::min(plan.max_events, (events / kEventsPerLook + 1) * kEventsPerLook);
   return options.fresh && options.fresh->after_event > events ? std::min(next, options.fresh->after_event) : next;
 }
@@ -182,11 +182,11 @@ Report Drive(Watched& watched, const Plan& plan, Shape shape, const RunOptions& 
   const auto node = [&watched](std::uint32_t number) { return watched.node(number); };
   if (options.trail) {
     engine.KeepRequests();
-    trail.emplace(watched.node_type(), node(0), shape.nodes, options.whole_trail);
+    trail.emplace(watched.node_type(), node(0), shape.nodes, options.extras.whole_trail);
   }
   if (options.causes) engine.KeepCauses();
   std::optional<TimelineRecorder> timeline;
-  if (options.timeline) timeline.emplace(watched, shape, *options.timeline);
+  if (options.extras.timeline) timeline.emplace(watched, shape, *options.extras.timeline);
   const auto note = [&] {
     if (trail) trail->Note(engine, node);
     if (timeline) timeline->Note();

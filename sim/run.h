@@ -39,11 +39,10 @@ struct RunOptions {
   core::Mutation mutation{};
   bool keep_going = false;
   bool trail = false;                       // fill Report::trail and Report::sent
-  bool whole_trail = false;                 // without the size limits
   std::optional<core::Duration> measure{};  // fill Report::effort; the value is the protocol's longest timeout
   bool causes = false;                      // fill Report::causes
   std::optional<FreshChoices> fresh{};
-  std::optional<TimelineOptions> timeline{};  // fill Report::timeline; with `record`
+  RunExtras extras{};
 };
 
 namespace internal {

@@ -20,11 +20,10 @@ sim::RunOptions OptionsOf(const Job& job) {
           .mutation = job.mutation,
           .keep_going = job.keep_going,
           .trail = job.trail,
-          .whole_trail = job.whole_trail,
           .measure = job.measure,
           .causes = job.causes,
           .fresh = job.fresh,
-          .timeline = job.timeline};
+          .extras = job.extras};
 }
 
 std::shared_ptr<sim::Plan> PlanOf(const Job& job, const Cluster& cluster, core::Duration patience) {

@@ -39,8 +39,7 @@ struct Job {
   bool causes = false;                       // fill Report::causes
   std::optional<sim::FreshChoices> fresh{};  // re-randomise all choices after an event
   RecordedHistory* history = nullptr;        // fill it; needs clients and a protocol with `histories`
-  bool whole_trail = false;                  // with `trail`: no limit on its length
-  std::optional<sim::TimelineOptions> timeline{};  // fill Report::timeline; with `record`
+  sim::RunExtras extras{};
 };
 
 struct Parameter {

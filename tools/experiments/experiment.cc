@@ -481,8 +481,7 @@ absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& 
                 .causes = request.causes,
                 .fresh = request.fresh,
                 .history = request.history,
-                .whole_trail = request.whole_trail,
-                .timeline = request.timeline};
+                .extras = request.extras};
   core::ThisThreadsCheckContext() = {request.seed, 0};
   const auto& entry = experiment.traffic ? experiment.protocol->collect : experiment.protocol->run;
   if (!entry) {

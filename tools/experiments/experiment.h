@@ -46,9 +46,8 @@ struct RunRequest {
   bool measure = false;  // fill Report::effort
   bool causes = false;   // fill Report::causes
   std::optional<sim::FreshChoices> fresh{};
-  RecordedHistory* history = nullptr;              // fill it; requires HasHistory
-  bool whole_trail = false;                        // with `trail`: no limit on its length
-  std::optional<sim::TimelineOptions> timeline{};  // fill Report::timeline; with `record`
+  RecordedHistory* history = nullptr;  // fill it; requires HasHistory
+  sim::RunExtras extras{};
 };
 
 // Whether the experiment has clients that record their requests and replies.

@@ -62,13 +62,13 @@ class Explainer {
 
   absl::StatusOr<Explanation> Go() {
     RecordedHistory recorded;
-    absl::StatusOr<sim::Report> report = Run(experiment_, {.seed = seed_,
-                                                           .record = true,
-                                                           .trail = true,
-                                                           .causes = true,
-                                                           .history = HasHistory(experiment_) ? &recorded : nullptr,
-                                                           .whole_trail = how_.all,
-                                                           .timeline = how_.timeline});
+    absl::StatusOr<sim::Report> report =
+        Run(experiment_, {.seed = seed_,
+                          .record = true,
+                          .trail = true,
+                          .causes = true,
+                          .history = HasHistory(experiment_) ? &recorded : nullptr,
+                          .extras = {.whole_trail = how_.all, .timeline = how_.timeline}});
     if (!report.ok()) return report.status();
     if (!report->violation) {
       return absl::FailedPreconditionError(report->scenario + ": violates nothing now: there is nothing to explain");

@@ -192,12 +192,12 @@ absl::StatusOr<PicturedRun> DepictViolated(const Experiment& experiment, const s
 absl::StatusOr<PicturedRun> DepictRun(const Experiment& experiment, const sim::Report& rehearsed,
                                       const PictureOptions& options) {
   absl::StatusOr<PicturedRun> run =
-      rehearsed.violation
-          ? DepictViolated(experiment, rehearsed, options)
-          : DepictHolding(
-                experiment,
-                {.seed = rehearsed.seed, .stop = options.stop, .timeline = TimelineOptionsFor(rehearsed, options)},
-                rehearsed);
+      rehearsed.violation ? DepictViolated(experiment, rehearsed, options)
+                          : DepictHolding(experiment,
+                                          {.seed = rehearsed.seed,
+                                           .stop = options.stop,
+                                           .extras = {.timeline = TimelineOptionsFor(rehearsed, options)}},
+                                          rehearsed);
   if (absl::Status stopped = CheckNotStopped(options); !stopped.ok()) return stopped;
   if (!run.ok() || run->digest == core::ToHex(rehearsed.digest)) return run;
   return absl::DataLossError("not deterministic: seed " + std::to_string(rehearsed.seed) +
@@ -222,7 +222,7 @@ absl::StatusOr<PicturedRun> DepictTwin(Twin twin, const sim::Report& violated, c
   const absl::StatusOr<sim::Report> whole = Run(twin.experiment, request);
   if (!whole.ok()) return whole.status();
   twin.experiment.scenario.plan.max_events = violated.events + violated.events / 8 + kMoreEvents;
-  request.timeline = TimelineOptionsFor(violated, options);
+  request.extras.timeline = TimelineOptionsFor(violated, options);
   absl::StatusOr<PicturedRun> run = DepictHolding(twin.experiment, request, *whole);
   if (run.ok()) run->name = "twin, " + Displayable(twin.difference);
   return run;
