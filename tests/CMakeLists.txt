@@ -10,32 +10,33 @@ if(HAS_GOLD AND NOT FAULTLINE_SANITIZE)
   add_link_options(-fuse-ld=gold)
 endif()
 
-# Where things are, in a file that only those include who ask: all others are compiled alike in every checkout, and found
-# by ccache.
+# Paths go into a header that only the tests that need them include. All other tests then compile identically in every
+# checkout, so ccache finds them.
 configure_file(paths.h.in ${CMAKE_CURRENT_BINARY_DIR}/paths.h @ONLY)
 
-# What several of them use.
+# Helpers that several test programs use.
 file(GLOB HARNESS CONFIGURE_DEPENDS harness/*.cc consistency/*.cc)
 list(FILTER HARNESS EXCLUDE REGEX "_test.cc$")
 add_library(faultline_harness STATIC ${HARNESS})
 target_link_libraries(faultline_harness PUBLIC faultline_scenarios faultline_protocols faultline_consistency)
-target_compile_options(faultline_harness PRIVATE $<$<CONFIG:Release>:-Og>)  # as the tests are
+target_compile_options(faultline_harness PRIVATE $<$<CONFIG:Release>:-Og>)  # like the tests
 file(GLOB ORACLE CONFIGURE_DEPENDS consistency/*.cc)
-set_source_files_properties(${ORACLE} PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)  # which tries every order
-# A new conversation must be found by the test that plays them all.
+# the oracle tries every order
+set_source_files_properties(${ORACLE} PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
+# A new conversation must be found by the test that runs all conversations.
 file(GLOB_RECURSE TESTDATA CONFIGURE_DEPENDS testdata/*.txt)
 
-# Tests of one folder are compiled together, ten at a time: they share most of their templates. A conformance test has whole
-# worlds of its own, and is as large as a compiler should get.
+# Tests of one folder are compiled together, ten at a time, since they share most of their templates. A conformance test
+# instantiates its own worlds and is large enough to be compiled alone.
 function(faultline_group_tests target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ${FAULTLINE_UNITY} UNITY_BUILD_MODE GROUP)
   list(FILTER ARGN EXCLUDE REGEX "/conformance_[a-z_]*\\.cc$")
   foreach(source ${ARGN})
     cmake_path(GET source PARENT_PATH folder)
     cmake_path(GET folder FILENAME group)
-    if(source MATCHES "storm_test\\.cc$")  # apart from the tests of values, which mutants link without any world
+    if(source MATCHES "storm_test\\.cc$")  # separate from the value tests, which mutants link without a world
       set(group storms)
-    elseif(source MATCHES "/compare_test\\.cc$")  # whose names are others than those of fuzzing
+    elseif(source MATCHES "/compare_test\\.cc$")  # it uses other names than the fuzzing tests
       continue()
     endif()
     list(LENGTH in_${group} count)
@@ -59,9 +60,9 @@ foreach(folder ${TEST_FOLDERS})
     faultline_consistency faultline_fuzz_proto CLI11::CLI11 Threads::Threads GTest::gmock GTest::gtest_main rapidcheck rapidcheck_gtest)
   faultline_reads_zstd(${folder}_test)
   set_target_properties(${folder}_test PROPERTIES LINK_DEPENDS "${TESTDATA}")
-  # What is tested is optimised; of a test, the compilation takes the time, a fifth less with -Og than with -O1, and a third
-  # of it goes to headers of others.
-  # GCC 12 warns falsely of `std::string(PATH) + "/x"`, by how long the path is.
+  # The code under test is optimised. A test's cost is mostly compile time, which is a fifth lower with -Og than with
+  # -O1. A third of that time goes to third-party headers.
+  # GCC 12 warns falsely about `std::string(PATH) + "/x"`, depending on the length of the path.
   target_compile_options(${folder}_test PRIVATE $<$<CONFIG:Release>:-Og>
     $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds;-Wno-stringop-overflow;-Wno-stringop-overread>)
   if(NOT FIRST_TEST)
@@ -85,17 +86,17 @@ add_subdirectory(pictures)
 add_subdirectory(fuzzers)
 add_subdirectory(survival)
 
-# A project that is not in our tree, against what is installed.
+# A project outside this tree, built against the installed faultline.
 add_test(NAME example COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/example/try.sh ${CMAKE_BINARY_DIR})
 set_tests_properties(example PROPERTIES TIMEOUT 1200)
 
 add_test(NAME example.messages COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/example/messages.sh ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
 set_tests_properties(example.messages PROPERTIES TIMEOUT 300 ENVIRONMENT "CXX=${CMAKE_CXX_COMPILER}")
 
-# What users of an earlier release have.
+# Files and code written for an earlier release must keep working.
 add_test(NAME released COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/released/try.sh ${CMAKE_BINARY_DIR})
 set_tests_properties(released PROPERTIES TIMEOUT 1200)
 
-# What went wrong once.
+# Regression tests: the seed files of fixed bugs.
 add_test(NAME seeds COMMAND faultline replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds --expect holds --progress never)
 set_tests_properties(seeds PROPERTIES TIMEOUT 600)

@@ -1,13 +1,14 @@
 #!/bin/sh
-# The two commands on a machine that has nothing: the promise of the README, kept or not.
+# Checks that the README's two commands work on a freshly installed machine.
 #
 #   tests/fresh_root.sh [KEEP]     as root, with debootstrap and git; KEEP: a folder to leave the root in
 #
-# Makes a minimal Debian 12 in a temporary folder, copies the committed tree (git archive
-# HEAD), and types there what a new user would: first somebody without rights, who must be
-# told what is missing, then root, then the same user again in root's tree. The packages made
-# there run in roots that have nothing else. Takes half an hour and needs a network, so it is
-# no CTest test. MIRROR names another mirror than deb.debian.org.
+# Makes a minimal Debian 12 in a temporary folder, copies the committed tree (git archive HEAD), and types a new user's
+# commands there. An unprivileged user goes first, and must be told which packages are missing. Then root runs the
+# commands, and then the first user again, in the tree that root built. The packages made there are run in otherwise
+# empty roots.
+#
+# This takes half an hour and needs a network, so it is not a CTest test. MIRROR replaces the mirror deb.debian.org.
 set -eu
 tree=$(CDPATH='' cd -- "$(dirname -- "$0")/.." && pwd -P)
 mirror=${MIRROR:-http://deb.debian.org/debian}
@@ -22,15 +23,15 @@ if [ $# -gt 0 ]; then
   mkdir -p "$fresh"
 else
   fresh=$(mktemp -d)
-  # --one-file-system: should a mount ever be left, it is not emptied.
+  # --one-file-system: never empty a mount that was left behind.
   trap 'rm -rf --one-file-system "$fresh"' EXIT
 fi
 fresh=$(CDPATH='' cd -- "$fresh" && pwd -P)
-chmod 755 "$fresh"                            # mktemp makes it for its owner alone, and visitors live here too
+chmod 755 "$fresh"                            # mktemp admits only the owner, but the visitor needs access too
 report=$fresh/report.txt
 failures=0
 
-# Processor seconds of the children, from what `times` has written.
+# Processor seconds of the child processes, read from the output of `times`.
 processor_of() {
   awk 'NR == 2 { for (i = 1; i <= 2; ++i) { split($i, t, "m"); sum += t[1] * 60 + t[2] } printf "%d", sum }' "$1"
 }
@@ -57,8 +58,8 @@ step() {
   if [ "$word" = ok ]; then tail -n 4 "$fresh/step.log"; else cat "$fresh/step.log"; fi | sed 's/^/  | /'
 }
 
-# inside ROOT HOME COMMAND…: a namespace of its own: mounts and processes end with it. Nothing of the host's environment
-# gets in.
+# inside ROOT HOME COMMAND…: runs in its own namespace, so its mounts and processes end with it. The host's environment
+# is not passed in.
 inside() {
   folder=$1 home=$2
   shift 2
@@ -72,7 +73,7 @@ as_visitor() { inside "$fresh" /home/visitor setpriv --reuid 1000 --regid 1000 -
 same_digest() { inside "$1" / "$2" run flagship --format json | grep -oF "${digest:?}"; }
 digest=$(sed -n 's/^  digest *//p' "$tree/README.md")
 
-# A reader's mistakes should cost seconds: what is not committed is not tested.
+# Warn early: uncommitted changes are not tested.
 if [ -n "$(git -C "$tree" status --porcelain)" ]; then
   echo "fresh_root.sh: uncommitted changes are left out" >&2
 fi
@@ -92,12 +93,12 @@ step "root, nothing installed: tools/run" 0 as_root /srv/faultline/tools/run
 step "root: tools/test" 0 as_root /srv/faultline/tools/test
 step "root, again: tools/run" 0 as_root /srv/faultline/tools/run
 step "root: tools/package" 0 as_root /srv/faultline/tools/package
-chown -R 1000:1000 "$fresh/srv/faultline"     # the tree goes to the visitor, built
+chown -R 1000:1000 "$fresh/srv/faultline"     # hand the built tree to the visitor
 step "visitor, packages there: tools/run" 0 as_visitor /srv/faultline/tools/run
 step "visitor: tools/test" 0 as_visitor /srv/faultline/tools/test
 
 packages=$fresh/srv/faultline/build/packages
-bare=$fresh/srv/bare empty=$fresh/srv/empty   # a Debian without anything; a folder with one program
+bare=$fresh/srv/bare empty=$fresh/srv/empty   # a minimal Debian; a folder with only the program
 step "another minimal Debian 12" 0 debootstrap --variant=minbase bookworm "$bare" "$mirror"
 cp "$packages"/faultline_*.deb "$bare"
 step "there: dpkg --install the package" 0 inside "$bare" /root sh -c 'dpkg --install /faultline_*.deb'

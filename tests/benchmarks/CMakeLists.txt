@@ -1,4 +1,4 @@
-# What things cost: sim/README.md says how to measure. No test needs them, so tools/test does not wait for them.
+# Benchmarks; sim/docs/performance.md says how to run them. No test needs them, so tools/test does not wait for them.
 find_package(benchmark CONFIG REQUIRED)
 file(GLOB BENCHMARKS CONFIGURE_DEPENDS *.cc)
 foreach(source ${BENCHMARKS})
@@ -6,10 +6,10 @@ foreach(source ${BENCHMARKS})
   add_executable(${name}_benchmark ${source} support/allocations.cc $<TARGET_OBJECTS:faultline_invariants>)
   target_link_libraries(${name}_benchmark PRIVATE faultline_harness faultline_scenarios faultline_protocols
     faultline_consistency benchmark::benchmark)
-  if(NOT name MATCHES "^(dissemination|memory)$")  # which have a main of their own
+  if(NOT name MATCHES "^(dissemination|memory)$")  # these have their own main
     target_link_libraries(${name}_benchmark PRIVATE benchmark::benchmark_main)
   endif()
-  if(name STREQUAL "files")  # histories are read by the command line
+  if(name STREQUAL "files")  # the history readers are part of the tools
     target_sources(${name}_benchmark PRIVATE $<TARGET_OBJECTS:faultline_bindings> $<TARGET_OBJECTS:faultline_tools>)
     target_link_libraries(${name}_benchmark PRIVATE faultline_fuzz_proto CLI11::CLI11 Threads::Threads)
   endif()

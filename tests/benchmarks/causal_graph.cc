@@ -1,9 +1,9 @@
-// What an event of a causal graph costs, in time and memory, and what a question about two of them does: as many events
-// over as many processes, told as they happened or out of order.
+// Time and memory per event of a causal graph, and time per happened-before query. The arguments are the numbers of
+// events and processes. Events are added in order or out of order.
 //
-// A third of the events receive what some process sent lately, so that nearly all that is known anywhere is soon
-// known everywhere: to a vector clock with each event that is the worst case. Items are events, or questions.
-// `bytes_per_event` is what the process held at most beyond what it held before, growing lists included.
+// A third of the events receive a recent message of some process, so knowledge spreads quickly to all processes. That
+// is the worst case for storing a vector clock with each event. Items are events or queries. `bytes_per_event` is the
+// growth of the process's peak memory, including lists while they grow.
 #include "protocols/clocks/causal_graph.h"
 
 #include <benchmark/benchmark.h>
@@ -62,7 +62,7 @@ void AddAll(benchmark::State& state, const std::vector<Told>& told) {
 
 void Add(benchmark::State& state) { AddAll(state, Traffic(state.range(0), state.range(1))); }
 
-// Each up to a thousand places from where it belongs.
+// Each event is added up to a thousand positions away from its place in the order.
 void AddOutOfOrder(benchmark::State& state) {
   std::vector<Told> told = Traffic(state.range(0), state.range(1));
   harness::Dice dice{7};
@@ -72,7 +72,7 @@ void AddOutOfOrder(benchmark::State& state) {
   AddAll(state, told);
 }
 
-// Built once for all questions.
+// Built once for all queries.
 struct Built {
   std::vector<Told> told;
   CausalGraph graph;
@@ -105,7 +105,7 @@ void AskAll(benchmark::State& state, std::size_t apart) {
 }
 
 void AskOfAny(benchmark::State& state) { AskAll(state, ~std::size_t{}); }
-// Of two events so near that no clock between them tells.
+// Queries about two events so close that no stored clock between them gives the answer.
 void AskOfNeighbours(benchmark::State& state) { AskAll(state, static_cast<std::size_t>(4 * state.range(1))); }
 
 void ClockOf(benchmark::State& state) {

@@ -1,11 +1,10 @@
-// What consensus costs: each protocol, five nodes, every monitor on, in the scenario in which other
-// libraries' Raft was measured (willemt/raft, raft-rs, etcd; 570, 690 and 1,660 ns a delivered message, none
-// of them checked).
+// The cost of each consensus protocol, with five nodes and every monitor on. Other Raft libraries were measured in the
+// same scenario, without checks: willemt/raft, raft-rs and etcd took 570, 690 and 1,660 ns per delivered message.
 //
-// Latency 1 to 10 ms, 1 % loss, a random node cut off for 500 ms every 2 s; heartbeats every 50 ms, elections after
-// 150 to 300 ms; a command of 32 bytes each millisecond, handed to the leader; and the same without the loss
-// and the cuts. Counters: time_per_message (delivered), committed commands per second of processor
-// time, messages per command, and allocations per event in steady state.
+// Latency is 1 to 10 ms with 1 % loss, and a random node is cut off for 500 ms every 2 s. Heartbeats come every 50 ms,
+// elections after 150 to 300 ms. The leader gets a command of 32 bytes each millisecond. A second variant has no loss
+// and no partitions. Counters: time_per_message (delivered), committed commands per second of processor time, messages
+// per command, and allocations per event in steady state.
 #include <benchmark/benchmark.h>
 
 #include <memory>
@@ -32,7 +31,7 @@ std::shared_ptr<sim::Plan> MakePlan(bool faults) {
   auto plan = std::make_shared<sim::Plan>();
   plan->nodes = 5;
   plan->peer.latency = sim::Latency::Uniform(milliseconds(1), milliseconds(10));
-  plan->storm = kEnd + seconds(1);  // its end is no steady state
+  plan->storm = kEnd + seconds(1);  // the end of the storm is not a steady state
   if (!faults) return plan;
   plan->peer.loss = {10'000'000};
   const auto every = sim::Latency::Uniform(seconds(2), seconds(2));
@@ -41,12 +40,12 @@ std::shared_ptr<sim::Plan> MakePlan(bool faults) {
   return plan;
 }
 
-// What a follower may have under way. One: each message carries all that came while the last was answered,
-// which is what most commands a second take. Many: each command leaves at once, as in raft-rs and etcd, which
-// is what the nanoseconds a message of those were measured with.
+// How many messages may be in flight to a follower. kOne: each message batches all commands that arrived during the
+// last round trip, which gives the most commands per second. kMany: each command is sent immediately, as it was when
+// raft-rs and etcd were measured.
 enum Window : std::uint32_t { kOne = 1, kMany = 256 };
 
-// Hands the leader a command each millisecond, of 64 clients in turn.
+// Gives the leader a command each millisecond, from 64 clients in turn.
 template <class Node>
 class Load {
  public:
@@ -73,7 +72,7 @@ class Load {
   std::uint64_t count_ = 0;
 };
 
-// How far the cluster has come, and what it has cost.
+// A snapshot of the cluster's progress and cost so far.
 template <class Node>
 struct Marks {
   explicit Marks(const sim::World<Node>& world)

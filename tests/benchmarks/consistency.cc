@@ -1,8 +1,8 @@
-// How long it takes to judge a history: linearizability by intervals and by search, the causal
-// consistencies and the sessions, sequential consistency.
+// The time to check a history: linearizability by intervals and by search, the causal consistencies, the session
+// guarantees, and sequential consistency.
 //
-// Items are operations. `bytes_per_op` is what the process held at most beyond what it held
-// before, the history, so that memory linear in the operations shows as the same figure at every size.
+// Items are operations. `bytes_per_op` is the growth of the process's peak memory, not counting the history. Memory
+// that is linear in the number of operations gives the same figure at every size.
 #include <benchmark/benchmark.h>
 
 #include "invariants/consistency/check.h"
@@ -50,7 +50,7 @@ void LinearizableCas(benchmark::State& state) {
 }
 BENCHMARK(LinearizableCas)->Unit(benchmark::kMillisecond);
 
-// One write in twenty-five is never heard of again.
+// One write in 25 has an unknown outcome.
 void LinearizableWithCrashes(benchmark::State& state) {
   const History history = consistency::LinearizableHistory({.operations = 100'000, .unknown_percent = 4}, 1);
   Judge(state, history, "register", Consistency::kLinearizable, {.zones = state.range(0) != 0});
@@ -72,7 +72,7 @@ void Weak(benchmark::State& state, Conflict conflict, std::initializer_list<Cons
   state.counters["bytes_per_op"] = peak.Grown() / static_cast<double>(history.operations.size());
 }
 
-// All at once, one after the other: causal, causal convergence, and the five session guarantees.
+// Checks causal consistency, causal convergence and the five session guarantees, one after the other.
 void CausalAndSessions(benchmark::State& state) {
   Weak(state, Conflict::kLastWriterWins,
        {Consistency::kCausal, Consistency::kCausalConvergence, Consistency::kReadYourWrites,
@@ -84,8 +84,8 @@ BENCHMARK(CausalAndSessions)->Arg(100'000)->Arg(1'000'000)->Unit(benchmark::kMil
 void CausalMemory(benchmark::State& state) { Weak(state, Conflict::kLastToArrive, {Consistency::kCausalMemory}); }
 BENCHMARK(CausalMemory)->Arg(100'000)->Arg(1'000'000)->Unit(benchmark::kMillisecond)->Iterations(1);
 
-// Reads from followers: not linearizable, so that there is an order to be searched for; with and without the
-// versions that tell where to look first.
+// Follower reads are not linearizable, so the checker must search for an order. It runs with and without the versions
+// that guide the search.
 void Sequential(benchmark::State& state) {
   const consistency::LongShape shape{.keys = 16, .operations = static_cast<std::uint32_t>(state.range(0))};
   const History history = consistency::FollowerHistory(shape, 20, state.range(1) != 0, 1);

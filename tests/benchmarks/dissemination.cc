@@ -1,13 +1,13 @@
-// How far what spreads without agreement goes: gossip from 10 to 10,000 nodes, causal broadcast from 10 to 200, with
-// all monitors on.
+// How dissemination scales: gossip from 10 to 10,000 nodes, causal broadcast from 10 to 200, with all monitors on.
 //
 //   dissemination_benchmark [--most NODES] [--plot FILE.svg]
 //
-// Each size runs in a process of its own, since memory is a property of a whole process. Updates are written at once,
-// at nodes all over the cluster; the run ends when every node knows every update. A row: how long that took, in rounds
-// (each node meets one other in a round) and beside it 6 log2(n), which is the most that it may; messages that each
-// node sent; processor time and memory. Latency 1 to 10 ms, 1 % loss; gossip without rumours, so that what is measured
-// is anti-entropy alone.
+// Each size runs in its own process, since memory is measured per process. All updates are written at the same time, at
+// nodes across the cluster. The run ends when every node knows every update.
+//
+// A row shows the rounds that this took and their upper limit, 6 log2(n). In a round, each node exchanges with one
+// other node. The row also has messages sent per node, processor time and memory. Latency is 1 to 10 ms with 1 % loss.
+// Gossip runs without rumours, so only anti-entropy is measured.
 #include <sys/resource.h>
 
 #include <algorithm>
@@ -41,7 +41,7 @@ constexpr double kMostRoundsPerDoubling = 6;
 struct Spread {
   std::uint32_t nodes = 0;
   std::uint64_t updates = 0;
-  double rounds = -1;  // until all knew all; negative: they never did
+  double rounds = -1;  // until every node knew every update; negative: never
   double messages_per_node = 0;
   double cpu_seconds = 0;
   double megabytes = 0;
@@ -50,7 +50,7 @@ struct Spread {
   double most_rounds() const { return kMostRoundsPerDoubling * std::log2(nodes); }
 };
 
-// Counts who knows what, beside the monitors.
+// Counts the updates that the nodes know, in addition to running the monitors.
 template <class Panel>
 struct Census : sim::Watcher<Panel> {
   using sim::Watcher<Panel>::Watcher;
@@ -73,7 +73,7 @@ std::shared_ptr<sim::Plan> MakePlan(std::uint32_t nodes) {
 
 double CpuSeconds() { return static_cast<double>(std::clock()) / CLOCKS_PER_SEC; }
 
-// The `number`th update, written at a node of its own as far as there are enough.
+// Writes the `number`th update. Each update gets its own node while there are enough nodes.
 template <class Node, class Observer>
 void Write(sim::World<Node>& world, std::uint64_t number, std::uint32_t nodes, Observer& observer) {
   typename Node::Request request;
@@ -130,7 +130,7 @@ std::vector<Spread> Grow(const char* name, const std::vector<std::uint32_t>& siz
 
 // --- the plot ------------------------------------------------------------------------------------
 
-// One chart: both axes logarithmic or the vertical one linear, a line for each series.
+// One chart, with a line for each series. The horizontal axis is logarithmic; the vertical one may be linear.
 class Chart {
  public:
   Chart(int left, const char* title, double most, bool logarithmic)

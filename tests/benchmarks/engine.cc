@@ -1,12 +1,10 @@
-// What one event of a five-node Raft cluster costs, with every monitor on and
-// with none, what it costs more where every kind of fault could strike but none
-// does, and how much faster than real time an idle cluster runs.
+// The cost of one event of a five-node Raft cluster, with every monitor on and with none. Also measures the overhead
+// when every kind of fault is planned but none is active, and how much faster than real time an idle cluster runs.
 //
-// Load as in a common floor for simulated messages: latency 0.5 to 1.5 ms, 1 %
-// loss, a few hundred entries a second. Counters: time_per_event, time_per_message
-// (delivered), allocations_per_event in steady state, and simulated seconds per
-// second. The log of a Raft without snapshots grows, so its vectors double now
-// and then: that is the whole of the allocations counted.
+// The load is that of a common baseline for simulated messages: latency 0.5 to 1.5 ms, 1 % loss, a few hundred entries
+// a second. Counters: time_per_event, time_per_message (delivered), allocations_per_event in steady state, and
+// simulated seconds per second. Without snapshots Raft's log grows, and the doubling of its vectors accounts for all
+// counted allocations.
 #include <benchmark/benchmark.h>
 
 #include <memory>
@@ -37,8 +35,8 @@ std::shared_ptr<sim::Plan> MakePlan(std::uint32_t clients) {
   return plan;
 }
 
-// One window of every kind of fault that has come and gone, so that all that it ever needed
-// is there, and one that is still far away. Kinds that leave damage for good only wait.
+// Every kind of fault gets a window in the far future. Packet, clock and some other faults that leave no permanent
+// damage also get an early window, so that their data structures exist during the measurement.
 std::shared_ptr<sim::Plan> WithEveryFault(std::shared_ptr<sim::Plan> plan) {
   for (const sim::FaultKind* kind : sim::FaultKinds()) {
     const std::string name(kind->name);
@@ -52,13 +50,13 @@ std::shared_ptr<sim::Plan> WithEveryFault(std::shared_ptr<sim::Plan> plan) {
   return plan;
 }
 
-// Nobody listens: the engine alone.
+// No observer: the engine alone.
 struct Alone {
   explicit Alone(const sim::RunOptions&) {}
   Alone(const Alone&) {}
   sim::NoObserver observer;
 };
-// Every monitor that applies to Raft as it is by default.
+// Every monitor that applies to Raft's default configuration.
 struct Monitored {
   explicit Monitored(const sim::RunOptions& given) : options(given), observer(panel, options) {}
   Monitored(const Monitored& other) : options(other.options), panel(other.panel), observer(panel, options) {}
@@ -105,14 +103,14 @@ void RunRaft(benchmark::State& state, std::shared_ptr<const sim::Plan> plan) {
   World world(std::move(plan), raft::Config{}, {5, 5}, 1);
   world.Start(watch.observer);
   while (world.now() < seconds(5)) world.Step(watch.observer);
-  // A minute at a time, each from the same warm state: a log that only grows
-  // would turn a longer run into a benchmark of the page tables.
+  // Measure one minute at a time, each from the same warm state. The log only grows, so a longer run would measure the
+  // page tables.
   Totals totals;
   for (auto _ : state) {
     state.PauseTiming();
     World fork = world;
     Watch watching = watch;
-    while (fork.now() < seconds(6)) fork.Step(watching.observer);  // a fresh copy has no slack in its vectors
+    while (fork.now() < seconds(6)) fork.Step(watching.observer);  // a fresh copy's vectors have no spare room
     const Marks before(fork);
     state.ResumeTiming();
     while (fork.now() < seconds(66)) fork.Step(watching.observer);

@@ -1,11 +1,9 @@
-// The pending-event sets side by side, in the hold model (Vaucher & Duval, "A
-// comparison of simulation event list algorithms", 1975): with so many events
-// pending, one step pops the next and pushes one in its place.
+// Compares the event queues in the hold model (Vaucher & Duval, "A comparison of simulation event list algorithms",
+// 1975). With N events pending, one step pops the next event and pushes a new one.
 //
-// The increments are drawn beforehand, so the structure alone is timed. Before a
-// structure is timed, the order in which it pops is compared with the heap's: one
-// that is fast and wrong fails. Times are processor time per event; quote them as
-// ratios, since a busy machine slows all rows alike.
+// The increments are drawn beforehand, so only the queue is timed. Before that, its pop order is compared with the
+// heap's, so a fast but wrong queue fails. Times are processor time per event. Quote them as ratios, since a busy
+// machine slows all rows equally.
 #include <benchmark/benchmark.h>
 
 #include <array>
@@ -34,8 +32,8 @@ std::uint64_t NextWord(std::uint64_t& state) {
   return word ^ (word >> 31);
 }
 
-// About a millisecond on average; the logarithm's fraction is a straight line
-// between powers of two, which is close enough here.
+// About a millisecond on average. The logarithm is interpolated linearly between powers of two, which is close enough
+// here.
 std::int64_t Exponential(std::uint64_t word) {
   const int bits = std::bit_width(word | 1) - 1;
   const std::uint64_t fraction = bits >= 16 ? (word >> (bits - 16)) & 0xFFFF : 0;
@@ -43,7 +41,7 @@ std::int64_t Exponential(std::uint64_t word) {
   return 1 + static_cast<std::int64_t>(((std::uint64_t{64} << 16) - log2) * 693'147 >> 16);
 }
 
-// Seven messages, 0.5 to 1.5 ms, to one timer, 150 to 300 ms.
+// Seven messages (0.5 to 1.5 ms) for each timer (150 to 300 ms).
 std::int64_t Raft(std::uint64_t word) {
   const auto rest = static_cast<std::int64_t>(word >> 8);
   return word % 8 != 0 ? 500'000 + rest % 1'000'000 : 150'000'000 + rest % 150'000'000;

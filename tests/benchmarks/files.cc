@@ -1,8 +1,8 @@
-// What it costs to read what others wrote: histories of a million operations and recorded traces of 256 MB, in each
-// format beside our own, which is JSON lines for histories and OTLP in binary for traces.
+// The cost of reading third-party formats: histories of a million operations, and recorded traces of 256 MB. Each
+// format is compared with the native one, which is JSON lines for histories and binary OTLP for traces.
 //
-// Items are operations or spans. `bytes_per_item` is what the process held at most beyond the text and what it held
-// before.
+// Items are operations or spans. `bytes_per_item` is the growth of the process's peak memory, not counting the input
+// text.
 #include <benchmark/benchmark.h>
 
 #include <algorithm>
@@ -124,7 +124,7 @@ Request Export() {
 
 std::string Json(const Request& request) { return tracing::WriteJson(request) + "\n"; }
 
-// Behind its length.
+// With a length prefix.
 std::string Binary(const Request& request) {
   const std::string bytes = request.SerializeAsString();
   std::string length;

@@ -1,10 +1,8 @@
 // How much memory a run takes, and whether it grows with simulated time.
 //
-// A program of its own, since memory is a property of a whole process: prints
-// the resident set after 1,000 idle nodes have run for a while, and at several
-// moments of an hour of a five-node cluster, idle and under load. Under load the
-// log grows, because a Raft without snapshots keeps every entry; the figure per
-// entry is printed, so that anything else that grows would show.
+// This is a separate program, since memory is measured per process. It prints the resident set of 1,000 idle nodes, and
+// of a five-node cluster at several points of one hour, idle and under load. Under load the log grows, because Raft
+// without snapshots keeps every entry. The memory per entry is printed, so that any other growth shows.
 #include <unistd.h>
 
 #include <cstdint>

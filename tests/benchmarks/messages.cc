@@ -1,7 +1,6 @@
-// What a message costs that does next to nothing: nodes that ping a random other
-// node every 10 ms and are ponged back, with latency 1 to 10 ms, 1 % loss, 64
-// bytes of body and the digest on. Cost per message must not grow with the
-// number of nodes.
+// The cost of a message whose handler does almost nothing. Each node pings a random other node every 10 ms and gets a
+// pong. Latency is 1 to 10 ms with 1 % loss, a body has 64 bytes, and the digest is on. The cost per message must not
+// grow with the number of nodes.
 #include <benchmark/benchmark.h>
 
 #include <array>

@@ -1,8 +1,8 @@
-// Agreement: the checkers and the oracle say the same of random histories.
+// Agreement: the checkers and the oracle give the same verdicts on random histories.
 //
-// Every reduction of the search is on trial in every combination. What they disagree on is
-// shrunk and printed as a line that FromNotation reads. Of how many histories,
-// FAULTLINE_HISTORIES says; the default takes some seconds for each model.
+// Every combination of the search's reductions is tested. A history on which they disagree is shrunk and printed as a
+// line that FromNotation reads. FAULTLINE_HISTORIES sets the number of histories; the default takes some seconds for
+// each model.
 #include <algorithm>
 #include <array>
 #include <cstdint>
@@ -41,7 +41,7 @@ const Model& ModelOf(ModelKind kind) {
   core::CheckFailed("a model of each kind", __FILE__, __LINE__);
 }
 
-// Who is on trial: Check, or somebody who lies on purpose.
+// The checker under test: Check, or a deliberately wrong one.
 using Judge = std::function<Verdict(const History&, ModelKind, Consistency, const Options&)>;
 
 Verdict TheChecker(const History& history, ModelKind model, Consistency consistency, const Options& options) {
@@ -57,8 +57,8 @@ const char* TextOf(Verdict verdict) {
   return kNames[static_cast<std::size_t>(verdict)];
 }
 
-// The verdict alone, in each combination of the reductions, all of them first; then as a user
-// has it, who wants a counterexample too.
+// Each combination of the reductions without a counterexample, beginning with all reductions on. Then a user's options,
+// which also request a counterexample.
 std::vector<Options> SettingsOf(Consistency consistency) {
   std::vector<Options> settings;
   for (unsigned off = 0; off < (consistency == Consistency::kLinearizable ? 16 : 1); ++off) {
@@ -79,7 +79,7 @@ std::string TextOf(const Options& options) {
                       " zones=", options.zones, " explain=", options.explain);
 }
 
-// A write goes with the reads of its value: what they read from nowhere would be a new mistake.
+// Removing a write also removes the reads of its value. Left alone, they would be a new violation.
 History Without(History history, std::size_t place) {
   const Operation gone = history.operations[place];
   history.operations.erase(history.operations.begin() + static_cast<std::ptrdiff_t>(place));
@@ -90,15 +90,15 @@ History Without(History history, std::size_t place) {
   return history;
 }
 
-// A judge before the oracle, in one model and consistency.
+// Compares a checker with the oracle, for one model and one consistency.
 class Trial {
  public:
   Trial(Judge judge, ModelKind model, Consistency consistency)
       : judge_(std::move(judge)), model_(model), consistency_(consistency), settings_(SettingsOf(consistency)) {}
 
-  // What the judge says with all reductions.
+  // Returns the checker's verdict with all reductions on.
   Verdict Hear(const History& history, std::uint64_t seed) {
-    core::ThisThreadsCheckContext().seed = seed;  // for who fails a CHECK instead of answering
+    core::ThisThreadsCheckContext().seed = seed;  // printed if the checker fails a CHECK
     const Verdict right = TheOracle(history, model_, consistency_);
     histories += 1;
     violated += right == Verdict::kViolated ? 1 : 0;
@@ -127,7 +127,7 @@ class Trial {
                            violated, disagreements);
   }
 
-  // Enough was told to begin the search for the mistake.
+  // Enough disagreements were reported to begin debugging.
   bool IsHopeless() const { return told_ >= kMostTold; }
 
   std::uint64_t histories = 0;
@@ -177,7 +177,7 @@ class Trial {
   const std::vector<Options> settings_;
 };
 
-// A test that never saw a violation proves nothing, and neither does one that saw nothing else.
+// A test proves nothing unless it saw both violations and consistent histories.
 void ExpectBothVerdicts(const Trial& trial) {
   if (trial.histories < 1000) return;  // too few to say
   EXPECT_GE(trial.violated * 25, trial.histories) << trial.Row();
@@ -213,7 +213,7 @@ INSTANTIATE_TEST_SUITE_P(EveryModel, Agreement,
                                          ModelKind::kListAppend, ModelKind::kMutex),
                          ModelName);
 
-// With unique values: where zones replace the search, and where all consistencies are defined.
+// With unique values, zones replace the search and all consistencies are defined.
 TEST(AgreementOfRegisters, OnEveryConsistencyOfRegisters) {
   std::vector<Trial> trials;
   for (const ShortName& each : kOrdered) trials.emplace_back(TheChecker, ModelKind::kRegister, each.consistency);
@@ -255,7 +255,7 @@ TEST(AgreementOnStories, OfEveryConsistency) {
   }
 }
 
-// --- Burglars: judges who lie --------------------------------------------------------------
+// --- Negative tests: deliberately wrong checkers -------------------------------------------
 
 Trial TryRegisters(Judge judge) {
   Trial trial(std::move(judge), ModelKind::kRegister, Consistency::kLinearizable);
@@ -283,7 +283,7 @@ TEST(AgreementBurglars, WhoNeverKnowsIsFoundOut) {
   EXPECT_NE(trial.complaints.find("the judge says inconclusive"), std::string::npos);
 }
 
-// As one who takes crashed operations for failed ones, and that only where a reduction is off.
+// This checker treats crashed operations as failed ones, but only when a reduction is off.
 TEST(AgreementBurglars, WhoForgetsTheCrashedInOneSettingIsFoundOut) {
   const Trial trial =
       TryRegisters([](History history, ModelKind model, Consistency consistency, const Options& options) {
@@ -298,7 +298,7 @@ TEST(AgreementBurglars, WhoForgetsTheCrashedInOneSettingIsFoundOut) {
       << trial.complaints;
 }
 
-// Who takes one consistency for another is found out, whichever two they are.
+// A checker that confuses any two consistencies is detected.
 TEST(AgreementBurglars, EveryTwoConsistenciesAreToldApart) {
   std::map<std::pair<std::string_view, std::string_view>, std::uint64_t> differ;
   for (std::uint64_t seed = 0; seed < 20'000; ++seed) {

@@ -11,14 +11,14 @@
 namespace consistency {
 namespace {
 
-// A set of operations: the bit of each place in History::operations.
+// A set of operations, with one bit for each position in History::operations.
 using Set = std::uint32_t;
 constexpr unsigned kMost = 32;
 
 Set Only(std::size_t place) { return Set{1} << place; }
 bool Has(Set set, std::size_t place) { return (set >> place & 1) != 0; }
 
-// What must come before each operation.
+// For each operation, the set of operations that must come before it.
 using Relation = std::vector<Set>;
 
 template <class Holds>
@@ -56,8 +56,8 @@ class Orders {
     objects_.assign(history.keys.size(), plain::Fresh(model));
   }
 
-  // Whether in some order of `members` all of `judged` are right when they happen. The
-  // optional ones may be missing.
+  // Whether some order of `members` makes the result of every operation in `judged` correct. The order may omit
+  // operations in `optional`.
   bool SomeIsRight(Set members, Set judged, Set optional) {
     judged_ = judged;
     optional_ = optional;
@@ -65,7 +65,7 @@ class Orders {
   }
 
  private:
-  // Whether the order so far, of which the objects are what came out, goes on somehow.
+  // Whether the order so far can be completed. `objects_` holds the state that it has produced.
   bool Extend(Set left) {
     if ((left & ~optional_) == 0) return true;
     for (std::size_t i = 0; i < history_.operations.size(); ++i) {
@@ -87,7 +87,7 @@ class Orders {
 
   const History& history_;
   const Relation before_;
-  std::vector<plain::Object> objects_;  // of each key
+  std::vector<plain::Object> objects_;  // indexed by key
   Set judged_ = 0;
   Set optional_ = 0;
 };
@@ -109,10 +109,10 @@ bool IsSequential(const History& history) {
 
 // Registers with unique values: it is known which write each read returned.
 struct ReadsFrom {
-  std::vector<std::optional<std::size_t>> source;  // of a read: the write, none for null
-  bool thin_air = false;                           // some read returned what nobody wrote
+  std::vector<std::optional<std::size_t>> source;  // for each read: its write, or none if it returned null
+  bool thin_air = false;                           // some read returned a value that was never written
   Set reads = 0;
-  Set writes = 0;  // that count
+  Set writes = 0;  // the writes that count
   Relation so;
 };
 
@@ -175,7 +175,7 @@ bool IsCausal(const History& history, const ReadsFrom& from) {
 
 bool IsCausalMemory(const History& history, const ReadsFrom& from) {
   const Relation co = CausalOrder(from);
-  for (const Operation& one : history.operations) {  // of each process; some are tried more than once
+  for (const Operation& one : history.operations) {  // for each process; some are tried more than once
     const Set own = (from.reads | from.writes) &
                     Where(history, [&](const Operation& operation) { return operation.process == one.process; });
     Set members = own;
@@ -187,7 +187,7 @@ bool IsCausalMemory(const History& history, const ReadsFrom& from) {
   return true;
 }
 
-// The orders ar of all writes that contain `before`, given what each read sees.
+// The orders ar of all writes that contain `before`, given the writes that each read sees.
 class Arbitrations {
  public:
   Arbitrations(const History& history, const ReadsFrom& from, const Relation& before, const std::vector<Set>& vis)
@@ -216,8 +216,8 @@ class Arbitrations {
     return false;
   }
 
-  // Whether a read sees the write, but returned one of the same key that comes before it in
-  // ar: so its answer is not the greatest, whatever else follows.
+  // Whether some read sees the write `next`, but returned a write of the same key that is earlier in ar. That read's
+  // result is then not the greatest, however the order continues.
   bool Spoils(Set left, std::size_t next) const {
     for (std::size_t r = 0; r < vis_.size(); ++r) {
       if (!Has(from_.reads, r) || !Has(vis_[r], next)) continue;
@@ -229,7 +229,7 @@ class Arbitrations {
   const History& history_;
   const ReadsFrom& from_;
   const Relation& before_;
-  const std::vector<Set>& vis_;  // of each read
+  const std::vector<Set>& vis_;  // indexed by read
 };
 
 bool IsCausallyConvergent(const History& history, const ReadsFrom& from) {
@@ -242,7 +242,7 @@ bool IsCausallyConvergent(const History& history, const ReadsFrom& from) {
   return Arbitrations(history, from, co, vis).SomeIsRight();
 }
 
-// What guarantees ask of vis and ar.
+// The constraints that guarantees put on vis and ar.
 class Visibility {
  public:
   Visibility(const History& history, const ReadsFrom& from, const Guarantees& guarantees)
@@ -256,7 +256,7 @@ class Visibility {
     }
   }
 
-  // The smallest sets that do what is asked.
+  // The smallest sets that meet the constraints.
   std::vector<Set> Smallest() const {
     std::vector<Set> vis(first_.size());
     for (bool grew = true; grew;) {
@@ -289,7 +289,7 @@ class Visibility {
   }
 
  private:
-  // What the session of a write had read before it.
+  // The writes that the session of `write` had read before it.
   Set ReadBefore(std::size_t write) const {
     Set causes = 0;
     for (std::size_t r = 0; r < from_.so.size(); ++r) {
@@ -298,7 +298,7 @@ class Visibility {
     return causes;
   }
 
-  // What vis(r) must have, given what it and the others have.
+  // The writes that vis(r) must contain, given the current sets of this read and the others.
   Set Wanted(const std::vector<Set>& vis, std::size_t read) const {
     Set wanted = first_[read];
     for (std::size_t i = 0; i < vis.size(); ++i) {
@@ -310,12 +310,12 @@ class Visibility {
 
   const History& history_;
   const ReadsFrom& from_;
-  std::vector<Set> first_;    // of a read: what it must see at once
-  std::vector<Set> kept_;     // of a read: the reads that saw no more than it does
-  std::vector<Set> brought_;  // of a write: what comes before it in ar, and is seen where it is
+  std::vector<Set> first_;    // for each read: the writes that it must see in any case
+  std::vector<Set> kept_;     // for each read: the reads that saw no more than it does
+  std::vector<Set> brought_;  // for each write: the writes that precede it in ar and are visible wherever it is
 };
 
-// The next assignment of sets of writes to reads, as a number counts up; false: there is none.
+// Advances to the next assignment of sets of writes to reads, like a counter. Returns false after the last one.
 bool CountUp(std::vector<Set>& vis, Set reads, Set writes) {
   for (std::size_t r = 0; r < vis.size(); ++r) {
     if (!Has(reads, r)) continue;

@@ -1,10 +1,9 @@
-// Brute force: the definitions of invariants/consistency/README.md, tried out one order after
-// the other.
+// Brute force: the oracle that the checkers are tested against. It applies the definitions of
+// invariants/consistency/README.md directly.
 //
-// Every consistency there says that some order exists, of operations or of writes. Here all
-// orders are tried until one does; nothing is remembered, deduced or searched for cycles, so
-// there is little to get wrong. It is for histories of some eight operations, and for putting
-// the checkers on trial.
+// Each of those definitions says that some order of operations or of writes exists. The oracle tries all orders until
+// one fits. It has no memoisation, inference or cycle search, so there is little to get wrong. It is meant for
+// histories of about eight operations.
 #pragma once
 
 #include "invariants/consistency/check.h"
@@ -16,20 +15,20 @@ namespace consistency {
 // Whether the history, which must be valid, is consistent. Not for kConvergence.
 bool BruteForce(const History& history, ModelKind model, Consistency consistency);
 
-// What a session may ask of the sets that its reads answer from.
+// Session guarantees, as constraints on the set of writes that each read sees.
 struct Guarantees {
   bool own_writes = false;      // vis(r) has the session's earlier writes
   bool growing = false;         // vis never shrinks along a session
-  bool session_writes = false;  // with a write its session's earlier writes, in that order in ar
-  bool causes = false;          // with a write what its session had read before it, in that order in ar
+  bool session_writes = false;  // a visible write brings its session's earlier writes, which precede it in ar
+  bool causes = false;          // a visible write brings the writes that its session had read, which precede it in ar
 };
 
-// Whether some ar and vis give all of them, and every read its answer. Of vis, the smallest
-// sets that the guarantees allow are tried, and no others: to the demands of a larger set one
-// can only add, and its reads have more writes to lose against.
+// Whether some ar and vis satisfy all the guarantees and explain every read's result. Only the smallest vis sets that
+// the guarantees allow are tried. A larger set only adds constraints, and gives a read more writes that could override
+// its result.
 bool HasVisibility(const History& history, const Guarantees& guarantees);
 
-// The same, but tries all sets whatever: 2^(reads × writes) times as slow.
+// The same, but tries all sets: 2^(reads × writes) times as slow.
 bool HasVisibilityAmongAll(const History& history, const Guarantees& guarantees);
 
 }  // namespace consistency

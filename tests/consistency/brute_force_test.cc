@@ -1,4 +1,4 @@
-// The oracle itself: stories whose verdicts a reader can see, and what must hold of any history.
+// Tests of the oracle itself: examples with evident verdicts, and properties of every history.
 #include "tests/consistency/brute_force.h"
 
 #include <map>
@@ -14,7 +14,7 @@
 namespace consistency::brute_force_test {
 namespace {
 
-// "ccv cc mr": what a history of registers has besides linearizability, strongest first.
+// The consistencies besides linearizability that a history of registers satisfies, strongest first: "ccv cc mr".
 std::string Held(std::string_view notation) {
   const History history = FromNotation(notation);
   std::string held;
@@ -39,7 +39,7 @@ TEST(Oracle, TellsWeakStoriesApart) {
   }
 }
 
-// --- Of any history ------------------------------------------------------------------------
+// --- Properties of every history -----------------------------------------------------------
 
 constexpr std::uint64_t kHistories = 20'000;
 
@@ -74,7 +74,7 @@ TEST(Oracle, TheSmallestSetsSuffice) {
   EXPECT_GT(refused, 1000);
 }
 
-// Two definitions that look nothing alike: sets of writes and causality.
+// The two definitions look unrelated: one uses sets of writes, the other causality.
 TEST(Oracle, AllSessionGuaranteesTogetherAreCausalConvergence) {
   int violated = 0;
   for (std::uint64_t seed = 0; seed < kHistories; ++seed) {
@@ -86,7 +86,7 @@ TEST(Oracle, AllSessionGuaranteesTogetherAreCausalConvergence) {
   EXPECT_GT(violated, 1000);
 }
 
-// Monotonic writes and writes-follow-reads alone: README.md says why.
+// Monotonic writes alone, or writes-follow-reads alone: invariants/consistency/README.md says why.
 TEST(Oracle, NoClientRefutesMonotonicWritesAlone) {
   EXPECT_TRUE(HasVisibility(FromNotation("p0: w(x,1) w(x,2) | p1: - r(x)=2 r(x)=1"), {.session_writes = true}));
   EXPECT_TRUE(

@@ -1,7 +1,7 @@
-// Convergence: stories of what replicas were seen to hold, and what must be said of them.
+// Convergence: examples of observed replica states, with the expected verdicts.
 //
-// A line of the notation, then who served each operation, in the order of the line, then audits. True time runs a
-// hundred times as fast as the order of events, so that a duration says which two events it was taken between.
+// An example is a history in the notation of notation.h, the replica that served each operation (in the same order),
+// and audits. True time is 100 times the notation's time, so a duration identifies the two events that it lies between.
 #include "invariants/consistency/convergence.h"
 #include "invariants/consistency/check.h"
 
@@ -29,7 +29,7 @@ History Told(std::string_view notation, const std::vector<std::int32_t>& replica
   return history;
 }
 
-// Who looked at a key of the history, and saw a number; 0 stands for null.
+// An audit of one key at a replica, and the number that it saw; 0 stands for null.
 struct Look {
   std::uint32_t replica;
   std::int64_t number;
@@ -47,7 +47,7 @@ History Audited(History history, const std::vector<Look>& looks) {
 
 Judgement Judge(const History& history) { return Check(history, *FindModel("register"), Consistency::kConvergence); }
 
-// "holds", "inconclusive", or the first sentence against it.
+// "holds", "inconclusive", or the first sentence of the violation.
 std::string Said(const History& history) {
   const Judgement judgement = Judge(history);
   if (judgement.verdict == Verdict::kHolds) return "holds";
@@ -57,7 +57,7 @@ std::string Said(const History& history) {
 
 bool Contains(const std::string& text, std::string_view part) { return text.find(part) != std::string::npos; }
 
-// --- the end, as audits saw it -------------------------------------------------------------
+// --- the final state, from audits ----------------------------------------------------------
 
 TEST(Convergence, ReplicasThatAgreeOnTheLastWriteHaveConverged) {
   const History history = Audited(Told("p0: w(x,1)@0-1 w(x,2)@2-3"), {{0, 2, 10}, {1, 2, 11}, {2, 2, 12}});
@@ -81,7 +81,7 @@ TEST(Convergence, OnlyTheLastLookAtAReplicaCounts) {
 TEST(Convergence, OfWritesThatOverlapEitherMayBeLast) {
   EXPECT_EQ(Said(Audited(Told("p0: w(x,1)@0-5 | p1: w(x,2)@1-6"), {{0, 1, 10}, {1, 1, 11}})), "holds");
   EXPECT_EQ(Said(Audited(Told("p0: w(x,1)@0-5 | p1: w(x,2)@1-6"), {{0, 2, 10}, {1, 2, 11}})), "holds");
-  // To touch is to overlap.
+  // Intervals that touch count as overlapping.
   EXPECT_EQ(Said(Audited(Told("p0: w(x,1)@0-5 | p1: w(x,2)@5-6"), {{0, 1, 10}, {1, 1, 11}})), "holds");
 }
 
@@ -103,9 +103,9 @@ TEST(Convergence, NobodyWroteIt) {
   EXPECT_EQ(
       Said(Audited(Told("p0: w(x,1)?@0"), {{0, 7, 10}, {1, 7, 11}})),
       "replica 0 ended with x = 7 (line 100), but nobody wrote that, unless it was there before the first operation");
-  // What failed was not written.
+  // A failed write wrote nothing.
   EXPECT_TRUE(Contains(Said(Audited(Told("p0: w(x,1)!@0-1"), {{0, 1, 10}, {1, 1, 11}})), "nobody wrote that"));
-  // Nor was what was written to another key.
+  // A write to another key does not count either.
   EXPECT_TRUE(
       Contains(Said(Audited(Told("p0: w(x,1)@0-1 w(y,2)@2-3"), {{0, 2, 10}, {1, 2, 11}})), "nobody wrote that"));
 }
@@ -119,13 +119,13 @@ TEST(Convergence, EveryKeyMust) {
             "replica 0 ended with x = 1 (line 100), replica 1 ended with x = null (line 101)");
 }
 
-// --- the end, as reads saw it -----------------------------------------------------------------
+// --- the final state, from reads --------------------------------------------------------------
 
 TEST(Convergence, WithoutAuditsReadsAfterTheLastWriteTell) {
   constexpr std::string_view kAgree = "p0: w(x,1)@0-1 r(x)=1@5-6 | p1: r(x)=1@5-6";
   constexpr std::string_view kDisagree = "p0: w(x,1)@0-1 r(x)=1@5-6 | p1: r(x)=null@5-6";
   EXPECT_EQ(Said(Told(kAgree, {kUntold, 0, 1})), "holds");
-  // That they differ proves nothing: perhaps nobody waited.
+  // A difference proves nothing: the reads may have come before the replicas converged.
   EXPECT_EQ(Said(Told(kDisagree, {kUntold, 0, 1})), "inconclusive");
   EXPECT_EQ(Judge(Told(kDisagree, {kUntold, 0, 1})).reason,
             "replica 0 ended with x = 1 (line 2), replica 1 ended with x = null (line 3); only audits say that the "
@@ -137,7 +137,7 @@ TEST(Convergence, WithoutAuditsReadsAfterTheLastWriteTell) {
 TEST(Convergence, ReadsBeforeTheLastWriteReturnedDoNotTell) {
   EXPECT_EQ(Said(Told("p0: w(x,1)@0-5 r(x)=1@7-8 | p1: r(x)=null@5-6 r(x)=1@7-8", {kUntold, 0, 1, 1})), "holds");
   EXPECT_EQ(Said(Told("p0: w(x,1)@0-5 r(x)=1@7-8 | p1: r(x)=null@5-6", {kUntold, 0, 1})), "inconclusive");
-  // A write that nobody heard of may take effect between one look and the next, and be the same then.
+  // A write with an unknown outcome may take effect between two reads, so even equal results are inconclusive.
   EXPECT_EQ(Said(Told("p0: w(x,1)?@0 | p1: r(x)=1@5-6 | p2: r(x)=1@5-6", {kUntold, 0, 1})), "inconclusive");
 }
 
@@ -157,7 +157,7 @@ TEST(Convergence, WhoSawOneReplicaHasComparedNothing) {
   EXPECT_EQ(Said(Told("p0: w(x,1)@0-1 r(x)=1@2-3")), "inconclusive");
   EXPECT_EQ(Said(Told("p0: w(x,1)@0-1 r(x)=1@2-3 r(x)=1@4-5", {kUntold, 0, 0})), "inconclusive");
   EXPECT_EQ(Said(Told("")), "inconclusive");
-  // But one replica is enough to have lost something.
+  // But one replica is enough to show a lost write.
   EXPECT_TRUE(Contains(Said(Audited(Told("p0: w(x,1)@0-1"), {{0, 0, 3}})), "is lost"));
 }
 
@@ -190,7 +190,7 @@ TEST(Fate, AWriteIsVisibleWhenEveryReplicaWasSeenWithItOrWhatIsNotOlder) {
   EXPECT_EQ(Fates(Told("p0: w(x,1)@0-1 w(x,2)@2-3 | p1: r(x)=2@4-5 | p2: r(x)=2@6-7", {kUntold, kUntold, 0, 1})),
             (Texts{"0: visible after 600", "1: visible after 400"}));
   EXPECT_EQ(Fates(Audited(Told("p0: w(x,1)@0-1"), {{0, 1, 5}, {1, 1, 9}})), Texts{"0: visible after 800"});
-  // The first sight of each replica counts, not a later one.
+  // The first observation of each replica counts, not a later one.
   EXPECT_EQ(Fates(Audited(Told("p0: w(x,1)@0-1"), {{0, 1, 5}, {0, 1, 90}})), Texts{"0: visible after 400"});
 }
 
@@ -208,7 +208,8 @@ TEST(Fate, WhatWasSeenBeforeTheCallIsNotTheWrite) {
 TEST(Fate, AWriteThatAReplicaNeverHadIsNotVisible) {
   EXPECT_EQ(Fates(Told("p0: w(x,1)@0-1 r(x)=1@2-3 | p1: r(x)=null@2-4", {kUntold, 0, 1})),
             Texts{"0: not visible, stale for 100, lost"});
-  // A replica of which no key was seen may have anything; one of another key ought to be seen with this one, too.
+  // A replica that was never observed may hold anything. One that was observed on another key must be observed on this
+  // key too.
   EXPECT_EQ(Fates(Told("p0: w(x,1)@0-1 r(x)=1@2-3 r(y)=null@4-5", {kUntold, 0, 1})), Texts{"0: not visible"});
   EXPECT_EQ(Fates(Told("p0: w(x,1)@0-1")), Texts{"0: not visible"});
 }
@@ -218,7 +219,7 @@ TEST(Fate, AReadIsStaleIfItWasCalledAfterTheWriteReturned) {
             Texts{"0: visible after 1600"});
   EXPECT_EQ(Fates(Told("p0: w(x,1)@0-5 | p1: r(x)=null@6-9 r(x)=null@8-19 r(x)=1@20-21", {kUntold, 0, 0, 0})),
             Texts{"0: visible after 1600, stale for 300"});
-  // An audit is nobody's read.
+  // An audit is not a client's read, so it does not count as stale.
   EXPECT_EQ(Fates(Audited(Told("p0: w(x,1)@0-5"), {{0, 0, 8}, {0, 1, 10}})), Texts{"0: visible after 500"});
 }
 
@@ -233,11 +234,11 @@ TEST(Fate, AReplicaThatGaveAWriteAndThenSomethingOlderResurrectsIt) {
   EXPECT_EQ(
       Fates(Told("p0: w(x,1)@0-1 w(x,2)@2-3 | p1: r(x)=2@4-5 r(x)=1@6-7 r(x)=2@8-9", {kUntold, kUntold, 0, 0, 0})),
       (Texts{"0: visible after 400", "1: visible after 200, stale for 300, resurrected"}));
-  // Another replica that never had it does not.
+  // A read from another replica, which never had the newer write, is not a resurrection.
   EXPECT_EQ(
       Fates(Told("p0: w(x,1)@0-1 w(x,2)@2-3 | p1: r(x)=2@4-5 r(x)=1@6-7 r(x)=2@8-9", {kUntold, kUntold, 0, 1, 1})),
       (Texts{"0: visible after 600", "1: visible after 600, stale for 300"}));
-  // Nor do two reads that overlap, since the older may have been first.
+  // Neither are two overlapping reads, since the one with the older value may have been first.
   EXPECT_EQ(Fates(Told("p0: w(x,1)@0-1 w(x,2)@2-3 | p1: r(x)=2@4-9 r(x)=2@30-31 | p2: r(x)=1@6-7",
                        {kUntold, kUntold, 0, 0, 0})),
             (Texts{"0: visible after 800", "1: visible after 600, stale for 300"}));

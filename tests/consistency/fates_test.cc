@@ -1,4 +1,4 @@
-// Fates of writes: who is waited for.
+// Fates of writes: which replicas must have a write before it counts as visible.
 #include "gtest/gtest.h"
 #include "invariants/consistency/convergence.h"
 
@@ -35,7 +35,7 @@ TEST(Fates, WithoutAuditsWhoeverWasReadIsWaitedFor) {
   EXPECT_TRUE(FatesOf(history)[0].stale);
 }
 
-// Replica 4 answered once and was then cut off for good: the healed core is 0 and 1.
+// Replica 4 answered once and was then cut off permanently. The healed core is replicas 0 and 1.
 TEST(Fates, WithAuditsOnlyWhoeverWasAudited) {
   History history = OneWriteReadBy(4);
   history.operations[1].result = kNull;

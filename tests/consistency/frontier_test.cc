@@ -1,5 +1,5 @@
-// The frontier judges while a history is being made; what it says must be what the oracle says of
-// every prefix, as far as its watermark has come, and it must not keep what is behind that.
+// The frontier checks a history while it is being recorded. Up to its watermark, it must agree with the oracle on every
+// prefix. It must not keep operations from before the watermark.
 #include "invariants/consistency/frontier.h"
 
 #include <algorithm>
@@ -42,7 +42,7 @@ TEST(Frontier, SaysOfEveryPrefixWhatTheOracleSays) {
       Register frontier;
       for (std::size_t m = 0; m < moments.size() && !frontier.broken(); ++m) {
         Tell(history, moments[m], frontier);
-        // It may be late, since it waits for what is open; it must not be wrong.
+        // The verdict may be late, since the frontier waits for pending operations, but it must not be wrong.
         ASSERT_TRUE(!frontier.broken() || m + 1 >= first_broken) << "seed " << seed << "  " << ToNotation(history);
         at_once += frontier.broken() && m + 1 == first_broken;
       }
@@ -77,7 +77,8 @@ TEST(Frontier, FindsAStaleReadAmongMany) {
     const std::vector<Moment> moments = Moments(history, 0);
     for (; told < moments.size() && !frontier.broken(); ++told) Tell(history, moments[told], frontier);
     ASSERT_TRUE(frontier.broken());
-    // No later than what was open when it returned has returned.
+    // The violation is found at the latest when all operations that were pending at the stale read's return have
+    // returned.
     const std::int64_t returned = history.operations[planted].returned;
     EXPECT_GE(moments[told - 1].at, returned);
     EXPECT_LT(moments[told - 1].at, returned + 1'000);
@@ -88,7 +89,7 @@ TEST(Frontier, WhatIsOpenHoldsItUp) {
   Register frontier;
   frontier.Call(1, {true, 1});
   frontier.Call(2, {});
-  frontier.Return(2, {false, 5});  // nobody has written that, but who knows what is being written
+  frontier.Return(2, {false, 5});  // 5 was never written, but the pending write is not known until it returns
   EXPECT_FALSE(frontier.broken());
   frontier.Return(1, {true, 1});
   EXPECT_TRUE(frontier.broken());

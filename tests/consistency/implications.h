@@ -1,6 +1,6 @@
-// Implications: which consistency brings which, as invariants/consistency/README.md has them.
+// Implications between the consistencies, as invariants/consistency/README.md lists them.
 //
-// They hold by definition, so no history may break one, whoever judges it.
+// They hold by definition, so no checker's verdicts on any history may break one.
 #pragma once
 
 #include <array>
@@ -32,7 +32,7 @@ struct ShortName {
   Consistency consistency;
   std::string_view name;
 };
-// All that say that some order exists, strongest first.
+// The consistencies that are defined by the existence of an order, strongest first.
 inline constexpr std::array kOrdered{
     ShortName{Consistency::kLinearizable, "linearizable"},
     ShortName{Consistency::kSequential, "sequential"},

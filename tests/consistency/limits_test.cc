@@ -1,4 +1,4 @@
-// Limits: what is refused, and what is said when there is no saying within the steps and bytes that are allowed.
+// Limits: the histories that are rejected as input, and the verdict when a check exceeds its steps or bytes.
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -14,7 +14,7 @@ namespace {
 
 constexpr Consistency kLinearizable = Consistency::kLinearizable;
 
-// Additions that nobody heard of again, none like another, and a sum that none of their 2^n subsets has.
+// Distinct additions with unknown outcomes, and a sum that none of their 2^n subsets has.
 std::string HardKey(int additions) {
   std::string text = "p0:";
   for (int i = 0; i < additions; ++i) absl::StrAppend(&text, " add(x,", 2LL << i, ")?@", i);
@@ -72,9 +72,9 @@ TEST(Limits, ClocksTakeBytes) {
   EXPECT_EQ(judgement.reason, "more than 10 bytes for 2 operations in 2 sessions");
 }
 
-// --- what is refused ------------------------------------------------------------------------
+// --- rejected input -------------------------------------------------------------------------
 
-// Empty: it is not.
+// Empty if the history is accepted.
 std::string Refusal(const History& history, std::string_view model, Consistency consistency = kLinearizable) {
   return std::string(Validate(history, *FindModel(model), consistency).message());
 }
@@ -131,7 +131,7 @@ TEST(Refused, IsAnInitialValueThatTheModelCannotHave) {
   EXPECT_NE(Refusal(text, "counter"), "");
 }
 
-// As null where nothing else is said: neither written nor read of a write.
+// Where values must be unique, no operation may write the initial value. By default that value is null.
 TEST(Refused, IsTheInitialValueWhereValuesMustBeUnique) {
   History history;
   history.values.BeginWith(std::int64_t{0});

@@ -21,7 +21,7 @@ void Finish(History& history) {
   for (std::uint32_t o = 0; o < history.operations.size(); ++o) history.operations[o].line = o + 1;
 }
 
-// Time goes on by one with each thing that happens: a call, an effect, a return.
+// Time advances by one with each call, effect and return.
 class Store {
  public:
   Store(const LongShape& shape, std::uint64_t seed) : shape_(shape), numbers_(seed), values_(shape.keys, kNull) {}
@@ -101,8 +101,8 @@ class Store {
   History history_;
 };
 
-// Replicas with a log of writes each; one takes the next write of another's log once it has what that write's
-// replica had when it made it.
+// Each replica has a log of its own writes. A replica applies the next write of another log once it has all writes that
+// the writer had seen.
 class Replicas {
  public:
   Replicas(const LongShape& shape, Conflict conflict, std::uint64_t seed)
@@ -133,7 +133,7 @@ class Replicas {
     std::uint32_t key{};
     ValueId value{};
     Stamp stamp;
-    std::vector<std::uint32_t> seen;  // of each log
+    std::vector<std::uint32_t> seen;  // indexed by log
   };
   struct Replica {
     explicit Replica(const LongShape& shape) : values(shape.keys), stamps(shape.keys), seen(shape.clients) {}

@@ -8,7 +8,7 @@
 namespace consistency {
 namespace {
 
-// The part of a history that is one key's, up to a moment; what is open then is unknown.
+// One key's part of a history, up to a moment. Operations that are pending then have an unknown outcome.
 History Prefix(const History& history, const std::vector<Moment>& moments, std::size_t count) {
   History prefix;
   prefix.keys = history.keys;

@@ -1,5 +1,5 @@
-// Moments: a history in the order in which it happened, one key of it, for what judges while a
-// history is being made; and what the oracle says of its prefixes.
+// Moments: the calls and returns of one key of a history, in time order, as input for the online checkers. Also the
+// oracle's verdicts on its prefixes.
 #pragma once
 
 #include <cstdint>
@@ -16,10 +16,11 @@ struct Moment {
 };
 inline constexpr std::size_t kNoMoment = static_cast<std::size_t>(-1);
 
-// What happened on one key; what is unknown is given up right after its call.
+// The moments of one key. An operation with an unknown outcome has a call and no return.
 std::vector<Moment> Moments(const History& history, std::uint32_t key);
 
-// The length of the first prefix that is not linearizable; kNoMoment: none. What is open at its end is unknown.
+// The length of the first prefix that is not linearizable, or kNoMoment. Operations that are pending at the end of a
+// prefix have an unknown outcome.
 std::size_t FirstBroken(const History& history, const std::vector<Moment>& moments);
 
 }  // namespace consistency

@@ -13,7 +13,7 @@
 namespace consistency {
 namespace {
 
-// What stands between the brackets, and whether an answer follows.
+// An operation's syntax: its arguments in the brackets, and whether a result follows.
 struct Form {
   Function function;
   std::string_view name;

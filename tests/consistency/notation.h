@@ -1,9 +1,9 @@
-// Notation: a history in a line, for tests and for reports of what went wrong in them.
+// Notation: a history in one line, for tests and their failure reports.
 //
 //   p0: w(x,1) r(x)=1 | p1: - r(x)=null
 //
-// Without times, the first operations of all processes overlap, then the second ones do, and
-// so on; `-` lets a round pass. With times, which only order:
+// Without times, the first operations of all processes overlap, then the second ones do, and so on; `-` skips a round.
+// Times, where given, only define an order:
 //
 //   w(x,1)@2-5      called at 2, returned at 5
 //   w(x,1)@2        called and returned at 2
@@ -25,10 +25,10 @@
 
 namespace consistency {
 
-// A mistake in it is a mistake of the test, and ends the program.
+// A syntax error is a bug in the test, and ends the program.
 History FromNotation(std::string_view text);
 
-// With all times; by process.
+// Prints all times, and groups the operations by process.
 std::string ToNotation(const History& history);
 
 }  // namespace consistency

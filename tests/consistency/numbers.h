@@ -1,4 +1,4 @@
-// Numbers: chance for tests and benchmarks, the same on every machine.
+// Numbers: a random generator for tests and benchmarks, the same on every machine.
 #pragma once
 
 #include <cstddef>

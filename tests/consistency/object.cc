@@ -7,8 +7,8 @@ namespace {
 
 bool Says(const Operation& operation, bool succeeds) { return (operation.outcome == Outcome::kOk) == succeeds; }
 
-// A release frees a held lock that has its token; where nobody knows the token, any that is
-// larger than the last names it.
+// A release frees a held lock if the tokens match. If the lock's token is unknown, any token larger than the last one
+// matches.
 bool Frees(const Lock& lock, std::int64_t token) {
   return lock.held && (lock.token ? *lock.token == token : token > lock.last);
 }
@@ -29,7 +29,7 @@ bool FitsHere(const Set& object, const Operation& operation, const Values& value
   if (operation.function != Function::kRead) return true;
   if (values.kind(operation.result) != Values::Kind::kList) return false;
   std::vector<ValueId> elements = values.list(operation.result);
-  std::sort(elements.begin(), elements.end());  // in any order, but each of them once
+  std::sort(elements.begin(), elements.end());  // in any order, but each element once
   return std::equal(elements.begin(), elements.end(), object.elements.begin(), object.elements.end());
 }
 
@@ -51,12 +51,12 @@ bool FitsHere(const Lock& object, const Operation& operation, const Values& valu
     if (operation.outcome == Outcome::kFailed) return object.held;
     return !object.held && values.integer(operation.result) > object.last;
   }
-  // Of a lock whose token nobody knows, a failed release tells nothing.
+  // A failed release says nothing about a lock whose token is unknown.
   if (operation.outcome == Outcome::kFailed && object.held && !object.token) return true;
   return Says(operation, Frees(object, values.integer(operation.argument)));
 }
 
-// Who does not hold it cannot release it, whoever else does.
+// A release may fail in any state, since the mutex may be held by another client.
 bool FitsHere(const Mutex& object, const Operation& operation, const Values&) {
   const bool acquires = operation.function == Function::kAcquire;
   if (operation.outcome == Outcome::kFailed) return !acquires || object.held;

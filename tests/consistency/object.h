@@ -1,7 +1,7 @@
-// Object: one key of a model, as a plain value, and what operations do to it one at a time.
+// Object: one key of a model as a plain value, and the sequential effect of each operation on it.
 //
-// Written from the table of invariants/consistency/README.md alone. It shares nothing with
-// the states of the checkers, which it is there to put on trial.
+// It is written only from the table in invariants/consistency/README.md. It shares no code with the checkers' states,
+// since it is used to test them.
 #pragma once
 
 #include <cstdint>
@@ -33,7 +33,7 @@ struct Sequence {  // queue, list-append
 };
 struct Lock {
   bool held = false;
-  std::optional<std::int64_t> token;  // while held; none: of an acquire whose outcome nobody knows
+  std::optional<std::int64_t> token;  // while held; none if the acquire's outcome is unknown
   std::int64_t last = 0;
 };
 struct Mutex {
@@ -43,14 +43,14 @@ using Object = std::variant<Register, Text, Set, Counter, Sequence, Lock, Mutex>
 
 Object Fresh(ModelKind model);
 
-// Whether the operation can be told from one that never was. A failed one has not happened,
-// unless it saw the state; a read says nothing if nobody heard its answer.
+// Whether the operation affects the verdict. A failed operation does not, unless it observed the state. Neither does a
+// read whose result is unknown.
 bool TakesPart(const Operation& operation);
 
-// Whether what it answered is right here; of an unknown outcome, anything is.
+// Whether the operation's result is correct in this state. An unknown outcome always is.
 bool Fits(const Object& object, const Operation& operation, const Values& values);
 
-// Takes its effect, if it has one here: an unknown cas may find another value, and so on.
+// Applies the operation's effect, if it has one in this state: an unknown cas, for example, may find another value.
 void Happen(Object& object, const Operation& operation, const Values& values);
 
 }  // namespace consistency::plain

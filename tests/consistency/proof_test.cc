@@ -1,8 +1,9 @@
-// A counterexample is a proof: what it leaves of the history is refuted by itself, and nothing more could be left out.
+// A counterexample is a proof: its operations violate the consistency by themselves, and no further operation can be
+// removed.
 //
-// The oracle is asked, and what may be left out is said here anew, not taken from the checkers. Some answers lose
-// their meaning when operations go: what was open where the history was cut is unknown, and the elements of a set or a
-// list that went are taken out of what others read.
+// The oracle gives the verdicts, and the rules for removing operations are restated here, independently of the
+// checkers. Removal changes some results. Operations that are pending where the history is cut get an unknown outcome.
+// Removed elements of a set or list are also removed from the results of reads.
 #include <algorithm>
 #include <cstdint>
 #include <cstdlib>
@@ -36,14 +37,14 @@ const Model& ModelOf(ModelKind kind) {
 
 bool HasElements(ModelKind model) { return model == ModelKind::kSet || model == ModelKind::kListAppend; }
 
-// Whether it sees the state and leaves it.
+// Whether the operation observes the state without changing it.
 bool Watches(const Operation& o) {
   if (o.outcome == Outcome::kUnknown) return false;
   return o.function == Function::kRead || o.outcome == Outcome::kFailed ||
          (o.function == Function::kDequeue && o.result == kNull);
 }
 
-// The value that an operation is about; null: of none, or of more than one.
+// The value that an operation concerns; null if it concerns none, or more than one.
 ValueId ValueOf(const Operation& o, ModelKind model) {
   const bool answers =
       o.function == Function::kRead || o.function == Function::kDequeue || o.function == Function::kAcquire;
@@ -52,7 +53,7 @@ ValueId ValueOf(const Operation& o, ModelKind model) {
   return is_list || o.outcome != Outcome::kOk ? kNull : o.result;
 }
 
-// --- what is left out --------------------------------------------------------------------
+// --- removing operations -----------------------------------------------------------------
 
 History With(const History& history, std::vector<Operation> operations) {
   History part = history;
@@ -71,7 +72,7 @@ void TakeOut(const std::set<ValueId>& elements, History& history) {
   }
 }
 
-// As it was known when `at` had come: what was open is unknown, what came later is not there.
+// The history as it was known at time `at`: pending operations are unknown, and later ones are absent.
 std::vector<Operation> KnownAt(std::int64_t at, const std::vector<Operation>& operations) {
   std::vector<Operation> known;
   for (Operation o : operations) {
@@ -98,7 +99,8 @@ History CutAt(std::int64_t at, const History& history, const std::vector<Operati
   return part;
 }
 
-// The operations of the counterexample, up to the first return with which they are refuted; nothing: they never are.
+// The counterexample's operations, up to the first return at which they violate the consistency; nothing if they never
+// do.
 std::optional<History> ProofIn(const History& history, const Counterexample& example, ModelKind model,
                                Consistency consistency) {
   std::vector<Operation> kept;
@@ -116,7 +118,7 @@ std::optional<History> ProofIn(const History& history, const Counterexample& exa
   return std::nullopt;
 }
 
-// --- what more could be --------------------------------------------------------------------
+// --- further removals ----------------------------------------------------------------------
 
 History WithoutOperation(const History& history, std::size_t place) {
   History rest = history;
@@ -131,7 +133,7 @@ History WithoutValue(const History& history, std::pair<std::uint32_t, ValueId> v
   return rest;
 }
 
-// A value that a cas names stays, and what failed may have failed because of the one that goes.
+// Whether the value can be spared. It cannot if a cas names it, or if another operation may have failed because of it.
 bool IsSpared(ValueId value, const History& history, ModelKind model) {
   for (const Operation& o : history.operations) {
     const bool fails = o.outcome == Outcome::kFailed;
@@ -147,11 +149,11 @@ bool MayGo(ValueId value, const History& history, ModelKind model) {
   return value != kNull && !is_whole && IsSpared(value, history, model);
 }
 
-// Whether no read of these can have returned it: all came after a later write of the same value.
+// Whether no read can have returned this write: every read of its value follows a later write of the same value.
 bool IsUnread(const Operation& write, const History& history, ModelKind model, Consistency consistency) {
   const bool is_register = model == ModelKind::kRegister || model == ModelKind::kCasRegister;
   if (!is_register || consistency != Consistency::kLinearizable) return false;
-  // What failed may have failed because of it.
+  // A failed operation may have failed because of this write.
   const auto fails = [](const Operation& o) { return o.outcome == Outcome::kFailed; };
   if (std::any_of(history.operations.begin(), history.operations.end(), fails)) return false;
   const auto is_same = [&](const Operation& o) {
@@ -164,11 +166,12 @@ bool IsUnread(const Operation& write, const History& history, ModelKind model, C
          });
 }
 
-// --- what came before a write ----------------------------------------------------------------
+// --- operations before a write ---------------------------------------------------------------
 
 bool AreBeside(const Operation& a, const Operation& b) { return !Precedes(a, b) && !Precedes(b, a); }
 
-// Whether the state behind a write is known whatever came before it. A cas beside it that succeeded saw what did.
+// Whether the state after a write is independent of earlier operations. A successful concurrent cas prevents that,
+// since it may have seen the earlier state.
 bool IsBeginning(const Operation& write, const std::vector<Operation>& operations, ModelKind model) {
   if (model != ModelKind::kCasRegister && model != ModelKind::kKvAppend) return false;
   if (write.function != Function::kWrite || write.outcome != Outcome::kOk) return false;
@@ -186,7 +189,7 @@ History Since(const Operation& write, History history) {
   return history;
 }
 
-// Whether it went with all that was past at some write.
+// Whether the operation was removed together with all operations before some write.
 bool WasPast(const Operation& gone, const std::vector<Operation>& known, const History& proof, ModelKind model) {
   return std::any_of(known.begin(), known.end(), [&](const Operation& write) {
     return IsBeginning(write, known, model) && IsPast(gone, write) &&
@@ -195,7 +198,7 @@ bool WasPast(const Operation& gone, const std::vector<Operation>& known, const H
   });
 }
 
-// Of a mutex: whatever stays has all that goes on one side or the other, and what goes leaves the mutex as it was.
+// For a mutex: no removed operation overlaps a kept one, and the removed operations leave the mutex as it was.
 bool AreRounds(const std::vector<Operation>& gone, const History& proof) {
   return std::all_of(proof.operations.begin(), proof.operations.end(), [&](const Operation& stays) {
     int held = 0;
@@ -211,7 +214,7 @@ bool AreRounds(const std::vector<Operation>& gone, const History& proof) {
 
 std::vector<History> Smaller(const History& history, ModelKind model, Consistency consistency) {
   std::vector<History> smaller;
-  // Without a cas a register is judged by intervals, and the write that was read is named, too.
+  // A register without a cas is checked by intervals, and that counterexample also names the write that was read.
   const bool is_searched =
       consistency == Consistency::kLinearizable &&
       (model == ModelKind::kKvAppend || std::any_of(history.operations.begin(), history.operations.end(),
@@ -219,7 +222,7 @@ std::vector<History> Smaller(const History& history, ModelKind model, Consistenc
   std::set<std::pair<std::uint32_t, ValueId>> values, spared;
   for (std::size_t i = 0; i < history.operations.size(); ++i) {
     const Operation& o = history.operations[i];
-    // It may stand for all that was before it, and stays.
+    // This write is kept, and may replace all operations before it.
     if (consistency == Consistency::kLinearizable && IsBeginning(o, history.operations, model)) {
       History since = Since(o, history);
       if (is_searched && since.operations.size() < history.operations.size()) smaller.push_back(std::move(since));
@@ -236,15 +239,15 @@ std::vector<History> Smaller(const History& history, ModelKind model, Consistenc
   return smaller;
 }
 
-// --- what was ---------------------------------------------------------------------------------
+// --- validity of the removals -----------------------------------------------------------------
 
 bool IsAbout(std::pair<std::uint32_t, ValueId> value, const History& history, ModelKind model) {
   return std::any_of(history.operations.begin(), history.operations.end(),
                      [&](const Operation& o) { return std::pair(o.key, ValueOf(o, model)) == value; });
 }
 
-// Whether what is not in the proof could be left out at `at`, or then in the proof. What was called after all of it
-// went when the history was cut.
+// Whether every operation outside the proof could be removed, either at time `at` or later from the proof itself.
+// Operations called after the whole proof were removed when the history was cut.
 bool CouldGo(std::int64_t at, const History& history, const History& proof, ModelKind model, Consistency consistency) {
   std::set<std::uint32_t> lines;
   std::int64_t last = 0;
@@ -252,7 +255,7 @@ bool CouldGo(std::int64_t at, const History& history, const History& proof, Mode
     lines.insert(o.line);
     last = std::max(last, o.returned == kNever ? o.called : o.returned);
   }
-  // What watched may go before the history is cut, which makes some of it unknown.
+  // Observing operations may be removed before the cut, which gives some of them an unknown outcome.
   std::set<std::uint32_t> watched;
   for (const Operation& o : history.operations) {
     if (Watches(o)) watched.insert(o.line);
@@ -261,7 +264,7 @@ bool CouldGo(std::int64_t at, const History& history, const History& proof, Mode
   std::vector<Operation> kept, gone;
   for (const Operation& o : known) (lines.count(o.line) != 0 ? kept : gone).push_back(o);
   const History then = With(history, kept);
-  // Objects are judged one by one, and nobody misses a write that nobody acknowledged or read.
+  // Keys are checked separately, and a write that was neither acknowledged nor read is never needed.
   const auto is_needless = [&](const Operation& o) {
     const bool linearizable = consistency == Consistency::kLinearizable;
     if (linearizable && o.key != proof.operations.front().key) return true;
@@ -283,7 +286,7 @@ bool CouldGo(std::int64_t at, const History& history, const History& proof, Mode
   });
 }
 
-// A proof about the whole: all that is not in it could be left out without making a violation.
+// Whether the proof applies to the whole history: removing the other operations cannot have created the violation.
 bool IsLicit(const History& history, const History& proof, ModelKind model, Consistency consistency) {
   std::set<std::int64_t> moments{kNever};
   for (const Operation& o : history.operations) moments.insert(o.returned);
@@ -369,7 +372,7 @@ TEST_P(ProofOfRegisters, IsWhatTheCounterexampleIs) {
 INSTANTIATE_TEST_SUITE_P(EveryConsistency, ProofOfRegisters, testing::ValuesIn(kOrdered),
                          [](const auto& name) { return std::string(name.param.name); });
 
-// What a search takes out with all that came before a write.
+// The search removes all operations before a write. That must not create a violation.
 TEST(ProofSinceAWrite, WithoutWhatCameBeforeAWriteALinearizableHistoryStaysOne) {
   int tried = 0;
   for (const ModelKind model : {ModelKind::kCasRegister, ModelKind::kKvAppend}) {
@@ -451,8 +454,8 @@ TEST(ProofOfLongHistories, AWrongReadOfRepeatedValuesIsTellableInFourOperations)
   EXPECT_TRUE(ProofIn(history, *judgement.counterexample, ModelKind::kCasRegister, Consistency::kLinearizable));
 }
 
-// What other sessions did in real time does not count for these, so not every stale read violates them; and to find an
-// order that makes up for one may take long.
+// These consistencies ignore the real-time order between sessions, so not every stale read violates them. Finding an
+// order that explains such a read may take long.
 TEST(ProofOfLongHistories, WhatIsAlsoNotCausalIsSaidInTheSameWordsTwice) {
   Options options;
   options.max_steps = 1'000;

@@ -17,7 +17,7 @@
 namespace consistency {
 namespace {
 
-// What clients ask; what they ask more often, twice.
+// The functions that clients call. More frequent ones are listed twice.
 std::span<const Function> Asked(ModelKind model) {
   using enum Function;
   static constexpr std::array kRegister{kRead, kWrite};
@@ -50,7 +50,7 @@ std::span<const Function> Asked(ModelKind model) {
   return kListAppend;
 }
 
-// What puts an argument into an object.
+// The function that puts an argument into an object.
 Function Puts(ModelKind model) {
   switch (model) {
     case ModelKind::kSet:
@@ -92,10 +92,10 @@ class Generator {
  private:
   std::vector<Operation>& operations() { return history_.operations; }
 
-  // Who is called when, and hears what kind of answer.
+  // Draws each operation's process, times and kind of outcome.
   void Schedule() {
     static constexpr std::array<std::string_view, 3> kNames{"x", "y", "z"};
-    const std::uint32_t keys = Mostly(1, shape_.most_keys);  // on one key there are more quarrels
+    const std::uint32_t keys = Mostly(1, shape_.most_keys);  // a single key gives more conflicts
     for (std::uint32_t key = 0; key < keys; ++key) history_.keys.emplace_back(kNames[key % 3]);
     std::vector<std::int64_t> free(Mostly(std::min(3U, shape_.most_processes), shape_.most_processes));
     for (std::int64_t& at : free) at = numbers_.Below(4);
@@ -111,12 +111,12 @@ class Generator {
     }
   }
 
-  // From 1 to `most`, and every other time `usual`.
+  // `usual` half of the time, otherwise a number from 1 to `most`.
   std::uint32_t Mostly(std::uint32_t usual, std::uint32_t most) {
     return numbers_.Chance(50) ? usual : 1 + numbers_.Below(most);
   }
 
-  // Operations of one process do not even touch; those of others do, now and then.
+  // Operations of one process never touch in time; those of different processes sometimes do.
   void Time(Operation& operation, std::int64_t& free) {
     operation.called = free;
     operation.returned = operation.called + numbers_.Below(slow_);
@@ -149,7 +149,7 @@ class Generator {
     return history_.values.Integer(1 + numbers_.Below(3));
   }
 
-  // Unique on its key, but not on all of them: no two values are the same because they look it.
+  // Unique within its key but not across keys, so a checker must not confuse equal values of different keys.
   ValueId UniqueValue(const Operation& operation) {
     std::uint32_t others = 1;
     for (const Operation& other : operations()) {
@@ -159,10 +159,10 @@ class Generator {
     return history_.values.Integer(others);
   }
 
-  // An operation reaching a replica; first of all its own, which answers.
+  // An operation arrives at a replica. It reaches its home replica first, which answers it.
   struct Arrival {
     std::int64_t at;
-    std::uint32_t tie;  // of equal times, chance decides
+    std::uint32_t tie;  // breaks ties at random
     std::uint32_t operation;
     std::uint32_t replica;
     bool first;
@@ -187,7 +187,8 @@ class Generator {
     Play(arrivals, replicas, converging);
   }
 
-  // When it happens: as it is running, or, if nobody heard of it, later or never.
+  // When the operation takes effect: between its call and return, or, if its outcome is unknown, possibly later or
+  // never.
   std::int64_t EffectOf(const Operation& operation) {
     if (operation.outcome == Outcome::kFailed) return kNever;
     if (operation.outcome == Outcome::kOk) {
@@ -198,8 +199,8 @@ class Generator {
 
   using Stamp = std::pair<std::int64_t, std::uint32_t>;
   struct Replica {
-    std::vector<plain::Object> objects;  // of each key
-    std::vector<Stamp> newest;           // write on each key
+    std::vector<plain::Object> objects;  // indexed by key
+    std::vector<Stamp> newest;           // the newest write of each key
   };
 
   void Play(const std::vector<Arrival>& arrivals, std::uint32_t replicas, bool converging) {
@@ -227,8 +228,7 @@ class Generator {
     }
   }
 
-  // Sets the outcome and the result that are right here. A lock's holder tends to be who
-  // releases it.
+  // Sets the outcome and result that are correct in this state. A lock is usually released by its holder.
   void Answer(const plain::Object& object, Operation& operation) {
     if (const auto* here = std::get_if<plain::Lock>(&object)) {
       const std::int64_t larger = here->last + 1 + numbers_.Below(2);
@@ -258,7 +258,7 @@ class Generator {
     return object.elements.empty() ? kNull : object.elements.front();
   }
 
-  // Some answers, or the times of some operations, are not what they were.
+  // Corrupts some results, or the times of some operations.
   void Spoil() {
     if (operations().empty()) return;
     const std::uint32_t times = 1 + numbers_.Below(4);
@@ -289,7 +289,7 @@ class Generator {
     }
   }
 
-  // An answer as it could be, going by what is asked of the key by anybody.
+  // Guesses a plausible result from the arguments of all operations on the key.
   void Guess(Operation& operation) {
     if (operation.function == Function::kCas || IsLock()) {
       const Outcome heard = numbers_.Chance(60) ? Outcome::kOk : Outcome::kFailed;
@@ -317,7 +317,7 @@ class Generator {
     return std::visit([this](const auto& each) { return ContentOf(each); }, object);
   }
 
-  // What no client heard is not told either.
+  // Clears the results that no client received.
   void Finish() {
     for (Operation& operation : operations()) {
       if (operation.outcome != Outcome::kOk) operation.result = kNull;

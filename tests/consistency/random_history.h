@@ -1,8 +1,8 @@
 // Random histories: small ones, of which about half are consistent.
 //
-// Purely random answers are almost always wrong, and a correct execution never is; neither
-// tries a checker. So operations are executed on one to three replicas, whose lag makes
-// answers stale, then a few answers and times are spoilt; some histories are guessed.
+// Purely random results are almost always wrong, and a correct execution never is, so neither tests a checker well.
+// Instead, operations are executed on one to three replicas, whose lag makes results stale. Then a few results and
+// times are corrupted. In some histories the results are guessed.
 #pragma once
 
 #include <cstdint>
@@ -16,12 +16,12 @@ struct Shape {
   std::uint32_t most_operations = 8;
   std::uint32_t most_keys = 3;
   std::uint32_t most_processes = 4;
-  // Values are written to a key once and are never null, as the consistencies besides
-  // `linearizable` need it. Otherwise they come from few, and may repeat.
+  // Each value is written to a key once and is never null, as all consistencies except `linearizable` require. If
+  // false, values come from a small set and may repeat.
   bool unique_values = false;
 };
 
-// Equal arguments, equal history: on every platform, and in every release of a library.
+// Equal arguments give an equal history, on every platform and with every library version.
 History RandomHistory(ModelKind model, std::uint64_t seed, const Shape& shape);
 
 }  // namespace consistency

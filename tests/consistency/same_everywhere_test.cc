@@ -1,5 +1,5 @@
-// A judgement is the same on every machine, compiler and option, down to the words: what the
-// checkers say of some thousand histories has one fingerprint, which stands here.
+// A verdict and its wording are the same on every machine, with every compiler and option. This test records one
+// fingerprint of the checkers' output for a few thousand histories.
 #include <string>
 
 #include "gtest/gtest.h"
@@ -40,7 +40,7 @@ std::string JudgeAll() {
 TEST(Judgements, AreTheSameEverywhere) {
   const std::string once = JudgeAll();
   EXPECT_EQ(once, JudgeAll());
-  // Whoever changes what is said, or in which order it is found, writes the new one down.
+  // Update this after changing the wording, or the order in which violations are found.
   EXPECT_EQ(once, "b8b99d2c93715febeb8bebdcd59fcbb0");
 }
 

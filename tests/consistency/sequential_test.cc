@@ -1,15 +1,17 @@
 // Sequential consistency where an order must be searched for.
 //
-// Of millions of random histories none was refuted by the search alone: saturation is that good. So here is one made
-// for it, by the idea with which Gibbons & Korach ("Testing Shared Memories", 1997) prove that the question is
-// NP-complete.
+// Among millions of random histories, saturation refuted every inconsistent one without the search. So this file
+// constructs a history that needs the search. It uses the idea by which Gibbons & Korach ("Testing Shared Memories",
+// 1997) prove the problem NP-complete.
 //
-// Key x has two writes, 1 and 2, and a reader of 1. Either 2 comes before 1, or the reader before 2. So it is for y and
-// z. Sessions and markers (a to f: written behind a write, read before what must come after it) ask that the 1 of each
-// key comes before the 2 of the others, and the 2 of each before the reader of 1 of the others. Now if 2 comes before 1
-// on both x and y, then y=1, x=2, x=1, y=2, y=1 is a cycle; and if the readers come before 2 on both, then the reader
-// of x, x=2, the reader of y, y=2, the reader of x is one. So no two keys may choose alike, and there are three of
-// them.
+// Key x has two writes, 1 and 2, and a reader of 1. Either 2 comes before 1, or the reader comes before 2. Keys y and z
+// have the same choice. The marker keys a to f add constraints: a marker is written after a write, and read before the
+// operations that must follow that write. They put each key's 1 before the other keys' 2, and each key's 2 before the
+// other keys' readers of 1.
+//
+// If 2 comes before 1 on both x and y, then y=1, x=2, x=1, y=2, y=1 is a cycle. If the readers come before 2 on both,
+// the cycle is: reader of x, x=2, reader of y, y=2, reader of x. So no two keys may make the same choice, but there are
+// three keys and two choices.
 #include <cstdint>
 #include <string_view>
 
@@ -36,7 +38,7 @@ TEST(SequentialSearch, OfThreeNoTwoMayChooseAlike) {
       Verdict::kViolated);
 }
 
-// It comes after its session's reads all the same.
+// The crashed write still comes after its session's reads.
 TEST(SequentialSearch, NorIfOneWriteCrashed) {
   EXPECT_EQ(Judge("p0: w(x,1) w(a,1) | p1: w(y,1) w(b,1) | p2: w(z,1) w(c,1) |"
                   "p3: r(b)=1 r(c)=1 w(x,2)? | p4: r(a)=1 r(c)=1 w(y,2) w(e,1) | p5: r(a)=1 r(b)=1 w(z,2) w(f,1) |"
@@ -44,7 +46,7 @@ TEST(SequentialSearch, NorIfOneWriteCrashed) {
             Verdict::kViolated);
 }
 
-// Without the reader of z there are two, and the search has to go back for it.
+// Without the reader of z, only two keys must choose. The search has to backtrack to find the order.
 TEST(SequentialSearch, OfTwoTheyMayDiffer) {
   EXPECT_EQ(
       Judge("p0: w(x,1) w(a,1) | p1: w(y,1) w(b,1) | p2: w(z,1) w(c,1) |"
@@ -53,9 +55,9 @@ TEST(SequentialSearch, OfTwoTheyMayDiffer) {
       Verdict::kHolds);
 }
 
-// --- versions that replicas told --------------------------------------------------------------
+// --- versions that replicas reported ----------------------------------------------------------
 
-// They are believed only as far as they explain the history: whatever they say, the verdict is the oracle's.
+// Versions are only hints: whatever they say, the verdict equals the oracle's.
 TEST(SequentialVersions, MakeNoWrongHistoryRight) {
   constexpr std::uint64_t kHistories = 5000;
   int violated = 0;
@@ -76,7 +78,7 @@ TEST(SequentialVersions, MakeNoWrongHistoryRight) {
   EXPECT_GT(violated, 500);
 }
 
-// Some writers gave up waiting, and others read what they wrote: the versions of these reads say when it was written.
+// Some writes timed out, but their values were read. The versions of these reads say when the writes took effect.
 TEST(SequentialVersions, LeadStraightToTheOrderOfALog) {
   LongShape shape;
   shape.clients = 12;

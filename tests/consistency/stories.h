@@ -1,7 +1,7 @@
-// Stories: histories whose verdicts a reader can see.
+// Example histories whose verdicts are evident to a reader.
 //
-// Told to the oracle, which has to tell them apart, and then to the checkers. Some are too
-// unlikely to turn up among a few random ones.
+// Both the oracle and the checkers must give these verdicts. Some of the examples are too unlikely to occur among a few
+// random histories.
 #pragma once
 
 #include <string_view>
@@ -13,14 +13,14 @@ namespace consistency {
 struct LinearizableStory {
   std::string_view name;
   ModelKind model;
-  std::string_view history;  // as notation.h has it
+  std::string_view history;  // in the notation of notation.h
   bool holds;
 };
 
 struct WeakStory {
   std::string_view name;
   std::string_view history;
-  std::string_view held;  // all that hold, by their short names, strongest first
+  std::string_view held;  // short names of the consistencies that hold, strongest first
 };
 inline constexpr std::string_view kAll = "sequential ccv cm cc pram wfr mw mr ryw";
 inline constexpr std::string_view kNone;
@@ -165,27 +165,27 @@ inline constexpr LinearizableStory kLinearizableStories[] = {
     {"real time across sessions does not count", ModelKind::kRegister, "p0: w(x,1) | p1: - r(x)=null r(x)=1", false},
 };
 
-// Of registers with unique values.
+// Histories of registers with unique values.
 inline constexpr WeakStory kWeakStories[] = {
     {"nothing is right", "", kAll},
     {"a session alone is what it says", "p0: r(x)=null w(x,1) r(x)=1 w(x,2) r(x)=2 r(y)=null", kAll},
     {"real time across sessions does not count", "p0: w(x,1) | p1: - r(x)=null r(x)=1", kAll},
-    // Before Dekker's algorithm lets anybody in, both have asked and neither has seen it.
+    // As in Dekker's algorithm: both processes have set their flags, and neither sees the other's.
     {"two that miss each other are not sequential", "p0: w(x,1) r(y)=null | p1: w(y,1) r(x)=null",
      "ccv cm cc pram wfr mw mr ryw"},
     {"independent readers of independent writes may disagree",
      "p0: w(x,1) | p1: w(y,1) | p2: - r(x)=1 r(y)=null | p3: - r(y)=1 r(x)=null", "ccv cm cc pram wfr mw mr ryw"},
-    // Nor does it bring read-your-writes, whose one ar would need 1 before 2 and 2 before 1.
+    // Causal memory does not imply read-your-writes, whose single ar would need both 1 before 2 and 2 before 1.
     {"causal memory lets sessions disagree forever", "p0: w(x,1) r(x)=2 | p1: w(x,2) r(x)=1", "cm cc wfr mw mr"},
-    // To p0, p1's read comes after 2 and then 1, and would be wrong there; it is not p0's.
+    // In p0's order, p1's read follows 2 and then 1, and would be wrong. Only p0's own reads must be correct there.
     {"causal memory asks each session only for its own reads", "p0: w(x,2) r(x)=1 r(y)=1 | p1: w(x,1) r(x)=2 w(y,1)",
      "cm cc wfr mw mr"},
-    // Bouajjani et al., "On verifying causal consistency", 2017, Figure 3: once z was read as
-    // null, all of p0 comes after p1's write, in p1's own order; but in ar x=2 may still be last.
+    // Bouajjani et al., "On verifying causal consistency", 2017, Figure 3. Since p1 reads z as null, all of p0 follows
+    // p1's write in p1's own order. But x=2 may still be last in ar.
     {"causal convergence lets a write overtake what its session saw",
      "p0: w(z,1) w(x,1) w(y,1) | p1: w(x,2) r(z)=null r(y)=1 r(x)=2", "ccv cc pram wfr mw mr ryw"},
-    // To p3, k=1 brings x=1, which must come before x=2; m=1 brings y=1, which must come before y=2. So z=1 comes
-    // before y=1, y=2, x=1, x=2 and p3's first read; and its second missed it.
+    // For p3, reading k=1 makes x=1 visible, which must precede x=2. Likewise m=1 makes y=1 visible, which must precede
+    // y=2. So z=1 precedes y=1, y=2, x=1, x=2 and p3's first read, but p3's second read misses it.
     {"what is implied later goes through what was implied before",
      "p0: w(z,1) w(y,1) w(m,1) | p1: w(y,2) w(x,1) w(k,1) | p2: w(x,2) | "
      "p3: r(x)=2 r(z)=null r(k)=1 r(x)=2 r(m)=1 r(y)=2",

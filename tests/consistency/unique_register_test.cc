@@ -1,5 +1,5 @@
-// A register whose values are unique is judged at every return, without a search; what it says
-// must be what the oracle says of every prefix, at once.
+// A register with unique values is checked at every return, without a search. It must agree with the oracle on every
+// prefix, with no delay.
 #include "invariants/consistency/unique_register.h"
 
 #include "gtest/gtest.h"
@@ -16,7 +16,7 @@ UniqueRegister::Value Plain(ValueId value) {
   return value == kNull ? UniqueRegister::Value() : UniqueRegister::Value(value);
 }
 
-// True: this shows that it is not linearizable.
+// Returns true if this moment shows that the history is not linearizable.
 bool Tell(const History& history, const Moment& moment, std::vector<std::uint64_t>& called, std::uint64_t now,
           UniqueRegister& store) {
   const Operation& operation = history.operations[moment.operation];

@@ -1,4 +1,4 @@
-// CHECK: a broken promise of our own stops the program and says where.
+// CHECK: a failed internal assertion stops the program and prints its location.
 #include "protocols/core/check.h"
 
 #include <thread>

@@ -1,4 +1,4 @@
-// Choosers: even, independent by name, the same on every machine.
+// Choosers: draws are uniform, independent for different names, and the same on every machine.
 #include "protocols/core/chooser.h"
 
 #include <cstdint>
@@ -11,8 +11,7 @@
 namespace core::chooser_test {
 namespace {
 
-// The greatest sum of squares that chance allows (Pearson's chi-square, p = 0.001),
-// times the expected count so that integers suffice.
+// Pearson's chi-square test with p = 0.001. The limit is multiplied by the expected count, so that integers suffice.
 struct Cells {
   std::vector<std::uint64_t> counts;
   std::uint64_t draws = 0;
@@ -20,7 +19,7 @@ struct Cells {
     ++counts[cell];
     ++draws;
   }
-  // `limit`: of chi-square with counts.size() - 1 degrees of freedom.
+  // `limit` is the critical value of chi-square with counts.size() - 1 degrees of freedom.
   void ExpectEven(std::uint64_t limit) const {
     const auto expected = static_cast<std::int64_t>(draws / counts.size());
     std::int64_t squares = 0;
@@ -34,7 +33,7 @@ struct Cells {
 
 ChoiceName Name(std::uint64_t occurrence) { return {Purpose::kLoss, 1, 2, occurrence}; }
 
-// Written down once. A change here changes every run of every seed.
+// Golden values. A change here changes every run of every seed.
 TEST(Seeded, IsTheSameOnEveryCompilerForEver) {
   constexpr std::uint64_t kBound = 1'000'000;
   Seeded zero(0), one(1);
@@ -79,7 +78,7 @@ TEST(Seeded, OneNameSaysNothingOfAnother) {
   ExpectIndependent(base, [&](std::uint64_t i) { return neighbour.Choose({Purpose::kLoss, 1, 2, i}, 8); });
 }
 
-// Seeds 0, 1, 2 … are what people use: the first answers of each must not be alike.
+// Users pick the seeds 0, 1, 2 …, so the first draws of these seeds must be unrelated.
 TEST(Seeded, SmallSeedsAreUnlikeEachOther) {
   Cells cells{std::vector<std::uint64_t>(64)};
   std::set<std::uint64_t> wide;
@@ -128,7 +127,7 @@ TEST(Tape, ACopyGoesItsOwnWay) {
   EXPECT_EQ(copy.Choose(Name(0), 1'000'000), 1u);
 }
 
-// How many questions there are, and of what bound, depends on the answers so far.
+// The number of draws and their bounds depend on the earlier draws.
 std::vector<std::uint64_t> BranchingStep(Chooser& chooser) {
   std::vector<std::uint64_t> answers = {chooser.Choose({}, 3)};
   for (std::uint64_t i = 0; i < answers.front(); ++i) answers.push_back(chooser.Choose({}, 2 + i));

@@ -1,4 +1,4 @@
-// Fingerprint maps: as std::map, but in the order of insertion, whatever the fingerprints are.
+// A fingerprint map behaves like std::map for any fingerprints, but iterates in insertion order.
 #include "protocols/core/fingerprint_map.h"
 
 #include <map>
@@ -16,14 +16,14 @@ TEST(FingerprintMap, HoldsWhatWasPutInOnce) {
   EXPECT_TRUE(map.TryEmplace({1, 2}, 7).second);
   EXPECT_FALSE(map.TryEmplace({1, 2}, 8).second);
   EXPECT_EQ(*map.Find({1, 2}), 7);
-  map[{2, 2}] = 9;  // as low as the other
+  map[{2, 2}] = 9;  // the same low half as the other key
   EXPECT_EQ(*map.Find({1, 2}), 7);
   EXPECT_EQ(*map.Find({2, 2}), 9);
   EXPECT_EQ(map.Find({3, 2}), nullptr);
   EXPECT_EQ(map.size(), 2u);
 }
 
-// Low halves that are few, so that they collide and wrap around.
+// There are few distinct low halves, so keys collide and probes wrap around.
 TEST(FingerprintMap, IsAMapWhateverCollides) {
   FingerprintMap<std::uint64_t> map;
   std::map<Fingerprint, std::uint64_t> same;

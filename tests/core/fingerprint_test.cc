@@ -1,4 +1,4 @@
-// Fingerprint: the same on every compiler, and different whenever a value is.
+// Fingerprint: the same with every compiler, and different for different values.
 #include "protocols/core/fingerprint.h"
 
 #include <bit>
@@ -33,7 +33,7 @@ struct Rich {
   LocalTime time{};
 };
 
-// Written down once. A change here changes the digest of every run ever recorded.
+// Golden values. A change here changes the digest of every run ever recorded.
 TEST(Fingerprint, IsTheSameOnEveryCompilerForEver) {
   EXPECT_EQ(ToHex(FingerprintOf(0)), "04d2a1abe7edd15937bc4adfff0d2047");
   EXPECT_EQ(ToHex(FingerprintOf(-1)), "4fe5e28e09b32cad07e783bacd0f875f");
@@ -76,9 +76,8 @@ TEST(Fingerprint, OfBytesSeesTheirNumberAndTheSignBit) {
   EXPECT_NE(FingerprintOf(std::string("\xFF")), FingerprintOf(std::string("\xFF\xFF")));
 }
 
-// One bit of the input flips about half of the output. 64 x 128 flips of 40 values:
-// the standard deviation of a count of 40 fair coins is about 3.2; 40 values in the
-// same bit never agree by chance.
+// Flipping one input bit flips about half of the output bits. Each of the 64 x 128 pairs of bits is counted over 40
+// values. A count of 40 fair coins has a standard deviation of about 3.2, so it is practically never near 0 or 40.
 TEST(Fingerprint, SpreadsEachBitOverAll) {
   constexpr int kValues = 40;
   Seeded seeded(1);

@@ -1,4 +1,4 @@
-// A frame refuses damage: what CRC-32C promises, and that a frame keeps it.
+// Frames reject corruption: the guarantees of CRC-32C hold for a whole frame.
 #include "protocols/core/frame.h"
 
 #include <string>
@@ -36,7 +36,7 @@ RC_GTEST_PROP(Frame, WhatWasWrittenReadsBack, (const std::uint64_t& number, cons
   RC_ASSERT(read == Value(number, text));
 }
 
-// Every pair of bits of a short frame, one bit being the pair with itself.
+// Flips every single bit and every pair of bits of a short frame.
 TEST(Frame, OneFlippedBitOrTwoAreRefused) {
   const std::string frame = FrameOf({300, "hello"});
   Value read;

@@ -1,4 +1,4 @@
-// Host: output commit. Whatever a node says waits for what it wrote before.
+// Host: output commit. A node's output waits until its earlier writes are durable.
 #include "protocols/core/host.h"
 
 #include <string>
@@ -12,7 +12,7 @@
 namespace core::host_test {
 namespace {
 
-// A node that does as it is told: the tests fill in the effects of its steps.
+// A node without behaviour: the tests fill in the effects of its steps.
 struct Puppet {
   struct Config {};
   struct Hello {
@@ -49,7 +49,7 @@ struct Puppet {
 };
 static_assert(Node<Puppet>);
 
-// What left, in order.
+// The output that the host released, in order.
 struct Heard {
   std::vector<std::string> lines;
   int syncs_wanted = 0;
@@ -95,7 +95,7 @@ TEST_F(HostTest, WithNothingWrittenNothingWaits) {
   EXPECT_EQ(heard_.syncs_wanted, 0);
 }
 
-// A later step that writes nothing still speaks from a state that is not durable.
+// The output of a later step that writes nothing still depends on state that is not durable.
 TEST_F(HostTest, WhatFollowsAnUnsyncedStepWaitsWithIt) {
   effects_.written.push_back(Puppet::Stored{1});
   effects_.sent.push_back({kOther, Puppet::Hello{1}});
@@ -154,7 +154,7 @@ TEST_F(HostTest, RecordsThatSurviveByLuckAreDurableFromThenOn) {
   EXPECT_EQ(heard_.lines, Lines{"n1 Hello{1}"}) << "nothing is left to wait for";
 }
 
-// Between two records of one step: what comes behind is not written, and nothing of the step is seen.
+// Power fails between two records of one step. The later records are not written, and the step has no visible output.
 TEST_F(HostTest, APowerFailureWithinAStepLeavesOnlyTheRecordsBeforeIt) {
   for (const int i : {1, 2, 3}) effects_.written.push_back(Puppet::Stored{i});
   effects_.sent.push_back({kOther, Puppet::Hello{1}});
@@ -176,8 +176,8 @@ TEST_F(HostTest, WithoutWaitingEverythingLeavesAtOnce) {
   EXPECT_EQ(host_.synced, 0u) << "but it is not durable for that";
 }
 
-// A busy node always has something held: before one sync ends, the next step writes.
-// What has left must go from memory even so, and from every copy of the host.
+// A busy node always has held output, since its next step writes before the last sync ends. Released output must still
+// be freed, in every copy of the host too.
 TEST_F(HostTest, ABusyNodeDoesNotKeepWhatHasLeft) {
   for (int i = 0; i < 10'000; ++i) {
     effects_.written.push_back(Puppet::Stored{i});
@@ -222,13 +222,13 @@ TEST(Mutation, NoneIsNone) {
   EXPECT_TRUE((Mutation{-1, -1, 0}).any());
 }
 
-// Whatever the node does and whenever syncs end: all that is sent arrives in order,
-// and never before the records written up to then were durable.
+// For any steps and any timing of syncs, all messages are released in order, and only after the records written before
+// them are durable.
 RC_GTEST_PROP(Host, KeepsItsPromiseOnAnySchedule, ()) {
   Host<Puppet> host;
   Effects<Puppet> effects;
   Heard heard;
-  std::vector<std::uint64_t> needs;  // of each message: records that must be durable
+  std::vector<std::uint64_t> needs;  // for each message: the number of records that must be durable
   int sent = 0;
   for (int step = *rc::gen::inRange(0, 60); step > 0; --step) {
     if (*rc::gen::inRange(0, 3) == 0) {

@@ -1,4 +1,4 @@
-// List: does what std::vector does, whatever it holds.
+// List behaves like std::vector for every element type.
 #include "protocols/core/list.h"
 
 #include <algorithm>
@@ -17,7 +17,7 @@
 namespace core::list_test {
 namespace {
 
-// Counts those that are there, and knows when it is used after its end.
+// Counts live instances, and detects use after destruction.
 class Counted {
  public:
   Counted() : Counted(0) {}
@@ -58,7 +58,7 @@ T Make(int number) {
   }
 }
 
-// One change of both, of a kind and at a place that were drawn.
+// Applies the same random change, at the same random position, to both containers.
 template <class T>
 void Change(List<T>& list, std::vector<T>& vector, int kind, std::size_t draw) {
   const T value = Make<T>(static_cast<int>(draw % 40));
@@ -95,7 +95,7 @@ void Change(List<T>& list, std::vector<T>& vector, int kind, std::size_t draw) {
     default:
       break;
   }
-  // What is added belongs to the list itself, which may have to grow.
+  // The added value is an element of the list itself, which may have to grow.
   if (size == 0) return;
   both([&](auto& values) { values.push_back(values[first % size]); });
   both([&](auto& values) { values.insert(at(values, first), values[last % size]); });
@@ -146,7 +146,7 @@ TEST(List, KnowsItsEnd) {
   EXPECT_THROW(static_cast<void>(list.at(3)), std::out_of_range);
 }
 
-// Programs of before List was a class ask for what it was.
+// Code written for an earlier release may pass a List where a std::vector is expected.
 template <class T, class Allocator>
 void RepeatLast(std::vector<T, Allocator>& values) {
   values.push_back(values.back());

@@ -1,4 +1,4 @@
-// Names: a field is called what its source calls it, on every compiler.
+// Names: a field gets the name that it has in the source, with every compiler.
 #include "protocols/core/names.h"
 
 #include <map>

@@ -1,4 +1,4 @@
-// Quantities: what people write is read exactly or refused with what was wanted.
+// Quantities: user input is parsed exactly, or rejected with a description of the expected form.
 #include "protocols/core/params.h"
 
 #include <limits>
@@ -99,7 +99,7 @@ RC_GTEST_PROP(Params, EveryCountReadsBack, (std::uint64_t count)) {
 }
 
 RC_GTEST_PROP(Params, NonsenseIsRefusedNotObeyed, (const std::string& text)) {
-  // What is accepted says something that our own text says too.
+  // An accepted value survives printing and parsing again.
   if (const auto duration = ParseDuration(text); duration.ok())
     RC_ASSERT(*ParseDuration(FormatDuration(*duration)) == *duration);
   if (const auto between = ParseBetween(text); between.ok()) RC_ASSERT(between->min <= between->max);

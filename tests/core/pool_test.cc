@@ -1,4 +1,4 @@
-// Pool: once warm, the short lists of messages ask the system for nothing.
+// Pool: once it is warm, the short lists in messages allocate no memory from the system.
 #include "protocols/core/pool.h"
 
 #include <atomic>
@@ -15,7 +15,8 @@ namespace {
 std::atomic<std::uint64_t> allocations{0};
 }
 
-// Counted for the whole test program; the sanitizers keep their own. Inlined, they look mismatched to GCC 12.
+// Counts the allocations of the whole test program, except under sanitizers, which have their own operators. If these
+// are inlined, GCC 12 reports a mismatch.
 #if !defined(__SANITIZE_ADDRESS__)
 [[gnu::noinline]] void* operator new(std::size_t bytes) {
   allocations.fetch_add(1, std::memory_order_relaxed);
@@ -56,7 +57,7 @@ TEST(Pool, WhatWasGivenBackIsTakenAgain) {
   internal::GiveBlock(third, 128);
 }
 
-// Lists of many sizes come, are copied and go, as in a run.
+// Lists of many sizes are created, copied and destroyed, as in a run.
 void Traffic() {
   std::vector<List<std::uint64_t>> flying;
   flying.reserve(32);
@@ -74,7 +75,7 @@ TEST(Pool, ARunThatIsWarmAllocatesNothing) {
   EXPECT_LE(allocations - before, 1u) << "but for the vector that holds the lists";
 }
 
-// What a run keeps grows with it, in small pieces.
+// The data that a run keeps grows over time, in small pieces.
 TEST(Pool, WhatGrowsIsCutOutOfSlabs) {
   constexpr std::size_t kPieces = 100'000;
   std::vector<List<std::uint64_t>> kept;

@@ -1,4 +1,4 @@
-// Quorums: the two laws that consensus stands on.
+// Quorums: the two laws that consensus relies on.
 #include "protocols/core/quorum.h"
 
 #include <algorithm>
@@ -30,7 +30,7 @@ TEST(Quorum, TwoMajoritiesMeet) {
   }
 }
 
-// The greatest value for which those who reached it are a majority, by trying all.
+// The greatest value that a majority has reached, found by trying every value.
 std::uint32_t BruteForce(const std::vector<std::uint32_t>& reached) {
   std::uint32_t best = 0;
   for (const std::uint32_t value : reached) {

@@ -1,4 +1,4 @@
-// Text: values read as people would write them.
+// Text: values are printed as a person would write them.
 #include "protocols/core/text.h"
 
 #include <limits>

@@ -1,4 +1,4 @@
-// Variants: a node made of nodes has the alternatives of all of them.
+// Variants: a node composed of other nodes has the alternatives of all of them.
 #include "protocols/core/variants.h"
 
 #include <memory>
@@ -23,7 +23,7 @@ static_assert(!AlternativeOf<char, Small>);
 static_assert(!AlternativeOf<int, std::variant<>>);
 
 TEST(Variants, AWideOneHoldsTheSameValueOfTheSameType) {
-  // An int stays an int, though bool and char would take it.
+  // An int stays an int, although it converts to bool and char.
   EXPECT_EQ(std::get<int>(Widen<Wide>(Small(65))), 65);
   EXPECT_EQ(std::get<Name>(Widen<Wide>(Small(Name{7}))).value, 7);
 }

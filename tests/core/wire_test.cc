@@ -1,4 +1,4 @@
-// Wire: what is written reads back, and hostile bytes are refused in peace.
+// Wire: encoded values decode to the same values, and malformed bytes are rejected without a crash.
 #include "protocols/core/wire.h"
 
 #include <limits>
@@ -113,7 +113,7 @@ TEST(Wire, LooksLikeThis) {
 RC_GTEST_PROP(Wire, WhatIsWrittenReadsBack, ()) {
   const Rich rich = AnyRich();
   const std::string bytes = ToWire(rich);
-  Rich read = AnyRich();  // whatever was there before is replaced
+  Rich read = AnyRich();  // decoding replaces the previous content
   RC_ASSERT(FromWire(bytes, read));
   RC_ASSERT(read == rich);
   RC_ASSERT(FingerprintOf(read) == FingerprintOf(rich));

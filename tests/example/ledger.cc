@@ -1,4 +1,4 @@
-// Makes the protocol known to the command line.
+// Registers the protocol with the command line.
 #include "ledger.h"
 
 #include "tools/bind.h"

@@ -1,5 +1,5 @@
-// Ledger: a number that only grows. Whoever is told a higher one keeps it on disk and passes it on to a random node now
-// and then, until all know it.
+// Ledger: a number that only grows. A node that receives a higher number stores it on disk. Each node periodically
+// sends its number to a random node, so all nodes learn it.
 #pragma once
 
 #include <chrono>
@@ -17,7 +17,8 @@ struct Config {
   std::uint32_t nodes = 3;
   core::Between pause{std::chrono::milliseconds(20), std::chrono::milliseconds(40)};
 
-  // What a scenario may set under cluster.config, what a swarm draws, and how long the protocol waits at most.
+  // The parameters that a scenario may set under cluster.config, how a swarm draws them, and the protocol's recovery
+  // timeout (Patience).
   template <class F>
   static void ForEachParameter(F&& f) {
     f("pause", &Config::pause, "from telling one node to telling the next");
@@ -56,8 +57,8 @@ struct Node {
   void Replay(const Raised& record) { number = record.number; }
 
   void On(core::NodeId, const Told& m, Env& env) {
-    if (m.number <= number) return;  // old news
-    number = m.number;               // the bug: what a client says is written down, what a node says is not
+    if (m.number <= number) return;  // stale
+    number = m.number;               // the bug: a number from a peer is not written to disk, unlike one from a client
     env.Announce(Reached{number});
   }
   void On(core::RequestId id, const Request& request, Env& env) {
@@ -66,14 +67,14 @@ struct Node {
       env.Write(Raised{request});
       env.Announce(Reached{request});
     }
-    env.Reply(id, number);  // leaves when the number is durable
+    env.Reply(id, number);  // sent once the number is durable
   }
   void On(Timer, Env& env) {
     env.Send(core::NodeId{static_cast<std::uint32_t>(env.Draw(env.config().nodes))}, Told{number});
     env.Arm(Timer::kTell, env.config().pause);
   }
 
-  // What the simulator's clients ask.
+  // The requests that the simulator's clients send.
   template <class Draw>
   static Request RandomRequest(Draw&& draw, std::uint64_t) {
     return draw(1'000'000);

@@ -1,4 +1,4 @@
-// The hunt as a property: whatever cluster, network, load and faults are drawn, the promise is kept.
+// The search as a property test: the invariants hold for any drawn cluster, network, load and faults.
 #include "ledger.h"
 
 #include "gtest/gtest.h"

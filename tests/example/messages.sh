@@ -1,5 +1,5 @@
 #!/bin/sh
-# What the compiler says of a protocol that breaks the contract: in one sentence, and it names type and field.
+# Checks the compiler's error for a protocol that breaks the contract: one sentence that names the type and the field.
 #
 #   messages.sh TREE GENERATED      GENERATED is a build's folder, with the generated headers
 set -eu
@@ -7,7 +7,7 @@ tree=$1 generated=$2
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# says SENTENCE NAMES SED-SCRIPT: of the header as that changes it
+# says SENTENCE NAMES SED-SCRIPT: expects this error from the header as SED-SCRIPT changes it
 says() {
   sed "$3" "$tree/tests/example/ledger.h" >"$work/ledger.h"
   if cmp -s "$work/ledger.h" "$tree/tests/example/ledger.h"; then

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Builds the example against an installed faultline, and does with it what its README says.
+# Builds the example against an installed faultline, and follows the steps of its README.
 #
 #   try.sh BUILD      BUILD is the folder of a build of faultline
 set -eu
@@ -23,14 +23,15 @@ cmake -S . -B build -G Ninja -DCMAKE_BUILD_TYPE=Release -DCMAKE_PREFIX_PATH="$wo
   fail "$(cat "$work/log")"
 cmake --build build >"$work/log" || fail "$(tail -40 "$work/log")"
 
-# From its source it is a part of the project, whose flags stay as they are; compiled as far as is quick.
+# Built from source, faultline is a subproject and must not change the project's flags. Compile one file only, for
+# speed.
 cmake -S . -B part -G Ninja -DCMAKE_DISABLE_FIND_PACKAGE_faultline=ON -DFETCHCONTENT_SOURCE_DIR_FAULTLINE="$source" \
   -DCMAKE_EXPORT_COMPILE_COMMANDS=ON >"$work/log" 2>&1 || fail "$(cat "$work/log")"
 cmake --build part --target CMakeFiles/ledger_node.dir/never_goes_back.cc.o >"$work/log" || fail "$(tail -40 "$work/log")"
 grep 'ledger_node.dir/never_goes_back' part/compile_commands.json >"$work/out"
 if grep -q -e '-W[a-z]' "$work/out"; then fail "flags of ours in another project: $(cat "$work/out")"; fi
 
-# Our own protocols are there, and so is the stranger.
+# Both the built-in protocols and the new one are listed.
 build/ledger list protocols >"$work/out"
 says '^raft' "$work/out"
 says '^ledger' "$work/out"
@@ -49,14 +50,14 @@ says 'necessary' "$work/out"
 build/ledger replay found/violations >"$work/out" || fail "replay: $(cat "$work/out")"
 says 'REPRODUCED' "$work/out"
 
-# The property fails too, and what it prints is a seed file.
+# The property fails too, and prints a seed file.
 code=0
 RC_PARAMS='seed=20260101' build/ledger_properties >"$work/out" 2>&1 || code=$?
 [ "$code" = 1 ] || fail "the property gave $code: $(cat "$work/out")"
 says 'never-goes-back' "$work/out"
 says '# faultline replay' "$work/out"
 
-# Without the bug all of it holds.
+# With the bug fixed, every check passes.
 sed -i 's/^    number = m.number;.*/    Replay(Raised{m.number}); env.Write(Raised{m.number});/' ledger.h
 cmake --build build >"$work/log" || fail "$(tail -40 "$work/log")"
 build/ledger replay found/violations --expect holds >"$work/out" || fail "after the repair: $(cat "$work/out")"

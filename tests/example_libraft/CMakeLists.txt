@@ -4,7 +4,7 @@ if(NOT TARGET faultline::faultline_tools)
   find_package(faultline REQUIRED)
 endif()
 
-# The archive has the names of the library's inner functions, for the stack of a crash.
+# The static archive has the names of the library's internal functions, for the stack trace of a crash.
 find_library(LIBRAFT libraft.a REQUIRED)
 faultline_part(libraft_node libraft.cc)
 faultline_program(faultline-libraft FOREIGN)

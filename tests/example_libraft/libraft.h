@@ -1,5 +1,5 @@
 // Canonical's C library for Raft, unmodified, as a node. The library reaches its disk, network, clock and randomness
-// through `struct raft_io` and its state machine through `struct raft_fsm`. This file implements both as raft.h asks.
+// through `struct raft_io` and its state machine through `struct raft_fsm`. This file implements both, as in raft.h.
 #pragma once
 
 #include <chrono>
@@ -37,7 +37,7 @@ struct Types : RaftTypes {
   enum class Timer : std::uint8_t { kTick };
 };
 
-// --- between the library's structs and values. Its ids count from 1; what it is given comes from raft_malloc ---
+// --- conversions to and from the library's structs. Its ids count from 1; memory for it comes from raft_malloc ---
 
 inline NodeId NodeOf(raft_id id) { return NodeId{static_cast<std::uint32_t>(id - 1)}; }
 inline raft_id IdOf(NodeId node) { return core::Number(node) + 1; }
@@ -49,7 +49,7 @@ inline Servers ValueOf(const raft_configuration& from) {
   for (const raft_server& server : std::span(from.servers, from.n)) servers.Add(NodeOf(server.id), RoleOf(server.role));
   return servers;
 }
-// Only the encoder of configurations is public: a version, a count, and of each server its id, address and role.
+// The library has no public decoder. The format is a version, a count, and each server's id, address and role.
 inline Entry ValueOf(const raft_entry& from) {
   const std::string_view bytes(static_cast<const char*>(from.buf.base), from.buf.len);
   if (from.type == RAFT_COMMAND) return {{from.term}, *static_cast<const Command*>(from.buf.base)};
@@ -152,7 +152,7 @@ class Server : public RaftProcess<Types> {
     if (const std::optional<Request> request = RequestFor(order)) On(id, *request);
   }
 
-  // A server that is unavailable stays so. After an error of its disk its user starts it again.
+  // An unavailable server never recovers by itself. After a disk error, the application restarts it.
   RaftState Observe() {
     if (raft_.state == RAFT_UNAVAILABLE && !disk_failed())
       ReportFailure("shuts itself down, with no error of its disk");
@@ -215,7 +215,7 @@ class Server : public RaftProcess<Types> {
   }
 
   raft_time Now() const { return std::chrono::floor<Milliseconds>(Uptime()).count(); }
-  // Ticks are a heartbeat apart. A follower or a candidate does nothing with those before its election timeout.
+  // Ticks are a heartbeat apart. A follower or candidate ignores the ticks before its election timeout.
   void ArmTick() {
     const bool idle = config().idle_ticks == Config::Switch::kOff && raft_.state != RAFT_LEADER && !raft_.transfer;
     const raft_time timeout = raft_.election_timer_start + raft_.follower_state.randomized_election_timeout;
@@ -294,7 +294,7 @@ class Server : public RaftProcess<Types> {
     io.truncate = [](raft_io* io, raft_index from) { return Of(io).WriteLog(EntriesCut{{from}}), 0; };
     io.snapshot_put = [](raft_io* io, unsigned trailing, raft_io_snapshot_put* request, const raft_snapshot* s,
                          raft_io_snapshot_put_cb done) {
-      if (trailing > 0) Of(io).Observe();  // the commit comes before the snapshot of it
+      if (trailing > 0) Of(io).Observe();  // announce the commit before its snapshot
       const Snapshot snapshot{{s->index},
                               {s->term},
                               ValueOf(s->configuration),

@@ -1,4 +1,4 @@
-// Makes the library known to the command line.
+// Registers the library with the command line.
 #include "ngtcp2.h"
 
 #include "tools/bind.h"

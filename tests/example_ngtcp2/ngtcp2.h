@@ -1,6 +1,6 @@
 // The QUIC library ngtcp2, unmodified, as a node. It takes time, datagrams, memory and cryptography from its caller.
 //
-// Each node is a client of the next one. A request is a stream of so many bytes, which the server sends back. TLS is
+// Each node is a client of the next one. A request is a stream of a given length, which the server echoes. TLS is
 // replaced by a handshake of the same shape (RFC 9001, §4.1.5), and encryption by a keyed checksum.
 #pragma once
 
@@ -48,7 +48,7 @@ struct Config {
 };
 
 struct Datagram {
-  std::uint64_t port{};  // the client's: it tells the connection
+  std::uint64_t port{};  // the client's port, which identifies the connection
   bool to_server{};
   foreign::Bytes bytes;
 };
@@ -69,7 +69,7 @@ struct Types {
 };
 using Process = foreign::Process<Types>;
 
-// What every stream and every certificate holds. The library reads it until it is acknowledged.
+// The content of every stream and certificate. The library keeps reading these bytes until they are acknowledged.
 inline const auto kContent = [] {
   std::array<std::uint8_t, 1 << 14> content{};
   for (std::size_t i = 0; i < content.size(); ++i) content[i] = static_cast<std::uint8_t>(core::FingerprintOf(i).low);
@@ -83,7 +83,7 @@ inline constexpr ngtcp2_mem kMemory{nullptr, [](auto size, auto) { return foreig
 struct Connection {
   struct Stream {
     std::uint64_t size{}, sent{};
-    bool complete{}, fin_sent{};  // nothing is added to `size` any more; the library knows that
+    bool complete{}, fin_sent{};  // `size` is final; the library has been given the FIN
     core::RequestId request;
   };
   Connection(Process* at, NodeId with, std::uint64_t of, bool serves)
@@ -95,10 +95,10 @@ struct Connection {
   quic::EndpointId id{host->env().Draw(std::uint64_t{1} << 48)};
   ngtcp2_conn* conn = nullptr;
   core::Map<std::int64_t, Stream> streams{};
-  core::Queue<std::pair<core::RequestId, std::uint32_t>> waiting{};  // for a stream
-  std::array<std::string, 3> hello{};                                // what has come of the handshake, by Space
+  core::Queue<std::pair<core::RequestId, std::uint32_t>> waiting{};  // requests that wait for a stream
+  std::array<std::string, 3> hello{};                                // handshake bytes received, by Space
   quic::SentUnvalidated unvalidated{};
-  bool validated = !server, confirmed = false;  // the address, and the handshake (RFC 9001, §6.1)
+  bool validated = !server, confirmed = false;  // the address; the handshake (RFC 9001, §6.1)
   sockaddr_in address{AF_INET, 1, {}, {}};      // one path, whose ends need not differ
   ngtcp2_addr end{reinterpret_cast<sockaddr*>(&address), sizeof address};
   ngtcp2_path path{end, end, nullptr};
@@ -134,7 +134,7 @@ struct Connection {
         &settings, NGTCP2_TRANSPORT_PARAMS_VERSION, &params, &kMemory, this);
   }
 
-  // Sends what flow control, congestion control and pacing allow. Answers the library's error, or 0.
+  // Sends as much as flow control, congestion control and pacing allow. Returns the library's error, or 0.
   int Flush() {
     for (std::int64_t id = 0; !waiting.empty() && ngtcp2_conn_open_bidi_stream(conn, &id, nullptr) == 0;) {
       Write(id, waiting.front().second, true).request = waiting.front().first;
@@ -173,7 +173,7 @@ struct Connection {
     return ngtcp2_conn_extend_max_stream_offset(conn, stream, bytes.size());
   }
 
-  // --- in place of TLS. A key is a number, whose two lowest bits tell its Space ---
+  // --- in place of TLS. A key is a number whose two lowest bits are its Space ---
 
   static ngtcp2_crypto_aead_ctx Key(std::uint64_t secret, Space space) {
     return {std::bit_cast<void*>(core::FingerprintOf(secret).low << 2 | static_cast<std::uint64_t>(space))};
@@ -203,7 +203,7 @@ struct Connection {
       ngtcp2_conn_install_tx_key(conn, bytes, sizeof secret, &key, kIv.data(), kIv.size(), &mask);
     }
   }
-  // A hello is this end's secret, the length of its transport parameters, and those.
+  // A hello has this end's secret, the length of its transport parameters, and the parameters.
   static constexpr std::size_t kHello = 200;
   int SendHello() {
     std::array<std::uint8_t, kHello> bytes{};
@@ -263,7 +263,7 @@ struct Connection {
     };
     c.handshake_confirmed = [](auto, void* user) { return Of(user).confirmed = true, 0; };
     c.hp_mask = [](auto mask, auto...) { return std::memset(mask, 0, NGTCP2_HP_MASKLEN), 0; };
-    c.recv_retry = [](auto...) { return NGTCP2_ERR_CALLBACK_FAILURE; };  // no server asks for one
+    c.recv_retry = [](auto...) { return NGTCP2_ERR_CALLBACK_FAILURE; };  // no server sends a Retry
     c.delete_crypto_aead_ctx = [](auto...) {};
     c.delete_crypto_cipher_ctx = [](auto...) {};
     c.rand = [](auto to, auto size, auto context) { Of(context->native_handle).host->FillRandom(to, size); };
@@ -321,7 +321,7 @@ class Host : public Process {
   Types::State Observe() {
     ngtcp2_tstamp first = UINT64_MAX;
     for (const auto& [key, connection] : connections_) first = std::min(first, ngtcp2_conn_get_expiry(connection.conn));
-    const core::Duration soonest = Uptime() + std::chrono::microseconds(100);  // an event loop takes its time
+    const core::Duration soonest = Uptime() + std::chrono::microseconds(100);  // the event loop's latency
     if (first != UINT64_MAX) ArmAt(Types::Timer::kExpiry, std::max(core::Duration(first), soonest));
     return connections_.size();
   }
@@ -330,7 +330,7 @@ class Host : public Process {
   Connection& Add(NodeId peer, std::uint64_t port, bool server) {
     return connections_.try_emplace({port, server}, this, peer, port, server).first->second;
   }
-  // A server drops, without an error, what begins in the middle of a handshake that it does not know.
+  // A server silently drops a connection that begins in the middle of an unknown handshake.
   void GoOn(Connection& connection, int error) {
     if (error == 0 && (error = connection.Flush()) == 0) return;
     const bool timed_out = error == NGTCP2_ERR_IDLE_CLOSE || error == NGTCP2_ERR_HANDSHAKE_TIMEOUT;
@@ -340,8 +340,8 @@ class Host : public Process {
     connections_.erase({connection.port, connection.server});
   }
 
-  core::Map<std::pair<std::uint64_t, bool>, Connection> connections_;  // by port, and whether it serves
-  std::uint64_t port_ = 0;                                             // of its own connection as a client
+  core::Map<std::pair<std::uint64_t, bool>, Connection> connections_;  // by (port, is server)
+  std::uint64_t port_ = 0;                                             // of this node's client connection
 };
 
 using Node = foreign::Node<Types>;

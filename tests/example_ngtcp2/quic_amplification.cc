@@ -1,4 +1,4 @@
-// A server must be useless for flooding somebody whose address an attacker has forged.
+// An attacker who forges a victim's address must not be able to use a server to flood that victim.
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
 #include "quic_facts.h"

@@ -1,4 +1,4 @@
-// What an endpoint of QUIC tells the invariants of this folder.
+// The facts that a QUIC endpoint announces to the invariants of this folder.
 #pragma once
 
 #include <cstdint>
@@ -7,7 +7,7 @@
 
 namespace quic {
 
-// One end of one connection. No two ends of a run have the same.
+// Identifies one end of one connection. It is unique within a run.
 enum class EndpointId : std::uint64_t {};
 // The packet number spaces (RFC 9000, §12.3).
 enum class Space : std::uint8_t { kInitial, kHandshake, kApplication };
@@ -31,7 +31,7 @@ struct StreamDelivered {
   Flow flow;
   std::uint64_t offset{};
   std::uint64_t size{};
-  bool intact{};  // they are what the sender writes at this offset
+  bool intact{};  // the bytes equal those that the sender wrote at this offset
   bool fin{};
 };
 // The library tells the sender that all bytes before `end` are acknowledged.
@@ -45,7 +45,7 @@ struct PacketProtected {
   Space space{};
   std::uint64_t number{};
 };
-// Only of a server that has not validated its client's address: all bytes so far, this datagram included.
+// A server announces this until it has validated its client's address. The counts are totals, including this datagram.
 struct SentUnvalidated {
   std::uint64_t sent{};
   std::uint64_t received{};

@@ -1,5 +1,5 @@
-// Both ends are the library, and the network forges nothing. So an error of the protocol, of flow control or of a final
-// size means that one end has broken the specification, or that the other accuses it falsely.
+// Both ends run the library, and the network forges nothing. So a protocol, flow control or final size error means that
+// one end has broken the specification, or that the other end reports it falsely.
 #include <string_view>
 
 #include "invariants/invariant.h"

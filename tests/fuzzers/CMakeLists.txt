@@ -1,10 +1,12 @@
-# What reads files of strangers, under libFuzzer (clang) and sanitizers: tests/fuzzers/hunt builds and runs them.
+# Fuzzers for the readers of untrusted files, with libFuzzer (clang) and sanitizers. tests/fuzzers/hunt builds and runs
+# them.
 #
-# Every source is one fuzzer. None is part of `all`, nor of the tests: they find something or go on for as long as one waits.
+# Every source is one fuzzer. They are not part of `all` or of the tests, since a fuzzer runs until it fails or is
+# stopped.
 if(NOT FAULTLINE_SANITIZE MATCHES "fuzzer-no-link")
   return()
 endif()
-# Two protocols are enough to read by, and seven more take minutes to compile.
+# Two protocols are enough to test the readers, and seven more would take minutes to compile.
 add_library(fuzzed_bindings OBJECT EXCLUDE_FROM_ALL ${CMAKE_BINARY_DIR}/bindings/raft.cc ${CMAKE_BINARY_DIR}/bindings/gossip.cc)
 target_link_libraries(fuzzed_bindings PUBLIC faultline_scenarios faultline_protocols faultline_invariants CLI11::CLI11)
 file(GLOB FUZZERS CONFIGURE_DEPENDS *.cc)

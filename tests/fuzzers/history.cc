@@ -1,4 +1,4 @@
-// Histories: refused with the line, or read; what is read is printed and read again to the same.
+// A history is either rejected with a line number, or parsed. A parsed history must survive printing and parsing again.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>

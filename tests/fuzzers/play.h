@@ -1,4 +1,4 @@
-// Play: what a fuzzer of scenarios and seed files does with those that are accepted.
+// Play: runs a scenario or seed file that a fuzzer generated and the reader accepted.
 #pragma once
 
 #include <cstdint>
@@ -12,11 +12,11 @@
 namespace fuzzers {
 
 inline constexpr std::uint64_t kMostEvents = 300;
-// A run of thousands of nodes is slow, and no mistake.
+// A run with thousands of nodes is slow, but that is not a bug.
 inline constexpr std::uint32_t kMostNodes = 9;
 inline constexpr std::uint32_t kMostClients = 20;
 
-// A few events of it. What the engine throws becomes kInternal, which nothing that was accepted may lead to.
+// Runs a few events. An exception in the engine becomes kInternal, which no accepted input may cause.
 inline void Play(absl::StatusOr<tools::Experiment> prepared, std::uint64_t seed) {
   if (!prepared.ok()) return;
   auto experiment = tools::ForSeed(*prepared, seed);

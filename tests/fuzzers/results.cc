@@ -1,4 +1,4 @@
-// Results of a campaign: refused, or read; what is read is printed and read again to the same.
+// A campaign's results are either rejected or parsed. Parsed results must survive printing and parsing again.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>

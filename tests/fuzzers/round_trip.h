@@ -1,4 +1,4 @@
-// Round trip: what was read is printed and read again, to the same text.
+// Round trip: printing a parsed value, parsing that and printing again gives the same text.
 #pragma once
 
 #include <cstdlib>
@@ -7,7 +7,7 @@
 
 namespace fuzzers {
 
-// `read` answers with a value or an error, which is as good.
+// `read` returns a value or an error. Both are acceptable.
 template <class Read, class Print>
 void RoundTrip(std::string_view text, Read&& read, Print&& print) {
   const auto value = read(text);

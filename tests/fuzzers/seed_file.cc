@@ -1,4 +1,4 @@
-// Seed files: refused with a message, or played.
+// A seed file is either rejected with a message, or run.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>

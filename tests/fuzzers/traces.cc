@@ -1,4 +1,4 @@
-// Traces: a file of any content, and text that no first bytes had to pass.
+// Traces: reads the input as a file of any format, and again as text, without format detection by the first bytes.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>

@@ -1,5 +1,5 @@
-// InChild: does work that may end its process, as a planted bug does when a CHECK stands on
-// what it breaks. What was noted until then is kept.
+// InChild: runs work in a child process, because a planted bug may fail a CHECK and end the process. The notes that the
+// work made until then are kept.
 #pragma once
 
 #include <sys/mman.h>
@@ -18,17 +18,17 @@ namespace harness {
 template <class Notes>
 struct Ended {
   Notes notes;
-  int status = 0;  // as waitpid has it
+  int status = 0;  // as returned by waitpid
 };
 
-// `work(notes)` in a child that shares the notes.
+// Calls `work(notes)` in a child process, with the notes in shared memory.
 template <class Notes, class Work>
 Ended<Notes> InChild(Work&& work) {
   static_assert(std::is_trivially_copyable_v<Notes>, "what notes point to would die with the child");
   void* memory = mmap(nullptr, sizeof(Notes), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   CHECK(memory != MAP_FAILED);
   Notes& shared = *new (memory) Notes;
-  std::fflush(nullptr);  // or the child would print it again
+  std::fflush(nullptr);  // otherwise the child would print the buffered output again
   const pid_t child = fork();
   CHECK(child >= 0);
   if (child == 0) {

@@ -1,4 +1,4 @@
-// Interpreter: what plays a conversation with the nodes of one protocol. script.h says how they are written.
+// Interpreter: runs a conversation with the nodes of one protocol. script.h describes the syntax.
 #pragma once
 
 #include <functional>
@@ -15,22 +15,23 @@ namespace harness {
 class Interpreter {
  public:
   virtual ~Interpreter() = default;
-  // What the nodes did, a line each; or what is wrong with the line.
+  // Returns the nodes' reactions, one per line, or an error about `line`.
   virtual absl::StatusOr<std::string> Say(std::string_view line) = 0;
   virtual absl::Status End() = 0;
 };
 
-// Plays the conversation `text` and answers it with what the nodes really did:
-// the same text, if they did what it expects. Mistakes name the file and line.
+// Runs the conversation `text` and returns it with the nodes' actual reactions. The result equals `text` if they
+// reacted as expected. Errors name the file and line.
 absl::StatusOr<std::string> Play(std::string_view file, std::string_view text, Interpreter& interpreter);
 
-// What makes one, by protocol, which is also the folder of tests/testdata that has its conversations.
+// Interpreter factories by protocol name. The name is also the folder of tests/testdata with that protocol's
+// conversations.
 using InterpreterMap = std::map<std::string, std::unique_ptr<Interpreter> (*)(), std::less<>>;
 const InterpreterMap& Interpreters();
 
 namespace internal {
 
-// In a file each, since they take long to compile.
+// Each has its own file, since they take long to compile.
 void AddConsensus(InterpreterMap& map);
 void AddOthers(InterpreterMap& map);
 

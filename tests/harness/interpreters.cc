@@ -1,4 +1,4 @@
-// Apart from what else plays conversations: a mutant must not find its healthy twin here.
+// Separate from the other conversation code, so that a mutant does not link the unmodified protocol from here.
 #include "tests/harness/interpreter.h"
 
 namespace harness {

@@ -1,4 +1,5 @@
-// What plays conversations of the protocols that agree. Apart from the others: each takes half a minute to compile.
+// The interpreters of the consensus protocols. They are separate from the others, as each takes half a minute to
+// compile.
 #include "protocols/consensus/multi_paxos.h"
 #include "protocols/consensus/raft.h"
 #include "protocols/consensus/zab.h"

@@ -1,4 +1,4 @@
-// What plays conversations of the protocols that agree on nothing, of NTP, of two-phase commit and of sagas.
+// The interpreters of the protocols without consensus, and of NTP, two-phase commit and sagas.
 #include "protocols/clocks/ntp.h"
 #include "protocols/coordination/saga.h"
 #include "protocols/coordination/two_phase_commit.h"

@@ -1,7 +1,9 @@
-// The laws of a merge: what makes replicas that have heard of the same equal, whatever the order and however
-// often (Shapiro, Preguiça, Baquero & Zawirski, "Conflict-free replicated data types", 2011, §2.3): a join of a
-// semilattice is commutative, associative and idempotent, and never forgets. And those of a resolver, which makes one
-// value of several (protocols/convergence/resolvers.h): for the tests of who writes one, too.
+// The laws of a merge, which make replicas with the same updates equal, whatever the order and repetition of
+// deliveries. A join of a semilattice is commutative, associative and idempotent, and never loses information (Shapiro,
+// Preguiça, Baquero & Zawirski, "Conflict-free replicated data types", 2011, §2.3).
+//
+// Also the laws of a resolver, which makes one value from several siblings (protocols/convergence/resolvers.h). Use
+// them to test your own resolver.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -20,8 +22,8 @@ namespace harness {
 
 // --- how many cases --------------------------------------------------------------------------------
 
-// Calls `f` for one case after the other, from a RapidCheck property that takes `each` cases at a time.
-// FAULTLINE_MERGES says how many there are to be in all, which RapidCheck divides into a hundred runs.
+// Calls `f` once per case, from a RapidCheck property that takes `each` cases at a time. FAULTLINE_MERGES sets the
+// total number of cases, which RapidCheck divides into a hundred runs.
 template <class F>
 void ForEachCase(int each, F&& f) {
   constexpr int kRuns = 100;
@@ -30,7 +32,7 @@ void ForEachCase(int each, F&& f) {
   for (int i = 0; i < cases; ++i) f();
 }
 
-// Any number below the bound. As often the highest as the lowest: RapidCheck's own ranges begin narrow and end wide.
+// A uniform number below the bound. RapidCheck's own ranges begin narrow and end wide, which favours low numbers.
 template <class T>
 T AnyBelow(T bound) {
   return *rc::gen::resize(rc::kNominalSize, rc::gen::inRange<T>(0, bound));
@@ -44,7 +46,7 @@ T Joined(T into, const T& with) {
   return into;
 }
 
-// For any three values of a type with Join and Covers. Fails the test that asks.
+// For any three values of a type with Join and Covers. A broken law fails the calling test.
 template <class T>
 void ExpectMergeLaws(const T& a, const T& b, const T& c) {
   const T ab = Joined(a, b);
@@ -60,13 +62,13 @@ void ExpectMergeLaws(const T& a, const T& b, const T& c) {
 
 // --- resolvers ----------------------------------------------------------------------------------------
 
-// What a resolution is for: to be looked at, or to be written as well.
+// Whether a resolution is only read, or also written back.
 enum class Resolution : std::uint8_t { kViewed, kWritten };
 
 namespace internal {
 
-// Whether it comes out the same if the first `some` have been resolved before, and the resolution written, with a stamp
-// above all that it was made from; "" if it does.
+// Resolves the first `some` siblings and writes the result with a stamp above theirs, then resolves the rest. Returns
+// "" if the final value is still `all`, otherwise the difference.
 template <class T, convergence::ResolverOf<T> Resolver>
 std::string WithTheFirstResolved(std::size_t some, const convergence::Siblings<T>& siblings, const Resolver& resolve,
                                  const T& all) {
@@ -82,13 +84,13 @@ std::string WithTheFirstResolved(std::size_t some, const convergence::Siblings<T
 
 }  // namespace internal
 
-// Which law a resolver breaks with these siblings, which have dots of their own; "" if none.
+// The law that a resolver breaks with these siblings, which have distinct dots; "" if none.
 template <class T, convergence::ResolverOf<T> Resolver>
 std::string BrokenLaw(const Resolver& resolve, convergence::Siblings<T> siblings, Resolution use) {
   if (siblings.empty()) return "";
   const T all = *convergence::View(siblings, resolve);
   const std::string said = core::Text(siblings) + " are " + core::Text(all);
-  // Second law: as if two had written it.
+  // Second law: as if two nodes had written the same resolution.
   convergence::Siblings<T> twice{siblings.front(), siblings.front()};
   twice.front().value = twice.back().value = all;
   ++twice.back().version.stamp.dot.number;
@@ -97,7 +99,7 @@ std::string BrokenLaw(const Resolver& resolve, convergence::Siblings<T> siblings
   }
   for (std::size_t turn = 0; turn < siblings.size(); ++turn) {
     std::rotate(siblings.begin(), siblings.begin() + 1, siblings.end());
-    // First law. They are handed over in the same order, so only what else is asked makes a difference.
+    // First law. The resolver gets the siblings in the same order, so only another input can change its result.
     if (const T again = *convergence::View(siblings, resolve); !(again == all)) {
       return "asks something else: " + said + ", and then " + core::Text(again);
     }

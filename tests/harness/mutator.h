@@ -1,5 +1,5 @@
-// Mutator: spoils files as an editor, a full disk or an enemy would, the same way on every
-// machine. What reads them must answer with an error or a result, never a crash or a hang.
+// Mutator: corrupts files as an editor, a full disk or an attacker would, the same way on every machine. A reader must
+// return an error or a result, and never crash or hang.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@ namespace harness {
 
 class Mutator {
  public:
-  // `words`, which must outlive it: what the format makes much of.
+  // `words` are the format's keywords. They must outlive the mutator.
   explicit Mutator(std::span<const std::string_view> words) : words_(words) {}
 
   std::string Mutate(std::string text) {
@@ -54,7 +54,7 @@ class Mutator {
   std::uint64_t state_ = 20260101;
 };
 
-// FAULTLINE_MUTATIONS raises the number for a longer hunt.
+// FAULTLINE_MUTATIONS raises the number for a longer search.
 inline int Mutations(int fallback) {
   const char* wanted = std::getenv("FAULTLINE_MUTATIONS");
   return wanted == nullptr ? fallback : std::atoi(wanted);

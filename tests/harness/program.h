@@ -31,7 +31,7 @@ inline Result Shell(const std::string& command) {
   return result;
 }
 
-// `input` is a file. `timeout` ends what hangs, with 124.
+// `input` is a file name. If the program hangs, `timeout` ends it with status 124.
 inline Result Faultline(const std::string& arguments, const std::string& input = "/dev/null") {
   return Shell("timeout 60 " FAULTLINE_PROGRAM " " + arguments + " <" + input);
 }

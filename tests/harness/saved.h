@@ -20,7 +20,7 @@ inline std::string Utf16(std::string_view text, bool little_endian) {
   return out;
 }
 
-// Each with its name.
+// Returns pairs of a name and the file's bytes.
 inline std::vector<std::pair<std::string, std::string>> Saved(const std::string& text) {
   return {{"mark", "\xEF\xBB\xBF" + text},
           {"crlf", WithLineEnds(text, "\r\n")},

@@ -91,7 +91,7 @@ std::uint64_t Scripted::Choose(const core::ChoiceName& name, std::uint64_t bound
 absl::StatusOr<std::string> Play(std::string_view file, std::string_view text, Interpreter& interpreter) {
   std::istringstream in{std::string(text)};
   std::string played, done;
-  bool said = true;  // not yet the part below `----`
+  bool said = true;  // still above the `----` line
   int number = 0;
   const auto at = [&](const absl::Status& status) {
     return absl::InvalidArgumentError(absl::StrCat(std::string(file), ":", number, ": ", status.message()));

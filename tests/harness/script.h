@@ -1,15 +1,13 @@
 // Script: a conversation with the nodes of any protocol, read from a text file.
 //
-// A conversation is exchanges: lines that say what happens, `----`, what the
-// nodes did, a blank line (the form of CockroachDB's and etcd's datadriven
-// tests). Nothing happens unless a line says so: no packet moves, no timer
-// expires and no write becomes durable by itself, so a schedule of a paper can
-// be told step by step. The nodes run in core::Host: what they send before a
-// sync is shown when it leaves, not before.
+// A conversation is a sequence of exchanges, in the form of CockroachDB's and etcd's datadriven tests. An exchange has
+// lines of events, `----`, the nodes' reactions and a blank line. No packet moves, no timer expires and no write
+// becomes durable unless a line says so. A schedule from a paper can thus be written step by step. The nodes run in
+// core::Host, so a message that waits for a sync is shown only when it is released.
 //
 //   config election_timeout 1s   before `nodes`; a parameter of the protocol
 //   nodes 3                      starts n0, n1 and n2
-//   request c1#1 n0 put 7 42     a client asks; the request's fields in their order
+//   request c1#1 n0 put 7 42     a client's request, with its fields in order
 //   deliver n0->n1               the oldest message on that link arrives
 //   deliver n0->n1 RequestVote   the oldest of that type
 //   deliver n0->n1 newest        the newest: it overtakes the others
@@ -17,19 +15,19 @@
 //   deliver all                  all that are in flight now, oldest first
 //   drop …                       the same messages are lost
 //   repeat …                     a copy arrives, the message stays in flight
-//   sync n1, sync all            what was written is durable
+//   sync n1, sync all            all written records become durable
 //   settle                       sync all and deliver all until nothing is left
-//   crash n1                     loses what was not synced
+//   crash n1                     loses the records that were not synced
 //   crash n1 keeping 2           only the first 2 records survive, synced or not
 //   restart n1
 //   expire n1 Election           an armed timer fires
-//   wait 200ms                   the clocks of all nodes go on by that much; timers do not fire by themselves
-//   choose 0 2                   answers to the next draws, of whatever node
+//   wait 200ms                   all clocks advance by that much; timers do not fire by themselves
+//   choose 0 2                   the results of the next draws, by any node
 //   state n1                     the node, field by field
 //   state n1 Leader Log          only its fields of these types, or lists of them; it must have them
 //   in flight                    the messages, oldest first
 //   expect holds                 no invariant is violated so far
-//   expect violated vote-once    this one is; without it, a violation fails the conversation
+//   expect violated vote-once    this one is violated; an unexpected violation fails the conversation
 //   quietly VERB …               the same, not shown
 #pragma once
 
@@ -57,8 +55,7 @@
 
 namespace harness {
 
-// The words of one line, taken from the front. The first mistake is kept: after
-// it there are no more words, and every one that is taken is empty.
+// The words of one line, consumed from the front. The first error is kept, and every word taken after it is empty.
 class Line {
  public:
   explicit Line(std::string_view text);
@@ -68,9 +65,9 @@ class Line {
   std::string Word(std::string_view wanted);
   std::uint64_t Count(std::string_view wanted);
   std::uint64_t Labelled(char label, std::string_view wanted);  // "n3": 3
-  std::string Rest();                                           // all that is left
+  std::string Rest();                                           // all remaining words
   void Refuse(std::string mistake);
-  // Whatever is wrong with the line, also words left over.
+  // The line's error, if any. Unconsumed words are an error too.
   absl::Status Mistake() const;
 
  private:
@@ -85,7 +82,7 @@ struct Link {
 };
 Link ParseLink(Line& line);
 
-// Answers draws with what the script chose.
+// Answers draws with the numbers that the script chose.
 class Scripted final : public core::Chooser {
  public:
   std::deque<std::uint64_t> answers;
@@ -93,8 +90,8 @@ class Scripted final : public core::Chooser {
   std::uint64_t Choose(const core::ChoiceName& name, std::uint64_t bound) override;
 };
 
-// A value from words, by its type; an aggregate is its fields in order, of
-// which the last may be left out. A list is one word, "n0,n2", or "none".
+// Parses a value according to its type. An aggregate is its fields in order, and trailing fields may be omitted. A list
+// is one word, "n0,n2", or "none".
 template <class T>
 void ParseValue(Line& line, T& value) {
   if constexpr (std::is_same_v<T, bool>) {
@@ -175,7 +172,7 @@ class Script final : public Interpreter {
     std::vector<typename N::Timer> armed;
     bool up = true;
   };
-  // Time goes on when the script says so, and at the same pace everywhere.
+  // Time advances only when the script says so, and equally on all nodes.
   struct ScriptedClocks final : core::Clocks {
     core::Duration now{};
     core::LocalTime Local() const override { return core::LocalTime{now}; }
@@ -183,7 +180,7 @@ class Script final : public Interpreter {
     core::WallInterval WallBounds() const override { return {core::WallTime{now}, core::WallTime{now}}; }
   };
 
-  // What one host does to the conversation.
+  // Receives the output of one host.
   struct Sink {
     Script& script;
     core::NodeId self;
@@ -220,7 +217,7 @@ class Script final : public Interpreter {
 
   void Obey(const std::string& verb, Line& line) {
     if (verb == "config") return Configure(line);
-    if (verb == "choose") return Choose(line);  // also for the start
+    if (verb == "choose") return Choose(line);  // also allowed before the nodes start
     if (verb == "nodes") return StartNodes(line);
     if (places_.empty()) return line.Refuse("want `nodes N` first");
     if (verb == "request") return Ask(line);
@@ -287,7 +284,7 @@ class Script final : public Interpreter {
     for (const Envelope& envelope : envelopes) Deliver(envelope);
   }
 
-  // Places in in_flight_ of the messages that the rest of the line speaks of.
+  // The positions in in_flight_ of the messages that the rest of the line selects.
   std::vector<std::size_t> Chosen(Line& line) {
     const bool everything = line.Next("all");
     const Link link = everything ? Link{} : ParseLink(line);
@@ -403,7 +400,7 @@ class Script final : public Interpreter {
     } while (!line.empty());
   }
 
-  // --- looking ------------------------------------------------------------------------
+  // --- inspection ---------------------------------------------------------------------
 
   void ShowState(Line& line) {
     const std::optional<core::NodeId> node = RunningNode(line);

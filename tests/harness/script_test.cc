@@ -1,4 +1,4 @@
-// The interpreter itself: a mistake in a conversation is found and named.
+// Tests of the interpreter itself: it detects and names the errors in a conversation.
 #include "tests/harness/script.h"
 
 #include <string>
@@ -11,7 +11,7 @@ namespace {
 // Nodes that campaign as soon as they time out.
 const std::string kPlain = "config pre_vote off\nconfig check_quorum off\n";
 
-// What playing the text comes to: the transcript, or the mistake.
+// Runs the text, and returns the transcript or the error.
 std::string Played(const std::string& text) {
   const auto script = Interpreters().at("raft")();
   const auto played = Play("story.txt", text, *script);
@@ -68,7 +68,7 @@ TEST(Script, RefusesWhatCannotHappen) {
   EXPECT_EQ(Played("config speed 1\n"), "story.txt:1: no parameter \"speed\"");
 }
 
-// The story of tests/testdata/raft/forgetful_disk.txt.
+// The schedule of tests/testdata/raft/forgetful_disk.txt.
 const std::string kTwoVotes =
     kPlain +
     "quietly nodes 3\nquietly expire n0 Election\nquietly expire n2 Election\nquietly sync all\n"

@@ -1,4 +1,4 @@
-// Stamps for stories of what converges: a wall clock's nanoseconds, the node, and which of its writes.
+// Stamps for convergence tests: a wall clock's nanoseconds, the node, and the number of its write.
 #pragma once
 
 #include <cstdint>

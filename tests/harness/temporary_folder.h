@@ -1,6 +1,6 @@
-// TemporaryFolder: a folder of its own for a test, gone with everything in it afterwards.
+// TemporaryFolder: a private folder for one test, deleted afterwards with its contents.
 //
-// Test programs that run side by side do not meet in it.
+// Test programs that run concurrently get different folders.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +25,7 @@ class TemporaryFolder {
   TemporaryFolder& operator=(const TemporaryFolder&) = delete;
 
   const std::filesystem::path& path() const { return path_; }
-  // Of what is, or will be, called so in it.
+  // The path of `name` in this folder. The file need not exist.
   std::string Path(const std::string& name) const { return (path_ / name).string(); }
   std::size_t FileCount() const {
     return static_cast<std::size_t>(

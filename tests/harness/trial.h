@@ -1,7 +1,7 @@
-// Trials: what long random tests share, their size and their dice.
+// Trials: the length and the random generator of long random tests.
 //
-// Short by default, so that every run can afford them; as long as an environment variable says for whoever asks. The
-// dice fall alike each time, so what fails, fails again.
+// These tests are short by default, so that every test run can afford them. An environment variable makes them longer.
+// The generator is deterministic, so a failure repeats.
 #pragma once
 
 #include <cstdint>

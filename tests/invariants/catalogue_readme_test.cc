@@ -1,5 +1,5 @@
-// The table of invariants/README.md is the catalogue: a row for each rule, with
-// what the program says of it and the facts that its file registers.
+// The table of invariants/README.md must match the catalogue. It has a row for each invariant, with the program's
+// description and the facts that the invariant's file registers.
 #include <fstream>
 #include <sstream>
 #include <string>
@@ -24,7 +24,7 @@ std::string ReadFile(const std::string& path) {
   return text.str();
 }
 
-// The rows whose first cell is `name`, in code.
+// The rows whose first cell is `name` in backquotes.
 std::vector<std::string> RowsOf(const std::string& name) {
   std::istringstream readme(ReadFile("invariants/README.md"));
   std::vector<std::string> rows;
@@ -34,7 +34,7 @@ std::vector<std::string> RowsOf(const std::string& name) {
   return rows;
 }
 
-// The facts named after REGISTER_INVARIANT in the rule's own file.
+// The facts named after REGISTER_INVARIANT in the invariant's own file.
 std::vector<std::string> FactsOf(std::string name) {
   for (char& c : name) c = c == '-' ? '_' : c;
   const std::string source = ReadFile("invariants/" + name + ".cc");
@@ -69,7 +69,7 @@ TEST(CatalogueReadme, NamesTheFactsOfEachInvariant) {
   }
 }
 
-// Rules that are gone must not be promised.
+// The table must not list invariants that do not exist.
 TEST(CatalogueReadme, HasNoOtherRows) {
   std::istringstream readme(ReadFile("invariants/README.md"));
   std::size_t rows = 0;

@@ -1,4 +1,4 @@
-// The rules of coordination: a story for each clause that the rules' own stories leave out.
+// The invariants of coordination: an example for each clause that their registered examples do not cover.
 #include <memory>
 #include <string>
 #include <string_view>
@@ -16,7 +16,7 @@ using testing::HasSubstr;
 
 constexpr facts::UniqueId kId = StoryId(0);
 
-// The violation, or why the rule is undecided; empty: neither.
+// The violation, or the reason why the invariant is undecided; empty if it holds.
 std::string Verdict(std::string_view rule, absl::FunctionRef<void(Story&)> tell) {
   const std::unique_ptr<Monitor> monitor = Find(rule)->make();
   Story story(*monitor);
@@ -127,7 +127,7 @@ TEST(RulesOfCommit, WhatIsOpenAtTheEndMustHaveHadItsTime) {
   EXPECT_THAT(recorded_at(0s, 20s), HasSubstr("set run.settle=20s"));
 }
 
-// Step 0 of two stands.
+// Step 0 of two has taken effect.
 std::string AfterOneStep(absl::FunctionRef<void(Story&)> tell) {
   return Verdict("saga-guarantee", [&](Story& story) {
     story(0, facts::SagaBegun{kId, 2});

@@ -1,6 +1,5 @@
-// Every invariant is a guard and brings a burglar: a story that it must accept,
-// having judged something, and one that it must reject, saying why. Rules with
-// several clauses have a story for each of them here.
+// Every invariant registers two examples. It must accept one, with at least one check, and reject the other with a
+// reason. For invariants with several clauses, this file has an example for each clause.
 #include "invariants/invariant.h"
 
 #include <algorithm>
@@ -56,8 +55,8 @@ TEST_P(EveryInvariant, SaysWhatItDemandsAndWhoSaysSo) {
   EXPECT_NE(GetParam().name.back(), '-');
 }
 
-// What a fork of a run relies on: the copy remembers what the original heard,
-// and what happens to one is not known to the other.
+// Forking a run relies on this: a clone has the original's state, and later facts affect only the monitor that receives
+// them.
 TEST_P(EveryInvariant, ACloneRemembersAndThenGoesItsOwnWay) {
   const std::unique_ptr<Monitor> original = GetParam().make();
   const core::Fingerprint fresh = original->fingerprint();
@@ -99,7 +98,7 @@ TEST(Catalogue, IsSortedByNameAndNamesAreUnique) {
   EXPECT_EQ(Find("no-such-rule"), nullptr);
 }
 
-// --- what all rules know of logs ------------------------------------------------
+// --- the view of logs that invariants share -------------------------------------
 
 TEST(LogViews, AStaleMembershipDoesNotReplaceTheCommittedOne) {
   const auto with = [](std::uint32_t voter) { return core::Membership{1u << voter, 1u << voter, 0, 0}; };
@@ -109,7 +108,7 @@ TEST(LogViews, AStaleMembershipDoesNotReplaceTheCommittedOne) {
     logs.Observe(NodeId{node}, entry(node));
     logs.Observe(NodeId{node}, facts::MembershipAdopted{{1}, with(node)});
   }
-  EXPECT_TRUE(logs.HasMajority([](NodeId node) { return node == NodeId{2}; }));  // somebody goes by it
+  EXPECT_TRUE(logs.HasMajority([](NodeId node) { return node == NodeId{2}; }));  // some node uses that membership
   logs.Observe(NodeId{1}, facts::Committed{{1}, {1}});
   logs.Observe(NodeId{2}, facts::MembershipAdopted{{1}, with(2)});  // it restarts
   EXPECT_TRUE(logs.IsMember(NodeId{1}));
@@ -128,7 +127,7 @@ TEST(LogViews, AMembershipWithoutALogHoldsWhenItDecidesTheNextSlot) {
   EXPECT_FALSE(logs.IsMember(NodeId{2}));
 }
 
-// --- stories, one for each clause ----------------------------------------------
+// --- examples, one for each clause ---------------------------------------------
 
 facts::EntryAppended Entry(std::uint64_t index, std::uint64_t epoch, std::uint64_t command) {
   return {{index}, {epoch}, {command, command}};
@@ -151,7 +150,7 @@ core::Membership Voters(std::initializer_list<std::uint32_t> nodes) {
   membership.new_voters = membership.old_voters;
   return membership;
 }
-// Under way from the one to the other.
+// The joint membership during a change from `from` to `voters`.
 core::Membership Joint(const core::Membership& from, std::initializer_list<std::uint32_t> voters) {
   core::MembershipChange change;
   for (const std::uint32_t node : voters) change.voters.push_back(NodeId{node});
@@ -360,7 +359,7 @@ TEST(SendingViewDelivery, NobodyExecutesWhatWasSentInALaterView) {
     story(1, facts::UpdateDelivered{{NodeId{0}, 1}});
   });
 }
-// n3 writes, and n2 alone hears of it before both are put out.
+// n3 writes, and only n2 receives the write before both are excluded.
 void TellOfAWriterPutOut(Story& story) {
   for (const std::uint32_t node : {0u, 1u, 2u, 3u, 4u}) InstallView(story, node, 1, {0, 1, 2, 3, 4});
   story(3, facts::UpdateIssued{{NodeId{3}, 1}, {}});
@@ -553,7 +552,7 @@ TEST(AppliedInOrder, NothingIsAppliedTwice) {
     for (int i = 0; i < 2; ++i) story(1, Applied(1));
   });
 }
-// It may say first that it applied and then that it was committed, but not that less was.
+// A node may announce that it applied an entry before it announces the commit, but that commit must cover the entry.
 TEST(AppliedInOrder, NothingIsAppliedThatIsNotCommitted) {
   ExpectRejected("applied-in-order", "n1 applied up to i3, committed up to i2", [](Story& story) {
     story(1, facts::Committed{{1}, {1}});
@@ -584,7 +583,7 @@ TEST(CommittedByMajority, ADiskThatForgetsIsFoundAtTheNextElection) {
     story(2, facts::LeaderElected{{2}});
   });
 }
-// In between an old and a new membership the old majority alone commits nothing.
+// During a change of membership, the old majority alone commits nothing.
 TEST(CommittedByMajority, AChangeNeedsBothMajorities) {
   const auto tell = [](Story& story, std::uint32_t holders) {
     for (std::uint32_t node = 0; node < 3; ++node) story(node, facts::MembershipAdopted{{}, Voters({0, 1, 2})});
@@ -598,7 +597,7 @@ TEST(CommittedByMajority, AChangeNeedsBothMajorities) {
   ExpectRejected("committed-by-majority", "on the disks of n0 n1 n2 only", [&](Story& story) { tell(story, 3); });
 }
 
-// The leader has appended the new membership, and counts by it before it is on any disk.
+// The leader has appended the new membership, and uses it for counting before it is on any disk.
 TEST(CommittedByMajority, BehindAChangeTheNewMajorityIsEnough) {
   const auto tell = [](Story& story, std::uint64_t committed) {
     const core::Membership middle = Joint(Voters({0, 1, 2, 3, 4}), {0, 1, 2});
@@ -642,7 +641,7 @@ TEST(CommittedIsDurable, WhatIsLostIsFoundThoughALeaderSendsItAgain) {
     story(0, facts::Committed{{1}, {1}});
     is_told(story);
   });
-  // Whoever recovers tells of its log entry by entry.
+  // A recovering node announces its log entry by entry.
   ExpectAccepted("committed-is-durable", [&](Story& story) {
     loses(story);
     is_told(story);
@@ -740,7 +739,7 @@ TEST(EpochMonotone, ARunningNodeDoesNotGoBack) {
     for (std::uint64_t epoch : {3u, 2u}) story(1, facts::EpochEntered{{epoch}});
   });
 }
-// It may have forgotten a term in which it had done nothing yet.
+// A node may forget a term in which it has done nothing yet.
 TEST(EpochMonotone, WhoForgetsMayEnterTheSameEpochAgain) {
   ExpectAccepted("epoch-monotone", [](Story& story) {
     for (std::uint64_t epoch : {0u, 1u}) story(1, facts::EpochEntered{{epoch}});
@@ -966,7 +965,7 @@ TEST(MembershipChange, TwoVotersAtOnceAreTooMany) {
     AppendMembership(story, 0, 1, Voters({0, 1, 2, 3, 4}));
   });
 }
-// What a snapshot leaves out, others have judged.
+// The changes that a snapshot skips were already checked on other nodes.
 TEST(MembershipChange, ASnapshotMayLeaveChangesOut) {
   ExpectAccepted("membership-change", [](Story& story) {
     const core::Membership old = Voters({0, 1, 2}), middle = Joint(old, {3, 4, 5});
@@ -1243,7 +1242,7 @@ TEST(SwimAccuracy, TheDeadOfOneMayBeASuspectOfAnother) {
   });
 }
 
-// n0 believes so of n1 when the run is closing; both are in the core.
+// When the run closes, n0 has this belief about n1. Both are in the core.
 void TellClosing(Story& story, core::Incarnation believed, facts::MemberStatus status, core::Incarnation taken) {
   story(0, facts::ViewRecovered{2, {}});
   story(1, facts::IncarnationTaken{taken});
@@ -1338,13 +1337,13 @@ void ExpectUnjudged(std::string_view name, Tell&& tell) {
   EXPECT_EQ(verdict.judged, 0u);
   EXPECT_EQ(verdict.violation, "");
 }
-// n9 says that it is a minute later than it is.
+// n9 claims a time that is one minute ahead of true time.
 void TellWrongClaim(Story& story, core::Duration at) {
   story.At(at);
   story(9, facts::TimeClaimed{Shown(at), Around(at + minutes(1), milliseconds(1))});
 }
-// n9 has heard so many of the servers, of whom some lied, and polled so often since then, when so many right ones
-// answered.
+// n9 gets `answers` answers from `servers` servers, of which `liars` are wrong. Then it polls `polls` more times, each
+// with `answers_since` correct answers.
 void TellServers(Story& story, std::uint32_t servers, std::uint32_t answers, std::uint32_t liars, int polls = 0,
                  std::uint32_t answers_since = 0) {
   story(9, facts::ClockStarted{servers, 1'000, 500});
@@ -1504,7 +1503,7 @@ TEST(TraceCompleteness, AStoreThatIsNotBuiltAgainMisses) {
     story.AtEnd();
   });
 }
-// Where no majority has an intact disk nobody can be served, and no core is announced.
+// If no majority has an intact disk, no client can be served and no core is announced.
 TEST(TraceCompleteness, WithoutACoreASpanMayWait) {
   const Verdict verdict = Judge(*Find("trace-completeness"), [](Story& story) {
     story(6, Emitted(1));
@@ -1522,7 +1521,7 @@ TEST(TraceCompleteness, ASpanThatStillWaitsIsNotAccountedFor) {
     story.AtEnd();
   });
 }
-// A client or an exporter that had less time than its timeouts need shows nothing.
+// A waiting client or exporter proves nothing if it had less time than its timeouts need.
 TEST(TimeToSettle, DecidesWhetherAWaitIsAViolation) {
   struct Case {
     std::string rule, problem, who;
@@ -1571,7 +1570,7 @@ TEST(TraceCompleteness, ARepeatIsEmittedTwiceAndAccountedTwice) {
   });
 }
 
-// The third step of what up_to_date_is_complete.cc tells: x is known to be committed by a node whose log ends with it.
+// The third step of the schedule in up_to_date_is_complete.cc: a node whose log ends with x knows that x is committed.
 TEST(UpToDateIsComplete, TheEpochCountsInWhichItIsCommitted) {
   ExpectAccepted("up-to-date-is-complete", [](Story& story) {
     story(1, Entry(1, 2, 7));
@@ -1597,7 +1596,7 @@ TEST(UpToDateIsComplete, AnEarlierCommitBindsThoseThatALaterOneDoesNot) {
     story(2, Entry(1, 3, 8));
   });
 }
-// Of two commits told in the wrong order, the one that says more counts.
+// If two commits are announced in the wrong order, the stronger one counts.
 TEST(UpToDateIsComplete, ACommitHeardOfLateCountsFromItsOwnEpoch) {
   ExpectRejected("up-to-date-is-complete", "lacks what was committed in t2 up to i2", [](Story& story) {
     for (std::uint64_t index : {1u, 2u}) story(1, Entry(index, 2, index));
@@ -1634,7 +1633,7 @@ TEST(ZxidUnique, EachEpochBeginsAtOne) {
   });
 }
 
-// A node that learns what it lacks, only not all of it in time, is slow. One that learns nothing is stuck.
+// A node that learns some of its missing updates in time is slow. A node that learns none is stuck.
 TEST(UpdatesSpread, TellsWhoIsSlowFromWhoIsStuck) {
   const auto tell = [](std::uint64_t learnt) {
     return [learnt](Story& story) {
@@ -1650,7 +1649,7 @@ TEST(UpdatesSpread, TellsWhoIsSlowFromWhoIsStuck) {
   const Invariant& rule = *Find("updates-spread");
   EXPECT_EQ(Judge(rule, tell(10)).violation, "");
   EXPECT_EQ(Judge(rule, tell(2)).violation, "");
-  EXPECT_EQ(Judge(rule, tell(2)).judged, 1u);  // n0; of n1 it cannot tell
+  EXPECT_EQ(Judge(rule, tell(2)).judged, 1u);  // only n0; n1 is undecided
   EXPECT_NE(Judge(rule, tell(1)).violation, "");
   EXPECT_NE(Judge(rule, tell(0)).violation, "");
 }

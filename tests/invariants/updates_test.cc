@@ -1,4 +1,4 @@
-// A set of names keeps most of them as one number; here it is held against one that keeps them all.
+// A set of update names compresses most of them into one number. Here it is compared with a set that stores every name.
 #include "invariants/updates.h"
 
 #include <algorithm>

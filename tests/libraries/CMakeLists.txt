@@ -1,5 +1,5 @@
-# Libraries that others wrote: ../example_libraft and ../example_ngtcp2, as build/release/faultline-libraft and
-# faultline-ngtcp2. Each is built and tested where its package is installed.
+# Third-party libraries: ../example_libraft and ../example_ngtcp2, built as build/release/faultline-libraft and
+# faultline-ngtcp2. Each is built and tested if its package is installed.
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 add_compile_options($<$<CONFIG:Release>:-O2>)
 
@@ -8,7 +8,7 @@ function(faultline_skip_library name package)
   set_tests_properties(library.${name} PROPERTIES SKIP_RETURN_CODE 77)
 endfunction()
 
-# The conformance suite over the wrapper of NAME, in a program with LIBRARIES.
+# Runs the conformance suite on the wrapper of NAME, in a program linked with LIBRARIES.
 function(faultline_library_conformance name)
   faultline_program(${name}_conformance LIBRARY FOREIGN ${name}_conformance.cc)
   target_link_libraries(${name}_conformance PRIVATE ${ARGN} faultline_options GTest::gtest_main)
@@ -33,7 +33,7 @@ endif()
 if(LIBRAFT AND IS_0_15)
   add_subdirectory(../example_libraft libraft)
 
-  # The same wrapper over a library whose guilty functions are corrected.
+  # The same wrapper around a library whose faulty functions are corrected.
   set(WEAKENED ${CMAKE_CURRENT_BINARY_DIR}/libraft-weakened.a)
   add_custom_command(OUTPUT ${WEAKENED} DEPENDS ${LIBRAFT} VERBATIM
     COMMAND ${CMAKE_OBJCOPY} --weaken-symbol=replicationQuorum ${LIBRAFT} ${WEAKENED})

@@ -1,9 +1,9 @@
 #!/bin/sh
-# What ../example_libraft/README.md says of the library.
+# Checks the claims of ../example_libraft/README.md about the library.
 #
 #   libraft.sh BUILD commands    fuzz finds a defect; shrink, explain and replay work on it
 #   libraft.sh BUILD defects     each seed file shows its defect, and only the correction of that defect removes it
-#   libraft.sh BUILD corrected   no correction changes no run; with all of them nothing is violated
+#   libraft.sh BUILD corrected   with no correction on, every run is unchanged; with all on, nothing is violated
 set -eu
 unmodified=$1/faultline-libraft corrected=$1/faultline-libraft-corrected
 example=$(CDPATH='' cd -- "$(dirname -- "$0")/../example_libraft" && pwd -P)
@@ -26,7 +26,7 @@ case $2 in
   commands)
     wants 1 VIOLATED "$unmodified" fuzz --protocol libraft --shrink-events 2000000
     wants 0 REPRODUCED "$unmodified" replay found/violations
-    # A crash is a violation like any other, with the library's functions.
+    # A crash is a violation like any other, and its report names the library's functions.
     crash=$example/defects/truncate-twice.seed
     wants 0 'gets SIGSEGV in refsDecr, called by removeSuffix, appendLeaderCb' "$unmodified" explain "$crash"
     wants 0 '^shrunk  *no-crash' "$unmodified" shrink "$crash" -o smaller.seed --max-events 500000
@@ -38,7 +38,7 @@ case $2 in
       wants 0 REPRODUCED "$unmodified" replay "$file"
       wants 0 FIXED env LIBRAFT_CORRECT="$defect" "$corrected" replay "$file" --expect holds
       wants 0 '' env LIBRAFT_CORRECT="all,-$defect" "$corrected" replay "$file" --expect violated
-      # Not because ticks were left out.
+      # The defect also shows when the library gets every tick.
       sed '0,/protocol: "libraft"/s//& config { key: "idle_ticks" value: "on" }/' "$file" >ticking.seed
       wants 0 '' "$unmodified" replay ticking.seed --expect violated
     done

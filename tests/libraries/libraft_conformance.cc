@@ -1,10 +1,10 @@
-// The wrapper of libraft takes the conformance suite, over the corrected library.
+// Runs the conformance suite on the wrapper of libraft, with the corrected library.
 #include "tests/example_libraft/libraft.h"
 #include "tools/conformance/suite.h"
 
 RUN_OF_PROGRAM(libraft::Node);
 
-// With operators, and with snapshots that somebody needs.
+// With operators' orders, and with snapshots that some follower needs.
 struct Libraft : conformance::WithClients<libraft::Node> {
   static conformance::Experiment<Node> Prepare(std::uint32_t members) {
     conformance::Experiment<Node> experiment = WithClients::Prepare(members);

@@ -1,9 +1,9 @@
-// Corrections of libraft 0.15.0, one for each defect in ../example_libraft/README.md. They show that the library is at
-// fault, and neither its wrapper nor an invariant: with a correction, the run that shows its defect holds.
+// Corrections of libraft 0.15.0, one for each defect in ../example_libraft/README.md. With its correction, the run that
+// shows a defect holds. That shows that the library is at fault, and not its wrapper or an invariant.
 //
-// The linker puts each function below in the place of the library's own (--wrap), in a program that only tests use. The
-// environment says which corrections act: LIBRAFT_CORRECT=all, =NAME,NAME or =all,-NAME. With none, every run has the
-// digest that it has with the unmodified library.
+// The linker replaces the library's functions with those below (--wrap), in a program that only tests use. The
+// environment selects the active corrections: LIBRAFT_CORRECT=all, =NAME,NAME or =all,-NAME. With none, every run has
+// the same digest as with the unmodified library.
 #include <algorithm>
 #include <array>
 #include <bitset>
@@ -98,15 +98,15 @@ std::bitset<kDefects> ReadCorrections() {
 }
 const std::bitset<kDefects> kCorrected = ReadCorrections();
 
-// What the corrections add to `struct raft`. The library is given `io`, a copy of `backend` with some functions
-// replaced.
+// The state that the corrections add to `struct raft`. The library is given `io`, a copy of `backend` with some
+// functions replaced.
 struct Extra {
   raft_io io;
   raft_io* backend;
   raft_configuration snapshot_configuration;  // of the last snapshot
   raft_index snapshot_configuration_index;
-  const raft_index* verified;  // while a message is handled: up to where it shows that the logs agree
-  bool mute;                   // while a write is called back: its result must not be sent
+  const raft_index* verified;  // while a message is handled: the index up to which it shows that the logs agree
+  bool mute;                   // during a write's callback: its result must not be sent
 };
 Extra& ExtraOf(raft_io* io) { return *reinterpret_cast<Extra*>(io); }
 raft* RaftOf(raft_io* io) { return static_cast<raft*>(io->data); }
@@ -118,7 +118,7 @@ void RememberConfiguration(raft* r, const raft_snapshot& snapshot) {
   extra.snapshot_configuration_index = snapshot.configuration_index;
 }
 
-// The last entry up to `index` that is a configuration, or else the index of the snapshot's.
+// The index of the last configuration entry up to `index`, otherwise that of the snapshot's configuration.
 raft_index ConfigurationUpTo(raft* r, raft_index index) {
   for (; index > r->log.snapshot.last_index; --index) {
     if (logGet(&r->log, index)->type == RAFT_CHANGE) return index;
@@ -151,7 +151,7 @@ bool Votes(raft* r) {
   return self != nullptr && self->role == RAFT_VOTER;
 }
 
-// A write, with what the server was when it began.
+// A pending write, with the server's state when it began.
 template <class Request>
 struct Write {
   Request request;
@@ -160,13 +160,13 @@ struct Write {
   void (*done)(Request*, int);
   raft_term term;
   bool as_leader;
-  raft_index first;  // entry of an append
+  raft_index first;  // the first entry of an append
 
   static Write* Begin(raft* r, Request* original, void (*done)(Request*, int), raft_index first) {
     return new (raft_malloc(sizeof(Write)))
         Write{{}, r, original, done, r->current_term, r->state == RAFT_LEADER, first};
   }
-  // A result answers the leader that asked for the write, and no other.
+  // A result may be sent only to the leader that requested the write.
   void End(int status, bool mutes) {
     const bool follows =
         r->current_term == term && r->state == RAFT_FOLLOWER && r->follower_state.current_leader.id != 0;
@@ -200,7 +200,7 @@ int Append(raft_io* io, raft_io_append* request, const raft_entry* entries, unsi
 // installSnapshotCb.
 void InstallDone(raft_io_snapshot_put* request, int status) {
   auto* write = reinterpret_cast<Write<raft_io_snapshot_put>*>(request);
-  // The log in memory was given up for this snapshot. Only a restart brings back what the disk has.
+  // The log in memory was discarded for this snapshot. Only a restart reloads the log from the disk.
   if (status != 0 && kCorrected[kInstallWriteFails]) convertToUnavailable(write->r);
   write->End(status, kCorrected[kLateSnapshotAck]);
   raft_free(write);
@@ -272,7 +272,7 @@ int __wrap_raft_start(raft* r) {
 }
 
 int __wrap_recvAppendEntries(raft* r, raft_id id, const char* address, const raft_append_entries* args) {
-  // checkLogMatchingProperty and deleteConflictingEntries: an entry that the snapshot stands for is not a missing one.
+  // checkLogMatchingProperty and deleteConflictingEntries: an entry that the snapshot covers is not missing.
   if (kCorrected[kCompactedResend] && args->prev_log_index <= r->log.offset && r->log.offset > 0 &&
       logTermOf(&r->log, args->prev_log_index) == 0) {
     const auto [index, term] = r->log.snapshot;
@@ -286,7 +286,7 @@ int __wrap_recvAppendEntries(raft* r, raft_id id, const char* address, const raf
   ExtraOf(r->io).verified = &verified;
   const int status = __real_recvAppendEntries(r, id, address, args);
   ExtraOf(r->io).verified = nullptr;
-  // appendFollowerCb: a configuration holds from when it is in the log, whatever the server is when its write ends.
+  // appendFollowerCb: a configuration applies once it is in the log, whatever the server's role when its write ends.
   if (kCorrected[kLateConfiguration] && (changes || uncommitted != r->configuration_uncommitted_index) &&
       r->state == RAFT_FOLLOWER && !InstallsSnapshot(r)) {
     AdoptLatest(r);
@@ -303,7 +303,7 @@ int __wrap_recvInstallSnapshot(raft* r, raft_id id, const char* address, raft_in
 }
 
 int __wrap_convertToCandidate(raft* r, bool disrupt_leader) {
-  // The only voter becomes leader at once. It needs a term of its own all the same.
+  // The only voter becomes leader immediately, but still needs a new term.
   if (kCorrected[kSoleVoterTerm] && configurationVoterCount(&r->configuration) == 1) {
     if (const int status = r->io->set_term(r->io, r->current_term + 1); status != 0) return status;
     if (const int status = r->io->set_vote(r->io, r->id); status != 0) return status;
@@ -330,7 +330,7 @@ int __wrap_electionVote(raft* r, const raft_request_vote* args, bool* granted) {
   *granted = false;
   if (kCorrected[kTransferVote] && !args->pre_vote && r->voted_for != 0 && r->voted_for != args->candidate_id) return 0;
   if (!kCorrected[kDemotedAbstains] || Votes(r)) return __real_electionVote(r, args, granted);
-  // A server answers candidates whatever its own configuration says (thesis, §4.1): here under the id of some voter.
+  // A server answers candidates whatever its own configuration says (thesis, §4.1). To do so, it borrows a voter's id.
   const raft_server* voter = r->configuration.servers;
   while (voter->role != RAFT_VOTER) ++voter;
   const raft_id own = std::exchange(r->id, voter->id);
@@ -339,7 +339,7 @@ int __wrap_electionVote(raft* r, const raft_request_vote* args, bool* granted) {
   return status;
 }
 
-// tickFollower: a server stands for election until the entry that takes its vote is committed (thesis, §4.2.2).
+// tickFollower: a server stands for election until the entry that removes its vote is committed (thesis, §4.2.2).
 void __wrap_tickCb(raft_io* io) {
   raft* r = RaftOf(io);
   if (!kCorrected[kDemotedAbstains] || r->state != RAFT_FOLLOWER || r->configuration_uncommitted_index == 0 ||
@@ -352,8 +352,8 @@ void __wrap_tickCb(raft_io* io) {
   if (electionStart(r) != 0) r->state = RAFT_UNAVAILABLE;
 }
 
-// Where one server votes, the library takes that one for itself and commits its whole log. A leader without a vote,
-// which only the correction above allows, must not.
+// With a single voter, the library assumes that the leader is that voter, and commits its whole log. A leader without a
+// vote must not do so. Only the correction above allows such a leader.
 int __wrap_convertToLeader(raft* r) {
   if (Votes(r)) return __real_convertToLeader(r);
   const raft_index stored = std::exchange(r->last_stored, 0);
@@ -370,7 +370,7 @@ void __wrap_logTruncate(raft_log* log, raft_index index) {
 // Its callers are in its own object file, so it is replaced and not wrapped (CMakeLists.txt).
 void replicationQuorum(raft* r, raft_index index) {
   const raft_term term = index > r->commit_index ? logTermOf(&r->log, index) : 0;
-  // Replicas are counted only of an entry of the leader's own term (Raft, §5.4.2).
+  // Count replicas only for an entry of the leader's own term (Raft, §5.4.2).
   if (term == 0 || (kCorrected[kOldTermCommit] && term != r->current_term)) return;
   unsigned holders = 0;
   for (unsigned i = 0; i < r->configuration.n; ++i) {

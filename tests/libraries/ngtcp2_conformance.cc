@@ -1,4 +1,4 @@
-// The wrapper of ngtcp2 takes the conformance suite, and its invariants judge their own stories.
+// Runs the conformance suite on the wrapper of ngtcp2, and tests its invariants on their registered examples.
 #include "invariants/examples.h"
 #include "tests/example_ngtcp2/ngtcp2.h"
 #include "tools/conformance/suite.h"

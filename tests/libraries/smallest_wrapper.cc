@@ -15,7 +15,7 @@ struct pinger {
   void (*send)(void* user, unsigned to, bool is_answer);
   void* (*allocate)(std::size_t size);
   void (*release)(void* memory);
-  void* question;  // that is under way
+  void* question;  // the ping in flight
 };
 [[gnu::noinline]] void pinger_ask(pinger* p, unsigned to) {
   p->question = p->allocate(16);
@@ -55,7 +55,7 @@ struct Types {
   using Request = core::None;
   using Reply = core::None;
   using Timer = core::None;
-  using State = bool;  // it has asked
+  using State = bool;  // the ping was sent
   static constexpr std::uint32_t kExtraFiles = 0;
 };
 

@@ -1,7 +1,6 @@
-# Rules that a script can check better than a reader, and a burglar for each.
+# Rules that a script checks better than a reader, with a negative test for each.
 #
-# Shell and awk, which every Debian has: tools/test must pass on a machine that has no more
-# than the compiler.
+# They use only shell and awk, which every Debian has: tools/test must pass on a machine that has only the compiler.
 function(faultline_lint name)
   add_test(NAME lint.${name} COMMAND sh ${ARGN} COMMAND_EXPAND_LISTS)
   set_tests_properties(lint.${name} PROPERTIES TIMEOUT 120)
@@ -17,7 +16,7 @@ faultline_lint(format ${LINT}/format.sh ${CMAKE_SOURCE_DIR})
 set_tests_properties(lint.format PROPERTIES SKIP_RETURN_CODE 77)
 faultline_lint(text_burglars ${LINT}/burglars.sh TEXT ${CMAKE_CURRENT_BINARY_DIR}/burglars)
 
-# Generated protobuf code lives in libraries of its own and may do what it likes.
+# Generated protobuf code is in separate libraries, which are exempt.
 faultline_lint(symbols ${LINT}/symbols.sh ${CMAKE_NM}
   $<TARGET_FILE:faultline_core> $<TARGET_FILE:faultline_protocols> $<TARGET_FILE:faultline_sim>
   $<TARGET_FILE:faultline_consistency> $<TARGET_OBJECTS:faultline_invariants>)
@@ -30,8 +29,8 @@ target_link_libraries(lint_innocent PRIVATE faultline_options absl::btree absl::
 faultline_lint(symbol_burglars ${LINT}/burglars.sh SYMBOLS ${CMAKE_NM} $<TARGET_OBJECTS:lint_planted>)
 faultline_lint(symbol_innocents ${LINT}/symbols.sh ${CMAKE_NM} $<TARGET_OBJECTS:lint_innocent>)
 
-# A source that includes generated code and does not wait for it is built or not as chance has it: seen once, on a machine
-# where nothing was compiled yet. Ninja knows what each object has read.
+# A source that includes generated code without depending on it builds only by chance in a clean tree. Ninja knows which
+# files each object has read.
 if(CMAKE_GENERATOR STREQUAL Ninja)
   add_test(NAME lint.missing_dependencies COMMAND ${CMAKE_MAKE_PROGRAM} -C ${CMAKE_BINARY_DIR} -t missingdeps)
 endif()

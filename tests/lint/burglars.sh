@@ -1,5 +1,5 @@
 #!/bin/sh
-# Every guard has a burglar: each lint must reject what it is there to reject.
+# Negative tests: each lint must reject an example of every mistake that it checks for.
 #
 #   burglars.sh SYMBOLS NM PLANTED-OBJECT     every class of symbols.sh
 #   burglars.sh TEXT SCRATCH-FOLDER           every rule of the others
@@ -112,7 +112,7 @@ REGISTER_INVARIANT("a", A, "b",
                    "c", facts::Restarted, facts::Crashed);'
   accepts facts invariants/a.cc '  Ruling On(core::NodeId, const facts::Crashed&) {'
 
-  # Put together here, or paths.sh would reject this file.
+  # The path is assembled here, since paths.sh would otherwise reject this file.
   elsewhere=/root
   rejects paths tools/a.sh "cp ${elsewhere}/x ."
   rejects paths scenarios/a.txtpb "traces: \"${elsewhere}/x\""

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Rules of invariants hear only the facts that REGISTER_INVARIANT names: one that judges another never does, in silence.
+# An invariant receives only the facts that REGISTER_INVARIANT names. A handler for any other fact would silently never
+# run.
 #
 #   facts.sh TREE
 # shellcheck disable=SC2016

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Layout is nobody's opinion: clang-format's, in the version of Debian 12, since others disagree with it.
+# Checks the layout with Debian 12's clang-format, since other versions format differently.
 #
 #   format.sh TREE
 #

@@ -1,17 +1,17 @@
 #!/bin/sh
-# Who may include whom: the table of protocols/README.md, read off the #include lines.
+# Checks every #include line against the table of allowed includes in protocols/README.md.
 #
 #   includes.sh TREE
 #
-# The folders are layers only as long as nobody takes a short cut; a short cut compiles.
+# The folders are layers, but the compiler does not reject an include that breaks the layering.
 # shellcheck disable=SC2016
 set -eu
 cd "$1"
 
-# The examples in tests/ and what tests/released has are other projects' trees.
+# The examples in tests/ and the files in tests/released are separate projects.
 find protocols sim invariants scenarios tools tests \( -name '*.h' -o -name '*.cc' \) ! -path 'tests/example*' ! -path 'tests/released/*' | LC_ALL=C sort | xargs awk '
 BEGIN {
-  # A folder, then what it may include besides itself. Families stand lowest first.
+  # For each folder, the folders and libraries that it may include besides itself. Lower layers come first.
   may["protocols/core"] = "absl"
   may["protocols/clocks"] = "absl protocols/core protocols/machines"
   may["protocols/tracing"] = "absl protocols/core protobuf otlp"
@@ -39,7 +39,7 @@ function folder(path,  parts) {
   return parts[1] == "protocols" ? parts[1] "/" parts[2] : parts[1]
 }
 
-# What an include line asks for: a folder of ours, a library, "standard", or "" if we cannot tell.
+# Classifies an included path: a folder of the project, a library, "standard", or "" if unknown.
 function wanted(target, quoted) {
   if (target ~ /^absl\//) return "absl"
   if (target ~ /^google\/protobuf\//) return "protobuf"

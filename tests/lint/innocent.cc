@@ -1,4 +1,4 @@
-// What the core does all day: symbols.sh must let it pass, or it would be switched off.
+// Ordinary code like that of the core. symbols.sh must accept it, or the lint would be unusable.
 #include <algorithm>
 #include <cstdint>
 #include <map>

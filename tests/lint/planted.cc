@@ -1,4 +1,4 @@
-// One offender of every class that symbols.sh rejects: the guard's burglar.
+// The negative test of symbols.sh: one forbidden symbol of every class.
 //
 // Compiled with the project's own options, so that the proof covers the compiler in use.
 #include <chrono>

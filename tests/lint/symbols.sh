@@ -1,12 +1,11 @@
 #!/bin/sh
-# What the linker would have to find elsewhere tells what the code does: no clock, no libm,
-# no entropy, no hash table, no environment.
+# Checks the undefined symbols of compiled code: no clock, no libm, no entropy, no hash table, no environment.
 #
 #   symbols.sh NM FILE…            static libraries or objects
 #
-# The undefined symbols see through templates, macros and type aliases, cannot be fooled
-# by a comment, and take milliseconds. What they miss (a map keyed by pointers, floating
-# point, which the processor does without help) is the matter of words.sh and of tools/determinism.
+# This check sees through templates, macros and type aliases, is not fooled by comments, and takes milliseconds. It
+# misses code that needs no external symbol, such as a map keyed by pointers or floating point. words.sh and
+# tools/determinism cover that.
 set -eu
 nm=$1
 shift
@@ -18,7 +17,7 @@ BEGIN {
   clock = "clock_gettime|clock|gettimeofday|time|timespec_get|ftime|nanosleep|clock_nanosleep|usleep|sleep"
   entropy = "rand|srand|rand_r|random|srandom|[dlm]rand48|srand48|arc4random.*|getrandom|getentropy"
   environment = "getenv|secure_getenv|setlocale|getpid|gethostname"
-  # floor, ceil, sqrt, fabs and their like are exact; these are not, and differ by processor.
+  # floor, ceil, sqrt, fabs and similar functions are exact. These are not, and differ by processor.
   libm = "(exp|exp2|exp10|expm1|log|log2|log10|log1p|pow|sin|cos|tan|sincos|asin|acos|atan|atan2|sinh|cosh|tanh" \
          "|asinh|acosh|atanh|cbrt|hypot|erf|erfc|tgamma|lgamma|fma)[fl]?(_finite)?"
 }

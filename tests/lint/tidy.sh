@@ -1,11 +1,11 @@
 #!/bin/sh
-# What a change adds, under clang-tidy: the lines that differ, of tests too, and nothing that was there before.
+# Runs clang-tidy on the lines that a change adds or modifies, in tests too.
 #
 #   tidy.sh TREE BUILD [BASE [SECONDS]]
 #
-# BUILD has the generated headers. BASE is a commit: by default where this branch left its upstream, or where there is
-# none, what was there a day before the last commit. With SECONDS, the static analyser, which takes most of the time, is
-# left out, the largest changes come first, and those are named that nobody looked at in that time.
+# BUILD has the generated headers. BASE is a commit. It defaults to the merge base with the upstream branch or, without
+# one, to the commit of a day before the last commit. SECONDS sets a time limit and turns off the static analyser, which
+# takes most of the time. The largest changes are then checked first, and the files left unchecked are listed.
 set -eu
 cd "$1"
 build=$2 seconds=${4-}
@@ -26,7 +26,7 @@ git diff --numstat "$base" -- '*.cc' '*.h' ':!tests/released' ':!tests/mutants' 
 
 # shellcheck disable=SC2016
 xargs --arg-file="$work/files" --max-procs="$(nproc)" --max-args=1 sh -c '
-  [ -f "$1" ] || exit 0  # it is gone
+  [ -f "$1" ] || exit 0  # the file was deleted
   left=$((${until:-9999999999} - $(date +%s)))
   said=$work/$(echo "$1" | tr / .)
   code=0

@@ -1,11 +1,12 @@
 #!/bin/sh
-# Words that have no place where decisions are made: sim/README.md says why of each.
+# Rejects sources of nondeterminism by name in protocols/, sim/ and invariants/. sim/README.md gives the reason for
+# each.
 #
 #   words.sh TREE
 #
-# symbols.sh sees through templates and macros what this one cannot; this one sees what
-# leaves no symbol behind: floating point, the iteration order of a hash table, a shuffle
-# whose algorithm is the library's choice. Comments and strings may say anything.
+# symbols.sh sees through templates and macros, which this script cannot. This script finds code that leaves no symbol:
+# floating point, the iteration order of a hash table, or a shuffle whose algorithm depends on the library. Comments and
+# strings are exempt.
 # shellcheck disable=SC2016
 set -eu
 cd "$1"

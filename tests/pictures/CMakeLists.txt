@@ -1,5 +1,5 @@
-# Pages and exports in a real browser. Each test is skipped where try.sh misses what it needs. speed.test.js wants a
-# machine that does nothing else, so it is run by hand.
+# Tests pages and exports in a real browser. try.sh skips a test whose tools are not installed. speed.test.js needs an
+# otherwise idle machine, so it is run by hand.
 faultline_program(markup_protocol markup_protocol.cc)
 target_link_libraries(markup_protocol PRIVATE faultline_options)
 target_compile_options(markup_protocol PRIVATE $<$<CONFIG:Release>:-Og>)

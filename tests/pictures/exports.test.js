@@ -38,7 +38,8 @@ test("Mermaid gets no more than it bears, and markup stays text", async (t) => {
 
 // --- ShiViz ---
 
-// A log carries its own definition: line 1 is the expression of an entry. The rules are those that ShiViz enforces.
+// A log defines its own format: line 1 is the regular expression of an entry. This checks the rules that ShiViz
+// enforces.
 function parsedAsByShiViz(bytes) {
   const [expression, delimiter, ...rest] = bytes.toString().split("\n");
   assert.equal(delimiter, "");
@@ -66,8 +67,8 @@ test("a log for ShiViz has valid vector clocks, also of a window", () => {
 
 // --- Perfetto ---
 
-// Chromium traces with Perfetto, and its program holds the descriptors of Perfetto's track events. It has none for the
-// three messages around them, so these are written down here from protos/perfetto/trace/.
+// Chromium traces with Perfetto, so its binary holds the descriptors of Perfetto's track events. It lacks those of the
+// three enclosing messages, which are copied here from protos/perfetto/trace/.
 function perfettoTypes() {
   const protobuf = require("protobufjs"), {FileDescriptorSet} = require("protobufjs/ext/descriptor");
   const program = fs.readFileSync(["/usr/lib/chromium/chromium", process.env.CHROMIUM].find(fs.existsSync));

@@ -1,4 +1,4 @@
-// What the browser tests share: the program, a scratch folder, and pages that are watched for errors and requests.
+// Helpers of the browser tests: the program, a scratch folder, and pages that are watched for errors and requests.
 import assert from "node:assert/strict";
 import {execFileSync} from "node:child_process";
 import fs from "node:fs";
@@ -17,7 +17,7 @@ export const MARKUP_PROGRAM = "tests/pictures/markup_protocol";
 const folder = fs.mkdtempSync(path.join(os.tmpdir(), "faultline-pictures-"));
 export const scratch = (name) => path.join(folder, name);
 
-// Returns what the program prints. A violation is no failure.
+// Returns the program's output. A violation does not count as a failure.
 export function faultline(words, program = "faultline") {
   try {
     return execFileSync(path.join(process.env.FAULTLINE_BUILD, program), [...words, "--progress", "never"],
@@ -28,7 +28,7 @@ export function faultline(words, program = "faultline") {
   }
 }
 
-// Returns the path of what `faultline view` writes.
+// Returns the path of the file that `faultline view` writes.
 let views = 0;
 export function view(words, program) {
   const file = scratch(`view-${++views}${words.includes("--as") ? "" : ".html"}`);
@@ -59,7 +59,7 @@ export async function newPage(t, options = {}) {
   return page;
 }
 
-// The test fails if the page reports an error or asks for anything but its own file.
+// The test fails if the page reports an error or requests anything but its own file.
 export async function open(t, file, address = "", options = {}) {
   const page = await newPage(t, options), url = pathToFileURL(file).href, complaints = [];
   page.on("pageerror", (error) => complaints.push(error.stack));
@@ -78,7 +78,7 @@ export async function press(page, ...keys) {
   await nextFrame(page);
 }
 
-// The run as the page has it: for each event its lines, and how many packets were delivered and lost.
+// The run as the page holds it: each event's lines, and the numbers of delivered and lost packets.
 export async function contentsOf(t, words, program) {
   const page = await open(t, view([...words, "--no-odds", "--no-twin"], program));
   return page.evaluate(() => ({

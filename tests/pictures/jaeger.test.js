@@ -17,7 +17,7 @@ async function freeAddress() {
   return address;
 }
 
-// Returns the UI's origin. Every port of the server is one of loopback.
+// Returns the UI's origin. The server listens only on loopback.
 async function startJaeger(t) {
   const [ui, collector] = [await freeAddress(), await freeAddress()];
   const others = ["admin.http.", "query.grpc-server.", "collector.http-server.", "http-server.",

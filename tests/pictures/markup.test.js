@@ -5,7 +5,7 @@ import path from "node:path";
 import {test} from "node:test";
 import {MARKUP_PROGRAM, markupScenario, open, press, root, scratch, view} from "./harness.js";
 
-// After every event and every table has been shown.
+// Shows every event and every table, and checks that none of them injects markup.
 async function assertNoMarkup(page, events) {
   await page.evaluate((events) => {
     window.foreign = [];

@@ -1,4 +1,4 @@
-// A protocol all of whose texts are markup: messages, facts, requests, fields, its states and its rule's sentence.
+// A protocol whose texts are all markup: messages, facts, requests, fields, states and its invariant's explanation.
 #include <cstdint>
 #include <string>
 #include <string_view>

@@ -19,7 +19,7 @@ for (const name of fs.readdirSync(cause("").replace(/\.seed$/, "")).map((file) =
     assert.ok((await xOf(page, Number(told.event))) < 1400);
     const steps = await page.$$eval("#steps .lines", (all) => all.map((step) => step.innerText.split("\n")));
     assert.equal(steps.at(-1).pop(), `✕ ${told.explanation}`);
-    // `explain` tells what nodes announce as they start with event 1; the page has an event 0 for that.
+    // `explain` prints the nodes' start-up facts with event 1; the page has an event 0 for them.
     const afterStart = (step, i) => (step.event === "1" ? step.lines.slice(-steps[i].length) : step.lines);
     assert.deepEqual(steps, told.steps.map(afterStart));
     assert.equal(await page.evaluate(() => viewer.main.inPast.reduce((sum, one) => sum + one)), Number(told.past));

@@ -19,7 +19,7 @@ async function secondsToOpen(t, file, most) {
   return [least, page];
 }
 
-// Moves to and fro through the middle of the run, with so many events on the screen.
+// Pans back and forth through the middle of the run, with `events` events on the screen.
 const framesPerSecond = (page, events) => page.evaluate(async (events) => {
   const {main, scale} = viewer, frames = 90, first = Math.max(Math.floor((main.count - events) / 2), 0);
   viewer.show(scale.ofEvent(main, first), scale.ofEvent(main, Math.min(first + events, main.count - 1)));
@@ -31,7 +31,7 @@ const framesPerSecond = (page, events) => page.evaluate(async (events) => {
   return (1000 * frames) / (times.at(-1) - times[5]);
 }, events);
 
-// Of each scale and each zoom, from arrows with labels to the whole run.
+// Over every scale and zoom level, from labelled arrows to the whole run.
 async function slowestFrameRate(page) {
   let slowest = {rate: Infinity};
   for (const key of "123") {

@@ -1,5 +1,5 @@
-// What is known from the start waits outside of the queue, and comes all the same
-// where its time and number say.
+// Events that are scheduled from the start wait outside the queue, but still run in the order of their time and
+// sequence number.
 #include "sim/agenda.h"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Anchors: read and written alike; and a window that has one begins when it happens, once, and not before or after.
+// Anchors (triggers) survive printing and parsing. A window with an anchor begins once, exactly when the anchor's event
+// happens.
 #include "sim/anchor.h"
 
 #include <memory>
@@ -42,7 +43,7 @@ TEST(Anchor, IsRefusedIfItMeansNothing) {
   }
 }
 
-// When what happened.
+// Records the times of elections and heartbeats.
 struct Log : harness::Witness<Node> {
   core::TrueTime now{};
   std::vector<std::pair<core::Duration, NodeId>> elected;
@@ -162,7 +163,7 @@ TEST(Anchored, EndsWithTheStorm) {
   EXPECT_EQ(played.windows[0].end, 10s);
 }
 
-// The tape of such a run, played, waits for the same.
+// A replay of such a run's fault schedule waits for the same event.
 TEST(Anchored, IsReplayedAtItsMomentWhenTimesChange) {
   Plan plan = WithCrash("LeaderElected");
   const Played first = Play(plan);

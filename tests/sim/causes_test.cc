@@ -1,4 +1,4 @@
-// What is behind an event: all that could have had a part in it, and nothing else.
+// The causal past of an event contains exactly the events that could have influenced it.
 #include "sim/causes.h"
 
 #include <memory>
@@ -19,7 +19,7 @@ using namespace std::chrono_literals;
 using raft::Node;
 using testing::ElementsAre;
 
-// n0 does 1, and sends what 3 delivers to n1; 2 is n2's own; 4 is n1's, 5 n0's.
+// Event 1 at n0 sends a message, which event 3 delivers to n1. Event 2 is local to n2, 4 to n1, and 5 to n0.
 TEST(Causes, AreWhatCameBeforeAtAPlaceOrWasSent) {
   CauseRecorder recorder;
   recorder.Sent(0, 7, 1);
@@ -74,11 +74,11 @@ TEST(Causes, ChangeNothingAndAreThereForEveryEvent) {
     delivered += with.causes[i].sent_by != 0;
     EXPECT_LE(with.causes[i].sent_by, i + 1);
   }
-  // What the start sent has no event that sent it.
+  // Messages that nodes send at start-up have no sending event.
   EXPECT_GT(delivered, with.messages.delivered * 9 / 10);
 }
 
-// A message takes its time: whatever is behind an event was earlier by at least the way of the packets between.
+// Messages take time, so an event's causal past contains only earlier events and the event itself.
 TEST(Causes, NothingIsBehindWhatCameBefore) {
   const Report report = RunPlan(5, true);
   for (std::uint64_t last = 1; last <= report.events; last += 97) {
@@ -87,7 +87,7 @@ TEST(Causes, NothingIsBehindWhatCameBefore) {
     EXPECT_EQ(past.back(), last);
     for (std::size_t i = 1; i < past.size(); ++i) EXPECT_LT(past[i - 1], past[i]);
   }
-  // Early on, nodes have hardly heard of each other.
+  // Early in a run, the nodes have exchanged few messages.
   EXPECT_LT(CausalPast(report.causes, 10).size(), 10u);
 }
 

@@ -1,5 +1,4 @@
-// What faults do to clocks: how much, how it is distributed, and that nothing of it
-// is left when the window ends.
+// Clock faults: the size and distribution of their effects, and that the effects are undone when the window ends.
 #include <algorithm>
 #include <chrono>
 #include <string>
@@ -29,7 +28,7 @@ Duration Local(const FaultBench& bench, std::uint32_t node = 0) {
   return bench.physics.clocks[node].Local(bench.physics.now).time_since_epoch();
 }
 
-// Clocks as nodes have them by nature: off and drifting, each by something else.
+// Gives each node's clock its own natural offset and drift.
 void GiveNature(FaultBench& bench) {
   for (std::uint32_t node = 0; node < FaultBench::kMembers; ++node) {
     bench.physics.clocks[node].SetDrift(bench.physics.now, 123'457 * std::int64_t{node} - 200'001);
@@ -37,7 +36,7 @@ void GiveNature(FaultBench& bench) {
   }
 }
 
-// What can be seen of a clock from `now` on, but for what a monotonic clock has gained.
+// The observable behaviour of a clock from `now` on, ignoring the time that the monotonic clock has gained.
 Clock Essence(Clock clock, TrueTime now) {
   clock.BeginWall(now);
   clock.since = now;
@@ -76,7 +75,8 @@ TEST(ClockFaults, LeaveTheClocksAsTheyWere) {
 
 TEST(ClockFaults, OfNoSizeChangeNothing) {
   const std::vector<std::pair<std::string_view, std::vector<core::Parameter>>> harmless = {
-      {"clock_bound_violated", {{"by", "0s"}}}, {"clock_discipline", {{"error", "0s"}}},  // of clocks that are right
+      // the clocks are already right
+      {"clock_bound_violated", {{"by", "0s"}}}, {"clock_discipline", {{"error", "0s"}}},
       {"clock_drift", {{"by", "0%"}}},          {"clock_step", {{"by", "0s"}}},
       {"clock_strobe", {{"delta", "0s"}}},      {"clock_wander", {{"step", "0%"}}},
       {"clock_wander", {{"bound", "0%"}}},
@@ -97,8 +97,8 @@ TEST(ClockFaults, OfNoSizeChangeNothing) {
   }
 }
 
-// Any kinds at once, in any order: the wall clock is right to the nanosecond at the end, and no
-// monotonic clock ever goes back.
+// For any overlapping faults in any order, the wall clock ends up right to the nanosecond, and no monotonic clock goes
+// back.
 RC_GTEST_PROP(ClockFaults, OverlappingWindowsAreUndoneInAnyOrder, ()) {
   FaultBench with(*rc::gen::arbitrary<std::uint64_t>());
   GiveNature(with);
@@ -130,7 +130,7 @@ RC_GTEST_PROP(ClockFaults, OverlappingWindowsAreUndoneInAnyOrder, ()) {
 
 // --- step, drift ---------------------------------------------------------------------
 
-// The sign of what was drawn, and the size of it.
+// The signs and magnitudes of drawn values.
 struct SignedDraws {
   std::vector<std::int64_t> sizes;
   std::uint64_t positive = 0;
@@ -178,14 +178,14 @@ TEST(ClockDrift, IsUniformAndHasADirection) {
 
 // --- wander --------------------------------------------------------------------------
 
-// 18,000 steps, each uniform in [-50 ppm, 50 ppm]: a tenth of that range expects 1800 of them
-// with a deviation of 40.2, so 201 are five of those.
+// 18,000 steps, each uniform in [-50 ppm, 50 ppm]. A tenth of that range expects 1800 steps, with a standard deviation
+// of 40.2; five of those are 201.
 TEST(ClockWander, StepsAreUniform) {
   FaultBench bench;
   bench.Begin("clock_wander", 1h, {{"step", "50ppm"}, {"bound", "10%"}, {"every", "1s"}}, kEverybody);
   std::vector<std::uint64_t> tenths(10);
   std::vector<std::int64_t> last(FaultBench::kMembers);
-  std::uint64_t changes = 0;  // one in 100,001 steps is none
+  std::uint64_t changes = 0;  // one in 100,001 steps is zero
   for (int step = 0; step < 3600; ++step) {
     for (std::uint32_t node = 0; node < FaultBench::kMembers; ++node) {
       const std::int64_t by = bench.physics.clocks[node].drift - last[node];
@@ -200,7 +200,7 @@ TEST(ClockWander, StepsAreUniform) {
   EXPECT_EQ(bench.effects("clock_wander"), changes);
 }
 
-// With steps that reach further than the bound, each pace within the bound is as likely as any other.
+// If steps can exceed the bound, every rate within the bound is equally likely.
 TEST(ClockWander, IsUniformAmongThePacesWithinItsBound) {
   FaultBench bench;
   bench.Begin("clock_wander", 1h, {{"step", "200ppm"}, {"bound", "60ppm"}, {"every", "1s"}}, kEverybody);
@@ -338,7 +338,7 @@ TEST(ClockFreeze, LosesTheWindowAndHasItBack) {
   EXPECT_EQ(bench.effects("clock_freeze"), 5u);
 }
 
-// Windows that overlap: the clock is frozen once, and goes on when all have ended.
+// With overlapping windows, the clock freezes once and resumes when all have ended.
 TEST(ClockFreeze, OfAClockThatIsFrozenIsNone) {
   FaultBench bench;
   bench.Begin("clock_freeze", 2s, {}, {"n0"});
@@ -379,8 +379,8 @@ Followed Follow(FaultBench& bench, Duration poll, int polls) {
   return followed;
 }
 
-// An oscillator 200 ppm off would make 12.8 ms of error between two polls. The frequency
-// correction halves what is left of it about every five polls.
+// An oscillator that is 200 ppm off would cause 12.8 ms of error between two polls. The frequency correction halves the
+// remaining error about every five polls.
 TEST(ClockDiscipline, ConvergesOnceItKnowsTheOscillator) {
   FaultBench bench;
   bench.physics.clocks[0].SetDrift(bench.physics.now, 200'000);
@@ -393,8 +393,8 @@ TEST(ClockDiscipline, ConvergesOnceItKnowsTheOscillator) {
   EXPECT_EQ(followed.largest_step, 0ns);
 }
 
-// What the largest slew could not remove yet says nothing about the oscillator: the clock comes home
-// without shooting past.
+// An offset that the largest slew has not yet removed says nothing about the oscillator. The clock converges without
+// overshooting.
 TEST(ClockDiscipline, DoesNotTakeAnOffsetForAFrequency) {
   FaultBench bench;
   bench.physics.clocks[0].Step(100ms);
@@ -405,9 +405,9 @@ TEST(ClockDiscipline, DoesNotTakeAnOffsetForAFrequency) {
   }
 }
 
-// A measurement's error of e comes back as an offset of e at the next poll; the frequency keeps
-// an eighth of each, and sums to at most e/4 (an eighth of the last, and weighed sevenths of
-// eighths of those before). So the offset stays below 1.25 e and the rounding of the pace.
+// A measurement error of e returns as an offset of e at the next poll. The frequency keeps an eighth of each error,
+// which sums to at most e/4: an eighth of the last error, plus a decaying share of the earlier ones. So the offset
+// stays below 1.25 e, plus the rounding of the rate.
 TEST(ClockDiscipline, IsAsGoodAsItsMeasurements) {
   FaultBench bench;
   bench.physics.clocks[0].SetDrift(bench.physics.now, -30'000);
@@ -433,7 +433,7 @@ TEST(ClockDiscipline, SlewsUpTo128MsAndStepsBeyond) {
       continue;
     }
     EXPECT_EQ(WallOffset(bench), offset);
-    // 500 ppm remove 8 ms between two polls.
+    // A slew of 500 ppm removes 8 ms between two polls.
     const Followed followed = Follow(bench, 16s, 20);
     for (std::size_t poll = 0; poll < 16; ++poll) {
       EXPECT_EQ(std::chrono::abs(followed.offsets[poll]), 128ms - (poll + 1) * 8ms);
@@ -461,7 +461,7 @@ TEST(ClockDiscipline, NeverStepsByLessThanTheThreshold) {
   }
 }
 
-// A clock that is a minute off is stepped away at the first poll, but for the mistake of the measurement.
+// A clock that is a minute off is stepped at the first poll. Only the measurement error remains.
 TEST(ClockDiscipline, MistakesAndPollsAreUniform) {
   std::vector<std::int64_t> mistakes, polls;
   for (std::uint64_t seed = 1; seed <= 1000; ++seed) {
@@ -482,8 +482,8 @@ TEST(ClockDiscipline, MistakesAndPollsAreUniform) {
   ExpectUniform(polls, 1'000'000'000, 64'000'000'000, "poll");
 }
 
-// Without mistakes a clock that is right needs no correction. The first poll steps one clock, and slews the other one
-// by 100 ppm, so that the second one finds both right.
+// Without measurement errors, a correct clock needs no correction. The first poll steps one clock and slews the other
+// by 100 ppm, so the second poll finds both correct.
 TEST(ClockDiscipline, CountsPollsThatFindTheClockWrong) {
   FaultBench bench;
   bench.physics.StepClock(1, 1s);
@@ -538,7 +538,7 @@ TEST(VmPause, AllOfTheWindow) {
   EXPECT_EQ(WallOffset(bench), 0s);
 }
 
-// All victims sleep as long: 1 % to 99 % of ten seconds.
+// All victims sleep equally long: 1 % to 99 % of ten seconds.
 TEST(VmPause, LastsAShareOfTheWindowThatIsUniform) {
   std::vector<std::int64_t> shares;
   for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
@@ -577,7 +577,7 @@ TEST(WallBounds, AreAsWideAsTheClockIsWrong) {
   EXPECT_EQ(bench.physics.WallBounds(0), (core::WallInterval{WallTime{1000ms}, WallTime{1040ms}}));
 }
 
-// Whatever goes wrong with the clocks, but for the one fault that is about the bounds.
+// This holds under every clock fault except the one that violates the bounds.
 RC_GTEST_PROP(WallBounds, ContainTrueTimeUnderEveryOtherFault, ()) {
   FaultBench bench(*rc::gen::arbitrary<std::uint64_t>());
   GiveNature(bench);
@@ -618,7 +618,7 @@ TEST(ClockBoundViolated, MissesTrueTimeByAsMuchAsItSaysAndCountsWhoAsked) {
     EXPECT_TRUE(Contains(bench.physics.WallBounds(0), bench.physics.now));
     EXPECT_EQ(bench.effects("clock_bound_violated"), 10u);
   }
-  EXPECT_NEAR(static_cast<double>(late), 200, 50);  // on either side alike: five deviations of 10
+  EXPECT_NEAR(static_cast<double>(late), 200, 50);  // both sides are equally likely; five standard deviations of 10
 }
 
 TEST(ClockBoundViolated, MissesByATimeThatIsUniformAndOnEitherSide) {

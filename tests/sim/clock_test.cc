@@ -37,7 +37,7 @@ template <class A, class B>
 concept Equatable = requires(A a, B b) {
   a == b;
 };
-// What mixing two readings, or a reading and a length, would look like.
+// True if readings of two clocks, or a reading and a duration, can be mixed.
 template <class A, class B>
 constexpr bool kMix = std::is_convertible_v<A, B> || std::is_constructible_v<B, A> || std::is_assignable_v<B&, A> ||
                       Subtractable<A, B> || Comparable<A, B> || Equatable<A, B>;
@@ -45,11 +45,11 @@ constexpr bool kMix = std::is_convertible_v<A, B> || std::is_constructible_v<B, 
 static_assert(!kMix<TrueTime, LocalTime> && !kMix<LocalTime, TrueTime>);
 static_assert(!kMix<TrueTime, WallTime> && !kMix<WallTime, TrueTime>);
 static_assert(!kMix<LocalTime, WallTime> && !kMix<WallTime, LocalTime>);
-// The concepts can tell: what is meant to work does.
+// Positive control: the concepts accept the operations that should work.
 template <class Time>
 constexpr bool kWorks = Subtractable<Time, Time>&& Comparable<Time, Time>&& Equatable<Time, Time>;
 static_assert(kWorks<TrueTime> && kWorks<LocalTime> && kWorks<WallTime>);
-// A number or a length of time is not a reading, nor the other way round.
+// A number or a duration does not convert to a reading, nor a reading to a duration.
 template <class Time>
 constexpr bool kIsItself = !std::is_convertible_v<Duration, Time> && !std::is_convertible_v<Time, Duration> &&
                            !std::is_convertible_v<std::int64_t, Time> && !std::is_constructible_v<Time, std::int64_t>;
@@ -64,7 +64,7 @@ constexpr std::int64_t kTenYears = 315'360'000'000'000'000;
 TrueTime AnyTime() { return TrueTime(Duration(*rc::gen::inRange<std::int64_t>(0, kTenYears))); }
 std::int64_t AnyDrift() { return *rc::gen::inRange<std::int64_t>(-100'000'000, 100'000'001); }
 
-// A clock that has lived: some changes of drift, steps and boots, up to `now`.
+// A clock with a history of drift changes, steps and boots, up to `now`.
 struct Lived {
   Clock clock;
   TrueTime now{};
@@ -106,7 +106,7 @@ RC_GTEST_PROP(Clock, DriftBendsTheLineWithoutAGap, ()) {
   RC_ASSERT(lived.clock.Wall(now) == before.Wall(now));
 }
 
-// Setting the drift to what it is, however often, must not lose a nanosecond.
+// Setting the drift to its current value, however often, must not lose a nanosecond.
 RC_GTEST_PROP(Clock, ManySmallPiecesMakeTheSameLine, ()) {
   const std::int64_t drift = AnyDrift();
   Clock whole;
@@ -148,8 +148,8 @@ TEST(Clock, AFreshOneTellsTheTrueTime) {
   EXPECT_EQ(clock.WhenLocal(LocalTime(noon)), TrueTime(noon));
 }
 
-// 100 ppm slow: after a true hour the clock is 360 ms behind, and a timer for one
-// hour of its own fires 360 ms and 36 microseconds late.
+// 100 ppm slow: after an hour of true time the clock is 360 ms behind. A timer for one hour of local time fires 360 ms
+// and 36 microseconds late.
 TEST(Clock, ASlowClockFiresItsTimersLate) {
   Clock clock;
   clock.SetDrift(TrueTime{}, -100'000);
@@ -164,8 +164,8 @@ TEST(Clock, WhatIsNeverDueIsDueAtTheEndOfTime) {
   EXPECT_EQ(clock.WhenLocal(LocalTime::max()), TrueTime::max());
 }
 
-// A thousand overlapping windows must neither stop a clock nor turn it round, and
-// when all are over it goes as it went before.
+// A thousand overlapping windows must neither stop nor reverse a clock. When all have ended, it runs at its earlier
+// rate.
 TEST(Clock, DriftsThatAddUpBeyondHalfAreUndoneExactly) {
   Clock clock;
   clock.SetDrift(TrueTime{}, 200'000);
@@ -180,7 +180,7 @@ TEST(Clock, DriftsThatAddUpBeyondHalfAreUndoneExactly) {
 
 // --- the wall clock alone -----------------------------------------------------------
 
-// 500 ppm for an hour are 1.8 s; the monotonic clock hears nothing of it.
+// 500 ppm for an hour are 1.8 s. The monotonic clock is not affected.
 TEST(Clock, ASlewMovesTheWallOnly) {
   Clock clock;
   clock.AddSlew(TrueTime(hours(1)), -500'000);
@@ -215,8 +215,8 @@ TEST(Clock, AStoppedMonotonicClockGoesOnFromThere) {
   EXPECT_EQ(clock.Wall(TrueTime(seconds(21))), WallTime(seconds(21)));
 }
 
-// Whatever the paces of overlapping windows, and however much more than a monotonic clock can
-// take, taking each back leaves the wall clock where it would be: to the billionth of a nanosecond.
+// Undoing overlapping windows restores the wall clock to a billionth of a nanosecond. This holds for any rates, even if
+// their sum exceeds the monotonic clock's limit.
 RC_GTEST_PROP(Clock, WhatWindowsMadeItGainIsTakenBackExactly, ()) {
   const Lived lived = AnyClock();
   Clock clock = lived.clock, twin = lived.clock;

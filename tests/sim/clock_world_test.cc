@@ -1,5 +1,5 @@
-// Clocks as a node meets them: timers that fire late, bounds on the time, a machine
-// that was suspended. Each node has one alarm that it winds up again and again.
+// Clocks as a node sees them: timers that fire late, bounds on the time, and a suspended machine. Each node has one
+// timer, which it rearms whenever it fires.
 #include <algorithm>
 #include <chrono>
 #include <memory>
@@ -83,8 +83,8 @@ FaultPlan At(const std::string& kind, Duration at, Duration lasts, std::vector<s
   return fault;
 }
 
-// A deadline falls between two nanoseconds of a clock that drifts: the timer fires at the first
-// instant at which its clock agrees, which shows it at most one and a tenth late.
+// A deadline can fall between two nanoseconds of a drifting clock. The timer fires at the first instant when its clock
+// has reached the deadline, which is at most 1.1 ns late by that clock.
 constexpr std::int64_t kRounding = 2;
 
 TEST(TimerSlack, WithoutItTimersFireInTime) {
@@ -102,10 +102,10 @@ TEST(TimerSlack, WithoutItTimersFireInTime) {
   }
 }
 
-// Slow in 10 % of the cases, uniform otherwise. Five nodes for 300 s with a period of 20 ms, 0.45 ms
-// and a tenth of 55 ms ring about 57,800 times. Of n, n/10 are slow with a deviation of
-// 0.3 sqrt(n): 5 x 72 = 361. The quick ones have a mean of 0.5 ms with a deviation of
-// 0.289 ms / sqrt(0.9 n), of which five are 6.3 us; half of them are below 0.5 ms.
+// 10 % of the timers are slow, and the others have a uniform slack. The mean period is 20 ms + 0.45 ms + a tenth of 55
+// ms, so five nodes ring about 57,800 times in 300 s. Of n rings, n/10 are slow, with a standard deviation of 0.3
+// sqrt(n): 5 x 72 = 361. The quick ones have a mean of 0.5 ms, with a standard deviation of 0.289 ms / sqrt(0.9 n);
+// five of those are 6.3 us. Half of them are below 0.5 ms.
 TEST(TimerSlack, IsAsItsDistributionSaysAndNeverNegative) {
   Plan plan = FiveNodes(300s);
   plan.clock.max_drift_ppb = 100'000'000;
@@ -140,8 +140,8 @@ TEST(TimerSlack, IsAsItsDistributionSaysAndNeverNegative) {
   EXPECT_LE(std::abs(early_half - quick / 2), 580);  // deviation sqrt(52,000) / 2 = 114
 }
 
-// The alarm of n0 rings every 20 ms of its own time; suspended for half a second, it finds its clock
-// where it was, and rings no earlier than that time is up.
+// n0's timer fires every 20 ms of local time. After a suspension of half a second its clock is unchanged, so the timer
+// still waits for the rest of its period.
 TEST(VmPause, ATimerHasAsLongToGoAsBefore) {
   for (const char* mono : {"frozen", "running"}) {
     Plan plan = FiveNodes(3s);
@@ -156,7 +156,7 @@ TEST(VmPause, ATimerHasAsLongToGoAsBefore) {
       last = world.now();
       listener.rings.clear();
     }
-    // Due at 1020 ms, ten after it fell asleep; it wakes at 1510 ms.
+    // The timer is due at 1020 ms, 10 ms after the suspension began. The node wakes at 1510 ms.
     const bool frozen = std::string_view(mono) == "frozen";
     EXPECT_EQ(longest, frozen ? 520ms : 510ms) << mono;
   }

@@ -1,5 +1,4 @@
-// Disks that fail, in the world: who stops, who starts again, who never does, and
-// that nobody breaks a promise for it.
+// Disk faults in a running world: which nodes stop, restart or halt permanently, and that no invariant is violated.
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -29,7 +28,7 @@ using Targets = std::vector<std::string>;
 
 // --- windows, without a world ------------------------------------------------------------
 
-// Whether a disk is as it was made, but for its records.
+// Whether a disk is in its initial state, apart from its records.
 bool Untroubled(const Disk& disk) {
   const bool prompt = disk.stall == core::Between{} && disk.slow == 0;
   const bool works = !disk.full.on() && !disk.lying.on() && !disk.errors.open && !disk.errors.armed;
@@ -86,8 +85,8 @@ TEST(DiskFaults, WithoutAChanceNothingHappens) {
   }
 }
 
-// Ten durable records, one damaged in each of 1000 windows: each expected 100 times; 5 sigma of
-// a binomial (1000, 0.1) are 47.4. Recovery says where by how much is still intact.
+// Each of 1000 windows damages one of ten durable records, so each record is expected 100 times. 5 sigma of a binomial
+// (1000, 0.1) are 47.4. The length of the intact prefix after recovery identifies the record.
 TEST(DiskFaults, TheMediumFailsAtEveryRecordAlike) {
   for (const char* kind : {"bit_rot", "latent_sector_error", "phantom_write"}) {
     std::array<int, 10> times{};
@@ -104,8 +103,8 @@ TEST(DiskFaults, TheMediumFailsAtEveryRecordAlike) {
   }
 }
 
-// Of ten records, the lower one of two that differ is r with (9-r)/45: expected 800 (9-r)/45 of
-// 800 windows; the widest 5 sigma, of 0.2, are 56.6.
+// Of two distinct records among ten, the lower one is r with probability (9-r)/45. That is expected in 800 (9-r)/45 of
+// 800 windows. The widest 5 sigma, at probability 0.2, are 56.6.
 TEST(DiskFaults, AMisdirectedWriteDamagesTwoRecords) {
   std::array<int, 10> lower{};
   for (std::uint64_t seed = 0; seed < 800; ++seed) {
@@ -146,9 +145,9 @@ TEST(DiskFaults, TheBudgetSparesTheMajorityAndSaysSo) {
   }
 }
 
-// --- what is drawn, and what is counted ----------------------------------------------------
+// --- distributions and counts --------------------------------------------------------------
 
-// Syncs take no time by nature. No other disk is slower, and neither is this one afterwards.
+// Without the fault, syncs take no time. The stall affects only this disk, and only during the window.
 TEST(DiskStall, AddsToEachSyncATimeThatIsUniform) {
   FaultBench bench(1, Plan{});
   bench.Begin("disk_stall", 1s, {{"by", "50ms..500ms"}}, {"n2"});
@@ -167,7 +166,7 @@ TEST(DiskStall, AddsToEachSyncATimeThatIsUniform) {
   EXPECT_EQ(bench.effects("disk_stall"), 5'000u);
 }
 
-// By 0 or 1 ns: half of the syncs are not delayed.
+// The delay is 0 or 1 ns, so half of the syncs are not delayed.
 TEST(DiskStall, CountsSyncsThatAreDelayed) {
   FaultBench bench(1, Plan{});
   bench.Begin("disk_stall", 1s, {{"by", "0ns..1ns"}}, {"n2"});
@@ -207,7 +206,7 @@ TEST(DiskSlow, OfADiskThatTakesNoTimeDelaysNothing) {
   EXPECT_EQ(bench.effects("disk_slow"), 0u);
 }
 
-// A chance that is uniform and drawn once makes each number of failures in four syncs alike.
+// If a uniform probability is drawn once per window, every number of failures among four syncs is equally likely.
 TEST(SyncErrors, HaveAChanceThatIsDrawnOncePerWindow) {
   std::vector<std::int64_t> failures;
   for (std::uint64_t seed = 0; seed < 2'000; ++seed) {
@@ -224,7 +223,7 @@ TEST(SyncErrors, HaveAChanceThatIsDrawnOncePerWindow) {
   ExpectUniform(failures, 0, 4);
 }
 
-// The first to fail is the k-th with 0.75^(k-1) / 4, and the last.
+// The k-th sync is the first to fail with probability 0.75^(k-1) / 4. No later sync fails.
 TEST(SyncErrors, OnceFailAtASyncThatIsGeometric) {
   std::array<std::uint64_t, 6> first{};
   for (std::uint64_t seed = 0; seed < 2'000; ++seed) {
@@ -277,7 +276,7 @@ TEST(CrashAtStorageOp, HasAnOperationThatIsUniform) {
   ExpectUniform(operations, 1, 200);
 }
 
-// Of so many records that no two draws meet.
+// There are so many records that no two draws pick the same one.
 TEST(DiskFaults, AsManyRecordsAreDamagedAsAreDrawnAndCounted) {
   for (const std::string kind : {"bit_rot", "latent_sector_error", "phantom_write", "misdirected_write"}) {
     const bool pairs = kind == "misdirected_write";
@@ -300,7 +299,7 @@ TEST(DiskFaults, AsManyRecordsAreDamagedAsAreDrawnAndCounted) {
   }
 }
 
-// Of three records five are drawn: one that is bad already is not damaged again.
+// Five draws among three records: a damaged record is not damaged again.
 TEST(DiskFaults, ARecordThatIsDamagedTwiceCountsOnce) {
   for (const char* kind : {"bit_rot", "latent_sector_error", "phantom_write"}) {
     for (std::uint64_t seed = 0; seed < 20; ++seed) {
@@ -371,7 +370,7 @@ void ExpectSafeAndAlive(const Report& report, const std::string& what) {
   EXPECT_EQ(report.halted, 0u) << what;
 }
 
-// Steps until then; answers whether the node was ever up on the way.
+// Steps until `time`, and returns whether the node was up at any point.
 bool RunUntil(World<raft::Node>& world, Duration time, std::uint32_t node) {
   bool up = false;
   while (world.now() < time && harness::Step(world)) {
@@ -439,7 +438,7 @@ TEST(ReadLatency, MakesARestartTakeTime) {
   ExpectSafeAndAlive(RunPlan(plan, 1), "slow reads");
 }
 
-// A crash while it reads, a pause while it reads: it starts once, when all is over.
+// A crash and a pause while the node reads its disk: it starts once, after both have ended.
 TEST(ReadLatency, SurvivesWhatComesInBetween) {
   Plan plan = Small();
   plan.storm = 5s;
@@ -461,7 +460,7 @@ Plan CrashAtOperation(std::uint64_t operation) {
   return plan;
 }
 
-// How many operations n1 makes before the window ends.
+// How many storage operations n1 makes before the window ends.
 std::uint64_t Operations(std::uint64_t seed) {
   constexpr std::uint64_t kMany = 1'000'000;
   World<raft::Node> world = MakeWorld(CrashAtOperation(kMany), seed);
@@ -491,7 +490,7 @@ TEST(CrashAtStorageOp, IsSafeAtEveryOperationOfARun) {
   RecordProperty("runs", static_cast<int>(runs));
 }
 
-// A node that writes three records in one step: the power fails behind each of them.
+// A node that writes three records in one step. The tests cut the power after each of them.
 struct Writer {
   struct Config {};
   struct Silence {};
@@ -516,7 +515,7 @@ struct Writer {
   }
 };
 
-// The same, but it knows what to do about damage.
+// The same node, but it handles damage.
 struct Expert {
   struct Config {};
   using Silence = Writer::Silence;
@@ -556,8 +555,8 @@ World<N> Alone(Plan plan, std::uint64_t seed) {
   return World<N>(std::make_shared<Plan>(plan), typename N::Config{}, Shape{1, 1}, seed);
 }
 
-// One step writes three records, then a sync begins and ends: operations 1 to 5. After a crash
-// behind record r at most r survive; at the end of the sync all do, though nobody heard of it.
+// One step writes three records, then a sync begins and ends: operations 1 to 5. After a crash that follows record r,
+// at most r records survive. After a crash at the end of the sync all survive, although the node was never notified.
 TEST(CrashAtStorageOp, FallsBetweenTheRecordsOfOneStep) {
   for (int operation = 1; operation <= 5; ++operation) {
     std::size_t most = 0, least = 3;
@@ -620,7 +619,7 @@ TEST(Damage, IsTheBusinessOfANodeThatDoes) {
   }
 }
 
-// What a monitor and a reader are told.
+// The damage appears in the report, and excuses the cluster from progress.
 TEST(Damage, IsReported) {
   Plan plan = Small();
   plan.disk.budget = DiskBudget::kUnrestricted;
@@ -646,7 +645,7 @@ TEST(Damage, OfOneOfThreeExcusesNobody) {
   EXPECT_EQ(Monitor(report, "progress").outcome, Outcome::kHolds);
 }
 
-// Who is down with damage that nobody has seen yet would halt in the core: it is not chosen.
+// A node that is down with undetected damage would halt on restart, so it is not chosen for the core.
 TEST(Damage, OfANodeThatIsDownKeepsItOutOfTheCore) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     Plan plan = Small();
@@ -680,8 +679,8 @@ Plan Rotten(DiskBudget budget) {
   return plan;
 }
 
-// Halt, never lie: any disk may lose anything, nodes halt, and no promise is broken. Where a
-// majority is left, it makes progress.
+// Any disk may lose anything: nodes halt, and no safety invariant is violated. If a majority remains, it makes
+// progress.
 TEST(Unrestricted, NoSafetyIsLostWhateverDisksLose) {
   const Plan plan = Rotten(DiskBudget::kUnrestricted);
   std::uint64_t halted = 0, excused = 0;
@@ -718,7 +717,7 @@ TEST(Quorum, TheMajorityThatIsSparedAlwaysMakesProgress) {
   EXPECT_GT(spared, 500u);
 }
 
-// A snapshot goes on like the original, bad disks and all.
+// A fork continues exactly like the original, including its bad disks.
 TEST(Quorum, AForkOfAWorldWithBadDisksGoesOnAlike) {
   World<raft::Node> world = MakeWorld(Rotten(DiskBudget::kUnrestricted), 5);
   harness::Start(world);

@@ -1,5 +1,5 @@
-// Laws of the disk, for any history of writes, syncs and crashes: what was durable
-// stays, what was not may go, and nothing else comes or goes.
+// Laws of the disk, for any sequence of writes, syncs and crashes. Durable records stay, other records may be lost, and
+// nothing else changes.
 #include "sim/disk.h"
 
 #include <algorithm>
@@ -76,7 +76,7 @@ RC_GTEST_PROP(Disk, WhatIsDurableIsNeverLost, ()) {
   RC_ASSERT(bench.disk.counts().torn <= bench.disk.counts().lost);
 }
 
-// Group commit: who writes while a sync is under way waits for the next one.
+// Group commit: a write during a sync waits for the next sync.
 TEST(Disk, OneSyncAtATimeCoversWhatWasWrittenWhenItBegan) {
   Bench bench;
   bench.written = 3;
@@ -104,8 +104,8 @@ TEST(Disk, ASyncThatACrashInterruptsCoversNothing) {
   EXPECT_EQ(bench.disk.counts().lost, 3u);
 }
 
-// A power failure leaves any prefix of what was not durable, all alike: 5000 of them leave 0 to 4 of four records, each
-// expected 1000 times; 5 sigma of a binomial (5000, 0.2) are 141.
+// A power failure leaves a uniformly chosen prefix of the unsynced records. 5000 failures leave 0 to 4 of four records,
+// each expected 1000 times. 5 sigma of a binomial (5000, 0.2) are 141.
 TEST(Disk, EveryPrefixSurvivesAlike) {
   int times[5] = {};
   for (std::uint64_t seed = 0; seed < 5'000; ++seed) {
@@ -188,7 +188,7 @@ core::List<Remains> Draw(Bench& bench, DiskOrder order, core::List<std::uint64_t
 
 bool Arrived(Remains r) { return r == Remains::kPersisted; }
 
-// Ends of one to four syncs, of up to four records each.
+// The end positions of one to four syncs, of up to four records each.
 core::List<std::uint64_t> SomeSyncs() {
   core::List<std::uint64_t> ends;
   for (int syncs = *rc::gen::inRange(1, 5); syncs > 0; --syncs) {
@@ -251,8 +251,8 @@ TEST(PowerFailure, SurvivorsAndTornOnesHaveTheirShares) {
   EXPECT_NEAR(static_cast<int>(torn), 600, 112);
 }
 
-// Recovery ends the journal at the first record that is lost or torn: nothing behind it is
-// replayed, nothing before it is given up, and it is no damage, for nobody was promised it.
+// Recovery ends the journal at the first lost or torn record: it keeps all earlier records and replays no later one.
+// That is not damage, since the record was never acknowledged.
 RC_GTEST_PROP(PowerFailure, RecoveryKeepsThePrefixThatIsWholeAndCallsNothingDamage, ()) {
   Bench bench(*rc::gen::arbitrary<std::uint64_t>());
   bench.plan.order = *rc::gen::element(DiskOrder::kPrefix, DiskOrder::kBarrier, DiskOrder::kArbitrary);
@@ -280,7 +280,7 @@ RC_GTEST_PROP(PowerFailure, RecoveryKeepsThePrefixThatIsWholeAndCallsNothingDama
 
 constexpr std::array kFlaws{Flaw::kUnreadable, Flaw::kRotten, Flaw::kMisplaced, Flaw::kStale};
 
-// A small journal, every position, everything that can be wrong with it, whatever the crash.
+// Every flaw at every position of a small journal, with every kind of crash.
 TEST(Damage, IsFoundWhereverItIs) {
   for (const Flaw flaw : kFlaws) {
     for (const Keeps keeps : {Keeps::kRandom, Keeps::kSynced, Keeps::kAll}) {
@@ -332,8 +332,8 @@ TEST(Damage, WhoKnowsWhatToDoGoesOnBehindWhatIsIntact) {
 
 // --- syncs that fail and syncs that lie ----------------------------------------------------
 
-// 2000 syncs of which 30 % fail: expected 600, 5 sigma 102.5. Each that fails drops some of its
-// four records, half of them: those that a retry would not bring back.
+// 2000 syncs of which 30 % fail: expected 600, 5 sigma 102.5. A failed sync drops about half of its four records, and a
+// retry would not bring them back.
 TEST(SyncError, FailsItsShareOfSyncs) {
   int failed = 0;
   for (std::uint64_t seed = 0; seed < 2000; ++seed) {
@@ -363,8 +363,8 @@ TEST(SyncError, OnceIsOnceAndStickyIsUntilTheWindowEnds) {
   }
 }
 
-// The process stops: what did arrive survives up to the first hole, and it is a crash's trace.
-// 1000 times four records, each arrived with 1/2: the prefix is empty in 500 of them, 5 sigma 79.
+// The process stops. The records that reached the disk survive up to the first hole, as after any crash. In 1000 trials
+// each of four records arrives with probability 1/2, so the prefix is empty in 500 of them; 5 sigma 79.
 TEST(SyncError, WhoStopsStartsFromWhatIsReallyThere) {
   int empty = 0;
   for (std::uint64_t seed = 0; seed < 1000; ++seed) {
@@ -384,8 +384,8 @@ TEST(SyncError, WhoStopsStartsFromWhatIsReallyThere) {
   EXPECT_NEAR(empty, 500, 79);
 }
 
-// Why no host may try again: the second sync succeeds, and what the first one dropped is gone
-// although it was acknowledged. Only the watermark can tell.
+// This is why a host must not retry a failed sync. The second sync succeeds and acknowledges the records that the first
+// one dropped. Only the watermark reveals the loss.
 TEST(SyncError, WhoTriesAgainIsToldThatAllIsWell) {
   int lies = 0;
   for (std::uint64_t seed = 0; seed < 100; ++seed) {
@@ -433,7 +433,7 @@ TEST(SyncLie, AnHonestSyncMakesItTrueAndAProcessThatDiesTakesNothing) {
   EXPECT_EQ(bench.Crash(Keeps::kSynced), 4u);
 }
 
-// Syncs that were acknowledged are barriers like any others.
+// Acknowledged syncs act as barriers, even if they lied.
 TEST(SyncLie, WhatALieLeavesObeysTheOrder) {
   int kept = 0;
   for (std::uint64_t seed = 0; seed < 200; ++seed) {
@@ -445,7 +445,7 @@ TEST(SyncLie, WhatALieLeavesObeysTheOrder) {
     bench.Crash(Keeps::kRandom);
     kept += bench.written > 0;
   }
-  // The first record survives with 1/2: expected 100 of 200, 5 sigma 35.
+  // The first record survives with probability 1/2: expected 100 of 200, 5 sigma 35.
   EXPECT_NEAR(kept, 100, 35);
 }
 

@@ -113,7 +113,7 @@ TEST(Latency, MakesTheDrawsItStates) {
   EXPECT_EQ(draws(single), 0);
 }
 
-// Whatever the draws are, the extreme ones too, and whatever the parameters.
+// For any parameters and any draws, including the extreme ones.
 RC_GTEST_PROP(Latency, NeverLeavesItsBounds, ()) {
   const auto up_to = [](std::int64_t limit) { return *rc::gen::inRange<std::int64_t>(0, limit); };
   const std::int64_t ten_years = 315'360'000'000'000'000;

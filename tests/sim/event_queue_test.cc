@@ -20,7 +20,7 @@ Event At(std::int64_t at, std::uint64_t sequence) {
   return {.at = at, .sequence = sequence, .kind = 7, .slot = static_cast<std::uint32_t>(sequence), .to = 3};
 }
 
-// The same queue, as simple as can be.
+// The reference model: the simplest possible queue.
 class Model {
  public:
   std::int64_t Min() const { return events_.begin()->first; }
@@ -32,8 +32,8 @@ class Model {
   std::set<Order> events_;
 };
 
-// A stream of numbers that RapidCheck shrinks as one: small failures are found by
-// fewer steps, not by simpler delays.
+// A stream of numbers that RapidCheck treats as one value. It shrinks a failure by taking fewer steps, not by
+// simplifying delays.
 struct Stream {
   std::uint64_t state;
   std::uint64_t Next(std::uint64_t bound) {
@@ -65,7 +65,7 @@ struct Checked {
     RC_ASSERT(event.slot == static_cast<std::uint32_t>(event.sequence) && event.kind == 7 && event.to == 3);
     now = event.at;
   }
-  // Delays of all scales at once: ties, neighbours in a slot, gaps that cross levels.
+  // Mixes delays of all scales: ties, neighbours in a slot, and gaps that cross levels.
   void Run(int steps, std::uint64_t pop_percent) {
     Stream stream{*rc::gen::arbitrary<std::uint64_t>()};
     for (int i = 0; i < steps; ++i) {
@@ -96,7 +96,7 @@ TYPED_TEST(EveryQueue, PopsInTheOrderOfASet) {
   });
 }
 
-// Filled, drained, and filled again: what an earlier life left behind does no harm.
+// Filled, drained and filled again: state left from the first use does no harm.
 TYPED_TEST(EveryQueue, CanBeEmptiedAndUsedAgain) {
   rc::detail::checkGTest([] {
     Checked<TypeParam> checked;
@@ -129,8 +129,8 @@ TYPED_TEST(EveryQueue, SameTimePopsBySequence) {
   EXPECT_TRUE(queue.empty());
 }
 
-// A handler schedules at the very time it runs at: still after all that were
-// scheduled before it, and before the next nanosecond.
+// A handler schedules an event for the current time. It runs after the events already scheduled for that time, and
+// before the next nanosecond.
 TYPED_TEST(EveryQueue, AnEventMayFollowAtOnce) {
   TypeParam queue;
   queue.Push(At(1000, 0));
@@ -144,8 +144,7 @@ TYPED_TEST(EveryQueue, AnEventMayFollowAtOnce) {
   EXPECT_EQ(queue.Pop().sequence, 2u);
 }
 
-// The engine looks at a far event, stops at its time limit, and a user then injects
-// events before the one that was seen.
+// The engine peeks at a distant event and stops at its time limit. A user then injects events before the distant one.
 TYPED_TEST(EveryQueue, LookingAheadForbidsNothing) {
   Checked<TypeParam> checked;
   const std::int64_t second = 1'000'000'000;
@@ -169,8 +168,8 @@ TYPED_TEST(EveryQueue, ReachesTheEndOfTime) {
   checked.Drain();
 }
 
-// One lone far timer, then a flood before it: a wheel stands at the end of the
-// timer's slot and must turn back to deal with the flood.
+// One distant timer, then many events before it. A wheel has advanced to the end of the timer's slot, and must turn
+// back for them.
 TYPED_TEST(EveryQueue, AFloodBehindALoneTimer) {
   Checked<TypeParam> checked;
   checked.Push(50'000'000);
@@ -213,7 +212,7 @@ TYPED_TEST(EveryQueue, AMillionEvents) {
   EXPECT_TRUE(queue.empty());
 }
 
-// A fork taken on either side of a change, or assigned over a queue on the other side.
+// The queue changes between heap and wheel. A copy in either form can be assigned over a queue in the other form.
 TEST(EventQueue, CanBeCopiedAcrossAChange) {
   Checked<EventQueue> small;
   for (int i = 0; i < 100; ++i) small.Push(i);

@@ -1,9 +1,8 @@
 // Fault bench: windows of faults on bare physics, with neither nodes nor a world.
 //
-// Time goes on only when a test says so; windows begin, tick and end on the way,
-// in the order in which a world would do it. What a fault leaves for the world
-// stays in `physics.orders`. A bench is a value: a copy goes on like the original,
-// so a test compares a bench that had a window with a twin that had none.
+// Time advances only when a test says so. Windows begin, tick and end on the way, in the same order as in a world. A
+// fault's orders to the world stay in `physics.orders`. A bench is a value, and a copy behaves like the original. So a
+// test can compare a bench that had a window with a copy that had none.
 #pragma once
 
 #include <algorithm>
@@ -24,7 +23,7 @@
 
 namespace sim {
 
-// Answers as the seed does, and remembers what was asked if `records` is set.
+// Draws from the seed, and remembers each draw if `records` is set.
 class Recorder final : public core::Chooser {
  public:
   struct Answer {
@@ -68,7 +67,7 @@ struct FaultBench {
     return some;
   }
 
-  // A window of this kind that begins now; answers its place in `windows`.
+  // Begins a window of this kind now, and returns its position in `windows`.
   std::size_t Begin(std::string_view kind, core::Duration lasts, std::vector<core::Parameter> params = {},
                     std::vector<std::string> targets = {}) {
     FaultPlan fault{std::string(kind), physics.now.time_since_epoch(), std::nullopt, {}, std::move(targets),
@@ -93,7 +92,7 @@ struct FaultBench {
     AdvanceTo(physics.now);
   }
 
-  // Lets time pass until then, and all begin, tick and end that is due on the way.
+  // Advances to `time`. On the way, windows begin, tick and end when they are due.
   void AdvanceTo(core::TrueTime time) {
     for (const Due* due = Next(); due != nullptr && due->at <= time; due = Next()) {
       physics.now = due->at;
@@ -118,14 +117,14 @@ struct FaultBench {
   Fate Send(std::uint32_t from, std::uint32_t to, std::uint64_t size = 100) {
     return physics.network.Send(from, to, physics.now, chooser, physics.effects, size);
   }
-  // What becomes of a packet that comes to the end of its link now.
+  // The fate of a packet that reaches the end of its link now.
   Network::Arrival Arrive(std::uint32_t from, std::uint32_t to, std::uint32_t number) {
     if (!physics.network.watches_arrivals()) return Network::Arrival::kArrives;
     core::TrueTime until{};
     return physics.network.Arrive(from, to, number, physics.now, physics.effects, &until);
   }
 
-  // The node writes one record more and syncs it; who is told that this failed starts again from its disk, at once.
+  // The node writes one more record and syncs it. If the sync fails, the node immediately restarts from its disk.
   bool Sync(std::uint32_t node) {
     Disk& disk = physics.disks[node];
     core::Duration latency{};
@@ -145,7 +144,7 @@ struct FaultBench {
   Physics physics;
   Recorder chooser;
   std::vector<ActiveFault> windows;
-  std::map<std::size_t, bool> ended;                                        // of them
+  std::map<std::size_t, bool> ended;                                        // by position in `windows`
   std::vector<std::uint64_t> written = std::vector<std::uint64_t>(kNodes);  // records, by node
   std::vector<core::Duration> syncs;                                        // how long each took
 
@@ -157,7 +156,7 @@ struct FaultBench {
     What what{};
   };
 
-  // What happens next of what windows do; as in a world, ends come before ticks.
+  // The next begin, tick or end of any window. As in a world, ends come before ticks.
   const Due* Next() {
     const Due* best = nullptr;
     const auto offer = [&](core::TrueTime at, std::size_t window, Due::What what) {
@@ -180,9 +179,9 @@ struct FaultBench {
   Due next_;
 };
 
-// What the physics would do now: the fates of a few packets on every link, a write
-// and its sync on every disk, who runs and how fast, how fast clocks run, how far wall
-// time is off and what is said of it, and who turns requests away. One line each.
+// Describes the current behaviour of the physics, with one line per observation. It covers a few packets on every link,
+// a write and sync on every disk, and each process's state and speed. It also covers clock rates, wall clock offsets
+// and bounds, and which nodes refuse requests.
 inline std::vector<std::string> Behaviour(FaultBench bench) {
   std::vector<std::string> lines;
   Physics& physics = bench.physics;
@@ -211,7 +210,7 @@ inline std::vector<std::string> Behaviour(FaultBench bench) {
     const Process& process = physics.processes[node];
     line("process", node, process.crashes, process.pauses, process.hangs, process.drains, process.frozen,
          process.work.min.count(), process.work.max.count());
-    // How fast a monotonic clock runs, not what it says: time that it gained it keeps.
+    // Only the monotonic clock's rate is compared, since it keeps any time that it has gained.
     const Clock& clock = physics.clocks[node];
     const core::LocalTime local = clock.Local(physics.now);
     const core::Duration second{Ratio::kBillion};
@@ -226,7 +225,7 @@ inline std::vector<std::string> Behaviour(FaultBench bench) {
   return lines;
 }
 
-// The first line in which they differ, or nothing; lines that begin with `but` are left out.
+// The first line in which the two behaviours differ, or "". Lines that begin with `but` are ignored.
 inline std::string Difference(const FaultBench& a, const FaultBench& b, std::string_view but = "nothing else") {
   const std::vector<std::string> ours = Behaviour(a), theirs = Behaviour(b);
   CHECK(ours.size() == theirs.size());
@@ -236,8 +235,8 @@ inline std::string Difference(const FaultBench& a, const FaultBench& b, std::str
   return "";
 }
 
-// Whether these were drawn from min to max, all alike: the range has ten parts (or as many as it has values), and in
-// each are as many as expected, within five standard deviations.
+// Expects the values to be uniform from min to max. The range is split into ten parts, or fewer if it has fewer values.
+// Each part's count must be within five standard deviations of its expectation.
 inline void ExpectUniform(const std::vector<std::int64_t>& values, std::int64_t min, std::int64_t max,
                           std::string_view what = "") {
   const std::int64_t size = max - min + 1;
@@ -256,7 +255,7 @@ inline void ExpectUniform(const std::vector<std::int64_t>& values, std::int64_t 
   }
 }
 
-// Whether it happened in its share of the cases, within five standard deviations.
+// Expects `times` to be `share` of `cases`, within five standard deviations.
 inline void ExpectShare(std::uint64_t times, std::uint64_t cases, double share, std::string_view what = "") {
   const double expected = share * static_cast<double>(cases);
   EXPECT_NEAR(static_cast<double>(times), expected, 5 * std::sqrt(expected * (1 - share))) << what;

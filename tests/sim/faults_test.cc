@@ -1,5 +1,5 @@
-// What every kind of fault owes: an effect that is counted, nothing left behind
-// when the window ends, and nothing at all when its chance is 0.
+// Requirements on every kind of fault: its effects are counted, it leaves nothing behind when the window ends, and it
+// does nothing when its chance is 0.
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -23,14 +23,14 @@ using core::Duration;
 using core::TrueTime;
 using Parameters = std::vector<core::Parameter>;
 
-// How each kind is told to do nothing; a kind that cannot be, is told to hit nobody.
+// The parameters that make each kind do nothing. A kind without such parameters is given no victims instead.
 const std::map<std::string, Parameters, std::less<>>& Harmless() {
   static const std::map<std::string, Parameters, std::less<>> harmless{
-      {"add_member", {}},  // like all orders: there is no node to follow it
+      {"add_member", {}},  // like all orders: the bench has no node to follow it
       {"bandwidth", {{"rate", "1000000000000"}}},
       {"bit_rot", {{"records", "0"}}},
       {"clock_bound_violated", {{"by", "0s"}}},
-      {"clock_discipline", {{"error", "0s"}}},  // of clocks that are right
+      {"clock_discipline", {{"error", "0s"}}},  // the clocks are already right
       {"clock_drift", {{"by", "0%"}}},
       {"clock_step", {{"by", "0s"}}},
       {"clock_strobe", {{"delta", "0s"}}},
@@ -58,7 +58,7 @@ const std::map<std::string, Parameters, std::less<>>& Harmless() {
   };
   return harmless;
 }
-// These do one thing to each victim, and so nothing without a victim.
+// These kinds always act on each victim, so they do nothing only if they have no victim.
 const std::vector<std::string_view>& WithoutChance() {
   static const std::vector<std::string_view> kinds{"change_parameter",
                                                    "clock_freeze",
@@ -89,8 +89,8 @@ void Chatter(FaultBench& bench) {
   }
 }
 
-// Milliseconds of all that a world asks the physics for: packets that are sent and arrive, syncs, the time, and whether
-// a request is served.
+// Exercises the physics for `milliseconds` as a world would: it sends and delivers packets, syncs, reads the time, and
+// checks whether requests are served.
 void Work(FaultBench& bench, int milliseconds) {
   const std::uint32_t endpoints = bench.physics.network.endpoints();
   for (int i = 0; i < milliseconds; ++i) {
@@ -116,13 +116,13 @@ FaultBench Busy(std::uint64_t seed) {
   return bench;
 }
 
-// A medium does not heal.
+// Damage to the medium is permanent.
 bool Lasts(std::string_view kind) {
   return kind == "bit_rot" || kind == "latent_sector_error" || kind == "misdirected_write" || kind == "phantom_write" ||
          kind == "wipe";
 }
 
-// Each kind as it is by default, and so that it would go on if nobody stopped it.
+// Each kind with its defaults, and variants whose effect would continue unless the end of the window stopped it.
 std::vector<std::pair<std::string_view, Parameters>> Fierce() {
   std::vector<std::pair<std::string_view, Parameters>> fierce{{"clock_strobe", {{"period", "400ms"}}},
                                                               {"clog", {{"mode", "drop"}}},
@@ -144,8 +144,8 @@ std::vector<std::pair<std::string_view, Parameters>> Fierce() {
   return fierce;
 }
 
-// What a fault did to packets under way, and clocks that jumped, is over by then; that there was something to end shows
-// before. Of what lasts nothing else does.
+// The fault must have an effect before its window ends. Afterwards, delayed packets and clock jumps must be undone. A
+// permanent fault leaves only damaged records.
 TEST(EveryFault, LeavesTheWorldAsItWas) {
   for (const auto& [kind, parameters] : Fierce()) {
     FaultBench with = Busy(7), without = with;
@@ -160,7 +160,7 @@ TEST(EveryFault, LeavesTheWorldAsItWas) {
   }
 }
 
-// Any kinds at once, on the same victims or on others, in any order.
+// Any overlapping kinds, on the same victims or on others, in any order.
 RC_GTEST_PROP(EveryFault, ThatOverlapsOthersIsUndoneAllTheSame, ()) {
   FaultBench with = Busy(*rc::gen::arbitrary<std::uint64_t>()), without = with;
   const auto fierce = Fierce();
@@ -177,8 +177,8 @@ RC_GTEST_PROP(EveryFault, ThatOverlapsOthersIsUndoneAllTheSame, ()) {
   RC_ASSERT(Difference(with, without) == "");
 }
 
-// A window that ends within another one of its kind leaves that one in force, as if it had been alone. Of these kinds
-// the second window depends on what the first one does.
+// A window that ends during another window of its kind leaves that one in force, as if it had been alone. The
+// `entangled` kinds are exempt, since their second window depends on the effects of the first.
 TEST(EveryFault, ThatEndsLeavesOthersOfItsKindInForce) {
   const std::vector<std::string_view> entangled{"clock_discipline", "clock_freeze", "crash_at_storage_op",
                                                 "hazard",           "shutdown",     "sync_error"};
@@ -215,7 +215,7 @@ TEST(EveryFault, WithoutAChanceChangesNothing) {
   }
 }
 
-// A window that is replayed has the victims that were: here nobody.
+// A replayed window has its recorded victims, here none.
 TEST(EveryFault, ThatHitsNobodyChangesNothing) {
   for (const FaultKind* kind : FaultKinds()) {
     FaultBench with = Busy(7), without = with;
@@ -252,8 +252,8 @@ std::map<core::ChoiceName, Recorder::Answer> Asked(std::vector<FaultPlan> faults
   return bench.chooser.asked;
 }
 
-// With a second fault in the plan, whatever is asked without it gets the same answer, and the first one's windows,
-// victims and magnitudes are asked for all the same. (Its draws about a packet may not be: the packet may be lost.)
+// Adding a second fault to the plan changes the result of no other draw. The first fault still draws the same windows,
+// victims and magnitudes. Only its draws about a packet may be skipped, since the second fault may lose that packet.
 TEST(EveryFault, ThatIsAddedLeavesTheChoicesOfEveryOther) {
   core::Seeded pick(1);
   std::uint64_t picks = 0;
@@ -279,7 +279,7 @@ TEST(EveryFault, ThatIsAddedLeavesTheChoicesOfEveryOther) {
   }
 }
 
-// --- what is drawn for each window ---------------------------------------------------------
+// --- draws for each window -----------------------------------------------------------------
 
 // Between two crashes 100ms to 200ms, and each lasts 50ms to 150ms.
 TEST(Windows, LengthsAndTheTimesBetweenThemAreUniform) {
@@ -302,7 +302,7 @@ TEST(Windows, LengthsAndTheTimesBetweenThemAreUniform) {
   ExpectUniform(between, 100'000'000, 200'000'000, "between");
 }
 
-// Kinds that by default strike one node strike each alike, and count it as struck.
+// Kinds that affect one node by default choose it uniformly, and count it as affected.
 TEST(Windows, StrikeEachMemberAlike) {
   for (const FaultKind* kind : FaultKinds()) {
     if (kind->targets != "any") continue;
@@ -320,7 +320,7 @@ TEST(Windows, StrikeEachMemberAlike) {
 
 // --- each kind -------------------------------------------------------------------------
 
-// Nothing happens by nature: every packet arrives once, after 10ms.
+// A network without natural faults: every packet arrives once, after 10ms.
 Plan Calm() {
   Plan plan;
   plan.peer.latency.min = plan.client.latency.min = plan.exporter.latency.min = 10ms;
@@ -369,7 +369,8 @@ TEST(PacketDelay, IsUniform) {
   EXPECT_EQ(bench.effects("packet_delay"), static_cast<std::uint64_t>(kPackets));
 }
 
-// One in five: 20000, five standard deviations are 633; half of those in each half of the range, 10000 of all: 475.
+// One in five: 20000, five standard deviations are 633. Each half of the range gets 10000; five standard deviations are
+// 475.
 TEST(PacketReordering, HoldsBackItsShareAndTheyAreOvertaken) {
   FaultBench bench(1, Calm());
   bench.Begin("packet_reordering", 1h, {{"chance", "20%"}, {"by", "20ms..40ms"}}, {"n0"});
@@ -401,8 +402,8 @@ TEST(PacketCorruption, FlipsBitsOfItsShare) {
   EXPECT_EQ(bench.effects("packet_corruption"), static_cast<std::uint64_t>(kPackets - bits[0]));
 }
 
-// As BurstsOfLossHaveTheirShareAndTheirLength of the network: a sixth of the packets are in bursts, and half of those
-// are lost. Five standard deviations: half of 2330 for the bursts' share, 452 for the halves, 1250 together.
+// As in Network.BurstsOfLossHaveTheirShareAndTheirLength, a sixth of the packets are in bursts. Half of those are lost.
+// Five standard deviations are half of 2330 for the bursts' share and 452 for the halving, 1250 together.
 TEST(LossBursts, HaveTheirShare) {
   FaultBench bench(1, Calm());
   bench.Begin("loss_burst", 1h, {{"begins", "2%"}, {"ends", "10%"}, {"loss", "50%"}}, {"n0"});
@@ -415,7 +416,8 @@ TEST(LossBursts, HaveTheirShare) {
     last = now;
   });
   EXPECT_NEAR(lost, 8'333, 1'250);
-  // After a lost packet the link is still bad with 0.9, and loses the next one with 0.45; a twelfth would be chance.
+  // After a lost packet the link is still bad with probability 0.9, so it loses the next one with 0.45. Independent
+  // losses would give 1/12.
   EXPECT_NEAR(runs, 0.45 * lost, 300);
   EXPECT_EQ(bench.effects("loss_burst"), static_cast<std::uint64_t>(lost));
 }
@@ -460,7 +462,7 @@ TEST(Clog, LosesOrSlowsIfToldTo) {
   EXPECT_EQ(slows.Send(0, 1).delay[0], 10ms);
 }
 
-// Over 4000 seeds each of the four others 1000 times; five standard deviations are 137.
+// Over 4000 seeds, each of the four other nodes is expected 1000 times; five standard deviations are 137.
 TEST(Clog, OfALinkHitsOneAndEachAlike) {
   std::map<std::uint32_t, int> hit;
   for (std::uint64_t seed = 0; seed < 4'000; ++seed) {
@@ -481,10 +483,10 @@ TEST(Clog, OfALinkHitsOneAndEachAlike) {
   for (const auto& [node, count] : hit) EXPECT_NEAR(count, 1'000, 137) << node;
 }
 
-// Of 2000 windows of 2s: each node takes part in half of them, 1000, five standard deviations are 112. It is clogged
-// at a time uniform in the first second and released at one in the second: half of those before the middle of it, 500
-// (97). The orders are independent: where two take part in 500 windows, the first to go is the first to come back in
-// half of them, 250 (76, with the number of windows).
+// 2000 windows of 2s; five standard deviations are in brackets. Each node takes part in 1000 windows (112). It is
+// clogged at a uniform time in the first second, and released at one in the next second. Each time is in the first half
+// of its second in 500 windows (97). Two given nodes both take part in 500 windows. The orders are independent, so the
+// first to be clogged is the first to be released in 250 (76).
 TEST(Swizzle, ClogsAndReleasesInOrdersOfTheirOwn) {
   Plan plan;  // packets take no time
   int parts = 0, clogged_early = 0, released_early = 0, same_order = 0;
@@ -529,7 +531,7 @@ TEST(Bandwidth, SendsOnePacketAfterTheOther) {
   EXPECT_FALSE(bench.physics.network.needs_sizes());
 }
 
-// A backlog that outlived its window kept a healed node behind for minutes.
+// A backlog that outlived its window would keep a healed node behind for minutes.
 TEST(Bandwidth, WhatStillWaitsWhenTheWindowEndsLeavesAtOnce) {
   FaultBench bench(1, Calm());
   bench.Begin("bandwidth", 1s, {{"rate", "1000"}}, {"n0"});
@@ -537,7 +539,7 @@ TEST(Bandwidth, WhatStillWaitsWhenTheWindowEndsLeavesAtOnce) {
   EXPECT_EQ(bench.Send(0, 1, 10'000).delay[0], 1010ms);
 }
 
-// One in a hundred of 100000: five standard deviations are 157. What resets the connection is lost with it.
+// One in a hundred of 100000: five standard deviations are 157. The packet that resets the connection is lost too.
 TEST(ConnectionReset, BreaksItsShare) {
   FaultBench bench(1, Plan{});
   bench.Begin("connection_reset", 1h, {{"chance", "1%"}}, {"n0"});
@@ -560,8 +562,8 @@ TEST(ConnectionReset, LosesWhatIsUnderWayInBothDirections) {
   EXPECT_EQ(bench.Arrive(0, 1, after.number), Network::Arrival::kArrives);
 }
 
-// A chance that is drawn once per window, uniformly, makes each number of packets alike: of four, each of 0 to 4 in a
-// fifth of the windows. Drawn for each packet, or always the same, it would make numbers near its mean.
+// If a uniform probability is drawn once per window, each count from 0 to 4 of four packets occurs in a fifth of the
+// windows. A probability that is fixed, or drawn per packet, would give counts near the mean.
 TEST(Chances, AreDrawnOncePerWindow) {
   const std::vector<std::tuple<std::string_view, std::string_view, Parameters>> chances{
       {"packet_loss", "chance", {}},
@@ -579,7 +581,7 @@ TEST(Chances, AreDrawnOncePerWindow) {
       parameters.push_back({std::string(chance), "0%..100%"});
       bench.Begin(kind, 1s, parameters, {"n0"});
       std::int64_t count = 0;
-      // Each from another node: another link, which begins in no burst.
+      // Each packet uses a different link, which starts outside a burst.
       for (const std::uint32_t from : {1u, 2u, 3u, 4u}) {
         const Fate fate = bench.Send(from, 0);
         const bool killed = bench.Arrive(from, 0, fate.number) == Network::Arrival::kKilled;
@@ -592,7 +594,7 @@ TEST(Chances, AreDrawnOncePerWindow) {
   }
 }
 
-// On links that differ from packet to packet: as many effects as fates that are not what they would have been.
+// On links with natural randomness, the number of effects equals the number of packets whose fate the fault changed.
 TEST(Packets, ThatAreChangedAreCountedAndNoOthers) {
   const std::vector<std::pair<std::string_view, Parameters>> kinds{{"bandwidth", {}},
                                                                    {"clog", {}},
@@ -642,9 +644,9 @@ TEST(PacketDuplication, TheCopyHasADelayOfItsOwn) {
   ExpectShare(copy_first, 10'000, 0.5);
 }
 
-// In a burst every packet is lost, so the bursts are the runs of lost ones. A burst ends with a packet in 20 % of the
-// cases, and one begins with 5 %: of the runs 20 % have one packet, 16 % two and so on, and they take a fifth of all
-// packets, 0.05 / (0.05 + 0.2).
+// In a burst every packet is lost, so the bursts are the runs of lost packets. At each packet a burst ends with
+// probability 20 %, and begins with 5 %. So 20 % of the runs have one packet, 16 % have two, and so on. Bursts cover
+// 0.05 / (0.05 + 0.2), a fifth, of all packets.
 TEST(LossBursts, HaveALengthThatIsGeometric) {
   FaultBench bench(1, Calm());
   bench.Begin("loss_burst", 1h, {{"loss", "100%"}}, {"n0"});
@@ -693,7 +695,7 @@ TEST(Clog, IsSlowByATimeThatIsDrawnOncePerWindow) {
   ExpectUniform(times, 2, 100);
 }
 
-// A packet that comes in the middle of the window, when all are clogged, tells when its node is released.
+// In the middle of the window all nodes are clogged. The delay of a packet sent then reveals when its node is released.
 TEST(Swizzle, ClogsAndReleasesAtTimesThatAreUniform) {
   std::vector<std::int64_t> clogged, released;
   for (std::uint64_t seed = 0; seed < 2'000; ++seed) {
@@ -709,7 +711,7 @@ TEST(Swizzle, ClogsAndReleasesAtTimesThatAreUniform) {
   ExpectUniform(released, 0, 1'000'000'000);
 }
 
-// Whoever comes back first: between two that are clogged nothing arrives before both are released.
+// No packet passes between two clogged nodes until both are released, in whichever order.
 TEST(Swizzle, HoldsAPacketUntilBothOfItsEndsAreReleased) {
   for (std::uint64_t seed = 0; seed < 200; ++seed) {
     FaultBench bench(seed, Plan{});
@@ -816,7 +818,7 @@ TEST(Partition, ASpurHangsOnOneOther) {
   for (const auto& [from, to] : cut) EXPECT_TRUE((from == 2) != (to == 2) && from != other && to != other);
 }
 
-// Of five: three that reach one another, and two that hang on one of them each, not on the first victim.
+// Five nodes: three reach one another. Each of the other two reaches only one of those three, and not the first victim.
 TEST(Partition, SpursHangOnDifferentOnesOfAMajority) {
   FaultBench bench;
   bench.Begin("partition", 1s, {{"shape", "spurs"}}, {"n2"});
@@ -879,8 +881,8 @@ TEST(Partition, WhatIsUnderWayArrivesOrIsLostOrWaits) {
   }
 }
 
-// Which of five nodes are on the side that is cut off: each alike. Of the sizes 1 to 4 the mean is half of five; of the
-// 15 ways to divide the nodes with the first inside and somebody outside, each other one is inside in 7.
+// Each of five nodes is equally likely to be on the side that is cut off. For the sizes 1 to 4, the mean is half of
+// five. There are 15 divisions with the first victim inside and some node outside, and each other node is inside in 7.
 TEST(Partition, EachMemberIsCutOffAlike) {
   const std::map<std::string, double> shares{{"halves", 0.4},       {"minority_third", 0.2},
                                              {"isolate_one", 0.2},  {"uniform_size", 0.5},
@@ -900,7 +902,8 @@ TEST(Partition, EachMemberIsCutOffAlike) {
   }
 }
 
-// Ten pairs of members, each cut with 1/2: that none is, and one is drawn instead, has a chance of a thousandth.
+// Each of ten pairs of members is cut with probability 1/2. If none is cut, one is drawn instead, but that happens only
+// once in a thousand windows.
 TEST(Partition, EachRandomLinkIsCutAlike) {
   std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint64_t> times;
   for (std::uint64_t seed = 0; seed < 1'000; ++seed) {
@@ -912,7 +915,7 @@ TEST(Partition, EachRandomLinkIsCutAlike) {
   for (const auto& [link, count] : times) ExpectShare(count, 1'000, 0.5);
 }
 
-// A seed file has the victims that were, and no targets.
+// A seed file records the victims, not the targets.
 TEST(Partition, EveryShapeIsReplayedAsItWas) {
   for (const char* shape : {"victims", "halves", "minority_third", "isolate_one", "uniform_size", "uniform_partition",
                             "majorities_ring", "bridge", "random_edges", "spur", "spurs"}) {
@@ -931,7 +934,7 @@ TEST(Partition, EveryShapeIsReplayedAsItWas) {
 
 using OrderKind = Order::Kind;
 
-// What the world was asked to do since the last time, to whom.
+// The orders that the world got since the last call, each with its node.
 std::vector<std::pair<OrderKind, std::uint32_t>> Orders(FaultBench& bench) {
   std::vector<std::pair<OrderKind, std::uint32_t>> orders;
   for (const Order& order : bench.physics.orders) orders.push_back({order.kind, order.node});
@@ -959,7 +962,7 @@ TEST(Crash, KeepsOfUnsyncedRecordsWhatItIsToldTo) {
       {"random", Keeps::kRandom}, {"synced", Keeps::kSynced}, {"all", Keeps::kAll}};
   for (const auto& [word, keeps] : words) {
     for (const std::string kind : {"crash", "zone_failure", "hazard"}) {
-      if (kind == "zone_failure" && word == "all") continue;  // no power, no process that dies alone
+      if (kind == "zone_failure" && word == "all") continue;  // a power failure never kills only the process
       FaultBench bench;
       Parameters parameters{{"keeps", word}};
       if (kind == "hazard") parameters.push_back({"chance", "100%"});
@@ -987,7 +990,7 @@ TEST(ZoneFailure, StrikesEachZoneAlike) {
   for (const auto& [first, count] : times) ExpectShare(count, 2'000, 1.0 / 3);
 }
 
-// A packet from before the restart comes after it.
+// A packet that was sent before the restart arrives after it.
 TEST(Mail, ThatIsUnderWayAtTheRestartIsDeliveredOrDroppedByEveryKind) {
   for (const std::string kind : {"crash", "hang", "hazard", "shutdown", "wipe", "zone_failure"}) {
     for (const std::string mail : {"deliver", "drop"}) {
@@ -1008,7 +1011,7 @@ TEST(Mail, ThatIsUnderWayAtTheRestartIsDeliveredOrDroppedByEveryKind) {
   }
 }
 
-// Who is down does not stand still, and who stands still already hangs all the same.
+// A node that is down does not count as paused. A hang counts even on a node that is already paused.
 TEST(Pause, CountsWhoRanAndStoodStill) {
   for (const char* kind : {"pause", "vm_pause", "hang"}) {
     FaultBench bench;
@@ -1058,7 +1061,7 @@ TEST(Shutdown, OfWhoIsDownOrStoppingAlreadyIsNone) {
   EXPECT_EQ(bench.effects("shutdown"), 1u);
 }
 
-// 20000 rounds of five victims, each with a reason of its own to be likelier to crash, but the last.
+// 20000 rounds of five victims. Each victim but the last has its own reason to be more likely to crash.
 TEST(Hazard, EachReasonMultipliesTheChanceAndIsCounted) {
   constexpr std::uint64_t kRounds = 20'000;
   FaultBench bench;
@@ -1087,7 +1090,7 @@ TEST(Hazard, RecoveringAndHavingVotedArePhasesToo) {
   EXPECT_EQ(bench.windows[0].tally, (core::List<std::uint64_t>{0, 0, 0, 2}));
 }
 
-// All crash at every second, and are back before the next one.
+// All victims crash in every round, and are back before the next one.
 TEST(Hazard, RoundsAndTimesToTheRestartAreUniform) {
   FaultBench bench;
   bench.Begin("hazard", 1h, {{"chance", "100%"}, {"every", "1s..2s"}, {"down", "100ms..900ms"}});

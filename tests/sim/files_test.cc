@@ -1,4 +1,4 @@
-// Files beside the journal, and what else a node can ask as a process (protocols/core/process.h).
+// Files other than the journal, and the other services that a node can use as a process (protocols/core/process.h).
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -28,13 +28,13 @@ struct Word {
 };
 struct Node;
 using Env = core::Env<Node>;
-// What n0 does 10 ms after its first start.
+// The action of n0, 10 ms after its first start.
 struct Script {
   std::uint32_t nodes = 2;
   std::function<void(Env&)> act;
 };
 
-// Announces what it stores, hears and is told.
+// Announces each record that it stores, and each message and notification that it receives.
 struct Node {
   using Message = std::variant<Word>;
   using Record = std::variant<Word>;
@@ -64,7 +64,7 @@ struct Node {
   }
 };
 
-// "15 stored a": when, in milliseconds, and what.
+// Records lines such as "15 stored a": the time in milliseconds, and the event.
 struct Listener : NoObserver {
   std::vector<std::string> told;
   core::TrueTime now{};

@@ -1,5 +1,5 @@
-// What clients asked and were told, as the engine announces it: each request ends once, an answer says where it took
-// effect, and only clients that say what they ask have a history.
+// The history of client operations, as the engine announces it. Each request ends once, and a reply names the log
+// position where it took effect. A protocol has a history only if it describes its clients' requests.
 #include <map>
 #include <memory>
 #include <optional>
@@ -24,7 +24,7 @@ using namespace std::chrono_literals;
 using facts::AbandonReason;
 using raft::Node;
 
-// Packets are lost and come twice, leaders crash, minorities are cut off.
+// Packets are lost and duplicated, leaders crash, minorities are cut off.
 Plan Storm() {
   Plan plan;
   plan.nodes = 5;
@@ -76,7 +76,7 @@ struct Played {
   World<Node> world;
 };
 
-// Nothing of the log is ever dropped, so that it can be executed by hand.
+// The log is never compacted, so that the test can execute it.
 raft::Config Whole() {
   raft::Config config;
   config.snapshot_every = 1'000'000;
@@ -106,8 +106,8 @@ TEST(History, EveryRequestEndsOnceAndAsTheCountsSay) {
   }
 }
 
-// The log of whoever has applied most, executed by hand: the first occurrence of each command counts, unless its
-// client has asked for something else since.
+// The result of executing the log of the node that has applied most. The first occurrence of each command counts,
+// unless a later request of its client came before it.
 struct Executed {
   std::map<core::RequestId, std::uint64_t> effect;                 // where it took effect
   std::map<core::RequestId, std::optional<std::uint64_t>> before;  // its key's value until then
@@ -183,7 +183,7 @@ TEST(History, ClientsAskForWhatTheMixSays) {
 
 raft::Config Reading(raft::Reads reads) {
   raft::Config config = Whole();
-  // With it a leader that nobody hears steps down before long.
+  // With check_quorum, an isolated leader soon steps down.
   if (reads == raft::Reads::kLeader) config.check_quorum = raft::Switch::kOff;
   config.reads = reads;
   return config;
@@ -197,7 +197,7 @@ Plan StormForReaders() {
   return plan;
 }
 
-// The state after each entry, by key: the value and from which entry on.
+// For each key, its values by the index of the entry that wrote them.
 using States = std::map<std::uint64_t, std::map<std::uint64_t, std::uint64_t>>;
 
 States StatesOf(const Executed& executed, const World<Node>& world) {
@@ -221,16 +221,16 @@ std::optional<std::uint64_t> ValueAt(const States& states, std::uint64_t key, st
 
 struct Judged {
   std::uint64_t reads = 0;
-  std::uint64_t stale = 0;  // although somebody had been told of a newer value before the read was asked for
+  std::uint64_t stale = 0;  // reads that missed a newer write that was acknowledged before they began
 };
 
-// The order that raft.h promises: versions rise along each session, above all of a write, and each read has the
-// value of its version.
+// Checks the order that raft.h promises. Versions never fall within a session, a write has a higher version than all
+// before it, and each read returns the value at its version.
 void JudgeSessions(const Played& played, Judged& judged) {
   const Executed executed = Execute(played.world);
   const States states = StatesOf(executed, played.world);
   std::map<core::ClientId, core::Index> seen;
-  for (const auto& [request, fact] : played.histories.returned) {  // by client, and in its order
+  for (const auto& [request, fact] : played.histories.returned) {  // by client, then in request order
     const facts::Invoked& invoked = played.histories.invoked.at(request);
     core::Index& last = seen[request.client];
     const bool write = invoked.function == facts::Operation::kWrite;
@@ -285,7 +285,7 @@ TEST(Reads, OffTheLogKeepEveryInvariantAndServeEverybody) {
   }
 }
 
-// --- who has one ----------------------------------------------------------------------
+// --- which protocols have a history ---------------------------------------------------
 
 struct HasHistory {
   std::uint64_t operations{};
@@ -298,7 +298,7 @@ void Accepted(invariants::Story& story) { story(3, facts::Invoked{}); }
 void Rejected(invariants::Story&) {}
 REGISTER_INVARIANT("test-has-history", HasHistory, "for a test", "nobody", facts::Invoked);
 
-// Its clients ask something, and nobody says what.
+// A node that does not describe its clients' requests.
 struct Mute {
   struct Config {};
   using Message = std::variant<core::None>;

@@ -1,5 +1,5 @@
-// The detectors of liveness: nodes that wait for each other, that keep each other
-// busy, that answer one message with two; and what is not held against a cluster.
+// The liveness detectors, on nodes that wait for each other, keep each other busy, or answer each message with two.
+// Also the cases that do not count against a cluster.
 #include "sim/liveness.h"
 
 #include <chrono>
@@ -16,7 +16,7 @@ namespace {
 using namespace std::chrono_literals;
 using core::TrueTime;
 
-// --- what counts as a stall ------------------------------------------------------------
+// --- the definition of a stall ---------------------------------------------------------
 
 constexpr facts::Committed kCommitted{};
 
@@ -55,7 +55,7 @@ TEST(Liveness, WhatAnApplicationHoldsIsOwedUntilItCrashes) {
   EXPECT_EQ(liveness.owed(), 0u);
 }
 
-// Where nobody agrees nothing is committed.
+// A protocol without consensus commits nothing.
 TEST(Liveness, AnAcknowledgementIsProgress) {
   Liveness liveness(3);
   liveness.Learn(2, facts::ExporterLevel{5}, TrueTime{1s});
@@ -74,12 +74,12 @@ TEST(Liveness, AnAnswerIsProgressForAllWhoWait) {
   EXPECT_EQ(liveness.StalledFor(TrueTime{7s}), 2s);
 }
 
-// --- protocols that do not live ----------------------------------------------------------
+// --- protocols that are not live ---------------------------------------------------------
 
 struct Ping {};
 struct Nothing {};
 
-// What a node does with a request, and with a ping.
+// How a node reacts to a request and to a ping.
 enum class Vice : std::uint8_t { kWaits, kEchoes, kMultiplies };
 
 template <Vice kVice>

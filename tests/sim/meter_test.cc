@@ -1,5 +1,5 @@
-// The meter: when a cluster counts as unavailable, what a commit costs, and when it has healed. By hand, and in a run
-// that must not notice.
+// The meter: when a cluster counts as unavailable, the cost of a commit, and when the cluster has healed. It is tested
+// directly, and in a run, which it must not affect.
 #include "sim/meter.h"
 
 #include <memory>
@@ -23,7 +23,7 @@ using core::TrueTime;
 
 constexpr std::uint32_t kClient = 3;  // the endpoint of c0
 
-// Three nodes and two clients, whose protocol is patient for a second.
+// Three nodes and two clients, with a recovery timeout of one second.
 Meter Cluster() { return Meter(1s, 3, 3, 2); }
 
 facts::Committed UpTo(std::uint64_t index) { return {Index{index}, {}}; }
@@ -42,7 +42,8 @@ TEST(Unavailable, OnlyWhileSomebodyWaits) {
   EXPECT_EQ(meter.Measured(TrueTime{30s}).commits, 2u);
 }
 
-// Without agreement nothing is committed: what is written counts, and heals when its client is told that it is safe.
+// Without consensus nothing is committed, so updates count instead. The cluster has healed when an update issued after
+// the storm is acknowledged.
 TEST(Unavailable, AnUpdateIsWhatAnEntryIsElsewhere) {
   Meter meter = Cluster();
   const facts::UpdateName before{NodeId{0}, 1}, after{NodeId{0}, 2};
@@ -54,7 +55,7 @@ TEST(Unavailable, AnUpdateIsWhatAnEntryIsElsewhere) {
   meter.Learn(0, facts::UpdateKnown{after}, TrueTime{12s});
   meter.Learn(0, facts::UpdateAcknowledged{after, 1}, TrueTime{13s});
   EXPECT_EQ(meter.Measured(TrueTime{13s}).healed_after, 3s);
-  meter.Learn(2, facts::UpdateKnown{after}, TrueTime{14s});  // which is not of the core
+  meter.Learn(2, facts::UpdateKnown{after}, TrueTime{14s});  // n2 is not in the core
   EXPECT_FALSE(meter.Measured(TrueTime{14s}).healed_everywhere_after);
   meter.Crashed(0, TrueTime{15s});
   meter.Learn(1, facts::UpdateKnown{after}, TrueTime{16s});
@@ -75,7 +76,7 @@ TEST(Unavailable, OnlyWhatIsLongerThanThePatience) {
   EXPECT_EQ(meter.Measured(TrueTime{7s}).longest_lapse, 3s);
 }
 
-// A node that catches up helps nobody.
+// A node that catches up serves no client by doing so.
 TEST(Unavailable, ACommitCountsWhenTheFirstKnowsOfIt) {
   Meter meter = Cluster();
   meter.Asked(kClient, 1, TrueTime{0s});
@@ -87,7 +88,7 @@ TEST(Unavailable, ACommitCountsWhenTheFirstKnowsOfIt) {
   EXPECT_EQ(meter.Measured(TrueTime{4s}).unavailable, 3s);
 }
 
-// It waits whether it asks again at once or is put off.
+// A refused client is still waiting, whether it retries immediately or later.
 TEST(Unavailable, WhoIsRefusedStillWaits) {
   Meter meter = Cluster();
   meter.Asked(kClient, 1, TrueTime{0s});
@@ -118,7 +119,7 @@ TEST(Unavailable, AnApplicationWaitsUntilItsExportIsAnsweredOrGivenUp) {
   EXPECT_EQ(meter.Measured(TrueTime{30s}).waiting, 0u);
 }
 
-// c0's fourth request is of the storm, the fifth is not.
+// c0's fourth request is sent during the storm, the fifth after it.
 TEST(Healed, WhenSomethingAskedSinceIsAcknowledgedAndAllTheCoreHasIt) {
   Meter meter = Cluster();
   meter.Asked(kClient, 4, TrueTime{9s});
@@ -135,7 +136,7 @@ TEST(Healed, WhenSomethingAskedSinceIsAcknowledgedAndAllTheCoreHasIt) {
   EXPECT_EQ(meter.Measured(TrueTime{15s}).healed_everywhere_after, 5s);
 }
 
-// The repetition of an export that took effect in the storm: what shows that the cluster works is its own entry.
+// An export that took effect in the storm is retried. The retry's own log entry is the evidence that the cluster works.
 TEST(Healed, ARepetitionCountsWhereItIsExecuted) {
   Meter meter(1s, 2, 3, 0);
   meter.EndStorm({0, 1}, TrueTime{10s});

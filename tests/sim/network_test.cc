@@ -1,4 +1,4 @@
-// Laws of the network, for any plan: what a link may and may not do to packets.
+// Laws of the network, for any plan: the allowed and forbidden effects of a link on packets.
 #include "sim/network.h"
 
 #include <algorithm>
@@ -81,7 +81,7 @@ RC_GTEST_PROP(Network, OnAFifoLinkNothingOvertakes, ()) {
   }
 }
 
-// However much is said elsewhere, a link decides as if it were alone.
+// A link's decisions do not depend on the traffic of other links.
 RC_GTEST_PROP(Network, TrafficOnAnotherLinkChangesNothingHere, ()) {
   LinkPlan link = AnyLink();
   link.loss = AnyRatio();
@@ -98,7 +98,7 @@ RC_GTEST_PROP(Network, TrafficOnAnotherLinkChangesNothingHere, ()) {
   }
 }
 
-// Links that only lose packets and take their time have a short way of their own. A fault that does nothing closes it.
+// Links with only loss and latency have a fast path. A fault that does nothing forces the general path.
 RC_GTEST_PROP(Network, TheShortWayEndsWhereTheLongOneDoes, ()) {
   LinkPlan link;
   link.latency = AnyLink().latency;
@@ -145,7 +145,7 @@ TEST(Network, EachClassOfLinkHasItsPlan) {
   EXPECT_EQ(bench.Send(0, 4).delay[0], 3ms);
 }
 
-// --- what a link does from packet to packet -----------------------------------------
+// --- variation from packet to packet ------------------------------------------------
 
 TEST(Network, ABaseLatencyIsDrawnOncePerPair) {
   LinkPlan link;
@@ -159,10 +159,9 @@ TEST(Network, ABaseLatencyIsDrawnOncePerPair) {
   EXPECT_NE(other.Send(0, 1).delay[0], there) << "each run too";
 }
 
-// Uniform in [0, 1s]: mean 500ms and variance v = 1/12 s^2. With correlation c successive delays have
-// correlation c, and their variance is v (1 - c) / (1 + c): a third of it at 50 %. Over 100000 packets
-// five standard deviations are 4.6ms of the mean (its own variance is v / n, as without correlation), and
-// about 2 % of variance and covariance.
+// Delays are uniform in [0, 1s], with mean 500ms and variance v = 1/12 s^2. With correlation c, their variance is v (1
+// - c) / (1 + c), which is v / 3 at 50 %. Over 100000 packets, five standard deviations of the mean are 4.6ms: its
+// variance is v / n, as without correlation. For the variance and the covariance they are about 2 %.
 TEST(Network, SuccessiveDelaysAreCorrelated) {
   LinkPlan link;
   link.latency = Latency::Uniform(0ms, 1s);
@@ -183,9 +182,10 @@ TEST(Network, SuccessiveDelaysAreCorrelated) {
   EXPECT_NEAR(static_cast<double>(products / kPackets), static_cast<double>(variance / 2), 0.02 * variance);
 }
 
-// In at 2 %, out at 10 %: a sixth of the packets find it bad. Bursts are geometric, of 10 packets in the mean,
-// and the number of bad ones among n has a variance of about n pi (1 - pi) (2 / (p + r) - 1), so over 100000
-// packets five standard deviations are 2330 lost ones. Bursts begin once in 1/p + 1/r = 60 packets.
+// Bursts begin with probability p = 2 % and end with r = 10 %, so a share pi = 1/6 of the packets is in bursts. Burst
+// lengths are geometric, with a mean of 10 packets. Among n packets, the number in bursts has a variance of about n pi
+// (1 - pi) (2 / (p + r) - 1). Over 100000 packets, five standard deviations are 2330. A burst begins once in 1/p + 1/r
+// = 60 packets.
 TEST(Network, BurstsOfLossHaveTheirShareAndTheirLength) {
   LinkPlan link;
   link.loss_burst = {{Ratio::kBillion / 50}, {Ratio::kBillion / 10}, {Ratio::kBillion}};
@@ -201,7 +201,7 @@ TEST(Network, BurstsOfLossHaveTheirShareAndTheirLength) {
   EXPECT_NEAR(static_cast<double>(runs), 1'667, 170);
 }
 
-// A cut must not shift what the link draws from packet to packet, either.
+// A cut must not shift the draws for bursts and correlation either.
 TEST(Network, ACutLeavesBurstsAndCorrelationAsTheyWere) {
   LinkPlan link;
   link.latency = Latency::Uniform(1ms, 100ms);
@@ -282,8 +282,9 @@ TEST(Network, BackpressureLosesNothingAndCounts) {
   EXPECT_EQ(bench.network.counts().overflowed, 0u);
 }
 
-// A queue of 8 that holds 5 drops (2 * 5 - 8) / 8 of what comes, a quarter, and if that was let in, one that holds 6
-// drops a half. Over 20000 queues: 5000 and 7500; five standard deviations are 306 and 342.
+// A queue of size 8 that holds 5 packets drops (2 * 5 - 8) / 8, a quarter, of the arrivals. With 6 packets it drops
+// half. Over 20000 queues, the sixth packet is dropped 5000 times and the seventh 7500 times; five standard deviations
+// are 306 and 342.
 TEST(Network, ARandomQueueDropsTheLikelierTheFullerItIs) {
   int early = 0, sixth = 0, seventh = 0;
   for (std::uint64_t seed = 0; seed < 20'000; ++seed) {
@@ -300,7 +301,7 @@ TEST(Network, ARandomQueueDropsTheLikelierTheFullerItIs) {
 
 // --- regions -----------------------------------------------------------------------
 
-// Members in order; the application is the first of its sort, and so is the client.
+// Members fill the regions in order. Applications and clients each begin again at the first region.
 TEST(Network, EndpointsAreDealtToTheRegions) {
   Plan plan = PlanWith({});
   EXPECT_EQ(Bench(plan).network.regions(), 1u);
@@ -348,7 +349,7 @@ TEST(Network, OverlappingCutsMendOnlyWhenAllHaveEnded) {
   EXPECT_EQ(bench.Send(0, 1).copies, 1u);
 }
 
-// A packet that a partition swallowed took its decisions with it.
+// A packet that a partition drops still consumes its draws.
 TEST(Network, ACutDoesNotShiftWhatBecomesOfLaterPackets) {
   LinkPlan link;
   link.latency = Latency::Uniform(1ms, 100ms);
@@ -415,7 +416,7 @@ TEST(Network, AFaultMayRememberSomethingOfEachLink) {
   EXPECT_EQ(bench.Send(0, 2).copies, 0u);
 }
 
-// Adding one fault leaves what the link and every other fault draw as it was.
+// Adding one fault changes no draw of the link or of any other fault.
 RC_GTEST_PROP(Network, AFaultThatIsAddedShiftsNoOtherDraw, ()) {
   const auto jitter = [](PacketScope& packet) {
     packet.Delay(Duration(static_cast<std::int64_t>(packet.Draw(1'000))));
@@ -432,7 +433,7 @@ RC_GTEST_PROP(Network, AFaultThatIsAddedShiftsNoOtherDraw, ()) {
   }
 }
 
-// --- packets under way ---------------------------------------------------------------
+// --- packets in flight ---------------------------------------------------------------
 
 TEST(Network, WhatIsUnderWayIsKilledAndWhatComesLaterIsNot) {
   Bench bench(PlanWith({}));

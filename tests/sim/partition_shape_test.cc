@@ -1,4 +1,4 @@
-// What each shape of partition promises, over 100000 draws and clusters of 2 to 9.
+// The guarantees of each partition shape, over 100000 draws and clusters of 2 to 9 nodes.
 #include "sim/partition_shape.h"
 
 #include <algorithm>
@@ -27,7 +27,7 @@ struct Source {
   }
 };
 
-// All of them, one drawn to be the first.
+// All nodes, with a random one first.
 Nodes Cluster(std::uint32_t size, Source& source) {
   Nodes nodes(size);
   for (std::uint32_t node = 0; node < size; ++node) nodes[node] = node;
@@ -35,7 +35,7 @@ Nodes Cluster(std::uint32_t size, Source& source) {
   return nodes;
 }
 
-// Calls `check(nodes, division)` that often for each size.
+// Calls `check(nodes, division)` for each cluster size, kDraws times in total.
 template <class Check>
 void ForDivisions(PartitionShape shape, Check&& check) {
   Source source;
@@ -90,8 +90,8 @@ TEST(PartitionShape, UniformSizeIsolatesAtLeastOneAndHasEachSizeAlike) {
   for (const auto& [size, count] : sizes) EXPECT_NEAR(count, 1562, 185) << size;
 }
 
-// Four nodes can be divided in 7 ways, told by the side of node 0: of 12500 draws 1786 each, five standard
-// deviations are 196.
+// Four nodes can be divided in 7 ways, identified by the side of node 0. Each is expected in 1786 of 12500 draws; five
+// standard deviations are 196.
 TEST(PartitionShape, UniformPartitionIsolatesAtLeastOneAndHasEachWayAlike) {
   std::map<Nodes, int> ways;
   ForDivisions(PartitionShape::kUniformPartition, [&](const Nodes& nodes, const Division& division) {
@@ -117,12 +117,12 @@ TEST(PartitionShape, EveryPathBetweenTheSidesGoesOverTheBridge) {
     ASSERT_FALSE(reached.contains(nodes.front()));
     const std::size_t others = nodes.size() - 1 - reached.size();
     ASSERT_TRUE(others == reached.size() || others == reached.size() + 1 || nodes.size() == 2);
-    // What is cut is all that leads from the side to anybody but the bridge: without it nobody else is reached.
+    // All links from the side to nodes other than the bridge are cut, so some such node must exist.
     ASSERT_TRUE(nodes.size() == 2 || others > 0);
   });
 }
 
-// Whom each node hears, itself included.
+// For each node, the nodes that it receives from, including itself.
 std::map<std::uint32_t, std::set<std::uint32_t>> Heard(const Nodes& nodes, const core::List<Edge>& cut) {
   std::map<std::uint32_t, std::set<std::uint32_t>> heard;
   for (const std::uint32_t to : nodes) {
@@ -154,9 +154,9 @@ TEST(PartitionShape, InTheRingEveryNodeHearsAMajorityAndNoTwoTheSame) {
   }
 }
 
-// Of E edges each is cut with chance 1/2, or is drawn if none was: 1/2 + 2^-E / E. Over 12500 draws for each size,
-// two nodes with 2 edges have 5/8 and 7812, from three on (6 edges and more) it is 6250 and at most 33 more; five
-// standard deviations are at most 280.
+// Each of E edges is cut with probability 1/2, and one is drawn if none was cut: 1/2 + 2^-E / E in total. There are
+// 12500 draws for each size. Two nodes have 2 edges, which gives 5/8, or 7812. Three or more nodes have at least 6
+// edges, which gives 6250 and at most 33 more. Five standard deviations are at most 280.
 TEST(PartitionShape, RandomEdgesAreCutHalfTheTimeAndAtLeastOne) {
   Source source;
   std::map<std::uint32_t, std::map<Edge, int>> counts;

@@ -1,8 +1,7 @@
-// Faults of processes: crash, pause, hang, slow processor, shutdown, zone failure,
-// hazard and wipe, alone and all at once, and the policy that keeps a quorum.
+// Process faults, alone and combined: crash, pause, hang, slow processor, shutdown, zone failure, hazard and wipe. Also
+// the policy that keeps a quorum.
 //
-// Most of it is played with clerks: nodes that do next to nothing, so that what
-// must happen, and when, can be said exactly.
+// Most tests use clerks: nodes that do almost nothing, so that every event and its time can be predicted exactly.
 #include <algorithm>
 #include <cmath>
 #include <map>
@@ -46,11 +45,11 @@ struct Ticked {
 
 struct ClerkConfig {
   core::Between send{};      // between two items; 0: none is sent
-  bool all_send = false;     // to random others; else n0 sends to n1
+  bool all_send = false;     // all send to random others; otherwise n0 sends to n1
   Duration send_until = 1h;  // on its own clock
   Duration tick{};           // between two ticks; 0: none
-  bool notes = false;        // writes down what it handles
-  bool leads = false;        // n0 says that it was elected, the others that they know what is committed
+  bool notes = false;        // writes each handled item to disk
+  bool leads = false;        // n0 announces its election, the others announce commits
 };
 
 struct Clerk {
@@ -138,7 +137,7 @@ FaultPlan Every(const std::string& kind, core::Between every, core::Between last
           std::move(params)};
 }
 
-// When who did what.
+// Records each node's events with their times.
 struct Diary {
   struct Line {
     Duration at;
@@ -200,8 +199,8 @@ std::vector<Diary::Line> Of(std::uint32_t node, const std::vector<Diary::Line>& 
 
 // --- slow processor ------------------------------------------------------------
 
-// An item each millisecond, each of which takes three: Lindley's recursion. What waits when
-// the window closes is handled at once, and then all is on time again.
+// An item arrives each millisecond and takes 3 ms, so waiting times follow Lindley's recursion. When the window ends,
+// the backlog is handled immediately and later items are on time.
 TEST(SlowCpu, EachEventTakesItsTimeAndTheRestWaitsInOrder) {
   Plan plan = Office(3s);
   constexpr Duration kBegin = 1s + 500us, kEnd = 2s + 500us, kWork = 3ms;
@@ -230,14 +229,14 @@ TEST(SlowCpu, TimersWaitLikeMail) {
   plan.faults = {At("slow_cpu", 1s, 1s, {"n1"}, {{"by", "3ms"}})};
   const std::vector<Diary::Line> ticks = Of(1, Play(plan, {.tick = 5ms}).diary.ticked);
   for (std::size_t i = 1; i < ticks.size(); ++i) {
-    // A tick is armed when the last one is handled: 5 ms, and the work.
+    // A tick is armed when the previous one is handled, so the period is 5 ms plus the processing time.
     const Duration due = ticks[i - 1].at + 5ms;
     const bool is_slow = due >= 1s && due < 2s;
     EXPECT_EQ(ticks[i].at - ticks[i - 1].at, is_slow ? 8ms : 5ms) << core::FormatDuration(ticks[i].at);
   }
 }
 
-// A sync that is complete is news that waits like any other.
+// The completion of a sync is delayed like any other event.
 TEST(SlowCpu, ASyncIsHeardOfWhenItIsDue) {
   Plan plan = Office(2s);
   plan.faults = {At("slow_cpu", 100ms, 1s, {"n1"}, {{"by", "3ms"}})};
@@ -249,7 +248,7 @@ TEST(SlowCpu, ASyncIsHeardOfWhenItIsDue) {
   EXPECT_EQ(handled[2].at, 1200ms + 1ms + 50ms);
 }
 
-// Of 2000 events that do not disturb each other.
+// 2000 events, far enough apart that none waits for another.
 TEST(SlowCpu, TakesATimeWithinItsRangeAllAlike) {
   Plan plan = Office(200s);
   plan.faults = {At("slow_cpu", 0s, 200s, {"n1"}, {{"by", "0ms..10ms"}})};
@@ -263,7 +262,7 @@ TEST(SlowCpu, TakesATimeWithinItsRangeAllAlike) {
   EXPECT_EQ(played.effects("slow_cpu"), late.size());
 }
 
-// --- what does nothing does nothing ----------------------------------------------
+// --- faults of zero magnitude ----------------------------------------------------
 
 TEST(Processes, WithoutMagnitudeNothingChanges) {
   const ClerkConfig config{.send = {1ms, 3ms}, .all_send = true, .tick = 7ms};
@@ -291,7 +290,7 @@ TEST(Hang, WhatCameMeanwhileIsNeverReadAndTheNodeStartsAgain) {
   for (const Diary::Line& line : played.diary.handled) {
     EXPECT_TRUE(line.at < 1s || line.at > 1500ms) << core::FormatDuration(line.at);
   }
-  // Items 100 to 149 arrived while it stood still.
+  // Items 100 to 149 arrived while the node hung.
   EXPECT_EQ(played.diary.handled[98].number, 99u);
   EXPECT_EQ(played.diary.handled[99].number, 150u);
   EXPECT_EQ(played.world.physics().network.counts().dead, 50u);
@@ -299,7 +298,7 @@ TEST(Hang, WhatCameMeanwhileIsNeverReadAndTheNodeStartsAgain) {
   EXPECT_EQ(played.effects("hang"), 1u);
 }
 
-// What the process had written when it was killed is on the machine's disk.
+// Only the process is killed, so its unsynced writes still reach the machine's disk.
 TEST(Hang, LosesNothingThatWasWritten) {
   Plan plan = Office(3s);
   plan.faults = {At("hang", 1s + 20ms, 10ms, {"n1"})};  // in the middle of the sync of item 1
@@ -321,7 +320,7 @@ TEST(Crash, MailToTheOldIncarnationIsDeliveredOrDroppedAsAskedFor) {
     for (std::uint64_t item = 1; item <= 30; ++item) {
       const Duration left = 100ms * static_cast<std::int64_t>(item);
       const bool dead = 2s <= left + 1s && left + 1s < 2500ms;
-      const bool old = left < 2500ms && left + 1s >= 2500ms;  // under way at the restart
+      const bool old = left < 2500ms && left + 1s >= 2500ms;  // in flight at the restart
       EXPECT_EQ(handled.contains(item), !dead && !(drop && old)) << "item " << item << ", drop " << drop;
     }
     EXPECT_EQ(played.effects("crash"), 1u) << "and packets are no crashes";
@@ -387,8 +386,8 @@ std::uint64_t Reason(const Played& played, const std::string& reason) {
   return sum;
 }
 
-// 10000 rounds. n0 leads: 1 % of 10000 is 100, five standard deviations are 50. The four others,
-// 0.1 % of 40000: 40 and 32.
+// 10000 rounds. The leader n0 crashes in 1 % of 10000: 100, five standard deviations are 50. The four others crash in
+// 0.1 % of 40000: 40, five standard deviations are 32.
 TEST(Hazard, StrikesAsOftenAsAskedForAndMoreOftenWhoLeads) {
   Plan plan = Office(100s);
   plan.faults = {At("hazard", 0s, 100s, {"all"}, {{"chance", "0.1%"}, {"every", "10ms"}, {"down", "1ns"}})};
@@ -403,9 +402,9 @@ TEST(Hazard, StrikesAsOftenAsAskedForAndMoreOftenWhoLeads) {
   EXPECT_EQ(played.diary.restarted.size(), played.diary.crashed.size());
 }
 
-// n1 gets an item every 100 ms and is writing half of the time, so its 10000 rounds crash it in
-// 1 % of 5000 and 0.1 % of 5000: 55, five standard deviations 37; n4 in 10 of 10000: 16. Crashes cut
-// some syncs short, which takes less than one in a hundred of them.
+// n1 gets an item every 100 ms and is writing half of the time. In 10000 rounds it crashes in 1 % of 5000 plus 0.1 % of
+// 5000: 55, five standard deviations are 37. For n4 the figures are 10 and 16. Crashes cut some syncs short, but fewer
+// than one in a hundred.
 TEST(Hazard, StrikesMoreOftenWhileWritesArePending) {
   Plan plan = Office(100s);
   plan.faults = {At("hazard", 0s, 100s, {"n1", "n4"}, {{"chance", "0.1%"}, {"every", "10ms"}, {"down", "1ns"}})};
@@ -415,7 +414,7 @@ TEST(Hazard, StrikesMoreOftenWhileWritesArePending) {
   EXPECT_GT(Reason(played, "writing"), 20u);
 }
 
-// A node down for 300 ms to 700 ms: of n crashes the mean is 500 ms, one standard deviation 115 ms.
+// The node is down for 300 ms to 700 ms: the mean is 500 ms, and one standard deviation is 115 ms.
 TEST(Hazard, RestartsAfterATimeWithinItsRange) {
   Plan plan = Office(200s);
   plan.faults = {At("hazard", 0s, 200s, {"n2"}, {{"chance", "10%"}, {"every", "100ms"}, {"down", "300ms..700ms"}})};
@@ -436,7 +435,7 @@ TEST(Hazard, RestartsAfterATimeWithinItsRange) {
 
 // --- wipe ------------------------------------------------------------------------------
 
-// Two of five disks may be lost; who has lost one never takes part again.
+// Two of five disks may be lost. A node that has lost its disk never takes part again.
 TEST(Wipe, WhoHasForgottenWhatItPromisedHaltsAndAMajorityOfDisksIsSpared) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     Plan plan = Office(3s);
@@ -456,9 +455,9 @@ TEST(Wipe, WhoHasForgottenWhatItPromisedHaltsAndAMajorityOfDisksIsSpared) {
   }
 }
 
-// --- what is counted ---------------------------------------------------------------------
+// --- counts of effects -------------------------------------------------------------------
 
-// Alone in its plan, each kind that takes processes down is all that does.
+// Each kind is alone in its plan, so it causes every crash.
 TEST(Processes, AsManyCrashesAreCountedAsThereAre) {
   for (const char* kind : {"crash", "crash_at_storage_op", "disk_full", "hang", "hazard", "shutdown", "sync_error",
                            "wipe", "zone_failure"}) {
@@ -468,14 +467,14 @@ TEST(Processes, AsManyCrashesAreCountedAsThereAre) {
       const Played played = Play(plan, {.send = {10ms, 50ms}, .all_send = true, .notes = true}, seed);
       EXPECT_GE(played.diary.crashed.size(), 2u) << kind;
       EXPECT_EQ(played.effects(kind), played.diary.crashed.size()) << kind << ", seed " << seed;
-      if (kind == std::string("wipe")) continue;  // who has lost its disk halts
+      if (kind == std::string("wipe")) continue;  // a node that has lost its disk halts
       EXPECT_EQ(played.diary.restarted.size(), played.diary.crashed.size()) << kind << ", seed " << seed;
     }
   }
 }
 
-// n1 stands still from 1 s to 1.5 s. Down from 0.5 s on, it is kept from starting or not kept from anything; who ran
-// and then crashed stood still all the same, and once.
+// n1 is paused from 1 s to 1.5 s. If it is down from 0.5 s on, the pause counts only if it delays the restart. If it
+// crashes during the pause, the pause counts once.
 TEST(Processes, APauseCountsWhoStandsStillOrIsKeptFromStarting) {
   for (const std::string kind : {"pause", "vm_pause"}) {
     for (const auto& [down, length, effects] :
@@ -490,7 +489,7 @@ TEST(Processes, APauseCountsWhoStandsStillOrIsKeptFromStarting) {
   }
 }
 
-// n1 writes something twice in a second, and starts again after 100 ms to 900 ms.
+// n1 writes twice a second, and restarts after 100 ms to 900 ms.
 TEST(Processes, ThatADiskStopsStartAgainAfterATimeThatIsUniform) {
   const std::vector<FaultPlan> stops{
       Every("crash_at_storage_op", {1ms, 1ms}, {2s, 2s}, {"n1"}, {{"restart", "100ms..900ms"}}),
@@ -554,7 +553,7 @@ TEST(KeepQuorum, IsOffUnlessAskedFor) {
   EXPECT_EQ(kept.spared("crash"), 3u);
 }
 
-// The disk of n1 is lost, and it is kept from starting until 2 s; mail has come by then. It halts and reads none of it.
+// n1 loses its disk and cannot start until 2 s. Messages have arrived by then, but it halts without reading any.
 TEST(Pause, WhoHaltsAtItsEndReadsNoMail) {
   Plan plan = Office(3s);
   plan.disk.budget = DiskBudget::kUnrestricted;
@@ -588,8 +587,8 @@ std::vector<FaultPlan> EverythingOften() {
   return faults;
 }
 
-// Windows of every kind on the same nodes, in every order. When all is over nothing is left: no
-// packet in a slab, nothing in a line, nobody down, slow or standing still, but for who has halted.
+// Windows of every kind on the same nodes, in every order. Afterwards no packet remains in a slab and no event in an
+// inbox. No node is down, slow or paused, except those that have halted.
 RC_GTEST_PROP(Processes, WhateverOverlapsNothingIsLeftBehind, ()) {
   const auto seed = *rc::gen::arbitrary<std::uint64_t>();
   Plan plan = Office(4s);
@@ -625,7 +624,7 @@ RC_GTEST_PROP(Processes, WhateverOverlapsNothingIsLeftBehind, ()) {
                                                          world.physics().network.counts().cut);
 }
 
-// Raft under all of it: every invariant holds, and a snapshot in the middle of it goes on like the original.
+// Raft under all these faults: every invariant holds, and a fork taken midway continues like the original.
 TEST(Processes, RaftSurvivesAllOfThemAtOnce) {
   raft::Config config;
   config.nodes = 5;

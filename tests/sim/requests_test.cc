@@ -1,4 +1,4 @@
-// Requests as data: what clients asked in a run can be asked again, and one left out changes none of the others.
+// Requests as data: the requests of a run can be replayed, and omitting one changes none of the others.
 #include <map>
 #include <memory>
 #include <string>
@@ -46,8 +46,8 @@ Plan Replaying(Plan plan, std::vector<SentRequest> sent) {
   return plan;
 }
 
-// What each request of the storm was: "c1#4" to "n2 Request{Command{Put 3 1000000004}". What follows is how far its
-// client had come, which is what the answers say.
+// Maps each request of the storm to its text: "c1#4" to "n2 Request{Command{Put 3 1000000004}". The rest of the line is
+// cut off, since it shows the client's progress, which depends on the replies.
 std::map<std::string, std::string> Asked(const Report& report) {
   std::map<std::string, std::string> asked;
   for (const std::string& line : report.recording) {
@@ -72,7 +72,7 @@ TEST(Requests, AskedAgainGiveTheSameStorm) {
       ++same;
     }
     EXPECT_EQ(Asked(drawn), Asked(replayed));
-    // What clients ask after the storm is drawn, and who replays has drawn less.
+    // Requests after the storm are drawn at random, and the replay has made fewer draws by then.
     EXPECT_GT(10 * same, 7 * drawn.events) << "seed " << seed;
   }
 }

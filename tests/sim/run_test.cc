@@ -1,4 +1,4 @@
-// Run: when a run ends, and what it says of itself then.
+// Run: when a run ends, and the report that it then gives.
 #include "sim/run.h"
 
 #include <map>
@@ -16,11 +16,11 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Found out only at the end.
+// This violation is detected only at the end of the run.
 struct DebtMade {};
 
-// Breaks three rules, one after the other: after 10 ms each node is the leader of
-// epoch 1, after 20 ms each has two votes in it, and a debt is never paid.
+// Violates three invariants in turn. After 10 ms each node is the leader of epoch 1. After 20 ms each has voted twice
+// in that epoch. Finally, a debt is never paid.
 struct Scoundrel {
   using Message = std::variant<core::None>;
   using Record = std::variant<core::None>;
@@ -109,7 +109,7 @@ TEST(Run, KeepsGoingToTheEndIfAskedAndStillReportsTheFirstViolation) {
   EXPECT_EQ(report.violation->node, stopped.violation->node);
 }
 
-// It reports the violation that was asked for, and ends with it.
+// The run reports the violation that the plan names, and ends there.
 TEST(Run, GoesOnToTheRuleThatThePlanNames) {
   const sim::Report later = Play(false, 1000, "vote-once");
   EXPECT_EQ(later.violation->monitor, "vote-once");
@@ -122,7 +122,7 @@ TEST(Run, GoesOnToTheRuleThatThePlanNames) {
   EXPECT_EQ(Play(false, 1000, "election-safety").events, Play(false).events);
 }
 
-// What was violated is never forgotten for what was not.
+// An actual violation is still reported if the named invariant holds.
 TEST(Run, ReportsTheFirstViolationIfTheNamedOneNeverComes) {
   const sim::Report report = Play(false, 1000, "deadlock-freedom");
   EXPECT_EQ(Outcomes(report).at("deadlock-freedom"), sim::Outcome::kHolds);

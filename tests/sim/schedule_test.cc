@@ -1,5 +1,5 @@
-// The order of what is due at the same instant: as scheduled, at random, or by
-// priorities that change at random moments.
+// The order of events that are due at the same instant: as scheduled, random, or by priorities that change at random
+// moments.
 #include "sim/schedule.h"
 
 #include <algorithm>
@@ -51,7 +51,7 @@ TEST(Schedule, PctGivesEachNodeAPriorityOfItsOwnAndKeepsIt) {
   EXPECT_EQ(schedule.RankOf(Schedule::Stream::kNodes, 3, chooser), before) << "depth 1 is a fixed order";
 }
 
-// Every permutation of three nodes is as likely: 6000 seeds, 1000 each, five sigma 145.
+// Every permutation of three nodes is equally likely: 6000 seeds, 1000 each, five sigma 145.
 TEST(Schedule, PctDrawsEveryOrderOfTheNodesAlike) {
   std::map<std::array<std::uint32_t, 3>, int> orders;
   for (std::uint64_t seed = 0; seed < 6000; ++seed) {

@@ -1,4 +1,4 @@
-// Whether clients are served, and whom that is held against.
+// Gaps in the service to clients, and when a gap counts against the protocol.
 #include "sim/service.h"
 
 #include <chrono>

@@ -65,7 +65,7 @@ TEST(Slab, CopiesAreIndependent) {
   EXPECT_EQ(original.size(), 1u);
 }
 
-// Putting a value that lies in the slab itself, at the moment it grows.
+// Puts a value that is stored in the slab itself, just when the slab must grow.
 TEST(Slab, AValueMayComeFromTheSlab) {
   Slab<std::string> slab;
   const std::uint32_t first = slab.Put(std::string(100, 'x'));

@@ -1,5 +1,5 @@
-// Tapes: the windows that had begun when a run ended early are all that it takes to make it again, in any order of what
-// is due at the same instant.
+// Fault schedules (tapes): the windows that had begun when a run ended early are enough to repeat that run. This holds
+// for every ordering of simultaneous events.
 #include <memory>
 
 #include "gtest/gtest.h"
@@ -33,7 +33,7 @@ Plan Storm(TieOrder order) {
   return plan;
 }
 
-// As far as a run gets that is ended by what a monitor sees.
+// Stops early, like a run that a monitor ends with a violation.
 World<Node> PlayUntil(const Plan& plan, std::uint64_t seed) {
   World<Node> world(std::make_shared<Plan>(plan), raft::Config{}, Shape{5, 5}, seed);
   harness::Start(world);

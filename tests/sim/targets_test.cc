@@ -1,4 +1,4 @@
-// Targets: what each word resolves to, by what the nodes have announced.
+// Targets: the nodes that each target resolves to, given the facts that the nodes have announced.
 #include "sim/targets.h"
 
 #include <algorithm>
@@ -20,7 +20,7 @@ constexpr std::uint32_t kNodes = 8;  // n5 to n7 are applications
 
 using Nodes = std::vector<std::uint32_t>;
 
-// Five members in three regions, whose roles are what the test says.
+// Five members in three regions. The test sets their roles.
 struct Cluster {
   explicit Cluster(std::uint32_t members = kMembers, bool regions = true) {
     if (regions) plan.regions = {{"north", 2}, {"south", 2}, {"islands", 1}};
@@ -39,7 +39,7 @@ struct Cluster {
     return nodes;
   }
 
-  // Everybody whom the target ever hits in so many windows, one at a time.
+  // Every node that the target selects in `draws` windows, one node per window.
   std::set<std::uint32_t> Ever(std::string_view target, int draws = 200) {
     std::set<std::uint32_t> ever;
     for (int i = 0; i < draws; ++i) {
@@ -178,7 +178,7 @@ TEST(Targets, AMinorityNeverReachesAMajorityAndAMajorityAlwaysDoes) {
     }
     const std::size_t majority = core::Majority(members);
     EXPECT_EQ(*small.begin(), 1u);
-    // Of two, one is as few as can be, and no majority either.
+    // With two members, the smallest possible set is one node, which is not a majority either.
     EXPECT_EQ(*small.rbegin(), std::max<std::size_t>(1, members - majority));
     EXPECT_LT(*small.rbegin(), majority);
     EXPECT_EQ(*large.begin(), majority);
@@ -186,8 +186,8 @@ TEST(Targets, AMinorityNeverReachesAMajorityAndAMajorityAlwaysDoes) {
   }
 }
 
-// Of five nodes 1 or 2 are a minority and 3 to 5 a majority, each number and each node alike: on the average 1.5 and 4
-// of them. Of 9000 draws; five standard deviations are at most 237 each.
+// Of five nodes, a minority has 1 or 2 and a majority 3 to 5, on average 1.5 and 4. Each size and each node is equally
+// likely. Over 9000 draws, five standard deviations are at most 237 for each count.
 TEST(Targets, MinoritiesAndMajoritiesHaveEachSizeAndEachNodeAlike) {
   Cluster cluster;
   std::map<std::size_t, int> small, large;
@@ -234,7 +234,7 @@ TEST(Targets, WhatNobodyKnowsIsAnErrorThatSaysWhatToWrite) {
   EXPECT_NE(message("nobody").find("shortest_log, trigger, voter, zone, "), std::string::npos) << message("nobody");
 }
 
-// What `faultline list targets` shows, a scenario may write.
+// A scenario may use every target that `faultline list targets` shows.
 TEST(Targets, AllThatAreListedExist) {
   std::vector<std::string> roles;
   for (const Target& target : Targets()) {

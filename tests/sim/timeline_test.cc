@@ -1,4 +1,4 @@
-// A timeline agrees with what the engine counts by itself, and changes nothing.
+// A timeline agrees with the engine's own counts, and does not change the run.
 #include "sim/timeline.h"
 
 #include <algorithm>

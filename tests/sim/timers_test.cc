@@ -1,4 +1,4 @@
-// Timers of one host: never early on its own clock, and cheap to put off.
+// Timers of one host: never early on the host's own clock, and cheap to postpone.
 #include "sim/timers.h"
 
 #include <chrono>
@@ -59,13 +59,13 @@ TEST(Timers, AClockThatGoesFasterBringsItsTimersForward) {
   EXPECT_EQ(timers.slots[slot].fires_at, TrueTime{100ms});
 }
 
-// After a pause: what came due meanwhile fires now.
+// After a pause, overdue timers fire immediately.
 TEST(Timers, NothingIsScheduledForThePast) {
   const Clock clock;
   Timers<int> timers;
   const std::uint32_t slot = timers.SlotFor(kElection);
   timers.Arm(slot, 100ms, clock, TrueTime{});
-  timers.slots[slot].queued = false;  // its event came while the node stood still
+  timers.slots[slot].queued = false;  // its event came while the node was paused
   EXPECT_TRUE(timers.Schedule(slot, clock, TrueTime{1s}));
   EXPECT_EQ(timers.slots[slot].fires_at, TrueTime{1s});
 }

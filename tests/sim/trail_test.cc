@@ -1,4 +1,4 @@
-// The trail: it leaves out nothing, costs a run nothing, and stays short.
+// The trail omits no change, does not affect the run, and stays short.
 #include "sim/trail.h"
 
 #include <map>
@@ -29,7 +29,7 @@ Latency Uniform(core::Duration min, core::Duration max) {
   return latency;
 }
 
-// Nodes that crash, stand still and lose their leader, all within a second.
+// Nodes crash, pause and lose their leader, all within a second.
 Plan Stormy(core::Duration storm) {
   Plan plan;
   plan.name = "test";
@@ -61,7 +61,7 @@ Report RunPlan(const Plan& plan, std::uint64_t seed, bool trail) {
   return harness::Run<Node>(plan, config, {plan.nodes, plan.nodes}, {.seed = seed, .trail = trail});
 }
 
-// What the changes alone say of each node's fields at the end, "n3 term" to "t7".
+// The final value of each node's fields according to the trail's changes alone: "n3 term" to "t7".
 std::map<std::string, std::string> LastValues(const Trail& trail) {
   std::map<std::string, std::string> last;
   for (const std::string& change : trail.changes) {
@@ -80,7 +80,7 @@ std::vector<std::string> ValuesOf(const Node& node, const std::vector<internal::
   return values;
 }
 
-// An event that changes a node which the world does not call touched would be missing here.
+// This fails if an event changes a node that the world does not report as touched.
 TEST(Trail, FollowedToItsEndGivesTheStateOfEveryNode) {
   std::uint64_t events = 0, crashes = 0;
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {

@@ -1,4 +1,4 @@
-// Unreplicated nodes: no quorum, no healed core and no budget of disks does without them.
+// Unreplicated nodes: every quorum and every healed core must include them, and the disk budget must spare them.
 #include <algorithm>
 #include <cstdint>
 #include <set>

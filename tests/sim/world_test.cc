@@ -1,4 +1,4 @@
-// The world as a whole: time, faults, the two acts of a run, and the digest.
+// The world as a whole: time, faults, the two phases of a run, and the digest.
 #include "sim/world.h"
 
 #include <algorithm>
@@ -26,7 +26,7 @@ using core::Duration;
 using core::Index;
 using raft::Node;
 
-// Five replicas and three clients on a healthy network; tests add what goes wrong.
+// Five replicas and three clients on a healthy network. Tests add the faults.
 Plan Quiet() {
   Plan plan;
   plan.name = "test";
@@ -106,9 +106,9 @@ TEST(World, TimeNeverGoesBack) {
   }
 }
 
-// --- what is due at the same instant -------------------------------------------------
+// --- events at the same instant ------------------------------------------------------
 
-// A timer finds its event by number, and the rank is part of it.
+// A timer finds its event by sequence number, which includes the rank.
 TEST(World, EveryTieOrderServesTheClients) {
   std::set<core::Fingerprint> digests;
   for (const SchedulePlan& schedule : {SchedulePlan{}, SchedulePlan{TieOrder::kRandom, 0, 1ms},
@@ -123,7 +123,7 @@ TEST(World, EveryTieOrderServesTheClients) {
   EXPECT_EQ(digests.size(), 4u) << "each order is another run";
 }
 
-// Packets that arrive on a grid meet there.
+// Arrival times are rounded to the quantum, so packets arrive at the same instant.
 TEST(World, AQuantumMakesTies) {
   Plan plan = Quiet();
   plan.schedule.quantum = 1ms;
@@ -203,14 +203,14 @@ TEST(Faults, EveryKindDoesSomethingAndSaysSo) {
     ASSERT_EQ(report.faults.size(), 1u);
     EXPECT_EQ(report.faults[0].kind, kind->name);
     EXPECT_GT(report.faults[0].windows, 0u) << kind->name;
-    // Raft asks for no bounds on the time, so none that it gets can be wrong; and nobody exports spans to it.
+    // Raft requests no bounds on the time, so none can be wrong. It also receives no exported spans.
     const bool unnoticed = kind->name == "clock_bound_violated" || kind->name == "export_refusal";
     EXPECT_EQ(report.faults[0].effects == 0, unnoticed) << kind->name;
     EXPECT_FALSE(report.violation) << kind->name << ": " << report.violation->explanation;
   }
 }
 
-// On a network that does nothing of the kind by itself, a fault has as many effects as there are packets with its fate.
+// On a network without natural faults, a fault's number of effects equals the number of packets with that fate.
 TEST(Faults, AsManyPacketsAreCountedAsMeetTheirFate) {
   using Parameters = std::vector<core::Parameter>;
   const std::vector<std::tuple<std::string, Parameters, std::uint64_t MessageCounts::*>> fates{
@@ -250,7 +250,7 @@ TEST(Faults, WindowsAreDrawnInsideTheStorm) {
   }
 }
 
-// In times of quiet no window is open. The others are as they would be, or end when it begins.
+// No window is open during a quiet period. Each remaining window is unchanged, or ends when the quiet period begins.
 TEST(Faults, TimesOfQuietEndWindowsAndChangeNoOther) {
   const Plan stormy = Stormy();
   Plan calmer = stormy;
@@ -284,7 +284,7 @@ TEST(Faults, TimesOfQuietEndWindowsAndChangeNoOther) {
   EXPECT_GT(gone, 100u);
 }
 
-// By kind, since the place of a fault in its plan is what changes.
+// Keyed by kind, since the tests change a fault's position in its plan.
 std::multimap<std::string, std::pair<Duration, Duration>> TimesByKind(const Plan& plan) {
   std::multimap<std::string, std::pair<Duration, Duration>> times;
   for (const ActiveFault& active : WindowsOf(plan, 1)) {
@@ -304,7 +304,7 @@ TEST(Faults, TakingOneFaultOutLeavesTheWindowsOfTheOthers) {
   }
 }
 
-// Not one window twice: two faults that ask for the same are two faults.
+// Two identical faults draw different windows.
 TEST(Faults, TwinsDrawForThemselves) {
   Plan plan = Quiet();
   plan.faults = {Every("crash", {100ms, 1s}, {100ms, 1s}), Every("crash", {100ms, 1s}, {100ms, 1s})};
@@ -314,7 +314,8 @@ TEST(Faults, TwinsDrawForThemselves) {
   EXPECT_EQ(times.size(), windows.size());
 }
 
-// In the runs themselves too: who is hit is drawn when the window begins, in a world that the other fault has changed.
+// This also holds in real runs, where victims are drawn when the window begins, in a world that the other fault has
+// changed.
 TEST(Faults, AddingOneLeavesTheWindowsAndVictimsOfTheOther) {
   const auto windows_of = [](const Report& report, std::string_view kind) {
     std::vector<std::pair<std::pair<Duration, Duration>, core::List<core::NodeId>>> windows;
@@ -351,7 +352,7 @@ TEST(Faults, ReplayedWindowsMakeTheSameRun) {
   }
 }
 
-// Who wrote the windows may have made the storm shorter since. Whatever is healed is left alone then.
+// The storm may have been shortened after the windows were recorded. No window may then affect the healed cluster.
 TEST(Faults, NothingBeginsBehindTheStorm) {
   const Report quiet = RunPlan(Quiet(), 1);
   Plan plan = Quiet();
@@ -369,7 +370,7 @@ TEST(Faults, NothingBeginsBehindTheStorm) {
   EXPECT_EQ(struck.windows[0].end, plan.storm);
 }
 
-// After a window the world is as it was: all kinds at once, then calm weather.
+// All kinds of fault overlap, and then end. Afterwards the world is as it was before.
 TEST(Faults, AWindowThatEndedLeavesNothingBehind) {
   Plan plan = Stormy();
   plan.core = Core::kAll;
@@ -440,10 +441,10 @@ TEST(Faults, WhatArrivesAtACrashedNodeIsLost) {
   EXPECT_GT(report.messages.dead, 0u);
 }
 
-// --- what is on the wire ---------------------------------------------------------------
+// --- packets on the wire ---------------------------------------------------------------
 
-// Messages, requests and replies alike: one of twenty has a flipped bit, and none of those gets through. Of what was
-// sent the rest arrives, but for what is still under way at the end.
+// One in twenty messages, requests and replies has a flipped bit, and none of those is delivered. All others arrive,
+// unless they are still in flight at the end.
 TEST(Wire, ChecksumsRefuseWhatIsCorrupted) {
   Plan plan = Quiet();
   plan.peer.corrupt = plan.client.corrupt = {Ratio::kBillion / 20};
@@ -451,7 +452,7 @@ TEST(Wire, ChecksumsRefuseWhatIsCorrupted) {
   const Report report = RunPlan(plan, 1);
   const MessageCounts& counts = report.messages;
   EXPECT_FALSE(report.violation);
-  // Five standard deviations around a twentieth; the few that a node sends itself are safe.
+  // Five standard deviations around a twentieth. The few messages that a node sends itself are never corrupted.
   const double expected = static_cast<double>(counts.sent + counts.duplicated) / 20;
   EXPECT_NEAR(static_cast<double>(counts.corrupted), expected, 5 * std::sqrt(expected));
   EXPECT_GT(report.requests->timed_out, 0u) << "a request or a reply was refused";
@@ -469,7 +470,8 @@ TEST(Wire, ACorruptionFaultIsRefusedTooAndCounted) {
   EXPECT_EQ(report.faults[0].effects, report.messages.corrupted);
 }
 
-// A line so fast that any packet takes less than a nanosecond is a line without limits; a slow one is not.
+// A link on which every packet takes less than a nanosecond behaves as if it had no bandwidth limit. A slow link does
+// not.
 TEST(Wire, SizesMatterWhereBandwidthIsScarce) {
   Plan fast = Quiet(), slow = Quiet();
   fast.peer.bandwidth = 1'000'000'000'000;
@@ -511,7 +513,7 @@ TEST(Settle, OutsideTheCoreNobodyIsHeardAgain) {
   }
 }
 
-// The crash lasts longer than the storm: who is in the core comes back, the others never.
+// The crash outlasts the storm. Nodes in the core restart, and the others stay down.
 TEST(Settle, WhatIsDownOutsideTheCoreStaysDown) {
   bool some_stay = false, some_return = false;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {

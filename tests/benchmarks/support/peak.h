@@ -1,4 +1,4 @@
-// How much memory something takes at most.
+// Measures peak memory.
 #pragma once
 
 #include <malloc.h>
@@ -9,13 +9,13 @@
 
 namespace benchmarks {
 
-// What the process holds at most while this lives, beyond what it held before (Linux).
+// The process's peak memory during this object's lifetime, minus its memory at construction (Linux).
 class Peak {
  public:
   Peak() {
-    malloc_trim(0);  // what was freed must not be taken for what is held
+    malloc_trim(0);  // freed memory must not count as resident
     if (std::FILE* file = std::fopen("/proc/self/clear_refs", "w")) {
-      std::fputs("5", file);  // the high water mark goes down to what is held
+      std::fputs("5", file);  // resets the high water mark to the current resident set
       std::fclose(file);
     }
     before_ = Bytes("VmRSS:");
