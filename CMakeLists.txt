@@ -80,7 +80,7 @@ function(faultline_proto target)
 endfunction()
 faultline_proto(faultline_otlp_proto protocols/tracing/otlp.proto)
 faultline_proto(faultline_scenario_proto scenarios/scenario.proto)
-faultline_proto(faultline_fuzz_proto tools/experiments/fuzz.proto)
+faultline_proto(faultline_fuzz_proto tools/fuzzing/fuzz.proto)
 
 add_library(faultline_options INTERFACE)
 if(PROJECT_IS_TOP_LEVEL)
@@ -126,12 +126,15 @@ list(FILTER EMBEDDED EXCLUDE REGEX "/decoded.jsonl$")  # a readable copy of the 
 list(SORT EMBEDDED)
 faultline_embed(${PROJECT_BINARY_DIR}/scenarios/embedded.cc scenarios EmbeddedFiles ${PROJECT_SOURCE_DIR}/scenarios ${EMBEDDED})
 file(GLOB SCENARIO_SOURCES CONFIGURE_DEPENDS scenarios/*.cc)
+# These two work on scenarios alone, and released programs find them in this library.
+set(SCENARIO_SHRINKING ${PROJECT_SOURCE_DIR}/tools/shrinking/reduce.cc ${PROJECT_SOURCE_DIR}/tools/shrinking/sketch.cc)
+list(APPEND SCENARIO_SOURCES ${SCENARIO_SHRINKING})
 add_library(faultline_scenarios STATIC ${SCENARIO_SOURCES} ${PROJECT_BINARY_DIR}/scenarios/embedded.cc)
 target_link_libraries(faultline_scenarios PUBLIC faultline_sim faultline_scenario_proto)
 
 # The command line is built from libraries, so that tests can link it too: the protocol bindings, and the rest.
 file(GLOB TOOLS CONFIGURE_DEPENDS tools/*.cc tools/*/*.cc)
-list(REMOVE_ITEM TOOLS ${PROJECT_SOURCE_DIR}/tools/main.cc)
+list(REMOVE_ITEM TOOLS ${PROJECT_SOURCE_DIR}/tools/main.cc ${SCENARIO_SHRINKING})
 # A generated file binds each header that has a kSummary, so adding a protocol means adding only its header. A protocol
 # that replicates a state machine defines NodeOf; a standalone protocol defines Node.
 file(GLOB HEADERS CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} protocols/*/*.h)
@@ -194,6 +197,7 @@ add_executable(faultline $<TARGET_OBJECTS:faultline_bindings> $<TARGET_OBJECTS:f
 target_link_libraries(faultline PRIVATE faultline_scenarios faultline_protocols faultline_consistency
   faultline_fuzz_proto CLI11::CLI11 Threads::Threads)
 
+include(tools/moved_headers.cmake)
 include(tools/program.cmake)
 faultline_reads_zstd(faultline)
 

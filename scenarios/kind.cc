@@ -61,8 +61,8 @@ std::string FileAsTyped(const std::string& path) {
 // The advice for a file that is neither a scenario nor a seed file.
 std::string Elsewhere(FileKind kind, const std::string& file) {
   if (kind == FileKind::kHistory)
-    return absl::StrCat("is a history of clients; `" + ProgramName() + " check ", file, "` judges it");
-  const std::string traces = absl::StrCat("`" + ProgramName() + " run flagship --traces ", file, "`");
+    return absl::StrCat("is a history of clients; `", ProgramName(), " check ", file, "` judges it");
+  const std::string traces = absl::StrCat("`", ProgramName(), " run flagship --traces ", file, "`");
   if (kind == FileKind::kTraces) return "has recorded traces; " + traces + " plays them to a scenario with collectors";
   if (kind == FileKind::kBinary) return "is no text; if it has recorded traces, " + traces + " plays them";
   return "";
@@ -112,12 +112,11 @@ absl::Status InsteadOfScenario(const std::string& path) {
   const auto [kind, unpacks] = BeginningOf(path);
   if (kind == FileKind::kPacked) return SayUnpack(path, unpacks);
   if (kind == FileKind::kSeedFile)
-    return Say(path, absl::StrCat("is a seed file; `" + ProgramName() + " replay ", file, "` runs it again"));
+    return Say(path, absl::StrCat("is a seed file; `", ProgramName(), " replay ", file, "` runs it again"));
   if (kind == FileKind::kJson || kind == FileKind::kYaml) {
     return Say(path, absl::StrCat("is ", std::string(NameOf(kind)),
-                                  "; a scenario is Protobuf text, as in `cluster { protocol: \"raft\" nodes: 5 }`: "
-                                  "`" +
-                                      ProgramName() + " list quiet >mine.txtpb` writes one to begin with"));
+                                  "; a scenario is Protobuf text, as in `cluster { protocol: \"raft\" nodes: 5 }`: `",
+                                  ProgramName(), " list quiet >mine.txtpb` writes one to begin with"));
   }
   return Say(path, Elsewhere(kind, file));
 }
@@ -131,8 +130,8 @@ absl::Status InsteadOfSeedFile(const std::string& path) {
                                   "` runs it, and with `--save x.seed` writes a seed file"));
   }
   if (kind == FileKind::kJson || kind == FileKind::kYaml) {
-    return Say(path, absl::StrCat("is ", std::string(NameOf(kind)),
-                                  "; want a seed file: `" + ProgramName() + " run SCENARIO --save x.seed` writes one"));
+    return Say(path, absl::StrCat("is ", std::string(NameOf(kind)), "; want a seed file: `", ProgramName(),
+                                  " run SCENARIO --save x.seed` writes one"));
   }
   return Say(path, Elsewhere(kind, file));
 }
@@ -146,7 +145,7 @@ absl::Status InsteadOfHistory(const std::string& path) {
                                   " --history history.jsonl` writes the history of its clients"));
   }
   if (kind == FileKind::kSeedFile)
-    return Say(path, absl::StrCat("is a seed file; `" + ProgramName() + " replay ", file, "` runs it again"));
+    return Say(path, absl::StrCat("is a seed file; `", ProgramName(), " replay ", file, "` runs it again"));
   return kind == FileKind::kTraces ? Say(path, Elsewhere(kind, file)) : absl::OkStatus();
 }
 

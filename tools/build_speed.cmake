@@ -67,6 +67,9 @@ if(FAULTLINE_UNITY)
   foreach(source ${TOOLS})
     cmake_path(GET source PARENT_PATH folder)
     cmake_path(GET folder STEM group)
+    if(group MATCHES "shrinking|fuzzing")  # a group of their own would parse the same headers again
+      set(group experiments)
+    endif()
     if(source MATCHES "compar|margin|sweep|check_command|judgement")  # their identifiers clash with those of fuzzing
       set(group comparing)
     endif()

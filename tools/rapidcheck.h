@@ -14,7 +14,7 @@
 #include <string>
 
 #include "rapidcheck.h"
-#include "tools/experiments/drawn_run.h"
+#include "tools/shrinking/drawn_run.h"
 
 namespace tools {
 

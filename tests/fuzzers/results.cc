@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "tests/fuzzers/round_trip.h"
-#include "tools/experiments/fuzz_results.h"
+#include "tools/fuzzing/fuzz_results.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   fuzzers::RoundTrip(

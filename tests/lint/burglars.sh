@@ -27,7 +27,8 @@ symbols() {
 fresh_tree() {
   rm -rf "$tree"
   for folder in protocols/core protocols/raft protocols/tracing protocols/consensus protocols/machines protocols/collector \
-    protocols/clocks protocols/convergence protocols/dissemination protocols/coordination sim/faults invariants scenarios tools tests; do
+    protocols/clocks protocols/convergence protocols/dissemination protocols/coordination sim/faults invariants scenarios \
+    tools/experiments tools/views tools/other tests; do
     mkdir -p "$tree/$folder"
   done
   echo '#include <CLI/CLI.hpp>' >"$tree/tools/commands.cc"
@@ -65,6 +66,11 @@ text() {
   rejects includes protocols/tracing/a.h '#include "protocols/collector/agent.h"'
   rejects includes protocols/collector/a.h '#include "invariants/verdict.h"'
   rejects includes protocols/raft/a.h '#include "protocols/core/types.h"'
+  rejects includes tools/a.h '#include "tools/views/terminal.h"'
+  rejects includes tools/experiments/a.h '#include "tools/views/terminal.h"'
+  rejects includes tools/views/a.h '#include "tools/options.h"'
+  rejects includes tools/other/a.h '#include "tools/catalog.h"'
+  accepts includes tools/views/a.h '#include "tools/experiments/experiment.h"'
   rejects includes sim/a.h '#include "protocols/consensus/raft.h"'
   rejects includes sim/faults/a.cc '#include "scenarios/scenario.pb.h"'
   rejects includes sim/a.h '#include <google/protobuf/message.h>'

@@ -32,6 +32,18 @@ BEGIN {
   may["scenarios"] = "absl protocols/core sim protobuf topology"
   may["tools"] = "everything"
   may["tests"] = "everything"
+
+  # The layers inside tools/, lowest first. A file may include its own layer and lower ones.
+  count = split("base experiments shrinking views pictures fuzzing commands conformance", layers, " ")
+  for (i = 1; i <= count; ++i) rank[layers[i]] = i
+  # These stay directly in tools/, where users include them.
+  layer_of["tools/rapidcheck.h"] = "shrinking"
+  layer_of["tools/options.h"] = layer_of["tools/commands.h"] = layer_of["tools/main.cc"] = "commands"
+}
+
+function layer(path,  parts) {
+  if (path in layer_of) return layer_of[path]
+  return split(path, parts, "/") > 2 ? parts[2] : "base"
 }
 
 function folder(path,  parts) {
@@ -68,7 +80,11 @@ function reject(why) {
 
   if (!(from in may)) reject(from "/ is not in the table of tests/lint/includes.sh: say what it may include")
   else if (to == "") reject("\"" target "\": write the path from the root of the repository")
-  else if (may[from] != "everything" && to != from && to != "standard" && index(" " may[from] " ", " " to " ") == 0)
+  else if (from == "tools" && to == "tools") {
+    if (!(layer(FILENAME) in rank)) reject("tools/" layer(FILENAME) "/ is not a layer of tests/lint/includes.sh")
+    else if (!(layer(target) in rank) || rank[layer(target)] > rank[layer(FILENAME)])
+      reject("the layer " layer(FILENAME) " of tools/ must not include " target)
+  } else if (may[from] != "everything" && to != from && to != "standard" && index(" " may[from] " ", " " to " ") == 0)
     reject(from "/ must not include " target)
 }
 

@@ -1,21 +1,21 @@
-// Hunter: looks for the bug of one mutant. Linked once per mutant, with the one file that is
-// compiled against its headers.
+// Hunter: searches for the bug of one mutant. It is linked once per mutant, with the one file that is compiled against
+// the patched headers.
 //
 //   HUNTER [--runs N] [--seconds S] [--bases B] [--shrink EVENTS] [--story FILE]… SCENARIO…
 //
-// A hunt makes run i of the scenarios in turn, with seed base + i, until a monitor is violated or
-// it has made N runs or used S seconds of CPU. There are B of them, from bases far apart: how long
-// one takes is luck. What a monitor saw is shrunk, if EVENTS may be spent on it. Then the mutant tells the stories,
-// golden conversations that it should spoil.
+// A hunt runs the scenarios in turn, run i with seed base + i. It ends at a violation, after N runs, or after S seconds
+// of CPU. The time to a kill is random, so there are B hunts, from widely spaced base seeds. With --shrink, each
+// violation is shrunk with a budget of EVENTS events. Then the hunter runs each --story, a conversation that the mutant
+// should fail.
 //
-// Everything happens in children. A mutant may break what a CHECK stands on, or loop for ever; that
-// ends its process, and is a kill. Prints a line per hunt and story, for tests/mutants/hunt to read:
+// All runs take place in child processes, because a mutant may fail a CHECK or loop forever. Both end the child and
+// count as a kill. The output, which tests/mutants/hunt reads, has one line per hunt, shrunk cause and conversation:
 //
 //   hunt base=1 killed_by=election-safety scenario=swarm runs=14 seed=14 cpu_ms=310 what=n1 and n2 …
 //   cause base=1 found=yes faults=9>2 requests=214>1 nodes=7>3 clients=9>1 settings=31>4 events=18226>143 again=12 …
 //   story name=figure_8 outcome=fails what=line 12: …
 //
-// `again`: of 64 seeds that have nothing to do with the hunt, so many do the same with what is left.
+// `again` is the number of 64 unrelated seeds with which the shrunk run violates the same invariant.
 #include "tests/mutants/hunter.h"
 
 #include <sys/resource.h>
@@ -41,13 +41,12 @@
 #include "tools/catalog.h"
 #include "tools/exit_code.h"
 #include "tools/experiments/experiment.h"
-#include "tools/experiments/shrinker.h"
+#include "tools/shrinking/shrinker.h"
 
 namespace {
 
-constexpr std::uint64_t kBetweenBases = 1'000'000;  // more than anybody's runs: no seed is tried twice
-// A run that needs more of either is stuck in one moment, or in one step; those of a healthy protocol take
-// milliseconds.
+constexpr std::uint64_t kBetweenBases = 1'000'000;  // the upper limit of --runs, so no seed is tried twice
+// A run that exceeds either limit is stuck at one instant or in one step. Runs of a correct protocol take milliseconds.
 constexpr std::string_view kMostEvents = "run.max_events=20000000";
 constexpr rlim_t kMostSecondsOfOne = 120;
 
@@ -55,18 +54,18 @@ struct Orders {
   std::uint64_t runs = 20'000;
   std::uint64_t seconds = 600;
   std::uint64_t bases = 5;
-  std::uint64_t shrink_events = 0;  // none is shrunk
+  std::uint64_t shrink_events = 0;  // 0: do not shrink
   std::vector<std::string> stories;
   std::vector<std::string> scenarios;
 };
 
-// What a child tells of its work, in memory that outlives it.
+// A child's results, in shared memory that outlives the child.
 struct Told {
-  std::uint64_t runs = 0;    // begun
-  std::uint64_t cpu_ms = 0;  // when the last one began, or at the end
-  char killer[64] = {};      // empty: none
+  std::uint64_t runs = 0;    // started
+  std::uint64_t cpu_ms = 0;  // at the start of the last run, or at the end
+  char killer[64] = {};      // empty: the mutant survived
   char what[400] = {};
-  char steps[200] = {};  // how much smaller its cause became
+  char steps[200] = {};  // the sizes before and after shrinking
 };
 
 template <std::size_t kSize>
@@ -83,12 +82,12 @@ void Tell(char (&place)[kSize], std::string text) {
 
 std::uint64_t CpuMilliseconds() { return static_cast<std::uint64_t>(std::clock()) / (CLOCKS_PER_SEC / 1000); }
 
-// A child that has not told who killed the mutant may show it by its end.
+// Derives the killer from the exit status of a child that ended abnormally.
 void TellEnd(int status, Told& told) {
   const int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
   const int signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
   if (code == tools::kAsExpected) return;
-  if (code == tools::kCouldNotRun) std::_Exit(code);  // and it has said why
+  if (code == tools::kCouldNotRun) std::_Exit(code);  // the child has printed the reason
   if (signal == SIGINT || signal == SIGTERM || signal == SIGKILL) {
     Refuse("error: a hunt was stopped from outside, by signal " + std::to_string(signal) +
            "\n  9 is out of memory, as a rule: hunt fewer at a time, or raise the limit");
@@ -96,7 +95,7 @@ void TellEnd(int status, Told& told) {
   Tell(told.killer, code == tools::kInternalError ? "CHECK" : signal == SIGXCPU ? "endless-run" : "crash");
 }
 
-// From now on, for one run or story.
+// Sets the CPU limit for the next run or conversation.
 void LimitCpu() {
   rlimit limit{};
   CHECK(getrlimit(RLIMIT_CPU, &limit) == 0);
@@ -104,7 +103,7 @@ void LimitCpu() {
   CHECK(setrlimit(RLIMIT_CPU, &limit) == 0);
 }
 
-// What `work` tells, whatever becomes of its process.
+// Runs `work` in a child and returns its results, even if the child crashes.
 template <class Work>
 Told WhatIsToldBy(Work&& work) {
   auto [told, status] = harness::InChild<Told>(work);
@@ -114,7 +113,7 @@ Told WhatIsToldBy(Work&& work) {
 
 // --- hunts ------------------------------------------------------------------------
 
-// Scenarios may have been written for another protocol.
+// Overrides the protocol, because a scenario may have been written for another one.
 std::vector<tools::Experiment> Load(const std::vector<std::string>& scenarios) {
   const std::vector<std::string> sets{"cluster.protocol=" + std::string(hunter::Protocol()), std::string(kMostEvents)};
   std::vector<tools::Experiment> experiments;
@@ -191,7 +190,8 @@ std::string Steps(const tools::ShrinkOutcome& outcome) {
          Step("settings", from.settings, to.settings) + Step("events", outcome.first.events, outcome.last.events);
 }
 
-// How many of 64 other seeds do it: a change of the code that draws everything anew is no worse.
+// Counts the seeds, of 64 others, that give the same violation. This estimates whether the cause would survive a code
+// change that re-randomises the whole run.
 std::uint64_t CountAgain(const scenarios::SeedFile& cause, const std::string& monitor) {
   constexpr std::uint64_t kFar = std::uint64_t{1} << 40, kSeeds = 64;
   std::uint64_t again = 0;
@@ -204,7 +204,7 @@ std::uint64_t CountAgain(const scenarios::SeedFile& cause, const std::string& mo
   return again;
 }
 
-// Of the run with this seed, which a monitor refused.
+// Shrinks the run with this seed, which violated an invariant.
 void ShrinkRun(const tools::Experiment& experiment, std::uint64_t seed, const Orders& orders, Told& told) {
   LimitCpu();
   const auto drawn = tools::ForSeed(experiment, seed);
@@ -214,7 +214,7 @@ void ShrinkRun(const tools::Experiment& experiment, std::uint64_t seed, const Or
       scenarios::SeedFileOf(drawn->scenario, *report, tools::OwnInput(*drawn), "of a mutant");
   const auto outcome = tools::Shrink(found, {.max_events = orders.shrink_events}, [](const tools::ShrinkOutcome&) {});
   if (!outcome.ok()) return Tell(told.what, std::string(outcome.status().message()));
-  // What is left must do it once more, from its text.
+  // The shrunk seed file must reproduce the violation by itself.
   const auto again = tools::Recorded(outcome->last.file, "of a mutant");
   if (!again.ok() || again->expected().monitor() != report->violation->monitor)
     return Tell(told.what, "what was left does not do it");
@@ -238,7 +238,7 @@ void ShrinkCause(const tools::Experiment& experiment, std::uint64_t base, std::u
 
 // --- stories ----------------------------------------------------------------------
 
-// "line 12: want "…", got "…"", of the first line that is not as written; empty: all are.
+// Describes the first differing line, as `line 12: want "…", got "…"`. Empty if the texts are equal.
 std::string FirstDifference(const std::string& written, const std::string& played) {
   std::istringstream wants(written), gots(played);
   for (int number = 1;; ++number) {
@@ -270,7 +270,7 @@ void TellStory(const std::string& file) {
               told.killer[0] == '\0' ? "passes" : "fails", told.what);
 }
 
-// --- orders -----------------------------------------------------------------------
+// --- options ----------------------------------------------------------------------
 
 [[noreturn]] void RefuseArguments(const std::string& mistake) {
   Refuse("error: " + mistake +

@@ -1,5 +1,5 @@
 // What can be taken out of a seed file, and that what is left is one.
-#include "scenarios/reduce.h"
+#include "tools/shrinking/reduce.h"
 
 #include <string>
 

@@ -1,13 +1,13 @@
 // Sketches are small, of what was there, and seed files like any other.
-#include "scenarios/sketch.h"
+#include "tools/shrinking/sketch.h"
 
 #include <set>
 #include <string>
 
 #include "gtest/gtest.h"
-#include "scenarios/reduce.h"
 #include "scenarios/seed_file.h"
 #include "tests/scenarios/big_storm.h"
+#include "tools/shrinking/reduce.h"
 
 namespace scenarios::sketch_test {
 namespace {

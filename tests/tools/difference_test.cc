@@ -1,5 +1,5 @@
 // Where two runs part: as exactly as what is known of them allows.
-#include "tools/commands/difference.h"
+#include "tools/experiments/difference.h"
 
 #include <string>
 #include <vector>

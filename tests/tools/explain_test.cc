@@ -11,7 +11,7 @@
 #include "tests/harness/temporary_folder.h"
 #include "tests/tools/found.h"
 #include "tools/exit_code.h"
-#include "tools/experiments/shrinker.h"
+#include "tools/shrinking/shrinker.h"
 #include "tools/views/explain_text.h"
 
 namespace tools::explain_test {

@@ -7,7 +7,7 @@
 #include "gtest/gtest.h"
 #include "scenarios/seed_file.h"
 #include "tools/experiments/experiment.h"
-#include "tools/experiments/shrinker.h"
+#include "tools/shrinking/shrinker.h"
 
 namespace tools {
 

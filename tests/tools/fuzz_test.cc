@@ -1,5 +1,5 @@
 // Campaigns: whatever happens to one, in how many pieces it is done and by whom, it comes to the same.
-#include "tools/experiments/fuzz.h"
+#include "tools/fuzzing/fuzz.h"
 
 #include <sys/resource.h>
 #include <sys/wait.h>
@@ -19,7 +19,7 @@
 #include "tests/harness/temporary_folder.h"
 #include "tests/paths.h"
 #include "tools/exit_code.h"
-#include "tools/views/fuzz_report.h"
+#include "tools/fuzzing/fuzz_report.h"
 
 namespace tools::fuzz_test {
 namespace {

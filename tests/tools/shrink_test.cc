@@ -1,6 +1,6 @@
 // Shrinking: of scenarios that break a promise on purpose, the cause that is left is small, real, and the same however
 // it is found.
-#include "tools/experiments/shrinker.h"
+#include "tools/shrinking/shrinker.h"
 
 #include <chrono>
 #include <string>

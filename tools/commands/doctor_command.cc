@@ -24,9 +24,9 @@
 #include "tools/build_info.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
-#include "tools/commands/difference.h"
 #include "tools/commands/surroundings.h"
 #include "tools/exit_code.h"
+#include "tools/experiments/difference.h"
 #include "tools/views/report_text.h"
 #include "tools/views/terminal.h"
 

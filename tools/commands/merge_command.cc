@@ -6,8 +6,8 @@
 #include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/exit_code.h"
-#include "tools/experiments/corpus.h"
-#include "tools/views/fuzz_report.h"
+#include "tools/fuzzing/corpus.h"
+#include "tools/fuzzing/fuzz_report.h"
 #include "tools/views/report_text.h"
 #include "tools/views/terminal.h"
 

@@ -8,10 +8,10 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "invariants/consistency/check.h"
 #include "protocols/core/text.h"
 #include "sim/causes.h"
 #include "tools/experiments/verdict.h"
-#include "tools/views/judgement_text.h"
 
 namespace tools {
 namespace {
@@ -251,6 +251,14 @@ std::string Explanation::Last() const {
 
 absl::StatusOr<Explanation> Explain(const Experiment& experiment, std::uint64_t seed, const ExplainHow& how) {
   return Explainer(experiment, seed, how).Go();
+}
+
+std::optional<consistency::Counterexample> SeenByClients(const std::string& monitor,
+                                                         const consistency::History& history) {
+  const bool sequential = monitor == "sequential-consistency";
+  if (!sequential && monitor != "linearizability") return std::nullopt;
+  const auto consistency = sequential ? consistency::Consistency::kSequential : consistency::Consistency::kLinearizable;
+  return consistency::Check(history, *consistency::FindModel("register"), consistency).counterexample;
 }
 
 }  // namespace tools

@@ -71,4 +71,9 @@ std::string InWords(const std::string& text);
 // FailedPrecondition: the run violates nothing.
 absl::StatusOr<Explanation> Explain(const Experiment& experiment, std::uint64_t seed, const ExplainHow& how);
 
+// The smallest counterexample in a run's history for a violation of `monitor`. Nothing if the monitor does not check
+// histories or the violation was invisible to clients.
+std::optional<consistency::Counterexample> SeenByClients(const std::string& monitor,
+                                                         const consistency::History& history);
+
 }  // namespace tools

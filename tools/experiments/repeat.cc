@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "scenarios/seed_file.h"
-#include "tools/commands/difference.h"
+#include "tools/experiments/difference.h"
 
 namespace tools {
 namespace {

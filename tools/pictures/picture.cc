@@ -6,10 +6,10 @@
 
 #include "invariants/consistency/check.h"
 #include "protocols/core/text.h"
-#include "scenarios/reduce.h"
 #include "scenarios/text.h"
 #include "tools/experiments/twin.h"
 #include "tools/registries.h"
+#include "tools/shrinking/reduce.h"
 #include "tools/views/report_text.h"
 
 namespace tools {

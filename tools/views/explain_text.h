@@ -5,7 +5,7 @@
 #include <string>
 
 #include "tools/experiments/explanation.h"
-#include "tools/experiments/shrinker.h"
+#include "tools/shrinking/shrinker.h"
 #include "tools/views/terminal.h"
 
 namespace tools {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "scenarios/text.h"
+#include "tools/experiments/explanation.h"
 #include "tools/views/report_text.h"
 
 namespace tools {
@@ -283,13 +284,6 @@ std::string CounterexampleText(const History& history, const Counterexample& cou
   const std::string diagram = Diagram(history, counterexample);
   if (!diagram.empty()) text += "\n" + diagram;
   return text;
-}
-
-std::optional<Counterexample> SeenByClients(const std::string& monitor, const History& history) {
-  const bool sequential = monitor == "sequential-consistency";
-  if (!sequential && monitor != "linearizability") return std::nullopt;
-  const auto consistency = sequential ? consistency::Consistency::kSequential : consistency::Consistency::kLinearizable;
-  return consistency::Check(history, *consistency::FindModel("register"), consistency).counterexample;
 }
 
 std::string ClientsView(const std::string& monitor, const History& history) {

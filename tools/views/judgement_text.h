@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstddef>
-#include <optional>
 #include <string>
 
 #include "invariants/consistency/check.h"
@@ -23,11 +22,7 @@ std::string JudgementLine(const std::string& name, const consistency::History& h
 // The description, the operations one per line, and the diagram.
 std::string CounterexampleText(const consistency::History& history, const consistency::Counterexample& counterexample);
 
-// The smallest counterexample in a run's history for a violation of `monitor`. Nothing if the monitor does not check
-// histories or the violation was invisible to clients.
-std::optional<consistency::Counterexample> SeenByClients(const std::string& monitor,
-                                                         const consistency::History& history);
-// SeenByClients as text.
+// SeenByClients (explanation.h) as text.
 std::string ClientsView(const std::string& monitor, const consistency::History& history);
 
 // One row per process, time from left to right:

@@ -254,24 +254,6 @@ std::string FactTotalLine(const std::string& label, const std::string& name, con
 
 }  // namespace
 
-std::string Seconds(core::Duration time) {
-  const auto micros = static_cast<std::uint64_t>(time.count()) / 1000;
-  std::string fraction = std::to_string(micros % 1'000'000);
-  fraction.insert(0, 6 - fraction.size(), '0');
-  while (fraction.size() > 3 && fraction.ends_with("0")) fraction.pop_back();
-  return std::to_string(micros / 1'000'000) + "." + fraction + " s";
-}
-
-std::string Grouped(std::uint64_t number) {
-  std::string digits = std::to_string(number);
-  for (std::size_t end = digits.size(); end > 3; end -= 3) digits.insert(end - 3, 1, ' ');
-  return digits;
-}
-
-std::string Count(std::uint64_t number, const std::string& one) {
-  return Grouped(number) + " " + one + (number == 1 ? "" : one.ends_with("s") ? "es" : "s");
-}
-
 std::string RunText(const sim::Plan& plan, const sim::Report& report, const Style& style, bool windows) {
   std::string text = Padded(plan.name, kNameWidth) +
                      Painted(report.outcome, Padded(VerdictWords(plan, report), kVerdictWidth), style) + "seed " +

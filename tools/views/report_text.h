@@ -8,17 +8,10 @@
 #include "sim/plan.h"
 #include "sim/report.h"
 #include "tools/experiments/summary.h"
+#include "tools/number_text.h"
 #include "tools/views/terminal.h"
 
 namespace tools {
-
-// "61 234"
-std::string Grouped(std::uint64_t number);
-// "1 event", "61 234 events"
-std::string Count(std::uint64_t number, const std::string& one);
-
-// "4.120 s": milliseconds at least, microseconds at most.
-std::string Seconds(core::Duration time);
 
 // Everything about one run but its violation.
 std::string RunText(const sim::Plan& plan, const sim::Report& report, const Style& style, bool windows);

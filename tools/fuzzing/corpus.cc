@@ -1,4 +1,4 @@
-#include "tools/experiments/corpus.h"
+#include "tools/fuzzing/corpus.h"
 
 #include <fcntl.h>
 #include <sys/file.h>

@@ -12,10 +12,10 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "tools/experiments/corpus.h"
 #include "tools/experiments/experiment.h"
-#include "tools/experiments/fuzz_results.h"
-#include "tools/experiments/shrinker.h"
+#include "tools/fuzzing/corpus.h"
+#include "tools/fuzzing/fuzz_results.h"
+#include "tools/shrinking/shrinker.h"
 
 namespace tools {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "tools/experiments/fuzz.h"
+#include "tools/fuzzing/fuzz.h"
 #include "tools/views/terminal.h"
 
 namespace tools {

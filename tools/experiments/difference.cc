@@ -1,10 +1,10 @@
-#include "tools/commands/difference.h"
+#include "tools/experiments/difference.h"
 
 #include <algorithm>
 #include <charconv>
 #include <optional>
 
-#include "tools/views/report_text.h"
+#include "tools/number_text.h"
 
 namespace tools {
 namespace {

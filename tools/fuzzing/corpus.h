@@ -17,7 +17,7 @@
 
 #include "absl/status/statusor.h"
 #include "scenarios/seed_file.h"
-#include "tools/experiments/fuzz_results.h"
+#include "tools/fuzzing/fuzz_results.h"
 
 namespace tools {
 

@@ -1,4 +1,4 @@
-#include "scenarios/sketch.h"
+#include "tools/shrinking/sketch.h"
 
 #include <algorithm>
 #include <chrono>
@@ -8,8 +8,8 @@
 
 #include "protocols/core/chooser.h"
 #include "protocols/core/params.h"
-#include "scenarios/reduce.h"
 #include "scenarios/swarm.h"
+#include "tools/shrinking/reduce.h"
 
 namespace scenarios {
 namespace {

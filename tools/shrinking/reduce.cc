@@ -1,4 +1,4 @@
-#include "scenarios/reduce.h"
+#include "tools/shrinking/reduce.h"
 
 #include <algorithm>
 #include <chrono>

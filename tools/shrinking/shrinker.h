@@ -21,10 +21,10 @@
 
 #include "absl/status/statusor.h"
 #include "protocols/core/params.h"
-#include "scenarios/reduce.h"
 #include "sim/report.h"
 #include "tools/catalog.h"
 #include "tools/experiments/experiment.h"
+#include "tools/shrinking/reduce.h"
 
 namespace tools {
 

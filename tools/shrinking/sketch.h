@@ -1,9 +1,9 @@
 // Sketch: random small candidates for the shrinker, built from the parts of a large storm.
 //
-// Removing parts one by one (scenarios/reduce.h) ends in a local minimum that depends on the order of the attempts.
-// Many small storms trigger the same bug, and most of them do not resemble that minimum: Sketch samples those. A small
-// storm may also shrink further if several things change together. There are too many combinations to enumerate, so
-// Variation samples them.
+// Removing parts one by one (tools/shrinking/reduce.h) ends in a local minimum that depends on the order of the
+// attempts. Many small storms trigger the same bug, and most of them do not resemble that minimum: Sketch samples
+// those. A small storm may also shrink further if several things change together. There are too many combinations to
+// enumerate, so Variation samples them.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-#include "tools/views/fuzz_report.h"
+#include "tools/fuzzing/fuzz_report.h"
 
 #include <algorithm>
 #include <cstdio>

@@ -1,14 +1,14 @@
-#include "tools/experiments/drawn_run.h"
+#include "tools/shrinking/drawn_run.h"
 
 #include <algorithm>
 #include <iterator>
 #include <stdexcept>
 #include <utility>
 
-#include "scenarios/reduce.h"
 #include "tools/build_info.h"
 #include "tools/experiments/experiment.h"
-#include "tools/experiments/shrinker.h"
+#include "tools/shrinking/reduce.h"
+#include "tools/shrinking/shrinker.h"
 
 namespace tools {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/experiments/shrinker.h"
+#include "tools/shrinking/shrinker.h"
 
 #include <algorithm>
 #include <iterator>
@@ -6,11 +6,11 @@
 
 #include "protocols/core/failed_check.h"
 #include "scenarios/seed_file.h"
-#include "scenarios/sketch.h"
 #include "tools/experiments/elsewhere.h"
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/verdict.h"
 #include "tools/experiments/workers.h"
+#include "tools/shrinking/sketch.h"
 
 namespace tools {
 namespace {

@@ -1,11 +1,11 @@
-#include "tools/experiments/fuzz_results.h"
+#include "tools/fuzzing/fuzz_results.h"
 
 #include <algorithm>
 #include <charconv>
 #include <tuple>
 
 #include "scenarios/text.h"
-#include "tools/experiments/fuzz.pb.h"
+#include "tools/fuzzing/fuzz.pb.h"
 
 namespace tools {
 namespace {

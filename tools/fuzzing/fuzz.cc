@@ -1,4 +1,4 @@
-#include "tools/experiments/fuzz.h"
+#include "tools/fuzzing/fuzz.h"
 
 #include <algorithm>
 #include <utility>
