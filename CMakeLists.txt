@@ -127,7 +127,7 @@ list(SORT EMBEDDED)
 faultline_embed(${PROJECT_BINARY_DIR}/scenarios/embedded.cc scenarios EmbeddedFiles ${PROJECT_SOURCE_DIR}/scenarios ${EMBEDDED})
 file(GLOB SCENARIO_SOURCES CONFIGURE_DEPENDS scenarios/*.cc)
 # These two work on scenarios alone, and released programs find them in this library.
-set(SCENARIO_SHRINKING ${PROJECT_SOURCE_DIR}/tools/shrinking/reduce.cc ${PROJECT_SOURCE_DIR}/tools/shrinking/sketch.cc)
+set(SCENARIO_SHRINKING ${PROJECT_SOURCE_DIR}/tools/shrinking/reduce.cc ${PROJECT_SOURCE_DIR}/tools/shrinking/candidates.cc)
 list(APPEND SCENARIO_SOURCES ${SCENARIO_SHRINKING})
 add_library(faultline_scenarios STATIC ${SCENARIO_SOURCES} ${PROJECT_BINARY_DIR}/scenarios/embedded.cc)
 target_link_libraries(faultline_scenarios PUBLIC faultline_sim faultline_scenario_proto)

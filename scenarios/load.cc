@@ -366,7 +366,7 @@ void Resolver::ReadFault(int number, const faultline::scenarios::Fault& from, co
             "want one of `at` (one window), `every` (windows that far apart) and `when` (one, when that happens)");
   if (!from.at().empty()) Read(path + ".at", from.at(), core::ParseDuration, to.at.emplace());
   if (!from.every().empty()) Read(path + ".every", from.every(), ParseLatency, to.every.emplace());
-  if (!from.when().empty()) Read(path + ".when", from.when(), sim::ParseAnchor, to.when.emplace());
+  if (!from.when().empty()) Read(path + ".when", from.when(), sim::ParseTrigger, to.when.emplace());
   to.lasts = *ParseLatency("1s");
   Read(path + ".lasts", from.lasts(), ParseLatency, to.lasts);
   to.targets.assign(from.targets().begin(), from.targets().end());

@@ -34,7 +34,7 @@ void Write(const sim::FaultWindow& from, faultline::scenarios::Window& to) {
   Write(from.params, *to.mutable_params());
   to.set_fault(from.fault);
   to.set_ordinal(from.ordinal);
-  if (from.when) to.set_when(sim::FormatAnchor(*from.when));
+  if (from.when) to.set_when(sim::FormatTrigger(*from.when));
   for (const std::string& target : from.targets) to.add_targets(target);
 }
 
@@ -102,7 +102,7 @@ class Reader {
     Value(path + ".begin", from.begin(), core::ParseDuration, to.begin);
     Value(path + ".end", from.end(), core::ParseDuration, to.end);
     if (to.end < to.begin) Problem(path + ".end", "want an end after the beginning");
-    if (!from.when().empty()) Value(path + ".when", from.when(), sim::ParseAnchor, to.when.emplace());
+    if (!from.when().empty()) Value(path + ".when", from.when(), sim::ParseTrigger, to.when.emplace());
     if (from.targets_size() > kMostWindowTargets) Problem(path + ".targets", "want at most 1000 targets");
     to.targets.assign(from.targets().begin(), from.targets().end());
     for (const std::uint32_t node : from.nodes()) {

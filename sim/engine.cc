@@ -18,10 +18,10 @@ Engine::Engine(std::shared_ptr<const Plan> plan, Shape shape, std::uint64_t seed
     : plan_(std::move(plan)),
       chooser_(seed),
       physics_(*plan_, shape.members, shape.nodes, plan_->workload.clients),
-      agenda_(plan_->schedule, shape.nodes, chooser_),
+      scheduler_(plan_->schedule, shape.nodes, chooser_),
       liveness_(shape.nodes, plan_->workload.clients),
       service_(plan_->patience, shape.nodes + plan_->workload.clients),
-      lines_(shape.nodes),
+      inboxes_(shape.nodes),
       clients_(plan_->workload.clients) {
   DrawClocks(plan_->clock, physics_, chooser_);
   DrawDiskBudget(plan_->disk.budget, physics_, chooser_);
@@ -34,7 +34,7 @@ Engine& Engine::operator=(Engine&&) noexcept = default;
 Engine::~Engine() = default;
 
 std::uint64_t Engine::Push(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t to) {
-  return agenda_.Push(at, kind, slot, to, chooser_);
+  return scheduler_.Push(at, kind, slot, to, chooser_);
 }
 
 std::pair<std::uint32_t, std::uint32_t> Engine::touched() const {
@@ -151,11 +151,11 @@ std::uint64_t Engine::Losses() const {
 facts::Vitals Engine::VitalsWith(std::size_t held) const {
   constexpr std::uint64_t kMostPerEndpoint = 5'000;
   facts::Vitals vitals;
-  vitals.pending = agenda_.queued() + held;
-  vitals.still = !agenda_.wakes_nodes();
+  vitals.pending = scheduler_.queued() + held;
+  vitals.still = !scheduler_.wakes_nodes();
   for (std::uint32_t node = 0; node < node_count(); ++node) {
     const Process& process = physics_.processes[node];
-    vitals.pending += lines_[node].size();
+    vitals.pending += inboxes_[node].size();
     if (!process.up() || process.pauses > 0 || process.busy) vitals.still = false;  // it will continue
   }
   // A client whose request was refused or lost will wake a node with its next request.
@@ -265,35 +265,36 @@ void Engine::ScheduleStorm(const NodeControl& control) {
   windows_ = DrawWindows(*plan_, chooser_);
   for (std::uint32_t i = 0; i < windows_.size(); ++i) windows_[i].slot = i;
   // Schedule this before the windows that end with the storm: their damage outside the core must not be healed.
-  agenda_.Foresee(core::TrueTime{plan_->storm}, kSettle, 0, 0, 0, chooser_);
-  agenda_.Foresee(core::TrueTime{plan_->storm + plan_->settle - plan_->settle / 5}, kClosing, 0, 0, 0, chooser_);
+  scheduler_.ScheduleAhead(core::TrueTime{plan_->storm}, kSettle, 0, 0, 0, chooser_);
+  scheduler_.ScheduleAhead(core::TrueTime{plan_->storm + plan_->settle - plan_->settle / 5}, kClosing, 0, 0, 0,
+                           chooser_);
   for (std::uint32_t i = 0; i < windows_.size(); ++i) {
     if (windows_[i].awaited) {
       Await(i, control);
       continue;
     }
     const FaultWindow& window = windows_[i].window;
-    agenda_.Foresee(core::TrueTime{window.begin}, kFaultBegin, i, window.fault, window.ordinal, chooser_);
-    agenda_.Foresee(core::TrueTime{window.end}, kFaultEnd, i, window.fault, window.ordinal, chooser_);
+    scheduler_.ScheduleAhead(core::TrueTime{window.begin}, kFaultBegin, i, window.fault, window.ordinal, chooser_);
+    scheduler_.ScheduleAhead(core::TrueTime{window.end}, kFaultEnd, i, window.fault, window.ordinal, chooser_);
   }
-  agenda_.Unfold();
+  scheduler_.Unfold();
 }
 
-// An anchor with a sender can only be a message. The plan has been validated, so the name exists.
+// A trigger with a sender can only be a message. The plan has been validated, so the name exists.
 void Engine::Await(std::uint32_t window, const NodeControl& control) {
-  const Anchor& anchor = *windows_[window].window.when;
-  for (const Anchors::Kind kind : {Anchors::Kind::kFact, Anchors::Kind::kMessage}) {
-    if (kind == Anchors::Kind::kFact && anchor.from) continue;
+  const Trigger& trigger = *windows_[window].window.when;
+  for (const Triggers::Kind kind : {Triggers::Kind::kFact, Triggers::Kind::kMessage}) {
+    if (kind == Triggers::Kind::kFact && trigger.from) continue;
     const std::span<const std::string_view> names = control.NamesOf(kind);
-    const auto found = std::find(names.begin(), names.end(), anchor.what);
+    const auto found = std::find(names.begin(), names.end(), trigger.what);
     if (found == names.end()) continue;
-    return anchors_.Await(window, anchor, kind, static_cast<std::uint32_t>(found - names.begin()));
+    return triggers_.Await(window, trigger, kind, static_cast<std::uint32_t>(found - names.begin()));
   }
 }
 
 // A triggered window keeps its drawn length. It does not begin if the storm is over by then.
-void Engine::Heed(const Anchors::Happening& happening) {
-  anchors_.Heed(happening, [&](std::uint32_t place) {
+void Engine::Match(const Triggers::Occurrence& occurrence) {
+  triggers_.Match(occurrence, [&](std::uint32_t place) {
     if (!windows_[place].awaited) {  // it is open, and follows the leader
       windows_[place].moves = true;
       Push(physics_.now, kFaultTick, place, 0);
@@ -304,7 +305,7 @@ void Engine::Heed(const Anchors::Happening& happening) {
     const core::Duration begin = now() + window.when->after;
     if (begin >= plan_->storm) return;
     windows_[place].awaited = false;
-    windows_[place].trigger = happening.node;
+    windows_[place].trigger = occurrence.node;
     window.begin = begin;
     window.end = std::min(begin + length, plan_->storm);
     Push(core::TrueTime{window.begin}, kFaultBegin, place, 0);
@@ -353,10 +354,10 @@ bool Engine::Begin(const Event& event, NodeControl& control) {
 }
 
 void Engine::FollowLeader(std::uint32_t window, const NodeControl& control) {
-  const std::span<const std::string_view> facts = control.NamesOf(Anchors::Kind::kFact);
+  const std::span<const std::string_view> facts = control.NamesOf(Triggers::Kind::kFact);
   const auto elected = std::find(facts.begin(), facts.end(), "LeaderElected");
   if (elected == facts.end()) return;
-  anchors_.Await(window, {}, Anchors::Kind::kFact, static_cast<std::uint32_t>(elected - facts.begin()));
+  triggers_.Await(window, {}, Triggers::Kind::kFact, static_cast<std::uint32_t>(elected - facts.begin()));
 }
 
 bool Engine::Move(const Event& event, NodeControl& control) {

@@ -21,19 +21,19 @@
 #include "protocols/core/facts.h"
 #include "protocols/core/text.h"
 #include "protocols/core/types.h"
-#include "sim/agenda.h"
-#include "sim/anchor.h"
 #include "sim/causes.h"
 #include "sim/digest.h"
 #include "sim/fault.h"
-#include "sim/line.h"
+#include "sim/inbox.h"
 #include "sim/liveness.h"
 #include "sim/meter.h"
 #include "sim/packet_recorder.h"
 #include "sim/physics.h"
 #include "sim/plan.h"
 #include "sim/report.h"
+#include "sim/scheduler.h"
 #include "sim/service.h"
+#include "sim/trigger.h"
 #include "sim/workload.h"
 
 namespace sim {
@@ -48,7 +48,7 @@ struct Shape {
 class NodeControl {
  public:
   // The names of the protocol's fact types or message types.
-  virtual std::span<const std::string_view> NamesOf(Anchors::Kind kind) const = 0;
+  virtual std::span<const std::string_view> NamesOf(Triggers::Kind kind) const = 0;
 
   virtual std::uint64_t Written(std::uint32_t node) const = 0;  // the total number of records
   virtual void Start(std::uint32_t node) = 0;
@@ -147,8 +147,8 @@ class Engine {
   const std::vector<ActiveFault>& windows() const { return windows_; }
   const RequestCounts& requests() const { return requests_; }
   ServiceReport service() const;
-  std::size_t pending() const { return agenda_.pending(); }
-  std::size_t waiting(std::uint32_t node) const { return lines_[node].size(); }
+  std::size_t pending() const { return scheduler_.pending(); }
+  std::size_t waiting(std::uint32_t node) const { return inboxes_[node].size(); }
 
  protected:
   Engine(std::shared_ptr<const Plan> plan, Shape shape, std::uint64_t seed);
@@ -158,7 +158,7 @@ class Engine {
   Engine& operator=(Engine&&) noexcept;
   ~Engine();
 
-  std::uint32_t node_count() const { return static_cast<std::uint32_t>(lines_.size()); }
+  std::uint32_t node_count() const { return static_cast<std::uint32_t>(inboxes_.size()); }
 
   // --- time and order (engine.cc) ---------------------------------------------------
 
@@ -174,7 +174,7 @@ class Engine {
                       about);
   }
   // Matches a fact or message against the triggers, and schedules the fault windows that waited for it.
-  void Heed(const Anchors::Happening& happening);
+  void Match(const Triggers::Occurrence& occurrence);
   // Handles a protocol-independent event, such as a fault, the end of the storm or a restart. False: nothing happened.
   bool Happen(const Event& event, NodeControl& control);
   // The packet kind (message, request or reply) as causes.h numbers it.
@@ -253,18 +253,18 @@ class Engine {
   std::shared_ptr<const Plan> plan_;
   core::Tape chooser_;
   Physics physics_;
-  Agenda agenda_;
+  Scheduler scheduler_;
   Liveness liveness_;
   Service service_;
   std::optional<Meter> meter_;  // only if requested
   std::uint64_t events_ = 0;
   EventKind last_kind_ = kSettle;
   std::uint32_t last_to_ = 0;
-  std::vector<Line> lines_;  // inboxes: events that wait for a paused or busy node
-  bool serving_ = false;     // the current event comes from an inbox, so it has already arrived
+  std::vector<Inbox> inboxes_;  // inboxes: events that wait for a paused or busy node
+  bool serving_ = false;        // the current event comes from an inbox, so it has already arrived
   std::vector<Client> clients_;
   std::optional<CauseRecorder> causes_;  // only if requested
-  Anchors anchors_;                      // the triggers that fault windows wait for
+  Triggers triggers_;                    // the triggers that fault windows wait for
   Digest digest_;
 
  private:

@@ -24,9 +24,9 @@ void Engine::AwaitReplayed(std::uint32_t client) {
 
 // The client becomes idle: it has no more requests.
 void Engine::Content(std::uint32_t client) {
-  liveness_.Contented(client, physics_.now);
+  liveness_.BecomeIdle(client, physics_.now);
   service_.Wait(false, physics_.now, ClientEndpoint(client));
-  if (meter_) meter_->Contented(ClientEndpoint(client), physics_.now);
+  if (meter_) meter_->BecomeIdle(ClientEndpoint(client), physics_.now);
 }
 
 std::optional<Engine::Asking> Engine::BeginRequest(const Event& wake, NodeControl& control) {

@@ -20,17 +20,17 @@ Engine::Readiness Engine::PutInLine(const Event& event, NodeControl& control) {
   // A node without `Drain` finishes its pending syncs and gets no other event.
   if (process.drains > 0 && !control.can_drain() && event.kind != kSync) return Readiness::kDead;
   if (process.pauses == 0 && !process.busy && !process.slow()) return Readiness::kReady;
-  lines_[event.to].Push(event);
+  inboxes_[event.to].Push(event);
   TakeUpNext(event.to, control);
   return Readiness::kWaits;
 }
 
 void Engine::TakeUpNext(std::uint32_t node, NodeControl& control) {
   Process& process = physics_.processes[node];
-  Line& line = lines_[node];
+  Inbox& inbox = inboxes_[node];
   if (process.busy || process.pauses > 0) return;
-  while (!line.empty() && line.front().kind == kTimer && !control.IsDue(line.front())) line.Pop();
-  if (line.empty()) return;
+  while (!inbox.empty() && inbox.front().kind == kTimer && !control.IsDue(inbox.front())) inbox.Pop();
+  if (inbox.empty()) return;
   process.busy = true;
   ++process.tasks;
   Push(physics_.now + DrawWork(node), kWorked, process.tasks, node);
@@ -54,8 +54,8 @@ std::optional<Event> Engine::TakeFromLine(const Event& worked) {
   if (!process.busy || worked.slot != process.tasks) return std::nullopt;  // it crashed since
   process.busy = false;
   if (process.pauses > 0) return std::nullopt;  // the interrupted event starts again after the pause
-  Event first = lines_[worked.to].front();
-  lines_[worked.to].Pop();
+  Event first = inboxes_[worked.to].front();
+  inboxes_[worked.to].Pop();
   first.at = worked.at;
   last_event_ = first;
   return first;
@@ -64,13 +64,13 @@ std::optional<Event> Engine::TakeFromLine(const Event& worked) {
 // The inbox was in the memory of the crashing node, so its packets are lost.
 void Engine::DropLine(std::uint32_t node, NodeControl& control) {
   physics_.processes[node].busy = false;
-  for (const Event& event : lines_[node].waiting()) {
+  for (const Event& event : inboxes_[node].waiting()) {
     if (event.kind != kMessage && event.kind != kRequest) continue;
     RecordDrop(event, Timeline::Fate::kDead);
     control.Drop(event);
     ++physics_.network.counts().dead;
   }
-  lines_[node].Clear();
+  inboxes_[node].Clear();
 }
 
 // --- disks ---------------------------------------------------------------------------
@@ -265,7 +265,7 @@ void Engine::TellToFinish(std::uint32_t node, NodeControl& control) {
 
 bool Engine::IsDrained(std::uint32_t node, const NodeControl& control) const {
   const Process& process = physics_.processes[node];
-  if (process.drains == 0 || !process.told || process.pauses > 0 || !lines_[node].empty()) return false;
+  if (process.drains == 0 || !process.told || process.pauses > 0 || !inboxes_[node].empty()) return false;
   return !physics_.disks[node].syncing() && control.HasDrained(node);
 }
 

@@ -293,7 +293,7 @@ std::uint32_t NumberOf(const FaultPlan& fault, std::set<std::uint32_t>& taken) {
     std::vector<core::Parameter> none;
   };
   std::string kind = fault.kind;
-  if (fault.when) kind += " when " + FormatAnchor(*fault.when);
+  if (fault.when) kind += " when " + FormatTrigger(*fault.when);
   const Strikes strikes{std::move(kind), fault.at, fault.every, fault.lasts, fault.targets, {}};
   auto number = static_cast<std::uint32_t>(core::FingerprintOf(strikes).high);
   while (!taken.insert(number).second) ++number;

@@ -37,13 +37,14 @@ class Liveness {
     held_[node] = 0;
   }
 
-  // A client has pending work until it is served or becomes idle (`Contented`), however often it is refused or times
+  // A client has pending work until it is served or becomes idle (`BecomeIdle`), however often it is refused or times
   // out.
   void Asked(std::uint32_t client, core::TrueTime now) { SetWants(client, 1, now); }
-  void Contented(std::uint32_t client, core::TrueTime now) { SetWants(client, 0, now); }
+  void BecomeIdle(std::uint32_t client, core::TrueTime now) { SetWants(client, 0, now); }
+  void Contented(std::uint32_t client, core::TrueTime now) { BecomeIdle(client, now); }  // the released name
   void Served(std::uint32_t client, core::TrueTime now) {
     moved_ = now;  // a read may be answered without anything being committed
-    Contented(client, now);
+    BecomeIdle(client, now);
   }
 
   // A fault begins or ends. `calm`: no fault remains.

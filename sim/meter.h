@@ -85,7 +85,8 @@ class Meter {
     Advance(now);  // a read may be answered without anything being committed
     SetWaits(endpoint, false, now);
   }
-  void Contented(std::uint32_t endpoint, core::TrueTime now) { SetWaits(endpoint, false, now); }
+  void BecomeIdle(std::uint32_t endpoint, core::TrueTime now) { SetWaits(endpoint, false, now); }
+  void Contented(std::uint32_t endpoint, core::TrueTime now) { BecomeIdle(endpoint, now); }  // the released name
   void Crashed(std::uint32_t node, core::TrueTime now) {
     SetWaits(node, false, now);
     if (node < applied_.size()) applied_[node] = {};

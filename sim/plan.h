@@ -12,8 +12,8 @@
 #include "protocols/core/params.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
-#include "sim/anchor.h"
 #include "sim/distribution.h"
+#include "sim/trigger.h"
 
 namespace sim {
 
@@ -151,7 +151,7 @@ struct FaultPlan {
   Latency lasts{};
   std::vector<std::string> targets;     // "n2", "leader", "any", "minority", …; empty: the kind's default
   std::vector<core::Parameter> params;  // the kind's own
-  std::optional<Anchor> when{};         // instead of `at` and `every`: one window, when this happens
+  std::optional<Trigger> when{};        // instead of `at` and `every`: one window, when this happens
 };
 
 // Short calm periods within a storm. They exercise recovery that happens only in the absence of faults.
@@ -172,7 +172,7 @@ struct FaultWindow {
   core::List<core::NodeId> nodes;  // in the order the kind chose them
   std::vector<core::Parameter> params;
   // If set, the window begins at this trigger and not at `begin`. Its length stays the same.
-  std::optional<Anchor> when{};
+  std::optional<Trigger> when{};
   // If not empty, the fault follows the leader: these targets are resolved again whenever another node is elected.
   // `nodes` then lists every node that the fault affected.
   std::vector<std::string> targets{};

@@ -106,10 +106,10 @@ class World : public Engine {
   template <class Observer>
   bool Step(Observer& observer) {
     const core::TrueTime end{plan_->storm + plan_->settle};
-    while (!agenda_.empty()) {
-      const Event event = agenda_.Pop();
+    while (!scheduler_.empty()) {
+      const Event event = scheduler_.Pop();
       if (event.at > end.time_since_epoch().count()) {
-        agenda_.PutBack(event);  // happens once, so it is cheaper than peeking before each step
+        scheduler_.PutBack(event);  // happens once, so it is cheaper than peeking before each step
         break;
       }
       physics_.now = core::TrueTime{core::Duration{event.at}};
@@ -123,7 +123,7 @@ class World : public Engine {
       if (causes_) RecordCause(event);
       last_kind_ = static_cast<EventKind>(event.kind);
       last_to_ = event.to;
-      agenda_.Advance(events_, event.to);
+      scheduler_.Advance(events_, event.to);
       digest_.Climb(events_, now());
       return true;
     }
@@ -170,8 +170,8 @@ class World : public Engine {
    public:
     Hands(World& world, Observer& observer) : world_(world), observer_(observer) {}
 
-    std::span<const std::string_view> NamesOf(Anchors::Kind kind) const override {
-      if (kind == Anchors::Kind::kFact) return core::kTypeNames<typename N::Fact>;
+    std::span<const std::string_view> NamesOf(Triggers::Kind kind) const override {
+      if (kind == Triggers::Kind::kFact) return core::kTypeNames<typename N::Fact>;
       return core::kTypeNames<typename N::Message>;
     }
     std::uint64_t Written(std::uint32_t node) const override { return world_.hosts_[node].written(); }
@@ -269,8 +269,8 @@ class World : public Engine {
   template <class Observer>
   [[gnu::noinline]] void Announce(std::uint32_t node, const typename N::Fact& fact, Observer& observer) {
     ++announced_[fact.index()];
-    if (!anchors_.empty()) [[unlikely]]
-      Heed({Anchors::Kind::kFact, static_cast<std::uint32_t>(fact.index()), node, node});
+    if (!triggers_.empty()) [[unlikely]]
+      Match({Triggers::Kind::kFact, static_cast<std::uint32_t>(fact.index()), node, node});
     core::Visit(
         [&](const auto& f) {
           physics_.roles.Learn(node, f);
@@ -327,13 +327,13 @@ class World : public Engine {
   void RunNode(std::uint32_t node, Observer& observer, StepNode&& step) {
     core::Host<N>& host = hosts_[node];
     const NodeClocks clocks(physics_, node);
-    core::Surroundings surroundings{core::NodeId{node}, &clocks, &chooser_, &host.draws, &clocks};
-    core::Env<N> env(surroundings, ConfigOf(node), effects_);
+    core::NodeContext node_context{core::NodeId{node}, &clocks, &chooser_, &host.draws, &clocks};
+    core::Env<N> env(node_context, ConfigOf(node), effects_);
     if constexpr (core::ProcessNode<N>) {
       const NodeDevices devices(physics_, node);
-      surroundings.devices = &devices;
+      node_context.devices = &devices;
       step(host.node, env);
-      surroundings.devices = nullptr;
+      node_context.devices = nullptr;
       CommitProcessStep(node, observer);
     } else {
       step(host.node, env);
@@ -435,7 +435,7 @@ class World : public Engine {
         RecordSend(from, to, &core::internal::AppendAt<typename N::Message>, &transport_.messages[slot].message);
         RecordCopy(kMessage, slot, physics_.now);
       }
-      agenda_.PushLast(physics_.now, kMessage, slot, to);
+      scheduler_.PushLast(physics_.now, kMessage, slot, to);
       return;
     }
     if (to >= node_count()) [[unlikely]]
@@ -455,7 +455,7 @@ class World : public Engine {
                     [&](core::Duration delay, std::uint32_t number, Content&& copy) {
                       const std::uint32_t slot = pack(number, std::move(copy));
                       if (causes_) RecordCopy(kind, slot, physics_.now + delay);
-                      Push(agenda_.Align(physics_.now + delay), kind, slot, about);
+                      Push(scheduler_.Align(physics_.now + delay), kind, slot, about);
                     });
   }
 
@@ -520,8 +520,8 @@ class World : public Engine {
       N::Manifest(packet.message,
                   [&](const facts::Engine& fact) { observer.OnEngineFact(core::NodeId{event.to}, fact); });
     }
-    if (!anchors_.empty())
-      Heed({Anchors::Kind::kMessage, static_cast<std::uint32_t>(packet.message.index()), packet.from, event.to});
+    if (!triggers_.empty())
+      Match({Triggers::Kind::kMessage, static_cast<std::uint32_t>(packet.message.index()), packet.from, event.to});
     if (static_cast<int>(packet.message.index()) == mutation_.ignore_message) {
       messages.Free(event.slot);
       return true;

@@ -117,7 +117,7 @@ void StepLog(Service& service, Service::Env& env, Step&& step) {
   WithNode(service.log.Open(), [&]<class Node>(Node& node) {
     const auto config = ConfigOf<typename Node::Config>(env.config(), service.log.get()->replicas);
     core::Effects<Node> effects;
-    core::Env<Node> inner(env.surroundings(), config, effects);
+    core::Env<Node> inner(env.node_context(), config, effects);
     step(node, inner);
     PassOn(effects, service, env);
   });

@@ -98,7 +98,7 @@ struct WithService {
     const ServiceConfig config = env.config().Service();
     if (core::Number(env.self()) >= config.replicas) return;
     core::Effects<Service> effects;
-    Service::Env inner(env.surroundings(), config, effects);
+    Service::Env inner(env.node_context(), config, effects);
     step(inner);
     service.WatchSessions(inner);
     PassOn(effects, env);

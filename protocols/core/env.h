@@ -104,7 +104,7 @@ class Admission {
 };
 
 // The context of a node during one step.
-struct Surroundings {
+struct NodeContext {
   NodeId self{};
   const Clocks* clocks = nullptr;
   Chooser* chooser = nullptr;
@@ -116,26 +116,26 @@ struct Surroundings {
 template <class N>
 class Env {
  public:
-  Env(const Surroundings& surroundings, const typename N::Config& config, Effects<N>& effects)
-      : surroundings_(surroundings), config_(config), effects_(effects) {}
+  Env(const NodeContext& node_context, const typename N::Config& config, Effects<N>& effects)
+      : node_context_(node_context), config_(config), effects_(effects) {}
 
-  NodeId self() const { return surroundings_.self; }
+  NodeId self() const { return node_context_.self; }
   // Monotonic while the node is up; drifts. For measuring and for timers.
-  LocalTime now() const { return surroundings_.clocks->Local(); }
+  LocalTime now() const { return node_context_.clocks->Local(); }
   // Settable: has an offset, drift and steps. For timestamps that people read, never for decisions.
-  WallTime wall() const { return surroundings_.clocks->Wall(); }
+  WallTime wall() const { return node_context_.clocks->Wall(); }
   // The wall clock with its error bound. The interval contains the true time however wrong this clock is, so decisions
   // may rely on it.
-  WallInterval wall_bounds() const { return surroundings_.clocks->WallBounds(); }
+  WallInterval wall_bounds() const { return node_context_.clocks->WallBounds(); }
   const typename N::Config& config() const { return config_; }
   // The only randomness: a number in [0, bound).
   std::uint64_t Draw(std::uint64_t bound) {
-    return surroundings_.chooser->Choose({Purpose::kNode, Number(self()), 0, (*surroundings_.draws)++}, bound);
+    return node_context_.chooser->Choose({Purpose::kNode, Number(self()), 0, (*node_context_.draws)++}, bound);
   }
 
   // Whether this node must refuse the current request, and how. Each call counts as one request.
   std::optional<Refusal> Refuse() {
-    return surroundings_.admission == nullptr ? std::nullopt : surroundings_.admission->Refuse(*surroundings_.chooser);
+    return node_context_.admission == nullptr ? std::nullopt : node_context_.admission->Refuse(*node_context_.chooser);
   }
 
   // Appends to the journal. Durable fields change only through the node's Replay, so the usual call is `Replay(record);
@@ -181,17 +181,18 @@ class Env {
   }
   // Whether a write to the journal would stop the process.
   bool DiskIsFull() const requires ProcessNode<N> {
-    return surroundings_.devices != nullptr && surroundings_.devices->DiskIsFull();
+    return node_context_.devices != nullptr && node_context_.devices->DiskIsFull();
   }
   // False if that node is down, or a partition cuts the link in either direction.
   bool LinkIsOpen(NodeId to) const requires ProcessNode<N> {
-    return surroundings_.devices == nullptr || surroundings_.devices->LinkIsOpen(to);
+    return node_context_.devices == nullptr || node_context_.devices->LinkIsOpen(to);
   }
 
-  const Surroundings& surroundings() const { return surroundings_; }
+  const NodeContext& node_context() const { return node_context_; }
+  [[nodiscard]] const NodeContext& surroundings() const { return node_context_; }  // the released name
 
  private:
-  const Surroundings& surroundings_;
+  const NodeContext& node_context_;
   const typename N::Config& config_;
   Effects<N>& effects_;
 };
@@ -281,9 +282,12 @@ template <class Inner, class Outer, class OnReply>
 template <class Inner, class Outer, class Step, class OnReply>
 void StepInner(Env<Outer>& outer, const typename Inner::Config& config, Step&& step, OnReply&& on_reply) {
   Effects<Inner> effects;
-  Env<Inner> env(outer.surroundings(), config, effects);
+  Env<Inner> env(outer.node_context(), config, effects);
   step(env);
   if (!effects.empty()) internal::PassOn(effects, outer, std::forward<OnReply>(on_reply));
 }
+
+// Released names.
+using Surroundings = NodeContext;
 
 }  // namespace core

@@ -468,8 +468,8 @@ class Script final : public Interpreter {
   template <class Input>
   void Step(core::NodeId self, Input&& input) {
     core::Host<N>& host = places_[core::Number(self)].host;
-    const core::Surroundings surroundings{self, &clocks_, &chooser_, &host.draws};
-    core::Env<N> env(surroundings, config_, effects_);
+    const core::NodeContext node_context{self, &clocks_, &chooser_, &host.draws};
+    core::Env<N> env(node_context, config_, effects_);
     input(host.node, env);
     Sink sink{*this, self};
     for (const auto& record : effects_.written) sink.Print(" writes ", core::Text(record));

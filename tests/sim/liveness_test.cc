@@ -31,7 +31,7 @@ TEST(Liveness, AStallBeginsWhenSomethingIsOwedAndEndsWithACommit) {
   EXPECT_EQ(liveness.StalledFor(TrueTime{5s}), 3s);
   liveness.Learn(0, kCommitted, TrueTime{6s});
   EXPECT_EQ(liveness.StalledFor(TrueTime{7s}), 1s);
-  liveness.Contented(0, TrueTime{7s});
+  liveness.BecomeIdle(0, TrueTime{7s});
   EXPECT_EQ(liveness.StalledFor(TrueTime{100s}), 0s);
 }
 

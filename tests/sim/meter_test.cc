@@ -71,7 +71,7 @@ TEST(Unavailable, OnlyWhatIsLongerThanThePatience) {
   meter.Learn(0, UpTo(1), TrueTime{1s});
   meter.Learn(0, UpTo(2), TrueTime{4s});
   meter.Learn(0, UpTo(3), TrueTime{6s});
-  meter.Contented(kClient, TrueTime{7s});
+  meter.BecomeIdle(kClient, TrueTime{7s});
   EXPECT_EQ(meter.Measured(TrueTime{7s}).unavailable, 5s);
   EXPECT_EQ(meter.Measured(TrueTime{7s}).longest_lapse, 3s);
 }

@@ -12,7 +12,7 @@
 #include "tests/harness/temporary_folder.h"
 #include "tests/paths.h"
 #include "tools/commands.h"
-#include "tools/commands/surroundings.h"
+#include "tools/commands/perturbation.h"
 #include "tools/exit_code.h"
 
 namespace tools::doctor_test {
@@ -85,8 +85,8 @@ ${PADDING+crowded} ${GLIBC_TUNABLES-} $PWD" >&2; echo '{"seed":"1","digest":"0"}
   std::istringstream errors(result.errors);
   for (std::string line; std::getline(errors, line);) lines.push_back(line);
   // Whatever was not allowed here did not run.
-  EXPECT_GE(lines.size() + 1, Ways().size());
-  for (std::size_t i = 1; i < lines.size(); ++i) EXPECT_NE(lines[i], lines[0]) << Ways()[i].name;
+  EXPECT_GE(lines.size() + 1, Perturbations().size());
+  for (std::size_t i = 1; i < lines.size(); ++i) EXPECT_NE(lines[i], lines[0]) << Perturbations()[i].name;
 }
 
 // Under another locale and time zone its network is another one.

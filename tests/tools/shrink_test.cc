@@ -145,7 +145,7 @@ TEST(Shrink, WhatIsLeftHappensUnderOtherSeeds) {
     ASSERT_TRUE(report.ok() && report->violation);
     const SeedFile found = scenarios::SeedFileOf(experiment->scenario, *report, {}, "0.1.0");
     const ShrinkOutcome outcome = Shrunken(found, {.max_events = 2'000'000});
-    EXPECT_GT(Weigh(outcome.last, outcome.monitor, {}).with_all, 1u) << "seed " << seed;
+    EXPECT_GT(Ablate(outcome.last, outcome.monitor, {}).with_all, 1u) << "seed " << seed;
   }
 }
 
@@ -237,11 +237,11 @@ TEST(Shrink, OfWhatHoldsThereIsNothing) {
 TEST(Shrink, WeighsWhatIsLeft) {
   auto outcome = Shrink(Found("volatile_votes"), {.jobs = 2}, kSilent);
   ASSERT_TRUE(outcome.ok());
-  const Counterfactuals weighed = Weigh(outcome->last, outcome->monitor, {.jobs = 2});
-  EXPECT_EQ(weighed.parts.size(),
+  const Counterfactuals ablation = Ablate(outcome->last, outcome->monitor, {.jobs = 2});
+  EXPECT_EQ(ablation.parts.size(),
             scenarios::SizeOf(outcome->last.file).windows + scenarios::SizeOf(outcome->last.file).requests);
-  EXPECT_GE(weighed.with_all, 1u);
-  for (const Counterfactual& part : weighed.parts) EXPECT_LT(part.without, weighed.seeds);
+  EXPECT_GE(ablation.with_all, 1u);
+  for (const Counterfactual& part : ablation.parts) EXPECT_LT(part.without, ablation.seeds);
 }
 
 }  // namespace

@@ -434,7 +434,7 @@ std::vector<Exhibit> CompareSession::ExhibitsWithCommands() const {
 
 int CompareSession::ExitCode(const CampaignOutcome& outcome) const {
   const int code = ExitCodeOf(comparison_);
-  for (const Standing& standing : comparison_.standings) {
+  for (const ProtocolResult& standing : comparison_.standings) {
     for (const std::uint64_t seed : standing.not_deterministic) {
       std::fprintf(stderr,
                    "error: not deterministic: %s gave two digests for seed %llu\n  a handler reads something from "

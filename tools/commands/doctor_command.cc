@@ -24,7 +24,7 @@
 #include "tools/build_info.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
-#include "tools/commands/surroundings.h"
+#include "tools/commands/perturbation.h"
 #include "tools/exit_code.h"
 #include "tools/experiments/difference.h"
 #include "tools/views/report_text.h"
@@ -194,9 +194,9 @@ class Examination {
 
  private:
   std::vector<std::string> Arguments(const std::string& jobs) const;
-  void Tell(const Way& way, const ChildResult& plain, const ChildResult& other);
-  void TellWhere(const std::string& seed, const Way& plain, const Way& way);
-  absl::StatusOr<scenarios::Expected> Save(const std::string& seed, const Way& way, const std::string& file);
+  void Tell(const Perturbation& way, const ChildResult& plain, const ChildResult& other);
+  void TellWhere(const std::string& seed, const Perturbation& plain, const Perturbation& way);
+  absl::StatusOr<scenarios::Expected> Save(const std::string& seed, const Perturbation& way, const std::string& file);
   void PrintJson(const std::string& fingerprint) const;
   void PrintText(const std::string& fingerprint) const;
 
@@ -220,7 +220,7 @@ std::vector<std::string> Examination::Arguments(const std::string& jobs) const {
 }
 
 int Examination::Run() {
-  const std::vector<Way> ways = Ways();
+  const std::vector<Perturbation> ways = Perturbations();
   const absl::StatusOr<ChildResult> plain = RunChild(program_, Arguments("1"), ways.front());
   if (!plain.ok()) return PrintErrors(plain.status());
   const std::vector<std::string> lines = Lines(plain->out);
@@ -262,7 +262,7 @@ int Examination::Run() {
 }
 
 // Reports the first run in which the two outputs differ.
-void Examination::Tell(const Way& way, const ChildResult& plain, const ChildResult& other) {
+void Examination::Tell(const Perturbation& way, const ChildResult& plain, const ChildResult& other) {
   std::fprintf(stderr, "NOT DETERMINISTIC  %s: plain, and %s\n", scenarios::Printable(scenario_).c_str(),
                way.name.c_str());
   if (plain.code != other.code) std::fprintf(stderr, "  exit status %d and %d\n", plain.code, other.code);
@@ -274,12 +274,12 @@ void Examination::Tell(const Way& way, const ChildResult& plain, const ChildResu
     if (!was.ok()) return;
     std::fprintf(stderr, "  seed %s: digest %s, then %s\n", was->seed.c_str(), was->digest.c_str(),
                  is.ok() ? is->digest.c_str() : "none");
-    return TellWhere(was->seed, Ways().front(), way);
+    return TellWhere(was->seed, Perturbations().front(), way);
   }
 }
 
 // Saves a seed file of each run, since seed files locate the difference more exactly than the JSON lines.
-void Examination::TellWhere(const std::string& seed, const Way& plain, const Way& way) {
+void Examination::TellWhere(const std::string& seed, const Perturbation& plain, const Perturbation& way) {
   const absl::StatusOr<scenarios::Expected> then = Save(seed, plain, "plain.seed");
   const absl::StatusOr<scenarios::Expected> now = Save(seed, way, "other.seed");
   for (const auto& saved : {then, now}) {
@@ -295,7 +295,7 @@ void Examination::TellWhere(const std::string& seed, const Way& plain, const Way
   std::fprintf(stderr, "  %s\n", FirstDifference(*then, *now).c_str());
 }
 
-absl::StatusOr<scenarios::Expected> Examination::Save(const std::string& seed, const Way& way,
+absl::StatusOr<scenarios::Expected> Examination::Save(const std::string& seed, const Perturbation& way,
                                                       const std::string& file) {
   const std::string path = scratch_.Path(file);
   const absl::StatusOr<ChildResult> run =

@@ -5,8 +5,8 @@
 #include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/exit_code.h"
-#include "tools/experiments/elsewhere.h"
 #include "tools/experiments/explanation.h"
+#include "tools/experiments/nearby_seeds.h"
 #include "tools/interrupt.h"
 #include "tools/views/explain_text.h"
 #include "tools/views/terminal.h"
@@ -26,7 +26,7 @@ std::string Matters(const ExplainOptions& options, const Explanation& explanatio
     return "matters       `" + ProgramName() + " shrink " + ShellQuoted(options.file) + "` finds out\n";
   const Shrunk cause{*file, explanation.report.violation->event, explanation.report.violation->time};
   const ShrinkOptions how{options.jobs, UINT64_MAX, &StopRequested()};
-  const std::string cause_text = CauseText(*file, Weigh(cause, explanation.report.violation->monitor, how));
+  const std::string cause_text = CauseText(*file, Ablate(cause, explanation.report.violation->monitor, how));
   return cause_text.empty() ? "" : "matters\n" + cause_text;
 }
 
@@ -45,7 +45,7 @@ int ExplainCommand(const ExplainOptions& options) {
   const ExplainHow how{options.odds, options.jobs, &StopRequested(), options.output.verbose};
   absl::StatusOr<Explanation> explanation = Explain(*experiment, number, how);
   if (absl::IsFailedPrecondition(explanation.status()) && !monitor.empty()) {
-    if (const auto other = SeedElsewhere(*experiment, number, monitor, &StopRequested()))
+    if (const auto other = NearbyViolatingSeed(*experiment, number, monitor, &StopRequested()))
       explanation = Explain(*experiment, *other, how);
   }
   progress.Clear();

@@ -12,7 +12,7 @@
 #include "tools/build_info.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
-#include "tools/commands/surroundings.h"
+#include "tools/commands/perturbation.h"
 #include "tools/exit_code.h"
 #include "tools/experiments/casting.h"
 #include "tools/fuzzing/fuzz.h"

@@ -21,8 +21,8 @@
 #include "tools/commands/command.h"
 #include "tools/exit_code.h"
 #include "tools/experiments/difference.h"
-#include "tools/experiments/elsewhere.h"
 #include "tools/experiments/experiment.h"
+#include "tools/experiments/nearby_seeds.h"
 #include "tools/experiments/repeat.h"
 #include "tools/interrupt.h"
 #include "tools/views/junit.h"
@@ -167,7 +167,7 @@ class ReplaySession {
 
  private:
   void ReplayOne(const std::string& file);
-  void LookElsewhere(const Experiment& experiment, Replayed& replayed);
+  void TryNearbySeeds(const Experiment& experiment, Replayed& replayed);
   bool Explain(const Experiment& experiment, Replayed& replayed);
   void Refuse(const std::string& file, const absl::Status& why);
   void Say(const Replayed& replayed);
@@ -232,7 +232,7 @@ void ReplaySession::ReplayOne(const std::string& file) {
   if (StopRequested()) return;
   Replayed replayed{scenarios::Printable(file), std::move(seed->expected), *std::move(report), Outcome::kChanged, ""};
   Compare(replayed);
-  LookElsewhere(*experiment, replayed);
+  TryNearbySeeds(*experiment, replayed);
   if (StopRequested()) return;
   if (replayed.outcome != Outcome::kReproduced && !Explain(*experiment, replayed)) return;
   WriteRecording(*experiment, seed->seed);
@@ -240,10 +240,10 @@ void ReplaySession::ReplayOne(const std::string& file) {
 }
 
 // Looks for the recorded violation under the seeds that follow the file's own.
-void ReplaySession::LookElsewhere(const Experiment& experiment, Replayed& replayed) {
+void ReplaySession::TryNearbySeeds(const Experiment& experiment, Replayed& replayed) {
   const std::string& monitor = replayed.expected.monitor;
   if (monitor.empty() || replayed.violated_as_recorded()) return;
-  replayed.elsewhere = SeedElsewhere(experiment, replayed.report.seed, monitor, &StopRequested());
+  replayed.elsewhere = NearbyViolatingSeed(experiment, replayed.report.seed, monitor, &StopRequested());
   if (!replayed.elsewhere) return;
   replayed.outcome = Outcome::kDiverged;
   replayed.explanation = VerdictOf(replayed.expected.verdict, monitor) + " as recorded, by another path: seed " +

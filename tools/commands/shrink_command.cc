@@ -29,12 +29,12 @@ void ShowProgress(Progress& progress, const ShrinkOutcome& outcome) {
   progress.Show("  " + outcome.monitor + "  " + Steps(outcome) + "  " + Grouped(outcome.runs) + " runs");
 }
 
-std::string Text(const ShrinkOutcome& outcome, const std::string& output, const Counterfactuals& weighed,
+std::string Text(const ShrinkOutcome& outcome, const std::string& output, const Counterfactuals& ablation,
                  const Style& style) {
   return "shrunk        " + style.Bad(outcome.monitor) + "  " + Steps(outcome) + "\n              " +
          Grouped(outcome.runs) + " runs, " + Grouped(outcome.events) + " events" +
          (outcome.finished ? "" : "; ended early: there may be a smaller one") + "\n" +
-         CauseText(outcome.last.file, weighed) + "wrote         " + ShellQuoted(output) + "\nreplay        " +
+         CauseText(outcome.last.file, ablation) + "wrote         " + ShellQuoted(output) + "\nreplay        " +
          ProgramName() + " replay " + ShellQuoted(output) + "\n";
 }
 
@@ -59,11 +59,11 @@ int ShrinkCommand(const ShrinkCommandOptions& options) {
   const absl::StatusOr<SeedFile> recorded = Recorded(outcome->last.file, Version());
   const absl::Status saved = recorded.ok() ? scenarios::SaveSeedFile(output, *recorded) : recorded.status();
   if (!saved.ok()) return PrintErrors(saved);
-  Counterfactuals weighed;
-  if (!options.output.quiet) weighed = Weigh(outcome->last, outcome->monitor, how);
-  if (StopRequested()) weighed = {};  // the counts are incomplete
-  Print(options.output.json ? ShrinkJson(*outcome, output, weighed)
-                            : Text(*outcome, output, weighed, StyleOf(options.output.color)));
+  Counterfactuals ablation;
+  if (!options.output.quiet) ablation = Ablate(outcome->last, outcome->monitor, how);
+  if (StopRequested()) ablation = {};  // the counts are incomplete
+  Print(options.output.json ? ShrinkJson(*outcome, output, ablation)
+                            : Text(*outcome, output, ablation, StyleOf(options.output.color)));
   return StopRequested() ? InterruptCode() : kAsExpected;
 }
 

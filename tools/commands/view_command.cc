@@ -11,7 +11,7 @@
 #include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/exit_code.h"
-#include "tools/experiments/elsewhere.h"
+#include "tools/experiments/nearby_seeds.h"
 #include "tools/interrupt.h"
 #include "tools/pictures/exports.h"
 #include "tools/pictures/page.h"
@@ -73,7 +73,7 @@ absl::StatusOr<ViewedRun> LoadViewedScenario(const ViewOptions& options) {
 absl::StatusOr<Picture> DepictViewed(const ViewedRun& viewed, const PictureOptions& how) {
   absl::StatusOr<Picture> picture = Depict(viewed.experiment, viewed.seed, how);
   if (!picture.ok() || picture->runs.front().violation || viewed.recorded_violation.empty()) return picture;
-  const auto other = SeedElsewhere(viewed.experiment, viewed.seed, viewed.recorded_violation, how.stop);
+  const auto other = NearbyViolatingSeed(viewed.experiment, viewed.seed, viewed.recorded_violation, how.stop);
   if (other) picture = Depict(viewed.experiment, *other, how);
   if (picture.ok()) {
     picture->notes.push_back("Under its own seed the file no longer violates " + viewed.recorded_violation + ".");

@@ -244,7 +244,7 @@ Measures Measure(const sim::Plan& plan, const sim::Report& report, const Recorde
   return measures;
 }
 
-void Standing::Add(Play play) {
+void ProtocolResult::Add(Play play) {
   cells.resize(consistency::Consistencies().size());
   for (std::size_t i = 0; i < play.judgements.size(); ++i) AddJudgement(play, std::move(play.judgements[i]), cells[i]);
   if (play.guarantee) AddJudgement(play, *std::move(play.guarantee), guarantee);
@@ -264,7 +264,7 @@ Served ServedAt(const Availability& availability, Place place) {
   return serves_reads ? Served::kReads : serves_writes ? Served::kWrites : Served::kNothing;
 }
 
-const consistency::ConsistencyName* Kept(const Standing& standing) {
+const consistency::ConsistencyName* Kept(const ProtocolResult& standing) {
   const auto& names = consistency::Consistencies();
   for (std::size_t i = 0; i < names.size(); ++i) {
     const Cell& cell = standing.cells[i];
@@ -273,7 +273,7 @@ const consistency::ConsistencyName* Kept(const Standing& standing) {
   return nullptr;
 }
 
-std::vector<std::string> Broken(const Comparison& comparison, const Standing& standing) {
+std::vector<std::string> Broken(const Comparison& comparison, const ProtocolResult& standing) {
   std::vector<std::string> broken;
   for (const auto& [name, total] : standing.summary.monitors) {
     if (total.violated != 0 && name != comparison.violates) broken.push_back(name);
@@ -281,7 +281,7 @@ std::vector<std::string> Broken(const Comparison& comparison, const Standing& st
   return broken;
 }
 
-std::vector<std::string> Doubts(const Comparison& comparison, const Standing& standing) {
+std::vector<std::string> Doubts(const Comparison& comparison, const ProtocolResult& standing) {
   std::vector<std::string> doubts;
   const auto& names = consistency::Consistencies();
   for (std::size_t i = 0; i < standing.cells.size(); ++i) {
@@ -303,17 +303,17 @@ std::vector<std::string> Doubts(const Comparison& comparison, const Standing& st
 
 bool HasHistories(const Comparison& comparison) {
   return std::any_of(comparison.standings.begin(), comparison.standings.end(),
-                     [](const Standing& standing) { return standing.measures.with_clients != 0; });
+                     [](const ProtocolResult& standing) { return standing.measures.with_clients != 0; });
 }
 
 bool HasSpans(const Comparison& comparison) {
   return std::any_of(comparison.standings.begin(), comparison.standings.end(),
-                     [](const Standing& standing) { return standing.measures.with_spans != 0; });
+                     [](const ProtocolResult& standing) { return standing.measures.with_spans != 0; });
 }
 
 std::vector<Exhibit> Exhibits(const Comparison& comparison) {
   std::vector<Exhibit> exhibits;
-  for (const Standing& standing : comparison.standings) {
+  for (const ProtocolResult& standing : comparison.standings) {
     if (standing.guarantee.example)
       exhibits.push_back(
           {&standing, {consistency::GuaranteeOf(*standing.workload)->consistency}, &*standing.guarantee.example});
@@ -335,7 +335,7 @@ std::vector<Exhibit> Exhibits(const Comparison& comparison) {
 
 int ExitCodeOf(const Comparison& comparison) {
   int code = comparison.finished == 0 ? kInconclusive : kAsExpected;
-  for (const Standing& standing : comparison.standings) {
+  for (const ProtocolResult& standing : comparison.standings) {
     if (!standing.not_deterministic.empty()) code = Worse(code, kNotDeterministic);
     if (!Broken(comparison, standing).empty()) code = Worse(code, kUnexpected);
     if (!Doubts(comparison, standing).empty()) code = Worse(code, kInconclusive);

@@ -160,7 +160,7 @@ struct Cell {
   std::uint64_t seeds() const { return holds + violated + inconclusive; }
 };
 
-struct Standing {
+struct ProtocolResult {
   std::string protocol;     // as typed
   std::vector<Cell> cells;  // in the order of consistency::Consistencies()
   Summary summary;
@@ -179,7 +179,7 @@ struct Comparison {
   std::vector<std::string> holds;  // invariants that must make checks; none: all
   SeedRange seeds;
   std::uint64_t finished = 0;  // seeds
-  std::vector<Standing> standings;
+  std::vector<ProtocolResult> standings;
 };
 
 // Which operations were available in a place: answered at least half as often as without a partition.
@@ -187,18 +187,18 @@ enum class Served : std::uint8_t { kUntested, kNothing, kReads, kWrites, kAll };
 Served ServedAt(const Availability& availability, Place place);
 
 // The strongest consistency that no seed refuted and at least one confirmed; null: none.
-const consistency::ConsistencyName* Kept(const Standing& standing);
+const consistency::ConsistencyName* Kept(const ProtocolResult& standing);
 // Invariants that were violated and not expected to be, sorted.
-std::vector<std::string> Broken(const Comparison& comparison, const Standing& standing);
+std::vector<std::string> Broken(const Comparison& comparison, const ProtocolResult& standing);
 // The reasons why the verdict is incomplete, in words; empty if everything was checked.
-std::vector<std::string> Doubts(const Comparison& comparison, const Standing& standing);
+std::vector<std::string> Doubts(const Comparison& comparison, const ProtocolResult& standing);
 // Whether any run of any protocol had a checked history, or had collectors.
 bool HasHistories(const Comparison& comparison);
 bool HasSpans(const Comparison& comparison);
 
 // A counterexample of one protocol, with all consistencies that the same operations refute.
 struct Exhibit {
-  const Standing* standing = nullptr;
+  const ProtocolResult* standing = nullptr;
   std::vector<consistency::Consistency> refuted;  // strongest first
   const Example* example = nullptr;               // for the first of `refuted`
   std::string keep{}, judge{};                    // commands that reproduce it; set by the caller
@@ -207,5 +207,8 @@ std::vector<Exhibit> Exhibits(const Comparison& comparison);
 
 // The exit code of `faultline compare`. Never kCouldNotRun.
 int ExitCodeOf(const Comparison& comparison);
+
+// Released names.
+using Standing = ProtocolResult;
 
 }  // namespace tools

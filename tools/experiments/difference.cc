@@ -63,7 +63,7 @@ class StateDifference {
   // "n3 term: t7, now t8". The field may have changed in only one of the runs.
   std::string Text() const {
     if (was_.event == is_.event && was_.field == is_.field) {
-      const bool later = was_.value == is_.value;  // or earlier
+      const bool later = was_.value == is_.value;  // the same change at another time, which may also be earlier
       return Text(was_.field, was_.value, later ? "at " + std::string(is_.time) : is_.value);
     }
     const bool only_now = is_.event < was_.event || (is_.event == was_.event && Has(now_, was_));

@@ -88,7 +88,7 @@ void CheckParameters(NameCheck& check, const std::string& path, const std::strin
 // A fault's trigger must be a fact or message of this protocol. A trigger with a sender must be a message, since a fact
 // belongs to a single node.
 template <class Faults>
-void CheckAnchors(NameCheck& check, const std::string& list, const Faults& faults, const Vocabulary& known) {
+void CheckTriggers(NameCheck& check, const std::string& list, const Faults& faults, const Vocabulary& known) {
   std::vector<std::string> all = known.facts;
   all.insert(all.end(), known.messages.begin(), known.messages.end());
   for (std::size_t i = 0; i < faults.size(); ++i) {
@@ -169,8 +169,8 @@ absl::Status CheckNames(const scenarios::LoadedScenario& scenario, const std::st
     CheckParameters(check, prefix + "cluster.config", plan.protocol, plan.config, protocol->second.parameters);
     if (check.problems() == before) CheckConfig(check, prefix + "cluster.config", protocol->second, plan);
     const Vocabulary& known = scenario.traces ? protocol->second.of_collectors : protocol->second.of_clients;
-    CheckAnchors(check, prefix + "faults", plan.faults, known);
-    if (plan.windows) CheckAnchors(check, "windows", *plan.windows, known);
+    CheckTriggers(check, prefix + "faults", plan.faults, known);
+    if (plan.windows) CheckTriggers(check, "windows", *plan.windows, known);
   }
   const auto check_order = [&](const std::string& path, const auto& fault) {
     if (protocol == Catalog().end()) return;

@@ -20,7 +20,7 @@ bool Agree(const std::vector<sim::Checkpoint>& one, const std::vector<sim::Check
 }
 
 // Runs on a new thread, whose memory has other addresses than the caller's.
-absl::StatusOr<sim::Report> RunElsewhere(const Experiment& experiment, const RunRequest& request) {
+absl::StatusOr<sim::Report> RunNearby(const Experiment& experiment, const RunRequest& request) {
   absl::StatusOr<sim::Report> report = absl::UnknownError("");
   std::jthread([&] { report = Run(experiment, request); }).join();
   return report;
@@ -44,7 +44,7 @@ std::string WhyTwoDigests(const Experiment& experiment, const std::string& who, 
   std::string text = "not deterministic: " + who + " gave digest " + core::ToHex(first.digest) + ", then " +
                      core::ToHex(second.digest) + "\n  ";
   const RunRequest request{.seed = first.seed, .trail = true};
-  const absl::StatusOr<sim::Report> one = RunElsewhere(experiment, request), other = Run(experiment, request);
+  const absl::StatusOr<sim::Report> one = RunNearby(experiment, request), other = Run(experiment, request);
   const bool differ = one.ok() && other.ok() && one->digest != other->digest;
   text += differ ? FirstDifference(scenarios::ExpectedOf(*one), scenarios::ExpectedOf(*other))
                  : FirstDifference(scenarios::ExpectedOf(first), scenarios::ExpectedOf(second));

@@ -120,14 +120,14 @@ class Piece {
     if (!first.ok() || !smallest.ok()) return first.ok() ? smallest.status() : first.status();
     const absl::StatusOr<Explanation> told = ExplanationOf(*smallest);
     if (!told.ok()) return told.status();
-    const Counterfactuals weighed = Weigh(shrunk.last, shrunk.monitor, {jobs_, 0, &StopRequested()});
+    const Counterfactuals ablation = Ablate(shrunk.last, shrunk.monitor, {jobs_, 0, &StopRequested()});
     if (StopRequested()) return absl::CancelledError();
 
     const std::string cause = CauseOf(target.protocol, shrunk.monitor, *smallest, told->Last());
     const Discovery discovery{{run, report.seed, target.name(), shrunk.monitor, cause, Steps(shrunk)},
                               report,
                               shrunk,
-                              CauseText(shrunk.last.file, weighed)};
+                              CauseText(shrunk.last.file, ablation)};
     const std::string text = ExplanationText(*told, kMostSteps, {}) + "matters\n" + discovery.explanation;
     const std::string page = callbacks_.draw && !corpus_.Has(cause) ? callbacks_.draw(*smallest) : "";
     if (StopRequested()) return absl::CancelledError();

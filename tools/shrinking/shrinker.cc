@@ -6,11 +6,11 @@
 
 #include "protocols/core/failed_check.h"
 #include "scenarios/seed_file.h"
-#include "tools/experiments/elsewhere.h"
 #include "tools/experiments/experiment.h"
+#include "tools/experiments/nearby_seeds.h"
 #include "tools/experiments/verdict.h"
 #include "tools/experiments/workers.h"
-#include "tools/shrinking/sketch.h"
+#include "tools/shrinking/candidates.h"
 
 namespace tools {
 namespace {
@@ -50,12 +50,12 @@ SeedFile WithSeed(SeedFile file, std::uint64_t seed) {
 }
 
 // The trial runner: runs versions in parallel and charges them to the budget.
-class Bench {
+class TrialRunner {
  public:
   using Make = std::function<SeedFile(std::size_t)>;
   using Accept = std::function<bool(const SeedFile&, const sim::Report&)>;
 
-  Bench(const ShrinkOptions& options, ShrinkOutcome& outcome)
+  TrialRunner(const ShrinkOptions& options, ShrinkOutcome& outcome)
       : options_(options), outcome_(outcome), workers_(options.jobs) {}
 
   std::uint64_t budget() const { return options_.max_events; }
@@ -110,12 +110,12 @@ constexpr std::size_t kMostTimes = 40;
 
 // Sketches (small candidate storms) are tried from the shortest length up. Each length gets 1/N of the remaining
 // budget, with one N for the start and one for when nothing more can be removed.
-constexpr std::uint64_t kPartForFirstSketches = 40, kPartForSketches = 6, kMostSketches = 20'000;
+constexpr std::uint64_t kPartForFirstSketches = 40, kPartForRandomCandidates = 6, kMostRandomCandidates = 20'000;
 constexpr std::uint64_t kShortSketch = 250, kLongerSketch = 4;  // events; growth factor
 // Checking whether other seeds show the same violation may use 1/kPartForOthers of the whole budget.
 constexpr std::uint64_t kPartForOthers = 400;
 // The search for variations (random mutations) ends after this many in a row without a cheaper one.
-constexpr std::uint64_t kMostVariations = 30'000;
+constexpr std::uint64_t kMostMutatedCandidates = 30'000;
 // A round splits each kind of part into kFewPieces pieces. The number grows by kMorePieces times if the last round
 // removed less than 1/kWorthARound of the cost.
 constexpr std::size_t kFewPieces = 16, kMorePieces = 8;
@@ -135,18 +135,18 @@ class Search {
   // `least`: the protocol's LeastConfiguration.
   Search(const ShrinkOptions& options, std::vector<core::Parameter> least, ShrinkOutcome& outcome,
          const std::function<void(const ShrinkOutcome&)>& progress)
-      : bench_(options, outcome), least_(std::move(least)), outcome_(outcome), progress_(progress) {}
+      : trials_(options, outcome), least_(std::move(least)), outcome_(outcome), progress_(progress) {}
 
   void Go() {
-    TrySketches(kPartForFirstSketches, best().events / kLongerSketch);
+    TryRandomCandidates(kPartForFirstSketches, best().events / kLongerSketch);
     do Reduce();
-    while (!bench_.spent() && TrySketches(kPartForSketches, best().events));
-    while (!bench_.spent() && TryVariations()) continue;
+    while (!trials_.spent() && TryRandomCandidates(kPartForRandomCandidates, best().events));
+    while (!trials_.spent() && TryMutatedCandidates()) continue;
     EndAtViolation();
     for (const auto unit :
          {std::chrono::milliseconds(100), std::chrono::milliseconds(10), std::chrono::milliseconds(1)})
       Round(unit);
-    outcome_.finished = !bench_.spent();
+    outcome_.finished = !trials_.spent();
   }
 
  private:
@@ -154,7 +154,7 @@ class Search {
   void Reduce() {
     EndAtViolation();
     SettleLess();  // first, since it makes all later runs much shorter
-    for (std::size_t pieces = kFewPieces; !bench_.spent();) {
+    for (std::size_t pieces = kFewPieces; !trials_.spent();) {
       const std::uint64_t before = Cost(best().file, best().events);
       TakeTimeOut();
       TakeNodesOut();
@@ -164,7 +164,7 @@ class Search {
       TakeFirst(scenarios::WithLeastCounts(best().file, least_), kFewSeeds);
       EndAtViolation();
       SettleLess();
-      while (!bench_.spent() && TakeFirst(scenarios::Plainer(best().file, outcome_.first.file), kFewSeeds)) continue;
+      while (!trials_.spent() && TakeFirst(scenarios::Plainer(best().file, outcome_.first.file), kFewSeeds)) continue;
       TakeFewerEvents();
       HurryUp();
       if (Cost(best().file, best().events) * kWorthARound <= before * (kWorthARound - 1)) continue;
@@ -175,36 +175,36 @@ class Search {
 
   // Tries small storms drawn from the parts of the original and of the best version, and takes one that costs less.
   // Most of them hold, and such a run uses its whole event limit.
-  bool TrySketches(std::uint64_t part, std::uint64_t longest) {
+  bool TryRandomCandidates(std::uint64_t part, std::uint64_t longest) {
     const std::uint64_t enough = Cost(best().file, best().events);
     const std::uint32_t nodes = best().file.scenario().cluster().nodes();
     std::vector<SeedFile> sources{outcome_.first.file, best().file};
     for (const SeedFile& file : {outcome_.first.file, best().file}) AddWithLeastCounts(file, sources);
     const std::uint64_t too_long = kLongerSketch * std::max(longest, kShortSketch);
     for (std::uint64_t most = kShortSketch; most < too_long; most *= kLongerSketch) {
-      const std::uint64_t count = std::clamp<std::uint64_t>(bench_.left() / part / most, 1, kMostSketches);
+      const std::uint64_t count = std::clamp<std::uint64_t>(trials_.left() / part / most, 1, kMostRandomCandidates);
       const auto make = [&](std::size_t place) {
-        return scenarios::Sketch(sources[place % sources.size()], nodes, sketches_ + place);
+        return scenarios::RandomCandidate(sources[place % sources.size()], nodes, random_candidates_ + place);
       };
       const auto costs_less = [&](const SeedFile& file, std::uint64_t events) { return Cost(file, events) < enough; };
       const bool found = TryAll(count, make, costs_less, std::min(most, longest)).has_value();
-      sketches_ += count;
-      if (found || bench_.spent()) return found;
+      random_candidates_ += count;
+      if (found || trials_.spent()) return found;
     }
     return false;
   }
 
   // Tries random mutations of the best version, each with several small changes.
-  bool TryVariations() {
+  bool TryMutatedCandidates() {
     const std::uint64_t enough = Cost(best().file, best().events);
     std::vector<SeedFile> sources{best().file};
     AddWithLeastCounts(best().file, sources);
     const auto make = [&](std::size_t place) {
-      return scenarios::Variation(sources[place % sources.size()], variations_ + place);
+      return scenarios::MutatedCandidate(sources[place % sources.size()], mutated_candidates_ + place);
     };
     const auto costs_less = [&](const SeedFile& file, std::uint64_t events) { return Cost(file, events) < enough; };
-    const bool found = TryAll(kMostVariations, make, costs_less, best().events).has_value();
-    variations_ += kMostVariations;
+    const bool found = TryAll(kMostMutatedCandidates, make, costs_less, best().events).has_value();
+    mutated_candidates_ += kMostMutatedCandidates;
     return found;
   }
 
@@ -225,13 +225,13 @@ class Search {
     const auto violates = [&](const SeedFile&, const sim::Report& report) {
       return Violates(report, outcome_.monitor);
     };
-    const std::uint64_t most = 2 * events + 500, seeds = bench_.budget() / kPartForOthers / most;
-    return bench_.First(std::clamp<std::uint64_t>(seeds, 1, kMostSeeds), another, most, violates).has_value();
+    const std::uint64_t most = 2 * events + 500, seeds = trials_.budget() / kPartForOthers / most;
+    return trials_.First(std::clamp<std::uint64_t>(seeds, 1, kMostSeeds), another, most, violates).has_value();
   }
 
   // Adopts the first version that has the same violation and that `wanted` accepts, given its number of events.
   using Wanted = std::function<bool(const SeedFile&, std::uint64_t)>;
-  std::optional<std::size_t> TryAll(std::size_t count, const Bench::Make& make, const Wanted& wanted,
+  std::optional<std::size_t> TryAll(std::size_t count, const TrialRunner::Make& make, const Wanted& wanted,
                                     std::uint64_t most) {
     bool lasts = false;
     const auto accept = [&](const SeedFile& file, const sim::Report& report) {
@@ -239,7 +239,7 @@ class Search {
       lasts = HappensUnderOthers(file, report.violation->event);
       return lasts || !lasts_;
     };
-    auto found = bench_.First(count, make, most, accept);
+    auto found = trials_.First(count, make, most, accept);
     progress_(outcome_);
     if (!found) return std::nullopt;
     const sim::Report& report = *found->second.report;
@@ -247,13 +247,13 @@ class Search {
     lasts_ = lasts;
     return found->first;
   }
-  std::optional<std::size_t> TryAll(std::size_t count, const Bench::Make& make, std::uint64_t enough) {
+  std::optional<std::size_t> TryAll(std::size_t count, const TrialRunner::Make& make, std::uint64_t enough) {
     return TryAll(
         count, make, [enough](const SeedFile&, std::uint64_t events) { return events < enough; }, Most());
   }
 
   // Tries each version with `seeds` seeds, and adopts the first that costs no more.
-  std::optional<std::size_t> TrySeeds(std::size_t count, std::uint64_t seeds, const Bench::Make& make) {
+  std::optional<std::size_t> TrySeeds(std::size_t count, std::uint64_t seeds, const TrialRunner::Make& make) {
     const std::uint64_t own = SeedOf(best().file), cost = Cost(best().file, best().events);
     const auto found = TryAll(
         count * seeds, [&](std::size_t place) { return WithSeed(make(place / seeds), own + place % seeds); },
@@ -263,7 +263,7 @@ class Search {
 
   // The number of seeds per version that the budget allows, at most `seeds`.
   std::uint64_t Affordable(std::uint64_t seeds, std::size_t versions = 1) const {
-    return std::clamp<std::uint64_t>(bench_.left() / kPartOfBudget / Most() / versions, 1, seeds);
+    return std::clamp<std::uint64_t>(trials_.left() / kPartOfBudget / Most() / versions, 1, seeds);
   }
   // A larger removal is worth more seeds.
   std::uint64_t SeedsFor(std::size_t size, std::size_t count) const {
@@ -298,7 +298,7 @@ class Search {
   void TakeNodesOut() { TakeFirst(scenarios::WithFewerNodes(best().file), Affordable(kManySeeds)); }
 
   void TakeTimeOut() {
-    while (!bench_.spent() && TakeFirst(scenarios::WithoutATime(best().file), Affordable(kManySeeds))) continue;
+    while (!trials_.spent() && TakeFirst(scenarios::WithoutATime(best().file), Affordable(kManySeeds))) continue;
   }
 
   // Nothing after the violation can contribute to it, so the storm may end there.
@@ -316,11 +316,11 @@ class Search {
 
   void TakeFewerEvents() {
     const auto another = [&](std::size_t place) { return WithSeed(best().file, SeedOf(best().file) + 1 + place); };
-    while (!bench_.spent() && TryAll(Affordable(kMostSeeds), another, best().events * 9 / 10)) continue;
+    while (!trials_.spent() && TryAll(Affordable(kMostSeeds), another, best().events * 9 / 10)) continue;
   }
 
   void HurryUp() {
-    while (!bench_.spent()) {
+    while (!trials_.spent()) {
       const std::vector<SeedFile> sooner = scenarios::Sooner(best().file);
       const std::uint64_t seeds = Affordable(kManySeeds, sooner.size());
       const auto make = [&](std::size_t place) {
@@ -331,7 +331,7 @@ class Search {
   }
 
   void Round(core::Duration unit) {
-    while (!bench_.spent()) {
+    while (!trials_.spent()) {
       std::vector<SeedFile> rounder = scenarios::Rounder(best().file, unit);
       if (rounder.size() > kMostTimes) rounder.resize(1);
       const auto make = [&](std::size_t place) { return rounder[place]; };
@@ -339,9 +339,9 @@ class Search {
     }
   }
 
-  Bench bench_;
-  bool lasts_ = false;                           // the best also fails under other seeds; smaller versions must too
-  std::uint64_t sketches_ = 0, variations_ = 0;  // so far
+  TrialRunner trials_;
+  bool lasts_ = false;  // the best also fails under other seeds; smaller versions must too
+  std::uint64_t random_candidates_ = 0, mutated_candidates_ = 0;  // so far
   std::vector<core::Parameter> least_;
   ShrinkOutcome& outcome_;
   const std::function<void(const ShrinkOutcome&)>& progress_;
@@ -364,7 +364,7 @@ absl::StatusOr<ShrinkOutcome> Begin(const SeedFile& file) {
   const absl::StatusOr<sim::Report> report = Run(*experiment, {.seed = seed, .trail = true});
   if (!report.ok()) return report.status();
   if (!report->violation && !file.expected().monitor().empty()) {
-    if (const auto other = SeedElsewhere(*experiment, seed, file.expected().monitor(), nullptr))
+    if (const auto other = NearbyViolatingSeed(*experiment, seed, file.expected().monitor(), nullptr))
       return Begin(WithSeed(file, *other));
   }
   if (!report->violation) {
@@ -390,7 +390,7 @@ constexpr std::uint32_t kWeighedSeeds = 20;
 constexpr std::uint32_t kRareSeeds = 200;  // used if fewer than kRarelyViolated of those seeds violate
 constexpr std::uint32_t kRarelyViolated = 5;
 constexpr std::uint64_t kMostEventsOfRare = 20'000;  // longer runs get only kWeighedSeeds
-constexpr std::size_t kMostWeighed = 12;             // parts
+constexpr std::size_t kMostAblated = 12;             // parts
 
 }  // namespace
 
@@ -431,16 +431,16 @@ absl::StatusOr<SeedFile> Recorded(const SeedFile& file, std::string_view version
   return recorded;
 }
 
-Counterfactuals Weigh(const Shrunk& cause, const std::string& monitor, const ShrinkOptions& options) {
+Counterfactuals Ablate(const Shrunk& cause, const std::string& monitor, const ShrinkOptions& options) {
   const SeedFile& file = cause.file;
   ShrinkOutcome spent;
   ShrinkOptions free = options;
   free.max_events = UINT64_MAX;
-  Bench bench(free, spent);
+  TrialRunner trials(free, spent);
   std::uint32_t seeds = kWeighedSeeds;
   const auto count = [&](const SeedFile& version) {
     std::uint32_t violated = 0;
-    bench.First(
+    trials.First(
         seeds, [&](std::size_t place) { return WithSeed(version, SeedOf(file) + place); }, 4 * cause.events + 10'000,
         [&](const SeedFile&, const sim::Report& report) {
           violated += Violates(report, monitor);
@@ -453,17 +453,17 @@ Counterfactuals Weigh(const Shrunk& cause, const std::string& monitor, const Shr
     seeds = kRareSeeds;
     with_all = count(file);
   }
-  Counterfactuals weighed{seeds, with_all, {}, 0};
+  Counterfactuals ablation{seeds, with_all, {}, 0};
   for (const Part part : {Part::kWindow, Part::kRequest, Part::kExport}) {
-    for (std::size_t place = 0; place < scenarios::CountParts(file, part) && !bench.spent(); ++place) {
-      if (weighed.parts.size() == kMostWeighed) {
-        ++weighed.more;
+    for (std::size_t place = 0; place < scenarios::CountParts(file, part) && !trials.spent(); ++place) {
+      if (ablation.parts.size() == kMostAblated) {
+        ++ablation.more;
         continue;
       }
-      weighed.parts.push_back({part, place, count(scenarios::WithoutParts(file, part, place, place + 1))});
+      ablation.parts.push_back({part, place, count(scenarios::WithoutParts(file, part, place, place + 1))});
     }
   }
-  return weighed;
+  return ablation;
 }
 
 }  // namespace tools

@@ -79,6 +79,11 @@ struct Counterfactuals {
   std::vector<Counterfactual> parts;  // windows, requests and exports
   std::size_t more = 0;               // parts that were not tested, because there are too many
 };
-Counterfactuals Weigh(const Shrunk& cause, const std::string& monitor, const ShrinkOptions& options);
+Counterfactuals Ablate(const Shrunk& cause, const std::string& monitor, const ShrinkOptions& options);
+
+// Released names.
+inline Counterfactuals Weigh(const Shrunk& cause, const std::string& monitor, const ShrinkOptions& options) {
+  return Ablate(cause, monitor, options);
+}
 
 }  // namespace tools

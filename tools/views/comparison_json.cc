@@ -138,7 +138,7 @@ void Write(const Healing& healing, Writer& out) {
   out.EndObject();
 }
 
-void WriteConsistencies(const Standing& standing, Writer& out) {
+void WriteConsistencies(const ProtocolResult& standing, Writer& out) {
   out.Key("consistencies");
   out.BeginArray();
   const auto& names = consistency::Consistencies();
@@ -146,7 +146,7 @@ void WriteConsistencies(const Standing& standing, Writer& out) {
   out.EndArray();
 }
 
-void WriteTheorem(const Comparison& comparison, const Standing& standing, Writer& out) {
+void WriteTheorem(const Comparison& comparison, const ProtocolResult& standing, Writer& out) {
   const Availability& availability = standing.measures.availability;
   const consistency::ConsistencyName* kept = Kept(standing);
   out.Key("theorem");
@@ -161,7 +161,7 @@ void WriteTheorem(const Comparison& comparison, const Standing& standing, Writer
   out.EndObject();
 }
 
-void Write(const Comparison& comparison, const Standing& standing, Writer& out) {
+void Write(const Comparison& comparison, const ProtocolResult& standing, Writer& out) {
   out.BeginObject();
   out.Text("name", standing.protocol);
   out.Whole("runs", standing.summary.runs);
@@ -216,7 +216,7 @@ std::string ComparisonJson(const Comparison& comparison, const std::vector<Exhib
   out.Whole("finished", comparison.finished);
   out.Key("protocols");
   out.BeginArray();
-  for (const Standing& standing : comparison.standings) Write(comparison, standing, out);
+  for (const ProtocolResult& standing : comparison.standings) Write(comparison, standing, out);
   out.EndArray();
   out.Key("counterexamples");
   out.BeginArray();

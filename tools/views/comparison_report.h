@@ -21,6 +21,6 @@ std::string ComparisonJson(const Comparison& comparison, const std::vector<Exhib
 // "all", "reads", "writes", "nothing", "untested".
 std::string_view ServedName(Served served);
 // "yes", "no" or "unknown": whether every seed ended with replicas that agree, and no acknowledged write was lost.
-std::string_view ConvergedName(const Standing& standing);
+std::string_view ConvergedName(const ProtocolResult& standing);
 
 }  // namespace tools

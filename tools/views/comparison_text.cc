@@ -110,7 +110,7 @@ class Rows {
   template <class FieldOf>
   void Add(std::string label, FieldOf&& field_of) {
     Row row{std::move(label), {}};
-    for (const Standing& standing : comparison_.standings) row.fields.push_back(field_of(standing));
+    for (const ProtocolResult& standing : comparison_.standings) row.fields.push_back(field_of(standing));
     rows_.push_back(std::move(row));
   }
   const std::vector<Row>& rows() const { return rows_; }
@@ -136,10 +136,10 @@ std::vector<std::string> PiecesOf(std::string_view name) {
 
 void AddNames(const Comparison& comparison, Rows& rows) {
   std::size_t lines = 0;
-  const auto pieces = [](const Standing& standing) { return PiecesOf(scenarios::Printable(standing.protocol)); };
-  for (const Standing& standing : comparison.standings) lines = std::max(lines, pieces(standing).size());
+  const auto pieces = [](const ProtocolResult& standing) { return PiecesOf(scenarios::Printable(standing.protocol)); };
+  for (const ProtocolResult& standing : comparison.standings) lines = std::max(lines, pieces(standing).size());
   for (std::size_t i = 0; i < lines; ++i) {
-    rows.Add("", [&](const Standing& standing) {
+    rows.Add("", [&](const ProtocolResult& standing) {
       const std::vector<std::string> all = pieces(standing);
       return Field{i < all.size() ? all[i] : "", "", Tone::kPlain};
     });
@@ -156,7 +156,7 @@ Field FieldOf(const Cell& cell) {
   return {words.empty() ? "holds" : words + of, Grouped(cell.judged), tone};
 }
 
-Field Invariants(const Comparison& comparison, const Standing& standing) {
+Field Invariants(const Comparison& comparison, const ProtocolResult& standing) {
   const std::vector<std::string> broken = Broken(comparison, standing);
   if (!broken.empty()) return {Grouped(broken.size()) + " violated, named below", "", Tone::kBad};
   const auto holding = std::count_if(standing.summary.monitors.begin(), standing.summary.monitors.end(),
@@ -195,15 +195,16 @@ void AddConsistencies(Rows& rows) {
   rows.Heading("consistency of what clients saw; the number of operations judged (convergence: of last values)");
   const auto& names = consistency::Consistencies();
   for (std::size_t i = 0; i < names.size(); ++i) {
-    rows.Add("  " + std::string(names[i].name), [&](const Standing& standing) { return FieldOf(standing.cells[i]); });
+    rows.Add("  " + std::string(names[i].name),
+             [&](const ProtocolResult& standing) { return FieldOf(standing.cells[i]); });
   }
 }
 
 void AddGuarantees(const Comparison& comparison, Rows& rows) {
   rows.Heading("what the histories show; the number of operations judged");
   for (const consistency::Model& model : consistency::CoordinationModels()) {
-    if (std::ranges::count(comparison.standings, &model, &Standing::workload) == 0) continue;
-    rows.Add("  " + std::string(consistency::GuaranteeOf(model)->name), [&](const Standing& standing) {
+    if (std::ranges::count(comparison.standings, &model, &ProtocolResult::workload) == 0) continue;
+    rows.Add("  " + std::string(consistency::GuaranteeOf(model)->name), [&](const ProtocolResult& standing) {
       return FieldOf(standing.workload == &model ? standing.guarantee : Cell{});
     });
   }
@@ -212,7 +213,7 @@ void AddGuarantees(const Comparison& comparison, Rows& rows) {
 void AddTransactions(Rows& rows) {
   using Counts = sim::TransactionCounts;
   const auto add = [&](std::string label, auto Counts::*member) {
-    rows.Add(std::move(label), [member](const Standing& standing) {
+    rows.Add(std::move(label), [member](const ProtocolResult& standing) {
       if (!standing.summary.transactions) return Field{"-", "", Tone::kPlain};
       const auto value = *standing.summary.transactions.*member;
       if constexpr (std::is_integral_v<decltype(value)>) {
@@ -234,7 +235,7 @@ void AddTransactions(Rows& rows) {
 
 void AddInvariants(const Comparison& comparison, Rows& rows) {
   rows.Heading("what nodes did");
-  rows.Add("  invariants", [&](const Standing& standing) { return Invariants(comparison, standing); });
+  rows.Add("  invariants", [&](const ProtocolResult& standing) { return Invariants(comparison, standing); });
 }
 
 void AddAvailability(Rows& rows) {
@@ -242,26 +243,26 @@ void AddAvailability(Rows& rows) {
   rows.Heading("operations answered before their clients gave up, by whom they asked");
   for (std::size_t place = 0; place < kPlaces; ++place) {
     rows.Add(std::string(kLabels[place]),
-             [&](const Standing& standing) { return FieldOf(Together(standing.measures.availability, place)); });
+             [&](const ProtocolResult& standing) { return FieldOf(Together(standing.measures.availability, place)); });
     rows.Add("    reads",
-             [&](const Standing& standing) { return FieldOf(standing.measures.availability.reads[place]); });
+             [&](const ProtocolResult& standing) { return FieldOf(standing.measures.availability.reads[place]); });
     rows.Add("    writes",
-             [&](const Standing& standing) { return FieldOf(standing.measures.availability.writes[place]); });
+             [&](const ProtocolResult& standing) { return FieldOf(standing.measures.availability.writes[place]); });
   }
   rows.Heading("time to an answer");
-  rows.Add("  median", [](const Standing& standing) { return FieldOf(standing.measures.latency.Median()); });
-  rows.Add("  longest", [](const Standing& standing) { return FieldOf(standing.measures.latency.Longest()); });
+  rows.Add("  median", [](const ProtocolResult& standing) { return FieldOf(standing.measures.latency.Median()); });
+  rows.Add("  longest", [](const ProtocolResult& standing) { return FieldOf(standing.measures.latency.Longest()); });
 }
 
 void AddFates(Rows& rows) {
   const auto add = [&](std::string label, auto&& number_of) {
-    rows.Add(std::move(label), [&](const Standing& standing) {
+    rows.Add(std::move(label), [&](const ProtocolResult& standing) {
       return Field{"", Grouped(number_of(standing.measures.fates)), Tone::kPlain};
     });
   };
   // Rows that need audits.
   const auto add_end = [&](std::string label, auto&& number_of) {
-    rows.Add(std::move(label), [&](const Standing& standing) {
+    rows.Add(std::move(label), [&](const ProtocolResult& standing) {
       const Fates& fates = standing.measures.fates;
       const bool judged = fates.acknowledged == 0 || fates.unjudged < fates.acknowledged;
       return Field{"", judged ? Grouped(number_of(fates)) : "unjudged", Tone::kPlain};
@@ -270,24 +271,25 @@ void AddFates(Rows& rows) {
   rows.Heading("acknowledged writes");
   add("  all", [](const Fates& fates) { return fates.acknowledged; });
   rows.Add("  median until everywhere",
-           [](const Standing& standing) { return FieldOf(standing.measures.fates.visible.Median()); });
+           [](const ProtocolResult& standing) { return FieldOf(standing.measures.fates.visible.Median()); });
   rows.Add("  longest until everywhere",
-           [](const Standing& standing) { return FieldOf(standing.measures.fates.visible.Longest()); });
+           [](const ProtocolResult& standing) { return FieldOf(standing.measures.fates.visible.Longest()); });
   add_end("  never seen everywhere", [](const Fates& fates) { return fates.nowhere; });
   add("  missed by a later read", [](const Fates& fates) { return fates.stale; });
-  rows.Add("  missed for at most", [](const Standing& standing) { return FieldOf(standing.measures.fates.stalest); });
+  rows.Add("  missed for at most",
+           [](const ProtocolResult& standing) { return FieldOf(standing.measures.fates.stalest); });
   add_end("  lost", [](const Fates& fates) { return fates.lost; });
   add("  resurrected", [](const Fates& fates) { return fates.resurrected; });
 }
 
 void AddSpans(const Comparison& comparison, Rows& rows) {
   const auto add = [&](std::string label, auto&& number_of) {
-    rows.Add(std::move(label), [&](const Standing& standing) {
+    rows.Add(std::move(label), [&](const ProtocolResult& standing) {
       return Field{"", Grouped(number_of(standing.measures.spans)), Tone::kPlain};
     });
   };
   std::set<std::string> reasons;
-  for (const Standing& standing : comparison.standings) {
+  for (const ProtocolResult& standing : comparison.standings) {
     for (const auto& [reason, spans] : standing.measures.spans.dropped) reasons.insert(reason);
   }
   rows.Heading("spans");
@@ -311,24 +313,24 @@ Field Patience(const Lapses& lapses) {
 
 void AddLapses(Rows& rows) {
   rows.Heading("unavailable: nothing committed or answered for longer than the patience, though somebody waits");
-  rows.Add("  patience", [](const Standing& standing) { return Patience(standing.measures.lapses); });
-  rows.Add("  of the storm", [](const Standing& standing) {
+  rows.Add("  patience", [](const ProtocolResult& standing) { return Patience(standing.measures.lapses); });
+  rows.Add("  of the storm", [](const ProtocolResult& standing) {
     const Lapses& lapses = standing.measures.lapses;
     if (Microseconds(lapses.storm) == 0) return Field{"-", "", Tone::kPlain};
     return Field{"", Percent(Microseconds(lapses.unavailable), Microseconds(lapses.storm)), Tone::kPlain};
   });
-  rows.Add("  longest", [](const Standing& standing) { return FieldOf(standing.measures.lapses.longest); });
+  rows.Add("  longest", [](const ProtocolResult& standing) { return FieldOf(standing.measures.lapses.longest); });
 }
 
 void AddCosts(Rows& rows) {
   const auto add = [&](std::string label, std::uint64_t Costs::*cost) {
-    rows.Add(std::move(label), [cost](const Standing& standing) {
+    rows.Add(std::move(label), [cost](const ProtocolResult& standing) {
       const Costs& costs = standing.measures.costs;
       return Field{"", costs.commits == 0 ? "-" : Tenths(costs.*cost * 10 / costs.commits), Tone::kPlain};
     });
   };
   rows.Heading("what a commit costs the cluster");
-  rows.Add("  commits", [](const Standing& standing) {
+  rows.Add("  commits", [](const ProtocolResult& standing) {
     return Field{"", Grouped(standing.measures.costs.commits), Tone::kPlain};
   });
   add("  messages, each", &Costs::messages);
@@ -339,20 +341,20 @@ void AddCosts(Rows& rows) {
 void AddHealing(Rows& rows) {
   const auto add = [&](Spread Healing::*spread, std::uint64_t Healing::*not_yet) {
     const auto time = [&](std::string label, core::Duration (Spread::*of)() const) {
-      rows.Add(std::move(label), [=](const Standing& standing) {
+      rows.Add(std::move(label), [=](const ProtocolResult& standing) {
         const Spread& times = standing.measures.healing.*spread;
         return times.count() == 0 ? Field{"-", "", Tone::kPlain} : FieldOf((times.*of)());
       });
     };
     time("  median", &Spread::Median);
     time("  longest", &Spread::Longest);
-    rows.Add("  runs that ended first", [=](const Standing& standing) {
+    rows.Add("  runs that ended first", [=](const ProtocolResult& standing) {
       return Field{"", Grouped(standing.measures.healing.*not_yet), Tone::kPlain};
     });
   };
   rows.Heading("healed: from the end of the storm until something asked since is committed");
   add(&Healing::committed, &Healing::not_yet);
-  rows.Add("  runs without a commit", [](const Standing& standing) {
+  rows.Add("  runs without a commit", [](const ProtocolResult& standing) {
     return Field{"", Grouped(standing.measures.healing.not_needed), Tone::kPlain};
   });
   rows.Heading("and until every node of the core has applied it");
@@ -361,7 +363,7 @@ void AddHealing(Rows& rows) {
 
 // ---- availability, partition tolerance, convergence -------------------------------------------------
 
-std::string Available(const Standing& standing) {
+std::string Available(const ProtocolResult& standing) {
   const auto say = [&](Place place) {
     const Served served = ServedAt(standing.measures.availability, place);
     if (served == Served::kUntested) return std::string("untested");
@@ -371,7 +373,7 @@ std::string Available(const Standing& standing) {
   return "majority's side " + say(Place::kMajority) + ", minority's side " + say(Place::kMinority);
 }
 
-std::string Tolerant(const Comparison& comparison, const Standing& standing) {
+std::string Tolerant(const Comparison& comparison, const ProtocolResult& standing) {
   if (!Broken(comparison, standing).empty()) return "no";
   const consistency::ConsistencyName* kept = Kept(standing);
   if (standing.measures.availability.windows == 0) return "untested";
@@ -381,7 +383,7 @@ std::string Tolerant(const Comparison& comparison, const Standing& standing) {
 // A line for each protocol. If the lines are too long for a terminal, each name gets its own line.
 std::string TheoremText(const Comparison& comparison) {
   std::vector<std::vector<std::string>> lines{{"Theorem 1.1", "available", "tolerant of partitions", "converges"}};
-  for (const Standing& standing : comparison.standings) {
+  for (const ProtocolResult& standing : comparison.standings) {
     lines.push_back({"  " + scenarios::Printable(standing.protocol), Available(standing),
                      Tolerant(comparison, standing), std::string(ConvergedName(standing))});
   }
@@ -434,7 +436,7 @@ std::string PartitionsText(const Availability& first) {
 std::string NotesText(const Comparison& comparison, const Style& style) {
   std::string text;
   if (HasHistories(comparison)) text += PartitionsText(comparison.standings.front().measures.availability);
-  for (const Standing& standing : comparison.standings) {
+  for (const ProtocolResult& standing : comparison.standings) {
     const std::string name = scenarios::Printable(standing.protocol);
     for (const std::string& monitor : Broken(comparison, standing)) {
       const MonitorTotal& total = standing.summary.monitors.at(monitor);
@@ -465,7 +467,7 @@ std::string_view ServedName(Served served) {
   return kNames[static_cast<std::size_t>(served)];
 }
 
-std::string_view ConvergedName(const Standing& standing) {
+std::string_view ConvergedName(const ProtocolResult& standing) {
   const auto& names = consistency::Consistencies();
   for (std::size_t i = 0; i < names.size(); ++i) {
     if (names[i].consistency != consistency::Consistency::kConvergence) continue;
@@ -481,8 +483,8 @@ std::string ComparisonText(const Comparison& comparison, const Style& style) {
   Rows rows(comparison);
   AddNames(comparison, rows);
   if (histories) AddConsistencies(rows);
-  const auto coordinates = [](const Standing& standing) { return standing.workload != nullptr; };
-  const auto commits = [](const Standing& standing) { return standing.summary.transactions.has_value(); };
+  const auto coordinates = [](const ProtocolResult& standing) { return standing.workload != nullptr; };
+  const auto commits = [](const ProtocolResult& standing) { return standing.summary.transactions.has_value(); };
   const bool logs = !std::ranges::all_of(comparison.standings, coordinates);
   const bool transactions = std::ranges::any_of(comparison.standings, commits);
   if (std::ranges::any_of(comparison.standings, coordinates)) AddGuarantees(comparison, rows);

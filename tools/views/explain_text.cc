@@ -23,11 +23,11 @@ std::string Arrow(std::uint64_t from, std::uint64_t to, const char* one, const c
 }
 
 // Classifies a part by how often the violation occurs without it: never, less often, or as often.
-std::string_view WorthOf(const Counterfactual& part, const Counterfactuals& weighed) {
+std::string_view WorthOf(const Counterfactual& part, const Counterfactuals& ablation) {
   constexpr std::uint32_t kFew = 3;  // with fewer violations, zero is often chance
-  if (part.without == 0 && weighed.with_all < kFew) return "too rare to tell";
+  if (part.without == 0 && ablation.with_all < kFew) return "too rare to tell";
   if (part.without == 0) return "necessary";
-  return part.without < weighed.with_all ? "contributing" : "irrelevant under most seeds";
+  return part.without < ablation.with_all ? "contributing" : "irrelevant under most seeds";
 }
 
 bool TellsOfFault(const Step& step) {
@@ -94,23 +94,23 @@ std::string Steps(const ShrinkOutcome& outcome) {
          Grouped(outcome.first.events) + " -> " + Grouped(outcome.last.events) + " events";
 }
 
-std::string CauseText(const scenarios::SeedFile& file, const Counterfactuals& weighed) {
+std::string CauseText(const scenarios::SeedFile& file, const Counterfactuals& ablation) {
   std::string text;
-  for (const Counterfactual& part : weighed.parts) {
+  for (const Counterfactual& part : ablation.parts) {
     std::string line = "  " + scenarios::DescribePart(file, part.part, part.place);
     line.resize(std::max<std::size_t>(line.size(), 40), ' ');
-    text += line + "  " + std::string(WorthOf(part, weighed)) + " (violated by " + std::to_string(part.without) +
-            " of " + std::to_string(weighed.seeds) + " seeds without it, " + std::to_string(weighed.with_all) +
+    text += line + "  " + std::string(WorthOf(part, ablation)) + " (violated by " + std::to_string(part.without) +
+            " of " + std::to_string(ablation.seeds) + " seeds without it, " + std::to_string(ablation.with_all) +
             " with it)\n";
   }
-  if (weighed.more > 0) text += "  and " + Grouped(weighed.more) + " more\n";
+  if (ablation.more > 0) text += "  and " + Grouped(ablation.more) + " more\n";
   for (std::size_t i = 0; i < scenarios::CountParts(file, Part::kSetting); ++i) {
     text += "  " + scenarios::DescribePart(file, Part::kSetting, i) + "\n";
   }
   return text;
 }
 
-std::string ShrinkJson(const ShrinkOutcome& outcome, const std::string& file, const Counterfactuals& weighed) {
+std::string ShrinkJson(const ShrinkOutcome& outcome, const std::string& file, const Counterfactuals& ablation) {
   FieldWriter out;
   out.BeginObject();
   out.Text("monitor", outcome.monitor);
@@ -129,14 +129,14 @@ std::string ShrinkJson(const ShrinkOutcome& outcome, const std::string& file, co
     out.Whole("events", version->events);
     out.EndObject();
   }
-  out.Whole("seeds", weighed.seeds);
-  out.Whole("violated", weighed.with_all);
+  out.Whole("seeds", ablation.seeds);
+  out.Whole("violated", ablation.with_all);
   out.Key("parts");
   out.BeginArray();
-  for (const Counterfactual& part : weighed.parts) {
+  for (const Counterfactual& part : ablation.parts) {
     out.BeginObject();
     out.Text("part", scenarios::DescribePart(outcome.last.file, part.part, part.place));
-    out.Text("worth", WorthOf(part, weighed));
+    out.Text("worth", WorthOf(part, ablation));
     out.Whole("violated_without", part.without);
     out.EndObject();
   }

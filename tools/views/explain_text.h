@@ -14,10 +14,10 @@ namespace tools {
 std::string Steps(const ShrinkOutcome& outcome);
 
 // The parts of a shrunk cause, one per line with its effect on the outcome, and the remaining settings.
-std::string CauseText(const scenarios::SeedFile& file, const Counterfactuals& weighed);
+std::string CauseText(const scenarios::SeedFile& file, const Counterfactuals& ablation);
 
 // The result of shrinking, with the name of the file that was written.
-std::string ShrinkJson(const ShrinkOutcome& outcome, const std::string& file, const Counterfactuals& weighed);
+std::string ShrinkJson(const ShrinkOutcome& outcome, const std::string& file, const Counterfactuals& ablation);
 
 // The steps in order, then the violation, the client operations that show it, the nodes' final state, and the odds.
 // Shows the last `most` steps, plus earlier faults and those client operations. SIZE_MAX shows all steps and cuts no

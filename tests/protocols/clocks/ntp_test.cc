@@ -51,8 +51,8 @@ struct Bench {
   template <class F>
   void Step(F&& step) {
     effects = {};
-    const core::Surroundings surroundings{self, &clocks, &chooser, &draws};
-    core::Env<Node> env(surroundings, config, effects);
+    const core::NodeContext node_context{self, &clocks, &chooser, &draws};
+    core::Env<Node> env(node_context, config, effects);
     step(env);
   }
   void Start() {

@@ -176,8 +176,8 @@ struct Bench final : core::Clocks {
   template <class F>
   void Step(F&& step) {
     effects.Clear();
-    const core::Surroundings surroundings{kSelf, this, &chooser, &draws};
-    core::Env<Node> env(surroundings, config, effects);
+    const core::NodeContext node_context{kSelf, this, &chooser, &draws};
+    core::Env<Node> env(node_context, config, effects);
     step(env);
     for (const auto& record : effects.written) journal.push_back(record);
     for (const auto& change : effects.timers) {

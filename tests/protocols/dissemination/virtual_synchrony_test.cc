@@ -88,8 +88,8 @@ struct Group final : core::Clocks {
   template <class F>
   void Step(NodeId node, F&& step) {
     core::Effects<Node> effects;
-    const core::Surroundings surroundings{node, this, &chooser, &draws};
-    core::Env<Node> env(surroundings, config, effects);
+    const core::NodeContext node_context{node, this, &chooser, &draws};
+    core::Env<Node> env(node_context, config, effects);
     step(At(node).node, env);
     for (const auto& record : effects.written) At(node).journal.push_back(record);
     for (const auto& fact : effects.announced) panel.OnFact(node, fact);

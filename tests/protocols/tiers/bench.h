@@ -142,8 +142,8 @@ class Bench final : private core::Clocks {
   core::Seeded chooser_{1};
   std::uint64_t draws_ = 0;
   core::Effects<Node> effects_;
-  core::Surroundings surroundings_{kSelf, this, &chooser_, &draws_};
-  Node::Env env_{surroundings_, topology_, effects_};
+  core::NodeContext node_context_{kSelf, this, &chooser_, &draws_};
+  Node::Env env_{node_context_, topology_, effects_};
 };
 
 }  // namespace collector::tiers

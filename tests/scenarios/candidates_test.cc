@@ -1,5 +1,5 @@
 // Sketches are small, of what was there, and seed files like any other.
-#include "tools/shrinking/sketch.h"
+#include "tools/shrinking/candidates.h"
 
 #include <set>
 #include <string>
@@ -9,22 +9,22 @@
 #include "tests/scenarios/big_storm.h"
 #include "tools/shrinking/reduce.h"
 
-namespace scenarios::sketch_test {
+namespace scenarios::candidates_test {
 namespace {
 
-TEST(Sketch, IsSmallAndASeedFile) {
+TEST(RandomCandidate, IsSmallAndASeedFile) {
   const SeedFile file = BigStorm();
   std::set<std::string> kinds;
   std::set<std::size_t> settings, requests;
   std::set<std::uint32_t> nodes, clients;
   for (std::uint64_t number = 0; number < 500; ++number) {
-    const SeedFile sketch = Sketch(file, 3, number);
-    const absl::Status sound = Resolve(sketch, {}, "sketch.seed").status();
-    ASSERT_TRUE(sound.ok()) << PrintSeedFile(sketch) << sound.message();
-    const SeedFileSize size = SizeOf(sketch);
+    const SeedFile candidate = RandomCandidate(file, 3, number);
+    const absl::Status sound = Resolve(candidate, {}, "candidate.seed").status();
+    ASSERT_TRUE(sound.ok()) << PrintSeedFile(candidate) << sound.message();
+    const SeedFileSize size = SizeOf(candidate);
     EXPECT_LE(size.windows, 3u);
     EXPECT_LE(size.requests, 3u);
-    for (const auto& window : sketch.windows()) kinds.insert(window.kind());
+    for (const auto& window : candidate.windows()) kinds.insert(window.kind());
     settings.insert(size.settings);
     requests.insert(size.requests);
     nodes.insert(size.nodes);
@@ -40,7 +40,7 @@ TEST(Sketch, IsSmallAndASeedFile) {
 }
 
 // Applications take their time to export anything; a client asks when it is told to.
-TEST(Sketch, ClientsMayAskInPlaceOfApplications) {
+TEST(RandomCandidate, ClientsMayAskInPlaceOfApplications) {
   SeedFile traces = BigStorm();
   traces.clear_requests();
   traces.mutable_scenario()->clear_workload();
@@ -48,26 +48,26 @@ TEST(Sketch, ClientsMayAskInPlaceOfApplications) {
   std::set<std::size_t> requests;
   int exporting = 0;
   for (std::uint64_t number = 0; number < 200; ++number) {
-    const SeedFile sketch = Sketch(traces, 3, number);
-    const absl::Status sound = Resolve(sketch, {}, "sketch.seed").status();
-    ASSERT_TRUE(sound.ok()) << PrintSeedFile(sketch) << sound.message();
-    EXPECT_NE(sketch.scenario().has_traces(), sketch.has_requests());
-    exporting += sketch.scenario().has_traces();
-    if (sketch.has_requests()) requests.insert(SizeOf(sketch).requests);
+    const SeedFile candidate = RandomCandidate(traces, 3, number);
+    const absl::Status sound = Resolve(candidate, {}, "candidate.seed").status();
+    ASSERT_TRUE(sound.ok()) << PrintSeedFile(candidate) << sound.message();
+    EXPECT_NE(candidate.scenario().has_traces(), candidate.has_requests());
+    exporting += candidate.scenario().has_traces();
+    if (candidate.has_requests()) requests.insert(SizeOf(candidate).requests);
   }
   EXPECT_GT(exporting, 50);
   EXPECT_EQ(requests, (std::set<std::size_t>{0, 1, 2, 3}));
 }
 
 // Each kind of change happens, by itself too, and none adds anything.
-TEST(Variation, HasNoMoreThanBefore) {
+TEST(MutatedCandidate, HasNoMoreThanBefore) {
   const SeedFile file = BigStorm();
   const SeedFileSize all = SizeOf(file);
   int fewer_windows = 0, fewer_requests = 0, fewer_nodes = 0, fewer_clients = 0, fewer_settings = 0, as_many = 0,
       sound = 0;
   constexpr int kDrawn = 500;
   for (std::uint64_t number = 0; number < kDrawn; ++number) {
-    const SeedFile varied = Variation(file, number);
+    const SeedFile varied = MutatedCandidate(file, number);
     const SeedFileSize size = SizeOf(varied);
     EXPECT_LE(size.windows, all.windows);
     EXPECT_LE(size.requests, all.requests);
@@ -87,13 +87,13 @@ TEST(Variation, HasNoMoreThanBefore) {
   EXPECT_GT(sound, kDrawn / 2);
 }
 
-TEST(Sketch, IsWhatItsNumberSays) {
+TEST(RandomCandidate, IsWhatItsNumberSays) {
   const SeedFile file = BigStorm();
-  EXPECT_EQ(Sketch(file, 5, 7).SerializeAsString(), Sketch(file, 5, 7).SerializeAsString());
-  EXPECT_NE(Sketch(file, 5, 7).SerializeAsString(), Sketch(file, 5, 8).SerializeAsString());
-  EXPECT_EQ(Variation(file, 7).SerializeAsString(), Variation(file, 7).SerializeAsString());
-  EXPECT_NE(Variation(file, 7).SerializeAsString(), Variation(file, 8).SerializeAsString());
+  EXPECT_EQ(RandomCandidate(file, 5, 7).SerializeAsString(), RandomCandidate(file, 5, 7).SerializeAsString());
+  EXPECT_NE(RandomCandidate(file, 5, 7).SerializeAsString(), RandomCandidate(file, 5, 8).SerializeAsString());
+  EXPECT_EQ(MutatedCandidate(file, 7).SerializeAsString(), MutatedCandidate(file, 7).SerializeAsString());
+  EXPECT_NE(MutatedCandidate(file, 7).SerializeAsString(), MutatedCandidate(file, 8).SerializeAsString());
 }
 
 }  // namespace
-}  // namespace scenarios::sketch_test
+}  // namespace scenarios::candidates_test

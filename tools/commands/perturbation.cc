@@ -1,4 +1,4 @@
-#include "tools/commands/surroundings.h"
+#include "tools/commands/perturbation.h"
 
 #include <fcntl.h>
 #include <spawn.h>
@@ -44,7 +44,7 @@ class FixedAddresses {
 
 std::string NameOf(const std::string& setting) { return setting.substr(0, setting.find('=') + 1); }
 
-std::vector<std::string> EnvironmentOf(const Way& way) {
+std::vector<std::string> EnvironmentOf(const Perturbation& way) {
   std::vector<std::string> environment = way.set;
   if (way.empty_environment) return environment;
   for (char** entry = environ; *entry != nullptr; ++entry) {
@@ -97,8 +97,8 @@ int Await(pid_t child) {
 
 }  // namespace
 
-std::vector<Way> Ways() {
-  std::vector<Way> ways;
+std::vector<Perturbation> Perturbations() {
+  std::vector<Perturbation> ways;
   ways.push_back({.name = "plain"});
   ways.push_back({.name = "no address randomisation", .fixed_addresses = true});
   ways.push_back({.name = "memory filled", .set = {"MALLOC_PERTURB_=165"}});
@@ -116,7 +116,7 @@ std::vector<Way> Ways() {
 }
 
 absl::StatusOr<ChildResult> RunChild(const std::string& program, const std::vector<std::string>& arguments,
-                                     const Way& way) {
+                                     const Perturbation& way) {
   const FixedAddresses addresses(way.fixed_addresses);
   if (addresses.refused()) return absl::FailedPreconditionError("not allowed here: " + way.name);
   std::vector<std::string> words{program};

@@ -1,4 +1,4 @@
-// Line: a node's inbox, which holds the events that wait for it in order of arrival.
+// A node's inbox holds the events that wait for it in order of arrival.
 //
 // A paused or busy node handles its events later, one at a time. Popped events stay in memory until they make up half
 // of the list. The amortised cost per event is therefore constant, even if the inbox never empties.
@@ -12,7 +12,7 @@
 
 namespace sim {
 
-class Line {
+class Inbox {
  public:
   bool empty() const { return taken_ == events_.size(); }
   std::size_t size() const { return events_.size() - taken_; }
@@ -35,5 +35,8 @@ class Line {
   core::List<Event> events_;
   std::size_t taken_ = 0;
 };
+
+// Released names.
+using Line = Inbox;
 
 }  // namespace sim

@@ -1,7 +1,7 @@
-// Surroundings: starts a child process under perturbations that must not affect a run.
+// Starts a child process under perturbations that must not affect a run.
 //
 // In practice, determinism is broken by ordering by address, uninitialised memory, the locale, the environment or a
-// processor feature. Each Way perturbs one of these.
+// processor feature. Each Perturbation perturbs one of these.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@
 
 namespace tools {
 
-struct Way {
+struct Perturbation {
   std::string name;
   std::vector<std::string> set{};  // NAME=VALUE, added to the caller's environment
   bool empty_environment = false;  // nothing but `set`
@@ -19,8 +19,8 @@ struct Way {
   std::string folder{};            // to start in; empty: the caller's
 };
 
-// The first Way changes nothing.
-std::vector<Way> Ways();
+// The first Perturbation changes nothing.
+std::vector<Perturbation> Perturbations();
 
 struct ChildResult {
   std::string out;  // standard output; standard error is the caller's
@@ -29,12 +29,16 @@ struct ChildResult {
 
 // Runs `program` with `arguments` and waits. kFailedPrecondition: this machine does not allow that way.
 absl::StatusOr<ChildResult> RunChild(const std::string& program, const std::vector<std::string>& arguments,
-                                     const Way& way);
+                                     const Perturbation& way);
 
 // The path of the running program, however it was called.
 std::string OwnProgram();
 
 // A fingerprint of the program's file, which changes with the code; empty if the file cannot be read.
 std::string OwnFingerprint();
+
+// Released names.
+using Way = Perturbation;
+inline std::vector<Perturbation> Ways() { return Perturbations(); }
 
 }  // namespace tools

@@ -1,4 +1,4 @@
-#include "sim/anchor.h"
+#include "sim/trigger.h"
 
 #include <algorithm>
 #include <charconv>
@@ -31,12 +31,12 @@ bool IsName(std::string_view text) {
 }
 
 // "n1", or "n2->n4".
-bool ReadPlaces(std::string_view text, Anchor& anchor) {
+bool ReadPlaces(std::string_view text, Trigger& trigger) {
   constexpr std::string_view kArrow = "->";
   const std::size_t arrow = text.find(kArrow);
-  anchor.node = ReadNode(arrow == std::string_view::npos ? text : text.substr(arrow + kArrow.size()));
-  if (arrow != std::string_view::npos) anchor.from = ReadNode(text.substr(0, arrow));
-  return anchor.node && anchor.from.has_value() == (arrow != std::string_view::npos);
+  trigger.node = ReadNode(arrow == std::string_view::npos ? text : text.substr(arrow + kArrow.size()));
+  if (arrow != std::string_view::npos) trigger.from = ReadNode(text.substr(0, arrow));
+  return trigger.node && trigger.from.has_value() == (arrow != std::string_view::npos);
 }
 
 std::vector<std::string_view> WordsOf(std::string_view text) {
@@ -49,43 +49,43 @@ std::vector<std::string_view> WordsOf(std::string_view text) {
   return words;
 }
 
-bool ReadWord(std::string_view word, Anchor& anchor) {
+bool ReadWord(std::string_view word, Trigger& trigger) {
   if (word.starts_with('#')) {
     const std::optional<std::uint32_t> occurrence = Number(word.substr(1));
-    anchor.occurrence = occurrence.value_or(0);
-    return anchor.occurrence > 0;
+    trigger.occurrence = occurrence.value_or(0);
+    return trigger.occurrence > 0;
   }
   if (word.starts_with('+')) {
     const absl::StatusOr<core::Duration> after = core::ParseDuration(word.substr(1));
-    if (after.ok()) anchor.after = *after;
+    if (after.ok()) trigger.after = *after;
     return after.ok() && *after <= kLongest;
   }
-  return ReadPlaces(word, anchor);
+  return ReadPlaces(word, trigger);
 }
 
 }  // namespace
 
-absl::StatusOr<Anchor> ParseAnchor(std::string_view text) {
+absl::StatusOr<Trigger> ParseTrigger(std::string_view text) {
   const std::vector<std::string_view> words = WordsOf(text);
-  Anchor anchor;
+  Trigger trigger;
   bool understood = !words.empty() && words.size() <= 4 && IsName(words.front());
-  for (std::size_t i = 1; understood && i < words.size(); ++i) understood = ReadWord(words[i], anchor);
+  for (std::size_t i = 1; understood && i < words.size(); ++i) understood = ReadWord(words[i], trigger);
   if (!understood) {
     return absl::InvalidArgumentError(
         absl::StrCat("want a fact or a message, and where, which and how long after if it matters, as in "
                      "\"LeaderElected n1 #2\" or \"Append n2->n4 #3 +5ms\", got \"",
                      std::string(text), "\""));
   }
-  anchor.what = std::string(words.front());
-  return anchor;
+  trigger.what = std::string(words.front());
+  return trigger;
 }
 
-std::string FormatAnchor(const Anchor& anchor) {
-  std::string text = anchor.what;
-  if (anchor.from) text += " n" + std::to_string(core::Number(*anchor.from)) + "->";
-  if (anchor.node) text += (anchor.from ? "n" : " n") + std::to_string(core::Number(*anchor.node));
-  if (anchor.occurrence != 1) text += " #" + std::to_string(anchor.occurrence);
-  if (anchor.after > core::Duration{}) text += " +" + core::FormatDuration(anchor.after);
+std::string FormatTrigger(const Trigger& trigger) {
+  std::string text = trigger.what;
+  if (trigger.from) text += " n" + std::to_string(core::Number(*trigger.from)) + "->";
+  if (trigger.node) text += (trigger.from ? "n" : " n") + std::to_string(core::Number(*trigger.node));
+  if (trigger.occurrence != 1) text += " #" + std::to_string(trigger.occurrence);
+  if (trigger.after > core::Duration{}) text += " +" + core::FormatDuration(trigger.after);
   return text;
 }
 

@@ -1,4 +1,4 @@
-#include "tools/shrinking/sketch.h"
+#include "tools/shrinking/candidates.h"
 
 #include <algorithm>
 #include <chrono>
@@ -50,20 +50,20 @@ class Sketcher {
   SeedFile Draw(std::uint32_t most_nodes) {
     nodes_ = 1 + static_cast<std::uint32_t>(Below(most_nodes));
     storm_ = kShortest * (1 << Below(kLengths));
-    SeedFile sketch = Begin();
-    sketch.set_seed(std::to_string(1 + Below(kSeeds)));
-    DrawWindows(*sketch.mutable_windows());
+    SeedFile candidate = Begin();
+    candidate.set_seed(std::to_string(1 + Below(kSeeds)));
+    DrawWindows(*candidate.mutable_windows());
     if (!file_.has_requests() && Below(2) == 0) {
-      AskAtDrawnTimes(sketch);
+      AskAtDrawnTimes(candidate);
     } else if (file_.has_requests()) {
-      auto& requests = *sketch.mutable_requests()->mutable_request();
+      auto& requests = *candidate.mutable_requests()->mutable_request();
       DrawSome(file_.requests().request(), requests);
       for (auto& request : requests) request.set_node(request.node() % nodes_);
     }
-    if (sketch.scenario().has_traces()) DrawSome(file_.input(), *sketch.mutable_input());
-    if (Below(2) == 0) TakeOne(AskingLess(sketch), sketch, dice_);
-    if (Below(2) == 0) TakeOne(WithFewerClients(sketch), sketch, dice_);
-    return SettlingLess(sketch).value_or(std::move(sketch));
+    if (candidate.scenario().has_traces()) DrawSome(file_.input(), *candidate.mutable_input());
+    if (Below(2) == 0) TakeOne(AskingLess(candidate), candidate, dice_);
+    if (Below(2) == 0) TakeOne(WithFewerClients(candidate), candidate, dice_);
+    return SettlingLess(candidate).value_or(std::move(candidate));
   }
 
  private:
@@ -71,31 +71,31 @@ class Sketcher {
   Duration Moment() { return dice_.Before(storm_); }
 
   SeedFile Begin() {
-    SeedFile sketch;
-    sketch.set_format(file_.format());
-    sketch.set_version(file_.version());
-    sketch.set_name(file_.name());
-    *sketch.mutable_scenario() = file_.scenario();
-    DrawSettings(sketch);
-    auto& cluster = *sketch.mutable_scenario()->mutable_cluster();
+    SeedFile candidate;
+    candidate.set_format(file_.format());
+    candidate.set_version(file_.version());
+    candidate.set_name(file_.name());
+    *candidate.mutable_scenario() = file_.scenario();
+    DrawSettings(candidate);
+    auto& cluster = *candidate.mutable_scenario()->mutable_cluster();
     cluster.set_nodes(nodes_);
     cluster.clear_regions();
     cluster.clear_region_links();
-    auto& run = *sketch.mutable_scenario()->mutable_run();
+    auto& run = *candidate.mutable_scenario()->mutable_run();
     run.set_duration(core::FormatDuration(storm_));
     run.clear_warm_up();
     run.clear_quiet();
-    return sketch;
+    return candidate;
   }
 
   // Keeps all settings, none, or a random subset.
-  void DrawSettings(SeedFile& sketch) {
-    const std::size_t count = CountParts(sketch, Part::kSetting);
+  void DrawSettings(SeedFile& candidate) {
+    const std::size_t count = CountParts(candidate, Part::kSetting);
     const std::uint64_t which = Below(3);
-    if (which == 0) sketch = WithoutParts(sketch, Part::kSetting, 0, count);
+    if (which == 0) candidate = WithoutParts(candidate, Part::kSetting, 0, count);
     if (which != 1) return;
     for (std::size_t place = count; place-- > 0;) {
-      if (Below(2) == 0) sketch = WithoutParts(sketch, Part::kSetting, place, place + 1);
+      if (Below(2) == 0) candidate = WithoutParts(candidate, Part::kSetting, place, place + 1);
     }
   }
 
@@ -115,14 +115,15 @@ class Sketcher {
   }
 
   // Replaces the generated load with clients that send one request each.
-  void AskAtDrawnTimes(SeedFile& sketch) {
+  void AskAtDrawnTimes(SeedFile& candidate) {
     constexpr std::uint64_t kContents = 100;
     std::vector<Duration> times;
     for (std::uint64_t count = Below(1 + kMostOfAKind); count > 0; --count) times.push_back(Moment());
     std::sort(times.begin(), times.end());
-    sketch.mutable_scenario()->clear_traces();
-    sketch.mutable_scenario()->mutable_workload()->set_clients(std::max(1u, static_cast<std::uint32_t>(times.size())));
-    auto& requests = *sketch.mutable_requests();
+    candidate.mutable_scenario()->clear_traces();
+    candidate.mutable_scenario()->mutable_workload()->set_clients(
+        std::max(1u, static_cast<std::uint32_t>(times.size())));
+    auto& requests = *candidate.mutable_requests();
     for (std::uint32_t client = 0; client < times.size(); ++client) {
       auto& request = *requests.add_request();
       request.set_client(client);
@@ -179,7 +180,7 @@ void MoveOneTime(SeedFile& file, Dice& dice) {
 
 }  // namespace
 
-SeedFile Variation(const SeedFile& file, std::uint64_t number) {
+SeedFile MutatedCandidate(const SeedFile& file, std::uint64_t number) {
   Dice dice(number);
   SeedFile varied = file;
   for (std::uint64_t changes = dice.Below(1 + kMostChanges); changes > 0; --changes) {
@@ -207,7 +208,7 @@ SeedFile Variation(const SeedFile& file, std::uint64_t number) {
   return varied;
 }
 
-SeedFile Sketch(const SeedFile& file, std::uint32_t most_nodes, std::uint64_t number) {
+SeedFile RandomCandidate(const SeedFile& file, std::uint32_t most_nodes, std::uint64_t number) {
   return Sketcher(file, number).Draw(most_nodes);
 }
 

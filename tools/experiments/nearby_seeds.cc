@@ -1,11 +1,11 @@
-#include "tools/experiments/elsewhere.h"
+#include "tools/experiments/nearby_seeds.h"
 
 #include "tools/experiments/verdict.h"
 
 namespace tools {
 
-std::optional<std::uint64_t> SeedElsewhere(const Experiment& experiment, std::uint64_t seed, const std::string& monitor,
-                                           std::atomic<bool>* stop) {
+std::optional<std::uint64_t> NearbyViolatingSeed(const Experiment& experiment, std::uint64_t seed,
+                                                 const std::string& monitor, std::atomic<bool>* stop) {
   constexpr std::uint64_t kSeeds = 64, kMostEvents = 500'000;
   std::uint64_t events = 0;
   for (std::uint64_t i = 1; i <= kSeeds && events < kMostEvents && !(stop != nullptr && *stop); ++i) {

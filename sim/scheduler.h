@@ -1,4 +1,4 @@
-// Agenda: the scheduler. It holds the pending events in the order of (time, sequence number), and assigns the numbers.
+// The scheduler holds the pending events in the order of (time, sequence number), and assigns the numbers.
 //
 // Events known from the start, such as both ends of every window, wait outside the queue. Only the next of them is
 // inside, so a storm with a hundred future windows does not slow down other events.
@@ -35,12 +35,12 @@ enum EventKind : std::uint8_t {
 };
 inline constexpr EventKind kLastOfNodes = kReply;
 
-class Agenda {
+class Scheduler {
  public:
-  Agenda(const SchedulePlan& plan, std::uint32_t nodes, core::Chooser& chooser) : schedule_(plan, nodes, chooser) {}
+  Scheduler(const SchedulePlan& plan, std::uint32_t nodes, core::Chooser& chooser) : schedule_(plan, nodes, chooser) {}
 
   bool empty() const { return queue_.empty(); }
-  std::size_t pending() const { return queue_.size() + foreseen_.size(); }
+  std::size_t pending() const { return queue_.size() + ahead_.size(); }
   // Excludes the events that were known from the start and still wait outside the queue. No protocol created those.
   std::size_t queued() const { return queue_.size(); }
   // Whether any queued event will wake a node.
@@ -58,15 +58,15 @@ class Agenda {
 
   // Schedules an event that is known from the start: an end of a fault window, kSettle or kClosing. The last two count
   // as window 0 of no fault. Call Unfold after the last such event.
-  void Foresee(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t fault, std::uint32_t ordinal,
-               core::Chooser& chooser);
+  void ScheduleAhead(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t fault, std::uint32_t ordinal,
+                     core::Chooser& chooser);
   void Unfold();
 
   // Removes the next event; there must be one.
   Event Pop() {
     const Event event = queue_.Pop();
     of_nodes_ -= event.kind <= kLastOfNodes;
-    if (IsForeseen(event.kind)) PushForeseen();
+    if (IsScheduledAhead(event.kind)) PushNextAhead();
     return event;
   }
   // Undoes the last Pop.
@@ -76,6 +76,12 @@ class Agenda {
   void Advance(std::uint64_t event, std::uint32_t node) { schedule_.Advance(event, node); }
   // Rounds a packet's arrival time up to the schedule's grid.
   core::TrueTime Align(core::TrueTime arrival) const { return schedule_.Align(arrival); }
+
+  // The released name of ScheduleAhead.
+  void Foresee(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t fault, std::uint32_t ordinal,
+               core::Chooser& chooser) {
+    ScheduleAhead(at, kind, slot, fault, ordinal, chooser);
+  }
 
  private:
   static Schedule::Stream StreamOf(EventKind kind) {
@@ -92,7 +98,7 @@ class Agenda {
         return Schedule::Stream::kNodes;
     }
   }
-  static bool IsForeseen(std::uint8_t kind) {
+  static bool IsScheduledAhead(std::uint8_t kind) {
     return kind == kFaultBegin || kind == kFaultEnd || kind == kSettle || kind == kClosing;
   }
 
@@ -105,13 +111,16 @@ class Agenda {
     queue_.Push(event);
     return event.sequence;
   }
-  void PushForeseen();
+  void PushNextAhead();
 
   Schedule schedule_;
   EventQueue queue_;
-  std::vector<Event> foreseen_;  // not in the queue yet, the next one last
+  std::vector<Event> ahead_;  // not in the queue yet, the next one last
   std::uint64_t scheduled_ = 0;
   std::uint64_t of_nodes_ = 0;  // in the queue, of kinds up to kLastOfNodes
 };
+
+// Released names.
+using Agenda = Scheduler;
 
 }  // namespace sim

@@ -1,6 +1,6 @@
-// Anchors (triggers) survive printing and parsing. A window with an anchor begins once, exactly when the anchor's event
-// happens.
-#include "sim/anchor.h"
+// Triggers (triggers) survive printing and parsing. A window with a trigger begins once, exactly when the trigger's
+// event happens.
+#include "sim/trigger.h"
 
 #include <memory>
 #include <string>
@@ -16,29 +16,29 @@
 
 extern template struct harness::Stage<raft::Node>;
 
-namespace sim::anchor_test {
+namespace sim::trigger_test {
 namespace {
 
 using namespace std::chrono_literals;
 using core::NodeId;
 using raft::Node;
 
-TEST(Anchor, IsReadAsItIsWritten) {
+TEST(Trigger, IsReadAsItIsWritten) {
   for (const char* text : {"LeaderElected", "LeaderElected n1", "LeaderElected n12 #2", "Append n2->n4", "Append #3",
                            "Append n2->n4 #3 +5ms", "Vote +1.5s"}) {
-    const auto anchor = ParseAnchor(text);
-    ASSERT_TRUE(anchor.ok()) << text;
-    EXPECT_EQ(FormatAnchor(*anchor), text);
-    EXPECT_EQ(*ParseAnchor(FormatAnchor(*anchor)), *anchor);
+    const auto trigger = ParseTrigger(text);
+    ASSERT_TRUE(trigger.ok()) << text;
+    EXPECT_EQ(FormatTrigger(*trigger), text);
+    EXPECT_EQ(*ParseTrigger(FormatTrigger(*trigger)), *trigger);
   }
-  EXPECT_EQ(*ParseAnchor("Append n2->n4 #3 +5ms"), (Anchor{"Append", NodeId{2}, NodeId{4}, 3, 5ms}));
+  EXPECT_EQ(*ParseTrigger("Append n2->n4 #3 +5ms"), (Trigger{"Append", NodeId{2}, NodeId{4}, 3, 5ms}));
 }
 
-TEST(Anchor, IsRefusedIfItMeansNothing) {
+TEST(Trigger, IsRefusedIfItMeansNothing) {
   for (const char* text : {"", " ", "Leader Elected", "LeaderElected #0", "LeaderElected #-1", "LeaderElected n",
                            "Append n2->", "Append ->n4", "Append n2-n4", "LeaderElected 5ms", "LeaderElected +5",
                            "LeaderElected +25h", "LeaderElected #99999999999", "a.b", "A n1 #1 +1s n2"}) {
-    EXPECT_THAT(std::string(ParseAnchor(text).status().message()), testing::HasSubstr("want a fact or a message"))
+    EXPECT_THAT(std::string(ParseTrigger(text).status().message()), testing::HasSubstr("want a fact or a message"))
         << text;
   }
 }
@@ -75,7 +75,7 @@ Plan WithCrash(const std::string& when, core::Duration lasts = 500ms) {
   Plan plan = Calm();
   FaultPlan& fault = plan.faults.emplace_back();
   fault.kind = "crash";
-  fault.when = *ParseAnchor(when);
+  fault.when = *ParseTrigger(when);
   fault.lasts = Latency::Uniform(lasts, lasts);
   fault.targets = {"leader"};
   return plan;
@@ -103,7 +103,7 @@ Played Play(const Plan& plan, std::uint64_t seed = 1) {
   return played;
 }
 
-TEST(Anchored, BeginsWhenItHappens) {
+TEST(Triggered, BeginsWhenItHappens) {
   const auto [log, windows, counted, digest] = Play(WithCrash("LeaderElected"));
   ASSERT_GE(log.elected.size(), 2u);  // the first one crashed
   ASSERT_EQ(windows.size(), 1u);
@@ -113,7 +113,7 @@ TEST(Anchored, BeginsWhenItHappens) {
   EXPECT_EQ(counted, 1u);
 }
 
-TEST(Anchored, HitsTheNodeAtWhichItHappened) {
+TEST(Triggered, HitsTheNodeAtWhichItHappened) {
   Plan plan = WithCrash("Append #3");
   plan.faults[0].when->node = core::NodeId{2};
   plan.faults[0].targets = {"trigger"};
@@ -127,7 +127,7 @@ TEST(Anchored, HitsTheNodeAtWhichItHappened) {
   EXPECT_GE(hit, 3) << "n2 is sent no Append while it leads";
 }
 
-TEST(Anchored, CountsAndWaits) {
+TEST(Triggered, CountsAndWaits) {
   Plan plan = WithCrash("LeaderElected");
   plan.faults.push_back(WithCrash("LeaderElected #2 +30ms").faults[0]);
   const auto [log, windows, counted, digest] = Play(plan);
@@ -136,7 +136,7 @@ TEST(Anchored, CountsAndWaits) {
   EXPECT_EQ(windows[1].begin, log.elected[1].first + 30ms);
 }
 
-TEST(Anchored, ToAMessageOnItsWay) {
+TEST(Triggered, ToAMessageOnItsWay) {
   std::uint64_t met = 0;
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     const auto [log, windows, counted, digest] = Play(WithCrash("Heartbeat n0->n1 #3"), seed);
@@ -148,7 +148,7 @@ TEST(Anchored, ToAMessageOnItsWay) {
   EXPECT_GT(met, 0u);
 }
 
-TEST(Anchored, BeginsNeverIfItDoesNotHappenInTheStorm) {
+TEST(Triggered, BeginsNeverIfItDoesNotHappenInTheStorm) {
   for (const char* when : {"LeaderElected #1000", "LeaderElected +10s", "Heartbeat n0->n0"}) {
     const Played played = Play(WithCrash(when));
     EXPECT_TRUE(played.windows.empty()) << when;
@@ -157,14 +157,14 @@ TEST(Anchored, BeginsNeverIfItDoesNotHappenInTheStorm) {
   }
 }
 
-TEST(Anchored, EndsWithTheStorm) {
+TEST(Triggered, EndsWithTheStorm) {
   const Played played = Play(WithCrash("LeaderElected", 1min));
   ASSERT_EQ(played.windows.size(), 1u);
   EXPECT_EQ(played.windows[0].end, 10s);
 }
 
 // A replay of such a run's fault schedule waits for the same event.
-TEST(Anchored, IsReplayedAtItsMomentWhenTimesChange) {
+TEST(Triggered, IsReplayedAtItsMomentWhenTimesChange) {
   Plan plan = WithCrash("LeaderElected");
   const Played first = Play(plan);
   plan.windows = first.windows;
@@ -178,4 +178,4 @@ TEST(Anchored, IsReplayedAtItsMomentWhenTimesChange) {
 }
 
 }  // namespace
-}  // namespace sim::anchor_test
+}  // namespace sim::trigger_test

@@ -1,0 +1,95 @@
+// A trigger identifies a moment of a run by an event instead of a time.
+//
+//   LeaderElected              the first time that any node announces this fact
+//   LeaderElected n1 #2        the second time that n1 does
+//   Append n2->n4 #3 +5ms      5 ms after the third such message from n2 has reached n4
+//
+// A change to latencies, timers or code shifts the times of a run. A triggered fault still hits the same situation.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "protocols/core/types.h"
+
+namespace sim {
+
+struct Trigger {
+  std::string what;                  // a type of fact or message
+  std::optional<core::NodeId> from;  // a message's sender; unset: any node
+  std::optional<core::NodeId> node;  // the node that announces the fact or receives the message; unset: any node
+  std::uint32_t occurrence = 1;
+  core::Duration after{};
+
+  bool operator==(const Trigger&) const = default;
+};
+
+absl::StatusOr<Trigger> ParseTrigger(std::string_view text);
+std::string FormatTrigger(const Trigger& trigger);
+
+// The triggers that have not fired yet, each with a number that identifies its owner.
+class Triggers {
+ public:
+  enum class Kind : std::uint8_t { kFact, kMessage };
+  // One occurrence of a fact or message. `type` is the index of its type. For a fact, `from` equals `node`.
+  struct Occurrence {
+    Kind kind;
+    std::uint32_t type;
+    std::uint32_t from;
+    std::uint32_t node;
+  };
+
+  bool empty() const { return awaited_.empty(); }
+  void Await(std::uint32_t who, const Trigger& trigger, Kind kind, std::uint32_t type) {
+    awaited_.push_back({who, kind, type, trigger.from, trigger.node, trigger.occurrence});
+  }
+  // Matches an occurrence against the triggers, and calls `come` with the owner of each trigger that fires.
+  template <class Come>
+  void Match(const Occurrence& occurrence, Come&& come) {
+    for (std::size_t i = 0; i < awaited_.size();) {
+      if (!awaited_[i].IsMetBy(occurrence) || --awaited_[i].left > 0) {
+        ++i;
+        continue;
+      }
+      const std::uint32_t who = awaited_[i].who;
+      awaited_.erase(awaited_.begin() + static_cast<std::ptrdiff_t>(i));
+      come(who);
+    }
+  }
+
+  // Released names.
+  using Happening = Occurrence;
+  template <class Come>
+  void Heed(const Occurrence& occurrence, Come&& come) {
+    Match(occurrence, std::forward<Come>(come));
+  }
+
+ private:
+  struct Awaited {
+    std::uint32_t who;
+    Kind kind;
+    std::uint32_t type;
+    std::optional<core::NodeId> from, node;
+    std::uint32_t left;
+
+    bool IsMetBy(const Occurrence& occurrence) const {
+      return occurrence.kind == kind && occurrence.type == type && (!from || *from == core::NodeId{occurrence.from}) &&
+             (!node || *node == core::NodeId{occurrence.node});
+    }
+  };
+
+  std::vector<Awaited> awaited_;
+};
+
+// Released names.
+using Anchor = Trigger;
+using Anchors = Triggers;
+inline absl::StatusOr<Trigger> ParseAnchor(std::string_view text) { return ParseTrigger(text); }
+inline std::string FormatAnchor(const Trigger& trigger) { return FormatTrigger(trigger); }
+
+}  // namespace sim

@@ -1,0 +1,26 @@
+// Looks for a seed file's violation under nearby seeds.
+//
+// A code change shifts the random draws, while the faults and requests of a seed file stay the same. So a file that no
+// longer violates under its own seed is tried with the following seeds before it counts as fixed.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "tools/experiments/experiment.h"
+
+namespace tools {
+
+// The first seed after `seed` that violates the invariant. Tries 64 seeds, or as many as 500,000 events allow.
+std::optional<std::uint64_t> NearbyViolatingSeed(const Experiment& experiment, std::uint64_t seed,
+                                                 const std::string& monitor, std::atomic<bool>* stop);
+
+// Released names.
+inline std::optional<std::uint64_t> SeedElsewhere(const Experiment& experiment, std::uint64_t seed,
+                                                  const std::string& monitor, std::atomic<bool>* stop) {
+  return NearbyViolatingSeed(experiment, seed, monitor, stop);
+}
+
+}  // namespace tools
