@@ -117,7 +117,7 @@ TEST(Compare, EachViolationComesWithOperations) {
 
 TEST(Compare, ReadsTheoremOffForEachProtocol) {
   const Result result = Faultline(kShipped + "--seeds 1..6 --quiet");
-  const std::size_t theorem = result.out.find("Theorem 1.1");
+  const std::size_t theorem = result.out.find("CAP trade-off");
   ASSERT_NE(theorem, std::string::npos);
   const std::string lines = result.out.substr(theorem);
   EXPECT_TRUE(Matches(lines, "  raft ", " *majority's side yes, minority's side no +yes, and linearizable +yes"))
@@ -188,7 +188,7 @@ TEST(Compare, CollectorsAreComparedByTheirSpansAndWhatTheyCost) {
   EXPECT_TRUE(Matches(result.out, "  median", " +[0-9 .]+ ms +[0-9 .]+ ms")) << result.out;
   EXPECT_TRUE(Matches(result.out, "  bytes", " +[0-9 ]+[.][0-9] +[0-9 ]+[.][0-9]")) << result.out;
   EXPECT_TRUE(Matches(result.out, "  stored by all the core", " +[0-9 ]+")) << result.out;
-  for (const std::string of_clients : {"linearizable", "network whole", "Theorem 1.1", "partitions had", "writes"}) {
+  for (const std::string of_clients : {"linearizable", "network whole", "CAP trade-off", "partitions had", "writes"}) {
     EXPECT_THAT(result.out, Not(HasSubstr(of_clients)));
   }
 }
@@ -301,7 +301,7 @@ TEST(Compare, FitsATerminal) {
 TEST(Compare, WithoutNamesItPlaysWhatPromisesTheSame) {
   const auto heading = [](const std::string& scenario) {
     const Result result = Faultline("compare " + scenario + " --quiet --progress never");
-    return result.out.substr(result.out.find("Theorem 1.1"));
+    return result.out.substr(result.out.find("CAP trade-off"));
   };
   const std::string agreeing = heading("consistency --set run.duration=1s");
   for (const std::string name : {"raft:reads=strong", "raft:reads=follower", "multi_paxos", "zab"})

@@ -65,7 +65,7 @@ std::vector<std::filesystem::path> Pages() {
   std::vector<std::filesystem::path> pages{root / "README.md"};
   for (const char* folder : {"invariants", "protocols", "scenarios", "sim", "tests", "tools"}) {
     for (const auto& file : std::filesystem::recursive_directory_iterator(root / folder)) {
-      if (file.path().filename() == "README.md") pages.push_back(file.path());
+      if (file.path().extension() == ".md") pages.push_back(file.path());
     }
   }
   std::sort(pages.begin(), pages.end());
@@ -92,9 +92,12 @@ void Play(const std::filesystem::path& page) {
 }
 
 TEST(Readme, ShowsWhatTheProgramPrints) {
-  const std::vector<std::filesystem::path> pages = Pages();
-  EXPECT_GE(ExamplesIn(pages.front()).size() + ExamplesIn(pages.back()).size(), 6u);
-  for (const std::filesystem::path& page : pages) Play(page);
+  std::size_t examples = 0;
+  for (const std::filesystem::path& page : Pages()) {
+    examples += ExamplesIn(page).size();
+    Play(page);
+  }
+  EXPECT_GE(examples, 12U);
 }
 
 }  // namespace

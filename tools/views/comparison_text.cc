@@ -382,7 +382,7 @@ std::string Tolerant(const Comparison& comparison, const ProtocolResult& standin
 
 // A line for each protocol. If the lines are too long for a terminal, each name gets its own line.
 std::string TheoremText(const Comparison& comparison) {
-  std::vector<std::vector<std::string>> lines{{"Theorem 1.1", "available", "tolerant of partitions", "converges"}};
+  std::vector<std::vector<std::string>> lines{{"CAP trade-off", "available", "tolerant of partitions", "converges"}};
   for (const ProtocolResult& standing : comparison.standings) {
     lines.push_back({"  " + scenarios::Printable(standing.protocol), Available(standing),
                      Tolerant(comparison, standing), std::string(ConvergedName(standing))});
