@@ -1,5 +1,5 @@
-# `faultline` whose catalog has bugs in it: tests/survival/measure asks whether seed files of theirs outlive changes of the
-# code. Not part of `all`.
+# A build of `faultline` whose catalog includes mutants. tests/survival/measure uses it to test whether their seed files
+# survive changes of the code. Not part of `all`.
 foreach(protocol raft multi_paxos)
   set(NAME ${protocol})
   set(HEADER protocols/consensus/${protocol}.h)

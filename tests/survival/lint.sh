@@ -1,5 +1,5 @@
 #!/bin/sh
-# Whether every change of changes/ still fits the code, and says what it is.
+# Checks that every patch in changes/ still applies and has its header lines.
 set -eu
 cd "$1"
 wrong=0

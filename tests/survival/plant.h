@@ -1,7 +1,7 @@
-// Plant: a protocol with bugs beside itself in the catalog, so that every command of `faultline` runs them by name.
+// Plant: adds a protocol and its mutants to the catalog, so that every command of `faultline` can run them by name.
 //
-// They are the bugs that the host can plant (core::Mutation): "raft.forgets.Voted", "raft.sends_early.Vote",
-// "raft.ignores.AppendReply".
+// The mutants are the bugs that the host can plant (core::Mutation), such as "raft.forgets.Voted",
+// "raft.sends_early.Vote" and "raft.ignores.AppendReply".
 #pragma once
 
 #include <string>

@@ -1,25 +1,27 @@
-# Mutants of the consistency checkers: each *.patch here makes one of them wrong, and the tests of the checkers must
-# notice (README.md).
+# Mutants of the consistency checkers: each *.patch plants a bug in one checker, and the checkers' tests must fail
+# (README.md).
 #
-# Cheap, or nobody would run them: of a killer only the patched source is compiled. Its tests are the objects of
-# consistency_test, and the other sources of the checkers have one object each here, where the product has one for all.
+# To keep the build cheap, a mutant's killer compiles only the patched source. It reuses the test objects of
+# consistency_test. Each of the other sources gets its own object here, whereas the product has one object for all.
 find_program(PATCH patch REQUIRED)
 find_package(GTest CONFIG REQUIRED)
 
-# Stories take no time, random histories a second or two.
+# Example histories take no time; random histories take a second or two.
 set(RANDOM_HISTORIES "*Agreement.*:AgreementOfRegisters.*:*Proof.*:*ProofOfRegisters.*")
-# What tries the oracle, the notation and the agreement itself has nothing to say about a checker; nor has a fingerprint
-# of all that is said, which every change changes.
+# Excluded: tests of the oracle, the notation and the comparison itself, which do not exercise a checker. Also excluded
+# is the fingerprint of all output, which any change would alter.
 set(OTHERS "Oracle*:Judgements*:Notation*:RandomHistory*:AgreementBurglars*:ProofOfLongHistories.WhatIsAlso*")
 
 add_library(faultline_checkers OBJECT EXCLUDE_FROM_ALL ${CONSISTENCY})
 target_link_libraries(faultline_checkers PUBLIC faultline_core GTest::gmock)
-target_compile_options(faultline_checkers PRIVATE -w $<$<CONFIG:Release>:-Og>)  # as the mutants are, which share the headers
+# same flags as the mutants, which share the precompiled headers
+target_compile_options(faultline_checkers PRIVATE -w $<$<CONFIG:Release>:-Og>)
 target_precompile_headers(faultline_checkers PRIVATE <algorithm> <map> <numeric> <set> <tuple>
   <invariants/consistency/check.h> <invariants/consistency/saturation.h> <invariants/consistency/search.h>
   <invariants/consistency/words.h>)
 
-# The killer of a source, patched or not, and its test. A header is found before the real one, by the test of it alone.
+# Builds the killer for a source, patched or not, and registers it as a test. A patched header comes first on the
+# include path, and is compiled only with its own test file.
 function(faultline_killer name source verdict)
   if(source MATCHES "\\.h$")
     string(REGEX REPLACE "/invariants/.*" "" before ${source})
@@ -34,7 +36,7 @@ function(faultline_killer name source verdict)
     target_precompile_headers(mutant_${name} REUSE_FROM faultline_checkers)
   endif()
   target_link_libraries(mutant_${name} PRIVATE faultline_harness faultline_consistency GTest::gmock GTest::gtest_main)
-  # A mutant may leave something unused; that it is wrong is the point.
+  # A planted bug may cause warnings, such as for unused variables.
   target_compile_options(mutant_${name} PRIVATE -w $<$<CONFIG:Release>:-Og>)
   add_test(NAME mutants.consistency.${name} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/../kill.sh ${name}
     $<TARGET_FILE:mutant_${name}> ${verdict} ${CMAKE_CURRENT_SOURCE_DIR}/README.md
@@ -61,5 +63,5 @@ foreach(patch ${MUTANTS})
   faultline_killer(${name} ${planted} killed)
 endforeach()
 
-# The tests alone must not be what kills.
+# The control: the tests must pass without a bug.
 faultline_killer(nothing ${CMAKE_SOURCE_DIR}/invariants/consistency/search.cc survives)

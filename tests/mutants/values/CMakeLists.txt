@@ -1,17 +1,18 @@
-# Mutants of values: each *.patch here plants a bug in a header that protocols are made of, and the one test file that it
-# names must notice (README.md).
+# Mutants of value types: each *.patch plants a bug in a building block of the protocols, and the one test file that it
+# names must fail (README.md).
 #
-# The killer is that test, compiled against what is planted, which is found before the real header. That takes some seconds
-# of each, so unless all are asked for, only those with "Sample: yes" are killed; whether they fit is looked at always.
+# A mutant's killer is that test, compiled with the patched header first on the include path. Each killer takes seconds
+# to compile, so by default only mutants with "Sample: yes" get one. Every patch is always applied, to check that it
+# still fits.
 option(FAULTLINE_ALL_MUTANTS "Kill every mutant of a value, not only the samples" OFF)
 find_program(PATCH patch REQUIRED)
 find_package(GTest CONFIG REQUIRED)
 find_package(rapidcheck CONFIG REQUIRED)
 
-# The killer that is made of some tests, with the planted headers in a folder, and its own test.
+# Builds a killer from the given tests and the patched headers in the folder `planted`, and registers it as a test.
 function(faultline_killer_of_values name planted verdict)
   add_executable(mutant_of_values_${name} ${ARGN})
-  # A planted source comes before the library's, in whose object other sources are too.
+  # A patched source takes precedence over the library's copy, whose object file also holds other sources.
   target_link_options(mutant_of_values_${name} PRIVATE -Wl,--allow-multiple-definition)
   if("${ARGN}" MATCHES "/protocols/collector/tiers/")
     target_sources(mutant_of_values_${name} PRIVATE ${CMAKE_SOURCE_DIR}/protocols/collector/tiers/node.cc)
@@ -19,12 +20,12 @@ function(faultline_killer_of_values name planted verdict)
   target_include_directories(mutant_of_values_${name} BEFORE PRIVATE ${planted})
   target_link_libraries(mutant_of_values_${name} PRIVATE faultline_harness GTest::gmock GTest::gtest_main rapidcheck
     rapidcheck_gtest)
-  target_precompile_headers(mutant_of_values_${name} REUSE_FROM ${FIRST_TEST})  # nothing of ours is in them
-  # A mutant may leave something unused; that it is wrong is the point.
+  target_precompile_headers(mutant_of_values_${name} REUSE_FROM ${FIRST_TEST})  # they contain no project header
+  # A planted bug may cause warnings, such as for unused variables.
   target_compile_options(mutant_of_values_${name} PRIVATE -w $<$<CONFIG:Release>:-Og>)
   add_test(NAME mutants.values.${name} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/../kill.sh ${name}
     $<TARGET_FILE:mutant_of_values_${name}> ${verdict} ${CMAKE_CURRENT_SOURCE_DIR}/README.md "*")
-  # The smallest case that fails is for people.
+  # Shrinking the failing case is unnecessary here.
   set_tests_properties(mutants.values.${name} PROPERTIES LABELS mutants TIMEOUT 120
     ENVIRONMENT "RC_PARAMS=seed=20260101 noshrink=1")
 endfunction()
@@ -60,7 +61,7 @@ foreach(patch ${MUTANTS})
   endif()
 endforeach()
 
-# The tests alone must not be what kills. As protocols_test has them: compiled once.
+# The control: the tests must pass without a bug. It reuses the objects of protocols_test.
 if(FAULTLINE_UNITY)
   list(TRANSFORM TESTS REPLACE ".*/([^/]+)/[^/]+$" "/unity_\\1_")
 else()

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The table of README.md knows each mutant, and only those; the killers look at the ones that are built.
+# Checks that the table in README.md has exactly one row per mutant. The killers check only the mutants that are built.
 #
 #   table.sh FOLDER
 set -eu
