@@ -1,18 +1,18 @@
-# Mutants of protocols: each <protocol>/*.patch is a bug in the protocol's header or what it includes, and a
-# hunter of it is a program (README.md). None is part of `all`: tests/mutants/hunt builds what it hunts.
+# Mutants of protocols. Each <protocol>/*.patch plants one bug in the protocol's sources, and is built into a program,
+# its hunter (README.md). No hunter is part of `all`: tests/mutants/hunt builds those that it needs.
 add_subdirectory(consistency)
 add_subdirectory(values)
 
-# Nearly every scenario that a patch names has clients, and without the world of collectors a mutant compiles in half the
-# time. One of a collector's sources has it anyway.
+# Nearly all scenarios that patches name use clients, and a mutant compiles in half the time without support for
+# collectors. A mutant that patches a collector's source always gets that support.
 option(FAULTLINE_MUTANTS_OF_COLLECTORS "Mutants of protocols can carry collectors too" OFF)
 
-# What all hunters share, compiled once. Not the bindings: a mutant would have its healthy twin beside it.
+# The code that all hunters share, compiled once. It omits the bindings, which would link in the unpatched protocol.
 add_library(faultline_hunter STATIC EXCLUDE_FROM_ALL hunter.cc $<TARGET_OBJECTS:faultline_tools>)
 target_link_libraries(faultline_hunter PUBLIC faultline_harness faultline_fuzz_proto CLI11::CLI11 Threads::Threads)
 
-# The hunter of a mutant: one source, compiled against what is planted, which is found before the real one. A planted
-# source is compiled too; of the libraries, the linker then leaves out the real one.
+# Builds the hunter of one mutant from one source file, with the patched headers first on the include path. A patched
+# .cc file is compiled too, and the linker then omits the original from the libraries.
 function(faultline_mutant header name planted)
   cmake_path(GET header STEM protocol)
   set(target mutant_${protocol}_${name})
@@ -34,18 +34,19 @@ absl::StatusOr<sim::Report> tools::internal::RunCollectors<collector::NodeOf<${p
   endif()
   configure_file(planted.cc.in ${world} @ONLY)
   add_executable(${target} EXCLUDE_FROM_ALL ${ARGN} $<TARGET_OBJECTS:faultline_invariants>)
-  if("${ARGN}" MATCHES "/protocols/collector/tiers/")  # one source has all of them, under the program's own bindings
+  if("${ARGN}" MATCHES "/protocols/collector/tiers/")  # all tiers are in node.cc; use the program's bindings
     target_sources(${target} PRIVATE ${CMAKE_SOURCE_DIR}/protocols/collector/tiers/node.cc
       $<TARGET_OBJECTS:mutant_${protocol}_nothing> $<TARGET_OBJECTS:faultline_bindings>)
   else()
     target_sources(${target} PRIVATE ${world})
   endif()
-  if("${ARGN}" MATCHES "/protocols/coordination/([a-z]*_table|tables|decision_record)\\.h")  # what the service replicates
+  # the service's replicated state
+  if("${ARGN}" MATCHES "/protocols/coordination/([a-z]*_table|tables|decision_record)\\.h")
     target_sources(${target} PRIVATE ${CMAKE_SOURCE_DIR}/protocols/coordination/service.cc)
   endif()
   target_include_directories(${target} BEFORE PRIVATE ${planted})
   target_link_libraries(${target} PRIVATE faultline_hunter)
-  # Compiling a sample takes longer than hunting it. A mutant may leave something unused; that it is wrong is the point.
+  # A sample takes longer to compile than to hunt, so it gets -Og. Warnings are off: a mutant may leave code unused.
   file(STRINGS ${patch} sample REGEX "^Sample: yes$")
   target_compile_options(${target} PRIVATE -w $<$<CONFIG:Release>:$<IF:$<BOOL:${sample}>,-Og,-O1>>)
   set_target_properties(${target} PROPERTIES OUTPUT_NAME ${name}
@@ -58,7 +59,7 @@ foreach(header ${PROTOCOL_HEADERS})  # as the command line knows them
   if(NOT patches)
     continue()
   endif()
-  # The control: the protocol as it is, which the program has already.
+  # The control: the unpatched protocol, from the program's own objects.
   add_executable(mutant_${protocol}_nothing EXCLUDE_FROM_ALL control.cc $<TARGET_OBJECTS:faultline_bindings>
     $<TARGET_OBJECTS:faultline_invariants>)
   target_compile_definitions(mutant_${protocol}_nothing PRIVATE HUNTED_PROTOCOL="${protocol}")
@@ -78,8 +79,8 @@ foreach(header ${PROTOCOL_HEADERS})  # as the command line knows them
       COMMENT "Planting ${name} in ${protocol}" VERBATIM)
     faultline_mutant(${header} ${name} ${planted} ${outputs})
   endforeach()
-  # A few of them, built and killed in seconds; all of them are for whoever calls tests/mutants/hunt. One test at a
-  # time, since they build in this folder.
+  # The test builds and kills only the samples; tests/mutants/hunt runs all mutants on request. These tests run one at a
+  # time, because they build in this folder.
   add_test(NAME mutants.protocols.${protocol} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/hunt --sample --protocol ${protocol}
     --build ${CMAKE_BINARY_DIR})
   set_tests_properties(mutants.protocols.${protocol} PROPERTIES LABELS mutants TIMEOUT 600 RESOURCE_LOCK mutants)

@@ -1,10 +1,10 @@
-# How small the causes became that hunters shrank, a row each, and the median of each column.
+# Prints one row for each cause that the hunters shrank, with its size before and after, and then a row of medians.
 #
 #   awk -f causes.awk RESULTS/raft.F01_step_down_clears_vote …
 
 function value(word) { return substr($word, index($word, "=") + 1) }
 
-# "gossip F57" of "…/gossip.F57_what_loses_leaves_no_dot"
+# Turns "…/gossip.F57_what_loses_leaves_no_dot" into "gossip F57".
 function id(file,  dot, name) {
   sub(/.*\//, "", file)
   dot = index(file, ".")
@@ -13,7 +13,7 @@ function id(file,  dot, name) {
   return substr(file, 1, dot - 1) " " name
 }
 
-# By insertion: causes are few.
+# Insertion sort, since there are few causes.
 function median(column,  i, j, kept, list) {
   for (i = 1; i <= causes; ++i) {
     kept = columns[column, i] + 0

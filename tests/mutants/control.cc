@@ -1,4 +1,4 @@
-// What hunts a protocol without a bug: the bindings of the program, where a mutant has planted.cc.
+// The hunter interface for an unpatched protocol. It uses the program's bindings, where a mutant uses planted.cc.
 #include "tests/mutants/hunter.h"
 
 std::string_view hunter::Protocol() { return HUNTED_PROTOCOL; }

@@ -1,11 +1,9 @@
-// Derived mutants: bugs that every protocol has for the asking, from its types
-// (core::Mutation). For each record "forgets to write it", for each message "sends
-// it before the sync" and "ignores it".
+// Derived mutants: bugs that are generated from a protocol's types (core::Mutation). For each record type, one mutant
+// does not write it. For each message type, one mutant sends it before the sync and one ignores it.
 //
-// They are planted to try the guards, not the protocol: a mutant that no monitor
-// notices means that the scenarios are too tame, the monitors too lenient, or that
-// the mutant does no harm. The last has to be listed with its reason and must then
-// survive. README.md has the table that this test prints.
+// These mutants test the scenarios and invariants. If a mutant survives, the scenarios are too mild, the invariants are
+// too lenient, or the mutant is harmless. A harmless mutant must be listed with its reason, and must then survive.
+// derived.md has the results.
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
@@ -33,19 +31,19 @@
 
 namespace {
 
-constexpr std::uint32_t kMostRuns = 1500;     // to kill a mutant
-constexpr std::uint32_t kSurvivedRuns = 120;  // that a harmless one must survive
+constexpr std::uint32_t kMostRuns = 1500;     // the limit for killing a mutant
+constexpr std::uint32_t kSurvivedRuns = 120;  // a harmless mutant must survive this many
 
-// Why a mutant does no harm. `changes_nothing`: its runs are those of the original, step by step.
+// Why a mutant is harmless. `changes_nothing`: its runs are identical to those of the original.
 struct Excuse {
   std::string reason;
   bool changes_nothing = false;
 };
 
-// By the mutant's name; or by its family's and its own, where it means something else there.
+// Keyed by the mutant's name, or by family and name if the reason holds only for that family.
 const std::map<std::string, Excuse> kHarmless = {
     {"nothing", {"no bug is planted: the scenarios themselves are clean", true}},
-    // What never waits.
+    // Messages that never wait for a sync.
     {"early Append", {"a leader never waits with it: what it replicates need not be on its own disk", true}},
     {"early Accept", {"a leader never waits with it: what it proposes need not be on its own disk", true}},
     {"early Heartbeat", {"never waits: a leader's term or ballot was on its disk before anybody elected it", true}},
@@ -55,7 +53,7 @@ const std::map<std::string, Excuse> kHarmless = {
     {"early Call", {"an application writes nothing, so its calls never wait", true}},
     {"zab early Propose",
      {"only what is sent again ever waits: the leader's own copy counts with LOGGED, not with this"}},
-    // What promises nothing.
+    // Messages that promise nothing.
     {"early Propose", {"passes on what a client asked and promises nothing"}},
     {"early Forward", {"passes on what a client asked and promises nothing"}},
     {"early Refused", {"promises nothing: the client is told that the outcome is unknown"}},
@@ -82,7 +80,7 @@ const std::map<std::string, Excuse> kHarmless = {
     {"early NewLeader", {"who acknowledges the epoch has it on disk, and the leader counts itself only with LOGGED"}},
     {"collector early HeartbeatReply",
      {"confirms that a leader is heard, which only reads count on, and a span store has none"}},
-    // What others have on their disks.
+    // Messages about data that is already durable on other nodes.
     {"early InstallSnapshot",
      {"what a snapshot holds is committed: a majority has it on disk, with or without the sender"}},
     {"early Snap", {"what a snapshot holds is committed: a quorum has it on disk, with or without the sender"}},
@@ -95,7 +93,7 @@ const std::map<std::string, Excuse> kHarmless = {
     {"early Synced", {"others have confirmed that the leader led, and the asker waits until it has applied so much"}},
     {"early SnapshotDue",
      {"a checkpoint is behind what it stands for in the journal, so no crash keeps it without that"}},
-    // What only costs something.
+    // Mutants that only cost time or space.
     {"ignore SnapshotDue", {"costs space: no snapshot is ever taken, and logs keep everything"}},
     {"raft ignore Refused", {"costs time: the next term, or the client's own timeout, tells it as well"}},
     {"multi_paxos ignore Refused", {"costs time: the next ballot, or the client's own timeout, tells it as well"}},
@@ -106,7 +104,7 @@ const std::map<std::string, Excuse> kHarmless = {
     {"ignore TakeOver", {"costs time: a leader goes on if its successor does not lead soon, or followers miss it"}},
     {"ignore Closed", {"costs time: a connection that is over falls silent, and silence ends it too"}},
     {"ignore Call", {"as a lost packet: the operation never starts, and nothing was promised about it"}},
-    // What is told in other ways too, where nothing is agreed on.
+    // Protocols without consensus, where the same information also arrives by another path.
     {"early Probe", {"a question, which promises nothing: what is known is told by Syn"}},
     {"gossip forget Checkpoint", {"costs space: the journal says the same, at greater length"}},
     {"gossip forget Known", {"what these names stood for has been replaced by what is on disk, and is told again"}},
@@ -136,7 +134,7 @@ const std::map<std::string, Excuse> kHarmless = {
     {"early DecisionsLogged", {"says what is committed, which a majority has on disk"}},
     {"early TierMessage",
      {"only a shard that is passed on must wait, in case of a crash; a crash takes a sampler's decisions anyway"}},
-    // What collectors never send.
+    // Messages that collectors never send.
     {"collector early TimeoutNow", {"never sent: collectors have no operators who move the leadership", true}},
     {"collector ignore TimeoutNow", {"never sent: collectors have no operators who move the leadership", true}},
     {"collector early ReadIndex", {"never sent: nobody reads from collectors", true}},
@@ -147,7 +145,7 @@ const std::map<std::string, Excuse> kHarmless = {
     {"collector ignore ExportRefused", {"never sent: these collectors are not told to refuse anything", true}},
 };
 
-// What the mutants are made of, and where they are hunted.
+// A protocol to mutate, and the scenarios that its mutants run in.
 struct Family {
   std::string name;
   std::string protocol;
@@ -183,10 +181,10 @@ struct Mutant {
   Family family;
 };
 
-// Instead of its bytes, among which are addresses: names of tests do not change from run to run.
+// By default GoogleTest prints the bytes, which include addresses and would change the test names in every run.
 void PrintTo(const Mutant& mutant, std::ostream* out) { *out << mutant.family.name << " " << mutant.name; }
 
-// Null: none, so it has to be killed.
+// Null if the mutant has no excuse and must be killed.
 const Excuse* ExcuseFor(const Mutant& mutant) {
   for (const std::string& name : {mutant.family.name + " " + mutant.name, mutant.name}) {
     const auto excuse = kHarmless.find(name);
@@ -230,8 +228,8 @@ std::vector<Mutant> AllMutants() {
   return mutants;
 }
 
-// A scenario of this folder is played by whatever protocol it is for; one of the protocol's own goes before it.
-// Any other name is that of a shipped scenario.
+// Looks for the scenario in the protocol's folder, then in this folder, then among the shipped scenarios. The family's
+// protocol overrides the scenario's.
 tools::Experiment Load(const Family& family, const std::string& scenario) {
   const std::filesystem::path here = std::filesystem::path(FAULTLINE_SOURCE_DIR) / "tests/mutants";
   const std::filesystem::path own = here / family.protocol / (scenario + ".txtpb");
@@ -247,14 +245,14 @@ sim::Report RunMutant(const tools::Experiment& experiment, std::uint64_t seed, c
       .value();
 }
 
-// How a hunt went. A child makes the runs, since a failed CHECK ends its process.
+// The result of a hunt. The runs take place in a child process, because a failed CHECK ends the process.
 struct Hunt {
-  std::uint32_t runs = 0;  // made, the last one included
-  bool ended = false;      // and not by a CHECK
-  char monitor[64] = {};   // that was violated; empty: none
+  std::uint32_t runs = 0;  // including the last one
+  bool ended = false;      // false if a CHECK failed
+  char monitor[64] = {};   // the violated invariant, or empty
 };
 
-// Seeds 1, 2, … and with each of them the scenarios in turn.
+// Runs all scenarios with seed 1, then with seed 2, and so on.
 void MakeRuns(const Mutant& mutant, const std::vector<tools::Experiment>& experiments, std::uint32_t most, Hunt& hunt) {
   while (hunt.runs < most && hunt.monitor[0] == '\0') {
     const tools::Experiment& experiment = experiments[hunt.runs % experiments.size()];
@@ -274,7 +272,7 @@ Hunt HuntDown(const Mutant& mutant, const std::vector<tools::Experiment>& experi
 
 class DerivedMutant : public testing::TestWithParam<Mutant> {};
 
-// A line of README.md's table.
+// One row of the table of results.
 std::string Row(const Mutant& mutant, const Hunt& hunt, const std::string& killer, const Excuse* excuse) {
   const std::vector<std::string>& scenarios = mutant.family.scenarios;
   const std::string& last = scenarios[(hunt.runs - 1) % scenarios.size()];
@@ -305,7 +303,7 @@ INSTANTIATE_TEST_SUITE_P(All, DerivedMutant, testing::ValuesIn(AllMutants()), []
   return name;
 });
 
-// An excuse for a mutant that is not there any more hides nothing, but misleads.
+// An excuse for a mutant that no longer exists would mislead the reader.
 TEST(DerivedMutants, EveryExcuseHasItsMutant) {
   const std::vector<Mutant> mutants = AllMutants();
   for (const auto& [name, excuse] : kHarmless) {

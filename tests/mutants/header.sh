@@ -1,14 +1,14 @@
-# What a patch says of itself before its difference, and where the names in it lead. Sourced.
+# Functions that read a patch's header and resolve the names in it. This file is sourced.
 #
-# The header ends where the difference begins, with "--- a/FILE" or what git writes above it.
-# Here `$mutants` is the folder of this file and `$testdata` that of the golden conversations.
+# The header ends at the first line that begins with "--- " or "diff ". The caller sets `$mutants` to this folder and
+# `$testdata` to the folder of the conversations.
 
 # header PATCH
 header() { sed '/^--- /,$d; /^diff /,$d' "$1"; }
 
-# These two start no program: the lint asks them some thousand times.
+# The next two functions start no external program, because the lint calls them thousands of times.
 
-# field WORD PATCH: what stands behind "WORD: "
+# field WORD PATCH: the text after "WORD: "
 field() {
   while IFS= read -r line; do
     case $line in
@@ -21,7 +21,7 @@ field() {
   done <"$2"
 }
 
-# names WORD PATCH: the same, where it is a list with commas, a line each
+# names WORD PATCH: the items of a comma-separated field, one a line
 names() {
   rest=$(field "$1" "$2"),
   while [ -n "$rest" ]; do
@@ -32,7 +32,7 @@ names() {
   done
 }
 
-# hunts PROTOCOL PATCH: names of the scenarios to hunt in; those of the protocol if the patch has none of its own
+# hunts PROTOCOL PATCH: the names of the patch's scenarios, or of the protocol's if the patch names none
 hunts() {
   own=$(names Hunts "$2")
   if [ -n "$own" ]; then
@@ -44,7 +44,7 @@ hunts() {
   fi
 }
 
-# scenario PROTOCOL NAME: its file; nothing if there is none
+# scenario PROTOCOL NAME: the scenario's file, or nothing if there is none
 scenario() {
   for folder in "$mutants/$1" "$mutants" "$mutants/../../scenarios"; do
     if [ -f "$folder/$2.txtpb" ]; then
@@ -54,5 +54,5 @@ scenario() {
   done
 }
 
-# story PROTOCOL NAME: the file of a golden conversation
+# story PROTOCOL NAME: the file of a conversation
 story() { echo "$testdata/$1/$2.txt"; }

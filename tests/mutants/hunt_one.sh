@@ -1,11 +1,11 @@
 #!/bin/sh
-# Hunts one mutant that is built; tests/mutants/hunt calls it, several at a time.
+# Runs the hunter of one mutant, which must be built. tests/mutants/hunt runs several of these in parallel.
 #
 #   hunt_one.sh HUNTERS RESULTS ORDERS SCENARIOS PROTOCOL/NAME
 #
-# HUNTERS is the folder of the hunters, ORDERS their options as one word, and SCENARIOS those to hunt in, likewise; empty: as
-# the mutant asks for. What the hunter prints goes to
-# RESULTS/PROTOCOL.NAME; how far the hunters of RESULTS/chosen have come, to standard error.
+# HUNTERS is the folder of the hunters. ORDERS holds their options, and SCENARIOS the names of scenarios, each as one
+# argument. If SCENARIOS is empty, the mutant's own scenarios are used. The hunter's output goes to
+# RESULTS/PROTOCOL.NAME. Progress through the list RESULTS/chosen goes to standard error.
 set -eu
 hunters=$1 results=$2 orders=$3 there=$4 mutant=$5
 mutants=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd -P)
@@ -15,7 +15,7 @@ protocol=${mutant%/*} name=${mutant#*/}
 patch=$mutants/$mutant.patch
 if [ "$name" = nothing ]; then patch=/dev/null; fi
 
-# The control plays every story, and must spoil none.
+# The control runs all conversations of its protocol, and must pass them all.
 stories() {
   if [ "$name" = nothing ]; then
     [ ! -d "$testdata/$protocol" ] || find "$testdata/$protocol" -name '*.txt' | LC_ALL=C sort

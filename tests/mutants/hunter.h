@@ -1,5 +1,5 @@
-// What the hunter asks of the one file that knows what is hunted: planted.cc.in, compiled against a mutant's headers,
-// which also puts the mutant into the catalog; or control.cc.
+// The hunter's interface to the protocol under test. For a mutant, planted.cc.in implements it against the patched
+// headers, and also adds the mutant to the catalog. For the unpatched protocol, control.cc implements it.
 #pragma once
 
 #include <memory>
@@ -11,7 +11,7 @@ namespace hunter {
 
 std::string_view Protocol();
 
-// Plays conversations with its nodes.
+// An interpreter that runs conversations on the protocol's nodes.
 std::unique_ptr<harness::Interpreter> MakeInterpreter();
 
 }  // namespace hunter

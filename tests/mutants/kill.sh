@@ -1,23 +1,24 @@
 #!/bin/sh
-# Runs tests against a mutant, and says which of them kill it, as a row for the README.md of its folder.
+# Runs unit tests against a mutant, and prints the tests that kill it as a row for the README.md of its folder.
 #
 #   kill.sh NAME KILLER killed|survives README FILTER…
 #
-# Each FILTER chooses some of the killer's tests, the quick ones first, and is a column: the test that fails, or nothing.
-# The last column is how many random cases the last one took. Unless FAULTLINE_MUTANTS is "thorough", the first test that
-# kills is enough, and the one that the table names is tried before all others. The exit status is 0 if it came out as
-# expected, and the table knows the mutant.
+# KILLER is the test program. Each FILTER selects some of its tests, quick ones first, and gives one column: the failing
+# test, if any. The last column is the number of random cases that the last filter needed.
+#
+# Unless FAULTLINE_MUTANTS is "thorough", the script stops at the first kill, and starts with the test named in README's
+# table. The exit status is 0 if the outcome is as expected and the table has a row for the mutant.
 set -u
 name=$1 killer=$2 expected=$3 readme=$4
 shift 4
 killed=0
 
-# Without what all names have: "Agreement/Queue", "ProofOfRegisters/pram".
+# Removes the common parts of test names, leaving "Agreement/Queue" or "ProofOfRegisters/pram".
 shorten() {
   sed -e 's,^Every[A-Za-z]*/\([A-Za-z]*\)\.[A-Za-z]*/,\1/,' -e 's,\.OnEveryConsistencyOfRegisters,,'
 }
 
-# try FILTER: sets `by` to the test that fails, and how it does, and `after`; empty: none.
+# try FILTER: sets `by` to the failing test and its kind of failure, or to nothing. Sets `after` to the number of cases.
 try() {
   output=$(timeout --kill-after=5 30 "$killer" --gtest_fail_fast --gtest_filter="$1" 2>&1)
   status=$?

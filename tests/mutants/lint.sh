@@ -1,10 +1,10 @@
 #!/bin/sh
-# Every planted bug fits the source as it is now, and its header is as README.md wants it.
+# Checks that every patch still applies to the sources, and that its header has the format in README.md.
 #
 #   lint.sh TREE
 #
-# Compiles nothing: what it finds would otherwise be found by whoever hunts next, in months. A header that is wrong
-# harms in silence; a misspelt "Story" is a story that nobody plays.
+# It compiles nothing, so every test run can include it. Otherwise a stale patch would go unnoticed until the next full
+# hunt. A wrong header would fail silently: with a misspelt "Story", the conversation is never run.
 set -eu
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd -P)
 cd "$1"
@@ -102,7 +102,7 @@ found=0
 for folder in "$mutants"/*/; do
   protocol=$(basename "$folder")
   case $protocol in
-    consistency | values) continue ;; # what kills them is tests, and they have a header of their own
+    consistency | values) continue ;; # killed by unit tests, and with another header format
   esac
   samples=0
   for patch in "$mutants/$protocol"/*.patch; do

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Every guard has a burglar: lint.sh must accept a good patch and reject each way in which one can be bad.
+# Negative tests of lint.sh: it must accept a good patch and reject each kind of bad patch.
 #
 #   lint_burglars.sh SCRATCH-FOLDER
 set -eu
@@ -13,7 +13,7 @@ miss() {
   missed=1
 }
 
-# A protocol of four lines, a story, a scenario, and a patch that the lint likes.
+# Creates a protocol of four lines, a conversation, a scenario and a valid patch.
 fresh_tree() {
   rm -rf "$tree"
   mkdir -p "$tree/protocols/consensus" "$tree/sim" "$tree/scenarios" "$tree/tests/mutants/echo" "$tree/tests/testdata/echo"
@@ -39,7 +39,7 @@ Sample: yes
 PATCH
 }
 
-# accepts WHAT; rejects WHAT SAYING: what the lint makes of the tree now
+# accepts CASE; rejects CASE MESSAGE: run the lint on the current tree, and expect that verdict
 accepts() {
   said=$(sh "$here/lint.sh" "$tree" 2>&1) || miss "rejects $1: $said"
 }
@@ -54,14 +54,14 @@ rejects() {
   fi
 }
 
-# spoils EXPRESSION SAYING: the good patch, edited by sed
+# spoils EXPRESSION SAYING: edits the good patch with sed, and expects a rejection that contains SAYING
 spoils() {
   fresh_tree
   sed -i "$1" "$good"
   rejects "a patch after sed '$1'" "$2"
 }
 
-# spreads N: so many more samples
+# spread N: copies the sample patch until there are N samples
 spread() {
   for i in $(seq 2 "$1"); do sed "s/^Id: .*/Id: F0$i/" "$good" >"$tree/tests/mutants/echo/F0${i}_answers_nobody.patch"; done
 }
@@ -95,7 +95,7 @@ spoils 's/^Story: .*/Told: costs time/' 'want a line "Story: …"'
 spoils 's/^Sample: .*/Told: costs time\nHarmless: costs time/' 'contradict each other'
 spoils 's/^ Think();/ Dream();/' 'does not fit'
 spoils 's/^-Answer();/-Shout();/' 'does not fit'
-spoils 's/^ Listen();/ Look();/' 'does not fit' # which fuzz would forgive
+spoils 's/^ Listen();/ Look();/' 'does not fit' # patch would accept this with fuzz
 spoils '/^---/,$d' 'want a difference'
 spoils 's/^-Answer();/-Answer();\n+Answer();/; s/4 +1,3/4 +1,4/' 'changes nothing'
 spoils 's,protocols/consensus/echo.h,sim/world.h,' 'want bugs of protocols'

@@ -1,11 +1,11 @@
 #!/bin/sh
-# Plants one bug: copies of the sources that a patch names, with the patch applied.
+# Plants one bug: copies the sources that a patch names, and applies the patch to the copies.
 #
 #   plant.sh PROGRAM PATCH ROOT PLANTED WORD…
 #
-# PLANTED/protocols/a.h is ROOT/protocols/a.h, changed; whatever else was in PLANTED is gone, or it would be found before
-# the real one. Each WORD begins a line that must stand before the difference.
-# A patch that no longer fits exactly was made for another source, and might now plant something else.
+# PLANTED/protocols/a.h becomes the patched copy of ROOT/protocols/a.h. PLANTED is emptied first, because a stale copy
+# would hide the real file. Each WORD is a field that the patch's header must have. The patch must apply without fuzz:
+# on changed code it might plant a different bug.
 set -eu
 program=$1 patch=$2 root=$3 planted=$4
 shift 4

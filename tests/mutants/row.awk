@@ -1,12 +1,12 @@
-# One row of the hunters' table, of what a hunter printed about one mutant.
+# Turns a hunter's output for one mutant into one row of the table.
 #
 #   awk -v id=… -v title=… -v harmless=… -v told=… -v control=0|1 -f row.awk RESULT
 #
-# Before it a tab and where it belongs: 0 is work to do, 1 survives rightly, 2 is killed.
+# The row is preceded by a rank and a tab. Rank 0 needs work, 1 survives as expected, and 2 is killed.
 
 function value(word) { return substr($word, index($word, "=") + 1) }
 
-# How often each word came, in the order of their first time.
+# Counts the occurrences of each word, and keeps the words in order of first occurrence.
 function count(list, word) {
   if (!((list, word) in times)) order[list, ++length_of[list]] = word
   ++times[list, word]
@@ -19,7 +19,7 @@ function text(list,  i, all, word) {
   return all
 }
 
-# By insertion: hunts are few. What survived took longer than it was given.
+# Insertion sort, since there are few hunts. A hunt without a kill sorts last.
 function keep_sorted(runs,  i) {
   for (i = ++hunts; i > 1 && sorted[i - 1] > runs; --i) sorted[i] = sorted[i - 1]
   sorted[i] = runs

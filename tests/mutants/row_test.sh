@@ -1,6 +1,6 @@
 #!/bin/sh
-# The table must not call a mutant killed that was not: what row.awk makes of what a hunter printed.
-set -eu # the first wrong row ends it
+# Tests row.awk on samples of a hunter's output. The table must never report a surviving mutant as killed.
+set -eu # stop at the first wrong row
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd -P)
 
 killed() { echo "hunt base=1 killed_by=$1 scenario=$2 runs=$3 seed=$3 cpu_ms=1500 what=n1 and n2"; }
@@ -8,16 +8,16 @@ survived() { echo 'hunt base=1 killed_by=nobody scenario=- runs=20000 seed=20000
 spoilt() { echo "story name=$1 outcome=fails what=line 3: want \"a b=c\""; }
 played() { echo "story name=$1 outcome=passes what="; }
 
-# row CONTROL HARMLESS [TOLD]: of what comes in
+# row CONTROL HARMLESS [TOLD]: the row for the hunter's output on standard input
 row() { awk -v id=F01 -v title=bug -v control="$1" -v harmless="$2" -v told="${3-}" -f "$here/row.awk" | tr '\t' ' '; }
 
-# makes ROW CONTROL HARMLESS [TOLD]: this row, which 0, 1 or 2 puts into its place
+# makes ROW CONTROL HARMLESS [TOLD]: expects exactly ROW, which begins with its rank
 makes() {
   got=$(row "$2" "$3" "${4-}")
   [ "$got" = "$1" ] || refuse "$1"
 }
 
-# work BEGINNING CONTROL HARMLESS [TOLD]: a row that comes first, with a remark that begins so
+# work BEGINNING CONTROL HARMLESS [TOLD]: expects a row of rank 0 whose remark starts with BEGINNING
 work() {
   got=$(row "$2" "$3" "${4-}")
   case $got in
