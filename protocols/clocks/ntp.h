@@ -34,8 +34,7 @@ using core::NodeId;
 using core::Number;
 using core::RequestId;
 
-inline constexpr std::string_view kSummary =
-    "NTP: what time it is, as a majority of servers vouches for (intersection)";
+inline constexpr std::string_view kSummary = "NTP: a time interval that a majority of servers agrees on (intersection)";
 
 struct Config {
   std::uint32_t nodes = 5;

@@ -33,7 +33,7 @@ using replication::ReadIndexReply;
 using replication::Refused;
 using replication::Unconfirmed;
 
-inline constexpr std::string_view kSummary = "Raft: a leader appends, a majority has it (Ongaro & Ousterhout)";
+inline constexpr std::string_view kSummary = "Raft: a leader replicates its log to a majority (Ongaro & Ousterhout)";
 
 // The initial role. A node returns to it when it learns of a higher term or another leader.
 struct Follower {

@@ -29,7 +29,7 @@ using core::NodeId;
 using facts::SessionId;
 
 inline constexpr std::string_view kSummary =
-    "known to break: a lock on a majority of stores that save it later (Redlock)";
+    "known to break: a lock on a majority of stores that persist it asynchronously (Redlock)";
 
 struct Config {
   static constexpr bool kKnownBad = true;

@@ -41,7 +41,7 @@ struct Field {
   static_assert(!std::is_floating_point_v<Type>,
                 "no floating point in a node, its messages or records: it differs between machines. Count in integers");
   static_assert(!std::is_pointer_v<Type>,
-                "no pointer in a node, its messages or records: copies would share what it points to. Take an index");
+                "no pointer in a node, its messages or records: copies would share its target. Take an index");
   static_assert(!Unordered<Type>,
                 "no unordered container in a node, its messages or records: its order differs between libraries. Take "
                 "std::map, std::set or core::FingerprintMap");

@@ -32,7 +32,7 @@ using core::NodeId;
 using core::RequestId;
 
 inline constexpr std::string_view kSummary =
-    "asynchronous replication: every node answers by itself and streams what it wrote to the others";
+    "asynchronous replication: every node answers locally and streams its writes to the others";
 
 struct Config {
   std::uint32_t nodes = 5;

@@ -36,7 +36,7 @@ using core::NodeId;
 using core::RequestId;
 
 inline constexpr std::string_view kSummary =
-    "causal broadcast: every node answers by itself, and effects never overtake their causes";
+    "causal broadcast: every node answers locally, and effects never overtake their causes";
 
 // Which events increment a node's own entry of its vector clock.
 enum class Ticks : std::uint8_t { kBroadcasts, kDeliveries };

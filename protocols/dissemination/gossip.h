@@ -27,7 +27,7 @@ namespace gossip {
 using core::NodeId;
 using core::RequestId;
 
-inline constexpr std::string_view kSummary = "gossip: every node answers by itself, and all converge (anti-entropy)";
+inline constexpr std::string_view kSummary = "gossip: every node answers locally, and all converge (anti-entropy)";
 
 struct Config {
   std::uint32_t nodes = 5;

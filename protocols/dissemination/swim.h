@@ -36,7 +36,7 @@ namespace swim {
 using core::Number;
 using core::RequestId;
 
-inline constexpr std::string_view kSummary = "SWIM: who is up, as each member believes (probes, suspicion, refutation)";
+inline constexpr std::string_view kSummary = "SWIM: membership and failure detection (probes, suspicion, refutation)";
 
 // The probe of this period, until it is answered.
 struct Probe {

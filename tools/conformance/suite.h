@@ -285,7 +285,7 @@ TYPED_TEST_P(Conformance, TheStormShowsEveryMessageThereIs) {
   if constexpr (requires { TypeParam::kNeverSent; }) expected -= TypeParam::kNeverSent;
   // TierMessage and DecisionsLogged: conformance_raft_test.cc has a case with tiers.
   if constexpr (requires { requires !TypeParam::kHasTiers; }) expected -= 2;
-  EXPECT_EQ(seen.size(), expected) << core::Text(seen) << ": what is never delivered is never tested";
+  EXPECT_EQ(seen.size(), expected) << core::Text(seen) << ": a message that is never delivered is never tested";
 }
 
 TYPED_TEST_P(Conformance, EveryMessageHasAText) {
