@@ -28,7 +28,7 @@ enum class Purpose : std::uint8_t {
   kSurvivors,  // which writes survive a power failure; subject: the node
   kTorn,
   kClock,         // offset and drift; subject: the node
-  kFault,         // a fault's windows and victims; subject: its index in the plan
+  kFault,         // a fault's windows and victims; subject: the fault's number
   kClient,        // think times, targets and requests; subject: the client
   kCore,          // which nodes settle heals
   kInterference,  // a fault's effect on a packet; subject: the fault, object: the link
