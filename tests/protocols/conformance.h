@@ -1,4 +1,4 @@
-// The cases in which our own protocols take the conformance suite. A new protocol has its cases in a
+// Cases that run our own protocols through the conformance suite. A new protocol puts its cases in a
 // conformance_*_test.cc.
 #pragma once
 
@@ -11,7 +11,8 @@
 
 namespace conformance {
 
-// What a storm of a few seconds does not bring about by itself: as it comes, unless a protocol's cases say otherwise.
+// Tunes a configuration so that a storm of a few seconds reaches rare paths. The default changes nothing; a protocol's
+// cases may specialise it.
 template <class Config>
 struct Tightened {
   static void Apply(Config&) {}
@@ -50,7 +51,7 @@ struct Collectors {
   }
 };
 
-// What spreads without agreement by itself, with clients who are told when two nodes have what they wrote.
+// A replication protocol without consensus, on its own. Clients get their reply when two nodes have the write.
 template <class Spreading>
 struct WithoutAgreement {
   using Node = Spreading;
@@ -72,7 +73,7 @@ void TightenReplica(Config& config) {
   config.max_batch = 2;
   config.checkpoint_every = 10;
 }
-// Snapshots that somebody needs.
+// Frequent snapshots, so that lagging nodes need them.
 template <class Config>
 void TightenSnapshots(Config& config) {
   config.snapshot_every = 20;

@@ -9,7 +9,7 @@
 RUN_OF_PROGRAM(async_replication::Node);
 RUN_OF_PROGRAM(collector::NodeOf<async_replication::NodeOf<machines::SpanStore>>);
 
-// storm_test.cc uses them too.
+// storm_test.cc uses these instantiations too.
 template struct harness::Stage<async_replication::Node>;
 
 namespace conformance {

@@ -1,4 +1,4 @@
-// Burglars: nodes that cheat, each in one way, and must not pass for conforming.
+// Negative tests of the conformance suite: each node breaks one rule, and the suite must detect it.
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -15,7 +15,7 @@ namespace {
 
 std::uint64_t ticks_of_all_runs = 0;
 
-// A node that counts, and cheats in one way.
+// A node that counts ticks, and breaks one rule.
 enum class Crime : std::uint8_t { kNone, kHidesState, kSharesState, kForgetsToWrite };
 template <Crime kCrime>
 struct Cheat {
@@ -31,7 +31,7 @@ struct Cheat {
   enum class Timer : std::uint8_t { kTick };
   using Env = core::Env<Cheat>;
 
-  std::uint64_t ticks{};  // durable, it says
+  std::uint64_t ticks{};  // supposed to be durable
   std::shared_ptr<std::uint64_t> shared;
 
   void Start(Env& env) {
@@ -77,7 +77,7 @@ TEST(ConformanceBurglars, StateOutsideTheNodeIsFound) {
   EXPECT_EQ(Suite<CheatCase<Crime::kHidesState>>::RunsDiffer(1), "seed 1 gives two runs");
 }
 
-// Every run alone is the same; only a fork shows it.
+// Separate runs are identical. Only a fork reveals the shared state.
 TEST(ConformanceBurglars, StateThatCopiesShareIsFound) {
   using Sharing = Suite<CheatCase<Crime::kSharesState>>;
   EXPECT_EQ(Sharing::RunsDiffer(1), "");

@@ -11,7 +11,7 @@ RUN_OF_PROGRAM(causal_broadcast::Node);
 RUN_OF_PROGRAM(causal_broadcast::NodeOf<convergence::MultiValue>);
 RUN_OF_PROGRAM(collector::NodeOf<causal_broadcast::NodeOf<machines::SpanStore>>);
 
-// storm_test.cc uses them too.
+// storm_test.cc uses these instantiations too.
 template struct harness::Stage<causal_broadcast::Node>;
 template struct harness::Stage<causal_broadcast::NodeOf<convergence::MultiValue>>;
 

@@ -36,7 +36,7 @@ Experiment<Node> Coordinating(std::uint32_t members, typename Node::Config confi
   return {std::make_shared<sim::Plan>(plan), config, sim::Shape{members, members}};
 }
 
-// Each consensus protocol is under one of them at least, so that all their messages go over the wire.
+// Each consensus protocol underlies at least one case, so that all their messages are sent.
 struct FencedLockOverZab {
   using Node = fenced_lock::Node;
   static Experiment<Node> Prepare(std::uint32_t members) {
@@ -62,7 +62,7 @@ struct BatchCollectorsOverRaft {
 
 struct LocalCommit {
   using Node = two_phase_commit::Node;
-  static constexpr std::size_t kNeverSent = 3;  // those of the service
+  static constexpr std::size_t kNeverSent = 3;  // the coordination service's messages
   static Experiment<Node> Prepare(std::uint32_t members) { return Coordinating<Node>(members, {}); }
 };
 
@@ -78,7 +78,7 @@ struct Sagas {
 using Cases = testing::Types<FencedLockOverZab, BarrierOverMultiPaxos, BatchCollectorsOverRaft, LocalCommit, Sagas>;
 INSTANTIATE_TYPED_TEST_SUITE_P(Coordination, Conformance, Cases, CaseNames);
 
-// It breaks its invariant, but owes the simulator the same as the others.
+// Redlock violates its invariant, but must conform to the simulator's rules like any other protocol.
 struct Redlock {
   using Node = redlock::Node;
   static constexpr std::uint64_t kFewestReplays = 20;

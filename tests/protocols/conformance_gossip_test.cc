@@ -11,7 +11,7 @@ RUN_OF_PROGRAM(gossip::Node);
 RUN_OF_PROGRAM(gossip::NodeOf<convergence::MultiValue>);
 RUN_OF_PROGRAM(collector::NodeOf<gossip::NodeOf<machines::SpanStore>>);
 
-// storm_test.cc uses them too.
+// storm_test.cc uses these instantiations too.
 template struct harness::Stage<gossip::Node>;
 template struct harness::Stage<gossip::NodeOf<convergence::MultiValue>>;
 

@@ -40,7 +40,7 @@ struct MultiPaxosWithClients {
 };
 
 struct CollectorsOverMultiPaxos : Collectors<multi_paxos::NodeOf<machines::SpanStore>> {
-  static constexpr std::size_t kNeverSent = 3;  // the same: no TakeOver, ReadIndex, ReadIndexReply
+  static constexpr std::size_t kNeverSent = 3;  // TakeOver, ReadIndex, ReadIndexReply
 };
 
 using Cases = testing::Types<MultiPaxosWithClients, CollectorsOverMultiPaxos>;

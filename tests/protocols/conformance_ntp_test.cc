@@ -14,7 +14,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// NTP, with clients who ask what time it is; of the servers a minority lies now and then.
+// NTP, with clients that ask for the time. A minority of the servers lies now and then.
 struct NtpWithClients {
   using Node = ntp::Node;
   static constexpr std::uint64_t kFewestReplays = 4;  // it writes nothing

@@ -38,10 +38,10 @@ struct RaftWithClients {
 };
 
 struct CollectorsOverRaft : Collectors<raft::NodeOf<machines::SpanStore>> {
-  static constexpr std::size_t kNeverSent = 3;  // nobody hands over, or reads: no TimeoutNow, ReadIndex, ReadIndexReply
+  static constexpr std::size_t kNeverSent = 3;  // no transfers or reads: TimeoutNow, ReadIndex, ReadIndexReply
 };
 
-// Two assemblers before them, which crash too.
+// Adds two assemblers in front of the collectors. The assemblers crash too.
 struct TiersOverRaft : CollectorsOverRaft {
   static constexpr bool kHasTiers = true;
   static Experiment<Node> Prepare(std::uint32_t members) {

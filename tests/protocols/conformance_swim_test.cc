@@ -7,7 +7,7 @@
 
 RUN_OF_PROGRAM(swim::Node);
 
-// swim_storm_test.cc uses it too.
+// swim_storm_test.cc uses this instantiation too.
 template struct harness::Stage<swim::Node>;
 
 namespace conformance {
@@ -16,10 +16,10 @@ using namespace std::chrono_literals;
 
 namespace {
 
-// SWIM, with clients who ask who is a member.
+// SWIM, with clients that ask for the membership.
 struct SwimWithClients {
   using Node = swim::Node;
-  static constexpr std::uint64_t kFewestReplays = 20;  // it writes when it starts and when it is contradicted
+  static constexpr std::uint64_t kFewestReplays = 20;  // it writes only at start and when it refutes an accusation
   static Experiment<Node> Prepare(std::uint32_t members) {
     sim::Plan plan = Storm(members);
     plan.workload = {4, {10ms, 50ms}, 500ms, 0};

@@ -9,7 +9,7 @@
 RUN_OF_PROGRAM(virtual_synchrony::Node);
 RUN_OF_PROGRAM(collector::NodeOf<virtual_synchrony::NodeOf<machines::SpanStore>>);
 
-// storm_test.cc uses them too.
+// storm_test.cc uses these instantiations too.
 template struct harness::Stage<virtual_synchrony::Node>;
 
 namespace conformance {

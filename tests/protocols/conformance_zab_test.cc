@@ -13,8 +13,8 @@ namespace conformance {
 
 using namespace std::chrono_literals;
 
-// Epochs that run out, snapshots that somebody needs, a server that has no vote; leaders that are given up
-// while they go on logging what nobody else has.
+// Provokes exhausted epochs and snapshot transfers, and adds an observer. Followers time out on leaders that continue
+// to log transactions that no other server has.
 template <>
 struct Tightened<zab::Config> {
   static void Apply(zab::Config& config) {
@@ -30,7 +30,7 @@ struct Tightened<zab::Config> {
 
 namespace {
 
-// ZAB by itself, with clients whose reads ask the leader how far they must see.
+// ZAB by itself, with clients whose reads sync with the leader first.
 struct ZabWithClients {
   using Node = zab::Node;
   static Experiment<Node> Prepare(std::uint32_t members) {
@@ -46,7 +46,7 @@ struct ZabWithClients {
 };
 
 struct CollectorsOverZab : Collectors<zab::NodeOf<machines::SpanStore>> {
-  static constexpr std::size_t kNeverSent = 2;  // nobody reads a span store: no Sync, no Synced
+  static constexpr std::size_t kNeverSent = 2;  // a span store has no reads: Sync, Synced
 };
 
 using Cases = testing::Types<ZabWithClients, CollectorsOverZab>;

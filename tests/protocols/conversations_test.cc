@@ -1,8 +1,8 @@
-// Conversations: each file of tests/testdata/<protocol>/ is a story about that
-// protocol; tests/harness/script.h says how to read and write them.
+// Conversations: each file in tests/testdata/<protocol>/ is a scripted test of that protocol. tests/harness/script.h
+// describes the format.
 //
-// With FAULTLINE_REWRITE_GOLDEN=1 the files are rewritten with what the nodes
-// did. Read the difference before you commit it: it is the review.
+// With FAULTLINE_REWRITE_GOLDEN=1 the files are rewritten with the nodes' actual reactions. Review the diff before you
+// commit it.
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
@@ -20,7 +20,7 @@ namespace {
 
 const std::filesystem::path kTestdata = std::filesystem::path(FAULTLINE_SOURCE_DIR) / "tests" / "testdata";
 
-// "raft/first_election", by name.
+// The sorted names of all conversations, such as "raft/first_election".
 std::vector<std::string> Conversations() {
   std::vector<std::string> found;
   for (const auto& [protocol, make] : harness::Interpreters()) {

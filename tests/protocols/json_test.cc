@@ -1,5 +1,4 @@
-// The JSON reader against RFC 8259: what it takes, what it refuses and where it
-// says the mistake is.
+// The JSON reader against RFC 8259: which texts it accepts, which it refuses, and the error positions that it reports.
 #include "protocols/tracing/json.h"
 
 #include <gmock/gmock.h>
@@ -227,7 +226,7 @@ TEST(JsonReader, IntegersAreExact) {
   EXPECT_EQ(Uint64("18446744073709551615"), "18446744073709551615");
   EXPECT_EQ(Uint64("\"18446744073709551615\""), "18446744073709551615");
   EXPECT_EQ(Uint64("18446744073709551616"), "error");
-  EXPECT_EQ(Uint64("9007199254740993"), "9007199254740993");  // 2^53+1 is no double
+  EXPECT_EQ(Uint64("9007199254740993"), "9007199254740993");  // a double cannot hold 2^53+1
   EXPECT_EQ(Uint64("-0"), "0");
   EXPECT_EQ(Uint64("-1"), "error");
   EXPECT_EQ(Int64("-9223372036854775808"), "-9223372036854775808");

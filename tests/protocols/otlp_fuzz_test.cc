@@ -1,6 +1,5 @@
-// Real exports with a few bytes changed: each is an error or a batch, and a
-// batch survives its own round trip. Nothing else may happen; run it under the
-// address and undefined-behaviour sanitizers.
+// Real exports with a few bytes changed. Each must give an error or a batch, and a batch must survive a round trip. Run
+// this test under the address and undefined-behaviour sanitizers.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -18,7 +17,7 @@ namespace {
 
 constexpr int kMutations = 4000;
 
-// A fixed sequence (SplitMix64): a red test stays red.
+// A fixed random sequence (SplitMix64), so that failures are reproducible.
 struct Sequence {
   std::uint64_t state;
   std::uint64_t Next() {
@@ -53,7 +52,7 @@ void Mutate(std::string& bytes, Sequence& random) {
   }
 }
 
-// Small ones of each kind, so that a mutation meets structure often.
+// Small batches of each kind, so that a mutation often hits structure.
 std::vector<Batch> RealBatches() {
   std::vector<Batch> batches;
   for (const char* set : {"sdk-shop-json", "sdk-shop-proto"}) {

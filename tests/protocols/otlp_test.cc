@@ -1,5 +1,4 @@
-// OTLP/JSON: every rule of the specification's "JSON Protobuf Encoding", and
-// what real writers make of it.
+// OTLP/JSON: every rule of the specification's "JSON Protobuf Encoding", and the variations that real writers produce.
 #include "protocols/tracing/otlp.h"
 
 #include <gmock/gmock.h>
@@ -77,7 +76,7 @@ TEST(OtlpJson, TheCanonicalFormLeavesDefaultsOut) {
             SpanJson(""));
 }
 
-// The JS SDK: other order, all defaults, small integers as numbers.
+// The JavaScript SDK orders fields differently, writes all defaults, and writes small integers as numbers.
 TEST(OtlpJson, ReadsWhatTheJavaScriptSdkWrites) {
   const Span span = ParseSpan(
       R"("flags":257,"droppedLinksCount":0,"links":[],"status":{"code":0},"name":"GET /cart","kind":3,
@@ -92,7 +91,7 @@ TEST(OtlpJson, ReadsWhatTheJavaScriptSdkWrites) {
 TEST(OtlpJson, IdsAreHexadecimalInEitherCase) {
   EXPECT_EQ(ParseSpan(R"("spanId":"EEE19b7ec3C1B174")").span_id(), "\xEE\xE1\x9B\x7E\xC3\xC1\xB1\x74");
   EXPECT_EQ(ParseSpan(R"("parentSpanId":null)").parent_span_id(), "");
-  // A wrong length makes the span invalid; whoever receives it decides what to do.
+  // A wrong length makes the span invalid, but it still parses: the receiver decides what to do.
   EXPECT_EQ(ParseSpan(R"("spanId":"ee")").span_id(), "\xEE");
   EXPECT_EQ(SpanError(R"("spanId":"7uGbfsPBsXQ=")"),
             "x.json:1:54: resourceSpans[0].scopeSpans[0].spans[0].spanId: want an id of hexadecimal digits, got "
@@ -101,7 +100,7 @@ TEST(OtlpJson, IdsAreHexadecimalInEitherCase) {
   EXPECT_THAT(SpanError(R"("links":[{"spanId":"0x12"}])"), HasSubstr("links[0].spanId: want an id"));
 }
 
-// The JavaScript SDK cuts long texts with `substring`, through an emoji.
+// The JavaScript SDK truncates long strings with `substring`, which can split an emoji.
 TEST(OtlpJson, HalfACharacterIsReplaced) { EXPECT_EQ(ParseSpan(R"("name":"cut \ud83d")").name(), "cut \xEF\xBF\xBD"); }
 
 TEST(OtlpJson, EnumsAreNumbersAndAsTheCollectorReadsThemNames) {

@@ -1,6 +1,6 @@
-// Partial connectivity: some nodes do not hear one another, though each hears somebody (Howard &
-// Abraham, "Raft does not Guarantee Liveness in the face of Network Faults", 2020, after Cloudflare's outage
-// of November 2020). A majority is fully linked all the time, so everybody has a right to progress.
+// Partial connectivity: some links are cut, but no node is isolated. See Howard & Abraham, "Raft does not Guarantee
+// Liveness in the face of Network Faults", 2020, written after Cloudflare's outage of November 2020. A majority stays
+// fully connected throughout, so the cluster must make progress.
 #include <chrono>
 #include <memory>
 
@@ -21,7 +21,7 @@ constexpr core::Between kFast{milliseconds(1), milliseconds(5)};
 constexpr core::Between kSlow{milliseconds(30), milliseconds(60)};
 constexpr auto kFrom = seconds(5), kUntil = seconds(65);
 
-// From `kFrom` to `kUntil` the links are as `shape` says, as seen from the leader.
+// From `kFrom` to `kUntil` the links have the given `shape`, relative to the leader.
 std::shared_ptr<sim::Plan> PlanOf(const char* shape, core::Between latency) {
   auto plan = std::make_shared<sim::Plan>();
   plan->nodes = 5;
@@ -37,7 +37,7 @@ std::shared_ptr<sim::Plan> PlanOf(const char* shape, core::Between latency) {
 struct Progress {
   std::uint64_t leaders = 0;
   std::uint64_t answered = 0;
-  core::Duration longest{};  // without a new command executed anywhere
+  core::Duration longest{};  // the longest time in which no node executed a new command
 };
 
 struct Counter : harness::Witness<raft::Node> {
@@ -75,8 +75,8 @@ Progress Play(const char* shape, raft::Switch defence, std::uint64_t seed, core:
   return counter.progress;
 }
 
-// 1, 2 and 3 are linked; 4 hangs on 2, and 5 on 3. The leader is 1. Undefended, 4 and 5 depose one leader after
-// the other, by terms that they cannot win.
+// Nodes 1, 2 and 3 are connected, and 1 leads. Node 4 reaches only 2, and 5 reaches only 3. Without PreVote and
+// CheckQuorum, 4 and 5 depose one leader after another by starting elections that they cannot win.
 TEST(PartialConnectivity, SpursLeaveALeaderAloneThatAMajorityHears) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     const Progress defended = Play("spurs", raft::Switch::kOn, seed, kFast);
@@ -88,7 +88,8 @@ TEST(PartialConnectivity, SpursLeaveALeaderAloneThatAMajorityHears) {
   }
 }
 
-// The same where an election takes about as long as the spurs have patience: a livelock but for luck.
+// The same, but an election takes about as long as the spurs' election timeout. Without the defences this is nearly a
+// livelock.
 TEST(PartialConnectivity, WhereMessagesAreSlowOnlyTheDefendedGetAnythingDone) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     const Progress defended = Play("spurs", raft::Switch::kOn, seed, kSlow);
@@ -100,7 +101,7 @@ TEST(PartialConnectivity, WhereMessagesAreSlowOnlyTheDefendedGetAnythingDone) {
   }
 }
 
-// The leader hears and is heard by one other alone. It steps down, and stays out of the way.
+// The leader is connected to only one other node. It steps down, and does not disturb its successor.
 TEST(PartialConnectivity, ALeaderThatOnlyOneOtherReachesStepsDown) {
   std::uint64_t bare_leaders = 0;
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {

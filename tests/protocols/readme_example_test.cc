@@ -1,5 +1,5 @@
-// The example of protocols/README.md: it compiles, it runs, and what it promises
-// is checked in a storm. The README quotes the lines between the two marks.
+// The example of protocols/README.md, compiled and checked in a storm. The README quotes the lines between the two
+// markers.
 #include <algorithm>
 #include <fstream>
 #include <map>
@@ -13,8 +13,8 @@
 #include "tests/paths.h"
 
 // [quoted in protocols/README.md]
-// The highest number: whoever is told one keeps it on disk and passes it on to a random node now
-// and then, until all know it (anti-entropy; Demers et al., "Epidemic Algorithms", §1.3).
+// The highest number. Each node stores the highest number that it has received. It periodically sends that number to a
+// random node, so that all nodes learn it (anti-entropy; Demers et al., "Epidemic Algorithms", §1.3).
 namespace highest {
 
 struct Config {
@@ -22,13 +22,13 @@ struct Config {
   core::Between pause{std::chrono::milliseconds(20), std::chrono::milliseconds(40)};
 };
 
-struct Rumour {  // from node to node
+struct Rumour {  // a message between nodes
   std::uint64_t number{};
 };
-struct Raised {  // on disk
+struct Raised {  // a record on disk
   std::uint64_t number{};
 };
-struct Reached {  // for invariants: this node never goes back below it
+struct Reached {  // a fact for invariants: this node's number never falls below it
   std::uint64_t number{};
 };
 
@@ -50,23 +50,23 @@ struct Node {
   void On(core::NodeId, const Rumour& m, Env& env) { Raise(m.number, env); }
   void On(core::RequestId id, const Request& request, Env& env) {
     Raise(request, env);
-    env.Reply(id, number);  // leaves when the number is durable: output commit
+    env.Reply(id, number);  // sent only when the number is durable (output commit)
   }
   void On(Timer, Env& env) {
     const auto other = static_cast<std::uint32_t>(env.Draw(env.config().nodes));
-    env.Send(core::NodeId{other}, Rumour{number});  // perhaps to ourselves, which does no harm
+    env.Send(core::NodeId{other}, Rumour{number});  // may go to this node itself, which is harmless
     env.Arm(Timer::kGossip, env.config().pause);
   }
 
   void Raise(std::uint64_t to, Env& env) {
-    if (to <= number) return;  // old news
+    if (to <= number) return;  // nothing new
     Replay(Raised{to});
     env.Write(Raised{to});
     env.Announce(Reached{to});
   }
 
   template <class Draw>
-  static Request RandomRequest(Draw&& draw, std::uint64_t) {  // what the simulator's clients ask
+  static Request RandomRequest(Draw&& draw, std::uint64_t) {  // generates the requests of the simulator's clients
     return draw(1'000'000);
   }
 };
@@ -80,7 +80,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// What each node promised, and how often one went back on it.
+// Records the number that each node has announced, and counts how often a node fell below it.
 struct Promises : sim::NoObserver {
   std::map<core::NodeId, std::uint64_t> reached;
   int broken = 0;
@@ -92,7 +92,7 @@ struct Promises : sim::NoObserver {
   }
 };
 
-// Three nodes that lose power again and again, on links that lose packets.
+// Three nodes that lose power repeatedly, over links that lose packets.
 sim::Plan Storm() {
   sim::Plan plan;
   plan.nodes = 3;
@@ -114,7 +114,7 @@ sim::Plan Storm() {
 
 struct Played {
   Promises promises;
-  std::vector<std::uint64_t> numbers;  // what each node knows at the end
+  std::vector<std::uint64_t> numbers;  // each node's final number
 };
 
 Played Play(const sim::Plan& plan, core::Mutation mutation) {

@@ -1,4 +1,4 @@
-// Sessions by themselves: what takes effect, and what is answered.
+// Unit tests of sessions: which commands take effect, and which are answered.
 #include "protocols/machines/sessions.h"
 
 #include <optional>
@@ -16,7 +16,7 @@ using core::ClientId;
 using core::Index;
 using core::RequestId;
 
-// Adds up what it is told, and answers the sum.
+// A state machine that adds up its commands and returns the sum.
 template <bool kAgainIsFine>
 struct Adder {
   using Command = std::uint64_t;
@@ -35,9 +35,9 @@ template <class M>
 struct Replica {
   M machine;
   Sessions<M> sessions;
-  std::uint32_t limit = 0;  // 0: nobody needs a session
+  std::uint32_t limit = 0;  // 0: clients need no session
 
-  // The index and the answer; none: nothing took effect, and nobody is answered.
+  // Returns the index and the result, or nullopt if nothing took effect and no reply is due.
   std::optional<std::pair<std::uint64_t, std::uint64_t>> Apply(std::uint32_t client, std::uint64_t sequence,
                                                                std::uint64_t index, std::uint64_t command,
                                                                std::uint64_t session = 0) {
@@ -47,7 +47,7 @@ struct Replica {
     if (outcome.done == nullptr) return std::nullopt;
     return std::pair{outcome.done->index.value, outcome.done->result};
   }
-  bool over = false;  // the last command's session
+  bool over = false;  // whether the last command's session has ended
 };
 using Answer = std::pair<std::uint64_t, std::uint64_t>;
 
@@ -117,7 +117,7 @@ TEST(Sessions, PartsMakeTheSameTable) {
   EXPECT_EQ(other.Apply(3, 1, ++index, 1), (Answer{2, 2})) << "a repetition there as well";
 }
 
-// An application that restarts begins at 1, and what it then says must count.
+// A restarted application numbers its requests from 1 again, and those requests must take effect.
 TEST(Sessions, AMachineThatNeedsNoneExecutesWhateverComes) {
   Replica<Adder<true>> replica;
   EXPECT_EQ(replica.Apply(1, 7, 1, 10), (Answer{1, 10}));

@@ -1,4 +1,4 @@
-// Generated spans: what a virtual application exports, byte for byte.
+// Generated spans: the exact bytes that a simulated application exports.
 #include "protocols/tracing/span_builder.h"
 
 #include <gtest/gtest.h>
@@ -47,7 +47,7 @@ RC_GTEST_PROP(EncodeSpans, TheSummaryIsWhatWasEncoded,
   RC_ASSERT(summary.valid == (id != 0));
 }
 
-// Nobody decodes what we have made ourselves; who gets it does.
+// The sender never decodes a batch that it has encoded itself, but the receiver does.
 RC_GTEST_PROP(EncodeSpans, WhoDecodesItReadsTheSame, (const std::string& letters, std::uint64_t id, bool root)) {
   std::string name;
   for (const char c : letters) name += static_cast<char>('a' + static_cast<unsigned char>(c) % 26);

@@ -1,5 +1,4 @@
-// Batches: what counts as the same span, what is a valid one, and what hostile
-// bytes can do, which is nothing.
+// Batches: when two spans are the same, when a span is valid, and that malformed bytes do no harm.
 #include "protocols/tracing/span.h"
 
 #include <gmock/gmock.h>
@@ -110,7 +109,7 @@ TEST(Batch, KnowsInvalidSpans) {
   EXPECT_TRUE(valid_after([](Span& span) { span.set_parent_span_id("8 bytes."); }));
 }
 
-// Each change makes a different span. The list is the schema.
+// Each change makes a different span. The list covers every field of the schema.
 TEST(SpanContent, EveryFieldCounts) {
   using Change = std::function<void(ExportTraceServiceRequest&)>;
   const std::vector<Change> changes = {
@@ -189,7 +188,7 @@ TEST(SpanContent, NeighboursDoNotCount) {
 }
 
 // 1. A newer SDK adds a field to the span.
-// 2. One collector passes the bytes on, another decodes and encodes what it knows.
+// 2. One collector forwards the bytes. Another decodes them and re-encodes only the fields that it knows.
 // 3. The two copies are still one span.
 TEST(SpanContent, UnknownFieldsDoNotCount) {
   ExportTraceServiceRequest request = OneSpan();
@@ -232,7 +231,7 @@ TEST(Batch, RefusesDeepNesting) {
   EXPECT_THAT(Error(nested(3000)), HasSubstr("nested too deep"));
 }
 
-// Two bytes a span, two hundred in memory: 64 MiB would take 6 GB.
+// An empty span takes two bytes on the wire and two hundred in memory, so 64 MiB would take 6 GB.
 TEST(Batch, RefusesTooManyMessages) {
   std::string spans;
   for (int i = 0; i < Batch::kMaxMessages; ++i) spans += std::string_view("\x12\0", 2);

@@ -24,7 +24,7 @@ using ::testing::ElementsAre;
 using ::testing::EndsWith;
 using ::testing::HasSubstr;
 
-// A folder of its own for each test.
+// Gives each test its own folder.
 class TraceFiles : public ::testing::Test {
  protected:
   std::string Write(const std::string& name, std::string_view content) {
@@ -193,8 +193,7 @@ TEST_F(TraceFiles, ReadsTheRecordedShop) {
   EXPECT_EQ(proto->front().at, std::chrono::milliseconds(389));
 }
 
-// The capture has each request twice: as the SDK sent it, and as JSON that
-// another program made of it.
+// The capture has each request twice: as the SDK sent it, and converted to JSON by another program.
 TEST_F(TraceFiles, BinaryAndJsonOfOneRequestHaveTheSameContent) {
   const std::string folder = std::string(FAULTLINE_SOURCE_DIR) + "/scenarios/data/sdk-shop-proto";
   const auto contents = [](const absl::StatusOr<std::vector<RecordedExport>>& recording) {

@@ -1,5 +1,5 @@
-// The statistics of real recordings against counts made by another program, and
-// of small traces, one oddity each.
+// Trace statistics. Real recordings are compared with counts made by another program. Small traces test one oddity
+// each.
 #include "protocols/tracing/trace_statistics.h"
 
 #include <gtest/gtest.h>
@@ -20,7 +20,7 @@ namespace {
 
 using Counts = std::map<std::string, std::uint64_t>;
 
-// Those that are not zero.
+// The statistics that are not zero.
 Counts NonZero(const TraceStatistics& statistics) {
   Counts counts;
   for (const auto& [name, field] : kTraceStatisticsFields) {
@@ -84,7 +84,7 @@ TEST(TraceStatistics, OfTheShopInProtobuf) {
                                                          {"errors", 10}}));
 }
 
-// Traces that are not ours to distribute: FAULTLINE_OTLP_DATA names their folder.
+// Traces that we may not distribute. FAULTLINE_OTLP_DATA names their folder.
 TEST(TraceStatistics, OfTheRealTracesWhereTheyAre) {
   const char* folder = std::getenv("FAULTLINE_OTLP_DATA");
   if (folder == nullptr) GTEST_SKIP() << "FAULTLINE_OTLP_DATA is not set";
@@ -121,7 +121,7 @@ TEST(TraceStatistics, ARetryMakesDuplicatesAndNothingElse) {
                             {"max_spans_in_trace", 2}}));
 }
 
-// Zipkin's "shared" spans: client and server half under one id.
+// Zipkin's "shared" spans: the client half and the server half have the same id.
 TEST(TraceStatistics, SharedIdsMakeAPairWithEachHalf) {
   Counts counts = CountSpans({At(1, 0, 10, 50), At(2, 1, 20, 40), At(2, 1, 25, 35), At(3, 2, 26, 38)});
   EXPECT_EQ(counts["span_id_reuse"], 1u);

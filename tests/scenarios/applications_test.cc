@@ -1,5 +1,4 @@
-// Applications fail too: what was in their memory is lost with them, nothing else
-// is, and the books are kept.
+// Applications fail too. They lose only the spans in their memory, and every span is accounted for.
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -30,7 +29,8 @@ struct Totals {
   std::map<std::string, std::uint64_t> dropped;
 };
 
-// Every run must come out as expected, with all monitors judging, and no span unaccounted for at its end.
+// Every run must have the expected result. All monitors must make checks, and every span must be accounted for at the
+// end.
 Totals RunSeeds(const std::string& faults, std::uint64_t seeds = 10) {
   const auto scenario =
       scenarios::ParseScenario(kShop + faults, {.name = "shop", .file = "shop.txtpb", .folder = ""}, {});
@@ -60,7 +60,7 @@ TEST(Applications, APauseOrASlowProcessorLosesNoSpan) {
   }
 }
 
-// Nobody is left to announce what was lost, so the engine's word for the crash has to do.
+// A crashed application cannot announce its losses, so they are derived from the engine's crash fact.
 TEST(Applications, ACrashTakesTheSpansInMemoryAndTheyAreCounted) {
   for (const char* kind : {"crash", "hang", "hazard"}) {
     const bool hazard = kind == std::string("hazard");
@@ -74,7 +74,7 @@ TEST(Applications, ACrashTakesTheSpansInMemoryAndTheyAreCounted) {
   }
 }
 
-// Told to stop, it exports what waits for a batch: given time, nothing is lost.
+// At shutdown an application exports the spans that wait for a batch. With enough time, none is lost.
 TEST(Applications, AShutdownWithTimeLosesNothing) {
   const Totals totals = RunSeeds(R"(faults { kind: "shutdown" every: "200ms..800ms" lasts: "3s" targets: "application"
                                              params { key: "deadline" value: "2s" } })");
@@ -82,7 +82,7 @@ TEST(Applications, AShutdownWithTimeLosesNothing) {
   EXPECT_EQ(totals.dropped, Dropped{});
 }
 
-// It has no time: what it could not deliver it drops, and says so itself.
+// The deadline is too short. The application drops the spans that it could not deliver, and announces the loss itself.
 TEST(Applications, WhatIsUnsentAtTheDeadlineIsDroppedAndCounted) {
   const Totals totals = RunSeeds(R"(faults { kind: "shutdown" every: "200ms..800ms" lasts: "1s" targets: "application"
                                              params { key: "deadline" value: "1ms" } })");
@@ -124,7 +124,7 @@ TEST(Refusals, ForNowOnlyCostTime) {
   EXPECT_EQ(totals.dropped, Dropped{});
 }
 
-// --- what a scenario demands and gives ------------------------------------------------------
+// --- a scenario's expectations and settings -------------------------------------------------
 
 sim::Report RunOnce(const std::vector<std::string>& sets, const std::string& text = kShop) {
   const auto scenario = scenarios::ParseScenario(text, {.name = "shop", .file = "shop.txtpb", .folder = ""}, sets);
@@ -139,7 +139,7 @@ const sim::MonitorReport* Find(const sim::Report& report, const std::string& nam
   return nullptr;
 }
 
-// All collectors stand still for a while; a queue of 100 spans is full after some two seconds.
+// All collectors pause for a while. A queue of 100 spans fills in about two seconds.
 const std::vector<std::string> kOutage{"faults[0].kind=pause", "faults[0].at=2s", "faults[0].targets=all",
                                        "traces.source=", "traces.exporter.max_queue=100"};
 
@@ -198,7 +198,7 @@ TEST(Exporters, HaveTheDefaultsThatTheyAreNamedAfter) {
   }
 }
 
-// By default an exporter waits 30s for an answer, then up to 45s before it asks again.
+// By default an exporter waits 30s for a reply, then up to 45s before it retries.
 TEST(Exporters, ThatNeedLongerThanTheTimeToSettleShowNothing) {
   const std::vector<std::string> sets{"traces.exporter=",   "faults[0].kind=crash",  "faults[0].at=8s",
                                       "faults[0].lasts=2s", "faults[0].targets=all", "run.settle=2s"};

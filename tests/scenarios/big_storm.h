@@ -1,4 +1,4 @@
-// A seed file with some of everything that can be taken out of one.
+// A seed file that has every kind of part that shrinking can remove.
 #pragma once
 
 #include "gtest/gtest.h"

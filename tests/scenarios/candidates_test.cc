@@ -1,4 +1,4 @@
-// Sketches are small, of what was there, and seed files like any other.
+// Candidates for shrinking are small, use only parts of the original, and are valid seed files.
 #include "tools/shrinking/candidates.h"
 
 #include <set>
@@ -32,14 +32,14 @@ TEST(RandomCandidate, IsSmallAndASeedFile) {
   }
   EXPECT_EQ(kinds, (std::set<std::string>{"crash", "partition", "leap_second"}));
   EXPECT_EQ(*settings.begin(), 0u);
-  EXPECT_EQ(*settings.rbegin(), SizeOf(file).settings - 2);  // regions and the warm-up are of the big storm
+  EXPECT_EQ(*settings.rbegin(), SizeOf(file).settings - 2);  // no candidate keeps the regions or the warm-up
   EXPECT_GT(settings.size(), 2u);
   EXPECT_EQ(requests, (std::set<std::size_t>{0, 1, 2, 3}));
   EXPECT_EQ(nodes, (std::set<std::uint32_t>{1, 2, 3}));
   EXPECT_GT(clients.size(), 3u);
 }
 
-// Applications take their time to export anything; a client asks when it is told to.
+// Applications are slow to export anything, but a client sends its request at a given time.
 TEST(RandomCandidate, ClientsMayAskInPlaceOfApplications) {
   SeedFile traces = BigStorm();
   traces.clear_requests();
@@ -59,7 +59,7 @@ TEST(RandomCandidate, ClientsMayAskInPlaceOfApplications) {
   EXPECT_EQ(requests, (std::set<std::size_t>{0, 1, 2, 3}));
 }
 
-// Each kind of change happens, by itself too, and none adds anything.
+// Each kind of change occurs, also on its own, and no change adds anything.
 TEST(MutatedCandidate, HasNoMoreThanBefore) {
   const SeedFile file = BigStorm();
   const SeedFileSize all = SizeOf(file);

@@ -1,4 +1,4 @@
-// Kind: a file in the wrong place is named, with what to type.
+// File kinds: when a command gets the wrong kind of file, the error names the kind and the right command.
 #include "scenarios/kind.h"
 
 #include "gmock/gmock.h"

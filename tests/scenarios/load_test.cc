@@ -1,4 +1,4 @@
-// Loading: every mistake says where it is and what to write instead.
+// Loading: every error gives the position of the mistake and says what to write instead.
 #include "scenarios/load.h"
 #include "scenarios/latency.h"
 
@@ -57,7 +57,7 @@ TEST(Load, ClientsMayContendForFewKeys) {
   EXPECT_THAT(ErrorOf(kRaft, {"workload.reads=half"}), HasSubstr("workload.reads: want a share"));
 }
 
-// What a scenario says by itself stands above the defaults that it names.
+// A scenario's explicit settings override the set of defaults that it names.
 TEST(Load, AnExporterHasTheDefaultsThatItNames) {
   const std::string traces = std::string(kRaft) + "traces { generated { services: 1 } }";
   const auto exporter = [&](const std::vector<std::string>& sets) { return Load(traces, sets)->traces->exporter; };

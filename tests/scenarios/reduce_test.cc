@@ -1,4 +1,4 @@
-// What can be taken out of a seed file, and that what is left is one.
+// The parts that can be removed from a seed file. The remainder must be a valid seed file.
 #include "tools/shrinking/reduce.h"
 
 #include <string>
@@ -42,7 +42,7 @@ TEST(Reduce, NamesEveryPart) {
   EXPECT_EQ(SizeOf(file), (SeedFileSize{3, 3, 5, 9, 13}));
 }
 
-// Each part by itself, and all of a kind: what is left is a seed file with that much less.
+// Removes each part alone, and then all parts of a kind. The result is a seed file that lacks exactly those parts.
 TEST(Reduce, TakesOutWhatItIsTold) {
   const SeedFile file = BigStorm();
   for (const Part part : kParts) {
@@ -50,7 +50,7 @@ TEST(Reduce, TakesOutWhatItIsTold) {
     for (std::size_t i = 0; i < names.size(); ++i) {
       const SeedFile less = WithoutParts(file, part, i, i + 1);
       EXPECT_LT(CountParts(less, part), names.size()) << names[i];
-      if (part == Part::kVictim) continue;  // one of two left is no part any more
+      if (part == Part::kVictim) continue;  // a window's only remaining victim no longer counts as a part
       std::vector<std::string> left = names;
       left.erase(left.begin() + static_cast<std::ptrdiff_t>(i));
       EXPECT_EQ(Names(less, part), left);
@@ -120,13 +120,13 @@ TEST(Reduce, WhereNobodyAsksInTheStormOneClientMayBeLeft) {
 
 TEST(Reduce, ACrashIsPlainerThanAPartitionAndBothThanAnythingElse) {
   const std::vector<SeedFile> plainer = Plainer(BigStorm(), BigStorm());
-  ASSERT_EQ(plainer.size(), 1u);  // the crash is plain, and a leap second strikes nobody by itself
+  ASSERT_EQ(plainer.size(), 1u);  // the crash is plain already, and a leap second has no victims
   EXPECT_THAT(Names(plainer[0], Part::kWindow),
               ElementsAre("crash n4  1.2s..1.5s", "crash n0 n3  2.4s..8s", "leap_second  9s..9s"));
   SeedFile hang = BigStorm();
   hang.mutable_windows(0)->set_kind("hang");
   EXPECT_EQ(Plainer(hang, BigStorm()).size(), 3u);
-  EXPECT_THAT(Plainer(hang, hang)[0].windows(0).kind(), "partition");  // where there was no crash none is made up
+  EXPECT_THAT(Plainer(hang, hang)[0].windows(0).kind(), "partition");  // no crash is introduced if there was none
 }
 
 TEST(Reduce, WithoutAHalfOrAQuarterOfTheTimeAndAllThatBeginsInIt) {
@@ -142,7 +142,8 @@ TEST(Reduce, WithoutAHalfOrAQuarterOfTheTimeAndAllThatBeginsInIt) {
   EXPECT_EQ(versions[1].scenario().run().duration(), "15s");
 }
 
-// As long as in a swarm, but after a short storm that leaves nothing behind; over plain links still less.
+// The settle time is that of a swarm, or less after a short storm without lasting effects. With default links it is
+// shorter still.
 TEST(Reduce, SettlesAsLongAsTheStormMakesItNecessary) {
   const auto settles = [](const SeedFile& file) {
     const std::optional<SeedFile> less = SettlingLess(file);
@@ -153,7 +154,7 @@ TEST(Reduce, SettlesAsLongAsTheStormMakesItNecessary) {
   SeedFile brief = *EndingAt(BigStorm(), 1s);
   EXPECT_EQ(settles(brief), "4 timeouts");
   auto& window = *brief.add_windows();
-  window.set_kind("crash_at_storage_op");  // starts again after 100ms..1s, if it does not say when
+  window.set_kind("crash_at_storage_op");  // restarts after 100ms..1s by default
   window.set_begin("100ms");
   window.set_end("1s");
   EXPECT_EQ(settles(brief), "10 timeouts");
@@ -226,7 +227,7 @@ TEST(Reduce, SoonerAndRounder) {
               ElementsAre("c2 asks n4  650ms", "c7 asks n1  1.25s", "c2 asks n3  4.2s"));
   EXPECT_THAT(Names(Sooner(BigStorm())[3], Part::kWindow),  // nothing happens before 1.2s
               ElementsAre("crash n4  0s..300ms", "partition n0 n3  1.2s..6.8s", "leap_second  7.8s..7.8s"));
-  // Of 30 s without the first quarter, and without the second.
+  // The 30 s storm without its first quarter, and without its second.
   ASSERT_GT(Sooner(BigStorm()).size(), 7u);
   EXPECT_THAT(Names(Sooner(BigStorm())[6], Part::kWindow),
               ElementsAre("crash n4  0s..0s", "partition n0 n3  0s..500ms", "leap_second  1.5s..1.5s"));

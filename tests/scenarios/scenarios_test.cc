@@ -1,5 +1,5 @@
-// Every shipped scenario does what it says, with every seed it names; and what
-// real SDKs exported comes out as it went in.
+// Every shipped scenario gives its expected result with every seed that it names. Spans that real SDKs exported are
+// stored unchanged.
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
@@ -68,7 +68,7 @@ INSTANTIATE_TEST_SUITE_P(Variants, ShippedScenario, testing::ValuesIn(ShippedVar
   return absl::StrReplaceAll(info.param, {{":", "_"}});
 });
 
-// The scenarios that are for any protocol say Raft because they have to say something.
+// Protocol-independent scenarios name Raft only because a scenario must name a protocol.
 class OnEveryProtocol : public testing::TestWithParam<std::tuple<std::string, std::string>> {};
 
 TEST_P(OnEveryProtocol, ComesOutAsExpectedWithEverySeed) {
@@ -86,8 +86,8 @@ INSTANTIATE_TEST_SUITE_P(All, OnEveryProtocol,
                                           testing::Values("multi_paxos", "zab")),
                          [](const auto& info) { return std::get<0>(info.param) + "_" + std::get<1>(info.param); });
 
-// Each shipped scenario on each protocol that can play it, some seeds; `faultline fuzz all --seeds 1..1000` plays more.
-// Those that expect a violation are about their own seeds, above.
+// Each shipped scenario on each protocol that can run it, with a few seeds. `faultline fuzz all --seeds 1..1000` runs
+// more. Scenarios that expect a violation depend on their own seeds, and are tested above.
 std::vector<std::tuple<std::string, std::string>> AllCasts() {
   std::vector<std::tuple<std::string, std::string>> all;
   for (const std::string& name : scenarios::ShippedScenarios()) {
@@ -115,8 +115,8 @@ TEST_P(AnyScenarioOnAnyProtocol, ComesOutAsExpected) {
 INSTANTIATE_TEST_SUITE_P(All, AnyScenarioOnAnyProtocol, testing::ValuesIn(AllCasts()),
                          [](const auto& info) { return std::get<0>(info.param) + "_" + std::get<1>(info.param); });
 
-// A fault that did nothing and a monitor that judged nothing would let the
-// flagship promise more than it shows. Kinds beyond what protocols rely on are not in it.
+// A fault without effects or a monitor without checks would let the flagship claim more than it tests. The flagship
+// omits the kinds of faults that break the protocols' assumptions.
 TEST(Flagship, EveryFaultStrikesAndEveryMonitorJudgesInEveryRun) {
   const tools::Experiment experiment = Load("flagship");
   const scenarios::LoadedScenario& scenario = experiment.scenario;
@@ -145,7 +145,7 @@ struct Expected {
   std::uint64_t exact_duplicates = 0;
 };
 
-// Nothing is generated: what is read is stored.
+// No spans are generated, and every span of the recording must be stored.
 void ExpectAllStored(const tools::Experiment& experiment, const Expected& expected) {
   const sim::Report report = RunSeed(experiment, 1);
   EXPECT_FALSE(report.violation) << WhyNot(report);
@@ -178,8 +178,8 @@ Expected ReadExpected(const google::protobuf::Struct& facts) {
   return {count("spans"), count("traces"), count("exact_duplicates")};
 }
 
-// Real traces that are not ours to ship: FAULTLINE_OTLP_DATA names a folder that
-// holds them and an expected.json with the facts of each.
+// Real traces that we may not distribute. FAULTLINE_OTLP_DATA names a folder that holds them, and an expected.json with
+// the figures of each.
 TEST(RecordedTraces, WhatIsInTheFolderOfTheEnvironmentIsStored) {
   const char* folder = std::getenv("FAULTLINE_OTLP_DATA");
   if (folder == nullptr) GTEST_SKIP() << "FAULTLINE_OTLP_DATA names no folder of traces";

@@ -1,4 +1,4 @@
-// Seed files: what was saved comes back; what was not saved by us is refused.
+// Seed files: a saved file reads back unchanged, and files that faultline did not save are refused.
 #include "scenarios/seed_file.h"
 
 #include <cstdlib>
@@ -105,7 +105,7 @@ TEST_F(SeedFiles, KeepsRequests) {
   const auto seed = ParseSeedFile(text, "a.seed");
   ASSERT_TRUE(seed.ok()) << seed.status().message();
   EXPECT_EQ(seed->scenario.plan.workload.sent, scenario.plan.workload.sent);
-  scenario.plan.workload.sent->clear();  // clients that ask nothing are not clients that ask by themselves
+  scenario.plan.workload.sent->clear();  // an empty list of requests differs from a generated load
   EXPECT_TRUE(ParseSeedFile(PrintSeedFile(SeedFileOf(scenario, Violated(), {}, "0.1.0")), "a.seed")
                   ->scenario.plan.workload.sent.has_value());
   scenario.plan.workload.sent.reset();

@@ -1,5 +1,5 @@
-// What a swarm draws: every seed a scenario that runs, each part from a stream of
-// its own, magnitudes that spread over their whole range.
+// Swarm draws: every seed gives a runnable scenario, each part has its own random stream, and magnitudes cover their
+// whole range.
 #include "scenarios/swarm.h"
 
 #include <array>
@@ -64,8 +64,9 @@ TEST(Swarm, WhatTheScenarioFixesStaysAsWritten) {
   }
 }
 
-// A tenth of the seeds without faults, a twentieth with all, a twentieth with one, two fifths with each kind in one of
-// two, and two fifths with few, mostly crashes, partitions and pauses: 2000 seeds, five standard deviations.
+// A tenth of the seeds have no faults, a twentieth have all kinds, and a twentieth have one. Two fifths include each
+// kind with probability 1/2. Two fifths have a few kinds, mostly crashes, partitions and pauses. The test uses 2000
+// seeds and allows five standard deviations.
 TEST(Swarm, FaultsTakePartAsOftenAsItSays) {
   const std::set<std::string> usual{"crash", "partition", "pause"};
   std::map<std::string, int> runs;
@@ -77,12 +78,12 @@ TEST(Swarm, FaultsTakePartAsOftenAsItSays) {
     const Scenario drawn = Drawn(kOpen, seed);
     std::set<std::string> taking_part;
     for (const auto& fault : drawn.faults()) {
-      if (fault.at().empty()) taking_part.insert(fault.kind());  // others are the power failure at the end
+      if (fault.at().empty()) taking_part.insert(fault.kind());  // skips the power failure at the end
     }
     for (const std::string& kind : taking_part) ++runs[kind];
     ++sizes[taking_part.size()];
   }
-  EXPECT_NEAR(sizes[0], kSeeds / 10, 67 + kSeeds / 20);  // and some by chance, where there are few kinds
+  EXPECT_NEAR(sizes[0], kSeeds / 10, 67 + kSeeds / 20);  // some seeds that draw few kinds get none by chance
   EXPECT_NEAR(sizes[kinds], kSeeds / 20, 49 + kSeeds / 20);
   EXPECT_EQ(runs.size(), kinds);
   for (const auto& [kind, count] : runs) {
@@ -110,7 +111,7 @@ TEST(Swarm, KindsThatBreakWhatProtocolsRelyOnStayOut) {
   }
 }
 
-// Leaving one kind out must not change what the others look like.
+// Leaving out one kind must not change the draws of the others.
 TEST(Swarm, OneKindLessLeavesEveryOtherPartAsItWas) {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     Scenario with = Drawn(kOpen, seed);
@@ -120,7 +121,7 @@ TEST(Swarm, OneKindLessLeavesEveryOtherPartAsItWas) {
     for (const auto& fault : with.faults()) {
       if (fault.at().empty()) kinds.insert(fault.kind());
     }
-    // The seed's only fault may be another one then.
+    // If the seed has a single fault, that fault may change.
     if (kinds.size() != 1) {
       for (const auto& fault : without.faults()) EXPECT_TRUE(faults.contains(PrintText(fault))) << seed;
     }
@@ -158,9 +159,10 @@ TEST(Swarm, AMagnitudeOfOneValueIsThatValue) {
   EXPECT_NEAR(static_cast<double>(sim::LogUniform(1, 1'000'000'000'000, last)), 1e12, 1e8);
 }
 
-// --- what a configuration needs -----------------------------------------------------
+// --- the needs of a configuration ---------------------------------------------------
 
-// A lease that allows for 1000 ppm: by nature and by faults no monotonic clock is off by more, and none stands still.
+// A lease allows for 1000 ppm. No monotonic clock may exceed that, counting both natural drift and faults, and none may
+// freeze.
 TEST(Swarm, ClocksAndClientsAreWhatTheConfigurationNeeds) {
   const NeedsOfConfig needs = [](const std::vector<core::Parameter>&) { return core::Needs{1'000, 3, 1}; };
   std::map<std::string, int> seen;
@@ -187,7 +189,7 @@ TEST(Swarm, ClocksAndClientsAreWhatTheConfigurationNeeds) {
   EXPECT_EQ(seen.size(), 3u);
 }
 
-// A promise that these clocks break is not drawn; what is given stays.
+// The scenario's clocks are kept. A configuration that needs better clocks is drawn again.
 TEST(Swarm, AConfigurationThatWantsBetterClocksIsDrawnAnew) {
   const DrawConfig draw = [](core::Duration, const SwarmDraw& chance) {
     return std::vector<core::Parameter>{{"reads", chance(2) == 0 ? "lease" : "strong"}};
@@ -205,7 +207,7 @@ TEST(Swarm, AConfigurationThatWantsBetterClocksIsDrawnAnew) {
   EXPECT_GT(leases, 10);
 }
 
-// --- what many runs of it are judged by ------------------------------------------------
+// --- expectations over many runs --------------------------------------------------------
 
 TEST(Swarm, SettleMayBeGivenInTimeouts) {
   const std::string text =

@@ -1,4 +1,4 @@
-// Text: what Protobuf reads is read the same, and every mistake is told once.
+// The text parser: it reads valid input as Protobuf does, and reports every mistake once.
 #include "scenarios/text.h"
 
 #include <algorithm>
@@ -57,11 +57,11 @@ TEST(Text, IsReadAsProtobufReadsIt) {
   }
 }
 
-// What we refuse and Protobuf reads, and the other way round. All else is a mistake of ours.
+// The intended differences from Protobuf's parser, in both directions. Any other difference is our bug.
 constexpr std::string_view kOnlyWeRefuse[] = {
     "want UTF-8 text without control characters",  // which would reach terminals and reports
     "without leading zeros",                       // 010 would be 8
-    "is specified multiple times",                 // it overlooks that if the first value is the default
+    "is specified multiple times",                 // Protobuf misses this if the first value is the default
 };
 constexpr std::string_view kOnlyProtobufRefuses[] = {
     "Interpreting non ascii codepoint 194.",            // a no-break space
@@ -136,7 +136,7 @@ TEST(Text, BytesComeBackWhole) {
   EXPECT_EQ(read.SerializeAsString(), file.SerializeAsString());
 }
 
-// Protobuf takes 010 for 8.
+// Protobuf reads 010 as 8.
 TEST(Text, LeadingZerosAreRefusedWithWhatToWrite) {
   EXPECT_EQ(
       MistakesIn("cluster { protocol: \"raft\" nodes: 010 }"),
@@ -201,7 +201,7 @@ TEST(Text, WhatIsMisspeltIsReadAsItWasMeant) {
   EXPECT_EQ(message.faults(0).kind(), "crash");
 }
 
-// Each level of a block that it does not know cost Protobuf's reader a call.
+// Protobuf's parser recurses once for each level of an unknown block.
 TEST(Text, DeepNonsenseIsRefused) {
   std::string blocks, lists;
   for (int i = 0; i < 300'000; ++i) {

@@ -1,4 +1,4 @@
-// The parameters of protocols, from text and to text.
+// Parsing and printing of protocol parameters.
 #include "tools/bind.h"
 
 #include <map>
@@ -22,7 +22,7 @@ TEST(Parameters, AnEnumerationIsOneOfItsWords) {
   EXPECT_EQ(Format(Colour::kDarkGreen), "dark_green");
 }
 
-// As before there were words: a protocol of somebody else may have such a default.
+// A value without a name prints as its number. A user's protocol may have such a default.
 TEST(Parameters, AValueWithoutANameIsItsNumber) {
   // NOLINTNEXTLINE(readability-identifier-naming): enumerators without a k have no name in texts
   enum class Level : std::uint8_t { low = 1, high = 2 };
@@ -41,7 +41,8 @@ TEST(Parameters, AnotherWordIsAnsweredWithTheChoices) {
   EXPECT_EQ(colour, Colour::kBlue) << "a mistake changes nothing";
 }
 
-// Every kind, the strong ones most often: a rule that is not promised takes no part.
+// Every kind of read is drawn, the strong kinds most often: an invariant is checked only if the configuration promises
+// it.
 TEST(Parameters, EveryKindOfReadIsDrawn) {
   std::map<std::string, int> reads;
   for (std::uint64_t seed = 0; seed < 1000; ++seed) {

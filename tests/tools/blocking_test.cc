@@ -1,5 +1,5 @@
-// Two-phase commit blocks while its coordinator is down (Gray & Lamport, "Consensus on Transaction Commit", §3.3). That
-// is its design, and no violation of `majority-serves` unless the scenario asks for more.
+// Two-phase commit blocks while its coordinator is down (Gray & Lamport, "Consensus on Transaction Commit", §3.3). This
+// is by design, and does not violate `majority-serves` unless the scenario demands more.
 #include <chrono>
 #include <cstdint>
 #include <string>
@@ -27,7 +27,7 @@ struct Config {
   core::Duration Patience() const { return timeout; }
 };
 
-// As much of it as clients see: one transaction at a time, and every participant votes yes.
+// Only as much of two-phase commit as clients can observe: one transaction at a time, and every participant votes yes.
 struct Node {
   struct Prepare {
     core::RequestId transaction{};

@@ -1,4 +1,4 @@
-// Casting: scenarios on protocols that they were not written for, and what the runs of a swarm were given.
+// Casting: running scenarios on protocols that they were not written for. Also the coverage of parameters in a swarm.
 #include "tools/experiments/casting.h"
 
 #include <string>
@@ -21,7 +21,7 @@ std::vector<std::string> ConfigOf(const Experiment& experiment) {
   return config;
 }
 
-// lease_reads configures `reads` and `max_drift`. ZAB has the one, without leases, and not the other.
+// lease_reads configures `reads` and `max_drift`. ZAB has `reads` but no leases, and has no `max_drift`.
 TEST(Casting, AProtocolIsGivenWhatItKnows) {
   EXPECT_THAT(ConfigOf(CastFor("multi_paxos", "lease_reads", {}).value()),
               ElementsAre("reads=lease", "max_drift=20000"));
@@ -48,7 +48,7 @@ TEST(Casting, SomeScenariosAreNotForAll) {
   EXPECT_EQ(WhyNot("gossip", "consistency"), "");
 }
 
-// What a scenario expects of one protocol holds for no other one.
+// A scenario's expectation applies only to the protocol that the scenario names.
 TEST(Casting, AnExpectationIsOfWhomItNames) {
   EXPECT_EQ(scenarios::LoadScenario("sync_off", {}).value().plan.violates, "acknowledged-is-durable");
   const std::vector<std::string> zab{"cluster.protocol=zab"};
@@ -57,7 +57,7 @@ TEST(Casting, AnExpectationIsOfWhomItNames) {
   EXPECT_TRUE(other.pooled);
 }
 
-// --- what was drawn -----------------------------------------------------------------------
+// --- coverage of drawn parameters ---------------------------------------------------------
 
 TEST(Parameters, NamesWhatWasNeverDrawnAloneOrTogether) {
   ParameterCoverage coverage;

@@ -1,4 +1,4 @@
-// Verdicts that name the cause: what was not judged and why, and what a client missed.
+// Verdicts that name their cause: which invariant made no checks and why, and which write a client missed.
 #include <sstream>
 #include <string>
 
@@ -35,7 +35,7 @@ class Causes : public testing::Test {
   const harness::TemporaryFolder folder_;
 };
 
-// Nobody is elected twice, nobody is suspected, no view changes.
+// There is no second election, no suspicion and no view change.
 TEST_F(Causes, AQuietRunOfEachProtocolHolds) {
   std::istringstream protocols(Faultline("list protocols").out);
   int played = 0;
@@ -71,7 +71,7 @@ TEST_F(Causes, ARuleThatTakesNoPartIsNamedWithTheReason) {
                                     "after something had been committed\n"));
 }
 
-// What is as expected is as expected for all three, and so is what tells nothing.
+// The three commands agree on which runs are as expected and which are inconclusive.
 TEST_F(Causes, RunFuzzAndReplayMeanTheSame) {
   const std::string quiet = Write("quiet.txtpb", "cluster { protocol: \"raft\" nodes: 3 }\nworkload { clients: 3 }\n");
   int expected = kAsExpected;
@@ -85,7 +85,7 @@ TEST_F(Causes, RunFuzzAndReplayMeanTheSame) {
   }
 }
 
-// Files of before rules said when they have no occasion.
+// An older seed file may record "inconclusive" for a run whose invariants now report "no occasion".
 TEST_F(Causes, WhatWasInconclusiveIsReproducedByTheSameRun) {
   const std::string quiet = Write("quiet.txtpb", "cluster { protocol: \"raft\" nodes: 3 }\nworkload { clients: 3 }\n");
   const std::string saved = Path("kept.seed");
@@ -119,7 +119,7 @@ TEST_F(Causes, ARunGoesOnToTheRuleThatIsNamed) {
   EXPECT_THAT(unknown.out, HasSubstr("run.until: no invariant \"linearisability\"; did you mean \"linearizability\"?"));
 }
 
-// Whoever answered the read had never heard of the write, so it is not behind it.
+// The node that answered the read never received the write, so the write is not in the read's causal past.
 TEST_F(Causes, AStaleReadIsToldWithTheWriteThatItMissed) {
   const std::string saved = Path("stale.seed");
   ASSERT_EQ(Faultline("run " + Verdict("late_syncs") + " --set run.until=linearizability --save " + saved).code,
@@ -128,7 +128,7 @@ TEST_F(Causes, AStaleReadIsToldWithTheWriteThatItMissed) {
   EXPECT_EQ(told.code, kAsExpected);
   const std::size_t seen = told.out.find("what its clients saw\n");
   ASSERT_NE(seen, std::string::npos) << told.out;
-  // "  process 1   write k3 1000000104  …": each value that the picture has is also told as it is asked for.
+  // "  process 1   write k3 1000000104  …": each value in the diagram also appears among the events, in its request.
   const std::size_t write = told.out.find(" write k", seen);
   ASSERT_NE(write, std::string::npos);
   const std::size_t value = told.out.find(' ', write + 7) + 1;

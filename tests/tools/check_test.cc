@@ -1,4 +1,4 @@
-// check: exit status, words, picture and JSON of what the checkers find in histories.
+// check: the exit status, text, diagram and JSON with which it reports the checkers' results.
 #include <algorithm>
 #include <string>
 #include <string_view>
@@ -42,7 +42,7 @@ History Parsed(std::string_view text) {
   return history.ok() ? *std::move(history) : History{};
 }
 
-// ---- The picture, whatever the checkers find ----
+// ---- The diagram, independent of the checkers' results ----
 
 TEST(Diagram, KeepsTheOrderOfCallsAndReturns) {
   const History history = Parsed(R"({"process":0,"f":"write","key":"x","value":1,"start":-5,"end":20})"
@@ -62,7 +62,7 @@ TEST(Diagram, WhatTouchesOverlapsAndWhatNeverReturnedEndsInAnArrow) {
                                  "\n"
                                  R"({"process":8,"f":"read","value":2,"start":30,"end":40})");
   const std::string picture = Diagram(history, {{0, 1, 2}, {}, {}});
-  // The client went on after the cas that nobody answered: a second line of its row.
+  // The client continued after its unanswered cas, so its row has a second line.
   EXPECT_EQ(picture,
             "  process 7  |--write 1--|\n"
             "  process 8    |-------cas from 1 to 2-------->\n"
@@ -220,7 +220,7 @@ TEST(Check, AllIsALineForEachConsistencyAndTheWorstDecides) {
   EXPECT_EQ(result.code, 1) << result.out;
   EXPECT_THAT(result.out, HasSubstr("linearizable         violated"));
   EXPECT_THAT(result.out, HasSubstr("read-your-writes     holds"));
-  EXPECT_THAT(result.out, Not(HasSubstr("  convergence  ")));  // nobody looked at the replicas
+  EXPECT_THAT(result.out, Not(HasSubstr("  convergence  ")));  // the history has no audits of replicas
   EXPECT_THAT(result.out, HasSubstr("\nwhy           faultline check "));
   const Result queue = Faultline("check " + Shipped("queue_twice") + " --model queue --consistency all --quiet");
   EXPECT_EQ(queue.code, 1);
@@ -268,7 +268,7 @@ TEST_F(CheckFiles, WithoutUniqueValuesSomeConsistenciesAreUnjudged) {
                               HasSubstr("sequential           unjudged: " + stale + ":2: value: ")));
 }
 
-// What holds by definition needs no judge: values may repeat.
+// A level that a stronger one implies needs no check of its own, so values may repeat.
 TEST(Check, AWeakerConsistencyHoldsWhereAStrongerOneDoes) {
   const Result all = Faultline("check " + Shipped("written_twice") + " --consistency all");
   EXPECT_EQ(all.code, 0) << all.out;
@@ -280,7 +280,7 @@ TEST(Check, AWeakerConsistencyHoldsWhereAStrongerOneDoes) {
   EXPECT_THAT(json.out, HasSubstr(R"("consistency":"causal","verdict":"holds","reason":"linearizable implies it",)"));
 }
 
-// ---- Histories of others ----
+// ---- Histories from other tools ----
 
 std::string OfJepsen(const std::string& name) {
   return std::string(FAULTLINE_SOURCE_DIR) + "/tests/testdata/histories/" + name + ".edn";
@@ -329,7 +329,7 @@ TEST_F(CheckFiles, AnInitialValueIsOneThatTheModelCanHave) {
   EXPECT_EQ(Faultline("check " + counter + " --model counter").code, 1);
 }
 
-// As Porcupine's model of a key-value store has it: a key that nobody wrote is "".
+// As in Porcupine's model of a key-value store, an unwritten key reads as "".
 TEST_F(CheckFiles, AnEmptyStringMayBeWhatIsNotThere) {
   const std::string path = Write("get.edn",
                                  "{:process 0, :type :invoke, :f :get, :key \"k\", :value nil}\n"
@@ -503,7 +503,7 @@ TEST_F(CheckFiles, MutatedHistoriesNeverCrashOrHang) {
   EXPECT_LT(read, mutations / 2);
 }
 
-// Under every model and consistency that takes them.
+// Checks them under every model and consistency level that accepts them.
 TEST_F(CheckFiles, MutatedHistoriesAreJudgedAndExplained) {
   harness::Mutator mutator(kWords);
   const std::vector<std::string> names = {"linearizable", "stale_read",      "thin_air",         "lost_update",
@@ -542,7 +542,7 @@ TEST_F(CheckFiles, MutatedHistoriesNeverStopTheProgram) {
   }
 }
 
-// Convergence says what became of the writes, too.
+// The convergence check also reports the fate of the writes.
 TEST(Check, TellsTheFateOfWrites) {
   const harness::TemporaryFolder folder;
   const std::string file = folder.Path("h.jsonl");
@@ -566,7 +566,7 @@ TEST(Check, TellsTheFateOfWrites) {
                         "values\n"));
 }
 
-// What `run` adds where an invariant of client histories is violated.
+// The section that `run` adds when an invariant of client histories is violated.
 TEST(ClientsView, IsTheSmallestCounterexampleOfAnInvariantOfHistories) {
   const History history = Parsed(*scenarios::ReadFile(Shipped("stale_read"), 1 << 20));
   EXPECT_THAT(ClientsView("linearizability", history),

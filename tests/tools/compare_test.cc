@@ -1,4 +1,5 @@
-// compare: what each kind of reads keeps under one tape of faults, whoever joins later, and the counting by itself.
+// compare: the guarantees of each kind of read under one fault schedule, protocols added later, and the counting
+// functions.
 #include "tools/experiments/comparison.h"
 
 #include <algorithm>
@@ -42,7 +43,7 @@ bool Matches(const std::string& text, const std::string& label, const std::strin
   return std::regex_match(LineOf(text, label), std::regex(label + pattern));
 }
 
-// Named, so that whoever joins later changes nothing here.
+// The protocols are listed by name, so that adding a protocol does not change these tests.
 const std::string kShipped =
     "compare consistency --protocols raft,raft:reads=leader,raft:reads=follower --progress never ";
 
@@ -65,7 +66,7 @@ TEST(Compare, OnlyReadsThroughTheLogAreLinearizableAndAllAreSequential) {
   EXPECT_TRUE(Matches(result.out, "  invariants", "( +[0-9]+ hold)+")) << result.out;
 }
 
-// ---- without agreement ---------------------------------------------------------------------------
+// ---- without consensus ---------------------------------------------------------------------------
 
 const std::string kNo = " +violated [1-4] of 4 +[0-9 ]+", kYes = " +holds +[0-9 ]+",
                   kEither = "( +violated.*| +holds.*)";
@@ -75,8 +76,8 @@ Result CompareAvailable(const std::string& protocols) {
   return Faultline("compare always_available --protocols " + protocols + " --progress never --seeds 1..4");
 }
 
-// Gossip that passes on all that it has, or nothing, keeps causality, since what a node has at any time is all that
-// some node once had.
+// Gossip that transfers either all of a node's updates or none preserves causality. A node then only ever receives the
+// complete state that some node once had.
 TEST(Compare, GossipConvergesAndKeepsCausalityIfAsked) {
   const Result result = CompareAvailable("gossip,gossip:rumours=none:max_batch=1000000");
   EXPECT_EQ(result.code, 0);
@@ -134,7 +135,7 @@ TEST(Compare, WhatIsPrintedDoesNotDependOnThreads) {
   }
 }
 
-// The commands that it prints find the same operations again.
+// The printed commands find the same operations again.
 TEST(Compare, TheCommandsBelowACounterexampleReproduceIt) {
   const harness::TemporaryFolder folder;
   const std::string histories = folder.Path("histories");
@@ -204,7 +205,8 @@ TEST(Compare, CollectorsInJsonHaveNoHistories) {
   }
 }
 
-// Half of the seeds have clients, half have collectors; the second draws what the first does but for one parameter.
+// Half of the seeds have clients, and half have collectors. The second protocol gets the same draws as the first,
+// except for one parameter.
 TEST(Compare, ASwarmIsOneConfigurationForEachSeed) {
   const Result result =
       Faultline("compare swarm --protocols raft,raft:max_batch=1 --seeds 1..12 --quiet --progress never");
@@ -242,11 +244,11 @@ TEST(RunHistory, NeedsClients) {
   EXPECT_EQ(folder.FileCount(), 0u);
 }
 
-// ---- whoever joins later -------------------------------------------------------------------------
+// ---- protocols added later -----------------------------------------------------------------------
 
 using RunJob = std::function<absl::StatusOr<sim::Report>(const Job&)>;
 
-// Raft by another name, with its report changed.
+// Registers Raft under another name, with its report changed.
 void Join(const std::string& name, const std::function<void(const Job&, sim::Report&)>& change) {
   Protocol protocol = Catalog().find("raft")->second;
   protocol.name = name;
@@ -277,7 +279,7 @@ Outcome Compared(const std::vector<std::string>& protocols) {
   return {code, out + testing::internal::GetCapturedStderr()};
 }
 
-// Whatever is violated, and however long names are.
+// The output fits whichever invariants are violated, and however long the names are.
 TEST(Compare, FitsATerminal) {
   const harness::TemporaryFolder folder;
   const std::string path = folder.Path("lost.txtpb");
@@ -324,7 +326,8 @@ TEST(Compare, ALaterProtocolJoinsByBeingThereOrByBeingNamed) {
   }
 }
 
-// The first draws who is hit, and all the others are hit at the same times, whoever leads them.
+// The first protocol's run draws the victims. The others get the same victims at the same times, whichever node leads
+// there.
 TEST(Compare, AllGetTheTapeOfTheFirst) {
   std::vector<core::List<core::NodeId>> victims[2];
   for (const bool second : {false, true}) {

@@ -1,4 +1,4 @@
-// Locks, transfers, sagas and barriers as a user meets them.
+// End-to-end tests of locks, transfers, sagas and barriers.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -21,7 +21,7 @@ using testing::ContainsRegex;
 using testing::HasSubstr;
 using testing::Not;
 
-// The string of the first field of this name in JSON.
+// The string value of the first JSON field with this name.
 std::string Field(const std::string& json, const std::string& name) {
   const std::string key = "\"" + name + "\":\"";
   const std::size_t begin = json.find(key);

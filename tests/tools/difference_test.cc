@@ -1,4 +1,4 @@
-// Where two runs part: as exactly as what is known of them allows.
+// Finding where two runs diverge, as precisely as their records allow.
 #include "tools/experiments/difference.h"
 
 #include <string>
@@ -31,7 +31,7 @@ TEST(Difference, NamesEventNodeFieldAndBothValues) {
   EXPECT_EQ(FirstDifference(Story(), now), "first difference at event 2 (1.000000s): n1 term: t2, now t8");
 }
 
-// A state that differs in silence comes before the message that shows it.
+// A difference in state is reported before the later message that reveals it.
 TEST(Difference, StateMayDifferBeforeTheDigestDoes) {
   Expected now = Story();
   now.trail.changes[1] = "2 1.000000s n1 term=t8";
@@ -65,7 +65,7 @@ TEST(Difference, AnEventMayDifferBeforeAnyStateDoes) {
             "first difference at event 1: what happens is another thing, the states of the nodes are still equal");
 }
 
-// Changes beyond what both have kept prove nothing.
+// Changes beyond the end of the shorter trail prove nothing.
 TEST(Difference, OnlyWhatBothKeptIsCompared) {
   Expected now = Story();
   now.trail.changes.resize(1);

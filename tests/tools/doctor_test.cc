@@ -1,5 +1,4 @@
-// doctor: a program whose runs depend on its surroundings is found out, and the
-// place where two of its runs part is named.
+// doctor: it detects a program whose runs depend on the environment, and names the place where two runs diverge.
 #include <cstdlib>
 #include <filesystem>
 #include <sstream>
@@ -30,7 +29,7 @@ class Doctor : public testing::Test {
     options_.program = FAULTLINE_PROGRAM;
   }
 
-  // The real program, but `commands` come first.
+  // Wraps the real program in a script that runs `commands` first.
   void Bewitch(const std::string& commands) {
     options_.program = folder_.Path("faultline");
     ASSERT_TRUE(
@@ -84,12 +83,12 @@ ${PADDING+crowded} ${GLIBC_TUNABLES-} $PWD" >&2; echo '{"seed":"1","digest":"0"}
   std::vector<std::string> lines;
   std::istringstream errors(result.errors);
   for (std::string line; std::getline(errors, line);) lines.push_back(line);
-  // Whatever was not allowed here did not run.
+  // A perturbation that this machine does not permit was skipped.
   EXPECT_GE(lines.size() + 1, Perturbations().size());
   for (std::size_t i = 1; i < lines.size(); ++i) EXPECT_NE(lines[i], lines[0]) << Perturbations()[i].name;
 }
 
-// Under another locale and time zone its network is another one.
+// With another locale and time zone, the wrapper changes the network's latency.
 TEST_F(Doctor, NamesWhatDiffersAndWhere) {
   Bewitch("if [ \"${TZ-}\" = Pacific/Kiritimati ]; then set -- \"$@\" --set cluster.network.latency=7ms; fi");
   const Result result = Examine();

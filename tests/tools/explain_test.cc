@@ -1,4 +1,4 @@
-// Explaining: what is told is what happened, in order, and the odds rise to certainty.
+// explain: it shows the events that really happened, in order, and the odds rise to certainty.
 #include "tools/experiments/explanation.h"
 
 #include <string>
@@ -72,7 +72,8 @@ TEST(Explain, TheOddsEndInCertainty) {
   for (std::size_t i = 0; i < told->odds.size(); ++i) EXPECT_EQ(again->odds[i].violated, told->odds[i].violated);
 }
 
-// Two were elected: what each did is behind that, though neither heard of the other.
+// Two nodes were elected. The violation's causal past includes the events of both, although neither heard from the
+// other.
 TEST(Explain, TellsOfEachNodeThatTheRuleNames) {
   Protocol protocol;
   protocol.name = "made-up";

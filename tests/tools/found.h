@@ -1,4 +1,4 @@
-// Found: violations to work with, of shipped scenarios that break a promise on purpose.
+// Violations for tests to work with, taken from shipped scenarios that break a guarantee on purpose.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +25,7 @@ inline scenarios::SeedFile Found(const std::string& name) {
   return {};
 }
 
-// A small cause: an entry is acknowledged that a crash then takes, under one seed in ten.
+// A small cause: a crash loses an acknowledged entry, under one seed in ten.
 inline const scenarios::SeedFile& SmallCause() {
   static constexpr char kText[] = R"(
     format: 1 version: "0.1.0" name: "sync_off" seed: "1"

@@ -1,4 +1,4 @@
-// Campaigns: whatever happens to one, in how many pieces it is done and by whom, it comes to the same.
+// Campaigns: the result is the same however a campaign is interrupted, sharded or distributed over workers.
 #include "tools/fuzzing/fuzz.h"
 
 #include <sys/resource.h>
@@ -31,7 +31,7 @@ using testing::HasSubstr;
 constexpr char kCampaign[] =
     "fuzz volatile_votes sync_off --runs 60 --keep-going --shrink-events 50000 --progress never ";
 
-// Every file of a corpus but those that say when: path to a fingerprint of its bytes.
+// Maps each file of a corpus to a fingerprint of its bytes, except the files that depend on timing.
 std::map<std::string, std::string> Contents(const std::string& folder) {
   std::map<std::string, std::string> contents;
   for (const fs::directory_entry& entry : fs::recursive_directory_iterator(folder)) {
@@ -48,7 +48,7 @@ class Campaigns : public testing::Test {
   harness::Result Fuzz(const std::string& corpus, const std::string& more = "") const {
     return Faultline(kCampaign + ("--corpus " + Path(corpus)) + " " + more);
   }
-  // In one piece.
+  // The corpus of the campaign when it runs in one piece.
   const std::map<std::string, std::string>& Whole() {
     if (whole_.empty()) {
       EXPECT_EQ(Fuzz("whole").code, kUnexpected);
@@ -61,7 +61,7 @@ class Campaigns : public testing::Test {
   std::map<std::string, std::string> whole_;
 };
 
-// Nodes of volatile_votes forget their terms, too. Where it is one of all scenarios, that is no news.
+// Nodes of volatile_votes forget their terms too. Under `fuzz all` that counts as a known gap.
 TEST_F(Campaigns, AllScenariosTellWhatIsKnown) {
   const std::string only = " --protocol raft --seeds 9..9 --keep-going --progress never --corpus ";
   const harness::Result result = Faultline("fuzz all" + only + Path("all"));
@@ -118,7 +118,7 @@ TEST_F(Campaigns, WhatIsMissingIsSaid) {
   const harness::Result one = Faultline("merge " + Path("all") + " " + Path("0"));
   EXPECT_THAT(one.out, HasSubstr("shards        0/3  done up to run 60"));
   EXPECT_THAT(one.out, HasSubstr("2/3  missing"));
-  // The first shard is not where the others go, though it is easily typed so.
+  // The first argument of merge is the destination. Naming a shard there is an easy mistake, and is refused.
   EXPECT_LE(Fuzz("1", "--shard 1/3").code, kUnexpected);
   const std::map<std::string, std::string> before = Contents(Path("0"));
   const harness::Result spoilt = Faultline("merge " + Path("0") + " " + Path("1"));
@@ -129,7 +129,7 @@ TEST_F(Campaigns, WhatIsMissingIsSaid) {
   EXPECT_EQ(Faultline("merge " + Path("all") + " " + Path("nowhere")).code, kCouldNotRun);
 }
 
-// Killed whenever, as often as it takes.
+// Kills the campaign at arbitrary moments, again and again until it completes.
 TEST_F(Campaigns, LoseNothingToAKill) {
   const std::string command = FAULTLINE_PROGRAM " " + std::string(kCampaign) + "--corpus " + Path("killed");
   int kills = 0;
@@ -142,7 +142,7 @@ TEST_F(Campaigns, LoseNothingToAKill) {
     ++kills;
   }
   EXPECT_GT(kills, 0);
-  // A kill in the midst of a write leaves litter, which whoever comes next sweeps up.
+  // A kill in the middle of a write leaves temporary files, which the next process removes.
   ASSERT_TRUE(scenarios::WriteFile(Path("killed/shards/x.results.a1B2c3"), "half").ok());
   fs::create_symlink("violations/x", Path("killed/latest.x"));
   EXPECT_EQ(Fuzz("killed").code, kUnexpected);
@@ -163,7 +163,7 @@ TEST_F(Campaigns, GoOnWhereTheyWere) {
   EXPECT_EQ(Contents(Path("later")), Whole());
 }
 
-// A repaired bug must not be reported for ever, nor a new one be missed since the runs were made before.
+// Results of an older build are not reused. They would report a fixed bug forever, and could hide a new one.
 TEST_F(Campaigns, BeginAnewWithAnotherBuild) {
   const std::string program = Path("program"), said = Path("said");
   fs::copy_file(FAULTLINE_PROGRAM, program);
@@ -197,7 +197,7 @@ TEST_F(Campaigns, TwoAtOnceInOneCorpusDoNoHarm) {
   EXPECT_EQ(Contents(Path("shared")), Whole());
 }
 
-// Files that may not grow: what a full disk does to a write.
+// A limit on file size makes writes fail as a full disk would.
 TEST_F(Campaigns, AFullDiskIsSaidAndHurtsNothing) {
   const std::string command = "trap '' XFSZ; ulimit -f 20; " FAULTLINE_PROGRAM " " + std::string(kCampaign) +
                               "--corpus " + Path("full") + " > " + Path("out") + " 2>&1";
@@ -250,7 +250,7 @@ TEST_F(Campaigns, EndWhenToldTo) {
       "--corpus " +
       Path("first"));
   EXPECT_EQ(first.code, kUnexpected);
-  EXPECT_THAT(first.out, HasSubstr("fuzz          9 runs"));  // up to the one that found it
+  EXPECT_THAT(first.out, HasSubstr("fuzz          9 runs"));  // up to the run that found the violation
   const harness::Result timed = Faultline("fuzz --protocol raft --for 1s --progress never --corpus " + Path("timed"));
   EXPECT_EQ(timed.code, kAsExpected) << timed.out;
   EXPECT_EQ(Faultline("fuzz --runs 0 --corpus " + Path("none")).code, kCouldNotRun);
@@ -258,7 +258,7 @@ TEST_F(Campaigns, EndWhenToldTo) {
   EXPECT_FALSE(fs::exists(Path("none")));
 }
 
-// What makes it this campaign and no other must be in the command that goes on with it.
+// The command that resumes a campaign must include every option that identifies the campaign.
 TEST(FuzzCommandLine, GoesOnWithTheSameCampaign) {
   FuzzOptions options;
   options.runs = 10;
@@ -286,7 +286,7 @@ TEST(FuzzPlanTest, EveryRunIsOfOneShard) {
   EXPECT_EQ(share.First(), 8u);
 }
 
-// Of runs that are all made twice.
+// A plan that repeats every run.
 FuzzPlan PlanOf(const Protocol& protocol) {
   FuzzPlan plan;
   plan.repeat_permille = 1000;
@@ -315,7 +315,7 @@ TEST(Fuzz, BeginsNoRunWhenTimeIsUp) {
   EXPECT_EQ(results.shares.front().First(), 5u);
 }
 
-// A protocol made up for the purpose, which forgets what it said.
+// A fake protocol whose repeated runs give different digests.
 TEST(Fuzz, ARunThatIsNotItselfIsDataLoss) {
   Protocol protocol;
   protocol.name = "made-up";

@@ -1,4 +1,4 @@
-// The guarantees of coordination, on histories in which each is kept or broken.
+// The guarantees of coordination, on histories that satisfy or violate each one.
 #include <cstdint>
 #include <initializer_list>
 #include <string>
@@ -29,7 +29,7 @@ std::string JsonOf(const Line& line) {
                       ",\"start\":", line.start, ",\"end\":", line.end, ",\"ok\":", std::string(line.ok), "}\n");
 }
 
-// "holds", or what is wrong.
+// Returns "holds", or the violation.
 std::string Judged(std::string_view model_name, std::initializer_list<Line> lines, const tools::Initial& initial = {}) {
   std::string text;
   for (const Line& line : lines) text += JsonOf(line);
@@ -51,7 +51,7 @@ TEST(Guarantees, AHolderMustNotReturnAfterAnother) {
             "holds");
 }
 
-// The definition, tried on all triples.
+// The reference: checks the definition on all triples.
 bool Interleaves(const History& history) {
   for (const Operation& a : history.operations) {
     for (const Operation& b : history.operations) {

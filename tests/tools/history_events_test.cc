@@ -1,4 +1,4 @@
-// Histories as Jepsen writes them, and files as people save them: whoever wrote the same history, the same is read.
+// Histories in Jepsen's formats, and files as people save them. The same history reads the same in every format.
 #include <string>
 #include <string_view>
 #include <utility>
@@ -84,7 +84,7 @@ TEST(HistoryEvents, JsonSaysTheSameInStrings) {
   EXPECT_EQ(Read("[" + Replaced(events, ",\"", ",\n    \"") + "]"), kOperations);
 }
 
-// jepsen.independent: a read or a cas tells that the pairs before it had keys.
+// jepsen.independent: a later read or cas reveals that the earlier pairs were [key value].
 TEST(HistoryEvents, KeysStandInTheValues) {
   EXPECT_EQ(Read("{:type :invoke, :f :write, :value [x 3], :process 0}\n"
                  "{:type :ok, :f :write, :value [x 3], :process 0}\n"
@@ -119,7 +119,7 @@ TEST(HistoryEvents, AKeyMayHaveAFieldOfItsOwn) {
             "4: append 0 \"x \\\"4\\\" y\", outcome unknown 1..\n");
 }
 
-// Jepsen's history.txt, and what its logger made of that in the histories by which checkers are compared.
+// Jepsen's history.txt, and its form in Jepsen's logs, which benchmarks of checkers use.
 TEST(HistoryEvents, AreReadAsJepsenPrintsThem) {
   constexpr std::string_view kPrinted =
       "0\t:invoke\t:write\t4\n"
@@ -132,7 +132,7 @@ TEST(HistoryEvents, AreReadAsJepsenPrintsThem) {
       "1\t:invoke\t:write\t6\n"
       "1\t:info\t:write\t:timed-out\n"
       "2\t:invoke\t:write\t7";
-  constexpr std::string_view kRead =  // without an index, others' events do not count
+  constexpr std::string_view kRead =  // without an index, only the clients' events are numbered
       "0: write 4 0..1\n"
       "1: cas from 4 to 5 did not happen 2..4\n"
       "0: read gave 4 3..5\n"
@@ -158,7 +158,7 @@ TEST(HistoryEvents, LocksWithoutTokensSayNothing) {
             "1: release null 2..3\n");
 }
 
-// Logs of two clients, one after the other: in the order of their lines, the read would come after the write.
+// The concatenated logs of two clients. In line order, the read would come after the write.
 TEST(HistoryEvents, WithoutAnIndexTimeIsTheOrder) {
   constexpr std::string_view kLogs =
       "{:process 0, :type :invoke, :f :write, :value 1, :time 50}\n"
@@ -204,12 +204,12 @@ TEST(HistoryEvents, AreRefusedByFieldWithWhatWasWanted) {
       {"{:type :invoke, :f :read, :process 0, :index 1}\n{:type :invoke, :f :read, :process 1}",
        "h:2: index: missing; the events before it have one"},
       {"{:type :invoke, :f :read, :process 0, :time 1.5}", "h:1: time: want an integer, got \"1.5\""},
-      // Keys in some values only: which object they were about, nobody can tell.
+      // Only some values have keys, so the object of the others is unknown.
       {"{:type :invoke, :f :read, :value [1 nil], :process 0}\n{:type :ok, :f :read, :value 5, :process 0}",
        "h:2: value: want [key value], as in the events before it"},
       {"{:type :invoke, :f :write, :value 1, :process 0}\n{:type :invoke, :f :read, :value [1 nil], :process 1}",
        "h:2: value: this looks like [key nil], but the events before it have no keys"},
-      // What looks like a history and is none that can be judged.
+      // Files that look like histories but cannot be checked.
       {"[{:type :invoke, :f :read, :process 0}", "h:1: the file ends before its \"]\""},
       {"{\n  \"ClientId\": 0,\n  \"Input\": {},\n  \"Call\": 1\n}",
        "h:1: these are operations of Porcupine, whose Input"},
@@ -217,7 +217,7 @@ TEST(HistoryEvents, AreRefusedByFieldWithWhatWasWanted) {
   for (const auto& [text, expected] : cases) EXPECT_THAT(Read(text), HasSubstr(expected)) << text;
 }
 
-// In a file of one line, an operation has its number.
+// In a one-line file, an operation's ordinal replaces its line number.
 TEST(HistoryEvents, InOneLineTheyAreCounted) {
   const History history = *ParseHistory(
       R"([{"process":5,"type":"invoke","f":"write","value":1},{"process":6,"type":"invoke","f":"write","value":2}])",
@@ -237,7 +237,7 @@ constexpr std::string_view kSaved = "0: write \"é\" 1..2\n1: read gave \"é\" 3
 std::string Utf16(std::string_view text) {
   std::string wide = "\xFF\xFE";
   for (std::size_t i = 0; i < text.size(); ++i) {
-    const bool accent = text[i] == '\xC3';  // é is the one character here that is none of ASCII
+    const bool accent = text[i] == '\xC3';  // é is the only non-ASCII character here
     wide += accent ? '\xE9' : text[i];
     wide += '\0';
     i += accent ? 1 : 0;
@@ -266,7 +266,7 @@ TEST(HistoryFile, OfAnArrayEveryOperationIsNamedWhereItStands) {
               HasSubstr("the file ends before its \"]\""));
 }
 
-// A bracket that is missing is missed where it should have been, not at the end of the file.
+// A missing bracket is reported on the line where it belongs, not at the end of the file.
 TEST(HistoryFile, ALineThatBeginsAnOperationEndsTheOneBefore) {
   EXPECT_THAT(Read("{\"process\":0,\"f\":\"read\"\n" + std::string(kLines)), StartsWith("h:1"));
   EXPECT_THAT(Read("{\"process\":0,\"f\":\"re\n" + std::string(kLines)), HasSubstr("the string does not end"));

@@ -1,5 +1,4 @@
-// History files: what they say is what is read, what is odd is refused by name, and what is
-// written reads back.
+// History files: valid files are read faithfully, invalid fields are refused by name, and written files read back.
 #include "tools/history_file.h"
 
 #include <algorithm>
@@ -40,7 +39,7 @@ std::string Refused(std::string_view text, const HistoryLimits& limits = {}) {
 
 std::string ValueText(const History& history, ValueId value) { return history.values.Text(value); }
 
-// ---- What is read ----
+// ---- Valid files ----
 
 TEST(HistoryFile, SaysWhoDidWhatWhenAndWithWhichReplica) {
   const History history =
@@ -161,7 +160,7 @@ TEST(HistoryFile, AnEmptyFileIsAnEmptyHistory) {
   EXPECT_TRUE(Parsed("\n\n").operations.empty());
 }
 
-// ---- What is refused ----
+// ---- Refused files ----
 
 TEST(HistoryFile, RefusesOneLineByFieldAndSaysWhatItWanted) {
   const std::vector<std::pair<std::string, std::string>> cases = {
@@ -240,13 +239,14 @@ TEST(HistoryFile, RefusesOneLineByFieldAndSaysWhatItWanted) {
   for (const auto& [line, expected] : cases) EXPECT_THAT(Refused(line), HasSubstr(expected)) << line;
 }
 
-// What returned is looked at by the checkers; only the line tells when a client gave up.
+// The checkers validate operations that returned. Only the file records when a client timed out, so the parser checks
+// that.
 TEST(HistoryFile, RefusesAProcessThatGoesOnBeforeItGaveUp) {
   const std::string given_up = "{\"process\":4,\"f\":\"write\",\"value\":1,\"start\":10,\"end\":20,\"ok\":null}\n";
   EXPECT_EQ(Refused("{\"process\":4,\"f\":\"write\",\"value\":2,\"start\":19,\"end\":30}\n" + given_up),
             "h.jsonl:1: start: process 4 called this at 19, when it had not given up line 2 yet (at 20); want one "
             "operation at a time of each process");
-  // Who never returned holds nobody up, and another process may do what it likes.
+  // An operation that never returned blocks no later one, and other processes are not restricted.
   EXPECT_EQ(Refused("{\"process\":4,\"f\":\"write\",\"value\":2,\"start\":20,\"end\":30}\n" + given_up +
                     "{\"process\":5,\"f\":\"write\",\"value\":4,\"start\":12,\"end\":13}\n"
                     "{\"process\":4,\"f\":\"write\",\"value\":3,\"start\":0,\"end\":null}\n"),
@@ -294,7 +294,7 @@ TEST(HistoryFile, LinesMayLieAcrossThePiecesOfALargeFile) {
   for (std::uint64_t i = 0; i < written; ++i) ASSERT_EQ(history->operations[i].line, i + 1);
 }
 
-// ---- What is written reads back ----
+// ---- Written files read back ----
 
 ValueId ArbitraryScalar(consistency::Values& values) {
   switch (*rc::gen::inRange(0, 4)) {
@@ -358,7 +358,7 @@ History ArbitraryHistory() {
   return history;
 }
 
-// Whatever the numbers of keys, values and lines are.
+// The content of a history, independent of how its keys, values and lines are numbered.
 std::vector<std::string> Substance(const History& h) {
   std::vector<std::string> all;
   const auto add = [&](auto... numbers) { ((all.back() += std::to_string(numbers) + " "), ...); };

@@ -1,4 +1,4 @@
-// What a run's facts become as a history: told by hand, and of a whole run.
+// Turning a run's facts into a history, with scripted facts and with a whole run.
 #include "tools/history_recorder.h"
 
 #include <algorithm>
@@ -73,7 +73,7 @@ TEST(HistoryRecorder, WhatIsAnsweredHasAnEndAndWhatIsNotIsUnknown) {
   EXPECT_EQ(recorded.asked[4].ending, Ending::kUnfinished);
 }
 
-// "2 k1 5 @1000000": replica, key, value, when.
+// "2 k1 5 @1000000": replica, key, value, time.
 std::vector<std::string> Audits(const consistency::History& history) {
   std::vector<std::string> audits;
   for (const consistency::Audit& audit : history.audits) {
@@ -83,7 +83,7 @@ std::vector<std::string> Audits(const consistency::History& history) {
   return audits;
 }
 
-// n1 restarts and executes its log again: what it had stored before is no news, what it holds is.
+// n1 restarts and executes its log again. Values that it stored before are not audited again, but its final state is.
 TEST(HistoryRecorder, ReplicasAreAuditedWhenTheyFirstStoreAValueAndInTheEnd) {
   HistoryRecorder recorder;
   recorder.At(At(1us));
@@ -122,7 +122,7 @@ TEST(HistoryRecorder, ARunThatWasCutShortHasNoAudits) {
   EXPECT_TRUE(recorder.Take().history.audits.empty());
 }
 
-// A protocol may answer clients and never say what its nodes store.
+// A protocol may answer clients without ever announcing the values that its nodes store.
 TEST(HistoryRecorder, WhoDoesNotSayWhatItStoresHasLostNothing) {
   for (const bool told : {true, false}) {
     HistoryRecorder recorder(told);
@@ -155,7 +155,7 @@ TEST(HistoryRecorder, AWholeRunIsRecordedWithoutChangingIt) {
   EXPECT_EQ(count(Ending::kTimedOut), report.requests->timed_out);
   EXPECT_GT(history.audits.size(), history.operations.size() / 2);
 
-  // Lines, too: what is said of the history in memory is said of the file.
+  // Line numbers match too, so a finding about the history in memory also applies to the file.
   const std::string text = PrintHistory(history);
   const absl::StatusOr<consistency::History> read = ParseHistory(text, "h.jsonl");
   ASSERT_TRUE(read.ok()) << read.status();

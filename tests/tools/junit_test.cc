@@ -1,4 +1,4 @@
-// The report for CI systems, as they read it.
+// The JUnit report for CI systems.
 #include "tools/views/junit.h"
 
 #include "gmock/gmock.h"

@@ -13,7 +13,7 @@ using testing::ContainsRegex;
 using testing::HasSubstr;
 using testing::Not;
 
-// Without fsync, seed 1 first breaks vote-once, and then more.
+// Without fsync, seed 1 first violates vote-once, and then other invariants.
 harness::Result Play(const std::string& more) {
   return harness::Faultline("run volatile_votes --seed 1 --set expect.violates= " + more);
 }

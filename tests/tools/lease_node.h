@@ -1,16 +1,14 @@
-// A leader lease, small enough to compute by hand when it breaks.
+// A leader lease, simple enough to derive by hand the drift at which it breaks.
 //
-// A node asks all for a lease of length L and holds it, once a majority has
-// granted, until L has passed on its own clock since it *asked*. Who grants
-// promises to grant to nobody else until L + G, G the guard, has passed on its
-// own clock since it *was asked*. So all rests on clocks: a holder's must not be
-// too slow nor a granter's too fast (Gray & Cheriton, "Leases", §5).
+// A node asks all nodes for a lease of length L. Once a majority has granted it, the node holds the lease until L has
+// passed on its own clock since it *asked*. A granter promises not to grant to another node until L + G has passed on
+// its own clock since it *was asked*. G is the guard. Safety therefore depends on clocks: a holder's must not be too
+// slow, nor a granter's too fast (Gray & Cheriton, "Leases", §5).
 //
-// n0 asks first, n1 as soon as its own promise has run out, the others only
-// grant. Nothing is renewed: it is at the hand-over that two may hold the lease.
-// Promises are not on disk: these nodes must not crash.
+// n0 asks first, and n1 asks as soon as its own promise has expired. The other nodes only grant. Leases are not
+// renewed, so two holders can overlap only at the hand-over. Promises are not durable, so these nodes must not crash.
 //
-// When it breaks, with a constant delay d and clocks that gain r_i on true time:
+// The timeline, with a constant delay d and clocks that gain r_i on true time:
 //
 //   0                        n0 asks, and grants to itself
 //   d                        n1 and n2 promise, until d + (L + G) / (1 + r_1) and
@@ -20,18 +18,18 @@
 //   + d                      n1 has a majority and holds the lease
 //   L / (1 + r_0)            n0 no longer holds it
 //
-// So with r_1 = r_2 two hold it if and only if
+// So with r_1 = r_2, two nodes hold the lease at the same time if and only if
 //
 //   L / (1 + r_0)  >  3d + (L + G) / (1 + r_1)
 //
-// which breaks from these drifts on:
+// The smallest drifts that break the lease are:
 //
 //   only n0, slow by r          r = (G + 3d) / (L + G + 3d)
 //   n1 and n2, fast by r        r = (G + 3d) / (L - 3d)
 //   n0 slow, n1 and n2 fast     the root of 3d r^2 + (2L + G) r = G + 3d
 //
-// and never if of the two that promised only one is fast: a lease is as safe as
-// the slowest clock that a majority needs.
+// The lease never breaks if only one of the two granters is fast: it is as safe as the slowest clock that a majority
+// needs.
 #pragma once
 
 #include <chrono>
@@ -55,7 +53,7 @@ struct Config {
     f("lease", &Config::lease, "how long a holder may believe that it is one");
     f("guard", &Config::guard, "how much longer the others believe it");
   }
-  core::Duration Patience() const { return {}; }  // of clients, of whom there are none
+  core::Duration Patience() const { return {}; }  // no recovery timeout: there are no clients
 };
 
 struct Ask {
@@ -78,7 +76,7 @@ struct Node {
   using Env = core::Env<Node>;
 
   std::optional<core::NodeId> promised_to;
-  std::uint64_t round{};  // counts what this node asked for
+  std::uint64_t round{};  // counts this node's requests
   core::LocalTime asked_at{};
   std::set<core::NodeId> granted_by;  // in this round
   bool holds = false;
@@ -96,7 +94,7 @@ struct Node {
   }
 
   void On(core::NodeId from, const Ask& m, Env& env) {
-    if (promised_to && *promised_to != from) return;  // who asks hears nothing, and asks again
+    if (promised_to && *promised_to != from) return;  // the requester gets no reply, and asks again
     promised_to = from;
     const core::Duration promise = env.config().lease + env.config().guard;
     env.Arm(Timer::kPromiseEnds, {promise, promise});

@@ -1,5 +1,5 @@
-// The tolerance search against theory: a leader lease over clocks that drift
-// breaks where lease_node.h computes it.
+// The tolerance search against theory: a leader lease over drifting clocks breaks at the bound that lease_node.h
+// derives.
 #include <map>
 #include <set>
 #include <string>
@@ -24,7 +24,7 @@ using invariants::Ruling;
 using invariants::Story;
 using testing::HasSubstr;
 
-// The engine announces in the order of true time, so "at once" needs no clock.
+// Facts arrive in the order of true time, so detecting simultaneous holders needs no clock.
 struct OneLeaseHolder {
   std::set<core::NodeId> holders;
 
@@ -69,7 +69,7 @@ std::string Scenario(const std::string& drifts) {
          drifts;
 }
 
-// Of exactly `by`, from the beginning on.
+// A drift of exactly `by`, from the start of the run.
 std::string Drift(const std::string& targets, const std::string& direction) {
   return "faults { kind: \"clock_drift\" at: \"0s\" lasts: \"1h\" " + targets +
          " params { key: \"by\" value: \"1%\" } params { key: \"direction\" value: \"" + direction + "\" } }\n";
@@ -84,7 +84,7 @@ struct Measured {
   std::map<std::string, std::string> margin;  // of one-lease-holder
 };
 
-// What the command prints, and of that the margin of the lease.
+// Runs the command, and extracts the lease's margin from its output.
 class LeaseMargin : public testing::Test {
  protected:
   LeaseMargin() {
@@ -136,7 +136,7 @@ class LeaseMargin : public testing::Test {
   const harness::TemporaryFolder folder_;
 };
 
-// The bound lies in the bracket, and so what is printed is less than 5 % off.
+// The theoretical bound lies in the bracket, so the printed value is less than 5 % off.
 void ExpectBound(std::map<std::string, std::string> margin, std::uint64_t theory,
                  absl::StatusOr<std::uint64_t> (*parse)(std::string_view)) {
   EXPECT_EQ(margin["result"], "breaks");
@@ -191,8 +191,8 @@ TEST_F(LeaseMargin, FastGrantersBreakItWhereTheorySays) {
   }
 }
 
-// Each clock is fast or slow by the same, by lot, anew for each value. One seed in eight has the
-// worst case; that none of 100 has it happens to one value in 600 000.
+// Each clock is randomly fast or slow by the same amount, drawn again for each value tried. One seed in eight gives the
+// worst case. The chance that none of 100 seeds does is 1 in 600 000 for each value.
 TEST_F(LeaseMargin, ClocksThatDriftApartBreakItWhereTheorySays) {
   const Lengths cases[] = {
       {"1s", "50ms", 25'852'680},   // 3 r^2 + 2050 r = 53
@@ -213,7 +213,7 @@ TEST_F(LeaseMargin, OneFastGranterOfTwoBreaksNothing) {
   EXPECT_EQ(measured.margin.at("holds_at"), "10%");
 }
 
-// The other way round: the drift is given, and how long a lease may be is asked.
+// The inverse search: the drift is fixed, and the longest safe lease is wanted.
 TEST_F(LeaseMargin, ALongerLeaseBreaksWhereTheorySays) {
   options_.sets = {"faults[0].params.by=5%"};
   const Measured measured = Measure(Drift(kHolder, "slower"), "cluster.config.lease=100ms..3s");

@@ -1,5 +1,4 @@
-// The tolerance search: what it tries, what it makes of it, and what the command
-// prints, over a protocol made up for the purpose.
+// The tolerance search, with a fake protocol: the values that it tries, its conclusions, and the command's output.
 #include "tools/experiments/margin.h"
 
 #include <csignal>
@@ -74,7 +73,7 @@ TEST(MarginRange, RefusesWhatIsNoRangeOfAQuantity) {
 
 using Judge = std::function<Findings(std::uint64_t)>;
 
-// Plays a search to its end; `tried` in its order.
+// Runs a search to its end. `tried` receives the values in the order in which they were tried.
 std::vector<Margin> Search(std::uint64_t low, std::uint64_t high, const Judge& judge,
                            std::vector<std::uint64_t>* tried = nullptr) {
   MarginSearch search(low, high);
@@ -160,7 +159,7 @@ TEST(MarginSearch, TellsNothingJudgedFromHolds) {
   EXPECT_EQ(margins[2].holds_at, std::nullopt);
 }
 
-// What is tried for one serves all: two rules that break together cost no more than one.
+// Each value tried serves all invariants, so two that break together cost no more than one.
 TEST(MarginSearch, SharesValuesBetweenInvariants) {
   const auto two = [](std::uint64_t a, std::uint64_t b) {
     return [=](std::uint64_t v) {
@@ -181,8 +180,8 @@ TEST(MarginSearch, SharesValuesBetweenInvariants) {
   EXPECT_GE(*margins[1].breaks_at, 123'456u);
 }
 
-// Whatever the range and the bound: the bracket holds it, is as narrow as promised, and every
-// value is within the range, tried once, and few. Each bisection takes at least a quarter away.
+// For any range and bound, the bracket contains the bound and is as narrow as promised. Few values are tried, each once
+// and each within the range. Each bisection removes at least a quarter of the bracket.
 RC_GTEST_PROP(MarginSearch, BracketsEveryBound, ()) {
   const auto low = *rc::gen::oneOf(rc::gen::arbitrary<std::uint64_t>(), rc::gen::inRange<std::uint64_t>(0, 100));
   const auto span = *rc::gen::oneOf(rc::gen::inRange<std::uint64_t>(1, 100), rc::gen::arbitrary<std::uint64_t>());
@@ -210,7 +209,7 @@ TEST(MarginSearch, PrefersRoundValues) {
 
 // ---- The command ----
 
-// What breaks depends on the number of nodes.
+// A fake protocol whose violations depend on the number of nodes.
 absl::StatusOr<sim::Report> MadeUp(const Job& job) {
   const std::uint32_t n = job.plan->nodes;
   sim::Report report;
@@ -224,7 +223,7 @@ absl::StatusOr<sim::Report> MadeUp(const Job& job) {
   };
   add("always", true, 1);
   add("from-12", n >= 12 && job.seed >= 3, 1);
-  add("from-30", n >= 30 && job.keep_going, 1);  // hidden unless the run goes on
+  add("from-30", n >= 30 && job.keep_going, 1);  // hidden unless the run continues after a violation
   add("holds", false, 1);
   add("idle", false, 0);
   add("island", n >= 40 && n < 60, 1);
@@ -333,7 +332,7 @@ TEST_F(MarginCommandTest, VerboseSaysWhy) {
   EXPECT_THAT(Run("cluster.nodes=2..102").out, HasSubstr("holds at 11\n    from-12 with 12\n"));
 }
 
-// What is searched for goes last, so that it counts.
+// The searched setting is applied last, so that it overrides `--set`.
 TEST_F(MarginCommandTest, OverridesWhatIsSet) {
   options_.sets = {"cluster.nodes=5"};
   EXPECT_THAT(Run("cluster.nodes=2..102").out, HasSubstr(" --set cluster.nodes=5 --set cluster.nodes=2 --seed 1\n"));
@@ -354,7 +353,7 @@ TEST_F(MarginCommandTest, NothingJudgedGivesTwo) {
   EXPECT_THAT(result.out, Not(HasSubstr("replay")));
 }
 
-// In a process of its own: a signal is not forgotten. Both ends and 20 were tried.
+// Runs in a child process, because the signal's flag stays set. The three values tried are both ends and 20.
 TEST_F(MarginCommandTest, InterruptedSaysHowFarItCame) {
   options_.sets = {"cluster.protocol=interrupted"};
   options_.margin = "cluster.nodes=2..102";

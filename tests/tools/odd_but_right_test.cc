@@ -1,5 +1,5 @@
-// Behaviours that look wrong and are right must stay green. tests/README.md has the list; most of them are
-// conversations, these are whole runs.
+// Correct behaviours that look wrong must not be reported as violations. tests/README.md lists them. Most are tested by
+// conversations; these need whole runs.
 #include <set>
 #include <string>
 
@@ -19,7 +19,7 @@ harness::Result Play(const std::string& scenario, const std::string& more = "") 
   return harness::Faultline("run " FAULTLINE_SOURCE_DIR "/tests/testdata/verdicts/" + scenario + ".txtpb " + more);
 }
 
-// SWIM, §4.2: the member hears of it and contradicts.
+// SWIM, §4.2: the suspected member learns of the suspicion and refutes it.
 TEST(OddButRight, AFalseSuspicionIsRefuted) {
   const harness::Result run = Play("refuted_suspicion");
   EXPECT_EQ(run.code, 0) << run.out;
@@ -27,7 +27,7 @@ TEST(OddButRight, AFalseSuspicionIsRefuted) {
   EXPECT_THAT(run.out, HasSubstr(" 0 MemberDeclaredDead"));
 }
 
-// Raft, §8: a client that gave up on a write does not know whether it takes effect, and it may, once.
+// Raft, §8: a client that timed out on a write does not know its outcome. The write may still take effect, once.
 TEST(OddButRight, AWriteThatItsClientGaveUpOnIsReadLater) {
   const harness::TemporaryFolder folder;
   const std::string file = folder.Path("history.jsonl");

@@ -1,5 +1,5 @@
-// What operators do in a scenario, and faults of one link, of a region with its clients, and of whoever leads: each
-// does what it says and counts it, a seed file replays it, and what cannot be is refused with the reason.
+// Operator actions in a scenario, and faults that target one link, a region with its clients, or the current leader.
+// Each has its documented effect, is counted, and replays from a seed file. Impossible ones are refused with a reason.
 #include <algorithm>
 #include <cstdint>
 #include <set>
@@ -21,7 +21,7 @@ namespace {
 using testing::AllOf;
 using testing::HasSubstr;
 
-// Five nodes in two regions and clients of each, with these faults.
+// A scenario with five nodes in two regions, clients in both regions, and these faults.
 std::string With(const std::string& faults, const std::string& protocol = "raft", const std::string& config = "",
                  const std::string& workload = "clients: 4") {
   return absl::StrCat("cluster { protocol: \"", protocol, "\" nodes: 5 ", config,
@@ -60,7 +60,7 @@ std::size_t Lines(const sim::Report& report, std::string_view with, std::string_
       [&](const std::string& line) { return line.find(with) != line.npos && line.find(and_with) != line.npos; }));
 }
 
-// Whatever a run was, its seed file makes the same one.
+// Checks that the run's seed file reproduces the run.
 void ExpectReplays(const std::string& text, std::uint64_t seed = 1) {
   const Experiment experiment = Read(text).value();
   const sim::Report report = Run(experiment, {.seed = seed}).value();
@@ -155,7 +155,7 @@ TEST(Orders, AParameterChangesWithARestart) {
   ExpectReplays(text);
 }
 
-// n2 answers reads by itself from then on, as an operator believed to be faster; also while it is cut off.
+// An operator makes n2 answer reads locally, for speed. n2 keeps doing so while it is cut off.
 TEST(Orders, AParameterThatBreaksAPromiseIsFound) {
   const std::string cut = R"(faults { kind: "partition" at: "4s" lasts: "5s" targets: "n2" })";
   const std::string change = R"(faults { kind: "change_parameter" at: "2s" lasts: "100ms" targets: "n2"
@@ -191,9 +191,9 @@ TEST(Orders, AreNoReasonToPlayAScenarioOnAProtocolThatFollowsNone) {
   EXPECT_THAT(WhyNotPlayedBy(Catalog().at("gossip"), scenario), HasSubstr("follows no such order"));
 }
 
-// --- one link, one region with its clients, whoever leads ----------------------------------------
+// --- one link, one region with its clients, the current leader -----------------------------------
 
-// What was delivered, from whom to whom.
+// Whether a message from `from` was delivered to `to`.
 bool Heard(const sim::Report& report, const std::string& from, const std::string& to, std::string_view since) {
   const std::string arrow = to + " hears from " + from + ":";
   const std::string other = from + "->" + to + " ";

@@ -1,4 +1,4 @@
-// A protocol that reads something from outside the run is found out by `run` itself, also if it violates nothing.
+// `run` itself detects a protocol that reads something from outside the run, even if no invariant is violated.
 #include <chrono>
 #include <cstdint>
 #include <string>
@@ -27,7 +27,7 @@ struct Config {
   core::Duration Patience() const { return std::chrono::seconds(1); }
 };
 
-// Sends a number to its neighbour every 10 ms, which is 7 if it keeps to the rules.
+// Sends a number to its neighbour every 10 ms. The number is 7 unless the node reads from outside the run.
 struct Node {
   struct Told {
     std::uint64_t number{};
@@ -62,7 +62,7 @@ struct Node {
   static std::uint64_t Number(Reads reads) {
     if (reads == Reads::kClock)
       return static_cast<std::uint64_t>(std::chrono::steady_clock::now().time_since_epoch().count());
-    // That of a new object: where the heap of this thread is.
+    // The address of a new object reveals where this thread's heap is.
     const auto object = std::make_unique<std::uint64_t>();
     return reads == Reads::kAddress ? reinterpret_cast<std::uintptr_t>(object.get()) : 7;
   }

@@ -1,4 +1,4 @@
-// The program as a user meets it: arguments, exit codes, hostile files.
+// End-to-end tests of the program: arguments, exit codes, malformed files.
 #include <algorithm>
 #include <filesystem>
 #include <string>
@@ -22,7 +22,7 @@ using harness::Faultline;
 using harness::Result;
 using testing::HasSubstr;
 
-// A folder of its own with a small scenario in it.
+// Gives each test its own folder with a small scenario in it.
 class Program : public testing::Test {
  protected:
   Program() {
@@ -257,7 +257,7 @@ TEST_F(Program, ReplayNamesTheFirstEventAndFieldThatDiffer) {
   EXPECT_EQ(slower.code, 1);
   EXPECT_THAT(slower.out, HasSubstr("; first difference at event "));
 
-  // Written by a program that knew no trails.
+  // Written by a version without trails.
   text.erase(text.find("  trail {"));
   Write("b.seed", text + "}\n");
   const Result older = Faultline("replay " + Path("b.seed"));
@@ -286,7 +286,7 @@ TEST_F(Program, FilesInTheWrongPlaceSayWhatToType) {
   EXPECT_THAT(replay.out, HasSubstr("small.txtpb: is a scenario; `faultline run " + Path("small.txtpb") + "` runs it"));
 }
 
-// A report that leaves out what could not be read is green.
+// A report that omitted unreadable files would pass in CI.
 TEST_F(Program, ReplayReportsEveryFileToACiSystem) {
   ASSERT_LE(Faultline("run " + Path("small.txtpb") + " --save " + Path("a.seed")).code, 2);
   Write("b.seed", "format: 1\nname: 5\n");
@@ -351,7 +351,7 @@ TEST_F(Program, MutatedSeedFilesNeverCrashOrHang) {
   ASSERT_LE(Faultline("run " + Path("small.txtpb") + " --save " + Path("a.seed")).code, 2);
   harness::Mutator mutator(kWords);
   const std::string whole = Read("a.seed");
-  // The trail is most of the file: every other mutation meets the rest.
+  // The trail is most of the file, so every second mutation starts from the file without it.
   const std::string rest = whole.substr(0, whole.find("  trail {")) + "}\n";
   for (int i = 0; i < harness::Mutations(700); ++i) {
     Write("m.seed", mutator.Mutate(i % 2 == 0 ? whole : rest));

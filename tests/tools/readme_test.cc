@@ -1,7 +1,7 @@
-// What a README.md shows is what the program prints: each block that begins with
-// `$ tools/run` or `$ faultline …` is played, and its lines must be in the output,
-// in their order. A line of dots stands for any number of lines. Those of one page are played one after another in one
-// folder, in which `tests` is ours.
+// The examples in the documentation must match the program's output. The test runs each block that begins with the
+// command `$ tools/run` or `$ faultline …`. The block's lines must appear in the output in the same order. A line of
+// dots matches any number of lines. The blocks of one page run in order in one folder, where `tests` links to the
+// source tree's.
 #include <sys/wait.h>
 
 #include <algorithm>
@@ -56,7 +56,8 @@ std::vector<std::string> OutputOf(const std::string& arguments, const std::strin
     lines.push_back(Trimmed(std::string_view(line).substr(0, std::string_view(line).find('\n'))));
   }
   const int status = pclose(program);
-  EXPECT_TRUE(WIFEXITED(status) && WEXITSTATUS(status) <= tools::kInconclusive) << arguments;  // it could run
+  // the command was able to run
+  EXPECT_TRUE(WIFEXITED(status) && WEXITSTATUS(status) <= tools::kInconclusive) << arguments;
   return lines;
 }
 

@@ -1,4 +1,4 @@
-// Replay of what does not go wrong under its own seed any more, as after a change of the code that draws otherwise.
+// Replay of a seed file that no longer fails under its own seed, as happens when a code change alters the random draws.
 #include <string>
 #include <string_view>
 
@@ -19,7 +19,7 @@ using scenarios::SeedFile;
 using testing::HasSubstr;
 using testing::StartsWith;
 
-// The same faults and requests, under the next seed that is violated, or is not.
+// The same faults and requests, under the next seed whose outcome matches `violated`.
 SeedFile UnderAnotherSeed(const SeedFile& file, bool violated) {
   constexpr std::uint64_t kMostSeeds = 1'000;
   SeedFile other = file;
@@ -77,7 +77,7 @@ TEST(Replay, LooksUnderOtherSeedsBeforeItSaysFixed) {
   EXPECT_EQ(Faultline("replay --expect holds " + path).code, kUnexpected);
   EXPECT_EQ(Faultline("replay --bisect " + path).code, kUnexpected);
   EXPECT_EQ(Faultline("replay --bisect --expect violated " + path).code, kAsExpected);
-  // What replay finds there is told and made smaller.
+  // explain and shrink work on the violation that replay finds under another seed.
   const harness::Result told = Faultline("explain --no-odds " + path);
   EXPECT_EQ(told.code, kAsExpected) << told.out;
   EXPECT_THAT(told.out, HasSubstr("acknowledged-is-durable"));

@@ -1,4 +1,4 @@
-// run: exit codes, order and determinism, over a protocol made up for the purpose.
+// run: exit codes, order and determinism, with a fake protocol.
 #include <cstdlib>
 #include <stdexcept>
 #include <string>
@@ -126,7 +126,7 @@ TEST_F(Runs, MissingViolationGivesOneIfItsMonitorLooked) {
   EXPECT_EQ(Run(Holds, {3, 3}, "expect { violates: \"vote-once\" }").code, kInconclusive);
 }
 
-// What a configuration cannot do is no violation, and is said. Only progress hangs on it.
+// If a configuration cannot make progress, that is reported but is not a violation. No other invariant is excused.
 TEST(Excuse, IsForProgressAlone) {
   const auto violated = [](const std::string& monitor) {
     sim::Report report;
@@ -151,7 +151,7 @@ TEST(Excuse, IsForProgressAlone) {
   EXPECT_TRUE(owed.violation);
 }
 
-// A rule that gave up says why, also if it had judged nothing.
+// A monitor that abandoned its check says why, even if it had made no checks.
 TEST_F(Runs, AMonitorThatGaveUpSaysWhy) {
   const auto gave_up = [](const Job& job) {
     sim::Report report = Holds(job);
@@ -174,7 +174,7 @@ TEST_F(Runs, MonitorThatJudgedNothingGivesTwo) {
   EXPECT_EQ(Run(idle, {2, 2}, "expect { holds: \"vote-once\" }").code, kInconclusive);
 }
 
-// What it judges did not happen, and need not: a second election, say.
+// The event that the monitor checks, such as a second election, did not happen and was not required to.
 TEST_F(Runs, MonitorWithoutOccasionIsNoFailureUnlessItIsNamed) {
   bool struck = true;
   const auto quiet = [&struck](const Job& job) {
@@ -190,13 +190,13 @@ TEST_F(Runs, MonitorWithoutOccasionIsNoFailureUnlessItIsNamed) {
   EXPECT_EQ(Run(quiet, {2, 2}, "expect { holds: \"leader-completeness\" }").code, kInconclusive);
   const std::string crash = "faults { kind: \"crash\" at: \"1s\" lasts: \"1s\" }";
   EXPECT_EQ(Run(quiet, {2, 2}, crash).code, kAsExpected);
-  struck = false;  // then the run was not the experiment
+  struck = false;  // without fault effects the run did not test the scenario
   const Result idle = Run(quiet, {2, 2}, crash);
   EXPECT_EQ(idle.code, kInconclusive);
   EXPECT_THAT(idle.out, HasSubstr("nobody was elected, and no fault had an effect\n"));
 }
 
-// However good each excuse is.
+// This applies even if each monitor has a valid reason for making no checks.
 TEST_F(Runs, ARunInWhichNothingWasJudgedNeverHolds) {
   const auto nothing = [](const Job& job) {
     sim::Report report = Holds(job);
@@ -218,7 +218,7 @@ TEST_F(Runs, HintsNameRulesThatAreThere) {
   EXPECT_THAT(Run(Violated, {3, 3}).out, Not(HasSubstr("go on")));
 }
 
-// A monitor that one seed gives nothing to judge is fine if another seed does.
+// A monitor may make no checks under one seed if it makes some under another.
 TEST_F(Runs, PooledMonitorsMustJudgeInSomeRunOnly) {
   const auto odd_seeds_judge = [](const Job& job) {
     sim::Report report = Holds(job);
@@ -237,7 +237,7 @@ TEST_F(Runs, PooledMonitorsMustJudgeInSomeRunOnly) {
   EXPECT_EQ(Run(nobody_judges, {1, 4}, pooled).code, kInconclusive);
 }
 
-// Never in silence: the reason is printed, and how often.
+// A known gap is never hidden: its reason and its count are printed.
 TEST_F(Runs, AKnownGapIsCountedWithItsReasonAndGivesZero) {
   const std::string gap = "expect { known_gaps { monitor: \"log-matching\" reason: \"issue 7\" } }";
   const Result one = Run(Violated, {3, 3}, gap);
@@ -248,7 +248,7 @@ TEST_F(Runs, AKnownGapIsCountedWithItsReasonAndGivesZero) {
   EXPECT_EQ(Run(Violated, {3, 3}, other).code, kUnexpected);
 }
 
-// Without a majority of disks to trust, what is owed is safety.
+// Without a majority of intact disks, only safety is required.
 TEST_F(Runs, ProgressThatIsExcusedIsAsExpectedAndCountedAndNothingElseIs) {
   const auto excused = [](const Job& job) {
     sim::Report report = Holds(job);

@@ -1,4 +1,4 @@
-// Shrinking: of scenarios that break a promise on purpose, the cause that is left is small, real, and the same however
+// Shrinking, on scenarios that break a guarantee on purpose. The resulting cause is small, real, and the same however
 // it is found.
 #include "tools/shrinking/shrinker.h"
 
@@ -33,7 +33,7 @@ sim::Report Rerun(const SeedFile& file) {
 
 class Shrinking : public testing::TestWithParam<const char*> {};
 
-// What is left does the same when it is read from its text.
+// Shrinks, and checks that the result behaves the same when it is read back from its text.
 ShrinkOutcome Shrunken(const SeedFile& found, const ShrinkOptions& options) {
   const auto outcome = Shrink(found, options, kSilent);
   EXPECT_TRUE(outcome.ok()) << outcome.status().message();
@@ -57,7 +57,7 @@ TEST_P(Shrinking, LeavesASmallCauseThatIsReal) {
 }
 INSTANTIATE_TEST_SUITE_P(Scenarios, Shrinking, testing::Values("volatile_votes", "sync_off", "lying_disk"));
 
-// What is judged at the end need not wait for it as long as the scenario would, but as long as such a storm needs.
+// A check at the end of the run needs only the settle time that the shrunk storm requires, not the scenario's.
 TEST(Shrink, ACauseSettlesNoLongerThanItMust) {
   const auto scenario = scenarios::ParseScenario(R"(
     summary: "Silence is shorter than messages take."
@@ -80,8 +80,8 @@ TEST(Shrink, ACauseSettlesNoLongerThanItMust) {
   EXPECT_LE(2 * outcome.last.events, outcome.first.events);
 }
 
-// Over the links and disks that a scenario has if it says nothing of them, and so short that some have no leader yet;
-// who asks gives up as soon as shrinking lets them.
+// Gives the file default links and disks, and a storm so short that some runs have no leader yet. Clients get the
+// shortest timeout that shrinking allows.
 SeedFile OverPlainLinks(const SeedFile& file) {
   SeedFile plain = *scenarios::EndingAt(file, std::chrono::milliseconds(100));
   auto& cluster = *plain.mutable_scenario()->mutable_cluster();
@@ -95,7 +95,8 @@ SeedFile OverPlainLinks(const SeedFile& file) {
   return hasty.empty() ? plain : hasty.back();
 }
 
-// Who is right recovers in that time, whatever the storm was: else a cause would go on to be violated once it is fixed.
+// Correct protocols must recover within the reduced settle time, after any storm. Otherwise a cause would keep failing
+// after its bug is fixed.
 TEST(Shrink, WhoIsRightSettlesInTheTimeThatIsLeft) {
   for (const auto& [name, protocol] : Catalog()) {
     if (protocol.known_bad) continue;
@@ -126,15 +127,15 @@ TEST(Shrink, WhoIsRightSettlesInTheTimeThatIsLeft) {
   }
 }
 
-// A read must meet a lease that is over, to the millisecond: most of what is taken out moves it. A small storm in which
-// one does is sooner found than made out of the big one, and then loses long stretches of heartbeats slice by slice.
+// A read must hit an expired lease to the millisecond, and most removals shift that timing. Searching small storms for
+// the violation is faster than reducing the big one. Long stretches of heartbeats are then removed slice by slice.
 TEST(Shrink, WhatHangsOnTimeIsFoundInASmallStorm) {
   const ShrinkOutcome outcome = Shrunken(Found("frozen_lease"), {.jobs = 2});
   EXPECT_LE(scenarios::SizeOf(outcome.last.file).requests, 10u);
   EXPECT_LE(250 * outcome.last.events, outcome.first.events);
 }
 
-// A cause that its own seed alone shows is gone with the next change of the code.
+// A cause that fails only under its own seed would disappear with the next code change.
 TEST(Shrink, WhatIsLeftHappensUnderOtherSeeds) {
   const auto scenario = scenarios::LoadScenario("volatile_votes", {});
   ASSERT_TRUE(scenario.ok()) << scenario.status().message();
@@ -149,8 +150,8 @@ TEST(Shrink, WhatIsLeftHappensUnderOtherSeeds) {
   }
 }
 
-// When clients ask after the storm follows from all that they drew in it. Where the violation hangs on that, what they
-// asked cannot be written down without changing it, and they go on asking by themselves.
+// The times of requests after the storm depend on all the clients' draws during it. If the violation depends on those
+// times, a fixed list of requests would change it. The shrunk file then keeps the generated load.
 TEST(Shrink, ClientsAskByThemselvesWhereThatMatters) {
   const auto scenario = scenarios::ParseScenario(R"(
     summary: "Probes that are just in time, or not."
@@ -233,7 +234,7 @@ TEST(Shrink, OfWhatHoldsThereIsNothing) {
   EXPECT_THAT(std::string(outcome.status().message()), HasSubstr("violates nothing now"));
 }
 
-// What violates whatever is left out is irrelevant; what nothing happens without is not.
+// Ablation: a part is irrelevant if the violation also occurs without it, and essential if the violation never does.
 TEST(Shrink, WeighsWhatIsLeft) {
   auto outcome = Shrink(Found("volatile_votes"), {.jobs = 2}, kSilent);
   ASSERT_TRUE(outcome.ok());

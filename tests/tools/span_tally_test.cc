@@ -1,4 +1,4 @@
-// What a report says of spans, from facts told one by one.
+// The span counts of a report, from scripted facts.
 #include "tools/span_tally.h"
 
 #include "gtest/gtest.h"
@@ -8,7 +8,7 @@ namespace {
 
 constexpr core::NodeId kApplication{3};
 
-// Three collectors in the core, of which n0 and n1 store the one span there is.
+// Three collectors in the core. n0 and n1 store the only span.
 SpanTally Told() {
   SpanTally tally;
   tally.On(kApplication, facts::SpanEmitted{{1, 1}, {0, 1}, 1, 0});
@@ -32,7 +32,7 @@ TEST(SpanTally, ACollectorThatWasRemovedOwesNothing) {
   tally.On(core::NodeId{0}, facts::MembershipAdopted{{7}, core::Membership::Of(2, 2)});
   EXPECT_EQ(tally.Counts().stored, 1u);
   tally.On(core::NodeId{2},
-           facts::MembershipAdopted{{}, core::Membership::Of(3, 3)});  // it restarts, and knows no better
+           facts::MembershipAdopted{{}, core::Membership::Of(3, 3)});  // n2 restarts with the old membership
   EXPECT_EQ(tally.Counts().stored, 1u);
 }
 

@@ -1,4 +1,4 @@
-// Tiers, `sweep` and `traces` as a user meets them.
+// End-to-end tests of tiers, `sweep` and `traces`.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

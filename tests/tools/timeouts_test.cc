@@ -1,4 +1,4 @@
-// Whether a timeout is shorter than answers take, and what is said of it.
+// Detecting and reporting a timeout that is shorter than replies take.
 #include "tools/experiments/timeouts.h"
 
 #include <chrono>
@@ -46,7 +46,7 @@ TEST(ShortTimeouts, AreNoExcuseForAnythingElse) {
   EXPECT_EQ(SaidOf("raft", Violated("majority-serves", 200ms), {{"election_timeout", "1s..2s"}}), "nobody was served");
 }
 
-// Or a swarm would draw what cannot serve.
+// Otherwise a swarm would draw configurations that cannot serve clients.
 TEST(ShortTimeouts, AreNeverDrawn) {
   for (const auto& [name, protocol] : Catalog()) {
     if (!protocol.needs || !protocol.draw_config) continue;

@@ -1,4 +1,4 @@
-// Verdicts that somebody would act on: whole runs of scenarios as operators write them.
+// Verdicts that an operator would act on, from whole runs of realistic scenarios.
 #include <string>
 
 #include "gmock/gmock.h"
@@ -16,7 +16,7 @@ harness::Result Play(const std::string& scenario, const std::string& more = "") 
   return harness::Faultline("run " FAULTLINE_SOURCE_DIR "/tests/testdata/verdicts/" + scenario + ".txtpb " + more);
 }
 
-// It goes on sending heartbeats, so that the others elect nobody; hearing nobody, it commits nothing.
+// The leader keeps sending heartbeats, so the others start no election. It receives nothing, so it commits nothing.
 TEST(Verdicts, ALeaderThatHearsNobodyMustNotKeepFourOthersFromServing) {
   const harness::Result deaf = Play("deaf_leader");
   EXPECT_EQ(deaf.code, 1) << deaf.out;
@@ -25,7 +25,7 @@ TEST(Verdicts, ALeaderThatHearsNobodyMustNotKeepFourOthersFromServing) {
   EXPECT_EQ(careful.code, 0) << careful.out;
 }
 
-// Elections time out before the votes are there.
+// Elections time out before the votes arrive.
 TEST(Verdicts, ThreeRegionsOfWhichOneIsCutOffNeedTimeoutsAboveARoundTrip) {
   const harness::Result hasty = Play("three_regions", "--seed 1");
   EXPECT_EQ(hasty.code, 1) << hasty.out;
@@ -73,7 +73,7 @@ TEST(Verdicts, TracesOnTheCommandLineReplaceASourceThatIsMissing) {
   }
 }
 
-// The bound that follows from the timeouts is wide; who operates the cluster may want less.
+// The bound derived from the timeouts is generous. An operator may want a tighter one.
 TEST(Verdicts, AScenarioSaysHowLongAnybodyMayWait) {
   const harness::Result strict = Play("three_regions",
                                       "--seed 1 --set cluster.config.election_timeout=1.2s..2.4s "
@@ -82,7 +82,7 @@ TEST(Verdicts, AScenarioSaysHowLongAnybodyMayWait) {
   EXPECT_THAT(strict.out, HasSubstr("the bound is 100ms"));
 }
 
-// Its applications wait for the answers to their exports, as clients wait for theirs.
+// Applications wait for the replies to their exports, just as clients wait for theirs.
 TEST(Verdicts, ExportersAreServedToo) {
   const std::string patient = "--set run.serve_within=20s ";
   const harness::Result deaf = Play("deaf_collector", patient);

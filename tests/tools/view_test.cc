@@ -24,7 +24,7 @@ using testing::HasSubstr;
 
 std::string BytesOf(const std::string& path) { return scenarios::ReadFile(path, 1U << 30U).value_or("no file"); }
 
-// By zlib, which gets a header and misses the checksum at the end.
+// Inflates with zlib, which needs a header added. The checksum that it expects at the end is missing.
 std::string Inflated(const std::string& deflated) {
   const std::string framed = "\x78\x01" + deflated;
   google::protobuf::io::ArrayInputStream bytes(framed.data(), static_cast<int>(framed.size()));

@@ -1,4 +1,4 @@
-// Whatever the threads do, each piece of work is done once, and all of it before anybody goes on.
+// Under any thread schedule, each work item runs once, and all items finish before the caller continues.
 #include "tools/experiments/workers.h"
 
 #include <atomic>
@@ -16,14 +16,14 @@ TEST(Workers, DoEachPieceOnceAndAllBeforeTheyReturn) {
   for (const std::uint32_t jobs : {1u, 2u, 5u}) {
     Workers workers(jobs);
     for (std::size_t count = 0; count < 200; ++count) {
-      std::vector<int> done(count);  // by place: no two threads share one
+      std::vector<int> done(count);  // indexed by item: no two threads share an element
       workers.Do(count, [&](std::size_t place) { ++done[place]; });
       EXPECT_EQ(done, std::vector<int>(count, 1)) << jobs << " jobs";
     }
   }
 }
 
-// Two pieces that wait for each other end only if they are done at the same time.
+// Two items that wait for each other finish only if they run concurrently.
 TEST(Workers, WorkAtTheSameTime) {
   Workers workers(2);
   std::atomic<int> here = 0;

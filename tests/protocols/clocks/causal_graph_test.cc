@@ -1,4 +1,4 @@
-// Causal graphs: what they say is what reachability says, in whatever order they are told.
+// Causal graphs: their answers equal reachability, in whatever order the events are added.
 #include "protocols/clocks/causal_graph.h"
 
 #include <gtest/gtest.h>
@@ -28,7 +28,7 @@ TEST(CausalGraph, AProcessesEventsFollowEachOtherWithoutAWord) {
   EXPECT_EQ(graph.Add({kA, 1}, {}), Added::kKnown);
   EXPECT_EQ(graph.Add({kA, 2}, {}), Added::kKnown);
   EXPECT_EQ(graph.Add({kB, 1}, {{kA, 1}}), Added::kKnown);
-  EXPECT_EQ(graph.HappenedBefore({kA, 1}, {kA, 2}), true) << "founding document F70";
+  EXPECT_EQ(graph.HappenedBefore({kA, 1}, {kA, 2}), true) << "process order is causal order";
   EXPECT_EQ(graph.HappenedBefore({kA, 2}, {kA, 1}), false);
   EXPECT_EQ(graph.HappenedBefore({kA, 1}, {kB, 1}), true);
   EXPECT_EQ(graph.Concurrent({kA, 2}, {kB, 1}), true);
@@ -38,7 +38,7 @@ TEST(CausalGraph, AProcessesEventsFollowEachOtherWithoutAWord) {
 TEST(CausalGraph, NothingIsConcurrentWithItselfOrWithTheUnknown) {
   CausalGraph graph = Empty();
   graph.Add({kA, 1}, {});
-  EXPECT_EQ(graph.Concurrent({kA, 1}, {kA, 1}), false) << "founding document F72";
+  EXPECT_EQ(graph.Concurrent({kA, 1}, {kA, 1}), false) << "no event is concurrent with itself";
   EXPECT_EQ(graph.HappenedBefore({kA, 1}, {kA, 1}), false);
   EXPECT_EQ(graph.Compare({kA, 1}, {kA, 1}), Order::kEqual);
   for (const Dot& unknown : {Dot{kA, 2}, Dot{kA, 0}, Dot{kB, 1}}) {
@@ -54,7 +54,7 @@ TEST(CausalGraph, AnEffectWaitsForItsCauses) {
   CausalGraph graph = Empty();
   EXPECT_EQ(graph.Add({kB, 2}, {{kA, 1}, {kC, 1}}), Added::kWaits);
   EXPECT_EQ(graph.Lacks({kB, 2}), (Dots{{kA, 1}, {kC, 1}, {kB, 1}}));
-  EXPECT_FALSE(graph.Knows({kB, 2})) << "founding document F71";
+  EXPECT_FALSE(graph.Knows({kB, 2})) << "an event waits for its unknown causes";
   EXPECT_EQ(graph.Add({kC, 1}, {}), Added::kKnown);
   EXPECT_EQ(graph.Add({kB, 1}, {}), Added::kKnown);
   EXPECT_EQ(graph.Lacks({kB, 2}), (Dots{{kA, 1}}));
@@ -107,7 +107,7 @@ TEST(CausalGraph, ThoseThatWaitForEachOtherAreTold) {
   EXPECT_FALSE(graph.Knows({kA, 1}) || graph.Knows({kC, 1}));
 }
 
-// Two ways lead to what is missing, and elsewhere two events wait for each other.
+// Two paths lead to one missing event, which is not a cycle. Two other events wait for each other, which is one.
 TEST(CausalGraph, ToWaitForTheSameIsNotToWaitForEachOther) {
   constexpr NodeId kD{3}, kE{4}, kF{5}, kMissing{6};
   CausalGraph graph = Empty();
@@ -121,7 +121,7 @@ TEST(CausalGraph, ToWaitForTheSameIsNotToWaitForEachOther) {
   EXPECT_EQ(graph.Cycle(), (Dots{{kE, 1}, {kF, 1}}));
 }
 
-// A run, and beside each event the set of what happened before it.
+// A random run, with the causal past of each event as a set.
 struct Run {
   static constexpr std::size_t kEvents = 180;
   struct Event {
@@ -166,7 +166,7 @@ Order OrderOf(const Run& run, std::size_t a, std::size_t b) {
   return run.events[b].past[a] ? Order::kBefore : run.events[a].past[b] ? Order::kAfter : Order::kConcurrent;
 }
 
-// Some run, told in some order: nearly as it was, or any.
+// A random run, and an order in which to add its events: nearly the original order, or any order.
 struct Telling {
   harness::Dice dice{*rc::gen::arbitrary<std::uint64_t>()};
   std::uint32_t processes = *rc::gen::element<std::uint32_t>(1, 2, 3, 5, 9, 40);
@@ -219,8 +219,8 @@ RC_GTEST_PROP(CausalGraph, KnowsAnEventAsSoonAsAllThatHappenedBeforeIt, ()) {
   }
 }
 
-// A run in which one event claims an effect of its own as its cause: that and what follows is never known, the rest is,
-// and each of the cycle comes before the next.
+// One event names one of its own effects as a cause. That event and its effects never become known, and all others do.
+// In the reported cycle, each event is an effect of the next.
 RC_GTEST_PROP(CausalGraph, TellsWhoLiesAboutTheOrder, ()) {
   Telling told;
   Run& run = told.run;

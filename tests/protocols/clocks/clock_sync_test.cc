@@ -1,4 +1,4 @@
-// Clock synchronisation: what is claimed is true as long as a majority of servers is honest.
+// Clock synchronisation: the claimed interval contains the true offset as long as a majority of servers is honest.
 #include "protocols/clocks/clock_sync.h"
 
 #include <gtest/gtest.h>
@@ -27,7 +27,7 @@ WallTime Wall(Duration at) { return WallTime{at}; }
 OffsetBounds Bounds(std::int64_t low, std::int64_t high) { return {Duration{low}, Duration{high}}; }
 
 TEST(ClockSync, AnExchangeTellsAnInterval) {
-  // The server is 100 ahead; the question took 3, the answer 7.
+  // The server is 100 ns ahead. The question took 3 ns, the answer 7 ns.
   const auto sample = SampleOf({Local(Duration{10}), Wall(Duration{113}), Wall(Duration{115}), Local(Duration{22})}, 0);
   ASSERT_TRUE(sample);
   EXPECT_EQ(sample->bounds, Bounds(93, 103)) << "RFC 5905: offset 98, delay 10, right to half of that";
@@ -35,7 +35,7 @@ TEST(ClockSync, AnExchangeTellsAnInterval) {
   EXPECT_EQ(sample->At(Local(Duration{1'000'022}), 50), Bounds(42, 154)) << "a thousandth of a second at 50 ppm";
 }
 
-// The upper end was read when we asked, and our clock has drifted since.
+// The upper bound dates from when the question was sent, and the local clock has drifted since.
 TEST(ClockSync, ALongExchangeAges) {
   const auto sample = SampleOf({Local(seconds(10)), Wall(seconds(10)), Wall(seconds(11)), Local(seconds(11))}, 100);
   ASSERT_TRUE(sample);
@@ -44,7 +44,7 @@ TEST(ClockSync, ALongExchangeAges) {
 
 TEST(ClockSync, HalfWayIsTheMiddle) { EXPECT_EQ(Bounds(4, 10).Middle(), Duration{7}); }
 
-// Its clock is slow, and shows 9999 when 10,001 have passed: 9999.9999 in truth.
+// A slow clock shows 9999 ns after 10,001 ns have passed, because it truncates 9999.9999.
 TEST(ClockSync, AReadingHidesPartOfANanosecond) {
   const auto sample = SampleOf({Local(Duration{}), Wall(Duration{}), Wall(Duration{}), Local(Duration{})}, 100);
   ASSERT_TRUE(sample);
@@ -70,7 +70,7 @@ TEST(ClockSync, WhatNoHonestServerCanSayIsNotHeard) {
 TEST(AllowedBy, IsWhatAMajorityVouchesFor) {
   const core::List<OffsetBounds> intervals{Bounds(0, 10), Bounds(5, 15), Bounds(100, 110)};
   EXPECT_EQ(AllowedBy(2, intervals), Bounds(5, 10));
-  EXPECT_EQ(AllowedBy(3, intervals), std::nullopt) << "F85: not the middle of what contradicts itself";
+  EXPECT_EQ(AllowedBy(3, intervals), std::nullopt) << "disjoint intervals are not averaged";
   EXPECT_EQ(AllowedBy(1, intervals), Bounds(0, 110));
   EXPECT_EQ(AllowedBy(1, {}), std::nullopt);
 }
@@ -80,15 +80,16 @@ TEST(AllowedBy, IntervalsThatTouchMeet) {
   EXPECT_EQ(AllowedBy(2, {Bounds(0, 4), Bounds(5, 9)}), std::nullopt);
 }
 
-// A narrow lie that two honest servers cannot rule out; the truth is 8. To ask that all agree would lose it.
+// The true offset is 8. A liar gives a narrow interval that overlaps those of both honest servers. Requiring all three
+// to agree would exclude the true offset.
 TEST(AllowedBy, ALiarThatAgreesWithAllDoesNotNarrowTheClaim) {
   const core::List<OffsetBounds> intervals{Bounds(0, 10), Bounds(3, 12), Bounds(4, 5)};
   EXPECT_EQ(AllowedBy(3, intervals), Bounds(4, 5));
   EXPECT_EQ(AllowedBy(2, intervals), Bounds(3, 10));
 }
 
-// Of five servers two are out of reach, and two of the others lie and agree with the third on a point that is wrong. To
-// believe them would be to believe that a majority of those who answer is honest, which nobody has promised.
+// Two of five servers are unreachable. Two of the others lie, and overlap with the third at a wrong point. Trusting
+// that point would assume that a majority of the responding servers is honest, which is not guaranteed.
 TEST(ClockSync, TheSilenceOfSomeMakesTheClaimWider) {
   ClockSync sync{core::List<core::List<Sample>>(5), 0};
   const auto answer = [&](std::size_t server, Duration offset) {
@@ -104,13 +105,13 @@ TEST(ClockSync, TheSilenceOfSomeMakesTheClaimWider) {
   EXPECT_EQ(sync.Estimate(Local(seconds(1))), (OffsetBounds{milliseconds(99), milliseconds(101)}));
 }
 
-// An exchange that took so long each way, with a server that is so far ahead.
+// An exchange that takes `each_way` in each direction, with a server that is `offset` ahead.
 Exchange Took(Duration at, Duration each_way, Duration offset) {
   const WallTime server = Wall(at + offset + each_way);
   return {Local(at), server, server, Local(at + 2 * each_way)};
 }
 
-// RFC 5905, §10: the quickest of the last eight, until it is so old that a slower one tells more.
+// RFC 5905, §10: use the fastest of the last eight exchanges, until it is so old that a slower one is more precise.
 TEST(ClockSync, AQuickExchangeTellsMore) {
   ClockSync sync{core::List<core::List<Sample>>(1), 100};
   sync.Take(0, Took(seconds(1), milliseconds(9), {}));
@@ -123,7 +124,7 @@ TEST(ClockSync, AQuickExchangeTellsMore) {
   EXPECT_LT(sync.Estimate(Local(seconds(304)))->Width(), milliseconds(20)) << "60 ms of drift have made it worthless";
 }
 
-// A server whose clock was set is believed as soon as its old answers are gone.
+// A server whose clock was stepped is trusted again as soon as its old samples have expired.
 TEST(ClockSync, OldAnswersAreForgotten) {
   ClockSync sync{core::List<core::List<Sample>>(1), 100};
   sync.Take(0, Took(seconds(1), {}, seconds(50)));
@@ -134,13 +135,13 @@ TEST(ClockSync, OldAnswersAreForgotten) {
   EXPECT_EQ(sync.servers[0].size(), ClockSync::kSamples);
 }
 
-// Our clock and the time, a day of today. Nothing is rounded but what is read.
+// The local clock and true time, at a realistic date. Only readings are rounded.
 struct World {
   static constexpr std::int64_t kDrift = 100;  // parts per million at most
 
   Duration truth = std::chrono::hours(24 * 20'000);
   Duration ours{};
-  std::int64_t rest{};  // millionths of a nanosecond that our clock does not show
+  std::int64_t rest{};  // millionths of a nanosecond that the local clock does not show
 
   void Pass(Duration span, std::int64_t rate) {
     truth += span;
@@ -152,13 +153,13 @@ struct World {
 };
 
 enum class Lies : std::uint8_t {
-  kFarApart,  // each liar has a lie of its own, far from the truth and from the others
-  kAgreeing,  // all have the same
-  kNear,      // each exchange has another, which may look true
+  kFarApart,  // each liar has its own offset, far from the truth and from the other liars
+  kAgreeing,  // all liars have the same offset
+  kNear,      // each exchange has a new offset, which may look true
 };
 constexpr Duration kLie = seconds(10);
 
-// How it came out, each time that an estimate was asked for.
+// Counts the estimates by outcome.
 struct Outcomes {
   std::uint64_t right{};
   std::uint64_t unsynchronised{};
@@ -170,8 +171,8 @@ struct Outcomes {
   }
 };
 
-// Servers that are right to their own error, others that lie, some out of reach; delays in both directions, and a clock
-// that drifts. The first ones lie, the last ones are silent.
+// A test case has honest servers (correct within their stated error), lying servers and unreachable ones. Messages are
+// delayed in both directions, and the local clock drifts. The first servers lie, and the last are silent.
 struct Case {
   harness::Dice& dice;
   Lies lies{};
@@ -180,8 +181,8 @@ struct Case {
   ClockSync sync;
   std::vector<bool> answered;
 
-  // Bounds are often reached, since what is right up to there must be right there. Mostly spans in which a clock drifts
-  // by whole nanoseconds, so that one more is the worst that a reading can hide.
+  // Often returns 0 or `most`, to test the bounds themselves. Prefers spans in which a clock drifts by whole
+  // nanoseconds, so that adding one nanosecond gives the worst rounding error.
   Duration UpTo(std::int64_t most) {
     if (dice.OneIn(8)) return Duration{dice.Between(0, most)};
     return Duration{dice.OneIn(3) ? 0 : dice.OneIn(3) ? most : 10'000 * dice.Between(0, most / 10'000)};
@@ -242,8 +243,9 @@ Case AnyCase(harness::Dice& dice, Lies lies) {
   return any;
 }
 
-// With an honest majority never wrong, and synchronised when that has answered. Without one unsynchronised, unless
-// a majority vouches for what is not true: that is what no such scheme can tell (Marzullo & Owicki 1983).
+// With an honest majority the estimate is never wrong, and exists once that majority has answered. Without one the node
+// is unsynchronised, unless a majority agrees on a false time. No such scheme can detect that case (Marzullo & Owicki
+// 1983).
 TEST(ClockSync, AnHonestMajorityIsNeverWrong) {
   harness::Dice dice{20260101};
   std::map<std::pair<Lies, bool>, Outcomes> outcomes;
@@ -278,7 +280,7 @@ TEST(ClockSync, WithoutAMajorityItSaysSo) {
   ClockSync sync{core::List<core::List<Sample>>(3), 100};
   EXPECT_EQ(sync.Estimate(Local(seconds(1))), std::nullopt);
   sync.Take(0, {Local(seconds(1)), Wall(seconds(5)), Wall(seconds(5)), Local(seconds(1) + milliseconds(2))});
-  EXPECT_EQ(sync.Estimate(Local(seconds(2))), std::nullopt) << "F85: one server is nobody's majority";
+  EXPECT_EQ(sync.Estimate(Local(seconds(2))), std::nullopt) << "one server is not a majority";
   sync.Take(1, {Local(seconds(2)), Wall(seconds(9)), Wall(seconds(9)), Local(seconds(2) + milliseconds(2))});
   EXPECT_EQ(sync.Estimate(Local(seconds(3))), std::nullopt) << "they contradict each other";
   sync.Take(2, {Local(seconds(3)), Wall(seconds(7)), Wall(seconds(7)), Local(seconds(3) + milliseconds(2))});
@@ -298,7 +300,7 @@ RC_GTEST_PROP(SlewedClock, NeverGoesBackAndGetsThere, ()) {
     now += passed;
     const WallTime read = clock.Read(Local(now));
     RC_ASSERT(read >= last);
-    // At most 500 ppm faster or slower, and each steering may begin anew with a nanosecond.
+    // At most 500 ppm faster or slower, plus one nanosecond of rounding each time the clock is steered.
     const Duration most = Share(passed, SlewedClock::kSlew, kMillion) + Duration{1};
     RC_ASSERT(read - last >= passed - most && read - last <= passed + most);
     last = read;

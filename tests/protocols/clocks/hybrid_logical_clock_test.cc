@@ -1,4 +1,4 @@
-// Hybrid logical clocks: the clock condition under everything that wall clocks do, and how near they stay.
+// Hybrid logical clocks: the clock condition holds however wall clocks behave, and timestamps stay near wall time.
 #include "protocols/clocks/hybrid_logical_clock.h"
 
 #include <gtest/gtest.h>
@@ -29,12 +29,12 @@ TEST(HybridClock, CountsWhileTheWallClockStandsOrIsSetBack) {
   EXPECT_EQ(clock.Tick(kSelf, At(100)), Stamp(100, 0));
   EXPECT_EQ(clock.Tick(kSelf, At(100)), Stamp(100, 1));
   EXPECT_EQ(clock.Tick(kSelf, At(60)), Stamp(100, 2));
-  EXPECT_EQ(clock.Tick(kSelf, At(101)), Stamp(101, 0)) << "F80: the count begins anew";
+  EXPECT_EQ(clock.Tick(kSelf, At(101)), Stamp(101, 0)) << "the count restarts at 0";
 }
 
 TEST(HybridClock, AMessageOfThePastCountsAsAnEvent) {
   HybridClock clock{Stamp(100, 1), {}};
-  EXPECT_EQ(clock.Receive(kSelf, Stamp(60, 7, kOther), At(51), kFar), Stamp(100, 2)) << "F79: never back to 100.0";
+  EXPECT_EQ(clock.Receive(kSelf, Stamp(60, 7, kOther), At(51), kFar), Stamp(100, 2)) << "never back to 100.0";
 }
 
 TEST(HybridClock, AMessageOfTheFutureIsFollowed) {
@@ -47,12 +47,13 @@ TEST(HybridClock, AMessageOfTheFutureIsFollowed) {
 
 TEST(HybridClock, WhoIsTooFarAheadIsNotFollowed) {
   HybridClock clock{Stamp(100, 0), {}};
-  EXPECT_EQ(clock.Receive(kSelf, Stamp(211, 0, kOther), At(110), Duration{100}), std::nullopt) << "F81";
+  EXPECT_EQ(clock.Receive(kSelf, Stamp(211, 0, kOther), At(110), Duration{100}), std::nullopt)
+      << "the sender is too far ahead";
   EXPECT_EQ(clock.Tick(kSelf, At(111)), Stamp(111, 0));
   EXPECT_EQ(clock.Receive(kSelf, Stamp(211, 0, kOther), At(111), Duration{100}), Stamp(211, 1));
 }
 
-// Whatever is sent, and in small steps, too: clocks that follow each other do not run away together (F81).
+// Clocks that follow each other cannot run away from wall time together, not even in small steps.
 TEST(HybridClock, NobodyIsDraggedFurtherThanClocksMayBeApart) {
   harness::Dice dice{20260101};
   HybridClock clock;
@@ -83,7 +84,7 @@ TEST(HybridClock, AnotherLifeBeginsWhereTheLastOneMayHaveCome) {
   HybridClock next{{}, clock.reserved};  // all that is durable
   next.Restart();
   const HybridTime first = next.Tick(kSelf, At(10));  // and the wall clock was set back
-  EXPECT_LT(last, first) << "F82";
+  EXPECT_LT(last, first) << "timestamps rise across a restart";
   EXPECT_EQ(first, Stamp(1'501, 0));
   EXPECT_EQ(next.Outgrown(At(10), Duration{500}), At(1'501)) << "not to be sent before more is reserved";
   next.Reserve(At(1'501));
@@ -95,17 +96,17 @@ TEST(HybridClock, TimestampsOfDifferentNodesAreNeverEqual) { EXPECT_LT(Stamp(1, 
 // An event as an omniscient observer sees it.
 struct Event {
   HybridTime stamp;
-  WallTime known{};       // the highest reading among it and what happened before it
-  std::uint32_t chain{};  // how many events with its reading, each before the next, come before it
+  WallTime known{};       // the highest wall-clock reading of this event and its causal past
+  std::uint32_t chain{};  // the length of the longest causal chain of earlier events with the same `wall`
 
-  // What an event owes to one right before it; together these are happened-before.
+  // Call these for each direct predecessor. Together they compute `known` and `chain` over happened-before.
   void Follow(const Event& cause) { known = std::max(known, cause.known); }
   void Count(const Event& cause) {
     if (cause.stamp.wall == stamp.wall) chain = std::max(chain, cause.chain + 1);
   }
 };
 
-// Messages under way: received in any order, some twice, some never.
+// Messages in flight. They are received in any order, some twice, some never.
 struct Air {
   std::vector<Event> messages;
   std::uint64_t lost = 0, twice = 0;
@@ -131,14 +132,14 @@ struct Air {
   }
 };
 
-// Five nodes whose wall clocks are anywhere within `kSkew` of the truth, run fast or slow, and jump. They crash, and
-// come back with what is durable.
+// Five nodes whose wall clocks stay within `kSkew` of true time, but run fast or slow and jump. The nodes crash, and
+// restart with their durable state.
 constexpr Duration kSkew = milliseconds(20), kAhead = milliseconds(50);
 struct Storm {
   struct Process {
     HybridClock clock;
     Duration skew{};
-    Event last;  // in any life
+    Event last;  // across all incarnations
   };
   std::vector<Process> processes = std::vector<Process>(5);
   Air air;
@@ -171,7 +172,7 @@ struct Storm {
   void Restart(Process& process) {
     process.clock = {{}, process.clock.reserved};
     process.clock.Restart();
-    // The next timestamp is above all that may have been reserved, by the nanosecond that a count that ran out carries.
+    // The next timestamp exceeds the reserved bound by one nanosecond, the carry of an exhausted count.
     process.last.known = std::max(process.last.known, process.clock.reserved + Duration{1});
     ++restarts;
   }
@@ -191,7 +192,7 @@ struct Storm {
       event.stamp = process.clock.Tick(self, wall);
     }
     if (const auto until = process.clock.Outgrown(wall, kAhead)) {
-      if (dice.OneIn(16)) {  // a crash before that is durable: nobody has heard of the event
+      if (dice.OneIn(16)) {  // crash before the write is durable: no other node has seen the event
         ++cut_short;
         return Restart(process);
       }
@@ -199,7 +200,7 @@ struct Storm {
     }
     event.Count(process.last);
     if (receives) event.Count(message);
-    // Timestamps are in a total order, so this along each edge is the clock condition.
+    // Timestamps are totally ordered, so checking each edge checks the clock condition.
     ASSERT_LT(process.last.stamp, event.stamp) << "e before f, and hlc(e) < hlc(f)";
     ASSERT_TRUE(!receives || message.stamp < event.stamp) << "sent before it is received";
     ASSERT_NO_FATAL_FAILURE(JudgeReading(event, wall));
@@ -245,8 +246,8 @@ TEST(HybridClock, KeepsTheClockConditionInAStorm) {
   }
 }
 
-// The paper's own setting (HLC14, Corollary 3): clocks are within `kApart` ticks of each other, and each has gone on
-// between any two events of its node. Then no count is above N (kApart + 1).
+// The paper's own setting (HLC14, Corollary 3): clocks are within `kApart` ticks of each other, and each clock advances
+// between any two events of its node. Then no count exceeds N (kApart + 1).
 TEST(HybridClock, TheCountStaysWithinThePapersBound) {
   constexpr std::uint32_t kNodes = 6, kApart = 10, kBound = kNodes * (kApart + 1);
   struct Process {
@@ -255,7 +256,7 @@ TEST(HybridClock, TheCountStaysWithinThePapersBound) {
   };
   std::vector<Process> processes(kNodes);
   harness::Dice dice{20260101};
-  HybridTime latest;  // the message that everybody receives: the worst case
+  HybridTime latest;  // the message that every node receives: the worst case
   std::uint32_t most = 0;
   const std::uint64_t wanted = harness::TrialSize("FAULTLINE_EVENTS", 100'000);
   std::int64_t now = 1'000;

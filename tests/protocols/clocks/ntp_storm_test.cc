@@ -1,5 +1,5 @@
-// NTP in whole clusters: in storms every rule holds, whoever of a minority lies; and clusters with one thing wrong,
-// with what it costs.
+// NTP in whole clusters. Every invariant holds in storms, whichever minority of servers lies. Further tests inject a
+// single fault and measure its cost.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -77,7 +77,7 @@ sim::Report Play(const sim::Plan& plan, const ntp::Config& config, std::uint64_t
                                  invariants::NotPromised(facts::PromiseOf(config)));
 }
 
-// Of every size, as configured and at random; and each rule has something to judge.
+// Runs clusters of every size, with fixed and with random configurations. Each invariant must make some checks.
 TEST(NtpStorm, EveryRuleHolds) {
   std::map<std::string, std::uint64_t> judged;
   std::map<std::string, std::uint64_t> announced;
@@ -101,7 +101,7 @@ TEST(NtpStorm, EveryRuleHolds) {
       << "where half of the servers, or its own clock, had misled it";
 }
 
-// It writes nothing, so that is all that the host can spoil.
+// NTP writes nothing, so ignoring a message is the only bug that the host can plant.
 TEST(NtpStorm, WhatIsIgnoredIsFound) {
   for (const int message : {0, 1}) {
     const auto violation = Play(Storm(Of(5)), Of(5), 1, {.ignore_message = message}).violation;
@@ -110,9 +110,9 @@ TEST(NtpStorm, WhatIsIgnoredIsFound) {
   }
 }
 
-// --- clusters with one thing wrong ------------------------------------------------------------------------
+// --- clusters with a single fault -------------------------------------------------------------------------
 
-// What nodes claimed, and when.
+// Records each node's claims and their times.
 struct Watch : harness::Witness<ntp::Node> {
   struct Claim {
     Duration at{};
@@ -129,7 +129,7 @@ struct Watch : harness::Witness<ntp::Node> {
     if (const auto* f = std::get_if<facts::TimeClaimed>(&fact)) claims[node].push_back({now, f->time});
     if (std::get_if<facts::ClockUnsynchronised>(&fact)) doubts[node].push_back(now);
   }
-  // The first from then on.
+  // The node's first claim at or after `at`.
   const Claim& After(NodeId node, Duration at) const {
     const auto& of_node = claims.at(node);
     return *std::find_if(of_node.begin(), of_node.end(), [at](const Claim& claim) { return claim.at >= at; });
@@ -144,7 +144,7 @@ struct Watch : harness::Witness<ntp::Node> {
   }
 };
 
-// References are right to a millisecond, a packet takes 1 ms to 5 ms.
+// Reference clocks are accurate to a millisecond. A packet takes 1 ms to 5 ms.
 sim::Plan Calm(Duration length) {
   sim::Plan plan;
   plan.nodes = 5;
@@ -176,7 +176,8 @@ TEST(NtpCluster, WhereNothingIsWrongTheTimeIsKnownAtOnceAndToARoundTrip) {
   }
 }
 
-// Whom nobody reaches knows it for eight polls more, less and less well, and then says that he does not.
+// An isolated node keeps claiming a time for eight more polls, with growing error. Then it reports that it is
+// unsynchronised.
 TEST(NtpCluster, WhoIsCutOffSaysSoAndKnowsAgainAtTheFirstAnswers) {
   sim::Plan plan = Calm(20s);
   plan.faults = {{"partition", 5s, {}, sim::Latency::Uniform(5s, 5s), {"n1"}, {}}};
@@ -195,7 +196,7 @@ TEST(NtpCluster, WhoIsCutOffSaysSoAndKnowsAgainAtTheFirstAnswers) {
   }
 }
 
-// What nobody can do anything about: a majority of liars who agree. Fewer make no claim wrong.
+// No protocol can withstand a majority of liars that agree. A minority never makes a claim wrong.
 TEST(NtpCluster, AMinorityOfLiarsMakesNoClaimWrong) {
   const auto wrong = [](const std::vector<std::string>& liars) {
     std::uint64_t count = 0;

@@ -1,5 +1,5 @@
-// NTP, one node on the bench: which answers count, what is claimed from them, and how the clock that others read is
-// steered. ntp_storm_test.cc plays whole clusters.
+// Unit tests of one NTP node: which answers count, which interval it claims, and how it steers the clock that
+// applications read. ntp_storm_test.cc runs whole clusters.
 #include "protocols/clocks/ntp.h"
 
 #include <gtest/gtest.h>
@@ -25,7 +25,7 @@ using core::WallTime;
 
 constexpr NodeId kSelf{4};  // of five nodes, of which the first three are servers
 
-// One node, its clocks, and what its last step did.
+// One node, its clocks, and the effects of its last step.
 struct Bench {
   struct Clocks final : core::Clocks {
     Duration now = 1s;
@@ -59,7 +59,7 @@ struct Bench {
     node = {};
     Step([this](auto& env) { node.Start(env); });
   }
-  // After so long.
+  // Advances the clock by `after`, then polls.
   void Poll(Duration after = 200ms) {
     clocks.now += after;
     Step([this](auto& env) { node.On(Node::Timer::kPoll, env); });
@@ -67,7 +67,7 @@ struct Bench {
   void Hear(std::uint32_t from, std::uint64_t number, const WallInterval& time) {
     Step([&](auto& env) { node.On(NodeId{from}, Answer{number, time}, env); });
   }
-  // The server is so far ahead of our clock, to a millisecond. It took no time to ask it.
+  // An instant answer from a server that is `ahead` of the local clock, with an error of one millisecond.
   void Hear(std::uint32_t from, Duration ahead) {
     const WallTime time{clocks.now + ahead};
     Hear(from, node.question, {time - 1ms, time + 1ms});
@@ -76,7 +76,7 @@ struct Bench {
     Step([this](auto& env) { node.On(RequestId{}, Request{}, env); });
     return effects.replied.at(0).reply.result;
   }
-  // Of the last step; null: it said no such thing.
+  // The fact of type F that the last step announced, or null.
   template <class F>
   const F* Announced() const {
     for (const auto& fact : effects.announced) {
@@ -84,7 +84,7 @@ struct Bench {
     }
     return nullptr;
   }
-  // Between which two distances ahead of our clock the right time is claimed to be. Readings hide a nanosecond or two.
+  // The claimed interval, as offsets from the local clock. Clock readings hide a nanosecond or two.
   std::pair<Duration, Duration> Claimed() const {
     const auto* claim = Announced<facts::TimeClaimed>();
     if (claim == nullptr) return {};
@@ -129,7 +129,7 @@ TEST(Ntp, WhoHasNoReferenceSaysNothing) {
   EXPECT_TRUE(bench.effects.announced.empty());
 }
 
-// RFC 5905, §8: bogus, and duplicates.
+// RFC 5905, §8: bogus and duplicate packets.
 TEST(Ntp, OnlyTheFirstAnswerToTheLastQuestionCounts) {
   Bench bench;
   const std::uint64_t first = bench.node.question;
@@ -146,7 +146,7 @@ TEST(Ntp, OnlyTheFirstAnswerToTheLastQuestionCounts) {
   EXPECT_EQ(bench.node.sync.servers[0].size(), 1u);
 }
 
-// Our clock has begun anew, so it would date the answer wrongly.
+// The local clock restarted with the node, so the node would give the answer a wrong timestamp.
 TEST(Ntp, AnAnswerToAnEarlierLifeIsNone) {
   Bench bench;
   const std::uint64_t question = bench.node.question;
@@ -166,9 +166,9 @@ TEST(Ntp, WhatNoClockCanSayIsNotHeard) {
   EXPECT_EQ(bench.Announced<facts::TimeHeard>(), nullptr);
 }
 
-// --- what is claimed ----------------------------------------------------------------------------------------
+// --- the claimed interval -----------------------------------------------------------------------------------
 
-// F85: a majority of all servers, and not of those who answer.
+// The quorum is a majority of all servers, not of the servers that answer (mutant F85a).
 TEST(Ntp, OneServerIsNobody) {
   Bench bench;
   bench.Hear(0, 50ms);
@@ -189,7 +189,7 @@ TEST(Ntp, TwoThatContradictEachOtherAreNobodyUntilAThirdSays) {
   EXPECT_EQ(bench.Claimed(), Ends(50ms, 51ms)) << "what two of the three allow";
 }
 
-// It was narrower when it was heard: at 1000 ppm a second makes a millisecond of doubt, either way.
+// The interval widens with age: at 1000 ppm, by one millisecond on each side every second.
 TEST(Ntp, AClaimGrowsOldByDrift) {
   Bench bench;
   for (const std::uint32_t server : {0, 1, 2}) bench.Hear(server, 50ms);
@@ -223,14 +223,14 @@ TEST(Ntp, AnotherLifeKnowsNothing) {
   EXPECT_FALSE(bench.Ask());
 }
 
-// --- the clock that others read -------------------------------------------------------------------------------
+// --- the clock that applications read -------------------------------------------------------------------------
 
 TEST(Ntp, TheFirstTimeIsTakenAtOnceAndOthersBySmallSteps) {
   Bench bench;
   for (const std::uint32_t server : {0, 1}) bench.Hear(server, 1h);
   const auto reading = [&] { return bench.Ask()->reading - WallTime{bench.clocks.now}; };
   EXPECT_EQ(reading(), 1h);
-  // All servers agree that it is an hour less: the claim is right at once, the clock takes its time (F84).
+  // All servers agree that it is an hour earlier. The claim changes immediately, but the clock slews (mutant F84).
   for (int polls = 0; polls < 8; ++polls) {
     bench.Poll();
     for (const std::uint32_t server : {0, 1, 2}) bench.Hear(server, 0h);

@@ -1,4 +1,4 @@
-// Vector clocks: their laws, and that they tell exactly what happened before what.
+// Vector clocks: their algebraic laws, and that they capture happened-before exactly.
 #include "protocols/clocks/vector_clock.h"
 
 #include <gtest/gtest.h>
@@ -28,7 +28,7 @@ VectorClock AnyClock() {
 }
 
 TEST(VectorClock, WhoIsNotNamedHasCountedNothing) {
-  EXPECT_EQ(Of({{0, 0}}), VectorClock{}) << "founding document F61";
+  EXPECT_EQ(Of({{0, 0}}), VectorClock{}) << "an absent entry equals 0";
   EXPECT_EQ(Of({{2, 1}})[NodeId{0}], 0u);
   EXPECT_EQ(Compare(Of({{0, 0}, {1, 2}}), Of({{1, 2}})), Order::kEqual);
 }
@@ -44,7 +44,7 @@ TEST(VectorClock, JoiningCountsNoEvent) {
   VectorClock clock = Of({{0, 3}, {1, 1}});
   clock.Join(clock);
   clock.Join(Of({{0, 2}}));
-  EXPECT_EQ(clock, Of({{0, 3}, {1, 1}})) << "founding document F63";
+  EXPECT_EQ(clock, Of({{0, 3}, {1, 1}})) << "a merge is not an event";
   EXPECT_EQ(clock.Tick(NodeId{1}), 2u);
   EXPECT_EQ(clock.Tick(NodeId{9}), 1u);
   EXPECT_EQ(core::Text(clock), "[n0:3 n1:2 n9:1]");
@@ -54,20 +54,20 @@ RC_GTEST_PROP(VectorClock, JoinIsAJoin, ()) {
   harness::ForEachCase(100, [] { harness::ExpectMergeLaws(AnyClock(), AnyClock(), AnyClock()); });
 }
 
-// Each event continues its process's clock, and a message brings its sender's. What happened before is kept beside
-// that as a set of events.
+// Each event advances its process's clock, and a message carries its sender's clock. As the reference, the test keeps
+// each event's causal past as a set.
 RC_GTEST_PROP(VectorClock, TellsExactlyWhatHappenedBefore, ()) {
   constexpr std::size_t kEvents = 60;
   struct Event {
     VectorClock clock;
-    std::bitset<kEvents> past;  // and itself
+    std::bitset<kEvents> past;  // includes the event itself
   };
   std::vector<Event> events;
   std::vector<Event> processes(4);
   for (std::size_t i = 0; i < kEvents; ++i) {
     const auto node = *rc::gen::inRange<std::uint32_t>(0, 4);
     Event& process = processes[node];
-    if (!events.empty() && *rc::gen::arbitrary<bool>()) {  // it receives what some event sent
+    if (!events.empty() && *rc::gen::arbitrary<bool>()) {  // receive a message from an earlier event
       const Event& sent = events[*rc::gen::inRange<std::size_t>(0, events.size())];
       process.clock.Join(sent.clock);
       process.past |= sent.past;

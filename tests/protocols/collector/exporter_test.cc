@@ -1,4 +1,4 @@
-// What an exporter sends and drops when spans come faster than they leave.
+// Which spans an exporter sends and which it drops when spans arrive faster than it can export them.
 #include "protocols/collector/exporter.h"
 
 #include <gmock/gmock.h>
@@ -20,7 +20,7 @@ namespace {
 using namespace std::chrono_literals;
 using ::testing::ElementsAre;
 
-// One collector, whose answers the test gives.
+// The exporter's environment: one collector, whose replies the test supplies.
 struct Surroundings {
   static core::NodeId self() { return core::NodeId{3}; }
   struct Config {
@@ -45,7 +45,7 @@ struct Surroundings {
   std::map<facts::DropReason, std::vector<core::Fingerprint>> dropped;
   std::size_t confirmed = 0;
   core::Duration time{};
-  std::map<ApplicationTimer::Kind, core::Between> armed;  // the last time
+  std::map<ApplicationTimer::Kind, core::Between> armed;  // the latest arming of each timer
 
  private:
   Config config_;
@@ -57,7 +57,7 @@ tracing::Batch Recorded(std::size_t spans) {
   return tracing::EncodeSpans(tracing::Service::Named("shop"), generated);
 }
 
-// Answers "ok" until nothing is under way.
+// Replies "ok" until no export is in flight.
 std::vector<std::size_t> Drain(Exporter& exporter, Surroundings& env) {
   std::vector<std::size_t> sizes;
   while (exporter.busy()) {
@@ -67,7 +67,7 @@ std::vector<std::size_t> Drain(Exporter& exporter, Surroundings& env) {
   return sizes;
 }
 
-// 2048 spans may wait.
+// The queue holds 2048 spans.
 TEST(Exporter, ABatchLargerThanTheQueueLeavesWhenNothingIsUnderWay) {
   Surroundings env;
   Exporter exporter;
@@ -80,7 +80,7 @@ TEST(Exporter, ABatchLargerThanTheQueueLeavesWhenNothingIsUnderWay) {
 TEST(Exporter, OnlySpansThatFindNoRoomAreDropped) {
   Surroundings env;
   Exporter exporter;
-  exporter.Enqueue(Recorded(10), 0, env);  // leaves at once
+  exporter.Enqueue(Recorded(10), 0, env);  // is sent immediately
   exporter.Enqueue(Recorded(1500), 0, env);
   const tracing::Batch last = Recorded(600);
   exporter.Enqueue(last, 0, env);
@@ -115,7 +115,7 @@ TEST(Exporter, AnExportThatIsRefusedForGoodIsDroppedAndNeverSentAgain) {
   EXPECT_EQ(exporter.held(), 2u);
 }
 
-// OTLP specification, "Throttling". By itself it would wait from 2.5s to 7.5s.
+// OTLP specification, "Throttling". The exporter's own backoff would be 2.5s to 7.5s.
 TEST(Exporter, WaitsNoLessThanACollectorAsksFor) {
   const std::vector<std::pair<core::Duration, core::Between>> cases{
       {0s, {2500ms, 7500ms}}, {5s, {5s, 7500ms}}, {30s, {30s, 30s}}};
@@ -165,7 +165,7 @@ TEST(Exporter, APauseThatEndsAtTheDeadlineIsTheEnd) {
   EXPECT_EQ(env.sent.size(), 1u);
 }
 
-// What is sent is what the summaries say.
+// The encoded bytes of a truncated batch match its span summaries.
 TEST(Exporter, TheFirstSpansOfABatchAreABatch) {
   const auto request = tracing::ParseJson(
       R"({"resourceSpans":[{"resource":{"attributes":[{"key":"service.name","value":{"stringValue":"shop"}}]},

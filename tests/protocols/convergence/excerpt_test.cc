@@ -32,7 +32,7 @@ CausalContext WithSomeMore(CausalContext context) {
   return context;
 }
 
-// The nodes of which the two do not know the same, as one finds them who compares digests level by level.
+// The nodes for which the two contexts differ, found by comparing digests level by level.
 core::List<Range> Differing(const CausalContext& a, const CausalContext& b) {
   core::List<Range> differ{Range::Of(kNodes)};
   for (std::uint32_t level = differ.front().level;; --level) {

@@ -1,4 +1,4 @@
-// Lattices: values that merge alike whoever merges them, and records made of them.
+// Lattices: values that merge to the same result on every node, and records made of such values.
 #include "protocols/convergence/lattice.h"
 
 #include <gtest/gtest.h>
@@ -30,7 +30,7 @@ TEST(LastWritten, TheLaterStandsWhicheverIsFirst) {
 TEST(LastWritten, ATieGoesToTheNodeAndThenToTheDot) {
   const Register one{At(1, 1), "one"}, two{At(1, 2), "two"};
   EXPECT_EQ(Joined(one, two), two);
-  EXPECT_EQ(Joined(two, one), two) << "F55: not to the second argument, or they swap for ever";
+  EXPECT_EQ(Joined(two, one), two) << "if the second argument won ties, replicas would swap forever";
   const Register first{At(1, 1, 1), "first"}, second{At(1, 1, 2), "second"};
   EXPECT_EQ(Joined(second, first), second);
 }
@@ -77,8 +77,8 @@ TEST(SetOnce, WhoContradictsIsNotForgotten) {
 TEST(MapOf, AKeyThatIsNotThereHasTheLeastValue) {
   MapOf<int, Max<int>> zero, nothing;
   zero.JoinAt(1, {0});
-  EXPECT_EQ(zero, nothing) << "F61";
-  zero.entries[1];  // as hostile bytes might have it
+  EXPECT_EQ(zero, nothing) << "an absent entry equals 0";
+  zero.entries[1];  // as malformed input might decode
   EXPECT_TRUE(nothing.Covers(zero));
   EXPECT_EQ(Joined(nothing, zero), nothing);
   zero.JoinAt(1, {4});
@@ -86,7 +86,7 @@ TEST(MapOf, AKeyThatIsNotThereHasTheLeastValue) {
   EXPECT_EQ(Joined(zero, nothing), zero);
 }
 
-// --- all of them, and a record of all -----------------------------------------------------------------
+// --- all lattices, and a record that combines them ----------------------------------------------------
 
 struct Record {
   Register name;
@@ -102,7 +102,7 @@ struct Record {
 };
 static_assert(Mergeable<Record> && !Mergeable<int>);
 
-// Stamps that are given once: what is written is a function of them.
+// A register with unique stamps: the value is a function of the stamp.
 Register AnyRegister() {
   if (AnyBelow(4) == 0) return {};
   const auto time = AnyBelow(3);
@@ -110,7 +110,7 @@ Register AnyRegister() {
   const auto number = 1 + AnyBelow<std::uint64_t>(2);
   return {At(time, node, number), core::Text(At(time, node, number))};
 }
-// And that are not.
+// A register whose stamp may be reused for different values.
 Register AnyRegisterOfLiars() { return {At(AnyBelow(2), 0), std::string(1, static_cast<char>('a' + AnyBelow(3)))}; }
 SetOnce<int> AnySetOnce() {
   SetOnce<int> once;
@@ -143,7 +143,7 @@ TEST(Lattice, EachFieldOfARecordHasItsOwnWinner) {
   one.fields.JoinAt(1, {At(1, 1), "old"});
   two.fields.JoinAt(1, {At(2, 2), "new"});
   const Record both = Joined(one, two);
-  EXPECT_EQ(both, Joined(two, one)) << "F56";
+  EXPECT_EQ(both, Joined(two, one)) << "the join is commutative";
   EXPECT_EQ(both.name.value, "one");
   EXPECT_EQ(both.highest.value, 9);
   EXPECT_EQ(both.tags.elements, (core::Set<int>{1, 2, 3}));

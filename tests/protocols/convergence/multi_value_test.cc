@@ -1,5 +1,5 @@
-// A machine that keeps siblings, and the store of its updates: the same as the value siblings.h, taken apart into
-// updates that travel one by one.
+// A state machine that keeps siblings, and the store of its updates. They must behave like the value type of
+// siblings.h, although their updates travel one by one.
 #include "protocols/convergence/multi_value.h"
 
 #include <gtest/gtest.h>
@@ -66,7 +66,7 @@ TEST(MultiValue, WhatARemovalHadNotSeenIsThere) {
   EXPECT_TRUE(machine.values.empty());
 }
 
-// A resolver of the user's own.
+// A user-defined resolver.
 struct Greatest {
   std::uint64_t operator()(std::span<const Versioned<std::uint64_t>> siblings) const {
     const auto less = [](const auto& a, const auto& b) { return a.value < b.value; };
@@ -85,7 +85,7 @@ TEST(MultiValue, TakesAnyResolver) {
 
 // --- its store -----------------------------------------------------------------------------------
 
-// A replica, and beside it the value: what is written here is written to both.
+// A replica, and the value type as its reference. Each write goes to both.
 struct Writer {
   core::NodeId node;
   Store<MultiValue> store;
@@ -142,7 +142,7 @@ TEST(SiblingUpdates, ManyWritersThroughOneNodeStayApart) {
   const auto second = a.Write({Op::kPut, 7, 2});
   Writer b{core::NodeId{1}, {}, {}};
   b.Take(second);
-  EXPECT_EQ(b.store.Take(first), News::kSuperseded) << "B121: a dot, not a vector of nodes, tells";
+  EXPECT_EQ(b.store.Take(first), News::kSuperseded) << "its dot shows that it is superseded";
   EXPECT_EQ(b.Standing(7), Values{2});
 }
 
@@ -151,7 +151,7 @@ TEST(SiblingUpdates, WhatSupersedesAnUpdateSupersedesAllThatItDid) {
   const auto first = a.Write({Op::kPut, 7, 1});
   b.Take(first);
   const auto second = b.Write({Op::kPut, 7, 2});
-  c.Take(second);  // and has never heard of the first
+  c.Take(second);  // c has never received the first
   const auto third = c.Write({Op::kPut, 7, 3});
   d.Take(third);
   EXPECT_EQ(d.store.Take(first), News::kSuperseded);
@@ -175,7 +175,7 @@ TEST(SiblingUpdates, ARemovalTravelsAsAnUpdateUntilItIsForgotten) {
   EXPECT_EXIT(b.store.Forget(removal.dot), testing::ExitedWithCode(70), "CHECK");
 }
 
-// Replicas write, remove and tell each other single updates, in any order and more than once.
+// Replicas write, remove and exchange single updates, in any order and with duplicates.
 RC_GTEST_PROP(SiblingUpdates, StandAsTheValueSays, ()) {
   harness::ForEachCase(10, [] {
     std::vector<Writer> replicas;
@@ -199,7 +199,7 @@ RC_GTEST_PROP(SiblingUpdates, StandAsTheValueSays, ()) {
   });
 }
 
-// The same by deltas, a few updates at a time, and then the context.
+// The same with deltas: a few updates at a time, and then the context.
 RC_GTEST_PROP(SiblingUpdates, WhoIsToldAllThatHeLacksHasTheSame, ()) {
   harness::ForEachCase(10, [] {
     std::vector<Writer> replicas;

@@ -1,4 +1,4 @@
-// Resolvers: what siblings come to is a function of which they are, and what is written of it ends the conflict.
+// Resolvers: the resolved value depends only on the set of siblings, and writing it back ends the conflict.
 #include "protocols/convergence/resolvers.h"
 
 #include <gtest/gtest.h>
@@ -19,7 +19,7 @@ using harness::At;
 using harness::BrokenLaw;
 using harness::Resolution;
 
-// --- resolvers of users, some of them wrong ------------------------------------------------------------
+// --- user-defined resolvers, some of them wrong --------------------------------------------------------
 
 template <class T>
 using Of = std::span<const Versioned<T>>;
@@ -34,7 +34,7 @@ std::uint64_t Sum(Of<std::uint64_t> siblings) {
   for (const auto& sibling : siblings) sum += sibling.value;
   return sum;
 }
-// The middle one. Fine to look at, but a middle of middles is something else.
+// The median. It works as a view, but a median of medians differs from the median.
 std::uint64_t Median(Of<std::uint64_t> siblings) {
   std::multiset<std::uint64_t> values;
   for (const auto& sibling : siblings) values.insert(sibling.value);
@@ -51,7 +51,7 @@ struct Record {
 static_assert(ResolverOf<LastWriterWins, std::string> && ResolverOf<FieldWise, Record>);
 static_assert(ResolverOf<decltype(Highest), std::uint64_t> && !ResolverOf<decltype(Highest), int>);
 
-// --- stories ---------------------------------------------------------------------------------------------
+// --- examples --------------------------------------------------------------------------------------------
 
 template <class T>
 Versioned<T> Written(std::int64_t time, std::uint32_t node, T value, std::uint64_t number = 1) {
@@ -60,7 +60,7 @@ Versioned<T> Written(std::int64_t time, std::uint32_t node, T value, std::uint64
 
 using Store = SiblingStore<std::uint32_t, std::uint64_t>;
 
-// Three replicas, each with a write of its own to key 7; node 1's has the latest time.
+// Three replicas that each wrote key 7. Node 1's write has the latest timestamp.
 struct Conflict : testing::Test {
   Store a, b, c;
   void SetUp() override {
@@ -90,7 +90,7 @@ TEST(Resolvers, TheLastWriterWinsWhicheverCameFirst) {
 TEST(Resolvers, ATieGoesToTheNodeAndThenToTheDot) {
   const auto one = Written<std::string>(1, 1, "one"), two = Written<std::string>(1, 2, "two");
   EXPECT_EQ(View(Siblings<std::string>{one, two}, LastWriterWins{}), "two");
-  EXPECT_EQ(View(Siblings<std::string>{two, one}, LastWriterWins{}), "two") << "F55";
+  EXPECT_EQ(View(Siblings<std::string>{two, one}, LastWriterWins{}), "two") << "the order does not matter";
   const auto first = Written<std::string>(1, 1, "first", 1), second = Written<std::string>(1, 1, "second", 2);
   EXPECT_EQ(View(Siblings<std::string>{second, first}, LastWriterWins{}), "second");
 }
@@ -112,7 +112,7 @@ TEST_F(Conflict, CausalityComesBeforeTheClock) {
   Meet(a, b);
   a.Write(7, a.Seen(7), At(6, 0, 2), 60);
   Meet(a, b);
-  EXPECT_EQ(View(b.At(7), LastWriterWins{}), 60u) << "F58: whose writer has read 90, whose clock is ahead";
+  EXPECT_EQ(View(b.At(7), LastWriterWins{}), 60u) << "60 supersedes 90 despite its earlier timestamp";
 }
 
 TEST_F(Conflict, AViewWritesNothing) {
@@ -129,9 +129,9 @@ TEST_F(Conflict, WhatIsWrittenOfItSupersedesAllOfThem) {
   const auto written = WriteResolved(a, 7u, At(10, 0, 2), LastWriterWins{});
   ASSERT_TRUE(written);
   EXPECT_EQ(written->value, 90u);
-  EXPECT_EQ(core::Text(written->version.past), "CausalContext{[n0:1 n1:1] []}") << "F57, F125: the loser's too";
+  EXPECT_EQ(core::Text(written->version.past), "CausalContext{[n0:1 n1:1] []}") << "includes the loser";
   Meet(a, b);
-  EXPECT_EQ(b.At(7).size(), 1u) << "F57: no new conflict with whoever has the loser";
+  EXPECT_EQ(b.At(7).size(), 1u) << "no new conflict with a replica that has the loser";
   Meet(a, c);
   EXPECT_EQ(c.At(7).size(), 2u) << "but what it had not seen is one";
 }
@@ -151,7 +151,7 @@ TEST_F(Conflict, AsOftenAsItIsResolvedAValueStaysAValue) {
     WriteResolved(a, 7u, At(10, 0, round), Highest);
     WriteResolved(b, 7u, At(10, 1, round), Highest);
     Meet(a, b);
-    for (const auto& sibling : a.At(7)) EXPECT_EQ(sibling.value, 90u) << "F59";
+    for (const auto& sibling : a.At(7)) EXPECT_EQ(sibling.value, 90u);
   }
 }
 
@@ -161,10 +161,10 @@ TEST(FieldWise, EachFieldHasItsOwnWinner) {
   const Record both{{late, "two"}, {9}, {{1, 2}}};
   const Siblings<Record> siblings{{{early, {}}, one}, {{late, {}}, two}};
   EXPECT_EQ(View(siblings, FieldWise{}), both);
-  EXPECT_EQ(View(Siblings<Record>{siblings[1], siblings[0]}, FieldWise{}), both) << "F56: at either replica";
+  EXPECT_EQ(View(Siblings<Record>{siblings[1], siblings[0]}, FieldWise{}), both) << "at either replica";
 }
 
-// A record whose fields come and go is a store of which they are the keys.
+// A record whose fields can be added and removed is modelled as a store, with the fields as its keys.
 TEST(FieldWise, AFieldThatWasRemovedStaysSo) {
   SiblingStore<std::string, std::string> a, b;
   a.Write("colour", {}, At(1, 0, 1), "red");
@@ -175,7 +175,7 @@ TEST(FieldWise, AFieldThatWasRemovedStaysSo) {
   a.Join(b);
   b.Join(a);
   EXPECT_EQ(a, b);
-  EXPECT_EQ(View(a.At("colour"), LastWriterWins{}), std::nullopt) << "F60";
+  EXPECT_EQ(View(a.At("colour"), LastWriterWins{}), std::nullopt) << "a removed field stays removed";
   EXPECT_EQ(View(a.At("size"), LastWriterWins{}), "small");
 }
 
@@ -218,7 +218,7 @@ RC_GTEST_PROP(Resolvers, TheOrderInWhichTheyCameMakesNoDifference, ()) {
   });
 }
 
-// The helper must tell a resolver that breaks a law from one that does not.
+// The helper must distinguish a resolver that breaks a law from one that does not.
 const Siblings<std::uint64_t> kThree{Written<std::uint64_t>(1, 0, 3), Written<std::uint64_t>(2, 1, 1),
                                      Written<std::uint64_t>(3, 2, 2)};
 

@@ -1,4 +1,4 @@
-// Siblings: a write supersedes what its writer has seen, all of it and nothing else, wherever and whenever it comes.
+// Siblings: a write supersedes exactly the versions that its writer has seen, wherever and whenever it arrives.
 #include "protocols/convergence/siblings.h"
 
 #include <gtest/gtest.h>
@@ -19,7 +19,7 @@ using Key = std::uint32_t;
 using Store = SiblingStore<Key, std::uint64_t>;
 using Put = Change<Key, std::uint64_t>;
 
-// A node: its store, and a clock that nobody sets.
+// A node: its store, and a clock that is never stepped.
 struct Replica {
   core::NodeId node;
   Store store;
@@ -31,7 +31,7 @@ struct Replica {
   Put Write(Key key, const CausalContext& seen, std::optional<std::uint64_t> value) {
     return store.Write(key, seen, NextStamp(), value).value();
   }
-  // By a client who has just read here.
+  // A write by a client that has just read at this node.
   Put Write(Key key, std::optional<std::uint64_t> value) { return Write(key, store.Seen(key), value); }
 
   std::vector<std::uint64_t> Values(Key key) const {
@@ -46,7 +46,7 @@ using Values = std::vector<std::uint64_t>;
 struct AmongReplicas : testing::Test {
   Replica a{core::NodeId{0}, {}}, b{core::NodeId{1}, {}}, c{core::NodeId{2}, {}};
 
-  // Both have what either has.
+  // Merges the two replicas in both directions.
   static void Meet(Replica& one, Replica& other) {
     one.store.Join(other.store);
     other.store.Join(one.store);
@@ -74,12 +74,12 @@ TEST_F(AmongReplicas, WhoHasSeenThemSupersedesThem) {
   EXPECT_FALSE(a.store.Take(third));
 }
 
-// Preguiça et al. 2012, §2: two clients write through one node, and one of them had not read the other's.
+// Preguiça et al. 2012, §2: two clients write through one node, and neither has read the other's write.
 TEST_F(AmongReplicas, ClientsOfOneNodeAreNotTakenForOne) {
   const CausalContext before = a.store.Seen(7);
   a.Write(7, before, 1);
   a.Write(7, before, 2);
-  EXPECT_EQ(a.Values(7), (Values{1, 2})) << "B121: a vector would say that the second has seen the first";
+  EXPECT_EQ(a.Values(7), (Values{1, 2})) << "a version vector would say that the second has seen the first";
   const CausalContext both = a.store.Seen(7);
   a.Write(7, before, 3);
   a.Write(7, both, 4);
@@ -96,7 +96,7 @@ TEST_F(AmongReplicas, OtherKeysAreLeftAlone) {
   EXPECT_EQ(b.Values(8), Values{3});
 }
 
-// A client reads at one node and writes at another, which is behind.
+// A client reads at one node and writes at another, which lags.
 TEST_F(AmongReplicas, WhatWasSeenElsewhereIsSupersededHere) {
   const Put first = a.Write(7, 1);
   const Put second = a.Write(7, 2);
@@ -116,7 +116,7 @@ TEST_F(AmongReplicas, WhatWasRemovedDoesNotComeBackAndLeavesNothing) {
   b.store.Take(write);
   const Put removal = b.Write(7, std::nullopt);
   EXPECT_EQ(core::Text(b.store), "SiblingStore{CausalContext{[n0:1 n1:1] []} [] []}") << "no tombstone";
-  EXPECT_FALSE(b.store.Take(write)) << "F60: a late copy";
+  EXPECT_FALSE(b.store.Take(write)) << "a late copy";
   a.store.Take(removal);
   EXPECT_EQ(a.store, b.store);
   EXPECT_EQ(a.Values(7), Values{});
@@ -178,7 +178,7 @@ TEST_F(AmongReplicas, AKeyThatIsMadeAnewDoesNotUseItsDotsAgain) {
   a.Write(7, std::nullopt);
   EXPECT_TRUE(a.store.siblings.empty());
   const Put anew = a.Write(7, 2);
-  EXPECT_LT(old.version.dot(), anew.version.dot()) << "B115";
+  EXPECT_LT(old.version.dot(), anew.version.dot()) << "dots are not reused";
   b.store.Take(anew);
   b.store.Take(old);
   EXPECT_EQ(b.Values(7), Values{2});
@@ -186,17 +186,17 @@ TEST_F(AmongReplicas, AKeyThatIsMadeAnewDoesNotUseItsDotsAgain) {
 
 TEST_F(AmongReplicas, AVersionIsACopyOfWhatItsWriterHadSeen) {
   const Put first = a.Write(7, 1);
-  EXPECT_EQ(core::Text(first.version.past), "CausalContext{[] []}") << "F123: not itself";
+  EXPECT_EQ(core::Text(first.version.past), "CausalContext{[] []}") << "its past excludes itself";
   a.Write(8, 2);
   a.Write(8, 3);
-  EXPECT_EQ(a.store.At(7).front().version, first.version) << "F123: what came later is not in it";
+  EXPECT_EQ(a.store.At(7).front().version, first.version) << "later writes do not change it";
 }
 
 TEST_F(AmongReplicas, AnothersWriteIsTakenAsItIs) {
   const Put write = a.Write(7, 1);
   b.store.Take(write);
-  EXPECT_EQ(b.store.At(7).front().version, write.version) << "F124";
-  EXPECT_EQ(core::Text(b.store.context), "CausalContext{[n0:1] []}") << "F124: no event of this node";
+  EXPECT_EQ(b.store.At(7).front().version, write.version) << "a remote version is not restamped";
+  EXPECT_EQ(core::Text(b.store.context), "CausalContext{[n0:1] []}") << "receiving is not a local event";
   EXPECT_EQ(b.store, a.store);
 }
 
@@ -205,7 +205,7 @@ TEST_F(AmongReplicas, MeetingCountsNoEvent) {
   Meet(a, b);
   const Store before = a.store;
   for (int round = 0; round < 5; ++round) Meet(a, b);
-  EXPECT_EQ(a.store, before) << "F63";
+  EXPECT_EQ(a.store, before) << "a merge is not an event";
 }
 
 TEST_F(AmongReplicas, ADominatingReplicaIsTakenOverAsAWhole) {
@@ -214,7 +214,7 @@ TEST_F(AmongReplicas, ADominatingReplicaIsTakenOverAsAWhole) {
   b.Write(7, 2);
   EXPECT_TRUE(b.store.Covers(a.store) && !a.store.Covers(b.store));
   a.store.Join(b.store);
-  EXPECT_EQ(a.Values(7), Values{2}) << "F62";
+  EXPECT_EQ(a.Values(7), Values{2}) << "the newer data is adopted";
   b.store.Join(Replica{core::NodeId{0}, {}}.store);
   EXPECT_EQ(b.Values(7), Values{2});
 }
@@ -222,7 +222,7 @@ TEST_F(AmongReplicas, ADominatingReplicaIsTakenOverAsAWhole) {
 TEST_F(AmongReplicas, WhatAWriterHadSeenIsNotKnownHere) {
   const Put other = a.Write(8, 1);
   b.store.Take(a.Write(7, 2));
-  EXPECT_FALSE(b.store.context.Contains(other.version.dot())) << "F65, B117";
+  EXPECT_FALSE(b.store.context.Contains(other.version.dot())) << "the context never gets ahead of the data";
   EXPECT_TRUE(b.store.Take(other));
   EXPECT_EQ(b.Values(8), Values{1});
 }
@@ -254,10 +254,10 @@ TEST_F(AmongReplicas, SurviveTheWire) {
   EXPECT_EQ(read, write);
 }
 
-// --- any history, beside what is to come of it ------------------------------------------------------
+// --- random histories, checked against a model ------------------------------------------------------
 
-// Three replicas and two clients, who carry what they have read from one to the other. What each write has seen is kept
-// beside that as a set of dots, and what each replica knows.
+// Three replicas, and two clients that carry their read context from one replica to another. The model keeps sets of
+// dots: those that each write has seen, and those that each replica knows.
 struct History {
   struct Written {
     Put put;
@@ -315,7 +315,7 @@ struct History {
         break;
       }
       case 4: {
-        Client reader;  // reads and writes at once
+        Client reader;  // reads, and writes immediately
         Read(at, key, reader);
         Write(at, key, reader);
         break;
@@ -334,7 +334,7 @@ struct History {
       return other.put.key == write.put.key && other.past.count(write.put.version.dot()) > 0;
     });
   }
-  // What is to be at a replica, by the definition.
+  // The state that the definition requires at a replica.
   Store Expected(std::size_t at) const {
     Store expected;
     for (const Dot& dot : known[at]) {

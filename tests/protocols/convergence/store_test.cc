@@ -1,4 +1,4 @@
-// Stores that converge: whoever knows the same has the same.
+// Convergent stores: replicas that know the same updates have the same state.
 #include "protocols/convergence/store.h"
 
 #include <gtest/gtest.h>
@@ -18,7 +18,7 @@ namespace {
 using machines::KeyValue;
 using KeyStore = Store<KeyValue>;
 
-// A replica that writes as a node would: a dot that nobody else gives, a time above what it knows of the key.
+// A replica that writes as a node would: with a unique dot, and a timestamp above any that it knows for the key.
 struct Writer {
   KeyStore store;
   std::optional<std::uint64_t> ValueOf(std::uint32_t key) const {
@@ -60,7 +60,7 @@ TEST(Store, ATieGoesToTheNode) {
   a.store.Take(second);
   b.store.Take(first);
   EXPECT_EQ(a.ValueOf(7), 2u);
-  EXPECT_EQ(b.ValueOf(7), 2u) << "F55: not to the second argument, or they swap for ever";
+  EXPECT_EQ(b.ValueOf(7), 2u) << "if the second argument won ties, replicas would swap forever";
 }
 
 TEST(Store, WhoHasReadAValueReplacesItHoweverLateItsClockIs) {
@@ -69,7 +69,7 @@ TEST(Store, WhoHasReadAValueReplacesItHoweverLateItsClockIs) {
     a.wall = core::WallTime{std::chrono::seconds(5)};
     b.store.Take(a.Put(first, 7, 1));
     a.store.Take(b.Put(second, 7, 2));
-    EXPECT_EQ(a.ValueOf(7), 2u) << "F58";
+    EXPECT_EQ(a.ValueOf(7), 2u);
   }
 }
 
@@ -79,11 +79,11 @@ TEST(Store, WhoMeetsHasWhatTheOtherHasAndCountsNothing) {
   b.Put(1, 8, 2);
   EXPECT_FALSE(a.store.Covers(b.store));
   a.store.Join(b.store);
-  EXPECT_EQ(a.ValueOf(8), 2u) << "F62: not the context alone";
+  EXPECT_EQ(a.ValueOf(8), 2u) << "the data is adopted with the context";
   EXPECT_TRUE(a.store.Covers(b.store) && !b.store.Covers(a.store));
   b.store.Join(a.store);
   EXPECT_EQ(a.store, b.store);
-  EXPECT_EQ(core::Text(a.store.context), "CausalContext{[n0:1 n1:1] []}") << "F63";
+  EXPECT_EQ(core::Text(a.store.context), "CausalContext{[n0:1 n1:1] []}") << "a merge is not an event";
 }
 
 TEST(Store, WhatWasOvertakenIsStillLacked) {
@@ -92,20 +92,20 @@ TEST(Store, WhatWasOvertakenIsStillLacked) {
   KeyStore b;
   b.Take(second);
   const auto lacked = a.store.Since(b.context, 9);
-  ASSERT_EQ(lacked.updates.size(), 1u) << "B119: a maximum would say that he has both";
+  ASSERT_EQ(lacked.updates.size(), 1u) << "comparing maxima would hide the missing update";
   EXPECT_EQ(lacked.updates.front().dot, first.dot);
 }
 
 TEST(Store, APartOfWhatIsLackedBringsNoContext) {
   Writer a;
   for (std::uint32_t key = 0; key < 5; ++key) a.Put(0, key, key);
-  a.Put(0, 0, 9);  // what was first about key 0 is no more
+  a.Put(0, 0, 9);  // supersedes the first update of key 0
   const auto part = a.store.Since({}, 3);
   EXPECT_EQ(part.updates.size(), 3u);
   EXPECT_TRUE(part.context.empty());
   KeyStore b;
   for (const auto& update : part.updates) b.Take(update);
-  EXPECT_EQ(core::Text(b.context), "CausalContext{[] [n0:2 n0:3 n0:4]}") << "F65: it has not seen the first";
+  EXPECT_EQ(core::Text(b.context), "CausalContext{[] [n0:2 n0:3 n0:4]}") << "it has not seen the first";
   const auto rest = a.store.Since(b.context, 3);
   EXPECT_EQ(rest.updates.size(), 2u);
   for (const auto& update : rest.updates) b.Take(update);
@@ -114,7 +114,7 @@ TEST(Store, APartOfWhatIsLackedBringsNoContext) {
   EXPECT_TRUE(a.store.Since(b.context, 3).empty());
 }
 
-// Replicas write, tell each other single updates and meet, all in any order.
+// Replicas write, exchange single updates and merge, in any order.
 std::vector<Writer> AnyReplicas() {
   std::vector<Writer> replicas(3);
   std::vector<Update<KeyValue>> written;

@@ -30,7 +30,7 @@ TEST(Turn, OrdersAreAlike) {
       places.push_back(convergence::Shuffled(place, 4, order * 0x9E3779B97F4A7C15));
     ++seen[places];
   }
-  EXPECT_EQ(seen.size(), 24u);  // all there are
+  EXPECT_EQ(seen.size(), 24u);  // all permutations
   for (const auto& [places, times] : seen) EXPECT_NEAR(times, kOrders / 24, 200);
 }
 

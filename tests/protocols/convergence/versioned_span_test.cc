@@ -1,5 +1,5 @@
-// Spans of which collectors were told parts: what they know is a function of the reports, and each field keeps what
-// OpenTelemetry would have it keep.
+// Spans that collectors learn from partial reports. The merged span depends only on the set of reports, and each field
+// follows OpenTelemetry's rule for it.
 #include "protocols/convergence/versioned_span.h"
 
 #include <gtest/gtest.h>
@@ -21,13 +21,13 @@ using harness::AnyBelow;
 using harness::At;
 using harness::Joined;
 
-// What two collectors know together, whichever tells the other.
+// Merges two collectors' spans, and checks that the order does not matter.
 VersionedSpan Both(const VersionedSpan& one, const VersionedSpan& other) {
-  EXPECT_EQ(Joined(one, other), Joined(other, one)) << "F55, F56";
+  EXPECT_EQ(Joined(one, other), Joined(other, one)) << "the join is commutative";
   return Joined(one, other);
 }
 
-// What is known after two reports, the second later.
+// The span after two reports, of which the second has the later stamp.
 VersionedSpan After(const SpanReport& first, const SpanReport& second) {
   return Both(VersionedSpan::Of(first, At(1, 2)), VersionedSpan::Of(second, At(2, 1)));
 }
@@ -39,7 +39,7 @@ TEST(VersionedSpan, ASpanThatRunsHasNoEndUntilSomebodyTellsIt) {
   begun.start_nanos = 100;
   begun.name = "GET /";
   ended.end_nanos = 170;
-  EXPECT_EQ(VersionedSpan::Of(begun, At(1, 1)).end_nanos.value(), std::nullopt) << "F64: zero is no time";
+  EXPECT_EQ(VersionedSpan::Of(begun, At(1, 1)).end_nanos.value(), std::nullopt) << "zero means not set";
   const VersionedSpan span = After(ended, begun);
   EXPECT_EQ(span.start_nanos.value(), 100u);
   EXPECT_EQ(span.end_nanos.value(), 170u) << "a later report without an end does not take it away";
@@ -126,7 +126,7 @@ TEST(VersionedSpan, EventsLinksAndCountsOnlyGrow) {
   EXPECT_EQ(span.dropped, (DroppedCounts{{4}, {2}, {1}})) << "each says how many by then, so they do not add up";
 }
 
-// --- the founding document's ------------------------------------------------------------------------
+// --- merging whole versions -------------------------------------------------------------------------
 
 TEST(VersionedSpan, ADominatingOneIsTakenOverAsAWhole) {
   SpanReport early, late;
@@ -135,7 +135,7 @@ TEST(VersionedSpan, ADominatingOneIsTakenOverAsAWhole) {
   const VersionedSpan known = VersionedSpan::Of(early, At(1, 1));
   const VersionedSpan more = After(early, late);
   EXPECT_TRUE(more.reports.Covers(Joined(known, more).reports));
-  EXPECT_EQ(Joined(known, more).name.value, "late") << "F62: not its reports alone";
+  EXPECT_EQ(Joined(known, more).name.value, "late") << "the fields are adopted with the reports";
 }
 
 TEST(VersionedSpan, MergingCountsNoReportAndStampsNothing) {
@@ -147,9 +147,9 @@ TEST(VersionedSpan, MergingCountsNoReportAndStampsNothing) {
     elsewhere.Join(span);
     elsewhere = Joined(span, elsewhere);
   }
-  EXPECT_EQ(elsewhere, span) << "F63, F124";
+  EXPECT_EQ(elsewhere, span) << "a merge is not an event";
   EXPECT_EQ(core::Text(elsewhere.reports), "CausalContext{[n1:1] []}");
-  EXPECT_EQ(elsewhere.name.stamp, At(1, 1)) << "F124";
+  EXPECT_EQ(elsewhere.name.stamp, At(1, 1)) << "a remote version is not restamped";
 }
 
 TEST(VersionedSpan, BothHalvesOfACallAreSpans) {
@@ -184,7 +184,7 @@ SpanReport AnyReport() {
   return report;
 }
 
-// Reports that three collectors were told, each as the span that is known of it alone; of one or two spans.
+// Random reports that three collectors received about one or two spans. Each is returned as a span of its own.
 std::vector<std::pair<SpanKey, VersionedSpan>> AnyReports() {
   std::vector<std::pair<SpanKey, VersionedSpan>> reports;
   for (std::uint64_t number = AnyBelow<std::uint64_t>(7); number > 0; --number) {
@@ -195,7 +195,7 @@ std::vector<std::pair<SpanKey, VersionedSpan>> AnyReports() {
   return reports;
 }
 
-// Any part of them, in any order, some twice.
+// Merges a random subset of the reports, in any order and with duplicates.
 VersionedSpans AnyPart(const std::vector<std::pair<SpanKey, VersionedSpan>>& reports) {
   VersionedSpans part;
   for (std::size_t i = 0; i < reports.size(); ++i) {

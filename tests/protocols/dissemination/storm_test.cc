@@ -1,4 +1,4 @@
-// What spreads without agreement, in a storm: everybody answers, and in the end everybody has the same.
+// Replication without consensus, in a storm: every node answers, and all nodes converge in the end.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -18,7 +18,7 @@
 #include "sim/world.h"
 #include "tools/conformance/witness.h"
 
-// The conformance_*_test.cc have them.
+// The conformance_*_test.cc files instantiate these.
 extern template struct harness::Stage<gossip::Node>;
 extern template struct harness::Stage<gossip::NodeOf<convergence::MultiValue>>;
 extern template struct harness::Stage<causal_broadcast::Node>;
@@ -31,7 +31,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// What clients were told is safe, and names that were given twice.
+// Records the acknowledged updates, and any update name that was issued twice.
 template <class Node>
 struct Ledger : harness::Witness<Node> {
   std::set<facts::UpdateName> issued, acknowledged;
@@ -66,7 +66,7 @@ sim::Plan Storm() {
 
 template <class Node>
 void ExpectNothingLeftOver(const sim::World<Node>&) {}
-// All are in one view, where nobody waits for anything or keeps it for others.
+// All nodes are in one view, and no node has pending updates or keeps updates for others.
 template <>
 void ExpectNothingLeftOver(const sim::World<virtual_synchrony::Node>& world) {
   const auto& first = world.hosts().front().node.view();
@@ -131,7 +131,7 @@ TEST(Gossip, AlsoWhereAWriteMustBeOnThreeDisks) {
   ExpectConvergence<gossip::Node>(config);
 }
 
-// Removals that are still there, at whatever node.
+// The number of tombstones that remain, over all nodes.
 template <class Node>
 std::size_t RemovalsIn(const sim::World<Node>& world) {
   std::size_t removals = 0;
@@ -172,7 +172,7 @@ void ExpectTheSameSiblings() {
   }
   EXPECT_GT(conflicts, 0u);
   EXPECT_GT(most, 0u);
-  // Five nodes, four keys; what all had, the checkpoints took.
+  // Five nodes, four keys. Checkpoints have dropped the tombstones that all nodes had.
   EXPECT_LE(in_the_end, 10 * 5 * 4u);
 }
 TEST(Siblings, AreTheSameInTheEnd) {
@@ -183,7 +183,7 @@ TEST(Siblings, AreTheSameInTheEnd) {
 }
 
 TEST(CausalBroadcast, AllHaveTheSameInTheEnd) { ExpectConvergence<causal_broadcast::Node>({}); }
-// In any other order than that of causes a batch of one would bring nobody on.
+// With a batch size of one, the receiver makes progress only if updates are sent in causal order.
 TEST(CausalBroadcast, AlsoInSmallPiecesWithLittleRoom) {
   causal_broadcast::Config config;
   config.max_batch = 1;

@@ -1,5 +1,5 @@
-// SWIM in whole clusters: in storms every rule holds, and what spoils the protocol is found; in calm nobody is accused;
-// and what Lifeguard adds is worth something.
+// SWIM in whole clusters. Every invariant holds in storms, and planted bugs are detected. Without faults no member is
+// accused. Lifeguard's additions make a measurable difference.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -72,7 +72,7 @@ sim::Report Play(const sim::Plan& plan, const swim::Config& config, std::uint64_
                                   invariants::NotPromised(facts::PromiseOf(config)));
 }
 
-// Of every size, as configured and at random; and each rule has something to judge.
+// Runs clusters of every size, with fixed and with random configurations. Each invariant must make some checks.
 TEST(SwimStorm, EveryRuleHolds) {
   std::map<std::string, std::uint64_t> judged;
   std::map<std::string, std::uint64_t> announced;
@@ -96,8 +96,8 @@ TEST(SwimStorm, EveryRuleHolds) {
   EXPECT_GT(announced["MemberDeclaredDead"], 1'000u);
 }
 
-// What the host can spoil of any protocol. Whether a PingReq or a Nack is heard, a Gossip or the answer to a table,
-// makes a difference to how soon and how often, not to what holds in the end: see below, and swim_test.cc.
+// Bugs that the host can plant in any protocol. Ignoring a PingReq, a Nack, a Gossip or the reply to a table changes
+// only speed and frequency, and violates no invariant. The tests below and swim_test.cc cover those messages.
 TEST(SwimStorm, WhatIsForgottenIgnoredOrSaidTooEarlyIsFound) {
   struct Mutant {
     core::Mutation mutation;
@@ -125,16 +125,16 @@ TEST(SwimStorm, WhatIsForgottenIgnoredOrSaidTooEarlyIsFound) {
   }
 }
 
-// --- clusters with one thing wrong ------------------------------------------------------------------------
+// --- clusters with a single fault -------------------------------------------------------------------------
 
-// What members found out, and when.
+// Records the members' accusations and views, and when they detected each failure.
 struct Watch : harness::Witness<swim::Node> {
   core::Duration now{};
   std::uint64_t accused = 0;
-  std::map<NodeId, std::uint64_t> dead;                           // how often it was declared so
-  std::map<NodeId, core::Duration> found;                         // when somebody first declared it dead
-  std::map<NodeId, std::map<NodeId, facts::MemberStatus>> views;  // by who believes
-  std::map<NodeId, std::set<NodeId>> answered;                    // by who asked
+  std::map<NodeId, std::uint64_t> dead;                           // how often each member was declared dead
+  std::map<NodeId, core::Duration> found;                         // when each member was first declared dead
+  std::map<NodeId, std::map<NodeId, facts::MemberStatus>> views;  // indexed by observer
+  std::map<NodeId, std::set<NodeId>> answered;                    // indexed by prober
 
   void OnTime(core::TrueTime at) override { now = at.time_since_epoch(); }
   void OnFact(NodeId node, const swim::Node::Fact& fact) override {
@@ -184,7 +184,8 @@ TEST(SwimCluster, WhereNothingIsWrongNobodyIsAccusedAndEverybodyIsProbed) {
   }
 }
 
-// SWIM, §4.3: within 2n - 1 periods each has probed it; then the suspicion must stand. In fact somebody is much sooner.
+// SWIM, §4.3: every member probes the crashed one within 2n - 1 periods, and then the suspicion must time out. In
+// practice some member detects the crash much sooner.
 TEST(SwimCluster, ACrashIsFoundByEverybodyInTime) {
   for (const std::uint32_t nodes : {2u, 5u, 10u, 50u}) {
     for (std::uint64_t seed = 0; seed < 5; ++seed) {
@@ -205,7 +206,7 @@ TEST(SwimCluster, ACrashIsFoundByEverybodyInTime) {
   }
 }
 
-// Most of the others suspect it by themselves, so the suspicion stands for little longer than it must.
+// Most members suspect the crashed one independently, so the suspicion lasts little longer than its minimum.
 TEST(SwimCluster, ManyWitnessesShortenASuspicion) {
   swim::Config config = Of(10);
   sim::Plan plan = Calm(config, 10s);
@@ -217,7 +218,7 @@ TEST(SwimCluster, ManyWitnessesShortenASuspicion) {
   EXPECT_GT(many, least - 200ms) << "and never shorter";
 }
 
-// Two that do not hear each other, and others between them.
+// Two members cannot reach each other directly, but can through the others.
 TEST(SwimCluster, ABrokenLinkIsNoDeath) {
   const swim::Config config = Of(5);
   sim::Plan plan = Calm(config, 20s);
@@ -241,7 +242,7 @@ TEST(SwimCluster, LeavingIsNoFailureAndWhoComesBackIsAMember) {
   }
 }
 
-// Long enough that each half has buried the other.
+// The partition lasts until each half has declared the other dead.
 TEST(SwimCluster, TheHalvesOfAPartitionFindEachOtherAgain) {
   const swim::Config config = Of(8);
   sim::Plan plan = Calm(config, 20s);
@@ -253,7 +254,8 @@ TEST(SwimCluster, TheHalvesOfAPartitionFindEachOtherAgain) {
   }
 }
 
-// Lifeguard's point: who is hard of hearing takes the others for dead, unless it thinks of itself first.
+// The purpose of Lifeguard: a member that loses incoming messages declares healthy members dead, unless it first doubts
+// its own health.
 TEST(SwimCluster, WhoHearsLittleDoesNotBuryTheHealthy) {
   struct Mistakes {
     std::uint64_t accused = 0, buried = 0;

@@ -1,4 +1,4 @@
-// SWIM, one member at a time: what it says, believes and keeps, step by step. tests/…/swim_storm_test.cc plays whole
+// Unit tests of one SWIM member: its messages, views and durable state, step by step. swim_storm_test.cc runs whole
 // clusters.
 #include "protocols/dissemination/swim.h"
 
@@ -153,7 +153,7 @@ TEST(SwimRumours, WhatHasBeenToldLeastGoesFirstAndNothingTooOften) {
 
 // --- one member -----------------------------------------------------------------------------------------
 
-// A member alone on a bench: the test is the network, the disk and the clock.
+// A single member. The test acts as its network, disk and clock.
 struct Bench final : core::Clocks {
   Config config;
   Node node;
@@ -201,7 +201,7 @@ struct Bench final : core::Clocks {
   void Hear(NodeId member, Incarnation incarnation, Status status, core::List<NodeId> accusers = {}) {
     Hear(kThree, Gossip{{{member, incarnation, status, std::move(accusers)}}});
   }
-  // Its timer expires after as long as it was armed for.
+  // Advances the clock by the timer's duration, and fires the timer.
   void Expire(Alarm alarm, NodeId member = {}) {
     const auto after = After(alarm, member);
     ASSERT_TRUE(after) << core::Text(alarm) << " is not armed";
@@ -217,7 +217,7 @@ struct Bench final : core::Clocks {
     }
     return std::nullopt;
   }
-  // Of the last step.
+  // The messages of type M that the last step sent.
   template <class M>
   std::vector<std::pair<NodeId, M>> Sent() const {
     std::vector<std::pair<NodeId, M>> sent;
@@ -233,7 +233,7 @@ struct Bench final : core::Clocks {
   }
   const View& Of(NodeId member) const { return node.views[Number(member)]; }
   Incarnation Own() const { return Of(kSelf).incarnation; }
-  // Begins a probe, and says of whom.
+  // Starts a probe, and returns its target and id.
   std::pair<NodeId, ProbeId> Probe() {
     Expire(Alarm::kProbe);
     const auto pings = Sent<Ping>();
@@ -289,13 +289,13 @@ TEST(Swim, AnAnswerToAnotherProbeIsNone) {
   const auto [target, probe] = bench.Probe();
   bench.Hear(target, Ack{{probe.incarnation, probe.number + 1}, std::nullopt, {}});
   bench.Hear(target, Ack{{probe.incarnation + 1, probe.number}, std::nullopt, {}});
-  bench.Hear(target == kOne ? kTwo : kOne, Ack{probe, std::nullopt, {}});  // whom nobody has asked
+  bench.Hear(target == kOne ? kTwo : kOne, Ack{probe, std::nullopt, {}});  // from a member that was not probed
   EXPECT_EQ(bench.Announced<facts::MemberAnswered>(), 0u);
   bench.Probe();
   EXPECT_EQ(bench.Announced<facts::MemberAccused>(), 1u);
 }
 
-// An answer that was under way when the prober lost power says nothing of who lives now.
+// An ack that was in flight when the prober crashed does not show that its sender is still alive.
 TEST(Swim, AnAnswerToAnEarlierLifeIsNone) {
   Bench bench(2);
   const auto [target, probe] = bench.Probe();
@@ -316,7 +316,7 @@ TEST(Swim, WhoSpokeUpMeanwhileIsNotSuspected) {
   EXPECT_EQ(bench.Of(target).status, kAlive);
 }
 
-// (It may come first in one round and last in the next.)
+// (In general a member may come first in one round and last in the next.)
 TEST(Swim, TheOnlyOneWhoMayBeUpIsProbedEachTime) {
   Bench bench(10);
   for (std::uint32_t member = 2; member < 10; ++member) bench.Hear(NodeId{member}, {}, kDead);
@@ -327,8 +327,8 @@ TEST(Swim, TheOnlyOneWhoMayBeUpIsProbedEachTime) {
   }
 }
 
-// B127: with a draw each time one is missed for long now and then; and in one order for ever, all would probe the same
-// one at the same time (SWIM, §4.3).
+// An independent draw for each probe would sometimes skip a member for a long time. With one fixed order, all members
+// would probe the same target at the same time (SWIM, §4.3).
 TEST(Swim, EachIsProbedOnceInARoundAndRoundsDiffer) {
   constexpr std::uint32_t kNodes = 10;
   Bench bench(kNodes);
@@ -453,7 +453,7 @@ TEST(Swim, TheFirstLifeBeginsInSilenceAndAnyOtherContradictsTheLast) {
 TEST(Swim, WhomWeDoubtHearsItFromUs) {
   Bench bench(3);
   bench.Hear(kOne, {}, kSuspect, {kTwo});
-  bench.node.rumours.Clear();  // long told
+  bench.node.rumours.Clear();  // the rumour has long been spread
   const ProbeId probe{{}, 9};
   bench.Hear(kOne, Ping{probe, std::nullopt, {}});
   ASSERT_EQ(bench.Sent<Ack>().size(), 1u);
@@ -518,7 +518,7 @@ TEST(Swim, WithoutAnAnswerTheOneWhoAskedIsToldSo) {
 // --- local health (Lifeguard, LHA-Probe) --------------------------------------------------------------------
 
 TEST(Swim, WhoMissesAnswersProbesMoreSlowlyUntilItIsWell) {
-  Bench bench(2);  // nobody else to ask
+  Bench bench(2);  // no third member for indirect probes
   bench.config.max_health = 2;
   for (const int pace : {1, 2, 3, 3}) {
     bench.Hear(kOne, {static_cast<std::uint64_t>(bench.node.probes) + 1}, kAlive);
@@ -543,7 +543,7 @@ TEST(Swim, WhoHearsFromThoseItAskedDoesNotBlameItself) {
     const auto asked = bench.Sent<PingReq>();
     for (std::size_t i = 0; i < nacks; ++i) {
       bench.Hear(asked[i].first, Nack{probe, {}});
-      bench.Hear(asked[i].first, Nack{probe, {}});  // once more
+      bench.Hear(asked[i].first, Nack{probe, {}});  // a duplicate
     }
     bench.Expire(Alarm::kProbe);
     bench.node.probe.reset();
@@ -639,7 +639,7 @@ TEST(Swim, WhoAsksIsToldWhoMayBeUp) {
   EXPECT_EQ(bench.effects.replied[0].reply.members, (core::List<NodeId>{kSelf, kTwo, NodeId{4}}));
 }
 
-// --- strangers -------------------------------------------------------------------------------------------
+// --- unexpected messages ---------------------------------------------------------------------------------
 
 TEST(Swim, WhatMakesNoSenseChangesNothing) {
   Bench bench;
@@ -662,7 +662,7 @@ TEST(Swim, WhatMakesNoSenseChangesNothing) {
   EXPECT_EQ(core::Text(bench.node), before);
 }
 
-// Whoever floods it with questions gets one answer at a time, and it keeps one line for each who asks.
+// A member that is flooded with requests sends one reply at a time, and keeps one entry for each requester.
 TEST(Swim, MemoryIsBoundedByTheNumberOfMembers) {
   Bench bench;
   for (std::uint64_t i = 0; i < 1'000; ++i) {

@@ -1,5 +1,5 @@
-// Virtual synchrony, story by story: a group of nodes whose network the test is. tests/…/storm_test.cc plays it in
-// storms.
+// Scripted tests of virtual synchrony, in which the test acts as the group's network. storm_test.cc runs the protocol
+// in storms.
 #include "protocols/dissemination/virtual_synchrony.h"
 
 #include <gtest/gtest.h>
@@ -49,7 +49,7 @@ TEST(VirtualSynchronyConfig, AsManyMayBeLostAsASmallestViewBears) {
 
 // --- a group ---------------------------------------------------------------------------------------------
 
-// Disks are quick. Nothing moves unless the test says so.
+// Writes are durable immediately. No message moves unless the test delivers it.
 struct Group final : core::Clocks {
   struct Envelope {
     NodeId from, to;
@@ -63,7 +63,7 @@ struct Group final : core::Clocks {
   Config config;
   std::vector<Place> places;
   std::deque<Envelope> flight;
-  std::set<std::pair<NodeId, NodeId>> broken;  // links, from whom to whom
+  std::set<std::pair<NodeId, NodeId>> broken;  // directed links: (from, to)
   std::function<bool(const Envelope&)> lost = [](const Envelope&) { return false; };
   std::map<core::RequestId, std::vector<Node::Reply>> replies;
   invariants::Panel<Node> panel;
@@ -115,7 +115,7 @@ struct Group final : core::Clocks {
     Step(to, [&](Node& n, Node::Env& env) { n.On(from, message, env); });
   }
 
-  // Whatever is on its way, and what follows from it.
+  // Delivers all messages in flight, and all messages that they cause.
   void Pass() {
     while (!flight.empty()) {
       const Envelope envelope = std::move(flight.front());
@@ -133,7 +133,7 @@ struct Group final : core::Clocks {
       Pass();
     }
   }
-  // Long enough to miss somebody and to make another view.
+  // Runs long enough to suspect a silent member and install a new view.
   void Settle() { Tick(3 * config.silence); }
 
   void CutOff(std::initializer_list<NodeId> some) {
@@ -173,14 +173,14 @@ struct Group final : core::Clocks {
   }
 };
 
-// Says which messages are lost: those of the type, from one node to another.
+// Returns a filter that loses messages of type M on the given directed links.
 template <class M>
 auto Lose(std::set<std::pair<NodeId, NodeId>> links) {
   return [links](const Group::Envelope& envelope) {
     return std::holds_alternative<M>(envelope.message) && links.count({envelope.from, envelope.to}) > 0;
   };
 }
-// What this node sends but nothing of this type to those.
+// Returns a filter that loses the messages of type M from `from`, except those sent to `to`.
 template <class M>
 auto LoseAllBut(NodeId from, std::set<NodeId> to) {
   return [from, to](const Group::Envelope& envelope) {
@@ -230,7 +230,7 @@ TEST(VirtualSynchrony, ANodeAloneNeedsNobody) {
   EXPECT_EQ(group.Read(kN0, 7), 41u);
 }
 
-// --- who is silent is put out ----------------------------------------------------------------------------
+// --- silent members are excluded -------------------------------------------------------------------------
 
 TEST(VirtualSynchrony, TheOthersGoOnWithoutWhoIsSilent) {
   Group group;
@@ -251,7 +251,7 @@ TEST(VirtualSynchrony, IfTheFirstIsSilentTheSecondMakesTheView) {
   EXPECT_EQ(group.ViewAt(kN1), 2u);
 }
 
-// A hang is no silence: what others said waits to be read, but no pause of ours went by without it.
+// A node that hangs does not suspect the others afterwards: it counts silence in its own ticks, and had none.
 TEST(VirtualSynchrony, WhoStoodStillMissesNobodyForIt) {
   Group group;
   group.At(kN0).up = false;
@@ -277,7 +277,7 @@ TEST(VirtualSynchrony, NobodyIsPutOutIfTooFewWouldBeLeft) {
 
 // --- the flush -------------------------------------------------------------------------------------------
 
-// n4 writes, n3 alone hears of it, n4 is gone: the others have it before they go on.
+// n4 writes, only n3 receives the update, and n4 crashes. All survivors execute it before the next view.
 TEST(VirtualSynchrony, WhatOneSurvivorHasAllExecuteInTheOldView) {
   Group group;
   group.lost = LoseAllBut<Multicast<KeyValue>>(kN4, {kN3});
@@ -355,7 +355,7 @@ TEST(VirtualSynchrony, DataOfAnOldViewIsDropped) {
 
 // --- coordinators ------------------------------------------------------------------------------------------
 
-// Of the members that n0 asks to stop only n1 hears it.
+// Only n1 receives n0's request to stop.
 TEST(VirtualSynchrony, ACoordinatorThatCrashesInTheFlushIsReplaced) {
   Group group;
   group.Crash(kN4);
@@ -373,7 +373,7 @@ TEST(VirtualSynchrony, ACoordinatorThatCrashesInTheFlushIsReplaced) {
   group.ExpectOneView(kAll);
 }
 
-// n0's proposal has reached one acceptor: it may be decided for all that others know, so it stands.
+// n0's proposal has reached one acceptor. The others cannot rule out that it was decided, so it is proposed again.
 TEST(VirtualSynchrony, WhatOneAcceptorVotedForIsProposedAgain) {
   Group group;
   group.Write(kN0, 7, 41);
@@ -391,7 +391,7 @@ TEST(VirtualSynchrony, WhatOneAcceptorVotedForIsProposedAgain) {
   EXPECT_GT(group.ViewAt(kN1), 2u) << "the second view was that with n0, which was silent in it";
 }
 
-// Decided, and nobody else has heard of it.
+// The view is decided, but only the coordinator knows that.
 TEST(VirtualSynchrony, WhatWasDecidedIsDecidedAgainAlike) {
   Group group;
   group.Crash(kN4);
@@ -407,7 +407,7 @@ TEST(VirtualSynchrony, WhatWasDecidedIsDecidedAgainAlike) {
   group.ExpectOneView({kN0, kN1, kN2, kN3});
 }
 
-// n0 and n1 do not hear each other and each takes itself for the first; the monitors see to it that there is one chain.
+// n0 and n1 cannot reach each other, and both act as coordinator. The monitors check that the views form one chain.
 TEST(VirtualSynchrony, TwoCoordinatorsMakeOneView) {
   Group group;
   group.Crash(kN4);
@@ -476,7 +476,7 @@ TEST(VirtualSynchrony, AMinorityServesReadsAndRefusesWrites) {
   EXPECT_EQ(group.Read(kN3, 8), 0u);
 }
 
-// n4 did not know yet that it is cut off, and has told its client.
+// n4 acknowledges a write before it notices that it is cut off.
 TEST(VirtualSynchrony, WhatWasWrittenOutsideComesAlong) {
   Group group;
   group.CutOff({kN4});
@@ -494,7 +494,7 @@ TEST(VirtualSynchrony, WhatWasWrittenOutsideComesAlong) {
   }
 }
 
-// Nobody keeps what n4 missed: it is given the state, one update at a time.
+// No member still keeps the updates that n4 missed, so n4 receives the state, one update at a time.
 TEST(VirtualSynchrony, WhoJoinsIsGivenTheState) {
   Group group(5, [](Config& config) { config.max_batch = 1; });
   group.Write(kN4, 1, 11);
@@ -504,7 +504,7 @@ TEST(VirtualSynchrony, WhoJoinsIsGivenTheState) {
   for (std::uint32_t key = 1; key <= 6; ++key) {
     group.Write(kN0, key, 20 + key);
     group.Pass();
-    group.Write(kN1, key % 2, 30 + key);  // some of it is overwritten
+    group.Write(kN1, key % 2, 30 + key);  // some values are overwritten
     group.Pass();
   }
   group.Tick(3);
@@ -517,7 +517,8 @@ TEST(VirtualSynchrony, WhoJoinsIsGivenTheState) {
   for (const NodeId node : kAll) EXPECT_FALSE(group[node].standing.base) << "nobody needs it any more";
 }
 
-// Whoever gives it the state has executed more since: n4 is given that with which the view began.
+// The member that sends the state has executed more updates since. n4 still receives the state at the start of the
+// view.
 TEST(VirtualSynchrony, TheStateIsThatWithWhichTheViewBegan) {
   Group group;
   group.Crash(kN4);

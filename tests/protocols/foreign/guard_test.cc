@@ -1,4 +1,4 @@
-// What foreign code may do under a guard, and to its heap, without ending the simulator.
+// Misbehaviour of guarded foreign code, including misuse of its heap, that must not terminate the simulator.
 #include "protocols/foreign/guard.h"
 
 #include <bit>
@@ -14,7 +14,7 @@
 #include "gtest/gtest.h"
 #include "protocols/foreign/heap.h"
 
-// As a C library's would be called.
+// Named like the functions of a C library.
 // NOLINTBEGIN(readability-identifier-naming)
 extern "C" [[gnu::noinline]] int guard_test_read(const volatile int* at) { return *at + 1; }
 extern "C" [[gnu::noinline]] int guard_test_recurse(const volatile int* depth) {  // NOLINT(misc-no-recursion)

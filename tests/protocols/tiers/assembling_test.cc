@@ -1,4 +1,4 @@
-// The assembler: when it decides about a trace, what it decides, and that the decision is final.
+// The assembler: when and how it decides about a trace, and that the decision is final.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -14,7 +14,7 @@ using testing::IsEmpty;
 
 using facts::TraceVerdict;
 
-// Quiet after 10 s, overdue after 60 s. Keeps traces that take a second.
+// A trace is quiet after 10 s and overdue after 60 s. The policy keeps traces that last at least a second.
 Tier Assembling(std::uint32_t nodes = 1) {
   Tier tier = PlainTier(nodes);
   tier.assemble = {.policies = {.latency = 1s}};

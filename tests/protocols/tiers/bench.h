@@ -1,4 +1,4 @@
-// Bench: one collector of a tier on its own, with a clock that the test sets and a disk that keeps everything.
+// Bench: a single collector of a tier, with a clock that the test sets and a disk that loses nothing.
 #pragma once
 
 #include <chrono>
@@ -108,7 +108,7 @@ class Bench final : private core::Clocks {
     return sizes;
   }
 
-  // From the first start on.
+  // All facts of type F since the first start.
   template <class F>
   std::vector<F> Announced() const {
     std::vector<F> all;

@@ -1,4 +1,5 @@
-// The replicated store: when it acknowledges, what it tells its peers, and what it makes of several reports of a span.
+// The replicated store: when it acknowledges, which messages it sends to its peers, and how it merges several reports
+// of a span.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -35,7 +36,7 @@ TEST(Replica, AcknowledgesWhenThoseHaveItThatAcksNames) {
   for (const Acks acks : {Acks::kRegion, Acks::kRemote}) {
     Bench collector(Replicating({acks}));
     EXPECT_FALSE(collector.Receive({SpanOf(1)}));
-    EXPECT_FALSE(collector.Receive({SpanOf(1)}));  // a repeat is no safer
+    EXPECT_FALSE(collector.Receive({SpanOf(1)}));  // a duplicate is not acknowledged either
     collector.HearPeer({Pull{ReplicaOf(collector).versions}}, kNeighbour);
     EXPECT_THAT(collector.Take<ExportAnswer>(), SizeIs(acks == Acks::kRegion ? 1 : 0));
     collector.HearPeer({Pull{ReplicaOf(collector).versions}}, kPeer);

@@ -13,7 +13,7 @@ using facts::DiscardReason;
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-// Keeps traces that take a second.
+// The policy keeps traces that last at least a second.
 Tier Sampling(TailSamplingConfig config, std::uint32_t nodes = 1) {
   Tier tier = PlainTier(nodes);
   config.policies.latency = 1s;

@@ -1,5 +1,5 @@
-// The same three calls of a shop, as the tools of the field write them: the tests
-// read the files of tests/testdata/traces/ and name what came out.
+// The same three calls of a shop, as various tracing tools write them. The tests read the files in
+// tests/testdata/traces/ and list the resulting spans.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -27,7 +27,7 @@ std::string Microseconds(std::uint64_t nanos) {
   return std::to_string(nanos / 1000) + (nanos % 1000 == 0 ? "" : "+" + std::to_string(nanos % 1000) + "ns");
 }
 
-// "orders: order d486 server 0..40000", times in microseconds from kStart; a line for each span.
+// One line for each span, such as "orders: order d486 server 0..40000". Times are microseconds from kStart.
 std::vector<std::string> Lines(const absl::StatusOr<std::vector<RecordedExport>>& recording) {
   if (!recording.ok()) return {std::string(recording.status().message())};
   std::vector<std::string> lines;
@@ -81,7 +81,7 @@ TEST(Recordings, OfTempo) {
   EXPECT_EQ(download->size(), 1u) << "resource spans are an export";
 }
 
-// Ids shorter than theirs have lost leading zeros; the service is that of the process.
+// Short ids have lost their leading zeros. A span's service is that of its process.
 TEST(Recordings, OfJaeger) {
   const auto download = ReadTraces(Testdata("jaeger.json"));
   EXPECT_THAT(Lines(download),
@@ -108,7 +108,7 @@ TEST(Recordings, WithANulByteAreSaidToBeNoText) {
   EXPECT_THAT(std::string(log.status().message()), testing::HasSubstr("control characters"));
 }
 
-// A span is an export. Among them are lines that the program printed itself.
+// Each span is one export. The program's own output is mixed in between the spans.
 TEST(Recordings, OfTheConsolesOfSdks) {
   for (const std::string language : {"cpp", "dotnet", "php", "python"}) {
     const auto console = ReadTraces(Testdata(language + ".log"));

@@ -1,4 +1,4 @@
-// Each defect of a trace is found once, and what only looks like one is not.
+// Each defect of a trace is reported once, and harmless oddities are not reported.
 #include "protocols/tracing/span_graph.h"
 
 #include <gtest/gtest.h>

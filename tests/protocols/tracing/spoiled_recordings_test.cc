@@ -1,5 +1,5 @@
-// Recordings of every format with a few bytes changed: each is an error that says
-// something, or traces. Nothing else may happen; run it under the sanitizers.
+// Recordings of every format with a few bytes changed. Each must give traces or an informative error. Run this test
+// under the sanitizers.
 #include <gtest/gtest.h>
 
 #include <algorithm>

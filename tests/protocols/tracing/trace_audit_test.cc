@@ -1,4 +1,4 @@
-// Real exports with faults planted in them; and regrouped, as collectors do.
+// Real exports with planted defects, and real exports regrouped as collectors regroup them.
 #include "protocols/tracing/trace_audit.h"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// What a file holds is seen by its bytes, however it was packed or saved.
+// A file's format is detected from its bytes, however it was compressed or saved.
 #include "protocols/tracing/trace_content.h"
 
 #include <gmock/gmock.h>
@@ -27,7 +27,7 @@ std::string Read(const std::string& bytes) {
   return kKinds[static_cast<int>(content->kind)] + content->bytes;
 }
 
-// `count` times.
+// Compresses `bytes`, repeated `count` times.
 std::string Gzip(std::string_view bytes, int count = 1) {
   std::string packed;
   google::protobuf::io::StringOutputStream file(&packed);
@@ -47,7 +47,8 @@ std::string Gzip(std::string_view bytes, int count = 1) {
   return packed;
 }
 
-// Blocks of zstd as they are, of at most 255 bytes, or of one byte 2^17 times (RFC 8878, §3.1.1).
+// Builds zstd frames from a raw block of at most 255 bytes, or from blocks that repeat one byte 2^17 times (RFC 8878,
+// §3.1.1).
 std::string Zstd(const std::string& bytes) {
   const auto header = static_cast<char>(bytes.size() << 3 | 1);
   return std::string(kZstd) + ' ' + static_cast<char>(bytes.size()) + header + static_cast<char>(bytes.size() >> 5) +
@@ -99,7 +100,7 @@ TEST(TraceContent, IsUnpackedFromGzip) {
   EXPECT_THAT(Read(damaged), HasSubstr("cut short or damaged"));
 }
 
-// 260 KB that would fill a memory if one let them.
+// A decompression bomb: 260 KB that would exhaust memory without a limit.
 TEST(TraceContent, UnpacksToAtMostTheSizeOfAFile) {
   const std::string packed = Gzip(std::string(1 << 20, ' '), 257);
   EXPECT_LT(packed.size(), 300'000u);

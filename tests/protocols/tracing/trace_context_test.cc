@@ -33,7 +33,7 @@ TEST(Traceparent, RefusesTheWholeHeader) {
            "000" + tail,                                                  // one too many
            "0G" + tail,                                                   // no digit
            "FF" + tail,                                                   // upper case
-           "+1" + tail,                                                   // what strtol takes
+           "+1" + tail,                                                   // strtol would accept it
            "00-00000000000000000000000000000000-" + kParent + "-01",      // zero trace id
            "00-" + kTrace + "-0000000000000000" + "-01",                  // zero parent id
            "00-4BF92F3577B34DA6A3CE929D0E0E4736-" + kParent + "-01",      // upper case
@@ -55,7 +55,7 @@ TEST(Traceparent, RefusesTheWholeHeader) {
   }
 }
 
-// §3.2.4: read what version 00 defines, answer in version 00.
+// §3.2.4: read the fields that version 00 defines, and write version 00.
 TEST(Traceparent, ReadsHigherVersionsAsFarAsItKnowsThem) {
   const std::string tail = kGood.substr(2);
   EXPECT_EQ(ParseTraceparent("01" + tail), kContext);
@@ -110,7 +110,7 @@ TEST(Tracestate, ABadMemberSpoilsTheList) {
   EXPECT_TRUE(Parse("0_-*/@=!").has_value());
 }
 
-// The one to the left was written later.
+// The leftmost value was written last.
 TEST(Tracestate, OfARepeatedKeyTheFirstValueStays) {
   EXPECT_EQ(Parse("foo=1,foo=2"), (Tracestate{{"foo", "1"}}));
   EXPECT_EQ(Parse("foo=1,bar=3,foo=1"), (Tracestate{{"foo", "1"}, {"bar", "3"}}));
@@ -127,7 +127,7 @@ TEST(Tracestate, HasAtMost32Members) {
   EXPECT_EQ(Parse(Numbered(33)), std::nullopt);
 }
 
-// §3.5: a changed member goes to the left; the oldest makes room.
+// §3.5: a changed member moves to the left, and the oldest is dropped to make room.
 TEST(Tracestate, OurMemberGoesLeft) {
   Tracestate state = *Parse("a=1,b=2,c=3");
   EXPECT_TRUE(SetTracestateMember(state, "b", "4"));

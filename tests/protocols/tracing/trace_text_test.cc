@@ -1,4 +1,4 @@
-// Text of many shapes, in memory: what is read, what is passed over, what is an error.
+// Text in many formats, in memory: which parts are read, which are skipped, and which are errors.
 #include "protocols/tracing/trace_text.h"
 
 #include <gmock/gmock.h>
@@ -17,7 +17,7 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 
-// "2:ab" is a span named "ab" in an export from line 2; an error stands last.
+// "2:ab" is a span named "ab" in an export from line 2. An error, if any, comes last.
 std::vector<std::string> Read(std::string_view text) {
   std::vector<std::string> story;
   const absl::Status status = ReadTraceText(text, "t", [&](const auto& request, std::size_t line) {
@@ -33,7 +33,7 @@ std::vector<std::string> Read(std::string_view text) {
   return story;
 }
 
-// Of one span.
+// A ResourceSpans object with one span.
 std::string ResourceSpans(const std::string& name) {
   return R"({"scopeSpans":[{"spans":[{"name":")" + name + "\"}]}]}";
 }
@@ -113,7 +113,7 @@ TEST(TraceText, TimesOfAConsoleAreChecked) {
   }
 }
 
-// Programs that pass JSON on make text of numbers.
+// Programs that forward JSON may turn numbers into strings.
 TEST(TraceText, NumbersMayStandInQuotes) {
   std::vector<std::string> spans;
   const auto take = [&](const auto& request, std::size_t) {
@@ -130,7 +130,7 @@ TEST(TraceText, NumbersMayStandInQuotes) {
   EXPECT_THAT(Read(R"({"scopeSpans":[{"spans":[{"kind":"3rd"}]}]})"), ElementsAre(HasSubstr("unknown name \"3rd\"")));
 }
 
-// As it is copied from a terminal or a web page.
+// Text copied from a terminal or a web page may have trailing blanks or no-break spaces.
 TEST(TraceText, BlanksOfAConsoleMayBeAnybodys) {
   const std::string span =
       "{\n  name          : pay\n  span_id       : 5a01c3e7f9b2d487\n  trace_id      : 1\n"
