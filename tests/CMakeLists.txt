@@ -25,6 +25,7 @@ file(GLOB ORACLE CONFIGURE_DEPENDS consistency/*.cc)
 set_source_files_properties(${ORACLE} PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
 # A new conversation must be found by the test that runs all conversations.
 file(GLOB_RECURSE TESTDATA CONFIGURE_DEPENDS testdata/*.txt)
+list(FILTER TESTDATA EXCLUDE REGEX "/testdata/messages/")  # tests read these by name, so a change needs no relinking
 
 # Tests of one folder are compiled together, ten at a time, since they share most of their templates. A conformance test
 # instantiates its own worlds and is large enough to be compiled alone.

@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <string>
 
+#include "tests/harness/golden.h"
 #include "tests/paths.h"
 
 namespace harness {
@@ -35,5 +36,15 @@ inline Result Shell(const std::string& command) {
 inline Result Faultline(const std::string& arguments, const std::string& input = "/dev/null") {
   return Shell("timeout 60 " FAULTLINE_PROGRAM " " + arguments + " <" + input);
 }
+
+// Returns the output and the exit status for a golden file, or an error if the status is not `wanted`.
+inline Output Exited(int wanted, const Result& result) {
+  const std::string text = result.out + "[exit status " + std::to_string(result.code) + "]";
+  if (result.code == wanted) return text;
+  return absl::FailedPreconditionError(text + ", want " + std::to_string(wanted));
+}
+
+// Runs a command line that must end with status 3, "could not run".
+inline Output RefusedCommand(const std::string& arguments) { return Exited(3, Faultline(arguments)); }
 
 }  // namespace harness

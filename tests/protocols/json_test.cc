@@ -13,19 +13,23 @@
 
 #include "protocols/tracing/base64.h"
 #include "protocols/tracing/utf8.h"
+#include "tests/harness/golden.h"
 
 namespace tracing::json_test {
 namespace {
 
 using ::testing::HasSubstr;
-using ::testing::StartsWith;
 
-std::string Error(std::string_view text, std::size_t max_depth = JsonReader::kDefaultDepth) {
+absl::Status StatusOf(std::string_view text, std::size_t max_depth = JsonReader::kDefaultDepth) {
   JsonReader in(text, "x.json", 1, max_depth);
   in.Skip();
   in.Finish();
-  return std::string(in.status().message());
+  return in.status();
 }
+
+std::string Error(std::string_view text) { return std::string(StatusOf(text).message()); }
+
+harness::Output Refused(std::string_view text) { return harness::Refusal(StatusOf(text)); }
 
 std::string String(std::string_view text) {
   JsonReader in(text, "x.json");
@@ -128,11 +132,7 @@ TEST(JsonReader, RefusesWhatTheGrammarDoesNotAllow) {
 }
 
 TEST(JsonReader, RefusesWhatIsNotUtf8) {
-  // An overlong "/", half of a surrogate pair, beyond U+10FFFF, cut short, a lone continuation, Latin-1.
-  for (const char* text : {"\"\xC0\xAF\"", "\"\xED\xA0\x80\"", "\"\xF4\x90\x80\x80\"", "\"\xE2\x82\"", "\"\x80\"",
-                           "\"caf\xE9\"", "\"\xF8\x88\x80\x80\x80\""}) {
-    EXPECT_THAT(Error(text), HasSubstr("not UTF-8")) << text;
-  }
+  EXPECT_GOLDEN("json/utf8", Refused);
   EXPECT_EQ(Error("\"\xED\x9F\xBF\xEE\x80\x80\xF4\x8F\xBF\xBF\""), "");
 }
 
@@ -145,11 +145,7 @@ TEST(JsonReader, DecodesEscapes) {
   EXPECT_EQ(String(R"("\u0000")"), std::string(1, '\0'));
 }
 
-TEST(JsonReader, RefusesLoneSurrogates) {
-  for (const char* text : {R"("\ud83d")", R"("\ude00")", R"("\ud83dx")", R"("\ud83d\u0041")", R"("\ude00\ud83d")"}) {
-    EXPECT_THAT(Error(text), HasSubstr("surrogate")) << text;
-  }
-}
+TEST(JsonReader, RefusesLoneSurrogates) { EXPECT_GOLDEN("json/surrogates", Refused); }
 
 TEST(JsonReader, ReplacesHalfSurrogatesWhenAsked) {
   const auto read = [](const char* text) {
@@ -184,14 +180,12 @@ TEST(JsonReader, ReadsSeveralValuesAndTheirLines) {
 }
 
 TEST(JsonReader, SaysWhereTheMistakeIs) {
-  EXPECT_EQ(Error("{\"a\": [1,\n  {\"b\": tru}]}"), "x.json:2:9: a[1].b: want true or false, got \"tru\"");
-  EXPECT_EQ(Error("[1, 2"), "x.json:1:6: [1]: want \",\" or \"]\", got the end of the text");
-  EXPECT_EQ(Error("[]\n\nx"), "x.json:3:1: want the end of the text, got \"x\"");
+  EXPECT_GOLDEN("json/positions", Refused);
   JsonReader in("{\"t\":\"late\"}", "log.jsonl", 12);
   in.BeginObject();
   in.NextKey();
   in.ReadInt64();
-  EXPECT_EQ(in.status().message(), "log.jsonl:12:6: t: want an integer from -2^63 to 2^63-1, got \"late\"");
+  EXPECT_GOLDEN("json/first_line", {{"a string for an integer, at line 12", harness::Refusal(in.status())}});
 }
 
 TEST(JsonReader, TheFirstErrorStopsEverything) {
@@ -209,17 +203,16 @@ TEST(JsonReader, TheFirstErrorStopsEverything) {
 }
 
 TEST(JsonReader, RefusesAKeyTwice) {
-  EXPECT_EQ(Error(R"({"a":1,"b":2,"a":3})"), "x.json:1:14: a: the key is here for the second time; keep one");
-  EXPECT_THAT(Error(R"({"a":1,"\u0061":3})"), HasSubstr("second time"));
+  EXPECT_GOLDEN("json/repeated_key", Refused);
   EXPECT_EQ(Error(R"({"a":{"a":1},"b":{"a":1}})"), "");
 }
 
 TEST(JsonReader, BoundsNesting) {
   const auto nested = [](std::size_t depth) { return std::string(depth, '[') + std::string(depth, ']'); };
   EXPECT_EQ(Error(nested(64)), "");
-  EXPECT_THAT(Error(nested(65)), HasSubstr("nested deeper than 64"));
-  EXPECT_THAT(Error(std::string(1'000'000, '[')), HasSubstr("nested deeper"));
-  EXPECT_THAT(Error("[[]]", 1), HasSubstr("nested deeper than 1 "));
+  EXPECT_GOLDEN("json/nesting", {{"65 levels", Refused(nested(65))},
+                                 {"a million levels", Refused(std::string(1'000'000, '['))},
+                                 {"two levels with a limit of one", harness::Refusal(StatusOf("[[]]", 1))}});
 }
 
 TEST(JsonReader, IntegersAreExact) {

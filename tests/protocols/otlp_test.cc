@@ -1,10 +1,11 @@
 // OTLP/JSON: every rule of the specification's "JSON Protobuf Encoding", and the variations that real writers produce.
 #include "protocols/tracing/otlp.h"
 
-#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <string>
+
+#include "tests/harness/golden.h"
 
 namespace tracing::otlp_test {
 namespace {
@@ -12,7 +13,6 @@ namespace {
 using faultline::otlp::AnyValue;
 using faultline::otlp::ExportTraceServiceRequest;
 using faultline::otlp::Span;
-using ::testing::HasSubstr;
 
 ExportTraceServiceRequest Parse(std::string_view json) {
   const auto request = ParseJson(json, "x.json");
@@ -20,22 +20,19 @@ ExportTraceServiceRequest Parse(std::string_view json) {
   return request.ok() ? *request : ExportTraceServiceRequest();
 }
 
-std::string Error(std::string_view json) {
-  const auto request = ParseJson(json, "x.json");
-  return request.ok() ? "" : std::string(request.status().message());
-}
+harness::Output Error(std::string_view json) { return harness::Refusal(ParseJson(json, "x.json")); }
 
 // A request with one span, made of `fields`.
 std::string SpanJson(const std::string& fields) {
   return R"({"resourceSpans":[{"scopeSpans":[{"spans":[{)" + fields + "}]}]}]}";
 }
 Span ParseSpan(const std::string& fields) { return Parse(SpanJson(fields)).resource_spans(0).scope_spans(0).spans(0); }
-std::string SpanError(const std::string& fields) { return Error(SpanJson(fields)); }
+harness::Output SpanError(const std::string& fields) { return Error(SpanJson(fields)); }
 
 AnyValue ParseValue(const std::string& value) {
   return ParseSpan(R"("attributes":[{"key":"k","value":)" + value + "}]").attributes(0).value();
 }
-std::string ValueError(const std::string& value) {
+harness::Output ValueError(const std::string& value) {
   return SpanError(R"("attributes":[{"key":"k","value":)" + value + "}]");
 }
 
@@ -93,11 +90,7 @@ TEST(OtlpJson, IdsAreHexadecimalInEitherCase) {
   EXPECT_EQ(ParseSpan(R"("parentSpanId":null)").parent_span_id(), "");
   // A wrong length makes the span invalid, but it still parses: the receiver decides what to do.
   EXPECT_EQ(ParseSpan(R"("spanId":"ee")").span_id(), "\xEE");
-  EXPECT_EQ(SpanError(R"("spanId":"7uGbfsPBsXQ=")"),
-            "x.json:1:54: resourceSpans[0].scopeSpans[0].spans[0].spanId: want an id of hexadecimal digits, got "
-            "\"7uGbfsPBsXQ=\"");
-  EXPECT_THAT(SpanError(R"("traceId":"abc")"), HasSubstr("spans[0].traceId: want an id"));
-  EXPECT_THAT(SpanError(R"("links":[{"spanId":"0x12"}])"), HasSubstr("links[0].spanId: want an id"));
+  EXPECT_GOLDEN("otlp/ids", SpanError);
 }
 
 // The JavaScript SDK truncates long strings with `substring`, which can split an emoji.
@@ -108,8 +101,7 @@ TEST(OtlpJson, EnumsAreNumbersAndAsTheCollectorReadsThemNames) {
   EXPECT_EQ(ParseSpan(R"("kind":"SPAN_KIND_SERVER")").kind(), Span::SPAN_KIND_SERVER);
   EXPECT_EQ(ParseSpan(R"("status":{"code":"STATUS_CODE_ERROR"})").status().code(), 2);
   EXPECT_EQ(ParseSpan(R"("kind":77)").kind(), 77) << "a later version's kind is kept";
-  EXPECT_THAT(SpanError(R"("kind":"SERVER")"), HasSubstr("kind: unknown name \"SERVER\""));
-  EXPECT_THAT(SpanError(R"("kind":2.5)"), HasSubstr("kind: want an integer"));
+  EXPECT_GOLDEN("otlp/enums", SpanError);
 }
 
 TEST(OtlpJson, KeysMayBeSnakeCaseAndUnknownOnesAreIgnored) {
@@ -123,11 +115,7 @@ TEST(OtlpJson, KeysMayBeSnakeCaseAndUnknownOnesAreIgnored) {
   EXPECT_EQ(span.dropped_events_count(), 4u);
 }
 
-TEST(OtlpJson, OneFieldTwiceIsAnErrorInAnySpelling) {
-  EXPECT_THAT(SpanError(R"("name":"a","name":"b")"), HasSubstr("name: the key is here for the second time"));
-  EXPECT_THAT(SpanError(R"("spanId":"aa","span_id":"bb")"), HasSubstr("spanId: the key is here for the second time"));
-  EXPECT_THAT(SpanError(R"("span_id":"aa","spanId":"bb")"), HasSubstr("spanId: the key is here for the second time"));
-}
+TEST(OtlpJson, OneFieldTwiceIsAnErrorInAnySpelling) { EXPECT_GOLDEN("otlp/repeated_field", SpanError); }
 
 TEST(OtlpJson, ValuesHaveOneType) {
   EXPECT_EQ(ParseValue(R"({"bytesValue":"-_8"})").bytes_value(), "\xFB\xFF");
@@ -135,11 +123,7 @@ TEST(OtlpJson, ValuesHaveOneType) {
   EXPECT_EQ(ParseValue("null").value_case(), AnyValue::VALUE_NOT_SET);
   EXPECT_EQ(ParseValue(R"({"stringValueStrindex":4})").value_case(), AnyValue::VALUE_NOT_SET);
   EXPECT_EQ(ParseValue(R"({"arrayValue":{}})").value_case(), AnyValue::kArrayValue);
-  EXPECT_THAT(ValueError(R"({"intValue":"1","stringValue":"1"})"), HasSubstr("one type"));
-  EXPECT_THAT(ValueError(R"({"intValue":"1.5"})"), HasSubstr("attributes[0].value.intValue: want an integer"));
-  EXPECT_THAT(ValueError(R"({"bytesValue":"*"})"), HasSubstr("want base64"));
-  EXPECT_THAT(ValueError(R"({"boolValue":"true"})"), HasSubstr("want true or false"));
-  EXPECT_THAT(ValueError(R"("bare")"), HasSubstr("want an object"));
+  EXPECT_GOLDEN("otlp/values", ValueError);
 }
 
 std::string NestedValue(int depth) {
@@ -156,31 +140,26 @@ TEST(OtlpJson, ValuesNestUpTo64) {
   const auto batch = Batch::FromRequest(Parse(deepest));
   ASSERT_TRUE(batch.ok()) << batch.status();
   EXPECT_EQ(WriteJson(Decode(*batch)), deepest);
-  EXPECT_THAT(ValueError(NestedValue(65)), HasSubstr("nested too deep"));
+  EXPECT_GOLDEN("otlp/nesting", {{"65 levels", ValueError(NestedValue(65))}});
 }
 
-TEST(OtlpJson, RefusesWhatIsNotARequest) {
-  EXPECT_THAT(Error(""), HasSubstr("x.json:1:1: want an object, got the end of the text"));
-  EXPECT_THAT(Error("[]"), HasSubstr("want an object"));
-  EXPECT_THAT(Error("{}{}"), HasSubstr("x.json:1:3: want the end of the text"));
-  EXPECT_THAT(Error(R"({"resourceSpans":{}})"), HasSubstr("resourceSpans: want an array"));
-  EXPECT_THAT(Error(R"({"resourceSpans":[null]})"), HasSubstr("resourceSpans[0]: want an object, got \"null\""));
-  EXPECT_THAT(SpanError("\"name\":\"\xFF\""), HasSubstr("name: not UTF-8"));
-}
+TEST(OtlpJson, RefusesWhatIsNotARequest) { EXPECT_GOLDEN("otlp/requests", Error); }
 
 TEST(OtlpJson, RefusesTooManyMessages) {
   ExportTraceServiceRequest request;
   for (int i = 0; i < Batch::kMaxMessages / 2 + 1; ++i) request.add_resource_spans()->mutable_resource();
-  EXPECT_THAT(std::string(Batch::FromRequest(request).status().message()), HasSubstr("too many messages"));
 
   std::string spans = "{}";
   for (int i = 0; i < Batch::kMaxMessages; ++i) spans += ",{}";
-  EXPECT_THAT(ValueError(R"({"arrayValue":{"values":[)" + spans + "]}}"), HasSubstr("too many messages"));
+  EXPECT_GOLDEN("otlp/too_many_messages",
+                {{"many resources", harness::Refusal(Batch::FromRequest(request))},
+                 {"many values in JSON", ValueError(R"({"arrayValue":{"values":[)" + spans + "]}}")}});
 }
 
 TEST(OtlpJson, LinesCountFromWhereTheTextBegins) {
   const auto request = ParseJson("{\n\"resourceSpans\":7}", "x.jsonl", 10);
-  EXPECT_THAT(std::string(request.status().message()), HasSubstr("x.jsonl:11:17: resourceSpans: want an array"));
+  EXPECT_GOLDEN("otlp/first_line",
+                {{"an error in the second line of a text that begins at line 10", harness::Refusal(request)}});
 }
 
 }  // namespace

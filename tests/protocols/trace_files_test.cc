@@ -11,8 +11,10 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_join.h"
 #include "protocols/tracing/otlp.h"
 #include "protocols/tracing/span_builder.h"
+#include "tests/harness/golden.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/paths.h"
 
@@ -20,8 +22,8 @@ namespace tracing::trace_files_test {
 namespace {
 
 namespace fs = std::filesystem;
+using harness::Refusal;
 using ::testing::ElementsAre;
-using ::testing::EndsWith;
 using ::testing::HasSubstr;
 
 // Gives each test its own folder.
@@ -55,10 +57,6 @@ std::vector<std::string> Story(const absl::StatusOr<std::vector<RecordedExport>>
     story.push_back(std::string(recorded.batch.service()) + "@" + std::to_string(recorded.at.count()));
   }
   return story;
-}
-
-std::string Error(const absl::StatusOr<std::vector<RecordedExport>>& recording) {
-  return recording.ok() ? "" : std::string(recording.status().message());
 }
 
 TEST_F(TraceFiles, AnExportArrivesAtItsLatestEnd) {
@@ -101,20 +99,20 @@ TEST_F(TraceFiles, WhatHoldsNoTracesIsNamed) {
   const std::string empty = Write("traces.json", "");
   const std::string package = Write("package.json", R"({"name":"shop"})");
   std::vector<std::string> left_out;
-  EXPECT_THAT(Error(ReadTraces(root_.string(), &left_out)), EndsWith(": holds no span; nothing to replay"));
+  const harness::Output without_traces = Refusal(ReadTraces(root_.string(), &left_out));
   Write("a.json", Json("a", 10, 20));
   EXPECT_THAT(Story(ReadTraces(root_.string(), &left_out)), ElementsAre("a@10"));
-  EXPECT_THAT(left_out, ElementsAre(HasSubstr(picture + ": holds no span; want traces of"),
-                                    HasSubstr(notes + ": holds no span"), HasSubstr(package + ": holds no span"),
-                                    empty + ": the file is empty; record it again or remove it"));
+  EXPECT_THAT(left_out, ElementsAre(HasSubstr(picture), HasSubstr(notes), HasSubstr(package), HasSubstr(empty)));
+  EXPECT_GOLDEN("trace_files/left_out", {{"no other file", without_traces},
+                                         {"the warnings, after a trace is added", absl::StrJoin(left_out, "\n")}});
 }
 
 TEST_F(TraceFiles, ATraceThatCannotBeReadStopsAFolder) {
   Write("a.json", Json("a", 10, 20));
-  const std::string broken = Write("b.json", "{\"resourceSpans\":[");
-  EXPECT_THAT(Error(ReadTraces(root_.string())), HasSubstr(broken + ":1:19: resourceSpans[0]: want an object"));
-  const std::string packed = Write("b.json", "BZh91AY&SY");
-  EXPECT_THAT(Error(ReadTraces(root_.string())), HasSubstr(packed + ": is compressed; unpack it with"));
+  EXPECT_GOLDEN("trace_files/broken_file", [&](const std::string& text) {
+    Write("b.json", text);
+    return Refusal(ReadTraces(root_.string()));
+  });
 }
 
 TEST_F(TraceFiles, ExportsWithoutSpansAreLeftOut) {
@@ -146,38 +144,38 @@ TEST_F(TraceFiles, WithoutBinariesDecodedIsATrace) {
 TEST_F(TraceFiles, AnIndexMustBeComplete) {
   Write("0.bin", Spans("a", 10, 20).bytes());
   Write("1.bin", Spans("b", 10, 20).bytes());
-  Write("index.json", R"({"requests":[{"no":0,"t_ms":5}]})");
-  EXPECT_THAT(Error(ReadTraces(root_.string())), HasSubstr("index.json: no request 1, which is "));
-  Write("index.json", R"({"requests":[{"no":0,"t_ms":5},{"no":0,"t_ms":6}]})");
-  EXPECT_THAT(Error(ReadTraces(root_.string())), HasSubstr("request 0 is here for the second time"));
-  Write("index.json", R"({"requests":[{"no":0}]})");
-  EXPECT_THAT(Error(ReadTraces(root_.string())), HasSubstr("needs its number \"no\" and its arrival \"t_ms\""));
-  Write("index.json", R"({"requests":[{"no":0,"t_ms":-5}]})");
-  EXPECT_THAT(Error(ReadTraces(root_.string())), HasSubstr("index.json:1:29: requests[0].t_ms: want an integer"));
+  EXPECT_GOLDEN("trace_files/index", [&](const std::string& text) {
+    Write("index.json", text);
+    return Refusal(ReadTraces(root_.string()));
+  });
 }
 
 TEST_F(TraceFiles, ErrorsNameFileLineColumnAndField) {
   const std::string path = Write("t.jsonl", Json("a", 1, 2) + "\n{\"resourceSpans\":[{\"scopeSpans\":4}]}\n");
-  EXPECT_EQ(Error(ReadTraces(path)), path + ":2:33: resourceSpans[0].scopeSpans: want an array, got \"4\"");
-  EXPECT_THAT(Error(ParseTraces("t.bin", "\n\x02junk")), HasSubstr("t.bin: not a binary OTLP"));
-  EXPECT_THAT(Error(ParseTraces("t.pb", std::string("\0\0\0\x02\n\0\0\0\0\x03\n\x02\x12", 13))),
-              HasSubstr("t.pb: message 2: not a binary OTLP"));
+  EXPECT_GOLDEN("trace_files/positions",
+                {{"a wrong type in the second line", Refusal(ReadTraces(path))},
+                 {"a malformed binary request", Refusal(ParseTraces("t.bin", "\n\x02junk"))},
+                 {"a malformed second message in a stream",
+                  Refusal(ParseTraces("t.pb", std::string("\0\0\0\x02\n\0\0\0\0\x03\n\x02\x12", 13)))}});
 }
 
 TEST_F(TraceFiles, NothingToReadIsAnError) {
-  EXPECT_THAT(Error(ReadTraces((root_ / "absent").string())), HasSubstr("absent: no such file or folder"));
-  EXPECT_THAT(Error(ReadTraces(root_.string())), EndsWith(": holds no span; nothing to replay"));
+  const harness::Output empty_folder = Refusal(ReadTraces(root_.string()));
   const std::string empty = Write("empty.jsonl", "");
-  EXPECT_EQ(Error(ReadTraces(empty)), empty + ": the file is empty; record it again or remove it");
-  EXPECT_THAT(Error(ParseTraces("blank.jsonl", "\n \n")), HasSubstr("blank.jsonl: holds no span"));
-  EXPECT_THAT(Error(ParseTraces("jaeger.json", R"({"data":[]})")), HasSubstr("jaeger.json: holds no span"));
-  EXPECT_THAT(Error(ParseTraces("empty.bin", "")), HasSubstr("empty.bin: holds no span"));
-  EXPECT_THAT(Error(ParseTraces("empty.bin", std::string("\n\x02\x12\0", 4))), HasSubstr("empty.bin: holds no span"));
+  EXPECT_GOLDEN(
+      "trace_files/no_spans",
+      {{"a missing file", Refusal(ReadTraces((root_ / "absent").string()))},
+       {"an empty folder", empty_folder},
+       {"an empty file", Refusal(ReadTraces(empty))},
+       {"blank lines", Refusal(ParseTraces("blank.jsonl", "\n \n"))},
+       {"a Jaeger file without traces", Refusal(ParseTraces("jaeger.json", R"({"data":[]})"))},
+       {"an empty binary request", Refusal(ParseTraces("empty.bin", ""))},
+       {"a binary request without spans", Refusal(ParseTraces("empty.bin", std::string("\n\x02\x12\0", 4)))}});
 }
 
 TEST_F(TraceFiles, ABrokenTimestampIsAnError) {
   const std::string lines = Json("a", 1, 2) + "\n" + Json("b", 1, 18446744073709551615u);
-  EXPECT_THAT(Error(ParseTraces("t.jsonl", lines)), HasSubstr("t.jsonl:2: ends more than ten years after"));
+  EXPECT_GOLDEN("trace_files/timestamp", {{"a span that ends at 2^64-1 ns", Refusal(ParseTraces("t.jsonl", lines))}});
 }
 
 TEST_F(TraceFiles, ReadsTheRecordedShop) {

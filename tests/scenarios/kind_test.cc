@@ -1,17 +1,15 @@
 // File kinds: when a command gets the wrong kind of file, the error names the kind and the right command.
 #include "scenarios/kind.h"
 
-#include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "scenarios/file.h"
 #include "scenarios/load.h"
 #include "scenarios/seed_file.h"
+#include "tests/harness/golden.h"
 #include "tests/harness/temporary_folder.h"
 
 namespace scenarios::kind_test {
 namespace {
-
-using testing::HasSubstr;
 
 TEST(Kind, IsKnownByHowAFileBegins) {
   const std::vector<std::pair<std::string, FileKind>> cases = {
@@ -41,11 +39,11 @@ class Misplaced : public testing::Test {
     EXPECT_TRUE(WriteFile(folder_.Path(name), text).ok());
     return folder_.Path(name);
   }
-  std::string Run(const std::string& name, const std::string& text) const {
-    return std::string(LoadScenario(Save(name, text)).status().message());
+  harness::Output Run(const std::string& name, const std::string& text) const {
+    return harness::Refusal(LoadScenario(Save(name, text)));
   }
-  std::string Replay(const std::string& name, const std::string& text) const {
-    return std::string(LoadSeedFile(Save(name, text)).status().message());
+  harness::Output Replay(const std::string& name, const std::string& text) const {
+    return harness::Refusal(LoadSeedFile(Save(name, text)));
   }
 
  private:
@@ -53,36 +51,35 @@ class Misplaced : public testing::Test {
 };
 
 TEST_F(Misplaced, FilesSayWhatToType) {
-  EXPECT_THAT(Run("a.seed", "# x\nformat: 1\nseed: \"1\"\n"), HasSubstr("a.seed: is a seed file; `faultline replay /"));
-  EXPECT_THAT(Run("a.yaml", "cluster:\n  protocol: raft\n"), HasSubstr("is YAML; a scenario is Protobuf text, as in"));
-  EXPECT_THAT(Run("a.json", "{\"cluster\":{}}"), HasSubstr("is JSON; a scenario is Protobuf text"));
-  EXPECT_THAT(Run("a.jsonl", "{\"process\":0,\"f\":\"read\"}"),
-              HasSubstr("is a history of clients; `faultline check /"));
-  EXPECT_THAT(Run("t.json", "{\"resourceSpans\":[]}"),
-              HasSubstr("has recorded traces; `faultline run flagship --traces /"));
-  EXPECT_THAT(Replay("a.txtpb", "cluster { protocol: \"raft\" }"), HasSubstr("is a scenario; `faultline run /"));
-  EXPECT_THAT(Replay("b.jsonl", "{\"process\":0,\"f\":\"read\"}"), HasSubstr("`faultline check /"));
-  EXPECT_THAT(Replay("b.yaml", "a:\n  b: c\n"), HasSubstr("is YAML; want a seed file"));
+  EXPECT_GOLDEN("kind/run_and_replay", {{"run a seed file", Run("a.seed", "# x\nformat: 1\nseed: \"1\"\n")},
+                                        {"run YAML", Run("a.yaml", "cluster:\n  protocol: raft\n")},
+                                        {"run JSON", Run("a.json", "{\"cluster\":{}}")},
+                                        {"run a history", Run("a.jsonl", "{\"process\":0,\"f\":\"read\"}")},
+                                        {"run traces", Run("t.json", "{\"resourceSpans\":[]}")},
+                                        {"replay a scenario", Replay("a.txtpb", "cluster { protocol: \"raft\" }")},
+                                        {"replay a history", Replay("b.jsonl", "{\"process\":0,\"f\":\"read\"}")},
+                                        {"replay YAML", Replay("b.yaml", "a:\n  b: c\n")}});
 }
 
 TEST_F(Misplaced, InsteadOfAHistory) {
   const auto check = [&](const std::string& name, const std::string& text) {
-    return std::string(InsteadOfHistory(Save(name, text)).message());
+    return harness::Refusal(InsteadOfHistory(Save(name, text)));
   };
-  EXPECT_THAT(check("a.txtpb", "cluster { protocol: \"raft\" }"), HasSubstr("a.txtpb --history history.jsonl` writes"));
-  EXPECT_THAT(check("a.seed", "format: 1"), HasSubstr("is a seed file; `faultline replay /"));
-  EXPECT_THAT(check("t.json", "{\"resourceSpans\":[]}"), HasSubstr("has recorded traces; `faultline run"));
-  EXPECT_THAT(check("h.jsonl.gz", "\x1F\x8B\x08"), HasSubstr("h.jsonl.gz: is compressed; unpack it with `gzip -d`"));
-  EXPECT_THAT(check("h.jsonl", "{\"process\":0,\"f\":\"raed\"}"), "");
+  EXPECT_GOLDEN("kind/check", {{"check a scenario", check("a.txtpb", "cluster { protocol: \"raft\" }")},
+                               {"check a seed file", check("a.seed", "format: 1")},
+                               {"check traces", check("t.json", "{\"resourceSpans\":[]}")},
+                               {"check a compressed file", check("h.jsonl.gz", "\x1F\x8B\x08")}});
+  EXPECT_EQ(InsteadOfHistory(Save("h.jsonl", "{\"process\":0,\"f\":\"raed\"}")), absl::OkStatus());
 }
 
 TEST_F(Misplaced, ALargeSeedFileIsNamedTooAndNamesWithSpacesAreNotPutIntoACommand) {
   const std::string large = "format: 1\n" + std::string(2 << 20, '#');
-  EXPECT_THAT(Run("my first.seed", large), HasSubstr("my first.seed: is a seed file; `faultline replay FILE`"));
+  EXPECT_GOLDEN("kind/large_seed_file", {{"run a seed file of 2 MiB", Run("my first.seed", large)}});
 }
 
 TEST_F(Misplaced, AScenarioWithMistakesIsStillAScenario) {
-  EXPECT_THAT(Run("a.txtpb", "cluster { protocol: \"raft\" nods: 3 }"), HasSubstr("did you mean \"nodes\"?"));
+  EXPECT_GOLDEN("kind/misspelt_scenario",
+                {{"run a scenario with a misspelt field", Run("a.txtpb", "cluster { protocol: \"raft\" nods: 3 }")}});
 }
 
 }  // namespace

@@ -5,10 +5,11 @@
 #include <string>
 #include <vector>
 
-#include "gmock/gmock.h"
+#include "absl/strings/str_split.h"
 #include "gtest/gtest.h"
 #include "scenarios/file.h"
 #include "scenarios/latency.h"
+#include "tests/harness/golden.h"
 #include "tests/harness/saved.h"
 #include "tests/harness/temporary_folder.h"
 
@@ -16,7 +17,6 @@ namespace scenarios::load_test {
 namespace {
 
 using namespace std::chrono_literals;
-using testing::HasSubstr;
 
 const Origin kOrigin{.name = "x", .file = "x.txtpb", .folder = "."};
 
@@ -24,9 +24,10 @@ absl::StatusOr<LoadedScenario> Load(const std::string& text, const std::vector<s
   return ParseScenario(text, kOrigin, sets);
 }
 
-std::string ErrorOf(const std::string& text, const std::vector<std::string>& sets = {}) {
-  const auto loaded = Load(text, sets);
-  return loaded.ok() ? "no error" : std::string(loaded.status().message());
+// `input` is a scenario, followed by a line "--set PATH=VALUE" for each setting.
+harness::Output ErrorOf(const std::string& input) {
+  const std::vector<std::string> parts = absl::StrSplit(input, "\n--set ");
+  return harness::Refusal(Load(parts.front(), {parts.begin() + 1, parts.end()}));
 }
 
 constexpr char kRaft[] = "cluster { protocol: \"raft\" }\n";
@@ -53,8 +54,7 @@ TEST(Load, ClientsMayContendForFewKeys) {
   EXPECT_EQ(mix.keys, 2u);
   EXPECT_EQ(mix.reads, sim::Ratio{});
   EXPECT_EQ(mix.hot, sim::Ratio{125'000'000});
-  EXPECT_THAT(ErrorOf(kRaft, {"workload.keys=1000001"}), HasSubstr("workload.keys: want 1..1000000"));
-  EXPECT_THAT(ErrorOf(kRaft, {"workload.reads=half"}), HasSubstr("workload.reads: want a share"));
+  EXPECT_GOLDEN("load/workload", ErrorOf);
 }
 
 // A scenario's explicit settings override the set of defaults that it names.
@@ -72,10 +72,7 @@ TEST(Load, AnExporterHasTheDefaultsThatItNames) {
   EXPECT_EQ(collector.max_batch, 8192u);
   EXPECT_EQ(collector.give_up, 300s);
   EXPECT_EQ(collector.deadline, 60s);
-  EXPECT_THAT(ErrorOf(traces, {"traces.exporter.like=SDK"}),
-              HasSubstr("traces.exporter.like: want \"sdk\" or \"collector\", got \"SDK\""));
-  EXPECT_THAT(ErrorOf(traces, {"traces.exporter.deadline=0s"}), HasSubstr("deadline: want at least 1ms, got 0s"));
-  EXPECT_THAT(ErrorOf(traces, {"expect.max_dropped=half"}), HasSubstr("expect.max_dropped: want a share"));
+  EXPECT_GOLDEN("load/exporter", ErrorOf);
 }
 
 TEST(Load, LinksOfClientsAndExportsAreAsTheNetworkUnlessSaid) {
@@ -104,17 +101,7 @@ TEST(Load, ALinkMayRememberAndBeNarrow) {
   EXPECT_EQ(loaded->plan.client.bandwidth, 1'500'000u) << "as the network";
 }
 
-TEST(Load, LinksThatMakeNoSenseSayWhy) {
-  const auto error = [](const std::string& link) {
-    return ErrorOf("cluster { protocol: \"raft\" network { " + link + " } }");
-  };
-  EXPECT_THAT(error("queue: 8"), HasSubstr("network.queue: a queue needs a bandwidth"));
-  EXPECT_THAT(error("bandwidth: \"1MB/s\" queue: 65"), HasSubstr("want 2..64, or 0 for any number, got 65"));
-  EXPECT_THAT(error("overflow: \"tail\""), HasSubstr("only a queue can overflow"));
-  EXPECT_THAT(error("bandwidth: \"1MB/s\" queue: 8 overflow: \"head\""), HasSubstr("\"random\" or \"backpressure\""));
-  EXPECT_THAT(error("bandwidth: \"fast\""), HasSubstr("want bytes per second such as \"500kB/s\""));
-  EXPECT_THAT(error("correlation: \"80%\""), HasSubstr("want at most 75%"));
-}
+TEST(Load, LinksThatMakeNoSenseSayWhy) { EXPECT_GOLDEN("load/links", ErrorOf); }
 
 TEST(Load, RegionsHaveTheClustersNodesAndLinksBothWays) {
   const std::string regions = "regions { name: \"eu\" nodes: 2 } regions { name: \"us\" nodes: 3 } ";
@@ -133,10 +120,7 @@ TEST(Load, RegionsHaveTheClustersNodesAndLinksBothWays) {
   ASSERT_TRUE(both.ok());
   ASSERT_EQ(both->plan.region_links.size(), 2u);
   EXPECT_EQ(both->plan.region_links[1].latency, *ParseLatency("50ms"));
-  EXPECT_THAT(std::string(load("region_links { from: \"eu\" to: \"uss\" latency: \"1ms\" }").status().message()),
-              HasSubstr("no region \"uss\"; did you mean \"us\"?"));
-  EXPECT_THAT(ErrorOf("cluster { protocol: \"raft\" nodes: 7 " + regions + "}"),
-              HasSubstr("want nodes that add up to the cluster's 7, got 5"));
+  EXPECT_GOLDEN("load/regions", ErrorOf);
 }
 
 TEST(Load, AStormMayHaveTimesOfQuiet) {
@@ -146,34 +130,16 @@ TEST(Load, AStormMayHaveTimesOfQuiet) {
   ASSERT_TRUE(loaded->plan.quiet.has_value());
   EXPECT_EQ(loaded->plan.quiet->every, *ParseLatency("3s..6s")) << "the default";
   EXPECT_EQ(loaded->plan.quiet->lasts, *ParseLatency("200ms..2s"));
-  EXPECT_THAT(ErrorOf(std::string(kRaft) + "run { quiet { every: \"0s..1s\" } }"), HasSubstr("run.quiet.every: "));
-  EXPECT_THAT(ErrorOf(std::string(kRaft) + "run { duration: \"1h\" quiet { every: \"1ms\" } }"),
-              HasSubstr("want at most 100000 windows in a storm of 1h"));
+  EXPECT_GOLDEN("load/quiet", ErrorOf);
 }
 
-TEST(Load, UnknownFieldNamesTheNearest) {
-  EXPECT_EQ(ErrorOf("cluster {\n  protocl: \"raft\"\n}"),
-            "x.txtpb:2:3: protocl: Cluster has no such field; did you mean \"protocol\"?");
-  EXPECT_THAT(ErrorOf("clusters { }"), HasSubstr("did you mean \"cluster\"?"));
-}
+TEST(Load, UnknownFieldNamesTheNearest) { EXPECT_GOLDEN("load/unknown_field", ErrorOf); }
 
-TEST(Load, NonsenseSaysWhere) {
-  EXPECT_THAT(ErrorOf("cluster {"), HasSubstr("x.txtpb:1:"));
-  EXPECT_THAT(ErrorOf("cluster { nodes: 5 nodes: 6 }"), HasSubstr("specified multiple times"));
-}
+TEST(Load, NonsenseSaysWhere) { EXPECT_GOLDEN("load/syntax", ErrorOf); }
 
-TEST(Load, QuantityErrorsSayFileLineFieldWantedAndGot) {
-  EXPECT_EQ(ErrorOf("cluster {\n  protocol: \"raft\"\n}\nworkload {\n  think: \"fast\"\n}"),
-            "x.txtpb:5:3: workload.think: want \"5ms\" or \"1ms..10ms\" (units ns, us, ms, s, m, h), got \"fast\"");
-}
+TEST(Load, QuantityErrorsSayFileLineFieldWantedAndGot) { EXPECT_GOLDEN("load/quantity", ErrorOf); }
 
-TEST(Load, AllMistakesAtOnce) {
-  EXPECT_EQ(ErrorOf("cluster {\n  nodes: 1001\n}\nrun {\n  duration: \"25h\"\n  core: \"half\"\n}"),
-            "x.txtpb:1:1: cluster.protocol: name one of `faultline list protocols`\n"
-            "x.txtpb:2:3: cluster.nodes: want 1..1000, got 1001\n"
-            "x.txtpb:5:3: run.duration: want at most 24h, got \"25h\"\n"
-            "x.txtpb:6:3: run.core: want \"all\" or \"quorum\", got \"half\"");
-}
+TEST(Load, AllMistakesAtOnce) { EXPECT_GOLDEN("load/several_values", ErrorOf); }
 
 TEST(Load, MistakesOfEveryKindAtOnce) {
   const auto names = [](const LoadedScenario& loaded) {
@@ -185,17 +151,7 @@ TEST(Load, MistakesOfEveryKindAtOnce) {
       "\"fast\" }";
   const std::vector<std::string> sets = {"run.core=half", "run.sed=1", "run.seeds=many"};
   const auto loaded = ParseScenario(text, kOrigin, sets, names);
-  EXPECT_EQ(
-      std::string(loaded.status().message()),
-      "x.txtpb:2:3: cluster.protocol: want text in quotes: protocol: \"raft\"\n"
-      "x.txtpb:3:3: noodes: Cluster has no such field; did you mean \"nodes\"?\n"
-      "x.txtpb:3:3: cluster.nodes: want a count below 2^64 such as \"7\" or \"0x1f\", without leading zeros, got "
-      "\"010\"; write 10\n"
-      "x.txtpb:5:10: faults[0].kind: no fault \"crsh\"\n"
-      "x.txtpb:6:7: run.duration: want a duration such as \"5ms\" (units ns, us, ms, s, m, h), got \"fast\"\n"
-      "--set run.sed=1: Run has no field \"sed\"; did you mean \"seed\"?\n"
-      "--set run.seeds=many: want a count below 2^64 such as \"7\" or \"0x1f\", without leading zeros, got \"many\"\n"
-      "--set run.core=half: run.core: want \"all\" or \"quorum\", got \"half\"");
+  EXPECT_GOLDEN("load/every_kind", {{"a file and three settings", harness::Refusal(loaded)}});
 }
 
 TEST(Load, FilesAreReadAsTheyWereMeantHoweverTheyWereSaved) {
@@ -227,45 +183,20 @@ TEST(Load, ADiskSaysHowItFails) {
   EXPECT_EQ(disk.persist, sim::Ratio{200'000'000});
   EXPECT_EQ(disk.torn, sim::Ratio{10'000'000});
   EXPECT_EQ(disk.read_latency.min, 5ms);
-  EXPECT_THAT(ErrorOf("cluster { protocol: \"raft\" disk { order: \"none\" } }"),
-              HasSubstr("cluster.disk.order: want \"prefix\", \"barrier\" or \"arbitrary\", got \"none\""));
-  EXPECT_THAT(ErrorOf("cluster { protocol: \"raft\" disk { budget: \"half\" } }"),
-              HasSubstr("cluster.disk.budget: want \"quorum\" or \"unrestricted\", got \"half\""));
+  EXPECT_GOLDEN("load/disk", ErrorOf);
 }
 
-TEST(Load, FaultsHaveOneScheduleAndABoundedNumberOfWindows) {
-  const std::string raft = kRaft;
-  EXPECT_EQ(ErrorOf(raft + "faults { kind: \"crash\" }"),
-            "x.txtpb:2:1: faults[0]: want one of `at` (one window), `every` (windows that far apart) and `when` (one, "
-            "when that happens)");
-  EXPECT_THAT(ErrorOf(raft + "faults { kind: \"crash\" when: \"LeaderElected #0\" }"),
-              HasSubstr("x.txtpb:2:24: faults[0].when: want a fact or a message, and where, which and how long after"));
-  EXPECT_THAT(ErrorOf(raft + "faults { kind: \"crash\" every: \"1ns\" }"),
-              HasSubstr("x.txtpb:2:24: faults[0].every: want at most 100000 windows"));
-  EXPECT_THAT(ErrorOf(raft + "faults { kind: \"crash\" at: \"31s\" }"),
-              HasSubstr("31s is after the storm, which lasts 30s"));
-}
+TEST(Load, FaultsHaveOneScheduleAndABoundedNumberOfWindows) { EXPECT_GOLDEN("load/fault_schedules", ErrorOf); }
 
-TEST(Load, ClientsOrCollectorsNotBoth) {
-  const std::string raft = kRaft;
-  EXPECT_THAT(ErrorOf(raft + "workload { }\ntraces { source: \"sdk-shop-json\" }"), HasSubstr("not both"));
-  EXPECT_THAT(ErrorOf(raft + "traces { source: \"sdk-shop-jsn\" }"), HasSubstr("did you mean \"sdk-shop-json\"?"));
-  EXPECT_THAT(ErrorOf(raft + "traces { }"), HasSubstr("want a source (sdk-shop-json, sdk-shop-proto"));
-}
+TEST(Load, ClientsOrCollectorsNotBoth) { EXPECT_GOLDEN("load/trace_sources", ErrorOf); }
 
-TEST(Load, GeneratedTracesAreBounded) {
-  const std::string raft = kRaft;
-  EXPECT_THAT(ErrorOf(raft + "traces { generated { services: 2 depth: 16 fan_out: 16 } }"),
-              HasSubstr("want at most 10000"));
-}
+TEST(Load, GeneratedTracesAreBounded) { EXPECT_GOLDEN("load/generated_traces", ErrorOf); }
 
-TEST(Load, TextThatWouldDriveATerminalIsRefused) {
-  EXPECT_EQ(ErrorOf(std::string(kRaft) + "summary: \"\\033[2J\""),
-            "x.txtpb:2:1: summary: want UTF-8 text without control characters");
-  EXPECT_THAT(ErrorOf("summary: \"\\377\""), HasSubstr("want UTF-8 text"));
-}
+TEST(Load, TextThatWouldDriveATerminalIsRefused) { EXPECT_GOLDEN("load/control_characters", ErrorOf); }
 
-TEST(Load, TooLargeIsRefused) { EXPECT_EQ(ErrorOf(std::string((1 << 20) + 1, '#')), "x.txtpb: larger than 1 MiB"); }
+TEST(Load, TooLargeIsRefused) {
+  EXPECT_GOLDEN("load/too_large", {{"1 MiB and one byte", ErrorOf(std::string((1 << 20) + 1, '#'))}});
+}
 
 TEST(Load, ShippedScenariosLoad) {
   for (const std::string& name : ShippedScenarios()) {
@@ -276,9 +207,7 @@ TEST(Load, ShippedScenariosLoad) {
 }
 
 TEST(Load, UnknownScenarioNamesWhatIsMissing) {
-  EXPECT_THAT(std::string(LoadScenario("no_such_scenario").status().message()), HasSubstr("no shipped scenario"));
-  EXPECT_THAT(std::string(LoadScenario("./no_such.txtpb").status().message()), HasSubstr("cannot open"));
-  EXPECT_THAT(std::string(LoadScenario("/dev/zero").status().message()), HasSubstr("want a regular file"));
+  EXPECT_GOLDEN("load/unknown_scenario", [](const std::string& name) { return harness::Refusal(LoadScenario(name)); });
 }
 
 // ---- --set ----
@@ -307,20 +236,7 @@ TEST(Set, ReplacesAParameterOfTheFileAndClearsWithNothing) {
   EXPECT_TRUE(loaded->plan.faults.empty());
 }
 
-TEST(Set, MistakesNameTheOptionAndTheNearestField) {
-  EXPECT_EQ(ErrorOf(kRaft, {"cluster.node=7"}),
-            "--set cluster.node=7: Cluster has no field \"node\"; did you mean \"nodes\"?");
-  EXPECT_EQ(ErrorOf(kRaft, {"cluster.nodes=4294967296"}),
-            "--set cluster.nodes=4294967296: want a count below 2^32, got \"4294967296\"");
-  EXPECT_EQ(ErrorOf(kRaft, {"faults[2].kind=crash"}),
-            "--set faults[2].kind=crash: faults has 0 elements; the next is [0]");
-  EXPECT_EQ(ErrorOf(kRaft, {"nodes"}), "--set nodes: want PATH=VALUE as in cluster.nodes=7");
-  EXPECT_EQ(ErrorOf(kRaft, {"cluster=x"}), "--set cluster=x: name one field of it: cluster.protocol");
-  EXPECT_EQ(
-      ErrorOf(kRaft, {"workload.timeout=soon"}),
-      "--set workload.timeout=soon: workload.timeout: want a duration such as \"5ms\" (units ns, us, ms, s, m, h), "
-      "got \"soon\"");
-}
+TEST(Set, MistakesNameTheOptionAndTheNearestField) { EXPECT_GOLDEN("load/set", ErrorOf); }
 
 // ---- Latency ----
 

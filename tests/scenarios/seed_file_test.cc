@@ -6,9 +6,9 @@
 #include <fstream>
 #include <string>
 
-#include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "scenarios/file.h"
+#include "tests/harness/golden.h"
 #include "tests/harness/saved.h"
 #include "tests/harness/temporary_folder.h"
 
@@ -17,7 +17,6 @@ namespace {
 
 namespace fs = std::filesystem;
 using namespace std::chrono_literals;
-using testing::HasSubstr;
 
 class SeedFiles : public testing::Test {
  protected:
@@ -134,54 +133,43 @@ TEST_F(SeedFiles, ReplacesAllOrNothing) {
   EXPECT_EQ(FileCount(), 1u);
 }
 
-std::string ErrorOf(const std::string& text) {
-  const auto seed = ParseSeedFile(text, "a.seed");
-  return seed.ok() ? "no error" : std::string(seed.status().message());
-}
+harness::Output ErrorOf(const std::string& text) { return harness::Refusal(ParseSeedFile(text, "a.seed")); }
 
-TEST_F(SeedFiles, NewerFormatIsNotAMistakeOfItsWriter) {
-  EXPECT_EQ(ErrorOf("format: 2\nbranches { at: 7 }\n"),
-            "a.seed: format: 2 is newer than this program, which reads 1: replay it with the version that wrote it");
-  EXPECT_THAT(ErrorOf("format: 1\nbranches { at: 7 }\n"), HasSubstr("SeedFile has no such field"));
-  EXPECT_THAT(ErrorOf(""), HasSubstr("not a seed file"));
-}
+TEST_F(SeedFiles, NewerFormatIsNotAMistakeOfItsWriter) { EXPECT_GOLDEN("seed_file/format", ErrorOf); }
 
 TEST_F(SeedFiles, WhatDoesNotFitTogetherIsRefused) {
   const std::string good = PrintSeedFile(SeedFileOf(Scenario(), Violated(), {}, "0.1.0"));
-  ASSERT_EQ(ErrorOf(good), "no error");
+  ASSERT_EQ(ParseSeedFile(good, "a.seed").status(), absl::OkStatus());
   const auto edited = [&](const std::string& from, const std::string& to) {
     std::string text = good;
     const std::size_t at = text.find(from);
     EXPECT_NE(at, std::string::npos) << from;
     return ErrorOf(text.replace(at, from.size(), to));
   };
-  EXPECT_THAT(edited("nodes: 2", "nodes: 3"), HasSubstr("windows[0].nodes: no node n3 in a cluster of 3"));
-  EXPECT_THAT(edited("end: \"2s\"", "end: \"1s\""), HasSubstr("windows[0].end: want an end after the beginning"));
-  EXPECT_THAT(edited("seed: \"18446744073709551615\"", "seed: \"010\""), HasSubstr("seed: want a count"));
-  EXPECT_THAT(edited("verdict: \"violated\"", "verdict: \"holds\""), HasSubstr("expected.monitor"));
-  EXPECT_THAT(edited("digest: \"", "digest: \"x"), HasSubstr("want 32 hexadecimal digits"));
+  EXPECT_GOLDEN("seed_file/inconsistent",
+                {{"a window on an unknown node", edited("nodes: 2", "nodes: 3")},
+                 {"a window that ends before it begins", edited("end: \"2s\"", "end: \"1s\"")},
+                 {"a seed with a leading zero", edited("seed: \"18446744073709551615\"", "seed: \"010\"")},
+                 {"an invariant without a violation", edited("verdict: \"violated\"", "verdict: \"holds\"")},
+                 {"a malformed digest", edited("digest: \"", "digest: \"x")}});
 }
 
 TEST_F(SeedFiles, RequestsThatCannotHaveBeenAreRefused) {
   LoadedScenario scenario = Scenario("workload { clients: 3 }");
-  const auto error = [&](std::vector<sim::SentRequest> sent) {
+  const auto parse = [&](std::vector<sim::SentRequest> sent) {
     scenario.plan.workload.sent = std::move(sent);
-    return ErrorOf(PrintSeedFile(SeedFileOf(scenario, Violated(), {}, "0.1.0")));
+    return ParseSeedFile(PrintSeedFile(SeedFileOf(scenario, Violated(), {}, "0.1.0")), "a.seed").status();
   };
-  EXPECT_EQ(error({{2, 1, 1s, 0, 2}}), "no error");
-  EXPECT_THAT(error({{3, 1, 1s, 0, 2}}), HasSubstr("requests.request[0].client: no c3 among 3 clients"));
-  EXPECT_THAT(error({{2, 1, 1s, 0, 3}}), HasSubstr("requests.request[0].node: no node n3"));
-  EXPECT_THAT(error({{2, 0, 1s, 0, 2}}), HasSubstr("numbers of a client that grow"));
-  EXPECT_THAT(error({{2, 2, 1s, 0, 2}, {2, 2, 1s, 0, 2}}), HasSubstr("request[1].sequence"));
-  EXPECT_THAT(error({{2, 2, 1s, 0, 2}, {1, 1, 999ms, 0, 2}}), HasSubstr("in the order of their times"));
+  EXPECT_EQ(parse({{2, 1, 1s, 0, 2}}), absl::OkStatus());
+  EXPECT_GOLDEN("seed_file/requests",
+                {{"an unknown client", harness::Refusal(parse({{3, 1, 1s, 0, 2}}))},
+                 {"an unknown node", harness::Refusal(parse({{2, 1, 1s, 0, 3}}))},
+                 {"sequence number 0", harness::Refusal(parse({{2, 0, 1s, 0, 2}}))},
+                 {"a repeated sequence number", harness::Refusal(parse({{2, 2, 1s, 0, 2}, {2, 2, 1s, 0, 2}}))},
+                 {"decreasing times", harness::Refusal(parse({{2, 2, 1s, 0, 2}, {1, 1, 999ms, 0, 2}}))}});
 }
 
-TEST_F(SeedFiles, FetchesNothingFromOutside) {
-  const std::string text =
-      "format: 1 name: \"a\" seed: \"1\"\n"
-      "scenario { cluster { protocol: \"raft\" } traces { source: \"/etc/passwd\" } }";
-  EXPECT_THAT(ErrorOf(text), HasSubstr("\"/etc/passwd\" is not built in and the file has no `input`"));
-}
+TEST_F(SeedFiles, FetchesNothingFromOutside) { EXPECT_GOLDEN("seed_file/external_source", ErrorOf); }
 
 }  // namespace
 }  // namespace scenarios::seed_file_test

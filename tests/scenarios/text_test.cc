@@ -14,6 +14,7 @@
 #include "scenarios/load.h"
 #include "scenarios/scenario.pb.h"
 #include "scenarios/seed_file.h"
+#include "tests/harness/golden.h"
 #include "tests/harness/mutator.h"
 
 namespace scenarios::text_test {
@@ -30,10 +31,10 @@ Scenario Read(const std::string& text) {
   return message;
 }
 
-std::string MistakesIn(const std::string& text) {
+harness::Output MistakesIn(const std::string& text) {
   Scenario message;
   Locations where;
-  return std::string(ParseText(text, "x.txtpb", message, where).message());
+  return harness::Refusal(ParseText(text, "x.txtpb", message, where));
 }
 
 TEST(Text, IsReadAsProtobufReadsIt) {
@@ -113,15 +114,9 @@ TEST(Text, AgreesWithProtobufOnSpoiltScenarios) {
   EXPECT_GT(both, 1000);
 }
 
-TEST(Text, ANulByteDoesNotEndAText) {
-  EXPECT_EQ(MistakesIn(std::string("summary: \"a\0b\"", 14)),
-            "x.txtpb:1:10: summary: want \"\\0\" for a NUL byte, got \"a?b\"");
-}
+TEST(Text, ANulByteDoesNotEndAText) { EXPECT_GOLDEN("text/nul_byte", MistakesIn); }
 
-TEST(Text, AColourCodeIsCalledAControlCharacter) {
-  EXPECT_EQ(MistakesIn("\x1B[32msummary: \"a\""),
-            "x.txtpb:1:1: a control character, such as NUL or a terminal's colour code; remove it");
-}
+TEST(Text, AColourCodeIsCalledAControlCharacter) { EXPECT_GOLDEN("text/colour_code", MistakesIn); }
 
 TEST(Text, BytesComeBackWhole) {
   SeedFile file;
@@ -138,47 +133,19 @@ TEST(Text, BytesComeBackWhole) {
 
 // Protobuf reads 010 as 8.
 TEST(Text, LeadingZerosAreRefusedWithWhatToWrite) {
-  EXPECT_EQ(
-      MistakesIn("cluster { protocol: \"raft\" nodes: 010 }"),
-      "x.txtpb:1:28: cluster.nodes: want a count below 2^64 such as \"7\" or \"0x1f\", without leading zeros, got "
-      "\"010\"; write 10");
-  EXPECT_THAT(MistakesIn("cluster { nodes: 08 }"), HasSubstr("; write 8"));
+  EXPECT_GOLDEN("text/leading_zeros", MistakesIn);
   EXPECT_EQ(Read("cluster { nodes: 0x10 }").cluster().nodes(), 16u);
   EXPECT_EQ(Read("cluster { nodes: 0 }").cluster().nodes(), 0u);
 }
 
-TEST(Text, SaysWhatToWriteForWhatPeopleType) {
-  const std::vector<std::pair<std::string, std::string>> cases = {
-      {"run { duration: 30s }", "x.txtpb:1:7: run.duration: want text in quotes: duration: \"30s\""},
-      {"cluster { protocol: “raft” nodes: 3 }", "cluster.protocol: want text in quotes: protocol: \"raft\""},
-      {"faults { targets: zone:west kind: \"crash\" }",
-       "faults[0].targets[0]: want text in quotes: targets: \"zone:west\""},
-      {"summary: My first one", "summary: want text in quotes: summary: \"My first one\""},
-      {"cluster { nodes: \"5\" }", "cluster.nodes: want it without quotes: nodes: 5"},
-      {"cluster { nodes: -1 }", "want a count below 2^64"},
-      {"cluster { nodes: 4294967296 }", "want a count below 2^32, got \"4294967296\""},
-      {"cluster { nodes = 5 }", "cluster.nodes: want a \":\" behind nodes, got \"=\""},
-      {"cluster { nodes 5 }", "cluster.nodes: want a \":\" behind nodes, got \"5\""},
-      {"cluster { nodes: }", "cluster.nodes: want a value, got \"}\""},
-      {"run { keep_quorum: yes }", "run.keep_quorum: want true or false, got \"yes\""},
-      {"summary: \"C:\\data\"", "want \"\\\\\" for a backslash"},
-      {"summary: \"open\ncluster { }", "x.txtpb:1:10: summary: want a closing quote before the line ends"},
-      {"cluster { nodes: 5", "x.txtpb:1:9: want a \"}\" that closes this block"},
-      {"cluster { } }", "x.txtpb:1:13: this \"}\" closes no block"},
-      {"cluster { nodes: [1, 2] }", "cluster.nodes: want one value, not a list"},
-      {"faults { targets: [\"a\" }", "faults[0].targets"},
-      {"cluster: 5", "cluster: want a block, as in cluster { ... }, got \"5\""},
-      {"{ }", "x.txtpb:1:1: want the name of a field, got \"{\""},
-  };
-  for (const auto& [text, expected] : cases) EXPECT_THAT(MistakesIn(text), HasSubstr(expected)) << text;
-}
+TEST(Text, SaysWhatToWriteForWhatPeopleType) { EXPECT_GOLDEN("text/common_mistakes", MistakesIn); }
 
 TEST(Text, OneMistakeIsToldOnce) {
   for (const std::string text :
        {"run { duration: 30s }", "cluster { protocol: “raft” nodes: 3 }", "summary: It is new", "cluster { nodes = 5 }",
         "fault { kind: \"crash\" }", "unheard { of { a: [1] } b: 'c' }", "run { duraton: \"3s\" }",
         "summary: \"open\ncluster { }", "cluster { nodes: [1, 2] }"}) {
-    const std::string mistakes = MistakesIn(text);
+    const std::string mistakes = MistakesIn(text).value_or("");
     EXPECT_FALSE(mistakes.empty()) << text;
     EXPECT_THAT(mistakes, testing::Not(HasSubstr("\n"))) << text;
   }
@@ -189,9 +156,7 @@ TEST(Text, NoBreakSpacesAreSpaces) {
   EXPECT_EQ(Read("cluster" + space + "{" + space + "nodes:" + space + "7" + space + space + "}").cluster().nodes(), 7u);
 }
 
-TEST(Text, AWordByItselfTakesNothingWithIt) {
-  EXPECT_EQ(MistakesIn("summary: \"a\" b\ncluster { nodes: 3 }"), "x.txtpb:1:14: b: Scenario has no such field");
-}
+TEST(Text, AWordByItselfTakesNothingWithIt) { EXPECT_GOLDEN("text/stray_word", MistakesIn); }
 
 TEST(Text, WhatIsMisspeltIsReadAsItWasMeant) {
   Scenario message;
@@ -208,8 +173,7 @@ TEST(Text, DeepNonsenseIsRefused) {
     blocks += "a {";
     lists += "a: [";
   }
-  EXPECT_THAT(MistakesIn(blocks), HasSubstr("Scenario has no such field"));
-  EXPECT_THAT(MistakesIn(lists), HasSubstr("Scenario has no such field"));
+  EXPECT_GOLDEN("text/deep_nesting", {{"blocks", MistakesIn(blocks)}, {"lists", MistakesIn(lists)}});
 }
 
 TEST(Text, ElementsOfAListSayWhereTheyAre) {

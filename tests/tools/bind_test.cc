@@ -7,6 +7,7 @@
 
 #include "gtest/gtest.h"
 #include "protocols/consensus/raft.h"
+#include "tests/harness/golden.h"
 
 namespace tools::internal::bind_test {
 namespace {
@@ -32,12 +33,7 @@ TEST(Parameters, AValueWithoutANameIsItsNumber) {
 
 TEST(Parameters, AnotherWordIsAnsweredWithTheChoices) {
   Colour colour = Colour::kBlue;
-  EXPECT_EQ(ParseInto("dark_gren", colour).message(),
-            "want one of red, dark_green, blue, got \"dark_gren\"; did you mean \"dark_green\"?");
-  EXPECT_EQ(ParseInto("", colour).message(), "want one of red, dark_green, blue, got \"\"");
-  EXPECT_EQ(ParseInto("1", colour).message(), "want one of red, dark_green, blue, got \"1\"");
-  EXPECT_EQ(ParseInto("Red", colour).message(),
-            "want one of red, dark_green, blue, got \"Red\"; did you mean \"red\"?");
+  EXPECT_GOLDEN("bind/enumeration", [&](const std::string& word) { return harness::Refusal(ParseInto(word, colour)); });
   EXPECT_EQ(colour, Colour::kBlue) << "a mistake changes nothing";
 }
 

@@ -7,6 +7,7 @@
 #include "gtest/gtest.h"
 #include "scenarios/file.h"
 #include "scenarios/seed_file.h"
+#include "tests/harness/golden.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 #include "tools/exit_code.h"
@@ -115,8 +116,7 @@ TEST_F(Causes, ARunGoesOnToTheRuleThatIsNamed) {
   EXPECT_THAT(shrunk.out, HasSubstr("shrunk        linearizability"));
   EXPECT_THAT(Faultline("replay " + small).out, HasSubstr("violated linearizability as recorded"));
   const Result unknown = Faultline("run " + Verdict("late_syncs") + " --set run.until=linearisability");
-  EXPECT_EQ(unknown.code, kCouldNotRun);
-  EXPECT_THAT(unknown.out, HasSubstr("run.until: no invariant \"linearisability\"; did you mean \"linearizability\"?"));
+  EXPECT_GOLDEN("causes/until", {{"--set run.until=linearisability", harness::Exited(3, unknown)}});
 }
 
 // The node that answered the read never received the write, so the write is not in the read's causal past.

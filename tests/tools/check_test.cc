@@ -8,6 +8,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "scenarios/file.h"
+#include "tests/harness/golden.h"
 #include "tests/harness/mutator.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
@@ -296,10 +297,7 @@ TEST(Check, JudgesWhatJepsenWrites) {
 
 TEST(Check, SaysThatTransactionsAreNotJudged) {
   const Result result = Faultline("check " + OfJepsen("appends") + " --model list-append");
-  EXPECT_EQ(result.code, 3);
-  EXPECT_EQ(result.out, "error: " + OfJepsen("appends") +
-                            ":1: f: transactions are not judged; want operations on one key each, such as read and "
-                            "write\n");
+  EXPECT_GOLDEN("check/transactions", {{"appends.edn --model list-append", harness::Exited(3, result)}});
 }
 
 TEST(Check, AStoreMayHoldSomethingBeforeTheFirstOperation) {
@@ -318,8 +316,7 @@ TEST(Check, AStoreMayHoldSomethingBeforeTheFirstOperation) {
 TEST_F(CheckFiles, AnInitialValueIsOneThatTheModelCanHave) {
   const std::string queue = Shipped("queue_twice");
   const Result result = Faultline("check " + queue + " --model queue --initial 0");
-  EXPECT_EQ(result.code, 3);
-  EXPECT_THAT(result.out, StartsWith("error: --initial: the model queue does not begin with 0; "));
+  EXPECT_GOLDEN("check/initial_of_queue", {{"--model queue --initial 0", harness::Exited(3, result)}});
   EXPECT_EQ(Faultline("check " + queue + " --model queue --initial null").code, 1);
   EXPECT_THAT(Faultline("check " + queue + " --initial '\"a'").out, StartsWith("error: --initial:1:1: "));
   const std::string counter = Write("counter.jsonl", R"({"process":0,"f":"add","value":-1,"start":1,"end":2})"
@@ -344,8 +341,7 @@ TEST_F(CheckFiles, AnEmptyStringMayBeWhatIsNotThere) {
   EXPECT_EQ(Faultline("check " + path + " --model kv-append --initial ''").code, 0);
   EXPECT_EQ(Faultline("check " + path + " --model kv-append --initial '\"\"'").code, 0);
   const Result swallowed = Faultline("check " + path + " --model kv-append --initial= --quiet");
-  EXPECT_EQ(swallowed.code, 3);
-  EXPECT_THAT(swallowed.out, StartsWith("error: --initial: want a value, got \"--quiet\"; an empty string is ''"));
+  EXPECT_GOLDEN("check/initial_without_value", {{"--initial= --quiet", harness::Exited(3, swallowed)}});
   EXPECT_EQ(Faultline("check " + path + " --model kv-append --initial b").code, 1);
   EXPECT_THAT(Faultline("list models").out, HasSubstr("null at first, or --initial ''"));
 }
@@ -377,8 +373,7 @@ TEST_F(CheckFiles, AMutexHasNoTokens) {
   EXPECT_EQ(result.code, 1);
   EXPECT_THAT(result.out, AllOf(HasSubstr(R"("operations":[{"line":801,)"), HasSubstr(R"({"line":803,)")));
   const Result lock = Faultline("check " + twice + " --model lock");
-  EXPECT_EQ(lock.code, 3);
-  EXPECT_THAT(lock.out, HasSubstr("locks without tokens are judged by the model mutex"));
+  EXPECT_GOLDEN("check/lock_without_tokens", {{"a history without tokens, --model lock", harness::Exited(3, lock)}});
 }
 
 TEST(Check, CounterexamplesAreSmallWhereValuesRepeat) {
@@ -394,8 +389,8 @@ TEST(Check, CounterexamplesAreSmallWhereValuesRepeat) {
 TEST_F(CheckFiles, WhatCannotBeReadIsThreeAndPrintsNothingElse) {
   const std::string path = Write("bad.jsonl", "{\"process\":0,\"f\":\"read\",\"start\":1,\"end\":2}\n");
   const Result result = Faultline("check " + path + " --format json");
-  EXPECT_EQ(result.code, 3);
-  EXPECT_EQ(result.out, "error: " + path + ":1: value: missing; want what the read gave, null if there was nothing\n");
+  EXPECT_GOLDEN("check/unreadable", {{"a read without a value", harness::Exited(3, result)}});
+  EXPECT_EQ(std::count(result.out.begin(), result.out.end(), '\n'), 1) << result.out;
 }
 
 TEST_F(CheckFiles, AnotherModelsFunctionIsThreeByLine) {
@@ -433,8 +428,7 @@ TEST_F(CheckFiles, StandardInputIsADash) {
   EXPECT_EQ(result.code, 0) << result.out;
   EXPECT_THAT(result.out, StartsWith("standard input  linearizable  holds"));
   const Result bad = Faultline("check -", Write("bad.jsonl", "{}\n"));
-  EXPECT_EQ(bad.code, 3);
-  EXPECT_THAT(bad.out, StartsWith("error: standard input:1: f: missing"));
+  EXPECT_GOLDEN("check/standard_input", {{"an empty object", harness::Exited(3, bad)}});
 }
 
 TEST_F(CheckFiles, WhatWasWrittenIsJudgedAlike) {

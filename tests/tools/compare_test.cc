@@ -12,6 +12,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "scenarios/file.h"
+#include "tests/harness/golden.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 #include "tools/catalog.h"
@@ -155,26 +156,7 @@ TEST(Compare, TheCommandsBelowACounterexampleReproduceIt) {
   EXPECT_THAT(judged.out, HasSubstr(LineOf(told, "  line "))) << told;
 }
 
-TEST(Compare, BadNamesGiveThreeAndTheNearestWord) {
-  const std::vector<std::pair<std::string, std::string>> cases = {
-      {"--protocols rfat", "--protocols: no protocol \"rfat\"; did you mean \"raft\"?"},
-      {"--protocols raft:raeds=leader", "--protocols: raft has no parameter \"raeds\"; did you mean \"reads\"?"},
-      {"--protocols raft:reads=folower", "follower, got \"folower\"; did you mean \"follower\"?"},
-      {"--protocols raft:reads", "--protocols: want NAME:key=value, got \"raft:reads\""},
-      {"--protocols raft,raft", "--protocols: \"raft\" is named twice"},
-      {"--protocol raft", "unknown argument \"--protocol\"; did you mean \"--protocols\"?"},
-      {"--histories /dev/null", "--histories /dev/null: want a folder"},
-  };
-  for (const auto& [arguments, message] : cases) {
-    const Result result = Faultline("compare consistency " + arguments);
-    EXPECT_EQ(result.code, 3) << arguments;
-    EXPECT_THAT(result.out, HasSubstr(message));
-  }
-  EXPECT_EQ(Faultline("compare consistancy").code, 3);
-  const Result flagship = Faultline("compare flagship --histories found");
-  EXPECT_EQ(flagship.code, 3);
-  EXPECT_THAT(flagship.out, HasSubstr("--histories: flagship has no clients that say what they ask"));
-}
+TEST(Compare, BadNamesGiveThreeAndTheNearestWord) { EXPECT_GOLDEN("compare/arguments", harness::RefusedCommand); }
 
 // ---- collectors and swarms ---------------------------------------------------------------------
 
@@ -239,8 +221,7 @@ TEST(RunHistory, IsTheSameEachTimeAndCheckJudgesIt) {
 TEST(RunHistory, NeedsClients) {
   const harness::TemporaryFolder folder;
   const Result result = Faultline("run flagship --history " + folder.Path("a.jsonl"));
-  EXPECT_EQ(result.code, 3);
-  EXPECT_THAT(result.out, HasSubstr("--history: flagship has no clients that say what they ask"));
+  EXPECT_GOLDEN("compare/history_without_clients", {{"run flagship --history FILE", harness::Exited(3, result)}});
   EXPECT_EQ(folder.FileCount(), 0u);
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "gtest/gtest.h"
+#include "tests/harness/golden.h"
 
 namespace tools::difference_test {
 namespace {
@@ -28,7 +29,7 @@ TEST(Difference, NamesEventNodeFieldAndBothValues) {
   Expected now = Story();
   now.trail.changes[1] = "2 1.000000s n1 term=t8";
   now.trail.marks = {11, 99, 98, 97};
-  EXPECT_EQ(FirstDifference(Story(), now), "first difference at event 2 (1.000000s): n1 term: t2, now t8");
+  EXPECT_GOLDEN("difference/field", {{"another term at event 2", FirstDifference(Story(), now)}});
 }
 
 // A difference in state is reported before the later message that reveals it.
@@ -36,33 +37,33 @@ TEST(Difference, StateMayDifferBeforeTheDigestDoes) {
   Expected now = Story();
   now.trail.changes[1] = "2 1.000000s n1 term=t8";
   now.trail.marks = {11, 12, 13, 97};
-  EXPECT_EQ(FirstDifference(Story(), now), "first difference at event 2 (1.000000s): n1 term: t2, now t8");
+  EXPECT_GOLDEN("difference/state_first",
+                {{"another term at event 2, another digest at event 4", FirstDifference(Story(), now)}});
 }
 
 TEST(Difference, AValueMayHaveAnEqualsSign) {
   Expected now = Story();
   now.trail.changes[3] = "3 1.500000s n2 role=Leader{[..] x=2}";
-  EXPECT_EQ(FirstDifference(Story(), now),
-            "first difference at event 3 (1.500000s): n2 role: Leader{[..] x=1}, now Leader{[..] x=2}");
+  EXPECT_GOLDEN("difference/equals_sign", {{"another role at event 3", FirstDifference(Story(), now)}});
 }
 
 TEST(Difference, WhatChangesInOneRunOnlyHasItsOldValueInTheOther) {
   Expected now = Story();
   now.trail.changes.erase(now.trail.changes.begin() + 1);
-  EXPECT_EQ(FirstDifference(Story(), now), "first difference at event 2 (1.000000s): n1 term: t2, now still t1");
-  EXPECT_EQ(FirstDifference(now, Story()), "first difference at event 2 (1.000000s): n1 term: still t1, now t2");
-  now = Story();
-  now.trail.changes.pop_back();
-  EXPECT_EQ(FirstDifference(Story(), now),
-            "first difference at event 3 (1.500000s): n2 role: Leader{[..] x=1}, now still as it began");
+  Expected shorter = Story();
+  shorter.trail.changes.pop_back();
+  EXPECT_GOLDEN("difference/one_run_only",
+                {{"only the recorded run changes the term", FirstDifference(Story(), now)},
+                 {"only the new run changes the term", FirstDifference(now, Story())},
+                 {"only the recorded run ever sets the role", FirstDifference(Story(), shorter)}});
 }
 
 TEST(Difference, AnEventMayDifferBeforeAnyStateDoes) {
   Expected now = Story();
   now.trail.marks = {99, 98, 97, 96};
   now.trail.changes[1] = "2 1.000000s n1 term=t8";
-  EXPECT_EQ(FirstDifference(Story(), now),
-            "first difference at event 1: what happens is another thing, the states of the nodes are still equal");
+  EXPECT_GOLDEN("difference/event_first",
+                {{"another digest at event 1, another term at event 2", FirstDifference(Story(), now)}});
 }
 
 // Changes beyond the end of the shorter trail prove nothing.
@@ -71,19 +72,20 @@ TEST(Difference, OnlyWhatBothKeptIsCompared) {
   now.trail.changes.resize(1);
   now.trail.changes_until = 1;
   now.trail.marks = {11, 12, 13, 97};
-  EXPECT_EQ(FirstDifference(Story(), now), "first difference at event 4, beyond the recorded states of the nodes");
+  EXPECT_GOLDEN("difference/short_trail",
+                {{"states until event 1, another digest at event 4", FirstDifference(Story(), now)}});
 }
 
 TEST(Difference, WithoutATrailItIsBetweenTwoRungs) {
   Expected now = Story();
   now.trail = {};
   now.ladder[1].digest = "c";
-  EXPECT_EQ(FirstDifference(Story(), now), "first difference between event 2 (1.000 s) and event 4 (2.000 s)");
-  now = Story();
-  now.ladder.pop_back();
-  now.events = 3;
-  now.trail.marks.pop_back();
-  EXPECT_EQ(FirstDifference(Story(), now), "equal up to event 2 (1.000 s), then 3 events instead of 4");
+  Expected shorter = Story();
+  shorter.ladder.pop_back();
+  shorter.events = 3;
+  shorter.trail.marks.pop_back();
+  EXPECT_GOLDEN("difference/checkpoints", {{"another digest at the second checkpoint", FirstDifference(Story(), now)},
+                                           {"the new run ends after event 3", FirstDifference(Story(), shorter)}});
 }
 
 TEST(Difference, ForeignLinesAreNoReasonToFail) {

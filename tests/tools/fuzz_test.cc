@@ -14,12 +14,14 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "scenarios/file.h"
+#include "tests/harness/golden.h"
 #include "tests/harness/program.h"
 #include "tests/harness/saved.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/paths.h"
 #include "tools/exit_code.h"
 #include "tools/fuzzing/fuzz_report.h"
+#include "tools/options.h"
 
 namespace tools::fuzz_test {
 namespace {
@@ -212,9 +214,7 @@ TEST_F(Campaigns, AFullDiskIsSaidAndHurtsNothing) {
 
 TEST_F(Campaigns, WhatIsNoFolderIsRefused) {
   ASSERT_TRUE(scenarios::WriteFile(Path("file"), "x").ok());
-  const harness::Result result = Fuzz("file");
-  EXPECT_EQ(result.code, kCouldNotRun);
-  EXPECT_THAT(result.out, HasSubstr("see --corpus"));
+  EXPECT_GOLDEN("fuzz/corpus", {{"--corpus names a file", harness::Exited(kCouldNotRun, Fuzz("file"))}});
 }
 
 TEST_F(Campaigns, DamagedResultsAreRefused) {
@@ -375,7 +375,7 @@ TEST(FuzzResultsTest, WhatDoesNotBelongTogetherDoesNotJoin) {
   EXPECT_FALSE(Join(Part(0, 3), Part(1, 4)).ok());
   FuzzResults other = Part(1, 3);
   other.first_seed = 2;
-  EXPECT_THAT(std::string(Join(Part(0, 3), other).status().message()), HasSubstr("begins with seed"));
+  EXPECT_GOLDEN("fuzz/join", {{"different first seeds", harness::Refusal(Join(Part(0, 3), other))}});
   other = Part(1, 3);
   other.targets = {"swarm zab 0123"};
   EXPECT_FALSE(Join(Part(0, 3), other).ok());

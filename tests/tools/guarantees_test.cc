@@ -9,6 +9,7 @@
 #include "gtest/gtest.h"
 #include "invariants/consistency/check.h"
 #include "protocols/core/chooser.h"
+#include "tests/harness/golden.h"
 #include "tools/history_file.h"
 
 namespace consistency::guarantees_test {
@@ -121,12 +122,18 @@ TEST(Guarantees, NoPartyPassesBeforeAllHaveCome) {
 }
 
 TEST(Guarantees, AValueThatMeansNothingIsRefused) {
-  EXPECT_THAT(Judged("resource", {{0, "access", "null", 1, 2}}), HasSubstr("want the holder"));
-  EXPECT_THAT(Judged("bank", {{0, "read", "[9223372036854775807,1]", 1, 2}}), HasSubstr("want a list of all balances"));
-  EXPECT_THAT(Judged("bank", {{0, "transfer", "7", 1, 2}}), HasSubstr("want [from, to, amount]"));
-  EXPECT_THAT(Judged("saga", {{0, "step", "-1", 1, 2}}), HasSubstr("want the number of the step"));
-  EXPECT_THAT(Judged("barrier", {{0, "await", "\"all\"", 1, 2}}), HasSubstr("want how many parties"));
-  EXPECT_THAT(Judged("barrier", {{0, "step", "0", 1, 2}}), HasSubstr("judge by saga"));
+  const auto refused = [](std::string_view model_name, const Line& line) {
+    const Model& model = *FindModel(model_name);
+    const History history = tools::ParseHistory(JsonOf(line), "test").value();
+    return harness::Refusal(Validate(history, model, GuaranteeOf(model)->consistency));
+  };
+  EXPECT_GOLDEN("guarantees/values",
+                {{"resource: an access without a holder", refused("resource", {0, "access", "null", 1, 2})},
+                 {"bank: balances that overflow", refused("bank", {0, "read", "[9223372036854775807,1]", 1, 2})},
+                 {"bank: a transfer of one number", refused("bank", {0, "transfer", "7", 1, 2})},
+                 {"saga: a negative step", refused("saga", {0, "step", "-1", 1, 2})},
+                 {"barrier: a count that is a string", refused("barrier", {0, "await", "\"all\"", 1, 2})},
+                 {"barrier: a step of a saga", refused("barrier", {0, "step", "0", 1, 2})}});
 }
 
 }  // namespace

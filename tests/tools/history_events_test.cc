@@ -6,6 +6,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "tests/harness/golden.h"
 #include "tools/history_file.h"
 
 namespace tools::history_events_test {
@@ -13,7 +14,6 @@ namespace {
 
 using consistency::History;
 using consistency::Operation;
-using testing::HasSubstr;
 using testing::StartsWith;
 
 // A line for each operation: "3: write x 7 0..1".
@@ -30,6 +30,10 @@ std::string Told(const History& history) {
 std::string Read(std::string_view text, const HistoryLimits& limits = {}) {
   const absl::StatusOr<History> history = ParseHistory(text, "h", limits);
   return history.ok() ? Told(*history) : std::string(history.status().message());
+}
+
+harness::Output Refused(std::string_view text, const HistoryLimits& limits = {}) {
+  return harness::Refusal(ParseHistory(text, "h", limits));
 }
 
 constexpr std::string_view kEvents =
@@ -143,12 +147,9 @@ TEST(HistoryEvents, AreReadAsJepsenPrintsThem) {
   EXPECT_EQ(Read(logged), kRead);
   EXPECT_EQ(Read(Replaced(Replaced(logged, "\t:", " :"), " - ", " [worker 1] jepsen.util: ")), kRead);
   EXPECT_EQ(Read(":nemesis\t:info\t:start\tnil\n" + std::string(kPrinted)).substr(0, 10), "0: write 4");
-  EXPECT_EQ(Read("0\t:invoke\t:read\tnil\n0\t:o"), "h:2: want an event as in \"0 :invoke :read nil\", got \"0?:o\"");
-  EXPECT_EQ(Read("0\t:invoke\t:read"), "h:1: value: missing; want it behind what was done");
   EXPECT_EQ(Read("0\t:invoke\t:read\tnil\n0\t:info\t:read\tnil\t#error {\n :cause \"no\"}\n"),
             "0: read, outcome unknown 0..\n");
-  EXPECT_THAT(Read("0\t:invoke\t:read\tnil\n0\t:info\t:read\t(again\n1\t:invoke\t:read\tnil\n"),
-              StartsWith("h:2: want an event as in \"0 :invoke :read nil\", got"));
+  EXPECT_GOLDEN("history_events/printed", [](const std::string& text) { return Refused(text); });
 }
 
 TEST(HistoryEvents, LocksWithoutTokensSayNothing) {
@@ -166,55 +167,12 @@ TEST(HistoryEvents, WithoutAnIndexTimeIsTheOrder) {
       "{:process 1, :type :invoke, :f :read, :value nil, :time 10}\n"
       "{:process 1, :type :ok, :f :read, :value nil, :time 20}\n";
   EXPECT_EQ(Read(kLogs), "1: read gave null 0..1\n0: write 1 2..3\n");
-  EXPECT_EQ(Read(Replaced(std::string(kLogs), ":time 20", ":time 5")),
-            "h:3: time: it is later than that of its outcome; want times of one clock");
+  EXPECT_GOLDEN("history_events/time",
+                {{"an outcome before its call", Refused(Replaced(std::string(kLogs), ":time 20", ":time 5"))}});
 }
 
 TEST(HistoryEvents, AreRefusedByFieldWithWhatWasWanted) {
-  const std::string call = "{:type :invoke, :f :write, :value 1, :process 0}\n";
-  const std::vector<std::pair<std::string, std::string>> cases = {
-      {"{:type :invoke, :f :txn, :value [[:r 1 nil]], :process 0}", "h:1: f: transactions are not judged; want"},
-      {"{:type :invoke, :value [[:r 1 nil]], :process 0}", "h:1: f: transactions are not judged; want"},
-      {"{:type :invoke, :f :withdraw, :process 0}", "h:1: f: want read, write, cas,"},
-      {"{:type :invoke, :process 0}", "h:1: f: missing; want what was done"},
-      {"{:type :invoke, :f 7, :process 0}", "h:1: f: want a name such as read, got \"7\""},
-      {"{:type :invoke, :f :read}", "h:1: process: missing; want the number of the client"},
-      {"{:type :invoke, :f :read, :process -1}", "h:1: process: want a number from 0 to 2147483647, got -1"},
-      {"{:type :invoke, :f :read, :process [0]}", "h:1: process: want an integer, got a list"},
-      {"{:type :begin, :f :read, :process 0}", "h:1: type: want invoke, ok, fail or info, got \"begin\""},
-      {"{:type :ok, :f :read, :value 1, :process 0}", "h:1: type: ok of process 0, which had called nothing; want"},
-      {"{:type :invoke, :type :ok}", "h:1: type: it is here for the second time; keep one"},
-      {"{:type :invoke, :f :write, :value {1 2}, :process 0}", "h:1: value: want nil, a number, text or a list of"},
-      {"{:type :invoke, :f :write, :value [[[[[[[[[[1]]]]]]]]]], :process 0}", "h:1: value: lists are nested deeper"},
-      {"{:type :invoke, :f :cas, :value 1, :process 0}", "h:1: value: want [expected, new] of a cas"},
-      {"{:type :invoke, :f :write, :value \"\xff\", :process 0}", "h:1: not UTF-8"},
-      {"{:type :invoke, :f :write, :value \"\\q\", :process 0}", "h:1: want text with the escapes of JSON"},
-      {"{:type :invoke, :f :write, :value", "the file ends in the middle of this line"},
-      {"{:type :invoke, :f :write, :value (1], :process 0}", "h:1: value: want a value, got a list"},
-      {call + call, "h:2: process: 0 calls this, but line 1 has no outcome yet; want one operation at a time"},
-      {call + "{:type :ok, :f :read, :value 1, :process 0}", "h:2: f: want write, which line 1 called, got \"read\""},
-      {call + "{:process 0} {:process 1}", "h:2: want the end of the line after an event, got a map"},
-      {"{:type :invoke, :f :read, :process 0}\n{:type :ok, :f :read, :process 0}",
-       "h:2: value: missing; want what the read gave, nil if there was nothing"},
-      // Two runs in one file, or one whose beginning has no index.
-      {"{:type :invoke, :f :read, :process 0, :index 1}\n{:type :invoke, :f :read, :process 1, :index 1}",
-       "h:2: index: 1 comes after 1; want the events of one run, in the order of their index"},
-      {"{:type :invoke, :f :read, :process 0}\n{:type :invoke, :f :read, :process 1, :index 1}",
-       "h:2: index: the events before it have none"},
-      {"{:type :invoke, :f :read, :process 0, :index 1}\n{:type :invoke, :f :read, :process 1}",
-       "h:2: index: missing; the events before it have one"},
-      {"{:type :invoke, :f :read, :process 0, :time 1.5}", "h:1: time: want an integer, got \"1.5\""},
-      // Only some values have keys, so the object of the others is unknown.
-      {"{:type :invoke, :f :read, :value [1 nil], :process 0}\n{:type :ok, :f :read, :value 5, :process 0}",
-       "h:2: value: want [key value], as in the events before it"},
-      {"{:type :invoke, :f :write, :value 1, :process 0}\n{:type :invoke, :f :read, :value [1 nil], :process 1}",
-       "h:2: value: this looks like [key nil], but the events before it have no keys"},
-      // Files that look like histories but cannot be checked.
-      {"[{:type :invoke, :f :read, :process 0}", "h:1: the file ends before its \"]\""},
-      {"{\n  \"ClientId\": 0,\n  \"Input\": {},\n  \"Call\": 1\n}",
-       "h:1: these are operations of Porcupine, whose Input"},
-  };
-  for (const auto& [text, expected] : cases) EXPECT_THAT(Read(text), HasSubstr(expected)) << text;
+  EXPECT_GOLDEN("history_events/fields", [](const std::string& text) { return Refused(text); });
 }
 
 // In a one-line file, an operation's ordinal replaces its line number.
@@ -224,7 +182,7 @@ TEST(HistoryEvents, InOneLineTheyAreCounted) {
       "h");
   EXPECT_EQ(history.operations.at(0).line, 1u);
   EXPECT_EQ(history.operations.at(1).line, 2u);
-  EXPECT_THAT(Read(R"([{"process":5,"type":"info"}])"), StartsWith("h:1:2: type: info of process 5"));
+  EXPECT_GOLDEN("history_events/one_line", [](const std::string& text) { return Refused(text); });
 }
 
 // ---- Our own format, as people save it ----
@@ -260,26 +218,21 @@ TEST(HistoryFile, IsReadHoweverItWasSaved) {
 }
 
 TEST(HistoryFile, OfAnArrayEveryOperationIsNamedWhereItStands) {
-  EXPECT_THAT(Read(R"([{"process":0,"f":"read","value":1,"start":1,"end":2},{"proces":0}])"),
-              StartsWith("h:1:56: proces: unknown field"));
-  EXPECT_THAT(Read("[\n{\"process\":0,\"f\":\"read\",\"value\":1,\"start\":1,\"end\":2}\n"),
-              HasSubstr("the file ends before its \"]\""));
+  EXPECT_GOLDEN("history_events/array", [](const std::string& text) { return Refused(text); });
 }
 
 // A missing bracket is reported on the line where it belongs, not at the end of the file.
 TEST(HistoryFile, ALineThatBeginsAnOperationEndsTheOneBefore) {
   EXPECT_THAT(Read("{\"process\":0,\"f\":\"read\"\n" + std::string(kLines)), StartsWith("h:1"));
-  EXPECT_THAT(Read("{\"process\":0,\"f\":\"re\n" + std::string(kLines)), HasSubstr("the string does not end"));
+  EXPECT_GOLDEN("history_events/open_string", {{"a truncated line before two valid lines",
+                                                Refused("{\"process\":0,\"f\":\"re\n" + std::string(kLines))}});
 }
 
 TEST(HistoryFile, WhatWasRefusedDidNotHappen) {
   constexpr std::string_view kCas = R"({"process":0,"f":"cas","value":[1,2],"start":1,"end":2,"ok":)";
   EXPECT_EQ(Read(std::string(kCas) + "\"refused\"}"), "0: cas from 1 to 2 did not happen 1..2\n");
   EXPECT_EQ(Read(std::string(kCas) + "false}"), "0: cas from 1 to 2 failed 1..2\n");
-  EXPECT_THAT(Read(std::string(kCas) + "\"no\"}"),
-              HasSubstr("ok: want true or false, null if nobody knows, or \"refused\""));
-  EXPECT_THAT(Read(R"({"process":0,"f":"cas","value":[1,2],"start":1,"ok":"refused"})"),
-              HasSubstr("end: missing or null, but ok is \"refused\""));
+  EXPECT_GOLDEN("history_events/ok", [](const std::string& text) { return Refused(text); });
 }
 
 TEST(HistoryFile, BeginsWithWhatOneSays) {
@@ -291,9 +244,9 @@ TEST(HistoryFile, BeginsWithWhatOneSays) {
 }
 
 TEST(HistoryEvents, AreAsBoundedAsOurs) {
-  EXPECT_EQ(Read(kEvents, {.operations = 2}), "h:5: more than 2 operations; judge a part of them");
-  EXPECT_EQ(Read(kEvents, {.values = 2}), "h:4: more than 2 different values; judge a part of them");
-  EXPECT_EQ(Read(kEvents, {.line_bytes = 50}), "h:1: longer than 50 bytes; want one operation a line");
+  EXPECT_GOLDEN("history_events/limits", {{"operations", Refused(kEvents, {.operations = 2})},
+                                          {"values", Refused(kEvents, {.values = 2})},
+                                          {"bytes of a line", Refused(kEvents, {.line_bytes = 50})}});
   EXPECT_EQ(Read("[" + Replaced(std::string(kEvents), "\n", " ") + "]", {.line_bytes = 150}), kOperations);
 }
 

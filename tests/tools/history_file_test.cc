@@ -11,6 +11,7 @@
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
 #include "scenarios/file.h"
+#include "tests/harness/golden.h"
 #include "tests/harness/temporary_folder.h"
 
 namespace tools::history_file_test {
@@ -23,7 +24,6 @@ using consistency::kNever;
 using consistency::Operation;
 using consistency::Outcome;
 using consistency::ValueId;
-using testing::HasSubstr;
 using testing::StartsWith;
 
 History Parsed(std::string_view text) {
@@ -32,9 +32,12 @@ History Parsed(std::string_view text) {
   return history.ok() ? *std::move(history) : History{};
 }
 
-std::string Refused(std::string_view text, const HistoryLimits& limits = {}) {
-  const absl::StatusOr<History> history = ParseHistory(text, "h.jsonl", limits);
-  return history.ok() ? "read" : std::string(history.status().message());
+absl::Status StatusOf(std::string_view text, const HistoryLimits& limits = {}) {
+  return ParseHistory(text, "h.jsonl", limits).status();
+}
+
+harness::Output Refused(std::string_view text, const HistoryLimits& limits = {}) {
+  return harness::Refusal(StatusOf(text, limits));
 }
 
 std::string ValueText(const History& history, ValueId value) { return history.values.Text(value); }
@@ -163,117 +166,43 @@ TEST(HistoryFile, AnEmptyFileIsAnEmptyHistory) {
 // ---- Refused files ----
 
 TEST(HistoryFile, RefusesOneLineByFieldAndSaysWhatItWanted) {
-  const std::vector<std::pair<std::string, std::string>> cases = {
-      // Not JSON, or not this JSON.
-      {"# comment", "h.jsonl:1:1: want an object, got \"#\""},
-      {"0,:invoke,:read,nil", "h.jsonl:1:1: want an object, got \"0\"; a history begins with JSON, EDN or a line like"},
-      {"[1]", "h.jsonl:1:2: want an object, got \"1\""},
-      {"1", "h.jsonl:1:1: want an object, got \"1\""},
-      {R"({"process":0,"f":"read","value":1,"start":1,"end")", "; the file ends in the middle of this line"},
-      {R"({"process":0} {"process":1})", "h.jsonl:1:15: want the end of the text"},
-      {R"({"process":0,"process":0})", "h.jsonl:1:14: process: the key is here for the second time"},
-      {R"({"proces":0})", "h.jsonl:1:2: proces: unknown field; did you mean \"process\"?"},
-      {R"({"time":0})", "h.jsonl:1:2: time: unknown field"},
-      {"{\"key\":\"\xff\"}", "h.jsonl:1:9: key: not UTF-8"},
-      {std::string("{\"key\":\"a\0\"}", 12), "key: a control character must be escaped"},
-      {std::string("{ \0}", 4), "h.jsonl:1:3: want a key in quotes"},
-      {R"({"key":"\ud800"})", "a surrogate without its other half"},
-      // Missing.
-      {"{}", "h.jsonl:1: f: missing; want what was done"},
-      {R"({"f":"read","value":1,"start":1,"end":2})", "h.jsonl:1: process: missing; want the number of the client"},
-      {R"({"process":0,"f":"read","value":1,"end":2})", "h.jsonl:1: start: missing; want the time of the call"},
-      {R"({"process":0,"f":"read","start":1,"end":2,"ok":true})", "h.jsonl:1: value: missing; want what the read gave"},
-      {R"({"process":0,"f":"dequeue","start":1,"end":2})", "h.jsonl:1: value: missing; want what the dequeue gave"},
-      {R"({"process":0,"f":"write","start":1,"ok":null})", "h.jsonl:1: value: missing; want the argument of the write"},
-      {R"({"process":0,"f":"cas","start":1})", "h.jsonl:1: value: want [expected, new] of a cas"},
-      {R"({"process":0,"f":"cas","value":1,"start":1})", "h.jsonl:1: value: want [expected, new] of a cas"},
-      {R"({"process":0,"f":"cas","value":[1,2,3],"start":1})", "h.jsonl:1: value: want [expected, new] of a cas"},
-      // Of the wrong kind, or out of range.
-      {R"({"process":-1})", "h.jsonl:1:12: process: want a number from 0 to 2147483647, got -1"},
-      {R"({"process":2147483648})", "process: want a number from 0 to 2147483647, got 2147483648"},
-      {R"({"process":null})", "process: want an integer"},
-      {R"({"f":"raed"})", "h.jsonl:1:6: f: want read, write, cas,"},
-      {R"({"f":"raed"})", "got \"raed\"; did you mean \"read\"?"},
-      {R"({"f":1})", "f: want a string"},
-      {R"({"f":"txn"})", "h.jsonl:1:6: f: transactions are not judged; want operations on one key each"},
-      {R"({"key":null})", "key: want a string or an integer"},
-      {R"({"key":[1]})", "key: want a string or an integer"},
-      {R"({"value":true})", "h.jsonl:1:10: value: want null, an integer, a string or a list of these"},
-      {R"({"value":{}})", "value: want null, an integer, a string or a list of these"},
-      {R"({"value":1.5})", "value: want an integer from -2^63 to 2^63-1, got \"1.5\""},
-      {R"({"value":9223372036854775808})", "value: want an integer from -2^63 to 2^63-1"},
-      {R"({"value":-9223372036854775809})", "value: want an integer from -2^63 to 2^63-1"},
-      {R"({"value":1e400})", "value: want an integer from -2^63 to 2^63-1"},
-      {R"({"value":NaN})", "value: want null, an integer, a string or a list of these"},
-      {R"({"value":[1,[2]]})", "h.jsonl:1:13: value[1]: want null, an integer or a string; lists do not nest"},
-      {R"({"value":[false]})", "value[0]: want null, an integer or a string"},
-      {R"({"start":null})", "start: want an integer"},
-      {R"({"start":1.5})", "start: want an integer"},
-      {R"({"start":-4611686018427387905})", "start: want a time from -2^62 to 2^62, got -4611686018427387905"},
-      {R"({"end":4611686018427387905})", "end: want a time from -2^62 to 2^62"},
-      {R"({"end":true})", "end: want an integer"},
-      {R"({"ok":1})", "ok: want true or false"},
-      {R"({"ok":"true"})", "ok: want true or false"},
-      {R"({"replica":-1})", "replica: want a number from 0 to 2147483647, got -1"},
-      {R"({"version":-1})", "version: want an integer from 0 to 2^64-1"},
-      {R"({"version":18446744073709551616})", "version: want an integer from 0 to 2^64-1"},
-      {R"({"start_ns":-1})", "start_ns: want nanoseconds from 0 to 2^62"},
-      {R"({"end_ns":-5})", "end_ns: want nanoseconds from 0 to 2^62"},
-      // Contradictions.
-      {R"({"process":0,"f":"write","value":1,"start":5,"end":4})", "h.jsonl:1: end: 4 is before start, 5"},
-      {R"({"process":0,"f":"write","value":1,"start":5,"end":4,"ok":null})", "h.jsonl:1: end: 4 is before start, 5"},
-      {R"({"process":0,"f":"write","value":1,"start":1,"end":2,"start_ns":9,"end_ns":8})",
-       "h.jsonl:1: end_ns: 8 is before start_ns, 9"},
-      {R"({"process":0,"f":"write","value":1,"start":5,"end":null,"ok":true})",
-       "h.jsonl:1: end: missing or null, but ok is true"},
-      {R"({"process":0,"f":"write","value":1,"start":5,"ok":false})",
-       "h.jsonl:1: end: missing or null, but ok is false"},
-      // Audits.
-      {R"({"f":"audit","key":"x","value":3,"start":9})", "h.jsonl:1: replica: missing; want the replica"},
-      {R"({"f":"audit","replica":1,"value":3})", "h.jsonl:1: start: missing; want the time of the look"},
-      {R"({"f":"audit","replica":1,"start":3})", "h.jsonl:1: value: missing; want what was seen"},
-      {R"({"f":"audit","replica":1,"value":3,"start":9,"end":10})", "h.jsonl:1: end: an audit has no such field"},
-      {R"({"f":"audit","process":1,"replica":1,"value":3,"start":9})",
-       "h.jsonl:1: process: an audit has no such field"},
-  };
-  for (const auto& [line, expected] : cases) EXPECT_THAT(Refused(line), HasSubstr(expected)) << line;
+  EXPECT_GOLDEN("history_file/one_line", [](const std::string& line) { return Refused(line); });
 }
 
 // The checkers validate operations that returned. Only the file records when a client timed out, so the parser checks
 // that.
 TEST(HistoryFile, RefusesAProcessThatGoesOnBeforeItGaveUp) {
   const std::string given_up = "{\"process\":4,\"f\":\"write\",\"value\":1,\"start\":10,\"end\":20,\"ok\":null}\n";
-  EXPECT_EQ(Refused("{\"process\":4,\"f\":\"write\",\"value\":2,\"start\":19,\"end\":30}\n" + given_up),
-            "h.jsonl:1: start: process 4 called this at 19, when it had not given up line 2 yet (at 20); want one "
-            "operation at a time of each process");
+  EXPECT_GOLDEN("history_file/overlap",
+                {{"a call before the previous operation timed out",
+                  Refused("{\"process\":4,\"f\":\"write\",\"value\":2,\"start\":19,\"end\":30}\n" + given_up)}});
   // An operation that never returned blocks no later one, and other processes are not restricted.
-  EXPECT_EQ(Refused("{\"process\":4,\"f\":\"write\",\"value\":2,\"start\":20,\"end\":30}\n" + given_up +
-                    "{\"process\":5,\"f\":\"write\",\"value\":4,\"start\":12,\"end\":13}\n"
-                    "{\"process\":4,\"f\":\"write\",\"value\":3,\"start\":0,\"end\":null}\n"),
-            "read");
+  EXPECT_EQ(StatusOf("{\"process\":4,\"f\":\"write\",\"value\":2,\"start\":20,\"end\":30}\n" + given_up +
+                     "{\"process\":5,\"f\":\"write\",\"value\":4,\"start\":12,\"end\":13}\n"
+                     "{\"process\":4,\"f\":\"write\",\"value\":3,\"start\":0,\"end\":null}\n"),
+            absl::OkStatus());
 }
 
 TEST(HistoryFile, RefusesTheLineByItsNumber) {
-  EXPECT_THAT(Refused("\n{\"process\":0,\"f\":\"read\",\"value\":1,\"start\":1,\"end\":2}\n{\"ok\":5}\n"),
+  EXPECT_THAT(Refused("\n{\"process\":0,\"f\":\"read\",\"value\":1,\"start\":1,\"end\":2}\n{\"ok\":5}\n").value_or(""),
               StartsWith("h.jsonl:3:7: ok: "));
 }
 
 TEST(HistoryFile, RefusesWhatIsTooLarge) {
   const std::string line = "{\"process\":0,\"f\":\"write\",\"value\":1,\"start\":1,\"end\":1}\n";
-  EXPECT_EQ(Refused(line + line, {.bytes = 2 * line.size()}), "read");
-  EXPECT_EQ(Refused(line + line, {.bytes = 100}), "h.jsonl: larger than 100 bytes; judge a part of it");
-  EXPECT_EQ(Refused(line, {.line_bytes = line.size() - 1}), "read");
-  EXPECT_EQ(Refused("\n" + line, {.line_bytes = 20}), "h.jsonl:2: longer than 20 bytes; want one operation a line");
-  EXPECT_EQ(Refused(line + line + line, {.operations = 2}), "h.jsonl:3: more than 2 operations; judge a part of them");
-  EXPECT_EQ(Refused("{\"process\":0,\"f\":\"write\",\"value\":[1,2,3],\"start\":1}", {.values = 4}),
-            "h.jsonl:1: more than 4 different values; judge a part of them");
-  EXPECT_THAT(Refused(std::string(3 << 20, '[')), StartsWith("h.jsonl:1: longer than 1048576 bytes"));
+  EXPECT_EQ(StatusOf(line + line, {.bytes = 2 * line.size()}), absl::OkStatus());
+  EXPECT_EQ(StatusOf(line, {.line_bytes = line.size() - 1}), absl::OkStatus());
+  EXPECT_GOLDEN("history_file/limits",
+                {{"bytes", Refused(line + line, {.bytes = 100})},
+                 {"bytes of a line", Refused("\n" + line, {.line_bytes = 20})},
+                 {"operations", Refused(line + line + line, {.operations = 2})},
+                 {"values", Refused("{\"process\":0,\"f\":\"write\",\"value\":[1,2,3],\"start\":1}", {.values = 4})},
+                 {"a line of 3 MiB", Refused(std::string(3 << 20, '['))}});
 }
 
 TEST(HistoryFile, NamesOfFilesDriveNoTerminal) {
   EXPECT_THAT(std::string(ReadHistory("no\x1b[2Jfile").status().message()), StartsWith("no?[2Jfile: cannot open: "));
-  EXPECT_EQ(std::string(ReadHistory("/dev/zero").status().message()),
-            "/dev/zero: want a regular file, or \"-\" for standard input");
+  EXPECT_GOLDEN("history_file/device", {{"/dev/zero", harness::Refusal(ReadHistory("/dev/zero"))}});
 }
 
 TEST(HistoryFile, LinesMayLieAcrossThePiecesOfALargeFile) {

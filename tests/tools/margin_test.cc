@@ -12,6 +12,8 @@
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
 #include "scenarios/file.h"
+#include "tests/harness/golden.h"
+#include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 #include "tools/bind.h"
 #include "tools/commands.h"
@@ -46,27 +48,7 @@ TEST(MarginRange, ReadsDurationsSharesAndCounts) {
 }
 
 TEST(MarginRange, RefusesWhatIsNoRangeOfAQuantity) {
-  const std::vector<std::pair<std::string, std::string>> cases = {
-      {"cluster.nodes", "want PATH=LO..HI"},
-      {"cluster.nodes=7", "want PATH=LO..HI"},
-      {"=1..7", "want PATH=LO..HI"},
-      {"a..b=7", "want PATH=LO..HI"},
-      {"cluster.nodes=7..3", "want the smaller end first, got \"7..3\""},
-      {"cluster.nodes=7..7", "want the smaller end first"},
-      {"x=1ms..5", "want both ends in units of one kind, got \"1ms..5\""},
-      {"x=1..5ms", "want both ends in units of one kind"},
-      {"x=1ms..5%", "want both ends in units of one kind"},
-      {"x=0%..101%", "want a share of at most 100%"},
-      {"x=true..false", "want a duration, a share or a count"},
-      {"x=1..010", "want a count below 2^64 such as \"7\" or \"0x1f\", without leading zeros"},
-      {"x=..5ms", "want both ends"},
-      {"x=1ms..", "want both ends"},
-  };
-  for (const auto& [text, expected] : cases) {
-    const auto range = ParseMarginRange(text);
-    ASSERT_FALSE(range.ok()) << text;
-    EXPECT_THAT(std::string(range.status().message()), HasSubstr(expected)) << text;
-  }
+  EXPECT_GOLDEN("margin/ranges", [](const std::string& text) { return harness::Refusal(ParseMarginRange(text)); });
 }
 
 // ---- The search ----
@@ -288,20 +270,8 @@ class MarginCommandTest : public testing::Test {
 
 TEST_F(MarginCommandTest, PrintsTheMarginOfEachInvariant) {
   const Result result = Run("cluster.nodes=2..102");
-  EXPECT_EQ(result.code, kAsExpected) << result.errors;
-  EXPECT_EQ(result.out,
-            "margin of cluster.nodes in 2..102, 5 seeds, 19 values tried\n"
-            "  always   breaks at 2   seed 1     already at the lower end\n"
-            "  from-12  breaks at 12  seed 3     holds at 11\n"
-            "  from-30  breaks at 30  seed 1     holds at 29\n"
-            "  holds    holds up to 102\n"
-            "  idle     judged nothing at any value\n"
-            "  island   breaks at 40  seed 1     holds at 39  not monotone: holds again at 60\n"
-            "  small    holds up to 40  judged nothing above\n"
-            "  2 of 95 runs used up their events: what did not break in them was not judged\n"
-            "assumed: what breaks at one value breaks at every larger one\n"
-            "replay        faultline run " +
-                options_.scenario + " --set cluster.nodes=2 --seed 1\n");
+  EXPECT_GOLDEN("margin/report", {{"--margin cluster.nodes=2..102",
+                                   harness::Exited(kAsExpected, {result.code, result.out + result.errors})}});
 }
 
 TEST_F(MarginCommandTest, JsonHasStableNames) {
@@ -370,23 +340,11 @@ TEST_F(MarginCommandTest, WithoutABreakItSaysWhatToTryNext) {
 }
 
 TEST_F(MarginCommandTest, WhatIsNoQuantityGivesThree) {
-  const std::vector<std::pair<std::string, std::string>> cases = {
-      {"cluster.nodes=5..3", "--margin: want the smaller end first"},
-      {"cluster.nodes=5", "--margin: want PATH=LO..HI"},
-      {"cluster.nodes=1s..2s", "--set cluster.nodes=1s: want a count"},
-      {"cluster.nodes=2..2000", "cluster.nodes: want 1..1000, got 2000"},
-      {"cluster.protocol=1..2", "no protocol \"1\""},
-      {"cluster.disk.no_sync=0..1", "want \"true\" or \"false\""},
-      {"cluster.nods=1..2", "did you mean \"nodes\"?"},
-      {"run.seed=1..2", "--margin: no run depends on run.seed"},
-      {"summary=1..2", "--margin: no run depends on summary"},
-  };
-  for (const auto& [margin, expected] : cases) {
+  EXPECT_GOLDEN("margin/command", [&](const std::string& margin) {
     const Result result = Run(margin);
-    EXPECT_EQ(result.code, kCouldNotRun) << margin;
     EXPECT_EQ(result.out, "") << margin;
-    EXPECT_THAT(result.errors, HasSubstr(expected)) << margin;
-  }
+    return harness::Exited(kCouldNotRun, {result.code, result.errors});
+  });
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "scenarios/seed_file.h"
+#include "tests/harness/golden.h"
 #include "tools/catalog.h"
 #include "tools/experiments/casting.h"
 #include "tools/experiments/experiment.h"
@@ -18,7 +19,6 @@
 namespace tools::orders_test {
 namespace {
 
-using testing::AllOf;
 using testing::HasSubstr;
 
 // A scenario with five nodes in two regions, clients in both regions, and these faults.
@@ -45,7 +45,7 @@ sim::Report Play(const std::string& text, std::uint64_t seed = 1) {
   return Run(*experiment, {.seed = seed, .record = true}).value();
 }
 
-std::string Refusal(const std::string& text) { return std::string(Read(text).status().message()); }
+harness::Output Refused(const std::string& text) { return harness::Refusal(Read(text)); }
 
 std::uint64_t Effects(const sim::Report& report, std::string_view kind) {
   for (const sim::FaultReport& fault : report.faults) {
@@ -171,17 +171,17 @@ TEST(Orders, AParameterThatBreaksAPromiseIsFound) {
 }
 
 TEST(Orders, ThatNobodyFollowsAreRefusedWithTheReason) {
-  EXPECT_THAT(Refusal(With(kRemoved, "zab")),
-              AllOf(HasSubstr("faults[0].kind"), HasSubstr("zab follows no such order")));
-  EXPECT_THAT(Refusal(With(kRemoved, "swim")), HasSubstr("swim follows no such order"));
-  EXPECT_THAT(Refusal(With(kRemoved)), HasSubstr("least_voters"));
   const auto change = [](const std::string& set) {
     return With("faults { kind: \"change_parameter\" at: \"1s\" params { key: \"set\" value: \"" + set + "\" } }");
   };
-  EXPECT_THAT(Refusal(change("election_timeuot=1s")), HasSubstr("election_timeout"));
-  EXPECT_THAT(Refusal(change("election_timeout=soon")), HasSubstr("soon"));
-  EXPECT_THAT(Refusal(change("election_timeout")), HasSubstr("want a parameter of the protocol and its new value"));
-  EXPECT_THAT(Refusal(change("")), HasSubstr("faults[0].params.set: want a parameter and its new value"));
+  EXPECT_GOLDEN("orders/unsupported",
+                {{"remove_member in zab", Refused(With(kRemoved, "zab"))},
+                 {"remove_member in swim", Refused(With(kRemoved, "swim"))},
+                 {"remove_member without least_voters", Refused(With(kRemoved))},
+                 {"change_parameter with a misspelt name", Refused(change("election_timeuot=1s"))},
+                 {"change_parameter with a bad value", Refused(change("election_timeout=soon"))},
+                 {"change_parameter without a value", Refused(change("election_timeout"))},
+                 {"change_parameter without a parameter", Refused(change(""))}});
 }
 
 TEST(Orders, AreNoReasonToPlayAScenarioOnAProtocolThatFollowsNone) {
@@ -221,13 +221,11 @@ TEST(OneLink, LosesEverythingInOneDirection) {
 
 TEST(OneLink, IsNamedByANodeOrARegion) {
   const auto with = [](const std::string& place) {
-    return Refusal(
+    return Read(
         With(R"(faults { kind: "partition" at: "2s" targets: "n2" params { key: "with" value: ")" + place + "\" } }"));
   };
-  EXPECT_EQ(with("zone:eu"), "");
-  EXPECT_THAT(with("n7"), AllOf(HasSubstr("faults[0].params.with"), HasSubstr("no node n7")));
-  EXPECT_THAT(with("leader"), HasSubstr("want one node like n0 or one region like zone:west"));
-  EXPECT_THAT(with("zone:mars"), HasSubstr("no region \"mars\""));
+  EXPECT_EQ(with("zone:eu").status(), absl::OkStatus());
+  EXPECT_GOLDEN("orders/link", [&](const std::string& place) { return harness::Refusal(with(place)); });
 }
 
 // Clients 0 and 2 are in eu, with n0 and n1.
@@ -274,15 +272,17 @@ TEST(CurrentLeader, IsHitWhoeverItIs) {
   ASSERT_EQ(again.windows.size(), 1u);
   EXPECT_EQ(again.windows[0].nodes.size(), crashed(again)) << "all whom it hit";
   for (std::uint64_t seed = 1; seed <= 5; ++seed) ExpectReplays(crash("current_leader"), seed);
-  EXPECT_THAT(Refusal(With(R"(faults { kind: "crash" at: "2s" targets: "current_leader" })", "gossip")),
-              HasSubstr("faults[0].targets: gossip elects no leader to follow"));
+  EXPECT_GOLDEN("orders/current_leader",
+                {{"crash the current leader of gossip",
+                  Refused(With(R"(faults { kind: "crash" at: "2s" targets: "current_leader" })", "gossip"))}});
 }
 
 // --- several victims -------------------------------------------------------------------------------
 
 TEST(Targets, AreGivenOneByOne) {
-  EXPECT_THAT(Refusal(With(R"(faults { kind: "partition" at: "5s" lasts: "5s" targets: "n2 n3" })")),
-              HasSubstr("give each by itself, as in targets: \"n2\" targets: \"n3\""));
+  EXPECT_GOLDEN("orders/targets",
+                {{"two nodes in one string",
+                  Refused(With(R"(faults { kind: "partition" at: "5s" lasts: "5s" targets: "n2 n3" })"))}});
   const sim::Report report =
       Play(With(R"(faults { kind: "partition" at: "5s" lasts: "5s" targets: "n2" targets: "n3" })"));
   EXPECT_EQ(report.windows[0].nodes.size(), 2u);

@@ -7,6 +7,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "scenarios/file.h"
+#include "tests/harness/golden.h"
 #include "tests/harness/mutator.h"
 #include "tests/harness/program.h"
 #include "tests/harness/saved.h"
@@ -61,41 +62,7 @@ TEST_F(Program, EveryCommandHelpsWithTwoExamples) {
   }
 }
 
-TEST_F(Program, BadArgumentsGiveThreeAndTheNearestWord) {
-  const std::vector<std::pair<std::string, std::string>> cases = {
-      {"rnu x", "unknown command \"rnu\"; did you mean \"run\"?"},
-      {"run x --sed 4", "unknown argument \"--sed\"; did you mean \"--seed\"?"},
-      {"run x --seed 010", "--seed: want a count below 2^64"},
-      {"run x --seed 18446744073709551616", "--seed: want a count below 2^64"},
-      {"run x --seed=-1", "--seed: want a count below 2^64"},
-      {"run x --seeds 5..1", "want the smaller seed first"},
-      {"run x --seeds 100", "--seeds: want A..B, got \"100\": type 1..100 for 100 seeds, or 100..100 for that one"},
-      {"fuzz --seeds 100", "type 1..100 for 100 seeds"},
-      {"run x --seed 1 --seeds 1..2", "--seed excludes --seeds"},
-      {"run x --jobs 0", "--jobs: want 1..256"},
-      {"run x --margin cluster.nodes=7", "--margin: want PATH=LO..HI"},
-      {"run x --margin cluster.nodes=3..7 --save a.seed", "--save excludes --margin"},
-      {"run x --format xml", "--format: xml not in"},
-      {"run", "SCENARIO is required"},
-      {"run no_such_scenario", "no shipped scenario \"no_such_scenario\""},
-      {"replay nothing.seed", "nothing.seed: cannot open"},
-      {"list scenario", "did you mean \"scenarios\""},
-      {"check", "HISTORY is required"},
-      {"check nothing.jsonl", "nothing.jsonl: cannot open"},
-      {"check . ", ".: want a regular file"},
-      {"check x --model registr", "--model: no model \"registr\"; did you mean \"register\"?"},
-      {"check x --consistency sequental", "--consistency: no consistency \"sequental\"; did you mean \"sequential\"?"},
-      {"check x --max-steps 1e6", "--max-steps: want a count below 2^64"},
-      {"check x --max-memory 0", "--max-memory: want at least 1"},
-      {"doctor --seed 4", "seeds of what? want --determinism"},
-      {"doctor --determinism no_such_scenario", "no shipped scenario \"no_such_scenario\""},
-  };
-  for (const auto& [arguments, expected] : cases) {
-    const Result result = Faultline(arguments);
-    EXPECT_EQ(result.code, 3) << arguments;
-    EXPECT_THAT(result.out, HasSubstr(expected)) << arguments;
-  }
-}
+TEST_F(Program, BadArgumentsGiveThreeAndTheNearestWord) { EXPECT_GOLDEN("program/arguments", harness::RefusedCommand); }
 
 TEST_F(Program, WindowsOfASeedFileAreCheckedLikeFaults) {
   ASSERT_LE(Faultline("run " + Path("small.txtpb") + " --save " + Path("a.seed")).code, 2);
@@ -107,70 +74,25 @@ TEST_F(Program, WindowsOfASeedFileAreCheckedLikeFaults) {
 }
 
 TEST_F(Program, NamesAreCheckedAgainstWhatIsRegistered) {
-  const std::vector<std::pair<std::string, std::string>> cases = {
-      {"cluster.protocol=raf", "no protocol \"raf\"; did you mean \"raft\"?"},
-      {"cluster.config.election_timeot=1s",
-       "no parameter of raft \"election_timeot\"; did you mean \"election_timeout\"?"},
-      {"cluster.config.reads=folower",
-       "cluster.config.reads: want one of strong, index, lease, leader, follower, got \"folower\"; did you mean "
-       "\"follower\"?"},
-      {"faults[0].kind=crsh", "no fault \"crsh\"; did you mean \"crash\"?"},
-      {"faults[0].targets=n3", "no node n3 in this cluster"},
-      {"expect.holds=election_safety", "no invariant \"election_safety\"; did you mean \"election-safety\"?"},
-  };
-  for (const auto& [set, expected] : cases) {
-    const Result result = Faultline("run " + Path("small.txtpb") + " --set " + ShellQuoted(set));
-    EXPECT_EQ(result.code, 3) << set;
-    EXPECT_THAT(result.out, HasSubstr(expected)) << set;
-  }
+  EXPECT_GOLDEN("program/names", [&](const std::string& set) {
+    return harness::RefusedCommand("run " + Path("small.txtpb") + " --set " + ShellQuoted(set));
+  });
 }
 
 TEST_F(Program, NamesAndValuesAreCheckedAtOnce) {
-  Write("bad.txtpb",
-        "cluster { protocol: \"raft\" nodes: 3\n"
-        "  config { key: \"election_timeout\" value: \"soon\" }\n"
-        "  config { key: \"heartbeat\" value: \"often\" } }\n"
-        "faults { kind: \"crash\" every: \"1s\"\n"
-        "  targets: \"n7\"\n"
-        "  targets: \"n1 n2\"\n"
-        "  params { key: \"keeps\" value: \"some\" } }\n"
-        "faults { kind: \"crsh\" every: \"1s\" }\n"
-        "run { duration: 3s }\n"
-        "expect { holds: \"vote_once\" }\n");
-  const Result result = Faultline("run " + Path("bad.txtpb"));
-  EXPECT_EQ(result.code, 3);
-  const std::vector<std::string> expected = {
-      ":2:3: cluster.config.election_timeout: want ",
-      ":3:3: cluster.config.heartbeat: want ",
-      ":5:3: faults[0].targets[0]: no node n7 in this cluster: it has n0 to n2",
-      ":6:3: faults[0].targets[1]: no target \"n1 n2\": give each by itself, as in targets: \"n2\" targets: \"n3\"",
-      ":7:3: faults[0].params.keeps: want ",
-      ":8:10: faults[1].kind: no fault \"crsh\"; did you mean \"crash\"?",
-      ":9:7: run.duration: want text in quotes: duration: \"3s\"",
-      ":10:10: expect.holds[0]: no invariant \"vote_once\"; did you mean \"vote-once\"?",
-  };
-  std::size_t at = 0;
-  for (const std::string& line : expected) {
-    at = result.out.find(line, at);
-    ASSERT_NE(at, std::string::npos) << line << "\n" << result.out;
-  }
-  EXPECT_EQ(static_cast<std::size_t>(std::count(result.out.begin(), result.out.end(), '\n')), expected.size())
-      << result.out;
+  EXPECT_GOLDEN("program/names_and_values", [&](const std::string& scenario) {
+    Write("bad.txtpb", scenario);
+    const Result result = Faultline("run " + Path("bad.txtpb"));
+    EXPECT_EQ(std::count(result.out.begin(), result.out.end(), '\n'), 8) << result.out;
+    return harness::Exited(3, result);
+  });
 }
 
 TEST_F(Program, WhatAFaultWaitsForMustBeSomethingThatHappens) {
-  const std::vector<std::pair<std::string, std::string>> cases = {
-      {"LeadrElected", "faults[0].when: no fact or message \"LeadrElected\"; did you mean \"LeaderElected\"?"},
-      {"Apend n1->n2", "faults[0].when: no message \"Apend\"; did you mean \"Append\"?"},
-      {"LeaderElected n1->n2", "faults[0].when: no message \"LeaderElected\""},
-      {"Export", "no fact or message \"Export\""},  // collectors have it, clients do not
-  };
-  for (const auto& [when, expected] : cases) {
+  EXPECT_GOLDEN("program/triggers", [&](const std::string& when) {
     const std::string set = " --set faults[0].every= --set " + ShellQuoted("faults[0].when=" + when);
-    const Result result = Faultline("run " + Path("small.txtpb") + set);
-    EXPECT_EQ(result.code, 3) << when;
-    EXPECT_THAT(result.out, HasSubstr(expected)) << when;
-  }
+    return harness::RefusedCommand("run " + Path("small.txtpb") + set);
+  });
 }
 
 TEST_F(Program, ListsWhatAFaultMayWaitFor) {
@@ -279,11 +201,9 @@ TEST_F(Program, SeedFilesOfWindowsGiveTheSameRun) {
 TEST_F(Program, FilesInTheWrongPlaceSayWhatToType) {
   ASSERT_LE(Faultline("run " + Path("small.txtpb") + " --save " + Path("a.seed")).code, 2);
   const Result run = Faultline("run " + Path("a.seed"));
-  EXPECT_EQ(run.code, 3);
-  EXPECT_THAT(run.out, HasSubstr("a.seed: is a seed file; `faultline replay " + Path("a.seed") + "` runs it again"));
   const Result replay = Faultline("replay " + Path("small.txtpb"));
-  EXPECT_EQ(replay.code, 3);
-  EXPECT_THAT(replay.out, HasSubstr("small.txtpb: is a scenario; `faultline run " + Path("small.txtpb") + "` runs it"));
+  EXPECT_GOLDEN("program/wrong_file",
+                {{"run a seed file", harness::Exited(3, run)}, {"replay a scenario", harness::Exited(3, replay)}});
 }
 
 // A report that omitted unreadable files would pass in CI.

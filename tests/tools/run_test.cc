@@ -7,6 +7,8 @@
 #include "gtest/gtest.h"
 #include "scenarios/file.h"
 #include "scenarios/seed_file.h"
+#include "tests/harness/golden.h"
+#include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 #include "tools/commands.h"
 #include "tools/exit_code.h"
@@ -88,27 +90,15 @@ class Runs : public testing::Test {
 
 TEST_F(Runs, HoldsGivesZeroAndSaysWhatToTryNext) {
   const Result result = Run(Holds, {2, 2});
-  EXPECT_EQ(result.code, kAsExpected);
-  EXPECT_EQ(result.out,
-            "story                          holds         seed 2  100 events  40.000 s simulated\n"
-            "  log-matching                 holds         judged 12 345\n"
-            "  faults      crash                 3 windows     0 effects  did nothing\n"
-            "  messages    10 sent, 7 delivered, 1 lost, 0 duplicated, 2 cut, 0 to nodes that were down\n"
-            "  disk        0 syncs, 0 records lost, 0 torn\n"
-            "  digest      " +
-                core::ToHex(core::FingerprintOf(std::uint64_t{2})) + "\n" +
-                "try           faultline run story --seeds 3..102\n");
+  EXPECT_GOLDEN("run/holds", {{"every invariant holds", harness::Exited(kAsExpected, {result.code, result.out})}});
   EXPECT_EQ(result.errors, "");
+  EXPECT_THAT(result.out, HasSubstr(core::ToHex(core::FingerprintOf(std::uint64_t{2}))));
 }
 
 TEST_F(Runs, ViolationGivesOneAndTellsTheStory) {
   const Result result = Run(Violated, {3, 3});
-  EXPECT_EQ(result.code, kUnexpected);
-  EXPECT_THAT(result.out, HasSubstr("VIOLATED  log-matching  in story, seed 3, at event 100 (n2, 4.120 s)\n"
-                                    "  n1 and n2 differ\n"
-                                    "  the last 25 lines of the recording:\n"
-                                    "    75 something\n"));
-  EXPECT_THAT(result.out, HasSubstr("replay        faultline run story --seed 3 --save story-3.seed\n"));
+  EXPECT_GOLDEN("run/violated",
+                {{"log-matching is violated", harness::Exited(kUnexpected, {result.code, result.out})}});
 }
 
 TEST_F(Runs, ExpectedViolationGivesZero) {
@@ -305,15 +295,15 @@ TEST_F(Runs, TwoDigestsOfOneSeedGiveFour) {
         return report;
       },
       {3, 3});
-  EXPECT_EQ(result.code, kNotDeterministic);
-  EXPECT_THAT(result.errors, HasSubstr("not deterministic: seed 3 gave digest"));
+  EXPECT_GOLDEN("run/not_deterministic", {{"every run of seed 3 has another digest",
+                                           harness::Exited(kNotDeterministic, {result.code, result.errors})}});
 }
 
 TEST_F(Runs, ThrowingGivesSeventyAndNamesTheSeed) {
   const Result result =
       Run([](const Job&) -> absl::StatusOr<sim::Report> { throw std::runtime_error("oops"); }, {9, 9});
-  EXPECT_EQ(result.code, kInternalError);
-  EXPECT_THAT(result.errors, HasSubstr("internal error: oops\n  in the run of seed 9, after event 0"));
+  EXPECT_GOLDEN("run/exception",
+                {{"the run of seed 9 throws", harness::Exited(kInternalError, {result.code, result.errors})}});
 }
 
 TEST_F(Runs, OutputDoesNotDependOnTheNumberOfThreads) {

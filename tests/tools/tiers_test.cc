@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include <string>
-#include <utility>
 
+#include "tests/harness/golden.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 
@@ -14,39 +14,9 @@ namespace {
 using harness::Faultline;
 using testing::HasSubstr;
 
-TEST(Tiers, AMistakeIsNamedAndNothingRuns) {
-  for (const auto& [arguments, problem] : std::initializer_list<std::pair<std::string, std::string>>{
-           {":nope", "no variant \"nope\"; there is: no_retry"},
-           {" --set gateway.nodes=65", "want 1..64"},
-           {" --set gatway.nodes=3", "did you mean \"gateway\""},
-           {" --set gateway.name=agent", "is taken"},
-           {" --set gateway.exporters[0].endpoint=agent", "want a later tier or the backend"},
-           {" --set agent.exporters[0].endpoint=backend", "no tier exports to \"gateway\""},
-           {" --set agent.exporters[1].endpoint=backend", "same destination"},
-           {" --set gateway.exporters= --set gateway.store.deduplicate=content", "no tier exports to the backend"},
-           {" --set gateway.exporters[0].type=loadbalancing", "needs a tier"},
-           {" --set gateway.exporters[0].timeout=0s", "want at least 1ms"},
-           {" --set agent.groupbytrace.num_traces=5 --set gateway.assemble.quiet=1s", "only one tier"},
-           {" --set agent.memory_limiter.status=503", "limit_mib"},
-           {" --set faults[0].kind=crash --set faults[0].at=1s --set faults[0].targets=tier:gateway/2", "/0 to /1"}}) {
-    const harness::Result result = Faultline("run agent_gateway_lossy" + arguments);
-    EXPECT_EQ(result.code, 3) << arguments;
-    EXPECT_THAT(result.out, HasSubstr(problem));
-  }
-}
+TEST(Tiers, AMistakeIsNamedAndNothingRuns) { EXPECT_GOLDEN("tiers/topology", harness::RefusedCommand); }
 
-TEST(Tiers, AMistakeAboutRegionsIsNamed) {
-  for (const auto& [setting, problem] : std::initializer_list<std::pair<std::string, std::string>>{
-           {"store.nodes=4", "want a multiple of 3"},
-           {"store.store.replicate.acks=all", "or \"remote\""},
-           {"store.store.deduplicate=span_id", "merges spans with equal ids"},
-           {"store.batch.timeout=1s", "no processor but memory_limiter"},
-           {"faults[1].targets=tier:store/mars", "/REGION"}}) {
-    const harness::Result result = Faultline("run cross_region_gossip --set " + setting);
-    EXPECT_EQ(result.code, 3) << setting;
-    EXPECT_THAT(result.out, HasSubstr(problem));
-  }
-}
+TEST(Tiers, AMistakeAboutRegionsIsNamed) { EXPECT_GOLDEN("tiers/regions", harness::RefusedCommand); }
 
 TEST(Tiers, LoseTheirDisksOnlyIfTheyAllowIt) {
   const std::string command = "run cross_region_gossip:local_acks";

@@ -8,6 +8,7 @@
 #include "gtest/gtest.h"
 #include "scenarios/file.h"
 #include "scenarios/seed_file.h"
+#include "tests/harness/golden.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/tools/found.h"
@@ -139,15 +140,11 @@ TEST_F(View, TakesASeedFileAsPeopleSaveIt) {
 TEST_F(View, SaysWhatIsWrongAndWritesNothing) {
   ASSERT_TRUE(scenarios::WriteFile(Path("cut.seed"), BytesOf(Path("small.seed")).substr(0, 200)).ok());
   const std::string before = BytesOf(Path("small.seed"));
-  for (const auto& [arguments, complaint] : {std::pair{"flagshp", "flagship"},
-                                             {"cut.seed", "cut.seed"},
-                                             {"small.seed -o small.seed", "that is the input"},
-                                             {"small.seed -o no/such.html", "no such folder"},
-                                             {"small.seed --as png", "mermaid"},
-                                             {"small.seed --seed 3", "a seed file has its own"},
-                                             {"small.seed --events 5", "--events needs --as"},
-                                             {"small.seed --as otlp --events 0", "at least 1"},
-                                             {"consistency --set run.duration=2h", "shrink it"}}) {
+  EXPECT_GOLDEN("view/arguments",
+                [&](const std::string& arguments) { return harness::Exited(kCouldNotRun, InFolder(arguments)); });
+  // These messages contain numbers that change with the simulation.
+  for (const auto& [arguments, complaint] :
+       {std::pair{"cut.seed", "cut.seed"}, {"consistency --set run.duration=2h", "shrink it"}}) {
     const harness::Result result = InFolder(std::string("view ") + arguments);
     EXPECT_EQ(result.code, kCouldNotRun) << arguments;
     EXPECT_THAT(result.out, HasSubstr(complaint));
