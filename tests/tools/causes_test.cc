@@ -126,7 +126,7 @@ TEST_F(Causes, AStaleReadIsToldWithTheWriteThatItMissed) {
             kAsExpected);
   const Result told = Faultline("explain --no-odds " + saved);
   EXPECT_EQ(told.code, kAsExpected);
-  const std::size_t seen = told.out.find("what its clients saw\n");
+  const std::size_t seen = told.out.find("as seen by its clients\n");
   ASSERT_NE(seen, std::string::npos) << told.out;
   // "  process 1   write k3 1000000104  …": each value in the diagram also appears among the events, in its request.
   const std::size_t write = told.out.find(" write k", seen);

@@ -555,8 +555,8 @@ TEST(Check, TellsTheFateOfWrites) {
   const Result result = Faultline("check " + file + " --consistency convergence");
   EXPECT_EQ(result.code, 0);
   EXPECT_THAT(result.out,
-              HasSubstr("  of 1 acknowledged writes 1 were seen everywhere (within 5ms as a rule, 5ms at most), "
-                        "1 were missed by a later read (for 2ms at most), 0 were lost, 0 gave way to older "
+              HasSubstr("  of 1 acknowledged writes 1 were seen everywhere (within 5ms at the median, 5ms at most), "
+                        "1 were missed by a later read (for 2ms at most), 0 were lost, 0 were replaced by older "
                         "values\n"));
 }
 
@@ -564,7 +564,7 @@ TEST(Check, TellsTheFateOfWrites) {
 TEST(ClientsView, IsTheSmallestCounterexampleOfAnInvariantOfHistories) {
   const History history = Parsed(*scenarios::ReadFile(Shipped("stale_read"), 1 << 20));
   EXPECT_THAT(ClientsView("linearizability", history),
-              AllOf(StartsWith("what its clients saw\n"), HasSubstr("read x gave 1"), HasSubstr("process 1")));
+              AllOf(StartsWith("as seen by its clients\n"), HasSubstr("read x gave 1"), HasSubstr("process 1")));
   EXPECT_EQ(ClientsView("vote-once", history), "");
   EXPECT_EQ(ClientsView("linearizability", Parsed(*scenarios::ReadFile(Shipped("linearizable"), 1 << 20))), "");
 }

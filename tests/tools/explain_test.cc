@@ -56,7 +56,7 @@ TEST(Explain, LeavesOutFromTheBeginningButNoFault) {
   const std::string text = ExplanationText(*told, 1, {});
   EXPECT_THAT(text, HasSubstr("fault crash begins [n0]"));
   EXPECT_THAT(text, Not(HasSubstr(" asks n0 ")));
-  EXPECT_THAT(text, HasSubstr("--verbose tells all"));
+  EXPECT_THAT(text, HasSubstr("--verbose shows all"));
 }
 
 TEST(Explain, TheOddsEndInCertainty) {

@@ -125,7 +125,7 @@ TEST_F(Campaigns, WhatIsMissingIsSaid) {
   const std::map<std::string, std::string> before = Contents(Path("0"));
   const harness::Result spoilt = Faultline("merge " + Path("0") + " " + Path("1"));
   EXPECT_EQ(spoilt.code, kCouldNotRun);
-  EXPECT_THAT(spoilt.out, HasSubstr("name a new folder first"));
+  EXPECT_THAT(spoilt.out, HasSubstr("give a new folder as OUT"));
   EXPECT_EQ(Contents(Path("0")), before);
   EXPECT_THAT(Faultline("merge " + Path("0")).out, HasSubstr("0/3  done up to run 60"));
   EXPECT_EQ(Faultline("merge " + Path("all") + " " + Path("nowhere")).code, kCouldNotRun);
@@ -158,7 +158,7 @@ TEST_F(Campaigns, GoOnWhereTheyWere) {
                 .code,
             kUnexpected);
   const harness::Result rest = Fuzz("later");
-  EXPECT_THAT(rest.out, HasSubstr("goes on after 10 runs"));
+  EXPECT_THAT(rest.out, HasSubstr("resuming after 10 runs"));
   EXPECT_EQ(Contents(Path("later")), Whole());
   const harness::Result again = Fuzz("later");  // nothing is left to do
   EXPECT_EQ(again.code, kUnexpected);
@@ -176,10 +176,10 @@ TEST_F(Campaigns, BeginAnewWithAnotherBuild) {
     return *scenarios::ReadFile(said, 1 << 20);
   };
   run();
-  EXPECT_THAT(run(), HasSubstr("goes on after 20 runs"));
+  EXPECT_THAT(run(), HasSubstr("resuming after 20 runs"));
   std::ofstream(program, std::ios::app) << "another";
-  EXPECT_THAT(run(), HasSubstr("begins anew: another build of the program made the 20 runs before"));
-  EXPECT_THAT(run(), HasSubstr("goes on after 20 runs"));
+  EXPECT_THAT(run(), HasSubstr("starting over: another build of the program made the previous 20 runs"));
+  EXPECT_THAT(run(), HasSubstr("resuming after 20 runs"));
 }
 
 TEST_F(Campaigns, SayWhenWhatWasExpectedDidNotCome) {
@@ -389,7 +389,7 @@ TEST(FuzzResultsTest, CountWhatWasMetOnce) {
   results.runs = 50;
   results.cells = {{"a", 1}, {"b", 7}, {"c", 1}};
   EXPECT_EQ(results.MetOnce(), 2u);
-  EXPECT_THAT(FuzzText(results, {}, false), HasSubstr("meets about 0.04 new cells"));
+  EXPECT_THAT(FuzzText(results, {}, false), HasSubstr("reaches about 0.04 new cells"));
 }
 
 TEST(FuzzReport, AnnotationsAreEscaped) { EXPECT_EQ(Escaped("a\n50 %\r"), "a%0A50 %25%0D"); }

@@ -229,7 +229,7 @@ TEST_F(LeaseMargin, TextSaysWhereItBreaksAndHowToSeeIt) {
   EXPECT_EQ(measured.code, kAsExpected);
   EXPECT_THAT(measured.out, HasSubstr("margin of faults[0].params.by in 0%..10%, 1 seed, "));
   EXPECT_THAT(measured.out, HasSubstr("\n  one-lease-holder  breaks at 5.0"));
-  EXPECT_THAT(measured.out, HasSubstr("assumed: what breaks at one value breaks at every larger one\n"));
+  EXPECT_THAT(measured.out, HasSubstr("assumed: an invariant that breaks at one value breaks at every larger one\n"));
   EXPECT_THAT(measured.out, HasSubstr(" --set cluster.config.guard=50ms --set 'faults[0].params.by=5.0"));
 }
 

@@ -328,7 +328,7 @@ TEST_F(MarginCommandTest, InterruptedSaysHowFarItCame) {
   options_.sets = {"cluster.protocol=interrupted"};
   options_.margin = "cluster.nodes=2..102";
   EXPECT_EXIT(std::exit(RunCommand(options_)), testing::ExitedWithCode(kInterrupted),
-              "interrupted after 3 values; from the start with\n  faultline run .*--margin cluster.nodes=2..102 ");
+              "interrupted after 3 values; start again with\n  faultline run .*--margin cluster.nodes=2..102 ");
 }
 
 TEST_F(MarginCommandTest, WithoutABreakItSaysWhatToTryNext) {

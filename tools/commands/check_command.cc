@@ -75,8 +75,9 @@ absl::StatusOr<Initial> InitialOf(const std::optional<std::string>& typed) {
   const auto parsed = std::from_chars(typed->data(), end, number);
   if (parsed.ec == std::errc{} && parsed.ptr == end) return Initial(number);
   if (typed->starts_with("--"))
-    return absl::InvalidArgumentError("--initial: want a value, got " + tracing::Quoted(*typed) +
-                                      "; an empty string is '', and one that begins so stands in quotes, '\"--a\"'");
+    return absl::InvalidArgumentError(
+        "--initial: want a value, got " + tracing::Quoted(*typed) +
+        "; write an empty string as '', and quote one that begins with --, as in '\"--a\"'");
   if (!typed->starts_with('"')) return Initial(*typed);
   tracing::JsonReader in(*typed, "--initial");
   std::string text = in.ReadString();
@@ -272,12 +273,12 @@ std::string CheckSession::FatesText() const {
   std::string text =
       "  of " + Grouped(fates.acknowledged) + " acknowledged writes " + Grouped(everywhere) + " were seen everywhere";
   if (everywhere != 0)
-    text += " (within " + core::FormatDuration(fates.visible.Median()) + " as a rule, " +
+    text += " (within " + core::FormatDuration(fates.visible.Median()) + " at the median, " +
             core::FormatDuration(fates.visible.Longest()) + " at most)";
   text += ", " + Grouped(fates.stale) + " were missed by a later read";
   if (fates.stalest.count() > 0) text += " (for " + core::FormatDuration(fates.stalest) + " at most)";
   return text + ", " + Grouped(fates.lost) + " were lost, " + Grouped(fates.resurrected) +
-         " gave way to older values\n";
+         " were replaced by older values\n";
 }
 
 void CheckSession::ReportUnjudged(Consistency consistency, const std::string& why) const {
@@ -341,7 +342,7 @@ void OnSignal(int signal) {
 }
 
 void CatchInterruptsOf(const CheckOptions& options) {
-  const std::string text = "\ninterrupted: what was not printed yet is not known; again with\n  " +
+  const std::string text = "\ninterrupted: the remaining results are unknown; start again with\n  " +
                            CommandLine(options, options.consistency) + "\n";
   std::snprintf(interrupted, sizeof(interrupted), "%s", text.c_str());
   std::signal(SIGINT, OnSignal);

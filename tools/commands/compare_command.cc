@@ -176,7 +176,7 @@ absl::StatusOr<std::vector<Contestant>> AdmitAll(const CompareOptions& options) 
   const absl::StatusOr<scenarios::LoadedScenario> own = Load(options.scenario, options.sets);
   if (!own.ok()) return own.status();
   if (!options.histories.empty() && own->traces) {
-    return absl::InvalidArgumentError("--histories: " + own->plan.name + " has no clients that say what they ask");
+    return absl::InvalidArgumentError("--histories: " + own->plan.name + " has no clients that record a history");
   }
   std::vector<Contestant> contestants;
   for (const std::string& name : options.protocols.empty() ? Comparable(*own) : options.protocols) {
@@ -444,7 +444,7 @@ int CompareSession::ExitCode(const CampaignOutcome& outcome) const {
   }
   if (!outcome.stopped) return code;
   std::fprintf(
-      stderr, "interrupted after %llu seeds; from the start with\n  %s\n",
+      stderr, "interrupted after %llu seeds; start again with\n  %s\n",
       static_cast<unsigned long long>(comparison_.finished),
       CommandLine(options_, options_.protocols, SeedWords(comparison_.seeds.first, comparison_.seeds.last)).c_str());
   return code == kNotDeterministic ? code : InterruptCode();
@@ -456,7 +456,7 @@ absl::Status MakeFolder(const std::string& path) {
   std::filesystem::create_directories(path, error);
   if (std::filesystem::is_directory(path, error)) return absl::OkStatus();
   return absl::InvalidArgumentError("--histories " + scenarios::Printable(path) +
-                                    ": want a folder, or where one can be");
+                                    ": want a folder, or a path where one can be created");
 }
 
 }  // namespace

@@ -97,7 +97,8 @@ std::string Environment() {
 std::string JudgedExamples() {
   const std::vector<std::string> misjudged = invariants::MisjudgedExamples();
   return std::to_string(invariants::Catalogue().size()) + " rules" +
-         (misjudged.empty() ? ", each judges its own examples as it should" : ": " + absl::StrJoin(misjudged, "; "));
+         (misjudged.empty() ? ", each gives the expected verdicts on its own examples"
+                            : ": " + absl::StrJoin(misjudged, "; "));
 }
 
 Facts Describe() {
@@ -289,7 +290,7 @@ void Examination::TellWhere(const std::string& seed, const Perturbation& plain, 
     }
   }
   if (then->digest == now->digest) {
-    std::fputs("  played once more, both gave the same digest: it does not happen every time\n", stderr);
+    std::fputs("  when repeated, both gave the same digest: the difference is intermittent\n", stderr);
     return;
   }
   std::fprintf(stderr, "  %s\n", FirstDifference(*then, *now).c_str());

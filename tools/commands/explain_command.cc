@@ -23,7 +23,8 @@ std::string Matters(const ExplainOptions& options, const Explanation& explanatio
   const scenarios::SeedFileSize size = scenarios::SizeOf(*file);
   constexpr std::size_t kMostParts = 12;
   if (size.windows + size.requests > kMostParts || !file->has_requests())
-    return "matters       `" + ProgramName() + " shrink " + ShellQuoted(options.file) + "` finds out\n";
+    return "matters       `" + ProgramName() + " shrink " + ShellQuoted(options.file) +
+           "` finds the faults and requests that matter\n";
   const Shrunk cause{*file, explanation.report.violation->event, explanation.report.violation->time};
   const ShrinkOptions how{options.jobs, UINT64_MAX, &StopRequested()};
   const std::string cause_text = CauseText(*file, Ablate(cause, explanation.report.violation->monitor, how));
@@ -41,7 +42,7 @@ int ExplainCommand(const ExplainOptions& options) {
   if (!experiment.ok()) return PrintErrors(experiment.status());
   CatchInterrupts();
   Progress progress(options.output.progress);
-  progress.Show("  plays it again, " + std::to_string(options.odds) + " times from each of some events on");
+  progress.Show("  estimating the odds, " + std::to_string(options.odds) + " runs per sampled event");
   const ExplainHow how{options.odds, options.jobs, &StopRequested(), options.output.verbose};
   absl::StatusOr<Explanation> explanation = Explain(*experiment, number, how);
   if (absl::IsFailedPrecondition(explanation.status()) && !monitor.empty()) {

@@ -182,9 +182,9 @@ absl::Status FuzzSession::Resume() {
   found_ = results_.findings.size();
   if (options_.output.quiet || !begun) return absl::OkStatus();
   if (ours) {
-    std::fprintf(stderr, "goes on after %s runs\n", Grouped(runs_before_).c_str());
+    std::fprintf(stderr, "resuming after %s runs\n", Grouped(runs_before_).c_str());
   } else {
-    std::fprintf(stderr, "begins anew: another build of the program made the %s runs before\n",
+    std::fprintf(stderr, "starting over: another build of the program made the previous %s runs\n",
                  Grouped(runs_of_it).c_str());
   }
   return absl::OkStatus();
@@ -300,7 +300,7 @@ int FuzzSession::Conclude(int code) {
   }
   if (const absl::Status written = WriteJUnit(""); !written.ok()) return PrintErrors(written);
   if (StopRequested()) {
-    std::fprintf(stderr, "interrupted after %s runs; go on with\n  %s\n", Grouped(results_.runs).c_str(),
+    std::fprintf(stderr, "interrupted after %s runs; continue with\n  %s\n", Grouped(results_.runs).c_str(),
                  Again().c_str());
     return InterruptCode();
   }

@@ -176,8 +176,8 @@ absl::StatusOr<Picture> MarginSession::DepictBothSides() const {
 std::string MarginSession::NextStep() const {
   if (!report_.replay.empty()) {
     const std::string harder = options_.downward ? "smaller" : "larger";
-    return "assumed: what breaks at one value breaks at every " + harder + " one\nreplay        " + report_.replay +
-           "\n";
+    return "assumed: an invariant that breaks at one value breaks at every " + harder + " one\nreplay        " +
+           report_.replay + "\n";
   }
   const SeedRange& seeds = report_.seeds;
   const std::uint64_t count = seeds.single() ? 20 : std::min<std::uint64_t>(seeds.last - seeds.first, 999) + 1;
@@ -192,7 +192,7 @@ std::string MarginSession::CommandFor(std::uint64_t first_seed, std::uint64_t la
 
 int MarginSession::ExitCode() const {
   if (!report_.finished) {
-    std::fprintf(stderr, "interrupted after %zu values; from the start with\n  %s\n", search_.tried(),
+    std::fprintf(stderr, "interrupted after %zu values; start again with\n  %s\n", search_.tried(),
                  CommandFor(report_.seeds.first, report_.seeds.last).c_str());
     return InterruptCode();
   }

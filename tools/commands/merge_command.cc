@@ -48,7 +48,7 @@ class Merge {
       const auto merged = campaigns_.find(CampaignOf(name));
       if (merged == campaigns_.end() || NameOf(merged->first, merged->second) == name) continue;
       return absl::InvalidArgumentError(out.folder() + ": has another part of this campaign, " + name +
-                                        "; name a new folder first, and then all that are to be joined");
+                                        "; give a new folder as OUT and every part as IN");
     }
     return absl::OkStatus();
   }
@@ -103,7 +103,9 @@ std::string Missing(const std::vector<Share>& shares) {
             (here ? "  done up to run " + Grouped(shares[at].First()) : "  missing") + "\n";
     at += here;
   }
-  return text + (shares.size() == of ? "              not equally far: let each go on with the same --runs\n" : "");
+  return text + (shares.size() == of
+                     ? "              the shards are not equally far: resume each with the same --runs\n"
+                     : "");
 }
 
 // Prints the results of the campaigns and returns the exit code.
@@ -118,7 +120,7 @@ int Say(const std::map<std::string, FuzzResults>& campaigns, const OutputOptions
     }
     Print(output.json ? FuzzJson(results) : FuzzText(results, style, output.verbose));
   }
-  if (campaigns.empty()) Print("nothing is there: no *.results in these folders\n");
+  if (campaigns.empty()) Print("no *.results files in these folders\n");
   return code;
 }
 

@@ -257,9 +257,10 @@ bool ReplaySession::Explain(const Experiment& experiment, Replayed& replayed) {
     replayed.explanation += "; " + FirstDifference(replayed.expected, scenarios::ExpectedOf(*again));
     return true;
   }
-  const std::string why = again.ok() ? WhyTwoDigests(experiment, replayed.file, replayed.report, *again)
-                                     : "not deterministic: " + replayed.file +
-                                           " ran, and then did not: " + std::string(again.status().message());
+  const std::string why = again.ok()
+                              ? WhyTwoDigests(experiment, replayed.file, replayed.report, *again)
+                              : "not deterministic: " + replayed.file +
+                                    " ran once, but could not run again: " + std::string(again.status().message());
   std::fprintf(stderr, "error: %s\n", why.c_str());
   cases_.push_back({"replay", replayed.file, "", "", "", why, Since(file_began_)});
   Worsen(kNotDeterministic);
@@ -326,7 +327,7 @@ void ReplaySession::PrintTotals() {
 int ReplaySession::Interrupted(const std::vector<std::string>& files, std::size_t from) {
   progress_.Clear();
   WriteJUnit();
-  std::string line = "interrupted; go on with\n  " + ProgramName() + " replay";
+  std::string line = "interrupted; continue with\n  " + ProgramName() + " replay";
   for (std::size_t i = from; i < files.size(); ++i) line += " " + ShellQuoted(files[i]);
   std::fprintf(stderr, "%s\n", line.c_str());
   return InterruptCode();

@@ -147,7 +147,8 @@ void RunSession::PrintDrawn(const sim::Report& report) {
   if (!report.configuration || !options_.output.verbose) return;
   const absl::StatusOr<Experiment> drawn = ForSeed(experiment_, report.seed);
   if (!drawn.ok()) return Worsen(PrintErrors(drawn.status()));
-  Print("\n# what seed " + std::to_string(report.seed) + " drew\n" + scenarios::PrintText(drawn->scenario.proto));
+  Print("\n# the scenario that seed " + std::to_string(report.seed) + " drew\n" +
+        scenarios::PrintText(drawn->scenario.proto));
 }
 
 // Keeps the first unexpected violation, or else the first violation, or else the only run.
@@ -204,8 +205,8 @@ std::string RunSession::WholeOutage() const {
   if (!Violates(*kept_, "majority-serves")) return "";
   const auto whole = tools::Run(experiment_, {.seed = kept_->seed, .stop = &StopRequested(), .keep_going = true});
   if (!whole.ok() || !whole->service || !whole->cut_short.empty()) return "";
-  return "outage        played to its end, nobody is served for " + Seconds(whole->service->longest) + " from " +
-         Seconds(whole->service->longest_from) + "\n";
+  return "outage        if the run continues to its end, no client is served for " + Seconds(whole->service->longest) +
+         " from " + Seconds(whole->service->longest_from) + "\n";
 }
 
 // Repeats the kept run with more recording.
@@ -281,7 +282,8 @@ std::vector<TestCase> RunSession::TestCases() const {
       test.failure = CommandLine(options_, SeedWords(*total.first_violated));
       test.details = total.explanation + (options_.save.empty() ? "" : "\nseed file " + options_.save);
     } else if (!total.first_violated && name == plan_.violates) {
-      test.failure = "was to be violated: " + CommandLine(options_, SeedWords(seeds_.first, seeds_.last));
+      test.failure =
+          "the expected violation did not occur: " + CommandLine(options_, SeedWords(seeds_.first, seeds_.last));
     } else if (total.never_had_occasion()) {
       test.skipped = total.why_no_occasion;
     } else if (total.inconclusive != total.no_occasion) {
@@ -328,15 +330,15 @@ std::string RunSession::Hint() const {
       std::find_if(kept_->monitors.begin(), kept_->monitors.end(),
                    [](const sim::MonitorReport& monitor) { return monitor.outcome == sim::Outcome::kHolds; });
   if (!plan_.holds.empty() || !kept_->cut_short.empty() || judged == kept_->monitors.end()) return "";
-  return "expect        what had nothing to judge need not hold: bring it about with faults, or name what must hold, "
-         "as in\n"
+  return "expect        an invariant that checked nothing is inconclusive: add faults that exercise it,\n"
+         "              or name the invariants that must hold, as in\n"
          "              `expect { holds: \"" +
          judged->name + "\" }`\n";
 }
 
 int RunSession::Interrupted(std::uint64_t finished) {
   std::fprintf(
-      stderr, "interrupted after %llu runs; go on with\n  %s\n", static_cast<unsigned long long>(finished),
+      stderr, "interrupted after %llu runs; continue with\n  %s\n", static_cast<unsigned long long>(finished),
       (CommandLine(options_, SeedWords(seeds_.first + finished, seeds_.last)) + OutputWords(options_)).c_str());
   return exit_code_ == kNotDeterministic || exit_code_ == kInternalError ? exit_code_ : InterruptCode();
 }
@@ -365,7 +367,7 @@ int RunCommand(const RunOptions& options) {
   if (!options.history.empty() && !HasHistory(*experiment)) {
     return PrintErrors(absl::InvalidArgumentError(
         "--history: " + experiment->scenario.plan.name +
-        " has no clients that say what they ask; pick a scenario with a `workload` block, without "
+        " has no clients that record a history; pick a scenario with a `workload` block, without "
         "conflicts=siblings"));
   }
   return RunExperiment(options, *std::move(experiment), seeds);

@@ -142,7 +142,7 @@ int ViewCommand(const ViewOptions& options) {
 
   CatchInterrupts();
   Progress progress(options.output.progress);
-  progress.Show("  plays it with everything recorded");
+  progress.Show("  running with full recording");
   const bool page = format == nullptr;
   const absl::StatusOr<Picture> picture = DepictViewed(*viewed, {.odds = page ? options.odds : 0,
                                                                  .twin = page && options.twin,

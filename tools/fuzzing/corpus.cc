@@ -26,9 +26,9 @@ constexpr std::size_t kMostSeenBytes = std::size_t{64} << 20;
 constexpr const char* kPageName = "view.html";
 constexpr char kReadMe[] =
     "# A corpus of faultline\n\n"
-    "Violations that `faultline fuzz` found, one folder for each cause. `faultline replay violations` plays them all\n"
-    "again; `faultline explain violations/NAME/smallest.seed` tells one, and `view.html` beside it draws it.\n"
-    "Keep what matters in the repository: this folder is a cache.\n";
+    "Violations that `faultline fuzz` found, one folder for each cause. `faultline replay violations` runs them all\n"
+    "again; `faultline explain violations/NAME/smallest.seed` explains one, and `view.html` beside it draws it.\n"
+    "This folder is a cache: copy the seed files that you need into your repository.\n";
 
 absl::Status Cannot(const std::string& path, const std::string& what, const std::string& why) {
   return absl::InvalidArgumentError(scenarios::Printable(path) + ": cannot " + what + ": " + why +

@@ -102,10 +102,10 @@ std::string CoverageText(const FuzzResults& results, const Style& style, bool ve
           Grouped(results.struck.size()) + " kinds had an effect" +
           (harmless.empty() ? "" : style.Doubtful("  none:" + Names(harmless))) + "\n";
   text += "  coverage    " + Grouped(results.cells.size()) + " of " + Grouped(AllCells(results)) +
-          " cells of protocol, fault, role and phase; some cannot be met\n";
+          " cells of protocol, fault, role and phase; some are unreachable\n";
   text += ParametersText(results, verbose);
-  text += "  next run    meets about " + Ratio(results.MetOnce(), results.runs) +
-          " new cells, if it is drawn like these (" + Grouped(results.MetOnce()) + " were met once: Good-Turing)\n";
+  text += "  next run    reaches about " + Ratio(results.MetOnce(), results.runs) +
+          " new cells, if it is drawn like these (" + Grouped(results.MetOnce()) + " were reached once: Good-Turing)\n";
   return text;
 }
 

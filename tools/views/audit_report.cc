@@ -20,8 +20,8 @@ constexpr std::array<const char*, tracing::kDefectNames.size()> kDefectMeanings{
     "it is its own ancestor",
     "it names itself as its parent",
     "its trace has an earlier root",
-    "a further copy, equal in every field",
-    "another span has its id and kind, and other content",
+    "a duplicate, equal in every field",
+    "another span has the same id and kind but different content",
     "it starts before its parent; --max-skew allows for clocks"};
 
 // "12.3 ms", without a sign.

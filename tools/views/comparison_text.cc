@@ -192,7 +192,7 @@ std::string Milliseconds(core::Duration duration) {
 Field FieldOf(core::Duration duration) { return {"", Milliseconds(duration), Tone::kPlain}; }
 
 void AddConsistencies(Rows& rows) {
-  rows.Heading("consistency of what clients saw; the number of operations judged (convergence: of last values)");
+  rows.Heading("consistency of the client histories; the number of operations judged (convergence: of last values)");
   const auto& names = consistency::Consistencies();
   for (std::size_t i = 0; i < names.size(); ++i) {
     rows.Add("  " + std::string(names[i].name),
@@ -201,7 +201,7 @@ void AddConsistencies(Rows& rows) {
 }
 
 void AddGuarantees(const Comparison& comparison, Rows& rows) {
-  rows.Heading("what the histories show; the number of operations judged");
+  rows.Heading("guarantees of the client histories; the number of operations judged");
   for (const consistency::Model& model : consistency::CoordinationModels()) {
     if (std::ranges::count(comparison.standings, &model, &ProtocolResult::workload) == 0) continue;
     rows.Add("  " + std::string(consistency::GuaranteeOf(model)->name), [&](const ProtocolResult& standing) {
@@ -234,13 +234,13 @@ void AddTransactions(Rows& rows) {
 }
 
 void AddInvariants(const Comparison& comparison, Rows& rows) {
-  rows.Heading("what nodes did");
+  rows.Heading("behaviour of the nodes");
   rows.Add("  invariants", [&](const ProtocolResult& standing) { return Invariants(comparison, standing); });
 }
 
 void AddAvailability(Rows& rows) {
   constexpr std::string_view kLabels[] = {"  network whole", "  majority's side", "  minority's side"};
-  rows.Heading("operations answered before their clients gave up, by whom they asked");
+  rows.Heading("operations answered before the client timed out, by location of the node asked");
   for (std::size_t place = 0; place < kPlaces; ++place) {
     rows.Add(std::string(kLabels[place]),
              [&](const ProtocolResult& standing) { return FieldOf(Together(standing.measures.availability, place)); });
@@ -312,7 +312,8 @@ Field Patience(const Lapses& lapses) {
 }
 
 void AddLapses(Rows& rows) {
-  rows.Heading("unavailable: nothing committed or answered for longer than the patience, though somebody waits");
+  rows.Heading(
+      "unavailable: no commit or reply for longer than the protocol's timeout (patience) while a request is pending");
   rows.Add("  patience", [](const ProtocolResult& standing) { return Patience(standing.measures.lapses); });
   rows.Add("  of the storm", [](const ProtocolResult& standing) {
     const Lapses& lapses = standing.measures.lapses;
@@ -329,7 +330,7 @@ void AddCosts(Rows& rows) {
       return Field{"", costs.commits == 0 ? "-" : Tenths(costs.*cost * 10 / costs.commits), Tone::kPlain};
     });
   };
-  rows.Heading("what a commit costs the cluster");
+  rows.Heading("cost of a commit to the cluster");
   rows.Add("  commits", [](const ProtocolResult& standing) {
     return Field{"", Grouped(standing.measures.costs.commits), Tone::kPlain};
   });
@@ -352,7 +353,7 @@ void AddHealing(Rows& rows) {
       return Field{"", Grouped(standing.measures.healing.*not_yet), Tone::kPlain};
     });
   };
-  rows.Heading("healed: from the end of the storm until something asked since is committed");
+  rows.Heading("healed: from the end of the storm until a new request is committed");
   add(&Healing::committed, &Healing::not_yet);
   rows.Add("  runs without a commit", [](const ProtocolResult& standing) {
     return Field{"", Grouped(standing.measures.healing.not_needed), Tone::kPlain};
@@ -429,7 +430,7 @@ std::string NoteText(const std::string& word, const std::string& painted, const 
 std::string PartitionsText(const Availability& first) {
   std::string text = Count(first.windows, "partition") + " had two sides";
   if (first.left_out != 0)
-    text += "; " + Grouped(first.left_out) + " had not, and what was asked meanwhile is not counted as answered or not";
+    text += "; " + Grouped(first.left_out) + " did not, and requests made during those are not counted";
   return text + "\n";
 }
 
@@ -455,8 +456,7 @@ std::string SeedsText(const Comparison& comparison) {
   const std::uint64_t more = seeds.last - seeds.first;
   std::string text = seeds.single() ? "seed " + std::to_string(seeds.first)
                                     : "seeds " + std::to_string(seeds.first) + ".." + std::to_string(seeds.last);
-  if (more != UINT64_MAX && comparison.finished <= more)
-    text += ", " + Grouped(comparison.finished) + " of them played";
+  if (more != UINT64_MAX && comparison.finished <= more) text += ", " + Grouped(comparison.finished) + " of them run";
   return text;
 }
 
@@ -499,7 +499,7 @@ std::string ComparisonText(const Comparison& comparison, const Style& style) {
     AddFates(rows);
   }
   const std::string notes = NotesText(comparison, style);
-  return scenarios::Printable(comparison.scenario) + "  " + SeedsText(comparison) + "  one tape of faults for " +
+  return scenarios::Printable(comparison.scenario) + "  " + SeedsText(comparison) + "  the same faults for " +
          Count(comparison.standings.size(), "protocol") + "\n\n" +
          TableText(rows.rows(), comparison.standings.size(), style) +
          (histories ? "\n" + TheoremText(comparison) : "") + (notes.empty() ? "" : "\n" + notes);

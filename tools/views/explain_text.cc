@@ -66,7 +66,8 @@ std::string After(const Explanation& explanation, const Odds& odds) {
 std::string OddsText(const Explanation& explanation) {
   if (explanation.odds.empty()) return "";
   std::string text =
-      "odds          so many of " + Grouped(explanation.runs) + " runs violate the same if all is chosen anew\n";
+      "odds          probability of the same violation when everything after this event is re-randomised (" +
+      Grouped(explanation.runs) + " runs)\n";
   std::optional<std::uint64_t> last;
   for (const Odds& odds : explanation.odds) {
     if (last == odds.violated) continue;  // as before
@@ -150,8 +151,8 @@ std::string ExplanationText(const Explanation& explanation, std::size_t most, co
   const bool whole = most == SIZE_MAX;
   std::string text = "explain       " + violation.monitor + " in " + explanation.report.scenario + ", seed " +
                      std::to_string(explanation.report.seed) + "\n              " + Grouped(explanation.past) + " of " +
-                     Grouped(violation.event) + " events are behind it, " + Grouped(explanation.steps.size()) +
-                     " of them are told\n";
+                     Grouped(violation.event) + " events are in its causal past, " + Grouped(explanation.steps.size()) +
+                     " of them are shown\n";
   const std::size_t first = explanation.steps.size() - std::min(most, explanation.steps.size());
   std::size_t left_out = 0;
   for (std::size_t i = 0; i < explanation.steps.size(); ++i) {
@@ -164,11 +165,11 @@ std::string ExplanationText(const Explanation& explanation, std::size_t most, co
   text += style.Bad("VIOLATED") + "      " + violation.monitor + ", event " + Grouped(violation.event) + ", " +
           Seconds(violation.time) + "\n  " + scenarios::Printable(violation.explanation) + "\n";
   if (explanation.report.trail.changes_until < violation.event) {
-    text += "left out      what nodes believed after event " + Grouped(explanation.report.trail.changes_until) +
-            ": --verbose tells it\n";
+    text += "left out      the states of nodes after event " + Grouped(explanation.report.trail.changes_until) +
+            ": --verbose shows them\n";
   }
-  if (left_out > 0) text += "left out      " + Grouped(left_out) + " earlier steps; --verbose tells all\n";
-  if (explanation.seen) text += "what its clients saw\n" + CounterexampleText(explanation.history, *explanation.seen);
+  if (left_out > 0) text += "left out      " + Grouped(left_out) + " earlier steps; --verbose shows all\n";
+  if (explanation.seen) text += "as seen by its clients\n" + CounterexampleText(explanation.history, *explanation.seen);
   return text + BeliefsText(explanation, whole) + OddsText(explanation);
 }
 

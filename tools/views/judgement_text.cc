@@ -288,7 +288,7 @@ std::string CounterexampleText(const History& history, const Counterexample& cou
 
 std::string ClientsView(const std::string& monitor, const History& history) {
   const std::optional<Counterexample> seen = SeenByClients(monitor, history);
-  return seen ? "what its clients saw\n" + CounterexampleText(history, *seen) : "";
+  return seen ? "as seen by its clients\n" + CounterexampleText(history, *seen) : "";
 }
 
 std::string Diagram(const History& history, const Counterexample& counterexample, std::size_t columns) {

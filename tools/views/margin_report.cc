@@ -99,7 +99,7 @@ std::string MarginText(const MarginReport& report, const Style& style, bool expl
   if (report.margins.empty()) text += style.Doubtful("  no monitor applies\n");
   if (report.cut_short != 0) {
     text += style.Doubtful("  " + Grouped(report.cut_short) + " of " + Count(report.runs, "run") +
-                           " used up their events: what did not break in them was not judged\n");
+                           " reached the event limit: invariants that did not break in them were not judged\n");
   }
   return text;
 }
