@@ -64,7 +64,7 @@ std::string Elsewhere(FileKind kind, const std::string& file) {
     return absl::StrCat("is a history of clients; `", ProgramName(), " check ", file, "` judges it");
   const std::string traces = absl::StrCat("`", ProgramName(), " run flagship --traces ", file, "`");
   if (kind == FileKind::kTraces) return "has recorded traces; " + traces + " plays them to a scenario with collectors";
-  if (kind == FileKind::kBinary) return "is no text; if it has recorded traces, " + traces + " plays them";
+  if (kind == FileKind::kBinary) return "is not text; if it has recorded traces, " + traces + " plays them";
   return "";
 }
 

@@ -362,8 +362,7 @@ void Resolver::ReadFault(int number, const faultline::scenarios::Fault& from, co
   to.kind = from.kind();
   if (to.kind.empty()) Problem(path + ".kind", "name one of `" + ProgramName() + " list faults`");
   if (from.at().empty() + from.every().empty() + from.when().empty() != 2)
-    Problem(path,
-            "want one of `at` (one window), `every` (windows that far apart) and `when` (one, when that happens)");
+    Problem(path, "want one of `at` (one window), `every` (repeated windows) and `when` (one window, at a trigger)");
   if (!from.at().empty()) Read(path + ".at", from.at(), core::ParseDuration, to.at.emplace());
   if (!from.every().empty()) Read(path + ".every", from.every(), ParseLatency, to.every.emplace());
   if (!from.when().empty()) Read(path + ".when", from.when(), sim::ParseTrigger, to.when.emplace());

@@ -134,7 +134,8 @@ class Reader {
                                              std::to_string(plan.workload.clients) + " clients");
       if (read.node >= plan.nodes) Problem(path + ".node", "no node n" + std::to_string(read.node));
       if (i > 0 && read.at < to[to.size() - 2].at) Problem(path + ".at", "want requests in the order of their times");
-      if (read.sequence <= last[read.client]) Problem(path + ".sequence", "want numbers of a client that grow, from 1");
+      if (read.sequence <= last[read.client])
+        Problem(path + ".sequence", "want increasing numbers for each client, from 1");
       last[read.client] = read.sequence;
     }
   }

@@ -179,7 +179,8 @@ void PlaceTier(const TierText& from, const Block& block, tiers::Tier& tier, sim:
   if (!from.regional()) return;
   tier.regions = regions;
   if (tier.nodes.count % regions != 0) {
-    block.In("nodes").Problem(absl::StrCat("a regional tier has as many in each region: want a multiple of ", regions));
+    block.In("nodes").Problem(
+        absl::StrCat("a regional tier has the same number of nodes in each region: want a multiple of ", regions));
   }
 }
 

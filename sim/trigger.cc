@@ -72,7 +72,7 @@ absl::StatusOr<Trigger> ParseTrigger(std::string_view text) {
   for (std::size_t i = 1; understood && i < words.size(); ++i) understood = ReadWord(words[i], trigger);
   if (!understood) {
     return absl::InvalidArgumentError(
-        absl::StrCat("want a fact or a message, and where, which and how long after if it matters, as in "
+        absl::StrCat("want a fact or a message, optionally with a place, an occurrence and a delay, as in "
                      "\"LeaderElected n1 #2\" or \"Append n2->n4 #3 +5ms\", got \"",
                      std::string(text), "\""));
   }

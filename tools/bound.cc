@@ -44,8 +44,7 @@ core::Duration TimeToSettle(const sim::Plan& plan, core::Duration ask_again) {
 
 std::string RefusesOrder(const BoundProtocol& bound, const sim::Plan& plan, core::Order::Kind kind) {
   if (!bound.takes_orders) {
-    return absl::StrCat(plan.protocol,
-                        " follows no such order: its members and its leader are not for operators to choose");
+    return absl::StrCat(plan.protocol, " accepts no such command: an operator cannot choose its members or its leader");
   }
   if (kind != core::Order::Kind::kRemove || !bound.config.check(plan).ok()) return "";
   const Cluster cluster = bound.config.cluster(plan);

@@ -148,7 +148,7 @@ absl::StatusOr<HistoryEvents::Event> HistoryEvents::ReadPrinted() const {
   read(Field::kType);
   read(Field::kF);
   event.value_at = read(Field::kValue);
-  if (event.value_at == text.npos) return Problem(Field::kValue, "missing; want it behind what was done");
+  if (event.value_at == text.npos) return Problem(Field::kValue, "missing; want it after the operation's name");
   return event;
 }
 
@@ -194,7 +194,8 @@ absl::StatusOr<Function> HistoryEvents::ReadFunction(const Event& event) const {
     EdnReader in(record_->text);
     in.GoTo(event.value_at);
     const bool is_transaction = event[Field::kValue] && in.Next().Is("[") && in.Next().Is("[");
-    return Problem(Field::kF, is_transaction ? UnknownFunction("txn") : "missing; want what was done, such as read");
+    return Problem(Field::kF,
+                   is_transaction ? UnknownFunction("txn") : "missing; want the operation's name, such as read");
   }
   if (!IsWord(*f)) return Problem(Field::kF, "want a name such as read, got " + InWords(*f));
   const std::optional<Function> function = FunctionNamed(f->text);
@@ -238,7 +239,7 @@ absl::Status HistoryEvents::Return(const Event& event, std::uint32_t process, st
   const auto open = open_.find(process);
   if (open == open_.end())
     return Problem(Field::kType, std::string(type) + " of process " + std::to_string(process) +
-                                     ", which had called nothing; want the history from its beginning");
+                                     ", which has no pending call; want the history from its beginning");
   Operation& operation = to_.history.operations[open->second];
   open_.erase(open);
   if (event[Field::kF] && FunctionNamed(event[Field::kF]->text) != operation.function)
@@ -250,7 +251,8 @@ absl::Status HistoryEvents::Return(const Event& event, std::uint32_t process, st
   if (type == "fail" || operation.function == Function::kCas) return absl::OkStatus();
   const bool answers = Answers(operation.function);
   if (!event[Field::kValue] && answers && operation.function != Function::kAcquire)
-    return Problem(Field::kValue, "missing; want what the " + std::string(consistency::NameOf(operation.function)) +
+    return Problem(Field::kValue, "missing; want the value that the " +
+                                      std::string(consistency::NameOf(operation.function)) +
                                       " gave, nil if there was nothing");
   // Some stores choose the value to add themselves, and report it in the reply.
   const bool chosen = !answers && operation.argument == to_.history.values.Null() && event[Field::kValue];
@@ -276,7 +278,7 @@ absl::Status HistoryEvents::Finish() {
     operation.returned = places[static_cast<std::size_t>(operation.returned)];
     if (operation.returned < operation.called)
       return absl::InvalidArgumentError(name_ + ":" + std::to_string(operation.line) +
-                                        ": time: it is later than that of its outcome; want times of one clock");
+                                        ": time: the call is later than its outcome; want times of one clock");
   }
   return absl::OkStatus();
 }

@@ -119,7 +119,7 @@ absl::Status HistoryReader::Begin(const Record& first) {
   return absl::InvalidArgumentError(
       name_ + ":" + std::to_string(first.line) +
       ": these are operations of Porcupine, whose Input and Output only their own model understands; write ClientId as "
-      "process, Call as start and Return as end, and what the others mean as f, key, value and ok");
+      "process, Call as start and Return as end, and translate Input and Output into f, key, value and ok");
 }
 
 absl::Status HistoryReader::Take(const Record& record) {

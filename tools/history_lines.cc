@@ -250,7 +250,8 @@ absl::Status CheckValue(const Line& line, const LineProblem& problem) {
   const std::string name(consistency::NameOf(line.function));
   if (!Answers(line.function)) return problem(Column::kValue, "missing; want the argument of the " + name);
   const bool answered = line.end && line.ok.value_or(!line.Has(Column::kOk));
-  if (answered) return problem(Column::kValue, "missing; want what the " + name + " gave, null if there was nothing");
+  if (answered)
+    return problem(Column::kValue, "missing; want the value that the " + name + " gave, null if there was nothing");
   return absl::OkStatus();
 }
 
@@ -266,8 +267,9 @@ absl::Status CheckAudit(const Line& line, const LineProblem& problem) {
     return problem(static_cast<Column>(std::countr_zero(foreign)),
                    "an audit has no such field; want replica, key, value, start and start_ns");
   if (!line.Has(Column::kReplica)) return problem(Column::kReplica, "missing; want the replica that was looked at");
-  if (!line.Has(Column::kStart)) return problem(Column::kStart, "missing; want the time of the look");
-  if (!line.Has(Column::kValue)) return problem(Column::kValue, "missing; want what was seen, null if nothing");
+  if (!line.Has(Column::kStart)) return problem(Column::kStart, "missing; want the time of the audit");
+  if (!line.Has(Column::kValue))
+    return problem(Column::kValue, "missing; want the observed value, null if there was none");
   return absl::OkStatus();
 }
 
@@ -317,7 +319,7 @@ absl::Status HistoryLines::Read(const Record& record) {
   const Line line = LineReader(in, to_.history.values).Read();
   if (!in.ok()) return in.status();
   const LineProblem problem(name_, record);
-  if (!line.Has(Column::kF)) return problem(Column::kF, "missing; want what was done, such as \"read\"");
+  if (!line.Has(Column::kF)) return problem(Column::kF, "missing; want the operation's name, such as \"read\"");
   if (absl::Status valid = line.audit ? CheckAudit(line, problem) : CheckOperation(line, problem); !valid.ok())
     return valid;
   if (!line.audit) {
@@ -343,8 +345,8 @@ absl::Status HistoryLines::Finish() const {
     if (before != given_up.end() && before->second.first > operation.called)
       return absl::InvalidArgumentError(
           name_ + ":" + std::to_string(operation.line) + ": start: process " + std::to_string(operation.process) +
-          " called this at " + std::to_string(operation.called) + ", when it had not given up line " +
-          std::to_string(before->second.second) + " yet (at " + std::to_string(before->second.first) +
+          " called this at " + std::to_string(operation.called) + ", before its operation of line " +
+          std::to_string(before->second.second) + " timed out (at " + std::to_string(before->second.first) +
           "); want one operation at a time of each process");
     const auto end = ends_of_unknown_.find(operation.line);
     if (end != ends_of_unknown_.end()) given_up[operation.process] = {end->second, operation.line};

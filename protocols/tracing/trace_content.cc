@@ -163,7 +163,7 @@ absl::Status ForEachMessage(std::string_view bytes, std::string_view name,
     const std::size_t at = size - bytes.size();
     if (bytes.size() < kLengthBytes || length > bytes.size() - kLengthBytes) {
       return Refused(name, "message " + std::to_string(number) + " is cut short; `head -c " + std::to_string(at) +
-                               "` gives what is before it");
+                               "` gives the messages before it");
     }
     std::string_view message = bytes.substr(kLengthBytes, length);
     std::string unpacked;

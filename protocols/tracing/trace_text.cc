@@ -92,7 +92,7 @@ class TraceText {
   absl::Status Judged(const TraceReader& in) const {
     if (in.ok()) return absl::OkStatus();
     std::string message(in.status().message());
-    if (in.Rest().empty()) message += "; the text breaks off there: remove what is begun, or record it again";
+    if (in.Rest().empty()) message += "; the text breaks off there: remove the incomplete part, or record it again";
     return seen_ == Seen::kNothing ? absl::NotFoundError(message) : absl::InvalidArgumentError(message);
   }
 

@@ -188,7 +188,7 @@ TEST(Orders, AreNoReasonToPlayAScenarioOnAProtocolThatFollowsNone) {
   const scenarios::LoadedScenario scenario =
       scenarios::ParseScenario(With(kRemoved, "raft", kLeastThree), {.name = "x", .file = "x", .folder = ""}).value();
   EXPECT_EQ(WhyNotPlayedBy(Catalog().at("raft"), scenario), "");
-  EXPECT_THAT(WhyNotPlayedBy(Catalog().at("gossip"), scenario), HasSubstr("follows no such order"));
+  EXPECT_THAT(WhyNotPlayedBy(Catalog().at("gossip"), scenario), HasSubstr("accepts no such command"));
 }
 
 // --- one link, one region with its clients, the current leader -----------------------------------

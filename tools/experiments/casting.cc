@@ -62,16 +62,17 @@ std::string WhyNotPlayedBy(const Protocol& protocol, const scenarios::LoadedScen
   // Timeouts, faults and expectations of a scenario suit one kind of request.
   const auto own = Catalog().find(scenario.plan.protocol);
   if (!scenario.proto.has_swarm() && own != Catalog().end() && own->second.workload != protocol.workload)
-    return "its clients ask for something else";
+    return "it serves a different kind of request";
   if (protocol.known_bad && protocol.name != scenario.plan.protocol) return "it is known to break";
   // Such a scenario breaks an assumption of every protocol, and lists the protocols that then show its violation.
   const auto& expect = scenario.proto.expect();
   const std::vector<std::string> meant(expect.protocols().begin(), expect.protocols().end());
   if (!expect.violates().empty() && !meant.empty() && !Knows(meant, protocol.name))
-    return "a violation is expected, but not of it";
+    return "the scenario expects a violation of other protocols only";
   const Vocabulary& known = scenario.traces ? protocol.of_collectors : protocol.of_clients;
   for (const auto& tier : scenario.proto.traces().tiers()) {
-    if (tier.has_assemble() && tier.nodes() > 1 && !HasLog(protocol)) return "it has no log to decide traces by";
+    if (tier.has_assemble() && tier.nodes() > 1 && !HasLog(protocol))
+      return "it has no replicated log for decisions about traces";
   }
   for (const sim::FaultPlan& fault : scenario.plan.faults) {
     if (sim::FindFaultKind(fault.kind) >= 0) {

@@ -296,8 +296,7 @@ std::vector<std::string> Doubts(const Comparison& comparison, const ProtocolResu
     const bool required = holds.empty() || std::find(holds.begin(), holds.end(), name) != holds.end();
     if (required && total.judged == 0 && !total.never_had_occasion()) doubts.push_back(name + " judged nothing");
   }
-  if (standing.cut_short != 0)
-    doubts.push_back("runs that did not come to their end: " + std::to_string(standing.cut_short));
+  if (standing.cut_short != 0) doubts.push_back("runs that were cut short: " + std::to_string(standing.cut_short));
   return doubts;
 }
 

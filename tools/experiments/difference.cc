@@ -23,7 +23,7 @@ std::string BetweenRungs(const scenarios::Expected& then, const scenarios::Expec
       return "first difference between " + after + " and " + Point(rung.event, rung.time);
     after = Point(rung.event, rung.time);
   }
-  if (then.ladder.size() == now.ladder.size()) return "no rung of the ladder differs, only the end";
+  if (then.ladder.size() == now.ladder.size()) return "all intermediate digests are equal, only the end differs";
   return "equal up to " + after + ", then " + Grouped(now.events) + " events instead of " + Grouped(then.events);
 }
 
@@ -124,7 +124,7 @@ std::string FirstDifference(const scenarios::Expected& then, const scenarios::Ex
   if (mark) {
     return "first difference at event " + Grouped(*mark) +
            (*mark <= std::min(then.trail.changes_until, now.trail.changes_until)
-                ? ": what happens is another thing, the states of the nodes are still equal"
+                ? ": the event differs, but the states of the nodes are still equal"
                 : ", beyond the recorded states of the nodes");
   }
   return BetweenRungs(then, now);

@@ -407,7 +407,7 @@ absl::StatusOr<Experiment> ForSeed(const Experiment& experiment, std::uint64_t s
   }
   if (!drawn.ok()) {
     if (absl::Status defaults = CheckDefaults(protocol); !defaults.ok()) return defaults;
-    return absl::InternalError("internal error: the swarm drew what does not run for seed " + std::to_string(seed) +
+    return absl::InternalError("internal error: the swarm drew an invalid scenario for seed " + std::to_string(seed) +
                                ":\n" + std::string(drawn.status().message()));
   }
   std::vector<tracing::RecordedExport> recorded;
@@ -446,7 +446,7 @@ std::string Unservable(const Experiment& experiment) {
   const core::Needs needs = experiment.protocol->needs(plan);
   if (!needs.clients || plan.workload.clients <= *needs.clients) return "";
   return std::to_string(plan.workload.clients) + " clients share " + std::to_string(*needs.clients) +
-         " sessions and end one another's (cluster.config.sessions)";
+         " sessions and evict each other (cluster.config.sessions)";
 }
 
 }  // namespace

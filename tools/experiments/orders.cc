@@ -40,7 +40,7 @@ OrderProblem CheckOrder(const Protocol& protocol, const Vocabulary& known, const
   const sim::FaultKind& fault = *sim::FaultKinds()[static_cast<std::size_t>(sim::FindFaultKind(kind))];
   if (fault.order) {
     std::string refusal =
-        protocol.refuses ? protocol.refuses(plan, *fault.order) : protocol.name + " follows no orders";
+        protocol.refuses ? protocol.refuses(plan, *fault.order) : protocol.name + " accepts no operator commands";
     if (!refusal.empty()) return {"kind", std::move(refusal)};
   }
   const bool has_leaders = std::count(known.facts.begin(), known.facts.end(), "LeaderElected") > 0;

@@ -49,7 +49,7 @@ std::string WhyTwoDigests(const Experiment& experiment, const std::string& who, 
   text += differ ? FirstDifference(scenarios::ExpectedOf(*one), scenarios::ExpectedOf(*other))
                  : FirstDifference(scenarios::ExpectedOf(first), scenarios::ExpectedOf(second));
   return text + "\n  a handler of " + experiment.protocol->name +
-         " reads something from outside the run: a clock, an address, a random number, memory that nobody has set; "
+         " reads something from outside the run: a clock, an address, a random number, uninitialised memory; "
          "every other result is in doubt";
 }
 

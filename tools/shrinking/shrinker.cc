@@ -382,7 +382,7 @@ absl::StatusOr<ShrinkOutcome> Begin(const SeedFile& file) {
     if (Violates(RunFile(outcome.last.file, UINT64_MAX), outcome.monitor)) return outcome;
   }
   return absl::InternalError("internal error: " + file.name() +
-                             " holds as soon as what happens in it is written down\n  this is a bug in faultline: " +
+                             " holds when it is replayed from its recorded schedule\n  this is a bug in faultline: " +
                              "please report this text with the seed file");
 }
 

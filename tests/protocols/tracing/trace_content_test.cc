@@ -141,9 +141,9 @@ TEST(TraceContent, MessagesStandBehindTheirLengths) {
   EXPECT_EQ(read(Prefixed("a") + Prefixed("") + Prefixed("bc")), "");
   EXPECT_THAT(messages, ElementsAre("1a", "2", "3bc"));
   EXPECT_EQ(read(Prefixed("a") + std::string("\0\0\0\x09x", 5)),
-            "f: message 2 is cut short; `head -c 5` gives what is before it");
+            "f: message 2 is cut short; `head -c 5` gives the messages before it");
   EXPECT_EQ(read(Prefixed("a") + std::string(2, '\0')),
-            "f: message 2 is cut short; `head -c 5` gives what is before it");
+            "f: message 2 is cut short; `head -c 5` gives the messages before it");
 }
 
 // The collector's file exporter with `compression: zstd`.

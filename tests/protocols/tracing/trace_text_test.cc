@@ -79,8 +79,9 @@ TEST(TraceText, WhatIsNotTracesIsToldFromWhatIsBroken) {
   EXPECT_THAT(Read("{\"a\":tru}"), ElementsAre(HasSubstr("no traces: t:1:6: a: want true or false")));
   EXPECT_THAT(Read(Otlp("a") + "\n{\"resourceSpans\":[{\"scopeSpans\":4}]}"),
               ElementsAre("1:a", "t:2:33: resourceSpans[0].scopeSpans: want an array, got \"4\""));
-  EXPECT_THAT(Read(Otlp("a") + "\n" + Otlp("b").substr(0, 40)),
-              ElementsAre("1:a", HasSubstr("; the text breaks off there: remove what is begun, or record it again")));
+  EXPECT_THAT(
+      Read(Otlp("a") + "\n" + Otlp("b").substr(0, 40)),
+      ElementsAre("1:a", HasSubstr("; the text breaks off there: remove the incomplete part, or record it again")));
   EXPECT_THAT(Read("{ traceId: '1', timestamp: 'now' }"),
               ElementsAre("t:1:32: timestamp: want microseconds, got \"now\""));
 }
