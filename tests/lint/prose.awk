@@ -83,7 +83,7 @@ function read_page(line,    cells, count, i) {
   if (line ~ /^ *```/) in_block = !in_block
   if (in_block || line ~ /^ *```/) return end_paragraph()
   if (line ~ /^#/) return alone(line)
-  if (line !~ /^\|/) return add(line)
+  if (line !~ /^ *\|/) return add(line)
   gsub(/\\\|/, "/", line)
   count = split(line, cells, "|")
   for (i = 1; i <= count; ++i) alone(cells[i])
