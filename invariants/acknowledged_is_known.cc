@@ -20,13 +20,13 @@ struct AcknowledgedIsKnown {
   }
   Ruling On(core::NodeId node, const facts::UpdateAcknowledged& f) {
     if (!known[node].Contains(f.name)) {
-      return Ruling::Broken(core::Text(node) + " calls " + Name(f.name) + " safe and does not have it itself");
+      return Ruling::Broken(core::Text(node) + " acknowledges " + Name(f.name) + " as durable but does not have it");
     }
     std::uint32_t holders = 0;
     for (const NameSet& names : known.values) holders += names.Contains(f.name);
     if (holders >= f.holders) return Ruling::Fine();
-    return Ruling::Broken(core::Text(node) + " calls " + Name(f.name) + " safe on " + std::to_string(f.holders) +
-                          " disks, and it is on " + std::to_string(holders));
+    return Ruling::Broken(core::Text(node) + " acknowledges " + Name(f.name) + " as durable on " +
+                          std::to_string(f.holders) + " disks, but it is on " + std::to_string(holders));
   }
 };
 

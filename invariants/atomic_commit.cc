@@ -48,7 +48,8 @@ struct AtomicCommit {
     const Transaction& transaction = Of(f.id);
     if (f.reason == facts::AbortReason::kVotedNo && !transaction.aborted_by &&
         !FirstNotIn(transaction.prepared, transaction))
-      return Ruling::Broken(core::Texts(node, " aborts ", f.id, " for a no, though every participant voted yes"));
+      return Ruling::Broken(
+          core::Texts(node, " aborts ", f.id, " because of a no vote, though every participant voted yes"));
     return Aborts(node, f.id);
   }
   Ruling On(core::NodeId node, const facts::TransactionFinished& f) {

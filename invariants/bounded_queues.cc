@@ -15,7 +15,7 @@ struct BoundedQueues {
   Ruling On(core::NodeId, const facts::Vitals& f) {
     most = std::max(most, f.pending);
     if (f.pending <= f.most_pending) return Ruling::Fine();
-    return Ruling::Broken(std::to_string(f.pending) + " things wait in queues; the bound is " +
+    return Ruling::Broken(std::to_string(f.pending) + " events are pending; the bound is " +
                           std::to_string(f.most_pending));
   }
 };

@@ -27,8 +27,8 @@ struct CausalDelivery {
     Counts& counts = executed[node];
     std::uint64_t& last = counts[f.name.node];
     if (f.name.number != last + 1) {
-      return Ruling::Broken(core::Text(node) + " executes " + Name(f.name) + " after " + std::to_string(last) +
-                            " of that writer's");
+      return Ruling::Broken(core::Text(node) + " executes " + Name(f.name) + " after update " + std::to_string(last) +
+                            " of the same writer");
     }
     last = f.name.number;
     const auto known = causes.find(f.name);

@@ -25,7 +25,7 @@ struct ChosenByMajority {
 
  private:
   static std::string Chose(core::NodeId node, const facts::ValueChosen& f) {
-    return core::Text(node) + " takes a value for chosen in slot " + core::Text(f.slot) + " and ballot " +
+    return core::Text(node) + " considers a value chosen in slot " + core::Text(f.slot) + " and ballot " +
            core::Text(f.ballot);
   }
 };

@@ -27,7 +27,7 @@ struct ChosenOnce {
       return Ruling::Noted();
     }
     if (first.value == value) return Ruling::Fine();
-    return Ruling::Broken(core::Text(first.node) + " takes one value for chosen in slot " + core::Text(slot) + " and " +
+    return Ruling::Broken(core::Text(first.node) + " considers one value chosen in slot " + core::Text(slot) + " and " +
                           core::Text(node) + " another");
   }
 };

@@ -28,8 +28,8 @@ struct ClockPrecision {
     if (view.InReach() < view.Majority() || view.Right({now, f.at}) < view.InReach()) return Ruling::Noted();
     const core::Duration width = f.time.latest - f.time.earliest, most = Most(view, f.at);
     if (width <= most) return Ruling::Fine();
-    return Ruling::Broken(core::Text(node) + " claims to know the time to " + core::FormatDuration(width) +
-                          ", where its servers have told it to " + core::FormatDuration(most));
+    return Ruling::Broken(core::Text(node) + " claims a time interval of width " + core::FormatDuration(width) +
+                          ", but the answers of its servers limit the width to " + core::FormatDuration(most));
   }
 
  private:

@@ -32,7 +32,7 @@ struct ClockSlew {
     if (!back && std::chrono::abs(gained) <= MostSlew(passed, life.slew)) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " read " + core::Text(last->reading) + " and then " +
                           core::Text(f.reading) + " when " + core::Text(passed) + " had passed, which is " +
-                          (back ? "back" : "more than it may slew"));
+                          (back ? "a step backwards" : "more than it may slew"));
   }
 
  private:

@@ -67,8 +67,7 @@ struct CommittedIsDurable {
     return std::nullopt;
   }
   static Ruling Forgotten(core::NodeId node, core::Index index) {
-    return Ruling::Broken(core::Text(node) + " has lost of its log what it called committed, up to " +
-                          core::Text(index));
+    return Ruling::Broken(core::Text(node) + " has lost log entries after it had committed up to " + core::Text(index));
   }
 };
 

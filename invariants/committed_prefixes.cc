@@ -19,8 +19,8 @@ struct CommittedPrefixes {
     const LogView& log = logs[node];
     if (shared.value == 0 || shared.value > log.size()) return Ruling::Noted();  // see committed-is-durable
     if (log.ChainAt(shared) == logs.committed().ChainAt(shared)) return Ruling::Fine();
-    return Ruling::Broken(core::Text(node) + " takes up to " + core::Text(f.index) +
-                          " for committed; what others did up to " + core::Text(shared) + " differs");
+    return Ruling::Broken(core::Text(node) + " has committed up to " + core::Text(f.index) +
+                          ", but the log that other nodes committed up to " + core::Text(shared) + " differs");
   }
   // LogViews stores the logs. Listing this fact excludes Paxos, whose slots may have holes.
   Ruling On(core::NodeId, const facts::LogRecovered&) { return Ruling::Noted(); }

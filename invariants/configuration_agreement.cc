@@ -53,9 +53,9 @@ struct ConfigurationAgreement {
       }
       const Configured& known = *(behind - 1);
       if (known.membership != opinion.membership) {
-        return Ruling::Broken("by " + core::Text(node) + " " + core::Text(opinion.from) + " is decided by " +
-                              core::Text(opinion.membership) + ", by others, since " + core::Text(known.from) +
-                              ", by " + core::Text(known.membership));
+        return Ruling::Broken("according to " + core::Text(node) + ", " + core::Text(opinion.from) + " is decided by " +
+                              core::Text(opinion.membership) + "; according to other nodes, entries from " +
+                              core::Text(known.from) + " on are decided by " + core::Text(known.membership));
       }
       ++judged;
     }

@@ -37,7 +37,7 @@ struct ContextCausality {
     const std::uint64_t* started = parents.Find(Key(f.trace, f.span));
     if (started == nullptr) return Ruling::Noted();  // the span comes from a recorded trace
     if (*started == f.parent) return Ruling::Fine();
-    return Ruling::Broken(core::Text(node) + " stored a span under another parent than it was started with");
+    return Ruling::Broken(core::Text(node) + " stored a span whose parent differs from the one it was started with");
   }
 };
 

@@ -56,8 +56,8 @@ struct CoreConvergence {
     }
     const LogView& committed = logs.committed();
     if (owed.value > committed.size() || logs[node].Holds(owed, committed.ChainAt(owed))) return Ruling::Fine();
-    return Ruling::Broken("the log of " + core::Text(node) + " is not what was committed up to " + core::Text(owed) +
-                          " long before the end");
+    return Ruling::Broken("the log of " + core::Text(node) + " differs from the entries committed up to " +
+                          core::Text(owed) + " long before the end");
   }
 };
 

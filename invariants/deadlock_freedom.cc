@@ -14,7 +14,8 @@ struct DeadlockFreedom {
   Ruling On(core::NodeId, const facts::Vitals& f) {
     most = std::max(most, f.owed);
     if (!f.still || f.owed == 0) return Ruling::Fine();
-    return Ruling::Broken(std::to_string(f.owed) + " wait, and no node has a message, a timer or a sync to wake it");
+    return Ruling::Broken(std::to_string(f.owed) +
+                          " requests are pending, and no node has a message, a timer or a sync to wake it");
   }
 };
 

@@ -37,14 +37,14 @@ struct Integrity {
     Transaction& transaction = Of(f.epoch, f.counter);
     if (transaction.broadcast || transaction.delivered) {
       if (transaction.index != f.index || transaction.command != f.command) {
-        return Ruling::Broken(core::Text(node) + " delivers at " + core::Text(f.index) + " what was not broadcast as " +
-                              Name(f));
+        return Ruling::Broken(core::Text(node) + " delivers at " + core::Text(f.index) +
+                              " a transaction that was not broadcast as " + Name(f));
       }
       transaction.delivered = true;
       return Ruling::Fine();
     }
     if (f.counter < told.size() && told.back().broadcast) {
-      return Ruling::Broken(core::Text(node) + " delivers " + Name(f) + ", which its primary has left out");
+      return Ruling::Broken(core::Text(node) + " delivers " + Name(f) + ", which its primary skipped");
     }
     transaction = {f.index, f.command, false, true};
     return Ruling::Noted();

@@ -44,7 +44,7 @@ struct KnownIsHeld {
     const UpdatePlace* const held = standing[node].Find(update->subject);
     if (held != nullptr && *held >= *update->place) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " says that it knows " + Name(f.name) + ", and has " +
-                          (held == nullptr ? "nothing" : "only the older " + Name(held->name)) + " about the same");
+                          (held == nullptr ? "nothing" : "only the older " + Name(held->name)) + " for that key");
   }
 
  private:

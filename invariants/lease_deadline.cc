@@ -44,8 +44,8 @@ struct LeaseDeadline {
     if (holder.session != f.session || !holder.granted)
       return Ruling::Broken(core::Texts(node, " acts as the holder, but ", f.session, " was not granted the lock"));
     if (f.until <= holder.until) return Ruling::Fine();
-    return Ruling::Broken(
-        core::Texts(node, " counts on ", f.session, " until ", f.until, " on its clock; it may until ", holder.until));
+    return Ruling::Broken(core::Texts(node, " counts on ", f.session, " until ", f.until,
+                                      " on its clock; the lease is safe only until ", holder.until));
   }
 };
 

@@ -38,7 +38,7 @@ struct Linearizability {
     }
     if (!store.repeated()) return Ruling::Noted();
     return Ruling::Undecided(core::Text(f.value) + " was written to key " + core::Text(f.key) +
-                             " twice: what was read cannot be told");
+                             " twice, so reads cannot be matched to writes");
   }
   Ruling On(core::NodeId, const facts::Returned& f) {
     const Asked& it = asked[core::Number(f.request.client)];
@@ -56,10 +56,10 @@ struct Linearizability {
     const std::string where = "on key " + core::Text(key) + " ";
     const std::string value = clash.value ? core::Text(*clash.value) : "nothing";
     if (!clash.other && !clash.value) return where + "nothing was read, long after something had been written";
-    if (!clash.other) return where + value + " was read, which nobody had written, or others had long replaced";
+    if (!clash.other) return where + value + " was read, but it was never written or was overwritten long before";
     const std::string other = *clash.other ? core::Text(**clash.other) : "nothing";
     return where + other + " was there before " + value +
-           " and after it: something of each was called after something " + "of the other had returned";
+           " and after it: an operation on each value was called after one on the other had returned";
   }
 };
 

@@ -17,8 +17,8 @@ struct LivelockFreedom {
     longest = std::max(longest, f.stalled);
     if (f.stalled <= f.patience) return Ruling::Fine();
     return Ruling::Broken("nothing was committed for " + core::FormatDuration(f.stalled) +
-                          " although nothing was wrong and " + std::to_string(f.owed) + " waited; the bound is " +
-                          core::FormatDuration(f.patience));
+                          " although no fault was active and " + std::to_string(f.owed) +
+                          " requests were pending; the bound is " + core::FormatDuration(f.patience));
   }
 };
 

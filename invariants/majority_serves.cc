@@ -25,7 +25,7 @@ struct MajorityServes {
     if (f.unserved <= f.serve_within || f.serve_within == core::Duration{}) return Ruling::Fine();
     const auto unserved = std::chrono::floor<std::chrono::milliseconds>(f.unserved);
     return Ruling::Broken("no request was answered for " + core::FormatDuration(unserved) +
-                          " although a majority was up, linked and the victim of no fault; the bound is " +
+                          " although a majority was up, connected and free of faults; the bound is " +
                           core::FormatDuration(f.serve_within));
   }
 };

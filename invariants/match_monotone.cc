@@ -22,13 +22,12 @@ struct MatchMonotone {
   Ruling On(core::NodeId leader, const facts::MatchAdvanced& f) {
     if (f.next <= f.match) {
       return Ruling::Broken(core::Text(leader) + " sends " + core::Text(f.follower) + " " + core::Text(f.next) +
-                            " next, which has everything up to " + core::Text(f.match));
+                            " next, though the match index is " + core::Text(f.match));
     }
     Count& count = counts[leader][f.follower];
     if (count.epoch == f.epoch && f.match < count.match) {
-      return Ruling::Broken(core::Text(leader) + ", leader of " + core::Text(f.epoch) + ", counts on " +
-                            core::Text(f.follower) + " up to " + core::Text(f.match) + " only, after " +
-                            core::Text(count.match));
+      return Ruling::Broken(core::Text(leader) + ", leader of " + core::Text(f.epoch) + ", lowers the match index of " +
+                            core::Text(f.follower) + " to " + core::Text(f.match) + " from " + core::Text(count.match));
     }
     count = {f.epoch, f.match};
     return Ruling::Fine();

@@ -62,7 +62,7 @@ struct MembershipChange {
     if (!first) first = membership;
     if (AlwaysMeet(*first, membership)) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " begins with the members " + core::Text(membership) +
-                          ", another node with " + core::Text(*first) + ": some majorities do not meet");
+                          ", another node with " + core::Text(*first) + ": some majorities do not intersect");
   }
   static Ruling JudgeChange(core::NodeId node, const Current& before, const facts::MembershipAdopted& f,
                             const LogViews& logs) {
@@ -74,7 +74,8 @@ struct MembershipChange {
     }
     if (AlwaysMeet(old, f.membership)) return Ruling::Fine(2);
     return Ruling::Broken(core::Text(node) + " goes from the members " + core::Text(old) + " to " +
-                          core::Text(f.membership) + " at " + core::Text(f.index) + ": some majorities do not meet");
+                          core::Text(f.membership) + " at " + core::Text(f.index) +
+                          ": some majorities do not intersect");
   }
 };
 

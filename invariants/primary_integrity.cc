@@ -12,7 +12,7 @@ namespace invariants::primary_integrity {
 namespace {
 
 struct PrimaryIntegrity {
-  static constexpr std::string_view kNoOccasion = "no primary followed one whose transactions had been delivered";
+  static constexpr std::string_view kNoOccasion = "no primary succeeded another whose transactions had been delivered";
 
   struct Reign {
     core::NodeId primary{};

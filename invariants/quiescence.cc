@@ -68,9 +68,9 @@ struct Quiescence {
   Ruling Judge(core::NodeId node) const {
     for (const auto& [repetition, times] : repeated) {
       if (repetition.to != node || times < kOften) continue;
-      return Ruling::Broken(core::Text(repetition.from) + " goes on sending " + core::Text(node) + " " +
-                            Name(repetition.name) + ", which it knows: " + std::to_string(times) +
-                            " times, though there was no news");
+      return Ruling::Broken(core::Text(repetition.from) + " keeps sending " + core::Text(node) + " " +
+                            Name(repetition.name) + ", which the receiver already knows: " + std::to_string(times) +
+                            " times, though there were no new updates");
     }
     return Ruling::Fine();
   }

@@ -35,8 +35,8 @@ struct RegionsConverge {
     const auto [record, first] = records.TryEmplace(core::FingerprintOf(reports), f.record);
     if (first) return Ruling::Noted();
     if (*record == f.record) return Ruling::Fine();
-    return Ruling::Broken(
-        core::Texts(node, " has another record of ", TraceText(trace), " than a replica with the same reports had"));
+    return Ruling::Broken(core::Texts(node, " has a different record of ", TraceText(trace),
+                                      " than a replica with the same reports had"));
   }
   std::vector<Ruling> AtEnd() const {
     std::vector<Ruling> rulings;

@@ -20,7 +20,7 @@ struct SagaGuarantee {
 
   Ruling On(core::NodeId, const facts::SagaBegun& f) {
     if (f.steps >= kMostSteps)
-      return Ruling::Undecided(core::Texts(f.saga, " has more steps than this rule can judge"));
+      return Ruling::Undecided(core::Texts(f.saga, " has more steps than this invariant can check"));
     Of(f.saga).steps = f.steps;
     open.insert(f.saga);
     return Ruling::Noted();
@@ -42,10 +42,10 @@ struct SagaGuarantee {
     const std::uint64_t bit = BitOf(f.step);
     const std::uint64_t standing = saga.applied & ~saga.compensated;
     if (f.recovered && (saga.compensated & bit) != 0) return Ruling::Noted();
-    if (f.undone && (standing & bit) == 0) return Broken(f.saga, f.step, "is undone, though it does not stand");
-    if (!f.undone && (standing & bit) != 0) return Broken(f.saga, f.step, "stands after its compensation");
+    if (f.undone && (standing & bit) == 0) return Broken(f.saga, f.step, "is undone, though it is not in effect");
+    if (!f.undone && (standing & bit) != 0) return Broken(f.saga, f.step, "is in effect after its compensation");
     if (f.undone && saga.ended) return Broken(f.saga, f.step, "is undone after the saga has ended");
-    if (f.undone && standing >= 2 * bit) return Broken(f.saga, f.step, "is undone while a later step stands");
+    if (f.undone && standing >= 2 * bit) return Broken(f.saga, f.step, "is undone while a later step is in effect");
     saga.compensated |= bit;
     return Ruling::Fine();
   }
@@ -57,8 +57,8 @@ struct SagaGuarantee {
     const std::uint64_t wrong = (saga.applied & ~saga.compensated) ^ (f.completed ? BitOf(saga.steps) - 1 : 0);
     if (wrong == 0) return Ruling::Fine();
     return Broken(f.saga, static_cast<std::uint32_t>(std::countr_zero(wrong)),
-                  f.completed ? "does not stand, but the saga has completed"
-                              : "stands, but the saga has ended without completing");
+                  f.completed ? "is not in effect, but the saga has completed"
+                              : "is in effect, but the saga has ended without completing");
   }
 
   // A saga that its orchestrator does not resume must be fully applied or fully compensated.

@@ -137,12 +137,12 @@ struct SiblingsKept {
       const auto said_by_now = [this](const facts::UpdateName& other) { return issued[other].subject.has_value(); };
       if (!std::all_of(state.unsaid.begin(), state.unsaid.end(), said_by_now)) return Ruling::Noted();
       return Ruling::Broken(core::Text(node) + " does not keep " + Name(name) +
-                            ", and nothing that it knows about the same had seen that");
+                            ", though it knows no version that supersedes it");
     }
     for (const facts::UpdateName& name : about.standing) {
       if (about.unseen.count(name) > 0 || issued[name].removal) continue;
       return Ruling::Broken(core::Text(node) + " keeps " + Name(name) +
-                            ", which something that it knows about the same had seen");
+                            ", though it knows a version that supersedes it");
     }
     return Ruling::Fine();
   }

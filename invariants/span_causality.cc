@@ -50,7 +50,7 @@ struct SpanCausality {
   Ruling On(core::NodeId node, const facts::SpanConfirmed& f) {
     if (behind_tiers) return Ruling::Noted();
     if (spans[f.content].acknowledged) return Ruling::Fine();
-    return Ruling::Broken(core::Text(node) + " takes a span for safe that no collector acknowledged");
+    return Ruling::Broken(core::Text(node) + " considers a span confirmed that no collector acknowledged");
   }
   Ruling On(core::NodeId node, const facts::StoreEmptied&) { return Forget(node); }
   Ruling On(core::NodeId node, const facts::Crashed&) { return Forget(node); }

@@ -19,7 +19,7 @@ struct SpanIntegrity {
     const facts::SpanEmitted* span = emitted.Find(f.content);
     if (span == nullptr) return Ruling::Broken(core::Text(node) + " stored a span that nobody emitted");
     if (span->trace == f.trace && span->span == f.span && span->parent == f.parent) return Ruling::Fine();
-    return Ruling::Broken(core::Text(node) + " stored a span under other ids than it was emitted with");
+    return Ruling::Broken(core::Text(node) + " stored a span whose ids differ from those it was emitted with");
   }
 };
 

@@ -60,7 +60,7 @@ struct StrongConvergence {
     if (first) return Ruling::Noted();
     if (seen->standing == state.standing.value) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " knows the same updates as " + core::Text(seen->by) +
-                          " and has another state, now that it knows " + Name(f.name));
+                          " but has a different state, now that it knows " + Name(f.name));
   }
 };
 

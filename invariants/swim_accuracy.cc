@@ -49,7 +49,7 @@ struct SwimAccuracy {
                               Name({f.incarnation, facts::MemberStatus::kDead});
     if (!suspected) return Ruling::Broken(claim + ", and has not suspected it");
     return Ruling::Broken(claim + ", having suspected it for " + core::Text(f.at - suspicion->since) +
-                          " where it must for " + core::Text(views[node].least));
+                          "; the minimum is " + core::Text(views[node].least));
   }
   Ruling On(core::NodeId node, const facts::MemberSeen& f) {
     std::optional<Suspicion>& suspicion = views[node].suspicions[f.member];
@@ -69,7 +69,7 @@ struct SwimAccuracy {
  private:
   static Ruling MadeUp(core::NodeId node, const facts::MemberSeen& f) {
     return Ruling::Broken(core::Text(node) + " believes that " + core::Text(f.member) + " is " + Name(PlaceOf(f)) +
-                          ", which nobody has found");
+                          ", but no node has declared that");
   }
 };
 

@@ -90,14 +90,14 @@ struct SwimCompleteness {
     const std::optional<core::Incarnation>& alive = views[node].alive[member];
     if (alive && *alive >= owed[member]) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " still believes that " + core::Text(member) + " is " +
-                          Name(views[node].places[member]) + ", which is up and had long come to " +
+                          Name(views[node].places[member]) + ", but that member is up and long ago reached " +
                           core::Text(owed[member]));
   }
   Ruling JudgeDown(core::NodeId node, core::NodeId member) {
     const MemberPlace& place = views[node].places[member];
     if (place.second >= facts::MemberStatus::kDead) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " still believes that " + core::Text(member) + " is " + Name(place) +
-                          ", which is down");
+                          ", but that member is down");
   }
 };
 

@@ -29,13 +29,13 @@ struct SwimIncarnationOwned {
     const core::Incarnation reached = taken[f.member].value_or(core::Incarnation{});
     if (f.incarnation > reached) {
       return Ruling::Broken(core::Text(node) + " believes that " + core::Text(f.member) + " is " + Name(PlaceOf(f)) +
-                            ", which has only come to " + core::Text(reached));
+                            ", but that member has only reached " + core::Text(reached));
     }
     if (f.status != facts::MemberStatus::kLeft) return Ruling::Fine();
     if (node == f.member) left[node] = f.incarnation;
     if (left[f.member] >= f.incarnation) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " believes that " + core::Text(f.member) + " is " + Name(PlaceOf(f)) +
-                          ", which has not said so");
+                          ", but that member has not announced it");
   }
 };
 

@@ -12,7 +12,8 @@ struct UpdateNamedOnce {
 
   Ruling On(core::NodeId node, const facts::UpdateIssued& f) {
     if (f.name.node != node)
-      return Ruling::Broken(core::Text(node) + " gives " + Name(f.name) + ", another node's name");
+      return Ruling::Broken(core::Text(node) + " issues an update named " + Name(f.name) +
+                            ", a name that belongs to another node");
     if (given.Add(f.name)) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " gives the name " + Name(f.name) + " to a second update");
   }

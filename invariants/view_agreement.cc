@@ -55,7 +55,7 @@ struct ViewAgreement {
       if (!GoOn(before->second.members, after->second.members)) {
         return Ruling::Broken("view " + core::Text(after->first) + " of " + core::Text(after->second.members) +
                               " follows that of " + core::Text(before->second.members) +
-                              ", of whom no majority goes on");
+                              ", but keeps no majority of those members");
       }
       ++judged;
     }

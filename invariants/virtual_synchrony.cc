@@ -72,10 +72,11 @@ struct VirtualSynchrony {
     const auto [at, first] = ended.try_emplace(view, Ended{executed, node});
     if (first) return Ruling::Noted();
     if (at->second.executed == executed) return Ruling::Fine();
-    return Ruling::Broken(
-        core::Text(at->second.node) + " has executed " + std::to_string(at->second.executed.count) +
-        " updates in view " + core::Text(view) + ", and " + core::Text(node) + ", which goes on with it, " +
-        (at->second.executed.count == executed.count ? "as many others" : std::to_string(executed.count)));
+    return Ruling::Broken(core::Text(at->second.node) + " has executed " + std::to_string(at->second.executed.count) +
+                          " updates in view " + core::Text(view) + ", and " + core::Text(node) +
+                          ", which enters the same next view, has executed " +
+                          (at->second.executed.count == executed.count ? "equally many but different ones"
+                                                                       : std::to_string(executed.count)));
   }
 };
 

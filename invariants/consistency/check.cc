@@ -112,7 +112,7 @@ absl::Status CheckProcesses(const History& history) {
     before = o.called;
     if (o.returned < o.called) return Refused(o.line, "end", "it returned before it was called");
     if ((o.returned == kNever) != (o.outcome == Outcome::kUnknown))
-      return Refused(o.line, "end", "an operation returns exactly if its outcome is known");
+      return Refused(o.line, "end", "an operation must have an end time if and only if its outcome is known");
     const auto [at, first] = last.try_emplace(o.process, &o);
     if (first) continue;
     const Operation& earlier = *at->second;
@@ -139,14 +139,15 @@ absl::Status CheckUnique(const History& history, Consistency consistency) {
     if (o.function != Function::kWrite || IsVoid(o)) continue;
     if (o.argument == kNull) {
       return Refused(o.line, "value",
-                     Words(Describe(consistency).name, " is judged of values that are not ", history.values.Text(kNull),
-                           ", which they are before the first write"));
+                     Words(Describe(consistency).name, " cannot be judged if a write stores ",
+                           history.values.Text(kNull), ", the initial value"));
     }
     const auto [at, first] = writers.emplace(std::pair(o.key, o.argument), o.line);
     if (first) continue;
-    return Refused(o.line, "value",
-                   Words(history.values.Text(o.argument), " was written ", OfKey(history, o), "by line ", at->second,
-                         " already; ", Describe(consistency).name, " is judged of values that are written once"));
+    return Refused(
+        o.line, "value",
+        Words(history.values.Text(o.argument), " was written ", OfKey(history, o), "by line ", at->second, " already; ",
+              Describe(consistency).name, " can be judged only if each value is written once"));
   }
   return absl::OkStatus();
 }
@@ -291,11 +292,12 @@ absl::Status Validate(const History& history, const Model& model, Consistency co
   for (const Model& other : CoordinationModels()) {
     if (GuaranteeOf(other)->consistency == consistency && other.kind != model.kind)
       return absl::InvalidArgumentError(
-          Words(Describe(consistency).name, " is judged of the model ", other.name, " only"));
+          Words(Describe(consistency).name, " can be judged for the model ", other.name, " only"));
   }
   if (!linearizable && guarantee == nullptr && model.kind != ModelKind::kRegister) {
-    return absl::InvalidArgumentError(Words(Describe(consistency).name, " is judged of the model register only; of ",
-                                            model.name, " linearizable can be judged"));
+    return absl::InvalidArgumentError(Words(Describe(consistency).name,
+                                            " can be judged for the model register only; for ", model.name,
+                                            ", use linearizable"));
   }
   if (absl::Status status = CheckInitial(history, model); !status.ok()) return status;
   const OperationCheck check(history, model);

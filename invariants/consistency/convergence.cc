@@ -218,7 +218,8 @@ Judgement CheckConvergence(const History& history, const Options&) {
     if (history.audits.empty() && !ending.IsThinAir()) {
       // The recorder of the history may not have waited for the replicas to converge.
       judgement.verdict = Verdict::kInconclusive;
-      judgement.reason = example->sentences.front() + "; only audits say that the replicas had had the time to agree";
+      judgement.reason =
+          example->sentences.front() + "; without audits, the replicas may not have had time to converge";
     } else {
       judgement.verdict = Verdict::kViolated;
       judgement.reason.clear();
@@ -227,7 +228,8 @@ Judgement CheckConvergence(const History& history, const Options&) {
   }
   if (judgement.verdict == Verdict::kHolds && !compared) {
     judgement.verdict = Verdict::kInconclusive;
-    judgement.reason = "no two replicas were looked at after the last write; reads say which by \"replica\"";
+    judgement.reason =
+        "no two replicas were read after the last write; a read names its replica in the field \"replica\"";
   }
   return judgement;
 }

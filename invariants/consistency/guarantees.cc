@@ -127,7 +127,7 @@ Finding RefuteAtomicity(const History& history, const Operations& operations) {
     }
     if (total != expected)
       return Found(history, {first, o},
-                   Words(found, "a total of ", total, ", that of line ", first->line, " ", expected));
+                   Words(found, "a total of ", total, ", but the read of line ", first->line, " found ", expected));
   }
   return std::nullopt;
 }
@@ -227,7 +227,7 @@ std::string CheckCoordinationValue(const Values& values, const Operation& o) {
     case Function::kTransfer:
       return want(values.kind(value) == Values::Kind::kList && values.list(value).size() == 3, "[from, to, amount]");
     case Function::kFinish:
-      return want(counts, "how many steps stand, 0 if the saga was compensated");
+      return want(counts, "how many steps are in effect, 0 if the saga was compensated");
     case Function::kAwait:
       return want(counts, "how many parties the barrier waits for");
     default:

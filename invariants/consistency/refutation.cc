@@ -22,16 +22,16 @@ class Teller {
       case Reason::kSession:
         return Name(edge.from) + " came before " + Name(edge.to) + " in process " + ProcessOf(edge.to);
       case Reason::kRead:
-        return Name(edge.to) + " read what " + Name(edge.from) + " wrote";
+        return Name(edge.to) + " read the value that " + Name(edge.from) + " wrote";
       case Reason::kSeen:
-        return Name(edge.because) + " could not miss " + Name(edge.from) + " and did not return it, so " +
-               Name(edge.from) + " comes before " + Name(edge.to);
+        return Name(edge.because) + " had to see " + Name(edge.from) + " and did not return it, so " + Name(edge.from) +
+               " comes before " + Name(edge.to);
       case Reason::kMissed:
         break;
     }
     if (edge.because == kNoNode) return Name(edge.from) + ", so it comes before " + Name(edge.to);
-    return Name(edge.from) + " returned what " + Name(edge.because) + " wrote, so it comes before " + Name(edge.to) +
-           ", which replaced that";
+    return Name(edge.from) + " returned the value that " + Name(edge.because) + " wrote, so it comes before " +
+           Name(edge.to) + ", which overwrote that value";
   }
 
  private:
@@ -147,12 +147,12 @@ std::vector<std::string> Explain(const History& history, const Relations& relati
   const Teller teller(history, relations);
   std::vector<std::string> sentences;
   if (refutation.null_read != kNoNode) {
-    sentences.push_back(teller.Name(refutation.null_read) + " could not miss " + teller.Name(refutation.seen));
+    sentences.push_back(teller.Name(refutation.null_read) + " had to see " + teller.Name(refutation.seen));
   } else {
     sentences.push_back("each of these would have to come before the next, and the last before the first");
     for (const Edge& edge : refutation.cycle) sentences.push_back(teller.Say(edge));
   }
-  if (!refutation.ways.empty()) sentences.push_back("what could not be missed, because");
+  if (!refutation.ways.empty()) sentences.push_back("the writes had to be seen because");
   for (const Edge& edge : refutation.ways) sentences.push_back(teller.Say(edge));
   return sentences;
 }

@@ -251,7 +251,7 @@ Counterexample Smallest(const History& history, const Relations& relations, cons
   for (const Node& node : relations.nodes) operations.push_back(node.operation);
   Counterexample example;
   example.operations = SmallestPart(history, operations, fails);
-  example.sentences.push_back("no order of these operations keeps that of each process and explains every read");
+  example.sentences.push_back("no order of these operations preserves each process's order and explains every read");
   return example;
 }
 

@@ -366,7 +366,7 @@ class Smaller {
     }
     const Operation& last = originals_[search.unexplained()];
     example.sentences.push_back("no order explains " + Name(work_, last) +
-                                " together with what had happened before it returned");
+                                " together with the operations that took effect before it returned");
     if (IsUnwritten(last)) {
       example.unwritten = last.result;
       example.sentences.push_back(Words(Name(work_, last), kNobodyWrote));
@@ -374,10 +374,10 @@ class Smaller {
     if (!elements_.empty()) example.sentences.push_back(Elements());
     constexpr std::size_t kMostStates = 4;
     std::vector<std::string> states = search.StatesThere(kMostStates + 1);
-    std::string sentence = "when it had to happen, the " + std::string(model_.name) + " could only be ";
+    std::string sentence = "when it had to take effect, the " + std::string(model_.name) + " could only be ";
     for (std::size_t i = 0; i < std::min(states.size(), kMostStates); ++i)
       sentence += (i > 0 ? " or " : "") + states[i];
-    if (states.size() > kMostStates) sentence += " or one of others";
+    if (states.size() > kMostStates) sentence += " or one of several other states";
     example.sentences.push_back(sentence);
     return example;
   }
@@ -407,8 +407,8 @@ class Smaller {
     }
     std::string text;
     for (const ValueId element : rest) text += (text.empty() ? "" : ", ") + work_.values.Text(element);
-    return "of all elements " + (text.empty() ? "none" : "only " + text) +
-           " matter; the states below are without the others";
+    return (text.empty() ? "no elements" : "only the elements " + text) +
+           " matter; the states below omit the other elements";
   }
 
   const Model& model_;

@@ -128,8 +128,8 @@ TEST(Convergence, WithoutAuditsReadsAfterTheLastWriteTell) {
   // A difference proves nothing: the reads may have come before the replicas converged.
   EXPECT_EQ(Said(Told(kDisagree, {kUntold, 0, 1})), "inconclusive");
   EXPECT_EQ(Judge(Told(kDisagree, {kUntold, 0, 1})).reason,
-            "replica 0 ended with x = 1 (line 2), replica 1 ended with x = null (line 3); only audits say that the "
-            "replicas had had the time to agree");
+            "replica 0 ended with x = 1 (line 2), replica 1 ended with x = null (line 3); without audits, the "
+            "replicas may not have had time to converge");
   constexpr std::string_view kThinAir = "p0: w(x,1)@0-1 r(x)=7@5-6";
   EXPECT_EQ(Judge(Told(kThinAir, {kUntold, 0})).verdict, Verdict::kViolated);
 }

@@ -107,13 +107,14 @@ TEST(Refused, IsAValueOfTheWrongKind) {
 TEST(Refused, AreValuesThatAreNotUniqueWhereTheyMustBe) {
   constexpr std::string_view kTwice = "p0: w(x,1) w(x,1)";
   EXPECT_EQ(Refusal(kTwice, "register"), "");
-  EXPECT_EQ(Refusal(kTwice, "register", Consistency::kCausal),
-            "line 2: value: 1 was written to x by line 1 already; causal is judged of values that are written once");
+  EXPECT_EQ(
+      Refusal(kTwice, "register", Consistency::kCausal),
+      "line 2: value: 1 was written to x by line 1 already; causal can be judged only if each value is written once");
   EXPECT_EQ(Refusal("p0: w(x,1) w(y,1)", "register", Consistency::kCausal), "");
   EXPECT_EQ(Refusal("p0: w(x,1)! w(x,1)", "register", Consistency::kCausal), "");
   EXPECT_EQ(Refusal("p0: w(x,null)", "register"), "");
   EXPECT_EQ(Refusal("p0: w(x,null)", "register", Consistency::kSequential),
-            "line 1: value: sequential is judged of values that are not null, which they are before the first write");
+            "line 1: value: sequential cannot be judged if a write stores null, the initial value");
 }
 
 TEST(Refused, IsAnInitialValueThatTheModelCannotHave) {
@@ -140,12 +141,12 @@ TEST(Refused, IsTheInitialValueWhereValuesMustBeUnique) {
       {.function = Function::kWrite, .argument = history.values.Integer(0), .returned = 1, .line = 1}};
   EXPECT_EQ(Refusal(history, "register"), "");
   EXPECT_EQ(Refusal(history, "register", Consistency::kCausal),
-            "line 1: value: causal is judged of values that are not 0, which they are before the first write");
+            "line 1: value: causal cannot be judged if a write stores 0, the initial value");
 }
 
 TEST(Refused, IsCausalityOfWhatIsNoRegister) {
   EXPECT_EQ(Refusal("p0: enqueue(x,1)", "queue", Consistency::kCausal),
-            "causal is judged of the model register only; of queue linearizable can be judged");
+            "causal can be judged for the model register only; for queue, use linearizable");
 }
 
 TEST(Refused, AreTimesThatContradictOneAnother) {
@@ -166,7 +167,8 @@ TEST(Refused, AreOperationsInAnotherOrderThanThatOfTheirCalls) {
 TEST(Refused, IsAnOutcomeThatIsUnknownThoughItReturned) {
   History history = FromNotation("p0: w(x,1)@0-1");
   history.operations[0].outcome = Outcome::kUnknown;
-  EXPECT_EQ(Refusal(history, "register"), "line 1: end: an operation returns exactly if its outcome is known");
+  EXPECT_EQ(Refusal(history, "register"),
+            "line 1: end: an operation must have an end time if and only if its outcome is known");
 }
 
 }  // namespace

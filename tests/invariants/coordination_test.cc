@@ -148,7 +148,7 @@ TEST(RulesOfSagas, AStepTakesEffectOnceAndNotAfterItsCompensation) {
     story(1, facts::StepCompensated{kId, 0, true});
     story(1, facts::StepCompensated{kId, 0, true});
   };
-  EXPECT_THAT(AfterOneStep(twice), HasSubstr("does not stand"));
+  EXPECT_THAT(AfterOneStep(twice), HasSubstr("is not in effect"));
 }
 
 TEST(RulesOfSagas, HalfOfASagaMustBeResumed) {

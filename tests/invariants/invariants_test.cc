@@ -291,7 +291,7 @@ TEST(ChosenIsStable, TheBallotItselfProposedIt) {
 }
 
 TEST(ChosenOnce, WhoExecutesASlotSaysWhatIsChosenThere) {
-  ExpectRejected("chosen-once", "n0 takes one value for chosen in slot i1 and n1 another", [](Story& story) {
+  ExpectRejected("chosen-once", "n0 considers one value chosen in slot i1 and n1 another", [](Story& story) {
     story(0, Choice(3, 7));
     story(1, facts::EntryApplied{{1}, {}, {8, 8}});
   });
@@ -307,7 +307,7 @@ TEST(ConfigurationAgreement, WhatIsNotCommittedMayDiffer) {
   });
 }
 TEST(ConfigurationAgreement, WhoHearsOfAChangeThatOthersPassedDisagrees) {
-  ExpectRejected("configuration-agreement", "by n2 i3 is decided by", [](Story& story) {
+  ExpectRejected("configuration-agreement", "according to n2, i3 is decided by", [](Story& story) {
     story(1, Members(0, 5));
     story(1, facts::Committed{{4}, {1}});
     story(2, Members(3, 3));
@@ -398,20 +398,20 @@ TEST(ViewAgreement, NobodyGoesBack) {
   });
 }
 TEST(ViewAgreement, AMajorityGoesOn) {
-  ExpectRejected("view-agreement", "of whom no majority goes on", [](Story& story) {
+  ExpectRejected("view-agreement", "but keeps no majority of those members", [](Story& story) {
     InstallView(story, 0, 1, {0, 1, 2, 3});
     InstallView(story, 0, 2, {0, 1});
   });
 }
 TEST(ViewAgreement, AlsoIfTheLaterViewIsHeardOfFirst) {
-  ExpectRejected("view-agreement", "of whom no majority goes on", [](Story& story) {
+  ExpectRejected("view-agreement", "but keeps no majority of those members", [](Story& story) {
     InstallView(story, 0, 2, {0, 1});
     InstallView(story, 1, 1, {0, 1, 2, 3});
   });
 }
 
 TEST(VirtualSynchrony, AsManyOthersAreNotTheSame) {
-  ExpectRejected("virtual-synchrony", "as many others", [](Story& story) {
+  ExpectRejected("virtual-synchrony", "equally many but different ones", [](Story& story) {
     for (const std::uint32_t node : {0u, 1u}) InstallView(story, node, 1, {0, 1});
     story(0, facts::UpdateDelivered{{NodeId{0}, 1}});
     story(1, facts::UpdateDelivered{{NodeId{1}, 1}});
@@ -429,7 +429,8 @@ TEST(VirtualSynchrony, InWhichOrderMakesNoDifference) {
   });
 }
 TEST(VirtualSynchrony, WhatWasExecutedUnheardCountsWhenItsNodeIsBack) {
-  ExpectRejected("virtual-synchrony", "n0 has executed 0 updates in view i1, and n1, which goes on with it, 1",
+  ExpectRejected("virtual-synchrony",
+                 "n0 has executed 0 updates in view i1, and n1, which enters the same next view, has executed 1",
                  [](Story& story) {
                    for (const std::uint32_t node : {0u, 1u}) InstallView(story, node, 1, {0, 1});
                    InstallView(story, 0, 2, {0, 1});
@@ -620,7 +621,7 @@ TEST(CommittedIsDurable, NobodyCutsWhatIsCommitted) {
   });
 }
 TEST(CommittedIsDurable, ADiskThatForgetsIsFoundAtTheEnd) {
-  ExpectRejected("committed-is-durable", "n1 has lost of its log", [](Story& story) {
+  ExpectRejected("committed-is-durable", "n1 has lost log entries", [](Story& story) {
     story(1, Entry(1, 1, 7));
     story(1, facts::Committed{{1}, {1}});
     story(1, facts::Crashed{});
@@ -636,7 +637,7 @@ TEST(CommittedIsDurable, WhatIsLostIsFoundThoughALeaderSendsItAgain) {
     story(1, facts::LogRecovered{});
   };
   const auto is_told = [](Story& story) { story(1, Entry(1, 1, 7)); };
-  ExpectRejected("committed-is-durable", "n1 has lost of its log", [&](Story& story) {
+  ExpectRejected("committed-is-durable", "n1 has lost log entries", [&](Story& story) {
     loses(story);
     story(0, facts::Committed{{1}, {1}});
     is_told(story);
@@ -660,7 +661,7 @@ TEST(CommittedIsDurable, ASnapshotStandsForTheLog) {
 }
 
 TEST(CommittedPrefixes, TheShorterOneIsComparedAsWell) {
-  ExpectRejected("committed-prefixes", "what others did up to i1 differs", [](Story& story) {
+  ExpectRejected("committed-prefixes", "the log that other nodes committed up to i1 differs", [](Story& story) {
     for (std::uint64_t index : {1u, 2u}) story(1, Entry(index, 1, index));
     story(1, facts::Committed{{2}, {1}});
     story(2, Entry(1, 1, 9));
@@ -681,7 +682,7 @@ TEST(ContextCausality, TheContextOfAnotherTraceIsNoContext) {
   });
 }
 TEST(ContextCausality, WhatIsStoredNamesTheParentItWasStartedWith) {
-  ExpectRejected("context-causality", "another parent", [](Story& story) {
+  ExpectRejected("context-causality", "whose parent differs", [](Story& story) {
     story(7, facts::ContextCarried{{0, 1}, 1});
     story(7, facts::ChildStarted{{0, 1}, 2, 1});
     story(0, facts::SpanStored{{2, 2}, {0, 1}, 2, 5});
@@ -689,7 +690,7 @@ TEST(ContextCausality, WhatIsStoredNamesTheParentItWasStartedWith) {
 }
 
 TEST(CoreConvergence, TheLogIsEqualToo) {
-  ExpectRejected("core-convergence", "the log of n1 is not what was committed", [](Story& story) {
+  ExpectRejected("core-convergence", "the log of n1 differs from the entries committed", [](Story& story) {
     for (std::uint32_t node : {0u, 1u}) {
       story(node, Entry(1, 1, 7 + node));
       story(node, facts::Committed{{1}, {1}});
@@ -791,7 +792,7 @@ TEST(Integrity, WhatWasDeliveredBeforeItsPrimaryToldOfItMustBeWhatItTells) {
   });
 }
 TEST(Integrity, APrimaryTellsOfAllThatItBroadcastBefore) {
-  ExpectRejected("integrity", "left out", [](Story& story) {
+  ExpectRejected("integrity", "its primary skipped", [](Story& story) {
     story(0, facts::TransactionBroadcast{{1}, 2, {2}, {7, 7}});
     story(1, facts::TransactionDelivered{{1}, 1, {1}, {7, 7}});
   });
@@ -901,7 +902,7 @@ TEST(LogMatching, ACutEntryMayBeReplacedByOneOfAnotherEpoch) {
 }
 
 TEST(MatchMonotone, AnAnswerThatComesLateTakesNothingBack) {
-  ExpectRejected("match-monotone", "up to i1 only, after i2", [](Story& story) {
+  ExpectRejected("match-monotone", "to i1 from i2", [](Story& story) {
     for (std::uint64_t match : {2u, 1u}) story(1, facts::MatchAdvanced{NodeId{2}, {match}, {1}, {3}});
   });
 }
@@ -938,7 +939,7 @@ TEST(MatchSoundness, AFollowerThatMovedOnOwesTheOldLeaderNothing) {
 }
 
 TEST(MembershipChange, NodesBeginWithMembershipsThatMeet) {
-  ExpectRejected("membership-change", "some majorities do not meet", [](Story& story) {
+  ExpectRejected("membership-change", "some majorities do not intersect", [](Story& story) {
     story(0, facts::MembershipAdopted{{}, Voters({0, 1, 2})});
     story(3, facts::MembershipAdopted{{}, Voters({3, 4, 5})});
   });
@@ -1158,7 +1159,7 @@ TEST(SpanIntegrity, ASpanThatNobodyEmittedIsInvented) {
 TEST(SpanIntegrity, NoIdMayChange) {
   const facts::SpanStored altered[] = {{{1, 1}, {0, 2}, 1, 0}, {{1, 1}, {0, 1}, 2, 0}, {{1, 1}, {0, 1}, 1, 3}};
   for (const facts::SpanStored& stored : altered) {
-    ExpectRejected("span-integrity", "other ids", [&](Story& story) {
+    ExpectRejected("span-integrity", "whose ids differ", [&](Story& story) {
       story(6, Emitted(1));
       story(0, stored);
     });
@@ -1225,7 +1226,7 @@ TEST(SwimAccuracy, NorOneThatWasContradicted) {
 }
 TEST(SwimAccuracy, NobodyIsSuspectedOrDeadWithoutAnAccuser) {
   for (const auto status : {kSuspect, kDead}) {
-    ExpectRejected("swim-accuracy", "which nobody has found", [&](Story& story) {
+    ExpectRejected("swim-accuracy", "but no node has declared that", [&](Story& story) {
       story(2, facts::MemberAccused{kMember, {0}});
       story(1, facts::MemberSeen{kMember, {status == kSuspect ? 1u : 0u}, status, {}});
     });
@@ -1257,7 +1258,7 @@ TEST(SwimCompleteness, WhoIsTakenForDeadToTheEndHasNotRefutedIt) {
                  [](Story& story) { TellClosing(story, {1}, kDead, {1}); });
 }
 TEST(SwimCompleteness, AnEarlierLifeIsNotTheLast) {
-  ExpectRejected("swim-completeness", "n1 is Alive in v1, which is up and had long come to v2",
+  ExpectRejected("swim-completeness", "n1 is Alive in v1, but that member is up and long ago reached v2",
                  [](Story& story) { TellClosing(story, {1}, facts::MemberStatus::kAlive, {2}); });
 }
 TEST(SwimCompleteness, WhatIsTakenLateNeedNotBeKnown) {
@@ -1285,7 +1286,7 @@ TEST(SwimCompleteness, WhoIsOutsideTheCoreAndUpMayBeAnything) {
   }
 }
 TEST(SwimCompleteness, WhoHasHaltedIsDown) {
-  ExpectRejected("swim-completeness", "n1 is Alive in v0, which is down", [](Story& story) {
+  ExpectRejected("swim-completeness", "n1 is Alive in v0, but that member is down", [](Story& story) {
     story(0, facts::ViewRecovered{2, {}});
     story(1, facts::Halted{});
     story(0, facts::InCore{});
@@ -1295,18 +1296,19 @@ TEST(SwimCompleteness, WhoHasHaltedIsDown) {
 }
 
 TEST(SwimIncarnationOwned, OnlyTheMemberRaisesIt) {
-  ExpectRejected("swim-incarnation-owned", "n0 is Suspect in v2, which has only come to v1", [](Story& story) {
-    story(0, facts::IncarnationTaken{{1}});
-    story(1, facts::MemberSeen{kMember, {2}, kSuspect, {}});
-  });
+  ExpectRejected("swim-incarnation-owned", "n0 is Suspect in v2, but that member has only reached v1",
+                 [](Story& story) {
+                   story(0, facts::IncarnationTaken{{1}});
+                   story(1, facts::MemberSeen{kMember, {2}, kSuspect, {}});
+                 });
 }
 TEST(SwimIncarnationOwned, OnlyTheMemberSaysThatItLeaves) {
-  ExpectRejected("swim-incarnation-owned", "n0 is Left in v0, which has not said so", [](Story& story) {
+  ExpectRejected("swim-incarnation-owned", "n0 is Left in v0, but that member has not announced it", [](Story& story) {
     story(1, facts::MemberSeen{kMember, {0}, facts::MemberStatus::kLeft, {}});
   });
 }
 TEST(SwimIncarnationOwned, WhoLeftInOneLifeHasNotInTheNext) {
-  ExpectRejected("swim-incarnation-owned", "n0 is Left in v1, which has not said so", [](Story& story) {
+  ExpectRejected("swim-incarnation-owned", "n0 is Left in v1, but that member has not announced it", [](Story& story) {
     story(0, facts::IncarnationTaken{{0}});
     story(0, facts::MemberSeen{kMember, {0}, facts::MemberStatus::kLeft, {}});
     story(0, facts::IncarnationTaken{{1}});
@@ -1418,7 +1420,7 @@ TEST(ClockPrecision, WhereAServerIsWrongAClaimMayBeWide) {
       TellServers(story, 3, 3, liars);
       story(9, facts::TimeClaimed{Shown(seconds(1) + milliseconds(1)), Around(seconds(1), milliseconds(50))});
     };
-    if (liars == 0) ExpectRejected("clock-precision", "claims to know the time to 100ms", tell);
+    if (liars == 0) ExpectRejected("clock-precision", "claims a time interval of width 100ms", tell);
     if (liars == 1) ExpectUnjudged("clock-precision", tell);
   }
 }
@@ -1429,12 +1431,12 @@ TEST(ClockPrecision, TheOldMayBeWiderByDrift) {
     story(9, facts::TimeClaimed{Shown(seconds(11)), Around(seconds(11), error)});
   };
   ExpectAccepted("clock-precision", [&](Story& story) { tell(story, microseconds(11'500)); });
-  ExpectRejected("clock-precision", "where its servers have told it to",
+  ExpectRejected("clock-precision", "but the answers of its servers limit the width to",
                  [&](Story& story) { tell(story, microseconds(11'600)); });
 }
 
 TEST(ClockSlew, NothingIsReadBack) {
-  ExpectRejected("clock-slew", "which is back", [](Story& story) {
+  ExpectRejected("clock-slew", "which is a step backwards", [](Story& story) {
     story(1, facts::ClockRead{Shown(seconds(1)), core::WallTime{seconds(5)}});
     story(1, facts::ClockRead{Shown(seconds(1)), core::WallTime{seconds(4)}});
   });
