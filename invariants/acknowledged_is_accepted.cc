@@ -78,8 +78,8 @@ struct AcknowledgedIsAccepted {
     const core::Fingerprint value = applied.At(slot.value);
     const auto holds = [&](core::NodeId node) { return disks[node].Holds(slot, value); };
     if (deciders->HasMajority(holds)) return Ruling::Fine();
-    return Ruling::Broken("what slot " + core::Text(slot) +
-                          " holds was acknowledged and is not on the disks of a majority of " + core::Text(*deciders));
+    return Ruling::Broken("the value of slot " + core::Text(slot) +
+                          " was acknowledged and is not on the disks of a majority of " + core::Text(*deciders));
   }
 };
 

@@ -26,8 +26,8 @@ struct Integrity {
     // Another node announced the delivery first. zxid-unique checks that no zxid is assigned twice.
     const bool known = transaction.delivered && !transaction.broadcast;
     if (known && (transaction.index != f.index || transaction.command != f.command)) {
-      return Ruling::Broken(core::Text(node) + " broadcasts another transaction " + Name(f) +
-                            " than has been delivered");
+      return Ruling::Broken(core::Text(node) + " broadcasts a transaction " + Name(f) +
+                            " that differs from the delivered one");
     }
     transaction = {f.index, f.command, true, transaction.delivered};
     return known ? Ruling::Fine() : Ruling::Noted();

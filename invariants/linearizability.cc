@@ -55,7 +55,7 @@ struct Linearizability {
   static std::string Explain(std::uint64_t key, const consistency::UniqueRegister::Clash& clash) {
     const std::string where = "on key " + core::Text(key) + " ";
     const std::string value = clash.value ? core::Text(*clash.value) : "nothing";
-    if (!clash.other && !clash.value) return where + "nothing was read, long after something had been written";
+    if (!clash.other && !clash.value) return where + "a read returned no value, although a write had completed before";
     if (!clash.other) return where + value + " was read, but it was never written or was overwritten long before";
     const std::string other = *clash.other ? core::Text(**clash.other) : "nothing";
     return where + other + " was there before " + value +

@@ -47,7 +47,7 @@ struct StateMachineSafety {
     if (first) return Ruling::Noted();
     if (at->second.state == state) return Ruling::Fine();
     return Ruling::Broken("after " + core::Text(index) + " the state of " + core::Text(node) +
-                          " is another than that of " + core::Text(at->second.node));
+                          " differs from that of " + core::Text(at->second.node));
   }
 };
 

@@ -1187,7 +1187,7 @@ TEST(StateMachineSafety, ARestartedNodeAppliesTheSameAgain) {
 }
 
 TEST(StateMachineSafety, ASnapshotSaysWhatStateANodeIsIn) {
-  ExpectRejected("state-machine-safety", "after i5 the state of n2 is another than that of n1", [](Story& story) {
+  ExpectRejected("state-machine-safety", "after i5 the state of n2 differs from that of n1", [](Story& story) {
     story(1, Taken(5, 7));
     story(2, Restored(5, 8));
   });
@@ -1590,7 +1590,7 @@ TEST(UpToDateIsComplete, ALogThatWasThereBeforeIsJudgedToo) {
   });
 }
 TEST(UpToDateIsComplete, AnEarlierCommitBindsThoseThatALaterOneDoesNot) {
-  ExpectRejected("up-to-date-is-complete", "lacks what was committed in t2 up to i1", [](Story& story) {
+  ExpectRejected("up-to-date-is-complete", "lacks the entries committed in t2 up to i1", [](Story& story) {
     story(1, Entry(1, 2, 7));
     story(1, facts::Committed{{1}, {2}});
     story(1, Entry(2, 4, 9));
@@ -1600,7 +1600,7 @@ TEST(UpToDateIsComplete, AnEarlierCommitBindsThoseThatALaterOneDoesNot) {
 }
 // If two commits are announced in the wrong order, the stronger one counts.
 TEST(UpToDateIsComplete, ACommitHeardOfLateCountsFromItsOwnEpoch) {
-  ExpectRejected("up-to-date-is-complete", "lacks what was committed in t2 up to i2", [](Story& story) {
+  ExpectRejected("up-to-date-is-complete", "lacks the entries committed in t2 up to i2", [](Story& story) {
     for (std::uint64_t index : {1u, 2u}) story(1, Entry(index, 2, index));
     story(1, facts::Committed{{1}, {4}});
     story(1, facts::Committed{{2}, {2}});
