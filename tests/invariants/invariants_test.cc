@@ -374,7 +374,7 @@ TEST(SendingViewDelivery, SomebodyElseWhoHasItMayBringIt) {
   });
 }
 TEST(SendingViewDelivery, WhoStaysOrLacksItDoesNotBringIt) {
-  ExpectRejected("sending-view-delivery", "nobody who joins that has it", [](Story& story) {
+  ExpectRejected("sending-view-delivery", "no member of that view has it", [](Story& story) {
     TellOfAWriterPutOut(story);
     InstallView(story, 0, 3, {0, 1, 4});
   });
@@ -786,7 +786,7 @@ TEST(GlobalPrimaryOrder, EpochsNeverGoBackWhileANodeLives) {
 }
 
 TEST(Integrity, WhatWasDeliveredBeforeItsPrimaryToldOfItMustBeWhatItTells) {
-  ExpectRejected("integrity", "another transaction t1.1", [](Story& story) {
+  ExpectRejected("integrity", "a transaction t1.1 that differs", [](Story& story) {
     story(1, facts::TransactionDelivered{{1}, 1, {1}, {8, 8}});
     story(0, facts::TransactionBroadcast{{1}, 1, {1}, {7, 7}});
   });
