@@ -1,5 +1,5 @@
 // The manual page and the shell completions match the command line's own help.
-#include "tools/pages.h"
+#include "tools/commands/pages.h"
 
 #include <string>
 
