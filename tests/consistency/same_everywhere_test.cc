@@ -41,7 +41,7 @@ TEST(Judgements, AreTheSameEverywhere) {
   const std::string once = JudgeAll();
   EXPECT_EQ(once, JudgeAll());
   // Update this after changing the wording, or the order in which violations are found.
-  EXPECT_EQ(once, "b8b99d2c93715febeb8bebdcd59fcbb0");
+  EXPECT_EQ(once, "42fed8a90efaed8fb0a4355f8a1680af");
 }
 
 }  // namespace
