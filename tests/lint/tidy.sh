@@ -20,21 +20,27 @@ differ=$(command -v clang-tidy-diff.py || ls /usr/bin/clang-tidy-diff-*.py | tai
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 comments='s,(^|[[:space:]]+)//( .*)?$,,' # a new comment does not make its line new code
-export base build differ work comments
+export build differ work
 export until="${seconds:+$(($(date +%s) + seconds))}"
-git diff --numstat "$base" -- '*.cc' '*.h' ':!tests/released' ':!tests/mutants' | sort -rn | cut -f 3 >"$work/files"
+
+# Each file's difference, without comments. A moved file is compared with its old self.
+git diff --name-status --find-renames=30% -l0 --diff-filter=d "$base" -- '*.cc' '*.h' ':!tests/released' ':!tests/mutants' |
+  while read -r _ old new; do
+    file=${new:-$old}
+    change=$work/$(echo "$file" | tr / .).diff
+    git show "$base:$old" 2>/dev/null | sed -E "$comments" >"$work/before"
+    sed -E "$comments" "$file" | diff -U0 --ignore-blank-lines --label "a/$file" --label "b/$file" "$work/before" - >"$change" || :
+    if added=$(grep -c '^+[^+]' "$change"); then echo "$added $file"; fi
+  done | sort -rn | cut -d ' ' -f 2 >"$work/files"
 
 # shellcheck disable=SC2016
-xargs --arg-file="$work/files" --max-procs="$(nproc)" --max-args=1 sh -c '
-  [ -f "$1" ] || exit 0  # the file was deleted
+xargs --no-run-if-empty --arg-file="$work/files" --max-procs="$(nproc)" --max-args=1 sh -c '
   left=$((${until:-9999999999} - $(date +%s)))
   said=$work/$(echo "$1" | tr / .)
   code=0
   if [ "$left" -gt 0 ]; then
-    git show "$base:$1" 2>/dev/null | sed -E "$comments" >"$said.before"
-    sed -E "$comments" "$1" | diff -U0 --ignore-blank-lines --label "a/$1" --label "b/$1" "$said.before" - |
-      timeout "$left" python3 "$differ" -p1 -quiet -iregex ".*" \
-        ${until:+-checks=-clang-analyzer-*} -- -xc++ -std=c++20 -I. -I"$build" >"$said" 2>/dev/null || code=$?
+    timeout "$left" python3 "$differ" -p1 -quiet -iregex ".*" ${until:+-checks=-clang-analyzer-*} \
+      -- -xc++ -std=c++20 -I. -I"$build" <"$said.diff" >"$said" 2>/dev/null || code=$?
   fi
   if [ "$left" -le 0 ] || [ "$code" = 124 ]; then echo "$1" >>"$work/unseen"; fi' sh
 
