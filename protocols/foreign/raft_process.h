@@ -147,7 +147,8 @@ class RaftProcess : public Process<P> {
 
   // --- facts ---------------------------------------------------------------------
 
-  // Announces the changes since the last call. `entry_at(index)` is an entry of the library's log in memory.
+  // Announces the changes since the last call. `entry_at(index)` is an entry of the library's log in memory, or nothing
+  // if the library has discarded it.
   template <class EntryAt>
   void AnnounceChanges(RaftState now, EntryAt&& entry_at) {
     // A node may treat the first entry as committed at its start, before invariants have seen the other nodes' logs.
@@ -164,8 +165,12 @@ class RaftProcess : public Process<P> {
     }
     if (now.commit != told_.commit) Announce(facts::Committed{now.commit, now.term});
     for (Index index = told_.applied + 1; index <= now.applied; ++index) {
-      const Entry entry = entry_at(index);
-      Announce(facts::EntryApplied{index, entry.term, core::FingerprintOf(entry.content)});
+      const std::optional<Entry> entry = entry_at(index);
+      if (!entry) {
+        now.applied = Index{index.value - 1};
+        break;
+      }
+      Announce(facts::EntryApplied{index, entry->term, core::FingerprintOf(entry->content)});
     }
     told_ = now;
   }

@@ -168,7 +168,8 @@ class Server : public RaftProcess<Types> {
                         {raft_.commit_index},
                         {raft_.last_applied},
                         ValueOf(raft_.configuration)};
-    AnnounceChanges(now, [&log = raft_.log](Index index) {
+    AnnounceChanges(now, [&log = raft_.log](Index index) -> std::optional<Entry> {
+      if (index.value <= log.offset) return std::nullopt;  // discarded for a snapshot that was not stored
       return ValueOf(log.entries[(log.front + index.value - log.offset - 1) % log.size]);
     });
     for (unsigned i = 0; raft_.state == RAFT_LEADER && i < raft_.configuration.n; ++i)
