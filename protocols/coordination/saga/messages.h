@@ -12,7 +12,7 @@ namespace saga {
 
 using namespace std::chrono_literals;
 using coordination::Nodes;
-using core::NodeId;
+using core::NodeId;  // NOLINT(misc-unused-using-decls): for the files that include this one
 using facts::SagaId;
 
 inline constexpr std::uint32_t kMostSteps = 16;
