@@ -14,19 +14,19 @@ namespace {
 struct PrimaryIntegrity {
   static constexpr std::string_view kNoOccasion = "no primary succeeded another whose transactions had been delivered";
 
-  struct Reign {
+  struct Leadership {
     core::NodeId primary{};
     core::Index delivered;  // by the primary, before its first broadcast
   };
-  core::Map<core::Epoch, Reign> reigns;
+  core::Map<core::Epoch, Leadership> leaderships;
   ByNode<core::Index> delivered;                 // by each node since it started
   core::Map<core::Epoch, core::Index> furthest;  // the highest index that any node delivered, by epoch
 
   Ruling On(core::NodeId node, const facts::TransactionBroadcast& f) {
-    const auto [reign, first] = reigns.try_emplace(f.epoch, Reign{node, delivered[node]});
+    const auto [leadership, first] = leaderships.try_emplace(f.epoch, Leadership{node, delivered[node]});
     if (!first) return Ruling::Noted();
     for (auto earlier = furthest.begin(); earlier != furthest.end() && earlier->first < f.epoch; ++earlier) {
-      if (earlier->second > reign->second.delivered) return Broken(*reign, earlier->first, earlier->second);
+      if (earlier->second > leadership->second.delivered) return Broken(*leadership, earlier->first, earlier->second);
     }
     return furthest.empty() ? Ruling::Noted() : Ruling::Fine();
   }
@@ -35,11 +35,11 @@ struct PrimaryIntegrity {
     core::Index& known = furthest[f.epoch];
     if (f.index <= known) return Ruling::Noted();
     known = f.index;
-    const auto later = reigns.upper_bound(f.epoch);
-    for (auto reign = later; reign != reigns.end(); ++reign) {
-      if (f.index > reign->second.delivered) return Broken(*reign, f.epoch, f.index);
+    const auto later = leaderships.upper_bound(f.epoch);
+    for (auto leadership = later; leadership != leaderships.end(); ++leadership) {
+      if (f.index > leadership->second.delivered) return Broken(*leadership, f.epoch, f.index);
     }
-    return later == reigns.end() ? Ruling::Noted() : Ruling::Fine();
+    return later == leaderships.end() ? Ruling::Noted() : Ruling::Fine();
   }
   Ruling On(core::NodeId node, const facts::SnapshotRestored& f) {
     delivered[node] = f.index;
@@ -51,9 +51,10 @@ struct PrimaryIntegrity {
   }
 
  private:
-  static Ruling Broken(const std::pair<const core::Epoch, Reign>& reign, core::Epoch earlier, core::Index index) {
-    return Ruling::Broken(core::Text(reign.second.primary) + " broadcast in " + core::Text(reign.first) +
-                          " when it had delivered up to " + core::Text(reign.second.delivered) + "; " +
+  static Ruling Broken(const std::pair<const core::Epoch, Leadership>& leadership, core::Epoch earlier,
+                       core::Index index) {
+    return Ruling::Broken(core::Text(leadership.second.primary) + " broadcast in " + core::Text(leadership.first) +
+                          " when it had delivered up to " + core::Text(leadership.second.delivered) + "; " +
                           core::Text(index) + " of " + core::Text(earlier) + " is delivered elsewhere");
   }
 };

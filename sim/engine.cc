@@ -131,8 +131,8 @@ void Engine::RecordDrop(const Event& event, Timeline::Fate fate) {
 
 void Engine::Reseed(std::uint64_t seed) { chooser_ = core::Tape(seed); }
 
-void Engine::StartMeter(core::Duration patience) {
-  meter_.emplace(patience, physics_.members, node_count(), plan_->workload.clients);
+void Engine::StartMeter(core::Duration recovery_timeout) {
+  meter_.emplace(recovery_timeout, physics_.members, node_count(), plan_->workload.clients);
 }
 
 std::vector<std::pair<std::string, std::uint64_t>> Engine::Named(std::span<const std::string_view> names,
@@ -286,7 +286,7 @@ void Engine::Await(std::uint32_t window, const NodeControl& control) {
   for (const Triggers::Kind kind : {Triggers::Kind::kFact, Triggers::Kind::kMessage}) {
     if (kind == Triggers::Kind::kFact && trigger.from) continue;
     const std::span<const std::string_view> names = control.NamesOf(kind);
-    const auto found = std::find(names.begin(), names.end(), trigger.what);
+    const auto found = FindTriggerName(trigger, names);
     if (found == names.end()) continue;
     return triggers_.Await(window, trigger, kind, static_cast<std::uint32_t>(found - names.begin()));
   }

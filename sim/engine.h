@@ -187,7 +187,7 @@ class Engine {
   [[gnu::cold]] void RecordDelivery(const Event& event);
   // This one may always be called.
   void RecordDrop(const Event& event, Timeline::Fate fate);
-  void StartMeter(core::Duration patience);
+  void StartMeter(core::Duration recovery_timeout);
   static std::vector<std::pair<std::string, std::uint64_t>> Named(std::span<const std::string_view> names,
                                                                   const std::uint64_t* counts);
   // `held`: outputs that wait for a sync. Expensive: it visits every node.

@@ -4,8 +4,8 @@
 
 namespace sim {
 
-Meter::Meter(core::Duration patience, std::uint32_t members, std::uint32_t nodes, std::uint32_t clients)
-    : patience_(patience),
+Meter::Meter(core::Duration recovery_timeout, std::uint32_t members, std::uint32_t nodes, std::uint32_t clients)
+    : recovery_timeout_(recovery_timeout),
       nodes_(nodes),
       clients_(clients),
       waits_(nodes + clients),
@@ -32,7 +32,7 @@ void Meter::Learn(std::uint32_t node, const facts::UpdateKnown& f, core::TrueTim
 Effort Meter::Measured(core::TrueTime now) const {
   Effort effort;
   effort.commits = committed_.value + updates_;
-  effort.patience = patience_;
+  effort.patience = recovery_timeout_;
   effort.storm = storm_ended_.value_or(now).time_since_epoch();
   effort.unavailable = unavailable_;
   effort.longest_lapse = longest_;

@@ -26,7 +26,7 @@ namespace sim {
 
 class Meter {
  public:
-  Meter(core::Duration patience, std::uint32_t members, std::uint32_t nodes, std::uint32_t clients);
+  Meter(core::Duration recovery_timeout, std::uint32_t members, std::uint32_t nodes, std::uint32_t clients);
 
   // --- facts from nodes -------------------------------------------------------
 
@@ -117,10 +117,10 @@ class Meter {
     if (!waits && --waiting_ == 0) EndLapse(now);
   }
 
-  // Lapses up to `patience_` are normal: the protocol waits that long before it reacts.
+  // Lapses up to `recovery_timeout_` are normal: the protocol waits that long before it reacts.
   void EndLapse(core::TrueTime now) {
     const core::Duration lapse = now - std::max(waited_since_, advanced_);
-    if (storm_ended_ || lapse <= patience_) return;
+    if (storm_ended_ || lapse <= recovery_timeout_) return;
     unavailable_ += lapse;
     longest_ = std::max(longest_, lapse);
   }
@@ -141,7 +141,7 @@ class Meter {
   // The last committed membership that nodes have announced; null: they announced none.
   const core::Membership* LastMembership() const;
 
-  core::Duration patience_;
+  core::Duration recovery_timeout_;
   std::uint32_t nodes_;
   std::uint32_t clients_;
   core::Index committed_{};

@@ -21,9 +21,9 @@ namespace sim {
 
 class Service {
  public:
-  // Gaps up to `patience`, the protocol's longest timeout, are normal.
-  explicit Service(core::Duration patience = {}, std::uint32_t endpoints = 1)
-      : patience_(patience), callers_(endpoints) {}
+  // Gaps up to `recovery_timeout`, the protocol's longest timeout, are normal.
+  explicit Service(core::Duration recovery_timeout = {}, std::uint32_t endpoints = 1)
+      : recovery_timeout_(recovery_timeout), callers_(endpoints) {}
 
   template <class F>
   void Learn(std::uint32_t, const F&, core::TrueTime) {}
@@ -81,7 +81,7 @@ class Service {
   void EndGap(core::TrueTime now) {
     const core::Duration gap = waiting_ > 0 ? now - gap_since_ : core::Duration{};
     report_.waited += gap;
-    if (gap > patience_) report_.unserved += gap;
+    if (gap > recovery_timeout_) report_.unserved += gap;
     if (gap > report_.longest) {
       report_.longest = gap;
       report_.longest_from = gap_since_.time_since_epoch();
@@ -93,7 +93,7 @@ class Service {
     owed_since_ = now;
   }
 
-  core::Duration patience_;
+  core::Duration recovery_timeout_;
   std::vector<Caller> callers_;  // by endpoint
   std::int32_t waiting_ = 0;
   std::int32_t entitled_waiting_ = 0;

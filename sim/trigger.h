@@ -7,6 +7,7 @@
 // A change to latencies, timers or code shifts the times of a run. A triggered fault still hits the same situation.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -31,6 +32,14 @@ struct Trigger {
 
 absl::StatusOr<Trigger> ParseTrigger(std::string_view text);
 std::string FormatTrigger(const Trigger& trigger);
+
+// The position of the trigger's fact or message in `names`, or the end. Also finds a message by its released name.
+template <class Names>
+auto FindTriggerName(const Trigger& trigger, const Names& names) {
+  const auto found = std::find(names.begin(), names.end(), trigger.what);
+  if (found != names.end() || trigger.what != "Opinion") return found;
+  return std::find(names.begin(), names.end(), "SuspectReply");
+}
 
 // The triggers that have not fired yet, each with a number that identifies its owner.
 class Triggers {

@@ -80,8 +80,8 @@ class World : public Engine {
   void AllowRevisions(ReviseConfig<typename N::Config> revise) { revise_ = revise; }
 
   // Enables the meter (meter.h). Call before Start.
-  void Measure(core::Duration patience) {
-    StartMeter(patience);
+  void Measure(core::Duration recovery_timeout) {
+    StartMeter(recovery_timeout);
     transport_.between_members.emplace();
   }
   std::optional<Effort> Measured() const {

@@ -65,14 +65,30 @@ void Revise(Config& config, const core::Parameter& parameter) {
   CHECK(SetParameter(parameter, config).ok());
 }
 
+// `Patience` is the released name of `RecoveryTimeout`. If a config has both, the one in the more derived class counts.
+// A base's member pointer converts to a derived class's, but not the other way round.
+template <class Config>
+core::Duration RecoveryTimeoutOf(const Config& config) {
+  if constexpr (!requires { config.Patience(); }) {
+    return config.RecoveryTimeout();
+  } else if constexpr (requires {
+                         requires std::is_convertible_v<decltype(&Config::Patience),
+                                                        decltype(&Config::RecoveryTimeout)>;
+                       }) {
+    return config.RecoveryTimeout();
+  } else {
+    return config.Patience();
+  }
+}
+
 // The recovery timeout: the longest that any node waits before it acts, over all of the operator's parameter changes.
 template <class Config>
-[[gnu::cold]] core::Duration PatienceOf(const sim::Plan& plan) {
+[[gnu::cold]] core::Duration LongestRecoveryTimeout(const sim::Plan& plan) {
   Config config = ConfigOf<Config>(plan);
-  core::Duration longest = config.Patience();
+  core::Duration longest = RecoveryTimeoutOf(config);
   for (const core::Parameter& parameter : sim::Revisions(plan)) {
     Revise(config, parameter);
-    longest = std::max(longest, config.Patience());
+    longest = std::max(longest, RecoveryTimeoutOf(config));
   }
   return longest;
 }
@@ -137,7 +153,8 @@ template <class Node, class Config>
 }
 
 template <class Node, class Config = typename Node::Config>
-inline constexpr Configuration kConfiguration{CheckConfig<Config>, PatienceOf<Config>, ClusterOf<Node, Config>};
+inline constexpr Configuration kConfiguration{CheckConfig<Config>, LongestRecoveryTimeout<Config>,
+                                              ClusterOf<Node, Config>};
 
 template <class Node, class Config>
 [[gnu::cold]] sim::Report PlayClients(const ClientsRun& run) {

@@ -26,12 +26,12 @@ sim::RunOptions OptionsOf(const Job& job) {
           .extras = job.extras};
 }
 
-std::shared_ptr<sim::Plan> PlanOf(const Job& job, const Cluster& cluster, core::Duration patience) {
+std::shared_ptr<sim::Plan> PlanOf(const Job& job, const Cluster& cluster, core::Duration recovery_timeout) {
   auto plan = std::make_shared<sim::Plan>(*job.plan);
   plan->electorate = cluster.electorate;
   plan->may_block = cluster.may_block;
   plan->unreplicated = cluster.unreplicated;
-  plan->patience = patience;
+  plan->patience = recovery_timeout;
   return plan;
 }
 

@@ -4,6 +4,8 @@ function(faultline_moved_header old new)
   file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/${old} CONTENT "#pragma once\n#include \"${new}\"\n")
 endfunction()
 
+faultline_moved_header(protocols/convergence/excerpt.h protocols/convergence/partial_context.h)
+faultline_moved_header(protocols/convergence/turn.h protocols/convergence/peer_shuffle.h)
 faultline_moved_header(scenarios/reduce.h tools/shrinking/reduce.h)
 faultline_moved_header(scenarios/sketch.h tools/shrinking/candidates.h)
 faultline_moved_header(sim/agenda.h sim/scheduler.h)

@@ -57,7 +57,8 @@ struct Config {
   std::uint32_t Electorate() const { return Servers(); }
   // After this time, all of a node's samples date from the healthy period: one poll for each kept sample, plus the poll
   // in progress.
-  core::Duration Patience() const { return poll.max * static_cast<std::int64_t>(ClockSync::kSamples + 1); }
+  core::Duration RecoveryTimeout() const { return poll.max * static_cast<std::int64_t>(ClockSync::kSamples + 1); }
+  core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
 
   template <class Draw>
   void Randomize(core::Duration round_trip, Draw&& draw) {

@@ -48,7 +48,8 @@ struct Follower {
   Index before;                    // the applied index at the previous heartbeat
 };
 // Has timed out on its leader, and probes whether the other nodes still hear from one (like Raft's pre-vote).
-struct Doubting {
+struct Probing {
+  static constexpr std::string_view kReleasedName = "Doubting";
   Ballot highest;  // the highest promised ballot in the replies
   core::List<NodeId> agree;
 };
@@ -112,7 +113,7 @@ struct NodeOf {
     Proposal proposal;
   };
   using Message =
-      std::variant<Suspect, Opinion, Prepare, Promise, Nack, TakeOver, Accept, Accepted, Heartbeat, HeartbeatReply,
+      std::variant<Suspect, SuspectReply, Prepare, Promise, Nack, TakeOver, Accept, Accepted, Heartbeat, HeartbeatReply,
                    CatchUp, Learn, InstallSnapshot, SnapshotDue, Propose, Refused, ReadIndex, ReadIndexReply>;
 
   struct Promised {
@@ -183,7 +184,7 @@ struct NodeOf {
   Index decided;      // the chosen index recorded on disk; at least the snapshot's index
   // Volatile.
   core::List<Adopted> memberships;  // the one that decides the next slot to be chosen, then later ones (PMS §3)
-  std::variant<Follower, Doubting, Candidate, Leader> role;
+  std::variant<Follower, Probing, Candidate, Leader> role;
   replication::Replica<Machine> replica;  // applies a chosen slot as soon as no hole precedes it
   replication::Reads<Machine> reads;
   std::optional<Snapshot> taken;                           // waits for SnapshotDue
@@ -254,17 +255,17 @@ struct NodeOf {
   // --- leader probe (PMS §2.4) ----------------------------------------------------
 
   void On(NodeId from, const Suspect& m, Env& env) {
-    env.Send(from, Opinion{m.promised, !HearsLeader(from, env), promised, replica.applied});
+    env.Send(from, SuspectReply{m.promised, !HearsLeader(from, env), promised, replica.applied});
   }
 
-  void On(NodeId from, const Opinion& m, Env& env) {
+  void On(NodeId from, const SuspectReply& m, Env& env) {
     // A candidate will need the chosen values, and this is how a removed node learns of its removal.
     if (m.chosen > replica.applied) AskWhatWasChosen(from, env);
-    auto* doubting = std::get_if<Doubting>(&role);
-    if (doubting == nullptr || m.asked != promised) return;
-    doubting->highest = std::max(doubting->highest, m.promised);
+    auto* probing = std::get_if<Probing>(&role);
+    if (probing == nullptr || m.asked != promised) return;
+    probing->highest = std::max(probing->highest, m.promised);
     if (!m.agrees) return;
-    Include(from, doubting->agree);
+    Include(from, probing->agree);
     CampaignIfAllAgree(env);
   }
 
@@ -602,9 +603,9 @@ struct NodeOf {
 
   // A non-voter waits longer, but may campaign too. It must if the new voters do not yet know that they are voters.
   void ArmElection(Env& env) {
-    constexpr int kPatience = 4;
+    constexpr int kNonVoterFactor = 4;
     core::Between timeout = env.config().election_timeout;
-    if (!membership().Votes(env.self())) timeout = {timeout.min * kPatience, timeout.max * kPatience};
+    if (!membership().Votes(env.self())) timeout = {timeout.min * kNonVoterFactor, timeout.max * kNonVoterFactor};
     env.Arm(Timer::kElection, timeout);
   }
 
@@ -622,21 +623,21 @@ struct NodeOf {
   // Backs off for another candidate until our timer expires (PMS §2.4). This also cancels a leader probe. A deposed
   // leader probes immediately, so two nodes could otherwise answer each other's candidacies with their own forever.
   void GiveWay(Env& env) {
-    if (std::holds_alternative<Doubting>(role)) StepDown(env);
+    if (std::holds_alternative<Probing>(role)) StepDown(env);
     ArmElection(env);
   }
 
   void Doubt(Env& env) {
     if (std::holds_alternative<Candidate>(role)) StepDown(env);
-    role = Doubting{promised, {env.self()}};
+    role = Probing{promised, {env.self()}};
     ForEachOther(env, [&](NodeId node) { env.Send(node, Suspect{promised}); });
     CampaignIfAllAgree(env);
   }
 
   void CampaignIfAllAgree(Env& env) {
-    const auto& doubting = std::get<Doubting>(role);
-    if (!membership().HasMajority([&](NodeId node) { return Has(doubting.agree, node); })) return;
-    Campaign(doubting.highest, std::nullopt, env);
+    const auto& probing = std::get<Probing>(role);
+    if (!membership().HasMajority([&](NodeId node) { return Has(probing.agree, node); })) return;
+    Campaign(probing.highest, std::nullopt, env);
   }
 
   // Picks a ballot above all that we know of. The ballot is durable before any message carries it, so we never reuse it
@@ -1148,5 +1149,7 @@ struct NodeOf {
 
 using Node = NodeOf<machines::KeyValue>;
 static_assert(core::Node<Node>);
+
+using Doubting = Probing;  // the released name
 
 }  // namespace multi_paxos

@@ -46,7 +46,8 @@ struct Ballot {
   std::uint64_t round{};
   Vote vote;
 };
-struct Opinion {
+struct ReceivedVote {
+  static constexpr std::string_view kReleasedName = "Opinion";
   NodeId voter{};
   Vote vote;
 };
@@ -57,9 +58,9 @@ struct Outcome {
   NodeId leader{};
 };
 struct Looking {
-  core::List<Opinion> tally;      // the votes of this round, including our own if we are a voter
-  core::List<Outcome> elsewhere;  // from voters that have a leader, whatever their round
-  bool settling{};                // a quorum agrees with us; we wait for a better vote
+  core::List<ReceivedVote> tally;  // the votes of this round, including our own if we are a voter
+  core::List<Outcome> elsewhere;   // from voters that have a leader, whatever their round
+  bool settling{};                 // a quorum agrees with us; we wait for a better vote
 };
 
 // A server's progress in connecting to its leader and synchronising with it.
@@ -307,7 +308,7 @@ struct NodeOf {
     } else if (ballot.vote < m.vote) {
       Support(m.vote, env);
     }
-    Put(looking->tally, Opinion{from, m.vote});
+    Put(looking->tally, ReceivedVote{from, m.vote});
     Consider(env);
   }
 
@@ -625,7 +626,7 @@ struct NodeOf {
   void Support(const Vote& vote, Env& env) {
     auto& looking = std::get<Looking>(role);
     ballot.vote = vote;
-    if (IsVoter(env.self(), env)) Put(looking.tally, Opinion{env.self(), vote});
+    if (IsVoter(env.self(), env)) Put(looking.tally, ReceivedVote{env.self(), vote});
     NotifyAll(env);
   }
 
@@ -654,7 +655,7 @@ struct NodeOf {
   void Consider(Env& env) {
     auto& looking = std::get<Looking>(role);
     const bool agreed = IsQuorum(env, [&](NodeId node) {
-      const Opinion* said = Find(looking.tally, node);
+      const ReceivedVote* said = Find(looking.tally, node);
       return said != nullptr && said->vote == ballot.vote;
     });
     if (agreed == looking.settling) return;
@@ -1179,5 +1180,7 @@ struct NodeOf {
 
 using Node = NodeOf<machines::KeyValue>;
 static_assert(core::Node<Node>);
+
+using Opinion = ReceivedVote;  // the released name
 
 }  // namespace zab

@@ -10,9 +10,9 @@
 #include <utility>
 #include <variant>
 
-#include "protocols/convergence/excerpt.h"
+#include "protocols/convergence/partial_context.h"
+#include "protocols/convergence/peer_shuffle.h"
 #include "protocols/convergence/replica.h"
-#include "protocols/convergence/turn.h"
 #include "protocols/core/types.h"
 #include "protocols/machines/machine.h"
 
@@ -26,21 +26,21 @@ struct Probe {
 };
 // The sender's context.
 struct Syn {
-  Excerpt known;
+  PartialContext known;
 };
 // Answers Syn: the updates that the receiver lacks, and the sender's context.
 template <machines::Convergent M>
 struct Ack {
   core::List<Update<M>> updates;
   bool all{};  // the receiver lacks no further updates
-  Excerpt known;
+  PartialContext known;
 };
 // Answers Ack: the updates that the receiver lacks in turn.
 template <machines::Convergent M>
 struct Ack2 {
   core::List<Update<M>> updates;
   bool all{};
-  Excerpt known;
+  PartialContext known;
 };
 
 // --- records ----------------------------------------------------------------------------------------
@@ -82,7 +82,7 @@ template <machines::Convergent M>
 struct AntiEntropy {
   Replica<M> replica;  // `replica.durable` is durable, and changed only by Replay
   // Volatile.
-  Turn turn;
+  PeerShuffle turn;
   std::uint32_t records{};  // since the last checkpoint
 
   const CausalContext& context() const { return replica.store().context; }
@@ -131,7 +131,7 @@ struct AntiEntropy {
     }
     if (differ.empty()) return KnowTheSame(from, m, env);  // equal from the start, or converged meanwhile
     if (differ.size() > kMostRanges) return TellAll(from, env);
-    if (differ.front().level == 0) return env.Send(from, Syn{Excerpt::Of(context(), std::move(differ))});
+    if (differ.front().level == 0) return env.Send(from, Syn{PartialContext::Of(context(), std::move(differ))});
     Probe probe;
     for (const Range& range : differ) {
       range.ForEachBranch([&](const Range& branch) { probe.digests.push_back(DigestOf(context(), branch)); });
@@ -176,14 +176,14 @@ struct AntiEntropy {
 
   template <class Env>
   void TellAll(core::NodeId to, Env& env) const {
-    env.Send(to, Syn{Excerpt::Of(context(), {})});
+    env.Send(to, Syn{PartialContext::Of(context(), {})});
   }
   // The updates that `theirs` lacks, and our context for the nodes in `ranges`.
   template <class Answer, class Env>
   Answer AnswerTo(const CausalContext& theirs, const core::List<Range>& ranges, const Env& env) const {
     Delta<M> delta = replica.store().Since(theirs, env.config().max_batch);
     const bool all = !delta.context.empty();
-    return {std::move(delta.updates), all, Excerpt::Of(context(), ranges)};
+    return {std::move(delta.updates), all, PartialContext::Of(context(), ranges)};
   }
 
   template <class R, class Env>

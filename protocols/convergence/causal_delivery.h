@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
 #include <utility>
 
 #include "protocols/clocks/vector_clock.h"
@@ -31,12 +32,13 @@ using DataByDot = core::Map<Dot, Data<M>>;
 
 inline bool IsIn(const Dot& dot, const VectorClock& clock) { return dot.number <= clock[dot.node]; }
 
-// Open fetches: which peers we have asked for missing updates, and at which progress.
+// Records which peers we have asked for missing updates, and at which progress.
 //
 // A node that receives a full batch immediately asks for the next, even if few updates in it were new. Another peer may
 // have supplied them first and have no more. But the node asks only after its last request was answered, and only once
 // for the same progress. Otherwise each duplicated packet would start another exchange, and these would multiply.
-struct Inquiries {
+struct OpenFetches {
+  static constexpr std::string_view kReleasedName = "Inquiries";
   struct Inquiry {
     std::uint64_t executed{};  // our total progress when we asked
     bool open{};               // the answer may still come
@@ -155,5 +157,7 @@ VectorClock ReachedByAll(const VectorClock& progress, const Others& others) {
   }
   return all;
 }
+
+using Inquiries = OpenFetches;  // the released name
 
 }  // namespace convergence

@@ -19,8 +19,8 @@
 
 #include "protocols/clocks/hybrid_logical_clock.h"
 #include "protocols/clocks/version_vector.h"
+#include "protocols/convergence/peer_shuffle.h"
 #include "protocols/convergence/store.h"
-#include "protocols/convergence/turn.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"

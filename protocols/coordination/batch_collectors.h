@@ -44,7 +44,7 @@ struct Config : coordination::PartySettings {
   coordination::ServiceConfig Service() const { return ServiceAmong({0, nodes}); }
   std::uint32_t Unreplicated() const { return nodes; }  // every trace needs every collector
   std::uint32_t Electorate() const { return Service().replicas; }
-  core::Duration Patience() const { return Election() + wait + vote_timeout + 4 * retry; }
+  core::Duration RecoveryTimeout() const { return Election() + wait + vote_timeout + 4 * retry; }
   core::Needs Needs() const { return NeedsFor(2 * (Round() + retry)); }
 
   template <class Draw>

@@ -47,7 +47,7 @@ struct Config : coordination::SessionSettings {
   // A majority of the replicas, and one worker.
   std::uint32_t Electorate() const { return std::min(Service().replicas, 2 * Workers().count - 1); }
   core::Duration Section() const { return retry + coordination::Times(writes, work.max + retry / 2); }
-  core::Duration Patience() const { return Election() + ttl + Section(); }
+  core::Duration RecoveryTimeout() const { return Election() + ttl + Section(); }
   core::Needs Needs() const { return NeedsFor(coordination::Times(Others().count, Section())); }
 
   template <class Draw>

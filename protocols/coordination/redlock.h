@@ -60,7 +60,7 @@ struct Config {
   std::uint32_t Unreplicated() const { return 1; }
   std::uint32_t Electorate() const { return std::min(Stores().count, 2 * Workers().count - 1); }
   core::Duration Section() const { return 2 * retry + coordination::Times(writes, work.max + retry / 2); }
-  core::Duration Patience() const { return ttl + Section(); }
+  core::Duration RecoveryTimeout() const { return ttl + Section(); }
   core::Needs Needs() const {
     return {.drift = {}, .clients = {}, .request = coordination::Times(Others().count, Section())};
   }

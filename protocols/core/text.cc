@@ -73,7 +73,7 @@ void AppendEnum(std::string& out, const EnumNames& names, long long value) {
 }
 
 void AppendStruct(std::string& out, const Struct& type, const void* value) {
-  out += type.name;
+  out += prints_field_names ? type.name : type.name_in_trails;
   if (type.fields == 0) return;
   const void* fields[kMaxFields];
   type.find(value, fields);

@@ -108,6 +108,7 @@ template <class T>
 
 struct Struct {
   std::string_view name;
+  std::string_view name_in_trails;
   std::size_t fields;
   void (*find)(const void* value, const void** fields);
   const Append* append;
@@ -134,7 +135,8 @@ void AppendText(std::string& out, Ordinal<kLabel> ordinal) {
 // Seconds with six decimals: 4.120000 s is easier to compare than 4120000000.
 void AppendDuration(std::string& out, Duration duration);
 
-// While it exists, this thread prints structs without names: Vote{t3 yes no}. Trails in seed files have that form.
+// While it exists, this thread prints structs in the form of trails in seed files: Vote{t3 yes no}. That form has no
+// field names, and prints a renamed type by its `kReleasedName`.
 class WithoutFieldNames {
  public:
   WithoutFieldNames();
@@ -187,8 +189,19 @@ constexpr const std::string_view* PrintedNames(const Types<F...>* /*fields*/) {
   }
 }
 
+// A renamed type keeps its old name in trails, so that `replay` can compare them with those of older seed files.
 template <class T>
-inline constexpr Struct kStruct{kTypeName<T>, kFieldCount<T>, &FindFields<T>, kAppend<FieldTuple<T>>.data(),
+constexpr std::string_view NameInTrails() {
+  if constexpr (requires { T::kReleasedName; }) return T::kReleasedName;
+  return kTypeName<T>;
+}
+
+template <class T>
+inline constexpr Struct kStruct{kTypeName<T>,
+                                NameInTrails<T>(),
+                                kFieldCount<T>,
+                                &FindFields<T>,
+                                kAppend<FieldTuple<T>>.data(),
                                 PrintedNames<T>(static_cast<const FieldTuple<T>*>(nullptr))};
 
 template <class... A>

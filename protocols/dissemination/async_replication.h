@@ -16,8 +16,8 @@
 
 #include "protocols/clocks/version_vector.h"
 #include "protocols/convergence/anti_entropy.h"
+#include "protocols/convergence/peer_shuffle.h"
 #include "protocols/convergence/replica.h"
-#include "protocols/convergence/turn.h"
 #include "protocols/core/env.h"
 #include "protocols/core/pool.h"
 #include "protocols/machines/key_value.h"
@@ -58,7 +58,8 @@ struct Config {
 
   std::uint32_t Electorate() const { return convergence::ElectorateOf(*this); }
   // How long a healthy cluster may take to spread a write: the longest backoff, then repairs with each peer in turn.
-  core::Duration Patience() const { return tick * (max_backoff + repair_every * (2 * nodes + 4)); }
+  core::Duration RecoveryTimeout() const { return tick * (max_backoff + repair_every * (2 * nodes + 4)); }
+  core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
 
   template <class Draw>
   void Randomize(core::Duration round_trip, Draw&& draw) {

@@ -20,8 +20,8 @@
 #include "protocols/clocks/vector_clock.h"
 #include "protocols/clocks/version_vector.h"
 #include "protocols/convergence/causal_delivery.h"
+#include "protocols/convergence/peer_shuffle.h"
 #include "protocols/convergence/replica.h"
-#include "protocols/convergence/turn.h"
 #include "protocols/core/env.h"
 #include "protocols/core/pool.h"
 #include "protocols/machines/key_value.h"
@@ -63,7 +63,8 @@ struct Config {
   }
 
   std::uint32_t Electorate() const { return convergence::ElectorateOf(*this); }
-  core::Duration Patience() const { return pause.max * (2 * nodes + 4); }
+  core::Duration RecoveryTimeout() const { return pause.max * (2 * nodes + 4); }
+  core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
 
   template <class Draw>
   void Randomize(core::Duration round_trip, Draw&& draw) {
@@ -136,8 +137,8 @@ struct NodeOf {
   // Volatile.
   convergence::DataByDot<Machine> pending;  // arrived before their causes
   core::Map<NodeId, VectorClock> reached;   // the progress that each peer has reported
-  convergence::Turn turn;
-  convergence::Inquiries inquiries;
+  convergence::PeerShuffle turn;
+  convergence::OpenFetches inquiries;
   std::uint32_t records{};  // since the last checkpoint
 
   const Replica& replica() const { return local; }

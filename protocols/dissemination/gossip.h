@@ -15,8 +15,8 @@
 #include <variant>
 
 #include "protocols/convergence/anti_entropy.h"
+#include "protocols/convergence/peer_shuffle.h"
 #include "protocols/convergence/replica.h"
-#include "protocols/convergence/turn.h"
 #include "protocols/core/env.h"
 #include "protocols/machines/key_value.h"
 #include "protocols/machines/machine.h"
@@ -51,7 +51,8 @@ struct Config {
 
   std::uint32_t Electorate() const { return convergence::ElectorateOf(*this); }
   // How long a healthy cluster may take to spread a write: a few rounds of exchanges with each peer in turn.
-  core::Duration Patience() const { return pause.max * (2 * nodes + 4); }
+  core::Duration RecoveryTimeout() const { return pause.max * (2 * nodes + 4); }
+  core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
 
   template <class Draw>
   void Randomize(core::Duration round_trip, Draw&& draw) {
@@ -133,7 +134,7 @@ struct NodeOf {
     if (anti_entropy.Learn(from, m.update, env)) Spread(m.update, env);
     // The writer may be counting acknowledgements.
     if (from == m.update.dot.node && convergence::AcksOf(env.config()) > 1) {
-      env.Send(from, Ack{{}, false, convergence::Excerpt::Of(anti_entropy.context(), {})});
+      env.Send(from, Ack{{}, false, convergence::PartialContext::Of(anti_entropy.context(), {})});
     }
   }
 

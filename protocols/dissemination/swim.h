@@ -69,8 +69,8 @@ struct Node {
   // Volatile.
   std::vector<View> views;  // by node number; our own entry is our claim about ourselves
   Rumours rumours;
-  convergence::Turn probing;     // the order of probe targets
-  convergence::Turn exchanging;  // the order of table exchanges
+  convergence::PeerShuffle probing;     // the order of probe targets
+  convergence::PeerShuffle exchanging;  // the order of table exchanges
   std::optional<Probe> probe;
   std::uint64_t probes{};              // since this node started
   core::Map<NodeId, ProbeId> relayed;  // unanswered PingReqs, by requester
@@ -172,8 +172,8 @@ struct Node {
     relayed[from] = m.probe;
     env.Send(m.target, Ping{m.probe, from, NewsFor(m.target, env)});
     // so the Nack arrives in time (Lifeguard, LHA-Probe)
-    const core::Duration patience = env.config().probe_timeout * 4 / 5;
-    env.Arm({Alarm::kNack, from}, {patience, patience});
+    const core::Duration wait = env.config().probe_timeout * 4 / 5;
+    env.Arm({Alarm::kNack, from}, {wait, wait});
   }
   void TellSilence(NodeId origin, Env& env) {
     const auto at = relayed.find(origin);

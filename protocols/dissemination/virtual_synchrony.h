@@ -28,8 +28,8 @@
 #include "protocols/clocks/vector_clock.h"
 #include "protocols/clocks/version_vector.h"
 #include "protocols/convergence/causal_delivery.h"
+#include "protocols/convergence/peer_shuffle.h"
 #include "protocols/convergence/replica.h"
-#include "protocols/convergence/turn.h"
 #include "protocols/core/env.h"
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/membership.h"
@@ -94,13 +94,13 @@ struct NodeOf {
   // Durable, and changed only by Replay: `local.durable`, `kept` and `standing`.
   Replica local;
   convergence::DataByDot<Machine> kept;  // executed here in this view, and not yet known to be stable
-  Standing<Machine> standing;
+  ViewState<Machine> standing;
   // Volatile.
   convergence::DataByDot<Machine> pending;  // arrived before their causes
   core::Map<NodeId, VectorClock> reached;   // the progress that each peer has reported in this view
   Watch watch;
-  convergence::Turn turn;
-  convergence::Inquiries inquiries;
+  convergence::PeerShuffle turn;
+  convergence::OpenFetches inquiries;
   std::uint32_t records{};  // since the last checkpoint
   std::optional<Change<Machine>> change;
   std::optional<Outside> outside;

@@ -50,7 +50,7 @@ struct RaftConfig {
     return heartbeat > longest ? "heartbeat times election_heartbeats: want at most 1h" : "";
   }
   core::Duration ElectionTimeout() const { return heartbeat * election_heartbeats; }
-  core::Duration Patience() const { return 2 * (ElectionTimeout() + heartbeat); }
+  core::Duration RecoveryTimeout() const { return 2 * (ElectionTimeout() + heartbeat); }
   std::uint32_t Electorate() const { return std::min(least_voters.value_or(nodes), nodes); }
   static facts::Promise Promises() { return facts::Promise::kLinearizability; }
 };

@@ -18,7 +18,7 @@ struct Config {
   core::Between pause{std::chrono::milliseconds(20), std::chrono::milliseconds(40)};
 
   // The parameters that a scenario may set under cluster.config, how a swarm draws them, and the protocol's recovery
-  // timeout (Patience).
+  // timeout (RecoveryTimeout).
   template <class F>
   static void ForEachParameter(F&& f) {
     f("pause", &Config::pause, "from telling one node to telling the next");
@@ -28,7 +28,7 @@ struct Config {
     pause.min = round_trip + std::chrono::milliseconds(1 + draw(20));
     pause.max = 2 * pause.min;
   }
-  core::Duration Patience() const { return pause.max * (2 * nodes + 4); }
+  core::Duration RecoveryTimeout() const { return pause.max * (2 * nodes + 4); }
 };
 
 struct Told {  // from node to node

@@ -42,8 +42,8 @@ struct Config {
     certificate = static_cast<std::uint32_t>(1 + draw(8000));
   }
   const char* WhyInvalid() const { return initial_rtt > std::chrono::minutes(1) ? "initial_rtt: at most 1m" : ""; }
-  core::Duration Patience() const { return 40 * initial_rtt; }
-  core::Needs Needs() const { return {.drift = {}, .clients = {}, .request = Patience()}; }
+  core::Duration RecoveryTimeout() const { return 40 * initial_rtt; }
+  core::Needs Needs() const { return {.drift = {}, .clients = {}, .request = RecoveryTimeout()}; }
   std::uint32_t Unreplicated() const { return nodes; }
 };
 
@@ -117,7 +117,7 @@ struct Connection {
     ngtcp2_settings_default(&settings);
     settings.initial_ts = Now();
     settings.initial_rtt = static_cast<ngtcp2_duration>(config.initial_rtt.count());
-    settings.handshake_timeout = static_cast<ngtcp2_duration>(config.Patience().count());
+    settings.handshake_timeout = static_cast<ngtcp2_duration>(config.RecoveryTimeout().count());
     settings.cc_algo = static_cast<ngtcp2_cc_algo>(config.congestion);
     settings.rand_ctx.native_handle = this;
     ngtcp2_transport_params params;

@@ -38,7 +38,7 @@ struct Config {
 
   static void ForEachParameter(auto&& f) { f("pause", &Config::pause, "from one ping to the next"); }
   void Randomize(core::Duration round_trip, auto&& draw) { pause = round_trip * (10 + draw(10)); }
-  core::Duration Patience() const { return pause; }
+  core::Duration RecoveryTimeout() const { return pause; }
 };
 
 struct Ping {

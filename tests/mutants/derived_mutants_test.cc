@@ -61,7 +61,7 @@ const std::map<std::string, Excuse> kHarmless = {
     {"early CatchUp", {"a question, which promises nothing"}},
     {"early ReadIndex", {"a question, which promises nothing"}},
     {"early Sync", {"a question, which promises nothing"}},
-    {"early Opinion", {"that no leader is heard is no promise, and what it calls chosen a majority has on disk"}},
+    {"early SuspectReply", {"that no leader is heard is no promise, and what it calls chosen a majority has on disk"}},
     {"early Nack", {"names a ballot to stay above, and anybody may go above any ballot"}},
     {"early TimeoutNow",
      {"a node may campaign at any time, and the term was on the leader's disk before it was elected"}},

@@ -18,7 +18,7 @@ struct Config {
 
   static void ForEachParameter(auto&& f) { f("pause", &Config::pause, "from one message to the next"); }
   void Randomize(core::Duration /*round_trip*/, auto&& /*draw*/) {}
-  core::Duration Patience() const { return 100 * pause; }
+  core::Duration RecoveryTimeout() const { return 100 * pause; }
 };
 
 struct Said {

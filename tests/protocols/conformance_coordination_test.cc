@@ -32,7 +32,7 @@ Experiment<Node> Coordinating(std::uint32_t members, typename Node::Config confi
   if constexpr (requires { config.snapshot_every; }) config.snapshot_every = 20;
   if constexpr (requires { config.Electorate(); }) plan.electorate = config.Electorate();
   plan.unreplicated = config.Unreplicated();
-  plan.settle_needed = config.Patience() + plan.workload.timeout;
+  plan.settle_needed = config.RecoveryTimeout() + plan.workload.timeout;
   return {std::make_shared<sim::Plan>(plan), config, sim::Shape{members, members}};
 }
 

@@ -24,7 +24,7 @@ struct Config {
   static void ForEachParameter(F&& f) {
     f("timeout", &Config::timeout, "after which an undecided transaction is aborted");
   }
-  core::Duration Patience() const { return timeout; }
+  core::Duration RecoveryTimeout() const { return timeout; }
 };
 
 // Only as much of two-phase commit as clients can observe: one transaction at a time, and every participant votes yes.

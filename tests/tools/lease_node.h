@@ -53,7 +53,7 @@ struct Config {
     f("lease", &Config::lease, "how long a holder may believe that it is one");
     f("guard", &Config::guard, "how much longer the others believe it");
   }
-  core::Duration Patience() const { return {}; }  // no recovery timeout: there are no clients
+  core::Duration RecoveryTimeout() const { return {}; }  // no recovery timeout: there are no clients
 };
 
 struct Ask {

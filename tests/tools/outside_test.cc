@@ -24,7 +24,7 @@ struct Config {
   static void ForEachParameter(F&& f) {
     f("reads", &Config::reads, "what its handlers look at");
   }
-  core::Duration Patience() const { return std::chrono::seconds(1); }
+  core::Duration RecoveryTimeout() const { return std::chrono::seconds(1); }
 };
 
 // Sends a number to its neighbour every 10 ms. The number is 7 unless the node reads from outside the run.

@@ -3,7 +3,12 @@
 #include <variant>
 
 #include "gtest/gtest.h"
+#include "protocols/consensus/multi_paxos.h"
+#include "protocols/consensus/zab.h"
+#include "protocols/convergence/excerpt.h"
+#include "protocols/convergence/turn.h"
 #include "protocols/core/env.h"
+#include "protocols/dissemination/virtual_synchrony.h"
 #include "scenarios/reduce.h"
 #include "scenarios/sketch.h"
 #include "sim/agenda.h"
@@ -11,6 +16,7 @@
 #include "sim/line.h"
 #include "sim/liveness.h"
 #include "sim/meter.h"
+#include "tools/bind.h"
 #include "tools/commands/difference.h"
 #include "tools/commands/surroundings.h"
 #include "tools/experiments/corpus.h"
@@ -34,6 +40,8 @@ constexpr bool kExist = true;
 static_assert(kAreClasses<core::Surroundings, sim::Agenda, sim::Anchors::Happening, sim::Line>);
 static_assert(kExist<&scenarios::Sketch, &scenarios::Variation, &sim::Agenda::Foresee, &sim::Liveness::Contented,
                      &sim::Meter::Contented, &tools::SeedElsewhere, &tools::Ways, &tools::Weigh>);
+static_assert(kAreClasses<convergence::Excerpt, convergence::Turn, convergence::Inquiries, multi_paxos::Doubting,
+                          multi_paxos::Opinion, zab::Opinion, virtual_synchrony::Standing<machines::KeyValue>>);
 // Another alternative would break an exhaustive std::visit.
 static_assert(std::variant_size_v<tools::Invocation> == 11);
 
@@ -41,6 +49,34 @@ TEST(ReleasedNames, AnAnchorIsParsedAndPrinted) {
   const absl::StatusOr<sim::Anchor> anchor = sim::ParseAnchor("LeaderElected n1 #2");
   ASSERT_TRUE(anchor.ok());
   EXPECT_EQ(sim::FormatAnchor(*anchor), "LeaderElected n1 #2");
+}
+
+TEST(ReleasedNames, TrailsKeepTheOldNameOfAType) {
+  EXPECT_EQ(core::Text(convergence::PeerShuffle{7, 2}), "PeerShuffle{7 2}");
+  const core::WithoutFieldNames as_in_trails;
+  EXPECT_EQ(core::Text(convergence::PeerShuffle{7, 2}), "Turn{7 2}");
+}
+
+TEST(ReleasedNames, ATriggerFindsAMessageByItsOldName) {
+  const auto& names = core::kTypeNames<multi_paxos::Node::Message>;
+  const auto* const found = sim::FindTriggerName(*sim::ParseTrigger("Opinion n0->n1"), names);
+  ASSERT_NE(found, names.end());
+  EXPECT_EQ(*found, "SuspectReply");
+  const std::vector<std::string> own{"SuspectReply", "Opinion"};
+  EXPECT_EQ(*sim::FindTriggerName(*sim::ParseTrigger("Opinion"), own), "Opinion");
+}
+
+TEST(ReleasedNames, ADerivedConfigOverridesTheRecoveryTimeoutUnderEitherName) {
+  struct Old : zab::Config {
+    core::Duration Patience() const { return 7 * tick; }
+  };
+  struct New : zab::Config {
+    core::Duration RecoveryTimeout() const { return 9 * tick; }
+  };
+  const zab::Config config;
+  EXPECT_EQ(tools::internal::RecoveryTimeoutOf(config), config.Patience());
+  EXPECT_EQ(tools::internal::RecoveryTimeoutOf(Old{}), 7 * config.tick);
+  EXPECT_EQ(tools::internal::RecoveryTimeoutOf(New{}), 9 * config.tick);
 }
 
 TEST(ReleasedNames, ParseArgumentsReturnsTheOptionsOfTheCommand) {

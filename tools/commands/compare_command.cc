@@ -494,7 +494,7 @@ void DescribeCompare(Command& command) {
       " list consistencies`. If there are collectors, their spans are counted.\n"
       "A swarm draws each seed's cluster once; every protocol draws its own parameters to suit it.\n"
       "Unavailable is the time in the storm between commits or replies while a request is pending. Only gaps\n"
-      "longer than the protocol's recovery timeout (its patience) count.\n"
+      "longer than the protocol's recovery timeout count.\n"
       "Healing is the time from the end of the storm until a new request is committed, and until the whole core\n"
       "has applied it.\n"
       "A commit is one entry, counted once per cluster. Messages and bytes are those between its nodes.\n"

@@ -79,7 +79,9 @@ std::string WhyNotPlayedBy(const Protocol& protocol, const scenarios::LoadedScen
       const OrderProblem problem = CheckOrder(protocol, known, scenario.plan, fault.kind, fault.targets, fault.params);
       if (!problem.field.empty()) return problem.text;
     }
-    if (!fault.when || Knows(known.facts, fault.when->what) || Knows(known.messages, fault.when->what)) continue;
+    if (!fault.when || Knows(known.facts, fault.when->what) ||
+        sim::FindTriggerName(*fault.when, known.messages) != known.messages.end())
+      continue;
     return "no " + fault.when->what + " ever happens in it";
   }
   return "";

@@ -94,8 +94,10 @@ void CheckTriggers(NameCheck& check, const std::string& list, const Faults& faul
   for (std::size_t i = 0; i < faults.size(); ++i) {
     if (!faults[i].when) continue;
     const bool message = faults[i].when->from.has_value();
+    const std::vector<std::string>& names = message ? known.messages : all;
+    if (sim::FindTriggerName(*faults[i].when, names) != names.end()) continue;
     check.Check(list + "[" + std::to_string(i) + "].when", message ? "message" : "fact or message",
-                faults[i].when->what, message ? known.messages : all);
+                faults[i].when->what, names);
   }
 }
 
@@ -271,15 +273,15 @@ std::shared_ptr<const collector::Traffic> MakeTraffic(const scenarios::TracesPla
 // timeout plus the longest silence of a client or exporter.
 void ResolveSettle(const Protocol& protocol, scenarios::LoadedScenario& scenario) {
   if (scenario.settle_timeouts == 0) return;
-  core::Duration patience = protocol.patience(scenario.plan);
+  core::Duration recovery_timeout = protocol.patience(scenario.plan);
   if (scenario.traces) {
     const collector::ExporterConfig exporter = ExporterOf(scenario.traces->exporter);
-    patience += exporter.schedule_delay + collector::AskAgain(exporter);
-    if (scenario.traces->topology) patience += TimeToDrain(*scenario.traces->topology);
+    recovery_timeout += exporter.schedule_delay + collector::AskAgain(exporter);
+    if (scenario.traces->topology) recovery_timeout += TimeToDrain(*scenario.traces->topology);
   } else {
-    patience += scenario.plan.workload.timeout + scenario.plan.workload.think.max;
+    recovery_timeout += scenario.plan.workload.timeout + scenario.plan.workload.think.max;
   }
-  scenario.plan.settle = std::min<core::Duration>(scenario.settle_timeouts * patience, std::chrono::hours(1));
+  scenario.plan.settle = std::min<core::Duration>(scenario.settle_timeouts * recovery_timeout, std::chrono::hours(1));
 }
 
 // A fault's victims may include applications, whose number follows from the traces.

@@ -101,8 +101,12 @@ void Write(const sim::SpanCounts& spans, Writer& out) {
 void Write(const Lapses& lapses, Writer& out) {
   out.Key("unavailable");
   out.BeginObject();
-  out.Time("least_patience_ns", lapses.least_patience.value_or(core::Duration{}));
-  out.Time("most_patience_ns", lapses.most_patience.value_or(core::Duration{}));
+  const core::Duration least = lapses.least_patience.value_or(core::Duration{});
+  const core::Duration most = lapses.most_patience.value_or(core::Duration{});
+  out.Time("least_recovery_timeout_ns", least);
+  out.Time("most_recovery_timeout_ns", most);
+  out.Time("least_patience_ns", least);  // the released names
+  out.Time("most_patience_ns", most);
   out.Time("storm_ns", lapses.storm);
   out.Time("total_ns", lapses.unavailable);
   out.Time("longest_ns", lapses.longest);

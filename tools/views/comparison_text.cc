@@ -305,7 +305,7 @@ void AddSpans(const Comparison& comparison, Rows& rows) {
   add("  in flight at the end", [](const sim::SpanCounts& spans) { return spans.in_flight; });
 }
 
-Field Patience(const Lapses& lapses) {
+Field RecoveryTimeout(const Lapses& lapses) {
   if (!lapses.least_patience) return {"-", "", Tone::kPlain};
   if (lapses.least_patience == lapses.most_patience) return FieldOf(*lapses.least_patience);
   return {"", Milliseconds(*lapses.least_patience) + " to " + Milliseconds(*lapses.most_patience), Tone::kPlain};
@@ -313,8 +313,9 @@ Field Patience(const Lapses& lapses) {
 
 void AddLapses(Rows& rows) {
   rows.Heading(
-      "unavailable: no commit or reply for longer than the protocol's timeout (patience) while a request is pending");
-  rows.Add("  patience", [](const ProtocolResult& standing) { return Patience(standing.measures.lapses); });
+      "unavailable: no commit or reply for longer than the protocol's recovery timeout while a request is pending");
+  rows.Add("  recovery timeout",
+           [](const ProtocolResult& standing) { return RecoveryTimeout(standing.measures.lapses); });
   rows.Add("  of the storm", [](const ProtocolResult& standing) {
     const Lapses& lapses = standing.measures.lapses;
     if (Microseconds(lapses.storm) == 0) return Field{"-", "", Tone::kPlain};

@@ -23,7 +23,7 @@ std::string Arrow(std::uint64_t from, std::uint64_t to, const char* one, const c
 }
 
 // Classifies a part by how often the violation occurs without it: never, less often, or as often.
-std::string_view WorthOf(const Counterfactual& part, const Counterfactuals& ablation) {
+std::string_view AblationLabel(const Counterfactual& part, const Counterfactuals& ablation) {
   constexpr std::uint32_t kFew = 3;  // with fewer violations, zero is often chance
   if (part.without == 0 && ablation.with_all < kFew) return "too rare to tell";
   if (part.without == 0) return "necessary";
@@ -100,7 +100,7 @@ std::string CauseText(const scenarios::SeedFile& file, const Counterfactuals& ab
   for (const Counterfactual& part : ablation.parts) {
     std::string line = "  " + scenarios::DescribePart(file, part.part, part.place);
     line.resize(std::max<std::size_t>(line.size(), 40), ' ');
-    text += line + "  " + std::string(WorthOf(part, ablation)) + " (violated by " + std::to_string(part.without) +
+    text += line + "  " + std::string(AblationLabel(part, ablation)) + " (violated by " + std::to_string(part.without) +
             " of " + std::to_string(ablation.seeds) + " seeds without it, " + std::to_string(ablation.with_all) +
             " with it)\n";
   }
@@ -137,7 +137,8 @@ std::string ShrinkJson(const ShrinkOutcome& outcome, const std::string& file, co
   for (const Counterfactual& part : ablation.parts) {
     out.BeginObject();
     out.Text("part", scenarios::DescribePart(outcome.last.file, part.part, part.place));
-    out.Text("worth", WorthOf(part, ablation));
+    out.Text("ablation", AblationLabel(part, ablation));
+    out.Text("worth", AblationLabel(part, ablation));  // the released name
     out.Whole("violated_without", part.without);
     out.EndObject();
   }

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "protocols/core/facts.h"
 #include "protocols/core/types.h"
@@ -82,7 +83,8 @@ struct Config {
   facts::Promise Promises() const { return facts::Promise::kLinearizability; }
 
   // The recovery timeout: how long a healthy cluster may take to resume work. One election.
-  core::Duration Patience() const { return election_timeout.max; }
+  core::Duration RecoveryTimeout() const { return election_timeout.max; }
+  core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
 
   // How long, on the leader's clock, no other node gets a promise from a majority that has heard from the leader.
   // Allows for fast clocks on the acceptors and a slow clock on the leader.
@@ -112,11 +114,12 @@ struct Config {
 // --- leader election --------------------------------------------------------------------
 
 // The leader probe: asks whether the receiver still hears from a leader. A node campaigns only if a majority replies
-// (Opinion) that it does not, so one node's timeout disrupts nothing.
+// (SuspectReply) that it does not, so one node's timeout disrupts nothing.
 struct Suspect {
   Ballot promised;  // the sender's promised ballot
 };
-struct Opinion {
+struct SuspectReply {
+  static constexpr std::string_view kReleasedName = "Opinion";
   Ballot asked;  // echoes Suspect
   bool agrees{};
   Ballot promised;
@@ -164,5 +167,7 @@ struct CatchUp {
   Index snapshot;          // the index of the snapshot being received; 0: none
   std::uint64_t offset{};  // the number of its pieces received so far
 };
+
+using Opinion = SuspectReply;  // the released name
 
 }  // namespace multi_paxos

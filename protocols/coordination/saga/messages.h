@@ -47,7 +47,7 @@ struct Config {
   std::uint32_t Unreplicated() const { return nodes; }
   // All steps forward, and all back with a second attempt each.
   core::Duration Saga() const { return coordination::Times(3 * Steps(), retry); }
-  core::Duration Patience() const { return Saga() + coordination::Times(attempts, retry); }
+  core::Duration RecoveryTimeout() const { return Saga() + coordination::Times(attempts, retry); }
   core::Needs Needs() const { return {.drift = {}, .clients = {}, .request = Saga() / 3}; }
   template <class F>
   void ForEachSilentFact(F&& f) const {

@@ -79,9 +79,10 @@ struct Config {
 
   // How long a healthy cluster may take until all views are right: each member probes all others in turn, waits out a
   // suspicion, and exchanges tables with all.
-  core::Duration Patience() const {
+  core::Duration RecoveryTimeout() const {
     return LongestSuspicion() + (probe_interval.max + PushPullInterval().max) * (2 * nodes + 4);
   }
+  core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
 
   // --- suspicion (Lifeguard, LHA-Suspicion) -----------------------------------------------------------------
 

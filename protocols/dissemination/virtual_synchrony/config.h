@@ -44,7 +44,8 @@ struct Config {
     return std::min(of_views, convergence::ElectorateOf(*this));
   }
   // Time to detect a silent member, for another coordinator to take over, and for an excluded node to ask to rejoin.
-  core::Duration Patience() const { return pause.max * (2 * nodes + 4 * silence + 8); }
+  core::Duration RecoveryTimeout() const { return pause.max * (2 * nodes + 4 * silence + 8); }
+  core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
 
   template <class Draw>
   void Randomize(core::Duration round_trip, Draw&& draw) {

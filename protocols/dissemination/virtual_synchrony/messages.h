@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string_view>
 #include <variant>
 
 #include "protocols/clocks/vector_clock.h"
@@ -149,7 +150,8 @@ struct Joined {
 
 // A node's view state: its place in the chain of views, and its promise and vote as an acceptor.
 template <machines::Convergent M>
-struct Standing {
+struct ViewState {
+  static constexpr std::string_view kReleasedName = "Standing";
   Successor<M> current;                       // installed last; keeps its data until all members install it
   std::optional<convergence::Store<M>> base;  // the view's initial state, until all new members have it
   Index stopped;
@@ -162,11 +164,14 @@ struct Checkpoint {
   static constexpr bool kCheckpoint = true;
   convergence::Durable<M> durable;
   convergence::DataByDot<M> kept;
-  Standing<M> standing;
+  ViewState<M> standing;
 };
 
 template <machines::Convergent M>
 using Records =
     std::variant<Written<M>, Executed<M>, Stable, Promised, Voted<M>, Stopped, Installed<M>, Joined<M>, Checkpoint<M>>;
+
+template <machines::Convergent M>
+using Standing = ViewState<M>;  // the released name
 
 }  // namespace virtual_synchrony

@@ -51,7 +51,7 @@ sim::Plan Storm(const ntp::Config& config) {
                  {"clock_strobe", {}, often, briefly, {"any"}, {}},
                  {"clock_bound_violated", {}, often, sim::Latency::Uniform(300ms, 3000ms), {"minority"}, {}}};
   plan.storm = 10s;
-  plan.settle = 2 * config.Patience() + 5s;
+  plan.settle = 2 * config.RecoveryTimeout() + 5s;
   plan.core = sim::Core::kQuorum;
   plan.electorate = config.Electorate();
   return plan;

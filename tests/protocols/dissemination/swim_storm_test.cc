@@ -50,7 +50,7 @@ sim::Plan Storm(const swim::Config& config) {
                  {"clock_drift", {}, often, sim::Latency::Uniform(100ms, 500ms), {"any"}, {}},
                  {"clock_step", {}, often, sim::Latency::Uniform(100ms, 500ms), {"any"}, {}}};
   plan.storm = 10s;
-  plan.settle = 2 * config.Patience() + 5s;
+  plan.settle = 2 * config.RecoveryTimeout() + 5s;
   plan.core = sim::Core::kQuorum;
   plan.electorate = config.Electorate();
   return plan;

@@ -1,4 +1,4 @@
-#include "protocols/convergence/turn.h"
+#include "protocols/convergence/peer_shuffle.h"
 
 #include <gtest/gtest.h>
 
@@ -7,10 +7,10 @@
 #include <set>
 #include <vector>
 
-namespace turn_test {
+namespace peer_shuffle_test {
 namespace {
 
-TEST(Turn, EveryOrderIsOneToOne) {
+TEST(PeerShuffle, EveryOrderIsOneToOne) {
   for (std::uint32_t size = 1; size < 70; ++size) {
     for (std::uint64_t order = 0; order < 20; ++order) {
       std::set<std::uint32_t> met;
@@ -21,7 +21,7 @@ TEST(Turn, EveryOrderIsOneToOne) {
   }
 }
 
-TEST(Turn, OrdersAreAlike) {
+TEST(PeerShuffle, OrdersAreAlike) {
   std::map<std::vector<std::uint32_t>, int> seen;
   constexpr int kOrders = 24'000;
   for (std::uint64_t order = 0; order < kOrders; ++order) {
@@ -35,4 +35,4 @@ TEST(Turn, OrdersAreAlike) {
 }
 
 }  // namespace
-}  // namespace turn_test
+}  // namespace peer_shuffle_test

@@ -1,4 +1,4 @@
-#include "protocols/convergence/excerpt.h"
+#include "protocols/convergence/partial_context.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
@@ -7,13 +7,13 @@
 #include <optional>
 #include <set>
 
-namespace excerpt_test {
+namespace partial_context_test {
 namespace {
 
 using clocks::CausalContext;
 using clocks::Dot;
 using convergence::DigestOf;
-using convergence::Excerpt;
+using convergence::PartialContext;
 using convergence::Range;
 
 constexpr std::uint32_t kNodes = 40;
@@ -70,18 +70,18 @@ RC_GTEST_PROP(Digests, DifferExactlyWhereTheContextsDo, ()) {
   RC_TAG(expected.size() > 3 ? std::string("many") : std::to_string(expected.size()));
 }
 
-RC_GTEST_PROP(Excerpt, SaysAllToOneWhoKnowsTheSameOfOthers, ()) {
+RC_GTEST_PROP(PartialContext, SaysAllToOneWhoKnowsTheSameOfOthers, ()) {
   const CausalContext own = AnyContext(), theirs = WithSomeMore(own);
-  const Excerpt excerpt = Excerpt::Of(theirs, Differing(own, theirs));
-  RC_ASSERT(excerpt.CompletedBy(own) == std::optional(theirs));
+  const PartialContext partial = PartialContext::Of(theirs, Differing(own, theirs));
+  RC_ASSERT(partial.CompletedBy(own) == std::optional(theirs));
 }
 
-RC_GTEST_PROP(Excerpt, SaysNothingToAnybodyElse, ()) {
+RC_GTEST_PROP(PartialContext, SaysNothingToAnybodyElse, ()) {
   const CausalContext theirs = AnyContext();
   core::List<Range> ranges;
   for (int left = *rc::gen::inRange(1, 5); left > 0; --left) ranges.push_back({0, *rc::gen::inRange(0u, kNodes)});
   const CausalContext own = AnyContext();
-  const auto completed = Excerpt::Of(theirs, ranges).CompletedBy(own);
+  const auto completed = PartialContext::Of(theirs, ranges).CompletedBy(own);
   bool same = true;
   const auto look = [&](const Dot& dot) {
     same =
@@ -93,11 +93,11 @@ RC_GTEST_PROP(Excerpt, SaysNothingToAnybodyElse, ()) {
   if (same) RC_ASSERT(*completed == theirs);
 }
 
-TEST(Excerpt, OfAllNeedsNobodyElse) {
+TEST(PartialContext, OfAllNeedsNobodyElse) {
   CausalContext context;
   context.Add({core::NodeId{3}, 1});
-  EXPECT_EQ(Excerpt::Of(context, {}).CompletedBy({}), std::optional(context));
+  EXPECT_EQ(PartialContext::Of(context, {}).CompletedBy({}), std::optional(context));
 }
 
 }  // namespace
-}  // namespace excerpt_test
+}  // namespace partial_context_test

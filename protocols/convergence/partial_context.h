@@ -1,18 +1,19 @@
-// Excerpt: a partial context, for a peer whose context agrees with ours on most nodes. It has the full entries of some
-// nodes, and one digest of all other entries, which the receiver compares with its own.
+// PartialContext: a short causal context, for a peer whose context agrees with ours on most nodes. It has the full
+// entries of some nodes, and one digest of all other entries, which the receiver compares with its own.
 //
 // Two peers find the nodes on which they differ by descending a Merkle tree. The nodes are the leaves, in order, four
 // to a branch. Subtrees with equal digests are skipped (Merkle, "A digital signature based on a conventional encryption
 // function", 1987; DeCandia et al., "Dynamo", 2007, §4.7). Contexts of ten thousand entries that differ in one take
 // seven steps of a few digests each.
 //
-// An excerpt is usable only while the digest of the other entries matches. A partial context alone could mark an update
+// It is usable only while the digest of the other entries matches. The partial context alone could mark an update
 // as known while omitting the update that replaced it.
 #pragma once
 
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <string_view>
 #include <utility>
 
 #include "protocols/clocks/version_vector.h"
@@ -68,18 +69,19 @@ inline RangeDigest DigestOf(const CausalContext& context, const Range& range) {
   return {range, digest.Finished()};
 }
 
-struct Excerpt {
+struct PartialContext {
+  static constexpr std::string_view kReleasedName = "Excerpt";
   core::List<Range> ranges;  // the nodes with full entries; empty: all nodes
   CausalContext told;        // the entries of these nodes
   core::Fingerprint others;  // the digest of all other entries
 
-  static Excerpt Of(const CausalContext& context, core::List<Range> ranges) {
+  static PartialContext Of(const CausalContext& context, core::List<Range> ranges) {
     if (ranges.empty()) return {{}, context, {}};
-    Excerpt excerpt{std::move(ranges), {}, {}};
-    auto [told, others] = excerpt.Divide(context);
-    excerpt.told = std::move(told);
-    excerpt.others = core::FingerprintOf(others);
-    return excerpt;
+    PartialContext partial{std::move(ranges), {}, {}};
+    auto [told, others] = partial.Divide(context);
+    partial.told = std::move(told);
+    partial.others = core::FingerprintOf(others);
+    return partial;
   }
 
   // The sender's full context, rebuilt from the receiver's `own`. None: the two differ outside `ranges`.
@@ -104,5 +106,7 @@ struct Excerpt {
     return parts;
   }
 };
+
+using Excerpt = PartialContext;  // the released name
 
 }  // namespace convergence

@@ -1,4 +1,4 @@
-// Turn: a peer shuffle. A node visits all other nodes round-robin, in a new random order each round. With independent
+// PeerShuffle: a node visits all other nodes round-robin, in a new random order each round. With independent
 // random choices, a peer could be missed for a long time (memberlist 8c0d992; Das, Gupta & Motivala, "SWIM", 2002,
 // §4.3).
 //
@@ -10,6 +10,7 @@
 #include <bit>
 #include <cstdint>
 #include <limits>
+#include <string_view>
 #include <utility>
 
 #include "protocols/core/fingerprint.h"
@@ -47,7 +48,8 @@ inline std::uint32_t Shuffled(std::uint32_t place, std::uint32_t size, std::uint
   return static_cast<std::uint32_t>(at);
 }
 
-struct Turn {
+struct PeerShuffle {
+  static constexpr std::string_view kReleasedName = "Turn";
   std::uint64_t order{};
   std::uint32_t place{};  // of the next peer; 0: a new round begins
 
@@ -61,5 +63,7 @@ struct Turn {
     return OtherNode(next, env);
   }
 };
+
+using Turn = PeerShuffle;  // the released name
 
 }  // namespace convergence
