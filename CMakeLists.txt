@@ -63,6 +63,7 @@ if(FAULTLINE_PROFILE)
   add_compile_options(-fprofile-prefix-path=${PROJECT_BINARY_DIR})
 endif()
 include_directories(${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
+add_compile_definitions(FAULTLINE_EXACT_INCLUDES)  # see protocols/core/facts.h
 
 if(NOT PROJECT_IS_TOP_LEVEL)
   set(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL ON)  # the parent project must link our dependencies too

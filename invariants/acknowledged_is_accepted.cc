@@ -9,6 +9,7 @@
 #include "invariants/by_index.h"
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
+#include "protocols/core/paxos_facts.h"
 #include "protocols/core/text.h"
 
 namespace invariants::acknowledged_is_accepted {

@@ -3,6 +3,7 @@
 //
 // The check uses global knowledge: a leader counts replies, but the invariant counts disks.
 #include "invariants/invariant.h"
+#include "protocols/core/paxos_facts.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
 

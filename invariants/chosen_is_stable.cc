@@ -3,6 +3,7 @@
 // A choice may be announced late, so the invariant also keeps the highest proposal of each slot.
 #include "invariants/by_index.h"
 #include "invariants/invariant.h"
+#include "protocols/core/paxos_facts.h"
 #include "protocols/core/text.h"
 
 namespace invariants::chosen_is_stable {

@@ -2,6 +2,7 @@
 // also counts as announcing the chosen value.
 #include "invariants/by_index.h"
 #include "invariants/invariant.h"
+#include "protocols/core/paxos_facts.h"
 #include "protocols/core/text.h"
 
 namespace invariants::chosen_once {

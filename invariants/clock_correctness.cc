@@ -5,6 +5,7 @@
 // the answer (clock_view.h). The check considers all eight answers that the node may use, whichever it did use.
 #include "invariants/clock_view.h"
 #include "invariants/invariant.h"
+#include "protocols/core/clock_facts.h"
 #include "protocols/core/text.h"
 
 namespace invariants::clock_correctness {

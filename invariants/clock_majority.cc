@@ -4,6 +4,7 @@
 // A majority of the responding servers is not enough, because a few liars may be the only ones to respond.
 #include "invariants/clock_view.h"
 #include "invariants/invariant.h"
+#include "protocols/core/clock_facts.h"
 #include "protocols/core/text.h"
 
 namespace invariants::clock_majority {

@@ -9,6 +9,7 @@
 
 #include "invariants/clock_view.h"
 #include "invariants/invariant.h"
+#include "protocols/core/clock_facts.h"
 #include "protocols/core/params.h"
 #include "protocols/core/text.h"
 

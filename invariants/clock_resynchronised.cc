@@ -4,6 +4,7 @@
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "invariants/node_set.h"
+#include "protocols/core/clock_facts.h"
 #include "protocols/core/quorum.h"
 #include "protocols/core/text.h"
 

@@ -7,6 +7,7 @@
 
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
+#include "protocols/core/clock_facts.h"
 #include "protocols/core/text.h"
 
 namespace invariants::clock_slew {

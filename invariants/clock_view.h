@@ -15,6 +15,7 @@
 
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
+#include "protocols/core/clock_facts.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/quorum.h"

@@ -2,6 +2,7 @@
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
+#include "protocols/core/zab_facts.h"
 
 namespace invariants::global_primary_order {
 namespace {

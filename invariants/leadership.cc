@@ -6,6 +6,7 @@
 #include "invariants/invariant.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
+#include "protocols/core/zab_facts.h"
 
 namespace invariants::leadership {
 namespace {

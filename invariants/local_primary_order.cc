@@ -11,6 +11,7 @@
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
+#include "protocols/core/zab_facts.h"
 
 namespace invariants::local_primary_order {
 namespace {

@@ -96,14 +96,13 @@ class LogViews {
   // Two logs may hold different memberships at one index until one is committed. A node that was disconnected may
   // announce the other membership much later.
   void Observe(core::NodeId node, const facts::MembershipAdopted& f);
-  void Observe(core::NodeId node, const facts::ValueProposed& f) { slots_.Observe(node, f); }
-  void Observe(core::NodeId node, const facts::ValueAccepted& f) { slots_.Observe(node, f); }
-  void Observe(core::NodeId node, const facts::ValueRecovered& f) { slots_.Observe(node, f); }
   void Observe(core::NodeId node, const facts::CollectorStarted& f);
   template <class F>
   void Observe([[maybe_unused]] core::NodeId node, [[maybe_unused]] const F& f) {
     if constexpr (core::AlternativeOf<F, LedgerFact>) {
       if (ledger_.get() != nullptr) EnterInLedger(node, f);
+    } else if constexpr (requires { slots_.Observe(node, f); }) {
+      slots_.Observe(node, f);
     }
   }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "protocols/core/facts.h"
+#include "protocols/core/member_facts.h"
 #include "protocols/core/text.h"
 
 namespace invariants {

@@ -3,6 +3,7 @@
 //
 // An acceptance may be announced before its proposal, so the first announcement of either kind fixes the value.
 #include "invariants/invariant.h"
+#include "protocols/core/paxos_facts.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
 

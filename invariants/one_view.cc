@@ -8,6 +8,7 @@
 
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
+#include "protocols/core/member_facts.h"
 #include "protocols/core/text.h"
 
 namespace invariants::one_view {

@@ -4,6 +4,7 @@
 
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
+#include "protocols/core/paxos_facts.h"
 #include "protocols/core/text.h"
 
 namespace invariants::promises_kept {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <algorithm>
+#include <concepts>
 #include <cstdint>
 #include <utility>
 
@@ -14,6 +15,13 @@
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/membership.h"
 #include "protocols/core/pool.h"
+
+// Only declared, because every invariant includes this header. paxos_facts.h defines them.
+namespace facts {
+struct ValueProposed;
+struct ValueAccepted;
+struct ValueRecovered;
+}  // namespace facts
 
 namespace invariants {
 
@@ -30,10 +38,17 @@ struct NamedValue {
 // All invariants share one instance.
 class SlotViews {
  public:
-  void Observe(core::NodeId node, const facts::ValueProposed& f) { Name(node, f).proposed = true; }
-  void Observe(core::NodeId node, const facts::ValueAccepted& f) { Name(node, f).voters.Insert(node); }
+  template <std::same_as<facts::ValueProposed> F>
+  void Observe(core::NodeId node, const F& f) {
+    Name(node, f).proposed = true;
+  }
+  template <std::same_as<facts::ValueAccepted> F>
+  void Observe(core::NodeId node, const F& f) {
+    Name(node, f).voters.Insert(node);
+  }
   // The node may have crashed after the acceptance reached its disk, but before announcing it.
-  void Observe(core::NodeId node, const facts::ValueRecovered& f) {
+  template <std::same_as<facts::ValueRecovered> F>
+  void Observe(core::NodeId node, const F& f) {
     if (f.ballot > core::Epoch{}) Name(node, f).voters.Insert(node);
   }
   // The first announcement of a slot's membership is trusted. configuration-agreement checks that all nodes agree on

@@ -12,6 +12,7 @@
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "invariants/member_view.h"
+#include "protocols/core/member_facts.h"
 #include "protocols/core/pool.h"
 
 namespace invariants::swim_accuracy {

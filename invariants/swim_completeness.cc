@@ -11,6 +11,7 @@
 #include "invariants/invariant.h"
 #include "invariants/member_view.h"
 #include "invariants/node_set.h"
+#include "protocols/core/member_facts.h"
 
 namespace invariants::swim_completeness {
 namespace {

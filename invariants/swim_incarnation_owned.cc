@@ -8,6 +8,7 @@
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "invariants/member_view.h"
+#include "protocols/core/member_facts.h"
 
 namespace invariants::swim_incarnation_owned {
 namespace {

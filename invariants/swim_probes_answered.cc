@@ -3,6 +3,7 @@
 // from outside.
 #include "invariants/invariant.h"
 #include "invariants/node_set.h"
+#include "protocols/core/member_facts.h"
 #include "protocols/core/text.h"
 
 namespace invariants::swim_probes_answered {

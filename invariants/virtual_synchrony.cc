@@ -9,6 +9,7 @@
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "invariants/updates.h"
+#include "protocols/core/member_facts.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
 

@@ -5,6 +5,7 @@
 // value if each member of some majority has voted for it there or has made no higher promise.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
+#include "protocols/core/paxos_facts.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
 

@@ -22,6 +22,7 @@
 #include <variant>
 
 #include "protocols/clocks/clock_sync.h"
+#include "protocols/core/clock_facts.h"
 #include "protocols/core/env.h"
 #include "protocols/core/facts.h"
 

@@ -23,6 +23,7 @@
 #include "protocols/core/env.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/membership.h"
+#include "protocols/core/paxos_facts.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/variants.h"
 #include "protocols/machines/key_value.h"

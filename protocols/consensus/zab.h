@@ -27,6 +27,7 @@
 #include "protocols/core/membership.h"
 #include "protocols/core/quorum.h"
 #include "protocols/core/variants.h"
+#include "protocols/core/zab_facts.h"
 #include "protocols/machines/key_value.h"
 #include "protocols/machines/machine.h"
 #include "protocols/replication/client.h"

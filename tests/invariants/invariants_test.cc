@@ -12,6 +12,10 @@
 
 #include "gtest/gtest.h"
 #include "invariants/clock_view.h"
+#include "protocols/core/clock_facts.h"
+#include "protocols/core/member_facts.h"
+#include "protocols/core/paxos_facts.h"
+#include "protocols/core/zab_facts.h"
 
 namespace invariants::invariants_test {
 namespace {
