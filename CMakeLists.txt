@@ -126,6 +126,8 @@ file(GLOB EMBEDDED CONFIGURE_DEPENDS scenarios/*.txtpb scenarios/data/*/*)
 list(FILTER EMBEDDED EXCLUDE REGEX "/decoded.jsonl$")  # a readable copy of the .bin files
 list(SORT EMBEDDED)
 faultline_embed(${PROJECT_BINARY_DIR}/scenarios/embedded.cc scenarios EmbeddedFiles ${PROJECT_SOURCE_DIR}/scenarios ${EMBEDDED})
+include(scenarios/field_lists.cmake)
+faultline_field_lists(${PROJECT_BINARY_DIR}/scenarios/field_lists.h ${PROJECT_SOURCE_DIR}/scenarios/scenario.proto)
 file(GLOB SCENARIO_SOURCES CONFIGURE_DEPENDS scenarios/*.cc)
 # These two work on scenarios alone, and released programs find them in this library.
 set(SCENARIO_SHRINKING ${PROJECT_SOURCE_DIR}/tools/shrinking/reduce.cc ${PROJECT_SOURCE_DIR}/tools/shrinking/candidates.cc)

@@ -13,6 +13,7 @@
 #include "scenarios/file.h"
 #include "scenarios/kind.h"
 #include "scenarios/latency.h"
+#include "scenarios/plain_fields.h"
 #include "scenarios/program_name.h"
 #include "scenarios/set.h"
 #include "scenarios/tiers.h"
@@ -101,7 +102,7 @@ void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
 }
 
 void Resolver::ReadCluster(const faultline::scenarios::Cluster& from, sim::Plan& to) {
-  to.protocol = from.protocol();
+  ReadPlainFields(*this, "cluster", from, {"nodes"}, to);
   if (to.protocol.empty()) Problem("cluster.protocol", "name one of `" + ProgramName() + " list protocols`");
   to.nodes = 5;
   Count("cluster.nodes", from.nodes(), kMostNodes, to.nodes);
@@ -114,8 +115,7 @@ void Resolver::ReadCluster(const faultline::scenarios::Cluster& from, sim::Plan&
   ReadDisk(from.disk(), to.disk);
   Read("cluster.clock.offset", from.clock().offset(), core::ParseDuration, to.clock.max_offset);
   Read("cluster.clock.drift", from.clock().drift(), core::ParsePartsPerBillion, to.clock.max_drift_ppb);
-  Read("cluster.clock.uncertainty", from.clock().uncertainty(), core::ParseDuration, to.clock.uncertainty);
-  Read("cluster.clock.timer_slack", from.clock().timer_slack(), ParseLatency, to.clock.timer_slack);
+  ReadPlainFields(*this, "cluster.clock", from.clock(), {"offset", "drift"}, to.clock);
   // With a larger drift, clock arithmetic would no longer be exact (sim/clock.h).
   if (to.clock.max_drift_ppb > 100'000'000) Problem("cluster.clock.drift", "want at most 10%");
 }
@@ -177,11 +177,8 @@ std::uint32_t Resolver::FindRegion(const std::string& path, const std::string& n
 
 void Resolver::ReadDisk(const faultline::scenarios::Disk& from, sim::DiskPlan& to) {
   to.sync_latency = *ParseLatency("1ms..5ms");
-  Read("cluster.disk.sync_latency", from.sync_latency(), ParseLatency, to.sync_latency);
-  Read("cluster.disk.read_latency", from.read_latency(), ParseLatency, to.read_latency);
+  ReadPlainFields(*this, "cluster.disk", from, {"no_sync", "order", "budget"}, to);
   to.sync = !from.no_sync();
-  Read("cluster.disk.torn", from.torn(), ParseRatio, to.torn);
-  Read("cluster.disk.persist", from.persist(), ParseRatio, to.persist);
   if (from.order() == "barrier") to.order = sim::DiskOrder::kBarrier;
   if (from.order() == "arbitrary") to.order = sim::DiskOrder::kArbitrary;
   if (!from.order().empty() && from.order() != "prefix" && to.order == sim::DiskOrder::kPrefix) {
@@ -197,30 +194,18 @@ void Resolver::ReadLink(const std::string& path, const faultline::scenarios::Lin
   to = {};
   to.latency = *ParseLatency("1ms..10ms");
   to.reorder_delay = 50ms;
-  Read(path + ".latency", from.latency(), ParseLatency, to.latency);
-  Read(path + ".jitter", from.jitter(), core::ParseDuration, to.jitter);
-  Read(path + ".loss", from.loss(), ParseRatio, to.loss);
-  Read(path + ".duplicate", from.duplicate(), ParseRatio, to.duplicate);
-  Read(path + ".reorder", from.reorder(), ParseRatio, to.reorder);
-  Read(path + ".reorder_delay", from.reorder_delay(), core::ParseDuration, to.reorder_delay);
-  to.fifo = from.fifo();
-  Read(path + ".base_latency", from.base_latency(), core::ParseBetween, to.base_latency);
-  Read(path + ".correlation", from.correlation(), ParseRatio, to.correlation);
+  ReadPlainFields(*this, path, from, {"bandwidth", "overflow"}, to);
   if (to.correlation.parts_per_billion > 750'000'000) Problem(path + ".correlation", "want at most 75%");
   if (from.has_loss_burst()) {
     to.loss_burst = {{10'000'000}, {200'000'000}, {900'000'000}};
-    Read(path + ".loss_burst.begins", from.loss_burst().begins(), ParseRatio, to.loss_burst.begins);
-    Read(path + ".loss_burst.ends", from.loss_burst().ends(), ParseRatio, to.loss_burst.ends);
-    Read(path + ".loss_burst.loss", from.loss_burst().loss(), ParseRatio, to.loss_burst.loss);
+    ReadPlainFields(*this, path + ".loss_burst", from.loss_burst(), {}, to.loss_burst);
   }
-  Read(path + ".corrupt", from.corrupt(), ParseRatio, to.corrupt);
   ReadQueue(path, from, to);
 }
 
 void Resolver::ReadQueue(const std::string& path, const faultline::scenarios::Link& from, sim::LinkPlan& to) {
   constexpr std::uint32_t kLeast = 2, kMost = 64;
   Read(path + ".bandwidth", from.bandwidth(), core::ParseByteRate, to.bandwidth);
-  to.queue = from.queue();
   if (to.queue != 0 && (to.queue < kLeast || to.queue > kMost)) {
     Problem(path + ".queue", "want 2..64, or 0 for any number, got " + std::to_string(to.queue));
     to.queue = 0;
@@ -237,16 +222,11 @@ void Resolver::ReadQueue(const std::string& path, const faultline::scenarios::Li
 
 void Resolver::ReadWorkload(const faultline::scenarios::Workload& from, sim::WorkloadPlan& to) {
   constexpr std::uint32_t kMostKeys = 1'000'000;
-  to = {.clients = 3, .think = {5ms, 50ms}, .timeout = 1s, .requests = from.requests(), .sticky = from.sticky()};
+  to = {.clients = 3, .think = {5ms, 50ms}, .timeout = 1s};
+  ReadPlainFields(*this, "workload", from, {"clients", "keys"}, to, to.mix);
   Count("workload.clients", from.clients(), kMostClients, to.clients);
-  Read("workload.think", from.think(), core::ParseBetween, to.think);
-  Read("workload.timeout", from.timeout(), core::ParseDuration, to.timeout);
   AtLeast("workload.timeout", 1us, to.timeout);
   Count("workload.keys", from.keys(), kMostKeys, to.mix.keys);
-  Read("workload.reads", from.reads(), ParseRatio, to.mix.reads);
-  Read("workload.hot", from.hot(), ParseRatio, to.mix.hot);
-  Read("workload.changes", from.changes(), ParseRatio, to.mix.changes);
-  Read("workload.transfers", from.transfers(), ParseRatio, to.mix.transfers);
 }
 
 void Resolver::ReadTraces(const faultline::scenarios::Traces& from, TracesPlan& to) {
@@ -255,6 +235,7 @@ void Resolver::ReadTraces(const faultline::scenarios::Traces& from, TracesPlan& 
   Read("traces.speed", from.speed(), core::ParseCount, speed);
   if (speed < 1 || speed > kFastest) Problem("traces.speed", "want 1..1000, got " + std::to_string(speed));
   to.speed = static_cast<std::uint32_t>(std::min(speed, kFastest));
+  ReadPlainFields(*this, "traces", from, {"source", "speed"}, to);
   ReadSource(from.source(), to);
   ReadGenerated(from.generated(), to.generated);
   ReadExporter(from.exporter(), to.exporter);
@@ -276,18 +257,13 @@ void Resolver::ReadSource(const std::string& source, TracesPlan& to) {
 }
 
 void Resolver::ReadGenerated(const faultline::scenarios::Generated& from, GeneratedPlan& to) {
-  to = {.services = 0, .every = {20ms, 100ms}, .depth = 3, .fan_out = 2, .work = {1ms, 5ms}};
+  to = {.services = 0, .every = {20ms, 100ms}, .depth = 3, .fan_out = 2, .work = {1ms, 5ms}, .slow_work = {1s, 5s}};
+  ReadPlainFields(*this, "traces.generated", from, {"services", "depth", "fan_out", "slow"}, to);
   Count("traces.generated.services", from.services(), 1000, to.services);
-  Read("traces.generated.every", from.every(), core::ParseBetween, to.every);
   AtLeast("traces.generated.every", 10us, to.every.min);
   Count("traces.generated.depth", from.depth(), 16, to.depth);
   Count("traces.generated.fan_out", from.fan_out(), 16, to.fan_out);
-  Read("traces.generated.work", from.work(), core::ParseBetween, to.work);
   Read("traces.generated.slow", from.slow(), core::ParsePartsPerBillion, to.slow);
-  to.slow_work = {1s, 5s};
-  Read("traces.generated.slow_work", from.slow_work(), core::ParseBetween, to.slow_work);
-  to.shared_ids = from.shared_ids();
-  to.early_reports = from.early_reports();
   constexpr std::uint64_t kMostSpans = 10'000;
   std::uint64_t spans = 1;
   for (std::uint32_t i = 0; i < to.depth && spans <= kMostSpans; ++i) spans = spans * to.fan_out + 1;
@@ -329,15 +305,12 @@ void Resolver::ReadExporter(const faultline::scenarios::Exporter& from, Exporter
   to = from.like() == "sdk" ? kLikeSdk : from.like() == "collector" ? kLikeCollector : kMixed;
   if (!from.like().empty() && from.like() != "sdk" && from.like() != "collector")
     Problem("traces.exporter.like", "want \"sdk\" or \"collector\", got \"" + from.like() + "\"");
-  Read("traces.exporter.schedule_delay", from.schedule_delay(), core::ParseDuration, to.schedule_delay);
+  ReadPlainFields(*this, "traces.exporter", from, {"like", "max_batch", "max_queue", "give_up", "deadline"}, to);
   AtLeast("traces.exporter.schedule_delay", 1ms, to.schedule_delay);
   Count("traces.exporter.max_batch", from.max_batch(), kMost, to.max_batch);
   Count("traces.exporter.max_queue", from.max_queue(), kMost, to.max_queue);
-  Read("traces.exporter.timeout", from.timeout(), core::ParseDuration, to.timeout);
   AtLeast("traces.exporter.timeout", 1ms, to.timeout);
-  Read("traces.exporter.initial_backoff", from.initial_backoff(), core::ParseDuration, to.initial_backoff);
   AtLeast("traces.exporter.initial_backoff", 1ms, to.initial_backoff);
-  Read("traces.exporter.max_backoff", from.max_backoff(), core::ParseDuration, to.max_backoff);
   AtLeast("traces.exporter.max_backoff", to.initial_backoff, to.max_backoff);
   ReadEnd("traces.exporter.give_up", from.give_up(), to.give_up);
   ReadEnd("traces.exporter.deadline", from.deadline(), to.deadline);
@@ -359,15 +332,11 @@ void Resolver::ReadEnd(const std::string& path, const std::string& text, Duratio
 void Resolver::ReadFault(int number, const faultline::scenarios::Fault& from, const sim::Plan& plan,
                          sim::FaultPlan& to) {
   const std::string path = Element("faults", number);
-  to.kind = from.kind();
+  to.lasts = *ParseLatency("1s");
+  ReadPlainFields(*this, path, from, {}, to);
   if (to.kind.empty()) Problem(path + ".kind", "name one of `" + ProgramName() + " list faults`");
   if (from.at().empty() + from.every().empty() + from.when().empty() != 2)
     Problem(path, "want one of `at` (one window), `every` (repeated windows) and `when` (one window, at a trigger)");
-  if (!from.at().empty()) Read(path + ".at", from.at(), core::ParseDuration, to.at.emplace());
-  if (!from.every().empty()) Read(path + ".every", from.every(), ParseLatency, to.every.emplace());
-  if (!from.when().empty()) Read(path + ".when", from.when(), sim::ParseTrigger, to.when.emplace());
-  to.lasts = *ParseLatency("1s");
-  Read(path + ".lasts", from.lasts(), ParseLatency, to.lasts);
   to.targets.assign(from.targets().begin(), from.targets().end());
   if (to.targets.size() > kMostTargets) Problem(path + ".targets", "want at most 1000 targets");
   ReadParameters(path + ".params", from.params(), to.params);
@@ -407,6 +376,8 @@ void Resolver::ReadRun(const faultline::scenarios::Run& from, LoadedScenario& to
   constexpr std::uint64_t kMostEvents = 1'000'000'000'000;
   to.plan.storm = 30s;
   to.plan.settle = 10s;
+  ReadPlainFields(*this, "run", from, {"duration", "settle", "seed", "seeds", "core", "order"}, to.plan,
+                  to.plan.schedule);
   Read("run.duration", from.duration(), core::ParseDuration, to.plan.storm);
   AtLeast("run.duration", 1ms, to.plan.storm);
   ReadSettle(from.settle(), to);
@@ -416,28 +387,21 @@ void Resolver::ReadRun(const faultline::scenarios::Run& from, LoadedScenario& to
   if (!from.core().empty() && from.core() != "all" && from.core() != "quorum") {
     Problem("run.core", "want \"all\" or \"quorum\", got \"" + from.core() + "\"");
   }
-  to.plan.keep_quorum = from.keep_quorum();
-  Read("run.warm_up", from.warm_up(), core::ParseDuration, to.plan.warm_up);
   if (to.plan.warm_up > to.plan.storm) {
     Problem("run.warm_up", "want at most the duration, " + core::FormatDuration(to.plan.storm));
   }
   if (from.has_quiet()) ReadQuiet(from.quiet(), to.plan);
-  Read("run.serve_within", from.serve_within(), core::ParseDuration, to.plan.serve_within);
   if (!from.serve_within().empty()) AtLeast("run.serve_within", 1ms, to.plan.serve_within);
   ReadSchedule(from, to.plan.schedule);
   if (from.max_events() > kMostEvents)
     Problem("run.max_events", "want at most 10^12, got " + std::to_string(from.max_events()));
-  if (from.max_events() != 0) to.plan.max_events = from.max_events();
-  to.plan.until = from.until();
-  to.plan.keep_going = from.keep_going();
 }
 
 void Resolver::ReadQuiet(const faultline::scenarios::Quiet& from, sim::Plan& to) {
   to.quiet = {*ParseLatency("3s..6s"), *ParseLatency("1s")};
-  Read("run.quiet.every", from.every(), ParseLatency, to.quiet->every);
+  ReadPlainFields(*this, "run.quiet", from, {}, *to.quiet);
   AtLeast("run.quiet.every", 1ms, to.quiet->every.min);
   CheckWindowCount("run.quiet.every", to.storm, to.quiet->every);
-  Read("run.quiet.lasts", from.lasts(), ParseLatency, to.quiet->lasts);
 }
 
 void Resolver::ReadSettle(const std::string& text, LoadedScenario& to) {
@@ -464,7 +428,6 @@ void Resolver::ReadSchedule(const faultline::scenarios::Run& from, sim::Schedule
   } else if (!order.empty() && order != "fifo") {
     Problem("run.order", "want \"fifo\", \"random\" or \"pct 1\" to \"pct 5\", got \"" + order + "\"");
   }
-  Read("run.quantum", from.quantum(), core::ParseDuration, to.quantum);
   if (to.quantum > 1s) Problem("run.quantum", "want at most 1s, got " + core::FormatDuration(to.quantum));
 }
 
@@ -472,9 +435,7 @@ void Resolver::ReadExpect(const faultline::scenarios::Expect& from, sim::Plan& t
   constexpr int kMostNames = 100;
   if (from.holds_size() > kMostNames) return Problem("expect.holds", "want at most 100 names");
   to.holds.assign(from.holds().begin(), from.holds().end());
-  to.violates = from.violates();
-  to.pooled = from.pooled();
-  if (!from.max_dropped().empty()) Read("expect.max_dropped", from.max_dropped(), ParseRatio, to.max_dropped.emplace());
+  ReadPlainFields(*this, "expect", from, {}, to);
   const auto check = [&](const std::string& field, const auto& gaps) {
     if (gaps.size() > kMostNames) return Problem(field, "want at most 100 gaps");
     for (int i = 0; i < gaps.size(); ++i) {

@@ -2,7 +2,7 @@
 //
 // All errors in a scenario are reported together, each with file, line, field, expected value and actual value. tools/
 // checks the names that only the registries know (protocols, fault kinds, parameters, monitors), and finds their
-// positions in `where`. The defaults are in scenarios/docs/fields.md.
+// positions in `where`. scenario.proto states the defaults.
 #pragma once
 
 #include <cstddef>
