@@ -10,10 +10,10 @@
 namespace core::check_test {
 namespace {
 
-TEST(Check, WhatHoldsCostsNothing) {
+TEST(Check, EvaluatesItsConditionOnce) {
   int evaluated = 0;
   CHECK(++evaluated == 1);
-  EXPECT_EQ(evaluated, 1) << "once, also in release";
+  EXPECT_EQ(evaluated, 1) << "the condition is evaluated once, in release builds too";
 }
 
 TEST(CheckDeathTest, NamesTheConditionTheSeedAndTheEvent) {
@@ -23,14 +23,14 @@ TEST(CheckDeathTest, NamesTheConditionTheSeedAndTheEvent) {
   ThisThreadsCheckContext() = {};
 }
 
-TEST(CheckDeathTest, ThrowsInsteadOnlyWhileSomebodyCatches) {
+TEST(CheckDeathTest, ThrowsOnlyWhileItsThreadHasACatcher) {
   const auto fail = [] { CHECK(1 + 1 == 3); };
   {
     const CatchChecks catcher;
     { const CatchChecks another; }
     try {
       fail();
-      FAIL() << "it returned";
+      FAIL() << "the failed CHECK returned";
     } catch (const FailedCheck& failed) {
       EXPECT_THAT(failed.what(), testing::MatchesRegex("CHECK\\(1 \\+ 1 == 3\\) failed at .*check_test.cc:[0-9]+"));
     }

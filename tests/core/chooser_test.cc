@@ -34,7 +34,7 @@ struct Cells {
 ChoiceName Name(std::uint64_t occurrence) { return {Purpose::kLoss, 1, 2, occurrence}; }
 
 // Golden values. A change here changes every run of every seed.
-TEST(Seeded, IsTheSameOnEveryCompilerForEver) {
+TEST(Seeded, MatchesGoldenValues) {
   constexpr std::uint64_t kBound = 1'000'000;
   Seeded zero(0), one(1);
   EXPECT_EQ(zero.Choose({}, kBound), 421911u);
@@ -43,7 +43,7 @@ TEST(Seeded, IsTheSameOnEveryCompilerForEver) {
   EXPECT_EQ(one.Choose(Name(0), std::uint64_t{1} << 63), 6770458843089037481u);
 }
 
-TEST(Seeded, IsEven) {
+TEST(Seeded, IsUniform) {
   Seeded seeded(7);
   Cells ten{std::vector<std::uint64_t>(10)};
   for (std::uint64_t i = 0; i < 10'000; ++i) ten.Count(seeded.Choose(Name(i), 10));
@@ -67,7 +67,7 @@ void ExpectIndependent(First first, Second second) {
   cells.ExpectEven(104);
 }
 
-TEST(Seeded, OneNameSaysNothingOfAnother) {
+TEST(Seeded, DrawsOfDifferentNamesAreIndependent) {
   Seeded seeded(7), neighbour(8);
   const auto base = [&](std::uint64_t i) { return seeded.Choose({Purpose::kLoss, 1, 2, i}, 8); };
   ExpectIndependent(base, [&](std::uint64_t i) { return seeded.Choose({Purpose::kLatency, 1, 2, i}, 8); });
@@ -79,7 +79,7 @@ TEST(Seeded, OneNameSaysNothingOfAnother) {
 }
 
 // Users pick the seeds 0, 1, 2 …, so the first draws of these seeds must be unrelated.
-TEST(Seeded, SmallSeedsAreUnlikeEachOther) {
+TEST(Seeded, SmallSeedsGiveUnrelatedDraws) {
   Cells cells{std::vector<std::uint64_t>(64)};
   std::set<std::uint64_t> wide;
   for (std::uint64_t seed = 0; seed < 32'000; ++seed) {
@@ -110,16 +110,16 @@ TEST(Tape, OverridesOneNameAndLeavesTheOthers) {
   ChoiceName other = Name(3);
   other.object = 9;
   EXPECT_EQ(tape.Choose(other, kBound), seeded.Choose(other, kBound));
-  EXPECT_EQ(tape.Choose(Name(3), kBound), answer) << "an answer is not used up";
+  EXPECT_EQ(tape.Choose(Name(3), kBound), answer) << "an override applies to every draw of its name";
 }
 
-TEST(Tape, AnswersFitANewBound) {
+TEST(Tape, AnOverrideIsReducedModuloTheBound) {
   Tape tape(5);
   tape.Override(Name(0), 7);
   EXPECT_EQ(tape.Choose(Name(0), 5), 2u);
 }
 
-TEST(Tape, ACopyGoesItsOwnWay) {
+TEST(Tape, CopiesAreIndependent) {
   Tape tape(5);
   Tape copy = tape;
   copy.Override(Name(0), 1);
@@ -134,7 +134,7 @@ std::vector<std::uint64_t> BranchingStep(Chooser& chooser) {
   return answers;
 }
 
-TEST(Odometer, GoesThroughAllCombinationsOnce) {
+TEST(Odometer, EnumeratesEachCombinationOnce) {
   Odometer odometer;
   std::set<std::vector<std::uint64_t>> seen;
   int runs = 0;
@@ -145,7 +145,7 @@ TEST(Odometer, GoesThroughAllCombinationsOnce) {
   } while (odometer.Advance());
   EXPECT_EQ(runs, 1 + 2 + 2 * 3);
   EXPECT_EQ(seen.size(), 9u);
-  EXPECT_FALSE(odometer.Advance()) << "it is done, and stays so";
+  EXPECT_FALSE(odometer.Advance()) << "a finished odometer stays finished";
 }
 
 TEST(Odometer, AStepWithoutChoicesHappensOnce) {
@@ -154,7 +154,7 @@ TEST(Odometer, AStepWithoutChoicesHappensOnce) {
   EXPECT_FALSE(odometer.Advance());
 }
 
-RC_GTEST_PROP(Odometer, CountsLikeItsName, ()) {
+RC_GTEST_PROP(Odometer, MakesAsManyRunsAsTheProductOfTheBounds, ()) {
   const auto bounds =
       *rc::gen::resize(5, rc::gen::container<std::vector<std::uint64_t>>(rc::gen::inRange<std::uint64_t>(1, 5)));
   RC_PRE(bounds.size() <= 5u);

@@ -82,7 +82,7 @@ struct F10 { int a, b, c, d, e, f, g, h, i, j; };
 struct F11 { int a, b, c, d, e, f, g, h, i, j, k; };
 // clang-format on
 
-TEST(Fields, OfEveryCountCanBeWritten) {
+TEST(Fields, AreWritableForEveryFieldCount) {
   ExpectVisits(F1{}, 1);
   ExpectVisits(F2{}, 2);
   ExpectVisits(F3{}, 3);
@@ -101,7 +101,7 @@ TEST(Fields, OfEveryCountCanBeWritten) {
   EXPECT_EQ(visits, 0);
 }
 
-TEST(Fields, NestByRecursion) {
+TEST(Fields, NestedAggregatesAreVisitedRecursively) {
   const WithoutFieldNames values_only;
   Containers value{7, One{8}, {{1}, {2}}, {{3, {4}}}, "five", {6, 7, 8}, {9, {10}}};
   EXPECT_EQ(Text(value), "Containers{7 One{8} [One{1} One{2}] [3:One{4}] five [6 7 8] 9:One{10}}");

@@ -9,7 +9,7 @@
 namespace core::fingerprint_map_test {
 namespace {
 
-TEST(FingerprintMap, HoldsWhatWasPutInOnce) {
+TEST(FingerprintMap, StoresEachKeyOnce) {
   FingerprintMap<int> map;
   EXPECT_TRUE(map.empty());
   EXPECT_EQ(map.Find({1, 2}), nullptr);
@@ -24,7 +24,7 @@ TEST(FingerprintMap, HoldsWhatWasPutInOnce) {
 }
 
 // There are few distinct low halves, so keys collide and probes wrap around.
-TEST(FingerprintMap, IsAMapWhateverCollides) {
+TEST(FingerprintMap, MatchesStdMapDespiteCollisions) {
   FingerprintMap<std::uint64_t> map;
   std::map<Fingerprint, std::uint64_t> same;
   std::vector<Fingerprint> order;
@@ -45,7 +45,7 @@ TEST(FingerprintMap, IsAMapWhateverCollides) {
   }
 }
 
-TEST(FingerprintMap, ACopyGoesItsOwnWay) {
+TEST(FingerprintMap, CopiesAreIndependent) {
   FingerprintMap<int> map;
   map[{1, 1}] = 1;
   FingerprintMap<int> copy = map;

@@ -34,7 +34,7 @@ struct Rich {
 };
 
 // Golden values. A change here changes the digest of every run ever recorded.
-TEST(Fingerprint, IsTheSameOnEveryCompilerForEver) {
+TEST(Fingerprint, MatchesGoldenValues) {
   EXPECT_EQ(ToHex(FingerprintOf(0)), "04d2a1abe7edd15937bc4adfff0d2047");
   EXPECT_EQ(ToHex(FingerprintOf(-1)), "4fe5e28e09b32cad07e783bacd0f875f");
   EXPECT_EQ(ToHex(FingerprintOf(std::string("faultline"))), "08323cb044ec257bf41cf5b1d4983d4f");
@@ -58,7 +58,7 @@ TEST(Fingerprint, DependsOnTheOrder) {
   EXPECT_NE(FingerprintOf(std::vector<int>{1, 2}), FingerprintOf(std::vector<int>{2, 1}));
 }
 
-TEST(Fingerprint, KnowsWhereOneFieldEnds) {
+TEST(Fingerprint, DependsOnFieldBoundariesAndAlternatives) {
   using Lists = std::pair<std::vector<int>, std::vector<int>>;
   EXPECT_NE(FingerprintOf(Lists{{1}, {2, 3}}), FingerprintOf(Lists{{1, 2}, {3}}));
   using Texts = std::pair<std::string, std::string>;
@@ -68,17 +68,17 @@ TEST(Fingerprint, KnowsWhereOneFieldEnds) {
   EXPECT_NE(FingerprintOf(Either(std::in_place_index<0>, 1)), FingerprintOf(Either(std::in_place_index<1>, 1u)));
 }
 
-TEST(Fingerprint, OfBytesSeesTheirNumberAndTheSignBit) {
+TEST(Fingerprint, DependsOnStringLengthAndTheSignBit) {
   std::set<std::string> seen;
   for (std::size_t size = 0; size < 40; ++size) seen.insert(ToHex(FingerprintOf(std::string(size, '\0'))));
-  EXPECT_EQ(seen.size(), 40u) << "zeros at the end are bytes too";
+  EXPECT_EQ(seen.size(), 40u) << "trailing zero bytes change the fingerprint";
   EXPECT_NE(FingerprintOf(std::string("\x80")), FingerprintOf(std::string("\x7F")));
   EXPECT_NE(FingerprintOf(std::string("\xFF")), FingerprintOf(std::string("\xFF\xFF")));
 }
 
 // Flipping one input bit flips about half of the output bits. Each of the 64 x 128 pairs of bits is counted over 40
 // values. A count of 40 fair coins has a standard deviation of about 3.2, so it is practically never near 0 or 40.
-TEST(Fingerprint, SpreadsEachBitOverAll) {
+TEST(Fingerprint, OneInputBitFlipsHalfOfTheOutputBits) {
   constexpr int kValues = 40;
   Seeded seeded(1);
   std::vector<std::uint64_t> values;
@@ -107,7 +107,7 @@ TEST(Fingerprint, SpreadsEachBitOverAll) {
   EXPECT_LT(flips * 1000, coins * 503);
 }
 
-RC_GTEST_PROP(Fingerprint, TellsApartWhatDiffersInOneWord, ()) {
+RC_GTEST_PROP(Fingerprint, ChangesWhenOneWordChanges, ()) {
   const auto words = *rc::gen::nonEmpty<std::vector<std::uint64_t>>();
   auto other = words;
   const auto at = *rc::gen::inRange<std::size_t>(0, words.size());
@@ -115,11 +115,11 @@ RC_GTEST_PROP(Fingerprint, TellsApartWhatDiffersInOneWord, ()) {
   RC_ASSERT(FingerprintOf(words) != FingerprintOf(other));
 }
 
-RC_GTEST_PROP(Fingerprint, OfAStringIsThatOfItsView, (const std::string& text)) {
+RC_GTEST_PROP(Fingerprint, IsTheSameForAStringAndItsView, (const std::string& text)) {
   RC_ASSERT(FingerprintOf(text) == FingerprintOf(std::string_view(text)));
 }
 
-TEST(Fingerprint, CanBeTakenWhenCompiling) { static_assert(FingerprintOf(Pair{1, 2}) != FingerprintOf(Pair{1, 3})); }
+TEST(Fingerprint, IsConstexpr) { static_assert(FingerprintOf(Pair{1, 2}) != FingerprintOf(Pair{1, 3})); }
 
 }  // namespace
 }  // namespace core::fingerprint_test

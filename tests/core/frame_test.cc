@@ -30,7 +30,7 @@ TEST(Frame, TheChecksumIsCrc32c) {
   EXPECT_EQ(Crc32c(""), 0u);
 }
 
-RC_GTEST_PROP(Frame, WhatWasWrittenReadsBack, (const std::uint64_t& number, const std::string& text)) {
+RC_GTEST_PROP(Frame, RoundTrips, (const std::uint64_t& number, const std::string& text)) {
   Value read;
   RC_ASSERT(ReadFrame(FrameOf({number, text}), read));
   RC_ASSERT(read == Value(number, text));
@@ -73,7 +73,7 @@ RC_GTEST_PROP(Frame, ABurstOfUpTo32BitsIsRefused, (const std::string& text)) {
   RC_ASSERT(!ReadFrame(damaged, read));
 }
 
-TEST(Frame, WhatIsCutShortIsRefused) {
+TEST(Frame, ATruncatedFrameIsRefused) {
   const std::string frame = FrameOf({300, "hello"});
   Value read;
   for (std::size_t size = 0; size < frame.size(); ++size) EXPECT_FALSE(ReadFrame(frame.substr(0, size), read));

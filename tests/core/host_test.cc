@@ -76,7 +76,7 @@ class HostTest : public testing::Test {
   Mutation mutation_;
 };
 
-TEST_F(HostTest, NothingLeavesBeforeWhatWasWrittenIsDurable) {
+TEST_F(HostTest, OutputWaitsUntilEarlierWritesAreDurable) {
   effects_.written.push_back(Puppet::Stored{1});
   effects_.sent.push_back({kOther, Puppet::Hello{1}});
   effects_.replied.push_back({kRequest, 2});
@@ -88,7 +88,7 @@ TEST_F(HostTest, NothingLeavesBeforeWhatWasWrittenIsDurable) {
   EXPECT_EQ(heard_.lines, (Lines{"Happened{3}", "n1 Hello{1}", "c1#1 2"}));
 }
 
-TEST_F(HostTest, WithNothingWrittenNothingWaits) {
+TEST_F(HostTest, OutputWithoutWritesIsReleasedImmediately) {
   effects_.sent.push_back({kOther, Puppet::Hello{1}});
   Commit();
   EXPECT_EQ(heard_.lines, Lines{"n1 Hello{1}"});
@@ -96,7 +96,7 @@ TEST_F(HostTest, WithNothingWrittenNothingWaits) {
 }
 
 // The output of a later step that writes nothing still depends on state that is not durable.
-TEST_F(HostTest, WhatFollowsAnUnsyncedStepWaitsWithIt) {
+TEST_F(HostTest, OutputOfLaterStepsWaitsForAnUnsyncedStep) {
   effects_.written.push_back(Puppet::Stored{1});
   effects_.sent.push_back({kOther, Puppet::Hello{1}});
   Commit();
@@ -107,7 +107,7 @@ TEST_F(HostTest, WhatFollowsAnUnsyncedStepWaitsWithIt) {
   EXPECT_EQ(heard_.lines, (Lines{"n1 Hello{1}", "n1 Hello{2}"}));
 }
 
-TEST_F(HostTest, ASyncReleasesOnlyWhatItCovers) {
+TEST_F(HostTest, ASyncReleasesOnlyTheOutputOfSyncedSteps) {
   for (const int i : {1, 2, 3}) {
     effects_.written.push_back(Puppet::Stored{i});
     effects_.sent.push_back({kOther, Puppet::Hello{i}});
@@ -129,7 +129,7 @@ TEST_F(HostTest, UnsyncedSendsAndTimersDoNotWait) {
   EXPECT_EQ(heard_.lines, (Lines{"arm 7", "cancel 8", "n1 Urgent{2}"}));
 }
 
-TEST_F(HostTest, ACrashTakesWhatWasHeldAndWhatWasNotDurable) {
+TEST_F(HostTest, ACrashDropsHeldOutputAndUnsyncedRecords) {
   effects_.written.push_back(Puppet::Stored{1});
   Commit();
   host_.Synced(1, heard_);
@@ -143,7 +143,7 @@ TEST_F(HostTest, ACrashTakesWhatWasHeldAndWhatWasNotDurable) {
   EXPECT_EQ(host_.node.stored, std::vector<int>{1});
 }
 
-TEST_F(HostTest, RecordsThatSurviveByLuckAreDurableFromThenOn) {
+TEST_F(HostTest, UnsyncedRecordsThatSurviveACrashBecomeDurable) {
   for (const int i : {1, 2, 3}) effects_.written.push_back(Puppet::Stored{i});
   Commit();
   host_.Crash(2);
@@ -151,7 +151,7 @@ TEST_F(HostTest, RecordsThatSurviveByLuckAreDurableFromThenOn) {
   EXPECT_EQ(host_.node.stored, (std::vector<int>{1, 2}));
   effects_.sent.push_back({kOther, Puppet::Hello{1}});
   Commit();
-  EXPECT_EQ(heard_.lines, Lines{"n1 Hello{1}"}) << "nothing is left to wait for";
+  EXPECT_EQ(heard_.lines, Lines{"n1 Hello{1}"}) << "no unsynced record remains";
 }
 
 // Power fails between two records of one step. The later records are not written, and the step has no visible output.
@@ -165,20 +165,20 @@ TEST_F(HostTest, APowerFailureWithinAStepLeavesOnlyTheRecordsBeforeIt) {
   EXPECT_EQ(heard_.syncs_wanted, 0);
   host_.Crash(2);
   host_.Recover();
-  EXPECT_EQ(host_.node.stored, (std::vector<int>{1, 2})) << "if the disk kept them";
+  EXPECT_EQ(host_.node.stored, (std::vector<int>{1, 2})) << "the disk kept both records";
 }
 
-TEST_F(HostTest, WithoutWaitingEverythingLeavesAtOnce) {
+TEST_F(HostTest, WithoutOutputCommitOutputIsReleasedImmediately) {
   effects_.written.push_back(Puppet::Stored{1});
   effects_.sent.push_back({kOther, Puppet::Hello{1}});
   Commit(false);
   EXPECT_EQ(heard_.lines, Lines{"n1 Hello{1}"});
-  EXPECT_EQ(host_.synced, 0u) << "but it is not durable for that";
+  EXPECT_EQ(host_.synced, 0u) << "the record is still not durable";
 }
 
 // A busy node always has held output, since its next step writes before the last sync ends. Released output must still
 // be freed, in every copy of the host too.
-TEST_F(HostTest, ABusyNodeDoesNotKeepWhatHasLeft) {
+TEST_F(HostTest, ABusyNodeFreesReleasedOutput) {
   for (int i = 0; i < 10'000; ++i) {
     effects_.written.push_back(Puppet::Stored{i});
     effects_.sent.push_back({kOther, Puppet::Hello{i}});
@@ -198,10 +198,10 @@ TEST_F(HostTest, AForgottenRecordIsNotWritten) {
   effects_.sent.push_back({kOther, Puppet::Hello{1}});
   Commit();
   EXPECT_TRUE(host_.journal.empty());
-  EXPECT_EQ(heard_.lines, Lines{"n1 Hello{1}"}) << "and nothing waits for it";
+  EXPECT_EQ(heard_.lines, Lines{"n1 Hello{1}"}) << "no output waits for the forgotten record";
   effects_.written.push_back(Puppet::Noted{1});
   Commit();
-  EXPECT_EQ(host_.journal.size(), 1u) << "other records are";
+  EXPECT_EQ(host_.journal.size(), 1u) << "records of other types are written";
 }
 
 TEST_F(HostTest, AnEarlyMessageDoesNotWaitAndTheOthersDo) {
@@ -212,10 +212,10 @@ TEST_F(HostTest, AnEarlyMessageDoesNotWaitAndTheOthersDo) {
   Commit();
   EXPECT_EQ(heard_.lines, Lines{"n1 Hello{2}"});
   host_.Synced(1, heard_);
-  EXPECT_EQ(heard_.lines, (Lines{"n1 Hello{2}", "n1 Urgent{1}"})) << "and none twice";
+  EXPECT_EQ(heard_.lines, (Lines{"n1 Hello{2}", "n1 Urgent{1}"})) << "no message is sent twice";
 }
 
-TEST(Mutation, NoneIsNone) {
+TEST(Mutation, AnyIsTrueOnlyIfAFieldIsSet) {
   EXPECT_FALSE(Mutation{}.any());
   EXPECT_TRUE((Mutation{0, -1, -1}).any());
   EXPECT_TRUE((Mutation{-1, 0, -1}).any());
@@ -224,7 +224,7 @@ TEST(Mutation, NoneIsNone) {
 
 // For any steps and any timing of syncs, all messages are released in order, and only after the records written before
 // them are durable.
-RC_GTEST_PROP(Host, KeepsItsPromiseOnAnySchedule, ()) {
+RC_GTEST_PROP(Host, OutputCommitHoldsOnAnySchedule, ()) {
   Host<Puppet> host;
   Effects<Puppet> effects;
   Heard heard;

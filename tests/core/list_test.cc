@@ -52,7 +52,7 @@ class Counted {
 template <class T>
 T Make(int number) {
   if constexpr (std::is_same_v<T, std::string>) {
-    return std::string(static_cast<std::size_t>(number), 'x');  // short ones point into themselves
+    return std::string(static_cast<std::size_t>(number), 'x');  // short strings point into themselves
   } else {
     return T(number);
   }
@@ -119,14 +119,14 @@ void Compare() {
   });
 }
 
-TEST(List, DoesWhatAVectorDoes) {
+TEST(List, BehavesLikeStdVector) {
   Compare<int>();
   Compare<std::string>();
   Compare<Counted>();
-  EXPECT_EQ(Counted::there, 0) << "each is made once and ended once";
+  EXPECT_EQ(Counted::there, 0) << "each element is constructed once and destroyed once";
 }
 
-TEST(List, HoldsWhatCannotBeCopied) {
+TEST(List, HoldsMoveOnlyElements) {
   List<std::unique_ptr<int>> list;
   for (int i = 0; i < 20; ++i) list.push_back(std::make_unique<int>(i));
   list.erase(list.begin() + 3, list.begin() + 17);
@@ -134,13 +134,13 @@ TEST(List, HoldsWhatCannotBeCopied) {
   EXPECT_EQ(*list.back(), 19);
 }
 
-TEST(List, IsComparedInOrder) {
+TEST(List, ComparesLexicographically) {
   EXPECT_LT((List<int>{1, 2}), (List<int>{1, 3}));
   EXPECT_LT((List<int>{1}), (List<int>{1, 0}));
   EXPECT_NE((List<int>{1}), (List<int>{1, 0}));
 }
 
-TEST(List, KnowsItsEnd) {
+TEST(List, AtThrowsWhenOutOfRange) {
   List<int> list{1, 2, 3};
   EXPECT_EQ(list.at(2), 3);
   EXPECT_THROW(static_cast<void>(list.at(3)), std::out_of_range);
@@ -152,7 +152,7 @@ void RepeatLast(std::vector<T, Allocator>& values) {
   values.push_back(values.back());
 }
 
-TEST(List, IsAVectorToFunctionsAndTemplates) {
+TEST(List, IsAcceptedByTemplatesThatTakeAVector) {
   static_assert(std::is_same_v<List<int>, std::vector<int, PoolAllocator<int>>>);
   List<int> list({4, 5}, PoolAllocator<int>());
   RepeatLast(list);
@@ -179,7 +179,7 @@ TEST(List, EraseIfKeepsTheOthersInOrder) {
   EXPECT_EQ(list, (List<std::string>{"a", "b", "c"}));
 }
 
-TEST(List, APredicateMaySeeTheListAsLongAsNothingIsErased) {
+TEST(List, AnErasePredicateMayReadTheListIfNothingIsErased) {
   List<std::string> list{"a", "b"};
   EXPECT_EQ(std::erase_if(list, [&](const std::string& one) { return std::ranges::find(list, one) == list.end(); }),
             0u);

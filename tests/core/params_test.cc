@@ -27,7 +27,7 @@ TEST(Params, CountsAreDecimalOrHexadecimalAndNeverOctal) {
             "want a count below 2^64 such as \"7\" or \"0x1f\", without leading zeros, got \"010\"");
 }
 
-TEST(Params, DurationsCarryUnitsAndComeOutWhole) {
+TEST(Params, DurationsNeedAUnitAndWholeNanoseconds) {
   EXPECT_EQ(*ParseDuration("1.5ms"), 1500us);
   EXPECT_EQ(*ParseDuration("2s"), 2s);
   EXPECT_EQ(*ParseDuration("10m"), 10min);
@@ -55,11 +55,11 @@ TEST(Params, SharesAreReadWithoutFloatingPoint) {
     EXPECT_FALSE(ParsePartsPerBillion(bad).ok()) << bad;
 }
 
-TEST(Params, LongNonsenseIsQuotedInPart) {
+TEST(Params, ErrorsTruncateLongInvalidInput) {
   EXPECT_LT(Refusal(ParseDuration(std::string(100'000, 'x')).status()).size(), 200u);
 }
 
-TEST(Params, TextIsTheShortestThatPeopleWrite) {
+TEST(Params, FormatsValuesInTheShortestUsualForm) {
   EXPECT_EQ(FormatDuration(0ns), "0s");
   EXPECT_EQ(FormatDuration(250ms), "250ms");
   EXPECT_EQ(FormatDuration(1500ms), "1.5s");
@@ -75,30 +75,30 @@ TEST(Params, TextIsTheShortestThatPeopleWrite) {
   EXPECT_EQ(FormatPartsPerBillion(0, "ppb"), "0ppb");
 }
 
-RC_GTEST_PROP(Params, EveryDurationReadsBack, ()) {
+RC_GTEST_PROP(Params, EveryDurationRoundTrips, ()) {
   const Duration duration(*rc::gen::nonNegative<std::int64_t>());
   RC_ASSERT(*ParseDuration(FormatDuration(duration)) == duration);
   const Duration round = duration / 1'000'000'000'000 * 1'000'000'000;
   RC_ASSERT(*ParseDuration(FormatDuration(round)) == round);
 }
 
-RC_GTEST_PROP(Params, EveryRangeReadsBack, ()) {
+RC_GTEST_PROP(Params, EveryRangeRoundTrips, ()) {
   const auto a = *rc::gen::nonNegative<std::int64_t>();
   const auto b = *rc::gen::nonNegative<std::int64_t>();
   const Between between{Duration(std::min(a, b)), Duration(std::max(a, b))};
   RC_ASSERT(*ParseBetween(FormatBetween(between)) == between);
 }
 
-RC_GTEST_PROP(Params, EveryShareReadsBack, ()) {
+RC_GTEST_PROP(Params, EveryShareRoundTrips, ()) {
   const auto parts = *rc::gen::inRange<std::uint32_t>(0, 1'000'000'001);
   RC_ASSERT(*ParsePartsPerBillion(FormatPartsPerBillion(parts)) == parts);
 }
 
-RC_GTEST_PROP(Params, EveryCountReadsBack, (std::uint64_t count)) {
+RC_GTEST_PROP(Params, EveryCountRoundTrips, (std::uint64_t count)) {
   RC_ASSERT(*ParseCount(std::to_string(count)) == count);
 }
 
-RC_GTEST_PROP(Params, NonsenseIsRefusedNotObeyed, (const std::string& text)) {
+RC_GTEST_PROP(Params, ArbitraryTextIsRefusedOrGivesAValidValue, (const std::string& text)) {
   // An accepted value survives printing and parsing again.
   if (const auto duration = ParseDuration(text); duration.ok())
     RC_ASSERT(*ParseDuration(FormatDuration(*duration)) == *duration);
@@ -106,7 +106,7 @@ RC_GTEST_PROP(Params, NonsenseIsRefusedNotObeyed, (const std::string& text)) {
   if (const auto parts = ParsePartsPerBillion(text); parts.ok()) RC_ASSERT(*parts <= 1'000'000'000u);
 }
 
-TEST(Nearest, FindsTheTypingMistakeAndNothingElse) {
+TEST(Nearest, SuggestsOnlySimilarNames) {
   const std::vector<std::string> names = {"latency", "loss", "duplicate", "reorder", "reorder_delay"};
   EXPECT_EQ(Nearest("latncy", names), "latency");
   EXPECT_EQ(Nearest("lsos", names), "loss");

@@ -46,7 +46,7 @@ TEST(Pool, BlocksComeInPowersOfTwo) {
 
 #if !defined(__SANITIZE_ADDRESS__)
 
-TEST(Pool, WhatWasGivenBackIsTakenAgain) {
+TEST(Pool, ReusesAFreedBlock) {
   void* first = internal::TakeBlock(100);
   internal::GiveBlock(first, 100);
   void* second = internal::TakeBlock(128);
@@ -68,26 +68,26 @@ void Traffic() {
   }
 }
 
-TEST(Pool, ARunThatIsWarmAllocatesNothing) {
+TEST(Pool, AWarmPoolAllocatesNothing) {
   Traffic();
   const std::uint64_t before = allocations;
   Traffic();
-  EXPECT_LE(allocations - before, 1u) << "but for the vector that holds the lists";
+  EXPECT_LE(allocations - before, 1u) << "only the vector that holds the lists allocates";
 }
 
 // The data that a run keeps grows over time, in small pieces.
-TEST(Pool, WhatGrowsIsCutOutOfSlabs) {
+TEST(Pool, SmallBlocksAreAllocatedFromSlabs) {
   constexpr std::size_t kPieces = 100'000;
   std::vector<List<std::uint64_t>> kept;
   kept.reserve(kPieces + 1);
   kept.emplace_back(1);  // the first slab
   const std::uint64_t before = allocations;
   for (std::size_t i = 0; i < kPieces; ++i) kept.emplace_back(i % 20 + 1, i);
-  EXPECT_LE(allocations - before, 1u) << "two slabs hold them";
-  for (std::size_t i = 0; i < kPieces; ++i) ASSERT_EQ(kept[i + 1].back(), i) << "no two share memory";
+  EXPECT_LE(allocations - before, 1u) << "two slabs hold all lists";
+  for (std::size_t i = 0; i < kPieces; ++i) ASSERT_EQ(kept[i + 1].back(), i) << "no two lists share memory";
 }
 
-TEST(Pool, WhatAnEndedThreadLeftIsTakenByTheNext) {
+TEST(Pool, ANewThreadReusesTheBlocksOfAFinishedThread) {
   std::uint64_t asked[2];
   for (std::uint64_t& count : asked) {
     std::thread([&count] {
@@ -99,7 +99,7 @@ TEST(Pool, WhatAnEndedThreadLeftIsTakenByTheNext) {
   EXPECT_EQ(asked[1], 0u);
 }
 
-TEST(Pool, LargeBlocksGoToTheSystem) {
+TEST(Pool, LargeBlocksBypassThePool) {
   const std::uint64_t before = allocations;
   for (int i = 0; i < 3; ++i) List<char> large(2'000'000);
   EXPECT_EQ(allocations - before, 3u);
@@ -107,7 +107,7 @@ TEST(Pool, LargeBlocksGoToTheSystem) {
 
 #endif
 
-TEST(Pool, AListMayDieOnAnotherThread) {
+TEST(Pool, AListMayBeDestroyedOnAnotherThread) {
   List<int> list(50, 7);
   std::thread([moved = std::move(list)]() mutable {
     List<int> copy = moved;

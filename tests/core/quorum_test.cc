@@ -18,7 +18,7 @@ TEST(Quorum, IsMoreThanHalf) {
 }
 
 // All pairs of sets, as bits.
-TEST(Quorum, TwoMajoritiesMeet) {
+TEST(Quorum, AnyTwoMajoritiesIntersect) {
   for (std::uint32_t n = 1; n <= 9; ++n) {
     for (std::uint32_t a = 0; a < (1u << n); ++a) {
       if (static_cast<std::uint32_t>(std::popcount(a)) < Majority(n)) continue;
@@ -49,7 +49,7 @@ TEST(Quorum, HalfIsNotAMajority) {
   EXPECT_EQ(ReachedByMajority(std::span(four)), 0u);
 }
 
-RC_GTEST_PROP(Quorum, ReachedByMajorityIsWhatCountingSays, ()) {
+RC_GTEST_PROP(Quorum, ReachedByMajorityMatchesBruteForce, ()) {
   const auto reached =
       *rc::gen::nonEmpty(rc::gen::container<std::vector<std::uint32_t>>(rc::gen::inRange<std::uint32_t>(0, 10)));
   std::vector<std::uint32_t> scratch = reached;

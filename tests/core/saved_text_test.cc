@@ -34,7 +34,7 @@ void ExpectRead(const std::string& bytes, std::string_view wanted) {
   }
 }
 
-TEST(SavedText, HasNoMarkAndUnixLines) {
+TEST(SavedText, DropsTheByteOrderMarkAndNormalisesLineEndings) {
   const std::string text(kText);
   ExpectRead(text, text);
   ExpectRead("\xEF\xBB\xBF" + text, text);
@@ -42,7 +42,7 @@ TEST(SavedText, HasNoMarkAndUnixLines) {
   ExpectRead("{\"a\":1}\r\r\"\xC3\xA9\xF0\x9F\x98\x80\"\r", text);
 }
 
-TEST(SavedText, OfUtf16IsUtf8) {
+TEST(SavedText, ConvertsUtf16ToUtf8) {
   for (const bool little_endian : {true, false}) {
     const std::string bytes = Utf16(u"{\"a\":1}\r\n\r\n\"\u00E9\U0001F600\"\r\n", little_endian);
     ExpectRead(bytes, kText);
@@ -50,7 +50,7 @@ TEST(SavedText, OfUtf16IsUtf8) {
   }
 }
 
-TEST(SavedText, HalfACharacterIsReplaced) {
+TEST(SavedText, ReplacesIncompleteUtf16Characters) {
   ExpectRead(Utf16(u"{a", true) + Utf16(std::u16string{0xD83D}, true) + Utf16(u"b", true),
              "{a\xEF\xBF\xBD"
              "b");
@@ -59,7 +59,7 @@ TEST(SavedText, HalfACharacterIsReplaced) {
   ExpectRead(Utf16(u"{a", true) + "b", "{a\xEF\xBF\xBD");
 }
 
-TEST(SavedText, MayBeShort) {
+TEST(SavedText, ReadsEmptyAndVeryShortFiles) {
   ExpectRead("", "");
   ExpectRead("{", "{");
   ExpectRead("{}", "{}");

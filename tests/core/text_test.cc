@@ -36,7 +36,7 @@ struct Secret {
   void AppendTo(std::string& out) const { out += "secret"; }
 };
 
-TEST(Text, LabelsWhatHasARole) {
+TEST(Text, PrefixesIdsTermsAndIndexesWithALetter) {
   EXPECT_EQ(Text(NodeId{3}), "n3");
   EXPECT_EQ(Text(ClientId{1}), "c1");
   EXPECT_EQ(Text(RequestId{ClientId{1}, 12}), "c1#12");
@@ -62,7 +62,7 @@ TEST(Text, NamesEveryFieldOfALargeStruct) {
   EXPECT_EQ(Text(Append{{3}, {7}, false, true, {5}}), "Append{term=t3 previous=i7 probe commit=i5}");
 }
 
-TEST(Text, HasTheFormOfTrailsWithoutFieldNames) {
+TEST(Text, OmitsFieldNamesInTheFormatOfTrails) {
   {
     const WithoutFieldNames as_in_trails;
     EXPECT_EQ(Text(Append{{3}, {7}, false, true, {5}}), "Append{t3 i7 no yes i5}");
@@ -87,10 +87,10 @@ TEST(Text, ShowsContainersBriefly) {
   EXPECT_EQ(Text(std::optional<int>{}), "-");
   EXPECT_EQ(Text(std::optional<int>{4}), "4");
   EXPECT_EQ(Text(std::variant<int, Vote>{Vote{}}), "Vote{i0}");
-  EXPECT_EQ(Text(Secret{5}), "secret") << "a type that describes itself is not taken apart";
+  EXPECT_EQ(Text(Secret{5}), "secret") << "a type with AppendTo prints itself";
 }
 
-TEST(Text, BytesThatAreNoTextAreEscaped) {
+TEST(Text, EscapesUnprintableBytes) {
   EXPECT_EQ(Text(std::string("a\0\x1b\xff\xc3\xa9", 6)), "a\\x00\\x1b\\xff\xc3\xa9");
 }
 

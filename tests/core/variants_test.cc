@@ -22,7 +22,7 @@ static_assert(AlternativeOf<int, Small>);
 static_assert(!AlternativeOf<char, Small>);
 static_assert(!AlternativeOf<int, std::variant<>>);
 
-TEST(Variants, AWideOneHoldsTheSameValueOfTheSameType) {
+TEST(Variants, WideningKeepsTheValueAndItsType) {
   // An int stays an int, although it converts to bool and char.
   EXPECT_EQ(std::get<int>(Widen<Wide>(Small(65))), 65);
   EXPECT_EQ(std::get<Name>(Widen<Wide>(Small(Name{7}))).value, 7);
@@ -43,7 +43,7 @@ TEST(Variants, ValueOfTellsAlternativesOfOneTypeApart) {
   EXPECT_EQ(ValueOf(second).index(), 1u);
 }
 
-TEST(Variants, WideningMovesWhatItMay) {
+TEST(Variants, WideningMovesAnRvalue) {
   using Boxed = std::variant<std::unique_ptr<int>>;
   using Wider = JoinVariants<Boxed, std::variant<int>>;
   EXPECT_EQ(*std::get<0>(Widen<Wider>(Boxed(std::make_unique<int>(3)))), 3);

@@ -88,7 +88,7 @@ void ExpectEndsRoundTrip() {
   for (const T value : {Limits::min(), T{0}, T{1}, static_cast<T>(-1), Limits::max()}) ExpectRoundTrip(value);
 }
 
-TEST(Wire, CarriesTheEndsOfEveryInteger) {
+TEST(Wire, TheLimitsOfEveryIntegerTypeRoundTrip) {
   ExpectEndsRoundTrip<std::int8_t>();
   ExpectEndsRoundTrip<std::int16_t>();
   ExpectEndsRoundTrip<std::int32_t>();
@@ -99,7 +99,7 @@ TEST(Wire, CarriesTheEndsOfEveryInteger) {
   ExpectEndsRoundTrip<std::uint64_t>();
 }
 
-TEST(Wire, LooksLikeThis) {
+TEST(Wire, MatchesGoldenEncodings) {
   EXPECT_EQ(ToWire(std::uint32_t{300}), "\xAC\x02");
   EXPECT_EQ(ToWire(-1), "\x01") << "zig-zag: small negative numbers are short";
   EXPECT_EQ(ToWire(std::optional<bool>{true}), "\x01\x01");
@@ -110,7 +110,7 @@ TEST(Wire, LooksLikeThis) {
   EXPECT_EQ(ToWire(std::map<int, bool>{{1, true}}), "\x01\x02\x01");
 }
 
-RC_GTEST_PROP(Wire, WhatIsWrittenReadsBack, ()) {
+RC_GTEST_PROP(Wire, EveryValueRoundTrips, ()) {
   const Rich rich = AnyRich();
   const std::string bytes = ToWire(rich);
   Rich read = AnyRich();  // decoding replaces the previous content
@@ -119,7 +119,7 @@ RC_GTEST_PROP(Wire, WhatIsWrittenReadsBack, ()) {
   RC_ASSERT(FingerprintOf(read) == FingerprintOf(rich));
 }
 
-RC_GTEST_PROP(Wire, NoBeginningIsTakenForTheWhole, ()) {
+RC_GTEST_PROP(Wire, RefusesTruncatedInputAndTrailingBytes, ()) {
   const std::string bytes = ToWire(AnyRich());
   const auto size = *rc::gen::inRange<std::size_t>(0, bytes.size());
   Rich read;
@@ -127,7 +127,7 @@ RC_GTEST_PROP(Wire, NoBeginningIsTakenForTheWhole, ()) {
   RC_ASSERT(!FromWire(bytes + '\0', read));
 }
 
-RC_GTEST_PROP(Wire, AnyBytesAreAValueOrRefused, ()) {
+RC_GTEST_PROP(Wire, CorruptedBytesAreRefusedOrGiveAValidValue, ()) {
   std::string bytes = ToWire(AnyRich());
   for (int i = *rc::gen::inRange(1, 5); i > 0; --i) {
     const auto at = *rc::gen::inRange<std::size_t>(0, bytes.size());
@@ -148,13 +148,13 @@ TEST(Wire, VarintsEndWithinSixtyFourBits) {
   EXPECT_TRUE(reads(std::string(9, '\xFF') + '\x01'));
   EXPECT_FALSE(reads(std::string(9, '\xFF') + '\x02')) << "a 65th bit";
   EXPECT_FALSE(reads(std::string(9, '\xFF') + '\x81')) << "an eleventh byte";
-  EXPECT_FALSE(reads(std::string(20, '\x80'))) << "zeros without end";
-  EXPECT_FALSE(reads(std::string(9, '\x80'))) << "no end at all";
+  EXPECT_FALSE(reads(std::string(20, '\x80'))) << "too many continuation bytes";
+  EXPECT_FALSE(reads(std::string(9, '\x80'))) << "no final byte";
   EXPECT_FALSE(reads(""));
-  EXPECT_TRUE(reads("\x80\x80\x00"s)) << "longer than it need be, but a number";
+  EXPECT_TRUE(reads("\x80\x80\x00"s)) << "an overlong encoding is valid";
 }
 
-TEST(Wire, WhatDoesNotFitItsTypeIsRefused) {
+TEST(Wire, RefusesValuesOutsideTheRangeOfTheirType) {
   std::uint8_t byte = 7;
   EXPECT_FALSE(FromWire(ToWire(256), byte));
   EXPECT_FALSE(FromWire(ToWire(std::uint32_t{256}), byte));
@@ -164,14 +164,14 @@ TEST(Wire, WhatDoesNotFitItsTypeIsRefused) {
   bool flag = true;
   EXPECT_FALSE(FromWire("\x02", flag));
   std::optional<int> optional;
-  EXPECT_FALSE(FromWire("\x02\x02", optional)) << "an optional is there or not";
+  EXPECT_FALSE(FromWire("\x02\x02", optional)) << "the flag of an optional is 0 or 1";
   std::variant<int, bool> variant;
   EXPECT_FALSE(FromWire("\x02\x01", variant)) << "no third alternative";
   Colour colour{};
   EXPECT_FALSE(FromWire("\xFF\x7F", colour));
 }
 
-TEST(Wire, AGreatLengthCostsNothing) {
+TEST(Wire, RefusesAHugeLengthWithoutAllocatingForIt) {
   const std::string huge = ToWire(std::uint64_t{1} << 60) + "abc";
   std::string text;
   EXPECT_FALSE(FromWire(huge, text));

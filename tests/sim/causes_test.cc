@@ -20,7 +20,7 @@ using raft::Node;
 using testing::ElementsAre;
 
 // Event 1 at n0 sends a message, which event 3 delivers to n1. Event 2 is local to n2, 4 to n1, and 5 to n0.
-TEST(Causes, AreWhatCameBeforeAtAPlaceOrWasSent) {
+TEST(Causes, FollowLocalOrderAndMessages) {
   CauseRecorder recorder;
   recorder.Sent(0, 7, 1);
   recorder.Happened(1, 1ms, {0});
@@ -35,7 +35,7 @@ TEST(Causes, AreWhatCameBeforeAtAPlaceOrWasSent) {
   EXPECT_THAT(CausalPast(causes, 2), ElementsAre(2));
 }
 
-TEST(Causes, AFaultHasAPlaceAtEachOfItsVictims) {
+TEST(Causes, AFaultIsAnEventAtEachOfItsVictims) {
   CauseRecorder recorder;
   recorder.Happened(1, 1ms, {0});
   recorder.Happened(2, 2ms, {1});
@@ -64,7 +64,7 @@ Report RunPlan(std::uint64_t seed, bool causes, std::optional<FreshChoices> fres
   return harness::Run<Node>(Stormy(), {}, {5, 5}, {.seed = seed, .causes = causes, .fresh = fresh});
 }
 
-TEST(Causes, ChangeNothingAndAreThereForEveryEvent) {
+TEST(Causes, AreRecordedForEveryEventWithoutChangingTheRun) {
   const Report with = RunPlan(3, true), without = RunPlan(3, false);
   EXPECT_EQ(with.digest, without.digest);
   EXPECT_TRUE(without.causes.empty());
@@ -79,7 +79,7 @@ TEST(Causes, ChangeNothingAndAreThereForEveryEvent) {
 }
 
 // Messages take time, so an event's causal past contains only earlier events and the event itself.
-TEST(Causes, NothingIsBehindWhatCameBefore) {
+TEST(Causes, TheCausalPastContainsNoLaterEvent) {
   const Report report = RunPlan(5, true);
   for (std::uint64_t last = 1; last <= report.events; last += 97) {
     const std::vector<std::uint64_t> past = CausalPast(report.causes, last);
@@ -91,7 +91,7 @@ TEST(Causes, NothingIsBehindWhatCameBefore) {
   EXPECT_LT(CausalPast(report.causes, 10).size(), 10u);
 }
 
-TEST(FreshChoices, LeaveThePastAndChangeTheFuture) {
+TEST(FreshChoices, KeepThePastAndChangeTheFuture) {
   const Report run = RunPlan(3, false), same = RunPlan(3, false, FreshChoices{400, 3}),
                other = RunPlan(3, false, FreshChoices{400, 4}), third = RunPlan(3, false, FreshChoices{400, 5});
   ASSERT_GT(run.events, 600u);

@@ -58,7 +58,7 @@ const std::vector<std::string_view> kClockKinds = {"clock_bound_violated", "cloc
                                                    "clock_freeze",         "clock_step",       "clock_strobe",
                                                    "clock_wander",         "leap_second",      "vm_pause"};
 
-TEST(ClockFaults, LeaveTheClocksAsTheyWere) {
+TEST(ClockFaults, AreUndoneWhenTheWindowEnds) {
   for (const std::string_view kind : kClockKinds) {
     for (const Duration lasts : {1ns, 999'999'937ns, 100s + 1ns}) {
       FaultBench with(7), without(7);
@@ -73,7 +73,7 @@ TEST(ClockFaults, LeaveTheClocksAsTheyWere) {
   }
 }
 
-TEST(ClockFaults, OfNoSizeChangeNothing) {
+TEST(ClockFaults, ZeroMagnitudeChangesNothing) {
   const std::vector<std::pair<std::string_view, std::vector<core::Parameter>>> harmless = {
       // the clocks are already right
       {"clock_bound_violated", {{"by", "0s"}}}, {"clock_discipline", {{"error", "0s"}}},
@@ -148,11 +148,12 @@ TEST(ClockStep, IsUniformAndOfEitherSign) {
     for (std::uint32_t node = 0; node < FaultBench::kMembers; ++node) steps.Add(WallOffset(bench, node).count());
     EXPECT_EQ(bench.effects("clock_step"), 5u);
     bench.Advance(1s - 1ns);
-    EXPECT_EQ(std::chrono::abs(WallOffset(bench)).count(), steps.sizes[steps.sizes.size() - 5]) << "it stays there";
+    EXPECT_EQ(std::chrono::abs(WallOffset(bench)).count(), steps.sizes[steps.sizes.size() - 5])
+        << "the offset is constant during the window";
     EXPECT_EQ(Local(bench), bench.physics.now.time_since_epoch());
     bench.Advance(1ns);
     EXPECT_EQ(WallOffset(bench), 0ns);
-    EXPECT_EQ(bench.effects("clock_step"), 5u) << "the way back is none";
+    EXPECT_EQ(bench.effects("clock_step"), 5u) << "undoing the step is not an effect";
   }
   ExpectUniform(steps.sizes, 11'000'000, 288'000'000'000);
   ExpectShare(steps.positive, 5000, 0.5);
@@ -167,7 +168,8 @@ TEST(ClockDrift, IsUniformAndHasADirection) {
       bench.Advance(1s);
       for (std::uint32_t node = 0; node < FaultBench::kMembers; ++node) {
         drifts.Add((Local(bench, node) - 1s).count());
-        EXPECT_EQ(WallOffset(bench, node), Local(bench, node) - 1s) << "both clocks";
+        EXPECT_EQ(WallOffset(bench, node), Local(bench, node) - 1s)
+            << "the wall clock and the monotonic clock drift equally";
       }
       EXPECT_EQ(bench.effects("clock_drift"), 5u);
     }
@@ -201,7 +203,7 @@ TEST(ClockWander, StepsAreUniform) {
 }
 
 // If steps can exceed the bound, every rate within the bound is equally likely.
-TEST(ClockWander, IsUniformAmongThePacesWithinItsBound) {
+TEST(ClockWander, RatesAreUniformWithinTheBound) {
   FaultBench bench;
   bench.Begin("clock_wander", 1h, {{"step", "200ppm"}, {"bound", "60ppm"}, {"every", "1s"}}, kEverybody);
   std::vector<std::int64_t> paces;
@@ -272,7 +274,7 @@ TEST(ClockStrobe, DeltasAreUniformAndOfEitherSignAndPeriodsAreUniform) {
 
 // --- leap second ---------------------------------------------------------------------
 
-TEST(LeapSecond, IsRepeatedAtAnInstantOfTheWindow) {
+TEST(LeapSecond, RepeatsASecondAtAUniformInstantOfTheWindow) {
   std::vector<std::int64_t> instants;
   for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
     FaultBench bench(seed);
@@ -309,7 +311,7 @@ TEST(LeapSecond, IsSmearedEvenlyOverTheWindow) {
   EXPECT_EQ(bench.effects("leap_second"), 5u);
 }
 
-TEST(LeapSecond, ThatDoesNotFitItsWindowMakesTheClockStandStill) {
+TEST(LeapSecond, SmearingOverAShortWindowStopsTheWallClock) {
   FaultBench bench;
   bench.Advance(1s);
   bench.Begin("leap_second", 100ms, {{"mode", "smear"}});
@@ -319,7 +321,7 @@ TEST(LeapSecond, ThatDoesNotFitItsWindowMakesTheClockStandStill) {
 
 // --- freeze --------------------------------------------------------------------------
 
-TEST(ClockFreeze, LosesTheWindowAndHasItBack) {
+TEST(ClockFreeze, StopsTheWallClockAndRestoresItAfterTheWindow) {
   FaultBench bench;
   GiveNature(bench);
   bench.Advance(3s);
@@ -339,7 +341,7 @@ TEST(ClockFreeze, LosesTheWindowAndHasItBack) {
 }
 
 // With overlapping windows, the clock freezes once and resumes when all have ended.
-TEST(ClockFreeze, OfAClockThatIsFrozenIsNone) {
+TEST(ClockFreeze, OverlappingWindowsFreezeAClockOnce) {
   FaultBench bench;
   bench.Begin("clock_freeze", 2s, {}, {"n0"});
   bench.Advance(1s);
@@ -381,21 +383,21 @@ Followed Follow(FaultBench& bench, Duration poll, int polls) {
 
 // An oscillator that is 200 ppm off would cause 12.8 ms of error between two polls. The frequency correction halves the
 // remaining error about every five polls.
-TEST(ClockDiscipline, ConvergesOnceItKnowsTheOscillator) {
+TEST(ClockDiscipline, ConvergesByLearningTheFrequencyError) {
   FaultBench bench;
   bench.physics.clocks[0].SetDrift(bench.physics.now, 200'000);
   bench.physics.clocks[0].Step(100ms);
   bench.Begin("clock_discipline", 10h, {{"poll", "64s"}, {"error", "0s"}}, {"n0"});
   const Followed followed = Follow(bench, 64s, 200);
   for (std::size_t poll = 100; poll < 200; ++poll) EXPECT_LE(std::chrono::abs(followed.offsets[poll]), 1us) << poll;
-  EXPECT_GT(std::chrono::abs(followed.offsets[5]), 1ms) << "not at once";
+  EXPECT_GT(std::chrono::abs(followed.offsets[5]), 1ms) << "convergence takes several polls";
   EXPECT_LE(followed.fastest, 500'000);
   EXPECT_EQ(followed.largest_step, 0ns);
 }
 
 // An offset that the largest slew has not yet removed says nothing about the oscillator. The clock converges without
 // overshooting.
-TEST(ClockDiscipline, DoesNotTakeAnOffsetForAFrequency) {
+TEST(ClockDiscipline, DoesNotMistakeAnOffsetForAFrequencyError) {
   FaultBench bench;
   bench.physics.clocks[0].Step(100ms);
   bench.Begin("clock_discipline", 1h, {{"poll", "4s"}, {"error", "0s"}}, {"n0"});
@@ -408,7 +410,7 @@ TEST(ClockDiscipline, DoesNotTakeAnOffsetForAFrequency) {
 // A measurement error of e returns as an offset of e at the next poll. The frequency keeps an eighth of each error,
 // which sums to at most e/4: an eighth of the last error, plus a decaying share of the earlier ones. So the offset
 // stays below 1.25 e, plus the rounding of the rate.
-TEST(ClockDiscipline, IsAsGoodAsItsMeasurements) {
+TEST(ClockDiscipline, TheMeasurementErrorBoundsTheOffset) {
   FaultBench bench;
   bench.physics.clocks[0].SetDrift(bench.physics.now, -30'000);
   bench.Begin("clock_discipline", 10h, {{"poll", "16s"}, {"error", "1ms"}}, {"n0"});
@@ -457,12 +459,12 @@ TEST(ClockDiscipline, NeverStepsByLessThanTheThreshold) {
       EXPECT_LE(followed.fastest, 500'000);
     }
     EXPECT_GT(smallest, 128ms);
-    EXPECT_LT(smallest, Duration::max()) << "but it does step";
+    EXPECT_LT(smallest, Duration::max()) << "the daemon steps at least once";
   }
 }
 
 // A clock that is a minute off is stepped at the first poll. Only the measurement error remains.
-TEST(ClockDiscipline, MistakesAndPollsAreUniform) {
+TEST(ClockDiscipline, MeasurementErrorsAndPollIntervalsAreUniform) {
   std::vector<std::int64_t> mistakes, polls;
   for (std::uint64_t seed = 1; seed <= 1000; ++seed) {
     FaultBench bench(seed);
@@ -497,7 +499,7 @@ TEST(ClockDiscipline, CountsPollsThatFindTheClockWrong) {
 
 // --- a suspended machine ---------------------------------------------------------------
 
-TEST(VmPause, FrozenClocksLoseThePause) {
+TEST(VmPause, FrozenClocksFallBehindByThePause) {
   FaultBench bench;
   bench.Advance(10s);
   bench.Begin("vm_pause", 10s, {{"asleep", "30%"}}, {"n0"});
@@ -511,12 +513,12 @@ TEST(VmPause, FrozenClocksLoseThePause) {
   EXPECT_EQ(Local(bench), 12s) << "three seconds are missing";
   EXPECT_EQ(WallOffset(bench), -3s);
   bench.Advance(5s);
-  EXPECT_EQ(Local(bench), 17s) << "for good";
-  EXPECT_EQ(WallOffset(bench), 0s) << "somebody set it";
+  EXPECT_EQ(Local(bench), 17s) << "the monotonic clock never catches up";
+  EXPECT_EQ(WallOffset(bench), 0s) << "the end of the window corrects the wall clock";
   EXPECT_EQ(bench.effects("vm_pause"), 1u);
 }
 
-TEST(VmPause, RunningClocksGoOn) {
+TEST(VmPause, RunningClocksAdvanceDuringThePause) {
   FaultBench bench;
   bench.Begin("vm_pause", 10s, {{"mono", "running"}}, {"n0"});
   for (int second = 0; second < 10; ++second) {
@@ -527,7 +529,7 @@ TEST(VmPause, RunningClocksGoOn) {
   }
 }
 
-TEST(VmPause, AllOfTheWindow) {
+TEST(VmPause, MayLastTheWholeWindow) {
   FaultBench bench;
   bench.Begin("vm_pause", 10s, {{"asleep", "100%"}}, {"n0"});
   bench.Advance(10s - 1ns);
@@ -539,7 +541,7 @@ TEST(VmPause, AllOfTheWindow) {
 }
 
 // All victims sleep equally long: 1 % to 99 % of ten seconds.
-TEST(VmPause, LastsAShareOfTheWindowThatIsUniform) {
+TEST(VmPause, LastsAUniformShareOfTheWindow) {
   std::vector<std::int64_t> shares;
   for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
     FaultBench bench(seed);
@@ -566,7 +568,7 @@ bool Contains(const core::WallInterval& bounds, TrueTime now) {
   return bounds.earliest <= truth && truth <= bounds.latest;
 }
 
-TEST(WallBounds, AreAsWideAsTheClockIsWrong) {
+TEST(WallBounds, WidenWhenTheClockErrorExceedsTheUncertainty) {
   FaultBench bench;
   bench.physics.uncertainty = 7ms;
   bench.Advance(1s);
@@ -595,21 +597,21 @@ RC_GTEST_PROP(WallBounds, ContainTrueTimeUnderEveryOtherFault, ()) {
   }
 }
 
-TEST(ClockBoundViolated, MissesTrueTimeByAsMuchAsItSaysAndCountsWhoAsked) {
+TEST(ClockBoundViolated, MissesTrueTimeByTheGivenAmountAndCountsEachQuery) {
   std::uint64_t late = 0;
   for (std::uint64_t seed = 1; seed <= 400; ++seed) {
     FaultBench bench(seed);
     bench.physics.uncertainty = 7ms;
     bench.Advance(10s);
     bench.Begin("clock_bound_violated", 10s, {{"by", "2ms"}}, {"n0"});
-    EXPECT_EQ(bench.effects("clock_bound_violated"), 0u) << "nobody has asked";
+    EXPECT_EQ(bench.effects("clock_bound_violated"), 0u) << "no node has read the bounds yet";
     for (int second = 0; second < 10; ++second) {
       const core::WallInterval bounds = bench.physics.WallBounds(0);
       const WallTime truth{bench.physics.now.time_since_epoch()};
       EXPECT_FALSE(Contains(bounds, bench.physics.now));
       EXPECT_EQ(std::max(bounds.earliest - truth, truth - bounds.latest), 2ms);
       EXPECT_EQ(bounds.latest - bounds.earliest, 14ms);
-      EXPECT_TRUE(Contains(bench.physics.WallBounds(1), bench.physics.now)) << "no victim";
+      EXPECT_TRUE(Contains(bench.physics.WallBounds(1), bench.physics.now)) << "n1 is not a victim";
       EXPECT_EQ(WallOffset(bench), 0ns) << "the clock itself is right";
       if (second == 0) late += bounds.earliest > truth;
       bench.Advance(1s);
@@ -621,7 +623,7 @@ TEST(ClockBoundViolated, MissesTrueTimeByAsMuchAsItSaysAndCountsWhoAsked) {
   EXPECT_NEAR(static_cast<double>(late), 200, 50);  // both sides are equally likely; five standard deviations of 10
 }
 
-TEST(ClockBoundViolated, MissesByATimeThatIsUniformAndOnEitherSide) {
+TEST(ClockBoundViolated, MissesByAUniformAmountOnEitherSide) {
   SignedDraws misses;
   for (std::uint64_t seed = 1; seed <= 1000; ++seed) {
     FaultBench bench(seed);

@@ -82,7 +82,7 @@ Lived AnyClock() {
   return lived;
 }
 
-RC_GTEST_PROP(Clock, WhenLocalIsTheFirstInstant, ()) {
+RC_GTEST_PROP(Clock, WhenLocalGivesTheFirstInstantThatReachesTheReading, ()) {
   const Clock clock = AnyClock().clock;
   const LocalTime wanted{Duration(*rc::gen::inRange<std::int64_t>(0, kTenYears))};
   const TrueTime when = clock.WhenLocal(wanted);
@@ -97,7 +97,7 @@ RC_GTEST_PROP(Clock, LocalNeverGoesBack, ()) {
   RC_ASSERT(clock.Local(earlier) <= clock.Local(later));
 }
 
-RC_GTEST_PROP(Clock, DriftBendsTheLineWithoutAGap, ()) {
+RC_GTEST_PROP(Clock, ChangingTheDriftCausesNoJump, ()) {
   Lived lived = AnyClock();
   const Clock before = lived.clock;
   const TrueTime now = lived.now + Duration(*rc::gen::inRange<std::int64_t>(0, kTenYears / 10));
@@ -107,7 +107,7 @@ RC_GTEST_PROP(Clock, DriftBendsTheLineWithoutAGap, ()) {
 }
 
 // Setting the drift to its current value, however often, must not lose a nanosecond.
-RC_GTEST_PROP(Clock, ManySmallPiecesMakeTheSameLine, ()) {
+RC_GTEST_PROP(Clock, SettingTheSameDriftRepeatedlyLosesNoTime, ()) {
   const std::int64_t drift = AnyDrift();
   Clock whole;
   whole.SetDrift(TrueTime{}, drift);
@@ -140,7 +140,7 @@ RC_GTEST_PROP(Clock, BootRestartsLocalTimeOnly, ()) {
   RC_ASSERT(booted.drift == lived.clock.drift);
 }
 
-TEST(Clock, AFreshOneTellsTheTrueTime) {
+TEST(Clock, ADefaultClockShowsTrueTime) {
   const Clock clock;
   const Duration noon = hours(12);
   EXPECT_EQ(clock.Local(TrueTime(noon)), LocalTime(noon));
@@ -158,7 +158,7 @@ TEST(Clock, ASlowClockFiresItsTimersLate) {
             TrueTime(hours(1) + milliseconds(360) + microseconds(36) + nanoseconds(4)));
 }
 
-TEST(Clock, WhatIsNeverDueIsDueAtTheEndOfTime) {
+TEST(Clock, WhenLocalSaturatesAtTheMaximumTime) {
   Clock clock;
   clock.SetDrift(TrueTime{}, -100'000'000);
   EXPECT_EQ(clock.WhenLocal(LocalTime::max()), TrueTime::max());
@@ -166,7 +166,7 @@ TEST(Clock, WhatIsNeverDueIsDueAtTheEndOfTime) {
 
 // A thousand overlapping windows must neither stop nor reverse a clock. When all have ended, it runs at its earlier
 // rate.
-TEST(Clock, DriftsThatAddUpBeyondHalfAreUndoneExactly) {
+TEST(Clock, SummedDriftsAreClampedAndUndoneExactly) {
   Clock clock;
   clock.SetDrift(TrueTime{}, 200'000);
   for (int i = 0; i < 1000; ++i) clock.AddDrift(TrueTime(milliseconds(i)), -100'000'000);
@@ -190,24 +190,25 @@ TEST(Clock, ASlewMovesTheWallOnly) {
   EXPECT_TRUE(clock.WallIsPerfect());
 }
 
-TEST(Clock, AFrozenWallLosesWhatItSleptAndHasItBack) {
+TEST(Clock, FreezeStopsTheWallClockAndThawRestoresIt) {
   Clock clock;
   clock.Freeze(TrueTime(seconds(10)));
   EXPECT_EQ(clock.Wall(TrueTime(seconds(15))), WallTime(seconds(10)));
   EXPECT_EQ(clock.Local(TrueTime(seconds(15))), LocalTime(seconds(15)));
   clock.Step(seconds(100));
-  EXPECT_EQ(clock.Wall(TrueTime(seconds(16))), WallTime(seconds(110))) << "it can be set";
+  EXPECT_EQ(clock.Wall(TrueTime(seconds(16))), WallTime(seconds(110))) << "a frozen clock can still be stepped";
   clock.Step(seconds(-100));
   clock.Thaw();
   EXPECT_EQ(clock, Clock{});
 }
 
-TEST(Clock, AStoppedMonotonicClockGoesOnFromThere) {
+TEST(Clock, AStoppedMonotonicClockResumesFromItsLastReading) {
   Clock clock;
   clock.StopLocal(TrueTime(seconds(10)));
   clock.StopLocal(TrueTime(seconds(11)));
   EXPECT_EQ(clock.Local(TrueTime(seconds(12))), LocalTime(seconds(10)));
-  EXPECT_EQ(clock.WhenLocal(LocalTime(seconds(11))), TrueTime::max()) << "not as things are";
+  EXPECT_EQ(clock.WhenLocal(LocalTime(seconds(11))), TrueTime::max())
+      << "a stopped clock never reaches a later reading";
   clock.StartLocal(TrueTime(seconds(15)));
   clock.StartLocal(TrueTime(seconds(20)));
   EXPECT_EQ(clock.Local(TrueTime(seconds(21))), LocalTime(seconds(11)));
@@ -217,7 +218,7 @@ TEST(Clock, AStoppedMonotonicClockGoesOnFromThere) {
 
 // Undoing overlapping windows restores the wall clock to a billionth of a nanosecond. This holds for any rates, even if
 // their sum exceeds the monotonic clock's limit.
-RC_GTEST_PROP(Clock, WhatWindowsMadeItGainIsTakenBackExactly, ()) {
+RC_GTEST_PROP(Clock, WallTimeGainedInWindowsIsUndoneExactly, ()) {
   const Lived lived = AnyClock();
   Clock clock = lived.clock, twin = lived.clock;
   TrueTime now = lived.now;

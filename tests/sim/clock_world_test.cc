@@ -87,7 +87,7 @@ FaultPlan At(const std::string& kind, Duration at, Duration lasts, std::vector<s
 // has reached the deadline, which is at most 1.1 ns late by that clock.
 constexpr std::int64_t kRounding = 2;
 
-TEST(TimerSlack, WithoutItTimersFireInTime) {
+TEST(TimerSlack, TimersFireOnTimeWithoutSlack) {
   Plan plan = FiveNodes(10s);
   plan.clock.max_drift_ppb = 100'000'000;
   World<Alarm> world = MakeWorld(plan);
@@ -106,7 +106,7 @@ TEST(TimerSlack, WithoutItTimersFireInTime) {
 // ms, so five nodes ring about 57,800 times in 300 s. Of n rings, n/10 are slow, with a standard deviation of 0.3
 // sqrt(n): 5 x 72 = 361. The quick ones have a mean of 0.5 ms, with a standard deviation of 0.289 ms / sqrt(0.9 n);
 // five of those are 6.3 us. Half of them are below 0.5 ms.
-TEST(TimerSlack, IsAsItsDistributionSaysAndNeverNegative) {
+TEST(TimerSlack, FollowsItsDistributionAndIsNeverNegative) {
   Plan plan = FiveNodes(300s);
   plan.clock.max_drift_ppb = 100'000'000;
   Latency& slack = plan.clock.timer_slack;
@@ -142,7 +142,7 @@ TEST(TimerSlack, IsAsItsDistributionSaysAndNeverNegative) {
 
 // n0's timer fires every 20 ms of local time. After a suspension of half a second its clock is unchanged, so the timer
 // still waits for the rest of its period.
-TEST(VmPause, ATimerHasAsLongToGoAsBefore) {
+TEST(VmPause, ATimerKeepsItsRemainingTimeOnlyIfTheClockIsFrozen) {
   for (const char* mono : {"frozen", "running"}) {
     Plan plan = FiveNodes(3s);
     plan.faults = {At("vm_pause", 1010ms, 1s, {"n0"}, {{"mono", mono}})};
@@ -162,7 +162,7 @@ TEST(VmPause, ATimerHasAsLongToGoAsBefore) {
   }
 }
 
-TEST(WallBounds, AreRightUntilTheyAreViolated) {
+TEST(WallBounds, ContainTrueTimeExceptDuringAViolationWindow) {
   Plan plan = FiveNodes(10s);
   plan.clock.max_offset = 50ms;
   plan.clock.max_drift_ppb = 200'000;

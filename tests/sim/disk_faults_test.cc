@@ -51,7 +51,7 @@ FaultBench Bench(std::uint64_t seed, DiskBudget budget = DiskBudget::kUnrestrict
   return bench;
 }
 
-TEST(DiskFaults, WindowsThatOverlapLeaveNothingBehind) {
+TEST(DiskFaults, OverlappingWindowsAreFullyUndone) {
   constexpr std::array kKinds{"disk_full", "disk_slow", "disk_stall", "sync_error", "sync_lie", "crash_at_storage_op"};
   for (const char* kind : kKinds) {
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
@@ -70,7 +70,7 @@ TEST(DiskFaults, WindowsThatOverlapLeaveNothingBehind) {
   }
 }
 
-TEST(DiskFaults, WithoutAChanceNothingHappens) {
+TEST(DiskFaults, ZeroChanceOrMagnitudeChangesNothing) {
   const std::vector<std::pair<std::string, Parameters>> harmless{
       {"bit_rot", {{"records", "0"}}},       {"latent_sector_error", {{"records", "0"}}},
       {"phantom_write", {{"records", "0"}}}, {"misdirected_write", {{"writes", "0"}}},
@@ -87,7 +87,7 @@ TEST(DiskFaults, WithoutAChanceNothingHappens) {
 
 // Each of 1000 windows damages one of ten durable records, so each record is expected 100 times. 5 sigma of a binomial
 // (1000, 0.1) are 47.4. The length of the intact prefix after recovery identifies the record.
-TEST(DiskFaults, TheMediumFailsAtEveryRecordAlike) {
+TEST(DiskFaults, EveryRecordIsEquallyLikelyToBeDamaged) {
   for (const char* kind : {"bit_rot", "latent_sector_error", "phantom_write"}) {
     std::array<int, 10> times{};
     for (std::uint64_t seed = 0; seed < 1000; ++seed) {
@@ -120,7 +120,7 @@ TEST(DiskFaults, AMisdirectedWriteDamagesTwoRecords) {
   }
 }
 
-TEST(DiskFaults, WhereNothingIsDurableNothingIsDamaged) {
+TEST(DiskFaults, ADiskWithoutDurableRecordsIsNotDamaged) {
   for (const char* kind : {"bit_rot", "latent_sector_error", "phantom_write", "misdirected_write"}) {
     FaultBench bench = Bench(1);
     bench.Begin(kind, 1s, {}, {"all"});
@@ -128,7 +128,7 @@ TEST(DiskFaults, WhereNothingIsDurableNothingIsDamaged) {
   }
 }
 
-TEST(DiskFaults, TheBudgetSparesTheMajorityAndSaysSo) {
+TEST(DiskFaults, TheBudgetSparesAMajorityAndCountsSparedDisks) {
   for (const char* kind : {"bit_rot", "latent_sector_error", "phantom_write", "misdirected_write", "sync_lie"}) {
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
       FaultBench bench = Bench(seed, DiskBudget::kQuorum);
@@ -148,7 +148,7 @@ TEST(DiskFaults, TheBudgetSparesTheMajorityAndSaysSo) {
 // --- distributions and counts --------------------------------------------------------------
 
 // Without the fault, syncs take no time. The stall affects only this disk, and only during the window.
-TEST(DiskStall, AddsToEachSyncATimeThatIsUniform) {
+TEST(DiskStall, AddsAUniformDelayToEachSync) {
   FaultBench bench(1, Plan{});
   bench.Begin("disk_stall", 1s, {{"by", "50ms..500ms"}}, {"n2"});
   std::vector<std::int64_t> longer;
@@ -179,7 +179,7 @@ TEST(DiskStall, CountsSyncsThatAreDelayed) {
   EXPECT_EQ(bench.effects("disk_stall"), delayed);
 }
 
-TEST(DiskSlow, TakesAMultipleThatIsDrawnOncePerVictim) {
+TEST(DiskSlow, MultipliesLatencyByAFactorDrawnOncePerVictim) {
   std::vector<std::int64_t> times;
   for (std::uint64_t seed = 0; seed < 1'000; ++seed) {
     FaultBench slow(seed), usual(seed);
@@ -198,7 +198,7 @@ TEST(DiskSlow, TakesAMultipleThatIsDrawnOncePerVictim) {
   ExpectUniform(times, 2, 20);
 }
 
-TEST(DiskSlow, OfADiskThatTakesNoTimeDelaysNothing) {
+TEST(DiskSlow, DoesNotDelayADiskWithZeroLatency) {
   FaultBench bench(1, Plan{});
   bench.Begin("disk_slow", 1s, {}, {"n1"});
   bench.Sync(1);
@@ -224,7 +224,7 @@ TEST(SyncErrors, HaveAChanceThatIsDrawnOncePerWindow) {
 }
 
 // The k-th sync is the first to fail with probability 0.75^(k-1) / 4. No later sync fails.
-TEST(SyncErrors, OnceFailAtASyncThatIsGeometric) {
+TEST(SyncErrors, ModeOnceFailsAtAGeometricallyDistributedSync) {
   std::array<std::uint64_t, 6> first{};
   for (std::uint64_t seed = 0; seed < 2'000; ++seed) {
     FaultBench bench(seed);
@@ -263,7 +263,7 @@ TEST(SyncLies, AreCountedAndEndWithTheWindow) {
   EXPECT_EQ(bench.effects("sync_lie"), 10u);
 }
 
-TEST(CrashAtStorageOp, HasAnOperationThatIsUniform) {
+TEST(CrashAtStorageOp, ChoosesTheOperationUniformly) {
   std::vector<std::int64_t> operations;
   for (std::uint64_t seed = 0; seed < 1'000; ++seed) {
     FaultBench bench(seed);
@@ -277,7 +277,7 @@ TEST(CrashAtStorageOp, HasAnOperationThatIsUniform) {
 }
 
 // There are so many records that no two draws pick the same one.
-TEST(DiskFaults, AsManyRecordsAreDamagedAsAreDrawnAndCounted) {
+TEST(DiskFaults, TheNumberOfDamagedRecordsIsUniformAndCounted) {
   for (const std::string kind : {"bit_rot", "latent_sector_error", "phantom_write", "misdirected_write"}) {
     const bool pairs = kind == "misdirected_write";
     std::vector<std::int64_t> counts;
@@ -379,14 +379,14 @@ bool RunUntil(World<raft::Node>& world, Duration time, std::uint32_t node) {
   return up;
 }
 
-TEST(DiskFull, EndsWhoWritesUntilThereIsSpace) {
+TEST(DiskFull, StopsAWritingProcessUntilTheWindowEnds) {
   Plan plan = Small();
   plan.storm = 3s;
   plan.faults = {At("disk_full", 1s, 1s, {"n1"})};
   World<raft::Node> world = MakeWorld(plan, 1);
   harness::Start(world);
   RunUntil(world, 1500ms, 1);
-  EXPECT_FALSE(world.physics().processes[1].up()) << "it had something to write in half a second";
+  EXPECT_FALSE(world.physics().processes[1].up()) << "n1 tried to write within half a second";
   const std::size_t written = world.hosts()[1].journal.size();
   EXPECT_FALSE(RunUntil(world, 1999ms, 1));
   EXPECT_EQ(world.hosts()[1].journal.size(), written);
@@ -397,7 +397,7 @@ TEST(DiskFull, EndsWhoWritesUntilThereIsSpace) {
 }
 
 // A crash that ends within the window starts the process, which meets the full disk again.
-TEST(DiskFull, StopsWhoStartsAgainMeanwhile) {
+TEST(DiskFull, StopsAProcessThatRestartsDuringTheWindow) {
   Plan plan = Small();
   plan.storm = 4s;
   plan.faults = {At("crash", 500ms, 1s, {"n1"}), At("disk_full", 1s, 2s, {"n1"})};
@@ -406,7 +406,7 @@ TEST(DiskFull, StopsWhoStartsAgainMeanwhile) {
   for (const FaultReport& fault : report.faults) EXPECT_EQ(fault.effects, 1u) << fault.kind;
 }
 
-TEST(SyncErrors, StopAProcessThatStartsAgainFromItsDisk) {
+TEST(SyncErrors, StopTheProcessAndRestartItFromDisk) {
   for (const char* mode : {"once", "sticky"}) {
     Plan plan = Small();
     plan.storm = 3s;
@@ -420,7 +420,7 @@ TEST(SyncErrors, StopAProcessThatStartsAgainFromItsDisk) {
     }
     const bool once = mode == std::string("once");
     EXPECT_TRUE(once ? effects == 20 : effects > 60)
-        << mode << ", which is again and again while the window lasts: " << effects;
+        << mode << " (sticky fails repeatedly during the window), effects: " << effects;
   }
 }
 
@@ -432,14 +432,14 @@ TEST(ReadLatency, MakesARestartTakeTime) {
   World<raft::Node> world = MakeWorld(plan, 1);
   harness::Start(world);
   RunUntil(world, 1001ms, 2);
-  EXPECT_FALSE(RunUntil(world, 1799ms, 2)) << "it reads its disk from 1.5s to 1.8s";
+  EXPECT_FALSE(RunUntil(world, 1799ms, 2)) << "n2 reads its disk from 1.5s to 1.8s";
   RunUntil(world, 1810ms, 2);
   EXPECT_TRUE(world.physics().processes[2].up());
   ExpectSafeAndAlive(RunPlan(plan, 1), "slow reads");
 }
 
 // A crash and a pause while the node reads its disk: it starts once, after both have ended.
-TEST(ReadLatency, SurvivesWhatComesInBetween) {
+TEST(ReadLatency, CrashesAndPausesDuringRecoveryViolateNothing) {
   Plan plan = Small();
   plan.storm = 5s;
   plan.disk.read_latency = Uniform(400ms, 600ms);
@@ -594,7 +594,7 @@ World<N> Played(const Plan& plan, std::uint64_t seed) {
   return world;
 }
 
-TEST(Damage, HaltsANodeThatDoesNotExpectItForGood) {
+TEST(Damage, PermanentlyHaltsANodeWithoutADamageHandler) {
   const World<Writer> world = Played<Writer>(RottenAtOne(), 1);
   EXPECT_TRUE(world.physics().processes[0].halted);
   EXPECT_FALSE(world.physics().processes[0].up());
@@ -604,7 +604,7 @@ TEST(Damage, HaltsANodeThatDoesNotExpectItForGood) {
   EXPECT_TRUE(world.coreless());
 }
 
-TEST(Damage, IsTheBusinessOfANodeThatDoes) {
+TEST(Damage, IsPassedToANodeWithADamageHandler) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     Plan plan = RottenAtOne();
     plan.faults.pop_back();
@@ -612,9 +612,9 @@ TEST(Damage, IsTheBusinessOfANodeThatDoes) {
     const Expert& node = world.hosts()[0].node;
     EXPECT_TRUE(world.physics().processes[0].up());
     EXPECT_GT(node.lost, 0u);
-    EXPECT_EQ(node.first, static_cast<std::uint64_t>(node.replayed)) << "what is intact is replayed before";
+    EXPECT_EQ(node.first, static_cast<std::uint64_t>(node.replayed)) << "the intact records are replayed first";
     EXPECT_TRUE(node.started_after);
-    EXPECT_GT(world.hosts()[0].journal.size(), node.first) << "it goes on writing";
+    EXPECT_GT(world.hosts()[0].journal.size(), node.first) << "the node continues to write";
     EXPECT_FALSE(world.coreless());
   }
 }
@@ -634,7 +634,7 @@ TEST(Damage, IsReported) {
   EXPECT_EQ(Monitor(report, "progress").outcome, Outcome::kInconclusive);
 }
 
-TEST(Damage, OfOneOfThreeExcusesNobody) {
+TEST(Damage, ProgressIsStillRequiredWithOneOfThreeDisksDamaged) {
   Plan plan = Small();
   plan.disk.budget = DiskBudget::kUnrestricted;
   plan.faults = {At("latent_sector_error", 1s, 1ms, {"n0"}), At("crash", 1200ms, 100ms, {"n0"})};
@@ -646,7 +646,7 @@ TEST(Damage, OfOneOfThreeExcusesNobody) {
 }
 
 // A node that is down with undetected damage would halt on restart, so it is not chosen for the core.
-TEST(Damage, OfANodeThatIsDownKeepsItOutOfTheCore) {
+TEST(Damage, KeepsACrashedNodeOutOfTheCore) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     Plan plan = Small();
     plan.disk.budget = DiskBudget::kUnrestricted;
@@ -681,7 +681,7 @@ Plan Rotten(DiskBudget budget) {
 
 // Any disk may lose anything: nodes halt, and no safety invariant is violated. If a majority remains, it makes
 // progress.
-TEST(Unrestricted, NoSafetyIsLostWhateverDisksLose) {
+TEST(Unrestricted, SafetyHoldsUnderAnyDiskDamage) {
   const Plan plan = Rotten(DiskBudget::kUnrestricted);
   std::uint64_t halted = 0, excused = 0;
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
@@ -694,12 +694,12 @@ TEST(Unrestricted, NoSafetyIsLostWhateverDisksLose) {
     EXPECT_TRUE(progress || !report.excused.empty()) << "seed " << seed;
     EXPECT_LE(report.disk.found, report.disk.damaged);
   }
-  EXPECT_GT(halted, 300u) << "more than one in each run";
+  EXPECT_GT(halted, 300u) << "on average, more than one node halts per run";
   EXPECT_GT(excused, 20u);
-  EXPECT_LT(excused, 295u) << "and some majorities are left";
+  EXPECT_LT(excused, 295u) << "some runs keep an intact majority";
 }
 
-TEST(Quorum, TheMajorityThatIsSparedAlwaysMakesProgress) {
+TEST(Quorum, TheSparedMajorityAlwaysMakesProgress) {
   Plan plan = Rotten(DiskBudget::kQuorum);
   std::uint64_t halted = 0, spared = 0;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
@@ -718,7 +718,7 @@ TEST(Quorum, TheMajorityThatIsSparedAlwaysMakesProgress) {
 }
 
 // A fork continues exactly like the original, including its bad disks.
-TEST(Quorum, AForkOfAWorldWithBadDisksGoesOnAlike) {
+TEST(Quorum, AForkWithDamagedDisksContinuesLikeTheOriginal) {
   World<raft::Node> world = MakeWorld(Rotten(DiskBudget::kUnrestricted), 5);
   harness::Start(world);
   while (world.now() < 2s && harness::Step(world)) {

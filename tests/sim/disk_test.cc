@@ -40,7 +40,7 @@ struct Bench {
   Duration latency{};
 };
 
-RC_GTEST_PROP(Disk, WhatIsDurableIsNeverLost, ()) {
+RC_GTEST_PROP(Disk, DurableRecordsAreNeverLost, ()) {
   Bench bench(*rc::gen::arbitrary<std::uint64_t>());
   bench.plan.torn = {*rc::gen::inRange<std::uint32_t>(0, Ratio::kBillion + 1)};
   std::uint64_t durable = 0, covered = 0;
@@ -77,7 +77,7 @@ RC_GTEST_PROP(Disk, WhatIsDurableIsNeverLost, ()) {
 }
 
 // Group commit: a write during a sync waits for the next sync.
-TEST(Disk, OneSyncAtATimeCoversWhatWasWrittenWhenItBegan) {
+TEST(Disk, SyncsRunOneAtATimeAndCoverOnlyEarlierWrites) {
   Bench bench;
   bench.written = 3;
   EXPECT_TRUE(bench.BeginSync());
@@ -100,13 +100,13 @@ TEST(Disk, ASyncThatACrashInterruptsCoversNothing) {
   ASSERT_TRUE(bench.BeginSync());
   const std::uint32_t boot = bench.disk.boot();
   EXPECT_EQ(bench.Crash(Keeps::kSynced), 0u);
-  EXPECT_NE(bench.disk.boot(), boot) << "or its end would be taken for that of a later sync";
+  EXPECT_NE(bench.disk.boot(), boot) << "otherwise the completion would be mistaken for a later sync's";
   EXPECT_EQ(bench.disk.counts().lost, 3u);
 }
 
 // A power failure leaves a uniformly chosen prefix of the unsynced records. 5000 failures leave 0 to 4 of four records,
 // each expected 1000 times. 5 sigma of a binomial (5000, 0.2) are 141.
-TEST(Disk, EveryPrefixSurvivesAlike) {
+TEST(Disk, EveryPrefixIsEquallyLikelyToSurvive) {
   int times[5] = {};
   for (std::uint64_t seed = 0; seed < 5'000; ++seed) {
     Bench bench(seed);
@@ -131,7 +131,7 @@ TEST(Disk, ATornRecordIsTheLastSurvivorAndIsLostAndCounted) {
   }
 }
 
-TEST(Disk, WhatIsDurableIsNotTorn) {
+TEST(Disk, DurableRecordsAreNeverTorn) {
   Bench bench;
   bench.plan.torn = {Ratio::kBillion};
   bench.written = 4;
@@ -140,7 +140,7 @@ TEST(Disk, WhatIsDurableIsNotTorn) {
   EXPECT_EQ(bench.disk.counts().torn, 0u);
 }
 
-TEST(Disk, AStalledDiskTakesLongerAndCounts) {
+TEST(Disk, AStallDelaysASyncAndIsCounted) {
   Bench bench;
   bench.disk.stall = {100ms, 200ms};
   bench.disk.stall_kind = 2;
@@ -151,7 +151,7 @@ TEST(Disk, AStalledDiskTakesLongerAndCounts) {
   EXPECT_EQ(bench.effects[2], 1u);
 }
 
-TEST(Disk, ASlowDiskTakesAMultipleOfItsTimeAndCounts) {
+TEST(Disk, ASlowdownMultipliesSyncLatencyAndIsCounted) {
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
     Bench usual(seed), slow(seed);
     slow.disk.slow = 6;
@@ -164,9 +164,9 @@ TEST(Disk, ASlowDiskTakesAMultipleOfItsTimeAndCounts) {
   }
 }
 
-TEST(Disk, ReadingTakesItsTimeAtEachStart) {
+TEST(Disk, ReadLatencyIsDrawnAtEachStart) {
   Bench bench;
-  EXPECT_EQ(bench.disk.ReadLatency(bench.Access()), 0s) << "unless the plan says otherwise";
+  EXPECT_EQ(bench.disk.ReadLatency(bench.Access()), 0s) << "reads take no time by default";
   bench.plan.read_latency = bench.plan.sync_latency;
   std::vector<Duration> times;
   for (int start = 0; start < 20; ++start) {
@@ -176,7 +176,7 @@ TEST(Disk, ReadingTakesItsTimeAtEachStart) {
     EXPECT_LE(times.back(), 5ms);
   }
   std::sort(times.begin(), times.end());
-  EXPECT_EQ(std::unique(times.begin(), times.end()), times.end()) << "each start draws for itself";
+  EXPECT_EQ(std::unique(times.begin(), times.end()), times.end()) << "each start draws its own latency";
 }
 
 // --- power failures ----------------------------------------------------------------
@@ -206,7 +206,7 @@ RC_GTEST_PROP(PowerFailure, InPrefixOrderAPrefixSurvivesAndOnlyItsLastIsTorn, ()
   RC_ASSERT(std::all_of(hole + 1, remains.end(), [](Remains r) { return r == Remains::kLost; }));
 }
 
-RC_GTEST_PROP(PowerFailure, BehindABarrierNothingArrivesBeforeTheSyncInFrontIsComplete, ()) {
+RC_GTEST_PROP(PowerFailure, InBarrierOrderARecordSurvivesOnlyIfAllEarlierSyncsDo, ()) {
   Bench bench(*rc::gen::arbitrary<std::uint64_t>());
   bench.plan.torn = {Ratio::kBillion / 4};
   bench.plan.persist = {Ratio::kBillion / 4 * 3};
@@ -235,12 +235,14 @@ void ExpectEverySubset(DiskOrder order, core::List<std::uint64_t> ends) {
   }
   for (const int count : times) EXPECT_NEAR(count, 100, 48);
 }
-TEST(PowerFailure, InAnyOrderEverySubsetOfAllSyncsSurvives) { ExpectEverySubset(DiskOrder::kArbitrary, {1, 2, 3, 4}); }
-TEST(PowerFailure, BehindABarrierEverySubsetOfOneSyncSurvives) { ExpectEverySubset(DiskOrder::kBarrier, {4}); }
+TEST(PowerFailure, InArbitraryOrderAnySubsetOfAllSyncsCanSurvive) {
+  ExpectEverySubset(DiskOrder::kArbitrary, {1, 2, 3, 4});
+}
+TEST(PowerFailure, InBarrierOrderAnySubsetOfOneSyncCanSurvive) { ExpectEverySubset(DiskOrder::kBarrier, {4}); }
 
 // 4000 records: 60 % survive, of which a quarter is torn. Expected 2400 and 600; 5 sigma of
 // binomials (4000, 0.6) and (4000, 0.15) are 154.9 and 112.9.
-TEST(PowerFailure, SurvivorsAndTornOnesHaveTheirShares) {
+TEST(PowerFailure, RecordsSurviveAndTearAtTheConfiguredRates) {
   Bench bench(3);
   bench.plan.persist = {600'000'000};
   bench.plan.torn = {250'000'000};
@@ -253,7 +255,7 @@ TEST(PowerFailure, SurvivorsAndTornOnesHaveTheirShares) {
 
 // Recovery ends the journal at the first lost or torn record: it keeps all earlier records and replays no later one.
 // That is not damage, since the record was never acknowledged.
-RC_GTEST_PROP(PowerFailure, RecoveryKeepsThePrefixThatIsWholeAndCallsNothingDamage, ()) {
+RC_GTEST_PROP(PowerFailure, RecoveryKeepsTheIntactPrefixAndReportsNoDamage, ()) {
   Bench bench(*rc::gen::arbitrary<std::uint64_t>());
   bench.plan.order = *rc::gen::element(DiskOrder::kPrefix, DiskOrder::kBarrier, DiskOrder::kArbitrary);
   bench.plan.torn = {*rc::gen::inRange<std::uint32_t>(0, Ratio::kBillion)};
@@ -281,7 +283,7 @@ RC_GTEST_PROP(PowerFailure, RecoveryKeepsThePrefixThatIsWholeAndCallsNothingDama
 constexpr std::array kFlaws{Flaw::kUnreadable, Flaw::kRotten, Flaw::kMisplaced, Flaw::kStale};
 
 // Every flaw at every position of a small journal, with every kind of crash.
-TEST(Damage, IsFoundWhereverItIs) {
+TEST(Damage, IsDetectedAtEveryPosition) {
   for (const Flaw flaw : kFlaws) {
     for (const Keeps keeps : {Keeps::kRandom, Keeps::kSynced, Keeps::kAll}) {
       for (std::uint64_t position = 0; position < 6; ++position) {
@@ -300,12 +302,12 @@ TEST(Damage, IsFoundWhereverItIs) {
   }
 }
 
-TEST(Damage, IsCountedOncePerRecordAndStays) {
+TEST(Damage, IsCountedOncePerRecordAndSurvivesRestarts) {
   Bench bench;
   bench.written = 4;
   bench.Sync();
   EXPECT_TRUE(bench.disk.Damage(2, Flaw::kRotten));
-  EXPECT_FALSE(bench.disk.Damage(2, Flaw::kUnreadable)) << "it was bad before";
+  EXPECT_FALSE(bench.disk.Damage(2, Flaw::kUnreadable)) << "the record was already damaged";
   EXPECT_TRUE(bench.disk.Damage(0, Flaw::kUnreadable));
   EXPECT_EQ(bench.disk.counts().damaged, 2u);
   for (int start = 0; start < 3; ++start) {
@@ -314,7 +316,7 @@ TEST(Damage, IsCountedOncePerRecordAndStays) {
   }
 }
 
-TEST(Damage, WhoKnowsWhatToDoGoesOnBehindWhatIsIntact) {
+TEST(Damage, TruncatingToTheIntactPrefixMakesTheDiskUsableAgain) {
   Bench bench;
   bench.written = 5;
   bench.Sync();
@@ -334,7 +336,7 @@ TEST(Damage, WhoKnowsWhatToDoGoesOnBehindWhatIsIntact) {
 
 // 2000 syncs of which 30 % fail: expected 600, 5 sigma 102.5. A failed sync drops about half of its four records, and a
 // retry would not bring them back.
-TEST(SyncError, FailsItsShareOfSyncs) {
+TEST(SyncError, FailsSyncsAtTheConfiguredRate) {
   int failed = 0;
   for (std::uint64_t seed = 0; seed < 2000; ++seed) {
     Bench bench(seed);
@@ -349,7 +351,7 @@ TEST(SyncError, FailsItsShareOfSyncs) {
   EXPECT_NEAR(failed, 600, 102);
 }
 
-TEST(SyncError, OnceIsOnceAndStickyIsUntilTheWindowEnds) {
+TEST(SyncError, ModeOnceFailsOneSyncAndStickyFailsEverySync) {
   for (const bool once : {true, false}) {
     Bench bench;
     bench.disk.errors = {true, true, once, {Ratio::kBillion}, {}, 0};
@@ -365,7 +367,7 @@ TEST(SyncError, OnceIsOnceAndStickyIsUntilTheWindowEnds) {
 
 // The process stops. The records that reached the disk survive up to the first hole, as after any crash. In 1000 trials
 // each of four records arrives with probability 1/2, so the prefix is empty in 500 of them; 5 sigma 79.
-TEST(SyncError, WhoStopsStartsFromWhatIsReallyThere) {
+TEST(SyncError, ARestartRecoversOnlyRecordsThatReachedTheDisk) {
   int empty = 0;
   for (std::uint64_t seed = 0; seed < 1000; ++seed) {
     Bench bench(seed);
@@ -386,7 +388,7 @@ TEST(SyncError, WhoStopsStartsFromWhatIsReallyThere) {
 
 // This is why a host must not retry a failed sync. The second sync succeeds and acknowledges the records that the first
 // one dropped. Only the watermark reveals the loss.
-TEST(SyncError, WhoTriesAgainIsToldThatAllIsWell) {
+TEST(SyncError, ARetrySucceedsAlthoughRecordsWereLost) {
   int lies = 0;
   for (std::uint64_t seed = 0; seed < 100; ++seed) {
     Bench bench(seed);
@@ -402,10 +404,10 @@ TEST(SyncError, WhoTriesAgainIsToldThatAllIsWell) {
     EXPECT_EQ(bench.disk.Recover().damaged > 0, holes);
     lies += holes;
   }
-  EXPECT_GT(lies, 80) << "one in sixteen has all four by luck";
+  EXPECT_GT(lies, 80) << "all four records reach the disk in only one of sixteen runs";
 }
 
-TEST(SyncLie, APowerFailureTakesBackWhatWasAcknowledgedAndNobodyCanTell) {
+TEST(SyncLie, APowerFailureSilentlyLosesAcknowledgedRecords) {
   Bench bench;
   bench.written = 2;
   bench.Sync();
@@ -416,16 +418,16 @@ TEST(SyncLie, APowerFailureTakesBackWhatWasAcknowledgedAndNobodyCanTell) {
   EXPECT_EQ(bench.disk.durable(), 2u);
   EXPECT_EQ(bench.effects[1], 3u);
   EXPECT_EQ(bench.Crash(Keeps::kSynced), 2u);
-  EXPECT_EQ(bench.disk.Recover().damaged, 0u) << "the watermark went with the rest";
+  EXPECT_EQ(bench.disk.Recover().damaged, 0u) << "the watermark was lost with the records";
 }
 
-TEST(SyncLie, AnHonestSyncMakesItTrueAndAProcessThatDiesTakesNothing) {
+TEST(SyncLie, RecordsSurviveAProcessCrashAndAnHonestSyncMakesThemDurable) {
   Bench bench;
   bench.disk.lying.Begin(1);
   bench.written = 3;
   bench.Sync();
   EXPECT_EQ(bench.Crash(Keeps::kAll), 3u);
-  EXPECT_EQ(bench.disk.durable(), 0u) << "the machine still has it in its cache alone";
+  EXPECT_EQ(bench.disk.durable(), 0u) << "the records are still only in the machine's cache";
   bench.disk.lying.End();
   bench.written = 4;
   bench.Sync();
@@ -434,7 +436,7 @@ TEST(SyncLie, AnHonestSyncMakesItTrueAndAProcessThatDiesTakesNothing) {
 }
 
 // Acknowledged syncs act as barriers, even if they lied.
-TEST(SyncLie, WhatALieLeavesObeysTheOrder) {
+TEST(SyncLie, InBarrierOrderTheFirstRecordSurvivesHalfOfThePowerFailures) {
   int kept = 0;
   for (std::uint64_t seed = 0; seed < 200; ++seed) {
     Bench bench(seed);
@@ -458,20 +460,20 @@ std::vector<std::uint8_t> MayDamage(std::uint32_t members, DiskBudget budget, st
   return physics.may_damage;
 }
 
-TEST(Budget, LeavesAMajorityIntactAndEveryApplication) {
+TEST(Budget, SparesAMajorityAndEveryApplication) {
   for (std::uint32_t members = 1; members <= 7; ++members) {
     for (std::uint64_t seed = 0; seed < 20; ++seed) {
       const auto quorum = MayDamage(members, DiskBudget::kQuorum, seed);
       EXPECT_EQ(std::count(quorum.begin(), quorum.end(), 1), (members - 1) / 2);
       const auto all = MayDamage(members, DiskBudget::kUnrestricted, seed);
       EXPECT_EQ(std::count(all.begin(), all.end(), 1), members);
-      EXPECT_EQ(quorum.back() + all.back(), 0) << "an application's disk is nobody's to damage";
+      EXPECT_EQ(quorum.back() + all.back(), 0) << "an application's disk is never damaged";
     }
   }
 }
 
 // Two of five: each node in 400 of 1000 seeds; 5 sigma of a binomial (1000, 0.4) are 77.5.
-TEST(Budget, StrikesEveryNodeAlike) {
+TEST(Budget, ChoosesNodesUniformly) {
   std::array<int, 5> times{};
   for (std::uint64_t seed = 0; seed < 1000; ++seed) {
     const auto chosen = MayDamage(5, DiskBudget::kQuorum, seed);

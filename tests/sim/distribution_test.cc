@@ -97,7 +97,7 @@ TEST(Latency, BimodalIsSlowAsOftenAsStated) {
   EXPECT_EQ(PerMillionBelow(samples, milliseconds(100)), PerMillionBelow(samples, milliseconds(3)));
 }
 
-TEST(Latency, MakesTheDrawsItStates) {
+TEST(Latency, EachShapeMakesAFixedNumberOfDraws) {
   const auto draws = [](const Latency& latency) {
     Source source;
     latency.Sample(source);
@@ -166,7 +166,7 @@ TEST(FixedPoint, LogarithmIsCloseAndExactAtPowersOfTwo) {
   EXPECT_NEAR(static_cast<std::int64_t>(internal::Log2(10)), 14'267'572'527, 3 * 4295);
 }
 
-RC_GTEST_PROP(FixedPoint, LogarithmRises, ()) {
+RC_GTEST_PROP(FixedPoint, LogarithmIsMonotonic, ()) {
   const std::uint64_t v = *rc::gen::inRange<std::uint64_t>(1, UINT64_MAX);
   RC_ASSERT(internal::Log2(v) <= internal::Log2(v + 1));
 }

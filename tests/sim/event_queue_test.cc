@@ -131,7 +131,7 @@ TYPED_TEST(EveryQueue, SameTimePopsBySequence) {
 
 // A handler schedules an event for the current time. It runs after the events already scheduled for that time, and
 // before the next nanosecond.
-TYPED_TEST(EveryQueue, AnEventMayFollowAtOnce) {
+TYPED_TEST(EveryQueue, AcceptsAnEventForTheCurrentTime) {
   TypeParam queue;
   queue.Push(At(1000, 0));
   queue.Push(At(1000, 1));
@@ -145,7 +145,7 @@ TYPED_TEST(EveryQueue, AnEventMayFollowAtOnce) {
 }
 
 // The engine peeks at a distant event and stops at its time limit. A user then injects events before the distant one.
-TYPED_TEST(EveryQueue, LookingAheadForbidsNothing) {
+TYPED_TEST(EveryQueue, AcceptsEarlierEventsAfterAPeek) {
   Checked<TypeParam> checked;
   const std::int64_t second = 1'000'000'000;
   for (int i = 0; i < 200; ++i) checked.Push(i);
@@ -157,8 +157,8 @@ TYPED_TEST(EveryQueue, LookingAheadForbidsNothing) {
   checked.Drain();
 }
 
-// Near, middle and far at the ends of the number range.
-TYPED_TEST(EveryQueue, ReachesTheEndOfTime) {
+// Times at every power of two, up to the largest time.
+TYPED_TEST(EveryQueue, HandlesTimesUpToTheMaximum) {
   Checked<TypeParam> checked;
   for (int bit = 0; bit < 63; ++bit) {
     checked.Push(std::int64_t{1} << bit);
@@ -168,9 +168,9 @@ TYPED_TEST(EveryQueue, ReachesTheEndOfTime) {
   checked.Drain();
 }
 
-// One distant timer, then many events before it. A wheel has advanced to the end of the timer's slot, and must turn
-// back for them.
-TYPED_TEST(EveryQueue, AFloodBehindALoneTimer) {
+// One distant timer, then many events that are due earlier. A wheel has advanced to the end of the timer's slot, and
+// must turn back for them.
+TYPED_TEST(EveryQueue, OrdersManyEventsPushedAfterOneDistantTimer) {
   Checked<TypeParam> checked;
   checked.Push(50'000'000);
   checked.Pop();
@@ -181,7 +181,7 @@ TYPED_TEST(EveryQueue, AFloodBehindALoneTimer) {
 }
 
 // Each popped event is replaced by a few, scattered over the slot just opened.
-TYPED_TEST(EveryQueue, FloodsThatGrowWithinOneSlot) {
+TYPED_TEST(EveryQueue, OrdersManyEventsPushedIntoTheCurrentSlot) {
   Checked<TypeParam> checked;
   Stream stream{42};
   checked.Push(70'000'000);
@@ -193,7 +193,7 @@ TYPED_TEST(EveryQueue, FloodsThatGrowWithinOneSlot) {
   checked.Drain();
 }
 
-TYPED_TEST(EveryQueue, AMillionEvents) {
+TYPED_TEST(EveryQueue, OrdersAMillionEvents) {
   TypeParam queue;
   std::uint64_t random = 1;
   const auto delay = [&random] {
@@ -213,7 +213,7 @@ TYPED_TEST(EveryQueue, AMillionEvents) {
 }
 
 // The queue changes between heap and wheel. A copy in either form can be assigned over a queue in the other form.
-TEST(EventQueue, CanBeCopiedAcrossAChange) {
+TEST(EventQueue, CanBeAssignedBetweenHeapAndWheelForms) {
   Checked<EventQueue> small;
   for (int i = 0; i < 100; ++i) small.Push(i);
   while (small.model.size() > 2) small.Pop();
@@ -231,7 +231,7 @@ TEST(EventQueue, CanBeCopiedAcrossAChange) {
   large.Drain();
 }
 
-TEST(EventQueue, ChangesBothWaysAndDoesNotFlutter) {
+TEST(EventQueue, SwitchesBetweenHeapAndWheelWithHysteresis) {
   EventQueue queue;
   std::uint64_t sequence = 0;
   for (int life = 0; life < 3; ++life) {

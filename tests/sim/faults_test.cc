@@ -108,7 +108,7 @@ void Work(FaultBench& bench, int milliseconds) {
   }
 }
 
-// With ten records on each disk, of which any may be lost.
+// A bench with ten records on each disk. Faults may damage any disk.
 FaultBench Busy(std::uint64_t seed) {
   FaultBench bench(seed);
   DrawDiskBudget(DiskBudget::kUnrestricted, bench.physics, bench.chooser);
@@ -146,7 +146,7 @@ std::vector<std::pair<std::string_view, Parameters>> Fierce() {
 
 // The fault must have an effect before its window ends. Afterwards, delayed packets and clock jumps must be undone. A
 // permanent fault leaves only damaged records.
-TEST(EveryFault, LeavesTheWorldAsItWas) {
+TEST(EveryFault, IsUndoneWhenItsWindowEnds) {
   for (const auto& [kind, parameters] : Fierce()) {
     FaultBench with = Busy(7), without = with;
     const std::size_t window = with.Begin(kind, 1s, parameters);
@@ -161,7 +161,7 @@ TEST(EveryFault, LeavesTheWorldAsItWas) {
 }
 
 // Any overlapping kinds, on the same victims or on others, in any order.
-RC_GTEST_PROP(EveryFault, ThatOverlapsOthersIsUndoneAllTheSame, ()) {
+RC_GTEST_PROP(EveryFault, IsUndoneEvenIfItOverlapsOtherFaults, ()) {
   FaultBench with = Busy(*rc::gen::arbitrary<std::uint64_t>()), without = with;
   const auto fierce = Fierce();
   for (int windows = *rc::gen::inRange(2, 10); windows > 0; --windows) {
@@ -179,7 +179,7 @@ RC_GTEST_PROP(EveryFault, ThatOverlapsOthersIsUndoneAllTheSame, ()) {
 
 // A window that ends during another window of its kind leaves that one in force, as if it had been alone. The
 // `entangled` kinds are exempt, since their second window depends on the effects of the first.
-TEST(EveryFault, ThatEndsLeavesOthersOfItsKindInForce) {
+TEST(EveryFault, EndingOneWindowKeepsOthersOfItsKindActive) {
   const std::vector<std::string_view> entangled{"clock_discipline", "clock_freeze", "crash_at_storage_op",
                                                 "hazard",           "shutdown",     "sync_error"};
   for (const auto& [kind, parameters] : Fierce()) {
@@ -195,11 +195,11 @@ TEST(EveryFault, ThatEndsLeavesOthersOfItsKindInForce) {
   }
 }
 
-TEST(EveryFault, WithoutAChanceChangesNothing) {
+TEST(EveryFault, ChangesNothingWithZeroChanceOrMagnitude) {
   for (const FaultKind* kind : FaultKinds()) {
     const auto found = Harmless().find(kind->name);
     if (found == Harmless().end()) {
-      EXPECT_THAT(WithoutChance(), testing::Contains(kind->name)) << "say how it is told to do nothing";
+      EXPECT_THAT(WithoutChance(), testing::Contains(kind->name)) << "add this kind to Harmless or WithoutChance";
       continue;
     }
     FaultBench with = Busy(7), without = with;
@@ -216,7 +216,7 @@ TEST(EveryFault, WithoutAChanceChangesNothing) {
 }
 
 // A replayed window has its recorded victims, here none.
-TEST(EveryFault, ThatHitsNobodyChangesNothing) {
+TEST(EveryFault, ChangesNothingWithoutVictims) {
   for (const FaultKind* kind : FaultKinds()) {
     FaultBench with = Busy(7), without = with;
     FaultWindow window;
@@ -254,7 +254,7 @@ std::map<core::ChoiceName, Recorder::Answer> Asked(std::vector<FaultPlan> faults
 
 // Adding a second fault to the plan changes the result of no other draw. The first fault still draws the same windows,
 // victims and magnitudes. Only its draws about a packet may be skipped, since the second fault may lose that packet.
-TEST(EveryFault, ThatIsAddedLeavesTheChoicesOfEveryOther) {
+TEST(EveryFault, AddingAFaultChangesNoOtherDraw) {
   core::Seeded pick(1);
   std::uint64_t picks = 0;
   const auto any = [&] {
@@ -275,13 +275,13 @@ TEST(EveryFault, ThatIsAddedLeavesTheChoicesOfEveryOther) {
         EXPECT_NE(name.purpose, core::Purpose::kFault) << kind->name << " with " << added->name;
       }
     }
-    EXPECT_GT(shared, 1000u) << "latencies, at least";
+    EXPECT_GT(shared, 1000u) << "both runs share at least the latency draws";
   }
 }
 
 // --- draws for each window -----------------------------------------------------------------
 
-// Between two crashes 100ms to 200ms, and each lasts 50ms to 150ms.
+// Crashes are 100ms to 200ms apart, and each lasts 50ms to 150ms.
 TEST(Windows, LengthsAndTheTimesBetweenThemAreUniform) {
   Plan plan;
   plan.storm = 2000s;
@@ -303,7 +303,7 @@ TEST(Windows, LengthsAndTheTimesBetweenThemAreUniform) {
 }
 
 // Kinds that affect one node by default choose it uniformly, and count it as affected.
-TEST(Windows, StrikeEachMemberAlike) {
+TEST(Windows, ChooseTheirVictimUniformly) {
   for (const FaultKind* kind : FaultKinds()) {
     if (kind->targets != "any") continue;
     std::vector<std::int64_t> victims;
@@ -339,7 +339,7 @@ void SendMany(FaultBench& bench, See&& see) {
 }
 
 // One in ten of 100000: five standard deviations are 474.
-TEST(PacketLoss, LosesItsShare) {
+TEST(PacketLoss, LosesPacketsAtTheConfiguredRate) {
   FaultBench bench(1, Calm());
   bench.Begin("packet_loss", 1h, {{"chance", "10%"}}, {"n0"});
   int lost = 0;
@@ -348,7 +348,7 @@ TEST(PacketLoss, LosesItsShare) {
   EXPECT_EQ(bench.effects("packet_loss"), static_cast<std::uint64_t>(lost));
 }
 
-TEST(PacketDuplication, RepeatsItsShare) {
+TEST(PacketDuplication, DuplicatesPacketsAtTheConfiguredRate) {
   FaultBench bench(1, Calm());
   bench.Begin("packet_duplication", 1h, {{"chance", "10%"}}, {"n0"});
   int repeated = 0;
@@ -371,7 +371,7 @@ TEST(PacketDelay, IsUniform) {
 
 // One in five: 20000, five standard deviations are 633. Each half of the range gets 10000; five standard deviations are
 // 475.
-TEST(PacketReordering, HoldsBackItsShareAndTheyAreOvertaken) {
+TEST(PacketReordering, ReordersPacketsAtTheConfiguredRate) {
   FaultBench bench(1, Calm());
   bench.Begin("packet_reordering", 1h, {{"chance", "20%"}, {"by", "20ms..40ms"}}, {"n0"});
   int held = 0, short_time = 0, overtaken = 0;
@@ -391,7 +391,7 @@ TEST(PacketReordering, HoldsBackItsShareAndTheyAreOvertaken) {
 }
 
 // One in ten, and of those a quarter with each number of bits: 2500, five standard deviations are 247.
-TEST(PacketCorruption, FlipsBitsOfItsShare) {
+TEST(PacketCorruption, FlipsBitsAtTheConfiguredRate) {
   FaultBench bench(1, Calm());
   bench.Begin("packet_corruption", 1h, {{"chance", "10%"}, {"bits", "1..4"}}, {"n0"});
   std::map<int, int> bits;
@@ -402,9 +402,9 @@ TEST(PacketCorruption, FlipsBitsOfItsShare) {
   EXPECT_EQ(bench.effects("packet_corruption"), static_cast<std::uint64_t>(kPackets - bits[0]));
 }
 
-// As in Network.BurstsOfLossHaveTheirShareAndTheirLength, a sixth of the packets are in bursts. Half of those are lost.
+// As in Network.LossBurstsHaveTheExpectedShareAndLength, a sixth of the packets are in bursts. Half of those are lost.
 // Five standard deviations are half of 2330 for the bursts' share and 452 for the halving, 1250 together.
-TEST(LossBursts, HaveTheirShare) {
+TEST(LossBursts, LoseTheExpectedShareOfPackets) {
   FaultBench bench(1, Calm());
   bench.Begin("loss_burst", 1h, {{"begins", "2%"}, {"ends", "10%"}, {"loss", "50%"}}, {"n0"});
   int lost = 0, runs = 0;
@@ -432,14 +432,14 @@ TEST(Clog, HoldsEverythingUntilTheWindowEnds) {
   EXPECT_EQ(elsewhere.delay[0], 10ms);
   EXPECT_EQ(bench.effects("clog"), 2u);
   bench.Advance(10ms);
-  EXPECT_EQ(bench.Arrive(1, 0, before.number), Network::Arrival::kHeld) << "it was under way";
+  EXPECT_EQ(bench.Arrive(1, 0, before.number), Network::Arrival::kHeld) << "the packet was in flight";
   EXPECT_EQ(bench.effects("clog"), 3u);
   bench.Advance(990ms);
   EXPECT_EQ(bench.Arrive(1, 0, before.number), Network::Arrival::kArrives);
   EXPECT_EQ(bench.Send(0, 1).delay[0], 10ms);
 }
 
-TEST(Clog, OfAnInterfaceHasADirection) {
+TEST(Clog, CanAffectOnlySendingOrOnlyReceiving) {
   for (const bool sends : {true, false}) {
     FaultBench bench(1, Calm());
     bench.Begin("clog", 1s, {{"scope", sends ? "send" : "receive"}}, {"n0"});
@@ -448,7 +448,7 @@ TEST(Clog, OfAnInterfaceHasADirection) {
   }
 }
 
-TEST(Clog, LosesOrSlowsIfToldTo) {
+TEST(Clog, DropsOrSlowsPacketsDependingOnItsMode) {
   FaultBench drops(1, Calm()), slows(1, Calm());
   drops.Begin("clog", 1s, {{"mode", "drop"}}, {"n0"});
   slows.Begin("clog", 1s, {{"mode", "slow"}, {"times", "7"}}, {"n0"});
@@ -457,13 +457,13 @@ TEST(Clog, LosesOrSlowsIfToldTo) {
   EXPECT_EQ(drops.effects("clog"), 1u);
   EXPECT_EQ(slows.effects("clog"), 1u);
   slows.Advance(950ms);
-  EXPECT_EQ(slows.Send(0, 1).delay[0], 50ms) << "slow until the window ends, not for ever";
+  EXPECT_EQ(slows.Send(0, 1).delay[0], 50ms) << "the slowdown ends with the window";
   slows.Advance(45ms);
   EXPECT_EQ(slows.Send(0, 1).delay[0], 10ms);
 }
 
 // Over 4000 seeds, each of the four other nodes is expected 1000 times; five standard deviations are 137.
-TEST(Clog, OfALinkHitsOneAndEachAlike) {
+TEST(Clog, LinkScopeClogsOneUniformlyChosenLink) {
   std::map<std::uint32_t, int> hit;
   for (std::uint64_t seed = 0; seed < 4'000; ++seed) {
     FaultBench bench(seed, Calm());
@@ -487,7 +487,7 @@ TEST(Clog, OfALinkHitsOneAndEachAlike) {
 // clogged at a uniform time in the first second, and released at one in the next second. Each time is in the first half
 // of its second in 500 windows (97). Two given nodes both take part in 500 windows. The orders are independent, so the
 // first to be clogged is the first to be released in 250 (76).
-TEST(Swizzle, ClogsAndReleasesInOrdersOfTheirOwn) {
+TEST(Swizzle, ClogsAndReleasesInIndependentOrders) {
   Plan plan;  // packets take no time
   int parts = 0, clogged_early = 0, released_early = 0, same_order = 0;
   for (std::uint64_t seed = 0; seed < 2'000; ++seed) {
@@ -508,12 +508,12 @@ TEST(Swizzle, ClogsAndReleasesInOrdersOfTheirOwn) {
     const bool both = clogged[0] > 0 && clogged[1] > 0 && clogged[0] != clogged[1];
     same_order += both && (clogged[0] < clogged[1]) == (released[0] < released[1]);
     bench.Advance(1s);
-    EXPECT_EQ(bench.Send(0, 6).delay[0], 0ms) << "all are back";
+    EXPECT_EQ(bench.Send(0, 6).delay[0], 0ms) << "all nodes are released";
   }
   EXPECT_NEAR(parts, 1'000, 112);
   EXPECT_NEAR(clogged_early, 500, 97);
   EXPECT_NEAR(released_early, 500, 97);
-  EXPECT_NEAR(same_order, 238, 76) << "a twentieth fell into the same step";
+  EXPECT_NEAR(same_order, 238, 76) << "a twentieth of the pairs are clogged in the same step";
 }
 
 TEST(Bandwidth, SendsOnePacketAfterTheOther) {
@@ -523,7 +523,7 @@ TEST(Bandwidth, SendsOnePacketAfterTheOther) {
   EXPECT_EQ(bench.Send(0, 1, 100).delay[0], 110ms);
   EXPECT_EQ(bench.Send(0, 1, 50).delay[0], 160ms);
   EXPECT_EQ(bench.Send(0, 2, 100).delay[0], 110ms) << "another link";
-  EXPECT_EQ(bench.Send(1, 2, 100).delay[0], 10ms) << "not a victim's";
+  EXPECT_EQ(bench.Send(1, 2, 100).delay[0], 10ms) << "not a link of the victim";
   bench.Advance(1s);
   EXPECT_EQ(bench.Send(0, 1, 100).delay[0], 110ms);
   EXPECT_EQ(bench.effects("bandwidth"), 4u);
@@ -532,7 +532,7 @@ TEST(Bandwidth, SendsOnePacketAfterTheOther) {
 }
 
 // A backlog that outlived its window would keep a healed node behind for minutes.
-TEST(Bandwidth, WhatStillWaitsWhenTheWindowEndsLeavesAtOnce) {
+TEST(Bandwidth, TheBacklogIsSentWhenTheWindowEnds) {
   FaultBench bench(1, Calm());
   bench.Begin("bandwidth", 1s, {{"rate", "1000"}}, {"n0"});
   EXPECT_EQ(bench.Send(0, 1, 10'000).delay[0], 1010ms);
@@ -540,7 +540,7 @@ TEST(Bandwidth, WhatStillWaitsWhenTheWindowEndsLeavesAtOnce) {
 }
 
 // One in a hundred of 100000: five standard deviations are 157. The packet that resets the connection is lost too.
-TEST(ConnectionReset, BreaksItsShare) {
+TEST(ConnectionReset, ResetsAtTheConfiguredRate) {
   FaultBench bench(1, Plan{});
   bench.Begin("connection_reset", 1h, {{"chance", "1%"}}, {"n0"});
   int killed = 0;
@@ -549,7 +549,7 @@ TEST(ConnectionReset, BreaksItsShare) {
   EXPECT_EQ(bench.effects("connection_reset"), static_cast<std::uint64_t>(killed));
 }
 
-TEST(ConnectionReset, LosesWhatIsUnderWayInBothDirections) {
+TEST(ConnectionReset, DropsPacketsInFlightInBothDirections) {
   FaultBench bench(1, Calm());
   const Fate there = bench.Send(0, 1), back = bench.Send(1, 0), elsewhere = bench.Send(0, 2);
   bench.Begin("connection_reset", 5ms, {{"chance", "100%"}}, {"n0"});
@@ -595,7 +595,7 @@ TEST(Chances, AreDrawnOncePerWindow) {
 }
 
 // On links with natural randomness, the number of effects equals the number of packets whose fate the fault changed.
-TEST(Packets, ThatAreChangedAreCountedAndNoOthers) {
+TEST(Packets, OnlyChangedPacketsCountAsEffects) {
   const std::vector<std::pair<std::string_view, Parameters>> kinds{{"bandwidth", {}},
                                                                    {"clog", {}},
                                                                    {"clog", {{"mode", "drop"}}},
@@ -647,7 +647,7 @@ TEST(PacketDuplication, TheCopyHasADelayOfItsOwn) {
 // In a burst every packet is lost, so the bursts are the runs of lost packets. At each packet a burst ends with
 // probability 20 %, and begins with 5 %. So 20 % of the runs have one packet, 16 % have two, and so on. Bursts cover
 // 0.05 / (0.05 + 0.2), a fifth, of all packets.
-TEST(LossBursts, HaveALengthThatIsGeometric) {
+TEST(LossBursts, HaveGeometricLengths) {
   FaultBench bench(1, Calm());
   bench.Begin("loss_burst", 1h, {{"loss", "100%"}}, {"n0"});
   std::map<int, std::uint64_t> lengths;
@@ -684,7 +684,7 @@ TEST(Bandwidth, IsDrawnOncePerWindow) {
   ExpectUniform(rates, 1'000, 5'000);
 }
 
-TEST(Clog, IsSlowByATimeThatIsDrawnOncePerWindow) {
+TEST(Clog, TheSlowdownFactorIsDrawnOncePerWindow) {
   std::vector<std::int64_t> times;
   for (std::uint64_t seed = 0; seed < 2'000; ++seed) {
     FaultBench bench(seed, Calm());
@@ -696,7 +696,7 @@ TEST(Clog, IsSlowByATimeThatIsDrawnOncePerWindow) {
 }
 
 // In the middle of the window all nodes are clogged. The delay of a packet sent then reveals when its node is released.
-TEST(Swizzle, ClogsAndReleasesAtTimesThatAreUniform) {
+TEST(Swizzle, ClogsAndReleasesAtUniformTimes) {
   std::vector<std::int64_t> clogged, released;
   for (std::uint64_t seed = 0; seed < 2'000; ++seed) {
     FaultBench bench(seed, Plan{});
@@ -731,7 +731,7 @@ TEST(Swizzle, HoldsAPacketUntilBothOfItsEndsAreReleased) {
   }
 }
 
-TEST(Links, HaveADirection) {
+TEST(Links, AFaultAffectsOnlyTheGivenDirection) {
   const std::vector<std::pair<std::string_view, Parameters>> kinds{
       {"bandwidth", {}},
       {"loss_burst", {{"begins", "100%"}, {"loss", "100%"}}},
@@ -754,7 +754,7 @@ TEST(Links, HaveADirection) {
   }
 }
 
-TEST(Links, OfOneClassLeaveTheOthersAlone) {
+TEST(Links, AFaultAffectsOnlyTheGivenLinkClass) {
   for (const auto& [links, to] : std::map<std::string, std::uint32_t>{{"peer", 1}, {"export", 5}, {"client", 6}}) {
     FaultBench bench(1, Calm());
     bench.Begin("packet_loss", 1s, {{"chance", "100%"}, {"links", links}}, {"n0"});
@@ -788,7 +788,7 @@ TEST(Partition, IsolatesTheLeaderIfThatIsTheTarget) {
   EXPECT_EQ(CutLinks(bench), Pairs{});
 }
 
-TEST(Partition, HasADirection) {
+TEST(Partition, CanCutOnlyOneDirection) {
   FaultBench deaf, dumb;
   deaf.Begin("partition", 1s, {{"shape", "isolate_one"}, {"direction", "in"}}, {"n3"});
   dumb.Begin("partition", 1s, {{"shape", "isolate_one"}, {"direction", "out"}}, {"n3"});
@@ -797,7 +797,7 @@ TEST(Partition, HasADirection) {
 }
 
 // Five nodes: the first victim is the bridge, two on each side; clients are with the second one.
-TEST(Partition, OverABridgeBothSidesStillTalkToIt) {
+TEST(Partition, BothSidesStillReachTheBridgeNode) {
   FaultBench bench;
   bench.Begin("partition", 1s, {{"shape", "bridge"}, {"outsiders", "true"}}, {"n2"});
   ASSERT_EQ(bench.victims().size(), 3u);
@@ -807,7 +807,7 @@ TEST(Partition, OverABridgeBothSidesStillTalkToIt) {
   for (const auto& [from, to] : cut) EXPECT_TRUE(from != 2 && to != 2);
 }
 
-TEST(Partition, ASpurHangsOnOneOther) {
+TEST(Partition, ASpurReachesExactlyOneOtherNode) {
   FaultBench bench;
   bench.Begin("partition", 1s, {{"shape", "spur"}}, {"n2"});
   ASSERT_EQ(bench.victims().size(), 2u);
@@ -819,7 +819,7 @@ TEST(Partition, ASpurHangsOnOneOther) {
 }
 
 // Five nodes: three reach one another. Each of the other two reaches only one of those three, and not the first victim.
-TEST(Partition, SpursHangOnDifferentOnesOfAMajority) {
+TEST(Partition, SpursReachDifferentNodesOfAMajority) {
   FaultBench bench;
   bench.Begin("partition", 1s, {{"shape", "spurs"}}, {"n2"});
   const auto& v = bench.victims();
@@ -838,15 +838,15 @@ TEST(Partition, SpursHangOnDifferentOnesOfAMajority) {
   EXPECT_TRUE(linked(3, 1) && linked(4, 2));
   FaultBench deaf;
   deaf.Begin("partition", 1s, {{"shape", "spurs"}, {"direction", "in"}}, {"n2"});
-  EXPECT_EQ(CutLinks(deaf).size(), 2u * 2 + 1) << "what the spurs would hear, and one of the two the other";
+  EXPECT_EQ(CutLinks(deaf).size(), 2u * 2 + 1) << "two links into each spur, and one between the spurs";
 }
 
-TEST(Partition, InARingEachHearsThree) {
+TEST(Partition, InARingEachNodeIsLinkedToThreeOfFive) {
   for (const bool out : {false, true}) {
     FaultBench bench;
     bench.Begin("partition", 1s, {{"shape", "majorities_ring"}, {"direction", out ? "out" : "both"}});
     const Pairs cut = CutLinks(bench);
-    EXPECT_EQ(cut.size(), 10u) << "of five, each misses two";
+    EXPECT_EQ(cut.size(), 10u) << "each of five nodes loses two links";
     for (std::uint32_t node = 0; node < 5; ++node) {
       EXPECT_EQ(
           std::count_if(cut.begin(), cut.end(), [&](const auto& p) { return (out ? p.first : p.second) == node; }), 2);
@@ -868,7 +868,7 @@ TEST(Partition, RandomLinksAreCutBothWaysOrOneWay) {
   EXPECT_FALSE(is_symmetric(CutLinks(one_way)));
 }
 
-TEST(Partition, WhatIsUnderWayArrivesOrIsLostOrWaits) {
+TEST(Partition, PacketsInFlightAreDeliveredDroppedOrHeldAsConfigured) {
   const std::map<std::string, Network::Arrival> policies{
       {"deliver", Network::Arrival::kArrives}, {"kill", Network::Arrival::kKilled}, {"hold", Network::Arrival::kHeld}};
   for (const auto& [policy, expected] : policies) {
@@ -883,7 +883,7 @@ TEST(Partition, WhatIsUnderWayArrivesOrIsLostOrWaits) {
 
 // Each of five nodes is equally likely to be on the side that is cut off. For the sizes 1 to 4, the mean is half of
 // five. There are 15 divisions with the first victim inside and some node outside, and each other node is inside in 7.
-TEST(Partition, EachMemberIsCutOffAlike) {
+TEST(Partition, EachMemberIsEquallyLikelyToBeCutOff) {
   const std::map<std::string, double> shares{{"halves", 0.4},       {"minority_third", 0.2},
                                              {"isolate_one", 0.2},  {"uniform_size", 0.5},
                                              {"bridge", 0.2 + 0.4}, {"uniform_partition", 0.2 + 0.8 * 7 / 15}};
@@ -904,7 +904,7 @@ TEST(Partition, EachMemberIsCutOffAlike) {
 
 // Each of ten pairs of members is cut with probability 1/2. If none is cut, one is drawn instead, but that happens only
 // once in a thousand windows.
-TEST(Partition, EachRandomLinkIsCutAlike) {
+TEST(Partition, EachRandomLinkIsEquallyLikelyToBeCut) {
   std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint64_t> times;
   for (std::uint64_t seed = 0; seed < 1'000; ++seed) {
     FaultBench bench(seed, Plan{});
@@ -916,7 +916,7 @@ TEST(Partition, EachRandomLinkIsCutAlike) {
 }
 
 // A seed file records the victims, not the targets.
-TEST(Partition, EveryShapeIsReplayedAsItWas) {
+TEST(Partition, EveryShapeCutsTheSameLinksOnReplay) {
   for (const char* shape : {"victims", "halves", "minority_third", "isolate_one", "uniform_size", "uniform_partition",
                             "majorities_ring", "bridge", "random_edges", "spur", "spurs"}) {
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
@@ -942,22 +942,23 @@ std::vector<std::pair<OrderKind, std::uint32_t>> Orders(FaultBench& bench) {
   return orders;
 }
 
-TEST(Crash, TakesEachVictimDownOnceAndBackWhenTheWindowEnds) {
+TEST(Crash, CrashesEachVictimOnceAndRestartsItWhenTheWindowEnds) {
   for (const char* kind : {"crash", "zone_failure", "wipe"}) {
     FaultBench bench = Busy(1);
     bench.Begin(kind, 1s, {}, {"n1", "n3"});
     EXPECT_EQ(Orders(bench), (std::vector{std::pair(OrderKind::kCrash, 1u), {OrderKind::kCrash, 3u}})) << kind;
     EXPECT_EQ(bench.effects(kind), 2u) << kind;
     bench.Begin("crash", 2s, {}, {"n3"});
-    EXPECT_EQ(bench.effects("crash"), kind == std::string("crash") ? 2u : 0u) << "it was down";
+    EXPECT_EQ(bench.effects("crash"), kind == std::string("crash") ? 2u : 0u) << "n3 was already down";
     bench.Advance(1s);
     EXPECT_EQ(Orders(bench), (std::vector{std::pair(OrderKind::kRestart, 1u)})) << kind;
     bench.Advance(1s);
-    EXPECT_EQ(Orders(bench), (std::vector{std::pair(OrderKind::kRestart, 3u)})) << "when all reasons are gone";
+    EXPECT_EQ(Orders(bench), (std::vector{std::pair(OrderKind::kRestart, 3u)}))
+        << "n3 restarts when its last window ends";
   }
 }
 
-TEST(Crash, KeepsOfUnsyncedRecordsWhatItIsToldTo) {
+TEST(Crash, PassesTheKeepsParameterToTheWorld) {
   const std::map<std::string, Keeps> words{
       {"random", Keeps::kRandom}, {"synced", Keeps::kSynced}, {"all", Keeps::kAll}};
   for (const auto& [word, keeps] : words) {
@@ -974,7 +975,7 @@ TEST(Crash, KeepsOfUnsyncedRecordsWhatItIsToldTo) {
   }
 }
 
-TEST(ZoneFailure, StrikesEachZoneAlike) {
+TEST(ZoneFailure, ChoosesTheZoneUniformly) {
   Plan plan;
   plan.regions = {{"north", 2}, {"south", 2}, {"islands", 1}};
   const std::map<std::uint32_t, std::size_t> sizes{{0, 2}, {2, 2}, {4, 1}};  // by the first node
@@ -991,7 +992,7 @@ TEST(ZoneFailure, StrikesEachZoneAlike) {
 }
 
 // A packet that was sent before the restart arrives after it.
-TEST(Mail, ThatIsUnderWayAtTheRestartIsDeliveredOrDroppedByEveryKind) {
+TEST(Mail, PacketsInFlightAtARestartAreDeliveredOrDroppedAsConfigured) {
   for (const std::string kind : {"crash", "hang", "hazard", "shutdown", "wipe", "zone_failure"}) {
     for (const std::string mail : {"deliver", "drop"}) {
       FaultBench bench = Busy(1);
@@ -1006,25 +1007,25 @@ TEST(Mail, ThatIsUnderWayAtTheRestartIsDeliveredOrDroppedByEveryKind) {
       const std::uint64_t effects = bench.effects(kind);
       EXPECT_EQ(bench.Arrive(0, 1, old.number) == Network::Arrival::kKilled, mail == "drop") << kind;
       EXPECT_EQ(bench.Arrive(0, 1, fresh.number), Network::Arrival::kArrives) << kind;
-      EXPECT_EQ(bench.effects(kind), effects) << kind << ", whose effects are no packets";
+      EXPECT_EQ(bench.effects(kind), effects) << kind << ": dropped packets do not count as effects";
     }
   }
 }
 
 // A node that is down does not count as paused. A hang counts even on a node that is already paused.
-TEST(Pause, CountsWhoRanAndStoodStill) {
+TEST(Pause, CountsOnlyNodesThatWereRunning) {
   for (const char* kind : {"pause", "vm_pause", "hang"}) {
     FaultBench bench;
     bench.Begin("crash", 500ms, {}, {"n0"});
     bench.Begin(kind, 1s, {}, {"n0", "n1", "n2"});
     EXPECT_EQ(bench.effects(kind), 2u) << kind;
     bench.Begin(kind, 1s, {}, {"n1"});
-    EXPECT_EQ(bench.effects(kind), 2u) << kind << " that stands still so already";
+    EXPECT_EQ(bench.effects(kind), 2u) << kind << " of a node that this kind has already suspended";
   }
   FaultBench bench;
   bench.Begin("pause", 1s, {}, {"n1"});
   bench.Begin("hang", 2s, {}, {"n1"});
-  EXPECT_EQ(bench.effects("hang"), 1u) << "it is killed";
+  EXPECT_EQ(bench.effects("hang"), 1u) << "a hang kills even a paused node";
   Orders(bench);
   bench.Advance(1s);
   EXPECT_EQ(bench.physics.processes[1].pauses, 1u);
@@ -1034,7 +1035,7 @@ TEST(Pause, CountsWhoRanAndStoodStill) {
             (std::vector{std::pair(OrderKind::kCrash, 1u), {OrderKind::kRestart, 1u}, {OrderKind::kResume, 1u}}));
 }
 
-TEST(Shutdown, TellsFinishesAtTheDeadlineAndRestarts) {
+TEST(Shutdown, NotifiesThenStopsAtTheDeadlineThenRestarts) {
   std::vector<std::int64_t> deadlines;
   for (std::uint64_t seed = 0; seed < 2'000; ++seed) {
     FaultBench bench(seed);
@@ -1052,7 +1053,7 @@ TEST(Shutdown, TellsFinishesAtTheDeadlineAndRestarts) {
   ExpectUniform(deadlines, 100'000'000, 900'000'000);
 }
 
-TEST(Shutdown, OfWhoIsDownOrStoppingAlreadyIsNone) {
+TEST(Shutdown, HasNoEffectOnANodeThatIsDownOrStopping) {
   FaultBench bench;
   bench.Begin("crash", 500ms, {}, {"n0"});
   bench.Begin("shutdown", 1s, {}, {"n0", "n1"});
@@ -1081,7 +1082,7 @@ TEST(Hazard, EachReasonMultipliesTheChanceAndIsCounted) {
   EXPECT_EQ(bench.effects("hazard"), std::accumulate(crashes.begin(), crashes.end(), std::uint64_t{0}));
 }
 
-TEST(Hazard, RecoveringAndHavingVotedArePhasesToo) {
+TEST(Hazard, RecoveringAndHavingVotedRaiseTheChanceToo) {
   FaultBench bench;
   bench.physics.roles.recovering[0] = 1;
   bench.physics.roles.voter = 1;
@@ -1091,7 +1092,7 @@ TEST(Hazard, RecoveringAndHavingVotedArePhasesToo) {
 }
 
 // All victims crash in every round, and are back before the next one.
-TEST(Hazard, RoundsAndTimesToTheRestartAreUniform) {
+TEST(Hazard, RoundIntervalsAndDowntimesAreUniform) {
   FaultBench bench;
   bench.Begin("hazard", 1h, {{"chance", "100%"}, {"every", "1s..2s"}, {"down", "100ms..900ms"}});
   std::vector<std::int64_t> rounds, down;
@@ -1114,7 +1115,7 @@ TEST(Wipe, EmptiesDisksAndCountsEachOnce) {
   bench.Begin("wipe", 1s, {}, {"n0", "n1"});
   for (const std::uint32_t node : {0u, 1u}) EXPECT_EQ(bench.physics.disks[node].Recover().intact, 0u);
   EXPECT_EQ(bench.physics.disks[2].Recover().damaged, 0u);
-  EXPECT_EQ(bench.effects("wipe"), 2u) << "also of a machine that was down";
+  EXPECT_EQ(bench.effects("wipe"), 2u) << "the disk of a crashed node is wiped too";
   bench.Begin("wipe", 1s, {}, {"n0", "n1"});
   EXPECT_EQ(bench.effects("wipe"), 2u) << "there is nothing left to lose";
 }

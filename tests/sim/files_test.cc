@@ -104,7 +104,7 @@ void WriteTwo(Env& env) {
   env.WriteFile(0, Word{"b"}, OnFailure::kTell);
 }
 
-TEST(Files, AMessageDoesNotWaitForAFileAndAFactAfterItDoes) {
+TEST(Files, AnnounceAfterWaitsForAFileButSendDoesNot) {
   const auto act = [](Env& env) {
     WriteTwo(env);
     env.Send(core::NodeId{1}, Word{"hello"});
@@ -135,12 +135,12 @@ TEST(Files, AStalledDiskStallsItsFiles) {
   EXPECT_THAT(Play(WriteTwo, {Fault("disk_stall", 5ms, "n0", {{"by", "20ms"}})}), Contains("35 stored a"));
 }
 
-TEST(Files, AFailedSyncIsToldAndStoresNothing) {
+TEST(Files, AFailedSyncIsReportedAndStoresNothing) {
   for (const char* kind : {"sync_error", "disk_full"})
     EXPECT_THAT(Play(WriteTwo, {Fault(kind, 5ms)}), ElementsAre("15 between", "15 2 failed in file 0")) << kind;
 }
 
-TEST(Files, AFailedWriteThatNobodyIsToldOfStopsTheProcess) {
+TEST(Files, AFailedWriteInStopModeStopsTheProcess) {
   const auto act = [](Env& env) { env.WriteFile(0, Word{"a"}, OnFailure::kStop); };
   EXPECT_THAT(Play(act, {Fault("sync_error", 5ms)}), Contains("15 crashed"));
 }
@@ -151,7 +151,7 @@ TEST(Files, TheFactsOfRecordsThatSurviveACrashAreAnnounced) {
   EXPECT_THAT(Play(WriteTwo, {Fault("crash", 12ms, "n0", {{"keeps", "synced"}})}), ElementsAre("12 crashed"));
 }
 
-TEST(Files, SoAreThoseOfTheJournal) {
+TEST(Files, TheFactsOfJournalRecordsThatSurviveACrashAreAnnounced) {
   const auto act = [](Env& env) {
     env.Write(Word{"vote"});
     env.Announce(Word{"voted"});
@@ -160,7 +160,7 @@ TEST(Files, SoAreThoseOfTheJournal) {
   EXPECT_THAT(Play(act, {Fault("crash", 12ms, "n0", {{"keeps", "synced"}})}), Not(Contains("12 voted")));
 }
 
-TEST(Process, AnExitDropsItsStepButForTheLastFact) {
+TEST(Process, AnExitDropsTheOutputOfItsStepExceptTheExitFact) {
   const auto act = [](Env& env) {
     WriteTwo(env);
     env.Send(core::NodeId{1}, Word{"hello"});
@@ -169,7 +169,7 @@ TEST(Process, AnExitDropsItsStepButForTheLastFact) {
   EXPECT_THAT(Play(act), ElementsAre("10 gave up", "10 crashed"));
 }
 
-TEST(Process, ItCanAskWhetherItsDiskIsFullAndALinkOpen) {
+TEST(Process, CanAskWhetherItsDiskIsFullAndALinkIsOpen) {
   const auto act = [](Env& env) {
     if (env.DiskIsFull()) env.Announce(Word{"full"});
     if (!env.LinkIsOpen(core::NodeId{1})) env.Announce(Word{"closed"});
@@ -180,7 +180,7 @@ TEST(Process, ItCanAskWhetherItsDiskIsFullAndALinkOpen) {
   EXPECT_THAT(Play(act, {Fault("crash", 5ms, "n1")}), ElementsAre("5 crashed", "10 closed"));
 }
 
-TEST(Process, AMessageNeedsAReceiver) {
+TEST(Process, SendingToANonexistentNodeThrows) {
   const auto play = [] { Play([](Env& env) { env.Send(core::NodeId{2}, Word{}); }); };
   EXPECT_THAT(play, testing::ThrowsMessage<core::BrokenContract>("n0 sends a message to n2, and the last node is n1"));
 }

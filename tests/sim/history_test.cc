@@ -91,7 +91,7 @@ Played Play(const Plan& plan, std::uint64_t seed, raft::Config config = Whole())
   return played;
 }
 
-TEST(History, EveryRequestEndsOnceAndAsTheCountsSay) {
+TEST(History, EveryRequestEndsOnceAndTheCountsMatch) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     const Played played = Play(Storm(), seed);
     const Histories<Node>& histories = played.histories;
@@ -140,7 +140,7 @@ Executed Execute(const World<Node>& world) {
   return executed;
 }
 
-TEST(History, AnAnswerIsThatOfTheOneTimeItsRequestTookEffect) {
+TEST(History, AReplyMatchesTheFirstExecutionOfItsRequest) {
   std::uint64_t repeated = 0, reads = 0;
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     const Played played = Play(Storm(), seed);
@@ -155,12 +155,12 @@ TEST(History, AnAnswerIsThatOfTheOneTimeItsRequestTookEffect) {
       ASSERT_EQ(fact.value, read ? executed.before[request] : std::nullopt) << core::Text(fact) << ", seed " << seed;
     }
   }
-  EXPECT_GT(repeated, 100u) << "or nothing was tested";
+  EXPECT_GT(repeated, 100u) << "the test needs retried requests";
   EXPECT_GT(reads, 1000u);
 }
 
 // Almost 6000 requests; five standard deviations are 3.3 %.
-TEST(History, ClientsAskForWhatTheMixSays) {
+TEST(History, RequestsFollowTheConfiguredMix) {
   Plan plan = Storm();
   plan.faults.clear();
   plan.workload = {8, {1ms, 10ms}, 300ms, 0, false, {.keys = 4, .reads = {800'000'000}, .hot = {200'000'000}}};
@@ -189,7 +189,7 @@ raft::Config Reading(raft::Reads reads) {
   return config;
 }
 
-// As Storm, and leaders are cut off from their peers while clients still reach them.
+// Like Storm, but leaders are also cut off from their peers while clients still reach them.
 Plan StormForReaders() {
   Plan plan = Storm();
   plan.workload.clients = 8;
@@ -261,21 +261,23 @@ Judged JudgeReads(raft::Reads reads) {
 
 TEST(Reads, ThroughTheLogAreNeverStale) { EXPECT_EQ(JudgeReads(raft::Reads::kStrong).stale, 0u); }
 
-TEST(Reads, ThatAMajorityConfirmsAreNeverStale) { EXPECT_EQ(JudgeReads(raft::Reads::kIndex).stale, 0u); }
-TEST(Reads, OfALeaseAreNeverStaleWhileClocksKeepTheirBounds) { EXPECT_EQ(JudgeReads(raft::Reads::kLease).stale, 0u); }
+TEST(Reads, ConfirmedByAMajorityAreNeverStale) { EXPECT_EQ(JudgeReads(raft::Reads::kIndex).stale, 0u); }
+TEST(Reads, UnderALeaseAreNeverStaleWhileClocksKeepTheirBounds) {
+  EXPECT_EQ(JudgeReads(raft::Reads::kLease).stale, 0u);
+}
 
-TEST(Reads, OfALeaderAreStaleOnceItIsDeposedAndDoesNotKnow) {
+TEST(Reads, FromADeposedLeaderCanBeStale) {
   const Judged judged = JudgeReads(raft::Reads::kLeader);
   EXPECT_GT(judged.stale, 0u);
   EXPECT_LT(judged.stale * 20, judged.reads);
 }
 
-TEST(Reads, OfFollowersAreStaleNowAndThen) {
+TEST(Reads, FromFollowersCanBeStale) {
   const Judged judged = JudgeReads(raft::Reads::kFollower);
   EXPECT_GT(judged.stale, 10u);
 }
 
-TEST(Reads, OffTheLogKeepEveryInvariantAndServeEverybody) {
+TEST(Reads, FromLeaderOrFollowersKeepEveryPromisedInvariant) {
   for (const raft::Reads reads : {raft::Reads::kLeader, raft::Reads::kFollower}) {
     for (std::uint64_t seed = 1; seed <= 10; ++seed) {
       const Report report = harness::Run<Node>(StormForReaders(), Reading(reads), {5, 5}, {.seed = seed},
@@ -330,7 +332,7 @@ bool Judges(const std::string& name) {
   return false;
 }
 
-TEST(History, OnlyClientsThatSayWhatTheyAskHaveOne) {
+TEST(History, ExistsOnlyIfTheProtocolDescribesItsRequests) {
   EXPECT_TRUE(Judges<Node>("test-has-history"));
   EXPECT_FALSE(Judges<Mute>("test-has-history"));
   EXPECT_TRUE(Judges<Mute>("progress"));

@@ -20,12 +20,12 @@ using core::TrueTime;
 
 constexpr facts::Committed kCommitted{};
 
-TEST(Liveness, NobodyStallsWhileNothingIsOwed) {
+TEST(Liveness, NoStallWithoutPendingRequests) {
   Liveness liveness(1, 1);
   EXPECT_EQ(liveness.StalledFor(TrueTime{10s}), 0s);
 }
 
-TEST(Liveness, AStallBeginsWhenSomethingIsOwedAndEndsWithACommit) {
+TEST(Liveness, AStallBeginsWithARequestAndEndsWithACommit) {
   Liveness liveness(1, 1);
   liveness.Asked(0, TrueTime{2s});
   EXPECT_EQ(liveness.StalledFor(TrueTime{5s}), 3s);
@@ -35,7 +35,7 @@ TEST(Liveness, AStallBeginsWhenSomethingIsOwedAndEndsWithACommit) {
   EXPECT_EQ(liveness.StalledFor(TrueTime{100s}), 0s);
 }
 
-TEST(Liveness, TimeDoesNotCountWhileAnythingIsWrong) {
+TEST(Liveness, TimeDoesNotCountWhileAFaultIsActive) {
   Liveness liveness(1, 1);
   liveness.Asked(0, TrueTime{0s});
   liveness.Disturbed(TrueTime{1s}, false);
@@ -44,7 +44,7 @@ TEST(Liveness, TimeDoesNotCountWhileAnythingIsWrong) {
   EXPECT_EQ(liveness.StalledFor(TrueTime{61s}), 1s);
 }
 
-TEST(Liveness, WhatAnApplicationHoldsIsOwedUntilItCrashes) {
+TEST(Liveness, BufferedSpansArePendingUntilTheApplicationCrashes) {
   Liveness liveness(3);
   liveness.Learn(2, facts::ExporterLevel{5}, TrueTime{1s});
   EXPECT_EQ(liveness.owed(), 5u);
@@ -64,7 +64,7 @@ TEST(Liveness, AnAcknowledgementIsProgress) {
 }
 
 // A read may need no commit.
-TEST(Liveness, AnAnswerIsProgressForAllWhoWait) {
+TEST(Liveness, OneReplyIsProgressForAllWaitingClients) {
   Liveness liveness(1, 2);
   liveness.Asked(0, TrueTime{1s});
   liveness.Asked(1, TrueTime{1s});
@@ -136,14 +136,14 @@ Report RunIdlers(const Plan& plan) {
 
 std::string Broken(const Report& report) { return report.violation ? report.violation->monitor : "nothing"; }
 
-TEST(Detectors, NodesThatNothingWillEverWakeAreDeadlocked) {
+TEST(Detectors, NodesWithNoEventToWakeThemAreDeadlocked) {
   const Report report = RunIdlers<Vice::kWaits>(TwoNodes());
   EXPECT_EQ(Broken(report), "deadlock-freedom");
-  EXPECT_FALSE(report.violation->node) << "it is nobody's in particular";
+  EXPECT_FALSE(report.violation->node) << "a deadlock is not attributed to one node";
 }
 
-// Nodes without timers are idle then, and rightly so.
-TEST(Detectors, AClientWhoseRequestWasLostIsNoDeadlock) {
+// Nodes without timers are correctly idle if no request reaches them.
+TEST(Detectors, ALostRequestIsNotADeadlock) {
   Plan plan = TwoNodes();
   plan.client.loss = {Ratio::kBillion};
   EXPECT_NE(Broken(RunIdlers<Vice::kWaits>(plan)), "deadlock-freedom");
@@ -152,7 +152,7 @@ TEST(Detectors, AClientWhoseRequestWasLostIsNoDeadlock) {
 TEST(Detectors, NodesThatKeepEachOtherBusyAreLivelocked) {
   const Report report = RunIdlers<Vice::kEchoes>(TwoNodes());
   EXPECT_EQ(Broken(report), "livelock-freedom");
-  EXPECT_GT(report.violation->time, 5s) << "they had their time";
+  EXPECT_GT(report.violation->time, 5s) << "the detector waits for the whole time bound";
   EXPECT_LT(report.violation->time, 8s);
 }
 
@@ -162,7 +162,7 @@ TEST(Detectors, MessagesThatMultiplyAreFoundBeforeMemoryIsFull) {
   EXPECT_LT(report.events, 100'000u);
 }
 
-TEST(Detectors, WhileAFaultLastsNobodyIsBlamed) {
+TEST(Detectors, NoViolationIsReportedWhileAFaultIsActive) {
   Plan plan = TwoNodes();
   plan.faults = {{"packet_loss", 0s, {}, Latency::Uniform(30s, 30s), {"all"}, {{"chance", "0%"}}}};
   plan.settle = 100s;  // the storm's stall of 30 s would have broken a bound of 5 s

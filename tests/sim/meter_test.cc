@@ -32,7 +32,7 @@ facts::RequestAcknowledged Acknowledges(std::uint64_t sequence, std::uint64_t in
   return {{ClientId{0}, sequence}, Index{index}};
 }
 
-TEST(Unavailable, OnlyWhileSomebodyWaits) {
+TEST(Unavailable, OnlyWhileARequestIsPending) {
   Meter meter = Cluster();
   meter.Learn(0, UpTo(1), TrueTime{10s});
   meter.Asked(kClient, 1, TrueTime{20s});
@@ -44,7 +44,7 @@ TEST(Unavailable, OnlyWhileSomebodyWaits) {
 
 // Without consensus nothing is committed, so updates count instead. The cluster has healed when an update issued after
 // the storm is acknowledged.
-TEST(Unavailable, AnUpdateIsWhatAnEntryIsElsewhere) {
+TEST(Unavailable, UpdatesCountAsCommitsWithoutConsensus) {
   Meter meter = Cluster();
   const facts::UpdateName before{NodeId{0}, 1}, after{NodeId{0}, 2};
   meter.Learn(0, facts::UpdateIssued{before, {}}, TrueTime{1s});
@@ -65,7 +65,7 @@ TEST(Unavailable, AnUpdateIsWhatAnEntryIsElsewhere) {
   EXPECT_EQ(meter.Measured(TrueTime{17s}).commits, 2u);
 }
 
-TEST(Unavailable, OnlyWhatIsLongerThanThePatience) {
+TEST(Unavailable, OnlyGapsLongerThanTheRecoveryTimeoutCount) {
   Meter meter = Cluster();
   meter.Asked(kClient, 1, TrueTime{0s});
   meter.Learn(0, UpTo(1), TrueTime{1s});
@@ -77,7 +77,7 @@ TEST(Unavailable, OnlyWhatIsLongerThanThePatience) {
 }
 
 // A node that catches up serves no client by doing so.
-TEST(Unavailable, ACommitCountsWhenTheFirstKnowsOfIt) {
+TEST(Unavailable, ACommitCountsWhenTheFirstNodeLearnsOfIt) {
   Meter meter = Cluster();
   meter.Asked(kClient, 1, TrueTime{0s});
   meter.Learn(0, UpTo(5), TrueTime{1s});
@@ -89,7 +89,7 @@ TEST(Unavailable, ACommitCountsWhenTheFirstKnowsOfIt) {
 }
 
 // A refused client is still waiting, whether it retries immediately or later.
-TEST(Unavailable, WhoIsRefusedStillWaits) {
+TEST(Unavailable, ARefusedClientIsStillWaiting) {
   Meter meter = Cluster();
   meter.Asked(kClient, 1, TrueTime{0s});
   meter.Asked(kClient, 2, TrueTime{2s});
@@ -97,7 +97,7 @@ TEST(Unavailable, WhoIsRefusedStillWaits) {
   EXPECT_EQ(meter.Measured(TrueTime{4s}).unavailable, 4s);
 }
 
-TEST(Unavailable, TheStormsEndIsTheEndOfIt) {
+TEST(Unavailable, IsMeasuredOnlyDuringTheStorm) {
   Meter meter = Cluster();
   meter.Asked(kClient, 1, TrueTime{0s});
   meter.EndStorm({0, 1}, TrueTime{5s});
@@ -120,7 +120,7 @@ TEST(Unavailable, AnApplicationWaitsUntilItsExportIsAnsweredOrGivenUp) {
 }
 
 // c0's fourth request is sent during the storm, the fifth after it.
-TEST(Healed, WhenSomethingAskedSinceIsAcknowledgedAndAllTheCoreHasIt) {
+TEST(Healed, WhenARequestAfterTheStormIsAcknowledgedAndTheCoreAppliesIt) {
   Meter meter = Cluster();
   meter.Asked(kClient, 4, TrueTime{9s});
   meter.EndStorm({0, 2}, TrueTime{10s});
@@ -131,13 +131,13 @@ TEST(Healed, WhenSomethingAskedSinceIsAcknowledgedAndAllTheCoreHasIt) {
   meter.Learn(0, Acknowledges(5, 8), TrueTime{13s});
   meter.Learn(1, Applies(8), TrueTime{14s});
   EXPECT_EQ(meter.Measured(TrueTime{14s}).healed_after, 3s);
-  EXPECT_FALSE(meter.Measured(TrueTime{14s}).healed_everywhere_after) << "n1 is not of the core";
+  EXPECT_FALSE(meter.Measured(TrueTime{14s}).healed_everywhere_after) << "n1 is not in the core";
   meter.Learn(2, facts::SnapshotRestored{Index{9}, {}, {}}, TrueTime{15s});
   EXPECT_EQ(meter.Measured(TrueTime{15s}).healed_everywhere_after, 5s);
 }
 
 // An export that took effect in the storm is retried. The retry's own log entry is the evidence that the cluster works.
-TEST(Healed, ARepetitionCountsWhereItIsExecuted) {
+TEST(Healed, ARetryCountsAtItsOwnLogIndex) {
   Meter meter(1s, 2, 3, 0);
   meter.EndStorm({0, 1}, TrueTime{10s});
   meter.Learn(1, Applies(8), TrueTime{10s});
@@ -150,7 +150,7 @@ TEST(Healed, ARepetitionCountsWhereItIsExecuted) {
   EXPECT_EQ(meter.Measured(TrueTime{13s}).healed_everywhere_after, 3s);
 }
 
-TEST(Healed, WithoutThoseWhoWereRemoved) {
+TEST(Healed, IgnoresRemovedMembers) {
   Meter meter = Cluster();
   meter.Learn(0, UpTo(6), TrueTime{1s});
   meter.Learn(0, facts::MembershipAdopted{Index{0}, core::Membership::Of(3, 3)}, TrueTime{1s});
@@ -159,7 +159,7 @@ TEST(Healed, WithoutThoseWhoWereRemoved) {
   meter.Asked(kClient, 1, TrueTime{10s});
   meter.Learn(0, Applies(7), TrueTime{11s});
   meter.Learn(0, Acknowledges(1, 7), TrueTime{11s});
-  EXPECT_EQ(meter.Measured(TrueTime{11s}).healed_everywhere_after, 1s) << "nobody sends n2 anything any more";
+  EXPECT_EQ(meter.Measured(TrueTime{11s}).healed_everywhere_after, 1s) << "n2 was removed and receives no more entries";
 }
 
 Report Play(std::optional<core::Duration> measure) {
@@ -187,7 +187,7 @@ TEST(Measuring, ChangesNothing) {
   EXPECT_EQ(plain.messages.sent, measured.messages.sent);
 }
 
-TEST(Measuring, CountsWhatNodesSendOneAnother) {
+TEST(Measuring, CountsOnlyMessagesBetweenNodes) {
   const Report measured = Play(300ms);
   EXPECT_GT(measured.effort->commits, 10u);
   EXPECT_LT(measured.effort->messages, measured.messages.sent) << "clients send too";

@@ -99,7 +99,7 @@ RC_GTEST_PROP(Network, TrafficOnAnotherLinkChangesNothingHere, ()) {
 }
 
 // Links with only loss and latency have a fast path. A fault that does nothing forces the general path.
-RC_GTEST_PROP(Network, TheShortWayEndsWhereTheLongOneDoes, ()) {
+RC_GTEST_PROP(Network, TheFastPathMatchesTheGeneralPath, ()) {
   LinkPlan link;
   link.latency = AnyLink().latency;
   link.loss = AnyRatio();
@@ -115,7 +115,7 @@ RC_GTEST_PROP(Network, TheShortWayEndsWhereTheLongOneDoes, ()) {
 }
 
 // 100000 packets at 10 %: five standard deviations are 474.
-TEST(Network, LosesAndRepeatsAsOftenAsThePlanSays) {
+TEST(Network, LosesAndDuplicatesAtTheConfiguredRates) {
   LinkPlan link;
   link.loss = {Ratio::kBillion / 10};
   Bench lossy(PlanWith(link));
@@ -153,14 +153,14 @@ TEST(Network, ABaseLatencyIsDrawnOncePerPair) {
   Bench bench(PlanWith(link)), other(PlanWith(link), 2);
   const Duration there = bench.Send(0, 1).delay[0];
   EXPECT_LE(there, 30ms);
-  EXPECT_EQ(bench.Send(0, 1).delay[0], there) << "for good";
+  EXPECT_EQ(bench.Send(0, 1).delay[0], there) << "the same for every packet";
   EXPECT_EQ(bench.Send(1, 0).delay[0], there) << "both ways";
-  EXPECT_NE(bench.Send(0, 2).delay[0], there) << "each pair has its own";
-  EXPECT_NE(other.Send(0, 1).delay[0], there) << "each run too";
+  EXPECT_NE(bench.Send(0, 2).delay[0], there) << "each pair has its own latency";
+  EXPECT_NE(other.Send(0, 1).delay[0], there) << "each seed draws its own latency";
 }
 
-// Delays are uniform in [0, 1s], with mean 500ms and variance v = 1/12 s^2. With correlation c, their variance is v (1
-// - c) / (1 + c), which is v / 3 at 50 %. Over 100000 packets, five standard deviations of the mean are 4.6ms: its
+// Delays are uniform in [0, 1s], with mean 500ms and variance v = 1/12 s^2. With correlation c, their variance is
+// v (1 - c) / (1 + c), which is v / 3 at 50 %. Over 100000 packets, five standard deviations of the mean are 4.6ms: its
 // variance is v / n, as without correlation. For the variance and the covariance they are about 2 %.
 TEST(Network, SuccessiveDelaysAreCorrelated) {
   LinkPlan link;
@@ -186,7 +186,7 @@ TEST(Network, SuccessiveDelaysAreCorrelated) {
 // lengths are geometric, with a mean of 10 packets. Among n packets, the number in bursts has a variance of about n pi
 // (1 - pi) (2 / (p + r) - 1). Over 100000 packets, five standard deviations are 2330. A burst begins once in 1/p + 1/r
 // = 60 packets.
-TEST(Network, BurstsOfLossHaveTheirShareAndTheirLength) {
+TEST(Network, LossBurstsHaveTheExpectedShareAndLength) {
   LinkPlan link;
   link.loss_burst = {{Ratio::kBillion / 50}, {Ratio::kBillion / 10}, {Ratio::kBillion}};
   Bench bench(PlanWith(link));
@@ -220,7 +220,7 @@ TEST(Network, ACutLeavesBurstsAndCorrelationAsTheyWere) {
 }
 
 // 100000 packets at 10 %, half of them repeated: 15000 of 150000 copies, five standard deviations are 586.
-TEST(Network, CorruptsEachCopyByItself) {
+TEST(Network, CorruptsEachCopyIndependently) {
   LinkPlan link;
   link.corrupt = {Ratio::kBillion / 10};
   link.duplicate = {Ratio::kBillion / 2};
@@ -235,7 +235,7 @@ TEST(Network, CorruptsEachCopyByItself) {
   EXPECT_GT(unlike, 5'000);
 }
 
-RC_GTEST_PROP(Network, AsManyBitsFlipAsTheFateSays, ()) {
+RC_GTEST_PROP(Network, FlipsExactlyTheDrawnNumberOfBits, ()) {
   core::Tape chooser(*rc::gen::arbitrary<std::uint64_t>());
   Fate fate;
   fate.copies = 1;
@@ -257,25 +257,25 @@ LinkPlan Narrow(std::uint32_t queue, Overflow overflow) {
   return link;
 }
 
-TEST(Network, PacketsWaitForThoseBeforeThem) {
+TEST(Network, PacketsQueueOnALinkWithLimitedBandwidth) {
   Bench bench(PlanWith(Narrow(0, Overflow::kTail)));
   EXPECT_TRUE(bench.network.needs_sizes());
   EXPECT_FALSE(Bench(PlanWith({})).network.needs_sizes());
   EXPECT_EQ(bench.Send(0, 1, {}, 1000).delay[0], 1ms);
-  EXPECT_EQ(bench.Send(0, 1, {}, 500).delay[0], 1500us) << "after the first";
-  EXPECT_EQ(bench.Send(1, 0, {}, 500).delay[0], 500us) << "the other direction is another line";
-  EXPECT_EQ(bench.Send(0, 1, TrueTime{10ms}, 500).delay[0], 500us) << "it has been free for long";
+  EXPECT_EQ(bench.Send(0, 1, {}, 500).delay[0], 1500us) << "the packet waits for the first one";
+  EXPECT_EQ(bench.Send(1, 0, {}, 500).delay[0], 500us) << "the other direction has its own queue";
+  EXPECT_EQ(bench.Send(0, 1, TrueTime{10ms}, 500).delay[0], 500us) << "the link is idle again";
 }
 
-TEST(Network, AFullQueueDropsWhatComes) {
+TEST(Network, AFullQueueDropsNewPackets) {
   Bench bench(PlanWith(Narrow(4, Overflow::kTail)));
   for (int i = 0; i < 10; ++i) EXPECT_EQ(bench.Send(0, 1, {}, 1000).copies, i < 4 ? 1u : 0u) << i;
   EXPECT_EQ(bench.network.counts().overflowed, 6u);
-  EXPECT_EQ(bench.Send(0, 1, TrueTime{1ms}, 1000).delay[0], 4ms) << "one has left";
+  EXPECT_EQ(bench.Send(0, 1, TrueTime{1ms}, 1000).delay[0], 4ms) << "one packet has left the queue";
   EXPECT_EQ(bench.Send(0, 1, TrueTime{1ms}, 1000).copies, 0u);
 }
 
-TEST(Network, BackpressureLosesNothingAndCounts) {
+TEST(Network, BackpressureLosesNothingAndCountsHeldPackets) {
   Bench bench(PlanWith(Narrow(4, Overflow::kBackpressure)));
   for (int i = 0; i < 10; ++i) EXPECT_EQ(bench.Send(0, 1, {}, 1000).delay[0], (i + 1) * 1ms);
   EXPECT_EQ(bench.network.counts().held_back, 6u);
@@ -285,7 +285,7 @@ TEST(Network, BackpressureLosesNothingAndCounts) {
 // A queue of size 8 that holds 5 packets drops (2 * 5 - 8) / 8, a quarter, of the arrivals. With 6 packets it drops
 // half. Over 20000 queues, the sixth packet is dropped 5000 times and the seventh 7500 times; five standard deviations
 // are 306 and 342.
-TEST(Network, ARandomQueueDropsTheLikelierTheFullerItIs) {
+TEST(Network, ARandomQueueDropsMoreOftenAsItFills) {
   int early = 0, sixth = 0, seventh = 0;
   for (std::uint64_t seed = 0; seed < 20'000; ++seed) {
     Bench bench(PlanWith(Narrow(8, Overflow::kRandom)), seed);
@@ -294,7 +294,7 @@ TEST(Network, ARandomQueueDropsTheLikelierTheFullerItIs) {
     sixth += dropped;
     if (!dropped) seventh += bench.Send(0, 1, {}, 1000).copies == 0;
   }
-  EXPECT_EQ(early, 0) << "up to half full it drops nothing";
+  EXPECT_EQ(early, 0) << "a queue that is at most half full drops nothing";
   EXPECT_NEAR(static_cast<double>(sixth), 5'000, 306);
   EXPECT_NEAR(static_cast<double>(seventh), 7'500, 342);
 }
@@ -302,7 +302,7 @@ TEST(Network, ARandomQueueDropsTheLikelierTheFullerItIs) {
 // --- regions -----------------------------------------------------------------------
 
 // Members fill the regions in order. Applications and clients each begin again at the first region.
-TEST(Network, EndpointsAreDealtToTheRegions) {
+TEST(Network, EndpointsAreAssignedToRegions) {
   Plan plan = PlanWith({});
   EXPECT_EQ(Bench(plan).network.regions(), 1u);
   EXPECT_EQ(Bench(plan).network.region(2), 0u);
@@ -317,7 +317,7 @@ TEST(Network, EndpointsAreDealtToTheRegions) {
 }
 
 // Each pair of regions has its latency, which comes on top of the link's own.
-TEST(Network, FarRegionsAreFar) {
+TEST(Network, RegionLatencyAddsToLinkLatency) {
   Plan plan = PlanWith({});
   plan.peer.latency = Latency::Uniform(1ms, 1ms);
   plan.regions = {{"eu", 1}, {"us", 2}};
@@ -329,7 +329,7 @@ TEST(Network, FarRegionsAreFar) {
   EXPECT_EQ(bench.Send(2, 3).delay[0], 50ms) << "the application is in the first region";
 }
 
-TEST(Network, ACutLinkPassesNothingAndCounts) {
+TEST(Network, ACutLinkDropsAndCountsEveryPacket) {
   Bench bench(PlanWith({}));
   bench.network.Cut(0, 1, kKind);
   for (int i = 0; i < 10; ++i) EXPECT_EQ(bench.Send(0, 1).copies, 0u);
@@ -350,7 +350,7 @@ TEST(Network, OverlappingCutsMendOnlyWhenAllHaveEnded) {
 }
 
 // A packet that a partition drops still consumes its draws.
-TEST(Network, ACutDoesNotShiftWhatBecomesOfLaterPackets) {
+TEST(Network, ACutDoesNotChangeTheDrawsOfLaterPackets) {
   LinkPlan link;
   link.latency = Latency::Uniform(1ms, 100ms);
   Bench cut(PlanWith(link)), whole(PlanWith(link));
@@ -378,7 +378,7 @@ TEST(Network, AFaultEditsThePacketsOfItsLinksUntilItIsRemoved) {
   Bench bench(PlanWith({}));
   const std::uint32_t slow = bench.network.Add({DelayByNumber, kKind, 1, From(0), {20'000'000}, {}, false});
   EXPECT_EQ(bench.Send(0, 1).delay[0], 20ms);
-  EXPECT_EQ(bench.Send(1, 0).delay[0], 0ms) << "only what it sends";
+  EXPECT_EQ(bench.Send(1, 0).delay[0], 0ms) << "the fault affects only packets that n0 sends";
   EXPECT_EQ(bench.effects[kKind], 1u);
   bench.network.Remove(slow);
   EXPECT_EQ(bench.Send(0, 1).delay[0], 0ms);
@@ -386,7 +386,7 @@ TEST(Network, AFaultEditsThePacketsOfItsLinksUntilItIsRemoved) {
 }
 
 // A short fault within a long one must not end the long one.
-TEST(Network, FaultsThatOverlapAllHaveTheirSay) {
+TEST(Network, OverlappingFaultsAllApply) {
   Bench bench(PlanWith({}));
   bench.network.Add({DelayByNumber, kKind, 1, From(0), {20'000'000}, {}, false});
   const std::uint32_t shorter = bench.network.Add({DelayByNumber, kOther, 2, From(0), {30'000'000}, {}, false});
@@ -395,7 +395,7 @@ TEST(Network, FaultsThatOverlapAllHaveTheirSay) {
   EXPECT_EQ(bench.Send(0, 1).delay[0], 20ms);
 }
 
-TEST(Network, LinksAreToldByEitherEndOrByBoth) {
+TEST(Network, LinksAreSelectedByEitherEndOrByBoth) {
   Links either(5);
   either.AddSender(0);
   either.AddReceiver(1);
@@ -407,7 +407,7 @@ TEST(Network, LinksAreToldByEitherEndOrByBoth) {
   EXPECT_FALSE(either.Contains(0, 3));
 }
 
-TEST(Network, AFaultMayRememberSomethingOfEachLink) {
+TEST(Network, AFaultMayKeepStatePerLink) {
   Bench bench(PlanWith({}));
   bench.network.Remember(bench.network.Add({LoseEverySecond, kKind, 1, From(0), {}, {}, false}));
   EXPECT_EQ(bench.Send(0, 1).copies, 1u);
@@ -417,7 +417,7 @@ TEST(Network, AFaultMayRememberSomethingOfEachLink) {
 }
 
 // Adding one fault changes no draw of the link or of any other fault.
-RC_GTEST_PROP(Network, AFaultThatIsAddedShiftsNoOtherDraw, ()) {
+RC_GTEST_PROP(Network, AddingAFaultChangesNoOtherDraw, ()) {
   const auto jitter = [](PacketScope& packet) {
     packet.Delay(Duration(static_cast<std::int64_t>(packet.Draw(1'000))));
   };
@@ -435,7 +435,7 @@ RC_GTEST_PROP(Network, AFaultThatIsAddedShiftsNoOtherDraw, ()) {
 
 // --- packets in flight ---------------------------------------------------------------
 
-TEST(Network, WhatIsUnderWayIsKilledAndWhatComesLaterIsNot) {
+TEST(Network, KillInFlightDropsOnlyPacketsAlreadySent) {
   Bench bench(PlanWith({}));
   const std::uint32_t before = bench.Send(0, 1).number;
   EXPECT_FALSE(bench.network.watches_arrivals());
@@ -448,7 +448,7 @@ TEST(Network, WhatIsUnderWayIsKilledAndWhatComesLaterIsNot) {
   EXPECT_EQ(bench.effects[kKind], 1u);
 }
 
-TEST(Network, WhatIsHeldArrivesWhenItsTimeHasCome) {
+TEST(Network, AHeldPacketArrivesAtItsReleaseTime) {
   Bench bench(PlanWith({}));
   const std::uint32_t number = bench.Send(0, 1).number;
   bench.network.HoldInFlight(0, 1, TrueTime{5ms}, kKind);

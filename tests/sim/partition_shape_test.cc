@@ -44,7 +44,7 @@ void ForDivisions(PartitionShape shape, Check&& check) {
     const Nodes nodes = Cluster(kSmallest + static_cast<std::uint32_t>(i) % (kLargest - kSmallest + 1), source);
     const Division division = Divide(shape, nodes, draw);
     const std::set<std::uint32_t> side(division.side.begin(), division.side.end());
-    ASSERT_EQ(side.size(), division.side.size()) << "nobody twice";
+    ASSERT_EQ(side.size(), division.side.size()) << "no node appears twice";
     ASSERT_TRUE(std::all_of(side.begin(), side.end(), [&](std::uint32_t node) { return node < nodes.size(); }));
     ASSERT_NO_FATAL_FAILURE(check(nodes, division));
   }
@@ -52,9 +52,9 @@ void ForDivisions(PartitionShape shape, Check&& check) {
 
 void ExpectBothSides(const Nodes& nodes, const Division& division) {
   ASSERT_GE(division.side.size(), 1u);
-  ASSERT_LT(division.side.size(), nodes.size()) << "the other side has somebody too";
+  ASSERT_LT(division.side.size(), nodes.size()) << "the other side is not empty";
   ASSERT_TRUE(division.bridge.empty());
-  ASSERT_EQ(division.side.front(), nodes.front()) << "the first is cut off";
+  ASSERT_EQ(division.side.front(), nodes.front()) << "the first node is cut off";
 }
 
 TEST(PartitionShape, HalvesDifferByOneAtMost) {
@@ -65,14 +65,14 @@ TEST(PartitionShape, HalvesDifferByOneAtMost) {
   });
 }
 
-TEST(PartitionShape, AMinorityThirdIsAThirdAtMostButSomebody) {
+TEST(PartitionShape, AMinorityThirdHasAtMostAThirdAndAtLeastOneNode) {
   ForDivisions(PartitionShape::kMinorityThird, [](const Nodes& nodes, const Division& division) {
     ExpectBothSides(nodes, division);
     ASSERT_LE(division.side.size(), std::max<std::size_t>(1, nodes.size() / 3));
   });
 }
 
-TEST(PartitionShape, IsolateOneIsolatesTheFirst) {
+TEST(PartitionShape, IsolateOneIsolatesTheFirstNode) {
   ForDivisions(PartitionShape::kIsolateOne, [](const Nodes& nodes, const Division& division) {
     ExpectBothSides(nodes, division);
     ASSERT_EQ(division.side.size(), 1u);
@@ -80,7 +80,7 @@ TEST(PartitionShape, IsolateOneIsolatesTheFirst) {
 }
 
 // Of nine nodes, each of the sizes 1 to 8 in an eighth of 12500 draws: 1562, five standard deviations are 185.
-TEST(PartitionShape, UniformSizeIsolatesAtLeastOneAndHasEachSizeAlike) {
+TEST(PartitionShape, UniformSizeMakesEachNonEmptySizeEquallyLikely) {
   std::map<std::size_t, int> sizes;
   ForDivisions(PartitionShape::kUniformSize, [&](const Nodes& nodes, const Division& division) {
     ExpectBothSides(nodes, division);
@@ -92,7 +92,7 @@ TEST(PartitionShape, UniformSizeIsolatesAtLeastOneAndHasEachSizeAlike) {
 
 // Four nodes can be divided in 7 ways, identified by the side of node 0. Each is expected in 1786 of 12500 draws; five
 // standard deviations are 196.
-TEST(PartitionShape, UniformPartitionIsolatesAtLeastOneAndHasEachWayAlike) {
+TEST(PartitionShape, UniformPartitionMakesEachDivisionEquallyLikely) {
   std::map<Nodes, int> ways;
   ForDivisions(PartitionShape::kUniformPartition, [&](const Nodes& nodes, const Division& division) {
     ExpectBothSides(nodes, division);
@@ -133,7 +133,7 @@ std::map<std::uint32_t, std::set<std::uint32_t>> Heard(const Nodes& nodes, const
   return heard;
 }
 
-TEST(PartitionShape, InTheRingEveryNodeHearsAMajorityAndNoTwoTheSame) {
+TEST(PartitionShape, InTheRingEveryNodeReceivesFromADifferentMajority) {
   Source source;
   for (int i = 0; i < kDraws; ++i) {
     Nodes nodes = Cluster(kSmallest + static_cast<std::uint32_t>(i) % (kLargest - kSmallest + 1), source);
@@ -141,7 +141,7 @@ TEST(PartitionShape, InTheRingEveryNodeHearsAMajorityAndNoTwoTheSame) {
     const auto size = static_cast<std::uint32_t>(nodes.size());
     const core::List<Edge> cut = CutRing(nodes);
     if (size < 3) {
-      ASSERT_TRUE(cut.empty()) << "two nodes have but one majority";
+      ASSERT_TRUE(cut.empty()) << "two nodes have only one majority";
       continue;
     }
     std::set<std::set<std::uint32_t>> majorities;
@@ -178,7 +178,7 @@ TEST(PartitionShape, RandomEdgesAreCutHalfTheTimeAndAtLeastOne) {
   }
 }
 
-TEST(PartitionShape, OneNodeIsASideOfItsOwn) {
+TEST(PartitionShape, ASingleNodeFormsOneSide) {
   Source source;
   for (const PartitionShape shape :
        {PartitionShape::kHalves, PartitionShape::kMinorityThird, PartitionShape::kIsolateOne,

@@ -201,7 +201,7 @@ std::vector<Diary::Line> Of(std::uint32_t node, const std::vector<Diary::Line>& 
 
 // An item arrives each millisecond and takes 3 ms, so waiting times follow Lindley's recursion. When the window ends,
 // the backlog is handled immediately and later items are on time.
-TEST(SlowCpu, EachEventTakesItsTimeAndTheRestWaitsInOrder) {
+TEST(SlowCpu, EventsAreDelayedAndQueueInOrder) {
   Plan plan = Office(3s);
   constexpr Duration kBegin = 1s + 500us, kEnd = 2s + 500us, kWork = 3ms;
   plan.faults = {At("slow_cpu", kBegin, kEnd - kBegin, {"n1"}, {{"by", "3ms"}})};
@@ -216,7 +216,7 @@ TEST(SlowCpu, EachEventTakesItsTimeAndTheRestWaitsInOrder) {
     const bool is_slow = kBegin <= begin && begin < kEnd;
     slowed += is_slow;
     done = begin + (is_slow ? kWork : 0ms);
-    ASSERT_EQ(handled[i].number, i + 1) << "in the order in which they came, and none is missing";
+    ASSERT_EQ(handled[i].number, i + 1) << "items are handled in arrival order, and none is missing";
     ASSERT_EQ(handled[i].at, done) << "item " << i + 1;
   }
   EXPECT_GT(slowed, 300u);
@@ -224,7 +224,7 @@ TEST(SlowCpu, EachEventTakesItsTimeAndTheRestWaitsInOrder) {
   EXPECT_EQ(played.world.waiting(1), 0u);
 }
 
-TEST(SlowCpu, TimersWaitLikeMail) {
+TEST(SlowCpu, TimersAreDelayedLikeMessages) {
   Plan plan = Office(3s);
   plan.faults = {At("slow_cpu", 1s, 1s, {"n1"}, {{"by", "3ms"}})};
   const std::vector<Diary::Line> ticks = Of(1, Play(plan, {.tick = 5ms}).diary.ticked);
@@ -237,7 +237,7 @@ TEST(SlowCpu, TimersWaitLikeMail) {
 }
 
 // The completion of a sync is delayed like any other event.
-TEST(SlowCpu, ASyncIsHeardOfWhenItIsDue) {
+TEST(SlowCpu, SyncCompletionsAreDelayedLikeMessages) {
   Plan plan = Office(2s);
   plan.faults = {At("slow_cpu", 100ms, 1s, {"n1"}, {{"by", "3ms"}})};
   const Played played = Play(plan, {.send = {400ms, 400ms}, .notes = true});
@@ -249,7 +249,7 @@ TEST(SlowCpu, ASyncIsHeardOfWhenItIsDue) {
 }
 
 // 2000 events, far enough apart that none waits for another.
-TEST(SlowCpu, TakesATimeWithinItsRangeAllAlike) {
+TEST(SlowCpu, TheDelayIsUniformWithinItsRange) {
   Plan plan = Office(200s);
   plan.faults = {At("slow_cpu", 0s, 200s, {"n1"}, {{"by", "0ms..10ms"}})};
   const Played played = Play(plan, {.send = {100ms, 100ms}, .send_until = 199s});
@@ -264,7 +264,7 @@ TEST(SlowCpu, TakesATimeWithinItsRangeAllAlike) {
 
 // --- faults of zero magnitude ----------------------------------------------------
 
-TEST(Processes, WithoutMagnitudeNothingChanges) {
+TEST(Processes, ZeroChanceOrMagnitudeChangesNothing) {
   const ClerkConfig config{.send = {1ms, 3ms}, .all_send = true, .tick = 7ms};
   const Played alone = Play(Office(2s), config);
   for (const FaultPlan& nothing :
@@ -281,7 +281,7 @@ TEST(Processes, WithoutMagnitudeNothingChanges) {
 
 // --- hang ------------------------------------------------------------------------
 
-TEST(Hang, WhatCameMeanwhileIsNeverReadAndTheNodeStartsAgain) {
+TEST(Hang, DropsMessagesThatArriveDuringItAndRestartsTheNode) {
   Plan plan = Office(3s);
   plan.faults = {At("hang", 1s, 500ms, {"n1"})};
   const Played played = Play(plan, {.send = {10ms, 10ms}, .tick = 100ms});
@@ -294,7 +294,7 @@ TEST(Hang, WhatCameMeanwhileIsNeverReadAndTheNodeStartsAgain) {
   EXPECT_EQ(played.diary.handled[98].number, 99u);
   EXPECT_EQ(played.diary.handled[99].number, 150u);
   EXPECT_EQ(played.world.physics().network.counts().dead, 50u);
-  EXPECT_EQ(Of(1, played.diary.ticked)[9], (Diary::Line{1600ms, 1, 1})) << "its ticks begin again";
+  EXPECT_EQ(Of(1, played.diary.ticked)[9], (Diary::Line{1600ms, 1, 1})) << "the tick count restarts";
   EXPECT_EQ(played.effects("hang"), 1u);
 }
 
@@ -309,7 +309,7 @@ TEST(Hang, LosesNothingThatWasWritten) {
 // --- crash and mail -----------------------------------------------------------------
 
 // Packets take a second; the node restarts half a second after it crashed.
-TEST(Crash, MailToTheOldIncarnationIsDeliveredOrDroppedAsAskedFor) {
+TEST(Crash, MessagesToTheOldIncarnationAreDeliveredOrDroppedAsConfigured) {
   for (const bool drop : {false, true}) {
     Plan plan = Office(5s);
     plan.peer.latency = Constant(1s);
@@ -323,7 +323,7 @@ TEST(Crash, MailToTheOldIncarnationIsDeliveredOrDroppedAsAskedFor) {
       const bool old = left < 2500ms && left + 1s >= 2500ms;  // in flight at the restart
       EXPECT_EQ(handled.contains(item), !dead && !(drop && old)) << "item " << item << ", drop " << drop;
     }
-    EXPECT_EQ(played.effects("crash"), 1u) << "and packets are no crashes";
+    EXPECT_EQ(played.effects("crash"), 1u) << "dropped packets do not count as effects";
   }
 }
 
@@ -336,21 +336,21 @@ TEST(Shutdown, StopsWhenItsSyncIsDone) {
   // Item 2 is written at 1.001 s and durable at 1.051 s.
   EXPECT_EQ(played.diary.crashed, (std::vector<Diary::Line>{{1051ms, 1, 0}}));
   EXPECT_EQ(played.diary.restarted, (std::vector<Diary::Line>{{2011ms, 1, 0}}));
-  EXPECT_EQ(played.diary.handled.back(), (Diary::Line{1051ms, 1, 2})) << "what waited for the disk was said";
+  EXPECT_EQ(played.diary.handled.back(), (Diary::Line{1051ms, 1, 2})) << "the output held for the sync was released";
   EXPECT_EQ(played.world.hosts()[1].node.noted, 2u);
   EXPECT_EQ(played.effects("shutdown"), 1u);
 }
 
-TEST(Shutdown, StopsAtTheDeadlineAndKeepsWhatIsWritten) {
+TEST(Shutdown, StopsAtTheDeadlineAndKeepsUnsyncedWrites) {
   Plan plan = Office(3s);
   plan.faults = {At("shutdown", 1s + 11ms, 1s, {"n1"}, {{"deadline", "20ms"}})};
   const Played played = Play(plan, {.send = {500ms, 500ms}, .send_until = 1100ms, .notes = true});
   EXPECT_EQ(played.diary.crashed, (std::vector<Diary::Line>{{1031ms, 1, 0}}));
   EXPECT_EQ(played.diary.handled.size(), 1u) << "item 2 was not yet durable";
-  EXPECT_EQ(played.world.hosts()[1].node.noted, 2u) << "but the machine kept its power";
+  EXPECT_EQ(played.world.hosts()[1].node.noted, 2u) << "item 2 survives because the machine kept its power";
 }
 
-TEST(Shutdown, WhoHasNothingPendingStopsAtOnce) {
+TEST(Shutdown, AnIdleNodeStopsImmediately) {
   Plan plan = Office(3s);
   plan.faults = {At("shutdown", 1s, 1s, {"n1"})};
   EXPECT_EQ(Play(plan, {.tick = 300ms}).diary.crashed, (std::vector<Diary::Line>{{1s, 1, 0}}));
@@ -358,7 +358,7 @@ TEST(Shutdown, WhoHasNothingPendingStopsAtOnce) {
 
 // --- zones ---------------------------------------------------------------------------
 
-TEST(ZoneFailure, TakesAllOfOneZoneDownAndBackTogether) {
+TEST(ZoneFailure, CrashesAndRestartsAWholeZoneTogether) {
   Plan plan = Office(60s);
   plan.regions = {{"north", 2}, {"south", 2}, {"islands", 1}};
   plan.faults = {Every("zone_failure", {100ms, 200ms}, {50ms, 100ms})};
@@ -388,7 +388,7 @@ std::uint64_t Reason(const Played& played, const std::string& reason) {
 
 // 10000 rounds. The leader n0 crashes in 1 % of 10000: 100, five standard deviations are 50. The four others crash in
 // 0.1 % of 40000: 40, five standard deviations are 32.
-TEST(Hazard, StrikesAsOftenAsAskedForAndMoreOftenWhoLeads) {
+TEST(Hazard, CrashesNodesAtTheConfiguredRateAndTheLeaderMoreOften) {
   Plan plan = Office(100s);
   plan.faults = {At("hazard", 0s, 100s, {"all"}, {{"chance", "0.1%"}, {"every", "10ms"}, {"down", "1ns"}})};
   const Played played = Play(plan, {.leads = true});
@@ -405,7 +405,7 @@ TEST(Hazard, StrikesAsOftenAsAskedForAndMoreOftenWhoLeads) {
 // n1 gets an item every 100 ms and is writing half of the time. In 10000 rounds it crashes in 1 % of 5000 plus 0.1 % of
 // 5000: 55, five standard deviations are 37. For n4 the figures are 10 and 16. Crashes cut some syncs short, but fewer
 // than one in a hundred.
-TEST(Hazard, StrikesMoreOftenWhileWritesArePending) {
+TEST(Hazard, CrashesANodeMoreOftenWhileWritesArePending) {
   Plan plan = Office(100s);
   plan.faults = {At("hazard", 0s, 100s, {"n1", "n4"}, {{"chance", "0.1%"}, {"every", "10ms"}, {"down", "1ns"}})};
   const Played played = Play(plan, {.send = {100ms, 100ms}, .notes = true, .leads = true});
@@ -436,7 +436,7 @@ TEST(Hazard, RestartsAfterATimeWithinItsRange) {
 // --- wipe ------------------------------------------------------------------------------
 
 // Two of five disks may be lost. A node that has lost its disk never takes part again.
-TEST(Wipe, WhoHasForgottenWhatItPromisedHaltsAndAMajorityOfDisksIsSpared) {
+TEST(Wipe, WipedNodesHaltAndAMajorityOfDisksIsSpared) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     Plan plan = Office(3s);
     plan.faults = {At("wipe", 1s, 500ms, {"all"})};
@@ -458,7 +458,7 @@ TEST(Wipe, WhoHasForgottenWhatItPromisedHaltsAndAMajorityOfDisksIsSpared) {
 // --- counts of effects -------------------------------------------------------------------
 
 // Each kind is alone in its plan, so it causes every crash.
-TEST(Processes, AsManyCrashesAreCountedAsThereAre) {
+TEST(Processes, EachCrashCountsAsOneEffect) {
   for (const char* kind : {"crash", "crash_at_storage_op", "disk_full", "hang", "hazard", "shutdown", "sync_error",
                            "wipe", "zone_failure"}) {
     for (std::uint64_t seed = 1; seed <= 5; ++seed) {
@@ -475,7 +475,7 @@ TEST(Processes, AsManyCrashesAreCountedAsThereAre) {
 
 // n1 is paused from 1 s to 1.5 s. If it is down from 0.5 s on, the pause counts only if it delays the restart. If it
 // crashes during the pause, the pause counts once.
-TEST(Processes, APauseCountsWhoStandsStillOrIsKeptFromStarting) {
+TEST(Processes, APauseCountsIfItSuspendsANodeOrDelaysItsRestart) {
   for (const std::string kind : {"pause", "vm_pause"}) {
     for (const auto& [down, length, effects] :
          {std::tuple{500ms, 700ms, 1u}, {500ms, 1500ms, 0u}, {1100ms, 200ms, 1u}}) {
@@ -490,7 +490,7 @@ TEST(Processes, APauseCountsWhoStandsStillOrIsKeptFromStarting) {
 }
 
 // n1 writes twice a second, and restarts after 100 ms to 900 ms.
-TEST(Processes, ThatADiskStopsStartAgainAfterATimeThatIsUniform) {
+TEST(Processes, RestartAfterAUniformDelayWhenADiskFaultStopsThem) {
   const std::vector<FaultPlan> stops{
       Every("crash_at_storage_op", {1ms, 1ms}, {2s, 2s}, {"n1"}, {{"restart", "100ms..900ms"}}),
       At("sync_error", 0s, 2000s, {"n1"}, {{"mode", "sticky"}, {"restart", "100ms..900ms"}})};
@@ -526,7 +526,7 @@ std::uint32_t Standing(const Physics& physics) {
   return static_cast<std::uint32_t>(std::count_if(physics.processes.begin(), physics.processes.end(), stands));
 }
 
-TEST(KeepQuorum, AMajorityStandsAtEveryMomentAndWhoWasSparedIsCounted) {
+TEST(KeepQuorum, AMajorityIsAlwaysUpAndSparedNodesAreCounted) {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     Plan plan = Office(5s);
     plan.keep_quorum = true;
@@ -543,7 +543,7 @@ TEST(KeepQuorum, AMajorityStandsAtEveryMomentAndWhoWasSparedIsCounted) {
   }
 }
 
-TEST(KeepQuorum, IsOffUnlessAskedFor) {
+TEST(KeepQuorum, IsOffByDefault) {
   Plan plan = Office(2s);
   plan.faults = {At("crash", 1s, 500ms, {"all"})};
   EXPECT_EQ(Play(plan, {}).diary.crashed.size(), 5u);
@@ -554,7 +554,7 @@ TEST(KeepQuorum, IsOffUnlessAskedFor) {
 }
 
 // n1 loses its disk and cannot start until 2 s. Messages have arrived by then, but it halts without reading any.
-TEST(Pause, WhoHaltsAtItsEndReadsNoMail) {
+TEST(Pause, ANodeThatHaltsWhenThePauseEndsHandlesNoQueuedMessage) {
   Plan plan = Office(3s);
   plan.disk.budget = DiskBudget::kUnrestricted;
   plan.faults = {At("wipe", 1s, 200ms, {"n1"}), At("pause", 1100ms, 900ms, {"n1"})};
@@ -589,7 +589,7 @@ std::vector<FaultPlan> EverythingOften() {
 
 // Windows of every kind on the same nodes, in every order. Afterwards no packet remains in a slab and no event in an
 // inbox. No node is down, slow or paused, except those that have halted.
-RC_GTEST_PROP(Processes, WhateverOverlapsNothingIsLeftBehind, ()) {
+RC_GTEST_PROP(Processes, OverlappingFaultsAreFullyUndone, ()) {
   const auto seed = *rc::gen::arbitrary<std::uint64_t>();
   Plan plan = Office(4s);
   plan.peer.latency = Uniform(1ms, 20ms);
@@ -624,8 +624,8 @@ RC_GTEST_PROP(Processes, WhateverOverlapsNothingIsLeftBehind, ()) {
                                                          world.physics().network.counts().cut);
 }
 
-// Raft under all these faults: every invariant holds, and a fork taken midway continues like the original.
-TEST(Processes, RaftSurvivesAllOfThemAtOnce) {
+// Raft under all these faults: every invariant holds.
+TEST(Processes, RaftSurvivesAllProcessFaultsCombined) {
   raft::Config config;
   config.nodes = 5;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
@@ -646,7 +646,7 @@ TEST(Processes, RaftSurvivesAllOfThemAtOnce) {
   }
 }
 
-TEST(Processes, ASnapshotInTheMiddleGoesOnLikeTheOriginal) {
+TEST(Processes, AForkTakenMidRunContinuesLikeTheOriginal) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     Plan plan = Office(4s);
     plan.faults = EverythingOften();

@@ -60,7 +60,7 @@ std::map<std::string, std::string> Asked(const Report& report) {
   return asked;
 }
 
-TEST(Requests, AskedAgainGiveTheSameStorm) {
+TEST(Requests, ReplayingThemGivesTheSameStorm) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     const Report drawn = RunPlan(Busy(), seed);
     ASSERT_GT(drawn.sent.size(), 50u);
@@ -77,7 +77,7 @@ TEST(Requests, AskedAgainGiveTheSameStorm) {
   }
 }
 
-TEST(Requests, OneLeftOutLeavesTheOthersWhatTheyWere) {
+TEST(Requests, OmittingSomeLeavesTheOthersUnchanged) {
   std::size_t later = 0;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     const Report drawn = RunPlan(Busy(), seed);
@@ -99,7 +99,7 @@ TEST(Requests, OneLeftOutLeavesTheOthersWhatTheyWere) {
   EXPECT_GT(later, 0u);
 }
 
-TEST(Requests, WhoHasNoneIsNotWaitedFor) {
+TEST(Requests, ClientsWithNoneToReplayCauseNoViolation) {
   const Report report = RunPlan(Replaying(Busy(), {}), 1);
   EXPECT_TRUE(report.sent.empty());
   EXPECT_EQ(report.outcome == Outcome::kViolated, false);

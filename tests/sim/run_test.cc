@@ -110,7 +110,7 @@ TEST(Run, KeepsGoingToTheEndIfAskedAndStillReportsTheFirstViolation) {
 }
 
 // The run reports the violation that the plan names, and ends there.
-TEST(Run, GoesOnToTheRuleThatThePlanNames) {
+TEST(Run, ContinuesUntilTheNamedInvariantIsViolated) {
   const sim::Report later = Play(false, 1000, "vote-once");
   EXPECT_EQ(later.violation->monitor, "vote-once");
   EXPECT_EQ(later.violation->time, 20ms);
@@ -123,17 +123,17 @@ TEST(Run, GoesOnToTheRuleThatThePlanNames) {
 }
 
 // An actual violation is still reported if the named invariant holds.
-TEST(Run, ReportsTheFirstViolationIfTheNamedOneNeverComes) {
+TEST(Run, ReportsTheFirstViolationIfTheNamedInvariantHolds) {
   const sim::Report report = Play(false, 1000, "deadlock-freedom");
   EXPECT_EQ(Outcomes(report).at("deadlock-freedom"), sim::Outcome::kHolds);
   EXPECT_EQ(report.simulated, 1s);
   EXPECT_EQ(report.violation->monitor, "election-safety");
   EXPECT_EQ(report.violation->event, Play(false).violation->event);
   const std::uint64_t first = Play(false).events;
-  EXPECT_EQ(Play(false, first, "vote-once").violation->monitor, "election-safety") << "it was cut short";
+  EXPECT_EQ(Play(false, first, "vote-once").violation->monitor, "election-safety") << "the event budget ended the run";
 }
 
-TEST(Run, SaysWhyANamedRuleTakesNoPart) {
+TEST(Run, ExplainsWhyTheNamedInvariantDoesNotApply) {
   const sim::Report report = Play(false, 1000, "log-matching");
   EXPECT_EQ(report.events, Play(false).events);
   EXPECT_EQ(Outcomes(report).at("log-matching"), sim::Outcome::kInconclusive);
@@ -144,7 +144,7 @@ TEST(Run, SaysWhyANamedRuleTakesNoPart) {
   EXPECT_FALSE(Outcomes(Play(false)).contains("log-matching"));
 }
 
-TEST(Run, KeepsToItsBudgetAlsoAfterAViolation) {
+TEST(Run, TheEventBudgetStillAppliesAfterAViolation) {
   const sim::Report report = Play(true, 3);
   EXPECT_EQ(report.events, 3u);
   EXPECT_EQ(report.cut_short, "budget of 3 events");

@@ -20,7 +20,7 @@ Schedule Pct(std::uint32_t depth, std::uint32_t nodes, core::Chooser& chooser) {
   return Schedule({TieOrder::kPct, depth, {}}, nodes, chooser);
 }
 
-TEST(Schedule, FifoRanksNothing) {
+TEST(Schedule, FifoGivesEveryEventRankZero) {
   core::Seeded chooser(1);
   Schedule schedule({}, 3, chooser);
   for (std::uint32_t node = 0; node < 10; ++node)
@@ -52,7 +52,7 @@ TEST(Schedule, PctGivesEachNodeAPriorityOfItsOwnAndKeepsIt) {
 }
 
 // Every permutation of three nodes is equally likely: 6000 seeds, 1000 each, five sigma 145.
-TEST(Schedule, PctDrawsEveryOrderOfTheNodesAlike) {
+TEST(Schedule, PctMakesEveryNodeOrderEquallyLikely) {
   std::map<std::array<std::uint32_t, 3>, int> orders;
   for (std::uint64_t seed = 0; seed < 6000; ++seed) {
     core::Seeded chooser(seed);
@@ -68,7 +68,7 @@ TEST(Schedule, PctDrawsEveryOrderOfTheNodesAlike) {
   for (const auto& [order, count] : orders) EXPECT_NEAR(count, 1000, 145);
 }
 
-TEST(Schedule, PctOfDepthThreeMovesTwoNodesToTheEndOfTheLine) {
+TEST(Schedule, PctOfDepthThreeDemotesTheRunningNodeTwice) {
   core::Seeded chooser(5);
   Schedule schedule = Pct(3, 4, chooser);
   int changes = 0;
@@ -85,7 +85,7 @@ TEST(Schedule, PctOfDepthThreeMovesTwoNodesToTheEndOfTheLine) {
   EXPECT_EQ(changes, 2);
 }
 
-TEST(Schedule, PacketsArriveOnTheGridAndNeverEarly) {
+TEST(Schedule, ArrivalTimesAreRoundedUpToTheQuantum) {
   core::Seeded chooser(1);
   const Schedule schedule({TieOrder::kRandom, 0, 1ms}, 3, chooser);
   EXPECT_EQ(schedule.Align(TrueTime{3ms}), TrueTime{3ms});

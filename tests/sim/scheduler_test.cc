@@ -23,7 +23,7 @@ struct Coming {
   bool operator==(const Coming&) const = default;
 };
 
-RC_GTEST_PROP(Scheduler, WhatIsForeseenComesInItsPlace, (std::uint64_t seed)) {
+RC_GTEST_PROP(Scheduler, EventsScheduledAheadPopInOrderWithTheOthers, (std::uint64_t seed)) {
   const auto order = *rc::gen::element(TieOrder::kFifo, TieOrder::kRandom, TieOrder::kPct);
   const auto ahead = *rc::gen::container<std::vector<std::int64_t>>(rc::gen::inRange(0, 40));
   const auto later = *rc::gen::container<std::vector<std::int64_t>>(rc::gen::inRange(0, 40));
@@ -50,7 +50,7 @@ RC_GTEST_PROP(Scheduler, WhatIsForeseenComesInItsPlace, (std::uint64_t seed)) {
   RC_ASSERT(std::adjacent_find(come.begin(), come.end()) == come.end());
 }
 
-TEST(Scheduler, KnowsWhetherAnythingWakesANode) {
+TEST(Scheduler, TracksWhetherAPendingEventWakesANode) {
   core::Seeded chooser(1);
   Scheduler scheduler({}, 2, chooser);
   scheduler.ScheduleAhead(TrueTime{3ns}, kSettle, 0, 0, 0, chooser);
@@ -67,7 +67,7 @@ TEST(Scheduler, KnowsWhetherAnythingWakesANode) {
   EXPECT_TRUE(scheduler.empty());
 }
 
-TEST(Scheduler, WhatComesLastWaitsForAllThatIsDueThen) {
+TEST(Scheduler, PushLastRunsAfterAllEventsOfTheSameInstant) {
   core::Seeded chooser(1);
   Scheduler scheduler({TieOrder::kRandom, 0, {}}, 2, chooser);
   scheduler.PushLast(TrueTime{1ns}, kMessage, 7, 0);

@@ -11,7 +11,7 @@ namespace {
 using namespace std::chrono_literals;
 using core::TrueTime;
 
-TEST(Service, AGapIsTimeInWhichSomebodyWaitsAndNobodyIsServed) {
+TEST(Service, AGapIsTimeWithAPendingRequestAndNoReply) {
   Service service(100ms);
   service.Wait(true, TrueTime{1s});
   service.Served(TrueTime{1050ms});
@@ -21,27 +21,27 @@ TEST(Service, AGapIsTimeInWhichSomebodyWaitsAndNobodyIsServed) {
   EXPECT_EQ(report.waited, 2100ms);
   EXPECT_EQ(report.longest, 2s);
   EXPECT_EQ(report.longest_from, 1050ms);
-  EXPECT_EQ(report.unserved, 2s) << "shorter ones are how the protocol works";
+  EXPECT_EQ(report.unserved, 2s) << "shorter gaps are normal operation";
 }
 
-TEST(Service, TheGapAtHandCounts) {
+TEST(Service, AnOngoingGapCounts) {
   Service service(100ms);
   service.Wait(true, TrueTime{1s});
   EXPECT_EQ(service.OwedBy(TrueTime{4s}), 3s);
   EXPECT_EQ(service.Measured(TrueTime{4s}).longest, 3s);
 }
 
-TEST(Service, NothingIsOwedWithoutAWholeMajority) {
+TEST(Service, AGapIsExcusedWithoutAHealthyMajority) {
   Service service;
   service.Wait(true, TrueTime{1s});
   service.Disturbed(false, TrueTime{2s});
   EXPECT_EQ(service.OwedBy(TrueTime{50s}), 1s);
   service.Disturbed(true, TrueTime{60s});
   EXPECT_EQ(service.OwedBy(TrueTime{62s}), 2s);
-  EXPECT_EQ(service.Measured(TrueTime{62s}).longest, 61s) << "clients feel it all the same";
+  EXPECT_EQ(service.Measured(TrueTime{62s}).longest, 61s) << "an excused gap is still measured";
 }
 
-TEST(Service, AClientThatIsCutOffFromTheMajorityNeitherAccusesNorExcuses) {
+TEST(Service, AClientCutOffFromTheMajorityIsIgnored) {
   Service service(100ms, 2);
   service.Disturbed(true, TrueTime{1s}, {1});
   service.Wait(true, TrueTime{1s}, 1);
@@ -51,10 +51,10 @@ TEST(Service, AClientThatIsCutOffFromTheMajorityNeitherAccusesNorExcuses) {
   EXPECT_EQ(service.OwedBy(TrueTime{13s}), 3s);
   service.Wait(false, TrueTime{13s}, 0);
   service.Disturbed(true, TrueTime{20s});
-  EXPECT_EQ(service.OwedBy(TrueTime{25s}), 5s) << "linked again, it is owed an answer";
+  EXPECT_EQ(service.OwedBy(TrueTime{25s}), 5s) << "a reconnected client must get a reply";
 }
 
-TEST(Service, EachFaultGivesTheProtocolTimeAnew) {
+TEST(Service, EachFaultRestartsTheRecoveryTimeout) {
   Service service;
   service.Wait(true, TrueTime{0s});
   for (int second = 1; second <= 20; ++second) service.Disturbed(true, TrueTime{std::chrono::seconds(second)});
@@ -64,17 +64,17 @@ TEST(Service, EachFaultGivesTheProtocolTimeAnew) {
 TEST(Service, ApplicationsWaitForTheAnswersToTheirExports) {
   Service service(100ms, 7);
   service.Learn(5, facts::ExporterLevel{10, false}, TrueTime{1s});
-  EXPECT_EQ(service.OwedBy(TrueTime{2s}), 0s) << "its batch is not full";
+  EXPECT_EQ(service.OwedBy(TrueTime{2s}), 0s) << "the exporter's batch is not full";
   service.Learn(5, facts::ExporterLevel{10, true}, TrueTime{2s});
   service.Learn(6, facts::ExporterLevel{10, true}, TrueTime{3s});
   EXPECT_EQ(service.OwedBy(TrueTime{4s}), 2s);
   service.Learn(6, facts::SpanConfirmed{}, TrueTime{4s});
   service.Learn(6, facts::ExporterLevel{0, false}, TrueTime{4s});
-  EXPECT_EQ(service.OwedBy(TrueTime{7s}), 3s) << "the other one waits";
+  EXPECT_EQ(service.OwedBy(TrueTime{7s}), 3s) << "n5 is still waiting";
   service.Learn(5, facts::SpanDropped{{}, facts::DropReason::kRefused}, TrueTime{7s});
-  EXPECT_EQ(service.OwedBy(TrueTime{9s}), 3s) << "no is an answer too";
+  EXPECT_EQ(service.OwedBy(TrueTime{9s}), 3s) << "a refusal counts as a reply";
   service.Crashed(5, TrueTime{9s});
-  EXPECT_EQ(service.OwedBy(TrueTime{60s}), 3s) << "nobody is left who waits";
+  EXPECT_EQ(service.OwedBy(TrueTime{60s}), 3s) << "no application is waiting any more";
 }
 
 }  // namespace

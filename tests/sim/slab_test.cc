@@ -12,7 +12,7 @@
 namespace sim::slab_test {
 namespace {
 
-RC_GTEST_PROP(Slab, FindsWhatWasPut, ()) {
+RC_GTEST_PROP(Slab, BehavesLikeAMapFromSlotToValue, ()) {
   Slab<std::string> slab;
   std::map<std::uint32_t, std::string> model;
   const int steps = *rc::gen::inRange(0, 300);

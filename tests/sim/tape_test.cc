@@ -44,7 +44,7 @@ World<Node> PlayUntil(const Plan& plan, std::uint64_t seed) {
 
 class Tape : public testing::TestWithParam<TieOrder> {};
 
-TEST_P(Tape, NeedsNoWindowThatWasStillToCome) {
+TEST_P(Tape, ReplayNeedsOnlyTheWindowsThatHadBegun) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     Plan plan = Storm(GetParam());
     const World<Node> drawn = PlayUntil(plan, seed);

@@ -35,7 +35,7 @@ struct Cluster {
     AddVictims(target, scope);
     Nodes nodes;
     for (const core::NodeId victim : scope.victims()) nodes.push_back(core::Number(victim));
-    EXPECT_EQ(std::set<std::uint32_t>(nodes.begin(), nodes.end()).size(), nodes.size()) << "nobody twice";
+    EXPECT_EQ(std::set<std::uint32_t>(nodes.begin(), nodes.end()).size(), nodes.size()) << "no node appears twice";
     return nodes;
   }
 
@@ -79,12 +79,12 @@ void ExpectUniform(Cluster& cluster, std::string_view target, const Nodes& among
   }
 }
 
-TEST(Targets, AnyIsAnyMemberAlike) {
+TEST(Targets, AnyChoosesAMemberUniformly) {
   Cluster cluster;
   ExpectUniform(cluster, "any", {0, 1, 2, 3, 4});
 }
 
-TEST(Targets, ApplicationIsAnyApplicationAlike) {
+TEST(Targets, ApplicationChoosesAnApplicationUniformly) {
   Cluster cluster;
   ExpectUniform(cluster, "application", {5, 6, 7});
 }
@@ -95,49 +95,49 @@ TEST(Targets, AllIsEveryMemberAndNoApplication) {
   EXPECT_EQ(Set(all.begin(), all.end()), kAnybody);
 }
 
-TEST(Targets, ANodeIsItself) {
+TEST(Targets, ANodeNameResolvesToThatNode) {
   Cluster cluster;
   EXPECT_EQ(cluster.Resolve("n3"), Nodes{3});
 }
 
-TEST(Targets, WhereNobodyHasARoleAnybodyHas) {
+TEST(Targets, AnUnfilledRoleFallsBackToAnyMember) {
   for (const char* role : {"leader", "follower", "candidate", "voter", "in_doubt", "shortest_log"}) {
     Cluster cluster;
     EXPECT_EQ(cluster.Ever(role), kAnybody) << role;
   }
 }
 
-TEST(Targets, TheLeaderIsWhoWasElectedLastUntilItStepsDownOrCrashes) {
+TEST(Targets, LeaderIsTheLastElectedNodeUntilItStepsDownOrCrashes) {
   Cluster cluster;
   cluster.Tell(2, facts::LeaderElected{{3}});
   EXPECT_EQ(cluster.Ever("leader"), Set{2});
   cluster.Tell(4, facts::LeaderElected{{4}});
   EXPECT_EQ(cluster.Ever("leader"), Set{4});
   cluster.Tell(4, facts::EpochEntered{{5}});
-  EXPECT_EQ(cluster.Ever("leader"), kAnybody) << "it has entered a later epoch";
+  EXPECT_EQ(cluster.Ever("leader"), kAnybody) << "the leader has entered a later epoch";
   cluster.Tell(1, facts::LeaderElected{{6}});
   cluster.physics.roles.Crashed(1);
   EXPECT_EQ(cluster.Ever("leader"), kAnybody);
 }
 
-TEST(Targets, AFollowerIsAnyAlikeWhoIsUpAndDoesNotLead) {
+TEST(Targets, FollowerChoosesALiveNonLeaderUniformly) {
   Cluster cluster;
   cluster.Tell(2, facts::LeaderElected{{1}});
   cluster.physics.processes[3].crashes = 1;
   ExpectUniform(cluster, "follower", {0, 1, 4});
 }
 
-TEST(Targets, TheVoterIsTheLastThatVotedForAnotherOne) {
+TEST(Targets, VoterIsTheLastNodeThatVotedForAnother) {
   Cluster cluster;
   cluster.Tell(1, facts::VoteCast{{1}, core::NodeId{1}});
-  EXPECT_EQ(cluster.Ever("voter"), kAnybody) << "its own vote makes it a candidate";
+  EXPECT_EQ(cluster.Ever("voter"), kAnybody) << "a node that votes for itself is a candidate";
   cluster.Tell(3, facts::VoteCast{{1}, core::NodeId{1}});
   EXPECT_EQ(cluster.Ever("voter"), Set{3});
   cluster.physics.roles.Crashed(3);
   EXPECT_EQ(cluster.Ever("voter"), kAnybody);
 }
 
-TEST(Targets, ACandidateIsOneUntilTheNextEpochOrItsElection) {
+TEST(Targets, ANodeIsACandidateUntilTheNextEpochOrItsElection) {
   Cluster cluster;
   for (const std::uint32_t node : {1u, 4u}) cluster.Tell(node, facts::VoteCast{{1}, core::NodeId{node}});
   EXPECT_EQ(cluster.Ever("candidate"), (Set{1, 4}));
@@ -147,7 +147,7 @@ TEST(Targets, ACandidateIsOneUntilTheNextEpochOrItsElection) {
   EXPECT_EQ(cluster.Ever("candidate"), kAnybody);
 }
 
-TEST(Targets, InDoubtIsWhoHasPromisedAndDoesNotKnow) {
+TEST(Targets, InDoubtChoosesANodeThatAwaitsADecision) {
   Cluster cluster;
   for (const std::uint32_t node : {0u, 2u}) cluster.Tell(node, facts::InDoubt{true});
   EXPECT_EQ(cluster.Ever("in_doubt"), (Set{0, 2}));
@@ -155,14 +155,14 @@ TEST(Targets, InDoubtIsWhoHasPromisedAndDoesNotKnow) {
   EXPECT_EQ(cluster.Ever("in_doubt"), Set{2});
 }
 
-TEST(Targets, TheShortestLogIsAFollowersWhoIsUp) {
+TEST(Targets, ShortestLogChoosesAmongLiveFollowers) {
   Cluster cluster;
   cluster.Tell(0, facts::LeaderElected{{1}});
   const std::array<std::uint64_t, kMembers> lengths{1, 2, 4, 3, 3};
   for (std::uint32_t node = 0; node < kMembers; ++node) cluster.TellLog(node, lengths[node]);
   EXPECT_EQ(cluster.Ever("shortest_log"), Set{1}) << "not the leader";
   cluster.physics.processes[1].crashes = 1;
-  EXPECT_EQ(cluster.Ever("shortest_log"), (Set{3, 4})) << "not who is down; of equals, either";
+  EXPECT_EQ(cluster.Ever("shortest_log"), (Set{3, 4})) << "not a crashed node; either node of a tie";
   cluster.Tell(2, facts::LogTruncated{{2}});
   EXPECT_EQ(cluster.Ever("shortest_log"), Set{2});
 }
@@ -188,7 +188,7 @@ TEST(Targets, AMinorityNeverReachesAMajorityAndAMajorityAlwaysDoes) {
 
 // Of five nodes, a minority has 1 or 2 and a majority 3 to 5, on average 1.5 and 4. Each size and each node is equally
 // likely. Over 9000 draws, five standard deviations are at most 237 for each count.
-TEST(Targets, MinoritiesAndMajoritiesHaveEachSizeAndEachNodeAlike) {
+TEST(Targets, MinoritiesAndMajoritiesHaveUniformSizesAndMembers) {
   Cluster cluster;
   std::map<std::size_t, int> small, large;
   std::array<int, kMembers> in_small{}, in_large{};
@@ -216,7 +216,7 @@ TEST(Targets, AZoneIsAllMembersOfOneRegion) {
 }
 
 // 7000 draws of one pair in seven: 1000 each, five standard deviations are 146.
-TEST(Targets, WithoutRegionsAThirdInARowStandsForAZone) {
+TEST(Targets, WithoutRegionsAZoneIsAConsecutiveThirdOfTheMembers) {
   Cluster cluster(7, false);
   std::map<Nodes, int> zones;
   for (int i = 0; i < 7'000; ++i) ++zones[cluster.Resolve("zone")];
@@ -224,7 +224,7 @@ TEST(Targets, WithoutRegionsAThirdInARowStandsForAZone) {
   for (std::uint32_t first = 0; first < 7; ++first) EXPECT_NEAR((zones[{first, (first + 1) % 7}]), 1'000, 146);
 }
 
-TEST(Targets, WhatNobodyKnowsIsAnErrorThatSaysWhatToWrite) {
+TEST(Targets, AnUnknownTargetGivesAHelpfulError) {
   const std::vector<RegionPlan> regions{{"north", 5}};
   EXPECT_TRUE(CheckTarget("zone:north", 5, regions).ok());
   EXPECT_TRUE(CheckTarget("zone", 5, {}).ok());
@@ -235,7 +235,7 @@ TEST(Targets, WhatNobodyKnowsIsAnErrorThatSaysWhatToWrite) {
 }
 
 // A scenario may use every target that `faultline list targets` shows.
-TEST(Targets, AllThatAreListedExist) {
+TEST(Targets, EveryListedTargetIsValid) {
   std::vector<std::string> roles;
   for (const Target& target : Targets()) {
     EXPECT_FALSE(target.summary.empty()) << target.name;

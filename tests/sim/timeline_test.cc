@@ -54,7 +54,7 @@ std::string StateAt(const Timeline& timeline, Timeline::Endpoint node, std::uint
   return name;
 }
 
-TEST(Timeline, ChangesNothingAndHasEveryEvent) {
+TEST(Timeline, RecordsEveryEventWithoutChangingTheRun) {
   const Report with = Recorded(Stormy()), without = harness::Run<raft::Node>(Stormy(), {}, {5, 5}, {.seed = 3});
   EXPECT_EQ(with.digest, without.digest);
   EXPECT_EQ(without.timeline, nullptr);
@@ -62,7 +62,7 @@ TEST(Timeline, ChangesNothingAndHasEveryEvent) {
   EXPECT_TRUE(std::ranges::is_sorted(with.timeline->events, {}, &Timeline::Event::time));
 }
 
-TEST(Timeline, HasTheFateOfEveryPacketThatTheNetworkCounts) {
+TEST(Timeline, PacketFatesMatchTheNetworkCounts) {
   const Report report = Recorded(Stormy());
   std::map<Fate, std::uint64_t> packets;
   for (const Timeline::Packet& packet : report.timeline->packets) ++packets[packet.fate];
@@ -92,7 +92,7 @@ TEST(Timeline, APacketIsDeliveredByAnEventAtItsReceiver) {
   }
 }
 
-TEST(Timeline, HasTheRequestsThatClientsCount) {
+TEST(Timeline, RequestsMatchTheClientCounts) {
   const Report report = Recorded(Stormy());
   std::map<Timeline::Ending, std::uint64_t> requests;
   for (const Timeline::Request& request : report.timeline->requests) ++requests[request.ending];
@@ -104,7 +104,7 @@ TEST(Timeline, HasTheRequestsThatClientsCount) {
   EXPECT_GT(std::min(counts.answered, counts.timed_out), 0);
 }
 
-TEST(Timeline, AnIsolatedLeaderGoesOnLeadingAndAVictimIsDown) {
+TEST(Timeline, ShowsAnIsolatedLeaderAsLeaderAndACrashedNodeAsDown) {
   Plan plan = Stormy();
   plan.faults = {{"partition", 2s, std::nullopt, Latency::Uniform(1s, 1s), {"leader"}, {}},
                  {"crash", 5s, std::nullopt, Latency::Uniform(1s, 1s), {"n2"}, {}}};
@@ -122,7 +122,7 @@ TEST(Timeline, AnIsolatedLeaderGoesOnLeadingAndAVictimIsDown) {
   EXPECT_EQ(StateAt(timeline, 2, crash.during.end.value_or(0)), "follower");
 }
 
-TEST(Timeline, FieldsBeginWithAllOfEveryNode) {
+TEST(Timeline, FieldChangesBeginWithTheFullStateOfEveryNode) {
   const Report report = Recorded(Stormy(), 500);
   const Timeline& timeline = *report.timeline;
   EXPECT_EQ(timeline.changes.front().event, 500);
@@ -140,7 +140,7 @@ struct Telling : WithEnum {
   static std::string_view StateName(int config, core::NodeId /*self*/) { return config == 1 ? "head" : "tail"; }
 };
 
-TEST(StateName, IsWhatANodeSaysOrElseItsRole) {
+TEST(StateName, UsesTheNodesOwnStateNameOrElseItsRole) {
   EXPECT_EQ(core::StateNameOf(Telling{}, 1, {}), "head");
   EXPECT_EQ(core::StateNameOf(WithEnum{}, 1, {}), "Primary");
   EXPECT_EQ(core::StateNameOf(raft::Node{}, 1, {}), "Follower");

@@ -16,7 +16,7 @@ using core::TrueTime;
 constexpr int kElection = 1;
 constexpr int kHeartbeat = 2;
 
-RC_GTEST_PROP(Timers, FireWhenTheirOwnClockSaysSoAndNotBefore, ()) {
+RC_GTEST_PROP(Timers, FireWhenTheLocalClockReachesTheDeadline, ()) {
   const std::int64_t drift = *rc::gen::inRange<std::int64_t>(-100'000'000, 100'000'001);
   const TrueTime now{Duration(*rc::gen::inRange<std::int64_t>(0, 1'000'000'000'000))};
   const Duration after(*rc::gen::inRange<std::int64_t>(0, 10'000'000'000));
@@ -30,17 +30,17 @@ RC_GTEST_PROP(Timers, FireWhenTheirOwnClockSaysSoAndNotBefore, ()) {
   RC_ASSERT(at == now || clock.Local(at - 1ns) - clock.Local(now) < after);
 }
 
-TEST(Timers, PuttingOneOffCostsNoEvent) {
+TEST(Timers, PostponingATimerSchedulesNoNewEvent) {
   const Clock clock;
   Timers<int> timers;
   const std::uint32_t slot = timers.SlotFor(kElection);
   EXPECT_TRUE(timers.Arm(slot, 100ms, clock, TrueTime{}));
   EXPECT_FALSE(timers.Arm(slot, 150ms, clock, TrueTime{50ms}));
-  EXPECT_EQ(timers.slots[slot].fires_at, TrueTime{100ms}) << "the event is where it was";
+  EXPECT_EQ(timers.slots[slot].fires_at, TrueTime{100ms}) << "the queued event keeps its time";
   EXPECT_EQ(timers.slots[slot].due, TrueTime{200ms});
 }
 
-TEST(Timers, BringingOneForwardDoes) {
+TEST(Timers, ShorteningATimerSchedulesANewEvent) {
   const Clock clock;
   Timers<int> timers;
   const std::uint32_t slot = timers.SlotFor(kElection);
@@ -90,13 +90,13 @@ TEST(Timers, ASlotIsUsedAgainOnceNoEventPointsToIt) {
   timers.Arm(slot, 100ms, clock, TrueTime{});
   timers.Cancel(kElection);
   const std::uint32_t next = timers.SlotFor(kHeartbeat);
-  EXPECT_NE(next, slot) << "its event is still in the queue";
+  EXPECT_NE(next, slot) << "the cancelled timer's event is still in the queue";
   timers.Arm(next, 100ms, clock, TrueTime{});
   timers.slots[slot].queued = false;
   EXPECT_EQ(timers.SlotFor(3), slot);
 }
 
-TEST(Timers, ACrashForgetsThemAll) {
+TEST(Timers, ACrashClearsAllTimers) {
   const Clock clock;
   Timers<int> timers;
   for (const int timer : {kElection, kHeartbeat}) timers.Arm(timers.SlotFor(timer), 100ms, clock, TrueTime{});

@@ -81,7 +81,7 @@ std::vector<std::string> ValuesOf(const Node& node, const std::vector<internal::
 }
 
 // This fails if an event changes a node that the world does not report as touched.
-TEST(Trail, FollowedToItsEndGivesTheStateOfEveryNode) {
+TEST(Trail, ApplyingAllChangesGivesTheFinalStateOfEveryNode) {
   std::uint64_t events = 0, crashes = 0;
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     World<Node> world = MakeWorld(Stormy(1s), seed);
@@ -113,7 +113,7 @@ TEST(Trail, FollowedToItsEndGivesTheStateOfEveryNode) {
   EXPECT_GT(crashes, 0u);
 }
 
-TEST(Trail, ChangesNothingAndIsThereOnlyIfAskedFor) {
+TEST(Trail, IsRecordedOnlyOnRequestAndDoesNotChangeTheRun) {
   const Report without = RunPlan(Stormy(1s), 7, false);
   const Report with = RunPlan(Stormy(1s), 7, true);
   EXPECT_EQ(without.digest, with.digest);

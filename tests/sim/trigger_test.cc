@@ -1,4 +1,4 @@
-// Triggers (triggers) survive printing and parsing. A window with a trigger begins once, exactly when the trigger's
+// Triggers survive printing and parsing. A window with a trigger begins once, exactly when the trigger's
 // event happens.
 #include "sim/trigger.h"
 
@@ -23,7 +23,7 @@ using namespace std::chrono_literals;
 using core::NodeId;
 using raft::Node;
 
-TEST(Trigger, IsReadAsItIsWritten) {
+TEST(Trigger, RoundTripsThroughText) {
   for (const char* text : {"LeaderElected", "LeaderElected n1", "LeaderElected n12 #2", "Append n2->n4", "Append #3",
                            "Append n2->n4 #3 +5ms", "Vote +1.5s"}) {
     const auto trigger = ParseTrigger(text);
@@ -34,7 +34,7 @@ TEST(Trigger, IsReadAsItIsWritten) {
   EXPECT_EQ(*ParseTrigger("Append n2->n4 #3 +5ms"), (Trigger{"Append", NodeId{2}, NodeId{4}, 3, 5ms}));
 }
 
-TEST(Trigger, IsRefusedIfItMeansNothing) {
+TEST(Trigger, MalformedTextIsRefused) {
   for (const char* text : {"", " ", "Leader Elected", "LeaderElected #0", "LeaderElected #-1", "LeaderElected n",
                            "Append n2->", "Append ->n4", "Append n2-n4", "LeaderElected 5ms", "LeaderElected +5",
                            "LeaderElected +25h", "LeaderElected #99999999999", "a.b", "A n1 #1 +1s n2"}) {
@@ -103,7 +103,7 @@ Played Play(const Plan& plan, std::uint64_t seed = 1) {
   return played;
 }
 
-TEST(Triggered, BeginsWhenItHappens) {
+TEST(Triggered, AWindowBeginsAtItsTriggerEvent) {
   const auto [log, windows, counted, digest] = Play(WithCrash("LeaderElected"));
   ASSERT_GE(log.elected.size(), 2u);  // the first one crashed
   ASSERT_EQ(windows.size(), 1u);
@@ -113,7 +113,7 @@ TEST(Triggered, BeginsWhenItHappens) {
   EXPECT_EQ(counted, 1u);
 }
 
-TEST(Triggered, HitsTheNodeAtWhichItHappened) {
+TEST(Triggered, CanTargetTheNodeOfTheTriggerEvent) {
   Plan plan = WithCrash("Append #3");
   plan.faults[0].when->node = core::NodeId{2};
   plan.faults[0].targets = {"trigger"};
@@ -124,10 +124,10 @@ TEST(Triggered, HitsTheNodeAtWhichItHappened) {
       ++hit;
     }
   }
-  EXPECT_GE(hit, 3) << "n2 is sent no Append while it leads";
+  EXPECT_GE(hit, 3) << "n2 receives no Append in runs where it leads";
 }
 
-TEST(Triggered, CountsAndWaits) {
+TEST(Triggered, AWindowWaitsForTheNthMatchPlusTheDelay) {
   Plan plan = WithCrash("LeaderElected");
   plan.faults.push_back(WithCrash("LeaderElected #2 +30ms").faults[0]);
   const auto [log, windows, counted, digest] = Play(plan);
@@ -136,7 +136,7 @@ TEST(Triggered, CountsAndWaits) {
   EXPECT_EQ(windows[1].begin, log.elected[1].first + 30ms);
 }
 
-TEST(Triggered, ToAMessageOnItsWay) {
+TEST(Triggered, AMessageCanTriggerAWindow) {
   std::uint64_t met = 0;
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     const auto [log, windows, counted, digest] = Play(WithCrash("Heartbeat n0->n1 #3"), seed);
@@ -148,12 +148,12 @@ TEST(Triggered, ToAMessageOnItsWay) {
   EXPECT_GT(met, 0u);
 }
 
-TEST(Triggered, BeginsNeverIfItDoesNotHappenInTheStorm) {
+TEST(Triggered, NoWindowBeginsUnlessTriggeredDuringTheStorm) {
   for (const char* when : {"LeaderElected #1000", "LeaderElected +10s", "Heartbeat n0->n0"}) {
     const Played played = Play(WithCrash(when));
     EXPECT_TRUE(played.windows.empty()) << when;
     EXPECT_EQ(played.counted, 0u);
-    EXPECT_EQ(played.digest, Play(Calm()).digest) << "who waits disturbs nothing";
+    EXPECT_EQ(played.digest, Play(Calm()).digest) << "an unmatched trigger does not change the run";
   }
 }
 
@@ -164,7 +164,7 @@ TEST(Triggered, EndsWithTheStorm) {
 }
 
 // A replay of such a run's fault schedule waits for the same event.
-TEST(Triggered, IsReplayedAtItsMomentWhenTimesChange) {
+TEST(Triggered, AReplayFollowsTheTriggerWhenTimingChanges) {
   Plan plan = WithCrash("LeaderElected");
   const Played first = Play(plan);
   plan.windows = first.windows;

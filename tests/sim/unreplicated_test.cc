@@ -37,7 +37,7 @@ TEST(Unreplicated, OnlyAReplicaIsEverLeftOutOfTheCoreOrLosesItsDisk) {
   EXPECT_EQ(damaged, left_out);
 }
 
-TEST(Unreplicated, WithoutOneOfThemThereIsNoQuorum) {
+TEST(Unreplicated, EveryQuorumNeedsEachUnreplicatedNode) {
   for (const std::uint32_t node : {2, 3}) {
     Physics physics = Cluster();
     EXPECT_EQ(physics.MayFall(node), node == 2);

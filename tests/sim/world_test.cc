@@ -117,10 +117,10 @@ TEST(World, EveryTieOrderServesTheClients) {
     plan.schedule = schedule;
     const Report report = RunPlan(plan, 1);
     EXPECT_FALSE(report.violation);
-    EXPECT_GT(report.requests->answered, 150u) << "as scheduled it is 185";
+    EXPECT_GT(report.requests->answered, 150u) << "FIFO order answers 185";
     digests.insert(report.digest);
   }
-  EXPECT_EQ(digests.size(), 4u) << "each order is another run";
+  EXPECT_EQ(digests.size(), 4u) << "each order gives a different run";
 }
 
 // Arrival times are rounded to the quantum, so packets arrive at the same instant.
@@ -162,7 +162,7 @@ TEST(World, ObservingChangesNothing) {
   EXPECT_GE(recorded.recording.size(), recorded.events);
 }
 
-TEST(Run, ALadderRisesAndEndsWithTheDigest) {
+TEST(Run, TheLadderIsOrderedAndEndsWithTheFinalDigest) {
   for (const std::uint64_t events : {1u, 64u, 100u, 4095u, 4096u, 4097u, 9000u}) {
     Plan plan = Stormy();
     plan.storm = 30s;
@@ -179,7 +179,7 @@ TEST(Run, ALadderRisesAndEndsWithTheDigest) {
   }
 }
 
-TEST(Run, ABudgetThatIsUsedUpCutsTheRunShort) {
+TEST(Run, AnExhaustedEventBudgetCutsTheRunShort) {
   Plan plan = Quiet();
   plan.max_events = 500;
   const Report report = RunPlan(plan, 1);
@@ -193,7 +193,7 @@ TEST(Run, ABudgetThatIsUsedUpCutsTheRunShort) {
 
 FaultPlan Example(const FaultKind& kind) { return Every(std::string(kind.name), {300ms, 500ms}, {200ms, 300ms}); }
 
-TEST(Faults, EveryKindDoesSomethingAndSaysSo) {
+TEST(Faults, EveryKindReportsWindowsAndEffects) {
   for (const FaultKind* kind : FaultKinds()) {
     if (kind->order) continue;  // tests/tools/orders_test.cc
     Plan plan = Quiet();
@@ -211,7 +211,7 @@ TEST(Faults, EveryKindDoesSomethingAndSaysSo) {
 }
 
 // On a network without natural faults, a fault's number of effects equals the number of packets with that fate.
-TEST(Faults, AsManyPacketsAreCountedAsMeetTheirFate) {
+TEST(Faults, EffectsEqualTheNumberOfAffectedPackets) {
   using Parameters = std::vector<core::Parameter>;
   const std::vector<std::tuple<std::string, Parameters, std::uint64_t MessageCounts::*>> fates{
       {"clog", {{"mode", "drop"}}, &MessageCounts::lost},
@@ -251,7 +251,7 @@ TEST(Faults, WindowsAreDrawnInsideTheStorm) {
 }
 
 // No window is open during a quiet period. Each remaining window is unchanged, or ends when the quiet period begins.
-TEST(Faults, TimesOfQuietEndWindowsAndChangeNoOther) {
+TEST(Faults, QuietPeriodsEndOpenWindowsAndLeaveOthersUnchanged) {
   const Plan stormy = Stormy();
   Plan calmer = stormy;
   calmer.quiet = {Latency::Uniform(500ms, 1500ms), Latency::Uniform(200ms, 800ms)};
@@ -293,7 +293,7 @@ std::multimap<std::string, std::pair<Duration, Duration>> TimesByKind(const Plan
   return times;
 }
 
-TEST(Faults, TakingOneFaultOutLeavesTheWindowsOfTheOthers) {
+TEST(Faults, RemovingOneFaultKeepsTheWindowsOfTheOthers) {
   const Plan whole = Stormy();
   for (std::size_t out = 0; out < whole.faults.size(); ++out) {
     Plan fewer = whole;
@@ -305,7 +305,7 @@ TEST(Faults, TakingOneFaultOutLeavesTheWindowsOfTheOthers) {
 }
 
 // Two identical faults draw different windows.
-TEST(Faults, TwinsDrawForThemselves) {
+TEST(Faults, IdenticalFaultsDrawDifferentWindows) {
   Plan plan = Quiet();
   plan.faults = {Every("crash", {100ms, 1s}, {100ms, 1s}), Every("crash", {100ms, 1s}, {100ms, 1s})};
   std::set<std::pair<Duration, Duration>> times;
@@ -316,7 +316,7 @@ TEST(Faults, TwinsDrawForThemselves) {
 
 // This also holds in real runs, where victims are drawn when the window begins, in a world that the other fault has
 // changed.
-TEST(Faults, AddingOneLeavesTheWindowsAndVictimsOfTheOther) {
+TEST(Faults, AddingAFaultKeepsTheWindowsAndVictimsOfAnother) {
   const auto windows_of = [](const Report& report, std::string_view kind) {
     std::vector<std::pair<std::pair<Duration, Duration>, core::List<core::NodeId>>> windows;
     for (const FaultWindow& window : report.windows) {
@@ -353,7 +353,7 @@ TEST(Faults, ReplayedWindowsMakeTheSameRun) {
 }
 
 // The storm may have been shortened after the windows were recorded. No window may then affect the healed cluster.
-TEST(Faults, NothingBeginsBehindTheStorm) {
+TEST(Faults, NoWindowBeginsAfterTheStorm) {
   const Report quiet = RunPlan(Quiet(), 1);
   Plan plan = Quiet();
   FaultWindow late;
@@ -397,7 +397,7 @@ TEST(Faults, AWindowThatEndedLeavesNothingBehind) {
 }
 
 // A wall clock that jumped and jumped back is where it would have been.
-TEST(Faults, AClockStepIsTakenBack) {
+TEST(Faults, AClockStepIsUndone) {
   Plan plan = Quiet();
   plan.faults = {At("clock_step", 1s, 1s, {"all"})};
   World<Node> world = MakeWorld(plan, 1);
@@ -415,7 +415,7 @@ Duration TimeOf(const std::string& line) {  // "12 1.500000s  n0 …"
   return core::ParseDuration(line.substr(at, line.find(' ', at) - at)).value();
 }
 
-TEST(Faults, APausedNodeGetsItsMailWhenItGoesOn) {
+TEST(Faults, APausedNodeGetsItsMessagesWhenItResumes) {
   Plan plan = Quiet();
   plan.faults = {At("pause", 2s, 1s, {"n2"})};
   const Report report = RunPlan(plan, 1, true);
@@ -427,10 +427,10 @@ TEST(Faults, APausedNodeGetsItsMailWhenItGoesOn) {
     at_once += time == 3s;
   }
   EXPECT_EQ(asleep, 0u);
-  EXPECT_GT(at_once, 10u) << "a second of heartbeats waits for it";
+  EXPECT_GT(at_once, 10u) << "a second of heartbeats is queued for n2";
 }
 
-TEST(Faults, WhatArrivesAtACrashedNodeIsLost) {
+TEST(Faults, PacketsToACrashedNodeAreLost) {
   Plan plan = Quiet();
   plan.faults = {At("crash", 2s, 1s, {"n2"})};
   const Report report = RunPlan(plan, 1, true);
@@ -445,7 +445,7 @@ TEST(Faults, WhatArrivesAtACrashedNodeIsLost) {
 
 // One in twenty messages, requests and replies has a flipped bit, and none of those is delivered. All others arrive,
 // unless they are still in flight at the end.
-TEST(Wire, ChecksumsRefuseWhatIsCorrupted) {
+TEST(Wire, ChecksumsRefuseCorruptedPackets) {
   Plan plan = Quiet();
   plan.peer.corrupt = plan.client.corrupt = {Ratio::kBillion / 20};
   plan.peer.duplicate = {Ratio::kBillion / 20};
@@ -461,7 +461,7 @@ TEST(Wire, ChecksumsRefuseWhatIsCorrupted) {
   EXPECT_GE(arrived + 50, counts.sent + counts.duplicated);
 }
 
-TEST(Wire, ACorruptionFaultIsRefusedTooAndCounted) {
+TEST(Wire, PacketsCorruptedByAFaultAreRefusedAndCounted) {
   Plan plan = Quiet();
   plan.faults = {At("packet_corruption", 1s, 2s, {"all"}, {{"chance", "10%"}})};
   const Report report = RunPlan(plan, 1);
@@ -483,7 +483,7 @@ TEST(Wire, SizesMatterWhereBandwidthIsScarce) {
   EXPECT_GT(RunPlan(slow, 1).messages.overflowed, 0u);
   slow.peer.overflow = Overflow::kBackpressure;
   EXPECT_GT(RunPlan(slow, 1).messages.held_back, 0u);
-  EXPECT_EQ(RunPlan(slow, 1).digest, limited.digest) << "an unbounded queue by another name";
+  EXPECT_EQ(RunPlan(slow, 1).digest, limited.digest) << "backpressure behaves like an unbounded queue";
 }
 
 // --- settling --------------------------------------------------------------------------
@@ -500,7 +500,7 @@ TEST(Settle, TheCoreHoldsAMajority) {
   EXPECT_EQ(sizes, (std::set<std::size_t>{3, 4, 5}));
 }
 
-TEST(Settle, OutsideTheCoreNobodyIsHeardAgain) {
+TEST(Settle, NodesOutsideTheCoreAreFrozen) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     World<Node> world = MakeWorld(Stormy(), seed);
     RunToEnd(world);
@@ -514,7 +514,7 @@ TEST(Settle, OutsideTheCoreNobodyIsHeardAgain) {
 }
 
 // The crash outlasts the storm. Nodes in the core restart, and the others stay down.
-TEST(Settle, WhatIsDownOutsideTheCoreStaysDown) {
+TEST(Settle, CrashedNodesOutsideTheCoreStayDown) {
   bool some_stay = false, some_return = false;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     Plan plan = Quiet();
