@@ -66,25 +66,25 @@ struct CheatCase {
   }
 };
 
-TEST(ConformanceBurglars, AnHonestNodeIsLetIn) {
+TEST(ConformanceBurglars, CorrectNodePasses) {
   using Honest = Suite<CheatCase<Crime::kNone>>;
   EXPECT_EQ(Honest::RunsDiffer(1), "");
   EXPECT_EQ(Honest::ForkDiffers(1), "");
   EXPECT_EQ(Honest::ReplayDiffers(1), "");
 }
 
-TEST(ConformanceBurglars, StateOutsideTheNodeIsFound) {
+TEST(ConformanceBurglars, DetectsStateOutsideTheNode) {
   EXPECT_EQ(Suite<CheatCase<Crime::kHidesState>>::RunsDiffer(1), "seed 1 gives two runs");
 }
 
 // Separate runs are identical. Only a fork reveals the shared state.
-TEST(ConformanceBurglars, StateThatCopiesShareIsFound) {
+TEST(ConformanceBurglars, DetectsStateSharedBetweenCopies) {
   using Sharing = Suite<CheatCase<Crime::kSharesState>>;
   EXPECT_EQ(Sharing::RunsDiffer(1), "");
   EXPECT_EQ(Sharing::ForkDiffers(1), "the fork of the fork differs after step 0");
 }
 
-TEST(ConformanceBurglars, ADurableFieldThatIsNotWrittenIsFound) {
+TEST(ConformanceBurglars, DetectsADurableFieldThatIsNotWritten) {
   EXPECT_NE(Suite<CheatCase<Crime::kForgetsToWrite>>::ReplayDiffers(1).find("comes back as another"),
             std::string::npos);
 }

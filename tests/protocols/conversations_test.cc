@@ -34,7 +34,7 @@ std::vector<std::string> Conversations() {
 
 class Conversation : public testing::TestWithParam<std::string> {};
 
-TEST_P(Conversation, GoesAsWritten) {
+TEST_P(Conversation, MatchesItsScript) {
   const std::string& name = GetParam();
   const std::filesystem::path path = kTestdata / (name + ".txt");
   std::stringstream text;

@@ -82,14 +82,14 @@ TEST(JsonReader, PullsAnObject) {
   EXPECT_THAT(seen, ::testing::ElementsAre("n1", "1", "2", "up"));
 }
 
-TEST(JsonReader, TakesWhatTheGrammarAllows) {
+TEST(JsonReader, AcceptsValidJson) {
   for (const char* text : {"null", "true", "[]", "{}", "0", "-0", "10.50e-3", "1E+9", "\"\"", "[[],{\"a\":[null]}]",
                            "\t\r\n 1 ", "\"\xF0\x9F\x92\xA9\"", "\"\x7F\""}) {
     EXPECT_EQ(Error(text), "") << text;
   }
 }
 
-TEST(JsonReader, RefusesWhatTheGrammarDoesNotAllow) {
+TEST(JsonReader, RefusesInvalidJson) {
   for (const char* text : {"",
                            " ",
                            "nul",
@@ -131,7 +131,7 @@ TEST(JsonReader, RefusesWhatTheGrammarDoesNotAllow) {
   }
 }
 
-TEST(JsonReader, RefusesWhatIsNotUtf8) {
+TEST(JsonReader, RefusesInvalidUtf8) {
   EXPECT_GOLDEN("json/utf8", Refused);
   EXPECT_EQ(Error("\"\xED\x9F\xBF\xEE\x80\x80\xF4\x8F\xBF\xBF\""), "");
 }
@@ -179,7 +179,7 @@ TEST(JsonReader, ReadsSeveralValuesAndTheirLines) {
   EXPECT_TRUE(in.ok());
 }
 
-TEST(JsonReader, SaysWhereTheMistakeIs) {
+TEST(JsonReader, ErrorsGiveTheirPosition) {
   EXPECT_GOLDEN("json/positions", Refused);
   JsonReader in("{\"t\":\"late\"}", "log.jsonl", 12);
   in.BeginObject();
@@ -202,7 +202,7 @@ TEST(JsonReader, TheFirstErrorStopsEverything) {
   EXPECT_EQ(in.Peek(), JsonReader::Kind::kNothing);
 }
 
-TEST(JsonReader, RefusesAKeyTwice) {
+TEST(JsonReader, RefusesDuplicateKeys) {
   EXPECT_GOLDEN("json/repeated_key", Refused);
   EXPECT_EQ(Error(R"({"a":{"a":1},"b":{"a":1}})"), "");
 }
@@ -232,7 +232,7 @@ TEST(JsonReader, IntegersAreExact) {
   EXPECT_EQ(Int32("2147483648"), "error");
 }
 
-TEST(JsonReader, IntegersMayHaveFractionsThatAreNone) {
+TEST(JsonReader, IntegersMayUseFractionOrExponentNotation) {
   EXPECT_EQ(Int64("5.0"), "5");
   EXPECT_EQ(Int64("12e3"), "12000");
   EXPECT_EQ(Int64("12000e-3"), "12");

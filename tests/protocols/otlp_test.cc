@@ -74,13 +74,13 @@ TEST(OtlpJson, TheCanonicalFormLeavesDefaultsOut) {
 }
 
 // The JavaScript SDK orders fields differently, writes all defaults, and writes small integers as numbers.
-TEST(OtlpJson, ReadsWhatTheJavaScriptSdkWrites) {
+TEST(OtlpJson, ReadsTheOutputOfTheJavaScriptSdk) {
   const Span span = ParseSpan(
       R"("flags":257,"droppedLinksCount":0,"links":[],"status":{"code":0},"name":"GET /cart","kind":3,
          "attributes":[{"value":{"intValue":200},"key":"http.response.status_code"}],
          "startTimeUnixNano":1795464163550000001,"spanId":"0566d3716ae54bfe")");
   EXPECT_EQ(span.attributes(0).value().int_value(), 200);
-  EXPECT_EQ(span.start_time_unix_nano(), 1795464163550000001u) << "a double would have made ...000000";
+  EXPECT_EQ(span.start_time_unix_nano(), 1795464163550000001u) << "a double would lose the last digit";
   EXPECT_TRUE(span.has_status());
   EXPECT_EQ(span.kind(), Span::SPAN_KIND_CLIENT);
 }
@@ -94,9 +94,9 @@ TEST(OtlpJson, IdsAreHexadecimalInEitherCase) {
 }
 
 // The JavaScript SDK truncates long strings with `substring`, which can split an emoji.
-TEST(OtlpJson, HalfACharacterIsReplaced) { EXPECT_EQ(ParseSpan(R"("name":"cut \ud83d")").name(), "cut \xEF\xBF\xBD"); }
+TEST(OtlpJson, LoneSurrogateIsReplaced) { EXPECT_EQ(ParseSpan(R"("name":"cut \ud83d")").name(), "cut \xEF\xBF\xBD"); }
 
-TEST(OtlpJson, EnumsAreNumbersAndAsTheCollectorReadsThemNames) {
+TEST(OtlpJson, EnumsMayBeNumbersOrNames) {
   EXPECT_EQ(ParseSpan(R"("kind":5)").kind(), Span::SPAN_KIND_CONSUMER);
   EXPECT_EQ(ParseSpan(R"("kind":"SPAN_KIND_SERVER")").kind(), Span::SPAN_KIND_SERVER);
   EXPECT_EQ(ParseSpan(R"("status":{"code":"STATUS_CODE_ERROR"})").status().code(), 2);
@@ -143,7 +143,7 @@ TEST(OtlpJson, ValuesNestUpTo64) {
   EXPECT_GOLDEN("otlp/nesting", {{"65 levels", ValueError(NestedValue(65))}});
 }
 
-TEST(OtlpJson, RefusesWhatIsNotARequest) { EXPECT_GOLDEN("otlp/requests", Error); }
+TEST(OtlpJson, RefusesJsonThatIsNotARequest) { EXPECT_GOLDEN("otlp/requests", Error); }
 
 TEST(OtlpJson, RefusesTooManyMessages) {
   ExportTraceServiceRequest request;
@@ -156,7 +156,7 @@ TEST(OtlpJson, RefusesTooManyMessages) {
                  {"many values in JSON", ValueError(R"({"arrayValue":{"values":[)" + spans + "]}}")}});
 }
 
-TEST(OtlpJson, LinesCountFromWhereTheTextBegins) {
+TEST(OtlpJson, ErrorLinesCountFromTheGivenFirstLine) {
   const auto request = ParseJson("{\n\"resourceSpans\":7}", "x.jsonl", 10);
   EXPECT_GOLDEN("otlp/first_line",
                 {{"an error in the second line of a text that begins at line 10", harness::Refusal(request)}});

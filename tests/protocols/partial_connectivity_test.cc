@@ -77,7 +77,7 @@ Progress Play(const char* shape, raft::Switch defence, std::uint64_t seed, core:
 
 // Nodes 1, 2 and 3 are connected, and 1 leads. Node 4 reaches only 2, and 5 reaches only 3. Without PreVote and
 // CheckQuorum, 4 and 5 depose one leader after another by starting elections that they cannot win.
-TEST(PartialConnectivity, SpursLeaveALeaderAloneThatAMajorityHears) {
+TEST(PartialConnectivity, PartlyConnectedNodesDoNotDeposeALeaderWithAQuorum) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     const Progress defended = Play("spurs", raft::Switch::kOn, seed, kFast);
     EXPECT_EQ(defended.leaders, 0u) << "seed " << seed;
@@ -88,9 +88,9 @@ TEST(PartialConnectivity, SpursLeaveALeaderAloneThatAMajorityHears) {
   }
 }
 
-// The same, but an election takes about as long as the spurs' election timeout. Without the defences this is nearly a
-// livelock.
-TEST(PartialConnectivity, WhereMessagesAreSlowOnlyTheDefendedGetAnythingDone) {
+// The same, but an election takes about as long as the election timeout of nodes 4 and 5. Without PreVote and
+// CheckQuorum this is nearly a livelock.
+TEST(PartialConnectivity, SlowNetworkNearlyLivelocksWithoutPreVoteAndCheckQuorum) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     const Progress defended = Play("spurs", raft::Switch::kOn, seed, kSlow);
     EXPECT_EQ(defended.leaders, 0u) << "seed " << seed;
@@ -102,7 +102,7 @@ TEST(PartialConnectivity, WhereMessagesAreSlowOnlyTheDefendedGetAnythingDone) {
 }
 
 // The leader is connected to only one other node. It steps down, and does not disturb its successor.
-TEST(PartialConnectivity, ALeaderThatOnlyOneOtherReachesStepsDown) {
+TEST(PartialConnectivity, LeaderConnectedToOnlyOneNodeStepsDown) {
   std::uint64_t bare_leaders = 0;
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     const Progress defended = Play("spur", raft::Switch::kOn, seed, kFast);
@@ -110,7 +110,7 @@ TEST(PartialConnectivity, ALeaderThatOnlyOneOtherReachesStepsDown) {
     EXPECT_LT(defended.longest, seconds(1)) << "seed " << seed;
     bare_leaders += Play("spur", raft::Switch::kOff, seed, kFast).leaders;
   }
-  EXPECT_GT(bare_leaders, 50u) << "in ten minutes";
+  EXPECT_GT(bare_leaders, 50u) << "leaders elected in ten runs of one minute";
 }
 
 }  // namespace

@@ -127,7 +127,7 @@ Played Play(const sim::Plan& plan, core::Mutation mutation) {
   return played;
 }
 
-TEST(ReadmeExample, NobodyGoesBackAndAllLearnTheHighest) {
+TEST(ReadmeExample, NumbersNeverFallAndAllNodesConverge) {
   const Played played = Play(Storm(), {});
   EXPECT_EQ(played.promises.broken, 0);
   EXPECT_EQ(played.promises.reached.size(), 3u);
@@ -135,7 +135,9 @@ TEST(ReadmeExample, NobodyGoesBackAndAllLearnTheHighest) {
   EXPECT_EQ(played.numbers, std::vector<std::uint64_t>(3, played.numbers.front()));
 }
 
-TEST(ReadmeExample, ForgettingToWriteIsFound) { EXPECT_GT(Play(Storm(), {.forget_record = 0}).promises.broken, 0); }
+TEST(ReadmeExample, DetectsAMutantThatSkipsTheWrite) {
+  EXPECT_GT(Play(Storm(), {.forget_record = 0}).promises.broken, 0);
+}
 
 std::string ReadFile(const std::string& path) {
   std::ifstream file(std::string(FAULTLINE_SOURCE_DIR) + "/" + path);
@@ -144,7 +146,7 @@ std::string ReadFile(const std::string& path) {
   return text.str();
 }
 
-TEST(ReadmeExample, IsWhatTheReadmeQuotes) {
+TEST(ReadmeExample, MatchesTheQuotationInTheReadme) {
   const std::string source = ReadFile("tests/protocols/readme_example_test.cc");
   const std::string begin = "// [quoted in protocols/README.md]\n";
   const std::size_t from = source.find(begin) + begin.size();

@@ -51,7 +51,7 @@ struct Replica {
 };
 using Answer = std::pair<std::uint64_t, std::uint64_t>;
 
-TEST(Sessions, WhatComesAgainIsAnsweredAsTheFirstTime) {
+TEST(Sessions, DuplicateRequestGetsTheOriginalReply) {
   Replica<Adder<false>> replica;
   EXPECT_EQ(replica.Apply(1, 1, 1, 10), (Answer{1, 10}));
   EXPECT_EQ(replica.Apply(2, 1, 2, 5), (Answer{2, 15}));
@@ -59,15 +59,15 @@ TEST(Sessions, WhatComesAgainIsAnsweredAsTheFirstTime) {
   EXPECT_EQ(replica.machine.sum, 15u);
 }
 
-TEST(Sessions, WhatIsOlderThanTheLastNeverTakesEffect) {
+TEST(Sessions, RequestOlderThanTheLatestIsIgnored) {
   Replica<Adder<false>> replica;
-  EXPECT_EQ(replica.Apply(1, 3, 1, 10), (Answer{1, 10})) << "1 and 2 were lost, which is nothing unusual";
+  EXPECT_EQ(replica.Apply(1, 3, 1, 10), (Answer{1, 10})) << "requests 1 and 2 were lost, which is allowed";
   EXPECT_EQ(replica.Apply(1, 2, 2, 100), std::nullopt);
   EXPECT_EQ(replica.Apply(1, 4, 3, 1), (Answer{3, 11}));
   EXPECT_EQ(replica.machine.sum, 11u);
 }
 
-TEST(Sessions, ClientsAreTheirOwnWhateverOrderTheyComeIn) {
+TEST(Sessions, ClientsAreTrackedSeparatelyInAnyOrder) {
   Replica<Adder<false>> replica;
   std::uint64_t index = 0;
   for (const std::uint32_t client : {7, 3, 9, 0, 5}) replica.Apply(client, 1, ++index, 1);
@@ -79,19 +79,19 @@ TEST(Sessions, ClientsAreTheirOwnWhateverOrderTheyComeIn) {
 }
 
 // With a limit, a client opens a session first.
-TEST(Sessions, WhoHasNoneIsToldSo) {
+TEST(Sessions, RequestWithoutASessionIsRefused) {
   Replica<Adder<false>> replica{{}, {}, 2};
   EXPECT_EQ(replica.Apply(1, 1, 1, 10), std::nullopt);
   EXPECT_TRUE(replica.over);
   replica.sessions.Open(ClientId{1}, Index{2}, 2);
   EXPECT_EQ(replica.Apply(1, 2, 3, 10, 2), (Answer{3, 10}));
   EXPECT_FALSE(replica.over);
-  EXPECT_EQ(replica.Apply(1, 2, 4, 10, 2), (Answer{3, 10})) << "a repetition";
+  EXPECT_EQ(replica.Apply(1, 2, 4, 10, 2), (Answer{3, 10})) << "a duplicate";
   EXPECT_EQ(replica.machine.sum, 10u);
 }
 
 // A late packet of a session that has ended must not take effect a second time.
-TEST(Sessions, TheOneNotUsedForLongestEndsForGood) {
+TEST(Sessions, LeastRecentlyUsedSessionIsEvictedPermanently) {
   Replica<Adder<false>> replica{{}, {}, 2};
   replica.sessions.Open(ClientId{1}, Index{1}, 2);
   replica.sessions.Open(ClientId{2}, Index{2}, 2);
@@ -102,23 +102,23 @@ TEST(Sessions, TheOneNotUsedForLongestEndsForGood) {
   EXPECT_EQ(replica.Apply(1, 1, 6, 10, 1), (Answer{3, 10})) << "c1 is remembered";
   replica.sessions.Open(ClientId{2}, Index{7}, 2);
   EXPECT_EQ(replica.Apply(3, 1, 8, 1000, 4), std::nullopt);
-  EXPECT_EQ(replica.Apply(1, 1, 9, 10, 7), std::nullopt) << "another one's session";
+  EXPECT_EQ(replica.Apply(1, 1, 9, 10, 7), std::nullopt) << "another client's session";
   EXPECT_EQ(replica.Apply(2, 2, 10, 100, 7), (Answer{10, 110}));
   EXPECT_EQ(replica.machine.sum, 110u);
 }
 
-TEST(Sessions, PartsMakeTheSameTable) {
+TEST(Sessions, SnapshotPartsRestoreTheTable) {
   Replica<Adder<false>> replica;
   std::uint64_t index = 0;
   for (const std::uint32_t client : {7, 3, 9}) replica.Apply(client, 1, ++index, 1);
   Replica<Adder<false>> other{replica.machine, {}, 0};
   replica.sessions.ForEachPart([&](const auto& part) { other.sessions.Add(part); });
   EXPECT_EQ(core::FingerprintOf(other.sessions), core::FingerprintOf(replica.sessions));
-  EXPECT_EQ(other.Apply(3, 1, ++index, 1), (Answer{2, 2})) << "a repetition there as well";
+  EXPECT_EQ(other.Apply(3, 1, ++index, 1), (Answer{2, 2})) << "the restored table detects the duplicate";
 }
 
 // A restarted application numbers its requests from 1 again, and those requests must take effect.
-TEST(Sessions, AMachineThatNeedsNoneExecutesWhateverComes) {
+TEST(Sessions, IdempotentMachineExecutesEveryRequest) {
   Replica<Adder<true>> replica;
   EXPECT_EQ(replica.Apply(1, 7, 1, 10), (Answer{1, 10}));
   EXPECT_EQ(replica.Apply(1, 1, 2, 5), (Answer{2, 15}));

@@ -14,7 +14,7 @@
 namespace tracing::span_builder_test {
 namespace {
 
-TEST(EncodeSpans, MakesWhatAnSdkWouldSend) {
+TEST(EncodeSpans, ProducesAnOtlpRequestLikeAnSdk) {
   const std::vector<GeneratedSpan> spans = {
       {.trace = {1, 2}, .id = {3}, .parent = {}, .start_nanos = 5, .end_nanos = 9, .name = 7, .kind = 2},
       {.trace = {1, 2}, .id = {4}, .parent = {3}, .start_nanos = 6, .end_nanos = 8, .name = 8, .kind = 3}};
@@ -28,14 +28,14 @@ TEST(EncodeSpans, MakesWhatAnSdkWouldSend) {
 }
 
 // A change of these numbers changes the digest of every run with traces.
-TEST(EncodeSpans, FingerprintsAreTheSameEverywhere) {
+TEST(EncodeSpans, FingerprintsAreStable) {
   const std::vector<GeneratedSpan> spans = {{.trace = {1, 2}, .id = {3}, .end_nanos = 9, .name = 7, .kind = 2}};
   const Batch batch = EncodeSpans(Service::Named("cart"), spans);
   EXPECT_EQ(core::ToHex(batch.fingerprint()), "f8cb9b64056ce2ceda4b3473099db9fd");
   EXPECT_EQ(core::ToHex(batch.spans()[0].content), "8d053ba0c5727d981df0fe16f86496a3");
 }
 
-RC_GTEST_PROP(EncodeSpans, TheSummaryIsWhatWasEncoded,
+RC_GTEST_PROP(EncodeSpans, SummaryMatchesTheEncodedSpan,
               (std::uint64_t trace, std::uint64_t id, std::uint64_t parent, std::uint64_t start, std::uint64_t end)) {
   const std::vector<GeneratedSpan> spans = {{{trace, 1}, {id}, {parent}, start, end, 0, 1}};
   const SpanSummary summary = EncodeSpans(Service::Named("s"), spans).spans()[0];
@@ -48,7 +48,7 @@ RC_GTEST_PROP(EncodeSpans, TheSummaryIsWhatWasEncoded,
 }
 
 // The sender never decodes a batch that it has encoded itself, but the receiver does.
-RC_GTEST_PROP(EncodeSpans, WhoDecodesItReadsTheSame, (const std::string& letters, std::uint64_t id, bool root)) {
+RC_GTEST_PROP(EncodeSpans, DecodingGivesTheSameBatch, (const std::string& letters, std::uint64_t id, bool root)) {
   std::string name;
   for (const char c : letters) name += static_cast<char>('a' + static_cast<unsigned char>(c) % 26);
   const std::vector<GeneratedSpan> spans = {{{id, 1}, {id}, {root ? 0 : id + 1}, id, id / 2, 3, 2},

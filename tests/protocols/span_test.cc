@@ -87,13 +87,13 @@ TEST(Batch, SummarisesItsSpans) {
   EXPECT_TRUE(span.valid);
 }
 
-TEST(Batch, IdsPrintAsTheyAreWritten) {
+TEST(Batch, IdsPrintAsPaddedHexadecimal) {
   EXPECT_EQ(ToHex(TraceId{0x0123456789ABCDEF, 1}), "0123456789abcdef0000000000000001");
   EXPECT_EQ(ToHex(SpanId{0xFEDCBA9876543210}), "fedcba9876543210");
 }
 
 // "A trace id of other than 16 bytes or all zero is invalid", and so on.
-TEST(Batch, KnowsInvalidSpans) {
+TEST(Batch, MarksSpansWithBadIdsInvalid) {
   const auto valid_after = [](const std::function<void(Span&)>& change) {
     ExportTraceServiceRequest request = OneSpan();
     change(TheSpan(request));
@@ -171,7 +171,7 @@ TEST(SpanContent, EveryFieldCounts) {
   }
 }
 
-TEST(SpanContent, AnEmptyMessageIsAnAbsentOne) {
+TEST(SpanContent, EmptyMessageEqualsAbsentMessage) {
   ExportTraceServiceRequest request = OneSpan();
   const core::Fingerprint before = ContentOf(request);
   request.mutable_resource_spans(0)->mutable_resource();
@@ -180,7 +180,7 @@ TEST(SpanContent, AnEmptyMessageIsAnAbsentOne) {
   EXPECT_EQ(ContentOf(request), before);
 }
 
-TEST(SpanContent, NeighboursDoNotCount) {
+TEST(SpanContent, OtherSpansOfTheBatchDoNotCount) {
   ExportTraceServiceRequest request = OneSpan();
   const core::Fingerprint alone = ContentOf(request);
   Scope(request).add_spans()->set_name("another");
@@ -197,7 +197,7 @@ TEST(SpanContent, UnknownFieldsDoNotCount) {
   const auto batch = Batch::FromBytes(later);
   ASSERT_TRUE(batch.ok()) << batch.status();
   EXPECT_EQ(batch->spans()[0].content, ContentOf(OneSpan()));
-  EXPECT_EQ(batch->bytes(), later) << "the bytes are passed on as they came";
+  EXPECT_EQ(batch->bytes(), later) << "the bytes are forwarded unchanged";
   EXPECT_NE(*batch, BatchOf(OneSpan()));
 }
 
@@ -207,13 +207,13 @@ TEST(SpanContent, TheEncodingDoesNotCount) {
   value.set_double_value(-std::numeric_limits<double>::quiet_NaN());
   const auto parsed = ParseJson(WriteJson(request), "x.json");
   ASSERT_TRUE(parsed.ok()) << parsed.status();
-  EXPECT_EQ(ContentOf(*parsed), ContentOf(request)) << "JSON knows one NaN";
+  EXPECT_EQ(ContentOf(*parsed), ContentOf(request)) << "JSON has only one NaN";
 }
 
 TEST(Batch, RefusesHostileBytes) {
   EXPECT_THAT(Error("\xFF\xFF\xFF"), HasSubstr("not a binary OTLP"));
   EXPECT_THAT(Error(BatchOf(OneSpan()).bytes().substr(0, 20).data()), HasSubstr("not a binary OTLP"));
-  EXPECT_THAT(Error("\x0C"), HasSubstr("not a binary OTLP")) << "an end without a beginning";
+  EXPECT_THAT(Error("\x0C"), HasSubstr("not a binary OTLP")) << "an end-group tag without a start";
   EXPECT_THAT(Error(std::string(Batch::kMaxBytes + 1, 'x')), HasSubstr("split it"));
 
   const std::string bad_name = Field(1, Field(2, Field(2, Field(1, "") + Field(5, "\xC0\x80"))));
@@ -239,7 +239,7 @@ TEST(Batch, RefusesTooManyMessages) {
   EXPECT_EQ(Error(Field(1, Field(2, spans.substr(0, 20'000)))), "");
 }
 
-TEST(Batch, TravelsInsideOtherValues) {
+TEST(Batch, EncodesAndDecodesAsAFieldOfAStruct) {
   const std::vector<GeneratedSpan> spans(3, {.trace = {1, 1}, .id = {2}});
   const RecordedExport before{core::Duration(7), EncodeSpans(Service::Named("cart"), spans)};
   std::string bytes;

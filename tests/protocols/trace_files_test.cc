@@ -59,7 +59,7 @@ std::vector<std::string> Story(const absl::StatusOr<std::vector<RecordedExport>>
   return story;
 }
 
-TEST_F(TraceFiles, AnExportArrivesAtItsLatestEnd) {
+TEST_F(TraceFiles, ExportArrivesWhenItsLastSpanEnds) {
   const std::string lines = Json("late", 100, 900) + "\n\n" + Json("early", 150, 300) + "\r\n" + Json("tie", 200, 300);
   EXPECT_THAT(Story(ReadTraces(Write("t.jsonl", lines))), ElementsAre("early@200", "tie@200", "late@800"));
   EXPECT_THAT(Story(ParseTraces("t.jsonl", lines)), ElementsAre("early@200", "tie@200", "late@800"));
@@ -93,7 +93,7 @@ TEST_F(TraceFiles, AFolderIsReadWhateverItsFilesAreCalled) {
   EXPECT_THAT(Story(ReadTraces(root_.string())), ElementsAre("first@10", "old@10", "new@10", "newest@10"));
 }
 
-TEST_F(TraceFiles, WhatHoldsNoTracesIsNamed) {
+TEST_F(TraceFiles, ReportsSkippedFilesThatHoldNoTraces) {
   const std::string notes = Write("notes.txt", "not a trace");
   const std::string picture = Write("graph.png", "\x89PNG\r\n\x1A\n");
   const std::string empty = Write("traces.json", "");
@@ -107,7 +107,7 @@ TEST_F(TraceFiles, WhatHoldsNoTracesIsNamed) {
                                          {"the warnings, after a trace is added", absl::StrJoin(left_out, "\n")}});
 }
 
-TEST_F(TraceFiles, ATraceThatCannotBeReadStopsAFolder) {
+TEST_F(TraceFiles, BrokenTraceFileFailsTheWholeFolder) {
   Write("a.json", Json("a", 10, 20));
   EXPECT_GOLDEN("trace_files/broken_file", [&](const std::string& text) {
     Write("b.json", text);
@@ -136,7 +136,7 @@ TEST_F(TraceFiles, ExportsWithoutSpansCountInAnIndex) {
   EXPECT_THAT(Story(ReadTraces(root_.string())), ElementsAre("a@4000000"));
 }
 
-TEST_F(TraceFiles, WithoutBinariesDecodedIsATrace) {
+TEST_F(TraceFiles, ReadsDecodedJsonlIfTheFolderHasNoBinaryFiles) {
   Write("decoded.jsonl", Json("a", 10, 20));
   EXPECT_THAT(Story(ReadTraces(root_.string())), ElementsAre("a@10"));
 }

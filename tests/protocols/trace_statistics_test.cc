@@ -85,7 +85,7 @@ TEST(TraceStatistics, OfTheShopInProtobuf) {
 }
 
 // Traces that we may not distribute. FAULTLINE_OTLP_DATA names their folder.
-TEST(TraceStatistics, OfTheRealTracesWhereTheyAre) {
+TEST(TraceStatistics, OfExternalRealTracesIfAvailable) {
   const char* folder = std::getenv("FAULTLINE_OTLP_DATA");
   if (folder == nullptr) GTEST_SKIP() << "FAULTLINE_OTLP_DATA is not set";
   std::ifstream file(std::string(folder) + "/expected.json");
@@ -148,7 +148,7 @@ TEST(TraceStatistics, OrphansAndComponents) {
   EXPECT_EQ(two_roots["multi_root_traces"], 1u);
 }
 
-TEST(TraceStatistics, Clocks) {
+TEST(TraceStatistics, CountsTimestampAnomalies) {
   Counts counts = CountSpans({At(1, 0, 10, 20), At(2, 1, 5, 5), At(3, 1, 30, 25), At(4, 1, 0, 15)});
   EXPECT_EQ(counts["zero_duration"], 1u);
   EXPECT_EQ(counts["negative_duration"], 1u);
@@ -165,7 +165,7 @@ TEST(TraceStatistics, InvalidSpansBelongToNoTrace) {
   EXPECT_EQ(counts["roots"], 1u);
 }
 
-TEST(TraceStatistics, ALongChainNeedsNoStack) {
+TEST(TraceStatistics, LongChainDoesNotOverflowTheStack) {
   std::vector<GeneratedSpan> chain;
   for (std::uint64_t id = 1; id <= 100'000; ++id) chain.push_back(At(id, id - 1, 10, 20));
   Counts counts = CountSpans(chain);

@@ -23,7 +23,7 @@ using Dots = core::List<Dot>;
 constexpr NodeId kA{0}, kB{1}, kC{2};
 CausalGraph Empty(std::uint32_t most = 1'000) { return {most, most, {}, {}, {}, {}, {}, {}, {}}; }
 
-TEST(CausalGraph, AProcessesEventsFollowEachOtherWithoutAWord) {
+TEST(CausalGraph, EventsOfOneProcessAreOrderedImplicitly) {
   CausalGraph graph = Empty();
   EXPECT_EQ(graph.Add({kA, 1}, {}), Added::kKnown);
   EXPECT_EQ(graph.Add({kA, 2}, {}), Added::kKnown);
@@ -35,7 +35,7 @@ TEST(CausalGraph, AProcessesEventsFollowEachOtherWithoutAWord) {
   EXPECT_EQ(graph.History({kB, 1}), (Dots{{kA, 1}}));
 }
 
-TEST(CausalGraph, NothingIsConcurrentWithItselfOrWithTheUnknown) {
+TEST(CausalGraph, EventEqualsItselfAndUnknownEventsHaveNoOrder) {
   CausalGraph graph = Empty();
   graph.Add({kA, 1}, {});
   EXPECT_EQ(graph.Concurrent({kA, 1}, {kA, 1}), false) << "no event is concurrent with itself";
@@ -58,7 +58,7 @@ TEST(CausalGraph, AnEffectWaitsForItsCauses) {
   EXPECT_EQ(graph.Add({kC, 1}, {}), Added::kKnown);
   EXPECT_EQ(graph.Add({kB, 1}, {}), Added::kKnown);
   EXPECT_EQ(graph.Lacks({kB, 2}), (Dots{{kA, 1}}));
-  EXPECT_EQ(graph.HappenedBefore({kC, 1}, {kB, 2}), std::nullopt) << "it is there and not known";
+  EXPECT_EQ(graph.HappenedBefore({kC, 1}, {kB, 2}), std::nullopt) << "the event was added but still waits for a cause";
   EXPECT_EQ(graph.Add({kA, 1}, {}), Added::kKnown);
   EXPECT_TRUE(graph.Lacks({kB, 2}).empty());
   EXPECT_EQ(core::Text(*graph.ClockOf({kB, 2})), "[n0:1 n1:2 n2:1]");
@@ -66,29 +66,29 @@ TEST(CausalGraph, AnEffectWaitsForItsCauses) {
   EXPECT_EQ(graph.waiting_causes, 0u);
 }
 
-TEST(CausalGraph, WhatIsSaidFirstHolds) {
+TEST(CausalGraph, RepeatedEventKeepsItsFirstCauses) {
   CausalGraph graph = Empty();
   graph.Add({kA, 1}, {});
   graph.Add({kB, 1}, {});
   graph.Add({kC, 2}, {{kA, 1}});
   EXPECT_EQ(graph.Add({kB, 1}, {{kA, 1}}), Added::kRepeated);
-  EXPECT_EQ(graph.Add({kC, 2}, {{kB, 1}}), Added::kRepeated) << "also of what waits";
+  EXPECT_EQ(graph.Add({kC, 2}, {{kB, 1}}), Added::kRepeated) << "a waiting event cannot be added twice either";
   graph.Add({kC, 1}, {});
   EXPECT_EQ(graph.Concurrent({kA, 1}, {kB, 1}), true);
   EXPECT_EQ(graph.Concurrent({kB, 1}, {kC, 2}), true);
 }
 
-TEST(CausalGraph, NoMoreThanWasAskedFor) {
+TEST(CausalGraph, EnforcesLimitsOnEventsAndWaitingCauses) {
   CausalGraph graph = Empty(3);
   EXPECT_EQ(graph.Add({kA, 1}, {}), Added::kKnown);
   EXPECT_EQ(graph.Add({kB, 7}, {{kA, 1}, {kC, 1}}), Added::kWaits);
-  EXPECT_EQ(graph.Add({kB, 8}, {{kA, 1}, {kC, 1}}), Added::kFull) << "four causes";
+  EXPECT_EQ(graph.Add({kB, 8}, {{kA, 1}, {kC, 1}}), Added::kFull) << "four waiting causes exceed the limit";
   EXPECT_EQ(graph.Add({kC, 1}, {{kA, 1}}), Added::kKnown);
-  EXPECT_EQ(graph.Add({kA, 2}, {}), Added::kFull) << "who waits has his place";
+  EXPECT_EQ(graph.Add({kA, 2}, {}), Added::kFull) << "a waiting event counts towards the limit";
   EXPECT_FALSE(graph.Knows({kA, 2}));
 }
 
-TEST(CausalGraph, WhatCannotBeIsRefused) {
+TEST(CausalGraph, RejectsImpossibleEventsAndCauses) {
   CausalGraph graph = Empty();
   EXPECT_EQ(graph.Add({kA, 0}, {}), Added::kImpossible);
   EXPECT_EQ(graph.Add({kA, 1}, {{kB, 0}}), Added::kImpossible);
@@ -97,18 +97,18 @@ TEST(CausalGraph, WhatCannotBeIsRefused) {
   EXPECT_EQ(graph.Add({kA, 3}, {{kA, 1}}), Added::kWaits);
 }
 
-TEST(CausalGraph, ThoseThatWaitForEachOtherAreTold) {
+TEST(CausalGraph, ReportsACycleOfWaitingEvents) {
   CausalGraph graph = Empty();
   graph.Add({kA, 1}, {{kB, 1}});
   graph.Add({kB, 1}, {{kC, 2}});
-  EXPECT_TRUE(graph.Cycle().empty()) << "what is missing may still come";
+  EXPECT_TRUE(graph.Cycle().empty()) << "the missing event may still arrive";
   graph.Add({kC, 1}, {{kA, 1}});
-  EXPECT_EQ(graph.Cycle(), (Dots{{kA, 1}, {kB, 1}, {kC, 1}})) << "C's second, which has not come, follows its first";
+  EXPECT_EQ(graph.Cycle(), (Dots{{kA, 1}, {kB, 1}, {kC, 1}})) << "C's missing second event depends on C's first";
   EXPECT_FALSE(graph.Knows({kA, 1}) || graph.Knows({kC, 1}));
 }
 
 // Two paths lead to one missing event, which is not a cycle. Two other events wait for each other, which is one.
-TEST(CausalGraph, ToWaitForTheSameIsNotToWaitForEachOther) {
+TEST(CausalGraph, SharedMissingCauseIsNotACycle) {
   constexpr NodeId kD{3}, kE{4}, kF{5}, kMissing{6};
   CausalGraph graph = Empty();
   graph.Add({kA, 1}, {{kB, 1}, {kC, 1}});
@@ -182,7 +182,7 @@ struct Telling {
   }
 };
 
-RC_GTEST_PROP(CausalGraph, SaysWhatReachabilitySays, ()) {
+RC_GTEST_PROP(CausalGraph, OrderAndHistoryMatchReachability, ()) {
   const Telling told;
   const Run& run = told.run;
   CausalGraph graph = Empty();
@@ -197,7 +197,7 @@ RC_GTEST_PROP(CausalGraph, SaysWhatReachabilitySays, ()) {
   }
 }
 
-RC_GTEST_PROP(CausalGraph, KnowsAnEventAsSoonAsAllThatHappenedBeforeIt, ()) {
+RC_GTEST_PROP(CausalGraph, KnowsAnEventOnceItsCausalPastIsComplete, ()) {
   const Telling told;
   const Run& run = told.run;
   CausalGraph graph = Empty();
@@ -221,7 +221,7 @@ RC_GTEST_PROP(CausalGraph, KnowsAnEventAsSoonAsAllThatHappenedBeforeIt, ()) {
 
 // One event names one of its own effects as a cause. That event and its effects never become known, and all others do.
 // In the reported cycle, each event is an effect of the next.
-RC_GTEST_PROP(CausalGraph, TellsWhoLiesAboutTheOrder, ()) {
+RC_GTEST_PROP(CausalGraph, ReportsTheCycleThatAFalseCauseCreates, ()) {
   Telling told;
   Run& run = told.run;
   const auto liar = static_cast<std::size_t>(told.dice(Run::kEvents));

@@ -26,26 +26,27 @@ LocalTime Local(Duration at) { return LocalTime{at}; }
 WallTime Wall(Duration at) { return WallTime{at}; }
 OffsetBounds Bounds(std::int64_t low, std::int64_t high) { return {Duration{low}, Duration{high}}; }
 
-TEST(ClockSync, AnExchangeTellsAnInterval) {
+TEST(ClockSync, ExchangeBoundsTheOffset) {
   // The server is 100 ns ahead. The question took 3 ns, the answer 7 ns.
   const auto sample = SampleOf({Local(Duration{10}), Wall(Duration{113}), Wall(Duration{115}), Local(Duration{22})}, 0);
   ASSERT_TRUE(sample);
-  EXPECT_EQ(sample->bounds, Bounds(93, 103)) << "RFC 5905: offset 98, delay 10, right to half of that";
+  EXPECT_EQ(sample->bounds, Bounds(93, 103)) << "RFC 5905: offset 98, delay 10, error at most half the delay";
   EXPECT_EQ(sample->taken, Local(Duration{22}));
   EXPECT_EQ(sample->At(Local(Duration{1'000'022}), 50), Bounds(42, 154)) << "a thousandth of a second at 50 ppm";
 }
 
 // The upper bound dates from when the question was sent, and the local clock has drifted since.
-TEST(ClockSync, ALongExchangeAges) {
+TEST(ClockSync, BoundsIncludeDriftDuringTheExchange) {
   const auto sample = SampleOf({Local(seconds(10)), Wall(seconds(10)), Wall(seconds(11)), Local(seconds(11))}, 100);
   ASSERT_TRUE(sample);
-  EXPECT_EQ(sample->bounds, (OffsetBounds{Duration{}, Duration{100'011}})) << "100 us, of a second by the other clock";
+  EXPECT_EQ(sample->bounds, (OffsetBounds{Duration{}, Duration{100'011}}))
+      << "100 ppm of drift during an exchange of one second";
 }
 
-TEST(ClockSync, HalfWayIsTheMiddle) { EXPECT_EQ(Bounds(4, 10).Middle(), Duration{7}); }
+TEST(ClockSync, MiddleIsTheMidpointOfTheBounds) { EXPECT_EQ(Bounds(4, 10).Middle(), Duration{7}); }
 
 // A slow clock shows 9999 ns after 10,001 ns have passed, because it truncates 9999.9999.
-TEST(ClockSync, AReadingHidesPartOfANanosecond) {
+TEST(ClockSync, BoundsAllowForTruncatedClockReadings) {
   const auto sample = SampleOf({Local(Duration{}), Wall(Duration{}), Wall(Duration{}), Local(Duration{})}, 100);
   ASSERT_TRUE(sample);
   EXPECT_TRUE(sample->At(Local(Duration{9'999}), 100).Contains(Duration{2}));
@@ -57,17 +58,19 @@ TEST(ClockSync, AShareIsRoundedUp) {
   EXPECT_EQ(Share(Duration{0}, 1, 3), Duration{0});
 }
 
-TEST(ClockSync, WhatNoHonestServerCanSayIsNotHeard) {
+TEST(ClockSync, IgnoresImpossibleServerAnswers) {
   const LocalTime asked = Local(Duration{10}), returned = Local(Duration{20});
-  EXPECT_FALSE(SampleOf({asked, Wall(Duration{100}), Wall(Duration{130}), returned}, 0)) << "longer than the wait";
-  EXPECT_FALSE(SampleOf({returned, Wall(Duration{100}), Wall(Duration{100}), asked}, 0)) << "before the question";
+  EXPECT_FALSE(SampleOf({asked, Wall(Duration{100}), Wall(Duration{130}), returned}, 0))
+      << "server time exceeds the round trip";
+  EXPECT_FALSE(SampleOf({returned, Wall(Duration{100}), Wall(Duration{100}), asked}, 0))
+      << "the answer precedes the question";
   EXPECT_FALSE(SampleOf({returned, Wall(Duration{130}), Wall(Duration{100}), asked}, 0))
-      << "though its clock goes back";
-  EXPECT_TRUE(SampleOf({asked, Wall(Duration{100}), Wall(Duration{100}), asked}, 0)) << "at once";
+      << "the answer precedes the question, and the server's clock goes back too";
+  EXPECT_TRUE(SampleOf({asked, Wall(Duration{100}), Wall(Duration{100}), asked}, 0)) << "an instant answer is possible";
   EXPECT_FALSE(SampleOf({asked, Wall(Duration{100}), Wall(Duration{100}), returned, Duration{-1}}, 0));
 }
 
-TEST(AllowedBy, IsWhatAMajorityVouchesFor) {
+TEST(AllowedBy, SpansThePointsThatAQuorumOfIntervalsContains) {
   const core::List<OffsetBounds> intervals{Bounds(0, 10), Bounds(5, 15), Bounds(100, 110)};
   EXPECT_EQ(AllowedBy(2, intervals), Bounds(5, 10));
   EXPECT_EQ(AllowedBy(3, intervals), std::nullopt) << "disjoint intervals are not averaged";
@@ -75,7 +78,7 @@ TEST(AllowedBy, IsWhatAMajorityVouchesFor) {
   EXPECT_EQ(AllowedBy(1, {}), std::nullopt);
 }
 
-TEST(AllowedBy, IntervalsThatTouchMeet) {
+TEST(AllowedBy, TouchingIntervalsOverlap) {
   EXPECT_EQ(AllowedBy(2, {Bounds(0, 5), Bounds(5, 9)}), Bounds(5, 5));
   EXPECT_EQ(AllowedBy(2, {Bounds(0, 4), Bounds(5, 9)}), std::nullopt);
 }
@@ -90,7 +93,7 @@ TEST(AllowedBy, ALiarThatAgreesWithAllDoesNotNarrowTheClaim) {
 
 // Two of five servers are unreachable. Two of the others lie, and overlap with the third at a wrong point. Trusting
 // that point would assume that a majority of the responding servers is honest, which is not guaranteed.
-TEST(ClockSync, TheSilenceOfSomeMakesTheClaimWider) {
+TEST(ClockSync, UnreachableServersWidenTheEstimate) {
   ClockSync sync{core::List<core::List<Sample>>(5), 0};
   const auto answer = [&](std::size_t server, Duration offset) {
     sync.Take(server, {Local(seconds(1)), Wall(seconds(1) + offset + milliseconds(1)),
@@ -112,16 +115,17 @@ Exchange Took(Duration at, Duration each_way, Duration offset) {
 }
 
 // RFC 5905, §10: use the fastest of the last eight exchanges, until it is so old that a slower one is more precise.
-TEST(ClockSync, AQuickExchangeTellsMore) {
+TEST(ClockSync, UsesTheMostPreciseSample) {
   ClockSync sync{core::List<core::List<Sample>>(1), 100};
   sync.Take(0, Took(seconds(1), milliseconds(9), {}));
   EXPECT_GT(sync.Estimate(Local(seconds(4)))->Width(), milliseconds(18));
   sync.Take(0, Took(seconds(2), milliseconds(1), {}));
   EXPECT_LT(sync.Estimate(Local(seconds(4)))->Width(), milliseconds(3));
   sync.Take(0, Took(seconds(3), milliseconds(9), {}));
-  EXPECT_LT(sync.Estimate(Local(seconds(4)))->Width(), milliseconds(3)) << "slow answers do not make it worse";
+  EXPECT_LT(sync.Estimate(Local(seconds(4)))->Width(), milliseconds(3))
+      << "a slow exchange does not widen the estimate";
   sync.Take(0, Took(seconds(303), milliseconds(9), {}));
-  EXPECT_LT(sync.Estimate(Local(seconds(304)))->Width(), milliseconds(20)) << "60 ms of drift have made it worthless";
+  EXPECT_LT(sync.Estimate(Local(seconds(304)))->Width(), milliseconds(20)) << "the fast sample has drifted by 60 ms";
 }
 
 // A server whose clock was stepped is trusted again as soon as its old samples have expired.
@@ -227,9 +231,10 @@ struct Case {
       ASSERT_TRUE(right || !claim) << servers << " servers, " << liars << " liars: wrong";
       ASSERT_TRUE(claim || !HonestMajorityAnswered()) << servers << " servers, " << liars << " liars: no claim";
     } else if (lies == Lies::kFarApart) {
-      ASSERT_FALSE(claim) << servers << " servers, " << liars << " liars that do not agree with anybody";
+      ASSERT_FALSE(claim) << servers << " servers, " << liars << " liars that all disagree";
     } else if (lies == Lies::kAgreeing && claim) {
-      ASSERT_TRUE(right || claim->Contains(world.Offset() + kLie)) << "neither the truth nor what the liars say";
+      ASSERT_TRUE(right || claim->Contains(world.Offset() + kLie))
+          << "the estimate contains neither the true offset nor the liars' offset";
     }
   }
 };
@@ -246,7 +251,7 @@ Case AnyCase(harness::Dice& dice, Lies lies) {
 // With an honest majority the estimate is never wrong, and exists once that majority has answered. Without one the node
 // is unsynchronised, unless a majority agrees on a false time. No such scheme can detect that case (Marzullo & Owicki
 // 1983).
-TEST(ClockSync, AnHonestMajorityIsNeverWrong) {
+TEST(ClockSync, EstimateIsNeverWrongWithAnHonestMajority) {
   harness::Dice dice{20260101};
   std::map<std::pair<Lies, bool>, Outcomes> outcomes;
   const std::uint64_t wanted = harness::TrialSize("FAULTLINE_CASES", 10'000);
@@ -270,24 +275,25 @@ TEST(ClockSync, AnHonestMajorityIsNeverWrong) {
     honest.Print("  honest majority");
     dishonest.Print("  dishonest majority");
     EXPECT_GT(honest.right, some);
-    EXPECT_GT(honest.unsynchronised, some) << "silence was not tried";
+    EXPECT_GT(honest.unsynchronised, some) << "too few cases with unreachable servers";
     EXPECT_GT(dishonest.unsynchronised, some);
-    EXPECT_EQ(dishonest.wrong > some, lies != Lies::kFarApart) << "the exception of the theory was not tried";
+    EXPECT_EQ(dishonest.wrong > some, lies != Lies::kFarApart)
+        << "estimates must often be wrong exactly when a lying majority can agree";
   }
 }
 
-TEST(ClockSync, WithoutAMajorityItSaysSo) {
+TEST(ClockSync, GivesNoEstimateUntilAMajorityAgrees) {
   ClockSync sync{core::List<core::List<Sample>>(3), 100};
   EXPECT_EQ(sync.Estimate(Local(seconds(1))), std::nullopt);
   sync.Take(0, {Local(seconds(1)), Wall(seconds(5)), Wall(seconds(5)), Local(seconds(1) + milliseconds(2))});
   EXPECT_EQ(sync.Estimate(Local(seconds(2))), std::nullopt) << "one server is not a majority";
   sync.Take(1, {Local(seconds(2)), Wall(seconds(9)), Wall(seconds(9)), Local(seconds(2) + milliseconds(2))});
-  EXPECT_EQ(sync.Estimate(Local(seconds(3))), std::nullopt) << "they contradict each other";
+  EXPECT_EQ(sync.Estimate(Local(seconds(3))), std::nullopt) << "the two servers disagree";
   sync.Take(2, {Local(seconds(3)), Wall(seconds(7)), Wall(seconds(7)), Local(seconds(3) + milliseconds(2))});
   EXPECT_TRUE(sync.Estimate(Local(seconds(4))));
 }
 
-RC_GTEST_PROP(SlewedClock, NeverGoesBackAndGetsThere, ()) {
+RC_GTEST_PROP(SlewedClock, IsMonotonicAndReachesItsTarget, ()) {
   SlewedClock clock;
   Duration now{};
   clock.Step(Local(now), seconds(1));

@@ -24,7 +24,7 @@ constexpr Duration kFar = std::chrono::hours(1);
 WallTime At(std::int64_t nanoseconds) { return WallTime{Duration{nanoseconds}}; }
 HybridTime Stamp(std::int64_t wall, std::uint32_t count, NodeId node = kSelf) { return {At(wall), count, node}; }
 
-TEST(HybridClock, CountsWhileTheWallClockStandsOrIsSetBack) {
+TEST(HybridClock, CountsWhileTheWallClockStallsOrGoesBack) {
   HybridClock clock;
   EXPECT_EQ(clock.Tick(kSelf, At(100)), Stamp(100, 0));
   EXPECT_EQ(clock.Tick(kSelf, At(100)), Stamp(100, 1));
@@ -32,20 +32,21 @@ TEST(HybridClock, CountsWhileTheWallClockStandsOrIsSetBack) {
   EXPECT_EQ(clock.Tick(kSelf, At(101)), Stamp(101, 0)) << "the count restarts at 0";
 }
 
-TEST(HybridClock, AMessageOfThePastCountsAsAnEvent) {
+TEST(HybridClock, ReceivingAnOlderTimestampIncrementsTheCount) {
   HybridClock clock{Stamp(100, 1), {}};
   EXPECT_EQ(clock.Receive(kSelf, Stamp(60, 7, kOther), At(51), kFar), Stamp(100, 2)) << "never back to 100.0";
 }
 
-TEST(HybridClock, AMessageOfTheFutureIsFollowed) {
+TEST(HybridClock, ReceivingANewerTimestampAdvancesTheClock) {
   HybridClock clock{Stamp(100, 9), {}};
   EXPECT_EQ(clock.Receive(kSelf, Stamp(120, 3, kOther), At(110), kFar), Stamp(120, 4));
-  EXPECT_EQ(clock.Receive(kSelf, Stamp(120, 8, kOther), At(120), kFar), Stamp(120, 9)) << "the greater count of both";
+  EXPECT_EQ(clock.Receive(kSelf, Stamp(120, 8, kOther), At(120), kFar), Stamp(120, 9))
+      << "one above the greater of the two counts";
   EXPECT_EQ(clock.Receive(kSelf, Stamp(120, 2, kOther), At(120), kFar), Stamp(120, 10));
   EXPECT_EQ(clock.Receive(kSelf, Stamp(120, 2, kOther), At(121), kFar), Stamp(121, 0));
 }
 
-TEST(HybridClock, WhoIsTooFarAheadIsNotFollowed) {
+TEST(HybridClock, RejectsTimestampsTooFarAhead) {
   HybridClock clock{Stamp(100, 0), {}};
   EXPECT_EQ(clock.Receive(kSelf, Stamp(211, 0, kOther), At(110), Duration{100}), std::nullopt)
       << "the sender is too far ahead";
@@ -54,7 +55,7 @@ TEST(HybridClock, WhoIsTooFarAheadIsNotFollowed) {
 }
 
 // Clocks that follow each other cannot run away from wall time together, not even in small steps.
-TEST(HybridClock, NobodyIsDraggedFurtherThanClocksMayBeApart) {
+TEST(HybridClock, NeverLeadsTheWallClockByMoreThanTheMaximumSkew) {
   harness::Dice dice{20260101};
   HybridClock clock;
   std::uint64_t followed = 0, refused = 0;
@@ -63,19 +64,19 @@ TEST(HybridClock, NobodyIsDraggedFurtherThanClocksMayBeApart) {
     const bool follows =
         clock.Receive(kSelf, Stamp(from + dice.Between(0, 150), 0, kOther), At(now), Duration{100}).has_value();
     ++(follows ? followed : refused);
-    ASSERT_LE(clock.last.wall, At(now + 100)) << "by its own clock";
+    ASSERT_LE(clock.last.wall, At(now + 100)) << "the limit is relative to the node's own wall clock";
   }
   EXPECT_GT(std::min(followed, refused), 1'000u);
 }
 
-TEST(HybridClock, ACountThatRunsOutIsCarried) {
+TEST(HybridClock, CountOverflowCarriesIntoWallTime) {
   HybridClock clock{Stamp(100, HybridTime::kHighestCount - 1), {}};
   EXPECT_EQ(clock.Tick(kSelf, At(50)), Stamp(100, HybridTime::kHighestCount));
   EXPECT_EQ(clock.Tick(kSelf, At(50)), Stamp(101, 0));
   EXPECT_EQ(clock.Receive(kSelf, Stamp(300, 0xFFFFFFFF, kOther), At(50), kFar), Stamp(301, 0)) << "a hostile count";
 }
 
-TEST(HybridClock, AnotherLifeBeginsWhereTheLastOneMayHaveCome) {
+TEST(HybridClock, RestartResumesAboveTheReservedTime) {
   HybridClock clock;
   const HybridTime last = clock.Tick(kSelf, At(1'000));
   ASSERT_EQ(clock.Outgrown(At(1'000), Duration{500}), At(1'500));
@@ -86,9 +87,10 @@ TEST(HybridClock, AnotherLifeBeginsWhereTheLastOneMayHaveCome) {
   const HybridTime first = next.Tick(kSelf, At(10));  // and the wall clock was set back
   EXPECT_LT(last, first) << "timestamps rise across a restart";
   EXPECT_EQ(first, Stamp(1'501, 0));
-  EXPECT_EQ(next.Outgrown(At(10), Duration{500}), At(1'501)) << "not to be sent before more is reserved";
+  EXPECT_EQ(next.Outgrown(At(10), Duration{500}), At(1'501))
+      << "the timestamp needs a new reservation before it is sent";
   next.Reserve(At(1'501));
-  EXPECT_EQ(next.Outgrown(At(10), Duration{500}), std::nullopt) << "its reading is reserved, whatever the count";
+  EXPECT_EQ(next.Outgrown(At(10), Duration{500}), std::nullopt) << "a reservation covers every count of its wall time";
 }
 
 TEST(HybridClock, TimestampsOfDifferentNodesAreNeverEqual) { EXPECT_LT(Stamp(1, 1, kSelf), Stamp(1, 1, kOther)); }
@@ -186,7 +188,7 @@ struct Storm {
       message = air.Receive(dice);
       event.Follow(message);
       const auto stamp = process.clock.Receive(self, message.stamp, wall, 2 * kSkew + kAhead + Duration{1});
-      ASSERT_TRUE(stamp) << "no honest clock is further ahead";
+      ASSERT_TRUE(stamp) << "a timestamp within the skew bound was rejected";
       event.stamp = *stamp;
     } else {
       event.stamp = process.clock.Tick(self, wall);
@@ -201,8 +203,8 @@ struct Storm {
     event.Count(process.last);
     if (receives) event.Count(message);
     // Timestamps are totally ordered, so checking each edge checks the clock condition.
-    ASSERT_LT(process.last.stamp, event.stamp) << "e before f, and hlc(e) < hlc(f)";
-    ASSERT_TRUE(!receives || message.stamp < event.stamp) << "sent before it is received";
+    ASSERT_LT(process.last.stamp, event.stamp) << "if e precedes f, then hlc(e) < hlc(f)";
+    ASSERT_TRUE(!receives || message.stamp < event.stamp) << "a receipt must have a later timestamp than its send";
     ASSERT_NO_FATAL_FAILURE(JudgeReading(event, wall));
     receipts += receives ? 1 : 0;
     process.last = event;
@@ -213,8 +215,9 @@ struct Storm {
 
   void JudgeReading(const Event& event, WallTime wall) const {
     ASSERT_GE(event.stamp.wall, wall) << "HLC14, Theorem 2";
-    ASSERT_EQ(event.stamp.wall, event.known) << "HLC14, Theorem 3: the highest clock that the event knows of";
-    ASSERT_LE(event.stamp.wall - WallTime{now}, kSkew + kAhead + Duration{1}) << "Corollary 1, and what restarts skip";
+    ASSERT_EQ(event.stamp.wall, event.known) << "HLC14, Theorem 3: the highest reading in the causal past";
+    ASSERT_LE(event.stamp.wall - WallTime{now}, kSkew + kAhead + Duration{1})
+        << "HLC14, Corollary 1, plus the time that a restart skips";
     ASSERT_LE(event.stamp.count, event.chain) << "HLC14, Theorem 4";
   }
 
@@ -242,7 +245,7 @@ TEST(HybridClock, KeepsTheClockConditionInAStorm) {
   storm.Print();
   for (const std::uint64_t times : {storm.receipts / 100, storm.air.lost, storm.air.twice, storm.steps_back,
                                     storm.steps_forward, storm.restarts, storm.cut_short}) {
-    EXPECT_GT(times, wanted / 20'000) << "or it was no storm";
+    EXPECT_GT(times, wanted / 20'000) << "one kind of event or fault was too rare";
   }
 }
 
@@ -277,7 +280,7 @@ TEST(HybridClock, TheCountStaysWithinThePapersBound) {
     ++events;
   }
   std::printf("highest count %u, bound %u\n", most, kBound);
-  EXPECT_GT(most, kBound / 3) << "or the bound is of something else";
+  EXPECT_GT(most, kBound / 3) << "the counts stay too low to test the bound";
 }
 
 }  // namespace

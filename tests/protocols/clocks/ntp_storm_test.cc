@@ -79,7 +79,7 @@ sim::Report Play(const sim::Plan& plan, const ntp::Config& config, std::uint64_t
 }
 
 // Runs clusters of every size, with fixed and with random configurations. Each invariant must make some checks.
-TEST(NtpStorm, EveryRuleHolds) {
+TEST(NtpStorm, EveryInvariantHolds) {
   std::map<std::string, std::uint64_t> judged;
   std::map<std::string, std::uint64_t> announced;
   for (std::uint64_t seed = 0; seed < 100; ++seed) {
@@ -99,11 +99,11 @@ TEST(NtpStorm, EveryRuleHolds) {
   EXPECT_GT(judged["clock-resynchronised"], 1'000u);
   EXPECT_GT(announced["ClockUnsynchronised"], 50'000u);
   EXPECT_GT(announced["TimeClaimed"] - judged["clock-correctness"], 50'000u)
-      << "where half of the servers, or its own clock, had misled it";
+      << "claims that are exempt because half of the servers or the node's own clock were wrong";
 }
 
 // NTP writes nothing, so ignoring a message is the only bug that the host can plant.
-TEST(NtpStorm, WhatIsIgnoredIsFound) {
+TEST(NtpStorm, DetectsMutantsThatIgnoreAMessage) {
   for (const int message : {0, 1}) {
     const auto violation = Play(Storm(Of(5)), Of(5), 1, {.ignore_message = message}).violation;
     ASSERT_TRUE(violation);
@@ -164,13 +164,13 @@ Watch Observe(const sim::Plan& plan, const ntp::Config& config, std::uint64_t se
   return watch;
 }
 
-TEST(NtpCluster, WhereNothingIsWrongTheTimeIsKnownAtOnceAndToARoundTrip) {
+TEST(NtpCluster, WithoutFaultsSynchronisesQuicklyToWithinARoundTrip) {
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
     const Watch watch = Observe(Calm(10s), Of(5), seed);
     EXPECT_EQ(watch.Wrong(), 0u);
     for (const auto& [node, claims] : watch.claims) {
       EXPECT_LT(claims.front().at, 10ms);
-      EXPECT_LT(watch.doubts.at(node).back(), 10ms) << "until the first three have answered";
+      EXPECT_LT(watch.doubts.at(node).back(), 10ms) << "unsynchronised only until three servers have answered";
       EXPECT_LT(claims.front().Width(), 2 * (10ms + 2ms));
       EXPECT_LT(claims.back().Width(), 12ms);
     }
@@ -179,7 +179,7 @@ TEST(NtpCluster, WhereNothingIsWrongTheTimeIsKnownAtOnceAndToARoundTrip) {
 
 // An isolated node keeps claiming a time for eight more polls, with growing error. Then it reports that it is
 // unsynchronised.
-TEST(NtpCluster, WhoIsCutOffSaysSoAndKnowsAgainAtTheFirstAnswers) {
+TEST(NtpCluster, IsolatedNodeReportsUnsynchronisedAndRecoversAfterHealing) {
   sim::Plan plan = Calm(20s);
   plan.faults = {{"partition", 5s, {}, sim::Latency::Uniform(5s, 5s), {"n1"}, {}}};
   const ntp::Config config = Of(5);
@@ -192,7 +192,7 @@ TEST(NtpCluster, WhoIsCutOffSaysSoAndKnowsAgainAtTheFirstAnswers) {
     EXPECT_GT(*first, 5s + 7 * config.poll.min);
     EXPECT_LT(*first, 5s + 8 * config.poll.max + 10ms);
     EXPECT_LT(watch.After(NodeId{1}, 10s).at, 10s + config.poll.max + 20ms);
-    EXPECT_LT(watch.claims.at(NodeId{1}).back().Width(), 12ms) << "within the ten seconds that are left";
+    EXPECT_LT(watch.claims.at(NodeId{1}).back().Width(), 12ms) << "precision recovers in the remaining ten seconds";
     for (const std::uint32_t other : {0u, 2u, 3u, 4u}) EXPECT_LT(watch.doubts.at(NodeId{other}).back(), 10ms);
   }
 }

@@ -98,7 +98,7 @@ using Ends = std::pair<Duration, Duration>;
 
 // --- questions and answers ---------------------------------------------------------------------------------
 
-TEST(Ntp, AllServersAreAskedAndEachTimeAnew) {
+TEST(Ntp, PollsAllServersWithANewNumberEachTime) {
   Bench bench;
   ASSERT_EQ(bench.effects.sent.size(), 3u);
   for (std::uint32_t server = 0; server < 3; ++server) {
@@ -112,7 +112,7 @@ TEST(Ntp, AllServersAreAskedAndEachTimeAnew) {
   EXPECT_EQ(*bench.effects.timers[0].after, bench.config.poll);
 }
 
-TEST(Ntp, AServerStatesWhatItsReferenceBounds) {
+TEST(Ntp, ServerAnswersWithTheBoundsOfItsReferenceClock) {
   Bench server(NodeId{2});
   server.Step([&](auto& env) { server.node.On(kSelf, Question{7}, env); });
   ASSERT_EQ(server.effects.sent.size(), 1u);
@@ -123,7 +123,7 @@ TEST(Ntp, AServerStatesWhatItsReferenceBounds) {
   EXPECT_EQ(server.Announced<facts::TimeStated>()->time, server.clocks.bounds);
 }
 
-TEST(Ntp, WhoHasNoReferenceSaysNothing) {
+TEST(Ntp, NodeWithoutAReferenceClockDoesNotAnswer) {
   Bench bench;
   bench.Step([&](auto& env) { bench.node.On(NodeId{3}, Question{7}, env); });
   EXPECT_TRUE(bench.effects.sent.empty());
@@ -137,18 +137,18 @@ TEST(Ntp, OnlyTheFirstAnswerToTheLastQuestionCounts) {
   const WallInterval now{WallTime{1s}, WallTime{1s}};
   bench.Poll();
   bench.Hear(0, first, now);
-  EXPECT_EQ(bench.Announced<facts::TimeHeard>(), nullptr) << "it was under way when the next one was asked";
+  EXPECT_EQ(bench.Announced<facts::TimeHeard>(), nullptr) << "an answer to the previous poll";
   bench.Hear(0, bench.node.question, now);
   EXPECT_NE(bench.Announced<facts::TimeHeard>(), nullptr);
   bench.Hear(0, bench.node.question, now);
-  EXPECT_EQ(bench.Announced<facts::TimeHeard>(), nullptr) << "twice";
+  EXPECT_EQ(bench.Announced<facts::TimeHeard>(), nullptr) << "a duplicate answer";
   bench.Hear(3, bench.node.question, now);
-  EXPECT_EQ(bench.Announced<facts::TimeHeard>(), nullptr) << "it is no server";
+  EXPECT_EQ(bench.Announced<facts::TimeHeard>(), nullptr) << "n3 is not a server";
   EXPECT_EQ(bench.node.sync.servers[0].size(), 1u);
 }
 
 // The local clock restarted with the node, so the node would give the answer a wrong timestamp.
-TEST(Ntp, AnAnswerToAnEarlierLifeIsNone) {
+TEST(Ntp, IgnoresAnswersToPollsFromBeforeARestart) {
   Bench bench;
   const std::uint64_t question = bench.node.question;
   bench.Start();
@@ -156,7 +156,7 @@ TEST(Ntp, AnAnswerToAnEarlierLifeIsNone) {
   EXPECT_EQ(bench.Announced<facts::TimeHeard>(), nullptr);
 }
 
-TEST(Ntp, WhatNoClockCanSayIsNotHeard) {
+TEST(Ntp, IgnoresImpossibleIntervals) {
   Bench bench;
   constexpr auto kAges = std::chrono::hours(24 * 40'000);
   bench.Hear(0, bench.node.question, {WallTime{2s}, WallTime{1s}});
@@ -170,28 +170,28 @@ TEST(Ntp, WhatNoClockCanSayIsNotHeard) {
 // --- the claimed interval -----------------------------------------------------------------------------------
 
 // The quorum is a majority of all servers, not of the servers that answer (mutant F85a).
-TEST(Ntp, OneServerIsNobody) {
+TEST(Ntp, OneOfThreeServersIsNotAQuorum) {
   Bench bench;
   bench.Hear(0, 50ms);
   EXPECT_NE(bench.Announced<facts::ClockUnsynchronised>(), nullptr);
-  EXPECT_FALSE(bench.Ask()) << "and clients are told so";
+  EXPECT_FALSE(bench.Ask()) << "clients get no time either";
   bench.Hear(1, 50ms);
   EXPECT_EQ(bench.Announced<facts::ClockUnsynchronised>(), nullptr);
   EXPECT_EQ(bench.Claimed(), Ends(49ms, 51ms));
   EXPECT_TRUE(bench.Ask());
 }
 
-TEST(Ntp, TwoThatContradictEachOtherAreNobodyUntilAThirdSays) {
+TEST(Ntp, TwoDisagreeingServersNeedAThirdAnswer) {
   Bench bench;
   bench.Hear(0, 50ms);
   bench.Hear(1, 70ms);
   EXPECT_NE(bench.Announced<facts::ClockUnsynchronised>(), nullptr);
   bench.Hear(2, 51ms);
-  EXPECT_EQ(bench.Claimed(), Ends(50ms, 51ms)) << "what two of the three allow";
+  EXPECT_EQ(bench.Claimed(), Ends(50ms, 51ms)) << "the overlap of two of the three intervals";
 }
 
 // The interval widens with age: at 1000 ppm, by one millisecond on each side every second.
-TEST(Ntp, AClaimGrowsOldByDrift) {
+TEST(Ntp, ClaimWidensWithDrift) {
   Bench bench;
   for (const std::uint32_t server : {0, 1, 2}) bench.Hear(server, 50ms);
   bench.clocks.now += 1s;
@@ -203,20 +203,20 @@ TEST(Ntp, AClaimGrowsOldByDrift) {
 }
 
 // RFC 5905, §13.
-TEST(Ntp, WhoHasNotAnsweredEightPollsIsOutOfReach) {
+TEST(Ntp, ServerIsUnreachableAfterEightMissedPolls) {
   Bench bench;
   for (const std::uint32_t server : {0, 1, 2}) bench.Hear(server, 50ms);
   for (int polls = 0; polls < 7; ++polls) bench.Poll();
   EXPECT_NE(bench.Announced<facts::TimeClaimed>(), nullptr);
   bench.Hear(0, 50ms);
   bench.Poll();
-  EXPECT_NE(bench.Announced<facts::ClockUnsynchronised>(), nullptr) << "one is left";
+  EXPECT_NE(bench.Announced<facts::ClockUnsynchronised>(), nullptr) << "only one server is reachable";
   EXPECT_FALSE(bench.Ask());
   bench.Hear(2, 50ms);
-  EXPECT_NE(bench.Announced<facts::TimeClaimed>(), nullptr) << "and the next answer is enough";
+  EXPECT_NE(bench.Announced<facts::TimeClaimed>(), nullptr) << "one more answer restores the quorum";
 }
 
-TEST(Ntp, AnotherLifeKnowsNothing) {
+TEST(Ntp, IsUnsynchronisedAfterARestart) {
   Bench bench;
   for (const std::uint32_t server : {0, 1, 2}) bench.Hear(server, 50ms);
   bench.Start();
@@ -226,7 +226,7 @@ TEST(Ntp, AnotherLifeKnowsNothing) {
 
 // --- the clock that applications read -------------------------------------------------------------------------
 
-TEST(Ntp, TheFirstTimeIsTakenAtOnceAndOthersBySmallSteps) {
+TEST(Ntp, StepsAtTheFirstSynchronisationAndSlewsAfterwards) {
   Bench bench;
   for (const std::uint32_t server : {0, 1}) bench.Hear(server, 1h);
   const auto reading = [&] { return bench.Ask()->reading - WallTime{bench.clocks.now}; };
@@ -242,7 +242,7 @@ TEST(Ntp, TheFirstTimeIsTakenAtOnceAndOthersBySmallSteps) {
   EXPECT_EQ(reading(), before - 1ms) << "500 ppm";
 }
 
-TEST(Ntp, WhoIsUnsynchronisedForAWhileDoesNotStepAfterwards) {
+TEST(Ntp, DoesNotStepBackWhenItResynchronises) {
   Bench bench;
   for (const std::uint32_t server : {0, 1}) bench.Hear(server, 1h);
   const WallTime read = bench.Ask()->reading;
@@ -256,14 +256,14 @@ TEST(Ntp, WhoIsUnsynchronisedForAWhileDoesNotStepAfterwards) {
 
 TEST(NtpConfig, ThereAreNoMoreServersThanNodes) {
   Config config;
-  EXPECT_EQ(config.Servers(), 5u) << "all";
+  EXPECT_EQ(config.Servers(), 5u) << "by default every node is a server";
   config.servers = 3;
   EXPECT_EQ(config.Servers(), 3u);
   config.nodes = 2;
   EXPECT_EQ(config.Servers(), 2u);
 }
 
-TEST(NtpConfig, AClockThatMayStandStillIsTakenForOneThatIsHalfAsFast) {
+TEST(NtpConfig, DriftIsCappedAtFiftyPercent) {
   Config config;
   config.max_drift = 1'000'000;
   EXPECT_EQ(config.Drift(), 500'000u);

@@ -27,20 +27,20 @@ VectorClock AnyClock() {
   return clock;
 }
 
-TEST(VectorClock, WhoIsNotNamedHasCountedNothing) {
+TEST(VectorClock, AbsentEntryEqualsZero) {
   EXPECT_EQ(Of({{0, 0}}), VectorClock{}) << "an absent entry equals 0";
   EXPECT_EQ(Of({{2, 1}})[NodeId{0}], 0u);
   EXPECT_EQ(Compare(Of({{0, 0}, {1, 2}}), Of({{1, 2}})), Order::kEqual);
 }
 
-TEST(VectorClock, ComparesAsAFunction) {
+TEST(VectorClock, ComparesEntryByEntry) {
   EXPECT_EQ(Compare(Of({{0, 1}}), Of({{0, 2}})), Order::kBefore);
   EXPECT_EQ(Compare(Of({{0, 1}, {2, 1}}), Of({{0, 1}})), Order::kAfter);
   EXPECT_EQ(Compare(Of({{0, 1}, {2, 1}}), Of({{0, 2}})), Order::kConcurrent);
   EXPECT_EQ(Compare(VectorClock{}, Of({{7, 1}})), Order::kBefore);
 }
 
-TEST(VectorClock, JoiningCountsNoEvent) {
+TEST(VectorClock, JoinDoesNotTick) {
   VectorClock clock = Of({{0, 3}, {1, 1}});
   clock.Join(clock);
   clock.Join(Of({{0, 2}}));
@@ -50,13 +50,13 @@ TEST(VectorClock, JoiningCountsNoEvent) {
   EXPECT_EQ(core::Text(clock), "[n0:3 n1:2 n9:1]");
 }
 
-RC_GTEST_PROP(VectorClock, JoinIsAJoin, ()) {
+RC_GTEST_PROP(VectorClock, JoinObeysTheMergeLaws, ()) {
   harness::ForEachCase(100, [] { harness::ExpectMergeLaws(AnyClock(), AnyClock(), AnyClock()); });
 }
 
 // Each event advances its process's clock, and a message carries its sender's clock. As the reference, the test keeps
 // each event's causal past as a set.
-RC_GTEST_PROP(VectorClock, TellsExactlyWhatHappenedBefore, ()) {
+RC_GTEST_PROP(VectorClock, OrderMatchesHappenedBefore, ()) {
   constexpr std::size_t kEvents = 60;
   struct Event {
     VectorClock clock;

@@ -29,7 +29,7 @@ std::set<Dot> AnyDots() {
   return dots;
 }
 
-TEST(CausalContext, KeepsWhatOvertookOthersUntilTheyHaveCome) {
+TEST(CausalContext, KeepsOutOfOrderDotsUntilTheGapCloses) {
   CausalContext context;
   context.Add({kOne, 1});
   context.Add({kOne, 4});
@@ -46,29 +46,29 @@ TEST(CausalContext, IsEmptyIfItHasNoDot) {
   EXPECT_FALSE(Of({{kOne, 2}}).empty());
 }
 
-TEST(CausalContext, ToHearOfADotAgainChangesNothing) {
+TEST(CausalContext, AddIsIdempotent) {
   CausalContext context = Of({{kOne, 1}, {kOne, 3}});
   context.Add({kOne, 3});
   context.Add({kOne, 1});
   EXPECT_EQ(core::Text(context), "CausalContext{[n0:1] [n0:3]}");
 }
 
-TEST(CausalContext, TheNextDotIsKnownToWhoGivesIt) {
+TEST(CausalContext, NextAllocatesAndAddsTheNextDot) {
   CausalContext context = Of({{kOne, 1}, {kOne, 2}, {kTwo, 7}});
   EXPECT_EQ(context.Next(kOne), (Dot{kOne, 3}));
   EXPECT_EQ(context.Next(kOne), (Dot{kOne, 4}));
   EXPECT_TRUE(context.Contains({kOne, 4}));
   context.Add({kTwo, 1});
-  EXPECT_EQ(context.Next(kTwo), (Dot{kTwo, 2})) << "each node counts its own";
+  EXPECT_EQ(context.Next(kTwo), (Dot{kTwo, 2})) << "each node has its own counter";
 }
 
-TEST(CausalContext, ContextsThatMeetCloseTheGap) {
+TEST(CausalContext, JoinClosesGaps) {
   CausalContext context = Of({{kOne, 1}, {kOne, 4}, {kTwo, 2}});
   context.Join(Of({{kOne, 2}, {kOne, 3}, {kTwo, 3}}));
   EXPECT_EQ(core::Text(context), "CausalContext{[n0:4] [n1:2 n1:3]}");
 }
 
-RC_GTEST_PROP(CausalContext, IsASet, ()) {
+RC_GTEST_PROP(CausalContext, BehavesLikeASetOfDots, ()) {
   const std::set<Dot> left = AnyDots(), right = AnyDots();
   std::set<Dot> both = left;
   both.insert(right.begin(), right.end());
@@ -87,7 +87,7 @@ RC_GTEST_PROP(CausalContext, IsASet, ()) {
   }
 }
 
-RC_GTEST_PROP(CausalContext, JoinIsAJoin, ()) {
+RC_GTEST_PROP(CausalContext, JoinObeysTheMergeLaws, ()) {
   harness::ForEachCase(30, [] { harness::ExpectMergeLaws(Of(AnyDots()), Of(AnyDots()), Of(AnyDots())); });
 }
 

@@ -68,7 +68,7 @@ std::vector<std::size_t> Drain(Exporter& exporter, Surroundings& env) {
 }
 
 // The queue holds 2048 spans.
-TEST(Exporter, ABatchLargerThanTheQueueLeavesWhenNothingIsUnderWay) {
+TEST(Exporter, IdleExporterSendsABatchLargerThanTheQueue) {
   Surroundings env;
   Exporter exporter;
   exporter.Enqueue(Recorded(3000), 0, env);
@@ -77,7 +77,7 @@ TEST(Exporter, ABatchLargerThanTheQueueLeavesWhenNothingIsUnderWay) {
   EXPECT_TRUE(env.dropped.empty());
 }
 
-TEST(Exporter, OnlySpansThatFindNoRoomAreDropped) {
+TEST(Exporter, DropsOnlySpansThatOverflowTheQueue) {
   Surroundings env;
   Exporter exporter;
   exporter.Enqueue(Recorded(10), 0, env);  // is sent immediately
@@ -88,12 +88,12 @@ TEST(Exporter, OnlySpansThatFindNoRoomAreDropped) {
   EXPECT_EQ(exporter.held(), 10u + 2048u);
   const std::vector<core::Fingerprint>& dropped = env.dropped[facts::DropReason::kQueueFull];
   ASSERT_EQ(dropped.size(), 52u + 5u);
-  EXPECT_EQ(dropped.front(), last.spans()[548].content) << "the first ones stay";
+  EXPECT_EQ(dropped.front(), last.spans()[548].content) << "the first 548 spans fit";
   EXPECT_THAT(Drain(exporter, env), ElementsAre(10, 1500, 548));
   EXPECT_EQ(env.confirmed, 2058u);
 }
 
-TEST(Exporter, SpansThatWaitElsewhereTakeRoomToo) {
+TEST(Exporter, SpansBufferedElsewhereCountTowardsTheQueueLimit) {
   Surroundings env;
   Exporter exporter;
   exporter.Enqueue(Recorded(1), 0, env);
@@ -102,21 +102,21 @@ TEST(Exporter, SpansThatWaitElsewhereTakeRoomToo) {
 }
 
 // OTLP specification, "Failures" and "Bad Data".
-TEST(Exporter, AnExportThatIsRefusedForGoodIsDroppedAndNeverSentAgain) {
+TEST(Exporter, PermanentlyRefusedExportIsDroppedWithoutRetry) {
   Surroundings env;
   Exporter exporter;
   exporter.Enqueue(Recorded(3), 0, env);
   exporter.Enqueue(Recorded(2), 0, env);
   exporter.OnRefusal({env.sent.back().sequence, true, {}}, env);
   EXPECT_EQ(env.dropped[facts::DropReason::kRefused].size(), 3u);
-  ASSERT_EQ(env.sent.size(), 2u) << "the next batch leaves at once";
+  ASSERT_EQ(env.sent.size(), 2u) << "the next batch is sent immediately";
   EXPECT_EQ(env.sent.back().batch.spans().size(), 2u);
   exporter.OnRefusal({env.sent.front().sequence, true, {}}, env);  // the same answer again
   EXPECT_EQ(exporter.held(), 2u);
 }
 
 // OTLP specification, "Throttling". The exporter's own backoff would be 2.5s to 7.5s.
-TEST(Exporter, WaitsNoLessThanACollectorAsksFor) {
+TEST(Exporter, BackoffHonoursRetryAfter) {
   const std::vector<std::pair<core::Duration, core::Between>> cases{
       {0s, {2500ms, 7500ms}}, {5s, {5s, 7500ms}}, {30s, {30s, 30s}}};
   for (const auto& [retry_after, wait] : cases) {
@@ -132,7 +132,7 @@ TEST(Exporter, WaitsNoLessThanACollectorAsksFor) {
 }
 
 // OpenTelemetry specification, "OTLP Exporter", Timeout: 10s for an export, with all its retries.
-TEST(Exporter, ADeadlineCutsAttemptsAndPausesShort) {
+TEST(Exporter, DeadlineShortensTimeoutsAndBackoffs) {
   using Kind = ApplicationTimer::Kind;
   Surroundings env;
   env.Configure({.timeout = 8s, .initial_backoff = 2s, .max_backoff = 4s, .give_up = 0s, .deadline = 10s});
@@ -152,7 +152,7 @@ TEST(Exporter, ADeadlineCutsAttemptsAndPausesShort) {
   EXPECT_FALSE(exporter.busy());
 }
 
-TEST(Exporter, APauseThatEndsAtTheDeadlineIsTheEnd) {
+TEST(Exporter, DropsTheExportWhenBackoffReachesTheDeadline) {
   Surroundings env;
   env.Configure({.give_up = 0s, .deadline = 10s});
   Exporter exporter;
@@ -166,7 +166,7 @@ TEST(Exporter, APauseThatEndsAtTheDeadlineIsTheEnd) {
 }
 
 // The encoded bytes of a truncated batch match its span summaries.
-TEST(Exporter, TheFirstSpansOfABatchAreABatch) {
+TEST(Exporter, TruncatedBatchIsAValidBatch) {
   const auto request = tracing::ParseJson(
       R"({"resourceSpans":[{"resource":{"attributes":[{"key":"service.name","value":{"stringValue":"shop"}}]},
           "scopeSpans":[{"spans":[{"name":"a"},{"name":"b"}]},{"scope":{"name":"s"},"spans":[{"name":"c"}]}]},

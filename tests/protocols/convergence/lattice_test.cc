@@ -21,13 +21,13 @@ using harness::Joined;
 
 using Register = LastWritten<std::string>;
 
-TEST(LastWritten, TheLaterStandsWhicheverIsFirst) {
+TEST(LastWritten, LaterWriteWinsInEitherOrder) {
   const Register early{At(1, 2), "early"}, late{At(2, 1), "late"};
   EXPECT_EQ(Joined(early, late), late);
   EXPECT_EQ(Joined(late, early), late);
 }
 
-TEST(LastWritten, ATieGoesToTheNodeAndThenToTheDot) {
+TEST(LastWritten, TiesAreBrokenByNodeThenByDot) {
   const Register one{At(1, 1), "one"}, two{At(1, 2), "two"};
   EXPECT_EQ(Joined(one, two), two);
   EXPECT_EQ(Joined(two, one), two) << "if the second argument won ties, replicas would swap forever";
@@ -35,23 +35,23 @@ TEST(LastWritten, ATieGoesToTheNodeAndThenToTheDot) {
   EXPECT_EQ(Joined(second, first), second);
 }
 
-TEST(LastWritten, AStampThatWasGivenTwiceSplitsNobody) {
+TEST(LastWritten, ConvergesDespiteAReusedStamp) {
   const Register a{At(1, 1), "a"}, b{At(1, 1), "b"};
   EXPECT_EQ(Joined(a, b), Joined(b, a));
 }
 
-TEST(LastWritten, WhatNobodyWroteIsOverwrittenByAnything) {
+TEST(LastWritten, AnyWriteBeatsAnUnwrittenRegister) {
   const Register something{At(0, 0, 1), "something"};
   EXPECT_EQ(Joined(Register{}, something), something);
   EXPECT_EQ(Joined(something, Register{}), something);
 }
 
-TEST(Max, IsTheHigher) {
+TEST(Max, JoinKeepsTheHigherValue) {
   EXPECT_EQ(Joined(Max<int>{3}, Max<int>{5}).value, 5);
   EXPECT_EQ(Joined(Max<int>{5}, Max<int>{3}).value, 5);
 }
 
-TEST(SetOnce, IsTheSameWhereverItIsTold) {
+TEST(SetOnce, EqualClaimsDoNotContradict) {
   SetOnce<int> a, b;
   EXPECT_EQ(a.value(), std::nullopt);
   a.Claim(7);
@@ -61,7 +61,7 @@ TEST(SetOnce, IsTheSameWhereverItIsTold) {
   EXPECT_FALSE(a.Contradicted());
 }
 
-TEST(SetOnce, WhoContradictsIsNotForgotten) {
+TEST(SetOnce, RecordsContradictingClaims) {
   SetOnce<int> a, b, c;
   a.Claim(7);
   b.Claim(5);
@@ -69,12 +69,12 @@ TEST(SetOnce, WhoContradictsIsNotForgotten) {
   const auto all = Joined(Joined(c, a), b);
   EXPECT_EQ(all.value(), 5);
   EXPECT_TRUE(all.Contradicted());
-  EXPECT_EQ(core::Text(all.claims), "[5 7]") << "two are proof enough, however many are sent";
+  EXPECT_EQ(core::Text(all.claims), "[5 7]") << "two claims prove a contradiction, so no more are kept";
   EXPECT_TRUE(all.Covers(c));
   EXPECT_FALSE(Joined(a, c).Covers(b));
 }
 
-TEST(MapOf, AKeyThatIsNotThereHasTheLeastValue) {
+TEST(MapOf, AbsentKeyEqualsTheLeastValue) {
   MapOf<int, Max<int>> zero, nothing;
   zero.JoinAt(1, {0});
   EXPECT_EQ(zero, nothing) << "an absent entry equals 0";
@@ -148,12 +148,12 @@ TEST(Lattice, EachFieldOfARecordHasItsOwnWinner) {
   EXPECT_EQ(both.highest.value, 9);
   EXPECT_EQ(both.tags.elements, (core::Set<int>{1, 2, 3}));
   EXPECT_EQ(both.fields.entries.at(1).value, "new");
-  EXPECT_FALSE(one.Covers(two)) << "though its name and its maximum do";
+  EXPECT_FALSE(one.Covers(two)) << "covering the name and the maximum is not enough";
   EXPECT_FALSE(two.Covers(one));
   EXPECT_TRUE(both.Covers(one) && both.Covers(two) && both.Covers(both));
 }
 
-TEST(Lattice, WhoHasLessDoesNotCoverWhoHasMore) {
+TEST(Lattice, CoversFollowsTheLatticeOrder) {
   const Register early{At(1, 1), "early"}, late{At(2, 1), "late"};
   EXPECT_TRUE(late.Covers(early) && late.Covers(late) && !early.Covers(late));
   EXPECT_TRUE(Max<int>{2}.Covers({1}) && Max<int>{2}.Covers({2}) && !Max<int>{1}.Covers({2}));
@@ -161,15 +161,15 @@ TEST(Lattice, WhoHasLessDoesNotCoverWhoHasMore) {
   EXPECT_TRUE(more.Covers(more) && !more.Covers(less) && !less.Covers(more));
 }
 
-RC_GTEST_PROP(Lattice, LastWrittenIsAJoin, ()) { ExpectJoin(AnyRegister); }
-RC_GTEST_PROP(Lattice, LastWrittenIsAJoinWithStampsThatAreGivenTwice, ()) { ExpectJoin(AnyRegisterOfLiars); }
-RC_GTEST_PROP(Lattice, MaxIsAJoin, ()) {
+RC_GTEST_PROP(Lattice, LastWrittenObeysTheMergeLaws, ()) { ExpectJoin(AnyRegister); }
+RC_GTEST_PROP(Lattice, LastWrittenObeysTheMergeLawsWithReusedStamps, ()) { ExpectJoin(AnyRegisterOfLiars); }
+RC_GTEST_PROP(Lattice, MaxObeysTheMergeLaws, ()) {
   ExpectJoin([] { return Max<int>{AnyBelow(4)}; });
 }
-RC_GTEST_PROP(Lattice, SetOnceIsAJoin, ()) { ExpectJoin(AnySetOnce); }
-RC_GTEST_PROP(Lattice, AddOnlySetIsAJoin, ()) { ExpectJoin(AnySet); }
-RC_GTEST_PROP(Lattice, MapOfIsAJoin, ()) { ExpectJoin(AnyMap); }
-RC_GTEST_PROP(Lattice, RecordIsAJoin, ()) { ExpectJoin(AnyRecord); }
+RC_GTEST_PROP(Lattice, SetOnceObeysTheMergeLaws, ()) { ExpectJoin(AnySetOnce); }
+RC_GTEST_PROP(Lattice, AddOnlySetObeysTheMergeLaws, ()) { ExpectJoin(AnySet); }
+RC_GTEST_PROP(Lattice, MapOfObeysTheMergeLaws, ()) { ExpectJoin(AnyMap); }
+RC_GTEST_PROP(Lattice, RecordObeysTheMergeLaws, ()) { ExpectJoin(AnyRecord); }
 
 RC_GTEST_PROP(Lattice, ARecordMergesEachFieldByItself, ()) {
   const Record a = AnyRecord(), b = AnyRecord(), ab = Joined(a, b);
@@ -181,7 +181,7 @@ RC_GTEST_PROP(Lattice, ARecordMergesEachFieldByItself, ()) {
   RC_ASSERT(ab.known == Joined(a.known, b.known));
 }
 
-RC_GTEST_PROP(Lattice, RecordsSurviveTheWire, ()) {
+RC_GTEST_PROP(Lattice, RecordsSurviveEncodingAndDecoding, ()) {
   const Record record = AnyRecord();
   Record read;
   RC_ASSERT(core::FromWire(core::ToWire(record), read));

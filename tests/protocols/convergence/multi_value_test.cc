@@ -26,7 +26,7 @@ constexpr auto kIgnore = [](const auto&) {};
 
 // --- the machine ---------------------------------------------------------------------------------
 
-TEST(MultiValue, AWriterWhoHasSeenAllReplacesAll) {
+TEST(MultiValue, AppliedWriteReplacesAllSiblings) {
   MultiValue machine;
   EXPECT_EQ(machine.Apply({Op::kPut, 7, 1}, kIgnore), MultiValue::Result{});
   EXPECT_EQ(machine.Apply({Op::kPut, 7, 2}, kIgnore).siblings, Values{1});
@@ -35,7 +35,7 @@ TEST(MultiValue, AWriterWhoHasSeenAllReplacesAll) {
   EXPECT_TRUE(machine.values.empty());
 }
 
-TEST(MultiValue, ReadersAreToldAllAndWhatTheResolverMakesOfIt) {
+TEST(MultiValue, ReadReturnsAllSiblingsAndTheResolvedValue) {
   MultiValue machine;
   machine.Stand({{At(2, 1), {}}, {Op::kPut, 7, 10}});
   machine.Stand({{At(1, 0), {}}, {Op::kPut, 7, 30}});
@@ -44,7 +44,7 @@ TEST(MultiValue, ReadersAreToldAllAndWhatTheResolverMakesOfIt) {
   EXPECT_EQ(values->resolved, 10u) << "the last writer";
 }
 
-TEST(MultiValue, WhatStandsReplacesWhatItHasSeen) {
+TEST(MultiValue, UpdateReplacesOnlyItsCausalPast) {
   MultiValue machine;
   machine.Stand({{At(1, 0), {}}, {Op::kPut, 7, 30}});
   machine.Stand({{At(2, 1), {}}, {Op::kPut, 7, 10}});
@@ -54,7 +54,7 @@ TEST(MultiValue, WhatStandsReplacesWhatItHasSeen) {
   EXPECT_EQ(machine.Read({Op::kGet, 7, 0})->siblings, (Values{10, 20}));
 }
 
-TEST(MultiValue, WhatARemovalHadNotSeenIsThere) {
+TEST(MultiValue, ConcurrentWriteSurvivesARemoval) {
   MultiValue machine;
   machine.Stand({{At(1, 0), {}}, {Op::kPut, 7, 30}});
   machine.Stand({{At(2, 1), {}}, {Op::kRemove, 7, 0}});
@@ -124,7 +124,7 @@ struct Writer {
   }
 };
 
-TEST(SiblingUpdates, WhoKnewNothingOfEachOtherBothStand) {
+TEST(SiblingUpdates, ConcurrentWritesAreBothKept) {
   Writer a{core::NodeId{0}, {}, {}}, b{core::NodeId{1}, {}, {}};
   const auto first = a.Write({Op::kPut, 7, 1}), second = b.Write({Op::kPut, 7, 2});
   a.Take(second);
@@ -136,7 +136,7 @@ TEST(SiblingUpdates, WhoKnewNothingOfEachOtherBothStand) {
   EXPECT_EQ(a.Standing(7), Values{3});
 }
 
-TEST(SiblingUpdates, ManyWritersThroughOneNodeStayApart) {
+TEST(SiblingUpdates, LaterWriteOfOneNodeSupersedesItsDelayedEarlierWrite) {
   Writer a{core::NodeId{0}, {}, {}};
   const auto first = a.Write({Op::kPut, 7, 1});
   const auto second = a.Write({Op::kPut, 7, 2});
@@ -146,7 +146,7 @@ TEST(SiblingUpdates, ManyWritersThroughOneNodeStayApart) {
   EXPECT_EQ(b.Standing(7), Values{2});
 }
 
-TEST(SiblingUpdates, WhatSupersedesAnUpdateSupersedesAllThatItDid) {
+TEST(SiblingUpdates, SupersedingIsTransitive) {
   Writer a{core::NodeId{0}, {}, {}}, b{core::NodeId{1}, {}, {}}, c{core::NodeId{2}, {}, {}}, d{core::NodeId{3}, {}, {}};
   const auto first = a.Write({Op::kPut, 7, 1});
   b.Take(first);
@@ -171,12 +171,12 @@ TEST(SiblingUpdates, ARemovalTravelsAsAnUpdateUntilItIsForgotten) {
   b.store.Forget(removal.dot);
   EXPECT_TRUE(b.store.standing.empty());
   EXPECT_TRUE(b.store.subjects.empty());
-  EXPECT_EQ(b.store.Take(removal), News::kNone) << "it is known";
+  EXPECT_EQ(b.store.Take(removal), News::kNone) << "the context still has the removal's dot";
   EXPECT_EXIT(b.store.Forget(removal.dot), testing::ExitedWithCode(70), "CHECK");
 }
 
 // Replicas write, remove and exchange single updates, in any order and with duplicates.
-RC_GTEST_PROP(SiblingUpdates, StandAsTheValueSays, ()) {
+RC_GTEST_PROP(SiblingUpdates, MatchSiblingStoreInAnyDeliveryOrder, ()) {
   harness::ForEachCase(10, [] {
     std::vector<Writer> replicas;
     for (std::uint32_t node = 0; node < 3; ++node) replicas.push_back({core::NodeId{node}, {}, {}});
@@ -200,7 +200,7 @@ RC_GTEST_PROP(SiblingUpdates, StandAsTheValueSays, ()) {
 }
 
 // The same with deltas: a few updates at a time, and then the context.
-RC_GTEST_PROP(SiblingUpdates, WhoIsToldAllThatHeLacksHasTheSame, ()) {
+RC_GTEST_PROP(SiblingUpdates, ReplicasConvergeThroughDeltas, ()) {
   harness::ForEachCase(10, [] {
     std::vector<Writer> replicas;
     for (std::uint32_t node = 0; node < 3; ++node) replicas.push_back({core::NodeId{node}, {}, {}});

@@ -44,7 +44,7 @@ core::List<Range> Differing(const CausalContext& a, const CausalContext& b) {
   }
 }
 
-TEST(Range, TheWholeHoldsAllNodesAndItsBranchesPartIt) {
+TEST(Range, RootCoversAllNodesAndItsBranchesPartitionIt) {
   for (const std::uint32_t nodes : {1u, 2u, 4u, 5u, 16u, 17u, 10'000u, ~0u}) {
     const Range whole = Range::Of(nodes);
     EXPECT_GE(whole.end(), nodes);
@@ -70,13 +70,13 @@ RC_GTEST_PROP(Digests, DifferExactlyWhereTheContextsDo, ()) {
   RC_TAG(expected.size() > 3 ? std::string("many") : std::to_string(expected.size()));
 }
 
-RC_GTEST_PROP(PartialContext, SaysAllToOneWhoKnowsTheSameOfOthers, ()) {
+RC_GTEST_PROP(PartialContext, ReceiverRebuildsTheContextFromTheDifferingRanges, ()) {
   const CausalContext own = AnyContext(), theirs = WithSomeMore(own);
   const PartialContext partial = PartialContext::Of(theirs, Differing(own, theirs));
   RC_ASSERT(partial.CompletedBy(own) == std::optional(theirs));
 }
 
-RC_GTEST_PROP(PartialContext, SaysNothingToAnybodyElse, ()) {
+RC_GTEST_PROP(PartialContext, CompletesOnlyIfTheContextsAgreeOutsideItsRanges, ()) {
   const CausalContext theirs = AnyContext();
   core::List<Range> ranges;
   for (int left = *rc::gen::inRange(1, 5); left > 0; --left) ranges.push_back({0, *rc::gen::inRange(0u, kNodes)});
@@ -93,7 +93,7 @@ RC_GTEST_PROP(PartialContext, SaysNothingToAnybodyElse, ()) {
   if (same) RC_ASSERT(*completed == theirs);
 }
 
-TEST(PartialContext, OfAllNeedsNobodyElse) {
+TEST(PartialContext, WithoutRangesHoldsTheWholeContext) {
   CausalContext context;
   context.Add({core::NodeId{3}, 1});
   EXPECT_EQ(PartialContext::Of(context, {}).CompletedBy({}), std::optional(context));

@@ -10,7 +10,7 @@
 namespace peer_shuffle_test {
 namespace {
 
-TEST(PeerShuffle, EveryOrderIsOneToOne) {
+TEST(PeerShuffle, EveryOrderIsAPermutation) {
   for (std::uint32_t size = 1; size < 70; ++size) {
     for (std::uint64_t order = 0; order < 20; ++order) {
       std::set<std::uint32_t> met;
@@ -21,7 +21,7 @@ TEST(PeerShuffle, EveryOrderIsOneToOne) {
   }
 }
 
-TEST(PeerShuffle, OrdersAreAlike) {
+TEST(PeerShuffle, PermutationsAreEquallyLikely) {
   std::map<std::vector<std::uint32_t>, int> seen;
   constexpr int kOrders = 24'000;
   for (std::uint64_t order = 0; order < kOrders; ++order) {

@@ -75,19 +75,19 @@ struct Conflict : testing::Test {
   }
 };
 
-TEST(Resolvers, OfNothingAndOfOneThereIsNothingToResolve) {
+TEST(Resolvers, AreNotCalledForFewerThanTwoSiblings) {
   EXPECT_EQ(View(Siblings<std::uint64_t>{}, Sum), std::nullopt);
   const auto zero = [](Of<std::uint64_t>) -> std::uint64_t { return 0; };
   EXPECT_EQ(View(Siblings<std::uint64_t>{Written<std::uint64_t>(1, 1, 3)}, zero), 3u);
 }
 
-TEST(Resolvers, TheLastWriterWinsWhicheverCameFirst) {
+TEST(Resolvers, LastWriterWinsInEitherOrder) {
   const auto early = Written<std::string>(1, 2, "early"), late = Written<std::string>(2, 1, "late");
   EXPECT_EQ(View(Siblings<std::string>{early, late}, LastWriterWins{}), "late");
   EXPECT_EQ(View(Siblings<std::string>{late, early}, LastWriterWins{}), "late");
 }
 
-TEST(Resolvers, ATieGoesToTheNodeAndThenToTheDot) {
+TEST(Resolvers, TiesAreBrokenByNodeThenByDot) {
   const auto one = Written<std::string>(1, 1, "one"), two = Written<std::string>(1, 2, "two");
   EXPECT_EQ(View(Siblings<std::string>{one, two}, LastWriterWins{}), "two");
   EXPECT_EQ(View(Siblings<std::string>{two, one}, LastWriterWins{}), "two") << "the order does not matter";
@@ -95,7 +95,7 @@ TEST(Resolvers, ATieGoesToTheNodeAndThenToTheDot) {
   EXPECT_EQ(View(Siblings<std::string>{second, first}, LastWriterWins{}), "second");
 }
 
-TEST(Resolvers, ACustomOneIsHandedTheLastWrittenLast) {
+TEST(Resolvers, CustomResolverGetsSiblingsInTimestampOrder) {
   const auto earliest = [](Of<std::string> siblings) { return siblings.front().value; };
   const auto all = [](Of<std::string> siblings) {
     std::string joined;
@@ -108,7 +108,7 @@ TEST(Resolvers, ACustomOneIsHandedTheLastWrittenLast) {
   EXPECT_EQ(View(siblings, all), "abc");
 }
 
-TEST_F(Conflict, CausalityComesBeforeTheClock) {
+TEST_F(Conflict, CausalOrderOverridesTimestamps) {
   Meet(a, b);
   a.Write(7, a.Seen(7), At(6, 0, 2), 60);
   Meet(a, b);
@@ -121,10 +121,10 @@ TEST_F(Conflict, AViewWritesNothing) {
   EXPECT_EQ(View(a.At(7), LastWriterWins{}), 90u);
   EXPECT_EQ(View(a.At(7), Sum), 140u);
   EXPECT_EQ(a, before);
-  EXPECT_EQ(a.At(7).size(), 2u) << "siblings, for whoever asks for them";
+  EXPECT_EQ(a.At(7).size(), 2u) << "both siblings remain";
 }
 
-TEST_F(Conflict, WhatIsWrittenOfItSupersedesAllOfThem) {
+TEST_F(Conflict, WrittenResolutionSupersedesAllKnownSiblings) {
   Meet(a, b);
   const auto written = WriteResolved(a, 7u, At(10, 0, 2), LastWriterWins{});
   ASSERT_TRUE(written);
@@ -133,19 +133,19 @@ TEST_F(Conflict, WhatIsWrittenOfItSupersedesAllOfThem) {
   Meet(a, b);
   EXPECT_EQ(b.At(7).size(), 1u) << "no new conflict with a replica that has the loser";
   Meet(a, c);
-  EXPECT_EQ(c.At(7).size(), 2u) << "but what it had not seen is one";
+  EXPECT_EQ(c.At(7).size(), 2u) << "a write that the resolution had not seen is still a conflict";
 }
 
-TEST_F(Conflict, OnceItIsResolvedThereIsNothingToWrite) {
+TEST_F(Conflict, WriteResolvedDoesNothingWithoutAConflict) {
   Meet(a, b);
   EXPECT_TRUE(WriteResolved(a, 7u, At(10, 0, 2), Highest));
   const Store before = a;
   EXPECT_FALSE(WriteResolved(a, 7u, At(11, 0, 3), Highest));
-  EXPECT_FALSE(WriteResolved(a, 8u, At(11, 0, 3), Highest)) << "nobody wrote to that one";
+  EXPECT_FALSE(WriteResolved(a, 8u, At(11, 0, 3), Highest)) << "key 8 was never written";
   EXPECT_EQ(a, before) << "quiescence";
 }
 
-TEST_F(Conflict, AsOftenAsItIsResolvedAValueStaysAValue) {
+TEST_F(Conflict, RepeatedResolutionKeepsTheValue) {
   for (std::uint64_t round = 2; round < 6; ++round) {
     Meet(a, b);
     WriteResolved(a, 7u, At(10, 0, round), Highest);
@@ -165,7 +165,7 @@ TEST(FieldWise, EachFieldHasItsOwnWinner) {
 }
 
 // A record whose fields can be added and removed is modelled as a store, with the fields as its keys.
-TEST(FieldWise, AFieldThatWasRemovedStaysSo) {
+TEST(FieldWise, RemovedFieldStaysRemoved) {
   SiblingStore<std::string, std::string> a, b;
   a.Write("colour", {}, At(1, 0, 1), "red");
   a.Write("size", {}, At(2, 0, 2), "large");
@@ -200,16 +200,16 @@ Siblings<Record> AnyRecords() {
   });
 }
 
-RC_GTEST_PROP(Resolvers, FieldWiseKeepsTheLawsOfWhatIsWritten, ()) {
+RC_GTEST_PROP(Resolvers, FieldWiseObeysTheLawsForWriteBack, ()) {
   harness::ForEachCase(10, [] { RC_ASSERT(BrokenLaw(FieldWise{}, AnyRecords(), Resolution::kWritten) == ""); });
 }
-RC_GTEST_PROP(Resolvers, LastWriterWinsKeepsTheLawsOfAView, ()) {
+RC_GTEST_PROP(Resolvers, LastWriterWinsObeysTheLawsForViews, ()) {
   harness::ForEachCase(10, [] { RC_ASSERT(BrokenLaw(LastWriterWins{}, AnyNumbers(), Resolution::kViewed) == ""); });
 }
-RC_GTEST_PROP(Resolvers, TheHighestKeepsTheLawsOfWhatIsWritten, ()) {
+RC_GTEST_PROP(Resolvers, HighestObeysTheLawsForWriteBack, ()) {
   harness::ForEachCase(10, [] { RC_ASSERT(BrokenLaw(Highest, AnyNumbers(), Resolution::kWritten) == ""); });
 }
-RC_GTEST_PROP(Resolvers, TheOrderInWhichTheyCameMakesNoDifference, ()) {
+RC_GTEST_PROP(Resolvers, ResultDoesNotDependOnSiblingOrder, ()) {
   harness::ForEachCase(10, [] {
     Siblings<std::uint64_t> siblings = AnyNumbers();
     const auto before = View(siblings, LastWriterWins{});
@@ -224,17 +224,17 @@ const Siblings<std::uint64_t> kThree{Written<std::uint64_t>(1, 0, 3), Written<st
 
 bool Breaks(const std::string& law, const std::string& said) { return said.rfind(law + ": ", 0) == 0; }
 
-TEST(ResolverLaws, WhoAsksSomethingElseIsFound) {
+TEST(ResolverLaws, DetectsAResolverWithHiddenState) {
   std::uint64_t calls = 0;
   const auto counts = [&calls](Of<std::uint64_t> siblings) { return Highest(siblings) == 3 ? ++calls / 4 + 3 : 0; };
   EXPECT_TRUE(Breaks("asks something else", BrokenLaw(counts, kThree, Resolution::kViewed)));
 }
 
-TEST(ResolverLaws, WhoNeverEndsIsFound) {
+TEST(ResolverLaws, DetectsAResolverThatNeverConverges) {
   EXPECT_TRUE(Breaks("never ends", BrokenLaw(Sum, kThree, Resolution::kViewed)));
 }
 
-TEST(ResolverLaws, WhoDependsOnWhoMetWhomIsFoundWhereItMatters) {
+TEST(ResolverLaws, DetectsDependenceOnMergeOrderOnlyForWriteBack) {
   const Siblings<std::uint64_t> five{Written<std::uint64_t>(1, 0, 3), Written<std::uint64_t>(2, 1, 0),
                                      Written<std::uint64_t>(3, 2, 0), Written<std::uint64_t>(4, 3, 3),
                                      Written<std::uint64_t>(5, 4, 0)};
@@ -242,12 +242,12 @@ TEST(ResolverLaws, WhoDependsOnWhoMetWhomIsFoundWhereItMatters) {
   EXPECT_TRUE(Breaks("depends on who met whom", BrokenLaw(Median, five, Resolution::kWritten)));
 }
 
-TEST(ResolverLaws, TheLastWriterIsForLookingAt) {
+TEST(ResolverLaws, LastWriterWinsIsValidForViewsButNotForWriteBack) {
   const Siblings<std::uint64_t> close{Written<std::uint64_t>(1, 0, 3), Written<std::uint64_t>(1, 1, 1),
                                       Written<std::uint64_t>(1, 2, 2)};
   EXPECT_EQ(BrokenLaw(LastWriterWins{}, close, Resolution::kViewed), "");
   EXPECT_TRUE(Breaks("depends on who met whom", BrokenLaw(LastWriterWins{}, close, Resolution::kWritten)))
-      << "two are resolved with a new stamp, which is above that of the third, the last of them";
+      << "resolving two siblings creates a new stamp, which beats the third and latest sibling";
 }
 
 }  // namespace

@@ -54,14 +54,14 @@ struct AmongReplicas : testing::Test {
   }
 };
 
-TEST_F(AmongReplicas, WhoKnewNothingOfEachOtherAreBothKept) {
+TEST_F(AmongReplicas, ConcurrentWritesAreBothKept) {
   const Put first = a.Write(7, 1), second = b.Write(7, 2);
   EXPECT_EQ(Compare(first.version, second.version), clocks::Order::kConcurrent);
   Meet(a, b);
   EXPECT_EQ(a.Values(7), (Values{1, 2}));
 }
 
-TEST_F(AmongReplicas, WhoHasSeenThemSupersedesThem) {
+TEST_F(AmongReplicas, WriteSupersedesTheSiblingsItHasSeen) {
   const Put first = a.Write(7, 1);
   b.Write(7, 2);
   Meet(a, b);
@@ -75,7 +75,7 @@ TEST_F(AmongReplicas, WhoHasSeenThemSupersedesThem) {
 }
 
 // Preguiça et al. 2012, §2: two clients write through one node, and neither has read the other's write.
-TEST_F(AmongReplicas, ClientsOfOneNodeAreNotTakenForOne) {
+TEST_F(AmongReplicas, ConcurrentClientsOfOneNodeCreateSiblings) {
   const CausalContext before = a.store.Seen(7);
   a.Write(7, before, 1);
   a.Write(7, before, 2);
@@ -83,35 +83,36 @@ TEST_F(AmongReplicas, ClientsOfOneNodeAreNotTakenForOne) {
   const CausalContext both = a.store.Seen(7);
   a.Write(7, before, 3);
   a.Write(7, both, 4);
-  EXPECT_EQ(a.Values(7), (Values{3, 4})) << "exactly what it has seen, and no more";
+  EXPECT_EQ(a.Values(7), (Values{3, 4})) << "a write supersedes exactly the versions that it has seen";
 }
 
 TEST_F(AmongReplicas, OtherKeysAreLeftAlone) {
   a.Write(7, 1);
   a.Write(8, 2);
   b.store.Take(a.Write(8, 3));
-  EXPECT_EQ(a.Values(7), Values{1}) << "its writer had seen it, as any key of this node";
+  EXPECT_EQ(a.Values(7), Values{1}) << "key 7 is in the causal past of the writes to key 8, but survives them";
   Meet(a, b);
   EXPECT_EQ(b.Values(7), Values{1});
   EXPECT_EQ(b.Values(8), Values{3});
 }
 
 // A client reads at one node and writes at another, which lags.
-TEST_F(AmongReplicas, WhatWasSeenElsewhereIsSupersededHere) {
+TEST_F(AmongReplicas, WriteSupersedesVersionsReadAtAnotherReplica) {
   const Put first = a.Write(7, 1);
   const Put second = a.Write(7, 2);
   b.store.Take(first);
   const Put third = b.Write(7, a.store.Seen(7), 3);
-  EXPECT_EQ(b.Values(7), Values{3}) << "he had not read the first, but what superseded it";
-  EXPECT_TRUE(b.store.Take(second)) << "late";
+  EXPECT_EQ(b.Values(7), Values{3}) << "the client read the second write, which superseded the first";
+  EXPECT_TRUE(b.store.Take(second)) << "the second write arrives late";
   EXPECT_EQ(b.Values(7), Values{3});
   c.store.Take(third);
-  EXPECT_TRUE(c.store.Seen(7).Contains(first.version.dot())) << "who reads the third writes on top of all of them";
+  EXPECT_TRUE(c.store.Seen(7).Contains(first.version.dot()))
+      << "the read context includes the third write's causal past";
   c.store.Take(first);
   EXPECT_EQ(c.Values(7), Values{3});
 }
 
-TEST_F(AmongReplicas, WhatWasRemovedDoesNotComeBackAndLeavesNothing) {
+TEST_F(AmongReplicas, RemovedValueStaysRemovedWithoutATombstone) {
   const Put write = a.Write(7, 1);
   b.store.Take(write);
   const Put removal = b.Write(7, std::nullopt);
@@ -122,7 +123,7 @@ TEST_F(AmongReplicas, WhatWasRemovedDoesNotComeBackAndLeavesNothing) {
   EXPECT_EQ(a.Values(7), Values{});
 }
 
-TEST_F(AmongReplicas, ARemovalThatNobodyPassedOnIsLearntFromTheContext) {
+TEST_F(AmongReplicas, RemovalSpreadsThroughTheCausalContext) {
   const Put write = a.Write(7, 1);
   b.store.Take(write);
   c.store.Take(write);
@@ -130,10 +131,10 @@ TEST_F(AmongReplicas, ARemovalThatNobodyPassedOnIsLearntFromTheContext) {
   Meet(c, b);
   EXPECT_EQ(c.Values(7), Values{});
   Meet(a, c);
-  EXPECT_EQ(a.Values(7), Values{}) << "he has his own write and not the removal; those who have both overrule him";
+  EXPECT_EQ(a.Values(7), Values{}) << "a learns of the removal from c's context";
 }
 
-TEST_F(AmongReplicas, WhatIsGoneIsGoneBesideASiblingThatStays) {
+TEST_F(AmongReplicas, RemovalOfOneSiblingSurvivesAMerge) {
   a.Write(7, 1);
   const CausalContext seen = a.store.Seen(7);
   b.Write(7, 2);
@@ -142,10 +143,10 @@ TEST_F(AmongReplicas, WhatIsGoneIsGoneBesideASiblingThatStays) {
   c.Write(7, seen, std::nullopt);
   EXPECT_EQ(c.Values(7), Values{2});
   Meet(a, c);
-  EXPECT_EQ(a.Values(7), Values{2}) << "the removal is forgotten, what it spared is not";
+  EXPECT_EQ(a.Values(7), Values{2}) << "the removal leaves no tombstone, and the other sibling stays";
 }
 
-TEST_F(AmongReplicas, ARemovalSparesWhatItHasNotSeen) {
+TEST_F(AmongReplicas, ConcurrentWriteSurvivesARemoval) {
   a.Write(7, 1);
   Meet(a, b);
   const CausalContext seen = a.store.Seen(7);
@@ -155,13 +156,13 @@ TEST_F(AmongReplicas, ARemovalSparesWhatItHasNotSeen) {
   EXPECT_EQ(a.Values(7), Values{2});
 }
 
-TEST_F(AmongReplicas, ARemovalWaitsForWhatItHasSeen) {
+TEST_F(AmongReplicas, RemovalIsKeptUntilItsCausalPastArrives) {
   const Put write = a.Write(7, 1);
   b.store.Take(a.Write(7, std::nullopt));
   EXPECT_EQ(b.store.removals.size(), 1u);
   EXPECT_TRUE(b.store.Seen(7).Contains(write.version.dot()));
   b.store.Take(write);
-  EXPECT_EQ(b.store, a.store) << "come and gone, and the removal with it";
+  EXPECT_EQ(b.store, a.store) << "the write is superseded on arrival, and the removal is dropped";
   EXPECT_TRUE(b.store.removals.empty());
 }
 
@@ -170,10 +171,10 @@ TEST_F(AmongReplicas, ARemovalThatWaitsLeavesOtherKeysAlone) {
   const Put other = a.Write(8, 2);
   b.store.Take(a.Write(7, std::nullopt));
   b.store.Take(other);
-  EXPECT_EQ(b.Values(8), Values{2}) << "who removed the one had seen the other";
+  EXPECT_EQ(b.Values(8), Values{2}) << "key 8 is in the removal's causal past, but survives it";
 }
 
-TEST_F(AmongReplicas, AKeyThatIsMadeAnewDoesNotUseItsDotsAgain) {
+TEST_F(AmongReplicas, RecreatedKeyDoesNotReuseDots) {
   const Put old = a.Write(7, 1);
   a.Write(7, std::nullopt);
   EXPECT_TRUE(a.store.siblings.empty());
@@ -184,7 +185,7 @@ TEST_F(AmongReplicas, AKeyThatIsMadeAnewDoesNotUseItsDotsAgain) {
   EXPECT_EQ(b.Values(7), Values{2});
 }
 
-TEST_F(AmongReplicas, AVersionIsACopyOfWhatItsWriterHadSeen) {
+TEST_F(AmongReplicas, VersionHoldsASnapshotOfItsCausalPast) {
   const Put first = a.Write(7, 1);
   EXPECT_EQ(core::Text(first.version.past), "CausalContext{[] []}") << "its past excludes itself";
   a.Write(8, 2);
@@ -192,7 +193,7 @@ TEST_F(AmongReplicas, AVersionIsACopyOfWhatItsWriterHadSeen) {
   EXPECT_EQ(a.store.At(7).front().version, first.version) << "later writes do not change it";
 }
 
-TEST_F(AmongReplicas, AnothersWriteIsTakenAsItIs) {
+TEST_F(AmongReplicas, RemoteWriteIsStoredUnchanged) {
   const Put write = a.Write(7, 1);
   b.store.Take(write);
   EXPECT_EQ(b.store.At(7).front().version, write.version) << "a remote version is not restamped";
@@ -200,7 +201,7 @@ TEST_F(AmongReplicas, AnothersWriteIsTakenAsItIs) {
   EXPECT_EQ(b.store, a.store);
 }
 
-TEST_F(AmongReplicas, MeetingCountsNoEvent) {
+TEST_F(AmongReplicas, RepeatedMergesChangeNothing) {
   a.Write(7, 1);
   Meet(a, b);
   const Store before = a.store;
@@ -208,7 +209,7 @@ TEST_F(AmongReplicas, MeetingCountsNoEvent) {
   EXPECT_EQ(a.store, before) << "a merge is not an event";
 }
 
-TEST_F(AmongReplicas, ADominatingReplicaIsTakenOverAsAWhole) {
+TEST_F(AmongReplicas, JoinAdoptsADominatingReplica) {
   a.Write(7, 1);
   Meet(a, b);
   b.Write(7, 2);
@@ -219,7 +220,7 @@ TEST_F(AmongReplicas, ADominatingReplicaIsTakenOverAsAWhole) {
   EXPECT_EQ(b.Values(7), Values{2});
 }
 
-TEST_F(AmongReplicas, WhatAWriterHadSeenIsNotKnownHere) {
+TEST_F(AmongReplicas, ContextExcludesTheUndeliveredPastOfAWrite) {
   const Put other = a.Write(8, 1);
   b.store.Take(a.Write(7, 2));
   EXPECT_FALSE(b.store.context.Contains(other.version.dot())) << "the context never gets ahead of the data";
@@ -227,7 +228,7 @@ TEST_F(AmongReplicas, WhatAWriterHadSeenIsNotKnownHere) {
   EXPECT_EQ(b.Values(8), Values{1});
 }
 
-TEST_F(AmongReplicas, NobodyHasSeenWhatIsYetToBeWritten) {
+TEST_F(AmongReplicas, RejectsAContextWithThisNodesFutureDots) {
   for (const Dot& dot : {Dot{a.node, 1}, Dot{a.node, 2}}) {
     CausalContext seen;
     seen.Add(dot);
@@ -236,10 +237,10 @@ TEST_F(AmongReplicas, NobodyHasSeenWhatIsYetToBeWritten) {
   EXPECT_EQ(a.store, Store{});
   CausalContext others;
   others.Add({b.node, 5});
-  EXPECT_TRUE(a.store.Write(7, others, a.NextStamp(), 1)) << "that may be";
+  EXPECT_TRUE(a.store.Write(7, others, a.NextStamp(), 1)) << "unknown dots of other nodes are allowed";
 }
 
-TEST_F(AmongReplicas, SurviveTheWire) {
+TEST_F(AmongReplicas, StoresAndWritesSurviveEncodingAndDecoding) {
   const Put write = a.Write(7, 1);
   b.store.Take(a.Write(7, std::nullopt));
   Meet(b, c);
@@ -359,7 +360,7 @@ History AnyHistory() {
   return history;
 }
 
-RC_GTEST_PROP(Siblings, AreThoseThatNobodyKnownHasSeen, ()) {
+RC_GTEST_PROP(Siblings, AreTheVersionsThatNoKnownWriteSupersedes, ()) {
   harness::ForEachCase(10, [] {
     const History history = AnyHistory();
     for (std::size_t at = 0; at < 3; ++at) {
@@ -375,7 +376,7 @@ RC_GTEST_PROP(Siblings, AreThoseThatNobodyKnownHasSeen, ()) {
   });
 }
 
-RC_GTEST_PROP(Siblings, JoinIsAJoin, ()) {
+RC_GTEST_PROP(Siblings, JoinObeysTheMergeLaws, ()) {
   harness::ForEachCase(10, [] {
     const History history = AnyHistory();
     const auto& replicas = history.replicas;

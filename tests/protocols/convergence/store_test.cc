@@ -41,7 +41,7 @@ struct Writer {
   }
 };
 
-TEST(Store, TheLaterOneStandsInEitherOrder) {
+TEST(Store, LaterUpdateWinsInEitherOrder) {
   Writer a, b;
   b.wall = core::WallTime{core::Duration{5}};
   const auto first = a.Put(0, 7, 1);
@@ -50,10 +50,10 @@ TEST(Store, TheLaterOneStandsInEitherOrder) {
   EXPECT_EQ(b.store.Take(first), News::kSuperseded);
   EXPECT_EQ(a.store, b.store);
   EXPECT_EQ(a.ValueOf(7), 2u);
-  EXPECT_EQ(a.store.Take(first), News::kNone) << "it is known, though it is not here";
+  EXPECT_EQ(a.store.Take(first), News::kNone) << "the superseded update is still in the context";
 }
 
-TEST(Store, ATieGoesToTheNode) {
+TEST(Store, TiesAreBrokenByNode) {
   Writer a, b;
   const auto first = a.Put(0, 7, 1);
   const auto second = b.Put(1, 7, 2);
@@ -63,7 +63,7 @@ TEST(Store, ATieGoesToTheNode) {
   EXPECT_EQ(b.ValueOf(7), 2u) << "if the second argument won ties, replicas would swap forever";
 }
 
-TEST(Store, WhoHasReadAValueReplacesItHoweverLateItsClockIs) {
+TEST(Store, CausallyLaterWriteWinsDespiteALaggingClock) {
   for (const auto& [first, second] : {std::pair(0u, 1u), std::pair(1u, 0u)}) {
     Writer a, b;
     a.wall = core::WallTime{std::chrono::seconds(5)};
@@ -73,7 +73,7 @@ TEST(Store, WhoHasReadAValueReplacesItHoweverLateItsClockIs) {
   }
 }
 
-TEST(Store, WhoMeetsHasWhatTheOtherHasAndCountsNothing) {
+TEST(Store, JoinAdoptsUpdatesAndAddsNoDot) {
   Writer a, b;
   a.Put(0, 7, 1);
   b.Put(1, 8, 2);
@@ -86,7 +86,7 @@ TEST(Store, WhoMeetsHasWhatTheOtherHasAndCountsNothing) {
   EXPECT_EQ(core::Text(a.store.context), "CausalContext{[n0:1 n1:1] []}") << "a merge is not an event";
 }
 
-TEST(Store, WhatWasOvertakenIsStillLacked) {
+TEST(Store, DeltaIncludesAnUpdateMissingBeforeAGap) {
   Writer a;
   const auto first = a.Put(0, 7, 1), second = a.Put(0, 8, 2);
   KeyStore b;
@@ -96,7 +96,7 @@ TEST(Store, WhatWasOvertakenIsStillLacked) {
   EXPECT_EQ(lacked.updates.front().dot, first.dot);
 }
 
-TEST(Store, APartOfWhatIsLackedBringsNoContext) {
+TEST(Store, PartialDeltaCarriesNoContext) {
   Writer a;
   for (std::uint32_t key = 0; key < 5; ++key) a.Put(0, key, key);
   a.Put(0, 0, 9);  // supersedes the first update of key 0
@@ -105,7 +105,7 @@ TEST(Store, APartOfWhatIsLackedBringsNoContext) {
   EXPECT_TRUE(part.context.empty());
   KeyStore b;
   for (const auto& update : part.updates) b.Take(update);
-  EXPECT_EQ(core::Text(b.context), "CausalContext{[] [n0:2 n0:3 n0:4]}") << "it has not seen the first";
+  EXPECT_EQ(core::Text(b.context), "CausalContext{[] [n0:2 n0:3 n0:4]}") << "b lacks the superseded first update";
   const auto rest = a.store.Since(b.context, 3);
   EXPECT_EQ(rest.updates.size(), 2u);
   for (const auto& update : rest.updates) b.Take(update);
@@ -136,14 +136,14 @@ std::vector<Writer> AnyReplicas() {
   return replicas;
 }
 
-RC_GTEST_PROP(Store, JoinIsAJoin, ()) {
+RC_GTEST_PROP(Store, JoinObeysTheMergeLaws, ()) {
   harness::ForEachCase(10, [] {
     const std::vector<Writer> replicas = AnyReplicas();
     harness::ExpectMergeLaws(replicas[0].store, replicas[1].store, replicas[2].store);
   });
 }
 
-RC_GTEST_PROP(Store, WhoKnowsTheSameHasTheSame, ()) {
+RC_GTEST_PROP(Store, EqualContextsImplyEqualStores, ()) {
   std::vector<Writer> replicas = AnyReplicas();
   for (Writer& replica : replicas) {
     for (const Writer& other : replicas) {

@@ -34,7 +34,7 @@ VersionedSpan After(const SpanReport& first, const SpanReport& second) {
 
 // --- each field -------------------------------------------------------------------------------------
 
-TEST(VersionedSpan, ASpanThatRunsHasNoEndUntilSomebodyTellsIt) {
+TEST(VersionedSpan, RunningSpanHasNoEndUntilAReportGivesOne) {
   SpanReport begun, ended;
   begun.start_nanos = 100;
   begun.name = "GET /";
@@ -42,13 +42,13 @@ TEST(VersionedSpan, ASpanThatRunsHasNoEndUntilSomebodyTellsIt) {
   EXPECT_EQ(VersionedSpan::Of(begun, At(1, 1)).end_nanos.value(), std::nullopt) << "zero means not set";
   const VersionedSpan span = After(ended, begun);
   EXPECT_EQ(span.start_nanos.value(), 100u);
-  EXPECT_EQ(span.end_nanos.value(), 170u) << "a later report without an end does not take it away";
+  EXPECT_EQ(span.end_nanos.value(), 170u) << "a later report without an end keeps the end";
   EXPECT_EQ(span.name.value, "GET /");
-  EXPECT_EQ(After(begun, ended).name.value, "GET /") << "nor does one without a name take that";
+  EXPECT_EQ(After(begun, ended).name.value, "GET /") << "a later report without a name keeps the name";
   EXPECT_FALSE(span.Contradicted());
 }
 
-TEST(VersionedSpan, TheFirstEndCountsAndASecondOneIsNotForgotten) {
+TEST(VersionedSpan, EarliestEndWinsAndAnotherEndIsAContradiction) {
   SpanReport first, second;
   first.end_nanos = 170;
   second.end_nanos = 900;
@@ -58,7 +58,7 @@ TEST(VersionedSpan, TheFirstEndCountsAndASecondOneIsNotForgotten) {
   EXPECT_TRUE(span.Contradicted());
 }
 
-TEST(VersionedSpan, WhatIsGivenAtTheStartIsTheSameInAllReports) {
+TEST(VersionedSpan, ChangingAFieldFixedAtTheStartIsAContradiction) {
   SpanReport one;
   one.parent = tracing::SpanId{};
   one.start_nanos = 100;
@@ -80,7 +80,7 @@ TEST(VersionedSpan, WhatIsGivenAtTheStartIsTheSameInAllReports) {
   EXPECT_FALSE(contradicted(&SpanReport::name, "other")) << "a name may change";
 }
 
-TEST(VersionedSpan, AttributesHaveALastWriterEach) {
+TEST(VersionedSpan, LastWriterWinsPerAttribute) {
   SpanReport first, second;
   first.name = "GET";
   first.attributes = {{"http.route", "/"}, {"retries", "0"}};
@@ -94,7 +94,7 @@ TEST(VersionedSpan, AttributesHaveALastWriterEach) {
   EXPECT_EQ(span.name.value, "GET /cart");
 }
 
-TEST(VersionedSpan, AStatusIsSetUpwards) {
+TEST(VersionedSpan, StatusRisesFromUnsetToErrorToOk) {
   SpanReport unset, error, worse, ok;
   error.status = worse.status = StatusCode::kError;
   error.description = "timeout";
@@ -106,10 +106,11 @@ TEST(VersionedSpan, AStatusIsSetUpwards) {
     return std::pair(status.code, status.description);
   };
   EXPECT_EQ(status(error, unset), std::pair(StatusCode::kError, std::string("timeout")));
-  EXPECT_EQ(status(error, worse), std::pair(StatusCode::kError, std::string("refused"))) << "what was said last";
+  EXPECT_EQ(status(error, worse), std::pair(StatusCode::kError, std::string("refused")))
+      << "the later description wins";
   EXPECT_EQ(status(worse, error), std::pair(StatusCode::kError, std::string("timeout")));
   EXPECT_EQ(status(ok, error), std::pair(StatusCode::kOk, std::string())) << "Ok is final";
-  EXPECT_EQ(VersionedSpan::Of(unset, At(1, 1)).status, Max<SpanStatus>{}) << "to unset says nothing";
+  EXPECT_EQ(VersionedSpan::Of(unset, At(1, 1)).status, Max<SpanStatus>{}) << "an unset status is the least value";
 }
 
 TEST(VersionedSpan, EventsLinksAndCountsOnlyGrow) {
@@ -123,12 +124,12 @@ TEST(VersionedSpan, EventsLinksAndCountsOnlyGrow) {
   const VersionedSpan span = After(first, second);
   EXPECT_EQ(span.events.elements.size(), 3u);
   EXPECT_EQ(span.links.elements.size(), 2u);
-  EXPECT_EQ(span.dropped, (DroppedCounts{{4}, {2}, {1}})) << "each says how many by then, so they do not add up";
+  EXPECT_EQ(span.dropped, (DroppedCounts{{4}, {2}, {1}})) << "counts are cumulative, so the maximum wins";
 }
 
 // --- merging whole versions -------------------------------------------------------------------------
 
-TEST(VersionedSpan, ADominatingOneIsTakenOverAsAWhole) {
+TEST(VersionedSpan, JoinAdoptsADominatingVersion) {
   SpanReport early, late;
   early.name = "early";
   late.name = "late";
@@ -138,7 +139,7 @@ TEST(VersionedSpan, ADominatingOneIsTakenOverAsAWhole) {
   EXPECT_EQ(Joined(known, more).name.value, "late") << "the fields are adopted with the reports";
 }
 
-TEST(VersionedSpan, MergingCountsNoReportAndStampsNothing) {
+TEST(VersionedSpan, JoinAddsNoReportAndKeepsStamps) {
   SpanReport report;
   report.name = "name";
   const VersionedSpan span = VersionedSpan::Of(report, At(1, 1));
@@ -152,7 +153,7 @@ TEST(VersionedSpan, MergingCountsNoReportAndStampsNothing) {
   EXPECT_EQ(elsewhere.name.stamp, At(1, 1)) << "a remote version is not restamped";
 }
 
-TEST(VersionedSpan, BothHalvesOfACallAreSpans) {
+TEST(VersionedSpan, ClientAndServerSpansWithOneIdStaySeparate) {
   SpanReport client, server;
   client.start_nanos = 100;
   server.start_nanos = 130;
@@ -205,14 +206,14 @@ VersionedSpans AnyPart(const std::vector<std::pair<SpanKey, VersionedSpan>>& rep
   return part;
 }
 
-RC_GTEST_PROP(VersionedSpan, JoinIsAJoin, ()) {
+RC_GTEST_PROP(VersionedSpan, JoinObeysTheMergeLaws, ()) {
   harness::ForEachCase(10, [] {
     const auto reports = AnyReports();
     harness::ExpectMergeLaws(AnyPart(reports), AnyPart(reports), AnyPart(reports));
   });
 }
 
-RC_GTEST_PROP(VersionedSpan, WhoKnowsTheSameReportsHasTheSameSpan, ()) {
+RC_GTEST_PROP(VersionedSpan, EqualReportsGiveEqualSpans, ()) {
   harness::ForEachCase(10, [] {
     const auto reports = AnyReports();
     for (const auto& [key, one] : AnyPart(reports).entries) {
@@ -225,7 +226,7 @@ RC_GTEST_PROP(VersionedSpan, WhoKnowsTheSameReportsHasTheSameSpan, ()) {
   });
 }
 
-RC_GTEST_PROP(VersionedSpan, SurvivesTheWire, ()) {
+RC_GTEST_PROP(VersionedSpan, SurvivesEncodingAndDecoding, ()) {
   const VersionedSpans spans = AnyPart(AnyReports());
   VersionedSpans read;
   RC_ASSERT(core::FromWire(core::ToWire(spans), read));

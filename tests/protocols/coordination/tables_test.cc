@@ -70,14 +70,14 @@ TEST_F(CoordinationTables, ARenewalBeatsAnExpiryOnlyIfItComesFirst) {
   EXPECT_FALSE(Row(1).live);
 }
 
-TEST_F(CoordinationTables, AFastPartyWaitsUntilTheGenerationBeforeHasLeft) {
+TEST_F(CoordinationTables, FastPartyWaitsUntilThePreviousGenerationHasLeft) {
   const Arrive arrive{{}, 2};
   Ask(Id(1), 1, arrive);
   EXPECT_FALSE(Row(1).granted);
   Ask(Id(2), 1, arrive);
   const std::uint64_t first = Row(1).number;
   Ask(Id(1, 2), 1, arrive);
-  EXPECT_TRUE(Row(2).granted) << "the release stays, though n1 has left";
+  EXPECT_TRUE(Row(2).granted) << "n2 stays released after n1 has left";
   EXPECT_EQ(Row(1).number, 0u);
   Ask(Id(2), 2, Close{});
   EXPECT_GT(Row(1).number, first);
@@ -112,7 +112,7 @@ TEST_F(CoordinationTables, ACommitThatWasForgottenDoesNotComeBack) {
   EXPECT_TRUE(tables.decisions.committed.empty());
 }
 
-TEST_F(CoordinationTables, ASnapshotRestoresAllOfThem) {
+TEST_F(CoordinationTables, SnapshotRestoresAllTables) {
   Ask(Id(1), 1, Acquire{});
   Ask(Id(2), 1, Arrive{{}, 2});
   Apply(Lead{core::Epoch{1}});

@@ -108,8 +108,8 @@ void ExpectConvergence(const typename Node::Config& config) {
   }
 }
 
-TEST(Gossip, AllHaveTheSameInTheEnd) { ExpectConvergence<gossip::Node>({}); }
-TEST(Gossip, AlsoInSmallPiecesWithoutRumours) {
+TEST(Gossip, ReplicasConverge) { ExpectConvergence<gossip::Node>({}); }
+TEST(Gossip, ConvergesWithSmallBatchesAndNoRumours) {
   gossip::Config config;
   config.max_batch = 1;
   config.rumours.reset();
@@ -117,7 +117,7 @@ TEST(Gossip, AlsoInSmallPiecesWithoutRumours) {
   config.pause = {20ms, 40ms};
   ExpectConvergence<gossip::Node>(config);
 }
-TEST(Gossip, AlsoIfDigestsAreComparedFirst) {
+TEST(Gossip, ConvergesWhenDigestsAreComparedFirst) {
   gossip::Config config;
   config.digest_above = 1;
   config.max_batch = 2;
@@ -125,7 +125,7 @@ TEST(Gossip, AlsoIfDigestsAreComparedFirst) {
   config.pause = {20ms, 40ms};
   ExpectConvergence<gossip::Node>(config);
 }
-TEST(Gossip, AlsoWhereAWriteMustBeOnThreeDisks) {
+TEST(Gossip, ConvergesWhenWritesNeedThreeAcks) {
   gossip::Config config;
   config.acks = 3;
   ExpectConvergence<gossip::Node>(config);
@@ -175,16 +175,16 @@ void ExpectTheSameSiblings() {
   // Five nodes, four keys. Checkpoints have dropped the tombstones that all nodes had.
   EXPECT_LE(in_the_end, 10 * 5 * 4u);
 }
-TEST(Siblings, AreTheSameInTheEnd) {
+TEST(Siblings, ConvergeUnderEveryReplicationProtocol) {
   ExpectTheSameSiblings<gossip::NodeOf>();
   ExpectTheSameSiblings<causal_broadcast::NodeOf>();
   ExpectTheSameSiblings<async_replication::NodeOf>();
   ExpectTheSameSiblings<virtual_synchrony::NodeOf>();
 }
 
-TEST(CausalBroadcast, AllHaveTheSameInTheEnd) { ExpectConvergence<causal_broadcast::Node>({}); }
+TEST(CausalBroadcast, ReplicasConverge) { ExpectConvergence<causal_broadcast::Node>({}); }
 // With a batch size of one, the receiver makes progress only if updates are sent in causal order.
-TEST(CausalBroadcast, AlsoInSmallPiecesWithLittleRoom) {
+TEST(CausalBroadcast, ConvergesWithSmallBatchesAndBuffers) {
   causal_broadcast::Config config;
   config.max_batch = 1;
   config.max_pending = 1;
@@ -192,14 +192,14 @@ TEST(CausalBroadcast, AlsoInSmallPiecesWithLittleRoom) {
   config.pause = {20ms, 40ms};
   ExpectConvergence<causal_broadcast::Node>(config);
 }
-TEST(CausalBroadcast, AlsoWhereAWriteMustBeOnThreeDisks) {
+TEST(CausalBroadcast, ConvergesWhenWritesNeedThreeAcks) {
   causal_broadcast::Config config;
   config.acks = 3;
   ExpectConvergence<causal_broadcast::Node>(config);
 }
 
-TEST(VirtualSynchrony, AllHaveTheSameInTheEndAndAreInOneView) { ExpectConvergence<virtual_synchrony::Node>({}); }
-TEST(VirtualSynchrony, AlsoInSmallPiecesWithLittleRoomIfNobodyIsWaitedForLong) {
+TEST(VirtualSynchrony, ReplicasConvergeInOneView) { ExpectConvergence<virtual_synchrony::Node>({}); }
+TEST(VirtualSynchrony, ConvergesWithSmallBatchesAndBuffersAndAShortTimeout) {
   virtual_synchrony::Config config;
   config.max_batch = 1;
   config.max_pending = 1;
@@ -208,14 +208,14 @@ TEST(VirtualSynchrony, AlsoInSmallPiecesWithLittleRoomIfNobodyIsWaitedForLong) {
   config.silence = 3;
   ExpectConvergence<virtual_synchrony::Node>(config);
 }
-TEST(VirtualSynchrony, AlsoWhereAWriteMustBeOnThreeDisks) {
+TEST(VirtualSynchrony, ConvergesWhenWritesNeedThreeAcks) {
   virtual_synchrony::Config config;
   config.acks = 3;
   ExpectConvergence<virtual_synchrony::Node>(config);
 }
 
-TEST(AsyncReplication, AllHaveTheSameInTheEnd) { ExpectConvergence<async_replication::Node>({}); }
-TEST(AsyncReplication, AlsoInSmallPiecesThatBackOff) {
+TEST(AsyncReplication, ReplicasConverge) { ExpectConvergence<async_replication::Node>({}); }
+TEST(AsyncReplication, ConvergesWithSmallBatchesAndBackoff) {
   async_replication::Config config;
   config.max_batch = 1;
   config.tick = 20ms;
@@ -223,7 +223,7 @@ TEST(AsyncReplication, AlsoInSmallPiecesThatBackOff) {
   config.checkpoint_every = 3;
   ExpectConvergence<async_replication::Node>(config);
 }
-TEST(AsyncReplication, AlsoWhereAWriteMustBeOnThreeDisks) {
+TEST(AsyncReplication, ConvergesWhenWritesNeedThreeAcks) {
   async_replication::Config config;
   config.acks = 3;
   ExpectConvergence<async_replication::Node>(config);

@@ -74,7 +74,7 @@ sim::Report Play(const sim::Plan& plan, const swim::Config& config, std::uint64_
 }
 
 // Runs clusters of every size, with fixed and with random configurations. Each invariant must make some checks.
-TEST(SwimStorm, EveryRuleHolds) {
+TEST(SwimStorm, EveryInvariantHolds) {
   std::map<std::string, std::uint64_t> judged;
   std::map<std::string, std::uint64_t> announced;
   for (std::uint64_t seed = 0; seed < 100; ++seed) {
@@ -99,7 +99,7 @@ TEST(SwimStorm, EveryRuleHolds) {
 
 // Bugs that the host can plant in any protocol. Ignoring a PingReq, a Nack, a Gossip or the reply to a table changes
 // only speed and frequency, and violates no invariant. The tests below and swim_test.cc cover those messages.
-TEST(SwimStorm, WhatIsForgottenIgnoredOrSaidTooEarlyIsFound) {
+TEST(SwimStorm, DetectsMutantsThatSkipWritesIgnoreMessagesOrSendEarly) {
   struct Mutant {
     core::Mutation mutation;
     std::string rule;
@@ -174,11 +174,11 @@ swim::Config Of(std::uint32_t nodes) {
   return config;
 }
 
-TEST(SwimCluster, WhereNothingIsWrongNobodyIsAccusedAndEverybodyIsProbed) {
+TEST(SwimCluster, WithoutFaultsAllMembersAreProbedAndNoneIsAccused) {
   for (const std::uint32_t nodes : {1u, 2u, 3u, 10u, 50u}) {
     const Watch watch = Observe(Calm(Of(nodes), 15s), Of(nodes), 1);
     EXPECT_EQ(watch.accused, 0u);
-    EXPECT_TRUE(watch.views.empty()) << "nor does anybody change his mind";
+    EXPECT_TRUE(watch.views.empty()) << "no member's view changes";
     for (std::uint32_t node = 0; node < nodes; ++node) {
       EXPECT_EQ(watch.answered.count(NodeId{node}) == 0 ? 0 : watch.answered.at(NodeId{node}).size(), nodes - 1);
     }
@@ -187,7 +187,7 @@ TEST(SwimCluster, WhereNothingIsWrongNobodyIsAccusedAndEverybodyIsProbed) {
 
 // SWIM, §4.3: every member probes the crashed one within 2n - 1 periods, and then the suspicion must time out. In
 // practice some member detects the crash much sooner.
-TEST(SwimCluster, ACrashIsFoundByEverybodyInTime) {
+TEST(SwimCluster, AllMembersDetectACrashInTime) {
   for (const std::uint32_t nodes : {2u, 5u, 10u, 50u}) {
     for (std::uint64_t seed = 0; seed < 5; ++seed) {
       const swim::Config config = Of(nodes);
@@ -195,7 +195,7 @@ TEST(SwimCluster, ACrashIsFoundByEverybodyInTime) {
       plan.faults = {{"crash", 2s, {}, sim::Latency::Uniform(20s, 20s), {"n1"}, {}}};
       const Watch watch = Observe(plan, config, seed);
       ASSERT_EQ(watch.found.count(NodeId{1}), 1u);
-      EXPECT_EQ(watch.found.size(), 1u) << "nobody else is taken for dead";
+      EXPECT_EQ(watch.found.size(), 1u) << "no other member is declared dead";
       EXPECT_GT(watch.found.at(NodeId{1}), 2s + config.LeastSuspicion());
       EXPECT_LT(watch.found.at(NodeId{1}),
                 2s + (2 * nodes - 1) * config.probe_interval.max + config.LongestSuspicion());
@@ -208,7 +208,7 @@ TEST(SwimCluster, ACrashIsFoundByEverybodyInTime) {
 }
 
 // Most members suspect the crashed one independently, so the suspicion lasts little longer than its minimum.
-TEST(SwimCluster, ManyWitnessesShortenASuspicion) {
+TEST(SwimCluster, ConfirmationsShortenASuspicion) {
   swim::Config config = Of(10);
   sim::Plan plan = Calm(config, 10s);
   plan.faults = {{"crash", 2s, {}, sim::Latency::Uniform(20s, 20s), {"n1"}, {}}};
@@ -216,21 +216,21 @@ TEST(SwimCluster, ManyWitnessesShortenASuspicion) {
   config.confirmations.reset();
   const core::Duration least = Observe(plan, config, 1).found.at(NodeId{1});
   EXPECT_LT(many, least + config.LongestSuspicion() / 3);
-  EXPECT_GT(many, least - 200ms) << "and never shorter";
+  EXPECT_GT(many, least - 200ms) << "a suspicion lasts at least its minimum";
 }
 
 // Two members cannot reach each other directly, but can through the others.
-TEST(SwimCluster, ABrokenLinkIsNoDeath) {
+TEST(SwimCluster, IndirectProbesMaskBrokenLinks) {
   const swim::Config config = Of(5);
   sim::Plan plan = Calm(config, 20s);
   plan.faults = {{"partition", 1s, {}, sim::Latency::Uniform(19s, 19s), {"n1"}, {{"shape", "spur"}}}};
   const Watch watch = Observe(plan, config, 1);
-  EXPECT_EQ(watch.accused, 0u) << "whom one node still reaches has answered through that one";
+  EXPECT_EQ(watch.accused, 0u) << "n1 answers through its one remaining link";
   const Watch alone = Observe(plan, config, 1, {.ignore_message = 2});
   EXPECT_GT(alone.accused, 20u) << "without PingReq";
 }
 
-TEST(SwimCluster, LeavingIsNoFailureAndWhoComesBackIsAMember) {
+TEST(SwimCluster, LeavingMemberIsNotAccusedAndCanRejoin) {
   const swim::Config config = Of(6);
   sim::Plan plan = Calm(config, 10s);
   plan.faults = {{"shutdown", 1s, {}, sim::Latency::Uniform(20s, 20s), {"n1"}, {}},
@@ -244,7 +244,7 @@ TEST(SwimCluster, LeavingIsNoFailureAndWhoComesBackIsAMember) {
 }
 
 // The partition lasts until each half has declared the other dead.
-TEST(SwimCluster, TheHalvesOfAPartitionFindEachOtherAgain) {
+TEST(SwimCluster, HalvesOfAPartitionRejoinAfterHealing) {
   const swim::Config config = Of(8);
   sim::Plan plan = Calm(config, 20s);
   plan.faults = {{"partition", 1s, {}, sim::Latency::Uniform(9s, 9s), {"n1"}, {{"shape", "halves"}}}};
@@ -257,7 +257,7 @@ TEST(SwimCluster, TheHalvesOfAPartitionFindEachOtherAgain) {
 
 // The purpose of Lifeguard: a member that loses incoming messages declares healthy members dead, unless it first doubts
 // its own health.
-TEST(SwimCluster, WhoHearsLittleDoesNotBuryTheHealthy) {
+TEST(SwimCluster, LifeguardStopsALossyMemberFromDeclaringOthersDead) {
   struct Mistakes {
     std::uint64_t accused = 0, buried = 0;
   };

@@ -29,7 +29,7 @@ constexpr NodeId kSelf{0}, kOne{1}, kTwo{2}, kThree{3};
 
 // --- settings ------------------------------------------------------------------------------------------
 
-TEST(SwimConfig, LogarithmsAreThoseOfTheTextbook) {
+TEST(SwimConfig, FixedPointLogarithmsMatchKnownValues) {
   for (int bit = 0; bit < 32; ++bit)
     EXPECT_EQ(Log2(std::uint32_t{1} << bit), static_cast<std::uint64_t>(bit) * swim::kOne);
   EXPECT_EQ(Log2(3), 103'872u);  // 1.58496 in 65536ths
@@ -45,7 +45,7 @@ RC_GTEST_PROP(SwimConfig, ALogarithmGrowsAndTurnsProductsIntoSums, ()) {
   RC_ASSERT(Log2(a) <= Log2(a + 1));
 }
 
-TEST(SwimConfig, ASuspicionIsShorterTheMoreShareIt) {
+TEST(SwimConfig, SuspicionTimeoutShrinksWithMoreAccusers) {
   Config config;
   config.nodes = 5;
   EXPECT_EQ(config.LeastSuspicion(), 480ms) << "four periods, in a small cluster";
@@ -54,14 +54,15 @@ TEST(SwimConfig, ASuspicionIsShorterTheMoreShareIt) {
   EXPECT_GT(config.SuspicionOf(2), config.SuspicionOf(3));
   EXPECT_EQ(config.SuspicionOf(4), config.LeastSuspicion());
   EXPECT_EQ(config.SuspicionOf(99), config.LeastSuspicion());
-  EXPECT_EQ(config.SuspicionOf(0), config.LongestSuspicion()) << "heard of in a table, and nobody is named";
+  EXPECT_EQ(config.SuspicionOf(0), config.LongestSuspicion()) << "a suspicion from a table has no accusers";
   for (config.nodes = 2; config.nodes < 5; ++config.nodes)
-    EXPECT_EQ(config.SuspicionOf(1), config.LeastSuspicion()) << "too few are left to confirm it: " << config.nodes;
+    EXPECT_EQ(config.SuspicionOf(1), config.LeastSuspicion())
+        << "too few members to confirm a suspicion: " << config.nodes;
   config.nodes = 1'000;
   EXPECT_NEAR(static_cast<int>(config.LeastSuspicion() / 1us), 1'440'000, 50);
 }
 
-TEST(SwimConfig, NewsIsToldMoreOftenAndTablesLessOftenInALargeCluster) {
+TEST(SwimConfig, LargeClustersRetransmitMoreAndExchangeTablesLessOften) {
   Config config;
   const auto at = [&](std::uint32_t nodes) {
     config.nodes = nodes;
@@ -89,7 +90,7 @@ struct Belief {
   bool operator==(const Belief&) const = default;
 };
 
-RC_GTEST_PROP(SwimView, BeliefsMergeAlikeInAnyOrder, ()) {
+RC_GTEST_PROP(SwimView, ObeysTheMergeLaws, ()) {
   const auto belief = [] {
     Belief made;
     const auto status = static_cast<Status>(*rc::gen::inRange(0, 4));
@@ -104,7 +105,7 @@ RC_GTEST_PROP(SwimView, BeliefsMergeAlikeInAnyOrder, ()) {
 }
 
 // SWIM, §4.2, line by line.
-TEST(SwimView, TheOrderOfThePaper) {
+TEST(SwimView, ClaimsOverrideEachOtherAsInThePaper) {
   const auto stands = [](Incarnation i, Status now, Incarnation j, Status before) {
     View view{j, before, {}, {}};
     return view.Take({kOne, i, now, {}}, kMost) == News::kChanged;
@@ -114,26 +115,26 @@ TEST(SwimView, TheOrderOfThePaper) {
     EXPECT_EQ(stands({2}, kAlive, {j}, kSuspect), 2 > j);
     EXPECT_EQ(stands({2}, kSuspect, {j}, kSuspect), 2 > j);
     EXPECT_EQ(stands({2}, kSuspect, {j}, kAlive), 2 >= j);
-    EXPECT_EQ(stands({2}, kDead, {j}, kAlive), 2 >= j) << "unlike the paper's, our dead return";
+    EXPECT_EQ(stands({2}, kDead, {j}, kAlive), 2 >= j) << "unlike in the paper, a dead member can return";
     EXPECT_EQ(stands({2}, kDead, {j}, kSuspect), 2 >= j);
     EXPECT_EQ(stands({2}, kAlive, {j}, kDead), 2 > j);
-    EXPECT_EQ(stands({2}, kDead, {j}, kLeft), 2 > j) << "who has left need not be declared dead";
+    EXPECT_EQ(stands({2}, kDead, {j}, kLeft), 2 > j) << "a member that has left need not be declared dead";
   }
 }
 
 TEST(SwimView, AnotherAccuserConfirmsASuspicion) {
   View view;
   EXPECT_EQ(view.Take({kOne, {}, kSuspect, {kTwo}}, kMost), News::kChanged);
-  EXPECT_EQ(view.Take({kOne, {}, kSuspect, {kTwo}}, kMost), News::kNone) << "the same one, once more";
+  EXPECT_EQ(view.Take({kOne, {}, kSuspect, {kTwo}}, kMost), News::kNone) << "the same accuser again";
   EXPECT_EQ(view.Take({kOne, {}, kSuspect, {kThree}}, kMost), News::kConfirmed);
-  EXPECT_EQ(view.Take({kOne, {}, kSuspect, {NodeId{4}}}, kMost), News::kNone) << "enough have";
+  EXPECT_EQ(view.Take({kOne, {}, kSuspect, {NodeId{4}}}, kMost), News::kNone) << "the list of accusers is full";
   EXPECT_EQ(view.Take({kOne, {1}, kSuspect, {kTwo}}, kMost), News::kChanged);
-  EXPECT_EQ(view.accusers.size(), 1u) << "of another incarnation";
+  EXPECT_EQ(view.accusers.size(), 1u) << "a new incarnation resets the accusers";
 }
 
 // --- rumours -------------------------------------------------------------------------------------------
 
-TEST(SwimRumours, WhatHasBeenToldLeastGoesFirstAndNothingTooOften) {
+TEST(SwimRumours, LeastSentRumourGoesFirstUpToTheTransmissionLimit) {
   Rumours rumours;
   using Members = core::List<NodeId>;
   rumours.Add(kOne);
@@ -142,14 +143,14 @@ TEST(SwimRumours, WhatHasBeenToldLeastGoesFirstAndNothingTooOften) {
   EXPECT_EQ(rumours.Take(kSelf, 1, 3), Members{kTwo});
   EXPECT_EQ(rumours.Take(kSelf, 8, 3), (Members{kOne, kTwo}));
   rumours.Add(kThree);
-  EXPECT_EQ(rumours.Take(kSelf, 1, 3), Members{kThree}) << "it is new";
+  EXPECT_EQ(rumours.Take(kSelf, 1, 3), Members{kThree}) << "a new rumour goes first";
   rumours.Add(kTwo);
-  EXPECT_EQ(rumours.Take(kSelf, 2, 3), (Members{kTwo, kThree})) << "news about the same one begins again";
+  EXPECT_EQ(rumours.Take(kSelf, 2, 3), (Members{kTwo, kThree})) << "a new rumour about a member resets its count";
   EXPECT_EQ(rumours.Take(kSelf, 8, 3), (Members{kTwo, kOne, kThree}));
   EXPECT_EQ(rumours.Take(kSelf, 8, 3), Members{kTwo});
   EXPECT_TRUE(rumours.empty());
   rumours.Add(kOne);
-  EXPECT_TRUE(rumours.Take(kOne, 8, 3).empty()) << "nobody is told of himself";
+  EXPECT_TRUE(rumours.Take(kOne, 8, 3).empty()) << "a rumour is not sent to the member that it concerns";
 }
 
 // --- one member -----------------------------------------------------------------------------------------
@@ -243,7 +244,7 @@ struct Bench final : core::Clocks {
   }
 };
 
-TEST(Swim, AProbeThatIsAnsweredEndsThere) {
+TEST(Swim, AckEndsTheProbe) {
   Bench bench;
   const auto [target, probe] = bench.Probe();
   EXPECT_TRUE(bench.After(Alarm::kTimeout));
@@ -254,7 +255,7 @@ TEST(Swim, AProbeThatIsAnsweredEndsThere) {
   EXPECT_EQ(bench.Announced<facts::MemberAccused>(), 0u);
 }
 
-TEST(Swim, OthersAreAskedBeforeAnybodyIsSuspected) {
+TEST(Swim, ProbesIndirectlyBeforeSuspecting) {
   Bench bench;
   const auto [target, probe] = bench.Probe();
   bench.Expire(Alarm::kTimeout);
@@ -268,7 +269,7 @@ TEST(Swim, OthersAreAskedBeforeAnybodyIsSuspected) {
     EXPECT_NE(helper, kSelf);
     helpers.insert(helper);
   }
-  EXPECT_EQ(helpers.size(), 3u) << "each another";
+  EXPECT_EQ(helpers.size(), 3u) << "the helpers are distinct";
   EXPECT_EQ(bench.Of(target).status, kAlive);
   bench.Probe();
   EXPECT_EQ(bench.Announced<facts::MemberAccused>(), 1u);
@@ -276,7 +277,7 @@ TEST(Swim, OthersAreAskedBeforeAnybodyIsSuspected) {
   EXPECT_EQ(bench.Of(target).accusers, core::List<NodeId>{kSelf});
 }
 
-TEST(Swim, AnAnswerByADetourIsAnAnswer) {
+TEST(Swim, IndirectAckPreventsSuspicion) {
   Bench bench;
   const auto [target, probe] = bench.Probe();
   bench.Expire(Alarm::kTimeout);
@@ -285,7 +286,7 @@ TEST(Swim, AnAnswerByADetourIsAnAnswer) {
   EXPECT_EQ(bench.Announced<facts::MemberAccused>(), 0u);
 }
 
-TEST(Swim, AnAnswerToAnotherProbeIsNone) {
+TEST(Swim, IgnoresAcksOfOtherProbes) {
   Bench bench;
   const auto [target, probe] = bench.Probe();
   bench.Hear(target, Ack{{probe.incarnation, probe.number + 1}, std::nullopt, {}});
@@ -297,7 +298,7 @@ TEST(Swim, AnAnswerToAnotherProbeIsNone) {
 }
 
 // An ack that was in flight when the prober crashed does not show that its sender is still alive.
-TEST(Swim, AnAnswerToAnEarlierLifeIsNone) {
+TEST(Swim, IgnoresAcksOfProbesFromBeforeARestart) {
   Bench bench(2);
   const auto [target, probe] = bench.Probe();
   bench.Restart();
@@ -308,7 +309,7 @@ TEST(Swim, AnAnswerToAnEarlierLifeIsNone) {
   EXPECT_EQ(bench.Announced<facts::MemberAnswered>(), 0u);
 }
 
-TEST(Swim, WhoSpokeUpMeanwhileIsNotSuspected) {
+TEST(Swim, TargetThatRaisedItsIncarnationDuringTheProbeIsNotSuspected) {
   Bench bench;
   const auto [target, probe] = bench.Probe();
   bench.Hear(target, {1}, kAlive);
@@ -317,8 +318,8 @@ TEST(Swim, WhoSpokeUpMeanwhileIsNotSuspected) {
   EXPECT_EQ(bench.Of(target).status, kAlive);
 }
 
-// (In general a member may come first in one round and last in the next.)
-TEST(Swim, TheOnlyOneWhoMayBeUpIsProbedEachTime) {
+// With more live peers, a member may come first in one round and last in the next.
+TEST(Swim, OnlyLivePeerIsProbedEveryPeriod) {
   Bench bench(10);
   for (std::uint32_t member = 2; member < 10; ++member) bench.Hear(NodeId{member}, {}, kDead);
   for (int i = 0; i < 100; ++i) {
@@ -330,7 +331,7 @@ TEST(Swim, TheOnlyOneWhoMayBeUpIsProbedEachTime) {
 
 // An independent draw for each probe would sometimes skip a member for a long time. With one fixed order, all members
 // would probe the same target at the same time (SWIM, §4.3).
-TEST(Swim, EachIsProbedOnceInARoundAndRoundsDiffer) {
+TEST(Swim, EachMemberIsProbedOncePerRoundInVaryingOrder) {
   constexpr std::uint32_t kNodes = 10;
   Bench bench(kNodes);
   std::set<std::vector<NodeId>> rounds;
@@ -359,11 +360,11 @@ TEST(Swim, SuspectsAreProbedAndTheDeadAreNot) {
   }
   bench.Hear(kThree, {}, kDead);
   bench.Expire(Alarm::kProbe);
-  EXPECT_TRUE(bench.effects.sent.empty()) << "there is nobody left";
-  EXPECT_TRUE(bench.After(Alarm::kProbe)) << "but somebody may come back";
+  EXPECT_TRUE(bench.effects.sent.empty()) << "no member is left to probe";
+  EXPECT_TRUE(bench.After(Alarm::kProbe)) << "the timer stays armed, because a member may return";
 }
 
-TEST(Swim, ASuspicionThatStandsForLongEnoughIsADeath) {
+TEST(Swim, SuspectIsDeclaredDeadAfterTheTimeout) {
   Bench bench;
   bench.Hear(kOne, {}, kSuspect, {kTwo});
   EXPECT_EQ(bench.After(Alarm::kSuspicion, kOne)->min, bench.config.LongestSuspicion());
@@ -372,7 +373,7 @@ TEST(Swim, ASuspicionThatStandsForLongEnoughIsADeath) {
   EXPECT_EQ(bench.Of(kOne).status, kDead);
 }
 
-TEST(Swim, WhoeverConfirmsShortensTheSuspicionFromItsBeginning) {
+TEST(Swim, ConfirmationShortensTheTimeoutFromTheStartOfTheSuspicion) {
   Bench bench(6);
   bench.Hear(kOne, {}, kSuspect, {kTwo});
   bench.now += 100ms;
@@ -382,33 +383,34 @@ TEST(Swim, WhoeverConfirmsShortensTheSuspicionFromItsBeginning) {
   bench.Hear(kOne, {}, kSuspect, {NodeId{4}, NodeId{5}});
   EXPECT_EQ(bench.After(Alarm::kSuspicion, kOne)->min, bench.config.LeastSuspicion() - 200ms);
   bench.Hear(kOne, {1}, kAlive);
-  EXPECT_FALSE(bench.After(Alarm::kSuspicion, kOne)) << "it has contradicted";
+  EXPECT_FALSE(bench.After(Alarm::kSuspicion, kOne)) << "the suspect has refuted the suspicion";
   bench.now += 5s;
   bench.Hear(kOne, {1}, kSuspect, {kTwo});
-  EXPECT_EQ(bench.After(Alarm::kSuspicion, kOne)->min, bench.config.LongestSuspicion()) << "another one begins anew";
+  EXPECT_EQ(bench.After(Alarm::kSuspicion, kOne)->min, bench.config.LongestSuspicion())
+      << "a new suspicion gets the full timeout";
 }
 
-TEST(Swim, WhatOurOwnProbeFindsConfirmsTheSuspicionOfOthers) {
+TEST(Swim, OwnFailedProbeConfirmsAnExistingSuspicion) {
   Bench bench(2 + 3);
   const auto [target, probe] = bench.Probe();
   bench.Hear(target, {}, kSuspect, {target == kTwo ? kOne : kTwo});
   bench.Probe();
   EXPECT_EQ(bench.Announced<facts::MemberAccused>(), 1u);
   EXPECT_EQ(bench.Of(target).accusers.size(), 2u);
-  EXPECT_TRUE(bench.node.rumours.Contains(target)) << "the others must hear of it";
+  EXPECT_TRUE(bench.node.rumours.Contains(target)) << "the confirmation is gossiped";
 }
 
-TEST(Swim, WhoIsSuspectedOrTakenForDeadContradicts) {
+TEST(Swim, MemberRefutesClaimsThatItIsSuspectDeadOrLeft) {
   for (const Status status : {kSuspect, kDead, kLeft}) {
     Bench bench;
     bench.Hear(kSelf, {}, status, {});
     EXPECT_EQ(bench.Own(), Incarnation{1});
-    EXPECT_EQ(bench.effects.written.size(), 1u) << "on disk before anybody is told of it";
+    EXPECT_EQ(bench.effects.written.size(), 1u) << "the incarnation is durable before it is sent";
     EXPECT_EQ(bench.Announced<facts::IncarnationTaken>(), 1u);
     bench.Hear(kSelf, {}, status, {});
-    EXPECT_EQ(bench.Own(), Incarnation{1}) << "that is old: it has been contradicted";
+    EXPECT_EQ(bench.Own(), Incarnation{1}) << "this claim is already refuted";
     bench.Hear(kSelf, {7}, status, {});
-    EXPECT_EQ(bench.Own(), Incarnation{8}) << "of a life that our disk has forgotten";
+    EXPECT_EQ(bench.Own(), Incarnation{8}) << "the claim names an incarnation that the disk has lost";
     bench.Expire(Alarm::kGossip);
     const auto told = bench.Sent<Gossip>();
     ASSERT_EQ(told.size(), 3u);
@@ -416,7 +418,7 @@ TEST(Swim, WhoIsSuspectedOrTakenForDeadContradicts) {
   }
 }
 
-TEST(Swim, TheDeadComeBackInALaterLifeOnly) {
+TEST(Swim, DeadMemberReturnsOnlyWithAHigherIncarnation) {
   Bench bench;
   bench.Hear(kOne, {3}, kDead);
   EXPECT_EQ(bench.Of(kOne).status, kDead);
@@ -429,29 +431,29 @@ TEST(Swim, TheDeadComeBackInALaterLifeOnly) {
   EXPECT_EQ(bench.Of(kOne).status, kAlive);
 }
 
-TEST(Swim, NobodyElsesIncarnationIsRaised) {
+TEST(Swim, DeclaringAMemberDeadKeepsItsIncarnation) {
   Bench bench;
   bench.Hear(kOne, {3}, kSuspect, {kTwo});
   bench.Expire(Alarm::kSuspicion, kOne);
   EXPECT_EQ(bench.Of(kOne).incarnation, Incarnation{3});
 }
 
-TEST(Swim, TheFirstLifeBeginsInSilenceAndAnyOtherContradictsTheLast) {
+TEST(Swim, FirstStartIsSilentAndEachRestartRaisesTheIncarnation) {
   Bench bench;
   EXPECT_EQ(bench.Own(), Incarnation{});
   EXPECT_TRUE(bench.node.rumours.empty());
-  EXPECT_EQ(bench.effects.written.size(), 1u) << "it must know the next time that it was there";
+  EXPECT_EQ(bench.effects.written.size(), 1u) << "the record lets the next start recognise a restart";
   bench.Restart();
   EXPECT_EQ(bench.Own(), Incarnation{1});
   EXPECT_TRUE(bench.node.rumours.Contains(kSelf));
-  EXPECT_EQ(bench.Sent<PushPull>().size(), 1u) << "it asks at once who is there";
+  EXPECT_EQ(bench.Sent<PushPull>().size(), 1u) << "a restarted member exchanges tables immediately";
   bench.Hear(kSelf, {1}, kSuspect, {kTwo});
   EXPECT_EQ(bench.Own(), Incarnation{2});
   bench.Restart();
-  EXPECT_EQ(bench.Own(), Incarnation{3}) << "also above what it took in the midst of a life";
+  EXPECT_EQ(bench.Own(), Incarnation{3}) << "a restart also exceeds the incarnation of a refutation";
 }
 
-TEST(Swim, WhomWeDoubtHearsItFromUs) {
+TEST(Swim, AckTellsASuspectThatItIsSuspected) {
   Bench bench(3);
   bench.Hear(kOne, {}, kSuspect, {kTwo});
   bench.node.rumours.Clear();  // the rumour has long been spread
@@ -463,7 +465,7 @@ TEST(Swim, WhomWeDoubtHearsItFromUs) {
   EXPECT_TRUE(bench.Sent<Ack>()[0].second.updates.empty());
 }
 
-TEST(Swim, AMessageCarriesNoMoreNewsThanItMay) {
+TEST(Swim, MessageCarriesAtMostMaxUpdates) {
   Bench bench(50);
   bench.config.max_updates = 4;
   for (std::uint32_t member = 10; member < 30; ++member) bench.Hear(NodeId{member}, {1}, kAlive);
@@ -473,15 +475,15 @@ TEST(Swim, AMessageCarriesNoMoreNewsThanItMay) {
     bench.Hear(kOne, Ping{{}, std::nullopt, {}});
     const Claims updates = bench.Sent<Ack>().at(0).second.updates;
     EXPECT_EQ(updates.size(), 4u);
-    EXPECT_EQ(updates[0].member, kOne) << "what it must know itself comes first";
+    EXPECT_EQ(updates[0].member, kOne) << "the claim about the receiver comes first";
     for (const Claim& claim : updates) told.insert(claim.member);
   }
-  EXPECT_EQ(told.size(), 21u) << "all of it gets out before any of it is told twice";
+  EXPECT_EQ(told.size(), 21u) << "every rumour is sent once before any is repeated";
 }
 
 // --- probing for others -----------------------------------------------------------------------------------
 
-TEST(Swim, WhoIsAskedProbesAndPassesTheAnswerOn) {
+TEST(Swim, PingReqProbesTheTargetAndRelaysItsAck) {
   Bench bench;
   const ProbeId probe{{2}, 9};
   bench.Hear(kOne, PingReq{probe, kTwo, {}});
@@ -492,11 +494,11 @@ TEST(Swim, WhoIsAskedProbesAndPassesTheAnswerOn) {
   bench.Hear(kTwo, Ack{probe, kOne, {}});
   ASSERT_EQ(bench.Sent<Ack>().size(), 1u);
   EXPECT_EQ(bench.Sent<Ack>()[0].first, kOne);
-  EXPECT_EQ(bench.Sent<Ack>()[0].second.origin, std::nullopt) << "it is at its end";
+  EXPECT_EQ(bench.Sent<Ack>()[0].second.origin, std::nullopt) << "the ack needs no further relay";
   EXPECT_FALSE(bench.After(Alarm::kNack, kOne));
 }
 
-TEST(Swim, WhoIsProbedForAnotherSaysForWhom) {
+TEST(Swim, AckOfAnIndirectProbeNamesItsOrigin) {
   Bench bench;
   bench.Hear(kOne, Ping{{{2}, 9}, kTwo, {}});
   ASSERT_EQ(bench.Sent<Ack>().size(), 1u);
@@ -504,7 +506,7 @@ TEST(Swim, WhoIsProbedForAnotherSaysForWhom) {
   EXPECT_EQ(bench.Sent<Ack>()[0].second.origin, kTwo);
 }
 
-TEST(Swim, WithoutAnAnswerTheOneWhoAskedIsToldSo) {
+TEST(Swim, UnansweredIndirectProbeSendsANack) {
   Bench bench;
   const ProbeId probe{{2}, 9};
   bench.Hear(kOne, PingReq{probe, kTwo, {}});
@@ -513,12 +515,12 @@ TEST(Swim, WithoutAnAnswerTheOneWhoAskedIsToldSo) {
   EXPECT_EQ(bench.Sent<Nack>()[0].first, kOne);
   EXPECT_EQ(bench.Sent<Nack>()[0].second.probe, probe);
   bench.Hear(kTwo, Ack{probe, kOne, {}});
-  EXPECT_EQ(bench.Sent<Ack>().size(), 1u) << "late is better than never";
+  EXPECT_EQ(bench.Sent<Ack>().size(), 1u) << "a late ack is still relayed";
 }
 
 // --- local health (Lifeguard, LHA-Probe) --------------------------------------------------------------------
 
-TEST(Swim, WhoMissesAnswersProbesMoreSlowlyUntilItIsWell) {
+TEST(Swim, MissedAcksSlowProbingUntilAcksResume) {
   Bench bench(2);  // no third member for indirect probes
   bench.config.max_health = 2;
   for (const int pace : {1, 2, 3, 3}) {
@@ -535,7 +537,7 @@ TEST(Swim, WhoMissesAnswersProbesMoreSlowlyUntilItIsWell) {
   }
 }
 
-TEST(Swim, WhoHearsFromThoseItAskedDoesNotBlameItself) {
+TEST(Swim, OnlyMissingNacksWorsenLocalHealth) {
   Bench bench;
   const auto miss = [&](std::size_t nacks) {
     const std::uint32_t before = bench.node.health;
@@ -550,18 +552,18 @@ TEST(Swim, WhoHearsFromThoseItAskedDoesNotBlameItself) {
     bench.node.probe.reset();
     return bench.node.health - before;
   };
-  EXPECT_EQ(miss(3), 0u) << "it is the target";
+  EXPECT_EQ(miss(3), 0u) << "all helpers sent a nack, so the target is at fault";
   EXPECT_EQ(miss(1), 2u);
   EXPECT_EQ(miss(0), 3u);
 }
 
-TEST(Swim, WhoIsSuspectedTrustsItselfLess) {
+TEST(Swim, BeingSuspectedWorsensLocalHealth) {
   Bench bench;
   bench.Hear(kSelf, {}, kSuspect, {kTwo});
   EXPECT_EQ(bench.node.health, 1u);
   bench.config.max_health.reset();
   bench.Hear(kSelf, {1}, kSuspect, {kTwo});
-  EXPECT_EQ(bench.node.health, 0u) << "it takes no notice";
+  EXPECT_EQ(bench.node.health, 0u) << "local health is disabled";
 }
 
 // --- tables ----------------------------------------------------------------------------------------------
@@ -579,19 +581,19 @@ TEST(Swim, TablesAreExchangedWithTheDeadToo) {
   EXPECT_EQ(asked.size(), 3u);
 }
 
-TEST(Swim, TheDeadOfATableAreSuspects) {
+TEST(Swim, DeadMembersInAReceivedTableBecomeSuspects) {
   Bench bench;
   bench.Hear(kOne, PushPull{{{kTwo, {1}, kDead, {}}, {kThree, {1}, kLeft, {}}, {kSelf, {}, kDead, {}}}});
-  EXPECT_EQ(bench.Of(kTwo).status, kSuspect) << "it may have been in the other half of a partition";
+  EXPECT_EQ(bench.Of(kTwo).status, kSuspect) << "the member may only have been partitioned from the sender";
   EXPECT_TRUE(bench.After(Alarm::kSuspicion, kTwo));
-  EXPECT_EQ(bench.Of(kThree).status, kLeft) << "he said so himself";
+  EXPECT_EQ(bench.Of(kThree).status, kLeft) << "the member announced its own leave";
   ASSERT_EQ(bench.Sent<PushPullReply>().size(), 1u);
   const Claims table = bench.Sent<PushPullReply>()[0].second.table;
   ASSERT_EQ(table.size(), 3u);
   EXPECT_EQ(core::Text(table[0]), core::Text(Claim{kSelf, {1}, kAlive, {}})) << "the answer has our refutation";
 }
 
-TEST(Swim, WhatEverybodyBelievesIsInNoTable) {
+TEST(Swim, TableOmitsMembersInTheirInitialState) {
   Bench bench(1'000);
   bench.Expire(Alarm::kPushPull);
   EXPECT_TRUE(bench.Sent<PushPull>().at(0).second.table.empty());
@@ -599,7 +601,7 @@ TEST(Swim, WhatEverybodyBelievesIsInNoTable) {
 
 // --- leaving ---------------------------------------------------------------------------------------------
 
-TEST(Swim, WhoLeavesSaysSoAndIsGoneOnceItIsTold) {
+TEST(Swim, LeavingMemberIsDrainedOnceItsLeaveIsGossiped) {
   Bench bench;
   bench.Hear(kOne, {}, kSuspect, {kTwo});
   bench.Step([&](auto& env) { bench.node.Drain(env); });
@@ -613,14 +615,14 @@ TEST(Swim, WhoLeavesSaysSoAndIsGoneOnceItIsTold) {
   EXPECT_EQ(bench.Of(kTwo).incarnation, Incarnation{5});
   bench.Hear(kSelf, {}, kDead);
   bench.Hear(kSelf, {1}, kSuspect, {kTwo});
-  EXPECT_EQ(bench.Own(), Incarnation{}) << "it has nothing to say against it";
+  EXPECT_EQ(bench.Own(), Incarnation{}) << "a leaving member refutes nothing";
   bench.Expire(Alarm::kSuspicion, kOne);
-  EXPECT_EQ(bench.Announced<facts::MemberDeclaredDead>(), 0u) << "it judges nobody any more";
+  EXPECT_EQ(bench.Announced<facts::MemberDeclaredDead>(), 0u) << "a leaving member declares no member dead";
   bench.Expire(Alarm::kGossip);
-  EXPECT_TRUE(bench.node.Drained()) << "told four times, and it takes no news of others along";
+  EXPECT_TRUE(bench.node.Drained()) << "the leave was sent four times, and other rumours do not delay the drain";
 }
 
-TEST(Swim, WhoIsAloneLeavesAtOnce) {
+TEST(Swim, MemberWithoutLivePeersLeavesImmediately) {
   for (const std::uint32_t nodes : {1u, 2u}) {
     Bench bench(nodes);
     if (nodes > 1) bench.Hear(kOne, Gossip{{{kOne, {}, kDead, {}}}});
@@ -630,7 +632,7 @@ TEST(Swim, WhoIsAloneLeavesAtOnce) {
   }
 }
 
-TEST(Swim, WhoAsksIsToldWhoMayBeUp) {
+TEST(Swim, ClientRequestListsAliveAndSuspectMembers) {
   Bench bench;
   bench.Hear(kOne, {}, kDead);
   bench.Hear(kTwo, {}, kSuspect, {kThree});
@@ -642,7 +644,7 @@ TEST(Swim, WhoAsksIsToldWhoMayBeUp) {
 
 // --- unexpected messages ---------------------------------------------------------------------------------
 
-TEST(Swim, WhatMakesNoSenseChangesNothing) {
+TEST(Swim, IgnoresInvalidMessages) {
   Bench bench;
   bench.Start();
   const auto before = core::Text(bench.node);

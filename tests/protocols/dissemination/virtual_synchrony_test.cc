@@ -30,7 +30,7 @@ constexpr NodeId kN0{0}, kN1{1}, kN2{2}, kN3{3}, kN4{4};
 
 // --- settings ------------------------------------------------------------------------------------------
 
-TEST(VirtualSynchronyConfig, AsManyMayBeLostAsASmallestViewBears) {
+TEST(VirtualSynchronyConfig, ElectorateToleratesOnlyFailuresThatTheSmallestViewSurvives) {
   const auto electorate = [](std::uint32_t nodes, std::uint32_t smallest, std::uint32_t acks) {
     Config config;
     config.nodes = nodes;
@@ -38,12 +38,12 @@ TEST(VirtualSynchronyConfig, AsManyMayBeLostAsASmallestViewBears) {
     config.acks = acks;
     return config.Electorate();
   };
-  EXPECT_EQ(electorate(5, 3, 2), 3u) << "one of five: two of the three members of a view are left, and four nodes";
-  EXPECT_EQ(electorate(5, 3, 1), 1u) << "nobody: what was acknowledged may be nowhere else";
-  EXPECT_EQ(electorate(5, 2, 2), 1u) << "nobody: one of two is no majority";
-  EXPECT_EQ(electorate(5, 5, 3), 1u) << "nobody: all are needed";
+  EXPECT_EQ(electorate(5, 3, 2), 3u) << "one node may fail: two of a view's three members remain, and four nodes";
+  EXPECT_EQ(electorate(5, 3, 1), 1u) << "no node may fail: an acknowledged write may have one copy";
+  EXPECT_EQ(electorate(5, 2, 2), 1u) << "no node may fail: one of two is not a majority";
+  EXPECT_EQ(electorate(5, 5, 3), 1u) << "no node may fail: a view needs all five";
   EXPECT_EQ(electorate(7, 5, 3), 5u);
-  EXPECT_EQ(electorate(3, 9, 2), 1u) << "there are no more than three";
+  EXPECT_EQ(electorate(3, 9, 2), 1u) << "the smallest view is capped at the three nodes";
   EXPECT_EQ(electorate(1, 3, 1), 1u);
 }
 
@@ -192,15 +192,16 @@ const Members kAll{kN0, kN1, kN2, kN3, kN4};
 
 // --- in one view --------------------------------------------------------------------------------------
 
-TEST(VirtualSynchrony, EverybodyBeginsInOneViewAndHearsWhatIsWritten) {
+TEST(VirtualSynchrony, AllMembersStartInOneViewAndReceiveWrites) {
   Group group;
   group.ExpectOneView(kAll);
   EXPECT_TRUE(group.IsTold(group.Write(kN0, 7, 41)));
   group.Pass();
   for (const NodeId node : kAll) EXPECT_EQ(group.Read(node, 7), 41u);
   group.Settle();
-  EXPECT_EQ(group.ViewAt(kN0), 1u) << "nobody was missed";
-  for (const NodeId node : kAll) EXPECT_TRUE(group[node].kept.empty()) << "all have it, and all know that";
+  EXPECT_EQ(group.ViewAt(kN0), 1u) << "no member was suspected";
+  for (const NodeId node : kAll)
+    EXPECT_TRUE(group[node].kept.empty()) << "an update is dropped once all members are known to have it";
 }
 
 TEST(VirtualSynchrony, AnEffectWaitsForItsCause) {
@@ -215,12 +216,12 @@ TEST(VirtualSynchrony, AnEffectWaitsForItsCause) {
   EXPECT_EQ(group[kN2].pending.size(), 1u);
   group.lost = [](const Group::Envelope&) { return false; };
   group.Tick(4);
-  EXPECT_EQ(group.Read(kN2, 7), 41u) << "n1 passes it on";
+  EXPECT_EQ(group.Read(kN2, 7), 41u) << "n1 forwards the missing update";
   EXPECT_EQ(group.Read(kN2, 8), 42u);
   EXPECT_EQ(group.ViewAt(kN2), 1u);
 }
 
-TEST(VirtualSynchrony, ANodeAloneNeedsNobody) {
+TEST(VirtualSynchrony, SingleNodeServesWritesAndRecovers) {
   Group group(1);
   EXPECT_TRUE(group.IsTold(group.Write(kN0, 7, 41)));
   group.Settle();
@@ -232,7 +233,7 @@ TEST(VirtualSynchrony, ANodeAloneNeedsNobody) {
 
 // --- silent members are excluded -------------------------------------------------------------------------
 
-TEST(VirtualSynchrony, TheOthersGoOnWithoutWhoIsSilent) {
+TEST(VirtualSynchrony, SilentMemberIsExcluded) {
   Group group;
   group.Crash(kN4);
   group.Settle();
@@ -240,10 +241,10 @@ TEST(VirtualSynchrony, TheOthersGoOnWithoutWhoIsSilent) {
   EXPECT_EQ(group.ViewAt(kN0), 2u);
   EXPECT_TRUE(group.IsTold(group.Write(kN1, 7, 41)));
   group.Tick(3);
-  EXPECT_TRUE(group[kN1].kept.empty()) << "nobody waits for n4";
+  EXPECT_TRUE(group[kN1].kept.empty()) << "no update is kept for n4";
 }
 
-TEST(VirtualSynchrony, IfTheFirstIsSilentTheSecondMakesTheView) {
+TEST(VirtualSynchrony, SecondMemberCoordinatesIfTheFirstIsSilent) {
   Group group;
   group.Crash(kN0);
   group.Settle();
@@ -252,7 +253,7 @@ TEST(VirtualSynchrony, IfTheFirstIsSilentTheSecondMakesTheView) {
 }
 
 // A node that hangs does not suspect the others afterwards: it counts silence in its own ticks, and had none.
-TEST(VirtualSynchrony, WhoStoodStillMissesNobodyForIt) {
+TEST(VirtualSynchrony, PausedNodeSuspectsNoMemberOnResuming) {
   Group group;
   group.At(kN0).up = false;
   group.Tick(2);
@@ -261,14 +262,14 @@ TEST(VirtualSynchrony, WhoStoodStillMissesNobodyForIt) {
   EXPECT_EQ(group.ViewAt(kN0), 1u);
 }
 
-TEST(VirtualSynchrony, NobodyIsPutOutIfTooFewWouldBeLeft) {
+TEST(VirtualSynchrony, NoMemberIsExcludedIfTheViewWouldBeTooSmall) {
   Group group(3);
   group.Crash(kN2);
   group.Settle();
   EXPECT_EQ(group.ViewAt(kN0), 1u);
-  EXPECT_TRUE(group.IsTold(group.Write(kN0, 7, 41))) << "a majority goes on as it is";
+  EXPECT_TRUE(group.IsTold(group.Write(kN0, 7, 41))) << "the majority continues in the same view";
   group.Pass();
-  EXPECT_EQ(group[kN0].kept.size(), 1u) << "and keeps what n2 lacks";
+  EXPECT_EQ(group[kN0].kept.size(), 1u) << "n0 keeps the update that n2 lacks";
   group.Restart(kN2);
   group.Settle();
   EXPECT_EQ(group.Read(kN2, 7), 41u);
@@ -278,7 +279,7 @@ TEST(VirtualSynchrony, NobodyIsPutOutIfTooFewWouldBeLeft) {
 // --- the flush -------------------------------------------------------------------------------------------
 
 // n4 writes, only n3 receives the update, and n4 crashes. All survivors execute it before the next view.
-TEST(VirtualSynchrony, WhatOneSurvivorHasAllExecuteInTheOldView) {
+TEST(VirtualSynchrony, FlushDeliversOneSurvivorsUpdateToAllInTheOldView) {
   Group group;
   group.lost = LoseAllBut<Multicast<KeyValue>>(kN4, {kN3});
   group.Write(kN4, 7, 41);
@@ -294,7 +295,7 @@ TEST(VirtualSynchrony, WhatOneSurvivorHasAllExecuteInTheOldView) {
   }
 }
 
-TEST(VirtualSynchrony, WhoHasStoppedNeitherWritesNorExecutes) {
+TEST(VirtualSynchrony, StoppedMemberNeitherWritesNorExecutes) {
   Group group;
   group.CutOff({kN0});
   for (std::uint32_t i = 0; i <= group.config.silence; ++i) group.Tick(kN0);
@@ -311,11 +312,11 @@ TEST(VirtualSynchrony, WhoHasStoppedNeitherWritesNorExecutes) {
   group.Heal();
   group.Settle();
   group.ExpectOneView(kAll);
-  EXPECT_TRUE(group.IsTold(held)) << "it is written in the next view";
+  EXPECT_TRUE(group.IsTold(held)) << "the held write executes in the next view";
   EXPECT_EQ(group.Read(kN3, 7), 41u);
 }
 
-TEST(VirtualSynchrony, WhatHasStoppedStaysSoWhenItStartsAgain) {
+TEST(VirtualSynchrony, StoppedMemberStaysStoppedAfterARestart) {
   Group group;
   group.CutOff({kN0});
   for (std::uint32_t i = 0; i <= group.config.silence; ++i) group.Tick(kN0);
@@ -326,7 +327,7 @@ TEST(VirtualSynchrony, WhatHasStoppedStaysSoWhenItStartsAgain) {
   EXPECT_TRUE(group[kN0].stopped());
   EXPECT_EQ(group[kN0].standing.promised, promised);
   for (std::uint32_t i = 0; i <= group.config.silence; ++i) group.Tick(kN0);
-  EXPECT_GT(group[kN0].standing.promised, promised) << "no two lives of a coordinator share a ballot";
+  EXPECT_GT(group[kN0].standing.promised, promised) << "a restarted coordinator never reuses a ballot";
 }
 
 TEST(VirtualSynchrony, DataOfAnOldViewIsDropped) {
@@ -350,7 +351,7 @@ TEST(VirtualSynchrony, DataOfAnOldViewIsDropped) {
   group.lost = [](const Group::Envelope&) { return false; };
   group.Settle();
   group.ExpectOneView(kAll);
-  for (const NodeId node : kAll) EXPECT_EQ(group.Read(node, 7), 41u) << "its writer brought it along";
+  for (const NodeId node : kAll) EXPECT_EQ(group.Read(node, 7), 41u) << "n4 contributed the write when it rejoined";
 }
 
 // --- coordinators ------------------------------------------------------------------------------------------
@@ -374,7 +375,7 @@ TEST(VirtualSynchrony, ACoordinatorThatCrashesInTheFlushIsReplaced) {
 }
 
 // n0's proposal has reached one acceptor. The others cannot rule out that it was decided, so it is proposed again.
-TEST(VirtualSynchrony, WhatOneAcceptorVotedForIsProposedAgain) {
+TEST(VirtualSynchrony, ViewAcceptedByOneAcceptorIsProposedAgain) {
   Group group;
   group.Write(kN0, 7, 41);
   group.Pass();
@@ -388,11 +389,11 @@ TEST(VirtualSynchrony, WhatOneAcceptorVotedForIsProposedAgain) {
   group.Settle();
   EXPECT_EQ(first.view.members, (Members{kN0, kN1, kN2, kN3}));
   group.ExpectOneView({kN1, kN2, kN3, kN4});
-  EXPECT_GT(group.ViewAt(kN1), 2u) << "the second view was that with n0, which was silent in it";
+  EXPECT_GT(group.ViewAt(kN1), 2u) << "view 2 included the crashed n0, so another view followed";
 }
 
 // The view is decided, but only the coordinator knows that.
-TEST(VirtualSynchrony, WhatWasDecidedIsDecidedAgainAlike) {
+TEST(VirtualSynchrony, DecidedViewSurvivesTheCrashOfItsCoordinator) {
   Group group;
   group.Crash(kN4);
   group.lost = LoseAllBut<Install<KeyValue>>(kN0, {});
@@ -408,7 +409,7 @@ TEST(VirtualSynchrony, WhatWasDecidedIsDecidedAgainAlike) {
 }
 
 // n0 and n1 cannot reach each other, and both act as coordinator. The monitors check that the views form one chain.
-TEST(VirtualSynchrony, TwoCoordinatorsMakeOneView) {
+TEST(VirtualSynchrony, CompetingCoordinatorsAgreeOnOneView) {
   Group group;
   group.Crash(kN4);
   group.broken = {{kN0, kN1}, {kN1, kN0}};
@@ -435,7 +436,7 @@ TEST(VirtualSynchrony, ABallotBelowThePromisedOneIsRefused) {
   EXPECT_EQ(std::get<Refused>(group.flight.at(0).message).promised, Epoch{16});
 }
 
-TEST(VirtualSynchrony, TheReportsMakeTheCut) {
+TEST(VirtualSynchrony, FlushReportsDetermineTheNextViewAndItsCut) {
   Change<KeyValue> change;
   const auto clock = [](std::uint64_t of_n0, std::uint64_t of_n1) {
     VectorClock counts;
@@ -465,7 +466,7 @@ TEST(VirtualSynchrony, AMinorityServesReadsAndRefusesWrites) {
   group.Settle();
   group.ExpectOneView({kN0, kN1, kN2});
   const core::RequestId write = group.Write(kN3, 8, 42);
-  EXPECT_TRUE(group.replies[write].empty()) << "it waits for a view";
+  EXPECT_TRUE(group.replies[write].empty()) << "the write waits for a view";
   EXPECT_EQ(group.Read(kN3, 7), 41u);
   group.Tick(group.config.hold);
   EXPECT_TRUE(group.IsRefused(write));
@@ -477,7 +478,7 @@ TEST(VirtualSynchrony, AMinorityServesReadsAndRefusesWrites) {
 }
 
 // n4 acknowledges a write before it notices that it is cut off.
-TEST(VirtualSynchrony, WhatWasWrittenOutsideComesAlong) {
+TEST(VirtualSynchrony, RejoiningMemberContributesItsIsolatedWrites) {
   Group group;
   group.CutOff({kN4});
   EXPECT_TRUE(group.IsTold(group.Write(kN4, 7, 41)));
@@ -495,7 +496,7 @@ TEST(VirtualSynchrony, WhatWasWrittenOutsideComesAlong) {
 }
 
 // No member still keeps the updates that n4 missed, so n4 receives the state, one update at a time.
-TEST(VirtualSynchrony, WhoJoinsIsGivenTheState) {
+TEST(VirtualSynchrony, JoiningMemberGetsAStateTransfer) {
   Group group(5, [](Config& config) { config.max_batch = 1; });
   group.Write(kN4, 1, 11);
   group.Pass();
@@ -514,12 +515,13 @@ TEST(VirtualSynchrony, WhoJoinsIsGivenTheState) {
   group.ExpectOneView(kAll);
   EXPECT_EQ(group[kN4].replica().store(), group[kN0].replica().store());
   EXPECT_EQ(group[kN4].replica().machine.values, group[kN0].replica().machine.values);
-  for (const NodeId node : kAll) EXPECT_FALSE(group[node].standing.base) << "nobody needs it any more";
+  for (const NodeId node : kAll)
+    EXPECT_FALSE(group[node].standing.base) << "the snapshot is dropped after the transfer";
 }
 
 // The member that sends the state has executed more updates since. n4 still receives the state at the start of the
 // view.
-TEST(VirtualSynchrony, TheStateIsThatWithWhichTheViewBegan) {
+TEST(VirtualSynchrony, StateTransferSendsTheStateAtTheStartOfTheView) {
   Group group;
   group.Crash(kN4);
   group.Settle();
@@ -531,7 +533,7 @@ TEST(VirtualSynchrony, TheStateIsThatWithWhichTheViewBegan) {
   ASSERT_EQ(group.MembersAt(kN0), kAll);
   const std::uint64_t joined = group.ViewAt(kN0);
   group.Settle();
-  EXPECT_EQ(group.ViewAt(kN0), joined) << "who is being given the state is there";
+  EXPECT_EQ(group.ViewAt(kN0), joined) << "a member is not excluded during its state transfer";
   group.Write(kN1, 7, 42);
   group.Pass();
   group.lost = [](const Group::Envelope& e) {
@@ -546,7 +548,7 @@ TEST(VirtualSynchrony, TheStateIsThatWithWhichTheViewBegan) {
   EXPECT_EQ(group.Read(kN4, 7), 42u);
 }
 
-TEST(VirtualSynchrony, WhoWasDownForAMomentIsNotMissed) {
+TEST(VirtualSynchrony, BriefCrashCausesNoViewChange) {
   Group group;
   group.Crash(kN4);
   group.Write(kN0, 7, 41);
@@ -557,7 +559,7 @@ TEST(VirtualSynchrony, WhoWasDownForAMomentIsNotMissed) {
   EXPECT_EQ(group.Read(kN4, 7), 41u);
 }
 
-TEST(VirtualSynchrony, AClientIsToldWhenEnoughMembersHaveItsWrite) {
+TEST(VirtualSynchrony, WriteIsAcknowledgedWhenEnoughMembersHaveIt) {
   Group group(5, [](Config& config) { config.acks = 3; });
   group.broken = {{kN0, kN1}, {kN0, kN2}, {kN0, kN3}};
   const core::RequestId write = group.Write(kN0, 7, 41);

@@ -36,11 +36,11 @@ TEST(Guard, ACallThatReturnsHasNotCrashed) {
   EXPECT_EQ(Guard([] {}), std::nullopt);
 }
 
-TEST(Guard, ASegmentationFaultIsToldWithItsFunctionAgainAndAgain) {
+TEST(Guard, ReportsEverySegmentationFaultWithItsFunction) {
   for (int i = 0; i < 3; ++i) EXPECT_THAT(Guard(ReadWild), Optional(std::string("gets SIGSEGV in guard_test_read")));
 }
 
-TEST(Guard, ItWorksOnEveryThreadAndWhenTheStackOverflows) {
+TEST(Guard, CatchesAStackOverflowOnAnotherThread) {
   std::optional<std::string> crash;
   std::thread([&crash] {
     const int depth = 0;
@@ -60,7 +60,7 @@ TEST(GuardDeathTest, ACrashOutsideAGuardNamesTheRunAndTheFunction) {
               "internal error: SIGSEGV\n  in the run of seed [0-9]+, after event .*guard_test_read");
 }
 
-TEST(GuardDeathTest, AnExitAndAnEndlessLoopEndTheProgramWithAWord) {
+TEST(GuardDeathTest, ExitOrEndlessLoopEndsTheProgramWithAMessage) {
   EXPECT_EXIT(Guard([] { std::exit(0); }), testing::ExitedWithCode(70), "a foreign library calls exit");
   const auto spin = [] {
     for (const int zero = 0; guard_test_read(&zero) == 1;) continue;

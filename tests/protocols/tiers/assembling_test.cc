@@ -31,7 +31,7 @@ tracing::Decision Proposed(Bench& collector) {
   return tracing::DecodeDecisions(collector.Take<Export>().at(0).message.batch).at(0);
 }
 
-TEST(Assembler, AQuickTraceFromAClockThatIsBehindLooksSlowUnlessItIsAdjusted) {
+TEST(Assembler, ClockSkewMakesAFastTraceLookSlowUnlessAdjusted) {
   const auto at = [](std::uint64_t id, std::uint64_t parent, std::uint64_t second) {
     return tracing::GeneratedSpan{{0, 1}, {id}, {parent}, second * 1'000'000'000, second * 1'000'000'000 + 5};
   };
@@ -70,7 +70,7 @@ TEST(Assembler, ATraceIsNotCompleteWhileASpanHasOnlyStarted) {
   EXPECT_THAT(Verdicts(collector), ElementsAre(TraceVerdict::kComplete));
 }
 
-TEST(Assembler, AnOrphanTimesOutForGoodAndItsParentFollowsAfterARestart) {
+TEST(Assembler, OrphanTimesOutAndItsLateParentFollowsTheDecisionAfterARestart) {
   Bench collector(Assembling());
   collector.Receive({SpanOf(1, 2, 1, 1s)});
   collector.Wait(59s);
@@ -90,7 +90,7 @@ TEST(Assembler, SpansSurviveARestartAndACycleIsMalformed) {
   EXPECT_THAT(Verdicts(collector), ElementsAre(TraceVerdict::kMalformed));
 }
 
-TEST(Assembler, WhatASilentPeerHoldsIsUnknownAndTheTraceIsKept) {
+TEST(Assembler, SilentPeerMakesTheVerdictUnknownAndTheTraceIsKept) {
   Bench collector(Assembling(2));
   collector.Receive({SpanOf(1)});
   collector.Wait(65s);
@@ -99,7 +99,7 @@ TEST(Assembler, WhatASilentPeerHoldsIsUnknownAndTheTraceIsKept) {
   EXPECT_TRUE(proposed.keep);
 }
 
-TEST(Assembler, ProposesOnAllPartsAndFollowsTheDecisionThatTheLogHasFirst) {
+TEST(Assembler, ProposesFromAllPartsAndFollowsTheFirstLoggedDecision) {
   Bench collector(Assembling(2));
   collector.Receive({SpanOf(1)});
   collector.Wait(10s);

@@ -14,7 +14,7 @@ using facts::DiscardReason;
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-TEST(SendingQueue, TenRequestsAreInFlightAndTheThousandAndFirstIsRefused) {
+TEST(SendingQueue, HoldsAThousandRequestsWithTenInFlight) {
   Bench collector(PlainTier());
   for (std::uint64_t trace = 1; trace <= 1000; ++trace) ASSERT_TRUE(collector.Receive({SpanOf(trace)}));
   EXPECT_FALSE(collector.Receive({SpanOf(1001)}));
@@ -22,7 +22,7 @@ TEST(SendingQueue, TenRequestsAreInFlightAndTheThousandAndFirstIsRefused) {
   EXPECT_TRUE(collector.Receive({SpanOf(1001)}));
 }
 
-TEST(SendingQueue, BacksOffLongerAndLongerAndGivesUpAfterFiveMinutes) {
+TEST(SendingQueue, BacksOffExponentiallyAndGivesUpAfterFiveMinutes) {
   Bench collector(PlainTier());
   collector.Receive({SpanOf(1)});
   collector.Wait(250s);
@@ -37,7 +37,7 @@ TEST(SendingQueue, BacksOffLongerAndLongerAndGivesUpAfterFiveMinutes) {
   }
 }
 
-TEST(SendingQueue, WaitsAsLongAsAskedThenTriesTheNextReceiver) {
+TEST(SendingQueue, HonoursRetryAfterThenTriesTheNextReceiver) {
   Bench collector(PlainTier());
   collector.Receive({SpanOf(1)});
   const auto first = collector.Take<Export>().at(0);
@@ -61,7 +61,7 @@ TEST(SendingQueue, ARepeatedAnswerDoesNotAcknowledgeTheNextRequest) {
   EXPECT_EQ(collector.Announced<facts::SpanForwarded>().size(), 1U);
 }
 
-TEST(SendingQueue, AfterARestartWhatWasInFlightGoesLast) {
+TEST(SendingQueue, RestartRequeuesInFlightRequestsLast) {
   Tier tier = PlainTier();
   tier.exporters[0].queue = {.num_consumers = 1, .persistent = true};
   Bench collector(tier);
@@ -74,7 +74,7 @@ TEST(SendingQueue, AfterARestartWhatWasInFlightGoesLast) {
   EXPECT_THAT(collector.Delivered(), IsEmpty());
 }
 
-TEST(SendingQueue, AShutdownEndsRetriesAndOnlyADiskKeepsTheirSpans) {
+TEST(SendingQueue, ShutdownEndsRetriesAndOnlyAPersistentQueueKeepsSpans) {
   for (const bool persistent : {false, true}) {
     Tier tier = PlainTier();
     tier.exporters[0].queue.persistent = persistent;
@@ -100,7 +100,7 @@ TEST(TierReceiver, RejectsSpansWithoutIdsAndTakesTheRest) {
   EXPECT_THAT(collector.Delivered(), ElementsAre(1));
 }
 
-TEST(Batcher, SendsBySizeOrByTimeAndDropsWhatTheQueueRefuses) {
+TEST(Batcher, SendsBySizeOrByTimeAndDropsSpansIfTheQueueIsFull) {
   Tier tier = PlainTier();
   tier.batch = {.send_batch_size = 2, .send_batch_max_size = 3};
   tier.exporters[0].queue.queue_size = 1;
@@ -115,7 +115,7 @@ TEST(Batcher, SendsBySizeOrByTimeAndDropsWhatTheQueueRefuses) {
   EXPECT_THAT(collector.Delivered(), ElementsAre(1));
 }
 
-TEST(MemoryLimiter, NoticesAtItsNextCheck) {
+TEST(MemoryLimiter, StartsAndStopsRefusingOnlyAtAPeriodicCheck) {
   Tier tier = PlainTier();
   tier.memory_limiter = {.soft_limit = 1, .check_interval = 1s};
   Bench collector(tier);
@@ -128,7 +128,7 @@ TEST(MemoryLimiter, NoticesAtItsNextCheck) {
   EXPECT_TRUE(collector.Receive({SpanOf(3)}));
 }
 
-TEST(LoadBalancing, AMemberThatLeavesMovesOnlyItsOwnQuarter) {
+TEST(LoadBalancing, RemovingAMemberMovesOnlyItsOwnTraces) {
   int moved = 0;
   for (std::uint64_t trace = 1; trace <= 4000; ++trace) {
     const std::uint32_t before = RouteTrace({0, trace}, 0b1111), after = RouteTrace({0, trace}, 0b1011);
@@ -155,7 +155,7 @@ TEST(LoadBalancing, TheQueueOfARemovedMemberIsDroppedOrRerouted) {
   }
 }
 
-TEST(TierNode, ACopyIsAValueOfItsOwn) {
+TEST(TierNode, CopyIsIndependentOfTheOriginal) {
   Bench collector(PlainTier());
   const Node copy = collector.node();
   EXPECT_EQ(core::FingerprintOf(copy), core::FingerprintOf(collector.node()));
@@ -164,7 +164,7 @@ TEST(TierNode, ACopyIsAValueOfItsOwn) {
   EXPECT_NE(core::FingerprintOf(copy), core::FingerprintOf(collector.node()));
 }
 
-TEST(TierNode, ABoxedMessageSurvivesTheWire) {
+TEST(TierNode, BoxedMessageSurvivesEncodingAndDecoding) {
   TierMessage sent, read;
   sent.content.Open() = {Probe{7}};
   ASSERT_TRUE(core::FromWire(core::ToWire(sent), read));

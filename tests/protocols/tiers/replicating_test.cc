@@ -31,7 +31,7 @@ Update UpdateOf(core::NodeId writer, std::uint64_t number, const tracing::Batch&
   return {{writer, 1}, number, {core::WallTime{1s * number}, 0, writer}, 100 * number, batch};
 }
 
-TEST(Replica, AcknowledgesWhenThoseHaveItThatAcksNames) {
+TEST(Replica, AcknowledgesWhenTheRequiredReplicasHaveTheWrite) {
   EXPECT_TRUE(Bench(Replicating({Acks::kNode})).Receive({SpanOf(1)}));
   for (const Acks acks : {Acks::kRegion, Acks::kRemote}) {
     Bench collector(Replicating({acks}));
@@ -44,7 +44,7 @@ TEST(Replica, AcknowledgesWhenThoseHaveItThatAcksNames) {
   }
 }
 
-TEST(Replica, PassesOnAnUpdateAsItCameAndComesToRest) {
+TEST(Replica, ForwardsAnUpdateUnchangedAndThenStopsPushing) {
   Bench collector(Replicating({}));
   const Update update = UpdateOf(kPeer, 1, BatchOf({SpanOf(1)}));
   collector.HearPeer({Push{{update}}});
@@ -58,7 +58,7 @@ TEST(Replica, PassesOnAnUpdateAsItCameAndComesToRest) {
   EXPECT_THAT(collector.Take<Push>(), IsEmpty());
 }
 
-TEST(Replica, AsksAtOnceForWhatLiesBeforeAGap) {
+TEST(Replica, PullsImmediatelyAfterAGap) {
   Bench collector(Replicating({}));
   collector.HearPeer({Push{{UpdateOf(kPeer, 2, BatchOf({SpanOf(1)}))}}});
   EXPECT_TRUE(collector.Take<Pull>().at(0).message.versions.empty());
@@ -90,7 +90,7 @@ TEST(Replica, MergesTheFieldsOfASpanInEitherOrder) {
   EXPECT_EQ(span.links.elements.begin()->id.value, 0x1FF);
 }
 
-TEST(Replica, TheLastWriteLosesOnlyWhatItsWriterHadNotSeen) {
+TEST(Replica, LastWriteWinsDiscardsOnlyConcurrentReports) {
   Bench collector(Replicating({.last_write_wins = true}));
   collector.Receive({SpanOf(1, 1)});
   collector.Receive({SpanOf(1, 2)});
@@ -99,7 +99,7 @@ TEST(Replica, TheLastWriteLosesOnlyWhatItsWriterHadNotSeen) {
   EXPECT_EQ(RecordOf(collector).reports, 1);
 }
 
-TEST(RegionalTier, IsSentOnlyTheExportsOfEachNodesOwnRegion) {
+TEST(RegionalTier, NodeExportsOnlyToReceiversInItsRegion) {
   Tier tier = PlainTier();
   tier.exporters[0].receivers = {4, 6};
   tier.exporters[0].regions = 3;

@@ -75,7 +75,7 @@ std::uint64_t TraceOfShard(std::uint32_t shard, std::uint64_t after = 0) {
   return after;
 }
 
-TEST(HandOver, ALeavingMemberPassesOnDecisionsAndSpansAndOwnsNothingAfterItsRestart) {
+TEST(HandOver, LeavingMemberHandsOverDecisionsAndSpansAndOwnsNoShardAfterRestart) {
   const std::uint64_t decided = TraceOfShard(0), pending = TraceOfShard(0, decided);
   Bench collector(Sampling({.hand_over = true}, 2));
   collector.Receive({SpanOf(decided)});
@@ -94,7 +94,7 @@ TEST(HandOver, ALeavingMemberPassesOnDecisionsAndSpansAndOwnsNothingAfterItsRest
   EXPECT_EQ(collector.Take<Export>().at(0).to, kPeer);
 }
 
-TEST(HandOver, AShardComesWithItsDecisionsGoesHomeAndIsNotTakenTwice) {
+TEST(HandOver, ShardBringsItsDecisionsReturnsToItsOwnerAndIsNotTakenTwice) {
   const std::uint64_t trace = TraceOfShard(1);
   const TakeShard take{1, 1, {{{0, trace}, false}}};
   Bench collector(Sampling({.hand_over = true}, 2));

@@ -59,7 +59,7 @@ const std::string kShip = "orders: ship 5a01c3e7f9b2d488<5a01c3e7f9b2d487 kind 3
 TEST(Recordings, OfACollectorsFileExporter) {
   const auto lines = ReadTraces(Testdata("collector-lines.json"));
   EXPECT_THAT(Lines(lines), ElementsAre(kShip, kPay, kOrder));
-  EXPECT_EQ(lines->size(), 3u) << "a line is an export";
+  EXPECT_EQ(lines->size(), 3u) << "one export per line";
 }
 
 TEST(Recordings, OfACollectorsFileExporterRotatedAndCompressed) {
@@ -78,7 +78,7 @@ TEST(Recordings, OfACollectorsFileExporterInProto) {
 TEST(Recordings, OfTempo) {
   const auto download = ReadTraces(Testdata("tempo.json"));
   EXPECT_THAT(Lines(download), ElementsAre(kOrder, kPay, kShip));
-  EXPECT_EQ(download->size(), 1u) << "resource spans are an export";
+  EXPECT_EQ(download->size(), 1u) << "one export per ResourceSpans";
 }
 
 // Short ids have lost their leading zeros. A span's service is that of its process.
@@ -87,7 +87,7 @@ TEST(Recordings, OfJaeger) {
   EXPECT_THAT(Lines(download),
               ElementsAre("payments: pay 5a01c3e7f9b2d487<5a01c3e7f9b2d486 kind 3 2000..30000 error",
                           "payments: ship 0001c3e7f9b2d488<5a01c3e7f9b2d487 kind 0 4000..20000", kOrder));
-  EXPECT_EQ(download->size(), 2u) << "the spans of a process are an export";
+  EXPECT_EQ(download->size(), 2u) << "one export per process";
   const auto ship = Decode(download->front().batch).resource_spans(0).scope_spans(0).spans(1);
   ASSERT_EQ(ship.links_size(), 1) << "a reference into another trace";
   EXPECT_EQ(ship.links(0).trace_id(), std::string(8, '\0') + "\x7B\x1E\x48\x26\xA4\xC8\xE2\xF6");
@@ -103,7 +103,7 @@ TEST(Recordings, OfJaegerDoNotDependOnTheOrderOfKeys) {
   EXPECT_EQ(bytes(name + "," + tags), bytes(tags + "," + name));
 }
 
-TEST(Recordings, WithANulByteAreSaidToBeNoText) {
+TEST(Recordings, WithANulByteAreRejectedAsNotText) {
   const auto log = ParseTraces("app.log", std::string("started\0\n", 9));
   EXPECT_THAT(std::string(log.status().message()), testing::HasSubstr("control characters"));
 }

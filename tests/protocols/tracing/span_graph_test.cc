@@ -34,20 +34,20 @@ TEST(SpanGraph, FindsOrphansRootsAndSelfParents) {
   EXPECT_EQ(Found({Span(1, 0), Span(2, 2), Span(3, 2)}), "self-parent 2;");
 }
 
-TEST(SpanGraph, FindsEachCycleOnceThoughNoRootLeadsToIt) {
+TEST(SpanGraph, FindsEachCycleOnceEvenIfUnreachableFromARoot) {
   EXPECT_EQ(Found({Span(1, 0), Span(2, 4), Span(3, 4, 90), Span(4, 3), Span(5, 6), Span(6, 5)}), "cycle 3;cycle 5;");
   core::List<SpanOutline> ring;
   for (std::uint64_t id = 1; id <= 200'000; ++id) ring.push_back(Span(id, id % 200'000 + 1));
   EXPECT_EQ(Found(ring), "cycle 1;");
 }
 
-TEST(SpanGraph, TellsRepeatsFromConflictsAndFromTheHalvesOfACall) {
+TEST(SpanGraph, DistinguishesDuplicatesConflictsAndClientServerPairs) {
   EXPECT_EQ(Found({Span(1, 0), Span(1, 0)}), "duplicate 1;");
   EXPECT_EQ(Found({Span(1, 0), Span(1, 0, 100, 201)}), "conflicting-duplicate 1;");
   EXPECT_EQ(Found({Span(1, 0, 100, 200, SpanKind::kClient), Span(1, 0, 110, 190, SpanKind::kServer)}), "");
 }
 
-TEST(SpanGraph, JudgesStartsWithTheBoundOnSkew) {
+TEST(SpanGraph, ChildMayStartBeforeItsParentWithinTheSkewBound) {
   EXPECT_EQ(Found({Span(1, 0), Span(2, 1, 90)}, 10), "");
   EXPECT_EQ(Found({Span(1, 0), Span(2, 1, 89)}, 10), "child-before-parent 2;");
   EXPECT_EQ(Found({Span(1, 0), Span(2, 1, 0, 0)}), "");

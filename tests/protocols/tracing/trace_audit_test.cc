@@ -62,7 +62,7 @@ TEST(TraceAudit, FindsTheOneClockThatIsShifted) {
   }
 }
 
-TEST(SpanRef, RegroupedSpansDecodeToWhatTheyWere) {
+TEST(SpanRef, RegroupedSpansDecodeUnchanged) {
   const Recording shop = Shop();
   core::List<SpanRef> spans;
   std::uint64_t errors = 0;

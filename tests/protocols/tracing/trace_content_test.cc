@@ -66,10 +66,10 @@ std::string Prefixed(const std::string& message) {
 
 const std::string kRequest = {0x0A, 0x02, 0x12, 0x00};
 
-TEST(TraceContent, IsToldApartByItsBytes) {
+TEST(TraceContent, FormatIsDetectedFromTheBytes) {
   EXPECT_EQ(Read(""), "text: ");
   EXPECT_EQ(Read("{\"a\":1}"), "text: {\"a\":1}");
-  EXPECT_EQ(Read("\n{\"a\":1}"), "text: \n{\"a\":1}") << "a request begins with this byte too";
+  EXPECT_EQ(Read("\n{\"a\":1}"), "text: \n{\"a\":1}") << "a binary request also begins with a newline byte";
   EXPECT_EQ(Read(kRequest), "request: " + kRequest);
   EXPECT_EQ(Read(Prefixed(kRequest)), "messages: " + Prefixed(kRequest));
   EXPECT_EQ(Read(Prefixed("") + Prefixed("{}")), "messages: " + Prefixed("") + Prefixed("{}"));
@@ -77,11 +77,11 @@ TEST(TraceContent, IsToldApartByItsBytes) {
   EXPECT_EQ(Read(std::string(5000, '\0')), "other: ");
 }
 
-TEST(TraceContent, IsTextHoweverItWasSaved) {
+TEST(TraceContent, NormalisesTextEncodingsAndLineEndings) {
   EXPECT_EQ(Read("\xEF\xBB\xBF{}\r\n{}\r"), "text: {}\n{}\n");
   EXPECT_EQ(Read(std::string("\xFF\xFEh\0i\0\r\0\n\0", 10)), "text: hi\n");
   EXPECT_EQ(Read(std::string("\0{\0}", 4)), "text: {}");
-  EXPECT_EQ(Read(std::string("h\0i\0", 4)), "other: ") << "without a mark it may be anything";
+  EXPECT_EQ(Read(std::string("h\0i\0", 4)), "other: ") << "without a byte order mark the encoding is unknown";
 }
 
 TEST(TraceContent, IsUnpackedFromGzip) {
@@ -101,14 +101,14 @@ TEST(TraceContent, IsUnpackedFromGzip) {
 }
 
 // A decompression bomb: 260 KB that would exhaust memory without a limit.
-TEST(TraceContent, UnpacksToAtMostTheSizeOfAFile) {
+TEST(TraceContent, DecompressionStopsAtTheFileSizeLimit) {
   const std::string packed = Gzip(std::string(1 << 20, ' '), 257);
   EXPECT_LT(packed.size(), 300'000u);
   EXPECT_EQ(Read(packed), "f: is larger than 268435456 bytes; split it");
 }
 
 TEST(TraceContent, IsUnpackedFromZstd) {
-  if (!ReadsZstd()) GTEST_SKIP() << "linked without its library";
+  if (!ReadsZstd()) GTEST_SKIP() << "linked without the zstd library";
   const std::string text = "{\"a\":1}\n";
   EXPECT_EQ(Read(Zstd(text)), "text: " + text);
   EXPECT_EQ(Read(Zstd(text) + Zstd(text)), "text: " + text + text);
@@ -120,16 +120,16 @@ TEST(TraceContent, IsUnpackedFromZstd) {
     EXPECT_EQ(Read(damaged), "f: is cut short or damaged: zstd cannot unpack all of it; copy it again");
 }
 
-TEST(TraceContent, SaysHowToUnpackWhatOthersPacked) {
+TEST(TraceContent, NamesTheCommandForUnsupportedCompression) {
   if (!ReadsZstd()) {
     EXPECT_EQ(Read(Zstd("{}")), "f: is compressed; unpack it with `zstd -d --rm`");
   }
   EXPECT_EQ(Read(std::string("\xFD\x37zXZ\0...", 9)), "f: is compressed; unpack it with `xz -d`");
   EXPECT_EQ(Read("PK\x03\x04..."), "f: is compressed; unpack it with `unzip`");
-  EXPECT_EQ(Read(Gzip(Gzip("{}"))), "f: is compressed; unpack it with `gzip -d`") << "twice";
+  EXPECT_EQ(Read(Gzip(Gzip("{}"))), "f: is compressed; unpack it with `gzip -d`") << "compressed twice";
 }
 
-TEST(TraceContent, MessagesStandBehindTheirLengths) {
+TEST(TraceContent, ReadsLengthPrefixedMessages) {
   std::vector<std::string> messages;
   const auto read = [&](const std::string& bytes) {
     messages.clear();

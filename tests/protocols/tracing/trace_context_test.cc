@@ -22,7 +22,7 @@ TEST(Traceparent, ReadsVersion00) {
   EXPECT_EQ(FormatTraceparent(kContext), kGood);
 }
 
-TEST(Traceparent, RefusesTheWholeHeader) {
+TEST(Traceparent, RefusesMalformedHeaders) {
   const std::string tail = "-" + kTrace + "-" + kParent + "-01";
   for (const std::string& header : std::vector<std::string>{
            "",
@@ -56,7 +56,7 @@ TEST(Traceparent, RefusesTheWholeHeader) {
 }
 
 // §3.2.4: read the fields that version 00 defines, and write version 00.
-TEST(Traceparent, ReadsHigherVersionsAsFarAsItKnowsThem) {
+TEST(Traceparent, ReadsTheKnownFieldsOfHigherVersions) {
   const std::string tail = kGood.substr(2);
   EXPECT_EQ(ParseTraceparent("01" + tail), kContext);
   EXPECT_EQ(ParseTraceparent("cc" + tail + "-what-ever THE.FUTURE"), kContext);
@@ -77,7 +77,8 @@ TEST(Traceparent, KeepsKnownFlagsOnly) {
   EXPECT_TRUE(FormatTraceparent({{1, 1}, {1}, 0xFF}).ends_with("-03"));
 }
 
-RC_GTEST_PROP(Traceparent, WhatIsWrittenIsRead, (std::uint64_t high, std::uint64_t low, std::uint64_t parent)) {
+RC_GTEST_PROP(Traceparent, SurvivesFormattingAndParsing,
+              (std::uint64_t high, std::uint64_t low, std::uint64_t parent)) {
   RC_PRE(parent != 0 && (high | low) != 0);
   const TraceContext context{{high, low}, {parent}, static_cast<std::uint8_t>(low & 3)};
   RC_ASSERT(ParseTraceparent(FormatTraceparent(context)) == context);
@@ -100,7 +101,7 @@ TEST(Tracestate, ReadsMembersInOrder) {
 
 TEST(Tracestate, ABlankBeforeTheValueBelongsToIt) { EXPECT_EQ(Parse("a= b"), (Tracestate{{"a", " b"}})); }
 
-TEST(Tracestate, ABadMemberSpoilsTheList) {
+TEST(Tracestate, OneBadMemberInvalidatesTheList) {
   for (const std::string& header : std::vector<std::string>{
            "a", "a=", "=b", "A=b", "a=b=c", "a =b", "_a=b", "@a=b", "a.b=c", "a=b,a=C=", "a=\x7F", "a=\xC3\xA9",
            "a=b;c\n", std::string(257, 'a') + "=b", std::string("a=").append(257, 'b')}) {
@@ -111,7 +112,7 @@ TEST(Tracestate, ABadMemberSpoilsTheList) {
 }
 
 // The leftmost value was written last.
-TEST(Tracestate, OfARepeatedKeyTheFirstValueStays) {
+TEST(Tracestate, RepeatedKeyKeepsItsFirstValue) {
   EXPECT_EQ(Parse("foo=1,foo=2"), (Tracestate{{"foo", "1"}}));
   EXPECT_EQ(Parse("foo=1,bar=3,foo=1"), (Tracestate{{"foo", "1"}, {"bar", "3"}}));
 }
@@ -128,7 +129,7 @@ TEST(Tracestate, HasAtMost32Members) {
 }
 
 // §3.5: a changed member moves to the left, and the oldest is dropped to make room.
-TEST(Tracestate, OurMemberGoesLeft) {
+TEST(Tracestate, UpdatedMemberMovesToTheFront) {
   Tracestate state = *Parse("a=1,b=2,c=3");
   EXPECT_TRUE(SetTracestateMember(state, "b", "4"));
   EXPECT_EQ(FormatTracestate(state), "b=4,a=1,c=3");
@@ -159,7 +160,7 @@ TEST(Carrier, NamesMatchInAnyCaseAndInjectingReplacesThem) {
   EXPECT_EQ(carrier, (std::vector<Header>{{"Host", "shop"}, {"traceparent", parent}, {"tracestate", "a=1,b=2"}}));
 }
 
-TEST(Carrier, ABadStateIsDroppedAloneAndASecondParentRestartsTheTrace) {
+TEST(Carrier, BadTracestateIsDroppedAndASecondTraceparentVoidsTheContext) {
   const Header parent{"traceparent", FormatTraceparent({{1, 2}, {3}, kSampled})};
   EXPECT_TRUE(Extract(std::vector<Header>{parent, {"tracestate", "a=1,="}}).value().state.empty());
   EXPECT_FALSE(Extract(std::vector<Header>{parent, parent}));

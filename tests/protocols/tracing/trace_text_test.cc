@@ -39,21 +39,21 @@ std::string ResourceSpans(const std::string& name) {
 }
 std::string Otlp(const std::string& name) { return R"({"resourceSpans":[)" + ResourceSpans(name) + "]}"; }
 
-TEST(TraceText, ObjectsStandInLinesOverLinesOrInAnArray) {
+TEST(TraceText, ReadsJsonLinesMultiLineObjectsAndArrays) {
   EXPECT_THAT(Read(Otlp("a") + "\n\n" + Otlp("b") + "\n"), ElementsAre("1:a", "3:b"));
   EXPECT_THAT(Read("\n{\"resourceSpans\":\n[" + ResourceSpans("a") + "]\n}\n" + Otlp("b")), ElementsAre("2:a", "5:b"));
   EXPECT_THAT(Read("[" + Otlp("a") + ",\n" + Otlp("b") + "]"), ElementsAre("1:a", "2:b"));
   EXPECT_THAT(Read(Otlp("a") + Otlp("b")), ElementsAre("1:a", "1:b"));
 }
 
-TEST(TraceText, AStoreGivesAnExportForEachOfItsResourceSpans) {
+TEST(TraceText, TraceStoreDownloadGivesOneExportPerResourceSpans) {
   const std::string both = "[" + ResourceSpans("a") + ",\n" + ResourceSpans("b") + "]";
   EXPECT_THAT(Read("{\"batches\":" + both + "}"), ElementsAre("1:a", "2:b"));
   EXPECT_THAT(Read("{\"status\":\"COMPLETE\",\"trace\":{\"resourceSpans\":" + both + "}}"), ElementsAre("1:a", "2:b"));
   EXPECT_THAT(Read("{\"result\":{\"resourceSpans\":" + both + "}}"), ElementsAre("1:a", "2:b"));
 }
 
-TEST(TraceText, ReadsResourceSpansAloneAndTheirNamesOfOld) {
+TEST(TraceText, ReadsBareResourceSpansAndLegacyFieldNames) {
   EXPECT_THAT(Read(ResourceSpans("a")), ElementsAre("1:a"));
   const std::string old = R"({"instrumentationLibrarySpans":[{"spans":[{"name":"old"}]}])";
   EXPECT_THAT(Read(old + "}"), ElementsAre("1:old"));
@@ -67,14 +67,14 @@ TEST(TraceText, OtherSignalsAreExportsWithoutSpans) {
               ElementsAre(HasSubstr("no traces: t: holds no span; want traces of")));
 }
 
-TEST(TraceText, LinesThatAreNoJsonMayStandBetweenSpansOfAConsoleOnly) {
+TEST(TraceText, NonJsonLinesAreAllowedOnlyInConsoleOutput) {
   const std::string span = R"({"name":"a","context":{"span_id":"0x1"}})";
   EXPECT_THAT(Read("starting\n" + span + "\n[INFO] {x}\n" + span), ElementsAre("2:a", "4:a"));
   EXPECT_THAT(Read(Otlp("a") + "\nstray\n" + Otlp("b")), ElementsAre("1:a", "t:2:1: want an object, got \"stray\""));
   EXPECT_THAT(Read("stray\n" + Otlp("a")), ElementsAre("2:a", "t:1:1: want an object, got \"stray\""));
 }
 
-TEST(TraceText, WhatIsNotTracesIsToldFromWhatIsBroken) {
+TEST(TraceText, DistinguishesTextWithoutTracesFromBrokenTraces) {
   EXPECT_THAT(Read("Notes.\n\nMore of them."), ElementsAre(HasSubstr("no traces: t: holds no span")));
   EXPECT_THAT(Read("{\"a\":tru}"), ElementsAre(HasSubstr("no traces: t:1:6: a: want true or false")));
   EXPECT_THAT(Read(Otlp("a") + "\n{\"resourceSpans\":[{\"scopeSpans\":4}]}"),
@@ -101,12 +101,12 @@ TEST(TraceText, IdsAreInHexadecimalDigitsOrInBase64) {
               ElementsAre(HasSubstr("spans[0].spanId: want an id of hexadecimal digits")));
 }
 
-TEST(TraceText, TimesOfAConsoleAreChecked) {
+TEST(TraceText, ValidatesTimestampsInConsoleOutput) {
   const auto start = [](const std::string& time) {
     return Read(R"({"context":{},"name":"a","start_time":")" + time + "\"}").back();
   };
   EXPECT_EQ(start("2024-02-29T23:59:60.5Z"), "1:a");
-  EXPECT_EQ(start("0001-01-01T00:00:00Z"), "1:a") << "Go's way to say that there is none";
+  EXPECT_EQ(start("0001-01-01T00:00:00Z"), "1:a") << "Go's zero time, which means unset";
   for (const std::string wrong :
        {"", "2026-02-29T00:00:00Z", "2026-03-01", "2026-03-01T08:00:00", "9999-01-01T00:00:00Z",
         "2026-03-01T08:00:00+1:00", "2026-03-01T24:00:00Z", "2026-03-01T08:00:00Z "}) {
@@ -115,7 +115,7 @@ TEST(TraceText, TimesOfAConsoleAreChecked) {
 }
 
 // Programs that forward JSON may turn numbers into strings.
-TEST(TraceText, NumbersMayStandInQuotes) {
+TEST(TraceText, NumbersMayBeQuoted) {
   std::vector<std::string> spans;
   const auto take = [&](const auto& request, std::size_t) {
     const auto& span = request.resource_spans(0).scope_spans(0).spans(0);
@@ -132,7 +132,7 @@ TEST(TraceText, NumbersMayStandInQuotes) {
 }
 
 // Text copied from a terminal or a web page may have trailing blanks or no-break spaces.
-TEST(TraceText, BlanksOfAConsoleMayBeAnybodys) {
+TEST(TraceText, ConsoleOutputMayHaveTrailingBlanksAndNoBreakSpaces) {
   const std::string span =
       "{\n  name          : pay\n  span_id       : 5a01c3e7f9b2d487\n  trace_id      : 1\n"
       "  span kind     : Client\n}\n";
