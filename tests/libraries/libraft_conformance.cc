@@ -4,7 +4,7 @@
 
 RUN_OF_PROGRAM(libraft::Node);
 
-// With operators' orders, and with snapshots that some follower needs.
+// The runs include membership changes, leadership transfers, and snapshots that some follower needs.
 struct Libraft : conformance::WithClients<libraft::Node> {
   static conformance::Experiment<Node> Prepare(std::uint32_t members) {
     conformance::Experiment<Node> experiment = WithClients::Prepare(members);

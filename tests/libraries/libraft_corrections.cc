@@ -1,5 +1,5 @@
-// Corrections of libraft 0.15.0, one for each defect in ../example_libraft/README.md. With its correction, the run that
-// shows a defect holds. That shows that the library is at fault, and not its wrapper or an invariant.
+// Corrections of libraft 0.15.0, one for each defect in ../example_libraft/README.md. A run that exposes a defect
+// passes once that defect is corrected. So the library is at fault, and not its wrapper or an invariant.
 //
 // The linker replaces the library's functions with those below (--wrap), in a program that only tests use. The
 // environment selects the active corrections: LIBRAFT_CORRECT=all, =NAME,NAME or =all,-NAME. With none, every run has

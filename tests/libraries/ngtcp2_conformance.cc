@@ -6,7 +6,7 @@
 RUN_OF_PROGRAM(ngtcp2::Node);
 FAULTLINE_CONFORMANCE(Wrapper, conformance::WithClients<ngtcp2::Node>)
 
-TEST(Quic, EachInvariantAcceptsItsGoodStoryAndRejectsItsBadOne) {
+TEST(Quic, EachInvariantAcceptsItsGoodExampleAndRejectsItsBadOne) {
   EXPECT_NE(invariants::Find("quic-streams"), nullptr);
   EXPECT_EQ(invariants::MisjudgedExamples(), std::vector<std::string>{});
 }

@@ -61,7 +61,7 @@ TEST(Applications, APauseOrASlowProcessorLosesNoSpan) {
 }
 
 // A crashed application cannot announce its losses, so they are derived from the engine's crash fact.
-TEST(Applications, ACrashTakesTheSpansInMemoryAndTheyAreCounted) {
+TEST(Applications, SpansLostInACrashAreCounted) {
   for (const char* kind : {"crash", "hang", "hazard"}) {
     const bool hazard = kind == std::string("hazard");
     const Totals totals = RunSeeds(std::string("faults { kind: \"") + kind +
@@ -75,7 +75,7 @@ TEST(Applications, ACrashTakesTheSpansInMemoryAndTheyAreCounted) {
 }
 
 // At shutdown an application exports the spans that wait for a batch. With enough time, none is lost.
-TEST(Applications, AShutdownWithTimeLosesNothing) {
+TEST(Applications, AShutdownWithALongDeadlineLosesNoSpan) {
   const Totals totals = RunSeeds(R"(faults { kind: "shutdown" every: "200ms..800ms" lasts: "3s" targets: "application"
                                              params { key: "deadline" value: "2s" } })");
   EXPECT_GT(totals.effects, 20u);
@@ -83,14 +83,14 @@ TEST(Applications, AShutdownWithTimeLosesNothing) {
 }
 
 // The deadline is too short. The application drops the spans that it could not deliver, and announces the loss itself.
-TEST(Applications, WhatIsUnsentAtTheDeadlineIsDroppedAndCounted) {
+TEST(Applications, SpansUnsentAtTheShutdownDeadlineAreDroppedAndCounted) {
   const Totals totals = RunSeeds(R"(faults { kind: "shutdown" every: "200ms..800ms" lasts: "1s" targets: "application"
                                              params { key: "deadline" value: "1ms" } })");
   ASSERT_EQ(totals.dropped.size(), 1u);
   EXPECT_GT(totals.dropped.at("shutdown"), 0u);
 }
 
-TEST(Applications, EverythingThatBefallsThemAtOnceLeavesTheBooksInOrder) {
+TEST(Applications, EverySpanIsAccountedForUnderCombinedFaults) {
   const Totals totals = RunSeeds(R"(
     faults { kind: "crash" every: "200ms..800ms" lasts: "0s..1s" targets: "application" params { key: "mail" value: "drop" } }
     faults { kind: "hang" every: "200ms..800ms" lasts: "0s..1s" targets: "application" }
@@ -110,14 +110,14 @@ constexpr const char* kRefusals =
     R"(faults { kind: "export_refusal" every: "500ms..1s" lasts: "100ms..300ms" params { key: "answer" value: ")";
 
 // Each refused export is dropped, and nothing else is.
-TEST(Refusals, ForGoodLoseTheExports) {
+TEST(Refusals, PermanentRefusalDropsTheExport) {
   const Totals totals = RunSeeds(std::string(kRefusals) + "permanent\" } }");
   EXPECT_GT(totals.effects, 20u);
   ASSERT_EQ(totals.dropped.size(), 1u);
   EXPECT_GE(totals.dropped.at("refused"), totals.effects);
 }
 
-TEST(Refusals, ForNowOnlyCostTime) {
+TEST(Refusals, ThrottlingDropsNoSpan) {
   const Totals totals =
       RunSeeds(std::string(kRefusals) + "throttled\" } params { key: \"retry_after\" value: \"1s\" } }");
   EXPECT_GT(totals.effects, 20u);
@@ -150,12 +150,12 @@ std::vector<std::string> OutageOf(const std::string& length, const std::vector<s
   return sets;
 }
 
-TEST(Losses, AreJudgedWhereTheScenarioStatesAShare) {
+TEST(Losses, AreCheckedOnlyIfTheScenarioSetsMaxDropped) {
   EXPECT_EQ(Find(RunOnce(OutageOf("7s")), "span-delivery"), nullptr);
   const sim::Report none = RunOnce(OutageOf("7s", {"expect.max_dropped=0%"}));
   ASSERT_TRUE(none.violation);
   EXPECT_EQ(none.violation->monitor, "span-delivery");
-  EXPECT_GT(none.violation->time, std::chrono::seconds(2)) << "when the first span is dropped";
+  EXPECT_GT(none.violation->time, std::chrono::seconds(2)) << "the violation occurs when the first span is dropped";
   EXPECT_LT(none.violation->time, std::chrono::seconds(9));
   const sim::Report half = RunOnce(OutageOf("7s", {"expect.max_dropped=90%"}));
   EXPECT_FALSE(half.spans->dropped.empty());
@@ -164,7 +164,7 @@ TEST(Losses, AreJudgedWhereTheScenarioStatesAShare) {
   EXPECT_FALSE(RunOnce(OutageOf("500ms", {"expect.max_dropped=0%"})).violation);
 }
 
-TEST(Losses, ALimitThatNobodyJudgesIsAMistake) {
+TEST(Losses, MaxDroppedNeedsTracesAndSpanDeliveryNeedsMaxDropped) {
   const auto problem = [](const std::string& text) {
     const auto scenario = scenarios::ParseScenario(text, {.name = "x", .file = "x.txtpb", .folder = ""}, {});
     EXPECT_TRUE(scenario.ok()) << scenario.status();
@@ -180,7 +180,7 @@ TEST(Losses, ALimitThatNobodyJudgesIsAMistake) {
 }
 
 // An SDK gives an export 10s, a collector 5 minutes.
-TEST(Exporters, HaveTheDefaultsThatTheyAreNamedAfter) {
+TEST(Exporters, SdkDefaultsDropSpansInAnOutageThatCollectorDefaultsSurvive) {
   const std::string scenario = R"(
     cluster { protocol: "raft" nodes: 3 }
     traces { generated { services: 1 every: "100ms" depth: 1 fan_out: 1 } }
@@ -199,7 +199,7 @@ TEST(Exporters, HaveTheDefaultsThatTheyAreNamedAfter) {
 }
 
 // By default an exporter waits 30s for a reply, then up to 45s before it retries.
-TEST(Exporters, ThatNeedLongerThanTheTimeToSettleShowNothing) {
+TEST(Exporters, TimeoutsLongerThanTheSettleTimeMakeTheRunInconclusive) {
   const std::vector<std::string> sets{"traces.exporter=",   "faults[0].kind=crash",  "faults[0].at=8s",
                                       "faults[0].lasts=2s", "faults[0].targets=all", "run.settle=2s"};
   const sim::Report report = RunOnce(sets);

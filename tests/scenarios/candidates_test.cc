@@ -12,7 +12,7 @@
 namespace scenarios::candidates_test {
 namespace {
 
-TEST(RandomCandidate, IsSmallAndASeedFile) {
+TEST(RandomCandidate, IsASmallValidSeedFile) {
   const SeedFile file = BigStorm();
   std::set<std::string> kinds;
   std::set<std::size_t> settings, requests;
@@ -40,7 +40,7 @@ TEST(RandomCandidate, IsSmallAndASeedFile) {
 }
 
 // Applications are slow to export anything, but a client sends its request at a given time.
-TEST(RandomCandidate, ClientsMayAskInPlaceOfApplications) {
+TEST(RandomCandidate, MayReplaceApplicationsWithClients) {
   SeedFile traces = BigStorm();
   traces.clear_requests();
   traces.mutable_scenario()->clear_workload();
@@ -60,7 +60,7 @@ TEST(RandomCandidate, ClientsMayAskInPlaceOfApplications) {
 }
 
 // Each kind of change occurs, also on its own, and no change adds anything.
-TEST(MutatedCandidate, HasNoMoreThanBefore) {
+TEST(MutatedCandidate, IsNeverLargerThanTheOriginal) {
   const SeedFile file = BigStorm();
   const SeedFileSize all = SizeOf(file);
   int fewer_windows = 0, fewer_requests = 0, fewer_nodes = 0, fewer_clients = 0, fewer_settings = 0, as_many = 0,
@@ -87,7 +87,7 @@ TEST(MutatedCandidate, HasNoMoreThanBefore) {
   EXPECT_GT(sound, kDrawn / 2);
 }
 
-TEST(RandomCandidate, IsWhatItsNumberSays) {
+TEST(RandomCandidate, IsDeterminedByItsNumber) {
   const SeedFile file = BigStorm();
   EXPECT_EQ(RandomCandidate(file, 5, 7).SerializeAsString(), RandomCandidate(file, 5, 7).SerializeAsString());
   EXPECT_NE(RandomCandidate(file, 5, 7).SerializeAsString(), RandomCandidate(file, 5, 8).SerializeAsString());

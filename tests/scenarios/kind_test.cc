@@ -11,7 +11,7 @@
 namespace scenarios::kind_test {
 namespace {
 
-TEST(Kind, IsKnownByHowAFileBegins) {
+TEST(Kind, IsDetectedFromTheStartOfAFile) {
   const std::vector<std::pair<std::string, FileKind>> cases = {
       {"# faultline replay a.seed\n\nformat: 1\nname: \"a\"", FileKind::kSeedFile},
       {"seed: \"7\" format: 1", FileKind::kSeedFile},
@@ -50,7 +50,7 @@ class Misplaced : public testing::Test {
   const harness::TemporaryFolder folder_;
 };
 
-TEST_F(Misplaced, FilesSayWhatToType) {
+TEST_F(Misplaced, RunAndReplaySuggestTheRightCommand) {
   EXPECT_GOLDEN("kind/run_and_replay", {{"run a seed file", Run("a.seed", "# x\nformat: 1\nseed: \"1\"\n")},
                                         {"run YAML", Run("a.yaml", "cluster:\n  protocol: raft\n")},
                                         {"run JSON", Run("a.json", "{\"cluster\":{}}")},
@@ -61,7 +61,7 @@ TEST_F(Misplaced, FilesSayWhatToType) {
                                         {"replay YAML", Replay("b.yaml", "a:\n  b: c\n")}});
 }
 
-TEST_F(Misplaced, InsteadOfAHistory) {
+TEST_F(Misplaced, CheckNamesTheKindOfAFileThatIsNotAHistory) {
   const auto check = [&](const std::string& name, const std::string& text) {
     return harness::Refusal(InsteadOfHistory(Save(name, text)));
   };
@@ -72,7 +72,7 @@ TEST_F(Misplaced, InsteadOfAHistory) {
   EXPECT_EQ(InsteadOfHistory(Save("h.jsonl", "{\"process\":0,\"f\":\"raed\"}")), absl::OkStatus());
 }
 
-TEST_F(Misplaced, ALargeSeedFileIsNamedTooAndNamesWithSpacesAreNotPutIntoACommand) {
+TEST_F(Misplaced, ALargeSeedFileIsRecognisedAndAPathWithSpacesStaysOutOfTheHint) {
   const std::string large = "format: 1\n" + std::string(2 << 20, '#');
   EXPECT_GOLDEN("kind/large_seed_file", {{"run a seed file of 2 MiB", Run("my first.seed", large)}});
 }

@@ -58,7 +58,7 @@ TEST(Load, ClientsMayContendForFewKeys) {
 }
 
 // A scenario's explicit settings override the set of defaults that it names.
-TEST(Load, AnExporterHasTheDefaultsThatItNames) {
+TEST(Load, AnExporterStartsFromTheNamedSetOfDefaults) {
   const std::string traces = std::string(kRaft) + "traces { generated { services: 1 } }";
   const auto exporter = [&](const std::vector<std::string>& sets) { return Load(traces, sets)->traces->exporter; };
   EXPECT_EQ(exporter({}).timeout, 30s);
@@ -75,7 +75,7 @@ TEST(Load, AnExporterHasTheDefaultsThatItNames) {
   EXPECT_GOLDEN("load/exporter", ErrorOf);
 }
 
-TEST(Load, LinksOfClientsAndExportsAreAsTheNetworkUnlessSaid) {
+TEST(Load, ClientAndExportLinksDefaultToTheNetworkSettings) {
   const auto loaded =
       Load("cluster { protocol: \"raft\" network { latency: \"7ms\" loss: \"1%\" } clients { latency: \"1ms\" } }");
   ASSERT_TRUE(loaded.ok());
@@ -84,7 +84,7 @@ TEST(Load, LinksOfClientsAndExportsAreAsTheNetworkUnlessSaid) {
   EXPECT_EQ(loaded->plan.client.loss, sim::Ratio{});
 }
 
-TEST(Load, ALinkMayRememberAndBeNarrow) {
+TEST(Load, ReadsCorrelationBurstLossAndBandwidthOfALink) {
   const auto loaded = Load(
       "cluster { protocol: \"raft\" network { base_latency: \"0ms..30ms\" correlation: \"25%\" corrupt: \"0.1%\" "
       "loss_burst { begins: \"2%\" } bandwidth: \"1.5MB/s\" queue: 16 overflow: \"backpressure\" } }");
@@ -98,12 +98,12 @@ TEST(Load, ALinkMayRememberAndBeNarrow) {
   EXPECT_EQ(link.bandwidth, 1'500'000u);
   EXPECT_EQ(link.queue, 16u);
   EXPECT_EQ(link.overflow, sim::Overflow::kBackpressure);
-  EXPECT_EQ(loaded->plan.client.bandwidth, 1'500'000u) << "as the network";
+  EXPECT_EQ(loaded->plan.client.bandwidth, 1'500'000u) << "client links default to the network's settings";
 }
 
-TEST(Load, LinksThatMakeNoSenseSayWhy) { EXPECT_GOLDEN("load/links", ErrorOf); }
+TEST(Load, InvalidLinksAreRefusedWithTheReason) { EXPECT_GOLDEN("load/links", ErrorOf); }
 
-TEST(Load, RegionsHaveTheClustersNodesAndLinksBothWays) {
+TEST(Load, RegionsDivideTheNodesAndTheirLinksAreSymmetricByDefault) {
   const std::string regions = "regions { name: \"eu\" nodes: 2 } regions { name: \"us\" nodes: 3 } ";
   const auto load = [&](const std::string& links) {
     return Load("cluster { protocol: \"raft\" " + regions + links + " }");
@@ -111,7 +111,7 @@ TEST(Load, RegionsHaveTheClustersNodesAndLinksBothWays) {
   const auto loaded = load("region_links { from: \"eu\" to: \"us\" latency: \"40ms\" }");
   ASSERT_TRUE(loaded.ok()) << loaded.status().message();
   EXPECT_EQ(loaded->plan.regions[1].nodes, 3u);
-  ASSERT_EQ(loaded->plan.region_links.size(), 2u) << "and back";
+  ASSERT_EQ(loaded->plan.region_links.size(), 2u) << "a link applies in both directions";
   EXPECT_EQ(loaded->plan.region_links[1].from, 1u);
   EXPECT_EQ(loaded->plan.region_links[1].latency, *ParseLatency("40ms"));
   const auto both = load(
@@ -123,7 +123,7 @@ TEST(Load, RegionsHaveTheClustersNodesAndLinksBothWays) {
   EXPECT_GOLDEN("load/regions", ErrorOf);
 }
 
-TEST(Load, AStormMayHaveTimesOfQuiet) {
+TEST(Load, AStormMayHaveQuietPeriods) {
   EXPECT_FALSE(Load(kRaft)->plan.quiet.has_value());
   const auto loaded = Load(std::string(kRaft) + "run { quiet { lasts: \"200ms..2s\" } }");
   ASSERT_TRUE(loaded.ok()) << loaded.status().message();
@@ -133,15 +133,15 @@ TEST(Load, AStormMayHaveTimesOfQuiet) {
   EXPECT_GOLDEN("load/quiet", ErrorOf);
 }
 
-TEST(Load, UnknownFieldNamesTheNearest) { EXPECT_GOLDEN("load/unknown_field", ErrorOf); }
+TEST(Load, AnUnknownFieldGetsASpellingSuggestion) { EXPECT_GOLDEN("load/unknown_field", ErrorOf); }
 
-TEST(Load, NonsenseSaysWhere) { EXPECT_GOLDEN("load/syntax", ErrorOf); }
+TEST(Load, SyntaxErrorsGiveTheirPosition) { EXPECT_GOLDEN("load/syntax", ErrorOf); }
 
-TEST(Load, QuantityErrorsSayFileLineFieldWantedAndGot) { EXPECT_GOLDEN("load/quantity", ErrorOf); }
+TEST(Load, QuantityErrorsGivePositionFieldAndExpectedAndActualValue) { EXPECT_GOLDEN("load/quantity", ErrorOf); }
 
-TEST(Load, AllMistakesAtOnce) { EXPECT_GOLDEN("load/several_values", ErrorOf); }
+TEST(Load, ReportsAllInvalidValuesTogether) { EXPECT_GOLDEN("load/several_values", ErrorOf); }
 
-TEST(Load, MistakesOfEveryKindAtOnce) {
+TEST(Load, ReportsErrorsOfDifferentKindsTogether) {
   const auto names = [](const LoadedScenario& loaded) {
     return absl::NotFoundError(loaded.where.Error("faults[0].kind", "no fault \"" + loaded.plan.faults[0].kind + "\"") +
                                "\n" + loaded.where.Error("run.duration", "an echo"));
@@ -154,7 +154,7 @@ TEST(Load, MistakesOfEveryKindAtOnce) {
   EXPECT_GOLDEN("load/every_kind", {{"a file and three settings", harness::Refusal(loaded)}});
 }
 
-TEST(Load, FilesAreReadAsTheyWereMeantHoweverTheyWereSaved) {
+TEST(Load, EncodingAndLineEndingsDoNotChangeAScenario) {
   const harness::TemporaryFolder folder;
   const std::string text =
       "# mine\ncluster {\n  protocol: \"raft\"  # the usual\n  nodes: 7\n}\nrun { duration: \"3s\" }\n";
@@ -168,7 +168,7 @@ TEST(Load, FilesAreReadAsTheyWereMeantHoweverTheyWereSaved) {
   }
 }
 
-TEST(Load, ADiskSaysHowItFails) {
+TEST(Load, ReadsTheFailureModelOfADisk) {
   const sim::DiskPlan usual = Load(kRaft)->plan.disk;
   EXPECT_EQ(usual.order, sim::DiskOrder::kPrefix);
   EXPECT_EQ(usual.budget, sim::DiskBudget::kQuorum);
@@ -192,9 +192,9 @@ TEST(Load, ClientsOrCollectorsNotBoth) { EXPECT_GOLDEN("load/trace_sources", Err
 
 TEST(Load, GeneratedTracesAreBounded) { EXPECT_GOLDEN("load/generated_traces", ErrorOf); }
 
-TEST(Load, TextThatWouldDriveATerminalIsRefused) { EXPECT_GOLDEN("load/control_characters", ErrorOf); }
+TEST(Load, ControlCharactersAreRefused) { EXPECT_GOLDEN("load/control_characters", ErrorOf); }
 
-TEST(Load, TooLargeIsRefused) {
+TEST(Load, AnOversizedFileIsRefused) {
   EXPECT_GOLDEN("load/too_large", {{"1 MiB and one byte", ErrorOf(std::string((1 << 20) + 1, '#'))}});
 }
 
@@ -206,7 +206,7 @@ TEST(Load, ShippedScenariosLoad) {
   }
 }
 
-TEST(Load, UnknownScenarioNamesWhatIsMissing) {
+TEST(Load, AnUnknownScenarioIsNamedInTheError) {
   EXPECT_GOLDEN("load/unknown_scenario", [](const std::string& name) { return harness::Refusal(LoadScenario(name)); });
 }
 
@@ -227,7 +227,7 @@ TEST(Set, ReachesEveryKindOfField) {
   EXPECT_EQ(loaded->plan.max_events, 9u);
 }
 
-TEST(Set, ReplacesAParameterOfTheFileAndClearsWithNothing) {
+TEST(Set, OverridesAParameterAndAnEmptyValueClearsAField) {
   const std::string text =
       "cluster { protocol: \"raft\" config { key: \"k\" value: \"1\" } }\nfaults { kind: \"crash\" at: \"1s\" }";
   const auto loaded = Load(text, {"cluster.config.k=2", "faults="});
@@ -240,7 +240,7 @@ TEST(Set, MistakesNameTheOptionAndTheNearestField) { EXPECT_GOLDEN("load/set", E
 
 // ---- Latency ----
 
-TEST(Latency, EveryShapeReads) {
+TEST(Latency, ParsesEveryDistribution) {
   EXPECT_EQ(ParseLatency("5ms")->shape, sim::Latency::Shape::kConstant);
   EXPECT_EQ(ParseLatency("1ms..2ms")->shape, sim::Latency::Shape::kUniform);
   const auto exponential = ParseLatency("exponential 5ms max 100ms min 1ms");
@@ -253,7 +253,7 @@ TEST(Latency, EveryShapeReads) {
   EXPECT_EQ(ParseLatency("bimodal 1ms..2ms slow 1% 100ms..5s")->slow, (core::Between{100ms, 5s}));
 }
 
-TEST(Latency, WhatItCannotBeIsRefused) {
+TEST(Latency, InvalidTextIsRefused) {
   for (const char* bad : {"", "fast", "exponential", "exponential 5ms", "exponential 5ms max 1ms",
                           "exponential 5ms max 1s sigma 1", "lognormal 5ms sigma 3 max 1s", "bimodal 1ms..2ms slow 1%",
                           "25h", "1ms..25h", "5ms ", " 5ms", "exponential 5ms max 100ms min 6ms"}) {

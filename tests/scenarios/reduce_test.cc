@@ -43,7 +43,7 @@ TEST(Reduce, NamesEveryPart) {
 }
 
 // Removes each part alone, and then all parts of a kind. The result is a seed file that lacks exactly those parts.
-TEST(Reduce, TakesOutWhatItIsTold) {
+TEST(Reduce, RemovesExactlyTheGivenParts) {
   const SeedFile file = BigStorm();
   for (const Part part : kParts) {
     const std::vector<std::string> names = Names(file, part);
@@ -72,7 +72,7 @@ TEST(Reduce, WithoutSettingsOnlyTheirDefaultsAreLeft) {
   EXPECT_EQ(scenario.run().ShortDebugString(), "duration: \"30s\" settle: \"10s\"");
 }
 
-TEST(Reduce, EndsWithTheStorm) {
+TEST(Reduce, EndingTheStormEarlierCutsWindowsAndRequests) {
   const auto shorter = EndingAt(BigStorm(), 3s);
   ASSERT_TRUE(shorter.has_value());
   EXPECT_TRUE(Check(*shorter).ok()) << Check(*shorter).message();
@@ -84,7 +84,7 @@ TEST(Reduce, EndsWithTheStorm) {
   EXPECT_FALSE(EndingAt(BigStorm(), 40s).has_value());
 }
 
-TEST(Reduce, FewerNodesAndWhoIsLeft) {
+TEST(Reduce, SmallerClustersDropOrRenumberVictims) {
   const std::vector<SeedFile> smaller = WithFewerNodes(BigStorm());
   ASSERT_EQ(smaller.size(), 8u);  // 1 to 4 nodes, two versions each
   for (std::size_t i = 0; i < smaller.size(); ++i) {
@@ -102,7 +102,7 @@ std::vector<std::uint32_t> ClientsIn(const std::vector<SeedFile>& files) {
   return counts;
 }
 
-TEST(Reduce, FewerClientsButAllThatAsk) {
+TEST(Reduce, RemovesOnlyClientsWithoutRequests) {
   const std::vector<SeedFile> smaller = WithFewerClients(BigStorm());  // of 9
   for (const SeedFile& file : smaller) EXPECT_TRUE(Check(file).ok()) << Check(file).message();
   EXPECT_THAT(ClientsIn(smaller), ElementsAre(2, 3, 4, 6, 8));
@@ -112,13 +112,13 @@ TEST(Reduce, FewerClientsButAllThatAsk) {
   EXPECT_THAT(WithFewerClients(smaller[0]), IsEmpty());
 }
 
-TEST(Reduce, WhereNobodyAsksInTheStormOneClientMayBeLeft) {
+TEST(Reduce, AStormWithoutRequestsMayKeepJustOneClient) {
   SeedFile quiet = BigStorm();
   quiet.mutable_requests()->clear_request();
   EXPECT_THAT(ClientsIn(WithFewerClients(quiet)), ElementsAre(1, 2, 3, 5));
 }
 
-TEST(Reduce, ACrashIsPlainerThanAPartitionAndBothThanAnythingElse) {
+TEST(Reduce, SimplifiesOtherFaultsToPartitionsAndCrashes) {
   const std::vector<SeedFile> plainer = Plainer(BigStorm(), BigStorm());
   ASSERT_EQ(plainer.size(), 1u);  // the crash is plain already, and a leap second has no victims
   EXPECT_THAT(Names(plainer[0], Part::kWindow),
@@ -129,7 +129,7 @@ TEST(Reduce, ACrashIsPlainerThanAPartitionAndBothThanAnythingElse) {
   EXPECT_THAT(Plainer(hang, hang)[0].windows(0).kind(), "partition");  // no crash is introduced if there was none
 }
 
-TEST(Reduce, WithoutAHalfOrAQuarterOfTheTimeAndAllThatBeginsInIt) {
+TEST(Reduce, RemovesATimeSliceWithTheWindowsAndRequestsThatBeginInIt) {
   const std::vector<SeedFile> versions = WithoutATime(BigStorm());
   ASSERT_EQ(versions.size(), 2u + 4u + 8u);
   for (const SeedFile& file : versions) EXPECT_TRUE(Check(file).ok()) << Check(file).message();
@@ -144,7 +144,7 @@ TEST(Reduce, WithoutAHalfOrAQuarterOfTheTimeAndAllThatBeginsInIt) {
 
 // The settle time is that of a swarm, or less after a short storm without lasting effects. With default links it is
 // shorter still.
-TEST(Reduce, SettlesAsLongAsTheStormMakesItNecessary) {
+TEST(Reduce, ReducesTheSettleTimeAsFarAsTheStormAllows) {
   const auto settles = [](const SeedFile& file) {
     const std::optional<SeedFile> less = SettlingLess(file);
     EXPECT_TRUE(less && Check(*less).ok() && !SettlingLess(*less));
@@ -167,7 +167,7 @@ TEST(Reduce, SettlesAsLongAsTheStormMakesItNecessary) {
   EXPECT_EQ(settles(brief), "10 timeouts");
 }
 
-TEST(Reduce, WhoAsksGivesUpSoonerUnlessTheNetworkIsItsOwn) {
+TEST(Reduce, ShortensClientAndExporterTimeoutsOnlyOnADefaultNetwork) {
   EXPECT_THAT(AskingLess(BigStorm()), IsEmpty());
   const SeedFile plain = WithoutParts(BigStorm(), Part::kSetting, 0, 99);
   const std::vector<SeedFile> hasty = AskingLess(plain);
@@ -192,7 +192,7 @@ TEST(Reduce, WhoAsksGivesUpSoonerUnlessTheNetworkIsItsOwn) {
             "schedule_delay: \"10ms\" timeout: \"100ms\" initial_backoff: \"50ms\" max_backoff: \"50ms\"");
 }
 
-TEST(Reduce, TakesTheLeastCountsThatGoTogether) {
+TEST(Reduce, LowersCountParametersToTheirMinimumTogetherAndSingly) {
   const std::vector<core::Parameter> least{
       {"max_batch", "8"}, {"max_inflight", "1"}, {"election_timeout", "50ms"}, {"snapshot_every", "1"}};
   const auto config = [](const SeedFile& file) {
@@ -201,7 +201,7 @@ TEST(Reduce, TakesTheLeastCountsThatGoTogether) {
       text += parameter.key() + "=" + parameter.value() + " ";
     return text;
   };
-  EXPECT_THAT(WithLeastCounts(BigStorm(), least), IsEmpty()) << "its configuration has times alone";
+  EXPECT_THAT(WithLeastCounts(BigStorm(), least), IsEmpty()) << "the configuration has durations but no counts";
   SeedFile file = BigStorm();
   for (const auto& [key, value] : {std::pair{"max_inflight", "32"}, std::pair{"snapshot_every", "16"}}) {
     auto& parameter = *file.mutable_scenario()->mutable_cluster()->add_config();
@@ -218,7 +218,7 @@ TEST(Reduce, TakesTheLeastCountsThatGoTogether) {
   EXPECT_THAT(WithLeastCounts(less[1], least), IsEmpty());
 }
 
-TEST(Reduce, SoonerAndRounder) {
+TEST(Reduce, MovesTimesEarlierAndRoundsThem) {
   for (const SeedFile& file : Sooner(BigStorm())) {
     EXPECT_TRUE(Check(file).ok()) << Check(file).message();
     EXPECT_EQ(SizeOf(file), SizeOf(BigStorm()));

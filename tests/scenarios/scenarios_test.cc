@@ -44,7 +44,7 @@ std::string WhyNot(const sim::Report& report) {
 
 class ShippedScenario : public testing::TestWithParam<std::string> {};
 
-TEST_P(ShippedScenario, ComesOutAsExpectedWithEverySeed) {
+TEST_P(ShippedScenario, GivesTheExpectedResultWithEverySeed) {
   const tools::Experiment experiment = Load(GetParam());
   const scenarios::LoadedScenario& scenario = experiment.scenario;
   for (std::uint64_t seed = scenario.seed; seed < scenario.seed + scenario.seeds; ++seed) {
@@ -71,7 +71,7 @@ INSTANTIATE_TEST_SUITE_P(Variants, ShippedScenario, testing::ValuesIn(ShippedVar
 // Protocol-independent scenarios name Raft only because a scenario must name a protocol.
 class OnEveryProtocol : public testing::TestWithParam<std::tuple<std::string, std::string>> {};
 
-TEST_P(OnEveryProtocol, ComesOutAsExpectedWithEverySeed) {
+TEST_P(OnEveryProtocol, GivesTheExpectedResultWithEverySeed) {
   const auto& [name, protocol] = GetParam();
   const tools::Experiment experiment = Load(name, {"cluster.protocol=" + protocol});
   const scenarios::LoadedScenario& scenario = experiment.scenario;
@@ -102,7 +102,7 @@ std::vector<std::tuple<std::string, std::string>> AllCasts() {
 
 class AnyScenarioOnAnyProtocol : public testing::TestWithParam<std::tuple<std::string, std::string>> {};
 
-TEST_P(AnyScenarioOnAnyProtocol, ComesOutAsExpected) {
+TEST_P(AnyScenarioOnAnyProtocol, GivesTheExpectedResult) {
   constexpr std::uint64_t kSeeds = 3;
   const auto& [name, protocol] = GetParam();
   const tools::Experiment experiment = tools::CastFor(protocol, name, {}).value();
@@ -117,7 +117,7 @@ INSTANTIATE_TEST_SUITE_P(All, AnyScenarioOnAnyProtocol, testing::ValuesIn(AllCas
 
 // A fault without effects or a monitor without checks would let the flagship claim more than it tests. The flagship
 // omits the kinds of faults that break the protocols' assumptions.
-TEST(Flagship, EveryFaultStrikesAndEveryMonitorJudgesInEveryRun) {
+TEST(Flagship, EveryFaultHasEffectsAndEveryMonitorMakesChecksInEveryRun) {
   const tools::Experiment experiment = Load("flagship");
   const scenarios::LoadedScenario& scenario = experiment.scenario;
   const auto& kinds = sim::FaultKinds();
@@ -180,7 +180,7 @@ Expected ReadExpected(const google::protobuf::Struct& facts) {
 
 // Real traces that we may not distribute. FAULTLINE_OTLP_DATA names a folder that holds them, and an expected.json with
 // the figures of each.
-TEST(RecordedTraces, WhatIsInTheFolderOfTheEnvironmentIsStored) {
+TEST(RecordedTraces, TracesNamedByTheEnvironmentVariableAreStored) {
   const char* folder = std::getenv("FAULTLINE_OTLP_DATA");
   if (folder == nullptr) GTEST_SKIP() << "FAULTLINE_OTLP_DATA names no folder of traces";
   const std::string text = scenarios::ReadFile(std::string(folder) + "/expected.json", 1 << 20).value();

@@ -57,7 +57,7 @@ sim::Report Violated() {
   return report;
 }
 
-TEST_F(SeedFiles, ComesBackWhole) {
+TEST_F(SeedFiles, ASavedFileReadsBackUnchanged) {
   const std::vector<InputExport> input = {{306ms, std::string("\x0a\x00\xff\n\"", 5)}, {428ms, ""}};
   const LoadedScenario scenario = Scenario("traces { generated { services: 2 } }");
   ASSERT_TRUE(SaveSeedFile(Path("a.seed"), scenario, Violated(), input, "0.1.0").ok());
@@ -85,7 +85,7 @@ TEST_F(SeedFiles, ComesBackWhole) {
   EXPECT_EQ(seed->expected.trail, Violated().trail);
 }
 
-TEST_F(SeedFiles, ComesBackWholeHoweverItWasSaved) {
+TEST_F(SeedFiles, ReadsBackUnchangedInAnyEncodingAndLineEnding) {
   const std::vector<InputExport> input = {{306ms, std::string("\x0a\x00\xff\r\n\r\"", 7)}};
   const LoadedScenario scenario = Scenario("traces { generated { services: 2 } }");
   const SeedFile file = SeedFileOf(scenario, Violated(), input, "0.1.0");
@@ -112,19 +112,19 @@ TEST_F(SeedFiles, KeepsRequests) {
                    ->scenario.plan.workload.sent.has_value());
 }
 
-TEST_F(SeedFiles, SaysHowToReplayIt) {
+TEST_F(SeedFiles, BeginsWithTheReplayCommand) {
   EXPECT_TRUE(PrintSeedFile(SeedFileOf(Scenario(), Violated(), {}, "0.1.0"))
                   .starts_with("# faultline replay story.seed\nformat: 1\n"));
 }
 
-TEST_F(SeedFiles, NothingIsLeftWhenWritingFails) {
+TEST_F(SeedFiles, AFailedWriteLeavesNoFile) {
   EXPECT_FALSE(SaveSeedFile(Path("missing/a.seed"), Scenario(), Violated(), {}, "0.1.0").ok());
   fs::create_directory(Path("a.seed"));  // a folder cannot be replaced by a file
   EXPECT_FALSE(SaveSeedFile(Path("a.seed"), Scenario(), Violated(), {}, "0.1.0").ok());
   EXPECT_EQ(FileCount(), 1u);
 }
 
-TEST_F(SeedFiles, ReplacesAllOrNothing) {
+TEST_F(SeedFiles, WriteFileReplacesAFileButNotADevice) {
   ASSERT_TRUE(WriteFile(Path("a"), "old").ok());
   ASSERT_TRUE(WriteFile(Path("a"), "new").ok());
   EXPECT_EQ(*ReadFile(Path("a"), 100), "new");
@@ -135,9 +135,9 @@ TEST_F(SeedFiles, ReplacesAllOrNothing) {
 
 harness::Output ErrorOf(const std::string& text) { return harness::Refusal(ParseSeedFile(text, "a.seed")); }
 
-TEST_F(SeedFiles, NewerFormatIsNotAMistakeOfItsWriter) { EXPECT_GOLDEN("seed_file/format", ErrorOf); }
+TEST_F(SeedFiles, ANewerFormatIsReportedInsteadOfItsUnknownFields) { EXPECT_GOLDEN("seed_file/format", ErrorOf); }
 
-TEST_F(SeedFiles, WhatDoesNotFitTogetherIsRefused) {
+TEST_F(SeedFiles, InconsistentFieldsAreRefused) {
   const std::string good = PrintSeedFile(SeedFileOf(Scenario(), Violated(), {}, "0.1.0"));
   ASSERT_EQ(ParseSeedFile(good, "a.seed").status(), absl::OkStatus());
   const auto edited = [&](const std::string& from, const std::string& to) {
@@ -154,7 +154,7 @@ TEST_F(SeedFiles, WhatDoesNotFitTogetherIsRefused) {
                  {"a malformed digest", edited("digest: \"", "digest: \"x")}});
 }
 
-TEST_F(SeedFiles, RequestsThatCannotHaveBeenAreRefused) {
+TEST_F(SeedFiles, ImpossibleRequestsAreRefused) {
   LoadedScenario scenario = Scenario("workload { clients: 3 }");
   const auto parse = [&](std::vector<sim::SentRequest> sent) {
     scenario.plan.workload.sent = std::move(sent);
@@ -169,7 +169,7 @@ TEST_F(SeedFiles, RequestsThatCannotHaveBeenAreRefused) {
                  {"decreasing times", harness::Refusal(parse({{2, 2, 1s, 0, 2}, {1, 1, 999ms, 0, 2}}))}});
 }
 
-TEST_F(SeedFiles, FetchesNothingFromOutside) { EXPECT_GOLDEN("seed_file/external_source", ErrorOf); }
+TEST_F(SeedFiles, MayNotReferToAnotherFile) { EXPECT_GOLDEN("seed_file/external_source", ErrorOf); }
 
 }  // namespace
 }  // namespace scenarios::seed_file_test

@@ -26,7 +26,7 @@ Scenario Drawn(const std::string& base, std::uint64_t seed) { return DrawSwarm(B
 
 const std::string kOpen = "cluster { protocol: \"raft\" } swarm {}";
 
-TEST(Swarm, EverySeedDrawsAScenarioThatIsAsGoodAsAWrittenOne) {
+TEST(Swarm, EverySeedDrawsADistinctScenarioThatPrintsAndParsesBack) {
   const tools::Experiment swarm = tools::Prepare(LoadScenario("swarm").value(), "").value();
   std::set<core::Fingerprint> different;
   for (std::uint64_t seed = 1; seed <= 500; ++seed) {
@@ -42,7 +42,7 @@ TEST(Swarm, EverySeedDrawsAScenarioThatIsAsGoodAsAWrittenOne) {
   EXPECT_EQ(different.size(), 500u);
 }
 
-TEST(Swarm, WhatTheScenarioFixesStaysAsWritten) {
+TEST(Swarm, KeepsTheSettingsThatTheScenarioFixes) {
   const std::string fixed =
       "cluster { protocol: \"raft\" nodes: 3 network { latency: \"2ms\" } disk { sync_latency: \"3ms\" } "
       "clock { drift: \"7ppm\" } config { key: \"heartbeat\" value: \"9ms\" } } "
@@ -67,7 +67,7 @@ TEST(Swarm, WhatTheScenarioFixesStaysAsWritten) {
 // A tenth of the seeds have no faults, a twentieth have all kinds, and a twentieth have one. Two fifths include each
 // kind with probability 1/2. Two fifths have a few kinds, mostly crashes, partitions and pauses. The test uses 2000
 // seeds and allows five standard deviations.
-TEST(Swarm, FaultsTakePartAsOftenAsItSays) {
+TEST(Swarm, FaultKindsAreDrawnWithTheDocumentedFrequencies) {
   const std::set<std::string> usual{"crash", "partition", "pause"};
   std::map<std::string, int> runs;
   std::map<std::size_t, int> sizes;
@@ -94,14 +94,14 @@ TEST(Swarm, FaultsTakePartAsOftenAsItSays) {
   }
 }
 
-TEST(Swarm, AKindThatIsNamedStaysOut) {
+TEST(Swarm, AnExcludedFaultKindIsNeverDrawn) {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     const Scenario drawn = Drawn("cluster { protocol: \"raft\" } swarm { without: \"crash\" }", seed);
     for (const auto& fault : drawn.faults()) EXPECT_NE(fault.kind(), "crash");
   }
 }
 
-TEST(Swarm, KindsThatBreakWhatProtocolsRelyOnStayOut) {
+TEST(Swarm, FaultKindsThatBreakProtocolAssumptionsAreNeverDrawn) {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     const Scenario drawn = Drawn(kOpen, seed);
     for (const auto& fault : drawn.faults()) {
@@ -112,7 +112,7 @@ TEST(Swarm, KindsThatBreakWhatProtocolsRelyOnStayOut) {
 }
 
 // Leaving out one kind must not change the draws of the others.
-TEST(Swarm, OneKindLessLeavesEveryOtherPartAsItWas) {
+TEST(Swarm, ExcludingAFaultKindChangesNoOtherDraw) {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     Scenario with = Drawn(kOpen, seed);
     Scenario without = Drawn("cluster { protocol: \"raft\" } swarm { without: \"pause\" }", seed);
@@ -148,7 +148,7 @@ TEST(Swarm, MagnitudesAreLogUniform) {
   for (int decade = 0; decade < 6; ++decade) EXPECT_NEAR(decades[static_cast<std::size_t>(decade)], 3333, 270);
 }
 
-TEST(Swarm, AMagnitudeOfOneValueIsThatValue) {
+TEST(Swarm, LogUniformHandlesSingleValuesAndTheEndsOfARange) {
   const auto first = [](std::uint64_t) { return std::uint64_t{0}; };
   const auto last = [](std::uint64_t bound) { return bound - 1; };
   for (const std::uint64_t value : {std::uint64_t{1}, std::uint64_t{1000}, std::uint64_t{1} << 60}) {
@@ -159,11 +159,11 @@ TEST(Swarm, AMagnitudeOfOneValueIsThatValue) {
   EXPECT_NEAR(static_cast<double>(sim::LogUniform(1, 1'000'000'000'000, last)), 1e12, 1e8);
 }
 
-// --- the needs of a configuration ---------------------------------------------------
+// --- limits set by a configuration --------------------------------------------------
 
 // A lease allows for 1000 ppm. No monotonic clock may exceed that, counting both natural drift and faults, and none may
 // freeze.
-TEST(Swarm, ClocksAndClientsAreWhatTheConfigurationNeeds) {
+TEST(Swarm, ClocksAndClientsStayWithinTheLimitsOfTheConfiguration) {
   const NeedsOfConfig needs = [](const std::vector<core::Parameter>&) { return core::Needs{1'000, 3, 1}; };
   std::map<std::string, int> seen;
   for (std::uint64_t seed = 1; seed <= 1000; ++seed) {
@@ -190,7 +190,7 @@ TEST(Swarm, ClocksAndClientsAreWhatTheConfigurationNeeds) {
 }
 
 // The scenario's clocks are kept. A configuration that needs better clocks is drawn again.
-TEST(Swarm, AConfigurationThatWantsBetterClocksIsDrawnAnew) {
+TEST(Swarm, AConfigurationThatNeedsBetterClocksIsRedrawn) {
   const DrawConfig draw = [](core::Duration, const SwarmDraw& chance) {
     return std::vector<core::Parameter>{{"reads", chance(2) == 0 ? "lease" : "strong"}};
   };

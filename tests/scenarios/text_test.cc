@@ -79,7 +79,7 @@ class FirstError : public google::protobuf::io::ErrorCollector {
   std::string text;
 };
 
-TEST(Text, AgreesWithProtobufOnSpoiltScenarios) {
+TEST(Text, AgreesWithProtobufOnMutatedScenarios) {
   constexpr std::string_view kWords[] = {
       "{",     "}",  "<",        ">",    "[",        "]",        ",",
       ";",     ":",  "\"",       "'",    "\n",       "#",        "010",
@@ -116,9 +116,9 @@ TEST(Text, AgreesWithProtobufOnSpoiltScenarios) {
 
 TEST(Text, ANulByteDoesNotEndAText) { EXPECT_GOLDEN("text/nul_byte", MistakesIn); }
 
-TEST(Text, AColourCodeIsCalledAControlCharacter) { EXPECT_GOLDEN("text/colour_code", MistakesIn); }
+TEST(Text, AColourCodeIsReportedAsAControlCharacter) { EXPECT_GOLDEN("text/colour_code", MistakesIn); }
 
-TEST(Text, BytesComeBackWhole) {
+TEST(Text, EveryByteValueSurvivesPrintingAndParsing) {
   SeedFile file;
   std::string all;
   for (int byte = 0; byte < 256; ++byte) all += static_cast<char>(byte);
@@ -132,15 +132,15 @@ TEST(Text, BytesComeBackWhole) {
 }
 
 // Protobuf reads 010 as 8.
-TEST(Text, LeadingZerosAreRefusedWithWhatToWrite) {
+TEST(Text, LeadingZerosAreRefusedWithACorrection) {
   EXPECT_GOLDEN("text/leading_zeros", MistakesIn);
   EXPECT_EQ(Read("cluster { nodes: 0x10 }").cluster().nodes(), 16u);
   EXPECT_EQ(Read("cluster { nodes: 0 }").cluster().nodes(), 0u);
 }
 
-TEST(Text, SaysWhatToWriteForWhatPeopleType) { EXPECT_GOLDEN("text/common_mistakes", MistakesIn); }
+TEST(Text, SuggestsCorrectionsForCommonMistakes) { EXPECT_GOLDEN("text/common_mistakes", MistakesIn); }
 
-TEST(Text, OneMistakeIsToldOnce) {
+TEST(Text, OneMistakeGivesOneError) {
   for (const std::string text :
        {"run { duration: 30s }", "cluster { protocol: “raft” nodes: 3 }", "summary: It is new", "cluster { nodes = 5 }",
         "fault { kind: \"crash\" }", "unheard { of { a: [1] } b: 'c' }", "run { duraton: \"3s\" }",
@@ -156,9 +156,9 @@ TEST(Text, NoBreakSpacesAreSpaces) {
   EXPECT_EQ(Read("cluster" + space + "{" + space + "nodes:" + space + "7" + space + space + "}").cluster().nodes(), 7u);
 }
 
-TEST(Text, AWordByItselfTakesNothingWithIt) { EXPECT_GOLDEN("text/stray_word", MistakesIn); }
+TEST(Text, AStrayWordDoesNotAffectTheNextLine) { EXPECT_GOLDEN("text/stray_word", MistakesIn); }
 
-TEST(Text, WhatIsMisspeltIsReadAsItWasMeant) {
+TEST(Text, AMisspeltFieldIsAnErrorButParsesAsTheNearestField) {
   Scenario message;
   Locations where;
   EXPECT_FALSE(ParseText("fault { knd: \"crash\" }", "x.txtpb", message, where).ok());
@@ -167,7 +167,7 @@ TEST(Text, WhatIsMisspeltIsReadAsItWasMeant) {
 }
 
 // Protobuf's parser recurses once for each level of an unknown block.
-TEST(Text, DeepNonsenseIsRefused) {
+TEST(Text, DeepNestingIsRefused) {
   std::string blocks, lists;
   for (int i = 0; i < 300'000; ++i) {
     blocks += "a {";
@@ -176,7 +176,7 @@ TEST(Text, DeepNonsenseIsRefused) {
   EXPECT_GOLDEN("text/deep_nesting", {{"blocks", MistakesIn(blocks)}, {"lists", MistakesIn(lists)}});
 }
 
-TEST(Text, ElementsOfAListSayWhereTheyAre) {
+TEST(Text, EachListElementHasItsOwnPosition) {
   Scenario message;
   Locations where;
   ASSERT_TRUE(ParseText("faults {\n  targets: [\"n1\",\n    \"n2\"]\n}", "x.txtpb", message, where).ok());
@@ -184,7 +184,7 @@ TEST(Text, ElementsOfAListSayWhereTheyAre) {
   EXPECT_EQ(where.Of("faults[0].targets[1]"), "x.txtpb:3:5");
 }
 
-TEST(Together, ProblemsAreInTheOrderOfTheFileAndEachFieldIsToldOfOnce) {
+TEST(Together, ReportsErrorsInFileOrderAndOncePerField) {
   Locations where;
   where.file = "a: b.txtpb";
   const auto status = [](const std::string& text) { return absl::InvalidArgumentError(text); };

@@ -14,7 +14,7 @@ namespace {
 
 enum class Colour : std::uint8_t { kRed, kDarkGreen, kBlue };
 
-TEST(Parameters, AnEnumerationIsOneOfItsWords) {
+TEST(Parameters, AnEnumerationPrintsAndParsesByName) {
   for (const Colour colour : {Colour::kRed, Colour::kDarkGreen, Colour::kBlue}) {
     Colour read{};
     EXPECT_TRUE(ParseInto(Format(colour), read).ok()) << Format(colour);
@@ -24,17 +24,17 @@ TEST(Parameters, AnEnumerationIsOneOfItsWords) {
 }
 
 // A value without a name prints as its number. A user's protocol may have such a default.
-TEST(Parameters, AValueWithoutANameIsItsNumber) {
+TEST(Parameters, AValueWithoutANamePrintsAsItsNumber) {
   // NOLINTNEXTLINE(readability-identifier-naming): enumerators without a k have no name in texts
   enum class Level : std::uint8_t { low = 1, high = 2 };
   EXPECT_EQ(Format(Level::high), "2");
   EXPECT_EQ(Format(static_cast<Colour>(9)), "9");
 }
 
-TEST(Parameters, AnotherWordIsAnsweredWithTheChoices) {
+TEST(Parameters, AnUnknownNameIsRefusedWithTheValidChoices) {
   Colour colour = Colour::kBlue;
   EXPECT_GOLDEN("bind/enumeration", [&](const std::string& word) { return harness::Refusal(ParseInto(word, colour)); });
-  EXPECT_EQ(colour, Colour::kBlue) << "a mistake changes nothing";
+  EXPECT_EQ(colour, Colour::kBlue) << "a failed parse leaves the value unchanged";
 }
 
 // Every kind of read is drawn, the strong kinds most often: an invariant is checked only if the configuration promises

@@ -22,14 +22,14 @@ std::vector<std::string> ConfigOf(const Experiment& experiment) {
 }
 
 // lease_reads configures `reads` and `max_drift`. ZAB has `reads` but no leases, and has no `max_drift`.
-TEST(Casting, AProtocolIsGivenWhatItKnows) {
+TEST(Casting, AProtocolGetsOnlyTheSettingsThatItSupports) {
   EXPECT_THAT(ConfigOf(CastFor("multi_paxos", "lease_reads", {}).value()),
               ElementsAre("reads=lease", "max_drift=20000"));
   EXPECT_THAT(ConfigOf(CastFor("zab", "lease_reads", {}).value()), ElementsAre());
   EXPECT_THAT(ConfigOf(CastFor("raft", "lease_reads", {}).value()), ElementsAre("reads=lease", "max_drift=20000"));
 }
 
-TEST(Casting, WhatIsTypedMustMakeSense) {
+TEST(Casting, AnUnsupportedSettingOnTheCommandLineIsRefused) {
   EXPECT_THAT(ConfigOf(CastFor("zab", "lease_reads", {"cluster.config.reads=sync"}).value()),
               ElementsAre("reads=sync"));
   const auto refused = CastFor("zab", "lease_reads", {"cluster.config.pre_vote=off"});
@@ -40,7 +40,7 @@ std::string WhyNot(const std::string& protocol, const std::string& scenario) {
   return WhyNotPlayedBy(Catalog().find(protocol)->second, scenarios::LoadScenario(scenario, {}).value());
 }
 
-TEST(Casting, SomeScenariosAreNotForAll) {
+TEST(Casting, SaysWhyAProtocolCannotRunAScenario) {
   EXPECT_EQ(WhyNot("ntp", "leader_crash"), "it carries no collectors");
   EXPECT_EQ(WhyNot("gossip", "unlucky_leaders"), "no LeaderElected ever happens in it");
   EXPECT_EQ(WhyNot("zab", "sync_off"), "the scenario expects a violation of other protocols only");
@@ -49,7 +49,7 @@ TEST(Casting, SomeScenariosAreNotForAll) {
 }
 
 // A scenario's expectation applies only to the protocol that the scenario names.
-TEST(Casting, AnExpectationIsOfWhomItNames) {
+TEST(Casting, AnExpectedViolationAppliesOnlyToTheNamedProtocol) {
   EXPECT_EQ(scenarios::LoadScenario("sync_off", {}).value().plan.violates, "acknowledged-is-durable");
   const std::vector<std::string> zab{"cluster.protocol=zab"};
   const sim::Plan other = scenarios::LoadScenario("sync_off", zab).value().plan;
@@ -59,7 +59,7 @@ TEST(Casting, AnExpectationIsOfWhomItNames) {
 
 // --- coverage of drawn parameters ---------------------------------------------------------
 
-TEST(Parameters, NamesWhatWasNeverDrawnAloneOrTogether) {
+TEST(Parameters, CoverageListsValuesAndPairsThatWereNeverDrawn) {
   ParameterCoverage coverage;
   coverage.Add({{"reads", "strong"}, {"voters", "1"}, {"heartbeat", "20ms"}});
   coverage.Add({{"reads", "index"}, {"voters", "none"}});

@@ -63,7 +63,7 @@ TEST_F(Causes, ARunThatIsCutShortStaysInconclusive) {
   }
 }
 
-TEST_F(Causes, ARuleThatTakesNoPartIsNamedWithTheReason) {
+TEST_F(Causes, AnInvariantWithoutChecksIsListedWithTheReason) {
   const Result result = Faultline("run " + Verdict("recorded_only"));
   EXPECT_EQ(result.code, kInconclusive);
   EXPECT_THAT(result.out, HasSubstr("  context-causality            inconclusive  judged 0  it takes no part: no "
@@ -73,7 +73,7 @@ TEST_F(Causes, ARuleThatTakesNoPartIsNamedWithTheReason) {
 }
 
 // The three commands agree on which runs are as expected and which are inconclusive.
-TEST_F(Causes, RunFuzzAndReplayMeanTheSame) {
+TEST_F(Causes, RunFuzzAndReplayAgreeOnTheExitCode) {
   const std::string quiet = Write("quiet.txtpb", "cluster { protocol: \"raft\" nodes: 3 }\nworkload { clients: 3 }\n");
   int expected = kAsExpected;
   for (const std::string more : {"", " --set expect.holds=leader-completeness"}) {
@@ -87,7 +87,7 @@ TEST_F(Causes, RunFuzzAndReplayMeanTheSame) {
 }
 
 // An older seed file may record "inconclusive" for a run whose invariants now report "no occasion".
-TEST_F(Causes, WhatWasInconclusiveIsReproducedByTheSameRun) {
+TEST_F(Causes, ARunRecordedAsInconclusiveReplaysIfItsDigestIsEqual) {
   const std::string quiet = Write("quiet.txtpb", "cluster { protocol: \"raft\" nodes: 3 }\nworkload { clients: 3 }\n");
   const std::string saved = Path("kept.seed");
   ASSERT_EQ(Faultline("run " + quiet + " --save " + saved).code, kAsExpected);
@@ -100,7 +100,7 @@ TEST_F(Causes, WhatWasInconclusiveIsReproducedByTheSameRun) {
   EXPECT_THAT(replayed.out, HasSubstr("holds, digest equal; inconclusive when recorded"));
 }
 
-TEST_F(Causes, ARunGoesOnToTheRuleThatIsNamed) {
+TEST_F(Causes, RunUntilContinuesToAViolationOfTheNamedInvariant) {
   const Result first = Faultline("run " + Verdict("late_syncs"));
   EXPECT_EQ(first.code, kUnexpected);
   EXPECT_THAT(first.out, HasSubstr("VIOLATED  acknowledged-is-durable"));
@@ -120,7 +120,7 @@ TEST_F(Causes, ARunGoesOnToTheRuleThatIsNamed) {
 }
 
 // The node that answered the read never received the write, so the write is not in the read's causal past.
-TEST_F(Causes, AStaleReadIsToldWithTheWriteThatItMissed) {
+TEST_F(Causes, AStaleReadIsExplainedWithTheWriteThatItMissed) {
   const std::string saved = Path("stale.seed");
   ASSERT_EQ(Faultline("run " + Verdict("late_syncs") + " --set run.until=linearizability --save " + saved).code,
             kAsExpected);

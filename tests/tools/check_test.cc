@@ -56,7 +56,7 @@ TEST(Diagram, KeepsTheOrderOfCallsAndReturns) {
             "  process 1    |------------write x 2-------------|\n");
 }
 
-TEST(Diagram, WhatTouchesOverlapsAndWhatNeverReturnedEndsInAnArrow) {
+TEST(Diagram, TouchingOperationsOverlapAndUnansweredOnesEndInAnArrow) {
   const History history = Parsed(R"({"process":7,"f":"write","value":1,"start":10,"end":20})"
                                  "\n"
                                  R"({"process":8,"f":"cas","value":[1,2],"start":20,"end":null})"
@@ -70,7 +70,7 @@ TEST(Diagram, WhatTouchesOverlapsAndWhatNeverReturnedEndsInAnArrow) {
             "                            |--read gave 2--|\n");
 }
 
-TEST(Diagram, ReplicasThatWereLookedAtHaveRowsOfTheirOwn) {
+TEST(Diagram, AuditedReplicasHaveTheirOwnRows) {
   const History history = Parsed(R"({"process":0,"f":"write","key":"x","value":1,"start":10,"end":20})"
                                  "\n"
                                  R"({"f":"audit","replica":2,"key":"x","value":null,"start":90})");
@@ -87,7 +87,7 @@ std::string Columns(const std::string& line) {
   return columns;
 }
 
-TEST(Diagram, FitsAHundredColumnsHoweverLongTheWords) {
+TEST(Diagram, FitsAHundredColumnsEvenWithLongValues) {
   for (const int operations : {1, 3, 6, 9, 12, 40}) {
     std::string text;
     Counterexample all;
@@ -104,14 +104,14 @@ TEST(Diagram, FitsAHundredColumnsHoweverLongTheWords) {
   }
 }
 
-TEST(Diagram, NothingInItDrivesATerminal) {
+TEST(Diagram, ReplacesControlCharacters) {
   const History history =
       Parsed(R"({"process":0,"f":"write","key":"\u001b[2J","value":"\u001b[2J","start":1,"end":2})");
   const std::string text = CounterexampleText(history, {{0}, {}, {"a \x1b[2J sentence"}});
   EXPECT_THAT(text, AllOf(Not(HasSubstr("\x1b")), HasSubstr("a ?[2J sentence")));
 }
 
-TEST(Counterexample, IsSentencesThenLinesThenThePicture) {
+TEST(Counterexample, PrintsTheExplanationThenTheOperationsThenTheDiagram) {
   const History history = *ReadHistory(Shipped("stale_read"));
   EXPECT_EQ(CounterexampleText(history, {{0, 2, 4}, {}, {"The read gave what was overwritten."}}),
             "  The read gave what was overwritten.\n"
@@ -124,7 +124,7 @@ TEST(Counterexample, IsSentencesThenLinesThenThePicture) {
             "  process 1                                    |--read x gave 1--|\n");
 }
 
-TEST(Counterexample, OfThousandsShowsTheFirstAndSaysWhereTheRestIs) {
+TEST(Counterexample, ALongOneIsTruncatedAndPointsToJson) {
   std::string text;
   Counterexample all;
   for (std::uint32_t i = 0; i < 1000; ++i) {
@@ -173,7 +173,7 @@ TEST(Judgement, AsJsonHasStableNamesAndLargeNumbersAsStrings) {
 
 // ---- The command ----
 
-TEST(Check, HoldsIsZero) {
+TEST(Check, AHistoryThatHoldsExitsWithZero) {
   const Result result = Faultline("check " + Shipped("linearizable"));
   EXPECT_EQ(result.code, 0) << result.out;
   EXPECT_THAT(result.out, HasSubstr("linearizable.jsonl  linearizable  holds  judged 7 of 7 operations, 3 processes, "
@@ -181,7 +181,7 @@ TEST(Check, HoldsIsZero) {
   EXPECT_EQ(Faultline("check " + Shipped("linearizable") + " --quiet").out, "");
 }
 
-TEST(Check, AStaleReadIsOneAndNamesTheThreeOperations) {
+TEST(Check, AStaleReadExitsWithOneAndNamesTheThreeOperations) {
   const Result result = Faultline("check " + Shipped("stale_read"));
   EXPECT_EQ(result.code, 1) << result.out;
   EXPECT_THAT(result.out, HasSubstr("stale_read.jsonl  linearizable  violated  judged 6 of 6 operations"));
@@ -204,7 +204,7 @@ TEST(Check, JsonIsOneObject) {
   EXPECT_THAT(result.out, HasSubstr(R"("counterexample":{"operations":[{"line":1,)"));
 }
 
-TEST(Check, EveryShippedHistoryIsWhatItsReadmeSays) {
+TEST(Check, ShippedBadHistoriesViolateTheirModels) {
   const std::vector<std::pair<std::string, std::string>> violated = {
       {"thin_air", "register"},    {"lost_update", "cas-register"},      {"queue_twice", "queue"},
       {"lock_held_twice", "lock"}, {"list_lost_element", "list-append"},
@@ -216,7 +216,7 @@ TEST(Check, EveryShippedHistoryIsWhatItsReadmeSays) {
   }
 }
 
-TEST(Check, AllIsALineForEachConsistencyAndTheWorstDecides) {
+TEST(Check, AllPrintsALinePerLevelAndTheWorstSetsTheExitCode) {
   const Result result = Faultline("check " + Shipped("stale_read") + " --consistency all");
   EXPECT_EQ(result.code, 1) << result.out;
   EXPECT_THAT(result.out, HasSubstr("linearizable         violated"));
@@ -247,7 +247,7 @@ constexpr std::string_view kTwice =
     "{\"process\":0,\"f\":\"write\",\"key\":\"x\",\"value\":1,\"start\":3,\"end\":4}\n"
     "{\"process\":1,\"f\":\"read\",\"key\":\"x\",\"value\":1,\"start\":5,\"end\":6}\n";
 
-TEST_F(CheckFiles, WithoutUniqueValuesSomeConsistenciesAreUnjudged) {
+TEST_F(CheckFiles, SomeLevelsCannotBeCheckedWithoutUniqueValues) {
   const std::string path = Write("twice.jsonl", std::string(kTwice));
   EXPECT_EQ(Faultline("check " + path).code, 0);
   const Result one = Faultline("check " + path + " --consistency ccv");
@@ -287,7 +287,7 @@ std::string OfJepsen(const std::string& name) {
   return std::string(FAULTLINE_SOURCE_DIR) + "/tests/testdata/histories/" + name + ".edn";
 }
 
-TEST(Check, JudgesWhatJepsenWrites) {
+TEST(Check, ChecksAJepsenHistory) {
   const Result result = Faultline("check " + OfJepsen("register"));
   EXPECT_EQ(result.code, 1) << result.out;
   EXPECT_THAT(result.out,
@@ -295,12 +295,12 @@ TEST(Check, JudgesWhatJepsenWrites) {
                     HasSubstr("  line 4   process 1  write 8"), HasSubstr("  line 10  process 2  read gave 4")));
 }
 
-TEST(Check, SaysThatTransactionsAreNotJudged) {
+TEST(Check, RefusesTransactionsAsUnsupported) {
   const Result result = Faultline("check " + OfJepsen("appends") + " --model list-append");
   EXPECT_GOLDEN("check/transactions", {{"appends.edn --model list-append", harness::Exited(3, result)}});
 }
 
-TEST(Check, AStoreMayHoldSomethingBeforeTheFirstOperation) {
+TEST(Check, AStoreMayHaveAnInitialValue) {
   const std::string check = "check " + Shipped("starts_at_zero");
   const Result without = Faultline(check);
   EXPECT_EQ(without.code, 1);
@@ -309,11 +309,11 @@ TEST(Check, AStoreMayHoldSomethingBeforeTheFirstOperation) {
   const Result with = Faultline(check + " --initial 0");
   EXPECT_EQ(with.code, 0) << with.out;
   EXPECT_EQ(Faultline(check + " --initial 0 --consistency all").code, 0);
-  EXPECT_EQ(Faultline(check + " --initial 7").code, 1) << "then 0 was never there";
-  EXPECT_EQ(Faultline(check + " --initial '\"0\"'").code, 1) << "a string is no number";
+  EXPECT_EQ(Faultline(check + " --initial 7").code, 1) << "with initial value 7, no read can return 0";
+  EXPECT_EQ(Faultline(check + " --initial '\"0\"'").code, 1) << "a string does not equal a number";
 }
 
-TEST_F(CheckFiles, AnInitialValueIsOneThatTheModelCanHave) {
+TEST_F(CheckFiles, AnInitialValueMustFitTheModel) {
   const std::string queue = Shipped("queue_twice");
   const Result result = Faultline("check " + queue + " --model queue --initial 0");
   EXPECT_GOLDEN("check/initial_of_queue", {{"--model queue --initial 0", harness::Exited(3, result)}});
@@ -327,7 +327,7 @@ TEST_F(CheckFiles, AnInitialValueIsOneThatTheModelCanHave) {
 }
 
 // As in Porcupine's model of a key-value store, an unwritten key reads as "".
-TEST_F(CheckFiles, AnEmptyStringMayBeWhatIsNotThere) {
+TEST_F(CheckFiles, TheInitialValueMayBeAnEmptyString) {
   const std::string path = Write("get.edn",
                                  "{:process 0, :type :invoke, :f :get, :key \"k\", :value nil}\n"
                                  "{:process 0, :type :ok, :f :get, :key \"k\", :value \"\"}\n"
@@ -346,7 +346,7 @@ TEST_F(CheckFiles, AnEmptyStringMayBeWhatIsNotThere) {
   EXPECT_THAT(Faultline("list models").out, HasSubstr("null at first, or --initial ''"));
 }
 
-TEST_F(CheckFiles, WhatWasRefusedComparedNothing) {
+TEST_F(CheckFiles, ARefusedCasIsIgnoredButAFailedOneIsChecked) {
   const Result failed = Faultline("check " + Shipped("failed_cas") + " --model cas-register");
   EXPECT_EQ(failed.code, 1);
   EXPECT_THAT(failed.out,
@@ -359,7 +359,7 @@ TEST_F(CheckFiles, WhatWasRefusedComparedNothing) {
   EXPECT_THAT(Faultline("check --help").out, HasSubstr("\"ok\":\"refused\" says that it was never tried"));
 }
 
-TEST_F(CheckFiles, AMutexHasNoTokens) {
+TEST_F(CheckFiles, TheMutexModelNeedsNoTokensButTheLockModelDoes) {
   const auto events = [](const std::string& who, const std::string& what) {
     return "{:type :invoke, :f " + what + ", :process " + who + "}\n{:type :ok, :f " + what + ", :process " + who +
            "}\n";
@@ -386,34 +386,34 @@ TEST(Check, CounterexamplesAreSmallWhereValuesRepeat) {
   EXPECT_THAT(result.out, HasSubstr("process 3  read gave null"));
 }
 
-TEST_F(CheckFiles, WhatCannotBeReadIsThreeAndPrintsNothingElse) {
+TEST_F(CheckFiles, AnInvalidFileExitsWithThreeAndPrintsOnlyTheError) {
   const std::string path = Write("bad.jsonl", "{\"process\":0,\"f\":\"read\",\"start\":1,\"end\":2}\n");
   const Result result = Faultline("check " + path + " --format json");
   EXPECT_GOLDEN("check/unreadable", {{"a read without a value", harness::Exited(3, result)}});
   EXPECT_EQ(std::count(result.out.begin(), result.out.end(), '\n'), 1) << result.out;
 }
 
-TEST_F(CheckFiles, AnotherModelsFunctionIsThreeByLine) {
+TEST_F(CheckFiles, AFunctionOfAnotherModelExitsWithThreeAndNamesTheLine) {
   const Result result = Faultline("check " + Shipped("queue_twice") + " --model register");
   EXPECT_EQ(result.code, 3);
   EXPECT_THAT(result.out, StartsWith("error: " + Shipped("queue_twice") + ":1: f: "));
 }
 
-TEST_F(CheckFiles, WhereNothingCanBeJudgedNothingIsPrinted) {
+TEST_F(CheckFiles, PrintsOnlyTheErrorIfNoLevelCanBeChecked) {
   const Result result = Faultline("check " + Shipped("queue_twice") + " --consistency all --format json");
   EXPECT_EQ(result.code, 3);
   EXPECT_THAT(result.out, StartsWith("error: " + Shipped("queue_twice") + ":1: f: "));
   EXPECT_EQ(std::count(result.out.begin(), result.out.end(), '\n'), 1) << result.out;
 }
 
-TEST_F(CheckFiles, ASpentLimitIsInconclusiveAndSaysHowToGoOn) {
+TEST_F(CheckFiles, AnExhaustedStepLimitIsInconclusiveAndSuggestsAHigherOne) {
   const Result result = Faultline("check " + Shipped("lost_update") + " --model cas-register --max-steps 1");
   EXPECT_EQ(result.code, 2) << result.out;
   EXPECT_THAT(result.out, HasSubstr("\nsearch more   faultline check "));
   EXPECT_THAT(result.out, HasSubstr(" --max-steps 10\n"));
 }
 
-TEST_F(CheckFiles, AHistoryOfNothingIsInconclusive) {
+TEST_F(CheckFiles, AHistoryWithoutCompletedOperationsIsInconclusive) {
   const std::string empty = Write("empty.jsonl", "");
   const Result result = Faultline("check " + empty);
   EXPECT_EQ(result.code, 2) << result.out;
@@ -423,7 +423,7 @@ TEST_F(CheckFiles, AHistoryOfNothingIsInconclusive) {
   EXPECT_EQ(Faultline("check " + unknown).code, 2);
 }
 
-TEST_F(CheckFiles, StandardInputIsADash) {
+TEST_F(CheckFiles, ADashReadsStandardInput) {
   const Result result = Faultline("check -", Shipped("linearizable"));
   EXPECT_EQ(result.code, 0) << result.out;
   EXPECT_THAT(result.out, StartsWith("standard input  linearizable  holds"));
@@ -431,7 +431,7 @@ TEST_F(CheckFiles, StandardInputIsADash) {
   EXPECT_GOLDEN("check/standard_input", {{"an empty object", harness::Exited(3, bad)}});
 }
 
-TEST_F(CheckFiles, WhatWasWrittenIsJudgedAlike) {
+TEST_F(CheckFiles, AReprintedHistoryGivesTheSameFindings) {
   const std::string copy = Write("copy.jsonl", PrintHistory(*ReadHistory(Shipped("stale_read"))));
   const Result a = Faultline("check " + Shipped("stale_read"));
   const Result b = Faultline("check " + copy);
@@ -498,7 +498,7 @@ TEST_F(CheckFiles, MutatedHistoriesNeverCrashOrHang) {
 }
 
 // Checks them under every model and consistency level that accepts them.
-TEST_F(CheckFiles, MutatedHistoriesAreJudgedAndExplained) {
+TEST_F(CheckFiles, EveryViolationInAMutatedHistoryHasACounterexample) {
   harness::Mutator mutator(kWords);
   const std::vector<std::string> names = {"linearizable", "stale_read",      "thin_air",         "lost_update",
                                           "queue_twice",  "lock_held_twice", "list_lost_element"};
@@ -526,7 +526,7 @@ TEST_F(CheckFiles, MutatedHistoriesAreJudgedAndExplained) {
   EXPECT_GT(judged, 0);
 }
 
-TEST_F(CheckFiles, MutatedHistoriesNeverStopTheProgram) {
+TEST_F(CheckFiles, MutatedHistoriesNeverCrashTheProgram) {
   harness::Mutator mutator(kWords);
   const std::string original = *scenarios::ReadFile(Shipped("stale_read"), 1 << 20);
   for (int i = 0; i < harness::Mutations(200); ++i) {
@@ -537,7 +537,7 @@ TEST_F(CheckFiles, MutatedHistoriesNeverStopTheProgram) {
 }
 
 // The convergence check also reports the fate of the writes.
-TEST(Check, TellsTheFateOfWrites) {
+TEST(Check, ConvergenceReportsVisibleMissedAndLostWrites) {
   const harness::TemporaryFolder folder;
   const std::string file = folder.Path("h.jsonl");
   ASSERT_TRUE(
@@ -561,7 +561,7 @@ TEST(Check, TellsTheFateOfWrites) {
 }
 
 // The section that `run` adds when an invariant of client histories is violated.
-TEST(ClientsView, IsTheSmallestCounterexampleOfAnInvariantOfHistories) {
+TEST(ClientsView, ShowsACounterexampleOnlyForAViolatedHistoryInvariant) {
   const History history = Parsed(*scenarios::ReadFile(Shipped("stale_read"), 1 << 20));
   EXPECT_THAT(ClientsView("linearizability", history),
               AllOf(StartsWith("as seen by its clients\n"), HasSubstr("read x gave 1"), HasSubstr("process 1")));

@@ -54,7 +54,7 @@ static_assert(std::is_same_v<tools::Standing, tools::ProtocolResult>, "the relea
 
 TEST(Compare, OnlyReadsThroughTheLogAreLinearizableAndAllAreSequential) {
   const Result result = Faultline(kShipped + "--seeds 1..6");
-  EXPECT_EQ(result.code, 0) << "a violated consistency is a result";
+  EXPECT_EQ(result.code, 0) << "a violated consistency level is a result, not a failure";
   EXPECT_THAT(result.out, HasSubstr("  raft  "));
   EXPECT_TRUE(
       Matches(result.out, "  linearizable", " +holds +[0-9 ]+ +violated [1-6] of 6 [0-9 ]+violated [1-6] of 6.*"))
@@ -79,7 +79,7 @@ Result CompareAvailable(const std::string& protocols) {
 
 // Gossip that transfers either all of a node's updates or none preserves causality. A node then only ever receives the
 // complete state that some node once had.
-TEST(Compare, GossipConvergesAndKeepsCausalityIfAsked) {
+TEST(Compare, GossipConvergesAndIsCausalIfItSendsAllUpdatesTogether) {
   const Result result = CompareAvailable("gossip,gossip:rumours=none:max_batch=1000000");
   EXPECT_EQ(result.code, 0);
   EXPECT_TRUE(Matches(result.out, "  sequential ", kNo + kNo)) << result.out;
@@ -117,7 +117,7 @@ TEST(Compare, EachViolationComesWithOperations) {
   EXPECT_THAT(result.out, Not(HasSubstr("raft is not")));
 }
 
-TEST(Compare, ReadsTheoremOffForEachProtocol) {
+TEST(Compare, PrintsTheCapTradeOffOfEachProtocol) {
   const Result result = Faultline(kShipped + "--seeds 1..6 --quiet");
   const std::size_t theorem = result.out.find("CAP trade-off");
   ASSERT_NE(theorem, std::string::npos);
@@ -129,7 +129,7 @@ TEST(Compare, ReadsTheoremOffForEachProtocol) {
       << lines;
 }
 
-TEST(Compare, WhatIsPrintedDoesNotDependOnThreads) {
+TEST(Compare, OutputDoesNotDependOnTheNumberOfThreads) {
   const std::string command = kShipped + "--seeds 1..6 --jobs ";
   for (const std::string format : {" --format text", " --format json"}) {
     EXPECT_EQ(Faultline(command + "1" + format).out, Faultline(command + "3" + format).out);
@@ -150,20 +150,23 @@ TEST(Compare, TheCommandsBelowACounterexampleReproduceIt) {
   const std::string file = judge.substr(6, judge.find(".jsonl") + 6 - 6);
   const std::string first = *scenarios::ReadFile(file, 1 << 24);
   EXPECT_EQ(Faultline(after("keep")).code, 0);
-  EXPECT_EQ(*scenarios::ReadFile(file, 1 << 24), first) << "two protocols get the tape that three got";
+  EXPECT_EQ(*scenarios::ReadFile(file, 1 << 24), first)
+      << "the fault schedule is the same for two protocols as for three";
   const Result judged = Faultline(judge);
   EXPECT_EQ(judged.code, kUnexpected);
   EXPECT_THAT(judged.out, HasSubstr(LineOf(told, "  line "))) << told;
 }
 
-TEST(Compare, BadNamesGiveThreeAndTheNearestWord) { EXPECT_GOLDEN("compare/arguments", harness::RefusedCommand); }
+TEST(Compare, BadNamesExitWithThreeAndASpellingSuggestion) {
+  EXPECT_GOLDEN("compare/arguments", harness::RefusedCommand);
+}
 
 // ---- collectors and swarms ---------------------------------------------------------------------
 
 const std::string kCollectors =
     "compare flagship --protocols raft,raft:heartbeat=20ms:election_timeout=100ms..200ms --seeds 1..4 --progress never";
 
-TEST(Compare, CollectorsAreComparedByTheirSpansAndWhatTheyCost) {
+TEST(Compare, CollectorsAreComparedBySpansAndCosts) {
   const Result result = Faultline(kCollectors);
   EXPECT_EQ(result.code, 0) << result.out;
   EXPECT_TRUE(Matches(result.out, "  patience", " +300.000 ms +200.000 ms")) << result.out;
@@ -189,7 +192,7 @@ TEST(Compare, CollectorsInJsonHaveNoHistories) {
 
 // Half of the seeds have clients, and half have collectors. The second protocol gets the same draws as the first,
 // except for one parameter.
-TEST(Compare, ASwarmIsOneConfigurationForEachSeed) {
+TEST(Compare, ProtocolsShareTheSwarmConfigurationOfEachSeed) {
   const Result result =
       Faultline("compare swarm --protocols raft,raft:max_batch=1 --seeds 1..12 --quiet --progress never");
   EXPECT_LE(result.code, 2) << result.out;
@@ -204,7 +207,7 @@ TEST(Compare, ASwarmIsOneConfigurationForEachSeed) {
 
 // ---- run --history -----------------------------------------------------------------------------
 
-TEST(RunHistory, IsTheSameEachTimeAndCheckJudgesIt) {
+TEST(RunHistory, IsDeterministicAndReadableByCheck) {
   const harness::TemporaryFolder folder;
   const std::string run = "run consistency --seed 2 --set cluster.config.reads=follower --history ";
   const Result result = Faultline(run + folder.Path("a.jsonl"));
@@ -281,7 +284,7 @@ TEST(Compare, FitsATerminal) {
   for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 118u) << line;
 }
 
-TEST(Compare, WithoutNamesItPlaysWhatPromisesTheSame) {
+TEST(Compare, DefaultsToProtocolsWithSimilarGuarantees) {
   const auto heading = [](const std::string& scenario) {
     const Result result = Faultline("compare " + scenario + " --quiet --progress never");
     return result.out.substr(result.out.find("CAP trade-off"));
@@ -296,7 +299,7 @@ TEST(Compare, WithoutNamesItPlaysWhatPromisesTheSame) {
   for (const std::string other : {"raft", "swim", "ntp"}) EXPECT_THAT(available, Not(HasSubstr(other)));
 }
 
-TEST(Compare, ALaterProtocolJoinsByBeingThereOrByBeingNamed) {
+TEST(Compare, ANewlyRegisteredProtocolIsComparedByDefaultAndByName) {
   Join("later", [](const Job&, sim::Report&) {});
   const Outcome named = Compared({"raft", "later:reads=follower:heartbeat=40ms"});
   EXPECT_EQ(named.code, kAsExpected) << named.out;
@@ -309,7 +312,7 @@ TEST(Compare, ALaterProtocolJoinsByBeingThereOrByBeingNamed) {
 
 // The first protocol's run draws the victims. The others get the same victims at the same times, whichever node leads
 // there.
-TEST(Compare, AllGetTheTapeOfTheFirst) {
+TEST(Compare, AllProtocolsGetTheFaultScheduleOfTheFirst) {
   std::vector<core::List<core::NodeId>> victims[2];
   for (const bool second : {false, true}) {
     Join(second ? "second" : "first", [&, second](const Job& job, sim::Report& report) {
@@ -329,7 +332,7 @@ TEST(Compare, AllGetTheTapeOfTheFirst) {
   EXPECT_EQ(victims[0], victims[1]);
 }
 
-TEST(Compare, TwoDigestsOfOneRunGiveFour) {
+TEST(Compare, NondeterminismExitsWithFour) {
   std::uint64_t runs = 0;
   Join("moody", [&](const Job&, sim::Report& report) { report.digest = core::FingerprintOf(++runs); });
   const Outcome outcome = Compared({"raft", "moody"});
@@ -337,7 +340,7 @@ TEST(Compare, TwoDigestsOfOneRunGiveFour) {
   EXPECT_THAT(outcome.out, HasSubstr("not deterministic: moody gave two digests for seed 1"));
 }
 
-TEST(Compare, AViolatedInvariantGivesOneAndIsNamed) {
+TEST(Compare, AViolatedInvariantIsNamedAndExitsWithOne) {
   Join("broken", [](const Job& job, sim::Report& report) {
     if (job.seed != 2) return;
     report.monitors[0].outcome = sim::Outcome::kViolated;
@@ -351,7 +354,7 @@ TEST(Compare, AViolatedInvariantGivesOneAndIsNamed) {
       << outcome.out;
 }
 
-TEST(Compare, ARunThatIsCutShortGivesTwo) {
+TEST(Compare, ARunThatIsCutShortExitsWithTwo) {
   Join("long", [](const Job&, sim::Report& report) { report.cut_short = "budget of 7 events"; });
   EXPECT_EQ(Compared({"raft", "long"}).code, kInconclusive);
 }
@@ -380,7 +383,7 @@ TEST(PartitionsOfARun, SayOnWhichSideANodeIs) {
   EXPECT_EQ(partitions.PlaceOf(core::NodeId{4}, 3s), Place::kMinority);
 }
 
-TEST(PartitionsOfARun, OfTwoAtATimeBothMustLeaveAMajority) {
+TEST(PartitionsOfARun, ANodeMustBeInTheMajorityOfEveryOverlappingPartition) {
   const Partitions partitions({Window(1s, 3s, {3}), Window(2s, 4s, {0})}, 5);
   EXPECT_EQ(partitions.PlaceOf(core::NodeId{3}, 2s), Place::kMinority);
   EXPECT_EQ(partitions.PlaceOf(core::NodeId{0}, 2s), Place::kMinority);
@@ -393,7 +396,7 @@ TEST(PartitionsOfARun, HalfOfAnEvenClusterIsNoMajority) {
   EXPECT_EQ(partitions.PlaceOf(core::NodeId{3}, 1s), Place::kMinority);
 }
 
-TEST(PartitionsOfARun, WithoutTwoSidesAreLeftOut) {
+TEST(PartitionsOfARun, PartitionsWithoutTwoClearSidesAreLeftOut) {
   for (const core::Parameter& odd : {core::Parameter{"shape", "bridge"},
                                      {"shape", "majorities_ring"},
                                      {"shape", "random_edges"},
@@ -431,7 +434,7 @@ sim::Report Measured(std::optional<core::Duration> healed, std::optional<core::D
   return report;
 }
 
-TEST(HealingOfRuns, IsTakenWhereSomethingWasOwed) {
+TEST(HealingOfRuns, IsMeasuredOnlyWhereProgressWasRequired) {
   Measures all;
   all.Add(Measure({}, Measured(2s, 3s, 0), nullptr));
   all.Add(Measure({}, Measured(4s, std::nullopt, 0), nullptr));
@@ -471,13 +474,13 @@ Play Refuted(std::uint64_t seed, std::vector<std::uint32_t> operations) {
   return play;
 }
 
-TEST(ExitCodeOfAComparison, IsInconclusiveWhereNothingWasPlayed) {
+TEST(ExitCodeOfAComparison, IsInconclusiveWithoutRuns) {
   Comparison comparison;
   comparison.standings.emplace_back();
   EXPECT_EQ(ExitCodeOf(comparison), kInconclusive);
 }
 
-TEST(Exhibits, AreTheSmallestOfTheFirstSeedAndPrintedOnce) {
+TEST(Exhibits, KeepTheFirstSmallestCounterexampleAndMergeDuplicates) {
   Comparison comparison;
   comparison.standings.emplace_back();
   comparison.standings[0].Add(Refuted(4, {1, 2, 3, 4}));

@@ -33,7 +33,7 @@ std::int64_t Number(const std::string& json, const std::string& name) {
 }
 
 // The scenarios' comments have the arithmetic.
-TEST(Coordination, ALeaseWithoutAFenceBreaksAtThePauseThatArithmeticGives) {
+TEST(Coordination, ALeaseWithoutFencingBreaksAtThePredictedPause) {
   const std::string margin = " --margin 'faults[0].lasts=1s..3s' --format json";
   const core::Duration theory = 2s - 20ms + 5ms;
   const core::Duration found =
@@ -43,7 +43,7 @@ TEST(Coordination, ALeaseWithoutAFenceBreaksAtThePauseThatArithmeticGives) {
               testing::AllOf(HasSubstr("\"holds\""), Not(HasSubstr("breaks"))));
 }
 
-TEST(Coordination, ALeaseWithoutAFenceBreaksAtTheDriftThatArithmeticGives) {
+TEST(Coordination, ALeaseWithoutFencingBreaksAtThePredictedDrift) {
   const std::string margin = " --margin 'faults[0].params.by=0%..10%' --set workload.clients=6 --format json";
   constexpr std::int64_t kBillion = 1'000'000'000, kTheory = kBillion - kBillion * 975 / 1025;
   const std::int64_t found =
@@ -62,7 +62,7 @@ TEST(Coordination, CollectorsRefuseADeposedLeader) {
   EXPECT_GT(Number(Faultline("run two_leaders --format json").out, "TermRefused"), 0);
 }
 
-TEST(Coordination, ANodeWithOtherRolesThanItsPeersCrashesNothing) {
+TEST(Coordination, NodesThatDisagreeOnRolesDoNotCrashTheProgram) {
   for (const std::string setting : {"replicas=1", "replicas=2", "replicas=6", "consensus=zab"}) {
     const std::string fault =
         " --set faults[0].kind=change_parameter --set faults[0].every=300ms --set faults[0].lasts=100ms --set "
@@ -75,7 +75,7 @@ TEST(Coordination, ANodeWithOtherRolesThanItsPeersCrashesNothing) {
   }
 }
 
-TEST(Coordination, FuzzBreaksTheBadRecipesAndExplainTellsTheFault) {
+TEST(Coordination, FuzzBreaksTheUnsafeLocksAndExplainShowsTheFault) {
   for (const std::string protocol : {"lease_lock", "redlock"}) {
     const harness::TemporaryFolder corpus;
     const harness::Result found =
@@ -87,7 +87,7 @@ TEST(Coordination, FuzzBreaksTheBadRecipesAndExplainTellsTheFault) {
   }
 }
 
-TEST(Coordination, PlainFuzzLeavesTheBadRecipesOut) {
+TEST(Coordination, FuzzSkipsTheUnsafeLocksByDefault) {
   const harness::TemporaryFolder corpus;
   const harness::Result result = Faultline("fuzz --seeds 13..13 --verbose --corpus " + corpus.Path("c"));
   EXPECT_EQ(result.code, 0);
@@ -95,13 +95,13 @@ TEST(Coordination, PlainFuzzLeavesTheBadRecipesOut) {
               testing::AllOf(HasSubstr("fenced_lock"), Not(HasSubstr("redlock")), Not(HasSubstr("lease_lock"))));
 }
 
-TEST(Coordination, ABlockedTransactionIsReportedWithItsTime) {
+TEST(Coordination, ABlockedTransactionIsReportedWithItsDuration) {
   const core::Duration local{Number(Faultline("run coordinator_crash --format json").out, "longest_blocked_ns")};
-  EXPECT_GT(local, 5s) << "as long as the coordinator is down";
+  EXPECT_GT(local, 5s) << "blocked for as long as the coordinator is down";
   EXPECT_LT(local, 5300ms);
   const core::Duration replicated{
       Number(Faultline("run coordinator_crash:replicated --format json").out, "longest_blocked_ns")};
-  EXPECT_LT(replicated, 1500ms) << "an election";
+  EXPECT_LT(replicated, 1500ms) << "blocked for one election only";
   EXPECT_THAT(Faultline("run coordinator_crash").out,
               ContainsRegex("blocked +1 transaction with 2 locks, longest by coordinator n2 for 5\\."));
   EXPECT_THAT(Faultline("run coordinator_crash --set faults=").out, ContainsRegex("blocked +no transaction"));
@@ -118,7 +118,7 @@ TEST(Coordination, CompareShowsALocalDecisionBesideTheReplicatedOnes) {
             3 * Number(json, "longest_blocked_ns"));
 }
 
-TEST(Coordination, TheHistoryOfARunIsJudgedByItsModel) {
+TEST(Coordination, TheHistoryOfARunIsCheckedAgainstItsModel) {
   const harness::TemporaryFolder folder;
   const std::string file = folder.Path("history.jsonl");
   for (const auto& [scenario, model] :
@@ -140,7 +140,7 @@ TEST(Coordination, TheHistoryOfARunIsJudgedByItsModel) {
   EXPECT_EQ(Faultline("check " + file + " --consistency atomicity").code, 3);
 }
 
-TEST(Coordination, ClientsThatGiveUpTooSoonAreNamedAndNoViolation) {
+TEST(Coordination, ATooShortClientTimeoutIsReportedButIsNotAViolation) {
   const harness::Result result = Faultline("run missing_party --set faults= --set workload.timeout=10ms");
   EXPECT_THAT(result.out, HasSubstr("clients give up after 10ms"));
   EXPECT_NE(result.code, 1);

@@ -47,7 +47,7 @@ TEST(Difference, AValueMayHaveAnEqualsSign) {
   EXPECT_GOLDEN("difference/equals_sign", {{"another role at event 3", FirstDifference(Story(), now)}});
 }
 
-TEST(Difference, WhatChangesInOneRunOnlyHasItsOldValueInTheOther) {
+TEST(Difference, AFieldChangedInOnlyOneRunShowsItsOldValueForTheOther) {
   Expected now = Story();
   now.trail.changes.erase(now.trail.changes.begin() + 1);
   Expected shorter = Story();
@@ -67,7 +67,7 @@ TEST(Difference, AnEventMayDifferBeforeAnyStateDoes) {
 }
 
 // Changes beyond the end of the shorter trail prove nothing.
-TEST(Difference, OnlyWhatBothKeptIsCompared) {
+TEST(Difference, ComparesStateOnlyUpToTheEndOfTheShorterTrail) {
   Expected now = Story();
   now.trail.changes.resize(1);
   now.trail.changes_until = 1;
@@ -76,7 +76,7 @@ TEST(Difference, OnlyWhatBothKeptIsCompared) {
                 {{"states until event 1, another digest at event 4", FirstDifference(Story(), now)}});
 }
 
-TEST(Difference, WithoutATrailItIsBetweenTwoRungs) {
+TEST(Difference, WithoutATrailIsLocatedBetweenTwoCheckpoints) {
   Expected now = Story();
   now.trail = {};
   now.ladder[1].digest = "c";
@@ -88,7 +88,7 @@ TEST(Difference, WithoutATrailItIsBetweenTwoRungs) {
                                            {"the new run ends after event 3", FirstDifference(Story(), shorter)}});
 }
 
-TEST(Difference, ForeignLinesAreNoReasonToFail) {
+TEST(Difference, ToleratesMalformedTrailLines) {
   for (const char* line : {"", "x", "2", "2 ", "2 =", "=", "2 1s=", "2 1s n1=", "99999999999999999999 1s n1 a=b"}) {
     Expected now = Story();
     now.trail.changes[1] = line;

@@ -57,7 +57,7 @@ class Doctor : public testing::Test {
   const harness::TemporaryFolder folder_;
 };
 
-TEST_F(Doctor, SaysWhatThisProgramIs) {
+TEST_F(Doctor, PrintsBuildAndMachineInformation) {
   options_.determinism = "";
   const Result result = Examine();
   EXPECT_EQ(result.code, kAsExpected);
@@ -66,7 +66,7 @@ TEST_F(Doctor, SaysWhatThisProgramIs) {
     EXPECT_THAT(result.out, HasSubstr(fact));
 }
 
-TEST_F(Doctor, FindsNothingWhereNothingIs) {
+TEST_F(Doctor, PassesADeterministicProgram) {
   options_.seeds = SeedRange{1, 3};
   const Result result = Examine();
   EXPECT_EQ(result.code, kAsExpected) << result.errors;
@@ -75,7 +75,7 @@ TEST_F(Doctor, FindsNothingWhereNothingIs) {
   EXPECT_THAT(result.out, HasSubstr("  deterministic\n"));
 }
 
-TEST_F(Doctor, EachWayReallyChangesTheSurroundings) {
+TEST_F(Doctor, EachPerturbationChangesTheEnvironment) {
   Bewitch(R"(echo "$(cat /proc/self/personality) ${MALLOC_PERTURB_-}/${MALLOC_ARENA_MAX-} ${TZ-} $(env | wc -l) \
 ${PADDING+crowded} ${GLIBC_TUNABLES-} $PWD" >&2; echo '{"seed":"1","digest":"0"}'; exit 0)");
   const Result result = Examine();
@@ -89,7 +89,7 @@ ${PADDING+crowded} ${GLIBC_TUNABLES-} $PWD" >&2; echo '{"seed":"1","digest":"0"}
 }
 
 // With another locale and time zone, the wrapper changes the network's latency.
-TEST_F(Doctor, NamesWhatDiffersAndWhere) {
+TEST_F(Doctor, NamesThePerturbationAndTheFirstDifferingEvent) {
   Bewitch("if [ \"${TZ-}\" = Pacific/Kiritimati ]; then set -- \"$@\" --set cluster.network.latency=7ms; fi");
   const Result result = Examine();
   EXPECT_EQ(result.code, kNotDeterministic);
@@ -98,14 +98,14 @@ TEST_F(Doctor, NamesWhatDiffersAndWhere) {
   EXPECT_THAT(result.out, HasSubstr("NOT DETERMINISTIC: locale and time zone\n"));
 }
 
-TEST_F(Doctor, AChildThatDiesInOneWayDiffers) {
+TEST_F(Doctor, AChildKilledUnderOnePerturbationCountsAsNondeterminism) {
   Bewitch("if [ \"${PADDING+x}\" ]; then kill -9 $$; fi");
   const Result result = Examine();
   EXPECT_EQ(result.code, kNotDeterministic);
   EXPECT_THAT(result.errors, HasSubstr("plain, and crowded environment\n  exit status 0 and 137\n"));
 }
 
-TEST_F(Doctor, AgreementOnNothingIsNoAgreement) {
+TEST_F(Doctor, FailsIfTheChildrenPrintNoResults) {
   Bewitch("exit 0");
   EXPECT_EQ(Examine().code, kInternalError);
   Bewitch("exit 3");

@@ -1,4 +1,4 @@
-// explain: it shows the events that really happened, in order, and the odds rise to certainty.
+// explain: it shows the events that really happened, in order, and the odds rise towards the violation.
 #include "tools/experiments/explanation.h"
 
 #include <string>
@@ -27,7 +27,7 @@ absl::StatusOr<Explanation> Explained(const SeedFile& file, const ExplainHow& ho
   return Explain(*Prepare(seed), seed.seed, how);
 }
 
-TEST(Explain, TellsWhatIsBehindTheViolationInOrder) {
+TEST(Explain, ShowsTheCausalPastOfTheViolationInOrder) {
   const auto told = Explained(SmallCause(), {.runs = 0});
   ASSERT_TRUE(told.ok()) << told.status().message();
   ASSERT_FALSE(told->steps.empty());
@@ -51,7 +51,7 @@ TEST(Explain, TellsWhatIsBehindTheViolationInOrder) {
   EXPECT_EQ(told->beliefs.at("n0").at("term"), "t2");
 }
 
-TEST(Explain, LeavesOutFromTheBeginningButNoFault) {
+TEST(Explain, TruncationDropsTheEarliestEventsButKeepsFaults) {
   const auto told = Explained(SmallCause(), {.runs = 0});
   const std::string text = ExplanationText(*told, 1, {});
   EXPECT_THAT(text, HasSubstr("fault crash begins [n0]"));
@@ -59,7 +59,7 @@ TEST(Explain, LeavesOutFromTheBeginningButNoFault) {
   EXPECT_THAT(text, HasSubstr("--verbose shows all"));
 }
 
-TEST(Explain, TheOddsEndInCertainty) {
+TEST(Explain, TheOddsRiseTowardsTheViolationAndDoNotDependOnThreads) {
   const auto told = Explained(SmallCause(), {.runs = 40, .jobs = 2});
   ASSERT_TRUE(told.ok());
   ASSERT_GE(told->odds.size(), 3u);
@@ -74,7 +74,7 @@ TEST(Explain, TheOddsEndInCertainty) {
 
 // Two nodes were elected. The violation's causal past includes the events of both, although neither heard from the
 // other.
-TEST(Explain, TellsOfEachNodeThatTheRuleNames) {
+TEST(Explain, IncludesEveryNodeThatTheViolationNames) {
   Protocol protocol;
   protocol.name = "made-up";
   protocol.run = [](const Job&) -> absl::StatusOr<sim::Report> {
@@ -94,7 +94,7 @@ TEST(Explain, TellsOfEachNodeThatTheRuleNames) {
   EXPECT_EQ(told->steps.back().event, 3u);
 }
 
-TEST(Explain, AsACommand) {
+TEST(Explain, TheCommandPrintsTextOrJsonAndSetsTheExitCode) {
   const harness::TemporaryFolder folder;
   const std::string path = folder.Path("small.seed");
   ASSERT_TRUE(scenarios::SaveSeedFile(path, SmallCause()).ok());

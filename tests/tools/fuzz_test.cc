@@ -64,7 +64,7 @@ class Campaigns : public testing::Test {
 };
 
 // Nodes of volatile_votes forget their terms too. Under `fuzz all` that counts as a known gap.
-TEST_F(Campaigns, AllScenariosTellWhatIsKnown) {
+TEST_F(Campaigns, FuzzAllCountsKnownGapsWithoutFailing) {
   const std::string only = " --protocol raft --seeds 9..9 --keep-going --progress never --corpus ";
   const harness::Result result = Faultline("fuzz all" + only + Path("all"));
   EXPECT_EQ(result.code, kAsExpected) << result.out;
@@ -72,7 +72,7 @@ TEST_F(Campaigns, AllScenariosTellWhatIsKnown) {
   EXPECT_EQ(Faultline("fuzz volatile_votes" + only + Path("one")).code, kUnexpected);
 }
 
-TEST_F(Campaigns, KeepWhatTheyFind) {
+TEST_F(Campaigns, SaveEachViolationWithSeedFilesAndAnExplanation) {
   const harness::Result result = Fuzz("found");
   EXPECT_EQ(result.code, kUnexpected) << result.out;
   EXPECT_THAT(result.out, HasSubstr("VIOLATED  epoch-monotone  volatile_votes raft, seed 9"));
@@ -96,12 +96,12 @@ TEST_F(Campaigns, KeepWhatTheyFind) {
   EXPECT_EQ(Faultline("replay --expect violated " + Path("found/violations")).code, kAsExpected);
 }
 
-TEST_F(Campaigns, ThreadsChangeNothing) {
+TEST_F(Campaigns, CorpusDoesNotDependOnTheNumberOfThreads) {
   EXPECT_EQ(Fuzz("three", "--jobs 3").code, kUnexpected);
   EXPECT_EQ(Contents(Path("three")), Whole());
 }
 
-TEST_F(Campaigns, AreTheSameInShards) {
+TEST_F(Campaigns, MergedShardsEqualTheUnshardedCampaign) {
   for (const char* shard : {"0", "1", "2"}) {
     EXPECT_LE(Fuzz(shard, "--shard " + std::string(shard) + "/3").code, kUnexpected);
   }
@@ -115,7 +115,7 @@ TEST_F(Campaigns, AreTheSameInShards) {
   EXPECT_EQ(Contents(Path("all")), Whole());
 }
 
-TEST_F(Campaigns, WhatIsMissingIsSaid) {
+TEST_F(Campaigns, MergeReportsMissingShardsAndRefusesBadFolders) {
   EXPECT_LE(Fuzz("0", "--shard 0/3").code, kUnexpected);
   const harness::Result one = Faultline("merge " + Path("all") + " " + Path("0"));
   EXPECT_THAT(one.out, HasSubstr("shards        0/3  done up to run 60"));
@@ -151,7 +151,7 @@ TEST_F(Campaigns, LoseNothingToAKill) {
   EXPECT_EQ(Contents(Path("killed")), Whole());
 }
 
-TEST_F(Campaigns, GoOnWhereTheyWere) {
+TEST_F(Campaigns, ResumeAfterTheLastFinishedRun) {
   EXPECT_LE(Faultline("fuzz volatile_votes sync_off --runs 10 --keep-going --shrink-events 50000 --progress never "
                       "--corpus " +
                       Path("later"))
@@ -166,7 +166,7 @@ TEST_F(Campaigns, GoOnWhereTheyWere) {
 }
 
 // Results of an older build are not reused. They would report a fixed bug forever, and could hide a new one.
-TEST_F(Campaigns, BeginAnewWithAnotherBuild) {
+TEST_F(Campaigns, StartOverWithADifferentBuild) {
   const std::string program = Path("program"), said = Path("said");
   fs::copy_file(FAULTLINE_PROGRAM, program);
   const auto run = [&] {
@@ -182,7 +182,7 @@ TEST_F(Campaigns, BeginAnewWithAnotherBuild) {
   EXPECT_THAT(run(), HasSubstr("resuming after 20 runs"));
 }
 
-TEST_F(Campaigns, SayWhenWhatWasExpectedDidNotCome) {
+TEST_F(Campaigns, ReportAMissingExpectedViolation) {
   const std::string shape = "fuzz leader_crash --runs 2 --progress never --corpus " + Path("missed");
   const harness::Result missed = Faultline(shape + " --set expect.violates=vote-once");
   EXPECT_EQ(missed.code, kUnexpected) << missed.out;
@@ -191,7 +191,7 @@ TEST_F(Campaigns, SayWhenWhatWasExpectedDidNotCome) {
   EXPECT_EQ(cut.code, kInconclusive) << cut.out;
 }
 
-TEST_F(Campaigns, TwoAtOnceInOneCorpusDoNoHarm) {
+TEST_F(Campaigns, TwoConcurrentCampaignsDoNotCorruptACorpus) {
   const std::string command = FAULTLINE_PROGRAM " " + std::string(kCampaign) + "--corpus " + Path("shared");
   const std::string both = command + " >/dev/null 2>&1 & " + command + " >/dev/null 2>&1; wait";
   EXPECT_NE(std::system(both.c_str()), -1);
@@ -200,7 +200,7 @@ TEST_F(Campaigns, TwoAtOnceInOneCorpusDoNoHarm) {
 }
 
 // A limit on file size makes writes fail as a full disk would.
-TEST_F(Campaigns, AFullDiskIsSaidAndHurtsNothing) {
+TEST_F(Campaigns, AFullDiskIsReportedAndLeavesTheCorpusUsable) {
   const std::string command = "trap '' XFSZ; ulimit -f 20; " FAULTLINE_PROGRAM " " + std::string(kCampaign) +
                               "--corpus " + Path("full") + " > " + Path("out") + " 2>&1";
   const int status = std::system(("bash -c \"" + command + "\"").c_str());
@@ -212,7 +212,7 @@ TEST_F(Campaigns, AFullDiskIsSaidAndHurtsNothing) {
   EXPECT_EQ(Contents(Path("full")), Whole());
 }
 
-TEST_F(Campaigns, WhatIsNoFolderIsRefused) {
+TEST_F(Campaigns, ACorpusPathThatIsAFileIsRefused) {
   ASSERT_TRUE(scenarios::WriteFile(Path("file"), "x").ok());
   EXPECT_GOLDEN("fuzz/corpus", {{"--corpus names a file", harness::Exited(kCouldNotRun, Fuzz("file"))}});
 }
@@ -226,7 +226,7 @@ TEST_F(Campaigns, DamagedResultsAreRefused) {
   EXPECT_THAT(result.out, HasSubstr(".results:1"));
 }
 
-TEST_F(Campaigns, AreReadAsWindowsSavesThem) {
+TEST_F(Campaigns, ReadResultFilesSavedOnWindows) {
   Whole();
   const harness::Result told = Faultline("merge " + Path("whole"));
   std::vector<fs::path> results;
@@ -244,7 +244,7 @@ TEST_F(Campaigns, AreReadAsWindowsSavesThem) {
   EXPECT_EQ(Contents(Path("joined")), Whole());
 }
 
-TEST_F(Campaigns, EndWhenToldTo) {
+TEST_F(Campaigns, StopAtTheFirstViolationOrTheTimeLimitAndRefuseBadLimits) {
   const harness::Result first = Faultline(
       "fuzz volatile_votes --runs 200 --shrink-events 50000 --progress never "
       "--corpus " +
@@ -259,7 +259,7 @@ TEST_F(Campaigns, EndWhenToldTo) {
 }
 
 // The command that resumes a campaign must include every option that identifies the campaign.
-TEST(FuzzCommandLine, GoesOnWithTheSameCampaign) {
+TEST(FuzzCommandLine, IncludesEveryOptionNeededToResume) {
   FuzzOptions options;
   options.runs = 10;
   EXPECT_EQ(CommandLine(options), "faultline fuzz --runs 10 --corpus found");
@@ -275,7 +275,7 @@ TEST(FuzzCommandLine, GoesOnWithTheSameCampaign) {
             "--recheck 12.5% --shrink-events 9");
 }
 
-TEST(FuzzPlanTest, EveryRunIsOfOneShard) {
+TEST(FuzzPlanTest, AShardResumesAtItsOwnNextRun) {
   Share share{2, 3, 0};
   EXPECT_EQ(share.First(), 2u);
   share.next = 3;
@@ -316,7 +316,7 @@ TEST(Fuzz, BeginsNoRunWhenTimeIsUp) {
 }
 
 // A fake protocol whose repeated runs give different digests.
-TEST(Fuzz, ARunThatIsNotItselfIsDataLoss) {
+TEST(Fuzz, ARepeatedRunWithADifferentDigestGivesADataLossError) {
   Protocol protocol;
   protocol.name = "made-up";
   std::atomic<std::uint64_t> calls = 0;
@@ -370,7 +370,7 @@ TEST(FuzzResultsTest, JoinInAnyOrder) {
   EXPECT_EQ(PrintFuzzResults(*ParseFuzzResults(PrintFuzzResults(a), "x")), PrintFuzzResults(a));
 }
 
-TEST(FuzzResultsTest, WhatDoesNotBelongTogetherDoesNotJoin) {
+TEST(FuzzResultsTest, IncompatibleResultsDoNotJoin) {
   EXPECT_FALSE(Join(Part(0, 3), Part(0, 3)).ok());
   EXPECT_FALSE(Join(Part(0, 3), Part(1, 4)).ok());
   FuzzResults other = Part(1, 3);
@@ -384,7 +384,7 @@ TEST(FuzzResultsTest, WhatDoesNotBelongTogetherDoesNotJoin) {
   EXPECT_FALSE(Join(Part(0, 3), other).ok());
 }
 
-TEST(FuzzResultsTest, CountWhatWasMetOnce) {
+TEST(FuzzResultsTest, CountCoverageCellsThatWereHitOnce) {
   FuzzResults results;
   results.runs = 50;
   results.cells = {{"a", 1}, {"b", 7}, {"c", 1}};

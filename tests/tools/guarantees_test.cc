@@ -43,7 +43,7 @@ std::string Judged(std::string_view model_name, std::initializer_list<Line> line
   return judgement.judged > 0 ? "holds" : "nothing judged";
 }
 
-TEST(Guarantees, AHolderMustNotReturnAfterAnother) {
+TEST(Guarantees, AHolderMustNotAccessAgainAfterAnotherHolder) {
   EXPECT_THAT(Judged("resource", {{0, "access", "1", 1, 2}, {1, "access", "2", 3, 4}, {0, "access", "1", 5, 6}}),
               HasSubstr("came between two accesses of the holder 1"));
   EXPECT_EQ(Judged("resource", {{0, "access", "1", 1, 2}, {1, "access", "2", 3, 4}, {0, "access", "1", 5, 6, "false"}}),
@@ -102,7 +102,8 @@ TEST(Guarantees, ASagaCompletesOrIsCompensatedInReverse) {
   const Line undone{0, "finish", "0", 20, 21}, done{0, "finish", "2", 20, 21};
   EXPECT_EQ(Judged("saga", {t0, t1, done}), "holds");
   EXPECT_EQ(Judged("saga", {t0, t1, c1, c0, undone}), "holds");
-  EXPECT_EQ(Judged("saga", {t0, {0, "step", "1", 3, 4, "null"}, c0, undone}), "holds") << "it may not have happened";
+  EXPECT_EQ(Judged("saga", {t0, {0, "step", "1", 3, 4, "null"}, c0, undone}), "holds")
+      << "a step with an unknown outcome needs no compensation";
   EXPECT_THAT(Judged("saga", {t0, t1, c0, undone}), HasSubstr("was not compensated"));
   EXPECT_THAT(Judged("saga", {t0, t1, c1, done}), HasSubstr("has undone a step"));
   EXPECT_THAT(Judged("saga", {t0, done}), HasSubstr("lacks step 1"));
@@ -112,7 +113,7 @@ TEST(Guarantees, ASagaCompletesOrIsCompensatedInReverse) {
   EXPECT_THAT(Judged("saga", {undone, {0, "step", "0", 30, 31}}), HasSubstr("came after"));
 }
 
-TEST(Guarantees, NoPartyPassesBeforeAllHaveCome) {
+TEST(Guarantees, NoPartyPassesABarrierBeforeAllHaveArrived) {
   const Line first{0, "await", "2", 1, 5};
   EXPECT_EQ(Judged("barrier", {first, {1, "await", "2", 5, 6}}), "holds");
   EXPECT_EQ(Judged("barrier", {first, {1, "await", "2", 2, 3, "null"}}), "holds");
@@ -121,7 +122,7 @@ TEST(Guarantees, NoPartyPassesBeforeAllHaveCome) {
   EXPECT_THAT(Judged("barrier", {first, {0, "await", "2", 2, 6}}), HasSubstr("only 1 had arrived"));
 }
 
-TEST(Guarantees, AValueThatMeansNothingIsRefused) {
+TEST(Guarantees, AValueThatDoesNotFitTheModelIsRefused) {
   const auto refused = [](std::string_view model_name, const Line& line) {
     const Model& model = *FindModel(model_name);
     const History history = tools::ParseHistory(JsonOf(line), "test").value();

@@ -62,7 +62,7 @@ std::string Replaced(std::string text, std::string_view from, std::string_view t
 
 TEST(HistoryEvents, ACallAndItsOutcomeAreAnOperation) { EXPECT_EQ(Read(kEvents), kOperations); }
 
-TEST(HistoryEvents, AVectorMayStandAroundThemAndATagBeforeThem) {
+TEST(HistoryEvents, MayBeWrappedInAVectorOrTagged) {
   const std::string events(kEvents);
   EXPECT_EQ(Read("[" + events + "]\n"), kOperations);
   EXPECT_EQ(Read("(" + Replaced(events, "\n", " ") + ")"), kOperations);
@@ -70,7 +70,7 @@ TEST(HistoryEvents, AVectorMayStandAroundThemAndATagBeforeThem) {
   EXPECT_EQ(Read("; of Tuesday\n\n" + Replaced(events, ", ", ",\n ")), kOperations);
 }
 
-TEST(HistoryEvents, JsonSaysTheSameInStrings) {
+TEST(HistoryEvents, JsonReadsTheSameAsEdn) {
   const std::string events =
       R"({"type":"invoke","f":"write","value":4,"process":0,"time":10,"index":0},)"
       R"({"type":"info","f":"start","value":{"a":["b","}"]},"process":"nemesis","time":11,"index":1},)"
@@ -89,7 +89,7 @@ TEST(HistoryEvents, JsonSaysTheSameInStrings) {
 }
 
 // jepsen.independent: a later read or cas reveals that the earlier pairs were [key value].
-TEST(HistoryEvents, KeysStandInTheValues) {
+TEST(HistoryEvents, KeysAreExtractedFromKeyValuePairs) {
   EXPECT_EQ(Read("{:type :invoke, :f :write, :value [x 3], :process 0}\n"
                  "{:type :ok, :f :write, :value [x 3], :process 0}\n"
                  "{:type :invoke, :f :write, :value [7 [1 [2]]], :process 0}\n"
@@ -104,7 +104,7 @@ TEST(HistoryEvents, KeysStandInTheValues) {
             "1: write 7 [1,\"[2]\"], outcome unknown 6..\n");
 }
 
-TEST(HistoryEvents, APairIsAValueWhereReadsAskWithoutAKey) {
+TEST(HistoryEvents, APairIsAPlainValueIfReadsHaveNoKey) {
   EXPECT_EQ(Read("{:type :invoke, :f :add, :value [1 2], :process 0}\n"
                  "{:type :invoke, :f :read, :value nil, :process 1}\n"
                  "{:type :ok, :f :read, :value #{[1 2]}, :process 1}\n"),
@@ -152,7 +152,7 @@ TEST(HistoryEvents, AreReadAsJepsenPrintsThem) {
   EXPECT_GOLDEN("history_events/printed", [](const std::string& text) { return Refused(text); });
 }
 
-TEST(HistoryEvents, LocksWithoutTokensSayNothing) {
+TEST(HistoryEvents, LockOperationsWithoutTokensHaveNullValues) {
   EXPECT_EQ(Read(R"([{"type":"invoke","f":"acquire","process":1},{"type":"ok","f":"acquire","process":1},)"
                  R"({"type":"invoke","f":"release","process":1},{"type":"ok","f":"release","process":1}])"),
             "1: acquire gave null 0..1\n"
@@ -160,7 +160,7 @@ TEST(HistoryEvents, LocksWithoutTokensSayNothing) {
 }
 
 // The concatenated logs of two clients. In line order, the read would come after the write.
-TEST(HistoryEvents, WithoutAnIndexTimeIsTheOrder) {
+TEST(HistoryEvents, AreOrderedByTimeWithoutAnIndex) {
   constexpr std::string_view kLogs =
       "{:process 0, :type :invoke, :f :write, :value 1, :time 50}\n"
       "{:process 0, :type :ok, :f :write, :value 1, :time 60}\n"
@@ -171,12 +171,12 @@ TEST(HistoryEvents, WithoutAnIndexTimeIsTheOrder) {
                 {{"an outcome before its call", Refused(Replaced(std::string(kLogs), ":time 20", ":time 5"))}});
 }
 
-TEST(HistoryEvents, AreRefusedByFieldWithWhatWasWanted) {
+TEST(HistoryEvents, ErrorsNameTheFieldAndTheExpectedValue) {
   EXPECT_GOLDEN("history_events/fields", [](const std::string& text) { return Refused(text); });
 }
 
 // In a one-line file, an operation's ordinal replaces its line number.
-TEST(HistoryEvents, InOneLineTheyAreCounted) {
+TEST(HistoryEvents, OrdinalsReplaceLineNumbersInAOneLineFile) {
   const History history = *ParseHistory(
       R"([{"process":5,"type":"invoke","f":"write","value":1},{"process":6,"type":"invoke","f":"write","value":2}])",
       "h");
@@ -203,7 +203,7 @@ std::string Utf16(std::string_view text) {
   return wide;
 }
 
-TEST(HistoryFile, IsReadHoweverItWasSaved) {
+TEST(HistoryFile, IsReadInAnyEncodingAndLayout) {
   const std::string lines(kLines);
   EXPECT_EQ(Read(lines), kSaved);
   EXPECT_EQ(Read("\xEF\xBB\xBF" + lines), kSaved);
@@ -217,25 +217,25 @@ TEST(HistoryFile, IsReadHoweverItWasSaved) {
   EXPECT_EQ(Read(Replaced(Replaced(lines, ":1", ":\"1\""), ":3", ":\"3\"")), kSaved);
 }
 
-TEST(HistoryFile, OfAnArrayEveryOperationIsNamedWhereItStands) {
+TEST(HistoryFile, ErrorsInAnArrayGiveTheirPosition) {
   EXPECT_GOLDEN("history_events/array", [](const std::string& text) { return Refused(text); });
 }
 
 // A missing bracket is reported on the line where it belongs, not at the end of the file.
-TEST(HistoryFile, ALineThatBeginsAnOperationEndsTheOneBefore) {
+TEST(HistoryFile, AnUnclosedOperationIsReportedOnItsOwnLine) {
   EXPECT_THAT(Read("{\"process\":0,\"f\":\"read\"\n" + std::string(kLines)), StartsWith("h:1"));
   EXPECT_GOLDEN("history_events/open_string", {{"a truncated line before two valid lines",
                                                 Refused("{\"process\":0,\"f\":\"re\n" + std::string(kLines))}});
 }
 
-TEST(HistoryFile, WhatWasRefusedDidNotHappen) {
+TEST(HistoryFile, DistinguishesARefusedOperationFromAFailedOne) {
   constexpr std::string_view kCas = R"({"process":0,"f":"cas","value":[1,2],"start":1,"end":2,"ok":)";
   EXPECT_EQ(Read(std::string(kCas) + "\"refused\"}"), "0: cas from 1 to 2 did not happen 1..2\n");
   EXPECT_EQ(Read(std::string(kCas) + "false}"), "0: cas from 1 to 2 failed 1..2\n");
   EXPECT_GOLDEN("history_events/ok", [](const std::string& text) { return Refused(text); });
 }
 
-TEST(HistoryFile, BeginsWithWhatOneSays) {
+TEST(HistoryFile, AGivenInitialValueTakesThePlaceOfNull) {
   const History history =
       *ParseHistory(R"({"process":0,"f":"cas","value":[null,0],"start":1,"end":2})", "h", {}, std::int64_t{0});
   EXPECT_EQ(history.operations.at(0).argument, consistency::kNull);
@@ -243,7 +243,7 @@ TEST(HistoryFile, BeginsWithWhatOneSays) {
   EXPECT_NE(history.operations[0].expected, consistency::kNull);
 }
 
-TEST(HistoryEvents, AreAsBoundedAsOurs) {
+TEST(HistoryEvents, HaveTheSameSizeLimitsAsTheNativeFormat) {
   EXPECT_GOLDEN("history_events/limits", {{"operations", Refused(kEvents, {.operations = 2})},
                                           {"values", Refused(kEvents, {.values = 2})},
                                           {"bytes of a line", Refused(kEvents, {.line_bytes = 50})}});

@@ -44,7 +44,7 @@ std::string ValueText(const History& history, ValueId value) { return history.va
 
 // ---- Valid files ----
 
-TEST(HistoryFile, SaysWhoDidWhatWhenAndWithWhichReplica) {
+TEST(HistoryFile, ReadsEveryFieldOfAnOperation) {
   const History history =
       Parsed(R"({"process":3,"f":"write","key":"x","value":7,"start":10,"end":20,"ok":true,"replica":2,)"
              R"("version":"18446744073709551615","start_ns":1000,"end_ns":2000})");
@@ -77,7 +77,7 @@ TEST(HistoryFile, EveryFunctionIsKnownByItsNames) {
   }
 }
 
-TEST(HistoryFile, ACasHasTwoValuesAndTheListOfThemIsNone) {
+TEST(HistoryFile, ACasStoresItsTwoValuesButNotTheirList) {
   const History history = Parsed(R"({"process":0,"f":"cas","value":[null,"b"],"start":1,"end":2,"ok":false})");
   const Operation& o = history.operations.at(0);
   EXPECT_EQ(o.outcome, Outcome::kFailed);
@@ -86,7 +86,7 @@ TEST(HistoryFile, ACasHasTwoValuesAndTheListOfThemIsNone) {
   EXPECT_EQ(history.values.size(), 2u);
 }
 
-TEST(HistoryFile, WhatIsUnknownReturnsNeverWhateverEndSays) {
+TEST(HistoryFile, AnUnknownOutcomeHasNoReturnTimeEvenWithAnEnd) {
   const std::vector<std::string> ends = {R"("end":null,"ok":null)", R"("end":20,"ok":null)", R"("end":null)",
                                          R"("ok":null)", R"("end":20,"ok":null,"end_ns":7)"};
   for (const std::string& end : ends) {
@@ -102,7 +102,7 @@ TEST(HistoryFile, AnEndWithoutOkIsASuccess) {
   EXPECT_EQ(Parsed(R"({"process":0,"f":"read","value":1,"start":1,"end":2})").operations.at(0).outcome, Outcome::kOk);
 }
 
-TEST(HistoryFile, OnlyAnAnswerThatCameIsOne) {
+TEST(HistoryFile, FailedAndUnansweredReadsHaveNoResult) {
   const History history = Parsed(R"({"process":0,"f":"read","value":5,"start":1,"end":2,"ok":false})"
                                  "\n"
                                  R"({"process":0,"f":"read","value":5,"start":3,"end":null})"
@@ -132,12 +132,12 @@ TEST(HistoryFile, IntegersOf64BitsAreExact) {
   EXPECT_EQ(history.operations[1].returned, kLatestTime);
 }
 
-TEST(HistoryFile, AStringIsNoNumber) {
+TEST(HistoryFile, StringsAndNumbersStayDistinct) {
   const History history = Parsed(R"({"process":0,"f":"read","value":[1,"1",null,""],"start":1,"end":2})");
   EXPECT_EQ(ValueText(history, history.operations.at(0).result), R"([1,"1",null,""])");
 }
 
-TEST(HistoryFile, LinesComeInAnyOrderAndEqualTimesKeepTheirs) {
+TEST(HistoryFile, LinesAreSortedStablyByStartTime) {
   const History history = Parsed(R"({"process":0,"f":"read","value":1,"start":9,"end":10})"
                                  "\n\n  \t\r\n"
                                  R"({"process":1,"f":"read","value":1,"start":5,"end":6})"
@@ -165,13 +165,13 @@ TEST(HistoryFile, AnEmptyFileIsAnEmptyHistory) {
 
 // ---- Refused files ----
 
-TEST(HistoryFile, RefusesOneLineByFieldAndSaysWhatItWanted) {
+TEST(HistoryFile, ErrorsNameTheFieldAndTheExpectedValue) {
   EXPECT_GOLDEN("history_file/one_line", [](const std::string& line) { return Refused(line); });
 }
 
 // The checkers validate operations that returned. Only the file records when a client timed out, so the parser checks
 // that.
-TEST(HistoryFile, RefusesAProcessThatGoesOnBeforeItGaveUp) {
+TEST(HistoryFile, RefusesACallBeforeThePreviousOperationTimedOut) {
   const std::string given_up = "{\"process\":4,\"f\":\"write\",\"value\":1,\"start\":10,\"end\":20,\"ok\":null}\n";
   EXPECT_GOLDEN("history_file/overlap",
                 {{"a call before the previous operation timed out",
@@ -183,12 +183,12 @@ TEST(HistoryFile, RefusesAProcessThatGoesOnBeforeItGaveUp) {
             absl::OkStatus());
 }
 
-TEST(HistoryFile, RefusesTheLineByItsNumber) {
+TEST(HistoryFile, ErrorsGiveTheLineNumber) {
   EXPECT_THAT(Refused("\n{\"process\":0,\"f\":\"read\",\"value\":1,\"start\":1,\"end\":2}\n{\"ok\":5}\n").value_or(""),
               StartsWith("h.jsonl:3:7: ok: "));
 }
 
-TEST(HistoryFile, RefusesWhatIsTooLarge) {
+TEST(HistoryFile, EnforcesSizeLimits) {
   const std::string line = "{\"process\":0,\"f\":\"write\",\"value\":1,\"start\":1,\"end\":1}\n";
   EXPECT_EQ(StatusOf(line + line, {.bytes = 2 * line.size()}), absl::OkStatus());
   EXPECT_EQ(StatusOf(line, {.line_bytes = line.size() - 1}), absl::OkStatus());
@@ -200,12 +200,12 @@ TEST(HistoryFile, RefusesWhatIsTooLarge) {
                  {"a line of 3 MiB", Refused(std::string(3 << 20, '['))}});
 }
 
-TEST(HistoryFile, NamesOfFilesDriveNoTerminal) {
+TEST(HistoryFile, SanitisesFileNamesInErrorsAndRefusesADevice) {
   EXPECT_THAT(std::string(ReadHistory("no\x1b[2Jfile").status().message()), StartsWith("no?[2Jfile: cannot open: "));
   EXPECT_GOLDEN("history_file/device", {{"/dev/zero", harness::Refusal(ReadHistory("/dev/zero"))}});
 }
 
-TEST(HistoryFile, LinesMayLieAcrossThePiecesOfALargeFile) {
+TEST(HistoryFile, LinesMaySpanTheReadChunksOfALargeFile) {
   const harness::TemporaryFolder folder;
   std::string text;
   std::uint64_t written = 0;
@@ -304,7 +304,7 @@ std::vector<std::string> Substance(const History& h) {
   return all;
 }
 
-RC_GTEST_PROP(HistoryFile, WhatIsWrittenReadsBackEqual, ()) {
+RC_GTEST_PROP(HistoryFile, APrintedHistoryReadsBackEqual, ()) {
   const History history = ArbitraryHistory();
   const std::string text = PrintHistory(history);
   const absl::StatusOr<History> read = ParseHistory(text, "h.jsonl");
@@ -314,7 +314,7 @@ RC_GTEST_PROP(HistoryFile, WhatIsWrittenReadsBackEqual, ()) {
   RC_ASSERT(PrintHistory(*read) == text);
 }
 
-TEST(HistoryFile, WritesWhatItIsDocumentedToRead) {
+TEST(HistoryFile, PrintsTheDocumentedFormat) {
   const std::string text =
       "{\"process\":0,\"f\":\"write\",\"key\":\"x\",\"value\":1,\"start\":10,\"end\":20,\"ok\":true}\n"
       "{\"process\":1,\"f\":\"cas\",\"value\":[1,\"2\"],\"start\":12,\"end\":null,\"ok\":null,\"replica\":2,"

@@ -41,7 +41,7 @@ facts::Returned Answer(std::uint32_t client, std::uint64_t sequence, std::option
   return {{ClientId{client}, sequence}, value, NodeId{2}, core::Index{9}, At(at)};
 }
 
-TEST(HistoryRecorder, WhatIsAnsweredHasAnEndAndWhatIsNotIsUnknown) {
+TEST(HistoryRecorder, AnsweredRequestsHaveAnEndAndOthersHaveAnUnknownOutcome) {
   HistoryRecorder recorder;
   recorder.On(kClient, Writes(0, 1, 70, 1ms));
   recorder.On(kClient, Asks(1, 1, 4, 1ms));
@@ -104,7 +104,7 @@ TEST(HistoryRecorder, ReplicasAreAuditedWhenTheyFirstStoreAValueAndInTheEnd) {
       (std::vector<std::string>{"1 k3 70 @1000", "2 k3 70 @1000", "1 k3 80 @3000", "1 k3 80 @9000", "2 k3 70 @9000"}));
 }
 
-TEST(HistoryRecorder, WhoIsNotOwedConvergenceIsNotAudited) {
+TEST(HistoryRecorder, OnlyRunningMembersOfTheCoreAreAudited) {
   HistoryRecorder recorder;
   for (const std::uint32_t node : {0u, 1u, 2u, 3u, 4u}) recorder.On(NodeId{node}, facts::ValueStored{1, 70});
   for (const std::uint32_t node : {1u, 2u, 3u, 4u}) recorder.On(NodeId{node}, facts::InCore{});
@@ -123,7 +123,7 @@ TEST(HistoryRecorder, ARunThatWasCutShortHasNoAudits) {
 }
 
 // A protocol may answer clients without ever announcing the values that its nodes store.
-TEST(HistoryRecorder, WhoDoesNotSayWhatItStoresHasLostNothing) {
+TEST(HistoryRecorder, WritesAreNotCountedAsLostIfNodesDoNotAnnounceStoredValues) {
   for (const bool told : {true, false}) {
     HistoryRecorder recorder(told);
     recorder.On(kClient, Writes(0, 1, 70, 1ms));

@@ -11,7 +11,7 @@ using namespace std::chrono_literals;
 using testing::HasSubstr;
 using testing::Not;
 
-TEST(JUnit, TextsSayEverythingAndTimesAreThere) {
+TEST(JUnit, ReportsEveryOutcomeWithItsDetailsAndTime) {
   const std::vector<TestCase> cases = {
       {"story", "held", "", "", "fine", "", 7ms},
       {"story", "broken", "faultline run story --seed 3", "", "n1 and n2 differ\nseed file a.seed", "", 1500ms},
@@ -41,7 +41,7 @@ TEST(JUnit, TextsSayEverythingAndTimesAreThere) {
             "</testsuite>\n");
 }
 
-TEST(JUnit, NothingInItBreaksTheXml) {
+TEST(JUnit, EscapesMarkupAndReplacesInvalidCharacters) {
   const std::string report = JUnitText({{"a\"b", "<c>", "d\ne", "", "f & \x1b[2J\xEF\xBF\xBF g \xff", ""}}, 0ms);
   EXPECT_THAT(report, HasSubstr("classname=\"a&quot;b\" name=\"&lt;c&gt;\""));
   EXPECT_THAT(report, HasSubstr("message=\"d&#10;e\""));

@@ -20,7 +20,7 @@ harness::Result Play(const std::string& more) {
 constexpr const char* kGap =
     " --set 'expect.known_gaps[0].monitor=vote-once' --set 'expect.known_gaps[0].reason=no fsync'";
 
-TEST(KeepGoing, EveryViolatedInvariantIsToldAndTheFirstCounts) {
+TEST(KeepGoing, ReportsEveryViolatedInvariantAndTheFirstSetsTheVerdict) {
   EXPECT_THAT(Play("").out, Not(ContainsRegex("epoch-monotone +violated")));
   const harness::Result all = Play("--keep-going");
   EXPECT_EQ(all.code, 1) << all.out;

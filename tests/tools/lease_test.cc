@@ -163,7 +163,7 @@ struct Lengths {
   std::uint64_t bound;  // parts per billion
 };
 
-TEST_F(LeaseMargin, ASlowHolderBreaksItWhereTheorySays) {
+TEST_F(LeaseMargin, ASlowHolderBreaksTheLeaseAtThePredictedDrift) {
   const Lengths cases[] = {
       {"1s", "50ms", 50'332'384},     // 53 / 1053
       {"1s", "20ms", 22'482'894},     // 23 / 1023
@@ -178,7 +178,7 @@ TEST_F(LeaseMargin, ASlowHolderBreaksItWhereTheorySays) {
   }
 }
 
-TEST_F(LeaseMargin, FastGrantersBreakItWhereTheorySays) {
+TEST_F(LeaseMargin, FastGrantersBreakTheLeaseAtThePredictedDrift) {
   const Lengths cases[] = {
       {"1s", "50ms", 53'159'478},    // 53 / 997
       {"500ms", "5ms", 16'096'579},  // 8 / 497
@@ -193,7 +193,7 @@ TEST_F(LeaseMargin, FastGrantersBreakItWhereTheorySays) {
 
 // Each clock is randomly fast or slow by the same amount, drawn again for each value tried. One seed in eight gives the
 // worst case. The chance that none of 100 seeds does is 1 in 600 000 for each value.
-TEST_F(LeaseMargin, ClocksThatDriftApartBreakItWhereTheorySays) {
+TEST_F(LeaseMargin, DivergingClocksBreakTheLeaseAtThePredictedDrift) {
   const Lengths cases[] = {
       {"1s", "50ms", 25'852'680},   // 3 r^2 + 2050 r = 53
       {"1s", "100ms", 49'044'183},  // 3 r^2 + 2100 r = 103
@@ -214,14 +214,14 @@ TEST_F(LeaseMargin, OneFastGranterOfTwoBreaksNothing) {
 }
 
 // The inverse search: the drift is fixed, and the longest safe lease is wanted.
-TEST_F(LeaseMargin, ALongerLeaseBreaksWhereTheorySays) {
+TEST_F(LeaseMargin, AFixedDriftBreaksTheLeaseAtThePredictedLength) {
   options_.sets = {"faults[0].params.by=5%"};
   const Measured measured = Measure(Drift(kHolder, "slower"), "cluster.config.lease=100ms..3s");
   ASSERT_EQ(measured.code, kAsExpected) << measured.errors;
   ExpectBound(measured.margin, 1'007'000'000, Nanoseconds);  // (G + 3d) (1 - r) / r
 }
 
-TEST_F(LeaseMargin, TextSaysWhereItBreaksAndHowToSeeIt) {
+TEST_F(LeaseMargin, TextGivesTheBreakingValueAndACommandToReproduceIt) {
   options_.output.json = false;
   options_.output.color = Color::kNever;
   options_.sets = {"cluster.config.guard=50ms"};

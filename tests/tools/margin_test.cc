@@ -47,7 +47,7 @@ TEST(MarginRange, ReadsDurationsSharesAndCounts) {
   EXPECT_EQ(ParseMarginRange("cluster.nodes=3..9")->Text(7), "7");
 }
 
-TEST(MarginRange, RefusesWhatIsNoRangeOfAQuantity) {
+TEST(MarginRange, RefusesInvalidRanges) {
   EXPECT_GOLDEN("margin/ranges", [](const std::string& text) { return harness::Refusal(ParseMarginRange(text)); });
 }
 
@@ -72,7 +72,7 @@ Findings From(std::uint64_t bound, std::uint64_t value) {
   return {{"rule", {value >= bound ? Kind::kBroken : Kind::kHolds, 3, "why"}}};
 }
 
-TEST(MarginSearch, TriesTheEndsAndAGridAndThenHalves) {
+TEST(MarginSearch, TriesTheEndsAndAGridAndThenBisects) {
   std::vector<std::uint64_t> tried;
   const auto margins = Search(
       0, 100, [](std::uint64_t v) { return From(33, v); }, &tried);
@@ -126,7 +126,7 @@ TEST(MarginSearch, SaysWhenItHoldsAgainAboveABreak) {
   EXPECT_EQ(margins[0].holds_again_at, 80u);
 }
 
-TEST(MarginSearch, TellsNothingJudgedFromHolds) {
+TEST(MarginSearch, DistinguishesZeroChecksFromHolds) {
   const auto margins = Search(0, 100, [](std::uint64_t v) {
     return Findings{{"late", {v >= 50 ? Kind::kBroken : Kind::kNotJudged, 1, ""}},
                     {"low", {v <= 40 ? Kind::kHolds : Kind::kNotJudged, 0, ""}},
@@ -297,13 +297,13 @@ TEST_F(MarginCommandTest, JsonHasStableNames) {
                 options_.scenario + " --set cluster.nodes=2 --seed 1\"}\n");
 }
 
-TEST_F(MarginCommandTest, VerboseSaysWhy) {
+TEST_F(MarginCommandTest, VerbosePrintsTheExplanation) {
   options_.output.verbose = true;
   EXPECT_THAT(Run("cluster.nodes=2..102").out, HasSubstr("holds at 11\n    from-12 with 12\n"));
 }
 
 // The searched setting is applied last, so that it overrides `--set`.
-TEST_F(MarginCommandTest, OverridesWhatIsSet) {
+TEST_F(MarginCommandTest, TheSearchedValueOverridesTheSetOption) {
   options_.sets = {"cluster.nodes=5"};
   EXPECT_THAT(Run("cluster.nodes=2..102").out, HasSubstr(" --set cluster.nodes=5 --set cluster.nodes=2 --seed 1\n"));
 }
@@ -315,7 +315,7 @@ TEST_F(MarginCommandTest, OutputDoesNotDependOnTheNumberOfThreads) {
   EXPECT_EQ(Run("cluster.nodes=2..102").out, one.out);
 }
 
-TEST_F(MarginCommandTest, NothingJudgedGivesTwo) {
+TEST_F(MarginCommandTest, ZeroChecksExitWithTwo) {
   options_.sets = {"cluster.protocol=idle"};
   const Result result = Run("cluster.nodes=2..10");
   EXPECT_EQ(result.code, kInconclusive);
@@ -324,14 +324,14 @@ TEST_F(MarginCommandTest, NothingJudgedGivesTwo) {
 }
 
 // Runs in a child process, because the signal's flag stays set. The three values tried are both ends and 20.
-TEST_F(MarginCommandTest, InterruptedSaysHowFarItCame) {
+TEST_F(MarginCommandTest, AnInterruptedSearchReportsItsProgress) {
   options_.sets = {"cluster.protocol=interrupted"};
   options_.margin = "cluster.nodes=2..102";
   EXPECT_EXIT(std::exit(RunCommand(options_)), testing::ExitedWithCode(kInterrupted),
               "interrupted after 3 values; start again with\n  faultline run .*--margin cluster.nodes=2..102 ");
 }
 
-TEST_F(MarginCommandTest, WithoutABreakItSaysWhatToTryNext) {
+TEST_F(MarginCommandTest, SuggestsMoreSeedsIfNothingBreaks) {
   options_.sets = {"cluster.protocol=idle"};
   const std::string scenario = options_.scenario;
   EXPECT_THAT(Run("cluster.nodes=2..10").out, HasSubstr("try           faultline run " + scenario +
@@ -339,7 +339,7 @@ TEST_F(MarginCommandTest, WithoutABreakItSaysWhatToTryNext) {
                                                         "--margin cluster.nodes=2..10 --seeds 6..10\n"));
 }
 
-TEST_F(MarginCommandTest, WhatIsNoQuantityGivesThree) {
+TEST_F(MarginCommandTest, AnInvalidMarginExitsWithThree) {
   EXPECT_GOLDEN("margin/command", [&](const std::string& margin) {
     const Result result = Run(margin);
     EXPECT_EQ(result.out, "") << margin;

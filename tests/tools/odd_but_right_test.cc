@@ -28,7 +28,7 @@ TEST(OddButRight, AFalseSuspicionIsRefuted) {
 }
 
 // Raft, §8: a client that timed out on a write does not know its outcome. The write may still take effect, once.
-TEST(OddButRight, AWriteThatItsClientGaveUpOnIsReadLater) {
+TEST(OddButRight, ATimedOutWriteIsReadLater) {
   const harness::TemporaryFolder folder;
   const std::string file = folder.Path("history.jsonl");
   const harness::Result run = Play("late_effect", "--history " + file);

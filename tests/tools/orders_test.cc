@@ -77,7 +77,7 @@ void ExpectReplays(const std::string& text, std::uint64_t seed = 1) {
 const std::string kRemoved = R"(faults { kind: "remove_member" at: "2s" lasts: "5s" targets: "n3" })";
 const std::string kAddedAgain = R"(faults { kind: "add_member" at: "7s" lasts: "2s" targets: "n3" })";
 
-TEST(Orders, AMemberGoesAndComesBack) {
+TEST(Orders, AMemberIsRemovedAndAddedAgain) {
   for (const std::string protocol : {"raft", "multi_paxos"}) {
     const std::string gone = With(kRemoved, protocol, kLeastThree);
     const sim::Report removed = Play(gone);
@@ -95,13 +95,13 @@ TEST(Orders, AMemberGoesAndComesBack) {
   }
 }
 
-TEST(Orders, CountsNothingWhereNothingWasLeftToDo) {
+TEST(Orders, AddingAnExistingMemberHasNoEffect) {
   const sim::Report report = Play(With(kAddedAgain, "raft", kLeastThree));
   EXPECT_EQ(Effects(report, "add_member"), 0u);
   EXPECT_EQ(Lines(report, "an operator asks"), 0u);
 }
 
-TEST(Orders, NeverLeaveFewerVotersThanTheConfigurationSays) {
+TEST(Orders, RemovalsStopAtTheMinimumNumberOfVoters) {
   const sim::Report report =
       Play(With(R"(faults { kind: "remove_member" at: "2s" lasts: "7s" targets: "n0" targets: "n1" targets: "n2" })",
                 "raft", kLeastThree));
@@ -109,7 +109,7 @@ TEST(Orders, NeverLeaveFewerVotersThanTheConfigurationSays) {
   EXPECT_FALSE(report.violation);
 }
 
-TEST(Orders, ACollectorsClusterFollowsThemToo) {
+TEST(Orders, AClusterOfCollectorsCanRemoveAMember) {
   const absl::StatusOr<scenarios::LoadedScenario> quiet = scenarios::LoadScenario(
       "quiet", std::vector<std::string>{"cluster.config.least_voters=3", "faults[0].kind=remove_member",
                                         "faults[0].at=2s", "faults[0].lasts=5s", "faults[0].targets=n2"});
@@ -120,10 +120,10 @@ TEST(Orders, ACollectorsClusterFollowsThemToo) {
   EXPECT_EQ(Effects(report, "remove_member"), 1u);
   EXPECT_FALSE(report.violation);
   EXPECT_GT(report.spans->acknowledged, 0u);
-  EXPECT_EQ(report.spans->stored, report.spans->acknowledged) << "by those who are still members";
+  EXPECT_EQ(report.spans->stored, report.spans->acknowledged) << "the remaining members store every acknowledged span";
 }
 
-TEST(Orders, TheLeadershipGoesWhereItIsTold) {
+TEST(Orders, LeadershipMovesToTheTargetNode) {
   for (const std::string protocol : {"raft", "multi_paxos"}) {
     for (const std::string to : {"n0", "n1", "n2"}) {
       const std::string text =
@@ -156,7 +156,7 @@ TEST(Orders, AParameterChangesWithARestart) {
 }
 
 // An operator makes n2 answer reads locally, for speed. n2 keeps doing so while it is cut off.
-TEST(Orders, AParameterThatBreaksAPromiseIsFound) {
+TEST(Orders, AnUnsafeParameterChangeViolatesLinearizability) {
   const std::string cut = R"(faults { kind: "partition" at: "4s" lasts: "5s" targets: "n2" })";
   const std::string change = R"(faults { kind: "change_parameter" at: "2s" lasts: "100ms" targets: "n2"
                                          params { key: "set" value: "reads=follower" } })";
@@ -170,7 +170,7 @@ TEST(Orders, AParameterThatBreaksAPromiseIsFound) {
   EXPECT_GT(stale, 0u);
 }
 
-TEST(Orders, ThatNobodyFollowsAreRefusedWithTheReason) {
+TEST(Orders, UnsupportedOrInvalidCommandsAreRefusedWithTheReason) {
   const auto change = [](const std::string& set) {
     return With("faults { kind: \"change_parameter\" at: \"1s\" params { key: \"set\" value: \"" + set + "\" } }");
   };
@@ -184,7 +184,7 @@ TEST(Orders, ThatNobodyFollowsAreRefusedWithTheReason) {
                  {"change_parameter without a parameter", Refused(change(""))}});
 }
 
-TEST(Orders, AreNoReasonToPlayAScenarioOnAProtocolThatFollowsNone) {
+TEST(Orders, AScenarioWithCommandsSkipsProtocolsThatDoNotSupportThem) {
   const scenarios::LoadedScenario scenario =
       scenarios::ParseScenario(With(kRemoved, "raft", kLeastThree), {.name = "x", .file = "x", .folder = ""}).value();
   EXPECT_EQ(WhyNotPlayedBy(Catalog().at("raft"), scenario), "");
@@ -211,7 +211,7 @@ TEST(OneLink, LosesEverythingInOneDirection) {
     const std::string text =
         With(fault + R"( params { key: "direction" value: "out" } params { key: "with" value: "n0" } })");
     const sim::Report report = Play(text);
-    EXPECT_TRUE(Heard(report, "n2", "n0", "1.")) << "before";
+    EXPECT_TRUE(Heard(report, "n2", "n0", "1.")) << "the link works before the fault";
     EXPECT_FALSE(Heard(report, "n2", "n0", "5."));
     EXPECT_TRUE(Heard(report, "n0", "n2", "5.") || Heard(report, "n1", "n2", "5."));
     EXPECT_FALSE(report.violation);
@@ -219,7 +219,7 @@ TEST(OneLink, LosesEverythingInOneDirection) {
   }
 }
 
-TEST(OneLink, IsNamedByANodeOrARegion) {
+TEST(OneLink, ItsOtherEndIsANodeOrARegion) {
   const auto with = [](const std::string& place) {
     return Read(
         With(R"(faults { kind: "partition" at: "2s" targets: "n2" params { key: "with" value: ")" + place + "\" } }"));
@@ -229,7 +229,7 @@ TEST(OneLink, IsNamedByANodeOrARegion) {
 }
 
 // Clients 0 and 2 are in eu, with n0 and n1.
-TEST(OwnClients, OfARegionThatIsCutOffReachOnlyItsNodes) {
+TEST(OwnClients, ClientsOfAPartitionedRegionReachOnlyItsNodes) {
   const std::string text = With(
       R"(faults { kind: "partition" at: "2s" lasts: "8s" targets: "zone:eu" params { key: "own_clients" value: "true" } })");
   const sim::Report report = Play(text);
@@ -252,7 +252,7 @@ TEST(OwnClients, OfARegionThatIsCutOffReachOnlyItsNodes) {
   ExpectReplays(text);
 }
 
-TEST(CurrentLeader, IsHitWhoeverItIs) {
+TEST(CurrentLeader, TheFaultMovesToEachNewLeader) {
   const auto crashed = [](const sim::Report& report) {
     std::set<std::string> nodes;
     for (const char* node : {"n0", "n1", "n2", "n3", "n4"}) {
@@ -270,7 +270,7 @@ TEST(CurrentLeader, IsHitWhoeverItIs) {
   EXPECT_GT(Effects(again, "crash"), 5u);
   EXPECT_GT(Lines(again, "fault crash moves to"), 5u);
   ASSERT_EQ(again.windows.size(), 1u);
-  EXPECT_EQ(again.windows[0].nodes.size(), crashed(again)) << "all whom it hit";
+  EXPECT_EQ(again.windows[0].nodes.size(), crashed(again)) << "the window lists every node that crashed";
   for (std::uint64_t seed = 1; seed <= 5; ++seed) ExpectReplays(crash("current_leader"), seed);
   EXPECT_GOLDEN("orders/current_leader",
                 {{"crash the current leader of gossip",
@@ -279,7 +279,7 @@ TEST(CurrentLeader, IsHitWhoeverItIs) {
 
 // --- several victims -------------------------------------------------------------------------------
 
-TEST(Targets, AreGivenOneByOne) {
+TEST(Targets, EachNeedsItsOwnField) {
   EXPECT_GOLDEN("orders/targets",
                 {{"two nodes in one string",
                   Refused(With(R"(faults { kind: "partition" at: "5s" lasts: "5s" targets: "n2 n3" })"))}});

@@ -112,13 +112,13 @@ Said RunWhatReads(const std::string& what, SeedRange seeds = {1, 1}) {
   return said;
 }
 
-TEST(Outside, AProtocolThatKeepsToTheRulesIsLeftInPeace) {
+TEST(Outside, ADeterministicProtocolPasses) {
   const Said said = RunWhatReads("nothing");
   EXPECT_EQ(said.code, kAsExpected);
   EXPECT_EQ(said.errors, "");
 }
 
-TEST(Outside, AClockIsFoundOutWithTheFirstEventThatDiffers) {
+TEST(Outside, ReadingTheRealClockIsReportedWithTheFirstDifferingEvent) {
   for (const SeedRange seeds : {SeedRange{1, 1}, SeedRange{4, 9}}) {
     const Said said = RunWhatReads("clock", seeds);
     EXPECT_EQ(said.code, kNotDeterministic);
@@ -130,7 +130,7 @@ TEST(Outside, AClockIsFoundOutWithTheFirstEventThatDiffers) {
   }
 }
 
-TEST(Outside, SoIsAnAddress) {
+TEST(Outside, ReadingAHeapAddressIsReportedAsNondeterminism) {
   const Said said = RunWhatReads("address");
   EXPECT_EQ(said.code, kNotDeterministic);
   EXPECT_THAT(said.errors, HasSubstr("first difference at event "));

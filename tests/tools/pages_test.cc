@@ -40,7 +40,7 @@ class Pages : public testing::Test {
        {"wash-up", "Later", "", {}}}};
 };
 
-TEST_F(Pages, TheManualHasWhatHelpHas) {
+TEST_F(Pages, TheManualListsCommandsOptionsAndExamples) {
   const std::string text = ManualPage(page_, "1.2");
   EXPECT_NE(text.find(".TH KITCHEN 1 \"\" \"kitchen 1.2\"\n"), std::string::npos) << text;
   EXPECT_NE(text.find("kitchen \\- a kitchen\n"), std::string::npos) << text;
@@ -58,7 +58,7 @@ TEST_F(Pages, BashOffersCommandsOptionsAndValues) {
   EXPECT_EQ(Offered("kitchen cook ke"), "kettle\n");
 }
 
-TEST_F(Pages, ZshIsToldTheSame) {
+TEST_F(Pages, ZshCompletionListsCommandsOptionsAndValues) {
   const std::string text = ZshCompletion(page_);
   EXPECT_EQ(text.find("#compdef kitchen\n_kitchen() {\n"), 0u) << text;
   EXPECT_NE(text.find("'cook:Make it'\\''s soup'"), std::string::npos) << text;

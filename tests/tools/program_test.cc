@@ -46,13 +46,13 @@ class Program : public testing::Test {
   const harness::TemporaryFolder folder_;
 };
 
-TEST_F(Program, WithoutArgumentsItHelps) {
+TEST_F(Program, PrintsHelpWithoutArguments) {
   const Result result = Faultline("");
   EXPECT_EQ(result.code, 0);
   EXPECT_THAT(result.out, HasSubstr("faultline list scenarios"));
 }
 
-TEST_F(Program, EveryCommandHelpsWithTwoExamples) {
+TEST_F(Program, TheHelpOfACommandHasTwoExamples) {
   for (const std::string command : {"run", "replay", "check", "compare", "list", "doctor"}) {
     const Result result = Faultline(command + " --help");
     EXPECT_EQ(result.code, 0);
@@ -62,7 +62,9 @@ TEST_F(Program, EveryCommandHelpsWithTwoExamples) {
   }
 }
 
-TEST_F(Program, BadArgumentsGiveThreeAndTheNearestWord) { EXPECT_GOLDEN("program/arguments", harness::RefusedCommand); }
+TEST_F(Program, BadArgumentsExitWithThreeAndASpellingSuggestion) {
+  EXPECT_GOLDEN("program/arguments", harness::RefusedCommand);
+}
 
 TEST_F(Program, WindowsOfASeedFileAreCheckedLikeFaults) {
   ASSERT_LE(Faultline("run " + Path("small.txtpb") + " --save " + Path("a.seed")).code, 2);
@@ -73,13 +75,13 @@ TEST_F(Program, WindowsOfASeedFileAreCheckedLikeFaults) {
   EXPECT_THAT(result.out, HasSubstr("params: chance: want"));
 }
 
-TEST_F(Program, NamesAreCheckedAgainstWhatIsRegistered) {
+TEST_F(Program, UnregisteredNamesAreRefused) {
   EXPECT_GOLDEN("program/names", [&](const std::string& set) {
     return harness::RefusedCommand("run " + Path("small.txtpb") + " --set " + ShellQuoted(set));
   });
 }
 
-TEST_F(Program, NamesAndValuesAreCheckedAtOnce) {
+TEST_F(Program, BadNamesAndBadValuesAreReportedTogether) {
   EXPECT_GOLDEN("program/names_and_values", [&](const std::string& scenario) {
     Write("bad.txtpb", scenario);
     const Result result = Faultline("run " + Path("bad.txtpb"));
@@ -88,14 +90,14 @@ TEST_F(Program, NamesAndValuesAreCheckedAtOnce) {
   });
 }
 
-TEST_F(Program, WhatAFaultWaitsForMustBeSomethingThatHappens) {
+TEST_F(Program, ATriggerThatCanNeverFireIsRefused) {
   EXPECT_GOLDEN("program/triggers", [&](const std::string& when) {
     const std::string set = " --set faults[0].every= --set " + ShellQuoted("faults[0].when=" + when);
     return harness::RefusedCommand("run " + Path("small.txtpb") + set);
   });
 }
 
-TEST_F(Program, ListsWhatAFaultMayWaitFor) {
+TEST_F(Program, ListsTheFactsAndMessagesThatTriggersCanUse) {
   const Result text = Faultline("list protocols --verbose");
   EXPECT_THAT(text.out, HasSubstr("facts: EpochEntered, "));
   EXPECT_THAT(text.out, HasSubstr("messages of collectors: Export, "));
@@ -110,7 +112,7 @@ TEST_F(Program, NothingIsWrittenWhenItCannotRun) {
   EXPECT_EQ(FileCount(), 1u);
 }
 
-TEST_F(Program, JobsChangeNothing) {
+TEST_F(Program, OutputDoesNotDependOnTheNumberOfThreads) {
   const std::string seeds = "run " + Path("small.txtpb") + " --seeds 1..8 --format json --progress never";
   const Result one = Faultline(seeds + " --jobs 1");
   const Result two = Faultline(seeds + " --jobs 2");
@@ -119,7 +121,7 @@ TEST_F(Program, JobsChangeNothing) {
   EXPECT_EQ(std::count(one.out.begin(), one.out.end(), '\n'), 8);
 }
 
-TEST_F(Program, ReplayTellsTheSameFromTheDifferent) {
+TEST_F(Program, ReplayDistinguishesReproducedDivergedAndChangedRuns) {
   ASSERT_LE(Faultline("run " + Path("small.txtpb") + " --save " + Path("a.seed")).code, 2);
   const Result same = Faultline("replay " + Path("a.seed"));
   EXPECT_EQ(same.code, 0) << same.out;
@@ -187,7 +189,7 @@ TEST_F(Program, ReplayNamesTheFirstEventAndFieldThatDiffer) {
   EXPECT_THAT(older.out, HasSubstr("; first difference between the start and event "));
 }
 
-TEST_F(Program, SeedFilesOfWindowsGiveTheSameRun) {
+TEST_F(Program, SeedFilesSavedOnWindowsGiveTheSameRun) {
   fs::create_directory(Path("seeds"));
   ASSERT_LE(Faultline("run " + Path("small.txtpb") + " --save " + Path("a.seed")).code, 2);
   int number = 0;
@@ -198,7 +200,7 @@ TEST_F(Program, SeedFilesOfWindowsGiveTheSameRun) {
   EXPECT_THAT(result.out, HasSubstr(std::to_string(number) + " files: " + std::to_string(number) + " reproduced"));
 }
 
-TEST_F(Program, FilesInTheWrongPlaceSayWhatToType) {
+TEST_F(Program, TheWrongKindOfFileGetsAHintWithTheRightCommand) {
   ASSERT_LE(Faultline("run " + Path("small.txtpb") + " --save " + Path("a.seed")).code, 2);
   const Result run = Faultline("run " + Path("a.seed"));
   const Result replay = Faultline("replay " + Path("small.txtpb"));
@@ -225,7 +227,7 @@ TEST_F(Program, ReplayReportsEveryFileToACiSystem) {
   EXPECT_THAT(Read("r.xml"), HasSubstr("errors=\"1\""));
 }
 
-TEST_F(Program, SpentBudgetIsInconclusive) {
+TEST_F(Program, AnExhaustedEventBudgetIsInconclusive) {
   const Result result = Faultline("run " + Path("small.txtpb") + " --set run.max_events=50");
   EXPECT_EQ(result.code, 2);
   EXPECT_THAT(result.out, HasSubstr("inconclusive: budget of 50 events"));

@@ -83,8 +83,8 @@ void Play(const std::filesystem::path& page) {
     for (const std::string& line : example.lines) {
       const auto found = std::find(from, output.end(), line);
       if (found == output.end()) {
-        ADD_FAILURE() << "`faultline " << example.arguments << "` does not print, after what " << page.string()
-                      << " shows before,\n  " << line << "\nQuote its output anew.";
+        ADD_FAILURE() << "`faultline " << example.arguments << "` does not print this line of " << page.string()
+                      << " in the quoted order:\n  " << line << "\nUpdate the quoted output.";
         break;
       }
       from = found + 1;
@@ -92,7 +92,7 @@ void Play(const std::filesystem::path& page) {
   }
 }
 
-TEST(Readme, ShowsWhatTheProgramPrints) {
+TEST(Readme, ExamplesMatchTheProgramsOutput) {
   std::size_t examples = 0;
   for (const std::filesystem::path& page : Pages()) {
     examples += ExamplesIn(page).size();

@@ -27,12 +27,12 @@ SeedFile UnderAnotherSeed(const SeedFile& file, bool violated) {
     other.set_seed(std::to_string(std::stoull(file.seed()) + i));
     if (Recorded(other, "0.1.0")->expected().monitor().empty() != violated) return other;
   }
-  ADD_FAILURE() << "all seeds are alike";
+  ADD_FAILURE() << "no other seed gives the wanted outcome";
   return other;
 }
 
 // Faults of rolling_restart hit applications, too.
-TEST(Replay, OpensWhatAnyScenarioSaves) {
+TEST(Replay, ReproducesTheSeedFileOfEveryShippedScenario) {
   const harness::TemporaryFolder folder;
   const std::string path = folder.Path("any.seed");
   int saved = 0;
@@ -51,7 +51,7 @@ TEST(Replay, OpensWhatAnyScenarioSaves) {
   EXPECT_GT(saved, 20);
 }
 
-TEST(Replay, RefusesApplicationsThatAreNotThere) {
+TEST(Replay, RefusesAWindowOnANonexistentApplication) {
   const harness::TemporaryFolder folder;
   const std::string path = folder.Path("hit.seed");
   ASSERT_EQ(Faultline("run rolling_restart --save " + path).code, kAsExpected);
@@ -64,7 +64,7 @@ TEST(Replay, RefusesApplicationsThatAreNotThere) {
   EXPECT_THAT(replayed.out, HasSubstr("windows[0].nodes: no node n200 in a cluster of 5 with "));
 }
 
-TEST(Replay, LooksUnderOtherSeedsBeforeItSaysFixed) {
+TEST(Replay, TriesOtherSeedsBeforeReportingFixed) {
   const harness::TemporaryFolder folder;
   const std::string path = folder.Path("small.seed");
   const SeedFile other = UnderAnotherSeed(SmallCause(), false);  // but expected to be violated

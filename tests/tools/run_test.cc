@@ -88,36 +88,36 @@ class Runs : public testing::Test {
   Protocol protocol_;
 };
 
-TEST_F(Runs, HoldsGivesZeroAndSaysWhatToTryNext) {
+TEST_F(Runs, ARunThatHoldsExitsWithZeroAndSuggestsANextStep) {
   const Result result = Run(Holds, {2, 2});
   EXPECT_GOLDEN("run/holds", {{"every invariant holds", harness::Exited(kAsExpected, {result.code, result.out})}});
   EXPECT_EQ(result.errors, "");
   EXPECT_THAT(result.out, HasSubstr(core::ToHex(core::FingerprintOf(std::uint64_t{2}))));
 }
 
-TEST_F(Runs, ViolationGivesOneAndTellsTheStory) {
+TEST_F(Runs, AViolationExitsWithOneAndPrintsTheLastEvents) {
   const Result result = Run(Violated, {3, 3});
   EXPECT_GOLDEN("run/violated",
                 {{"log-matching is violated", harness::Exited(kUnexpected, {result.code, result.out})}});
 }
 
-TEST_F(Runs, ExpectedViolationGivesZero) {
+TEST_F(Runs, AnExpectedViolationExitsWithZero) {
   const Result result = Run(Violated, {3, 3}, "expect { violates: \"log-matching\" }");
   EXPECT_EQ(result.code, kAsExpected);
   EXPECT_THAT(result.out, StartsWith("story                          violated, as expected"));
 }
 
-TEST_F(Runs, AnotherViolationThanExpectedGivesOne) {
+TEST_F(Runs, AViolationOtherThanTheExpectedOneExitsWithOne) {
   EXPECT_EQ(Run(Violated, {3, 3}, "expect { violates: \"vote-once\" }").code, kUnexpected);
 }
 
-TEST_F(Runs, MissingViolationGivesOneIfItsMonitorLooked) {
+TEST_F(Runs, AMissingViolationExitsWithOneIfItsMonitorMadeChecks) {
   EXPECT_EQ(Run(Holds, {3, 3}, "expect { violates: \"log-matching\" }").code, kUnexpected);
   EXPECT_EQ(Run(Holds, {3, 3}, "expect { violates: \"vote-once\" }").code, kInconclusive);
 }
 
 // If a configuration cannot make progress, that is reported but is not a violation. No other invariant is excused.
-TEST(Excuse, IsForProgressAlone) {
+TEST(Excuse, AppliesOnlyToProgress) {
   const auto violated = [](const std::string& monitor) {
     sim::Report report;
     report.monitors = {{monitor, sim::Outcome::kViolated, 3, "no answer"}};
@@ -142,7 +142,7 @@ TEST(Excuse, IsForProgressAlone) {
 }
 
 // A monitor that abandoned its check says why, even if it had made no checks.
-TEST_F(Runs, AMonitorThatGaveUpSaysWhy) {
+TEST_F(Runs, AMonitorThatAbandonedItsCheckSaysWhy) {
   const auto gave_up = [](const Job& job) {
     sim::Report report = Holds(job);
     report.monitors.push_back({"sequential-consistency", sim::Outcome::kInconclusive, 0, "more than 7 steps"});
@@ -151,7 +151,7 @@ TEST_F(Runs, AMonitorThatGaveUpSaysWhy) {
   EXPECT_THAT(Run(gave_up, {2, 2}).out, HasSubstr("judged 0  more than 7 steps\n"));
 }
 
-TEST_F(Runs, MonitorThatJudgedNothingGivesTwo) {
+TEST_F(Runs, AMonitorWithZeroChecksExitsWithTwo) {
   const auto idle = [](const Job& job) {
     sim::Report report = Holds(job);
     report.monitors.push_back({"vote-once", sim::Outcome::kInconclusive, 0, "it judged nothing"});
@@ -165,7 +165,7 @@ TEST_F(Runs, MonitorThatJudgedNothingGivesTwo) {
 }
 
 // The event that the monitor checks, such as a second election, did not happen and was not required to.
-TEST_F(Runs, MonitorWithoutOccasionIsNoFailureUnlessItIsNamed) {
+TEST_F(Runs, AMonitorWithNothingToCheckPassesUnlessRequiredOrNoFaultHadAnEffect) {
   bool struck = true;
   const auto quiet = [&struck](const Job& job) {
     sim::Report report = Holds(job);
@@ -187,7 +187,7 @@ TEST_F(Runs, MonitorWithoutOccasionIsNoFailureUnlessItIsNamed) {
 }
 
 // This applies even if each monitor has a valid reason for making no checks.
-TEST_F(Runs, ARunInWhichNothingWasJudgedNeverHolds) {
+TEST_F(Runs, ARunWithZeroChecksIsInconclusive) {
   const auto nothing = [](const Job& job) {
     sim::Report report = Holds(job);
     report.monitors = {{"leader-completeness", sim::Outcome::kInconclusive, 0, "nobody was elected", true}};
@@ -196,7 +196,7 @@ TEST_F(Runs, ARunInWhichNothingWasJudgedNeverHolds) {
   EXPECT_EQ(Run(nothing, {2, 2}).code, kInconclusive);
 }
 
-TEST_F(Runs, HintsNameRulesThatAreThere) {
+TEST_F(Runs, HintsNameInvariantsOfTheScenario) {
   const auto idle = [](const Job& job) {
     sim::Report report = Holds(job);
     report.monitors.push_back({"progress", sim::Outcome::kInconclusive, 0, "it judged nothing"});
@@ -209,7 +209,7 @@ TEST_F(Runs, HintsNameRulesThatAreThere) {
 }
 
 // A monitor may make no checks under one seed if it makes some under another.
-TEST_F(Runs, PooledMonitorsMustJudgeInSomeRunOnly) {
+TEST_F(Runs, PooledMonitorsNeedChecksInOnlyOneRun) {
   const auto odd_seeds_judge = [](const Job& job) {
     sim::Report report = Holds(job);
     const bool judges = job.seed % 2 == 1;
@@ -228,7 +228,7 @@ TEST_F(Runs, PooledMonitorsMustJudgeInSomeRunOnly) {
 }
 
 // A known gap is never hidden: its reason and its count are printed.
-TEST_F(Runs, AKnownGapIsCountedWithItsReasonAndGivesZero) {
+TEST_F(Runs, AKnownGapIsCountedWithItsReasonAndExitsWithZero) {
   const std::string gap = "expect { known_gaps { monitor: \"log-matching\" reason: \"issue 7\" } }";
   const Result one = Run(Violated, {3, 3}, gap);
   EXPECT_EQ(one.code, kAsExpected);
@@ -239,7 +239,7 @@ TEST_F(Runs, AKnownGapIsCountedWithItsReasonAndGivesZero) {
 }
 
 // Without a majority of intact disks, only safety is required.
-TEST_F(Runs, ProgressThatIsExcusedIsAsExpectedAndCountedAndNothingElseIs) {
+TEST_F(Runs, ExcusedProgressPassesAndIsCountedButExcusesNoOtherInvariant) {
   const auto excused = [](const Job& job) {
     sim::Report report = Holds(job);
     report.halted = 3;
@@ -267,7 +267,7 @@ TEST_F(Runs, ProgressThatIsExcusedIsAsExpectedAndCountedAndNothingElseIs) {
   EXPECT_EQ(Run(unsafe, {2, 2}).code, kInconclusive);
 }
 
-TEST_F(Runs, SpentBudgetGivesTwo) {
+TEST_F(Runs, AnExhaustedEventBudgetExitsWithTwo) {
   const auto spent = [](const Job& job) {
     sim::Report report = Holds(job);
     report.cut_short = "budget of 100 events";
@@ -278,7 +278,7 @@ TEST_F(Runs, SpentBudgetGivesTwo) {
   EXPECT_THAT(result.out, HasSubstr("inconclusive: budget of 100 events"));
 }
 
-TEST_F(Runs, WhatCannotRunGivesThree) {
+TEST_F(Runs, AnInvalidConfigurationExitsWithThree) {
   const Result result =
       Run([](const Job&) { return absl::InvalidArgumentError("election_timeout: want more"); }, {1, 1});
   EXPECT_EQ(result.code, kCouldNotRun);
@@ -286,7 +286,7 @@ TEST_F(Runs, WhatCannotRunGivesThree) {
   EXPECT_EQ(result.errors, "error: election_timeout: want more\n");
 }
 
-TEST_F(Runs, TwoDigestsOfOneSeedGiveFour) {
+TEST_F(Runs, NondeterminismExitsWithFour) {
   std::uint64_t runs = 0;
   const Result result = Run(
       [&runs](const Job& job) {
@@ -299,7 +299,7 @@ TEST_F(Runs, TwoDigestsOfOneSeedGiveFour) {
                                            harness::Exited(kNotDeterministic, {result.code, result.errors})}});
 }
 
-TEST_F(Runs, ThrowingGivesSeventyAndNamesTheSeed) {
+TEST_F(Runs, AnExceptionExitsWithSeventyAndNamesTheSeed) {
   const Result result =
       Run([](const Job&) -> absl::StatusOr<sim::Report> { throw std::runtime_error("oops"); }, {9, 9});
   EXPECT_GOLDEN("run/exception",
@@ -319,7 +319,7 @@ TEST_F(Runs, OutputDoesNotDependOnTheNumberOfThreads) {
   }
 }
 
-TEST_F(Runs, SummaryShowsWhatWasNeverTested) {
+TEST_F(Runs, SummaryMarksFaultsWithoutEffects) {
   const Result result = Run(
       [](const Job& job) {
         sim::Report report = Holds(job);
@@ -336,7 +336,7 @@ TEST_F(Runs, SummaryShowsWhatWasNeverTested) {
               HasSubstr("log-matching                 judged 49 380        least in a run 12 345        4 hold\n"));
 }
 
-TEST_F(Runs, CoverageIsSilentAboutRolesThatNobodyHad) {
+TEST_F(Runs, CoverageSummarisesARoleThatNoFaultHitInOneLine) {
   const auto of_followers = [](const Job& job) {
     sim::Report report = Holds(job);
     report.coverage = {{"crash", "follower", "writing", 3}, {"pause", "follower", "steady", 1}};
@@ -350,7 +350,7 @@ TEST_F(Runs, CoverageIsSilentAboutRolesThatNobodyHad) {
   EXPECT_THAT(out, HasSubstr("cells       2 of 32 fault x role x phase were met"));
 }
 
-TEST_F(Runs, TheLastSeedsOfAllRunToo) {
+TEST_F(Runs, TheLargestSeedsRunWithoutOverflow) {
   const std::uint64_t last = ~std::uint64_t{0};
   const Result result = Run(Holds, {last - 1, last});
   EXPECT_EQ(result.code, kAsExpected);

@@ -1,5 +1,5 @@
-// Shrinking, on scenarios that break a guarantee on purpose. The resulting cause is small, real, and the same however
-// it is found.
+// Shrinking, on scenarios that break a guarantee on purpose. The resulting cause is small, reproduces the violation,
+// and does not depend on the number of threads.
 #include "tools/shrinking/shrinker.h"
 
 #include <chrono>
@@ -47,7 +47,7 @@ ShrinkOutcome Shrunken(const SeedFile& found, const ShrinkOptions& options) {
   return *outcome;
 }
 
-TEST_P(Shrinking, LeavesASmallCauseThatIsReal) {
+TEST_P(Shrinking, LeavesASmallCauseThatReproduces) {
   const ShrinkOutcome outcome = Shrunken(Found(GetParam()), {.jobs = 2});
   const scenarios::SeedFileSize size = scenarios::SizeOf(outcome.last.file);
   EXPECT_LE(size.windows, 3u);
@@ -58,7 +58,7 @@ TEST_P(Shrinking, LeavesASmallCauseThatIsReal) {
 INSTANTIATE_TEST_SUITE_P(Scenarios, Shrinking, testing::Values("volatile_votes", "sync_off", "lying_disk"));
 
 // A check at the end of the run needs only the settle time that the shrunk storm requires, not the scenario's.
-TEST(Shrink, ACauseSettlesNoLongerThanItMust) {
+TEST(Shrink, ReducesTheSettleTime) {
   const auto scenario = scenarios::ParseScenario(R"(
     summary: "Silence is shorter than messages take."
     cluster {
@@ -97,7 +97,7 @@ SeedFile OverPlainLinks(const SeedFile& file) {
 
 // Correct protocols must recover within the reduced settle time, after any storm. Otherwise a cause would keep failing
 // after its bug is fixed.
-TEST(Shrink, WhoIsRightSettlesInTheTimeThatIsLeft) {
+TEST(Shrink, CorrectProtocolsRecoverInTheReducedSettleTime) {
   for (const auto& [name, protocol] : Catalog()) {
     if (protocol.known_bad) continue;
     const std::vector<std::string> brief{"cluster.protocol=" + name, "run.duration=1s", "run.warm_up=0s"};
@@ -129,14 +129,14 @@ TEST(Shrink, WhoIsRightSettlesInTheTimeThatIsLeft) {
 
 // A read must hit an expired lease to the millisecond, and most removals shift that timing. Searching small storms for
 // the violation is faster than reducing the big one. Long stretches of heartbeats are then removed slice by slice.
-TEST(Shrink, WhatHangsOnTimeIsFoundInASmallStorm) {
+TEST(Shrink, ATimingDependentViolationIsFoundInASmallStorm) {
   const ShrinkOutcome outcome = Shrunken(Found("frozen_lease"), {.jobs = 2});
   EXPECT_LE(scenarios::SizeOf(outcome.last.file).requests, 10u);
   EXPECT_LE(250 * outcome.last.events, outcome.first.events);
 }
 
 // A cause that fails only under its own seed would disappear with the next code change.
-TEST(Shrink, WhatIsLeftHappensUnderOtherSeeds) {
+TEST(Shrink, TheShrunkCauseAlsoFailsUnderOtherSeeds) {
   const auto scenario = scenarios::LoadScenario("volatile_votes", {});
   ASSERT_TRUE(scenario.ok()) << scenario.status().message();
   const auto experiment = Prepare(*scenario, "");
@@ -152,7 +152,7 @@ TEST(Shrink, WhatIsLeftHappensUnderOtherSeeds) {
 
 // The times of requests after the storm depend on all the clients' draws during it. If the violation depends on those
 // times, a fixed list of requests would change it. The shrunk file then keeps the generated load.
-TEST(Shrink, ClientsAskByThemselvesWhereThatMatters) {
+TEST(Shrink, KeepsTheGeneratedLoadIfTheViolationDependsOnIt) {
   const auto scenario = scenarios::ParseScenario(R"(
     summary: "Probes that are just in time, or not."
     cluster { protocol: "raft" nodes: 3 network { latency: "1ms..5ms" } clients { latency: "50ms..150ms" } }
@@ -175,7 +175,7 @@ TEST(Shrink, ClientsAskByThemselvesWhereThatMatters) {
   EXPECT_GT(in_parts, 0);
 }
 
-TEST(Shrink, ClientsOfWhomNothingIsSaidBecomeFewerToo) {
+TEST(Shrink, ReducesTheClientsOfTheDefaultWorkload) {
   const auto scenario = scenarios::ParseScenario(R"(
     summary: "Votes are forgotten, and nobody says who asks."
     cluster {
@@ -196,7 +196,7 @@ TEST(Shrink, ClientsOfWhomNothingIsSaidBecomeFewerToo) {
   EXPECT_EQ(scenarios::SizeOf(outcome.last.file).clients, 1u);
 }
 
-TEST(Shrink, ThreadsAndTimeChangeNothing) {
+TEST(Shrink, ResultDoesNotDependOnTheNumberOfThreads) {
   const SeedFile found = Found("volatile_votes");
   const auto one = Shrink(found, {.jobs = 1, .max_events = 200'000}, kSilent);
   const auto three = Shrink(found, {.jobs = 3, .max_events = 200'000}, kSilent);
@@ -206,7 +206,7 @@ TEST(Shrink, ThreadsAndTimeChangeNothing) {
   EXPECT_EQ(one->events, three->events);
 }
 
-TEST(Shrink, EndsWhenTheBudgetDoes) {
+TEST(Shrink, StopsWhenTheEventBudgetIsExhausted) {
   const auto outcome = Shrink(Found("volatile_votes"), {.jobs = 1, .max_events = 20'000}, kSilent);
   ASSERT_TRUE(outcome.ok());
   EXPECT_FALSE(outcome->finished);
@@ -214,7 +214,7 @@ TEST(Shrink, EndsWhenTheBudgetDoes) {
   EXPECT_EQ(Recorded(outcome->last.file, "0.1.0")->expected().monitor(), outcome->monitor);
 }
 
-TEST(Shrink, StopsAtOnceWithWhatItHas) {
+TEST(Shrink, StopsOnRequestWithTheBestResultSoFar) {
   std::atomic<bool> stop = false;
   const SeedFile found = Found("volatile_votes");
   const auto outcome = Shrink(found, {.jobs = 1, .max_events = 20'000'000, .stop = &stop},
@@ -225,7 +225,7 @@ TEST(Shrink, StopsAtOnceWithWhatItHas) {
   EXPECT_EQ(Recorded(outcome->last.file, "0.1.0")->expected().monitor(), outcome->monitor);
 }
 
-TEST(Shrink, OfWhatHoldsThereIsNothing) {
+TEST(Shrink, RefusesARunWithoutAViolation) {
   const auto experiment = Prepare(*scenarios::LoadScenario("leader_crash"), "");
   const sim::Report report = *tools::Run(*experiment, {.seed = 1});
   ASSERT_FALSE(report.violation.has_value());
@@ -235,7 +235,7 @@ TEST(Shrink, OfWhatHoldsThereIsNothing) {
 }
 
 // Ablation: a part is irrelevant if the violation also occurs without it, and essential if the violation never does.
-TEST(Shrink, WeighsWhatIsLeft) {
+TEST(Shrink, AblatesEveryRemainingPart) {
   auto outcome = Shrink(Found("volatile_votes"), {.jobs = 2}, kSilent);
   ASSERT_TRUE(outcome.ok());
   const Counterfactuals ablation = Ablate(outcome->last, outcome->monitor, {.jobs = 2});

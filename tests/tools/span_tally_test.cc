@@ -27,7 +27,7 @@ TEST(SpanTally, ASpanIsStoredOnceEveryMemberHasIt) {
   EXPECT_EQ(tally.Counts().stored, 1u);
 }
 
-TEST(SpanTally, ACollectorThatWasRemovedOwesNothing) {
+TEST(SpanTally, ARemovedCollectorNeedNotStoreASpan) {
   SpanTally tally = Told();
   tally.On(core::NodeId{0}, facts::MembershipAdopted{{7}, core::Membership::Of(2, 2)});
   EXPECT_EQ(tally.Counts().stored, 1u);

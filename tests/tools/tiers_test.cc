@@ -14,11 +14,11 @@ namespace {
 using harness::Faultline;
 using testing::HasSubstr;
 
-TEST(Tiers, AMistakeIsNamedAndNothingRuns) { EXPECT_GOLDEN("tiers/topology", harness::RefusedCommand); }
+TEST(Tiers, AnInvalidTopologyIsRefusedWithTheReason) { EXPECT_GOLDEN("tiers/topology", harness::RefusedCommand); }
 
-TEST(Tiers, AMistakeAboutRegionsIsNamed) { EXPECT_GOLDEN("tiers/regions", harness::RefusedCommand); }
+TEST(Tiers, InvalidRegionsAreRefusedWithTheReason) { EXPECT_GOLDEN("tiers/regions", harness::RefusedCommand); }
 
-TEST(Tiers, LoseTheirDisksOnlyIfTheyAllowIt) {
+TEST(Tiers, LoseTheirDisksOnlyIfDiskFaultsAreEnabled) {
   const std::string command = "run cross_region_gossip:local_acks";
   EXPECT_THAT(Faultline(command).out, HasSubstr("lost at store: disk_lost"));
   EXPECT_THAT(Faultline(command + " --set store.disk_faults=false").out, testing::Not(HasSubstr("disk_lost")));
@@ -56,7 +56,7 @@ TEST(Tiers, AMarginFindsTheShortestSafeWait) {
   EXPECT_EQ(Faultline("run skewed_traces --downward").code, 3);
 }
 
-TEST(Sweep, HasAColumnForEachValueWhateverTheThreads) {
+TEST(Sweep, HasAColumnPerValueAndDoesNotDependOnThreads) {
   const std::string command = "sweep tail_sampling_late_spans --seeds 1..2 --vary gateway.nodes=2..4 --format json";
   const harness::Result result = Faultline(command + " --jobs 1");
   EXPECT_EQ(result.code, 0);
@@ -64,14 +64,14 @@ TEST(Sweep, HasAColumnForEachValueWhateverTheThreads) {
   EXPECT_EQ(Faultline(command + " --jobs 2").out, result.out);
 }
 
-TEST(Sweep, RefusesWhatItCannotVary) {
+TEST(Sweep, RefusesAMissingOrInvalidVaryOption) {
   for (const std::string arguments : {"flagship", "backpressure --vary x", "backpressure --vary agent.nodes=1,many",
                                       "backpressure --vary agent.nodes=3..1"}) {
     EXPECT_EQ(Faultline("sweep " + arguments).code, 3) << arguments;
   }
 }
 
-TEST(TracesCommand, FailsForAFindingOnlyIfAsked) {
+TEST(TracesCommand, FailsForAFindingOnlyInStrictMode) {
   const std::string command = "traces " FAULTLINE_SOURCE_DIR "/scenarios/data/sdk-shop-json";
   const harness::Result result = Faultline(command + " --format json");
   EXPECT_EQ(result.code, 0);

@@ -34,15 +34,15 @@ std::string SaidOf(const std::string& protocol, sim::Report report, std::vector<
   return report.violation->explanation;
 }
 
-TEST(ShortTimeouts, AreNamedWithAValueThatWouldDo) {
+TEST(ShortTimeouts, AreReportedWithASufficientValue) {
   EXPECT_THAT(SaidOf("raft", Violated("majority-serves", 200ms)),
               HasSubstr("try --set cluster.config.election_timeout=1.2s..2.4s"));
   EXPECT_THAT(SaidOf("zab", Violated("majority-serves", 200ms)), HasSubstr("try --set cluster.config.tick=200ms"));
 }
 
-TEST(ShortTimeouts, AreNoExcuseForAnythingElse) {
+TEST(ShortTimeouts, AreNotBlamedForUnrelatedViolations) {
   EXPECT_EQ(SaidOf("raft", Violated("election-safety", 200ms)), "nobody was served");
-  EXPECT_EQ(SaidOf("raft", Violated("majority-serves", 20ms)), "nobody was served") << "they are long enough";
+  EXPECT_EQ(SaidOf("raft", Violated("majority-serves", 20ms)), "nobody was served") << "the timeouts are long enough";
   EXPECT_EQ(SaidOf("raft", Violated("majority-serves", 200ms), {{"election_timeout", "1s..2s"}}), "nobody was served");
 }
 

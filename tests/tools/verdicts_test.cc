@@ -17,7 +17,7 @@ harness::Result Play(const std::string& scenario, const std::string& more = "") 
 }
 
 // The leader keeps sending heartbeats, so the others start no election. It receives nothing, so it commits nothing.
-TEST(Verdicts, ALeaderThatHearsNobodyMustNotKeepFourOthersFromServing) {
+TEST(Verdicts, ALeaderThatReceivesNothingBlocksTheMajorityWithoutCheckQuorum) {
   const harness::Result deaf = Play("deaf_leader");
   EXPECT_EQ(deaf.code, 1) << deaf.out;
   EXPECT_THAT(deaf.out, HasSubstr("VIOLATED  majority-serves"));
@@ -39,7 +39,7 @@ TEST(Verdicts, ThreeRegionsOfWhichOneIsCutOffNeedTimeoutsAboveARoundTrip) {
   EXPECT_EQ(patient.code, 0) << patient.out;
 }
 
-TEST(Verdicts, ClientsOnTheSideOfTheMajorityAreServedWhileARegionIsCutOffWithItsOwn) {
+TEST(Verdicts, MajorityClientsMustBeServedWhileARegionAndItsClientsAreCutOff) {
   const std::string own = "--seeds 1..10 --set 'faults[0].params.own_clients=true' ";
   const harness::Result hasty = Play("three_regions", own);
   EXPECT_EQ(hasty.code, 1) << hasty.out;
@@ -74,7 +74,7 @@ TEST(Verdicts, TracesOnTheCommandLineReplaceASourceThatIsMissing) {
 }
 
 // The bound derived from the timeouts is generous. An operator may want a tighter one.
-TEST(Verdicts, AScenarioSaysHowLongAnybodyMayWait) {
+TEST(Verdicts, AScenarioMaySetATighterServiceBound) {
   const harness::Result strict = Play("three_regions",
                                       "--seed 1 --set cluster.config.election_timeout=1.2s..2.4s "
                                       "--set run.serve_within=100ms");
@@ -83,7 +83,7 @@ TEST(Verdicts, AScenarioSaysHowLongAnybodyMayWait) {
 }
 
 // Applications wait for the replies to their exports, just as clients wait for theirs.
-TEST(Verdicts, ExportersAreServedToo) {
+TEST(Verdicts, TheServiceBoundAlsoAppliesToExporters) {
   const std::string patient = "--set run.serve_within=20s ";
   const harness::Result deaf = Play("deaf_collector", patient);
   EXPECT_EQ(deaf.code, 1) << deaf.out;
@@ -92,7 +92,7 @@ TEST(Verdicts, ExportersAreServedToo) {
   EXPECT_EQ(careful.code, 0) << careful.out;
 }
 
-TEST(Verdicts, FaultsToComeAreNoQueue) { EXPECT_THAT(Play("soak").out, Not(HasSubstr("VIOLATED"))); }
+TEST(Verdicts, ADayOfScheduledFaultsCausesNoViolation) { EXPECT_THAT(Play("soak").out, Not(HasSubstr("VIOLATED"))); }
 
 }  // namespace
 }  // namespace verdicts_test

@@ -80,7 +80,7 @@ TEST(Twin, LacksTheLatestFaultThatMatters) {
   EXPECT_FALSE(tools::Run(twin.experiment, {.seed = seed})->violation);
 }
 
-TEST(Twin, OfARunThatCannotHoldIsMissing) {
+TEST(Twin, IsMissingIfNoNearbyRunAvoidsTheViolation) {
   const Experiment experiment = *Prepare(*Load("slow_heartbeat", {}), "");
   const Picture picture = *Depict(experiment, experiment.scenario.seed, {.odds = 0});
   EXPECT_FALSE(picture.twin);
@@ -130,14 +130,14 @@ TEST_F(View, NamesItsFileAfterTheInputAndTheFormat) {
   }
 }
 
-TEST_F(View, TakesASeedFileAsPeopleSaveIt) {
+TEST_F(View, AcceptsASeedFileWithBomAndCrlf) {
   std::string saved = "\xEF\xBB\xBF";
   for (const char letter : BytesOf(Path("small.seed"))) saved += letter == '\n' ? "\r\n" : std::string(1, letter);
   ASSERT_TRUE(scenarios::WriteFile(Path("bug.txt"), saved).ok());
   EXPECT_TRUE(InFolder("view bug.txt -o -").out == InFolder("view small.seed -o -").out);
 }
 
-TEST_F(View, SaysWhatIsWrongAndWritesNothing) {
+TEST_F(View, BadInputIsReportedAndWritesNoFile) {
   ASSERT_TRUE(scenarios::WriteFile(Path("cut.seed"), BytesOf(Path("small.seed")).substr(0, 200)).ok());
   const std::string before = BytesOf(Path("small.seed"));
   EXPECT_GOLDEN("view/arguments",
@@ -160,7 +160,7 @@ TEST_F(View, InterruptedWritesNothing) {
   EXPECT_EQ(FileCount(), 1);
 }
 
-TEST_F(View, FuzzKeepsAPageAndMergeTakesItAlongIfThereIsOne) {
+TEST_F(View, FuzzSavesAPageAndMergeCopiesItIfPresent) {
   EXPECT_THAT(InFolder("fuzz --protocol redlock --shrink-events 300000").out, HasSubstr("/view.html"));
   const std::string page = BytesOf(Path("found/latest/view.html"));
   EXPECT_THAT(page, HasSubstr("\"rule\":\"mutual-exclusion\""));

@@ -12,7 +12,7 @@
 namespace tools::workers_test {
 namespace {
 
-TEST(Workers, DoEachPieceOnceAndAllBeforeTheyReturn) {
+TEST(Workers, RunEachItemOnceAndFinishAllBeforeReturning) {
   for (const std::uint32_t jobs : {1u, 2u, 5u}) {
     Workers workers(jobs);
     for (std::size_t count = 0; count < 200; ++count) {
@@ -24,7 +24,7 @@ TEST(Workers, DoEachPieceOnceAndAllBeforeTheyReturn) {
 }
 
 // Two items that wait for each other finish only if they run concurrently.
-TEST(Workers, WorkAtTheSameTime) {
+TEST(Workers, RunItemsConcurrently) {
   Workers workers(2);
   std::atomic<int> here = 0;
   workers.Do(2, [&](std::size_t) {
@@ -34,7 +34,7 @@ TEST(Workers, WorkAtTheSameTime) {
   EXPECT_EQ(here, 2);
 }
 
-TEST(Workers, MayHaveNothingToDo) { const Workers workers(4); }
+TEST(Workers, ShutDownWithoutHavingRunAnything) { const Workers workers(4); }
 
 }  // namespace
 }  // namespace tools::workers_test
