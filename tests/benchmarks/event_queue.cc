@@ -92,7 +92,7 @@ core::Fingerprint OrderOf(Increments increments, std::int64_t pending) {
 template <class Queue, Increments kKind>
 void Pending(benchmark::State& state) {
   if (OrderOf<Queue>(kKind, state.range(0)) != OrderOf<HeapQueue>(kKind, state.range(0))) {
-    state.SkipWithError("pops in another order than the heap");
+    state.SkipWithError("the pop order differs from the heap's");
     return;
   }
   Hold<Queue> hold(kKind, state.range(0));

@@ -214,7 +214,7 @@ INSTANTIATE_TEST_SUITE_P(EveryModel, Agreement,
                          ModelName);
 
 // With unique values, zones replace the search and all consistencies are defined.
-TEST(AgreementOfRegisters, OnEveryConsistencyOfRegisters) {
+TEST(AgreementOfRegisters, CheckerMatchesOracleForEveryConsistency) {
   std::vector<Trial> trials;
   for (const ShortName& each : kOrdered) trials.emplace_back(TheChecker, ModelKind::kRegister, each.consistency);
   std::uint64_t broken = 0;
@@ -237,7 +237,7 @@ TEST(AgreementOfRegisters, OnEveryConsistencyOfRegisters) {
   for (const Trial& trial : trials) ExpectAgreement(trial);
 }
 
-TEST(AgreementOnStories, OfEveryModel) {
+TEST(AgreementOnStories, CheckerMatchesOracleForEveryModel) {
   for (const LinearizableStory& story : kLinearizableStories) {
     Trial trial(TheChecker, story.model, Consistency::kLinearizable);
     trial.Hear(FromNotation(story.history), 0);
@@ -245,7 +245,7 @@ TEST(AgreementOnStories, OfEveryModel) {
   }
 }
 
-TEST(AgreementOnStories, OfEveryConsistency) {
+TEST(AgreementOnStories, CheckerMatchesOracleForEveryConsistency) {
   for (const WeakStory& story : kWeakStories) {
     for (const ShortName& each : kOrdered) {
       Trial trial(TheChecker, ModelKind::kRegister, each.consistency);
@@ -265,26 +265,26 @@ Trial TryRegisters(Judge judge) {
   return trial;
 }
 
-TEST(AgreementBurglars, WhoAsksTheOracleAgrees) {
+TEST(AgreementBurglars, AcceptsCheckerThatCallsTheOracle) {
   const Trial trial = TryRegisters([](const History& history, ModelKind model, Consistency consistency,
                                       const Options&) { return TheOracle(history, model, consistency); });
   EXPECT_EQ(trial.disagreements, 0U) << trial.complaints;
 }
 
-TEST(AgreementBurglars, WhoSaysYesToAllIsFoundOut) {
+TEST(AgreementBurglars, DetectsCheckerThatAcceptsEverything) {
   const Trial trial = TryRegisters([](const auto&...) { return Verdict::kHolds; });
   EXPECT_GE(trial.disagreements, trial.violated * 16);
   EXPECT_NE(trial.complaints.find("the judge says holds, the oracle violated\n  p"), std::string::npos);
 }
 
-TEST(AgreementBurglars, WhoNeverKnowsIsFoundOut) {
+TEST(AgreementBurglars, DetectsCheckerThatIsAlwaysInconclusive) {
   const Trial trial = TryRegisters([](const auto&...) { return Verdict::kInconclusive; });
   EXPECT_GE(trial.disagreements, trial.histories * 16);
   EXPECT_NE(trial.complaints.find("the judge says inconclusive"), std::string::npos);
 }
 
 // This checker treats crashed operations as failed ones, but only when a reduction is off.
-TEST(AgreementBurglars, WhoForgetsTheCrashedInOneSettingIsFoundOut) {
+TEST(AgreementBurglars, DetectsCheckerThatDropsCrashedOperationsInOneSetting) {
   const Trial trial =
       TryRegisters([](History history, ModelKind model, Consistency consistency, const Options& options) {
         if (!options.dominance && options.zones) {
@@ -299,7 +299,7 @@ TEST(AgreementBurglars, WhoForgetsTheCrashedInOneSettingIsFoundOut) {
 }
 
 // A checker that confuses any two consistencies is detected.
-TEST(AgreementBurglars, EveryTwoConsistenciesAreToldApart) {
+TEST(AgreementBurglars, RandomHistoriesDistinguishEveryPairOfConsistencies) {
   std::map<std::pair<std::string_view, std::string_view>, std::uint64_t> differ;
   for (std::uint64_t seed = 0; seed < 20'000; ++seed) {
     const History history = RandomHistory(ModelKind::kRegister, seed, {.unique_values = true});

@@ -373,7 +373,7 @@ bool BruteForce(const History& history, ModelKind model, Consistency consistency
     default:
       break;
   }
-  core::CheckFailed("a consistency that says that some order exists", __FILE__, __LINE__);
+  core::CheckFailed("the consistency is defined by an order", __FILE__, __LINE__);
 }
 
 }  // namespace consistency

@@ -26,14 +26,14 @@ std::string Held(std::string_view notation) {
   return held;
 }
 
-TEST(Oracle, TellsLinearizableStoriesApart) {
+TEST(Oracle, GivesExpectedVerdictsOnLinearizabilityExamples) {
   for (const LinearizableStory& story : kLinearizableStories) {
     EXPECT_EQ(BruteForce(FromNotation(story.history), story.model, Consistency::kLinearizable), story.holds)
         << story.name << ": " << story.history;
   }
 }
 
-TEST(Oracle, TellsWeakStoriesApart) {
+TEST(Oracle, GivesExpectedVerdictsOnWeakConsistencyExamples) {
   for (const WeakStory& story : kWeakStories) {
     EXPECT_EQ(Held(story.history), story.held) << story.name << ": " << story.history;
   }
@@ -47,7 +47,7 @@ History UniqueRegisters(std::uint64_t seed, std::uint32_t most_operations = 8) {
   return RandomHistory(ModelKind::kRegister, seed, {.most_operations = most_operations, .unique_values = true});
 }
 
-TEST(Oracle, KeepsTheImplications) {
+TEST(Oracle, StrongerConsistencyImpliesWeaker) {
   for (std::uint64_t seed = 0; seed < kHistories; ++seed) {
     const History history = UniqueRegisters(seed);
     std::map<Consistency, bool> holds;
@@ -60,7 +60,7 @@ TEST(Oracle, KeepsTheImplications) {
   }
 }
 
-TEST(Oracle, TheSmallestSetsSuffice) {
+TEST(Oracle, SmallestVisibilitySetsGiveTheSameVerdictAsAllSets) {
   int refused = 0;
   for (std::uint64_t seed = 0; seed < kHistories / 5; ++seed) {
     const History history = UniqueRegisters(seed, 6);
@@ -87,7 +87,7 @@ TEST(Oracle, AllSessionGuaranteesTogetherAreCausalConvergence) {
 }
 
 // Monotonic writes alone, or writes-follow-reads alone: invariants/consistency/README.md says why.
-TEST(Oracle, NoClientRefutesMonotonicWritesAlone) {
+TEST(Oracle, MonotonicWritesOrWritesFollowReadsAloneAllowsReorderedReads) {
   EXPECT_TRUE(HasVisibility(FromNotation("p0: w(x,1) w(x,2) | p1: - r(x)=2 r(x)=1"), {.session_writes = true}));
   EXPECT_TRUE(
       HasVisibility(FromNotation("p0: w(x,1) | p1: - r(x)=1 w(x,2) | p2: - - - r(x)=2 r(x)=1"), {.causes = true}));
@@ -95,7 +95,7 @@ TEST(Oracle, NoClientRefutesMonotonicWritesAlone) {
 
 // --- Notation and random histories ---------------------------------------------------------
 
-TEST(Notation, OfAllOperationsIsReadAsItIsWritten) {
+TEST(Notation, RoundTripsEveryOperation) {
   constexpr std::string_view kText =
       R"(p0: r(x)=null@0-1 w(x,-1)@2-3 cas(x,1,2)!@4-5 append(y,"a")@6-7 | )"
       R"(p3: add(x,1)?@0 remove(x,1)@2-2 enqueue(x,1)@3-4 dequeue(x)=[1,2]@5-6 acquire(x)=3@7-8 release(x,3)@9-10 cas(x,1,2)!!@11-12)";
@@ -107,7 +107,7 @@ TEST(Notation, WithoutTimesOperationsHappenInRounds) {
             "p0: w(x,1)@0-8 w(x,2)?@10 | p1: r(x)=1@10-18 r(x)!@20-28");
 }
 
-TEST(RandomHistory, IsTheSameEverywhere) {
+TEST(RandomHistory, IsIdenticalOnEveryPlatform) {
   std::uint64_t print = 0;
   for (unsigned model = 0; model < 8; ++model) {
     for (std::uint64_t seed = 0; seed < 1000; ++seed) {
@@ -118,7 +118,7 @@ TEST(RandomHistory, IsTheSameEverywhere) {
   EXPECT_EQ(print, 5849562909136887799U);
 }
 
-TEST(RandomHistory, AnswersAreOfTheRightKind) {
+TEST(RandomHistory, ResultsHaveTheTypeOfTheModel) {
   for (std::uint64_t seed = 0; seed < kHistories; ++seed) {
     const History set = RandomHistory(ModelKind::kSet, seed, {});
     for (const Operation& operation : set.operations) {
@@ -133,7 +133,7 @@ TEST(RandomHistory, AnswersAreOfTheRightKind) {
   }
 }
 
-TEST(RandomHistory, SessionsDoNotTouchThemselves) {
+TEST(RandomHistory, OperationsOfOneSessionDoNotOverlap) {
   for (std::uint64_t seed = 0; seed < kHistories; ++seed) {
     const History history = RandomHistory(ModelKind::kSet, seed, {});
     ASSERT_LE(history.operations.size(), 8U);

@@ -52,7 +52,7 @@ std::string Said(const History& history) {
   const Judgement judgement = Judge(history);
   if (judgement.verdict == Verdict::kHolds) return "holds";
   if (judgement.verdict == Verdict::kInconclusive) return "inconclusive";
-  return judgement.counterexample ? judgement.counterexample->sentences.at(0) : "violated, without a word";
+  return judgement.counterexample ? judgement.counterexample->sentences.at(0) : "violated, without a counterexample";
 }
 
 bool Contains(const std::string& text, std::string_view part) { return text.find(part) != std::string::npos; }
@@ -65,7 +65,7 @@ TEST(Convergence, ReplicasThatAgreeOnTheLastWriteHaveConverged) {
   EXPECT_EQ(Judge(history).judged, 3U);
 }
 
-TEST(Convergence, ReplicasThatDisagreeHaveNot) {
+TEST(Convergence, DisagreeingReplicasAreAViolation) {
   const History history = Audited(Told("p0: w(x,1)@0-5 | p1: w(x,2)@1-6"), {{0, 1, 10}, {1, 1, 11}, {2, 2, 12}});
   EXPECT_EQ(Said(history), "replica 0 ended with x = 1 (line 100), replica 2 ended with x = 2 (line 102)");
   const Judgement judgement = Judge(history);
@@ -73,12 +73,12 @@ TEST(Convergence, ReplicasThatDisagreeHaveNot) {
   EXPECT_EQ(judgement.counterexample->audits, (std::vector<std::uint32_t>{0, 2}));
 }
 
-TEST(Convergence, OnlyTheLastLookAtAReplicaCounts) {
+TEST(Convergence, OnlyTheLastAuditOfAReplicaCounts) {
   EXPECT_EQ(Said(Audited(Told("p0: w(x,1)@0-1 w(x,2)@2-3"), {{0, 2, 10}, {1, 1, 11}, {1, 2, 12}})), "holds");
   EXPECT_NE(Said(Audited(Told("p0: w(x,1)@0-5 | p1: w(x,2)@1-6"), {{0, 2, 10}, {1, 2, 11}, {1, 1, 12}})), "holds");
 }
 
-TEST(Convergence, OfWritesThatOverlapEitherMayBeLast) {
+TEST(Convergence, EitherOfTwoOverlappingWritesMayWin) {
   EXPECT_EQ(Said(Audited(Told("p0: w(x,1)@0-5 | p1: w(x,2)@1-6"), {{0, 1, 10}, {1, 1, 11}})), "holds");
   EXPECT_EQ(Said(Audited(Told("p0: w(x,1)@0-5 | p1: w(x,2)@1-6"), {{0, 2, 10}, {1, 2, 11}})), "holds");
   // Intervals that touch count as overlapping.
@@ -93,13 +93,13 @@ TEST(Convergence, AnAcknowledgedWriteThatIsGoneEverywhereIsLost) {
   EXPECT_TRUE(Contains(Said(empty), "write x 1 (line 1) was acknowledged and is lost")) << Said(empty);
 }
 
-TEST(Convergence, AWriteThatNobodyAcknowledgedMayBeGone) {
+TEST(Convergence, UnacknowledgedWriteMayBeLost) {
   EXPECT_EQ(Said(Audited(Told("p0: w(x,1)@0-1 w(x,2)?@2"), {{0, 1, 10}, {1, 1, 11}})), "holds");
   EXPECT_EQ(Said(Audited(Told("p0: w(x,1)@0-1 w(x,2)?@2"), {{0, 2, 10}, {1, 2, 11}})), "holds");
   EXPECT_EQ(Said(Audited(Told("p0: w(x,1)?@0"), {{0, 0, 10}, {1, 0, 11}})), "holds");
 }
 
-TEST(Convergence, NobodyWroteIt) {
+TEST(Convergence, RejectsFinalValueThatWasNeverWritten) {
   EXPECT_EQ(
       Said(Audited(Told("p0: w(x,1)?@0"), {{0, 7, 10}, {1, 7, 11}})),
       "replica 0 ended with x = 7 (line 100), but nobody wrote that, unless it was there before the first operation");
@@ -110,7 +110,7 @@ TEST(Convergence, NobodyWroteIt) {
       Contains(Said(Audited(Told("p0: w(x,1)@0-1 w(y,2)@2-3"), {{0, 2, 10}, {1, 2, 11}})), "nobody wrote that"));
 }
 
-TEST(Convergence, EveryKeyMust) {
+TEST(Convergence, EveryKeyMustConverge) {
   const std::string_view kTwo = "p0: w(x,1)@0-1 w(y,2)@2-3";
   EXPECT_EQ(Said(Audited(Told(kTwo), {{0, 1, 10, 0}, {1, 1, 10, 0}, {0, 2, 11, 1}, {1, 2, 11, 1}})), "holds");
   EXPECT_EQ(Said(Audited(Told(kTwo), {{0, 1, 10, 0}, {1, 1, 10, 0}, {0, 2, 11, 1}, {1, 0, 11, 1}})),
@@ -121,7 +121,7 @@ TEST(Convergence, EveryKeyMust) {
 
 // --- the final state, from reads --------------------------------------------------------------
 
-TEST(Convergence, WithoutAuditsReadsAfterTheLastWriteTell) {
+TEST(Convergence, WithoutAuditsUsesReadsAfterTheLastWrite) {
   constexpr std::string_view kAgree = "p0: w(x,1)@0-1 r(x)=1@5-6 | p1: r(x)=1@5-6";
   constexpr std::string_view kDisagree = "p0: w(x,1)@0-1 r(x)=1@5-6 | p1: r(x)=null@5-6";
   EXPECT_EQ(Said(Told(kAgree, {kUntold, 0, 1})), "holds");
@@ -134,26 +134,26 @@ TEST(Convergence, WithoutAuditsReadsAfterTheLastWriteTell) {
   EXPECT_EQ(Judge(Told(kThinAir, {kUntold, 0})).verdict, Verdict::kViolated);
 }
 
-TEST(Convergence, ReadsBeforeTheLastWriteReturnedDoNotTell) {
+TEST(Convergence, IgnoresReadsBeforeTheLastWriteReturned) {
   EXPECT_EQ(Said(Told("p0: w(x,1)@0-5 r(x)=1@7-8 | p1: r(x)=null@5-6 r(x)=1@7-8", {kUntold, 0, 1, 1})), "holds");
   EXPECT_EQ(Said(Told("p0: w(x,1)@0-5 r(x)=1@7-8 | p1: r(x)=null@5-6", {kUntold, 0, 1})), "inconclusive");
   // A write with an unknown outcome may take effect between two reads, so even equal results are inconclusive.
   EXPECT_EQ(Said(Told("p0: w(x,1)?@0 | p1: r(x)=1@5-6 | p2: r(x)=1@5-6", {kUntold, 0, 1})), "inconclusive");
 }
 
-TEST(Convergence, AuditsBeforeTheLastWriteReturnedDoNotTell) {
+TEST(Convergence, IgnoresAuditsBeforeTheLastWriteReturned) {
   EXPECT_EQ(Said(Audited(Told("p0: w(x,1)@10-20"), {{1, 0, 5}, {0, 1, 30}})), "inconclusive");
   EXPECT_EQ(Said(Audited(Told("p0: w(x,1)@10-20"), {{1, 0, 5}, {0, 1, 30}, {1, 1, 31}})), "holds");
   EXPECT_EQ(Said(Audited(Told("p0: w(x,1)?@10"), {{1, 0, 5}, {0, 1, 30}, {1, 1, 31}})), "holds");
 }
 
-TEST(Convergence, WhereThereAreAuditsReadsDoNotTell) {
+TEST(Convergence, IgnoresReadsIfThereAreAudits) {
   const History read = Told("p0: w(x,1)@0-1 | p1: r(x)=null@5-6", {kUntold, 1});
   EXPECT_EQ(Said(Audited(read, {{0, 1, 10}, {1, 1, 11}})), "holds");
   EXPECT_EQ(Said(Audited(read, {{0, 1, 3}, {1, 1, 3}})), "holds");
 }
 
-TEST(Convergence, WhoSawOneReplicaHasComparedNothing) {
+TEST(Convergence, OneObservedReplicaIsInconclusiveUnlessAWriteIsLost) {
   EXPECT_EQ(Said(Told("p0: w(x,1)@0-1 r(x)=1@2-3")), "inconclusive");
   EXPECT_EQ(Said(Told("p0: w(x,1)@0-1 r(x)=1@2-3 r(x)=1@4-5", {kUntold, 0, 0})), "inconclusive");
   EXPECT_EQ(Said(Told("")), "inconclusive");
@@ -161,7 +161,7 @@ TEST(Convergence, WhoSawOneReplicaHasComparedNothing) {
   EXPECT_TRUE(Contains(Said(Audited(Told("p0: w(x,1)@0-1"), {{0, 0, 3}})), "is lost"));
 }
 
-TEST(Convergence, ReadsThatFailedOrWereNotAnsweredDoNotTell) {
+TEST(Convergence, IgnoresFailedAndUnansweredReads) {
   EXPECT_EQ(
       Said(Told("p0: w(x,1)@0-1 r(x)=1@5-6 | p1: r(x)=1@5-6 | p2: r(x)!@5-6 | p3: r(x)?@5", {kUntold, 0, 1, 0, 1})),
       "holds");
@@ -185,7 +185,7 @@ std::vector<std::string> Fates(const History& history) {
 }
 using Texts = std::vector<std::string>;
 
-TEST(Fate, AWriteIsVisibleWhenEveryReplicaWasSeenWithItOrWhatIsNotOlder) {
+TEST(Fate, WriteIsVisibleOnceEveryReplicaShowsItOrANewerValue) {
   EXPECT_EQ(Fates(Told("p0: w(x,1)@0-1 r(x)=1@2-3 | p1: r(x)=1@4-6", {kUntold, 0, 1})), Texts{"0: visible after 500"});
   EXPECT_EQ(Fates(Told("p0: w(x,1)@0-1 w(x,2)@2-3 | p1: r(x)=2@4-5 | p2: r(x)=2@6-7", {kUntold, kUntold, 0, 1})),
             (Texts{"0: visible after 600", "1: visible after 400"}));
@@ -199,7 +199,7 @@ TEST(Fate, AWriteThatWasSeenEverywhereBeforeItReturnedIsVisibleAtOnce) {
             Texts{"0: visible after 0"});
 }
 
-TEST(Fate, WhatWasSeenBeforeTheCallIsNotTheWrite) {
+TEST(Fate, ReadsBeforeTheCallDoNotMakeAWriteVisible) {
   EXPECT_EQ(Fates(Told("p0: w(x,1)@0-9 r(x)=2@20-21 | p1: r(x)=1@2-3 w(x,2)@5-9 | p2: r(x)=1@2-3",
                        {kUntold, 0, 1, kUntold, 1})),
             (Texts{"0: visible after 1200", "3: not visible"}));
@@ -230,7 +230,7 @@ TEST(Fate, AWriteIsLostIfAReplicaEndsWithSomethingOlder) {
             (Texts{"0: visible after 800", "1: visible after 600"}));
 }
 
-TEST(Fate, AReplicaThatGaveAWriteAndThenSomethingOlderResurrectsIt) {
+TEST(Fate, OlderValueAfterNewerOnOneReplicaIsAResurrection) {
   EXPECT_EQ(
       Fates(Told("p0: w(x,1)@0-1 w(x,2)@2-3 | p1: r(x)=2@4-5 r(x)=1@6-7 r(x)=2@8-9", {kUntold, kUntold, 0, 0, 0})),
       (Texts{"0: visible after 400", "1: visible after 200, stale for 300, resurrected"}));
@@ -244,7 +244,7 @@ TEST(Fate, AReplicaThatGaveAWriteAndThenSomethingOlderResurrectsIt) {
             (Texts{"0: visible after 800", "1: visible after 600, stale for 300"}));
 }
 
-TEST(Fate, OnlyOfWritesThatReturned) {
+TEST(Fate, IsReportedOnlyForAcknowledgedWrites) {
   EXPECT_EQ(Fates(Audited(Told("p0: w(x,1)?@0 w(x,2)!@1-2 w(x,3)@3-4"), {{0, 3, 9}})), Texts{"2: visible after 500"});
 }
 

@@ -26,7 +26,7 @@ History OneWriteReadBy(std::int32_t replica) {
   return history;
 }
 
-TEST(Fates, WithoutAuditsWhoeverWasReadIsWaitedFor) {
+TEST(Fates, WithoutAuditsVisibilityNeedsEveryReplicaThatWasRead) {
   History history = OneWriteReadBy(0);
   ASSERT_EQ(FatesOf(history).size(), 1u);
   EXPECT_EQ(FatesOf(history)[0].visible_after_ns, 2);
@@ -36,7 +36,7 @@ TEST(Fates, WithoutAuditsWhoeverWasReadIsWaitedFor) {
 }
 
 // Replica 4 answered once and was then cut off permanently. The healed core is replicas 0 and 1.
-TEST(Fates, WithAuditsOnlyWhoeverWasAudited) {
+TEST(Fates, WithAuditsVisibilityNeedsOnlyAuditedReplicas) {
   History history = OneWriteReadBy(4);
   history.operations[1].result = kNull;
   for (const std::uint32_t replica : {0u, 1u}) {
@@ -45,7 +45,7 @@ TEST(Fates, WithAuditsOnlyWhoeverWasAudited) {
   }
   const Fate fate = FatesOf(history).at(0);
   EXPECT_EQ(fate.visible_after_ns, 6);
-  EXPECT_TRUE(fate.stale) << "what clients were told counts, whoever told them";
+  EXPECT_TRUE(fate.stale) << "a stale read counts even if its replica was not audited";
   EXPECT_FALSE(fate.lost);
 }
 

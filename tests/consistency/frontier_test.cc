@@ -32,7 +32,7 @@ void Tell(const History& history, const Moment& moment, Register& frontier) {
   }
 }
 
-TEST(Frontier, SaysOfEveryPrefixWhatTheOracleSays) {
+TEST(Frontier, MatchesOracleAndNeverReportsEarly) {
   std::uint64_t broken = 0, at_once = 0;
   for (std::uint64_t seed = 0; seed < 20'000; ++seed) {
     const History history = RandomHistory(ModelKind::kRegister, seed, {.unique_values = seed % 2 == 0});
@@ -56,7 +56,7 @@ TEST(Frontier, SaysOfEveryPrefixWhatTheOracleSays) {
   EXPECT_GT(at_once, 1000u);
 }
 
-TEST(Frontier, KeepsNothingThatIsBehindIt) {
+TEST(Frontier, MemoryStaysBoundedOnALongHistory) {
   const History history = LinearizableHistory({.clients = 8, .keys = 1, .operations = 50'000}, 7);
   Register frontier;
   std::size_t most = 0;
@@ -85,7 +85,7 @@ TEST(Frontier, FindsAStaleReadAmongMany) {
   }
 }
 
-TEST(Frontier, WhatIsOpenHoldsItUp) {
+TEST(Frontier, PendingOperationDelaysTheVerdict) {
   Register frontier;
   frontier.Call(1, {true, 1});
   frontier.Call(2, {});
@@ -95,7 +95,7 @@ TEST(Frontier, WhatIsOpenHoldsItUp) {
   EXPECT_TRUE(frontier.broken());
 }
 
-TEST(Frontier, AtTheEndWhatIsOpenIsUnknown) {
+TEST(Frontier, FinishTreatsPendingOperationsAsUnknown) {
   Register frontier;
   frontier.Call(1, {true, 1});
   frontier.Call(2, {});
@@ -105,7 +105,7 @@ TEST(Frontier, AtTheEndWhatIsOpenIsUnknown) {
   EXPECT_TRUE(frontier.broken());
 }
 
-TEST(Frontier, ACopyGoesOnAlike) {
+TEST(Frontier, CopyIsIndependentAndBehavesIdentically) {
   Register frontier;
   frontier.Call(1, {true, 1});
   Register copy = frontier;

@@ -35,30 +35,30 @@ Options Within(std::uint64_t steps, std::uint64_t bytes) {
 }
 constexpr std::uint64_t kEnough = 100'000'000;
 
-TEST(Limits, AKeyThatNeedsMoreThanItsFirstBudgetIsJudged) {
+TEST(Limits, KeyThatExceedsItsInitialBudgetStillGetsAVerdict) {
   const Judgement judgement = Judge("counter", HardKey(10), Within(kEnough, kEnough));
   EXPECT_EQ(judgement.verdict, Verdict::kViolated);
   EXPECT_GT(judgement.steps, 4096U);
 }
 
-TEST(Limits, WhoIsOutOfStepsDoesNotKnow) {
+TEST(Limits, ExhaustedStepLimitIsInconclusive) {
   const Judgement judgement = Judge("counter", HardKey(20), Within(10'000, kEnough));
   EXPECT_EQ(judgement.verdict, Verdict::kInconclusive);
   EXPECT_EQ(judgement.reason, "more than 10000 steps for 21 operations on key x");
 }
 
-TEST(Limits, WhoIsOutOfBytesDoesNotKnow) {
+TEST(Limits, ExhaustedMemoryLimitIsInconclusive) {
   const Judgement judgement = Judge("counter", HardKey(20), Within(kEnough, 10'000));
   EXPECT_EQ(judgement.verdict, Verdict::kInconclusive);
   EXPECT_EQ(judgement.reason, "more than 10000 bytes for 21 operations on key x");
 }
 
-TEST(Limits, AHardKeyDoesNotHideAnother) {
+TEST(Limits, HardKeyDoesNotHideAViolationOnAnotherKey) {
   const std::string easy = " | p1: add(y,1)@60-61 r(y)=7@62-63";
   EXPECT_EQ(Judge("counter", HardKey(20) + easy, Within(100'000, kEnough)).verdict, Verdict::kViolated);
 }
 
-TEST(Limits, TheSearchForASequenceDoesNotKnowEither) {
+TEST(Limits, SequentialSearchIsInconclusiveAtTheStepLimit) {
   const std::string late = "p0: w(x,1) w(x,2) | p1: - - - r(x)=1 r(x)=2";
   EXPECT_EQ(Judge("register", late, Within(kEnough, kEnough), Consistency::kSequential).verdict, Verdict::kHolds);
   const Judgement judgement = Judge("register", late, Within(1, kEnough), Consistency::kSequential);
@@ -66,7 +66,7 @@ TEST(Limits, TheSearchForASequenceDoesNotKnowEither) {
   EXPECT_EQ(judgement.reason, "more than 1 steps");
 }
 
-TEST(Limits, ClocksTakeBytes) {
+TEST(Limits, VectorClocksCountTowardsTheMemoryLimit) {
   const Judgement judgement = Judge("register", "p0: w(x,1) | p1: r(x)=1", Within(kEnough, 10), Consistency::kCausal);
   EXPECT_EQ(judgement.verdict, Verdict::kInconclusive);
   EXPECT_EQ(judgement.reason, "more than 10 bytes for 2 operations in 2 sessions");
@@ -82,13 +82,13 @@ std::string Refusal(std::string_view notation, std::string_view model, Consisten
   return Refusal(FromNotation(notation), model, consistency);
 }
 
-TEST(Refused, IsAnOperationThatTheModelDoesNotHave) {
+TEST(Refused, OperationThatTheModelLacks) {
   EXPECT_EQ(Refusal("p0: w(x,1) cas(x,1,2)", "register"),
             "line 2: f: the model register has no \"cas\"; it has read, write; judge by cas-register");
   EXPECT_EQ(Refusal("p0: w(x,1) cas(x,1,2)", "cas-register"), "");
 }
 
-TEST(Refused, IsAValueOfTheWrongKind) {
+TEST(Refused, ValueOfTheWrongType) {
   EXPECT_EQ(Refusal("p0: enqueue(x,null)", "queue"),
             "line 1: value: want an element: null says that a queue was empty");
   EXPECT_EQ(Refusal("p0: dequeue(x)=null", "queue"), "");
@@ -104,7 +104,7 @@ TEST(Refused, IsAValueOfTheWrongKind) {
   EXPECT_EQ(Refusal("p0: r(x)=1", "list-append"), "line 1: value: want a list, got 1");
 }
 
-TEST(Refused, AreValuesThatAreNotUniqueWhereTheyMustBe) {
+TEST(Refused, RepeatedValueWhenValuesMustBeUnique) {
   constexpr std::string_view kTwice = "p0: w(x,1) w(x,1)";
   EXPECT_EQ(Refusal(kTwice, "register"), "");
   EXPECT_EQ(
@@ -117,7 +117,7 @@ TEST(Refused, AreValuesThatAreNotUniqueWhereTheyMustBe) {
             "line 1: value: sequential cannot be judged if a write stores null, the initial value");
 }
 
-TEST(Refused, IsAnInitialValueThatTheModelCannotHave) {
+TEST(Refused, InitialValueThatTheModelCannotHave) {
   History zero;
   zero.values.BeginWith(std::int64_t{0});
   for (const std::string_view model : {"register", "cas-register", "counter"}) EXPECT_EQ(Refusal(zero, model), "");
@@ -133,7 +133,7 @@ TEST(Refused, IsAnInitialValueThatTheModelCannotHave) {
 }
 
 // Where values must be unique, no operation may write the initial value. By default that value is null.
-TEST(Refused, IsTheInitialValueWhereValuesMustBeUnique) {
+TEST(Refused, WriteOfTheInitialValueWhenValuesMustBeUnique) {
   History history;
   history.values.BeginWith(std::int64_t{0});
   history.keys = {"x"};
@@ -144,12 +144,12 @@ TEST(Refused, IsTheInitialValueWhereValuesMustBeUnique) {
             "line 1: value: causal cannot be judged if a write stores 0, the initial value");
 }
 
-TEST(Refused, IsCausalityOfWhatIsNoRegister) {
+TEST(Refused, CausalConsistencyOfANonRegisterModel) {
   EXPECT_EQ(Refusal("p0: enqueue(x,1)", "queue", Consistency::kCausal),
             "causal can be judged for the model register only; for queue, use linearizable");
 }
 
-TEST(Refused, AreTimesThatContradictOneAnother) {
+TEST(Refused, ContradictoryTimes) {
   EXPECT_EQ(Refusal("p0: w(x,1)@0-5 w(x,2)@5-6", "register"),
             "line 2: start: process 0 called this at 5, when line 1 had not returned yet (at 5); want a later time: "
             "only the order of times counts");
@@ -158,13 +158,13 @@ TEST(Refused, AreTimesThatContradictOneAnother) {
   EXPECT_EQ(Refusal("p0: w(x,1)@5-4", "register"), "line 1: end: it returned before it was called");
 }
 
-TEST(Refused, AreOperationsInAnotherOrderThanThatOfTheirCalls) {
+TEST(Refused, OperationsNotSortedByCallTime) {
   History history = FromNotation("p0: w(x,1)@0-1 | p1: w(x,2)@5-6");
   std::swap(history.operations[0], history.operations[1]);
   EXPECT_EQ(Refusal(history, "register"), "line 1: start: operations are not in the order of their calls");
 }
 
-TEST(Refused, IsAnOutcomeThatIsUnknownThoughItReturned) {
+TEST(Refused, UnknownOutcomeWithAReturnTime) {
   History history = FromNotation("p0: w(x,1)@0-1");
   history.operations[0].outcome = Outcome::kUnknown;
   EXPECT_EQ(Refusal(history, "register"),

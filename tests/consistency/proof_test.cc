@@ -300,7 +300,7 @@ class Jury {
  public:
   Jury(ModelKind model, Consistency consistency) : model_(model), consistency_(consistency) {}
   ~Jury() {
-    EXPECT_GE(violated_ * 25, heard_) << "few are violated";
+    EXPECT_GE(violated_ * 25, heard_) << "too few histories have a violation";
     if (wrong_ > 0) std::printf("first disagreement after %d histories\n", first_wrong_);
   }
 
@@ -312,12 +312,12 @@ class Jury {
     ++violated_;
     ASSERT_TRUE(judgement.counterexample) << ToNotation(history);
     const std::optional<History> proof = ProofIn(history, *judgement.counterexample, model_, consistency_);
-    if (!proof) return Object(history, Text(history, *judgement.counterexample), " proves nothing");
+    if (!proof) return Object(history, Text(history, *judgement.counterexample), " is not a violation");
     if (!IsLicit(history, *proof, model_, consistency_))
-      return Object(history, ToNotation(*proof), " leaves out what it must not");
+      return Object(history, ToNotation(*proof), " omits a required operation");
     for (const History& smaller : Smaller(*proof, model_, consistency_)) {
       if (BruteForce(smaller, model_, consistency_)) continue;
-      return Object(history, ToNotation(*proof), " is no smaller than " + ToNotation(smaller));
+      return Object(history, ToNotation(*proof), " can be reduced to " + ToNotation(smaller));
     }
   }
 
@@ -341,7 +341,7 @@ class Jury {
 
 class Proof : public testing::TestWithParam<ModelKind> {};
 
-TEST_P(Proof, IsWhatTheCounterexampleOfASearchIs) {
+TEST_P(Proof, CounterexampleIsValidAndMinimal) {
   Jury jury(GetParam(), Consistency::kLinearizable);
   for (std::uint64_t seed = 0; seed < Histories(); ++seed) jury.Hear(RandomHistory(GetParam(), seed, {}), {});
 }
@@ -358,7 +358,7 @@ INSTANTIATE_TEST_SUITE_P(EveryModel, Proof,
 
 class ProofOfRegisters : public testing::TestWithParam<ShortName> {};
 
-TEST_P(ProofOfRegisters, IsWhatTheCounterexampleIs) {
+TEST_P(ProofOfRegisters, CounterexampleIsValidAndMinimal) {
   Jury jury(ModelKind::kRegister, GetParam().consistency);
   Options searching;
   searching.zones = false;
@@ -373,7 +373,7 @@ INSTANTIATE_TEST_SUITE_P(EveryConsistency, ProofOfRegisters, testing::ValuesIn(k
                          [](const auto& name) { return std::string(name.param.name); });
 
 // The search removes all operations before a write. That must not create a violation.
-TEST(ProofSinceAWrite, WithoutWhatCameBeforeAWriteALinearizableHistoryStaysOne) {
+TEST(ProofSinceAWrite, RemovingOperationsBeforeAWritePreservesLinearizability) {
   int tried = 0;
   for (const ModelKind model : {ModelKind::kCasRegister, ModelKind::kKvAppend}) {
     for (std::uint64_t seed = 0; seed < Histories() / 5; ++seed) {
@@ -406,7 +406,7 @@ Counterexample FoundIn(const History& history, Consistency consistency, const Op
   return judgement.verdict == Verdict::kViolated ? judgement.counterexample.value() : Counterexample{};
 }
 
-TEST(ProofOfLongHistories, AStaleReadIsTellableInSixOperations) {
+TEST(ProofOfLongHistories, StaleReadNeedsAtMostSixOperations) {
   for (std::uint64_t seed = 0; seed < kLongHistories; ++seed) {
     History history = LinearizableHistory({.operations = 10'000}, seed);
     PlantStaleRead(history, seed);
@@ -423,7 +423,7 @@ TEST(ProofOfLongHistories, AStaleReadIsTellableInSixOperations) {
 }
 
 // Five values written, compared and read again and again, as Jepsen's clients do it.
-TEST(ProofOfLongHistories, AWrongReadOfRepeatedValuesIsTellableInFourOperations) {
+TEST(ProofOfLongHistories, WrongReadOfRepeatedValuesNeedsAtMostFourOperations) {
   History history;
   history.keys = {"x"};
   std::uint32_t state = 0;
@@ -456,7 +456,7 @@ TEST(ProofOfLongHistories, AWrongReadOfRepeatedValuesIsTellableInFourOperations)
 
 // These consistencies ignore the real-time order between sessions, so not every stale read violates them. Finding an
 // order that explains such a read may take long.
-TEST(ProofOfLongHistories, WhatIsAlsoNotCausalIsSaidInTheSameWordsTwice) {
+TEST(ProofOfLongHistories, SequentialAndCausalCounterexamplesAreDeterministic) {
   Options options;
   options.max_steps = 1'000;
   std::map<Consistency, int> violated;

@@ -37,7 +37,7 @@ std::string JudgeAll() {
   return core::ToHex(fingerprint.Finished());
 }
 
-TEST(Judgements, AreTheSameEverywhere) {
+TEST(Judgements, AreIdenticalOnEveryPlatform) {
   const std::string once = JudgeAll();
   EXPECT_EQ(once, JudgeAll());
   // Update this after changing the wording, or the order in which violations are found.

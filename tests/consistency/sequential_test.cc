@@ -30,7 +30,7 @@ Verdict Judge(std::string_view notation) {
   return Check(FromNotation(notation), *FindModel("register"), Consistency::kSequential).verdict;
 }
 
-TEST(SequentialSearch, OfThreeNoTwoMayChooseAlike) {
+TEST(SequentialSearch, RejectsThreeKeysWithConflictingWriteOrders) {
   EXPECT_EQ(
       Judge("p0: w(x,1) w(a,1) | p1: w(y,1) w(b,1) | p2: w(z,1) w(c,1) |"
             "p3: r(b)=1 r(c)=1 w(x,2) w(d,1) | p4: r(a)=1 r(c)=1 w(y,2) w(e,1) | p5: r(a)=1 r(b)=1 w(z,2) w(f,1) |"
@@ -39,7 +39,7 @@ TEST(SequentialSearch, OfThreeNoTwoMayChooseAlike) {
 }
 
 // The crashed write still comes after its session's reads.
-TEST(SequentialSearch, NorIfOneWriteCrashed) {
+TEST(SequentialSearch, RejectsThreeConflictingKeysWithACrashedWrite) {
   EXPECT_EQ(Judge("p0: w(x,1) w(a,1) | p1: w(y,1) w(b,1) | p2: w(z,1) w(c,1) |"
                   "p3: r(b)=1 r(c)=1 w(x,2)? | p4: r(a)=1 r(c)=1 w(y,2) w(e,1) | p5: r(a)=1 r(b)=1 w(z,2) w(f,1) |"
                   "p6: r(e)=1 r(f)=1 r(x)=1 | p7: r(x)=2 r(f)=1 r(y)=1 | p8: r(x)=2 r(e)=1 r(z)=1"),
@@ -47,7 +47,7 @@ TEST(SequentialSearch, NorIfOneWriteCrashed) {
 }
 
 // Without the reader of z, only two keys must choose. The search has to backtrack to find the order.
-TEST(SequentialSearch, OfTwoTheyMayDiffer) {
+TEST(SequentialSearch, BacktracksToFindAnOrderForTwoKeys) {
   EXPECT_EQ(
       Judge("p0: w(x,1) w(a,1) | p1: w(y,1) w(b,1) | p2: w(z,1) w(c,1) |"
             "p3: r(b)=1 r(c)=1 w(x,2) w(d,1) | p4: r(a)=1 r(c)=1 w(y,2) w(e,1) | p5: r(a)=1 r(b)=1 w(z,2) w(f,1) |"
@@ -58,7 +58,7 @@ TEST(SequentialSearch, OfTwoTheyMayDiffer) {
 // --- versions that replicas reported ----------------------------------------------------------
 
 // Versions are only hints: whatever they say, the verdict equals the oracle's.
-TEST(SequentialVersions, MakeNoWrongHistoryRight) {
+TEST(SequentialVersions, ArbitraryVersionsDoNotChangeTheVerdict) {
   constexpr std::uint64_t kHistories = 5000;
   int violated = 0;
   for (std::uint64_t seed = 1; seed <= kHistories; ++seed) {
@@ -79,7 +79,7 @@ TEST(SequentialVersions, MakeNoWrongHistoryRight) {
 }
 
 // Some writes timed out, but their values were read. The versions of these reads say when the writes took effect.
-TEST(SequentialVersions, LeadStraightToTheOrderOfALog) {
+TEST(SequentialVersions, LogPositionsKeepTheSearchWithinItsStepLimit) {
   LongShape shape;
   shape.clients = 12;
   shape.keys = 16;

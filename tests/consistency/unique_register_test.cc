@@ -36,7 +36,7 @@ bool Tell(const History& history, const Moment& moment, std::vector<std::uint64_
   return false;
 }
 
-TEST(UniqueRegister, SaysOfEveryPrefixAtOnceWhatTheOracleSays) {
+TEST(UniqueRegister, MatchesOracleOnEveryPrefixWithoutDelay) {
   std::uint64_t broken = 0;
   for (std::uint64_t seed = 0; seed < 50'000; ++seed) {
     const History history = RandomHistory(ModelKind::kRegister, seed, {.unique_values = true});
@@ -58,7 +58,7 @@ TEST(UniqueRegister, SaysOfEveryPrefixAtOnceWhatTheOracleSays) {
   EXPECT_GT(broken, 10'000u);
 }
 
-TEST(UniqueRegister, KeepsNothingThatIsBehindIt) {
+TEST(UniqueRegister, MemoryStaysBoundedOnALongHistory) {
   const History history = LinearizableHistory({.clients = 50, .keys = 1, .operations = 100'000}, 7);
   UniqueRegister store;
   std::vector<std::uint64_t> called;
@@ -87,7 +87,7 @@ TEST(UniqueRegister, FindsAStaleReadWhenItReturns) {
   }
 }
 
-TEST(UniqueRegister, KnowsThatAValueWasWrittenTwice) {
+TEST(UniqueRegister, DetectsAValueWrittenTwice) {
   UniqueRegister store;
   store.WriteCalled(7, 1);
   EXPECT_FALSE(store.repeated());

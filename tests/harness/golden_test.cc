@@ -32,7 +32,7 @@ class GoldenFiles : public testing::Test {
   const GoldenFile rewrite_{.path = compare_.path, .rewrite = true};
 };
 
-TEST_F(GoldenFiles, ATextIsItsLinesWithoutAFinalLineFeed) {
+TEST_F(GoldenFiles, InputExcludesTheFinalLineFeed) {
   Write("# A comment.\n\na\n\n# b\n----\n====\n----\n====\nc\n\n----\n====\n");
   std::vector<std::string> inputs;
   const auto collect = [&](const std::string& input) -> Output {
@@ -78,7 +78,7 @@ TEST_F(GoldenFiles, EveryDifferenceIsReportedWithItsLine) {
   EXPECT_EQ(Read(), text);
 }
 
-TEST_F(GoldenFiles, TheLabelsMustBeThoseOfTheFile) {
+TEST_F(GoldenFiles, LabelsMustMatchTheFile) {
   Write("a\n----\n1\n====\nb\n----\n2\n====\n");
   EXPECT_TRUE(CheckGolden(compare_, {{"a", "1"}, {"b", "2"}}).ok());
   EXPECT_FALSE(CheckGolden(compare_, {{"a", "1"}}).ok());

@@ -24,7 +24,7 @@ struct Ended {
 // Calls `work(notes)` in a child process, with the notes in shared memory.
 template <class Notes, class Work>
 Ended<Notes> InChild(Work&& work) {
-  static_assert(std::is_trivially_copyable_v<Notes>, "what notes point to would die with the child");
+  static_assert(std::is_trivially_copyable_v<Notes>, "Notes must not own memory, which is lost when the child exits");
   void* memory = mmap(nullptr, sizeof(Notes), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   CHECK(memory != MAP_FAILED);
   Notes& shared = *new (memory) Notes;

@@ -55,9 +55,9 @@ void ExpectMergeLaws(const T& a, const T& b, const T& c) {
       << "associative: " << core::Text(a) << ", " << core::Text(b) << " and " << core::Text(c);
   EXPECT_EQ(Joined(a, a), a) << "idempotent: " << core::Text(a);
   EXPECT_EQ(Joined(ab, b), ab) << "idempotent: " << core::Text(b) << " into " << core::Text(ab);
-  EXPECT_EQ(Joined(a, T{}), a) << "nothing adds nothing: " << core::Text(a);
+  EXPECT_EQ(Joined(a, T{}), a) << "identity: " << core::Text(a);
   EXPECT_TRUE(ab.Covers(a) && ab.Covers(b)) << "monotone: " << core::Text(a) << " and " << core::Text(b);
-  EXPECT_EQ(a.Covers(b), ab == a) << "the order is that of the join: " << core::Text(a) << " and " << core::Text(b);
+  EXPECT_EQ(a.Covers(b), ab == a) << "Covers agrees with Join: " << core::Text(a) << " and " << core::Text(b);
 }
 
 // --- resolvers ----------------------------------------------------------------------------------------

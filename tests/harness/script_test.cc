@@ -18,7 +18,7 @@ std::string Played(const std::string& text) {
   return played.ok() ? *played : std::string(played.status().message());
 }
 
-TEST(Script, AnswersWithWhatTheNodesReallyDid) {
+TEST(Script, TranscriptShowsTheActualReactions) {
   const std::string said = "# One node is a majority of one, once its vote is durable.\n" + kPlain +
                            "quietly nodes 1\n\nexpire n0 Election\n----\nn0 flies to the moon\n\n";
   EXPECT_EQ(Played(said), "# One node is a majority of one, once its vote is durable.\n" + kPlain +
@@ -27,7 +27,7 @@ TEST(Script, AnswersWithWhatTheNodesReallyDid) {
                               "n0 arms Election\nn0 arms Election\n\n");
 }
 
-TEST(Script, AnswersItselfWithTheSame) {
+TEST(Script, ReplayingATranscriptReproducesIt) {
   const std::string once =
       Played(kPlain + "nodes 3\nexpire n0 Election\nsync n0\n\n# Quiet.\nin flight\n\nquietly settle\n");
   EXPECT_EQ(Played(once), once);
@@ -38,7 +38,7 @@ TEST(Script, NamesTheFileAndLineOfAMistake) {
   EXPECT_EQ(Played("nodes 3\n----\nwhatever\n\ndeliver n0->n1\n"), "story.txt:5: nothing like that is in flight");
 }
 
-TEST(Script, RefusesWhatCannotHappen) {
+TEST(Script, RejectsInvalidCommands) {
   const auto mistake = [](const std::string& lines) {
     const std::string played = Played("quietly nodes 3\n" + lines + "\n");
     return played.substr(played.find(": ") == std::string::npos ? 0 : played.find(": ") + 2);
@@ -75,7 +75,7 @@ const std::string kTwoVotes =
     "quietly deliver n0->n1\nquietly sync n1\nquietly crash n1 keeping 0\nquietly restart n1\n"
     "quietly deliver n2->n1\nquietly sync n1\n";
 
-TEST(Script, AViolationThatNobodyExpectsFailsTheConversation) {
+TEST(Script, UnexpectedViolationFailsTheConversation) {
   const std::string why = "vote-once is violated: n1 voted for n0 in t1 and then for n2 in t1";
   EXPECT_EQ(Played(kTwoVotes), "story.txt:12: " + why);
   EXPECT_EQ(Played(kTwoVotes + "expect holds\n"), "story.txt:13: " + why);
@@ -85,14 +85,14 @@ TEST(Script, AViolationThatNobodyExpectsFailsTheConversation) {
   EXPECT_EQ(Played(expected), expected);
 }
 
-TEST(Script, TheNewestMessageOvertakes) {
+TEST(Script, DeliverNewestOvertakesOlderMessages) {
   const std::string story = kPlain +
                             "quietly nodes 2\nquietly expire n0 Election\nquietly expire n0 Election\nquietly sync n0\n"
                             "quietly deliver n0->n1 newest\nin flight\n";
   EXPECT_EQ(Played(story), story + "----\nn0->n1 RequestVote{term=t1 last_index=i0 last_term=t0}\n");
 }
 
-TEST(Script, ALostOrRepeatedMessageIsStillOneMessage) {
+TEST(Script, RepeatThenDropAllLeavesNothingInFlight) {
   const std::string story =
       kPlain +
       "quietly nodes 2\nquietly expire n0 Election\nquietly sync n0\nquietly repeat n0->n1\nquietly drop *->n1 all\n"
@@ -100,7 +100,7 @@ TEST(Script, ALostOrRepeatedMessageIsStillOneMessage) {
   EXPECT_EQ(Played(story), story + "----\nnothing in flight\n");
 }
 
-TEST(Script, ShowsOnlyThePartsOfANodeThatItIsAskedFor) {
+TEST(Script, StateShowsOnlyTheRequestedFields) {
   const std::string story = "quietly nodes 2\n\nstate n1 Adopted Follower\n----\n";
   EXPECT_EQ(Played(story), story + "n1: [Adopted{i0 n0 n1}]\nn1: Follower{- -}\n");
 }
@@ -128,7 +128,7 @@ TEST(ParseValue, ReadsFieldsInTheirOrder) {
   EXPECT_EQ(core::Text(value), "Everything{colour=Blue flag word=hello inner=Inner{n3 -} number=7}");
 }
 
-TEST(ParseValue, LeavesOutTheLast) {
+TEST(ParseValue, OmittedTrailingFieldsKeepTheirDefaults) {
   Line line("red no word");
   Everything value;
   ParseValue(line, value);
@@ -136,7 +136,7 @@ TEST(ParseValue, LeavesOutTheLast) {
   EXPECT_EQ(value.number, 9u);
 }
 
-TEST(ParseValue, SaysWhatItWanted) {
+TEST(ParseValue, ErrorsNameTheExpectedInput) {
   const auto mistake = [](const std::string& words) {
     Line line(words);
     Everything value;
@@ -152,7 +152,7 @@ TEST(ParseValue, SaysWhatItWanted) {
 
 // --- draws ----------------------------------------------------------------------------
 
-TEST(Scripted, AnswersInTurnAndWithinBounds) {
+TEST(Scripted, ReturnsChoicesInOrderAndChecksBounds) {
   Scripted chooser;
   chooser.answers = {2, 5};
   EXPECT_EQ(chooser.Choose({core::Purpose::kNode, 1, 0, 0}, 3), 2u);

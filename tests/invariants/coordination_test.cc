@@ -24,7 +24,7 @@ std::string Verdict(std::string_view rule, absl::FunctionRef<void(Story&)> tell)
   return monitor->violation + monitor->undecided;
 }
 
-TEST(RulesOfLocks, ATokenMustGrow) {
+TEST(RulesOfLocks, FencingTokensMustIncrease) {
   const auto granted = [](Story& story) {
     story(0, facts::LockGranted{1, 0, StoryId(3), 5});
     story(0, facts::SessionEnded{2, StoryId(3), {}});
@@ -38,7 +38,7 @@ TEST(RulesOfLocks, ATokenMustGrow) {
   EXPECT_THAT(Verdict("mutual-exclusion", accepted), HasSubstr("the token 8 after the token 9"));
 }
 
-TEST(RulesOfLocks, ASessionEndsOnlyByItsLastLeaseOrItsOwnNode) {
+TEST(RulesOfLocks, SessionEndsOnlyOnExpiryOrRequestAndStaysEnded) {
   const auto ended = [](std::optional<std::uint64_t> expired) {
     return Verdict("lease-kept", [&](Story& story) {
       story(0, facts::LeaseRequested{kId, 2});
@@ -52,7 +52,7 @@ TEST(RulesOfLocks, ASessionEndsOnlyByItsLastLeaseOrItsOwnNode) {
   EXPECT_THAT(ended(2), HasSubstr("is renewed after"));
 }
 
-TEST(RulesOfLocks, NobodyTrustsALeaseWithoutAGrant) {
+TEST(RulesOfLocks, RejectsTrustingALeaseWithoutAGrant) {
   const auto tell = [](Story& story) {
     story(0, facts::LeaseRequested{kId, 1, {}, 1s});
     story(1, facts::SessionRenewed{1, kId, 1});
@@ -77,7 +77,7 @@ std::string AfterTheCommit(absl::FunctionRef<void(Story&)> tell) {
   });
 }
 
-TEST(RulesOfCommit, NothingCommitsWithoutEveryYesAndARecord) {
+TEST(RulesOfCommit, CommitNeedsAllYesVotesAndADecisionRecord) {
   EXPECT_THAT(AfterOneVote([](Story& story) {
                 story(0, facts::CommitRecorded{kId, {1}});
               }),
@@ -103,7 +103,7 @@ TEST(RulesOfCommit, AnAbortIsFinalAndNeedsAReason) {
   EXPECT_THAT(AfterOneVote(needless), HasSubstr("though every participant voted yes"));
 }
 
-TEST(RulesOfCommit, ACommitOutlivesRestartsUntilAllHaveIt) {
+TEST(RulesOfCommit, CommitMustBeKeptUntilEveryParticipantHasIt) {
   EXPECT_THAT(AfterTheCommit([](Story& story) { story(0, facts::CommitForgotten{kId}); }),
               HasSubstr("before n1 has it"));
   EXPECT_THAT(AfterTheCommit([](Story& story) { story(1, facts::ParticipantRecovered{}); }),
@@ -112,7 +112,7 @@ TEST(RulesOfCommit, ACommitOutlivesRestartsUntilAllHaveIt) {
   EXPECT_EQ(AfterTheCommit([](Story& story) { story(1, facts::ParticipantRecovered{{{kId, {}}}, {}}); }), "");
 }
 
-TEST(RulesOfCommit, WhatIsOpenAtTheEndMustHaveHadItsTime) {
+TEST(RulesOfCommit, OpenTransactionIsAViolationOnlyAfterEnoughTime) {
   const auto recorded_at = [](core::Duration time, core::Duration needed) {
     return Verdict("transactions-end", [&](Story& story) {
       story(0, facts::TimeToSettle{needed, 10s});
@@ -151,7 +151,7 @@ TEST(RulesOfSagas, AStepTakesEffectOnceAndNotAfterItsCompensation) {
   EXPECT_THAT(AfterOneStep(twice), HasSubstr("is not in effect"));
 }
 
-TEST(RulesOfSagas, HalfOfASagaMustBeResumed) {
+TEST(RulesOfSagas, PartlyExecutedSagaMustBeResumed) {
   EXPECT_THAT(AfterOneStep([](Story& story) { story(0, facts::SagaEnded{kId, true}); }), HasSubstr("step 1"));
   EXPECT_THAT(AfterOneStep([](Story& story) { story(0, facts::OrchestratorRecovered{}); }),
               HasSubstr("at the restart of n0"));

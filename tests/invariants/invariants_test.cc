@@ -38,19 +38,19 @@ Verdict Judge(const Invariant& invariant, Tell&& tell) {
 
 class EveryInvariant : public testing::TestWithParam<Invariant> {};
 
-TEST_P(EveryInvariant, AcceptsItsGoodStoryAndJudgesIt) {
+TEST_P(EveryInvariant, AcceptsItsGoodExampleWithAtLeastOneCheck) {
   const Verdict verdict = Judge(GetParam(), GetParam().accepted);
   EXPECT_GT(verdict.judged, 0u);
   EXPECT_EQ(verdict.violation, "");
 }
 
-TEST_P(EveryInvariant, RejectsItsBadStoryAndSaysWhy) {
+TEST_P(EveryInvariant, RejectsItsBadExampleWithAReason) {
   const Verdict verdict = Judge(GetParam(), GetParam().rejected);
   EXPECT_GT(verdict.judged, 0u);
   EXPECT_NE(verdict.violation, "");
 }
 
-TEST_P(EveryInvariant, SaysWhatItDemandsAndWhoSaysSo) {
+TEST_P(EveryInvariant, HasAValidNameAStatementAndASource) {
   EXPECT_NE(GetParam().name, "");
   EXPECT_NE(GetParam().statement, "");
   EXPECT_NE(GetParam().source, "");
@@ -61,7 +61,7 @@ TEST_P(EveryInvariant, SaysWhatItDemandsAndWhoSaysSo) {
 
 // Forking a run relies on this: a clone has the original's state, and later facts affect only the monitor that receives
 // them.
-TEST_P(EveryInvariant, ACloneRemembersAndThenGoesItsOwnWay) {
+TEST_P(EveryInvariant, CloneCopiesStateAndIsIndependent) {
   const std::unique_ptr<Monitor> original = GetParam().make();
   const core::Fingerprint fresh = original->fingerprint();
   Story story(*original);
@@ -77,10 +77,10 @@ TEST_P(EveryInvariant, ACloneRemembersAndThenGoesItsOwnWay) {
   EXPECT_EQ(original->fingerprint(), before);
   EXPECT_EQ(original->violation, "");
   const bool shows = before != fresh || clone->fingerprint() != fresh;
-  EXPECT_EQ(shows, original->remembers()) << "the fingerprint does not show what was heard";
+  EXPECT_EQ(shows, original->remembers()) << "the fingerprint must change exactly if the monitor keeps state";
 }
 
-TEST_P(EveryInvariant, KnowsOnlyTheFactsItNames) {
+TEST_P(EveryInvariant, HasHandlersOnlyForItsDeclaredFacts) {
   const std::unique_ptr<Monitor> monitor = GetParam().make();
   EXPECT_FALSE(monitor->Facts().empty());
   for (const FactTag tag : monitor->Facts()) EXPECT_NE(monitor->HandlerOf(tag), nullptr);
@@ -120,7 +120,7 @@ TEST(LogViews, AStaleMembershipDoesNotReplaceTheCommittedOne) {
   EXPECT_FALSE(logs.HasMajority([](NodeId node) { return node == NodeId{2}; }));
 }
 
-TEST(LogViews, AMembershipWithoutALogHoldsWhenItDecidesTheNextSlot) {
+TEST(LogViews, WithoutALogAMembershipAppliesOnceItDecidesTheNextSlot) {
   LogViews logs;
   logs.Observe(NodeId{1}, facts::MembershipAdopted{{0}, core::Membership::Of(3, 3)});
   logs.Observe(NodeId{1}, facts::Committed{{2}, {1}});
@@ -203,21 +203,21 @@ void TwoOfThreeAcceptWhatIsAcknowledged(Story& story) {
   story(0, facts::EntryApplied{{1}, {}, {7, 7}});
   story(0, Acknowledged(1));
 }
-TEST(AcknowledgedIsAccepted, ADiskThatForgetsIsFoundAtTheNextElection) {
+TEST(AcknowledgedIsAccepted, DetectsLostVoteAtTheNextElection) {
   ExpectRejected("acknowledged-is-accepted", "not on the disks of a majority", [](Story& story) {
     TwoOfThreeAcceptWhatIsAcknowledged(story);
     story(1, facts::VotesRecovered{});
     story(2, facts::LeaderElected{{5}});
   });
 }
-TEST(AcknowledgedIsAccepted, OrAtTheEnd) {
+TEST(AcknowledgedIsAccepted, DetectsLostVoteAtTheEnd) {
   ExpectRejected("acknowledged-is-accepted", "not on the disks of a majority", [](Story& story) {
     TwoOfThreeAcceptWhatIsAcknowledged(story);
     story(1, facts::VotesRecovered{});
     story.AtEnd();
   });
 }
-TEST(AcknowledgedIsAccepted, ADiskThatRemembersSaysSo) {
+TEST(AcknowledgedIsAccepted, RecoveredVoteCounts) {
   ExpectAccepted("acknowledged-is-accepted", [](Story& story) {
     TwoOfThreeAcceptWhatIsAcknowledged(story);
     story(1, facts::VotesRecovered{});
@@ -225,7 +225,7 @@ TEST(AcknowledgedIsAccepted, ADiskThatRemembersSaysSo) {
     story.AtEnd();
   });
 }
-TEST(AcknowledgedIsAccepted, ASnapshotStandsForWhatIsGone) {
+TEST(AcknowledgedIsAccepted, SnapshotCountsForDiscardedVotes) {
   ExpectAccepted("acknowledged-is-accepted", [](Story& story) {
     TwoOfThreeAcceptWhatIsAcknowledged(story);
     story(1, facts::VotesRecovered{{1}});
@@ -245,7 +245,7 @@ TEST(AcknowledgedIsAccepted, AnotherValueInThatSlotDoesNotCount) {
   });
 }
 
-TEST(ChosenByMajority, WhatNobodyProposedIsNotChosen) {
+TEST(ChosenByMajority, RejectsChosenValueThatWasNeverProposed) {
   ExpectRejected("chosen-by-majority", "nobody proposed", [](Story& story) {
     story(0, Members(0, 3));
     for (std::uint32_t node : {0u, 1u}) story(node, Vote(3, 7));
@@ -261,7 +261,7 @@ TEST(ChosenByMajority, AcceptancesInAnotherBallotDoNotCount) {
     story(0, Choice(4, 7));
   });
 }
-TEST(ChosenByMajority, OnlyThoseCountWhoDecideTheSlot) {
+TEST(ChosenByMajority, CountsOnlyVotersOfTheSlotsMembership) {
   ExpectRejected("chosen-by-majority", "no majority of n0 ~n1", [](Story& story) {
     story(0, Members(0, 3));
     story(0, Members(1, 1));
@@ -271,7 +271,7 @@ TEST(ChosenByMajority, OnlyThoseCountWhoDecideTheSlot) {
   });
 }
 
-TEST(ChosenIsStable, AChoiceThatIsHeardOfLateBindsAsWell) {
+TEST(ChosenIsStable, LateAnnouncedChoiceStillConstrainsHigherBallots) {
   ExpectRejected("chosen-is-stable", "another was proposed in ballot t4", [](Story& story) {
     story(1, Proposal(3, 7));
     story(2, Proposal(4, 8));
@@ -287,21 +287,21 @@ TEST(ChosenIsStable, LowerBallotsMayHaveProposedAnything) {
   });
 }
 
-TEST(ChosenIsStable, TheBallotItselfProposedIt) {
+TEST(ChosenIsStable, RejectsChoiceThatDiffersFromItsBallotsProposal) {
   ExpectRejected("chosen-is-stable", "another was proposed in ballot t3", [](Story& story) {
     story(1, Proposal(3, 8));
     story(1, Choice(3, 7));
   });
 }
 
-TEST(ChosenOnce, WhoExecutesASlotSaysWhatIsChosenThere) {
+TEST(ChosenOnce, AppliedValueMustEqualChosenValue) {
   ExpectRejected("chosen-once", "n0 considers one value chosen in slot i1 and n1 another", [](Story& story) {
     story(0, Choice(3, 7));
     story(1, facts::EntryApplied{{1}, {}, {8, 8}});
   });
 }
 
-TEST(ConfigurationAgreement, WhatIsNotCommittedMayDiffer) {
+TEST(ConfigurationAgreement, UncommittedMembershipsMayDiffer) {
   ExpectAccepted("configuration-agreement", [](Story& story) {
     for (std::uint32_t node : {1u, 2u}) story(node, Members(0, 5));
     story(1, Members(3, 4));
@@ -310,7 +310,7 @@ TEST(ConfigurationAgreement, WhatIsNotCommittedMayDiffer) {
     story(2, facts::Committed{{3}, {2}});
   });
 }
-TEST(ConfigurationAgreement, WhoHearsOfAChangeThatOthersPassedDisagrees) {
+TEST(ConfigurationAgreement, RejectsChangeAtAnIndexThatOthersCommittedWithoutIt) {
   ExpectRejected("configuration-agreement", "according to n2, i3 is decided by", [](Story& story) {
     story(1, Members(0, 5));
     story(1, facts::Committed{{4}, {1}});
@@ -319,21 +319,21 @@ TEST(ConfigurationAgreement, WhoHearsOfAChangeThatOthersPassedDisagrees) {
   });
 }
 
-TEST(OneValuePerBallot, AnAcceptorSticksToItsVote) {
+TEST(OneValuePerBallot, RejectsAcceptorWithTwoValuesInOneBallot) {
   ExpectRejected("one-value-per-ballot", "n1 named one value and n1 another", [](Story& story) {
     story(1, Vote(3, 7));
     story(1, Vote(3, 8));
   });
 }
 
-TEST(OneView, AViewFromBeforeTheCoreHealedDoesIfNobodyHasLeftIt) {
+TEST(OneView, AcceptsCommonViewFromBeforeTheCoreHealed) {
   ExpectAccepted("one-view", [](Story& story) {
     for (const std::uint32_t node : {0u, 1u}) InstallView(story, node, 4, {0, 1});
     for (const std::uint32_t node : {0u, 1u}) story(node, facts::InCore{});
     story.AtEnd();
   });
 }
-TEST(OneView, OneThatSomebodyHadLeftByThenDoesNot) {
+TEST(OneView, RejectsViewThatAMemberLeftBeforeTheCoreHealed) {
   ExpectRejected("one-view", "since view i5", [](Story& story) {
     for (const std::uint32_t node : {0u, 1u}) InstallView(story, node, 4, {0, 1});
     InstallView(story, 0, 5, {0, 2});
@@ -348,14 +348,14 @@ TEST(PromisesKept, APromiseDoesNotDecrease) {
     story(1, facts::BallotPromised{{3}});
   });
 }
-TEST(PromisesKept, NothingIsAcceptedBeyondThePromise) {
+TEST(PromisesKept, RejectsVoteAboveThePromisedBallot) {
   ExpectRejected("promises-kept", "its last promise is t3", [](Story& story) {
     story(1, facts::BallotPromised{{3}});
     story(1, Vote(4, 7));
   });
 }
 
-TEST(SendingViewDelivery, NobodyExecutesWhatWasSentInALaterView) {
+TEST(SendingViewDelivery, RejectsDeliveryOfAnUpdateFromALaterView) {
   ExpectRejected("sending-view-delivery", "n1 executes n0:1 of view i2 in view i1", [](Story& story) {
     for (const std::uint32_t node : {0u, 1u}) InstallView(story, node, 1, {0, 1});
     InstallView(story, 0, 2, {0, 1});
@@ -371,19 +371,19 @@ void TellOfAWriterPutOut(Story& story) {
   for (const std::uint32_t node : {0u, 1u}) InstallView(story, node, 2, {0, 1});
   for (const std::uint32_t node : {0u, 1u}) story(node, facts::UpdateDelivered{{NodeId{3}, 1}});
 }
-TEST(SendingViewDelivery, SomebodyElseWhoHasItMayBringIt) {
+TEST(SendingViewDelivery, AcceptsLateDeliveryIfAJoiningNodeHasTheUpdate) {
   ExpectAccepted("sending-view-delivery", [](Story& story) {
     TellOfAWriterPutOut(story);
     InstallView(story, 0, 3, {0, 1, 2});
   });
 }
-TEST(SendingViewDelivery, WhoStaysOrLacksItDoesNotBringIt) {
+TEST(SendingViewDelivery, RejectsLateDeliveryIfNoJoiningNodeHasTheUpdate) {
   ExpectRejected("sending-view-delivery", "no member of that view has it", [](Story& story) {
     TellOfAWriterPutOut(story);
     InstallView(story, 0, 3, {0, 1, 4});
   });
 }
-TEST(SendingViewDelivery, WhoGoesOnWithTheWriterHasExecutedItBefore) {
+TEST(SendingViewDelivery, RejectsLateDeliveryIfTheWriterIsInTheNextView) {
   ExpectRejected("sending-view-delivery", "after its writer has installed view i2", [](Story& story) {
     for (const std::uint32_t node : {0u, 1u}) InstallView(story, node, 1, {0, 1});
     story(0, facts::UpdateIssued{{NodeId{0}, 1}, {}});
@@ -392,29 +392,29 @@ TEST(SendingViewDelivery, WhoGoesOnWithTheWriterHasExecutedItBefore) {
   });
 }
 
-TEST(ViewAgreement, WhoInstallsAViewIsInIt) {
+TEST(ViewAgreement, NodeMustBeAMemberOfTheViewItInstalls) {
   ExpectRejected("view-agreement", "without itself", [](Story& story) { InstallView(story, 2, 1, {0, 1}); });
 }
-TEST(ViewAgreement, NobodyGoesBack) {
+TEST(ViewAgreement, RejectsInstallingAnOlderView) {
   ExpectRejected("view-agreement", "n0 installs view i2 after i3", [](Story& story) {
     InstallView(story, 0, 3, {0, 1});
     InstallView(story, 0, 2, {0, 1});
   });
 }
-TEST(ViewAgreement, AMajorityGoesOn) {
+TEST(ViewAgreement, NextViewMustKeepAMajorityOfMembers) {
   ExpectRejected("view-agreement", "but keeps no majority of those members", [](Story& story) {
     InstallView(story, 0, 1, {0, 1, 2, 3});
     InstallView(story, 0, 2, {0, 1});
   });
 }
-TEST(ViewAgreement, AlsoIfTheLaterViewIsHeardOfFirst) {
+TEST(ViewAgreement, ChecksTheMajorityIfTheLaterViewIsAnnouncedFirst) {
   ExpectRejected("view-agreement", "but keeps no majority of those members", [](Story& story) {
     InstallView(story, 0, 2, {0, 1});
     InstallView(story, 1, 1, {0, 1, 2, 3});
   });
 }
 
-TEST(VirtualSynchrony, AsManyOthersAreNotTheSame) {
+TEST(VirtualSynchrony, RejectsEquallyManyButDifferentUpdates) {
   ExpectRejected("virtual-synchrony", "equally many but different ones", [](Story& story) {
     for (const std::uint32_t node : {0u, 1u}) InstallView(story, node, 1, {0, 1});
     story(0, facts::UpdateDelivered{{NodeId{0}, 1}});
@@ -422,7 +422,7 @@ TEST(VirtualSynchrony, AsManyOthersAreNotTheSame) {
     for (const std::uint32_t node : {0u, 1u}) InstallView(story, node, 2, {0, 1});
   });
 }
-TEST(VirtualSynchrony, InWhichOrderMakesNoDifference) {
+TEST(VirtualSynchrony, DeliveryOrderDoesNotMatter) {
   ExpectAccepted("virtual-synchrony", [](Story& story) {
     for (const std::uint32_t node : {0u, 1u}) InstallView(story, node, 1, {0, 1});
     for (const std::uint32_t node : {0u, 1u}) {
@@ -432,7 +432,7 @@ TEST(VirtualSynchrony, InWhichOrderMakesNoDifference) {
     for (const std::uint32_t node : {0u, 1u}) InstallView(story, node, 2, {0, 1});
   });
 }
-TEST(VirtualSynchrony, WhatWasExecutedUnheardCountsWhenItsNodeIsBack) {
+TEST(VirtualSynchrony, CountsUnannouncedDeliveriesRecoveredAtRestart) {
   ExpectRejected("virtual-synchrony",
                  "n0 has executed 0 updates in view i1, and n1, which enters the same next view, has executed 1",
                  [](Story& story) {
@@ -444,7 +444,7 @@ TEST(VirtualSynchrony, WhatWasExecutedUnheardCountsWhenItsNodeIsBack) {
                    InstallView(story, 1, 2, {0, 1});
                  });
 }
-TEST(VirtualSynchrony, WhoInstalledAViewUnheardIsJudgedAgainFromTheNext) {
+TEST(VirtualSynchrony, SkipsAnUnannouncedViewAndChecksTheNext) {
   const auto tell = [](Story& story, std::uint64_t last) {
     for (const std::uint32_t node : {0u, 1u}) InstallView(story, node, 1, {0, 1});
     InstallView(story, 0, 2, {0, 1});
@@ -459,7 +459,7 @@ TEST(VirtualSynchrony, WhoInstalledAViewUnheardIsJudgedAgainFromTheNext) {
   ExpectAccepted("virtual-synchrony", [&](Story& story) { tell(story, 1); });
   ExpectRejected("virtual-synchrony", "in view i3", [&](Story& story) { tell(story, 2); });
 }
-TEST(VirtualSynchrony, WhoComesFromElsewhereOwesNothingOfTheViewBefore) {
+TEST(VirtualSynchrony, JoiningNodeNeedNotDeliverUpdatesOfThePreviousView) {
   ExpectAccepted("virtual-synchrony", [](Story& story) {
     for (const std::uint32_t node : {0u, 1u, 2u}) InstallView(story, node, 1, {0, 1, 2});
     for (const std::uint32_t node : {0u, 1u}) InstallView(story, node, 2, {0, 1});
@@ -469,7 +469,7 @@ TEST(VirtualSynchrony, WhoComesFromElsewhereOwesNothingOfTheViewBefore) {
   });
 }
 
-TEST(VotesSafe, AMajorityThatIsStillFreeCanChooseWhatNobodyVotedForYet) {
+TEST(VotesSafe, RejectsNewValueWhileAMajorityCanStillAcceptAnOlderOne) {
   ExpectRejected("votes-safe", "can be chosen there in ballot t3", [](Story& story) {
     story(0, Members(0, 3));
     story(0, Proposal(3, 7));
@@ -487,14 +487,14 @@ TEST(VotesSafe, AMinorityThatVotedCannotChooseAlone) {
   });
 }
 
-TEST(AcknowledgedIsDurable, AnEntryOnOthersDisksOnlyMayNotBeAcknowledgedHere) {
+TEST(AcknowledgedIsDurable, AcknowledgingNodeMustHaveTheEntryOnItsOwnDisk) {
   ExpectRejected("acknowledged-is-durable", "not on its own disk", [](Story& story) {
     for (std::uint32_t node = 0; node < 3; ++node) story(node, facts::LogRecovered{});
     for (std::uint32_t node = 1; node < 3; ++node) story(node, Entry(1, 1, 7));
     story(0, Acknowledged(1));
   });
 }
-TEST(AcknowledgedIsDurable, ADiskThatForgetsIsFoundAtTheNextElection) {
+TEST(AcknowledgedIsDurable, DetectsLostEntryAtTheNextElection) {
   ExpectRejected("acknowledged-is-durable", "durable on 1 of 3", [](Story& story) {
     ThreeNodesHoldOneEntry(story);
     story(0, facts::LogRecovered{});
@@ -502,7 +502,7 @@ TEST(AcknowledgedIsDurable, ADiskThatForgetsIsFoundAtTheNextElection) {
     story(1, facts::LeaderElected{{2}});
   });
 }
-TEST(AcknowledgedIsDurable, ADiskThatForgetsIsFoundAtTheEndIfNobodyIsElected) {
+TEST(AcknowledgedIsDurable, DetectsLostEntryAtTheEndWithoutAnElection) {
   ExpectRejected("acknowledged-is-durable", "durable on 1 of 3", [](Story& story) {
     ThreeNodesHoldOneEntry(story);
     story(0, facts::LogTruncated{{1}});
@@ -510,7 +510,7 @@ TEST(AcknowledgedIsDurable, ADiskThatForgetsIsFoundAtTheEndIfNobodyIsElected) {
     story.AtEnd();
   });
 }
-TEST(AcknowledgedIsDurable, AnotherEntryAtThatPlaceDoesNotCount) {
+TEST(AcknowledgedIsDurable, AnotherEntryAtTheSameIndexDoesNotCount) {
   ExpectRejected("acknowledged-is-durable", "durable on 1 of 3", [](Story& story) {
     for (std::uint32_t node = 0; node < 3; ++node) story(node, facts::LogRecovered{});
     story(0, Entry(1, 1, 7));
@@ -518,7 +518,7 @@ TEST(AcknowledgedIsDurable, AnotherEntryAtThatPlaceDoesNotCount) {
     story(0, Acknowledged(1));
   });
 }
-TEST(AcknowledgedIsDurable, AMinorityMayForget) {
+TEST(AcknowledgedIsDurable, AMinorityMayLoseTheEntry) {
   ExpectAccepted("acknowledged-is-durable", [](Story& story) {
     ThreeNodesHoldOneEntry(story);
     story(0, facts::LogRecovered{});
@@ -527,7 +527,7 @@ TEST(AcknowledgedIsDurable, AMinorityMayForget) {
   });
 }
 
-TEST(AppliedInOrder, ASnapshotIsWhereItGoesOn) {
+TEST(AppliedInOrder, ApplyingResumesAfterTheRestoredSnapshot) {
   ExpectRejected("applied-in-order", "n1 applied i2 right after i5", [](Story& story) {
     story(1, facts::Committed{{6}, {1}});
     story(1, Applied(1));
@@ -535,7 +535,7 @@ TEST(AppliedInOrder, ASnapshotIsWhereItGoesOn) {
     story(1, Applied(2));
   });
 }
-TEST(AppliedInOrder, ARestartedNodeBeginsAnew) {
+TEST(AppliedInOrder, RestartedNodeAppliesFromTheFirstEntry) {
   ExpectAccepted("applied-in-order", [](Story& story) {
     for (int boot = 0; boot < 2; ++boot) {
       story(1, facts::Committed{{1}, {1}});
@@ -558,7 +558,7 @@ TEST(AppliedInOrder, NothingIsAppliedTwice) {
   });
 }
 // A node may announce that it applied an entry before it announces the commit, but that commit must cover the entry.
-TEST(AppliedInOrder, NothingIsAppliedThatIsNotCommitted) {
+TEST(AppliedInOrder, RejectsApplyingAnUncommittedEntry) {
   ExpectRejected("applied-in-order", "n1 applied up to i3, committed up to i2", [](Story& story) {
     story(1, facts::Committed{{1}, {1}});
     for (std::uint64_t index : {1, 2, 3}) story(1, Applied(index));
@@ -566,20 +566,20 @@ TEST(AppliedInOrder, NothingIsAppliedThatIsNotCommitted) {
   });
 }
 
-TEST(CommitMonotone, NoSnapshotIsAhead) {
+TEST(CommitMonotone, RejectsSnapshotBeyondTheCommitIndex) {
   ExpectRejected("commit-monotone", "took a snapshot of i3, committed up to i2", [](Story& story) {
     story(1, facts::Committed{{2}, {1}});
     story(1, Taken(3));
   });
 }
-TEST(CommitMonotone, AnOlderSnapshotDoesNotTakeANodeBack) {
+TEST(CommitMonotone, RejectsRestoringASnapshotBelowTheCommitIndex) {
   ExpectRejected("commit-monotone", "went back to i1", [](Story& story) {
     story(1, facts::Committed{{2}, {1}});
     story(1, Restored(1));
   });
 }
 
-TEST(CommittedByMajority, ADiskThatForgetsIsFoundAtTheNextElection) {
+TEST(CommittedByMajority, DetectsLostEntryAtTheNextElection) {
   ExpectRejected("committed-by-majority", "on the disks of n1 only", [](Story& story) {
     for (std::uint32_t node = 0; node < 3; ++node) story(node, facts::LogRecovered{});
     for (std::uint32_t node = 0; node < 2; ++node) story(node, Entry(1, 1, 7));
@@ -589,7 +589,7 @@ TEST(CommittedByMajority, ADiskThatForgetsIsFoundAtTheNextElection) {
   });
 }
 // During a change of membership, the old majority alone commits nothing.
-TEST(CommittedByMajority, AChangeNeedsBothMajorities) {
+TEST(CommittedByMajority, JointMembershipNeedsBothMajorities) {
   const auto tell = [](Story& story, std::uint32_t holders) {
     for (std::uint32_t node = 0; node < 3; ++node) story(node, facts::MembershipAdopted{{}, Voters({0, 1, 2})});
     for (std::uint32_t node = 0; node < 2; ++node) {
@@ -603,7 +603,7 @@ TEST(CommittedByMajority, AChangeNeedsBothMajorities) {
 }
 
 // The leader has appended the new membership, and uses it for counting before it is on any disk.
-TEST(CommittedByMajority, BehindAChangeTheNewMajorityIsEnough) {
+TEST(CommittedByMajority, NewMajoritySufficesAfterTheJointEntry) {
   const auto tell = [](Story& story, std::uint64_t committed) {
     const core::Membership middle = Joint(Voters({0, 1, 2, 3, 4}), {0, 1, 2});
     for (std::uint32_t node = 0; node < 5; ++node) {
@@ -617,14 +617,14 @@ TEST(CommittedByMajority, BehindAChangeTheNewMajorityIsEnough) {
   ExpectAccepted("committed-by-majority", [&](Story& story) { tell(story, 2); });
 }
 
-TEST(CommittedIsDurable, NobodyCutsWhatIsCommitted) {
+TEST(CommittedIsDurable, RejectsTruncatingACommittedEntry) {
   ExpectRejected("committed-is-durable", "cut its log at i1, committed up to i1", [](Story& story) {
     story(1, Entry(1, 1, 7));
     story(1, facts::Committed{{1}, {1}});
     story(1, facts::LogTruncated{{1}});
   });
 }
-TEST(CommittedIsDurable, ADiskThatForgetsIsFoundAtTheEnd) {
+TEST(CommittedIsDurable, DetectsLostEntryAtTheEnd) {
   ExpectRejected("committed-is-durable", "n1 has lost log entries", [](Story& story) {
     story(1, Entry(1, 1, 7));
     story(1, facts::Committed{{1}, {1}});
@@ -634,7 +634,7 @@ TEST(CommittedIsDurable, ADiskThatForgetsIsFoundAtTheEnd) {
     story.AtEnd();
   });
 }
-TEST(CommittedIsDurable, WhatIsLostIsFoundThoughALeaderSendsItAgain) {
+TEST(CommittedIsDurable, DetectsLostEntryEvenIfTheLeaderResendsIt) {
   const auto loses = [](Story& story) {
     for (const std::uint32_t node : {0u, 1u}) story(node, Entry(1, 1, 7));
     story(1, facts::Committed{{1}, {1}});
@@ -654,7 +654,7 @@ TEST(CommittedIsDurable, WhatIsLostIsFoundThoughALeaderSendsItAgain) {
   });
 }
 
-TEST(CommittedIsDurable, ASnapshotStandsForTheLog) {
+TEST(CommittedIsDurable, SnapshotCountsForCompactedEntries) {
   ExpectAccepted("committed-is-durable", [](Story& story) {
     story(1, Entry(1, 1, 7));
     story(1, facts::Committed{{1}, {1}});
@@ -664,7 +664,7 @@ TEST(CommittedIsDurable, ASnapshotStandsForTheLog) {
   });
 }
 
-TEST(CommittedPrefixes, TheShorterOneIsComparedAsWell) {
+TEST(CommittedPrefixes, ComparesAShorterPrefixThatIsCommittedLater) {
   ExpectRejected("committed-prefixes", "the log that other nodes committed up to i1 differs", [](Story& story) {
     for (std::uint64_t index : {1u, 2u}) story(1, Entry(index, 1, index));
     story(1, facts::Committed{{2}, {1}});
@@ -673,19 +673,19 @@ TEST(CommittedPrefixes, TheShorterOneIsComparedAsWell) {
   });
 }
 
-TEST(ContextCausality, TheContextMustComeToThisService) {
+TEST(ContextCausality, ContextMustReachTheServiceThatStartsTheChild) {
   ExpectRejected("context-causality", "no delivered message", [](Story& story) {
     story(8, facts::ContextCarried{{0, 1}, 1});
     story(7, facts::ChildStarted{{0, 1}, 2, 1});
   });
 }
-TEST(ContextCausality, TheContextOfAnotherTraceIsNoContext) {
+TEST(ContextCausality, ContextOfAnotherTraceDoesNotCount) {
   ExpectRejected("context-causality", "no delivered message", [](Story& story) {
     story(7, facts::ContextCarried{{0, 9}, 1});
     story(7, facts::ChildStarted{{0, 1}, 2, 1});
   });
 }
-TEST(ContextCausality, WhatIsStoredNamesTheParentItWasStartedWith) {
+TEST(ContextCausality, StoredSpanMustKeepItsParent) {
   ExpectRejected("context-causality", "whose parent differs", [](Story& story) {
     story(7, facts::ContextCarried{{0, 1}, 1});
     story(7, facts::ChildStarted{{0, 1}, 2, 1});
@@ -693,7 +693,7 @@ TEST(ContextCausality, WhatIsStoredNamesTheParentItWasStartedWith) {
   });
 }
 
-TEST(CoreConvergence, TheLogIsEqualToo) {
+TEST(CoreConvergence, RejectsLogThatDiffersFromTheCommittedEntries) {
   ExpectRejected("core-convergence", "the log of n1 differs from the entries committed", [](Story& story) {
     for (std::uint32_t node : {0u, 1u}) {
       story(node, Entry(1, 1, 7 + node));
@@ -705,7 +705,7 @@ TEST(CoreConvergence, TheLogIsEqualToo) {
     story.AtEnd();
   });
 }
-TEST(CoreConvergence, WhoIsNoMemberOwesNothing) {
+TEST(CoreConvergence, NonMemberNeedNotConverge) {
   ExpectAccepted("core-convergence", [](Story& story) {
     story(0, facts::MembershipAdopted{{}, Voters({0})});
     story(0, Applied(1));
@@ -715,7 +715,7 @@ TEST(CoreConvergence, WhoIsNoMemberOwesNothing) {
   });
 }
 
-TEST(AcceptedEpoch, ADiskMayNotKnowOfANewerEpochThanItHasAccepted) {
+TEST(AcceptedEpoch, RecoveredCurrentEpochMustNotExceedTheAcceptedEpoch) {
   ExpectRejected("accepted-epoch", "is t2, it has accepted t1", [](Story& story) {
     story(0, facts::EpochEntered{{2}});
     story(0, facts::CurrentEpochSet{{2}, NodeId{1}});
@@ -724,14 +724,14 @@ TEST(AcceptedEpoch, ADiskMayNotKnowOfANewerEpochThanItHasAccepted) {
   });
 }
 
-TEST(ElectionSafety, TwoLeadersOfDifferentEpochsMayLiveAtTheSameTime) {
+TEST(ElectionSafety, LeadersOfDifferentEpochsMayCoexist) {
   ExpectAccepted("election-safety", [](Story& story) {
     story(1, facts::LeaderElected{{2}});
     story(2, facts::LeaderElected{{3}});
     story(1, facts::LeaderElected{{4}});
   });
 }
-TEST(ElectionSafety, AnEpochLongPastStillHasItsOnlyLeader) {
+TEST(ElectionSafety, RejectsSecondLeaderOfAnOldEpoch) {
   ExpectRejected("election-safety", "both elected in t2", [](Story& story) {
     story(1, facts::LeaderElected{{2}});
     story(2, facts::LeaderElected{{3}});
@@ -739,13 +739,13 @@ TEST(ElectionSafety, AnEpochLongPastStillHasItsOnlyLeader) {
   });
 }
 
-TEST(EpochMonotone, ARunningNodeDoesNotGoBack) {
+TEST(EpochMonotone, RejectsLowerEpochWithoutARestart) {
   ExpectRejected("epoch-monotone", "n1 entered t2 after it had been in t3", [](Story& story) {
     for (std::uint64_t epoch : {3u, 2u}) story(1, facts::EpochEntered{{epoch}});
   });
 }
 // A node may forget a term in which it has done nothing yet.
-TEST(EpochMonotone, WhoForgetsMayEnterTheSameEpochAgain) {
+TEST(EpochMonotone, RestartedNodeMayEnterTheSameEpochAgain) {
   ExpectAccepted("epoch-monotone", [](Story& story) {
     for (std::uint64_t epoch : {0u, 1u}) story(1, facts::EpochEntered{{epoch}});
     story(1, facts::Crashed{});
@@ -765,7 +765,7 @@ TEST(ExactlyOnce, AnOlderRequestThatComesLateIsNotExecuted) {
     story(2, Executed(1, 6));
   });
 }
-TEST(ExactlyOnce, WhoLagsIsJudgedByItsOwnPast) {
+TEST(ExactlyOnce, DetectsDuplicateOnALaggingNode) {
   ExpectRejected("exactly-once", "n2 executed c1#1 at i4 after c1#1 at i3", [](Story& story) {
     for (std::uint64_t sequence : {1u, 2u, 3u}) story(1, Executed(sequence, sequence + 2));
     story(2, Executed(1, 3));
@@ -781,7 +781,7 @@ TEST(ExactlyOnce, ARestoredMachineExecutesTheSameEntriesAgain) {
   });
 }
 
-TEST(GlobalPrimaryOrder, EpochsNeverGoBackWhileANodeLives) {
+TEST(GlobalPrimaryOrder, DeliveredEpochsMustNotDecreaseWithoutARestart) {
   ExpectRejected("global-primary-order", "of t1 at i3, after one of t2", [](Story& story) {
     story(0, facts::TransactionDelivered{{1}, 1, {1}, {}});
     story(0, facts::TransactionDelivered{{2}, 1, {2}, {}});
@@ -789,19 +789,19 @@ TEST(GlobalPrimaryOrder, EpochsNeverGoBackWhileANodeLives) {
   });
 }
 
-TEST(Integrity, WhatWasDeliveredBeforeItsPrimaryToldOfItMustBeWhatItTells) {
+TEST(Integrity, DeliveryMustMatchABroadcastThatIsAnnouncedLater) {
   ExpectRejected("integrity", "a transaction t1.1 that differs", [](Story& story) {
     story(1, facts::TransactionDelivered{{1}, 1, {1}, {8, 8}});
     story(0, facts::TransactionBroadcast{{1}, 1, {1}, {7, 7}});
   });
 }
-TEST(Integrity, APrimaryTellsOfAllThatItBroadcastBefore) {
+TEST(Integrity, RejectsDeliveryOfAZxidThatThePrimarySkipped) {
   ExpectRejected("integrity", "its primary skipped", [](Story& story) {
     story(0, facts::TransactionBroadcast{{1}, 2, {2}, {7, 7}});
     story(1, facts::TransactionDelivered{{1}, 1, {1}, {7, 7}});
   });
 }
-TEST(Integrity, WhatAPrimaryDidNotLiveToTellIsNobodysInvention) {
+TEST(Integrity, AcceptsDeliveryBeyondTheLastAnnouncedBroadcast) {
   ExpectAccepted("integrity", [](Story& story) {
     story(0, facts::TransactionBroadcast{{1}, 1, {1}, {7, 7}});
     story(1, facts::TransactionDelivered{{1}, 1, {1}, {7, 7}});
@@ -810,13 +810,13 @@ TEST(Integrity, WhatAPrimaryDidNotLiveToTellIsNobodysInvention) {
   });
 }
 
-TEST(LocalPrimaryOrder, TheFirstOfAnEpochComesFirst) {
+TEST(LocalPrimaryOrder, DeliveryInAnEpochMustStartAtItsFirstTransaction) {
   ExpectRejected("local-primary-order", "transaction 2 of t2", [](Story& story) {
     story(0, facts::TransactionDelivered{{1}, 1, {1}, {}});
     story(0, facts::TransactionDelivered{{2}, 2, {2}, {}});
   });
 }
-TEST(LocalPrimaryOrder, ASnapshotStandsForWhatItHolds) {
+TEST(LocalPrimaryOrder, DetectsGapAfterARestoredSnapshot) {
   ExpectRejected("local-primary-order", "transaction 3 of t1 after 1", [](Story& story) {
     story(0, facts::TransactionDelivered{{1}, 1, {1}, {}});
     story(1, facts::SnapshotRestored{{1}, {1}, {}});
@@ -824,7 +824,7 @@ TEST(LocalPrimaryOrder, ASnapshotStandsForWhatItHolds) {
   });
 }
 
-TEST(LeaderAppendOnly, AFollowerMayCut) {
+TEST(LeaderAppendOnly, FollowerMayTruncateItsLog) {
   ExpectAccepted("leader-append-only", [](Story& story) {
     story(1, facts::LeaderElected{{2}});
     story(1, Entry(1, 2, 7));
@@ -834,14 +834,14 @@ TEST(LeaderAppendOnly, AFollowerMayCut) {
   });
 }
 
-TEST(LeaderAppendOnly, ALeaderTakesNoSnapshotForItsLog) {
+TEST(LeaderAppendOnly, LeaderMustNotReplaceItsLog) {
   ExpectRejected("leader-append-only", "exchanged its log", [](Story& story) {
     story(1, facts::LeaderElected{{2}});
     story(1, facts::LogRecovered{});
   });
 }
 
-TEST(LeaderCompleteness, ASnapshotStandsForWhatIsCommitted) {
+TEST(LeaderCompleteness, SnapshotCountsForTheEntriesItCovers) {
   const auto tell = [](Story& story, std::uint64_t base) {
     for (std::uint64_t index : {1u, 2u}) story(1, Entry(index, 1, index));
     story(1, facts::Committed{{2}, {1}});
@@ -861,7 +861,7 @@ TEST(LeaderCompleteness, ALongerLogWithAnotherEntryIsNotComplete) {
   });
 }
 // The commit of term 2 was learned late; a leader of term 1 need not have had it.
-TEST(LeaderCompleteness, AnEarlierLeaderOwesNothingToALaterEpoch) {
+TEST(LeaderCompleteness, LeaderNeedNotHaveEntriesCommittedInALaterEpoch) {
   ExpectAccepted("leader-completeness", [](Story& story) {
     story(1, Entry(1, 2, 7));
     story(1, facts::Committed{{1}, {2}});
@@ -875,7 +875,7 @@ TEST(LogMatching, ALogHasNoGaps) {
     story(1, Entry(3, 1, 9));
   });
 }
-TEST(LogMatching, AnEntryIsNotReplacedBeforeItIsCut) {
+TEST(LogMatching, RejectsOverwritingAnEntryWithoutTruncation) {
   for (const facts::EntryAppended& second : {Entry(1, 1, 8), Entry(1, 2, 8), Entry(1, 2, 7)}) {
     ExpectRejected("log-matching", "n1 appended i1 to a log of 1 entries", [&](Story& story) {
       story(1, Entry(1, 1, 7));
@@ -883,20 +883,20 @@ TEST(LogMatching, AnEntryIsNotReplacedBeforeItIsCut) {
     });
   }
 }
-TEST(LogMatching, OneIndexAndEpochIsOneEntry) {
+TEST(LogMatching, RejectsDifferentEntriesWithTheSameIndexAndEpoch) {
   ExpectRejected("log-matching", "different logs", [](Story& story) {
     story(1, Entry(1, 1, 7));
     story(2, Entry(1, 1, 8));
   });
 }
-TEST(LogMatching, ARestartedNodeIsHeldToWhatItHadBefore) {
+TEST(LogMatching, ComparesWithTheNodesOwnLogFromBeforeARestart) {
   ExpectRejected("log-matching", "different logs", [](Story& story) {
     story(1, Entry(1, 1, 7));
     story(1, facts::LogRecovered{});
     story(1, Entry(1, 1, 8));
   });
 }
-TEST(LogMatching, ACutEntryMayBeReplacedByOneOfAnotherEpoch) {
+TEST(LogMatching, TruncatedEntryMayBeReplacedInAnotherEpoch) {
   ExpectAccepted("log-matching", [](Story& story) {
     story(1, Entry(1, 1, 7));
     story(1, facts::LogTruncated{{1}});
@@ -905,13 +905,13 @@ TEST(LogMatching, ACutEntryMayBeReplacedByOneOfAnotherEpoch) {
   });
 }
 
-TEST(MatchMonotone, AnAnswerThatComesLateTakesNothingBack) {
+TEST(MatchMonotone, RejectsDecreasingMatchIndex) {
   ExpectRejected("match-monotone", "to i1 from i2", [](Story& story) {
     for (std::uint64_t match : {2u, 1u}) story(1, facts::MatchAdvanced{NodeId{2}, {match}, {1}, {3}});
   });
 }
 
-TEST(MatchSoundness, TheFollowersLogMustReachThatFar) {
+TEST(MatchSoundness, FollowersLogMustReachTheMatchIndex) {
   ExpectRejected("match-soundness", "its durable log ends at i0", [](Story& story) {
     story(1, Entry(1, 1, 7));
     story(1, facts::MatchAdvanced{NodeId{2}, {1}, {1}, {2}});
@@ -932,7 +932,7 @@ TEST(MatchSoundness, ALeaderCannotCountBeyondItsOwnLog) {
     story(1, facts::MatchAdvanced{NodeId{2}, {2}, {1}, {3}});
   });
 }
-TEST(MatchSoundness, AFollowerThatMovedOnOwesTheOldLeaderNothing) {
+TEST(MatchSoundness, SkipsFollowerInALaterEpoch) {
   const Verdict verdict = Judge(*Find("match-soundness"), [](Story& story) {
     story(1, Entry(1, 1, 7));
     story(2, facts::EpochEntered{{2}});
@@ -942,13 +942,13 @@ TEST(MatchSoundness, AFollowerThatMovedOnOwesTheOldLeaderNothing) {
   EXPECT_EQ(verdict.judged, 0u);
 }
 
-TEST(MembershipChange, NodesBeginWithMembershipsThatMeet) {
+TEST(MembershipChange, MajoritiesOfInitialMembershipsMustIntersect) {
   ExpectRejected("membership-change", "some majorities do not intersect", [](Story& story) {
     story(0, facts::MembershipAdopted{{}, Voters({0, 1, 2})});
     story(3, facts::MembershipAdopted{{}, Voters({3, 4, 5})});
   });
 }
-TEST(MembershipChange, ThroughTheMiddleAnyVotersMayBecomeAnyOthers) {
+TEST(MembershipChange, JointConsensusMayReplaceAllVoters) {
   ExpectAccepted("membership-change", [](Story& story) {
     const core::Membership old = Voters({0, 1, 2}), middle = Joint(old, {3, 4, 5});
     story(0, facts::MembershipAdopted{{}, old});
@@ -956,7 +956,7 @@ TEST(MembershipChange, ThroughTheMiddleAnyVotersMayBecomeAnyOthers) {
     AppendMembership(story, 0, 2, middle.Settled());
   });
 }
-TEST(MembershipChange, TheMiddleMustBeCommittedFirst) {
+TEST(MembershipChange, JointMembershipMustBeCommittedFirst) {
   ExpectRejected("membership-change", "before the change at i1 is committed", [](Story& story) {
     const core::Membership old = Voters({0, 1, 2}), middle = Joint(old, {0, 3, 4});
     story(0, facts::MembershipAdopted{{}, old});
@@ -964,14 +964,14 @@ TEST(MembershipChange, TheMiddleMustBeCommittedFirst) {
     AppendMembership(story, 0, 2, middle.Settled());
   });
 }
-TEST(MembershipChange, TwoVotersAtOnceAreTooMany) {
+TEST(MembershipChange, RejectsAddingTwoVotersWithoutJointConsensus) {
   ExpectRejected("membership-change", "n0 goes from the members n0 n1 n2 to n0 n1 n2 n3 n4 at i1", [](Story& story) {
     story(0, facts::MembershipAdopted{{}, Voters({0, 1, 2})});
     AppendMembership(story, 0, 1, Voters({0, 1, 2, 3, 4}));
   });
 }
 // The changes that a snapshot skips were already checked on other nodes.
-TEST(MembershipChange, ASnapshotMayLeaveChangesOut) {
+TEST(MembershipChange, SnapshotMaySkipChanges) {
   ExpectAccepted("membership-change", [](Story& story) {
     const core::Membership old = Voters({0, 1, 2}), middle = Joint(old, {3, 4, 5});
     for (std::uint32_t node : {0u, 1u}) story(node, facts::MembershipAdopted{{}, old});
@@ -982,7 +982,7 @@ TEST(MembershipChange, ASnapshotMayLeaveChangesOut) {
     story(1, facts::MembershipAdopted{{2}, middle.Settled()});
   });
 }
-TEST(MembershipChange, ALogThatIsCutGoesBack) {
+TEST(MembershipChange, TruncationRestoresThePreviousMembership) {
   ExpectAccepted("membership-change", [](Story& story) {
     const core::Membership old = Voters({0, 1, 2});
     story(0, facts::MembershipAdopted{{}, old});
@@ -993,7 +993,7 @@ TEST(MembershipChange, ALogThatIsCutGoesBack) {
   });
 }
 
-TEST(MembershipSettles, WhoIsNoMemberOwesNothing) {
+TEST(MembershipSettles, SkipsNonMembers) {
   const Verdict verdict = Judge(*Find("membership-settles"), [](Story& story) {
     story(0, facts::MembershipAdopted{{}, Voters({0, 1, 2})});
     story(4, facts::MembershipAdopted{{}, Joint(Voters({3, 4}), {3})});
@@ -1004,7 +1004,7 @@ TEST(MembershipSettles, WhoIsNoMemberOwesNothing) {
   EXPECT_EQ(verdict.judged, 0u);
 }
 
-TEST(OneLeaderFollowed, ALeaderOfAnEpochThatWasLeftIsNoLeader) {
+TEST(OneLeaderFollowed, EnteringANewEpochEndsFollowingTheOldLeader) {
   ExpectRejected("one-leader-followed", "n1 followed nobody", [](Story& story) {
     for (std::uint32_t node : {0u, 1u}) {
       story(node, facts::LeaderFollowed{{2}, NodeId{0}});
@@ -1015,7 +1015,7 @@ TEST(OneLeaderFollowed, ALeaderOfAnEpochThatWasLeftIsNoLeader) {
     story.AtEnd();
   });
 }
-TEST(OneLeaderFollowed, AnElectionMayBeUnderWayAtTheEnd) {
+TEST(OneLeaderFollowed, AnElectionMayBeInProgressAtTheEnd) {
   ExpectAccepted("one-leader-followed", [](Story& story) {
     for (std::uint32_t node : {0u, 1u}) {
       story(node, facts::LeaderFollowed{{2}, NodeId{0}});
@@ -1026,7 +1026,7 @@ TEST(OneLeaderFollowed, AnElectionMayBeUnderWayAtTheEnd) {
     story.AtEnd();
   });
 }
-TEST(OneLeaderFollowed, WhoIsNoMemberNeedNotFollow) {
+TEST(OneLeaderFollowed, NonMemberNeedNotFollow) {
   ExpectAccepted("one-leader-followed", [](Story& story) {
     story(0, facts::MembershipAdopted{{}, Voters({0})});
     story(0, facts::LeaderFollowed{{2}, NodeId{0}});
@@ -1036,7 +1036,7 @@ TEST(OneLeaderFollowed, WhoIsNoMemberNeedNotFollow) {
   });
 }
 
-TEST(PrimaryIntegrity, WhatIsDeliveredElsewhereBeforeCountsToo) {
+TEST(PrimaryIntegrity, PrimaryMustFirstDeliverEarlierTransactionsOfOtherNodes) {
   ExpectRejected("primary-integrity", "n1 broadcast in t2 when it had delivered up to i1; i2 of t1", [](Story& story) {
     story(0, facts::TransactionDelivered{{1}, 1, {1}, {}});
     story(0, facts::TransactionDelivered{{1}, 2, {2}, {}});
@@ -1045,7 +1045,7 @@ TEST(PrimaryIntegrity, WhatIsDeliveredElsewhereBeforeCountsToo) {
   });
 }
 
-TEST(Progress, OneClientLeftWaitingIsOneTooMany) {
+TEST(Progress, OneUnansweredClientIsAViolation) {
   ExpectRejected("progress", "no answer", [](Story& story) {
     for (std::uint32_t client : {5u, 6u}) story(client, facts::ProbeSent{});
     story(6, facts::ProbeAnswered{});
@@ -1053,7 +1053,7 @@ TEST(Progress, OneClientLeftWaitingIsOneTooMany) {
   });
 }
 
-TEST(SpanCausality, ASpanIsNotStoredWhereNothingBroughtIt) {
+TEST(SpanCausality, RejectsStoringASpanThatTheNodeNeverReceived) {
   ExpectRejected("span-causality", "no delivered message", [](Story& story) {
     story(0, facts::SpanCarried{{1, 1}});
     story(1, Stored(1));
@@ -1066,7 +1066,7 @@ TEST(SpanCausality, AnAcknowledgementComesFromANodeThatStoresTheSpan) {
     story(1, facts::SpanAcknowledged{{1, 1}});
   });
 }
-TEST(SpanCausality, AStoreIsGoneWithTheNodeThatCrashed) {
+TEST(SpanCausality, CrashClearsTheNodesStoredSpans) {
   ExpectRejected("span-causality", "n0 acknowledged a span before", [](Story& story) {
     story(0, facts::SpanCarried{{1, 1}});
     story(0, Stored(1));
@@ -1074,7 +1074,7 @@ TEST(SpanCausality, AStoreIsGoneWithTheNodeThatCrashed) {
     story(0, facts::SpanAcknowledged{{1, 1}});
   });
 }
-TEST(SpanCausality, AnApplicationMayNotInventItsAnswer) {
+TEST(SpanCausality, RejectsConfirmationWithoutAnAcknowledgement) {
   ExpectRejected("span-causality", "no collector acknowledged", [](Story& story) {
     story(0, facts::SpanCarried{{1, 1}});
     story(0, Stored(1));
@@ -1082,14 +1082,14 @@ TEST(SpanCausality, AnApplicationMayNotInventItsAnswer) {
   });
 }
 
-TEST(SpanConservation, ASpanThatVanishesIsMissed) {
+TEST(SpanConservation, DetectsVanishedSpan) {
   ExpectRejected("span-conservation", "n6 holds 1 spans, but has emitted 2", [](Story& story) {
     story(6, Emitted(1));
     story(6, Emitted(2));
     story(6, facts::ExporterLevel{1});
   });
 }
-TEST(SpanConservation, ASpanConfirmedTwiceWasOneTooMany) {
+TEST(SpanConservation, DetectsSpanConfirmedTwice) {
   ExpectRejected("span-conservation", "had 2 confirmed", [](Story& story) {
     story(6, Emitted(1));
     story(6, facts::SpanConfirmed{{1, 1}});
@@ -1097,14 +1097,14 @@ TEST(SpanConservation, ASpanConfirmedTwiceWasOneTooMany) {
     story(6, facts::ExporterLevel{0});
   });
 }
-TEST(SpanConservation, EachApplicationKeepsItsOwnAccount) {
+TEST(SpanConservation, CountsEachApplicationSeparately) {
   ExpectRejected("span-conservation", "n7", [](Story& story) {
     story(6, Emitted(1));
     story(7, facts::SpanConfirmed{{1, 1}});
     story(7, facts::ExporterLevel{0});
   });
 }
-TEST(SpanConservation, ACrashedApplicationStartsANewAccount) {
+TEST(SpanConservation, CrashResetsTheApplicationsCounts) {
   ExpectAccepted("span-conservation", [](Story& story) {
     story(6, Emitted(1));
     story(6, facts::Crashed{});
@@ -1112,7 +1112,7 @@ TEST(SpanConservation, ACrashedApplicationStartsANewAccount) {
   });
 }
 
-TEST(SpanDelivery, WhereNoLossIsAllowedTheFirstOneBreaksIt) {
+TEST(SpanDelivery, FirstDropIsAViolationIfNoLossIsAllowed) {
   ExpectRejected("span-delivery", "n6 dropped a span, since its queue was full", [](Story& story) {
     story(0, facts::LossesAllowed{0});
     story(6, Emitted(1));
@@ -1125,14 +1125,14 @@ TEST(SpanDelivery, WhereNoLossIsAllowedTheFirstOneBreaksIt) {
     story.AtEnd();
   });
 }
-TEST(SpanDelivery, WhereNothingIsSaidEverythingMayBeDropped) {
+TEST(SpanDelivery, AllowsAnyLossByDefault) {
   ExpectAccepted("span-delivery", [](Story& story) {
     story(6, Emitted(1));
     story(6, facts::SpanDropped{{1, 1}, facts::DropReason::kGaveUp});
     story.AtEnd();
   });
 }
-TEST(SpanDelivery, WhatACrashTakesIsDropped) {
+TEST(SpanDelivery, SpansLostInACrashCountAsDropped) {
   for (const std::uint32_t allowed : {0u, 400'000'000u}) {
     ExpectRejected("span-delivery", allowed == 0 ? "n6 crashed with 1 spans" : "1 of 2 spans were dropped",
                    [&](Story& story) {
@@ -1140,13 +1140,13 @@ TEST(SpanDelivery, WhatACrashTakesIsDropped) {
                      story(6, Emitted(1));
                      story(6, Emitted(2));
                      story(6, facts::SpanConfirmed{{1, 1}});
-                     story(0, facts::Crashed{});  // a collector holds nothing that counts
+                     story(0, facts::Crashed{});  // a collector's crash drops no spans
                      story(6, facts::Crashed{});
                      story.AtEnd();
                    });
   }
 }
-TEST(SpanDelivery, AShareIsOfAllSpans) {
+TEST(SpanDelivery, AllowedLossIsAFractionOfAllSpansInTheRun) {
   ExpectAccepted("span-delivery", [](Story& story) {
     story(0, facts::LossesAllowed{500'000'000});
     story(6, Emitted(1));
@@ -1157,7 +1157,7 @@ TEST(SpanDelivery, AShareIsOfAllSpans) {
   });
 }
 
-TEST(SpanIntegrity, ASpanThatNobodyEmittedIsInvented) {
+TEST(SpanIntegrity, RejectsStoredSpanThatWasNeverEmitted) {
   ExpectRejected("span-integrity", "nobody emitted", [](Story& story) { story(0, Stored(1)); });
 }
 TEST(SpanIntegrity, NoIdMayChange) {
@@ -1170,19 +1170,19 @@ TEST(SpanIntegrity, NoIdMayChange) {
   }
 }
 
-TEST(StateMachineSafety, OneEpochAndTwoCommandsAreTwoEntries) {
+TEST(StateMachineSafety, RejectsDifferentCommandsAtOneIndex) {
   ExpectRejected("state-machine-safety", "at i1", [](Story& story) {
     story(1, facts::EntryApplied{{1}, {1}, {7, 7}});
     story(2, facts::EntryApplied{{1}, {1}, {8, 8}});
   });
 }
-TEST(StateMachineSafety, OneCommandAndTwoEpochsAreTwoEntries) {
+TEST(StateMachineSafety, RejectsDifferentEpochsAtOneIndex) {
   ExpectRejected("state-machine-safety", "an entry of t1 at i1, n2 one of t2", [](Story& story) {
     story(1, facts::EntryApplied{{1}, {1}, {7, 7}});
     story(2, facts::EntryApplied{{1}, {2}, {7, 7}});
   });
 }
-TEST(StateMachineSafety, ARestartedNodeAppliesTheSameAgain) {
+TEST(StateMachineSafety, RestartedNodeMustApplyTheSameEntries) {
   ExpectRejected("state-machine-safety", "n1 one of t2", [](Story& story) {
     story(1, facts::EntryApplied{{1}, {1}, {7, 7}});
     story(1, facts::Crashed{});
@@ -1190,7 +1190,7 @@ TEST(StateMachineSafety, ARestartedNodeAppliesTheSameAgain) {
   });
 }
 
-TEST(StateMachineSafety, ASnapshotSaysWhatStateANodeIsIn) {
+TEST(StateMachineSafety, SnapshotsAtOneIndexMustHaveTheSameState) {
   ExpectRejected("state-machine-safety", "after i5 the state of n2 differs from that of n1", [](Story& story) {
     story(1, Taken(5, 7));
     story(2, Restored(5, 8));
@@ -1212,7 +1212,7 @@ TEST(SwimAccuracy, ASuspicionOfAnotherIncarnationDoesNotCount) {
     story(1, facts::MemberDeclaredDead{kMember, {1}, {}});
   });
 }
-TEST(SwimAccuracy, NorDoesThatOfAnotherLife) {
+TEST(SwimAccuracy, ASuspicionFromBeforeARestartDoesNotCount) {
   ExpectRejected("swim-accuracy", "has not suspected it", [](Story& story) {
     story(1, facts::MemberAccused{kMember, {0}});
     story(1, facts::MemberSeen{kMember, {0}, kSuspect, {}});
@@ -1220,7 +1220,7 @@ TEST(SwimAccuracy, NorDoesThatOfAnotherLife) {
     story(1, facts::MemberDeclaredDead{kMember, {0}, {}});
   });
 }
-TEST(SwimAccuracy, NorOneThatWasContradicted) {
+TEST(SwimAccuracy, ARefutedSuspicionDoesNotCount) {
   ExpectRejected("swim-accuracy", "has not suspected it", [](Story& story) {
     story(1, facts::MemberAccused{kMember, {0}});
     story(1, facts::MemberSeen{kMember, {0}, kSuspect, {}});
@@ -1228,7 +1228,7 @@ TEST(SwimAccuracy, NorOneThatWasContradicted) {
     story(1, facts::MemberDeclaredDead{kMember, {0}, {}});
   });
 }
-TEST(SwimAccuracy, NobodyIsSuspectedOrDeadWithoutAnAccuser) {
+TEST(SwimAccuracy, SuspectOrDeadStatusNeedsAMatchingDeclaration) {
   for (const auto status : {kSuspect, kDead}) {
     ExpectRejected("swim-accuracy", "but no node has declared that", [&](Story& story) {
       story(2, facts::MemberAccused{kMember, {0}});
@@ -1236,7 +1236,7 @@ TEST(SwimAccuracy, NobodyIsSuspectedOrDeadWithoutAnAccuser) {
     });
   }
 }
-TEST(SwimAccuracy, TheDeadOfOneMayBeASuspectOfAnother) {
+TEST(SwimAccuracy, MemberMayBeDeadAtOneNodeAndSuspectAtAnother) {
   ExpectAccepted("swim-accuracy", [](Story& story) {
     story(2, facts::ViewRecovered{3, {}});
     story(2, facts::MemberAccused{kMember, {0}});
@@ -1257,15 +1257,15 @@ void TellClosing(Story& story, core::Incarnation believed, facts::MemberStatus s
   story(0, facts::Closing{});
   story.AtEnd();
 }
-TEST(SwimCompleteness, WhoIsTakenForDeadToTheEndHasNotRefutedIt) {
+TEST(SwimCompleteness, RejectsLiveMemberStillBelievedDeadAtTheEnd) {
   ExpectRejected("swim-completeness", "still believes that n1 is Dead in v1",
                  [](Story& story) { TellClosing(story, {1}, kDead, {1}); });
 }
-TEST(SwimCompleteness, AnEarlierLifeIsNotTheLast) {
+TEST(SwimCompleteness, RejectsOutdatedIncarnationAtTheEnd) {
   ExpectRejected("swim-completeness", "n1 is Alive in v1, but that member is up and long ago reached v2",
                  [](Story& story) { TellClosing(story, {1}, facts::MemberStatus::kAlive, {2}); });
 }
-TEST(SwimCompleteness, WhatIsTakenLateNeedNotBeKnown) {
+TEST(SwimCompleteness, IncarnationRaisedNearTheEndNeedNotBeKnown) {
   ExpectAccepted("swim-completeness", [](Story& story) {
     story(0, facts::ViewRecovered{2, {}});
     story(0, facts::InCore{});
@@ -1275,7 +1275,7 @@ TEST(SwimCompleteness, WhatIsTakenLateNeedNotBeKnown) {
     story.AtEnd();
   });
 }
-TEST(SwimCompleteness, WhoIsOutsideTheCoreAndUpMayBeAnything) {
+TEST(SwimCompleteness, LiveMemberOutsideTheCoreMayHaveAnyStatus) {
   for (const auto status : {kSuspect, kDead}) {
     ExpectAccepted("swim-completeness", [&](Story& story) {
       for (const std::uint32_t node : {0u, 1u}) story(node, facts::ViewRecovered{3, {}});
@@ -1289,7 +1289,7 @@ TEST(SwimCompleteness, WhoIsOutsideTheCoreAndUpMayBeAnything) {
     });
   }
 }
-TEST(SwimCompleteness, WhoHasHaltedIsDown) {
+TEST(SwimCompleteness, HaltedMemberCountsAsDown) {
   ExpectRejected("swim-completeness", "n1 is Alive in v0, but that member is down", [](Story& story) {
     story(0, facts::ViewRecovered{2, {}});
     story(1, facts::Halted{});
@@ -1299,7 +1299,7 @@ TEST(SwimCompleteness, WhoHasHaltedIsDown) {
   });
 }
 
-TEST(SwimIncarnationOwned, OnlyTheMemberRaisesIt) {
+TEST(SwimIncarnationOwned, OnlyTheMemberRaisesItsIncarnation) {
   ExpectRejected("swim-incarnation-owned", "n0 is Suspect in v2, but that member has only reached v1",
                  [](Story& story) {
                    story(0, facts::IncarnationTaken{{1}});
@@ -1311,7 +1311,7 @@ TEST(SwimIncarnationOwned, OnlyTheMemberSaysThatItLeaves) {
     story(1, facts::MemberSeen{kMember, {0}, facts::MemberStatus::kLeft, {}});
   });
 }
-TEST(SwimIncarnationOwned, WhoLeftInOneLifeHasNotInTheNext) {
+TEST(SwimIncarnationOwned, LeavingAppliesToOnlyOneIncarnation) {
   ExpectRejected("swim-incarnation-owned", "n0 is Left in v1, but that member has not announced it", [](Story& story) {
     story(0, facts::IncarnationTaken{{0}});
     story(0, facts::MemberSeen{kMember, {0}, facts::MemberStatus::kLeft, {}});
@@ -1320,7 +1320,7 @@ TEST(SwimIncarnationOwned, WhoLeftInOneLifeHasNotInTheNext) {
   });
 }
 
-TEST(SwimProbesAnswered, WhatWasAnsweredLongAgoDoesNotCount) {
+TEST(SwimProbesAnswered, OldProbeAnswersDoNotCount) {
   ExpectRejected("swim-probes-answered", "n0, which is up, has answered nobody's probe lately", [](Story& story) {
     story(0, facts::InCore{});
     story(1, facts::InCore{});
@@ -1357,7 +1357,7 @@ void TellServers(Story& story, std::uint32_t servers, std::uint32_t answers, std
   for (int poll = 0; poll < polls; ++poll) TellPoll(story, 9, seconds(2 + poll), answers_since, 0);
 }
 
-TEST(ClockCorrectness, NothingIsAskedOfWhomHalfOfTheServersHaveToldWrongly) {
+TEST(ClockCorrectness, SkipsClaimIfHalfOfTheServersAreWrong) {
   ExpectRejected("clock-correctness", "of 4 servers only 1 were wrong", [](Story& story) {
     TellServers(story, 4, 4, 1);
     TellWrongClaim(story, seconds(2));
@@ -1367,13 +1367,13 @@ TEST(ClockCorrectness, NothingIsAskedOfWhomHalfOfTheServersHaveToldWrongly) {
     TellWrongClaim(story, seconds(2));
   });
 }
-TEST(ClockCorrectness, WhoIsSilentIsNotWrong) {
+TEST(ClockCorrectness, SilentServerDoesNotCountAsWrong) {
   ExpectRejected("clock-correctness", "of 5 servers only 2 were wrong", [](Story& story) {
     TellServers(story, 5, 2, 2);
     TellWrongClaim(story, seconds(2));
   });
 }
-TEST(ClockCorrectness, ALieCountsAsLongAsEightAnswersOrPolls) {
+TEST(ClockCorrectness, WrongAnswerExpiresAfterEightAnswersOrPolls) {
   for (const std::uint32_t answers : {0u, 1u}) {
     ExpectUnjudged("clock-correctness", [&](Story& story) {
       TellServers(story, 1, 1, 1, 7, answers);
@@ -1385,7 +1385,7 @@ TEST(ClockCorrectness, ALieCountsAsLongAsEightAnswersOrPolls) {
     });
   }
 }
-TEST(ClockCorrectness, ALieToAnEarlierLifeDoesNotCount) {
+TEST(ClockCorrectness, WrongAnswerFromBeforeARestartDoesNotCount) {
   ExpectRejected("clock-correctness", "of 1 servers only 0 were wrong", [](Story& story) {
     TellServers(story, 1, 1, 1);
     TellServers(story, 1, 1, 0);
@@ -1393,7 +1393,7 @@ TEST(ClockCorrectness, ALieToAnEarlierLifeDoesNotCount) {
   });
 }
 // A thousandth of ten seconds is ten milliseconds.
-TEST(ClockCorrectness, WhoseClockDriftsMoreThanItMayIsToldWrongly) {
+TEST(ClockCorrectness, SkipsClaimIfTheClockExceedsItsDriftBound) {
   const auto tell = [](Story& story, core::Duration lost) {
     TellServers(story, 1, 1, 0);
     story.At(seconds(11));
@@ -1403,13 +1403,13 @@ TEST(ClockCorrectness, WhoseClockDriftsMoreThanItMayIsToldWrongly) {
   ExpectUnjudged("clock-correctness", [&](Story& story) { tell(story, milliseconds(11)); });
 }
 
-TEST(ClockMajority, ThoseWhoAnsweredAreNotAllServers) {
+TEST(ClockMajority, MajorityIsCountedAmongAllConfiguredServers) {
   ExpectRejected("clock-majority", "has lately heard only 2 of 4 servers", [](Story& story) {
     TellServers(story, 4, 2, 0);
     story(9, facts::TimeClaimed{});
   });
 }
-TEST(ClockMajority, WhoHasAnsweredNoneOfEightPollsIsOutOfReach) {
+TEST(ClockMajority, ServerIsUnreachableAfterEightUnansweredPolls) {
   const auto tell = [](Story& story, int polls) {
     TellServers(story, 2, 2, 0, polls, 1);
     story(9, facts::TimeClaimed{});
@@ -1418,7 +1418,7 @@ TEST(ClockMajority, WhoHasAnsweredNoneOfEightPollsIsOutOfReach) {
   ExpectRejected("clock-majority", "has lately heard only 1 of 2 servers", [&](Story& story) { tell(story, 8); });
 }
 
-TEST(ClockPrecision, WhereAServerIsWrongAClaimMayBeWide) {
+TEST(ClockPrecision, WideIntervalIsAllowedIfAServerIsWrong) {
   for (const std::uint32_t liars : {0u, 1u}) {
     const auto tell = [&](Story& story) {
       TellServers(story, 3, 3, liars);
@@ -1428,7 +1428,7 @@ TEST(ClockPrecision, WhereAServerIsWrongAClaimMayBeWide) {
     if (liars == 1) ExpectUnjudged("clock-precision", tell);
   }
 }
-TEST(ClockPrecision, TheOldMayBeWiderByDrift) {
+TEST(ClockPrecision, IntervalMayWidenByTheDriftSinceTheLastAnswer) {
   const auto tell = [](Story& story, core::Duration error) {
     TellServers(story, 1, 1, 0);
     story.At(seconds(11));
@@ -1439,13 +1439,13 @@ TEST(ClockPrecision, TheOldMayBeWiderByDrift) {
                  [&](Story& story) { tell(story, microseconds(11'600)); });
 }
 
-TEST(ClockSlew, NothingIsReadBack) {
+TEST(ClockSlew, RejectsBackwardStep) {
   ExpectRejected("clock-slew", "which is a step backwards", [](Story& story) {
     story(1, facts::ClockRead{Shown(seconds(1)), core::WallTime{seconds(5)}});
     story(1, facts::ClockRead{Shown(seconds(1)), core::WallTime{seconds(4)}});
   });
 }
-TEST(ClockSlew, AnotherLifeBeginsAnew) {
+TEST(ClockSlew, ClockMayStepBackAtARestart) {
   ExpectUnjudged("clock-slew", [](Story& story) {
     story(1, facts::ClockRead{Shown(seconds(1)), core::WallTime{seconds(5)}});
     story(1, facts::ClockStarted{});
@@ -1453,7 +1453,7 @@ TEST(ClockSlew, AnotherLifeBeginsAnew) {
   });
 }
 
-TEST(ClockResynchronised, WhatWasHeardLongAgoIsNotEnough) {
+TEST(ClockResynchronised, OldServerAnswersDoNotCount) {
   ExpectRejected("clock-resynchronised", "n1, which is up, has lately heard only 1 of 3 servers", [](Story& story) {
     story(1, facts::ClockStarted{3, {}, {}});
     story(1, facts::InCore{});
@@ -1465,13 +1465,13 @@ TEST(ClockResynchronised, WhatWasHeardLongAgoIsNotEnough) {
   });
 }
 
-TEST(SwimViewMonotone, TheSameBeliefIsNoChange) {
+TEST(SwimViewMonotone, RejectsAnnouncingTheSameStatusTwice) {
   ExpectRejected("swim-view-monotone", "having known that it is Dead in v2", [](Story& story) {
     story(1, facts::MemberSeen{kMember, {2}, kDead, {}});
     story(1, facts::MemberSeen{kMember, {2}, kDead, {}});
   });
 }
-TEST(SwimViewMonotone, EveryoneHasAViewOfHisOwn) {
+TEST(SwimViewMonotone, TracksEachNodeAndMemberSeparately) {
   ExpectAccepted("swim-view-monotone", [](Story& story) {
     story(1, facts::MemberSeen{kMember, {2}, kDead, {}});
     story(2, facts::MemberSeen{kMember, {1}, kSuspect, {}});
@@ -1486,7 +1486,7 @@ TEST(TraceCompleteness, OneNodeStoresASpanOnce) {
     story(0, Stored(1));
   });
 }
-TEST(TraceCompleteness, AfterACrashTheStoreIsBuiltAgain) {
+TEST(TraceCompleteness, SpanMayBeStoredAgainAfterACrash) {
   ExpectAccepted("trace-completeness", [](Story& story) {
     story(6, Emitted(1));
     story(0, Stored(1));
@@ -1498,7 +1498,7 @@ TEST(TraceCompleteness, AfterACrashTheStoreIsBuiltAgain) {
     story.AtEnd();
   });
 }
-TEST(TraceCompleteness, AStoreThatIsNotBuiltAgainMisses) {
+TEST(TraceCompleteness, DetectsSpanThatIsNotRestoredAfterACrash) {
   ExpectRejected("trace-completeness", "n0 does not hold", [](Story& story) {
     story(6, Emitted(1));
     story(0, Stored(1));
@@ -1510,7 +1510,7 @@ TEST(TraceCompleteness, AStoreThatIsNotBuiltAgainMisses) {
   });
 }
 // If no majority has an intact disk, no client can be served and no core is announced.
-TEST(TraceCompleteness, WithoutACoreASpanMayWait) {
+TEST(TraceCompleteness, WithoutACoreASpanMayStayPending) {
   const Verdict verdict = Judge(*Find("trace-completeness"), [](Story& story) {
     story(6, Emitted(1));
     story.AtEnd();
@@ -1518,7 +1518,7 @@ TEST(TraceCompleteness, WithoutACoreASpanMayWait) {
   EXPECT_EQ(verdict.violation, "");
   EXPECT_EQ(verdict.judged, 0u);
 }
-TEST(TraceCompleteness, ASpanThatStillWaitsIsNotAccountedFor) {
+TEST(TraceCompleteness, RejectsSpanStillPendingAtTheEnd) {
   ExpectRejected("trace-completeness", "1 spans are neither confirmed nor dropped", [](Story& story) {
     story(6, Emitted(1));
     story(6, Emitted(2));
@@ -1566,7 +1566,7 @@ TEST(TraceCompleteness, ASpanAccountedForTwiceDoesNotMakeUpForALostOne) {
     story.AtEnd();
   });
 }
-TEST(TraceCompleteness, ARepeatIsEmittedTwiceAndAccountedTwice) {
+TEST(TraceCompleteness, SpanEmittedTwiceMustBeAccountedForTwice) {
   ExpectRejected("trace-completeness", "1 spans are neither", [](Story& story) {
     story(6, Emitted(1));
     story(6, Emitted(1));
@@ -1577,7 +1577,7 @@ TEST(TraceCompleteness, ARepeatIsEmittedTwiceAndAccountedTwice) {
 }
 
 // The third step of the schedule in up_to_date_is_complete.cc: a node whose log ends with x knows that x is committed.
-TEST(UpToDateIsComplete, TheEpochCountsInWhichItIsCommitted) {
+TEST(UpToDateIsComplete, UsesTheEpochOfTheCommitNotOfTheEntry) {
   ExpectAccepted("up-to-date-is-complete", [](Story& story) {
     story(1, Entry(1, 2, 7));
     story(5, Entry(1, 3, 8));
@@ -1586,14 +1586,14 @@ TEST(UpToDateIsComplete, TheEpochCountsInWhichItIsCommitted) {
     story(4, Entry(2, 4, 9));
   });
 }
-TEST(UpToDateIsComplete, ALogThatWasThereBeforeIsJudgedToo) {
+TEST(UpToDateIsComplete, ChecksExistingLogsAtEachCommit) {
   ExpectRejected("up-to-date-is-complete", "the log of n2 ends at i1 with an entry of t3", [](Story& story) {
     story(2, Entry(1, 3, 8));
     story(1, Entry(1, 2, 7));
     story(1, facts::Committed{{1}, {2}});
   });
 }
-TEST(UpToDateIsComplete, AnEarlierCommitBindsThoseThatALaterOneDoesNot) {
+TEST(UpToDateIsComplete, EarlierCommitStillAppliesAfterALaterOne) {
   ExpectRejected("up-to-date-is-complete", "lacks the entries committed in t2 up to i1", [](Story& story) {
     story(1, Entry(1, 2, 7));
     story(1, facts::Committed{{1}, {2}});
@@ -1603,7 +1603,7 @@ TEST(UpToDateIsComplete, AnEarlierCommitBindsThoseThatALaterOneDoesNot) {
   });
 }
 // If two commits are announced in the wrong order, the stronger one counts.
-TEST(UpToDateIsComplete, ACommitHeardOfLateCountsFromItsOwnEpoch) {
+TEST(UpToDateIsComplete, LateAnnouncedCommitCountsFromItsOwnEpoch) {
   ExpectRejected("up-to-date-is-complete", "lacks the entries committed in t2 up to i2", [](Story& story) {
     for (std::uint64_t index : {1u, 2u}) story(1, Entry(index, 2, index));
     story(1, facts::Committed{{1}, {4}});
@@ -1613,26 +1613,26 @@ TEST(UpToDateIsComplete, ACommitHeardOfLateCountsFromItsOwnEpoch) {
   });
 }
 
-TEST(VoteOnce, ASecondCandidateInTheSameEpochIsOneTooMany) {
+TEST(VoteOnce, RejectsVotesForTwoCandidatesInOneEpoch) {
   ExpectRejected("vote-once", "voted for n2 in t2 and then for n3 in t2", [](Story& story) {
     story(1, facts::VoteCast{{2}, NodeId{2}});
     story(1, facts::VoteCast{{2}, NodeId{3}});
   });
 }
-TEST(VoteOnce, AnEpochThatIsOverIsNotVotedIn) {
+TEST(VoteOnce, RejectsVoteInAnEarlierEpoch) {
   ExpectRejected("vote-once", "voted for n2 in t2 and then for n2 in t1", [](Story& story) {
     story(1, facts::VoteCast{{2}, NodeId{2}});
     story(1, facts::VoteCast{{1}, NodeId{2}});
   });
 }
-TEST(VoteOnce, TheSameVoteMayBeSaidTwice) {
+TEST(VoteOnce, TheSameVoteMayBeRepeated) {
   ExpectAccepted("vote-once", [](Story& story) {
     story(1, facts::VoteCast{{2}, NodeId{2}});
     story(1, facts::VoteCast{{2}, NodeId{2}});
   });
 }
 
-TEST(ZxidUnique, EachEpochBeginsAtOne) {
+TEST(ZxidUnique, CounterStartsAtOneInEachEpoch) {
   ExpectRejected("zxid-unique", "transaction 2 of t2 after 0", [](Story& story) {
     story(0, facts::TransactionBroadcast{{1}, 1, {1}, {}});
     story(1, facts::TransactionBroadcast{{2}, 2, {2}, {}});
@@ -1640,7 +1640,7 @@ TEST(ZxidUnique, EachEpochBeginsAtOne) {
 }
 
 // A node that learns some of its missing updates in time is slow. A node that learns none is stuck.
-TEST(UpdatesSpread, TellsWhoIsSlowFromWhoIsStuck) {
+TEST(UpdatesSpread, DistinguishesSlowNodeFromStuckNode) {
   const auto tell = [](std::uint64_t learnt) {
     return [learnt](Story& story) {
       const auto name = [](std::uint64_t number) { return facts::UpdateName{NodeId{0}, number}; };
@@ -1672,13 +1672,13 @@ void CompleteWithOneOfTwo(Story& story, std::uint64_t fetched_after) {
   story(3, facts::TraceFinalized{{0, 1}, facts::TraceVerdict::kComplete, 1, {NodeId{3}, 1}});
 }
 
-TEST(CompletionSoundness, AnExpectedLateSpanIsOneThatComesAfterTheFetch) {
+TEST(CompletionSoundness, OnlySpansAfterTheFetchCountAsLate) {
   ExpectAccepted("completion-soundness", [](Story& story) { CompleteWithOneOfTwo(story, 1); });
   ExpectRejected("completion-soundness", "held 2 before the first fetch",
                  [](Story& story) { CompleteWithOneOfTwo(story, 2); });
 }
 
-TEST(DecisionCache, ARestartEmptiesIt) {
+TEST(DecisionCache, RestartEmptiesTheCache) {
   ExpectAccepted("decision-cache", [](Story& story) {
     for (const std::uint64_t life : {1, 2}) {
       story(3, facts::DecisionsCached{10, 10});

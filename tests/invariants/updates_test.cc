@@ -35,7 +35,7 @@ struct Pair {
   }
 };
 
-TEST(NameSet, IsTheSetOfWhatWasAdded) {
+TEST(NameSet, MatchesAnUncompressedSet) {
   harness::Dice dice{1};
   std::size_t covered = 0;
   for (int trial = 0; trial < 2000; ++trial) {
@@ -60,7 +60,7 @@ TEST(NameSet, IsTheSetOfWhatWasAdded) {
       told.push_back(name);
       return true;
     });
-    ASSERT_EQ(told.size(), lacking.size()) << "none twice";
+    ASSERT_EQ(told.size(), lacking.size()) << "each name is visited once";
     ASSERT_EQ(Names(told.begin(), told.end()), lacking);
     ASSERT_EQ(other.set.Covers(one.set), lacking.empty());
     covered += lacking.empty();
@@ -68,7 +68,7 @@ TEST(NameSet, IsTheSetOfWhatWasAdded) {
   EXPECT_GT(covered, 10u);
 }
 
-TEST(NameSet, StopsTellingWhenToldSo) {
+TEST(NameSet, IterationStopsWhenTheCallbackReturnsFalse) {
   NameSet set;
   for (std::uint64_t number = 1; number <= 5; ++number) set.Add({core::NodeId{0}, number});
   int told = 0;

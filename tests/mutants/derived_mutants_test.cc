@@ -42,107 +42,111 @@ struct Excuse {
 
 // Keyed by the mutant's name, or by family and name if the reason holds only for that family.
 const std::map<std::string, Excuse> kHarmless = {
-    {"nothing", {"no bug is planted: the scenarios themselves are clean", true}},
+    {"nothing", {"no bug is planted, and the scenarios pass", true}},
     // Messages that never wait for a sync.
-    {"early Append", {"a leader never waits with it: what it replicates need not be on its own disk", true}},
-    {"early Accept", {"a leader never waits with it: what it proposes need not be on its own disk", true}},
-    {"early Heartbeat", {"never waits: a leader's term or ballot was on its disk before anybody elected it", true}},
-    {"early Ping", {"never waits: it says nothing but that its sender is there", true}},
-    {"early Pong", {"never waits: it says what has come, not what is on disk", true}},
-    {"early Export", {"an application writes nothing, so its exports never wait", true}},
-    {"early Call", {"an application writes nothing, so its calls never wait", true}},
-    {"zab early Propose",
-     {"only what is sent again ever waits: the leader's own copy counts with LOGGED, not with this"}},
+    {"early Append", {"never waits for a sync: a leader may replicate entries that are not yet on its own disk", true}},
+    {"early Accept", {"never waits for a sync: a leader may propose values that are not yet on its own disk", true}},
+    {"early Heartbeat", {"never waits for a sync: the leader's term or ballot was on disk before its election", true}},
+    {"early Ping", {"never waits for a sync: it only shows that the sender is alive", true}},
+    {"early Pong", {"never waits for a sync: it reports receipt, not durability", true}},
+    {"early Export", {"an application writes no records, so its exports never wait for a sync", true}},
+    {"early Call", {"an application writes no records, so its calls never wait for a sync", true}},
+    {"zab early Propose", {"only retransmissions wait for a sync; the leader counts its own copy after LOGGED"}},
     // Messages that promise nothing.
-    {"early Propose", {"passes on what a client asked and promises nothing"}},
-    {"early Forward", {"passes on what a client asked and promises nothing"}},
+    {"early Propose", {"forwards a client's request and promises nothing"}},
+    {"early Forward", {"forwards a client's request and promises nothing"}},
     {"early Refused", {"promises nothing: the client is told that the outcome is unknown"}},
-    {"early Suspect", {"a question, which promises nothing"}},
-    {"early CatchUp", {"a question, which promises nothing"}},
-    {"early ReadIndex", {"a question, which promises nothing"}},
-    {"early Sync", {"a question, which promises nothing"}},
-    {"early SuspectReply", {"that no leader is heard is no promise, and what it calls chosen a majority has on disk"}},
-    {"early Nack", {"names a ballot to stay above, and anybody may go above any ballot"}},
+    {"early Suspect", {"a request, which promises nothing"}},
+    {"early CatchUp", {"a request, which promises nothing"}},
+    {"early ReadIndex", {"a request, which promises nothing"}},
+    {"early Sync", {"a request, which promises nothing"}},
+    {"early SuspectReply", {"promises nothing, and a majority has on disk the slots that it reports as chosen"}},
+    {"early Nack", {"only names a ballot to exceed, and any node may exceed any ballot"}},
     {"early TimeoutNow",
      {"a node may campaign at any time, and the term was on the leader's disk before it was elected"}},
     {"early TakeOver", {"a node may campaign at any time, and the ballot was on the leader's disk before it led"}},
-    {"early Notification", {"an election is a guess: what a history holds is told again, from the disk, in ACKEPOCH"}},
-    {"early Closed", {"ends a connection, and who loses one only elects again"}},
+    {"early Notification", {"the election is only a hint: ACKEPOCH reports the history again, after the sync"}},
+    {"early Closed", {"closes a connection, which only causes another election"}},
     {"early FollowerInfo",
-     {"may spend a name that a crash takes back, but all else under that name waits for the disk, so the next name "
-      "serves"}},
+     {"a crash may undo its connection id, but all other messages with that id wait for the sync, so the next id "
+      "works"}},
     {"early LeaderInfo",
-     {"asks for promises of an epoch that a crash may take back, but then nothing that counts on them has left"}},
-    {"early Diff", {"compares with what was on the leader's disk when LEADERINFO left, or was broadcast since"}},
+     {"a crash may undo the proposed epoch, but then no message that relies on the promises has been sent"}},
+    {"early Diff",
+     {"based on entries that were on the leader's disk when LEADERINFO was sent, or were broadcast since"}},
     {"early Trunc",
-     {"cuts what is not in the leader's history, which has all that is committed and was on disk when LEADERINFO "
-      "left"}},
-    {"early NewLeader", {"who acknowledges the epoch has it on disk, and the leader counts itself only with LOGGED"}},
-    {"collector early HeartbeatReply",
-     {"confirms that a leader is heard, which only reads count on, and a span store has none"}},
+     {"removes only entries outside the leader's history, which has all committed entries and was on disk before "
+      "LEADERINFO"}},
+    {"early NewLeader",
+     {"a follower acknowledges the epoch only when it is on disk, and the leader counts itself only after LOGGED"}},
+    {"collector early HeartbeatReply", {"only reads rely on this confirmation, and a span store has no reads"}},
     // Messages about data that is already durable on other nodes.
     {"early InstallSnapshot",
-     {"what a snapshot holds is committed: a majority has it on disk, with or without the sender"}},
-    {"early Snap", {"what a snapshot holds is committed: a quorum has it on disk, with or without the sender"}},
-    {"early Learn", {"what is chosen a majority has on disk, with or without the sender"}},
-    {"early UpToDate", {"what it calls committed a quorum has on disk, with or without the leader"}},
-    {"early Commit", {"what it calls committed a quorum has on disk, with or without the leader"}},
-    {"early Inform", {"an observer is sent what is committed: a quorum has it on disk, with or without the leader"}},
+     {"a snapshot holds only committed entries, which a majority has on disk with or without the sender"}},
+    {"early Snap", {"a snapshot holds only committed entries, which a quorum has on disk with or without the sender"}},
+    {"early Learn", {"a majority has the chosen values on disk, with or without the sender"}},
+    {"early UpToDate", {"a quorum has the committed transactions on disk, with or without the leader"}},
+    {"early Commit", {"a quorum has the committed transactions on disk, with or without the leader"}},
+    {"early Inform",
+     {"observers get only committed transactions, which a quorum has on disk with or without the leader"}},
     {"early ReadIndexReply",
-     {"others have confirmed that the leader led, and the asker waits until it has applied so much"}},
-    {"early Synced", {"others have confirmed that the leader led, and the asker waits until it has applied so much"}},
+     {"other nodes have confirmed the leadership, and the requester waits until it has applied the index"}},
+    {"early Synced",
+     {"other nodes have confirmed the leadership, and the requester waits until it has applied the index"}},
     {"early SnapshotDue",
-     {"a checkpoint is behind what it stands for in the journal, so no crash keeps it without that"}},
+     {"a checkpoint follows the records that it summarises, so it cannot survive a crash without them"}},
     // Mutants that only cost time or space.
-    {"ignore SnapshotDue", {"costs space: no snapshot is ever taken, and logs keep everything"}},
-    {"raft ignore Refused", {"costs time: the next term, or the client's own timeout, tells it as well"}},
-    {"multi_paxos ignore Refused", {"costs time: the next ballot, or the client's own timeout, tells it as well"}},
-    {"collector ignore Refused", {"costs time: the next term, or the exporter's own timeout, tells it as well"}},
+    {"ignore SnapshotDue", {"costs space: no snapshot is taken, and logs keep all entries"}},
+    {"raft ignore Refused", {"costs time: the next term, or the client's own timeout, has the same effect"}},
+    {"multi_paxos ignore Refused", {"costs time: the next ballot, or the client's own timeout, has the same effect"}},
+    {"collector ignore Refused", {"costs time: the next term, or the exporter's own timeout, has the same effect"}},
     {"zab ignore Refused",
-     {"costs time: a leader refuses when its epoch is used up, and gives up all connections soon"}},
-    {"ignore TimeoutNow", {"costs time: a leader goes on if its successor is not elected soon"}},
-    {"ignore TakeOver", {"costs time: a leader goes on if its successor does not lead soon, or followers miss it"}},
-    {"ignore Closed", {"costs time: a connection that is over falls silent, and silence ends it too"}},
-    {"ignore Call", {"as a lost packet: the operation never starts, and nothing was promised about it"}},
+     {"costs time: a leader refuses when its epoch is exhausted, and soon closes all connections"}},
+    {"ignore TimeoutNow", {"costs time: the leader continues if its successor is not elected soon"}},
+    {"ignore TakeOver",
+     {"costs time: the leader continues if its successor does not lead soon, or the followers time out"}},
+    {"ignore Closed", {"costs time: a closed connection falls silent and times out"}},
+    {"ignore Call", {"equals a lost packet: the operation never starts, and nothing was promised about it"}},
     // Protocols without consensus, where the same information also arrives by another path.
-    {"early Probe", {"a question, which promises nothing: what is known is told by Syn"}},
-    {"gossip forget Checkpoint", {"costs space: the journal says the same, at greater length"}},
-    {"gossip forget Known", {"what these names stood for has been replaced by what is on disk, and is told again"}},
-    {"gossip ignore Ack2", {"costs time: what was not pushed is pulled"}},
-    {"gossip ignore Rumour", {"costs time: what is not told at once anti-entropy brings"}},
-    {"causal_broadcast forget Checkpoint", {"costs space: the journal says the same, at greater length"}},
-    {"causal_broadcast forget Stable", {"costs space: what all have is kept once more"}},
-    {"causal_broadcast ignore Data", {"costs time: what is missing is asked for"}},
-    {"causal_broadcast ignore Delivered", {"costs space and time: Ask and Missing say how far one has come, too"}},
-    {"async_replication forget Checkpoint", {"costs space: the journal says the same, at greater length"}},
+    {"early Probe", {"a request, which promises nothing: Syn reports the known updates"}},
+    {"gossip forget Checkpoint", {"costs space: the journal holds the same state in more records"}},
+    {"gossip forget Known", {"versions on disk supersede these updates, and peers report their names again"}},
+    {"gossip ignore Ack2", {"costs time: updates that were not pushed are pulled later"}},
+    {"gossip ignore Rumour", {"costs time: anti-entropy delivers the updates later"}},
+    {"causal_broadcast forget Checkpoint", {"costs space: the journal holds the same state in more records"}},
+    {"causal_broadcast forget Stable", {"costs space: stable updates are retained again"}},
+    {"causal_broadcast ignore Data", {"costs time: missing updates are requested"}},
+    {"causal_broadcast ignore Delivered", {"costs space and time: Ask and Missing also report progress"}},
+    {"async_replication forget Checkpoint", {"costs space: the journal holds the same state in more records"}},
     {"async_replication forget Known",
-     {"what these names stood for has been replaced by what is on disk, and is told again"}},
-    {"async_replication ignore Ack2", {"costs time: what was not pushed is pulled"}},
-    {"async_replication ignore Batch", {"costs time: repair brings what the streams do not"}},
-    {"virtual_synchrony forget Stable", {"costs space: what all members have is kept once more"}},
-    {"virtual_synchrony forget Checkpoint", {"costs space: the journal says the same, at greater length"}},
-    {"virtual_synchrony early Join", {"says only that its sender is there, and where it is not"}},
+     {"versions on disk supersede these updates, and peers report their names again"}},
+    {"async_replication ignore Ack2", {"costs time: updates that were not pushed are pulled later"}},
+    {"async_replication ignore Batch", {"costs time: repair delivers the updates later"}},
+    {"virtual_synchrony forget Stable", {"costs space: stable updates are retained again"}},
+    {"virtual_synchrony forget Checkpoint", {"costs space: the journal holds the same state in more records"}},
+    {"virtual_synchrony early Join", {"says only that the sender is alive and outside a view"}},
     {"virtual_synchrony early Flush",
-     {"the proposal waits for the promise, so a ballot that another life uses again had no proposal yet"}},
-    {"virtual_synchrony early Propose", {"what it rests on has been on disk since its Flush left"}},
-    {"virtual_synchrony early Refused", {"promises nothing: a higher ballot is asked for than need be"}},
-    {"virtual_synchrony early Install", {"what is decided is on the disks of a majority"}},
-    {"virtual_synchrony early Fetch", {"a question, which promises nothing"}},
-    {"virtual_synchrony early State", {"how a view begins has been decided"}},
-    {"virtual_synchrony ignore Multicast", {"costs time: what is missing is asked for"}},
-    {"virtual_synchrony ignore Delivered", {"costs space and time: Ask and Missing say how far one has come, too"}},
-    {"early DecisionsLogged", {"says what is committed, which a majority has on disk"}},
+     {"the proposal waits for the promise's sync, so a ballot that is reused after a crash had no proposal yet"}},
+    {"virtual_synchrony early Propose", {"the state that it depends on has been on disk since its Flush was sent"}},
+    {"virtual_synchrony early Refused",
+     {"promises nothing: at worst the coordinator picks a higher ballot than necessary"}},
+    {"virtual_synchrony early Install", {"a majority has the decided view on disk"}},
+    {"virtual_synchrony early Fetch", {"a request, which promises nothing"}},
+    {"virtual_synchrony early State", {"the initial state of a view is already decided"}},
+    {"virtual_synchrony ignore Multicast", {"costs time: missing updates are requested"}},
+    {"virtual_synchrony ignore Delivered", {"costs space and time: Ask and Missing also report progress"}},
+    {"early DecisionsLogged", {"reports committed decisions, which a majority has on disk"}},
     {"early TierMessage",
-     {"only a shard that is passed on must wait, in case of a crash; a crash takes a sampler's decisions anyway"}},
+     {"only a shard handover must wait for a sync, in case of a crash; a crash loses a sampler's decisions anyway"}},
     // Messages that collectors never send.
-    {"collector early TimeoutNow", {"never sent: collectors have no operators who move the leadership", true}},
-    {"collector ignore TimeoutNow", {"never sent: collectors have no operators who move the leadership", true}},
-    {"collector early ReadIndex", {"never sent: nobody reads from collectors", true}},
-    {"collector ignore ReadIndex", {"never sent: nobody reads from collectors", true}},
-    {"collector early ReadIndexReply", {"never sent: nobody reads from collectors", true}},
-    {"collector ignore ReadIndexReply", {"never sent: nobody reads from collectors", true}},
-    {"collector early ExportRefused", {"never sent: these collectors are not told to refuse anything", true}},
-    {"collector ignore ExportRefused", {"never sent: these collectors are not told to refuse anything", true}},
+    {"collector early TimeoutNow", {"never sent: no operator transfers the collectors' leadership", true}},
+    {"collector ignore TimeoutNow", {"never sent: no operator transfers the collectors' leadership", true}},
+    {"collector early ReadIndex", {"never sent: collectors serve no reads", true}},
+    {"collector ignore ReadIndex", {"never sent: collectors serve no reads", true}},
+    {"collector early ReadIndexReply", {"never sent: collectors serve no reads", true}},
+    {"collector ignore ReadIndexReply", {"never sent: collectors serve no reads", true}},
+    {"collector early ExportRefused", {"never sent: these collectors are not configured to refuse exports", true}},
+    {"collector ignore ExportRefused", {"never sent: these collectors are not configured to refuse exports", true}},
 };
 
 // A protocol to mutate, and the scenarios that its mutants run in.
@@ -184,7 +188,7 @@ struct Mutant {
 // By default GoogleTest prints the bytes, which include addresses and would change the test names in every run.
 void PrintTo(const Mutant& mutant, std::ostream* out) { *out << mutant.family.name << " " << mutant.name; }
 
-// Null if the mutant has no excuse and must be killed.
+// Null if the mutant is not listed as harmless, and so must be killed.
 const Excuse* ExcuseFor(const Mutant& mutant) {
   for (const std::string& name : {mutant.family.name + " " + mutant.name, mutant.name}) {
     const auto excuse = kHarmless.find(name);
@@ -281,7 +285,7 @@ std::string Row(const Mutant& mutant, const Hunt& hunt, const std::string& kille
          (excuse != nullptr ? excuse->reason + " |" : "|");
 }
 
-TEST_P(DerivedMutant, IsKilledOrExcused) {
+TEST_P(DerivedMutant, IsKilledUnlessListedAsHarmless) {
   const Mutant& mutant = GetParam();
   std::vector<tools::Experiment> experiments;
   for (const std::string& scenario : mutant.family.scenarios) experiments.push_back(Load(mutant.family, scenario));
@@ -289,8 +293,7 @@ TEST_P(DerivedMutant, IsKilledOrExcused) {
   const Hunt hunt = HuntDown(mutant, experiments, excuse != nullptr ? kSurvivedRuns : kMostRuns);
   const std::string killer = hunt.ended ? hunt.monitor : "CHECK";
   std::cout << Row(mutant, hunt, killer, excuse) << "\n";
-  EXPECT_EQ(killer.empty(), excuse != nullptr)
-      << "a survivor means work to do, or an excuse; an excused mutant must survive";
+  EXPECT_EQ(killer.empty(), excuse != nullptr) << "a mutant must survive if and only if kHarmless lists it";
   if (excuse == nullptr || !excuse->changes_nothing) return;
   for (const tools::Experiment& experiment : experiments) {
     EXPECT_EQ(RunMutant(experiment, 1, mutant.mutation).digest, RunMutant(experiment, 1, {}).digest);
@@ -303,8 +306,8 @@ INSTANTIATE_TEST_SUITE_P(All, DerivedMutant, testing::ValuesIn(AllMutants()), []
   return name;
 });
 
-// An excuse for a mutant that no longer exists would mislead the reader.
-TEST(DerivedMutants, EveryExcuseHasItsMutant) {
+// An entry for a mutant that no longer exists would mislead the reader.
+TEST(DerivedMutants, EveryHarmlessEntryNamesAnExistingMutant) {
   const std::vector<Mutant> mutants = AllMutants();
   for (const auto& [name, excuse] : kHarmless) {
     const auto is_its = [&excuse = excuse](const Mutant& mutant) { return ExcuseFor(mutant) == &excuse; };

@@ -90,7 +90,7 @@ void TellEnd(int status, Told& told) {
   if (code == tools::kCouldNotRun) std::_Exit(code);  // the child has printed the reason
   if (signal == SIGINT || signal == SIGTERM || signal == SIGKILL) {
     Refuse("error: a hunt was stopped from outside, by signal " + std::to_string(signal) +
-           "\n  9 is out of memory, as a rule: hunt fewer at a time, or raise the limit");
+           "\n  signal 9 usually means out of memory: run fewer hunts at a time, or raise the limit");
   }
   Tell(told.killer, code == tools::kInternalError ? "CHECK" : signal == SIGXCPU ? "endless-run" : "crash");
 }
@@ -209,7 +209,7 @@ void ShrinkRun(const tools::Experiment& experiment, std::uint64_t seed, const Or
   LimitCpu();
   const auto drawn = tools::ForSeed(experiment, seed);
   const auto report = tools::Run(experiment, {.seed = seed});
-  if (!drawn.ok() || !report.ok() || !report->violation) return Tell(told.what, "it does not happen again");
+  if (!drawn.ok() || !report.ok() || !report->violation) return Tell(told.what, "the violation does not reproduce");
   const scenarios::SeedFile found =
       scenarios::SeedFileOf(drawn->scenario, *report, tools::OwnInput(*drawn), "of a mutant");
   const auto outcome = tools::Shrink(found, {.max_events = orders.shrink_events}, [](const tools::ShrinkOutcome&) {});
@@ -217,7 +217,7 @@ void ShrinkRun(const tools::Experiment& experiment, std::uint64_t seed, const Or
   // The shrunk seed file must reproduce the violation by itself.
   const auto again = tools::Recorded(outcome->last.file, "of a mutant");
   if (!again.ok() || again->expected().monitor() != report->violation->monitor)
-    return Tell(told.what, "what was left does not do it");
+    return Tell(told.what, "the shrunk run does not reproduce the violation");
   told.cpu_ms = CpuMilliseconds();
   Tell(told.steps, Steps(*outcome) + "again=" + std::to_string(CountAgain(outcome->last.file, outcome->monitor)) + " ");
   std::string kinds;
@@ -275,7 +275,7 @@ void TellStory(const std::string& file) {
 [[noreturn]] void RefuseArguments(const std::string& mistake) {
   Refuse("error: " + mistake +
          "\n  usage: HUNTER [--runs N] [--seconds S] [--bases B] [--shrink EVENTS] [--story FILE]... SCENARIO...\n"
-         "  tests/mutants/hunt --help says how to hunt without typing this");
+         "  tests/mutants/hunt runs this program for you; see its --help");
 }
 
 void TakeCount(const std::string& name, const std::string& text, std::uint64_t most, std::uint64_t& into) {
