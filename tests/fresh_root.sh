@@ -75,7 +75,7 @@ digest=$(sed -n 's/^  digest *//p' "$tree/README.md")
 
 # Warn early: uncommitted changes are not tested.
 if [ -n "$(git -C "$tree" status --porcelain)" ]; then
-  echo "fresh_root.sh: uncommitted changes are left out" >&2
+  echo "fresh_root.sh: uncommitted changes are not tested" >&2
 fi
 
 : >"$report"
@@ -94,18 +94,18 @@ step "root: tools/test" 0 as_root /srv/faultline/tools/test
 step "root, again: tools/run" 0 as_root /srv/faultline/tools/run
 step "root: tools/package" 0 as_root /srv/faultline/tools/package
 chown -R 1000:1000 "$fresh/srv/faultline"     # hand the built tree to the visitor
-step "visitor, packages there: tools/run" 0 as_visitor /srv/faultline/tools/run
+step "visitor, packages installed: tools/run" 0 as_visitor /srv/faultline/tools/run
 step "visitor: tools/test" 0 as_visitor /srv/faultline/tools/test
 
 packages=$fresh/srv/faultline/build/packages
 bare=$fresh/srv/bare empty=$fresh/srv/empty   # a minimal Debian; a folder with only the program
 step "another minimal Debian 12" 0 debootstrap --variant=minbase bookworm "$bare" "$mirror"
 cp "$packages"/faultline_*.deb "$bare"
-step "there: dpkg --install the package" 0 inside "$bare" /root sh -c 'dpkg --install /faultline_*.deb'
-step "there: the README's digest" 0 same_digest "$bare" faultline
+step "second Debian: dpkg --install the package" 0 inside "$bare" /root sh -c 'dpkg --install /faultline_*.deb'
+step "second Debian: the README's digest" 0 same_digest "$bare" faultline
 mkdir -p "$empty/proc"
 tar -xzf "$packages"/faultline-*.tar.gz -C "$empty" --strip-components 1
-step "the tarball, nothing else: the same digest" 0 same_digest "$empty" /bin/faultline
+step "the tarball alone: the README's digest" 0 same_digest "$empty" /bin/faultline
 
 echo
 cat "$report"

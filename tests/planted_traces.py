@@ -3,8 +3,8 @@
 
     tests/planted_traces.py PROGRAM FILE.jsonl...
 
-Each file has one OTLP/JSON export on each line. The clock of each service is shifted in turn; then each sound trace
-gets one defect. Exit status: 0 all is found, 1 not.
+Each file has one OTLP/JSON export on each line. The clock of each service is shifted in turn; then each valid trace
+gets one defect. Exit status: 0 if the findings match the planted faults, otherwise 1.
 """
 import collections
 import itertools

@@ -15,7 +15,7 @@ on_terminal() { [ -t 2 ] && [ "${TERM:-dumb}" != dumb ]; }
 begin() {
   label=$1 name=$2 since=$(date +%s)
   if ! mkdir -p "$logs" 2>/dev/null || ! [ -w "$logs" ]; then
-    say "$label$name: cannot write $logs (user $(id -un)): make it yours, or copy the tree to a folder that is"
+    say "$label$name: cannot write $logs (user $(id -un)): change its owner, or copy the tree to a writable folder"
     exit "$failure"
   fi
 }
@@ -93,7 +93,7 @@ build() {
   shift 2
   lock
   if ! [ -f "$folder/.ninja_log" ] && [ -n "${first_build-}" ]; then
-    say "$label$name: the first one takes some $first_build; there are $(nproc) processors here"
+    say "$label$name: the first build takes about $first_build; this machine has $(nproc) processors"
   fi
   rm -f "$build_log"
   stamp="$folder/configured"
@@ -106,7 +106,7 @@ build() {
   fi
   # Ninja would start more compilers than there are processors, and each takes up to a gigabyte.
   cd_work "$build_log" cmake --build "$folder" --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}" --target "$@" ||
-    fail "cannot build $preset" "$build_log" "all of it: $build_log"
+    fail "cannot build $preset" "$build_log" "full log: $build_log"
   steps=$(sed -n '/\] Re-/d; s/^\[\([0-9]*\)\/[0-9]*\] .*/\1/p' "$build_log" | tail -n 1)
   finish "$preset, ${steps:-0} steps"
   unlock

@@ -11,11 +11,11 @@ trap 'rm -rf "$work"' EXIT
 says() {
   sed "$3" "$tree/tests/example/ledger.h" >"$work/ledger.h"
   if cmp -s "$work/ledger.h" "$tree/tests/example/ledger.h"; then
-    echo "FAILED: nothing changed by $3" >&2
+    echo "FAILED: the edit $3 did not change the header" >&2
     exit 1
   fi
   if ${CXX:-g++} -std=c++20 -fsyntax-only -I "$work" -I "$tree" -I "$generated" "$work/ledger.h" >"$work/said" 2>&1; then
-    echo "FAILED: it compiles after $3" >&2
+    echo "FAILED: the header still compiles after the edit $3" >&2
     exit 1
   fi
   grep 'error:' "$work/said" | head -n 1 | grep -q "$1" && grep -q "$2" "$work/said" && return

@@ -29,7 +29,7 @@ cmake -S . -B part -G Ninja -DCMAKE_DISABLE_FIND_PACKAGE_faultline=ON -DFETCHCON
   -DCMAKE_EXPORT_COMPILE_COMMANDS=ON >"$work/log" 2>&1 || fail "$(cat "$work/log")"
 cmake --build part --target CMakeFiles/ledger_node.dir/never_goes_back.cc.o >"$work/log" || fail "$(tail -40 "$work/log")"
 grep 'ledger_node.dir/never_goes_back' part/compile_commands.json >"$work/out"
-if grep -q -e '-W[a-z]' "$work/out"; then fail "flags of ours in another project: $(cat "$work/out")"; fi
+if grep -q -e '-W[a-z]' "$work/out"; then fail "faultline's warning flags leak into another project: $(cat "$work/out")"; fi
 
 # Both the built-in protocols and the new one are listed.
 build/ledger list protocols >"$work/out"
@@ -41,7 +41,7 @@ says '^never-goes-back' "$work/out"
 # Found, shrunk and explained by three commands.
 code=0
 build/ledger fuzz ledger.txtpb --runs 200 --progress never >"$work/out" || code=$?
-[ "$code" = 1 ] || fail "fuzz gave $code: $(cat "$work/out")"
+[ "$code" = 1 ] || fail "fuzz exited with status $code: $(cat "$work/out")"
 says 'VIOLATED  never-goes-back' "$work/out"
 build/ledger explain found/latest/smallest.seed >"$work/out" || fail "explain: $(cat "$work/out")"
 says 'fault crash begins' "$work/out"
@@ -53,14 +53,14 @@ says 'REPRODUCED' "$work/out"
 # The property fails too, and prints a seed file.
 code=0
 RC_PARAMS='seed=20260101' build/ledger_properties >"$work/out" 2>&1 || code=$?
-[ "$code" = 1 ] || fail "the property gave $code: $(cat "$work/out")"
+[ "$code" = 1 ] || fail "the property test exited with status $code: $(cat "$work/out")"
 says 'never-goes-back' "$work/out"
 says '# faultline replay' "$work/out"
 
 # With the bug fixed, every check passes.
 sed -i 's/^    number = m.number;.*/    Replay(Raised{m.number}); env.Write(Raised{m.number});/' ledger.h
 cmake --build build >"$work/log" || fail "$(tail -40 "$work/log")"
-build/ledger replay found/violations --expect holds >"$work/out" || fail "after the repair: $(cat "$work/out")"
+build/ledger replay found/violations --expect holds >"$work/out" || fail "after the fix: $(cat "$work/out")"
 build/ledger fuzz ledger.txtpb --runs 200 --progress never >"$work/out" || fail "$(cat "$work/out")"
 RC_PARAMS='seed=20260101' build/ledger_properties >"$work/out" 2>&1 || fail "$(cat "$work/out")"
 build/ledger_conformance >"$work/out" 2>&1 || fail "$(cat "$work/out")"

@@ -8,7 +8,7 @@ here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd -P)
 missed=0
 
 miss() {
-  printf 'not as it should be: %s\n' "$1"
+  printf 'FAILED: %s\n' "$1"
   missed=1
 }
 
@@ -20,7 +20,7 @@ symbols() {
   for expected in 'clock: std::chrono::_V2::system_clock::now' 'clock: std::chrono::_V2::steady_clock::now' 'clock: time' \
     'clock: absl::.*GetCurrentTimeNanos' 'clock: absl::.*Now' 'libm: pow' 'libm: log' 'libm: sin' 'entropy: std::random_device' \
     'entropy: rand$' 'environment: getenv' 'unordered container: ' 'std::hash: ' 'Abseil hash: '; do
-    printf '%s\n' "$found" | grep -q -- "$expected" || miss "passed \"$expected\""
+    printf '%s\n' "$found" | grep -q -- "$expected" || miss "symbols does not report \"$expected\""
   done
 }
 

@@ -11,7 +11,7 @@ find invariants -name '*.cc' | LC_ALL=C sort | xargs awk '
 function finish(  fact) {
   for (fact in judged) {
     if (!registered || fact in heard) continue
-    printf "%s:%d: facts::%s is judged and not registered: REGISTER_INVARIANT must name it\n", file, judged[fact], fact
+    printf "%s:%d: facts::%s has a handler but is not registered: add it to REGISTER_INVARIANT\n", file, judged[fact], fact
     rejected = 1
   }
   split("", judged)

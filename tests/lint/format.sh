@@ -14,7 +14,7 @@ clang-format --version 2>/dev/null | grep -q 'version 14\.' || {
 wrong=$(find protocols sim invariants scenarios tools tests \( -name '*.h' -o -name '*.cc' \) -print | LC_ALL=C sort |
   xargs -n 20 clang-format --dry-run -Werror 2>&1 | sed -n 's/^\([^ :]*\):[0-9:]* error: .*/\1/p' | uniq)
 [ -z "$wrong" ] || {
-  printf 'to put right: clang-format -i'
+  printf 'to fix: clang-format -i'
   printf ' %s' $wrong
   echo
   exit 1

@@ -78,7 +78,7 @@ function reject(why) {
   to = wanted(target, quoted)
   if (target == "CLI/CLI.hpp") cli[++clis] = FILENAME
 
-  if (!(from in may)) reject(from "/ is not in the table of tests/lint/includes.sh: say what it may include")
+  if (!(from in may)) reject(from "/ is not in the table of tests/lint/includes.sh: add its allowed includes")
   else if (to == "") reject("\"" target "\": write the path from the root of the repository")
   else if (from == "tools" && to == "tools") {
     if (!(layer(FILENAME) in rank)) reject("tools/" layer(FILENAME) "/ is not a layer of tests/lint/includes.sh")
@@ -91,11 +91,11 @@ function reject(why) {
 END {
   # It takes 6 to 10 s to compile.
   for (i = 2; i <= clis; ++i) {
-    printf "%s: CLI/CLI.hpp is included by %s already, and one file is enough\n", cli[i], cli[1]
+    printf "%s: CLI/CLI.hpp is already included by %s; only one file may include it\n", cli[i], cli[1]
     rejected = 1
   }
   if (clis == 0) {
-    print "no file includes CLI/CLI.hpp: this lint looks in the wrong place"
+    print "no file includes CLI/CLI.hpp: this lint was given the wrong folder"
     rejected = 1
   }
   exit rejected

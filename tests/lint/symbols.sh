@@ -45,7 +45,7 @@ function reject(kind) {
 }
 END {
   if (!symbols) {
-    print "symbols.sh: no undefined symbol at all: nm or the list of files is wrong"
+    print "symbols.sh: found no undefined symbols: nm or the list of files is wrong"
     exit 3
   }
   exit rejected

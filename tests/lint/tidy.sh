@@ -10,7 +10,7 @@ set -eu
 cd "$1"
 build=$2 seconds=${4-}
 last=$(git log -1 --format=%ct 2>/dev/null) || {
-  echo "no history here: nothing to compare with"
+  echo "not checked: there is no git history to compare with"
   exit 0
 }
 base=${3:-$(git merge-base HEAD '@{upstream}' 2>/dev/null || git rev-list -1 --before=$((last - 86400)) HEAD)}
@@ -45,13 +45,13 @@ xargs --no-run-if-empty --arg-file="$work/files" --max-procs="$(nproc)" --max-ar
   if [ "$left" -le 0 ] || [ "$code" = 124 ]; then echo "$1" >>"$work/unseen"; fi' sh
 
 if [ -s "$work/unseen" ]; then
-  echo "no time for $(wc -l <"$work/unseen") of $(wc -l <"$work/files") files that changed since $(git log -1 --format=%h "$base"):"
+  echo "time limit reached; not checked: $(wc -l <"$work/unseen") of $(wc -l <"$work/files") files that changed since $(git log -1 --format=%h "$base"):"
   sort "$work/unseen" | paste -s -d ' ' | fold -s -w 118 | sed 's/^/  /'
   rm "$work/unseen"
 fi
 cat "$work"/*.cc "$work"/*.h 2>/dev/null | grep -E 'warning:|error:' | LC_ALL=C sort -u >"$work/found" || :
 if [ -s "$work/found" ]; then
   cat "$work/found"
-  echo "to see one: clang-tidy FILE -- -xc++ -std=c++20 -I. -I$build"
+  echo "to check one file: clang-tidy FILE -- -xc++ -std=c++20 -I. -I$build"
   exit 1
 fi

@@ -37,12 +37,12 @@ FNR == 1 { in_comment = 0 }
   }
 
   # OTLP has attributes that are doubles; they are carried, not computed with.
-  if (FILENAME !~ /^protocols\/tracing\//) forbid("(float|double)($|[^A-Za-z0-9_])", "integers and ratios only")
-  forbid("#[ \t]*include[ \t]*<random>", "draw through Chooser or Env")
-  forbid("(system|steady|high_resolution|utc|file)_clock", "time is simulated")
+  if (FILENAME !~ /^protocols\/tracing\//) forbid("(float|double)($|[^A-Za-z0-9_])", "use integers or ratios")
+  forbid("#[ \t]*include[ \t]*<random>", "draw random numbers from Chooser or Env")
+  forbid("(system|steady|high_resolution|utc|file)_clock", "use simulated time")
   forbid("(std|absl)::[Hh]ash($|[^A-Za-z0-9_])", "differs by library or by process: use Fingerprint")
   forbid("std::unordered_|absl::(flat|node)_hash_|(flat|node)_hash_(map|set)", "use a sorted container")
-  forbid("std::(ranges::)?(shuffle|sample)($|[^A-Za-z0-9_])", "the algorithm is the choice of the library")
+  forbid("std::(ranges::)?(shuffle|sample)($|[^A-Za-z0-9_])", "the algorithm differs between standard libraries")
   forbid("(Short|Utf8)?DebugString($|[^A-Za-z0-9_])", "later versions add a random prefix: use text.h")
 }
 END { exit rejected }'

@@ -36,7 +36,7 @@ try() {
 }
 
 grep -q "^| $name |" "$readme" || {
-  echo "$readme has no row of $name"
+  echo "$readme has no row for $name"
   exit 1
 }
 if [ "${FAULTLINE_MUTANTS-}" != thorough ]; then
@@ -59,6 +59,6 @@ echo "$row $after |"
 case $expected$killed in
   killed1 | survives0) exit 0 ;;
 esac
-echo "$name: expected that it is $expected"
+echo "$name: wrong outcome, want \"$expected\""
 [ "$expected" = survives ] && printf '%s\n' "$output" | tail -n 60
 exit 1

@@ -22,7 +22,7 @@ reject() {
 
 check_name() {
   basename "$1" | grep -Eq '^[A-Z][0-9]+[a-z]?_[a-z0-9_]+\.patch$' ||
-    reject "$1" 'want a name such as F01_step_down_clears_vote.patch: an id, then what is wrong'
+    reject "$1" 'want a name such as F01_step_down_clears_vote.patch: an id, then a description of the bug'
 }
 
 check_words() {
@@ -31,9 +31,9 @@ check_words() {
   done >"$planted/said"
   while IFS= read -r line; do reject "$1" "$line"; done <"$planted/said"
   twice=$(header "$1" | sed 's/:.*//; /^$/d' | LC_ALL=C sort | uniq -d)
-  [ -z "$twice" ] || reject "$1" "\"$(echo "$twice" | tr '\n' ' ' | sed 's/ $//')\" stands there twice: put both into one line, with a comma"
+  [ -z "$twice" ] || reject "$1" "\"$(echo "$twice" | tr '\n' ' ' | sed 's/ $//')\" appears twice: join the values in one line, separated by a comma"
   for word in Id Breaks Source; do
-    [ -n "$(field "$word" "$1")" ] || reject "$1" "want a line \"$word: …\" before the difference"
+    [ -n "$(field "$word" "$1")" ] || reject "$1" "want a line \"$word: …\" before the diff"
   done
 }
 
@@ -44,7 +44,7 @@ check_ids() {
   done
   case $(basename "$1") in
     "$first"_*) ;;
-    *) reject "$1" "its name begins with another id than \"Id: $first\"" ;;
+    *) reject "$1" "the file name must begin with the first id, $first" ;;
   esac
 }
 
@@ -63,7 +63,7 @@ check_stories() {
 
 check_told() {
   [ -z "$(field Told "$1")" ] || [ -n "$(names Story "$1")" ] ||
-    reject "$1" '"Told: …" is of a mutant that only its stories notice: want a line "Story: …"'
+    reject "$1" '"Told: …" means that only conversations detect the bug: want a line "Story: …"'
   [ -z "$(field Told "$1")" ] || [ -z "$(field Harmless "$1")" ] ||
     reject "$1" '"Told: …" and "Harmless: …" contradict each other: want one of them'
 }
@@ -81,7 +81,7 @@ check_sources() {
   for source in $sources; do
     case $source in
       protocols/*) ;;
-      *) reject "$1" "changes $source: want bugs of protocols, in protocols/" ;;
+      *) reject "$1" "changes $source: a mutant may change only files in protocols/" ;;
     esac
   done
   said=$(sh "$here/plant.sh" patch "$1" . "$planted/tree" 2>&1) || reject "$1" "$(printf '%s\n' "$said" | tail -n 1 | sed "s,^$1: ,,")"
@@ -112,7 +112,7 @@ for folder in "$mutants"/*/; do
   done
   [ -n "$(find protocols -name "$protocol.h")" ] || reject "$mutants/$protocol" "there is no $protocol.h in protocols"
   [ "$samples" -le "$most_samples" ] ||
-    reject "$mutants/$protocol" "$samples patches have \"Sample: yes\": want $most_samples at most, since every test builds them"
+    reject "$mutants/$protocol" "$samples patches have \"Sample: yes\": want $most_samples at most, since every test run builds them"
 done
-[ "$found" = 1 ] || reject "$mutants" "there is no <protocol>/*.patch: this lint looks in the wrong place"
+[ "$found" = 1 ] || reject "$mutants" "there is no <protocol>/*.patch: this lint was given the wrong folder"
 exit "$rejected"

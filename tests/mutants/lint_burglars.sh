@@ -9,7 +9,7 @@ good=$tree/tests/mutants/echo/F01_answers_nobody.patch
 missed=0
 
 miss() {
-  printf 'not as it should be: %s\n' "$1"
+  printf 'FAILED: %s\n' "$1"
   missed=1
 }
 
@@ -75,30 +75,30 @@ for word in Hunts Story Sample; do
 done
 fresh_tree
 sed -i 's/^Sample: .*/Told: costs time/' "$good"
-accepts 'a patch that only its story notices'
+accepts 'a patch that only its conversation detects'
 fresh_tree
 sed -i 's,^--- a,diff --git a/protocols/consensus/echo.h b/protocols/consensus/echo.h\nindex 1..2\n&,' "$good"
-accepts 'a patch with what git writes above a difference'
+accepts 'a patch with the header lines of git diff'
 for word in Id Breaks Source; do
   spoils "/^$word/d" "want a line \"$word: …\""
   spoils "s/^$word: .*/$word: /" "want a line \"$word: …\""
 done
 spoils 's/^Story/Storys/' '"Storys: hello" in the header'
 spoils '2s/^/And then\n/' '"And then" in the header'
-spoils '3s/^/Breaks: more.\n/' '"Breaks" stands there twice'
+spoils '3s/^/Breaks: more.\n/' '"Breaks" appears twice'
 spoils 's/B02/b2/' '"Id: b2"'
-spoils 's/F01, B02/B02, F01/' 'begins with another id'
+spoils 's/F01, B02/B02, F01/' 'must begin with the first id'
 spoils 's/^Hunts: .*/Hunts: swarm, fox/' 'no scenario is called "fox"'
 spoils 's/^Story: .*/Story: hello, goodbye/' '"Story: goodbye"'
 spoils 's/^Sample: .*/Sample: perhaps/' 'want yes'
 spoils 's/^Story: .*/Told: costs time/' 'want a line "Story: …"'
 spoils 's/^Sample: .*/Told: costs time\nHarmless: costs time/' 'contradict each other'
-spoils 's/^ Think();/ Dream();/' 'does not fit'
-spoils 's/^-Answer();/-Shout();/' 'does not fit'
-spoils 's/^ Listen();/ Look();/' 'does not fit' # patch would accept this with fuzz
-spoils '/^---/,$d' 'want a difference'
+spoils 's/^ Think();/ Dream();/' 'does not apply'
+spoils 's/^-Answer();/-Shout();/' 'does not apply'
+spoils 's/^ Listen();/ Look();/' 'does not apply' # patch would accept this with fuzz
+spoils '/^---/,$d' 'want a diff'
 spoils 's/^-Answer();/-Answer();\n+Answer();/; s/4 +1,3/4 +1,4/' 'changes nothing'
-spoils 's,protocols/consensus/echo.h,sim/world.h,' 'want bugs of protocols'
+spoils 's,protocols/consensus/echo.h,sim/world.h,' 'may change only files in protocols/'
 spoils 's,consensus/echo.h,consensus/gone.h,' 'there is no protocols/consensus/gone.h'
 
 fresh_tree
@@ -112,13 +112,13 @@ rejects 'three samples' 'want 2 at most'
 fresh_tree
 printf 'swarm\nfox # which is not there\n' >"$tree/tests/mutants/echo/hunts.txt"
 sed -i '/^Hunts/d' "$good"
-rejects 'a list with a scenario that is not there' 'no scenario is called "fox"'
+rejects 'a list with a missing scenario' 'no scenario is called "fox"'
 fresh_tree
 mv "$tree/protocols/consensus/echo.h" "$tree/protocols/consensus/parrot.h"
-rejects 'patches of a protocol that is not there' 'there is no echo.h in protocols'
+rejects 'patches of a missing protocol' 'there is no echo.h in protocols'
 fresh_tree
 rm "$good"
-rejects 'a tree without patches' 'looks in the wrong place'
+rejects 'a tree without patches' 'was given the wrong folder'
 
 rm -rf "$tree"
 exit "$missed"

@@ -19,16 +19,16 @@ refuse() {
 
 rm -rf "$planted"
 for word in "$@"; do
-  sed '/^--- /,$d' "$patch" | grep -q "^$word: ." || refuse "want a line \"$word: …\" before the difference"
+  sed '/^--- /,$d' "$patch" | grep -q "^$word: ." || refuse "want a line \"$word: …\" before the diff"
 done
-[ -n "$sources" ] || refuse "want a difference, with lines \"--- a/FILE\" and \"+++ b/FILE\""
+[ -n "$sources" ] || refuse "want a diff, with lines \"--- a/FILE\" and \"+++ b/FILE\""
 for source in $sources; do
-  [ -f "$root/$source" ] || refuse "there is no $source: make it anew, as README.md says"
+  [ -f "$root/$source" ] || refuse "there is no $source: recreate the patch as README.md describes"
   mkdir -p "$(dirname "$planted/$source")"
   cp "$root/$source" "$planted/$source"
 done
 "$program" --quiet --batch --fuzz=0 --strip=1 --no-backup-if-mismatch --reject-file=- --directory="$planted" \
-  --input="$(realpath "$patch")" || refuse "does not fit its source, which has changed: make it anew, as README.md says"
+  --input="$(realpath "$patch")" || refuse "does not apply to the current source: recreate the patch as README.md describes"
 for source in $sources; do
   ! cmp -s "$root/$source" "$planted/$source" || refuse "changes nothing in $source"
 done

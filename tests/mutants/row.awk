@@ -46,18 +46,18 @@ $1 == "story" { count(value(3) == "fails" ? "fail" : "pass", value(2)) }
 
 function remark() {
   rank = 0
-  if (hunts == 0) return "WORK TO DO: it was not hunted"
-  if (control && (killed || length_of["fail"])) return "WORK TO DO: nothing is planted, so the protocol itself is wrong"
-  if (harmless != "" && killed) return "WORK TO DO: it is noticed, so take out `Harmless: " harmless "`"
-  if (!control && length_of["pass"]) return "WORK TO DO: it does not spoil the story " text("pass")
-  if (told != "" && killed) return "WORK TO DO: it is noticed, so take out `Told: " told "`"
-  if (told != "" && !length_of["fail"]) return "WORK TO DO: no story notices it either"
-  if (!control && harmless == "" && told == "" && !killed) return "WORK TO DO: harder scenarios, stricter monitors, or `Harmless:` and why"
+  if (hunts == 0) return "WORK TO DO: the mutant was not hunted"
+  if (control && (killed || length_of["fail"])) return "WORK TO DO: the control failed, so the protocol itself has a bug"
+  if (harmless != "" && killed) return "WORK TO DO: a hunt killed the mutant, so remove `Harmless: " harmless "`"
+  if (!control && length_of["pass"]) return "WORK TO DO: the mutant passes the conversation " text("pass")
+  if (told != "" && killed) return "WORK TO DO: a hunt killed the mutant, so remove `Told: " told "`"
+  if (told != "" && !length_of["fail"]) return "WORK TO DO: no conversation detects the bug either"
+  if (!control && harmless == "" && told == "" && !killed) return "WORK TO DO: add a harder scenario, a stricter invariant, or `Harmless:` with a reason"
   rank = killed || told != "" ? 2 : 1
   if (control) return "no bug is planted: " length_of["pass"] " stories pass"
   if (harmless != "") return harmless
   if (told != "") return told
-  return killed < hunts ? "noticed in " killed " of " hunts " hunts" : ""
+  return killed < hunts ? "killed in " killed " of " hunts " hunts" : ""
 }
 
 END {

@@ -36,19 +36,19 @@ refuse() {
 { killed vote-once swarm 7 && killed progress elections 3 && killed vote-once swarm 40 && spoilt figure_8; } |
   makes '2 | F01 | bug | vote-once (2), progress (1) | swarm (2), elections (1) | 7 | 4.5 | figure_8 |  |' 0 ''
 { killed vote-once swarm 7 && survived && survived; } |
-  makes '2 | F01 | bug | vote-once | swarm | more than 20000 | 121.5 |  | noticed in 1 of 3 hunts |' 0 ''
+  makes '2 | F01 | bug | vote-once | swarm | more than 20000 | 121.5 |  | killed in 1 of 3 hunts |' 0 ''
 
 survived | makes '1 | F01 | bug | nobody |  | more than 20000 | 60.0 |  | costs time |' 0 'costs time'
 { survived && played figure_8; } | makes '1 | F01 | bug | nobody |  | more than 20000 | 60.0 |  | no bug is planted: 1 stories pass |' 1 ''
 { survived && spoilt figure_8; } |
   makes '2 | F01 | bug | its stories |  | more than 20000 | 60.0 | figure_8 | costs time |' 0 '' 'costs time'
 
-survived | work 'harder scenarios' 0 ''
-: | work 'it was not hunted' 0 ''
-{ killed vote-once swarm 7 && played figure_8 && spoilt figure_8_e; } | work 'it does not spoil the story figure_8 |' 0 ''
-{ survived && spoilt figure_8; } | work 'harder scenarios' 0 ''
-{ survived && killed progress swarm 7; } | work 'it is noticed' 0 'costs time'
-survived | work 'no story notices it' 0 '' 'costs time'
-{ spoilt figure_8 && killed progress swarm 7; } | work 'it is noticed' 0 '' 'costs time'
-killed progress swarm 7 | work 'nothing is planted' 1 ''
-{ survived && spoilt figure_8; } | work 'nothing is planted' 1 ''
+survived | work 'add a harder scenario' 0 ''
+: | work 'the mutant was not hunted' 0 ''
+{ killed vote-once swarm 7 && played figure_8 && spoilt figure_8_e; } | work 'the mutant passes the conversation figure_8 |' 0 ''
+{ survived && spoilt figure_8; } | work 'add a harder scenario' 0 ''
+{ survived && killed progress swarm 7; } | work 'a hunt killed the mutant' 0 'costs time'
+survived | work 'no conversation detects the bug' 0 '' 'costs time'
+{ spoilt figure_8 && killed progress swarm 7; } | work 'a hunt killed the mutant' 0 '' 'costs time'
+killed progress swarm 7 | work 'the control failed' 1 ''
+{ survived && spoilt figure_8; } | work 'the control failed' 1 ''

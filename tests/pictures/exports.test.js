@@ -28,7 +28,7 @@ test("Mermaid draws the cause, with lost messages and the violation", async (t) 
   assert.ok(partitioned.messages.some((text) => text.endsWith("(cut by a partition)")));
 });
 
-test("Mermaid gets no more than it bears, and markup stays text", async (t) => {
+test("the Mermaid export stays within Mermaid's size limit, and markup stays text", async (t) => {
   const long = await drawnByMermaid(t, exported("mermaid", ["flagship", "--events", "100000"]));
   assert.ok(long.messages.length > 100);
   const hostile = await drawnByMermaid(t, exported("mermaid", [markupScenario()], MARKUP_PROGRAM));
@@ -111,7 +111,7 @@ test("a trace for Perfetto decodes into its tracks, slices and flows", async (t)
 
 // --- OTLP ---
 
-test("the run's trace in OTLP is sound, and goes back in through --traces", async (t) => {
+test("the run's trace in OTLP is valid, and --traces reads it back", async (t) => {
   for (const words of [[cause("raft_stale_read")], ["flagship"]]) {
     const run = await contentsOf(t, words), file = scratch("run.jsonl");
     fs.writeFileSync(file, exported("otlp", words));

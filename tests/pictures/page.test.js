@@ -11,7 +11,7 @@ const xOf = (page, event) => page.evaluate((event) => viewer.diagram.frame.xOfEv
 const pixels = (page) => page.evaluate(() => document.getElementById("canvas").toDataURL());
 
 for (const name of fs.readdirSync(cause("").replace(/\.seed$/, "")).map((file) => file.replace(/\.seed$/, ""))) {
-  test(`${name} opens at its violation, with the steps that explain tells`, async (t) => {
+  test(`${name} opens at its violation, with the steps that explain prints`, async (t) => {
     const told = explained(name), page = await open(t, view([cause(name)]));
     assert.equal(await page.textContent("#verdict"), told.monitor);
     assert.equal(await page.textContent("#sentence"), told.explanation);
@@ -132,7 +132,7 @@ test("100,000 events take under 15 MB, and the last has its node's fields", asyn
   assert.match(await page.textContent("#inspector table"), /voted_for/);
 });
 
-test("the address holds the place", async (t) => {
+test("the URL stores the position", async (t) => {
   const page = await open(t, stale);
   await press(page, ..."3tkkkk+l");
   await page.fill("#query", "Heartbeat");
@@ -145,13 +145,13 @@ test("the address holds the place", async (t) => {
   await other.waitForFunction(() => viewer.event === 7 && viewer.runs.length === 1);
 });
 
-test("an address that makes no sense opens at the violation", async (t) => {
+test("an invalid URL fragment opens at the violation", async (t) => {
   for (const address of ["#event=99999&run=7&scale=constructor&from=x&to=Infinity&node=<b>", "#event=-1&from=9&to=1", "#%"]) {
     assert.equal(await selected(await open(t, votes, address)), 10);
   }
 });
 
-test("the twin is aligned with the run until they part", async (t) => {
+test("the twin is aligned with the run until they diverge", async (t) => {
   const page = await open(t, votes);
   await press(page, "t");
   const twin = await page.evaluate(() => {

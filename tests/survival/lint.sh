@@ -8,6 +8,6 @@ for change in tests/survival/changes/*.patch; do
     grep -q "^$field: ." "$change" || { echo "$change: no line \"$field: …\"" && wrong=1; }
   done
   patch --dry-run --strip=1 --force --silent <"$change" >/dev/null ||
-    { echo "$change: does not fit any more; make the same change to the code as it is" && wrong=1; }
+    { echo "$change: no longer applies; recreate the patch from the current code" && wrong=1; }
 done
 exit "$wrong"

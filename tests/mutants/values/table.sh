@@ -8,10 +8,10 @@ rows=$(sed -n 's/^| \([a-z0-9_]*\) | .* | .* | .* | .* |$/\1/p' README.md | grep
 patches=$(for patch in *.patch; do basename "$patch" .patch; done | LC_ALL=C sort)
 [ "$rows" != "$patches" ] || exit 0
 for name in $patches; do
-  printf '%s\n' "$rows" | grep -qx "$name" || echo "README.md has no row of $name"
+  printf '%s\n' "$rows" | grep -qx "$name" || echo "README.md has no row for $name"
 done
 for name in $rows; do
-  [ -f "$name.patch" ] || echo "README.md has a row of $name, which is no mutant"
+  [ -f "$name.patch" ] || echo "README.md has a row for $name, which has no patch"
 done
-printf '%s\n' "$rows" | uniq -d | sed 's/^/README.md has two rows of /'
+printf '%s\n' "$rows" | uniq -d | sed 's/^/README.md has two rows for /'
 exit 1
