@@ -384,7 +384,7 @@ bool Engine::Tick(const Event& event, NodeControl& control) {
   if (!active.begun || active.next_tick != physics_.now) return false;
   TickFault(active, physics_, chooser_);
   Absorb(event, event.slot);
-  control.Note([&] { return "fault " + active.window.kind + " goes on " + core::Text(active.window.nodes); });
+  control.Note([&] { return "fault " + active.window.kind + " continues " + core::Text(active.window.nodes); });
   GoOn(event.slot, control);
   return true;
 }

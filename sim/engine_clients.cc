@@ -86,7 +86,7 @@ bool Engine::TimeOut(const Event& event, NodeControl& control) {
   if (!client.waiting || static_cast<std::uint32_t>(client.sequence) != event.slot) return false;
   Absorb(event, 0);
   ++requests_.timed_out;
-  control.Note([&] { return core::Text(core::ClientId{event.to}) + " gives up waiting"; });
+  control.Note([&] { return core::Text(core::ClientId{event.to}) + " times out"; });
   TellAbandoned({core::ClientId{event.to}, client.sequence}, facts::AbandonReason::kTimedOut, control);
   client.TimedOut(ClientsStay());
   Think(event.to);

@@ -258,7 +258,7 @@ void Engine::TellToFinish(std::uint32_t node, NodeControl& control) {
   Process& process = physics_.processes[node];
   if (process.pauses > 0 || !process.up()) return;  // a paused node is notified when it resumes
   process.told = true;
-  control.Note([&] { return core::Text(core::NodeId{node}) + " is told to stop"; });
+  control.Note([&] { return core::Text(core::NodeId{node}) + " receives a shutdown signal"; });
   control.Drain(node);
   if (IsDrained(node, control)) physics_.Finish(node);
 }

@@ -113,7 +113,7 @@ void ReportAbsent(const Plan& plan, const Watched& watched, Report& report) {
   named.insert(plan.until);
   for (const std::string& name : named) {
     const std::string reason = watched.WhyAbsent(name);
-    if (!reason.empty()) report.monitors.push_back({name, Outcome::kInconclusive, 0, "it takes no part: " + reason});
+    if (!reason.empty()) report.monitors.push_back({name, Outcome::kInconclusive, 0, "not applicable: " + reason});
   }
 }
 

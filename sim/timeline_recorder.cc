@@ -102,7 +102,7 @@ void TimelineRecorder::NoteEvent() {
     noted.lines.push_back(lines[lines_taken_].substr(lines[lines_taken_].find("  ") + 2));
   }
   if (noted.lines.empty()) {
-    noted.lines.emplace_back(engine_.last_event().kind == kClosing ? "the run ends soon" : "nothing changes");
+    noted.lines.emplace_back(engine_.last_event().kind == kClosing ? "the closing phase begins" : "nothing changes");
   }
 }
 

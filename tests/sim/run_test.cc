@@ -139,7 +139,7 @@ TEST(Run, ExplainsWhyTheNamedInvariantDoesNotApply) {
   EXPECT_EQ(Outcomes(report).at("log-matching"), sim::Outcome::kInconclusive);
   for (const sim::MonitorReport& monitor : report.monitors) {
     if (monitor.name != "log-matching") continue;
-    EXPECT_EQ(monitor.explanation, "it takes no part: no node announces EntryAppended");
+    EXPECT_EQ(monitor.explanation, "not applicable: no node announces EntryAppended");
   }
   EXPECT_FALSE(Outcomes(Play(false)).contains("log-matching"));
 }

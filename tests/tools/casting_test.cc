@@ -42,7 +42,7 @@ std::string WhyNot(const std::string& protocol, const std::string& scenario) {
 
 TEST(Casting, SaysWhyAProtocolCannotRunAScenario) {
   EXPECT_EQ(WhyNot("ntp", "leader_crash"), "it carries no collectors");
-  EXPECT_EQ(WhyNot("gossip", "unlucky_leaders"), "no LeaderElected ever happens in it");
+  EXPECT_EQ(WhyNot("gossip", "unlucky_leaders"), "the trigger LeaderElected never occurs in this protocol");
   EXPECT_EQ(WhyNot("zab", "sync_off"), "the scenario expects a violation of other protocols only");
   EXPECT_EQ(WhyNot("raft", "sync_off"), "");
   EXPECT_EQ(WhyNot("gossip", "consistency"), "");

@@ -142,7 +142,7 @@ TEST(Coordination, TheHistoryOfARunIsCheckedAgainstItsModel) {
 
 TEST(Coordination, ATooShortClientTimeoutIsReportedButIsNotAViolation) {
   const harness::Result result = Faultline("run missing_party --set faults= --set workload.timeout=10ms");
-  EXPECT_THAT(result.out, HasSubstr("clients give up after 10ms"));
+  EXPECT_THAT(result.out, HasSubstr("clients time out after 10ms"));
   EXPECT_NE(result.code, 1);
 }
 

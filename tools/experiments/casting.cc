@@ -82,7 +82,7 @@ std::string WhyNotPlayedBy(const Protocol& protocol, const scenarios::LoadedScen
     if (!fault.when || Knows(known.facts, fault.when->what) ||
         sim::FindTriggerName(*fault.when, known.messages) != known.messages.end())
       continue;
-    return "no " + fault.when->what + " ever happens in it";
+    return "the trigger " + fault.when->what + " never occurs in this protocol";
   }
   return "";
 }

@@ -94,7 +94,7 @@ class StateDifference {
       const Change change = Parse(then_[i - 1]);
       if (change.field == field) return "still " + std::string(change.value);
     }
-    return "still as it began";
+    return "still the initial value";
   }
 
   const std::vector<std::string>& then_;

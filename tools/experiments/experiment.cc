@@ -437,7 +437,7 @@ std::string TooHasty(const Experiment& experiment) {
   const core::Duration request = experiment.protocol->needs(plan).request;
   if (plan.workload.timeout >= request) return "";
   return absl::StrCat(
-      "clients give up after ", core::FormatDuration(plan.workload.timeout), ", and a request may take ",
+      "clients time out after ", core::FormatDuration(plan.workload.timeout), ", and a request may take ",
       core::FormatDuration(std::chrono::ceil<std::chrono::milliseconds>(request)), " (workload.timeout)");
 }
 

@@ -48,7 +48,8 @@ void NameShortTimeout(const Protocol& protocol, const sim::Plan& plan, sim::Repo
   if (!needs.answer || *needs.answer >= answer) return;
   const std::string name = "cluster.config." + std::string(needs.timeout);
   std::string why = "; " + name + " is too short for these links and disks: an answer takes up to " +
-                    core::FormatDuration(std::chrono::ceil<std::chrono::milliseconds>(answer)) + ", and it allows " +
+                    core::FormatDuration(std::chrono::ceil<std::chrono::milliseconds>(answer)) +
+                    ", but the timeout allows " +
                     core::FormatDuration(std::chrono::floor<std::chrono::milliseconds>(*needs.answer));
   if (const auto enough = Enough(protocol, plan, answer)) why += "; try --set " + name + "=" + *enough;
   report.violation->explanation += why;

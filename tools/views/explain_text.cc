@@ -80,7 +80,7 @@ std::string OddsText(const Explanation& explanation) {
 std::string BeliefsText(const Explanation& explanation, bool whole) {
   std::string text;
   for (const auto& [node, fields] : explanation.beliefs) {
-    text += "  " + node + " believes\n";
+    text += "  state of " + node + "\n";
     for (const auto& [field, value] : fields) text += "    " + field + ": " + Told(value, whole) + "\n";
   }
   return text;
