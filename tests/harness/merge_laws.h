@@ -95,17 +95,17 @@ std::string BrokenLaw(const Resolver& resolve, convergence::Siblings<T> siblings
   twice.front().value = twice.back().value = all;
   ++twice.back().version.stamp.dot.number;
   if (const T again = *convergence::View(twice, resolve); !(again == all)) {
-    return "never ends: " + said + ", and that twice is " + core::Text(again);
+    return "does not converge: " + said + ", and that twice is " + core::Text(again);
   }
   for (std::size_t turn = 0; turn < siblings.size(); ++turn) {
     std::rotate(siblings.begin(), siblings.begin() + 1, siblings.end());
     // First law. The resolver gets the siblings in the same order, so only another input can change its result.
     if (const T again = *convergence::View(siblings, resolve); !(again == all)) {
-      return "asks something else: " + said + ", and then " + core::Text(again);
+      return "changes when resolved again: " + said + ", and then " + core::Text(again);
     }
     for (std::size_t some = 2; use == Resolution::kWritten && some < siblings.size(); ++some) {
       const std::string late = internal::WithTheFirstResolved(some, siblings, resolve, all);
-      if (!late.empty()) return "depends on who met whom: " + said + ", but " + late;
+      if (!late.empty()) return "depends on the merge order: " + said + ", but " + late;
     }
   }
   return "";

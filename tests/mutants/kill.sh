@@ -15,7 +15,7 @@ killed=0
 
 # Removes the common parts of test names, leaving "Agreement/Queue" or "ProofOfRegisters/pram".
 shorten() {
-  sed -e 's,^Every[A-Za-z]*/\([A-Za-z]*\)\.[A-Za-z]*/,\1/,' -e 's,\.OnEveryConsistencyOfRegisters,,'
+  sed -e 's,^Every[A-Za-z]*/\([A-Za-z]*\)\.[A-Za-z]*/,\1/,' -e 's,\.CheckerMatchesOracleForEveryConsistency,,'
 }
 
 # try FILTER: sets `by` to the failing test and its kind of failure, or to nothing. Sets `after` to the number of cases.

@@ -74,7 +74,7 @@ TEST(ConformanceBurglars, CorrectNodePasses) {
 }
 
 TEST(ConformanceBurglars, DetectsStateOutsideTheNode) {
-  EXPECT_EQ(Suite<CheatCase<Crime::kHidesState>>::RunsDiffer(1), "seed 1 gives two runs");
+  EXPECT_EQ(Suite<CheatCase<Crime::kHidesState>>::RunsDiffer(1), "seed 1 gives two different runs");
 }
 
 // Separate runs are identical. Only a fork reveals the shared state.
@@ -85,7 +85,7 @@ TEST(ConformanceBurglars, DetectsStateSharedBetweenCopies) {
 }
 
 TEST(ConformanceBurglars, DetectsADurableFieldThatIsNotWritten) {
-  EXPECT_NE(Suite<CheatCase<Crime::kForgetsToWrite>>::ReplayDiffers(1).find("comes back as another"),
+  EXPECT_NE(Suite<CheatCase<Crime::kForgetsToWrite>>::ReplayDiffers(1).find("recovers a different durable state"),
             std::string::npos);
 }
 

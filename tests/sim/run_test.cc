@@ -67,7 +67,7 @@ void Rejected(invariants::Story& story) {
   story(0, DebtMade{});
   story.AtEnd();
 }
-REGISTER_INVARIANT("debts-are-paid", DebtsArePaid, "whoever makes a debt pays it", "common law", DebtMade);
+REGISTER_INVARIANT("debts-are-paid", DebtsArePaid, "every debt is paid", "common law", DebtMade);
 
 sim::Report Play(bool keep_going, std::uint64_t max_events = 1000, const std::string& until = "") {
   auto plan = std::make_shared<sim::Plan>();

@@ -92,7 +92,10 @@ TEST(Verdicts, TheServiceBoundAlsoAppliesToExporters) {
   EXPECT_EQ(careful.code, 0) << careful.out;
 }
 
-TEST(Verdicts, ADayOfScheduledFaultsCausesNoViolation) { EXPECT_THAT(Play("soak").out, Not(HasSubstr("VIOLATED"))); }
+TEST(Verdicts, ADayOfScheduledFaultsCausesNoViolation) {
+  const harness::Result soak = Play("soak");
+  EXPECT_EQ(soak.code, 0) << soak.out;
+}
 
 }  // namespace
 }  // namespace verdicts_test

@@ -1,6 +1,8 @@
 // Under any thread schedule, each work item runs once, and all items finish before the caller continues.
 #include "tools/experiments/workers.h"
 
+#include <unistd.h>
+
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
@@ -34,7 +36,16 @@ TEST(Workers, RunItemsConcurrently) {
   EXPECT_EQ(here, 2);
 }
 
-TEST(Workers, ShutDownWithoutHavingRunAnything) { const Workers workers(4); }
+// A worker that missed the shutdown would block the destructor.
+TEST(Workers, ShutDownWithoutHavingRunAnything) {
+  EXPECT_EXIT(
+      {
+        alarm(60);
+        { const Workers workers(4); }
+        _exit(0);
+      },
+      testing::ExitedWithCode(0), "");
+}
 
 }  // namespace
 }  // namespace tools::workers_test

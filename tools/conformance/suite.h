@@ -164,7 +164,7 @@ std::string Suite<Case>::RunsDiffer(std::uint64_t seed) {
   World world = Started(seed);
   const Course course = RunToEnd(world);
   World again = Started(seed);
-  return RunToEnd(again) == course ? "" : "seed " + std::to_string(seed) + " gives two runs";
+  return RunToEnd(again) == course ? "" : "seed " + std::to_string(seed) + " gives two different runs";
 }
 
 // Forks, and forks of forks, run to their end while the original is paused. The original must then take the same steps
@@ -213,7 +213,8 @@ std::string Suite<Case>::ReplayDiffers(std::uint64_t seed) {
       copy.Recover();
       ++replays;
       if (copy.node.DurableFingerprint() == now.second) continue;
-      return "n" + std::to_string(i) + " comes back as another after event " + std::to_string(world.events());
+      return "n" + std::to_string(i) + " recovers a different durable state after event " +
+             std::to_string(world.events());
     }
   }
   std::uint64_t fewest = 100;

@@ -10,7 +10,7 @@ find_package(GTest CONFIG REQUIRED)
 set(RANDOM_HISTORIES "*Agreement.*:AgreementOfRegisters.*:*Proof.*:*ProofOfRegisters.*")
 # Excluded: tests of the oracle, the notation and the comparison itself, which do not exercise a checker. Also excluded
 # is the fingerprint of all output, which any change would alter.
-set(OTHERS "Oracle*:Judgements*:Notation*:RandomHistory*:AgreementBurglars*:ProofOfLongHistories.WhatIsAlso*")
+set(OTHERS "Oracle*:Judgements*:Notation*:RandomHistory*:AgreementBurglars*:ProofOfLongHistories.SequentialAndCausal*")
 
 add_library(faultline_checkers OBJECT EXCLUDE_FROM_ALL ${CONSISTENCY})
 target_link_libraries(faultline_checkers PUBLIC faultline_core GTest::gmock)

@@ -227,11 +227,11 @@ bool Breaks(const std::string& law, const std::string& said) { return said.rfind
 TEST(ResolverLaws, DetectsAResolverWithHiddenState) {
   std::uint64_t calls = 0;
   const auto counts = [&calls](Of<std::uint64_t> siblings) { return Highest(siblings) == 3 ? ++calls / 4 + 3 : 0; };
-  EXPECT_TRUE(Breaks("asks something else", BrokenLaw(counts, kThree, Resolution::kViewed)));
+  EXPECT_TRUE(Breaks("changes when resolved again", BrokenLaw(counts, kThree, Resolution::kViewed)));
 }
 
 TEST(ResolverLaws, DetectsAResolverThatNeverConverges) {
-  EXPECT_TRUE(Breaks("never ends", BrokenLaw(Sum, kThree, Resolution::kViewed)));
+  EXPECT_TRUE(Breaks("does not converge", BrokenLaw(Sum, kThree, Resolution::kViewed)));
 }
 
 TEST(ResolverLaws, DetectsDependenceOnMergeOrderOnlyForWriteBack) {
@@ -239,14 +239,14 @@ TEST(ResolverLaws, DetectsDependenceOnMergeOrderOnlyForWriteBack) {
                                      Written<std::uint64_t>(3, 2, 0), Written<std::uint64_t>(4, 3, 3),
                                      Written<std::uint64_t>(5, 4, 0)};
   EXPECT_EQ(BrokenLaw(Median, five, Resolution::kViewed), "");
-  EXPECT_TRUE(Breaks("depends on who met whom", BrokenLaw(Median, five, Resolution::kWritten)));
+  EXPECT_TRUE(Breaks("depends on the merge order", BrokenLaw(Median, five, Resolution::kWritten)));
 }
 
 TEST(ResolverLaws, LastWriterWinsIsValidForViewsButNotForWriteBack) {
   const Siblings<std::uint64_t> close{Written<std::uint64_t>(1, 0, 3), Written<std::uint64_t>(1, 1, 1),
                                       Written<std::uint64_t>(1, 2, 2)};
   EXPECT_EQ(BrokenLaw(LastWriterWins{}, close, Resolution::kViewed), "");
-  EXPECT_TRUE(Breaks("depends on who met whom", BrokenLaw(LastWriterWins{}, close, Resolution::kWritten)))
+  EXPECT_TRUE(Breaks("depends on the merge order", BrokenLaw(LastWriterWins{}, close, Resolution::kWritten)))
       << "resolving two siblings creates a new stamp, which beats the third and latest sibling";
 }
 
