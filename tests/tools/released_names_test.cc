@@ -79,6 +79,12 @@ TEST(ReleasedNames, ADerivedConfigOverridesTheRecoveryTimeoutUnderEitherName) {
   EXPECT_EQ(tools::internal::RecoveryTimeoutOf(New{}), 9 * config.tick);
 }
 
+TEST(ReleasedNames, RewordingAnEventKeepsTheFolderOfItsCause) {
+  const auto folder = [](const std::string& last) { return tools::CauseOf("raft", "progress", {}, last); };
+  EXPECT_EQ(folder("times out"), folder("gives up waiting"));
+  EXPECT_NE(folder("times out"), folder("crashes"));
+}
+
 TEST(ReleasedNames, ParseArgumentsReturnsTheOptionsOfTheCommand) {
   std::vector<std::string> words{"faultline", "run", "quiet", "--seeds", "3..5", "--format", "json"};
   std::vector<char*> argv;

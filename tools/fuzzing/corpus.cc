@@ -11,6 +11,7 @@
 #include <system_error>
 #include <vector>
 
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "protocols/core/fingerprint.h"
 #include "scenarios/file.h"
@@ -227,7 +228,12 @@ std::string CauseOf(const std::string& protocol, const std::string& monitor, con
   std::string cause = protocol + "\n" + monitor + "\n";
   for (const std::string& kind : kinds) cause += kind + "\n";
   if (smallest.requests().request_size() > 0 || smallest.input_size() > 0) cause += "asked\n";
-  cause += last + "\n";
+  // In the released wording, so that a cause keeps its folder in stored corpora.
+  cause += absl::StrReplaceAll(last, {{"times out", "gives up waiting"},
+                                      {"continues", "goes on"},
+                                      {"receives a shutdown signal", "is told to stop"},
+                                      {"SuspectReply", "Opinion"}});
+  cause += "\n";
   constexpr std::size_t kDigits = 8;
   return monitor + "-" + core::ToHex(core::FingerprintOf(cause)).substr(0, kDigits);
 }
