@@ -161,7 +161,8 @@ facts::Vitals Engine::VitalsWith(std::size_t held) const {
   // A client whose request was refused or lost will wake a node with its next request.
   const auto ignored = [losses = Losses()](const Client& client) { return client.waiting && client.losses == losses; };
   if (!clients_.empty() && std::ranges::none_of(clients_, ignored)) vitals.still = false;
-  vitals.most_pending = kMostPerEndpoint * (4 + physics_.network.endpoints());
+  vitals.most_pending =
+      plan_->max_pending != 0 ? plan_->max_pending : kMostPerEndpoint * (4 + physics_.network.endpoints());
   vitals.patience = std::max(plan_->settle, plan_->settle_needed);
   if (!physics_.HasSoundQuorum()) return vitals;  // progress is not required
   vitals.owed = liveness_.owed();

@@ -241,6 +241,7 @@ struct Plan {
   std::vector<TierPlan> tiers{};
   std::uint32_t unreplicated = 0;  // the last N nodes hold unreplicated state, so every quorum includes them
   bool keep_going = false;         // no violation ends the run; the first that is not a known gap is reported
+  std::uint64_t max_pending = 0;   // 0: derived from the number of endpoints
 };
 
 }  // namespace sim

@@ -92,6 +92,12 @@ TEST(Verdicts, TheServiceBoundAlsoAppliesToExporters) {
   EXPECT_EQ(careful.code, 0) << careful.out;
 }
 
+TEST(Verdicts, AScenarioSetsTheBoundOfPendingEvents) {
+  const harness::Result tight = Play("soak", "--set run.max_pending=2");
+  EXPECT_EQ(tight.code, 1) << tight.out;
+  EXPECT_THAT(tight.out, HasSubstr("events are pending; the bound is 2\n"));
+}
+
 TEST(Verdicts, ADayOfScheduledFaultsCausesNoViolation) {
   const harness::Result soak = Play("soak");
   EXPECT_EQ(soak.code, 0) << soak.out;
