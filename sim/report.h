@@ -212,6 +212,7 @@ struct TimelineOptions {
 struct RunExtras {
   bool whole_trail = false;                   // with `trail`: no limit on its length
   std::optional<TimelineOptions> timeline{};  // with `record`: fill Report::timeline
+  std::uint64_t vitals_every = 1024;          // events between two checks of facts::Vitals and `stop`; at least 1
 };
 
 struct Report {

@@ -128,13 +128,11 @@ void ReportViolation(const Broken& broken, const Engine& engine, bool at_end, Re
   if (!at_end && broken.node != facts::kNobody) report.violation->node = broken.node;
 }
 
-// Vitals are checked, and a stop request is noticed, at intervals of this many events.
-constexpr std::uint64_t kEventsPerLook = 1024;
-
 // The number of the next event after which the run loop has work besides stepping.
 std::uint64_t NextLook(std::uint64_t events, const Plan& plan, const RunOptions& options) {
   if (options.trail || options.extras.timeline) return events + 1;
-  const std::uint64_t next = std::min(plan.max_events, (events / kEventsPerLook + 1) * kEventsPerLook);
+  const std::uint64_t every = options.extras.vitals_every;
+  const std::uint64_t next = std::min(plan.max_events, (events / every + 1) * every);
   return options.fresh && options.fresh->after_event > events ? std::min(next, options.fresh->after_event) : next;
 }
 
@@ -142,7 +140,7 @@ std::uint64_t NextLook(std::uint64_t events, const Plan& plan, const RunOptions&
 std::string LookAtLimits(Watched& watched, const Plan& plan, const RunOptions& options) {
   const std::uint64_t events = watched.engine().events();
   if (events >= plan.max_events) return "budget of " + std::to_string(plan.max_events) + " events";
-  if (events % kEventsPerLook != 0) return "";
+  if (events % options.extras.vitals_every != 0) return "";
   watched.JudgeVitals();
   return options.stop != nullptr && options.stop->load(std::memory_order_relaxed) ? "stopped" : "";
 }
@@ -177,6 +175,7 @@ void ReportMonitor(const std::string& name, std::uint64_t judged, const std::str
 }
 
 Report Drive(Watched& watched, const Plan& plan, Shape shape, const RunOptions& options) {
+  CHECK(options.extras.vitals_every > 0);
   Engine& engine = watched.engine();
   std::optional<AnyTrailRecorder> trail;
   const auto node = [&watched](std::uint32_t number) { return watched.node(number); };

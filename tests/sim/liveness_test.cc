@@ -129,9 +129,9 @@ Plan TwoNodes() {
 }
 
 template <Vice kVice>
-Report RunIdlers(const Plan& plan) {
+Report RunIdlers(const Plan& plan, const RunExtras& extras = {}) {
   invariants::Panel<Idler<kVice>> panel;
-  return Run<Idler<kVice>>(std::make_shared<Plan>(plan), {}, Shape{2, 2}, panel, {});
+  return Run<Idler<kVice>>(std::make_shared<Plan>(plan), {}, Shape{2, 2}, panel, {.extras = extras});
 }
 
 std::string Broken(const Report& report) { return report.violation ? report.violation->monitor : "nothing"; }
@@ -160,6 +160,14 @@ TEST(Detectors, MessagesThatMultiplyAreFoundBeforeMemoryIsFull) {
   const Report report = RunIdlers<Vice::kMultiplies>(TwoNodes());
   EXPECT_EQ(Broken(report), "bounded-queues");
   EXPECT_LT(report.events, 100'000u);
+}
+
+TEST(Detectors, FrequentChecksFindTheEventThatExceedsTheBound) {
+  Plan plan = TwoNodes();
+  plan.max_pending = 100;
+  EXPECT_EQ(RunIdlers<Vice::kMultiplies>(plan).events, 1024U);
+  const Report exact = RunIdlers<Vice::kMultiplies>(plan, {.vitals_every = 1});
+  EXPECT_EQ(exact.violation.value_or(Violation{}).explanation, "101 events are pending; the bound is 100");
 }
 
 TEST(Detectors, NoViolationIsReportedWhileAFaultIsActive) {
