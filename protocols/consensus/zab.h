@@ -20,6 +20,7 @@
 #include <utility>
 #include <variant>
 
+#include "protocols/consensus/zab/election.h"
 #include "protocols/consensus/zab/messages.h"
 #include "protocols/core/check.h"
 #include "protocols/core/env.h"
@@ -41,28 +42,6 @@ namespace zab {
 using replication::Unconfirmed;
 
 inline constexpr std::string_view kSummary = "ZAB: a primary broadcasts in order, a quorum logs (ZooKeeper)";
-
-// This node's vote and its election round. Kept while it follows or leads, to answer nodes that are still looking.
-struct Ballot {
-  std::uint64_t round{};
-  Vote vote;
-};
-struct ReceivedVote {
-  static constexpr std::string_view kReleasedName = "Opinion";
-  NodeId voter{};
-  Vote vote;
-};
-// The notification of a voter that has finished its election.
-struct Outcome {
-  NodeId voter{};
-  State state{};
-  NodeId leader{};
-};
-struct Looking {
-  core::List<ReceivedVote> tally;  // the votes of this round, including our own if we are a voter
-  core::List<Outcome> elsewhere;   // from voters that have a leader, whatever their round
-  bool settling{};                 // a quorum agrees with us; we wait for a better vote
-};
 
 // A server's progress in connecting to its leader and synchronising with it.
 enum class Stage : std::uint8_t {
@@ -296,20 +275,21 @@ struct NodeOf {
     // Observers send and receive notifications, but they neither vote nor get votes.
     if (!IsVoter(from, env) || !IsVoter(m.vote.leader, env)) return;
     if (m.state != State::kLooking) {
-      Put(looking->elsewhere, Outcome{from, m.state, m.vote.leader});
-      if (IsEstablished(m.vote.leader, *looking, env)) return Join(m.vote.leader, m.round, env);
+      const NodeId leader = m.vote.leader;
+      looking->Record(Outcome{from, m.state, leader});
+      if (looking->IsEstablished(leader, env.self(), env.config().Voters())) return Join(leader, m.round, env);
       if (m.round != ballot.round) return;
     } else if (m.round < ballot.round) {
       env.Send(from, OurNotification());  // its vote does not count until it enters our round
       return;
     } else if (m.round > ballot.round) {
       ballot.round = m.round;
-      looking->tally.clear();
+      looking->BeginRound();
       Support(std::max(m.vote, OwnVote(env)), env);
     } else if (ballot.vote < m.vote) {
       Support(m.vote, env);
     }
-    Put(looking->tally, ReceivedVote{from, m.vote});
+    looking->Record(ReceivedVote{from, m.vote});
     Consider(env);
   }
 
@@ -586,13 +566,9 @@ struct NodeOf {
   static core::Membership MembershipOf(const Env& env) {
     return core::Membership::Of(env.config().Voters(), env.config().nodes);
   }
-  // Whether `has(node)` holds for a majority of the voters.
   template <class Has>
   static bool IsQuorum(const Env& env, Has&& has) {
-    const std::uint32_t voters = env.config().Voters();
-    std::uint32_t count = 0;
-    for (std::uint32_t node = 0; node < voters; ++node) count += has(NodeId{node});
-    return count >= core::Majority(voters);
+    return zab::IsQuorum(env.config().Voters(), has);
   }
   replication::EndName NewName() { return {life, ++names}; }
 
@@ -627,7 +603,7 @@ struct NodeOf {
   void Support(const Vote& vote, Env& env) {
     auto& looking = std::get<Looking>(role);
     ballot.vote = vote;
-    if (IsVoter(env.self(), env)) Put(looking.tally, ReceivedVote{env.self(), vote});
+    if (IsVoter(env.self(), env)) looking.Record(ReceivedVote{env.self(), vote});
     NotifyAll(env);
   }
 
@@ -637,28 +613,10 @@ struct NodeOf {
     }
   }
 
-  template <class T>
-  static void Put(core::List<T>& list, T said) {
-    const auto at = std::find_if(list.begin(), list.end(), [&](const T& other) { return other.voter == said.voter; });
-    if (at == list.end()) {
-      list.push_back(said);
-    } else {
-      *at = said;
-    }
-  }
-  template <class T>
-  static const T* Find(const core::List<T>& list, NodeId voter) {
-    const auto at = std::find_if(list.begin(), list.end(), [&](const T& said) { return said.voter == voter; });
-    return at == list.end() ? nullptr : &*at;
-  }
-
   // A better vote may still arrive after a quorum agrees with ours, so wait before deciding (finalizeWait).
   void Consider(Env& env) {
     auto& looking = std::get<Looking>(role);
-    const bool agreed = IsQuorum(env, [&](NodeId node) {
-      const ReceivedVote* said = Find(looking.tally, node);
-      return said != nullptr && said->vote == ballot.vote;
-    });
+    const bool agreed = looking.QuorumAgrees(ballot.vote, env.config().Voters());
     if (agreed == looking.settling) return;
     looking.settling = agreed;
     if (agreed) {
@@ -670,16 +628,6 @@ struct NodeOf {
 
   void Decide(Env& env) { return ballot.vote.leader == env.self() ? Lead(env) : Follow(ballot.vote.leader, env); }
 
-  // Whether a quorum follows this leader and the leader itself says that it leads. The followers alone may not have
-  // noticed that it is gone (FastLeaderElection.checkLeader).
-  static bool IsEstablished(NodeId leader, const Looking& looking, const Env& env) {
-    const Outcome* own = Find(looking.elsewhere, leader);
-    if (own == nullptr || own->state != State::kLeading || leader == env.self()) return false;
-    return IsQuorum(env, [&](NodeId node) {
-      const Outcome* said = Find(looking.elsewhere, node);
-      return said != nullptr && said->leader == leader;
-    });
-  }
   void Join(NodeId leader, std::uint64_t round, Env& env) {
     ballot.round = round;
     ballot.vote.leader = leader;
@@ -718,20 +666,14 @@ struct NodeOf {
   // Our end of the connection on which a message has just arrived, or null. Resets the peer's silence counter.
   Session* SessionWith(NodeId from, const Connection& connection) {
     if (auto* following = std::get_if<Following>(&role)) {
-      Session& session = following->session;
-      if (from != following->leader || connection.opener != session.connection.opener) return nullptr;
-      if (session.connection.acceptor == replication::EndName{}) session.connection.acceptor = connection.acceptor;
-      if (session.connection != connection) return nullptr;
+      if (from != following->leader || !following->session.MatchAsOpener(connection)) return nullptr;
       following->silent = 0;
-      return &session;
+      return &following->session;
     }
     auto* leading = std::get_if<Leading>(&role);
     if (leading == nullptr) return nullptr;
     Learner& learner = leading->learners[core::Number(from)];
-    const Connection& ours = learner.session.connection;
-    if (learner.stage == Stage::kApart || connection.opener != ours.opener) return nullptr;
-    // FOLLOWERINFO is sent before its sender knows our name.
-    if (connection.acceptor != ours.acceptor && connection.acceptor != replication::EndName{}) return nullptr;
+    if (learner.stage == Stage::kApart || !learner.session.MatchesAsAcceptor(connection)) return nullptr;
     learner.silent = 0;
     return &learner.session;
   }
@@ -739,9 +681,9 @@ struct NodeOf {
   // Accepts a server's new connection, which replaces its previous one.
   void Admit(NodeId from, const Connection& connection) {
     auto* leading = std::get_if<Leading>(&role);
-    if (leading == nullptr || connection.acceptor != replication::EndName{}) return;
+    if (leading == nullptr) return;
     Learner& learner = leading->learners[core::Number(from)];
-    if (connection.opener <= learner.session.connection.opener) return;
+    if (!learner.session.IsSupersededBy(connection)) return;
     Forget(learner);
     learner.stage = Stage::kConnected;
     learner.session.connection = {connection.opener, leading->reign};
@@ -757,7 +699,7 @@ struct NodeOf {
 
   // Sends Closed, except to a server that is still connecting. That server retries: we may be about to become leader.
   static void Reject(NodeId from, const Connection& connection, Env& env) {
-    if (connection.acceptor != replication::EndName{}) env.Send(from, Closed{connection});
+    if (connection.accepted()) env.Send(from, Closed{connection});
   }
 
   void Part(Env& env) {
@@ -1181,7 +1123,5 @@ struct NodeOf {
 
 using Node = NodeOf<machines::KeyValue>;
 static_assert(core::Node<Node>);
-
-using Opinion = ReceivedVote;  // the released name
 
 }  // namespace zab

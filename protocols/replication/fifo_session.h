@@ -32,6 +32,7 @@ struct Connection {
   EndName opener;
   EndName acceptor;  // the default: not known to the opener yet
   bool operator==(const Connection&) const = default;
+  bool accepted() const { return acceptor != EndName{}; }
   // "2.1~1.3": connection 1 of the opener's incarnation 2, to leadership 3 of the acceptor's incarnation 1.
   void AppendTo(std::string& out) const {
     opener.AppendTo(out);
@@ -63,6 +64,22 @@ struct FifoSession {
 
   bool open() const { return connection != Connection{}; }
   std::uint64_t acknowledged() const { return sent - unacknowledged.size(); }
+
+  // At the opener: whether a message with this connection belongs to the session. The first such message supplies the
+  // acceptor's name.
+  bool MatchAsOpener(const Connection& theirs) {
+    if (theirs.opener != connection.opener) return false;
+    if (!connection.accepted()) connection.acceptor = theirs.acceptor;
+    return theirs == connection;
+  }
+  // The same at the acceptor. The opener sends its first messages before it knows the acceptor's name.
+  bool MatchesAsAcceptor(const Connection& theirs) const {
+    return theirs.opener == connection.opener && (theirs.acceptor == connection.acceptor || !theirs.accepted());
+  }
+  // At the acceptor: whether the opener asks for a newer connection than this one.
+  bool IsSupersededBy(const Connection& theirs) const {
+    return !theirs.accepted() && theirs.opener > connection.opener;
+  }
 
   // Stamps the message, and keeps it until it is acknowledged.
   template <class M>
