@@ -10,7 +10,6 @@ namespace verdicts_test {
 namespace {
 
 using testing::HasSubstr;
-using testing::Not;
 
 harness::Result Play(const std::string& scenario, const std::string& more = "") {
   return harness::Faultline("run " FAULTLINE_SOURCE_DIR "/tests/testdata/verdicts/" + scenario + ".txtpb " + more);
