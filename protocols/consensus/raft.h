@@ -14,6 +14,7 @@
 #include <variant>
 
 #include "protocols/consensus/raft/messages.h"
+#include "protocols/consensus/raft/progress.h"
 #include "protocols/core/check.h"
 #include "protocols/core/env.h"
 #include "protocols/core/facts.h"
@@ -49,25 +50,6 @@ struct Candidate {
   core::List<NodeId> votes;  // distinct voters: a repeated grant is one vote (§5.2)
 };
 
-// How the leader sends entries to one follower.
-enum class Pace : std::uint8_t {
-  kProbe,      // searches for the point where the logs agree, one message at a time
-  kReplicate,  // pipelines up to max_inflight messages, assuming that they arrive
-  kSnapshot,   // the follower needs entries that have been compacted
-};
-struct Progress {
-  Index next;   // next entry to send; always above `match`
-  Index match;  // the follower's log is known to equal ours up to here
-  Pace pace = Pace::kProbe;
-  bool waiting{};              // kProbe: a probe is unanswered
-  core::List<Index> inflight;  // kReplicate: the last index of each message in flight
-  Index snapshot;              // kSnapshot: the index of the snapshot being sent
-  std::uint64_t offset{};      // kSnapshot: the number of pieces that the follower has
-  Index told;                  // the commit index last sent to the follower
-  Index before;                // `match` at the previous heartbeat reply
-  Round round;                 // the last heartbeat round that the follower confirmed
-  bool active{};               // the follower has replied since the last quorum check
-};
 template <machines::Divisible Machine>
 struct NodeOf {
   using Command = typename Machine::Command;
@@ -307,11 +289,10 @@ struct NodeOf {
     Progress* progress = ProgressOf(from, m.term, env);
     if (progress == nullptr) return;
     if (m.success) return OnMatch(from, m.index, *progress, env);
-    // A stale rejection: the rejected entry is known to match, or `next` has already moved back past it.
-    if (m.prev <= progress->match || m.prev >= progress->next || progress->pace == Pace::kSnapshot) return;
+    if (progress->IsStaleRejection(m.prev)) return;
     // Skip a whole term at a time: our last entry that can agree with the hint (end of §5.3).
     const Index agree = LastWithTermAtMost(m.hint_term, std::min(m.index, m.prev - 1), log.base);
-    StartProbing(std::max(progress->match, agree) + 1, *progress);
+    progress->ProbeAt(agree);
     Replicate(from, *progress, env);
   }
 
@@ -325,17 +306,11 @@ struct NodeOf {
   void On(NodeId from, const HeartbeatReply& m, Env& env) {
     Progress* progress = ProgressOf(from, m.term, env);
     if (progress == nullptr) return;
-    if (m.round.number > progress->round.number) {
-      progress->round = m.round;
-      ConfirmReads(env);
-    }
+    if (progress->ConfirmRound(m.round)) ConfirmReads(env);
     // The follower lacks entries and made no progress for a whole heartbeat interval: assume that a message was lost.
-    const bool stuck = progress->match == progress->before && progress->match < log.last();
-    progress->before = progress->match;
-    if (!stuck) return;
+    if (!progress->DetectStuck(log.last())) return;
     if (progress->pace == Pace::kSnapshot) return SendSnapshot(from, *progress, env);
-    // Repeat a probe at the same index. Further back the entries may be compacted, which would force a snapshot.
-    StartProbing(progress->pace == Pace::kProbe ? progress->next : progress->match + 1, *progress);
+    progress->ProbeAgain();
     Replicate(from, *progress, env);
   }
 
@@ -364,11 +339,9 @@ struct NodeOf {
     Progress* progress = ProgressOf(from, m.term, env);
     if (progress == nullptr) return;
     if (m.done) return OnMatch(from, m.index, *progress, env);
-    const bool stale = progress->pace != Pace::kSnapshot || progress->snapshot != m.index;
-    // The follower reports how many pieces it has. After a restart it has none, and the transfer starts over.
-    if (stale || progress->offset == m.offset) return;
-    progress->offset = std::min<std::uint64_t>(m.offset, std::get<Leader>(role).outgoing->pieces.size());
-    SendSnapshot(from, *progress, env);
+    if (!progress->IsReceiving(m.index)) return;
+    const std::uint64_t total = std::get<Leader>(role).outgoing->pieces.size();
+    if (progress->AcknowledgePieces(m.offset, total)) SendSnapshot(from, *progress, env);
   }
 
   void On(NodeId, const SnapshotDue&, Env& env) {
@@ -656,23 +629,16 @@ struct NodeOf {
         if (!progress.waiting) SendAppend(to, progress, env);
         return;
       case Pace::kReplicate:
-        while (progress.next <= log.last() && progress.inflight.size() < env.config().max_inflight) {
+        while (progress.CanPipeline(log.last(), env.config().max_inflight)) {
           SendAppend(to, progress, env);
           if (progress.pace != Pace::kReplicate) return;  // the entries that it needs are compacted
         }
         // The follower has every entry, and no other message will bring it the new commit index soon.
-        if (progress.inflight.empty() && progress.told < commit) SendAppend(to, progress, env);
+        if (progress.NeedsCommitIndex(commit)) SendAppend(to, progress, env);
         return;
       case Pace::kSnapshot:
         return;  // SnapshotReply drives the transfer
     }
-  }
-
-  static void StartProbing(Index next, Progress& progress) {
-    progress.pace = Pace::kProbe;
-    progress.next = next;
-    progress.waiting = false;
-    progress.inflight.clear();
   }
 
   // Entries may be sent before our own copy is durable, because that copy counts toward commit only after our sync
@@ -684,29 +650,16 @@ struct NodeOf {
     const std::uint64_t count = std::min<std::uint64_t>(log.last().value - prev.value, env.config().max_batch);
     const auto first = log.entries.begin() + static_cast<std::ptrdiff_t>(prev.value - log.base.value);
     env.SendUnsynced(to, Append{term, prev, TermAt(prev), {first, first + static_cast<std::ptrdiff_t>(count)}, commit});
-    progress.told = commit;
-    progress.waiting = true;
-    if (progress.pace == Pace::kProbe || count == 0) return;
-    // Assume that the message arrives. A rejection moves `next` back.
-    progress.next = progress.next + count;
-    progress.inflight.push_back(progress.next - 1);
+    progress.RecordSent(count, commit);
   }
 
   void OnMatch(NodeId from, Index match, Progress& progress, Env& env) {
     // The follower has more of our log than we do: we led this term before, and our disk lost the entries. Trusting
     // this match would make us send entries that do not exist.
     if (match > log.last()) return;
-    const bool news = match > progress.match;
-    if (news) {
-      progress.match = match;
-      progress.next = std::max(progress.next, match + 1);
-      progress.inflight.erase(progress.inflight.begin(), std::ranges::upper_bound(progress.inflight, match));
-      if (from != env.self()) env.Announce(facts::MatchAdvanced{from, match, term, progress.next});
-    }
-    if (progress.pace == Pace::kProbe || (progress.pace == Pace::kSnapshot && match >= progress.snapshot)) {
-      progress.pace = Pace::kReplicate;
-      progress.next = progress.match + 1;
-    }
+    const bool news = progress.AdvanceMatch(match);
+    if (news && from != env.self()) env.Announce(facts::MatchAdvanced{from, match, term, progress.next});
+    progress.ResumeReplicating(match);
     // A match at or below the commit index cannot commit anything new.
     if (news && match > commit) CommitByMajority(env);
     if (from == env.self() || !std::holds_alternative<Leader>(role)) return;
@@ -804,12 +757,7 @@ struct NodeOf {
       // finish.
       if (!sending || leader.outgoing->index <= progress.match) leader.outgoing = snapshot;
     }
-    if (progress.pace != Pace::kSnapshot || progress.snapshot != leader.outgoing->index) {
-      progress.pace = Pace::kSnapshot;
-      progress.snapshot = leader.outgoing->index;
-      progress.offset = 0;
-      progress.inflight.clear();
-    }
+    progress.BeginSnapshot(leader.outgoing->index);
     env.Send(to, InstallSnapshot{term, ChunkOf(*leader.outgoing, progress.offset, env.config().snapshot_chunk)});
   }
 
