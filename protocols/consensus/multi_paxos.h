@@ -19,6 +19,7 @@
 #include <variant>
 
 #include "protocols/consensus/multi_paxos/messages.h"
+#include "protocols/consensus/multi_paxos/phase_one.h"
 #include "protocols/core/check.h"
 #include "protocols/core/env.h"
 #include "protocols/core/facts.h"
@@ -76,13 +77,9 @@ struct NodeOf {
   using Clients = replication::Clients<Machine>;
   using Request = replication::Request<Machine>;
   using Reply = replication::Reply<Machine>;
-
-  // The value that an acceptor last accepted in a slot, which is also the one with the highest ballot (PMS §2.2). The
-  // zero ballot means that the node did not accept the value but learnt that it is chosen.
-  struct Vote {
-    Ballot ballot;
-    Proposal value;
-  };
+  using Vote = multi_paxos::Vote<Proposal>;
+  using PhaseOne = multi_paxos::PhaseOne<Proposal>;
+  using Adopted = multi_paxos::Adopted;
   using Log = replication::Log<std::optional<Vote>>;  // a slot may be empty while later ones are not
 
   // 1b. `votes` covers the slots from the request's `first` on, except those up to `chosen`.
@@ -147,15 +144,6 @@ struct NodeOf {
       replication::Facts<Machine>>;
   enum class Timer : std::uint8_t { kElection, kHeartbeat, kTransfer };
 
-  // Phase 1 of our ballot, for all slots from `first` on.
-  struct PhaseOne {
-    Index first;
-    std::optional<Ballot> appointed;  // the ballot of the leader that told us to take over
-    core::List<NodeId> promises;      // distinct acceptors: a repeated promise is one promise
-    core::Map<Index, Vote> votes;     // for each slot not yet chosen, the reported vote with the highest ballot
-    Index target;                     // the highest chosen index that an acceptor reported
-    NodeId ahead{};                   // the acceptor that reported it
-  };
   struct Candidate {
     PhaseOne one;
   };
@@ -171,11 +159,6 @@ struct NodeOf {
     core::List<Unconfirmed> reads;    // ordered by round
     std::optional<NodeId> successor;  // set during a leadership transfer
     bool handed_over{};               // TakeOver was sent, so no lease is valid
-  };
-  // A membership that decides the slots from `from` on.
-  struct Adopted {
-    Index from;
-    core::Membership membership;
   };
 
   // Durable: changed only by Replay.
@@ -292,17 +275,8 @@ struct NodeOf {
     PhaseOne* one = OurPhaseOne();
     // A promise echoes its ballot. Any other ballot belongs to an earlier candidacy of ours.
     if (one == nullptr || m.ballot != promised) return;
-    if (!Include(from, one->promises)) return;
-    if (m.chosen > one->target) {
-      one->target = m.chosen;
-      one->ahead = from;
-      if (m.chosen > replica.applied) AskWhatWasChosen(from, env);
-    }
-    for (const auto& [slot, vote] : m.votes) {
-      const auto [at, fresh] = one->votes.try_emplace(slot, vote);
-      // P2c: only the value accepted in the highest ballot can have been chosen (PMS §2.2).
-      if (!fresh && vote.ballot > at->second.ballot) at->second = vote;
-    }
+    if (!one->AddPromise(from, m.chosen, m.votes)) return;
+    if (one->ahead == from && !one->IsCaughtUp(replica.applied)) AskWhatWasChosen(from, env);
     GoOn(env);
   }
 
@@ -562,11 +536,8 @@ struct NodeOf {
     return log.Holds(slot) && log[slot] && log[slot]->ballot == ballot;
   }
 
-  // Returns false if the node was already in the list.
-  static bool Include(NodeId node, core::List<NodeId>& nodes) {
-    if (Has(nodes, node)) return false;
-    nodes.push_back(node);
-    return true;
+  static void Include(NodeId node, core::List<NodeId>& nodes) {
+    if (!Has(nodes, node)) nodes.push_back(node);
   }
   static bool Has(const core::List<NodeId>& nodes, NodeId node) {
     return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
@@ -655,7 +626,7 @@ struct NodeOf {
   void SendPrepares(Env& env) {
     const PhaseOne& one = *OurPhaseOne();
     const auto prepare = [&](NodeId node) {
-      if (!Has(one.promises, node)) env.Send(node, Prepare{promised, one.first, one.appointed});
+      if (!one.HasPromised(node)) env.Send(node, Prepare{promised, one.first, one.appointed});
     };
     prepare(env.self());
     ForEachOther(env, prepare);
@@ -715,46 +686,20 @@ struct NodeOf {
 
   // --- phase 1 -------------------------------------------------------------------------------
 
-  // The first slot for which no majority has promised our ballot. We may learn of a membership only after sending
-  // Prepare. An older leader may have used it to decide slots, so its members must promise as well (RSM).
-  std::optional<Index> Limit(const PhaseOne& one) const {
-    for (const Adopted& adopted : memberships) {
-      if (!adopted.membership.HasMajority([&](NodeId node) { return Has(one.promises, node); })) return adopted.from;
-    }
-    return std::nullopt;
-  }
-
-  // We must learn every slot that an acceptor reports as chosen before we propose in that slot or a later one. The
-  // acceptor omits such slots from its promise, so another acceptor's older vote may appear to be the highest. This can
-  // happen long after our election, when a new membership promises:
-  // 1. n2 proposes x in slot 5 and crashes. n4 leads and changes the membership, and the new members choose y in slot
-  //    5.
-  // 2. n0 leads with the old members, and n2 reports x. n0 learns of the new members and sends them Prepare too.
-  // 3. They promise, and report that all slots up to 5 are chosen. Until n0 has learnt y, it would propose x.
-  bool KnowsEnough(const PhaseOne& one) const { return replica.applied >= one.target; }
-
-  // Whether the membership of the next slot has reported its state for that slot and later ones. A new one may not
-  // have.
-  bool IsThroughPhaseOne(const Leader& leader) const {
-    const std::optional<Index> limit = Limit(leader.one);
-    return KnowsEnough(leader.one) && (!limit || *limit > replica.applied + 1);
-  }
-
   // Makes all possible progress after a change of state: becomes leader, proposes and replicates.
   void GoOn(Env& env) {
     PhaseOne* one = OurPhaseOne();
     if (one == nullptr) return;
-    one->votes.erase(one->votes.begin(), one->votes.upper_bound(replica.applied));
-    const std::optional<Index> limit = Limit(*one);
+    one->DropVotesUpTo(replica.applied);
     if (std::holds_alternative<Candidate>(role)) {
-      // Needs a majority of every known membership, not only of the newest (RSM) or the oldest.
-      if (KnowsEnough(*one) && !limit) Lead(env);
+      if (one->IsComplete(memberships, replica.applied)) Lead(env);
       return;
     }
     Leader& leader = std::get<Leader>(role);
+    const std::optional<Index> limit = one->Limit(memberships);
     if (limit && limit != leader.limit) SendPrepares(env);
     leader.limit = limit;
-    if (!leader.one.votes.empty()) leader.inherited = std::max(leader.inherited, leader.one.votes.rbegin()->first);
+    leader.inherited = std::max(leader.inherited, one->LastVotedSlot());
     if (leader.next <= replica.applied) SkipTo(replica.applied + 1, leader);
     ProposeWhatMayBe(env);
     ForEachOther(env, [&](NodeId node) { Replicate(node, leader.progress[core::Number(node)], env); });
@@ -792,8 +737,8 @@ struct NodeOf {
   void OnHeartbeatDue(Env& env) {
     ArmExactly(Timer::kHeartbeat, env.config().heartbeat, env);
     PhaseOne& one = *OurPhaseOne();
-    if (Limit(one)) SendPrepares(env);  // to the nodes that have not promised
-    if (one.target > replica.applied) AskWhatWasChosen(one.ahead, env);
+    if (one.Limit(memberships)) SendPrepares(env);  // to the nodes that have not promised
+    if (!one.IsCaughtUp(replica.applied)) AskWhatWasChosen(one.ahead, env);
     if (std::holds_alternative<Candidate>(role)) return;
     // A leader that does not hear from a majority may have been deposed, so it steps down.
     const Leader& leader = std::get<Leader>(role);
@@ -831,7 +776,7 @@ struct NodeOf {
 
   void ProposeWhatMayBe(Env& env) {
     Leader& leader = std::get<Leader>(role);
-    if (!KnowsEnough(leader.one)) return;
+    if (!leader.one.IsCaughtUp(replica.applied)) return;
     // The membership of a slot is known when the slot `alpha` before it is applied, and no earlier (PMS §3).
     const Index window = replica.applied + Window(env) + 1;
     const Index end = std::min(leader.limit.value_or(window), window);
@@ -839,9 +784,7 @@ struct NodeOf {
     std::size_t queued = 0;
     for (; leader.next < end; ++leader.next) {
       if (leader.next <= leader.inherited) {
-        // Re-propose a value that may already be chosen. Fill a hole with a no-op, so later slots can execute (PMS §3).
-        const auto vote = leader.one.votes.find(leader.next);
-        record.values.push_back(vote == leader.one.votes.end() ? Proposal{} : vote->second.value);
+        record.values.push_back(leader.one.ValueFor(leader.next));
       } else if (queued < leader.backlog.size()) {
         record.values.push_back(std::move(leader.backlog[queued++]));
       } else if (leader.next < memberships.back().from) {
@@ -1082,7 +1025,7 @@ struct NodeOf {
   void ConfirmRead(RequestId id, NodeId asker, Env& env) {
     Leader& leader = std::get<Leader>(role);
     const Unconfirmed read{id, asker, std::max(replica.applied, leader.inherited), leader.rounds + 1};
-    if (!IsThroughPhaseOne(leader)) return Refuse(read, env);
+    if (!leader.one.CoversNextSlot(memberships, replica.applied)) return Refuse(read, env);
     if (HasLease(leader, env)) return ReadAt(read, env);
     BeginRound(env);
     leader.reads.push_back(read);
