@@ -140,7 +140,8 @@ struct NodeOf {
   using Fact = core::JoinVariants<
       std::variant<facts::EpochEntered, facts::VoteCast, facts::LeaderElected, facts::LeaderFollowed, facts::Committed,
                    facts::MembershipAdopted, facts::LeadershipTransferred, facts::BallotPromised, facts::VotesRecovered,
-                   facts::ValueRecovered, facts::ValueProposed, facts::ValueAccepted, facts::ValueChosen>,
+                   facts::ValueRecovered, facts::ValueProposed, facts::ValueAccepted, facts::ValueChosen,
+                   facts::ReadPermitted>,
       replication::Facts<Machine>>;
   enum class Timer : std::uint8_t { kElection, kHeartbeat, kTransfer };
 
@@ -1059,6 +1060,7 @@ struct NodeOf {
   }
 
   void ReadAt(const Unconfirmed& confirmed, Env& env) {
+    env.Announce(facts::ReadPermitted{confirmed.request, confirmed.index});
     if (confirmed.asker != env.self())
       return env.Send(confirmed.asker, ReadIndexReply{confirmed.request, confirmed.index});
     reads.Permit(confirmed.request, confirmed.index);

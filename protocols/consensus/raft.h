@@ -111,7 +111,7 @@ struct NodeOf {
   using Fact = core::JoinVariants<
       std::variant<facts::EpochEntered, facts::VoteCast, facts::LeaderElected, facts::LeaderFollowed,
                    facts::EntryAppended, facts::LogTruncated, facts::LogRecovered, facts::MatchAdvanced,
-                   facts::Committed, facts::MembershipAdopted, facts::LeadershipTransferred>,
+                   facts::Committed, facts::MembershipAdopted, facts::LeadershipTransferred, facts::ReadPermitted>,
       replication::Facts<Machine>>;
   enum class Timer : std::uint8_t { kElection, kHeartbeat, kCheckQuorum, kTransfer };
 
@@ -887,6 +887,7 @@ struct NodeOf {
   }
 
   void ReadAt(RequestId id, NodeId asker, Index index, Env& env) {
+    env.Announce(facts::ReadPermitted{id, index});
     if (asker != env.self()) return env.Send(asker, ReadIndexReply{id, index});
     reads.Permit(id, index);
     reads.Answer(replica, env);

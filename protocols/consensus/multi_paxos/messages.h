@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "protocols/core/facts.h"
+#include "protocols/core/read_facts.h"
 #include "protocols/core/types.h"
 #include "protocols/replication/reads.h"
 #include "protocols/replication/settings.h"
@@ -81,6 +82,10 @@ struct Config {
   std::uint32_t Electorate() const { return replication::Electorate(*this); }
 
   facts::Promise Promises() const { return facts::Promise::kLinearizability; }
+  template <class F>
+  void ForEachSilentFact(F&& f) const {
+    if (reads != Reads::kIndex && reads != Reads::kLease) f(facts::ReadPermitted{});
+  }
 
   // The recovery timeout: how long a healthy cluster may take to resume work. One election.
   core::Duration RecoveryTimeout() const { return election_timeout.max; }

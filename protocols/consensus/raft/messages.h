@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "protocols/core/facts.h"
+#include "protocols/core/read_facts.h"
 #include "protocols/core/types.h"
 #include "protocols/machines/machine.h"
 #include "protocols/replication/reads.h"
@@ -74,6 +75,10 @@ struct Config {
 
   facts::Promise Promises() const {
     return reads <= Reads::kLease ? facts::Promise::kLinearizability : facts::Promise::kSequentialConsistency;
+  }
+  template <class F>
+  void ForEachSilentFact(F&& f) const {
+    if (reads != Reads::kIndex && reads != Reads::kLease) f(facts::ReadPermitted{});
   }
 
   // The recovery timeout: how long a healthy cluster may take to resume work. One election.
