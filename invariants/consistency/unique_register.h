@@ -2,13 +2,12 @@
 // search. From the past it keeps only the values of abandoned writes, because they may still be read.
 //
 // As in intervals.h, the operations on one value are adjacent in a linearization. Two values clash if each has an
-// operation that was called after an operation of the other returned. So each value v has a time at which it is over
-// (overwritten). That time is the earliest return among the other values that have an operation called after v's first
-// return.
+// operation that was called after an operation of the other returned. Consider the values that have an operation
+// called after the first return of a value v. They overwrite v, so v is *over* as soon as one of them has returned.
 //
-// An operation that is called later and returns v is a clash. A read of a value that is not stored here is a violation
-// too: the value was never written, or is long over. A clash depends only on completed operations, so it is found at
-// the return that completes it.
+// An operation that is called after that and returns v is a clash. A read of a value that is not stored here is a
+// violation too: the value was never written, or is long over. A clash depends only on completed operations, so it is
+// found at the return that completes it.
 #pragma once
 
 #include <algorithm>

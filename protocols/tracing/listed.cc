@@ -11,7 +11,7 @@ namespace tracing {
 namespace {
 
 constexpr std::string_view kDotNet = "Activity.TraceId:";
-constexpr std::string_view kCpp = "  name  ";           // the line after its "{"
+constexpr std::string_view kCpp = "  name  ";           // begins the second line of a span
 constexpr std::string_view kNoBreakSpace = "\xC2\xA0";  // common in text copied from a web page
 
 std::string_view Trimmed(std::string_view text) {
