@@ -335,7 +335,7 @@ void Resolver::ReadFault(int number, const faultline::scenarios::Fault& from, co
   to.lasts = *ParseLatency("1s");
   ReadPlainFields(*this, path, from, {}, to);
   if (to.kind.empty()) Problem(path + ".kind", "name one of `" + ProgramName() + " list faults`");
-  if (from.at().empty() + from.every().empty() + from.when().empty() != 2)
+  if (from.at().empty() == (from.every().empty() && from.when().empty()))
     Problem(path, "want one of `at` (one window), `every` (repeated windows) and `when` (one window, at a trigger)");
   to.targets.assign(from.targets().begin(), from.targets().end());
   if (to.targets.size() > kMostTargets) Problem(path + ".targets", "want at most 1000 targets");

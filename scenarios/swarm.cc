@@ -382,6 +382,7 @@ std::string DrawValue(const FaultParameter& parameter, std::string_view range, S
       return std::to_string(draw.Magnitude(core::ParseCount(low).value(), core::ParseCount(high).value()));
     case Form::kPlace:
     case Form::kSetting:
+    case Form::kMessage:
       break;  // a swarm does not draw these
     case Form::kFlag:
     case Form::kWord: {

@@ -263,6 +263,7 @@ bool Engine::IsVictim(std::uint32_t node) const {
 }
 
 void Engine::ScheduleStorm(const NodeControl& control) {
+  physics_.network.NameMessages(control.NamesOf(Triggers::Kind::kMessage));
   windows_ = DrawWindows(*plan_, chooser_);
   for (std::uint32_t i = 0; i < windows_.size(); ++i) windows_[i].slot = i;
   // Schedule this before the windows that end with the storm: their damage outside the core must not be healed.
@@ -289,12 +290,14 @@ void Engine::Await(std::uint32_t window, const NodeControl& control) {
     const std::span<const std::string_view> names = control.NamesOf(kind);
     const auto found = FindTriggerName(trigger, names);
     if (found == names.end()) continue;
-    return triggers_.Await(window, trigger, kind, static_cast<std::uint32_t>(found - names.begin()));
+    return triggers_.Await(window, trigger, kind, static_cast<std::uint32_t>(found - names.begin()),
+                           windows_[window].window.fault);
   }
 }
 
 // A triggered window keeps its drawn length. It does not begin if the storm is over by then.
 void Engine::Match(const Triggers::Occurrence& occurrence) {
+  triggers_.Arm(now());
   triggers_.Match(occurrence, [&](std::uint32_t place) {
     if (!windows_[place].awaited) {  // it is open, and follows the leader
       windows_[place].moves = true;

@@ -60,7 +60,8 @@ absl::StatusOr<ParameterValue> Parse(Form form, std::string_view limits, std::st
       if (!value.ok()) return value.status();
       return ParameterValue{*value, *value};
     }
-    case Form::kPlace:  // its validity depends on the cluster; see CheckPlaces
+    case Form::kPlace:    // its validity depends on the cluster; see CheckPlaces
+    case Form::kMessage:  // its validity depends on the protocol
       return ParameterValue{};
     case Form::kSetting: {
       const std::size_t equals = text.find('=');
@@ -105,6 +106,7 @@ void ReadParameters(ActiveFault& active, const Physics& physics) {
   for (const FaultParameter& parameter : FaultKinds()[active.kind]->parameters) {
     const std::string_view text = TextOf(parameter, active.window.params);
     if (parameter.form == Form::kPlace && text != kAnyPlace) active.others = NodesAt(text, physics);
+    if (parameter.form == Form::kMessage && text != kAnyMessage) active.message = physics.network.FindMessage(text);
     active.values.push_back(Parse(parameter.form, parameter.limits, text).value());
   }
 }
@@ -164,7 +166,8 @@ bool FaultScope::IsVictim(std::uint32_t node) const {
 }
 
 void FaultScope::Interfere(EditPacket edit, Links links, std::array<std::int64_t, 4> numbers) {
-  Interference interference{edit, active.kind, active.window.fault, std::move(links), numbers, {}, false};
+  Interference interference{edit, active.kind, active.window.fault, std::move(links), numbers,
+                            {},   false,       active.message};
   active.undo.push_back(physics.network.Add(std::move(interference)));
 }
 
@@ -257,7 +260,7 @@ absl::Status CheckFault(const FaultPlan& plan, std::uint32_t members, const std:
                         const std::vector<TierPlan>& tiers) {
   const int kind = FindFaultKind(plan.kind);
   if (kind < 0) return Invalid(absl::StrCat("there is no fault \"", plan.kind, "\""));
-  if (plan.at.has_value() + plan.every.has_value() + plan.when.has_value() != 1)
+  if (plan.at.has_value() == (plan.every.has_value() || plan.when.has_value()))
     return Invalid("give one of `at`, `every` and `when`");
   if (plan.every && plan.every->min + plan.lasts.min < core::Duration{1'000'000}) {
     return Invalid("`every` and `lasts` together must be at least 1ms");
@@ -364,6 +367,7 @@ std::vector<ActiveFault> DrawWindows(const Plan& plan, core::Chooser& chooser) {
       const core::Duration until = what.every ? EndBeforeQuiet(begin, end, quiet) : end;
       if (until > begin || until == end) {
         windows.push_back(Waiting({what.kind, number, ordinal, begin, until, {}, what.params, what.when}, place));
+        if (what.when && what.every) windows.back().window.when->since = std::max(begin, what.when->since);
         if (FollowsLeader(what.targets)) windows.back().window.targets = what.targets;
       }
       if (!what.every) break;

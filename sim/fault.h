@@ -36,6 +36,7 @@ struct FaultParameter {
     kWord,      // one of `limits`
     kPlace,     // "n0" or "zone:west": the other end of a link; "all": any endpoint
     kSetting,   // "election_timeout=1s..2s": a parameter of the protocol
+    kMessage,   // "Vote": one of the protocol's types of messages; "all": any packet
   };
   std::string_view name;
   Form form;
@@ -86,6 +87,7 @@ struct ActiveFault {
   bool begun = false;
   bool awaited = false;                    // its trigger has not occurred, so its time is unknown
   std::optional<std::uint32_t> trigger{};  // the node at which the trigger occurred
+  std::optional<std::uint32_t> message{};  // the type that the kind's kMessage parameter names
 
   bool HasCome(core::TrueTime now) const { return !awaited && core::TrueTime{window.begin} <= now; }
 };
@@ -245,5 +247,9 @@ inline constexpr std::string_view kAnyPlace = "all";
 inline constexpr FaultParameter kWithParameter{
     "with", FaultParameter::Form::kPlace, kAnyPlace,
     "only links between the victims and this node or region, such as n0 or zone:eu"};
+// Restricts FaultScope::Interfere to one type of message.
+inline constexpr std::string_view kAnyMessage = "all";
+inline constexpr FaultParameter kMessageParameter{"message", FaultParameter::Form::kMessage, kAnyMessage,
+                                                  "only messages of this type, such as Vote"};
 
 }  // namespace sim

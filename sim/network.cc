@@ -262,6 +262,7 @@ void Network::Edit(std::uint32_t from, std::uint32_t to, core::TrueTime now, cor
   for (const std::uint32_t number : active_) {
     Interference& interference = interferences_[number];
     if (!interference.links.Contains(from, to) || !interference.links.Admits(link)) continue;
+    if (interference.message && (link == LinkClass::kClient || interference.message != carried_)) continue;
     PacketScope scope(*this, fate);
     scope.from = from;
     scope.to = to;
@@ -383,6 +384,10 @@ std::uint32_t Network::Add(Interference interference) {
   }
   active_.push_back(number);
   return number;
+}
+
+std::uint32_t Network::FindMessage(std::string_view name) const {
+  return static_cast<std::uint32_t>(std::ranges::find(message_names_, name) - message_names_.begin());
 }
 
 void Network::WantSizes(std::uint32_t number) {

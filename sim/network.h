@@ -1,4 +1,5 @@
-// Network: decides the fate of each packet, and nothing else. It sees ids and times, never a packet's contents.
+// Network: decides the fate of each packet, and nothing else. It sees ids, times and the type of a message, never its
+// contents.
 //
 // Endpoints are numbered nodes first, then clients. The plan of a link's class decides its behaviour without faults.
 // Then every fault on the link may edit the packet's fate, in the order in which the faults began. Each fault has its
@@ -9,7 +10,9 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "protocols/core/chooser.h"
@@ -150,6 +153,7 @@ struct Interference {
   std::array<std::int64_t, 4> numbers{};
   core::List<std::int64_t> memory;  // by link; empty unless Network::Remember was called
   bool wants_sizes = false;
+  std::optional<std::uint32_t> message{};  // it affects only messages of this type; see Network::FindMessage
 };
 
 class Network {
@@ -176,6 +180,13 @@ class Network {
     }
     return fate;
   }
+
+  // The names of the protocol's types of messages. They must outlive the network.
+  void NameMessages(std::span<const std::string_view> names) { message_names_ = names; }
+  // The number of this type. No message has the number of an unknown name.
+  std::uint32_t FindMessage(std::string_view name) const;
+  // The type of the next packet between two nodes.
+  void NextCarries(std::size_t message) { carried_ = static_cast<std::uint32_t>(message); }
 
   // Whether Send needs packet sizes, in bytes.
   bool needs_sizes() const { return need_sizes_ > 0; }
@@ -318,6 +329,8 @@ class Network {
   std::vector<core::TrueTime> last_arrival_;    // likewise, only if some link is fifo
   std::vector<Interference> interferences_;     // by number; those removed have no edit
   std::vector<std::uint32_t> active_;           // numbers, in the order in which they were added
+  std::span<const std::string_view> message_names_;
+  std::uint32_t carried_ = 0;
   MessageCounts counts_;
 };
 

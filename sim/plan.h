@@ -151,7 +151,8 @@ struct FaultPlan {
   Latency lasts{};
   std::vector<std::string> targets;     // "n2", "leader", "any", "minority", …; empty: the kind's default
   std::vector<core::Parameter> params;  // the kind's own
-  std::optional<Trigger> when{};        // instead of `at` and `every`: one window, when this happens
+  std::optional<Trigger>
+      when{};  // instead of `at`: one window, when this happens. With `every`, each window waits for it
 };
 
 // Short calm periods within a storm. They exercise recovery that happens only in the absence of faults.

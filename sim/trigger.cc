@@ -55,10 +55,10 @@ bool ReadWord(std::string_view word, Trigger& trigger) {
     trigger.occurrence = occurrence.value_or(0);
     return trigger.occurrence > 0;
   }
-  if (word.starts_with('+')) {
-    const absl::StatusOr<core::Duration> after = core::ParseDuration(word.substr(1));
-    if (after.ok()) trigger.after = *after;
-    return after.ok() && *after <= kLongest;
+  if (word.starts_with('+') || word.starts_with('@')) {
+    const absl::StatusOr<core::Duration> length = core::ParseDuration(word.substr(1));
+    if (length.ok()) (word.front() == '+' ? trigger.after : trigger.since) = *length;
+    return length.ok() && *length <= kLongest;
   }
   return ReadPlaces(word, trigger);
 }
@@ -68,7 +68,8 @@ bool ReadWord(std::string_view word, Trigger& trigger) {
 absl::StatusOr<Trigger> ParseTrigger(std::string_view text) {
   const std::vector<std::string_view> words = WordsOf(text);
   Trigger trigger;
-  bool understood = !words.empty() && words.size() <= 4 && IsName(words.front());
+  const std::size_t most_words = text.find('@') == std::string_view::npos ? 4 : 5;
+  bool understood = !words.empty() && words.size() <= most_words && IsName(words.front());
   for (std::size_t i = 1; understood && i < words.size(); ++i) understood = ReadWord(words[i], trigger);
   if (!understood) {
     return absl::InvalidArgumentError(
@@ -85,8 +86,23 @@ std::string FormatTrigger(const Trigger& trigger) {
   if (trigger.from) text += " n" + std::to_string(core::Number(*trigger.from)) + "->";
   if (trigger.node) text += (trigger.from ? "n" : " n") + std::to_string(core::Number(*trigger.node));
   if (trigger.occurrence != 1) text += " #" + std::to_string(trigger.occurrence);
+  if (trigger.since > core::Duration{}) text += " @" + core::FormatDuration(trigger.since);
   if (trigger.after > core::Duration{}) text += " +" + core::FormatDuration(trigger.after);
   return text;
+}
+
+void Triggers::Await(std::uint32_t who, const Trigger& trigger, Kind kind, std::uint32_t type, std::uint32_t series) {
+  const Awaited added{who, kind, type, trigger.from, trigger.node, trigger.occurrence, trigger.since, series};
+  if (trigger.since == core::Duration{}) return awaited_.push_back(added);
+  const auto is_later = [&](const Awaited& other) { return other.since > added.since; };
+  dormant_.insert(std::partition_point(dormant_.begin(), dormant_.end(), is_later), added);
+}
+
+void Triggers::ArmNext() {
+  const Awaited next = dormant_.back();
+  dormant_.pop_back();
+  std::erase_if(awaited_, [&](const Awaited& other) { return next.series != 0 && other.series == next.series; });
+  awaited_.push_back(next);
 }
 
 }  // namespace sim

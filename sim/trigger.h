@@ -3,6 +3,7 @@
 //   LeaderElected              the first time that any node announces this fact
 //   LeaderElected n1 #2        the second time that n1 does
 //   Append n2->n4 #3 +5ms      5 ms after the third such message from n2 has reached n4
+//   VoteCast @3s               the first time from 3 s on
 //
 // A change to latencies, timers or code shifts the times of a run. A triggered fault still hits the same situation.
 #pragma once
@@ -26,6 +27,7 @@ struct Trigger {
   std::optional<core::NodeId> node;  // the node that announces the fact or receives the message; unset: any node
   std::uint32_t occurrence = 1;
   core::Duration after{};
+  core::Duration since{};  // earlier occurrences do not count
 
   bool operator==(const Trigger&) const = default;
 };
@@ -53,9 +55,12 @@ class Triggers {
     std::uint32_t node;
   };
 
-  bool empty() const { return awaited_.empty(); }
-  void Await(std::uint32_t who, const Trigger& trigger, Kind kind, std::uint32_t type) {
-    awaited_.push_back({who, kind, type, trigger.from, trigger.node, trigger.occurrence});
+  bool empty() const { return awaited_.empty() && dormant_.empty(); }
+  // A trigger with a `since` is dormant until Arm reaches that time. It then replaces the one of its `series` that is
+  // still awaited, so that one occurrence does not begin several windows of a fault.
+  void Await(std::uint32_t who, const Trigger& trigger, Kind kind, std::uint32_t type, std::uint32_t series = 0);
+  void Arm(core::Duration now) {
+    while (!dormant_.empty() && dormant_.back().since <= now) ArmNext();
   }
   // Matches an occurrence against the triggers, and calls `come` with the owner of each trigger that fires.
   template <class Come>
@@ -85,6 +90,8 @@ class Triggers {
     std::uint32_t type;
     std::optional<core::NodeId> from, node;
     std::uint32_t left;
+    core::Duration since;
+    std::uint32_t series;
 
     bool IsMetBy(const Occurrence& occurrence) const {
       return occurrence.kind == kind && occurrence.type == type && (!from || *from == core::NodeId{occurrence.from}) &&
@@ -92,7 +99,10 @@ class Triggers {
     }
   };
 
+  void ArmNext();
+
   std::vector<Awaited> awaited_;
+  std::vector<Awaited> dormant_;  // the next one last
 };
 
 // Released names.

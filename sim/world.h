@@ -10,7 +10,6 @@
 //
 // A message from a node to itself arrives immediately and is lost only if the node crashes. Observers receive facts
 // and, optionally, a line of text per event and the time before each event (`OnTime`). They change nothing.
-// (`OnTime`); they change nothing.
 #pragma once
 
 #include <array>
@@ -441,6 +440,7 @@ class World : public Engine {
     if (to >= node_count()) [[unlikely]]
       NoSuchReceiver(from, to);
     if (meter_ && from >= physics_.members && to < physics_.members) meter_->Asked(from, 0, physics_.now);
+    physics_.network.NextCarries(message.index());
     Send(from, to, kMessage, to, std::move(message), [&](std::uint32_t number, typename N::Message&& content) {
       return transport_.messages.Emplace(from, number, std::move(content));
     });

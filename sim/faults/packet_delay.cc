@@ -24,7 +24,8 @@ const FaultKind packet_delay{
     {{"by", Form::kDuration, "0ms..50ms", "delay added to each packet", "0s..1h", "100us..500ms"},
      kDirectionParameter,
      kLinksParameter,
-     kWithParameter},
+     kWithParameter,
+     kMessageParameter},
     Begin,
     StopInterfering};
 

@@ -25,7 +25,8 @@ const FaultKind packet_loss{"packet_loss",
                             {{"chance", Form::kShare, "20%", "probability that a packet is lost", "", "0.1%..30%"},
                              kDirectionParameter,
                              kLinksParameter,
-                             kWithParameter},
+                             kWithParameter,
+                             kMessageParameter},
                             Begin,
                             StopInterfering};
 

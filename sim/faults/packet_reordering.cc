@@ -30,7 +30,8 @@ const FaultKind packet_reordering{
      {"by", Form::kDuration, "1ms..50ms", "time for which it is held back", "0s..1h", "1ms..500ms"},
      kDirectionParameter,
      kLinksParameter,
-     kWithParameter},
+     kWithParameter,
+     kMessageParameter},
     Begin,
     StopInterfering};
 

@@ -644,6 +644,16 @@ TEST(PacketDuplication, TheCopyHasADelayOfItsOwn) {
   ExpectShare(copy_first, 10'000, 0.5);
 }
 
+TEST(PacketDuplication, AfterDelaysOnlyTheCopy) {
+  FaultBench bench(1, Calm());
+  const Duration usual = bench.Send(0, 1).delay[0];
+  bench.Begin("packet_duplication", 1h, {{"chance", "100%"}, {"after", "2s"}}, {"n0"});
+  const Fate fate = bench.Send(0, 1);
+  ASSERT_EQ(fate.copies, 2U);
+  EXPECT_EQ(fate.delay[0], usual);
+  EXPECT_EQ(fate.delay[1], usual + 2s);
+}
+
 // In a burst every packet is lost, so the bursts are the runs of lost packets. At each packet a burst ends with
 // probability 20 %, and begins with 5 %. So 20 % of the runs have one packet, 16 % have two, and so on. Bursts cover
 // 0.05 / (0.05 + 0.2), a fifth, of all packets.

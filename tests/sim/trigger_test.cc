@@ -25,7 +25,7 @@ using raft::Node;
 
 TEST(Trigger, RoundTripsThroughText) {
   for (const char* text : {"LeaderElected", "LeaderElected n1", "LeaderElected n12 #2", "Append n2->n4", "Append #3",
-                           "Append n2->n4 #3 +5ms", "Vote +1.5s"}) {
+                           "Append n2->n4 #3 +5ms", "Vote +1.5s", "Vote @2s", "Append n2->n4 #3 @1s +5ms"}) {
     const auto trigger = ParseTrigger(text);
     ASSERT_TRUE(trigger.ok()) << text;
     EXPECT_EQ(FormatTrigger(*trigger), text);
@@ -35,9 +35,10 @@ TEST(Trigger, RoundTripsThroughText) {
 }
 
 TEST(Trigger, MalformedTextIsRefused) {
-  for (const char* text : {"", " ", "Leader Elected", "LeaderElected #0", "LeaderElected #-1", "LeaderElected n",
-                           "Append n2->", "Append ->n4", "Append n2-n4", "LeaderElected 5ms", "LeaderElected +5",
-                           "LeaderElected +25h", "LeaderElected #99999999999", "a.b", "A n1 #1 +1s n2"}) {
+  for (const char* text :
+       {"", " ", "Leader Elected", "LeaderElected #0", "LeaderElected #-1", "LeaderElected n", "Append n2->",
+        "Append ->n4", "Append n2-n4", "LeaderElected 5ms", "LeaderElected +5", "LeaderElected +25h",
+        "LeaderElected #99999999999", "a.b", "A n1 #1 +1s n2", "Vote @", "Vote @25h"}) {
     EXPECT_THAT(std::string(ParseTrigger(text).status().message()), testing::HasSubstr("want a fact or a message"))
         << text;
   }
@@ -175,6 +176,53 @@ TEST(Triggered, AReplayFollowsTheTriggerWhenTimingChanges) {
   ASSERT_EQ(slower.windows.size(), 1u);
   EXPECT_NE(slower.windows[0].begin, first.windows[0].begin);
   EXPECT_EQ(slower.windows[0].begin, slower.log.elected[0].first);
+}
+
+TEST(Triggered, OccurrencesBeforeTheGivenTimeDoNotCount) {
+  Plan plan = WithCrash("LeaderElected @2s");
+  EXPECT_TRUE(Play(plan).windows.empty()) << "the only election is earlier";
+  plan.faults.push_back({"crash", 3s, std::nullopt, Latency::Uniform(1s, 1s), {"leader"}, {}});
+  const Played played = Play(plan);
+  ASSERT_GE(played.log.elected.size(), 2U);
+  ASSERT_EQ(played.windows.size(), 2U);
+  EXPECT_EQ(played.windows[0].begin, played.log.elected[1].first);
+}
+
+// Each crash causes an election, which triggers the next crash. Several windows become due between two elections.
+TEST(Triggered, EachOccurrenceBeginsOneWindowOfARecurringFault) {
+  Plan plan = WithCrash("LeaderElected", 10ms);
+  plan.faults[0].every = Latency::Uniform(10ms, 10ms);
+  const Played played = Play(plan);
+  ASSERT_GE(played.windows.size(), 10U);
+  ASSERT_EQ(played.log.elected.size(), played.windows.size() + 1) << "the last election is after the storm";
+  for (std::size_t i = 0; i < played.windows.size(); ++i)
+    EXPECT_EQ(played.windows[i].begin, played.log.elected[i].first);
+
+  plan.windows = played.windows;
+  EXPECT_EQ(Play(plan).log.elected, played.log.elected) << "the recorded windows repeat the run";
+}
+
+TEST(FaultOfOneMessageType, SparesTheOtherTypes) {
+  const auto losing = [](const std::string& message) {
+    Plan plan = Calm();
+    plan.settle = 0s;
+    plan.faults.push_back({"packet_loss",
+                           0s,
+                           std::nullopt,
+                           Latency::Uniform(1h, 1h),
+                           {"all"},
+                           {{"chance", "100%"}, {"message", message}}});
+    return plan;
+  };
+  std::size_t heartbeats = 0;
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    const Played deaf = Play(losing("Heartbeat"), seed);
+    EXPECT_FALSE(deaf.log.elected.empty());
+    EXPECT_TRUE(deaf.log.heartbeats.empty());
+    EXPECT_TRUE(Play(losing("Vote"), seed).log.elected.empty());
+    heartbeats += Play(losing("InstallSnapshot"), seed).log.heartbeats.size();
+  }
+  EXPECT_GT(heartbeats, 0U);
 }
 
 }  // namespace

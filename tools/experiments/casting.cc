@@ -79,6 +79,11 @@ std::string WhyNotPlayedBy(const Protocol& protocol, const scenarios::LoadedScen
       const OrderProblem problem = CheckOrder(protocol, known, scenario.plan, fault.kind, fault.targets, fault.params);
       if (!problem.field.empty()) return problem.text;
     }
+    for (const auto& [key, value] : fault.params) {
+      if (key == sim::kMessageParameter.name && !value.empty() && value != sim::kAnyMessage &&
+          !Knows(known.messages, value))
+        return "this protocol has no message " + value;
+    }
     if (!fault.when || Knows(known.facts, fault.when->what) ||
         sim::FindTriggerName(*fault.when, known.messages) != known.messages.end())
       continue;

@@ -101,6 +101,17 @@ void CheckTriggers(NameCheck& check, const std::string& list, const Faults& faul
   }
 }
 
+// A fault may be limited to one type of the protocol's messages.
+template <class Faults>
+void CheckMessages(NameCheck& check, const std::string& list, const Faults& faults, const Vocabulary& known) {
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    for (const auto& [key, value] : faults[i].params) {
+      if (key != sim::kMessageParameter.name || value.empty() || value == sim::kAnyMessage) continue;
+      check.Check(absl::StrCat(list, "[", i, "].params.", key), "message", value, known.messages);
+    }
+  }
+}
+
 // Reports each value that cannot be parsed. If all can, reports values that are inconsistent with each other.
 void CheckConfig(NameCheck& check, const std::string& path, const Protocol& protocol, const sim::Plan& plan) {
   if (!protocol.check) return;
@@ -173,6 +184,8 @@ absl::Status CheckNames(const scenarios::LoadedScenario& scenario, const std::st
     const Vocabulary& known = scenario.traces ? protocol->second.of_collectors : protocol->second.of_clients;
     CheckTriggers(check, prefix + "faults", plan.faults, known);
     if (plan.windows) CheckTriggers(check, "windows", *plan.windows, known);
+    CheckMessages(check, prefix + "faults", plan.faults, known);
+    if (plan.windows) CheckMessages(check, "windows", *plan.windows, known);
   }
   const auto check_order = [&](const std::string& path, const auto& fault) {
     if (protocol == Catalog().end()) return;
