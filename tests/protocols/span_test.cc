@@ -212,7 +212,7 @@ TEST(SpanContent, TheEncodingDoesNotCount) {
 
 TEST(Batch, RefusesHostileBytes) {
   EXPECT_THAT(Error("\xFF\xFF\xFF"), HasSubstr("not a binary OTLP"));
-  EXPECT_THAT(Error(BatchOf(OneSpan()).bytes().substr(0, 20)), HasSubstr("not a binary OTLP"));
+  EXPECT_THAT(Error(std::string(BatchOf(OneSpan()).bytes().substr(0, 20))), HasSubstr("not a binary OTLP"));
   EXPECT_THAT(Error("\x0C"), HasSubstr("not a binary OTLP")) << "an end-group tag without a start";
   EXPECT_THAT(Error(std::string(Batch::kMaxBytes + 1, 'x')), HasSubstr("split it"));
 

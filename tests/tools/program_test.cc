@@ -97,6 +97,13 @@ TEST_F(Program, ATriggerThatCanNeverFireIsRefused) {
   });
 }
 
+TEST_F(Program, AFaultOfAnUnknownMessageIsRefused) {
+  EXPECT_GOLDEN("program/message_types", [&](const std::string& message) {
+    return harness::RefusedCommand("run " + Path("small.txtpb") +
+                                   " --set faults[0].kind=packet_loss --set faults[0].params.message=" + message);
+  });
+}
+
 TEST_F(Program, ListsTheFactsAndMessagesThatTriggersCanUse) {
   const Result text = Faultline("list protocols --verbose");
   EXPECT_THAT(text.out, HasSubstr("facts: EpochEntered, "));
