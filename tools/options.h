@@ -78,6 +78,7 @@ struct FuzzOptions {
   std::uint64_t shrink_events = 5'000'000;
   std::string junit;
   OutputOptions output;
+  bool violations_fail = true;  // false: violations do not change the exit code
 };
 
 struct ExplainOptions {
@@ -91,6 +92,7 @@ struct MergeOptions {
   std::string out;
   std::vector<std::string> in;
   OutputOptions output;
+  bool all_shards = false;  // a missing or unfinished shard decides the exit code
 };
 
 struct CheckOptions {

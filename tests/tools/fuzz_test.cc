@@ -131,6 +131,60 @@ TEST_F(Campaigns, MergeReportsMissingShardsAndRefusesBadFolders) {
   EXPECT_EQ(Faultline("merge " + Path("all") + " " + Path("nowhere")).code, kCouldNotRun);
 }
 
+TEST_F(Campaigns, AShardMaySucceedWithViolationsAndTheMergeStillFails) {
+  for (const std::string shard : {"0", "1"}) {
+    const harness::Result result = Fuzz(shard, "--violations-exit 0 --shard " + shard + "/2");
+    EXPECT_EQ(result.code, kAsExpected) << result.out;
+  }
+  EXPECT_EQ(Faultline("merge --all-shards " + Path("all") + " " + Path("0") + " " + Path("1")).code, kUnexpected);
+  EXPECT_EQ(Fuzz("0", "--violations-exit 1 --shard 0/2").code, kUnexpected);
+  EXPECT_EQ(Fuzz("0", "--violations-exit 7").code, kCouldNotRun);
+  const std::string cut = "fuzz leader_crash --runs 2 --set run.max_events=100 --violations-exit 0 --corpus ";
+  EXPECT_EQ(Faultline(cut + Path("cut")).code, kInconclusive);
+}
+
+TEST_F(Campaigns, WithAllShardsAMissingShardComesBeforeAViolation) {
+  EXPECT_EQ(Fuzz("0", "--shard 0/2").code, kUnexpected);
+  EXPECT_EQ(Faultline("merge " + Path("0")).code, kUnexpected);
+  const harness::Result result = Faultline("merge --all-shards " + Path("all") + " " + Path("0") + " " + Path("1"));
+  EXPECT_EQ(result.code, kInconclusive);
+  EXPECT_THAT(result.out, HasSubstr("1/2  missing"));
+  EXPECT_EQ(Faultline("merge --all-shards " + Path("none") + " " + Path("1")).code, kInconclusive);
+}
+
+// Writes a corpus of clean runs for each share, and merges them all.
+harness::Result MergeShares(const std::vector<Share>& shares, const std::string& options) {
+  const harness::TemporaryFolder folder;
+  for (const Share& share : shares) {
+    FuzzResults results;
+    results.shares = {share};
+    results.runs = results.as_expected = 1;
+    const std::string name = std::to_string(share.index);
+    EXPECT_TRUE(Corpus::Open(folder.Path("shard-" + name))->WriteResults("c-" + name, results).ok());
+  }
+  harness::Result result = Faultline("merge " + folder.Path("all") + " " + folder.Path("shard-*") + " " + options);
+  result.out = result.out.substr(0, result.out.find("fuzz  "));
+  return result;
+}
+
+TEST(MergedShards, AreNamedIfMissingOrUnfinished) {
+  std::vector<Share> many;
+  for (std::uint64_t index = 0; index < 100; ++index) {
+    if (index != 57) many.push_back({index, 200, 400, index == 98});
+  }
+  const std::vector<Share> uneven = {{0, 2, 10}, {1, 2, 90}}, killed = {{0, 2, 10}, {1, 2, 10, true}};
+  const std::string all = "--all-shards";
+  EXPECT_GOLDEN("fuzz/shards",
+                {{"99 of 200", harness::Exited(kInconclusive, MergeShares(many, ""))},
+                 {"finished at different runs", harness::Exited(kInconclusive, MergeShares(uneven, ""))},
+                 {"likewise, --all-shards", harness::Exited(kAsExpected, MergeShares(uneven, all))},
+                 {"equally far, one unfinished", harness::Exited(kAsExpected, MergeShares(killed, ""))},
+                 {"likewise, with --all-shards", harness::Exited(kInconclusive, MergeShares(killed, all))}});
+  EXPECT_THAT(MergeShares(many, "--format json").out,
+              HasSubstr(R"("shards":{"of":"200","missing":[{"first":"57","last":"57"},)"
+                        R"({"first":"100","last":"199"}],"unfinished":["98"]})"));
+}
+
 // Kills the campaign at arbitrary moments, again and again until it completes.
 TEST_F(Campaigns, LoseNothingToAKill) {
   const std::string command = FAULTLINE_PROGRAM " " + std::string(kCampaign) + "--corpus " + Path("killed");
@@ -382,6 +436,13 @@ TEST(FuzzResultsTest, IncompatibleResultsDoNotJoin) {
   other = Part(1, 3);
   other.version = "0.2.0";
   EXPECT_FALSE(Join(Part(0, 3), other).ok());
+}
+
+TEST(FuzzResultsTest, RefuseResultsWithoutAShareOrWithACauseOutsideTheCorpus) {
+  FuzzResults outside = Part(0, 1);
+  outside.findings.at(0).cause = "../elsewhere";
+  EXPECT_GOLDEN("fuzz/results", {{"no share", harness::Refusal(ParseFuzzResults(PrintFuzzResults({}), "x"))},
+                                 {"../elsewhere", harness::Refusal(ParseFuzzResults(PrintFuzzResults(outside), "x"))}});
 }
 
 TEST(FuzzResultsTest, CountCoverageCellsThatWereHitOnce) {

@@ -271,6 +271,8 @@ absl::Status FuzzSession::WriteStats() {
 int FuzzSession::Run() {
   CatchInterrupts();
   if (const absl::Status resumed = Resume(); !resumed.ok()) return PrintErrors(resumed);
+  results_.shares.front().unfinished = true;
+  if (const absl::Status saved = corpus_.WriteResults(plan_.Name(), results_); !saved.ok()) return PrintErrors(saved);
   const FuzzCallbacks callbacks{
       [this] { return TimeIsUp(); }, [this](std::uint64_t made) { ShowProgress(made); },
       [this](const Discovery& found) { return Discover(found); },
@@ -289,7 +291,10 @@ int FuzzSession::Run() {
     if (const absl::Status written = WriteStats(); !written.ok()) return PrintErrors(written);
   }
   progress_.Clear();
-  return Conclude(CodeOf(results_));
+  results_.shares.front().unfinished = StopRequested();
+  if (const absl::Status saved = corpus_.WriteResults(plan_.Name(), results_); !saved.ok()) return PrintErrors(saved);
+  const int code = Conclude(CodeOf(results_));
+  return code == kUnexpected && !options_.violations_fail ? CodeWithoutViolations(results_) : code;
 }
 
 int FuzzSession::Conclude(int code) {
@@ -425,6 +430,9 @@ void DescribeFuzz(Command& command) {
                    "stop after this many violations with distinct causes (default: 1)");
   auto& keep_going = command.Variable<bool>();
   command.Add("--keep-going", keep_going, "do not stop at violations").Excludes({"--max-violations"});
+  auto& violations_exit = command.Variable<std::string>();
+  command.Add("--violations-exit", violations_exit, "the exit status after violations; 0 suits a shard (default: 1)")
+      .OneOf({"0", "1"});
   command.AddParsed("--recheck", "share of the runs to repeat as a determinism check (default: 5%)",
                     std::bind_front(ReadRecheck, std::ref(options)));
   command.AddCount("--shrink-events", options.shrink_events,
@@ -434,6 +442,7 @@ void DescribeFuzz(Command& command) {
   command.Then([&] {
     constexpr std::uint64_t kDefaultRuns = 1000;
     if (keep_going) options.max_causes = 0;
+    options.violations_fail = violations_exit != "0";
     if (!options.runs && !options.for_ && !options.seeds_each) options.runs = kDefaultRuns;
     return absl::OkStatus();
   });
@@ -465,6 +474,7 @@ std::string CommandLine(const FuzzOptions& options) {
   line += " --corpus " + ShellQuoted(options.corpus);
   if (options.max_causes != 1)
     line += options.max_causes == 0 ? " --keep-going" : " --max-violations " + std::to_string(options.max_causes);
+  if (!options.violations_fail) line += " --violations-exit 0";
   // These options must be repeated too: other values would make it a different campaign.
   const FuzzOptions usual;
   if (options.repeat_permille != usual.repeat_permille)

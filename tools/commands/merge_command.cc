@@ -1,14 +1,17 @@
 // merge: joins the corpora of shards. The result does not depend on their order. Merging all shards gives the same
 // bytes as an unsharded campaign. Given a single corpus, the command only prints its results.
+#include <cstdio>
 #include <map>
 #include <set>
 
+#include "protocols/core/fingerprint.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/exit_code.h"
 #include "tools/fuzzing/corpus.h"
 #include "tools/fuzzing/fuzz_report.h"
-#include "tools/views/report_text.h"
+#include "tools/fuzzing/roll.h"
+#include "tools/views/json_fields.h"
 #include "tools/views/terminal.h"
 
 namespace tools {
@@ -32,6 +35,8 @@ class Merge {
       if (const absl::Status taken = Take(CampaignOf(name), results); !taken.ok()) {
         return absl::InvalidArgumentError(corpus.folder() + ": " + std::string(taken.message()));
       }
+      std::vector<Share>& shares = shares_[CampaignOf(name)];
+      shares.insert(shares.end(), results.shares.begin(), results.shares.end());
       for (const auto& [run, finding] : results.findings) {
         Source& source = found_[{CampaignOf(name), run}];
         source = {&corpus, finding};
@@ -68,6 +73,8 @@ class Merge {
   }
 
   const std::map<std::string, FuzzResults>& campaigns() const { return campaigns_; }
+  // The shards as they were read, before Join made them one.
+  const std::vector<Share>& SharesOf(const std::string& campaign) const { return shares_.at(campaign); }
 
  private:
   absl::Status Take(const std::string& campaign, const FuzzResults& results) {
@@ -79,49 +86,43 @@ class Merge {
     return absl::OkStatus();
   }
 
-  // The name of the results file, which lists the shards that it contains.
+  // The name of the results file, which lists the shards that it contains. A fingerprint replaces a list that is too
+  // long for a file name.
   static std::string NameOf(const std::string& campaign, const FuzzResults& results) {
-    std::string name = campaign;
-    for (const Share& share : results.shares) name += "-" + std::to_string(share.index);
-    return name + "-of-" + std::to_string(results.shares.front().of);
+    constexpr std::size_t kLongestList = 200;
+    std::string list;
+    for (const Share& share : results.shares) list += "-" + std::to_string(share.index);
+    if (list.size() > kLongestList) list = "-" + core::ToHex(core::FingerprintOf(list));
+    return campaign + list + "-of-" + std::to_string(results.shares.front().of);
   }
 
   std::map<std::string, FuzzResults> campaigns_;
+  std::map<std::string, std::vector<Share>> shares_;
   std::map<std::pair<std::string, std::uint64_t>, Source> found_;
 };
 
-// Lists the shards, to show which are missing or incomplete.
-std::string Missing(const std::vector<Share>& shares) {
-  const std::uint64_t of = shares.front().of;
-  std::string text;
-  std::size_t at = 0;
-  constexpr std::uint64_t kMostNamed = 20;
-  for (std::uint64_t index = 0; index < of && index < kMostNamed; ++index) {
-    const std::string name = std::to_string(index) + "/" + std::to_string(of);
-    const bool here = at < shares.size() && shares[at].index == index;
-    text += (index == 0 ? "shards        " : "              ") + name +
-            (here ? "  done up to run " + Grouped(shares[at].First()) : "  missing") + "\n";
-    at += here;
-  }
-  return text + (shares.size() == of
-                     ? "              the shards are not equally far: resume each with the same --runs\n"
-                     : "");
-}
-
-// Prints the results of the campaigns and returns the exit code.
-int Say(const std::map<std::string, FuzzResults>& campaigns, const OutputOptions& output) {
-  int code = campaigns.empty() ? kInconclusive : kAsExpected;
+// Prints the results of the campaigns and returns the exit code. `absent`: a folder was left out.
+int Say(const Merge& merge, const MergeOptions& options, bool absent) {
+  const OutputOptions& output = options.output;
   const Style style = StyleOf(output.color);
-  for (const auto& [campaign, results] : campaigns) {
+  bool incomplete = absent || merge.campaigns().empty();
+  int code = kAsExpected;
+  for (const auto& [campaign, results] : merge.campaigns()) {
+    const Roll roll = RollOf(merge.SharesOf(campaign));
+    const bool whole = results.shares.size() == 1 && results.shares.front().of == 1;
+    incomplete |= !roll.complete();
     code = Worse(code, CodeOf(results));
-    if (results.shares.size() != 1 || results.shares.front().of != 1) {
-      code = Worse(code, kInconclusive);
-      if (!output.json) Print(Missing(results.shares));
+    // Shards with a time limit finish at different runs.
+    if (!whole && !options.all_shards) code = Worse(code, kInconclusive);
+    if (output.json) {
+      Print(FuzzJson(results, [&](FieldWriter& out) { WriteRoll(out, roll); }));
+      continue;
     }
-    Print(output.json ? FuzzJson(results) : FuzzText(results, style, output.verbose));
+    if (!roll.complete() || (!whole && !options.all_shards)) Print(RollText(roll));
+    Print(FuzzText(results, style, output.verbose));
   }
-  if (campaigns.empty()) Print("no *.results files in these folders\n");
-  return code;
+  if (merge.campaigns().empty()) Print("no *.results files in these folders\n");
+  return merge.campaigns().empty() || (incomplete && options.all_shards) ? kInconclusive : code;
 }
 
 }  // namespace
@@ -129,20 +130,26 @@ int Say(const std::map<std::string, FuzzResults>& campaigns, const OutputOptions
 int MergeCommand(const MergeOptions& options) {
   const bool reads_only = options.in.empty();
   std::vector<Corpus> corpora;
+  bool absent = false;
   for (const std::string& folder : reads_only ? std::vector{options.out} : options.in) {
     absl::StatusOr<Corpus> corpus = Corpus::Read(folder);
-    if (!corpus.ok()) return PrintErrors(corpus.status());
-    corpora.push_back(*std::move(corpus));
+    if (corpus.ok()) {
+      corpora.push_back(*std::move(corpus));
+      continue;
+    }
+    if (!options.all_shards) return PrintErrors(corpus.status());
+    std::fprintf(stderr, "note: left out: %s\n", std::string(corpus.status().message()).c_str());
+    absent = true;
   }
   Merge merge;
   for (const Corpus& corpus : corpora) {
     if (const absl::Status taken = merge.Take(corpus); !taken.ok()) return PrintErrors(taken);
   }
-  if (reads_only) return Say(merge.campaigns(), options.output);
+  if (reads_only) return Say(merge, options, absent);
   const absl::StatusOr<Corpus> out = Corpus::Open(options.out);
   absl::Status written = out.ok() ? merge.CheckOut(*out) : out.status();
   if (written.ok()) written = merge.Write(*out);
-  return written.ok() ? Say(merge.campaigns(), options.output) : PrintErrors(written);
+  return written.ok() ? Say(merge, options, absent) : PrintErrors(written);
 }
 
 namespace {
@@ -151,12 +158,15 @@ void DescribeMerge(Command& command) {
   MergeOptions& options = command.Runs(&MergeCommand);
   command.Add("OUT", options.out, "the corpus to write to; without IN, print its results").Required();
   command.Add("IN", options.in, "the corpora to merge, in any order");
+  command.Add("--all-shards", options.all_shards,
+              "exit with 2 if a shard is missing or unfinished, even after violations; finished shards need not be "
+              "equally far");
   command.AddOutput(options.output);
   command.SetFooter(
       "Exit status: 0 nothing found, 1 violations, 2 a shard is missing, 3 the corpora are not of one campaign.\n"
       "Examples:\n"
       "  faultline merge all shard-0 shard-1\n"
-      "  faultline merge all shard-* --format json");
+      "  faultline merge all shard-* --all-shards --format json");
 }
 REGISTER_COMMAND(50, "merge", "Merge the results of the shards of a fuzz campaign", DescribeMerge);
 

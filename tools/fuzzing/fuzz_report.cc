@@ -174,7 +174,10 @@ std::string DiscoveryText(const FuzzTarget& target, const Discovery& discovery, 
 }
 
 int CodeOf(const FuzzResults& results) {
-  if (!results.findings.empty() || results.missed > 0) return kUnexpected;
+  return !results.findings.empty() || results.missed > 0 ? kUnexpected : CodeWithoutViolations(results);
+}
+
+int CodeWithoutViolations(const FuzzResults& results) {
   // As in `run`, an inconclusive run is not a success. Runs that need not make progress count as expected.
   const std::uint64_t told = results.as_expected + results.violated + results.missed;
   return results.runs == 0 || told < results.runs ? kInconclusive : kAsExpected;
@@ -203,11 +206,16 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
 }
 
 std::string FuzzJson(const FuzzResults& results) {
+  return FuzzJson(results, [](FieldWriter&) {});
+}
+
+std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldWriter&)>& more) {
   FieldWriter out;
   out.BeginObject();
   WriteTotals(out, results);
   WriteFindings(out, results);
   WriteKnownGaps(out, results);
+  more(out);
   out.EndObject();
   return out.Take() + "\n";
 }

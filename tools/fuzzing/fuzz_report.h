@@ -2,9 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 
 #include "tools/fuzzing/fuzz.h"
+#include "tools/views/json_fields.h"
 #include "tools/views/terminal.h"
 
 namespace tools {
@@ -15,11 +17,15 @@ std::string DiscoveryText(const FuzzTarget& target, const Discovery& discovery, 
 
 // The exit code of a campaign with these results.
 int CodeOf(const FuzzResults& results);
+// Likewise, but neither a violation nor a missing expected violation counts as a failure.
+int CodeWithoutViolations(const FuzzResults& results);
 
 // The full report: runs, checks, coverage and its gaps, and the chance that another run covers something new. `verbose`
 // also names each cell that was not reached.
 std::string FuzzText(const FuzzResults& results, const Style& style, bool verbose);
 std::string FuzzJson(const FuzzResults& results);
+// `more` writes further fields of the object.
+std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldWriter&)>& more);
 
 // The content of stats.json, for monitoring: the results and the speed of this process.
 std::string StatsJson(const FuzzResults& results, std::uint64_t runs, double seconds);

@@ -42,7 +42,7 @@ std::vector<Share> Joined(std::vector<Share> shares) {
   for (const Share& share : shares) {
     if (share.First() - next >= of) return shares;  // one is ahead of another
   }
-  return {{0, 1, next}};
+  return {{0, 1, next, std::ranges::any_of(shares, &Share::unfinished)}};
 }
 
 bool SameRuns(const Share& a, const Share& b) { return a.index == b.index && a.of == b.of; }
@@ -113,6 +113,7 @@ std::string PrintFuzzResults(const FuzzResults& results) {
     added.set_index(share.index);
     added.set_of(share.of);
     added.set_next(share.next);
+    added.set_unfinished(share.unfinished);
   }
   proto.set_runs(results.runs);
   proto.set_events(results.events);
@@ -184,8 +185,9 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
   for (const auto& share : proto.share()) {
     if (share.of() == 0 || share.index() >= share.of())
       return absl::InvalidArgumentError(where.Error("share", "want an index below `of`"));
-    results.shares.push_back({share.index(), share.of(), share.next()});
+    results.shares.push_back({share.index(), share.of(), share.next(), share.unfinished()});
   }
+  if (results.shares.empty()) return absl::InvalidArgumentError(where.Error("share", "want at least one"));
   results.runs = proto.runs();
   results.events = proto.events();
   results.as_expected = proto.as_expected();
@@ -207,6 +209,9 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
     results.parameters[one.name().substr(0, space)].met[one.name().substr(space + 1)] = one.runs();
   }
   for (const auto& one : proto.finding()) {
+    // `merge` writes to the folder of this name.
+    if (one.cause().find("..") != std::string::npos)
+      return absl::InvalidArgumentError(where.Error("finding", "want a cause without \"..\""));
     results.findings[one.run()] = {one.run(), one.seed(), one.target(), one.monitor(), one.cause(), one.steps()};
   }
   for (const auto& one : proto.further()) results.further[{one.target(), one.monitor()}] = one.runs();

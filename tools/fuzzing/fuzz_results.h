@@ -22,6 +22,7 @@ struct Share {
   std::uint64_t index = 0;
   std::uint64_t of = 1;
   std::uint64_t next = 0;
+  bool unfinished = false;  // its process is still running, or was interrupted, was killed or failed
   auto operator<=>(const Share&) const = default;
 
   // The shard's first run that is not done.
