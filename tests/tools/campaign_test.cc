@@ -1,0 +1,76 @@
+// `campaign`: the text for each engine, and the arguments that reach the shards. tests/campaigns has the tests with a
+// real Slurm and with the engines' schemas.
+#include <filesystem>
+#include <string>
+
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+#include "scenarios/file.h"
+#include "tests/harness/golden.h"
+#include "tests/harness/program.h"
+#include "tests/harness/temporary_folder.h"
+#include "tools/exit_code.h"
+#include "tools/shell_words.h"
+
+namespace tools::campaign_test {
+namespace {
+
+using testing::HasSubstr;
+
+// A folder whose `bin` is the only place in which the shell finds sbatch.
+class CampaignCommand : public testing::Test {
+ protected:
+  CampaignCommand() {
+    std::filesystem::create_directory(folder_.Path("bin"));
+    for (const std::string tool : {"mkdir", "rm"}) std::filesystem::create_symlink("/bin/" + tool, Path("bin/" + tool));
+  }
+
+  std::string Path(const std::string& name) const { return folder_.Path(name); }
+  void Script(const std::string& name, const std::string& text) const {
+    ASSERT_TRUE(scenarios::WriteFile(Path("bin/" + name), "#!/bin/sh\n" + text + "\n").ok());
+    std::filesystem::permissions(Path("bin/" + name), std::filesystem::perms::owner_all);
+  }
+  harness::Result Campaign(const std::string& arguments) const {
+    return harness::Shell("cd " + Path("") + " && PATH=" + Path("bin") + " " FAULTLINE_PROGRAM " campaign " +
+                          arguments);
+  }
+
+  harness::TemporaryFolder folder_;
+};
+
+TEST_F(CampaignCommand, PrintsTheTextForEachEngine) {
+  EXPECT_GOLDEN("campaign/engines", [&](const std::string& line) { return harness::Exited(0, Campaign(line)); });
+}
+
+TEST_F(CampaignCommand, RefusesBadArgumentsAndWritesNothing) {
+  EXPECT_GOLDEN("campaign/arguments", [&](const std::string& line) { return harness::Exited(3, Campaign(line)); });
+  EXPECT_EQ(folder_.FileCount(), 1u);
+}
+
+TEST_F(CampaignCommand, AHostileFileNameReachesTheShardUnchanged) {
+  const std::string name = "it's $(mkdir hit) `mkdir hit` \"$HOME\" \\ @NAME@ *.txtpb";
+  ASSERT_TRUE(scenarios::WriteFile(Path(name), "cluster { protocol: \"raft\" } run { duration: \"1s\" }").ok());
+  Script("sbatch", R"(for last do :; done; SLURM_ARRAY_TASK_ID=2 /bin/sh -c "${last#--wrap=}"; echo '7;cluster')");
+  Script("my program", R"(printf '<%s>' "$@" >&2)");
+  const harness::Result result = Campaign("slurm --submit --program 'my program' --runs 8 " + ShellQuoted(name));
+  EXPECT_EQ(result.code, kAsExpected) << result.out;
+  EXPECT_THAT(result.out, HasSubstr("<fuzz><" + name + "><--runs><8>"));
+  EXPECT_THAT(result.out, HasSubstr("<--shard><2/4><--corpus><campaign/shard-2>"));
+  EXPECT_FALSE(std::filesystem::exists(Path("hit")));
+}
+
+TEST_F(CampaignCommand, TheMergeWaitsForTheArrayHoweverItEnds) {
+  Script("sbatch", R"(echo "$@" >&2; echo '7;cluster')");
+  const harness::Result result = Campaign("slurm --submit");
+  EXPECT_THAT(result.out, HasSubstr(" --dependency=afterany:7 "));
+  EXPECT_THAT(result.out, HasSubstr("exec " + ShellQuoted(std::filesystem::canonical(FAULTLINE_PROGRAM)) + " fuzz"));
+}
+
+TEST_F(CampaignCommand, AFailedSubmissionCouldNotRun) {
+  EXPECT_EQ(Campaign("slurm --submit").code, kCouldNotRun);
+  Script("sbatch", "echo 'sbatch: error: no such partition' >&2; exit 1");
+  EXPECT_GOLDEN("campaign/submit", {{"sbatch fails", harness::Exited(kCouldNotRun, Campaign("slurm --submit"))}});
+}
+
+}  // namespace
+}  // namespace tools::campaign_test

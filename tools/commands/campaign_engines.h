@@ -1,0 +1,33 @@
+// Engines: the text that makes Slurm, Kubernetes or GitHub Actions run the shards of a fuzz campaign and merge them.
+//
+// All engines run the same two command lines. A shard succeeds even if it finds violations, so no engine repeats it.
+// The merge runs however the shards ended, and its exit code is the verdict of the campaign.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace tools::engines {
+
+// No text has a control character or a line separator. `name`, `folder` and `claim` need no quotes in a shell.
+struct Fleet {
+  std::string name = "faultline";
+  std::string folder = "campaign";
+  std::uint64_t shards = 4;
+  std::uint32_t jobs = 1;         // threads of each shard
+  std::string program;            // quoted for a shell
+  std::vector<std::string> fuzz;  // the arguments that all shards share
+  bool seeded = false;            // `fuzz` names the first seed
+  std::string image;
+  std::string claim;  // Kubernetes: the volume of the corpora
+  std::string setup;  // GitHub: a shell command
+};
+
+// A shell script that submits two jobs.
+std::string SlurmScript(const Fleet& fleet);
+// Two Jobs. Kubernetes has no dependencies between Jobs, so the merge is suspended, and a comment says how to start it.
+std::string KubernetesManifest(const Fleet& fleet);
+std::string GithubWorkflow(const Fleet& fleet);
+
+}  // namespace tools::engines
