@@ -82,6 +82,7 @@ foreach(folder ${TEST_FOLDERS})
   gtest_discover_tests(${folder}_test DISCOVERY_TIMEOUT 60 PROPERTIES ENVIRONMENT "RC_PARAMS=seed=20260101" TIMEOUT 600)
 endforeach()
 
+add_subdirectory(campaigns)
 add_subdirectory(libraries)
 add_subdirectory(lint)
 add_subdirectory(mutants)
