@@ -92,7 +92,11 @@ struct MergeOptions {
   std::string out;
   std::vector<std::string> in;
   OutputOptions output;
-  bool all_shards = false;  // a missing or unfinished shard decides the exit code
+  bool all_shards = false;              // a missing or unfinished shard decides the exit code
+  std::vector<std::string> canaries{};  // causes that must be found
+  std::string baseline{};               // a corpus whose causes are no failure; empty: none
+  std::string sightings{};              // a file of earlier campaigns, to which this one is added; empty: none
+  std::string view{};                   // a page; empty: none
 };
 
 struct CheckOptions {

@@ -27,7 +27,8 @@ fs.writeFileSync(path.join(folder, HOSTILE), 'cluster { protocol: "raft" } run {
 const campaign = (...words) => execFileSync(process.env.FAULTLINE, ["campaign", ...words], {cwd: folder, encoding: "utf8"});
 const small = [HOSTILE, "--runs", "4", "--shards", "2", "--program", process.env.FAULTLINE];
 const manifest = campaign("kubernetes", ...small, "--image", "1.5", "--claim", "true", "--name", "123");
-const workflow = campaign("github", ...small, "--image", "debian:12", "--setup", "echo 'a: b' # c", "--folder", "out/x");
+const workflow = campaign("github", ...small, "--image", "debian:12", "--setup", "echo 'a: b' # c", "--folder", "out/x",
+                          "--sightings", "seen.txtpb");
 
 function shell(line, env = {}) {
   const result = spawnSync("/bin/sh", ["-c", line], {cwd: folder, encoding: "utf8", env: {...process.env, ...env}});

@@ -90,6 +90,7 @@ touch trouble
 submit 2
 merge_says '1/4  done up to run .*, unfinished'
 merge_says '3/4  missing'
+grep -q 'Missing: shard 3/4' campaign/report.html || fail "the page does not name the missing shard"
 echo "a killed shard and a missing shard are named, and the merge exits with 2"
 
 rm trouble

@@ -64,6 +64,8 @@ absl::Status CheckNames(const Options& options) {
     return Want("--folder", "a path of letters, digits and _-+@./ that does not begin with -", fleet.folder);
   if (options.engine != "slurm" && (fleet.folder.starts_with('/') || absl::StrContains(fleet.folder, "..")))
     return Want("--folder", "a relative path without \"..\"", fleet.folder);
+  if (options.engine == "github" && !fleet.sightings.empty() && !ConsistsOf(fleet.sightings, capitals + "_-+@./"))
+    return Want("--sightings", "a path of letters, digits and _-+@./", fleet.sightings);
   if (!fleet.image.empty() && !ConsistsOf(fleet.image, capitals + "_-.:/@"))
     return Want("--image", "a name such as registry.example/faultline:1", fleet.image);
   if (!fleet.claim.empty() && !IsName(fleet.claim, "-.", kLongestClaim))
@@ -169,6 +171,10 @@ bool IsSharedByShards(const std::string& argument) {
       " " + argument + " ");
 }
 
+bool IsChoiceOfMerge(const std::string& argument) {
+  return argument == "--canary" || argument == "--baseline" || argument == "--sightings";
+}
+
 // Slurm's nodes share our files, but our folder need not be on their PATH.
 absl::Status ChooseProgram(const std::string& typed, Options& options) {
   std::error_code unknown;
@@ -185,6 +191,7 @@ void DescribeCampaign(Command& command) {
       .Required()
       .OneOf({"slurm", "kubernetes", "github"});
   const Command& fuzz = Borrow(command, "fuzz", IsSharedByShards);
+  const Command& merge = Borrow(command, "merge", IsChoiceOfMerge);
   command.AddCount("--shards", fleet.shards, "the number of shards (default: 4)");
   auto& jobs = command.Variable<std::uint64_t>() = 1;
   command.AddCount("--jobs", jobs, "threads and processors of each shard (default: 1)");
@@ -201,7 +208,9 @@ void DescribeCampaign(Command& command) {
     constexpr std::uint64_t kMostThreads = 256;
     if (jobs > kMostThreads) return Want("--jobs", "1..256", std::to_string(jobs));
     absl::Status status = Retype(fuzz, IsSharedByShards, fleet.fuzz);
+    status.Update(Retype(merge, IsChoiceOfMerge, fleet.merge));
     status.Update(fuzz.Complete());
+    fleet.sightings = std::get<MergeOptions>(merge.ToInvocation()).sightings;
     status.Update(CheckEngine(options));
     status.Update(CheckNames(options));
     status.Update(ChooseProgram(program, options));

@@ -21,7 +21,7 @@ echo "shards        job $shards"
 merge=$(sbatch --parsable --job-name=@NAME@-merge --dependency="afterany:${shards%%;*}" \
   --output=@FOLDER@/logs/merge.log \
   --wrap=@MERGE@)
-echo "merge         job $merge, which writes @FOLDER@/logs/merge.log"
+echo "merge         job $merge, which writes @FOLDER@/logs/merge.log and @FOLDER@/report.html"
 )sh";
 
 constexpr std::string_view kKubernetes =
@@ -115,16 +115,32 @@ jobs:
       - uses: actions/download-artifact@v4
         with:
           pattern: shard-*
-          path: '@FOLDER@'
+          path: '@FOLDER@'@RESTORE@
       - run: |
-          @MERGE@
+          @MERGE@@SAVE@
       - if: always()
         uses: actions/upload-artifact@v4
         with:
           name: merged
-          path: '@FOLDER@/merged'
+          path: |
+            @FOLDER@/merged
+            @FOLDER@/report.html
           overwrite: true
 )yaml";
+
+// A cache entry cannot be changed, so each merge saves a new one and the next restores the latest.
+constexpr std::string_view kGithubRestore = R"yaml(
+      - uses: actions/cache/restore@v4
+        with:
+          path: @SIGHTINGS@
+          key: @NAME@-sightings-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: @NAME@-sightings-)yaml";
+constexpr std::string_view kGithubSave = R"yaml(
+      - if: always()
+        uses: actions/cache/save@v4
+        with:
+          path: @SIGHTINGS@
+          key: @NAME@-sightings-${{ github.run_id }}-${{ github.run_attempt }})yaml";
 
 using Fields = std::vector<std::pair<std::string, std::string>>;
 
@@ -152,8 +168,9 @@ std::string FuzzLine(const Fleet& fleet, const std::string& folder, const std::s
 
 // `merge` refuses to write over the merge of fewer shards, which an earlier attempt may have left.
 std::string MergeLine(const Fleet& fleet, const std::string& folder) {
-  return "rm -rf " + folder + "/merged && exec " + fleet.program + " merge " + folder + "/merged " + folder +
-         "/shard-* --all-shards";
+  const std::string merged = folder + "/merged", page = folder + "/report.html";
+  return "mkdir -p " + folder + " && rm -rf " + merged + " " + page + " && exec " + fleet.program + " merge " + merged +
+         " " + folder + "/shard-* --all-shards --view " + page + Words(fleet.merge);
 }
 
 std::string YamlQuoted(const std::string& text) { return "'" + absl::StrReplaceAll(text, {{"'", "''"}}) + "'"; }
@@ -192,8 +209,13 @@ std::string GithubWorkflow(const Fleet& fleet) {
   if (!fleet.setup.empty()) prepare += "\n      - run: " + YamlQuoted(fleet.setup);
   // Each night gets new seeds. The number stays the same when a failed job is run again.
   const std::string seed = fleet.seeded ? "" : " --seed \"${GITHUB_RUN_NUMBER}000000000\"";
+  const auto cache = [&](std::string_view step) {
+    return fleet.sightings.empty() ? "" : Filled(step, fleet, {{"@SIGHTINGS@", YamlQuoted(fleet.sightings)}});
+  };
   return Filled(kGithub, fleet,
                 {{"@INDICES@", indices},
+                 {"@RESTORE@", cache(kGithubRestore)},
+                 {"@SAVE@", cache(kGithubSave)},
                  {"@PREPARE@", prepare},
                  {"@FUZZ@", ForGithub(FuzzLine(fleet, fleet.folder, "SHARD")) + seed},
                  {"@MERGE@", ForGithub(MergeLine(fleet, fleet.folder))}});

@@ -15,10 +15,12 @@ struct Fleet {
   std::string name = "faultline";
   std::string folder = "campaign";
   std::uint64_t shards = 4;
-  std::uint32_t jobs = 1;         // threads of each shard
-  std::string program;            // quoted for a shell
-  std::vector<std::string> fuzz;  // the arguments that all shards share
-  bool seeded = false;            // `fuzz` names the first seed
+  std::uint32_t jobs = 1;          // threads of each shard
+  std::string program;             // quoted for a shell
+  std::vector<std::string> fuzz;   // the arguments that all shards share
+  bool seeded = false;             // `fuzz` names the first seed
+  std::vector<std::string> merge;  // further options of the merge
+  std::string sightings;           // the file that one of them names; empty: none
   std::string image;
   std::string claim;  // Kubernetes: the volume of the corpora
   std::string setup;  // GitHub: a shell command

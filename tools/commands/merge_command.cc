@@ -1,17 +1,19 @@
 // merge: joins the corpora of shards. The result does not depend on their order. Merging all shards gives the same
 // bytes as an unsharded campaign. Given a single corpus, the command only prints its results.
 #include <cstdio>
+#include <ctime>
+#include <filesystem>
 #include <map>
 #include <set>
 
 #include "protocols/core/fingerprint.h"
+#include "scenarios/file.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/exit_code.h"
 #include "tools/fuzzing/corpus.h"
 #include "tools/fuzzing/fuzz_report.h"
-#include "tools/fuzzing/roll.h"
-#include "tools/views/json_fields.h"
+#include "tools/fuzzing/review_page.h"
 #include "tools/views/terminal.h"
 
 namespace tools {
@@ -75,6 +77,14 @@ class Merge {
   const std::map<std::string, FuzzResults>& campaigns() const { return campaigns_; }
   // The shards as they were read, before Join made them one.
   const std::vector<Share>& SharesOf(const std::string& campaign) const { return shares_.at(campaign); }
+  bool Found(const std::string& cause) const {
+    for (const auto& [campaign, results] : campaigns_) {
+      for (const auto& [run, finding] : results.findings) {
+        if (finding.cause == cause) return true;
+      }
+    }
+    return false;
+  }
 
  private:
   absl::Status Take(const std::string& campaign, const FuzzResults& results) {
@@ -101,33 +111,83 @@ class Merge {
   std::map<std::pair<std::string, std::uint64_t>, Source> found_;
 };
 
-// Prints the results of the campaigns and returns the exit code. `absent`: a folder was left out.
-int Say(const Merge& merge, const MergeOptions& options, bool absent) {
-  const OutputOptions& output = options.output;
-  const Style style = StyleOf(output.color);
-  bool incomplete = absent || merge.campaigns().empty();
+absl::StatusOr<std::optional<Baseline>> ReadBaseline(const std::string& folder) {
+  if (folder.empty()) return std::nullopt;
+  const absl::StatusOr<Corpus> corpus = Corpus::Read(folder);
+  const auto all = corpus.ok() ? corpus->AllResults() : corpus.status();
+  if (!all.ok()) return absl::InvalidArgumentError("--baseline " + std::string(all.status().message()));
+  if (all->empty())
+    return absl::InvalidArgumentError("--baseline " + scenarios::Printable(folder) + ": no *.results files");
+  Baseline baseline;
+  for (const auto& [name, results] : *all) {
+    baseline.missed += results.missed;
+    for (const auto& [run, finding] : results.findings) baseline.causes.insert(finding.cause);
+  }
+  return baseline;
+}
+
+std::vector<Review> ReviewsOf(const Merge& merge, const MergeOptions& options,
+                              const std::optional<Baseline>& baseline) {
+  std::map<std::string, bool> canaries;
+  for (const std::string& cause : options.canaries) canaries[cause] = merge.Found(cause);
+  std::vector<Review> reviews;
+  for (const auto& [campaign, results] : merge.campaigns())
+    reviews.push_back(ReviewOf(campaign, results, RollOf(merge.SharesOf(campaign)), canaries, baseline));
+  return reviews;
+}
+
+// Shards with a time limit finish at different runs, which --all-shards accepts.
+bool HasHoles(const Review& review, const MergeOptions& options) {
+  return options.all_shards ? !review.roll.complete() : review.results->shares.front().of != 1;
+}
+
+// `absent`: a folder was left out.
+int CodeOfMerge(const std::vector<Review>& reviews, const MergeOptions& options, bool absent) {
+  if (absent || reviews.empty()) return kInconclusive;
   int code = kAsExpected;
-  for (const auto& [campaign, results] : merge.campaigns()) {
-    const Roll roll = RollOf(merge.SharesOf(campaign));
-    const bool whole = results.shares.size() == 1 && results.shares.front().of == 1;
-    incomplete |= !roll.complete();
-    code = Worse(code, CodeOf(results));
-    // Shards with a time limit finish at different runs.
-    if (!whole && !options.all_shards) code = Worse(code, kInconclusive);
-    if (output.json) {
-      Print(FuzzJson(results, [&](FieldWriter& out) { WriteRoll(out, roll); }));
+  for (const Review& review : reviews) {
+    const bool holes = HasHoles(review, options);
+    if (holes && options.all_shards) return kInconclusive;
+    code = Worse(code, review.failed ? kUnexpected : holes ? kInconclusive : CodeWithoutViolations(*review.results));
+  }
+  return code;
+}
+
+void Say(const std::vector<Review>& reviews, const MergeOptions& options) {
+  const Style style = StyleOf(options.output.color);
+  for (const Review& review : reviews) {
+    if (options.output.json) {
+      Print(FuzzJson(*review.results, [&](FieldWriter& out) { WriteReview(out, review); }));
       continue;
     }
-    if (!roll.complete() || (!whole && !options.all_shards)) Print(RollText(roll));
-    Print(FuzzText(results, style, output.verbose));
+    if (!review.roll.complete() || HasHoles(review, options)) Print(RollText(review.roll));
+    Print(FuzzText(*review.results, style, options.output.verbose) + ReviewText(review, style));
   }
-  if (merge.campaigns().empty()) Print("no *.results files in these folders\n");
-  return merge.campaigns().empty() || (incomplete && options.all_shards) ? kInconclusive : code;
+  if (reviews.empty()) Print("no *.results files in these folders\n");
+}
+
+// Writes the files that have times in them: the sightings and the page.
+absl::Status Publish(const std::vector<Review>& reviews, const MergeOptions& options, Sightings sightings, int code) {
+  const Pace pace = PaceOf(options.in.empty() ? std::vector{options.out} : options.in);
+  const auto now = static_cast<std::uint64_t>(std::time(nullptr));
+  for (const Review& review : reviews) sightings.Record(review.campaign, *review.results, pace.ended, now);
+  if (!options.sightings.empty()) {
+    if (absl::Status written = sightings.Write(options.sightings); !written.ok()) return written;
+  }
+  if (options.view.empty()) return absl::OkStatus();
+  return scenarios::WriteFile(options.view, ReviewPage(reviews, sightings, pace, options.out, options.view, code));
 }
 
 }  // namespace
 
 int MergeCommand(const MergeOptions& options) {
+  if (const absl::Status writable = CheckWritable("--view", options.view); !writable.ok()) return PrintErrors(writable);
+  if (const absl::Status writable = CheckWritable("--sightings", options.sightings); !writable.ok())
+    return PrintErrors(writable);
+  absl::StatusOr<Sightings> sightings = options.sightings.empty() ? Sightings{} : Sightings::Read(options.sightings);
+  if (!sightings.ok()) return PrintErrors(sightings.status());
+  const absl::StatusOr<std::optional<Baseline>> baseline = ReadBaseline(options.baseline);
+  if (!baseline.ok()) return PrintErrors(baseline.status());
   const bool reads_only = options.in.empty();
   std::vector<Corpus> corpora;
   bool absent = false;
@@ -145,11 +205,17 @@ int MergeCommand(const MergeOptions& options) {
   for (const Corpus& corpus : corpora) {
     if (const absl::Status taken = merge.Take(corpus); !taken.ok()) return PrintErrors(taken);
   }
-  if (reads_only) return Say(merge, options, absent);
-  const absl::StatusOr<Corpus> out = Corpus::Open(options.out);
-  absl::Status written = out.ok() ? merge.CheckOut(*out) : out.status();
-  if (written.ok()) written = merge.Write(*out);
-  return written.ok() ? Say(merge, options, absent) : PrintErrors(written);
+  if (!reads_only) {
+    const absl::StatusOr<Corpus> out = Corpus::Open(options.out);
+    absl::Status written = out.ok() ? merge.CheckOut(*out) : out.status();
+    if (written.ok()) written = merge.Write(*out);
+    if (!written.ok()) return PrintErrors(written);
+  }
+  const std::vector<Review> reviews = ReviewsOf(merge, options, *baseline);
+  const int code = CodeOfMerge(reviews, options, absent);
+  Say(reviews, options);
+  const absl::Status published = Publish(reviews, options, *std::move(sightings), code);
+  return published.ok() ? code : PrintErrors(published);
 }
 
 namespace {
@@ -161,12 +227,23 @@ void DescribeMerge(Command& command) {
   command.Add("--all-shards", options.all_shards,
               "exit with 2 if a shard is missing or unfinished, even after violations; finished shards need not be "
               "equally far");
+  command.Add("--canary", options.canaries,
+              "a planted bug's cause: it is no failure, but its absence is; may be given several times");
+  command.Add("--baseline", options.baseline, "a corpus from before a change: only other causes are failures");
+  command.Add("--sightings", options.sightings, "a file that records when each cause was seen; it is read and updated");
+  command.Add("--view", options.view, "write the causes, alarms and speed as one HTML page");
   command.AddOutput(options.output);
+  command.Then([&options] {
+    const auto normal = [](const std::string& path) { return std::filesystem::path(path).lexically_normal(); };
+    const bool same = !options.view.empty() && normal(options.view) == normal(options.sightings);
+    return same ? absl::InvalidArgumentError("--view: want another file than --sightings") : absl::OkStatus();
+  });
   command.SetFooter(
-      "Exit status: 0 nothing found, 1 violations, 2 a shard is missing, 3 the corpora are not of one campaign.\n"
+      "Exit status: 0 nothing found, 1 violations or a canary that was not found, 2 a shard is missing,\n"
+      "3 the corpora are not of one campaign.\n"
       "Examples:\n"
       "  faultline merge all shard-0 shard-1\n"
-      "  faultline merge all shard-* --all-shards --format json");
+      "  faultline merge all shard-* --all-shards --sightings sightings.txtpb --view report.html");
 }
 REGISTER_COMMAND(50, "merge", "Merge the results of the shards of a fuzz campaign", DescribeMerge);
 

@@ -85,7 +85,9 @@ class Piece {
       if (absl::IsCancelled(done)) callbacks_.leave(plan_.TargetOf(run), report);
       if (!done.ok()) return done;
     }
-    results_.Add(plan_.TargetOf(run).protocol, report);
+    const FuzzTarget& target = plan_.TargetOf(run);
+    results_.Add(target.protocol, report);
+    results_.AddToTarget(target.name(), target.experiment.scenario.plan.violates, report);
     results_.repeated += plan_.IsRepeated(run);
     return absl::OkStatus();
   }

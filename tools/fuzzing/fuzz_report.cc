@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <ctime>
 #include <limits>
 #include <set>
 
@@ -228,6 +229,7 @@ std::string StatsJson(const FuzzResults& results, std::uint64_t runs, double sec
   WriteFindings(out, results);
   out.Whole("runs_of_this_sitting", runs);
   out.Whole("milliseconds", static_cast<std::uint64_t>(seconds * 1000));
+  out.Whole("unix_time", static_cast<std::uint64_t>(std::time(nullptr)));
   out.EndObject();
   return out.Take() + "\n";
 }

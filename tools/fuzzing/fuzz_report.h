@@ -27,7 +27,7 @@ std::string FuzzJson(const FuzzResults& results);
 // `more` writes further fields of the object.
 std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldWriter&)>& more);
 
-// The content of stats.json, for monitoring: the results and the speed of this process.
+// The content of stats.json, for monitoring: the results, the speed of this process, and the time.
 std::string StatsJson(const FuzzResults& results, std::uint64_t runs, double seconds);
 
 // Escapes text for a GitHub annotation: `%` and line ends become %25, %0A and %0D.

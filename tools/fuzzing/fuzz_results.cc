@@ -61,6 +61,36 @@ void KeepFirstOfEachKind(FuzzResults& results) {
   }
 }
 
+void PrintTargets(const FuzzResults& results, Proto& proto) {
+  for (const auto& [kind, traits] : results.traits) {
+    auto& added = *proto.add_traits();
+    added.set_target(kind.first);
+    added.set_monitor(kind.second);
+    added.set_runs(traits.runs);
+    for (const auto& [name, runs] : traits.with) {
+      auto& trait = *added.add_trait();
+      trait.set_name(name);
+      trait.set_runs(runs);
+    }
+  }
+  for (const auto& [kind, canary] : results.canaries) {
+    auto& added = *proto.add_canary();
+    added.set_target(kind.first);
+    added.set_monitor(kind.second);
+    added.set_runs(canary.runs);
+    added.set_found(canary.found);
+  }
+}
+
+void ParseTargets(const Proto& proto, FuzzResults& results) {
+  for (const auto& one : proto.traits()) {
+    Traits& traits = results.traits[{one.target(), one.monitor()}];
+    traits.runs = one.runs();
+    for (const auto& trait : one.trait()) traits.with[trait.name()] = trait.runs();
+  }
+  for (const auto& one : proto.canary()) results.canaries[{one.target(), one.monitor()}] = {one.runs(), one.found()};
+}
+
 }  // namespace
 
 void FuzzResults::Add(const std::string& protocol, const sim::Report& report) {
@@ -86,6 +116,15 @@ void FuzzResults::Add(const std::string& protocol, const sim::Report& report) {
   for (const sim::CoverageCell& cell : report.coverage) {
     ++cells[protocol + " " + cell.kind + " " + std::string(cell.role) + " " + std::string(cell.phase)];
   }
+}
+
+void FuzzResults::AddToTarget(const std::string& target, const std::string& expected, const sim::Report& report) {
+  if (report.violation && !report.as_expected) traits[{target, report.violation->monitor}].Add(report);
+  if (report.outcome == sim::Outcome::kHolds) traits[{target, ""}].Add(report);
+  if (expected.empty()) return;
+  Canary& canary = canaries[{target, expected}];
+  ++canary.runs;
+  canary.found += report.violation && report.as_expected;
 }
 
 std::vector<std::uint64_t> FuzzResults::Shrunk(const Kind& kind) const {
@@ -168,6 +207,7 @@ std::string PrintFuzzResults(const FuzzResults& results) {
     added.set_name(reason);
     added.set_runs(runs);
   }
+  PrintTargets(results, proto);
   return scenarios::PrintText(proto);
 }
 
@@ -216,6 +256,7 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
   }
   for (const auto& one : proto.further()) results.further[{one.target(), one.monitor()}] = one.runs();
   for (const auto& one : proto.known_gap()) results.known_gaps[one.name()] = one.runs();
+  ParseTargets(proto, results);
   return results;
 }
 
@@ -260,6 +301,11 @@ absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b) {
   joined.findings.insert(b.findings.begin(), b.findings.end());
   for (const auto& [kind, runs] : b.further) joined.further[kind] += runs;
   for (const auto& [reason, runs] : b.known_gaps) joined.known_gaps[reason] += runs;
+  for (const auto& [kind, traits] : b.traits) joined.traits[kind].Join(traits);
+  for (const auto& [kind, canary] : b.canaries) {
+    FuzzResults::Canary& sum = joined.canaries[kind];
+    sum = {sum.runs + canary.runs, sum.found + canary.found};
+  }
   KeepFirstOfEachKind(joined);
   return joined;
 }

@@ -12,6 +12,7 @@
 #include "protocols/core/fingerprint.h"
 #include "sim/report.h"
 #include "tools/experiments/parameter_coverage.h"
+#include "tools/fuzzing/traits.h"
 
 namespace tools {
 
@@ -48,6 +49,9 @@ struct FuzzResults {
   struct Struck {
     std::uint64_t windows = 0, effects = 0;
   };
+  struct Canary {
+    std::uint64_t runs = 0, found = 0;
+  };
   using Kind = std::pair<std::string, std::string>;  // of violations: target and monitor
 
   std::string version;
@@ -65,8 +69,12 @@ struct FuzzResults {
   std::map<std::uint64_t, Finding> findings;            // by run
   std::map<Kind, std::uint64_t> further;                // violations that were only counted
   std::map<std::string, std::uint64_t> known_gaps;      // violations that are no failure, by reason
+  std::map<Kind, Traits> traits;    // of the runs with an unexpected violation; monitor "": of the runs that passed
+  std::map<Kind, Canary> canaries;  // of the targets that expect a violation
 
   void Add(const std::string& protocol, const sim::Report& report);
+  // Counts the run for its target. `expected` is the invariant that the scenario expects to be violated, or empty.
+  void AddToTarget(const std::string& target, const std::string& expected, const sim::Report& report);
   // The numbers of the shrunk runs of a kind, in ascending order.
   std::vector<std::uint64_t> Shrunk(const Kind& kind) const;
 

@@ -1,0 +1,159 @@
+#include "tools/fuzzing/review.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "scenarios/text.h"
+#include "tools/number_text.h"
+
+namespace tools {
+namespace {
+
+std::vector<Review::Cause> CausesOf(const FuzzResults& results, const std::map<std::string, bool>& canaries,
+                                    const std::optional<Baseline>& baseline) {
+  std::vector<Review::Cause> causes;
+  std::set<std::pair<std::string, std::string>> counted;  // cause and target
+  for (const auto& [run, finding] : results.findings) {
+    const std::string& name = finding.cause;
+    auto cause = std::ranges::find_if(causes, [&](const Review::Cause& one) { return one.first.cause == name; });
+    if (cause == causes.end()) cause = causes.insert(cause, {finding});
+    if (baseline && baseline->causes.contains(name)) cause->status = Review::Status::kInBaseline;
+    if (canaries.contains(name)) cause->status = Review::Status::kCanary;
+    ++cause->runs;
+    const auto further = results.further.find({finding.target, finding.monitor});
+    if (further != results.further.end() && counted.emplace(name, finding.target).second)
+      cause->further += further->second;
+  }
+  std::stable_sort(causes.begin(), causes.end(), [](const auto& a, const auto& b) { return a.status < b.status; });
+  return causes;
+}
+
+// For each kind of violation that has an unexpected cause.
+std::vector<Review::Contrast> ContrastsOf(const FuzzResults& results, const std::vector<Review::Cause>& causes) {
+  constexpr std::size_t kMostSuspects = 5;
+  std::set<std::string> unexpected;
+  for (const Review::Cause& cause : causes) {
+    if (cause.status == Review::Status::kUnexpected) unexpected.insert(cause.first.cause);
+  }
+  std::set<FuzzResults::Kind> kinds;
+  for (const auto& [run, finding] : results.findings) {
+    if (unexpected.contains(finding.cause)) kinds.emplace(finding.target, finding.monitor);
+  }
+  std::vector<Review::Contrast> contrasts;
+  for (const FuzzResults::Kind& kind : kinds) {
+    const auto failing = results.traits.find(kind), passed = results.traits.find({kind.first, ""});
+    if (failing == results.traits.end()) continue;  // older corpora have no traits
+    const Traits passing = passed == results.traits.end() ? Traits{} : passed->second;
+    std::vector<Suspect> suspects = SuspectsOf(failing->second, passing);
+    suspects.resize(std::min(suspects.size(), kMostSuspects));
+    contrasts.push_back({kind, failing->second.runs, passing.runs, std::move(suspects)});
+  }
+  return contrasts;
+}
+
+void WriteProportion(FieldWriter& out, std::string_view key, const Proportion& proportion) {
+  out.Key(key);
+  out.BeginObject();
+  out.Whole("count", proportion.count);
+  out.Whole("runs", proportion.runs);
+  out.Whole("low_permille", proportion.low);
+  out.Whole("high_permille", proportion.high);
+  out.EndObject();
+}
+
+}  // namespace
+
+std::uint64_t Review::CountOf(Status status) const { return std::ranges::count(causes, status, &Cause::status); }
+
+Review ReviewOf(const std::string& campaign, const FuzzResults& results, Roll roll,
+                const std::map<std::string, bool>& canaries, const std::optional<Baseline>& baseline) {
+  Review review;
+  review.campaign = campaign;
+  review.results = &results;
+  review.roll = std::move(roll);
+  review.has_baseline = baseline.has_value();
+  review.causes = CausesOf(results, canaries, baseline);
+  for (const auto& [kind, runs] : results.further) review.unsorted += runs;
+  review.contrasts = ContrastsOf(results, review.causes);
+  for (const auto& [cause, found] : canaries) {
+    if (!found) review.alarms.push_back(scenarios::Printable(cause));
+  }
+  review.failed = !review.alarms.empty() || review.CountOf(Review::Status::kUnexpected) > 0 ||
+                  results.missed > (baseline ? baseline->missed : 0);
+  // The runs of such a scenario were missed, violated or inconclusive, and so decide the exit code already.
+  for (const auto& [kind, canary] : results.canaries) {
+    if (canary.found == 0) review.alarms.push_back(kind.second + " in " + kind.first);
+  }
+  return review;
+}
+
+std::string IntervalWords(const Proportion& proportion) {
+  const auto percent = [](std::uint64_t permille) {
+    return std::to_string(permille / 10) + "." + std::to_string(permille % 10);
+  };
+  return percent(proportion.low) + " to " + percent(proportion.high) + " %";
+}
+
+std::string ReviewText(const Review& review, const Style& style) {
+  std::string text;
+  for (const Review::Contrast& contrast : review.contrasts) {
+    if (contrast.suspects.empty()) continue;
+    text += "suspects      in all " + Count(contrast.failing, "run") + " of " + contrast.kind.first +
+            " that violated " + contrast.kind.second + "\n";
+    for (const Suspect& suspect : contrast.suspects) {
+      text += "              " + suspect.trait + ": also in " + Grouped(suspect.passing.count) + " of " +
+              Count(contrast.passing, "passing run") + " (" + IntervalWords(suspect.passing) + ")\n";
+    }
+  }
+  if (review.has_baseline) {
+    text += "baseline      " + Count(review.CountOf(Review::Status::kUnexpected), "new cause") + ", " +
+            Grouped(review.CountOf(Review::Status::kInBaseline)) + " known" +
+            (review.unsorted == 0 ? "" : "; not shrunk, and so not compared: " + Count(review.unsorted, "violation")) +
+            "\n";
+  }
+  for (const Review::Cause& cause : review.causes) {
+    if (cause.status == Review::Status::kCanary) text += "canary        found " + cause.first.cause + "\n";
+    if (cause.status == Review::Status::kUnexpected && review.has_baseline)
+      text += "  " + style.Bad("new") + "         " + cause.first.cause + "\n";
+  }
+  for (const std::string& alarm : review.alarms)
+    text += style.Bad("ALARM") + "         a planted bug was not found: " + alarm + "\n";
+  return text;
+}
+
+void WriteReview(FieldWriter& out, const Review& review) {
+  constexpr std::array<std::string_view, 3> kStatusNames = {"unexpected", "canary", "in_baseline"};
+  WriteRoll(out, review.roll);
+  out.Key("causes");
+  out.BeginArray();
+  for (const Review::Cause& cause : review.causes) {
+    out.BeginObject();
+    out.Text("cause", cause.first.cause);
+    out.Text("status", kStatusNames.at(static_cast<std::size_t>(cause.status)));
+    out.Whole("runs", cause.runs);
+    out.Whole("not_shrunk", cause.further);
+    out.EndObject();
+  }
+  out.EndArray();
+  out.Key("alarms");
+  out.BeginArray();
+  for (const std::string& alarm : review.alarms) out.String(alarm);
+  out.EndArray();
+  out.Key("suspects");
+  out.BeginArray();
+  for (const Review::Contrast& contrast : review.contrasts) {
+    for (const Suspect& suspect : contrast.suspects) {
+      out.BeginObject();
+      out.Text("target", contrast.kind.first);
+      out.Text("monitor", contrast.kind.second);
+      out.Text("trait", suspect.trait);
+      WriteProportion(out, "failing", suspect.failing);
+      WriteProportion(out, "passing", suspect.passing);
+      out.EndObject();
+    }
+  }
+  out.EndArray();
+}
+
+}  // namespace tools
