@@ -180,16 +180,18 @@ TEST(Proportions, HaveWilsonsInterval) {
   EXPECT_THAT(bounds(0, 0), testing::ElementsAre(0, 1000));
 }
 
-TEST(TraitsOfARun, AreItsEffectiveFaultsTheirVictimsRolesAndItsSettings) {
+TEST(TraitsOfARun, AreItsFaultsTheirEffectsAndVictimsAndItsSettings) {
   sim::Report report;
   report.faults = {{"crash", 2, 2}, {"pause", 1, 0}};
   report.coverage = {{"crash", "leader", "idle", 1}, {"crash", "leader", "writing", 1}};
   report.drawn = {{"reads", "lease"}, {"voters", "3"}, {"timeout", "5ms"}};
+  report.disk.failed = 1;
   Traits traits;
   traits.Add(report);
   using testing::Pair;
-  EXPECT_THAT(traits.with, testing::ElementsAre(Pair("fault crash", 1), Pair("role crash on leader", 1),
-                                                Pair("setting reads=lease", 1), Pair("setting voters=2..9", 1)));
+  EXPECT_THAT(traits.with, testing::ElementsAre(Pair("effect sync failed", 1), Pair("fault crash", 1),
+                                                Pair("role crash on leader", 1), Pair("setting reads=lease", 1),
+                                                Pair("setting voters=2..9", 1)));
 }
 
 }  // namespace

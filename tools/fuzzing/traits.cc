@@ -15,6 +15,13 @@ void Traits::Add(const sim::Report& report) {
   }
   for (const sim::CoverageCell& cell : report.coverage)
     traits.insert("role " + cell.kind + " on " + std::string(cell.role));
+  // Several kinds of fault have each of these effects, so a bug that needs the effect need not have one kind in common.
+  if (report.disk.lost > 0) traits.insert("effect records lost in a crash");
+  if (report.disk.failed > 0) traits.insert("effect sync failed");
+  if (report.disk.found > 0) traits.insert("effect damaged record found");
+  if (report.messages.dead > 0) traits.insert("effect packet for a node that is down");
+  if (report.messages.cut > 0) traits.insert("effect packet cut off");
+  if (report.messages.duplicated > 0) traits.insert("effect packet duplicated");
   ParameterCoverage settings;
   for (const core::Parameter& parameter : report.drawn) settings.Add({parameter});  // one by one, to get no pairs
   for (const auto& [setting, times] : settings.met) traits.insert("setting " + setting);

@@ -15,7 +15,7 @@ namespace tools {
 // The traits of a set of runs.
 struct Traits {
   std::uint64_t runs = 0;
-  // Runs per trait: "fault crash" had an effect, "role crash on leader" hit that role, "setting reads=lease" was drawn.
+  // Runs per trait, such as "fault crash", "role crash on leader", "effect sync failed" or "setting reads=lease".
   std::map<std::string, std::uint64_t> with;
 
   void Add(const sim::Report& report);
