@@ -169,7 +169,7 @@ const std::string kCollectors =
 TEST(Compare, CollectorsAreComparedBySpansAndCosts) {
   const Result result = Faultline(kCollectors);
   EXPECT_EQ(result.code, 0) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  patience", " +300.000 ms +200.000 ms")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "  recovery timeout", " +300.000 ms +200.000 ms")) << result.out;
   EXPECT_TRUE(Matches(result.out, "  of the storm", " +[0-9.]+ % +[0-9.]+ %")) << result.out;
   EXPECT_TRUE(Matches(result.out, "  median", " +[0-9 .]+ ms +[0-9 .]+ ms")) << result.out;
   EXPECT_TRUE(Matches(result.out, "  bytes", " +[0-9 ]+[.][0-9] +[0-9 ]+[.][0-9]")) << result.out;
@@ -197,9 +197,9 @@ TEST(Compare, ProtocolsShareTheSwarmConfigurationOfEachSeed) {
       Faultline("compare swarm --protocols raft,raft:max_batch=1 --seeds 1..12 --quiet --progress never");
   EXPECT_LE(result.code, 2) << result.out;
   EXPECT_TRUE(Matches(result.out, "  linearizable", " +holds +[0-9 ]+holds +[0-9 ]+")) << result.out;
-  const std::regex patience("  patience +([0-9. ]+ ms to [0-9. ]+ ms) +([0-9. ]+ ms to [0-9. ]+ ms)");
+  const std::regex patience("  recovery timeout +([0-9. ]+ ms to [0-9. ]+ ms) +([0-9. ]+ ms to [0-9. ]+ ms)");
   std::smatch found;
-  const std::string line = LineOf(result.out, "  patience");
+  const std::string line = LineOf(result.out, "  recovery timeout");
   ASSERT_TRUE(std::regex_match(line, found, patience)) << result.out;
   EXPECT_EQ(found[1].str(), found[2].str());
   EXPECT_TRUE(Matches(result.out, "  emitted", " +[0-9 ]+")) << result.out;
