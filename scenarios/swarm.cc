@@ -6,86 +6,40 @@
 #include <string_view>
 
 #include "protocols/core/chooser.h"
+#include "scenarios/swarm_faults.h"
 #include "scenarios/swarm_stream.h"
 #include "scenarios/swarm_tiers.h"
-#include "sim/distribution.h"
-#include "sim/fault.h"
 
 namespace scenarios {
 namespace {
 
 using namespace std::chrono_literals;
 using core::Duration;
-using sim::FaultParameter;
-using Form = FaultParameter::Form;
 
-std::string Range(Duration from, Duration to) { return core::FormatBetween({from, to}); }
+constexpr std::uint64_t kMostDrawn = 8;  // clients
 
-constexpr std::uint64_t kMostDrawn = 8;
-constexpr std::array<std::string_view, 3> kUsual{"crash", "partition", "pause"};
-
-// Which faults take part.
-enum class Mix {
-  kNone,
-  kAll,
-  kSingle,
-  kReturns,  // leaders disappear briefly and repeatedly, while links are cut
-  kFew,      // mostly the kinds in kUsual
-  kHalf,     // each with a chance of one half
-};
-using enum Mix;
-constexpr std::array<Mix, 20> kMixes{kNone,    kNone,    kAll,     kSingle, kReturns, kReturns, kReturns,
-                                     kReturns, kReturns, kReturns, kFew,    kFew,     kFew,     kHalf,
-                                     kHalf,    kHalf,    kHalf,    kHalf,   kHalf,    kHalf};
-
-// How often faults of a kind begin, and for how long they last.
-struct Rhythm {
-  Duration every_low, every_high;
-  Duration lasts_low, lasts_high;
-  std::uint32_t at_leaders = 0;  // the chance, in percent, that the victim is the leader
-  std::string_view shapes = "";  // the allowed partition shapes; empty: all
-};
-constexpr Rhythm kAnyRhythm{500ms, 5s, 20ms, 2500ms};
-constexpr Rhythm kLong{500ms, 5s, 100ms, 5s, 50};  // the other nodes progress without the victims
-// The victims return at about the time when they are replaced, before all nodes know the new leader.
-constexpr Rhythm kBrief{500ms, 3s, 200ms, 1500ms, 90};
-constexpr Rhythm kPartial{500ms, 5s, 100ms, 5s, 50, "random_edges|random_edges|majorities_ring|bridge"};
-
-bool IsUsual(const sim::FaultKind& kind) { return std::find(kUsual.begin(), kUsual.end(), kind.name) != kUsual.end(); }
-
-// In percent.
-std::uint32_t ChanceOf(const sim::FaultKind& kind, Mix mix) {
-  switch (mix) {
-    case kNone:
-      return 0;
-    case kAll:
-    case kSingle:
-      return 100;
-    case kReturns:
-      return IsUsual(kind) ? 100 : 8;
-    case kFew:
-      return IsUsual(kind) ? 70 : 8;
-    case kHalf:
-      return 50;
-  }
-  return 0;
-}
-
-const Rhythm& RhythmOf(const sim::FaultKind& kind, Mix mix) {
-  if (!IsUsual(kind)) return kAnyRhythm;
-  return mix != kReturns ? kLong : kind.name == "partition" ? kPartial : kBrief;
+// Such times were chosen for a storm of 10 s and for timers that suit the network.
+bool HasTimesOfItsOwn(const Scenario& scenario) {
+  const faultline::scenarios::Run& run = scenario.run();
+  const bool in_run = !run.duration().empty() || !run.warm_up().empty() || !run.settle().empty() ||
+                      !run.serve_within().empty() || run.has_quiet();
+  return in_run || !scenario.faults().empty() || !scenario.workload().timeout().empty() ||
+         scenario.traces().has_exporter() || !scenario.traces().tiers().empty() || scenario.swarm().tiers();
 }
 
 class Swarm {
  public:
-  Swarm(const Scenario& base, std::uint64_t seed, const DrawConfig& configure, const NeedsOfConfig& needs, bool has_log)
-      : scenario_(base), chooser_(seed), configure_(configure), needs_of_(needs), has_log_(has_log) {}
+  Swarm(const Scenario& base, std::uint64_t seed, const SwarmProtocol& protocol)
+      : scenario_(base), chooser_(seed), protocol_(protocol), scales_(!HasTimesOfItsOwn(base)) {}
 
   Scenario Draw() {
     DrawCluster();
-    DrawLoad();
+    ChooseLoad();
+    DrawStorm();
+    if (scenario_.has_workload()) DrawClients(*scenario_.mutable_workload());
+    if (scenario_.has_traces()) DrawTraces(*scenario_.mutable_traces());
     DrawRun();
-    DrawFaults();
+    DrawFaults(chooser_, Conditions(), scenario_);
     scenario_.clear_swarm();
     return std::move(scenario_);
   }
@@ -100,22 +54,24 @@ class Swarm {
   void DrawRegions(faultline::scenarios::Cluster& cluster);
   void DrawDisk(faultline::scenarios::Disk& disk);
   void DrawClock(faultline::scenarios::Clock& clock);
-  void DrawLoad();
+  void ChooseLoad();
+  void DrawStorm();
   Duration DrawTimeout(Stream& draw);
   void DrawClients(faultline::scenarios::Workload& workload);
   void DrawMix(faultline::scenarios::Workload& workload);
   void DrawTraces(faultline::scenarios::Traces& traces);
   void DrawRun();
-  void DrawFaults();
-  void DrawBlackout();
-  std::string RangeOf(const FaultParameter& parameter) const;
-  void DrawFault(const sim::FaultKind& kind, const std::string& which, const Rhythm& rhythm);
+  [[nodiscard]] std::uint64_t DrawSettle(Stream& draw) const;
+  [[nodiscard]] StormConditions Conditions() const;
+  [[nodiscard]] Duration round_trip() const { return 2 * (delay_ + sync_); }
 
   Scenario scenario_;
   core::Seeded chooser_;
-  const DrawConfig& configure_;
-  const NeedsOfConfig& needs_of_;
-  const bool has_log_;
+  const SwarmProtocol& protocol_;
+  const bool scales_;  // the storm and the timers may have any length
+  bool has_tiers_ = false;
+  Duration timeout_ = 300ms;  // the protocol's recovery timeout, which is the unit of most drawn times
+  Duration storm_{};
   core::Needs needs_;     // the assumptions of the configuration
   Duration delay_ = 5ms;  // typical packet delay
   Duration sync_ = 5ms;   // typical sync latency
@@ -124,15 +80,21 @@ class Swarm {
 void Swarm::DrawCluster() {
   faultline::scenarios::Cluster& cluster = *scenario_.mutable_cluster();
   // In a small cluster, every node has seen nearly everything that the others have.
-  constexpr std::array<std::uint32_t, 12> kNodes{1, 2, 3, 3, 3, 4, 5, 5, 5, 6, 7, 7};
+  constexpr std::array<std::uint32_t, 20> kNodes{1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 6, 7};
   if (cluster.nodes() == 0) cluster.set_nodes(Of("nodes").OneOf(kNodes));
   if (!cluster.has_network()) {
     DrawNetwork(*cluster.mutable_network());
     if (cluster.regions().empty()) DrawRegions(cluster);
   }
   if (!cluster.has_disk()) DrawDisk(*cluster.mutable_disk());
-  if (!cluster.has_clock()) DrawClock(*cluster.mutable_clock());
+  const bool draws_clock = !cluster.has_clock();
+  if (draws_clock) DrawClock(*cluster.mutable_clock());
   DrawConfiguration(cluster);
+  // A guarantee that assumes a bound on drift is closest to breaking at that bound.
+  constexpr std::uint32_t kMostPerMillion = 100'000;
+  const std::uint32_t bound = std::min(needs_.drift.value_or(0), kMostPerMillion);
+  if (draws_clock && bound > 0 && Of("drift").Chance(50))
+    cluster.mutable_clock()->set_drift(std::to_string(bound - 1) + "ppm");
 }
 
 // The clocks' baseline drift without faults, in parts per million.
@@ -145,15 +107,23 @@ std::uint32_t Swarm::ClocksAreOff() const {
 // Redraws a configuration whose guarantees need less clock drift than this cluster has.
 void Swarm::DrawConfiguration(faultline::scenarios::Cluster& cluster) {
   constexpr int kMostAttempts = 100;
+  constexpr std::int64_t kMostRoundTrips = 20;
   std::vector<core::Parameter> config;
   for (const auto& given : cluster.config()) config.push_back({given.key(), given.value()});
   const bool is_given = !config.empty();
+  // Some timers are generous, as the defaults of real systems are. Much then happens within one timeout.
+  Stream timers = Of("timers");
+  const auto generosity = static_cast<std::int64_t>(scales_ && timers.Chance(20) ? timers.Magnitude(2, 30) : 1);
   for (int attempt = 0; attempt < kMostAttempts; ++attempt) {
     Stream draw = Of(attempt == 0 ? "config" : "config " + std::to_string(attempt));
-    if (!is_given) config = configure_(2 * (delay_ + sync_), std::ref(draw));
-    if (needs_of_) needs_ = needs_of_(config);
+    if (!is_given) config = protocol_.configure(generosity * round_trip(), std::ref(draw));
+    if (protocol_.needs) needs_ = protocol_.needs(config);
     if (is_given || !needs_.drift || *needs_.drift > ClocksAreOff()) break;
   }
+  if (protocol_.recovery_timeout) timeout_ = protocol_.recovery_timeout(cluster.nodes(), config);
+  // A recovery timeout may span many rounds, as in gossip. Faults should recur within fewer.
+  if (!is_given) timeout_ = std::min(timeout_, kMostRoundTrips * (generosity * round_trip() + 10ms));
+  timeout_ = Rounded(std::clamp<Duration>(std::max(timeout_, 2 * round_trip()), 10ms, 60s));
   if (is_given) return;
   for (const core::Parameter& parameter : config) {
     faultline::scenarios::Parameter& added = *cluster.add_config();
@@ -177,7 +147,7 @@ void Swarm::DrawNetwork(faultline::scenarios::Link& link) {
       link.set_latency(mean);
       break;
     case 1:
-      link.set_latency(Range(delay_ / 5, 2 * delay_));
+      link.set_latency(RangeText(delay_ / 5, 2 * delay_));
       break;
     case 2:
       link.set_latency("exponential " + mean + " max " + core::FormatDuration(10 * delay_));
@@ -187,7 +157,7 @@ void Swarm::DrawNetwork(faultline::scenarios::Link& link) {
   }
   if (draw.Chance(30)) link.set_fifo(true);
   if (draw.Chance(30)) link.set_jitter(core::FormatDuration(delay_ / 2));
-  if (draw.Chance(30)) link.set_base_latency(Range(0ms, delay_));
+  if (draw.Chance(30)) link.set_base_latency(RangeText(0ms, delay_));
   if (draw.Chance(30)) link.set_correlation(draw.OneOf(std::array{"25%", "50%", "75%"}));
 }
 
@@ -206,7 +176,7 @@ void Swarm::DrawRegions(faultline::scenarios::Cluster& cluster) {
       faultline::scenarios::RegionLink& link = *cluster.add_region_links();
       link.set_from("r" + std::to_string(other));
       link.set_to(added.name());
-      link.set_latency(Range(between, between * 11 / 10));
+      link.set_latency(RangeText(between, between * 11 / 10));
     }
   }
   delay_ += between;  // the configuration must allow for the delay between regions
@@ -215,10 +185,10 @@ void Swarm::DrawRegions(faultline::scenarios::Cluster& cluster) {
 void Swarm::DrawDisk(faultline::scenarios::Disk& disk) {
   Stream draw = Of("disk");
   sync_ = DrawDelay(draw, 50us, 20ms);
-  disk.set_sync_latency(Range(sync_ / 2, 2 * sync_));
+  disk.set_sync_latency(RangeText(sync_ / 2, 2 * sync_));
   disk.set_torn(draw.OneOf(std::array{"0%", "50%", "100%"}));
   disk.set_order(draw.OneOf(std::array{"prefix", "barrier", "arbitrary"}));
-  if (draw.Chance(50)) disk.set_read_latency(Range(sync_, 20 * sync_));
+  if (draw.Chance(50)) disk.set_read_latency(RangeText(sync_, 20 * sync_));
 }
 
 void Swarm::DrawClock(faultline::scenarios::Clock& clock) {
@@ -229,29 +199,44 @@ void Swarm::DrawClock(faultline::scenarios::Clock& clock) {
   if (draw.Chance(30)) clock.set_timer_slack("bimodal 0s..1ms slow 0.1% 10ms..100ms");
 }
 
-void Swarm::DrawLoad() {
-  Stream draw = Of("load");
-  if (scenario_.swarm().tiers() && !scenario_.has_workload()) scenario_.mutable_traces();
+// Collectors only write. Clients also read and give orders, which reaches more code. So most runs have clients.
+void Swarm::ChooseLoad() {
+  has_tiers_ = scenario_.swarm().tiers() || !scenario_.traces().tiers().empty();
   if (!scenario_.has_workload() && !scenario_.has_traces()) {
-    draw.Chance(50) ? scenario_.mutable_workload()->Clear() : scenario_.mutable_traces()->Clear();
+    const bool clients = !has_tiers_ && Of("load").Chance(75);
+    clients ? scenario_.mutable_workload()->Clear() : scenario_.mutable_traces()->Clear();
   }
-  if (scenario_.has_workload()) DrawClients(*scenario_.mutable_workload());
-  if (scenario_.has_traces()) DrawTraces(*scenario_.mutable_traces());
+  has_tiers_ = has_tiers_ && scenario_.has_traces();
+  if (has_tiers_) timeout_ = std::max<Duration>(timeout_, 1s);  // they batch, retry and sample for about that long
+}
+
+// Short storms find simple bugs sooner. Others need many recoveries in a row.
+void Swarm::DrawStorm() {
+  faultline::scenarios::Run& run = *scenario_.mutable_run();
+  Stream draw = Of("storm");
+  Duration drawn = 10s;
+  if (scales_)
+    drawn = draw.Chance(15) ? draw.Length(timeout_, 10 * timeout_) : draw.Length(15 * timeout_, 80 * timeout_);
+  if (run.duration().empty()) run.set_duration(core::FormatDuration(drawn));
+  storm_ = std::max<Duration>(core::ParseDuration(run.duration()).value_or(drawn), 1ms);
+  if (run.warm_up().empty()) run.set_warm_up(core::FormatDuration(std::min(timeout_, storm_ / 10)));
 }
 
 // The timeout must be long enough for a reply to arrive. A shorter one would be a misconfiguration, not a fault. If the
 // protocol admits few concurrent requests, the timeout also covers the wait for earlier ones.
 Duration Swarm::DrawTimeout(Stream& draw) {
   const auto turns = static_cast<std::int64_t>(kMostDrawn / std::clamp<std::uint64_t>(needs_.room, 1, kMostDrawn));
-  return draw.Length(200ms, 2s) + (10 + 4 * (turns - 1)) * (delay_ + sync_) + needs_.request;
+  return draw.Length(timeout_ / 20, timeout_) + (10 + 4 * (turns - 1)) * (delay_ + sync_) + needs_.request;
 }
 
 void Swarm::DrawClients(faultline::scenarios::Workload& workload) {
   Stream draw = Of("clients");
   const auto clients = static_cast<std::uint32_t>(1 + draw(kMostDrawn));
   if (workload.clients() == 0) workload.set_clients(std::min(clients, std::max(needs_.clients.value_or(clients), 1u)));
-  const Duration think = draw.Length(5ms, 500ms);
-  if (workload.think().empty()) workload.set_think(Range(think / 5, think));
+  // The number of requests is drawn, not their rate, so a long storm costs little more than a short one.
+  const auto requests = static_cast<std::int64_t>(draw.Magnitude(150, 3000));
+  const Duration think = Rounded(std::clamp<Duration>(storm_ / requests * clients, 100us, timeout_));
+  if (workload.think().empty()) workload.set_think(RangeText(think / 5, think));
   if (workload.timeout().empty()) workload.set_timeout(core::FormatDuration(DrawTimeout(draw)));
   DrawMix(workload);
 }
@@ -266,8 +251,8 @@ void Swarm::DrawMix(faultline::scenarios::Workload& workload) {
   if (workload.reads().empty()) workload.set_reads(reads);
   if (workload.hot().empty()) workload.set_hot(hot);
   Stream order = Of("orders");
-  const char* changes = order.OneOf(std::array{"0%", "0%", "2%", "10%"});
-  const char* transfers = order.OneOf(std::array{"0%", "0%", "1%", "5%"});
+  const char* changes = order.OneOf(std::array{"0%", "0%", "5%", "25%"});
+  const char* transfers = order.OneOf(std::array{"0%", "0%", "2%", "10%"});
   if (workload.changes().empty()) workload.set_changes(changes);
   if (workload.transfers().empty()) workload.set_transfers(transfers);
 }
@@ -275,22 +260,23 @@ void Swarm::DrawMix(faultline::scenarios::Workload& workload) {
 void Swarm::DrawTraces(faultline::scenarios::Traces& traces) {
   Stream draw = Of("traces");
   const auto services = static_cast<std::uint32_t>(1 + draw(5));
-  const Duration every = draw.Length(20ms, 500ms);
+  const Duration every = has_tiers_ ? draw.Length(20ms, 500ms) : draw.Length(storm_ / 100, storm_ / 3);
   const Duration work = draw.Length(1ms, 50ms);
   const auto depth = static_cast<std::uint32_t>(1 + draw(4));
   const auto fan_out = static_cast<std::uint32_t>(1 + draw(3));
   if (!traces.has_generated() && traces.source().empty()) {
     faultline::scenarios::Generated& generated = *traces.mutable_generated();
     generated.set_services(services);
-    generated.set_every(Range(every / 2, 2 * every));
-    generated.set_work(Range(work / 5, work));
+    generated.set_every(RangeText(every / 2, 2 * every));
+    generated.set_work(RangeText(work / 5, work));
     generated.set_depth(depth);
     generated.set_fan_out(fan_out);
   }
-  const Duration schedule = draw.Length(50ms, 2s);
+  const Duration schedule = draw.Length(timeout_ / 20, 2 * timeout_);
   const Duration timeout = DrawTimeout(draw);
-  const Duration backoff = draw.Length(50ms, 500ms);
-  if (scenario_.swarm().tiers() && traces.tiers().empty()) DrawTiers(Of("tiers"), timeout, has_log_, scenario_);
+  const Duration backoff = draw.Length(timeout_ / 20, timeout_ / 2);
+  if (scenario_.swarm().tiers() && traces.tiers().empty())
+    DrawTiers(Of("tiers"), timeout, protocol_.has_log, scenario_);
   if (traces.has_exporter()) return;
   faultline::scenarios::Exporter& exporter = *traces.mutable_exporter();
   exporter.set_schedule_delay(core::FormatDuration(schedule));
@@ -300,23 +286,29 @@ void Swarm::DrawTraces(faultline::scenarios::Traces& traces) {
   if (draw.Chance(25)) exporter.set_max_queue(static_cast<std::uint32_t>(draw.Magnitude(16, 256)));
 }
 
+// In timeouts. An idle cluster shows few bugs, so the settle time is short. But if the protocol admits few concurrent
+// requests, a node that was cut off for the whole storm needs long to catch up.
+std::uint64_t Swarm::DrawSettle(Stream& draw) const {
+  constexpr std::uint64_t kMostTimeouts = 50;
+  const auto catch_up = static_cast<std::uint64_t>(storm_ / timeout_) / std::clamp<std::uint64_t>(needs_.room, 2, 8);
+  return std::clamp(catch_up, kFewestTimeouts, kMostTimeouts) + draw(3);
+}
+
 void Swarm::DrawRun() {
   faultline::scenarios::Run& run = *scenario_.mutable_run();
   Stream draw = Of("run");
-  const std::uint64_t timeouts = kFewestTimeouts + draw(41);
+  const std::uint64_t timeouts = DrawSettle(draw);
   const std::uint64_t order = draw(4);
   const std::uint64_t depth = 2 + draw(4);
   const Duration quantum = draw.Length(10us, 5ms);
   const bool coarse = draw.Chance(50);
   const bool quorum = draw.Chance(80);
-  const bool calms_down = draw.Chance(50);
-  const Duration quiet_every = draw.Length(500ms, 4s);
-  const Duration quiet_lasts = draw.Length(200ms, 2s);
-  if (run.duration().empty()) run.set_duration("10s");
-  if (run.warm_up().empty()) run.set_warm_up("1s");
+  const bool calms_down = draw.Chance(15);
+  const Duration quiet_every = draw.Length(2 * timeout_, 15 * timeout_);
+  const Duration quiet_lasts = draw.Length(timeout_, 5 * timeout_);
   if (!run.has_quiet() && calms_down) {
-    run.mutable_quiet()->set_every(Range(quiet_every / 2, 2 * quiet_every));
-    run.mutable_quiet()->set_lasts(Range(quiet_lasts / 4, quiet_lasts));
+    run.mutable_quiet()->set_every(RangeText(quiet_every / 2, 2 * quiet_every));
+    run.mutable_quiet()->set_lasts(RangeText(quiet_lasts / 4, quiet_lasts));
   }
   if (run.settle().empty()) run.set_settle(std::to_string(timeouts) + " timeouts");
   if (run.core().empty()) run.set_core(quorum ? "quorum" : "all");
@@ -325,131 +317,21 @@ void Swarm::DrawRun() {
   if (run.quantum().empty() && !run.order().empty() && coarse) run.set_quantum(core::FormatDuration(quantum));
 }
 
-// With few faults a cluster makes progress, so it has data to lose when its old leaders return.
-void Swarm::DrawFaults() {
-  std::vector<const sim::FaultKind*> kinds;
-  const auto& without = scenario_.swarm().without();
-  for (const sim::FaultKind* kind : sim::FaultKinds()) {
-    const bool excluded = std::find(without.begin(), without.end(), kind->name) != without.end();
-    if (kind->beyond.empty() && !excluded) kinds.push_back(kind);
-  }
-  Stream draw = Of("faults");
-  const Mix mix = draw.OneOf(kMixes);
-  const bool is_storm = mix == kReturns || mix == kFew || mix == kHalf;
-  if (is_storm && std::find(without.begin(), without.end(), "crash") == without.end()) DrawBlackout();
-  const std::size_t single = kinds.empty() ? 0 : draw(kinds.size());
-  for (std::size_t i = 0; i < kinds.size(); ++i) {
-    Stream part = Of("take part " + std::string(kinds[i]->name));
-    const bool takes_part = part.Chance(ChanceOf(*kinds[i], mix));
-    const bool twice = part.Chance(50);
-    if (mix == kSingle ? i != single : !takes_part) continue;
-    const Rhythm& rhythm = RhythmOf(*kinds[i], mix);
-    DrawFault(*kinds[i], "fault ", rhythm);
-    if (twice && IsUsual(*kinds[i]) && (mix == kReturns || mix == kFew)) DrawFault(*kinds[i], "another ", rhythm);
-  }
-}
-
-// Half of the storms end with a power failure of all nodes. Each node must then recover its state from disk, which
-// exposes any earlier failure to persist promised data.
-void Swarm::DrawBlackout() {
-  Stream draw = Of("blackout");
-  const auto duration = core::ParseDuration(scenario_.run().duration());
-  const Duration before = draw.Length(10ms, 500ms);
-  if (!draw.Chance(50) || !duration.ok() || *duration <= before) return;
-  faultline::scenarios::Fault& fault = *scenario_.add_faults();
-  fault.set_kind("crash");
-  fault.set_at(core::FormatDuration(*duration - before));
-  fault.set_lasts(Range(before / 10, before));
-  fault.add_targets("all");
-}
-
-std::uint32_t Parts(std::string_view text) { return core::ParsePartsPerBillion(text).value(); }
-
-// Draws a value log-uniformly from `range`, "low..high". A duration is returned as a range that ends at that value.
-std::string DrawValue(const FaultParameter& parameter, std::string_view range, Stream& draw) {
-  const std::size_t dots = range.find("..");
-  const std::string_view low = range.substr(0, dots);
-  const std::string_view high = dots == std::string_view::npos ? low : range.substr(dots + 2);
-  switch (parameter.form) {
-    case Form::kDuration: {
-      const core::Between between = core::ParseBetween(range).value();
-      const Duration most = draw.Length(between.min, between.max);
-      return Range(std::max(most / 10, between.min), most);
-    }
-    case Form::kShare:
-      return core::FormatPartsPerBillion(static_cast<std::uint32_t>(draw.Magnitude(Parts(low), Parts(high))));
-    case Form::kCount:
-      return std::to_string(draw.Magnitude(core::ParseCount(low).value(), core::ParseCount(high).value()));
-    case Form::kPlace:
-    case Form::kSetting:
-    case Form::kMessage:
-      break;  // a swarm does not draw these
-    case Form::kFlag:
-    case Form::kWord: {
-      std::vector<std::string_view> words;
-      for (std::string_view rest = range; !rest.empty();) {
-        const std::size_t bar = rest.find('|');
-        words.push_back(rest.substr(0, bar));
-        rest.remove_prefix(bar == std::string_view::npos ? rest.size() : bar + 1);
-      }
-      return std::string(draw.OneOf(words));
-    }
-  }
-  return "";
-}
-
-// If a guarantee assumes bounded drift, keeps the clock faults within that bound. Two kinds of faults change a clock's
-// rate and can affect the same node, so each gets half of the allowance.
-std::string Swarm::RangeOf(const FaultParameter& parameter) const {
-  if (!needs_.drift || parameter.steady.empty()) return std::string(parameter.swarm);
-  if (parameter.steady != sim::kMostDrift) return std::string(parameter.steady);
-  constexpr std::uint32_t kPerMillion = 1000;
-  constexpr std::uint32_t kKinds = 2;
-  const std::uint32_t allowed = std::min(*needs_.drift, 1'000'000u) * kPerMillion;
-  const std::uint32_t left = allowed - std::min(ClocksAreOff() * kPerMillion, allowed);
-  const std::size_t dots = parameter.swarm.find("..");
-  const std::uint32_t high = std::clamp(left / kKinds, 1u, Parts(parameter.swarm.substr(dots + 2)));
-  const std::uint32_t low = std::min(high, Parts(parameter.swarm.substr(0, dots)));
-  return core::FormatPartsPerBillion(low) + ".." + core::FormatPartsPerBillion(high);
-}
-
-void Swarm::DrawFault(const sim::FaultKind& kind, const std::string& which, const Rhythm& rhythm) {
-  const std::string part = which + std::string(kind.name);
-  Stream draw = Of(part);
-  faultline::scenarios::Fault& fault = *scenario_.add_faults();
-  fault.set_kind(std::string(kind.name));
-  const Duration every = draw.Length(rhythm.every_low, rhythm.every_high);
-  const Duration lasts = draw.Length(rhythm.lasts_low, rhythm.lasts_high);
-  fault.set_every(Range(every / 2, 2 * every));
-  fault.set_lasts(Range(lasts / 4, lasts));
-  constexpr std::array kTargets{"leader",   "follower",  "any", "minority", "shortest_log",
-                                "majority", "candidate", "all", "voter",    "in_doubt"};
-  const char* target = draw.OneOf(kTargets);
-  const bool named = draw.Chance(50);
-  const auto& tiers = scenario_.traces().tiers();
-  if (!tiers.empty() && draw.Chance(60)) {
-    const std::string tier = "tier:" + tiers[static_cast<int>(draw(static_cast<std::uint64_t>(tiers.size())))].name();
-    fault.add_targets(draw.Chance(80) ? tier + "/any" : tier);
-  } else if (draw.Chance(rhythm.at_leaders)) {
-    fault.add_targets("leader");
-  } else if (named) {
-    fault.add_targets(target);
-  }
-  for (const FaultParameter& parameter : kind.parameters) {
-    if (parameter.swarm.empty()) continue;
-    faultline::scenarios::Parameter& added = *fault.add_params();
-    added.set_key(std::string(parameter.name));
-    Stream magnitude = Of(part + " " + std::string(parameter.name));
-    const bool is_shape = !rhythm.shapes.empty() && parameter.name == "shape";
-    added.set_value(DrawValue(parameter, is_shape ? std::string(rhythm.shapes) : RangeOf(parameter), magnitude));
-  }
+StormConditions Swarm::Conditions() const {
+  StormConditions conditions{storm_, timeout_, scenario_.has_traces() ? protocol_.of_collectors : protocol_.of_clients};
+  if (needs_.drift) conditions.spare_drift = *needs_.drift - std::min(*needs_.drift, ClocksAreOff());
+  return conditions;
 }
 
 }  // namespace
 
+Scenario DrawSwarm(const Scenario& base, std::uint64_t seed, const SwarmProtocol& protocol) {
+  return Swarm(base, seed, protocol).Draw();
+}
+
 Scenario DrawSwarm(const Scenario& base, std::uint64_t seed, const DrawConfig& configure, const NeedsOfConfig& needs,
                    bool has_log) {
-  return Swarm(base, seed, configure, needs, has_log).Draw();
+  return DrawSwarm(base, seed, SwarmProtocol{.configure = configure, .needs = needs, .has_log = has_log});
 }
 
 core::Fingerprint ConfigurationOf(const Scenario& scenario) { return core::FingerprintOf(PrintText(scenario)); }

@@ -8,9 +8,22 @@
 
 #include "protocols/core/chooser.h"
 #include "protocols/core/fingerprint.h"
+#include "protocols/core/params.h"
 #include "sim/distribution.h"
 
 namespace scenarios {
+
+// Keeps two digits, which are enough for a magnitude and easier to read.
+inline std::uint64_t Rounded(std::uint64_t number) {
+  std::uint64_t unit = 1;
+  while (number / unit >= 100) unit *= 10;
+  return number / unit * unit;
+}
+inline core::Duration Rounded(core::Duration length) {
+  return core::Duration{static_cast<core::Duration::rep>(Rounded(static_cast<std::uint64_t>(length.count())))};
+}
+
+inline std::string RangeText(core::Duration from, core::Duration to) { return core::FormatBetween({from, to}); }
 
 class Stream {
  public:
@@ -26,12 +39,9 @@ class Stream {
   auto OneOf(const List& list) {
     return list[(*this)(std::size(list))];
   }
-  // Two digits are enough for a magnitude and easier to read.
+  // Log-uniform.
   std::uint64_t Magnitude(std::uint64_t low, std::uint64_t high) {
-    const std::uint64_t drawn = sim::LogUniform(low, high, *this);
-    std::uint64_t unit = 1;
-    while (drawn / unit >= 100) unit *= 10;
-    return std::clamp(drawn / unit * unit, low, high);
+    return std::clamp(Rounded(sim::LogUniform(low, high, *this)), low, high);
   }
   core::Duration Length(core::Duration low, core::Duration high) {
     const auto from = static_cast<std::uint64_t>(low.count());

@@ -32,7 +32,7 @@ const FaultKind packet_duplication{
      kLinksParameter,
      kWithParameter,
      kMessageParameter,
-     {"after", Form::kDuration, "0s", "delay added to the copy", "0s..1h"}},
+     {"after", Form::kDuration, "0s", "delay added to the copy", "0s..1h", "1ms..2s"}},
     Begin,
     StopInterfering};
 

@@ -142,6 +142,11 @@ void JudgeRun(const absl::StatusOr<sim::Report>& report, Told& told) {
   }
 }
 
+// A mutant that was built without collectors skips the seeds for which a swarm draws them.
+bool IsSkipped(const tools::Experiment& experiment, const absl::Status& status) {
+  return absl::IsUnimplemented(status) && !experiment.scenario.proto.has_traces();
+}
+
 void MakeRuns(const std::vector<tools::Experiment>& experiments, std::uint64_t base, const Orders& orders, Told& told) {
   constexpr std::uint64_t kBetweenSigns = 5'000;
   std::uint64_t next_sign = kBetweenSigns;
@@ -150,7 +155,8 @@ void MakeRuns(const std::vector<tools::Experiment>& experiments, std::uint64_t b
     const std::uint64_t seed = base + told.runs;
     ++told.runs;
     LimitCpu();
-    JudgeRun(tools::Run(experiment, {.seed = seed}), told);
+    const absl::StatusOr<sim::Report> report = tools::Run(experiment, {.seed = seed});
+    if (!IsSkipped(experiment, report.status())) JudgeRun(report, told);
     told.cpu_ms = CpuMilliseconds();
     if (told.cpu_ms < next_sign) continue;
     next_sign = told.cpu_ms + kBetweenSigns;

@@ -42,6 +42,15 @@ TEST(Reduce, NamesEveryPart) {
   EXPECT_EQ(SizeOf(file), (SeedFileSize{3, 3, 5, 9, 13}));
 }
 
+TEST(Reduce, OnlyWindowsOfRecurringTriggersGetFixedTimes) {
+  SeedFile file = BigStorm();
+  file.mutable_windows(0)->set_when("LeaderElected #2");
+  EXPECT_FALSE(AtFixedTimes(file).has_value());
+  const SeedFile expected = file;
+  file.mutable_windows(1)->set_when("LeaderElected @2s +1us");
+  EXPECT_EQ(AtFixedTimes(file).value_or(file).SerializeAsString(), expected.SerializeAsString());
+}
+
 // Removes each part alone, and then all parts of a kind. The result is a seed file that lacks exactly those parts.
 TEST(Reduce, RemovesExactlyTheGivenParts) {
   const SeedFile file = BigStorm();

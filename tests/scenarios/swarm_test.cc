@@ -3,6 +3,8 @@
 #include "scenarios/swarm.h"
 
 #include <array>
+#include <chrono>
+#include <cmath>
 #include <map>
 #include <set>
 #include <string>
@@ -64,11 +66,12 @@ TEST(Swarm, KeepsTheSettingsThatTheScenarioFixes) {
   }
 }
 
-// A tenth of the seeds have no faults, a twentieth have all kinds, and a twentieth have one. Two fifths include each
-// kind with probability 1/2. Two fifths have a few kinds, mostly crashes, partitions and pauses. The test uses 2000
-// seeds and allows five standard deviations.
+// docs/swarms.md gives the shares. The test uses 2000 seeds and allows five standard deviations.
 TEST(Swarm, FaultKindsAreDrawnWithTheDocumentedFrequencies) {
-  const std::set<std::string> usual{"crash", "partition", "pause"};
+  // The chance of each of a kind's two faults, among failovers and among power cuts.
+  const std::map<std::string, std::pair<double, double>> usual{
+      {"partition", {0.65, 0.25}}, {"crash", {0.45, 1}},        {"pause", {0.25, 0.4}},
+      {"clog", {0.2, 0.01}},       {"disk_stall", {0.15, 0.7}}, {"crash_at_storage_op", {0.1, 0.2}}};
   std::map<std::string, int> runs;
   std::map<std::size_t, int> sizes;
   std::size_t kinds = 0;
@@ -83,15 +86,57 @@ TEST(Swarm, FaultKindsAreDrawnWithTheDocumentedFrequencies) {
     for (const std::string& kind : taking_part) ++runs[kind];
     ++sizes[taking_part.size()];
   }
-  EXPECT_NEAR(sizes[0], kSeeds / 10, 67 + kSeeds / 20);  // some seeds that draw few kinds get none by chance
-  EXPECT_NEAR(sizes[kinds], kSeeds / 20, 49 + kSeeds / 20);
+  EXPECT_NEAR(sizes[0], kSeeds * 0.023, 34);  // some failovers get no fault by chance
+  EXPECT_NEAR(sizes[kinds], kSeeds * 0.02, 32);
   EXPECT_EQ(runs.size(), kinds);
+  const auto either = [](double chance) { return 1 - (1 - chance) * (1 - chance); };
   for (const auto& [kind, count] : runs) {
-    const double returns = usual.contains(kind) ? 1 : 0.08;
-    const double few = usual.contains(kind) ? 0.7 : 0.08;
-    const double expected = 0.05 + 0.35 * 0.5 + 0.3 * returns + 0.15 * few + 0.05 / kinds;
-    EXPECT_NEAR(count, kSeeds * expected, 112) << kind;
+    const auto [failovers, cuts] = usual.contains(kind) ? usual.at(kind) : std::pair(0.01, 0.01);
+    const double share = 0.6 * either(failovers) + 0.25 * either(cuts) + 0.06 * 0.5 + 0.02 + 0.05 / kinds;
+    EXPECT_NEAR(count, kSeeds * share, 5 * std::sqrt(kSeeds * share * (1 - share))) << kind;
   }
+}
+
+SwarmProtocol WithTimeout(core::Duration timeout) {
+  return {.configure = NoConfig, .recovery_timeout = [timeout](auto, const auto&) { return timeout; }};
+}
+
+TEST(Swarm, TheStormScalesWithTheRecoveryTimeout) {
+  const Scenario base = Base(
+      "cluster { protocol: \"raft\" config { key: \"a\" value: \"1\" } network { latency: \"1ms\" } "
+      "disk { sync_latency: \"1ms\" } } swarm {}");
+  for (const core::Duration timeout : {std::chrono::milliseconds(100), std::chrono::milliseconds(20'000)}) {
+    for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+      const core::Duration storm = *core::ParseDuration(DrawSwarm(base, seed, WithTimeout(timeout)).run().duration());
+      EXPECT_GE(storm, timeout) << seed;
+      EXPECT_LE(storm, 80 * timeout) << seed;
+    }
+  }
+}
+
+TEST(Swarm, AScenarioWithTimesOfItsOwnKeepsAStormOfTenSeconds) {
+  for (const char* own : {R"(run { settle: "5s" })", R"(faults { kind: "pause" at: "9s" })"}) {
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) EXPECT_EQ(Drawn(kOpen + own, seed).run().duration(), "10s");
+  }
+}
+
+TEST(Swarm, FaultsUseEveryFactAndMessageOfTheProtocolAndNoOther) {
+  const std::vector<std::string> facts{"Won", "Lost"};
+  const std::vector<std::string> messages{"Ask", "Tell"};
+  std::set<std::string> triggers;
+  std::set<std::string> types;
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    const Scenario drawn = DrawSwarm(Base("cluster { protocol: \"raft\" } workload {} swarm {}"), seed,
+                                     {.configure = NoConfig, .of_clients = {facts, messages}});
+    for (const auto& fault : drawn.faults()) {
+      if (!fault.when().empty()) triggers.insert(sim::ParseTrigger(fault.when())->what);
+      for (const auto& parameter : fault.params()) {
+        if (parameter.key() == "message") types.insert(parameter.value());
+      }
+    }
+  }
+  EXPECT_THAT(triggers, testing::UnorderedElementsAre("Won", "Lost", "Ask", "Tell"));
+  EXPECT_THAT(types, testing::UnorderedElementsAre("Ask", "Tell"));
 }
 
 TEST(Swarm, AnExcludedFaultKindIsNeverDrawn) {

@@ -337,6 +337,29 @@ absl::Status CheckDefaults(const Protocol& protocol) {
       absl::StrCat("a default of the protocol ", protocol.name, " is outside its range: ", status.message()));
 }
 
+// `nodes`: the size of the cluster, until the swarm has drawn one.
+scenarios::SwarmProtocol SwarmProtocolOf(const Protocol& protocol, std::uint32_t nodes) {
+  const auto plan_of = [](std::uint32_t size, const std::vector<core::Parameter>& config) {
+    sim::Plan plan;
+    plan.nodes = size;
+    plan.config = config;
+    return plan;
+  };
+  const auto needs = [&protocol, plan_of, nodes](const std::vector<core::Parameter>& config) {
+    return protocol.needs ? protocol.needs(plan_of(nodes, config)) : core::Needs{};
+  };
+  const auto recovery_timeout = [&protocol, plan_of](std::uint32_t size, const std::vector<core::Parameter>& config) {
+    const sim::Plan plan = plan_of(size, config);
+    return protocol.check(plan).ok() ? protocol.patience(plan) : core::Duration{};
+  };
+  return {protocol.draw_config,
+          needs,
+          HasLog(protocol),
+          recovery_timeout,
+          {protocol.of_clients.facts, protocol.of_clients.messages},
+          {protocol.of_collectors.facts, protocol.of_collectors.messages}};
+}
+
 Experiment Assemble(scenarios::LoadedScenario scenario, std::vector<tracing::RecordedExport> recorded, bool own_input) {
   Experiment experiment;
   if (scenario.traces) experiment.traffic = MakeTraffic(*scenario.traces, std::move(recorded));
@@ -402,15 +425,9 @@ absl::StatusOr<Experiment> ForSeed(const Experiment& experiment, std::uint64_t s
   // A protocol that cannot carry collectors always gets clients.
   if (!experiment.protocol->collect && !open.has_traces()) open.mutable_workload();
   const Protocol& protocol = *experiment.protocol;
-  const scenarios::NeedsOfConfig needs = [&](const std::vector<core::Parameter>& config) {
-    sim::Plan plan;
-    plan.nodes = base.plan.nodes;
-    plan.config = config;
-    return protocol.needs ? protocol.needs(plan) : core::Needs{};
-  };
+  const scenarios::SwarmProtocol for_swarm = SwarmProtocolOf(protocol, base.plan.nodes);
   const auto draw = [&] {
-    auto drawn = scenarios::Resolve(scenarios::DrawSwarm(open, seed, protocol.draw_config, needs, HasLog(protocol)), {},
-                                    base.origin);
+    auto drawn = scenarios::Resolve(scenarios::DrawSwarm(open, seed, for_swarm), {}, base.origin);
     if (absl::Status names = drawn.ok() ? CheckNames(*drawn, "") : absl::OkStatus(); !names.ok()) drawn = names;
     return drawn;
   };

@@ -476,6 +476,18 @@ std::vector<SeedFile> WithoutATime(const SeedFile& file) {
   return versions;
 }
 
+std::optional<SeedFile> AtFixedTimes(const SeedFile& file) {
+  SeedFile fixed = file;
+  bool changed = false;
+  for (Window& window : *fixed.mutable_windows()) {
+    const absl::StatusOr<sim::Trigger> trigger = sim::ParseTrigger(window.when());
+    if (!trigger.ok() || trigger->since == Duration{}) continue;
+    window.clear_when();
+    changed = true;
+  }
+  return changed ? std::optional(std::move(fixed)) : std::nullopt;
+}
+
 std::optional<SeedFile> SettlingLess(const SeedFile& file) {
   const std::string least = std::to_string(TimeoutsToSettle(file)) + " timeouts";
   if (file.scenario().run().settle() == least) return std::nullopt;

@@ -51,6 +51,10 @@ struct SeedFileSize {
 };
 SeedFileSize SizeOf(const SeedFile& file);
 
+// Gives each window of a recurring fault with a trigger the time at which it began, so that it can be moved. Returns
+// nullopt if there is no such window.
+std::optional<SeedFile> AtFixedTimes(const SeedFile& file);
+
 // Ends the storm at `end` and removes everything later. Returns nullopt if the storm is already that short.
 std::optional<SeedFile> EndingAt(const SeedFile& file, core::Duration end);
 

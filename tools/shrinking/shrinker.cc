@@ -138,6 +138,7 @@ class Search {
       : trials_(options, outcome), least_(std::move(least)), outcome_(outcome), progress_(progress) {}
 
   void Go() {
+    if (const auto fixed = scenarios::AtFixedTimes(best().file)) TakeFirst({*fixed}, 1);
     TryRandomCandidates(kPartForFirstSketches, best().events / kLongerSketch);
     do Reduce();
     while (!trials_.spent() && TryRandomCandidates(kPartForRandomCandidates, best().events));
