@@ -287,11 +287,17 @@ void Swarm::DrawTraces(faultline::scenarios::Traces& traces) {
 }
 
 // In timeouts. An idle cluster shows few bugs, so the settle time is short. But if the protocol admits few concurrent
-// requests, a node that was cut off for the whole storm needs long to catch up.
+// requests, a node that missed the whole storm may catch up by only one request per round trip.
 std::uint64_t Swarm::DrawSettle(Stream& draw) const {
-  constexpr std::uint64_t kMostTimeouts = 50;
-  const auto catch_up = static_cast<std::uint64_t>(storm_ / timeout_) / std::clamp<std::uint64_t>(needs_.room, 2, 8);
-  return std::clamp(catch_up, kFewestTimeouts, kMostTimeouts) + draw(3);
+  constexpr std::uint64_t kMostTimeouts = 100;
+  constexpr std::uint64_t kDeepestPipeline = 32;
+  const faultline::scenarios::Workload& workload = scenario_.workload();
+  const core::Between think = core::ParseBetween(workload.think()).value_or(core::Between{timeout_, timeout_});
+  const Duration each = (think.min + think.max) / 2 + round_trip();
+  const auto requests = static_cast<std::uint64_t>(storm_ / each) * std::max(workload.clients(), 1U);
+  const std::uint64_t round_trips = requests / std::max<std::uint64_t>(needs_.room / kDeepestPipeline, 1);
+  const auto per_timeout = static_cast<std::uint64_t>(timeout_ / round_trip()) + 5;  // a client waits for 5 or more
+  return std::clamp(round_trips / per_timeout, kFewestTimeouts, kMostTimeouts) + draw(3);
 }
 
 void Swarm::DrawRun() {
