@@ -23,6 +23,7 @@ struct ElectedByMajority {
   };
   struct Node {
     std::optional<core::Membership> membership;
+    std::optional<core::Epoch> elected;  // last
     bool restarting{};
   };
   struct Unelected {
@@ -55,8 +56,10 @@ struct ElectedByMajority {
   }
   Ruling On(core::NodeId node, const facts::LeaderElected& f) {
     const std::optional<core::Membership>& membership = nodes[node].membership;
-    if (!membership) return Ruling::Noted();
-    core::List<core::NodeId> voters;
+    // A leader may announce its election again, after it has changed the membership.
+    if (!membership || nodes[node].elected == f.epoch) return Ruling::Noted();
+    nodes[node].elected = f.epoch;
+    core::List<core::NodeId> voters{node};  // a sole voter may lead without a vote for itself
     for (const Vote& vote : votes[f.epoch]) {
       if (vote.candidate.value_or(node) == node && std::ranges::count(voters, vote.voter) == 0)
         voters.push_back(vote.voter);
@@ -83,7 +86,16 @@ void TellElection(Story& story, std::uint64_t epoch_of_second_vote) {
   story(0, facts::LeaderElected{{2}});
   story.AtEnd();
 }
-void Accepted(Story& story) { TellElection(story, 2); }
+void Accepted(Story& story) {
+  TellElection(story, 2);
+  // n2 lost power before it announced its vote, and n0 repeats its announcement under a larger membership.
+  story(2, facts::Crashed{});
+  story(2, facts::EpochEntered{{3}});
+  story(0, facts::LeaderElected{{3}});
+  story(0, facts::MembershipAdopted{{5}, core::Membership::Of(4, 4)});
+  story(0, facts::LeaderElected{{3}});
+  story.AtEnd();
+}
 void Rejected(Story& story) { TellElection(story, 1); }
 REGISTER_INVARIANT("elected-by-majority", ElectedByMajority,
                    "a leader has durable votes from a majority of its voters, cast in its epoch",
