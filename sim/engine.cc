@@ -7,6 +7,17 @@
 
 namespace sim {
 
+namespace {
+
+// Identifies a window in the digest. A seed file omits the windows of a recurring trigger that never began, so the
+// positions of the others are not stable.
+std::uint32_t DigestNumberOf(const ActiveFault& active) {
+  const bool recurs = active.window.when && active.window.when->since != core::Duration{};
+  return recurs ? active.window.ordinal : active.slot;
+}
+
+}  // namespace
+
 core::LocalTime NodeClocks::Local() const { return physics_.clocks[node_].Local(physics_.now); }
 core::WallTime NodeClocks::Wall() const { return physics_.clocks[node_].Wall(physics_.now); }
 core::WallInterval NodeClocks::WallBounds() const { return physics_.WallBounds(node_); }
@@ -349,7 +360,7 @@ bool Engine::Begin(const Event& event, NodeControl& control) {
   BeginFault(*plan_, active, physics_, chooser_);
   open_.push_back(event.slot);
   Disturb();
-  Absorb(event, event.slot);
+  Absorb(event, DigestNumberOf(windows_[event.slot]));
   digest_.Absorb(active.window.nodes);
   control.Note([&] { return "fault " + active.window.kind + " begins " + core::Text(active.window.nodes); });
   GoOn(event.slot, control);
@@ -374,7 +385,7 @@ bool Engine::Move(const Event& event, NodeControl& control) {
   if (!leader || std::find(victims.begin(), victims.end(), core::NodeId{*leader}) != victims.end()) return false;
   MoveFault(*plan_, active, physics_, chooser_);
   LookWhoCanServe();
-  Absorb(event, event.slot);
+  Absorb(event, DigestNumberOf(windows_[event.slot]));
   digest_.Absorb(active.window.nodes);
   control.Note([&] { return "fault " + active.window.kind + " moves to " + core::Text(active.window.nodes); });
   GoOn(event.slot, control);
@@ -387,7 +398,7 @@ bool Engine::Tick(const Event& event, NodeControl& control) {
   if (active.moves) return Move(event, control);
   if (!active.begun || active.next_tick != physics_.now) return false;
   TickFault(active, physics_, chooser_);
-  Absorb(event, event.slot);
+  Absorb(event, DigestNumberOf(windows_[event.slot]));
   control.Note([&] { return "fault " + active.window.kind + " continues " + core::Text(active.window.nodes); });
   GoOn(event.slot, control);
   return true;
@@ -402,7 +413,7 @@ void Engine::GoOn(std::uint32_t window, NodeControl& control) {
 
 bool Engine::End(const Event& event, NodeControl& control) {
   if (!windows_[event.slot].begun) return false;
-  Absorb(event, event.slot);
+  Absorb(event, DigestNumberOf(windows_[event.slot]));
   Close(event.slot, control);
   return true;
 }

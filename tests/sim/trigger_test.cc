@@ -185,7 +185,7 @@ TEST(Triggered, OccurrencesBeforeTheGivenTimeDoNotCount) {
   const Played played = Play(plan);
   ASSERT_GE(played.log.elected.size(), 2U);
   ASSERT_EQ(played.windows.size(), 2U);
-  EXPECT_EQ(played.windows[0].begin, played.log.elected[1].first);
+  EXPECT_EQ(played.windows[1].begin, played.log.elected[1].first);
 }
 
 // Each crash causes an election, which triggers the next crash. Several windows become due between two elections.
@@ -199,7 +199,7 @@ TEST(Triggered, EachOccurrenceBeginsOneWindowOfARecurringFault) {
     EXPECT_EQ(played.windows[i].begin, played.log.elected[i].first);
 
   plan.windows = played.windows;
-  EXPECT_EQ(Play(plan).log.elected, played.log.elected) << "the recorded windows repeat the run";
+  EXPECT_EQ(Play(plan).digest, played.digest) << "the windows that began repeat the run";
 }
 
 TEST(FaultOfOneMessageType, SparesTheOtherTypes) {

@@ -485,7 +485,10 @@ std::optional<SeedFile> AtFixedTimes(const SeedFile& file) {
     window.clear_when();
     changed = true;
   }
-  return changed ? std::optional(std::move(fixed)) : std::nullopt;
+  if (!changed) return std::nullopt;
+  std::stable_sort(fixed.mutable_windows()->pointer_begin(), fixed.mutable_windows()->pointer_end(),
+                   [](const Window* a, const Window* b) { return TimeOf(a->begin()) < TimeOf(b->begin()); });
+  return fixed;
 }
 
 std::optional<SeedFile> SettlingLess(const SeedFile& file) {
