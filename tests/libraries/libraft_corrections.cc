@@ -279,7 +279,8 @@ int __wrap_recvAppendEntries(raft* r, raft_id id, const char* address, const raf
     const raft_append_entries heartbeat{args->term, index, term, 0, nullptr, 0};
     return __wrap_recvAppendEntries(r, id, address, &heartbeat);
   }
-  const raft_index verified = args->prev_log_index + args->n_entries;
+  // A message of an old term verifies nothing. Its rejection names prev_log_index, and index 0 reads as a success.
+  const raft_index verified = args->term < r->current_term ? 0 : args->prev_log_index + args->n_entries;
   const bool changes = std::any_of(args->entries, args->entries + args->n_entries,
                                    [](const raft_entry& entry) { return entry.type == RAFT_CHANGE; });
   const raft_index uncommitted = r->configuration_uncommitted_index;
