@@ -30,7 +30,10 @@ bool HasTimesOfItsOwn(const Scenario& scenario) {
 class Swarm {
  public:
   Swarm(const Scenario& base, std::uint64_t seed, const SwarmProtocol& protocol)
-      : scenario_(base), chooser_(seed), protocol_(protocol), scales_(!HasTimesOfItsOwn(base)) {}
+      : scenario_(base),
+        chooser_(seed),
+        protocol_(protocol),
+        scales_(!protocol.is_compared && !HasTimesOfItsOwn(base)) {}
 
   Scenario Draw() {
     DrawCluster();
@@ -93,7 +96,7 @@ void Swarm::DrawCluster() {
   // A guarantee that assumes a bound on drift is closest to breaking at that bound.
   constexpr std::uint32_t kMostPerMillion = 100'000;
   const std::uint32_t bound = std::min(needs_.drift.value_or(0), kMostPerMillion);
-  if (draws_clock && bound > 0 && Of("drift").Chance(50))
+  if (draws_clock && !protocol_.is_compared && bound > 0 && Of("drift").Chance(50))
     cluster.mutable_clock()->set_drift(std::to_string(bound - 1) + "ppm");
 }
 

@@ -35,6 +35,7 @@ struct SwarmProtocol {
   bool has_log = false;  // it orders all commands, so drawn tiers can use its log to agree on decisions about traces
   std::function<core::Duration(std::uint32_t nodes, const std::vector<core::Parameter>& config)> recovery_timeout{};
   SwarmNames of_clients{}, of_collectors{};
+  bool is_compared = false;  // other protocols get the same cluster and storm, so neither may depend on this one
 };
 
 // `base.swarm` must be set, and is cleared in the result.

@@ -18,6 +18,7 @@
 #include "tools/catalog.h"
 #include "tools/commands.h"
 #include "tools/exit_code.h"
+#include "tools/experiments/experiment.h"
 
 namespace tools {
 
@@ -190,7 +191,7 @@ TEST(Compare, CollectorsInJsonHaveNoHistories) {
   }
 }
 
-// Half of the seeds have clients, and half have collectors. The second protocol gets the same draws as the first,
+// Some seeds have clients, and some have collectors. The second protocol gets the same draws as the first,
 // except for one parameter.
 TEST(Compare, ProtocolsShareTheSwarmConfigurationOfEachSeed) {
   const Result result =
@@ -203,6 +204,23 @@ TEST(Compare, ProtocolsShareTheSwarmConfigurationOfEachSeed) {
   ASSERT_TRUE(std::regex_match(line, found, patience)) << result.out;
   EXPECT_EQ(found[1].str(), found[2].str());
   EXPECT_TRUE(Matches(result.out, "  emitted", " +[0-9 ]+")) << result.out;
+}
+
+// The faults of `run swarm` name Raft's facts and messages, and last for multiples of its timeout.
+TEST(Compare, ASwarmGivesDifferentProtocolsTheSameStorm) {
+  const auto drawn = [](const std::string& protocol, std::uint64_t seed) {
+    const std::vector<std::string> sets{"cluster.protocol=" + protocol, "cluster.config.reads=strong"};
+    const Experiment swarm = Prepare(scenarios::LoadScenario("swarm", sets).value(), "").value();
+    return ForComparedSeed(swarm, seed).value().scenario.proto;
+  };
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    const scenarios::Scenario raft = drawn("raft", seed);
+    const scenarios::Scenario zab = drawn("zab", seed);
+    EXPECT_EQ(raft.run().duration(), zab.run().duration());
+    ASSERT_EQ(raft.faults_size(), zab.faults_size());
+    for (int i = 0; i < raft.faults_size(); ++i)
+      EXPECT_EQ(raft.faults(i).SerializeAsString(), zab.faults(i).SerializeAsString());
+  }
 }
 
 // ---- run --history -----------------------------------------------------------------------------

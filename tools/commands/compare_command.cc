@@ -193,7 +193,7 @@ absl::StatusOr<std::vector<Contestant>> AdmitAll(const CompareOptions& options) 
 // ---- a seed --------------------------------------------------------------------------------------
 
 absl::StatusOr<Experiment> ExperimentOf(const Contestant& contestant, std::uint64_t seed) {
-  absl::StatusOr<Experiment> drawn = ForSeed(contestant.experiment, seed);
+  absl::StatusOr<Experiment> drawn = ForComparedSeed(contestant.experiment, seed);
   if (!drawn.ok() || contestant.overrides.empty()) return drawn;
   absl::StatusOr<scenarios::LoadedScenario> set = WithSettings(drawn->scenario, contestant.overrides);
   if (!set.ok()) return set.status();

@@ -418,14 +418,20 @@ absl::StatusOr<Experiment> Prepare(scenarios::LoadedSeed seed) {
   return experiment;
 }
 
-absl::StatusOr<Experiment> ForSeed(const Experiment& experiment, std::uint64_t seed) {
+namespace {
+
+absl::StatusOr<Experiment> DrawnFor(const Experiment& experiment, std::uint64_t seed, bool is_compared) {
   const scenarios::LoadedScenario& base = experiment.scenario;
   if (!base.proto.has_swarm()) return experiment;
   scenarios::Scenario open = base.proto;
   // A protocol that cannot carry collectors always gets clients.
   if (!experiment.protocol->collect && !open.has_traces()) open.mutable_workload();
   const Protocol& protocol = *experiment.protocol;
-  const scenarios::SwarmProtocol for_swarm = SwarmProtocolOf(protocol, base.plan.nodes);
+  scenarios::SwarmProtocol for_swarm = SwarmProtocolOf(protocol, base.plan.nodes);
+  if (is_compared) {
+    for_swarm = {
+        .configure = for_swarm.configure, .needs = for_swarm.needs, .has_log = for_swarm.has_log, .is_compared = true};
+  }
   const auto draw = [&] {
     auto drawn = scenarios::Resolve(scenarios::DrawSwarm(open, seed, for_swarm), {}, base.origin);
     if (absl::Status names = drawn.ok() ? CheckNames(*drawn, "") : absl::OkStatus(); !names.ok()) drawn = names;
@@ -446,8 +452,6 @@ absl::StatusOr<Experiment> ForSeed(const Experiment& experiment, std::uint64_t s
   if (experiment.traffic) recorded = experiment.traffic->recorded;
   return Assemble(*std::move(drawn), std::move(recorded), experiment.own_input);
 }
-
-namespace {
 
 // The drawn values that a summary reports besides faults: protocol parameters, cluster size and operator workload.
 std::vector<core::Parameter> DrawnParameters(const sim::Plan& plan) {
@@ -482,6 +486,14 @@ std::string Unservable(const Experiment& experiment) {
 }
 
 }  // namespace
+
+absl::StatusOr<Experiment> ForSeed(const Experiment& experiment, std::uint64_t seed) {
+  return DrawnFor(experiment, seed, false);
+}
+
+absl::StatusOr<Experiment> ForComparedSeed(const Experiment& experiment, std::uint64_t seed) {
+  return DrawnFor(experiment, seed, true);
+}
 
 bool HasHistory(const Experiment& experiment) {
   if (experiment.traffic || experiment.scenario.plan.workload.clients == 0) return false;

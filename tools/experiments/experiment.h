@@ -35,6 +35,8 @@ absl::StatusOr<Experiment> Prepare(scenarios::LoadedSeed seed);
 
 // The experiment that a swarm draws for this seed. Any other experiment is returned unchanged.
 absl::StatusOr<Experiment> ForSeed(const Experiment& experiment, std::uint64_t seed);
+// Like ForSeed, but the swarm ignores the protocol's timeouts, facts and messages. So all protocols get the same storm.
+absl::StatusOr<Experiment> ForComparedSeed(const Experiment& experiment, std::uint64_t seed);
 
 struct RunRequest {
   std::uint64_t seed = 0;
