@@ -156,8 +156,9 @@ class RaftProcess : public Process<P> {
     if (now.leader && (now.term != told_.term || now.leader != told_.leader)) {
       elected_with_ = now.last;
       Announce(facts::LeaderFollowed{now.term, *now.leader});
-      matches_.assign(this->config().nodes, Index{});
     }
+    // Once in a term: a leader may name no leader during a transfer, and go on leading if the transfer fails.
+    if (now.term != told_.term || matches_.empty()) matches_.assign(this->config().nodes, Index{});
     // A candidate may win with entries whose write then fails. Invariants see only its disk, so wait for that write.
     if (now.role == Role::kLeader && elected_with_ && now.stored >= *elected_with_) {
       elected_with_.reset();

@@ -50,6 +50,10 @@ case $2 in
     wants 1 digest env LIBRAFT_CORRECT= "$corrected" "$@" --seeds 1..300 --format json
     cmp out unmodified.json
     wants 0 '1 000 as expected' env LIBRAFT_CORRECT=all "$corrected" "$@" --seeds 1..1000
+    # Each of these runs once showed a mistake of the wrapper or of a correction.
+    for file in "$example"/../libraries/libraft_holds/*.seed; do
+      wants 0 FIXED env LIBRAFT_CORRECT=all "$corrected" replay "$file" --expect holds
+    done
     ;;
   *) exit 3 ;;
 esac
