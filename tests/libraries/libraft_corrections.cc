@@ -37,6 +37,7 @@ int __real_raft_start(raft* r);
 int __real_snapshotRestore(raft* r, raft_snapshot* snapshot);
 int __real_recvAppendEntries(raft* r, raft_id id, const char* address, const raft_append_entries* args);
 int __real_recvInstallSnapshot(raft* r, raft_id id, const char* address, raft_install_snapshot* args);
+int __real_recvRequestVote(raft* r, raft_id id, const char* address, const raft_request_vote* args);
 int __real_convertToCandidate(raft* r, bool disrupt_leader);
 int __real_convertToLeader(raft* r);
 int __real_membershipRollback(raft* r);
@@ -324,6 +325,14 @@ int __wrap_membershipRollback(raft* r) {
   Adopt(r, r->configuration_index);
   r->configuration_uncommitted_index = 0;
   return 0;
+}
+
+// A server refuses candidates only for an election timeout after it has heard from its leader (thesis, §4.2.3). The
+// library forgets the leader when it stands for election, which a server without a vote never does.
+int __wrap_recvRequestVote(raft* r, raft_id id, const char* address, const raft_request_vote* args) {
+  if (kCorrected[kDemotedAbstains] && r->state == RAFT_FOLLOWER && !Votes(r) && electionTimerExpired(r))
+    r->follower_state.current_leader.id = 0;
+  return __real_recvRequestVote(r, id, address, args);
 }
 
 // A transfer of the leadership does not give its old leader a second vote.
