@@ -150,7 +150,8 @@ class World : public Engine {
   // Expensive: it visits every node.
   facts::Vitals Vitals() const {
     std::size_t held = 0;
-    for (const core::Host<N>& host : hosts_) held += host.held();
+    // Facts do not count. Only the invariants need them, and one message may cause hundreds.
+    for (const core::Host<N>& host : hosts_) held += host.held_messages.size() + host.held_replies.size();
     return VitalsWith(held);
   }
   // Messages, requests and replies that are in flight or in a node's inbox.

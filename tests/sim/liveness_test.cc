@@ -80,7 +80,7 @@ struct Ping {};
 struct Nothing {};
 
 // How a node reacts to a request and to a ping.
-enum class Vice : std::uint8_t { kWaits, kEchoes, kMultiplies };
+enum class Vice : std::uint8_t { kWaits, kEchoes, kMultiplies, kAnnounces };
 
 template <Vice kVice>
 struct Idler {
@@ -105,6 +105,10 @@ struct Idler {
   void Replay(const Nothing&) {}
   void On(Timer, Env&) {}
   void On(core::RequestId, const Request&, Env& env) {
+    if constexpr (kVice == Vice::kAnnounces) {
+      env.Write(Nothing{});
+      for (int i = 0; i < 200; ++i) env.Announce(facts::Committed{});
+    }
     if constexpr (kVice != Vice::kWaits) env.Send(Other(env), Ping{});
   }
   void On(core::NodeId from, const Ping&, Env& env) {
@@ -168,6 +172,16 @@ TEST(Detectors, FrequentChecksFindTheEventThatExceedsTheBound) {
   EXPECT_EQ(RunIdlers<Vice::kMultiplies>(plan).events, 1024U);
   const Report exact = RunIdlers<Vice::kMultiplies>(plan, {.vitals_every = 1});
   EXPECT_EQ(exact.violation.value_or(Violation{}).explanation, "101 events are pending; the bound is 100");
+}
+
+TEST(Detectors, FactsThatWaitForTheDiskAreNotPendingEvents) {
+  Plan plan = TwoNodes();
+  plan.disk.sync_latency = Latency::Uniform(1s, 1s);
+  plan.max_pending = 100;
+  plan.max_events = 50;
+  const Report report = RunIdlers<Vice::kAnnounces>(plan, {.vitals_every = 1});
+  EXPECT_EQ(Broken(report), "nothing");
+  EXPECT_EQ(report.announced.at(0).second, 200U);
 }
 
 TEST(Detectors, NoViolationIsReportedWhileAFaultIsActive) {
