@@ -377,7 +377,7 @@ std::vector<ActiveFault> DrawWindows(const Plan& plan, core::Chooser& chooser) {
   std::stable_sort(windows.begin(), windows.end(),
                    [](const ActiveFault& a, const ActiveFault& b) { return a.window.begin < b.window.begin; });
   // The digest includes a window's position, and a seed file omits the windows that never began.
-  std::ranges::stable_partition(windows, [](const ActiveFault& active) {
+  std::stable_partition(windows.begin(), windows.end(), [](const ActiveFault& active) {
     return !active.window.when || active.window.when->since == core::Duration{};
   });
   return windows;
