@@ -92,7 +92,8 @@ TEST(Swarm, FaultKindsAreDrawnWithTheDocumentedFrequencies) {
   const auto either = [](double chance) { return 1 - (1 - chance) * (1 - chance); };
   for (const auto& [kind, count] : runs) {
     const auto [failovers, cuts] = usual.contains(kind) ? usual.at(kind) : std::pair(0.01, 0.01);
-    const double share = 0.6 * either(failovers) + 0.25 * either(cuts) + 0.06 * 0.5 + 0.02 + 0.05 / kinds;
+    const double share =
+        0.6 * either(failovers) + 0.25 * either(cuts) + 0.06 * 0.5 + 0.02 + 0.05 / static_cast<double>(kinds);
     EXPECT_NEAR(count, kSeeds * share, 5 * std::sqrt(kSeeds * share * (1 - share))) << kind;
   }
 }

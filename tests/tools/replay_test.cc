@@ -10,6 +10,7 @@
 #include "tests/harness/temporary_folder.h"
 #include "tests/tools/found.h"
 #include "tools/exit_code.h"
+#include "tools/experiments/difference.h"
 
 namespace tools::replay_test {
 namespace {
@@ -49,6 +50,18 @@ TEST(Replay, ReproducesTheSeedFileOfEveryShippedScenario) {
     ++saved;
   }
   EXPECT_GT(saved, 20);
+}
+
+TEST(Replay, ALongerRunWithFewerRungsDoesNotDifferFromTheStart) {
+  scenarios::Expected then;
+  then.events = 256;
+  then.ladder = {{64, {}, "a"}, {128, {}, "b"}, {192, {}, "c"}, {256, {}, "d"}};
+  scenarios::Expected now;
+  now.events = 384;
+  now.ladder = {{128, {}, "b"}, {256, {}, "d"}, {384, {}, "e"}};
+  EXPECT_THAT(tools::FirstDifference(then, now), HasSubstr("equal up to event 256"));
+  now.ladder[1].digest = "x";
+  EXPECT_THAT(tools::FirstDifference(then, now), HasSubstr("between event 128"));
 }
 
 TEST(Replay, RefusesAWindowOnANonexistentApplication) {

@@ -13,17 +13,28 @@ std::string Point(std::uint64_t event, core::Duration time) {
   return "event " + Grouped(event) + " (" + Seconds(time) + ")";
 }
 
+// A longer run has its rungs further apart. Returns the rungs of `run` that `other` would have too, and its end.
+std::vector<scenarios::Rung> ComparableRungs(const scenarios::Expected& run, const scenarios::Expected& other) {
+  const std::uint64_t stride = other.ladder.size() > 1 ? std::max<std::uint64_t>(other.ladder.front().event, 1) : 1;
+  std::vector<scenarios::Rung> rungs = run.ladder;
+  std::erase_if(rungs,
+                [&](const scenarios::Rung& rung) { return rung.event % stride != 0 && rung.event != run.events; });
+  return rungs;
+}
+
 // Locates the difference between the last checkpoint (rung) that agrees and the first that does not.
 std::string BetweenRungs(const scenarios::Expected& then, const scenarios::Expected& now) {
   std::string after = "the start";
-  const std::size_t common = std::min(then.ladder.size(), now.ladder.size());
+  const std::vector<scenarios::Rung> old_rungs = ComparableRungs(then, now);
+  const std::vector<scenarios::Rung> new_rungs = ComparableRungs(now, then);
+  const std::size_t common = std::min(old_rungs.size(), new_rungs.size());
   for (std::size_t i = 0; i < common; ++i) {
-    const scenarios::Rung& rung = then.ladder[i];
-    if (rung.event != now.ladder[i].event || rung.digest != now.ladder[i].digest)
+    const scenarios::Rung& rung = old_rungs[i];
+    if (rung.event != new_rungs[i].event || rung.digest != new_rungs[i].digest)
       return "first difference between " + after + " and " + Point(rung.event, rung.time);
     after = Point(rung.event, rung.time);
   }
-  if (then.ladder.size() == now.ladder.size()) return "all intermediate digests are equal, only the end differs";
+  if (old_rungs.size() == new_rungs.size()) return "all intermediate digests are equal, only the end differs";
   return "equal up to " + after + ", then " + Grouped(now.events) + " events instead of " + Grouped(then.events);
 }
 
