@@ -274,7 +274,7 @@ std::uint64_t TimeoutsToSettle(const SeedFile& file) {
 
 // Long enough for the default links and disks. With slower ones, a request would time out before its reply can arrive.
 constexpr std::string_view kLeastTimeout = "100ms", kLeastPause = "50ms";
-constexpr std::string_view kRarely = "500ms";  // the longest interval between generated requests that a swarm draws
+constexpr std::string_view kRarely = "500ms";  // between generated requests
 
 // An empty field has its default, which is longer than `least`.
 void Shorten(std::string& text, std::string_view least) {

@@ -68,7 +68,7 @@ std::optional<SeedFile> SettlingLess(const SeedFile& file);
 // Candidates with a lighter load, if there are any:
 // * one client replaces all applications;
 // * a single service generates traces, and rarely;
-// * clients or exporters use the shortest timeouts that a swarm draws, which also shortens the settle time.
+// * clients or exporters use timeouts of at most 100 ms, which also shortens the settle time.
 std::vector<SeedFile> AskingLess(const SeedFile& file);
 
 // Lowers the counts in the protocol's configuration, so that periodic work such as a snapshot happens sooner. One
