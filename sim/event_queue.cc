@@ -12,6 +12,19 @@ EventQueue& EventQueue::operator=(const EventQueue& other) {
   return *this;
 }
 
+void EventQueue::PushToHeap(std::int64_t at, std::uint64_t sequence, std::uint64_t kind, std::uint32_t slot,
+                            std::uint32_t to) {
+  heap_.Push({at, sequence, kind, slot, to});
+  if (heap_.size() > kMany) ToWheel();
+}
+
+bool EventQueue::PopFromHeap(Event& first) {
+  if (heap_.empty()) return false;
+  first = heap_.Pop();
+  now_ = first.at;
+  return true;
+}
+
 void EventQueue::ToWheel() {
   if (!wheel_) wheel_.emplace();
   wheel_->Restart(now_);

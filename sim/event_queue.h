@@ -6,7 +6,7 @@
 //
 // The surprise is that it switches at all. Our wheel sorts small slots immediately, so it beats the heap at every size
 // (tests/benchmarks/event_queue.cc). It wins by a fifth to a half up to a thousand events, and by more beyond. But a
-// wheel is 160 KiB and takes 2 us to copy, while a heap of 16 events takes 10 ns. Worlds with few pending events are
+// wheel is 324 KiB and takes 2 us to copy, while a heap of 16 events takes 10 ns. Worlds with few pending events are
 // the ones that are forked and kept by the thousand.
 #pragma once
 
@@ -42,22 +42,32 @@ class EventQueue {
   // The event must not be earlier than the last one popped.
   void Push(const Event& event) {
     if (is_wheel_) return wheel_->Push(event);
-    heap_.Push(event);
-    if (heap_.size() > kMany) ToWheel();
+    PushToHeap(event.at, event.sequence, event.kind, event.slot, event.to);
   }
 
+  // Like Push, if that needs no more memory and no change of structure. False: nothing was done.
+  bool TryPush(const Event& event) { return is_wheel_ && wheel_->TryPush(event); }
+
+  // There must be an event.
   Event Pop() {
-    if (!is_wheel_) {
-      const Event first = heap_.Pop();
-      now_ = first.at;
-      return first;
-    }
-    const Event first = wheel_->Pop();
-    if (wheel_->size() < kFew) ToHeap(first.at);
+    Event first{};
+    TryPop(first);
     return first;
+  }
+  // False: the queue is empty. The wheel never is.
+  [[gnu::always_inline]] bool TryPop(Event& first) {
+    if (!is_wheel_) return PopFromHeap(first);
+    first = wheel_->Pop();
+    if (wheel_->size() < kFew) [[unlikely]]
+      ToHeap(first.at);
+    return true;
   }
 
  private:
+  // Takes the event's members, so that the caller keeps them in registers.
+  [[gnu::noinline]] void PushToHeap(std::int64_t at, std::uint64_t sequence, std::uint64_t kind, std::uint32_t slot,
+                                    std::uint32_t to);
+  [[gnu::noinline]] bool PopFromHeap(Event& first);
   void ToWheel();
   void ToHeap(std::int64_t now);
 

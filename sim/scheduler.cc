@@ -4,6 +4,20 @@
 
 namespace sim {
 
+[[gnu::flatten]] void Scheduler::PushLast(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t to) {
+  Push(Numbered(at, Schedule::kLast, kind, slot, to));
+}
+
+[[gnu::flatten]] std::uint64_t Scheduler::PushRanked(core::TrueTime at, EventKind kind, std::uint32_t slot,
+                                                     std::uint32_t to, core::Chooser& chooser) {
+  return Push(Numbered(at, schedule_.RankOf(StreamOf(kind), to, chooser), kind, slot, to));
+}
+
+[[gnu::flatten]] std::uint64_t Scheduler::PushAny(core::TrueTime at, std::uint64_t sequence, EventKind kind,
+                                                  std::uint32_t slot, std::uint32_t to) {
+  return Push({at.time_since_epoch().count(), sequence, kind, slot, to});
+}
+
 void Scheduler::ScheduleAhead(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t fault,
                               std::uint32_t ordinal, core::Chooser& chooser) {
   ahead_.push_back(Numbered(at, schedule_.RankOfEnd(kind, fault, ordinal, chooser), kind, slot, 0));

@@ -48,13 +48,15 @@ class Scheduler {
 
   // Returns the event's sequence number.
   std::uint64_t Push(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t to, core::Chooser& chooser) {
-    const std::uint32_t rank = schedule_.ranks() ? schedule_.RankOf(StreamOf(kind), to, chooser) : 0;
-    return Push(Numbered(at, rank, kind, slot, to));
+    if (schedule_.ranks()) return PushRanked(at, kind, slot, to, chooser);
+    const Event event = Numbered(at, 0, kind, slot, to);
+    // The usual case calls nothing, and so saves no registers.
+    if (!queue_.TryPush(event)) return PushAny(at, event.sequence, kind, slot, to);
+    of_nodes_ += kind <= kLastOfNodes;
+    return event.sequence;
   }
   // Schedules the event after all others that are due at that time.
-  void PushLast(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t to) {
-    Push(Numbered(at, Schedule::kLast, kind, slot, to));
-  }
+  void PushLast(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t to);
 
   // Schedules an event that is known from the start: an end of a fault window, kSettle or kClosing. The last two count
   // as window 0 of no fault. Call Unfold after the last such event.
@@ -64,10 +66,17 @@ class Scheduler {
 
   // Removes the next event; there must be one.
   Event Pop() {
-    const Event event = queue_.Pop();
-    of_nodes_ -= event.kind <= kLastOfNodes;
-    if (IsScheduledAhead(event.kind)) PushNextAhead();
+    Event event{};
+    TryPop(event);
     return event;
+  }
+  // False: there is none.
+  [[gnu::always_inline]] bool TryPop(Event& event) {
+    if (!queue_.TryPop(event)) return false;
+    of_nodes_ -= event.kind <= kLastOfNodes;
+    if (IsScheduledAhead(event.kind)) [[unlikely]]
+      PushNextAhead();
+    return true;
   }
   // Undoes the last Pop.
   void PutBack(const Event& event);
@@ -98,8 +107,13 @@ class Scheduler {
         return Schedule::Stream::kNodes;
     }
   }
-  static bool IsScheduledAhead(std::uint8_t kind) {
-    return kind == kFaultBegin || kind == kFaultEnd || kind == kSettle || kind == kClosing;
+  [[gnu::noinline]] std::uint64_t PushRanked(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t to,
+                                             core::Chooser& chooser);
+  [[gnu::noinline]] std::uint64_t PushAny(core::TrueTime at, std::uint64_t sequence, EventKind kind, std::uint32_t slot,
+                                          std::uint32_t to);
+  static bool IsScheduledAhead(std::uint64_t kind) {
+    constexpr std::uint64_t kKinds = 1 << kFaultBegin | 1 << kFaultEnd | 1 << kSettle | 1 << kClosing;
+    return (kKinds >> kind & 1) != 0;
   }
 
   Event Numbered(core::TrueTime at, std::uint64_t rank, EventKind kind, std::uint32_t slot, std::uint32_t to) {
@@ -111,7 +125,7 @@ class Scheduler {
     queue_.Push(event);
     return event.sequence;
   }
-  void PushNextAhead();
+  [[gnu::noinline]] void PushNextAhead();
 
   Schedule schedule_;
   EventQueue queue_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 #include <numeric>
+#include <span>
 
 namespace sim {
 namespace {
@@ -28,6 +29,40 @@ void SortOneTick(core::List<Event>& events, int tick_bits) {
   }
 }
 
+constexpr std::size_t kKeys = 16;
+
+// The positions of up to kKeys events, the latest first. Their times differ only in the low `bits` bits, and the order
+// considers only the highest 11 of those. Each event's rank is counted with vector instructions. No branch depends on
+// the times, and inserting the events in this order rarely moves one.
+std::array<std::uint8_t, kKeys> RoughlyFalling(std::span<const Event> events, int bits) {
+  using Lanes = std::int16_t __attribute__((vector_size(16)));
+  constexpr int kTimeBits = 11;
+  constexpr std::size_t kLanes = kKeys / 2;
+  const auto key_of = [&](std::size_t place) {
+    const auto time = static_cast<std::size_t>(events[place].at >> (bits - kTimeBits)) % (1 << kTimeBits);
+    return static_cast<std::int16_t>(time * kKeys + place);
+  };
+  // A key takes its lane by a mask: a lane that is stored alone would stall the vector's load.
+  constexpr Lanes kLow{0, 1, 2, 3, 4, 5, 6, 7};
+  constexpr Lanes kHigh = kLow + static_cast<std::int16_t>(kLanes);
+  std::array<std::int16_t, kKeys> keys;
+  Lanes low{}, high{};
+  for (std::size_t place = 0; place < events.size(); ++place) {
+    keys[place] = key_of(place);
+    low |= (kLow == static_cast<std::int16_t>(place)) & keys[place];
+    high |= (kHigh == static_cast<std::int16_t>(place)) & keys[place];
+  }
+  std::array<Lanes, 2> ranks{};
+  for (std::size_t place = 0; place < events.size(); ++place) {
+    ranks[0] -= low < keys[place];  // true is -1
+    ranks[1] -= high < keys[place];
+  }
+  const auto rank_of = std::bit_cast<std::array<std::uint16_t, kKeys>>(ranks);
+  std::array<std::uint8_t, kKeys> order{};
+  for (std::size_t place = 0; place < events.size(); ++place) order[rank_of[place]] = static_cast<std::uint8_t>(place);
+  return order;
+}
+
 // If there are more than `few` events, they all have the same tick.
 void SortDue(core::List<Event>& events, std::size_t few, int tick_bits) {
   events.size() <= 2 * few ? SortFalling(events.begin(), events.end()) : SortOneTick(events, tick_bits);
@@ -35,9 +70,32 @@ void SortDue(core::List<Event>& events, std::size_t few, int tick_bits) {
 
 }  // namespace
 
+WheelQueue::WheelQueue() : counts_(kSlots) {
+  constexpr std::size_t kSpare = 64;  // so that the first overflows do not move all blocks
+  blocks_.reserve(kSlots + kSpare);
+  blocks_.resize(kSlots);
+}
+
+WheelQueue& WheelQueue::operator=(const WheelQueue& other) {
+  if (this == &other) return *this;
+  now_ = other.now_;
+  opened_ = other.opened_;
+  due_ = other.due_;
+  counts_ = other.counts_;
+  free_ = other.free_;
+  in_use_ = other.in_use_;
+  size_ = other.size_;
+  blocks_.resize(other.blocks_.size());
+  for (std::size_t block = 0; block < blocks_.size(); ++block) {
+    std::copy_n(other.blocks_[block].events.begin(), counts_[block], blocks_[block].events.begin());
+    blocks_[block].next = other.blocks_[block].next;
+  }
+  return *this;
+}
+
 // Lower levels come before higher ones and slots in order, so only one slot matters.
 std::int64_t WheelQueue::EarliestWaiting() const {
-  const int level = std::countr_zero(levels_in_use_);
+  const int level = LowestLevel();
   const int digit = std::countr_zero(in_use_[level]);
   std::int64_t earliest = std::numeric_limits<std::int64_t>::max();
   for (auto list = static_cast<std::uint32_t>(level * 64 + digit); list != kNone; list = blocks_[list].next) {
@@ -50,10 +108,9 @@ std::int64_t WheelQueue::EarliestWaiting() const {
 // Makes due_ hold the next event.
 void WheelQueue::Turn() {
   while (due_.empty()) {
-    const int level = std::countr_zero(levels_in_use_);
+    const int level = LowestLevel();
     const int digit = std::countr_zero(in_use_[level]);
     in_use_[level] &= in_use_[level] - 1;
-    if (in_use_[level] == 0) levels_in_use_ &= levels_in_use_ - 1;
     Open(static_cast<std::uint32_t>(level * 64 + digit), level);
   }
 }
@@ -64,7 +121,7 @@ void WheelQueue::Open(std::uint32_t list, int level) {
   opened_ = Tick(blocks_[list].events[0]) & ~below;
   if (level == 0 || HoldsFew(list)) {
     now_ = opened_ | below;
-    TakeAll(list);
+    TakeAll(list, level);
   } else {
     now_ = opened_;
     DealOut(list);
@@ -80,9 +137,16 @@ bool WheelQueue::HoldsFew(std::uint32_t list) const {
   return true;
 }
 
-void WheelQueue::TakeAll(std::uint32_t list) {
-  if (const Block& block = blocks_[list]; block.next == kNone) {  // the common case: sort while copying
-    for (std::uint32_t i = counts_[list]; i > 0; --i) Insert(block.events[i - 1]);
+void WheelQueue::TakeAll(std::uint32_t list, int level) {
+  if (counts_[list] <= kFew && blocks_[list].next == kNone) {  // the common case
+    static_assert(kFew == kKeys);
+    const std::span<const Event> events(blocks_[list].events.data(), counts_[list]);
+    if (events.size() <= 2) {
+      for (const Event& event : events) Insert(event);
+    } else {
+      const std::array<std::uint8_t, kKeys> order = RoughlyFalling(events, kTickBits + level * kDigitBits);
+      for (std::size_t i = 0; i < events.size(); ++i) Insert(events[order[i]]);
+    }
     FreeBlock(list);
     return;
   }

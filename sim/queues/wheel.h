@@ -16,7 +16,7 @@
 // last event popped costs time proportional to the events left in that tick.
 //
 // The slots' events are stored in blocks of one vector, linked by index. Once there are enough blocks the wheel stops
-// allocating, and copying it copies two vectors.
+// allocating, and a copy takes only the events in them.
 #pragma once
 
 #include <array>
@@ -33,7 +33,12 @@ namespace sim {
 
 class WheelQueue {
  public:
-  WheelQueue() : blocks_(kSlots), counts_(kSlots) {}
+  WheelQueue();
+  WheelQueue(const WheelQueue& other) : WheelQueue() { *this = other; }
+  WheelQueue& operator=(const WheelQueue& other);
+  WheelQueue(WheelQueue&&) = default;
+  WheelQueue& operator=(WheelQueue&&) = default;
+  ~WheelQueue() = default;
 
   std::size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
@@ -57,7 +62,21 @@ class WheelQueue {
     if (due_.size() > kMany && now_ != opened_) TurnBack();
   }
 
-  Event Pop() {
+  // Like Push, unless the event's place is full. False: nothing was done.
+  bool TryPush(const Event& event) {
+    if (Tick(event) > now_) {
+      const std::size_t slot = SlotOf(event);
+      if (counts_[slot] == kBlockSize) return false;
+      PlaceIn(slot, event);
+    } else {
+      if (due_.size() == due_.capacity() || due_.size() >= kMany) return false;
+      Insert(event);
+    }
+    ++size_;
+    return true;
+  }
+
+  [[gnu::always_inline]] Event Pop() {
     assert(!empty());
     if (due_.empty()) Turn();
     --size_;
@@ -81,11 +100,12 @@ class WheelQueue {
   static constexpr int kLevels = (63 - kTickBits + kDigitBits - 1) / kDigitBits;
   static constexpr std::size_t kSlots = kLevels * 64;
   static constexpr std::uint32_t kNone = 0xFFFFFFFF;
-  static constexpr std::size_t kBlockSize = 10;
+  static constexpr std::size_t kBlockSize = kFew + 1;
 
-  // Four cache lines. Each slot owns its first block, which is the one being filled. When it is full, it is copied to
-  // an overflow block that is linked after it.
+  // An odd number of cache lines, so that the slots spread over the cache. Each slot owns its first block, which is the
+  // one being filled. When it is full, it is copied to an overflow block that is linked after it.
   struct alignas(64) Block {
+    Block() {}  // NOLINT(modernize-use-equals-default): that would zero the events of all slots in each run
     std::array<Event, kBlockSize> events;
     std::uint32_t next = kNone;
   };
@@ -94,43 +114,52 @@ class WheelQueue {
 
   // Keeps due_ in descending order, so that the next event is its last. New events are mostly early, since later ones
   // go into the slots.
-  void Insert(const Event& event) {
+  void Insert(const Event event) {
     Event* hole = &due_.Append(event);
     const Event* const first = due_.data();
-    if (hole == first || !Earlier(hole[-1], event)) return;
     for (; hole != first && Earlier(hole[-1], event); --hole) *hole = hole[-1];
     *hole = event;
   }
 
-  // Puts an event whose tick is after now_ into its slot.
-  void Place(const Event& event) {
+  // The slot of an event whose tick is after now_.
+  std::size_t SlotOf(const Event& event) const {
     const std::uint64_t tick = Tick(event);
-    const int level = (std::bit_width(tick ^ now_) - 1) / kDigitBits;
-    const std::uint64_t digit = (tick >> (level * kDigitBits)) & 63;
-    in_use_[level] |= std::uint64_t{1} << digit;
-    levels_in_use_ |= 1u << level;
-    const std::size_t slot = static_cast<std::size_t>(level) * 64 + digit;
-    if (counts_[slot] == kBlockSize) Overflow(slot);
+    const std::size_t level = static_cast<std::uint32_t>(63 - __builtin_clzll(tick ^ now_)) / std::uint32_t{kDigitBits};
+    return level * 64 + (tick >> (level * kDigitBits)) % 64;
+  }
+  void PlaceIn(std::size_t slot, const Event event) {
+    in_use_[slot / 64] |= std::uint64_t{1} << slot % 64;
     blocks_[slot].events[counts_[slot]++] = event;
   }
+  void Place(const Event event) {
+    const std::size_t slot = SlotOf(event);
+    if (counts_[slot] == kBlockSize) [[unlikely]]
+      Overflow(slot);
+    PlaceIn(slot, event);
+  }
+  // The lowest level that has events; there must be one.
+  int LowestLevel() const {
+    int level = 0;
+    while (in_use_[level] == 0) ++level;
+    return level;
+  }
 
-  void Overflow(std::size_t slot);
+  [[gnu::noinline]] void Overflow(std::size_t slot);
   std::uint32_t FreeBlock(std::uint32_t block);  // returns the next block of its slot
   std::int64_t EarliestWaiting() const;
   void Turn();
   void Open(std::uint32_t list, int level);
   bool HoldsFew(std::uint32_t list) const;
   void DealOut(std::uint32_t list);
-  void TakeAll(std::uint32_t list);
-  void TurnBack();
+  void TakeAll(std::uint32_t list, int level);
+  [[gnu::noinline]] void TurnBack();
 
-  std::uint64_t now_ = 0;             // the wheel's current tick
-  std::uint64_t opened_ = 0;          // the first tick of the slot opened last: how far back the wheel may turn
-  core::List<Event> due_;             // all events whose tick is at most now_, in descending order
-  std::vector<Block> blocks_;         // one for each slot, then those that overflowed and the free ones
-  std::vector<std::uint8_t> counts_;  // events per block; kept separately to stay in the L1 cache
+  std::uint64_t now_ = 0;              // the wheel's current tick
+  std::uint64_t opened_ = 0;           // the first tick of the slot opened last: how far back the wheel may turn
+  core::List<Event> due_;              // all events whose tick is at most now_, in descending order
+  std::vector<Block> blocks_;          // one for each slot, then those that overflowed and the free ones
+  std::vector<std::uint16_t> counts_;  // events per block; kept separately to stay in the L1 cache
   std::uint32_t free_ = kNone;
-  std::uint32_t levels_in_use_ = 0;
   std::array<std::uint64_t, kLevels> in_use_{};
   std::size_t size_ = 0;
 };
