@@ -26,14 +26,11 @@ struct ByIndex {
   T& operator[](std::uint64_t place) { return blocks[place / kBlock][place % kBlock]; }
   const T& back() const { return blocks.back().back(); }
 
-  void push_back(T value) {
-    if (count % kBlock == 0) blocks.emplace_back().reserve(kBlock);
-    blocks.back().push_back(std::move(value));
-    ++count;
-  }
+  void push_back(T value) { NextBlock().Append(std::move(value)); }
   // Grows with default values if `place` is past the end.
   T& At(std::uint64_t place) {
-    while (count <= place) push_back({});
+    if (count <= place) [[unlikely]]
+      GrowPast(place);
     return (*this)[place];
   }
   // Keeps only the first `size` values.
@@ -42,6 +39,18 @@ struct ByIndex {
     count = size;
     blocks.resize((size + kBlock - 1) / kBlock);
     if (size % kBlock != 0) blocks.back().resize(size % kBlock);
+  }
+
+ private:
+  // Counts one more value, and returns the block to which the caller must append it.
+  core::List<T>& NextBlock() {
+    if (count++ % kBlock == 0) [[unlikely]]
+      blocks.emplace_back().reserve(kBlock);
+    blocks.back().PrefetchRoom();
+    return blocks.back();
+  }
+  [[gnu::noinline]] void GrowPast(std::uint64_t place) {
+    while (count <= place) NextBlock().Append();
   }
 };
 

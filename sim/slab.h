@@ -1,7 +1,7 @@
 // Slab: a pool of values, each addressed by a stable slot number.
 //
-// The event queue moves 24-byte events, and an event's payload is stored here, at `event.slot`. Free slots are reused
-// last-in first-out, so they are warm in the cache and their numbers are the same in every run. The slab stops
+// The event queue moves events of a fixed size, and an event's payload is stored here, at `event.slot`. Free slots are
+// reused last-in first-out, so they are warm in the cache and their numbers are the same in every run. The slab stops
 // allocating once it has reached its peak size. Slots are numbers, not pointers, so a copied slab works with a copied
 // queue.
 //
@@ -11,10 +11,12 @@
 #include <cassert>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <utility>
 
 #include "protocols/core/pool.h"
+#include "protocols/core/variants.h"
 
 namespace sim {
 
@@ -35,7 +37,7 @@ class Slab {
     }
     const std::uint32_t slot = free_.back();
     free_.pop_back();
-    slots_[slot].emplace(std::forward<Args>(args)...);
+    std::construct_at(&slots_[slot], std::in_place, std::forward<Args>(args)...);
     return slot;
   }
 
@@ -51,7 +53,11 @@ class Slab {
   // Releases the slot. Call once for each Put.
   void Free(std::uint32_t slot) {
     assert(size() > 0);
-    slots_[slot].reset();
+    if (core::NeedsDestructor(*slots_[slot])) {
+      slots_[slot].reset();
+    } else {
+      std::construct_at(&slots_[slot]);
+    }
     free_.push_back(slot);
   }
 

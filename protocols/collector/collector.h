@@ -165,7 +165,8 @@ struct NodeOf {
   static Message Lift(const typename Substrate::Message& message) { return core::Widen<Message>(message); }
   static Record Lift(typename Substrate::Record&& record) { return core::Widen<Record>(std::move(record)); }
   static Record Lift(const typename Substrate::Record& record) { return core::Widen<Record>(record); }
-  static Fact Lift(typename Substrate::Fact fact) { return core::Widen<Fact>(std::move(fact)); }
+  static Fact Lift(typename Substrate::Fact&& fact) { return core::Widen<Fact>(std::move(fact)); }
+  static Fact Lift(const typename Substrate::Fact& fact) { return core::Widen<Fact>(fact); }
   static Timer Lift(typename Substrate::Timer timer) { return timer; }
   static Message Lift(tiers::Node::Message&& message) { return core::Widen<Message>(std::move(message)); }
   static Record Lift(tiers::Node::Record&& record) { return core::Widen<Record>(std::move(record)); }

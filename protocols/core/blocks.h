@@ -19,6 +19,8 @@ namespace internal {
 
 inline constexpr std::size_t kSmallestBlock = 32;
 inline constexpr std::size_t kBlockClasses = 16;  // 32 B … 1 MiB; larger blocks are not pooled
+inline constexpr std::size_t kCacheLine = 64;
+inline constexpr std::size_t kMostPrefetched = 512;
 
 struct FreeBlock {
   FreeBlock* next;
@@ -31,7 +33,7 @@ constexpr std::size_t BlockClass(std::size_t bytes) {
   return bytes <= kSmallestBlock ? 0 : static_cast<std::size_t>(std::bit_width((bytes - 1) / kSmallestBlock));
 }
 
-inline void* TakeBlock(std::size_t bytes) {
+[[gnu::always_inline]] inline void* TakeBlock(std::size_t bytes) {
   const std::size_t block_class = BlockClass(bytes);
   if (block_class >= kBlockClasses) return ::operator new(bytes);
   FreeBlock* block = free_blocks[block_class];
@@ -39,6 +41,10 @@ inline void* TakeBlock(std::size_t bytes) {
   free_blocks[block_class] = block->next;
   // Prefetch the next block, which may have left the cache long ago.
   __builtin_prefetch(block->next, 1);
+  if (__builtin_constant_p(bytes) != 0 && bytes <= kMostPrefetched) {  // such as a node of a journal's deque
+    for (std::size_t at = kCacheLine; at < bytes; at += kCacheLine)
+      __builtin_prefetch(reinterpret_cast<char*>(block->next) + at, 1);
+  }
   return block;
 }
 
@@ -54,6 +60,13 @@ inline void GiveBlock(void* memory, std::size_t bytes) {
 }
 
 }  // namespace internal
+
+// Starts to load the value's first and last cache line.
+template <class T>
+void Prefetch(const T& value) {
+  __builtin_prefetch(&value, 1);
+  __builtin_prefetch(reinterpret_cast<const char*>(&value + 1) - 1, 1);
+}
 
 template <class T>
 struct PoolAllocator {

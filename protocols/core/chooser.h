@@ -101,16 +101,22 @@ class Tape final : public Chooser {
   explicit Tape(std::uint64_t seed) : seeded_(seed) {}
 
   void Override(const ChoiceName& name, std::uint64_t answer) { answers_[name] = answer; }
+  bool overridden() const { return !answers_.empty(); }
+  // The source of the answers that are not overridden.
+  Seeded& seeded() { return seeded_; }
 
-  std::uint64_t Choose(const ChoiceName& name, std::uint64_t bound) override {
+  [[gnu::always_inline]] std::uint64_t Choose(const ChoiceName& name, std::uint64_t bound) override {
     if (!answers_.empty()) [[unlikely]]
-      return LookUp(name, bound);
+      return LookUp(name.purpose, name.subject, name.object, name.occurrence, bound);
     return seeded_.Choose(name, bound);
   }
 
  private:
-  // Kept out of Choose, which runs several times per message and must stay cheap.
-  [[gnu::noinline]] std::uint64_t LookUp(const ChoiceName& name, std::uint64_t bound) {
+  // Kept out of Choose, which runs several times per message and must stay cheap. It takes the name's members, so
+  // that the caller need not store them.
+  [[gnu::cold, gnu::noinline]] std::uint64_t LookUp(Purpose purpose, std::uint32_t subject, std::uint32_t object,
+                                                    std::uint64_t occurrence, std::uint64_t bound) {
+    const ChoiceName name{purpose, subject, object, occurrence};
     const auto found = answers_.find(name);
     if (found == answers_.end()) return seeded_.Choose(name, bound);
     // An answer recorded with another bound is brought into range, so that the run can continue.

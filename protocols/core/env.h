@@ -8,6 +8,7 @@
 
 #include <concepts>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <utility>
 #include <variant>
@@ -33,6 +34,7 @@ struct Effects {
     Sent(const Sent& other) : to(other.to), message(ValueOf(other.message)) {}
     Sent& operator=(Sent&&) noexcept = default;
     Sent& operator=(const Sent&) = default;
+    bool NeedsDestructor() const { return core::NeedsDestructor(message); }
 
     NodeId to;
     typename N::Message message;
@@ -59,8 +61,8 @@ struct Effects {
     if constexpr (ProcessNode<N>) {
       if (!process.filed.empty()) return false;
     }
-    return sent.empty() && timers.empty() && written.empty() && announced.empty() && replied.empty() &&
-           sent_unsynced.empty();
+    return (sent.size() | timers.size() | written.size() | announced.size() | replied.size() | sent_unsynced.size()) ==
+           0;
   }
   void Clear() {
     written.clear();
@@ -160,8 +162,8 @@ class Env {
     effects_.announced.Append(std::forward<F>(fact));
   }
   // Measured on this node's own clock; arming an armed timer replaces it.
-  void Arm(typename N::Timer timer, Between after) { effects_.timers.push_back({timer, after}); }
-  void Cancel(typename N::Timer timer) { effects_.timers.push_back({timer, std::nullopt}); }
+  void Arm(typename N::Timer timer, Between after) { ChangeOf(timer).after.emplace(after); }
+  void Cancel(typename N::Timer timer) { ChangeOf(timer); }
 
   // For a ProcessNode (process.h). `OnWritten(file, records, durable, env)` reports the result of each record, in
   // order. When a write fails, so do all later writes to that file until the node is notified.
@@ -192,6 +194,12 @@ class Env {
   [[nodiscard]] const NodeContext& surroundings() const { return node_context_; }  // the released name
 
  private:
+  typename Effects<N>::TimerChange& ChangeOf(const typename N::Timer& timer) {
+    auto& change = effects_.timers.Append();
+    change.timer = timer;
+    return change;
+  }
+
   const NodeContext& node_context_;
   const typename N::Config& config_;
   Effects<N>& effects_;
@@ -258,10 +266,44 @@ concept Node = Aggregate<N> && std::movable<N> &&
 
 namespace internal {
 
+// Lends an empty Effects to one step of an inner node. The thread keeps it, with its capacity, for the next step.
+template <class Inner>
+class BorrowedEffects {
+ public:
+  [[gnu::noinline]] BorrowedEffects() : effects_(std::move(Spare())) {
+    if (effects_ == nullptr) effects_ = std::make_unique<Effects<Inner>>();
+  }
+  [[gnu::noinline]] ~BorrowedEffects() {
+    effects_->Clear();
+    Spare().swap(effects_);
+  }
+  BorrowedEffects(const BorrowedEffects&) = delete;
+  BorrowedEffects& operator=(const BorrowedEffects&) = delete;
+
+  Effects<Inner>& operator*() const { return *effects_; }
+
+ private:
+  static std::unique_ptr<Effects<Inner>>& Spare() {
+    thread_local std::unique_ptr<Effects<Inner>> spare;
+    return spare;
+  }
+  std::unique_ptr<Effects<Inner>> effects_;
+};
+
+// Converts to the outer node's type where that is constructed, which saves a move.
+template <class Outer, class To, class From>
+struct Lifted {
+  From& inner;
+  operator To() const { return Outer::Lift(std::move(inner)); }  // NOLINT(google-explicit-constructor)
+};
+
 // Not inline, so that all steps of an inner node share one copy.
 template <class Inner, class Outer, class OnReply>
 [[gnu::noinline]] void PassOn(Effects<Inner>& effects, Env<Outer>& outer, OnReply&& on_reply) {
-  for (auto& record : effects.written) outer.Write(Outer::Lift(std::move(record)));
+  using Record = Lifted<Outer, typename Outer::Record, typename Inner::Record>;
+  using Message = Lifted<Outer, typename Outer::Message, typename Inner::Message>;
+  using Fact = Lifted<Outer, typename Outer::Fact, typename Inner::Fact>;
+  for (auto& record : effects.written) outer.Write(Record{record});
   for (auto& timer : effects.timers) {
     if (timer.after) {
       outer.Arm(Outer::Lift(timer.timer), *timer.after);
@@ -269,9 +311,9 @@ template <class Inner, class Outer, class OnReply>
       outer.Cancel(Outer::Lift(timer.timer));
     }
   }
-  for (auto& sent : effects.sent_unsynced) outer.SendUnsynced(sent.to, Outer::Lift(std::move(sent.message)));
-  for (auto& sent : effects.sent) outer.Send(sent.to, Outer::Lift(std::move(sent.message)));
-  for (auto& fact : effects.announced) outer.Announce(Outer::Lift(std::move(fact)));
+  for (auto& sent : effects.sent_unsynced) outer.SendUnsynced(sent.to, Message{sent.message});
+  for (auto& sent : effects.sent) outer.Send(sent.to, Message{sent.message});
+  for (auto& fact : effects.announced) outer.Announce(Fact{fact});
   for (auto& replied : effects.replied) on_reply(replied.to, std::move(replied.reply));
 }
 
@@ -281,7 +323,8 @@ template <class Inner, class Outer, class OnReply>
 // or fact to the outer node's type. Replies go to `on_reply`, where the outer node interprets them.
 template <class Inner, class Outer, class Step, class OnReply>
 void StepInner(Env<Outer>& outer, const typename Inner::Config& config, Step&& step, OnReply&& on_reply) {
-  Effects<Inner> effects;
+  const internal::BorrowedEffects<Inner> borrowed;
+  Effects<Inner>& effects = *borrowed;
   Env<Inner> env(outer.node_context(), config, effects);
   step(env);
   if (!effects.empty()) internal::PassOn(effects, outer, std::forward<OnReply>(on_reply));

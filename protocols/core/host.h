@@ -32,7 +32,7 @@ struct Mutation {
   int early_message = -1;   // sent before the writes that it depends on are durable
   int ignore_message = -1;  // its handler is not called
 
-  bool any() const { return forget_record >= 0 || early_message >= 0 || ignore_message >= 0; }
+  bool any() const { return (forget_record & early_message & ignore_message) >= 0; }
 };
 
 // A checkpoint holds everything that its node wrote before it. The record type declares this with `static constexpr
@@ -74,9 +74,14 @@ struct Held {
   }
   template <class Leave>
   void Release(std::uint64_t synced, Leave&& leave) {
+    if (marks.empty()) return;
     std::size_t released = 0, passed = 0;
     while (passed < marks.size() && marks[passed].until <= synced) released = marks[passed++].end;
     for (std::size_t i = 0; i < released; ++i) leave(outputs[i]);
+    if (passed == marks.size()) {
+      outputs.clear();
+      return marks.clear();
+    }
     outputs.erase(outputs.begin(), outputs.begin() + static_cast<std::ptrdiff_t>(released));
     marks.erase(marks.begin(), marks.begin() + static_cast<std::ptrdiff_t>(passed));
     for (Mark& mark : marks) mark.end -= released;
@@ -122,7 +127,7 @@ struct Host {
 
   // Takes the effects of one step. `wait` is false only in a configuration that does not wait for the disk.
   template <class Sink>
-  void Commit(Effects<N>& effects, Sink& sink, const Mutation& mutation, bool wait) {
+  [[gnu::always_inline]] void Commit(Effects<N>& effects, Sink& sink, const Mutation& mutation, bool wait) {
     if (effects.empty()) return;
     if (mutation.any()) Mutate(effects, mutation);
     const bool wrote = !effects.written.empty();
@@ -135,7 +140,8 @@ struct Host {
       }
     }
     for (Sent& sent : effects.sent_unsynced) sink.Send(sent.to, std::move(sent.message));
-    if (synced == written() || !wait) {
+    const std::uint64_t until = written();
+    if (synced == until || !wait) {
       for (auto& fact : effects.announced) sink.Announce(fact);
       if constexpr (HasFiles<N>) {
         for (FileOutput<N>& output : effects.process.filed) Submit(output, sink);
@@ -143,10 +149,10 @@ struct Host {
       for (Sent& sent : effects.sent) sink.Send(sent.to, std::move(sent.message));
       for (Replied& replied : effects.replied) sink.Reply(replied.to, std::move(replied.reply));
     } else {
-      held_facts.Add(effects.announced, written());
-      if constexpr (HasFiles<N>) files.held.Add(effects.process.filed, written());
-      held_messages.Add(effects.sent, written());
-      held_replies.Add(effects.replied, written());
+      held_facts.Add(effects.announced, until);
+      if constexpr (HasFiles<N>) files.held.Add(effects.process.filed, until);
+      held_messages.Add(effects.sent, until);
+      held_replies.Add(effects.replied, until);
     }
     if (wrote) sink.WantSync();
     effects.Clear();
@@ -174,7 +180,13 @@ struct Host {
   // Returns the total number of dropped records.
   std::uint64_t DropObsolete(std::uint64_t durable) {
     if (checkpoint <= dropped || checkpoint >= durable) return dropped;
-    for (; dropped < checkpoint; ++dropped) journal.pop_front();
+    // These records left the cache long ago, and each is read to be destroyed.
+    constexpr std::uint64_t kAhead = 12;
+    auto ahead = journal.begin() + static_cast<std::ptrdiff_t>(std::min(kAhead, checkpoint - dropped));
+    for (; dropped < checkpoint; ++dropped) {
+      if (dropped + kAhead < checkpoint) Prefetch(*ahead++);
+      journal.pop_front();
+    }
     return dropped;
   }
 

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "protocols/core/blocks.h"
+#include "protocols/core/variants.h"
 
 namespace core {
 
@@ -161,18 +162,26 @@ requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> 
     return Append(T(std::forward<Parts>(parts)...));
   }
   void push_back(const T& value) {
-    const T* from = __builtin_addressof(value);
-    if (size_ == room_) [[unlikely]]
-      from = Grow(size_ + 1, const_cast<T*>(from));
-    ::new (static_cast<void*>(first_ + size_)) T(*from);
-    ++size_;
+    if constexpr (FitsRegisters()) {
+      Append(T(value));
+    } else {
+      const T* from = __builtin_addressof(value);
+      if (size_ == room_) [[unlikely]]
+        from = Grow(size_ + 1, const_cast<T*>(from));
+      ::new (static_cast<void*>(first_ + size_)) T(*from);
+      ++size_;
+    }
   }
   void push_back(T&& value) {
-    T* from = __builtin_addressof(value);
-    if (size_ == room_) [[unlikely]]
-      from = Grow(size_ + 1, from);
-    ::new (static_cast<void*>(first_ + size_)) T(std::move(*from));
-    ++size_;
+    if constexpr (FitsRegisters()) {
+      Append(T(std::move(value)));
+    } else {
+      T* from = __builtin_addressof(value);
+      if (size_ == room_) [[unlikely]]
+        from = Grow(size_ + 1, from);
+      ::new (static_cast<void*>(first_ + size_)) T(std::move(*from));
+      ++size_;
+    }
   }
   // The arguments must not refer to elements of this list. Faster than emplace_back, also to compile.
   template <class... Parts>
@@ -182,6 +191,11 @@ requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> 
     T* made = ::new (static_cast<void*>(first_ + size_)) T(std::forward<Parts>(parts)...);
     ++size_;
     return *made;
+  }
+  // For a long list that grows at its end: starts to load the memory that later elements will take.
+  void PrefetchRoom() const {
+    constexpr std::size_t kAhead = 1 + 192 / sizeof(T);
+    if (size_ + kAhead < room_) core::Prefetch(first_[size_ + kAhead]);
   }
   void pop_back() { first_[--size_].~T(); }
 
@@ -261,6 +275,10 @@ requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> 
   }
 
  private:
+  // Such a value is appended from a copy. Taking its address would force it to the stack, and a wide load of members
+  // that were just stored waits until all earlier stores have reached the cache.
+  static constexpr bool FitsRegisters() { return std::is_trivially_copyable_v<T> && sizeof(T) <= 32; }
+
   std::size_t Checked(std::size_t place) const {
     if (place >= size_) throw std::out_of_range("core::List::at");
     return place;
@@ -277,7 +295,9 @@ requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> 
     }
   }
   [[gnu::noinline]] static void DestroyEach(T* first, std::size_t count) noexcept {
-    for (; count > 0; --count, ++first) first->~T();
+    for (; count > 0; --count, ++first) {
+      if (core::NeedsDestructor(*first)) first->~T();
+    }
   }
 
   void Copy(const vector& other) {

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cstdint>
 #include <span>
@@ -108,10 +109,14 @@ struct Membership {
   }
   template <class T, class Value>
   T Reach(std::uint64_t voters, Value& reached) const {
-    List<T> values;
-    values.reserve(Count(voters));
-    ForEach(voters, [&](NodeId node) { values.push_back(reached(node)); });
-    return core::ReachedByMajority(std::span<T>(values));
+    std::array<T, kFewVoters> few;
+    List<T> many;
+    const std::uint32_t count = Count(voters);
+    if (count > kFewVoters) many.resize(count);
+    const std::span<T> values(count > kFewVoters ? many.data() : few.data(), count);
+    T* next = values.data();
+    ForEach(voters, [&](NodeId node) { *next++ = reached(node); });
+    return core::ReachedByMajority(values);
   }
 };
 

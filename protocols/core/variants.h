@@ -73,6 +73,10 @@ const void* HeldBy(const std::variant<A...>& variant) {
   return Alternatives<std::variant<A...>>::Held(const_cast<std::variant<A...>&>(variant));
 }
 
+// By index plus one, so that a valueless variant comes first.
+template <class... A>
+inline constexpr bool kDestructors[] = {false, !std::is_trivially_destructible_v<A>...};
+
 // Whether the alternatives of a variant have distinct types.
 template <class T>
 inline constexpr bool kDistinct = false;
@@ -87,6 +91,21 @@ inline constexpr bool kDistinct<std::variant<A...>> = (requires(A a) { std::vari
 template <class F, class... A>
 constexpr void Visit(F&& f, const std::variant<A...>& variant) {
   internal::Alternatives<std::variant<A...>>::Visit(f, const_cast<std::variant<A...>&>(variant));
+}
+
+// False if the value's destructor would do nothing. A variant's destructor calls through a table, even for the plain
+// alternatives that most messages, records and facts are. A struct that wraps a variant may define `NeedsDestructor()`.
+template <class T>
+constexpr bool NeedsDestructor([[maybe_unused]] const T& value) {
+  if constexpr (requires { value.NeedsDestructor(); }) {
+    return value.NeedsDestructor();
+  } else {
+    return !std::is_trivially_destructible_v<T>;
+  }
+}
+template <class... A>
+constexpr bool NeedsDestructor(const std::variant<A...>& variant) {
+  return internal::kDestructors<A...>[variant.index() + 1];
 }
 
 // The same value in a variant that has all the alternatives and more.

@@ -104,8 +104,9 @@ struct FifoSession {
       return true;
     }
     if (place >= kFarthest) return false;
-    if (early.size() <= place) early.resize(place + 1);
-    if (!early[place]) early[place].emplace(message);
+    while (early.size() <= place) early.emplace_back();
+    std::optional<Content>& slot = early[place];
+    if (!slot) slot.emplace(message);
     return false;
   }
   // The buffered message that is now next in order, if any.

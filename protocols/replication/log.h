@@ -27,7 +27,10 @@ struct Log {
   const Entry& operator[](Index index) const { return entries[Place(index)]; }
   Entry& operator[](Index index) { return entries[Place(index)]; }
 
-  void Append(Entry entry) { entries.push_back(std::move(entry)); }
+  void Append(Entry entry) {
+    entries.Append(std::move(entry));
+    entries.PrefetchRoom();
+  }
   // Drops the entries from `index` on.
   void CutFrom(Index index) {
     CHECK(index > base);
