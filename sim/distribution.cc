@@ -122,9 +122,10 @@ core::Duration LogNormal(std::uint64_t sum, core::Duration mean, std::uint32_t s
   constexpr std::int64_t kMeanOfSum = 6 * ((1 << 21) - 1);
   const std::int64_t sigma = sigma_ppm;
   const std::int64_t z = (static_cast<std::int64_t>(sum) - kMeanOfSum) * 2048;  // 32 fractional bits
-  const SignedWide spread = SignedWide{z} * sigma / kMillion;
-  const SignedWide correction = (SignedWide{sigma} * sigma << 31) / kMillion / kMillion;
-  const SignedWide log2 = (spread - correction) * static_cast<std::int64_t>(kLog2E) >> 32;
+  const std::int64_t spread = z * sigma / kMillion;
+  // sigma^2 * 2^31 / 10^12, reduced by 2^12 to fit in 64 bits.
+  const std::int64_t correction = (sigma * sigma << 19) / (kMillion * kMillion >> 12);
+  const SignedWide log2 = SignedWide{spread - correction} * static_cast<std::int64_t>(kLog2E) >> 32;
   const std::uint64_t factor = Exp2(static_cast<std::int64_t>(log2));
   return Saturated(Wide{factor} * static_cast<std::uint64_t>(mean.count()) >> 32);
 }

@@ -91,11 +91,11 @@ namespace internal {
 inline constexpr std::uint64_t kDrawBits = 63;
 
 // From one draw below 2^63: min + exponential, not yet bounded above; saturates.
-core::Duration Exponential(std::uint64_t draw, core::Duration min, core::Duration mean);
+[[gnu::noinline]] core::Duration Exponential(std::uint64_t draw, core::Duration min, core::Duration mean);
 // The sum of the draw's three 21-bit numbers: a quarter of LogNormal's input.
 std::uint64_t ThreeUniforms(std::uint64_t draw);
 // From the sum of twelve 21-bit numbers; saturates.
-core::Duration LogNormal(std::uint64_t sum, core::Duration mean, std::uint32_t sigma_ppm);
+[[gnu::noinline]] core::Duration LogNormal(std::uint64_t sum, core::Duration mean, std::uint32_t sigma_ppm);
 
 // Fixed point with 32 fractional bits. Log2 takes v >= 1 and has an error below 3e-6. Exp2 has a relative error below
 // 2e-6, plus one unit, and saturates from x = 31.

@@ -7,12 +7,27 @@
 namespace sim {
 namespace {
 
-using PacketDraws = LinkDraws<core::Chooser>;
-
 // For at most one draw. The draw's name is built only if the draw is made, which is rare.
-auto DrawOnce(core::Chooser& chooser, core::Purpose purpose, std::uint32_t from, std::uint32_t to, std::uint64_t copy) {
-  return [=, &chooser](std::uint64_t bound) { return PacketDraws(chooser, purpose, from, to, copy)(bound); };
+template <class Choices>
+auto DrawOnce(Choices& chooser, core::Purpose purpose, std::uint32_t from, std::uint32_t to, std::uint64_t copy) {
+  return [=, &chooser](std::uint64_t bound) { return LinkDraws(chooser, purpose, from, to, copy)(bound); };
 }
+
+// The basic behaviour of every link: whether a packet is lost, and the latency of a copy.
+template <class Choices>
+bool Loses(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, std::uint32_t number, Choices& chooser) {
+  return plan.loss.Happens(LinkDraws(chooser, core::Purpose::kLoss, from, to, number));
+}
+template <class Choices>
+core::Duration Takes(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, std::uint64_t copy, Choices& chooser) {
+  return plan.latency.Sample(LinkDraws(chooser, core::Purpose::kLatency, from, to, copy));
+}
+
+// A tape without overrides draws like its seed. Such a draw calls nothing, so its caller saves no registers.
+bool Overridden(const core::Chooser&) { return false; }
+bool Overridden(const core::Tape& tape) { return tape.overridden(); }
+core::Chooser& Direct(core::Chooser& chooser) { return chooser; }
+core::Seeded& Direct(core::Tape& tape) { return tape.seeded(); }
 
 constexpr int kMostFlips = 16;
 
@@ -20,7 +35,8 @@ bool IsPlain(const LinkPlan& plan) {
   LinkPlan plain;
   plain.latency = plan.latency;
   plain.loss = plan.loss;
-  return plan == plain;
+  return plan == plain && (plan.latency.shape == Latency::Shape::kUniform ||
+                           (plan.latency.shape == Latency::Shape::kConstant && plan.latency.max <= plan.latency.min));
 }
 
 bool HasState(const LinkPlan& plan) {
@@ -30,8 +46,9 @@ bool HasState(const LinkPlan& plan) {
 
 // A share of a length, rounded down.
 core::Duration Part(core::Duration length, std::uint64_t parts_per_billion) {
-  const auto product = static_cast<unsigned __int128>(length.count()) * parts_per_billion;
-  return core::Duration{static_cast<std::int64_t>(product / Ratio::kBillion)};
+  const auto whole = static_cast<std::uint64_t>(length.count()) / Ratio::kBillion;
+  const auto rest = static_cast<std::uint64_t>(length.count()) % Ratio::kBillion;
+  return core::Duration{whole * parts_per_billion + rest * parts_per_billion / Ratio::kBillion};
 }
 
 core::Duration Mix(core::Duration last, core::Duration fresh, Ratio correlation) {
@@ -148,8 +165,33 @@ core::Duration Network::LongestLatency() const {
   return plans_[static_cast<std::size_t>(LinkClass::kPeer)].latency.Longest() + far;
 }
 
-void Network::Decide(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, core::TrueTime now,
-                     core::Chooser& chooser, std::vector<std::uint64_t>& effects, std::uint64_t size, Fate& fate) {
+template <class Choices>
+Fate Network::FateOf(std::uint32_t from, std::uint32_t to, core::TrueTime now, Choices& chooser,
+                     std::vector<std::uint64_t>& effects, std::uint64_t size) {
+  ++counts_.sent;
+  Fate fate;
+  fate.number = PacketsOf(from, to)++;
+  const auto link = static_cast<std::size_t>(ClassOf(from, to));
+  const LinkPlan& plan = plans_[link];
+  if (!plain_[link] || !active_.empty() || IsCut(from, to) || Overridden(chooser)) {
+    Decide(plan, from, to, now, chooser, effects, size, fate);
+  } else if (Loses(plan, from, to, fate.number, Direct(chooser))) {
+    ++counts_.lost;
+  } else {
+    fate.copies = 1;
+    LinkDraws draw(Direct(chooser), core::Purpose::kLatency, from, to, FirstCopy(fate));
+    fate.delay[0] = internal::Uniform(plan.latency.min, plan.latency.max, draw);
+  }
+  return fate;
+}
+template Fate Network::FateOf(std::uint32_t, std::uint32_t, core::TrueTime, core::Tape&, std::vector<std::uint64_t>&,
+                              std::uint64_t);
+template Fate Network::FateOf(std::uint32_t, std::uint32_t, core::TrueTime, core::Chooser&, std::vector<std::uint64_t>&,
+                              std::uint64_t);
+
+template <class Choices>
+void Network::Decide(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, core::TrueTime now, Choices& chooser,
+                     std::vector<std::uint64_t>& effects, std::uint64_t size, Fate& fate) {
   const bool burst = has_states_ && Advance(plan, from, to, fate.number, chooser);
   if (IsCut(from, to)) {
     ++counts_.cut;
@@ -182,15 +224,19 @@ void Network::Decide(const LinkPlan& plan, std::uint32_t from, std::uint32_t to,
   }
 }
 
+void Network::AddStates(std::uint32_t from) { states_[from].resize(endpoints_); }
+
 Network::LinkState& Network::StateOf(std::uint32_t from, std::uint32_t to) {
-  if (states_[from].empty()) states_[from].resize(endpoints_);
+  if (states_[from].empty()) [[unlikely]]
+    AddStates(from);
   return states_[from][to];
 }
 
 // Advances the link's state by one packet, regardless of the packet's fate, so that a cut or a fault does not affect
 // later packets. Returns whether the link loses the packet in a burst.
+template <class Choices>
 bool Network::Advance(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, std::uint32_t number,
-                      core::Chooser& chooser) {
+                      Choices& chooser) {
   LinkState& state = StateOf(from, to);
   if (state.base.count() < 0) {
     const std::uint32_t first = std::min(from, to), second = std::max(from, to);
@@ -203,7 +249,7 @@ bool Network::Advance(const LinkPlan& plan, std::uint32_t from, std::uint32_t to
     state.delay = state.delay.count() < 0 ? fresh : Mix(state.delay, fresh, plan.correlation);
   }
   if (plan.loss_burst.begins.parts_per_billion == 0) return false;
-  PacketDraws draw(chooser, core::Purpose::kBurst, from, to, number);
+  LinkDraws draw(chooser, core::Purpose::kBurst, from, to, number);
   const bool changes = (state.in_burst ? plan.loss_burst.ends : plan.loss_burst.begins).Happens(draw);
   state.in_burst = state.in_burst != changes;
   return state.in_burst && plan.loss_burst.loss.Happens(draw);
@@ -240,7 +286,7 @@ bool Network::Overflows(const LinkPlan& plan, std::uint32_t from, std::uint32_t 
 
 void Network::FlipBits(std::uint32_t from, std::uint32_t to, const Fate& fate, std::uint32_t copy,
                        core::Chooser& chooser, std::string& bytes) {
-  PacketDraws draw(chooser, core::Purpose::kFlip, from, to, 2 * std::uint64_t{fate.number} + copy);
+  LinkDraws draw(chooser, core::Purpose::kFlip, from, to, 2 * std::uint64_t{fate.number} + copy);
   // The bits are distinct: each is chosen among those not yet flipped.
   std::array<std::uint64_t, kMostFlips> flipped;
   const std::uint64_t bits = 8 * bytes.size();
@@ -282,8 +328,9 @@ void Network::Edit(std::uint32_t from, std::uint32_t to, core::TrueTime now, cor
 }
 
 // This copy's delay from the link's latency distribution, its jitter and the regions at its ends.
+template <class Choices>
 core::Duration Network::Drawn(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, std::uint64_t copy,
-                              core::Chooser& chooser) const {
+                              Choices& chooser) const {
   core::Duration delay = Takes(plan, from, to, copy, chooser);
   if (plan.jitter.count() > 0) {
     const auto jitter = DrawOnce(chooser, core::Purpose::kJitter, from, to, copy);
@@ -291,13 +338,14 @@ core::Duration Network::Drawn(const LinkPlan& plan, std::uint32_t from, std::uin
   }
   if (!between_regions_.empty()) {
     const Latency& far = between_regions_[region_[from] * regions_ + region_[to]];
-    delay += far.Sample(PacketDraws(chooser, core::Purpose::kRegion, from, to, copy));
+    delay += far.Sample(LinkDraws(chooser, core::Purpose::kRegion, from, to, copy));
   }
   return delay;
 }
 
+template <class Choices>
 core::Duration Network::Delay(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, std::uint64_t copy,
-                              core::Chooser& chooser) const {
+                              Choices& chooser) const {
   core::Duration delay{};
   if (plan.correlation.parts_per_billion == 0) {
     delay = Drawn(plan, from, to, copy, chooser);
@@ -307,7 +355,7 @@ core::Duration Network::Delay(const LinkPlan& plan, std::uint32_t from, std::uin
     if (copy % 2 != 0) delay = Mix(delay, Drawn(plan, from, to, copy, chooser), plan.correlation);
   }
   if (plan.reorder.parts_per_billion > 0) {
-    PacketDraws reorder(chooser, core::Purpose::kReorder, from, to, copy);
+    LinkDraws reorder(chooser, core::Purpose::kReorder, from, to, copy);
     if (plan.reorder.Happens(reorder)) {
       delay += core::Duration{reorder(static_cast<std::uint64_t>(plan.reorder_delay.count()) + 1)};
     }

@@ -13,6 +13,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 #include "protocols/core/chooser.h"
@@ -162,23 +163,12 @@ class Network {
   // `members` nodes form the cluster, the other nodes are applications.
   Network(const Plan& plan, std::uint32_t members, std::uint32_t nodes, std::uint32_t clients);
 
-  // Inlined into the sender with the chooser's concrete type, because most links have only loss and latency.
   template <class Choices>
   Fate Send(std::uint32_t from, std::uint32_t to, core::TrueTime now, Choices& chooser,
             std::vector<std::uint64_t>& effects, std::uint64_t size = 0) {
-    ++counts_.sent;
-    Fate fate;
-    fate.number = PacketsOf(from, to)++;
-    const LinkPlan& plan = PlanOf(from, to);
-    if (!plain_[static_cast<std::size_t>(ClassOf(from, to))] || !active_.empty() || IsCut(from, to)) {
-      Decide(plan, from, to, now, chooser, effects, size, fate);
-    } else if (Loses(plan, from, to, fate.number, chooser)) {
-      ++counts_.lost;
-    } else {
-      fate.copies = 1;
-      fate.delay[0] = Takes(plan, from, to, FirstCopy(fate), chooser);
-    }
-    return fate;
+    // A world's chooser is a Tape. With its concrete type, the draws are inlined.
+    using Known = std::conditional_t<std::is_same_v<Choices, core::Tape>, core::Tape, core::Chooser>;
+    return FateOf<Known>(from, to, now, chooser, effects, size);
   }
 
   // The names of the protocol's types of messages. They must outlive the network.
@@ -276,44 +266,41 @@ class Network {
   const LinkPlan& PlanOf(std::uint32_t from, std::uint32_t to) const {
     return plans_[static_cast<std::size_t>(ClassOf(from, to))];
   }
-  // The basic behaviour of every link: whether a packet is lost, and the latency of a copy.
-  template <class Choices>
-  static bool Loses(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, std::uint32_t number,
-                    Choices& chooser) {
-    return plan.loss.Happens(LinkDraws<Choices>(chooser, core::Purpose::kLoss, from, to, number));
-  }
-  template <class Choices>
-  static core::Duration Takes(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, std::uint64_t copy,
-                              Choices& chooser) {
-    return plan.latency.Sample(LinkDraws<Choices>(chooser, core::Purpose::kLatency, from, to, copy));
-  }
   // Each copy has its own number, which names its draws.
   static std::uint64_t FirstCopy(const Fate& fate) { return 2 * std::uint64_t{fate.number}; }
-  // The general path, for any packet on any link.
-  void Decide(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, core::TrueTime now, core::Chooser& chooser,
-              std::vector<std::uint64_t>& effects, std::uint64_t size, Fate& fate);
+  // Handles a link that has only loss and a uniform latency itself, and leaves the others to Decide.
+  template <class Choices>
+  [[gnu::flatten]] Fate FateOf(std::uint32_t from, std::uint32_t to, core::TrueTime now, Choices& chooser,
+                               std::vector<std::uint64_t>& effects, std::uint64_t size);
+  template <class Choices>
+  [[gnu::flatten, gnu::noinline]] void Decide(const LinkPlan& plan, std::uint32_t from, std::uint32_t to,
+                                              core::TrueTime now, Choices& chooser, std::vector<std::uint64_t>& effects,
+                                              std::uint64_t size, Fate& fate);
 
+  [[gnu::noinline]] void AddStates(std::uint32_t from);
   LinkState& StateOf(std::uint32_t from, std::uint32_t to);
   const LinkState& StateOf(std::uint32_t from, std::uint32_t to) const { return states_[from][to]; }
-  bool Advance(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, std::uint32_t number,
-               core::Chooser& chooser);
-  bool Enqueue(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, core::TrueTime now, std::uint64_t size,
-               core::Chooser& chooser, Fate& fate);
+  template <class Choices>
+  bool Advance(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, std::uint32_t number, Choices& chooser);
+  [[gnu::noinline]] bool Enqueue(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, core::TrueTime now,
+                                 std::uint64_t size, core::Chooser& chooser, Fate& fate);
   bool Overflows(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, core::TrueTime now, std::uint32_t number,
                  core::Chooser& chooser);
+  template <class Choices>
   core::Duration Drawn(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, std::uint64_t copy,
-                       core::Chooser& chooser) const;
+                       Choices& chooser) const;
+  template <class Choices>
   core::Duration Delay(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, std::uint64_t copy,
-                       core::Chooser& chooser) const;
-  void Edit(std::uint32_t from, std::uint32_t to, core::TrueTime now, core::Chooser& chooser,
-            std::vector<std::uint64_t>& effects, std::uint64_t size, Fate& fate);
+                       Choices& chooser) const;
+  [[gnu::noinline]] void Edit(std::uint32_t from, std::uint32_t to, core::TrueTime now, core::Chooser& chooser,
+                              std::vector<std::uint64_t>& effects, std::uint64_t size, Fate& fate);
   core::Duration InOrder(std::uint32_t from, std::uint32_t to, core::TrueTime now, core::Duration delay);
 
   void Deal(const std::vector<RegionPlan>& regions);
   void Connect(const std::vector<RegionLink>& links);
 
   std::array<LinkPlan, 3> plans_;  // by class
-  std::array<bool, 3> plain_{};    // by class: the plan has only loss and latency
+  std::array<bool, 3> plain_{};    // by class: the plan has only loss and a uniform latency
   bool has_states_ = false;        // some plan needs a LinkState
   std::uint32_t need_sizes_ = 0;   // the number of plans and faults that need packet sizes
   std::uint32_t members_ = 0;

@@ -31,6 +31,7 @@ class Transport {
     Packet(const Packet& other) : Packet(other.from, other.number, other.message) {}
     Packet& operator=(Packet&&) noexcept = default;
     Packet& operator=(const Packet&) = default;
+    bool NeedsDestructor() const { return core::NeedsDestructor(message); }
 
     std::uint32_t from;
     std::uint32_t number;  // see Fate; for a message to the sender itself, its boot number
@@ -65,20 +66,26 @@ class Transport {
   template <class Content, class Choices, class Carry>
   void Send(std::uint32_t from, std::uint32_t to, Content&& content, Physics& physics, Choices& chooser,
             Carry&& carry) {
-    const bool counted = between_members && physics.network.ClassOf(from, to) == LinkClass::kPeer;
-    const std::uint64_t size = counted || physics.network.needs_sizes() ? SizeOf(content) : 0;
-    if (counted) Count(size);
+    const bool measures = between_members || physics.network.needs_sizes();
+    const std::uint64_t size = measures ? Measure(from, to, content, physics.network) : 0;
     const Fate fate = physics.network.Send(from, to, physics.now, chooser, physics.effects, size);
-    if (fate.copies == 0) return;
-    if ((fate.flips[0] | fate.flips[1]) != 0) return SendDamaged(from, to, fate, content, physics, chooser, carry);
-    if (fate.copies == 2) carry(fate.delay[1], fate.number, core::ValueOf(content));
-    carry(fate.delay[0], fate.number, std::move(content));
+    if (fate.copies == 1 && fate.flips[0] == 0) [[likely]]
+      return carry(fate.delay[0], fate.number, std::move(content));
+    if (fate.copies > 0) SendAltered(from, to, fate, content, physics, chooser, carry);
   }
 
  private:
-  void Count(std::uint64_t size) {
-    ++between_members->messages;
-    between_members->bytes += size;
+  // Counts the packet if it is between members. Returns its size if anything needs it.
+  template <class Content>
+  [[gnu::noinline]] std::uint64_t Measure(std::uint32_t from, std::uint32_t to, const Content& content,
+                                          const Network& network) {
+    const bool counted = between_members && network.ClassOf(from, to) == LinkClass::kPeer;
+    const std::uint64_t size = counted || network.needs_sizes() ? SizeOf(content) : 0;
+    if (counted) {
+      ++between_members->messages;
+      between_members->bytes += size;
+    }
+    return size;
   }
 
   // The size of the content plus the IP and TCP headers.
@@ -90,14 +97,19 @@ class Transport {
     return frame_.size() + kHeaders;
   }
 
-  // Serialises each copy, flips its bits and verifies its checksum. If the damage ever passes the checksum, the damaged
-  // content is delivered. A rejected frame is counted here, since nothing else can happen to it in flight.
+  // For a packet that is duplicated or damaged. If it is damaged, this serialises each copy, flips its bits and
+  // verifies its checksum. If the damage ever passes the checksum, the damaged content is delivered. A rejected frame
+  // is counted here, since nothing else can happen to it in flight.
   template <class Content, class Carry>
-  [[gnu::cold, gnu::noinline]] void SendDamaged(std::uint32_t from, std::uint32_t to, const Fate& fate,
+  [[gnu::cold, gnu::noinline]] void SendAltered(std::uint32_t from, std::uint32_t to, const Fate& fate,
                                                 const Content& content, Physics& physics, core::Chooser& chooser,
-                                                Carry& carry) {
+                                                Carry carry) {
     for (std::uint32_t left = fate.copies; left > 0; --left) {
       const std::uint32_t copy = left - 1;
+      if ((fate.flips[0] | fate.flips[1]) == 0) {
+        carry(fate.delay[copy], fate.number, core::ValueOf(content));
+        continue;
+      }
       core::WriteFrame(frame_, content);
       Network::FlipBits(from, to, fate, copy, chooser, frame_);
       Content read{};
