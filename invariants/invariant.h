@@ -349,13 +349,15 @@ class Panel : public internal::Seats {
   void AddObserver(Monitor& observer) { Seats::AddObserver(observer, kTags, node_facts_.data()); }
 
   void OnFact(core::NodeId node, const typename N::Fact& fact) {
-    const std::vector<Listener>& listeners = node_facts_[fact.index()];
-    core::Visit(
-        [&](const auto& f) {
-          logs_.Observe(node, f);
-          if (!listeners.empty()) Tell(listeners, node, &f);
-        },
-        fact);
+    core::Visit([&](const auto& f) { OnAlternative(node, fact.index(), f); }, fact);
+  }
+  // The same for a fact that the caller has visited; see sim::Watcher.
+  using Visited = Panel;
+  template <class F>
+  void OnAlternative(core::NodeId node, std::size_t index, const F& f) {
+    logs_.Observe(node, f);
+    const std::vector<Listener>& listeners = node_facts_[index];
+    if (!listeners.empty()) Tell(listeners, node, &f);
   }
 
  private:

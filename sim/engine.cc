@@ -44,8 +44,20 @@ Engine& Engine::operator=(const Engine&) = default;
 Engine& Engine::operator=(Engine&&) noexcept = default;
 Engine::~Engine() = default;
 
-std::uint64_t Engine::Push(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t to) {
+[[gnu::flatten]] std::uint64_t Engine::Push(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t to) {
   return scheduler_.Push(at, kind, slot, to, chooser_);
+}
+
+core::Duration Engine::DrawTimer(std::uint32_t node, core::Between after) {
+  TimerDraws& draws = timer_draws_[node];
+  const auto spread = static_cast<std::uint64_t>((after.max - after.min).count()) + 1;
+  core::Duration length = after.min;
+  if (spread > 1) length += core::Duration{chooser_.Choose({core::Purpose::kTimer, node, 0, draws.lengths++}, spread)};
+  const Latency& slack = plan_->clock.timer_slack;
+  if (slack.shape == Latency::Shape::kConstant) return length + slack.min;
+  return length + slack.Sample([&](std::uint64_t bound) {
+    return chooser_.Choose({core::Purpose::kTimer, node, 1, draws.slacks++}, bound);
+  });
 }
 
 std::pair<std::uint32_t, std::uint32_t> Engine::touched() const {
@@ -225,13 +237,15 @@ void Engine::LookWhoCanServe() {
 std::vector<std::uint32_t> Engine::UndisturbedMembers() const {
   constexpr std::uint32_t kMostEndpoints = 256;  // beyond this, finding a linked majority would take too long
   if (settling_ || physics_.network.endpoints() > kMostEndpoints) return {};
+  const core::List<std::uint8_t> is_victim = Victims();
   std::vector<std::uint32_t> whole;
+  whole.reserve(physics_.members);
   for (std::uint32_t node = 0; node < node_count(); ++node) {
     const Process& process = physics_.processes[node];
     const bool held_up = process.stands() && (process.pauses > 0 || process.slow());
     const bool application = node >= physics_.members;
-    if (application && (held_up || IsVictim(node))) return {};  // it may be the cause of its own wait
-    if (!application && process.stands() && !held_up && !IsVictim(node)) whole.push_back(node);
+    if (application && (held_up || is_victim[node] != 0)) return {};  // it may be the cause of its own wait
+    if (!application && process.stands() && !held_up && is_victim[node] == 0) whole.push_back(node);
   }
   return whole;
 }
@@ -264,13 +278,15 @@ std::vector<std::uint32_t> Engine::LinkedMajority(std::vector<std::uint32_t> who
 }
 
 // Only open faults count. Faults that only cut links do not, since links are checked directly; nor do harmless orders.
-bool Engine::IsVictim(std::uint32_t node) const {
-  return std::any_of(open_.begin(), open_.end(), [&](std::uint32_t place) {
-    const auto& victims = windows_[place].window.nodes;
-    const FaultKind& kind = *FaultKinds()[windows_[place].kind];
-    return !kind.cuts_links && !kind.order &&
-           std::find(victims.begin(), victims.end(), core::NodeId{node}) != victims.end();
-  });
+core::List<std::uint8_t> Engine::Victims() const {
+  core::List<std::uint8_t> is_victim(physics_.network.endpoints());
+  const std::vector<const FaultKind*>& kinds = FaultKinds();
+  for (const std::uint32_t place : open_) {
+    const FaultKind& kind = *kinds[windows_[place].kind];
+    if (kind.cuts_links || kind.order) continue;
+    for (const core::NodeId victim : windows_[place].window.nodes) is_victim[core::Number(victim)] = 1;
+  }
+  return is_victim;
 }
 
 void Engine::ScheduleStorm(const NodeControl& control) {

@@ -158,7 +158,7 @@ class Engine {
   Engine& operator=(Engine&&) noexcept;
   ~Engine();
 
-  std::uint32_t node_count() const { return static_cast<std::uint32_t>(inboxes_.size()); }
+  std::uint32_t node_count() const { return physics_.network.nodes(); }
 
   // --- time and order (engine.cc) ---------------------------------------------------
 
@@ -168,7 +168,9 @@ class Engine {
   void ScheduleStorm(const NodeControl& control);
   // Returns the event's sequence number.
   std::uint64_t Push(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t to);
-  void Absorb(const Event& event, std::uint32_t about) {
+  // The length of a timer, with its slack.
+  core::Duration DrawTimer(std::uint32_t node, core::Between after);
+  [[gnu::always_inline]] void Absorb(const Event& event, std::uint32_t about) {
     digest_.state.Mix(static_cast<std::uint64_t>(event.at));
     digest_.state.Mix((static_cast<std::uint64_t>(event.kind) << 56) ^ (static_cast<std::uint64_t>(event.to) << 32) ^
                       about);
@@ -200,9 +202,11 @@ class Engine {
   // Whether the node can handle an event now. If not, the event waits in the inbox or is dropped.
   enum class Readiness : std::uint8_t { kReady, kWaits, kDead };
   Readiness CheckReady(const Event& event, NodeControl& control) {
-    if (physics_.processes[event.to].attentive() || serving_) [[likely]]
-      return Readiness::kReady;
-    return PutInLine(event, control);
+    return IsReady(event.to) ? Readiness::kReady : PutInLine(event, control);
+  }
+  // The usual case of CheckReady.
+  [[gnu::always_inline]] bool IsReady(std::uint32_t node) const {
+    return physics_.processes[node].attentive() || serving_;
   }
   // The event that a node handles when this processing delay ends. Set `serving_` while handling it, then call
   // TakeUpNext.
@@ -212,7 +216,7 @@ class Engine {
 
   // Accounts for the `records` appends of a step. False: the node went down during them.
   bool AppendAll(std::uint32_t node, std::size_t records, NodeControl& control);
-  void BeginSync(std::uint32_t node, NodeControl& control);
+  void BeginSync(std::uint32_t node, std::uint64_t written, NodeControl& control);
   // True: the records that the disk acknowledges have been synced. `*happened`: whether the event had any effect.
   bool EndSync(const Event& event, NodeControl& control, bool* happened);
   // Stops a node that was told to shut down and has no work left.
@@ -287,7 +291,8 @@ class Engine {
   // found.
   std::vector<std::uint32_t> LinkedMajority(std::vector<std::uint32_t> whole, std::uint32_t endpoints) const;
   void LookWhoCanServe();
-  bool IsVictim(std::uint32_t node) const;
+  // By endpoint: whether it is the victim of a fault.
+  core::List<std::uint8_t> Victims() const;
   core::Duration ServeWithin() const;
   core::Duration LongestAnswer() const;
   void CarryOutOrders(NodeControl& control);
@@ -321,6 +326,13 @@ class Engine {
   // Only during the storm: the clients of a permanently failed node must eventually switch to another.
   bool ClientsStay() const { return plan_->workload.sticky && !settling_; }
 
+  // The draws that a node's timers have made.
+  struct TimerDraws {
+    std::uint64_t lengths = 0;
+    std::uint64_t slacks = 0;
+  };
+
+  std::vector<TimerDraws> timer_draws_ = std::vector<TimerDraws>(inboxes_.size());
   bool settling_ = false;
   std::vector<std::uint32_t> core_;  // once the storm is over
   std::vector<ActiveFault> windows_;

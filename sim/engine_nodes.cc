@@ -75,10 +75,10 @@ void Engine::DropLine(std::uint32_t node, NodeControl& control) {
 
 // --- disks ---------------------------------------------------------------------------
 
-void Engine::BeginSync(std::uint32_t node, NodeControl& control) {
+void Engine::BeginSync(std::uint32_t node, std::uint64_t written, NodeControl& control) {
   core::Duration latency{};
   Disk& disk = physics_.disks[node];
-  if (!disk.BeginSync(control.Written(node), physics_.AccessDisk(node, chooser_), &latency)) return;
+  if (!disk.BeginSync(written, physics_.AccessDisk(node, chooser_), &latency)) return;
   if (PowerFails(node)) return FailPower(node, control);
   Push(physics_.now + latency, kSync, disk.boot(), node);
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 #include <set>
+#include <tuple>
 
 #include "absl/strings/str_cat.h"
 #include "protocols/core/check.h"
@@ -109,6 +110,22 @@ void ReadParameters(ActiveFault& active, const Physics& physics) {
     if (parameter.form == Form::kMessage && text != kAnyMessage) active.message = physics.network.FindMessage(text);
     active.values.push_back(Parse(parameter.form, parameter.limits, text).value());
   }
+}
+
+// Sorts by beginning. The windows of recurring triggers come last: the digest includes a window's position, and a seed
+// file omits those that never began. A window is large, so it is moved only once.
+std::vector<ActiveFault> InOrder(std::vector<ActiveFault> windows) {
+  std::vector<std::tuple<bool, core::Duration, std::size_t>> keys;
+  keys.reserve(windows.size());
+  for (const ActiveFault& active : windows) {
+    const FaultWindow& window = active.window;
+    keys.emplace_back(window.when && window.when->since != core::Duration{}, window.begin, keys.size());
+  }
+  std::sort(keys.begin(), keys.end());
+  std::vector<ActiveFault> sorted;
+  sorted.reserve(windows.size());
+  for (const auto& key : keys) sorted.push_back(std::move(windows[std::get<2>(key)]));
+  return sorted;
 }
 
 }  // namespace
@@ -374,13 +391,7 @@ std::vector<ActiveFault> DrawWindows(const Plan& plan, core::Chooser& chooser) {
       begin = end + draw(*what.every);
     }
   }
-  std::stable_sort(windows.begin(), windows.end(),
-                   [](const ActiveFault& a, const ActiveFault& b) { return a.window.begin < b.window.begin; });
-  // The digest includes a window's position, and a seed file omits the windows that never began.
-  std::stable_partition(windows.begin(), windows.end(), [](const ActiveFault& active) {
-    return !active.window.when || active.window.when->since == core::Duration{};
-  });
-  return windows;
+  return InOrder(std::move(windows));
 }
 
 void BeginFault(const Plan& plan, ActiveFault& active, Physics& physics, core::Chooser& chooser) {

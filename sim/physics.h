@@ -41,7 +41,7 @@ struct Process {
   bool up() const { return crashes == 0 && !reading && !halted; }
   bool slow() const { return work.max.count() > 0; }
   // Handles events immediately.
-  bool attentive() const { return up() && (pauses | drains) == 0 && !busy && !slow(); }
+  bool attentive() const { return (crashes | pauses | drains) == 0 && !(busy | reading | halted) && !slow(); }
   // Up, and neither hanging nor shutting down.
   bool stands() const { return up() && (hangs | drains) == 0; }
 };
@@ -135,7 +135,7 @@ struct Physics {
   // A sync of its journal or of one of its files is in progress.
   bool Syncs(std::uint32_t node) const;
   DiskAccess AccessDisk(std::uint32_t node, core::Chooser& chooser) {
-    return {disk_plan, node, chooser, effects, MayFall(node) ? nullptr : &spared};
+    return {disk_plan, node, chooser, effects, !keep_quorum || MayFall(node) ? nullptr : &spared};
   }
 
   // Where `struck` counts victims of this kind in this role and phase.

@@ -12,6 +12,8 @@
 #pragma once
 
 #include <atomic>
+#include <concepts>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -61,6 +63,13 @@ class Watcher {
   template <class Fact>
   void OnFact(core::NodeId node, const Fact& fact) {
     panel_.OnFact(node, fact);
+  }
+  // A world visits each fact anyway, and then passes the alternative that it found. A panel asks for that by naming
+  // itself as `Visited`, so a derived panel that replaces OnFact still receives every fact there.
+  static constexpr bool kTakesAlternatives = requires { requires std::same_as<typename Panel::Visited, Panel>; };
+  template <class F>
+  void OnAlternative(core::NodeId node, std::size_t index, const F& f) {
+    panel_.OnAlternative(node, index, f);
   }
   void OnEngineFact(core::NodeId node, const facts::Engine& fact) { panel_.OnEngineFact(node, fact); }
   void OnTime(core::TrueTime now) requires requires(Panel& panel) { panel.OnTime(now); }

@@ -93,9 +93,13 @@ std::string FormatTrigger(const Trigger& trigger) {
 
 void Triggers::Await(std::uint32_t who, const Trigger& trigger, Kind kind, std::uint32_t type, std::uint32_t series) {
   const Awaited added{who, kind, type, trigger.from, trigger.node, trigger.occurrence, trigger.since, series};
-  if (trigger.since == core::Duration{}) return awaited_.push_back(added);
   const auto is_later = [&](const Awaited& other) { return other.since > added.since; };
-  dormant_.insert(std::partition_point(dormant_.begin(), dormant_.end(), is_later), added);
+  if (trigger.since == core::Duration{}) {
+    awaited_.push_back(added);
+  } else {
+    dormant_.insert(std::partition_point(dormant_.begin(), dormant_.end(), is_later), added);
+  }
+  Summarise();
 }
 
 void Triggers::ArmNext() {
@@ -103,6 +107,13 @@ void Triggers::ArmNext() {
   dormant_.pop_back();
   std::erase_if(awaited_, [&](const Awaited& other) { return next.series != 0 && other.series == next.series; });
   awaited_.push_back(next);
+  Summarise();
+}
+
+void Triggers::Summarise() {
+  types_ = {};
+  for (const Awaited& one : awaited_) types_[static_cast<std::size_t>(one.kind)] |= std::uint64_t{1} << one.type % 64;
+  next_since_ = dormant_.empty() ? core::Duration::max() : dormant_.back().since;
 }
 
 }  // namespace sim

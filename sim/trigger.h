@@ -9,6 +9,8 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -62,6 +64,10 @@ class Triggers {
   void Arm(core::Duration now) {
     while (!dormant_.empty() && dormant_.back().since <= now) ArmNext();
   }
+  // False if Arm and Match would do nothing for an occurrence of this type.
+  bool Concern(Kind kind, std::size_t type, core::Duration now) const {
+    return (types_[static_cast<std::size_t>(kind)] >> type % 64 & 1) != 0 || now >= next_since_;
+  }
   // Matches an occurrence against the triggers, and calls `come` with the owner of each trigger that fires.
   template <class Come>
   void Match(const Occurrence& occurrence, Come&& come) {
@@ -72,6 +78,7 @@ class Triggers {
       }
       const std::uint32_t who = awaited_[i].who;
       awaited_.erase(awaited_.begin() + static_cast<std::ptrdiff_t>(i));
+      Summarise();
       come(who);
     }
   }
@@ -100,9 +107,13 @@ class Triggers {
   };
 
   void ArmNext();
+  // Updates what Concern reads.
+  void Summarise();
 
   std::vector<Awaited> awaited_;
-  std::vector<Awaited> dormant_;  // the next one last
+  std::vector<Awaited> dormant_;                       // the next one last
+  std::array<std::uint64_t, 2> types_{};               // by kind: a bit for each awaited type, modulo 64
+  core::Duration next_since_ = core::Duration::max();  // of the dormant triggers
 };
 
 // Released names.

@@ -105,21 +105,21 @@ class World : public Engine {
   template <class Observer>
   bool Step(Observer& observer) {
     const core::TrueTime end{plan_->storm + plan_->settle};
-    while (!scheduler_.empty()) {
-      const Event event = scheduler_.Pop();
-      if (event.at > end.time_since_epoch().count()) {
+    for (Event event; scheduler_.TryPop(event);) {
+      if (event.at > end.time_since_epoch().count()) [[unlikely]] {
         scheduler_.PutBack(event);  // happens once, so it is cheaper than peeking before each step
         break;
       }
       physics_.now = core::TrueTime{core::Duration{event.at}};
       TellTime(observer);
-      if (!Dispatch(event, observer)) continue;
-      if (physics_.draining > 0) {
+      if (!Handle(event, observer)) continue;
+      if (physics_.draining > 0) [[unlikely]] {
         Hands<Observer> hands(*this, observer);
         FinishIfDrained(event.to, hands);
       }
       ++events_;
-      if (causes_) RecordCause(event);
+      if (causes_) [[unlikely]]
+        RecordCause(event);
       last_kind_ = static_cast<EventKind>(event.kind);
       last_to_ = event.to;
       scheduler_.Advance(events_, event.to);
@@ -259,28 +259,27 @@ class World : public Engine {
     void Arm(const typename N::Timer& timer, core::Between after) { world.ArmTimer(node, timer, after); }
     void Cancel(const typename N::Timer& timer) { world.timers_[node].Cancel(timer); }
     void WriteFile(std::uint32_t file) { world.WriteFile(node, file); }
-    void WantSync() {
-      Hands<Observer> hands(world, observer);
-      world.BeginSync(node, hands);
-    }
+    void WantSync() { world.SyncJournal(node, observer); }
   };
 
   // Not inlined, so that facts announced immediately and facts announced after a sync share one copy of the code.
   template <class Observer>
   [[gnu::noinline]] void Announce(std::uint32_t node, const typename N::Fact& fact, Observer& observer) {
     ++announced_[fact.index()];
-    if (!triggers_.empty()) [[unlikely]]
+    if (triggers_.Concern(Triggers::Kind::kFact, fact.index(), now())) [[unlikely]]
       Match({Triggers::Kind::kFact, static_cast<std::uint32_t>(fact.index()), node, node});
+    observer.Note(events_ + 1, now(), [&] { return core::Texts(core::NodeId{node}, " announces ", fact); });
+    constexpr bool kVisitsOnce = requires { requires Observer::kTakesAlternatives; };
     core::Visit(
         [&](const auto& f) {
           physics_.roles.Learn(node, f);
           liveness_.Learn(node, f, physics_.now);
           service_.Learn(node, f, physics_.now);
           if (meter_) meter_->Learn(node, f, physics_.now);
+          if constexpr (kVisitsOnce) observer.OnAlternative(core::NodeId{node}, fact.index(), f);
         },
         fact);
-    observer.Note(events_ + 1, now(), [&] { return core::Texts(core::NodeId{node}, " announces ", fact); });
-    observer.OnFact(core::NodeId{node}, fact);
+    if constexpr (!kVisitsOnce) observer.OnFact(core::NodeId{node}, fact);
   }
 
   // The facts of nodes carry no timestamp, so an observer with `OnTime` is given the time separately.
@@ -289,11 +288,29 @@ class World : public Engine {
     if constexpr (requires { observer.OnTime(core::TrueTime{}); }) observer.OnTime(physics_.now);
   }
 
+  // A busy node handles the next event in its inbox instead. Dispatch has only this caller, so it is inlined into Step.
   template <class Observer>
-  bool Dispatch(const Event& event, Observer& observer) {
+  [[gnu::always_inline]] bool Handle(const Event& popped, Observer& observer) {
+    const Event* event = &popped;
+    if (popped.kind == kWorked) [[unlikely]] {
+      if (!TakeFromLine(popped)) return false;
+      event = &last_event();
+      serving_ = true;
+    }
+    const bool happened = Dispatch(*event, observer);
+    if (serving_) [[unlikely]] {
+      serving_ = false;
+      Hands<Observer> hands(*this, observer);
+      TakeUpNext(popped.to, hands);
+    }
+    return happened;
+  }
+
+  template <class Observer>
+  [[gnu::always_inline]] bool Dispatch(const Event& event, Observer& observer) {
+    if (event.kind == kMessage) [[likely]]
+      return Deliver(event, observer);
     switch (static_cast<EventKind>(event.kind)) {
-      case kMessage:
-        return Deliver(event, observer);
       case kTimer:
         return Expire(event, observer);
       case kSync:
@@ -304,8 +321,6 @@ class World : public Engine {
         return Answer(event, observer);
       case kClientWake:
         return Wake(event, observer);
-      case kWorked:
-        return Serve(event, observer);
       default: {
         Hands<Observer> hands(*this, observer);
         return Happen(event, hands);
@@ -369,21 +384,18 @@ class World : public Engine {
     RunNode(node, observer, [](N& n, core::Env<N>& env) { n.Start(env); });
   }
 
-  // A busy node handles the next event in its inbox.
   template <class Observer>
-  bool Serve(const Event& event, Observer& observer) {
-    const std::optional<Event> first = TakeFromLine(event);
-    if (!first) return false;
-    serving_ = true;
-    const bool happened = Dispatch(*first, observer);
-    serving_ = false;
+  void SyncJournal(std::uint32_t node, Observer& observer) {
+    const Disk& disk = physics_.disks[node];
+    if (disk.syncing()) return;
+    const std::uint64_t written = hosts_[node].written();
+    if (written == disk.acknowledged()) return;
     Hands<Observer> hands(*this, observer);
-    TakeUpNext(event.to, hands);
-    return happened;
+    BeginSync(node, written, hands);
   }
 
   template <class Observer>
-  bool Synced(const Event& event, Observer& observer) {
+  [[gnu::noinline]] bool Synced(const Event& event, Observer& observer) {
     if constexpr (core::HasFiles<N>) {
       if (const std::optional<std::uint32_t> file = FileOf(event)) return FileSynced(event, *file, observer);
     }
@@ -395,7 +407,7 @@ class World : public Engine {
     hosts_[event.to].Synced(disk.acknowledged(), sink);
     // Use the durable count, not the acknowledged one. Otherwise a lying sync would lose older records too.
     if constexpr (core::kHasCheckpoints<typename N::Record>) disk.Drop(hosts_[event.to].DropObsolete(disk.durable()));
-    BeginSync(event.to, hands);
+    SyncJournal(event.to, observer);
     if constexpr (core::HasFiles<N>) SyncFiles(event.to, hands);
     return true;
   }
@@ -427,24 +439,24 @@ class World : public Engine {
   // --- messages ----------------------------------------------------------------
 
   void Post(std::uint32_t from, std::uint32_t to, typename N::Message&& message) {
-    if (from == to) {
-      ++physics_.network.counts().sent;
-      const std::uint32_t boot = physics_.disks[to].boot();
-      const std::uint32_t slot = transport_.messages.Emplace(from, boot, std::move(message));
-      if (causes_) {
-        RecordSend(from, to, &core::internal::AppendAt<typename N::Message>, &transport_.messages[slot].message);
-        RecordCopy(kMessage, slot, physics_.now);
-      }
-      scheduler_.PushLast(physics_.now, kMessage, slot, to);
-      return;
-    }
+    if (from == to) return PostToSelf(to, std::move(message));
     if (to >= node_count()) [[unlikely]]
       NoSuchReceiver(from, to);
     if (meter_ && from >= physics_.members && to < physics_.members) meter_->Asked(from, 0, physics_.now);
     physics_.network.NextCarries(message.index());
-    Send(from, to, kMessage, to, std::move(message), [&](std::uint32_t number, typename N::Message&& content) {
+    Send(from, to, kMessage, to, std::move(message), [this, from](std::uint32_t number, typename N::Message&& content) {
       return transport_.messages.Emplace(from, number, std::move(content));
     });
+  }
+
+  [[gnu::noinline]] void PostToSelf(std::uint32_t node, typename N::Message&& message) {
+    ++physics_.network.counts().sent;
+    const std::uint32_t slot = transport_.messages.Emplace(node, physics_.disks[node].boot(), std::move(message));
+    if (causes_) {
+      RecordSend(node, node, &core::internal::AppendAt<typename N::Message>, &transport_.messages[slot].message);
+      RecordCopy(kMessage, slot, physics_.now);
+    }
+    scheduler_.PushLast(physics_.now, kMessage, slot, node);
   }
 
   // `pack(number, content)` stores each copy that will arrive and returns its slot. `about` is the node or client that
@@ -453,7 +465,7 @@ class World : public Engine {
   void Send(std::uint32_t from, std::uint32_t to, EventKind kind, std::uint32_t about, Content&& content, Pack&& pack) {
     if (causes_) RecordSend(from, to, &core::internal::AppendAt<Content>, &content);
     transport_.Send(from, to, std::move(content), physics_, chooser_,
-                    [&](core::Duration delay, std::uint32_t number, Content&& copy) {
+                    [this, kind, about, pack](core::Duration delay, std::uint32_t number, Content&& copy) {
                       const std::uint32_t slot = pack(number, std::move(copy));
                       if (causes_) RecordCopy(kind, slot, physics_.now + delay);
                       Push(scheduler_.Align(physics_.now + delay), kind, slot, about);
@@ -479,7 +491,12 @@ class World : public Engine {
 
   // Whether this event's packet gets through its link now. If not, the packet is dropped or scheduled again.
   template <class Carried>
-  bool ComesThrough(const Event& event, std::uint32_t from, std::uint32_t to, Slab<Carried>& slab) {
+  [[gnu::always_inline]] bool ComesThrough(const Event& event, std::uint32_t from, std::uint32_t to,
+                                           Slab<Carried>& slab) {
+    return (from != to && !physics_.network.watches_arrivals()) || PassesChecks(event, from, to, slab);
+  }
+  template <class Carried>
+  [[gnu::noinline]] bool PassesChecks(const Event& event, std::uint32_t from, std::uint32_t to, Slab<Carried>& slab) {
     const Passage passage = CheckPassage(event, from, to, slab[event.slot].number);
     if (passage == Passage::kKilled) {
       RecordDrop(event, from == to ? Timeline::Fate::kDead : Timeline::Fate::kKilled);
@@ -490,7 +507,11 @@ class World : public Engine {
 
   // Whether the receiver handles the packet now. If not, the packet waits in the inbox or is dropped.
   template <class Carried, class Observer>
-  bool IsTaken(const Event& event, Slab<Carried>& slab, Observer& observer) {
+  [[gnu::always_inline]] bool IsTaken(const Event& event, Slab<Carried>& slab, Observer& observer) {
+    return IsReady(event.to) || IsTakenByBusy(event, slab, observer);
+  }
+  template <class Carried, class Observer>
+  [[gnu::noinline]] bool IsTakenByBusy(const Event& event, Slab<Carried>& slab, Observer& observer) {
     Hands<Observer> hands(*this, observer);
     const Readiness readiness = CheckReady(event, hands);
     if (readiness == Readiness::kDead) {
@@ -502,7 +523,7 @@ class World : public Engine {
   }
 
   template <class Observer>
-  bool Deliver(const Event& event, Observer& observer) {
+  [[gnu::always_inline]] bool Deliver(const Event& event, Observer& observer) {
     auto& messages = transport_.messages;
     if (!ComesThrough(event, messages[event.slot].from, event.to, messages)) return false;
     if (!IsTaken(event, messages, observer)) return false;
@@ -511,7 +532,6 @@ class World : public Engine {
     const auto& packet = messages[event.slot];
     const core::NodeId from{packet.from};
     Absorb(event, packet.from);
-    digest_.Absorb(packet.message);
     observer.Note(events_ + 1, now(),
                   [&] { return core::Texts(from, "->", core::NodeId{event.to}, " ", packet.message); });
     if constexpr (requires { observer.OnMessage(from, core::NodeId{event.to}, packet.message); }) {
@@ -521,15 +541,18 @@ class World : public Engine {
       N::Manifest(packet.message,
                   [&](const facts::Engine& fact) { observer.OnEngineFact(core::NodeId{event.to}, fact); });
     }
-    if (!triggers_.empty())
+    if (triggers_.Concern(Triggers::Kind::kMessage, packet.message.index(), now())) [[unlikely]]
       Match({Triggers::Kind::kMessage, static_cast<std::uint32_t>(packet.message.index()), packet.from, event.to});
-    if (static_cast<int>(packet.message.index()) == mutation_.ignore_message) {
-      messages.Free(event.slot);
-      return true;
-    }
+    const bool ignored = static_cast<int>(packet.message.index()) == mutation_.ignore_message;
     // Effects are only collected while the handler runs, so the packet stays where it is.
     RunNode(event.to, observer, [&](N& n, core::Env<N>& env) {
-      core::Visit([&](const auto& message) { n.On(from, message, env); }, packet.message);
+      digest_.state.Mix(packet.message.index());
+      core::Visit(
+          [&](const auto& message) {
+            digest_.Absorb(message);
+            if (!ignored) n.On(from, message, env);
+          },
+          packet.message);
       messages.Free(event.slot);
     });
     return true;
@@ -539,14 +562,7 @@ class World : public Engine {
 
   void ArmTimer(std::uint32_t node, const typename N::Timer& timer, core::Between after) {
     const std::uint32_t slot = timers_[node].SlotFor(timer);
-    const auto spread = static_cast<std::uint64_t>((after.max - after.min).count()) + 1;
-    core::Duration length = after.min;
-    if (spread > 1) {
-      length += core::Duration{chooser_.Choose({core::Purpose::kTimer, node, 0, timer_draws_[node]++}, spread)};
-    }
-    length += plan_->clock.timer_slack.Sample([&](std::uint64_t bound) {
-      return chooser_.Choose({core::Purpose::kTimer, node, 1, slack_draws_[node]++}, bound);
-    });
+    const core::Duration length = DrawTimer(node, after);
     if (timers_[node].Arm(slot, length, physics_.clocks[node], physics_.now)) PushTimer(node, slot);
   }
 
@@ -596,7 +612,7 @@ class World : public Engine {
   // --- clients -------------------------------------------------------------------
 
   template <class Observer>
-  bool Wake(const Event& event, Observer& observer) {
+  [[gnu::noinline]] bool Wake(const Event& event, Observer& observer) {
     Hands<Observer> hands(*this, observer);
     const std::optional<Asking> asking = BeginRequest(event, hands);
     if (!asking) return false;
@@ -622,7 +638,7 @@ class World : public Engine {
   }
 
   template <class Observer>
-  bool Ask(const Event& event, Observer& observer) {
+  [[gnu::noinline]] bool Ask(const Event& event, Observer& observer) {
     auto& requests = transport_.requests;
     const std::uint32_t client = ClientEndpoint(core::Number(requests[event.slot].id.client));
     if (!ComesThrough(event, client, event.to, requests) || !IsTaken(event, requests, observer)) return false;
@@ -648,7 +664,7 @@ class World : public Engine {
   }
 
   template <class Observer>
-  bool Answer(const Event& event, Observer& observer) {
+  [[gnu::noinline]] bool Answer(const Event& event, Observer& observer) {
     auto& replies = transport_.replies;
     if (!ComesThrough(event, replies[event.slot].from, ClientEndpoint(event.to), replies)) return false;
     if (causes_) RecordDelivery(event);
@@ -712,8 +728,6 @@ class World : public Engine {
   core::Mutation mutation_;
   std::vector<core::Host<N>> hosts_;
   std::vector<Timers<typename N::Timer>> timers_;
-  std::vector<std::uint64_t> timer_draws_ = std::vector<std::uint64_t>(hosts_.size());
-  std::vector<std::uint64_t> slack_draws_ = std::vector<std::uint64_t>(hosts_.size());
   Transport<N> transport_;
   std::array<std::uint64_t, std::variant_size_v<typename N::Fact>> announced_{};
   core::Effects<N> effects_;  // empty between steps

@@ -67,6 +67,14 @@ class Tally : public Panel {
     core::Visit([&](const auto& f) { Note(node, f); }, fact);
     Panel::OnFact(node, fact);
   }
+  // See sim::Watcher.
+  using Visited = std::conditional_t < requires { requires std::same_as<typename Panel::Visited, Panel>; }
+  , Tally, void > ;
+  template <class F>
+  void OnAlternative(core::NodeId node, std::size_t index, const F& f) {
+    Note(node, f);
+    Panel::OnAlternative(node, index, f);
+  }
   void OnEngineFact(core::NodeId node, const facts::Engine& fact) {
     core::Visit([&](const auto& f) { Note(node, f); }, fact);
     Panel::OnEngineFact(node, fact);
