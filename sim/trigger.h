@@ -107,7 +107,7 @@ class Triggers {
   };
 
   void ArmNext();
-  // Updates what Concern reads.
+  // Recomputes `types_` and `next_since_`.
   void Summarise();
 
   std::vector<Awaited> awaited_;
