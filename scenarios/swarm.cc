@@ -27,13 +27,23 @@ bool HasTimesOfItsOwn(const Scenario& scenario) {
          scenario.traces().has_exporter() || !scenario.traces().tiers().empty() || scenario.swarm().tiers();
 }
 
+// Asks for tiers in a twentieth of the seeds, if the scenario leaves the load and all times open. Such a run takes
+// about four times as long as another.
+Scenario WithTiersByChance(Scenario base, std::uint64_t seed, const SwarmProtocol& protocol) {
+  const bool is_open = !base.has_workload() && !base.has_traces() && !HasTimesOfItsOwn(base);
+  core::Seeded chooser(seed);
+  if (is_open && protocol.has_log && !protocol.is_compared && Stream(chooser, "has tiers").Chance(5))
+    base.mutable_swarm()->set_tiers(true);
+  return base;
+}
+
 class Swarm {
  public:
   Swarm(const Scenario& base, std::uint64_t seed, const SwarmProtocol& protocol)
-      : scenario_(base),
+      : scenario_(WithTiersByChance(base, seed, protocol)),
         chooser_(seed),
         protocol_(protocol),
-        scales_(!protocol.is_compared && !HasTimesOfItsOwn(base)) {}
+        scales_(!protocol.is_compared && !HasTimesOfItsOwn(scenario_)) {}
 
   Scenario Draw() {
     DrawCluster();
@@ -107,9 +117,11 @@ std::uint32_t Swarm::ClocksAreOff() const {
   return drift.ok() ? (*drift + kPerMillion - 1) / kPerMillion : 0;
 }
 
-// Redraws a configuration whose guarantees need less clock drift than this cluster has.
+// Redraws a configuration whose guarantees need less clock drift than this cluster has. Drawn tiers export on dozens of
+// connections. A backend with less room would make them time out and retry, and the retries could overload it forever.
 void Swarm::DrawConfiguration(faultline::scenarios::Cluster& cluster) {
   constexpr int kMostAttempts = 100;
+  constexpr std::uint64_t kRoomForTiers = 64;
   constexpr std::int64_t kMostRoundTrips = 20;
   std::vector<core::Parameter> config;
   for (const auto& given : cluster.config()) config.push_back({given.key(), given.value()});
@@ -121,7 +133,8 @@ void Swarm::DrawConfiguration(faultline::scenarios::Cluster& cluster) {
     Stream draw = Of(attempt == 0 ? "config" : "config " + std::to_string(attempt));
     if (!is_given) config = protocol_.configure(generosity * round_trip(), std::ref(draw));
     if (protocol_.needs) needs_ = protocol_.needs(config);
-    if (is_given || !needs_.drift || *needs_.drift > ClocksAreOff()) break;
+    const bool has_room = !scenario_.swarm().tiers() || needs_.room >= kRoomForTiers;
+    if (is_given || (has_room && (!needs_.drift || *needs_.drift > ClocksAreOff()))) break;
   }
   if (protocol_.recovery_timeout) timeout_ = protocol_.recovery_timeout(cluster.nodes(), config);
   // A recovery timeout may span many rounds, as in gossip. Faults should recur within fewer.

@@ -40,11 +40,11 @@ constexpr std::array kFailovers{Usage{"partition", 65, 65, 70, 10},
                                 Usage{"clog", 20, 20, 40, 10},
                                 Usage{"disk_stall", 15, 15, 40, 10},
                                 Usage{"crash_at_storage_op", 10, 10, 40, 10},
-                                Usage{"", 2, 0, 0, 10}};
+                                Usage{"", 4, 0, 0, 10}};
 // Nodes with slow disks lose power, and restart before the others have noticed.
 constexpr std::array kPowerCuts{
     Usage{"crash", 100, 100, 20, 100},  Usage{"disk_stall", 70, 70, 20, 50},          Usage{"pause", 40, 40, 20, 50},
-    Usage{"partition", 25, 25, 70, 50}, Usage{"crash_at_storage_op", 20, 20, 20, 50}, Usage{"", 2, 0, 0, 50}};
+    Usage{"partition", 25, 25, 70, 50}, Usage{"crash_at_storage_op", 20, 20, 20, 50}, Usage{"", 4, 0, 0, 50}};
 constexpr std::array kHalfOfAll{Usage{"", 50, 0, 20, 20}};
 constexpr std::array kAllKinds{Usage{"", 100, 0, 20, 20}};
 

@@ -71,7 +71,7 @@ TEST(Swarm, FaultKindsAreDrawnWithTheDocumentedFrequencies) {
   // The chance of each of a kind's two faults, among failovers and among power cuts.
   const std::map<std::string, std::pair<double, double>> usual{
       {"partition", {0.65, 0.25}}, {"crash", {0.45, 1}},        {"pause", {0.25, 0.4}},
-      {"clog", {0.2, 0.01}},       {"disk_stall", {0.15, 0.7}}, {"crash_at_storage_op", {0.1, 0.2}}};
+      {"clog", {0.2, 0.02}},       {"disk_stall", {0.15, 0.7}}, {"crash_at_storage_op", {0.1, 0.2}}};
   std::map<std::string, int> runs;
   std::map<std::size_t, int> sizes;
   std::size_t kinds = 0;
@@ -91,11 +91,46 @@ TEST(Swarm, FaultKindsAreDrawnWithTheDocumentedFrequencies) {
   EXPECT_EQ(runs.size(), kinds);
   const auto either = [](double chance) { return 1 - (1 - chance) * (1 - chance); };
   for (const auto& [kind, count] : runs) {
-    const auto [failovers, cuts] = usual.contains(kind) ? usual.at(kind) : std::pair(0.01, 0.01);
+    const auto [failovers, cuts] = usual.contains(kind) ? usual.at(kind) : std::pair(0.02, 0.02);
     const double share =
         0.6 * either(failovers) + 0.25 * either(cuts) + 0.06 * 0.5 + 0.02 + 0.05 / static_cast<double>(kinds);
     EXPECT_NEAR(count, kSeeds * share, 5 * std::sqrt(kSeeds * share * (1 - share))) << kind;
   }
+}
+
+TEST(Swarm, SomeSeedsDrawTiersIfTheLoadIsOpenAndTheProtocolHasALog) {
+  constexpr int kSeeds = 1000;
+  const auto with_tiers = [](const std::string& text, bool has_log) {
+    const Scenario base = Base(text);
+    int count = 0;
+    for (std::uint64_t seed = 1; seed <= kSeeds; ++seed)
+      count += DrawSwarm(base, seed, NoConfig, {}, has_log).traces().tiers().empty() ? 0 : 1;
+    return count;
+  };
+  EXPECT_NEAR(with_tiers(kOpen, true), kSeeds * 0.05, 30);
+  EXPECT_EQ(with_tiers(kOpen, false), 0);
+  EXPECT_EQ(with_tiers(kOpen + " traces {}", true), 0);
+  EXPECT_EQ(with_tiers(kOpen + " run { duration: \"1s\" }", true), 0);
+}
+
+TEST(Swarm, AConfigurationWithLittleRoomIsRedrawnForTiers) {
+  const auto configure = [](core::Duration /*round_trip*/, const SwarmDraw& draw) {
+    return std::vector<core::Parameter>{{"room", draw(2) == 0 ? "1" : "64"}};
+  };
+  const auto needs = [](const std::vector<core::Parameter>& config) {
+    core::Needs needed;
+    needed.room = core::ParseCount(config.at(0).value).value();
+    return needed;
+  };
+  const auto rooms = [&](const std::string& swarm) {
+    const Scenario base = Base("cluster { protocol: \"raft\" } traces {} " + swarm);
+    std::set<std::string> drawn;
+    for (std::uint64_t seed = 1; seed <= 50; ++seed)
+      drawn.insert(DrawSwarm(base, seed, configure, needs).cluster().config(0).value());
+    return drawn;
+  };
+  EXPECT_THAT(rooms("swarm {}"), testing::ElementsAre("1", "64"));
+  EXPECT_THAT(rooms("swarm { tiers: true }"), testing::ElementsAre("64"));
 }
 
 SwarmProtocol WithTimeout(core::Duration timeout) {
