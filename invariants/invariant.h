@@ -252,6 +252,7 @@ struct Announcer {
   bool has_clients;
   bool describes_requests;
   bool has_tiers;
+  bool has_backlogs;
 };
 
 // The monitors of one run, independent of the node type. A seat is a monitor with its name.
@@ -338,7 +339,8 @@ class Panel : public internal::Seats {
   // Selects the invariants whose facts N announces. `silent` lists the facts that it cannot announce in this run's
   // configuration. Without `has_tiers`, all of facts::OfTiers are silent too.
   explicit Panel(const std::vector<FactTag>& silent = {}, bool has_tiers = false)
-      : Seats({kTags, !std::is_same_v<typename N::Request, core::None>, facts::DescribesRequests<N>, has_tiers},
+      : Seats({kTags, !std::is_same_v<typename N::Request, core::None>, facts::DescribesRequests<N>, has_tiers,
+               facts::HasBacklogs<N>},
               silent) {
     FindListeners(kTags, node_facts_.data());
   }

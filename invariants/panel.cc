@@ -18,6 +18,7 @@ bool Holds(std::span<const FactTag> tags, FactTag tag) {
 
 bool IsAnnounced(FactTag tag, const Announcer& announcer) {
   if (Holds(kTagsOf<facts::OfTiers>, tag) && !announcer.has_tiers) return false;
+  if (IsOf<facts::Backlog>(tag) && !announcer.has_backlogs) return false;
   if (IsOf<facts::ProbeSent, facts::ProbeAnswered>(tag) && !announcer.has_clients) return false;
   if (IsOf<facts::Invoked, facts::Returned, facts::Abandoned, facts::LinearizabilityPromised,
            facts::SequentialConsistencyPromised, facts::SessionGuaranteesPromised>(tag) &&

@@ -171,7 +171,10 @@ class WatchedWorld final : public Watched {
     return {&seat->name, &seat->monitor->violation, panel_.broken_at()};
   }
   bool GoesOn() const override { return panel_.GoesOn(); }
-  void JudgeVitals() override { panel_.OnEngineFact(facts::kNobody, world_.Vitals()); }
+  void JudgeVitals() override {
+    panel_.OnEngineFact(facts::kNobody, world_.Vitals());
+    world_.TellBacklogs(panel_);
+  }
   void JudgeEnd() override { panel_.AtEnd(); }
 
   std::vector<std::pair<std::string, std::uint64_t>> Announced() const override { return world_.Announced(); }

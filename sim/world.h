@@ -154,6 +154,15 @@ class World : public Engine {
     for (const core::Host<N>& host : hosts_) held += host.held_messages.size() + host.held_replies.size();
     return VitalsWith(held);
   }
+  template <class Observer>
+  [[gnu::cold]] void TellBacklogs([[maybe_unused]] Observer& observer) const {
+    if constexpr (facts::HasBacklogs<N>) {
+      for (std::uint32_t node = 0; node < hosts_.size(); ++node) {
+        hosts_[node].node.ForEachBacklog(
+            ConfigOf(node), [&](const facts::Backlog& backlog) { observer.OnEngineFact(core::NodeId{node}, backlog); });
+      }
+    }
+  }
   // Messages, requests and replies that are in flight or in a node's inbox.
   std::size_t carried() const { return transport_.size(); }
 

@@ -159,6 +159,10 @@ struct NodeOf {
         message);
   }
 
+  template <class F>
+  void ForEachBacklog(const Config& config, F&& f) const requires facts::HasBacklogs<Substrate> {
+    substrate.ForEachBacklog(config.substrate, f);
+  }
   core::Fingerprint DurableFingerprint() const { return substrate.DurableFingerprint(); }
 
   static Message Lift(typename Substrate::Message&& message) { return core::Widen<Message>(std::move(message)); }

@@ -185,6 +185,14 @@ struct NodeOf {
     }
   }
 
+  // Reports the messages in flight to each other node.
+  template <class F>
+  void ForEachBacklog(const Config& config, F&& f) const {
+    const auto* leader = std::get_if<Leader>(&role);
+    for (std::uint32_t node = 0; leader != nullptr && node < leader->progress.size(); ++node)
+      f(facts::Backlog{NodeId{node}, leader->progress[node].inflight.size(), config.max_inflight});
+  }
+
   // Hashes the durable fields, so that a test can check that recovery restores them.
   core::Fingerprint DurableFingerprint() const {
     core::Fingerprint fingerprint;

@@ -124,12 +124,24 @@ struct Vitals {
   core::Duration unserved{};      // the longest time so far that a majority could serve waiting clients and did not
   core::Duration serve_within{};  // the limit for `unserved`; 0: unknown
 };
+// The items, such as unacknowledged messages, that this node keeps for one peer. Sampled with Vitals (HasBacklogs).
+struct Backlog {
+  NodeId peer{};
+  std::uint64_t items{};
+  std::uint64_t limit{};  // from the node's configuration
+};
 inline constexpr NodeId kNobody{0xFFFFFFFF};
 
 using Engine =
     std::variant<SpanCarried, ContextCarried, Crashed, Restarted, Halted, InCore, ProbeSent, ProbeAnswered, Vitals,
                  Closing, Invoked, Returned, Abandoned, LinearizabilityPromised, SequentialConsistencyPromised,
-                 SessionGuaranteesPromised, LossesAllowed, TimeToSettle, BehindTiers>;
+                 SessionGuaranteesPromised, LossesAllowed, TimeToSettle, BehindTiers, Backlog>;
+
+// A node that reports its backlogs.
+template <class N>
+concept HasBacklogs = requires(const N& node, const typename N::Config& config, void (*f)(const Backlog&)) {
+  node.ForEachBacklog(config, f);
+};
 
 // A protocol that describes its clients' requests and replies as reads and writes. The engine fills in the client, the
 // time and the node.
