@@ -322,7 +322,8 @@ void Swarm::DrawRun() {
   const std::uint64_t timeouts = DrawSettle(draw);
   const std::uint64_t order = draw(4);
   const std::uint64_t depth = 2 + draw(4);
-  const Duration quantum = draw.Length(10us, 5ms);
+  // Each hop may wait for a whole quantum, and the shortest drawn timeout must still allow for five hops.
+  const Duration quantum = std::min(draw.Length(10us, 5ms), Rounded((delay_ + sync_) / 2 + timeout_ / 100));
   const bool coarse = draw.Chance(50);
   const bool quorum = draw.Chance(80);
   const bool calms_down = draw.Chance(15);

@@ -137,6 +137,20 @@ SwarmProtocol WithTimeout(core::Duration timeout) {
   return {.configure = NoConfig, .recovery_timeout = [timeout](auto, const auto&) { return timeout; }};
 }
 
+TEST(Swarm, TheQuantumLeavesClientsTimeForAnAnswer) {
+  const Scenario base = Base("cluster { protocol: \"raft\" } workload {} swarm {}");
+  int coarse = 0;
+  for (std::uint64_t seed = 1; seed <= 3000; ++seed) {
+    const Scenario drawn = DrawSwarm(base, seed, WithTimeout(std::chrono::milliseconds(10)));
+    if (drawn.run().quantum().empty()) continue;
+    ++coarse;
+    EXPECT_LT(4 * core::ParseDuration(drawn.run().quantum()).value(),
+              core::ParseDuration(drawn.workload().timeout()).value())
+        << seed;
+  }
+  EXPECT_GT(coarse, 500);
+}
+
 TEST(Swarm, TheStormScalesWithTheRecoveryTimeout) {
   const Scenario base = Base(
       "cluster { protocol: \"raft\" config { key: \"a\" value: \"1\" } network { latency: \"1ms\" } "
