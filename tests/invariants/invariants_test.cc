@@ -993,6 +993,23 @@ TEST(MembershipChange, TruncationRestoresThePreviousMembership) {
   });
 }
 
+TEST(MembershipInLog, RejectsATruncatedMembership) {
+  ExpectRejected("membership-in-log", "of i1, but that entry is not in its log", [](Story& story) {
+    story(0, facts::MembershipAdopted{{}, Voters({0, 1, 2})});
+    AppendMembership(story, 0, 1, Voters({0, 1}));
+    story(0, facts::LogTruncated{{1}});
+    story(0, facts::LeaderElected{{2}});
+    story.AtEnd();
+  });
+}
+TEST(MembershipInLog, RejectsAMembershipBeyondTheLog) {
+  ExpectRejected("membership-in-log", "of i5, but that entry is not in its log", [](Story& story) {
+    story(0, facts::MembershipAdopted{{5}, Voters({0, 1})});
+    story(0, facts::LeaderElected{{2}});
+    story.AtEnd();
+  });
+}
+
 TEST(MembershipSettles, SkipsNonMembers) {
   const Verdict verdict = Judge(*Find("membership-settles"), [](Story& story) {
     story(0, facts::MembershipAdopted{{}, Voters({0, 1, 2})});
