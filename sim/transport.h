@@ -70,7 +70,7 @@ class Transport {
     const std::uint64_t size = measures ? Measure(from, to, content, physics.network) : 0;
     const Fate fate = physics.network.Send(from, to, physics.now, chooser, physics.effects, size);
     if (fate.copies == 1 && fate.flips[0] == 0) [[likely]]
-      return carry(fate.delay[0], fate.number, std::move(content));
+      return carry(fate.delay[0], fate.number, std::forward<Content>(content));
     if (fate.copies > 0) SendAltered(from, to, fate, content, physics, chooser, carry);
   }
 
