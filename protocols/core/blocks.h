@@ -1,7 +1,7 @@
 // Blocks: a memory pool for a simulation's short-lived and growing objects, so that it rarely calls the system
 // allocator.
 //
-// Block sizes are powers of two. Blocks are cut from slabs that double in size, and return to a free list of the thread
+// Block sizes are powers of two. Blocks are cut from slabs that double in size, and return to a stack of the thread
 // that frees them. Addresses are never observed, so reuse changes no result. Under AddressSanitizer the pool is
 // disabled, so that a use after free is detected.
 #pragma once
@@ -14,6 +14,8 @@
 #include <type_traits>
 #include <utility>
 
+#include "protocols/core/variants.h"
+
 namespace core {
 namespace internal {
 
@@ -22,12 +24,18 @@ inline constexpr std::size_t kBlockClasses = 16;  // 32 B … 1 MiB; larger bloc
 inline constexpr std::size_t kCacheLine = 64;
 inline constexpr std::size_t kMostPrefetched = 512;
 
-struct FreeBlock {
-  FreeBlock* next;
+// The free blocks of one size, as a stack of addresses. A list that is linked through the blocks would read each block
+// to find the next, and many of them left the cache long ago.
+struct FreeStack {
+  static constexpr std::ptrdiff_t kAhead = 4;  // this many slots below `bottom` may be read too
+  void** top;
+  void** bottom;
+  void** end;
 };
-using FreeBlocks = std::array<FreeBlock*, kBlockClasses>;
+using FreeBlocks = std::array<FreeStack, kBlockClasses>;
 extern constinit thread_local FreeBlocks free_blocks;
 void* NewBlock(std::size_t block_class);
+void GiveToFullStack(void* block, std::size_t block_class) noexcept;
 
 constexpr std::size_t BlockClass(std::size_t bytes) {
   return bytes <= kSmallestBlock ? 0 : static_cast<std::size_t>(std::bit_width((bytes - 1) / kSmallestBlock));
@@ -36,14 +44,15 @@ constexpr std::size_t BlockClass(std::size_t bytes) {
 [[gnu::always_inline]] inline void* TakeBlock(std::size_t bytes) {
   const std::size_t block_class = BlockClass(bytes);
   if (block_class >= kBlockClasses) return ::operator new(bytes);
-  FreeBlock* block = free_blocks[block_class];
-  if (block == nullptr) return NewBlock(block_class);
-  free_blocks[block_class] = block->next;
-  // Prefetch the next block, which may have left the cache long ago.
-  __builtin_prefetch(block->next, 1);
+  FreeStack& stack = free_blocks[block_class];
+  if (stack.top == stack.bottom) return NewBlock(block_class);
+  void* const block = *--stack.top;
+  const char* const later = static_cast<const char*>(stack.top[-FreeStack::kAhead]);
+  __builtin_prefetch(later, 1);
   if (__builtin_constant_p(bytes) != 0 && bytes <= kMostPrefetched) {  // such as a node of a journal's deque
-    for (std::size_t at = kCacheLine; at < bytes; at += kCacheLine)
-      __builtin_prefetch(reinterpret_cast<char*>(block->next) + at, 1);
+    for (std::size_t at = kCacheLine; at < bytes; at += kCacheLine) __builtin_prefetch(later + at, 1);
+  } else if (block_class > 1) {
+    __builtin_prefetch(later + kCacheLine, 1);
   }
   return block;
 }
@@ -54,18 +63,21 @@ inline void GiveBlock(void* memory, std::size_t bytes) {
     ::operator delete(memory);
     return;
   }
-  auto* block = static_cast<FreeBlock*>(memory);
-  block->next = free_blocks[block_class];
-  free_blocks[block_class] = block;
+  FreeStack& stack = free_blocks[block_class];
+  if (stack.top == stack.end) return GiveToFullStack(memory, block_class);
+  *stack.top++ = memory;
 }
 
 }  // namespace internal
 
-// Starts to load the value's first and last cache line.
+// Starts to load the value's first three cache lines and its last.
 template <class T>
 void Prefetch(const T& value) {
-  __builtin_prefetch(&value, 1);
-  __builtin_prefetch(reinterpret_cast<const char*>(&value + 1) - 1, 1);
+  const char* const bytes = reinterpret_cast<const char*>(&value);
+  __builtin_prefetch(bytes, 1);
+  if constexpr (sizeof(T) > internal::kCacheLine) __builtin_prefetch(bytes + internal::kCacheLine, 1);
+  if constexpr (sizeof(T) > 2 * internal::kCacheLine) __builtin_prefetch(bytes + 2 * internal::kCacheLine, 1);
+  __builtin_prefetch(bytes + sizeof(T) - 1, 1);
 }
 
 template <class T>
@@ -87,7 +99,7 @@ struct PoolAllocator {
   // Not inline: deques and maps destroy their elements in many places.
   template <class U>
   requires(!std::is_trivially_destructible_v<U>) [[gnu::noinline]] static void destroy(U* value) noexcept {
-    value->~U();
+    if (NeedsDestructor(*value)) value->~U();
   }
 
   bool operator==(const PoolAllocator&) const { return true; }

@@ -28,6 +28,8 @@ Storage GrowStorage(Storage old, std::size_t size, std::size_t count, const Elem
   return {PoolAllocator<char>().allocate(room * type.size), room};
 }
 
+void* NewStorage(std::size_t bytes) { return PoolAllocator<char>().allocate(bytes); }
+
 void FreeStorage(void* first, std::size_t bytes) noexcept {
   PoolAllocator<char>().deallocate(static_cast<char*>(first), bytes);
 }

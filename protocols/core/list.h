@@ -61,6 +61,8 @@ struct Storage {
 };
 // Moves `size` elements to a block for at least `count`, and frees the old one.
 Storage GrowStorage(Storage old, std::size_t size, std::size_t count, const ElementType& type);
+// A block for a list that has none.
+void* NewStorage(std::size_t bytes);
 void FreeStorage(void* first, std::size_t bytes) noexcept;
 
 }  // namespace internal
@@ -243,7 +245,14 @@ requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> 
   }
 
   void reserve(std::size_t count) {
-    if (count > room_) Grow(count);
+    if (count <= room_) return;
+    constexpr std::size_t kFew = 64;
+    if (sizeof(T) < core::internal::kSmallestBlock || first_ != nullptr || count > kFew) {
+      Grow(count);
+    } else {  // such as the entries of a message
+      first_ = static_cast<T*>(core::internal::NewStorage(count * sizeof(T)));
+      room_ = count;
+    }
   }
   void shrink_to_fit() { vector(*this).swap(*this); }
   void resize(std::size_t count) {
@@ -306,7 +315,11 @@ requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> 
   [[gnu::noinline]] void CopyElements(const vector& other) {
     reserve(other.size_);
     if constexpr (std::is_trivially_copyable_v<T>) {
-      std::memcpy(static_cast<void*>(first_), other.first_, other.size_ * sizeof(T));
+      if (other.size_ == 1) {
+        std::memcpy(static_cast<void*>(first_), other.first_, sizeof(T));  // a constant size needs no call
+      } else {
+        std::memcpy(static_cast<void*>(first_), other.first_, other.size_ * sizeof(T));
+      }
       size_ = other.size_;
     } else {
       for (const T& value : other) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <type_traits>
 #include <utility>
 #include <variant>
@@ -42,7 +43,7 @@ struct Alternatives<std::variant<A...>, std::index_sequence<I...>> {
   using Variant = std::variant<A...>;
 
   template <class F>
-  static constexpr void Visit(F& f, Variant& variant) {
+  [[gnu::always_inline]] static constexpr void Visit(F& f, Variant& variant) {
     const std::size_t index = variant.index();
     static_cast<void>(((index == I && (f(static_cast<const A&>(*std::get_if<I>(&variant))), true)) || ...));
   }
@@ -93,6 +94,12 @@ constexpr void Visit(F&& f, const std::variant<A...>& variant) {
   internal::Alternatives<std::variant<A...>>::Visit(f, const_cast<std::variant<A...>&>(variant));
 }
 
+// The same for the step loop, where a call that is not inlined would pass the captures of `f` through memory.
+template <class F, class... A>
+[[gnu::always_inline]] constexpr void VisitInline(F&& f, const std::variant<A...>& variant) {
+  internal::Alternatives<std::variant<A...>>::Visit(f, const_cast<std::variant<A...>&>(variant));
+}
+
 // False if the value's destructor would do nothing. A variant's destructor calls through a table, even for the plain
 // alternatives that most messages, records and facts are. A struct that wraps a variant may define `NeedsDestructor()`.
 template <class T>
@@ -106,6 +113,10 @@ constexpr bool NeedsDestructor([[maybe_unused]] const T& value) {
 template <class... A>
 constexpr bool NeedsDestructor(const std::variant<A...>& variant) {
   return internal::kDestructors<A...>[variant.index() + 1];
+}
+template <class T>
+constexpr bool NeedsDestructor(const std::optional<T>& value) {
+  return value.has_value() && NeedsDestructor(*value);
 }
 
 // The same value in a variant that has all the alternatives and more.

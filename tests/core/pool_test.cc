@@ -1,7 +1,9 @@
 // Pool: once it is warm, the short lists in messages allocate no memory from the system.
 #include "protocols/core/pool.h"
 
+#include <algorithm>
 #include <atomic>
+#include <bit>
 #include <cstdint>
 #include <cstdlib>
 #include <new>
@@ -55,6 +57,59 @@ TEST(Pool, ReusesAFreedBlock) {
   EXPECT_NE(second, third);
   internal::GiveBlock(second, 128);
   internal::GiveBlock(third, 128);
+}
+
+TEST(Pool, ABlockSpansNoMoreCacheLinesThanItNeeds) {
+  std::vector<List<char>> kept;
+  for (std::size_t i = 0; i < 1000; ++i) {
+    const std::size_t bytes = internal::kSmallestBlock << i % 5;
+    const auto address = std::bit_cast<std::uintptr_t>(kept.emplace_back(bytes).data());
+    ASSERT_EQ(address % std::min(bytes, internal::kCacheLine), 0U) << bytes << " bytes";
+  }
+}
+
+// The stack of free blocks grows several times.
+TEST(Pool, ReturnsEachOfManyFreedBlocksOnce) {
+  constexpr std::size_t kBytes = 200;
+  std::vector<void*> freed(5000);
+  for (void*& block : freed) block = internal::TakeBlock(kBytes);
+  for (void* block : freed) internal::GiveBlock(block, kBytes);
+  std::vector<void*> taken(freed.size());
+  for (void*& block : taken) block = internal::TakeBlock(kBytes);
+  std::reverse(taken.begin(), taken.end());
+  EXPECT_EQ(taken, freed);
+  for (void* block : taken) internal::GiveBlock(block, kBytes);
+}
+
+TEST(Pool, KeepsTheBlocksOfAThreadThatOnlyFreed) {
+  constexpr std::size_t kBytes = 3000;
+  void* const block = internal::TakeBlock(kBytes);
+  std::thread([block] { internal::GiveBlock(block, kBytes); }).join();
+  std::thread([block] {
+    void* const taken = internal::TakeBlock(kBytes);
+    EXPECT_EQ(taken, block);
+    internal::GiveBlock(taken, kBytes);
+  }).join();
+}
+
+// The holder is constructed before the thread first uses the pool, so it is destroyed after the pool's own state.
+TEST(Pool, MayBeUsedWhileAThreadEnds) {
+  struct Holder {
+    Holder() = default;
+    Holder(const Holder&) = delete;
+    Holder& operator=(const Holder&) = delete;
+    ~Holder() { *copy = list; }
+    List<int> list;
+    List<int>* copy = nullptr;
+  };
+  List<int> copy;
+  std::thread([&copy] {
+    thread_local Holder holder;
+    holder.copy = &copy;
+    holder.list.assign(3000, 7);
+  }).join();
+  std::thread([] { const std::vector<List<int>> others(100, List<int>(3000, 8)); }).join();
+  EXPECT_EQ(copy, List<int>(3000, 7));
 }
 
 // Lists of many sizes are created, copied and destroyed, as in a run.
