@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "protocols/core/check.h"
+#include "protocols/core/product.h"
 
 namespace core {
 
@@ -71,7 +72,7 @@ class Seeded final : public Chooser {
   }
 
   std::uint64_t Choose(const ChoiceName& name, std::uint64_t bound) override {
-    return static_cast<std::uint64_t>((static_cast<unsigned __int128>(Word(name)) * bound) >> 64);
+    return Multiply(Word(name), bound).high;
   }
   std::uint64_t seed() const { return seed_; }
 
@@ -79,8 +80,8 @@ class Seeded final : public Chooser {
   // XORs both halves of a 64x64 product. This is the mixing step of wyhash (Wang Yi), which also uses two steps for 16
   // bytes.
   static std::uint64_t Fold(std::uint64_t a, std::uint64_t b) {
-    const unsigned __int128 product = static_cast<unsigned __int128>(a) * b;
-    return static_cast<std::uint64_t>(product) ^ static_cast<std::uint64_t>(product >> 64);
+    const Product product = Multiply(a, b);
+    return product.low ^ product.high;
   }
 
   std::uint64_t Word(const ChoiceName& name) const {

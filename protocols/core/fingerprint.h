@@ -18,6 +18,7 @@
 #include <variant>
 
 #include "protocols/core/fields.h"
+#include "protocols/core/product.h"
 #include "protocols/core/variants.h"
 
 namespace core {
@@ -29,9 +30,9 @@ struct Fingerprint {
   auto operator<=>(const Fingerprint&) const = default;
 
   constexpr void Mix(std::uint64_t word) {
-    const unsigned __int128 product = static_cast<unsigned __int128>(high ^ word) * 0xD6E8FEB86659FD93;
-    high = static_cast<std::uint64_t>(product >> 64) ^ low;
-    low = std::rotl(static_cast<std::uint64_t>(product), 32) + 0x9E3779B97F4A7C15;
+    const Product product = Multiply(high ^ word, 0xD6E8FEB86659FD93);
+    high = product.high ^ low;
+    low = std::rotl(product.low, 32) + 0x9E3779B97F4A7C15;
   }
 
   // Mixes in the bytes, then their count.

@@ -104,8 +104,12 @@ struct Membership {
   template <class Predicate>
   bool IsMajority(std::uint64_t voters, Predicate& has) const {
     std::uint32_t have = 0;
-    ForEach(voters, [&](NodeId node) { have += has(node); });
-    return have >= Majority(Count(voters));
+    std::uint32_t all = 0;  // std::popcount would be a library call
+    ForEach(voters, [&](NodeId node) {
+      have += has(node);
+      ++all;
+    });
+    return have >= Majority(all);
   }
   template <class T, class Value>
   T Reach(std::uint64_t voters, Value& reached) const {

@@ -5,8 +5,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <type_traits>
+#include <utility>
 
 #include "protocols/core/check.h"
+#include "protocols/core/types.h"
 
 namespace core {
 
@@ -14,6 +17,24 @@ namespace core {
 constexpr std::uint32_t Majority(std::uint32_t voters) { return voters / 2 + 1; }
 
 inline constexpr std::size_t kFewVoters = 7;
+
+namespace internal {
+// Swaps the two if `high` is less than `low`. g++ avoids a branch only if it sees the minimum and maximum of integers.
+template <class T>
+void Order(T& low, T& high) {
+  if constexpr (std::is_integral_v<T>) {
+    const T a = low, b = high;
+    low = a < b ? a : b;
+    high = a < b ? b : a;
+  } else {
+    if (high < low) std::swap(low, high);
+  }
+}
+template <char kLetter>
+void Order(Ordinal<kLetter>& low, Ordinal<kLetter>& high) {
+  Order(low.value, high.value);
+}
+}  // namespace internal
 
 // The largest value that a majority of the voters has reached, given each voter's value. Reorders `reached`.
 template <class T>
@@ -23,11 +44,7 @@ T ReachedByMajority(std::span<T> reached) {
     // Selection sort of the upper half. It has no branch that depends on the values.
     for (std::size_t place = 0; place <= reached.size() / 2; ++place) {
       T most = reached[place];
-      for (T& other : reached.subspan(place + 1)) {
-        const T value = other;
-        other = value < most ? value : most;
-        most = value < most ? most : value;
-      }
+      for (T& other : reached.subspan(place + 1)) internal::Order(other, most);
       reached[place] = most;
     }
   } else {

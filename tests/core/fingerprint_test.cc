@@ -12,11 +12,19 @@
 
 #include "gtest/gtest.h"
 #include "protocols/core/chooser.h"
+#include "protocols/core/product.h"
 #include "protocols/core/types.h"
 #include "rapidcheck/gtest.h"
 
 namespace core::fingerprint_test {
 namespace {
+
+RC_GTEST_PROP(Multiply, GivesBothHalvesOfTheProduct, (std::uint64_t a, std::uint64_t b)) {
+  const unsigned __int128 whole = static_cast<unsigned __int128>(a) * b;
+  const Product product = Multiply(a, b);
+  RC_ASSERT(product.high == static_cast<std::uint64_t>(whole >> 64));
+  RC_ASSERT(product.low == static_cast<std::uint64_t>(whole));
+}
 
 struct Pair {
   int a{};
