@@ -79,8 +79,8 @@ struct AcknowledgedIsAccepted {
     const core::Fingerprint value = applied.At(slot.value);
     const auto holds = [&](core::NodeId node) { return disks[node].Holds(slot, value); };
     if (deciders->HasMajority(holds)) return Ruling::Fine();
-    return Ruling::Broken("the value of slot " + core::Text(slot) +
-                          " was acknowledged and is not on the disks of a majority of " + core::Text(*deciders));
+    return Ruling::Broken("the value of slot ", slot, " was acknowledged and is not on the disks of a majority of ",
+                          *deciders);
   }
 };
 

@@ -16,8 +16,7 @@ struct AcknowledgedIsDurable {
   Ruling On(core::NodeId node, const facts::RequestAcknowledged& f, const LogViews& logs) {
     const LogView& log = logs[node];
     if (f.index.value > log.size()) {
-      return Ruling::Broken(core::Text(node) + " acknowledged " + core::Text(f.request) + " at " + core::Text(f.index) +
-                            ", which is not on its own disk");
+      return Ruling::Broken(node, " acknowledged ", f.request, " at ", f.index, ", which is not on its own disk");
     }
     if (f.index > furthest) {
       furthest = f.index;
@@ -42,8 +41,8 @@ struct AcknowledgedIsDurable {
     if (logs.HasMajority(holds)) return Ruling::Fine();
     std::uint32_t holders = 0;
     for (std::uint32_t node = 0; node < logs.members(); ++node) holders += holds(core::NodeId{node});
-    return Ruling::Broken("the log up to " + core::Text(index) + " was acknowledged and is durable on " +
-                          std::to_string(holders) + " of " + std::to_string(logs.members()) + " nodes");
+    return Ruling::Broken("the log up to ", index, " was acknowledged and is durable on ", holders, " of ",
+                          logs.members(), " nodes");
   }
 };
 

@@ -20,8 +20,7 @@ struct AppliedInOrder {
   Ruling On(core::NodeId node, const facts::EntryApplied& f) {
     Progress& progress = nodes[node];
     if (f.index != progress.applied + 1) {
-      return Ruling::Broken(core::Text(node) + " applied " + core::Text(f.index) + " right after " +
-                            core::Text(progress.applied));
+      return Ruling::Broken(node, " applied ", f.index, " right after ", progress.applied);
     }
     progress.applied = f.index;
     return Ruling::Fine();
@@ -50,8 +49,7 @@ struct AppliedInOrder {
 
  private:
   static Ruling Ahead(core::NodeId node, const Progress& progress) {
-    return Ruling::Broken(core::Text(node) + " applied up to " + core::Text(progress.applied) + ", committed up to " +
-                          core::Text(progress.committed));
+    return Ruling::Broken(node, " applied up to ", progress.applied, ", committed up to ", progress.committed);
   }
 };
 

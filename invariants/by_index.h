@@ -30,7 +30,7 @@ struct ByIndex {
   // Grows with default values if `place` is past the end.
   T& At(std::uint64_t place) {
     if (count <= place) [[unlikely]]
-      GrowPast(place);
+      return GrowPast(place);
     return (*this)[place];
   }
   // Keeps only the first `size` values.
@@ -49,8 +49,17 @@ struct ByIndex {
     blocks.back().PrefetchRoom();
     return blocks.back();
   }
-  [[gnu::noinline]] void GrowPast(std::uint64_t place) {
+  [[gnu::noinline]] T& GrowPast(std::uint64_t place) {
+    if (place == count && count % kBlock != 0 && blocks.back().size() < blocks.back().capacity()) {
+      ++count;  // the usual case calls nothing, and so saves no registers
+      blocks.back().PrefetchRoom();
+      return blocks.back().Append();
+    }
+    return GrowFar(place);
+  }
+  [[gnu::noinline]] T& GrowFar(std::uint64_t place) {
     while (count <= place) NextBlock().Append();
+    return blocks.back().back();
   }
 };
 

@@ -28,8 +28,7 @@ struct ChosenOnce {
       return Ruling::Noted();
     }
     if (first.value == value) return Ruling::Fine();
-    return Ruling::Broken(core::Text(first.node) + " considers one value chosen in slot " + core::Text(slot) + " and " +
-                          core::Text(node) + " another");
+    return Ruling::Broken(first.node, " considers one value chosen in slot ", slot, " and ", node, " another");
   }
 };
 

@@ -31,8 +31,8 @@ struct CommittedIsDurable {
     if (const auto forgetful = LookAtRecovered(logs)) return Forgotten(*forgetful, parts[*forgetful].index);
     const LogView& log = logs[node];
     if (f.index.value > log.size()) {
-      return Ruling::Broken(core::Text(node) + " says that " + core::Text(f.index) +
-                            " is committed; its own log ends at " + core::Text(core::Index{log.size()}));
+      return Ruling::Broken(node, " says that ", f.index, " is committed; its own log ends at ",
+                            core::Index{log.size()});
     }
     CommittedPart& part = parts[node];
     if (!log.Holds(part.index, part.chain)) return Forgotten(node, part.index);
@@ -42,8 +42,7 @@ struct CommittedIsDurable {
   Ruling On(core::NodeId node, const facts::LogTruncated& f) {
     const core::Index committed = parts[node].index;
     if (f.from > committed) return Ruling::Fine();
-    return Ruling::Broken(core::Text(node) + " cut its log at " + core::Text(f.from) + ", committed up to " +
-                          core::Text(committed));
+    return Ruling::Broken(node, " cut its log at ", f.from, ", committed up to ", committed);
   }
   std::vector<Ruling> AtEnd(const LogViews& logs) {
     std::vector<Ruling> rulings;
@@ -67,7 +66,7 @@ struct CommittedIsDurable {
     return std::nullopt;
   }
   static Ruling Forgotten(core::NodeId node, core::Index index) {
-    return Ruling::Broken(core::Text(node) + " has lost log entries after it had committed up to " + core::Text(index));
+    return Ruling::Broken(node, " has lost log entries after it had committed up to ", index);
   }
 };
 

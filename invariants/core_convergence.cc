@@ -51,13 +51,13 @@ struct CoreConvergence {
  private:
   Ruling Judge(core::NodeId node, const LogViews& logs) {
     if (applied[node] < owed) {
-      return Ruling::Broken(core::Text(node) + " has applied up to " + core::Text(applied[node]) +
-                            ", another node of the core was at " + core::Text(owed) + " long before the end");
+      return Ruling::Broken(node, " has applied up to ", applied[node], ", another node of the core was at ", owed,
+                            " long before the end");
     }
     const LogView& committed = logs.committed();
     if (owed.value > committed.size() || logs[node].Holds(owed, committed.ChainAt(owed))) return Ruling::Fine();
-    return Ruling::Broken("the log of " + core::Text(node) + " differs from the entries committed up to " +
-                          core::Text(owed) + " long before the end");
+    return Ruling::Broken("the log of ", node, " differs from the entries committed up to ", owed,
+                          " long before the end");
   }
 };
 

@@ -50,9 +50,8 @@ struct ExactlyOnce {
     return Ruling::Noted();
   }
   static Ruling Again(core::NodeId node, const facts::CommandExecuted& f, const Execution& before) {
-    return Ruling::Broken(core::Text(node) + " executed " + core::Text(f.request) + " at " + core::Text(f.index) +
-                          " after " + core::Text(core::RequestId{f.request.client, before.sequence}) + " at " +
-                          core::Text(before.index));
+    return Ruling::Broken(node, " executed ", f.request, " at ", f.index, " after ",
+                          core::RequestId{f.request.client, before.sequence}, " at ", before.index);
   }
 };
 

@@ -15,8 +15,7 @@ struct GlobalPrimaryOrder {
   Ruling On(core::NodeId node, const facts::TransactionDelivered& f) {
     core::Epoch& before = last[node];
     if (f.epoch < before) {
-      return Ruling::Broken(core::Text(node) + " delivers a transaction of " + core::Text(f.epoch) + " at " +
-                            core::Text(f.index) + ", after one of " + core::Text(before));
+      return Ruling::Broken(node, " delivers a transaction of ", f.epoch, " at ", f.index, ", after one of ", before);
     }
     const bool two = before > core::Epoch{} && f.epoch > before;
     before = f.epoch;

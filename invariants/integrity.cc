@@ -34,8 +34,8 @@ struct Integrity {
     return known ? Ruling::Fine() : Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::TransactionDelivered& f) {
-    const ByIndex<Transaction>& told = transactions[f.epoch];
-    Transaction& transaction = Of(f.epoch, f.counter);
+    ByIndex<Transaction>& told = transactions[f.epoch];
+    Transaction& transaction = told.At(f.counter);
     if (transaction.broadcast || transaction.delivered) {
       if (transaction.index != f.index || transaction.command != f.command) {
         return Ruling::Broken(core::Text(node) + " delivers at " + core::Text(f.index) +

@@ -52,6 +52,11 @@ class [[nodiscard]] Ruling {
     ruling.why_ = std::make_unique<std::string>(std::move(why));
     return ruling;
   }
+  // The same with the parts of the message, as for core::Texts. A handler that builds no string needs no stack frame.
+  template <class First, class Second, class... Rest>
+  [[gnu::cold, gnu::noinline]] static Ruling Broken(First first, Second second, Rest... rest) {
+    return Broken(core::Texts(first, second, rest...));
+  }
   // The invariant cannot be decided, for the reason `why`. The verdict is inconclusive even if earlier checks passed.
   [[gnu::cold, gnu::noinline]] static Ruling Undecided(std::string why) {
     Ruling ruling(Kind::kUndecided);

@@ -26,14 +26,13 @@ struct LeaderAppendOnly {
   }
   Ruling On(core::NodeId node, const facts::LogTruncated& f) {
     if (leading[node] == core::Epoch{}) return Ruling::Noted();
-    return Ruling::Broken(core::Text(node) + ", leader of " + core::Text(leading[node]) + ", cut its log at " +
-                          core::Text(f.from));
+    return Ruling::Broken(node, ", leader of ", leading[node], ", cut its log at ", f.from);
   }
   // Installing a snapshot replaces the existing log.
   Ruling On(core::NodeId node, const facts::LogRecovered& f) {
     if (leading[node] == core::Epoch{}) return Ruling::Noted();
-    return Ruling::Broken(core::Text(node) + ", leader of " + core::Text(leading[node]) +
-                          ", exchanged its log for another one from " + core::Text(f.base) + " on");
+    return Ruling::Broken(node, ", leader of ", leading[node], ", exchanged its log for another one from ", f.base,
+                          " on");
   }
 };
 

@@ -33,9 +33,8 @@ struct LeaderCompleteness {
     bool judged = false;
     for (auto leader = leaders.upper_bound(f.epoch); leader != leaders.end(); ++leader) {
       if (!logs[leader->second].Holds(f.index, log.ChainAt(f.index))) {
-        return Ruling::Broken(core::Text(node) + " of " + core::Text(f.epoch) + " committed up to " +
-                              core::Text(f.index) + ", which " + core::Text(leader->second) + ", leader of " +
-                              core::Text(leader->first) + ", does not have");
+        return Ruling::Broken(node, " of ", f.epoch, " committed up to ", f.index, ", which ", leader->second,
+                              ", leader of ", leader->first, ", does not have");
       }
       judged = true;
     }
@@ -46,9 +45,8 @@ struct LeaderCompleteness {
     for (const auto& [epoch, commit] : commits) {
       if (epoch >= f.epoch) break;
       if (logs[node].Holds(commit.index, commit.chain)) continue;
-      return Ruling::Broken(core::Text(node) + " was elected in " + core::Text(f.epoch) +
-                            " without the entries up to " + core::Text(commit.index) + " that " +
-                            core::Text(commit.node) + " knew to be committed in " + core::Text(epoch));
+      return Ruling::Broken(node, " was elected in ", f.epoch, " without the entries up to ", commit.index, " that ",
+                            commit.node, " knew to be committed in ", epoch);
     }
     return commits.empty() ? Ruling::Noted() : Ruling::Fine();
   }

@@ -31,9 +31,8 @@ struct LocalPrimaryOrder {
     const std::uint64_t expected = before.epoch == f.epoch ? before.counter + 1 : 1;
     const Zxid old = std::exchange(before, {f.epoch, f.counter});
     if (f.counter == expected) return expected > 1 ? Ruling::Fine() : Ruling::Noted();
-    return Ruling::Broken(core::Text(node) + " delivers transaction " + std::to_string(f.counter) + " of " +
-                          core::Text(f.epoch) + " after " + std::to_string(old.counter) + " of " +
-                          core::Text(old.epoch));
+    return Ruling::Broken(node, " delivers transaction ", f.counter, " of ", f.epoch, " after ", old.counter, " of ",
+                          old.epoch);
   }
   Ruling On(core::NodeId node, const facts::SnapshotRestored& f) {
     last[node] = f.index.value >= 1 && f.index.value <= delivered.size() ? delivered[f.index.value - 1] : Zxid{};

@@ -34,13 +34,11 @@ struct LogMatching {
   Ruling On(core::NodeId node, const facts::EntryAppended& f, const LogViews& logs) {
     const LogView& log = logs[node];
     if (!log.followed) {
-      return Ruling::Broken(core::Text(node) + " appended " + core::Text(f.index) + " to a log of " +
-                            std::to_string(log.size()) + " entries");
+      return Ruling::Broken(node, " appended ", f.index, " to a log of ", log.size(), " entries");
     }
     const std::uint64_t chain = log.ChainAt(f.index);
     if (places.At(f.index.value - 1).ChainOf(f.epoch, chain) == chain) return Ruling::Fine();
-    return Ruling::Broken(core::Text(node) + " and another node hold different logs up to the entry " +
-                          core::Text(f.index) + " of " + core::Text(f.epoch));
+    return Ruling::Broken(node, " and another node hold different logs up to the entry ", f.index, " of ", f.epoch);
   }
 };
 

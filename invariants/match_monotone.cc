@@ -21,13 +21,12 @@ struct MatchMonotone {
 
   Ruling On(core::NodeId leader, const facts::MatchAdvanced& f) {
     if (f.next <= f.match) {
-      return Ruling::Broken(core::Text(leader) + " sends " + core::Text(f.follower) + " " + core::Text(f.next) +
-                            " next, though the match index is " + core::Text(f.match));
+      return Ruling::Broken(leader, " sends ", f.follower, " ", f.next, " next, though the match index is ", f.match);
     }
     Count& count = counts[leader][f.follower];
     if (count.epoch == f.epoch && f.match < count.match) {
-      return Ruling::Broken(core::Text(leader) + ", leader of " + core::Text(f.epoch) + ", lowers the match index of " +
-                            core::Text(f.follower) + " to " + core::Text(f.match) + " from " + core::Text(count.match));
+      return Ruling::Broken(leader, ", leader of ", f.epoch, ", lowers the match index of ", f.follower, " to ",
+                            f.match, " from ", count.match);
     }
     count = {f.epoch, f.match};
     return Ruling::Fine();

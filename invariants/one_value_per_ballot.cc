@@ -28,8 +28,8 @@ struct OneValuePerBallot {
       return first == nullptr;
     });
     if (first->value == f.value) return first->named > 1 ? Ruling::Fine() : Ruling::Noted();
-    return Ruling::Broken("in slot " + core::Text(f.slot) + " and ballot " + core::Text(f.ballot) + ", " +
-                          core::Text(first->node) + " named one value and " + core::Text(node) + " another");
+    return Ruling::Broken("in slot ", f.slot, " and ballot ", f.ballot, ", ", first->node, " named one value and ",
+                          node, " another");
   }
 };
 

@@ -54,9 +54,9 @@ struct PrimaryIntegrity {
  private:
   static Ruling Broken(const std::pair<const core::Epoch, Leadership>& leadership, core::Epoch earlier,
                        core::Index index) {
-    return Ruling::Broken(core::Text(leadership.second.primary) + " broadcast in " + core::Text(leadership.first) +
-                          " when it had delivered up to " + core::Text(leadership.second.delivered) + "; " +
-                          core::Text(index) + " of " + core::Text(earlier) + " is delivered elsewhere");
+    return Ruling::Broken(leadership.second.primary, " broadcast in ", leadership.first,
+                          " when it had delivered up to ", leadership.second.delivered, "; ", index, " of ", earlier,
+                          " is delivered elsewhere");
   }
 };
 

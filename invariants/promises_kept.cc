@@ -18,7 +18,7 @@ struct PromisesKept {
   Ruling On(core::NodeId node, const facts::BallotPromised& f) {
     core::Epoch& highest = promised[node];
     if (f.ballot < highest) {
-      return Ruling::Broken(core::Text(node) + " promised " + core::Text(f.ballot) + " after " + core::Text(highest));
+      return Ruling::Broken(node, " promised ", f.ballot, " after ", highest);
     }
     highest = f.ballot;
     return Ruling::Fine();
@@ -26,8 +26,7 @@ struct PromisesKept {
   Ruling On(core::NodeId node, const facts::ValueAccepted& f) {
     const core::Epoch last = promised[node];
     if (f.ballot == last) return Ruling::Fine();
-    return Ruling::Broken(core::Text(node) + " accepted in slot " + core::Text(f.slot) + " and ballot " +
-                          core::Text(f.ballot) + "; its last promise is " + core::Text(last));
+    return Ruling::Broken(node, " accepted in slot ", f.slot, " and ballot ", f.ballot, "; its last promise is ", last);
   }
 };
 

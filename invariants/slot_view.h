@@ -103,9 +103,15 @@ class SlotViews {
     return named;
   }
   static NamedValue& Of(Slot& slot, core::Epoch ballot, const core::Fingerprint& value) {
+    if (slot.first.named == 0) {
+      slot.first.ballot = ballot;
+      slot.first.value = value;
+      return slot.first;
+    }
+    return slot.first.ballot == ballot && slot.first.value == value ? slot.first : OtherOf(slot, ballot, value);
+  }
+  [[gnu::noinline]] static NamedValue& OtherOf(Slot& slot, core::Epoch ballot, const core::Fingerprint& value) {
     const auto is = [&](const NamedValue& named) { return named.ballot == ballot && named.value == value; };
-    if (slot.first.named == 0) slot.first = {ballot, value, {}, 0, false, {}};
-    if (is(slot.first)) return slot.first;
     // Search from the end: most facts are about recent ballots.
     const auto known = std::find_if(slot.others.rbegin(), slot.others.rend(), is);
     if (known != slot.others.rend()) return *known;

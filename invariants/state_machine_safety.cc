@@ -35,8 +35,8 @@ struct StateMachineSafety {
       return Ruling::Noted();
     }
     if (first.epoch == f.epoch && first.command == f.command) return Ruling::Fine();
-    return Ruling::Broken(core::Text(first.node) + " applied an entry of " + core::Text(first.epoch) + " at " +
-                          core::Text(f.index) + ", " + core::Text(node) + " one of " + core::Text(f.epoch));
+    return Ruling::Broken(first.node, " applied an entry of ", first.epoch, " at ", f.index, ", ", node, " one of ",
+                          f.epoch);
   }
   Ruling On(core::NodeId node, const facts::SnapshotTaken& f) { return Compare(node, f.index, f.state); }
   Ruling On(core::NodeId node, const facts::SnapshotRestored& f) { return Compare(node, f.index, f.state); }
@@ -46,8 +46,7 @@ struct StateMachineSafety {
     const auto [at, first] = states.try_emplace(index, State{state, node});
     if (first) return Ruling::Noted();
     if (at->second.state == state) return Ruling::Fine();
-    return Ruling::Broken("after " + core::Text(index) + " the state of " + core::Text(node) +
-                          " differs from that of " + core::Text(at->second.node));
+    return Ruling::Broken("after ", index, " the state of ", node, " differs from that of ", at->second.node);
   }
 };
 

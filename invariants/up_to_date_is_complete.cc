@@ -69,9 +69,8 @@ struct UpToDateIsComplete {
     for (auto mark = marks.rbegin(); mark != marks.rend(); ++mark) {
       if (last < mark->epoch || (last == mark->epoch && log.size() < mark->index.value)) continue;
       if (log.Holds(mark->index, mark->chain)) return Ruling::Fine();
-      return Ruling::Broken("the log of " + core::Text(node) + " ends at " + core::Text(core::Index{log.size()}) +
-                            " with an entry of " + core::Text(last) + ", and lacks the entries committed in " +
-                            core::Text(mark->epoch) + " up to " + core::Text(mark->index));
+      return Ruling::Broken("the log of ", node, " ends at ", core::Index{log.size()}, " with an entry of ", last,
+                            ", and lacks the entries committed in ", mark->epoch, " up to ", mark->index);
     }
     return Ruling::Noted();
   }

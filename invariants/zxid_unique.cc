@@ -15,8 +15,7 @@ struct ZxidUnique {
   Ruling On(core::NodeId node, const facts::TransactionBroadcast& f) {
     const std::uint64_t before = std::exchange(last[f.epoch], f.counter);
     if (f.counter == before + 1) return Ruling::Fine();
-    return Ruling::Broken(core::Text(node) + " broadcasts transaction " + std::to_string(f.counter) + " of " +
-                          core::Text(f.epoch) + " after " + std::to_string(before));
+    return Ruling::Broken(node, " broadcasts transaction ", f.counter, " of ", f.epoch, " after ", before);
   }
 };
 

@@ -20,6 +20,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT FAULTLINE_PROFILE)
   list(TRANSFORM INLINING PREPEND --param=)
   target_compile_options(faultline_bindings PRIVATE
     "$<$<CONFIG:Release>:-O2;${INLINING};-fno-tree-pre;-fno-gcse;-fno-tree-vectorize;-fno-schedule-insns2>")
+  # The messages of violations give a rule a large stack frame, which must not keep it out of its only caller.
+  target_compile_options(faultline_invariants PRIVATE --param=large-stack-frame=4000)
   foreach(part protocols consistency)
     # as much inlining as without unity
     target_compile_options(faultline_${part} PRIVATE --param=inline-unit-growth=100)
