@@ -18,6 +18,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "protocols/core/check.h"
 #include "protocols/core/chooser.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
@@ -169,5 +170,53 @@ class Disk {
   core::List<BadRecord> damage_;    // in order; empty unless a fault caused damage
   DiskCounts counts_;
 };
+
+// These two are inline, so that the engine makes their draws without virtual calls.
+inline bool Disk::BeginSync(std::uint64_t written, const DiskAccess& access, core::Duration* latency) {
+  if (syncing_ || written == acknowledged_) return false;
+  syncing_ = true;
+  covering_ = written;
+  core::ChoiceName name{core::Purpose::kSync, access.node, 0, 16 * counts_.syncs};
+  const auto draw = [&](std::uint64_t bound) {
+    const std::uint64_t answer = access.chooser.Choose(name, bound);
+    ++name.occurrence;
+    return answer;
+  };
+  ++counts_.syncs;
+  *latency = access.plan.sync_latency.Sample(draw);
+  if (slow > 0 && latency->count() > 0) {
+    ++access.effects[slow_kind];
+    *latency *= 1 + static_cast<std::int64_t>(slow);
+  }
+  if (stall.max.count() > 0) {
+    const auto spread = static_cast<std::uint64_t>((stall.max - stall.min).count()) + 1;
+    const core::Duration longer = stall.min + core::Duration{draw(spread)};
+    if (longer.count() > 0) ++access.effects[stall_kind];
+    *latency += longer;
+  }
+  return true;
+}
+
+inline bool Disk::EndSync(const DiskAccess& access) {
+  CHECK(syncing_);
+  syncing_ = false;
+  if (errors.armed && Fails(access)) {
+    if (access.spared == nullptr) {
+      LoseSync(access);
+      return false;
+    }
+    ++(*access.spared)[errors.kind];
+  }
+  acknowledged_ = covering_;
+  if (lying.on()) {
+    ++access.effects[lying.kind];
+    lies_.push_back(covering_);
+    return true;
+  }
+  // An honest sync flushes the whole cache, including the records that earlier syncs lied about.
+  durable_ = covering_;
+  lies_.clear();
+  return true;
+}
 
 }  // namespace sim

@@ -306,7 +306,7 @@ class Engine {
   void TakeDown(std::uint32_t node, std::uint64_t survivors, NodeControl& control);
   void StopNode(std::uint32_t node, Keeps keeps, NodeControl& control);
   bool PowerFails(std::uint32_t node);
-  void FailPower(std::uint32_t node, NodeControl& control);
+  [[gnu::noinline]] void FailPower(std::uint32_t node, NodeControl& control);
   void RestartAfter(std::uint32_t node, core::Between delay);
   bool RestartStopped(const Event& event, NodeControl& control);
   void RestartNode(std::uint32_t node, NodeControl& control);

@@ -75,7 +75,7 @@ void Engine::DropLine(std::uint32_t node, NodeControl& control) {
 
 // --- disks ---------------------------------------------------------------------------
 
-void Engine::BeginSync(std::uint32_t node, std::uint64_t written, NodeControl& control) {
+[[gnu::flatten]] void Engine::BeginSync(std::uint32_t node, std::uint64_t written, NodeControl& control) {
   core::Duration latency{};
   Disk& disk = physics_.disks[node];
   if (!disk.BeginSync(written, physics_.AccessDisk(node, chooser_), &latency)) return;

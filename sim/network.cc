@@ -23,12 +23,6 @@ core::Duration Takes(const LinkPlan& plan, std::uint32_t from, std::uint32_t to,
   return plan.latency.Sample(LinkDraws(chooser, core::Purpose::kLatency, from, to, copy));
 }
 
-// A tape without overrides draws like its seed. Such a draw calls nothing, so its caller saves no registers.
-bool Overridden(const core::Chooser&) { return false; }
-bool Overridden(const core::Tape& tape) { return tape.overridden(); }
-core::Chooser& Direct(core::Chooser& chooser) { return chooser; }
-core::Seeded& Direct(core::Tape& tape) { return tape.seeded(); }
-
 constexpr int kMostFlips = 16;
 
 bool IsPlain(const LinkPlan& plan) {
@@ -165,23 +159,29 @@ core::Duration Network::LongestLatency() const {
   return plans_[static_cast<std::size_t>(LinkClass::kPeer)].latency.Longest() + far;
 }
 
+// It calls nothing, and its result fits two registers.
+Network::Flight Network::SendPlainly(std::uint32_t from, std::uint32_t to, core::Tape& chooser) {
+  const auto link = static_cast<std::size_t>(ClassOf(from, to));
+  if (!plain_[link] || !active_.empty() || IsCut(from, to) || chooser.overridden())
+    return {{}, 0, Flight::Outcome::kUndecided};
+  ++counts_.sent;
+  const LinkPlan& plan = plans_[link];
+  const Fate fate{.number = PacketsOf(from, to)++};
+  if (Loses(plan, from, to, fate.number, chooser.seeded())) {
+    ++counts_.lost;
+    return {{}, fate.number, Flight::Outcome::kLost};
+  }
+  LinkDraws draw(chooser.seeded(), core::Purpose::kLatency, from, to, FirstCopy(fate));
+  return {internal::Uniform(plan.latency.min, plan.latency.max, draw), fate.number, Flight::Outcome::kArrives};
+}
+
 template <class Choices>
 Fate Network::FateOf(std::uint32_t from, std::uint32_t to, core::TrueTime now, Choices& chooser,
                      std::vector<std::uint64_t>& effects, std::uint64_t size) {
   ++counts_.sent;
   Fate fate;
   fate.number = PacketsOf(from, to)++;
-  const auto link = static_cast<std::size_t>(ClassOf(from, to));
-  const LinkPlan& plan = plans_[link];
-  if (!plain_[link] || !active_.empty() || IsCut(from, to) || Overridden(chooser)) {
-    Decide(plan, from, to, now, chooser, effects, size, fate);
-  } else if (Loses(plan, from, to, fate.number, Direct(chooser))) {
-    ++counts_.lost;
-  } else {
-    fate.copies = 1;
-    LinkDraws draw(Direct(chooser), core::Purpose::kLatency, from, to, FirstCopy(fate));
-    fate.delay[0] = internal::Uniform(plan.latency.min, plan.latency.max, draw);
-  }
+  Decide(PlanOf(from, to), from, to, now, chooser, effects, size, fate);
   return fate;
 }
 template Fate Network::FateOf(std::uint32_t, std::uint32_t, core::TrueTime, core::Tape&, std::vector<std::uint64_t>&,

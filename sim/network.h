@@ -171,6 +171,15 @@ class Network {
     return FateOf<Known>(from, to, now, chooser, effects, size);
   }
 
+  // The usual case of Send: a link with only loss and a uniform latency, and no fault. kUndecided: nothing was done.
+  struct Flight {
+    enum class Outcome : std::uint32_t { kArrives, kLost, kUndecided };
+    core::Duration delay;
+    std::uint32_t number;
+    Outcome outcome;
+  };
+  [[gnu::flatten]] Flight SendPlainly(std::uint32_t from, std::uint32_t to, core::Tape& chooser);
+
   // The names of the protocol's types of messages. They must outlive the network.
   void NameMessages(std::span<const std::string_view> names) { message_names_ = names; }
   // The number of this type. No message has the number of an unknown name.
@@ -268,7 +277,6 @@ class Network {
   }
   // Each copy has its own number, which names its draws.
   static std::uint64_t FirstCopy(const Fate& fate) { return 2 * std::uint64_t{fate.number}; }
-  // Handles a link that has only loss and a uniform latency itself, and leaves the others to Decide.
   template <class Choices>
   [[gnu::flatten]] Fate FateOf(std::uint32_t from, std::uint32_t to, core::TrueTime now, Choices& chooser,
                                std::vector<std::uint64_t>& effects, std::uint64_t size);

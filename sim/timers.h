@@ -47,7 +47,9 @@ struct Timers {
     TimerSlot<Timer>& slot = slots[index];
     slot.armed = true;
     slot.deadline = clock.Local(now) + after;
-    return Schedule(index, clock, now);
+    if (!clock.IsPerfect()) return Schedule(index, clock, now);
+    slot.due = after.count() > 0 ? now + after : now;
+    return Queue(index);
   }
 
   // Recomputes the due time after a change of the clock's rate or a pause. A timer that came due meanwhile fires now,

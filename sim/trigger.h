@@ -68,6 +68,10 @@ class Triggers {
   bool Concern(Kind kind, std::size_t type, core::Duration now) const {
     return (types_[static_cast<std::size_t>(kind)] >> type % 64 & 1) != 0 || now >= next_since_;
   }
+  // False: Concern is false for every type.
+  bool ConcernAny(Kind kind, core::Duration now) const {
+    return types_[static_cast<std::size_t>(kind)] != 0 || now >= next_since_;
+  }
   // Matches an occurrence against the triggers, and calls `come` with the owner of each trigger that fires.
   template <class Come>
   void Match(const Occurrence& occurrence, Come&& come) {

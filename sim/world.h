@@ -265,21 +265,33 @@ class World : public Engine {
     }
     void Reply(core::RequestId to, typename N::Reply reply) { world.PostReply(node, to, std::move(reply)); }
     void Announce(const typename N::Fact& fact) { world.Announce(node, fact, observer); }
+    void AnnounceAll(std::span<const typename N::Fact> facts) { world.AnnounceAll(node, facts, observer); }
     void Arm(const typename N::Timer& timer, core::Between after) { world.ArmTimer(node, timer, after); }
     void Cancel(const typename N::Timer& timer) { world.timers_[node].Cancel(timer); }
     void WriteFile(std::uint32_t file) { world.WriteFile(node, file); }
     void WantSync() { world.SyncJournal(node, observer); }
   };
 
+  template <class Observer>
+  void Announce(std::uint32_t node, const typename N::Fact& fact, Observer& observer) {
+    AnnounceAll(node, {&fact, 1}, observer);
+  }
   // Not inlined, so that facts announced immediately and facts announced after a sync share one copy of the code.
   template <class Observer>
-  [[gnu::noinline]] void Announce(std::uint32_t node, const typename N::Fact& fact, Observer& observer) {
+  [[gnu::noinline]] void AnnounceAll(std::uint32_t node, std::span<const typename N::Fact> facts, Observer& observer) {
+    const bool awaited = triggers_.ConcernAny(Triggers::Kind::kFact, now());
+    for (const typename N::Fact& fact : facts) {
+      if (awaited && triggers_.Concern(Triggers::Kind::kFact, fact.index(), now())) [[unlikely]]
+        Match({Triggers::Kind::kFact, static_cast<std::uint32_t>(fact.index()), node, node});
+      Distribute(node, fact, observer);
+    }
+  }
+  template <class Observer>
+  [[gnu::always_inline]] void Distribute(std::uint32_t node, const typename N::Fact& fact, Observer& observer) {
     ++announced_[fact.index()];
-    if (triggers_.Concern(Triggers::Kind::kFact, fact.index(), now())) [[unlikely]]
-      Match({Triggers::Kind::kFact, static_cast<std::uint32_t>(fact.index()), node, node});
     observer.Note(events_ + 1, now(), [&] { return core::Texts(core::NodeId{node}, " announces ", fact); });
     constexpr bool kVisitsOnce = requires { requires Observer::kTakesAlternatives; };
-    core::Visit(
+    core::VisitInline(
         [&](const auto& f) {
           physics_.roles.Learn(node, f);
           liveness_.Learn(node, f, physics_.now);
@@ -361,7 +373,7 @@ class World : public Engine {
       CommitProcessStep(node, observer);
     } else {
       step(host.node, env);
-      CommitStep(node, observer);
+      if (!effects_.empty()) CommitStep(node, observer);
     }
   }
 
@@ -380,7 +392,7 @@ class World : public Engine {
   // If the node goes down while it appends the step's records, none of the step's outputs becomes visible.
   template <class Observer>
   [[gnu::noinline]] void CommitStep(std::uint32_t node, Observer& observer) {
-    if (physics_.disks[node].watches_appends()) {
+    if (!effects_.written.empty() && physics_.disks[node].watches_appends()) {
       Hands<Observer> hands(*this, observer);
       if (!AppendAll(node, effects_.written.size(), hands)) return effects_.Clear();
     }
@@ -556,7 +568,7 @@ class World : public Engine {
     // Effects are only collected while the handler runs, so the packet stays where it is.
     RunNode(event.to, observer, [&](N& n, core::Env<N>& env) {
       digest_.state.Mix(packet.message.index());
-      core::Visit(
+      core::VisitInline(
           [&](const auto& message) {
             digest_.Absorb(message);
             if (!ignored) n.On(from, message, env);
@@ -590,8 +602,9 @@ class World : public Engine {
     return false;
   }
 
+  // In Step, the compiler would take this for a rare path and optimise it for size.
   template <class Observer>
-  bool Expire(const Event& event, Observer& observer) {
+  [[gnu::noinline]] bool Expire(const Event& event, Observer& observer) {
     auto& slot = timers_[event.to].slots[event.slot];
     if (!slot.queued || slot.event != event.sequence) return false;
     const Process& process = physics_.processes[event.to];

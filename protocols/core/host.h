@@ -15,6 +15,7 @@
 #include <memory>
 #include <new>
 #include <optional>
+#include <span>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -74,10 +75,16 @@ struct Held {
   }
   template <class Leave>
   void Release(std::uint64_t synced, Leave&& leave) {
+    ReleaseTogether(synced, [&](std::span<T> released) {
+      for (T& output : released) leave(output);
+    });
+  }
+  template <class Leave>
+  void ReleaseTogether(std::uint64_t synced, Leave&& leave) {
     if (marks.empty()) return;
     std::size_t released = 0, passed = 0;
     while (passed < marks.size() && marks[passed].until <= synced) released = marks[passed++].end;
-    for (std::size_t i = 0; i < released; ++i) leave(outputs[i]);
+    leave(std::span<T>(outputs.data(), released));
     if (passed == marks.size()) {
       outputs.clear();
       return marks.clear();
@@ -142,7 +149,7 @@ struct Host {
     for (Sent& sent : effects.sent_unsynced) sink.Send(sent.to, std::move(sent.message));
     const std::uint64_t until = written();
     if (synced == until || !wait) {
-      for (auto& fact : effects.announced) sink.Announce(fact);
+      if (!effects.announced.empty()) AnnounceAll(effects.announced, sink);
       if constexpr (HasFiles<N>) {
         for (FileOutput<N>& output : effects.process.filed) Submit(output, sink);
       }
@@ -170,7 +177,7 @@ struct Host {
     CHECK(count >= synced);
     CHECK(count <= written());
     synced = count;
-    held_facts.Release(synced, [&](const typename N::Fact& fact) { sink.Announce(fact); });
+    held_facts.ReleaseTogether(synced, [&](std::span<typename N::Fact> facts) { AnnounceAll(facts, sink); });
     if constexpr (HasFiles<N>) files.held.Release(synced, [&](FileOutput<N>& output) { Submit(output, sink); });
     held_messages.Release(synced, [&](Sent& sent) { sink.Send(sent.to, std::move(sent.message)); });
     held_replies.Release(synced, [&](Replied& replied) { sink.Reply(replied.to, std::move(replied.reply)); });
@@ -181,7 +188,7 @@ struct Host {
   std::uint64_t DropObsolete(std::uint64_t durable) {
     if (checkpoint <= dropped || checkpoint >= durable) return dropped;
     // These records left the cache long ago, and each is read to be destroyed.
-    constexpr std::uint64_t kAhead = 12;
+    constexpr std::uint64_t kAhead = 32;
     auto ahead = journal.begin() + static_cast<std::ptrdiff_t>(std::min(kAhead, checkpoint - dropped));
     for (; dropped < checkpoint; ++dropped) {
       if (dropped + kAhead < checkpoint) Prefetch(*ahead++);
@@ -250,6 +257,16 @@ struct Host {
   }
 
  private:
+  // A sink may take several facts in one call.
+  template <class Sink>
+  static void AnnounceAll(std::span<typename N::Fact> facts, Sink& sink) {
+    if constexpr (requires { sink.AnnounceAll(facts); }) {
+      sink.AnnounceAll(facts);
+    } else {
+      for (typename N::Fact& fact : facts) sink.Announce(fact);
+    }
+  }
+
   template <class Output, class Sink>
   void Submit(Output& output, Sink& sink) {
     const std::uint32_t file = output.file;
