@@ -498,9 +498,9 @@ struct NodeOf {
   }
 
   template <class R>
-  void Persist(R record, Env& env) {
+  void Persist(R&& record, Env& env) {
     Replay(record);
-    env.Write(std::move(record));
+    env.Write(std::forward<R>(record));
   }
 
   void Fill(Index first, const Proposals& values, Ballot ballot) {
@@ -508,8 +508,10 @@ struct NodeOf {
     for (const Proposal& value : values) {
       // A compacted slot is already chosen, with this value.
       if (slot > log.base) {
-        while (log.last() < slot) log.Append(std::nullopt);
-        log[slot] = Vote{ballot, value};
+        log.ExtendTo(slot);
+        Vote& vote = log[slot] ? *log[slot] : log[slot].emplace();
+        vote.ballot = ballot;
+        vote.value = value;
       }
       ++slot;
     }

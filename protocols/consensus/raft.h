@@ -456,9 +456,9 @@ struct NodeOf {
   }
 
   template <class R>
-  void Persist(R record, Env& env) {
+  void Persist(R&& record, Env& env) {
     Replay(record);
-    env.Write(std::move(record));
+    env.Write(std::forward<R>(record));
   }
 
   // --- elections ---------------------------------------------------------------------------

@@ -556,9 +556,9 @@ struct NodeOf {
 
  private:
   template <class R>
-  void Persist(R record, Env& env) {
+  void Persist(R&& record, Env& env) {
     Replay(record);
-    env.Write(std::move(record));
+    env.Write(std::forward<R>(record));
   }
   void Accept(Epoch epoch, Env& env) {
     Persist(Accepted{epoch}, env);

@@ -30,17 +30,17 @@ struct KeyValue {
   template <class Announce>
   Result Apply(const Command& command, Announce&& announce) {
     const auto found = values.find(command.key);
-    Result result;
-    if (found != values.end()) result.value = found->second;
+    const bool had = found != values.end();
+    const std::uint64_t before = had ? found->second : 0;
     if (command.operation == Operation::kPut) {
-      if (found != values.end()) {
+      if (had) {
         found->second = command.value;
       } else {
         values.emplace(command.key, command.value);
       }
       announce(facts::ValueStored{command.key, command.value});
     }
-    return result;
+    return had ? Result{before} : Result{};
   }
 
   // A key with its value.

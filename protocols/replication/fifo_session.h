@@ -90,8 +90,8 @@ struct FifoSession {
 
   // The other end has all messages up to `ack`. An acknowledgement of unsent messages is ignored.
   void Acknowledge(std::uint64_t ack) {
-    if (ack <= acknowledged() || ack > sent) return;
-    for (std::uint64_t count = ack - acknowledged(); count > 0; --count) unacknowledged.pop_front();
+    if (ack > sent) return;
+    for (std::uint64_t known = acknowledged(); known < ack; ++known) unacknowledged.pop_front();
   }
 
   // Whether the message is the next in order. An early message is buffered, and a duplicate is dropped.
@@ -104,7 +104,7 @@ struct FifoSession {
       return true;
     }
     if (place >= kFarthest) return false;
-    while (early.size() <= place) early.emplace_back();
+    for (std::uint64_t slots = early.size(); slots <= place; ++slots) early.emplace_back();
     std::optional<Content>& slot = early[place];
     if (!slot) slot.emplace(message);
     return false;

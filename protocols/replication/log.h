@@ -27,8 +27,17 @@ struct Log {
   const Entry& operator[](Index index) const { return entries[Place(index)]; }
   Entry& operator[](Index index) { return entries[Place(index)]; }
 
-  void Append(Entry entry) {
-    entries.Append(std::move(entry));
+  void Append(const Entry& entry) {
+    entries.push_back(entry);
+    entries.PrefetchRoom();
+  }
+  void Append(Entry&& entry) {
+    entries.push_back(std::move(entry));
+    entries.PrefetchRoom();
+  }
+  // Appends default entries until the log holds `index`.
+  void ExtendTo(Index index) {
+    while (last() < index) entries.Append();
     entries.PrefetchRoom();
   }
   // Drops the entries from `index` on.

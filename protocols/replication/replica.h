@@ -41,13 +41,22 @@ struct Proposal {
   const typename M::Command* command() const { return std::get_if<1>(&content); }
   const core::Membership* membership() const { return std::get_if<3>(&content); }
 };
-// The result is only compared for equality, so the final mixing step, which would double the cost, is skipped.
+
+namespace internal {
 // Flattened, since it is called twice for each entry on each node.
-template <machines::Machine M>
-[[gnu::flatten]] core::Fingerprint FingerprintOf(const Proposal<M>& proposal) {
+template <class Content>
+[[gnu::flatten, gnu::noinline]] core::Fingerprint Unfinished(const Content& content) {
   core::Fingerprint fingerprint;
-  core::Absorb(fingerprint, proposal.content);
+  core::Absorb(fingerprint, content);
   return fingerprint;
+}
+}  // namespace internal
+
+// The result is only compared for equality, so the final mixing step, which would double the cost, is skipped.
+template <machines::Machine M>
+[[gnu::always_inline]] inline core::Fingerprint FingerprintOf(const Proposal<M>& proposal) {
+  const auto [high, low] = internal::Unfinished(proposal.content);
+  return {high, low};  // as two numbers, they stay in registers
 }
 
 // The proposal for a client's command. If the command needs a session and has none, the proposal opens one instead.
