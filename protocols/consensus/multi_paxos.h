@@ -528,7 +528,7 @@ struct NodeOf {
     const Index last = std::min(replica.applied, m.first + m.values.size() - 1);
     for (Index slot = std::max(m.first, m.chosen + 1); slot <= last; ++slot) {
       const Proposal& value = m.values[slot.value - m.first.value];
-      if (!log.Holds(slot) || FingerprintOf(log[slot]->value) != FingerprintOf(value)) return true;
+      if (!log.Holds(slot) || Differ(log[slot]->value, value)) return true;
     }
     return false;
   }
@@ -537,10 +537,16 @@ struct NodeOf {
   bool DiffersFromOurs(Index first, const Proposals& chosen) const {
     Index slot = first;
     for (const Proposal& value : chosen) {
-      if (HasAccepted(slot, promised) && FingerprintOf(log[slot]->value) != FingerprintOf(value)) return true;
+      if (HasAccepted(slot, promised) && Differ(log[slot]->value, value)) return true;
       ++slot;
     }
     return false;
+  }
+
+  // Compares the request and the session too, which the fingerprint in facts leaves out. Two clients' proposals may
+  // have the same content, such as OpenSession, and still change the sessions differently.
+  static bool Differ(const Proposal& a, const Proposal& b) {
+    return a.request != b.request || a.session != b.session || FingerprintOf(a) != FingerprintOf(b);
   }
 
   bool HasAccepted(Index slot, Ballot ballot) const {
