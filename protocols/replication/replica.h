@@ -52,7 +52,8 @@ template <class Content>
 }
 }  // namespace internal
 
-// The result is only compared for equality, so the final mixing step, which would double the cost, is skipped.
+// Covers the content, but not the request or the session: equal results do not mean equal proposals. The result is only
+// compared for equality, so the final mixing step is skipped.
 template <machines::Machine M>
 [[gnu::always_inline]] inline core::Fingerprint FingerprintOf(const Proposal<M>& proposal) {
   const auto [high, low] = internal::Unfinished(proposal.content);
