@@ -378,8 +378,10 @@ struct NodeOf {
       const bool goes_on = m.snapshot == snapshot.index && m.offset <= snapshot.pieces.size();
       return env.Send(from, InstallSnapshot{ChunkOf(snapshot, goes_on ? m.offset : 0, env.config().snapshot_chunk)});
     }
+    // As many slots as a full pipeline of Accepts. With fewer, a node would catch up slower than new slots are chosen.
+    const std::uint64_t most = Batch(env) * std::max(env.config().max_inflight, 1u);
     Learn learn{m.first, {}, replica.applied};
-    for (Index slot = m.first; slot <= replica.applied && learn.values.size() < Batch(env); ++slot) {
+    for (Index slot = m.first; slot <= replica.applied && learn.values.size() < most; ++slot) {
       learn.values.push_back(log[slot]->value);
     }
     env.Send(from, std::move(learn));
