@@ -174,7 +174,7 @@ struct NodeOf {
   replication::Reads<Machine> reads;
   std::optional<Snapshot> taken;                           // waits for SnapshotDue
   std::optional<replication::Arriving<Machine>> arriving;  // a partly received snapshot, in reply to CatchUp
-  std::uint64_t refused_at{};                              // its offset when we last refused a competing snapshot
+  LocalTime last_chunk{};                                  // when it last grew
 
   void Start(Env& env) {
     if (snapshot.index == Index{}) {
@@ -404,15 +404,16 @@ struct NodeOf {
     if (m.chunk.index <= replica.applied) return;  // stale: we have everything in the snapshot
     const core::Epoch sender{core::Number(from)};
     if (arriving && arriving->sender != sender && m.chunk.index <= arriving->snapshot.index) {
-      // Two senders must not keep restarting each other's transfer. Switch to the second sender only if the first has
-      // made no progress since the second last tried.
-      if (arriving->offset() != std::exchange(refused_at, arriving->offset())) return;
+      // Senders must not keep restarting each other's transfers. Switch to a snapshot that is no newer only if the
+      // current transfer has stalled.
+      if (env.now() - last_chunk < env.config().election_timeout.min) return;
     }
     if (!arriving) arriving.emplace();
     const bool goes_on = arriving->sender == sender && arriving->snapshot.index == m.chunk.index;
     // A duplicate chunk, or one from the middle of another sender's snapshot.
     if (m.chunk.offset != (goes_on ? arriving->offset() : 0)) return;
     arriving->Take(sender, m.chunk);
+    last_chunk = env.now();
     if (arriving->whole) Install(env);
     AskWhatWasChosen(from, env);
     GoOn(env);
