@@ -14,6 +14,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "protocols/core/likely.h"
 #include "protocols/core/variants.h"
 
 namespace core {
@@ -22,7 +23,6 @@ namespace internal {
 inline constexpr std::size_t kSmallestBlock = 32;
 inline constexpr std::size_t kBlockClasses = 16;  // 32 B … 1 MiB; larger blocks are not pooled
 inline constexpr std::size_t kCacheLine = 64;
-inline constexpr std::size_t kMostPrefetched = 512;
 
 // The free blocks of one size, as a stack of addresses. A list that is linked through the blocks would read each block
 // to find the next, and many of them left the cache long ago.
@@ -38,22 +38,19 @@ void* NewBlock(std::size_t block_class);
 void GiveToFullStack(void* block, std::size_t block_class) noexcept;
 
 constexpr std::size_t BlockClass(std::size_t bytes) {
-  return bytes <= kSmallestBlock ? 0 : static_cast<std::size_t>(std::bit_width((bytes - 1) / kSmallestBlock));
+  const std::size_t last = (bytes - (bytes > 0 ? 1 : 0)) | (kSmallestBlock - 1);  // so that there is no branch
+  return static_cast<std::size_t>(std::bit_width(last) - std::bit_width(kSmallestBlock - 1));
 }
 
 [[gnu::always_inline]] inline void* TakeBlock(std::size_t bytes) {
   const std::size_t block_class = BlockClass(bytes);
-  if (block_class >= kBlockClasses) return ::operator new(bytes);
+  if (Rarely(block_class >= kBlockClasses)) return ::operator new(bytes);
   FreeStack& stack = free_blocks[block_class];
-  if (stack.top == stack.bottom) return NewBlock(block_class);
+  if (Rarely(stack.top == stack.bottom)) return NewBlock(block_class);
   void* const block = *--stack.top;
   const char* const later = static_cast<const char*>(stack.top[-FreeStack::kAhead]);
   __builtin_prefetch(later, 1);
-  if (__builtin_constant_p(bytes) != 0 && bytes <= kMostPrefetched) {  // such as a node of a journal's deque
-    for (std::size_t at = kCacheLine; at < bytes; at += kCacheLine) __builtin_prefetch(later + at, 1);
-  } else if (block_class > 1) {
-    __builtin_prefetch(later + kCacheLine, 1);
-  }
+  if (block_class > 1) __builtin_prefetch(later + kCacheLine, 1);
   return block;
 }
 
@@ -64,7 +61,7 @@ inline void GiveBlock(void* memory, std::size_t bytes) {
     return;
   }
   FreeStack& stack = free_blocks[block_class];
-  if (stack.top == stack.end) return GiveToFullStack(memory, block_class);
+  if (Rarely(stack.top == stack.end)) return GiveToFullStack(memory, block_class);
   *stack.top++ = memory;
 }
 
@@ -96,7 +93,7 @@ struct PoolAllocator {
   void deallocate(T* p, std::size_t n) { internal::GiveBlock(p, n * sizeof(T)); }
 #endif
 
-  // Not inline: deques and maps destroy their elements in many places.
+  // Not inline: maps and sets destroy their elements in many places.
   template <class U>
   requires(!std::is_trivially_destructible_v<U>) [[gnu::noinline]] static void destroy(U* value) noexcept {
     if (NeedsDestructor(*value)) value->~U();

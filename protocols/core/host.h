@@ -63,13 +63,14 @@ struct Held {
   bool empty() const { return outputs.empty(); }
   std::size_t size() const { return outputs.size(); }
 
-  // Usually the last sync has released every output, and the lists can simply be swapped.
+  // Empties `from`. Usually the last sync has released every output, and the lists can simply be swapped.
   void Add(List<T>& from, std::uint64_t until) {
     if (from.empty()) return;
     if (outputs.empty()) {
       outputs.swap(from);
     } else {
       for (T& output : from) outputs.Append(std::move(output));
+      from.clear();
     }
     marks.push_back({until, outputs.size()});
   }
@@ -135,34 +136,36 @@ struct Host {
   // Takes the effects of one step. `wait` is false only in a configuration that does not wait for the disk.
   template <class Sink>
   [[gnu::always_inline]] void Commit(Effects<N>& effects, Sink& sink, const Mutation& mutation, bool wait) {
-    if (effects.empty()) return;
-    if (mutation.any()) Mutate(effects, mutation);
+    if (mutation.any()) [[unlikely]]
+      Mutate(effects, mutation);
     const bool wrote = !effects.written.empty();
-    for (auto& record : effects.written) Append(std::move(record));
-    for (auto& change : effects.timers) {
+    Drain(effects.written, [&](typename N::Record& record) { Append(std::move(record)); });
+    Drain(effects.timers, [&](const auto& change) {
       if (change.after) {
         sink.Arm(change.timer, *change.after);
       } else {
         sink.Cancel(change.timer);
       }
-    }
-    for (Sent& sent : effects.sent_unsynced) sink.Send(sent.to, std::move(sent.message));
+    });
+    const auto send = [&](Sent& sent) { sink.Send(sent.to, std::move(sent.message)); };
+    Drain(effects.sent_unsynced, send);
     const std::uint64_t until = written();
     if (synced == until || !wait) {
-      if (!effects.announced.empty()) AnnounceAll(effects.announced, sink);
-      if constexpr (HasFiles<N>) {
-        for (FileOutput<N>& output : effects.process.filed) Submit(output, sink);
+      if (!effects.announced.empty()) {
+        AnnounceAll(effects.announced, sink);
+        effects.announced.clear();
       }
-      for (Sent& sent : effects.sent) sink.Send(sent.to, std::move(sent.message));
-      for (Replied& replied : effects.replied) sink.Reply(replied.to, std::move(replied.reply));
+      if constexpr (HasFiles<N>) Drain(effects.process.filed, [&](FileOutput<N>& output) { Submit(output, sink); });
+      Drain(effects.sent, send);
+      Drain(effects.replied, [&](Replied& replied) { sink.Reply(replied.to, std::move(replied.reply)); });
     } else {
       held_facts.Add(effects.announced, until);
       if constexpr (HasFiles<N>) files.held.Add(effects.process.filed, until);
       held_messages.Add(effects.sent, until);
       held_replies.Add(effects.replied, until);
     }
+    if constexpr (ProcessNode<N>) effects.Clear();
     if (wrote) sink.WantSync();
-    effects.Clear();
   }
 
   // A power failure within a step: only `count` of its records are written, and its other effects are lost.
@@ -187,13 +190,7 @@ struct Host {
   // Returns the total number of dropped records.
   std::uint64_t DropObsolete(std::uint64_t durable) {
     if (checkpoint <= dropped || checkpoint >= durable) return dropped;
-    // These records left the cache long ago, and each is read to be destroyed.
-    constexpr std::uint64_t kAhead = 32;
-    auto ahead = journal.begin() + static_cast<std::ptrdiff_t>(std::min(kAhead, checkpoint - dropped));
-    for (; dropped < checkpoint; ++dropped) {
-      if (dropped + kAhead < checkpoint) Prefetch(*ahead++);
-      journal.pop_front();
-    }
+    DropUpToCheckpoint();
     return dropped;
   }
 
@@ -257,6 +254,18 @@ struct Host {
   }
 
  private:
+  // Calls `take` for each effect and clears the list. Most lists of a step are empty.
+  template <class T, class Take>
+  [[gnu::always_inline]] static void Drain(List<T>& list, Take&& take) {
+    if (list.empty()) return;
+    bool plain = true;
+    for (T& effect : list) {
+      take(effect);
+      plain &= !NeedsDestructor(effect);
+    }
+    plain ? list.ClearPlain() : list.clear();
+  }
+
   // A sink may take several facts in one call.
   template <class Sink>
   static void AnnounceAll(std::span<typename N::Fact> facts, Sink& sink) {
@@ -291,11 +300,15 @@ struct Host {
   static bool IsCheckpoint(const typename N::Record& record) {
     return kCheckpoints<typename N::Record>[record.index()];
   }
-  [[gnu::noinline]] void Append(typename N::Record&& record) {
+  [[gnu::always_inline]] void Append(typename N::Record&& record) {
     if constexpr (kHasCheckpoints<typename N::Record>) {
       if (IsCheckpoint(record)) checkpoint = written();
     }
     journal.push_back(std::move(record));
+  }
+  [[gnu::noinline]] void DropUpToCheckpoint() {
+    journal.PopFront(checkpoint - dropped);
+    dropped = checkpoint;
   }
   void FindCheckpoint() {
     checkpoint = dropped;

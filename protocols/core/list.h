@@ -194,6 +194,13 @@ requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> 
     ++size_;
     return *made;
   }
+  // Appends `count` elements that the caller must assign, and returns the first.
+  T* Extend(std::size_t count) requires std::is_trivially_copyable_v<T> {
+    if (count > room_ - size_) [[unlikely]]
+      Grow(size_ + count);
+    size_ += count;
+    return end() - count;
+  }
   // For a long list that grows at its end: starts to load the memory that later elements will take.
   void PrefetchRoom() const {
     constexpr std::size_t kAhead = 1 + 192 / sizeof(T);
@@ -243,11 +250,13 @@ requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> 
     Destroy(first_, size_);
     size_ = 0;
   }
+  // Like clear, if core::NeedsDestructor is false for every element.
+  void ClearPlain() noexcept { size_ = 0; }
 
   void reserve(std::size_t count) {
     if (count <= room_) return;
     constexpr std::size_t kFew = 64;
-    if (sizeof(T) < core::internal::kSmallestBlock || first_ != nullptr || count > kFew) {
+    if (first_ != nullptr || count > kFew || count * sizeof(T) < core::internal::kSmallestBlock) {
       Grow(count);
     } else {  // such as the entries of a message
       first_ = static_cast<T*>(core::internal::NewStorage(count * sizeof(T)));
@@ -310,20 +319,21 @@ requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> 
   }
 
   void Copy(const vector& other) {
-    if (other.size_ > 0) CopyElements(other);
+    if (other.size_ > 0) CopyElements(other.first_, other.size_);
   }
-  [[gnu::noinline]] void CopyElements(const vector& other) {
-    reserve(other.size_);
+  // It does not take the other list's address, which would force a temporary message to the stack.
+  [[gnu::noinline]] void CopyElements(const T* from, std::size_t count) {
+    reserve(count);
     if constexpr (std::is_trivially_copyable_v<T>) {
-      if (other.size_ == 1) {
-        std::memcpy(static_cast<void*>(first_), other.first_, sizeof(T));  // a constant size needs no call
+      if (count == 1) {
+        std::memcpy(static_cast<void*>(first_), from, sizeof(T));  // a constant size needs no call
       } else {
-        std::memcpy(static_cast<void*>(first_), other.first_, other.size_ * sizeof(T));
+        std::memcpy(static_cast<void*>(first_), from, count * sizeof(T));
       }
-      size_ = other.size_;
+      size_ = count;
     } else {
-      for (const T& value : other) {
-        ::new (static_cast<void*>(first_ + size_)) T(value);
+      for (; count > 0; --count, ++from) {
+        ::new (static_cast<void*>(first_ + size_)) T(*from);
         ++size_;  // one at a time, so that the copies so far are destroyed if the next one throws
       }
     }

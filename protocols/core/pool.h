@@ -1,7 +1,6 @@
 // Pool: standard containers that allocate from the pool (blocks.h), for types of which a simulation has many.
 #pragma once
 
-#include <deque>
 #include <functional>
 #include <map>
 #include <set>
@@ -10,11 +9,9 @@
 
 #include "protocols/core/blocks.h"
 #include "protocols/core/list.h"
+#include "protocols/core/queue.h"
 
 namespace core {
-
-template <class T>
-using Queue = std::deque<T, PoolAllocator<T>>;
 
 template <class K, class V>
 using Map = std::map<K, V, std::less<K>, PoolAllocator<std::pair<const K, V>>>;
