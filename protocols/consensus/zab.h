@@ -320,9 +320,7 @@ struct NodeOf {
   // Delivers the buffered messages that arrived out of order. Not a template, so all message types share one copy.
   void TakeEarly(NodeId from, Connection connection, Env& env) {
     while (Session* session = SessionWith(from, connection)) {
-      const std::optional<Content> next = session->Next();
-      if (!next) break;
-      core::Visit([&](const auto& early) { Take(from, early, env); }, *next);
+      if (!session->TakeNext([&](const auto& early) { Take(from, early, env); })) break;
     }
     if (std::holds_alternative<Leading>(role)) Continue(from, env);
   }
@@ -889,6 +887,9 @@ struct NodeOf {
   }
 
   void SendHistory(NodeId node, Learner& learner, Index end, Env& env) {
+    if (learner.feed.sent < end) SendEntries(node, learner, end, env);
+  }
+  void SendEntries(NodeId node, Learner& learner, Index end, Env& env) {
     Feed& feed = learner.feed;
     while (feed.sent < end && !feed.transfer && feed.inflight.size() < env.config().max_inflight) {
       if (feed.sent < history.log.base) {

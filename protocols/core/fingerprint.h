@@ -114,8 +114,13 @@ constexpr void Absorb(Fingerprint& into, const T& value) {
     into.MixBytes(value);
   } else if constexpr (RangeLike<T>) {
     // The size of a std::array is part of its type.
-    if constexpr (!requires { std::tuple_size<T>::value; }) into.Mix(value.size());
-    for (const auto& element : value) Absorb(into, element);
+    if constexpr (requires { std::tuple_size<T>::value; }) {
+#pragma GCC unroll 8
+      for (std::size_t place = 0; place < value.size(); ++place) Absorb(into, value[place]);
+    } else {
+      into.Mix(value.size());
+      for (const auto& element : value) Absorb(into, element);
+    }
   } else {
     static_assert(!std::is_floating_point_v<T>, "no floating point in a value");
     WithFields(value, [&](const auto&... field) { (Absorb(into, field), ...); });

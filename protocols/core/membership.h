@@ -115,12 +115,11 @@ struct Membership {
   T Reach(std::uint64_t voters, Value& reached) const {
     std::array<T, kFewVoters> few;
     List<T> many;
-    const std::uint32_t count = Count(voters);
-    if (count > kFewVoters) many.resize(count);
-    const std::span<T> values(count > kFewVoters ? many.data() : few.data(), count);
-    T* next = values.data();
+    if (voters >> kFewVoters != 0 || beyond != 0) many.resize(Count(voters));
+    T* const first = many.empty() ? few.data() : many.data();
+    T* next = first;
     ForEach(voters, [&](NodeId node) { *next++ = reached(node); });
-    return core::ReachedByMajority(values);
+    return core::ReachedByMajority(std::span<T>(first, next));
   }
 };
 

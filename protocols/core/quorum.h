@@ -34,12 +34,29 @@ template <char kLetter>
 void Order(Ordinal<kLetter>& low, Ordinal<kLetter>& high) {
   Order(low.value, high.value);
 }
+
+inline constexpr std::size_t kFive = 5;
+
+// Neither the least nor the greatest of the first four is the median. So it is the median of the other three.
+template <class T>
+T MedianOfFive(T a, T b, T c, T d, T e) {
+  Order(a, b);
+  Order(c, d);
+  Order(a, c);
+  Order(b, d);
+  Order(b, c);
+  Order(b, e);
+  Order(c, e);
+  return c;
+}
 }  // namespace internal
 
 // The largest value that a majority of the voters has reached, given each voter's value. Reorders `reached`.
 template <class T>
 T ReachedByMajority(std::span<T> reached) {
   CHECK(!reached.empty());
+  if (reached.size() == internal::kFive)
+    return internal::MedianOfFive(reached[0], reached[1], reached[2], reached[3], reached[4]);
   if (reached.size() <= kFewVoters) {
     // Selection sort of the upper half. It has no branch that depends on the values.
     for (std::size_t place = 0; place <= reached.size() / 2; ++place) {

@@ -21,6 +21,7 @@
 #include <utility>
 
 #include "protocols/core/check.h"
+#include "protocols/core/likely.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
 #include "protocols/machines/machine.h"
@@ -96,7 +97,8 @@ struct Sessions {
   // position.
   typename core::List<Session>::iterator Find(core::ClientId client, core::Index name) {
     const std::size_t guess = core::Number(client);
-    if (guess < sessions.size() && sessions[guess].client == client && sessions[guess].name == name) {
+    if (core::Usually(guess < sessions.size()) && core::Usually(sessions[guess].client == client) &&
+        core::Usually(sessions[guess].name == name)) {
       return sessions.begin() + static_cast<std::ptrdiff_t>(guess);
     }
     return std::lower_bound(sessions.begin(), sessions.end(), std::pair{client, name},

@@ -18,6 +18,7 @@
 #include <variant>
 
 #include "protocols/core/pool.h"
+#include "protocols/core/variants.h"
 
 namespace replication {
 
@@ -91,7 +92,7 @@ struct FifoSession {
   // The other end has all messages up to `ack`. An acknowledgement of unsent messages is ignored.
   void Acknowledge(std::uint64_t ack) {
     if (ack > sent) return;
-    for (std::uint64_t known = acknowledged(); known < ack; ++known) unacknowledged.pop_front();
+    if (const std::uint64_t known = acknowledged(); known < ack) Forget(ack - known);
   }
 
   // Whether the message is the next in order. An early message is buffered, and a duplicate is dropped.
@@ -103,10 +104,7 @@ struct FifoSession {
       Advance();
       return true;
     }
-    if (place >= kFarthest) return false;
-    for (std::uint64_t slots = early.size(); slots <= place; ++slots) early.emplace_back();
-    std::optional<Content>& slot = early[place];
-    if (!slot) slot.emplace(message);
+    if (place < kFarthest) Buffer(message, place);
     return false;
   }
   // The buffered message that is now next in order, if any.
@@ -115,6 +113,19 @@ struct FifoSession {
     std::optional<Content> next(std::move(early.front()));
     Advance();
     return next;
+  }
+  // Like Next, but calls `take(message)`, which may destroy the session. False: there is none.
+  template <class Take>
+  bool TakeNext(Take&& take) {
+    if (early.empty() || !early.front()) return false;
+    core::Visit(
+        [&]<class M>(const M& /*buffered*/) {
+          const M message = std::get<M>(std::move(*early.front()));
+          Advance();
+          take(message);
+        },
+        *early.front());
+    return true;
   }
 
   // Call it periodically, at intervals longer than a round trip. Calls `send(message)`, with an updated stamp, for each
@@ -138,6 +149,14 @@ struct FifoSession {
   // Messages further ahead are dropped; they will be resent.
   static constexpr std::uint64_t kFarthest = 1 << 14;
 
+  [[gnu::noinline]] void Forget(std::uint64_t count) { unacknowledged.PopFront(count); }
+  // Not inline: in a handler, the compiler would take this for a rare path and optimise it for size.
+  template <class M>
+  [[gnu::noinline]] void Buffer(const M& message, std::uint64_t place) {
+    for (std::uint64_t slots = early.size(); slots <= place; ++slots) early.emplace_back(std::nullopt);
+    std::optional<Content>& slot = early[place];
+    if (!slot) slot.emplace(message);
+  }
   void Advance() {
     ++received;
     if (!early.empty()) early.pop_front();

@@ -47,7 +47,12 @@ namespace internal {
 template <class Content>
 [[gnu::flatten, gnu::noinline]] core::Fingerprint Unfinished(const Content& content) {
   core::Fingerprint fingerprint;
-  core::Absorb(fingerprint, content);
+  core::Visit(
+      [&](const auto& alternative) {  // like Absorb, but here the index is a constant
+        fingerprint.Mix(content.index());
+        core::Absorb(fingerprint, alternative);
+      },
+      content);
   return fingerprint;
 }
 }  // namespace internal

@@ -2,6 +2,7 @@
 #include "protocols/core/quorum.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <span>
 #include <vector>
@@ -47,6 +48,14 @@ TEST(Quorum, HalfIsNotAMajority) {
   EXPECT_EQ(ReachedByMajority(std::span(two)), 0u);
   std::vector<std::uint32_t> four = {7, 0, 7, 0};
   EXPECT_EQ(ReachedByMajority(std::span(four)), 0u);
+}
+
+TEST(Quorum, FiveVotersReachTheirMedianInAnyOrder) {
+  std::array<int, 5> values{1, 2, 3, 4, 5};
+  for (bool more = true; more; more = std::next_permutation(values.begin(), values.end())) {
+    std::array<int, 5> reached = values;
+    EXPECT_EQ(ReachedByMajority(std::span<int>(reached)), 3);
+  }
 }
 
 RC_GTEST_PROP(Quorum, ReachedByMajorityMatchesBruteForce, ()) {

@@ -42,6 +42,20 @@ Values Receive(Session& session, const Data& message) {
   return delivered;
 }
 
+TEST(FifoSession, TakeNextDeliversEarlyMessagesInOrderEvenIfTheSessionIsThenReplaced) {
+  Session session = On(kAccepted);
+  for (const int number : {4, 3, 2}) EXPECT_FALSE(session.Takes(Numbered(number)));
+  Values taken;
+  const auto take = [&](const Data& message) {
+    if (message.value == 3) session = {};
+    taken.push_back(message.value);
+  };
+  EXPECT_FALSE(session.TakeNext(take));
+  EXPECT_TRUE(session.Takes(Numbered(1)));
+  while (session.TakeNext(take)) continue;
+  EXPECT_EQ(taken, (Values{2, 3}));
+}
+
 // Returns the values that the session resends.
 Values Tick(Session& session) {
   Values resent;
