@@ -49,7 +49,8 @@ struct ExactlyOnce {
     by_node[node].clear();
     return Ruling::Noted();
   }
-  static Ruling Again(core::NodeId node, const facts::CommandExecuted& f, const Execution& before) {
+  [[gnu::always_inline]] static Ruling Again(core::NodeId node, const facts::CommandExecuted& f,
+                                             const Execution& before) {
     return Ruling::Broken(node, " executed ", f.request, " at ", f.index, " after ",
                           core::RequestId{f.request.client, before.sequence}, " at ", before.index);
   }

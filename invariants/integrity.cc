@@ -27,7 +27,7 @@ struct Integrity {
     // Another node announced the delivery first. zxid-unique checks that no zxid is assigned twice.
     const bool known = transaction.delivered && !transaction.broadcast;
     if (known && (transaction.index != f.index || transaction.command != f.command)) {
-      return Ruling::Broken(core::Text(node) + " broadcasts a transaction " + Name(f) +
+      return Ruling::Broken(node, " broadcasts a transaction ", f.epoch, ".", f.counter,
                             " that differs from the delivered one");
     }
     transaction = {f.index, f.command, true, transaction.delivered};
@@ -38,24 +38,20 @@ struct Integrity {
     Transaction& transaction = told.At(f.counter);
     if (transaction.broadcast || transaction.delivered) {
       if (transaction.index != f.index || transaction.command != f.command) {
-        return Ruling::Broken(core::Text(node) + " delivers at " + core::Text(f.index) +
-                              " a transaction that was not broadcast as " + Name(f));
+        return Ruling::Broken(node, " delivers at ", f.index, " a transaction that was not broadcast as ", f.epoch, ".",
+                              f.counter);
       }
       transaction.delivered = true;
       return Ruling::Fine();
     }
     if (f.counter < told.size() && told.back().broadcast) {
-      return Ruling::Broken(core::Text(node) + " delivers " + Name(f) + ", which its primary skipped");
+      return Ruling::Broken(node, " delivers ", f.epoch, ".", f.counter, ", which its primary skipped");
     }
     transaction = {f.index, f.command, false, true};
     return Ruling::Noted();
   }
 
  private:
-  template <class F>
-  static std::string Name(const F& f) {
-    return core::Text(f.epoch) + "." + std::to_string(f.counter);
-  }
   Transaction& Of(core::Epoch epoch, std::uint64_t counter) { return transactions[epoch].At(counter); }
 };
 

@@ -45,23 +45,17 @@ class [[nodiscard]] Ruling {
     ruling.times_ = times;
     return ruling;
   }
-  // Cold, like Undecided, so that the code that builds the message stays out of the hot path.
-  [[gnu::cold, gnu::noinline]] static Ruling Broken(std::string why) {
-    Ruling ruling(Kind::kBroken);
-    ruling.times_ = 1;
-    ruling.why_ = std::make_unique<std::string>(std::move(why));
-    return ruling;
-  }
+  // These are inline and leave their work to cold functions. Otherwise the address of a handler's result would escape,
+  // and every check would pass its result through memory.
+  [[gnu::always_inline]] static Ruling Broken(std::string why) { return {Kind::kBroken, 1, Hold(std::move(why))}; }
   // The same with the parts of the message, as for core::Texts. A handler that builds no string needs no stack frame.
   template <class First, class Second, class... Rest>
-  [[gnu::cold, gnu::noinline]] static Ruling Broken(First first, Second second, Rest... rest) {
-    return Broken(core::Texts(first, second, rest...));
+  [[gnu::always_inline]] static Ruling Broken(First first, Second second, Rest... rest) {
+    return {Kind::kBroken, 1, Join(first, second, rest...)};
   }
   // The invariant cannot be decided, for the reason `why`. The verdict is inconclusive even if earlier checks passed.
-  [[gnu::cold, gnu::noinline]] static Ruling Undecided(std::string why) {
-    Ruling ruling(Kind::kUndecided);
-    ruling.why_ = std::make_unique<std::string>(std::move(why));
-    return ruling;
+  [[gnu::always_inline]] static Ruling Undecided(std::string why) {
+    return {Kind::kUndecided, 0, Hold(std::move(why))};
   }
   std::uint32_t judged() const { return times_; }
   bool explained() const { return why_ != nullptr; }  // broken or undecided
@@ -71,7 +65,19 @@ class [[nodiscard]] Ruling {
 
  private:
   enum class Kind : std::uint8_t { kNoted, kFine, kBroken, kUndecided };
+  friend class Monitor;
   explicit Ruling(Kind kind) : kind_(kind) {}
+  [[gnu::always_inline]] Ruling(Kind kind, std::uint32_t times, std::string* why)
+      : kind_(kind), times_(times), why_(why) {}
+  // The caller owns the result.
+  [[gnu::cold, gnu::noinline, gnu::returns_nonnull]] static std::string* Hold(std::string&& why) {
+    return new std::string(std::move(why));
+  }
+  template <class... Parts>
+  [[gnu::cold, gnu::noinline, gnu::returns_nonnull]] static std::string* Join(Parts... parts) {
+    return Hold(core::Texts(parts...));
+  }
+
   Kind kind_;
   std::uint32_t times_ = 0;           // the number of checks made
   std::unique_ptr<std::string> why_;  // set only if broken or undecided
@@ -131,15 +137,27 @@ class Monitor {
   // Records the ruling. Returns true if it is the first violation.
   bool Count(const Ruling& ruling) {
     judged += ruling.judged();
-    return ruling.explained() && Keep(ruling);
+    return ruling.explained() && Keep(ruling.kind_, ruling.why());
+  }
+
+ protected:
+  // Like Count, but leaves the ruling nothing to free.
+  [[gnu::always_inline]] bool CountAndClear(Ruling& ruling) {
+    judged += ruling.judged();
+    std::string* const why = ruling.why_.release();
+    return why != nullptr && KeepAndFree(ruling.kind_, why);
   }
 
  private:
-  [[gnu::cold]] bool Keep(const Ruling& ruling) {
-    const bool first = ruling.broken() && violation.empty();
-    if (first) violation = ruling.why();
-    if (ruling.undecided() && undecided.empty()) undecided = ruling.why();
+  [[gnu::cold]] bool Keep(Ruling::Kind kind, const std::string& why) {
+    const bool first = kind == Ruling::Kind::kBroken && violation.empty();
+    if (first) violation = why;
+    if (kind == Ruling::Kind::kUndecided && undecided.empty()) undecided = why;
     return first;
+  }
+  [[gnu::cold, gnu::noinline]] bool KeepAndFree(Ruling::Kind kind, std::string* why) {
+    const std::unique_ptr<std::string> owned(why);
+    return Keep(kind, *owned);
   }
 };
 
@@ -227,7 +245,9 @@ class MonitorOf final : public Monitor {
  private:
   template <class F>
   static bool Handle(Monitor& monitor, core::NodeId node, const void* fact, const LogViews& logs, core::TrueTime now) {
-    return monitor.Count(static_cast<MonitorOf&>(monitor).Judge(node, *static_cast<const F*>(fact), logs, now));
+    auto& self = static_cast<MonitorOf&>(monitor);
+    Ruling ruling = self.Judge(node, *static_cast<const F*>(fact), logs, now);
+    return self.CountAndClear(ruling);
   }
   template <class F>
   Ruling Judge(core::NodeId node, const F& f, [[maybe_unused]] const LogViews& logs,

@@ -52,8 +52,8 @@ struct PrimaryIntegrity {
   }
 
  private:
-  static Ruling Broken(const std::pair<const core::Epoch, Leadership>& leadership, core::Epoch earlier,
-                       core::Index index) {
+  [[gnu::always_inline]] static Ruling Broken(const std::pair<const core::Epoch, Leadership>& leadership,
+                                              core::Epoch earlier, core::Index index) {
     return Ruling::Broken(leadership.second.primary, " broadcast in ", leadership.first,
                           " when it had delivered up to ", leadership.second.delivered, "; ", index, " of ", earlier,
                           " is delivered elsewhere");
