@@ -30,6 +30,8 @@ class Digest {
   void Climb(std::uint64_t event, core::Duration time) {
     if ((event & (stride_ - 1)) == 0) AddRung(event, time);
   }
+  // The first event after this one for which Climb does something.
+  std::uint64_t NextRung(std::uint64_t event) const { return (event | (stride_ - 1)) + 1; }
   std::vector<Checkpoint> Ladder(std::uint64_t event, core::Duration time) const;
 
  private:

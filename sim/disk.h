@@ -102,6 +102,14 @@ class Disk {
   // second sync would succeed although some records are lost. This is "fsyncgate" (Rebello et al., "Can Applications
   // Recover from fsync Failures?", ATC 2020, §3).
   bool EndSync(const DiskAccess& access);
+  // Like EndSync and Operation, if no fault affects them. False: nothing was done.
+  bool EndSyncPlainly() {
+    if (!syncing_ || errors.armed || lying.on() || fuse.left > 0) return false;
+    syncing_ = false;
+    durable_ = acknowledged_ = covering_;
+    lies_.clear();
+    return true;
+  }
   // Returns how many of the `written` records survive. A sync in progress never completes.
   std::uint64_t Crash(std::uint64_t written, Keeps keeps, const DiskAccess& access);
 

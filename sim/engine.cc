@@ -1,4 +1,5 @@
 #include "sim/engine.h"
+#include "protocols/core/likely.h"
 
 #include <algorithm>
 
@@ -48,15 +49,27 @@ Engine::~Engine() = default;
   return scheduler_.Push(at, kind, slot, to, chooser_);
 }
 
+[[gnu::flatten]] Network::Flight Engine::SendPlainly(std::uint32_t from, std::uint32_t to, EventKind kind,
+                                                     std::uint32_t slot, std::uint32_t about) {
+  if (core::Rarely(causes_.has_value()) || core::Rarely(meter_.has_value()) || core::Rarely(chooser_.overridden()))
+    return {0, Network::Flight::Outcome::kUndecided};
+  return physics_.network.SendPlainly(from, to, chooser_.seeded(), [&](core::Duration delay) {
+    scheduler_.Push(scheduler_.Align(physics_.now + delay), kind, slot, about, chooser_);
+  });
+}
+
 core::Duration Engine::DrawTimer(std::uint32_t node, core::Between after) {
   TimerDraws& draws = timer_draws_[node];
   const auto spread = static_cast<std::uint64_t>((after.max - after.min).count()) + 1;
   core::Duration length = after.min;
   if (spread > 1) length += core::Duration{chooser_.Choose({core::Purpose::kTimer, node, 0, draws.lengths++}, spread)};
   const Latency& slack = plan_->clock.timer_slack;
-  if (slack.shape == Latency::Shape::kConstant) return length + slack.min;
-  return length + slack.Sample([&](std::uint64_t bound) {
-    return chooser_.Choose({core::Purpose::kTimer, node, 1, draws.slacks++}, bound);
+  return slack.shape == Latency::Shape::kConstant ? length + slack.min : AddSlack(node, length);
+}
+
+core::Duration Engine::AddSlack(std::uint32_t node, core::Duration length) {
+  return length + plan_->clock.timer_slack.Sample([&](std::uint64_t bound) {
+    return chooser_.Choose({core::Purpose::kTimer, node, 1, timer_draws_[node].slacks++}, bound);
   });
 }
 
@@ -119,11 +132,21 @@ void Engine::TellStated(facts::Promise promise, NodeControl& control) const {
 void Engine::KeepRequests() { sent_.emplace(); }
 std::vector<SentRequest> Engine::SentRequests() const { return sent_.value_or(std::vector<SentRequest>{}); }
 
-void Engine::KeepCauses() { causes_.emplace(); }
+void Engine::KeepCauses() {
+  causes_.emplace();
+  next_notable_ = 0;
+}
 std::vector<Cause> Engine::TakeCauses() { return causes_ ? causes_->Take() : std::vector<Cause>{}; }
 void Engine::KeepPackets() {
   KeepCauses();
   packets_.emplace();
+}
+
+void Engine::NoteEvent(const Event& event) {
+  if (causes_) RecordCause(event);
+  scheduler_.Advance(events_, event.to);
+  digest_.Climb(events_, now());
+  next_notable_ = causes_ ? 0 : std::min(scheduler_.next_change(), digest_.NextRung(events_));
 }
 
 void Engine::RecordCause(const Event& event) {

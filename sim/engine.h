@@ -168,12 +168,23 @@ class Engine {
   void ScheduleStorm(const NodeControl& control);
   // Returns the event's sequence number.
   std::uint64_t Push(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t to);
+  // Sends a packet and schedules its arrival, if the link is plain (Network::SendPlainly) and nothing records packets.
+  // The caller then stores the content at `slot`.
+  Network::Flight SendPlainly(std::uint32_t from, std::uint32_t to, EventKind kind, std::uint32_t slot,
+                              std::uint32_t about);
   // The length of a timer, with its slack.
   core::Duration DrawTimer(std::uint32_t node, core::Between after);
   [[gnu::always_inline]] void Absorb(const Event& event, std::uint32_t about) {
     digest_.state.Mix(static_cast<std::uint64_t>(event.at));
     digest_.state.Mix((static_cast<std::uint64_t>(event.kind) << 56) ^ (static_cast<std::uint64_t>(event.to) << 32) ^
                       about);
+  }
+  // Counts the event that has just happened.
+  [[gnu::always_inline]] void Count(const Event& event) {
+    if (++events_ >= next_notable_) [[unlikely]]
+      NoteEvent(event);
+    last_kind_ = static_cast<EventKind>(event.kind);
+    last_to_ = event.to;
   }
   // Matches a fact or message against the triggers, and schedules the fault windows that waited for it.
   void Match(const Triggers::Occurrence& occurrence);
@@ -219,6 +230,16 @@ class Engine {
   void BeginSync(std::uint32_t node, std::uint64_t written, NodeControl& control);
   // True: the records that the disk acknowledges have been synced. `*happened`: whether the event had any effect.
   bool EndSync(const Event& event, NodeControl& control, bool* happened);
+  // The usual case of EndSync: the node is ready and no fault affects its disk. False: nothing was done.
+  bool EndSyncPlainly(const Event& event) {
+    Disk& disk = physics_.disks[event.to];
+    if (event.slot != disk.boot() || !IsReady(event.to) || !disk.EndSyncPlainly()) [[unlikely]]
+      return false;
+    Absorb(event, 0);
+    return true;
+  }
+  // The recording's line for a successful sync.
+  [[gnu::cold]] std::string SyncedText(std::uint32_t node) const;
   // Stops a node that was told to shut down and has no work left.
   void FinishIfDrained(std::uint32_t node, NodeControl& control);
 
@@ -255,6 +276,7 @@ class Engine {
   void EndRequest(core::RequestId id, std::uint32_t replica, bool served, NodeControl& control);
 
   std::shared_ptr<const Plan> plan_;
+  std::int64_t end_ = (plan_->storm + plan_->settle).count();
   core::Tape chooser_;
   Physics physics_;
   Scheduler scheduler_;
@@ -272,6 +294,10 @@ class Engine {
   Digest digest_;
 
  private:
+  // Records the event's causes, changes priorities and extends the digest's ladder, as far as each is due.
+  void NoteEvent(const Event& event);
+  [[gnu::noinline]] core::Duration AddSlack(std::uint32_t node, core::Duration length);
+
   void Await(std::uint32_t window, const NodeControl& control);
   bool Begin(const Event& event, NodeControl& control);
   bool Tick(const Event& event, NodeControl& control);
@@ -305,7 +331,11 @@ class Engine {
   DiskAccess AccessFile(std::uint32_t node, std::uint32_t file);
   void TakeDown(std::uint32_t node, std::uint64_t survivors, NodeControl& control);
   void StopNode(std::uint32_t node, Keeps keeps, NodeControl& control);
-  bool PowerFails(std::uint32_t node);
+  // Whether this operation is the one that a `crash_at_storage_op` counts down to.
+  bool PowerFails(std::uint32_t node) {
+    Disk& disk = physics_.disks[node];
+    return disk.Operation() && !physics_.Spares(node, disk.fuse.kind);
+  }
   [[gnu::noinline]] void FailPower(std::uint32_t node, NodeControl& control);
   void RestartAfter(std::uint32_t node, core::Between delay);
   bool RestartStopped(const Event& event, NodeControl& control);
@@ -333,6 +363,7 @@ class Engine {
   };
 
   std::vector<TimerDraws> timer_draws_ = std::vector<TimerDraws>(inboxes_.size());
+  std::uint64_t next_notable_ = 0;  // NoteEvent does nothing for events before this one
   bool settling_ = false;
   std::vector<std::uint32_t> core_;  // once the storm is over
   std::vector<ActiveFault> windows_;

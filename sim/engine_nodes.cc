@@ -78,9 +78,15 @@ void Engine::DropLine(std::uint32_t node, NodeControl& control) {
 [[gnu::flatten]] void Engine::BeginSync(std::uint32_t node, std::uint64_t written, NodeControl& control) {
   core::Duration latency{};
   Disk& disk = physics_.disks[node];
-  if (!disk.BeginSync(written, physics_.AccessDisk(node, chooser_), &latency)) return;
-  if (PowerFails(node)) return FailPower(node, control);
+  // Unlike AccessDisk, this does not count the nodes that are up. Beginning a sync stops no node.
+  if (!disk.BeginSync(written, {physics_.disk_plan, node, chooser_, physics_.effects}, &latency)) return;
+  if (PowerFails(node)) [[unlikely]]
+    return FailPower(node, control);
   Push(physics_.now + latency, kSync, disk.boot(), node);
+}
+
+std::string Engine::SyncedText(std::uint32_t node) const {
+  return core::Text(core::NodeId{node}) + " synced " + std::to_string(physics_.disks[node].acknowledged()) + " records";
 }
 
 bool Engine::EndSync(const Event& event, NodeControl& control, bool* happened) {
@@ -91,10 +97,7 @@ bool Engine::EndSync(const Event& event, NodeControl& control, bool* happened) {
   *happened = true;
   Absorb(event, 0);
   const bool done = disk.EndSync(physics_.AccessDisk(event.to, chooser_));
-  control.Note([&] {
-    const std::string node = core::Text(core::NodeId{event.to});
-    return done ? node + " synced " + std::to_string(disk.acknowledged()) + " records" : node + ": a sync failed";
-  });
+  control.Note([&] { return done ? SyncedText(event.to) : core::Texts(core::NodeId{event.to}, ": a sync failed"); });
   if (!done) {
     // Never retry: a second sync would succeed although records are lost.
     StopNode(event.to, Keeps::kAll, control);
@@ -125,12 +128,6 @@ bool Engine::AppendAll(std::uint32_t node, std::size_t records, NodeControl& con
     return false;
   }
   return true;
-}
-
-// Whether this operation is the one that a `crash_at_storage_op` counts down to.
-bool Engine::PowerFails(std::uint32_t node) {
-  Disk& disk = physics_.disks[node];
-  return disk.Operation() && !physics_.Spares(node, disk.fuse.kind);
 }
 
 void Engine::FailPower(std::uint32_t node, NodeControl& control) {

@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "protocols/core/likely.h"
 #include "sim/event.h"
 #include "sim/queues/heap.h"
 #include "sim/queues/wheel.h"
@@ -46,7 +47,7 @@ class EventQueue {
   }
 
   // Like Push, if that needs no more memory and no change of structure. False: nothing was done.
-  bool TryPush(const Event& event) { return is_wheel_ && wheel_->TryPush(event); }
+  bool TryPush(const Event& event) { return core::Usually(is_wheel_) && wheel_->TryPush(event); }
 
   // There must be an event.
   Event Pop() {
@@ -56,12 +57,14 @@ class EventQueue {
   }
   // False: the queue is empty. The wheel never is.
   [[gnu::always_inline]] bool TryPop(Event& first) {
-    if (!is_wheel_) return PopFromHeap(first);
+    if (core::Rarely(!is_wheel_)) return PopFromHeap(first);
     first = wheel_->Pop();
     if (wheel_->size() < kFew) [[unlikely]]
       ToHeap(first.at);
     return true;
   }
+  // A guess at the next event's slot, for prefetching. Call it after a pop.
+  std::uint32_t GuessNextSlot() const { return core::Usually(is_wheel_) ? wheel_->GuessNextSlot() : 0; }
 
  private:
   // Takes the event's members, so that the caller keeps them in registers.

@@ -128,8 +128,12 @@ Network::Network(const Plan& plan, std::uint32_t members, std::uint32_t nodes, s
   if (has_states_) states_.resize(endpoints_);
   if (!plan.regions.empty()) Deal(plan.regions);
   if (!plan.region_links.empty()) Connect(plan.region_links);
+  if (has_states_ || !between_regions_.empty()) return;
   for (std::size_t link = 0; link < plans_.size(); ++link) {
-    plain_[link] = IsPlain(plans_[link]) && !has_states_ && between_regions_.empty();
+    if (!IsPlain(plans_[link])) continue;
+    const Latency& latency = plans_[link].latency;
+    const core::Duration spread = std::max(latency.max - latency.min, core::Duration{});
+    plain_[link] = {latency.min, static_cast<std::uint64_t>(spread.count()) + 1, plans_[link].loss};
   }
 }
 
@@ -157,22 +161,6 @@ core::Duration Network::LongestLatency() const {
   core::Duration far{};
   for (const Latency& latency : between_regions_) far = std::max(far, latency.Longest());
   return plans_[static_cast<std::size_t>(LinkClass::kPeer)].latency.Longest() + far;
-}
-
-// It calls nothing, and its result fits two registers.
-Network::Flight Network::SendPlainly(std::uint32_t from, std::uint32_t to, core::Tape& chooser) {
-  const auto link = static_cast<std::size_t>(ClassOf(from, to));
-  if (!plain_[link] || !active_.empty() || IsCut(from, to) || chooser.overridden())
-    return {{}, 0, Flight::Outcome::kUndecided};
-  ++counts_.sent;
-  const LinkPlan& plan = plans_[link];
-  const Fate fate{.number = PacketsOf(from, to)++};
-  if (Loses(plan, from, to, fate.number, chooser.seeded())) {
-    ++counts_.lost;
-    return {{}, fate.number, Flight::Outcome::kLost};
-  }
-  LinkDraws draw(chooser.seeded(), core::Purpose::kLatency, from, to, FirstCopy(fate));
-  return {internal::Uniform(plan.latency.min, plan.latency.max, draw), fate.number, Flight::Outcome::kArrives};
 }
 
 template <class Choices>

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "protocols/core/chooser.h"
+#include "protocols/core/likely.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
 #include "sim/plan.h"
@@ -171,14 +172,29 @@ class Network {
     return FateOf<Known>(from, to, now, chooser, effects, size);
   }
 
-  // The usual case of Send: a link with only loss and a uniform latency, and no fault. kUndecided: nothing was done.
+  // The usual case of Send: a link with only loss and a uniform latency, and no fault. Calls `carry(delay)` unless the
+  // packet is lost. kUndecided: nothing was done.
   struct Flight {
     enum class Outcome : std::uint32_t { kArrives, kLost, kUndecided };
-    core::Duration delay;
-    std::uint32_t number;
+    std::uint32_t number;  // see Fate
     Outcome outcome;
   };
-  [[gnu::flatten]] Flight SendPlainly(std::uint32_t from, std::uint32_t to, core::Tape& chooser);
+  template <class Carry>
+  Flight SendPlainly(std::uint32_t from, std::uint32_t to, core::Seeded& chooser, Carry&& carry) {
+    const PlainLink& link = plain_[static_cast<std::size_t>(ClassOf(from, to))];
+    if (core::Rarely(link.latencies == 0) || core::Rarely(!active_.empty()) || IsCut(from, to))
+      return {0, Flight::Outcome::kUndecided};
+    ++counts_.sent;
+    const Fate fate{.number = PacketsOf(from, to)++};
+    LinkDraws loss(chooser, core::Purpose::kLoss, from, to, fate.number);
+    if (core::Rarely(loss(Ratio::kBillion) < link.loss.parts_per_billion)) {
+      ++counts_.lost;
+      return {fate.number, Flight::Outcome::kLost};
+    }
+    const std::uint64_t longer = LinkDraws(chooser, core::Purpose::kLatency, from, to, FirstCopy(fate))(link.latencies);
+    carry(link.least + core::Duration{longer});
+    return {fate.number, Flight::Outcome::kArrives};
+  }
 
   // The names of the protocol's types of messages. They must outlive the network.
   void NameMessages(std::span<const std::string_view> names) { message_names_ = names; }
@@ -220,7 +236,7 @@ class Network {
   std::uint32_t endpoints() const { return endpoints_; }
   std::uint32_t members() const { return members_; }
   bool IsCut(std::uint32_t from, std::uint32_t to) const {
-    return !damage_.empty() && damage_[LinkIndex(from, to)].cuts > 0;
+    return !damage_.empty() && core::Rarely(damage_[LinkIndex(from, to)].cuts > 0);
   }
   // Whether the link between them is uncut in both directions.
   bool Linked(std::uint32_t a, std::uint32_t b) const { return !IsCut(a, b) && !IsCut(b, a); }
@@ -232,7 +248,7 @@ class Network {
   std::uint32_t regions() const { return regions_; }
   LinkClass ClassOf(std::uint32_t from, std::uint32_t to) const {
     const std::uint32_t outer = from > to ? from : to;
-    if (outer < members_) return LinkClass::kPeer;
+    if (core::Usually(outer < members_)) return LinkClass::kPeer;
     return outer < nodes_ ? LinkClass::kExport : LinkClass::kClient;
   }
   const MessageCounts& counts() const { return counts_; }
@@ -240,6 +256,12 @@ class Network {
 
  private:
   friend class PacketScope;
+  // The plan of a link that has only loss and a uniform latency.
+  struct PlainLink {
+    core::Duration least{};
+    std::uint64_t latencies = 0;  // the number of possible latencies; 0: the link is not plain
+    Ratio loss{};
+  };
   // The cuts of a link.
   struct Damage {
     std::uint16_t cuts = 0;    // partitions that cut it
@@ -268,7 +290,7 @@ class Network {
 
   std::size_t LinkIndex(std::uint32_t from, std::uint32_t to) const { return std::size_t{from} * endpoints_ + to; }
   std::uint32_t& PacketsOf(std::uint32_t from, std::uint32_t to) {
-    return packets_[endpoints_ <= kMostCountedByLink ? LinkIndex(from, to) : from];
+    return packets_[core::Usually(endpoints_ <= kMostCountedByLink) ? LinkIndex(from, to) : from];
   }
   Damage& DamageOf(std::uint32_t from, std::uint32_t to);
   Transit& TransitOf(std::uint32_t from, std::uint32_t to);
@@ -307,10 +329,10 @@ class Network {
   void Deal(const std::vector<RegionPlan>& regions);
   void Connect(const std::vector<RegionLink>& links);
 
-  std::array<LinkPlan, 3> plans_;  // by class
-  std::array<bool, 3> plain_{};    // by class: the plan has only loss and a uniform latency
-  bool has_states_ = false;        // some plan needs a LinkState
-  std::uint32_t need_sizes_ = 0;   // the number of plans and faults that need packet sizes
+  std::array<LinkPlan, 3> plans_;   // by class
+  std::array<PlainLink, 3> plain_;  // likewise
+  bool has_states_ = false;         // some plan needs a LinkState
+  std::uint32_t need_sizes_ = 0;    // the number of plans and faults that need packet sizes
   std::uint32_t members_ = 0;
   std::uint32_t nodes_ = 0;
   std::uint32_t endpoints_ = 0;

@@ -12,6 +12,7 @@
 
 #include "protocols/core/chooser.h"
 #include "protocols/core/env.h"
+#include "protocols/core/likely.h"
 #include "protocols/core/order.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
@@ -41,7 +42,10 @@ struct Process {
   bool up() const { return crashes == 0 && !reading && !halted; }
   bool slow() const { return work.max.count() > 0; }
   // Handles events immediately.
-  bool attentive() const { return (crashes | pauses | drains) == 0 && !(busy | reading | halted) && !slow(); }
+  bool attentive() const {
+    return core::Usually((crashes | pauses | drains) == 0) && core::Usually(!(busy | reading | halted)) &&
+           core::Usually(!slow());
+  }
   // Up, and neither hanging nor shutting down.
   bool stands() const { return up() && (hangs | drains) == 0; }
 };

@@ -24,6 +24,7 @@
 #include <vector>
 
 #include "protocols/core/check.h"
+#include "protocols/core/likely.h"
 #include "protocols/core/state_name.h"
 #include "protocols/core/text.h"
 #include "sim/plan.h"
@@ -78,16 +79,20 @@ class Watcher {
   // A line about event number `event`, which happens at `now`.
   template <class MakeText>
   void Note(std::uint64_t event, core::Duration now, MakeText&& make) {
-    if (options_.record && event >= options_.record_from_event) [[unlikely]]
-      AddLine(event, now, make);
+    if (core::Rarely(options_.record) && event >= options_.record_from_event)
+      AddLine(event, now, std::forward<MakeText>(make));
   }
+
+  // False: Note does nothing.
+  bool records() const { return options_.record; }
 
   std::vector<std::string>& lines() { return lines_; }
 
  private:
-  // Kept out of line, so that the usual run without a recording pays nothing for formatting.
+  // Kept out of line, so that the usual run without a recording pays nothing for formatting. It takes `make` by
+  // value, so that its captures need not be in memory.
   template <class MakeText>
-  [[gnu::cold, gnu::noinline]] void AddLine(std::uint64_t event, core::Duration now, const MakeText& make) {
+  [[gnu::cold, gnu::noinline]] void AddLine(std::uint64_t event, core::Duration now, MakeText make) {
     internal::AddLine(event, now, make(), lines_);
   }
 
@@ -197,10 +202,12 @@ class WatchedWorld final : public Watched {
 }  // namespace internal
 
 // Runs a plan over nodes of type N. `Panel` checks the invariants; see invariants/invariant.h. `revise` is for plans in
-// which an operator changes parameters.
+// which an operator changes parameters. It is always emitted, so that tests can link a binding's copy (RUN_OF_PROGRAM).
 template <core::Node N, class Panel>
-[[gnu::cold]] Report Run(const std::shared_ptr<const Plan>& plan, const typename N::Config& config, Shape shape,
-                         Panel& panel, const RunOptions& options, ReviseConfig<typename N::Config> revise = nullptr) {
+[[gnu::cold, gnu::noinline, gnu::used]] Report Run(const std::shared_ptr<const Plan>& plan,
+                                                   const typename N::Config& config, Shape shape, Panel& panel,
+                                                   const RunOptions& options,
+                                                   ReviseConfig<typename N::Config> revise = nullptr) {
   core::ThisThreadsCheckContext() = {options.seed, 0};
   if (!plan->until.empty()) panel.GoOnTo(plan->until);
   if constexpr (requires { panel.GoPast(""); }) {

@@ -68,11 +68,14 @@ class Schedule {
       if (node < priority_.size() && last_ < kLast - 1) priority_[node] = ++last_;
     }
   }
+  // Advance does nothing for events before this one.
+  std::uint64_t next_change() const { return changes_.empty() ? ~std::uint64_t{0} : changes_.back(); }
 
   // Packets arrive on the grid, never early.
   core::TrueTime Align(core::TrueTime arrival) const {
     const std::int64_t quantum = plan_.quantum.count();
-    if (quantum <= 1) return arrival;
+    if (quantum <= 1) [[likely]]
+      return arrival;
     const std::int64_t at = arrival.time_since_epoch().count();
     return core::TrueTime{core::Duration{(at + quantum - 1) / quantum * quantum}};
   }

@@ -44,15 +44,17 @@ class Scheduler {
   // Excludes the events that were known from the start and still wait outside the queue. No protocol created those.
   std::size_t queued() const { return queue_.size(); }
   // Whether any queued event will wake a node.
-  bool wakes_nodes() const { return of_nodes_ > 0; }
+  bool wakes_nodes() const { return queue_.size() > others_; }
 
   // Returns the event's sequence number.
   std::uint64_t Push(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t to, core::Chooser& chooser) {
-    if (schedule_.ranks()) return PushRanked(at, kind, slot, to, chooser);
+    if (schedule_.ranks()) [[unlikely]]
+      return PushRanked(at, kind, slot, to, chooser);
     const Event event = Numbered(at, 0, kind, slot, to);
     // The usual case calls nothing, and so saves no registers.
-    if (!queue_.TryPush(event)) return PushAny(at, event.sequence, kind, slot, to);
-    of_nodes_ += kind <= kLastOfNodes;
+    if (!queue_.TryPush(event)) [[unlikely]]
+      return PushAny(at, event.sequence, kind, slot, to);
+    if (kind > kLastOfNodes) ++others_;
     return event.sequence;
   }
   // Schedules the event after all others that are due at that time.
@@ -73,16 +75,21 @@ class Scheduler {
   // False: there is none.
   [[gnu::always_inline]] bool TryPop(Event& event) {
     if (!queue_.TryPop(event)) return false;
-    of_nodes_ -= event.kind <= kLastOfNodes;
-    if (IsScheduledAhead(event.kind)) [[unlikely]]
-      PushNextAhead();
+    if (event.kind > kLastOfNodes) [[unlikely]] {
+      --others_;
+      if (IsScheduledAhead(event.kind)) PushNextAhead();
+    }
     return true;
   }
+  // A guess at the next event's slot, for prefetching. Call it after a pop.
+  std::uint32_t GuessNextSlot() const { return queue_.GuessNextSlot(); }
   // Undoes the last Pop.
   void PutBack(const Event& event);
 
   // Event number `event` is about to happen at this node.
   void Advance(std::uint64_t event, std::uint32_t node) { schedule_.Advance(event, node); }
+  // Advance does nothing for events before this one.
+  std::uint64_t next_change() const { return schedule_.next_change(); }
   // Rounds a packet's arrival time up to the schedule's grid.
   core::TrueTime Align(core::TrueTime arrival) const { return schedule_.Align(arrival); }
 
@@ -121,7 +128,7 @@ class Scheduler {
     return {at.time_since_epoch().count(), rank << kCountBits | scheduled_++, kind, slot, to};
   }
   std::uint64_t Push(const Event& event) {
-    of_nodes_ += event.kind <= kLastOfNodes;
+    others_ += event.kind > kLastOfNodes;
     queue_.Push(event);
     return event.sequence;
   }
@@ -131,7 +138,7 @@ class Scheduler {
   EventQueue queue_;
   std::vector<Event> ahead_;  // not in the queue yet, the next one last
   std::uint64_t scheduled_ = 0;
-  std::uint64_t of_nodes_ = 0;  // in the queue, of kinds up to kLastOfNodes
+  std::uint64_t others_ = 0;  // in the queue, of kinds after kLastOfNodes
 };
 
 // Released names.

@@ -15,6 +15,7 @@
 #include <optional>
 #include <utility>
 
+#include "protocols/core/likely.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/variants.h"
 
@@ -26,12 +27,17 @@ class Slab {
   std::size_t size() const { return slots_.size() - free_.size(); }
   bool empty() const { return size() == 0; }
 
+  // The slot that the next value will get.
+  std::uint32_t next() const {
+    return core::Rarely(free_.empty()) ? static_cast<std::uint32_t>(slots_.size()) : free_.back();
+  }
+
   std::uint32_t Put(T&& value) { return Emplace(std::move(value)); }
 
   // Constructs the value in its slot, which saves a move.
   template <class... Args>
   std::uint32_t Emplace(Args&&... args) {
-    if (free_.empty()) {
+    if (core::Rarely(free_.empty())) {
       slots_.Append(std::in_place, std::forward<Args>(args)...);
       return static_cast<std::uint32_t>(slots_.size() - 1);
     }
@@ -50,14 +56,17 @@ class Slab {
     return *slots_[slot];
   }
 
+  // Starts to load the slot, which need not exist.
+  void Prefetch(std::uint32_t slot) const {
+    if (core::Usually(slot < slots_.size())) core::Prefetch(slots_[slot]);
+  }
+
   // Releases the slot. Call once for each Put.
   void Free(std::uint32_t slot) {
     assert(size() > 0);
-    if (core::NeedsDestructor(*slots_[slot])) {
-      slots_[slot].reset();
-    } else {
-      std::construct_at(&slots_[slot]);
-    }
+    std::optional<T>& place = slots_[slot];
+    if (core::NeedsDestructor(*place)) std::destroy_at(&*place);
+    std::construct_at(&place);
     free_.push_back(slot);
   }
 

@@ -45,11 +45,12 @@ struct Timers {
   // Sets the deadline. True: the caller must queue an event at `fires_at`.
   bool Arm(std::uint32_t index, core::Duration after, const Clock& clock, core::TrueTime now) {
     TimerSlot<Timer>& slot = slots[index];
-    slot.armed = true;
+    const bool perfect = clock.IsPerfect();
     slot.deadline = clock.Local(now) + after;
-    if (!clock.IsPerfect()) return Schedule(index, clock, now);
+    slot.armed = true;
+    if (!perfect) return Schedule(index, clock, now);
     slot.due = after.count() > 0 ? now + after : now;
-    return Queue(index);
+    return Queue(slot);
   }
 
   // Recomputes the due time after a change of the clock's rate or a pause. A timer that came due meanwhile fires now,
@@ -62,8 +63,8 @@ struct Timers {
   }
 
   // Also used when an event fired early because its deadline was postponed. True: the caller must queue an event.
-  bool Queue(std::uint32_t index) {
-    TimerSlot<Timer>& slot = slots[index];
+  bool Queue(std::uint32_t index) { return Queue(slots[index]); }
+  static bool Queue(TimerSlot<Timer>& slot) {
     if (slot.due == core::TrueTime::max()) return false;  // the clock is stopped: queue when it resumes
     if (slot.queued && slot.fires_at <= slot.due) return false;
     slot.fires_at = slot.due;

@@ -8,7 +8,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <type_traits>
 #include <utility>
 
 #include "protocols/core/chooser.h"
@@ -68,19 +67,11 @@ class Transport {
   void Send(std::uint32_t from, std::uint32_t to, Content&& content, Physics& physics, Choices& chooser,
             Carry&& carry) {
     const bool measures = between_members || physics.network.needs_sizes();
-    Network::Flight flight{{}, 0, Network::Flight::Outcome::kUndecided};
-    if constexpr (std::is_same_v<Choices, core::Tape>) {
-      if (!measures) flight = physics.network.SendPlainly(from, to, chooser);
-    }
-    if (flight.outcome == Network::Flight::Outcome::kUndecided) {
-      const std::uint64_t size = measures ? Measure(from, to, content, physics.network) : 0;
-      const Fate fate = physics.network.Send(from, to, physics.now, chooser, physics.effects, size);
-      if (fate.copies == 0) return;
-      if (fate.copies > 1 || fate.flips[0] > 0) return SendAltered(from, to, fate, content, physics, chooser, carry);
-      flight = {fate.delay[0], fate.number, Network::Flight::Outcome::kArrives};
-    }
-    if (flight.outcome == Network::Flight::Outcome::kArrives)
-      carry(flight.delay, flight.number, std::forward<Content>(content));
+    const std::uint64_t size = measures ? Measure(from, to, content, physics.network) : 0;
+    const Fate fate = physics.network.Send(from, to, physics.now, chooser, physics.effects, size);
+    if (fate.copies == 0) return;
+    if (fate.copies > 1 || fate.flips[0] > 0) return SendAltered(from, to, fate, content, physics, chooser, carry);
+    carry(fate.delay[0], fate.number, std::forward<Content>(content));
   }
 
  private:

@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "protocols/core/likely.h"
 #include "protocols/core/types.h"
 
 namespace sim {
@@ -66,7 +67,8 @@ class Triggers {
   }
   // False if Arm and Match would do nothing for an occurrence of this type.
   bool Concern(Kind kind, std::size_t type, core::Duration now) const {
-    return (types_[static_cast<std::size_t>(kind)] >> type % 64 & 1) != 0 || now >= next_since_;
+    return core::Rarely((types_[static_cast<std::size_t>(kind)] >> type % 64 & 1) != 0) ||
+           core::Rarely(now >= next_since_);
   }
   // False: Concern is false for every type.
   bool ConcernAny(Kind kind, core::Duration now) const {

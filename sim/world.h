@@ -28,6 +28,7 @@
 #include "protocols/core/check.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/host.h"
+#include "protocols/core/likely.h"
 #include "protocols/core/order.h"
 #include "protocols/core/params.h"
 #include "protocols/core/text.h"
@@ -104,12 +105,12 @@ class World : public Engine {
   // Runs the next event. False: no event remains before the end of the plan.
   template <class Observer>
   bool Step(Observer& observer) {
-    const core::TrueTime end{plan_->storm + plan_->settle};
     for (Event event; scheduler_.TryPop(event);) {
-      if (event.at > end.time_since_epoch().count()) [[unlikely]] {
+      if (event.at > end_) [[unlikely]] {
         scheduler_.PutBack(event);  // happens once, so it is cheaper than peeking before each step
         break;
       }
+      transport_.messages.Prefetch(scheduler_.GuessNextSlot());
       physics_.now = core::TrueTime{core::Duration{event.at}};
       TellTime(observer);
       if (!Handle(event, observer)) continue;
@@ -117,16 +118,10 @@ class World : public Engine {
         Hands<Observer> hands(*this, observer);
         FinishIfDrained(event.to, hands);
       }
-      ++events_;
-      if (causes_) [[unlikely]]
-        RecordCause(event);
-      last_kind_ = static_cast<EventKind>(event.kind);
-      last_to_ = event.to;
-      scheduler_.Advance(events_, event.to);
-      digest_.Climb(events_, now());
+      Count(event);
       return true;
     }
-    physics_.now = end;
+    physics_.now = core::TrueTime{core::Duration{end_}};
     TellTime(observer);
     return false;
   }
@@ -279,17 +274,28 @@ class World : public Engine {
   // Not inlined, so that facts announced immediately and facts announced after a sync share one copy of the code.
   template <class Observer>
   [[gnu::noinline]] void AnnounceAll(std::uint32_t node, std::span<const typename N::Fact> facts, Observer& observer) {
-    const bool awaited = triggers_.ConcernAny(Triggers::Kind::kFact, now());
+    const bool notable = triggers_.ConcernAny(Triggers::Kind::kFact, now()) || MayRecord(observer);
     for (const typename N::Fact& fact : facts) {
-      if (awaited && triggers_.Concern(Triggers::Kind::kFact, fact.index(), now())) [[unlikely]]
-        Match({Triggers::Kind::kFact, static_cast<std::uint32_t>(fact.index()), node, node});
+      if (notable) [[unlikely]]
+        MatchAndNote(node, fact, observer);
       Distribute(node, fact, observer);
     }
   }
   template <class Observer>
+  static bool MayRecord([[maybe_unused]] const Observer& observer) {
+    if constexpr (requires { observer.records(); }) return observer.records();
+    return true;
+  }
+  template <class Observer>
+  [[gnu::always_inline]] void MatchAndNote(std::uint32_t node, const typename N::Fact& fact, Observer& observer) {
+    if (triggers_.Concern(Triggers::Kind::kFact, fact.index(), now()))
+      Match({Triggers::Kind::kFact, static_cast<std::uint32_t>(fact.index()), node, node});
+    observer.Note(events_ + 1, now(), [node, &fact] { return core::Texts(core::NodeId{node}, " announces ", fact); });
+  }
+  template <class Observer>
   [[gnu::always_inline]] void Distribute(std::uint32_t node, const typename N::Fact& fact, Observer& observer) {
-    ++announced_[fact.index()];
-    observer.Note(events_ + 1, now(), [&] { return core::Texts(core::NodeId{node}, " announces ", fact); });
+    const std::size_t type = fact.index();
+    ++announced_[type];
     constexpr bool kVisitsOnce = requires { requires Observer::kTakesAlternatives; };
     core::VisitInline(
         [&](const auto& f) {
@@ -297,7 +303,7 @@ class World : public Engine {
           liveness_.Learn(node, f, physics_.now);
           service_.Learn(node, f, physics_.now);
           if (meter_) meter_->Learn(node, f, physics_.now);
-          if constexpr (kVisitsOnce) observer.OnAlternative(core::NodeId{node}, fact.index(), f);
+          if constexpr (kVisitsOnce) observer.OnAlternative(core::NodeId{node}, type, f);
         },
         fact);
     if constexpr (!kVisitsOnce) observer.OnFact(core::NodeId{node}, fact);
@@ -331,11 +337,9 @@ class World : public Engine {
   [[gnu::always_inline]] bool Dispatch(const Event& event, Observer& observer) {
     if (event.kind == kMessage) [[likely]]
       return Deliver(event, observer);
+    if (event.kind == kTimer) return Expire(event, observer);
+    if (event.kind == kSync) return Synced(event, observer);
     switch (static_cast<EventKind>(event.kind)) {
-      case kTimer:
-        return Expire(event, observer);
-      case kSync:
-        return Synced(event, observer);
       case kRequest:
         return Ask(event, observer);
       case kReply:
@@ -361,6 +365,10 @@ class World : public Engine {
   // Runs `step(node, env)` and commits its effects.
   template <class Observer, class StepNode>
   void RunNode(std::uint32_t node, Observer& observer, StepNode&& step) {
+    RunNodeInline(node, observer, step);
+  }
+  template <class Observer, class StepNode>
+  [[gnu::always_inline]] void RunNodeInline(std::uint32_t node, Observer& observer, StepNode&& step) {
     core::Host<N>& host = hosts_[node];
     const NodeClocks clocks(physics_, node);
     core::NodeContext node_context{core::NodeId{node}, &clocks, &chooser_, &host.draws, &clocks};
@@ -392,7 +400,7 @@ class World : public Engine {
   // If the node goes down while it appends the step's records, none of the step's outputs becomes visible.
   template <class Observer>
   [[gnu::noinline]] void CommitStep(std::uint32_t node, Observer& observer) {
-    if (!effects_.written.empty() && physics_.disks[node].watches_appends()) {
+    if (!effects_.written.empty() && core::Rarely(physics_.disks[node].watches_appends())) {
       Hands<Observer> hands(*this, observer);
       if (!AppendAll(node, effects_.written.size(), hands)) return effects_.Clear();
     }
@@ -420,16 +428,26 @@ class World : public Engine {
     if constexpr (core::HasFiles<N>) {
       if (const std::optional<std::uint32_t> file = FileOf(event)) return FileSynced(event, *file, observer);
     }
-    Hands<Observer> hands(*this, observer);
-    bool happened = false;
-    if (!EndSync(event, hands, &happened)) return happened;
-    Disk& disk = physics_.disks[event.to];
-    Sink<Observer> sink{*this, event.to, observer};
-    hosts_[event.to].Synced(disk.acknowledged(), sink);
+    const std::uint32_t node = event.to;
+    if (EndSyncPlainly(event)) [[likely]] {
+      observer.Note(events_ + 1, now(), [this, node] { return SyncedText(node); });
+    } else {
+      Hands<Observer> hands(*this, observer);
+      if (bool happened = false; !EndSync(event, hands, &happened)) return happened;
+    }
+    Disk& disk = physics_.disks[node];
+    core::Host<N>& host = hosts_[node];
+    Sink<Observer> sink{*this, node, observer};
+    host.Synced(disk.acknowledged(), sink);
     // Use the durable count, not the acknowledged one. Otherwise a lying sync would lose older records too.
-    if constexpr (core::kHasCheckpoints<typename N::Record>) disk.Drop(hosts_[event.to].DropObsolete(disk.durable()));
-    SyncJournal(event.to, observer);
-    if constexpr (core::HasFiles<N>) SyncFiles(event.to, hands);
+    if constexpr (core::kHasCheckpoints<typename N::Record>) {
+      if (const std::uint64_t first = host.DropObsolete(disk.durable()); first != disk.first()) disk.Drop(first);
+    }
+    if (host.written() != disk.acknowledged()) SyncJournal(node, observer);
+    if constexpr (core::HasFiles<N>) {
+      Hands<Observer> hands(*this, observer);
+      SyncFiles(node, hands);
+    }
     return true;
   }
 
@@ -460,9 +478,18 @@ class World : public Engine {
   // --- messages ----------------------------------------------------------------
 
   void Post(std::uint32_t from, std::uint32_t to, typename N::Message&& message) {
-    if (from == to) return PostToSelf(to, std::move(message));
+    if (core::Rarely(from == to)) return PostToSelf(to, std::move(message));
     if (to >= node_count()) [[unlikely]]
       NoSuchReceiver(from, to);
+    const Network::Flight flight = SendPlainly(from, to, kMessage, transport_.messages.next(), to);
+    if (flight.outcome == Network::Flight::Outcome::kArrives) [[likely]] {
+      transport_.messages.Emplace(from, flight.number, std::move(message));
+    } else if (flight.outcome == Network::Flight::Outcome::kUndecided) {
+      PostOnAnyLink(from, to, std::move(message));
+    }
+  }
+
+  [[gnu::noinline]] void PostOnAnyLink(std::uint32_t from, std::uint32_t to, typename N::Message&& message) {
     if (meter_ && from >= physics_.members && to < physics_.members) meter_->Asked(from, 0, physics_.now);
     physics_.network.NextCarries(message.index());
     Send(from, to, kMessage, to, std::move(message), [this, from](std::uint32_t number, typename N::Message&& content) {
@@ -491,6 +518,18 @@ class World : public Engine {
                       if (causes_) RecordCopy(kind, slot, physics_.now + delay);
                       Push(scheduler_.Align(physics_.now + delay), kind, slot, about);
                     });
+  }
+
+  // Like Send, but faster on a plain link. `pack` stores the content in `slab`.
+  template <class Carried, class Content, class Pack>
+  void SendTo(const Slab<Carried>& slab, std::uint32_t from, std::uint32_t to, EventKind kind, std::uint32_t about,
+              Content&& content, Pack&& pack) {
+    const Network::Flight flight = SendPlainly(from, to, kind, slab.next(), about);
+    if (flight.outcome == Network::Flight::Outcome::kArrives) {
+      pack(flight.number, std::forward<Content>(content));
+    } else if (flight.outcome == Network::Flight::Outcome::kUndecided) {
+      Send(from, to, kind, about, std::forward<Content>(content), pack);
+    }
   }
 
   // Whether a packet at the end of its link arrives. A held packet is scheduled again.
@@ -546,45 +585,49 @@ class World : public Engine {
   template <class Observer>
   [[gnu::always_inline]] bool Deliver(const Event& event, Observer& observer) {
     auto& messages = transport_.messages;
-    if (!ComesThrough(event, messages[event.slot].from, event.to, messages)) return false;
-    if (!IsTaken(event, messages, observer)) return false;
+    const std::uint32_t to = event.to;
+    const std::uint32_t slot = event.slot;
+    // Effects are only collected while the handler runs, so the packet stays where it is.
+    const auto& packet = messages[slot];
+    if (!ComesThrough(event, packet.from, to, messages) || !IsTaken(event, messages, observer)) return false;
+    const core::NodeId from{packet.from};
+    const std::size_t type = packet.message.index();
     ++physics_.network.counts().delivered;
     if (causes_) RecordDelivery(event);
-    const auto& packet = messages[event.slot];
-    const core::NodeId from{packet.from};
-    Absorb(event, packet.from);
-    observer.Note(events_ + 1, now(),
-                  [&] { return core::Texts(from, "->", core::NodeId{event.to}, " ", packet.message); });
-    if constexpr (requires { observer.OnMessage(from, core::NodeId{event.to}, packet.message); }) {
-      observer.OnMessage(from, core::NodeId{event.to}, packet.message);
+    observer.Note(events_ + 1, now(), [&packet, to] {
+      return core::Texts(core::NodeId{packet.from}, "->", core::NodeId{to}, " ", packet.message);
+    });
+    if constexpr (requires { observer.OnMessage(from, core::NodeId{to}, packet.message); }) {
+      observer.OnMessage(from, core::NodeId{to}, packet.message);
     }
     if constexpr (Observer::kWantsManifests && requires { N::kHasManifest; }) {
-      N::Manifest(packet.message,
-                  [&](const facts::Engine& fact) { observer.OnEngineFact(core::NodeId{event.to}, fact); });
+      N::Manifest(packet.message, [&](const facts::Engine& fact) { observer.OnEngineFact(core::NodeId{to}, fact); });
     }
-    if (triggers_.Concern(Triggers::Kind::kMessage, packet.message.index(), now())) [[unlikely]]
-      Match({Triggers::Kind::kMessage, static_cast<std::uint32_t>(packet.message.index()), packet.from, event.to});
-    const bool ignored = static_cast<int>(packet.message.index()) == mutation_.ignore_message;
-    // Effects are only collected while the handler runs, so the packet stays where it is.
-    RunNode(event.to, observer, [&](N& n, core::Env<N>& env) {
-      digest_.state.Mix(packet.message.index());
-      core::VisitInline(
-          [&](const auto& message) {
-            digest_.Absorb(message);
-            if (!ignored) n.On(from, message, env);
-          },
-          packet.message);
-      messages.Free(event.slot);
-    });
+    if (triggers_.Concern(Triggers::Kind::kMessage, type, now())) [[unlikely]]
+      Match({Triggers::Kind::kMessage, static_cast<std::uint32_t>(type), packet.from, to});
+    const bool ignored = static_cast<int>(type) == mutation_.ignore_message;
+    Absorb({event.at, 0, kMessage, slot, to}, core::Number(from));
+    digest_.state.Mix(type);
+    RunNodeInline(
+        to, observer, [&](N & n, core::Env<N> & env) __attribute__((always_inline)) {
+          core::VisitInline(
+              [&](const auto& message) {
+                digest_.Absorb(message);
+                if (core::Usually(!ignored)) n.On(from, message, env);
+              },
+              packet.message);
+          messages.Free(slot);
+        });
     return true;
   }
 
   // --- timers ------------------------------------------------------------------
 
   void ArmTimer(std::uint32_t node, const typename N::Timer& timer, core::Between after) {
-    const std::uint32_t slot = timers_[node].SlotFor(timer);
+    Timers<typename N::Timer>& timers = timers_[node];
+    const std::uint32_t slot = timers.SlotFor(timer);
     const core::Duration length = DrawTimer(node, after);
-    if (timers_[node].Arm(slot, length, physics_.clocks[node], physics_.now)) PushTimer(node, slot);
+    if (timers.Arm(slot, length, physics_.clocks[node], physics_.now)) PushTimer(node, slot);
   }
 
   void PushTimer(std::uint32_t node, std::uint32_t slot) {
@@ -608,13 +651,15 @@ class World : public Engine {
     auto& slot = timers_[event.to].slots[event.slot];
     if (!slot.queued || slot.event != event.sequence) return false;
     const Process& process = physics_.processes[event.to];
-    if (process.pauses > 0) {
+    if (core::Rarely(process.pauses > 0)) {
       slot.queued = false;  // Resume schedules it again
       return false;
     }
     if (!IsDue(event)) return false;
-    Hands<Observer> hands(*this, observer);
-    if (CheckReady(event, hands) != Readiness::kReady) return false;
+    if (!IsReady(event.to)) {
+      Hands<Observer> hands(*this, observer);
+      if (CheckReady(event, hands) != Readiness::kReady) return false;
+    }
     slot.queued = slot.armed = false;
     const typename N::Timer timer = slot.timer;
     Absorb(event, 0);
@@ -654,9 +699,10 @@ class World : public Engine {
 
   void PostRequest(core::RequestId id, std::uint32_t to, typename N::Request&& request) {
     const std::uint32_t from = ClientEndpoint(core::Number(id.client));
-    Send(from, to, kRequest, to, std::move(request), [&](std::uint32_t number, typename N::Request&& content) {
-      return transport_.requests.Put({id, number, std::move(content)});
-    });
+    SendTo(transport_.requests, from, to, kRequest, to, std::move(request),
+           [&](std::uint32_t number, typename N::Request&& content) {
+             return transport_.requests.Put({id, number, std::move(content)});
+           });
   }
 
   template <class Observer>
@@ -679,10 +725,10 @@ class World : public Engine {
   [[gnu::noinline]] void PostReply(std::uint32_t from, core::RequestId to, typename N::Reply&& reply) {
     const std::uint32_t client = core::Number(to.client);
     if (client >= clients_.size()) return;
-    Send(from, ClientEndpoint(client), kReply, client, std::move(reply),
-         [&](std::uint32_t number, typename N::Reply&& content) {
-           return transport_.replies.Put({to, from, number, std::move(content)});
-         });
+    SendTo(transport_.replies, from, ClientEndpoint(client), kReply, client, std::move(reply),
+           [&](std::uint32_t number, typename N::Reply&& content) {
+             return transport_.replies.Put({to, from, number, std::move(content)});
+           });
   }
 
   template <class Observer>

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <limits>
 #include <numeric>
-#include <span>
+#include <utility>
 
 namespace sim {
 namespace {
@@ -27,40 +27,6 @@ void SortOneTick(core::List<Event>& events, int tick_bits) {
     if (starts[part + 1] - starts[part] > 1)
       SortFalling(events.begin() + starts[part], events.begin() + starts[part + 1]);
   }
-}
-
-constexpr std::size_t kKeys = 16;
-
-// The positions of up to kKeys events, the latest first. Their times differ only in the low `bits` bits, and the order
-// considers only the highest 11 of those. Each event's rank is counted with vector instructions. No branch depends on
-// the times, and inserting the events in this order rarely moves one.
-std::array<std::uint8_t, kKeys> RoughlyFalling(std::span<const Event> events, int bits) {
-  using Lanes = std::int16_t __attribute__((vector_size(16)));
-  constexpr int kTimeBits = 11;
-  constexpr std::size_t kLanes = kKeys / 2;
-  const auto key_of = [&](std::size_t place) {
-    const auto time = static_cast<std::size_t>(events[place].at >> (bits - kTimeBits)) % (1 << kTimeBits);
-    return static_cast<std::int16_t>(time * kKeys + place);
-  };
-  // A key takes its lane by a mask: a lane that is stored alone would stall the vector's load.
-  constexpr Lanes kLow{0, 1, 2, 3, 4, 5, 6, 7};
-  constexpr Lanes kHigh = kLow + static_cast<std::int16_t>(kLanes);
-  std::array<std::int16_t, kKeys> keys;
-  Lanes low{}, high{};
-  for (std::size_t place = 0; place < events.size(); ++place) {
-    keys[place] = key_of(place);
-    low |= (kLow == static_cast<std::int16_t>(place)) & keys[place];
-    high |= (kHigh == static_cast<std::int16_t>(place)) & keys[place];
-  }
-  std::array<Lanes, 2> ranks{};
-  for (std::size_t place = 0; place < events.size(); ++place) {
-    ranks[0] -= low < keys[place];  // true is -1
-    ranks[1] -= high < keys[place];
-  }
-  const auto rank_of = std::bit_cast<std::array<std::uint16_t, kKeys>>(ranks);
-  std::array<std::uint8_t, kKeys> order{};
-  for (std::size_t place = 0; place < events.size(); ++place) order[rank_of[place]] = static_cast<std::uint8_t>(place);
-  return order;
 }
 
 // If there are more than `few` events, they all have the same tick.
@@ -115,41 +81,46 @@ void WheelQueue::Turn() {
   }
 }
 
-void WheelQueue::Open(std::uint32_t list, int level) {
+inline void WheelQueue::Open(std::uint32_t list, int level) {
   // The digits below `level` of the slot's ticks range over all of `below`.
   const std::uint64_t below = (std::uint64_t{1} << (level * kDigitBits)) - 1;
   opened_ = Tick(blocks_[list].events[0]) & ~below;
-  if (level == 0 || HoldsFew(list)) {
+  if (counts_[list] <= kFew && blocks_[list].next == kNone) {
     now_ = opened_ | below;
-    TakeAll(list, level);
+    TakeFew(list, level);
+  } else if (level == 0) {
+    now_ = opened_;
+    TakeAll(list);
   } else {
     now_ = opened_;
     DealOut(list);
   }
 }
 
-bool WheelQueue::HoldsFew(std::uint32_t list) const {
-  std::size_t held = 0;
-  for (; list != kNone; list = blocks_[list].next) {
-    held += counts_[list];
-    if (held > kFew) return false;
+// A bucket sort, in which an event whose bucket is taken gets the next free one. No branch depends on the times, and
+// inserting the events in that order rarely moves one.
+inline void WheelQueue::TakeFew(std::uint32_t slot, int level) {
+  constexpr std::uint64_t kBuckets = 64 - kFew;  // the rest of the word is for those that find theirs taken
+  constexpr int kFractionBits = 32;
+  const Event* const events = blocks_[slot].events.data();
+  const std::size_t count = std::exchange(counts_[slot], 0);
+  const int same_bits = 64 - kTickBits - level * kDigitBits;
+  std::array<const Event*, 64> buckets;
+  std::uint64_t free = ~std::uint64_t{0};
+  for (const Event* event = events + count; event != events;) {
+    --event;
+    const std::uint64_t before_end = ~static_cast<std::uint64_t>(event->at) << same_bits >> kFractionBits;
+    const std::uint64_t possible = free & ~std::uint64_t{0} << (before_end * kBuckets >> kFractionBits);
+    buckets[static_cast<std::size_t>(__builtin_ctzll(possible))] = event;
+    free ^= possible & -possible;
   }
-  return true;
+  Event* const first = due_.Extend(count);
+  Event* end = first;
+  for (std::uint64_t taken = ~free; taken != 0; taken &= taken - 1)
+    InsertBefore(first, end++, *buckets[static_cast<std::size_t>(__builtin_ctzll(taken))]);
 }
 
-void WheelQueue::TakeAll(std::uint32_t list, int level) {
-  if (counts_[list] <= kFew && blocks_[list].next == kNone) {  // the common case
-    static_assert(kFew == kKeys);
-    const std::span<const Event> events(blocks_[list].events.data(), counts_[list]);
-    if (events.size() <= 2) {
-      for (const Event& event : events) Insert(event);
-    } else {
-      const std::array<std::uint8_t, kKeys> order = RoughlyFalling(events, kTickBits + level * kDigitBits);
-      for (std::size_t i = 0; i < events.size(); ++i) Insert(events[order[i]]);
-    }
-    FreeBlock(list);
-    return;
-  }
+void WheelQueue::TakeAll(std::uint32_t list) {
   for (; list != kNone; list = FreeBlock(list)) {
     const Block& block = blocks_[list];
     due_.insert(due_.end(), block.events.begin(), block.events.begin() + counts_[list]);
@@ -157,14 +128,11 @@ void WheelQueue::TakeAll(std::uint32_t list, int level) {
   SortDue(due_, kFew, kTickBits);
 }
 
-// Works on a copy of each block, since placing its events may move all blocks.
 void WheelQueue::DealOut(std::uint32_t list) {
-  while (list != kNone) {
-    const Block block = blocks_[list];
+  for (; list != kNone; list = FreeBlock(list)) {
     const std::uint32_t count = counts_[list];
-    list = FreeBlock(list);
     for (std::uint32_t i = 0; i < count; ++i) {
-      const Event& event = block.events[i];
+      const Event event = blocks_[list].events[i];  // placing it may move all blocks
       if (Tick(event) == now_) {
         due_.push_back(event);
       } else {

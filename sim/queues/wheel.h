@@ -64,12 +64,14 @@ class WheelQueue {
 
   // Like Push, unless the event's place is full. False: nothing was done.
   bool TryPush(const Event& event) {
-    if (Tick(event) > now_) {
+    if (Tick(event) > now_) [[likely]] {
       const std::size_t slot = SlotOf(event);
-      if (counts_[slot] == kBlockSize) return false;
+      if (counts_[slot] == kBlockSize) [[unlikely]]
+        return false;
       PlaceIn(slot, event);
     } else {
-      if (due_.size() == due_.capacity() || due_.size() >= kMany) return false;
+      if (due_.size() == due_.capacity() || due_.size() >= kMany) [[unlikely]]
+        return false;
       Insert(event);
     }
     ++size_;
@@ -84,6 +86,9 @@ class WheelQueue {
     due_.pop_back();
     return first;
   }
+
+  // The next event's slot, or that of the event just popped if the wheel must turn first. Call it after a pop.
+  std::uint32_t GuessNextSlot() const { return due_.data()[due_.size() - (due_.empty() ? 0 : 1)].slot; }
 
   // Only for an empty wheel: from now on nothing will be pushed before `at`.
   void Restart(std::int64_t at) {
@@ -102,6 +107,12 @@ class WheelQueue {
   static constexpr std::uint32_t kNone = 0xFFFFFFFF;
   static constexpr std::size_t kBlockSize = kFew + 1;
 
+  static constexpr std::array<std::uint8_t, 64> kLevelOfBit = [] {
+    std::array<std::uint8_t, 64> levels{};
+    for (std::size_t bit = 0; bit < levels.size(); ++bit) levels[bit] = static_cast<std::uint8_t>(bit / kDigitBits);
+    return levels;
+  }();
+
   // An odd number of cache lines, so that the slots spread over the cache. Each slot owns its first block, which is the
   // one being filled. When it is full, it is copied to an overflow block that is linked after it.
   struct alignas(64) Block {
@@ -115,8 +126,11 @@ class WheelQueue {
   // Keeps due_ in descending order, so that the next event is its last. New events are mostly early, since later ones
   // go into the slots.
   void Insert(const Event event) {
-    Event* hole = &due_.Append(event);
-    const Event* const first = due_.data();
+    Event* const hole = due_.Extend(1);
+    InsertBefore(due_.data(), hole, event);
+  }
+  // The events from `first` to `hole` are in descending order.
+  static void InsertBefore(const Event* first, Event* hole, const Event event) {
     for (; hole != first && Earlier(hole[-1], event); --hole) *hole = hole[-1];
     *hole = event;
   }
@@ -124,7 +138,7 @@ class WheelQueue {
   // The slot of an event whose tick is after now_.
   std::size_t SlotOf(const Event& event) const {
     const std::uint64_t tick = Tick(event);
-    const std::size_t level = static_cast<std::uint32_t>(63 - __builtin_clzll(tick ^ now_)) / std::uint32_t{kDigitBits};
+    const std::size_t level = kLevelOfBit[static_cast<std::size_t>(63 ^ __builtin_clzll(tick ^ now_))];
     return level * 64 + (tick >> (level * kDigitBits)) % 64;
   }
   void PlaceIn(std::size_t slot, const Event event) {
@@ -148,10 +162,10 @@ class WheelQueue {
   std::uint32_t FreeBlock(std::uint32_t block);  // returns the next block of its slot
   std::int64_t EarliestWaiting() const;
   void Turn();
-  void Open(std::uint32_t list, int level);
-  bool HoldsFew(std::uint32_t list) const;
-  void DealOut(std::uint32_t list);
-  void TakeAll(std::uint32_t list, int level);
+  [[gnu::always_inline]] void Open(std::uint32_t list, int level);
+  [[gnu::always_inline]] void TakeFew(std::uint32_t slot, int level);
+  [[gnu::noinline]] void TakeAll(std::uint32_t list);
+  [[gnu::noinline]] void DealOut(std::uint32_t list);
   [[gnu::noinline]] void TurnBack();
 
   std::uint64_t now_ = 0;              // the wheel's current tick
