@@ -36,30 +36,32 @@ struct Large {
   std::array<char, 300> filling{};
 };
 
+// The model is a vector: the deque of libstdc++ 12 empties its strings when an empty range is inserted among them.
 template <class T>
-void ChangeAtAnEnd(Queue<T>& queue, std::deque<T>& model, std::size_t draw) {
+void ChangeAtAnEnd(Queue<T>& queue, std::vector<T>& model, std::size_t draw) {
   const T value = sequence_model::Make<T>(static_cast<int>(draw % 40));
   const std::size_t some = draw / 5 % 50;
   const std::size_t present = std::min(some, model.size());
-  const auto repeat = [&](std::size_t times, auto&& change) {
-    for (std::size_t i = 0; i < times; ++i) {
-      change(queue);
-      change(model);
-    }
-  };
   switch (draw % 5) {
     case 0:
-      return repeat(some, [&](auto& values) { values.push_front(value); });
+      for (std::size_t i = 0; i < some; ++i) queue.push_front(value);
+      model.insert(model.begin(), some, value);
+      return;
     case 1:
-      return repeat(some, [&](auto& values) { values.push_back(value); });
+      for (std::size_t i = 0; i < some; ++i) queue.push_back(value);
+      model.insert(model.end(), some, value);
+      return;
     case 2:
-      return repeat(present, [](auto& values) { values.pop_front(); });
+      for (std::size_t i = 0; i < present; ++i) queue.pop_back();
+      model.resize(model.size() - present);
+      return;
     case 3:
-      return repeat(present, [](auto& values) { values.pop_back(); });
+      for (std::size_t i = 0; i < present; ++i) queue.pop_front();
+      break;
     default:
       queue.PopFront(present);
-      model.erase(model.begin(), model.begin() + static_cast<std::ptrdiff_t>(present));
   }
+  model.erase(model.begin(), model.begin() + static_cast<std::ptrdiff_t>(present));
 }
 
 template <class T>
@@ -67,7 +69,7 @@ bool BehavesLikeStdDeque() {
   return rc::check([] {
     constexpr int kKinds = 11;
     Queue<T> queue;
-    std::deque<T> model;
+    std::vector<T> model;
     const auto changes = *rc::gen::container<std::vector<std::pair<int, std::size_t>>>(
         rc::gen::pair(rc::gen::resize(rc::kNominalSize, rc::gen::inRange(0, 3 * kKinds)),
                       rc::gen::resize(rc::kNominalSize, rc::gen::inRange<std::size_t>(0, 1000))));

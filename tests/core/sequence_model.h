@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstddef>
-#include <deque>
 #include <stdexcept>
 #include <string>
 #include <type_traits>
