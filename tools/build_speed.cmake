@@ -13,13 +13,14 @@ foreach(part protocols otlp_proto)
   target_compile_options(faultline_${part} PRIVATE $<$<CONFIG:Release>:-O2>)
 endforeach()
 # Inlining makes a protocol's world fast. These options inline more than -O3 and drop the passes that gain nothing here.
-# A binding compiles a tenth quicker, and a run takes 1 to 6 % less time. Dropping more passes slows runs down.
+# Dropping more passes slows runs down: without -ftree-pre, -fgcse and -fpeel-loops a binding compiles 4 % quicker, but
+# a message takes up to 5 % longer.
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT FAULTLINE_PROFILE)
   set(INLINING early-inlining-insns=24 max-inline-insns-single=200 max-inline-insns-auto=30 inline-min-speedup=15
     inline-heuristics-hint-percent=600 inline-unit-growth=60)
   list(TRANSFORM INLINING PREPEND --param=)
   target_compile_options(faultline_bindings PRIVATE
-    "$<$<CONFIG:Release>:-O2;${INLINING};-fno-tree-pre;-fno-gcse;-fno-tree-vectorize;-fno-schedule-insns2>")
+    "$<$<CONFIG:Release>:-O2;${INLINING};-fpeel-loops;-fno-tree-vectorize;-fno-schedule-insns2>")
   # The messages of violations give a rule a large stack frame, which must not keep it out of its only caller.
   target_compile_options(faultline_invariants PRIVATE --param=large-stack-frame=4000)
   foreach(part protocols consistency)

@@ -79,7 +79,8 @@ struct Sessions {
     const bool fresh = request.sequence > session->sequence;
     if (fresh) {
       session->sequence = request.sequence;
-      session->last = {index, machine.Apply(command, announce)};
+      session->last.index = index;
+      session->last.result = machine.Apply(command, announce);
     }
     return {&session->last, fresh, false};
   }
