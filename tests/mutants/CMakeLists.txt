@@ -94,4 +94,5 @@ add_test(NAME mutants.lint COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/lint.sh ${CMAK
 add_test(NAME mutants.lint_burglars COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/lint_burglars.sh
   ${CMAKE_CURRENT_BINARY_DIR}/burglars)
 add_test(NAME mutants.row COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/row_test.sh)
-set_tests_properties(mutants.lint mutants.lint_burglars mutants.row PROPERTIES TIMEOUT 120)
+add_test(NAME mutants.found COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/found_test.sh)
+set_tests_properties(mutants.lint mutants.lint_burglars mutants.row mutants.found PROPERTIES TIMEOUT 120)
