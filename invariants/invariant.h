@@ -306,7 +306,7 @@ class Seats {
   core::TrueTime now() const { return now_; }
   void OnTime(core::TrueTime now) { now_ = now; }
   void OnEngineFact(core::NodeId node, const facts::Engine& fact) {
-    const std::vector<Listener>& listeners = engine_facts_[fact.index()];
+    const core::List<Listener>& listeners = engine_facts_[fact.index()];
     if (!listeners.empty()) TellEngineFact(listeners, node, fact);
   }
   void AtEnd();
@@ -322,10 +322,12 @@ class Seats {
   Seats(const Seats& other);
   ~Seats();
 
+  // Like FindListeners for the announcer's facts, but without a search. Only for seats that were just selected.
+  void AddSelectedListeners(core::List<Listener>* listeners) const;
   // Appends the listeners of `facts[i]` to `listeners[i]`.
-  void FindListeners(std::span<const FactTag> facts, std::vector<Listener>* listeners) const;
-  void AddObserver(Monitor& observer, std::span<const FactTag> facts, std::vector<Listener>* listeners);
-  void Tell(const std::vector<Listener>& listeners, core::NodeId node, const void* fact) {
+  void FindListeners(std::span<const FactTag> facts, core::List<Listener>* listeners) const;
+  void AddObserver(Monitor& observer, std::span<const FactTag> facts, core::List<Listener>* listeners);
+  void Tell(const core::List<Listener>& listeners, core::NodeId node, const void* fact) {
     for (const Listener& listener : listeners) {
       if (listener.handler(*listener.monitor, node, fact, logs_, now_)) [[unlikely]]
         NoteBroken(listener.seat, node);
@@ -335,7 +337,7 @@ class Seats {
   LogViews logs_;
 
  private:
-  void TellEngineFact(const std::vector<Listener>& listeners, core::NodeId node, const facts::Engine& fact);
+  void TellEngineFact(const core::List<Listener>& listeners, core::NodeId node, const facts::Engine& fact);
   void NoteBroken(std::size_t seat, core::NodeId node);
 
   static constexpr std::size_t kNone = static_cast<std::size_t>(-1);
@@ -344,7 +346,7 @@ class Seats {
   Announcer announcer_;
   std::vector<FactTag> silent_;
   std::vector<Seat> seats_;
-  std::array<std::vector<Listener>, std::variant_size_v<facts::Engine>> engine_facts_;
+  std::array<core::List<Listener>, std::variant_size_v<facts::Engine>> engine_facts_;
   std::size_t broken_ = kNone;
   std::size_t wanted_ = kNone;
   core::NodeId broken_at_{};
@@ -367,7 +369,7 @@ class Panel : public internal::Seats {
       : Seats({kTags, !std::is_same_v<typename N::Request, core::None>, facts::DescribesRequests<N>, has_tiers,
                facts::HasBacklogs<N>},
               silent) {
-    FindListeners(kTags, node_facts_.data());
+    AddSelectedListeners(node_facts_.data());
   }
   Panel(const Panel& other) : Seats(other) { FindListeners(kTags, node_facts_.data()); }
   Panel& operator=(const Panel&) = delete;
@@ -383,14 +385,14 @@ class Panel : public internal::Seats {
   template <class F>
   void OnAlternative(core::NodeId node, std::size_t index, const F& f) {
     logs_.Observe(node, f);
-    const std::vector<Listener>& listeners = node_facts_[index];
+    const core::List<Listener>& listeners = node_facts_[index];
     if (!listeners.empty()) Tell(listeners, node, &f);
   }
 
  private:
   static constexpr auto& kTags = internal::kTagsOf<typename N::Fact>;
 
-  std::array<std::vector<Listener>, kTags.size()> node_facts_;
+  std::array<core::List<Listener>, kTags.size()> node_facts_;
 };
 
 }  // namespace invariants

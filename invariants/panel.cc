@@ -1,5 +1,6 @@
 // Selects the invariants that apply to a run, and dispatches facts to them.
 #include <algorithm>
+#include <tuple>
 
 #include "invariants/invariant.h"
 #include "protocols/core/tier_facts.h"
@@ -44,17 +45,72 @@ std::string WhySilent(FactTag tag, std::string_view name) {
   return "no node announces " + std::string(name);
 }
 
+// The invariants that apply to one kind of run, and the handlers of each fact.
+struct Selection {
+  struct Route {
+    std::size_t fact;  // the index in its variant
+    std::size_t seat;
+    Monitor::Handler handler;
+  };
+  Announcer announcer;
+  std::vector<FactTag> silent;
+  std::size_t catalogue_size;           // a library that is loaded later may register more
+  std::vector<Invariant> invariants{};  // by seat
+  std::vector<Route> of_engine{}, of_nodes{};
+};
+
+Selection Select(const Announcer& announcer, const std::vector<FactTag>& silent) {
+  Selection selection{announcer, silent, Catalogue().size()};
+  const auto is_announced = [&](FactTag tag) { return !Holds(silent, tag) && IsAnnounced(tag, announcer); };
+  for (const Invariant& invariant : Catalogue()) {
+    const std::unique_ptr<Monitor> monitor = invariant.make();
+    if (!std::ranges::all_of(monitor->Facts(), is_announced)) continue;
+    const auto add_routes = [&](std::span<const FactTag> facts, std::vector<Selection::Route>& routes) {
+      for (std::size_t fact = 0; fact < facts.size(); ++fact) {
+        if (const Monitor::Handler handler = monitor->HandlerOf(facts[fact]))
+          routes.push_back({fact, selection.invariants.size(), handler});
+      }
+    };
+    add_routes(kTagsOf<facts::Engine>, selection.of_engine);
+    add_routes(announcer.facts, selection.of_nodes);
+    selection.invariants.push_back(invariant);
+  }
+  return selection;
+}
+
+// The facts are a constant of the node's type, so their address identifies them.
+auto KeyOf(const Announcer& announcer) {
+  const auto& [facts, has_clients, describes_requests, has_tiers, has_backlogs] = announcer;
+  return std::tuple(facts.data(), facts.size(), has_clients, describes_requests, has_tiers, has_backlogs);
+}
+
+// Selecting takes longer than a short run, and a program has few kinds of runs. The result is valid until the next
+// call.
+const Selection& CachedSelection(const Announcer& announcer, const std::vector<FactTag>& silent) {
+  thread_local std::vector<Selection> cache;
+  for (const Selection& known : cache) {
+    if (KeyOf(known.announcer) == KeyOf(announcer) && known.silent == silent &&
+        known.catalogue_size == Catalogue().size()) {
+      return known;
+    }
+  }
+  return cache.emplace_back(Select(announcer, silent));
+}
+
 }  // namespace
 
 Seats::Seats(const Announcer& announcer, const std::vector<FactTag>& silent) : announcer_(announcer), silent_(silent) {
-  for (const Invariant& invariant : Catalogue()) {
-    std::unique_ptr<Monitor> monitor = invariant.make();
-    const std::vector<FactTag> tags = monitor->Facts();
-    const bool announced = std::all_of(tags.begin(), tags.end(),
-                                       [&](FactTag tag) { return !Holds(silent, tag) && IsAnnounced(tag, announcer); });
-    if (announced) seats_.push_back({std::string(invariant.name), std::move(monitor)});
-  }
-  FindListeners(kTagsOf<facts::Engine>, engine_facts_.data());
+  const Selection& selection = CachedSelection(announcer, silent);
+  seats_.reserve(selection.invariants.size());
+  for (const Invariant& invariant : selection.invariants)
+    seats_.push_back({std::string(invariant.name), invariant.make()});
+  for (const auto& [fact, seat, handler] : selection.of_engine)
+    engine_facts_[fact].push_back({seat, seats_[seat].monitor.get(), handler});
+}
+
+void Seats::AddSelectedListeners(core::List<Listener>* listeners) const {
+  for (const auto& [fact, seat, handler] : CachedSelection(announcer_, silent_).of_nodes)
+    listeners[fact].push_back({seat, seats_[seat].monitor.get(), handler});
 }
 
 Seats::~Seats() = default;
@@ -69,7 +125,7 @@ Seats::Seats(const Seats& other)
   FindListeners(kTagsOf<facts::Engine>, engine_facts_.data());
 }
 
-void Seats::FindListeners(std::span<const FactTag> facts, std::vector<Listener>* listeners) const {
+void Seats::FindListeners(std::span<const FactTag> facts, core::List<Listener>* listeners) const {
   for (std::size_t seat = 0; seat < seats_.size(); ++seat) {
     Monitor& monitor = *seats_[seat].monitor;
     for (std::size_t fact = 0; fact < facts.size(); ++fact) {
@@ -79,8 +135,8 @@ void Seats::FindListeners(std::span<const FactTag> facts, std::vector<Listener>*
   }
 }
 
-void Seats::AddObserver(Monitor& observer, std::span<const FactTag> facts, std::vector<Listener>* listeners) {
-  const auto add = [&](std::span<const FactTag> tags, std::vector<Listener>* to) {
+void Seats::AddObserver(Monitor& observer, std::span<const FactTag> facts, core::List<Listener>* listeners) {
+  const auto add = [&](std::span<const FactTag> tags, core::List<Listener>* to) {
     for (std::size_t fact = 0; fact < tags.size(); ++fact) {
       if (const Monitor::Handler handler = observer.HandlerOf(tags[fact]))
         to[fact].push_back({kNone, &observer, handler});
@@ -90,7 +146,7 @@ void Seats::AddObserver(Monitor& observer, std::span<const FactTag> facts, std::
   add(kTagsOf<facts::Engine>, engine_facts_.data());
 }
 
-void Seats::TellEngineFact(const std::vector<Listener>& listeners, core::NodeId node, const facts::Engine& fact) {
+void Seats::TellEngineFact(const core::List<Listener>& listeners, core::NodeId node, const facts::Engine& fact) {
   // A run with a ledger always gets here on a crash, because hop-conservation listens to Crashed.
   if (const auto* crashed = std::get_if<facts::Crashed>(&fact)) logs_.Observe(node, *crashed);
   core::Visit([&](const auto& f) { Tell(listeners, node, &f); }, fact);

@@ -214,7 +214,7 @@ absl::Status CheckFormat(std::uint32_t format, const std::string& file) {
 }
 
 bool SourceIsEmbedded(const std::string& source) {
-  const std::vector<std::string> known = EmbeddedSources();
+  static const std::vector<std::string> known = EmbeddedSources();
   return source.empty() || std::find(known.begin(), known.end(), source) != known.end();
 }
 
@@ -305,7 +305,8 @@ absl::StatusOr<LoadedSeed> Resolve(SeedFile proto, Locations where, const std::s
         where.Error("scenario.traces.source", "\"" + source + "\" is not built in and the file has no `input`"));
   }
   const Origin origin{.name = proto.name(), .file = file, .folder = "", .own_input = !proto.input().empty()};
-  absl::StatusOr<LoadedScenario> scenario = Resolve(proto.scenario(), std::move(where), origin, "scenario.");
+  absl::StatusOr<LoadedScenario> scenario =
+      Resolve(std::move(*proto.mutable_scenario()), std::move(where), origin, "scenario.");
   if (!scenario.ok()) return scenario.status();
 
   LoadedSeed loaded;

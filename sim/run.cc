@@ -54,13 +54,13 @@ namespace {
 
 std::vector<CoverageCell> ReportCoverage(const Physics& physics) {
   std::vector<CoverageCell> cells;
-  for (std::uint32_t kind = 0; kind < FaultKinds().size(); ++kind) {
+  const std::vector<const FaultKind*>& kinds = FaultKinds();
+  for (std::uint32_t kind = 0; kind < kinds.size(); ++kind) {
     for (std::size_t role = 0; role < kRoleNames.size(); ++role) {
       for (std::size_t phase = 0; phase < kPhaseNames.size(); ++phase) {
         const std::size_t at = Physics::StruckAt(kind, static_cast<Role>(role), static_cast<Phase>(phase));
         if (physics.struck[at] == 0) continue;
-        cells.push_back(
-            {std::string(FaultKinds()[kind]->name), kRoleNames[role], kPhaseNames[phase], physics.struck[at]});
+        cells.push_back({std::string(kinds[kind]->name), kRoleNames[role], kPhaseNames[phase], physics.struck[at]});
       }
     }
   }
@@ -118,8 +118,9 @@ void ReportAbsent(const Plan& plan, const Watched& watched, Report& report) {
 }
 
 void SortMonitors(Report& report) {
-  std::sort(report.monitors.begin(), report.monitors.end(),
-            [](const MonitorReport& a, const MonitorReport& b) { return a.name < b.name; });
+  const auto by_name = [](const MonitorReport& a, const MonitorReport& b) { return a.name < b.name; };
+  if (!std::is_sorted(report.monitors.begin(), report.monitors.end(), by_name))
+    std::sort(report.monitors.begin(), report.monitors.end(), by_name);
 }
 
 void ReportViolation(const Broken& broken, const Engine& engine, bool at_end, Report& report) {

@@ -186,6 +186,7 @@ class WatchedWorld final : public Watched {
   std::optional<Effort> Measured() const override { return world_.Measured(); }
   std::vector<std::string>& lines() override { return watcher_.lines(); }
   void ReportMonitors(std::uint32_t nodes, Report& report) override {
+    report.monitors.reserve(panel_.seats().size());
     for (const auto& seat : panel_.seats()) {
       ReportMonitor(seat.name, seat.monitor->judged, seat.monitor->violation, seat.monitor->undecided,
                     seat.monitor->NoOccasion(nodes), report);

@@ -7,9 +7,12 @@
 // already stored are not recorded twice.
 #pragma once
 
+#include <concepts>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <set>
+#include <type_traits>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -100,6 +103,14 @@ class Recording : public Panel {
   void OnFact(core::NodeId node, const Fact& fact) {
     Record(node, fact);
     Panel::OnFact(node, fact);
+  }
+  // See sim::Watcher.
+  static constexpr bool kVisitsOnce = requires { requires std::same_as<typename Panel::Visited, Panel>; };
+  using Visited = std::conditional_t<kVisitsOnce, Recording, void>;
+  template <class F>
+  void OnAlternative(core::NodeId node, std::size_t index, const F& f) {
+    if (recorder_ != nullptr) recorder_->On(node, f);
+    Panel::OnAlternative(node, index, f);
   }
   void OnEngineFact(core::NodeId node, const facts::Engine& fact) {
     if (recorder_ != nullptr) recorder_->OnEngineFact(node, fact);

@@ -91,7 +91,7 @@ std::optional<std::uint64_t> Quantity(std::string_view text, std::span<const Uni
 // Formats in this unit with as few digits as possible. Empty if the decimal expansion does not end.
 std::optional<std::string> InUnit(std::uint64_t value, const Unit& unit) {
   std::string text = std::to_string(value / unit.size);
-  Wide rest = value % unit.size;
+  std::uint64_t rest = value % unit.size;  // ten times the largest unit fits too
   if (rest != 0) text += '.';
   for (int digits = 0; rest != 0; ++digits) {
     if (digits == 18) return std::nullopt;

@@ -79,9 +79,9 @@ const std::vector<std::string>& MonitorNames() {
 
 void CheckParameters(NameCheck& check, const std::string& path, const std::string& owner,
                      const std::vector<core::Parameter>& given, const std::vector<Parameter>& known) {
-  const std::vector<std::string> names = Names(known);
   for (const core::Parameter& parameter : given) {
-    check.Check(path + "." + parameter.key, "parameter of " + owner, parameter.key, names);
+    if (std::ranges::find(known, parameter.key, &Parameter::name) != known.end()) continue;
+    check.Check(absl::StrCat(path, ".", parameter.key), "parameter of " + owner, parameter.key, Names(known));
   }
 }
 
@@ -89,6 +89,7 @@ void CheckParameters(NameCheck& check, const std::string& path, const std::strin
 // belongs to a single node.
 template <class Faults>
 void CheckTriggers(NameCheck& check, const std::string& list, const Faults& faults, const Vocabulary& known) {
+  if (std::ranges::none_of(faults, [](const auto& fault) { return fault.when.has_value(); })) return;
   std::vector<std::string> all = known.facts;
   all.insert(all.end(), known.messages.begin(), known.messages.end());
   for (std::size_t i = 0; i < faults.size(); ++i) {
@@ -158,15 +159,15 @@ void CheckFault(NameCheck& check, const std::string& path, const sim::FaultPlan&
 template <class Faults, class Judge>
 void CheckFaults(NameCheck& check, const std::string& list, const Faults& faults, const std::vector<FaultEntry>& known,
                  const Judge& judge) {
-  const std::vector<std::string> names = Names(known);
   for (std::size_t i = 0; i < faults.size(); ++i) {
     const std::string path = list + "[" + std::to_string(i) + "]";
     const std::size_t before = check.problems();
-    check.Check(path + ".kind", "fault", faults[i].kind, names);
-    for (const FaultEntry& entry : known) {
-      if (entry.name == faults[i].kind)
-        CheckParameters(check, path + ".params", entry.name, faults[i].params, entry.parameters);
+    const auto entry = std::ranges::find(known, faults[i].kind, &FaultEntry::name);
+    if (entry == known.end()) {
+      check.Check(path + ".kind", "fault", faults[i].kind, Names(known));
+      continue;
     }
+    CheckParameters(check, path + ".params", entry->name, faults[i].params, entry->parameters);
     if (check.problems() == before) judge(path, faults[i]);
   }
 }
