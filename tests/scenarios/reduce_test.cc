@@ -227,6 +227,31 @@ TEST(Reduce, LowersCountParametersToTheirMinimumTogetherAndSingly) {
   EXPECT_THAT(WithLeastCounts(less[1], least), IsEmpty());
 }
 
+TEST(Reduce, MakesEachEarlierVersionAlone) {
+  const std::vector<SeedFile> all = Sooner(BigStorm());
+  for (std::size_t place = 0; place < all.size(); ++place) {
+    const SeedFile one = OneSooner(BigStorm(), [&](std::size_t count) {
+      EXPECT_EQ(count, all.size());
+      return place;
+    });
+    EXPECT_EQ(one.SerializeAsString(), all[place].SerializeAsString()) << place;
+  }
+}
+
+TEST(Reduce, DropsSettingsTogetherAsOneByOne) {
+  const std::size_t count = CountParts(BigStorm(), Part::kSetting);
+  ASSERT_GT(count, 3U);
+  for (const std::size_t every : {1U, 2U, 3U}) {
+    SeedFile one_by_one = BigStorm();
+    for (std::size_t place = count; place-- > 0;) {
+      if (place % every == 0) one_by_one = WithoutParts(one_by_one, Part::kSetting, place, place + 1);
+    }
+    std::size_t place = count;
+    const SeedFile together = WithoutSettingsIf(BigStorm(), [&] { return --place % every == 0; });
+    EXPECT_EQ(together.SerializeAsString(), one_by_one.SerializeAsString()) << every;
+  }
+}
+
 TEST(Reduce, MovesTimesEarlierAndRoundsThem) {
   for (const SeedFile& file : Sooner(BigStorm())) {
     EXPECT_TRUE(Check(file).ok()) << Check(file).message();

@@ -90,13 +90,9 @@ class Sketcher {
 
   // Keeps all settings, none, or a random subset.
   void DrawSettings(SeedFile& candidate) {
-    const std::size_t count = CountParts(candidate, Part::kSetting);
     const std::uint64_t which = Below(3);
-    if (which == 0) candidate = WithoutParts(candidate, Part::kSetting, 0, count);
-    if (which != 1) return;
-    for (std::size_t place = count; place-- > 0;) {
-      if (Below(2) == 0) candidate = WithoutParts(candidate, Part::kSetting, place, place + 1);
-    }
+    if (which == 0) candidate = WithoutSettingsIf(std::move(candidate), [] { return true; });
+    if (which == 1) candidate = WithoutSettingsIf(std::move(candidate), [&] { return Below(2) == 0; });
   }
 
   void DrawWindows(google::protobuf::RepeatedPtrField<Window>& windows) {
@@ -186,7 +182,7 @@ SeedFile MutatedCandidate(const SeedFile& file, std::uint64_t number) {
   for (std::uint64_t changes = dice.Below(1 + kMostChanges); changes > 0; --changes) {
     switch (dice.Below(8)) {
       case 0:
-        TakeOne(Sooner(varied), varied, dice);
+        varied = OneSooner(std::move(varied), [&](std::size_t count) { return dice.Below(count); });
         break;
       case 1:
         TakeOne(WithFewerNodes(varied), varied, dice);

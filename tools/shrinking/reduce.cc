@@ -117,11 +117,15 @@ void Prune(Message& message) {
   }
 }
 
+void PruneSettings(SeedFile& file) {
+  Prune(*file.mutable_scenario()->mutable_cluster());
+  if (file.scenario().has_run()) Prune(*file.mutable_scenario()->mutable_run());
+}
+
 SeedFile WithoutSettings(SeedFile file, std::size_t begin, std::size_t end) {
   const std::vector<Setting> settings = SettingsOf(file);
   for (std::size_t i = begin; i < std::min(end, settings.size()); ++i) settings[i].clear();
-  Prune(*file.mutable_scenario()->mutable_cluster());
-  if (file.scenario().has_run()) Prune(*file.mutable_scenario()->mutable_run());
+  PruneSettings(file);
   return file;
 }
 
@@ -221,6 +225,16 @@ void ForEachSlice(const SeedFile& file, int most, Take&& take) {
   for (int slices = 2; slices <= most && storm / slices >= kLeastStorm; slices *= 2) {
     for (int slice = 0; slice < slices; ++slice) take(slice * (storm / slices), storm / slices);
   }
+}
+
+std::vector<Change> ChangesToSooner(const SeedFile& file) {
+  std::vector<Change> changes;
+  const auto add = [&](Change change) { changes.push_back(std::move(change)); };
+  for (const int divisor : {8, 4, 2}) add([divisor](Duration time) { return time / divisor; });
+  if (const Duration first = FirstTime(file); first >= 1ms) add([first](Duration time) { return time - first; });
+  ForEachSlice(file, 16, [&](Duration begin, Duration length) { add(Without(begin, length)); });
+  for (const int tenths : {7, 9}) add([tenths](Duration time) { return time * tenths / 10; });
+  return changes;
 }
 
 // Removes the elements whose time, given by `time_of`, is in [begin, begin + length).
@@ -401,6 +415,18 @@ SeedFile WithoutParts(const SeedFile& file, Part part, std::size_t begin, std::s
       return WithoutSettings(std::move(less), begin, end);
   }
   return less;
+}
+
+SeedFile WithoutSettingsIf(SeedFile file, absl::FunctionRef<bool()> drops) {
+  const std::vector<Setting> settings = SettingsOf(file);
+  bool dropped = false;
+  for (std::size_t place = settings.size(); place-- > 0;) {
+    if (!drops()) continue;
+    settings[place].clear();
+    dropped = true;
+  }
+  if (dropped) PruneSettings(file);
+  return file;
 }
 
 std::string DescribePart(const SeedFile& file, Part part, std::size_t place) {
@@ -629,16 +655,14 @@ std::vector<std::string*> TimesOf(SeedFile& file) {
 
 std::vector<SeedFile> Sooner(const SeedFile& file) {
   std::vector<SeedFile> sooner;
-  const auto add = [&](const Change& change) {
-    SeedFile changed = file;
-    ChangeTimes(changed, change);
-    sooner.push_back(std::move(changed));
-  };
-  for (const int divisor : {8, 4, 2}) add([divisor](Duration time) { return time / divisor; });
-  if (const Duration first = FirstTime(file); first >= 1ms) add([first](Duration time) { return time - first; });
-  ForEachSlice(file, 16, [&](Duration begin, Duration length) { add(Without(begin, length)); });
-  for (const int tenths : {7, 9}) add([tenths](Duration time) { return time * tenths / 10; });
+  for (const Change& change : ChangesToSooner(file)) ChangeTimes(sooner.emplace_back(file), change);
   return sooner;
+}
+
+SeedFile OneSooner(SeedFile file, absl::FunctionRef<std::size_t(std::size_t)> choose) {
+  const std::vector<Change> changes = ChangesToSooner(file);
+  ChangeTimes(file, changes[choose(changes.size())]);
+  return file;
 }
 
 std::vector<SeedFile> Rounder(const SeedFile& file, Duration unit) {

@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "protocols/core/params.h"
 #include "protocols/core/types.h"
 #include "scenarios/scenario.pb.h"
@@ -37,6 +38,8 @@ inline constexpr Part kParts[] = {Part::kWindow,  Part::kVictim, Part::kClient,
 std::size_t CountParts(const SeedFile& file, Part part);
 // Removes the parts in [begin, end).
 SeedFile WithoutParts(const SeedFile& file, Part part, std::size_t begin, std::size_t end);
+// Asks `drops` once for each setting, from the last to the first.
+SeedFile WithoutSettingsIf(SeedFile file, absl::FunctionRef<bool()> drops);
 // "crash n2 1.2s..1.5s", "c0 asks n1 at 1.2s", "cluster.network.loss: 5%".
 std::string DescribePart(const SeedFile& file, Part part, std::size_t place);
 
@@ -92,6 +95,8 @@ std::vector<SeedFile> Plainer(const SeedFile& file, const SeedFile& before);
 // Candidates with earlier times, the largest reduction first. Each scales all times down or cuts out a slice of time.
 // Everything in that slice then happens at its start.
 std::vector<SeedFile> Sooner(const SeedFile& file);
+// Makes only one of those versions. `choose` gets their number, and returns a position.
+SeedFile OneSooner(SeedFile file, absl::FunctionRef<std::size_t(std::size_t)> choose);
 
 // The fields that hold times: those of the windows, the requests and the exports, and last the storm's duration.
 std::vector<std::string*> TimesOf(SeedFile& file);

@@ -18,23 +18,24 @@ namespace {
 using scenarios::Part;
 using scenarios::SeedFile;
 
-// One version of the seed file, with the result of its run.
+// The result of one version's run.
 struct Trial {
-  SeedFile file;
-  absl::StatusOr<sim::Report> report = absl::UnknownError("not run");
+  std::uint64_t events = 0;
+  std::optional<Shrunk> violating{};  // the version, if it violates the invariant
 };
 
-absl::StatusOr<Experiment> PrepareFile(const SeedFile& file, std::uint64_t& seed) {
-  absl::StatusOr<scenarios::LoadedSeed> loaded = scenarios::Resolve(file, {}, file.name());
+absl::StatusOr<Experiment> PrepareFile(SeedFile file, std::uint64_t& seed) {
+  const std::string name = file.name();
+  absl::StatusOr<scenarios::LoadedSeed> loaded = scenarios::Resolve(std::move(file), {}, name);
   if (!loaded.ok()) return loaded.status();
   seed = loaded->seed;
   return Prepare(*std::move(loaded));
 }
 
 // A version that needs more than `most` events, or that fails a protocol's CHECK, counts as not violating.
-absl::StatusOr<sim::Report> RunFile(const SeedFile& file, std::uint64_t most) {
+absl::StatusOr<sim::Report> RunFile(SeedFile file, std::uint64_t most) {
   std::uint64_t seed = 0;
-  absl::StatusOr<Experiment> experiment = PrepareFile(file, seed);
+  absl::StatusOr<Experiment> experiment = PrepareFile(std::move(file), seed);
   if (!experiment.ok()) return experiment.status();
   sim::Plan& plan = experiment->scenario.plan;
   plan.max_events = std::min(plan.max_events, most);
@@ -52,8 +53,8 @@ SeedFile WithSeed(SeedFile file, std::uint64_t seed) {
 // The trial runner: runs versions in parallel and charges them to the budget.
 class TrialRunner {
  public:
-  using Make = std::function<SeedFile(std::size_t)>;
-  using Accept = std::function<bool(const SeedFile&, const sim::Report&)>;
+  using Make = std::function<SeedFile(std::size_t)>;  // gives the same version for the same index
+  using Accept = std::function<bool(const Shrunk&)>;
 
   TrialRunner(const ShrinkOptions& options, ShrinkOutcome& outcome)
       : options_(options), outcome_(outcome), workers_(options.jobs) {}
@@ -62,25 +63,21 @@ class TrialRunner {
   std::uint64_t left() const { return options_.max_events - std::min(options_.max_events, spent_); }
   bool spent() const { return spent_ >= options_.max_events || stopped(); }
 
-  // The first of `count` versions that is accepted, with its index. Later versions that ran in parallel with it are not
-  // charged, so that the result does not depend on the number of threads.
-  std::optional<std::pair<std::size_t, Trial>> First(std::size_t count, const Make& make, std::uint64_t most,
-                                                     const Accept& accept) {
+  // The first of `count` versions that violates the outcome's invariant and is accepted, with its index. Later versions
+  // that ran in parallel with it are not charged, so that the result does not depend on the number of threads.
+  std::optional<std::pair<std::size_t, Shrunk>> First(std::size_t count, const Make& make, std::uint64_t most,
+                                                      const Accept& accept) {
     std::size_t at_once = options_.jobs;
     for (std::size_t at = 0; at < count && !spent();) {
       std::vector<Trial> trials(std::min(at_once, count - at));
-      workers_.Do(trials.size(), [&](std::size_t i) {
-        trials[i].file = make(at + i);
-        trials[i].report = RunFile(trials[i].file, most);
-      });
+      workers_.Do(trials.size(), [&](std::size_t i) { trials[i] = Try(make, at + i, most); });
       if (options_.jobs > 1) at_once = std::min(2 * at_once, kMostAtOnce * options_.jobs);
       for (Trial& trial : trials) {
         if (spent()) return std::nullopt;
         ++outcome_.runs;
-        const std::uint64_t events = trial.report.ok() ? trial.report->events : 0;
-        outcome_.events += events;
-        spent_ += events + kEventsToBegin;
-        if (trial.report.ok() && accept(trial.file, *trial.report)) return std::pair{at, std::move(trial)};
+        outcome_.events += trial.events;
+        spent_ += trial.events + kEventsToBegin;
+        if (trial.violating && accept(*trial.violating)) return std::pair{at, *std::move(trial.violating)};
         ++at;
       }
     }
@@ -88,11 +85,18 @@ class TrialRunner {
   }
 
  private:
+  // Few versions violate. So a run consumes its version, and the thread that allocated a report also frees it.
+  [[nodiscard]] Trial Try(const Make& make, std::size_t index, std::uint64_t most) const {
+    const absl::StatusOr<sim::Report> report = RunFile(make(index), most);
+    if (!report.ok()) return {};
+    if (!Violates(*report, outcome_.monitor)) return {report->events};
+    return {report->events, Shrunk{make(index), report->violation->event, report->violation->time}};
+  }
   bool stopped() const { return options_.stop != nullptr && options_.stop->load(std::memory_order_relaxed); }
 
   // Batches grow with each rejection, since an acceptance becomes less likely. Runs after an accepted one are wasted.
   static constexpr std::size_t kMostAtOnce = 16;
-  // Loading a version and setting up its cluster takes as long as about 350 events, measured over 89 causes.
+  // The charge for loading a version and setting up its cluster. Another value would change the results for a budget.
   static constexpr std::uint64_t kEventsToBegin = 350;
 
   const ShrinkOptions& options_;
@@ -223,11 +227,9 @@ class Search {
   // seed may vanish with the next code change, however unrelated.
   bool HappensUnderOthers(const SeedFile& file, std::uint64_t events) {
     const auto another = [&](std::size_t place) { return WithSeed(file, SeedOf(file) + 1 + place); };
-    const auto violates = [&](const SeedFile&, const sim::Report& report) {
-      return Violates(report, outcome_.monitor);
-    };
+    const auto any = [](const Shrunk&) { return true; };
     const std::uint64_t most = 2 * events + 500, seeds = trials_.budget() / kPartForOthers / most;
-    return trials_.First(std::clamp<std::uint64_t>(seeds, 1, kMostSeeds), another, most, violates).has_value();
+    return trials_.First(std::clamp<std::uint64_t>(seeds, 1, kMostSeeds), another, most, any).has_value();
   }
 
   // Adopts the first version that has the same violation and that `wanted` accepts, given its number of events.
@@ -235,16 +237,15 @@ class Search {
   std::optional<std::size_t> TryAll(std::size_t count, const TrialRunner::Make& make, const Wanted& wanted,
                                     std::uint64_t most) {
     bool lasts = false;
-    const auto accept = [&](const SeedFile& file, const sim::Report& report) {
-      if (!Violates(report, outcome_.monitor) || !wanted(file, report.violation->event)) return false;
-      lasts = HappensUnderOthers(file, report.violation->event);
+    const auto accept = [&](const Shrunk& version) {
+      if (!wanted(version.file, version.events)) return false;
+      lasts = HappensUnderOthers(version.file, version.events);
       return lasts || !lasts_;
     };
     auto found = trials_.First(count, make, most, accept);
     progress_(outcome_);
     if (!found) return std::nullopt;
-    const sim::Report& report = *found->second.report;
-    outcome_.last = {std::move(found->second.file), report.violation->event, report.violation->time};
+    outcome_.last = std::move(found->second);
     lasts_ = lasts;
     return found->first;
   }
@@ -435,6 +436,7 @@ absl::StatusOr<SeedFile> Recorded(const SeedFile& file, std::string_view version
 Counterfactuals Ablate(const Shrunk& cause, const std::string& monitor, const ShrinkOptions& options) {
   const SeedFile& file = cause.file;
   ShrinkOutcome spent;
+  spent.monitor = monitor;
   ShrinkOptions free = options;
   free.max_events = UINT64_MAX;
   TrialRunner trials(free, spent);
@@ -443,8 +445,8 @@ Counterfactuals Ablate(const Shrunk& cause, const std::string& monitor, const Sh
     std::uint32_t violated = 0;
     trials.First(
         seeds, [&](std::size_t place) { return WithSeed(version, SeedOf(file) + place); }, 4 * cause.events + 10'000,
-        [&](const SeedFile&, const sim::Report& report) {
-          violated += Violates(report, monitor);
+        [&](const Shrunk&) {
+          ++violated;
           return false;
         });
     return violated;
