@@ -243,6 +243,8 @@ struct Plan {
   std::uint32_t unreplicated = 0;  // the last N nodes hold unreplicated state, so every quorum includes them
   bool keep_going = false;         // no violation ends the run; the first that is not a known gap is reported
   std::uint64_t max_pending = 0;   // 0: derived from the number of endpoints
+  // The protocol keeps its leader while every answer takes at most this long. Empty: it does not promise that.
+  std::optional<core::Duration> answer_within{};
 };
 
 }  // namespace sim

@@ -718,6 +718,7 @@ class World : public Engine {
     digest_.Absorb(packet.request);
     observer.Note(events_ + 1, now(),
                   [&] { return core::Texts(packet.id, "->", core::NodeId{event.to}, " ", packet.request); });
+    if (settling()) observer.OnEngineFact(core::NodeId{event.to}, facts::LateRequest{});
     RunNode(event.to, observer, [&](N& n, core::Env<N>& env) { n.On(packet.id, packet.request, env); });
     return true;
   }

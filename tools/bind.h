@@ -147,6 +147,7 @@ template <class Node, class Config>
                   .may_block = !MajorityServes<Node>(),
                   .promise = facts::PromiseOf(config)};
   if constexpr (requires { config.Unreplicated(); }) cluster.unreplicated = config.Unreplicated();
+  if constexpr (requires { config.Needs(); }) cluster.needs = config.Needs();
   const auto silence = [&]<class F>(const F&) { cluster.silent.push_back(invariants::TagOf<F>()); };
   if constexpr (requires { config.ForEachSilentFact(silence); }) config.ForEachSilentFact(silence);
   return cluster;

@@ -32,6 +32,8 @@ std::shared_ptr<sim::Plan> PlanOf(const Job& job, const Cluster& cluster, core::
   plan->may_block = cluster.may_block;
   plan->unreplicated = cluster.unreplicated;
   plan->patience = recovery_timeout;
+  // An operator's change may shorten a timeout.
+  if (cluster.needs.keeps_leader && sim::Revisions(*plan).empty()) plan->answer_within = cluster.needs.answer;
   return plan;
 }
 

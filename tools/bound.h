@@ -26,6 +26,7 @@ struct Cluster {
   facts::Promise promise{};
   std::uint32_t unreplicated = 0;
   std::vector<invariants::FactTag> silent{};  // facts that no node announces in this configuration
+  core::Needs needs{};
 };
 
 // Queries on a protocol's configuration. All but `check` require a plan that has passed `check`.

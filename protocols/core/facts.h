@@ -53,6 +53,11 @@ struct Restarted {};
 struct Halted {};
 // The storm is over; this member of the cluster is in the healed core.
 struct InCore {};
+// From now on the core loses no packet, and its members answer soon enough to keep a leader (`core::Needs`).
+// Announced after InCore, and only if the scenario's links, disks and clocks guarantee that.
+struct Timely {};
+// A client's request reached this node after the storm.
+struct LateRequest {};
 
 // After the storm each client must get one more answer.
 struct ProbeSent {};
@@ -135,7 +140,7 @@ inline constexpr NodeId kNobody{0xFFFFFFFF};
 using Engine =
     std::variant<SpanCarried, ContextCarried, Crashed, Restarted, Halted, InCore, ProbeSent, ProbeAnswered, Vitals,
                  Closing, Invoked, Returned, Abandoned, LinearizabilityPromised, SequentialConsistencyPromised,
-                 SessionGuaranteesPromised, LossesAllowed, TimeToSettle, BehindTiers, Backlog>;
+                 SessionGuaranteesPromised, LossesAllowed, TimeToSettle, BehindTiers, Backlog, Timely, LateRequest>;
 
 // A node that reports its backlogs.
 template <class N>

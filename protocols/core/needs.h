@@ -23,6 +23,8 @@ struct Needs {
   std::string_view timeout{};  // the name of the parameter that sets `answer`
   // How long a request may take without any fault, if it needs many rounds or waits for others. 0: one round.
   Duration request{};
+  // While `answer` holds and no packet is lost, an idle cluster keeps its leader. Checked by stable-leader.
+  bool keeps_leader = false;
 };
 
 }  // namespace core

@@ -110,6 +110,8 @@ core::Needs NeedsOf(const Config& config, std::optional<std::uint32_t> drift) {
   if constexpr (requires { config.election_timeout; }) {
     needs.answer = std::max(config.election_timeout.min - kElectionSlack, core::Duration{}) / kAnswersPerElection;
     needs.timeout = "election_timeout";
+    if constexpr (requires { config.heartbeat; })
+      needs.keeps_leader = 2 * config.heartbeat <= config.election_timeout.min;  // the rest is for delay and drift
   }
   return needs;
 }

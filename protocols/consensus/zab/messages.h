@@ -95,6 +95,7 @@ struct Config {
     core::Needs needs = replication::NeedsOf(*this, std::nullopt);
     needs.answer = tick;
     needs.timeout = "tick";
+    needs.keeps_leader = std::min(init_limit, sync_limit) > 2;  // two ticks may pass between two pings
     return needs;
   }
 
