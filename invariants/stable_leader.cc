@@ -6,6 +6,8 @@
 // * Some node of the core never followed the leader. It may be a rival candidate, or a removed server that does not
 //   know of its removal (Ongaro's thesis, §4.2.3).
 // * Some node entered a later epoch during the storm. Its packets may still be in flight.
+// * The node is replaced for the first time. Each removed voter may win one election, commit its own removal and step
+//   down (Ongaro's thesis, §4.2.2).
 #include <algorithm>
 #include <cstdint>
 #include <optional>
@@ -27,9 +29,7 @@ struct StableLeader {
   core::Epoch last_of_storm;
   core::List<core::NodeId> healed;
   std::optional<Leadership> current;  // elected since the last request
-  std::uint32_t replaced{};           // since the last request
-  // A request's effect may outlast one election: the next leader completes a membership change that removes it.
-  static constexpr std::uint32_t kTolerated = 1;
+  NodeSet replaced;                   // as leaders, since the last request
   static constexpr std::string_view kNoOccasion = "no stable leader is promised with these links and settings";
 
   // Tiers send requests that carry no span, so the cluster is never known to be idle.
@@ -60,9 +60,10 @@ struct StableLeader {
   Ruling On(core::NodeId node, const facts::LeaderElected& f) {
     if (!timely || f.epoch < last_of_storm || std::ranges::count(healed, node) == 0) return Ruling::Noted();
     if (current && f.epoch <= current->epoch) return Ruling::Noted();  // announced late, after a slow sync
-    if (current && IsFollowedByAll(*current) && ++replaced > kTolerated) {
+    if (current && IsFollowedByAll(*current) && !replaced.Insert(current->leader)) {
       return Ruling::Broken(node, " was elected in ", f.epoch, " although all nodes followed ", current->leader, " in ",
-                            current->epoch, "; ", replaced, " leaders were replaced without a fault or a request");
+                            current->epoch, "; ", current->leader,
+                            " has lost its leadership twice without a fault or a request");
     }
     current = Leadership{node, f.epoch};
     current->followers.Insert(node);
@@ -78,7 +79,7 @@ struct StableLeader {
  private:
   Ruling Excuse() {
     current.reset();
-    replaced = 0;
+    replaced = {};
     return Ruling::Noted();
   }
   [[nodiscard]] bool IsFollowedByAll(const Leadership& leadership) const {

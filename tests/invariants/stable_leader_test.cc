@@ -38,8 +38,17 @@ TEST(StableLeader, NamesBothLeadersAtTheSecondReplacement) {
   EXPECT_EQ(cluster.monitor->violation, "");
   cluster.Elect(3, 3, 1);
   EXPECT_EQ(cluster.monitor->violation,
-            "n1 was elected in t3 although all nodes followed n0 in t2; 2 leaders were replaced without a fault or a "
-            "request");
+            "n1 was elected in t3 although all nodes followed n0 in t2; n0 has lost its leadership twice without a "
+            "fault or a request");
+}
+
+TEST(StableLeader, AllowsEachNodeToStepDownOnce) {
+  Cluster cluster;
+  cluster.HealTimely();
+  for (std::uint32_t epoch = 1; epoch <= 4; ++epoch) cluster.Elect(epoch, epoch, epoch % 3);
+  EXPECT_EQ(cluster.monitor->violation, "");
+  cluster.Elect(5, 5);
+  EXPECT_NE(cluster.monitor->violation, "");
 }
 
 TEST(StableLeader, ChecksNothingUnlessTheNetworkIsTimely) {
