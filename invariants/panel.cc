@@ -36,6 +36,7 @@ std::string WhySilent(FactTag tag, std::string_view name) {
     return "the protocol, as it is configured, does not promise it";
   if (IsOf<facts::ProbeSent, facts::ProbeAnswered>(tag)) return "there are no clients";
   if (IsOf<facts::Invoked, facts::Returned, facts::Abandoned>(tag)) return "no client records its operations";
+  if (IsOf<facts::Timely>(tag)) return "no stable leader is promised with these links, disks and settings";
   if (IsOf<facts::DeliveryPromised>(tag)) return "no tier is durable";
   if (IsOf<facts::TraceDecided>(tag)) return "no tier decides about traces";
   if (IsOf<facts::TraceFinalized>(tag)) return "no tier assembles traces";

@@ -25,18 +25,12 @@ struct StableLeader {
     NodeSet followers{};  // in the core, including the leader
   };
   bool timely{};
-  bool behind_tiers{};
   core::Epoch last_of_storm;
   core::List<core::NodeId> healed;
   std::optional<Leadership> current;  // elected since the last request
   NodeSet replaced;                   // as leaders, since the last request
-  static constexpr std::string_view kNoOccasion = "no stable leader is promised with these links and settings";
+  static constexpr std::string_view kNoOccasion = "no core was healed on a timely network";
 
-  // Tiers send requests that carry no span, so the cluster is never known to be idle.
-  Ruling On(core::NodeId, const facts::BehindTiers&) {
-    behind_tiers = true;
-    return Ruling::Noted();
-  }
   Ruling On(core::NodeId, const facts::EpochEntered& f) {
     if (!timely) last_of_storm = std::max(last_of_storm, f.epoch);
     return Ruling::Noted();
@@ -46,7 +40,7 @@ struct StableLeader {
     return Ruling::Noted();
   }
   Ruling On(core::NodeId, const facts::Timely&) {
-    timely = !behind_tiers;
+    timely = true;
     return Ruling::Noted();
   }
   Ruling On(core::NodeId, const facts::LateRequest&) { return Excuse(); }
@@ -102,7 +96,7 @@ REGISTER_INVARIANT("stable-leader", StableLeader,
                    "a healed, idle core on a timely network does not keep replacing a leader that all nodes follow",
                    "Raft, §5.2 and §5.6 (a steady leader under the timing requirement)", facts::EpochEntered,
                    facts::LeaderElected, facts::LeaderFollowed, facts::InCore, facts::Timely, facts::LateRequest,
-                   facts::SpanCarried, facts::Crashed, facts::BehindTiers);
+                   facts::SpanCarried, facts::Crashed);
 
 }  // namespace
 }  // namespace invariants::stable_leader

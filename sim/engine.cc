@@ -546,7 +546,7 @@ bool Engine::Settle(const Event& event, NodeControl& control) {
   liveness_.Disturbed(physics_.now, disturbances_ == 0);
   LookWhoCanServe();
   for (const std::uint32_t node : core_) control.Tell(core::NodeId{node}, facts::InCore{});
-  if (!core_.empty() && IsTimely(*plan_, LongestAnswer())) control.Tell(facts::kNobody, facts::Timely{});
+  if (!core_.empty() && IsTimely(*plan_)) control.Tell(facts::kNobody, facts::Timely{});
   for (std::uint32_t client = 0; client < clients_.size(); ++client) {
     if (!clients_[client].waiting) Think(client);
   }

@@ -4,13 +4,11 @@
 // Presence of Partial Synchrony", 1988).
 #pragma once
 
-#include "protocols/core/types.h"
 #include "sim/plan.h"
 
 namespace sim {
 
-// Whether members without faults lose no packet, and answer one another within `plan.answer_within`. `answer` is the
-// part of that time which the latencies of links and syncs take.
-bool IsTimely(const Plan& plan, core::Duration answer);
+// Whether members without faults lose no packet, and answer one another within `plan.answer_within`.
+bool IsTimely(const Plan& plan);
 
 }  // namespace sim

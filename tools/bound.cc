@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/collector/tiers/topology.h"
+#include "sim/timeliness.h"
 #include "tools/transaction_tally.h"
 #include "tools/workload_recorder.h"
 
@@ -32,8 +33,9 @@ std::shared_ptr<sim::Plan> PlanOf(const Job& job, const Cluster& cluster, core::
   plan->may_block = cluster.may_block;
   plan->unreplicated = cluster.unreplicated;
   plan->patience = recovery_timeout;
-  // An operator's change may shorten a timeout.
-  if (cluster.needs.keeps_leader && sim::Revisions(*plan).empty()) plan->answer_within = cluster.needs.answer;
+  // Tiers send requests that carry no span, so the cluster is never known to be idle. An operator may change a timeout.
+  if (cluster.needs.keeps_leader && plan->tiers.empty() && sim::Revisions(*plan).empty())
+    plan->answer_within = cluster.needs.answer;
   return plan;
 }
 
@@ -135,6 +137,7 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
   plan->settle_needed = TimeToSettle(*plan, plan->workload.timeout + plan->workload.think.max);
   ClientsRun run{{plan, {plan->nodes, plan->nodes}, OptionsOf(job), invariants::NotPromised(cluster.promise)}};
   run.silent.insert(run.silent.end(), cluster.silent.begin(), cluster.silent.end());
+  if (!sim::IsTimely(*plan)) run.silent.push_back(invariants::TagOf<facts::Timely>());
   std::optional<HistoryRecorder> recorder;
   if (world.describes_requests && job.history != nullptr && WorkloadOf(world.facts).empty())
     run.recorder = &recorder.emplace(world.tells_stores);
@@ -167,6 +170,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   // A single service calls no other, so it never starts a child span.
   if (job.traffic->generated.services < 2) run.silent.push_back(invariants::TagOf<facts::ChildStarted>());
   if (!plan->max_dropped) run.silent.push_back(invariants::TagOf<facts::LossesAllowed>());
+  if (!sim::IsTimely(*plan)) run.silent.push_back(invariants::TagOf<facts::Timely>());
   std::optional<TierTally> tiers;
   sim::TierCounts tier_counts;
   if (topology) {

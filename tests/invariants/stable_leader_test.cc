@@ -59,14 +59,6 @@ TEST(StableLeader, ChecksNothingUnlessTheNetworkIsTimely) {
   EXPECT_EQ(cluster.monitor->judged, 0U);
 }
 
-TEST(StableLeader, ChecksNothingBehindTiers) {
-  Cluster cluster;
-  cluster.story(0, facts::BehindTiers{});
-  cluster.HealTimely();
-  cluster.Elect(1, 3);
-  EXPECT_EQ(cluster.monitor->judged, 0U);
-}
-
 template <class Fact>
 void ExpectCountRestartsAt(const Fact& fact) {
   Cluster cluster;

@@ -16,15 +16,16 @@ constexpr const char* kFastCluster = R"(
   run { duration: "1s" }
 )";
 
-// The checks of stable-leader in a run that must not violate it.
+// The checks of stable-leader in a run that must not violate it. 0: it does not apply.
 std::uint64_t ChecksWith(const std::vector<std::string>& sets, const std::string& faults = "") {
   auto scenario = scenarios::ParseScenario(kFastCluster + faults, {.name = "fast", .file = "fast", .folder = ""}, sets);
   const sim::Report report = Run(Prepare(std::move(scenario).value(), "").value(), {.seed = 1}).value();
   EXPECT_FALSE(report.violation) << report.violation->explanation;
   for (const sim::MonitorReport& monitor : report.monitors) {
-    if (monitor.name == "stable-leader") return monitor.judged;
+    if (monitor.name != "stable-leader") continue;
+    EXPECT_GT(monitor.judged, 0U) << "an invariant that applies without a check makes pooled runs inconclusive";
+    return monitor.judged;
   }
-  ADD_FAILURE() << "stable-leader does not apply";
   return 0;
 }
 
