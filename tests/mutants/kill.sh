@@ -19,8 +19,9 @@ shorten() {
 }
 
 # try FILTER: sets `by` to the failing test and its kind of failure, or to nothing. Sets `after` to the number of cases.
+# A timeout counts as a kill, so the limit must be far above the time of the control on a slow machine.
 try() {
-  output=$(timeout --kill-after=5 30 "$killer" --gtest_fail_fast --gtest_filter="$1" 2>&1)
+  output=$(timeout --kill-after=5 120 "$killer" --gtest_fail_fast --gtest_filter="$1" 2>&1)
   status=$?
   test=$(printf '%s\n' "$output" | sed -n 's/^\[ RUN      \] //p' | tail -n 1 | shorten)
   failed=$(printf '%s\n' "$output" | sed -n 's/^\[  FAILED  \] \([^ ,]*\).* ms)$/\1/p' | head -n 1 | shorten)

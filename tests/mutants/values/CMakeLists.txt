@@ -26,7 +26,7 @@ function(faultline_killer_of_values name planted verdict)
   add_test(NAME mutants.values.${name} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/../kill.sh ${name}
     $<TARGET_FILE:mutant_of_values_${name}> ${verdict} ${CMAKE_CURRENT_SOURCE_DIR}/README.md "*")
   # Shrinking the failing case is unnecessary here.
-  set_tests_properties(mutants.values.${name} PROPERTIES LABELS mutants TIMEOUT 120
+  set_tests_properties(mutants.values.${name} PROPERTIES LABELS mutants TIMEOUT 400
     ENVIRONMENT "RC_PARAMS=seed=20260101 noshrink=1")
 endfunction()
 
