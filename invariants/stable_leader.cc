@@ -6,7 +6,7 @@
 // * Some node of the core never followed the leader. It may be a rival candidate, or a removed server that does not
 //   know of its removal (Ongaro's thesis, §4.2.3).
 // * Some node entered a later epoch during the storm. Its packets may still be in flight.
-// * The node is replaced for the first time. Each removed voter may win one election, commit its own removal and step
+// * The leader is replaced for the first time. A removed voter may win one election, commit its own removal and step
 //   down (Ongaro's thesis, §4.2.2).
 #include <algorithm>
 #include <cstdint>
@@ -22,7 +22,7 @@ struct StableLeader {
   struct Leadership {
     core::NodeId leader{};
     core::Epoch epoch;
-    NodeSet followers{};  // in the core, including the leader
+    NodeSet followers{};  // including the leader
   };
   bool timely{};
   core::Epoch last_of_storm;

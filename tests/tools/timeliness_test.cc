@@ -12,13 +12,12 @@ namespace {
 
 constexpr const char* kFastCluster = R"(
   cluster { protocol: "raft" nodes: 3 network { latency: "1ms..2ms" } disk { sync_latency: "1ms" } }
-  workload { clients: 2 }
   run { duration: "1s" }
 )";
 
 // The checks of stable-leader in a run that must not violate it. 0: it does not apply.
-std::uint64_t ChecksWith(const std::vector<std::string>& sets, const std::string& faults = "") {
-  auto scenario = scenarios::ParseScenario(kFastCluster + faults, {.name = "fast", .file = "fast", .folder = ""}, sets);
+std::uint64_t ChecksWith(const std::vector<std::string>& sets, const std::string& blocks = "") {
+  auto scenario = scenarios::ParseScenario(kFastCluster + blocks, {.name = "fast", .file = "fast", .folder = ""}, sets);
   const sim::Report report = Run(Prepare(std::move(scenario).value(), "").value(), {.seed = 1}).value();
   EXPECT_FALSE(report.violation) << report.violation->explanation;
   for (const sim::MonitorReport& monitor : report.monitors) {
@@ -50,6 +49,11 @@ TEST(Timeliness, NeedsHeartbeatsWellWithinTheTimeout) {
   EXPECT_EQ(ChecksWith({"cluster.protocol=zab", "cluster.config.sync_limit=2"}), 0U);
 }
 
+TEST(Timeliness, HoldsForCollectorsUnlessTheyAreBehindTiers) {
+  EXPECT_GT(ChecksWith({}, "traces { generated { services: 2 } }"), 0U);
+  EXPECT_EQ(ChecksWith({}, R"(traces { generated { services: 2 } tiers { name: "agent" } })"), 0U);
+}
+
 TEST(Timeliness, EndsWithAnOperatorsChange) {
   constexpr const char* kRareHeartbeats = R"(faults {
     kind: "change_parameter" at: "500ms" lasts: "100ms" targets: "all" params { key: "set" value: "heartbeat=200ms" }
@@ -62,7 +66,8 @@ TEST(Timeliness, AllowsTransfersWhoseOrdersArriveAfterTheStorm) {
     kind: "packet_duplication" at: "0s" lasts: "1s" targets: "all"
     params { key: "chance" value: "100%" } params { key: "after" value: "1s..9s" }
   })";
-  EXPECT_GT(ChecksWith({"workload.transfers=50%"}, kLateCopies), 3U) << "each election is a check";
+  EXPECT_GT(ChecksWith({"workload.clients=2", "workload.transfers=50%"}, kLateCopies), 3U)
+      << "each election is a check";
 }
 
 }  // namespace
