@@ -8,6 +8,7 @@
 
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
+#include "protocols/core/likely.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
 
@@ -42,8 +43,11 @@ struct ExactlyOnce {
 
  private:
   static Execution& Of(Latest& latest, core::ClientId client) {
-    if (core::Number(client) >= latest.size()) latest.resize(core::Number(client) + 1);
+    if (core::Rarely(core::Number(client) >= latest.size())) GrowTo(latest, client);
     return latest[core::Number(client)];
+  }
+  [[gnu::noinline]] static void GrowTo(Latest& latest, core::ClientId client) {
+    latest.resize(core::Number(client) + 1);
   }
   Ruling Forget(core::NodeId node) {
     by_node[node].clear();

@@ -29,6 +29,7 @@
 #include "invariants/log_view.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/fingerprint.h"
+#include "protocols/core/likely.h"
 #include "protocols/core/text.h"
 #include "protocols/core/types.h"
 #include "protocols/core/variants.h"
@@ -145,17 +146,18 @@ class Monitor {
   [[gnu::always_inline]] bool CountAndClear(Ruling& ruling) {
     judged += ruling.judged();
     std::string* const why = ruling.why_.release();
-    return why != nullptr && KeepAndFree(ruling.kind_, why);
+    return core::Rarely(why != nullptr) && KeepAndFree(ruling.kind_, why);
   }
 
  private:
-  [[gnu::cold]] bool Keep(Ruling::Kind kind, const std::string& why) {
+  // Not cold: g++ 12 would then take the path of a passed check for cold too, and optimise it for size.
+  [[gnu::noinline]] bool Keep(Ruling::Kind kind, const std::string& why) {
     const bool first = kind == Ruling::Kind::kBroken && violation.empty();
     if (first) violation = why;
     if (kind == Ruling::Kind::kUndecided && undecided.empty()) undecided = why;
     return first;
   }
-  [[gnu::cold, gnu::noinline]] bool KeepAndFree(Ruling::Kind kind, std::string* why) {
+  [[gnu::noinline]] bool KeepAndFree(Ruling::Kind kind, std::string* why) {
     const std::unique_ptr<std::string> owned(why);
     return Keep(kind, *owned);
   }
@@ -385,8 +387,7 @@ class Panel : public internal::Seats {
   template <class F>
   void OnAlternative(core::NodeId node, std::size_t index, const F& f) {
     logs_.Observe(node, f);
-    const core::List<Listener>& listeners = node_facts_[index];
-    if (!listeners.empty()) Tell(listeners, node, &f);
+    Tell(node_facts_[index], node, &f);
   }
 
  private:

@@ -114,7 +114,7 @@ class LogViews {
   template <class Has>
   bool HasMajority(Has&& has) const {
     if (!memberships_.empty()) {
-      return std::any_of(memberships_.begin(), memberships_.end(), [&](const Known& known) {
+      return std::ranges::any_of(memberships_, [&](const Known& known) {
         const core::Membership& membership = known.membership;
         return membership.HasMajority(has) ||
                (membership.joint() && known.index.value <= committed_.size() && membership.Settled().HasMajority(has));

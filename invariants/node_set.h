@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "protocols/core/likely.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
 
@@ -21,8 +22,7 @@ struct NodeSet {
   // Returns false if the node was already in the set.
   bool Insert(core::NodeId node) {
     const std::size_t word = core::Number(node) / 64;
-    if (word > others.size()) others.resize(word);
-    std::uint64_t& bits = word == 0 ? first : others[word - 1];
+    std::uint64_t& bits = core::Usually(word == 0) ? first : OtherWord(word);
     const bool fresh = (bits & BitOf(node)) == 0;
     bits |= BitOf(node);
     return fresh;
@@ -34,6 +34,10 @@ struct NodeSet {
   }
 
  private:
+  [[gnu::noinline]] std::uint64_t& OtherWord(std::size_t word) {
+    if (word > others.size()) others.resize(word);
+    return others[word - 1];
+  }
   static constexpr std::uint64_t BitOf(core::NodeId node) { return std::uint64_t{1} << (core::Number(node) % 64); }
 };
 
