@@ -3,9 +3,9 @@
 // A primary's facts wait for its disk, so other nodes may deliver a transaction before the primary announces it.
 // Broadcasts are announced in order, and a delivery under an announced zxid must match that broadcast. Transactions
 // that the primary had not announced when it crashed cannot be checked.
+#include "invariants/by_epoch.h"
 #include "invariants/by_index.h"
 #include "invariants/invariant.h"
-#include "protocols/core/pool.h"
 #include "protocols/core/text.h"
 #include "protocols/core/zab_facts.h"
 
@@ -20,7 +20,7 @@ struct Transaction {
 };
 
 struct Integrity {
-  core::Map<core::Epoch, ByIndex<Transaction>> transactions;  // by counter, from 1
+  ByEpoch<ByIndex<Transaction>> transactions;  // by counter, from 1
 
   Ruling On(core::NodeId node, const facts::TransactionBroadcast& f) {
     Transaction& transaction = Of(f.epoch, f.counter);

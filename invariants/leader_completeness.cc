@@ -5,8 +5,8 @@
 //
 // The invariant lists LogRecovered so that it applies only to logs without holes. In Paxos, phase 1 gives a new leader
 // the entries that it lacks.
+#include "invariants/by_epoch.h"
 #include "invariants/invariant.h"
-#include "protocols/core/pool.h"
 #include "protocols/core/text.h"
 
 namespace invariants::leader_completeness {
@@ -21,8 +21,8 @@ struct FurthestCommit {
 struct LeaderCompleteness {
   static constexpr std::string_view kNoOccasion = "no leader was elected after something had been committed";
 
-  core::Map<core::Epoch, FurthestCommit> commits;
-  core::Map<core::Epoch, core::NodeId> leaders;
+  ByEpoch<FurthestCommit> commits;
+  ByEpoch<core::NodeId> leaders;
 
   Ruling On(core::NodeId node, const facts::Committed& f, const LogViews& logs) {
     const LogView& log = logs[node];
@@ -31,10 +31,10 @@ struct LeaderCompleteness {
     if (f.index > furthest.index) furthest = {f.index, log.ChainAt(f.index), node};
     // A commit that is announced late also binds the leaders elected in the meantime.
     bool judged = false;
-    for (auto leader = leaders.upper_bound(f.epoch); leader != leaders.end(); ++leader) {
-      if (!logs[leader->second].Holds(f.index, log.ChainAt(f.index))) {
-        return Ruling::Broken(node, " of ", f.epoch, " committed up to ", f.index, ", which ", leader->second,
-                              ", leader of ", leader->first, ", does not have");
+    for (const auto& [epoch, leader] : leaders.After(f.epoch)) {
+      if (!logs[leader].Holds(f.index, log.ChainAt(f.index))) {
+        return Ruling::Broken(node, " of ", f.epoch, " committed up to ", f.index, ", which ", leader, ", leader of ",
+                              epoch, ", does not have");
       }
       judged = true;
     }
@@ -42,13 +42,13 @@ struct LeaderCompleteness {
   }
   Ruling On(core::NodeId node, const facts::LeaderElected& f, const LogViews& logs) {
     leaders[f.epoch] = node;
-    for (const auto& [epoch, commit] : commits) {
+    for (const auto& [epoch, commit] : commits.entries) {
       if (epoch >= f.epoch) break;
       if (logs[node].Holds(commit.index, commit.chain)) continue;
       return Ruling::Broken(node, " was elected in ", f.epoch, " without the entries up to ", commit.index, " that ",
                             commit.node, " knew to be committed in ", epoch);
     }
-    return commits.empty() ? Ruling::Noted() : Ruling::Fine();
+    return commits.entries.empty() ? Ruling::Noted() : Ruling::Fine();
   }
   // LogViews stores the logs.
   Ruling On(core::NodeId, const facts::LogRecovered&) { return Ruling::Noted(); }

@@ -3,9 +3,9 @@
 //
 // The primary's first broadcast is checked against the deliveries so far. Each later delivery from an earlier epoch is
 // checked against the index that the primary had reached.
+#include "invariants/by_epoch.h"
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
-#include "protocols/core/pool.h"
 #include "protocols/core/text.h"
 #include "protocols/core/zab_facts.h"
 
@@ -18,29 +18,31 @@ struct PrimaryIntegrity {
   struct Leadership {
     core::NodeId primary{};
     core::Index delivered;  // by the primary, before its first broadcast
+    bool known{};
   };
-  core::Map<core::Epoch, Leadership> leaderships;
-  ByNode<core::Index> delivered;                 // by each node since it started
-  core::Map<core::Epoch, core::Index> furthest;  // the highest index that any node delivered, by epoch
+  ByEpoch<Leadership> leaderships;
+  ByNode<core::Index> delivered;  // by each node since it started
+  ByEpoch<core::Index> furthest;  // the highest index that any node delivered, by epoch
 
   Ruling On(core::NodeId node, const facts::TransactionBroadcast& f) {
-    const auto [leadership, first] = leaderships.try_emplace(f.epoch, Leadership{node, delivered[node]});
-    if (!first) return Ruling::Noted();
-    for (auto earlier = furthest.begin(); earlier != furthest.end() && earlier->first < f.epoch; ++earlier) {
-      if (earlier->second > leadership->second.delivered) return Broken(*leadership, earlier->first, earlier->second);
+    Leadership& leadership = leaderships[f.epoch];
+    if (leadership.known) return Ruling::Noted();
+    leadership = {node, delivered[node], true};
+    for (const auto& [earlier, index] : furthest.entries) {
+      if (earlier < f.epoch && index > leadership.delivered) return Broken(f.epoch, leadership, earlier, index);
     }
-    return furthest.empty() ? Ruling::Noted() : Ruling::Fine();
+    return furthest.entries.empty() ? Ruling::Noted() : Ruling::Fine();
   }
   Ruling On(core::NodeId node, const facts::TransactionDelivered& f) {
     delivered[node] = f.index;
     core::Index& known = furthest[f.epoch];
     if (f.index <= known) return Ruling::Noted();
     known = f.index;
-    const auto later = leaderships.upper_bound(f.epoch);
-    for (auto leadership = later; leadership != leaderships.end(); ++leadership) {
-      if (f.index > leadership->second.delivered) return Broken(*leadership, f.epoch, f.index);
+    const auto later = leaderships.After(f.epoch);
+    for (const auto& [epoch, leadership] : later) {
+      if (f.index > leadership.delivered) return Broken(epoch, leadership, f.epoch, f.index);
     }
-    return later == leaderships.end() ? Ruling::Noted() : Ruling::Fine();
+    return later.empty() ? Ruling::Noted() : Ruling::Fine();
   }
   Ruling On(core::NodeId node, const facts::SnapshotRestored& f) {
     delivered[node] = f.index;
@@ -52,11 +54,10 @@ struct PrimaryIntegrity {
   }
 
  private:
-  [[gnu::always_inline]] static Ruling Broken(const std::pair<const core::Epoch, Leadership>& leadership,
-                                              core::Epoch earlier, core::Index index) {
-    return Ruling::Broken(leadership.second.primary, " broadcast in ", leadership.first,
-                          " when it had delivered up to ", leadership.second.delivered, "; ", index, " of ", earlier,
-                          " is delivered elsewhere");
+  [[gnu::always_inline]] static Ruling Broken(core::Epoch epoch, const Leadership& leadership, core::Epoch earlier,
+                                              core::Index index) {
+    return Ruling::Broken(leadership.primary, " broadcast in ", epoch, " when it had delivered up to ",
+                          leadership.delivered, "; ", index, " of ", earlier, " is delivered elsewhere");
   }
 };
 

@@ -1,8 +1,8 @@
 // Zxid unique: no two transactions have the same zxid. A primary numbers its transactions from 1 in each epoch. Epoch
 // and counter are compared separately, so they stay distinct even where a counter would overflow into the epoch
 // (ZOOKEEPER-1277).
+#include "invariants/by_epoch.h"
 #include "invariants/invariant.h"
-#include "protocols/core/pool.h"
 #include "protocols/core/text.h"
 #include "protocols/core/zab_facts.h"
 
@@ -10,7 +10,7 @@ namespace invariants::zxid_unique {
 namespace {
 
 struct ZxidUnique {
-  core::Map<core::Epoch, std::uint64_t> last;  // the last counter assigned in each epoch
+  ByEpoch<std::uint64_t> last;  // the last counter assigned in each epoch
 
   Ruling On(core::NodeId node, const facts::TransactionBroadcast& f) {
     const std::uint64_t before = std::exchange(last[f.epoch], f.counter);
