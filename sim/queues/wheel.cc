@@ -36,7 +36,7 @@ void SortDue(core::List<Event>& events, std::size_t few, int tick_bits) {
 
 }  // namespace
 
-WheelQueue::WheelQueue() : counts_(kSlots) {
+WheelQueue::WheelQueue() : counts_(kSlots), next_(kSlots, kNone) {
   constexpr std::size_t kSpare = 64;  // so that the first overflows do not move all blocks
   blocks_.reserve(kSlots + kSpare);
   blocks_.resize(kSlots);
@@ -46,25 +46,35 @@ WheelQueue& WheelQueue::operator=(const WheelQueue& other) {
   if (this == &other) return *this;
   now_ = other.now_;
   opened_ = other.opened_;
+  ring_ = other.ring_;
   due_ = other.due_;
   counts_ = other.counts_;
+  next_ = other.next_;
   free_ = other.free_;
   in_use_ = other.in_use_;
   size_ = other.size_;
   blocks_.resize(other.blocks_.size());
   for (std::size_t block = 0; block < blocks_.size(); ++block) {
     std::copy_n(other.blocks_[block].events.begin(), counts_[block], blocks_[block].events.begin());
-    blocks_[block].next = other.blocks_[block].next;
   }
   return *this;
 }
 
-// Lower levels come before higher ones and slots in order, so only one slot matters.
+// Lower levels come before higher ones, except for the slots of level 1 that have wrapped around.
 std::int64_t WheelQueue::EarliestWaiting() const {
-  const int level = LowestLevel();
-  const int digit = std::countr_zero(in_use_[level]);
+  if (in_use_[0] != 0) return EarliestIn(in_use_[0], 0);
+  if (BeforeWrap() != 0) return EarliestIn(BeforeWrap(), 1);
+  int level = 2;
+  while (level < kLevels - 1 && in_use_[level] == 0) ++level;
+  return std::min(EarliestIn(in_use_[1], 1), EarliestIn(in_use_[level], level));
+}
+
+// Slots are in order, so only the first matters.
+std::int64_t WheelQueue::EarliestIn(std::uint64_t slots, int level) const {
   std::int64_t earliest = std::numeric_limits<std::int64_t>::max();
-  for (auto list = static_cast<std::uint32_t>(level * 64 + digit); list != kNone; list = blocks_[list].next) {
+  if (slots == 0) return earliest;
+  for (auto list = static_cast<std::uint32_t>(level * 64 + std::countr_zero(slots)); list != kNone;
+       list = next_[list]) {
     const Block& block = blocks_[list];
     for (std::uint32_t i = 0; i < counts_[list]; ++i) earliest = std::min(earliest, block.events[i].at);
   }
@@ -73,26 +83,49 @@ std::int64_t WheelQueue::EarliestWaiting() const {
 
 // Makes due_ hold the next event.
 void WheelQueue::Turn() {
-  while (due_.empty()) {
-    const int level = LowestLevel();
-    const int digit = std::countr_zero(in_use_[level]);
-    in_use_[level] &= in_use_[level] - 1;
-    Open(static_cast<std::uint32_t>(level * 64 + digit), level);
+  do {
+    if (in_use_[0] != 0) {
+      OpenFirst(in_use_[0], 0);
+    } else if (const std::uint64_t slots = BeforeWrap(); core::Usually(slots != 0)) {
+      OpenFirst(slots, 1);
+    } else if (in_use_[1] != 0) {
+      WrapAround();
+    } else {
+      int level = 2;
+      while (in_use_[level] == 0) ++level;
+      OpenFirst(in_use_[level], level);
+    }
+  } while (due_.empty());
+}
+
+// Moves to the start of level 1's next revolution, and cascades the two slots that begin there.
+void WheelQueue::WrapAround() {
+  const std::uint64_t start = (now_ | (64 * 64 - 1)) + 1;
+  const std::size_t above = SlotByDigits(start);
+  now_ = opened_ = start;
+  ChooseRing();
+  for (const std::size_t slot : {std::size_t{64}, above}) {
+    in_use_[slot / 64] &= ~(std::uint64_t{1} << slot % 64);
+    DealOut(static_cast<std::uint32_t>(slot));
   }
 }
 
-inline void WheelQueue::Open(std::uint32_t list, int level) {
+inline void WheelQueue::OpenFirst(std::uint64_t slots, int level) {
+  const auto list = static_cast<std::uint32_t>(level * 64 + __builtin_ctzll(slots));
+  in_use_[level] ^= slots & -slots;
   // The digits below `level` of the slot's ticks range over all of `below`.
   const std::uint64_t below = (std::uint64_t{1} << (level * kDigitBits)) - 1;
   opened_ = Tick(blocks_[list].events[0]) & ~below;
-  if (counts_[list] <= kFew && blocks_[list].next == kNone) {
+  if (counts_[list] <= kFew && next_[list] == kNone) {
     now_ = opened_ | below;
+    if (level > 1) ring_ = 0;  // TurnBack needs the lower levels empty
     TakeFew(list, level);
   } else if (level == 0) {
     now_ = opened_;
     TakeAll(list);
   } else {
     now_ = opened_;
+    if (level > 1) ChooseRing();
     DealOut(list);
   }
 }
@@ -157,23 +190,25 @@ void WheelQueue::Overflow(std::size_t slot) {
     free_ = static_cast<std::uint32_t>(blocks_.size());
     blocks_.emplace_back();
     counts_.push_back(0);
+    next_.push_back(kNone);
   }
   const std::uint32_t block = free_;
-  free_ = blocks_[block].next;
+  free_ = next_[block];
   blocks_[block] = blocks_[slot];
   counts_[block] = counts_[slot];
+  next_[block] = next_[slot];
   counts_[slot] = 0;
-  blocks_[slot].next = block;
+  next_[slot] = block;
 }
 
 // A slot's own block stays, empty.
 std::uint32_t WheelQueue::FreeBlock(std::uint32_t block) {
-  const std::uint32_t next = blocks_[block].next;
+  const std::uint32_t next = next_[block];
   if (block < kSlots) {
     counts_[block] = 0;
-    blocks_[block].next = kNone;
+    next_[block] = kNone;
   } else {
-    blocks_[block].next = free_;
+    next_[block] = free_;
     free_ = block;
   }
   return next;

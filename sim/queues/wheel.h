@@ -12,6 +12,9 @@
 // * If too many are inserted there, the wheel turns back to the slot's start and cascades it after all. That is correct
 //   because all lower levels are empty.
 //
+// While events are dense, level 1 is also a ring, as in the paper: its slots behind `now_` take the events of its next
+// revolution. So an event less than 16 ms ahead, as most packets are, need not be cascaded from level 2.
+//
 // The wheel thus adapts its resolution to the density of events. It has one weakness: a push within the tick of the
 // last event popped costs time proportional to the events left in that tick.
 //
@@ -26,6 +29,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "protocols/core/likely.h"
 #include "protocols/core/pool.h"
 #include "sim/event.h"
 
@@ -97,9 +101,10 @@ class WheelQueue {
   }
 
  private:
-  static constexpr int kTickBits = 12;      // a tick is 4 us
-  static constexpr std::size_t kFew = 16;   // a slot with at most this many events is sorted immediately
-  static constexpr std::size_t kMany = 64;  // with more events due, the wheel turns back if it can
+  static constexpr int kTickBits = 12;       // a tick is 4 us
+  static constexpr std::size_t kFew = 16;    // a slot with at most this many events is sorted immediately
+  static constexpr std::size_t kMany = 64;   // with more events due, the wheel turns back if it can
+  static constexpr std::size_t kDense = 32;  // with more events pending, level 1 is used as a ring
 
   static constexpr int kDigitBits = 6;
   static constexpr int kLevels = (63 - kTickBits + kDigitBits - 1) / kDigitBits;
@@ -118,7 +123,6 @@ class WheelQueue {
   struct alignas(64) Block {
     Block() {}  // NOLINT(modernize-use-equals-default): that would zero the events of all slots in each run
     std::array<Event, kBlockSize> events;
-    std::uint32_t next = kNone;
   };
 
   static std::uint64_t Tick(const Event& event) { return static_cast<std::uint64_t>(event.at) >> kTickBits; }
@@ -137,7 +141,11 @@ class WheelQueue {
 
   // The slot of an event whose tick is after now_.
   std::size_t SlotOf(const Event& event) const {
-    const std::uint64_t tick = Tick(event);
+    const std::uint64_t coarse = Tick(event) >> kDigitBits;
+    if (core::Usually(coarse - (now_ >> kDigitBits) - 1 < ring_)) return 64 + coarse % 64;
+    return SlotByDigits(Tick(event));
+  }
+  [[nodiscard]] std::size_t SlotByDigits(std::uint64_t tick) const {
     const std::size_t level = kLevelOfBit[static_cast<std::size_t>(63 ^ __builtin_clzll(tick ^ now_))];
     return level * 64 + (tick >> (level * kDigitBits)) % 64;
   }
@@ -151,18 +159,18 @@ class WheelQueue {
       Overflow(slot);
     PlaceIn(slot, event);
   }
-  // The lowest level that has events; there must be one.
-  int LowestLevel() const {
-    int level = 0;
-    while (in_use_[level] == 0) ++level;
-    return level;
-  }
+  // The slots in use at level 1 that come due before it wraps around.
+  [[nodiscard]] std::uint64_t BeforeWrap() const { return in_use_[1] & ~std::uint64_t{0} << (now_ >> kDigitBits) % 64; }
+  // Call when `now_` enters a new revolution of level 1.
+  void ChooseRing() { ring_ = size_ > kDense ? 63 : 0; }
 
   [[gnu::noinline]] void Overflow(std::size_t slot);
   std::uint32_t FreeBlock(std::uint32_t block);  // returns the next block of its slot
   std::int64_t EarliestWaiting() const;
+  [[nodiscard]] std::int64_t EarliestIn(std::uint64_t slots, int level) const;
   void Turn();
-  [[gnu::always_inline]] void Open(std::uint32_t list, int level);
+  [[gnu::noinline]] void WrapAround();
+  [[gnu::always_inline]] void OpenFirst(std::uint64_t slots, int level);
   [[gnu::always_inline]] void TakeFew(std::uint32_t slot, int level);
   [[gnu::noinline]] void TakeAll(std::uint32_t list);
   [[gnu::noinline]] void DealOut(std::uint32_t list);
@@ -170,9 +178,11 @@ class WheelQueue {
 
   std::uint64_t now_ = 0;              // the wheel's current tick
   std::uint64_t opened_ = 0;           // the first tick of the slot opened last: how far back the wheel may turn
+  std::uint64_t ring_ = 0;             // level 1 takes events this many slots ahead, even if it must wrap around
   core::List<Event> due_;              // all events whose tick is at most now_, in descending order
   std::vector<Block> blocks_;          // one for each slot, then those that overflowed and the free ones
   std::vector<std::uint16_t> counts_;  // events per block; kept separately to stay in the L1 cache
+  std::vector<std::uint32_t> next_;    // likewise: the next block of the same slot, or the next free one
   std::uint32_t free_ = kNone;
   std::array<std::uint64_t, kLevels> in_use_{};
   std::size_t size_ = 0;

@@ -193,6 +193,24 @@ TYPED_TEST(EveryQueue, OrdersManyEventsPushedIntoTheCurrentSlot) {
   checked.Drain();
 }
 
+// Packets and some timers, in numbers that rise and fall. The wheel's level 1 becomes a ring and stops being one.
+TYPED_TEST(EveryQueue, OrdersEventsWhileTheirDensityChanges) {
+  Checked<TypeParam> checked;
+  Stream stream{7};
+  for (int phase = 0; phase < 1000; ++phase) {
+    const std::uint64_t pending = 1 + stream.Next(std::uint64_t{4} << stream.Next(8));
+    const std::uint64_t latency = std::uint64_t{2'500'000} << stream.Next(5);
+    for (int step = 0; step < 300; ++step) {
+      while (checked.model.size() < pending) {
+        checked.Push(static_cast<std::int64_t>(stream.Next(stream.Next(50) == 0 ? 50 * latency : latency)));
+      }
+      checked.Pop();
+    }
+    if (phase % 10 == 0) checked.queue = TypeParam(checked.queue);
+  }
+  checked.Drain();
+}
+
 TYPED_TEST(EveryQueue, OrdersAMillionEvents) {
   TypeParam queue;
   std::uint64_t random = 1;
