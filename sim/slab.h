@@ -66,7 +66,11 @@ class Slab {
     assert(size() > 0);
     std::optional<T>& place = slots_[slot];
     if (core::NeedsDestructor(*place)) std::destroy_at(&*place);
-    std::construct_at(&place);
+    FreePlain(slot);
+  }
+  // Like Free, if the caller has already destroyed each part of the value that needs it.
+  void FreePlain(std::uint32_t slot) {
+    std::construct_at(&slots_[slot]);
     free_.push_back(slot);
   }
 

@@ -294,11 +294,11 @@ class World : public Engine {
   }
   template <class Observer>
   [[gnu::always_inline]] void Distribute(std::uint32_t node, const typename N::Fact& fact, Observer& observer) {
-    const std::size_t type = fact.index();
-    ++announced_[type];
     constexpr bool kVisitsOnce = requires { requires Observer::kTakesAlternatives; };
     core::VisitInline(
-        [&](const auto& f) {
+        [&](const auto& f) __attribute__((always_inline)) {
+          const std::size_t type = fact.index();  // a constant here
+          ++announced_[type];
           physics_.roles.Learn(node, f);
           liveness_.Learn(node, f, physics_.now);
           service_.Learn(node, f, physics_.now);
@@ -611,12 +611,13 @@ class World : public Engine {
     RunNodeInline(
         to, observer, [&](N & n, core::Env<N> & env) __attribute__((always_inline)) {
           core::VisitInline(
-              [&](const auto& message) {
+              [&](const auto& message) __attribute__((always_inline)) {
                 digest_.Absorb(message);
                 if (core::Usually(!ignored)) n.On(from, message, env);
+                std::destroy_at(&message);  // the variant's destructor would dispatch on the type again
               },
               packet.message);
-          messages.Free(slot);
+          messages.FreePlain(slot);
         });
     return true;
   }

@@ -22,6 +22,7 @@
 
 #include "protocols/core/check.h"
 #include "protocols/core/env.h"
+#include "protocols/core/likely.h"
 #include "protocols/core/variants.h"
 
 namespace core {
@@ -66,12 +67,7 @@ struct Held {
   // Empties `from`. Usually the last sync has released every output, and the lists can simply be swapped.
   void Add(List<T>& from, std::uint64_t until) {
     if (from.empty()) return;
-    if (outputs.empty()) {
-      outputs.swap(from);
-    } else {
-      for (T& output : from) outputs.Append(std::move(output));
-      from.clear();
-    }
+    Usually(outputs.empty()) ? outputs.swap(from) : AppendAll(from);
     marks.push_back({until, outputs.size()});
   }
   template <class Leave>
@@ -83,15 +79,30 @@ struct Held {
   template <class Leave>
   void ReleaseTogether(std::uint64_t synced, Leave&& leave) {
     if (marks.empty()) return;
-    std::size_t released = 0, passed = 0;
-    while (passed < marks.size() && marks[passed].until <= synced) released = marks[passed++].end;
-    leave(std::span<T>(outputs.data(), released));
-    if (passed == marks.size()) {
-      outputs.clear();
-      return marks.clear();
-    }
+    const bool all = Usually(marks.back().until <= synced);
+    leave(std::span<T>(outputs.data(), all ? outputs.size() : CountDurable(synced)));
+    if (!all) return DropDurable(synced);
+    bool plain = true;
+    for (const T& output : outputs) plain &= !NeedsDestructor(output);
+    plain ? outputs.ClearPlain() : outputs.clear();
+    marks.clear();
+  }
+
+ private:
+  [[gnu::noinline]] void AppendAll(List<T>& from) {
+    for (T& output : from) outputs.Append(std::move(output));
+    from.clear();
+  }
+  // These two require that the last mark is not durable.
+  [[nodiscard]] std::size_t CountDurable(std::uint64_t synced) const {
+    std::size_t count = 0;
+    for (const Mark* mark = marks.data(); mark->until <= synced; ++mark) count = mark->end;
+    return count;
+  }
+  [[gnu::noinline]] void DropDurable(std::uint64_t synced) {
+    const std::size_t released = CountDurable(synced);
     outputs.erase(outputs.begin(), outputs.begin() + static_cast<std::ptrdiff_t>(released));
-    marks.erase(marks.begin(), marks.begin() + static_cast<std::ptrdiff_t>(passed));
+    EraseIf(marks, [synced](const Mark& mark) { return mark.until <= synced; });
     for (Mark& mark : marks) mark.end -= released;
   }
 };
@@ -120,6 +131,9 @@ struct Host {
   Held<Replied> held_replies;
   std::uint64_t draws = 0;
   [[no_unique_address]] Files<N> files{};
+  // Most records need no destructor, and have left the cache when they are dropped. These are dropped unread:
+  std::uint64_t plain_tail = 0;               // this many at the journal's end
+  std::uint64_t plain_before_checkpoint = 0;  // this many before `checkpoint`
 
   bool holds_nothing() const {
     if constexpr (HasFiles<N>) {
@@ -232,6 +246,7 @@ struct Host {
     CHECK(survivors <= written());
     while (written() > survivors) journal.pop_back();
     if (checkpoint >= survivors) FindCheckpoint();
+    plain_tail = plain_before_checkpoint = 0;
     synced = survivors;
     held_facts = {};
     held_messages = {};
@@ -302,12 +317,18 @@ struct Host {
   }
   [[gnu::always_inline]] void Append(typename N::Record&& record) {
     if constexpr (kHasCheckpoints<typename N::Record>) {
-      if (IsCheckpoint(record)) checkpoint = written();
+      if (Rarely(IsCheckpoint(record))) {
+        checkpoint = written();
+        plain_before_checkpoint = plain_tail;
+      }
+      plain_tail = NeedsDestructor(record) ? 0 : plain_tail + 1;
     }
-    journal.push_back(std::move(record));
+    journal.MoveIn(std::move(record));
   }
   [[gnu::noinline]] void DropUpToCheckpoint() {
-    journal.PopFront(checkpoint - dropped);
+    const std::uint64_t plain = std::min(plain_before_checkpoint, checkpoint - dropped);
+    journal.PopFront(checkpoint - dropped - plain);
+    journal.PopFrontPlain(plain);
     dropped = checkpoint;
   }
   void FindCheckpoint() {

@@ -183,6 +183,13 @@ class std::deque<T, core::PoolAllocator<T>> {  // NOLINT(cert-dcl58-cpp): C++20 
     end_ = position + 1;
     return *made;
   }
+  // Like push_back, but moves the value with core::ValueOf.
+  void MoveIn(T&& value) {
+    const std::size_t position = end_;
+    if (core::Rarely(position % PerChunk() == 0)) AddChunkFor(position);
+    ::new (static_cast<void*>(At(position))) T(core::ValueOf(std::move(value)));
+    end_ = position + 1;
+  }
   template <class... Parts>
   T& emplace_front(Parts&&... parts) {
     if (begin_ % PerChunk() == 0) AddChunkFor(begin_ - 1);
@@ -214,6 +221,12 @@ class std::deque<T, core::PoolAllocator<T>> {  // NOLINT(cert-dcl58-cpp): C++20 
       }
       if ((position + here) % PerChunk() == 0) ring_.Drop(position / PerChunk(), ChunkBytes());
     }
+  }
+  // Like PopFront, if core::NeedsDestructor is false for each of them. It does not read them.
+  void PopFrontPlain(std::size_t count) noexcept {
+    const std::size_t chunks = (begin_ % PerChunk() + count) / PerChunk();
+    for (std::size_t i = 0; i < chunks; ++i) ring_.Drop(begin_ / PerChunk() + i, ChunkBytes());
+    begin_ += count;
   }
   void pop_back() noexcept {
     const std::size_t position = --end_;

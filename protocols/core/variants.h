@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <new>
 #include <optional>
 #include <type_traits>
 #include <utility>
@@ -33,6 +34,9 @@ concept AlternativeOf = internal::kHolds<T, V>;
 
 namespace internal {
 
+template <class T>
+concept PlainValue = std::is_trivially_copyable_v<T> && std::is_nothrow_default_constructible_v<T>;
+
 // For each alternative, the standard library instantiates about ten functions each to copy, move, assign and visit a
 // variant. It repeats them for each kind of reference. The code below uses only functions that are instantiated anyway:
 // the destructor and the constructors from an rvalue.
@@ -53,10 +57,28 @@ struct Alternatives<std::variant<A...>, std::index_sequence<I...>> {
     return held;
   }
 
+  // The smallest alternative that needs no destructor, or the number of alternatives if there is none.
+  static constexpr std::size_t Plainest() {
+    std::size_t place = sizeof...(A);
+    std::size_t size = sizeof(Variant);
+    ((PlainValue<A> && sizeof(A) < size ? void((place = I, size = sizeof(A))) : void()), ...);
+    return place;
+  }
+
   template <class To, std::size_t kPlace>
   static To MoveOne(Variant& from) {
     if (from.index() != kPlace) __builtin_unreachable();
-    return To(std::move(*std::get_if<kPlace>(&from)));
+    using T = std::variant_alternative_t<kPlace, Variant>;
+    T& held = *std::get_if<kPlace>(&from);
+    if constexpr (std::is_same_v<To, Variant> && !std::is_trivially_destructible_v<T> && Plainest() < sizeof...(A)) {
+      // Here the compiler sees that the moved-from value owns nothing. Destroying it later would take an indirect call.
+      T value(std::move(held));
+      held.~T();  // NOLINT(bugprone-use-after-move): a moved-from value may be destroyed
+      ::new (static_cast<void*>(&from)) Variant(std::variant_alternative_t<Plainest(), Variant>());
+      return To(std::move(value));
+    } else {
+      return To(std::move(held));
+    }
   }
   template <class To>
   static constexpr To (*kMove[])(Variant&) = {&MoveOne<To, I>...};
@@ -130,7 +152,8 @@ Wide Widen(Narrow&& narrow) {
   }
 }
 
-// Copies or moves `value` as its constructors would. For a variant it compiles faster than they do.
+// Copies or moves `value` as its constructors would. For a variant it compiles faster than they do. A
+// moved-from variant may hold another alternative afterwards.
 template <class T>
 std::remove_cvref_t<T> ValueOf(T&& value) {
   using Value = std::remove_cvref_t<T>;

@@ -1,6 +1,8 @@
 // Host: output commit. A node's output waits until its earlier writes are durable.
 #include "protocols/core/host.h"
 
+#include <algorithm>
+#include <memory>
 #include <string>
 #include <variant>
 #include <vector>
@@ -248,6 +250,36 @@ RC_GTEST_PROP(Host, OutputCommitHoldsOnAnySchedule, ()) {
     }
     const bool complete = heard.lines.size() == needs.size();
     if (!complete) RC_ASSERT(needs[heard.lines.size()] > host.synced);
+  }
+}
+
+// Its Owning records count themselves.
+struct Checkpointing : Puppet {
+  struct Owning {
+    std::shared_ptr<int> shared;
+  };
+  struct Checkpoint {
+    static constexpr bool kCheckpoint = true;
+  };
+  using Record = std::variant<Stored, Owning, Checkpoint>;
+};
+
+RC_GTEST_PROP(HostJournal, DestroysEachRecordThatItDrops, ()) {
+  const auto shared = std::make_shared<int>();
+  Host<Checkpointing> host;
+  for (int step = 0; step < 100; ++step) {
+    Effects<Checkpointing> effects;
+    const char action = *rc::gen::element('p', 'o', 'c', 'x', 'd');
+    if (action == 'p') effects.written.resize(*rc::gen::inRange<std::size_t>(1, 80));
+    if (action == 'o') effects.written.push_back(Checkpointing::Owning{shared});
+    if (action == 'c') effects.written.push_back(Checkpointing::Checkpoint{});
+    host.Append(effects, effects.written.size());
+    if (action == 'x') host.Crash(*rc::gen::inRange(host.dropped, host.written() + 1));
+    const std::uint64_t written = host.written();
+    if (action == 'd') RC_ASSERT(host.DropObsolete(written) == host.checkpoint);
+    RC_ASSERT(host.written() == written);
+    const auto owns = [](const auto& record) { return std::holds_alternative<Checkpointing::Owning>(record); };
+    RC_ASSERT(shared.use_count() == 1 + std::count_if(host.journal.begin(), host.journal.end(), owns));
   }
 }
 

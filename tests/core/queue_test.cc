@@ -104,6 +104,18 @@ TEST(Queue, ElementsStayInPlaceWhileBothEndsChange) {
   EXPECT_EQ(*place, 7);
 }
 
+TEST(Queue, PopFrontPlainKeepsTheOtherElements) {
+  Queue<std::size_t> queue{0};
+  std::size_t first = 0;
+  for (const std::size_t count : {0, 1, 126, 1, 128, 129, 1000, 3}) {
+    for (std::size_t i = 0; i < count + 1; ++i) queue.MoveIn(queue.back() + 1);
+    queue.PopFrontPlain(count);
+    first += count;
+    for (std::size_t place = 0; place < queue.size(); ++place) ASSERT_EQ(queue[place], first + place);
+  }
+  EXPECT_EQ(queue.size(), 9U);
+}
+
 TEST(Queue, InsertAndEraseReturnTheStandardsIterators) {
   Queue<int> queue{1, 2, 3, 4, 5, 6};
   EXPECT_EQ(*queue.erase(queue.begin() + 1), 3);

@@ -38,6 +38,18 @@ TEST(Variants, ValueOfCopiesAnLvalueAndMovesAnRvalue) {
   EXPECT_EQ(copy, moved);
 }
 
+TEST(Variants, ValueOfDestroysTheMovedFromAlternative) {
+  struct Copied {
+    const std::shared_ptr<int> shared;  // moving it makes a copy
+  };
+  const auto shared = std::make_shared<int>(3);
+  std::variant<Copied, Name> held = Copied{shared};
+  const auto moved = ValueOf(std::move(held));
+  EXPECT_EQ(std::get<Copied>(moved).shared, shared);
+  EXPECT_EQ(shared.use_count(), 2);
+  EXPECT_FALSE(NeedsDestructor(held));  // NOLINT(bugprone-use-after-move): this is what is tested
+}
+
 TEST(Variants, ValueOfTellsAlternativesOfOneTypeApart) {
   const std::variant<std::shared_ptr<int>, std::shared_ptr<int>> second(std::in_place_index<1>);
   EXPECT_EQ(ValueOf(second).index(), 1u);
