@@ -964,7 +964,9 @@ struct NodeOf {
     Feed& feed = leading.learners[core::Number(from)].feed;
     if (index <= feed.acked || index > feed.sent) return;
     feed.acked = index;
-    feed.inflight.erase(feed.inflight.begin(), std::ranges::upper_bound(feed.inflight, index));
+    // Usually only the first message is acknowledged, so a binary search would be slower.
+    const auto is_later = [index](Index last) { return last > index; };
+    feed.inflight.erase(feed.inflight.begin(), std::ranges::find_if(feed.inflight, is_later));
     env.Announce(facts::MatchAdvanced{from, index, leading.epoch, feed.sent + 1});
   }
 

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "protocols/core/blocks.h"
+#include "protocols/core/likely.h"
 #include "protocols/core/variants.h"
 
 namespace core {
@@ -64,6 +65,17 @@ Storage GrowStorage(Storage old, std::size_t size, std::size_t count, const Elem
 // A block for a list that has none.
 void* NewStorage(std::size_t bytes);
 void FreeStorage(void* first, std::size_t bytes) noexcept;
+
+// The same by number of elements. Most lists in messages have one, and then the block's class is a constant.
+template <std::size_t kSize>
+[[gnu::noinline]] void* NewElements(std::size_t count) {
+  return Usually(count == 1) ? PoolAllocator<char>().allocate(kSize) : NewStorage(count * kSize);
+}
+template <std::size_t kSize>
+[[gnu::noinline]] void FreeElements(void* first, std::size_t count) noexcept {
+  if (Usually(count == 1)) return PoolAllocator<char>().deallocate(static_cast<char*>(first), kSize);
+  FreeStorage(first, count * kSize);
+}
 
 }  // namespace internal
 }  // namespace core
@@ -122,7 +134,7 @@ requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> 
   ~vector() {
     if (first_ == nullptr) return;
     if constexpr (std::is_trivially_destructible_v<T>) {
-      core::internal::FreeStorage(first_, room_ * sizeof(T));
+      core::internal::FreeElements<sizeof(T)>(first_, room_);
     } else {
       Release(first_, size_, room_);
     }
@@ -259,7 +271,7 @@ requires(!std::is_same_v<T, bool>) class std::vector<T, core::PoolAllocator<T>> 
     if (first_ != nullptr || count > kFew || count * sizeof(T) < core::internal::kSmallestBlock) {
       Grow(count);
     } else {  // such as the entries of a message
-      first_ = static_cast<T*>(core::internal::NewStorage(count * sizeof(T)));
+      first_ = static_cast<T*>(core::internal::NewElements<sizeof(T)>(count));
       room_ = count;
     }
   }

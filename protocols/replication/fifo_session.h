@@ -118,13 +118,14 @@ struct FifoSession {
   template <class Take>
   bool TakeNext(Take&& take) {
     if (early.empty() || !early.front()) return false;
-    core::Visit(
+    Content& next = *early.front();
+    core::VisitInline(
         [&]<class M>(const M& /*buffered*/) {
-          const M message = std::get<M>(std::move(*early.front()));
+          const M message = std::get<M>(std::move(next));
           Advance();
           take(message);
         },
-        *early.front());
+        next);
     return true;
   }
 

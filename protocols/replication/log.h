@@ -23,7 +23,8 @@ struct Log {
   core::List<Entry> entries;  // entry i is entries[i - base - 1]
 
   Index last() const { return base + entries.size(); }
-  bool Holds(Index index) const { return index > base && index <= last(); }
+  // For an index up to `base`, the difference wraps around.
+  bool Holds(Index index) const { return index.value - base.value - 1 < entries.size(); }
   const Entry& operator[](Index index) const { return entries[Place(index)]; }
   Entry& operator[](Index index) { return entries[Place(index)]; }
 
@@ -37,8 +38,10 @@ struct Log {
   }
   // Appends default entries until the log holds `index`.
   void ExtendTo(Index index) {
-    while (last() < index) entries.Append();
-    entries.PrefetchRoom();
+    while (last() < index) {
+      entries.Append();
+      entries.PrefetchRoom();
+    }
   }
   // Drops the entries from `index` on.
   void CutFrom(Index index) {

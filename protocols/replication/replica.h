@@ -15,6 +15,7 @@
 #include "protocols/core/check.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/fingerprint.h"
+#include "protocols/core/likely.h"
 #include "protocols/core/membership.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
@@ -61,6 +62,14 @@ template <class Content>
 // compared for equality, so the final mixing step is skipped.
 template <machines::Machine M>
 [[gnu::always_inline]] inline core::Fingerprint FingerprintOf(const Proposal<M>& proposal) {
+  if constexpr (sizeof(typename M::Command) <= 2 * sizeof(std::uint64_t)) {  // hashing it costs less than a call
+    if (const auto* command = proposal.command(); core::Usually(command != nullptr)) {
+      core::Fingerprint fingerprint;
+      fingerprint.Mix(proposal.content.index());
+      core::Absorb(fingerprint, *command);
+      return fingerprint;
+    }
+  }
   const auto [high, low] = internal::Unfinished(proposal.content);
   return {high, low};  // as two numbers, they stay in registers
 }
@@ -230,7 +239,7 @@ struct Replica {
     waiting.push_back(request);
   }
   bool StopWaiting(RequestId request) {
-    const auto found = std::find(waiting.begin(), waiting.end(), request);
+    const auto found = std::ranges::find(waiting, request);
     if (found == waiting.end()) return false;
     waiting.erase(found);
     return true;
