@@ -47,7 +47,7 @@ TEST(Variants, ValueOfDestroysTheMovedFromAlternative) {
   const auto moved = ValueOf(std::move(held));
   EXPECT_EQ(std::get<Copied>(moved).shared, shared);
   EXPECT_EQ(shared.use_count(), 2);
-  EXPECT_FALSE(NeedsDestructor(held));  // NOLINT(bugprone-use-after-move): this is what is tested
+  EXPECT_FALSE(NeedsDestructor(held));  // NOLINT(bugprone-use-after-move): tests the moved-from state
 }
 
 TEST(Variants, ValueOfTellsAlternativesOfOneTypeApart) {
