@@ -15,6 +15,23 @@ set(drive _ZN3sim8internal5DriveERNS0_7WatchedERKNS_4PlanENS_5ShapeERKNS_10RunOp
 target_compile_definitions(faultline_hunter PRIVATE DRIVE_SYMBOL="${drive}")
 target_link_options(faultline_hunter INTERFACE LINKER:--wrap=${drive})
 
+# The engine's headers, precompiled for each optimisation level. Of protocols/, they include only the files that match
+# ENGINE_SOURCES. Warnings are off: a mutant may leave code unused.
+set(ENGINE_SOURCES "/protocols/(core/|collector/traffic\\.h|tracing/span\\.h)")
+set(engine_headers invariants/invariant.h sim/run.h tests/mutants/hunter.h tools/bound.h tools/catalog.h
+  tools/history_recorder.h tools/parameters.h tools/span_tally.h)
+list(TRANSFORM engine_headers PREPEND ${CMAKE_SOURCE_DIR}/)
+file(CONFIGURE OUTPUT empty.cc CONTENT "")
+foreach(level Og O1)
+  add_library(mutant_headers_${level} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/empty.cc)
+  target_link_libraries(mutant_headers_${level} PRIVATE faultline_hunter)
+  target_compile_options(mutant_headers_${level} PRIVATE -w $<$<CONFIG:Release>:-${level}>)
+  target_precompile_headers(mutant_headers_${level} PRIVATE ${engine_headers})
+endforeach()
+# These do not use the engine.
+set_source_files_properties(${CMAKE_SOURCE_DIR}/protocols/collector/tiers/node.cc
+  ${CMAKE_SOURCE_DIR}/protocols/coordination/service.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+
 # Builds the hunter of one mutant from one source file, with the patched headers first on the include path. A patched
 # .cc file is compiled too, and the linker then omits the original from the libraries.
 function(faultline_mutant header name planted)
@@ -50,9 +67,21 @@ absl::StatusOr<sim::Report> tools::internal::RunCollectors<collector::NodeOf<${p
   endif()
   target_include_directories(${target} BEFORE PRIVATE ${planted})
   target_link_libraries(${target} PRIVATE faultline_hunter)
-  # A sample takes longer to compile than to hunt, so it gets -Og. Warnings are off: a mutant may leave code unused.
+  # A sample takes longer to compile than to hunt, so it gets -Og.
   file(STRINGS ${patch} sample REGEX "^Sample: yes$")
-  target_compile_options(${target} PRIVATE -w $<$<CONFIG:Release>:$<IF:$<BOOL:${sample}>,-Og,-O1>>)
+  set(level O1)
+  if(sample)
+    set(level Og)
+  endif()
+  target_compile_options(${target} PRIVATE -w $<$<CONFIG:Release>:-${level}>)
+  if(NOT "${ARGN}" MATCHES "${ENGINE_SOURCES}")  # or the precompiled original would hide the patched file
+    target_precompile_headers(${target} REUSE_FROM mutant_headers_${level})
+  endif()
+  # The interpreter of conversations takes a third of the compile time.
+  file(STRINGS ${patch} stories REGEX "^Story: ")
+  if(stories)
+    target_compile_definitions(${target} PRIVATE MUTANT_HAS_STORIES)
+  endif()
   set_target_properties(${target} PROPERTIES OUTPUT_NAME ${name}
     RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/${protocol})
 endfunction()

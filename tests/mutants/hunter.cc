@@ -265,6 +265,8 @@ void PlayStory(const std::string& file, Told& told) {
   std::stringstream text;
   text << std::ifstream(file).rdbuf();
   const auto interpreter = hunter::MakeInterpreter();
+  if (interpreter == nullptr)
+    Refuse("--story: this mutant runs no conversations, since its patch has no \"Story:\" line");
   const auto played = harness::Play(std::filesystem::path(file).filename().string(), text.str(), *interpreter);
   const std::string what = played.ok() ? FirstDifference(text.str(), *played) : std::string(played.status().message());
   if (what.empty()) return;

@@ -11,7 +11,7 @@ namespace hunter {
 
 std::string_view Protocol();
 
-// An interpreter that runs conversations on the protocol's nodes.
+// An interpreter that runs conversations on the protocol's nodes. Null if the mutant's patch has no "Story:".
 std::unique_ptr<harness::Interpreter> MakeInterpreter();
 
 }  // namespace hunter
