@@ -31,7 +31,7 @@ struct KeyValue {
   Result Apply(const Command& command, Announce&& announce) {
     const auto found = values.find(command.key);
     const bool had = found != values.end();
-    const std::uint64_t before = had ? found->second : 0;
+    Result before{had ? found->second : 0};
     if (command.operation == Operation::kPut) {
       if (had) {
         found->second = command.value;
@@ -40,7 +40,9 @@ struct KeyValue {
       }
       announce(facts::ValueStored{command.key, command.value});
     }
-    return had ? Result{before} : Result{};
+    // Reset afterwards: g++ would pass a choice of two results through the stack, which stalls the caller's load.
+    if (!had) before.value.reset();
+    return before;
   }
 
   // A key with its value.
