@@ -17,11 +17,13 @@ namespace {
 
 // The contents of one acceptor's disk.
 struct AcceptorDisk {
+  static constexpr core::Fingerprint kEmpty{};
+
   core::Index base;                    // a snapshot covers the chosen values up to here
-  ByIndex<core::Fingerprint> by_slot;  // the slots after `base`; {} means empty
+  ByIndex<core::Fingerprint> by_slot;  // the slots after `base`
 
   bool Holds(core::Index slot, const core::Fingerprint& value) const {
-    return slot <= base || (slot.value < by_slot.size() && by_slot[slot.value] == value);
+    return slot <= base || (slot.value < by_slot.size() && by_slot[slot.value] == value && value != kEmpty);
   }
 };
 
@@ -37,11 +39,11 @@ struct AcknowledgedIsAccepted {
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::ValueRecovered& f) {
-    disks[node].by_slot.At(f.slot.value) = f.value;
+    disks[node].by_slot.Reach(f.slot.value) = f.value;
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::ValueAccepted& f) {
-    disks[node].by_slot.At(f.slot.value) = f.value;
+    disks[node].by_slot.Reach(f.slot.value) = f.value;
     return Ruling::Noted();
   }
   // A node's snapshot is on its disk, whether the node took it or received it.
@@ -54,7 +56,7 @@ struct AcknowledgedIsAccepted {
     return Ruling::Noted();
   }
   Ruling On(core::NodeId, const facts::EntryApplied& f) {
-    applied.At(f.index.value) = f.command;
+    applied.Reach(f.index.value) = f.command;
     return Ruling::Noted();
   }
   Ruling On(core::NodeId, const facts::RequestAcknowledged& f, const LogViews& logs) {
@@ -76,7 +78,7 @@ struct AcknowledgedIsAccepted {
   Ruling Judge(core::Index slot, const LogViews& logs) {
     const core::Membership* deciders = logs.slots().DecidersOf(slot);
     if (deciders == nullptr) return Ruling::Noted();
-    const core::Fingerprint value = applied.At(slot.value);
+    const core::Fingerprint value = applied.Reach(slot.value);
     const auto holds = [&](core::NodeId node) { return disks[node].Holds(slot, value); };
     if (deciders->HasMajority(holds)) return Ruling::Fine();
     return Ruling::Broken("the value of slot ", slot, " was acknowledged and is not on the disks of a majority of ",

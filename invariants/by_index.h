@@ -33,6 +33,12 @@ struct ByIndex {
       return GrowPast(place);
     return (*this)[place];
   }
+  // Like At, but faster, because it grows by several values at once. So `size` may then be more than `place` + 1.
+  T& Reach(std::uint64_t place) {
+    if (count <= place) [[unlikely]]
+      return GrowByStrides(place);
+    return (*this)[place];
+  }
   // Keeps only the first `size` values.
   void CutTo(std::uint64_t size) {
     if (size >= count) return;
@@ -60,6 +66,18 @@ struct ByIndex {
   [[gnu::noinline]] T& GrowFar(std::uint64_t place) {
     while (count <= place) NextBlock().Append();
     return blocks.back().back();
+  }
+  [[gnu::noinline]] T& GrowByStrides(std::uint64_t place) {
+    constexpr std::uint64_t kStride = std::max<std::uint64_t>(kBlock / 32, 1);  // small, since most runs are short
+    while (count <= place) {
+      if (count % kBlock == 0) blocks.emplace_back().reserve(kBlock);
+      core::List<T>& block = blocks.back();
+      const std::uint64_t more = kStride - count % kStride;
+      block.resize(block.size() + more);
+      count += more;
+      if (block.size() + kStride <= block.capacity()) core::internal::PrefetchBytes(block.end(), kStride * sizeof(T));
+    }
+    return (*this)[place];
   }
 };
 

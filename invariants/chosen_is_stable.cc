@@ -24,12 +24,12 @@ struct ChosenIsStable {
   ByIndex<SlotHistory> by_slot;
 
   Ruling On(core::NodeId, const facts::ValueChosen& f) {
-    SlotHistory& slot = by_slot.At(f.slot.value);
+    SlotHistory& slot = by_slot.Reach(f.slot.value);
     if (slot.chosen.ballot == core::Epoch{} || f.ballot < slot.chosen.ballot) slot.chosen = {f.ballot, f.value};
     return Judge(f.slot, slot, slot.highest);
   }
   Ruling On(core::NodeId, const facts::ValueProposed& f) {
-    SlotHistory& slot = by_slot.At(f.slot.value);
+    SlotHistory& slot = by_slot.Reach(f.slot.value);
     const InBallot proposal{f.ballot, f.value};
     if (f.ballot > slot.highest.ballot) slot.highest = proposal;
     return Judge(f.slot, slot, proposal);

@@ -22,7 +22,7 @@ struct ChosenOnce {
 
  private:
   Ruling Judge(core::NodeId node, core::Index slot, const core::Fingerprint& value) {
-    Choice& first = by_slot.At(slot.value);
+    Choice& first = by_slot.Reach(slot.value);
     if (!first.known) {
       first = {value, node, true};
       return Ruling::Noted();

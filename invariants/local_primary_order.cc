@@ -26,7 +26,7 @@ struct LocalPrimaryOrder {
   ByIndex<Zxid> delivered;  // the latest delivery at each index; index i is at i - 1
 
   Ruling On(core::NodeId node, const facts::TransactionDelivered& f) {
-    delivered.At(f.index.value - 1) = {f.epoch, f.counter};
+    delivered.Reach(f.index.value - 1) = {f.epoch, f.counter};
     Zxid& before = last[node];
     const std::uint64_t expected = before.epoch == f.epoch ? before.counter + 1 : 1;
     const Zxid old = std::exchange(before, {f.epoch, f.counter});

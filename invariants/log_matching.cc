@@ -37,7 +37,7 @@ struct LogMatching {
       return Ruling::Broken(node, " appended ", f.index, " to a log of ", log.size(), " entries");
     }
     const std::uint64_t chain = log.ChainAt(f.index);
-    if (places.At(f.index.value - 1).ChainOf(f.epoch, chain) == chain) return Ruling::Fine();
+    if (places.Reach(f.index.value - 1).ChainOf(f.epoch, chain) == chain) return Ruling::Fine();
     return Ruling::Broken(node, " and another node hold different logs up to the entry ", f.index, " of ", f.epoch);
   }
 };

@@ -98,7 +98,7 @@ class SlotViews {
 
   template <class F>
   NamedValue& Name(core::NodeId node, const F& f) {
-    NamedValue& named = Of(slots_.At(f.slot.value), f.ballot, f.value);
+    NamedValue& named = Of(slots_.Reach(f.slot.value), f.ballot, f.value);
     if (named.named++ == 0) named.node = node;
     return named;
   }

@@ -29,7 +29,7 @@ struct StateMachineSafety {
   core::Map<core::Index, State> states;  // the first announced at each index
 
   Ruling On(core::NodeId node, const facts::EntryApplied& f) {
-    FirstApplied& first = applied.At(f.index.value - 1);
+    FirstApplied& first = applied.Reach(f.index.value - 1);
     if (!first.known) {
       first = {f.epoch, f.command, node, true};
       return Ruling::Noted();

@@ -235,6 +235,12 @@ TEST(AcknowledgedIsAccepted, SnapshotCountsForDiscardedVotes) {
     story.AtEnd();
   });
 }
+TEST(AcknowledgedIsAccepted, EmptySlotsDoNotCount) {
+  ExpectRejected("acknowledged-is-accepted", "not on the disks of a majority", [](Story& story) {
+    TwoOfThreeAcceptWhatIsAcknowledged(story);
+    story(0, Acknowledged(2));
+  });
+}
 TEST(AcknowledgedIsAccepted, AnotherValueInThatSlotDoesNotCount) {
   ExpectRejected("acknowledged-is-accepted", "not on the disks of a majority", [](Story& story) {
     story(0, Members(0, 3));
