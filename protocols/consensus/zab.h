@@ -12,6 +12,7 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -973,13 +974,15 @@ struct NodeOf {
   // Acknowledgements are cumulative and belong to our epoch, so a quorum of them is enough to commit. A server that has
   // not entered our epoch yet does not count.
   Index AckedByQuorum(const Leading& leading, const Env& env) const {
-    core::List<Index> acked;
-    acked.reserve(env.config().Voters());
+    std::array<Index, core::kFewVoters> few;
+    core::List<Index> many;
+    if (env.config().Voters() > few.size()) many.resize(env.config().Voters());
+    const std::span<Index> acked(many.empty() ? few.data() : many.data(), env.config().Voters());
     for (std::uint32_t node = 0; node < env.config().Voters(); ++node) {
       const Learner& learner = leading.learners[node];
-      acked.push_back(learner.stage >= Stage::kSynced ? learner.feed.acked : Index{});
+      acked[node] = learner.stage >= Stage::kSynced ? learner.feed.acked : Index{};
     }
-    return core::ReachedByMajority(std::span<Index>(acked));
+    return core::ReachedByMajority(acked);
   }
 
   void CommitByQuorum(Leading& leading, Env& env) {

@@ -12,6 +12,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -120,9 +121,11 @@ struct FifoSession {
     if (early.empty() || !early.front()) return false;
     Content& next = *early.front();
     core::VisitInline(
-        [&]<class M>(const M& /*buffered*/) {
+        [&]<class M>(const M& buffered) {
           const M message = std::get<M>(std::move(next));
-          Advance();
+          std::destroy_at(&buffered);  // the variant's destructor would dispatch on the type again
+          early.PopFrontPlain(1);
+          ++received;
           take(message);
         },
         next);
@@ -150,13 +153,20 @@ struct FifoSession {
   // Messages further ahead are dropped; they will be resent.
   static constexpr std::uint64_t kFarthest = 1 << 14;
 
-  [[gnu::noinline]] void Forget(std::uint64_t count) { unacknowledged.PopFront(count); }
+  [[gnu::noinline]] void Forget(std::uint64_t count) {
+    for (std::uint64_t place = 0; place < count; ++place)
+      core::VisitInline([](const auto& message) { std::destroy_at(&message); }, unacknowledged[place]);
+    unacknowledged.PopFrontPlain(count);
+  }
   // Not inline: in a handler, the compiler would take this for a rare path and optimise it for size.
   template <class M>
   [[gnu::noinline]] void Buffer(const M& message, std::uint64_t place) {
-    for (std::uint64_t slots = early.size(); slots <= place; ++slots) early.emplace_back(std::nullopt);
-    std::optional<Content>& slot = early[place];
-    if (!slot) slot.emplace(message);
+    if (place >= early.size()) {
+      for (std::uint64_t slots = early.size(); slots < place; ++slots) early.emplace_back(std::nullopt);
+      early.emplace_back(std::in_place, message);
+    } else if (std::optional<Content>& slot = early[place]; !slot) {
+      slot.emplace(message);
+    }
   }
   void Advance() {
     ++received;
