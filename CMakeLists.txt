@@ -7,7 +7,7 @@ file(READ VERSION FAULTLINE_VERSION)
 string(STRIP "${FAULTLINE_VERSION}" FAULTLINE_VERSION)
 project(faultline VERSION ${FAULTLINE_VERSION} LANGUAGES CXX)
 
-# As a subproject, faultline builds no tests and leaves the parent's flags unchanged (tools/program.cmake).
+# As a subproject, faultline builds no tests and leaves the parent's flags unchanged (tools/cmake/program.cmake).
 option(FAULTLINE_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(FAULTLINE_BENCHMARKS "Build the benchmarks" ${PROJECT_IS_TOP_LEVEL})
 option(FAULTLINE_UNITY "Compile sources together: a first build is a third quicker, a change of one of them slower" ON)
@@ -116,7 +116,8 @@ add_library(faultline_consistency STATIC ${CONSISTENCY})
 target_link_libraries(faultline_consistency PUBLIC faultline_core)
 
 # An object library: invariants register themselves, and a static library would drop them.
-file(GLOB INVARIANTS CONFIGURE_DEPENDS invariants/*.cc)
+file(GLOB_RECURSE INVARIANTS CONFIGURE_DEPENDS invariants/*.cc)
+list(REMOVE_ITEM INVARIANTS ${CONSISTENCY})
 add_library(faultline_invariants OBJECT ${INVARIANTS})
 target_link_libraries(faultline_invariants PUBLIC faultline_consistency)
 
@@ -128,7 +129,7 @@ list(SORT EMBEDDED)
 faultline_embed(${PROJECT_BINARY_DIR}/scenarios/embedded.cc scenarios EmbeddedFiles ${PROJECT_SOURCE_DIR}/scenarios ${EMBEDDED})
 include(scenarios/field_lists.cmake)
 faultline_field_lists(${PROJECT_BINARY_DIR}/scenarios/field_lists.h ${PROJECT_SOURCE_DIR}/scenarios/scenario.proto)
-file(GLOB SCENARIO_SOURCES CONFIGURE_DEPENDS scenarios/*.cc)
+file(GLOB_RECURSE SCENARIO_SOURCES CONFIGURE_DEPENDS scenarios/*.cc)
 # These two work on scenarios alone, and released programs find them in this library.
 set(SCENARIO_SHRINKING ${PROJECT_SOURCE_DIR}/tools/shrinking/reduce.cc ${PROJECT_SOURCE_DIR}/tools/shrinking/candidates.cc)
 list(APPEND SCENARIO_SOURCES ${SCENARIO_SHRINKING})
@@ -138,40 +139,7 @@ target_link_libraries(faultline_scenarios PUBLIC faultline_sim faultline_scenari
 # The command line is built from libraries, so that tests can link it too: the protocol bindings, and the rest.
 file(GLOB TOOLS CONFIGURE_DEPENDS tools/*.cc tools/*/*.cc)
 list(REMOVE_ITEM TOOLS ${PROJECT_SOURCE_DIR}/tools/main.cc ${SCENARIO_SHRINKING})
-# A generated file binds each header that has a kSummary, so adding a protocol means adding only its header. A protocol
-# that replicates a state machine defines NodeOf; a standalone protocol defines Node.
-file(GLOB HEADERS CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} protocols/*/*.h)
-foreach(HEADER ${HEADERS})
-  file(STRINGS ${HEADER} SUMMARY REGEX "^inline constexpr std::string_view kSummary")
-  if(NOT SUMMARY)
-    continue()
-  endif()
-  list(APPEND PROTOCOL_HEADERS ${HEADER})
-  cmake_path(GET HEADER STEM NAME)
-  file(STRINGS ${HEADER} NODE_OF REGEX "^struct NodeOf")
-  if(NODE_OF)
-    set(BINDING "Binding<${NAME}::NodeOf>")
-  else()
-    set(BINDING "NodeBinding<${NAME}::Node, ${NAME}::Config>")
-    if(HEADER MATCHES "/coordination/")
-      list(APPEND COORDINATION_BINDINGS ${PROJECT_BINARY_DIR}/bindings/${NAME}.cc)
-    else()
-      list(APPEND SMALL_BINDINGS ${PROJECT_BINARY_DIR}/bindings/${NAME}.cc)
-    endif()
-  endif()
-  set(BINDING_OF_${NAME} ${BINDING})  # its mutants use the same binding
-  set(ELSEWHERE "")
-  if(NAME MATCHES "^(virtual_synchrony|zab)$")  # the largest
-    set(COLLECTORS "collector::NodeOf<${NAME}::NodeOf<machines::SpanStore>>")
-    set(ELSEWHERE "
-extern template absl::StatusOr<sim::Report> tools::internal::RunCollectors<${COLLECTORS}>(const tools::Job&);
-")
-    configure_file(tools/binding_collectors.cc.in ${PROJECT_BINARY_DIR}/bindings/${NAME}_collectors.cc @ONLY)
-    list(APPEND BINDINGS ${PROJECT_BINARY_DIR}/bindings/${NAME}_collectors.cc)
-  endif()
-  configure_file(tools/binding.cc.in ${PROJECT_BINARY_DIR}/bindings/${NAME}.cc @ONLY)
-  list(APPEND BINDINGS ${PROJECT_BINARY_DIR}/bindings/${NAME}.cc)
-endforeach()
+include(tools/cmake/bindings.cmake)
 add_library(faultline_bindings OBJECT ${BINDINGS})
 file(GLOB PAGE CONFIGURE_DEPENDS tools/pictures/page/*)
 faultline_embed(${PROJECT_BINARY_DIR}/tools/page_files.cc tools PageFiles ${PROJECT_SOURCE_DIR}/tools/pictures/page ${PAGE})
@@ -182,10 +150,10 @@ string(STRIP "${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${BUILD_TYPE}}" BUILD_FLAGS)
 if(FAULTLINE_SANITIZE)
   string(APPEND BUILD_FLAGS " -fsanitize=${FAULTLINE_SANITIZE}")
 endif()
-configure_file(tools/build_info.cc.in ${PROJECT_BINARY_DIR}/tools/build_info.cc @ONLY)
+configure_file(tools/cmake/build_info.cc.in ${PROJECT_BINARY_DIR}/tools/build_info.cc @ONLY)
 add_custom_target(faultline_commit BYPRODUCTS ${PROJECT_BINARY_DIR}/tools/commit.h COMMENT "Looking up the commit" VERBATIM
   COMMAND ${CMAKE_COMMAND} -D SOURCE=${CMAKE_CURRENT_SOURCE_DIR} -D RELEASE=v${FAULTLINE_VERSION}
-    -D HEADER=${PROJECT_BINARY_DIR}/tools/commit.h -P ${CMAKE_CURRENT_SOURCE_DIR}/tools/commit.cmake)
+    -D HEADER=${PROJECT_BINARY_DIR}/tools/commit.h -P ${CMAKE_CURRENT_SOURCE_DIR}/tools/cmake/commit.cmake)
 target_sources(faultline_tools PRIVATE ${PROJECT_BINARY_DIR}/tools/build_info.cc)
 add_dependencies(faultline_tools faultline_commit)
 add_library(faultline_main OBJECT tools/main.cc)
@@ -200,8 +168,8 @@ add_executable(faultline $<TARGET_OBJECTS:faultline_bindings> $<TARGET_OBJECTS:f
 target_link_libraries(faultline PRIVATE faultline_scenarios faultline_protocols faultline_consistency
   faultline_fuzz_proto CLI11::CLI11 Threads::Threads)
 
-include(tools/moved_headers.cmake)
-include(tools/program.cmake)
+include(tools/cmake/moved_headers.cmake)
+include(tools/cmake/program.cmake)
 faultline_reads_zstd(faultline)
 
 # A statically linked program, for tools/package. Abseil's archives depend on one another, so they are linked as a
@@ -223,13 +191,13 @@ if(ABSL_ARCHIVE)
   faultline_reads_zstd(faultline_static)
 endif()
 
-include(tools/build_speed.cmake)
+include(tools/cmake/build_speed.cmake)
 
 foreach(part core protocols sim consistency scenarios invariants tools bindings main fuzz_proto)
   add_library(faultline::faultline_${part} ALIAS faultline_${part})
 endforeach()
 if(PROJECT_IS_TOP_LEVEL)
-  include(tools/install.cmake)
+  include(tools/cmake/install.cmake)
 else()
   # The parent includes our headers as "sim/plan.h". It must use our compiler options, or digests would differ.
   target_compile_features(faultline_core PUBLIC cxx_std_20)

@@ -15,11 +15,11 @@
 #include "invariants/slot_view.h"
 #include "protocols/core/boxed.h"
 #include "protocols/core/facts.h"
+#include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/membership.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/quorum.h"
-#include "protocols/core/tier_facts.h"
 #include "protocols/core/variants.h"
 
 namespace invariants {

@@ -3,7 +3,7 @@
 #include <tuple>
 
 #include "invariants/invariant.h"
-#include "protocols/core/tier_facts.h"
+#include "protocols/core/facts/tier_facts.h"
 
 namespace invariants::internal {
 namespace {

@@ -9,9 +9,9 @@
 #include <string>
 
 #include "invariants/node_set.h"
+#include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/fingerprint_map.h"
 #include "protocols/core/list.h"
-#include "protocols/core/tier_facts.h"
 
 namespace invariants {
 

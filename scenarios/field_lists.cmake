@@ -1,5 +1,5 @@
 # faultline_field_lists(OUTPUT PROTO) generates a header with a function ForEachScalarField for each top-level message of
-# PROTO. scenarios/plain_fields.h uses them, since C++20 cannot look up a struct's member by name.
+# PROTO. scenarios/format/plain_fields.h uses them, since C++20 cannot look up a struct's member by name.
 function(faultline_field_lists output proto)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${proto})
   file(READ ${proto} text)

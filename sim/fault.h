@@ -22,7 +22,7 @@
 #include "protocols/core/order.h"
 #include "protocols/core/params.h"
 #include "protocols/core/pool.h"
-#include "sim/physics.h"
+#include "sim/model/physics.h"
 #include "sim/plan.h"
 
 namespace sim {

@@ -15,7 +15,7 @@
 #include "protocols/core/params.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
-#include "sim/distribution.h"
+#include "sim/model/distribution.h"
 #include "sim/trigger.h"
 
 namespace sim {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "sim/fault_notes.h"
-#include "sim/timeline_recorder.h"
+#include "sim/observers/timeline_recorder.h"
 
 namespace sim::internal {
 

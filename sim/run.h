@@ -26,9 +26,9 @@
 #include "protocols/core/likely.h"
 #include "protocols/core/state_name.h"
 #include "protocols/core/text.h"
+#include "sim/observers/trail.h"
 #include "sim/plan.h"
 #include "sim/report.h"
-#include "sim/trail.h"
 #include "sim/world.h"
 
 namespace sim {

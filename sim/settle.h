@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "protocols/core/chooser.h"
-#include "sim/physics.h"
+#include "sim/model/physics.h"
 #include "sim/plan.h"
 
 namespace sim {

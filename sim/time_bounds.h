@@ -10,7 +10,7 @@
 #include "protocols/core/facts.h"
 #include "protocols/core/types.h"
 #include "sim/fault.h"
-#include "sim/physics.h"
+#include "sim/model/physics.h"
 #include "sim/plan.h"
 
 namespace sim {

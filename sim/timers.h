@@ -11,7 +11,7 @@
 
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
-#include "sim/clock.h"
+#include "sim/model/clock.h"
 
 namespace sim {
 

@@ -14,8 +14,8 @@
 #include "protocols/core/frame.h"
 #include "protocols/core/types.h"
 #include "protocols/core/variants.h"
-#include "sim/network.h"
-#include "sim/physics.h"
+#include "sim/model/network.h"
+#include "sim/model/physics.h"
 #include "sim/slab.h"
 
 namespace sim {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
-#include "protocols/core/log_facts.h"
+#include "protocols/core/facts/log_facts.h"
 #include "protocols/core/membership.h"
 #include "protocols/core/types.h"
 

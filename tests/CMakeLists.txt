@@ -91,10 +91,10 @@ add_subdirectory(fuzzers)
 add_subdirectory(survival)
 
 # A project outside this tree, built against the installed faultline.
-add_test(NAME example COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/example/try.sh ${CMAKE_BINARY_DIR})
+add_test(NAME example COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/examples/try.sh ${CMAKE_BINARY_DIR})
 set_tests_properties(example PROPERTIES TIMEOUT 1200)
 
-add_test(NAME example.messages COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/example/messages.sh ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
+add_test(NAME example.messages COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/examples/messages.sh ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
 set_tests_properties(example.messages PROPERTIES TIMEOUT 300 ENVIRONMENT "CXX=${CMAKE_CXX_COMPILER}")
 
 # Files and code written for an earlier release must keep working.

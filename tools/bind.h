@@ -27,11 +27,11 @@
 #include "protocols/machines/key_value.h"
 #include "protocols/machines/span_store.h"
 #include "sim/run.h"
-#include "tools/bound.h"
-#include "tools/catalog.h"
-#include "tools/history_recorder.h"
-#include "tools/parameters.h"
-#include "tools/span_tally.h"
+#include "tools/binding/bound.h"
+#include "tools/binding/catalog.h"
+#include "tools/binding/parameters.h"
+#include "tools/histories/history_recorder.h"
+#include "tools/tallies/span_tally.h"
 
 namespace tools {
 

@@ -5,8 +5,8 @@
 #include <new>
 
 #include "protocols/foreign/guard.h"
-#include "tools/exit_code.h"
 #include "tools/options.h"
+#include "tools/support/exit_code.h"
 
 namespace {
 

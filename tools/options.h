@@ -10,7 +10,7 @@
 
 #include "protocols/core/types.h"
 #include "tools/experiments/seeds.h"
-#include "tools/shell_words.h"
+#include "tools/support/shell_words.h"
 #include "tools/views/output_options.h"
 
 namespace tools {

@@ -22,9 +22,9 @@
 #include <variant>
 
 #include "protocols/clocks/clock_sync.h"
-#include "protocols/core/clock_facts.h"
 #include "protocols/core/env.h"
 #include "protocols/core/facts.h"
+#include "protocols/core/facts/clock_facts.h"
 #include "protocols/core/needs.h"
 
 namespace ntp {

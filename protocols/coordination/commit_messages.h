@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <variant>
 
-#include "protocols/core/coordination_facts.h"
+#include "protocols/core/facts/coordination_facts.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/variants.h"
 

@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <variant>
 
-#include "protocols/core/coordination_facts.h"
+#include "protocols/core/facts/coordination_facts.h"
 #include "protocols/core/pool.h"
 
 namespace coordination {

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "protocols/core/coordination_facts.h"
+#include "protocols/core/facts/coordination_facts.h"
 
 namespace coordination {
 

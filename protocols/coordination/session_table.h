@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "protocols/core/coordination_facts.h"
+#include "protocols/core/facts/coordination_facts.h"
 #include "protocols/core/pool.h"
 
 namespace coordination {

@@ -15,19 +15,19 @@
 #include <variant>
 
 #include "protocols/core/clients.h"
-#include "protocols/core/election_facts.h"
+#include "protocols/core/facts/election_facts.h"
+#include "protocols/core/facts/log_facts.h"
+#include "protocols/core/facts/span_facts.h"
+#include "protocols/core/facts/update_facts.h"
 #include "protocols/core/fingerprint.h"
-#include "protocols/core/log_facts.h"
-#include "protocols/core/span_facts.h"
 #include "protocols/core/types.h"
-#include "protocols/core/update_facts.h"
 
 // Users' code may expect these subjects here, as released. Only faultline's own build defines the macro.
 #ifndef FAULTLINE_EXACT_INCLUDES
-#include "protocols/core/clock_facts.h"
-#include "protocols/core/member_facts.h"
-#include "protocols/core/paxos_facts.h"
-#include "protocols/core/zab_facts.h"
+#include "protocols/core/facts/clock_facts.h"
+#include "protocols/core/facts/member_facts.h"
+#include "protocols/core/facts/paxos_facts.h"
+#include "protocols/core/facts/zab_facts.h"
 #endif
 
 namespace facts {

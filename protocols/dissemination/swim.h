@@ -25,7 +25,7 @@
 #include "protocols/convergence/replica.h"
 #include "protocols/core/env.h"
 #include "protocols/core/facts.h"
-#include "protocols/core/member_facts.h"
+#include "protocols/core/facts/member_facts.h"
 #include "protocols/core/pool.h"
 #include "protocols/dissemination/swim/config.h"
 #include "protocols/dissemination/swim/messages.h"

@@ -246,7 +246,7 @@ void Fail(const std::string& what) {
 
 }  // namespace foreign
 
-// Replaces the C library's function in programs that are linked with --wrap=__assert_fail (tools/program.cmake).
+// Replaces the C library's function in programs that are linked with --wrap=__assert_fail (tools/cmake/program.cmake).
 // NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming)
 extern "C" [[noreturn]] void __wrap___assert_fail(const char* condition, const char*, unsigned, const char*) {
   foreign::Fail("fails assert(" + std::string(condition) + ")");

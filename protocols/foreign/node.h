@@ -17,7 +17,7 @@
 
 #include "protocols/core/clients.h"
 #include "protocols/core/env.h"
-#include "protocols/core/foreign_facts.h"
+#include "protocols/core/facts/foreign_facts.h"
 #include "protocols/core/order.h"
 #include "protocols/core/state_name.h"
 #include "protocols/core/text.h"

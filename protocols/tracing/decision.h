@@ -6,9 +6,9 @@
 
 #include <cstdint>
 
+#include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/fingerprint_map.h"
 #include "protocols/core/list.h"
-#include "protocols/core/tier_facts.h"
 #include "protocols/tracing/span.h"
 
 namespace tracing {

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <utility>
 
-#include "protocols/tracing/trace_files.h"
+#include "protocols/tracing/files/trace_files.h"
 
 namespace tracing {
 

@@ -1,7 +1,7 @@
 // Bit rot: the bits of a durable record change permanently on the medium (Bairavasundaram et al., "An Analysis of Data
 // Corruption in the Storage Stack", FAST 2008). The record's checksum reveals this when the node restarts and reads its
 // disk.
-#include "sim/media.h"
+#include "sim/model/media.h"
 
 namespace sim::faults::of_bit_rot {
 namespace {

@@ -1,7 +1,7 @@
 // A latent sector error: a durable record of the victim can no longer be read (Bairavasundaram et al., "An Analysis of
 // Latent Sector Errors in Disk Drives", SIGMETRICS 2007). The node notices only when it restarts and reads its disk.
 // This is the most common media fault: its ratio to bit rot and misdirected writes is about 100 to 10 to 1.
-#include "sim/media.h"
+#include "sim/model/media.h"
 
 namespace sim::faults::of_latent_sector_error {
 namespace {

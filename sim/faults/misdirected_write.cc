@@ -1,7 +1,7 @@
 // A misdirected write: a record was written at the position of another (Krioukov et al., "Parity Lost and Parity
 // Regained", FAST 2008, §3). Both are damaged. The first is missing from its position, and the second is replaced by an
 // intact record that belongs elsewhere.
-#include "sim/media.h"
+#include "sim/model/media.h"
 
 namespace sim::faults::of_misdirected_write {
 namespace {

@@ -18,7 +18,7 @@
 #include "protocols/core/pool.h"
 
 #include "sim/fault.h"
-#include "sim/partition_shape.h"
+#include "sim/model/partition_shape.h"
 
 namespace sim::faults::of_partition {
 namespace {

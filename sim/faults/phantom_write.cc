@@ -1,7 +1,7 @@
 // A phantom write: the disk acknowledged a record but never wrote it (Krioukov et al., "Parity Lost and Parity
 // Regained", FAST 2008, §3). An older record at that position has a valid checksum but the number of another sync. If
 // the position is empty, the watermark shows that a record is missing.
-#include "sim/media.h"
+#include "sim/model/media.h"
 
 namespace sim::faults::of_phantom_write {
 namespace {

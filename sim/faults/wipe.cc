@@ -1,8 +1,9 @@
 // A wiped disk: the victims lose power, and the machines come back with empty disks.
 //
 // A node that mistakes an empty disk for a first start has forgotten its votes and promises, and may break them. So the
-// node's identity is lost with its records, and recovery detects that (sim/disk.h). The node halts, unless its protocol
-// can rejoin without state. The disk budget decides which disks may be wiped. It does not protect a removed member.
+// node's identity is lost with its records, and recovery detects that (sim/model/disk.h). The node halts, unless its
+// protocol can rejoin without state. The disk budget decides which disks may be wiped. It does not protect a removed
+// member.
 #include "sim/fault.h"
 
 namespace sim::faults::of_wipe {

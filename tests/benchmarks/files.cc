@@ -13,12 +13,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/core/check.h"
+#include "protocols/tracing/files/trace_content.h"
+#include "protocols/tracing/files/trace_files.h"
 #include "protocols/tracing/otlp.h"
-#include "protocols/tracing/trace_content.h"
-#include "protocols/tracing/trace_files.h"
 #include "tests/benchmarks/support/peak.h"
 #include "tests/consistency/long_history.h"
-#include "tools/history_file.h"
+#include "tools/histories/history_file.h"
 
 namespace {
 

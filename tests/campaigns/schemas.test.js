@@ -86,7 +86,7 @@ test("the commands of the Jobs run the campaign", () => {
 test("the workflows for GitHub are valid", async () => {
   assert.deepEqual(await problemsOfWorkflow(workflow), []);
   assert.deepEqual(await problemsOfWorkflow(campaign("github", "--shards", "256", "--setup", "make")), []);
-  const shipped = fs.readFileSync(new URL("../../tools/github-workflow.yml", import.meta.url), "utf8");
+  const shipped = fs.readFileSync(new URL("../../docs/examples/github-workflow.yml", import.meta.url), "utf8");
   assert.deepEqual(await problemsOfWorkflow(shipped), []);
 });
 

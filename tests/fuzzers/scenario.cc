@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "scenarios/load.h"
+#include "scenarios/format/load.h"
 #include "tests/fuzzers/play.h"
 #include "tools/experiments/experiment.h"
 

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "scenarios/seed_file.h"
+#include "scenarios/format/seed_file.h"
 #include "tests/fuzzers/play.h"
 #include "tools/experiments/experiment.h"
 

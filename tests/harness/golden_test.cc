@@ -6,7 +6,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "scenarios/file.h"
+#include "scenarios/format/file.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/paths.h"

@@ -6,7 +6,7 @@
 #include "absl/functional/function_ref.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "invariants/coordination_view.h"
+#include "invariants/coordination/coordination_view.h"
 
 namespace invariants::coordination_test {
 namespace {

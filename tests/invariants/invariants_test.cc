@@ -11,11 +11,11 @@
 #include <vector>
 
 #include "gtest/gtest.h"
-#include "invariants/clock_view.h"
-#include "protocols/core/clock_facts.h"
-#include "protocols/core/member_facts.h"
-#include "protocols/core/paxos_facts.h"
-#include "protocols/core/zab_facts.h"
+#include "invariants/clocks/clock_view.h"
+#include "protocols/core/facts/clock_facts.h"
+#include "protocols/core/facts/member_facts.h"
+#include "protocols/core/facts/paxos_facts.h"
+#include "protocols/core/facts/zab_facts.h"
 
 namespace invariants::invariants_test {
 namespace {

@@ -1,5 +1,5 @@
 // A set of update names compresses most of them into one number. Here it is compared with a set that stores every name.
-#include "invariants/updates.h"
+#include "invariants/dissemination/updates.h"
 
 #include <algorithm>
 #include <cstddef>

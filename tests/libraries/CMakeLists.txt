@@ -1,4 +1,4 @@
-# Third-party libraries: ../example_libraft and ../example_ngtcp2, built as build/release/faultline-libraft and
+# Third-party libraries: docs/examples/libraft and docs/examples/ngtcp2, built as build/release/faultline-libraft and
 # faultline-ngtcp2. Each is built and tested if its package is installed.
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 add_compile_options($<$<CONFIG:Release>:-O2>)
@@ -18,7 +18,7 @@ function(faultline_library_conformance name)
   set_tests_properties(library.${name}.conformance PROPERTIES TIMEOUT 600 ENVIRONMENT LIBRAFT_CORRECT=all)
 endfunction()
 
-faultline_program(smallest_wrapper FOREIGN smallest_wrapper.cc)
+faultline_program(smallest_wrapper FOREIGN ../../docs/examples/smallest_wrapper/smallest_wrapper.cc)
 target_compile_options(smallest_wrapper PRIVATE $<$<CONFIG:Release>:-Og>)
 set_target_properties(smallest_wrapper PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
 add_test(NAME library.smallest_wrapper COMMAND smallest_wrapper run swarm --set cluster.protocol=ping --seeds 1..50)
@@ -31,7 +31,7 @@ if(LIBRAFT_HEADER)
   file(STRINGS ${LIBRAFT_HEADER} IS_0_15 REGEX "^    struct raft_log log;")
 endif()
 if(LIBRAFT AND IS_0_15)
-  add_subdirectory(../example_libraft libraft)
+  add_subdirectory(../../docs/examples/libraft libraft)
 
   # The same wrapper around a library whose faulty functions are corrected.
   set(WEAKENED ${CMAKE_CURRENT_BINARY_DIR}/libraft-weakened.a)
@@ -61,7 +61,7 @@ if(NGTCP2_HEADER)
   file(STRINGS ${NGTCP2_HEADER} IS_0_12 REGEX "NGTCP2_VERSION \"0\\.12\\.")
 endif()
 if(NGTCP2 AND IS_0_12)
-  add_subdirectory(../example_ngtcp2 ngtcp2)
+  add_subdirectory(../../docs/examples/ngtcp2 ngtcp2)
   faultline_library_conformance(ngtcp2 ngtcp2_node ${NGTCP2})
   add_test(NAME library.ngtcp2.swarm COMMAND faultline-ngtcp2 run swarm --set cluster.protocol=ngtcp2 --seeds 1..300)
 else()

@@ -1,12 +1,12 @@
 #!/bin/sh
-# Checks the claims of ../example_libraft/README.md about the library.
+# Checks the claims of docs/examples/libraft/README.md about the library.
 #
 #   libraft.sh BUILD commands    fuzz finds a defect; shrink, explain and replay work on it
 #   libraft.sh BUILD defects     each seed file shows its defect, and only the correction of that defect removes it
 #   libraft.sh BUILD corrected   with no correction on, every run is unchanged; with all on, nothing is violated
 set -eu
 unmodified=$1/faultline-libraft corrected=$1/faultline-libraft-corrected
-example=$(CDPATH='' cd -- "$(dirname -- "$0")/../example_libraft" && pwd -P)
+example=$(CDPATH='' cd -- "$(dirname -- "$0")/../../docs/examples/libraft" && pwd -P)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
@@ -51,7 +51,7 @@ case $2 in
     cmp out unmodified.json
     wants 0 '1 000 as expected' env LIBRAFT_CORRECT=all "$corrected" "$@" --seeds 1..1000
     # Each of these runs once showed a mistake of the wrapper or of a correction.
-    for file in "$example"/../libraries/libraft_holds/*.seed; do
+    for file in "$example"/../../../tests/libraries/libraft_holds/*.seed; do
       wants 0 FIXED env LIBRAFT_CORRECT=all "$corrected" replay "$file" --expect holds
     done
     ;;

@@ -1,5 +1,5 @@
 // Runs the conformance suite on the wrapper of libraft, with the corrected library.
-#include "tests/example_libraft/libraft.h"
+#include "docs/examples/libraft/libraft.h"
 #include "tools/conformance/suite.h"
 
 RUN_OF_PROGRAM(libraft::Node);

@@ -1,4 +1,4 @@
-// Corrections of libraft 0.15.0, one for each defect in ../example_libraft/README.md. A run that exposes a defect
+// Corrections of libraft 0.15.0, one for each defect in docs/examples/libraft/README.md. A run that exposes a defect
 // passes once that defect is corrected. So the library is at fault, and not its wrapper or an invariant.
 //
 // The linker replaces the library's functions with those below (--wrap), in a program that only tests use. The

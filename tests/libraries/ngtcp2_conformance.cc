@@ -1,6 +1,6 @@
 // Runs the conformance suite on the wrapper of ngtcp2, and tests its invariants on their registered examples.
+#include "docs/examples/ngtcp2/ngtcp2.h"
 #include "invariants/examples.h"
-#include "tests/example_ngtcp2/ngtcp2.h"
 #include "tools/conformance/suite.h"
 
 RUN_OF_PROGRAM(ngtcp2::Node);

@@ -11,7 +11,7 @@ clang-format --version 2>/dev/null | grep -q 'version 14\.' || {
   echo 'not checked: needs clang-format 14 (tools/bootstrap --with ci)'
   exit 77
 }
-wrong=$(find protocols sim invariants scenarios tools tests \( -name '*.h' -o -name '*.cc' \) -print | LC_ALL=C sort |
+wrong=$(find protocols sim invariants scenarios tools tests docs \( -name '*.h' -o -name '*.cc' \) -print | LC_ALL=C sort |
   xargs -n 20 clang-format --dry-run -Werror 2>&1 | sed -n 's/^\([^ :]*\):[0-9:]* error: .*/\1/p' | uniq)
 [ -z "$wrong" ] || {
   printf 'to fix: clang-format -i'

@@ -8,8 +8,8 @@
 set -eu
 cd "$1"
 
-# The examples in tests/ and the files in tests/released are separate projects.
-find protocols sim invariants scenarios tools tests \( -name '*.h' -o -name '*.cc' \) ! -path 'tests/example*' ! -path 'tests/released/*' | LC_ALL=C sort | xargs awk '
+# The examples in docs/ and the files in tests/released are separate projects.
+find protocols sim invariants scenarios tools tests \( -name '*.h' -o -name '*.cc' \) ! -path 'tests/released/*' | LC_ALL=C sort | xargs awk '
 BEGIN {
   # For each folder, the folders and libraries that it may include besides itself. Lower layers come first.
   may["protocols/core"] = "absl"
@@ -34,16 +34,17 @@ BEGIN {
   may["tests"] = "everything"
 
   # The layers inside tools/, lowest first. A file may include its own layer and lower ones.
-  count = split("base experiments shrinking views pictures fuzzing commands conformance", layers, " ")
+  count = split("support histories tallies binding experiments shrinking views pictures fuzzing commands conformance", layers, " ")
   for (i = 1; i <= count; ++i) rank[layers[i]] = i
   # These stay directly in tools/, where users include them.
+  layer_of["tools/bind.h"] = "binding"
   layer_of["tools/rapidcheck.h"] = "shrinking"
   layer_of["tools/options.h"] = layer_of["tools/commands.h"] = layer_of["tools/main.cc"] = "commands"
 }
 
 function layer(path,  parts) {
   if (path in layer_of) return layer_of[path]
-  return split(path, parts, "/") > 2 ? parts[2] : "base"
+  return split(path, parts, "/") > 2 ? parts[2] : "support"
 }
 
 function folder(path,  parts) {
@@ -59,7 +60,7 @@ function wanted(target, quoted) {
   if (target ~ /^(gtest|gmock|rapidcheck|benchmark)(\/|\.h$)/) return "test libraries"
   if (target ~ /^protocols\/tracing\/.*\.pb\.h$/) return "otlp"
   if (target == "protocols/collector/tiers/topology.h") return "topology"
-  if (target ~ /^(protocols\/[a-z_]+|sim|invariants|scenarios|tools|tests)\//) return folder(target)
+  if (target ~ /^(protocols\/[a-z_]+|sim|invariants|scenarios|tools|tests|docs)\//) return folder(target)
   return quoted ? "" : "standard"
 }
 

@@ -18,8 +18,8 @@ target_link_options(faultline_hunter INTERFACE LINKER:--wrap=${drive})
 # The engine's headers, precompiled for each optimisation level. Of protocols/, they include only the files that match
 # ENGINE_SOURCES. Warnings are off: a mutant may leave code unused.
 set(ENGINE_SOURCES "/protocols/(core/|collector/traffic\\.h|tracing/span\\.h)")
-set(engine_headers invariants/invariant.h sim/run.h tests/mutants/hunter.h tools/bound.h tools/catalog.h
-  tools/history_recorder.h tools/parameters.h tools/span_tally.h)
+set(engine_headers invariants/invariant.h sim/run.h tests/mutants/hunter.h tools/binding/bound.h tools/binding/catalog.h
+  tools/histories/history_recorder.h tools/binding/parameters.h tools/tallies/span_tally.h)
 list(TRANSFORM engine_headers PREPEND ${CMAKE_SOURCE_DIR}/)
 file(CONFIGURE OUTPUT empty.cc CONTENT "")
 foreach(level Og O1)

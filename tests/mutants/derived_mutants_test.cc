@@ -237,7 +237,7 @@ std::vector<Mutant> AllMutants() {
 tools::Experiment Load(const Family& family, const std::string& scenario) {
   const std::filesystem::path here = std::filesystem::path(FAULTLINE_SOURCE_DIR) / "tests/mutants";
   const std::filesystem::path own = here / family.protocol / (scenario + ".txtpb");
-  const std::string file = exists(own) ? own : here / (scenario + ".txtpb");
+  const std::string file = exists(own) ? own : here / "scenarios" / (scenario + ".txtpb");
   const std::vector<std::string> sets{"cluster.protocol=" + family.protocol};
   return tools::Prepare(scenarios::LoadScenario(std::filesystem::exists(file) ? file : scenario, sets).value(), "")
       .value();

@@ -46,7 +46,7 @@ hunts() {
 
 # scenario PROTOCOL NAME: the scenario's file, or nothing if there is none
 scenario() {
-  for folder in "$mutants/$1" "$mutants" "$mutants/../../scenarios"; do
+  for folder in "$mutants/$1" "$mutants/scenarios" "$mutants/../../scenarios"; do
     if [ -f "$folder/$2.txtpb" ]; then
       echo "$folder/$2.txtpb"
       return

@@ -36,13 +36,13 @@
 
 #include "protocols/core/check.h"
 #include "protocols/core/params.h"
-#include "scenarios/seed_file.h"
+#include "scenarios/format/seed_file.h"
 #include "tests/harness/in_child.h"
 #include "tests/mutants/guidance.h"
-#include "tools/catalog.h"
-#include "tools/exit_code.h"
+#include "tools/binding/catalog.h"
 #include "tools/experiments/experiment.h"
 #include "tools/shrinking/shrinker.h"
+#include "tools/support/exit_code.h"
 
 namespace {
 

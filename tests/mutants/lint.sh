@@ -51,7 +51,7 @@ check_ids() {
 check_hunts() {
   for name in $(hunts "$2" "$1"); do
     [ -n "$(scenario "$2" "$name")" ] ||
-      reject "$1" "no scenario is called \"$name\": want a file in tests/mutants/$2, tests/mutants or scenarios, without .txtpb"
+      reject "$1" "no scenario is called \"$name\": want a file in tests/mutants/$2, tests/mutants/scenarios or scenarios, without .txtpb"
   done
 }
 

@@ -21,7 +21,7 @@
 #include "tests/harness/trial.h"
 #include "tests/properties/typed_values.h"
 #include "tools/experiments/experiment.h"
-#include "tools/shell_words.h"
+#include "tools/support/shell_words.h"
 
 namespace properties {
 

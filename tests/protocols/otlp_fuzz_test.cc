@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "protocols/tracing/files/trace_files.h"
 #include "protocols/tracing/otlp.h"
 #include "protocols/tracing/span.h"
-#include "protocols/tracing/trace_files.h"
 #include "tests/paths.h"
 
 namespace tracing::otlp_fuzz_test {

@@ -1,5 +1,5 @@
 // Recordings from files: times, order, and errors that say what to do.
-#include "protocols/tracing/trace_files.h"
+#include "protocols/tracing/files/trace_files.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "gtest/gtest.h"
-#include "scenarios/load.h"
+#include "scenarios/format/load.h"
 #include "tools/experiments/experiment.h"
 
 namespace applications_test {

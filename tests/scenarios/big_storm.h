@@ -2,7 +2,7 @@
 #pragma once
 
 #include "gtest/gtest.h"
-#include "scenarios/seed_file.h"
+#include "scenarios/format/seed_file.h"
 
 namespace scenarios {
 

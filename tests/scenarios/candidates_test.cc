@@ -5,7 +5,7 @@
 #include <string>
 
 #include "gtest/gtest.h"
-#include "scenarios/seed_file.h"
+#include "scenarios/format/seed_file.h"
 #include "tests/scenarios/big_storm.h"
 #include "tools/shrinking/reduce.h"
 

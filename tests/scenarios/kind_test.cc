@@ -1,10 +1,10 @@
 // File kinds: when a command gets the wrong kind of file, the error names the kind and the right command.
-#include "scenarios/kind.h"
+#include "scenarios/format/kind.h"
 
 #include "gtest/gtest.h"
-#include "scenarios/file.h"
-#include "scenarios/load.h"
-#include "scenarios/seed_file.h"
+#include "scenarios/format/file.h"
+#include "scenarios/format/load.h"
+#include "scenarios/format/seed_file.h"
 #include "tests/harness/golden.h"
 #include "tests/harness/temporary_folder.h"
 

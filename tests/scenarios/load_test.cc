@@ -1,14 +1,14 @@
 // Loading: every error gives the position of the mistake and says what to write instead.
-#include "scenarios/load.h"
-#include "scenarios/latency.h"
+#include "scenarios/format/load.h"
+#include "scenarios/format/latency.h"
 
 #include <string>
 #include <vector>
 
 #include "absl/strings/str_split.h"
 #include "gtest/gtest.h"
-#include "scenarios/file.h"
-#include "scenarios/latency.h"
+#include "scenarios/format/file.h"
+#include "scenarios/format/latency.h"
 #include "tests/harness/golden.h"
 #include "tests/harness/saved.h"
 #include "tests/harness/temporary_folder.h"

@@ -5,7 +5,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "scenarios/seed_file.h"
+#include "scenarios/format/seed_file.h"
 #include "tests/scenarios/big_storm.h"
 
 namespace scenarios::reduce_test {

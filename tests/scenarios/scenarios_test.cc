@@ -14,10 +14,10 @@
 #include "google/protobuf/util/json_util.h"
 #include "gtest/gtest.h"
 #include "scenarios/embedded.h"
-#include "scenarios/file.h"
-#include "scenarios/load.h"
+#include "scenarios/format/file.h"
+#include "scenarios/format/load.h"
 #include "sim/fault.h"
-#include "tools/catalog.h"
+#include "tools/binding/catalog.h"
 #include "tools/experiments/casting.h"
 #include "tools/experiments/experiment.h"
 

@@ -1,5 +1,5 @@
 // Seed files: a saved file reads back unchanged, and files that faultline did not save are refused.
-#include "scenarios/seed_file.h"
+#include "scenarios/format/seed_file.h"
 
 #include <cstdlib>
 #include <filesystem>
@@ -7,7 +7,7 @@
 #include <string>
 
 #include "gtest/gtest.h"
-#include "scenarios/file.h"
+#include "scenarios/format/file.h"
 #include "tests/harness/golden.h"
 #include "tests/harness/saved.h"
 #include "tests/harness/temporary_folder.h"

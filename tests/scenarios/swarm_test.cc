@@ -1,6 +1,6 @@
 // Swarm draws: every seed gives a runnable scenario, each part has its own random stream, and magnitudes cover their
 // whole range.
-#include "scenarios/swarm.h"
+#include "scenarios/swarm/swarm.h"
 
 #include <array>
 #include <chrono>

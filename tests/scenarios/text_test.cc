@@ -1,5 +1,5 @@
 // The text parser: it reads valid input as Protobuf does, and reports every mistake once.
-#include "scenarios/text.h"
+#include "scenarios/format/text.h"
 
 #include <algorithm>
 #include <span>
@@ -11,9 +11,9 @@
 #include "google/protobuf/io/tokenizer.h"
 #include "google/protobuf/text_format.h"
 #include "gtest/gtest.h"
-#include "scenarios/load.h"
+#include "scenarios/format/load.h"
+#include "scenarios/format/seed_file.h"
 #include "scenarios/scenario.pb.h"
-#include "scenarios/seed_file.h"
 #include "tests/harness/golden.h"
 #include "tests/harness/mutator.h"
 

@@ -7,9 +7,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/collector/tiers/topology.h"
-#include "scenarios/load.h"
-#include "scenarios/swarm.h"
-#include "scenarios/tier_notes.h"
+#include "scenarios/format/load.h"
+#include "scenarios/format/tier_notes.h"
+#include "scenarios/swarm/swarm.h"
 #include "tests/harness/golden.h"
 
 namespace scenarios::tier_settings_test {

@@ -1,5 +1,5 @@
 // The causal past of an event contains exactly the events that could have influenced it.
-#include "sim/causes.h"
+#include "sim/observers/causes.h"
 
 #include <memory>
 #include <vector>

@@ -1,4 +1,4 @@
-#include "sim/clock.h"
+#include "sim/model/clock.h"
 
 #include <chrono>
 #include <cstdint>

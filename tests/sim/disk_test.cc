@@ -1,6 +1,6 @@
 // Laws of the disk, for any sequence of writes, syncs and crashes. Durable records stay, other records may be lost, and
 // nothing else changes.
-#include "sim/disk.h"
+#include "sim/model/disk.h"
 
 #include <algorithm>
 #include <array>
@@ -10,7 +10,7 @@
 
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
-#include "sim/physics.h"
+#include "sim/model/physics.h"
 
 namespace sim::disk_test {
 namespace {

@@ -1,4 +1,4 @@
-#include "sim/distribution.h"
+#include "sim/model/distribution.h"
 
 #include <algorithm>
 #include <chrono>

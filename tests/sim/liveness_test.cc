@@ -1,6 +1,6 @@
 // The liveness detectors, on nodes that wait for each other, keep each other busy, or answer each message with two.
 // Also the cases that do not count against a cluster.
-#include "sim/liveness.h"
+#include "sim/observers/liveness.h"
 
 #include <chrono>
 #include <string>

@@ -1,6 +1,6 @@
 // The meter: when a cluster counts as unavailable, the cost of a commit, and when the cluster has healed. It is tested
 // directly, and in a run, which it must not affect.
-#include "sim/meter.h"
+#include "sim/observers/meter.h"
 
 #include <memory>
 #include <vector>

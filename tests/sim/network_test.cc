@@ -1,5 +1,5 @@
 // Laws of the network, for any plan: the allowed and forbidden effects of a link on packets.
-#include "sim/network.h"
+#include "sim/model/network.h"
 
 #include <algorithm>
 #include <chrono>

@@ -1,5 +1,5 @@
 // The guarantees of each partition shape, over 100000 draws and clusters of 2 to 9 nodes.
-#include "sim/partition_shape.h"
+#include "sim/model/partition_shape.h"
 
 #include <algorithm>
 #include <map>

@@ -1,5 +1,5 @@
 // Gaps in the service to clients, and when a gap counts against the protocol.
-#include "sim/service.h"
+#include "sim/observers/service.h"
 
 #include <chrono>
 

@@ -1,5 +1,5 @@
 // A timeline agrees with the engine's own counts, and does not change the run.
-#include "sim/timeline.h"
+#include "sim/observers/timeline.h"
 
 #include <algorithm>
 #include <cstdint>

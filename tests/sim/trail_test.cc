@@ -1,5 +1,5 @@
 // The trail omits no change, does not affect the run, and stays short.
-#include "sim/trail.h"
+#include "sim/observers/trail.h"
 
 #include <map>
 #include <memory>

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "gtest/gtest.h"
-#include "sim/physics.h"
+#include "sim/model/physics.h"
 #include "sim/settle.h"
 
 namespace sim::unreplicated_test {

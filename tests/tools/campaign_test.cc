@@ -5,12 +5,12 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "scenarios/file.h"
+#include "scenarios/format/file.h"
 #include "tests/harness/golden.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
-#include "tools/exit_code.h"
-#include "tools/shell_words.h"
+#include "tools/support/exit_code.h"
+#include "tools/support/shell_words.h"
 
 namespace tools::campaign_test {
 namespace {

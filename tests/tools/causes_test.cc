@@ -5,12 +5,12 @@
 #include "absl/strings/str_cat.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "scenarios/file.h"
-#include "scenarios/seed_file.h"
+#include "scenarios/format/file.h"
+#include "scenarios/format/seed_file.h"
 #include "tests/harness/golden.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
-#include "tools/exit_code.h"
+#include "tools/support/exit_code.h"
 
 namespace tools::causes_test {
 namespace {

@@ -11,14 +11,14 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "scenarios/file.h"
+#include "scenarios/format/file.h"
 #include "tests/harness/golden.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
-#include "tools/catalog.h"
+#include "tools/binding/catalog.h"
 #include "tools/commands.h"
-#include "tools/exit_code.h"
 #include "tools/experiments/experiment.h"
+#include "tools/support/exit_code.h"
 
 namespace tools {
 

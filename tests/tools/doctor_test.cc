@@ -7,12 +7,12 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "scenarios/file.h"
+#include "scenarios/format/file.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/paths.h"
 #include "tools/commands.h"
 #include "tools/commands/perturbation.h"
-#include "tools/exit_code.h"
+#include "tools/support/exit_code.h"
 
 namespace tools::doctor_test {
 namespace {

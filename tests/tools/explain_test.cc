@@ -5,13 +5,13 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "scenarios/seed_file.h"
-#include "sim/causes.h"
+#include "scenarios/format/seed_file.h"
+#include "sim/observers/causes.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/tools/found.h"
-#include "tools/exit_code.h"
 #include "tools/shrinking/shrinker.h"
+#include "tools/support/exit_code.h"
 #include "tools/views/explain_text.h"
 
 namespace tools::explain_test {

@@ -4,8 +4,8 @@
 
 #include "absl/strings/str_replace.h"
 #include "gtest/gtest.h"
+#include "protocols/tracing/files/trace_files.h"
 #include "protocols/tracing/span_builder.h"
-#include "protocols/tracing/trace_files.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 

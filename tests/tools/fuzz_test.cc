@@ -13,15 +13,15 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "scenarios/file.h"
+#include "scenarios/format/file.h"
 #include "tests/harness/golden.h"
 #include "tests/harness/program.h"
 #include "tests/harness/saved.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/paths.h"
-#include "tools/exit_code.h"
 #include "tools/fuzzing/fuzz_report.h"
 #include "tools/options.h"
+#include "tools/support/exit_code.h"
 
 namespace tools::fuzz_test {
 namespace {

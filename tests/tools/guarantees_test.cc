@@ -10,7 +10,7 @@
 #include "invariants/consistency/check.h"
 #include "protocols/core/chooser.h"
 #include "tests/harness/golden.h"
-#include "tools/history_file.h"
+#include "tools/histories/history_file.h"
 
 namespace consistency::guarantees_test {
 namespace {

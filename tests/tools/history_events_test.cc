@@ -7,7 +7,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/harness/golden.h"
-#include "tools/history_file.h"
+#include "tools/histories/history_file.h"
 
 namespace tools::history_events_test {
 namespace {

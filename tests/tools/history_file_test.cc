@@ -1,5 +1,5 @@
 // History files: valid files are read faithfully, invalid fields are refused by name, and written files read back.
-#include "tools/history_file.h"
+#include "tools/histories/history_file.h"
 
 #include <algorithm>
 #include <string>
@@ -10,7 +10,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
-#include "scenarios/file.h"
+#include "scenarios/format/file.h"
 #include "tests/harness/golden.h"
 #include "tests/harness/temporary_folder.h"
 

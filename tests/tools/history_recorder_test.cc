@@ -1,5 +1,5 @@
 // Turning a run's facts into a history, with scripted facts and with a whole run.
-#include "tools/history_recorder.h"
+#include "tools/histories/history_recorder.h"
 
 #include <algorithm>
 #include <string>
@@ -8,7 +8,7 @@
 #include "invariants/consistency/check.h"
 #include "tools/experiments/comparison.h"
 #include "tools/experiments/experiment.h"
-#include "tools/history_file.h"
+#include "tools/histories/history_file.h"
 
 namespace tools::history_recorder_test {
 namespace {

@@ -10,12 +10,12 @@
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
 #include "protocols/tracing/json.h"
-#include "scenarios/file.h"
+#include "scenarios/format/file.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/tools/lease_node.h"
 #include "tools/bind.h"
 #include "tools/commands.h"
-#include "tools/exit_code.h"
+#include "tools/support/exit_code.h"
 
 namespace tools::lease_test {
 namespace {

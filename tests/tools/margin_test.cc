@@ -11,13 +11,13 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
-#include "scenarios/file.h"
+#include "scenarios/format/file.h"
 #include "tests/harness/golden.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 #include "tools/bind.h"
 #include "tools/commands.h"
-#include "tools/exit_code.h"
+#include "tools/support/exit_code.h"
 #include "tools/views/margin_report.h"
 
 namespace tools::margin_test {

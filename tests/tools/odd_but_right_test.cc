@@ -7,7 +7,7 @@
 #include "gtest/gtest.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
-#include "tools/history_file.h"
+#include "tools/histories/history_file.h"
 
 namespace odd_but_right_test {
 namespace {

@@ -10,9 +10,9 @@
 #include "absl/strings/str_cat.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "scenarios/seed_file.h"
+#include "scenarios/format/seed_file.h"
 #include "tests/harness/golden.h"
-#include "tools/catalog.h"
+#include "tools/binding/catalog.h"
 #include "tools/experiments/casting.h"
 #include "tools/experiments/experiment.h"
 

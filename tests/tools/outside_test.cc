@@ -6,11 +6,11 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "scenarios/file.h"
+#include "scenarios/format/file.h"
 #include "tests/harness/temporary_folder.h"
 #include "tools/bind.h"
 #include "tools/commands.h"
-#include "tools/exit_code.h"
+#include "tools/support/exit_code.h"
 
 namespace outside {
 

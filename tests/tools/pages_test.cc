@@ -4,7 +4,7 @@
 #include <string>
 
 #include "gtest/gtest.h"
-#include "scenarios/file.h"
+#include "scenarios/format/file.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 

@@ -1,5 +1,5 @@
 // The limits of parameters: counts that protocols clamp, and durations that would overflow.
-#include "tools/parameter_limits.h"
+#include "tools/binding/parameter_limits.h"
 
 #include <string>
 #include <vector>

@@ -16,7 +16,7 @@
 #include "gtest/gtest.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/paths.h"
-#include "tools/exit_code.h"
+#include "tools/support/exit_code.h"
 
 namespace readme_test {
 namespace {
@@ -68,7 +68,7 @@ std::vector<std::string> OutputOf(const Example& example, const std::string& fol
 std::vector<std::filesystem::path> Pages() {
   const std::filesystem::path root = FAULTLINE_SOURCE_DIR;
   std::vector<std::filesystem::path> pages{root / "README.md"};
-  for (const char* folder : {"invariants", "protocols", "scenarios", "sim", "tests", "tools"}) {
+  for (const char* folder : {"docs", "invariants", "protocols", "scenarios", "sim", "tests", "tools"}) {
     for (const auto& file : std::filesystem::recursive_directory_iterator(root / folder)) {
       if (file.path().extension() == ".md") pages.push_back(file.path());
     }

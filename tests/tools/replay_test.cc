@@ -5,12 +5,12 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "scenarios/embedded.h"
-#include "scenarios/seed_file.h"
+#include "scenarios/format/seed_file.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/tools/found.h"
-#include "tools/exit_code.h"
 #include "tools/experiments/difference.h"
+#include "tools/support/exit_code.h"
 
 namespace tools::replay_test {
 namespace {

@@ -6,13 +6,13 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "scenarios/file.h"
+#include "scenarios/format/file.h"
 #include "tests/harness/golden.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
-#include "tools/exit_code.h"
 #include "tools/fuzzing/corpus.h"
 #include "tools/fuzzing/traits.h"
+#include "tools/support/exit_code.h"
 
 namespace tools::review_test {
 namespace {

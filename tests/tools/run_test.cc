@@ -5,15 +5,15 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "scenarios/file.h"
-#include "scenarios/seed_file.h"
+#include "scenarios/format/file.h"
+#include "scenarios/format/seed_file.h"
 #include "tests/harness/golden.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 #include "tools/commands.h"
-#include "tools/exit_code.h"
 #include "tools/experiments/campaign.h"
 #include "tools/experiments/verdict.h"
+#include "tools/support/exit_code.h"
 #include "tools/views/report_json.h"
 #include "tools/views/report_text.h"
 

@@ -8,12 +8,12 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "scenarios/seed_file.h"
+#include "scenarios/format/seed_file.h"
 #include "tests/tools/found.h"
-#include "tools/catalog.h"
+#include "tools/binding/catalog.h"
 #include "tools/commands.h"
-#include "tools/exit_code.h"
 #include "tools/experiments/experiment.h"
+#include "tools/support/exit_code.h"
 
 namespace tools::shrink_test {
 namespace {

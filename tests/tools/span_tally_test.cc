@@ -1,5 +1,5 @@
 // The span counts of a report, from scripted facts.
-#include "tools/span_tally.h"
+#include "tools/tallies/span_tally.h"
 
 #include "gtest/gtest.h"
 

@@ -9,7 +9,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "protocols/core/chooser.h"
-#include "tools/catalog.h"
+#include "tools/binding/catalog.h"
 
 namespace tools::timeouts_test {
 namespace {

@@ -6,17 +6,17 @@
 #include "google/protobuf/io/gzip_stream.h"
 #include "google/protobuf/io/zero_copy_stream_impl_lite.h"
 #include "gtest/gtest.h"
-#include "scenarios/file.h"
-#include "scenarios/seed_file.h"
+#include "scenarios/format/file.h"
+#include "scenarios/format/seed_file.h"
 #include "tests/harness/golden.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/tools/found.h"
-#include "tools/exit_code.h"
 #include "tools/experiments/twin.h"
 #include "tools/pictures/deflate.h"
 #include "tools/pictures/exports.h"
 #include "tools/pictures/page.h"
+#include "tools/support/exit_code.h"
 
 namespace tools::view_test {
 namespace {

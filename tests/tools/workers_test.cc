@@ -1,5 +1,5 @@
 // Under any thread schedule, each work item runs once, and all items finish before the caller continues.
-#include "tools/experiments/workers.h"
+#include "tools/support/workers.h"
 
 #include <unistd.h>
 

@@ -11,12 +11,12 @@
 
 #include "absl/strings/match.h"
 #include "protocols/core/check.h"
-#include "scenarios/text.h"
+#include "scenarios/format/text.h"
 #include "tools/commands.h"
 #include "tools/commands/campaign_engines.h"
 #include "tools/commands/command.h"
-#include "tools/exit_code.h"
 #include "tools/experiments/casting.h"
+#include "tools/support/exit_code.h"
 
 namespace tools::engines {
 namespace {

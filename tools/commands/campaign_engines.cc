@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_replace.h"
-#include "tools/shell_words.h"
+#include "tools/support/shell_words.h"
 
 namespace tools::engines {
 namespace {

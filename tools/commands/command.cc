@@ -4,7 +4,7 @@
 #include <thread>
 
 #include "protocols/core/params.h"
-#include "scenarios/text.h"
+#include "scenarios/format/text.h"
 
 namespace tools {
 namespace {

@@ -7,11 +7,11 @@
 #include "absl/strings/str_replace.h"
 #include "protocols/core/nearest.h"
 #include "scenarios/embedded.h"
-#include "scenarios/text.h"
-#include "tools/build_info.h"
+#include "scenarios/format/text.h"
 #include "tools/commands/command.h"
 #include "tools/commands/pages.h"
-#include "tools/exit_code.h"
+#include "tools/support/build_info.h"
+#include "tools/support/exit_code.h"
 
 namespace tools {
 namespace {

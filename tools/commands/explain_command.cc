@@ -1,13 +1,13 @@
 // explain: describes the events that led to a violation, in order.
 #include <cstdio>
 
-#include "scenarios/seed_file.h"
+#include "scenarios/format/seed_file.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
-#include "tools/exit_code.h"
 #include "tools/experiments/explanation.h"
 #include "tools/experiments/nearby_seeds.h"
-#include "tools/interrupt.h"
+#include "tools/support/exit_code.h"
+#include "tools/support/interrupt.h"
 #include "tools/views/explain_text.h"
 #include "tools/views/terminal.h"
 

@@ -7,13 +7,13 @@
 #include "invariants/consistency/check.h"
 #include "protocols/core/nearest.h"
 #include "protocols/tracing/json.h"
-#include "scenarios/load.h"
+#include "scenarios/format/load.h"
 #include "sim/targets.h"
-#include "tools/catalog.h"
+#include "tools/binding/catalog.h"
+#include "tools/binding/registries.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
-#include "tools/exit_code.h"
-#include "tools/registries.h"
+#include "tools/support/exit_code.h"
 
 namespace tools {
 namespace {

@@ -13,17 +13,17 @@
 #include <string>
 #include <utility>
 
-#include "scenarios/file.h"
+#include "scenarios/format/file.h"
 #include "tools/commands.h"
-#include "tools/exit_code.h"
 #include "tools/experiments/campaign.h"
 #include "tools/experiments/casting.h"
 #include "tools/experiments/margin.h"
 #include "tools/experiments/margin_reach.h"
 #include "tools/experiments/verdict.h"
-#include "tools/interrupt.h"
 #include "tools/pictures/margin_plot.h"
 #include "tools/pictures/page.h"
+#include "tools/support/exit_code.h"
+#include "tools/support/interrupt.h"
 #include "tools/views/margin_report.h"
 #include "tools/views/report_text.h"
 #include "tools/views/terminal.h"

@@ -7,13 +7,13 @@
 #include <map>
 
 #include "protocols/core/fingerprint.h"
-#include "scenarios/file.h"
+#include "scenarios/format/file.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
-#include "tools/exit_code.h"
 #include "tools/fuzzing/corpus.h"
 #include "tools/fuzzing/fuzz_report.h"
 #include "tools/fuzzing/review_page.h"
+#include "tools/support/exit_code.h"
 #include "tools/views/report_text.h"
 #include "tools/views/terminal.h"
 

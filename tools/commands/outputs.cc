@@ -6,8 +6,8 @@
 #include <cstring>
 #include <filesystem>
 
-#include "protocols/tracing/trace_files.h"
-#include "scenarios/text.h"
+#include "protocols/tracing/files/trace_files.h"
+#include "scenarios/format/text.h"
 #include "tools/commands.h"
 
 namespace tools {

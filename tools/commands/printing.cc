@@ -3,10 +3,10 @@
 #include <cstdio>
 #include <sstream>
 
-#include "scenarios/text.h"
-#include "tools/exit_code.h"
+#include "scenarios/format/text.h"
 #include "tools/experiments/notes.h"
-#include "tools/interrupt.h"
+#include "tools/support/exit_code.h"
+#include "tools/support/interrupt.h"
 #include "tools/views/report_text.h"
 
 namespace tools {

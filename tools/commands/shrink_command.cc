@@ -2,13 +2,13 @@
 #include <cstdio>
 #include <filesystem>
 
-#include "scenarios/seed_file.h"
-#include "tools/build_info.h"
+#include "scenarios/format/seed_file.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
-#include "tools/exit_code.h"
-#include "tools/interrupt.h"
 #include "tools/shrinking/shrinker.h"
+#include "tools/support/build_info.h"
+#include "tools/support/exit_code.h"
+#include "tools/support/interrupt.h"
 #include "tools/views/explain_text.h"
 #include "tools/views/judgement_text.h"
 #include "tools/views/report_text.h"

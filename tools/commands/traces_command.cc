@@ -4,10 +4,10 @@
 #include <vector>
 
 #include "protocols/core/params.h"
-#include "protocols/tracing/trace_files.h"
+#include "protocols/tracing/files/trace_files.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
-#include "tools/exit_code.h"
+#include "tools/support/exit_code.h"
 #include "tools/views/audit_report.h"
 
 namespace tools {

@@ -5,16 +5,16 @@
 #include <string>
 #include <utility>
 
-#include "scenarios/file.h"
-#include "scenarios/kind.h"
-#include "scenarios/seed_file.h"
+#include "scenarios/format/file.h"
+#include "scenarios/format/kind.h"
+#include "scenarios/format/seed_file.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
-#include "tools/exit_code.h"
 #include "tools/experiments/nearby_seeds.h"
-#include "tools/interrupt.h"
 #include "tools/pictures/exports.h"
 #include "tools/pictures/page.h"
+#include "tools/support/exit_code.h"
+#include "tools/support/interrupt.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/report_text.h"
 #include "tools/views/terminal.h"

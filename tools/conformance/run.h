@@ -11,8 +11,8 @@
 #include "invariants/invariant.h"
 #include "protocols/collector/collector.h"
 #include "sim/run.h"
-#include "tools/history_recorder.h"
-#include "tools/span_tally.h"
+#include "tools/histories/history_recorder.h"
+#include "tools/tallies/span_tally.h"
 
 namespace harness {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "scenarios/text.h"
+#include "scenarios/format/text.h"
 #include "sim/fault.h"
 #include "tools/experiments/orders.h"
 

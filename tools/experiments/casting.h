@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "scenarios/load.h"
-#include "tools/catalog.h"
+#include "scenarios/format/load.h"
+#include "tools/binding/catalog.h"
 #include "tools/experiments/experiment.h"
 
 namespace tools {

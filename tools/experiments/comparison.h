@@ -19,7 +19,7 @@
 #include "sim/report.h"
 #include "tools/experiments/seeds.h"
 #include "tools/experiments/summary.h"
-#include "tools/history_recorder.h"
+#include "tools/histories/history_recorder.h"
 
 namespace tools {
 

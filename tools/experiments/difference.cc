@@ -4,7 +4,7 @@
 #include <charconv>
 #include <optional>
 
-#include "tools/number_text.h"
+#include "tools/support/number_text.h"
 
 namespace tools {
 namespace {

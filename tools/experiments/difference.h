@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "scenarios/seed_file.h"
+#include "scenarios/format/seed_file.h"
 
 namespace tools {
 

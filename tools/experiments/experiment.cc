@@ -13,17 +13,17 @@
 #include "protocols/core/failed_check.h"
 #include "protocols/core/nearest.h"
 #include "protocols/core/text.h"
+#include "protocols/tracing/files/trace_files.h"
 #include "protocols/tracing/span_ref.h"
-#include "protocols/tracing/trace_files.h"
 #include "scenarios/embedded.h"
-#include "scenarios/swarm.h"
+#include "scenarios/swarm/swarm.h"
 #include "sim/fault.h"
 #include "sim/targets.h"
+#include "tools/binding/registries.h"
 #include "tools/experiments/caveats.h"
 #include "tools/experiments/notes.h"
 #include "tools/experiments/orders.h"
 #include "tools/experiments/verdict.h"
-#include "tools/registries.h"
 
 namespace tools {
 namespace {

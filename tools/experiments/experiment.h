@@ -10,10 +10,10 @@
 
 #include "absl/status/statusor.h"
 #include "protocols/collector/traffic.h"
-#include "scenarios/load.h"
-#include "scenarios/seed_file.h"
+#include "scenarios/format/load.h"
+#include "scenarios/format/seed_file.h"
 #include "sim/report.h"
-#include "tools/catalog.h"
+#include "tools/binding/catalog.h"
 
 namespace tools {
 

@@ -11,7 +11,7 @@
 #include "absl/strings/str_split.h"
 #include "invariants/consistency/check.h"
 #include "protocols/core/text.h"
-#include "sim/causes.h"
+#include "sim/observers/causes.h"
 #include "tools/experiments/verdict.h"
 
 namespace tools {

@@ -16,7 +16,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "tools/experiments/seeds.h"
-#include "tools/interrupt.h"
+#include "tools/support/interrupt.h"
 
 namespace tools {
 

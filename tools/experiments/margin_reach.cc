@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/core/params.h"
-#include "tools/parameter_limits.h"
+#include "tools/binding/parameter_limits.h"
 
 namespace tools {
 namespace {

@@ -10,9 +10,9 @@
 #include "absl/strings/str_cat.h"
 #include "google/protobuf/descriptor.h"
 #include "protocols/core/params.h"
-#include "scenarios/tier_notes.h"
+#include "scenarios/format/tier_notes.h"
 #include "sim/fault.h"
-#include "tools/parameter_limits.h"
+#include "tools/binding/parameter_limits.h"
 
 namespace tools {
 namespace {

@@ -8,7 +8,7 @@
 #include "protocols/core/nearest.h"
 #include "sim/fault.h"
 #include "sim/targets.h"
-#include "tools/registries.h"
+#include "tools/binding/registries.h"
 
 namespace tools {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "protocols/core/params.h"
 #include "sim/plan.h"
-#include "tools/catalog.h"
+#include "tools/binding/catalog.h"
 
 namespace tools {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "protocols/core/params.h"
-#include "tools/catalog.h"
+#include "tools/binding/catalog.h"
 
 namespace tools {
 

@@ -4,7 +4,7 @@
 #include <thread>
 #include <utility>
 
-#include "scenarios/seed_file.h"
+#include "scenarios/format/seed_file.h"
 #include "tools/experiments/difference.h"
 
 namespace tools {

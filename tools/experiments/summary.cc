@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "tools/experiments/verdict.h"
-#include "tools/tier_tally.h"
-#include "tools/transaction_tally.h"
+#include "tools/tallies/tier_tally.h"
+#include "tools/tallies/transaction_tally.h"
 
 namespace tools {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "sim/plan.h"
 #include "sim/report.h"
-#include "tools/catalog.h"
+#include "tools/binding/catalog.h"
 
 namespace tools {
 

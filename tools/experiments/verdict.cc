@@ -4,8 +4,8 @@
 #include <optional>
 #include <utility>
 
-#include "tools/exit_code.h"
 #include "tools/experiments/caveats.h"
+#include "tools/support/exit_code.h"
 
 namespace tools {
 namespace {

@@ -15,8 +15,8 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "protocols/core/fingerprint.h"
-#include "scenarios/file.h"
-#include "scenarios/text.h"
+#include "scenarios/format/file.h"
+#include "scenarios/format/text.h"
 
 namespace tools {
 namespace {

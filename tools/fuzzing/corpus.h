@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "scenarios/seed_file.h"
+#include "scenarios/format/seed_file.h"
 #include "tools/fuzzing/fuzz_results.h"
 
 namespace tools {

@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "protocols/core/fingerprint.h"
-#include "scenarios/swarm.h"
+#include "scenarios/swarm/swarm.h"
 #include "tools/experiments/in_order.h"
 #include "tools/experiments/repeat.h"
-#include "tools/interrupt.h"
+#include "tools/support/interrupt.h"
 #include "tools/views/explain_text.h"
 
 namespace tools {

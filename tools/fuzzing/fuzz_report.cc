@@ -6,11 +6,11 @@
 #include <limits>
 #include <set>
 
-#include "scenarios/text.h"
+#include "scenarios/format/text.h"
 #include "sim/fault.h"
 #include "sim/roles.h"
-#include "tools/catalog.h"
-#include "tools/exit_code.h"
+#include "tools/binding/catalog.h"
+#include "tools/support/exit_code.h"
 #include "tools/views/explain_text.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/parameter_text.h"

@@ -4,7 +4,7 @@
 #include <charconv>
 #include <tuple>
 
-#include "scenarios/text.h"
+#include "scenarios/format/text.h"
 #include "tools/fuzzing/fuzz.pb.h"
 
 namespace tools {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "protocols/tracing/json.h"
-#include "scenarios/file.h"
+#include "scenarios/format/file.h"
 
 namespace tools {
 

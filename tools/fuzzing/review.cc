@@ -4,8 +4,8 @@
 #include <array>
 #include <utility>
 
-#include "scenarios/text.h"
-#include "tools/number_text.h"
+#include "scenarios/format/text.h"
+#include "tools/support/number_text.h"
 
 namespace tools {
 namespace {

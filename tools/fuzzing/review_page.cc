@@ -11,10 +11,10 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_replace.h"
-#include "scenarios/text.h"
-#include "tools/exit_code.h"
-#include "tools/number_text.h"
-#include "tools/shell_words.h"
+#include "scenarios/format/text.h"
+#include "tools/support/exit_code.h"
+#include "tools/support/number_text.h"
+#include "tools/support/shell_words.h"
 
 namespace tools {
 namespace review_page {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "scenarios/file.h"
-#include "scenarios/text.h"
+#include "scenarios/format/file.h"
+#include "scenarios/format/text.h"
 #include "tools/fuzzing/fuzz.pb.h"
 
 namespace tools {

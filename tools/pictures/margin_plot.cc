@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
-#include "scenarios/text.h"
+#include "scenarios/format/text.h"
 #include "tools/views/report_text.h"
 
 namespace tools {

@@ -9,7 +9,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_replace.h"
 #include "protocols/core/check.h"
-#include "scenarios/seed_file.h"
+#include "scenarios/format/seed_file.h"
 #include "tools/pictures/deflate.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/report_text.h"

@@ -6,9 +6,9 @@
 
 #include "invariants/consistency/check.h"
 #include "protocols/core/text.h"
-#include "scenarios/text.h"
+#include "scenarios/format/text.h"
+#include "tools/binding/registries.h"
 #include "tools/experiments/twin.h"
-#include "tools/registries.h"
 #include "tools/shrinking/reduce.h"
 #include "tools/views/report_text.h"
 

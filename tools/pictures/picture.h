@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "sim/observers/timeline.h"
 #include "sim/report.h"
-#include "sim/timeline.h"
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/explanation.h"
 

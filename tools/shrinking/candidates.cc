@@ -8,7 +8,7 @@
 
 #include "protocols/core/chooser.h"
 #include "protocols/core/params.h"
-#include "scenarios/swarm.h"
+#include "scenarios/swarm/swarm.h"
 #include "tools/shrinking/reduce.h"
 
 namespace scenarios {

@@ -5,11 +5,11 @@
 #include <stdexcept>
 #include <utility>
 
-#include "tools/build_info.h"
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/verdict.h"
 #include "tools/shrinking/reduce.h"
 #include "tools/shrinking/shrinker.h"
+#include "tools/support/build_info.h"
 
 namespace tools {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "scenarios/seed_file.h"
+#include "scenarios/format/seed_file.h"
 
 namespace tools {
 

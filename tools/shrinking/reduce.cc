@@ -10,7 +10,7 @@
 #include "google/protobuf/descriptor.h"
 #include "google/protobuf/message.h"
 #include "protocols/core/params.h"
-#include "scenarios/swarm.h"
+#include "scenarios/swarm/swarm.h"
 #include "sim/fault.h"
 
 namespace scenarios {

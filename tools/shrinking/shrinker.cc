@@ -5,13 +5,13 @@
 #include <utility>
 
 #include "protocols/core/failed_check.h"
-#include "scenarios/seed_file.h"
-#include "scenarios/swarm.h"
+#include "scenarios/format/seed_file.h"
+#include "scenarios/swarm/swarm.h"
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/experiments/verdict.h"
-#include "tools/experiments/workers.h"
 #include "tools/shrinking/candidates.h"
+#include "tools/support/workers.h"
 
 namespace tools {
 namespace {

@@ -22,7 +22,7 @@
 #include "absl/status/statusor.h"
 #include "protocols/core/params.h"
 #include "sim/report.h"
-#include "tools/catalog.h"
+#include "tools/binding/catalog.h"
 #include "tools/experiments/experiment.h"
 #include "tools/shrinking/reduce.h"
 

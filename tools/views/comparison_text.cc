@@ -12,7 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "scenarios/text.h"
+#include "scenarios/format/text.h"
 #include "tools/views/comparison_report.h"
 #include "tools/views/judgement_text.h"
 #include "tools/views/report_text.h"

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "scenarios/text.h"
+#include "scenarios/format/text.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/judgement_json.h"
 #include "tools/views/judgement_text.h"

@@ -7,7 +7,7 @@
 
 #include "protocols/core/types.h"
 #include "protocols/tracing/json.h"
-#include "scenarios/text.h"
+#include "scenarios/format/text.h"
 
 namespace tools {
 

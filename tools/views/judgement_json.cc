@@ -2,8 +2,8 @@
 
 #include <string_view>
 
-#include "scenarios/text.h"
-#include "tools/history_file.h"
+#include "scenarios/format/text.h"
+#include "tools/histories/history_file.h"
 #include "tools/views/judgement_text.h"
 
 namespace tools {

@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "scenarios/text.h"
+#include "scenarios/format/text.h"
 #include "tools/experiments/explanation.h"
-#include "tools/history_builder.h"
+#include "tools/histories/history_builder.h"
 #include "tools/views/report_text.h"
 
 namespace tools {

@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "scenarios/text.h"
+#include "scenarios/format/text.h"
 
 namespace tools {
 namespace {

@@ -4,7 +4,7 @@
 #include <map>
 #include <string_view>
 
-#include "scenarios/text.h"
+#include "scenarios/format/text.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/report_text.h"
 

@@ -2,8 +2,8 @@
 
 #include <string_view>
 
-#include "scenarios/seed_file.h"
-#include "scenarios/text.h"
+#include "scenarios/format/seed_file.h"
+#include "scenarios/format/text.h"
 #include "tools/experiments/verdict.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/tier_report.h"

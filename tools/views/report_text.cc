@@ -6,9 +6,9 @@
 
 #include "absl/strings/str_join.h"
 #include "protocols/core/params.h"
-#include "scenarios/seed_file.h"
-#include "scenarios/text.h"
-#include "tools/catalog.h"
+#include "scenarios/format/seed_file.h"
+#include "scenarios/format/text.h"
+#include "tools/binding/catalog.h"
 #include "tools/experiments/verdict.h"
 #include "tools/views/parameter_text.h"
 #include "tools/views/tier_report.h"

@@ -8,7 +8,7 @@
 #include "sim/plan.h"
 #include "sim/report.h"
 #include "tools/experiments/summary.h"
-#include "tools/number_text.h"
+#include "tools/support/number_text.h"
 #include "tools/views/terminal.h"
 
 namespace tools {

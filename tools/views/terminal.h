@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "tools/shell_words.h"
+#include "tools/support/shell_words.h"
 #include "tools/views/output_options.h"
 
 namespace tools {

@@ -5,7 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
-#include "tools/tier_tally.h"
+#include "tools/tallies/tier_tally.h"
 #include "tools/views/columns.h"
 #include "tools/views/report_text.h"
 

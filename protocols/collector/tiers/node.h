@@ -9,7 +9,7 @@
 #include "protocols/collector/messages.h"
 #include "protocols/core/boxed.h"
 #include "protocols/core/env.h"
-#include "protocols/core/tier_facts.h"
+#include "protocols/core/facts/tier_facts.h"
 
 namespace collector::tiers {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/core/tier_facts.h"
+#include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/types.h"
 
 namespace collector::tiers {
@@ -28,7 +28,7 @@ struct Nodes {
   bool Contains(core::NodeId node) const { return MemberOf(node) < count && (*this)[MemberOf(node)] == node; }
 
   // The nodes of a whole tier that share `node`'s region. Nodes outside the cluster are assigned to regions round-robin
-  // (sim/network.h).
+  // (sim/model/network.h).
   Nodes InRegionOf(core::NodeId node, std::uint32_t regions) const {
     return {first + (core::Number(node) + regions - first % regions) % regions, count / regions, regions};
   }

@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "protocols/core/facts.h"
-#include "protocols/core/read_facts.h"
+#include "protocols/core/facts/read_facts.h"
 #include "protocols/core/types.h"
 #include "protocols/replication/reads.h"
 #include "protocols/replication/settings.h"

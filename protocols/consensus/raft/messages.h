@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "protocols/core/facts.h"
-#include "protocols/core/read_facts.h"
+#include "protocols/core/facts/read_facts.h"
 #include "protocols/core/types.h"
 #include "protocols/machines/machine.h"
 #include "protocols/replication/reads.h"

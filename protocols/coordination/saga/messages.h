@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "protocols/coordination/settings.h"
-#include "protocols/core/coordination_facts.h"
+#include "protocols/core/facts/coordination_facts.h"
 
 namespace saga {
 

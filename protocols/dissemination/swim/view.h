@@ -14,7 +14,7 @@
 #include <utility>
 
 #include "protocols/core/facts.h"
-#include "protocols/core/member_facts.h"
+#include "protocols/core/facts/member_facts.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
 

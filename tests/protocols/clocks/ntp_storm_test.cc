@@ -13,7 +13,7 @@
 
 #include "protocols/clocks/ntp.h"
 #include "protocols/core/chooser.h"
-#include "protocols/core/clock_facts.h"
+#include "protocols/core/facts/clock_facts.h"
 #include "tools/conformance/rough_link.h"
 #include "tools/conformance/run.h"
 #include "tools/conformance/witness.h"

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "protocols/core/chooser.h"
-#include "protocols/core/clock_facts.h"
+#include "protocols/core/facts/clock_facts.h"
 
 namespace ntp::ntp_test {
 namespace {

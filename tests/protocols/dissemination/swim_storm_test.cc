@@ -12,7 +12,7 @@
 #include <variant>
 #include <vector>
 
-#include "protocols/core/member_facts.h"
+#include "protocols/core/facts/member_facts.h"
 #include "protocols/dissemination/swim.h"
 #include "tools/conformance/rough_link.h"
 #include "tools/conformance/run.h"

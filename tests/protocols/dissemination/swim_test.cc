@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "protocols/core/chooser.h"
-#include "protocols/core/member_facts.h"
+#include "protocols/core/facts/member_facts.h"
 #include "protocols/core/text.h"
 #include "tests/harness/merge_laws.h"
 

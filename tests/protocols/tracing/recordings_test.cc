@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "protocols/tracing/files/trace_files.h"
 #include "protocols/tracing/otlp.h"
 #include "protocols/tracing/span_content.h"
-#include "protocols/tracing/trace_files.h"
 #include "tests/paths.h"
 
 namespace tracing::recordings_test {

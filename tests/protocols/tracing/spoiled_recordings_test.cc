@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/tracing/trace_files.h"
+#include "protocols/tracing/files/trace_files.h"
 #include "tests/harness/mutator.h"
 #include "tests/paths.h"
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "protocols/tracing/files/trace_files.h"
 #include "protocols/tracing/otlp.h"
-#include "protocols/tracing/trace_files.h"
 #include "protocols/tracing/trace_statistics.h"
 #include "tests/paths.h"
 

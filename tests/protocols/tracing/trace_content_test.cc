@@ -1,5 +1,5 @@
 // A file's format is detected from its bytes, however it was compressed or saved.
-#include "protocols/tracing/trace_content.h"
+#include "protocols/tracing/files/trace_content.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -10,7 +10,7 @@
 
 #include "google/protobuf/io/gzip_stream.h"
 #include "google/protobuf/io/zero_copy_stream_impl_lite.h"
-#include "protocols/tracing/zstd.h"
+#include "protocols/tracing/files/zstd.h"
 
 namespace tracing::trace_content_test {
 namespace {

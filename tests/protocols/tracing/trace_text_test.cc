@@ -1,5 +1,5 @@
 // Text in many formats, in memory: which parts are read, which are skipped, and which are errors.
-#include "protocols/tracing/trace_text.h"
+#include "protocols/tracing/files/trace_text.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_replace.h"
-#include "protocols/tracing/inspected.h"
+#include "protocols/tracing/files/inspected.h"
 
 namespace tracing::trace_text_test {
 namespace {

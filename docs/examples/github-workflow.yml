@@ -1,0 +1,40 @@
+# A workflow for a project that tests its own protocol, such as docs/examples/ledger. Copy it to
+# .github/workflows/faultline.yml. Replace `ledger` with your program's name, and OWNER with the owner of the faultline
+# repository that you use.
+#
+# Every pull request replays the past failures kept in `seeds`, and fuzzes for five minutes. The nightly job fuzzes for
+# two hours with new seeds. Violations become annotations, and their seed files are kept as artifacts.
+name: faultline
+on:
+  pull_request:
+  schedule: [{cron: "17 2 * * *"}]
+env:
+  FAULTLINE: main  # prefer a tag or a commit: its packages are built once and cached
+
+jobs:
+  hunt:
+    runs-on: ubuntu-latest
+    container: debian:12
+    steps:
+      - uses: actions/checkout@v4
+      - id: packages
+        uses: actions/cache@v4
+        with: {path: packages, key: "faultline-${{ env.FAULTLINE }}"}
+      - if: steps.packages.outputs.cache-hit != 'true'
+        uses: actions/checkout@v4
+        with: {repository: OWNER/faultline, ref: "${{ env.FAULTLINE }}", path: faultline}
+      - if: steps.packages.outputs.cache-hit != 'true'
+        run: faultline/tools/package && cp -r faultline/build/packages .
+      - run: |
+          apt-get update
+          apt-get install -y ./packages/*.deb cmake ninja-build g++ libabsl-dev libprotobuf-dev protobuf-compiler libcli11-dev
+          cmake -B build -G Ninja -DCMAKE_BUILD_TYPE=Release
+          cmake --build build
+      - run: if [ -d seeds ]; then build/ledger replay seeds --expect holds --junit replay.xml; fi
+      - if: github.event_name == 'pull_request'
+        run: build/ledger fuzz *.txtpb --for 5m --junit fuzz.xml
+      - if: github.event_name == 'schedule'
+        run: build/ledger fuzz *.txtpb --for 2h --keep-going --seed "$(date +%Y%m%d)000000" --junit fuzz.xml
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with: {name: found, path: "found/violations\nreplay.xml\nfuzz.xml"}

@@ -1,0 +1,47 @@
+// Sagas end: after the storm every saga that has begun completes or is compensated.
+#include "invariants/coordination/coordination_view.h"
+
+namespace invariants::sagas_end {
+namespace {
+
+struct SagasEnd {
+  Unfinished open;
+
+  Ruling On(core::NodeId node, const facts::SagaBegun& f, core::TrueTime now) {
+    open.Open(node, f.saga, now);
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::SagaEnded& f) { return open.End(node, f.saga); }
+  Ruling On(core::NodeId node, const facts::OrchestratorRecovered& f, core::TrueTime now) {
+    open.EndAllAt(node);
+    for (const facts::SagaBegun& resumed : f.open) open.Open(node, resumed.saga, now);
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId, const facts::TimeToSettle& f) {
+    open.settle = f;
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId, const facts::InCore&, core::TrueTime now) {
+    open.storm_end = now;
+    return Ruling::Noted();
+  }
+  std::vector<Ruling> AtEnd() const { return open.AtEnd("the saga"); }
+};
+
+void Accepted(Story& story) {
+  story(0, facts::SagaBegun{StoryId(0), 3});
+  story(0, facts::InCore{});
+  story(0, facts::SagaEnded{StoryId(0), false});
+  story.AtEnd();
+}
+void Rejected(Story& story) {
+  story(0, facts::SagaBegun{StoryId(0), 3});
+  story(0, facts::InCore{});
+  story.AtEnd();
+}
+REGISTER_INVARIANT("sagas-end", SagasEnd, "after the storm, every saga completes or is compensated",
+                   "Garcia-Molina & Salem, Sagas, §4 and §5, with a time bound", facts::SagaBegun, facts::SagaEnded,
+                   facts::OrchestratorRecovered, facts::TimeToSettle, facts::InCore);
+
+}  // namespace
+}  // namespace invariants::sagas_end

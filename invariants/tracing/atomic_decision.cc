@@ -1,0 +1,60 @@
+// Atomic decision: a trace is kept or dropped as a whole.
+//
+// All decisions about it agree. A span is sampled out only if its trace is dropped, and leaves the deciding tier only
+// if its trace is kept.
+#include "invariants/invariant.h"
+#include "invariants/node_set.h"
+#include "invariants/span_ledger.h"
+#include "protocols/core/facts/tier_facts.h"
+
+namespace invariants::atomic_decision {
+namespace {
+
+struct AtomicDecision {
+  core::FingerprintMap<facts::TraceDecided> decisions;  // the first decision about each trace
+  NodeSet deciders;
+
+  Ruling On(core::NodeId node, const facts::CollectorStarted& f) {
+    if (f.decides) deciders.Insert(node);
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId, const facts::TraceDecided& f) {
+    const facts::TraceDecided& first = *decisions.TryEmplace(core::FingerprintOf(f.trace), f).first;
+    if (first.keep == f.keep) return Ruling::Fine();
+    return Ruling::Broken(core::Texts(first.name.decider, " decided to ", Verb(first.keep), " ", TraceText(f.trace),
+                                      ", and then ", f.name.decider, " to ", Verb(f.keep), " it"));
+  }
+  Ruling On(core::NodeId node, const facts::SpanDiscarded& f, const LogViews& logs) {
+    if (f.reason != facts::DiscardReason::kSampledOut) return Ruling::Noted();
+    return Follows(node, logs.ledger().TraceOf(f.content), false);
+  }
+  Ruling On(core::NodeId node, const facts::SpanForwarded& f, const LogViews& logs) {
+    if (!deciders.Contains(node) || deciders.Contains(f.to)) return Ruling::Noted();
+    return Follows(node, logs.ledger().TraceOf(f.content), true);
+  }
+
+ private:
+  static std::string_view Verb(bool keep) { return keep ? "keep" : "drop"; }
+
+  Ruling Follows(core::NodeId node, const facts::TraceId& trace, bool keep) {
+    const facts::TraceDecided* decision = decisions.Find(core::FingerprintOf(trace));
+    // A crash may leave a span in a persistent queue and lose the announcement of its decision.
+    if (decision == nullptr && keep) return Ruling::Noted();
+    if (decision != nullptr && decision->keep == keep) return Ruling::Fine();
+    return Ruling::Broken(
+        core::Texts(node, " ", Verb(keep), "s a span of ", TraceText(trace), " without a decision to do so"));
+  }
+};
+
+void Tell(Story& story, bool second) {
+  story(3, facts::TraceDecided{{0, 1}, true, {core::NodeId{3}, 1}});
+  story(4, facts::TraceDecided{{0, 1}, second, {core::NodeId{4}, 1}});
+}
+void Accepted(Story& story) { Tell(story, true); }
+void Rejected(Story& story) { Tell(story, false); }
+REGISTER_INVARIANT("atomic-decision", AtomicDecision, "a trace is kept or dropped as a whole, including its late spans",
+                   "OpenTelemetry Collector contrib, tail sampling (late-arriving spans), issue 14760",
+                   facts::TraceDecided, facts::CollectorStarted, facts::SpanDiscarded, facts::SpanForwarded);
+
+}  // namespace
+}  // namespace invariants::atomic_decision

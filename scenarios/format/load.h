@@ -1,0 +1,110 @@
+// Load: turns the text of a scenario into a plan for the engine.
+//
+// All errors in a scenario are reported together, each with file, line, field, expected value and actual value. tools/
+// checks the names that only the registries know (protocols, fault kinds, parameters, monitors), and finds their
+// positions in `where`. scenario.proto states the defaults.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "protocols/core/types.h"
+#include "scenarios/format/text.h"
+#include "scenarios/scenario.pb.h"
+#include "sim/plan.h"
+
+namespace collector::tiers {
+struct Topology;
+}
+
+namespace scenarios {
+
+using faultline::scenarios::Scenario;
+
+inline constexpr std::size_t kMostScenarioBytes = 1 << 20;
+
+// Mirrors collector::GeneratedConfig, which this folder may not include.
+struct GeneratedPlan {
+  std::uint32_t services = 0;
+  core::Between every{};
+  std::uint32_t depth = 0;
+  std::uint32_t fan_out = 0;
+  core::Between work{};
+  std::uint32_t slow = 0;
+  core::Between slow_work{};
+  bool shared_ids = false;
+  bool early_reports = false;
+};
+
+// Mirrors collector::ExporterConfig.
+struct ExporterPlan {
+  core::Duration schedule_delay{};
+  std::uint32_t max_batch = 0;
+  std::uint32_t max_queue = 0;
+  core::Duration timeout{};
+  core::Duration initial_backoff{};
+  core::Duration max_backoff{};
+  core::Duration give_up{};   // 0: never
+  core::Duration deadline{};  // 0: none
+};
+
+struct TracesPlan {
+  std::string source;  // an embedded source, or a path; empty: only generated traffic
+  bool embedded = false;
+  std::uint32_t speed = 1;
+  GeneratedPlan generated;
+  ExporterPlan exporter;
+  std::shared_ptr<const collector::tiers::Topology> topology{};  // null: no tiers
+};
+
+// Where a scenario's text came from.
+struct Origin {
+  std::string name;        // the scenario's name: the stem of its file
+  std::string file;        // for messages
+  std::string folder;      // the base of a relative traces.source
+  bool own_input = false;  // a seed file or --traces supplies the traces, so traces.source is only a name
+  std::string variant{};   // empty: the scenario itself
+};
+
+struct LoadedScenario {
+  Scenario proto;  // as written, --set applied
+  Origin origin;
+  Locations where;  // the position of each field
+  sim::Plan plan;
+  std::optional<TracesPlan> traces;  // present: collectors; absent: clients
+  std::uint64_t seed = 1;
+  std::uint32_t seeds = 1;
+  // If not 0, plan.settle is this multiple of the recovery timeouts of the protocol and its clients. Only tools/ knows
+  // those timeouts.
+  std::uint32_t settle_timeouts = 0;
+  std::vector<std::string> variants{};  // the names of the variants in the text; removed from `proto`
+};
+
+// Adds the errors that only the registries can find. Called only for a scenario that already has other errors.
+using CheckNames = std::function<absl::Status(const LoadedScenario&)>;
+
+// `name` is a path or the bare name of a shipped scenario, and may end in ":VARIANT". `own_input`: see Origin.
+absl::StatusOr<LoadedScenario> LoadScenario(const std::string& name, std::span<const std::string> sets = {},
+                                            const CheckNames& check = {}, bool own_input = false);
+absl::StatusOr<LoadedScenario> ParseScenario(std::string_view text, const Origin& origin,
+                                             std::span<const std::string> sets = {}, const CheckNames& check = {});
+// The part of ParseScenario that follows parsing. `prefix` is the path of the scenario within its file.
+absl::StatusOr<LoadedScenario> Resolve(Scenario proto, Locations where, const Origin& origin,
+                                       const std::string& prefix = "");
+
+// Shipped scenarios, sorted.
+std::vector<std::string> ShippedScenarios();
+// The text of a shipped scenario, including its comments.
+std::optional<std::string> ShippedText(const std::string& name);
+// Sources of traces built into the program, sorted: "sdk-shop-json", …
+std::vector<std::string> EmbeddedSources();
+
+}  // namespace scenarios

@@ -1,0 +1,452 @@
+#include "scenarios/swarm/swarm.h"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <string_view>
+
+#include "protocols/core/chooser.h"
+#include "scenarios/format/latency.h"
+#include "scenarios/swarm/swarm_config.h"
+#include "scenarios/swarm/swarm_faults.h"
+#include "scenarios/swarm/swarm_stream.h"
+#include "scenarios/swarm/swarm_thin_link.h"
+#include "scenarios/swarm/swarm_tiers.h"
+
+namespace scenarios {
+namespace {
+
+using namespace std::chrono_literals;
+using core::Duration;
+
+constexpr std::uint64_t kMostDrawn = 8;  // clients
+// Drawn tiers export on dozens of connections. A backend with less room would make them time out and retry, and the
+// retries could overload it forever.
+constexpr std::uint64_t kRoomForTiers = 64;
+
+// Such times were chosen for a storm of 10 s and for timers that suit the network.
+bool HasTimesOfItsOwn(const Scenario& scenario) {
+  const faultline::scenarios::Run& run = scenario.run();
+  const bool in_run = !run.duration().empty() || !run.warm_up().empty() || !run.settle().empty() ||
+                      !run.serve_within().empty() || run.has_quiet();
+  return in_run || !scenario.faults().empty() || !scenario.workload().timeout().empty() ||
+         scenario.traces().has_exporter() || !scenario.traces().tiers().empty() || scenario.swarm().tiers();
+}
+
+// Asks for tiers in a twentieth of the seeds, if the scenario leaves the load and all times open. Such a run takes
+// about four times as long as another.
+Scenario WithTiersByChance(Scenario base, std::uint64_t seed, const SwarmProtocol& protocol) {
+  const bool is_open = !base.has_workload() && !base.has_traces() && !HasTimesOfItsOwn(base);
+  core::Seeded chooser(seed);
+  if (is_open && protocol.has_log && !protocol.is_compared && Stream(chooser, "has tiers").Chance(5))
+    base.mutable_swarm()->set_tiers(true);
+  return base;
+}
+
+// A typical value of a given latency; 0 if none is given. The limit keeps the times that derive from it valid.
+Duration TypicalOf(const std::string& text) {
+  if (text.empty()) return {};
+  const sim::Latency latency = ParseLatency(text).value_or(sim::Latency{});
+  return std::clamp<Duration>(latency.mean > 0s ? latency.mean : (latency.min + latency.max) / 2, 50us, 10s);
+}
+
+// The delay that the scenario adds to the latency between nodes, or that its other links have.
+Duration GivenExtraDelay(const faultline::scenarios::Cluster& cluster) {
+  Duration between{};
+  for (const auto& link : cluster.region_links()) between = std::max(between, TypicalOf(link.latency()));
+  return between + TypicalOf(cluster.network().jitter()) / 2 + TypicalOf(cluster.network().base_latency()) +
+         std::max(TypicalOf(cluster.clients().latency()), TypicalOf(cluster.exports().latency()));
+}
+
+class Swarm {
+ public:
+  Swarm(const Scenario& base, std::uint64_t seed, const SwarmProtocol& protocol)
+      : scenario_(WithTiersByChance(base, seed, protocol)),
+        given_(base),
+        chooser_(seed),
+        protocol_(protocol),
+        scales_(!protocol.is_compared && !HasTimesOfItsOwn(scenario_)) {}
+
+  Scenario Draw() {
+    DrawCluster();
+    ChooseLoad();
+    DrawStorm();
+    if (scenario_.has_workload()) DrawClients(*scenario_.mutable_workload());
+    if (scenario_.has_traces()) DrawTraces(*scenario_.mutable_traces());
+    DrawRun();
+    DrawFaults(chooser_, Conditions(), scenario_);
+    scenario_.clear_swarm();
+    return std::move(scenario_);
+  }
+
+ private:
+  Stream Of(std::string_view part) { return Stream(chooser_, part); }
+
+  void DrawCluster();
+  void DrawDelays(faultline::scenarios::Cluster& cluster, std::int64_t speedup);
+  void DrawDelaysWithin(faultline::scenarios::Cluster& cluster, Duration most);
+  void DrawConfiguration(faultline::scenarios::Cluster& cluster);
+  [[nodiscard]] bool MeetsNeeds() const;
+  std::uint32_t ClocksAreOff() const;
+  void DrawNetwork(faultline::scenarios::Link& link, std::int64_t speedup);
+  void DrawRegions(faultline::scenarios::Cluster& cluster, std::int64_t speedup);
+  void DrawDisk(faultline::scenarios::Disk& disk, std::int64_t speedup);
+  void DrawClock(faultline::scenarios::Clock& clock);
+  void ChooseLoad();
+  void DrawStorm();
+  Duration DrawTimeout(Stream& draw);
+  void DrawClients(faultline::scenarios::Workload& workload);
+  void DrawMix(faultline::scenarios::Workload& workload);
+  void DrawTraces(faultline::scenarios::Traces& traces);
+  void DrawGenerated(Stream& draw, faultline::scenarios::Traces& traces);
+  void DrawRun();
+  [[nodiscard]] std::uint64_t DrawSettle(Stream& draw) const;
+  [[nodiscard]] StormConditions Conditions() const;
+  [[nodiscard]] Duration round_trip() const { return 2 * (delay_ + sync_); }
+
+  Scenario scenario_;
+  const Scenario& given_;
+  core::Seeded chooser_;
+  const SwarmProtocol& protocol_;
+  const bool scales_;  // the storm and the timers may have any length
+  bool has_tiers_ = false;
+  Duration timeout_ = 300ms;  // the protocol's recovery timeout, which is the unit of most drawn times
+  Duration storm_{};
+  core::Needs needs_;     // the assumptions of the configuration
+  Duration delay_ = 5ms;  // typical packet delay
+  Duration sync_ = 5ms;   // typical sync latency
+};
+
+void Swarm::DrawCluster() {
+  faultline::scenarios::Cluster& cluster = *scenario_.mutable_cluster();
+  // In a small cluster, every node has seen nearly everything that the others have.
+  constexpr std::array<std::uint32_t, 20> kNodes{1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 6, 7};
+  if (cluster.nodes() == 0) cluster.set_nodes(Of("nodes").OneOf(kNodes));
+  DrawDelays(cluster, 1);
+  DrawClock(*cluster.mutable_clock());
+  cluster.mutable_clock()->MergeFrom(given_.cluster().clock());
+  DrawConfiguration(cluster);
+  if (!given_.cluster().config().empty() && needs_.room < kRoomForTiers)
+    scenario_.mutable_swarm()->set_tiers(given_.swarm().tiers());
+  // A guarantee that assumes a bound on drift is closest to breaking at that bound.
+  constexpr std::uint32_t kMostPerMillion = 100'000;
+  const std::uint32_t bound = std::min(needs_.drift.value_or(0), kMostPerMillion);
+  if (!given_.cluster().clock().drift().empty() || protocol_.is_compared || bound == 0) return;
+  if (Of("drift").Chance(50) || bound <= ClocksAreOff())
+    cluster.mutable_clock()->set_drift(std::to_string(bound - 1) + "ppm");
+}
+
+// Draws the network and the disks, with the drawn latencies divided by `speedup`.
+void Swarm::DrawDelays(faultline::scenarios::Cluster& cluster, std::int64_t speedup) {
+  const faultline::scenarios::Cluster& given = given_.cluster();
+  DrawNetwork(*cluster.mutable_network(), speedup);
+  cluster.mutable_network()->MergeFrom(given.network());
+  if (given.regions().empty() && given.network().latency().empty()) DrawRegions(cluster, speedup);
+  delay_ += GivenExtraDelay(given);
+  DrawDisk(*cluster.mutable_disk(), speedup);
+  cluster.mutable_disk()->MergeFrom(given.disk());
+}
+
+// Halves the drawn latencies until a round trip takes at most `most`, or they are at their minimum.
+void Swarm::DrawDelaysWithin(faultline::scenarios::Cluster& cluster, Duration most) {
+  constexpr std::int64_t kMostSpeedup = 512;
+  for (std::int64_t speedup = 1; speedup <= kMostSpeedup; speedup *= 2) {
+    DrawDelays(cluster, speedup);
+    if (round_trip() <= most) return;
+  }
+}
+
+// The clocks' baseline drift without faults, in parts per million.
+std::uint32_t Swarm::ClocksAreOff() const {
+  constexpr std::uint32_t kPerMillion = 1000;
+  const auto drift = core::ParsePartsPerBillion(scenario_.cluster().clock().drift());
+  return drift.ok() ? (*drift + kPerMillion - 1) / kPerMillion : 0;
+}
+
+bool Swarm::MeetsNeeds() const {
+  return (!scenario_.swarm().tiers() || needs_.room >= kRoomForTiers) &&
+         (!needs_.drift || *needs_.drift > ClocksAreOff()) &&
+         (!needs_.clients || *needs_.clients >= given_.workload().clients());
+}
+
+// Redraws a configuration whose assumptions the scenario does not meet, or that does not fit the given parameters.
+void Swarm::DrawConfiguration(faultline::scenarios::Cluster& cluster) {
+  constexpr int kMostAttempts = 100;
+  constexpr int kMostForTimers = 10;  // a given timer may be shorter than in any draw
+  constexpr std::int64_t kMostRoundTrips = 20;
+  std::vector<core::Parameter> given;
+  for (const auto& parameter : cluster.config()) {
+    if (!parameter.value().empty()) given.push_back({parameter.key(), parameter.value()});
+  }
+  // Some timers are generous, as the defaults of real systems are. Much then happens within one timeout.
+  Stream timers = Of("timers");
+  const auto generosity = static_cast<std::int64_t>(scales_ && timers.Chance(20) ? timers.Magnitude(2, 30) : 1);
+  const auto is_valid = [&](const std::vector<core::Parameter>& config) {
+    return given.empty() || !protocol_.recovery_timeout || protocol_.recovery_timeout(cluster.nodes(), config) > 0s;
+  };
+  std::vector<core::Parameter> config;
+  Duration assumed{};  // the round trip that the timers allow for
+  for (int attempt = 0; attempt < kMostAttempts; ++attempt) {
+    const Stream draw = Of(attempt == 0 ? "config" : "config " + std::to_string(attempt));
+    const std::optional<core::Between> suited = RoundTripsOf(given, protocol_.configure, draw);
+    if (suited && suited->min == 0s && attempt < kMostForTimers) continue;
+    if (suited && !protocol_.is_compared) DrawDelaysWithin(cluster, suited->min);
+    assumed = suited ? std::max(suited->max, round_trip()) : std::min<Duration>(generosity * round_trip(), 2min);
+    const Duration least = suited ? std::max(suited->min, round_trip()) : assumed;
+    config = DrawAround(given, protocol_.configure, draw, {least, assumed});
+    const bool valid = is_valid(config);
+    if (!valid) config = given;  // the scenario was validated with the defaults
+    if (protocol_.needs) needs_ = protocol_.needs(config);
+    if (valid && MeetsNeeds()) break;
+  }
+  if (protocol_.recovery_timeout) timeout_ = protocol_.recovery_timeout(cluster.nodes(), config);
+  // A recovery timeout may span many rounds, as in gossip. Faults should recur within fewer.
+  if (given.empty() || config.size() > given.size()) timeout_ = std::min(timeout_, kMostRoundTrips * (assumed + 10ms));
+  timeout_ = Rounded(std::clamp<Duration>(std::max(timeout_, 2 * round_trip()), 10ms, 60s));
+  cluster.clear_config();
+  for (const core::Parameter& parameter : config) {
+    faultline::scenarios::Parameter& added = *cluster.add_config();
+    added.set_key(parameter.key);
+    added.set_value(parameter.value);
+  }
+}
+
+// Favours long delays, so that a fault is likely to find a proposal in flight or a write not yet synced.
+Duration DrawDelay(Stream& draw, Duration low, Duration high, std::int64_t speedup) {
+  return std::max(low, (draw.Chance(75) ? draw.Length(high / 10, high) : draw.Length(low, high / 10)) / speedup);
+}
+
+// The baseline network only delays packets. Loss and other failures are left to the faults.
+void Swarm::DrawNetwork(faultline::scenarios::Link& link, std::int64_t speedup) {
+  Stream draw = Of("network");
+  delay_ = DrawDelay(draw, 100us, 30ms, speedup);
+  if (const Duration given = TypicalOf(given_.cluster().network().latency()); given > 0s) delay_ = given;
+  const std::string mean = core::FormatDuration(delay_);
+  switch (draw(4)) {
+    case 0:
+      link.set_latency(mean);
+      break;
+    case 1:
+      link.set_latency(RangeText(delay_ / 5, 2 * delay_));
+      break;
+    case 2:
+      link.set_latency("exponential " + mean + " max " + core::FormatDuration(10 * delay_));
+      break;
+    default:
+      link.set_latency("lognormal " + mean + " sigma 0.5 max " + core::FormatDuration(10 * delay_));
+  }
+  // In a given block, `fifo: false` looks the same as no value.
+  if (draw.Chance(30) && !given_.cluster().has_network()) link.set_fifo(true);
+  if (draw.Chance(30)) link.set_jitter(core::FormatDuration(delay_ / 2));
+  if (draw.Chance(30)) link.set_base_latency(RangeText(0ms, delay_));
+  if (draw.Chance(30)) link.set_correlation(draw.OneOf(std::array{"25%", "50%", "75%"}));
+}
+
+// A quarter of the clusters that are large enough lie in two or three regions.
+void Swarm::DrawRegions(faultline::scenarios::Cluster& cluster, std::int64_t speedup) {
+  Stream draw = Of("regions");
+  const bool spread = draw.Chance(25);
+  const auto count = static_cast<std::uint32_t>(2 + draw(2));
+  const Duration between = draw.Length(1ms, 50ms) / speedup;
+  const auto is_uneven = [count](const auto& tier) {
+    return tier.regional() && std::max(tier.nodes(), 1U) % count != 0;
+  };
+  if (!spread || cluster.nodes() < count || std::ranges::any_of(given_.traces().tiers(), is_uneven)) return;
+  cluster.clear_regions();
+  cluster.clear_region_links();
+  for (std::uint32_t region = 0; region < count; ++region) {
+    faultline::scenarios::Region& added = *cluster.add_regions();
+    added.set_name("r" + std::to_string(region));
+    added.set_nodes(cluster.nodes() / count + (region < cluster.nodes() % count ? 1 : 0));
+    for (std::uint32_t other = 0; other < region; ++other) {
+      faultline::scenarios::RegionLink& link = *cluster.add_region_links();
+      link.set_from("r" + std::to_string(other));
+      link.set_to(added.name());
+      link.set_latency(RangeText(between, between * 11 / 10));
+    }
+  }
+  delay_ += between;  // the configuration must allow for the delay between regions
+}
+
+void Swarm::DrawDisk(faultline::scenarios::Disk& disk, std::int64_t speedup) {
+  Stream draw = Of("disk");
+  sync_ = DrawDelay(draw, 50us, 20ms, speedup);
+  if (const Duration given = TypicalOf(given_.cluster().disk().sync_latency()); given > 0s) sync_ = given;
+  disk.set_sync_latency(RangeText(sync_ / 2, 2 * sync_));
+  disk.set_torn(draw.OneOf(std::array{"0%", "50%", "100%"}));
+  disk.set_order(draw.OneOf(std::array{"prefix", "barrier", "arbitrary"}));
+  if (draw.Chance(50)) disk.set_read_latency(RangeText(sync_, 20 * sync_));
+}
+
+void Swarm::DrawClock(faultline::scenarios::Clock& clock) {
+  Stream draw = Of("clock");
+  if (draw.Chance(30)) return;
+  clock.set_offset(draw.OneOf(std::array{"0s", "1ms", "100ms", "5s"}));
+  clock.set_drift(draw.OneOf(std::array{"0ppm", "50ppm", "200ppm", "500ppm"}));
+  if (draw.Chance(30)) clock.set_timer_slack("bimodal 0s..1ms slow 0.1% 10ms..100ms");
+}
+
+// Collectors only write. Clients also read and give orders, which reaches more code. So most runs have clients.
+void Swarm::ChooseLoad() {
+  has_tiers_ = scenario_.swarm().tiers() || !scenario_.traces().tiers().empty();
+  if (!scenario_.has_workload() && !scenario_.has_traces()) {
+    const bool clients = !has_tiers_ && Of("load").Chance(75);
+    clients ? scenario_.mutable_workload()->Clear() : scenario_.mutable_traces()->Clear();
+  }
+  has_tiers_ = has_tiers_ && scenario_.has_traces();
+  if (has_tiers_) timeout_ = std::max<Duration>(timeout_, 1s);  // they batch, retry and sample for about that long
+}
+
+// Short storms find simple bugs sooner. Others need many recoveries in a row.
+void Swarm::DrawStorm() {
+  faultline::scenarios::Run& run = *scenario_.mutable_run();
+  Stream draw = Of("storm");
+  Duration drawn = 10s;
+  if (scales_)
+    drawn = draw.Chance(15) ? draw.Length(timeout_, 10 * timeout_) : draw.Length(15 * timeout_, 80 * timeout_);
+  if (run.duration().empty()) run.set_duration(core::FormatDuration(drawn));
+  storm_ = std::max<Duration>(core::ParseDuration(run.duration()).value_or(drawn), 1ms);
+  if (run.warm_up().empty()) run.set_warm_up(core::FormatDuration(std::min(timeout_, storm_ / 10)));
+}
+
+// The timeout must be long enough for a reply to arrive. A shorter one would be a misconfiguration, not a fault. If the
+// protocol admits few concurrent requests, the timeout also covers the wait for earlier ones.
+Duration Swarm::DrawTimeout(Stream& draw) {
+  const auto turns = static_cast<std::int64_t>(kMostDrawn / std::clamp<std::uint64_t>(needs_.room, 1, kMostDrawn));
+  const Duration reply = (10 + 4 * (turns - 1)) * (delay_ + sync_) + needs_.request;
+  return std::min<Duration>(draw.Length(timeout_ / 20, timeout_) + reply, 24h);
+}
+
+void Swarm::DrawClients(faultline::scenarios::Workload& workload) {
+  Stream draw = Of("clients");
+  const auto clients = static_cast<std::uint32_t>(1 + draw(kMostDrawn));
+  if (workload.clients() == 0) workload.set_clients(std::min(clients, std::max(needs_.clients.value_or(clients), 1u)));
+  // The number of requests is drawn, not their rate, so a long storm costs little more than a short one.
+  const auto requests = static_cast<std::int64_t>(draw.Magnitude(150, 3000));
+  const Duration think = Rounded(std::clamp<Duration>(storm_ / requests * clients, 100us, timeout_));
+  if (workload.think().empty()) workload.set_think(RangeText(think / 5, think));
+  if (workload.timeout().empty()) workload.set_timeout(core::FormatDuration(DrawTimeout(draw)));
+  DrawMix(workload);
+}
+
+// Frequent reads of few keys expose the most anomalies, and frequent writes cause them.
+void Swarm::DrawMix(faultline::scenarios::Workload& workload) {
+  Stream draw = Of("mix");
+  const auto keys = static_cast<std::uint32_t>(draw.Magnitude(1, 64));
+  const char* reads = draw.OneOf(std::array{"10%", "50%", "90%"});
+  const char* hot = draw.OneOf(std::array{"0%", "0%", "25%", "75%"});
+  if (workload.keys() == 0) workload.set_keys(keys);
+  if (workload.reads().empty()) workload.set_reads(reads);
+  if (workload.hot().empty()) workload.set_hot(hot);
+  Stream order = Of("orders");
+  const char* changes = order.OneOf(std::array{"0%", "0%", "5%", "25%"});
+  const char* transfers = order.OneOf(std::array{"0%", "0%", "2%", "10%"});
+  if (workload.changes().empty()) workload.set_changes(changes);
+  if (workload.transfers().empty()) workload.set_transfers(transfers);
+}
+
+void Swarm::DrawGenerated(Stream& draw, faultline::scenarios::Traces& traces) {
+  const auto services = static_cast<std::uint32_t>(1 + draw(5));
+  const Duration every = has_tiers_ ? draw.Length(20ms, 500ms) : draw.Length(storm_ / 100, storm_ / 3);
+  const Duration work = draw.Length(1ms, 50ms);
+  const auto depth = static_cast<std::uint32_t>(1 + draw(4));
+  const auto fan_out = static_cast<std::uint32_t>(1 + draw(3));
+  const faultline::scenarios::Generated& given = given_.traces().generated();
+  if (!traces.source().empty() && given.services() == 0) return;
+  faultline::scenarios::Generated& generated = *traces.mutable_generated();
+  generated.set_services(services);
+  generated.set_every(RangeText(every / 2, 2 * every));
+  generated.set_work(RangeText(work / 5, work));
+  // The size of a call tree is limited, and a given dimension was validated with the other's default.
+  generated.set_depth(given.fan_out() > 3 ? std::min(depth, 3U) : depth);
+  generated.set_fan_out(given.depth() > 4 ? std::min(fan_out, 2U) : fan_out);
+  generated.MergeFrom(given);
+}
+
+void Swarm::DrawTraces(faultline::scenarios::Traces& traces) {
+  Stream draw = Of("traces");
+  DrawGenerated(draw, traces);
+  const Duration schedule = std::max<Duration>(draw.Length(timeout_ / 20, 2 * timeout_), 1ms);
+  const Duration timeout = DrawTimeout(draw);
+  Duration backoff = std::max<Duration>(draw.Length(timeout_ / 20, timeout_ / 2), 1ms);
+  if (scenario_.swarm().tiers() && traces.tiers().empty())
+    DrawTiers(Of("tiers"), timeout, protocol_.has_log, scenario_);
+  const faultline::scenarios::Exporter& given = given_.traces().exporter();
+  if (!given.like().empty()) return;  // it selects all values
+  if (!given.max_backoff().empty())
+    backoff = std::min(backoff, core::ParseDuration(given.max_backoff()).value_or(backoff));
+  if (!given.initial_backoff().empty()) backoff = core::ParseDuration(given.initial_backoff()).value_or(backoff);
+  faultline::scenarios::Exporter& exporter = *traces.mutable_exporter();
+  exporter.set_schedule_delay(core::FormatDuration(schedule));
+  exporter.set_timeout(core::FormatDuration(timeout));
+  exporter.set_initial_backoff(core::FormatDuration(backoff));
+  exporter.set_max_backoff(core::FormatDuration(4 * backoff));
+  // A limit on losses is a claim about the given exporter, which a tiny queue would refute.
+  const bool may_drop = !given_.traces().has_exporter() || given_.expect().max_dropped().empty();
+  if (draw.Chance(25) && may_drop) exporter.set_max_queue(static_cast<std::uint32_t>(draw.Magnitude(16, 256)));
+  exporter.MergeFrom(given);
+}
+
+// In timeouts. An idle cluster shows few bugs, so the settle time is short. But if the protocol admits few concurrent
+// requests, a node that missed the whole storm may catch up by only one request per round trip.
+std::uint64_t Swarm::DrawSettle(Stream& draw) const {
+  constexpr std::uint64_t kMostTimeouts = 100;
+  constexpr std::uint64_t kDeepestPipeline = 32;
+  const faultline::scenarios::Workload& workload = scenario_.workload();
+  const core::Between think = core::ParseBetween(workload.think()).value_or(core::Between{timeout_, timeout_});
+  const Duration each = (think.min + think.max) / 2 + round_trip();
+  const auto requests = static_cast<std::uint64_t>(storm_ / each) * std::max(workload.clients(), 1U);
+  const std::uint64_t round_trips = requests / std::max<std::uint64_t>(needs_.room / kDeepestPipeline, 1);
+  const auto per_timeout = static_cast<std::uint64_t>(timeout_ / round_trip()) + 5;  // a client waits for 5 or more
+  return std::clamp(round_trips / per_timeout, kFewestTimeouts, kMostTimeouts) + draw(3);
+}
+
+void Swarm::DrawRun() {
+  faultline::scenarios::Run& run = *scenario_.mutable_run();
+  Stream draw = Of("run");
+  const std::uint64_t timeouts = DrawSettle(draw);
+  const std::uint64_t order = draw(4);
+  const std::uint64_t depth = 2 + draw(4);
+  // Each hop may wait for a whole quantum, and the shortest drawn timeout must still allow for five hops.
+  const Duration quantum = std::min(draw.Length(10us, 5ms), Rounded((delay_ + sync_) / 2 + timeout_ / 100));
+  const bool coarse = draw.Chance(50);
+  const bool quorum = draw.Chance(80);
+  const bool calms_down = draw.Chance(15);
+  const Duration quiet_every = draw.Length(2 * timeout_, 15 * timeout_);
+  const Duration quiet_lasts = draw.Length(timeout_, 5 * timeout_);
+  if (run.has_quiet() || calms_down) {
+    run.mutable_quiet()->set_every(RangeText(quiet_every / 2, 2 * quiet_every));
+    run.mutable_quiet()->set_lasts(RangeText(quiet_lasts / 4, quiet_lasts));
+    run.mutable_quiet()->MergeFrom(given_.run().quiet());
+  }
+  if (run.settle().empty()) run.set_settle(std::to_string(timeouts) + " timeouts");
+  if (run.core().empty()) run.set_core(quorum ? "quorum" : "all");
+  if (run.order().empty() && order == 2) run.set_order("random");
+  if (run.order().empty() && order == 3) run.set_order("pct " + std::to_string(depth));
+  if (run.quantum().empty() && !run.order().empty() && coarse) run.set_quantum(core::FormatDuration(quantum));
+}
+
+StormConditions Swarm::Conditions() const {
+  StormConditions conditions{storm_, timeout_, scenario_.has_traces() ? protocol_.of_collectors : protocol_.of_clients};
+  if (needs_.drift) conditions.spare_drift = *needs_.drift - std::min(*needs_.drift, ClocksAreOff());
+  std::vector<core::Parameter> config;
+  for (const auto& one : scenario_.cluster().config()) config.push_back({one.key(), one.value()});
+  conditions.can_remove = protocol_.can_remove && protocol_.can_remove(scenario_.cluster().nodes(), config);
+  return conditions;
+}
+
+}  // namespace
+
+Scenario DrawSwarm(const Scenario& base, std::uint64_t seed, const SwarmProtocol& protocol) {
+  if (std::optional<Scenario> thin = DrawThinLink(base, seed, protocol)) return *std::move(thin);
+  return Swarm(base, seed, protocol).Draw();
+}
+
+Scenario DrawSwarm(const Scenario& base, std::uint64_t seed, const DrawConfig& configure, const NeedsOfConfig& needs,
+                   bool has_log) {
+  return DrawSwarm(base, seed, SwarmProtocol{.configure = configure, .needs = needs, .has_log = has_log});
+}
+
+core::Fingerprint ConfigurationOf(const Scenario& scenario) { return core::FingerprintOf(PrintText(scenario)); }
+
+}  // namespace scenarios

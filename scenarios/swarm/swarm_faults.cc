@@ -1,0 +1,300 @@
+// Most bugs need a fault while the protocol still recovers from the previous one. So faults recur within a few of the
+// protocol's own timeouts, and some wait for one of its facts or messages. Nothing here knows any protocol.
+#include "scenarios/swarm/swarm_faults.h"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "scenarios/swarm/swarm_stream.h"
+#include "sim/fault.h"
+
+namespace scenarios {
+namespace {
+
+using namespace std::chrono_literals;
+using core::Duration;
+using faultline::scenarios::Fault;
+using sim::FaultParameter;
+using Form = FaultParameter::Form;
+
+// How a swarm uses one kind of fault. The numbers are chances in percent.
+struct Usage {
+  std::string_view kind;  // empty: every kind that its table does not name
+  std::uint32_t first;    // of one such fault
+  std::uint32_t second;   // of another one
+  std::uint32_t at_leader;
+  std::uint32_t brief;  // of windows shorter than a timeout
+};
+// The last row is for all other kinds.
+using Mix = std::span<const Usage>;
+
+// The cluster replaces nodes, which later return with unfinished work.
+constexpr std::array kFailovers{Usage{"partition", 65, 65, 70, 10},
+                                Usage{"crash", 45, 45, 40, 30},
+                                Usage{"pause", 25, 25, 40, 10},
+                                Usage{"clog", 20, 20, 40, 10},
+                                Usage{"disk_stall", 15, 15, 40, 10},
+                                Usage{"crash_at_storage_op", 10, 10, 40, 10},
+                                Usage{"", 4, 0, 0, 10}};
+// Nodes with slow disks lose power, and restart before the others have noticed.
+constexpr std::array kPowerCuts{
+    Usage{"crash", 100, 100, 20, 100},  Usage{"disk_stall", 70, 70, 20, 50},          Usage{"pause", 40, 40, 20, 50},
+    Usage{"partition", 25, 25, 70, 50}, Usage{"crash_at_storage_op", 20, 20, 20, 50}, Usage{"", 4, 0, 0, 50}};
+constexpr std::array kHalfOfAll{Usage{"", 50, 0, 20, 20}};
+constexpr std::array kAllKinds{Usage{"", 100, 0, 20, 20}};
+
+const Usage& UsageOf(std::string_view kind, Mix mix) {
+  return *std::find_if(mix.begin(), mix.end() - 1, [kind](const Usage& usage) { return usage.kind == kind; });
+}
+
+std::uint32_t Parts(std::string_view text) { return core::ParsePartsPerBillion(text).value(); }
+
+// Draws a value log-uniformly from `range`, "low..high". A duration is returned as a range that ends at that value.
+std::string DrawValue(const FaultParameter& parameter, std::string_view range, Stream& draw) {
+  const std::size_t dots = range.find("..");
+  const std::string_view low = range.substr(0, dots);
+  const std::string_view high = dots == std::string_view::npos ? low : range.substr(dots + 2);
+  switch (parameter.form) {
+    case Form::kDuration: {
+      const core::Between between = core::ParseBetween(range).value();
+      const Duration most = draw.Length(between.min, between.max);
+      return RangeText(std::max(most / 10, between.min), most);
+    }
+    case Form::kShare:
+      return core::FormatPartsPerBillion(static_cast<std::uint32_t>(draw.Magnitude(Parts(low), Parts(high))));
+    case Form::kCount:
+      return std::to_string(draw.Magnitude(core::ParseCount(low).value(), core::ParseCount(high).value()));
+    case Form::kPlace:
+    case Form::kSetting:
+    case Form::kMessage:
+      break;  // a swarm does not draw these
+    case Form::kFlag:
+    case Form::kWord: {
+      std::vector<std::string_view> words;
+      for (std::string_view rest = range; !rest.empty();) {
+        const std::size_t bar = rest.find('|');
+        words.push_back(rest.substr(0, bar));
+        rest.remove_prefix(bar == std::string_view::npos ? rest.size() : bar + 1);
+      }
+      return std::string(draw.OneOf(words));
+    }
+  }
+  return "";
+}
+
+void SetParameter(std::string_view key, std::string value, Fault& fault) {
+  faultline::scenarios::Parameter& added = *fault.add_params();
+  added.set_key(std::string(key));
+  added.set_value(std::move(value));
+}
+
+class Storm {
+ public:
+  Storm(core::Chooser& chooser, const StormConditions& conditions, Scenario& scenario)
+      : chooser_(chooser), conditions_(conditions), timeout_(conditions.timeout), scenario_(scenario) {}
+
+  void Draw() {
+    Stream draw = Of("faults");
+    const std::uint64_t percent = draw(100);
+    std::vector<const sim::FaultKind*> kinds;
+    for (const sim::FaultKind* kind : sim::FaultKinds()) {
+      if (kind->beyond.empty() && Allows(kind->name)) kinds.push_back(kind);
+    }
+    if (percent < 2 || kinds.empty()) return;
+    if (percent < 7) return DrawRecurring(*draw.OneOf(kinds), kAllKinds.front(), "fault ");
+    const Mix mix = percent < 9    ? Mix(kAllKinds)
+                    : percent < 15 ? Mix(kHalfOfAll)
+                    : percent < 40 ? Mix(kPowerCuts)
+                                   : Mix(kFailovers);
+    for (const sim::FaultKind* kind : kinds) {
+      const Usage& usage = UsageOf(kind->name, mix);
+      Stream part = Of("take part " + std::string(kind->name));
+      if (part.Chance(usage.first)) DrawRecurring(*kind, usage, "fault ");
+      if (part.Chance(usage.second)) DrawRecurring(*kind, usage, "another ");
+    }
+    DrawRoughNetwork();
+    DrawBlackout();
+    DrawReplacement();
+  }
+
+ private:
+  Stream Of(std::string_view part) { return {chooser_, part}; }
+  [[nodiscard]] bool Allows(std::string_view kind) const {
+    return std::ranges::count(scenario_.swarm().without(), kind) == 0;
+  }
+  Fault& Add(std::string_view kind) {
+    Fault& fault = *scenario_.add_faults();
+    fault.set_kind(std::string(kind));
+    return fault;
+  }
+
+  void DrawRecurring(const sim::FaultKind& kind, const Usage& usage, const std::string& which) {
+    const std::string part = which + std::string(kind.name);
+    Stream draw = Of(part);
+    Fault& fault = Add(kind.name);
+    if (draw.Chance(40)) DrawTrigger(draw, fault);
+    DrawTarget(draw, usage, fault);
+    // The defaults give a kind's plainest form: a partition isolates its victims, a crash loses unsynced records.
+    const bool is_plain = !usage.kind.empty() && draw.Chance(40);
+    DrawRhythm(draw, usage, is_plain, fault);
+    for (const FaultParameter& parameter : kind.parameters) {
+      if (is_plain && parameter.form != Form::kDuration && parameter.form != Form::kCount) continue;
+      Stream value = Of(part + " " + std::string(parameter.name));
+      if (parameter.form == Form::kMessage) DrawMessage(value, fault);
+      if (parameter.swarm.empty()) continue;
+      SetParameter(parameter.name, DrawValue(parameter, RangeOf(kind, parameter), value), fault);
+    }
+  }
+
+  // A victim returns before it is missed, at about the time when it is replaced, or long after.
+  void DrawRhythm(Stream& draw, const Usage& usage, bool is_plain, Fault& fault) const {
+    const bool crashes = fault.kind() == "crash";
+    // A long fault at a majority would only stop all work.
+    const std::string_view target = fault.targets().empty() ? std::string_view() : fault.targets(0);
+    const bool stops_all = !usage.kind.empty() && (target == "all" || target == "majority");
+    const bool is_brief = draw.Chance(usage.brief) || stops_all;
+    // Only clean failures may be very long. Held packets would pile up, and not every protocol tolerates one-way links.
+    const bool is_long = draw.Chance(8) && (crashes || (is_plain && fault.kind() == "partition"));
+    const Duration brief = crashes ? draw.Length(timeout_ / 200, timeout_ / 4) : draw.Length(timeout_ / 10, timeout_);
+    const Duration lasts = is_brief  ? brief
+                           : is_long ? draw.Length(10 * timeout_, 100 * timeout_)
+                                     : draw.Length(timeout_, 4 * timeout_);
+    const Duration storm = conditions_.storm;
+    const Duration shortest = std::max({timeout_ / (is_brief && !stops_all ? 10 : 2), storm / 300, Duration(2ms)});
+    const Duration every = draw.Length(shortest, std::clamp(storm / 2, shortest, 6 * shortest));
+    fault.set_every(RangeText(every / 2, 2 * every));
+    fault.set_lasts(RangeText(lasts / 4, lasts));
+  }
+
+  // Each type has the same chance, however seldom it occurs. So windows begin at moments that a clock would miss.
+  void DrawTrigger(Stream& draw, Fault& fault) const {
+    const auto& [facts, messages] = conditions_.names;
+    if (facts.empty() && messages.empty()) return;
+    const std::size_t type = draw(facts.size() + messages.size());
+    const Duration after = draw.Chance(50) ? 1us : draw.Length(timeout_ / 500, timeout_ / 5);
+    fault.set_when((type < facts.size() ? facts[type] : messages[type - facts.size()]) + " +" +
+                   core::FormatDuration(after));
+  }
+
+  void DrawTarget(Stream& draw, const Usage& usage, Fault& fault) const {
+    constexpr std::array kTargets{"leader",   "follower",  "any", "minority", "shortest_log",
+                                  "majority", "candidate", "all", "voter",    "in_doubt"};
+    const char* target = draw.OneOf(kTargets);
+    const auto& tiers = scenario_.traces().tiers();
+    if (!tiers.empty() && draw.Chance(60)) {
+      const std::string tier = "tier:" + tiers[static_cast<int>(draw(static_cast<std::uint64_t>(tiers.size())))].name();
+      fault.add_targets(draw.Chance(80) ? tier + "/any" : tier);
+    } else if (!fault.when().empty() && draw.Chance(60)) {
+      fault.add_targets("trigger");
+    } else if (draw.Chance(usage.at_leader)) {
+      fault.add_targets("leader");
+    } else if (draw.Chance(50)) {
+      fault.add_targets(target);
+    }
+  }
+
+  // Returns whether the fault is limited to one type of message.
+  bool DrawMessage(Stream& draw, Fault& fault) const {
+    if (conditions_.names.messages.empty() || !draw.Chance(50)) return false;
+    SetParameter(sim::kMessageParameter.name, draw.OneOf(conditions_.names.messages), fault);
+    return true;
+  }
+
+  // For the whole storm, some packets are lost, or arrive or are repeated several timeouts late. If only one type of
+  // message suffers, the protocol still makes progress, so the chance can be higher.
+  void DrawRoughNetwork() {
+    if (!Of("rough network").Chance(75)) return;
+    constexpr std::array<std::array<std::string_view, 2>, 4> kKindsAndDelays{{{"packet_reordering", "by"},
+                                                                              {"packet_reordering", "by"},
+                                                                              {"packet_duplication", "after"},
+                                                                              {"packet_loss", ""}}};
+    int number = 0;
+    for (const auto& [kind, delay] : kKindsAndDelays) {
+      Stream draw = Of("rough network " + std::to_string(++number));
+      if (!draw.Chance(50) || !Allows(kind)) continue;
+      const Duration late = std::min(draw.Length(timeout_ / 2, 8 * timeout_), conditions_.storm / 2);
+      Fault& fault = Add(kind);
+      fault.set_at("0s");
+      fault.set_lasts(core::FormatDuration(conditions_.storm - late));  // so the last late packet arrives in the storm
+      fault.add_targets("all");
+      const std::uint64_t most = delay.empty() ? 30 : 60;
+      const std::uint64_t percent =
+          DrawMessage(draw, fault) ? draw.Magnitude(30, 100) : draw.Magnitude(most / 10, most);
+      SetParameter("chance", std::to_string(percent) + "%", fault);
+      if (!delay.empty()) SetParameter(delay, RangeText({}, late), fault);
+      if (draw.Chance(70)) SetParameter(sim::kLinksParameter.name, "peer", fault);
+    }
+  }
+
+  // Some storms end with a power failure of all nodes. Each node must then recover its state from disk, which exposes
+  // any earlier failure to persist promised data.
+  void DrawBlackout() {
+    Stream draw = Of("blackout");
+    const Duration before = draw.Length(timeout_ / 30, timeout_);
+    if (!draw.Chance(40) || !Allows("crash") || conditions_.storm <= before) return;
+    Fault& fault = Add("crash");
+    fault.set_at(core::FormatDuration(conditions_.storm - before));
+    fault.set_lasts(RangeText(before / 10, before));
+    fault.add_targets("all");
+  }
+
+  // An operator removes a member, wipes it and adds it again. Clients that change the membership would undo the steps.
+  void DrawReplacement() {
+    constexpr std::array kSteps{"remove_member", "wipe", "add_member"};
+    Stream draw = Of("replacement");
+    const bool clients_order = core::ParsePartsPerBillion(scenario_.workload().changes()).value_or(0) > 0;
+    if (!conditions_.can_remove || clients_order || !draw.Chance(40)) return;
+    if (!std::ranges::all_of(kSteps, [this](const char* kind) { return Allows(kind); })) return;
+    const std::string member =
+        "n" + std::to_string(draw(std::min(scenario_.cluster().nodes(), core::Membership::kChangeable)));
+    Duration at = draw.Length(conditions_.storm / 10, conditions_.storm / 4);
+    for (const std::string_view kind : kSteps) {
+      const Duration lasts = draw.Length(conditions_.storm / (kind == "wipe" ? 100 : 8), conditions_.storm / 4);
+      Fault& fault = Add(kind);
+      fault.set_at(core::FormatDuration(at));
+      fault.set_lasts(core::FormatDuration(lasts));
+      fault.add_targets(member);
+      at += lasts;
+    }
+  }
+
+  [[nodiscard]] std::string RangeOf(const sim::FaultKind& kind, const FaultParameter& parameter) const {
+    if (conditions_.spare_drift && !parameter.steady.empty()) return SteadyRangeOf(parameter);
+    if (parameter.form != Form::kDuration || kind.name.starts_with("clock_")) return std::string(parameter.swarm);
+    // A delay or a restart may outlast its window. It must leave most of the settle time to the protocol.
+    const core::Between declared = core::ParseBetween(parameter.swarm).value();
+    if (declared.max <= 2 * timeout_) return std::string(parameter.swarm);
+    return RangeText(std::clamp(declared.min, timeout_ / 10, timeout_), 2 * timeout_);
+  }
+
+  // If a guarantee assumes bounded drift, keeps the clock faults within that bound. Two kinds of faults change a
+  // clock's rate and can affect the same node, so each gets half of the allowance.
+  [[nodiscard]] std::string SteadyRangeOf(const FaultParameter& parameter) const {
+    if (parameter.steady != sim::kMostDrift) return std::string(parameter.steady);
+    constexpr std::uint32_t kPerMillion = 1000;
+    constexpr std::uint32_t kKinds = 2;
+    const std::uint32_t left = std::min(conditions_.spare_drift.value_or(0), 1'000'000U) * kPerMillion;
+    const std::size_t dots = parameter.swarm.find("..");
+    const std::uint32_t high = std::clamp(left / kKinds, 1U, Parts(parameter.swarm.substr(dots + 2)));
+    const std::uint32_t low = std::min(high, Parts(parameter.swarm.substr(0, dots)));
+    return core::FormatPartsPerBillion(low) + ".." + core::FormatPartsPerBillion(high);
+  }
+
+  core::Chooser& chooser_;
+  const StormConditions& conditions_;
+  const Duration timeout_;
+  Scenario& scenario_;
+};
+
+}  // namespace
+
+void DrawFaults(core::Chooser& chooser, const StormConditions& conditions, Scenario& scenario) {
+  Storm(chooser, conditions, scenario).Draw();
+}
+
+}  // namespace scenarios

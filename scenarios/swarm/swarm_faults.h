@@ -1,0 +1,25 @@
+// The faults that a swarm draws. docs/swarms.md gives the chances.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "protocols/core/chooser.h"
+#include "protocols/core/types.h"
+#include "scenarios/swarm/swarm.h"
+
+namespace scenarios {
+
+struct StormConditions {
+  core::Duration storm;
+  core::Duration timeout;  // the protocol's recovery timeout
+  SwarmNames names;
+  // How much faults may add to the clocks' drift, in parts per million. Empty: no guarantee depends on clocks.
+  std::optional<std::uint32_t> spare_drift{};
+  bool can_remove = false;  // an operator can remove a member
+};
+
+// Appends to the scenario's faults. The rest of the scenario must have been drawn.
+void DrawFaults(core::Chooser& chooser, const StormConditions& conditions, Scenario& scenario);
+
+}  // namespace scenarios

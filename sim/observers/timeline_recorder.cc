@@ -1,0 +1,242 @@
+#include "sim/observers/timeline_recorder.h"
+
+#include <algorithm>
+#include <numeric>
+#include <string_view>
+#include <utility>
+
+namespace sim::internal {
+namespace {
+
+Timeline::Kind TimelineKindOf(EventKind kind) {
+  switch (kind) {
+    case kMessage:
+    case kRequest:
+    case kReply:
+      return Timeline::Kind::kDelivery;
+    case kTimer:
+      return Timeline::Kind::kTimer;
+    case kSync:
+      return Timeline::Kind::kSync;
+    case kClientWake:
+      return Timeline::Kind::kRequest;
+    case kClientTimeout:
+      return Timeline::Kind::kTimeout;
+    case kFaultBegin:
+    case kFaultEnd:
+    case kFaultTick:
+    case kSettle:
+      return Timeline::Kind::kFault;
+    default:
+      return Timeline::Kind::kOther;
+  }
+}
+
+// "PreCandidate" is "pre-candidate".
+std::string Hyphenated(std::string_view name) {
+  std::string words;
+  for (const char letter : name) {
+    const bool capital = letter >= 'A' && letter <= 'Z';
+    if (capital && !words.empty() && words.back() != ' ') words += '-';
+    words += capital ? static_cast<char>(letter - 'A' + 'a') : letter;
+  }
+  return words;
+}
+
+std::vector<Timeline::Endpoint> VictimsOf(const ActiveFault& active) {
+  std::vector<Timeline::Endpoint> victims;
+  for (const core::NodeId node : active.window.nodes) victims.push_back(core::Number(node));
+  return victims;
+}
+
+// A field's value, formatted and hashed once.
+struct FormattedValue {
+  std::string text;
+  core::Fingerprint hash;
+
+  void AppendTo(std::string& out) const { out += text; }
+};
+
+std::string BriefOf(const FormattedValue& value, bool is_list) {
+  constexpr std::size_t kLongestValue = 160;
+  const auto hash = [](const void* place) { return static_cast<const FormattedValue*>(place)->hash; };
+  return Brief({"", hash, &core::internal::AppendAt<FormattedValue>, is_list}, &value, kLongestValue);
+}
+
+// The first event at which a field with this much text is followed.
+std::uint64_t FollowedFrom(std::size_t bytes, std::uint64_t last_event) {
+  constexpr std::size_t kSmall = 4'000;
+  constexpr std::uint64_t kMostBytes = 200'000'000;  // summed over the events
+  constexpr std::uint64_t kFewestEvents = 100;
+  return bytes <= kSmall ? 0 : last_event - std::min(last_event, std::max(kMostBytes / bytes, kFewestEvents));
+}
+
+}  // namespace
+
+TimelineRecorder::TimelineRecorder(Watched& watched, Shape shape, const TimelineOptions& options,
+                                   std::uint64_t last_event)
+    : watched_(watched),
+      engine_(watched.engine()),
+      last_event_(last_event),
+      led_(shape.nodes),
+      states_(shape.nodes),
+      known_(shape.nodes) {
+  engine_.KeepPackets();
+  timeline_.nodes = shape.nodes;
+  timeline_.clients = engine_.physics().network.endpoints() - shape.nodes;
+  timeline_.changes_from = options.fields_from_event;
+  last_request_.resize(timeline_.clients);
+  DescribeFields("", watched.node_type(), fields_);
+  for (const Field& field : fields_) timeline_.fields.push_back(field.name);
+  elects_ = std::ranges::any_of(watched.Announced(), [](const auto& fact) { return fact.first == "LeaderElected"; });
+}
+
+void TimelineRecorder::Note() {
+  NoteEvent();
+  engine_.packets().EndEvent(engine_.physics().network.counts());
+  const bool everywhere = event() == 0 || event() == timeline_.changes_from;
+  const auto [first, last] = everywhere ? std::pair{std::uint32_t{0}, timeline_.nodes} : engine_.touched();
+  for (std::uint32_t node = first; node < last; ++node) {
+    NoteState(node);
+    if (event() >= timeline_.changes_from) NoteFields(node);
+  }
+  if (timeline_.events.back().kind == Timeline::Kind::kFault) {
+    NoteFaults();
+    NoteCuts();
+  }
+  NoteRequests();
+}
+
+Timeline TimelineRecorder::Take() {
+  timeline_.packets = engine_.packets().Take();
+  return std::move(timeline_);
+}
+
+void TimelineRecorder::NoteEvent() {
+  Timeline::Event& noted = timeline_.events.emplace_back();
+  noted.time = engine_.now();
+  if (event() == 0) {
+    noted.places.resize(timeline_.nodes);
+    std::iota(noted.places.begin(), noted.places.end(), 0U);
+    noted.lines.emplace_back("the run starts");
+  } else {
+    noted.kind = TimelineKindOf(static_cast<EventKind>(engine_.last_event().kind));
+    noted.places = engine_.PlacesOf(engine_.last_event());
+    std::ranges::sort(noted.places);
+    noted.places.erase(std::unique(noted.places.begin(), noted.places.end()), noted.places.end());
+  }
+  // Two spaces end the number and the time; see AddLine.
+  for (const std::vector<std::string>& lines = watched_.lines(); lines_taken_ < lines.size(); ++lines_taken_) {
+    noted.lines.push_back(lines[lines_taken_].substr(lines[lines_taken_].find("  ") + 2));
+  }
+  if (noted.lines.empty()) {
+    noted.lines.emplace_back(engine_.last_event().kind == kClosing ? "the closing phase begins" : "nothing changes");
+  }
+}
+
+void TimelineRecorder::NoteState(std::uint32_t node) {
+  std::string state = StateOf(node);
+  if (state == states_[node]) return;
+  states_[node] = state;
+  timeline_.states.push_back({event(), node, std::move(state)});
+}
+
+std::string TimelineRecorder::StateOf(std::uint32_t node) {
+  const Physics& physics = engine_.physics();
+  const Process& process = physics.processes[node];
+  // Roles tracks only one leader. A deposed leader still acts as one until it learns of a later epoch or crashes.
+  if (physics.roles.leader == node) led_[node] = physics.roles.epoch[node];
+  if (!process.up()) led_[node].reset();
+  if (process.halted) return "halted";
+  if (!process.up()) return "down";
+  if (process.pauses > 0) return "paused";
+  if (node >= physics.first_application()) return "application";
+  if (node >= physics.members) return "up";
+  if (const std::string_view own = watched_.StateName(node); !own.empty()) return Hyphenated(own);
+  if (physics.roles.in_doubt[node] != 0) return "in doubt";
+  if (!elects_) return "up";
+  if (led_[node] == physics.roles.epoch[node]) return "leader";
+  return physics.roles.candidate[node] != 0 ? "candidate" : "follower";
+}
+
+void TimelineRecorder::NoteFields(std::uint32_t node) {
+  std::vector<const void*> places;
+  FindFields(watched_.node_type(), watched_.node(node), places);
+  known_[node].resize(fields_.size());
+  for (std::uint32_t i = 0; i < fields_.size(); ++i) NoteField(node, i, places[i]);
+}
+
+void TimelineRecorder::NoteField(std::uint32_t node, std::uint32_t field, const void* place) {
+  KnownField& known = known_[node][field];
+  if (event() < known.followed_from) return;
+  FormattedValue value{"", fields_[field].fingerprint(place)};
+  if (std::exchange(known.fingerprint, value.hash) == value.hash) return;
+  fields_[field].append(value.text, place);
+  if (const std::uint64_t from = FollowedFrom(value.text.size(), last_event_); event() < from) {
+    known = {std::nullopt, from};
+    value.text = "(large: not recorded before event " + std::to_string(from) + ")";
+  }
+  timeline_.changes.push_back({event(), node, field, BriefOf(value, fields_[field].is_list)});
+}
+
+void TimelineRecorder::NoteFaults() {
+  const std::vector<ActiveFault>& windows = engine_.windows();
+  const Event& last = engine_.last_event();
+  open_fault_.resize(windows.size());
+  for (std::size_t i = 0; i < windows.size(); ++i) {
+    const ActiveFault& active = windows[i];
+    std::optional<std::size_t>& open = open_fault_[i];
+    if (open && (!active.begun || timeline_.faults[*open].victims != VictimsOf(active))) {
+      timeline_.faults[*open].during.end = event();
+      open.reset();
+    }
+    const bool begins_now = last.kind == kFaultBegin && last.slot == i;
+    if (open || (!active.begun && !begins_now)) continue;
+    Timeline::Interval during{event()};
+    if (active.begun) {
+      open = timeline_.faults.size();
+    } else {
+      during.end = event();  // it ended immediately
+    }
+    timeline_.faults.push_back({during, active.window.kind, active.window.params, VictimsOf(active)});
+  }
+}
+
+void TimelineRecorder::NoteCuts() {
+  constexpr std::uint32_t kMostEndpoints = 256;  // with more, the links would outweigh the rest of the timeline
+  const Network& network = engine_.physics().network;
+  const std::uint32_t endpoints = network.endpoints() <= kMostEndpoints ? network.endpoints() : timeline_.nodes;
+  if (endpoints > kMostEndpoints) return;
+  Timeline::Cut cut{{event()}, {}};
+  for (std::uint32_t from = 0; from < endpoints; ++from) {
+    for (std::uint32_t to = 0; to < endpoints; ++to) {
+      if (from != to && network.IsCut(from, to)) cut.links.emplace_back(from, to);
+    }
+  }
+  if (!timeline_.cuts.empty() && !timeline_.cuts.back().during.end) {
+    if (timeline_.cuts.back().links == cut.links) return;
+    timeline_.cuts.back().during.end = event();
+  }
+  if (!cut.links.empty()) timeline_.cuts.push_back(std::move(cut));
+}
+
+// An event changes at most one of the counts, and happens at the client concerned.
+void TimelineRecorder::NoteRequests() {
+  const RequestCounts& now = engine_.requests();
+  const RequestCounts before = std::exchange(requests_, now);
+  Timeline::Ending ending = Timeline::Ending::kOpen;
+  if (now.answered > before.answered) ending = Timeline::Ending::kAnswered;
+  if (now.refused > before.refused) ending = Timeline::Ending::kRefused;
+  if (now.timed_out > before.timed_out) ending = Timeline::Ending::kTimedOut;
+  if (ending == Timeline::Ending::kOpen && now.sent == before.sent) return;
+  std::size_t& last = last_request_[timeline_.events.back().places.front() - timeline_.nodes];
+  if (ending == Timeline::Ending::kOpen) {
+    last = timeline_.requests.size();
+    timeline_.requests.push_back({{event()}, ending});
+  } else {
+    timeline_.requests[last].during.end = event();
+    timeline_.requests[last].ending = ending;
+  }
+}
+
+}  // namespace sim::internal

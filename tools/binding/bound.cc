@@ -1,0 +1,207 @@
+#include "tools/binding/bound.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "protocols/collector/tiers/topology.h"
+#include "sim/time_bounds.h"
+#include "sim/timeliness.h"
+#include "tools/histories/workload_recorder.h"
+#include "tools/tallies/transaction_tally.h"
+
+namespace tools::internal {
+namespace {
+
+sim::RunOptions OptionsOf(const Job& job) {
+  return {.seed = job.seed,
+          .record = job.record,
+          .record_from_event = job.record_from_event,
+          .stop = job.stop,
+          .mutation = job.mutation,
+          .keep_going = job.keep_going,
+          .trail = job.trail,
+          .measure = job.measure,
+          .causes = job.causes,
+          .fresh = job.fresh,
+          .extras = job.extras};
+}
+
+std::shared_ptr<sim::Plan> PlanOf(const Job& job, const Cluster& cluster, core::Duration recovery_timeout) {
+  auto plan = std::make_shared<sim::Plan>(*job.plan);
+  plan->electorate = cluster.electorate;
+  plan->may_block = cluster.may_block;
+  plan->unreplicated = cluster.unreplicated;
+  plan->patience = recovery_timeout;
+  plan->needs = cluster.needs;
+  plan->elects = cluster.elects;
+  plan->caveats.insert(plan->caveats.end(), job.caveats.begin(), job.caveats.end());
+  // Tiers send requests that carry no span, so the cluster is never known to be idle. An operator may change a timeout.
+  if (cluster.needs.keeps_leader && plan->tiers.empty() && sim::Revisions(*plan).empty())
+    plan->answer_within = cluster.needs.answer;
+  return plan;
+}
+
+sim::ExportTimes ExportTimesOf(const collector::Traffic& traffic) {
+  const collector::ExporterConfig& exporter = traffic.exporter;
+  const collector::GeneratedConfig& generated = traffic.generated;
+  sim::ExportTimes times{exporter.schedule_delay, exporter.timeout + exporter.initial_backoff};
+  if (generated.services > 0) times.pipeline = generated.work.max * (generated.depth + 1);
+  if (generated.slow > 0) times.pipeline += generated.slow_work.max * generated.depth;
+  if (traffic.tiers.topology) times.pipeline += LongestTransit(*traffic.tiers.topology);
+  return times;
+}
+
+std::string RefusesOrder(const BoundProtocol& bound, const sim::Plan& plan, core::Order::Kind kind) {
+  if (!bound.takes_orders) {
+    return absl::StrCat(plan.protocol, " accepts no such command: an operator cannot choose its members or its leader");
+  }
+  if (kind != core::Order::Kind::kRemove || !bound.config.check(plan).ok()) return "";
+  const Cluster cluster = bound.config.cluster(plan);
+  const std::uint32_t least = cluster.electorate == 0 ? cluster.initial_voters : cluster.electorate;
+  if (least < cluster.initial_voters) return "";
+  return absl::StrCat("no member can be removed, since at least ", least,
+                      " must vote: give cluster.config.least_voters a lower value");
+}
+
+Vocabulary VocabularyOf(const Names& names) {
+  return {{names.facts.begin(), names.facts.end()}, {names.messages.begin(), names.messages.end()}};
+}
+
+// An invariant about a component is checked only if some tier has that component.
+void SilenceUnused(const collector::tiers::Topology& topology, std::vector<invariants::FactTag>& silent) {
+  using collector::tiers::Tier;
+  const auto needs = [&](invariants::FactTag fact, auto has) {
+    if (std::ranges::none_of(topology.tiers, has)) silent.push_back(fact);
+  };
+  needs(invariants::TagOf<facts::DeliveryPromised>(), &Tier::durable);
+  needs(invariants::TagOf<facts::TraceDecided>(), &Tier::decides);
+  needs(invariants::TagOf<facts::ReplicaStarted>(), &Tier::replicates);
+  needs(invariants::TagOf<facts::TraceFinalized>(), [](const Tier& tier) { return tier.assemble.has_value(); });
+  needs(invariants::TagOf<facts::DecisionsCached>(),
+        [](const Tier& tier) { return tier.tail_sampling && tier.tail_sampling->caches(); });
+  needs(invariants::TagOf<facts::SpanAdjusted>(),
+        [](const Tier& tier) { return tier.assemble && tier.assemble->adjust_clocks; });
+}
+
+// The report counts spans from the backend's point of view, including those dropped in any tier on the way.
+void ReportTiers(const sim::TierCounts& counts, sim::Report& report) {
+  const sim::DestinationCounts& backend = report.tiers.emplace(counts).destinations.front();
+  report.spans->in_flight = backend.in_flight;
+  report.spans->dropped.clear();
+  for (const auto& [cause, spans] : backend.lost) report.spans->dropped[cause.second] += spans;
+  if (backend.sampled_out > 0) report.spans->dropped["sampled_out"] = backend.sampled_out;
+}
+
+// An invariant that checks nothing and only forwards its facts.
+template <class To>
+struct Forward {
+  To* to;
+
+  template <class F>
+  invariants::Ruling On(core::NodeId node, const F& fact, core::TrueTime now) {
+    to->On(node, fact, now);
+    return invariants::Ruling::Noted();
+  }
+  core::Fingerprint fingerprint() const { return {}; }
+};
+using TallyObserver =
+    invariants::internal::MonitorOf<Forward<TransactionTally>, facts::TransactionBegun, facts::CommitRecorded,
+                                    facts::TransactionPrepared, facts::ParticipantBlocked, facts::TransactionFinished,
+                                    facts::ParticipantRecovered, facts::Crashed>;
+using WorkloadObserver =
+    invariants::internal::MonitorOf<Forward<WorkloadRecorder>, facts::ResourceAccessed, facts::AccessRefused,
+                                    facts::TransferBegun, facts::AuditBegun, facts::BalancesRead, facts::CommitAnswered,
+                                    facts::TransactionAborted, facts::SagaBegun, facts::OrchestratorRecovered,
+                                    facts::StepApplied, facts::StepCompensated, facts::SagaEnded, facts::PartyArrived,
+                                    facts::PartyCounted, facts::PartyPassed, facts::PartyGaveUp>;
+
+// Runs the protocol, and also counts its transactions and records its workload's history, if it has those.
+sim::Report PlayObserved(const Job& job, const WorldOfClients& world, ClientsRun& run) {
+  TransactionTally tally;
+  TallyObserver counting({&tally});
+  const bool commits = std::ranges::count(world.facts, invariants::TagOf<facts::TransactionPrepared>()) > 0;
+  if (commits) run.observers.push_back(&counting);
+  const std::string_view workload = WorkloadOf(world.facts);
+  WorkloadRecorder recorder(workload);
+  WorkloadObserver recording({&recorder});
+  const bool records = job.history != nullptr && !workload.empty();
+  if (records) run.observers.push_back(&recording);
+  sim::Report report = world.play(run);
+  run.observers.clear();
+  if (commits) report.transactions = tally.Counts(core::TrueTime{report.simulated});
+  if (records) *job.history = {recorder.Take(), {}};
+  return report;
+}
+
+}  // namespace
+
+absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients& world) {
+  if (absl::Status status = world.config.check(*job.plan); !status.ok()) return status;
+  const Cluster cluster = world.config.cluster(*job.plan);
+  const auto plan = PlanOf(job, cluster, world.config.patience(*job.plan));
+  plan->settle_needed = sim::SettleNeeded(*plan);
+  ClientsRun run{{plan, {plan->nodes, plan->nodes}, OptionsOf(job), invariants::NotPromised(cluster.promise)}};
+  run.silent.insert(run.silent.end(), cluster.silent.begin(), cluster.silent.end());
+  if (!sim::IsTimely(*plan)) run.silent.push_back(invariants::TagOf<facts::Timely>());
+  std::optional<HistoryRecorder> recorder;
+  if (world.describes_requests && job.history != nullptr && WorkloadOf(world.facts).empty())
+    run.recorder = &recorder.emplace(world.tells_stores);
+  sim::Report report = PlayObserved(job, world, run);
+  if (recorder) *job.history = recorder->Take();
+  return report;
+}
+
+void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const CollectorsRun& run) {
+  *run.spans = tally.Counts();
+  if (run.tiers != nullptr) *run.tier_counts = run.tiers->Counts(logs.ledger());
+  for (const tracing::RecordedExport& recorded : run.traffic->recorded)
+    run.spans->read += recorded.batch.spans().size();
+}
+
+absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfCollectors& world) {
+  if (absl::Status status = world.config.check(*job.plan); !status.ok()) return status;
+  const auto plan = PlanOf(job, world.config.cluster(*job.plan), world.config.patience(*job.plan));
+  plan->ask_again = collector::AskAgain(job.traffic->exporter);
+  plan->exports = ExportTimesOf(*job.traffic);
+  plan->workload.clients = 0;
+  plan->settle_needed = sim::SettleNeeded(*plan);
+  const auto& topology = job.traffic->tiers.topology;
+  plan->storm = std::max(plan->storm, collector::ReplayLength(*job.traffic));
+  const auto assignment = std::make_shared<collector::Assignment>(collector::Assign(*job.traffic));
+  const sim::Shape shape{plan->nodes, plan->nodes + job.traffic->tiers.nodes + assignment->applications()};
+  sim::SpanCounts spans;
+  CollectorsRun run{{plan, shape, OptionsOf(job), {}}, job.traffic, assignment, &spans};
+  // A single service calls no other, so it never starts a child span.
+  if (job.traffic->generated.services < 2) run.silent.push_back(invariants::TagOf<facts::ChildStarted>());
+  if (!plan->max_dropped) run.silent.push_back(invariants::TagOf<facts::LossesAllowed>());
+  if (!sim::IsTimely(*plan)) run.silent.push_back(invariants::TagOf<facts::Timely>());
+  std::optional<TierTally> tiers;
+  sim::TierCounts tier_counts;
+  if (topology) {
+    run.tier_counts = &tier_counts;
+    run.tiers = &tiers.emplace(*topology);
+    SilenceUnused(*topology, run.silent);
+  }
+  sim::Report report = world.play(run);
+  report.spans = std::move(spans);
+  if (tiers) {
+    ReportTiers(tier_counts, report);
+  } else {
+    std::erase_if(report.announced, [](const auto& fact) {
+      return std::ranges::count(core::kTypeNames<facts::OfTiers>, fact.first) > 0;
+    });
+  }
+  return report;
+}
+
+void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound) {
+  AddToCatalog({std::string(name), std::string(summary), bound.parameters(), bound.config.check, bound.config.patience,
+                bound.draw_config, bound.histories, bound.run, bound.collect, VocabularyOf(bound.of_clients),
+                VocabularyOf(bound.of_collectors), bound.needs,
+                [bound](const sim::Plan& plan, core::Order::Kind kind) { return RefusesOrder(bound, plan, kind); },
+                std::string(WorkloadOf(bound.facts)), bound.known_bad});
+}
+
+}  // namespace tools::internal

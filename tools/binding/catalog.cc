@@ -1,0 +1,34 @@
+#include "tools/binding/catalog.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "tools/binding/parameter_limits.h"
+
+namespace tools {
+namespace {
+
+// Filled before main by the generated bindings.
+std::map<std::string, Protocol, std::less<>>& All() {
+  static std::map<std::string, Protocol, std::less<>> all;
+  return all;
+}
+
+}  // namespace
+
+const std::map<std::string, Protocol, std::less<>>& Catalog() { return All(); }
+
+void AddToCatalog(Protocol protocol) {
+  const std::string name = protocol.name;
+  if (protocol.check) {
+    protocol.check = [name, parameters = protocol.parameters, own = std::move(protocol.check)](const sim::Plan& plan) {
+      const absl::Status status = own(plan);
+      return status.ok() ? CheckTimeoutProducts(name, parameters, plan) : status;
+    };
+  }
+  All()[name] = std::move(protocol);
+}
+
+bool HasLog(const Protocol& protocol) { return std::ranges::count(protocol.of_collectors.facts, "EntryApplied") > 0; }
+
+}  // namespace tools

@@ -1,0 +1,84 @@
+// Catalog: the protocols that the command line can run. A generated file registers each protocol header under
+// protocols/, so adding a protocol means adding only its header. The cost is one indirect call per run.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "protocols/collector/traffic.h"
+#include "protocols/core/host.h"
+#include "protocols/core/needs.h"
+#include "protocols/core/order.h"
+#include "scenarios/swarm/draws.h"
+#include "sim/plan.h"
+#include "sim/report.h"
+#include "tools/histories/history_recorder.h"
+
+namespace tools {
+
+// One run to make. `traffic` is shared between the runs of a campaign.
+struct Job {
+  const sim::Plan* plan = nullptr;
+  std::uint64_t seed = 0;
+  std::shared_ptr<const collector::Traffic> traffic;  // null: the scenario carries no traces
+  bool record = false;                                // fill Report::recording
+  std::uint64_t record_from_event = 0;                // keep lines from this event on
+  std::atomic<bool>* stop = nullptr;                  // set: end the run early, inconclusive
+  core::Mutation mutation{};                          // a bug planted by the host; none by default
+  bool keep_going = false;                   // continue after the first violation, so that every monitor gets a verdict
+  bool trail = false;                        // fill Report::trail
+  std::optional<core::Duration> measure{};   // fill Report::effort; the value is the protocol's recovery timeout
+  bool causes = false;                       // fill Report::causes
+  std::optional<sim::FreshChoices> fresh{};  // re-randomise all choices after an event
+  RecordedHistory* history = nullptr;        // fill it; needs clients and a protocol with `histories`
+  sim::RunExtras extras{};
+  std::vector<sim::Caveat> caveats{};  // added to those of the plan
+};
+
+struct Parameter {
+  std::string name, fallback, help;
+  std::vector<std::string> words{};  // the allowed values; empty: it is a quantity
+};
+
+// The facts and messages of a protocol that can trigger a fault.
+struct Vocabulary {
+  std::vector<std::string> facts, messages;
+};
+
+struct Protocol {
+  std::string name;
+  std::string summary;
+  std::vector<Parameter> parameters;                           // of cluster.config
+  std::function<absl::Status(const sim::Plan&)> check;         // validates cluster.config
+  std::function<core::Duration(const sim::Plan&)> patience;    // recovery timeout; see run.settle
+  scenarios::DrawConfig draw_config;                           // for swarms
+  std::function<bool(const sim::Plan&)> histories;             // whether its clients record their requests and replies
+  std::function<absl::StatusOr<sim::Report>(const Job&)> run;  // it, or its key-value store, under client load
+  // runs collectors over it; none: it replicates nothing
+  std::function<absl::StatusOr<sim::Report>(const Job&)> collect;
+  Vocabulary of_clients{}, of_collectors{};
+  // the requirements of a validated configuration; none: it has none
+  std::function<core::Needs(const sim::Plan&)> needs{};
+  // Why the protocol cannot execute this kind of operator command; empty: it can. No function: it executes none.
+  std::function<std::string(const sim::Plan&, core::Order::Kind)> refuses{};
+  // The history model of a lock, transfer, saga or barrier protocol (`faultline list models`); otherwise empty.
+  std::string workload{};
+  bool known_bad = false;  // a deliberately broken example: `fuzz` runs it only if it is named
+};
+
+// Whether its collectors apply all exports in one order.
+bool HasLog(const Protocol& protocol);
+
+// By name, sorted.
+const std::map<std::string, Protocol, std::less<>>& Catalog();
+void AddToCatalog(Protocol protocol);
+
+}  // namespace tools

@@ -1,0 +1,87 @@
+# Compiler settings that keep a first build short and runs fast. `.ci/run` prints the slowest files.
+#
+# To compare two settings, run both compilers at the same time on one processor (`taskset`) and compare their processor
+# times. The speed of a shared machine varies by more than any of these gains.
+
+# Code that executes once per run is optimised less. It compiles a third quicker, and a run executes no more
+# instructions.
+foreach(part scenario_proto fuzz_proto scenarios tools main)
+  target_compile_options(faultline_${part} PRIVATE $<$<CONFIG:Release>:-O1>)
+endforeach()
+# Readers of traces gain nothing from -O3.
+foreach(part protocols otlp_proto)
+  target_compile_options(faultline_${part} PRIVATE $<$<CONFIG:Release>:-O2>)
+endforeach()
+# Inlining makes a protocol's world fast. These options inline more than -O3 and drop the passes that gain nothing here.
+# Dropping more passes slows runs down: without -ftree-pre, -fgcse and -fpeel-loops a binding compiles 4 % quicker, but
+# a message takes up to 5 % longer.
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT FAULTLINE_PROFILE)
+  set(INLINING early-inlining-insns=24 max-inline-insns-single=200 max-inline-insns-auto=30 inline-min-speedup=15
+    inline-heuristics-hint-percent=600 inline-unit-growth=60)
+  list(TRANSFORM INLINING PREPEND --param=)
+  target_compile_options(faultline_bindings PRIVATE
+    "$<$<CONFIG:Release>:-O2;${INLINING};-fpeel-loops;-fno-tree-vectorize;-fno-schedule-insns2>")
+  # The messages of violations give a rule a large stack frame, which must not keep it out of its only caller.
+  target_compile_options(faultline_invariants PRIVATE --param=large-stack-frame=4000)
+  foreach(part protocols consistency)
+    # as much inlining as without unity
+    target_compile_options(faultline_${part} PRIVATE --param=inline-unit-growth=100)
+  endforeach()
+endif()
+
+# The coordination service instantiates three more consensus protocols. Their logic is fuzzed elsewhere, at full speed.
+set_source_files_properties(protocols/coordination/service.cc PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
+
+# Precompiled headers save 7 % for each binding, and about 5 s for the tools in total. Each takes about 200 MB, so it
+# has its own target, which is not installed. The libraries listed after FOR must have equal options.
+function(faultline_precompile name)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "FOR;HEADERS")
+  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/empty.cc CONTENT "")
+  add_library(faultline_${name} OBJECT EXCLUDE_FROM_ALL ${PROJECT_BINARY_DIR}/empty.cc)
+  list(GET arg_FOR 0 first)
+  foreach(property COMPILE_OPTIONS LINK_LIBRARIES)
+    get_target_property(value faultline_${first} ${property})
+    set_property(TARGET faultline_${name} PROPERTY ${property} "${value}")
+  endforeach()
+  target_precompile_headers(faultline_${name} PRIVATE ${arg_HEADERS})
+  foreach(part ${arg_FOR})
+    target_precompile_headers(faultline_${part} REUSE_FROM faultline_${name})
+  endforeach()
+endfunction()
+
+# Compiled one by one, most sources spend their time on headers that all of them share.
+if(FAULTLINE_UNITY)
+  foreach(part core protocols sim consistency invariants scenarios)
+    set_target_properties(faultline_${part} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 33)
+  endforeach()
+  if(NOT CCACHE)  # precompiled headers would fill the cache
+    faultline_precompile(bind_header FOR bindings HEADERS ${PROJECT_SOURCE_DIR}/tools/bind.h)
+    faultline_precompile(tools_header FOR tools main HEADERS ${PROJECT_SOURCE_DIR}/tools/experiments/experiment.h
+      ${PROJECT_SOURCE_DIR}/scenarios/format/seed_file.h ${PROJECT_SOURCE_DIR}/invariants/invariant.h
+      ${PROJECT_SOURCE_DIR}/sim/fault.h <absl/strings/str_cat.h> <absl/strings/str_join.h> <absl/strings/str_split.h>
+      <condition_variable> <filesystem> <fstream> <mutex> <thread>)
+  endif()
+  # Mutants of tiers, and of the coordination service, replace one of these objects.
+  set_source_files_properties(protocols/collector/tiers/node.cc protocols/coordination/service.cc PROPERTIES
+    SKIP_UNITY_BUILD_INCLUSION ON)
+  set_target_properties(faultline_tools faultline_bindings PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
+  set_source_files_properties(${SMALL_BINDINGS} PROPERTIES UNITY_GROUP small)
+  set_source_files_properties(${COORDINATION_BINDINGS} PROPERTIES UNITY_GROUP coordination)
+  foreach(source ${TOOLS})
+    cmake_path(GET source PARENT_PATH folder)
+    cmake_path(GET folder STEM group)
+    if(group MATCHES "shrinking|fuzzing")  # a group of their own would parse the same headers again
+      set(group experiments)
+    endif()
+    if(group MATCHES "support|histories|tallies|binding")
+      set(group base)
+    endif()
+    if(source MATCHES "compar|margin|sweep|check_command|judgement")  # their identifiers clash with those of fuzzing
+      set(group comparing)
+    endif()
+    if(source MATCHES "commands/(command_line|pages)")  # so that a change of a command does not compile CLI11 again
+      set(group parsing)
+    endif()
+    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
+  endforeach()
+endif()

@@ -1,0 +1,23 @@
+#include "tools/support/number_text.h"
+
+namespace tools {
+
+std::string Seconds(core::Duration time) {
+  const auto micros = static_cast<std::uint64_t>(time.count()) / 1000;
+  std::string fraction = std::to_string(micros % 1'000'000);
+  fraction.insert(0, 6 - fraction.size(), '0');
+  while (fraction.size() > 3 && fraction.ends_with("0")) fraction.pop_back();
+  return std::to_string(micros / 1'000'000) + "." + fraction + " s";
+}
+
+std::string Grouped(std::uint64_t number) {
+  std::string digits = std::to_string(number);
+  for (std::size_t end = digits.size(); end > 3; end -= 3) digits.insert(end - 3, 1, ' ');
+  return digits;
+}
+
+std::string Count(std::uint64_t number, const std::string& one) {
+  return Grouped(number) + " " + one + (number == 1 ? "" : one.ends_with("s") ? "es" : "s");
+}
+
+}  // namespace tools
