@@ -2,6 +2,7 @@
 find_package(GTest CONFIG REQUIRED)
 find_package(rapidcheck CONFIG REQUIRED)
 include(GoogleTest)
+option(FAULTLINE_SANITIZER_TESTS "Build only the tests of tests/sanitizers" OFF)
 
 # With the mutants there are some two hundred programs, and gold links them several times as fast.
 include(CheckLinkerFlag)
@@ -12,6 +13,10 @@ endif()
 
 # Paths go into a header that only the tests that need them include. All other tests then compile identically in every
 # checkout, so ccache finds them.
+set(FAULTLINE_PROGRAM ${CMAKE_BINARY_DIR}/faultline)
+if(FAULTLINE_SANITIZER_TESTS)
+  set(FAULTLINE_PROGRAM ${CMAKE_CURRENT_BINARY_DIR}/sanitizers/faultline-raft)
+endif()
 configure_file(paths.h.in ${CMAKE_CURRENT_BINARY_DIR}/paths.h @ONLY)
 
 # Helpers that several test programs use.
@@ -49,6 +54,20 @@ function(faultline_group_tests target)
   endforeach()
 endfunction()
 
+# RapidCheck draws a fresh seed per run unless told: a red test must stay red.
+function(faultline_discover_tests target)
+  gtest_discover_tests(${target} DISCOVERY_TIMEOUT 60 PROPERTIES ENVIRONMENT "RC_PARAMS=seed=20260101" TIMEOUT 600)
+endfunction()
+
+if(FAULTLINE_SANITIZER_TESTS)
+  add_subdirectory(sanitizers)
+  return()
+endif()
+
+# Plain `tools/test` builds only this target.
+add_custom_target(product_tests)
+add_dependencies(product_tests lint_planted lint_innocent)
+
 file(GLOB TEST_FOLDERS CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/*)
 foreach(folder ${TEST_FOLDERS})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*_test.cc)
@@ -58,6 +77,7 @@ foreach(folder ${TEST_FOLDERS})
   add_executable(${folder}_test ${sources} $<TARGET_OBJECTS:faultline_bindings> $<TARGET_OBJECTS:faultline_invariants>
     $<TARGET_OBJECTS:faultline_tools>)
   add_dependencies(${folder}_test faultline)
+  add_dependencies(product_tests ${folder}_test)
   faultline_group_tests(${folder}_test ${sources})
   target_link_libraries(${folder}_test PRIVATE faultline_harness faultline_scenarios faultline_protocols
     faultline_consistency faultline_fuzz_proto CLI11::CLI11 Threads::Threads GTest::gmock GTest::gtest_main rapidcheck rapidcheck_gtest)
@@ -78,8 +98,7 @@ foreach(folder ${TEST_FOLDERS})
   else()
     target_precompile_headers(${folder}_test REUSE_FROM ${FIRST_TEST})
   endif()
-  # RapidCheck draws a fresh seed per run unless told: a red test must stay red.
-  gtest_discover_tests(${folder}_test DISCOVERY_TIMEOUT 60 PROPERTIES ENVIRONMENT "RC_PARAMS=seed=20260101" TIMEOUT 600)
+  faultline_discover_tests(${folder}_test)
 endforeach()
 
 add_subdirectory(campaigns)

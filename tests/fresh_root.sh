@@ -8,7 +8,7 @@
 # commands, and then the first user again, in the tree that root built. The packages made there are run in otherwise
 # empty roots.
 #
-# This takes half an hour and needs a network, so it is not a CTest test. MIRROR replaces the mirror deb.debian.org.
+# This takes up to an hour and needs a network, so it is not a CTest test. MIRROR replaces the mirror deb.debian.org.
 set -eu
 tree=$(CDPATH='' cd -- "$(dirname -- "$0")/.." && pwd -P)
 mirror=${MIRROR:-http://deb.debian.org/debian}
@@ -90,7 +90,10 @@ chown 1000:1000 "$fresh/home/visitor"
 
 step "visitor, nothing installed: tools/run" 3 as_visitor /srv/faultline/tools/run
 step "root, nothing installed: tools/run" 0 as_root /srv/faultline/tools/run
+cold_run=$used
 step "root: tools/test" 0 as_root /srv/faultline/tools/test
+cold_test=$((cold_run + used))                # alone, tools/test would have built the program too
+step "root: tools/test --all" 0 as_root /srv/faultline/tools/test --all
 step "root, again: tools/run" 0 as_root /srv/faultline/tools/run
 step "root: tools/package" 0 as_root /srv/faultline/tools/package
 chown -R 1000:1000 "$fresh/srv/faultline"     # hand the built tree to the visitor
@@ -109,4 +112,5 @@ step "the tarball alone: the README's digest" 0 same_digest "$empty" /bin/faultl
 
 echo
 cat "$report"
+echo "processor time from nothing: tools/run $cold_run s, tools/test $cold_test s"
 [ "$failures" -eq 0 ] || exit 1

@@ -1,0 +1,125 @@
+"""Negative tests of tidy.py, scripts.py and .ci/run. Each test plants mistakes in a small tree of its own."""
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+FINDING = "typedef int Number;\n"
+
+
+class Tree(unittest.TestCase):
+    def setUp(self) -> None:
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.environment = {name: value for name, value in os.environ.items() if not name.startswith(("GIT_", "CI_"))}
+        self.environment["PATH"] = f"{self.root}/bin:{os.environ['PATH']}"
+        self.write("tests/lint/old_files.txt", "HEAD\nsim/moved.cc sim/old.cc\nold.sh\nold.js\n")
+        shutil.copy(ROOT / ".clang-tidy", self.root)
+
+    def write(self, name: str, text: str) -> None:
+        path = self.root / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text)
+        path.chmod(0o755)
+
+    def expect(self, command: list[str], status: int, *patterns: str) -> None:
+        done = subprocess.run(command, cwd=self.root, env=self.environment, capture_output=True, text=True)
+        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+        for pattern in patterns:
+            self.assertRegex(done.stdout, pattern)
+
+
+class Tidy(Tree):
+    command = [sys.executable, str(ROOT / "tests/lint/tidy.py"), "build"]
+
+    def test_new_files_are_checked_without_history(self) -> None:
+        names = ["sim/a.cc", "sim/unused.h", "tests/sim/a_test.cc", "docs/examples/a/a.cc"]
+        for name in [*names, "sim/moved.cc"]:
+            self.write(name, "\n" + FINDING)
+        self.expect(self.command, 1, "SKIPPED: changed lines", "4 of 4 files", *(f"{name}:2: use" for name in names))
+
+    def test_only_changed_code_of_an_old_file_is_new(self) -> None:
+        self.write("sim/old.cc", FINDING)
+        self.expect(["sh", "-c", "git init && git add . && git -c user.name=a -c user.email=a commit -m a"], 0)
+        self.write("sim/old.cc", "int clean;\n")
+        self.write("sim/moved.cc", "#include <cstddef>\n/* a\nb */\ntypedef int Number;  // c\n")
+        self.expect(self.command, 0, "1 of 1 files")
+        self.write("sim/moved.cc", FINDING + "typedef int Other;\n")
+        self.expect(self.command, 1, "moved.cc:2: use", "2 of 2 files, 1 findings")
+
+    def test_checks_of_the_main_file_see_every_source(self) -> None:
+        self.write("sim/a.cc", "namespace n { struct S {}; }\nusing n::S;\nnamespace alias = n;\n")
+        self.write("sim/b.cc", "int F() { int* p = nullptr; return *p; }\nnamespace n { struct T {}; }\n")
+        self.write("sim/c.cc", "using n::T;\n")
+        self.write("sim/d.cc", "using n::T;\nT used;\n")
+        self.expect(self.command, 1, "a.cc:2: .*unused", "a.cc:3: .*unused", "b.cc:1: .*NullDer", "c.cc:1: .*unused")
+
+    def test_names_may_clash_but_each_file_must_compile(self) -> None:
+        self.write("sim/a.cc", "static int same;\n")
+        self.write("sim/b.cc", "static int same;\n")
+        self.expect(self.command, 0, "2 of 2 files")
+        self.write("sim/c.cc", '#include "absent.h"\n')
+        self.expect(self.command, 1, "c.cc: NOT CHECKED", "2 of 3 files")
+
+    def test_checking_nothing_fails(self) -> None:
+        self.expect(self.command, 1, "0 of 0 files")
+        self.write("sim/a.cc", "int clean;\n")
+        self.write("bin/clang-tidy", "#!/bin/sh\n")
+        self.expect(self.command, 1, "a.cc: NOT CHECKED")
+
+
+class Scripts(Tree):
+    command = [sys.executable, str(ROOT / "tests/lint/scripts.py")]
+
+    def test_linters_reject_mistakes_in_tests(self) -> None:
+        self.write("tests/a", "#!/bin/sh\nls $1\n")
+        self.write("tests/b", "#!/usr/bin/env node\nabsent();\n")
+        self.write("tests/c", "#!/usr/bin/env python3\nimport os\n")
+        self.expect(self.command, 1, "SC2086", "no-undef", "F401", "tsc: 0 files", "mypy: 0 files",
+                    *(f"{tool}: 1 files, FAILED" for tool in ("shellcheck", "eslint", "flake8")))
+
+    def test_type_checkers_reject_mistakes_in_source(self) -> None:
+        self.write("a.js", 'Math.abs("x");\n')
+        self.write("b", '#!/usr/bin/env node\nMath.abs("x");\n')
+        self.write("c.py", 'number: int = "x"\n')
+        self.expect(self.command, 1, "a.js.*TS2345", "b.cjs.*TS2345", "tsc: 2 files, FAILED", "c.py:1: error",
+                    "mypy: 1 files, FAILED")
+
+    def test_old_files_are_left_alone(self) -> None:
+        self.write("old.sh", "ls $1\n")
+        self.write("old.js", "absent();\n")
+        self.write("a.js", "Math.abs(1);\n")
+        self.expect(self.command, 0, "tsc: 1 files, passed")
+
+
+class Runner(Tree):
+    def setUp(self) -> None:
+        super().setUp()
+        for name in (".ci/run", ".ci/stages", "tools/stages.sh"):
+            self.write(name, (ROOT / name).read_text())
+        for name in ("tools/bootstrap", "tools/determinism", "tests/pictures/install", "tests/campaigns/install",
+                     "tests/lint/install", "tests/lint/format.sh", "bin/python3", "bin/ctest"):
+            self.write(name, "#!/bin/sh\n")
+        self.write("bin/cmake", '#!/bin/sh\n[ "$1" != --fresh ] || { mkdir "build/$3"; : >"build/$3/.ninja_log"; }\n')
+        self.write("tools/test", "#!/bin/sh\nprintf '100%% tests passed\\n\\t 7 - a.b (Skipped)\\n'\n")
+
+    def test_only_optional_stages_are_dropped_and_every_skip_is_named(self) -> None:
+        self.environment["CI_MINUTES"] = "0"
+        self.write("tests/lint/format.sh", "#!/bin/sh\necho 'SKIPPED: a part'\n")
+        self.expect([".ci/run"], 0, "asan: passed", "tsan: passed", "skipped in format: a part",
+                    "skipped in tests: test a.b", "skipped stage clang:", "skipped stage asan-ubsan:",
+                    r"100% tests passed\n.*\n$")
+
+    def test_a_failed_step_fails_its_stage_and_later_stages_run(self) -> None:
+        self.write("tests/lint/install", "#!/bin/sh\nexit 1\n")
+        self.expect([".ci/run", "linters", "tests"], 1, "FAILED: linters,", "tests: passed", "not requested: packages")
+
+    def test_an_unknown_stage_is_refused(self) -> None:
+        self.expect([".ci/run", "absent"], 3)
+
+
+if __name__ == "__main__":
+    unittest.main()

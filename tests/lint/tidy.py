@@ -1,0 +1,132 @@
+"""Runs clang-tidy on new C++ (new_code.py), from the root of the tree.
+
+Most of clang-tidy's time goes to shared headers, so the sources of a library are checked as one unit. They are
+concatenated and not included, because the static analyser and some checks see only the main file. A marker with a known
+finding follows each file, and the file counts as checked only if clang-tidy reports that marker.
+"""
+import argparse
+import os
+import re
+import subprocess
+import sys
+import tempfile
+import time
+from collections import defaultdict
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, field
+from pathlib import Path
+
+import new_code
+
+# The analyser's default of 225,000 steps for each function would take most of the time.
+FLAGS = ["-std=c++20", "-w", "-ferror-limit=0", "-Xclang", "-analyzer-config", "-Xclang", "max-nodes=3000",
+         "-DFAULTLINE_EXACT_INCLUDES", '-DDRIVE_SYMBOL="drive"', '-DHUNTED_PROTOCOL="raft"']
+DIAGNOSTIC = re.compile(r"^(.+?):(\d+):\d+: (warning|error): (.*)$", re.MULTILINE)
+MARKER = 0  # stands for a line number
+
+Finding = tuple[str, int, str]  # path, line, message
+
+
+@dataclass
+class Result:
+    checked: set[str] = field(default_factory=set)
+    findings: set[Finding] = field(default_factory=set)
+    errors: set[Finding] = field(default_factory=set)
+
+
+def is_header(path: str) -> bool:
+    return path.endswith((".h", ".hpp"))
+
+
+def unit_of(path: str) -> str:
+    if re.search(r"^int main\(|LLVMFuzzerTestOneInput", Path(path).read_text(), re.MULTILINE):
+        return path
+    parts = Path(path).parent.parts or (".",)
+    return "/".join(parts[:{"tests": 2, "docs": len(parts)}.get(parts[0], 1)])
+
+
+def concatenate(paths: list[str]) -> tuple[str, list[tuple[str, int]]]:
+    """Returns the text of a unit, and the origin of each of its lines."""
+    text, origins = [], []
+    for index, path in enumerate(sorted(paths, key=is_header)):
+        lines = [f'#include "{path}"'] if is_header(path) else Path(path).read_text().split("\n")
+        text += [*lines, f"typedef int TidyMarker{index};"]
+        origins += [(path, number) for number in [*range(1, len(lines) + 1), MARKER]]
+    return "\n".join(text), origins
+
+
+def run_tidy(paths: list[str], build: str) -> Result:
+    text, origins = concatenate(paths)
+    folders = sorted({f"-iquote{Path(path).resolve().parent}" for path in paths})
+    with tempfile.TemporaryDirectory() as work:
+        unit = Path(work, "unit.cc")
+        unit.write_text(text)
+        tidy = subprocess.run(["clang-tidy", "--quiet", "--config-file=.clang-tidy", "--header-filter=.*", str(unit),
+                               "--", *FLAGS, f"-I{Path.cwd()}", f"-I{build}", *folders],
+                              capture_output=True, text=True, errors="replace")
+    result = Result()
+    for name, number, severity, message in DIAGNOSTIC.findall(tidy.stdout):
+        path, line = origins[int(number) - 1] if name == str(unit) else (os.path.relpath(name), int(number))
+        if severity == "error":
+            result.errors.add((path, line, message))
+        elif line == MARKER:
+            result.checked.add(path)
+        else:
+            result.findings.add((path, line, message))
+    if tidy.returncode != 0:
+        return Result(errors=result.errors or {(paths[0], 1, f"clang-tidy failed: {tidy.stderr[-500:]}")})
+    return result
+
+
+def check(paths: list[str], build: str) -> list[Result]:
+    """Checks files together. If they do not compile together, their names may clash, so they are tried in two parts."""
+    begun = time.monotonic()
+    result = run_tidy(paths, build)
+    error = "; {}:{}: {}".format(*min(result.errors)) if result.errors else ""
+    print(f"{time.monotonic() - begun:5.0f} s {len(paths):4} in {os.path.commonpath(paths)}{error}", flush=True)
+    if not result.errors or len(paths) == 1:
+        return [result]
+    apart = sorted({path for path, _, _ in result.errors}.intersection(paths))
+    if len(apart) in (0, len(paths)):
+        apart = paths[:len(paths) // 2]
+    return check(apart, build) + check([path for path in paths if path not in apart], build)
+
+
+def unused_using_declarations(path: str) -> set[Finding]:
+    """clang-tidy overlooks an unused declaration if a later source of the unit uses the same name."""
+    lines = [] if is_header(path) else new_code.code_lines(Path(path).read_text())
+    words = re.findall(r"\w+", " ".join(lines))
+    return {(path, number, f"using decl '{match[1]}' is unused [misc-unused-using-decls]")
+            for number, line in enumerate(lines, 1)
+            if (match := re.fullmatch(r"using [a-z0-9_:]*::(\w+);", line)) and words.count(match[1]) == 1}
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("build", help="a build folder with the generated headers")
+    parser.add_argument("prefix", nargs="*", default=[""], help="check only the paths that begin with one of these")
+    arguments = parser.parse_args()
+    new = {path: lines for path, lines in new_code.new_cpp_lines().items() if path.startswith(tuple(arguments.prefix))}
+    units = defaultdict(list)
+    for path in new:
+        units[unit_of(path)].append(path)
+
+    with ThreadPoolExecutor(int(os.environ.get("CMAKE_BUILD_PARALLEL_LEVEL") or len(os.sched_getaffinity(0)))) as pool:
+        parts = pool.map(lambda paths: check(paths, arguments.build), sorted(units.values(), key=len, reverse=True))
+        results = [result for part in parts for result in part]
+    findings = {finding for result in results for finding in result.findings}
+    findings.update(*map(unused_using_declarations, new))
+    problems = {(path, line, message) for path, line, message in findings if line in new.get(path, ())}
+    problems.update(*(result.errors for result in results))
+    unchecked = set(new).difference(*(result.checked for result in results))
+
+    for path, line, message in sorted(problems):
+        print(f"{path}:{line}: {message}")
+    for path in sorted(unchecked):
+        print(f"{path}: NOT CHECKED")
+    print(f"clang-tidy: checked {len(new) - len(unchecked)} of {len(new)} files, {len(problems)} findings")
+    return 1 if problems or unchecked or not new else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,53 @@
+# The tests that CI always runs under sanitizers. The presets asan-readers and tsan build them in place of the others.
+#
+# Most of a full build goes to the protocol bindings, so the command line here knows Raft alone. Each preset also has a
+# planted bug, which its sanitizer must report.
+
+# With much address randomisation, a relocatable program may land in memory that GCC 12's sanitizers reserve.
+add_link_options(-no-pie)
+
+add_library(raft_binding OBJECT ${PROJECT_BINARY_DIR}/bindings/raft.cc)
+target_link_libraries(raft_binding PRIVATE faultline_tools)
+
+function(faultline_with_raft name)
+  add_executable(${name} ${ARGN})
+  target_link_libraries(${name} PRIVATE raft_binding faultline_invariants faultline_tools faultline_main)
+  faultline_reads_zstd(${name})
+endfunction()
+faultline_with_raft(faultline-raft)
+
+# Adds a test that COMMAND ends with STATUS and prints TEXT.
+function(faultline_expect name status text)
+  add_test(NAME ${name} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/expect.sh ${status} ${text} ${ARGN})
+  set_tests_properties(${name} PROPERTIES TIMEOUT 600)
+endfunction()
+
+if(FAULTLINE_SANITIZE STREQUAL thread)
+  faultline_with_raft(planted_race planted_race.cc)
+  set(CAMPAIGN fuzz ${CMAKE_CURRENT_SOURCE_DIR}/campaign.txtpb --runs 24 --jobs 2 --progress never)
+  faultline_expect(threads.campaign 1 "smallest.seed" $<TARGET_FILE:faultline-raft> ${CAMPAIGN})
+  faultline_expect(threads.planted_race 66 "ThreadSanitizer: data race.*planted_race" $<TARGET_FILE:planted_race> ${CAMPAIGN})
+  return()
+endif()
+
+add_executable(readers_test ../harness/golden.cc)
+foreach(pattern core/* protocols/json protocols/otlp* protocols/trace_files protocols/tracing/* scenarios/kind scenarios/load
+    scenarios/seed_file scenarios/text scenarios/tier_settings tools/check tools/field_* tools/history_events tools/history_file)
+  file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/${pattern}_test.cc)
+  if(NOT sources)
+    message(FATAL_ERROR "no test matches tests/${pattern}_test.cc")
+  endif()
+  list(APPEND READERS ${sources})
+endforeach()
+target_sources(readers_test PRIVATE ${READERS})
+faultline_group_tests(readers_test ${READERS})
+target_link_libraries(readers_test PRIVATE faultline_invariants faultline_tools GTest::gmock GTest::gtest_main rapidcheck
+  rapidcheck_gtest)
+faultline_reads_zstd(readers_test)
+faultline_discover_tests(readers_test)
+
+add_executable(planted_bugs planted_bugs.cc)
+target_link_libraries(planted_bugs PRIVATE faultline_core)
+faultline_expect(planted.read_past_the_end 134 "Assertion.*size()" $<TARGET_FILE:planted_bugs> past-the-end)
+faultline_expect(planted.use_after_free 1 "AddressSanitizer: heap-use-after-free" $<TARGET_FILE:planted_bugs> after-free)
+faultline_expect(planted.overflow 1 "signed integer overflow" $<TARGET_FILE:planted_bugs> overflow)
