@@ -24,7 +24,8 @@ endfunction()
 
 if(FAULTLINE_SANITIZE STREQUAL thread)
   faultline_with_raft(planted_race planted_race.cc)
-  set(CAMPAIGN fuzz ${CMAKE_CURRENT_SOURCE_DIR}/campaign.txtpb --runs 24 --jobs 2 --progress never)
+  set(CAMPAIGN fuzz ${CMAKE_CURRENT_SOURCE_DIR}/campaign.txtpb --runs 24 --jobs 2 --keep-going --shrink-events 20000
+    --progress never)
   faultline_expect(threads.campaign 1 "smallest.seed" $<TARGET_FILE:faultline-raft> ${CAMPAIGN})
   faultline_expect(threads.planted_race 66 "ThreadSanitizer: data race.*planted_race" $<TARGET_FILE:planted_race> ${CAMPAIGN})
   return()
