@@ -26,7 +26,7 @@ struct ByIndex {
   T& operator[](std::uint64_t place) { return blocks[place / kBlock][place % kBlock]; }
   const T& back() const { return blocks.back().back(); }
 
-  void push_back(T value) { NextBlock().Append(std::move(value)); }
+  void push_back(T value) { NextBlock().emplace_back(std::move(value)); }
   // Grows with default values if `place` is past the end.
   T& At(std::uint64_t place) {
     if (count <= place) [[unlikely]]
@@ -52,19 +52,19 @@ struct ByIndex {
   core::List<T>& NextBlock() {
     if (count++ % kBlock == 0) [[unlikely]]
       blocks.emplace_back().reserve(kBlock);
-    blocks.back().PrefetchRoom();
+    core::PrefetchRoom(blocks.back());
     return blocks.back();
   }
   [[gnu::noinline]] T& GrowPast(std::uint64_t place) {
     if (place == count && count % kBlock != 0 && blocks.back().size() < blocks.back().capacity()) {
       ++count;  // the usual case calls nothing, and so saves no registers
-      blocks.back().PrefetchRoom();
-      return blocks.back().Append();
+      core::PrefetchRoom(blocks.back());
+      return blocks.back().emplace_back();
     }
     return GrowFar(place);
   }
   [[gnu::noinline]] T& GrowFar(std::uint64_t place) {
-    while (count <= place) NextBlock().Append();
+    while (count <= place) NextBlock().emplace_back();
     return blocks.back().back();
   }
   [[gnu::noinline]] T& GrowByStrides(std::uint64_t place) {
@@ -75,7 +75,7 @@ struct ByIndex {
       const std::uint64_t more = kStride - count % kStride;
       block.resize(block.size() + more);
       count += more;
-      if (block.size() + kStride <= block.capacity()) core::internal::PrefetchBytes(block.end(), kStride * sizeof(T));
+      core::PrefetchRoom(block);
     }
     return (*this)[place];
   }

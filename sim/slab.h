@@ -38,7 +38,7 @@ class Slab {
   template <class... Args>
   std::uint32_t Emplace(Args&&... args) {
     if (core::Rarely(free_.empty())) {
-      slots_.Append(std::in_place, std::forward<Args>(args)...);
+      slots_.emplace_back(std::in_place, std::forward<Args>(args)...);
       return static_cast<std::uint32_t>(slots_.size() - 1);
     }
     const std::uint32_t slot = free_.back();

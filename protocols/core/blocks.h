@@ -65,6 +65,12 @@ inline void GiveBlock(void* memory, std::size_t bytes) {
   *stack.top++ = memory;
 }
 
+// Not inline: containers destroy their elements in many places.
+template <class T>
+[[gnu::noinline]] void RunDestructor(T* value) noexcept {
+  value->~T();
+}
+
 }  // namespace internal
 
 // Starts to load the value's first three cache lines and its last.
@@ -93,10 +99,15 @@ struct PoolAllocator {
   void deallocate(T* p, std::size_t n) { internal::GiveBlock(p, n * sizeof(T)); }
 #endif
 
-  // Not inline: maps and sets destroy their elements in many places.
+  // A variant is copied and moved with ValueOf, which compiles faster than its constructors.
+  template <class U, class From>
+  requires(internal::kDistinct<U>&& std::is_same_v<U, std::remove_cvref_t<From>>) static void construct(
+      U* place, From&& from) noexcept(std::is_nothrow_constructible_v<U, From>) {
+    ::new (static_cast<void*>(place)) U(ValueOf(std::forward<From>(from)));
+  }
   template <class U>
-  requires(!std::is_trivially_destructible_v<U>) [[gnu::noinline]] static void destroy(U* value) noexcept {
-    if (NeedsDestructor(*value)) value->~U();
+  requires(!std::is_trivially_destructible_v<U>) static void destroy(U* value) noexcept {
+    if (NeedsDestructor(*value)) internal::RunDestructor(value);
   }
 
   bool operator==(const PoolAllocator&) const { return true; }

@@ -144,22 +144,22 @@ class Env {
   // env.Write(record);`.
   template <class R>
   void Write(R&& record) {
-    effects_.written.Append(std::forward<R>(record));
+    effects_.written.emplace_back(std::forward<R>(record));
   }
   template <class M>
   void Send(NodeId to, M&& message) {
-    effects_.sent.Append(to, std::forward<M>(message));
+    effects_.sent.emplace_back(to, std::forward<M>(message));
   }
   // Sends immediately, without waiting for pending writes. This is the only way to bypass output commit: explain at
   // each call why it is safe.
   template <class M>
   void SendUnsynced(NodeId to, M&& message) {
-    effects_.sent_unsynced.Append(to, std::forward<M>(message));
+    effects_.sent_unsynced.emplace_back(to, std::forward<M>(message));
   }
   void Reply(RequestId to, typename N::Reply reply) { effects_.replied.push_back({to, std::move(reply)}); }
   template <class F>
   void Announce(F&& fact) {
-    effects_.announced.Append(std::forward<F>(fact));
+    effects_.announced.emplace_back(std::forward<F>(fact));
   }
   // Measured on this node's own clock; arming an armed timer replaces it.
   void Arm(typename N::Timer timer, Between after) { ChangeOf(timer).after.emplace(after); }
@@ -195,7 +195,7 @@ class Env {
 
  private:
   typename Effects<N>::TimerChange& ChangeOf(const typename N::Timer& timer) {
-    auto& change = effects_.timers.Append();
+    auto& change = effects_.timers.emplace_back();
     change.timer = timer;
     return change;
   }

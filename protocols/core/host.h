@@ -82,15 +82,13 @@ struct Held {
     const bool all = Usually(marks.back().until <= synced);
     leave(std::span<T>(outputs.data(), all ? outputs.size() : CountDurable(synced)));
     if (!all) return DropDurable(synced);
-    bool plain = true;
-    for (const T& output : outputs) plain &= !NeedsDestructor(output);
-    plain ? outputs.ClearPlain() : outputs.clear();
+    outputs.clear();
     marks.clear();
   }
 
  private:
   [[gnu::noinline]] void AppendAll(List<T>& from) {
-    for (T& output : from) outputs.Append(std::move(output));
+    for (T& output : from) outputs.emplace_back(std::move(output));
     from.clear();
   }
   // These two require that the last mark is not durable.
@@ -131,9 +129,7 @@ struct Host {
   Held<Replied> held_replies;
   std::uint64_t draws = 0;
   [[no_unique_address]] Files<N> files{};
-  // Most records need no destructor, and have left the cache when they are dropped. These are dropped unread:
-  std::uint64_t plain_tail = 0;               // this many at the journal's end
-  std::uint64_t plain_before_checkpoint = 0;  // this many before `checkpoint`
+  std::uint64_t plain_tail = 0, plain_before_checkpoint = 0;  // released names, without effect
 
   bool holds_nothing() const {
     if constexpr (HasFiles<N>) {
@@ -246,7 +242,6 @@ struct Host {
     CHECK(survivors <= written());
     while (written() > survivors) journal.pop_back();
     if (checkpoint >= survivors) FindCheckpoint();
-    plain_tail = plain_before_checkpoint = 0;
     synced = survivors;
     held_facts = {};
     held_messages = {};
@@ -273,12 +268,8 @@ struct Host {
   template <class T, class Take>
   [[gnu::always_inline]] static void Drain(List<T>& list, Take&& take) {
     if (list.empty()) return;
-    bool plain = true;
-    for (T& effect : list) {
-      take(effect);
-      plain &= !NeedsDestructor(effect);
-    }
-    plain ? list.ClearPlain() : list.clear();
+    for (T& effect : list) take(effect);
+    list.clear();
   }
 
   // A sink may take several facts in one call.
@@ -317,19 +308,12 @@ struct Host {
   }
   [[gnu::always_inline]] void Append(typename N::Record&& record) {
     if constexpr (kHasCheckpoints<typename N::Record>) {
-      if (Rarely(IsCheckpoint(record))) {
-        checkpoint = written();
-        plain_before_checkpoint = plain_tail;
-      }
-      plain_tail = NeedsDestructor(record) ? 0 : plain_tail + 1;
+      if (Rarely(IsCheckpoint(record))) checkpoint = written();
     }
-    journal.MoveIn(std::move(record));
+    journal.push_back(std::move(record));
   }
   [[gnu::noinline]] void DropUpToCheckpoint() {
-    const std::uint64_t plain = std::min(plain_before_checkpoint, checkpoint - dropped);
-    journal.PopFront(checkpoint - dropped - plain);
-    journal.PopFrontPlain(plain);
-    dropped = checkpoint;
+    for (; dropped < checkpoint; ++dropped) journal.pop_front();
   }
   void FindCheckpoint() {
     checkpoint = dropped;
@@ -343,13 +327,13 @@ struct Host {
   [[gnu::cold, gnu::noinline]] static void Mutate(Effects<N>& effects, const Mutation& mutation) {
     List<typename N::Record> written;
     for (auto& record : effects.written) {
-      if (static_cast<int>(record.index()) != mutation.forget_record) written.Append(std::move(record));
+      if (static_cast<int>(record.index()) != mutation.forget_record) written.emplace_back(std::move(record));
     }
     effects.written.swap(written);
     List<Sent> sent;
     for (Sent& one : effects.sent) {
       const bool early = static_cast<int>(one.message.index()) == mutation.early_message;
-      (early ? effects.sent_unsynced : sent).Append(std::move(one));
+      (early ? effects.sent_unsynced : sent).emplace_back(std::move(one));
     }
     effects.sent.swap(sent);
   }

@@ -146,10 +146,9 @@ struct FifoSession {
     if (early.empty() || !early.front()) return false;
     Content& next = *early.front();
     core::VisitInline(
-        [&]<class M>(const M& buffered) {
+        [&]<class M>(const M&) {
           const M message = std::get<M>(std::move(next));
-          std::destroy_at(&buffered);  // the variant's destructor would dispatch on the type again
-          early.PopFrontPlain(1);
+          early.pop_front();
           ++received;
           take(message);
         },
@@ -185,9 +184,7 @@ struct FifoSession {
   static constexpr std::uint64_t kFarthest = 1 << 14;
 
   [[gnu::noinline]] void Forget(std::uint64_t count) {
-    for (std::uint64_t place = 0; place < count; ++place)
-      core::VisitInline([](const auto& message) { std::destroy_at(&message); }, unacknowledged[place]);
-    unacknowledged.PopFrontPlain(count);
+    for (; count > 0; --count) unacknowledged.pop_front();
   }
   // Not inline: in a handler, the compiler would take this for a rare path and optimise it for size.
   template <class M>

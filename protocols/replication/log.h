@@ -30,17 +30,17 @@ struct Log {
 
   void Append(const Entry& entry) {
     entries.push_back(entry);
-    entries.PrefetchRoom();
+    core::PrefetchRoom(entries);
   }
   void Append(Entry&& entry) {
     entries.push_back(std::move(entry));
-    entries.PrefetchRoom();
+    core::PrefetchRoom(entries);
   }
   // Appends default entries until the log holds `index`.
   void ExtendTo(Index index) {
     while (last() < index) {
-      entries.Append();
-      entries.PrefetchRoom();
+      entries.emplace_back();
+      core::PrefetchRoom(entries);
     }
   }
   // Drops the entries from `index` on.

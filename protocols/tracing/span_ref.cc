@@ -74,14 +74,14 @@ struct SpanRef::Layout {
   }
 
   void AddResource(std::string_view message) {
-    Bytes& rest = resources.Append();
+    Bytes& rest = resources.emplace_back();
     encoding::ForEachField(message, [&](const encoding::Field& field) {
       if (field.tag == encoding::kScopeSpans) return AddScope(field.Message());
       rest.insert(rest.end(), field.whole.begin(), field.whole.end());
     });
   }
   void AddScope(std::string_view message) {
-    Bytes& rest = scopes.Append();
+    Bytes& rest = scopes.emplace_back();
     encoding::ForEachField(message, [&](const encoding::Field& field) {
       if (field.tag == encoding::kSpans)
         return places.push_back({resources.size() - 1, scopes.size() - 1, field.Message()});

@@ -28,7 +28,7 @@ class HeapQueue {
   }
 
   void Push(const Event& event) {
-    events_.Append();
+    events_.emplace_back();
     Rise(events_.size() - 1, event);
   }
 

@@ -8,7 +8,7 @@
 namespace sim {
 namespace {
 
-void SortFalling(Event* first, Event* last) {
+void SortFalling(core::List<Event>::iterator first, core::List<Event>::iterator last) {
   std::sort(first, last, [](const Event& a, const Event& b) { return Earlier(b, a); });
 }
 
@@ -147,10 +147,8 @@ inline void WheelQueue::TakeFew(std::uint32_t slot, int level) {
     buckets[static_cast<std::size_t>(__builtin_ctzll(possible))] = event;
     free ^= possible & -possible;
   }
-  Event* const first = due_.Extend(count);
-  Event* end = first;
   for (std::uint64_t taken = ~free; taken != 0; taken &= taken - 1)
-    InsertBefore(first, end++, *buckets[static_cast<std::size_t>(__builtin_ctzll(taken))]);
+    Insert(*buckets[static_cast<std::size_t>(__builtin_ctzll(taken))]);
 }
 
 void WheelQueue::TakeAll(std::uint32_t list) {

@@ -130,8 +130,8 @@ class WheelQueue {
   // Keeps due_ in descending order, so that the next event is its last. New events are mostly early, since later ones
   // go into the slots.
   void Insert(const Event event) {
-    Event* const hole = due_.Extend(1);
-    InsertBefore(due_.data(), hole, event);
+    due_.push_back(event);
+    InsertBefore(due_.data(), &due_.back(), event);
   }
   // The events from `first` to `hole` are in descending order.
   static void InsertBefore(const Event* first, Event* hole, const Event event) {

@@ -9,6 +9,7 @@
 #include <string>
 #include <type_traits>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "gtest/gtest.h"
@@ -44,6 +45,25 @@ TEST(List, BehavesLikeStdVector) {
   Compare<std::string>();
   Compare<Counted>();
   EXPECT_EQ(Counted::there, 0) << "each element is constructed once and destroyed once";
+}
+
+TEST(List, HasTheStandardVectorsIterators) {
+  List<int> list{1, 2, 3};
+  EXPECT_EQ(*--list.end(), 3);  // does not compile if they are pointers
+}
+
+TEST(List, CopiesMovesAndDestroysVariantsOnce) {
+  const auto shared = std::make_shared<int>(7);
+  {
+    List<std::variant<int, std::shared_ptr<int>>> list{1, shared};
+    for (std::size_t i = 0; i < 18; ++i) list.push_back(list[i]);
+    auto copy = list;
+    copy.insert(copy.begin(), 2);
+    copy.erase(copy.begin());
+    EXPECT_EQ(copy, list);
+    EXPECT_EQ(shared.use_count(), 21);
+  }
+  EXPECT_EQ(shared.use_count(), 1);
 }
 
 TEST(List, HoldsMoveOnlyElements) {

@@ -59,7 +59,7 @@ void ChangeAtAnEnd(Queue<T>& queue, std::vector<T>& model, std::size_t draw) {
       for (std::size_t i = 0; i < present; ++i) queue.pop_front();
       break;
     default:
-      queue.PopFront(present);
+      queue.erase(queue.begin(), queue.begin() + static_cast<std::ptrdiff_t>(present));
   }
   model.erase(model.begin(), model.begin() + static_cast<std::ptrdiff_t>(present));
 }
@@ -99,21 +99,9 @@ TEST(Queue, ElementsStayInPlaceWhileBothEndsChange) {
     queue.push_back(i);
     queue.push_front(i);
   }
-  queue.PopFront(5000);
+  queue.erase(queue.begin(), queue.begin() + 5000);
   EXPECT_EQ(&queue.front(), place);
   EXPECT_EQ(*place, 7);
-}
-
-TEST(Queue, PopFrontPlainKeepsTheOtherElements) {
-  Queue<std::size_t> queue{0};
-  std::size_t first = 0;
-  for (const std::size_t count : {0, 1, 126, 1, 128, 129, 1000, 3}) {
-    for (std::size_t i = 0; i < count + 1; ++i) queue.MoveIn(queue.back() + 1);
-    queue.PopFrontPlain(count);
-    first += count;
-    for (std::size_t place = 0; place < queue.size(); ++place) ASSERT_EQ(queue[place], first + place);
-  }
-  EXPECT_EQ(queue.size(), 9U);
 }
 
 TEST(Queue, InsertAndEraseReturnTheStandardsIterators) {

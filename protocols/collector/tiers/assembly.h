@@ -71,7 +71,7 @@ struct Assembly {
   static tracing::SpanGraph Ended(const tracing::SpanGraph& graph) {
     core::List<tracing::SpanOutline> ended;
     for (const tracing::SpanOutline& span : graph.spans()) {
-      if (span.summary.end_nanos != 0) ended.Append(span);
+      if (span.summary.end_nanos != 0) ended.emplace_back(span);
     }
     return tracing::SpanGraph(std::move(ended));
   }

@@ -25,7 +25,7 @@ constexpr Members AllOf(Nodes nodes) { return ~Members{} >> (kMostMembers - node
 
 inline void MoveTo(Spans& to, Spans from) {
   if (to.empty()) return to.swap(from);
-  for (tracing::SpanRef& span : from) to.Append(std::move(span));
+  for (tracing::SpanRef& span : from) to.emplace_back(std::move(span));
 }
 
 struct Context {

@@ -133,7 +133,7 @@ struct HandOver {
  private:
   void AddShards(std::uint32_t count) {
     for (auto next = static_cast<std::uint32_t>(shards.size()); next < count; ++next)
-      shards.Append().known.owner = next;
+      shards.emplace_back().known.owner = next;
   }
   bool Owns(std::uint32_t shard, const Context& context) const { return shards[shard].known.owner == context.member(); }
 

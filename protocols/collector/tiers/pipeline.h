@@ -77,7 +77,8 @@ struct Pipeline {
     if (tier.hands_over()) hand_over.Start(context);
     assembler.Start(context);
     tier.replicates() ? replica.Start(context) : store.Start(context);
-    for (std::uint32_t place = 0; place < tier.exporters.size(); ++place) exporters.Append().Start(place, context);
+    for (std::uint32_t place = 0; place < tier.exporters.size(); ++place)
+      exporters.emplace_back().Start(place, context);
     for (const auto& [request, record] : std::exchange(recovered, {})) {
       Exporter& exporter = exporters[record.in.exporter];
       exporter.queues[record.in.queue].Restore(record, exporter.RouteOf(record.in.queue, context), context);
@@ -92,7 +93,7 @@ struct Pipeline {
     Spans spans, rejected;
     for (tracing::SpanRef& span : tracing::Split(m.batch)) {
       const bool oversized = context.tier.max_span_size > 0 && span.encoded_size() > context.tier.max_span_size;
-      (span.summary().valid && !oversized ? spans : rejected).Append(std::move(span));
+      (span.summary().valid && !oversized ? spans : rejected).emplace_back(std::move(span));
     }
     // One full queue fails the export. The other queues still take it, so the retry duplicates it there.
     const bool taken = context.tier.decides() || context.tier.batch ||

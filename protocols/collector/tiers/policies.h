@@ -14,7 +14,7 @@ namespace collector::tiers {
 inline core::List<tracing::SpanOutline> OutlinesOf(const Spans& spans) {
   core::List<tracing::SpanOutline> outlines;
   outlines.reserve(spans.size());
-  for (const tracing::SpanRef& span : spans) outlines.Append(span.outline());
+  for (const tracing::SpanRef& span : spans) outlines.emplace_back(span.outline());
   return outlines;
 }
 

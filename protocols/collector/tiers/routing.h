@@ -26,7 +26,7 @@ inline std::uint32_t RouteTrace(TraceId trace, Members members) {
 // Groups the spans by member. The result has an entry for every member up to the highest in `members`.
 inline core::List<Spans> RouteSpans(const Spans& spans, Members members) {
   core::List<Spans> shares(static_cast<std::size_t>(std::bit_width(members)));
-  for (const tracing::SpanRef& span : spans) shares[RouteTrace(span.summary().trace, members)].Append(span);
+  for (const tracing::SpanRef& span : spans) shares[RouteTrace(span.summary().trace, members)].emplace_back(span);
   return shares;
 }
 

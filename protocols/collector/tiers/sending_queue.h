@@ -154,7 +154,7 @@ struct SendingQueue {
   void Dispatch(const Route& route, const Context& context) {
     if (closed && route.config.persistent) return;
     for (std::uint32_t i = 0; i < route.config.num_consumers && !waiting.empty(); ++i) {
-      Consumer& consumer = i < consumers.size() ? consumers[i] : consumers.Append();
+      Consumer& consumer = i < consumers.size() ? consumers[i] : consumers.emplace_back();
       if (consumer.request) continue;
       consumer = {PopWaiting(), 0, turns++, context.now, route.config.retry.initial_interval};
       Attempt(consumer, route, context);

@@ -54,7 +54,7 @@ core::List<KeyedReport> ReportsOf(const tracing::Batch& batch) {
   auto summary = batch.spans().begin();
   for (const otlp::ResourceSpans& resource : request.resource_spans()) {
     for (const otlp::ScopeSpans& scope : resource.scope_spans()) {
-      for (const otlp::Span& span : scope.spans()) ReadReport(span, *summary++, reports.Append());
+      for (const otlp::Span& span : scope.spans()) ReadReport(span, *summary++, reports.emplace_back());
     }
   }
   return reports;

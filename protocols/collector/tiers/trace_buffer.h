@@ -24,7 +24,7 @@ struct TraceBuffer {
   bool Add(tracing::SpanRef span, core::LocalTime if_first) {
     const auto [at, first] = traces.try_emplace(span.summary().trace, Trace{arrivals, if_first, {}});
     if (first) by_arrival.emplace_hint(by_arrival.end(), arrivals++, at->first);
-    at->second.spans.Append(std::move(span));
+    at->second.spans.emplace_back(std::move(span));
     ++spans;
     return first;
   }

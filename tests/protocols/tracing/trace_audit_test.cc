@@ -67,7 +67,7 @@ TEST(SpanRef, RegroupedSpansDecodeUnchanged) {
   core::List<SpanRef> spans;
   std::uint64_t errors = 0;
   for (const RecordedExport& recorded : shop) {
-    for (const SpanRef& span : Split(recorded.batch)) errors += spans.Append(span).outline().failed;
+    for (const SpanRef& span : Split(recorded.batch)) errors += spans.emplace_back(span).outline().failed;
   }
   EXPECT_EQ(errors, ComputeStatistics(shop).errors);
   std::ranges::stable_sort(spans, {}, [](const SpanRef& span) { return span.summary().trace; });
