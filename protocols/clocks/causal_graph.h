@@ -25,7 +25,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
 
-namespace clocks {
+namespace clocks::inline shipped {
 
 struct CausalGraph {
   enum class Added : std::uint8_t {
@@ -374,4 +374,4 @@ struct CausalGraph {
   }
 };
 
-}  // namespace clocks
+}  // namespace clocks::inline shipped

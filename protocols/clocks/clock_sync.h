@@ -20,7 +20,7 @@
 #include "protocols/core/quorum.h"
 #include "protocols/core/types.h"
 
-namespace clocks {
+namespace clocks::inline shipped {
 
 // Bounds on the reference clock minus our clock; both ends included.
 struct OffsetBounds {
@@ -162,4 +162,4 @@ struct SlewedClock {
   }
 };
 
-}  // namespace clocks
+}  // namespace clocks::inline shipped

@@ -18,7 +18,7 @@
 #include "protocols/core/text.h"
 #include "protocols/core/types.h"
 
-namespace clocks {
+namespace clocks::inline shipped {
 
 // Totally ordered: the node breaks ties.
 struct HybridTime {
@@ -71,4 +71,4 @@ struct HybridClock {
   void Restart() { last = {std::max(last.wall, reserved), HybridTime::kHighestCount, {}}; }
 };
 
-}  // namespace clocks
+}  // namespace clocks::inline shipped

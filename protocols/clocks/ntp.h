@@ -27,7 +27,7 @@
 #include "protocols/core/facts/clock_facts.h"
 #include "protocols/core/needs.h"
 
-namespace ntp {
+namespace ntp::inline shipped {
 
 using clocks::ClockSync;
 using clocks::OffsetBounds;
@@ -201,4 +201,4 @@ struct Node {
 };
 static_assert(core::Node<Node>);
 
-}  // namespace ntp
+}  // namespace ntp::inline shipped

@@ -17,7 +17,7 @@
 #include "protocols/core/text.h"
 #include "protocols/core/types.h"
 
-namespace clocks {
+namespace clocks::inline shipped {
 
 // The result of a comparison in a partial order.
 enum class Order : std::uint8_t { kEqual, kBefore, kAfter, kConcurrent };
@@ -98,4 +98,4 @@ Order Compare(const Counts& a, const Counts& b) {
 
 using VectorClock = CountsOf<core::NodeId>;
 
-}  // namespace clocks
+}  // namespace clocks::inline shipped

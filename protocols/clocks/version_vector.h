@@ -18,7 +18,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
 
-namespace clocks {
+namespace clocks::inline shipped {
 
 // The name of one write: the issuing node and a sequence number, from 1. The counter must be durable before the dot
 // leaves the node, or a restarted node would reuse dots.
@@ -100,4 +100,4 @@ struct CausalContext {
   }
 };
 
-}  // namespace clocks
+}  // namespace clocks::inline shipped

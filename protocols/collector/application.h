@@ -16,7 +16,7 @@
 #include "protocols/tracing/span_builder.h"
 #include "protocols/tracing/trace_context.h"
 
-namespace collector {
+namespace collector::inline shipped {
 
 struct Application {
   struct Operation {
@@ -299,4 +299,4 @@ struct Application {
   }
 };
 
-}  // namespace collector
+}  // namespace collector::inline shipped

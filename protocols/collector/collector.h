@@ -28,7 +28,7 @@
 #include "protocols/core/variants.h"
 #include "protocols/tracing/decision.h"
 
-namespace collector {
+namespace collector::inline shipped {
 
 template <class Substrate>
 struct Config {
@@ -237,4 +237,4 @@ struct NodeOf {
   }
 };
 
-}  // namespace collector
+}  // namespace collector::inline shipped

@@ -23,7 +23,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
 
-namespace collector {
+namespace collector::inline shipped {
 
 struct Exporter {
   struct Sending {
@@ -204,4 +204,4 @@ struct Exporter {
   }
 };
 
-}  // namespace collector
+}  // namespace collector::inline shipped

@@ -8,7 +8,7 @@
 #include "protocols/core/types.h"
 #include "protocols/tracing/span.h"
 
-namespace collector {
+namespace collector::inline shipped {
 
 // One OTLP export: POST /v1/traces.
 struct Export {
@@ -56,4 +56,4 @@ struct ApplicationTimer {
 
 inline facts::TraceId ToFact(tracing::TraceId id) { return {id.high, id.low}; }
 
-}  // namespace collector
+}  // namespace collector::inline shipped

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-namespace collector {
+namespace collector::inline shipped {
 namespace {
 
 // The network keeps a link for every pair of nodes, so in an input with more services than this, services share
@@ -32,4 +32,4 @@ core::Duration ReplayLength(const Traffic& traffic) {
   return length / traffic.speed;
 }
 
-}  // namespace collector
+}  // namespace collector::inline shipped

@@ -11,7 +11,7 @@
 #include "protocols/core/types.h"
 #include "protocols/tracing/span.h"
 
-namespace collector {
+namespace collector::inline shipped {
 namespace tiers {
 struct Topology;
 }
@@ -76,4 +76,4 @@ Assignment Assign(const Traffic& traffic);
 // The time from the start of the run to the last recorded export.
 core::Duration ReplayLength(const Traffic& traffic);
 
-}  // namespace collector
+}  // namespace collector::inline shipped

@@ -34,7 +34,7 @@
 #include "protocols/replication/reads.h"
 #include "protocols/replication/replica.h"
 
-namespace multi_paxos {
+namespace multi_paxos::inline shipped {
 
 using replication::ReadIndex;
 using replication::ReadIndexReply;
@@ -1161,4 +1161,4 @@ static_assert(core::Node<Node>);
 
 using Doubting = Probing;  // the released name
 
-}  // namespace multi_paxos
+}  // namespace multi_paxos::inline shipped

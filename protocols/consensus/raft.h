@@ -27,7 +27,7 @@
 #include "protocols/replication/reads.h"
 #include "protocols/replication/replica.h"
 
-namespace raft {
+namespace raft::inline shipped {
 
 using replication::ReadIndex;
 using replication::ReadIndexReply;
@@ -957,4 +957,4 @@ struct NodeOf {
 using Node = NodeOf<machines::KeyValue>;
 static_assert(core::Node<Node>);
 
-}  // namespace raft
+}  // namespace raft::inline shipped

@@ -38,7 +38,7 @@
 #include "protocols/replication/reads.h"
 #include "protocols/replication/replica.h"
 
-namespace zab {
+namespace zab::inline shipped {
 
 using replication::Unconfirmed;
 
@@ -1157,4 +1157,4 @@ struct NodeOf {
 using Node = NodeOf<machines::KeyValue>;
 static_assert(core::Node<Node>);
 
-}  // namespace zab
+}  // namespace zab::inline shipped

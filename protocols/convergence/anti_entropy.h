@@ -17,7 +17,7 @@
 #include "protocols/core/types.h"
 #include "protocols/machines/machine.h"
 
-namespace convergence {
+namespace convergence::inline shipped {
 
 // --- messages ------------------------------------------------------------------------------------
 
@@ -258,4 +258,4 @@ struct AntiEntropy {
   }
 };
 
-}  // namespace convergence
+}  // namespace convergence::inline shipped

@@ -18,7 +18,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/machines/machine.h"
 
-namespace convergence {
+namespace convergence::inline shipped {
 
 using clocks::VectorClock;
 
@@ -189,4 +189,4 @@ VectorClock ReachedByAll(const VectorClock& progress, const Others& others) {
 
 using Inquiries = OpenFetches;  // the released name
 
-}  // namespace convergence
+}  // namespace convergence::inline shipped

@@ -22,7 +22,7 @@
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/pool.h"
 
-namespace convergence {
+namespace convergence::inline shipped {
 
 // `Join` merges the other value into this one. `Covers` returns whether that would change nothing.
 // tests/harness/merge_laws.h states their laws.
@@ -152,4 +152,4 @@ struct MapOf {
   }
 };
 
-}  // namespace convergence
+}  // namespace convergence::inline shipped

@@ -18,7 +18,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/machines/machine.h"
 
-namespace convergence {
+namespace convergence::inline shipped {
 
 template <ResolverOf<std::uint64_t> Resolver>
 struct MultiValueOf {
@@ -96,4 +96,4 @@ struct MultiValueOf {
 using MultiValue = MultiValueOf<LastWriterWins>;
 static_assert(KeepsSiblings<MultiValue>);
 
-}  // namespace convergence
+}  // namespace convergence::inline shipped

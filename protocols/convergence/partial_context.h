@@ -21,7 +21,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
 
-namespace convergence {
+namespace convergence::inline shipped {
 
 using clocks::CausalContext;
 using clocks::Dot;
@@ -109,4 +109,4 @@ struct PartialContext {
 
 using Excerpt = PartialContext;  // the released name
 
-}  // namespace convergence
+}  // namespace convergence::inline shipped

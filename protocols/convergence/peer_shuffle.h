@@ -16,7 +16,7 @@
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/types.h"
 
-namespace convergence {
+namespace convergence::inline shipped {
 
 // The node at index `place` among all nodes except this one.
 template <class Env>
@@ -66,4 +66,4 @@ struct PeerShuffle {
 
 using Turn = PeerShuffle;  // the released name
 
-}  // namespace convergence
+}  // namespace convergence::inline shipped

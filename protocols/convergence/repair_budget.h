@@ -14,7 +14,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
 
-namespace convergence {
+namespace convergence::inline shipped {
 
 // The number of updates in a node's clock that other nodes wrote.
 inline std::uint64_t LearnedBy(core::NodeId node, const clocks::VectorClock& clock) {
@@ -62,4 +62,4 @@ struct RepeatBudget {
   }
 };
 
-}  // namespace convergence
+}  // namespace convergence::inline shipped

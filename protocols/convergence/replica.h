@@ -28,7 +28,7 @@
 #include "protocols/machines/machine.h"
 #include "protocols/replication/client.h"
 
-namespace convergence {
+namespace convergence::inline shipped {
 
 using core::NodeId;
 using core::RequestId;
@@ -319,4 +319,4 @@ struct Replica {
   }
 };
 
-}  // namespace convergence
+}  // namespace convergence::inline shipped

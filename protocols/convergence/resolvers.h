@@ -17,7 +17,7 @@
 #include "protocols/convergence/lattice.h"
 #include "protocols/convergence/siblings.h"
 
-namespace convergence {
+namespace convergence::inline shipped {
 
 // The laws of a resolver (tests/harness/merge_laws.h checks them, and is meant for the tests of new resolvers):
 // 1. It uses no other input: no clock, no random generator, no state.
@@ -76,4 +76,4 @@ std::optional<Change<Key, T>> WriteResolved(SiblingStore<Key, T>& store, const K
   return store.Write(key, store.Seen(key), stamp, View(siblings, resolve));
 }
 
-}  // namespace convergence
+}  // namespace convergence::inline shipped

@@ -27,7 +27,7 @@
 #include "protocols/core/check.h"
 #include "protocols/core/pool.h"
 
-namespace convergence {
+namespace convergence::inline shipped {
 
 using clocks::CausalContext;
 using clocks::Dot;
@@ -196,4 +196,4 @@ struct SiblingStore {
   }
 };
 
-}  // namespace convergence
+}  // namespace convergence::inline shipped

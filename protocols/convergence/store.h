@@ -26,7 +26,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/machines/machine.h"
 
-namespace convergence {
+namespace convergence::inline shipped {
 
 // A machine that keeps concurrent writes to one subject side by side. `Stand(sibling)` makes a command live, beside the
 // live commands that it has not seen; no live command has seen it. `Removes` returns whether a command leaves no value.
@@ -160,4 +160,4 @@ struct Store {
   bool Covers(const Store& other) const { return context.Covers(other.context); }
 };
 
-}  // namespace convergence
+}  // namespace convergence::inline shipped

@@ -31,7 +31,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/tracing/span.h"
 
-namespace convergence {
+namespace convergence::inline shipped {
 
 // Identifies a span. The kind is part of the key: the client and server halves of a call may share a span id (Zipkin),
 // and must not be merged.
@@ -149,4 +149,4 @@ struct VersionedSpan {
 
 using VersionedSpans = MapOf<SpanKey, VersionedSpan>;
 
-}  // namespace convergence
+}  // namespace convergence::inline shipped

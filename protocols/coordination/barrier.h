@@ -14,7 +14,7 @@
 #include "protocols/coordination/party.h"
 #include "protocols/coordination/with_service.h"
 
-namespace barrier {
+namespace barrier::inline shipped {
 
 using coordination::Nodes;
 using core::NodeId;
@@ -116,4 +116,4 @@ struct Recipe {
 using Node = coordination::WithService<Recipe>;
 static_assert(core::Node<Node>);
 
-}  // namespace barrier
+}  // namespace barrier::inline shipped

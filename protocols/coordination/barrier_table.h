@@ -8,7 +8,7 @@
 
 #include "protocols/coordination/session_table.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 using BarrierName = facts::UniqueId;
 
@@ -70,4 +70,4 @@ struct BarrierTable {
   }
 };
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped

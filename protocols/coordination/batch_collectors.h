@@ -20,7 +20,7 @@
 #include "protocols/coordination/party.h"
 #include "protocols/coordination/with_service.h"
 
-namespace batch_collectors {
+namespace batch_collectors::inline shipped {
 
 using namespace std::chrono_literals;
 using core::NodeId;
@@ -247,4 +247,4 @@ struct Recipe {
 using Node = coordination::WithService<Recipe>;
 static_assert(core::Node<Node>);
 
-}  // namespace batch_collectors
+}  // namespace batch_collectors::inline shipped

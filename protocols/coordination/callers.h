@@ -8,7 +8,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 // A request without content, and its answer.
 struct Job {};
@@ -48,4 +48,4 @@ struct Callers {
   }
 };
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped

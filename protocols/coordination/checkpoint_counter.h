@@ -6,7 +6,7 @@
 
 #include "protocols/core/fingerprint.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 struct CheckpointCounter {
   std::uint32_t steps{};
@@ -22,4 +22,4 @@ struct CheckpointCounter {
   core::Fingerprint fingerprint() const { return {}; }
 };
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped

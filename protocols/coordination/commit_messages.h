@@ -9,7 +9,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/core/variants.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 using facts::Change;
 using facts::TransactionId;
@@ -51,4 +51,4 @@ using CommitFact =
                  facts::CommitAnswered, facts::TransactionAborted, facts::TransactionFinished, facts::CommitForgotten,
                  facts::ParticipantBlocked, facts::ParticipantRecovered, facts::TermRefused, facts::InDoubt>;
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped

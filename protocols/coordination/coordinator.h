@@ -13,7 +13,7 @@
 #include "protocols/coordination/commit_messages.h"
 #include "protocols/coordination/decision_record.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 struct CoordinatorTimer {
   bool operator==(const CoordinatorTimer&) const = default;
@@ -219,4 +219,4 @@ struct Coordinator {
   }
 };
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped

@@ -10,7 +10,7 @@
 #include "protocols/coordination/resource.h"
 #include "protocols/coordination/settings.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 struct ResendTimer {
   bool operator==(const ResendTimer&) const = default;
@@ -86,4 +86,4 @@ inline constexpr const char* kWorkHelp = "time between a holder's lease check an
 inline constexpr const char* kWritesHelp =
     "writes in one critical section; with many, the lock acts as a leader election";
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped

@@ -12,7 +12,7 @@
 #include "protocols/core/facts/coordination_facts.h"
 #include "protocols/core/pool.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 using facts::TransactionId;
 
@@ -58,4 +58,4 @@ struct DecisionRecord {
   }
 };
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped

@@ -16,7 +16,7 @@
 #include "protocols/coordination/session_client.h"
 #include "protocols/coordination/with_service.h"
 
-namespace fenced_lock {
+namespace fenced_lock::inline shipped {
 
 using namespace std::chrono_literals;
 using coordination::Nodes;
@@ -162,4 +162,4 @@ struct Recipe {
 using Node = coordination::WithService<Recipe>;
 static_assert(core::Node<Node>);
 
-}  // namespace fenced_lock
+}  // namespace fenced_lock::inline shipped

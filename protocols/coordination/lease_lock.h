@@ -8,7 +8,7 @@
 
 #include "protocols/coordination/fenced_lock.h"
 
-namespace lease_lock {
+namespace lease_lock::inline shipped {
 
 inline constexpr std::string_view kSummary = "known to break: a lock service with leases, and no fencing token";
 
@@ -19,4 +19,4 @@ struct Config : fenced_lock::Config {
 
 using Node = fenced_lock::Node;
 
-}  // namespace lease_lock
+}  // namespace lease_lock::inline shipped

@@ -5,7 +5,7 @@
 
 #include "protocols/coordination/session_table.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 struct LockTable {
   core::Map<std::uint32_t, core::List<SessionId>> queues;
@@ -39,4 +39,4 @@ struct LockTable {
   }
 };
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped

@@ -14,7 +14,7 @@
 #include "protocols/coordination/commit_messages.h"
 #include "protocols/coordination/settings.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 // A participant's reaction to a silent coordinator. kCommit and kAbort break atomicity (XA's heuristic decisions).
 enum class OnSilence : std::uint8_t { kWait, kCommit, kAbort };
@@ -202,4 +202,4 @@ struct Participant {
   }
 };
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped

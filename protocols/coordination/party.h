@@ -8,7 +8,7 @@
 
 #include "protocols/coordination/session_client.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 struct GiveUpTimer {
   bool operator==(const GiveUpTimer&) const = default;
@@ -90,4 +90,4 @@ struct Booted {
   core::Epoch life;
 };
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped

@@ -21,7 +21,7 @@
 #include "protocols/core/env.h"
 #include "protocols/core/quorum.h"
 
-namespace redlock {
+namespace redlock::inline shipped {
 
 using namespace std::chrono_literals;
 using coordination::Nodes;
@@ -256,4 +256,4 @@ struct Node {
 };
 static_assert(core::Node<Node>);
 
-}  // namespace redlock
+}  // namespace redlock::inline shipped

@@ -9,7 +9,7 @@
 
 #include "protocols/core/facts/coordination_facts.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 inline constexpr std::uint32_t kTheLock = 0;  // the recipes here use one
 
@@ -50,4 +50,4 @@ struct Resource {
   }
 };
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped

@@ -17,7 +17,7 @@
 #include "protocols/coordination/saga/messages.h"
 #include "protocols/core/env.h"
 
-namespace saga {
+namespace saga::inline shipped {
 
 inline constexpr std::string_view kSummary =
     "a saga: steps, or their compensations in reverse order (Garcia-Molina & Salem)";
@@ -240,4 +240,4 @@ struct Node {
 };
 static_assert(core::Node<Node>);
 
-}  // namespace saga
+}  // namespace saga::inline shipped

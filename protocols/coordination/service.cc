@@ -11,7 +11,7 @@
 #include "protocols/core/boxed_definitions.h"
 #include "protocols/core/host.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 using Raft = raft::NodeOf<Tables>;
 using MultiPaxos = multi_paxos::NodeOf<Tables>;
@@ -180,7 +180,7 @@ core::Fingerprint Service::DurableFingerprint() const {
   return fingerprint;
 }
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped
 
 template class core::Boxed<coordination::LogReplica>;
 template class core::Boxed<coordination::LogMessage>;

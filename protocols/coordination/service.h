@@ -16,7 +16,7 @@
 #include "protocols/core/boxed.h"
 #include "protocols/core/env.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 struct LogReplica;
 struct LogMessage;
@@ -119,4 +119,4 @@ struct Service {
   }
 };
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped

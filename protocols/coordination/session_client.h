@@ -10,7 +10,7 @@
 
 #include "protocols/coordination/service.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 struct RenewTimer {
   bool operator==(const RenewTimer&) const = default;
@@ -97,4 +97,4 @@ struct SessionClient {
   }
 };
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped

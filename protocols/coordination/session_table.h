@@ -11,7 +11,7 @@
 #include "protocols/core/facts/coordination_facts.h"
 #include "protocols/core/pool.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 using core::NodeId;
 using facts::SessionId;
@@ -71,4 +71,4 @@ struct SessionTable {
   }
 };
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped

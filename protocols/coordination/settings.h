@@ -8,7 +8,7 @@
 #include "protocols/core/needs.h"
 #include "protocols/core/types.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 using namespace std::chrono_literals;
 
@@ -131,4 +131,4 @@ struct SessionSettings : ServiceSettings {
   }
 };
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped

@@ -14,7 +14,7 @@
 #include "protocols/coordination/session_table.h"
 #include "protocols/core/variants.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 // The purposes of a session.
 struct Acquire {
@@ -116,4 +116,4 @@ struct Tables {
   }
 };
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped

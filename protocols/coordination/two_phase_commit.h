@@ -17,7 +17,7 @@
 #include "protocols/coordination/participant.h"
 #include "protocols/coordination/with_service.h"
 
-namespace two_phase_commit {
+namespace two_phase_commit::inline shipped {
 
 using namespace std::chrono_literals;
 using coordination::Nodes;
@@ -246,4 +246,4 @@ struct Recipe {
 using Node = coordination::WithService<Recipe>;
 static_assert(core::Node<Node>);
 
-}  // namespace two_phase_commit
+}  // namespace two_phase_commit::inline shipped

@@ -19,7 +19,7 @@
 #include "protocols/core/env.h"
 #include "protocols/core/state_name.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 template <class Recipe>
 struct WithService {
@@ -129,4 +129,4 @@ struct WithService {
   }
 };
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped

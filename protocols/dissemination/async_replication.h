@@ -24,7 +24,7 @@
 #include "protocols/machines/machine.h"
 #include "protocols/replication/client.h"
 
-namespace async_replication {
+namespace async_replication::inline shipped {
 
 using clocks::CausalContext;
 using clocks::Dot;
@@ -216,4 +216,4 @@ struct NodeOf {
 using Node = NodeOf<machines::KeyValue>;
 static_assert(core::Node<Node>);
 
-}  // namespace async_replication
+}  // namespace async_replication::inline shipped

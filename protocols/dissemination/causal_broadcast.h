@@ -28,7 +28,7 @@
 #include "protocols/machines/machine.h"
 #include "protocols/replication/client.h"
 
-namespace causal_broadcast {
+namespace causal_broadcast::inline shipped {
 
 using clocks::Dot;
 using clocks::VectorClock;
@@ -333,4 +333,4 @@ struct NodeOf {
 using Node = NodeOf<machines::KeyValue>;
 static_assert(core::Node<Node>);
 
-}  // namespace causal_broadcast
+}  // namespace causal_broadcast::inline shipped

@@ -23,7 +23,7 @@
 #include "protocols/machines/machine.h"
 #include "protocols/replication/client.h"
 
-namespace gossip {
+namespace gossip::inline shipped {
 
 using core::NodeId;
 using core::RequestId;
@@ -173,4 +173,4 @@ struct NodeOf {
 using Node = NodeOf<machines::KeyValue>;
 static_assert(core::Node<Node>);
 
-}  // namespace gossip
+}  // namespace gossip::inline shipped

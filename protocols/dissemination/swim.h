@@ -32,7 +32,7 @@
 #include "protocols/dissemination/swim/rumours.h"
 #include "protocols/dissemination/swim/view.h"
 
-namespace swim {
+namespace swim::inline shipped {
 
 using core::Number;
 using core::RequestId;
@@ -394,4 +394,4 @@ struct Node {
 };
 static_assert(core::Node<Node>);
 
-}  // namespace swim
+}  // namespace swim::inline shipped

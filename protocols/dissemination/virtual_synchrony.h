@@ -43,7 +43,7 @@
 #include "protocols/machines/machine.h"
 #include "protocols/replication/client.h"
 
-namespace virtual_synchrony {
+namespace virtual_synchrony::inline shipped {
 
 using core::RequestId;
 
@@ -700,4 +700,4 @@ struct NodeOf {
 using Node = NodeOf<machines::KeyValue>;
 static_assert(core::Node<Node>);
 
-}  // namespace virtual_synchrony
+}  // namespace virtual_synchrony::inline shipped

@@ -8,7 +8,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/machines/machine.h"
 
-namespace machines {
+namespace machines::inline shipped {
 
 struct KeyValue {
   enum class Operation : std::uint8_t { kGet, kPut };
@@ -98,4 +98,4 @@ struct KeyValue {
 
 static_assert(Divisible<KeyValue> && Convergent<KeyValue>);
 
-}  // namespace machines
+}  // namespace machines::inline shipped

@@ -12,7 +12,7 @@
 #include "protocols/core/fields.h"
 #include "protocols/core/fingerprint.h"
 
-namespace machines {
+namespace machines::inline shipped {
 
 namespace internal {
 // Accepts any fact. Only used to state the concepts.
@@ -70,4 +70,4 @@ concept Idempotent = requires {
   requires M::kIdempotent;
 };
 
-}  // namespace machines
+}  // namespace machines::inline shipped

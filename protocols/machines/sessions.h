@@ -26,7 +26,7 @@
 #include "protocols/core/types.h"
 #include "protocols/machines/machine.h"
 
-namespace machines {
+namespace machines::inline shipped {
 
 // A command that took effect, at the entry `index`.
 template <Machine M>
@@ -129,4 +129,4 @@ struct Sessions<M> {
   void Add(const Part&) {}
 };
 
-}  // namespace machines
+}  // namespace machines::inline shipped

@@ -16,7 +16,7 @@
 #include "protocols/tracing/decision.h"
 #include "protocols/tracing/span.h"
 
-namespace machines {
+namespace machines::inline shipped {
 
 struct SpanStore {
   using Command = tracing::Batch;
@@ -79,4 +79,4 @@ struct SpanStore {
 
 static_assert(Divisible<SpanStore> && Convergent<SpanStore>);
 
-}  // namespace machines
+}  // namespace machines::inline shipped

@@ -13,7 +13,7 @@
 #include "protocols/core/types.h"
 #include "protocols/machines/machine.h"
 
-namespace replication {
+namespace replication::inline shipped {
 
 using core::Index;
 using core::NodeId;
@@ -117,4 +117,4 @@ struct Clients {
   }
 };
 
-}  // namespace replication
+}  // namespace replication::inline shipped

@@ -23,7 +23,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/core/variants.h"
 
-namespace replication {
+namespace replication::inline shipped {
 
 // An incarnation (`life`) and a counter. A node never uses a name twice, and never uses the default.
 struct EndName {
@@ -202,4 +202,4 @@ struct FifoSession {
   }
 };
 
-}  // namespace replication
+}  // namespace replication::inline shipped

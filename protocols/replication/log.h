@@ -12,7 +12,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
 
-namespace replication {
+namespace replication::inline shipped {
 
 using core::Index;
 
@@ -70,4 +70,4 @@ struct Log {
   }
 };
 
-}  // namespace replication
+}  // namespace replication::inline shipped

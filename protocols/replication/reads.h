@@ -12,7 +12,7 @@
 #include "protocols/replication/client.h"
 #include "protocols/replication/replica.h"
 
-namespace replication {
+namespace replication::inline shipped {
 
 // --- messages, for protocols that have no equivalent of their own ---------------------
 
@@ -108,4 +108,4 @@ void TakeConfirmed(core::List<Unconfirmed>& reads, Confirmed&& confirmed, F&& f)
   reads.erase(reads.begin(), rest);
 }
 
-}  // namespace replication
+}  // namespace replication::inline shipped

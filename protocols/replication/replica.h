@@ -25,7 +25,7 @@
 #include "protocols/replication/client.h"
 #include "protocols/replication/resends.h"
 
-namespace replication {
+namespace replication::inline shipped {
 
 using core::Epoch;
 
@@ -279,4 +279,4 @@ struct Replica {
   }
 };
 
-}  // namespace replication
+}  // namespace replication::inline shipped

@@ -12,7 +12,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
 
-namespace replication {
+namespace replication::inline shipped {
 
 // A sender's state for one receiver. An item is a log entry or a piece of a snapshot.
 struct Resends {
@@ -52,4 +52,4 @@ struct TransferAttempts {
   }
 };
 
-}  // namespace replication
+}  // namespace replication::inline shipped

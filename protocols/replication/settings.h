@@ -11,7 +11,7 @@
 #include "protocols/core/needs.h"
 #include "protocols/core/types.h"
 
-namespace replication {
+namespace replication::inline shipped {
 
 enum class Switch : std::uint8_t { kOff, kOn };
 
@@ -120,4 +120,4 @@ core::Needs NeedsOf(const Config& config, std::optional<std::uint32_t> drift) {
   return needs;
 }
 
-}  // namespace replication
+}  // namespace replication::inline shipped

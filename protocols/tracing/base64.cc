@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 constexpr int Sextet(char c) {
@@ -37,4 +37,4 @@ std::optional<std::string> DecodeBase64(std::string_view text) {
   return bytes;
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

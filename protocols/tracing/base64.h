@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 std::optional<std::string> DecodeBase64(std::string_view text);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -11,7 +11,7 @@
 
 #include "protocols/tracing/span_graph.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 // The result is in the order of SpanGraph::spans. A time of 0 means absent and stays 0. A cycle is cut at one link.
 inline core::List<SpanOutline> AdjustClocks(const SpanGraph& graph) {
@@ -35,4 +35,4 @@ inline core::List<SpanOutline> AdjustClocks(const SpanGraph& graph) {
   return spans;
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -5,7 +5,7 @@
 #include <set>
 #include <tuple>
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace offsets {
 namespace {
 
@@ -116,4 +116,4 @@ std::vector<ClockOffset> ClockEstimator::Estimate(std::size_t services) const {
   return clocks;
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

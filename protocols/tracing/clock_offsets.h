@@ -18,7 +18,7 @@
 #include "protocols/core/types.h"
 #include "protocols/tracing/span_ref.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 struct ClockOffset {
   core::Duration ahead{};
@@ -44,4 +44,4 @@ class ClockEstimator {
   std::map<std::pair<std::size_t, std::size_t>, std::vector<Sample>> samples_;  // by caller and callee
 };
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

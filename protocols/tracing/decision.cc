@@ -6,7 +6,7 @@
 
 #include "protocols/core/wire.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 constexpr std::string_view kDecisionsTag = "\xFA\x7F";  // field 2047, length-delimited
@@ -36,4 +36,4 @@ Batch KeepFirstDecisions(const Batch& proposals, core::FingerprintMap<Decision>&
   return EncodeDecisions(decisions);
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -11,7 +11,7 @@
 #include "protocols/core/list.h"
 #include "protocols/tracing/span.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 struct Decision {
   TraceId trace;
@@ -29,4 +29,4 @@ bool HasDecisions(const Batch& batch);
 // The first proposal for a trace is its decision. Returns the decisions for the traces of `proposals`.
 Batch KeepFirstDecisions(const Batch& proposals, core::FingerprintMap<Decision>& decided);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

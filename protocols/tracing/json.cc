@@ -7,7 +7,7 @@
 
 #include "protocols/tracing/utf8.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 constexpr std::string_view kHexDigits = "0123456789abcdef";
@@ -550,4 +550,4 @@ void JsonWriter::Double(double value) {
 
 std::string Quoted(std::string_view text) { return std::string("\"").append(Printable(text)).append("\""); }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -30,7 +30,7 @@
 #include "absl/container/btree_set.h"
 #include "absl/status/status.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 class JsonReader {
  public:
@@ -182,4 +182,4 @@ class JsonWriter {
 // `text` in quotes, shortened and printable, for messages.
 std::string Quoted(std::string_view text);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

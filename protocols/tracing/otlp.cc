@@ -11,7 +11,7 @@
 #include "protocols/tracing/span_content.h"
 #include "protocols/tracing/trace_reader.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 using faultline::otlp::AnyValue;
@@ -502,4 +502,4 @@ ExportTraceServiceRequest Decode(const Batch& batch) {
   return request;
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -11,7 +11,7 @@
 #include "protocols/tracing/otlp.pb.h"
 #include "protocols/tracing/span.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 // Reads one TracesData or ExportTraceServiceRequest.
 // * As the specification requires, it accepts ids in either case, 64-bit integers as strings or numbers, and null for a
@@ -38,4 +38,4 @@ std::string WriteJson(const faultline::otlp::ExportTraceServiceRequest& request)
 // Decodes a batch. The spans are in the order of batch.spans().
 faultline::otlp::ExportTraceServiceRequest Decode(const Batch& batch);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

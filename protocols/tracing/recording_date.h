@@ -11,7 +11,7 @@
 
 #include "protocols/tracing/span.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 class RecordingDate {
  public:
@@ -52,4 +52,4 @@ class RecordingDate {
   bool wrong_unit_ = false;
 };
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -7,7 +7,7 @@
 #include "protocols/tracing/otlp.pb.h"
 #include "protocols/tracing/span_content.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 using faultline::otlp::ExportTraceServiceRequest;
@@ -134,4 +134,4 @@ void AppendHex(TraceId id, std::string& text) {
 }
 void AppendHex(SpanId id, std::string& text) { AppendDigits(id.value, text); }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

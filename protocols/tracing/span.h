@@ -28,7 +28,7 @@ namespace faultline::otlp {
 class ExportTraceServiceRequest;
 }
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 // 16 bytes, big-endian: `high` is the first half of the hexadecimal form.
 struct TraceId {
@@ -139,4 +139,4 @@ struct RecordedExport {
   bool operator==(const RecordedExport&) const = default;
 };
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

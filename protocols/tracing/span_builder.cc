@@ -9,7 +9,7 @@
 #include "protocols/tracing/otlp.pb.h"
 #include "protocols/tracing/span_content.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 using faultline::otlp::ExportTraceServiceRequest;
@@ -76,4 +76,4 @@ SpanSummary SummaryOf(const Service& service, const GeneratedSpan& span) {
                    Span::default_instance(), service.surroundings);
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

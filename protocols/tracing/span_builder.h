@@ -8,7 +8,7 @@
 #include "protocols/core/fingerprint.h"
 #include "protocols/tracing/span.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 struct GeneratedSpan {
   TraceId trace{};
@@ -35,4 +35,4 @@ Batch EncodeSpans(const Service& service, std::span<const GeneratedSpan> spans);
 // The summary that the span has in any export of this service.
 SpanSummary SummaryOf(const Service& service, const GeneratedSpan& span);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -10,7 +10,7 @@
 #include "google/protobuf/wire_format_lite.h"
 #include "protocols/tracing/utf8.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 using core::Fingerprint;
@@ -324,4 +324,4 @@ std::string ServiceName(const Resource& resource) {
   return "";
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -11,7 +11,7 @@
 #include "protocols/tracing/otlp.pb.h"
 #include "protocols/tracing/span.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 // Whether there are at most Batch::kMaxMessages messages. It counts them without decoding.
 bool HasFewMessages(std::string_view bytes);
@@ -46,4 +46,4 @@ SpanSummary Summarise(const SpanHead& head, const faultline::otlp::Span& rest, c
 // The string attribute service.name, or "".
 std::string ServiceName(const faultline::otlp::Resource& resource);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -19,7 +19,7 @@
 #include "protocols/core/types.h"
 #include "protocols/tracing/span_ref.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 enum class Defect : std::uint8_t {
   kOrphan,                // its parent is not in the trace
@@ -177,4 +177,4 @@ class SpanGraph {
   core::List<SpanOutline> repeats_;
 };
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -9,7 +9,7 @@
 #include "protocols/core/wire.h"
 #include "protocols/tracing/otlp.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace encoding {
 namespace {
 
@@ -166,4 +166,4 @@ Batch Join(std::span<const SpanRef> spans) {
   return Batch::FromOwn(std::move(bytes), std::move(summaries), "");
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

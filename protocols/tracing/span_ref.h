@@ -14,7 +14,7 @@
 #include "protocols/core/list.h"
 #include "protocols/tracing/span.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 // Numbered as in OTLP. An unknown number is read as kUnspecified.
 enum class SpanKind : std::uint8_t { kUnspecified, kInternal, kServer, kClient, kProducer, kConsumer };
@@ -52,4 +52,4 @@ core::List<SpanRef> Split(const Batch& batch);
 // One export with these spans in this order, each under its own resource and scope. A new export's service() is empty.
 Batch Join(std::span<const SpanRef> spans);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

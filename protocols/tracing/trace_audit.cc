@@ -11,7 +11,7 @@
 #include "protocols/tracing/recording_date.h"
 #include "protocols/tracing/span_content.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 class Auditor {
@@ -125,4 +125,4 @@ TraceAudit Audit(std::span<const RecordedExport> recording, core::Duration max_s
   return auditor.Finish(max_skew);
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

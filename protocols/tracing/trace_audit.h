@@ -10,7 +10,7 @@
 #include "protocols/tracing/clock_offsets.h"
 #include "protocols/tracing/span_graph.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 struct TraceAudit {
   struct Service {
@@ -36,4 +36,4 @@ struct TraceAudit {
 // The result does not depend on the order of exports or of spans. `max_skew`: see SpanGraph::Findings.
 TraceAudit Audit(std::span<const RecordedExport> recording, core::Duration max_skew);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -4,7 +4,7 @@
 
 #include "absl/strings/match.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 constexpr std::size_t kVersion00Length = 55;  // version-trace-parent-flags: 2+1+32+1+16+1+2
@@ -171,4 +171,4 @@ void Inject(const PropagatedContext& propagated, std::vector<Header>& carrier) {
   if (!state.empty()) carrier.push_back({"tracestate", state});
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

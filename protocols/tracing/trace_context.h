@@ -15,7 +15,7 @@
 
 #include "protocols/tracing/span.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 inline constexpr std::uint8_t kSampled = 1;
 inline constexpr std::uint8_t kRandomTraceId = 2;  // propagated, but never set here
@@ -71,4 +71,4 @@ std::optional<PropagatedContext> Extract(std::span<const Header> carrier);
 // Replaces both headers, and writes their names in lower case.
 void Inject(const PropagatedContext& propagated, std::vector<Header>& carrier);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

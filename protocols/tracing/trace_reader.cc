@@ -11,7 +11,7 @@
 #include "absl/strings/escaping.h"
 #include "protocols/tracing/base64.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 using faultline::otlp::AnyValue;
@@ -246,4 +246,4 @@ void TraceReader::ReadPlainValue(AnyValue& value, int depth_left) {
   }
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -12,7 +12,7 @@
 #include "protocols/tracing/otlp.pb.h"
 #include "protocols/tracing/span.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 // Each level of attribute values takes at most four JSON levels ({"kvlistValue":{"values":[{"value":). At most fifteen
 // more enclose the outermost value.
@@ -74,4 +74,4 @@ inline constexpr std::size_t kSpanIdBytes = 8;
 // Receives each export as it is read. Returning false stops the reader without an error.
 using TakeExport = std::function<bool(const faultline::otlp::ExportTraceServiceRequest& request, std::size_t line)>;
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -9,7 +9,7 @@
 #include "protocols/tracing/otlp.h"
 #include "protocols/tracing/span_content.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 using faultline::otlp::ResourceSpans;
@@ -198,4 +198,4 @@ TraceStatistics ComputeStatistics(std::span<const RecordedExport> recording) {
   return statistics;
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -13,7 +13,7 @@
 
 #include "protocols/tracing/files/trace_files.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 struct TraceStatistics {
   std::uint64_t spans{};  // including duplicates
@@ -77,4 +77,4 @@ inline constexpr std::array<std::pair<std::string_view, std::uint64_t TraceStati
 
 TraceStatistics ComputeStatistics(std::span<const RecordedExport> recording);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

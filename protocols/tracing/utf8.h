@@ -3,10 +3,10 @@
 
 #include "protocols/core/utf8.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 using core::AppendUtf8;
 using core::IsUtf8;
 using core::Utf8Length;
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -21,7 +21,7 @@
 #include "scenarios/scenario.pb.h"
 #include "sim/plan.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 struct Topology;
 }
 

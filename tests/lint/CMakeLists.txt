@@ -22,6 +22,14 @@ faultline_lint(symbols ${LINT}/symbols.sh ${CMAKE_NM}
   $<TARGET_FILE:faultline_core> $<TARGET_FILE:faultline_protocols> $<TARGET_FILE:faultline_sim>
   $<TARGET_FILE:faultline_consistency> $<TARGET_OBJECTS:faultline_invariants>)
 
+faultline_lint(namespaces ${LINT}/namespaces.sh ${CMAKE_NM}
+  $<TARGET_FILE:faultline_core> $<TARGET_FILE:faultline_protocols> $<TARGET_FILE:faultline_sim>
+  $<TARGET_FILE:faultline_consistency> $<TARGET_FILE:faultline_scenarios> $<TARGET_OBJECTS:faultline_invariants>
+  $<TARGET_OBJECTS:faultline_bindings> $<TARGET_OBJECTS:faultline_tools>)
+add_library(lint_colliding OBJECT colliding.cc)
+faultline_lint(namespace_burglars ${LINT}/namespaces.sh ${CMAKE_NM} $<TARGET_OBJECTS:lint_colliding>)
+set_tests_properties(lint.namespace_burglars PROPERTIES PASS_REGULAR_EXPRESSION "namespace raft::inline shipped")
+
 add_library(lint_planted OBJECT planted.cc)
 add_library(lint_innocent OBJECT innocent.cc)
 find_package(absl CONFIG REQUIRED)

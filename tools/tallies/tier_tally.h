@@ -11,7 +11,7 @@
 #include "protocols/core/facts/tier_facts.h"
 #include "sim/report.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 struct Topology;
 }
 

@@ -13,7 +13,7 @@
 #include "protocols/collector/tiers/assembly.h"
 #include "protocols/collector/tiers/proposer.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 struct Assembler {
   struct Round {
@@ -203,4 +203,4 @@ struct Assembler {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

@@ -16,7 +16,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/tracing/clock_adjuster.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 struct Assembly {
   enum class State : std::uint8_t { kActive, kCollecting, kProposed };
@@ -101,4 +101,4 @@ struct Assembly {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

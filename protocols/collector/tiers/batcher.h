@@ -9,7 +9,7 @@
 
 #include "protocols/collector/tiers/context.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 struct Batcher {
   Spans spans;
@@ -34,4 +34,4 @@ struct Batcher {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

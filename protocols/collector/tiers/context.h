@@ -11,7 +11,7 @@
 #include "protocols/collector/tiers/node.h"
 #include "protocols/collector/tiers/topology.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 using facts::DiscardReason;
 using Spans = core::List<tracing::SpanRef>;
@@ -73,4 +73,4 @@ struct Context {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

@@ -11,7 +11,7 @@
 #include "protocols/collector/tiers/routing.h"
 #include "protocols/collector/tiers/sending_queue.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 struct Exporter {
   std::uint32_t place{};  // index into Tier::exporters
@@ -79,4 +79,4 @@ struct Exporter {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

@@ -7,7 +7,7 @@
 
 #include "protocols/collector/tiers/trace_buffer.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 struct GroupByTrace {
   TraceBuffer pending;
@@ -32,4 +32,4 @@ struct GroupByTrace {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

@@ -23,7 +23,7 @@
 #include "protocols/collector/tiers/sending_queue.h"
 #include "protocols/collector/tiers/tail_sampler.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 struct HandOver {
   static constexpr core::Duration kHeartbeat = kHandOverHeartbeat;
@@ -182,4 +182,4 @@ struct HandOver {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

@@ -7,7 +7,7 @@
 #include "protocols/collector/tiers/context.h"
 #include "protocols/core/pool.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 struct LeaseTable {
   core::Map<TraceId, core::LocalTime> expires;
@@ -23,4 +23,4 @@ struct LeaseTable {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

@@ -8,7 +8,7 @@
 
 #include "protocols/collector/tiers/topology.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 struct MemoryLimiter {
   core::LocalTime next_check{};
@@ -22,4 +22,4 @@ struct MemoryLimiter {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

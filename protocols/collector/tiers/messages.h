@@ -13,7 +13,7 @@
 #include "protocols/tracing/decision.h"
 #include "protocols/tracing/span_ref.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 using tracing::TraceId;
 
@@ -136,4 +136,4 @@ struct JournalEntry {
   void AppendTo(std::string& text) const { core::AppendText(text, value); }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

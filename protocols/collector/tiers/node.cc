@@ -11,7 +11,7 @@ template class core::Boxed<collector::tiers::JournalEntry>;
 template class core::WireBoxed<collector::tiers::PeerMessage>;
 template class core::WireBoxed<collector::tiers::JournalEntry>;
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 namespace {
 
 template <class Handler>
@@ -59,4 +59,4 @@ void Node::On(core::NodeId from, const TierMessage& m, Env& env) {
   core::Visit([&](const auto& content) { Deliver(*this, from, content, env); }, m.content.get()->value);
 }
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

@@ -11,7 +11,7 @@
 #include "protocols/core/env.h"
 #include "protocols/core/facts/tier_facts.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 struct Topology;
 struct Pipeline;
@@ -61,4 +61,4 @@ struct Node {
   void Stop(Env& env);
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

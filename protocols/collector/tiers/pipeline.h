@@ -22,7 +22,7 @@
 #include "protocols/collector/tiers/replica.h"
 #include "protocols/collector/tiers/store.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 struct Pipeline {
   enum class Phase : std::uint8_t {
@@ -260,4 +260,4 @@ struct Pipeline {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

@@ -9,7 +9,7 @@
 
 #include "protocols/collector/tiers/context.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 inline core::List<tracing::SpanOutline> OutlinesOf(const Spans& spans) {
   core::List<tracing::SpanOutline> outlines;
@@ -30,4 +30,4 @@ inline bool Keeps(const Policies& policies, std::span<const tracing::SpanOutline
   return policies.latency && end >= start && end - start >= static_cast<std::uint64_t>(policies.latency->count());
 }
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

@@ -9,7 +9,7 @@
 #include "protocols/collector/tiers/context.h"
 #include "protocols/core/pool.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 struct Proposer {
   static constexpr std::uint32_t kConnection = kConnections - 1;
@@ -37,4 +37,4 @@ struct Proposer {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

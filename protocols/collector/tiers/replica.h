@@ -16,7 +16,7 @@
 #include "protocols/core/fingerprint_map.h"
 #include "protocols/core/quorum.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 struct Replica {
   // An export that is on this disk, but not yet on enough others.
@@ -159,4 +159,4 @@ struct Replica {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

@@ -9,7 +9,7 @@
 
 #include "protocols/collector/tiers/context.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 struct Resolver {
   static constexpr std::uint32_t kProbes = 3;  // Kubernetes' failureThreshold
@@ -42,4 +42,4 @@ struct Resolver {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

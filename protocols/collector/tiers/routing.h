@@ -11,7 +11,7 @@
 
 #include "protocols/collector/tiers/context.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 // `members` must be nonempty.
 inline std::uint32_t RouteTrace(TraceId trace, Members members) {
@@ -30,4 +30,4 @@ inline core::List<Spans> RouteSpans(const Spans& spans, Members members) {
   return shares;
 }
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

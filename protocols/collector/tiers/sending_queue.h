@@ -14,7 +14,7 @@
 #include "protocols/collector/tiers/context.h"
 #include "protocols/core/pool.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 // The configuration and receivers of one queue.
 struct Route {
@@ -208,4 +208,4 @@ struct SendingQueue {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

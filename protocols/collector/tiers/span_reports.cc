@@ -4,7 +4,7 @@
 
 #include "protocols/tracing/otlp.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 namespace {
 
 namespace otlp = faultline::otlp;
@@ -60,4 +60,4 @@ core::List<KeyedReport> ReportsOf(const tracing::Batch& batch) {
   return reports;
 }
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

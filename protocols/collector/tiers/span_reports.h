@@ -3,7 +3,7 @@
 
 #include "protocols/convergence/versioned_span.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 struct KeyedReport {
   convergence::SpanKey key;
@@ -13,4 +13,4 @@ struct KeyedReport {
 // In the order of Batch::spans. Resource and scope are omitted, because they are not fields of a span.
 core::List<KeyedReport> ReportsOf(const tracing::Batch& batch);
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

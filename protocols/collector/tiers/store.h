@@ -6,7 +6,7 @@
 #include "protocols/collector/tiers/context.h"
 #include "protocols/core/fingerprint_map.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 struct Store {
   core::List<tracing::Batch> batches;
@@ -43,4 +43,4 @@ struct Store {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

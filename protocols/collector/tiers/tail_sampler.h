@@ -13,7 +13,7 @@
 #include "protocols/collector/tiers/policies.h"
 #include "protocols/collector/tiers/trace_buffer.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 // An LRU set of trace ids.
 struct DecisionCache {
@@ -129,4 +129,4 @@ struct TailSampler {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 namespace {
 
 // Allows for one attempt in flight, and for a minority of receivers that never answer.
@@ -58,4 +58,4 @@ core::Duration LongestTransit(const Topology& topology) {
   return sum;
 }
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

@@ -12,7 +12,7 @@
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/types.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 inline constexpr std::uint32_t kMostMembers = 64;  // per tier, so that a set of members fits in one word
 inline constexpr std::uint32_t kMostConsumers = 100;
@@ -176,4 +176,4 @@ core::Duration TimeToDrain(const Topology& topology);
 // the load, but some span then advances within each such period.
 core::Duration LongestTransit(const Topology& topology);
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

@@ -7,7 +7,7 @@
 #include "protocols/collector/tiers/context.h"
 #include "protocols/core/pool.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 struct TraceBuffer {
   struct Trace {
@@ -49,4 +49,4 @@ struct TraceBuffer {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

@@ -10,7 +10,7 @@
 #include "protocols/collector/tiers/context.h"
 #include "protocols/collector/tiers/span_reports.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 struct TraceRecord {
   core::Map<convergence::SpanKey, convergence::VersionedSpan> spans;
@@ -66,4 +66,4 @@ struct TraceRecords {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

@@ -15,7 +15,7 @@
 #include "protocols/replication/reads.h"
 #include "protocols/replication/settings.h"
 
-namespace multi_paxos {
+namespace multi_paxos::inline shipped {
 
 using core::Index;  // of a slot
 using core::LocalTime;
@@ -175,4 +175,4 @@ struct CatchUp {
 
 using Opinion = SuspectReply;  // the released name
 
-}  // namespace multi_paxos
+}  // namespace multi_paxos::inline shipped

@@ -13,7 +13,7 @@
 #include "protocols/core/membership.h"
 #include "protocols/core/pool.h"
 
-namespace multi_paxos {
+namespace multi_paxos::inline shipped {
 
 // The value that an acceptor last accepted in a slot, which is also the one with the highest ballot (PMS §2.2). The
 // zero ballot means that the node did not accept the value but learnt that it is chosen.
@@ -111,4 +111,4 @@ struct PhaseOne {
   void DropVotesUpTo(Index applied) { votes.erase(votes.begin(), votes.upper_bound(applied)); }
 };
 
-}  // namespace multi_paxos
+}  // namespace multi_paxos::inline shipped

@@ -13,7 +13,7 @@
 #include "protocols/replication/reads.h"
 #include "protocols/replication/settings.h"
 
-namespace raft {
+namespace raft::inline shipped {
 
 using core::Index;
 using core::LocalTime;
@@ -156,4 +156,4 @@ struct SnapshotReply {
   bool done{};             // installed or not needed: the follower has everything up to `index`
 };
 
-}  // namespace raft
+}  // namespace raft::inline shipped

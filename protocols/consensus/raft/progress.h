@@ -11,7 +11,7 @@
 #include "protocols/core/list.h"
 #include "protocols/replication/resends.h"
 
-namespace raft {
+namespace raft::inline shipped {
 
 // How the leader sends entries to one follower.
 enum class Pace : std::uint8_t {
@@ -129,4 +129,4 @@ struct Progress {
   }
 };
 
-}  // namespace raft
+}  // namespace raft::inline shipped

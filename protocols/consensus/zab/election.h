@@ -13,7 +13,7 @@
 #include "protocols/core/list.h"
 #include "protocols/core/quorum.h"
 
-namespace zab {
+namespace zab::inline shipped {
 
 // Whether `has(node)` holds for a majority of the voters, which are the first `voters` nodes.
 template <class Has>
@@ -92,4 +92,4 @@ struct Looking {
   }
 };
 
-}  // namespace zab
+}  // namespace zab::inline shipped

@@ -15,7 +15,7 @@
 #include "protocols/replication/fifo_session.h"
 #include "protocols/replication/settings.h"
 
-namespace zab {
+namespace zab::inline shipped {
 
 using core::Epoch;
 using core::Index;
@@ -243,4 +243,4 @@ struct Synced {
   Index index;
 };
 
-}  // namespace zab
+}  // namespace zab::inline shipped

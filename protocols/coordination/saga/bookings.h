@@ -11,7 +11,7 @@
 #include "protocols/coordination/saga/messages.h"
 #include "protocols/core/pool.h"
 
-namespace saga {
+namespace saga::inline shipped {
 
 enum class Fence : std::uint8_t {
   kBooked,
@@ -91,4 +91,4 @@ struct Bookings {
   }
 };
 
-}  // namespace saga
+}  // namespace saga::inline shipped

@@ -8,7 +8,7 @@
 #include "protocols/coordination/settings.h"
 #include "protocols/core/facts/coordination_facts.h"
 
-namespace saga {
+namespace saga::inline shipped {
 
 using namespace std::chrono_literals;
 using coordination::Nodes;
@@ -103,4 +103,4 @@ struct Compensated {
   bool ok{};
 };
 
-}  // namespace saga
+}  // namespace saga::inline shipped

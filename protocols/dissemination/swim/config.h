@@ -12,7 +12,7 @@
 #include "protocols/core/needs.h"
 #include "protocols/core/types.h"
 
-namespace swim {
+namespace swim::inline shipped {
 
 inline constexpr std::uint64_t kOne = 1 << 16;  // 1 in 65536ths
 
@@ -155,4 +155,4 @@ struct Config {
   }
 };
 
-}  // namespace swim
+}  // namespace swim::inline shipped

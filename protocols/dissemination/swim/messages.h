@@ -10,7 +10,7 @@
 #include "protocols/core/types.h"
 #include "protocols/dissemination/swim/view.h"
 
-namespace swim {
+namespace swim::inline shipped {
 
 using Claims = core::List<Claim>;
 
@@ -69,4 +69,4 @@ struct Reply {
   core::List<NodeId> members;
 };
 
-}  // namespace swim
+}  // namespace swim::inline shipped

@@ -12,7 +12,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
 
-namespace swim {
+namespace swim::inline shipped {
 
 struct Rumours {
   core::Map<core::NodeId, std::uint32_t> told;  // transmissions so far, by member
@@ -41,4 +41,4 @@ struct Rumours {
   }
 };
 
-}  // namespace swim
+}  // namespace swim::inline shipped

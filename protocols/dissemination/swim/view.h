@@ -18,7 +18,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
 
-namespace swim {
+namespace swim::inline shipped {
 
 using core::Incarnation;
 using core::NodeId;
@@ -82,4 +82,4 @@ struct View {
   }
 };
 
-}  // namespace swim
+}  // namespace swim::inline shipped

@@ -10,7 +10,7 @@
 #include "protocols/core/needs.h"
 #include "protocols/core/types.h"
 
-namespace virtual_synchrony {
+namespace virtual_synchrony::inline shipped {
 
 struct Config {
   std::uint32_t nodes = 5;
@@ -67,4 +67,4 @@ struct Config {
   }
 };
 
-}  // namespace virtual_synchrony
+}  // namespace virtual_synchrony::inline shipped

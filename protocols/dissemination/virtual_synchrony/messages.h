@@ -15,7 +15,7 @@
 #include "protocols/dissemination/virtual_synchrony/view.h"
 #include "protocols/machines/machine.h"
 
-namespace virtual_synchrony {
+namespace virtual_synchrony::inline shipped {
 
 using clocks::Dot;
 
@@ -174,4 +174,4 @@ using Records =
 template <machines::Convergent M>
 using Standing = ViewState<M>;  // the released name
 
-}  // namespace virtual_synchrony
+}  // namespace virtual_synchrony::inline shipped

@@ -12,7 +12,7 @@
 #include "protocols/core/types.h"
 #include "protocols/machines/machine.h"
 
-namespace virtual_synchrony {
+namespace virtual_synchrony::inline shipped {
 
 using clocks::VectorClock;
 using core::Epoch;
@@ -88,4 +88,4 @@ struct Change {
   }
 };
 
-}  // namespace virtual_synchrony
+}  // namespace virtual_synchrony::inline shipped

@@ -4,7 +4,7 @@
 
 #include "protocols/tracing/json.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 constexpr std::string_view kBlanks = " \t\n";
@@ -102,4 +102,4 @@ Translated ReadInspected(std::string_view text) {
   return {std::move(json), at};
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 struct Translated {
   std::string json;
@@ -19,4 +19,4 @@ bool BeginsInspected(std::string_view text);
 // Truncated input gives truncated JSON.
 Translated ReadInspected(std::string_view text);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 using faultline::otlp::ExportTraceServiceRequest;
@@ -228,4 +228,4 @@ bool ReadJaegerTraces(TraceReader& in, const TakeExport& take) {
   return in.ok();
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -7,10 +7,10 @@
 
 #include "protocols/tracing/trace_reader.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 // Read the next value: a whole download, or one trace. They return false after an error or if `take` returns false.
 bool ReadJaegerTraces(TraceReader& in, const TakeExport& take);
 bool ReadJaegerTrace(TraceReader& in, const TakeExport& take);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

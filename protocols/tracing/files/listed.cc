@@ -7,7 +7,7 @@
 #include "absl/strings/ascii.h"
 #include "protocols/tracing/json.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 constexpr std::string_view kDotNet = "Activity.TraceId:";
@@ -123,4 +123,4 @@ Translated ReadListed(std::string_view text) {
   return {lister.Take(), at};
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -14,7 +14,7 @@
 
 #include "protocols/tracing/files/inspected.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 bool BeginsListed(std::string_view text);
 
@@ -22,4 +22,4 @@ bool BeginsListed(std::string_view text);
 // "resources". Other lines, such as the continuation of a long value, are skipped.
 Translated ReadListed(std::string_view text);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

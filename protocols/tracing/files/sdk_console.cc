@@ -7,7 +7,7 @@
 
 #include "absl/strings/ascii.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 using faultline::otlp::InstrumentationScope;
@@ -355,4 +355,4 @@ void ReadListedSpan(TraceReader& in, ResourceSpans& into) {
   SetEnd(duration, span);
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -14,7 +14,7 @@
 
 #include "protocols/tracing/trace_reader.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 // Each reads the next value of the text, and adds one span to `into`.
 void ReadContextSpan(TraceReader& in, faultline::otlp::ResourceSpans& into);  // Python, PHP
@@ -22,4 +22,4 @@ void ReadGoSpan(TraceReader& in, faultline::otlp::ResourceSpans& into);
 void ReadJavaScriptSpan(TraceReader& in, faultline::otlp::ResourceSpans& into);
 void ReadListedSpan(TraceReader& in, faultline::otlp::ResourceSpans& into);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

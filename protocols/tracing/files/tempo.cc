@@ -2,7 +2,7 @@
 
 #include "protocols/tracing/otlp.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 bool TakeEach(TraceReader& in, const TakeExport& take) {
@@ -43,4 +43,4 @@ bool ReadTraceAnswer(TraceReader& in, const TakeExport& take) {
   return in.ok();
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -7,11 +7,11 @@
 
 #include "protocols/tracing/trace_reader.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 // Read the next value: a bare trace, or a response with the trace under "trace" or "result". They return false after an
 // error or if `take` returns false.
 bool ReadStoredTrace(TraceReader& in, const TakeExport& take);
 bool ReadTraceAnswer(TraceReader& in, const TakeExport& take);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -10,7 +10,7 @@
 #include "protocols/tracing/files/zstd.h"
 #include "protocols/tracing/span.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 using google::protobuf::io::GzipInputStream;
@@ -211,4 +211,4 @@ absl::Status ForEachMessage(std::string_view bytes, std::string_view name,
   return absl::OkStatus();
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -14,7 +14,7 @@
 #include "absl/status/statusor.h"
 #include "google/protobuf/io/zero_copy_stream.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 // The size limit of one file. It also applies after unpacking.
 inline constexpr std::size_t kMaxTraceFileBytes = std::size_t{256} << 20;
@@ -40,4 +40,4 @@ absl::Status ForEachMessage(std::string_view bytes, std::string_view name,
                             const std::function<absl::Status(std::string_view message, std::size_t number)>& take,
                             TraceContent::Kind kind = TraceContent::Kind::kMessages);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

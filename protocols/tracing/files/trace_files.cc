@@ -16,7 +16,7 @@
 #include "protocols/tracing/json.h"
 #include "protocols/tracing/recording_date.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 namespace fs = std::filesystem;
@@ -347,4 +347,4 @@ absl::StatusOr<std::vector<RecordedExport>> ParseTraces(std::string_view name, c
   return Timed(name, std::move(recording));
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -23,7 +23,7 @@
 #include "absl/status/statusor.h"
 #include "protocols/tracing/span.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 // Limits for one whole input. Each file is also limited by kMaxTraceFileBytes.
 inline constexpr std::size_t kMaxExports = 1'000'000;
@@ -49,4 +49,4 @@ struct TraceFile {
 };
 absl::StatusOr<std::vector<RecordedExport>> ParseTraces(std::string_view name, const std::vector<TraceFile>& files);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

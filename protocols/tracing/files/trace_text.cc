@@ -13,7 +13,7 @@
 #include "protocols/tracing/files/zipkin.h"
 #include "protocols/tracing/otlp.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 using faultline::otlp::ExportTraceServiceRequest;
@@ -238,4 +238,4 @@ absl::Status ReadTraceText(std::string_view text, std::string_view name, const T
   return TraceText(text, name, take).Read(incomplete_line);
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

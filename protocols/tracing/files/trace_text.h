@@ -14,7 +14,7 @@
 #include "absl/status/status.h"
 #include "protocols/tracing/trace_reader.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 // A NotFound error that lists the supported sources.
 absl::Status NotTraces(std::string_view name);
@@ -26,4 +26,4 @@ absl::Status NotTraces(std::string_view name);
 absl::Status ReadTraceText(std::string_view text, std::string_view name, const TakeExport& take,
                            std::size_t* incomplete_line = nullptr);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

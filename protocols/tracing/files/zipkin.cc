@@ -8,7 +8,7 @@
 
 #include "absl/strings/ascii.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace zipkin {
 namespace {
 
@@ -173,4 +173,4 @@ bool ReadZipkinSpans(TraceReader& in, const TakeExport& take) {
   return in.ok() && zipkin::TakeAll(spans, take);
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -9,7 +9,7 @@
 
 #include "protocols/tracing/trace_reader.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 // Whether `text` begins with a Zipkin span, or with a list of them.
 bool BeginsZipkin(std::string_view text);
@@ -17,4 +17,4 @@ bool BeginsZipkin(std::string_view text);
 // Reads that span or list. Returns false after an error or if `take` returns false.
 bool ReadZipkinSpans(TraceReader& in, const TakeExport& take);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

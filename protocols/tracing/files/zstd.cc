@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 // The parts of libzstd that this file uses, as the library's zstd.h declares them ("Streaming decompression"). The weak
 // symbols are null in a program that was linked without the library.
@@ -83,4 +83,4 @@ std::optional<std::string> UnpackZstd(std::string_view packed, std::size_t most)
   return unpacked;
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

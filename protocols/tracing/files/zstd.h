@@ -14,7 +14,7 @@
 #include "google/protobuf/io/zero_copy_stream.h"
 #include "google/protobuf/io/zero_copy_stream_impl_lite.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 
 inline constexpr std::string_view kZstd = "\x28\xB5\x2F\xFD";  // the magic number
 
@@ -39,4 +39,4 @@ class ZstdReader : public google::protobuf::io::CopyingInputStream {
 // Returns nothing if the input is damaged, or unpacks to more than `most` bytes.
 std::optional<std::string> UnpackZstd(std::string_view packed, std::size_t most);
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped
