@@ -119,6 +119,7 @@ target_link_libraries(faultline_consistency PUBLIC faultline_core)
 file(GLOB_RECURSE INVARIANTS CONFIGURE_DEPENDS invariants/*.cc)
 list(REMOVE_ITEM INVARIANTS ${CONSISTENCY})
 add_library(faultline_invariants OBJECT ${INVARIANTS})
+target_compile_definitions(faultline_invariants PRIVATE FAULTLINE_SHIPPED=true)
 target_link_libraries(faultline_invariants PUBLIC faultline_consistency)
 
 # The shipped scenarios and their data are part of the program.

@@ -19,7 +19,11 @@ Registrar::Registrar(Invariant invariant) {
   auto& all = All();
   const auto at = std::lower_bound(all.begin(), all.end(), invariant,
                                    [](const Invariant& a, const Invariant& b) { return a.name < b.name; });
-  all.insert(at, invariant);
+  if (at == all.end() || at->name != invariant.name || at->shipped == invariant.shipped) {
+    all.insert(at, invariant);
+  } else if (at->shipped) {
+    *at = invariant;
+  }
 }
 
 }  // namespace internal

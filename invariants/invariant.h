@@ -197,6 +197,7 @@ struct Invariant {
   // An example that the invariant must accept after at least one check, and an example that it must reject.
   void (*accepted)(Story&);
   void (*rejected)(Story&);
+  bool shipped = false;  // a user's invariant of the same name replaces it
 };
 
 // All invariants, sorted by name.
@@ -404,8 +405,13 @@ class Panel : public internal::Seats {
 
 }  // namespace invariants
 
+#ifndef FAULTLINE_SHIPPED
+#define FAULTLINE_SHIPPED false  // the build defines it for our own invariants
+#endif
+
 // REGISTER_INVARIANT("name", Rule, "statement", "source", facts…) adds an invariant to the catalogue. Define its two
 // examples, the functions `Accepted` and `Rejected`, before it.
-#define REGISTER_INVARIANT(NAME, RULE, STATEMENT, SOURCE, ...)     \
-  static const ::invariants::internal::Registrar registrar_##RULE( \
-      {NAME, STATEMENT, SOURCE, &::invariants::internal::MonitorOf<RULE, __VA_ARGS__>::Make, Accepted, Rejected})
+#define REGISTER_INVARIANT(NAME, RULE, STATEMENT, SOURCE, ...)                                                   \
+  static const ::invariants::internal::Registrar registrar_##RULE(                                               \
+      {NAME, STATEMENT, SOURCE, &::invariants::internal::MonitorOf<RULE, __VA_ARGS__>::Make, Accepted, Rejected, \
+       FAULTLINE_SHIPPED})

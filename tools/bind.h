@@ -224,6 +224,15 @@ inline constexpr Names kNames{core::kTypeNames<typename Node::Fact>, core::kType
 template <class Config>
 concept KnownBad = Config::kKnownBad;
 
+template <class Config>
+constexpr std::optional<std::string_view> ComparedOf() {
+  if constexpr (requires { std::string_view(Config::kComparedParameter); }) {
+    return Config::kComparedParameter;
+  } else {
+    return std::nullopt;
+  }
+}
+
 // A protocol without collectors.
 template <class Node, class Config = typename Node::Config>
 constexpr BoundProtocol Bound() {
@@ -236,14 +245,16 @@ constexpr BoundProtocol Bound() {
           .run = RunClients<Node, Config>,
           .of_clients = kNames<Node>,
           .facts = invariants::internal::kTagsOf<typename Node::Fact>,
-          .known_bad = KnownBad<Config>};
+          .known_bad = KnownBad<Config>,
+          .compared = ComparedOf<Config>(),
+          .commits = core::AlternativeOf<facts::Committed, typename Node::Fact>};
 }
 
 }  // namespace internal
 
 template <template <class> class NodeOf>
 struct Binding {
-  Binding(std::string_view name, std::string_view summary) {
+  Binding(std::string_view name, std::string_view summary, Origin origin = Origin::kUser) {
     using Clients = NodeOf<machines::KeyValue>;
     using Collectors = collector::NodeOf<NodeOf<machines::SpanStore>>;
     internal::BoundProtocol bound = internal::Bound<Clients>();
@@ -255,7 +266,8 @@ struct Binding {
     bound.run = internal::RunClientsOf<NodeOf>;
     bound.collect = internal::RunCollectors<Collectors>;
     bound.of_collectors = internal::kNames<Collectors>;
-    internal::AddBound(name, summary, bound);
+    bound.has_log = core::AlternativeOf<facts::EntryApplied, typename Collectors::Fact>;
+    internal::AddBound(name, summary, bound, origin);
   }
 };
 
@@ -263,8 +275,8 @@ struct Binding {
 // the same node.
 template <core::Node Node, class Config = typename Node::Config>
 struct NodeBinding {
-  NodeBinding(std::string_view name, std::string_view summary) {
-    internal::AddBound(name, summary, internal::Bound<Node, Config>());
+  NodeBinding(std::string_view name, std::string_view summary, Origin origin = Origin::kUser) {
+    internal::AddBound(name, summary, internal::Bound<Node, Config>(), origin);
   }
 };
 

@@ -37,6 +37,8 @@ struct Config : coordination::ServiceSettings {
   core::Duration vote_timeout = 300ms;
   coordination::OnSilence on_silence = coordination::OnSilence::kWait;
 
+  static constexpr std::string_view kComparedParameter = "decision";
+
   template <class F>
   static void ForEachParameter(F&& f) {
     f("decision", &Config::decision, "where commits are recorded: on each coordinator's disk, or in a replicated log");

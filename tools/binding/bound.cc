@@ -196,12 +196,15 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   return report;
 }
 
-void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound) {
+void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound, Origin origin) {
+  const std::string workload(WorkloadOf(bound.facts));
+  // Protocols for earlier releases could not declare it, and used these names.
+  const std::string compared(bound.compared.value_or(workload.empty() ? "reads" : "decision"));
   AddToCatalog({std::string(name), std::string(summary), bound.parameters(), bound.config.check, bound.config.patience,
                 bound.draw_config, bound.histories, bound.run, bound.collect, VocabularyOf(bound.of_clients),
                 VocabularyOf(bound.of_collectors), bound.needs,
                 [bound](const sim::Plan& plan, core::Order::Kind kind) { return RefusesOrder(bound, plan, kind); },
-                std::string(WorkloadOf(bound.facts)), bound.known_bad});
+                workload, bound.known_bad, origin, compared, bound.commits, bound.has_log});
 }
 
 }  // namespace tools::internal

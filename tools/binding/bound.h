@@ -89,7 +89,11 @@ struct BoundProtocol {
   Names of_clients{}, of_collectors{};
   std::span<const invariants::FactTag> facts{};  // the tags of of_clients.facts
   bool known_bad = false;
+  std::optional<std::string_view> compared{};  // unset: the protocol does not declare it
+  bool commits = false;
+  bool has_log = false;
 };
-void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound);
+void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound,
+              Origin origin = Origin::kUser);
 
 }  // namespace tools::internal

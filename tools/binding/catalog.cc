@@ -1,6 +1,5 @@
 #include "tools/binding/catalog.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "tools/binding/parameter_limits.h"
@@ -20,7 +19,8 @@ const std::map<std::string, Protocol, std::less<>>& Catalog() { return All(); }
 
 void AddToCatalog(Protocol protocol) {
   const std::string name = protocol.name;
-  if (protocol.check) {
+  if (protocol.origin == Origin::kShipped) {
+    if (All().contains(name)) return;
     protocol.check = [name, parameters = protocol.parameters, own = std::move(protocol.check)](const sim::Plan& plan) {
       const absl::Status status = own(plan);
       return status.ok() ? CheckTimeoutProducts(name, parameters, plan) : status;
@@ -28,7 +28,5 @@ void AddToCatalog(Protocol protocol) {
   }
   All()[name] = std::move(protocol);
 }
-
-bool HasLog(const Protocol& protocol) { return std::ranges::count(protocol.of_collectors.facts, "EntryApplied") > 0; }
 
 }  // namespace tools

@@ -53,6 +53,8 @@ struct Vocabulary {
   std::vector<std::string> facts, messages;
 };
 
+enum class Origin : std::uint8_t { kUser, kShipped };
+
 struct Protocol {
   std::string name;
   std::string summary;
@@ -72,13 +74,17 @@ struct Protocol {
   // The history model of a lock, transfer, saga or barrier protocol (`faultline list models`); otherwise empty.
   std::string workload{};
   bool known_bad = false;  // a deliberately broken example: `fuzz` runs it only if it is named
+  Origin origin = Origin::kUser;
+  std::string compared{};  // the parameter whose values `compare` lists by default, if it has that parameter
+  bool commits = false;    // it agrees on one log before it answers
+  bool has_log = false;    // its collectors apply all exports in one order
 };
 
-// Whether its collectors apply all exports in one order.
-bool HasLog(const Protocol& protocol);
+inline bool HasLog(const Protocol& protocol) { return protocol.has_log; }
 
 // By name, sorted.
 const std::map<std::string, Protocol, std::less<>>& Catalog();
+// A user's protocol replaces a shipped one of the same name, whichever is added first.
 void AddToCatalog(Protocol protocol);
 
 }  // namespace tools

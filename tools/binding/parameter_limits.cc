@@ -46,6 +46,7 @@ constexpr std::array<TimeoutProduct, 7> kTimeoutProducts{{
 
 std::vector<CountLimit> CountLimits(const Protocol& protocol, const sim::Plan& plan) {
   std::vector<CountLimit> limits;
+  if (protocol.origin != Origin::kShipped) return limits;
   const auto add = [&](std::initializer_list<std::string_view> protocols, CountLimit limit) {
     limit.path.insert(0, "cluster.config.");
     if (std::ranges::count(protocols, protocol.name) > 0) limits.push_back(std::move(limit));

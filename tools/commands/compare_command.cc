@@ -52,33 +52,19 @@ std::vector<std::string> KnownProtocols() {
   return names;
 }
 
-// One name for each read mode of the protocol, if the scenario has clients.
-std::vector<std::string> WithReads(const Protocol& protocol, bool clients) {
-  std::vector<std::string> names;
-  for (const Parameter& parameter : protocol.parameters) {
-    if (parameter.name != "reads" || !clients) continue;
-    for (const std::string& word : parameter.words) names.push_back(protocol.name + ":reads=" + word);
+// One name for each value of the parameter that the protocol offers for comparison.
+std::vector<std::string> WithEachValue(const Protocol& protocol, const sim::Plan& plan) {
+  const auto parameter = std::ranges::find(protocol.parameters, protocol.compared, &Parameter::name);
+  if (parameter == protocol.parameters.end() || parameter->words.empty()) return {protocol.name};
+  std::vector<std::string> names = parameter->words;
+  if (!protocol.workload.empty()) {  // the scenario's own value comes first
+    const auto given = std::ranges::find(plan.config, protocol.compared, &core::Parameter::key);
+    const std::string& own = given == plan.config.end() ? parameter->fallback : given->value;
+    std::erase(names, own);
+    names.insert(names.begin(), own);
   }
-  return names.empty() ? std::vector{protocol.name} : names;
-}
-
-// One name for each value of the parameter `decision`, the scenario's own first.
-std::vector<std::string> WithDecisions(const Protocol& protocol, const sim::Plan& plan) {
-  const auto parameter = std::ranges::find(protocol.parameters, "decision", &Parameter::name);
-  if (parameter == protocol.parameters.end()) return {protocol.name};
-  const auto given = std::ranges::find(plan.config, "decision", &core::Parameter::key);
-  const std::string& own = given == plan.config.end() ? parameter->fallback : given->value;
-  std::vector<std::string> names{protocol.name + ":decision=" + own};
-  for (const std::string& word : parameter->words) {
-    if (word != own) names.push_back(protocol.name + ":decision=" + word);
-  }
+  for (std::string& name : names) name.insert(0, protocol.name + ":" + protocol.compared + "=");
   return names;
-}
-
-// Whether the protocol agrees on one log. Other replication protocols answer without agreement.
-bool Commits(const Protocol& protocol) {
-  const std::vector<std::string>& facts = protocol.of_clients.facts;
-  return std::find(facts.begin(), facts.end(), "Committed") != facts.end();
 }
 
 // The default for --protocols: the scenario's own protocol, whose run draws the fault schedule, and those with the same
@@ -88,7 +74,7 @@ std::vector<std::string> Comparable(const scenarios::LoadedScenario& scenario) {
   const auto own = Catalog().find(scenario.plan.protocol);
   if (own == Catalog().end()) return {scenario.plan.protocol};  // rejected later, with the closest name
   if (!own->second.workload.empty()) {
-    std::vector<std::string> names = WithDecisions(own->second, scenario.plan);
+    std::vector<std::string> names = WithEachValue(own->second, scenario.plan);
     for (const auto& [name, protocol] : Catalog()) {
       if (name != own->first && protocol.workload == own->second.workload) names.push_back(name);
     }
@@ -97,10 +83,11 @@ std::vector<std::string> Comparable(const scenarios::LoadedScenario& scenario) {
   sim::Plan plan = scenario.plan;
   plan.config.clear();
   const auto replicates = [&](const Protocol& protocol) { return protocol.histories && protocol.histories(plan); };
-  std::vector<std::string> names = WithReads(own->second, !swarm && !scenario.traces);
+  const bool clients = !swarm && !scenario.traces;
+  std::vector<std::string> names = clients ? WithEachValue(own->second, scenario.plan) : std::vector{own->first};
   for (const auto& [name, protocol] : Catalog()) {
-    const bool plays = protocol.collect || (!swarm && !scenario.traces);
-    const bool same = replicates(own->second) && replicates(protocol) && Commits(own->second) == Commits(protocol);
+    const bool plays = protocol.collect || clients;
+    const bool same = replicates(own->second) && replicates(protocol) && own->second.commits == protocol.commits;
     if (name != own->first && plays && same) names.push_back(name);
   }
   return names;

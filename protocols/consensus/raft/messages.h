@@ -49,6 +49,8 @@ struct Config {
   std::uint32_t snapshot_chunk = 64;
   std::optional<std::uint32_t> sessions;
 
+  static constexpr std::string_view kComparedParameter = "reads";
+
   template <class F>
   static void ForEachParameter(F&& f) {
     f("election_timeout", &Config::election_timeout, "re-randomised for each election; §9.3 advises 150ms..300ms");

@@ -58,6 +58,8 @@ struct Config {
   std::uint32_t snapshot_chunk = 64;
   std::optional<std::uint32_t> sessions;
 
+  static constexpr std::string_view kComparedParameter = "reads";
+
   template <class F>
   static void ForEachParameter(F&& f) {
     f("tick", &Config::tick, "interval of the leader's pings and of retransmissions; must exceed a round trip");
