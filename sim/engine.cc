@@ -36,11 +36,10 @@ Engine::Engine(std::shared_ptr<const Plan> plan, Shape shape, std::uint64_t seed
       chooser_(seed),
       physics_(*plan_, shape.members, shape.nodes, plan_->workload.clients),
       scheduler_(plan_->schedule, shape.nodes, chooser_),
-      liveness_(shape.nodes, plan_->workload.clients),
-      service_(plan_->patience, shape.nodes + plan_->workload.clients),
+      callers_(plan_->patience, shape.nodes, plan_->workload.clients),
       lag_(plan_->patience, shape.nodes),
       inboxes_(shape.nodes),
-      clients_(plan_->workload.clients) {
+      clients_(*plan_, shape.members) {
   DrawClocks(plan_->clock, physics_, chooser_);
   DrawDiskBudget(plan_->disk.budget, physics_, chooser_);
 }
@@ -57,7 +56,8 @@ Engine::~Engine() = default;
 
 [[gnu::flatten]] Network::Flight Engine::SendPlainly(std::uint32_t from, std::uint32_t to, EventKind kind,
                                                      std::uint32_t slot, std::uint32_t about) {
-  if (core::Rarely(causes_.has_value()) || core::Rarely(meter_.has_value()) || core::Rarely(chooser_.overridden()))
+  if (core::Rarely(causes_.has_value()) || core::Rarely(callers_.meter.has_value()) ||
+      core::Rarely(chooser_.overridden()))
     return {0, Network::Flight::Outcome::kUndecided};
   return physics_.network.SendPlainly(from, to, chooser_.seeded(), [&](core::Duration delay) {
     scheduler_.Push(scheduler_.Align(physics_.now + delay), kind, slot, about, chooser_);
@@ -135,8 +135,8 @@ void Engine::TellStated(facts::Promise promise, NodeControl& control) const {
   if (plan_->max_dropped) control.Tell(facts::kNobody, facts::LossesAllowed{plan_->max_dropped->parts_per_billion});
 }
 
-void Engine::KeepRequests() { sent_.emplace(); }
-std::vector<SentRequest> Engine::SentRequests() const { return sent_.value_or(std::vector<SentRequest>{}); }
+void Engine::KeepRequests() { clients_.KeepRequests(); }
+std::vector<SentRequest> Engine::SentRequests() const { return clients_.sent(); }
 
 void Engine::KeepCauses() {
   causes_.emplace();
@@ -184,7 +184,7 @@ void Engine::RecordDrop(const Event& event, Timeline::Fate fate) {
 void Engine::Reseed(std::uint64_t seed) { chooser_ = core::Tape(seed); }
 
 void Engine::StartMeter(core::Duration recovery_timeout) {
-  meter_.emplace(recovery_timeout, physics_.members, node_count(), plan_->workload.clients);
+  callers_.meter.emplace(recovery_timeout, physics_.members, node_count(), plan_->workload.clients);
 }
 
 std::vector<std::pair<std::string, std::uint64_t>> Engine::Named(std::span<const std::string_view> names,
@@ -219,24 +219,23 @@ facts::Vitals Engine::VitalsWith(std::size_t pending) const {
     if (!process.up() || process.pauses > 0 || process.busy) vitals.still = false;  // it will continue
   }
   // A client whose request was refused or lost will wake a node with its next request.
-  const auto ignored = [losses = Losses()](const Client& client) { return client.waiting && client.losses == losses; };
-  if (!clients_.empty() && std::ranges::none_of(clients_, ignored)) vitals.still = false;
+  if (clients_.size() > 0 && !clients_.AnyIgnored(Losses())) vitals.still = false;
   vitals.most_pending = MostPending();
-  const LoadSoFar load{requests_.sent, liveness_.spans()};
+  const LoadSoFar load{requests().sent, callers_.liveness.spans()};
   vitals.patience = LongestStall(*plan_, load);
   const bool is_watched = physics_.network.endpoints() <= kMostEndpoints || windows_.empty();
   if (is_watched) vitals.serve_within = ServeWithin(*plan_, load);
   if (!physics_.HasSoundQuorum()) return vitals;  // progress is not required
-  vitals.owed = liveness_.owed();
-  vitals.stalled = liveness_.StalledFor(physics_.now);
-  vitals.unserved = service_.OwedBy(physics_.now);
+  vitals.owed = callers_.liveness.owed();
+  vitals.stalled = callers_.liveness.StalledFor(physics_.now);
+  vitals.unserved = callers_.service.OwedBy(physics_.now);
   return vitals;
 }
 
 ServiceReport Engine::service() const {
-  ServiceReport report = service_.Measured(physics_.now);
+  ServiceReport report = callers_.service.Measured(physics_.now);
   report.answer = AnswerOf(*plan_).longest;
-  if (requests_.sent > 0 && requests_.answered == 0) report.unserved = report.waited;  // however short the run was
+  if (requests().sent > 0 && requests().answered == 0) report.unserved = report.waited;  // however short the run was
   return report;
 }
 
@@ -253,14 +252,14 @@ std::optional<LagReport> Engine::behind() const {
 void Engine::LookWhoCanServe() {
   const Network& network = physics_.network;
   const std::vector<std::uint32_t> undisturbed = UndisturbedMembers();
-  if (!LinkedMajority(undisturbed, network.endpoints()).empty()) return service_.Disturbed(true, physics_.now);
+  if (!LinkedMajority(undisturbed, network.endpoints()).empty()) return callers_.service.Disturbed(true, physics_.now);
   const std::vector<std::uint32_t> majority = LinkedMajority(undisturbed, physics_.members);
   std::vector<std::uint32_t> cut_off;
   for (std::uint32_t client = physics_.members; !majority.empty() && client < network.endpoints(); ++client) {
     const auto linked = [&](std::uint32_t node) { return network.Linked(node, client); };
     if (!std::all_of(majority.begin(), majority.end(), linked)) cut_off.push_back(client);
   }
-  service_.Disturbed(!majority.empty(), physics_.now, cut_off);
+  callers_.service.Disturbed(!majority.empty(), physics_.now, cut_off);
 }
 
 // Empty once the storm is over: the `progress` monitor takes over then.
@@ -476,17 +475,17 @@ void Engine::Close(std::uint32_t window, NodeControl& control) {
 void Engine::EndWindow(ActiveFault& active) {
   EndFault(active, physics_, chooser_);
   aftermath_until_ = std::max(aftermath_until_, physics_.now + AftermathOf(active, *plan_, physics_));
-  service_.Postpone(physics_.now, aftermath_until_);
+  callers_.service.Postpone(physics_.now, aftermath_until_);
 }
 
 void Engine::Disturb() {
   ++disturbances_;
-  liveness_.Disturbed(physics_.now, false);
+  callers_.liveness.Disturbed(physics_.now, false);
   LookWhoCanServe();
 }
 void Engine::CalmDown() {
   --disturbances_;
-  liveness_.Disturbed(std::max(physics_.now, aftermath_until_), disturbances_ == 0);
+  callers_.liveness.Disturbed(std::max(physics_.now, aftermath_until_), disturbances_ == 0);
   LookWhoCanServe();
 }
 
@@ -539,7 +538,8 @@ bool Engine::Settle(const Event& event, NodeControl& control) {
   Absorb(event, 0);
   settling_ = true;
   core_ = ChooseCore(plan_->core, physics_, chooser_);
-  if (meter_) meter_->EndStorm(core_, physics_.now);
+  clients_.EndStorm(!core_.empty());
+  if (callers_.meter) callers_.meter->EndStorm(core_, physics_.now);
   for (std::uint32_t node = 0; node < node_count(); ++node) {
     if (physics_.processes[node].frozen && physics_.processes[node].pauses > 0) DropLine(node, control);  // never read
   }
@@ -555,11 +555,11 @@ bool Engine::Settle(const Event& event, NodeControl& control) {
   }
   open_.clear();
   CarryOutOrders(control);
-  liveness_.Disturbed(std::max(physics_.now, aftermath_until_), disturbances_ == 0);
+  callers_.liveness.Disturbed(std::max(physics_.now, aftermath_until_), disturbances_ == 0);
   LookWhoCanServe();
   if (!core_.empty()) {
     const core::Duration aftermath = std::max(aftermath_until_, physics_.now) - physics_.now;
-    control.Tell(facts::kNobody, SettleAfter(*plan_, {requests_.sent, liveness_.spans()}, aftermath));
+    control.Tell(facts::kNobody, SettleAfter(*plan_, {requests().sent, callers_.liveness.spans()}, aftermath));
   }
   for (const std::uint32_t node : core_) control.Tell(core::NodeId{node}, facts::InCore{});
   if (!core_.empty() && IsTimely(*plan_)) control.Tell(facts::kNobody, facts::Timely{});

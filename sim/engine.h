@@ -21,21 +21,19 @@
 #include "protocols/core/facts.h"
 #include "protocols/core/text.h"
 #include "protocols/core/types.h"
+#include "sim/client_group.h"
 #include "sim/digest.h"
 #include "sim/fault.h"
 #include "sim/inbox.h"
 #include "sim/model/physics.h"
+#include "sim/observers/callers.h"
 #include "sim/observers/causes.h"
 #include "sim/observers/lag.h"
-#include "sim/observers/liveness.h"
-#include "sim/observers/meter.h"
 #include "sim/observers/packet_recorder.h"
-#include "sim/observers/service.h"
 #include "sim/plan.h"
 #include "sim/report.h"
 #include "sim/scheduler.h"
 #include "sim/trigger.h"
-#include "sim/workload.h"
 
 namespace sim {
 
@@ -146,7 +144,7 @@ class Engine {
   const Digest& digest() const { return digest_; }
   const Physics& physics() const { return physics_; }
   const std::vector<ActiveFault>& windows() const { return windows_; }
-  const RequestCounts& requests() const { return requests_; }
+  const RequestCounts& requests() const { return clients_.counts(); }
   ServiceReport service() const;
   std::optional<LagReport> behind() const;
   std::size_t pending() const { return scheduler_.pending(); }
@@ -274,7 +272,7 @@ class Engine {
     std::uint32_t to;
   };
   std::optional<Asking> BeginRequest(const Event& wake, NodeControl& control);
-  RequestDraw DrawOf(std::uint32_t client);
+  RequestDraw DrawOf(std::uint32_t client) { return clients_.DrawOf(client, chooser_); }
   void EndRequest(core::RequestId id, std::uint32_t replica, bool served, NodeControl& control);
 
   std::shared_ptr<const Plan> plan_;
@@ -282,16 +280,14 @@ class Engine {
   core::Tape chooser_;
   Physics physics_;
   Scheduler scheduler_;
-  Liveness liveness_;
-  Service service_;
+  Callers callers_;
   Lag lag_;
-  std::optional<Meter> meter_;  // only if requested
   std::uint64_t events_ = 0;
   EventKind last_kind_ = kSettle;
   std::uint32_t last_to_ = 0;
   std::vector<Inbox> inboxes_;  // inboxes: events that wait for a paused or busy node
   bool serving_ = false;        // the current event comes from an inbox, so it has already arrived
-  std::vector<Client> clients_;
+  ClientGroup clients_;
   std::optional<CauseRecorder> causes_;  // only if requested
   Triggers triggers_;                    // the triggers that fault windows wait for
   Digest digest_;
@@ -353,12 +349,8 @@ class Engine {
   bool IsDrained(std::uint32_t node, const NodeControl& control) const;
   void FinishNode(std::uint32_t node, NodeControl& control);
 
-  void AwaitReplayed(std::uint32_t client);
-  void Content(std::uint32_t client);
   bool TimeOut(const Event& event, NodeControl& control);
   void TellAbandoned(core::RequestId id, facts::AbandonReason reason, NodeControl& control);
-  // Only during the storm: the clients of a permanently failed node must eventually switch to another.
-  bool ClientsStay() const { return plan_->workload.sticky && !settling_; }
 
   // The draws that a node's timers have made.
   struct TimerDraws {
@@ -374,9 +366,7 @@ class Engine {
   std::vector<std::uint32_t> open_;  // indices in windows_
   std::uint32_t disturbances_ = 0;
   std::uint64_t crashes_ = 0;
-  RequestCounts requests_;
-  std::optional<std::vector<SentRequest>> sent_;  // only if requested
-  std::optional<PacketRecorder> packets_;         // likewise
+  std::optional<PacketRecorder> packets_;  // only if requested
   Event last_event_{};
   core::TrueTime aftermath_until_{};  // the effects of faults that have ended may last until then
   std::uint64_t put_in_line_ = 0;     // events that had to wait for a paused or slow node

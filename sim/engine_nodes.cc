@@ -176,9 +176,7 @@ void Engine::TakeDown(std::uint32_t node, std::uint64_t survivors, NodeControl& 
   control.Crash(node, survivors);
   ++crashes_;
   physics_.roles.Crashed(node);
-  liveness_.Crashed(node, physics_.now);
-  service_.Crashed(node, physics_.now);
-  if (meter_) meter_->Crashed(node, physics_.now);
+  callers_.Crashed(node, physics_.now);
   physics_.processes[node].start_due = physics_.processes[node].reading = false;
   DropLine(node, control);
   control.Tell(core::NodeId{node}, facts::Crashed{});

@@ -15,6 +15,7 @@
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/params.h"
 #include "protocols/core/types.h"
+#include "sim/counts.h"
 #include "sim/plan.h"
 
 namespace sim {
@@ -126,68 +127,6 @@ struct Effort {
   // storm, and until every core node has applied it. Unset: this did not happen before the run ended.
   std::optional<core::Duration> healed_after;
   std::optional<core::Duration> healed_everywhere_after;
-};
-
-struct SpanCounts {
-  std::uint64_t read = 0;        // spans in the input, repeats included
-  std::uint64_t traces = 0;      // distinct trace ids emitted
-  std::uint64_t emitted = 0;     // handed to an exporter's queue so far
-  std::uint64_t duplicates = 0;  // of those, exact repeats of an earlier span
-  std::uint64_t stored = 0;      // distinct spans that every node of the core holds at the end
-  std::uint64_t acknowledged = 0;
-  std::uint64_t in_flight = 0;                   // queued or being exported at the end
-  std::map<std::string, std::uint64_t> dropped;  // by reason
-};
-
-// The fate of the distinct spans on their way through the tiers to one destination. Each span is counted once.
-struct DestinationCounts {
-  std::string name;  // "backend", or the tier with the store
-  std::uint64_t stored = 0;
-  std::uint64_t sampled_out = 0;
-  std::uint64_t in_flight = 0;
-  std::map<std::pair<std::string, std::string>, std::uint64_t> lost;  // by tier, or "application", and by reason
-};
-
-// protocols/collector/tiers/README.md defines each.
-struct TraceCounts {
-  // At the backend. Each trace is in one of these five.
-  std::uint64_t whole = 0;
-  std::uint64_t sampled_out = 0;
-  std::uint64_t partial = 0;
-  std::uint64_t lost = 0;
-  std::uint64_t in_flight = 0;
-  // At the tier that decides.
-  std::uint64_t split = 0;
-  std::uint64_t late = 0;
-  std::uint64_t undecided = 0;
-  std::uint64_t decided_twice = 0;
-  std::uint64_t contradicted = 0;
-};
-
-struct TierCounts {
-  std::vector<TierPlan> tiers;
-  std::vector<DestinationCounts> destinations;
-  TraceCounts traces;
-  bool decides = false;                           // some tier makes decisions
-  std::map<std::string, std::uint64_t> verdicts;  // of an assembler
-  std::uint64_t decisions = 0;                    // traces with a decision
-  // From a trace's first span at the tier to its first decision.
-  core::Duration mean_decision{};
-  core::Duration longest_decision{};
-};
-
-// The outcomes of the transactions of an atomic commit protocol.
-struct TransactionCounts {
-  std::uint64_t begun = 0;
-  std::uint64_t committed = 0;
-  // A participant is blocked if its inquiry got no answer. The time counts from its vote, or from its restart.
-  std::uint64_t blocked = 0;      // transactions
-  std::uint64_t unresolved = 0;   // of those, still blocked at the end
-  std::uint64_t locks = 0;        // that blocked participants held
-  core::Duration lock_time{};     // summed over those locks
-  core::Duration longest{};       // the longest time that one participant was blocked
-  core::Duration longest_from{};  // when that began
-  core::NodeId longest_waited{};  // the coordinator of that transaction
 };
 
 struct Violation {

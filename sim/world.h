@@ -87,8 +87,8 @@ class World : public Engine {
     transport_.between_members.emplace();
   }
   std::optional<Effort> Measured() const {
-    if (!meter_) return std::nullopt;
-    Effort effort = meter_->Measured(physics_.now);
+    if (!callers_.meter) return std::nullopt;
+    Effort effort = callers_.meter->Measured(physics_.now);
     effort.messages = transport_.between_members->messages;
     effort.bytes = transport_.between_members->bytes;
     return effort;
@@ -312,10 +312,8 @@ class World : public Engine {
           const std::size_t type = fact.index();  // a constant here
           ++announced_[type];
           physics_.roles.Learn(node, f);
-          liveness_.Learn(node, f, physics_.now);
-          service_.Learn(node, f, physics_.now);
+          callers_.Learn(node, f, physics_.now);
           lag_.Learn(node, f, physics_.now);
-          if (meter_) meter_->Learn(node, f, physics_.now);
           if constexpr (kVisitsOnce) observer.OnAlternative(core::NodeId{node}, type, f);
         },
         fact);
@@ -503,7 +501,8 @@ class World : public Engine {
   }
 
   [[gnu::noinline]] void PostOnAnyLink(std::uint32_t from, std::uint32_t to, typename N::Message&& message) {
-    if (meter_ && from >= physics_.members && to < physics_.members) meter_->Asked(from, 0, physics_.now);
+    if (callers_.meter && from >= physics_.members && to < physics_.members)
+      callers_.meter->Asked(from, 0, physics_.now);
     physics_.network.NextCarries(message.index());
     Send(from, to, kMessage, to, std::move(message), [this, from](std::uint32_t number, typename N::Message&& content) {
       return transport_.messages.Emplace(from, number, std::move(content));

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "protocols/core/facts.h"
-#include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/types.h"
+#include "sim/observers/caller_update.h"
 
 namespace sim {
 
@@ -22,16 +22,19 @@ class Liveness {
 
   template <class F>
   void Learn(std::uint32_t, const F&, core::TrueTime) {}
+  template <FactOfCaller F>
+  void Learn(std::uint32_t caller, const F& f, core::TrueTime now) {
+    using Step = CallerUpdate::Step;
+    const CallerUpdate update = CallerUpdateOf(f);
+    if (update.step == Step::kCreated) ++spans_;
+    if (update.step == Step::kAccepted) moved_ = now;  // a tier may legitimately pass no span on to the cluster
+    if (!update.holds || update.relay) return;
+    Owe(*update.holds, held_[caller], now);
+    held_[caller] = *update.holds;
+  }
   void Learn(std::uint32_t, const facts::Committed&, core::TrueTime now) { moved_ = now; }
   // A protocol without consensus commits nothing.
   void Learn(std::uint32_t, const facts::UpdateAcknowledged&, core::TrueTime now) { moved_ = now; }
-  // A tier may legitimately pass no span on to the cluster.
-  void Learn(std::uint32_t, const facts::SpanAccepted&, core::TrueTime now) { moved_ = now; }
-  void Learn(std::uint32_t, const facts::SpanEmitted&, core::TrueTime) { ++spans_; }
-  void Learn(std::uint32_t node, const facts::ExporterLevel& f, core::TrueTime now) {
-    Owe(f.held, held_[node], now);
-    held_[node] = f.held;
-  }
   // A crash loses the spans that an application held. They are no longer pending, and the loss is counted elsewhere.
   void Crashed(std::uint32_t node, core::TrueTime now) {
     Owe(0, held_[node], now);

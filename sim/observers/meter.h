@@ -17,9 +17,9 @@
 #include <vector>
 
 #include "protocols/core/facts.h"
-#include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/membership.h"
 #include "protocols/core/types.h"
+#include "sim/observers/caller_update.h"
 #include "sim/report.h"
 
 namespace sim {
@@ -32,6 +32,14 @@ class Meter {
 
   template <class F>
   void Learn(std::uint32_t, const F&, core::TrueTime) {}
+  template <FactOfCaller F>
+  void Learn(std::uint32_t caller, const F& f, core::TrueTime now) {
+    using Step = CallerUpdate::Step;
+    const CallerUpdate update = CallerUpdateOf(f);
+    if (update.step == Step::kServed) Served(caller, now);
+    // The answer to an empty export concerns no item, so holding nothing ends the wait too.
+    if (update.step == Step::kRefused || update.step == Step::kAbandoned || update.holds == 0U) BecomeIdle(caller, now);
+  }
 
   // Logs have no gaps, so the highest index that any node knows to be committed is the number of entries.
   void Learn(std::uint32_t, const facts::Committed& f, core::TrueTime now) {
@@ -58,21 +66,6 @@ class Meter {
   }
   void Learn(std::uint32_t, const facts::UpdateAcknowledged& f, core::TrueTime now);
   void Learn(std::uint32_t node, const facts::UpdateKnown& f, core::TrueTime now);
-  void Learn(std::uint32_t application, const facts::SpanConfirmed&, core::TrueTime now) { Served(application, now); }
-  void Learn(std::uint32_t application, const facts::SpanDropped& f, core::TrueTime now) {
-    if (f.reason == facts::DropReason::kQueueFull) return;  // it was never exported
-    if (f.reason == facts::DropReason::kRejected) return Served(application, now);
-    SetWaits(application, false, now);
-  }
-
-  // The answer to an export without spans produces no fact about a span, so the level ends the wait.
-  void Learn(std::uint32_t application, const facts::ExporterLevel& f, core::TrueTime now) {
-    if (f.held == 0) SetWaits(application, false, now);
-  }
-  void Learn(std::uint32_t collector, const facts::SpanForwarded&, core::TrueTime now) { Served(collector, now); }
-  void Learn(std::uint32_t collector, const facts::CollectorLevel& f, core::TrueTime now) {
-    if (f.owed == 0) SetWaits(collector, false, now);
-  }
 
   // --- calls from the engine ----------------------------------------------------
 

@@ -15,6 +15,7 @@
 
 #include "protocols/core/facts.h"
 #include "protocols/core/types.h"
+#include "sim/observers/caller_update.h"
 #include "sim/report.h"
 
 namespace sim {
@@ -27,13 +28,13 @@ class Service {
 
   template <class F>
   void Learn(std::uint32_t, const F&, core::TrueTime) {}
-  void Learn(std::uint32_t application, const facts::ExporterLevel& f, core::TrueTime now) {
-    Wait(f.waits, now, application);
-  }
-  void Learn(std::uint32_t application, const facts::SpanConfirmed&, core::TrueTime now) { Served(now, application); }
-  void Learn(std::uint32_t application, const facts::SpanDropped& f, core::TrueTime now) {
-    const bool answered = f.reason == facts::DropReason::kRejected || f.reason == facts::DropReason::kRefused;
-    if (answered) Served(now, application);
+  template <FactOfCaller F>
+  void Learn(std::uint32_t caller, const F& f, core::TrueTime now) {
+    using Step = CallerUpdate::Step;
+    const CallerUpdate update = CallerUpdateOf(f);
+    if (update.relay) return;
+    if (update.holds) Wait(update.waits, now, caller);
+    if (update.step == Step::kServed || update.step == Step::kRefused) Served(now, caller);
   }
   void Crashed(std::uint32_t application, core::TrueTime now) { Wait(false, now, application); }
 
