@@ -1,7 +1,7 @@
 # faultline: a deterministic simulator for distributed systems.
 #
 # There is one library per folder. A library may link only the folders that it may include (tests/lint/includes.sh
-# enforces the table in protocols/README.md).
+# enforces that).
 cmake_minimum_required(VERSION 3.25)
 file(READ VERSION FAULTLINE_VERSION)
 string(STRIP "${FAULTLINE_VERSION}" FAULTLINE_VERSION)
@@ -28,7 +28,7 @@ if(CCACHE AND NOT FAULTLINE_PROFILE)
     CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
 endif()
 
-# No fused multiply-add anywhere: arm64 would contract by default (sim/README.md).
+# No fused multiply-add anywhere: arm64 would contract by default (docs/internals.md).
 add_compile_options(-ffp-contract=off)
 # On our largest sources GCC spends a fifth of its time in its garbage collector, unless its heap may first grow to 750
 # MB. With a larger heap, machines with little memory cannot compile two sources at a time.

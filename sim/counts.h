@@ -32,7 +32,7 @@ struct DestinationCounts {
   std::map<std::pair<std::string, std::string>, std::uint64_t> lost;  // by tier, or "application", and by reason
 };
 
-// protocols/collector/tiers/README.md defines each.
+// docs/collectors.md defines each.
 struct TraceCounts {
   // At the backend. Each trace is in one of these five.
   std::uint64_t whole = 0;

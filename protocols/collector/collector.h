@@ -7,7 +7,7 @@
 // collector refuse exports without reading them.
 //
 // Tiers of further collectors may sit between the applications and this cluster, which is then their backend
-// (tiers/README.md).
+// (docs/collectors.md).
 #pragma once
 
 #include <cstdint>

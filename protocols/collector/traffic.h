@@ -17,7 +17,7 @@ struct Topology;
 }
 
 // A batch processor and an OTLP exporter. The batch and queue defaults are an SDK's (OpenTelemetry specification,
-// "Batching processor"). The retry defaults are those of the Collector's exporters. scenarios/docs/traces.md lists both
+// "Batching processor"). The retry defaults are those of the Collector's exporters. docs/collectors.md lists both
 // sets.
 struct ExporterConfig {
   core::Duration schedule_delay = std::chrono::seconds(5);

@@ -1,6 +1,7 @@
 // Topology: the tiers of collectors between applications and their backend, and how each is configured.
 //
-// Names and defaults are those of the OpenTelemetry Collector's components. README.md marks faultline's additions.
+// Names and defaults are those of the OpenTelemetry Collector's components. docs/collectors.md marks faultline's
+// additions.
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,4 @@
-// Facts of the collectors between applications and their backend (protocols/collector/tiers/README.md).
+// Facts of the collectors between applications and their backend (docs/collectors.md).
 #pragma once
 
 #include <array>
