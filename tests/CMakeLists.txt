@@ -83,6 +83,7 @@ foreach(folder ${TEST_FOLDERS})
 endforeach()
 
 add_subdirectory(campaigns)
+add_subdirectory(docs)
 add_subdirectory(libraries)
 add_subdirectory(lint)
 add_subdirectory(mutants)
