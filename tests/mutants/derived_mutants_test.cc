@@ -3,7 +3,13 @@
 //
 // These mutants test the scenarios and invariants. If a mutant survives, the scenarios are too mild, the invariants are
 // too lenient, or the mutant is harmless. A harmless mutant must be listed with its reason, and must then survive.
-// derived.md has the results.
+//
+// The hardest mutants send a message whose basis a crash then erases:
+// * early RequestVote needs a stalled disk, a crash of the new leader and a second candidacy in the same term. Pre-vote
+//   makes that very rare, so `unasked_candidacies` and `lost_collectors` turn it off.
+// * early Prepare needs a duplicate of a leadership transfer to reach its target after a crash (`appointments`).
+// * early HeartbeatReply needs a node that confirms a leader in its first term, loses that term in a crash, and votes
+//   for another node (`first_terms`).
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>

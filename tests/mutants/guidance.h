@@ -1,4 +1,4 @@
-// Guidance: searches that return to rare states, to compare with independent seeds (search.md has the results).
+// Guidance: searches that return to rare states, to compare with independent seeds (docs/results.md).
 //
 // A state is the set of the nodes' roles, with the ranks of their epochs and log lengths. Guided runs alternate with
 // ordinary ones. Each starts from one of the least visited states.

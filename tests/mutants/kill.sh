@@ -1,15 +1,15 @@
 #!/bin/sh
-# Runs unit tests against a mutant, and prints the tests that kill it as a row for the README.md of its folder.
+# Runs unit tests against a mutant, and prints the tests that kill it.
 #
-#   kill.sh NAME KILLER killed|survives README FILTER…
+#   kill.sh NAME KILLER killed|survives TABLE FILTER…
 #
 # KILLER is the test program. Each FILTER selects some of its tests, quick ones first, and gives one column: the failing
 # test, if any. The last column is the number of random cases that the last filter needed.
 #
-# Unless FAULTLINE_MUTANTS is "thorough", the script stops at the first kill, and starts with the test named in README's
-# table. The exit status is 0 if the outcome is as expected and the table has a row for the mutant.
+# Unless FAULTLINE_MUTANTS is "thorough", the script stops at the first kill, and starts with the test named in TABLE,
+# a killers.tsv; "-" names none. The exit status is 0 if the outcome is as expected and TABLE has a row for the mutant.
 set -u
-name=$1 killer=$2 expected=$3 readme=$4
+name=$1 killer=$2 expected=$3 table=$4
 shift 4
 killed=0
 
@@ -36,13 +36,13 @@ try() {
   [ -z "$by" ] || killed=1
 }
 
-grep -q "^| $name |" "$readme" || {
-  echo "$readme has no row for $name"
+known=$(awk -F '\t' -v name="$name" 'NR > 1 && $1 == name { print $2 }' "$table" | sed 's,/,*/,')
+[ -n "$known" ] || {
+  echo "$table has no row for $name"
   exit 1
 }
 if [ "${FAULTLINE_MUTANTS-}" != thorough ]; then
-  known=$(awk -F ' *[|] *' -v name="$name" '$2 == name { print $5 == "" ? $6 : $5 }' "$readme" | sed 's/ (.*//; s,/,*/,')
-  [ -z "$known" ] || try "*$known*"
+  [ "$known" = - ] || try "*$known*"
   if [ "$expected$killed" = killed1 ]; then
     echo "$name: killed by $by"
     exit 0

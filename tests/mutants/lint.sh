@@ -1,5 +1,5 @@
 #!/bin/sh
-# Checks that every patch still applies to the sources, and that its header has the format in README.md.
+# Checks that every patch still applies to the sources, and that its header has the format in docs/testing.md.
 #
 #   lint.sh TREE
 #
@@ -103,6 +103,7 @@ for folder in "$mutants"/*/; do
   protocol=$(basename "$folder")
   case $protocol in
     consistency | values) continue ;; # killed by unit tests, and with another header format
+    scenarios) continue ;;            # shared by the protocols
   esac
   samples=0
   for patch in "$mutants/$protocol"/*.patch; do

@@ -17,6 +17,7 @@ miss() {
 fresh_tree() {
   rm -rf "$tree"
   mkdir -p "$tree/protocols/consensus" "$tree/sim" "$tree/scenarios" "$tree/tests/mutants/echo" "$tree/tests/testdata/echo"
+  mkdir "$tree/tests/mutants/scenarios"
   printf 'Listen();\nThink();\nAnswer();\nSleep();\n' >"$tree/protocols/consensus/echo.h"
   cp "$tree/protocols/consensus/echo.h" "$tree/sim/world.h"
   echo 'nodes 1' >"$tree/tests/testdata/echo/hello.txt"

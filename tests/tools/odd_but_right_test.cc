@@ -1,5 +1,5 @@
-// Correct behaviours that look wrong must not be reported as violations. tests/README.md lists them. Most are tested by
-// conversations; these need whole runs.
+// Correct behaviours that look wrong must not be reported as violations. tests/mutants/not_bugs.tsv lists them.
+// Most are tested by conversations; these need whole runs.
 #include <set>
 #include <string>
 

@@ -1,5 +1,5 @@
 # Mutants of the consistency checkers: each *.patch plants a bug in one checker, and the checkers' tests must fail
-# (README.md).
+# (docs/testing.md).
 #
 # To keep the build cheap, a mutant's killer compiles only the patched source. It reuses the test objects of
 # consistency_test. Each of the other sources gets its own object here, whereas the product has one object for all.
@@ -39,7 +39,7 @@ function(faultline_killer name source verdict)
   # A planted bug may cause warnings, such as for unused variables.
   target_compile_options(mutant_${name} PRIVATE -w $<$<CONFIG:Release>:-Og>)
   add_test(NAME mutants.consistency.${name} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/../kill.sh ${name}
-    $<TARGET_FILE:mutant_${name}> ${verdict} ${CMAKE_CURRENT_SOURCE_DIR}/README.md
+    $<TARGET_FILE:mutant_${name}> ${verdict} ${CMAKE_CURRENT_SOURCE_DIR}/killers.tsv
     "-${RANDOM_HISTORIES}:${OTHERS}" "${RANDOM_HISTORIES}")
   set_tests_properties(mutants.consistency.${name} PROPERTIES LABELS mutants TIMEOUT 400
     ENVIRONMENT "FAULTLINE_HISTORIES=10000")

@@ -1,5 +1,5 @@
 # Mutants of value types: each *.patch plants a bug in a building block of the protocols, and the one test file that it
-# names must fail (README.md).
+# names must fail (docs/testing.md).
 #
 # A mutant's killer is that test, compiled with the patched header first on the include path. Each killer takes seconds
 # to compile, so by default only mutants with "Sample: yes" get one. Every patch is always applied, to check that it
@@ -24,7 +24,7 @@ function(faultline_killer_of_values name planted verdict)
   # A planted bug may cause warnings, such as for unused variables.
   target_compile_options(mutant_of_values_${name} PRIVATE -w $<$<CONFIG:Release>:-Og>)
   add_test(NAME mutants.values.${name} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/../kill.sh ${name}
-    $<TARGET_FILE:mutant_of_values_${name}> ${verdict} ${CMAKE_CURRENT_SOURCE_DIR}/README.md "*")
+    $<TARGET_FILE:mutant_of_values_${name}> ${verdict} ${CMAKE_CURRENT_SOURCE_DIR}/killers.tsv "*")
   # Shrinking the failing case is unnecessary here.
   set_tests_properties(mutants.values.${name} PROPERTIES LABELS mutants TIMEOUT 400
     ENVIRONMENT "RC_PARAMS=seed=20260101 noshrink=1")
