@@ -1,12 +1,12 @@
 #!/bin/sh
-# Checks that the listing in scenarios/docs/fields.md matches the comments of scenarios/scenario.proto.
+# Checks that the listing in docs/scenarios.md matches the comments of scenarios/scenario.proto.
 #
 #   fields.sh TREE            check
 #   fields.sh TREE --write    rewrite the listing
 # shellcheck disable=SC2016
 set -eu
 cd "$1"
-page=scenarios/docs/fields.md
+page=docs/scenarios.md
 wanted=$(mktemp)
 trap 'rm -f "$wanted"' EXIT
 
@@ -53,8 +53,11 @@ NR == FNR {
   }
   next
 }
-/^```/ && ++fences == 1 { print; list("Scenario", "") }
-fences != 1' scenarios/scenario.proto "$page" >"$wanted"
+$0 == "<!-- fields -->" { marked = 1 }
+marked && /^```/ && ++fences == 1 { print; list("Scenario", "") }
+fences != 1
+END { if (fences < 2) { print FILENAME ": want a block after <!-- fields -->" >"/dev/stderr"; exit 1 } }' \
+  scenarios/scenario.proto "$page" >"$wanted"
 
 if [ "${2-}" = --write ]; then
   cat "$wanted" >"$page"

@@ -1,0 +1,94 @@
+#!/bin/sh
+# Generates the manual's reference tables from the program, and fails if a page is out of date.
+#
+#   tables.sh PROGRAM TREE [--write]
+#
+# A table stands between the lines <!-- table:NAME --> and <!-- end --> of docs/NAME.md.
+# shellcheck disable=SC2016  # awk programs and Markdown
+set -eu
+program=$1
+tree=$2
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+export LC_ALL=C
+
+# Turns lines "NAME  TEXT" into a table with these two headings.
+two_columns() {
+  printf '| %s | %s |\n| --- | --- |\n' "$1" "$2"
+  sed 's/|/\\|/g; s/^\([^ ]*\)  *\(.*\)/| `\1` | \2 |/'
+}
+
+# Joins the lines into which the help wraps a description.
+commands() {
+  awk '
+    /^Subcommands:/ { inside = 1; next }
+    !/^ / { inside = 0 }
+    inside { first = /^  [^ ]/; $1 = $1; text = text (text == "" ? "" : first ? "\n" : " ") $0 }
+    END { print text }' | two_columns command purpose
+}
+
+# One table for each folder. The program prints neither folders nor facts, so these come from the registrations.
+invariants() {
+  awk -v sources="$tree/invariants" '
+    FILENAME != "-" {
+      if (/^REGISTER_INVARIANT\(/ || call != "") call = call $0
+      if (call !~ /\);$/) next
+      split(call, quoted, "\"")
+      name = quoted[2]
+      depth = split(FILENAME, path, "/")
+      family[name] = path[depth - 1]
+      if (family[name] != families[count]) families[++count] = family[name]
+      for (; match(call, /facts::[A-Za-z0-9]+/); call = substr(call, RSTART + RLENGTH))
+        facts[name] = facts[name] ", `" substr(call, RSTART + 7, RLENGTH - 7) "`"
+      call = ""
+      next
+    }
+    !($1 in facts) { print sources ": no file registers facts for " $1 >"/dev/stderr"; exit 1 }
+    {
+      gsub(/\|/, "\\|")
+      split($0, cell, /  +/)
+      rows[family[$1]] = rows[family[$1]] "| `" $1 "` | " cell[2] " | " substr(facts[$1], 3) " |\n"
+      delete family[$1]
+    }
+    END {
+      for (name in family) { print sources ": the program does not list " name >"/dev/stderr"; exit 1 }
+      for (i = 1; i <= count; ++i) {
+        printf "%s## %s%s\n\n", (i > 1 ? "\n" : ""), toupper(substr(families[i], 1, 1)), substr(families[i], 2)
+        printf "| name | statement | facts |\n| --- | --- | --- |\n%s", rows[families[i]]
+      }
+    }' "$tree"/invariants/*/*.cc -
+}
+
+table() {
+  if [ "$1" = commands ]; then "$program" --help; else "$program" list "$1"; fi >"$scratch/output"
+  case $1 in
+    commands) commands ;;
+    faults) two_columns kind summary ;;
+    invariants) invariants ;;
+    protocols) two_columns protocol summary ;;
+  esac <"$scratch/output"
+}
+
+status=0
+for name in commands faults invariants protocols; do
+  page=$tree/docs/$name.md
+  table "$name" >"$scratch/table"
+  if ! grep -q '^| `' "$scratch/table"; then
+    echo "$program lists no $name"
+    status=1
+  elif ! awk -v marker="<!-- table:$name -->" '
+    NR == FNR { table = table $0 "\n"; next }
+    $0 == "<!-- end -->" { inside = 0 }
+    !inside
+    $0 == marker { print "\n" table; inside = 1; ++found }
+    END { exit inside || found != 1 }' "$scratch/table" "$page" >"$scratch/page"; then
+    echo "docs/$name.md: want one line <!-- table:$name -->, and <!-- end --> after it"
+    status=1
+  elif [ "${3-}" = --write ]; then
+    cmp -s "$scratch/page" "$page" || cat "$scratch/page" >"$page"
+  elif ! diff "$page" "$scratch/page"; then
+    echo "docs/$name.md: the table is out of date: run tests/docs/tables.sh $program $tree --write"
+    status=1
+  fi
+done
+exit "$status"
