@@ -1,6 +1,6 @@
 # A workflow for a project that tests its own protocol, such as docs/examples/ledger. Copy it to
-# .github/workflows/faultline.yml. Replace `ledger` with your program's name, and OWNER with the owner of the faultline
-# repository that you use.
+# .github/workflows/faultline.yml. Replace `ledger` with your program's name. Set the repository variable
+# FAULTLINE_REPOSITORY to the owner/name of your copy of faultline on GitHub.
 #
 # Every pull request replays the past failures kept in `seeds`, and fuzzes for five minutes. The nightly job fuzzes for
 # two hours with new seeds. Violations become annotations, and their seed files are kept as artifacts.
@@ -16,13 +16,15 @@ jobs:
     runs-on: ubuntu-latest
     container: debian:12
     steps:
-      - uses: actions/checkout@v4
+      - if: vars.FAULTLINE_REPOSITORY == ''
+        run: echo "::error::set the repository variable FAULTLINE_REPOSITORY" && exit 1
+      - uses: actions/checkout@v5
       - id: packages
-        uses: actions/cache@v4
+        uses: actions/cache@v5
         with: {path: packages, key: "faultline-${{ env.FAULTLINE }}"}
       - if: steps.packages.outputs.cache-hit != 'true'
-        uses: actions/checkout@v4
-        with: {repository: OWNER/faultline, ref: "${{ env.FAULTLINE }}", path: faultline}
+        uses: actions/checkout@v5
+        with: {repository: "${{ vars.FAULTLINE_REPOSITORY }}", ref: "${{ env.FAULTLINE }}", path: faultline}
       - if: steps.packages.outputs.cache-hit != 'true'
         run: faultline/tools/package && cp -r faultline/build/packages .
       - run: |
@@ -36,5 +38,5 @@ jobs:
       - if: github.event_name == 'schedule'
         run: build/ledger fuzz *.txtpb --for 2h --keep-going --seed "$(date +%Y%m%d)000000" --junit fuzz.xml
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with: {name: found, path: "found/violations\nreplay.xml\nfuzz.xml"}

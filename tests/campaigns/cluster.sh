@@ -30,6 +30,7 @@ SlurmdParameters=config_overrides
 NodeName=n1 NodeHostname=localhost NodeAddr=127.0.0.1 Port=6821 CPUs=1
 NodeName=n2 NodeHostname=localhost NodeAddr=127.0.0.1 Port=6822 CPUs=1
 PartitionName=all Nodes=n1,n2 Default=YES
+PartitionName=short Nodes=n1,n2 DefaultTime=1 MaxTime=10
 END
   # slurmd 22.05 insists on a plugin for control groups, although nothing here uses it.
   printf 'CgroupPlugin=cgroup/v1\nCgroupAutomount=no\n' >"$work/cgroup.conf"

@@ -105,3 +105,16 @@ test("the steps of the workflow run the campaign", () => {
   for (const index of shard.strategy.matrix.shard) shell(commands(shard)[1], {SHARD: index, GITHUB_RUN_NUMBER: 7});
   assert.match(shell(commands(merge)[1]), /^fuzz +4 runs/);
 });
+
+// An artifact holds the paths from its first wildcard on. A download adds a folder only for one of several artifacts.
+test("the merge finds the shards in their artifacts, also a single one", () => {
+  for (const shards of [1, 2]) {
+    const {shard, merge} = yaml.parse(campaign("github", "--shards", String(shards), "--image", "x")).jobs;
+    const inputs = (job) => job.steps.find((step) => step.uses?.includes("load-artifact")).with;
+    const uploaded = inputs(shard).path.replace("${{ matrix.shard }}", "0"), download = inputs(merge);
+    const matched = shell(`mkdir -p campaign/shard-0 campaign/shard-10 && echo ${uploaded}`).trim();
+    const inArtifact = path.relative(uploaded.replace(/[^/]*\*.*/, ""), matched);
+    const added = shards === 1 || download["merge-multiple"] ? "" : "shard-0";
+    assert.equal(path.join(download.path, added, inArtifact), "campaign/shard-0");
+  }
+});

@@ -109,3 +109,13 @@ echo "the shards resume and succeed on two nodes, and the merge exits with 1"
 "$faultline" fuzz $campaign --keep-going --jobs 1 --corpus alone >alone.log 2>&1 || [ $? = 1 ] || fail "fuzz failed"
 diff -r --no-dereference --exclude=stats.json alone campaign/merged || fail "the merged corpus differs"
 echo "the merged corpus has the bytes of one process's corpus"
+
+# The partition's default limit is too short for this campaign, and its maximum has no room for the whole reserve.
+export SBATCH_PARTITION=short
+campaign="sync_off --for 5m"
+printf '#!/bin/sh\n' >worker
+submit 0
+array=$(sed -n 's/^shards  *job //p' submitted)
+[ "$(scontrol show job "$array" | grep -cE 'TimeLimit=00:(0[6-9]|10):00')" = 4 ] ||
+  fail "want a limit of 6 to 10 minutes: $(scontrol show job "$array")"
+echo "the shards get enough time for --for"

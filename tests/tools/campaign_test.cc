@@ -66,6 +66,27 @@ TEST_F(CampaignCommand, TheMergeWaitsForTheArrayHoweverItEnds) {
   EXPECT_THAT(result.out, HasSubstr("exec " + ShellQuoted(std::filesystem::canonical(FAULTLINE_PROGRAM)) + " fuzz"));
 }
 
+TEST_F(CampaignCommand, SlurmIsAskedForEnoughTimeUnlessTheUserSetsALimit) {
+  Script("sbatch", R"(echo "$@" >&2; echo 7)");
+  const auto submit = [&](const std::string& arguments, const std::string& limit) {
+    return Campaign("slurm " + arguments + " | PATH=" + Path("bin") + " SBATCH_TIMELIMIT=" + limit + " /bin/sh").out;
+  };
+  EXPECT_THAT(submit("--for 10h", ""), HasSubstr(" --requeue --time=615 --time-min=601 --output"));
+  EXPECT_THAT(submit("--for 1s", ""), HasSubstr(" --requeue --time=16 --time-min=1 --output"));
+  EXPECT_THAT(submit("--for 10h", "30"), HasSubstr(" --requeue --output"));
+  EXPECT_THAT(submit("--runs 8", ""), HasSubstr(" --requeue --output"));
+}
+
+TEST_F(CampaignCommand, WarnsOfATimeThatGithubDoesNotAllow) {
+  const harness::Result result = Campaign("github --image x --for 6h");
+  EXPECT_EQ(result.code, kAsExpected);
+  EXPECT_THAT(result.out, HasSubstr("note: --for: GitHub ends a job after 6h"));
+  EXPECT_THAT(result.out, HasSubstr(" fuzz --for 6h "));
+  for (const char* fine : {"github --image x --for 345m", "github --image x", "slurm --for 8h"}) {
+    EXPECT_THAT(Campaign(fine).out, testing::Not(HasSubstr("note:")));
+  }
+}
+
 TEST_F(CampaignCommand, AFailedSubmissionCouldNotRun) {
   EXPECT_EQ(Campaign("slurm --submit").code, kCouldNotRun);
   Script("sbatch", "echo 'sbatch: error: no such partition' >&2; exit 1");

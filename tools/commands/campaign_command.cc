@@ -5,6 +5,7 @@
 #include <sys/wait.h>
 
 #include <algorithm>
+#include <chrono>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
@@ -117,6 +118,9 @@ int Submit(const std::string& script) {
 
 int Execute(const Options& options) {
   if (const absl::Status checked = CheckTargets(options.fuzz); !checked.ok()) return PrintErrors(checked);
+  if (options.engine == "github" && options.fleet.duration > std::chrono::hours(6) - kReserve) {
+    PrintNote("--for: GitHub ends a job after 6h, including set-up and shrinking; use more --shards and less time");
+  }
   if (options.submit) return Submit(SlurmScript(options.fleet));
   Print(options.engine == "slurm"    ? SlurmScript(options.fleet)
         : options.engine == "github" ? GithubWorkflow(options.fleet)
@@ -219,6 +223,7 @@ void DescribeCampaign(Command& command) {
     if (options.fuzz.runs && *options.fuzz.runs < fleet.shards)
       return Want("--shards", "no more shards than runs", std::to_string(fleet.shards));
     fleet.seeded = std::ranges::any_of(fleet.fuzz, [](const auto& word) { return word.starts_with("--seed"); });
+    fleet.duration = options.fuzz.for_;
     fleet.jobs = static_cast<std::uint32_t>(jobs);
     fleet.fuzz.insert(fleet.fuzz.end(), {"--jobs", std::to_string(jobs)});
     return status;

@@ -13,8 +13,8 @@ constexpr std::string_view kSlurm = R"sh(#!/bin/sh
 # Submits @SHARDS@ shards and their merge. Every node must see the program and the current folder.
 # After a failure, run this script again: each shard resumes.
 set -eu
-mkdir -p @FOLDER@/logs
-shards=$(sbatch --parsable --job-name=@NAME@ --array=0-@LAST@ --cpus-per-task=@JOBS@ --requeue \
+mkdir -p @FOLDER@/logs@CHOOSE_TIME@
+shards=$(sbatch --parsable --job-name=@NAME@ --array=0-@LAST@ --cpus-per-task=@JOBS@ --requeue@TIME@ \
   --output=@FOLDER@/logs/shard-%a.log --open-mode=append \
   --wrap=@FUZZ@)
 echo "shards        job $shards"
@@ -24,13 +24,21 @@ merge=$(sbatch --parsable --job-name=@NAME@-merge --dependency="afterany:${shard
 echo "merge         job $merge, which writes @FOLDER@/logs/merge.log and @FOLDER@/report.html"
 )sh";
 
+// Without --time, a job has its partition's default limit. --time-min admits a partition with no room for the reserve.
+constexpr std::string_view kSlurmTime = R"sh(
+# The shards stay pending if the partition's time limit is below @LEAST@ minutes. SBATCH_TIMELIMIT sets another limit.
+if [ -n "${SBATCH_TIMELIMIT-}" ]; then set --; else set -- --time=@MOST@ --time-min=@LEAST@; fi)sh";
+
 constexpr std::string_view kKubernetes =
     R"yaml(# Runs @SHARDS@ shards on Kubernetes 1.29 or later. Save this as campaign.yaml. Start the merge when the shards have ended:
 #
+#   kubectl delete -f campaign.yaml --ignore-not-found --cascade=foreground
 #   kubectl apply -f campaign.yaml
 #   until kubectl get job @NAME@ -o jsonpath='{.status.conditions[*].type}' | grep -qwE 'Complete|Failed'; do sleep 10; done
 #   kubectl patch job @NAME@-merge -p '{"spec":{"suspend":false}}'
 #   kubectl logs --follow --pod-running-timeout=10m job/@NAME@-merge
+#
+# To resume, repeat all the steps: a finished Job never runs again. Deleting the Jobs keeps the corpora.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -83,6 +91,8 @@ spec:
       volumes: [{name: corpora, persistentVolumeClaim: {claimName: '@CLAIM@'}}]
 )yaml";
 
+// Each action has its first version that runs on Node.js 24. download-artifact makes no folder for a single match, so
+// each artifact brings its own.
 constexpr std::string_view kGithub =
     R"yaml(# Runs @SHARDS@ shards every night, and merges them. Save this as .github/workflows/@NAME@.yml.
 name: '@NAME@'
@@ -103,23 +113,24 @@ jobs:
       - run: |
           @FUZZ@
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: shard-${{ matrix.shard }}
-          path: '@FOLDER@/shard-${{ matrix.shard }}'
+          path: '@FOLDER@/shard*-${{ matrix.shard }}'  # the wildcard keeps the folder's name in the artifact
           overwrite: true
   merge:
     needs: shard
     if: ${{ !cancelled() }}  # also after a shard has failed
 @PREPARE@
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           pattern: shard-*
+          merge-multiple: true
           path: '@FOLDER@'@RESTORE@
       - run: |
           @MERGE@@SAVE@
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: merged
           path: |
@@ -130,14 +141,14 @@ jobs:
 
 // A cache entry cannot be changed, so each merge saves a new one and the next restores the latest.
 constexpr std::string_view kGithubRestore = R"yaml(
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: @SIGHTINGS@
           key: @NAME@-sightings-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: @NAME@-sightings-)yaml";
 constexpr std::string_view kGithubSave = R"yaml(
       - if: always()
-        uses: actions/cache/save@v4
+        uses: actions/cache/save@v5
         with:
           path: @SIGHTINGS@
           key: @NAME@-sightings-${{ github.run_id }}-${{ github.run_attempt }})yaml";
@@ -186,8 +197,17 @@ std::string ForGithub(const std::string& line) { return absl::StrReplaceAll(line
 }  // namespace
 
 std::string SlurmScript(const Fleet& fleet) {
+  std::string choose_time;
+  if (fleet.duration) {
+    const auto least = std::chrono::floor<std::chrono::minutes>(*fleet.duration) + std::chrono::minutes(1);
+    const auto most = std::chrono::ceil<std::chrono::minutes>(*fleet.duration) + kReserve;
+    choose_time = Filled(kSlurmTime, fleet,
+                         {{"@LEAST@", std::to_string(least.count())}, {"@MOST@", std::to_string(most.count())}});
+  }
   return Filled(kSlurm, fleet,
-                {{"@FUZZ@", ShellQuoted(FuzzLine(fleet, fleet.folder, "SLURM_ARRAY_TASK_ID"))},
+                {{"@CHOOSE_TIME@", choose_time},
+                 {"@TIME@", fleet.duration ? " \"$@\"" : ""},
+                 {"@FUZZ@", ShellQuoted(FuzzLine(fleet, fleet.folder, "SLURM_ARRAY_TASK_ID"))},
                  {"@MERGE@", ShellQuoted(MergeLine(fleet, fleet.folder))}});
 }
 
@@ -205,7 +225,7 @@ std::string GithubWorkflow(const Fleet& fleet) {
   for (std::uint64_t index = 1; index < fleet.shards; ++index) indices += ", " + std::to_string(index);
   std::string prepare = "    runs-on: ubuntu-latest\n";
   if (!fleet.image.empty()) prepare += "    container: " + YamlQuoted(fleet.image) + "\n";
-  prepare += "    steps:\n      - uses: actions/checkout@v4";
+  prepare += "    steps:\n      - uses: actions/checkout@v5";
   if (!fleet.setup.empty()) prepare += "\n      - run: " + YamlQuoted(fleet.setup);
   // Each night gets new seeds. The number stays the same when a failed job is run again.
   const std::string seed = fleet.seeded ? "" : " --seed \"${GITHUB_RUN_NUMBER}000000000\"";

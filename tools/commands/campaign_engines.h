@@ -4,11 +4,16 @@
 // The merge runs however the shards ended, and its exit code is the verdict of the campaign.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace tools::engines {
+
+// The time that a job gets beyond `--for`, to start and to shrink its last violations.
+inline constexpr std::chrono::minutes kReserve{15};
 
 // No text has a control character or a line separator. `name`, `folder` and `claim` need no quotes in a shell.
 struct Fleet {
@@ -24,6 +29,8 @@ struct Fleet {
   std::string image;
   std::string claim;  // Kubernetes: the volume of the corpora
   std::string setup;  // GitHub: a shell command
+  // `--for`. The initialiser lets released code omit the field without a warning.
+  std::optional<std::chrono::nanoseconds> duration = std::nullopt;
 };
 
 // A shell script that submits two jobs.
