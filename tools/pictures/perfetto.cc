@@ -117,8 +117,12 @@ class PerfettoWriter {
         if (sent->delivered != 0 && window_.Has(sent->delivered))
           event_at(sent->from).Fixed64(kFlowId, sent->delivered);
       }
-      for (const sim::Timeline::Packet* lost : packets.LostOf(number)) {
-        Annotate(event_at(lost->from), "lost on the way to " + run_.NameOf(lost->to), lost->text);
+      // Perfetto keeps one annotation of each name, so the losses on one link share an annotation.
+      std::map<std::pair<sim::Timeline::Endpoint, sim::Timeline::Endpoint>, std::vector<std::string>> losses;
+      for (const sim::Timeline::Packet* lost : packets.LostOf(number))
+        losses[{lost->from, lost->to}].push_back(lost->text);
+      for (const auto& [link, texts] : losses) {
+        Annotate(event_at(link.first), "lost on the way to " + run_.NameOf(link.second), absl::StrJoin(texts, "\n"));
       }
       for (const auto& [place, event] : at) AddEvent(happened.time, event);
     }
