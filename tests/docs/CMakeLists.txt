@@ -1,1 +1,19 @@
 # Checks of the manual. tests/tools/readme_test.cc plays its commands.
+function(faultline_docs_test name script)
+  add_test(NAME docs.${name} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${ARGN})
+  set_tests_properties(docs.${name} PROPERTIES TIMEOUT 300)
+endfunction()
+
+faultline_docs_test(pages pages.sh ${CMAKE_SOURCE_DIR})
+faultline_docs_test(links links.sh ${CMAKE_SOURCE_DIR})
+faultline_docs_test(installed_links links.sh --install ${CMAKE_BINARY_DIR})
+faultline_docs_test(negative negative.sh)
+
+# readme_test.cc has a case for each page. ctest lists the cases when the program is linked, so a new page must relink it.
+file(GLOB PAGES CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/*.md)
+foreach(folder docs invariants protocols scenarios sim tests tools)
+  file(GLOB_RECURSE found CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/${folder}/*.md)
+  list(APPEND PAGES ${found})
+endforeach()
+file(CONFIGURE OUTPUT pages.txt CONTENT "${PAGES}")
+set_property(TARGET tools_test APPEND PROPERTY LINK_DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/pages.txt)

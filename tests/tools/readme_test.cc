@@ -1,18 +1,20 @@
-// The examples in the documentation must match the program's output. The test runs each block that begins with the
-// command `$ tools/run` or `$ faultline …`. The block's lines must appear in the output in the same order. A line of
-// dots matches any number of lines. The blocks of one page run in order in one folder, where `tests` links to the
-// source tree's.
+// The examples in the documentation must match the program's output. The test plays every line that begins with `$ `,
+// and fails on one that it cannot play. The lines below the command must appear in its output, in the same order. A
+// line of dots marks an omission. The commands of one page run in order in one folder, with links to the source tree.
+//
+// tests/docs/pages.sh rejects output that is quoted without a command.
 #include <sys/wait.h>
 
 #include <algorithm>
-#include <cstdio>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
 #include <string>
-#include <string_view>
 #include <vector>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/paths.h"
@@ -21,88 +23,108 @@
 namespace readme_test {
 namespace {
 
-std::string Trimmed(std::string_view line) {
-  const std::size_t begin = line.find_first_not_of(' ');
-  if (begin == std::string_view::npos) return {};
-  return std::string(line.substr(begin, line.find_last_not_of(' ') - begin + 1));
-}
+using testing::HasSubstr;
 
 struct Example {
-  std::string arguments;
+  std::string command;
   std::vector<std::string> lines;
-  bool on_terminal = false;
 };
 
-std::vector<Example> ExamplesIn(const std::filesystem::path& page) {
-  std::ifstream readme(page);
+std::filesystem::path Root() { return FAULTLINE_SOURCE_DIR; }
+
+std::vector<std::string> TrimmedLines(std::istream&& text) {
+  std::vector<std::string> lines;
+  for (std::string line; std::getline(text, line);) lines.emplace_back(absl::StripAsciiWhitespace(line));
+  return lines;
+}
+
+std::vector<Example> ExamplesIn(const std::vector<std::string>& page) {
   std::vector<Example> examples;
   bool quoting = false;
-  for (std::string line; std::getline(readme, line);) {
-    if (line.rfind("```", 0) == 0) quoting = false;
-    if (line == "$ tools/run" || line.rfind("$ faultline ", 0) == 0) {
-      examples.push_back({line == "$ tools/run" ? "run flagship" : line.substr(12), {}, line == "$ tools/run"});
+  for (const std::string& line : page) {
+    if (line.starts_with("```")) quoting = false;
+    if (line.starts_with("$ ")) {
+      examples.push_back({line.substr(2), {}});
       quoting = true;
-    } else if (quoting && Trimmed(line) != "…" && !Trimmed(line).empty()) {
-      examples.back().lines.push_back(Trimmed(line));
+    } else if (quoting && line != "…" && !line.empty()) {
+      examples.back().lines.push_back(line);
     }
   }
   return examples;
 }
 
-std::vector<std::string> OutputOf(const Example& example, const std::string& folder) {
-  std::vector<std::string> lines;
-  std::string command = FAULTLINE_PROGRAM " " + example.arguments;
-  if (example.on_terminal)
-    command = "script -qec '" + command + " --color never --progress never' /dev/null </dev/null";
-  FILE* program = popen(("cd " + folder + " && " + command).c_str(), "r");
-  char line[4096];
-  while (std::fgets(line, sizeof line, program) != nullptr) {
-    lines.push_back(Trimmed(std::string_view(line).substr(0, std::string_view(line).find_first_of("\r\n"))));
+// Returns the example's mistake, or an empty string.
+std::string Play(const Example& example, const harness::TemporaryFolder& folder) {
+  std::string command = example.command;
+  if (command == "tools/run") {  // without the build, and on a terminal
+    command = "script -qec 'faultline run flagship --color never --progress never' /dev/null";
+  } else if (!command.starts_with("faultline ") && !command.starts_with("cat ")) {
+    return "cannot be played: put it into an `sh` block, without output";
   }
-  const int status = pclose(program);
-  // the command was able to run
-  EXPECT_TRUE(WIFEXITED(status) && WEXITSTATUS(status) <= tools::kInconclusive) << example.arguments;
-  return lines;
+  const std::string programs = std::filesystem::path(FAULTLINE_PROGRAM).parent_path().string();
+  const std::string script = absl::StrCat("cd '", folder.path().string(), "' || exit 127\nPATH='", programs,
+                                          "':$PATH\nexec </dev/null >.output 2>&1\n", command);
+  const int status = std::system(script.c_str());
+  const std::vector<std::string> output = TrimmedLines(std::ifstream(folder.Path(".output")));
+  const int highest = command.starts_with("cat ") ? 0 : static_cast<int>(tools::kInconclusive);
+  if (!WIFEXITED(status) || WEXITSTATUS(status) > highest) return "could not run: " + testing::PrintToString(output);
+  auto from = output.begin();
+  for (const std::string& line : example.lines) {
+    from = std::find(from, output.end(), line);
+    if (from == output.end()) return "does not print this line in the quoted order:\n  " + line;
+    ++from;
+  }
+  return "";
 }
 
-std::vector<std::filesystem::path> Pages() {
-  const std::filesystem::path root = FAULTLINE_SOURCE_DIR;
-  std::vector<std::filesystem::path> pages{root / "README.md"};
-  for (const char* folder : {"docs", "invariants", "protocols", "scenarios", "sim", "tests", "tools"}) {
-    for (const auto& file : std::filesystem::recursive_directory_iterator(root / folder)) {
-      if (file.path().extension() == ".md") pages.push_back(file.path());
-    }
+std::string MistakesOf(const std::vector<std::string>& page) {
+  const harness::TemporaryFolder folder;
+  for (const char* name : {"docs", "scenarios", "tests"}) {
+    std::filesystem::create_directory_symlink(Root() / name, folder.path() / name);
   }
+  std::string mistakes;
+  for (const Example& example : ExamplesIn(page)) {
+    const std::string mistake = Play(example, folder);
+    if (!mistake.empty()) absl::StrAppend(&mistakes, "`", example.command, "` ", mistake, "\n");
+  }
+  return mistakes;
+}
+
+std::vector<std::string> Pages() {
+  std::vector<std::string> pages;
+  const auto add = [&](const std::filesystem::path& file) {
+    if (file.extension() == ".md") pages.push_back(file.lexically_relative(Root()).string());
+  };
+  for (const auto& file : std::filesystem::directory_iterator(Root())) add(file);
+  for (const char* folder : {"docs", "invariants", "protocols", "scenarios", "sim", "tests", "tools"}) {
+    for (const auto& file : std::filesystem::recursive_directory_iterator(Root() / folder)) add(file);
+  }
+  std::erase(pages, "docs/tutorial.md");  // it compiles code, so its own test plays it against an installation
   std::sort(pages.begin(), pages.end());
   return pages;
 }
 
-void Play(const std::filesystem::path& page) {
-  const harness::TemporaryFolder folder;
-  std::filesystem::create_directory_symlink(std::filesystem::path(FAULTLINE_SOURCE_DIR) / "tests",
-                                            folder.path() / "tests");
-  for (const Example& example : ExamplesIn(page)) {
-    const std::vector<std::string> output = OutputOf(example, folder.path().string());
-    auto from = output.begin();
-    for (const std::string& line : example.lines) {
-      const auto found = std::find(from, output.end(), line);
-      if (found == output.end()) {
-        ADD_FAILURE() << "`faultline " << example.arguments << "` does not print this line of " << page.string()
-                      << " in the quoted order:\n  " << line << "\nUpdate the quoted output.";
-        break;
-      }
-      from = found + 1;
-    }
-  }
+std::vector<std::string> Read(const std::string& page) { return TrimmedLines(std::ifstream(Root() / page)); }
+
+class Page : public testing::TestWithParam<std::string> {};
+
+TEST_P(Page, ExamplesMatchTheProgramsOutput) { EXPECT_EQ(MistakesOf(Read(GetParam())), ""); }
+
+INSTANTIATE_TEST_SUITE_P(Readme, Page, testing::ValuesIn(Pages()));
+
+TEST(Readme, TheExamplesAreFound) {
+  std::size_t examples = 0;
+  for (const std::string& page : Pages()) examples += ExamplesIn(Read(page)).size();
+  EXPECT_GE(examples, 20U);
 }
 
-TEST(Readme, ExamplesMatchTheProgramsOutput) {
-  std::size_t examples = 0;
-  for (const std::filesystem::path& page : Pages()) {
-    examples += ExamplesIn(page).size();
-    Play(page);
-  }
-  EXPECT_GE(examples, 12U);
+TEST(Readme, WrongExamplesAreRejected) {
+  EXPECT_EQ(MistakesOf({"$ faultline list models | cut -d' ' -f1 >a", "$ cat a", "register", "…", "queue"}), "");
+  EXPECT_THAT(MistakesOf({"$ faultline list models | cut -d' ' -f1", "queue", "register"}), HasSubstr("not print"));
+  EXPECT_THAT(MistakesOf({"$ faultline list models", "invented"}), HasSubstr("not print"));
+  EXPECT_THAT(MistakesOf({"$ faultline run --invented"}), HasSubstr("could not run"));
+  EXPECT_THAT(MistakesOf({"$ cat missing"}), HasSubstr("could not run"));
+  EXPECT_THAT(MistakesOf({"$ make"}), HasSubstr("cannot be played"));
 }
 
 }  // namespace

@@ -1,0 +1,44 @@
+#!/bin/sh
+# Keeps the manual short, and keeps program output in the blocks that tests/tools/readme_test.cc plays.
+#
+#   pages.sh TREE
+#
+# Every fence names its language. Only `console` is for output, and such a block begins with a command after `$ `.
+set -eu
+cd "$1"
+max_readme_lines=120
+max_words=45000
+status=0
+
+pages() {
+  find . \( -name build -o -name .git -o -name .cache -o -name node_modules \) -prune -o -type f -name '*.md' "$@"
+}
+
+# The files of an earlier release stay as they were.
+# shellcheck disable=SC2016  # an awk program
+pages ! -path './tests/released/*/*' -exec awk '
+  function fail(message) { print FILENAME ":" FNR ": " message; failed = 1 }
+  function end_page() { if (fence) { print fence ": the block is not closed"; failed = 1 } fence = language = "" }
+  FNR == 1 { end_page(); previous = "" }
+  previous ~ /^ *```console$/ && !/^ *\$ / { fail("output without a command") }
+  /^ *\$ / && language != "console" { fail("a command outside a console block is not played") }
+  !fence && (/^ *~~~/ || previous == "" && /^    /) { fail("a block needs a fence of backticks") }
+  { previous = $0 }
+  !sub(/^ *```/, "") { next }
+  fence { fence = language = ""; next }
+  { fence = FILENAME ":" FNR; language = $0 }
+  !/^(console|sh|cpp|cmake|textproto|proto|json|edn|yaml|diff|dockerfile|python|mermaid|diagram|conversation)$/ {
+    fail("the fence needs a language that tests/docs/pages.sh lists")
+  }
+  END { end_page(); exit failed }' {} + || status=1
+
+at_most() {
+  echo "$1 $3"
+  [ "$1" -le "$2" ] || {
+    echo "too many $3: the limit is $2"
+    status=1
+  }
+}
+at_most "$(wc -l <README.md)" "$max_readme_lines" 'lines in the README'
+at_most "$(pages -exec cat {} + | awk '{ words += NF } END { print words }')" "$max_words" 'words in all pages'
+exit "$status"
