@@ -1,5 +1,5 @@
-# Rules for `cmake --install`: the program, and the files that another project needs to add its own protocols,
-# invariants or tests (docs/examples/ledger shows how).
+# Rules for `cmake --install`: the program, the manual, and the files that another project needs to add its own
+# protocols, invariants or tests (docs/examples/ledger shows how).
 include(CMakePackageConfigHelpers)
 include(GNUInstallDirs)
 set(FAULTLINE_INCLUDE ${CMAKE_INSTALL_INCLUDEDIR}/faultline)
@@ -25,6 +25,12 @@ foreach(folder protocols sim invariants scenarios tools)
 endforeach()
 write_basic_package_version_file(${CMAKE_BINARY_DIR}/faultlineConfigVersion.cmake COMPATIBILITY ExactVersion)
 install(FILES tools/cmake/faultlineConfig.cmake tools/cmake/program.cmake ${CMAKE_BINARY_DIR}/faultlineConfigVersion.cmake DESTINATION ${FAULTLINE_CMAKE})
-install(DIRECTORY docs/examples/libraft/ DESTINATION share/faultline/example_libraft)
-install(DIRECTORY docs/examples/ngtcp2/ DESTINATION share/faultline/example_ngtcp2)
-install(DIRECTORY docs/examples/ledger/ DESTINATION share/faultline/example)
+
+# The manual keeps the layout of the tree, so that its links work.
+set(WITHOUT_OUTPUTS PATTERN build EXCLUDE PATTERN found EXCLUDE)  # of examples that were tried in the tree
+install(DIRECTORY docs DESTINATION share/doc/faultline COMPONENT manual ${WITHOUT_OUTPUTS})
+install(FILES README.md CHANGELOG.md CONTRIBUTING.md LICENSE DESTINATION share/doc/faultline COMPONENT manual)
+# The released paths of the examples. These are copies, because `cp -r` of a symbolic link would copy only the link.
+install(DIRECTORY docs/examples/libraft/ DESTINATION share/faultline/example_libraft ${WITHOUT_OUTPUTS})
+install(DIRECTORY docs/examples/ngtcp2/ DESTINATION share/faultline/example_ngtcp2 ${WITHOUT_OUTPUTS})
+install(DIRECTORY docs/examples/ledger/ DESTINATION share/faultline/example ${WITHOUT_OUTPUTS})
