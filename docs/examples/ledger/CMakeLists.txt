@@ -1,11 +1,15 @@
 cmake_minimum_required(VERSION 3.25)
 project(ledger LANGUAGES CXX)
 
-# Uses the installed faultline. Otherwise builds it from source, which takes some minutes the first time.
-include(FetchContent)
-set(FAULTLINE_SOURCE "https://github.com/OWNER/faultline.git" CACHE STRING "Where you have faultline from")
-FetchContent_Declare(faultline GIT_REPOSITORY ${FAULTLINE_SOURCE} GIT_TAG HEAD FIND_PACKAGE_ARGS)
-FetchContent_MakeAvailable(faultline)
+# Uses the installed faultline. Otherwise builds it from FAULTLINE_SOURCE, which takes some minutes the first time.
+set(FAULTLINE_SOURCE "" CACHE STRING "The git URL of your copy of faultline")
+if(FAULTLINE_SOURCE OR FETCHCONTENT_SOURCE_DIR_FAULTLINE)
+  include(FetchContent)
+  FetchContent_Declare(faultline GIT_REPOSITORY "${FAULTLINE_SOURCE}" GIT_TAG HEAD FIND_PACKAGE_ARGS)
+  FetchContent_MakeAvailable(faultline)
+else()
+  find_package(faultline REQUIRED)
+endif()
 
 # faultline's command line, with one more protocol and one more invariant.
 faultline_part(ledger_node ledger.cc never_goes_back.cc)
