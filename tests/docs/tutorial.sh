@@ -1,0 +1,51 @@
+#!/bin/sh
+# Follows docs/tutorial.md in an empty folder, against an installed faultline. tutorial.awk defines the steps.
+#
+#   tutorial.sh BUILD
+set -eu
+here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd -P)
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+follow() (cd "$(mktemp -d "$work/reader.XXXXXX")" && awk -f "$here/tutorial.awk" "$1")
+
+cat >"$work/right" <<'END'
+```cpp
+// a.cc
+old
+last
+```
+```diff
+--- a.cc
+-old
++new
+```
+```console
+$ cat a.cc
+…
+new
+last
+```
+END
+follow "$work/right" >/dev/null
+
+# rejects EDIT MESSAGE: a negative test
+rejects() {
+  sed "$1" "$work/right" >"$work/wrong"
+  if follow "$work/wrong" >"$work/log" || ! grep -q "$2" "$work/log"; then
+    echo "FAILED: after $1, want \"$2\": $(cat "$work/log")"
+    exit 1
+  fi
+}
+rejects 's/^new/ne/' 'other output'
+rejects '/…/d' 'other output'
+rejects '15d' 'other output'
+rejects 's/cat a.cc/&; false/' 'command failed'
+rejects 's/^-old/-gone/' 'old line'
+rejects 's/console/sh/' 'cannot follow'
+rejects '11,16d' 'at least one command'
+
+cmake --install "$1" --prefix "$work/installed" >/dev/null
+export CMAKE_PREFIX_PATH="$work/installed"
+unset GITHUB_ACTIONS # it adds annotations to the output
+follow "$here/../../docs/tutorial.md"
