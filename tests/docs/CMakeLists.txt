@@ -8,6 +8,10 @@ faultline_docs_test(pages pages.sh ${CMAKE_SOURCE_DIR})
 faultline_docs_test(links links.sh ${CMAKE_SOURCE_DIR})
 faultline_docs_test(installed_links links.sh --install ${CMAKE_BINARY_DIR})
 faultline_docs_test(negative negative.sh)
+faultline_docs_test(tables tables.sh $<TARGET_FILE:faultline> ${CMAKE_SOURCE_DIR})
+faultline_docs_test(tables_negative tables_negative.sh $<TARGET_FILE:faultline> ${CMAKE_SOURCE_DIR})
+faultline_docs_test(tutorial tutorial.sh ${CMAKE_BINARY_DIR})
+set_tests_properties(docs.tutorial PROPERTIES TIMEOUT 1200)
 
 # readme_test.cc has a case for each page. ctest lists the cases when the program is linked, so a new page must relink it.
 file(GLOB PAGES CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/*.md)
