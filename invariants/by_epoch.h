@@ -24,14 +24,14 @@ struct ByEpoch {
   }
   // The entries of later epochs.
   [[nodiscard]] std::span<const Entry> After(core::Epoch epoch) const {
-    const Entry* first = entries.end();
+    auto first = entries.end();
     while (first != entries.begin() && first[-1].epoch > epoch) --first;
     return {first, entries.end()};
   }
 
  private:
   [[gnu::noinline]] T& Search(core::Epoch epoch) {
-    Entry* const later = entries.end() - After(epoch).size();
+    const auto later = entries.end() - std::ssize(After(epoch));
     if (later != entries.begin() && later[-1].epoch == epoch) return later[-1].value;
     return entries.insert(later, Entry{epoch})->value;
   }

@@ -21,7 +21,7 @@ struct AdjustedOrder {
  private:
   static Ruling JudgeOrder(core::NodeId node, const core::List<facts::SpanAdjusted>& spans) {
     for (const facts::SpanAdjusted& child : spans) {
-      const auto* parent =
+      const auto parent =
           std::partition_point(spans.begin(), spans.end(), [&](const auto& s) { return s.span < child.parent; });
       if (parent == spans.end() || parent->span != child.parent || child.recorded_start == 0) continue;
       if (child.start < parent->start) {

@@ -65,7 +65,7 @@ class SpanGraph {
   // Without exact duplicates, sorted by id and then by start.
   std::span<const SpanOutline> spans() const { return spans_; }
   std::span<const SpanOutline> WithId(SpanId id) const {
-    const auto* first =
+    const auto first =
         std::partition_point(spans_.begin(), spans_.end(), [&](const auto& s) { return s.summary.id < id; });
     return {first, std::partition_point(first, spans_.end(), [&](const auto& s) { return s.summary.id == id; })};
   }
@@ -119,7 +119,7 @@ class SpanGraph {
       if (roots.empty() || roots.back().id != span.summary.id) roots.push_back(span.summary);
     }
     // Of roots that start together, the longest counts as the real root.
-    const auto* earliest = std::min_element(roots.begin(), roots.end(), [](const auto& a, const auto& b) {
+    const auto earliest = std::min_element(roots.begin(), roots.end(), [](const auto& a, const auto& b) {
       return std::tie(a.start_nanos, b.end_nanos) < std::tie(b.start_nanos, a.end_nanos);
     });
     for (const SpanSummary& root : roots) {

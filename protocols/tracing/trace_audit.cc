@@ -20,7 +20,7 @@ class Auditor {
 
   void Read(const Batch& batch) {
     const core::List<SpanRef> spans = Split(batch);
-    const SpanRef* next = spans.begin();
+    const SpanRef* next = spans.data();
     const faultline::otlp::ExportTraceServiceRequest request = Decode(batch);
     for (const auto& resource : request.resource_spans()) {
       const std::string name = ServiceName(resource.resource());
