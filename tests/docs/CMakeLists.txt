@@ -10,6 +10,8 @@ faultline_docs_test(installed_links links.sh --install ${CMAKE_BINARY_DIR})
 faultline_docs_test(negative negative.sh)
 faultline_docs_test(tables tables.sh $<TARGET_FILE:faultline> ${CMAKE_SOURCE_DIR})
 faultline_docs_test(tables_negative tables_negative.sh $<TARGET_FILE:faultline> ${CMAKE_SOURCE_DIR})
+faultline_docs_test(distribution ../examples/distribution.sh ${CMAKE_BINARY_DIR})
+set_tests_properties(docs.distribution PROPERTIES SKIP_RETURN_CODE 77)
 faultline_docs_test(tutorial tutorial.sh ${CMAKE_BINARY_DIR})
 set_tests_properties(docs.tutorial PROPERTIES TIMEOUT 1200)
 

@@ -47,14 +47,15 @@ invariants() {
     {
       gsub(/\|/, "\\|")
       split($0, cell, /  +/)
-      rows[family[$1]] = rows[family[$1]] "| `" $1 "` | " cell[2] " | " substr(facts[$1], 3) " |\n"
+      source = substr(cell[3], 2, length(cell[3]) - 2)
+      rows[family[$1]] = rows[family[$1]] "| `" $1 "` | " cell[2] " | " source " | " substr(facts[$1], 3) " |\n"
       delete family[$1]
     }
     END {
       for (name in family) { print sources ": the program does not list " name >"/dev/stderr"; exit 1 }
       for (i = 1; i <= count; ++i) {
         printf "%s## %s%s\n\n", (i > 1 ? "\n" : ""), toupper(substr(families[i], 1, 1)), substr(families[i], 2)
-        printf "| name | statement | facts |\n| --- | --- | --- |\n%s", rows[families[i]]
+        printf "| name | statement | source | facts |\n| --- | --- | --- | --- |\n%s", rows[families[i]]
       }
     }' "$tree"/invariants/*/*.cc -
 }
