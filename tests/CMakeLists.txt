@@ -37,10 +37,6 @@ function(faultline_group_tests target)
     cmake_path(GET folder FILENAME group)
     if(source MATCHES "storm_test\\.cc$")  # separate from the value tests, which mutants link without a world
       set(group storms)
-    elseif(source MATCHES "/(fuzz|review)_test\\.cc$")  # the names of fuzzing clash with those of compare and margin
-      set(group fuzzing)
-    elseif(source MATCHES "/compare_test\\.cc$")  # it uses other names than the fuzzing tests
-      continue()
     endif()
     list(LENGTH in_${group} count)
     list(APPEND in_${group} ${source})

@@ -10,10 +10,11 @@
 // RapidCheck shrinks a failing run, as `faultline shrink` does, and prints a seed file.
 #pragma once
 
+#include <rapidcheck.h>  // in quotes, the name would find this file
+
 #include <cstdint>
 #include <string>
 
-#include "rapidcheck.h"
 #include "tools/shrinking/drawn_run.h"
 
 namespace tools {

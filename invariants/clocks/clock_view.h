@@ -44,6 +44,7 @@ struct HeardAnswer {
   Moment asked, heard;
   core::Duration stated{};  // the width of the server's interval
   bool wrong{};             // the server lied, or our clock exceeded its drift during the round trip
+  bool lied{};              // the first of these reasons
 };
 
 // One node's record of one server.
@@ -58,8 +59,9 @@ struct HeardServer {
 
   bool InReach() const { return !answers.empty(); }
   bool IsRight(const Moment& now, std::uint32_t drift) const {
-    return std::all_of(answers.begin(), answers.end(),
-                       [&](const HeardAnswer& answer) { return !answer.wrong && Kept(answer.heard, now, drift); });
+    return std::all_of(answers.begin(), answers.end(), [&](const HeardAnswer& answer) {
+      return !answer.wrong && !answer.lied && Kept(answer.heard, now, drift);
+    });
   }
   // The width of the interval that the best answer gives for the current time (RFC 5905, §10, the clock filter).
   core::Duration Width(core::LocalTime now, std::uint32_t drift) const {
@@ -132,7 +134,7 @@ struct ClockViews {
     if (server.answers.size() == HeardServer::kMost) server.answers.erase(server.answers.begin());
     const Moment heard{now, f.at};
     const bool wrong = server.lied || !Kept(view.asked, heard, view.drift);
-    server.answers.push_back({view.asked, heard, server.stated, wrong});
+    server.answers.push_back({view.asked, heard, server.stated, wrong, server.lied});
     server.silent = 0;
   }
 };

@@ -101,6 +101,10 @@ struct Exporter {
   static void Drop(std::span<const tracing::SpanSummary> spans, facts::DropReason reason, Env& env) {
     for (const tracing::SpanSummary& span : spans) env.Announce(facts::SpanDropped{span.content, reason});
   }
+  template <class Env>
+  static void Drop(const tracing::Batch& batch, facts::DropReason reason, Env& env) {
+    Drop(batch.spans(), reason, env);
+  }
 
   // When the application stops, unconfirmed spans are dropped and counted.
   template <class Env>

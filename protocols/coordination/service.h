@@ -22,6 +22,16 @@ struct LogReplica;
 struct LogMessage;
 struct LogRecord;
 
+}  // namespace coordination
+
+// Otherwise a file that includes boxed_definitions.h would instantiate them for incomplete types.
+extern template class core::Boxed<coordination::LogReplica>;
+extern template class core::Boxed<coordination::LogMessage>;
+extern template class core::Boxed<coordination::LogRecord>;
+extern template class core::WireBoxed<coordination::LogMessage>;
+
+namespace coordination {
+
 // Between replicas.
 struct Replicate {
   core::WireBoxed<LogMessage> content;

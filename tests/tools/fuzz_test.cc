@@ -153,9 +153,9 @@ TEST_F(Campaigns, WithAllShardsAMissingShardComesBeforeAViolation) {
 }
 
 // Writes a corpus of clean runs for each share, and merges them all.
-harness::Result MergeShares(const std::vector<Share>& shares, const std::string& options) {
+harness::Result MergeShares(const std::vector<ShardProgress>& shares, const std::string& options) {
   const harness::TemporaryFolder folder;
-  for (const Share& share : shares) {
+  for (const ShardProgress& share : shares) {
     FuzzResults results;
     results.shares = {share};
     results.runs = results.as_expected = 1;
@@ -168,11 +168,11 @@ harness::Result MergeShares(const std::vector<Share>& shares, const std::string&
 }
 
 TEST(MergedShards, AreNamedIfMissingOrUnfinished) {
-  std::vector<Share> many;
+  std::vector<ShardProgress> many;
   for (std::uint64_t index = 0; index < 100; ++index) {
     if (index != 57) many.push_back({index, 200, 400, index == 98});
   }
-  const std::vector<Share> uneven = {{0, 2, 10}, {1, 2, 90}}, killed = {{0, 2, 10}, {1, 2, 10, true}};
+  const std::vector<ShardProgress> uneven = {{0, 2, 10}, {1, 2, 90}}, killed = {{0, 2, 10}, {1, 2, 10, true}};
   const std::string all = "--all-shards";
   EXPECT_GOLDEN("fuzz/shards",
                 {{"99 of 200", harness::Exited(kInconclusive, MergeShares(many, ""))},
@@ -330,7 +330,7 @@ TEST(FuzzCommandLine, IncludesEveryOptionNeededToResume) {
 }
 
 TEST(FuzzPlanTest, AShardResumesAtItsOwnNextRun) {
-  Share share{2, 3, 0};
+  ShardProgress share{2, 3, 0};
   EXPECT_EQ(share.First(), 2u);
   share.next = 3;
   EXPECT_EQ(share.First(), 5u);
@@ -415,7 +415,7 @@ TEST(FuzzResultsTest, JoinInAnyOrder) {
   const FuzzResults a = *Join(*Join(Part(0, 3), Part(1, 3)), Part(2, 3));
   const FuzzResults b = *Join(Part(2, 3), *Join(Part(1, 3), Part(0, 3)));
   EXPECT_EQ(PrintFuzzResults(a), PrintFuzzResults(b));
-  EXPECT_EQ(a.shares, (std::vector<Share>{{0, 1, 12}}));
+  EXPECT_EQ(a.shares, (std::vector<ShardProgress>{{0, 1, 12}}));
   EXPECT_EQ(a.runs, 12u);
   EXPECT_EQ(a.findings.size(), kShrunkOfAKind);  // the first of their kind
   EXPECT_EQ(a.findings.begin()->first, 0u);

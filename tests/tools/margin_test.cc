@@ -27,7 +27,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
 
-using Kind = Finding::Kind;
+using Kind = MarginResult::Kind;
 
 // ---- Ranges ----
 

@@ -76,9 +76,6 @@ if(FAULTLINE_UNITY)
     if(group MATCHES "support|histories|tallies|binding")
       set(group base)
     endif()
-    if(source MATCHES "compar|margin|sweep|check_command|judgement")  # their identifiers clash with those of fuzzing
-      set(group comparing)
-    endif()
     if(source MATCHES "commands/(command_line|pages)")  # so that a change of a command does not compile CLI11 again
       set(group parsing)
     endif()

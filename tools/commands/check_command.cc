@@ -150,7 +150,7 @@ Judgement ImpliedBy(const std::pair<Consistency, std::uint64_t>& stronger) {
   return judgement;
 }
 
-int ExitCodeOf(Verdict verdict) {
+int ExitCodeOfVerdict(Verdict verdict) {
   if (verdict == Verdict::kHolds) return kAsExpected;
   return verdict == Verdict::kViolated ? kUnexpected : kInconclusive;
 }
@@ -204,7 +204,7 @@ int CheckSession::One(Consistency consistency) {
     }
     Print(NextStep(consistency, judgement));
   }
-  return ExitCodeOf(judgement.verdict);
+  return ExitCodeOfVerdict(judgement.verdict);
 }
 
 // A consistency that needs unique values cannot be checked without them, unless a stronger one holds and implies it.
@@ -237,7 +237,7 @@ int CheckSession::All(const std::vector<Consistency>& consistencies) {
     if (judgement.verdict == Verdict::kInconclusive && stronger != held.end()) judgement = ImpliedBy(*stronger);
     if (judgement.verdict == Verdict::kHolds) held.emplace_back(consistencies[i], judgement.judged);
     Report(consistencies[i], judgement);
-    code = Worse(code, ExitCodeOf(judgement.verdict));
+    code = Worse(code, ExitCodeOfVerdict(judgement.verdict));
     if (judgement.verdict == Verdict::kViolated) violated = consistencies[i];
   }
   if (options_.output.json || options_.output.quiet) return code;

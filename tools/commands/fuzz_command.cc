@@ -196,7 +196,7 @@ bool FuzzSession::Goes() const {
 }
 
 std::uint64_t FuzzSession::Until() const {
-  const Share& share = results_.shares.front();
+  const ShardProgress& share = results_.shares.front();
   const std::uint64_t piece = share.First() + (kRunsOfAPiece - 1) * share.of + 1;
   return options_.runs ? std::min(piece, *options_.runs) : piece;
 }

@@ -26,12 +26,14 @@ std::string CampaignOf(const std::string& name) { return name.substr(0, name.fin
 // The corpus to copy a cause from: the one whose run with that cause has the lowest number.
 struct Source {
   const Corpus* corpus = nullptr;
-  Finding finding;
+  ShrunkViolation finding;
 };
 
 // Whether `kept` has runs or violations that `merged` lacks. Both are of the same shards.
 bool GoesFurther(const FuzzResults& kept, const FuzzResults& merged) {
-  const auto is_covered = [](const Share& before, const Share& after) { return before.First() <= after.First(); };
+  const auto is_covered = [](const ShardProgress& before, const ShardProgress& after) {
+    return before.First() <= after.First();
+  };
   return kept.runs > merged.runs || kept.violated > merged.violated ||
          !std::ranges::equal(kept.shares, merged.shares, is_covered);
 }
@@ -45,7 +47,7 @@ class Merge {
       if (const absl::Status taken = Take(CampaignOf(name), results); !taken.ok()) {
         return absl::InvalidArgumentError(corpus.folder() + ": " + std::string(taken.message()));
       }
-      std::vector<Share>& shares = shares_[CampaignOf(name)];
+      std::vector<ShardProgress>& shares = shares_[CampaignOf(name)];
       shares.insert(shares.end(), results.shares.begin(), results.shares.end());
       for (const auto& [run, finding] : results.findings) {
         Source& source = found_[{CampaignOf(name), run}];
@@ -89,7 +91,7 @@ class Merge {
 
   const std::map<std::string, FuzzResults>& campaigns() const { return campaigns_; }
   // The shards as they were read, before Join made them one.
-  const std::vector<Share>& SharesOf(const std::string& campaign) const { return shares_.at(campaign); }
+  const std::vector<ShardProgress>& SharesOf(const std::string& campaign) const { return shares_.at(campaign); }
   bool Found(const std::string& cause) const {
     for (const auto& [campaign, results] : campaigns_) {
       for (const auto& [run, finding] : results.findings) {
@@ -114,13 +116,13 @@ class Merge {
   static std::string NameOf(const std::string& campaign, const FuzzResults& results) {
     constexpr std::size_t kLongestList = 200;
     std::string list;
-    for (const Share& share : results.shares) list += "-" + std::to_string(share.index);
+    for (const ShardProgress& share : results.shares) list += "-" + std::to_string(share.index);
     if (list.size() > kLongestList) list = "-" + core::ToHex(core::FingerprintOf(list));
     return campaign + list + "-of-" + std::to_string(results.shares.front().of);
   }
 
   std::map<std::string, FuzzResults> campaigns_;
-  std::map<std::string, std::vector<Share>> shares_;
+  std::map<std::string, std::vector<ShardProgress>> shares_;
   std::map<std::pair<std::string, std::uint64_t>, Source> found_;
 };
 

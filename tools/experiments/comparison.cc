@@ -40,7 +40,7 @@ bool IsInside(const sim::FaultWindow& window, core::NodeId node) {
   return std::find(window.nodes.begin(), window.nodes.end(), node) != window.nodes.end();
 }
 
-void Add(const Share& from, Share& to) {
+void Add(const AnswerCounts& from, AnswerCounts& to) {
   to.answered += from.answered;
   to.asked += from.asked;
 }
@@ -277,7 +277,7 @@ void ProtocolResult::Add(Play play) {
 
 Served ServedAt(const Availability& availability, Place place) {
   const auto at = [&](const auto& shares, Place p) { return shares[static_cast<std::size_t>(p)]; };
-  const Share reads = at(availability.reads, place), writes = at(availability.writes, place);
+  const AnswerCounts reads = at(availability.reads, place), writes = at(availability.writes, place);
   if (reads.asked + writes.asked == 0) return Served::kUntested;
   const bool serves_reads = reads.NearlyAsGoodAs(at(availability.reads, Place::kWhole));
   const bool serves_writes = writes.NearlyAsGoodAs(at(availability.writes, Place::kWhole));

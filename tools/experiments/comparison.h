@@ -46,17 +46,17 @@ enum class Place : std::uint8_t {
 };
 inline constexpr std::size_t kPlaces = 3;
 
-struct Share {
+struct AnswerCounts {
   std::uint64_t answered = 0;  // before the client timed out
   std::uint64_t asked = 0;
   // Whether the answer rate is at least half that of `usual`.
-  bool NearlyAsGoodAs(const Share& usual) const { return answered * usual.asked * 2 >= usual.answered * asked; }
+  bool NearlyAsGoodAs(const AnswerCounts& usual) const { return answered * usual.asked * 2 >= usual.answered * asked; }
 };
 
 struct Availability {
-  std::array<Share, kPlaces> reads, writes;  // by place
-  std::uint64_t windows = 0;                 // two-sided partitions, which were counted
-  std::uint64_t left_out = 0;                // other partitions
+  std::array<AnswerCounts, kPlaces> reads, writes;  // by place
+  std::uint64_t windows = 0;                        // two-sided partitions, which were counted
+  std::uint64_t left_out = 0;                       // other partitions
 };
 
 // The partitions of a run that divide the cluster in two: the victims form one side, nothing passes either way, and
@@ -215,6 +215,7 @@ std::vector<Exhibit> Exhibits(const Comparison& comparison);
 int ExitCodeOf(const Comparison& comparison);
 
 // Released names.
+using Share = AnswerCounts;
 using Standing = ProtocolResult;
 
 }  // namespace tools

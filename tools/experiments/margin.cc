@@ -62,9 +62,9 @@ bool HadNothingToCheck(const sim::MonitorReport& monitor) {
   return monitor.judged == 0 && (monitor.explanation.empty() || monitor.explanation == sim::kJudgedNothing);
 }
 
-Finding::Kind KindOfFinding(const Finding& finding) {
-  if (finding.violated != 0) return Finding::Kind::kBroken;
-  return finding.held != 0 && finding.inconclusive == 0 ? Finding::Kind::kHolds : Finding::Kind::kNotJudged;
+MarginResult::Kind KindOfFinding(const MarginResult& finding) {
+  if (finding.violated != 0) return MarginResult::Kind::kBroken;
+  return finding.held != 0 && finding.inconclusive == 0 ? MarginResult::Kind::kHolds : MarginResult::Kind::kNotJudged;
 }
 
 }  // namespace
@@ -107,7 +107,7 @@ std::vector<std::uint64_t> CoarseGrid(std::uint64_t low, std::uint64_t high) {
 
 void AddRun(const sim::Report& report, const std::string& doubt, Findings& findings) {
   for (const sim::MonitorReport& monitor : report.monitors) {
-    Finding& finding = findings[monitor.name];
+    MarginResult& finding = findings[monitor.name];
     const bool holds = monitor.outcome == sim::Outcome::kHolds;
     if (monitor.outcome == sim::Outcome::kViolated) {
       if (finding.violated++ != 0) continue;
@@ -151,7 +151,7 @@ std::optional<std::uint64_t> MarginSearch::Refine(const std::string& invariant) 
   std::optional<std::uint64_t> before;
   for (const auto& [value, findings] : tried_) {
     const auto finding = findings.find(invariant);
-    if (finding == findings.end() || finding->second.kind != Finding::Kind::kBroken) {
+    if (finding == findings.end() || finding->second.kind != MarginResult::Kind::kBroken) {
       before = value;
       continue;
     }
@@ -173,13 +173,13 @@ std::vector<Margin> MarginSearch::Margins() const {
     for (const auto& [value, findings] : tried_) {
       const auto found = findings.find(invariant);
       if (found == findings.end()) continue;
-      const Finding& finding = found->second;
+      const MarginResult& finding = found->second;
       if (margin.breaks_at) {
-        if (finding.kind == Finding::Kind::kHolds && !margin.holds_again_at) margin.holds_again_at = value;
-      } else if (finding.kind == Finding::Kind::kBroken) {
+        if (finding.kind == MarginResult::Kind::kHolds && !margin.holds_again_at) margin.holds_again_at = value;
+      } else if (finding.kind == MarginResult::Kind::kBroken) {
         margin.breaks_at = value;
         margin.broken = finding;
-      } else if (finding.kind == Finding::Kind::kHolds) {
+      } else if (finding.kind == MarginResult::Kind::kHolds) {
         margin.holds_at = value;
         margin.held = finding;
         in_doubt = false;

@@ -39,7 +39,7 @@ absl::StatusOr<MarginRange> ParseMarginRange(std::string_view text);
 std::vector<std::uint64_t> CoarseGrid(std::uint64_t low, std::uint64_t high);
 
 // The result of one invariant at one value, over all seeds.
-struct Finding {
+struct MarginResult {
   enum class Kind : std::uint8_t { kNotJudged, kHolds, kBroken };
   Kind kind = Kind::kNotJudged;
   std::uint64_t seed = 0;   // the first that broke it
@@ -52,7 +52,7 @@ struct Finding {
 
   [[nodiscard]] std::uint64_t runs() const { return held + violated + inconclusive; }
 };
-using Findings = std::map<std::string, Finding>;  // by invariant
+using Findings = std::map<std::string, MarginResult>;  // by invariant
 
 // Counts one run. Unless `doubt` is empty, the run counts as inconclusive for each invariant that it did not violate.
 void AddRun(const sim::Report& report, const std::string& doubt, Findings& findings);
@@ -61,13 +61,13 @@ void AddRun(const sim::Report& report, const std::string& doubt, Findings& findi
 struct Margin {
   std::string invariant;
   std::optional<std::uint64_t> breaks_at;       // the smallest value tried that breaks it
-  Finding broken;                               // the result at `breaks_at`
+  MarginResult broken;                          // the result at `breaks_at`
   std::optional<std::uint64_t> holds_at;        // the largest value tried below at which it held
   std::optional<std::uint64_t> holds_again_at;  // the smallest value tried above at which it held: not monotone
-  Finding held{};                               // the result at `holds_at`
+  MarginResult held{};                          // the result at `holds_at`
   // A value below the break with inconclusive runs: the next above `holds_at`, or else one below it.
   std::optional<std::uint64_t> inconclusive_at{};
-  Finding doubted{};  // the result at `inconclusive_at`
+  MarginResult doubted{};  // the result at `inconclusive_at`
 };
 
 class MarginSearch {
@@ -95,5 +95,8 @@ class MarginSearch {
   std::map<std::uint64_t, Findings, Order> tried_;
   std::vector<std::string> invariants_;  // sorted
 };
+
+// Released names.
+using Finding = MarginResult;
 
 }  // namespace tools

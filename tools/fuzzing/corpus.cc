@@ -115,7 +115,7 @@ absl::StatusOr<FuzzResults> ReadResultsFile(const std::string& path) {
   return ParseFuzzResults(*text, scenarios::Printable(path));
 }
 
-std::string SeenLine(const Finding& finding) {
+std::string SeenLine(const ShrunkViolation& finding) {
   return finding.target + ", seed " + std::to_string(finding.seed) + "  " + finding.steps + "\n";
 }
 
@@ -146,8 +146,9 @@ std::string Corpus::CauseFolder(const std::string& cause) const { return Path("v
 
 bool Corpus::Has(const std::string& cause) const { return Exists(CauseFolder(cause) + "/smallest.seed"); }
 
-absl::Status Corpus::Keep(const Finding& finding, const scenarios::SeedFile& first, const scenarios::SeedFile& smallest,
-                          const std::string& explanation, const std::string& page) const {
+absl::Status Corpus::Keep(const ShrunkViolation& finding, const scenarios::SeedFile& first,
+                          const scenarios::SeedFile& smallest, const std::string& explanation,
+                          const std::string& page) const {
   const Lock lock(Path(".lock"));
   const std::string folder = CauseFolder(finding.cause) + "/";
   if (!Has(finding.cause)) {
@@ -225,7 +226,7 @@ absl::Status Corpus::WriteStats(const std::string& json) const {
   return scenarios::WriteFile(Path("stats.json"), json);
 }
 
-absl::Status Corpus::Adopt(const Corpus& other, const Finding& finding) const {
+absl::Status Corpus::Adopt(const Corpus& other, const ShrunkViolation& finding) const {
   const Lock lock(Path(".lock"));
   const std::string from = other.CauseFolder(finding.cause) + "/", to = CauseFolder(finding.cause) + "/";
   if (const absl::Status made = MakeFolder(to); !made.ok()) return made;
@@ -239,7 +240,7 @@ absl::Status Corpus::Adopt(const Corpus& other, const Finding& finding) const {
   return See(finding.cause, SeenLine(finding));
 }
 
-absl::Status Corpus::SeeAgain(const Finding& finding) const {
+absl::Status Corpus::SeeAgain(const ShrunkViolation& finding) const {
   const Lock lock(Path(".lock"));
   return See(finding.cause, SeenLine(finding));
 }

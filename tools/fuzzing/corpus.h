@@ -33,8 +33,9 @@ class Corpus {
   std::string CauseFolder(const std::string& cause) const;
   // Stores a violation as found and as shrunk, with its explanation and page. If the cause is already stored, only
   // records that it was seen again.
-  absl::Status Keep(const Finding& finding, const scenarios::SeedFile& first, const scenarios::SeedFile& smallest,
-                    const std::string& explanation, const std::string& page = "") const;
+  absl::Status Keep(const ShrunkViolation& finding, const scenarios::SeedFile& first,
+                    const scenarios::SeedFile& smallest, const std::string& explanation,
+                    const std::string& page = "") const;
   bool Has(const std::string& cause) const;
 
   // The results so far of the campaign with this name; empty results if it has no file.
@@ -45,9 +46,9 @@ class Corpus {
 
   absl::Status WriteStats(const std::string& json) const;
   // Copies a cause from another corpus.
-  absl::Status Adopt(const Corpus& other, const Finding& finding) const;
+  absl::Status Adopt(const Corpus& other, const ShrunkViolation& finding) const;
   // Records another run that led to a stored cause.
-  absl::Status SeeAgain(const Finding& finding) const;
+  absl::Status SeeAgain(const ShrunkViolation& finding) const;
 
   const std::string& folder() const { return folder_; }
 

@@ -48,7 +48,7 @@ class Piece {
         callbacks_(callbacks) {}
 
   absl::Status Go(std::uint64_t until) {
-    Share& share = results_.shares.front();
+    ShardProgress& share = results_.shares.front();
     const std::uint64_t first = share.First();
     if (first >= until) return absl::OkStatus();
     const SeedRange places{0, (until - 1 - first) / share.of};

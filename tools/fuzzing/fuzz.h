@@ -47,7 +47,7 @@ FuzzResults Nothing(const FuzzPlan& plan, std::string_view version, std::string_
 
 // A violation found by this process.
 struct Discovery {
-  Finding finding;
+  ShrunkViolation finding;
   sim::Report report;  // of the run that found it
   ShrinkOutcome shrunk;
   std::string explanation;

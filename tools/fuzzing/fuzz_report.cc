@@ -161,7 +161,7 @@ void WriteKnownGaps(FieldWriter& out, const FuzzResults& results) {
 
 std::string DiscoveryText(const FuzzTarget& target, const Discovery& discovery, const std::string& folder,
                           const Style& style) {
-  const Finding& finding = discovery.finding;
+  const ShrunkViolation& finding = discovery.finding;
   const sim::Violation& violation = *discovery.report.violation;
   const std::string smallest = ShellQuoted(folder + "/smallest.seed");
   return style.Bad("VIOLATED") + "  " + finding.monitor + "  " + target.name() + ", seed " +

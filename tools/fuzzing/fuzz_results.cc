@@ -30,7 +30,7 @@ absl::StatusOr<core::Fingerprint> FromHex(const std::string& text) {
 }
 
 // If all shards are present and have reached the same point, replaces them with one share for the whole campaign.
-std::vector<Share> Joined(std::vector<Share> shares) {
+std::vector<ShardProgress> Joined(std::vector<ShardProgress> shares) {
   std::sort(shares.begin(), shares.end());
   const std::uint64_t of = shares.front().of;
   if (shares.size() != of) return shares;
@@ -39,13 +39,13 @@ std::vector<Share> Joined(std::vector<Share> shares) {
     if (shares[i].of != of || shares[i].index != i) return shares;
     next = std::min(next, shares[i].First());
   }
-  for (const Share& share : shares) {
+  for (const ShardProgress& share : shares) {
     if (share.First() - next >= of) return shares;  // one is ahead of another
   }
-  return {{0, 1, next, std::ranges::any_of(shares, &Share::unfinished)}};
+  return {{0, 1, next, std::ranges::any_of(shares, &ShardProgress::unfinished)}};
 }
 
-bool SameRuns(const Share& a, const Share& b) { return a.index == b.index && a.of == b.of; }
+bool SameRuns(const ShardProgress& a, const ShardProgress& b) { return a.index == b.index && a.of == b.of; }
 
 // After a merge, shrunk violations that are no longer among the first of their kind are only counted.
 void KeepFirstOfEachKind(FuzzResults& results) {
@@ -147,7 +147,7 @@ std::string PrintFuzzResults(const FuzzResults& results) {
   proto.set_program(results.program);
   proto.set_first_seed(results.first_seed);
   for (const std::string& target : results.targets) proto.add_target(target);
-  for (const Share& share : results.shares) {
+  for (const ShardProgress& share : results.shares) {
     auto& added = *proto.add_share();
     added.set_index(share.index);
     added.set_of(share.of);
@@ -270,8 +270,8 @@ absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b) {
     return differ("one begins with seed " + std::to_string(a.first_seed) + ", the other with " +
                   std::to_string(b.first_seed));
   }
-  for (const Share& share : a.shares) {
-    for (const Share& other : b.shares) {
+  for (const ShardProgress& share : a.shares) {
+    for (const ShardProgress& other : b.shares) {
       if (!SameRuns(share, other) && share.of == other.of) continue;
       return differ("both have runs of shard " + std::to_string(other.index) + "/" + std::to_string(other.of));
     }

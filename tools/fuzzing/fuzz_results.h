@@ -16,22 +16,20 @@
 
 namespace tools {
 
-inline namespace fuzzing {  // comparison.h and margin.h use the same names for other types
-
 // A shard's progress. The shard has the runs n with n % of == index; those below `next` are done.
-struct Share {
+struct ShardProgress {
   std::uint64_t index = 0;
   std::uint64_t of = 1;
   std::uint64_t next = 0;
   bool unfinished = false;  // its process is still running, or was interrupted, was killed or failed
-  auto operator<=>(const Share&) const = default;
+  auto operator<=>(const ShardProgress&) const = default;
 
   // The shard's first run that is not done.
   std::uint64_t First() const { return next <= index ? index : index + (next - index + of - 1) / of * of; }
 };
 
 // A violation that was shrunk.
-struct Finding {
+struct ShrunkViolation {
   std::uint64_t run = 0;
   std::uint64_t seed = 0;
   std::string target;
@@ -39,8 +37,6 @@ struct Finding {
   std::string cause;  // its folder in the corpus
   std::string steps;  // how much smaller it became
 };
-
-}  // namespace fuzzing
 
 struct FuzzResults {
   struct Judged {
@@ -58,7 +54,7 @@ struct FuzzResults {
   std::string program;  // fingerprint of the build, since results hold only for that build; empty: several builds
   std::uint64_t first_seed = 0;
   std::vector<std::string> targets;
-  std::vector<Share> shares;
+  std::vector<ShardProgress> shares;
   std::uint64_t runs = 0, events = 0, as_expected = 0, violated = 0, inconclusive = 0, repeated = 0;
   std::uint64_t missed = 0;         // runs without the violation that their scenario expects
   core::Fingerprint digests{0, 0};  // a sum: the order of the runs does not matter
@@ -66,7 +62,7 @@ struct FuzzResults {
   std::map<std::string, Struck> struck;
   std::map<std::string, std::uint64_t> cells;           // number of runs per cell, such as "raft crash leader writing"
   std::map<std::string, ParameterCoverage> parameters;  // of swarms, by protocol
-  std::map<std::uint64_t, Finding> findings;            // by run
+  std::map<std::uint64_t, ShrunkViolation> findings;    // by run
   std::map<Kind, std::uint64_t> further;                // violations that were only counted
   std::map<std::string, std::uint64_t> known_gaps;      // violations that are no failure, by reason
   std::map<Kind, Traits> traits;    // of the runs with an unexpected violation; monitor "": of the runs that passed
@@ -93,5 +89,12 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
 
 // Merges two parts of one campaign. An error says how their campaigns differ, or which runs overlap.
 absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b);
+
+// Released names. comparison.h and margin.h released them for other types. In this namespace, they are ambiguous only
+// for code that includes both headers and uses the name.
+inline namespace fuzzing {
+using Share = ShardProgress;
+using Finding = ShrunkViolation;
+}  // namespace fuzzing
 
 }  // namespace tools

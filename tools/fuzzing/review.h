@@ -27,7 +27,7 @@ struct Baseline {
 struct Review {
   enum class Status : std::uint8_t { kUnexpected, kCanary, kInBaseline };
   struct Cause {
-    Finding first;
+    ShrunkViolation first;
     Status status = Status::kUnexpected;
     std::uint64_t runs = 0;     // that were shrunk to this cause
     std::uint64_t further = 0;  // of the same targets and invariant, whose cause is unknown

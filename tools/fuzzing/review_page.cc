@@ -162,7 +162,7 @@ Html Alarms(const Review& review) {
   Html alarms;
   for (const std::string& alarm : review.alarms) alarms += Alarm("A planted bug was not found: " + alarm);
   for (const Roll::Gap& gap : review.roll.missing) alarms += Alarm("Missing: shard " + ShardWords(review.roll, gap));
-  for (const Share& share : review.roll.present) {
+  for (const ShardProgress& share : review.roll.present) {
     if (share.unfinished) alarms += Alarm("Unfinished: shard " + ShardWords(review.roll, {share.index, share.index}));
   }
   return alarms;
@@ -251,7 +251,7 @@ class Causes {
 
  private:
   [[nodiscard]] Html Describe(const Review& review, const Review::Cause& cause) const {
-    const Finding& first = cause.first;
+    const ShrunkViolation& first = cause.first;
     const std::string folder = (corpus_ / "violations" / first.cause).string();
     const bool fresh = review.has_baseline || (campaigns_ > 1 && records_.at(first.cause).campaigns == 1);
     const Html tag = cause.status == Review::Status::kCanary ? Html::Element(R"(span class="tag good")", "canary")

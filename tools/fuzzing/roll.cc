@@ -8,14 +8,14 @@
 
 namespace tools {
 
-bool Roll::complete() const { return missing.empty() && std::ranges::none_of(present, &Share::unfinished); }
+bool Roll::complete() const { return missing.empty() && std::ranges::none_of(present, &ShardProgress::unfinished); }
 
-Roll RollOf(std::vector<Share> shares) {
+Roll RollOf(std::vector<ShardProgress> shares) {
   std::sort(shares.begin(), shares.end());
   Roll roll;
   roll.of = shares.front().of;
   std::uint64_t next = 0;
-  for (const Share& share : shares) {
+  for (const ShardProgress& share : shares) {
     if (share.index > next) roll.missing.push_back({next, share.index - 1});
     next = share.index + 1;
   }
@@ -33,7 +33,7 @@ std::string RollText(const Roll& roll) {
   constexpr std::uint64_t kMostListed = 20;
   const bool few = roll.of <= kMostListed;
   std::map<std::uint64_t, std::string> lines;
-  for (const Share& share : roll.present) {
+  for (const ShardProgress& share : roll.present) {
     if (!few && !share.unfinished) continue;
     lines[share.index] = ShardWords(roll, {share.index, share.index}) + "  done up to run " + Grouped(share.First()) +
                          (share.unfinished ? ", unfinished" : "");
@@ -63,7 +63,7 @@ void WriteRoll(FieldWriter& out, const Roll& roll) {
   out.EndArray();
   out.Key("unfinished");
   out.BeginArray();
-  for (const Share& share : roll.present) {
+  for (const ShardProgress& share : roll.present) {
     if (share.unfinished) out.NumberAsString(share.index);
   }
   out.EndArray();

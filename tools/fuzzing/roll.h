@@ -16,14 +16,14 @@ struct Roll {
   };
 
   std::uint64_t of = 1;
-  std::vector<Share> present;  // by index
+  std::vector<ShardProgress> present;  // by index
   std::vector<Gap> missing;
 
   [[nodiscard]] bool complete() const;
 };
 
 // `shares` is not empty, and its shards are of one campaign.
-Roll RollOf(std::vector<Share> shares);
+Roll RollOf(std::vector<ShardProgress> shares);
 
 // "3/8", "3/8 to 7/8".
 std::string ShardWords(const Roll& roll, const Roll::Gap& gap);

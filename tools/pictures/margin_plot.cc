@@ -32,10 +32,10 @@ std::string SvgText(int x, int y, const char* style, const std::string& text) {
   return absl::StrCat("<text x=\"", x, "\" y=\"", y + 4, "\" class=\"", style, "\">", XmlText(text), "</text>\n");
 }
 
-std::string MarkOf(Finding::Kind kind, int x, int y) {
-  if (kind == Finding::Kind::kHolds)
+std::string MarkOf(MarginResult::Kind kind, int x, int y) {
+  if (kind == MarginResult::Kind::kHolds)
     return absl::StrCat(R"(<circle class="holds" r="4" cx=")", x, "\" cy=\"", y, "\"/>\n");
-  if (kind == Finding::Kind::kNotJudged) return "";
+  if (kind == MarginResult::Kind::kNotJudged) return "";
   return absl::StrCat(R"(<path class="breaks" d="M)", x - 4, " ", y - 4, "l8 8m0-8l-8 8\"/>\n");
 }
 
@@ -96,8 +96,9 @@ std::string MarginPlot(const MarginReport& report, const std::vector<std::pair<s
                    bottom + 24, "\" viewBox=\"0 0 ", kPlotWidth, " ", bottom + 24, "\">\n");
   absl::StrAppend(&svg, "<title>", XmlText(title), "</title>\n", kPlotStyle, SvgText(16, 20, "title", title));
   svg += SvgText(16, 44, "", Count(report.values, "value") + ", " + Count(report.runs, "run"));
-  svg += MarkOf(Finding::Kind::kHolds, kAxisLeft, 44) + SvgText(kAxisLeft + 10, 44, "", "no run violated it");
-  svg += MarkOf(Finding::Kind::kBroken, kAxisLeft + 200, 44) + SvgText(kAxisLeft + 210, 44, "", "a run violated it");
+  svg += MarkOf(MarginResult::Kind::kHolds, kAxisLeft, 44) + SvgText(kAxisLeft + 10, 44, "", "no run violated it");
+  svg +=
+      MarkOf(MarginResult::Kind::kBroken, kAxisLeft + 200, 44) + SvgText(kAxisLeft + 210, 44, "", "a run violated it");
   svg += SvgText(kAxisLeft + 400, 44, "", "? a run was inconclusive");
   int free_from = 0;  // on the axis
   for (const std::uint64_t value : CoarseGrid(range.low, range.high)) {

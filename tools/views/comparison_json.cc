@@ -37,7 +37,7 @@ void Write(const std::string& name, const MonitorTotal& total, Writer& out) {
   out.EndObject();
 }
 
-void Write(std::string_view key, const Share& share, Writer& out) {
+void Write(std::string_view key, const AnswerCounts& share, Writer& out) {
   out.Key(key);
   out.BeginObject();
   out.Whole("answered", share.answered);
@@ -84,7 +84,7 @@ void WriteClients(const Measures& measures, Writer& out) {
   out.EndObject();
 }
 
-void Write(const sim::SpanCounts& spans, Writer& out) {
+void WriteComparedSpans(const sim::SpanCounts& spans, Writer& out) {
   out.Key("spans");
   out.BeginObject();
   out.Whole("emitted", spans.emitted);
@@ -188,7 +188,7 @@ void Write(const Comparison& comparison, const ProtocolResult& standing, Writer&
   Write(standing.measures.healing, out);
   Write(standing.measures.costs, out);
   if (standing.summary.transactions) WriteTransactions(*standing.summary.transactions, out);
-  if (HasSpans(comparison)) Write(standing.measures.spans, out);
+  if (HasSpans(comparison)) WriteComparedSpans(standing.measures.spans, out);
   if (histories) {
     WriteClients(standing.measures, out);
     WriteTheorem(standing, out);

@@ -167,15 +167,15 @@ std::string Tenths(std::uint64_t tenths) { return Grouped(tenths / 10) + "." + s
 
 // "98.2 %", rounded down, so that 100 % means all.
 std::string Percent(std::uint64_t part, std::uint64_t whole) { return Tenths(part * 1000 / whole) + " %"; }
-std::string Percent(const Share& share) { return Percent(share.answered, share.asked); }
+std::string Percent(const AnswerCounts& share) { return Percent(share.answered, share.asked); }
 
-Field FieldOf(const Share& share) {
+Field FieldOf(const AnswerCounts& share) {
   if (share.asked == 0) return {"-", "", Tone::kPlain};
   return {Right(Percent(share), 7) + " of", Grouped(share.asked), Tone::kPlain};
 }
 
-Share Together(const Availability& availability, std::size_t place) {
-  const Share &reads = availability.reads[place], &writes = availability.writes[place];
+AnswerCounts Together(const Availability& availability, std::size_t place) {
+  const AnswerCounts &reads = availability.reads[place], &writes = availability.writes[place];
   return {reads.answered + writes.answered, reads.asked + writes.asked};
 }
 
@@ -439,7 +439,7 @@ std::string Wrapped(const std::string& text, std::size_t begun) {
 }
 
 // "violated  raft  epoch-monotone  …"
-std::string NoteText(const std::string& word, const std::string& painted, const std::string& rest) {
+std::string LabelledNote(const std::string& word, const std::string& painted, const std::string& rest) {
   return painted + Wrapped("  " + rest, word.size()) + "\n";
 }
 
@@ -457,13 +457,13 @@ std::string NotesText(const Comparison& comparison, const Style& style) {
     const std::string name = scenarios::Printable(standing.protocol);
     for (const auto& [monitor, total] : standing.summary.monitors) {
       if (!total.first_violated) continue;
-      text += NoteText("violated", style.Bad("violated"),
-                       absl::StrCat(name, "  ", monitor, "  ", OutOfRuns(total.violated, standing.summary.runs),
-                                    standing.unexpected.contains(monitor) ? "" : ", as expected", ", first seed ",
-                                    *total.first_violated, ": ", scenarios::Printable(total.explanation)));
+      text += LabelledNote("violated", style.Bad("violated"),
+                           absl::StrCat(name, "  ", monitor, "  ", OutOfRuns(total.violated, standing.summary.runs),
+                                        standing.unexpected.contains(monitor) ? "" : ", as expected", ", first seed ",
+                                        *total.first_violated, ": ", scenarios::Printable(total.explanation)));
     }
     for (const std::string& doubt : Doubts(comparison, standing))
-      text += NoteText("inconclusive", style.Doubtful("inconclusive"), name + "  " + scenarios::Printable(doubt));
+      text += LabelledNote("inconclusive", style.Doubtful("inconclusive"), name + "  " + scenarios::Printable(doubt));
   }
   return text;
 }

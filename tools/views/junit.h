@@ -24,6 +24,6 @@ struct TestCase {
 };
 
 // `took` is the total time. Invariants that are checked in the same runs have no separate times.
-std::string JUnitText(const std::vector<TestCase>& cases, std::chrono::milliseconds took);
+std::string JUnitText(const std::vector<TestCase>& cases, std::chrono::milliseconds took = {});
 
 }  // namespace tools

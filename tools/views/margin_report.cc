@@ -112,7 +112,7 @@ const Margin* LargestBreak(const std::vector<Margin>& margins) {
   return largest != margins.end() && largest->breaks_at ? &*largest : nullptr;
 }
 
-std::string ViolatedRuns(const Finding& finding) {
+std::string ViolatedRuns(const MarginResult& finding) {
   return Grouped(finding.violated) + " of " + Count(finding.runs(), "run") + " violated";
 }
 

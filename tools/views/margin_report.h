@@ -31,7 +31,7 @@ const Margin* SmallestBreak(const std::vector<Margin>& margins);
 const Margin* LargestBreak(const std::vector<Margin>& margins);
 
 // "3 of 20 runs violated"
-std::string ViolatedRuns(const Finding& finding);
+std::string ViolatedRuns(const MarginResult& finding);
 
 // `explain`: also why each was broken.
 std::string MarginText(const MarginReport& report, const Style& style, bool explain);
