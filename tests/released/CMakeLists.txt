@@ -5,3 +5,5 @@ function(faultline_released_test name script)
 endfunction()
 
 faultline_released_test(headers headers.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
+faultline_released_test(names names/check.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
+faultline_released_test(negative negative.sh)

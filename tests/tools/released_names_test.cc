@@ -1,47 +1,19 @@
-// The headers and names of e9ab0c9 that have moved or been renamed since. Users' code must still compile with them.
-#include <type_traits>
+// Released names must behave as they did. tests/released/names/ checks that they exist.
 #include <variant>
 
 #include "gtest/gtest.h"
 #include "protocols/consensus/multi_paxos.h"
 #include "protocols/consensus/zab.h"
-#include "protocols/convergence/excerpt.h"
 #include "protocols/convergence/turn.h"
-#include "protocols/core/env.h"
-#include "protocols/dissemination/virtual_synchrony.h"
-#include "scenarios/reduce.h"
-#include "scenarios/sketch.h"
-#include "sim/agenda.h"
 #include "sim/anchor.h"
-#include "sim/line.h"
-#include "sim/observers/liveness.h"
-#include "sim/observers/meter.h"
 #include "tools/bind.h"
-#include "tools/commands/difference.h"
-#include "tools/commands/surroundings.h"
 #include "tools/experiments/corpus.h"
-#include "tools/experiments/drawn_run.h"
-#include "tools/experiments/elsewhere.h"
 #include "tools/experiments/fuzz.h"
-#include "tools/experiments/fuzz.pb.h"
-#include "tools/experiments/fuzz_results.h"
-#include "tools/experiments/shrinker.h"
 #include "tools/options.h"
-#include "tools/views/fuzz_report.h"
 
 namespace released_names_test {
 namespace {
 
-template <class... Types>
-constexpr bool kAreClasses = (std::is_class_v<Types> && ...);
-template <auto... kFunctions>
-constexpr bool kExist = true;
-
-static_assert(kAreClasses<core::Surroundings, sim::Agenda, sim::Anchors::Happening, sim::Line>);
-static_assert(kExist<&scenarios::Sketch, &scenarios::Variation, &sim::Agenda::Foresee, &sim::Liveness::Contented,
-                     &sim::Meter::Contented, &tools::SeedElsewhere, &tools::Ways, &tools::Weigh>);
-static_assert(kAreClasses<convergence::Excerpt, convergence::Turn, convergence::Inquiries, multi_paxos::Doubting,
-                          multi_paxos::Opinion, zab::Opinion, virtual_synchrony::Standing<machines::KeyValue>>);
 // Another alternative would break an exhaustive std::visit.
 static_assert(std::variant_size_v<tools::Invocation> == 11);
 
