@@ -1,5 +1,5 @@
 #!/bin/sh
-# What an earlier release wrote, and a project that was made for it, with today's build.
+# What earlier releases wrote, and the projects that were made for them, with today's build.
 #
 #   try.sh BUILD      BUILD is the folder of a build of faultline
 set -eu
@@ -33,10 +33,13 @@ done
 cd ..
 
 cmake --install "$build" --prefix "$work/installed" >log || fail "$(cat log)"
-cd example
-cmake -B build -G Ninja -DCMAKE_BUILD_TYPE=Release -DCMAKE_PREFIX_PATH="$work/installed" >log || fail "$(cat log)"
-cmake --build build >log || fail "$(tail -n 40 log)"
-code=0
-build/ledger fuzz ledger.txtpb --runs 200 --progress never >out || code=$?
-[ "$code" = 1 ] || fail "fuzz gave $code: $(cat out)"
-grep -q 'VIOLATED  never-goes-back' out || fail "$(cat out)"
+for project in example 2879d015/example; do
+  cd "$work/$project"
+  cmake -B build -G Ninja -DCMAKE_BUILD_TYPE=Release -DCMAKE_CXX_FLAGS_RELEASE='-O0 -DNDEBUG' \
+    -DCMAKE_PREFIX_PATH="$work/installed" -DFETCHCONTENT_FULLY_DISCONNECTED=ON >log || fail "$(cat log)"
+  cmake --build build >log || fail "$(tail -n 40 log)"
+  code=0
+  build/ledger fuzz ledger.txtpb --runs 200 --progress never >out || code=$?
+  [ "$code" = 1 ] || fail "$project: fuzz gave $code: $(cat out)"
+  grep -q 'VIOLATED  never-goes-back' out || fail "$project: $(cat out)"
+done
