@@ -1,5 +1,5 @@
 #!/bin/sh
-# Checks every #include line against the table of allowed includes in protocols/README.md.
+# Checks every #include line against the table of allowed includes in this file.
 #
 #   includes.sh TREE
 #

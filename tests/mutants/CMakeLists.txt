@@ -124,4 +124,5 @@ add_test(NAME mutants.lint_burglars COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/lint_
   ${CMAKE_CURRENT_BINARY_DIR}/burglars)
 add_test(NAME mutants.row COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/row_test.sh)
 add_test(NAME mutants.found COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/found_test.sh)
+add_test(NAME mutants.killers COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/killers_test.sh)
 set_tests_properties(mutants.lint mutants.lint_burglars mutants.row mutants.found PROPERTIES TIMEOUT 120)
