@@ -1,4 +1,4 @@
-// Invariants: checks that run on facts as they are announced. docs/writing.md explains how to write one.
+// Invariants: checks that run on facts as they are announced. docs/writing-a-protocol.md explains how to write one.
 //
 // An invariant (`Rule` in the code) is an aggregate with one `Ruling On(NodeId, const F&)` for each fact that it
 // handles. Checks that need the whole run go into `std::vector<Ruling> AtEnd()`. Both may take a last parameter `const
@@ -197,6 +197,7 @@ struct Invariant {
   // An example that the invariant must accept after at least one check, and an example that it must reject.
   void (*accepted)(Story&);
   void (*rejected)(Story&);
+  bool shipped = false;  // a user's invariant of the same name replaces it
 };
 
 // All invariants, sorted by name.
@@ -404,8 +405,13 @@ class Panel : public internal::Seats {
 
 }  // namespace invariants
 
+#ifndef FAULTLINE_SHIPPED
+#define FAULTLINE_SHIPPED false  // the build defines it for our own invariants
+#endif
+
 // REGISTER_INVARIANT("name", Rule, "statement", "source", facts…) adds an invariant to the catalogue. Define its two
 // examples, the functions `Accepted` and `Rejected`, before it.
-#define REGISTER_INVARIANT(NAME, RULE, STATEMENT, SOURCE, ...)     \
-  static const ::invariants::internal::Registrar registrar_##RULE( \
-      {NAME, STATEMENT, SOURCE, &::invariants::internal::MonitorOf<RULE, __VA_ARGS__>::Make, Accepted, Rejected})
+#define REGISTER_INVARIANT(NAME, RULE, STATEMENT, SOURCE, ...)                                                   \
+  static const ::invariants::internal::Registrar registrar_##RULE(                                               \
+      {NAME, STATEMENT, SOURCE, &::invariants::internal::MonitorOf<RULE, __VA_ARGS__>::Make, Accepted, Rejected, \
+       FAULTLINE_SHIPPED})

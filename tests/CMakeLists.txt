@@ -42,10 +42,6 @@ function(faultline_group_tests target)
     cmake_path(GET folder FILENAME group)
     if(source MATCHES "storm_test\\.cc$")  # separate from the value tests, which mutants link without a world
       set(group storms)
-    elseif(source MATCHES "/(fuzz|review)_test\\.cc$")  # the names of fuzzing clash with those of compare and margin
-      set(group fuzzing)
-    elseif(source MATCHES "/compare_test\\.cc$")  # it uses other names than the fuzzing tests
-      continue()
     endif()
     list(LENGTH in_${group} count)
     list(APPEND in_${group} ${source})
@@ -102,6 +98,7 @@ foreach(folder ${TEST_FOLDERS})
 endforeach()
 
 add_subdirectory(campaigns)
+add_subdirectory(docs)
 add_subdirectory(libraries)
 add_subdirectory(lint)
 add_subdirectory(mutants)

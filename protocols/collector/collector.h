@@ -7,7 +7,7 @@
 // collector refuse exports without reading them.
 //
 // Tiers of further collectors may sit between the applications and this cluster, which is then their backend
-// (tiers/README.md).
+// (docs/collectors.md).
 #pragma once
 
 #include <cstdint>
@@ -28,7 +28,7 @@
 #include "protocols/core/variants.h"
 #include "protocols/tracing/decision.h"
 
-namespace collector {
+namespace collector::inline shipped {
 
 template <class Substrate>
 struct Config {
@@ -237,4 +237,4 @@ struct NodeOf {
   }
 };
 
-}  // namespace collector
+}  // namespace collector::inline shipped

@@ -23,7 +23,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
 
-namespace collector {
+namespace collector::inline shipped {
 
 struct Exporter {
   struct Sending {
@@ -100,6 +100,10 @@ struct Exporter {
   template <class Env>
   static void Drop(std::span<const tracing::SpanSummary> spans, facts::DropReason reason, Env& env) {
     for (const tracing::SpanSummary& span : spans) env.Announce(facts::SpanDropped{span.content, reason});
+  }
+  template <class Env>
+  static void Drop(const tracing::Batch& batch, facts::DropReason reason, Env& env) {
+    Drop(batch.spans(), reason, env);
   }
 
   // When the application stops, unconfirmed spans are dropped and counted.
@@ -204,4 +208,4 @@ struct Exporter {
   }
 };
 
-}  // namespace collector
+}  // namespace collector::inline shipped

@@ -11,13 +11,13 @@
 #include "protocols/core/types.h"
 #include "protocols/tracing/span.h"
 
-namespace collector {
+namespace collector::inline shipped {
 namespace tiers {
 struct Topology;
 }
 
 // A batch processor and an OTLP exporter. The batch and queue defaults are an SDK's (OpenTelemetry specification,
-// "Batching processor"). The retry defaults are those of the Collector's exporters. scenarios/docs/traces.md lists both
+// "Batching processor"). The retry defaults are those of the Collector's exporters. docs/collectors.md lists both
 // sets.
 struct ExporterConfig {
   core::Duration schedule_delay = std::chrono::seconds(5);
@@ -76,4 +76,4 @@ Assignment Assign(const Traffic& traffic);
 // The time from the start of the run to the last recorded export.
 core::Duration ReplayLength(const Traffic& traffic);
 
-}  // namespace collector
+}  // namespace collector::inline shipped

@@ -16,11 +16,21 @@
 #include "protocols/core/boxed.h"
 #include "protocols/core/env.h"
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 struct LogReplica;
 struct LogMessage;
 struct LogRecord;
+
+}  // namespace coordination
+
+// Otherwise a file that includes boxed_definitions.h would instantiate them for incomplete types.
+extern template class core::Boxed<coordination::LogReplica>;
+extern template class core::Boxed<coordination::LogMessage>;
+extern template class core::Boxed<coordination::LogRecord>;
+extern template class core::WireBoxed<coordination::LogMessage>;
+
+namespace coordination {
 
 // Between replicas.
 struct Replicate {
@@ -119,4 +129,4 @@ struct Service {
   }
 };
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped

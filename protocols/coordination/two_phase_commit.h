@@ -17,7 +17,7 @@
 #include "protocols/coordination/participant.h"
 #include "protocols/coordination/with_service.h"
 
-namespace two_phase_commit {
+namespace two_phase_commit::inline shipped {
 
 using namespace std::chrono_literals;
 using coordination::Nodes;
@@ -36,6 +36,8 @@ struct Config : coordination::ServiceSettings {
   std::uint32_t shards = 2;
   core::Duration vote_timeout = 300ms;
   coordination::OnSilence on_silence = coordination::OnSilence::kWait;
+
+  static constexpr std::string_view kComparedParameter = "decision";
 
   template <class F>
   static void ForEachParameter(F&& f) {
@@ -246,4 +248,4 @@ struct Recipe {
 using Node = coordination::WithService<Recipe>;
 static_assert(core::Node<Node>);
 
-}  // namespace two_phase_commit
+}  // namespace two_phase_commit::inline shipped

@@ -13,7 +13,7 @@
 #include "protocols/core/types.h"
 #include "protocols/machines/machine.h"
 
-namespace replication {
+namespace replication::inline shipped {
 
 using core::Index;
 using core::NodeId;
@@ -59,7 +59,7 @@ std::optional<Request<M>> RequestFor(const core::Order& order, const core::Membe
   return request;
 }
 
-// The static functions that the engine's clients use to make requests (protocols/README.md).
+// The static functions that the engine's clients use to make requests (docs/writing-a-protocol.md).
 template <machines::Machine M>
 struct Clients {
   // Mostly commands; see the machine's RandomCommand. `draw.changes` and `draw.transfers` are the shares of operator
@@ -117,4 +117,4 @@ struct Clients {
   }
 };
 
-}  // namespace replication
+}  // namespace replication::inline shipped

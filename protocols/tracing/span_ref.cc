@@ -9,7 +9,7 @@
 #include "protocols/core/wire.h"
 #include "protocols/tracing/otlp.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace encoding {
 namespace {
 
@@ -74,14 +74,14 @@ struct SpanRef::Layout {
   }
 
   void AddResource(std::string_view message) {
-    Bytes& rest = resources.Append();
+    Bytes& rest = resources.emplace_back();
     encoding::ForEachField(message, [&](const encoding::Field& field) {
       if (field.tag == encoding::kScopeSpans) return AddScope(field.Message());
       rest.insert(rest.end(), field.whole.begin(), field.whole.end());
     });
   }
   void AddScope(std::string_view message) {
-    Bytes& rest = scopes.Append();
+    Bytes& rest = scopes.emplace_back();
     encoding::ForEachField(message, [&](const encoding::Field& field) {
       if (field.tag == encoding::kSpans)
         return places.push_back({resources.size() - 1, scopes.size() - 1, field.Message()});
@@ -166,4 +166,4 @@ Batch Join(std::span<const SpanRef> spans) {
   return Batch::FromOwn(std::move(bytes), std::move(summaries), "");
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

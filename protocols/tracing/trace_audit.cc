@@ -11,7 +11,7 @@
 #include "protocols/tracing/recording_date.h"
 #include "protocols/tracing/span_content.h"
 
-namespace tracing {
+namespace tracing::inline shipped {
 namespace {
 
 class Auditor {
@@ -20,7 +20,7 @@ class Auditor {
 
   void Read(const Batch& batch) {
     const core::List<SpanRef> spans = Split(batch);
-    const SpanRef* next = spans.begin();
+    const SpanRef* next = spans.data();
     const faultline::otlp::ExportTraceServiceRequest request = Decode(batch);
     for (const auto& resource : request.resource_spans()) {
       const std::string name = ServiceName(resource.resource());
@@ -125,4 +125,4 @@ TraceAudit Audit(std::span<const RecordedExport> recording, core::Duration max_s
   return auditor.Finish(max_skew);
 }
 
-}  // namespace tracing
+}  // namespace tracing::inline shipped

@@ -1,5 +1,5 @@
 # Mutants of protocols. Each <protocol>/*.patch plants one bug in the protocol's sources, and is built into a program,
-# its hunter (README.md). No hunter is part of `all`: tests/mutants/hunt builds those that it needs.
+# its hunter (docs/testing.md). No hunter is part of `all`: tests/mutants/hunt builds those that it needs.
 add_subdirectory(consistency)
 add_subdirectory(values)
 
@@ -124,4 +124,5 @@ add_test(NAME mutants.lint_burglars COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/lint_
   ${CMAKE_CURRENT_BINARY_DIR}/burglars)
 add_test(NAME mutants.row COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/row_test.sh)
 add_test(NAME mutants.found COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/found_test.sh)
+add_test(NAME mutants.killers COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/killers_test.sh)
 set_tests_properties(mutants.lint mutants.lint_burglars mutants.row mutants.found PROPERTIES TIMEOUT 120)

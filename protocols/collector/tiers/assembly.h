@@ -16,7 +16,7 @@
 #include "protocols/core/pool.h"
 #include "protocols/tracing/clock_adjuster.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 struct Assembly {
   enum class State : std::uint8_t { kActive, kCollecting, kProposed };
@@ -71,7 +71,7 @@ struct Assembly {
   static tracing::SpanGraph Ended(const tracing::SpanGraph& graph) {
     core::List<tracing::SpanOutline> ended;
     for (const tracing::SpanOutline& span : graph.spans()) {
-      if (span.summary.end_nanos != 0) ended.Append(span);
+      if (span.summary.end_nanos != 0) ended.emplace_back(span);
     }
     return tracing::SpanGraph(std::move(ended));
   }
@@ -101,4 +101,4 @@ struct Assembly {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

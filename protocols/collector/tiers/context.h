@@ -11,7 +11,7 @@
 #include "protocols/collector/tiers/node.h"
 #include "protocols/collector/tiers/topology.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 using facts::DiscardReason;
 using Spans = core::List<tracing::SpanRef>;
@@ -25,7 +25,7 @@ constexpr Members AllOf(Nodes nodes) { return ~Members{} >> (kMostMembers - node
 
 inline void MoveTo(Spans& to, Spans from) {
   if (to.empty()) return to.swap(from);
-  for (tracing::SpanRef& span : from) to.Append(std::move(span));
+  for (tracing::SpanRef& span : from) to.emplace_back(std::move(span));
 }
 
 struct Context {
@@ -73,4 +73,4 @@ struct Context {
   }
 };
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

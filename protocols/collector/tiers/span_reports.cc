@@ -4,7 +4,7 @@
 
 #include "protocols/tracing/otlp.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 namespace {
 
 namespace otlp = faultline::otlp;
@@ -54,10 +54,10 @@ core::List<KeyedReport> ReportsOf(const tracing::Batch& batch) {
   auto summary = batch.spans().begin();
   for (const otlp::ResourceSpans& resource : request.resource_spans()) {
     for (const otlp::ScopeSpans& scope : resource.scope_spans()) {
-      for (const otlp::Span& span : scope.spans()) ReadReport(span, *summary++, reports.Append());
+      for (const otlp::Span& span : scope.spans()) ReadReport(span, *summary++, reports.emplace_back());
     }
   }
   return reports;
 }
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

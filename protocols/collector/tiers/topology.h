@@ -1,6 +1,7 @@
 // Topology: the tiers of collectors between applications and their backend, and how each is configured.
 //
-// Names and defaults are those of the OpenTelemetry Collector's components. README.md marks faultline's additions.
+// Names and defaults are those of the OpenTelemetry Collector's components. docs/collectors.md marks faultline's
+// additions.
 #pragma once
 
 #include <chrono>
@@ -12,7 +13,7 @@
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/types.h"
 
-namespace collector::tiers {
+namespace collector::inline shipped::tiers {
 
 inline constexpr std::uint32_t kMostMembers = 64;  // per tier, so that a set of members fits in one word
 inline constexpr std::uint32_t kMostConsumers = 100;
@@ -176,4 +177,4 @@ core::Duration TimeToDrain(const Topology& topology);
 // the load, but some span then advances within each such period.
 core::Duration LongestTransit(const Topology& topology);
 
-}  // namespace collector::tiers
+}  // namespace collector::inline shipped::tiers

@@ -15,7 +15,7 @@
 #include "protocols/replication/reads.h"
 #include "protocols/replication/settings.h"
 
-namespace multi_paxos {
+namespace multi_paxos::inline shipped {
 
 using core::Index;  // of a slot
 using core::LocalTime;
@@ -58,6 +58,8 @@ struct Config {
   std::uint32_t snapshot_keep = 200;
   std::uint32_t snapshot_chunk = 64;
   std::optional<std::uint32_t> sessions;
+
+  static constexpr std::string_view kComparedParameter = "reads";
 
   template <class F>
   static void ForEachParameter(F&& f) {
@@ -175,4 +177,4 @@ struct CatchUp {
 
 using Opinion = SuspectReply;  // the released name
 
-}  // namespace multi_paxos
+}  // namespace multi_paxos::inline shipped

@@ -13,7 +13,7 @@
 #include "protocols/replication/reads.h"
 #include "protocols/replication/settings.h"
 
-namespace raft {
+namespace raft::inline shipped {
 
 using core::Index;
 using core::LocalTime;
@@ -48,6 +48,8 @@ struct Config {
   std::uint32_t snapshot_keep = 200;
   std::uint32_t snapshot_chunk = 64;
   std::optional<std::uint32_t> sessions;
+
+  static constexpr std::string_view kComparedParameter = "reads";
 
   template <class F>
   static void ForEachParameter(F&& f) {
@@ -156,4 +158,4 @@ struct SnapshotReply {
   bool done{};             // installed or not needed: the follower has everything up to `index`
 };
 
-}  // namespace raft
+}  // namespace raft::inline shipped

@@ -15,7 +15,7 @@
 #include "protocols/replication/fifo_session.h"
 #include "protocols/replication/settings.h"
 
-namespace zab {
+namespace zab::inline shipped {
 
 using core::Epoch;
 using core::Index;
@@ -57,6 +57,8 @@ struct Config {
   std::uint32_t snapshot_keep = 200;
   std::uint32_t snapshot_chunk = 64;
   std::optional<std::uint32_t> sessions;
+
+  static constexpr std::string_view kComparedParameter = "reads";
 
   template <class F>
   static void ForEachParameter(F&& f) {
@@ -243,4 +245,4 @@ struct Synced {
   Index index;
 };
 
-}  // namespace zab
+}  // namespace zab::inline shipped
