@@ -26,6 +26,7 @@ add_library(faultline_harness STATIC ${HARNESS})
 target_link_libraries(faultline_harness PUBLIC faultline_scenarios faultline_protocols faultline_consistency)
 target_compile_options(faultline_harness PRIVATE $<$<CONFIG:Release>:-Og>)  # like the tests
 file(GLOB ORACLE CONFIGURE_DEPENDS consistency/*.cc)
+list(FILTER ORACLE EXCLUDE REGEX "_test.cc$")  # a source with options of its own would leave its unity group
 # the oracle tries every order
 set_source_files_properties(${ORACLE} PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
 # A new conversation must be found by the test that runs all conversations.
@@ -96,6 +97,7 @@ foreach(folder ${TEST_FOLDERS})
   endif()
   faultline_discover_tests(${folder}_test)
 endforeach()
+target_compile_options(consistency_test PRIVATE $<$<CONFIG:Release>:-O1>)  # each mutant of a checker runs these again
 
 add_subdirectory(campaigns)
 add_subdirectory(docs)

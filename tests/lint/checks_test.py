@@ -62,7 +62,7 @@ class Tidy(Tree):
         self.write("sim/b.cc", "static int same;\n")
         self.expect(self.command, 0, "2 of 2 files")
         self.write("sim/c.cc", '#include "absent.h"\n')
-        self.expect(self.command, 1, "c.cc: NOT CHECKED", "2 of 3 files")
+        self.expect(self.command, 1, "c.cc:1: .*not found", "c.cc: NOT CHECKED")
 
     def test_checking_nothing_fails(self) -> None:
         self.expect(self.command, 1, "0 of 0 files")

@@ -89,7 +89,10 @@ def check(paths: list[str], build: str) -> list[Result]:
     apart = sorted({path for path, _, _ in result.errors}.intersection(paths))
     if len(apart) in (0, len(paths)):
         apart = paths[:len(paths) // 2]
-    return check(apart, build) + check([path for path in paths if path not in apart], build)
+    results = check(apart, build)
+    if any(part.errors for part in results):  # no clash, and a broken header would fail every further attempt too
+        return results
+    return results + check([path for path in paths if path not in apart], build)
 
 
 def unused_using_declarations(path: str) -> set[Finding]:

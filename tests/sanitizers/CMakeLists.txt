@@ -6,6 +6,10 @@
 # With much address randomisation, a relocatable program may land in memory that GCC 12's sanitizers reserve.
 add_link_options(-no-pie)
 
+# Only other bindings need this source, which is the slowest to compile. The target `faultline` cannot link without it.
+set_source_files_properties(${PROJECT_SOURCE_DIR}/protocols/coordination/service.cc TARGET_DIRECTORY faultline_protocols
+  PROPERTIES HEADER_FILE_ONLY ON)
+
 add_library(raft_binding OBJECT ${PROJECT_BINARY_DIR}/bindings/raft.cc)
 target_link_libraries(raft_binding PRIVATE faultline_tools)
 
@@ -24,8 +28,7 @@ endfunction()
 
 if(FAULTLINE_SANITIZE STREQUAL thread)
   faultline_with_raft(planted_race planted_race.cc)
-  set(CAMPAIGN fuzz ${CMAKE_CURRENT_SOURCE_DIR}/campaign.txtpb --runs 24 --jobs 2 --keep-going --shrink-events 20000
-    --progress never)
+  set(CAMPAIGN fuzz ${CMAKE_CURRENT_SOURCE_DIR}/campaign.txtpb --runs 300 --jobs 2 --shrink-events 2000 --progress never)
   faultline_expect(threads.campaign 1 "smallest.seed" $<TARGET_FILE:faultline-raft> ${CAMPAIGN})
   faultline_expect(threads.planted_race 66 "ThreadSanitizer: data race.*planted_race" $<TARGET_FILE:planted_race> ${CAMPAIGN})
   return()
