@@ -62,7 +62,7 @@ endif()
 
 # Plain `tools/test` builds only this target.
 add_custom_target(product_tests)
-add_dependencies(product_tests lint_planted lint_innocent)
+add_dependencies(product_tests lint_planted lint_innocent lint_colliding)
 
 file(GLOB TEST_FOLDERS CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/*)
 foreach(folder ${TEST_FOLDERS})
@@ -103,6 +103,7 @@ add_subdirectory(libraries)
 add_subdirectory(lint)
 add_subdirectory(mutants)
 add_subdirectory(pictures)
+add_subdirectory(released)
 add_subdirectory(fuzzers)
 add_subdirectory(survival)
 

@@ -123,7 +123,7 @@ class SpanGraph {
       return std::tie(a.start_nanos, b.end_nanos) < std::tie(b.start_nanos, a.end_nanos);
     });
     for (const SpanSummary& root : roots) {
-      if (&root != earliest) findings.push_back({Defect::kSeveralRoots, root});
+      if (&root != &*earliest) findings.push_back({Defect::kSeveralRoots, root});
     }
   }
 
