@@ -1,5 +1,5 @@
 #!/bin/sh
-# What earlier releases wrote, and the projects that were made for them, with today's build.
+# Tries the files and the outside projects of earlier releases with today's build.
 #
 #   try.sh BUILD      BUILD is the folder of a build of faultline
 set -eu

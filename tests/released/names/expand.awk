@@ -15,7 +15,7 @@
 #   in sim/plan.h
 #   declares Plan           this header is enough for the name
 #
-# Members are checked inside a derived class, where parameter types mean what they meant in the header. For that,
+# Members are checked inside a derived class, where parameter types are looked up as they were in the header. For that,
 # `final` is defined away.
 
 function emit(code) { body[++lines] = "#line " FNR " \"" FILENAME "\"\n" code }
@@ -24,17 +24,17 @@ function leave() { body[++lines] = closing; closing = "" }
 
 # Compiling each header alone would take many minutes. So a header counts as enough for a name if its code, or the code
 # that it includes, has that word.
-function reach(path,  file, line, parts, i) {
+function reach(path,  file, line, parts, i, j) {
   if (path in reached) return
   reached[path]
-  if (!(path in words)) {
-    words[path] = " "
+  if (!(path in includes)) {
+    includes[path] = ""
     for (i = 1; i <= 2; ++i) {
       file = (i == 1 ? tree : build) "/" path
       while ((getline line <file) > 0) {
         if (line ~ /^#include "/ && split(line, parts, "\"")) includes[path] = includes[path] " " parts[2]
-        gsub(/"[^"]*"|\/\/.*|[^A-Za-z0-9_]/, " ", line)
-        words[path] = words[path] line " "
+        gsub(/"[^"]*"|\/\/.*/, " ", line)
+        for (j = split(line, parts, /[^A-Za-z0-9_]+/); j > 0; --j) words[path, parts[j]]
       }
       close(file)
     }
@@ -42,7 +42,7 @@ function reach(path,  file, line, parts, i) {
   for (i = split(includes[path], parts, " "); i > 0; --i) reach(parts[i])
 }
 function declares(name,  path) {
-  for (path in reached) if (index(words[path], " " name " ")) return
+  for (path in reached) if ((path, name) in words) return
   emit("#error " header " no longer declares " name)
 }
 
