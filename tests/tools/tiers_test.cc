@@ -74,6 +74,13 @@ TEST(Sweep, RefusesAMissingOrInvalidVaryOption) {
   }
 }
 
+TEST(TracesCommand, PrintsStatisticsOnRequest) {
+  const std::string command = "traces --statistics " FAULTLINE_SOURCE_DIR "/scenarios/data/sdk-shop-json";
+  EXPECT_THAT(Faultline(command).out, testing::ContainsRegex("\n  traces +144\n"));
+  EXPECT_THAT(Faultline(command + " --format json").out, testing::StartsWith(R"({"spans":"1248","invalid":"0",)"));
+  EXPECT_EQ(Faultline(command + " --strict").code, 1);
+}
+
 TEST(TracesCommand, FailsForAFindingOnlyInStrictMode) {
   const std::string command = "traces " FAULTLINE_SOURCE_DIR "/scenarios/data/sdk-shop-json";
   const harness::Result result = Faultline(command + " --format json");

@@ -6,6 +6,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <thread>
 #include <vector>
 
@@ -34,6 +35,23 @@ TEST(Workers, RunItemsConcurrently) {
     while (here < 2) std::this_thread::yield();
   });
   EXPECT_EQ(here, 2);
+}
+
+TEST(Workers, StartReturnsAtOnceAndTheDestructorWaits) {
+  std::atomic<bool> returned = false;
+  std::atomic<int> begun = 0, done = 0;
+  const std::function<void(std::size_t)> work = [&](std::size_t) {
+    ++begun;
+    while (!returned) std::this_thread::yield();
+    ++done;
+  };
+  {
+    Workers workers(2);
+    workers.Start(1, work);
+    while (begun == 0) std::this_thread::yield();
+    returned = true;
+  }
+  EXPECT_EQ(done, 1);
 }
 
 // A worker that missed the shutdown would block the destructor.

@@ -18,6 +18,7 @@ struct TracesOptions {
   core::Duration max_skew{};
   bool strict = false;  // a finding is a failure
   OutputOptions output;
+  bool statistics = false;
 };
 
 int TracesCommand(const TracesOptions& options) {
@@ -29,7 +30,12 @@ int TracesCommand(const TracesOptions& options) {
     return PrintErrors(absl::InvalidArgumentError(scenarios::Printable(std::string(recording.status().message()))));
   }
   const tracing::TraceAudit audit = tracing::Audit(*recording, options.max_skew);
-  Print(options.output.json ? AuditJson(audit) + "\n" : AuditText(audit, options.output));
+  if (options.statistics) {
+    const tracing::TraceStatistics statistics = tracing::ComputeStatistics(*recording);
+    Print(options.output.json ? StatisticsJson(statistics) + "\n" : StatisticsText(statistics));
+  } else {
+    Print(options.output.json ? AuditJson(audit) + "\n" : AuditText(audit, options.output));
+  }
   return options.strict && (!audit.findings.empty() || audit.invalid > 0) ? kUnexpected : kAsExpected;
 }
 
@@ -44,6 +50,7 @@ void DescribeTraces(Command& command) {
                       return skew.status();
                     });
   command.Add("--strict", options.strict, "exit with 1 if there is a finding or an invalid span");
+  command.Add("--statistics", options.statistics, "print counts instead: roots, depth, links, errors and more");
   command.AddOutput(options.output, "list every finding, not five of each kind");
   command.SetFooter(
       "Findings: orphan, cycle, self-parent, several-roots, duplicate, conflicting-duplicate, child-before-parent,\n"

@@ -13,6 +13,7 @@
 #include "protocols/core/text.h"
 #include "sim/observers/causes.h"
 #include "tools/experiments/verdict.h"
+#include "tools/support/workers.h"
 
 namespace tools {
 namespace {
@@ -174,7 +175,7 @@ class Explainer {
   std::uint64_t CountViolated(const Experiment& hurried, std::uint64_t after_event, std::size_t sample) const {
     const std::thread::id caller = std::this_thread::get_id();
     std::atomic<std::uint64_t> next = 0, violated = 0;
-    const auto work = [&] {
+    const auto work = [&](std::size_t) {
       while (how_.stop == nullptr || !how_.stop->load(std::memory_order_relaxed)) {
         const std::uint64_t number = next++;
         if (number >= how_.runs) return;
@@ -191,11 +192,7 @@ class Explainer {
         violated += Violates(Run(hurried, request), violation().monitor);
       }
     };
-    {
-      std::vector<std::jthread> threads;
-      for (std::uint32_t i = 1; i < how_.jobs; ++i) threads.emplace_back(work);
-      work();
-    }
+    Workers(how_.jobs).Do(std::max(1U, how_.jobs), work);
     return violated;
   }
 

@@ -9,14 +9,13 @@
 #include <map>
 #include <mutex>
 #include <optional>
-#include <thread>
 #include <utility>
-#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "tools/experiments/seeds.h"
 #include "tools/support/interrupt.h"
+#include "tools/support/workers.h"
 
 namespace tools {
 
@@ -31,12 +30,12 @@ namespace internal {
 // The state that the threads share. Offsets count from the first seed, so that a range ending at 2^64-1 needs no
 // special case.
 template <class T>
-class Pool {
+class SeedQueue {
  public:
   using Result = absl::StatusOr<T>;
   using Work = std::function<Result(std::uint64_t seed)>;
 
-  Pool(SeedRange seeds, const Work& work, std::uint32_t threads)
+  SeedQueue(SeedRange seeds, const Work& work, std::uint32_t threads)
       : work_(work), first_(seeds.first), last_offset_(seeds.last - seeds.first), ahead_(16 * threads) {}
 
   // One thread's work.
@@ -103,16 +102,17 @@ class Pool {
 // reported. `each` gets every result, in the calling thread. `idle` is called there about ten times a second while
 // waiting.
 template <class T>
-CampaignOutcome DoInOrder(SeedRange seeds, std::uint32_t jobs, const typename internal::Pool<T>::Work& work,
+CampaignOutcome DoInOrder(SeedRange seeds, std::uint32_t jobs, const typename internal::SeedQueue<T>::Work& work,
                           const std::function<void(T)>& each, const std::function<void()>& idle) {
   CampaignOutcome outcome;
   const std::uint64_t last_offset = seeds.last - seeds.first;
   const auto threads_needed = static_cast<std::uint32_t>(std::min<std::uint64_t>(jobs - 1, last_offset) + 1);
-  internal::Pool<T> pool(seeds, work, threads_needed);
-  std::vector<std::jthread> threads;
-  for (std::uint32_t i = 0; i < threads_needed; ++i) threads.emplace_back([&pool] { pool.DoWork(); });
+  internal::SeedQueue<T> queue(seeds, work, threads_needed);
+  const std::function<void(std::size_t)> serve = [&queue](std::size_t) { queue.DoWork(); };
+  Workers workers(threads_needed + 1);  // this thread only reports
+  workers.Start(threads_needed, serve);
   for (std::uint64_t offset = 0;; ++offset) {
-    std::optional<absl::StatusOr<T>> result = pool.Await(offset, idle);
+    std::optional<absl::StatusOr<T>> result = queue.Await(offset, idle);
     outcome.stopped = !result.has_value();
     if (outcome.stopped) break;
     outcome.status = result->status();
@@ -121,7 +121,7 @@ CampaignOutcome DoInOrder(SeedRange seeds, std::uint32_t jobs, const typename in
     ++outcome.finished;
     if (offset == last_offset) break;
   }
-  pool.Close();
+  queue.Close();
   return outcome;
 }
 

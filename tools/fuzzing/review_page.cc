@@ -10,11 +10,11 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
-#include "absl/strings/str_replace.h"
 #include "scenarios/format/text.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/number_text.h"
 #include "tools/support/shell_words.h"
+#include "tools/views/xml.h"
 
 namespace tools {
 namespace review_page {
@@ -67,9 +67,7 @@ class Html {
  public:
   Html() = default;
   Html(const char* text) : Html(std::string(text)) {}
-  Html(const std::string& text)
-      : markup_(absl::StrReplaceAll(scenarios::Printable(text),
-                                    {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}, {"\"", "&quot;"}})) {}
+  Html(const std::string& text) : markup_(XmlEscaped(text)) {}
 
   // `opening` is a literal, such as `p class="muted"`.
   static Html Element(std::string_view opening, const Html& inside) {

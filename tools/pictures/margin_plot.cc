@@ -4,9 +4,9 @@
 #include <functional>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_replace.h"
 #include "scenarios/format/text.h"
 #include "tools/views/report_text.h"
+#include "tools/views/xml.h"
 
 namespace tools {
 namespace {
@@ -24,12 +24,8 @@ constexpr char kPlotStyle[] =
     ".breaks{stroke:#b83a00;stroke-width:2}.bad{fill:#b83a00;font-weight:600}.beyond{fill:#fbe3d6}</style>\n"
     "<rect width=\"100%\" height=\"100%\" fill=\"#fff\"/>\n";
 
-std::string XmlText(const std::string& text) {
-  return absl::StrReplaceAll(scenarios::Printable(text), {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}});
-}
-
 std::string SvgText(int x, int y, const char* style, const std::string& text) {
-  return absl::StrCat("<text x=\"", x, "\" y=\"", y + 4, "\" class=\"", style, "\">", XmlText(text), "</text>\n");
+  return absl::StrCat("<text x=\"", x, "\" y=\"", y + 4, "\" class=\"", style, "\">", XmlContent(text), "</text>\n");
 }
 
 std::string MarkOf(MarginResult::Kind kind, int x, int y) {
@@ -94,7 +90,7 @@ std::string MarginPlot(const MarginReport& report, const std::vector<std::pair<s
   std::string svg =
       absl::StrCat(R"(<svg xmlns="http://www.w3.org/2000/svg" role="img" width=")", kPlotWidth, "\" height=\"",
                    bottom + 24, "\" viewBox=\"0 0 ", kPlotWidth, " ", bottom + 24, "\">\n");
-  absl::StrAppend(&svg, "<title>", XmlText(title), "</title>\n", kPlotStyle, SvgText(16, 20, "title", title));
+  absl::StrAppend(&svg, "<title>", XmlContent(title), "</title>\n", kPlotStyle, SvgText(16, 20, "title", title));
   svg += SvgText(16, 44, "", Count(report.values, "value") + ", " + Count(report.runs, "run"));
   svg += MarkOf(MarginResult::Kind::kHolds, kAxisLeft, 44) + SvgText(kAxisLeft + 10, 44, "", "no run violated it");
   svg +=

@@ -25,15 +25,27 @@ class Workers {
   // Calls `work` with 0 to count - 1 on all threads, and returns when all calls are done. `work` must not call Do.
   void Do(std::size_t count, const std::function<void(std::size_t)>& work) {
     std::unique_lock lock(mutex_);
-    work_ = &work;
-    next_ = done_ = 0;
-    count_ = count;
+    Offer(count, work);
     if (count > 1) more_.notify_all();
     TakePart(lock);
     all_done_.wait(lock, [this] { return done_ == count_; });
   }
 
+  // Leaves the calls to the other threads and returns at once. The destructor waits for the calls that have begun.
+  // `work` must outlive this object, which takes no further work.
+  void Start(std::size_t count, const std::function<void(std::size_t)>& work) {
+    const std::lock_guard lock(mutex_);
+    Offer(count, work);
+    more_.notify_all();
+  }
+
  private:
+  void Offer(std::size_t count, const std::function<void(std::size_t)>& work) {
+    work_ = &work;
+    next_ = done_ = 0;
+    count_ = count;
+  }
+
   void Help(const std::stop_token& stop) {
     std::unique_lock lock(mutex_);
     while (more_.wait(lock, stop, [this] { return next_ < count_; })) TakePart(lock);

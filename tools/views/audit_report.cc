@@ -119,4 +119,20 @@ std::string AuditJson(const TraceAudit& audit) {
   return out.Take();
 }
 
+std::string StatisticsText(const tracing::TraceStatistics& statistics) {
+  std::vector<std::vector<std::string>> rows;
+  rows.reserve(tracing::kTraceStatisticsFields.size());
+  for (const auto& [name, field] : tracing::kTraceStatisticsFields)
+    rows.push_back({std::string(name), Grouped(statistics.*field)});
+  return AlignedColumns(rows, "lr");
+}
+
+std::string StatisticsJson(const tracing::TraceStatistics& statistics) {
+  FieldWriter out;
+  out.BeginObject();
+  for (const auto& [name, field] : tracing::kTraceStatisticsFields) out.Whole(name, statistics.*field);
+  out.EndObject();
+  return out.Take();
+}
+
 }  // namespace tools

@@ -4,11 +4,15 @@
 #include <string>
 
 #include "protocols/tracing/trace_audit.h"
+#include "protocols/tracing/trace_statistics.h"
 #include "tools/views/output_options.h"
 
 namespace tools {
 
 std::string AuditText(const tracing::TraceAudit& audit, const OutputOptions& output);
 std::string AuditJson(const tracing::TraceAudit& audit);
+
+std::string StatisticsText(const tracing::TraceStatistics& statistics);
+std::string StatisticsJson(const tracing::TraceStatistics& statistics);
 
 }  // namespace tools

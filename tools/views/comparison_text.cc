@@ -13,6 +13,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "scenarios/format/text.h"
+#include "tools/views/columns.h"
 #include "tools/views/comparison_report.h"
 #include "tools/views/judgement_text.h"
 #include "tools/views/report_text.h"
@@ -21,14 +22,7 @@ namespace tools {
 namespace {
 
 constexpr std::size_t kLineWidth = 118;
-
-std::string Left(std::string text, std::size_t width) {
-  if (text.size() < width) text.append(width - text.size(), ' ');
-  return text;
-}
-std::string Right(const std::string& text, std::size_t width) {
-  return std::string(text.size() < width ? width - text.size() : 0, ' ') + text;
-}
+constexpr std::string_view kColumnGap = "   ";
 
 // ---- a table with a column for each protocol -------------------------------------------------------
 
@@ -65,19 +59,19 @@ std::size_t WidestOf(const std::vector<Row>& rows, std::size_t protocol) {
 
 // The padding is computed without the colour escapes, which have no width.
 std::string FieldText(const Field& field, std::size_t width, const Style& style) {
-  return Painted(field.words, field.tone, style) + Right(field.number, width - field.words.size());
+  return Painted(field.words, field.tone, style) + AlignedCell(field.number, width - field.words.size(), 'r');
 }
 
 // The protocols from `first` to before `last`.
 std::string BlockText(const std::vector<Row>& rows, const std::vector<std::size_t>& widths, std::size_t label,
                       std::size_t first, std::size_t last, const Style& style) {
+  const TableLayout layout{.widths = {label}, .gap = kColumnGap};
   std::string text;
   for (const Row& row : rows) {
-    std::string line = row.fields.empty() ? row.label : Left(row.label, label);
-    for (std::size_t i = first; i < last && !row.fields.empty(); ++i) {
-      line += "   " + FieldText(row.fields[i], widths[i], style);
-    }
-    text += line.substr(0, line.find_last_not_of(' ') + 1) + "\n";
+    std::vector<std::string> cells{row.label};
+    for (std::size_t i = first; i < last && !row.fields.empty(); ++i)
+      cells.push_back(FieldText(row.fields[i], widths[i], style));
+    text += layout.Line(cells);
   }
   return text;
 }
@@ -92,7 +86,7 @@ std::string TableText(const std::vector<Row>& rows, std::size_t protocols, const
   for (std::size_t first = 0; first < protocols;) {
     std::size_t last = first;
     for (std::size_t width = label; last < protocols; ++last) {
-      width += 3 + widths[last];
+      width += kColumnGap.size() + widths[last];
       if (width > kLineWidth && last > first) break;
     }
     text += (first == 0 ? "" : "\n") + BlockText(rows, widths, label, first, last, style);
@@ -171,7 +165,7 @@ std::string Percent(const AnswerCounts& share) { return Percent(share.answered, 
 
 Field FieldOf(const AnswerCounts& share) {
   if (share.asked == 0) return {"-", "", Tone::kPlain};
-  return {Right(Percent(share), 7) + " of", Grouped(share.asked), Tone::kPlain};
+  return {AlignedCell(Percent(share), 7, 'r') + " of", Grouped(share.asked), Tone::kPlain};
 }
 
 AnswerCounts Together(const Availability& availability, std::size_t place) {
@@ -185,7 +179,7 @@ std::uint64_t Microseconds(core::Duration duration) {
 // "12.304 ms"
 std::string Milliseconds(core::Duration duration) {
   const std::uint64_t micros = Microseconds(duration);
-  return Grouped(micros / 1000) + "." + Right(std::to_string(micros % 1000 + 1000), 4).substr(1) + " ms";
+  return Grouped(micros / 1000) + "." + std::to_string(micros % 1000 + 1000).substr(1) + " ms";
 }
 Field FieldOf(core::Duration duration) { return {"", Milliseconds(duration), Tone::kPlain}; }
 
@@ -404,18 +398,14 @@ std::string TheoremText(const Comparison& comparison) {
                      Available(standing, Place::kMinority), Unrefuted(standing),
                      OutOfRuns(summary.violated, summary.runs - summary.inconclusive), DivergedRuns(standing)});
   }
-  std::vector<std::size_t> widths(lines.front().size());
-  for (const auto& line : lines) {
-    for (std::size_t i = 0; i < line.size(); ++i) widths[i] = std::max(widths[i], line[i].size());
-  }
-  const std::size_t between = 3 * (widths.size() - 1);
-  const bool apart = std::accumulate(widths.begin(), widths.end(), between) > kLineWidth;
+  TableLayout layout{.widths = ColumnWidths(lines), .gap = kColumnGap};
+  const std::size_t between = kColumnGap.size() * (layout.widths.size() - 1);
+  const bool apart = std::accumulate(layout.widths.begin(), layout.widths.end(), between) > kLineWidth;
+  if (apart) layout.widths[0] = 1;
   std::string text;
-  for (const auto& line : lines) {
-    text += apart ? line[0] + "\n " : Left(line[0], widths[0]);
-    for (std::size_t i = 1; i < line.size(); ++i)
-      text += "   " + (i + 1 == line.size() ? line[i] : Left(line[i], widths[i]));
-    text += "\n";
+  for (auto& line : lines) {
+    if (apart) text += std::exchange(line[0], "") + "\n";
+    text += layout.Line(line);
   }
   return text;
 }

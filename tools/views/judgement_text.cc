@@ -13,6 +13,7 @@
 #include "scenarios/format/text.h"
 #include "tools/experiments/explanation.h"
 #include "tools/histories/history_builder.h"
+#include "tools/views/columns.h"
 #include "tools/views/report_text.h"
 
 namespace tools {
@@ -29,35 +30,24 @@ using consistency::Verdict;
 
 constexpr std::size_t kMostListed = 40;  // operations of a counterexample; JSON has them all
 
-// The width on a terminal. Every character counts as one column, which is right for most.
-std::size_t Columns(std::string_view text) {
-  return static_cast<std::size_t>(
-      std::count_if(text.begin(), text.end(), [](char c) { return (static_cast<unsigned char>(c) & 0xC0) != 0x80; }));
-}
-
 std::size_t LongestLine(std::string_view text) {
   std::size_t longest = 0;
   while (!text.empty()) {
     const std::size_t end = std::min(text.find('\n'), text.size());
-    longest = std::max(longest, Columns(text.substr(0, end)));
+    longest = std::max(longest, TextWidth(text.substr(0, end)));
     text.remove_prefix(std::min(end + 1, text.size()));
   }
   return longest;
 }
 
 std::string Shortened(const std::string& text, std::size_t columns) {
-  if (Columns(text) <= columns) return text;
+  if (TextWidth(text) <= columns) return text;
   std::size_t end = 0;
   for (std::size_t kept = 0; end < text.size(); ++end) {
     const bool begins = (static_cast<unsigned char>(text[end]) & 0xC0) != 0x80;
     if (begins && ++kept == columns) break;
   }
   return text.substr(0, end) + "…";
-}
-
-std::string InColumns(const std::string& text, std::size_t columns) {
-  const std::size_t has = Columns(text);
-  return text + std::string(has < columns ? columns - has : 0, ' ');
 }
 
 std::string KeyAndValue(const History& history, const Audit& audit) {
@@ -90,20 +80,6 @@ Cells CellsOf(const History& history, const Audit& audit) {
           std::to_string(audit.at), "replica " + std::to_string(audit.replica)};
 }
 
-std::string TableText(const std::vector<Cells>& table) {
-  std::vector<std::size_t> widths(table.front().size());
-  for (const Cells& cells : table) {
-    for (std::size_t i = 0; i < cells.size(); ++i) widths[i] = std::max(widths[i], Columns(cells[i]));
-  }
-  std::string text;
-  for (const Cells& cells : table) {
-    std::string line;
-    for (std::size_t i = 0; i < cells.size(); ++i) line += "  " + InColumns(cells[i], widths[i]);
-    text += line.substr(0, line.find_last_not_of(' ') + 1) + "\n";
-  }
-  return text;
-}
-
 // The operations that fit into the table: the last ones, and those around the blamed one.
 std::vector<std::uint32_t> ListedOperations(const Counterexample& counterexample) {
   const std::vector<std::uint32_t>& all = counterexample.operations;
@@ -127,7 +103,8 @@ std::string OperationsText(const History& history, const Counterexample& counter
   }
   if (table.empty()) return "";
   const std::size_t more = counterexample.operations.size() + counterexample.audits.size() - table.size();
-  return TableText(table) + (more == 0 ? "" : "  and " + Count(more, "more line") + "; --format json has them all\n");
+  return AlignedColumns(table) +
+         (more == 0 ? "" : "  and " + Count(more, "more line") + "; --format json has them all\n");
 }
 
 // ---- The diagram ----
@@ -202,7 +179,7 @@ constexpr Scale kScales[] = {{&Bar::words, 40, 2},       {&Bar::words, 30, 1}, {
 std::string LabelOf(const Bar& bar, const Scale& scale) { return Shortened(bar.*scale.words, scale.longest); }
 
 // The distance between the bar's first and last character.
-std::size_t Length(const Bar& bar, const Scale& scale) { return Columns(LabelOf(bar, scale)) + 2 * scale.dashes + 1; }
+std::size_t Length(const Bar& bar, const Scale& scale) { return TextWidth(LabelOf(bar, scale)) + 2 * scale.dashes + 1; }
 
 // The column of each moment: as far left as the words between moments allow.
 struct Layout {
@@ -234,7 +211,7 @@ Layout LayOut(const std::vector<Bar>& bars, const Scale& scale) {
 
 // "|--write x 1--|" over columns begin..end, both included.
 std::string Drawn(const std::string& words, std::size_t begin, std::size_t end, char last) {
-  const std::size_t dashes = end - begin - 1 - Columns(words);
+  const std::size_t dashes = end - begin - 1 - TextWidth(words);
   return "|" + std::string(dashes / 2, '-') + words + std::string(dashes - dashes / 2, '-') + last;
 }
 
@@ -264,7 +241,7 @@ std::string Rows(const std::vector<Bar>& bars, const Scale& scale, const Layout&
   std::string text;
   for (const auto& [row, tracks] : rows) {
     for (const Track& track : tracks)
-      text += "  " + InColumns(&track == &tracks.front() ? name(row) : "", width) + "  " + track.text + "\n";
+      text += "  " + AlignedCell(&track == &tracks.front() ? name(row) : "", width) + "  " + track.text + "\n";
   }
   return text;
 }
@@ -281,7 +258,7 @@ std::string JudgementLine(const std::string& name, const History& history, consi
   std::set<std::uint32_t> processes;
   for (const Operation& operation : history.operations) processes.insert(operation.process);
   std::string line = scenarios::Printable(name) + "  " +
-                     InColumns(std::string(consistency::Describe(consistency).name), width) + "  " +
+                     AlignedCell(std::string(consistency::Describe(consistency).name), width) + "  " +
                      Painted(judgement.verdict, style) + "  judged " + Grouped(judgement.judged) +
                      (consistency == consistency::Consistency::kConvergence
                           ? " last values, "

@@ -3,43 +3,16 @@
 #include <cstddef>
 
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
-#include "scenarios/format/text.h"
+#include "tools/views/xml.h"
 
 namespace tools {
 namespace {
 
 // U+FFFE and U+FFFF are characters, but not in XML (XML 1.0, section 2.2).
-std::string XmlCharacters(std::string_view line) {
-  std::string text = scenarios::Printable(line);
-  for (const std::string_view none : {"\xEF\xBF\xBE", "\xEF\xBF\xBF"}) {
-    for (std::size_t at = text.find(none); at != text.npos; at = text.find(none, at))
-      text.replace(at, none.size(), "?");
-  }
-  return text;
-}
-
 std::string XmlLine(std::string_view line) {
-  std::string out;
-  for (const char c : XmlCharacters(line)) {
-    switch (c) {
-      case '&':
-        out += "&amp;";
-        break;
-      case '<':
-        out += "&lt;";
-        break;
-      case '>':
-        out += "&gt;";
-        break;
-      case '"':
-        out += "&quot;";
-        break;
-      default:
-        out += c;
-    }
-  }
-  return out;
+  return absl::StrReplaceAll(XmlEscaped(line), {{"\xEF\xBF\xBE", "?"}, {"\xEF\xBF\xBF", "?"}});
 }
 
 // `end` separates the lines. Attributes need an entity, since XML parsers turn a bare line break there into a space.

@@ -1,0 +1,284 @@
+#include "tools/experiments/validation.h"
+
+#include <algorithm>
+#include <chrono>
+#include <string_view>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "protocols/core/nearest.h"
+#include "protocols/core/text.h"
+#include "protocols/tracing/span_ref.h"
+#include "sim/fault.h"
+#include "sim/targets.h"
+#include "tools/binding/registries.h"
+#include "tools/experiments/orders.h"
+
+namespace tools::internal {
+namespace {
+
+constexpr std::size_t kMostProblems = 100;
+
+// Collects errors: unknown names, each with the closest known name, and invalid values.
+class NameCheck {
+ public:
+  explicit NameCheck(const scenarios::Locations& where) : where_(where) {}
+
+  void Check(const std::string& path, const std::string& what, const std::string& name,
+             const std::vector<std::string>& known) {
+    for (const std::string& candidate : known) {
+      if (candidate == name) return;
+    }
+    const std::string nearest = core::DidYouMean(name, known);
+    const bool few = known.size() <= 12;
+    const std::string choice = !nearest.empty()        ? nearest
+                               : few && !known.empty() ? "; want one of " + absl::StrJoin(known, ", ")
+                                                       : "";
+    Add(path, absl::NotFoundError("no " + what + " \"" + name + "\"" + choice));
+  }
+  void Add(const std::string& path, const absl::Status& status) {
+    if (!status.ok() && problems_.size() < kMostProblems)
+      problems_.push_back(where_.Error(path, std::string(status.message())));
+  }
+  std::size_t problems() const { return problems_.size(); }
+  absl::Status status() const {
+    return problems_.empty() ? absl::OkStatus() : absl::InvalidArgumentError(absl::StrJoin(problems_, "\n"));
+  }
+
+ private:
+  const scenarios::Locations& where_;
+  std::vector<std::string> problems_;
+};
+
+// These lists are cached, because a swarm needs them for every run.
+const std::vector<std::string>& ProtocolNames() {
+  static const std::vector<std::string> names = [] {
+    std::vector<std::string> all;
+    for (const auto& [name, protocol] : Catalog()) all.push_back(name);
+    return all;
+  }();
+  return names;
+}
+const std::vector<FaultEntry>& KnownFaults() {
+  static const std::vector<FaultEntry> faults = Faults();
+  return faults;
+}
+const std::vector<std::string>& MonitorNames() {
+  static const std::vector<std::string> names = Names(Invariants());
+  return names;
+}
+
+void CheckParameters(NameCheck& check, const std::string& path, const std::string& owner,
+                     const std::vector<core::Parameter>& given, const std::vector<Parameter>& known) {
+  for (const core::Parameter& parameter : given) {
+    if (std::ranges::find(known, parameter.key, &Parameter::name) != known.end()) continue;
+    check.Check(absl::StrCat(path, ".", parameter.key), "parameter of " + owner, parameter.key, Names(known));
+  }
+}
+
+// A fault's trigger must be a fact or message of this protocol. A trigger with a sender must be a message, since a fact
+// belongs to a single node.
+template <class Faults>
+void CheckTriggers(NameCheck& check, const std::string& list, const Faults& faults, const Vocabulary& known) {
+  if (std::ranges::none_of(faults, [](const auto& fault) { return fault.when.has_value(); })) return;
+  std::vector<std::string> all = known.facts;
+  all.insert(all.end(), known.messages.begin(), known.messages.end());
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    if (!faults[i].when) continue;
+    const bool message = faults[i].when->from.has_value();
+    const std::vector<std::string>& names = message ? known.messages : all;
+    if (sim::FindTriggerName(*faults[i].when, names) != names.end()) continue;
+    check.Check(list + "[" + std::to_string(i) + "].when", message ? "message" : "fact or message",
+                faults[i].when->what, names);
+  }
+}
+
+// A fault may be limited to one type of the protocol's messages.
+template <class Faults>
+void CheckMessages(NameCheck& check, const std::string& list, const Faults& faults, const Vocabulary& known) {
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    for (const auto& [key, value] : faults[i].params) {
+      if (key != sim::kMessageParameter.name || value.empty() || value == sim::kAnyMessage) continue;
+      check.Check(absl::StrCat(list, "[", i, "].params.", key), "message", value, known.messages);
+    }
+  }
+}
+
+// Reports each value that cannot be parsed. If all can, reports values that are inconsistent with each other.
+void CheckConfig(NameCheck& check, const std::string& path, const Protocol& protocol, const sim::Plan& plan) {
+  if (!protocol.check) return;
+  absl::Status status = protocol.check(plan);
+  if (status.ok()) return;
+  sim::Plan rest = plan;
+  bool read = true;
+  for (const core::Parameter& parameter : plan.config) {
+    const std::string about = "cluster.config." + parameter.key + ": ";
+    const std::string problem(status.message());
+    if (!problem.starts_with(about)) continue;
+    read = false;
+    check.Add(path + "." + parameter.key, absl::InvalidArgumentError(problem.substr(about.size())));
+    std::erase(rest.config, parameter);
+    status = protocol.check(rest);
+  }
+  if (read) check.Add(path, status);
+}
+
+// Checks each target and parameter separately, so that every error is reported.
+void CheckFault(NameCheck& check, const std::string& path, const sim::FaultPlan& fault, const sim::Plan& plan) {
+  if (sim::CheckFault(fault, plan.nodes, plan.regions, plan.tiers).ok()) return;
+  sim::FaultPlan part = fault;
+  part.targets.clear();
+  part.params.clear();
+  check.Add(path, sim::CheckFault(part, plan.nodes, plan.regions, plan.tiers));
+  for (std::size_t i = 0; i < fault.targets.size(); ++i)
+    check.Add(absl::StrCat(path, ".targets[", i, "]"),
+              sim::CheckTarget(fault.targets[i], plan.nodes, plan.regions, plan.tiers));
+  const auto kind = static_cast<std::size_t>(sim::FindFaultKind(fault.kind));
+  for (const core::Parameter& parameter : fault.params) {
+    const std::string about = parameter.key + ": ";
+    absl::Status status = sim::CheckParameters(*sim::FaultKinds()[kind], {parameter});
+    if (status.ok())
+      status = sim::CheckPlaces(*sim::FaultKinds()[kind], {parameter}, plan.nodes, plan.regions, plan.tiers);
+    const std::string problem(status.message());
+    if (problem.empty()) continue;
+    check.Add(path + ".params." + parameter.key,
+              absl::InvalidArgumentError(problem.substr(problem.starts_with(about) ? about.size() : 0)));
+  }
+}
+
+// `judge` is called only for faults whose names are valid.
+template <class Faults, class Judge>
+void CheckFaults(NameCheck& check, const std::string& list, const Faults& faults, const std::vector<FaultEntry>& known,
+                 const Judge& judge) {
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    const std::string path = list + "[" + std::to_string(i) + "]";
+    const std::size_t before = check.problems();
+    const auto entry = std::ranges::find(known, faults[i].kind, &FaultEntry::name);
+    if (entry == known.end()) {
+      check.Check(path + ".kind", "fault", faults[i].kind, Names(known));
+      continue;
+    }
+    CheckParameters(check, path + ".params", entry->name, faults[i].params, entry->parameters);
+    if (check.problems() == before) judge(path, faults[i]);
+  }
+}
+
+}  // namespace
+
+absl::Status CheckNames(const scenarios::LoadedScenario& scenario, const std::string& prefix) {
+  const sim::Plan& plan = scenario.plan;
+  NameCheck check(scenario.where);
+  check.Check(prefix + "cluster.protocol", "protocol", plan.protocol, ProtocolNames());
+  const auto protocol = Catalog().find(plan.protocol);
+  if (protocol != Catalog().end()) {
+    const std::size_t before = check.problems();
+    CheckParameters(check, prefix + "cluster.config", plan.protocol, plan.config, protocol->second.parameters);
+    if (check.problems() == before) CheckConfig(check, prefix + "cluster.config", protocol->second, plan);
+    const Vocabulary& known = scenario.traces ? protocol->second.of_collectors : protocol->second.of_clients;
+    CheckTriggers(check, prefix + "faults", plan.faults, known);
+    if (plan.windows) CheckTriggers(check, "windows", *plan.windows, known);
+    CheckMessages(check, prefix + "faults", plan.faults, known);
+    if (plan.windows) CheckMessages(check, "windows", *plan.windows, known);
+  }
+  const auto check_order = [&](const std::string& path, const auto& fault) {
+    if (protocol == Catalog().end()) return;
+    const Vocabulary& known = scenario.traces ? protocol->second.of_collectors : protocol->second.of_clients;
+    const OrderProblem problem = CheckOrder(protocol->second, known, plan, fault.kind, fault.targets, fault.params);
+    if (!problem.field.empty()) check.Add(path + "." + problem.field, absl::InvalidArgumentError(problem.text));
+  };
+  CheckFaults(check, prefix + "faults", plan.faults, KnownFaults(),
+              [&](const std::string& path, const sim::FaultPlan& fault) {
+                CheckFault(check, path, fault, plan);
+                check_order(path, fault);
+              });
+  if (plan.windows) {
+    CheckFaults(
+        check, "windows", *plan.windows, KnownFaults(), [&](const std::string& path, const sim::FaultWindow& window) {
+          const auto kind = static_cast<std::size_t>(sim::FindFaultKind(window.kind));
+          check.Add(path + ".params", sim::CheckParameters(*sim::FaultKinds()[kind], window.params));
+          check.Add(path + ".params",
+                    sim::CheckPlaces(*sim::FaultKinds()[kind], window.params, plan.nodes, plan.regions, plan.tiers));
+          for (const std::string& target : window.targets)
+            check.Add(path + ".targets", sim::CheckTarget(target, plan.nodes, plan.regions, plan.tiers));
+          check_order(path, window);
+        });
+  }
+  const std::vector<std::string>& monitors = MonitorNames();
+  for (std::size_t i = 0; i < plan.holds.size(); ++i) {
+    check.Check(prefix + "expect.holds[" + std::to_string(i) + "]", "invariant", plan.holds[i], monitors);
+  }
+  if (!plan.violates.empty()) check.Check(prefix + "expect.violates", "invariant", plan.violates, monitors);
+  if (!plan.until.empty()) check.Check(prefix + "run.until", "invariant", plan.until, monitors);
+  const auto check_gaps = [&](const std::string& field, const auto& gaps) {
+    for (int i = 0; i < gaps.size(); ++i)
+      check.Check(prefix + field + "[" + std::to_string(i) + "].monitor", "invariant", gaps[i].monitor(), monitors);
+  };
+  check_gaps("expect.known_gaps", scenario.proto.expect().known_gaps());
+  check_gaps("expect.sooner", scenario.proto.expect().sooner());
+  return scenarios::Together(scenario.where, {check.status()});
+}
+
+absl::Status CheckLosses(const scenarios::LoadedScenario& scenario) {
+  constexpr std::string_view kRule = "span-delivery";
+  const sim::Plan& plan = scenario.plan;
+  const bool named =
+      plan.violates == kRule || std::find(plan.holds.begin(), plan.holds.end(), kRule) != plan.holds.end();
+  std::string problem;
+  if (named && !plan.max_dropped)
+    problem = "span-delivery judges this share of spans: \"0%\" allows none to be dropped";
+  if (plan.max_dropped && !scenario.traces && !scenario.proto.has_swarm())
+    problem = "without a `traces` block there are no spans to drop";
+  if (problem.empty()) return absl::OkStatus();
+  return absl::InvalidArgumentError(scenario.where.Error("expect.max_dropped", problem));
+}
+
+absl::Status CheckVictims(const Experiment& experiment) {
+  const sim::Plan& plan = experiment.scenario.plan;
+  if (!experiment.traffic || !plan.windows) return absl::OkStatus();
+  const std::uint32_t applications = collector::Assign(*experiment.traffic).applications();
+  for (std::size_t i = 0; i < plan.windows->size(); ++i) {
+    for (const core::NodeId node : (*plan.windows)[i].nodes) {
+      if (core::Number(node) < plan.nodes + experiment.traffic->tiers.nodes + applications) continue;
+      return absl::InvalidArgumentError(experiment.scenario.where.Error(
+          absl::StrCat("windows[", i, "].nodes"),
+          absl::StrCat("no node ", core::Text(node), " in a cluster of ", plan.nodes, " with ", applications,
+                       applications == 1 ? " application" : " applications")));
+    }
+  }
+  return absl::OkStatus();
+}
+
+absl::Status CheckEnvelopes(const Experiment& experiment) {
+  constexpr std::uint64_t kMostBytes = std::uint64_t{1} << 30;
+  if (!experiment.traffic || !experiment.traffic->tiers.topology) return absl::OkStatus();
+  std::uint64_t bytes = 0;
+  for (const tracing::RecordedExport& recorded : experiment.traffic->recorded) {
+    for (const tracing::SpanRef& span : tracing::Split(recorded.batch)) bytes += span.envelope_size();
+  }
+  if (bytes <= kMostBytes) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      "too many traces for tiers: with a copy for each span, their resources take over 1 GiB; replay fewer");
+}
+
+absl::Status CheckRecordingLength(const Experiment& experiment) {
+  constexpr auto kLongestStorm = std::chrono::hours(24);
+  const auto recurs = [](const sim::FaultPlan& fault) { return fault.every.has_value(); };
+  if (!experiment.traffic || std::ranges::none_of(experiment.scenario.plan.faults, recurs)) return absl::OkStatus();
+  const auto length = std::chrono::ceil<std::chrono::hours>(collector::ReplayLength(*experiment.traffic));
+  if (length <= kLongestStorm) return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrCat(
+      "traces.speed: the recording takes ", length.count(), "h to replay, and faults may recur for at most 24h; ",
+      "raise traces.speed (up to 1000), or leave out the spans that are far from the others"));
+}
+
+absl::Status CheckDefaults(const Protocol& protocol) {
+  sim::Plan plan;
+  for (const Parameter& parameter : protocol.parameters) plan.config.push_back({parameter.name, parameter.fallback});
+  const absl::Status status = protocol.check(plan);
+  if (status.ok()) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      absl::StrCat("a default of the protocol ", protocol.name, " is outside its range: ", status.message()));
+}
+
+}  // namespace tools::internal
