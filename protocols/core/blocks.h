@@ -54,7 +54,8 @@ constexpr std::size_t BlockClass(std::size_t bytes) {
   return block;
 }
 
-inline void GiveBlock(void* memory, std::size_t bytes) {
+// Not inline: the destructor of every type that holds a container would repeat it.
+[[gnu::noinline]] inline void GiveBlock(void* memory, std::size_t bytes) noexcept {
   const std::size_t block_class = BlockClass(bytes);
   if (block_class >= kBlockClasses) {
     ::operator delete(memory);
@@ -64,6 +65,9 @@ inline void GiveBlock(void* memory, std::size_t bytes) {
   if (Rarely(stack.top == stack.end)) return GiveToFullStack(memory, block_class);
   *stack.top++ = memory;
 }
+
+// Makes a container leave the construction of a new element to its caller; see EmplaceBack in list.h.
+struct ConstructedLater {};
 
 // Not inline: containers destroy their elements in many places.
 template <class T>
@@ -99,6 +103,8 @@ struct PoolAllocator {
   void deallocate(T* p, std::size_t n) { internal::GiveBlock(p, n * sizeof(T)); }
 #endif
 
+  template <class U>
+  static void construct(U* /*place*/, internal::ConstructedLater) noexcept {}
   // A variant is copied and moved with ValueOf, which compiles faster than its constructors.
   template <class U, class From>
   requires(internal::kDistinct<U>&& std::is_same_v<U, std::remove_cvref_t<From>>) static void construct(

@@ -28,7 +28,8 @@ template <class N>
 struct Effects {
   struct Sent {
     template <class M>
-    Sent(NodeId receiver, M&& content) : to(receiver), message(std::forward<M>(content)) {}
+    Sent(NodeId receiver, M&& content) noexcept(std::is_nothrow_constructible_v<typename N::Message, M>)
+        : to(receiver), message(std::forward<M>(content)) {}
     Sent(NodeId receiver, typename N::Message&& content) : to(receiver), message(ValueOf(std::move(content))) {}
     Sent(Sent&& other) noexcept : Sent(other.to, std::move(other.message)) {}
     Sent(const Sent& other) : to(other.to), message(ValueOf(other.message)) {}
@@ -144,22 +145,22 @@ class Env {
   // env.Write(record);`.
   template <class R>
   void Write(R&& record) {
-    effects_.written.emplace_back(std::forward<R>(record));
+    internal::EmplaceBack(effects_.written, std::forward<R>(record));
   }
   template <class M>
   void Send(NodeId to, M&& message) {
-    effects_.sent.emplace_back(to, std::forward<M>(message));
+    internal::EmplaceBack(effects_.sent, to, std::forward<M>(message));
   }
   // Sends immediately, without waiting for pending writes. This is the only way to bypass output commit: explain at
   // each call why it is safe.
   template <class M>
   void SendUnsynced(NodeId to, M&& message) {
-    effects_.sent_unsynced.emplace_back(to, std::forward<M>(message));
+    internal::EmplaceBack(effects_.sent_unsynced, to, std::forward<M>(message));
   }
   void Reply(RequestId to, typename N::Reply reply) { effects_.replied.push_back({to, std::move(reply)}); }
   template <class F>
   void Announce(F&& fact) {
-    effects_.announced.emplace_back(std::forward<F>(fact));
+    internal::EmplaceBack(effects_.announced, std::forward<F>(fact));
   }
   // Measured on this node's own clock; arming an armed timer replaces it.
   void Arm(typename N::Timer timer, Between after) { ChangeOf(timer).after.emplace(after); }
