@@ -22,7 +22,7 @@ struct LogReplica;
 struct LogMessage;
 struct LogRecord;
 
-}  // namespace coordination
+}  // namespace coordination::inline shipped
 
 // Otherwise a file that includes boxed_definitions.h would instantiate them for incomplete types.
 extern template class core::Boxed<coordination::LogReplica>;
@@ -30,7 +30,7 @@ extern template class core::Boxed<coordination::LogMessage>;
 extern template class core::Boxed<coordination::LogRecord>;
 extern template class core::WireBoxed<coordination::LogMessage>;
 
-namespace coordination {
+namespace coordination::inline shipped {
 
 // Between replicas.
 struct Replicate {

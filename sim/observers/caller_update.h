@@ -1,6 +1,6 @@
-// CallerUpdate: the meaning of a fact for the question of who waits and who was served.
+// CallerUpdate: the meaning of a fact for a caller, which waits until it is served.
 //
-// The engine knows that about its own clients. An application or a collector is a node, so it tells through its facts.
+// The engine knows when its own clients wait. An application or a collector is a node, so it tells through its facts.
 // Only this file knows those facts: another kind of caller needs only another overload of CallerUpdateOf.
 #pragma once
 

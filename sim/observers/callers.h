@@ -1,4 +1,4 @@
-// Callers: the one place that is told who waits and who was served. It informs the three observers that need to know.
+// Callers: the one place that tracks waiting and served callers. It informs the three observers that need to know.
 //
 // Liveness asks whether a calm cluster has stopped. Service asks whether a healthy majority serves its callers during
 // the storm. The meter measures for comparisons.

@@ -1,4 +1,4 @@
-// All three observers learn who waits and who was served.
+// All three observers learn when a caller waits and when it is served.
 #include "sim/observers/callers.h"
 
 #include "gtest/gtest.h"
