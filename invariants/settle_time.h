@@ -25,7 +25,8 @@ inline Ruling JudgeWaiting(const facts::TimeToSettle& settle, const std::string&
 
 // The nodes of the core do not agree yet.
 inline Ruling JudgeUnconverged(const facts::TimeToSettle& settle, const std::string& problem) {
-  return settle.given >= settle.to_converge ? Ruling::Broken(problem) : JudgeWaiting(settle, "nodes", problem);
+  if (settle.given >= settle.to_converge) return Ruling::Broken(problem);
+  return JudgeWaiting(settle, "nodes", problem);
 }
 
 // A backlog shrank by `done` items during the closing phase, and has `left`. That is slow, not stuck.

@@ -122,6 +122,7 @@ class Set {
       if (!element.removed && element.read == nullptr) pass(element.first_returned, &element);
     }
     std::vector<const Operation*> equal;  // reads with the current result, which may have any order
+    // NOLINTNEXTLINE(modernize-loop-convert): Clang 14 cannot compile the views of libstdc++ 12
     for (auto read = reads_.rbegin(); read != reads_.rend(); ++read) {
       const Operation& o = *read->operation;
       if (earliest != nullptr && Precedes(*earliest, o)) return Stale(o, *earliest, *shown);

@@ -45,8 +45,8 @@ struct TiersDrain {
     const std::string problem =
         core::Texts(node, " holds ", level.owed, " spans at the end, ", level.undecided, " of them undecided");
     const std::uint64_t left = InFlight(ledger);
-    return left < at_closing ? JudgeSlow(settle, problem, left, at_closing - left)
-                             : JudgeWaiting(settle, "tiers", problem);
+    if (left < at_closing) return JudgeSlow(settle, problem, left, at_closing - left);
+    return JudgeWaiting(settle, "tiers", problem);
   }
   // Spans that some node has yet to pass on. Unlike the sum of the levels, this does not change while spans circle.
   static std::uint64_t InFlight(const SpanLedger& ledger) {

@@ -42,7 +42,7 @@ def unit_of(path: str) -> str:
     if re.search(r"^int main\(|LLVMFuzzerTestOneInput", Path(path).read_text(), re.MULTILINE):
         return path
     parts = Path(path).parent.parts or (".",)
-    return "/".join(parts[:{"tests": 2, "docs": len(parts)}.get(parts[0], 1)])
+    return "/".join(parts[:{"tests": 2, "tools": 2, "docs": len(parts)}.get(parts[0], 1)])
 
 
 def concatenate(paths: list[str]) -> tuple[str, list[tuple[str, int]]]:

@@ -95,7 +95,7 @@ TEST(FieldTraces, MessagesMayHaveVarintPrefixes) {
     for (std::size_t size = batch.bytes().size(); size > 0; size >>= 7)
       one += static_cast<char>(size > 0x7F ? size | 0x80 : size);
     one += batch.bytes();
-    const std::string two = one + '\0' + one;
+    const std::string two = (one + '\0').append(one);
     for (const std::string& bytes : {two, two + one.substr(0, 1), two + one.substr(0, 20)}) {
       const auto read = tracing::ParseTraces("t", bytes);
       ASSERT_TRUE(read.ok()) << padding << read.status();
