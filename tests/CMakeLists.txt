@@ -15,7 +15,7 @@ endif()
 # checkout, so ccache finds them.
 set(FAULTLINE_PROGRAM ${CMAKE_BINARY_DIR}/faultline)
 if(FAULTLINE_SANITIZER_TESTS)
-  set(FAULTLINE_PROGRAM ${CMAKE_CURRENT_BINARY_DIR}/sanitizers/faultline-raft)
+  set(FAULTLINE_PROGRAM ${CMAKE_CURRENT_BINARY_DIR}/sanitizers/faultline)
 endif()
 configure_file(paths.h.in ${CMAKE_CURRENT_BINARY_DIR}/paths.h @ONLY)
 

@@ -71,7 +71,8 @@ TEST(Fingerprint, DependsOnFieldBoundariesAndAlternatives) {
   EXPECT_NE(FingerprintOf(Lists{{1}, {2, 3}}), FingerprintOf(Lists{{1, 2}, {3}}));
   using Texts = std::pair<std::string, std::string>;
   EXPECT_NE(FingerprintOf(Texts{"ab", "c"}), FingerprintOf(Texts{"a", "bc"}));
-  EXPECT_NE(FingerprintOf(std::optional<int>{}), FingerprintOf(std::optional<int>{0}));
+  static constexpr std::optional<int> kNone;  // GCC 12 takes a temporary for uninitialised
+  EXPECT_NE(FingerprintOf(kNone), FingerprintOf(std::optional<int>{0}));
   using Either = std::variant<int, unsigned>;
   EXPECT_NE(FingerprintOf(Either(std::in_place_index<0>, 1)), FingerprintOf(Either(std::in_place_index<1>, 1u)));
 }

@@ -71,6 +71,7 @@ void Change(Ours& ours, Model& model, int kind, std::size_t draw) {
     case 1:
       return both([&](auto& values) { values.insert(at(values, first), value); });
     case 2:
+      if (more.empty()) return;  // the deque of libstdc++ 12 would then move elements onto themselves, and lose them
       return both([&](auto& values) { values.insert(at(values, first), more.begin(), more.end()); });
     case 3:
       return both([&](auto& values) { values.erase(at(values, first), at(values, last)); });

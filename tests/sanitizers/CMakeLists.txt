@@ -19,6 +19,7 @@ function(faultline_with_raft name)
   faultline_reads_zstd(${name})
 endfunction()
 faultline_with_raft(faultline-raft)
+set_target_properties(faultline-raft PROPERTIES OUTPUT_NAME faultline)  # tests expect this name in its hints
 
 # Adds a test that COMMAND ends with STATUS and prints TEXT.
 function(faultline_expect name status text)

@@ -1,10 +1,17 @@
 // compare: the guarantees of each kind of read under one fault schedule, protocols added later, and the counting
 // functions.
+// GCC 12 gives a false warning inside <regex>, depending on inlining.
+#pragma GCC diagnostic push
+#ifndef __clang__
+#pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
+#endif
+#include <regex>
+#pragma GCC diagnostic pop
+
 #include "tools/experiments/comparison.h"
 
 #include <algorithm>
 #include <functional>
-#include <regex>
 #include <sstream>
 #include <string>
 #include <vector>
