@@ -8,6 +8,8 @@
 # commands, and then the first user again, in the tree that root built. The packages made there are run in otherwise
 # empty roots.
 #
+# With --all as the first argument, root also runs `tools/test --all`.
+#
 # This takes up to an hour and needs a network, so it is not a CTest test. MIRROR replaces the mirror deb.debian.org.
 set -eu
 tree=$(CDPATH='' cd -- "$(dirname -- "$0")/.." && pwd -P)
@@ -18,6 +20,8 @@ for program in debootstrap git unshare setpriv; do
 done
 [ "$(id -u)" = 0 ] || { echo "fresh_root.sh: chroot needs root" >&2; exit 3; }
 
+all=no
+if [ "${1-}" = --all ]; then all=yes && shift; fi
 if [ $# -gt 0 ]; then
   fresh=$1
   mkdir -p "$fresh"
@@ -93,7 +97,7 @@ step "root, nothing installed: tools/run" 0 as_root /srv/faultline/tools/run
 cold_run=$used
 step "root: tools/test" 0 as_root /srv/faultline/tools/test
 cold_test=$((cold_run + used))                # alone, tools/test would have built the program too
-step "root: tools/test --all" 0 as_root /srv/faultline/tools/test --all
+if [ "$all" = yes ]; then step "root: tools/test --all" 0 as_root /srv/faultline/tools/test --all; fi
 step "root, again: tools/run" 0 as_root /srv/faultline/tools/run
 step "root: tools/package" 0 as_root /srv/faultline/tools/package
 chown -R 1000:1000 "$fresh/srv/faultline"     # hand the built tree to the visitor
