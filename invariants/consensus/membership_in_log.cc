@@ -17,15 +17,16 @@
 namespace invariants::membership_in_log {
 namespace {
 
+// The membership at `index` of the logs that `chain` identifies.
+struct Logged {
+  core::Index index;
+  std::uint64_t chain{};  // 0: it came from a snapshot or from the configuration
+  core::Membership membership;
+};
+
 struct MembershipInLog {
   static constexpr std::string_view kNoOccasion = "no election was held";
 
-  // The membership at `index` of the logs that `chain` identifies.
-  struct Logged {
-    core::Index index;
-    std::uint64_t chain{};  // 0: it came from a snapshot or from the configuration
-    core::Membership membership;
-  };
   struct Stale {
     core::NodeId node{};
     core::Epoch epoch;
