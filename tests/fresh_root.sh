@@ -70,8 +70,14 @@ inside() {
   unshare --mount --pid --fork --mount-proc="$folder/proc" \
     env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin TERM=dumb HOME="$home" chroot "$folder" "$@"
 }
-as_root() { inside "$fresh" /root "$@"; }
-as_visitor() { inside "$fresh" /home/visitor setpriv --reuid 1000 --regid 1000 --clear-groups "$@"; }
+# Some tests open a pseudo-terminal, which every booted system offers.
+in_fresh() {
+  home=$1
+  shift
+  inside "$fresh" "$home" sh -c 'mount -t devpts -o newinstance,ptmxmode=666 devpts /dev/pts && exec "$@"' sh "$@"
+}
+as_root() { in_fresh /root "$@"; }
+as_visitor() { in_fresh /home/visitor setpriv --reuid 1000 --regid 1000 --clear-groups "$@"; }
 
 # Whether a program, in a root of its own, gives the flagship's run the digest that the README prints.
 same_digest() { inside "$1" / "$2" run flagship --format json | grep -oF "${digest:?}"; }
