@@ -26,7 +26,8 @@ TEST(Screen, HoldsAReportWithItsNextStep) {
         "volatile_votes --seeds 1..50 --set expect= --keep-going", "leader_crash --set run.settle=1ms"}) {
     const std::string screen = Screen(arguments);
     EXPECT_LE(std::ranges::count(screen, '\n'), 30) << screen;
-    EXPECT_THAT(screen, ContainsRegex("\n(try|replay) +faultline"));
+    // On a busy machine, an erased line of progress comes first.
+    EXPECT_THAT(screen, ContainsRegex("(\n|\r\x1B\\[K)(try|replay) +faultline"));
   }
 }
 
