@@ -105,8 +105,12 @@ class NodeDevices final : public core::Devices {
   NodeDevices(Physics& physics, std::uint32_t node) : physics_(physics), node_(node) {}
   bool DiskIsFull() const override;
   bool LinkIsOpen(core::NodeId to) const override;
+  [[nodiscard]] core::Peer PeerAt(core::NodeId node) const override;
+  void Kill(core::Duration down) const override { killed_for_ = down; }
+  [[nodiscard]] const std::optional<core::Duration>& killed_for() const { return killed_for_; }
 
  private:
+  mutable std::optional<core::Duration> killed_for_;
   Physics& physics_;
   std::uint32_t node_;
 };
@@ -260,6 +264,7 @@ class Engine {
   FileDisk& FileAt(std::uint32_t node, std::uint32_t file);
   // The process ends by itself, and a supervisor starts it again.
   void ExitNode(std::uint32_t node, NodeControl& control);
+  void KillNode(std::uint32_t node, core::Duration down, NodeControl& control);
 
   // --- clients (engine_clients.cc) ----------------------------------------------------
 

@@ -29,6 +29,13 @@ bool NodeDevices::LinkIsOpen(core::NodeId to) const {
   return other < physics_.processes.size() && physics_.processes[other].up() && physics_.network.Linked(node_, other);
 }
 
+core::Peer NodeDevices::PeerAt(core::NodeId node) const {
+  const std::uint32_t other = core::Number(node);
+  const Process& process = physics_.processes[other];
+  const bool listens = process.up() && !process.start_due && !(process.drains > 0 && process.told);
+  return {listens, listens && process.pauses == 0, physics_.network.Linked(node_, other), physics_.disks[other].boot()};
+}
+
 void Engine::GiveFiles(std::uint32_t per_node) {
   CHECK(per_node <= kMostFiles);
   physics_.files_per_node = per_node;
@@ -100,8 +107,7 @@ void Engine::CrashFiles(std::uint32_t node, Keeps keeps, NodeControl& control) {
 // The delay is systemd's default (RestartSec).
 void Engine::ExitNode(std::uint32_t node, NodeControl& control) {
   constexpr core::Duration kRestart = std::chrono::milliseconds(100);
-  StopNode(node, Keeps::kAll, control);
-  RestartAfter(node, {kRestart, kRestart});
+  KillNode(node, kRestart, control);
 }
 
 }  // namespace sim

@@ -145,6 +145,11 @@ void Engine::StopNode(std::uint32_t node, Keeps keeps, NodeControl& control) {
   if (physics_.Stop(node)) CrashNode(node, keeps, control);
 }
 
+void Engine::KillNode(std::uint32_t node, core::Duration down, NodeControl& control) {
+  StopNode(node, Keeps::kAll, control);
+  RestartAfter(node, {down, down});
+}
+
 void Engine::RestartAfter(std::uint32_t node, core::Between delay) {
   const auto spread = static_cast<std::uint64_t>((delay.max - delay.min).count()) + 1;
   const core::ChoiceName name{core::Purpose::kDisk, node, static_cast<std::uint32_t>(DiskDraw::kRestart),
@@ -272,7 +277,8 @@ void Engine::TellToFinish(std::uint32_t node, NodeControl& control) {
 bool Engine::IsDrained(std::uint32_t node, const NodeControl& control) const {
   const Process& process = physics_.processes[node];
   if (process.drains == 0 || !process.told || process.pauses > 0 || !inboxes_[node].empty()) return false;
-  return !physics_.disks[node].syncing() && control.HasDrained(node);
+  const Disk& disk = physics_.disks[node];
+  return (disk.write_back || !disk.syncing()) && control.HasDrained(node);
 }
 
 // A step changes only its own node, so only the node that has just acted can have finished.

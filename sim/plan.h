@@ -80,6 +80,7 @@ struct TierPlan {
   std::uint32_t nodes = 0;
   bool disk_faults = false;            // faults may destroy synced records on its disks
   std::vector<std::string> regions{};  // by collector, as Network assigns them; empty: the cluster has none
+  bool write_back = false;             // its processes do not sync their writes
 };
 
 // The order in which records reach the medium. It decides which of them survive a power failure.

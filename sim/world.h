@@ -390,10 +390,23 @@ class World : public Engine {
       step(host.node, env);
       node_context.devices = nullptr;
       CommitProcessStep(node, observer);
+    } else if constexpr (requires { requires N::kUsesDevices; }) {
+      const NodeDevices devices(physics_, node);
+      node_context.devices = &devices;
+      step(host.node, env);
+      node_context.devices = nullptr;
+      if (!effects_.empty()) CommitStep(node, observer);
+      if (devices.killed_for()) KillAfterStep(node, *devices.killed_for(), observer);
     } else {
       step(host.node, env);
       if (!effects_.empty()) CommitStep(node, observer);
     }
+  }
+
+  template <class Observer>
+  [[gnu::cold]] void KillAfterStep(std::uint32_t node, core::Duration down, Observer& observer) {
+    Hands<Observer> hands(*this, observer);
+    KillNode(node, down, hands);
   }
 
   template <class Observer>
@@ -416,7 +429,9 @@ class World : public Engine {
       if (!AppendAll(node, effects_.written.size(), hands)) return effects_.Clear();
     }
     Sink<Observer> sink{*this, node, observer};
-    hosts_[node].Commit(effects_, sink, mutation_, plan_->disk.sync);
+    bool waits = plan_->disk.sync;
+    if constexpr (requires { requires N::kUsesDevices; }) waits = waits && !physics_.disks[node].write_back;
+    hosts_[node].Commit(effects_, sink, mutation_, waits);
   }
 
   template <class Observer>

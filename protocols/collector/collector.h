@@ -55,6 +55,8 @@ struct NodeOf {
   using Reply = core::None;
   using Timer = std::variant<typename Substrate::Timer, ApplicationTimer, tiers::TierTimer>;
 
+  static constexpr bool kUsesDevices = true;
+
   Substrate substrate;      // used by a collector
   Application application;  // used by an application
   bool draining{};          // shutting down: starts no new work
@@ -75,6 +77,7 @@ struct NodeOf {
     substrate.Replay(record);
   }
   void Replay(const tiers::TierRecord& record) { tier.Replay(record); }
+  void Replay(const tiers::QueuesEmptied& /*record*/) {}
 
   // A graceful shutdown. A backend collector has nothing to hand over: acknowledged spans are on a majority of disks,
   // and waiting exporters retry at another collector.

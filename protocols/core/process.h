@@ -25,10 +25,22 @@ template <class N>
 concept HasFiles = ProcessNode<N> && N::kExtraFiles >
 0;
 
+// Another node, as seen through a connection attempt and through the cluster's name service.
+struct Peer {
+  bool listens = true;          // false while it is down or shutting down
+  bool ready = true;            // it listens, and is not paused
+  bool reachable = true;        // no partition lies between the two nodes
+  std::uint32_t incarnation{};  // changes whenever its process ends
+};
+
+// A node that is not a ProcessNode gets these with `static constexpr bool kUsesDevices = true`.
 class Devices {
  public:
   virtual bool DiskIsFull() const = 0;
   virtual bool LinkIsOpen(NodeId to) const = 0;
+  [[nodiscard]] virtual Peer PeerAt(NodeId /*node*/) const { return {}; }
+  // Kills the process after this step. It starts again after `down`.
+  virtual void Kill(Duration /*down*/) const {}
 
  protected:
   ~Devices() = default;

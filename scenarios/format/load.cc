@@ -258,7 +258,9 @@ void Resolver::ReadSource(const std::string& source, TracesPlan& to) {
 
 void Resolver::ReadGenerated(const faultline::scenarios::Generated& from, GeneratedPlan& to) {
   to = {.services = 0, .every = {20ms, 100ms}, .depth = 3, .fan_out = 2, .work = {1ms, 5ms}, .slow_work = {1s, 5s}};
-  ReadPlainFields(*this, "traces.generated", from, {"services", "depth", "fan_out", "slow"}, to);
+  ReadPlainFields(
+      *this, "traces.generated", from,
+      {"services", "depth", "fan_out", "slow", "spans_per_second", "span_size", "failed_traces", "slow_traces"}, to);
   Count("traces.generated.services", from.services(), 1000, to.services);
   AtLeast("traces.generated.every", 10us, to.every.min);
   Count("traces.generated.depth", from.depth(), 16, to.depth);

@@ -155,7 +155,8 @@ class Disk {
   Trouble lying;  // syncs are acknowledged and do nothing
   SyncErrors errors;
   Fuse fuse;
-  bool starved = false;  // the process stopped because the disk was full
+  bool starved = false;     // the process stopped because the disk was full
+  bool write_back = false;  // the process never syncs; the kernel writes its pages back
 
  private:
   struct BadRecord {
@@ -191,7 +192,8 @@ inline bool Disk::BeginSync(std::uint64_t written, const DiskAccess& access, cor
     return answer;
   };
   ++counts_.syncs;
-  *latency = access.plan.sync_latency.Sample(draw);
+  // Linux writes a page back after 30 s (vm.dirty_expire_centisecs). A record waits for at most two such syncs.
+  *latency = write_back ? std::chrono::seconds(15) : access.plan.sync_latency.Sample(draw);
   if (slow > 0 && latency->count() > 0) {
     ++access.effects[slow_kind];
     *latency *= 1 + static_cast<std::int64_t>(slow);

@@ -28,19 +28,23 @@ struct DecisionsLogged {
 struct TierRecord {
   core::WireBoxed<JournalEntry> content;
 };
+// No earlier record is needed.
+struct QueuesEmptied {
+  static constexpr bool kCheckpoint = true;
+};
 // Fires at the earliest deadline of any component.
 struct TierTimer {
   bool operator==(const TierTimer&) const = default;
 };
 
 // A collector has one export in flight per connection. Export::sequence modulo this identifies the connection.
-inline constexpr std::uint32_t kConnections = 128;
+inline constexpr std::uint32_t kConnections = 1024;
 
 struct Node {
   using Config = Topology;
   using Env = core::Env<Node>;
   using Message = std::variant<Export, ExportAnswer, ExportRefused, TierMessage, DecisionsLogged>;
-  using Record = std::variant<TierRecord>;
+  using Record = std::variant<TierRecord, QueuesEmptied>;
   using Fact = facts::OfTiers;
   using Request = core::None;
   using Reply = core::None;
@@ -49,6 +53,7 @@ struct Node {
   core::Boxed<Pipeline> pipeline;
 
   void Replay(const TierRecord& record);
+  static void Replay(const QueuesEmptied& /*record*/) {}
   void Start(Env& env);
   void On(core::NodeId from, const Export& m, Env& env);
   void On(core::NodeId from, const ExportAnswer& m, Env& env);

@@ -66,7 +66,7 @@ struct Pipeline {
     const Tier& tier = context.tier;
     // Start above the numbers of every earlier incarnation. The machine's monotonic clock outlives the process.
     const auto started = static_cast<std::uint64_t>(context.now.time_since_epoch().count());
-    process.last_number = std::max(process.last_number, started << 8) + context.env.Draw(1 << 24);
+    process.last_number = std::max(process.last_number, started << 5) + context.env.Draw(1 << 21);
     const MemoryLimiterConfig limit = tier.memory_limiter.value_or(MemoryLimiterConfig{});
     context.env.Announce(facts::CollectorStarted{static_cast<std::uint32_t>(&tier - context.env.config().tiers.data()),
                                                  tier.destinations, tier.decides(), limit.soft_limit,
@@ -236,7 +236,11 @@ struct Pipeline {
       level.owed += queue.spans * static_cast<std::uint64_t>(std::popcount(route.destinations));
       if (!route.config.persistent) level.in_memory += queue.spans;
       level.queue_room = std::min(level.queue_room, std::int64_t{route.config.queue_size} - queue.requests);
+      if (queue.requests < level.queue_used) return;
+      level.queue_used = queue.requests;
+      level.queue_size = route.config.queue_size;
     });
+    level.memory = level.in_memory * 1024;
     level.in_memory -= hand_over.SpansToForward();  // see Refuse
     return level;
   }

@@ -62,10 +62,13 @@ enum class DiscardReason : std::uint8_t {
   kEndpointRemoved,  // its queue's receiver left the list of members
   kDuplicate,        // the collector holds an equal copy
   kDiskLost,         // never announced: a store restarts without it
+  kTooLarge,         // its request exceeds the size limit of the receiver or of the queue
+  kDiskFull,         // a persistent queue could not write it
+  kOutOfMemory,      // the process exceeded its container's limit and was killed
 };
-inline constexpr std::array<std::string_view, 11> kDiscardReasonNames{
-    "queue_full",  "gave_up", "rejected",         "shutdown",  "refused",  "crash",
-    "sampled_out", "evicted", "endpoint_removed", "duplicate", "disk_lost"};
+inline constexpr std::array<std::string_view, 14> kDiscardReasonNames{
+    "queue_full", "gave_up",          "rejected",  "shutdown",  "refused",   "crash",     "sampled_out",
+    "evicted",    "endpoint_removed", "duplicate", "disk_lost", "too_large", "disk_full", "out_of_memory"};
 struct SpanDiscarded {
   Fingerprint content;
   Destinations destinations{};
@@ -78,6 +81,9 @@ struct CollectorLevel {
   std::uint64_t undecided{};  // copies that wait for a decision about their trace
   std::int64_t queue_room{};  // requests that its fullest queue can still take
   core::LocalTime at{};
+  std::uint32_t queue_used{};  // of its fullest queue, in the unit of that queue's `sizer`
+  std::uint32_t queue_size{};  // of the same queue; 0: it has no queue
+  std::uint64_t memory{};      // bytes
 };
 
 // --- retries -------------------------------------------------------------------------
