@@ -11,23 +11,29 @@ struct BoundedMemory {
   struct Collector {
     facts::CollectorStarted limits;
     std::optional<core::LocalTime> full_since;
-    bool acknowledged{};  // in the current step
+    std::uint64_t acknowledged{};  // new spans, in the current step
   };
   ByNode<Collector> collectors;
 
   Ruling On(core::NodeId node, const facts::CollectorStarted& f) {
-    collectors[node] = {f, std::nullopt, false};
+    collectors[node] = {f, std::nullopt, 0};
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::SpanAccepted& f) {
-    if (f.acknowledged) collectors[node].acknowledged = true;
+    if (f.acknowledged) ++collectors[node].acknowledged;
+    return Ruling::Noted();
+  }
+  // A late answer acknowledges spans that the collector admitted earlier.
+  Ruling On(core::NodeId node, const facts::SpanDiscarded& f) {
+    if (f.reason == facts::DiscardReason::kDuplicate && collectors[node].acknowledged > 0)
+      --collectors[node].acknowledged;
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::CollectorLevel& f) {
     if (f.queue_room < 0)
       return Ruling::Broken(core::Texts("a queue of ", node, " has ", -f.queue_room, " requests too many"));
     auto& [limits, full_since, acknowledged] = collectors[node];
-    if (std::exchange(acknowledged, false) && full_since && f.at - *full_since >= limits.check_interval) {
+    if (std::exchange(acknowledged, 0) > 0 && full_since && f.at - *full_since >= limits.check_interval) {
       return Ruling::Broken(
           core::Texts(node, " acknowledged an export above its memory limit of ", limits.memory_limit, " spans"));
     }
@@ -48,7 +54,7 @@ void Rejected(Story& story) { Tell(story, 10); }
 REGISTER_INVARIANT("bounded-memory", BoundedMemory,
                    "no queue exceeds its configured size, and a collector at its memory limit acknowledges nothing",
                    "OpenTelemetry Collector, memory limiter and exporterhelper", facts::CollectorStarted,
-                   facts::SpanAccepted, facts::CollectorLevel);
+                   facts::SpanAccepted, facts::SpanDiscarded, facts::CollectorLevel);
 
 }  // namespace
 }  // namespace invariants::bounded_memory

@@ -1,5 +1,6 @@
 #include "protocols/tracing/span_ref.h"
 
+#include <algorithm>
 #include <string_view>
 #include <vector>
 
@@ -20,6 +21,16 @@ constexpr std::uint32_t kSpans = 2 << 3 | 2;
 constexpr std::uint32_t kKind = 6 << 3;
 constexpr std::uint32_t kStatus = 15 << 3 | 2;
 constexpr std::uint32_t kStatusCode = 3 << 3;
+constexpr std::uint32_t kTraceState = 3 << 3 | 2;
+constexpr std::uint32_t kFlags = 16 << 3 | 5;
+constexpr std::uint32_t kResource = 1 << 3 | 2;
+constexpr std::uint32_t kResourceAttributes = 1 << 3 | 2;
+constexpr std::uint32_t kSpanAttributes = 9 << 3 | 2;
+constexpr std::uint32_t kKey = 1 << 3 | 2;
+constexpr std::uint32_t kValue = 2 << 3 | 2;
+constexpr std::uint32_t kStringValue = 1 << 3 | 2;
+constexpr std::uint32_t kBoolValue = 2 << 3;
+constexpr std::uint32_t kIntValue = 3 << 3;
 
 struct Field {
   std::uint32_t tag;
@@ -44,6 +55,29 @@ void ForEachField(std::string_view message, F&& f) {
     if (!google::protobuf::internal::WireFormatLite::SkipField(&in, tag)) return;
     f(Field{tag, message.substr(begin, position() - begin), message.substr(value, position() - value)});
   }
+}
+
+// The content of the field with this tag; empty if there is none.
+std::string_view ContentOf(std::string_view message, std::uint32_t tag) {
+  std::string_view content;
+  ForEachField(message, [&](const Field& field) {
+    if (field.tag == tag) content = field.Message();
+  });
+  return content;
+}
+
+std::optional<AttributeValue> FindAttribute(std::string_view message, std::uint32_t tag, std::string_view key) {
+  std::optional<AttributeValue> found;
+  ForEachField(message, [&](const Field& pair) {
+    if (found || pair.tag != tag || ContentOf(pair.Message(), kKey) != key) return;
+    found.emplace();
+    ForEachField(ContentOf(pair.Message(), kValue), [&](const Field& value) {
+      if (value.tag == kStringValue) found->text = value.Message();
+      if (value.tag == kBoolValue) found->flag = value.Number() != 0;
+      if (value.tag == kIntValue) found->number = static_cast<std::int64_t>(value.Number());
+    });
+  });
+  return found;
 }
 
 std::size_t FieldSize(std::size_t length) {
@@ -138,6 +172,30 @@ SpanOutline SpanRef::outline() const {
   return outline;
 }
 
+SpanDetails SpanRef::details() const {
+  SpanDetails details;
+  encoding::ForEachField(Layout::PlaceOf(*this).bytes, [&](const encoding::Field& field) {
+    if (field.tag == encoding::kTraceState) details.trace_state = field.Message();
+    if (field.tag == encoding::kFlags) details.flags = static_cast<std::uint8_t>(field.value.front());
+    if (field.tag != encoding::kStatus) return;
+    encoding::ForEachField(field.Message(), [&](const encoding::Field& part) {
+      if (part.tag == encoding::kStatusCode)
+        details.status_code = static_cast<std::uint32_t>(std::min<std::uint64_t>(part.Number(), 3));
+    });
+  });
+  return details;
+}
+
+std::optional<AttributeValue> SpanRef::attribute(std::string_view key) const {
+  return encoding::FindAttribute(Layout::PlaceOf(*this).bytes, encoding::kSpanAttributes, key);
+}
+
+std::optional<AttributeValue> SpanRef::resource_attribute(std::string_view key) const {
+  const auto& fields = Layout::ResourceOf(*this);
+  return encoding::FindAttribute(encoding::ContentOf({fields.data(), fields.size()}, encoding::kResource),
+                                 encoding::kResourceAttributes, key);
+}
+
 core::List<SpanRef> Split(const Batch& batch) {
   using Layout = SpanRef::Layout;
   auto layout = std::allocate_shared<Layout>(core::PoolAllocator<Layout>(), batch);
@@ -163,6 +221,18 @@ Batch Join(std::span<const SpanRef> spans) {
   for (const SpanRef& span : spans) summaries.push_back(span.summary());
   std::string bytes;
   while (!spans.empty()) spans = spans.subspan(SpanRef::Layout::AppendFirst(spans, bytes));
+  return Batch::FromOwn(std::move(bytes), std::move(summaries), "");
+}
+
+Batch JoinByTrace(std::span<const SpanRef> spans) {
+  std::vector<SpanSummary> summaries;
+  summaries.reserve(spans.size());
+  for (const SpanRef& span : spans) summaries.push_back(span.summary());
+  std::string bytes;
+  for (std::size_t first = 0, last = 0; first < spans.size();) {
+    while (last < spans.size() && summaries[last].trace == summaries[first].trace) ++last;
+    first += SpanRef::Layout::AppendFirst(spans.subspan(first, last - first), bytes);
+  }
   return Batch::FromOwn(std::move(bytes), std::move(summaries), "");
 }
 

@@ -43,34 +43,65 @@ struct Typed {
   }
   void NoEffect(Fields fields, const std::string& reason) const { Note(fields, "has no effect: " + reason); }
   void NotModelled(Fields fields, const std::string& instead) const { Note(fields, "is not modelled: " + instead); }
+  // Also for a field that is not set.
+  void Differs(const char* field, const std::string& here, const std::string& there) const {
+    notes.emplace_back(absl::StrCat(path, ".", field), absl::StrCat(here, "; the real Collector differs: ", there));
+  }
 };
 
 void Check(const Typed<Tier::MemoryLimiter>& limiter, const tiers::Tier& tier) {
   if (!tier.memory_limiter)
-    return limiter.NotModelled({"limit_percentage"}, "the tier runs without a limiter; set limit_mib");
-  limiter.NoEffect({"limit_percentage", "spike_limit_percentage"}, "limit_mib is set");
+    return limiter.NoEffect({"limit_percentage"}, "the tier runs without a limiter; set its memory_mib, or limit_mib");
+  if (limiter->limit_mib() > 0) limiter.NoEffect({"limit_percentage", "spike_limit_percentage"}, "limit_mib is set");
+  if (limiter->limit_mib() == 0) limiter.NoEffect({"spike_limit_mib"}, "limit_mib is not set");
+  if (tier.memory_limiter->check_interval.count() == 0)
+    limiter.Differs("check_interval", "is 0s, so every export is checked", "it refuses to start");
   if (tier.memory_limiter->permanent) limiter.NoEffect({"retry_after"}, "a refusal with this status is not retried");
   const bool on_disk = std::ranges::all_of(tier.exporters, [](const auto& each) { return each.queue.persistent; });
   if (on_disk && !tier.decides() && !tier.batch) limiter.NoEffect({"limit_mib"}, "the tier holds no span in memory");
+}
+
+constexpr const char* kNoSpanFails = "matches no generated span: set traces.generated.failed_traces";
+
+bool OnlyGenerates(const Scenario& scenario) {
+  return scenario.traces().source().empty() && scenario.traces().has_generated();
 }
 
 void Check(const Typed<Tier::Policies>& policies, const tiers::Policies& used, const Scenario& scenario) {
   if (policies->always_sample()) policies.NoEffect({"probabilistic"}, "every trace is kept");
   if (used.probability == sim::Ratio::kBillion)
     return policies.NoEffect({"latency", "status_code"}, "every trace is kept");
-  if (!used.errors) return policies.NotModelled({"status_code"}, "only \"ERROR\" matches a span");
-  if (scenario.traces().source().empty() && scenario.traces().generated().services() > 0)
-    policies.Note({"status_code"}, "has no effect on generated spans: they never fail");
+  if (used.errors && OnlyGenerates(scenario) && scenario.traces().generated().failed_traces().empty())
+    policies.Note({"status_code"}, kNoSpanFails);
+}
+
+void Check(const Typed<Tier::Policy>& policy, const Scenario& scenario) {
+  for (int i = 0; i < policy->sub_policy_size(); ++i)
+    Check(policy.In(FieldReader::Element("sub_policy", i), policy->sub_policy(i)), scenario);
+  if (!OnlyGenerates(scenario)) return;
+  const bool only_errors = policy->status_codes_size() == 1 && policy->status_codes(0) == "ERROR";
+  if (only_errors && scenario.traces().generated().failed_traces().empty()) policy.Note({"status_codes"}, kNoSpanFails);
+  if (policy->matches().empty() && policy->key() != "service.name")
+    policy.Note({"key"}, "is in no generated span; set matches to the share of traces that match");
 }
 
 void Check(const Typed<Tier::TailSampling>& sampling, const tiers::Tier& tier, const Scenario& scenario) {
-  sampling.NoEffect({"expected_new_traces_per_sec", "sample_on_first_match"}, "it only tunes the Collector's speed");
-  sampling.NotModelled({"block_on_overflow"}, "a full sampler evicts its oldest trace");
-  sampling.NotModelled({"decision_wait_after_root_received"}, "every trace waits for decision_wait");
-  sampling.NotModelled({"maximum_trace_size_bytes"}, "a trace may have any size");
+  const tiers::TailSamplingConfig& used = *tier.tail_sampling;
+  sampling.NoEffect({"expected_new_traces_per_sec"}, "it only tunes the Collector's speed");
+  if (used.policy_list.size() < 2) sampling.NoEffect({"sample_on_first_match"}, "there is no second policy block");
+  if (!used.block_on_overflow)
+    sampling.NotModelled({"block_on_overflow"}, "with groupbytrace or hand_over, a full sampler evicts");
+  if (used.block_on_overflow && (used.sampled_cache_size == 0 || used.non_sampled_cache_size == 0))
+    sampling.Note({"block_on_overflow"}, "can block forever: only a decision_cache frees the place of a decided trace");
+  if (used.decision_wait % tiers::kSamplerTick != core::Duration{})
+    sampling.Note({"decision_wait"}, "is cut to whole seconds, and is at least 1s");
+  if (sampling->policies().ByteSizeLong() == 0 && used.policies.probability > 0)
+    sampling.Differs("policies", "is empty, so every trace is kept", "it keeps none; set always_sample");
+  for (int i = 0; i < sampling->policy_size(); ++i)
+    Check(sampling.In(FieldReader::Element("policy", i), sampling->policy(i)), scenario);
   if (tier.nodes.count == 1) sampling.NoEffect({"hand_over"}, "the tier has one node");
   const tiers::Policies& policies = tier.tail_sampling->policies;
-  if (policies.probability == sim::Ratio::kBillion)
+  if (policies.probability == sim::Ratio::kBillion && used.policy_list.empty())
     sampling.In("decision_cache", sampling->decision_cache())
         .NoEffect({"non_sampled_cache_size"}, "every trace is kept");
   Check(sampling.In("policies", sampling->policies()), policies, scenario);
@@ -82,24 +113,33 @@ void Check(const Typed<Tier::Assemble>& assemble, const tiers::Tier& tier, const
   // The round that decides an overdue trace may wait for an earlier round, and for the pause after it.
   if (used.quiet > 2 * (used.timeout + used.fetch_timeout))
     assemble.NoEffect({"max_clock_skew", "adjust_clocks", "late_spans"}, "a trace times out before it is quiet");
+  if (!used.policies.errors && used.policies.probability < sim::Ratio::kBillion)
+    assemble.In("policies", assemble->policies()).NotModelled({"status_code"}, "only \"ERROR\" matches a span");
   Check(assemble.In("policies", assemble->policies()), used.policies, scenario);
 }
 
 void Check(const Typed<Tier::Batch>& batch, const tiers::BatchConfig& used) {
   batch.NotModelled({"metadata_keys", "metadata_cardinality_limit"}, "all senders share one batch");
-  if (used.send_batch_size == 1) return batch.NoEffect({"timeout"}, "a batch of one span never waits");
+  if (used.send_batch_size <= 1) return batch.NoEffect({"timeout"}, "a batch of one span never waits");
   if (used.timeout.count() == 0 && used.send_batch_max_size == 0)
     batch.NoEffect({"send_batch_size"}, "with a timeout of 0s, a batch never waits");
 }
 
-void Check(const Typed<Tier::SendingQueue>& queue, const tiers::QueueConfig& used) {
-  if (!queue->enabled())
-    queue.NotModelled({"enabled"}, absl::StrCat("the exporter has a queue of size ", used.queue_size));
-  if (queue->sizer() != "requests") queue.NotModelled({"sizer"}, "queue_size counts requests");
-  queue.NotModelled({"block_on_overflow"}, "a full queue refuses a request");
-  queue.NotModelled({"wait_for_result"}, "a request is acknowledged when it is queued");
-  queue.NotModelled({"batch"}, "requests are sent as they are; the tier's batch block merges them");
-  if (used.num_consumers > used.queue_size)
+void Check(const Typed<Tier::SendingQueue>& queue, const tiers::QueueConfig& used, const sim::TierPlan& tier) {
+  if (!used.enabled) {
+    return queue.NoEffect(
+        {"queue_size", "num_consumers", "storage", "sizer", "block_on_overflow", "wait_for_result", "batch", "fsync"},
+        "the queue is off");
+  }
+  if (queue->has_queue_size() && queue->queue_size() == 0)
+    queue.Differs("queue_size", "is read as 1000", "it refuses 0");
+  if (!used.persistent) queue.NoEffect({"fsync"}, "the queue has no storage");
+  if (used.persistent) queue.NoEffect({"wait_for_result"}, "the queue has storage");
+  if (used.persistent && used.fsync && !queue->has_fsync())
+    queue.Differs("storage", "syncs every request", "its fsync is off by default, so a power failure loses spans");
+  if (used.persistent && !used.fsync && !tier.write_back)
+    queue.Note({"storage"}, "runs with fsync, because another component of the tier syncs the disk");
+  if (used.num_consumers > used.queue_size && !used.batch)
     queue.Note({"num_consumers"}, absl::StrCat("is limited to queue_size, ", used.queue_size));
 }
 
@@ -108,50 +148,77 @@ void Check(const Typed<Tier::Retry>& retry, const tiers::RetryConfig& used, cons
   if (receiver == nullptr || receiver->max_span_size == 0)
     retry.NoEffect({"partial_success"}, "the receiver has no max_span_size");
   if (!used.enabled) return retry.NoEffect(timing, "retries are off");
-  if (retry->multiplier() != "1.5") retry.NotModelled({"multiplier"}, "the run uses 1.5");
-  if (retry->randomization_factor() != "0.5") retry.NotModelled({"randomization_factor"}, "the run uses 0.5");
-  if (used.max_elapsed_time.count() > 0 && used.max_elapsed_time < used.initial_interval / 2)
-    retry.Note({"max_elapsed_time"}, "allows no retry: the first back-off is at least half of initial_interval");
+  if (used.max_elapsed_time.count() == 0) return;
+  if (used.max_elapsed_time < used.ShortestWait())
+    retry.Note({"max_elapsed_time"},
+               "allows no retry: the first back-off is at least " + core::FormatDuration(used.ShortestWait()));
+  if (used.max_elapsed_time < used.max_interval)
+    retry.Differs("max_elapsed_time", "is below max_interval", "it refuses to start");
 }
 
 void Check(const Typed<Tier::Resolver>& resolver, const tiers::ExporterConfig& exporter) {
   const tiers::ResolverConfig& used = *exporter.resolver;
-  resolver.NoEffect({"hostname", "hostnames", "service", "port"}, "the members are the nodes of the endpoint's tier");
-  if (!used.fixed && resolver->type() != "dns")
-    resolver.NotModelled({"type"}, "it runs as \"dns\", with a new list every " + core::FormatDuration(used.interval));
-  if (used.fixed || exporter.receivers.count == exporter.regions)
-    return resolver.NoEffect({"interval", "timeout", "reroute"},
-                             "a static list, or a list of one member, never changes");
-  if (core::ParseDuration(resolver->timeout()).value_or(used.timeout) > used.timeout)
-    resolver.Note({"timeout"}, "is limited to the interval, " + core::FormatDuration(used.interval));
+  resolver.NoEffect({"hostname", "service", "port"}, "the members are the nodes of the endpoint's tier");
+  if (!used.fixed) resolver.NoEffect({"hostnames"}, "the resolver's type is not \"static\"");
+  resolver.NoEffect({"timeout"}, "a lookup takes no time");
+  if (used.fixed || (exporter.receivers.count == exporter.regions && !used.new_address))
+    resolver.NoEffect({"interval", "reroute"}, "a static list, or a list of one member, never changes");
 }
+
+// Where an exporter runs, and where it sends.
+struct Hop {
+  const sim::TierPlan& from;
+  const tiers::Tier* to;  // null: the backend
+  bool like_collector;
+};
 
 // `sender` is an exporter, or a balancer's `protocol.otlp`.
 template <class Sender>
-void CheckSender(const Typed<Sender>& sender, const tiers::ExporterConfig& used, const tiers::Topology& topology) {
+void CheckSender(const Typed<Sender>& sender, const tiers::QueueConfig& used, const Hop& hop) {
   sender.NoEffect({"tls", "headers"}, "simulated links need no authentication");
   if (sender->compression() != "none") sender.NotModelled({"compression"}, "an export has its uncompressed size");
-  const auto next =
-      std::ranges::find(topology.tiers, used.receivers.first, [](const auto& tier) { return tier.nodes.first; });
-  Check(sender.In("sending_queue", sender->sending_queue()), used.queue);
-  Check(sender.In("retry_on_failure", sender->retry_on_failure()), used.queue.retry,
-        next == topology.tiers.end() ? nullptr : &*next);
+  Check(sender.In("sending_queue", sender->sending_queue()), used, hop.from);
+  Check(sender.In("retry_on_failure", sender->retry_on_failure()), used.retry, hop.to);
 }
 
-void Check(const Typed<Tier::Exporter>& exporter, const tiers::ExporterConfig& used, const tiers::Topology& topology) {
-  if (used.resolver) {
-    if (exporter->routing_key() != "traceID") exporter.NotModelled({"routing_key"}, "spans are routed by trace id");
-    exporter.NoEffect({"balancer_name"}, "spans are routed by trace id");
-    Check(exporter.In("resolver", exporter->resolver()), used);
-  } else {
-    exporter.NoEffect({"routing_key"}, "the exporter's type is not \"loadbalancing\"");
-    if (exporter->balancer_name() != "round_robin")
-      exporter.NotModelled({"balancer_name"}, "the run uses \"round_robin\"");
+void CheckBalancer(const Typed<Tier::Exporter>& exporter, const tiers::ExporterConfig& used, const Hop& hop) {
+  if (exporter->routing_key() != "traceID" && exporter->routing_key() != "service")
+    exporter.NotModelled({"routing_key"}, "spans are routed by trace id");
+  exporter.NoEffect({"balancer_name"}, "each member has its own connection");
+  Check(exporter.In("resolver", exporter->resolver()), used);
+  const bool two_levels = exporter->has_protocol() || hop.like_collector;
+  const char* storage = two_levels ? "protocol.otlp.sending_queue.storage" : "sending_queue.storage";
+  if (used.members_share_file) {
+    exporter.notes.emplace_back(absl::StrCat(exporter.path, ".", storage),
+                                "lets only one member's exporter start, so exports fail; move it to the outer queue");
+  } else if (used.queue.persistent) {
+    exporter.Differs(storage, "gives each member a persistent queue", "only its outer queue can persist");
   }
-  if (!exporter->has_protocol()) return CheckSender(exporter, used, topology);
-  exporter.NotModelled({"timeout", "sending_queue", "retry_on_failure", "compression", "tls", "headers"},
-                       "only the settings under protocol.otlp apply");
-  CheckSender(exporter.In("protocol.otlp", exporter->protocol().otlp()), used, topology);
+  if (two_levels) {
+    CheckSender(exporter.In("protocol.otlp", exporter->protocol().otlp()), used.queue, hop);
+    return CheckSender(exporter, used.outer.value_or(tiers::QueueConfig{.retry = {.enabled = false}, .enabled = false}),
+                       {hop.from, nullptr, false});
+  }
+  CheckSender(exporter, used.queue, hop);
+  if (exporter->has_sending_queue() || exporter->has_retry_on_failure() || !exporter->timeout().empty()) {
+    exporter.Differs("protocol", "is absent, so the queue, retries and timeout apply to each member",
+                     "it reads those under protocol.otlp");
+  }
+}
+
+void Check(const Typed<Tier::Exporter>& exporter, const tiers::ExporterConfig& used, const Hop& hop) {
+  if (used.resolver) return CheckBalancer(exporter, used, hop);
+  exporter.NoEffect({"routing_key"}, "the exporter's type is not \"loadbalancing\"");
+  if (exporter->balancer_name() != "round_robin" && !used.queue.pick_first)
+    exporter.NotModelled({"balancer_name"}, "the run uses \"round_robin\"");
+  CheckSender(exporter, used.queue, hop);
+}
+
+bool IsBalanced(const tiers::Tier& tier, const tiers::Topology& topology) {
+  return std::ranges::any_of(topology.tiers, [&](const tiers::Tier& sender) {
+    return std::ranges::any_of(
+        sender.exporters, [&](const auto& each) { return each.resolver && each.receivers.first == tier.nodes.first; });
+  });
 }
 
 void Check(const Typed<Tier::Replicate>& replicate, const tiers::Tier& tier) {
@@ -163,10 +230,12 @@ void Check(const Typed<Tier::Replicate>& replicate, const tiers::Tier& tier) {
     replicate.Note({"acks"}, "waits for a majority of the whole tier: the tier is not regional");
 }
 
-void Check(const Typed<Tier>& tier, const tiers::Tier& used, const tiers::Topology& topology,
-           const Scenario& scenario) {
+void Check(const Typed<Tier>& tier, const tiers::Tier& used, const sim::TierPlan& placed,
+           const tiers::Topology& topology, const Scenario& scenario) {
   if (used.regions == 1) tier.NoEffect({"regional"}, "cluster.regions names no second region");
-  tier.NotModelled({"max_recv_msg_size_mib"}, "an export may have any size");
+  if (!IsBalanced(used, topology)) tier.NoEffect({"scale_out", "new_address"}, "no balancer exports to the tier");
+  if (!used.batch && !used.tail_sampling && !used.groupbytrace)
+    tier.NoEffect({"releases_per_second"}, "no processor releases requests");
   if (used.exporters.empty() || (!used.batch && !used.tail_sampling))
     tier.NoEffect({"exporters_stop_first"}, "no batch or tail_sampling flushes into an exporter");
   Check(tier.In("memory_limiter", tier->memory_limiter()), used);
@@ -175,9 +244,13 @@ void Check(const Typed<Tier>& tier, const tiers::Tier& used, const tiers::Topolo
   if (used.tail_sampling) Check(tier.In("tail_sampling", tier->tail_sampling()), used, scenario);
   if (used.assemble) Check(tier.In("assemble", tier->assemble()), used, scenario);
   if (used.batch) Check(tier.In("batch", tier->batch()), *used.batch);
-  for (int i = 0; i < tier->exporters_size(); ++i)
-    Check(tier.In(FieldReader::Element("exporters", i), tier->exporters(i)),
-          used.exporters[static_cast<std::size_t>(i)], topology);
+  for (int i = 0; i < tier->exporters_size(); ++i) {
+    const tiers::ExporterConfig& exporter = used.exporters[static_cast<std::size_t>(i)];
+    const auto next =
+        std::ranges::find(topology.tiers, exporter.receivers.first, [](const auto& each) { return each.nodes.first; });
+    Check(tier.In(FieldReader::Element("exporters", i), tier->exporters(i)), exporter,
+          {placed, next == topology.tiers.end() ? nullptr : &*next, tier->like() == "collector"});
+  }
   if (used.replicates()) Check(tier.In("store.replicate", tier->store().replicate()), used);
 }
 
@@ -192,10 +265,13 @@ std::vector<std::pair<std::string, std::string>> UnusedTierSettings(const faultl
   plan.regions.resize(static_cast<std::size_t>(scenario.cluster().regions_size()));
   const auto topology = ReadTiers(scenario.traces(), reader, plan);
   tier_notes::Notes notes;
+  if (scenario.traces().has_backend() && scenario.traces().tiers().empty())
+    notes.emplace_back("traces.backend", "has no effect: there are no tiers");
   if (topology == nullptr || !reader.status().ok()) return notes;
   for (int i = 0; i < scenario.traces().tiers_size(); ++i) {
     tier_notes::Check({scenario.traces().tiers(i), FieldReader::Element("traces.tiers", i), notes},
-                      topology->tiers[static_cast<std::size_t>(i)], *topology, scenario);
+                      topology->tiers[static_cast<std::size_t>(i)], plan.tiers[static_cast<std::size_t>(i)], *topology,
+                      scenario);
   }
   return notes;
 }

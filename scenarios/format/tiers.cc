@@ -1,72 +1,44 @@
 #include "scenarios/format/tiers.h"
 
 #include <algorithm>
-#include <initializer_list>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "scenarios/format/tier_block.h"
 
 namespace scenarios {
 namespace {
 
 namespace tiers = collector::tiers;
 using TierText = faultline::scenarios::Tier;
+using Block = TierBlock;
 
 constexpr const char* kBackendName = "backend";
 
-// One block of a tier's text. If a field is empty or 0, `to` keeps its default.
-struct Block {
-  FieldReader& reader;
-  std::string path;
-
-  Block In(const std::string& field) const { return {reader, path + "." + field}; }
-  void Problem(const std::string& problem) const { reader.Problem(path, problem); }
-
-  void Time(const char* field, const std::string& text, core::Duration& to) const {
-    reader.Read(In(field).path, text, core::ParseDuration, to);
-  }
-  // Reads the interval of a periodic action.
-  void Period(const char* field, const std::string& text, core::Duration& to) const {
-    Time(field, text, to);
-    reader.AtLeast(In(field).path, std::chrono::milliseconds(1), to);
-  }
-  void Count(const char* field, std::uint32_t value, std::uint32_t& to, std::uint32_t most = 100'000'000) const {
-    reader.Count(In(field).path, value, most, to);
-  }
-  void CheckTime(const char* field, const std::string& text) const {
-    core::Duration unused{};
-    Time(field, text, unused);
-  }
-  void OneOf(const char* field, const std::string& text, std::initializer_list<const char*> words) const {
-    if (text.empty() || std::find(words.begin(), words.end(), text) != words.end()) return;
-    In(field).Problem(absl::StrCat("want \"", absl::StrJoin(words.begin(), words.end() - 1, "\", \""), "\" or \"",
-                                   *(words.end() - 1), "\", got \"", text, "\""));
-  }
-  // Whether `text` is `other` and not the default, `usual`. Any third value is an error.
-  bool Is(const char* field, const std::string& text, const char* usual, const char* other) const {
-    OneOf(field, text, {usual, other});
-    return text == other;
-  }
-};
-
-// A limit in percent gives no limiter, because a simulated machine has no memory size.
-std::optional<tiers::MemoryLimiterConfig> ReadComponent(const TierText::MemoryLimiter& from, const Block& block) {
+// A limit in percent gives no limiter unless the container has a limit (internal/memorylimiter).
+std::optional<tiers::MemoryLimiterConfig> ReadLimiter(const TierText::MemoryLimiter& from, const Block& block,
+                                                      tiers::MemoryConfig& memory) {
   tiers::MemoryLimiterConfig to;
   block.Time("check_interval", from.check_interval(), to.check_interval);
+  if (block.like_collector && to.check_interval.count() == 0) block.In("check_interval").Problem("want more than 0s");
   block.Time("retry_after", from.retry_after(), to.retry_after);
-  std::uint32_t percent = 0;
-  block.Count("spike_limit_percentage", from.spike_limit_percentage(), percent, 100);
+  block.Count("span_bytes", from.span_bytes(), memory.span_bytes, 1 << 19);
+  memory.adds_encoded_size = from.span_bytes() == 0;
+  std::uint32_t percent = 0, spike_percent = 0;
+  block.Count("spike_limit_percentage", from.spike_limit_percentage(), spike_percent, 100);
   block.Count("limit_percentage", from.limit_percentage(), percent, 100);
-  if (from.limit_mib() == 0 && from.limit_percentage() > 0) return std::nullopt;
-  const std::uint64_t limit = std::uint64_t{from.limit_mib()} << 20;
-  const std::uint64_t spike = from.spike_limit_mib() == 0 ? limit / 5 : std::uint64_t{from.spike_limit_mib()} << 20;
-  if (limit <= spike) block.In("limit_mib").Problem("want at least 1, and more than spike_limit_mib");
-  std::uint32_t span_bytes = 1024;
-  block.Count("span_bytes", from.span_bytes(), span_bytes, 1 << 19);
-  to.soft_limit = (limit - spike) / span_bytes;
+  const bool relative = from.limit_mib() == 0 && percent > 0;
+  if (relative && memory.container_limit == 0) return std::nullopt;
+  const std::uint64_t limit = relative ? memory.container_limit * percent / 100 : std::uint64_t{from.limit_mib()} << 20;
+  std::uint64_t spike =
+      relative ? memory.container_limit * spike_percent / 100 : std::uint64_t{from.spike_limit_mib()} << 20;
+  if (spike == 0) spike = limit / 5;
+  if (limit <= spike && relative) block.In("limit_percentage").Problem("want more than spike_limit_percentage");
+  if (limit <= spike && !relative) block.In("limit_mib").Problem("want at least 1, and more than spike_limit_mib");
+  to.soft_limit = std::max<std::uint64_t>((limit - spike) / memory.span_bytes, 1);
   const std::uint32_t status = from.status() == 0 ? 503 : from.status();
   if (status < 400 || status > 599) block.In("status").Problem("want an HTTP status, 400..599");
   to.permanent = status != 429 && (status < 502 || status > 504);  // OTLP specification, "Retryable Response Codes"
@@ -95,13 +67,19 @@ tiers::Policies ReadComponent(const TierText::Policies& from, const Block& block
 tiers::TailSamplingConfig ReadComponent(const TierText::TailSampling& from, const Block& block) {
   tiers::TailSamplingConfig to;
   block.Period("decision_wait", from.decision_wait(), to.decision_wait);
-  block.CheckTime("decision_wait_after_root_received", from.decision_wait_after_root_received());
+  block.Time("decision_wait_after_root_received", from.decision_wait_after_root_received(), to.wait_after_root);
   block.Count("num_traces", from.num_traces(), to.num_traces);
   to.sampled_cache_size = from.decision_cache().sampled_cache_size();
   to.non_sampled_cache_size = from.decision_cache().non_sampled_cache_size();
   to.drop_pending_traces_on_shutdown = from.drop_pending_traces_on_shutdown();
   to.hand_over = from.hand_over();
-  to.policies = ReadComponent(from.policies(), block.In("policies"));
+  if (from.policies().ByteSizeLong() > 0 || (from.policy().empty() && !block.like_collector))
+    to.policies = ReadComponent(from.policies(), block.In("policies"));
+  to.policy_list = ReadPolicyList(from, block);
+  to.sample_on_first_match = from.sample_on_first_match();
+  to.block_on_overflow = from.block_on_overflow() && !from.hand_over();
+  to.span_ingest = block.Is("sampling_strategy", from.sampling_strategy(), "trace-complete", "span-ingest");
+  to.maximum_trace_bytes = from.maximum_trace_size_bytes();
   return to;
 }
 
@@ -118,68 +96,13 @@ tiers::AssembleConfig ReadComponent(const TierText::Assemble& from, const Block&
 
 tiers::BatchConfig ReadComponent(const TierText::Batch& from, const Block& block) {
   tiers::BatchConfig to;
+  if (from.has_send_batch_size()) to.send_batch_size = 0;
   block.Count("send_batch_size", from.send_batch_size(), to.send_batch_size);
   block.Count("send_batch_max_size", from.send_batch_max_size(), to.send_batch_max_size);
   if (to.send_batch_max_size != 0 && to.send_batch_max_size < to.send_batch_size) {
     block.In("send_batch_max_size").Problem(absl::StrCat("want at least send_batch_size, ", to.send_batch_size));
   }
   block.Time("timeout", from.timeout(), to.timeout);
-  return to;
-}
-
-tiers::RetryConfig ReadComponent(const TierText::Retry& from, const Block& block) {
-  tiers::RetryConfig to{.enabled = !from.has_enabled() || from.enabled(), .partial_success = from.partial_success()};
-  block.Period("initial_interval", from.initial_interval(), to.initial_interval);
-  block.Time("max_interval", from.max_interval(), to.max_interval);
-  block.reader.AtLeast(block.In("max_interval").path, to.initial_interval, to.max_interval);
-  block.Time("max_elapsed_time", from.max_elapsed_time(), to.max_elapsed_time);
-  return to;
-}
-
-tiers::ResolverConfig ReadComponent(const TierText::Resolver& from, const Block& block) {
-  block.OneOf("type", from.type(), {"dns", "static", "k8s", "aws_cloud_map"});
-  tiers::ResolverConfig to{.fixed = from.type() == "static", .reroute = from.reroute()};
-  block.Period("interval", from.interval(), to.interval);
-  block.Period("timeout", from.timeout(), to.timeout);
-  to.timeout = std::min(to.timeout, to.interval);
-  return to;
-}
-
-// A component's id is TYPE or TYPE/NAME.
-std::string TypeOfComponent(const std::string& id) { return id.substr(0, id.find('/', 1)); }
-
-// `from` is an exporter, or a balancer's `protocol.otlp`.
-template <class Sender>
-tiers::QueueConfig ReadSender(const Sender& from, const Block& block) {
-  tiers::QueueConfig to;
-  const TierText::SendingQueue& typed = from.sending_queue();
-  const Block queue = block.In("sending_queue");
-  queue.OneOf("sizer", typed.sizer(), {"requests", "items", "bytes"});
-  queue.Count("queue_size", typed.queue_size(), to.queue_size);
-  queue.Count("num_consumers", typed.num_consumers(), to.num_consumers, tiers::kMostConsumers);
-  to.persistent = queue.Is("storage", TypeOfComponent(typed.storage()), "", "file_storage");
-  queue.In("batch").CheckTime("flush_timeout", typed.batch().flush_timeout());
-  block.Period("timeout", from.timeout(), to.timeout);
-  to.retry = ReadComponent(from.retry_on_failure(), block.In("retry_on_failure"));
-  return to;
-}
-
-// Reads everything but the exporter's endpoint.
-tiers::ExporterConfig ReadComponent(const TierText::Exporter& from, const Block& block) {
-  tiers::ExporterConfig to;
-  to.queue = ReadSender(from, block);
-  const std::string type = TypeOfComponent(from.type());
-  block.OneOf("type", type, {"otlp", "otlp_grpc", "otlphttp", "otlp_http", "loadbalancing", "load_balancing"});
-  block.OneOf("routing_key", from.routing_key(),
-              {"traceID", "service", "attributes", "resource", "metric", "streamID"});
-  if (type.ends_with("http") && from.timeout().empty()) to.queue.timeout = std::chrono::seconds(30);
-  if (type.ends_with("balancing")) {
-    to.resolver = ReadComponent(from.resolver(), block.In("resolver"));
-    if (from.has_protocol()) to.queue = ReadSender(from.protocol().otlp(), block.In("protocol.otlp"));
-  } else if (from.has_resolver() || from.has_protocol()) {
-    block.In(from.has_resolver() ? "resolver" : "protocol")
-        .Problem("only an exporter of type \"loadbalancing\" has one");
-  }
   return to;
 }
 
@@ -238,13 +161,62 @@ void PlaceTier(const TierText& from, const Block& block, tiers::Tier& tier, sim:
   }
 }
 
+// gRPC's limit is 4 MiB (grpc-go, server.go), and HTTP's is 20 MiB (opentelemetry-collector, config/confighttp).
+std::uint64_t SizeLimit(tiers::Transport transport, std::uint32_t grpc_mib, std::uint64_t http_bytes) {
+  if (transport == tiers::Transport::kHttp) return http_bytes > 0 ? http_bytes : 20 << 20;
+  return std::uint64_t{grpc_mib > 0 ? grpc_mib : 4} << 20;
+}
+
+// The settings that are not in a Collector's own file.
+void ReadDeployment(const TierText& from, const Block& block, tiers::Tier& to) {
+  block.OneOf("like", from.like(), {"", "collector"});
+  to.memory.container_limit = std::uint64_t{from.memory_mib()} << 20;
+  std::uint32_t releases = 0;
+  block.Count("releases_per_second", from.releases_per_second(), releases);
+  if (releases > 0) to.release_time = core::Duration{std::chrono::seconds(1)} / releases;
+  core::Duration checked{};
+  block.Time("grace_period", from.grace_period(), checked);
+  block.In("scale_out").Time("at", from.scale_out().at(), checked);
+  if (from.scale_out().nodes() >= to.nodes.count)
+    block.In("scale_out.nodes")
+        .Problem(absl::StrCat("want fewer than the tier's ", to.nodes.count, " nodes, which include the added ones"));
+}
+
+// Applies the settings of the receiving tier to an exporter, and the other way round.
+void Link(tiers::ExporterConfig& exporter, const TierText& text, tiers::Tier& receiver) {
+  tiers::QueueConfig& queue = exporter.queue;
+  queue.max_request_bytes = SizeLimit(queue.transport, text.max_recv_msg_size_mib(), text.max_request_body_size());
+  receiver.sender_timeout = queue.timeout;
+  if (!exporter.resolver) return;
+  tiers::ResolverConfig& resolver = *exporter.resolver;
+  if (receiver.hands_over() && resolver.routing_key == tiers::RoutingKey::kTrace)
+    resolver.routing_key = tiers::RoutingKey::kShard;
+  resolver.new_address = text.new_address() && !resolver.fixed;
+  resolver.first_added = receiver.nodes.first + receiver.nodes.count - text.scale_out().nodes();
+  resolver.scale_out_at = core::ParseDuration(text.scale_out().at()).value_or(core::Duration{});
+}
+
+// One disk either syncs or does not, so any component that needs syncs decides for the tier.
+bool WritesBack(const tiers::Tier& tier) {
+  bool writes = false, syncs = !tier.journals_only_queues();
+  for (const tiers::ExporterConfig& exporter : tier.exporters) {
+    for (const tiers::QueueConfig& queue : {exporter.queue, exporter.outer.value_or(exporter.queue)}) {
+      writes = writes || queue.persistent;
+      syncs = syncs || (queue.persistent && queue.fsync);
+    }
+  }
+  return writes && !syncs;
+}
+
 void ReadProcessors(const TierText& from, const Block& block, tiers::Tier& to) {
   to.durable = from.durable();
   to.exporters_stop_first = from.exporters_stop_first();
   to.max_span_size = from.max_span_size();
-  if (from.has_memory_limiter()) to.memory_limiter = ReadComponent(from.memory_limiter(), block.In("memory_limiter"));
+  if (from.has_memory_limiter())
+    to.memory_limiter = ReadLimiter(from.memory_limiter(), block.In("memory_limiter"), to.memory);
   if (from.has_groupbytrace()) to.groupbytrace = ReadComponent(from.groupbytrace(), block.In("groupbytrace"));
   if (from.has_tail_sampling()) to.tail_sampling = ReadComponent(from.tail_sampling(), block.In("tail_sampling"));
+  if (to.tail_sampling && to.groupbytrace) to.tail_sampling->block_on_overflow = false;
   if (from.has_assemble()) to.assemble = ReadComponent(from.assemble(), block.In("assemble"));
   if (from.has_batch()) to.batch = ReadComponent(from.batch(), block.In("batch"));
   if (to.assemble && (to.groupbytrace || to.tail_sampling)) {
@@ -253,8 +225,9 @@ void ReadProcessors(const TierText& from, const Block& block, tiers::Tier& to) {
 }
 
 // The tiers after `place` must already be connected.
-void AddExporter(const TierText::Exporter& from, const Block& block, std::size_t place, tiers::Topology& topology) {
-  tiers::ExporterConfig exporter = ReadComponent(from, block);
+void AddExporter(const TierText::Exporter& from, const Block& block, std::size_t place,
+                 const faultline::scenarios::Traces& traces, tiers::Topology& topology) {
+  tiers::ExporterConfig exporter = ReadTierExporter(from, block);
   std::vector<std::string> names;
   for (std::size_t later = place + 1; later < topology.tiers.size(); ++later)
     names.push_back(topology.tiers[later].name);
@@ -271,6 +244,12 @@ void AddExporter(const TierText::Exporter& from, const Block& block, std::size_t
   exporter.receivers = to_backend ? topology.backend : topology.tiers[next].nodes;
   exporter.regions = to_backend ? 1 : topology.tiers[next].regions;
   exporter.destinations = to_backend ? facts::kBackend : topology.tiers[next].destinations;
+  if (to_backend) {
+    const std::uint32_t mib = traces.backend().max_recv_msg_size_mib();
+    exporter.queue.max_request_bytes = SizeLimit(exporter.queue.transport, mib, std::uint64_t{mib} << 20);
+  } else {
+    Link(exporter, traces.tiers(static_cast<int>(next)), topology.tiers[next]);
+  }
   tiers::Tier& tier = topology.tiers[place];
   if ((tier.destinations & exporter.destinations) != 0) {
     return block.Problem("another exporter of this tier leads to the same destination");
@@ -279,20 +258,22 @@ void AddExporter(const TierText::Exporter& from, const Block& block, std::size_t
   tier.exporters.push_back(exporter);
 }
 
-void Connect(const TierText& from, const Block& block, std::size_t place, tiers::Topology& topology) {
+void Connect(const faultline::scenarios::Traces& traces, const Block& block, std::size_t place,
+             tiers::Topology& topology) {
+  const TierText& from = traces.tiers(static_cast<int>(place));
   if (from.has_store()) {
     tiers::Tier& tier = topology.tiers[place];
     tier.destinations = static_cast<facts::Destinations>(2U << place);
     ReadStore(from, block.In("store"), tier);
   }
-  if (from.exporters().empty() && !from.has_store()) AddExporter({}, block, place, topology);
+  if (from.exporters().empty() && !from.has_store()) AddExporter({}, block, place, traces, topology);
   for (int i = 0; i < from.exporters_size(); ++i) {
-    AddExporter(from.exporters(i), block.In(FieldReader::Element("exporters", i)), place, topology);
+    AddExporter(from.exporters(i), block.In(FieldReader::Element("exporters", i)), place, traces, topology);
   }
 }
 
-Block BlockOfTier(std::size_t place, FieldReader& reader) {
-  return {reader, FieldReader::Element("traces.tiers", static_cast<int>(place))};
+Block BlockOfTier(std::size_t place, FieldReader& reader, const std::string& like = "") {
+  return {reader, FieldReader::Element("traces.tiers", static_cast<int>(place)), like == "collector"};
 }
 
 void CheckTopology(const tiers::Topology& topology, FieldReader& reader) {
@@ -322,19 +303,27 @@ std::shared_ptr<const tiers::Topology> ReadTiers(const faultline::scenarios::Tra
   std::set<std::string> names{kBackendName, "application"};
   std::uint32_t next = plan.nodes;
   for (const TierText& from : traces.tiers()) {
-    const Block block = BlockOfTier(topology->tiers.size(), reader);
+    const Block block = BlockOfTier(topology->tiers.size(), reader, from.like());
     tiers::Tier& tier = topology->tiers.emplace_back();
     reader.NewName(block.In("name").path, from.name(), names);
     tier.name = from.name();
     tier.nodes = {next, 1};
     block.Count("nodes", from.nodes(), tier.nodes.count, tiers::kMostMembers);
     next += tier.nodes.count;
+    ReadDeployment(from, block, tier);
     ReadProcessors(from, block, tier);
     PlaceTier(from, block, tier, plan);
   }
   for (std::size_t place = count; place-- > 0;) {
-    Connect(traces.tiers(static_cast<int>(place)), BlockOfTier(place, reader), place, *topology);
+    Connect(traces, BlockOfTier(place, reader, traces.tiers(static_cast<int>(place)).like()), place, *topology);
+    plan.tiers[place].write_back = WritesBack(topology->tiers[place]);
   }
+  // Applications use HTTP, an SDK's default, unless the first tier sets gRPC's limit.
+  const TierText& first = traces.tiers(0);
+  const auto transport = first.max_recv_msg_size_mib() > 0 ? tiers::Transport::kGrpc : tiers::Transport::kHttp;
+  topology->tiers.front().max_export_bytes =
+      SizeLimit(transport, first.max_recv_msg_size_mib(), first.max_request_body_size());
+  topology->longest_outage = plan.storm;
   if (reader.status().ok()) CheckTopology(*topology, reader);  // a wrong endpoint would be reported twice
   return topology;
 }

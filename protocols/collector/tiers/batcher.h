@@ -14,22 +14,33 @@ namespace collector::inline shipped::tiers {
 struct Batcher {
   Spans spans;
   core::LocalTime due = kNever;
+  core::LocalTime timer_reset{};
+  std::uint64_t bytes{};
 
+  // The timer runs even while the batch is empty, and only a full batch resets it (batch_processor.go, startLoop).
   void Add(Spans more, core::LocalTime now, const BatchConfig& config) {
-    if (spans.empty() && !more.empty()) due = now + config.timeout;
+    if (more.empty()) return;
+    bytes += BytesOf(more);
     MoveTo(spans, std::move(more));
+    if (spans.size() >= config.send_batch_size || config.timeout.count() == 0) {
+      timer_reset = now;
+      due = now + config.timeout;
+    } else if (due == kNever) {
+      due = now + config.timeout - (now - timer_reset) % config.timeout;
+    }
   }
 
   bool IsReady(core::LocalTime now, const BatchConfig& config) const {
-    return spans.size() >= config.send_batch_size || now >= due;
+    return !spans.empty() && (spans.size() >= config.send_batch_size || now >= due);
   }
 
   // `send_batch_size` triggers a batch; only `send_batch_max_size` bounds it.
   Spans Cut(const BatchConfig& config) {
     const std::size_t most = config.send_batch_max_size;
-    if (most == 0 || spans.size() <= most) return std::exchange(*this, {}).spans;
+    if (most == 0 || spans.size() <= most) return std::exchange(*this, {{}, kNever, timer_reset}).spans;
     Spans batch(spans.begin(), spans.begin() + most);
     spans.erase(spans.begin(), spans.begin() + most);
+    bytes -= BytesOf(batch);
     return batch;
   }
 };

@@ -7,6 +7,7 @@
 #include <span>
 #include <utility>
 
+#include "protocols/collector/tiers/calls.h"
 #include "protocols/collector/tiers/messages.h"
 #include "protocols/collector/tiers/node.h"
 #include "protocols/collector/tiers/topology.h"
@@ -28,17 +29,51 @@ inline void MoveTo(Spans& to, Spans from) {
   for (tracing::SpanRef& span : from) to.emplace_back(std::move(span));
 }
 
+inline std::uint64_t BytesOf(const Spans& spans) {
+  std::uint64_t bytes = 0;
+  for (const tracing::SpanRef& span : spans) bytes += span.encoded_size();
+  return bytes;
+}
+
+// The number and the encoded size of the spans in a component.
+struct Held {
+  std::uint64_t spans{};
+  std::uint64_t bytes{};
+
+  void operator+=(const Spans& more) { *this = {spans + more.size(), bytes + BytesOf(more)}; }
+  void operator-=(const Spans& fewer) { *this = {spans - fewer.size(), bytes - BytesOf(fewer)}; }
+};
+
 struct Context {
   Node::Env& env;
   const Tier& tier;
   core::LocalTime now;
   std::uint64_t& last_number;
+  Calls* calls = nullptr;  // needed only with tickets
 
   std::uint32_t member() const { return tier.nodes.MemberOf(env.self()); }
   // A unique number for a request, round or decision. Numbers also increase across restarts.
   std::uint64_t NewNumber() const { return ++last_number; }
   core::Duration DrawUpTo(core::Duration most) const {
     return core::Duration{env.Draw(static_cast<std::uint64_t>(most.count()) + 1)};
+  }
+
+  // An outer queue uses the sequence numbers of its attempts as tickets, so these must differ from them.
+  Ticket NewTicket(core::LocalTime deadline = kNever) const { return {NewNumber() * kConnections, deadline}; }
+  void BeginPart(Ticket ticket) const {
+    if (ticket.number != 0) calls->BeginPart(ticket);
+  }
+  void EndPart(Ticket ticket, CallResult result) const {
+    if (ticket.number != 0) calls->EndPart(ticket, result);
+  }
+
+  const core::Devices* devices() const { return env.node_context().devices; }
+  core::Peer PeerAt(core::NodeId node) const { return devices() != nullptr ? devices()->PeerAt(node) : core::Peer{}; }
+  bool DiskIsFull() const { return devices() != nullptr && devices()->DiskIsFull(); }
+
+  // A processor that groups by trace copies the resource for each trace, and no later component merges the copies.
+  tracing::Batch Join(const Spans& spans) const {
+    return tier.groupbytrace || tier.tail_sampling ? tracing::JoinByTrace(spans) : tracing::Join(spans);
   }
 
   void Send(core::NodeId to, PeerMessage message) const {
@@ -63,6 +98,13 @@ struct Context {
   }
   void Discard(const Spans& spans, DiscardReason reason) const {
     for (const tracing::SpanRef& span : spans) Discard(span, reason);
+  }
+  void Discard(const tracing::Batch& batch, facts::Destinations destinations, DiscardReason reason) const {
+    for (const auto& span : batch.spans()) env.Announce(facts::SpanDiscarded{span.content, destinations, reason});
+  }
+  // Announces one more copy of spans that this collector has received before.
+  void Copy(const tracing::Batch& batch, facts::Destinations destinations) const {
+    for (const auto& span : batch.spans()) env.Announce(facts::SpanAccepted{span.content, destinations, false});
   }
   // Applies a trace's decision: moves the spans to `kept`, or discards them as sampled out.
   void Follow(bool keep, Spans spans, Spans& kept) const {

@@ -17,7 +17,7 @@ namespace collector::inline shipped::tiers {
 
 using tracing::TraceId;
 
-// --- resolver.h ---
+// --- released names, without effect ---
 
 struct Probe {
   std::uint64_t round{};

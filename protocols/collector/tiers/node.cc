@@ -19,7 +19,7 @@ void Step(Node& node, Node::Env& env, Handler handler) {
   Pipeline& pipeline = node.pipeline.Open();
   const Tier* tier = env.config().tiers.data();
   while (!tier->nodes.Contains(env.self())) ++tier;
-  const Context context{env, *tier, env.now(), pipeline.process.last_number};
+  const Context context{env, *tier, env.now(), pipeline.process.last_number, &pipeline.process.calls};
   handler(pipeline, context);
   pipeline.EndStep(context);
 }

@@ -19,6 +19,8 @@
 #include "protocols/collector/tiers/hand_over.h"
 #include "protocols/collector/tiers/lease_table.h"
 #include "protocols/collector/tiers/memory_limiter.h"
+#include "protocols/collector/tiers/outbox.h"
+#include "protocols/collector/tiers/receiver.h"
 #include "protocols/collector/tiers/replica.h"
 #include "protocols/collector/tiers/store.h"
 
@@ -27,7 +29,7 @@ namespace collector::inline shipped::tiers {
 struct Pipeline {
   enum class Phase : std::uint8_t {
     kRunning,
-    kLeaving,  // the receiver is closed; shards are handed over
+    kLeaving,  // the receiver is closed; shards are handed over, and then the processors flush
     kClosing,  // the processors are flushed; the queues send their last requests
   };
   struct Process {
@@ -35,6 +37,9 @@ struct Pipeline {
     std::uint64_t last_number{};
     core::LocalTime timer = kNever;  // the deadline of the armed timer
     facts::CollectorLevel level;     // after the last step
+    Calls calls{};
+    Receiver receiver{};
+    Outbox outbox{};
   };
 
   Process process;
@@ -74,6 +79,7 @@ struct Pipeline {
     if (tier.durable) context.env.Announce(facts::DeliveryPromised{});
     if (const auto& sampling = tier.tail_sampling; sampling && sampling->caches())
       context.env.Announce(facts::DecisionsCached{sampling->sampled_cache_size, sampling->non_sampled_cache_size});
+    sampler.started = batcher.timer_reset = context.now;
     if (tier.hands_over()) hand_over.Start(context);
     assembler.Start(context);
     tier.replicates() ? replica.Start(context) : store.Start(context);
@@ -86,37 +92,39 @@ struct Pipeline {
     ForEachQueue(context, [&](SendingQueue& queue, const Route& route) { queue.Start(route, context); });
   }
 
-  void On(core::NodeId from, const Export& m, const Context& context) {
-    if (const std::optional<core::Refusal> refusal = Refuse(from, context)) {
+  void On(core::NodeId from, const Export& m, const Context& step) {
+    const Context context = WithCalls(step);
+    const Tier& tier = context.tier;
+    const bool too_large = m.batch.bytes().size() > tier.max_export_bytes && !tier.nodes.Contains(from);
+    if (const std::optional<core::Refusal> refusal = too_large ? core::Refusal{true} : Refuse(from, context)) {
       return context.env.Send(from, ExportRefused{m.sequence, refusal->permanent, refusal->retry_after});
     }
     Spans spans, rejected;
+    spans.reserve(m.batch.spans().size());
     for (tracing::SpanRef& span : tracing::Split(m.batch)) {
-      const bool oversized = context.tier.max_span_size > 0 && span.encoded_size() > context.tier.max_span_size;
+      const bool oversized = tier.max_span_size > 0 && span.encoded_size() > tier.max_span_size;
       (span.summary().valid && !oversized ? spans : rejected).emplace_back(std::move(span));
     }
-    // One full queue fails the export. The other queues still take it, so the retry duplicates it there.
-    const bool taken = context.tier.decides() || context.tier.batch ||
-                       std::ranges::all_of(exporters, [&](const Exporter& e) { return e.HasRoom(spans, context); });
-    for (const tracing::SpanSummary& span : m.batch.spans()) {
-      context.env.Announce(
-          facts::SpanAccepted{span.content, context.tier.destinations, taken && !context.tier.replicates()});
-    }
+    const bool taken = TakesAtOnce(spans, context);
+    for (const tracing::SpanSummary& span : m.batch.spans())
+      context.env.Announce(facts::SpanAccepted{span.content, tier.destinations, taken});
     context.Discard(rejected, DiscardReason::kRejected);
-    const ExportAnswer answer{m.sequence, taken ? ExportStatus::kOk : ExportStatus::kUnavailable, rejected.size()};
-    if (context.tier.replicates()) return replica.Add(spans, {from, answer, m.batch}, context);
-    context.tier.groupbytrace ? groups.Add(std::move(spans), context) : Sample(std::move(spans), context);
-    context.env.Send(from, answer);
+    const ExportAnswer answer{m.sequence, ExportStatus::kOk, rejected.size()};
+    if (tier.replicates()) return replica.Add(spans, {from, answer, m.batch}, context);
+    if (taken) {
+      Group(std::move(spans), context);
+      return context.env.Send(from, answer);
+    }
+    if (tier.decides() || tier.batch) return process.receiver.Stall({from, answer, m.batch, std::move(spans)});
+    // One full queue fails the export. The other queues still take it, so the retry duplicates it there.
+    const Ticket ticket = context.NewTicket(context.now + tier.sender_timeout);
+    FanOut(spans, ticket, context);
+    process.receiver.exporting.push_back({from, answer, m.batch, {}, ticket.number});
   }
 
   void On(core::NodeId from, const Response& m, const Context& context) {
     ForEachQueue(context, [&](SendingQueue& queue, const Route& route) { queue.On(from, m, route, context); });
-  }
-  void On(core::NodeId from, const Probe& m, const Context& context) const {
-    if (process.phase == Phase::kRunning) context.Send(from, {Ready{m.round}});
-  }
-  void On(core::NodeId from, const Ready& m, const Context&) {
-    for (Exporter& exporter : exporters) exporter.On(from, m);
+    ShortenJournal(context);
   }
   void On(core::NodeId from, const Heartbeat& m, const Context& context) { hand_over.On(from, m, context); }
   void On(core::NodeId, const TakeShard& m, const Context& context) {
@@ -137,8 +145,11 @@ struct Pipeline {
     for (Exporter& exporter : exporters) exporter.Tick(context);
     if (replica.due <= context.now) replica.Tick(context);
     hand_over.Tick(sampler, context);
-    Sample(groups.Tick(context), context);
-    Batch(sampler.DecideUntil(context.now, context), context);
+    if (!process.outbox.blocked()) {
+      Sample(groups.Tick(context), context);
+      BatchByTrace(sampler.DecideUntil(context.now, context), context);
+      Batch({}, context);
+    }
     if (assembler.due() <= context.now) assembler.Tick(context);
   }
 
@@ -148,36 +159,43 @@ struct Pipeline {
     if (context.tier.hands_over()) hand_over.Leave(context);
   }
   bool Drained() const { return process.phase == Phase::kClosing && process.timer == kNever; }
-  // Spans that are only in memory are dropped and counted.
-  void Stop(const Context& context) {
-    process.phase = Phase::kClosing;
-    groups.pending.DiscardAll(DiscardReason::kShutdown, context);
-    sampler.pending.DiscardAll(DiscardReason::kShutdown, context);
-    context.Discard(std::exchange(batcher, {}).spans, DiscardReason::kShutdown);
-    ForEachQueue(context, [&](SendingQueue& queue, const Route& route) {
-      if (!route.config.persistent) queue.DiscardAll(DiscardReason::kShutdown, route, context);
-    });
-  }
+  void Stop(const Context& context) { LoseMemory(DiscardReason::kShutdown, context); }
 
   // Runs after every handler.
-  void EndStep(const Context& context) {
+  void EndStep(const Context& step) {
+    const Context context = WithCalls(step);
     if (process.phase == Phase::kRunning)
       assembler.Release(context, [&](Spans kept) { Batch(std::move(kept), context); });
-    if (process.phase == Phase::kLeaving && (!context.tier.hands_over() || hand_over.HasLeft(context))) Close(context);
-    // The wait may end at the deadline, too late for an export. A peer that appears in time still gets the decisions.
-    if (process.phase == Phase::kLeaving && hand_over.WaitsForPeer(context)) Flush(context);
+    Advance(context);
+    if (process.phase == Phase::kLeaving) Leave(context);
     process.level = Level(context);
+    if (const std::uint64_t limit = context.tier.memory.container_limit; limit > 0 && process.level.memory > limit) {
+      LoseMemory(DiscardReason::kOutOfMemory, context);
+      process.level = Level(context);
+      if (context.devices() != nullptr) context.devices()->Kill(kRestartAfterKill);
+    }
     context.env.Announce(process.level);
-    const core::LocalTime due = NextDue(context);
+    const core::LocalTime due = NextDue();
     if (std::exchange(process.timer, due) == due) return;
     if (due == kNever) return context.env.Cancel({});
     const core::Duration wait = std::max(due, context.now) - context.now;
     context.env.Arm({}, {wait, wait});
   }
 
+  // Released names, without effect.
+  void On(core::NodeId, const Probe&, const Context&) const {}
+  void On(core::NodeId, const Ready&, const Context&) {}
+
   void AppendTo(std::string& text) const { text += core::Texts(process.phase, ", ", process.level.owed, " spans"); }
 
  private:
+  static constexpr core::Duration kRestartAfterKill = std::chrono::seconds(10);  // Kubernetes' first back-off
+
+  Context WithCalls(Context context) {
+    context.calls = &process.calls;
+    return context;
+  }
+
   std::optional<core::Refusal> Refuse(core::NodeId sender, const Context& context) {
     const bool forwarded = context.tier.hands_over() && context.tier.nodes.Contains(sender);
     // Members that leave together may have swapped shards, and the spans must follow.
@@ -185,73 +203,159 @@ struct Pipeline {
     if (process.phase != Phase::kRunning && !stays) return core::Refusal{};
     const auto& limit = context.tier.memory_limiter;
     const std::uint64_t own = process.level.in_memory;
-    if (limit && limiter.Refuses(own + hand_over.SpansToForward(), context.now, *limit)) {
+    if (limit && limiter.Refuses(process.level.memory / context.tier.memory.span_bytes, context.now, *limit)) {
       // Two members that are full of spans for each other would deadlock, so those spans do not count against a peer.
       if (!forwarded || own >= limit->soft_limit) return core::Refusal{limit->permanent, limit->retry_after};
     }
     return context.env.Refuse();
   }
 
+  bool TakesAtOnce(const Spans& spans, const Context& context) const {
+    if (context.tier.replicates()) return false;
+    if (spans.empty()) return true;
+    if (context.tier.decides() || context.tier.batch)
+      return process.receiver.stalled.empty() && Admissible(spans, context) == spans.size();
+    return std::ranges::all_of(exporters, [&](const Exporter& exporter) { return exporter.HasRoom(spans, context); });
+  }
+  // How many of the spans the first processor can take now.
+  std::size_t Admissible(const Spans& spans, const Context& context) const {
+    if (process.outbox.blocked()) return 0;
+    const auto& sampling = context.tier.tail_sampling;
+    return sampling && sampling->block_on_overflow ? sampler.Admissible(spans, *sampling) : spans.size();
+  }
+
+  void Group(Spans spans, const Context& context) {
+    context.tier.groupbytrace ? groups.Add(std::move(spans), context) : Sample(std::move(spans), context);
+  }
   void Sample(Spans spans, const Context& context) {
     if (spans.empty()) return;
     if (context.tier.hands_over()) spans = hand_over.KeepOwn(spans, context);
     if (context.tier.tail_sampling) spans = sampler.Add(std::move(spans), context);
     if (context.tier.assemble) spans = assembler.Add(spans, context);
+    if (context.tier.tail_sampling || context.tier.groupbytrace) return BatchByTrace(std::move(spans), context);
     Batch(std::move(spans), context);
+  }
+  // Each trace is a request of its own (tailsamplingprocessor, releaseSampledTrace; groupbytrace, onTraceReleased).
+  void BatchByTrace(Spans spans, const Context& context) {
+    for (auto first = spans.begin(), last = first; first != spans.end(); first = last) {
+      while (last != spans.end() && last->summary().trace == first->summary().trace) ++last;
+      Spans trace(std::move_iterator{first}, std::move_iterator{last});
+      context.tier.batch ? Batch(std::move(trace), context) : process.outbox.Add(std::move(trace));
+    }
   }
   void Batch(Spans spans, const Context& context) {
     const auto& config = context.tier.batch;
-    if (!config) return FanOut(spans, context);
+    if (!config) return FanOut(spans, {}, context);
     batcher.Add(std::move(spans), context.now, *config);
-    while (batcher.IsReady(context.now, *config)) FanOut(batcher.Cut(*config), context);
+    while (batcher.IsReady(context.now, *config)) process.outbox.Add(batcher.Cut(*config));
   }
-  void FanOut(const Spans& spans, const Context& context) {
-    for (Exporter& exporter : exporters) exporter.Offer(spans, context);
+  void FanOut(const Spans& spans, Ticket ticket, const Context& context) {
+    for (Exporter& exporter : exporters) exporter.Offer(spans, context, ticket);
     if (context.tier.store) store.Add(spans, context);
   }
 
+  // Resumes the callers that are no longer blocked.
+  void Advance(const Context& context) {
+    Receiver& receiver = process.receiver;
+    for (bool more = true; more;) {
+      for (Exporter& exporter : exporters) exporter.Relay(context);
+      process.outbox.Send(context, [&](const Spans& spans, Ticket ticket) { FanOut(spans, ticket, context); });
+      more = std::exchange(process.calls.news, false);
+      if (more) receiver.AnswerExported(context);
+      const std::size_t count = receiver.stalled.empty() ? 0 : Admissible(receiver.stalled.front().spans, context);
+      if (count > 0) Group(receiver.Take(count, context), context);
+      more = more || count > 0;
+    }
+  }
+
   // Components stop in the order of the pipeline, so that each can flush into the next.
-  void Close(const Context& context) {
-    const Tier& tier = context.tier;
-    const auto close = [&](SendingQueue& queue, const Route& route) { queue.Close(route, context); };
-    process.phase = Phase::kClosing;
-    if (tier.exporters_stop_first) ForEachQueue(context, close);
+  void Leave(const Context& context) {
+    if (!process.receiver.idle()) return;
+    if (context.tier.hands_over() && !hand_over.HasLeft(context)) {
+      // The wait may end at the deadline, too late for an export. A peer that appears in time still gets the decisions.
+      if (hand_over.WaitsForPeer(context)) Flush(context);
+      return;
+    }
+    if (context.tier.exporters_stop_first) CloseExporters(context);
     groups.pending.DiscardAll(DiscardReason::kShutdown, context);  // it has no flush (contrib #50007)
     Flush(context);
     sampler.pending.DiscardAll(DiscardReason::kShutdown, context);
-    ForEachQueue(context, close);
+    if (!process.outbox.idle()) return;
+    process.phase = Phase::kClosing;
+    CloseExporters(context);
   }
   void Flush(const Context& context) {
     const auto& sampling = context.tier.tail_sampling;
-    if (sampling && !sampling->drop_pending_traces_on_shutdown) Batch(sampler.DecideUntil(kNever, context), context);
-    while (!batcher.spans.empty()) FanOut(batcher.Cut(*context.tier.batch), context);
+    if (sampling && !sampling->drop_pending_traces_on_shutdown)
+      BatchByTrace(sampler.DecideUntil(kNever, context), context);
+    while (!batcher.spans.empty()) process.outbox.Add(batcher.Cut(*context.tier.batch));
+    Advance(context);
+  }
+  void CloseExporters(const Context& context) {
+    for (Exporter& exporter : exporters) exporter.Close(context);
+  }
+  // Spans that are only in memory are dropped and counted.
+  void LoseMemory(DiscardReason reason, const Context& context) {
+    process.phase = Phase::kClosing;
+    process.receiver.DiscardAll(reason, context);
+    groups.pending.DiscardAll(reason, context);
+    sampler.pending.DiscardAll(reason, context);
+    context.Discard(std::exchange(batcher, {}).spans, reason);
+    process.outbox.DiscardAll(reason, context);
+    ForEachQueue(context, [&](SendingQueue& queue, const Route& route) {
+      route.config.persistent ? queue.Close(route, context, reason) : queue.DiscardAll(reason, route, context);
+    });
+  }
+
+  // The simulator keeps the journal in its own memory, which must not grow with the spans that have passed.
+  void ShortenJournal(const Context& context) {
+    constexpr std::uint64_t kWorthwhile = 1 << 20;
+    std::uint64_t obsolete = 0;
+    bool needed = !context.tier.journals_only_queues();
+    ForEachQueue(context, [&](const SendingQueue& queue, const Route& route) {
+      obsolete += queue.room.deleted_bytes;
+      needed = needed || (route.config.persistent && queue.requests > 0) || !queue.room.undeleted.empty();
+    });
+    if (needed || obsolete < kWorthwhile || context.DiskIsFull()) return;
+    context.env.Write(QueuesEmptied{});
+    ForEachQueue(context, [](SendingQueue& queue, const Route&) { queue.room.deleted_bytes = 0; });
   }
 
   facts::CollectorLevel Level(const Context& context) {
     facts::CollectorLevel level{.queue_room = INT32_MAX, .at = context.now};
+    const Held stalled = process.receiver.held, released = process.outbox.held;
     level.undecided = groups.pending.spans + sampler.pending.spans + assembler.spans;
-    level.in_memory = level.undecided + batcher.spans.size();
+    level.in_memory = level.undecided + batcher.spans.size() + stalled.spans + released.spans;
     level.owed = level.in_memory * static_cast<std::uint64_t>(std::popcount(context.tier.destinations));
+    std::uint64_t bytes = groups.pending.bytes + sampler.pending.bytes + batcher.bytes + stalled.bytes + released.bytes;
     ForEachQueue(context, [&](const SendingQueue& queue, const Route& route) {
       level.owed += queue.spans * static_cast<std::uint64_t>(std::popcount(route.destinations));
-      if (!route.config.persistent) level.in_memory += queue.spans;
-      level.queue_room = std::min(level.queue_room, std::int64_t{route.config.queue_size} - queue.requests);
-      if (queue.requests < level.queue_used) return;
-      level.queue_used = queue.requests;
-      level.queue_size = route.config.queue_size;
+      level.in_memory += route.config.persistent ? 0 : queue.spans;
+      bytes += route.config.persistent ? 0 : queue.room.bytes;
+      if (route.config.enabled) AddQueue(queue.room, route.config.queue_size, level);
     });
-    level.memory = level.in_memory * 1024;
+    const MemoryConfig& memory = context.tier.memory;
+    level.memory = level.in_memory * memory.span_bytes + (memory.adds_encoded_size ? bytes : 0);
     level.in_memory -= hand_over.SpansToForward();  // see Refuse
     return level;
   }
+  static void AddQueue(const QueuePlaces& room, std::uint32_t size, facts::CollectorLevel& level) {
+    level.queue_room = std::min(level.queue_room, size - static_cast<std::int64_t>(room.used));
+    if (level.queue_size > 0 && room.used * level.queue_size <= std::uint64_t{level.queue_used} * size) return;
+    level.queue_used = static_cast<std::uint32_t>(room.used);
+    level.queue_size = size;
+  }
 
-  core::LocalTime NextDue(const Context& context) {
+  core::LocalTime NextDue() const {
     core::LocalTime due = kNever;
-    ForEachQueue(context, [&](const SendingQueue& queue, const Route&) { due = std::min(due, queue.due()); });
+    for (const Exporter& exporter : exporters) {
+      for (const SendingQueue& queue : exporter.queues) due = std::min(due, queue.due());
+    }
+    for (const HandOver::Shard& shard : hand_over.shards) due = std::min(due, shard.forwarding.due());
     if (process.phase == Phase::kClosing) return due;
     for (const Exporter& exporter : exporters) due = std::min(due, exporter.resolver.due);
-    return std::min(
-        {due, groups.pending.due(), hand_over.due, sampler.pending.due(), assembler.due(), batcher.due, replica.due});
+    if (!process.outbox.blocked()) due = std::min({due, groups.pending.due(), sampler.due(), batcher.due});
+    return std::min({due, process.outbox.due(), hand_over.due, assembler.due(), replica.due});
   }
 
   template <class F>

@@ -1,44 +1,64 @@
-// Resolver: a balancer's list of ready members. The list can be stale, and can differ between balancers.
+// Resolver: a balancer's list of ready members (opentelemetry-collector-contrib,
+// loadbalancingexporter/resolver_dns.go).
 //
-// It models DNS backed by readiness probes. Once per `interval`, the balancer probes every member up to three times.
-// The members that answer within `timeout` form the new list. If none answers, the old list is kept, as after a failed
-// lookup.
+// It asks the name service once per `interval`, so the list can be stale, and can differ between balancers. A partition
+// between a balancer and a member removes nobody. If no member is ready, the lookup fails and the old list is kept.
 #pragma once
 
 #include <cstdint>
+#include <string>
+#include <utility>
 
 #include "protocols/collector/tiers/context.h"
+#include "protocols/collector/tiers/hash_ring.h"
 
 namespace collector::inline shipped::tiers {
 
 struct Resolver {
-  static constexpr std::uint32_t kProbes = 3;  // Kubernetes' failureThreshold
-
   Members listed{};
-  Members answered{};
+  Members answered{};  // this and the next two are released names, without effect
   std::uint64_t round{};
-  std::uint32_t probes{};  // sent in this round
+  std::uint32_t probes{};
   core::LocalTime due = kNever;
+  core::List<std::uint32_t> addresses{};  // by member: the incarnation that got the listed address
+  HashRing ring{};
 
   void Start(Nodes members, const ResolverConfig& config, const Context& context) {
-    listed = AllOf(members);
+    addresses.resize(members.count);
+    Tick(members, config, context);
+    if (listed == 0) Adopt(AllOf(members), members, config);
     if (!config.fixed) due = context.now + context.DrawUpTo(config.interval);
   }
 
-  void On(core::NodeId from, const Ready& m, Nodes members) {
-    if (m.round == round && members.Contains(from)) answered |= Only(members.MemberOf(from));
+  void Tick(Nodes members, const ResolverConfig& config, const Context& context) {
+    const core::LocalTime joins{config.scale_out_at};
+    due = context.now + config.interval;
+    if (config.fixed) due = context.now < joins ? joins : kNever;
+    Members ready{};
+    bool moved = false;
+    for (std::uint32_t member = 0; member < members.count; ++member) {
+      const core::Peer peer = config.fixed ? core::Peer{} : context.PeerAt(members[member]);
+      if (!peer.ready || (context.now < joins && core::Number(members[member]) >= config.first_added)) continue;
+      ready |= Only(member);
+      if (config.new_address) moved |= std::exchange(addresses[member], peer.incarnation) != peer.incarnation;
+    }
+    if (ready != 0 && (ready != listed || moved)) Adopt(ready, members, config);
   }
 
-  void Tick(Nodes members, const ResolverConfig& config, const Context& context) {
-    if (probes == kProbes) {
-      *this = {.listed = answered != 0 ? answered : listed, .due = context.now + config.interval - config.timeout};
-      return;
-    }
-    if (probes++ == 0) round = context.NewNumber();
+  // Released names, without effect.
+  static constexpr std::uint32_t kProbes = 3;
+  void On(core::NodeId, const Ready&, Nodes) {}
+
+ private:
+  void Adopt(Members ready, Nodes members, const ResolverConfig& config) {
+    listed = ready;
+    core::Map<std::string, std::uint32_t> names;
     for (std::uint32_t member = 0; member < members.count; ++member) {
-      if ((answered & Only(member)) == 0) context.Send(members[member], {Probe{round}});
+      if ((listed & Only(member)) == 0) continue;
+      const bool named = member < config.hostnames.size();
+      names[named ? config.hostnames[member] : core::Texts("10.0.", addresses[member], ".", member + 1)] = member;
     }
-    due = context.now + config.timeout / kProbes;
+    ring = HashRing::Of(names);
   }
 };
 

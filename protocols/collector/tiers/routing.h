@@ -1,8 +1,7 @@
 // Rendezvous hashing: a trace goes to the member whose hash with the trace id is highest (Thaler & Ravishankar, "Using
 // Name-Based Mappings to Increase Hit Rates", 1998).
 //
-// As on the loadbalancing exporter's hash ring, only the traces of a member that leaves or joins move. Unlike on the
-// ring, all members get equal shares.
+// It assigns traces to the shards of a hand-over. Unlike on the balancer's hash ring, all members get equal shares.
 #pragma once
 
 #include <bit>

@@ -7,7 +7,7 @@ namespace {
 
 // Allows for one attempt in flight, and for a minority of receivers that never answer.
 core::Duration TimeToExport(const ExporterConfig& exporter) {
-  const core::Duration attempt = exporter.queue.timeout + exporter.queue.retry.max_interval * 3 / 2;
+  const core::Duration attempt = exporter.queue.timeout + exporter.queue.retry.LongestWait();
   return exporter.resolver ? attempt + exporter.resolver->interval : attempt * (1 + exporter.receivers.count / 2);
 }
 
@@ -22,6 +22,20 @@ core::Duration TimeToReachOwner(const Tier& tier) {
 core::Duration TimeToPassLease(const AssembleConfig& config, std::uint32_t assemblers) {
   if (config.lease.count() == 0) return {};
   return assemblers * (config.lease + config.fetch_timeout + std::min(config.quiet, config.timeout));
+}
+
+// The waits that TimeToExport leaves out, and the successful attempt.
+core::Duration TimeOfLastAttempt(const ExporterConfig& exporter) {
+  const auto batching = [](const QueueConfig& queue) {
+    return queue.batch ? queue.batch->flush_timeout : core::Duration{};
+  };
+  const core::Duration inner = exporter.queue.timeout + batching(exporter.queue);
+  return exporter.outer ? inner + exporter.outer->retry.LongestWait() + batching(*exporter.outer) : inner;
+}
+
+// A back-off is 1 s plus 0.6 times the sum of the earlier ones. Jitter may shorten those and lengthen this one.
+core::Duration TimeToReconnect(core::Duration outage) {
+  return std::min(kFirstReconnect + outage * 3 / 4, kLongestReconnect) * 6 / 5;
 }
 
 }  // namespace
@@ -47,12 +61,14 @@ core::Duration TimeToDrain(const Topology& topology) {
 }
 
 core::Duration LongestTransit(const Topology& topology) {
-  core::Duration sum = TimeToDrain(topology);
+  core::Duration sum = TimeToDrain(topology) + TimeToReconnect(topology.longest_outage);
   for (const Tier& tier : topology.tiers) {
+    if (tier.tail_sampling) sum += 2 * kSamplerTick * (tier.hands_over() ? 2 : 1);
     if (tier.hands_over()) sum += TimeToReachOwner(tier);
     if (tier.assemble) sum += TimeToPassLease(*tier.assemble, tier.nodes.count);
-    core::Duration last_attempt{};  // the successful one
-    for (const ExporterConfig& exporter : tier.exporters) last_attempt = std::max(last_attempt, exporter.queue.timeout);
+    core::Duration last_attempt{};
+    for (const ExporterConfig& exporter : tier.exporters)
+      last_attempt = std::max(last_attempt, TimeOfLastAttempt(exporter));
     sum += last_attempt;
   }
   return sum;

@@ -4,6 +4,7 @@
 // additions.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -16,7 +17,11 @@
 namespace collector::inline shipped::tiers {
 
 inline constexpr std::uint32_t kMostMembers = 64;  // per tier, so that a set of members fits in one word
-inline constexpr std::uint32_t kMostConsumers = 100;
+inline constexpr std::uint32_t kMostConsumers = 1000;
+inline constexpr core::Duration kSamplerTick = std::chrono::seconds(1);
+inline constexpr core::Duration kFirstReconnect = std::chrono::seconds(1);
+inline constexpr core::Duration kLongestReconnect = std::chrono::seconds(120);
+inline constexpr core::Duration kNoTimeout = std::chrono::minutes(15);  // then Linux ends a silent connection: tcp(7)
 
 // Nodes whose numbers are `step` apart.
 struct Nodes {
@@ -35,8 +40,15 @@ struct Nodes {
   }
 };
 
+// The heap that a collector needs for the spans in its memory.
+struct MemoryConfig {
+  std::uint32_t span_bytes = 920;
+  bool adds_encoded_size = true;
+  std::uint64_t container_limit = 0;  // bytes; 0: none
+};
+
 struct MemoryLimiterConfig {
-  std::uint64_t soft_limit = 0;  // spans
+  std::uint64_t soft_limit = 0;  // in units of MemoryConfig::span_bytes
   core::Duration check_interval{};
   bool permanent = false;  // refusals must not be retried
   core::Duration retry_after{};
@@ -54,6 +66,43 @@ struct Policies {
   std::uint32_t probability = 0;            // parts per billion, by a hash of the trace id
 };
 
+// One entry of the Collector's `policies`. `always_sample` is an empty `and`, and `not` is an inverted one.
+struct Policy {
+  enum class Type : std::uint8_t {
+    kAnd,
+    kDrop,
+    kComposite,
+    kProbabilistic,
+    kAssumed,  // a condition that is not evaluated, and holds for a given share of the traces
+    kLatency,
+    kSpanCount,
+    kRateLimiting,
+    kBytesLimiting,
+    kStatusCode,
+    kTraceFlags,
+    kTraceState,
+    kStringAttribute,
+    kNumericAttribute,
+    kBooleanAttribute,
+  };
+  Type type{};
+  std::uint32_t number = 0;  // unique within the sampler
+  bool invert = false;
+  std::int64_t min = INT64_MIN;  // of milliseconds, of spans, or of an attribute
+  std::int64_t max = INT64_MAX;
+  std::string key{};  // or the hash salt
+  std::vector<std::string> values{};
+  std::uint32_t status_codes = 0;  // a bit for each of OTLP's numbers
+  std::uint32_t share = 0;         // parts per billion
+  std::uint64_t condition = 0;     // equal assumed conditions hold for the same traces
+  std::uint64_t rate = 0;          // per second
+  std::uint64_t burst = 0;
+  std::uint64_t allocation = 0;  // spans per second, as a part of a composite
+  std::vector<Policy> parts{};
+
+  bool Contains(std::int64_t value) const { return min <= value && value <= max; }
+};
+
 struct TailSamplingConfig {
   core::Duration decision_wait = std::chrono::seconds(30);
   std::uint32_t num_traces = 50'000;
@@ -62,6 +111,12 @@ struct TailSamplingConfig {
   bool drop_pending_traces_on_shutdown = false;
   bool hand_over = false;
   Policies policies{};
+  std::vector<Policy> policy_list{};  // the `drop` policies first
+  bool sample_on_first_match = false;
+  bool block_on_overflow = false;
+  bool span_ingest = false;
+  core::Duration wait_after_root{};       // 0: a root does not shorten the wait
+  std::uint64_t maximum_trace_bytes = 0;  // 0: unlimited
 
   bool caches() const { return sampled_cache_size > 0 || non_sampled_cache_size > 0; }
 };
@@ -89,26 +144,76 @@ struct RetryConfig {
   core::Duration max_interval = std::chrono::seconds(30);
   core::Duration max_elapsed_time = std::chrono::seconds(300);  // 0: never give up
   bool partial_success = false;                                 // retry after a partial success, which OTLP forbids
+  std::uint32_t multiplier = 1500;                              // thousandths
+  std::uint32_t randomization_factor = 500;                     // thousandths
+
+  core::Duration JitterOf(core::Duration interval) const { return interval * randomization_factor / 1000; }
+  // An interval that has shrunk to nothing starts again (cenkalti/backoff, NextBackOff).
+  core::Duration IntervalAfter(core::Duration interval) const {
+    const core::Duration next = std::min(interval / 1000 * multiplier, max_interval);
+    return next < std::chrono::milliseconds(1) ? initial_interval : next;
+  }
+  core::Duration ShortestWait() const {
+    const core::Duration least = std::min(initial_interval, IntervalAfter(initial_interval));
+    return multiplier > 0 && multiplier <= 1000 ? core::Duration{} : least - JitterOf(least);
+  }
+  core::Duration LongestWait() const {
+    const core::Duration most = std::max(initial_interval, max_interval);
+    return most + JitterOf(most);
+  }
+};
+
+enum class Sizer : std::uint8_t { kRequests, kItems, kBytes };
+enum class Transport : std::uint8_t { kGrpc, kHttp };
+
+struct QueueBatchConfig {
+  core::Duration flush_timeout = std::chrono::milliseconds(200);
+  Sizer sizer = Sizer::kItems;
+  std::uint32_t min_size = 8192;
+  std::uint32_t max_size = 0;  // 0: unlimited
 };
 
 struct QueueConfig {
-  std::uint32_t queue_size = 1000;  // requests, those in flight included
+  std::uint32_t queue_size = 1000;  // in the unit of `sizer`, requests in flight included
   std::uint32_t num_consumers = 10;
   bool persistent = false;
   core::Duration timeout = std::chrono::seconds(5);  // of one attempt
   RetryConfig retry{};
+  bool enabled = true;
+  Sizer sizer = Sizer::kRequests;
+  bool block_on_overflow = false;
+  bool wait_for_result = false;
+  bool fsync = true;
+  std::optional<QueueBatchConfig> batch{};
+  Transport transport = Transport::kGrpc;
+  bool pick_first = false;
+  std::uint64_t max_request_bytes = UINT64_MAX;  // the receivers' limit
+
+  bool caller_waits() const { return !enabled || wait_for_result; }
 };
 
 inline constexpr core::Duration kHandOverHeartbeat = std::chrono::milliseconds(250);
 inline constexpr QueueConfig kHandOverQueue{
     .timeout = 4 * kHandOverHeartbeat,
-    .retry = {.initial_interval = kHandOverHeartbeat / 2, .max_interval = 2 * kHandOverHeartbeat}};
+    .retry = {.initial_interval = kHandOverHeartbeat / 2, .max_interval = 2 * kHandOverHeartbeat},
+    .transport = Transport::kHttp};
+
+enum class RoutingKey : std::uint8_t {
+  kTrace,
+  kService,
+  kShard,  // the receivers hand over, and have their own hash of the trace id
+};
 
 struct ResolverConfig {
   bool fixed = false;  // the list always has every member
   core::Duration interval = std::chrono::seconds(5);
   core::Duration timeout = std::chrono::seconds(1);
   bool reroute = false;  // a removed member's queued spans go to the others
+  RoutingKey routing_key = RoutingKey::kTrace;
+  std::vector<std::string> hostnames{};  // of the first members; the others get made-up addresses
+  bool new_address = false;              // a member gets one at each restart
+  std::uint32_t first_added = 0;         // this node and later ones are listed only from `scale_out_at` on
+  core::Duration scale_out_at{};
 };
 
 struct ExporterConfig {
@@ -117,6 +222,8 @@ struct ExporterConfig {
   QueueConfig queue{};
   std::optional<ResolverConfig> resolver{};  // set for `loadbalancing`, unset for `otlp`
   std::uint32_t regions = 1;                 // of the receivers' tier
+  std::optional<QueueConfig> outer{};        // of a balancer, before the members' queues
+  bool members_share_file = false;           // their queues are persistent, which the Collector does not support
 };
 
 struct ReplicateConfig {
@@ -155,7 +262,12 @@ struct Tier {
   std::optional<StoreConfig> store;
   QueueConfig forwarding = kHandOverQueue;  // to the owner of a shard
   std::uint32_t occupied_regions = 1;       // how many regions its nodes lie in, even if it is not regional
+  MemoryConfig memory{};
+  core::Duration release_time = std::chrono::microseconds(10);  // of one request, by the last processor
+  core::Duration sender_timeout = std::chrono::seconds(10);     // an export's deadline; the default is an SDK's
+  std::uint64_t max_export_bytes = UINT64_MAX;                  // of an application
 
+  bool journals_only_queues() const { return !store && !assemble && !hands_over(); }
   bool decides() const { return groupbytrace || tail_sampling || assemble; }
   bool replicates() const { return store && store->replicate; }
   bool hands_over() const { return tail_sampling && tail_sampling->hand_over; }
@@ -165,6 +277,7 @@ struct Tier {
 struct Topology {
   Nodes backend;
   std::vector<Tier> tiers;
+  core::Duration longest_outage{};  // of a receiver; it bounds gRPC's back-off
 
   std::uint32_t nodes() const { return tiers.back().nodes.first + tiers.back().nodes.count - backend.count; }
 };

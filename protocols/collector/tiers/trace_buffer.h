@@ -14,16 +14,21 @@ struct TraceBuffer {
     std::uint64_t arrival{};
     core::LocalTime due{};
     Spans spans;
+    std::uint64_t bytes{};
   };
   core::Map<TraceId, Trace> traces;
   core::Map<std::uint64_t, TraceId> by_arrival;
   std::uint64_t arrivals{};
   std::uint64_t spans{};
+  std::uint64_t bytes{};
 
   // Returns whether the span is the first of its trace. If so, the trace is due at `if_first`.
   bool Add(tracing::SpanRef span, core::LocalTime if_first) {
     const auto [at, first] = traces.try_emplace(span.summary().trace, Trace{arrivals, if_first, {}});
     if (first) by_arrival.emplace_hint(by_arrival.end(), arrivals++, at->first);
+    const std::size_t size = span.encoded_size();
+    at->second.bytes += size;
+    bytes += size;
     at->second.spans.emplace_back(std::move(span));
     ++spans;
     return first;
@@ -39,6 +44,7 @@ struct TraceBuffer {
     if (at == traces.end()) return {};
     Spans taken = std::move(at->second.spans);
     spans -= taken.size();
+    bytes -= at->second.bytes;
     by_arrival.erase(at->second.arrival);
     traces.erase(at);
     return taken;

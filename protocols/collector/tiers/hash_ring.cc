@@ -1,0 +1,79 @@
+#include "protocols/collector/tiers/hash_ring.h"
+
+#include <algorithm>
+#include <array>
+#include <bitset>
+
+namespace collector::inline shipped::tiers {
+namespace {
+
+constexpr std::uint32_t kPositions = 36'000;
+constexpr std::uint32_t kPointsOfEndpoint = 100;
+constexpr std::uint32_t kPositionsTried = 10;
+
+// CRC-32 of IEEE 802.3 (RFC 1952, §8).
+class RingHash {
+ public:
+  RingHash& Add(std::uint8_t byte) {
+    remainder_ = kTable[(remainder_ ^ byte) & 0xFF] ^ remainder_ >> 8;
+    return *this;
+  }
+  RingHash& Add(std::string_view bytes) {
+    for (const char byte : bytes) Add(static_cast<std::uint8_t>(byte));
+    return *this;
+  }
+  std::uint32_t position() const { return ~remainder_ % kPositions; }
+
+ private:
+  static constexpr std::array<std::uint32_t, 256> kTable = [] {
+    std::array<std::uint32_t, 256> table{};
+    for (std::uint32_t byte = 0; byte < table.size(); ++byte) {
+      table[byte] = byte;
+      for (int bit = 0; bit < 8; ++bit) table[byte] = table[byte] >> 1 ^ (table[byte] & 1) * 0xEDB88320;
+    }
+    return table;
+  }();
+  std::uint32_t remainder_ = ~0U;
+};
+
+std::uint32_t MemberAt(const HashRing& ring, const RingHash& hash) {
+  const auto at = std::ranges::lower_bound(ring.points, hash.position(), {}, &HashRing::Point::position);
+  return (at == ring.points.end() ? ring.points.front() : *at).member;
+}
+
+}  // namespace
+
+HashRing HashRing::Of(const core::Map<std::string, std::uint32_t>& members) {
+  HashRing ring;
+  std::bitset<kPositions> taken;
+  for (const auto& [name, member] : members) {
+    const RingHash named = RingHash().Add(name);
+    for (std::uint32_t point = 0; point < kPointsOfEndpoint; ++point) {
+      RingHash hash = named;
+      for (int shift = 0; shift < 32; shift += 8) hash.Add(static_cast<std::uint8_t>(point >> shift));
+      for (std::uint32_t step = 0; step < kPositionsTried; ++step) {
+        const std::uint32_t position = (hash.position() + step) % kPositions;
+        if (taken[position]) continue;
+        taken[position] = true;
+        ring.points.push_back({position, member});
+        break;
+      }
+    }
+  }
+  std::ranges::sort(ring.points, {}, &Point::position);
+  return ring;
+}
+
+std::uint32_t HashRing::MemberOfTrace(tracing::TraceId trace) const {
+  RingHash hash;
+  for (const std::uint64_t half : {trace.high, trace.low}) {
+    for (int shift = 56; shift >= 0; shift -= 8) hash.Add(static_cast<std::uint8_t>(half >> shift));
+  }
+  return MemberAt(*this, hash);
+}
+
+std::uint32_t HashRing::MemberOfService(std::string_view name) const {
+  return MemberAt(*this, RingHash().Add("service.name=").Add(name).Add("|"));  // attribute_routing.go
+}
+
+}  // namespace collector::inline shipped::tiers
