@@ -9,9 +9,9 @@ template class core::Boxed<invariants::SpanLedger>;
 
 namespace invariants {
 
-const SpanLedger& LogViews::ledger() const {
+const SpanLedger& LogViews::EmptyLedger() {
   static const SpanLedger kEmpty;
-  return ledger_.get() != nullptr ? *ledger_.get() : kEmpty;
+  return kEmpty;
 }
 
 void LogViews::Observe(core::NodeId node, const facts::CollectorStarted& f) {
@@ -19,9 +19,34 @@ void LogViews::Observe(core::NodeId node, const facts::CollectorStarted& f) {
   ledger.last_was_possible = ledger.Enter(node, f);
 }
 
+void LogViews::Observe(core::NodeId node, const facts::SpanCarried& f) {
+  SpanIndex& index = ledger_.Open().spans.index;
+  index.Select(f.content);
+  index.CarryTo(node);
+}
+void LogViews::Observe(core::NodeId /*node*/, const facts::SpanAcknowledged& f) {
+  ledger_.Open().spans.index.Select(f.content);
+}
+void LogViews::Observe(core::NodeId /*node*/, const facts::TraceDecided& f) {
+  ledger_.Open().spans.index.Select(f.trace);
+}
+void LogViews::Observe(core::NodeId /*node*/, const facts::TraceFinalized& f) {
+  ledger_.Open().spans.index.Select(f.trace);
+}
+
 void LogViews::EnterInLedger(core::NodeId node, const LedgerFact& fact) {
+  if (ledger_.get() == nullptr && std::holds_alternative<facts::Crashed>(fact)) return;
   SpanLedger& ledger = ledger_.Open();
-  core::Visit([&](const auto& f) { ledger.last_was_possible = ledger.Enter(node, f); }, fact);
+  core::Visit(
+      [&]<class F>(const F& f) {
+        if (ledger.has_tiers) {
+          ledger.last_was_possible = ledger.Enter(node, f);
+        } else if constexpr (!std::is_same_v<F, facts::Crashed>) {
+          ledger.spans.index.Select(f.content);
+          if constexpr (std::is_same_v<F, facts::SpanEmitted>) ledger.spans.index.SetTrace(f.trace);
+        }
+      },
+      fact);
 }
 
 void LogViews::Observe(core::NodeId node, const facts::LogRecovered& f) {

@@ -15,6 +15,7 @@
 #include "invariants/slot_view.h"
 #include "protocols/core/boxed.h"
 #include "protocols/core/facts.h"
+#include "protocols/core/facts/backend_facts.h"
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/membership.h"
@@ -76,8 +77,11 @@ class LogViews {
   const SlotViews& slots() const { return slots_; }
   // The committed log. Each entry comes from the first node that announced its commit.
   const LogView& committed() const { return committed_; }
-  // Empty in a run without tiers.
-  const SpanLedger& ledger() const;
+  // In a run without tiers, it only numbers the spans.
+  const SpanLedger& ledger() const { return ledger_.get() != nullptr ? *ledger_.get() : EmptyLedger(); }
+  bool store_is_shared() const { return store_is_shared_; }
+  // A shared store counts as that of n0.
+  core::NodeId StoreOf(core::NodeId node) const { return store_is_shared_ ? core::NodeId{} : node; }
 
   void Observe(core::NodeId node, const facts::LogRecovered& f);
   void Observe(core::NodeId node, const facts::LogTruncated& f) { Of(node).Truncate(f.from); }
@@ -97,10 +101,15 @@ class LogViews {
   // announce the other membership much later.
   void Observe(core::NodeId node, const facts::MembershipAdopted& f);
   void Observe(core::NodeId node, const facts::CollectorStarted& f);
+  void Observe(core::NodeId node, const facts::SpanCarried& f);
+  void Observe(core::NodeId node, const facts::SpanAcknowledged& f);
+  void Observe(core::NodeId node, const facts::TraceDecided& f);
+  void Observe(core::NodeId node, const facts::TraceFinalized& f);
+  void Observe(core::NodeId /*node*/, const facts::StoreShared& /*f*/) { store_is_shared_ = true; }
   template <class F>
   void Observe([[maybe_unused]] core::NodeId node, [[maybe_unused]] const F& f) {
     if constexpr (core::AlternativeOf<F, LedgerFact>) {
-      if (ledger_.get() != nullptr) EnterInLedger(node, f);
+      EnterInLedger(node, f);
     } else if constexpr (requires { slots_.Observe(node, f); }) {
       slots_.Observe(node, f);
     }
@@ -152,6 +161,7 @@ class LogViews {
   // even if no value is ever chosen in that slot.
   void ForgetMemberships();
 
+  static const SpanLedger& EmptyLedger();
   void EnterInLedger(core::NodeId node, const LedgerFact& fact);
 
   LogView& Of(core::NodeId node) {
@@ -164,6 +174,7 @@ class LogViews {
   LogView committed_;              // up to `reached_`, if the protocol announces logs
   core::List<Known> memberships_;  // sorted by index: the one in effect, then later ones
   core::Boxed<SpanLedger> ledger_;
+  bool store_is_shared_ = false;
 };
 
 }  // namespace invariants

@@ -150,6 +150,7 @@ void Seats::AddObserver(Monitor& observer, std::span<const FactTag> facts, core:
 void Seats::TellEngineFact(const core::List<Listener>& listeners, core::NodeId node, const facts::Engine& fact) {
   // A run with a ledger always gets here on a crash, because hop-conservation listens to Crashed.
   if (const auto* crashed = std::get_if<facts::Crashed>(&fact)) logs_.Observe(node, *crashed);
+  if (const auto* carried = std::get_if<facts::SpanCarried>(&fact)) logs_.Observe(node, *carried);
   core::Visit([&](const auto& f) { Tell(listeners, node, &f); }, fact);
 }
 

@@ -2,13 +2,20 @@
 //
 // A span may have several copies at a time, since a sender keeps its copy until the next hop acknowledges it. The span
 // is lost for a destination when no copy is left and none has arrived.
+//
+// A span without copies is settled: it gives up its record, and shares one with all spans of the same outcome. A later
+// fact about it restores the record.
 #pragma once
 
 #include <bit>
+#include <cstddef>
 #include <cstdint>
+#include <iterator>
 #include <string>
+#include <utility>
 
 #include "invariants/node_set.h"
+#include "invariants/span_index.h"
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/fingerprint_map.h"
 #include "protocols/core/list.h"
@@ -51,19 +58,82 @@ struct SpanLedger {
     std::string DescribeLoss(const core::Fingerprint& content, facts::Destinations destination) const;
   };
 
-  core::FingerprintMap<Span> spans;
+  // The emitted spans, by content or by their number in `index`.
+  class Spans {
+   public:
+    // Yields copies.
+    struct Iterator {
+      using value_type = std::pair<core::Fingerprint, Span>;
+      using difference_type = std::ptrdiff_t;
+      const Spans* spans{};
+      std::uint32_t number{};
+
+      value_type operator*() const;
+      Iterator& operator++() { return *this = spans->From(number + 1); }
+      Iterator operator++(int) { return std::exchange(*this, spans->From(number + 1)); }
+      bool operator==(const Iterator&) const = default;
+    };
+
+    SpanIndex index;
+
+    std::size_t size() const { return size_; }
+    bool empty() const { return size_ == 0; }
+    Iterator begin() const { return From(0); }
+    Iterator end() const { return {this, index.size()}; }
+    // Null for a span that no application emitted. It restores the record of a settled span, which Peek avoids.
+    const Span* Find(const core::Fingerprint& content) const;
+    // Like Find, but `trace` is not set, and the next fact invalidates the result.
+    const Span* Peek(std::uint32_t number) const {
+      if (const std::uint64_t place = open_[number]; place != 0) return &records_[place - 1];
+      const auto outcome = static_cast<std::ptrdiff_t>(settled_[number]);
+      return outcome == 0 ? nullptr : &outcomes_.begin()[outcome - 1].second.span;
+    }
+    // Calls `f(span, count)` for each record, with the number of spans that share it. `trace` is not set.
+    template <class F>
+    void ForEachRecord(F f) const {
+      open_.ForEach([&](std::uint32_t, std::uint64_t place) { f(records_[place - 1], std::uint64_t{1}); });
+      for (const auto& [key, outcome] : outcomes_) {
+        if (outcome.spans > 0) f(outcome.span, outcome.spans);
+      }
+    }
+    std::string DescribeLoss(std::uint32_t number, facts::Destinations destination) const;
+    core::Fingerprint fingerprint() const;
+
+   private:
+    friend SpanLedger;
+    struct Outcome {
+      Span span;
+      std::uint64_t place{};
+      std::uint64_t spans{};
+    };
+
+    Iterator From(std::uint32_t number) const;
+    Span* Open(std::uint32_t number) const;
+    Span& NewRecord(std::uint32_t number) const;
+    void Settle(std::uint32_t number, const Span& span);
+
+    std::size_t size_ = 0;
+    mutable Column open_, settled_;  // by span: its place in `records_` or in `outcomes_`, from 1
+    mutable core::Queue<Span> records_;
+    mutable core::List<std::uint32_t> free_;  // places in `records_`
+    mutable core::FingerprintMap<Outcome> outcomes_;
+  };
+
+  Spans spans;
   core::List<std::uint64_t> owed;  // spans held by each node, counted as in facts::CollectorLevel
   facts::Destinations all{};
   NodeSet collectors;
   bool last_was_possible = true;  // the result of the last Enter that LogViews called
+  bool has_tiers = false;
 
+  const SpanIndex& index() const { return spans.index; }
+  std::uint32_t span() const { return spans.index.span(); }
   std::uint64_t OwedBy(core::NodeId node) const {
     return core::Number(node) < owed.size() ? owed[core::Number(node)] : 0;
   }
   // Zero for a span that no application emitted, which violates hop-conservation.
   facts::TraceId TraceOf(const core::Fingerprint& content) const {
-    const Span* span = spans.Find(content);
-    return span != nullptr ? span->trace : facts::TraceId{};
+    return index().IdOf(index().TraceOf(index().Find(content)));
   }
   void AppendTo(std::string& text) const { text += std::to_string(spans.size()) + " spans"; }
 
@@ -83,7 +153,10 @@ struct SpanLedger {
  private:
   std::uint64_t& Owed(core::NodeId node);
   void LoseCopiesAt(core::NodeId node);
-  Span* Remove(core::NodeId node, const core::Fingerprint& content, facts::Destinations destinations);
+  template <class Change>
+  bool Update(const core::Fingerprint& content, Change change);
+  bool Hold(core::NodeId node, Span& span, facts::Destinations destinations);
+  bool Remove(core::NodeId node, Span& span, facts::Destinations destinations);
 };
 
 }  // namespace invariants

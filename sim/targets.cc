@@ -134,6 +134,7 @@ constexpr std::array kRoleTargets{
     RoleTarget{{"all", "every member of the cluster"}, AddAll},
     RoleTarget{{"any", "one random member"}, AddAny},
     RoleTarget{{"application", "one random application"}, AddApplication},
+    RoleTarget{{"backend", "every node of the backend that receives the traces; the same as all"}, AddAll},
     RoleTarget{{"candidate", "a member that has voted for itself in its current epoch"}, AddCandidate},
     RoleTarget{{kCurrentLeader, "the leader; the fault moves to each new leader elected during the window"},
                AddCurrentLeader},

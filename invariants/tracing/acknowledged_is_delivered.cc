@@ -14,7 +14,7 @@ namespace {
 
 struct AcknowledgedIsDelivered {
   NodeSet durable;
-  core::FingerprintMap<facts::Destinations> promised;
+  Column promised;  // destinations, by span
 
   Ruling On(core::NodeId node, const facts::DeliveryPromised&) {
     durable.Insert(node);
@@ -22,23 +22,23 @@ struct AcknowledgedIsDelivered {
   }
   Ruling On(core::NodeId node, const facts::SpanAccepted& f, const LogViews& logs) {
     if (logs.ledger().last_was_possible && f.acknowledged && durable.Contains(node))
-      promised[f.content] |= f.destinations;
+      promised.Set(logs.ledger().span(), promised[logs.ledger().span()] | f.destinations);
     return Ruling::Noted();
   }
   std::vector<Ruling> AtEnd(const LogViews& logs) const {
     std::uint32_t kept = 0, broken = 0, in_flight = 0;
     std::string first;
-    for (const auto& promise : promised) {
-      const SpanLedger::Span& span = *logs.ledger().spans.Find(promise.first);
-      ForEachDestination(promise.second, [&](facts::Destinations destination) {
+    promised.ForEach([&](std::uint32_t number, std::uint64_t destinations) {
+      const SpanLedger::Span& span = *logs.ledger().spans.Peek(number);
+      ForEachDestination(static_cast<facts::Destinations>(destinations), [&](facts::Destinations destination) {
         const SpanLedger::Fate fate = span.FateAt(destination);
         kept += fate == SpanLedger::Fate::kStored || fate == SpanLedger::Fate::kSampledOut;
         in_flight += fate == SpanLedger::Fate::kInFlight;
         if (fate != SpanLedger::Fate::kLost || span.LastLoss(destination).reason == facts::DiscardReason::kRejected)
           return;
-        if (broken++ == 0) first = span.DescribeLoss(promise.first, destination);
+        if (broken++ == 0) first = logs.ledger().spans.DescribeLoss(number, destination);
       });
-    }
+    });
     std::vector<Ruling> rulings;
     rulings.push_back(broken == 0 ? Ruling::Fine(kept)
                                   : Ruling::Broken(core::Texts("a durable tier acknowledged ", broken,

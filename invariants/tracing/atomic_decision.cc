@@ -11,38 +11,43 @@ namespace invariants::atomic_decision {
 namespace {
 
 struct AtomicDecision {
-  core::FingerprintMap<facts::TraceDecided> decisions;  // the first decision about each trace
+  Column decided, kept, decided_by;  // the first decision about each trace
   NodeSet deciders;
 
   Ruling On(core::NodeId node, const facts::CollectorStarted& f) {
     if (f.decides) deciders.Insert(node);
     return Ruling::Noted();
   }
-  Ruling On(core::NodeId, const facts::TraceDecided& f) {
-    const facts::TraceDecided& first = *decisions.TryEmplace(core::FingerprintOf(f.trace), f).first;
-    if (first.keep == f.keep) return Ruling::Fine();
-    return Ruling::Broken(core::Texts(first.name.decider, " decided to ", Verb(first.keep), " ", TraceText(f.trace),
-                                      ", and then ", f.name.decider, " to ", Verb(f.keep), " it"));
+  Ruling On(core::NodeId, const facts::TraceDecided& f, const LogViews& logs) {
+    const std::uint32_t trace = logs.ledger().index().trace();
+    if (decided.Mark(trace)) {
+      if (f.keep) kept.Mark(trace);
+      decided_by.Set(trace, core::Number(f.name.decider));
+    }
+    if (kept.Has(trace) == f.keep) return Ruling::Fine();
+    const core::NodeId first{static_cast<std::uint32_t>(decided_by[trace])};
+    return Ruling::Broken(core::Texts(first, " decided to ", Verb(!f.keep), " ", TraceText(f.trace), ", and then ",
+                                      f.name.decider, " to ", Verb(f.keep), " it"));
   }
   Ruling On(core::NodeId node, const facts::SpanDiscarded& f, const LogViews& logs) {
     if (f.reason != facts::DiscardReason::kSampledOut) return Ruling::Noted();
-    return Follows(node, logs.ledger().TraceOf(f.content), false);
+    return Follows(node, logs.ledger().index(), false);
   }
   Ruling On(core::NodeId node, const facts::SpanForwarded& f, const LogViews& logs) {
     if (!deciders.Contains(node) || deciders.Contains(f.to)) return Ruling::Noted();
-    return Follows(node, logs.ledger().TraceOf(f.content), true);
+    return Follows(node, logs.ledger().index(), true);
   }
 
  private:
   static std::string_view Verb(bool keep) { return keep ? "keep" : "drop"; }
 
-  Ruling Follows(core::NodeId node, const facts::TraceId& trace, bool keep) {
-    const facts::TraceDecided* decision = decisions.Find(core::FingerprintOf(trace));
+  Ruling Follows(core::NodeId node, const SpanIndex& index, bool keep) const {
+    const std::uint32_t trace = index.TraceOf(index.span());
     // A crash may leave a span in a persistent queue and lose the announcement of its decision.
-    if (decision == nullptr && keep) return Ruling::Noted();
-    if (decision != nullptr && decision->keep == keep) return Ruling::Fine();
-    return Ruling::Broken(
-        core::Texts(node, " ", Verb(keep), "s a span of ", TraceText(trace), " without a decision to do so"));
+    if (!decided.Has(trace) && keep) return Ruling::Noted();
+    if (decided.Has(trace) && kept.Has(trace) == keep) return Ruling::Fine();
+    return Ruling::Broken(core::Texts(node, " ", Verb(keep), "s a span of ", TraceText(index.IdOf(trace)),
+                                      " without a decision to do so"));
   }
 };
 

@@ -20,10 +20,10 @@ struct CompletionSoundness {
     std::uint64_t complete_with{};  // 0: not declared complete
     std::optional<std::uint64_t> fetched_with;
   };
-  core::FingerprintMap<core::None> arrived;  // spans
+  Column arrived;  // spans
   core::FingerprintMap<Trace> traces;
   NodeSet assemblers;
-  ByNode<core::List<core::Fingerprint>> accepted;  // in the current step, which may still reject them
+  ByNode<core::List<std::uint32_t>> accepted;  // in the current step, which may still reject them
   bool expects_late_spans{};
   static constexpr std::string_view kNoOccasion = "no trace was called complete";
 
@@ -32,19 +32,20 @@ struct CompletionSoundness {
     if (f.expects_late_spans) expects_late_spans = true;
     return Ruling::Noted();
   }
-  Ruling On(core::NodeId node, const facts::SpanAccepted& f) {
-    if (assemblers.Contains(node)) accepted[node].push_back(f.content);
+  Ruling On(core::NodeId node, const facts::SpanAccepted&, const LogViews& logs) {
+    if (assemblers.Contains(node)) accepted[node].push_back(logs.ledger().span());
     return Ruling::Noted();
   }
-  Ruling On(core::NodeId node, const facts::SpanDiscarded& f) {
+  Ruling On(core::NodeId node, const facts::SpanDiscarded& f, const LogViews& logs) {
     if (f.reason != facts::DiscardReason::kRejected) return Ruling::Noted();
-    core::EraseIf(accepted[node], [&](const core::Fingerprint& content) { return content == f.content; });
+    core::EraseIf(accepted[node], [&](std::uint32_t span) { return span == logs.ledger().span(); });
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::CollectorLevel&, const LogViews& logs) {
-    for (const core::Fingerprint& content : std::exchange(accepted[node], {})) {
-      if (!arrived.TryEmplace(content).second) continue;
-      const facts::TraceId id = logs.ledger().TraceOf(content);
+    const SpanIndex& index = logs.ledger().index();
+    for (const std::uint32_t span : std::exchange(accepted[node], {})) {
+      if (!arrived.Mark(span)) continue;
+      const facts::TraceId id = index.IdOf(index.TraceOf(span));
       Trace& trace = traces[core::FingerprintOf(id)];
       if (++trace.arrived > trace.complete_with && trace.complete_with > 0) {
         return Ruling::Broken(

@@ -30,17 +30,22 @@ struct EndToEndDelivery {
   Ruling Judge(const SpanLedger& ledger, facts::Destinations destination) const {
     const auto emitted = static_cast<std::uint32_t>(ledger.spans.size());
     std::uint64_t lost = 0, in_flight = 0;
-    std::string first;
-    for (const auto& [content, span] : ledger.spans) {
+    ledger.spans.ForEachRecord([&](const SpanLedger::Span& span, std::uint64_t count) {
       const SpanLedger::Fate fate = span.FateAt(destination);
-      in_flight += fate == SpanLedger::Fate::kInFlight;
-      if (fate == SpanLedger::Fate::kLost && lost++ == 0) first = span.DescribeLoss(content, destination);
-    }
+      if (fate == SpanLedger::Fate::kInFlight) in_flight += count;
+      if (fate == SpanLedger::Fate::kLost) lost += count;
+    });
     const std::uint64_t most = std::uint64_t{allowed} * emitted / 1'000'000'000;
     if (lost + in_flight <= most) return Ruling::Fine(emitted);
     if (lost <= most) return JudgeInFlight(in_flight, emitted);
     return Ruling::Broken(core::Texts(lost, " of ", emitted, " spans were lost, and the scenario allows ",
-                                      core::FormatPartsPerBillion(allowed), "; ", first));
+                                      core::FormatPartsPerBillion(allowed), "; ", FirstLoss(ledger, destination)));
+  }
+  static std::string FirstLoss(const SpanLedger& ledger, facts::Destinations destination) {
+    for (const auto& [content, span] : ledger.spans) {
+      if (span.FateAt(destination) == SpanLedger::Fate::kLost) return span.DescribeLoss(content, destination);
+    }
+    return "";
   }
 };
 

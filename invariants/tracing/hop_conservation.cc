@@ -4,7 +4,6 @@
 // A collector accepts only spans that an application emitted and a delivered message brought. After each step it
 // announces how many spans it holds, and the invariant compares that with its own count.
 #include "invariants/invariant.h"
-#include "invariants/node_set.h"
 #include "invariants/span_ledger.h"
 #include "protocols/core/facts/tier_facts.h"
 
@@ -12,39 +11,34 @@ namespace invariants::hop_conservation {
 namespace {
 
 struct HopConservation {
-  struct Hops {
-    NodeSet carried_to;
-    NodeSet acknowledged_by;
-    bool acknowledged{};
-  };
-  core::FingerprintMap<Hops> hops;
+  ByNode<Column> acknowledged_by;
+  Column acknowledged;  // by any collector of a tier
 
   template <class F>
   Ruling On(core::NodeId node, const F& f, const LogViews& logs) {
     return JudgeEntry(node, f, logs);
   }
-  Ruling On(core::NodeId node, const facts::SpanCarried& f, const LogViews&) {
-    hops[f.content].carried_to.Insert(node);
-    return Ruling::Noted();
-  }
-  Ruling On(core::NodeId node, const facts::SpanAcknowledged& f, const LogViews&) {
-    hops[f.content].acknowledged_by.Insert(node);
+  static Ruling On(core::NodeId, const facts::SpanCarried&, const LogViews&) { return Ruling::Noted(); }
+  Ruling On(core::NodeId node, const facts::SpanAcknowledged&, const LogViews& logs) {
+    acknowledged_by[node].Mark(logs.ledger().span());
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::SpanAccepted& f, const LogViews& logs) {
-    Hops& span = hops[f.content];
-    if (!span.carried_to.Contains(node))
-      return Ruling::Broken(core::Texts(node, " holds a span that no message brought it"));
-    if (f.acknowledged) span.acknowledged_by.Insert(node);
-    span.acknowledged = span.acknowledged || f.acknowledged;
+    const SpanIndex& index = logs.ledger().index();
+    if (!index.WasCarriedTo(node)) return Ruling::Broken(node, " holds a span that no message brought it");
+    if (f.acknowledged) {
+      acknowledged_by[node].Mark(index.span());
+      acknowledged.Mark(index.span());
+    }
     return JudgeEntry(node, f, logs);
   }
   Ruling On(core::NodeId node, const facts::SpanForwarded& f, const LogViews& logs) {
-    if (hops[f.content].acknowledged_by.Contains(f.to)) return JudgeEntry(node, f, logs);
+    if (core::Number(f.to) < acknowledged_by.values.size() && acknowledged_by[f.to].Has(logs.ledger().span()))
+      return JudgeEntry(node, f, logs);
     return Ruling::Broken(core::Texts(node, " gave up its copy of a span that ", f.to, " has not acknowledged"));
   }
   Ruling On(core::NodeId node, const facts::SpanConfirmed& f, const LogViews& logs) {
-    if (hops[f.content].acknowledged) return JudgeEntry(node, f, logs);
+    if (acknowledged.Has(logs.ledger().span())) return JudgeEntry(node, f, logs);
     return Ruling::Broken(core::Texts(node, " gave up its copy of a span that no collector has acknowledged"));
   }
   static Ruling On(core::NodeId node, const facts::CollectorLevel& f, const LogViews& logs) {

@@ -6,50 +6,39 @@
 // Deliveries are reported by the engine, not by the nodes. Clocks and arrival order are ignored, since children
 // normally arrive before their parents.
 #include "invariants/invariant.h"
-#include "invariants/node_set.h"
-#include "protocols/core/fingerprint_map.h"
+#include "invariants/span_ledger.h"
 #include "protocols/core/text.h"
 
 namespace invariants::span_causality {
 namespace {
 
-struct History {
-  NodeSet carried_to;
-  NodeSet stored_at;
-  bool acknowledged{};
-};
-
 struct SpanCausality {
-  core::FingerprintMap<History> spans;
+  ByNode<Column> stored;
+  Column acknowledged;
   bool behind_tiers{};  // if so, the first tier acknowledges, and hop-conservation checks that
 
   Ruling On(core::NodeId, const facts::BehindTiers&) {
     behind_tiers = true;
     return Ruling::Noted();
   }
-  Ruling On(core::NodeId node, const facts::SpanCarried& f) {
-    spans[f.content].carried_to.Insert(node);
-    return Ruling::Noted();
-  }
-  Ruling On(core::NodeId node, const facts::SpanStored& f) {
-    History& history = spans[f.content];
-    if (!history.carried_to.Contains(node)) {
+  static Ruling On(core::NodeId, const facts::SpanCarried&) { return Ruling::Noted(); }  // the index records it
+  Ruling On(core::NodeId node, const facts::SpanStored&, const LogViews& logs) {
+    if (!logs.ledger().index().WasCarriedTo(node)) {
       return Ruling::Broken(core::Text(node) + " stored a span that no delivered message had brought it");
     }
-    history.stored_at.Insert(node);
+    stored[node].Mark(logs.ledger().span());
     return Ruling::Fine();
   }
-  Ruling On(core::NodeId node, const facts::SpanAcknowledged& f) {
-    History& history = spans[f.content];
-    if (!history.stored_at.Contains(node)) {
+  Ruling On(core::NodeId node, const facts::SpanAcknowledged&, const LogViews& logs) {
+    if (!stored[node].Has(logs.ledger().span())) {
       return Ruling::Broken(core::Text(node) + " acknowledged a span before it was committed and stored");
     }
-    history.acknowledged = true;
+    acknowledged.Mark(logs.ledger().span());
     return Ruling::Fine();
   }
-  Ruling On(core::NodeId node, const facts::SpanConfirmed& f) {
+  Ruling On(core::NodeId node, const facts::SpanConfirmed&, const LogViews& logs) {
     if (behind_tiers) return Ruling::Noted();
-    if (spans[f.content].acknowledged) return Ruling::Fine();
+    if (acknowledged.Has(logs.ledger().span())) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " considers a span confirmed that no collector acknowledged");
   }
   Ruling On(core::NodeId node, const facts::StoreEmptied&) { return Forget(node); }
@@ -57,7 +46,7 @@ struct SpanCausality {
 
  private:
   Ruling Forget(core::NodeId node) {
-    for (auto& [content, history] : spans) history.stored_at.Remove(node);
+    stored[node] = {};
     return Ruling::Noted();
   }
 };

@@ -1,24 +1,29 @@
 // Span integrity: every stored span was emitted by an application, and is unchanged.
 #include "invariants/invariant.h"
-#include "protocols/core/fingerprint_map.h"
+#include "invariants/span_ledger.h"
 #include "protocols/core/text.h"
 
 namespace invariants::span_integrity {
 namespace {
 
-struct SpanIntegrity {
-  // Keyed by content, which covers every field. The ids are also stored separately, so that they can be compared
-  // directly.
-  core::FingerprintMap<facts::SpanEmitted> emitted;
+// Never zero. It misses one in 2^32 changes of the ids.
+template <class F>
+std::uint64_t ChecksumOfIds(const F& f) {
+  return core::FingerprintOf(std::array{f.trace.high, f.trace.low, f.span, f.parent}).high % UINT32_MAX + 1;
+}
 
-  Ruling On(core::NodeId, const facts::SpanEmitted& f) {
-    emitted.TryEmplace(f.content, f);
+struct SpanIntegrity {
+  // The content identifies a span and covers every field. A store also announces the ids, which are compared too.
+  Column checksums;
+
+  Ruling On(core::NodeId, const facts::SpanEmitted& f, const LogViews& logs) {
+    if (!checksums.Has(logs.ledger().span())) checksums.Set(logs.ledger().span(), ChecksumOfIds(f));
     return Ruling::Noted();
   }
-  Ruling On(core::NodeId node, const facts::SpanStored& f) {
-    const facts::SpanEmitted* span = emitted.Find(f.content);
-    if (span == nullptr) return Ruling::Broken(core::Text(node) + " stored a span that nobody emitted");
-    if (span->trace == f.trace && span->span == f.span && span->parent == f.parent) return Ruling::Fine();
+  Ruling On(core::NodeId node, const facts::SpanStored& f, const LogViews& logs) const {
+    const std::uint64_t emitted = checksums[logs.ledger().span()];
+    if (emitted == 0) return Ruling::Broken(core::Text(node) + " stored a span that nobody emitted");
+    if (emitted == ChecksumOfIds(f)) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " stored a span whose ids differ from those it was emitted with");
   }
 };

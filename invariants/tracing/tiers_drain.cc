@@ -51,8 +51,9 @@ struct TiersDrain {
   // Spans that some node has yet to pass on. Unlike the sum of the levels, this does not change while spans circle.
   static std::uint64_t InFlight(const SpanLedger& ledger) {
     std::uint64_t spans = 0;
-    for (const auto& [content, span] : ledger.spans)
-      spans += !std::ranges::all_of(span.copies, &SpanLedger::Copy::filed);
+    ledger.spans.ForEachRecord([&](const SpanLedger::Span& span, std::uint64_t count) {
+      if (!std::ranges::all_of(span.copies, &SpanLedger::Copy::filed)) spans += count;
+    });
     return spans;
   }
 };

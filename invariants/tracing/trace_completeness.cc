@@ -1,5 +1,5 @@
 // Trace completeness: after the settle time, every span is accounted for, and every acknowledged span is stored exactly
-// once on every node of the core.
+// once on every node of the core. A shared store (facts::StoreShared) must have received it at least once.
 //
 // The applications announce the spans that they emit. A span that its application dropped and counted is accounted for;
 // a span that still waits at the end is not. Spans that an application held in memory when it crashed are exempt, since
@@ -13,26 +13,21 @@
 
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
-#include "invariants/node_set.h"
 #include "invariants/settle_time.h"
-#include "protocols/core/fingerprint_map.h"
+#include "invariants/span_ledger.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
 
 namespace invariants::trace_completeness {
 namespace {
 
-struct Whereabouts {
-  NodeSet stored;             // since each node last started
-  std::uint64_t emitted{};    // counts exact duplicates; excludes spans lost in a crash
-  std::uint64_t accounted{};  // confirmed or dropped
-  bool acknowledged{};
-  bool late{};  // first acknowledged during the closing phase, so it may still be on its way to some nodes
-};
-
 struct TraceCompleteness {
-  core::FingerprintMap<Whereabouts> spans;
-  core::Map<core::NodeId, core::FingerprintMap<std::uint64_t>> held;  // by application
+  Column emitted;    // counts exact duplicates; excludes spans lost in a crash
+  Column accounted;  // confirmed or dropped
+  Column acknowledged;
+  Column late;            // first acknowledged during the closing phase, so it may still be on its way to some nodes
+  ByNode<Column> held;    // by application
+  ByNode<Column> stores;  // since each node last started
   core::List<core::NodeId> core_nodes;
   facts::TimeToSettle settle;
   std::uint64_t served{};            // spans confirmed or first acknowledged since the closing phase began
@@ -44,42 +39,40 @@ struct TraceCompleteness {
     settle = f;
     return Ruling::Noted();
   }
-  Ruling On(core::NodeId node, const facts::SpanEmitted& f) {
-    ++spans[f.content].emitted;
-    ++held[node][f.content];
+  Ruling On(core::NodeId node, const facts::SpanEmitted&, const LogViews& logs) {
+    emitted.Increment(logs.ledger().span());
+    held[node].Increment(logs.ledger().span());
     return Ruling::Noted();
   }
-  Ruling On(core::NodeId node, const facts::SpanConfirmed& f) {
+  Ruling On(core::NodeId node, const facts::SpanConfirmed&, const LogViews& logs) {
     served += closing;
-    return Account(node, f.content);
+    return Account(node, logs.ledger().span());
   }
-  Ruling On(core::NodeId node, const facts::SpanDropped& f) { return Account(node, f.content); }
-  Ruling On(core::NodeId, const facts::SpanAcknowledged& f) {
-    Whereabouts& span = spans[f.content];
-    if (closing && !span.acknowledged) {
-      span.late = true;
+  Ruling On(core::NodeId node, const facts::SpanDropped&, const LogViews& logs) {
+    return Account(node, logs.ledger().span());
+  }
+  Ruling On(core::NodeId, const facts::SpanAcknowledged&, const LogViews& logs) {
+    if (acknowledged.Mark(logs.ledger().span()) && closing) {
+      late.Mark(logs.ledger().span());
       ++served;
     }
-    span.acknowledged = true;
     return Ruling::Noted();
   }
-  Ruling On(core::NodeId node, const facts::SpanStored& f) {
+  Ruling On(core::NodeId node, const facts::SpanStored&, const LogViews& logs) {
     ++stored[node];
-    if (spans[f.content].stored.Insert(node)) return Ruling::Fine();
+    if (stores[logs.StoreOf(node)].Mark(logs.ledger().span()) || logs.store_is_shared()) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " stored one span twice");
   }
   Ruling On(core::NodeId node, const facts::StoreEmptied&) {
-    for (auto& [content, whereabouts] : spans) whereabouts.stored.Remove(node);
+    stores[node] = {};
     stored[node] = 0;
     return Ruling::Noted();
   }
-  // Stores are volatile and are rebuilt from the log.
-  Ruling On(core::NodeId node, const facts::Crashed&) {
-    for (auto& [content, whereabouts] : spans) whereabouts.stored.Remove(node);
-    stored[node] = 0;
-    for (const auto& [content, number] : held[node]) spans[content].emitted -= number;
-    held.erase(node);
-    return Ruling::Noted();
+  // A node's own store is volatile and is rebuilt from the log.
+  Ruling On(core::NodeId node, const facts::Crashed&, const LogViews& logs) {
+    held[node].ForEach([&](std::uint32_t span, std::uint64_t count) { emitted.Set(span, emitted[span] - count); });
+    held[node] = {};
+    return logs.store_is_shared() ? Ruling::Noted() : On(node, facts::StoreEmptied{});
   }
   Ruling On(core::NodeId, const facts::Closing&) {
     closing = true;
@@ -91,19 +84,24 @@ struct TraceCompleteness {
     return Ruling::Noted();
   }
   std::vector<Ruling> AtEnd(const LogViews& logs) {
-    std::vector<Ruling> rulings;
+    const SpanIndex& index = logs.ledger().index();
     std::uint64_t waiting = 0;
-    for (const auto& [content, span] : Sorted()) {
+    std::uint32_t fine = 0;
+    std::vector<std::pair<core::Fingerprint, std::uint32_t>> suspects;
+    for (std::uint32_t span = 0; span < index.size(); ++span) {
+      waiting += emitted[span] - accounted[span];
       // Checked span by span: a span that is counted twice must not hide one that is lost.
-      if (span.accounted > span.emitted) {
-        rulings.push_back(Ruling::Broken("the span " + core::Text(content) + " was emitted " +
-                                         std::to_string(span.emitted) + " times, confirmed or dropped " +
-                                         std::to_string(span.accounted) + " times"));
-        return rulings;
+      if (accounted[span] > emitted[span] || MissingAt(span, logs) != facts::kNobody) {
+        suspects.emplace_back(index.ContentOf(span), span);
+      } else {
+        fine += acknowledged.Has(span);
       }
-      waiting += span.emitted - span.accounted;
-      if (!span.acknowledged) continue;
-      rulings.push_back(JudgeStored(content, span, logs));
+    }
+    std::vector<Ruling> rulings;
+    rulings.push_back(Ruling::Fine(fine));
+    std::ranges::sort(suspects);
+    for (const auto& [content, span] : suspects) {
+      rulings.push_back(JudgeSuspect(content, span, logs));
       if (rulings.back().broken()) return rulings;
     }
     const bool owed = !core_nodes.empty();  // without a core, no export can be served
@@ -116,26 +114,29 @@ struct TraceCompleteness {
   }
 
  private:
-  std::vector<std::pair<core::Fingerprint, Whereabouts>> Sorted() const {
-    std::vector<std::pair<core::Fingerprint, Whereabouts>> sorted(spans.begin(), spans.end());
-    std::ranges::sort(sorted, {}, &std::pair<core::Fingerprint, Whereabouts>::first);
-    return sorted;
-  }
-  Ruling Account(core::NodeId node, const core::Fingerprint& content) {
-    ++spans[content].accounted;
-    std::uint64_t* number = held[node].Find(content);
-    if (number != nullptr && *number > 0) --*number;
+  Ruling Account(core::NodeId node, std::uint32_t span) {
+    accounted.Increment(span);
+    if (const std::uint64_t count = held[node][span]; count > 0) held[node].Set(span, count - 1);
     return Ruling::Noted();
   }
-  Ruling JudgeStored(const core::Fingerprint& content, const Whereabouts& span, const LogViews& logs) {
+  // The first node that must hold the span and does not. A removed node receives no more spans.
+  core::NodeId MissingAt(std::uint32_t span, const LogViews& logs) {
+    if (!acknowledged.Has(span)) return facts::kNobody;
     for (const core::NodeId node : core_nodes) {
-      if (span.stored.Contains(node) || !logs.IsMember(node)) continue;  // a removed node receives no more spans
-      const std::string problem = core::Texts(node, " does not hold the acknowledged span ", content);
-      if (span.late) return JudgeSlow(settle, problem, 1, 1);
-      if (!closing || stored[node] <= at_closing[node]) return JudgeUnconverged(settle, problem);
-      return JudgeSlow(settle, problem, spans.size() - stored[node], stored[node] - at_closing[node]);
+      if (!stores[logs.StoreOf(node)].Has(span) && logs.IsMember(node)) return node;
     }
-    return Ruling::Fine();
+    return facts::kNobody;
+  }
+  Ruling JudgeSuspect(const core::Fingerprint& content, std::uint32_t span, const LogViews& logs) {
+    if (accounted[span] > emitted[span]) {
+      return Ruling::Broken("the span ", content, " was emitted ", emitted[span], " times, confirmed or dropped ",
+                            accounted[span], " times");
+    }
+    const core::NodeId node = MissingAt(span, logs);
+    const std::string problem = core::Texts(node, " does not hold the acknowledged span ", content);
+    if (late.Has(span)) return JudgeSlow(settle, problem, 1, 1);
+    if (!closing || stored[node] <= at_closing[node]) return JudgeUnconverged(settle, problem);
+    return JudgeSlow(settle, problem, logs.ledger().index().size() - stored[node], stored[node] - at_closing[node]);
   }
 };
 

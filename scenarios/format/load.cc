@@ -80,6 +80,8 @@ class Resolver : public FieldReader {
 void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
   to.plan.name = origin_.variant.empty() ? origin_.name : origin_.name + "-" + origin_.variant;
   to.plan.summary = from.summary();
+  to.plan.protocol = from.cluster().protocol();
+  if (to.plan.protocol.empty() && from.has_traces()) to.plan.protocol = kPlainBackend;
   ReadCluster(from.cluster(), to.plan);
   ReadRun(from.run(), to);
   if (from.has_traces() && from.has_workload())
@@ -102,9 +104,9 @@ void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
 }
 
 void Resolver::ReadCluster(const faultline::scenarios::Cluster& from, sim::Plan& to) {
-  ReadPlainFields(*this, "cluster", from, {"nodes"}, to);
+  ReadPlainFields(*this, "cluster", from, {"protocol", "nodes"}, to);
   if (to.protocol.empty()) Problem("cluster.protocol", "name one of `" + ProgramName() + " list protocols`");
-  to.nodes = 5;
+  to.nodes = to.protocol == kPlainBackend ? 1 : 5;
   Count("cluster.nodes", from.nodes(), kMostNodes, to.nodes);
   ReadParameters("cluster.config", from.config(), to.config);
   ReadRegions(from, to);

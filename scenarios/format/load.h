@@ -27,6 +27,9 @@ struct Topology;
 
 namespace scenarios {
 
+// The plan's protocol if a scenario with `traces` names none.
+inline constexpr std::string_view kPlainBackend = "plain_backend";
+
 using faultline::scenarios::Scenario;
 
 inline constexpr std::size_t kMostScenarioBytes = 1 << 20;

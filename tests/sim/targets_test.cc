@@ -243,7 +243,7 @@ TEST(Targets, EveryListedTargetIsValid) {
     roles.emplace_back(target.name);
     EXPECT_TRUE(CheckTarget(target.name, 3, {}).ok()) << target.name;
   }
-  EXPECT_EQ(roles.size(), 14u);
+  EXPECT_EQ(roles.size(), 15u);
   EXPECT_TRUE(std::is_sorted(roles.begin(), roles.end()));
 }
 

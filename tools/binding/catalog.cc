@@ -13,6 +13,11 @@ std::map<std::string, Protocol, std::less<>>& All() {
   return all;
 }
 
+std::map<std::string, Protocol, std::less<>>& Unlisted() {
+  static std::map<std::string, Protocol, std::less<>> unlisted;
+  return unlisted;
+}
+
 }  // namespace
 
 const std::map<std::string, Protocol, std::less<>>& Catalog() { return All(); }
@@ -27,6 +32,18 @@ void AddToCatalog(Protocol protocol) {
     };
   }
   All()[name] = std::move(protocol);
+}
+
+void AddUnlisted(Protocol protocol) {
+  const std::string name = protocol.name;
+  Unlisted()[name] = std::move(protocol);
+}
+
+const Protocol* FindProtocol(std::string_view name) {
+  for (const auto* protocols : {&All(), &Unlisted()}) {
+    if (const auto found = protocols->find(name); found != protocols->end()) return &found->second;
+  }
+  return nullptr;
 }
 
 }  // namespace tools

@@ -86,5 +86,9 @@ inline bool HasLog(const Protocol& protocol) { return protocol.has_log; }
 const std::map<std::string, Protocol, std::less<>>& Catalog();
 // A user's protocol replaces a shipped one of the same name, whichever is added first.
 void AddToCatalog(Protocol protocol);
+// For the plain backend: it runs like a protocol, but no list, comparison or default campaign includes it.
+void AddUnlisted(Protocol protocol);
+// Searches the catalog, then the unlisted entries. Null if neither has the name.
+const Protocol* FindProtocol(std::string_view name);
 
 }  // namespace tools

@@ -32,3 +32,4 @@ extern template absl::StatusOr<sim::Report> tools::internal::RunCollectors<${COL
   configure_file(tools/cmake/binding.cc.in ${PROJECT_BINARY_DIR}/bindings/${NAME}.cc @ONLY)
   list(APPEND BINDINGS ${PROJECT_BINARY_DIR}/bindings/${NAME}.cc)
 endforeach()
+list(APPEND BINDINGS ${PROJECT_SOURCE_DIR}/tools/binding/plain/plain_backend.cc)

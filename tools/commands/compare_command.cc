@@ -165,6 +165,9 @@ absl::StatusOr<std::vector<Contestant>> AdmitAll(const CompareOptions& options) 
   if (!options.histories.empty() && own->traces) {
     return absl::InvalidArgumentError("--histories: " + own->plan.name + " has no clients that record a history");
   }
+  if (options.protocols.empty() && own->plan.protocol == scenarios::kPlainBackend)
+    return RefusedProtocols(
+        "the scenario has a plain backend; name protocols to replace it, or compare settings with `sweep`");
   std::vector<Contestant> contestants;
   for (const std::string& name : options.protocols.empty() ? Comparable(*own) : options.protocols) {
     for (const Contestant& other : contestants) {

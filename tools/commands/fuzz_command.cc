@@ -46,8 +46,8 @@ absl::Status AddAll(const std::vector<std::string>& protocols, const FuzzOptions
     const absl::StatusOr<scenarios::LoadedScenario> own = scenarios::LoadScenario(scenario, {});
     if (!own.ok()) return own.status();
     for (const std::string& protocol : protocols) {
-      const auto known = Catalog().find(protocol);
-      const std::string why_not = known == Catalog().end() ? "" : WhyNotPlayedBy(known->second, *own);
+      const Protocol* const known = FindProtocol(protocol);
+      const std::string why_not = known == nullptr ? "" : WhyNotPlayedBy(*known, *own);
       if (!why_not.empty()) {
         if (options.output.verbose)
           std::fprintf(stderr, "left out  %s %s: %s\n", scenario.c_str(), protocol.c_str(), why_not.c_str());

@@ -47,16 +47,16 @@ absl::StatusOr<Experiment> PrepareOn(const std::string& protocol, const std::str
   absl::StatusOr<scenarios::LoadedScenario> cast = scenarios::LoadScenario(scenario, all, {}, !traces.empty());
   if (!cast.ok()) return cast.status();
   const absl::StatusOr<scenarios::LoadedScenario> own = scenarios::LoadScenario(scenario, {}, {}, !traces.empty());
-  const auto known = Catalog().find(protocol);
-  if (!own.ok() || own->plan.protocol == protocol || known == Catalog().end()) return Prepare(*std::move(cast), traces);
+  const Protocol* const known = FindProtocol(protocol);
+  const bool names_another = own.ok() && !own->proto.cluster().protocol().empty() && own->plan.protocol != protocol;
+  if (!names_another || known == nullptr) return Prepare(*std::move(cast), traces);
   scenarios::Scenario proto = cast->proto;
   auto& config = *proto.mutable_cluster()->mutable_config();
   config.erase(
-      std::remove_if(
-          config.begin(), config.end(),
-          [&](const auto& given) {
-            return !IsTyped(given.key(), sets) && !Accepts(known->second, cast->plan, {given.key(), given.value()});
-          }),
+      std::remove_if(config.begin(), config.end(),
+                     [&](const auto& given) {
+                       return !IsTyped(given.key(), sets) && !Accepts(*known, cast->plan, {given.key(), given.value()});
+                     }),
       config.end());
   // The scenario guarantees that each invariant has something to check only on its own protocol.
   if (cast->plan.holds.empty()) proto.mutable_expect()->set_pooled(true);
@@ -73,6 +73,8 @@ absl::StatusOr<Experiment> PrepareOn(const std::string& protocol, const std::str
 std::string WhyNotPlayedBy(const Protocol& protocol, const scenarios::LoadedScenario& scenario) {
   if (scenario.traces && !protocol.collect) return "it carries no collectors";
   if (!scenario.traces && !protocol.run) return "it serves no clients";
+  if (scenario.plan.protocol == scenarios::kPlainBackend && protocol.name != scenarios::kPlainBackend)
+    return "the scenario has a plain backend";
   // Timeouts, faults and expectations of a scenario suit one kind of request.
   const auto own = Catalog().find(scenario.plan.protocol);
   if (!scenario.proto.has_swarm() && own != Catalog().end() && own->second.workload != protocol.workload)

@@ -113,7 +113,7 @@ scenarios::SwarmProtocol SwarmProtocolOf(const Protocol& protocol, std::uint32_t
 Experiment Assemble(scenarios::LoadedScenario scenario, std::vector<tracing::RecordedExport> recorded, bool own_input) {
   Experiment experiment;
   if (scenario.traces) experiment.traffic = MakeTraffic(*scenario.traces, std::move(recorded));
-  experiment.protocol = &Catalog().find(scenario.plan.protocol)->second;
+  experiment.protocol = FindProtocol(scenario.plan.protocol);
   experiment.own_input = own_input;
   ResolveSettle(*experiment.protocol, scenario);
   experiment.scenario = std::move(scenario);
@@ -181,6 +181,10 @@ absl::StatusOr<Experiment> DrawnFor(const Experiment& experiment, std::uint64_t 
   scenarios::Scenario open = base.proto;
   // A protocol that cannot carry collectors always gets clients.
   if (!experiment.protocol->collect && !open.has_traces()) open.mutable_workload();
+  if (base.plan.protocol == scenarios::kPlainBackend) {
+    open.mutable_cluster()->set_nodes(base.plan.nodes);
+    if (!open.has_workload()) open.mutable_traces();
+  }
   const Protocol& protocol = *experiment.protocol;
   scenarios::SwarmProtocol for_swarm = SwarmProtocolOf(protocol, base.plan.nodes);
   if (is_compared) {

@@ -169,22 +169,23 @@ void CheckFaults(NameCheck& check, const std::string& list, const Faults& faults
 absl::Status CheckNames(const scenarios::LoadedScenario& scenario, const std::string& prefix) {
   const sim::Plan& plan = scenario.plan;
   NameCheck check(scenario.where);
-  check.Check(prefix + "cluster.protocol", "protocol", plan.protocol, ProtocolNames());
-  const auto protocol = Catalog().find(plan.protocol);
-  if (protocol != Catalog().end()) {
+  const Protocol* const protocol = FindProtocol(plan.protocol);
+  if (protocol == nullptr) {
+    check.Check(prefix + "cluster.protocol", "protocol", plan.protocol, ProtocolNames());
+  } else {
     const std::size_t before = check.problems();
-    CheckParameters(check, prefix + "cluster.config", plan.protocol, plan.config, protocol->second.parameters);
-    if (check.problems() == before) CheckConfig(check, prefix + "cluster.config", protocol->second, plan);
-    const Vocabulary& known = scenario.traces ? protocol->second.of_collectors : protocol->second.of_clients;
+    CheckParameters(check, prefix + "cluster.config", plan.protocol, plan.config, protocol->parameters);
+    if (check.problems() == before) CheckConfig(check, prefix + "cluster.config", *protocol, plan);
+    const Vocabulary& known = scenario.traces ? protocol->of_collectors : protocol->of_clients;
     CheckTriggers(check, prefix + "faults", plan.faults, known);
     if (plan.windows) CheckTriggers(check, "windows", *plan.windows, known);
     CheckMessages(check, prefix + "faults", plan.faults, known);
     if (plan.windows) CheckMessages(check, "windows", *plan.windows, known);
   }
   const auto check_order = [&](const std::string& path, const auto& fault) {
-    if (protocol == Catalog().end()) return;
-    const Vocabulary& known = scenario.traces ? protocol->second.of_collectors : protocol->second.of_clients;
-    const OrderProblem problem = CheckOrder(protocol->second, known, plan, fault.kind, fault.targets, fault.params);
+    if (protocol == nullptr) return;
+    const Vocabulary& known = scenario.traces ? protocol->of_collectors : protocol->of_clients;
+    const OrderProblem problem = CheckOrder(*protocol, known, plan, fault.kind, fault.targets, fault.params);
     if (!problem.field.empty()) check.Add(path + "." + problem.field, absl::InvalidArgumentError(problem.text));
   };
   CheckFaults(check, prefix + "faults", plan.faults, KnownFaults(),

@@ -427,7 +427,8 @@ absl::StatusOr<ShrinkOutcome> Shrink(const SeedFile& file, const ShrinkOptions& 
                                      const std::function<void(const ShrinkOutcome&)>& progress) {
   absl::StatusOr<ShrinkOutcome> outcome = Begin(file);
   if (!outcome.ok()) return outcome;
-  const Protocol& protocol = Catalog().at(outcome->first.file.scenario().cluster().protocol());
+  const std::string_view name = outcome->first.file.scenario().cluster().protocol();
+  const Protocol& protocol = *FindProtocol(name.empty() ? scenarios::kPlainBackend : name);
   Search(options, LeastConfiguration(protocol), *outcome, progress).Go();
   return outcome;
 }

@@ -1,6 +1,7 @@
 // Span tally: counts the outcomes of a run's spans, from the same facts that the monitors check.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -9,7 +10,9 @@
 #include <type_traits>
 #include <variant>
 
-#include "absl/container/btree_set.h"
+#include "invariants/by_node.h"
+#include "invariants/column.h"
+#include "invariants/log_view.h"
 #include "invariants/node_set.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/fingerprint_map.h"
@@ -19,7 +22,7 @@
 
 namespace tools {
 
-// The state of one distinct span.
+// A released name, without use.
 struct SpanTrack {
   invariants::NodeSet stored;
   bool acknowledged = false;
@@ -32,27 +35,38 @@ class SpanTally {
   SpanTally& operator=(const SpanTally&);
   ~SpanTally();
 
-  void On(core::NodeId node, const facts::SpanEmitted& f);
-  void On(core::NodeId node, const facts::SpanConfirmed&);
-  void On(core::NodeId node, const facts::SpanDropped& f);
-  void On(core::NodeId, const facts::SpanAcknowledged& f);
-  void On(core::NodeId node, const facts::SpanStored& f);
-  void On(core::NodeId node, const facts::StoreEmptied&);
-  void On(core::NodeId node, const facts::Crashed&);
-  void On(core::NodeId node, const facts::InCore&);
-  void On(core::NodeId, const facts::MembershipAdopted& f) {
+  // For a tally without a panel.
+  template <class F>
+  void On(core::NodeId node, const F& f) {
+    own_logs_.Observe(node, f);
+    On(node, f, own_logs_);
+  }
+
+  // `logs` must have observed the fact.
+  using Logs = invariants::LogViews;
+  void On(core::NodeId node, const facts::SpanEmitted&, const Logs& logs);
+  void On(core::NodeId node, const facts::SpanConfirmed&, const Logs&);
+  void On(core::NodeId node, const facts::SpanDropped& f, const Logs&);
+  void On(core::NodeId, const facts::SpanAcknowledged&, const Logs& logs);
+  void On(core::NodeId node, const facts::SpanStored&, const Logs& logs);
+  void On(core::NodeId node, const facts::StoreEmptied&, const Logs&);
+  void On(core::NodeId node, const facts::Crashed&, const Logs& logs);
+  void On(core::NodeId node, const facts::InCore&, const Logs& logs);
+  void On(core::NodeId, const facts::MembershipAdopted& f, const Logs&) {
     if (!members_ || f.index >= members_->index) members_ = f;
   }
   template <class F>
-  void On(core::NodeId, const F&) {}
+  void On(core::NodeId, const F&, const Logs&) {}
 
   sim::SpanCounts Counts() const;
 
  private:
+  Logs own_logs_;
   sim::SpanCounts counts_;
-  std::map<core::NodeId, std::uint64_t> held_;  // by application: neither confirmed nor dropped
-  core::FingerprintMap<SpanTrack> spans_;
-  absl::btree_set<facts::TraceId> traces_;
+  std::array<std::uint64_t, facts::kDiscardReasonNames.size()> dropped_{};
+  invariants::ByNode<std::uint64_t> held_;  // by application: neither confirmed nor dropped
+  invariants::Column emitted_, acknowledged_, traces_;
+  invariants::ByNode<invariants::Column> stored_;
   std::set<core::NodeId> core_;
   std::optional<facts::MembershipAdopted> members_;  // the latest; none: the protocol announces no membership
 };
@@ -64,20 +78,20 @@ class Tally : public Panel {
   using Panel::Panel;
   template <class Fact>
   void OnFact(core::NodeId node, const Fact& fact) {
-    core::Visit([&](const auto& f) { Note(node, f); }, fact);
     Panel::OnFact(node, fact);
+    core::Visit([&](const auto& f) { Note(node, f); }, fact);
   }
   // See sim::Watcher.
   using Visited = std::conditional_t < requires { requires std::same_as<typename Panel::Visited, Panel>; }
   , Tally, void > ;
   template <class F>
   void OnAlternative(core::NodeId node, std::size_t index, const F& f) {
-    Note(node, f);
     Panel::OnAlternative(node, index, f);
+    Note(node, f);
   }
   void OnEngineFact(core::NodeId node, const facts::Engine& fact) {
-    core::Visit([&](const auto& f) { Note(node, f); }, fact);
     Panel::OnEngineFact(node, fact);
+    core::Visit([&](const auto& f) { Note(node, f); }, fact);
   }
   sim::SpanCounts Counts() const { return tally_.Counts(); }
   const SpanTally& tally() const { return tally_; }
@@ -87,7 +101,11 @@ class Tally : public Panel {
  private:
   template <class F>
   void Note(core::NodeId node, const F& f) {
-    tally_.On(node, f);
+    if constexpr (requires { this->logs(); }) {
+      tally_.On(node, f, this->logs());
+    } else {
+      tally_.On(node, f);
+    }
     if constexpr (core::AlternativeOf<F, TierTally::Fact> && requires { this->now(); }) {
       if (tiers_ != nullptr) tiers_->On(node, f, this->now(), this->logs().ledger());
     }

@@ -1,7 +1,6 @@
 #include "tools/tallies/tier_tally.h"
 
 #include <algorithm>
-#include <optional>
 #include <string>
 
 #include "invariants/span_ledger.h"
@@ -13,43 +12,58 @@ struct TierTally::State {
   using Ledger = invariants::SpanLedger;
   using Fate = Ledger::Fate;
 
-  // A trace as the deciding tier sees it.
-  struct Trace {
-    core::TrueTime arrived{};
-    std::optional<facts::TraceDecided> decision{};  // the first
-    core::Duration waited{};
-    std::optional<facts::TraceVerdict> verdict{};
-    bool split = false, late = false, twice = false, contradicted = false;
-  };
+  using Column = invariants::Column;
 
   const collector::tiers::Topology& topology;
   collector::tiers::Nodes deciders{};
-  core::FingerprintMap<core::None> arrived{};  // spans, at the deciders
-  core::FingerprintMap<Trace> traces{};
+  Column arrived{};  // by span: it has reached the deciding tier
+  // The other columns are by trace.
+  Column undecided_since{};                       // nanoseconds, plus 1
+  Column decided{}, kept{}, decider{}, number{};  // the first decision
+  Column finalized{}, split{}, late{}, twice{}, contradicted{};
+  invariants::ByNode<std::uint64_t> first_numbers{};  // `number` counts from its decider's first, to need fewer bits
+  std::array<std::uint64_t, 4> verdicts{};
+  __int128 waited = 0;
+  core::Duration longest{};
 
-  Trace& TraceOf(const facts::TraceId& id, core::TrueTime now) {
-    return *traces.TryEmplace(core::FingerprintOf(id), {.arrived = now}).first;
+  static std::uint64_t Stamp(core::TrueTime now) {
+    return static_cast<std::uint64_t>(now.time_since_epoch().count()) + 1;
+  }
+  void Meet(std::uint32_t trace, core::TrueTime now) {
+    if (!decided.Has(trace) && !undecided_since.Has(trace)) undecided_since.Set(trace, Stamp(now));
   }
 
   void On(core::NodeId node, const facts::SpanAccepted& f, core::TrueTime now, const Ledger& ledger) {
-    const Ledger::Span* span = deciders.Contains(node) ? ledger.spans.Find(f.content) : nullptr;
-    if (span == nullptr || !arrived.TryEmplace(f.content).second) return;
-    Trace& trace = TraceOf(span->trace, now);
-    if (trace.decision) trace.late = true;
+    if (!deciders.Contains(node)) return;
+    const std::uint32_t span = ledger.index().Find(f.content), trace = ledger.index().TraceOf(span);
+    if (trace == invariants::Numbering::kNone || !arrived.Mark(span)) return;
+    Meet(trace, now);
+    if (decided.Has(trace)) late.Mark(trace);
   }
-  void On(core::NodeId, const facts::TraceDecided& f, core::TrueTime now, const Ledger&) {
-    Trace& trace = TraceOf(f.trace, now);
-    if (!trace.decision) {
-      trace.decision = f;
-      trace.waited = now - trace.arrived;
+  void On(core::NodeId, const facts::TraceDecided& f, core::TrueTime now, const Ledger& ledger) {
+    const std::uint32_t trace = ledger.index().Find(f.trace);
+    if (trace == invariants::Numbering::kNone) return;
+    std::uint64_t& first = first_numbers[f.name.decider];
+    if (first == 0) first = (f.name.number - 1) | 1;
+    Meet(trace, now);
+    if (decided.Mark(trace)) {
+      if (f.keep) kept.Mark(trace);
+      decider.Set(trace, core::Number(f.name.decider));
+      number.Set(trace, f.name.number - first);
+      const core::Duration wait{Stamp(now) - undecided_since.Set(trace, 0)};
+      waited += wait.count();
+      longest = std::max(longest, wait);
+      return;
     }
-    trace.split |= f.name.decider != trace.decision->name.decider;
-    trace.twice |= f.name != trace.decision->name;
-    trace.contradicted |= f.keep != trace.decision->keep;
+    if (core::Number(f.name.decider) != decider[trace]) split.Mark(trace);
+    if (split.Has(trace) || f.name.number - first != number[trace]) twice.Mark(trace);
+    if (f.keep != kept.Has(trace)) contradicted.Mark(trace);
   }
-  void On(core::NodeId, const facts::TraceFinalized& f, core::TrueTime now, const Ledger&) {
-    Trace& trace = TraceOf(f.trace, now);
-    if (!trace.verdict) trace.verdict = f.verdict;
+  void On(core::NodeId, const facts::TraceFinalized& f, core::TrueTime now, const Ledger& ledger) {
+    const std::uint32_t trace = ledger.index().Find(f.trace);
+    if (trace == invariants::Numbering::kNone) return;
+    Meet(trace, now);
+    if (finalized.Mark(trace)) ++verdicts[static_cast<std::size_t>(f.verdict)];
   }
 
   std::string TierOf(core::NodeId node) const {
@@ -63,24 +77,28 @@ struct TierTally::State {
                                     facts::Destinations destination) const {
     sim::DestinationCounts counts;
     counts.name = name;
-    for (const auto& [content, span] : ledger.spans) {
+    ledger.spans.ForEachRecord([&](const Ledger::Span& span, std::uint64_t count) {
       const Fate fate = span.FateAt(destination);
-      counts.stored += fate == Fate::kStored;
-      counts.sampled_out += fate == Fate::kSampledOut;
-      counts.in_flight += fate == Fate::kInFlight;
-      if (fate != Fate::kLost) continue;
+      if (fate == Fate::kStored) counts.stored += count;
+      if (fate == Fate::kSampledOut) counts.sampled_out += count;
+      if (fate == Fate::kInFlight) counts.in_flight += count;
+      if (fate != Fate::kLost) return;
       const auto loss = span.LastLoss(destination);
-      ++counts.lost[{TierOf(loss.at), std::string(facts::kDiscardReasonNames[static_cast<std::size_t>(loss.reason)])}];
-    }
+      counts.lost[{TierOf(loss.at), std::string(facts::kDiscardReasonNames[static_cast<std::size_t>(loss.reason)])}] +=
+          count;
+    });
     return counts;
   }
 
   static void CountFates(const Ledger& ledger, sim::TraceCounts& counts) {
     const auto bit = [](Fate fate) { return 1U << static_cast<unsigned>(fate); };
-    core::FingerprintMap<unsigned> fates;  // of the spans of each trace
-    for (const auto& [content, span] : ledger.spans)
-      fates[core::FingerprintOf(span.trace)] |= bit(span.FateAt(facts::kBackend));
-    for (const auto& [trace, met] : fates) {
+    Column fates;  // of the spans of each trace
+    for (std::uint32_t at = 0; at < ledger.index().size(); ++at) {
+      const std::uint32_t trace = ledger.index().TraceOf(at);
+      if (const Ledger::Span* span = ledger.spans.Peek(at))
+        fates.Set(trace, fates[trace] | bit(span->FateAt(facts::kBackend)));
+    }
+    fates.ForEach([&](std::uint32_t, std::uint64_t met) {
       if ((met & bit(Fate::kInFlight)) != 0) {
         ++counts.in_flight;
       } else if ((met & bit(Fate::kStored)) != 0) {
@@ -88,22 +106,21 @@ struct TierTally::State {
       } else {
         ++(met == bit(Fate::kSampledOut) ? counts.sampled_out : counts.lost);
       }
-    }
+    });
   }
 
   void CountDecisions(sim::TierCounts& counts) const {
     constexpr std::array kVerdicts{"complete", "malformed", "timed_out", "unknown"};
-    __int128 waited = 0;
-    for (const auto& [id, trace] : traces) {
-      ++(trace.decision ? counts.decisions : counts.traces.undecided);
-      counts.traces.split += trace.split;
-      counts.traces.late += trace.late;
-      counts.traces.decided_twice += trace.twice;
-      counts.traces.contradicted += trace.contradicted;
-      if (trace.verdict) ++counts.verdicts[kVerdicts[static_cast<std::size_t>(*trace.verdict)]];
-      waited += trace.waited.count();
-      counts.longest_decision = std::max(counts.longest_decision, trace.waited);
+    counts.decisions = decided.Count();
+    counts.traces.undecided = undecided_since.Count();
+    counts.traces.split = split.Count();
+    counts.traces.late = late.Count();
+    counts.traces.decided_twice = twice.Count();
+    counts.traces.contradicted = contradicted.Count();
+    for (std::size_t verdict = 0; verdict < verdicts.size(); ++verdict) {
+      if (verdicts[verdict] > 0) counts.verdicts[kVerdicts[verdict]] = verdicts[verdict];
     }
+    counts.longest_decision = longest;
     if (counts.decisions > 0)
       counts.mean_decision = core::Duration{static_cast<std::int64_t>(waited / counts.decisions)};
   }
