@@ -206,6 +206,9 @@ template <class Node>
   const Config config{ConfigOf<decltype(Config::substrate)>(plan), plan.nodes, run.traffic, run.assignment, plan.storm};
   Tally<invariants::Panel<Node>> panel(run.silent, run.tiers != nullptr);
   panel.TallyTiers(run.tiers);
+  if constexpr (core::AlternativeOf<facts::TransactionPrepared, typename Node::Fact>) {
+    if (run.transactions != nullptr) panel.AddObserver(*run.transactions);
+  }
   // After the run, with no local Report: its destructor would be compiled here.
   const absl::Cleanup count = [&] { CountSpans(panel.tally(), panel.logs(), run); };
   return sim::Run<Node>(run.plan, config, run.shape, panel, run.options,
@@ -271,12 +274,17 @@ struct Binding {
   }
 };
 
-// Binds a protocol that cannot carry collectors. A `Config` derived from the node's own defines another protocol with
-// the same node.
-template <core::Node Node, class Config = typename Node::Config>
+// Binds a protocol that replicates no state machine. A `Config` derived from the node's own defines another protocol
+// with the same node. It carries collectors only with a `Backend`: a node whose requests are exports.
+template <core::Node Node, class Config = typename Node::Config, class Backend = void>
 struct NodeBinding {
   NodeBinding(std::string_view name, std::string_view summary, Origin origin = Origin::kUser) {
-    internal::AddBound(name, summary, internal::Bound<Node, Config>(), origin);
+    internal::BoundProtocol bound = internal::Bound<Node, Config>();
+    if constexpr (!std::is_void_v<Backend>) {
+      bound.collect = internal::RunCollectors<collector::NodeOf<Backend>>;
+      bound.of_collectors = internal::kNames<collector::NodeOf<Backend>>;
+    }
+    internal::AddBound(name, summary, bound, origin);
   }
 };
 

@@ -6,6 +6,8 @@
 //
 // A leader may be deposed at any point without knowing it. So a batch and a transaction carry its term, and both the
 // collectors and the decision record refuse a term lower than one they have seen.
+//
+// Clients submit only the ids of traces. Applications export spans, and span_batches.h takes the same steps with those.
 #pragma once
 
 #include <algorithm>
@@ -18,6 +20,7 @@
 #include "protocols/coordination/coordinator.h"
 #include "protocols/coordination/participant.h"
 #include "protocols/coordination/party.h"
+#include "protocols/coordination/span_batches.h"
 #include "protocols/coordination/with_service.h"
 
 namespace batch_collectors::inline shipped {
@@ -246,5 +249,7 @@ struct Recipe {
 
 using Node = coordination::WithService<Recipe>;
 static_assert(core::Node<Node>);
+
+using Backend = coordination::WithService<coordination::span_batches::Recipe<Config>>;
 
 }  // namespace batch_collectors::inline shipped

@@ -93,6 +93,9 @@ struct WithService {
         timer);
   }
 
+  // For a recipe that carries spans: the exports in a message.
+  static void ForEachCommand(const auto& m, auto&& f) { Recipe::ForEachCommand(m, f); }
+
  private:
   [[gnu::noinline]] void StepService(Env& env, absl::FunctionRef<void(Service::Env&)> step) {
     const ServiceConfig config = env.config().Service();

@@ -184,7 +184,12 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
     run.tiers = &tiers.emplace(*topology);
     SilenceUnused(*topology, run.silent);
   }
+  TransactionTally transactions;
+  TallyObserver counting({&transactions});
+  run.transactions = &counting;
   sim::Report report = world.play(run);
+  if (const auto counts = transactions.Counts(core::TrueTime{report.simulated}); counts.begun > 0)
+    report.transactions = counts;
   report.spans = std::move(spans);
   if (tiers) {
     ReportTiers(tier_counts, report);

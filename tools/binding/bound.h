@@ -64,6 +64,8 @@ struct CollectorsRun : PreparedRun {
   sim::SpanCounts* spans = nullptr;        // filled by CountSpans
   TierTally* tiers = nullptr;              // null: there are none
   sim::TierCounts* tier_counts = nullptr;  // with tiers, filled by CountSpans
+
+  invariants::Monitor* transactions = nullptr;  // counts them, if the protocol has any
 };
 void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const CollectorsRun& run);
 struct WorldOfCollectors {

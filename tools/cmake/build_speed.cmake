@@ -31,6 +31,9 @@ endif()
 
 # The coordination service instantiates three more consensus protocols. Their logic is fuzzed elsewhere, at full speed.
 set_source_files_properties(protocols/coordination/service.cc PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
+# The same holds for the applications and tiers in front of a standalone protocol's backend.
+set_source_files_properties(${BACKEND_BINDINGS} PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>
+  SKIP_PRECOMPILE_HEADERS ON)
 
 # Precompiled headers save 7 % for each binding, and about 5 s for the tools in total. Each takes about 200 MB, so it
 # has its own target, which is not installed. The libraries listed after FOR must have equal options.

@@ -76,7 +76,8 @@ std::vector<std::string> Comparable(const scenarios::LoadedScenario& scenario) {
   if (!own->second.workload.empty()) {
     std::vector<std::string> names = WithEachValue(own->second, scenario.plan);
     for (const auto& [name, protocol] : Catalog()) {
-      if (name != own->first && protocol.workload == own->second.workload) names.push_back(name);
+      const bool plays = protocol.collect || !scenario.traces;
+      if (name != own->first && plays && protocol.workload == own->second.workload) names.push_back(name);
     }
     return names;
   }

@@ -179,13 +179,13 @@ absl::StatusOr<Experiment> DrawnFor(const Experiment& experiment, std::uint64_t 
   const scenarios::LoadedScenario& base = experiment.scenario;
   if (!base.proto.has_swarm()) return experiment;
   scenarios::Scenario open = base.proto;
-  // A protocol that cannot carry collectors always gets clients.
-  if (!experiment.protocol->collect && !open.has_traces()) open.mutable_workload();
   if (base.plan.protocol == scenarios::kPlainBackend) {
     open.mutable_cluster()->set_nodes(base.plan.nodes);
     if (!open.has_workload()) open.mutable_traces();
   }
   const Protocol& protocol = *experiment.protocol;
+  // A protocol without collectors, or with a workload of its own, gets clients unless the scenario has traces.
+  if ((!protocol.collect || !protocol.workload.empty()) && !open.has_traces()) open.mutable_workload();
   scenarios::SwarmProtocol for_swarm = SwarmProtocolOf(protocol, base.plan.nodes);
   if (is_compared) {
     for_swarm = {
