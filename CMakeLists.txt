@@ -136,6 +136,7 @@ set(SCENARIO_SHRINKING ${PROJECT_SOURCE_DIR}/tools/shrinking/reduce.cc ${PROJECT
 list(APPEND SCENARIO_SOURCES ${SCENARIO_SHRINKING})
 add_library(faultline_scenarios STATIC ${SCENARIO_SOURCES} ${PROJECT_BINARY_DIR}/scenarios/embedded.cc)
 target_link_libraries(faultline_scenarios PUBLIC faultline_sim faultline_scenario_proto)
+include(tools/cmake/yaml.cmake)
 
 # The command line is built from libraries, so that tests can link it too: the protocol bindings, and the rest.
 file(GLOB TOOLS CONFIGURE_DEPENDS tools/*.cc tools/*/*.cc)
@@ -188,7 +189,7 @@ if(ABSL_ARCHIVE)
     target_link_libraries(faultline_static PRIVATE $<TARGET_FILE:faultline_${part}>)
     add_dependencies(faultline_static faultline_${part})
   endforeach()
-  target_link_libraries(faultline_static PRIVATE ${ABSL_ARCHIVES} libprotobuf.a libz.a -Wl,--end-group)
+  target_link_libraries(faultline_static PRIVATE ${ABSL_ARCHIVES} ${YAML_LIBRARY} libprotobuf.a libz.a -Wl,--end-group)
   faultline_reads_zstd(faultline_static)
 endif()
 

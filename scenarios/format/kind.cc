@@ -113,6 +113,11 @@ absl::Status InsteadOfScenario(const std::string& path) {
   if (kind == FileKind::kPacked) return SayUnpack(path, unpacks);
   if (kind == FileKind::kSeedFile)
     return Say(path, absl::StrCat("is a seed file; `", ProgramName(), " replay ", file, "` runs it again"));
+  if (kind == FileKind::kYaml && HasAny(core::ReadSavedText(ReadBeginning(path, kBeginning)),
+                                        {"receivers:", "processors:", "exporters:", "apiVersion:", "mode:"})) {
+    return Say(path, absl::StrCat("is YAML; `", ProgramName(), " import ", file,
+                                  " -o mine.txtpb` writes a scenario from a Collector's configuration"));
+  }
   if (kind == FileKind::kJson || kind == FileKind::kYaml) {
     return Say(path, absl::StrCat("is ", std::string(NameOf(kind)),
                                   "; a scenario is Protobuf text, as in `cluster { protocol: \"raft\" nodes: 5 }`: `",

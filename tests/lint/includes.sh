@@ -34,7 +34,7 @@ BEGIN {
   may["tests"] = "everything"
 
   # The layers inside tools/, lowest first. A file may include its own layer and lower ones.
-  count = split("support histories tallies binding experiments shrinking views pictures fuzzing commands conformance", layers, " ")
+  count = split("support import histories tallies binding experiments shrinking views pictures fuzzing commands conformance", layers, " ")
   for (i = 1; i <= count; ++i) rank[layers[i]] = i
   # These stay directly in tools/, where users include them.
   layer_of["tools/bind.h"] = "binding"
@@ -56,6 +56,7 @@ function folder(path,  parts) {
 function wanted(target, quoted) {
   if (target ~ /^absl\//) return "absl"
   if (target ~ /^google\/protobuf\//) return "protobuf"
+  if (target ~ /^yaml-cpp\//) return "yaml-cpp"
   if (target == "CLI/CLI.hpp") return "CLI11"
   if (target ~ /^(gtest|gmock|rapidcheck|benchmark)(\/|\.h$)/) return "test libraries"
   if (target ~ /^protocols\/tracing\/.*\.pb\.h$/) return "otlp"

@@ -1,0 +1,169 @@
+// import: writes a scenario from configurations of the OpenTelemetry Collector, and lists how it treated each part.
+#include <cstdio>
+#include <string>
+#include <vector>
+
+#include "scenarios/format/file.h"
+#include "tools/commands.h"
+#include "tools/commands/command.h"
+#include "tools/import/import.h"
+#include "tools/support/exit_code.h"
+#include "tools/views/json_fields.h"
+
+namespace tools {
+namespace {
+
+struct ImportCommandOptions {
+  ImportOptions from;
+  std::string output_file;  // empty: standard output
+  bool strict = false;      // a part that is not modelled is a failure
+  OutputOptions output;
+};
+
+template <class T>
+struct ImportOption {
+  const char* name;
+  T ImportOptions::*field;
+  const char* help;
+};
+
+constexpr ImportOption<std::optional<std::uint64_t>> kImportCounts[] = {
+    {"--rate", &ImportOptions::rate, "spans a second, from all applications together (default: 1000)"},
+    {"--span-size", &ImportOptions::span_size, "bytes of an encoded span (default: 500)"},
+    {"--applications", &ImportOptions::applications, "how many (default: one per 100 spans a second, at least 10)"}};
+constexpr ImportOption<std::string> kImportShares[] = {
+    {"--failed-traces", &ImportOptions::failed_traces, "the share of traces with an error (default: 1%)"},
+    {"--slow-traces", &ImportOptions::slow_traces, "the share of slow traces (default: 1%)"}};
+constexpr ImportOption<std::vector<std::string>> kImportLists[] = {
+    {"--replicas", &ImportOptions::replicas, "[TIER=]N (default: the manifest's, or 2)"},
+    {"--memory", &ImportOptions::memory, "[TIER=]SIZE: the container's limit, such as 2Gi"},
+    {"--grace-period", &ImportOptions::grace_period, "[TIER=]TIME to shut down (default: the manifest's, or 30s)"},
+    {"--kind", &ImportOptions::kind, "[TIER=]deployment, daemonset, statefulset, sidecar or host"},
+    {"--env", &ImportOptions::env, "NAME=VALUE: a variable of the configurations"},
+    {"--link", &ImportOptions::links, "TIER=TARGET: the tier exports to that tier, or to backend"},
+    {"--pipeline", &ImportOptions::pipelines, "[TIER=]ID: the trace pipeline to simulate, if there are several"},
+    {"--exporter", &ImportOptions::exporters, "[TIER=]ID: the exporter to simulate, if there are several"},
+    {"--matches", &ImportOptions::matches, "[POLICY=]SHARE of traces that meet an attribute policy (default: 10%)"},
+    {"--only", &ImportOptions::only, "TIER,...: leave out the other collectors of the files"}};
+
+struct ImportSection {
+  const char *json_name, *title;
+  std::vector<ImportNote> Imported::*notes;
+};
+constexpr ImportSection kImportSections[] = {{"modelled", "modelled", &Imported::modelled},
+                                             {"ignored", "ignored as harmless", &Imported::ignored},
+                                             {"assumed", "assumed", &Imported::assumed},
+                                             {"not_modelled", "not modelled", &Imported::not_modelled}};
+
+std::string ImportJson(const Imported& imported) {
+  FieldWriter out;
+  out.BeginObject();
+  out.Key("scenario");
+  out.String(imported.scenario);
+  out.Key("tiers");
+  out.BeginArray();
+  for (const std::string& tier : imported.tiers) out.String(tier);
+  out.EndArray();
+  for (const ImportSection& section : kImportSections) {
+    out.Key(section.json_name);
+    out.BeginArray();
+    for (const ImportNote& note : imported.*section.notes) {
+      out.BeginObject();
+      out.Text("tier", note.tier);
+      out.Text("file", note.where.file);
+      out.Whole("line", static_cast<std::uint64_t>(note.where.line));
+      out.Text("key", note.where.key);
+      out.Text("text", note.text);
+      out.EndObject();
+    }
+    out.EndArray();
+  }
+  out.EndObject();
+  return out.Take() + "\n";
+}
+
+std::string ImportText(const Imported& imported, const OutputOptions& output) {
+  std::string text = "applications";
+  for (const std::string& tier : imported.tiers) text += " -> " + tier;
+  text += " -> backend\n";
+  for (const ImportSection& section : kImportSections) {
+    if (output.quiet && section.notes != &Imported::not_modelled) continue;
+    const std::vector<ImportNote>& notes = imported.*section.notes;
+    text += std::string(section.title) + (notes.empty() ? ": nothing\n" : ":\n");
+    for (const ImportNote& note : notes) text += "  " + NoteText(note) + "\n";
+  }
+  return text;
+}
+
+absl::Status SaveImported(const Imported& imported, const std::string& file) {
+  if (file.empty()) return absl::OkStatus();
+  // `import -o agent.yaml gateway.yaml` would replace a configuration.
+  if (IsYamlName(file)) return absl::InvalidArgumentError("--output: a scenario is not YAML; name it NAME.txtpb");
+  const absl::Status free = CheckOutputs({{"--output", file}}, imported.files);
+  return free.ok() ? scenarios::WriteFile(file, imported.scenario) : free;
+}
+
+int ImportCommand(const ImportCommandOptions& options) {
+  const absl::StatusOr<Imported> imported = Import(options.from);
+  if (!imported.ok()) return PrintErrors(imported.status());
+  const std::string& file = options.output_file;
+  if (const absl::Status saved = SaveImported(*imported, file); !saved.ok()) return PrintErrors(saved);
+  if (options.output.json) {
+    Print(ImportJson(*imported));
+  } else if (file.empty()) {
+    Print(imported->scenario);
+    std::fputs(ImportText(*imported, options.output).c_str(), stderr);
+  } else {
+    const bool like_path = file.find_first_of("./") != std::string::npos && file[0] != '-';
+    Print(ImportText(*imported, options.output) + "next: " + ProgramName() + " run " +
+          ShellQuoted(scenarios::Printable(like_path ? file : "./" + file)) + "\n");
+  }
+  return options.strict && !imported->not_modelled.empty() ? kUnexpected : kAsExpected;
+}
+
+void DescribeImport(Command& command) {
+  ImportCommandOptions& options = command.Runs(&ImportCommand);
+  command.Add("FILE", options.from.files, "configurations, manifests or Helm values; A+B merges B over A").Required();
+  command.Add("-o,--output", options.output_file, "write the scenario to this file (default: standard output)");
+  AddImportOptions(command, options.from);
+  command.Add("--strict", options.strict, "exit with 1 if a part of the files is not modelled");
+  command.AddOutput(options.output, "no effect: the lists are always complete");
+  command.SetFooter(
+      "A tier is named after its workload or its file. Headers, tokens, passwords and addresses are never copied.\n"
+      "Exit status: 0 imported; 3 could not be imported.\n"
+      "Examples:\n"
+      "  faultline import agent.yaml gateway.yaml --rate 5000 -o mine.txtpb\n"
+      "  faultline import base.yaml+production.yaml --replicas 4 --memory 2Gi --env QUEUE_SIZE=5000");
+}
+REGISTER_COMMAND(95, "import", "Write a scenario from configurations of the OpenTelemetry Collector", DescribeImport);
+
+}  // namespace
+
+void AddImportOptions(Command& command, ImportOptions& options) {
+  for (const auto& option : kImportCounts) command.AddCount(option.name, options.*option.field, option.help);
+  for (const auto& option : kImportShares) command.Add(option.name, options.*option.field, option.help);
+  for (const auto& option : kImportLists) {
+    Argument& argument = command.Add(option.name, options.*option.field, option.help);
+    if (option.field != &ImportOptions::env) argument.SplitAt(',');
+  }
+}
+
+std::vector<std::string> ImportArguments(const ImportOptions& options) {
+  std::vector<std::string> words;
+  const auto add = [&](const char* name, const std::string& value) {
+    if (value.empty()) return;
+    words.emplace_back(name);
+    words.push_back(value);
+  };
+  for (const auto& option : kImportCounts) {
+    if (const auto& count = options.*option.field) add(option.name, std::to_string(*count));
+  }
+  for (const auto& option : kImportShares) add(option.name, options.*option.field);
+  for (const auto& option : kImportLists) {
+    for (const std::string& value : options.*option.field)
+      add(option.name, option.field == &ImportOptions::env ? value.substr(0, value.find('=') + 1) + "..." : value);
+  }
+  return words;
+}
+
+}  // namespace tools

@@ -1,0 +1,157 @@
+// Copies a route's exporter: its timeout, queue and retries, and a balancer's resolver.
+#include <algorithm>
+
+#include "tools/import/addresses.h"
+#include "tools/import/tier.h"
+
+namespace tools::importing {
+namespace {
+
+void CopyStorage(Block& queue, const Cursor& root) {
+  Findings& findings = queue.findings;
+  const Cursor id = queue.Take("storage");
+  queue.Locate("fsync", root["extensions"]["file_storage"]["fsync"].where);
+  if (!findings.Has(id, Yaml::Kind::kScalar, "the id of an extension")) return;
+  const std::vector<Cursor> started = findings.List(root["service"]["extensions"]);
+  const Cursor extension = root["extensions"][id.text()];
+  if (!extension.exists() ||
+      std::none_of(started.begin(), started.end(), [&](const Cursor& one) { return one.text() == id.text(); }))
+    return findings.Error(id.where, "want an id that is defined under extensions and listed in service.extensions");
+  queue.Set("storage", InQuotes("file_storage"), id.where);
+  if (TypeOfId(id.text()) != "file_storage")
+    return findings.NotModelled(extension.where, "runs as file_storage without fsync");
+  Block storage(extension, queue.to, queue.path, findings);
+  storage.Flags("fsync");
+  storage.NotModelled("max_size", "only queue_size limits the queue");
+  storage.Harmless("directory timeout compaction create_directory directory_permissions recreate");
+  storage.Finish();
+  findings.Modelled(extension.where, "keeps the queue on disk");
+  findings.Assumed(extension.where, "a restarted replica finds its directory again, which an emptyDir does not ensure");
+}
+
+// A key without a value turns an optional block on, and `enabled: false` turns it off (configoptional/optional.go).
+bool TurnedOn(const Cursor& block, Findings& findings) {
+  return block.exists() && findings.Flag(block["enabled"]).value_or(true);
+}
+
+void CopyQueueBatch(Block& queue) {
+  const Cursor from = queue.Take("batch");
+  if (!TurnedOn(from, queue.findings)) return;
+  Block batch = queue.Add("batch", from);
+  batch.Take("enabled");
+  batch.Times("flush_timeout");
+  batch.Counts("min_size max_size");
+  batch.Word("sizer", "items bytes");
+  // Only a block with a value inherits the queue's sizer (queuebatch/config.go, Unmarshal).
+  if (const auto sizer = queue.findings.Word(queue.from["sizer"], "requests items bytes");
+      sizer && !from["sizer"].set())
+    batch.to.Add("sizer", InQuotes(from.set() ? *sizer : "items"));
+  batch.NotModelled("partition", "all spans share one batch");
+  batch.Finish();
+}
+
+void CopyQueue(Block& sender, const Cursor& root) {
+  const Cursor from = sender.Take("sending_queue");
+  sender.Locate("sending_queue.fsync", root["extensions"]["file_storage"]["fsync"].where);
+  if (!from.exists()) return;
+  Block queue = sender.Add("sending_queue", from);
+  queue.Flags("enabled");
+  if (!TurnedOn(from, sender.findings)) return;
+  queue.PositiveCounts("queue_size num_consumers");
+  queue.Word("sizer", "requests items bytes");
+  queue.Flags("block_on_overflow wait_for_result");
+  CopyStorage(queue, root);
+  CopyQueueBatch(queue);
+  queue.Finish();
+}
+
+// The keys that all exporters share (exporter/exporterhelper).
+void CopySender(Block& sender, const Cursor& root) {
+  sender.Times("timeout");
+  CopyQueue(sender, root);
+  const Cursor from = sender.Take("retry_on_failure");
+  if (!from.set()) return;
+  Block retry = sender.Add("retry_on_failure", from);
+  retry.Flags("enabled");
+  if (!TurnedOn(from, sender.findings)) return;
+  retry.Times("initial_interval max_interval max_elapsed_time");
+  retry.Decimals("multiplier randomization_factor");
+  retry.Finish();
+}
+
+// Limits on size apply after decompression, so compression is harmless.
+void FinishClient(Block& client) {
+  client.Take("endpoint");
+  client.Take("traces_endpoint");
+  client.Harmless(
+      "tls headers auth authority user_agent compression compression_params encoding cookies proxy_url "
+      "read_buffer_size write_buffer_size metrics_endpoint logs_endpoint profiles_endpoint max_idle_conns "
+      "max_idle_conns_per_host idle_conn_timeout disable_keep_alives force_attempt_http2");
+  client.NotModelled(
+      "wait_for_ready keepalive max_conns_per_host middlewares http2_read_idle_timeout http2_ping_timeout",
+      "connections behave as without it");
+  client.Finish();
+}
+
+void CopyResolver(Block& balancer) {
+  const Cursor all = balancer.Take("resolver");
+  std::vector<Cursor> given = balancer.findings.Map(all);
+  std::erase_if(given, [](const Cursor& one) { return !one.set(); });
+  if (given.size() != 1 || !Among(given[0].value->key, "static dns k8s aws_cloud_map"))
+    return balancer.findings.Error(all.where, "want exactly one of static, dns, k8s and aws_cloud_map");
+  const std::string& type = given[0].value->key;
+  Block resolver = balancer.Add("resolver", given[0]);
+  resolver.Set("type", InQuotes(type), all.where);
+  if (type == "k8s") resolver.Harmless("timeout");
+  if (type == "dns" || type == "aws_cloud_map") resolver.Times("interval timeout");
+  for (const std::string& key : SplitWords(
+           "hostname hostnames port ports service return_hostnames namespace service_name health_status owner_account"))
+    resolver.Take(key);
+  resolver.Finish();
+}
+
+void CopyBalancer(Block& balancer, const Cursor& root) {
+  balancer.Word("routing_key", "traceID service attributes resource metric streamID");
+  balancer.Take("routing_attributes");
+  CopyResolver(balancer);
+  Block protocol = balancer.Add("protocol", balancer.Take("protocol"));
+  Block member = protocol.Add("otlp", protocol.Take("otlp"));
+  CopySender(member, root);
+  member.Harmless("balancer_name");
+  FinishClient(member);
+  protocol.Finish();
+  balancer.Finish();
+}
+
+}  // namespace
+
+void WriteExporter(const Hop& hop, const std::string& endpoint, Block& tier) {
+  Findings& findings = tier.findings;
+  const Cursor root = hop.collector->root();
+  const Component from = hop.route.delivers
+                             ? hop.route.exporter
+                             : Component{"otlp_grpc/new", "otlp_grpc", root["exporters"]["otlp_grpc/new"]};
+  const std::string type = from.balances() ? "load_balancing" : "otlp_" + TransportOf(from);
+  Block exporter = tier.Add("exporters[0]", from.config);
+  exporter.Set("type", InQuotes(type), from.config.where);
+  exporter.Set("endpoint", InQuotes(endpoint), from.config["endpoint"].where);
+  CopySender(exporter, root);
+  if (!hop.route.delivers) {
+    return findings.NotModelled(
+        hop.route.pipelines.back().config["exporters"].where,
+        "none sends spans to a backend, so a default otlp_grpc exporter stands in: add the file that has the real one");
+  }
+  exporter.to.comment = from.config.where.key;
+  findings.Modelled(from.config.where, "queue, retries and timeout, towards " + endpoint);
+  if (from.balances()) return CopyBalancer(exporter, root);
+  if (!Among(from.type, "otlp otlp_grpc otlphttp otlp_http"))
+    return findings.NotModelled(
+        from.config.where,
+        "runs as " + type + ", whose defaults may differ; only timeout, sending_queue and retry_on_failure are read");
+  if (!from.config["endpoint"].set() && !from.config["traces_endpoint"].set())
+    findings.Error(from.config.where, "needs an endpoint");
+  if (type == "otlp_grpc") exporter.Word("balancer_name", "round_robin pick_first");
+  FinishClient(exporter);
+}
+
+}  // namespace tools::importing

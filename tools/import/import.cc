@@ -1,0 +1,100 @@
+#include "tools/import/import.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "protocols/core/facts/tier_facts.h"
+#include "scenarios/format/file.h"
+#include "scenarios/format/load.h"
+#include "scenarios/format/tier_notes.h"
+#include "tools/import/scenario_text.h"
+
+namespace tools {
+namespace {
+
+// The loader writes "FILE:LINE:COLUMN: PATH: PROBLEM". The user has not seen that file, and needs the YAML key.
+void ReportAtKeys(const absl::Status& refusal, importing::Findings& findings) {
+  for (const absl::string_view line : absl::StrSplit(refusal.message(), '\n')) {
+    std::vector<std::string> parts = absl::StrSplit(line, absl::MaxSplits(": ", 2));
+    parts.resize(3);
+    const std::optional<YamlKey> key = findings.result.KeyOf(parts[1]);
+    findings.Error(key.value_or(YamlKey{}), key ? parts[2] : std::string(line));
+  }
+}
+
+// Returns whether the loader added a note.
+bool CheckWithLoader(importing::Findings& findings) {
+  const Imported& result = findings.result;
+  if (result.scenario.size() > scenarios::kMostScenarioBytes) findings.Error({}, "the scenario would exceed 1 MiB");
+  if (!findings.ok()) return false;
+  const auto loaded =
+      scenarios::ParseScenario(result.scenario, {.name = "imported", .file = "the scenario", .folder = ""});
+  if (!loaded.ok()) {
+    ReportAtKeys(loaded.status(), findings);
+    return false;
+  }
+  const auto unused = scenarios::UnusedTierSettings(loaded->proto);
+  for (const auto& [path, text] : unused) {
+    for (std::size_t place = 0; place < result.tiers.size(); ++place) {
+      if (path.starts_with(absl::StrCat("traces.tiers[", place, "]"))) findings.tier = result.tiers[place];
+    }
+    const YamlKey key = result.KeyOf(path).value_or(YamlKey{.key = path});
+    if (text.starts_with("is not modelled")) {
+      findings.NotModelled(key, text);
+    } else if (!text.starts_with("has no effect")) {
+      findings.Modelled(key, text);
+    } else if (key.written) {
+      findings.Ignored(key, text);
+    }
+  }
+  findings.tier.clear();
+  return !unused.empty();
+}
+
+}  // namespace
+
+absl::StatusOr<Imported> Import(const ImportOptions& options) {
+  importing::Sources sources;
+  importing::Findings findings;
+  const std::vector<importing::Collector> collectors = FindCollectors(options, sources, findings);
+  if (!findings.ok()) return findings.status();
+  const std::vector<importing::Hop> chain = LinkCollectors(collectors, options, findings);
+  if (chain.size() > facts::kMostTiers) findings.Error({}, "a scenario has at most 8 tiers: choose with --only");
+  if (!findings.ok()) return findings.status();
+  const importing::Tiers tiers = WriteTiers(chain, options, findings);
+  findings.result.scenario = ScenarioText(tiers, options, findings);
+  if (CheckWithLoader(findings)) findings.result.scenario = ScenarioText(tiers, options, findings);
+  if (!findings.ok()) return findings.status();
+  return std::move(findings.result);
+}
+
+std::optional<YamlKey> Imported::KeyOf(std::string_view path) const {
+  std::string named(path);
+  for (std::size_t place = 0; place < tiers.size(); ++place) {
+    const std::string numbered = absl::StrCat("traces.tiers[", place, "]");
+    if (named.starts_with(numbered)) named.replace(0, numbered.size(), tiers[place]);
+  }
+  for (std::size_t end = named.size(); end != std::string::npos && end > 0; end = named.find_last_of(".[", end - 1)) {
+    const auto found = keys.find(named.substr(0, end));
+    if (found == keys.end()) continue;
+    YamlKey key = found->second;
+    key.key += named.substr(end);
+    key.written = key.written && end == named.size();
+    return key;
+  }
+  return std::nullopt;
+}
+
+std::string NoteText(const ImportNote& note) {
+  const YamlKey& where = note.where;
+  const std::string place = where.line == 0 ? where.file : absl::StrCat(where.file, ":", where.line);
+  return scenarios::Printable((place.empty() ? "" : place + ": ") + (where.key.empty() ? "" : where.key + ": ") +
+                              note.text);
+}
+
+bool IsYamlName(std::string_view file) {
+  return scenarios::HasEnding(file, ".yaml") || scenarios::HasEnding(file, ".yml");
+}
+
+}  // namespace tools

@@ -1,0 +1,269 @@
+// The settings of a tier that are not in its pipeline. Each comes from an option, a manifest or an assumption.
+#include "tools/import/tier.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include "absl/strings/str_cat.h"
+#include "protocols/collector/tiers/topology.h"
+#include "protocols/core/params.h"
+#include "tools/import/addresses.h"
+
+namespace tools::importing {
+namespace {
+
+// Reads a quantity of Kubernetes, such as "512Mi", "1.5Gi" or "2G", from 1 MiB to 1 TiB.
+std::optional<std::uint64_t> ParseMebibytes(std::string text) {
+  constexpr std::uint64_t kMebibyte = 1 << 20, kMostThousandths = 1000 * kMebibyte * kMebibyte;
+  if (text.ends_with('B')) text.pop_back();
+  const std::uint64_t step = text.ends_with('i') ? 1024 : 1000;
+  if (step == 1024) text.pop_back();
+  if (text.empty()) return std::nullopt;
+  const std::size_t power = std::string_view("KMGT").find(text.back() == 'k' ? 'K' : text.back()) + 1;
+  if (power > 0) text.pop_back();
+  std::uint64_t thousandths = ParseScaled(text, 3).value_or(0);
+  for (std::size_t i = 0; i < power && thousandths <= kMostThousandths; ++i) thousandths *= step;
+  if (thousandths < 1000 * kMebibyte || thousandths > kMostThousandths) return std::nullopt;
+  return thousandths / 1000 / kMebibyte;
+}
+
+struct TierWriter {
+  const Hop& hop;
+  const Collector& collector;
+  const Component& sender;  // the exporter before it; without a type: applications
+  const ImportOptions& options;
+  Block& tier;
+  Findings& findings;
+
+  [[nodiscard]] std::optional<std::string> Given(const std::vector<std::string>& option) const {
+    const auto own = OptionFor(option, hop.name);
+    return own ? own : OptionFor(option, collector.name);
+  }
+  [[nodiscard]] YamlKey Option(const char* option, const char* value) const {
+    return {.key = absl::StrCat(option, " ", hop.name, "=", value)};
+  }
+  void Assume(const std::string& text, const YamlKey& option) const {
+    findings.Assumed({}, absl::StrCat(hop.name, " ", text, " (", option.key, ")"));
+  }
+  [[nodiscard]] std::string Kind() const { return Given(options.kind).value_or(collector.kind); }
+  [[nodiscard]] Cursor Resolver() const { return sender.balances() ? sender.config["resolver"] : Cursor{}; }
+
+  [[nodiscard]] std::uint64_t WriteNodes() const {
+    constexpr std::uint64_t kMost = ::collector::tiers::kMostMembers;
+    YamlKey where = Option("--replicas", "N");
+    const Cursor listed = Resolver()["static"]["hostnames"];
+    std::uint64_t nodes = 2;
+    if (const auto given = Given(options.replicas)) {
+      nodes = core::ParseCount(*given).value_or(0);
+      if (nodes == 0 || nodes > kMost) findings.Error({.key = "--replicas"}, absl::StrCat("want 1..", kMost));
+    } else if (listed.Is(Yaml::Kind::kList)) {
+      nodes = listed.value->children.size();
+      where = listed.where;
+    } else if (!collector.replicas.where.file.empty() && !Among(Kind(), "daemonset sidecar")) {
+      nodes = findings.Count(collector.replicas).value_or(1);
+      if (collector.replicas.where.key.ends_with("minReplicas")) Assume("stays at its autoscaler's minimum", where);
+      where = collector.replicas.where;
+    } else {
+      Assume("has 2 replicas", where);
+    }
+    const std::uint64_t used = std::clamp<std::uint64_t>(nodes, 1, kMost);
+    if (used != nodes)
+      findings.NotModelled(where, absl::StrCat("runs as ", used, " replicas, not ", nodes, ": scale --rate to match"));
+    if (!where.file.empty())
+      findings.Modelled(where, absl::StrCat(used, used == 1 ? " replica of " : " replicas of ", hop.name));
+    tier.Set("nodes", std::to_string(used), where);
+    return used;
+  }
+
+  void WriteMemory() const {
+    const YamlKey option = Option("--memory", "SIZE");
+    const auto given = Given(options.memory);
+    const YamlKey& where = given || collector.memory.where.file.empty() ? option : collector.memory.where;
+    const auto in_percent = [](const Component& processor) {
+      return processor.type == "memory_limiter" && processor.config["limit_percentage"].set() &&
+             (!processor.config["limit_mib"].set() || processor.config["limit_mib"].text() == "0");
+    };
+    std::optional<std::uint64_t> mebibytes;
+    if (given || findings.Has(collector.memory, Yaml::Kind::kScalar, "a size")) {
+      mebibytes = ParseMebibytes(given.value_or(collector.memory.text()));
+      if (!mebibytes) findings.Error(where, "want a size from 1Mi to 1Ti, such as 512Mi or 2Gi");
+      if (!given) findings.Modelled(where, absl::StrCat(mebibytes.value_or(0), " MiB"));
+    } else if (std::any_of(hop.route.processors.begin(), hop.route.processors.end(), in_percent)) {
+      mebibytes = 2048;
+      Assume("has 2Gi of memory, the base of limit_percentage", option);
+    } else {
+      Assume("is never killed for its memory", option);
+    }
+    tier.Set("memory_mib", mebibytes ? std::to_string(*mebibytes) : "", where);
+  }
+
+  void WriteGracePeriod() const {
+    YamlKey where = Option("--grace-period", "TIME");
+    std::optional<core::Duration> period = std::chrono::seconds(30);  // the default of Kubernetes
+    if (const auto given = Given(options.grace_period)) {
+      period = ParseGoDuration(*given);
+    } else if (!collector.grace_period.where.file.empty()) {
+      where = collector.grace_period.where;
+      const std::string text = absl::StrCat(findings.Count(collector.grace_period).value_or(30), "s");
+      period = ParseGoDuration(text);
+      findings.Modelled(where, text);
+    } else {
+      Assume("has 30s to shut down", where);
+    }
+    if (!period) return findings.Error(where, "want a duration such as 30s");
+    tier.Set("grace_period", InQuotes(core::FormatDuration(*period)), where);
+  }
+
+  // A ring is made of the resolver's answers. Every new pod has a new IP address, but a StatefulSet's keeps its name
+  // (loadbalancingexporter/README.md, return_hostnames).
+  void WriteAddress() const {
+    constexpr const char* kKinds = "deployment daemonset statefulset sidecar host";
+    const YamlKey option = Option("--kind", "KIND");
+    if (!Kind().empty() && !Among(Kind(), kKinds))
+      findings.Error({.key = "--kind"}, "want one of " + Commas(SplitWords(kKinds)));
+    tier.Locate("new_address", option);
+    if (!sender.balances() || Resolver()["static"].set() || Kind() == "host") return;
+    if (Kind() == "statefulset" && findings.Flag(Resolver()["k8s"]["return_hostnames"]).value_or(false)) return;
+    if (Kind().empty()) Assume("is a Deployment, so a restart changes its address", option);
+    tier.to.Add("new_address", "true", "a restart moves a replica on the balancer's ring");
+  }
+
+  void NoteSpread() const {
+    if (sender.type.empty()) return;
+    const KubernetesService* service = ServiceAt(AddressOf(sender), collector);
+    if (service != nullptr && !service->headless && !Resolver()["k8s"].set()) {
+      findings.NotModelled(
+          sender.config.where,
+          "its Service is not headless, so a real connection stays with one replica; here it sees all of " + hop.name);
+    } else if (service == nullptr && !sender.balances()) {
+      findings.Assumed(sender.config.where, "its endpoint resolves to every replica of " + hop.name);
+    }
+  }
+
+  [[nodiscard]] Cursor Listener(const std::string& transport) const {
+    Cursor addressed = ListenerFor(sender, collector, hop.route);
+    if (addressed.exists() && transport == TransportOf(sender)) return addressed;
+    for (const Component& receiver : hop.route.receivers) {
+      Cursor listener = receiver.config["protocols"][transport];
+      if (Among(receiver.type, "otlp otelarrow") && listener.exists()) return listener;
+    }
+    return {};
+  }
+
+  void WriteReceivers() const {
+    for (const auto& [transport, limit] :
+         {std::pair("grpc", "max_recv_msg_size_mib"), std::pair("http", "max_request_body_size")}) {
+      Block listener(Listener(transport), tier.to, tier.path, findings);
+      if (listener.from.exists()) {
+        listener.Counts(limit);
+        listener.NotModelled("max_concurrent_streams middlewares", "the receiver takes any number of requests");
+        findings.Modelled(listener.from.where, "the limit on a request's size");
+      } else if (!sender.type.empty() && TransportOf(sender) == transport) {
+        findings.NotModelled(sender.config.where, absl::StrCat(hop.name, " has no OTLP receiver for ", transport,
+                                                               ", but runs as if it had"));
+      }
+    }
+    for (const Component& receiver : hop.route.receivers) {
+      if (receiver.type == "otlp") continue;
+      if (HasType(hop.route.receivers, "otlp")) {
+        findings.Ignored(receiver.config.where, "all spans arrive by OTLP");
+      } else {
+        findings.NotModelled(receiver.config.where, "runs as an OTLP receiver");
+      }
+    }
+  }
+
+  void NoteSurroundings() const {
+    for (const Component& connector : hop.route.connectors) {
+      if (connector.type == "forward") {
+        findings.Modelled(connector.config.where, "joins two pipelines");
+      } else {
+        findings.NotModelled(connector.config.where, "runs as `forward`: every span takes the simulated route");
+      }
+    }
+    const Cursor service = collector.root()["service"];
+    for (const Cursor& pipeline : service["pipelines"].Children()) {
+      if (pipeline.set() && TypeOfId(pipeline.value->key) != "traces")
+        findings.Assumed(service["pipelines"].where, "the pipelines of other signals take no memory");
+    }
+    if (service["telemetry"].set()) findings.Ignored(service.where, "telemetry");
+    for (const Cursor& id : service["extensions"].Children()) {
+      const Cursor extension = collector.root()["extensions"][id.text()];
+      if (!extension.exists() || TypeOfId(id.text()).ends_with("_storage")) continue;
+      if (TypeOfId(id.text()) == "memory_limiter") {
+        findings.NotModelled(extension.where, "only the processor of this name limits memory");
+      } else {
+        findings.Ignored(extension.where, "holds no spans");
+      }
+    }
+  }
+};
+
+const Hop* DeciderOf(const std::vector<Hop>& chain) {
+  for (const char* type : {"tail_sampling", "groupbytrace"}) {
+    for (const Hop& hop : chain) {
+      if (HasType(hop.route.processors, type)) return &hop;
+    }
+  }
+  return nullptr;
+}
+
+void WriteStandIn(Field& tier) {
+  tier.comment = "stands in for the balancer's members";
+  Field& exporter = tier.Add("exporters");
+  exporter.Add("sending_queue").Add("enabled", "false");
+  exporter.Add("retry_on_failure").Add("enabled", "false");
+}
+
+}  // namespace
+
+Tiers WriteTiers(const std::vector<Hop>& chain, const ImportOptions& options, Findings& findings) {
+  Tiers tiers;
+  const Collector unknown{};
+  const Component applications{};
+  std::vector<std::string>& names = findings.result.tiers;
+  for (std::size_t place = 0; place < chain.size(); ++place) {
+    const Hop& hop = chain[place];
+    findings.tier = names.emplace_back(hop.name);
+    Block tier({}, tiers.fields.emplace_back(Field{"tiers"}), hop.name, findings);
+    const TierWriter writer{hop,
+                            hop.collector == nullptr ? unknown : *hop.collector,
+                            place == 0 ? applications : chain[place - 1].route.exporter,
+                            options,
+                            tier,
+                            findings};
+    tier.to.Add("name", InQuotes(hop.name));
+    tier.to.Add("like", InQuotes("collector"), "a field that is left out has the Collector's default");
+    const std::uint64_t nodes = writer.WriteNodes();
+    if (place == 0) tiers.first_nodes = nodes;
+    if (nodes > 1) writer.NoteSpread();
+    writer.WriteMemory();
+    writer.WriteGracePeriod();
+    writer.WriteAddress();
+    if (hop.collector == nullptr) {
+      WriteStandIn(tier.to);
+      continue;
+    }
+    const YamlKey& pipeline = hop.route.pipelines[0].config.where;
+    tier.to.comment = pipeline.file + ": " + pipeline.key;
+    writer.WriteReceivers();
+    WriteProcessors(hop, DeciderOf(chain), options, tier, tiers);
+    WriteExporter(hop, place + 1 < chain.size() ? chain[place + 1].name : "backend", tier);
+    writer.NoteSurroundings();
+  }
+  findings.tier.clear();
+  CheckOptionNames("--replicas", options.replicas, names, findings);
+  CheckOptionNames("--memory", options.memory, names, findings);
+  CheckOptionNames("--grace-period", options.grace_period, names, findings);
+  CheckOptionNames("--kind", options.kind, names, findings);
+  CheckOptionNames("--matches", options.matches, tiers.guessed_policies, findings);
+  return tiers;
+}
+
+std::string ShareOption(const std::string& option, const std::string& typed, Findings& findings) {
+  const absl::StatusOr<std::uint32_t> share = core::ParsePartsPerBillion(typed);
+  if (!share.ok()) findings.Error({.key = option}, "want a share from 0% to 100%");
+  return core::FormatPartsPerBillion(share.value_or(0));
+}
+
+}  // namespace tools::importing

@@ -1,0 +1,33 @@
+// Writes the hops of a chain as the tiers of a scenario.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tools/import/block.h"
+#include "tools/import/chain.h"
+
+namespace tools::importing {
+
+// The tiers, and those of their properties on which the load and the run depend.
+struct Tiers {
+  std::list<Field> fields;
+  std::uint64_t first_nodes = 1;
+  core::Duration waits{};                       // of all processors together
+  std::optional<std::uint64_t> threshold_ms{};  // the lowest of the latency policies
+  std::vector<std::string> guessed_policies{};  // the names that --matches takes
+};
+
+Tiers WriteTiers(const std::vector<Hop>& chain, const ImportOptions& options, Findings& findings);
+
+// Each of these has a file of its own. `decider` is the only hop that may group or sample.
+void WriteProcessors(const Hop& hop, const Hop* decider, const ImportOptions& options, Block& tier, Tiers& tiers);
+void WritePolicies(const ImportOptions& options, Block& sampler, Tiers& tiers);
+void WriteExporter(const Hop& hop, const std::string& endpoint, Block& tier);
+
+// Reads the value of an option, such as "1%".
+std::string ShareOption(const std::string& option, const std::string& typed, Findings& findings);
+
+}  // namespace tools::importing
