@@ -21,6 +21,7 @@ struct SpanCounts {
   std::uint64_t acknowledged = 0;
   std::uint64_t in_flight = 0;                   // queued or being exported at the end
   std::map<std::string, std::uint64_t> dropped;  // by reason
+  std::uint64_t broken_traces = 0;               // requests in which a span lost the link to its caller
 };
 
 // The fate of the distinct spans on their way through the tiers to one destination. Each span is counted once.

@@ -8,7 +8,9 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <utility>
+#include <variant>
 
 #include "protocols/core/chooser.h"
 #include "protocols/core/frame.h"
@@ -70,11 +72,24 @@ class Transport {
     const std::uint64_t size = measures ? Measure(from, to, content, physics.network) : 0;
     const Fate fate = physics.network.Send(from, to, physics.now, chooser, physics.effects, size);
     if (fate.copies == 0) return;
+    if constexpr (std::is_same_v<Content, typename N::Message> && requires { N::kHasManifest; }) {
+      if (fate.headers != HeaderDamage::kNone) AlterCall(fate.headers, content);
+    }
     if (fate.copies > 1 || fate.flips[0] > 0) return SendAltered(from, to, fate, content, physics, chooser, carry);
     carry(fate.delay[0], fate.number, std::forward<Content>(content));
   }
 
  private:
+  template <class... M>
+  [[gnu::cold, gnu::noinline]] static void AlterCall(HeaderDamage damage, std::variant<M...>& message) {
+    const auto alter = [&](auto* call) {
+      if constexpr (requires { call->traceparent.swap(call->tracestate); }) {
+        if (call != nullptr) DamageHeaders(damage, call->traceparent, call->tracestate);
+      }
+    };
+    (alter(std::get_if<M>(&message)), ...);
+  }
+
   // Counts the packet if it is between members. Returns its size if anything needs it.
   template <class Content>
   [[gnu::noinline]] std::uint64_t Measure(std::uint32_t from, std::uint32_t to, const Content& content,

@@ -1,20 +1,33 @@
 // Context causality: a child span starts in a service only after a delivered message brought its parent's context
-// there. The stored span names the same trace and parent. Roots have no parent and need no message.
+// there. The stored span names the same trace and parent. Roots have no parent and need no message. A called
+// service may start a new trace only if its call had no valid context.
+//
+// A long run forgets the spans that have been emitted with the right parent: span-integrity guards them from there on.
+#include <algorithm>
+#include <optional>
 #include <utility>
 #include <variant>
 
 #include "invariants/invariant.h"
 #include "protocols/core/fingerprint_map.h"
+#include "protocols/core/list.h"
 #include "protocols/core/text.h"
 
 namespace invariants::context_causality {
 namespace {
 
-using SpanName = std::pair<facts::TraceId, std::uint64_t>;
+struct Started {
+  std::uint64_t parent{};
+  bool emitted{};
+};
 
 struct ContextCausality {
-  core::FingerprintMap<std::monostate> brought;  // parent contexts, by receiving node
-  core::FingerprintMap<std::uint64_t> parents;   // of the spans that were started
+  static constexpr std::uint64_t kAlwaysKept = 8192;
+
+  core::List<std::optional<facts::ContextCarried>> arrived;  // by node: the last context, until its call starts a span
+  core::FingerprintMap<std::monostate> brought;  // earlier contexts that no call has used, by receiving node
+  core::FingerprintMap<Started> started;
+  std::uint64_t forget_at = kAlwaysKept;  // a size of `started`
 
   static core::Fingerprint Key(const facts::TraceId& trace, std::uint64_t span) {
     return core::FingerprintOf(std::pair(trace, span));
@@ -24,20 +37,58 @@ struct ContextCausality {
   }
 
   Ruling On(core::NodeId node, const facts::ContextCarried& f) {
-    brought.TryEmplace(Key(node, f.trace, f.parent));
+    Shelve(node);
+    ArrivedAt(node) = f;
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::ChildStarted& f) {
-    parents[Key(f.trace, f.span)] = f.parent;
-    if (f.parent == 0) return Ruling::Noted();
+    if (started.size() >= forget_at) ForgetEmitted();
+    started[Key(f.trace, f.span)] = {f.parent};
+    std::optional<facts::ContextCarried>& context = ArrivedAt(node);
+    if (f.parent == 0) {
+      if (!context || context->parent != f.origin.caller) return Ruling::Noted();
+      return Ruling::Broken(core::Text(node) + " started a new trace, although its call had a valid context");
+    }
+    if (context && context->trace == f.trace && context->parent == f.parent) {
+      if (f.origin.caller != 0) context.reset();
+      return Ruling::Fine();
+    }
     if (brought.Find(Key(node, f.trace, f.parent)) != nullptr) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " started a child of a parent that no delivered message told it of");
   }
+  Ruling On(core::NodeId node, const facts::SpanEmitted& f) {
+    Started* span = started.Find(Key(f.trace, f.span));
+    if (span == nullptr) return Ruling::Noted();
+    span->emitted = true;
+    if (span->parent == f.parent) return Ruling::Noted();
+    return Ruling::Broken(core::Text(node) + " emitted a span whose parent differs from the one it was started with");
+  }
   Ruling On(core::NodeId node, const facts::SpanStored& f) {
-    const std::uint64_t* started = parents.Find(Key(f.trace, f.span));
-    if (started == nullptr) return Ruling::Noted();  // the span comes from a recorded trace
-    if (*started == f.parent) return Ruling::Fine();
+    const Started* span = started.Find(Key(f.trace, f.span));
+    if (span == nullptr) return Ruling::Noted();  // the span comes from a recorded trace, or is forgotten
+    if (span->parent == f.parent) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " stored a span whose parent differs from the one it was started with");
+  }
+  // A service ignores calls while it shuts down.
+  Ruling On(core::NodeId node, const facts::Crashed& /*fact*/) {
+    Shelve(node);
+    return Ruling::Noted();
+  }
+
+ private:
+  std::optional<facts::ContextCarried>& ArrivedAt(core::NodeId node) {
+    if (core::Number(node) >= arrived.size()) arrived.resize(std::size_t{core::Number(node)} + 1);
+    return arrived[core::Number(node)];
+  }
+  void Shelve(core::NodeId node) {
+    if (const auto unused = std::exchange(ArrivedAt(node), std::nullopt))
+      brought.TryEmplace(Key(node, unused->trace, unused->parent));
+  }
+  void ForgetEmitted() {
+    for (const auto& [key, span] : std::exchange(started, {})) {
+      if (!span.emitted) started.TryEmplace(key, span);
+    }
+    forget_at = std::max<std::uint64_t>(kAlwaysKept, 2 * started.size());
   }
 };
 
@@ -54,7 +105,7 @@ void Rejected(Story& story) {
 REGISTER_INVARIANT("context-causality", ContextCausality,
                    "a child span starts only after a delivered message brought its parent's context",
                    "W3C Trace Context; Lamport's happened-before", facts::ContextCarried, facts::ChildStarted,
-                   facts::SpanStored);
+                   facts::SpanStored, facts::SpanEmitted, facts::Crashed);
 
 }  // namespace
 }  // namespace invariants::context_causality

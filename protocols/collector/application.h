@@ -1,18 +1,23 @@
 // Application: the source of spans.
 //
 // An application either replays its share of the recorded exports at the recorded pace, or is a virtual service.
-// Requests enter at the first service. Each operation creates a span, works for a while and calls other services. Their
-// spans become its children through the trace context in the call. Callers do not wait, so children can outlive their
-// parents, as in production.
+// Requests enter at the first service, or at every service if the load is a rate. Each operation creates a span, works
+// for a while and calls other services. Their spans become its children through the trace context in the call. Callers
+// do not wait, so children can outlive their parents, as in production.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 
+#include "protocols/collector/calls.h"
 #include "protocols/collector/exporter.h"
 #include "protocols/collector/messages.h"
+#include "protocols/collector/requests.h"
 #include "protocols/collector/traffic.h"
+#include "protocols/core/chooser.h"
 #include "protocols/tracing/span_builder.h"
 #include "protocols/tracing/trace_context.h"
 
@@ -22,15 +27,19 @@ struct Application {
   struct Operation {
     std::uint64_t number{};
     tracing::GeneratedSpan span;
+    core::LocalTime ends{};
   };
 
   Exporter exporter;
-  tracing::Service service;                     // set only for a virtual service
-  std::uint32_t replayed{};                     // recorded exports emitted so far
-  core::List<tracing::GeneratedSpan> finished;  // spans that wait for a batch
-  core::List<Operation> running;
-  std::uint64_t operations{};  // started so far
-  bool due{};                  // the schedule delay ended while an export was in flight
+  tracing::Service service;                      // set only for a virtual service
+  std::uint32_t replayed{};                      // recorded exports emitted so far
+  core::List<tracing::GeneratedSpan> finished;   // spans that wait for a batch
+  core::List<Operation> running;                 // a heap: the first one ends next
+  std::uint64_t operations{};                    // started so far
+  bool due{};                                    // the schedule delay ended while an export was in flight
+  core::List<tracing::SpanSummary> summaries{};  // of `finished`
+  Arrivals arrivals{};
+  std::uint64_t next_draw{};  // see DrawLoad
 
   template <class Env>
   void Start(Env& env) {
@@ -39,8 +48,14 @@ struct Application {
     ArmRecorded(env);
     if (!IsService(env)) return;
     service = tracing::Service::Named("service-" + std::to_string(ServiceNumber(env)));
-    ArmSchedule(env);
-    if (ServiceNumber(env) == 0) ArmEnter(env);
+    const Traffic& traffic = *env.config().traffic;
+    service.span_size = traffic.generated.span_size;
+    arrivals.until = env.now();
+    next_draw = static_cast<std::uint64_t>(env.now().time_since_epoch().count());
+    // Real processes start at different times, so each has its own export phase.
+    const core::Duration delay = traffic.exporter.schedule_delay;
+    ArmSchedule(delay - core::Duration{DrawLoad(static_cast<std::uint64_t>(delay.count()), env)}, env);
+    if (ServiceNumber(env) == 0 || traffic.generated.spans_per_second > 0) ArmEnter(env);
   }
 
   template <class Env>
@@ -62,7 +77,10 @@ struct Application {
         Enter(env);
         break;
       case ApplicationTimer::Kind::kWork:
-        EndOperation(timer.operation, env);
+        EndOperations(env);
+        break;
+      case ApplicationTimer::Kind::kConnection:
+        exporter.CheckConnection(env);
         break;
     }
     ExportDue(env);
@@ -82,10 +100,8 @@ struct Application {
   template <class Env>
   void Stop(Env& env) {
     exporter.Stop(env);
-    if (!finished.empty()) {
-      const tracing::Batch rest = tracing::EncodeSpans(service, {finished.data(), finished.size()});
-      Exporter::Drop(rest.spans(), facts::DropReason::kShutdown, env);
-    }
+    Exporter::Drop({summaries.data(), summaries.size()}, facts::DropReason::kShutdown, env);
+    summaries.clear();
     finished.clear();
     AnnounceLevel(env);
   }
@@ -107,10 +123,7 @@ struct Application {
   template <class Env>
   void On(const Call& m, Env& env) {
     if (!IsService(env)) return;
-    // A header that does not parse starts a new trace (W3C Trace Context §4.3).
-    const auto context = tracing::ParseTraceparent(m.traceparent);
-    const tracing::TraceId trace = context ? context->trace : NewTrace(env);
-    StartOperation(trace, context ? context->parent : tracing::SpanId{}, m.depth, env);
+    StartOperation({m.key, m.depth, m.has_error}, ExtractFromCall(m), m.origin, env);
   }
 
   // Exports all spans that are waiting for a batch.
@@ -126,6 +139,12 @@ struct Application {
   }
 
   template <class Env>
+  static void ArmAt(ApplicationTimer::Kind kind, core::LocalTime at, Env& env) {
+    const core::Duration after = std::max<core::Duration>(at - env.now(), {});
+    env.Arm(ApplicationTimer{kind}, {after, after});
+  }
+
+  template <class Env>
   void AnnounceLevel(Env& env) {
     env.Announce(facts::ExporterLevel{exporter.held() + finished.size(), exporter.sending.has_value()});
   }
@@ -135,15 +154,21 @@ struct Application {
   template <class Env>
   void ExportDue(Env& env) {
     if (exporter.busy() || finished.empty()) return;
-    if (!due && finished.size() < env.config().traffic->exporter.max_batch) return;
+    if (!due && finished.size() < FullBatch(env)) return;
     CutBatch(env);
     due = due && !finished.empty();
   }
 
   template <class Env>
+  std::size_t FullBatch(const Env& env) const {
+    return std::min<std::size_t>(env.config().traffic->exporter.max_batch, service.MostSpansInExport());
+  }
+
+  template <class Env>
   void CutBatch(Env& env) {
-    const std::size_t size = std::min<std::size_t>(finished.size(), env.config().traffic->exporter.max_batch);
-    tracing::Batch batch = tracing::EncodeSpans(service, {finished.data(), size});
+    const std::size_t size = std::min(finished.size(), FullBatch(env));
+    tracing::Batch batch = tracing::EncodeSummarised(service, {finished.data(), size}, {summaries.data(), size});
+    summaries.erase(summaries.begin(), summaries.begin() + static_cast<std::ptrdiff_t>(size));
     finished.erase(finished.begin(), finished.begin() + static_cast<std::ptrdiff_t>(size));
     exporter.Enqueue(std::move(batch), finished.size(), env);
   }
@@ -172,10 +197,7 @@ struct Application {
   template <class Env>
   void ArmRecorded(Env& env) {
     if (replayed == Share(env).size()) return;
-    const core::Duration due = NextRecorded(env);
-    const core::Duration now = env.now().time_since_epoch();
-    const core::Duration after = due > now ? due - now : core::Duration{};
-    env.Arm(ApplicationTimer{ApplicationTimer::Kind::kRecorded}, {after, after});
+    ArmAt(ApplicationTimer::Kind::kRecorded, core::LocalTime{NextRecorded(env)}, env);
   }
 
   template <class Env>
@@ -202,76 +224,101 @@ struct Application {
     return core::Number(env.self()) - FirstApplication(env) - env.config().assignment->replaying;
   }
 
+  // Env::Draw is named by the node, whose number changes with the size of a tier. This draw is named by the service.
+  // An incarnation counts from its start time, so it repeats no request of an earlier one.
   template <class Env>
-  static tracing::TraceId NewTrace(Env& env) {
-    const std::uint64_t high = env.Draw(std::uint64_t{1} << 63);
-    const std::uint64_t low = env.Draw(std::uint64_t{1} << 63);
-    return {high, low + 1};  // an all-zero id is invalid
+  std::uint64_t DrawLoad(std::uint64_t bound, Env& env) {
+    return env.node_context().chooser->Choose({core::Purpose::kNode, ServiceNumber(env), 1, next_draw++}, bound);
   }
 
   template <class Env>
   void ArmEnter(Env& env) {
-    const Traffic& traffic = *env.config().traffic;
-    env.Arm(ApplicationTimer{ApplicationTimer::Kind::kEnter}, traffic.generated.every);
+    arrivals.Plan(env.now(), env.config().traffic->generated,
+                  [&](std::uint64_t bound) { return DrawLoad(bound, env); });
+    ArmAt(ApplicationTimer::Kind::kEnter, arrivals.planned.back().at, env);
   }
   template <class Env>
-  void ArmSchedule(Env& env) {
-    const core::Duration delay = env.config().traffic->exporter.schedule_delay;
+  static void ArmSchedule(core::Duration delay, Env& env) {
     env.Arm(ApplicationTimer{ApplicationTimer::Kind::kSchedule}, {delay, delay});
   }
 
+  // A late timer admits all requests that are due, so that timer slack does not lower the rate.
   template <class Env>
   void Enter(Env& env) {
-    if (env.now().time_since_epoch() >= env.config().load_ends) return;
-    StartOperation(NewTrace(env), {}, env.config().traffic->generated.depth, env);
-    ArmEnter(env);
+    const core::LocalTime now = env.now();
+    if (now.time_since_epoch() >= env.config().load_ends || arrivals.planned.empty()) return;
+    const GeneratedConfig& generated = env.config().traffic->generated;
+    do {
+      const std::uint64_t key = arrivals.planned.back().key;
+      arrivals.planned.pop_back();
+      StartOperation(CallTree::OfRequest(key, generated), std::nullopt, {key, 0}, env);
+      ArmEnter(env);
+    } while (arrivals.planned.back().at < now);
   }
 
+  // Without a valid context, the operation starts a new trace (W3C Trace Context §4.2 and §4.3).
   template <class Env>
-  void StartOperation(tracing::TraceId trace, tracing::SpanId parent, std::uint32_t depth, Env& env) {
-    Operation operation;
-    operation.number = ++operations;
-    operation.span.trace = trace;
-    operation.span.id = {env.Draw(std::uint64_t{1} << 63) + 1};
-    operation.span.parent = parent;
-    operation.span.start_nanos = Nanos(env);
-    operation.span.name = ServiceNumber(env);
-    operation.span.kind = 2;  // server
-    env.Announce(facts::ChildStarted{ToFact(trace), operation.span.id.value, parent.value});
-    CallOthers(operation.span, depth, env);
+  void StartOperation(const CallTree& tree, std::optional<tracing::PropagatedContext> received,
+                      facts::CallOrigin origin, Env& env) {
     const GeneratedConfig& generated = env.config().traffic->generated;
-    const bool slow = generated.slow > 0 && IsValid(parent) && env.Draw(1'000'000'000) < generated.slow;
-    env.Arm(ApplicationTimer{ApplicationTimer::Kind::kWork, operation.number},
-            slow ? generated.slow_work : generated.work);
-    running.push_back(operation);
-    if (generated.early_reports) Emit(operation.span, env);
-  }
-
-  template <class Env>
-  void CallOthers(const tracing::GeneratedSpan& span, std::uint32_t depth, Env& env) {
-    const GeneratedConfig& generated = env.config().traffic->generated;
-    if (depth == 0 || generated.services < 2) return;
-    const std::uint32_t first = FirstApplication(env) + env.config().assignment->replaying;
-    for (std::uint64_t calls = env.Draw(generated.fan_out + 1); calls > 0; --calls) {
-      // Call any service but this one.
-      const auto other = static_cast<std::uint32_t>(env.Draw(generated.services - 1));
-      const core::NodeId callee{first + other + (other >= ServiceNumber(env) ? 1 : 0)};
-      env.Send(callee, Call{tracing::FormatTraceparent({span.trace, span.id, tracing::kSampled}), depth - 1});
+    const core::LocalTime now = env.now();
+    const tracing::SpanId id = SpanIdFor(tree.key, now, ++operations);
+    if (!received) {
+      const tracing::TraceId trace = TraceIdFor(origin.caller == 0 ? tree.key : id.value);
+      received = {{trace, {}, tracing::kSampled | tracing::kRandomTraceId}, {}};
     }
+    tracing::GeneratedSpan span{.trace = received->context.trace,
+                                .id = id,
+                                .parent = received->context.parent,
+                                .start_nanos = Nanos(env),
+                                .name = ServiceNumber(env),
+                                .kind = 2,  // server
+                                .trace_state = tracing::FormatTracestate(received->state)};
+    env.Announce(facts::ChildStarted{ToFact(span.trace), id.value, span.parent.value, origin});
+    received->context.parent = id;
+    CallOthers(tree, *std::move(received), {origin.request, id.value}, env);
+    if (generated.early_reports) Emit(span, env);
+    span.failed = tree.Fails(generated);
+    running.push_back({operations, std::move(span), now + tree.Work(generated)});
+    std::push_heap(running.begin(), running.end(), EndsLater);
+    if (running.front().number == operations) ArmAt(ApplicationTimer::Kind::kWork, running.front().ends, env);
   }
 
   template <class Env>
-  void EndOperation(std::uint64_t number, Env& env) {
-    const auto done =
-        std::find_if(running.begin(), running.end(), [&](const Operation& o) { return o.number == number; });
-    if (done == running.end()) return;
-    done->span.end_nanos = Nanos(env);
-    tracing::GeneratedSpan span = done->span;
-    running.erase(done);
-    Emit(span, env);
-    if (!env.config().traffic->generated.shared_ids || !IsValid(span.parent)) return;
-    span.kind = 3;  // client
-    Emit(span, env);
+  static void CallOthers(const CallTree& tree, tracing::PropagatedContext context, facts::CallOrigin origin, Env& env) {
+    const GeneratedConfig& generated = env.config().traffic->generated;
+    const std::uint32_t calls = tree.Calls(generated);
+    if (calls == 0) return;
+    const std::uint32_t first = FirstApplication(env) + env.config().assignment->replaying;
+    const auto send = [&](std::uint32_t number, Call call) {
+      const CallTree child = tree.Child(number, generated);
+      call.depth = child.depth;
+      call.has_error = child.has_error;
+      call.key = child.key;
+      call.origin = origin;
+      env.Send(core::NodeId{first + child.Callee(ServiceNumber(env), generated)}, std::move(call));
+    };
+    Call headers = InjectIntoCall(std::move(context), ServiceNumber(env));
+    for (std::uint32_t number = 1; number < calls; ++number) send(number, headers);
+    send(0, std::move(headers));
+  }
+
+  static bool EndsLater(const Operation& a, const Operation& b) {
+    return a.ends != b.ends ? a.ends > b.ends : a.number > b.number;
+  }
+
+  template <class Env>
+  void EndOperations(Env& env) {
+    for (const core::LocalTime now = env.now(); !running.empty() && running.front().ends <= now; running.pop_back()) {
+      std::pop_heap(running.begin(), running.end(), EndsLater);
+      tracing::GeneratedSpan& span = running.back().span;
+      span.end_nanos = Nanos(env);
+      Emit(span, env);
+      if (!env.config().traffic->generated.shared_ids || !IsValid(span.parent)) continue;
+      span.kind = 3;  // client
+      Emit(span, env);
+    }
+    if (!running.empty()) ArmAt(ApplicationTimer::Kind::kWork, running.front().ends, env);
   }
 
   template <class Env>
@@ -283,12 +330,13 @@ struct Application {
       return;
     }
     finished.push_back(span);
+    summaries.push_back(summary);
   }
 
   template <class Env>
   void OnSchedule(Env& env) {
     due = !finished.empty();
-    ArmSchedule(env);
+    ArmSchedule(env.config().traffic->exporter.schedule_delay, env);
   }
 
   // Timestamps are the host's skewed wall clock, added to a fixed date.

@@ -8,6 +8,9 @@
 // It may also refuse an export permanently, and the export is then dropped immediately. A retried export may arrive
 // twice, and the store must deduplicate it.
 //
+// A collector that is down refuses the connection, so the attempt fails at once. An exporter with `one_endpoint` stays
+// with its collector of the first tier, like an SDK. A backend is one service, so every exporter tries its next node.
+//
 // Sources: OpenTelemetry specification, "Batching processor"; OTLP specification, "Failures", "Throttling" and
 // "Duplicate Data".
 #pragma once
@@ -21,6 +24,7 @@
 #include "protocols/collector/messages.h"
 #include "protocols/collector/traffic.h"
 #include "protocols/core/pool.h"
+#include "protocols/core/process.h"
 #include "protocols/core/types.h"
 
 namespace collector::inline shipped {
@@ -29,9 +33,10 @@ struct Exporter {
   struct Sending {
     tracing::Batch batch;
     std::uint64_t sequence{};
-    std::uint32_t attempt{};  // from 0
-    core::LocalTime first{};  // of the first attempt
-    bool pausing{};           // backing off after an error or a timeout
+    std::uint32_t attempt{};      // from 0
+    core::LocalTime first{};      // of the first attempt
+    bool pausing{};               // backing off after an error or a timeout
+    std::uint32_t incarnation{};  // of the receiver, when this attempt began
   };
 
   core::List<tracing::Batch> queue;
@@ -126,11 +131,40 @@ struct Exporter {
     if (!sending) return;
     if (IsLate(env)) return DropExport(facts::DropReason::kGaveUp, env);
     ++sending->attempt;
-    endpoint = (endpoint + 1) % Endpoints(env);
+    MoveOn(env);
     Transmit(env);
   }
 
+  // The end of a process resets its connections, which fails the attempt before its timeout.
+  template <class Env>
+  void CheckConnection(Env& env) {
+    if (!sending || sending->pausing) return;
+    const core::Peer peer = PeerOf(env);
+    if (peer.reachable && peer.incarnation != sending->incarnation) return BackOff({}, env);
+    ArmConnection(env);
+  }
+
  private:
+  template <class Env>
+  static void ArmConnection(Env& env) {
+    constexpr std::chrono::milliseconds kInterval{500};
+    env.Arm(ApplicationTimer{ApplicationTimer::Kind::kConnection}, {kInterval, kInterval});
+  }
+
+  template <class Env>
+  core::Peer PeerOf(const Env& env) const {
+    if constexpr (requires { env.node_context(); }) {
+      if (const core::Devices* devices = env.node_context().devices) return devices->PeerAt(Receiver(env));
+    }
+    return {};
+  }
+
+  template <class Env>
+  void MoveOn(const Env& env) {
+    const Traffic& traffic = *env.config().traffic;
+    if (!traffic.exporter.one_endpoint || traffic.tiers.entries == 0) endpoint = (endpoint + 1) % Endpoints(env);
+  }
+
   template <class Env>
   static std::uint32_t Endpoints(const Env& env) {
     const std::uint32_t entries = env.config().traffic->tiers.entries;
@@ -142,7 +176,8 @@ struct Exporter {
     const TiersOnTheWay& tiers = env.config().traffic->tiers;
     if (tiers.entries == 0) return core::NodeId{endpoint};
     const std::uint32_t first = env.config().collectors;
-    return core::NodeId{first + (core::Number(env.self()) - first) % tiers.regions + endpoint * tiers.regions};
+    const std::uint32_t region = (core::Number(env.self()) - first - tiers.nodes) % tiers.regions;
+    return core::NodeId{first + region + endpoint * tiers.regions};
   }
 
   template <class Env>
@@ -157,7 +192,11 @@ struct Exporter {
   template <class Env>
   void Transmit(Env& env) {
     const core::Duration timeout = InTime(env.config().traffic->exporter.timeout, env);
+    const core::Peer peer = PeerOf(env);
+    if (peer.reachable && !peer.listens) return BackOff({}, env);
     sending->pausing = false;
+    sending->incarnation = peer.incarnation;
+    ArmConnection(env);
     env.Send(Receiver(env), Export{sending->sequence, sending->batch});
     env.Arm(ApplicationTimer{ApplicationTimer::Kind::kExportTimeout}, {timeout, timeout});
   }
@@ -196,6 +235,7 @@ struct Exporter {
   template <class Env>
   void DropExport(facts::DropReason reason, Env& env) {
     Drop(sending->batch.spans(), reason, env);
+    if (reason == facts::DropReason::kGaveUp) MoveOn(env);
     Finish(env);
   }
 
@@ -203,6 +243,7 @@ struct Exporter {
   void Finish(Env& env) {
     env.Cancel(ApplicationTimer{ApplicationTimer::Kind::kExportTimeout});
     env.Cancel(ApplicationTimer{ApplicationTimer::Kind::kRetry});
+    env.Cancel(ApplicationTimer{ApplicationTimer::Kind::kConnection});
     sending.reset();
     SendNext(env);
   }

@@ -33,10 +33,16 @@ struct ExportRefused {
   core::Duration retry_after{};  // if not permanent: the minimum wait before a retry; 0: no minimum
 };
 
-// One service calls another; the header carries the caller's context (W3C Trace Context).
+// One service calls another; the headers carry the caller's context (W3C Trace Context). An absent header is empty.
 struct Call {
   std::string traceparent;
   std::uint32_t depth{};  // remaining depth of the call tree
+  bool has_error{};       // see CallTree
+  std::uint64_t key{};
+  std::string tracestate{};
+  facts::CallOrigin origin{};
+
+  void AppendTo(std::string& text) const { text += "Call{" + traceparent + " " + tracestate + "}"; }
 };
 
 // The timers of an application. The substrate has its own.
@@ -47,10 +53,11 @@ struct ApplicationTimer {
     kExportTimeout,  // no answer to the export
     kRetry,          // the back-off is over
     kEnter,          // the next request enters the system
-    kWork,           // operation `operation` is done
+    kWork,           // the next operation is done
+    kConnection,     // checks whether the receiver of the export has ended
   };
   Kind kind{};
-  std::uint64_t operation{};
+  std::uint64_t operation{};  // unused; a released name
   bool operator==(const ApplicationTimer&) const = default;
 };
 

@@ -2,6 +2,7 @@
 // services create spans by calling one another inside the simulation.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -28,10 +29,12 @@ struct ExporterConfig {
   core::Duration max_backoff = std::chrono::seconds(30);
   core::Duration give_up = std::chrono::seconds(300);  // after the first attempt; 0: never
   core::Duration deadline{};                           // for an export with all its retries; 0: none
+  bool one_endpoint = false;                           // it stays with one collector of the first tier
 };
 // The longest time until an exporter without an answer retries at another collector.
 inline core::Duration AskAgain(const ExporterConfig& exporter) {
-  return exporter.timeout + exporter.max_backoff * 3 / 2;
+  const core::Duration pause = exporter.max_backoff * 3 / 2;
+  return exporter.timeout + (exporter.deadline.count() > 0 ? std::min(pause, exporter.deadline) : pause);
 }
 
 // Virtual services that call one another. With no services, no traffic is generated.
@@ -43,8 +46,12 @@ struct GeneratedConfig {
   core::Between work{};       // duration of an operation
   std::uint32_t slow = 0;     // parts per billion of the called operations that take `slow_work` instead
   core::Between slow_work{};
-  bool shared_ids = false;     // a call is reported as two spans with one id, as by Zipkin
-  bool early_reports = false;  // a span is also reported when it starts, without an end
+  bool shared_ids = false;             // a call is reported as two spans with one id, as by Zipkin
+  bool early_reports = false;          // a span is also reported when it starts, without an end
+  std::uint32_t spans_per_second = 0;  // of all services together; 0: requests enter at the pace of `every`
+  std::uint32_t span_size = 0;         // bytes; 0: no padding
+  std::uint32_t failed_traces = 0;     // parts per billion of the requests in which one operation fails
+  std::uint32_t slow_traces = 0;       // parts per billion of the requests whose root takes `slow_work`
 };
 
 // Collectors between the applications and the cluster. Their nodes come after the cluster's, before the applications.

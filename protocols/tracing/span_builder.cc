@@ -1,33 +1,100 @@
 #include "protocols/tracing/span_builder.h"
 
+#include <algorithm>
+#include <array>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "google/protobuf/arena.h"
+#include "protocols/core/wire.h"
 #include "protocols/tracing/otlp.pb.h"
 #include "protocols/tracing/span_content.h"
 
 namespace tracing::inline shipped {
 namespace {
 
-using faultline::otlp::ExportTraceServiceRequest;
 using faultline::otlp::KeyValue;
 using faultline::otlp::ResourceSpans;
 using faultline::otlp::Span;
-using google::protobuf::Arena;
 
 std::string NameOf(const GeneratedSpan& span) { return "op-" + std::to_string(span.name); }
 
-void Encode(const GeneratedSpan& from, Span& to) {
-  to.set_trace_id(ToBytes(from.trace));
-  to.set_span_id(ToBytes(from.id));
-  if (IsValid(from.parent)) to.set_parent_span_id(ToBytes(from.parent));
-  to.set_name(NameOf(from));
-  to.set_kind(static_cast<Span::SpanKind>(from.kind));
-  to.set_start_time_unix_nano(from.start_nanos);
-  to.set_end_time_unix_nano(from.end_nanos);
+// The ids of a span as on the wire.
+class WireIds {
+ public:
+  explicit WireIds(const GeneratedSpan& span) : has_parent_(IsValid(span.parent)) {
+    char* next = bytes_.data();
+    for (const std::uint64_t word : {span.trace.high, span.trace.low, span.id.value, span.parent.value}) {
+#pragma GCC unroll 8
+      for (int shift = 56; shift >= 0; shift -= 8) *next++ = static_cast<char>(word >> shift);
+    }
+  }
+  [[nodiscard]] std::string_view trace() const { return {bytes_.data(), 16}; }
+  [[nodiscard]] std::string_view id() const { return {bytes_.data() + 16, 8}; }
+  [[nodiscard]] std::string_view parent() const { return {bytes_.data() + 24, has_parent_ ? 8U : 0U}; }
+
+ private:
+  std::array<char, 32> bytes_{};
+  bool has_parent_;
+};
+
+// These write Protobuf's encoding of a field with a number below 16. Like Protobuf, they omit default values.
+void PutLength(int field, std::size_t length, std::string& out) {
+  out += static_cast<char>(field << 3 | 2);
+  core::AppendVarint(out, length);
+}
+void PutBytes(int field, std::string_view bytes, std::string& out) {
+  if (bytes.empty()) return;
+  PutLength(field, bytes.size(), out);
+  out += bytes;
+}
+void PutNumber(int field, std::uint64_t number, std::string& out) {
+  if (number == 0) return;
+  out += static_cast<char>(field << 3);
+  core::AppendVarint(out, number);
+}
+void PutTime(int field, std::uint64_t nanos, std::string& out) {
+  if (nanos == 0) return;
+  std::array<char, 9> bytes{static_cast<char>(field << 3 | 1)};
+#pragma GCC unroll 8
+  for (std::size_t i = 0; i < 8; ++i) bytes[i + 1] = static_cast<char>(nanos >> (8 * i));
+  out.append(bytes.data(), bytes.size());
+}
+
+// Padding is a field that OTLP does not define, so it travels with the span but is not part of its content. Its length
+// always takes three bytes: with the shortest varint, some sizes could not be reached.
+void PadSpan(std::size_t size, std::string& span) {
+  constexpr std::size_t kField = 2000, kTagAndLength = 5;
+  if (span.size() + kTagAndLength > size) return;
+  const std::size_t length = size - span.size() - kTagAndLength;
+  core::AppendVarint(span, kField << 3 | 2);
+  for (const std::size_t byte : {length | 0x80, length >> 7 | 0x80, length >> 14}) span += static_cast<char>(byte);
+  span.resize(size);
+}
+
+void Encode(const GeneratedSpan& span, std::string& out) {
+  const WireIds ids(span);
+  PutBytes(Span::kTraceIdFieldNumber, ids.trace(), out);
+  PutBytes(Span::kSpanIdFieldNumber, ids.id(), out);
+  PutBytes(Span::kTraceStateFieldNumber, span.trace_state, out);
+  PutBytes(Span::kParentSpanIdFieldNumber, ids.parent(), out);
+  PutBytes(Span::kNameFieldNumber, NameOf(span), out);
+  PutNumber(Span::kKindFieldNumber, span.kind, out);
+  PutTime(Span::kStartTimeUnixNanoFieldNumber, span.start_nanos, out);
+  PutTime(Span::kEndTimeUnixNanoFieldNumber, span.end_nanos, out);
+  if (!span.failed) return;
+  PutLength(Span::kStatusFieldNumber, 2, out);
+  PutNumber(faultline::otlp::Status::kCodeFieldNumber, faultline::otlp::Status::STATUS_CODE_ERROR, out);
+}
+
+const Span& SpanWithError() {
+  static const Span failed = [] {
+    Span span;
+    span.mutable_status()->set_code(faultline::otlp::Status::STATUS_CODE_ERROR);
+    return span;
+  }();
+  return failed;
 }
 
 void Name(std::string_view service, ResourceSpans& resource_spans) {
@@ -44,36 +111,49 @@ Service Service::Named(std::string name) {
   return {std::move(name), SurroundingsOf(resource_spans, *resource_spans.add_scope_spans())};
 }
 
-// No validation is needed: the service's name is UTF-8, and the spans are far below 64 MiB.
 Batch EncodeSpans(const Service& service, std::span<const GeneratedSpan> spans) {
-  if (spans.empty()) return {};  // "senders should not make empty envelopes" (OTLP specification)
-  char room[4096];
-  Arena arena(room, sizeof(room));
-  auto& request = *Arena::CreateMessage<ExportTraceServiceRequest>(&arena);
-  ResourceSpans& resource_spans = *request.add_resource_spans();
-  Name(service.name, resource_spans);
-  auto& scope_spans = *resource_spans.add_scope_spans();
   std::vector<SpanSummary> summaries;
   summaries.reserve(spans.size());
+  for (const GeneratedSpan& span : spans) summaries.push_back(SummaryOf(service, span));
+  return EncodeSummarised(service, spans, summaries);
+}
+
+// No validation is needed: the service's name is UTF-8, and the caller respects MostSpansInExport.
+Batch EncodeSummarised(const Service& service, std::span<const GeneratedSpan> spans,
+                       std::span<const SpanSummary> summaries) {
+  if (spans.empty()) return {};  // "senders should not make empty envelopes" (OTLP specification)
+  ResourceSpans resource;
+  Name(service.name, resource);
+  std::string envelope = resource.SerializeAsString(), bytes, one;
+  constexpr std::size_t kUsualSpan = 80, kMostPrefix = 5;
+  bytes.reserve(envelope.size() + 2 * kMostPrefix +
+                spans.size() * (std::max<std::size_t>(service.span_size, kUsualSpan) + kMostPrefix));
   for (const GeneratedSpan& span : spans) {
-    Encode(span, *scope_spans.add_spans());
-    summaries.push_back(SummaryOf(service, span));
+    one.clear();
+    Encode(span, one);
+    PadSpan(service.span_size, one);
+    PutBytes(faultline::otlp::ScopeSpans::kSpansFieldNumber, one, bytes);
   }
-  return Batch::FromOwn(request.SerializeAsString(), std::move(summaries), service.name);
+  PutLength(ResourceSpans::kScopeSpansFieldNumber, bytes.size(), envelope);
+  std::string head;
+  PutLength(faultline::otlp::ExportTraceServiceRequest::kResourceSpansFieldNumber, envelope.size() + bytes.size(),
+            head);
+  bytes.insert(0, head + envelope);
+  return Batch::FromOwn(std::move(bytes), {summaries.begin(), summaries.end()}, service.name);
 }
 
 SpanSummary SummaryOf(const Service& service, const GeneratedSpan& span) {
-  const std::string trace = ToBytes(span.trace), id = ToBytes(span.id), parent = ToBytes(span.parent);
+  const WireIds ids(span);
   const std::string name = NameOf(span);
-  return Summarise({.trace_id = trace,
-                    .span_id = id,
-                    .trace_state = {},
-                    .parent_span_id = IsValid(span.parent) ? std::string_view(parent) : std::string_view(),
+  return Summarise({.trace_id = ids.trace(),
+                    .span_id = ids.id(),
+                    .trace_state = span.trace_state,
+                    .parent_span_id = ids.parent(),
                     .name = name,
                     .kind = span.kind,
                     .start_nanos = span.start_nanos,
                     .end_nanos = span.end_nanos},
-                   Span::default_instance(), service.surroundings);
+                   span.failed ? SpanWithError() : Span::default_instance(), service.surroundings);
 }
 
 }  // namespace tracing::inline shipped

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/container/inlined_vector.h"
 #include "absl/strings/match.h"
 
 namespace tracing::inline shipped {
@@ -144,15 +145,21 @@ bool SetTracestateMember(Tracestate& state, std::string_view key, std::string_vi
 }
 
 std::string FormatTracestate(const Tracestate& state, std::size_t limit) {
-  Tracestate kept = state;
-  while (Length(kept) > limit) DropOne(kept);
+  if (Length(state) > limit) {
+    Tracestate kept = state;
+    while (Length(kept) > limit) DropOne(kept);
+    return FormatTracestate(kept, limit);
+  }
   std::string header;
-  for (const TracestateMember& member : kept) header += (header.empty() ? "" : ",") + member.key + "=" + member.value;
+  for (const TracestateMember& member : state) {
+    if (!header.empty()) header += ',';
+    header.append(member.key).append("=").append(member.value);
+  }
   return header;
 }
 
 std::optional<PropagatedContext> Extract(std::span<const Header> carrier) {
-  std::vector<std::string_view> parents, states;
+  absl::InlinedVector<std::string_view, 2> parents, states;
   for (const Header& header : carrier) {
     if (absl::EqualsIgnoreCase(header.name, "traceparent")) parents.push_back(header.value);
     if (absl::EqualsIgnoreCase(header.name, "tracestate")) states.push_back(header.value);

@@ -18,7 +18,7 @@
 namespace tracing::inline shipped {
 
 inline constexpr std::uint8_t kSampled = 1;
-inline constexpr std::uint8_t kRandomTraceId = 2;  // propagated, but never set here
+inline constexpr std::uint8_t kRandomTraceId = 2;  // at least the last 7 bytes of the trace id are random
 
 struct TraceContext {
   TraceId trace{};

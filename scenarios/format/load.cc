@@ -263,6 +263,12 @@ void Resolver::ReadGenerated(const faultline::scenarios::Generated& from, Genera
   ReadPlainFields(
       *this, "traces.generated", from,
       {"services", "depth", "fan_out", "slow", "spans_per_second", "span_size", "failed_traces", "slow_traces"}, to);
+  Count("traces.generated.spans_per_second", from.spans_per_second(), 1'000'000, to.spans_per_second);
+  Count("traces.generated.span_size", from.span_size(), 1'000'000, to.span_size);
+  Read("traces.generated.failed_traces", from.failed_traces(), core::ParsePartsPerBillion, to.failed_traces);
+  Read("traces.generated.slow_traces", from.slow_traces(), core::ParsePartsPerBillion, to.slow_traces);
+  // Enough services that their own exporters are not the bottleneck.
+  if (to.spans_per_second > 0) to.services = std::clamp(to.spans_per_second / 500, 8U, 200U);
   Count("traces.generated.services", from.services(), 1000, to.services);
   AtLeast("traces.generated.every", 10us, to.every.min);
   Count("traces.generated.depth", from.depth(), 16, to.depth);
@@ -277,15 +283,17 @@ void Resolver::ReadGenerated(const faultline::scenarios::Generated& from, Genera
 }
 
 // The defaults of an SDK. Batching follows the OpenTelemetry specification, "Batching processor". An export has 10 s
-// including retries ("OTLP Exporter", Timeout). The back-off is that of the Java and JavaScript SDKs.
+// including retries ("OTLP Exporter", Timeout). The back-off is the Go SDK's (opentelemetry-go,
+// otlptracegrpc/internal/retry).
 constexpr ExporterPlan kLikeSdk{.schedule_delay = 5s,
                                 .max_batch = 512,
                                 .max_queue = 2048,
                                 .timeout = 10s,
-                                .initial_backoff = 1s,
-                                .max_backoff = 5s,
-                                .give_up = 0s,
-                                .deadline = 10s};
+                                .initial_backoff = 5s,
+                                .max_backoff = 30s,
+                                .give_up = 60s,
+                                .deadline = 10s,
+                                .one_endpoint = true};
 // The defaults of the collector's batch processor, and the timeout and retries that its exporters share
 // (opentelemetry-collector, processor/batchprocessor and exporter/exporterhelper). Their queue holds 1000 batches.
 constexpr ExporterPlan kLikeCollector{.schedule_delay = 200ms,
@@ -315,6 +323,8 @@ void Resolver::ReadExporter(const faultline::scenarios::Exporter& from, Exporter
   Count("traces.exporter.max_queue", from.max_queue(), kMost, to.max_queue);
   AtLeast("traces.exporter.timeout", 1ms, to.timeout);
   AtLeast("traces.exporter.initial_backoff", 1ms, to.initial_backoff);
+  if (from.like() == "sdk" && from.initial_backoff().empty())  // released scenarios may cap the back-off below 5 s
+    to.initial_backoff = std::clamp<core::Duration>(to.max_backoff, 1s, to.initial_backoff);
   AtLeast("traces.exporter.max_backoff", to.initial_backoff, to.max_backoff);
   ReadEnd("traces.exporter.give_up", from.give_up(), to.give_up);
   ReadEnd("traces.exporter.deadline", from.deadline(), to.deadline);

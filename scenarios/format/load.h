@@ -45,6 +45,10 @@ struct GeneratedPlan {
   core::Between slow_work{};
   bool shared_ids = false;
   bool early_reports = false;
+  std::uint32_t spans_per_second = 0;
+  std::uint32_t span_size = 0;
+  std::uint32_t failed_traces = 0;
+  std::uint32_t slow_traces = 0;
 };
 
 // Mirrors collector::ExporterConfig.
@@ -57,6 +61,7 @@ struct ExporterPlan {
   core::Duration max_backoff{};
   core::Duration give_up{};   // 0: never
   core::Duration deadline{};  // 0: none
+  bool one_endpoint = false;
 };
 
 struct TracesPlan {

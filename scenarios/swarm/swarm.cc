@@ -352,10 +352,12 @@ void Swarm::DrawGenerated(Stream& draw, faultline::scenarios::Traces& traces) {
   const auto depth = static_cast<std::uint32_t>(1 + draw(4));
   const auto fan_out = static_cast<std::uint32_t>(1 + draw(3));
   const faultline::scenarios::Generated& given = given_.traces().generated();
-  if (!traces.source().empty() && given.services() == 0) return;
+  if (!traces.source().empty() && given.services() == 0 && given.spans_per_second() == 0) return;
   faultline::scenarios::Generated& generated = *traces.mutable_generated();
-  generated.set_services(services);
-  generated.set_every(RangeText(every / 2, 2 * every));
+  if (given.spans_per_second() == 0) {
+    generated.set_services(services);
+    generated.set_every(RangeText(every / 2, 2 * every));
+  }
   generated.set_work(RangeText(work / 5, work));
   // The size of a call tree is limited, and a given dimension was validated with the other's default.
   generated.set_depth(given.fan_out() > 3 ? std::min(depth, 3U) : depth);

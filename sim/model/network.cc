@@ -49,7 +49,48 @@ core::Duration Mix(core::Duration last, core::Duration fresh, Ratio correlation)
   return Part(last, correlation.parts_per_billion) + Part(fresh, Ratio::kBillion - correlation.parts_per_billion);
 }
 
+// Renames the draws of one link between two applications; see kFirstApplicationName.
+class CallChooser final : public core::Chooser {
+ public:
+  CallChooser(core::Chooser& chooser, std::uint32_t first_application, std::uint32_t from, std::uint32_t to)
+      : chooser_(chooser),
+        shift_(kFirstApplicationName - first_application),
+        link_((from + shift_) << 16 | (to + shift_)) {}
+
+  std::uint64_t Choose(const core::ChoiceName& name, std::uint64_t bound) override {
+    if (name.purpose == core::Purpose::kInterference)
+      return chooser_.Choose({name.purpose, name.subject, link_, name.occurrence}, bound);
+    return chooser_.Choose({name.purpose, name.subject + shift_, name.object + shift_, name.occurrence}, bound);
+  }
+
+ private:
+  core::Chooser& chooser_;
+  std::uint32_t shift_;
+  std::uint32_t link_;
+};
+
 }  // namespace
+
+void DamageHeaders(HeaderDamage damage, std::string& traceparent, std::string& tracestate) {
+  constexpr std::size_t kParentAt = 36;  // version-trace-parent-flags
+  switch (damage) {
+    case HeaderDamage::kNone:
+      break;
+    case HeaderDamage::kStrip:
+      traceparent.clear();
+      tracestate.clear();
+      break;
+    case HeaderDamage::kTruncate:
+      traceparent.resize(traceparent.size() / 2);
+      break;
+    case HeaderDamage::kParent:
+      if (traceparent.size() > kParentAt) traceparent[kParentAt] = traceparent[kParentAt] == 'f' ? 'e' : 'f';
+      break;
+    case HeaderDamage::kTracestate:
+      tracestate += '=';
+      break;
+  }
+}
 
 std::uint64_t PacketScope::Draw(std::uint64_t bound) {
   const std::uint64_t answer = chooser_->Choose(name_, bound);
@@ -119,7 +160,9 @@ Network::Network(const Plan& plan, std::uint32_t members, std::uint32_t nodes, s
       members_(members),
       nodes_(nodes),
       endpoints_(nodes + clients),
-      packets_(endpoints_ <= kMostCountedByLink ? std::size_t{endpoints_} * endpoints_ : endpoints_) {
+      first_application_(plan.tiers.empty() ? members : plan.tiers.back().first + plan.tiers.back().nodes),
+      packets_(endpoints_ <= kMostCountedByLink ? std::size_t{endpoints_} * endpoints_ : endpoints_),
+      calls_(nodes - members) {
   for (const LinkPlan& link : plans_) {
     if (link.fifo) last_arrival_.resize(std::size_t{endpoints_} * endpoints_);
     if (HasState(link)) has_states_ = true;
@@ -146,8 +189,8 @@ void Network::Deal(const std::vector<RegionPlan>& regions) {
     }
   }
   for (std::uint32_t next = 0; region_.size() < members_; ++next) region_.push_back(next % regions_);
-  for (std::uint32_t application = members_; application < nodes_; ++application) {
-    region_.push_back((application - members_) % regions_);
+  for (std::uint32_t node = members_; node < nodes_; ++node) {
+    region_.push_back((node - (node < first_application_ ? members_ : first_application_)) % regions_);
   }
   for (std::uint32_t client = nodes_; client < endpoints_; ++client) region_.push_back((client - nodes_) % regions_);
 }
@@ -169,7 +212,12 @@ Fate Network::FateOf(std::uint32_t from, std::uint32_t to, core::TrueTime now, C
   ++counts_.sent;
   Fate fate;
   fate.number = PacketsOf(from, to)++;
-  Decide(PlanOf(from, to), from, to, now, chooser, effects, size, fate);
+  if (IsCall(from, to)) {
+    CallChooser renamed(chooser, first_application_, from, to);
+    Decide<core::Chooser>(PlanOf(from, to), from, to, now, renamed, effects, size, fate);
+  } else {
+    Decide(PlanOf(from, to), from, to, now, chooser, effects, size, fate);
+  }
   return fate;
 }
 template Fate Network::FateOf(std::uint32_t, std::uint32_t, core::TrueTime, core::Tape&, std::vector<std::uint64_t>&,

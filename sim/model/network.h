@@ -48,6 +48,14 @@ class LinkDraws {
 // The ends of a link: two members of the cluster, a client and a member, or an application and a member.
 enum class LinkClass : std::uint8_t { kPeer, kClient, kExport };
 
+// What a proxy does to the trace context of a call (sim/faults/header_damage.cc).
+enum class HeaderDamage : std::uint8_t { kNone, kStrip, kTruncate, kParent, kTracestate };
+void DamageHeaders(HeaderDamage damage, std::string& traceparent, std::string& tracestate);
+
+// An application's number depends on the sizes of the cluster and the tiers. Draws that shape its load are named by
+// this number plus its position among the applications instead.
+inline constexpr std::uint32_t kFirstApplicationName = 1 << 15;
+
 // The fate of one packet: it arrives `copies` times, each after its delay.
 struct Fate {
   std::uint32_t copies = 0;
@@ -55,6 +63,7 @@ struct Fate {
   std::uint8_t flips[2] = {};  // the number of flipped bits in each copy
   std::uint32_t number = 0;    // its sequence number on its link
   core::Duration queued{};     // the part of each delay that was spent at the sender
+  HeaderDamage headers{};
 };
 
 // A set of directed links, defined by their ends.
@@ -182,7 +191,7 @@ class Network {
   template <class Carry>
   Flight SendPlainly(std::uint32_t from, std::uint32_t to, core::Seeded& chooser, Carry&& carry) {
     const PlainLink& link = plain_[static_cast<std::size_t>(ClassOf(from, to))];
-    if (core::Rarely(link.latencies == 0) || core::Rarely(!active_.empty()) || IsCut(from, to))
+    if (core::Rarely(link.latencies == 0) || core::Rarely(!active_.empty()) || IsCut(from, to) || IsCall(from, to))
       return {0, Flight::Outcome::kUndecided};
     ++counts_.sent;
     const Fate fate{.number = PacketsOf(from, to)++};
@@ -289,7 +298,11 @@ class Network {
   static constexpr std::uint32_t kMostCountedByLink = 256;
 
   std::size_t LinkIndex(std::uint32_t from, std::uint32_t to) const { return std::size_t{from} * endpoints_ + to; }
+  [[nodiscard]] bool IsCall(std::uint32_t from, std::uint32_t to) const {
+    return core::Rarely(from >= first_application_ && to >= first_application_) && from < nodes_ && to < nodes_;
+  }
   std::uint32_t& PacketsOf(std::uint32_t from, std::uint32_t to) {
+    if (IsCall(from, to)) return calls_[from - first_application_];
     return packets_[core::Usually(endpoints_ <= kMostCountedByLink) ? LinkIndex(from, to) : from];
   }
   Damage& DamageOf(std::uint32_t from, std::uint32_t to);
@@ -337,6 +350,7 @@ class Network {
   std::uint32_t nodes_ = 0;
   std::uint32_t endpoints_ = 0;
   std::uint32_t regions_ = 1;
+  std::uint32_t first_application_ = 0;
   std::vector<std::uint32_t> region_;           // by endpoint; empty: there is one region
   std::vector<Latency> between_regions_;        // by source region, then destination; empty: no extra latency
   std::vector<std::vector<LinkState>> states_;  // by from, then to; empty where nothing was sent
@@ -349,6 +363,7 @@ class Network {
   std::span<const std::string_view> message_names_;
   std::uint32_t carried_ = 0;
   MessageCounts counts_;
+  std::vector<std::uint32_t> calls_;  // by application: packets sent to other applications
 };
 
 }  // namespace sim

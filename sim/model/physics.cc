@@ -65,8 +65,10 @@ void DrawDiskBudget(DiskBudget budget, Physics& physics, core::Chooser& chooser)
 
 void DrawClocks(const ClockPlan& plan, Physics& physics, core::Chooser& chooser) {
   for (std::uint32_t node = 0; node < physics.clocks.size(); ++node) {
-    physics.clocks[node].SetDrift(physics.now, Symmetric(plan.max_drift_ppb, node, 0, chooser));
-    physics.clocks[node].Step(core::Duration{Symmetric(plan.max_offset.count(), node, 1, chooser)});
+    const std::uint32_t first = physics.first_application();
+    const std::uint32_t name = node < first ? node : kFirstApplicationName + node - first;
+    physics.clocks[node].SetDrift(physics.now, Symmetric(plan.max_drift_ppb, name, 0, chooser));
+    physics.clocks[node].Step(core::Duration{Symmetric(plan.max_offset.count(), name, 1, chooser)});
   }
 }
 

@@ -691,6 +691,27 @@ TEST(ContextCausality, ContextOfAnotherTraceDoesNotCount) {
     story(7, facts::ChildStarted{{0, 1}, 2, 1});
   });
 }
+TEST(ContextCausality, AValidContextMustBeContinued) {
+  ExpectRejected("context-causality", "had a valid context", [](Story& story) {
+    story(7, facts::ContextCarried{{0, 1}, 1});
+    story(7, facts::ChildStarted{{0, 2}, 2, 0, {9, 1}});
+  });
+}
+TEST(ContextCausality, AStrippedCallCannotReuseTheContextOfAnEarlierCall) {
+  ExpectRejected("context-causality", "no delivered message", [](Story& story) {
+    story(7, facts::ContextCarried{{0, 1}, 1});
+    for (const std::uint64_t span : {2, 3}) story(7, facts::ChildStarted{{0, 1}, span, 1, {9, 1}});
+  });
+}
+TEST(ContextCausality, ARunningSpanIsNeverForgotten) {
+  ExpectRejected("context-causality", "emitted a span whose parent differs", [](Story& story) {
+    for (std::uint64_t span = 1; span < 10'000; ++span) {
+      story(7, facts::ChildStarted{{0, 1}, span, 0});
+      if (span > 1) story(7, facts::SpanEmitted{{span, span}, {0, 1}, span, 0});
+    }
+    story(7, facts::SpanEmitted{{1, 1}, {0, 1}, 1, 5});
+  });
+}
 TEST(ContextCausality, StoredSpanMustKeepItsParent) {
   ExpectRejected("context-causality", "whose parent differs", [](Story& story) {
     story(7, facts::ContextCarried{{0, 1}, 1});

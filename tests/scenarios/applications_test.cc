@@ -189,9 +189,10 @@ TEST(Exporters, SdkDefaultsDropSpansInAnOutageThatCollectorDefaultsSurvive) {
   const sim::Report sdk = RunOnce({"traces.exporter.like=sdk"}, scenario);
   EXPECT_GT(sdk.spans->dropped.at("gave_up"), 400u);
   EXPECT_EQ(sdk.spans->in_flight, 0u);
-  for (const std::vector<std::string>& sets : {std::vector<std::string>{},
-                                               {"traces.exporter.like=collector"},
-                                               {"traces.exporter.like=sdk", "traces.exporter.deadline=never"}}) {
+  for (const std::vector<std::string>& sets :
+       {std::vector<std::string>{},
+        {"traces.exporter.like=collector"},
+        {"traces.exporter.like=sdk", "traces.exporter.deadline=never", "traces.exporter.give_up=never"}}) {
     const sim::Report report = RunOnce(sets, scenario);
     EXPECT_TRUE(report.spans->dropped.empty());
     EXPECT_EQ(report.spans->stored, report.spans->emitted);

@@ -67,6 +67,8 @@ TEST(Load, AnExporterStartsFromTheNamedSetOfDefaults) {
   const ExporterPlan sdk = exporter({"traces.exporter.like=sdk", "traces.exporter.max_backoff=3s"});
   EXPECT_EQ(sdk.deadline, 10s);
   EXPECT_EQ(sdk.max_backoff, 3s);
+  EXPECT_EQ(sdk.initial_backoff, 3s);
+  EXPECT_EQ(exporter({"traces.exporter.like=sdk"}).initial_backoff, 5s);
   EXPECT_EQ(sdk.max_queue, 2048u);
   const ExporterPlan collector = exporter({"traces.exporter.like=collector", "traces.exporter.deadline=1m"});
   EXPECT_EQ(collector.max_batch, 8192u);

@@ -194,7 +194,8 @@ inline std::vector<std::string> Behaviour(FaultBench bench) {
     const std::uint32_t from = link / endpoints, to = link % endpoints;
     for (int packets = 0; packets < 5 && from != to; ++packets) {
       const Fate fate = bench.Send(from, to);
-      line("packet", from, to, fate.copies, fate.delay[0].count(), fate.delay[1].count(), fate.flips[0], fate.flips[1]);
+      line("packet", from, to, fate.copies, fate.delay[0].count(), fate.delay[1].count(), fate.flips[0], fate.flips[1],
+           static_cast<int>(fate.headers));
       if (bench.Arrive(from, to, fate.number) != Network::Arrival::kArrives) lines.back() += " never arrives";
     }
   }

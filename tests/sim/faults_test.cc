@@ -41,6 +41,7 @@ const std::map<std::string, Parameters, std::less<>>& Harmless() {
       {"disk_stall", {{"by", "0s"}}},
       {"export_refusal", {{"chance", "0%"}}},
       {"hazard", {{"chance", "0%"}, {"every", "1ms"}}},
+      {"header_damage", {{"chance", "0%"}}},
       {"latent_sector_error", {{"records", "0"}}},
       {"loss_burst", {{"begins", "0%"}}},
       {"misdirected_write", {{"writes", "0"}}},

@@ -49,6 +49,7 @@ sim::ExportTimes ExportTimesOf(const collector::Traffic& traffic) {
   sim::ExportTimes times{exporter.schedule_delay, exporter.timeout + exporter.initial_backoff};
   if (generated.services > 0) times.pipeline = generated.work.max * (generated.depth + 1);
   if (generated.slow > 0) times.pipeline += generated.slow_work.max * generated.depth;
+  if (generated.slow_traces > 0) times.pipeline += generated.slow_work.max;
   if (traffic.tiers.topology) times.pipeline += LongestTransit(*traffic.tiers.topology);
   return times;
 }

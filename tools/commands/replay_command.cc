@@ -88,6 +88,17 @@ void Compare(Replayed& replayed) {
   }
 }
 
+// Commit e9ab0c9 wrote its version without the commit.
+std::string CorrectionsSince(const scenarios::LoadedSeed& seed, const Replayed& replayed) {
+  const bool released = seed.version == "0.1.0" || seed.version == "0.1.0+2879d015";
+  if (released && replayed.report.spans && core::ToHex(replayed.report.digest) != replayed.expected.digest) {
+    return "; a listed correction of applications and collectors changed the runs with traces that were recorded up to "
+           "commit 2879d015: see \"Digests\" in CHANGELOG.md";
+  }
+  if (seed.version == Version()) return "";
+  return "; faultline " + seed.version + " recorded it, and CHANGELOG.md lists later corrections";
+}
+
 // The exit code of this one replay.
 int CodeOf(sim::Plan plan, const Replayed& replayed, ReplayExpect expect) {
   if (expect == ReplayExpect::kRecorded) return replayed.outcome == Outcome::kReproduced ? kAsExpected : kUnexpected;
@@ -237,8 +248,7 @@ void ReplaySession::ReplayOne(const std::string& file) {
   TryNearbySeeds(*experiment, replayed);
   if (StopRequested()) return;
   if (replayed.outcome != Outcome::kReproduced && !Explain(*experiment, replayed)) return;
-  if (replayed.outcome != Outcome::kReproduced && seed->version != Version())
-    replayed.explanation += "; faultline " + seed->version + " recorded it, and CHANGELOG.md lists later corrections";
+  if (replayed.outcome != Outcome::kReproduced) replayed.explanation += CorrectionsSince(*seed, replayed);
   WriteRecording(*experiment, seed->seed);
   Say(experiment->scenario.plan, replayed);
 }

@@ -45,8 +45,8 @@ absl::StatusOr<std::vector<tracing::RecordedExport>> ReadInput(const scenarios::
 }
 
 collector::ExporterConfig ExporterOf(const scenarios::ExporterPlan& e) {
-  return {e.schedule_delay,  e.max_batch,   e.max_queue, e.timeout,
-          e.initial_backoff, e.max_backoff, e.give_up,   e.deadline};
+  return {e.schedule_delay, e.max_batch, e.max_queue, e.timeout,     e.initial_backoff,
+          e.max_backoff,    e.give_up,   e.deadline,  e.one_endpoint};
 }
 
 std::shared_ptr<const collector::Traffic> MakeTraffic(const scenarios::TracesPlan& plan,
@@ -55,8 +55,9 @@ std::shared_ptr<const collector::Traffic> MakeTraffic(const scenarios::TracesPla
   auto traffic = std::make_shared<collector::Traffic>();
   traffic->recorded = std::move(recorded);
   traffic->speed = plan.speed;
-  traffic->generated = {g.services, g.every,     g.depth,      g.fan_out,      g.work,
-                        g.slow,     g.slow_work, g.shared_ids, g.early_reports};
+  traffic->generated = {g.services,  g.every,         g.depth,      g.fan_out,       g.work,
+                        g.slow,      g.slow_work,     g.shared_ids, g.early_reports, g.spans_per_second,
+                        g.span_size, g.failed_traces, g.slow_traces};
   if (plan.topology) {
     const collector::tiers::Tier& first = plan.topology->tiers.front();
     traffic->tiers = {plan.topology, plan.topology->nodes(), first.nodes.count / first.regions, first.regions};

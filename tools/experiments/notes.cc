@@ -106,7 +106,9 @@ class NoteTaker {
       Unused("traces.exporter.max_batch", "above traces.exporter.max_queue");
     if (scenario_.traces().generated().ByteSizeLong() == 0) return;
     if (traffic.generated.services == 0) Add("traces.generated", "has no effect without `services`");
-    if (traffic.generated.slow == 0) Unused("traces.generated.slow_work", "without traces.generated.slow");
+    if (traffic.generated.spans_per_second > 0) Unused("traces.generated.every", "beside `spans_per_second`");
+    if (traffic.generated.slow == 0 && traffic.generated.slow_traces == 0)
+      Unused("traces.generated.slow_work", "without traces.generated.slow");
   }
 
   void NoteRun() {

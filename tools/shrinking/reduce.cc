@@ -539,6 +539,7 @@ std::vector<SeedFile> AskingLess(const SeedFile& file) {
     SeedFile quiet = file;
     faultline::scenarios::Generated& generated = *quiet.mutable_scenario()->mutable_traces()->mutable_generated();
     generated.set_services(1);
+    generated.clear_spans_per_second();
     generated.set_every(std::string(kRarely));
     generated.set_depth(1);
     generated.set_fan_out(1);

@@ -55,6 +55,10 @@ class SpanTally {
   void On(core::NodeId, const facts::MembershipAdopted& f, const Logs&) {
     if (!members_ || f.index >= members_->index) members_ = f;
   }
+  void On(core::NodeId /*node*/, const facts::ChildStarted& f) {
+    if (f.origin.caller != 0 && f.origin.caller != f.parent)
+      counts_.broken_traces += broken_.insert(f.origin.request).second;
+  }
   template <class F>
   void On(core::NodeId, const F&, const Logs&) {}
 
@@ -69,6 +73,7 @@ class SpanTally {
   invariants::ByNode<invariants::Column> stored_;
   std::set<core::NodeId> core_;
   std::optional<facts::MembershipAdopted> members_;  // the latest; none: the protocol announces no membership
+  std::set<std::uint64_t> broken_;                   // requests
 };
 
 // A panel that also counts spans.

@@ -126,6 +126,7 @@ void Write(const sim::SpanCounts& spans, Writer& out) {
   out.Whole("traces", spans.traces);
   out.Whole("duplicates", spans.duplicates);
   out.Whole("acknowledged", spans.acknowledged);
+  if (spans.broken_traces > 0) out.Whole("broken_traces", spans.broken_traces);
   out.EndObject();
 }
 

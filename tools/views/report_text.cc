@@ -141,6 +141,7 @@ std::string SpansLines(const sim::SpanCounts& s) {
   text += ", " + Grouped(s.acknowledged) + " acknowledged, " + Grouped(s.in_flight) + " in flight, " +
           Count(s.traces, "trace") + "\n";
   for (const auto& [reason, number] : s.dropped) text += Label("") + Grouped(number) + " dropped: " + reason + "\n";
+  if (s.broken_traces > 0) text += Label("") + Count(s.broken_traces, "trace") + " broken by damaged headers\n";
   return text;
 }
 

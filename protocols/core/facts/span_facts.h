@@ -55,11 +55,17 @@ struct SpanStored {
   std::uint64_t span;
   std::uint64_t parent;
 };
+// The true cause of an operation, whatever the headers of its call say.
+struct CallOrigin {
+  std::uint64_t request{};  // identifies the request that entered the system
+  std::uint64_t caller{};   // the id of the calling span; 0: none, or unknown
+};
 // An application starts a span whose parent is in another application.
 struct ChildStarted {
   TraceId trace;
   std::uint64_t span;
   std::uint64_t parent;
+  CallOrigin origin{};  // with a caller, this is the only child of the call that has just arrived
 };
 
 }  // namespace facts
