@@ -55,7 +55,7 @@ class SpanTally {
   void On(core::NodeId, const facts::MembershipAdopted& f, const Logs&) {
     if (!members_ || f.index >= members_->index) members_ = f;
   }
-  void On(core::NodeId /*node*/, const facts::ChildStarted& f) {
+  void On(core::NodeId /*node*/, const facts::ChildStarted& f, const Logs& /*logs*/) {
     if (f.origin.caller != 0 && f.origin.caller != f.parent)
       counts_.broken_traces += broken_.insert(f.origin.request).second;
   }
