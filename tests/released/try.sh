@@ -13,16 +13,27 @@ fail() {
   exit 1
 }
 
+# A run with traces keeps its verdict, and replay names the correction that changed its digest.
+corrected() {
+  for name; do
+    grep -q "^  DIVERGED  *seeds/$name.seed  holds as recorded; .*a listed correction of applications" out || fail "$name: $(cat out)"
+  done
+  [ "$(grep -c 'a listed correction of applications' out)" = $# ] || fail "$(cat out)"
+}
+
 cp -R "$here/seeds" "$here/corpus" "$here/example" "$here/2879d015" "$work"
 cd "$work"
 # DIVERGED is no failure: the same verdict, by other steps.
 "$build/faultline" replay seeds corpus/violations --progress never >out || :
 if grep -v -e '^  REPRODUCED' -e '^  DIVERGED' -e '^6 files' out; then fail "$(cat out)"; fi
+corrected flagship
 "$build/faultline" merge corpus >out || [ $? = 1 ] || fail "$(cat out)"
 grep -q '^fuzz  *40 runs  36 as expected  4 violated' out || fail "$(cat out)"
 
 cd 2879d015
-"$build/faultline" replay seeds corpus/violations --progress never >out || fail "$(cat out)"
+"$build/faultline" replay seeds corpus/violations --progress never >out || [ $? = 1 ] || fail "$(cat out)"
+corrected leader_crash own_traces tier_swarm zab_swarm
+grep -qx '12 files: 8 reproduced, 4 diverged' out || fail "$(cat out)"
 "$build/faultline" replay corrected --progress never >out || :
 [ "$(grep -c '^  CHANGED .* inconclusive now.*CHANGELOG' out)" = 2 ] || fail "$(cat out)"
 "$build/faultline" merge joined corpus --sightings sightings.txtpb >out || [ $? = 1 ] || fail "$(cat out)"
