@@ -20,6 +20,7 @@
 #include "protocols/convergence/multi_value.h"
 #include "protocols/convergence/replica.h"
 #include "protocols/core/check.h"
+#include "protocols/core/facts/coordination_facts.h"
 #include "protocols/core/order.h"
 #include "protocols/core/params.h"
 #include "protocols/core/text.h"
