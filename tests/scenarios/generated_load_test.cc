@@ -12,6 +12,7 @@
 #include "protocols/tracing/span_builder.h"
 #include "protocols/tracing/span_ref.h"
 #include "scenarios/format/load.h"
+#include "tests/harness/workspace.h"
 #include "tools/experiments/experiment.h"
 
 namespace generated_load_test {
@@ -183,6 +184,28 @@ TEST(Headers, EachDamagedTraceparentBreaksATraceAndLosesNoSpan) {
     EXPECT_EQ(report.spans->traces - whole.spans->traces, mode == "strip" || mode == "truncate" ? calls : 0) << mode;
     EXPECT_NE(Lines(report, "SpanEmitted"), Lines(whole, "SpanEmitted")) << mode;
   }
+}
+
+// The grouper has room for the one trace in flight, but not for the second one that a stripped call starts.
+TEST(Headers, TheFaultIsReportedSavedAndKeptByShrinking) {
+  const harness::Workspace here;
+  here.Write("x.txtpb", R"(
+    traces {
+      generated { services: 2 every: "1s" depth: 1 fan_out: 1 }
+      exporter { max_batch: 1 }
+      tiers { name: "g" groupbytrace { wait_duration: "200ms" num_traces: 1 } }
+    }
+    faults { kind: "clock_step" at: "100ms" lasts: "100ms" }
+    faults { kind: "header_damage" at: "500ms" lasts: "9s" }
+    run { duration: "10s" }
+    expect { max_dropped: "0%" })");
+  here.Exits(0, "run x.txtpb --set faults=");
+  EXPECT_THAT(here.Exits(1, "run x.txtpb --save x.seed"), HasSubstr(", by damaged headers"));
+  EXPECT_THAT(here.Exits(1, "run x.txtpb --format json"), HasSubstr("\"broken_traces\":"));
+  here.Exits(0, "shrink x.seed -o small.seed --max-events 100000");
+  here.Exits(0, "replay x.seed small.seed");
+  EXPECT_THAT(here.Read("small.seed"), HasSubstr("header_damage"));
+  EXPECT_THAT(here.Read("small.seed"), testing::Not(HasSubstr("clock_step")));
 }
 
 }  // namespace

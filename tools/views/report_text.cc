@@ -141,7 +141,6 @@ std::string SpansLines(const sim::SpanCounts& s) {
   text += ", " + Grouped(s.acknowledged) + " acknowledged, " + Grouped(s.in_flight) + " in flight, " +
           Count(s.traces, "trace") + "\n";
   for (const auto& [reason, number] : s.dropped) text += Label("") + Grouped(number) + " dropped: " + reason + "\n";
-  if (s.broken_traces > 0) text += Label("") + Count(s.broken_traces, "trace") + " broken by damaged headers\n";
   return text;
 }
 
@@ -285,6 +284,8 @@ std::string LoadLines(const sim::Report& report) {
             Seconds(report.behind->length) + " from " + Seconds(report.behind->from) + "\n";
   }
   if (report.spans) text += report.tiers ? TierLines(*report.tiers) : SpansLines(*report.spans);
+  if (report.spans && report.spans->broken_traces > 0)
+    text += Label("broken") + Count(report.spans->broken_traces, "trace") + ", by damaged headers\n";
   if (report.transactions) text += TransactionLines(*report.transactions);
   return text;
 }
