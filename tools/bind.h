@@ -210,6 +210,7 @@ template <class Node>
   if constexpr (core::AlternativeOf<facts::TransactionPrepared, typename Node::Fact>) {
     if (run.transactions != nullptr) panel.AddObserver(*run.transactions);
   }
+  if (run.observer != nullptr) panel.AddObserver(*run.observer);
   // After the run, with no local Report: its destructor would be compiled here.
   const absl::Cleanup count = [&] { CountSpans(panel.tally(), panel.logs(), run); };
   return sim::Run<Node>(run.plan, config, run.shape, panel, run.options,

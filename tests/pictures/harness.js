@@ -67,7 +67,7 @@ export async function open(t, file, address = "", options = {}) {
   page.on("request", (request) => request.url().startsWith(url) || complaints.push(`requested ${request.url()}`));
   t.after(() => assert.deepEqual(complaints, []));
   await page.goto(url + address);
-  await page.waitForFunction(() => window.viewer, null, {timeout: 60_000});
+  await page.waitForFunction(() => window.viewer ?? window.pipelinePage, null, {timeout: 60_000});
   return page;
 }
 

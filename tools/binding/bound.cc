@@ -188,6 +188,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   TransactionTally transactions;
   TallyObserver counting({&transactions});
   run.transactions = &counting;
+  run.observer = job.span_observer;
   sim::Report report = world.play(run);
   if (const auto counts = transactions.Counts(core::TrueTime{report.simulated}); counts.begun > 0)
     report.transactions = counts;

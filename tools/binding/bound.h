@@ -66,6 +66,7 @@ struct CollectorsRun : PreparedRun {
   sim::TierCounts* tier_counts = nullptr;  // with tiers, filled by CountSpans
 
   invariants::Monitor* transactions = nullptr;  // counts them, if the protocol has any
+  invariants::Monitor* observer = nullptr;
 };
 void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const CollectorsRun& run);
 struct WorldOfCollectors {

@@ -22,6 +22,10 @@
 #include "sim/report.h"
 #include "tools/histories/history_recorder.h"
 
+namespace invariants {
+class Monitor;
+}
+
 namespace tools {
 
 // One run to make. `traffic` is shared between the runs of a campaign.
@@ -40,7 +44,8 @@ struct Job {
   std::optional<sim::FreshChoices> fresh{};  // re-randomise all choices after an event
   RecordedHistory* history = nullptr;        // fill it; needs clients and a protocol with `histories`
   sim::RunExtras extras{};
-  std::vector<sim::Caveat> caveats{};  // added to those of the plan
+  std::vector<sim::Caveat> caveats{};            // added to those of the plan
+  invariants::Monitor* span_observer = nullptr;  // with `traffic`: also receives the facts
 };
 
 struct Parameter {

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/kind.h"
 #include "scenarios/format/seed_file.h"
@@ -13,6 +14,7 @@
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/pictures/exports.h"
 #include "tools/pictures/page.h"
+#include "tools/pictures/pipeline.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
 #include "tools/views/json_fields.h"
@@ -70,10 +72,16 @@ absl::StatusOr<ViewedRun> LoadViewedScenario(const ViewOptions& options) {
   return ViewedRun{*std::move(experiment), seed};
 }
 
+// The timeline of a large run with tiers may end before the violation.
+const std::optional<sim::Violation>& ViewedViolation(const Picture& picture) {
+  const std::optional<sim::Violation>& in_timeline = picture.runs.front().violation;
+  return in_timeline || !picture.pipeline ? in_timeline : picture.pipeline->report.violation;
+}
+
 // Like `explain`, tries other seeds if the file's own seed no longer shows the recorded violation.
 absl::StatusOr<Picture> DepictViewed(const ViewedRun& viewed, const PictureOptions& how) {
   absl::StatusOr<Picture> picture = Depict(viewed.experiment, viewed.seed, how);
-  if (!picture.ok() || picture->runs.front().violation || viewed.recorded_violation.empty()) return picture;
+  if (!picture.ok() || ViewedViolation(*picture) || viewed.recorded_violation.empty()) return picture;
   const auto other = NearbyViolatingSeed(viewed.experiment, viewed.seed, viewed.recorded_violation, how.stop);
   if (other) picture = Depict(viewed.experiment, *other, how);
   if (picture.ok()) {
@@ -111,10 +119,22 @@ absl::StatusOr<std::string> ViewPathOf(const ViewOptions& options, const ExportF
   return path;
 }
 
+std::string ViewedLosses(const sim::TierCounts& counts) {
+  std::string text;
+  for (const sim::DestinationCounts& at : counts.destinations) {
+    for (const auto& [cause, spans] : at.lost) {
+      absl::StrAppend(&text, "lost          ", Count(spans, "span"), " for ", at.name, " at ", cause.first, ": ",
+                      cause.second, "\n");
+    }
+  }
+  return text;
+}
+
 std::string ViewText(const Picture& picture, const std::string& path, const ExportFormat* format, EventWindow window) {
   const PicturedRun& run = picture.runs.front();
   std::string text = "view          " + picture.about + ": " + run.result + "\n";
   if (picture.twin) text += "              " + picture.runs.back().name + ": " + picture.runs.back().result + "\n";
+  if (picture.pipeline) text += ViewedLosses(*picture.pipeline->report.tiers);
   for (const std::string& note : picture.notes) text += "note          " + note + "\n";
   if (window.first > 0) {
     text += "left out      the events before " + Grouped(window.first) + "; --events " + std::to_string(window.last) +
@@ -133,7 +153,7 @@ std::string ViewJson(const Picture& picture, const std::string& path, const std:
   out.Text("digest", run.digest);
   out.Whole("first_event", window.first);
   out.Whole("last_event", window.last);
-  if (run.violation) out.Text("monitor", run.violation->monitor);
+  if (const auto& violation = ViewedViolation(picture)) out.Text("monitor", violation->monitor);
   if (picture.twin) out.Text("twin", picture.runs.back().name);
   out.EndObject();
   return out.Take() + "\n";
@@ -156,7 +176,8 @@ int ViewCommand(const ViewOptions& options) {
                                                                  .fields = page,
                                                                  .jobs = options.jobs,
                                                                  .stop = &StopRequested(),
-                                                                 .progress = show});
+                                                                 .progress = show,
+                                                                 .pipeline = page});
   progress.Clear();
   if (!picture.ok()) return PrintPictureError(picture.status());
 
@@ -210,6 +231,7 @@ void DescribeView(Command& command) {
   });
   command.SetFooter(
       "The page is one file that needs no network. It opens at the violation; press ? for its keys.\n"
+      "With tiers of collectors it opens at the pipeline: where, when and why spans were lost.\n"
       "Small causes are easier to read, so shrink first.\n"
       "Exit status: 0 written, even if the run has a violation.\n"
       "Examples:\n"

@@ -269,7 +269,8 @@ absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& 
                 .fresh = request.fresh,
                 .history = request.history,
                 .extras = request.extras,
-                .caveats = CaveatsOf(experiment)};
+                .caveats = CaveatsOf(experiment),
+                .span_observer = request.span_observer};
   core::ThisThreadsCheckContext() = {request.seed, 0};
   const auto& entry = experiment.traffic ? experiment.protocol->collect : experiment.protocol->run;
   if (!entry) {

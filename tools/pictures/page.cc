@@ -10,7 +10,9 @@
 #include "absl/strings/str_replace.h"
 #include "protocols/core/check.h"
 #include "scenarios/format/seed_file.h"
+#include "tools/pictures/data_writer.h"
 #include "tools/pictures/deflate.h"
+#include "tools/pictures/pipeline_data.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/report_text.h"
 
@@ -42,9 +44,9 @@ std::string LinesOf(const Timeline::Event& event, std::size_t most_bytes) {
 }
 
 // Writes a run as page/run.js reads it. Long lists are columns, and sorted numbers are differences: both compress well.
-class RunDataWriter {
+class RunDataWriter : DataWriter {
  public:
-  RunDataWriter(const PicturedRun& run, FieldWriter& out) : run_(run), timeline_(run.timeline), out_(out) {}
+  RunDataWriter(const PicturedRun& run, FieldWriter& out) : DataWriter(out), run_(run), timeline_(run.timeline) {}
 
   void Write() {
     out_.BeginObject();
@@ -62,6 +64,7 @@ class RunDataWriter {
       Number("runs", run_.odds_runs);
       List("points", run_.odds, [&](const Odds& odds) { Row(odds.after_event, odds.violated); });
     });
+    List("nodeNames", run_.node_names, [&](const std::string& name) { out_.String(name); });
     WriteLanes();
     WriteEvents();
     WritePackets();
@@ -205,45 +208,8 @@ class RunDataWriter {
     return place;
   }
 
-  void Number(std::string_view key, auto value) {
-    out_.Key(key);
-    out_.Number(value);
-  }
-  void NumberOrNull(std::string_view key, const auto& value) {
-    out_.Key(key);
-    value ? out_.Number(*value) : out_.Null();
-  }
-  void Row(auto... numbers) {
-    out_.BeginArray();
-    (out_.Number(numbers), ...);
-    out_.EndArray();
-  }
-  void Object(std::string_view key, const auto& write) {
-    out_.Key(key);
-    out_.BeginObject();
-    write();
-    out_.EndObject();
-  }
-  void List(std::string_view key, const auto& items, const auto& write) {
-    out_.Key(key);
-    out_.BeginArray();
-    for (const auto& item : items) write(item);
-    out_.EndArray();
-  }
-  void Column(std::string_view key, const auto& items, const auto& number_of) {
-    List(key, items, [&](const auto& item) { out_.Number(number_of(item)); });
-  }
-  void Differences(std::string_view key, const auto& items, const auto& number_of) {
-    std::uint64_t last = 0;
-    Column(key, items, [&](const auto& item) {
-      const auto number = static_cast<std::uint64_t>(number_of(item));
-      return number - std::exchange(last, number);
-    });
-  }
-
   const PicturedRun& run_;
   const Timeline& timeline_;
-  FieldWriter& out_;
   std::deque<std::string> texts_;
   std::unordered_map<std::string_view, std::uint64_t> places_;  // in texts_
 };
@@ -262,6 +228,7 @@ std::string DataOf(const Picture& picture) {
   write_texts("settings", picture.settings);
   write_texts("notes", picture.notes);
   write_texts("fates", Timeline::kFateNames);
+  if (picture.pipeline) WritePipelineData(*picture.pipeline, out);
   out.Key("runs");
   out.BeginArray();
   for (const PicturedRun& run : picture.runs) RunDataWriter(run, out).Write();
@@ -291,14 +258,18 @@ std::string PageFile(std::string_view name) {
 }  // namespace
 
 std::string PageOf(const Picture& picture) {
-  std::string script;
+  std::string script, style = PageFile("page.css");
+  if (picture.pipeline) {
+    for (const char* name : {"pipeline_words.js", "pipeline_plots.js", "pipeline_trace.js", "pipeline.js"})
+      script += "\n" + PageFile(name);
+    style += PageFile("pipeline.css");
+  }
   for (const char* name : {"run.js", "scale.js", "pen.js", "pixels.js", "lanes.js", "clients.js", "diagram.js",
                            "panels.js", "viewer.js", "controls.js"}) {
     script += "\n" + PageFile(name);
   }
-  return absl::StrReplaceAll(
-      PageFile("page.html"),
-      {{"@STYLE@", PageFile("page.css")}, {"@SCRIPT@", script}, {"@DATA@", DataElementOf(picture)}});
+  return absl::StrReplaceAll(PageFile("page.html"),
+                             {{"@STYLE@", style}, {"@SCRIPT@", script}, {"@DATA@", DataElementOf(picture)}});
 }
 
 }  // namespace tools

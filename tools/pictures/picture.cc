@@ -9,6 +9,7 @@
 #include "scenarios/format/text.h"
 #include "tools/binding/registries.h"
 #include "tools/experiments/twin.h"
+#include "tools/pictures/pipeline.h"
 #include "tools/shrinking/reduce.h"
 #include "tools/views/report_text.h"
 
@@ -20,15 +21,6 @@ using sim::Timeline;
 // Fields of nodes are most of a page's size, so a long run has them only for its last events.
 constexpr std::uint64_t kMostEventsWithFields = 50'000;
 constexpr std::uint64_t kMostEventsWithTwin = 50'000;
-
-std::string Displayable(std::string text) {
-  constexpr std::size_t kLongest = 400;
-  if (text.size() <= kLongest && std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; })) return text;
-  if (text.size() <= kLongest) return scenarios::Printable(text);
-  std::size_t end = kLongest;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80U) --end;  // inside a character
-  return scenarios::Printable(text.substr(0, end)) + "…";
-}
 
 void MakeDisplayable(Timeline& timeline) {
   for (Timeline::Event& event : timeline.events) {
@@ -124,10 +116,11 @@ absl::Status CheckNotStopped(const PictureOptions& options) {
 
 // A first run without recording, to learn its length and outcome.
 absl::StatusOr<sim::Report> Rehearse(const Experiment& experiment, const RunRequest& request,
-                                     const PictureOptions& options) {
+                                     const PipelinePicture* pipeline, const PictureOptions& options) {
+  if (pipeline != nullptr && !pipeline->report.violation) return pipeline->report;
   absl::StatusOr<sim::Report> report = Run(experiment, request);
   if (absl::Status stopped = CheckNotStopped(options); !stopped.ok()) return stopped;
-  if (!report.ok() || report->events <= kMostPicturedEvents) return report;
+  if (!report.ok() || pipeline != nullptr || report->events <= kMostPicturedEvents) return report;
   return absl::InvalidArgumentError(scenarios::Printable(report->scenario) + ": the run has " +
                                     Count(report->events, "event") + ", and a picture holds " +
                                     Grouped(kMostPicturedEvents) + "; shrink it, or lower run.max_events");
@@ -206,8 +199,22 @@ absl::StatusOr<PicturedRun> DepictRun(const Experiment& experiment, const sim::R
                                           rehearsed);
   if (absl::Status stopped = CheckNotStopped(options); !stopped.ok()) return stopped;
   if (!run.ok() || run->digest == core::ToHex(rehearsed.digest)) return run;
-  return absl::DataLossError("not deterministic: seed " + std::to_string(rehearsed.seed) +
-                             " gave two digests; `run` names the first event that differs");
+  return TwoDigestsError(rehearsed.seed);
+}
+
+// A timeline has about ten lines for each span. It may be larger if it explains a violation.
+bool FitsTimeline(const sim::Report& report) {
+  return report.events <= kMostPicturedEvents && report.spans->emitted <= (report.violation ? 500'000U : 100'000U);
+}
+
+absl::StatusOr<PicturedRun> DepictBeginning(Experiment experiment, const sim::Report& rehearsed,
+                                            const PictureOptions& options) {
+  constexpr std::uint64_t kSpans = 10'000, kEvents = 20'000;
+  experiment.scenario.plan.max_events =
+      std::min(rehearsed.events / (rehearsed.spans->emitted / kSpans + 1) + 1, kEvents);
+  return DepictHolding(std::move(experiment),
+                       {.seed = rehearsed.seed, .stop = options.stop, .extras = {.timeline = sim::TimelineOptions{}}},
+                       rehearsed);
 }
 
 // --- several runs ----------------------------------------------------------------------
@@ -248,12 +255,27 @@ absl::Status AddTwin(const Experiment& experiment, const sim::Report& violated, 
   absl::StatusOr<PicturedRun> run = DepictTwin(*std::move(twin), violated, options);
   if (!run.ok()) return run.status();
   run->parting = PartingOf(picture.runs.front().timeline, run->timeline);
+  run->node_names = picture.runs.front().node_names;
   picture.runs.push_back(*std::move(run));
   picture.twin = true;
   return CheckNotStopped(options);
 }
 
 }  // namespace
+
+std::string Displayable(std::string text) {
+  constexpr std::size_t kLongest = 400;
+  if (text.size() <= kLongest && std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; })) return text;
+  if (text.size() <= kLongest) return scenarios::Printable(text);
+  std::size_t end = kLongest;
+  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80U) --end;  // inside a character
+  return scenarios::Printable(text.substr(0, end)) + "…";
+}
+
+absl::Status TwoDigestsError(std::uint64_t seed) {
+  return absl::DataLossError("not deterministic: seed " + std::to_string(seed) +
+                             " gave two digests; `run` names the first event that differs");
+}
 
 std::string PicturedRun::NameOf(Timeline::Endpoint endpoint) const {
   return endpoint < timeline.nodes ? core::Text(core::NodeId{endpoint})
@@ -276,15 +298,31 @@ std::string PicturedRun::TextOf(const Timeline::Packet& packet) const {
 absl::StatusOr<Picture> Depict(const Experiment& experiment, std::uint64_t seed, const PictureOptions& options) {
   const absl::StatusOr<Experiment> drawn = ForSeed(experiment, seed);
   if (!drawn.ok()) return drawn.status();
-  const absl::StatusOr<sim::Report> report = Rehearse(*drawn, {.seed = seed, .stop = options.stop}, options);
-  if (!report.ok()) return report.status();
-  absl::StatusOr<PicturedRun> run = DepictRun(*drawn, *report, options);
-  if (!run.ok()) return run.status();
   Picture picture;
+  const bool has_tiers = !drawn->scenario.plan.tiers.empty();
+  if (has_tiers && options.pipeline) {
+    absl::StatusOr<PipelinePicture> pipeline = DepictPipeline(*drawn, seed, options);
+    if (!pipeline.ok()) return pipeline.status();
+    picture.pipeline = std::make_shared<PipelinePicture>(*std::move(pipeline));
+  }
+  const absl::StatusOr<sim::Report> report =
+      Rehearse(*drawn, {.seed = seed, .stop = options.stop}, picture.pipeline.get(), options);
+  if (!report.ok()) return report.status();
+  const bool fits = !picture.pipeline || FitsTimeline(*report);
+  absl::StatusOr<PicturedRun> run =
+      fits ? DepictRun(*drawn, *report, options) : DepictBeginning(*drawn, *report, options);
+  if (!run.ok()) return run.status();
+  if (has_tiers) {
+    for (const PipelinePicture::Node& node : LayOutPipeline(*drawn).nodes) run->node_names.push_back(node.name);
+  }
+  if (!fits) {
+    picture.notes.push_back("The run is large, so Events shows only its first " + Seconds(run->end) +
+                            ". Pipeline covers the whole run.");
+  }
   picture.about = Displayable(report->scenario + " · " + drawn->protocol->name + " · " + run->name);
   picture.settings = SettingsOf(*drawn);
   picture.runs.push_back(*std::move(run));
-  if (!report->violation) return picture;
+  if (!report->violation || !fits) return picture;
   if (!options.odds && OddsRunsFor(*report, options) == 0) {
     picture.notes.emplace_back("The odds of so long a run take time: `view --odds 100` counts them.");
   }

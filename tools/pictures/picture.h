@@ -7,6 +7,7 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -49,7 +50,8 @@ struct PicturedRun {
   std::uint64_t odds_runs = 0;
   std::vector<Odds> odds;
 
-  std::optional<std::uint64_t> parting;  // the first event in which it differs from the picture's first run
+  std::optional<std::uint64_t> parting;   // the first event in which it differs from the picture's first run
+  std::vector<std::string> node_names{};  // with tiers: "gateway/0", which the page shows for "n5"
 
   // "n3", "c0".
   std::string NameOf(sim::Timeline::Endpoint endpoint) const;
@@ -61,12 +63,15 @@ struct PicturedRun {
   core::Duration EndOf(const sim::Timeline::Interval& during) const { return during.end ? TimeOf(*during.end) : end; }
 };
 
+struct PipelinePicture;
+
 struct Picture {
   std::string about;                  // "volatile_votes · raft · seed 1"
   std::vector<std::string> settings;  // that are not at their defaults: "cluster.disk.no_sync: true"
   std::vector<PicturedRun> runs;
   bool twin = false;               // the second run is the first one's twin
   std::vector<std::string> notes;  // omissions, with their reasons
+  std::shared_ptr<const PipelinePicture> pipeline{};
 };
 
 struct PictureOptions {
@@ -78,6 +83,8 @@ struct PictureOptions {
   std::uint32_t jobs = 1;
   std::atomic<bool>* stop = nullptr;                   // once it is set, the result is a CancelledError
   std::function<void(const std::string&)> progress{};  // as ExplainHow::progress
+  // With tiers: fill Picture::pipeline. The timeline of a large run then has only its first events.
+  bool pipeline = false;
 };
 
 inline constexpr std::uint64_t kMostPicturedEvents = 2'000'000;
@@ -92,5 +99,9 @@ struct NamedExperiment {
 // One run of each, under the same seed, without twins. Only the first has odds.
 absl::StatusOr<Picture> DepictSideBySide(const std::vector<NamedExperiment>& experiments, std::uint64_t seed,
                                          const PictureOptions& options);
+
+// A text as a picture holds it: printable, and cut if it is long.
+std::string Displayable(std::string text);
+absl::Status TwoDigestsError(std::uint64_t seed);
 
 }  // namespace tools

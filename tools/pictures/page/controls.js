@@ -34,6 +34,7 @@ function listenToKeys(viewer) {
     element("dt", {}, element("kbd", {}, keys.join(" "))), element("dd", {}, text)]));
   for (const [id, key] of Object.entries(BUTTONS)) byId(id).onclick = () => press(viewer, key);
   document.addEventListener("keydown", (event) => {
+    if (!showsEvents()) return;
     if (event.ctrlKey || event.metaKey || event.altKey || event.target === byId("query") || byId("keys").open) return;
     const arrows = ARROWS_IN[event.target.closest("#diagram, #steps")?.id] ?? {};
     if (press(viewer, arrows[event.key] ?? SAME_KEYS[event.key] ?? event.key)) event.preventDefault();
@@ -88,7 +89,7 @@ function listenToPointer(viewer) {
   };
   canvas.onpointercancel = () => (drag = null);
   canvas.addEventListener("wheel", (event) => {
-    if (event.offsetX < GUTTER) return;  // over the names, the wheel scrolls the lanes
+    if (event.offsetX < diagram.gutter) return;  // over the names, the wheel scrolls the lanes
     event.preventDefault();
     const unit = event.deltaMode === WheelEvent.DOM_DELTA_PIXEL ? 1 : 32;
     const sideways = event.shiftKey || Math.abs(event.deltaX) > Math.abs(event.deltaY);
@@ -104,21 +105,28 @@ function setTheme(dark) {
   window.viewer?.layOut();
 }
 
-async function start() {
-  const system = matchMedia("(prefers-color-scheme: dark)");
-  system.onchange = () => setTheme(system.matches);
-  byId("theme").onclick = () => setTheme(document.documentElement.dataset.theme !== "dark");
-  setTheme(system.matches);
-  const picture = await readData();
-  picture.runs = picture.runs.map((run) => new Run({...run, fates: picture.fates}));
-  const viewer = new Viewer(picture);
+const toggleTheme = () => setTheme(document.documentElement.dataset.theme !== "dark");
+
+function showEvents(picture) {
+  if (window.viewer) return window.viewer.open(location.hash);
+  const viewer = new Viewer({...picture, runs: picture.runs.map((run) => new Run({...run, fates: picture.fates}))});
   viewer.diagram.draw(viewer);
   listenToKeys(viewer);
   listenToSearch(viewer);
   listenToPointer(viewer);
   window.onresize = () => viewer.layOut();
-  window.onhashchange = () => viewer.open(location.hash);
   window.viewer = viewer;  // for the console and for tests
+}
+
+async function start() {
+  const system = matchMedia("(prefers-color-scheme: dark)");
+  system.onchange = () => setTheme(system.matches);
+  byId("theme").onclick = toggleTheme;
+  setTheme(system.matches);
+  const picture = await readData();
+  if (picture.pipeline) window.pipelinePage = new PipelinePage(picture);
+  window.onhashchange = () => window.pipelinePage?.open(location.hash) || showEvents(picture);
+  window.onhashchange();
 }
 
 start().catch((error) => {

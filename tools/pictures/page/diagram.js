@@ -1,7 +1,7 @@
 // The diagram: the layout of the canvas, and the parts that all runs share. A frame draws only the visible part, so its
 // cost depends on the size of the window and not on the length of the run.
 
-const GUTTER = 84;    // for the names of lanes
+const GUTTER = 84;    // for the names of lanes, unless they are long
 const OVERVIEW = 14;  // height of the bar that represents the whole run
 const AXIS = OVERVIEW + 20;
 const ODDS = 44;
@@ -50,7 +50,7 @@ function layOutPanel(run, top, laneHeight, titled) {
 class Frame {
   constructor(diagram, view) {
     Object.assign(this, {pen: diagram.pen, panels: diagram.panels, view, scale: view.scale, soon: [], later: []});
-    this.left = GUTTER;
+    this.left = diagram.gutter;
     this.right = diagram.width - 8;
     this.width = this.right - this.left;
     this.top = diagram.element.scrollTop;
@@ -113,8 +113,13 @@ class Diagram {
     this.canvas.parentElement.style.height = `${Math.max(this.panels.at(-1).bottom, this.height)}px`;
     this.width = this.element.clientWidth;
     this.pen = new PixelPen(this.canvas, this.width, this.height);
+    this.nameLength = this.width > 760 ? 24 : 11;
+    this.gutter = Math.max(GUTTER, ...runs.flatMap((run) => run.nodeNames).map((name) => Math.ceil(this.pen.widthOf(this.fitted(name))) + 14));
     this.latencies = latencyRange(runs);
   }
+
+  // The end of a name tells the nodes of a tier apart.
+  fitted(name) { return name.length <= this.nameLength ? name : clipped(name, this.nameLength - 3) + name.slice(-3); }
 
   draw(view) {
     const {pen} = this, context = pen.context, frame = (this.frame = new Frame(this, view));
@@ -143,8 +148,8 @@ class Diagram {
 
   drawGutter(frame, panels) {
     const {pen} = this;
-    const write = (text, y, colour) => pen.text(clipped(text, 11), GUTTER - 8 - pen.widthOf(clipped(text, 11)), y, colour);
-    pen.box(0, frame.top, GUTTER, this.height, pen.paper);
+    const write = (text, y, colour) => pen.text(this.fitted(text), frame.left - 8 - pen.widthOf(this.fitted(text)), y, colour);
+    pen.box(0, frame.top, frame.left, this.height, pen.paper);
     pen.box(frame.right, frame.top, 8, this.height, pen.paper);
     if (this.panels[0].run.odds.points.length > 0) {
       write("100 %", AXIS + 6, pen.muted);
@@ -227,7 +232,7 @@ function drawOverview(frame) {
   if (to >= from) pen.box(from, 6, to - from, 3, pen.fault);
   if (run.violation) pen.cross(xOf(scale.ofEvent(run, run.violation.event)), 7.5, pen.bad, 3);
   pen.outline(xOf(view.from), 1, Math.max(xOf(view.to) - xOf(view.from), 3), OVERVIEW - 1, pen.chosen, 1);
-  pen.text("whole run", GUTTER - 8 - pen.widthOf("whole run"), 8, pen.muted);
+  pen.text("whole run", frame.left - 8 - pen.widthOf("whole run"), 8, pen.muted);
 }
 
 function drawTimeTick(frame, x, text) {

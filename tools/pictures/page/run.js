@@ -41,8 +41,19 @@ function duration(time) {
   return `${Number((time / unit).toPrecision(3))} ${name}`;
 }
 
+// The engine knows nodes only by number. With tiers, every text of the run gets "gateway/0" for "n5".
+function nameNodes(run) {
+  const named = (text) => text.replace(/\bn(\d+)\b/g, (word, node) => run.nodeNames[node] ?? word);
+  run.texts = run.texts.map(named);
+  if (run.name.startsWith("twin")) run.name = named(run.name);
+  for (const lane of run.lanes) lane.name = named(lane.name);
+  for (const fault of run.faults) fault.text = named(fault.text);
+  if (run.violation) run.violation.sentence = named(run.violation.sentence);
+}
+
 class Run {
   constructor(data) {
+    if (data.nodeNames.length > 0) nameNodes(data);
     Object.assign(this, data);
     this.time = runningSum(data.events.gap);
     this.count = this.time.length;

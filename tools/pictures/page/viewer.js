@@ -3,6 +3,8 @@
 
 const OPENING_EVENTS = 44;  // how many events of a long run are shown at first, up to its violation
 
+const showsEvents = () => !document.body.classList.contains("at-pipeline");
+
 class Viewer {
   constructor(picture) {
     this.picture = picture;
@@ -52,7 +54,7 @@ class Viewer {
   // Browsers limit how often the address may change, so it is updated once the view stops moving.
   changed() {
     clearTimeout(this.addressTimer);
-    this.addressTimer = setTimeout(() => history.replaceState(null, "", this.address()), 150);
+    this.addressTimer = setTimeout(() => showsEvents() && history.replaceState(null, "", this.address()), 150);
     this.frameRequest ??= requestAnimationFrame(() => {
       this.frameRequest = null;
       this.diagram.draw(this);
@@ -62,6 +64,7 @@ class Viewer {
   // --- the visible part ---
 
   layOut() {
+    if (!showsEvents()) return;
     const share = (100 * Diagram.idealHeight(this.runs)) / document.querySelector("main").clientHeight;
     document.documentElement.style.setProperty("--diagram", `${Math.min(Math.max(share, 40), this.runs.length > 1 ? 80 : 68)}%`);
     this.panels.showLegend(this.runs);
