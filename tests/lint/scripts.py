@@ -45,7 +45,7 @@ def tsc(paths: list[str]) -> bool:
             inputs.append(path)
         done = subprocess.run([str(MODULES / ".bin/tsc"), "--allowJs", "--checkJs", "--noEmit", "--skipLibCheck",
                                "--target", "es2022", "--module", "nodenext", "--typeRoots", str(MODULES / "@types"),
-                               *inputs], stdout=subprocess.PIPE, text=True)
+                               "--moduleDetection", "auto", *inputs], stdout=subprocess.PIPE, text=True)
     errors = [line for line in done.stdout.splitlines(keepends=True) if "error TS" in line]
     new = [line for line in errors if line.partition("(")[0] not in old]
     sys.stdout.writelines(new)
