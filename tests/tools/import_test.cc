@@ -82,6 +82,12 @@ TEST_F(Import, ManifestsSayHowCollectorsRun) {
       {"'tiers':['edge','sampler']", "'not_modelled':[{'tier'"});
 }
 
+TEST_F(Import, ACollectorWithoutItsConfigMapIsNamed) {
+  const std::string text = scenarios::ReadFile(kManifests, 1 << 20).value();
+  Has(Accepted(absl::StrReplaceAll(text, {{"kind: ConfigMap", "kind: Other"}})),
+      {"containers[0]: is left out, because its configuration"});
+}
+
 TEST_F(Import, APathLeadsToItsKeyAndLine) {
   const auto imported = tools::Import({{kManifests}});
   ASSERT_TRUE(imported.ok()) << imported.status();

@@ -33,6 +33,11 @@ std::vector<std::string> ConfigArguments(const Cursor& container) {
   return names;
 }
 
+bool LooksLikeCollector(const Cursor& container) {
+  const std::string names = container["name"].text() + " " + container["image"].text();
+  return names.find("collector") != std::string::npos || names.find("otelcol") != std::string::npos;
+}
+
 class ManifestReader {
  public:
   ManifestReader(const std::vector<Cursor>& resources, std::vector<ConfigFile>& files, YamlParser& parser,
@@ -91,6 +96,10 @@ class ManifestReader {
       NoteArguments(container["args"], findings_);
       collectors.push_back(std::move(collector));
       return;  // another container with the same volume is a helper
+    }
+    for (const Cursor& container : Each(pod["spec"]["containers"])) {
+      if (LooksLikeCollector(container))
+        findings_.NotModelled(container.where, "is left out, because its configuration is not among the files");
     }
   }
 
