@@ -26,7 +26,7 @@ std::optional<tiers::MemoryLimiterConfig> ReadLimiter(const TierText::MemoryLimi
   if (block.like_collector && to.check_interval.count() == 0) block.In("check_interval").Problem("want more than 0s");
   block.Time("retry_after", from.retry_after(), to.retry_after);
   block.Count("span_bytes", from.span_bytes(), memory.span_bytes, 1 << 19);
-  memory.adds_encoded_size = from.span_bytes() == 0;
+  memory.measured = from.span_bytes() == 0;
   std::uint32_t percent = 0, spike_percent = 0;
   block.Count("spike_limit_percentage", from.spike_limit_percentage(), spike_percent, 100);
   block.Count("limit_percentage", from.limit_percentage(), percent, 100);

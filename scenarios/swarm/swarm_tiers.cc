@@ -71,7 +71,17 @@ class TierDrawer {
     exporter.set_timeout(timeout_);
     Tier::SendingQueue& queue = *exporter.mutable_sending_queue();
     queue.set_queue_size(durable_ ? 1'000'000 : Size(10, 1000));
-    if (durable_ || draw_.Chance(30)) queue.set_storage("file_storage");
+    if (durable_ || draw_.Chance(30)) {
+      queue.set_storage("file_storage");
+      queue.set_fsync(durable_ || draw_.Chance(50));
+    }
+    if (draw_.Chance(20)) queue.mutable_batch()->set_min_size(Size(4, 64));
+    if (queue.has_batch() && draw_.Chance(50)) queue.mutable_batch()->set_max_size(queue.batch().min_size());
+    if (draw_.Chance(20)) queue.set_sizer("items");
+    if (draw_.Chance(20)) queue.set_block_on_overflow(true);
+    if (queue.storage().empty() && draw_.Chance(20))
+      draw_.Chance(50) ? queue.set_wait_for_result(true) : queue.set_enabled(false);
+    if (draw_.Chance(30)) exporter.set_type("otlp_http");
     Tier::Retry& retry = *exporter.mutable_retry_on_failure();
     retry.set_initial_interval(Time(50ms, 300ms));
     retry.set_max_interval(Time(300ms, 1s));
@@ -94,7 +104,13 @@ class TierDrawer {
     if (!draw_.Chance(60)) return;
     exporter.set_type("loadbalancing");
     exporter.mutable_resolver()->set_interval(Time(1s, 3s));
-    exporter.mutable_resolver()->set_reroute(durable_ || draw_.Chance(50));
+    if (draw_.Chance(60)) return exporter.mutable_resolver()->set_reroute(durable_ || draw_.Chance(50));
+    // The queue and the retries become the outer level.
+    exporter.mutable_retry_on_failure()->set_enabled(true);
+    Tier::Otlp& member = *exporter.mutable_protocol()->mutable_otlp();
+    member.set_timeout(timeout_);
+    member.mutable_sending_queue()->set_enabled(!durable_ && draw_.Chance(40));
+    member.mutable_retry_on_failure()->set_enabled(false);
   }
 
   void DrawDecider(Tier& tier) {
@@ -103,13 +119,15 @@ class TierDrawer {
     if (draw_.Chance(30)) tier.mutable_groupbytrace()->set_num_traces(Size(8, 256));
     if (!draw_.Chance(70)) return;
     Tier::TailSampling& sampling = *tier.mutable_tail_sampling();
-    sampling.set_decision_wait(Time(200ms, 2s));
+    sampling.set_decision_wait(draw_.OneOf(std::array{"1s", "2s"}));
+    if (draw_.Chance(20)) sampling.set_decision_wait_after_root_received("1s");
     sampling.set_num_traces(Size(8, 256));
     sampling.set_hand_over(draw_.Chance(50));
     sampling.mutable_policies()->set_probabilistic("50%");  // the only policy that decides the same after a crash
     if (!draw_.Chance(60)) return;
     sampling.mutable_decision_cache()->set_sampled_cache_size(Size(8, 1000));
     sampling.mutable_decision_cache()->set_non_sampled_cache_size(Size(8, 1000));
+    if (!sampling.hand_over() && !tier.has_groupbytrace()) sampling.set_block_on_overflow(draw_.Chance(30));
   }
 
   // Faults can delay a span indefinitely. So either the assembler expects late spans, or it ends every trace by timeout

@@ -197,7 +197,7 @@ RC_GTEST_PROP(Commands, ChangeNoFileButTheOutputsThatTheyWereGiven, ()) {
 
 void AddFields(const google::protobuf::Descriptor& block, std::set<std::string>& fields) {
   for (int i = 0; i < block.field_count(); ++i) {
-    fields.insert(block.field(i)->full_name());
+    if (!fields.insert(block.field(i)->full_name()).second) continue;
     if (block.field(i)->message_type() != nullptr) AddFields(*block.field(i)->message_type(), fields);
   }
 }

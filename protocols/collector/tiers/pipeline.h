@@ -334,8 +334,9 @@ struct Pipeline {
       bytes += route.config.persistent ? 0 : queue.room.bytes;
       if (route.config.enabled) AddQueue(queue.room, route.config.queue_size, level);
     });
-    const MemoryConfig& memory = context.tier.memory;
-    level.memory = level.in_memory * memory.span_bytes + (memory.adds_encoded_size ? bytes : 0);
+    const std::size_t traces =
+        groups.pending.traces.size() + sampler.pending.traces.size() + assembler.undecided.size();
+    level.memory = context.tier.memory.HeapOf(level.in_memory, bytes, traces);
     level.in_memory -= hand_over.SpansToForward();  // see Refuse
     return level;
   }

@@ -40,11 +40,15 @@ struct Nodes {
   }
 };
 
-// The heap that a collector needs for the spans in its memory.
+// The heap that a collector needs for the spans in its memory. docs/collector-model.md has the measurements.
 struct MemoryConfig {
-  std::uint32_t span_bytes = 920;
-  bool adds_encoded_size = true;
+  std::uint32_t span_bytes = 180;
+  bool measured = true;               // false: a span costs only `span_bytes`
   std::uint64_t container_limit = 0;  // bytes; 0: none
+
+  std::uint64_t HeapOf(std::uint64_t spans, std::uint64_t encoded_bytes, std::uint64_t pending_traces) const {
+    return spans * span_bytes + (measured ? encoded_bytes * 3 / 2 + pending_traces * 700 : 0);
+  }
 };
 
 struct MemoryLimiterConfig {

@@ -1,6 +1,7 @@
 // Bench: a single collector of a tier, with a clock that the test sets and a disk that loses nothing.
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <initializer_list>
@@ -17,6 +18,9 @@ namespace collector::tiers {
 
 inline constexpr Nodes kBackendNodes{0, 3};
 inline constexpr core::NodeId kSelf{3}, kPeer{4}, kApplication{9};
+
+inline constexpr core::Peer kDown{.listens = false, .ready = false, .incarnation = 1};
+inline constexpr core::Peer kRestarted{.incarnation = 1};
 
 // A tier that exports to the backend, with all defaults.
 inline Tier PlainTier(std::uint32_t nodes = 1) {
@@ -35,7 +39,7 @@ inline tracing::Batch BatchOf(const std::vector<tracing::GeneratedSpan>& spans) 
   return tracing::EncodeSpans(tracing::Service::Named("shop"), spans);
 }
 
-class Bench final : private core::Clocks {
+class Bench final : private core::Clocks, private core::Devices {
  public:
   template <class M>
   struct Addressed {
@@ -75,11 +79,14 @@ class Bench final : private core::Clocks {
     timer_.reset();
     effects_.timers.clear();
     effects_.sent.clear();
-    for (const Node::Record& record : effects_.written) node_.Replay(std::get<0>(record));
+    for (const Node::Record& record : effects_.written) {
+      core::Visit([this](const auto& each) { node_.Replay(each); }, record);
+    }
     node_.Start(env_);
   }
   void Drain() { node_.Drain(env_); }
   void Stop() { node_.Stop(env_); }
+  std::size_t records() const { return effects_.written.size(); }
   const Node& node() const { return node_; }
 
   // The messages of this type that were sent since the last call.
@@ -123,7 +130,15 @@ class Bench final : private core::Clocks {
     return spans;
   }
 
+  std::array<core::Peer, 10> peers;  // by node
+  bool disk_is_full = false;
+  mutable int kills = 0;
+
  private:
+  bool DiskIsFull() const override { return disk_is_full; }
+  bool LinkIsOpen(core::NodeId) const override { return true; }
+  core::Peer PeerAt(core::NodeId node) const override { return peers.at(core::Number(node)); }
+  void Kill(core::Duration) const override { ++kills; }
   core::LocalTime Local() const override { return now_; }
   core::WallTime Wall() const override { return {}; }
   core::WallInterval WallBounds() const override { return {}; }
@@ -142,7 +157,7 @@ class Bench final : private core::Clocks {
   core::Seeded chooser_{1};
   std::uint64_t draws_ = 0;
   core::Effects<Node> effects_;
-  core::NodeContext node_context_{kSelf, this, &chooser_, &draws_};
+  core::NodeContext node_context_{kSelf, this, &chooser_, &draws_, nullptr, this};
   Node::Env env_{node_context_, topology_, effects_};
 };
 

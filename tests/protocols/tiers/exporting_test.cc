@@ -2,6 +2,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <numeric>
+
 #include "protocols/collector/tiers/routing.h"
 #include "protocols/core/wire.h"
 #include "tests/protocols/tiers/bench.h"
@@ -118,6 +120,7 @@ TEST(Batcher, SendsBySizeOrByTimeAndDropsSpansIfTheQueueIsFull) {
 TEST(MemoryLimiter, StartsAndStopsRefusingOnlyAtAPeriodicCheck) {
   Tier tier = PlainTier();
   tier.memory_limiter = {.soft_limit = 1, .check_interval = 1s};
+  tier.memory.measured = false;
   Bench collector(tier);
   EXPECT_TRUE(collector.Receive({SpanOf(1)}));
   EXPECT_TRUE(collector.Receive({SpanOf(2)}));
@@ -138,21 +141,199 @@ TEST(LoadBalancing, RemovingAMemberMovesOnlyItsOwnTraces) {
   EXPECT_NEAR(moved, 1000, 100);
 }
 
+Tier Balancer(const ResolverConfig& resolver = {}) {
+  Tier tier = PlainTier();
+  tier.exporters[0].resolver = resolver;
+  return tier;
+}
+std::vector<tracing::GeneratedSpan> Traces(std::uint64_t count) {
+  std::vector<tracing::GeneratedSpan> spans;
+  for (std::uint64_t trace = 1; trace <= count; ++trace) spans.push_back(SpanOf(trace));
+  return spans;
+}
+
 TEST(LoadBalancing, TheQueueOfARemovedMemberIsDroppedOrRerouted) {
-  const std::uint32_t silent = RouteTrace({0, 1}, 0b111);
-  const core::NodeId ready{(silent + 1) % 3};
   for (const bool reroute : {false, true}) {
-    Tier tier = PlainTier();
-    tier.exporters[0].resolver = {.reroute = reroute};
-    Bench balancer(tier);
+    Bench balancer(Balancer({.reroute = reroute}));
     balancer.Receive({SpanOf(1)});
-    for (int tenth = 0; tenth < 61; ++tenth) {
-      balancer.Wait(100ms);
-      for (const auto& probe : balancer.Take<Probe>()) balancer.HearPeer({Ready{probe.message.round}}, ready);
-    }
+    const core::NodeId member = balancer.Take<Export>().at(0).to;
+    balancer.peers[core::Number(member)] = kDown;
+    balancer.Wait(5s);
     EXPECT_EQ(balancer.Discarded(DiscardReason::kEndpointRemoved), reroute ? 0 : 1);
-    EXPECT_EQ(balancer.Take<Export>().back().to, reroute ? ready : core::NodeId{silent});
+    const auto sent = balancer.Take<Export>();
+    ASSERT_EQ(sent.size(), reroute ? 1U : 0U);
+    EXPECT_TRUE(!reroute || sent[0].to != member);
   }
+}
+
+TEST(LoadBalancing, APartitionRemovesNobodyAndARemovedMembersRequestsGetOneAttempt) {
+  Tier tier = Balancer({.interval = 1s});
+  tier.exporters[0].queue.num_consumers = 1;
+  Bench balancer(tier);
+  balancer.Receive({SpanOf(1)});
+  const auto first = balancer.Take<Export>().at(0);
+  balancer.peers[core::Number(first.to)] = {.reachable = false};
+  balancer.Wait(2s);
+  balancer.Receive({SpanOf(1, 2)});
+  balancer.peers[core::Number(first.to)] = {.ready = false};
+  balancer.Wait(2s);
+  balancer.Acknowledge(first);
+  EXPECT_EQ(balancer.Take<Export>().at(0).to, first.to);
+  balancer.Wait(1min);
+  EXPECT_TRUE(balancer.Take<Export>().empty());
+  EXPECT_EQ(balancer.Discarded(DiscardReason::kEndpointRemoved), 1);
+}
+
+TEST(LoadBalancing, ANewAddressOrAnAddedMemberMovesTraces) {
+  Bench balancer(Balancer({.new_address = true, .first_added = 2, .scale_out_at = 10s}));
+  const auto shares = [&](core::Duration wait) {
+    balancer.Wait(wait);
+    balancer.Receive(Traces(300));
+    return balancer.Delivered();
+  };
+  EXPECT_EQ(shares(9s).size(), 2U);
+  const auto three = shares(6s);
+  EXPECT_EQ(three.size(), 3U);
+  EXPECT_EQ(shares(5s), three);
+  balancer.peers[0] = kRestarted;
+  EXPECT_THAT(shares(5s), testing::AllOf(testing::SizeIs(3), testing::Ne(three)));
+}
+
+TEST(LoadBalancing, AServiceHasOneMember) {
+  Bench balancer(Balancer({.routing_key = RoutingKey::kService}));
+  balancer.Receive(Traces(50));
+  EXPECT_THAT(balancer.Delivered(), ElementsAre(50));
+}
+
+TEST(LoadBalancing, TheOuterLevelReroutesAndDuplicatesOnlyIfTheInnerIsOff) {
+  for (const bool inner : {false, true}) {
+    Tier tier = Balancer({.interval = 1s});
+    tier.exporters[0].outer = QueueConfig{};
+    tier.exporters[0].queue = {.retry = {.enabled = inner}, .enabled = inner};
+    Bench balancer(tier);
+    balancer.peers[0] = kDown;
+    EXPECT_TRUE(balancer.Receive(Traces(50)));
+    EXPECT_EQ(balancer.Delivered().size(), 2U);
+    balancer.Wait(7500ms);
+    const auto again = balancer.Delivered();
+    EXPECT_EQ(std::accumulate(again.begin(), again.end(), 0UL), inner ? 0U : 50U);
+    EXPECT_EQ(balancer.Announced<facts::CollectorLevel>().back().owed, 0U);
+  }
+}
+
+TEST(Channel, OnlyGrpcWaitsForItsOwnReconnect) {
+  for (const Transport transport : {Transport::kGrpc, Transport::kHttp}) {
+    Tier tier = PlainTier();
+    tier.exporters[0].queue.transport = transport;
+    Bench collector(tier);
+    collector.peers.fill(kDown);
+    collector.Receive({SpanOf(1)});
+    collector.peers.fill(kRestarted);
+    collector.Wait(999ms);
+    collector.Receive({SpanOf(2)});
+    EXPECT_EQ(collector.Delivered().size(), transport == Transport::kHttp ? 1U : 0U);
+    collector.Wait(1ms);
+    collector.Receive({SpanOf(3)});
+    EXPECT_THAT(collector.Delivered(), ElementsAre(1));
+  }
+}
+
+TEST(Channel, RoundRobinSharesAmongTheReadyAndPickFirstStays) {
+  for (const bool pick_first : {false, true}) {
+    Tier tier = PlainTier();
+    tier.exporters[0].queue.pick_first = pick_first;
+    Bench collector(tier);
+    collector.peers[0] = kDown;
+    std::array<int, 3> requests{};
+    for (const auto& span : Traces(6)) collector.Receive({span});
+    for (const auto& sent : collector.Take<Export>()) ++requests.at(core::Number(sent.to));
+    EXPECT_THAT(requests, ElementsAre(0, pick_first ? 6 : 3, pick_first ? 0 : 3));
+  }
+}
+
+TEST(SendingQueue, WithoutAQueueOrWithWaitForResultTheSenderGetsTheResult) {
+  for (const QueueConfig& queue : {QueueConfig{.enabled = false}, QueueConfig{.wait_for_result = true}}) {
+    Tier tier = PlainTier();
+    tier.exporters[0].queue = queue;
+    Bench collector(tier);
+    EXPECT_FALSE(collector.Receive({SpanOf(1)}));
+    collector.Delivered();
+    EXPECT_EQ(collector.Take<ExportAnswer>().at(0).message.status, ExportStatus::kOk);
+    collector.Receive({SpanOf(2)});
+    const auto refused = collector.Take<Export>().at(0);
+    collector.Hear(refused.to, ExportRefused{refused.message.sequence, true});
+    EXPECT_TRUE(collector.Take<ExportRefused>().at(0).message.permanent);
+    collector.Receive({SpanOf(3)});
+    collector.Wait(tier.sender_timeout);
+    EXPECT_EQ(collector.Take<ExportAnswer>().at(0).message.status, ExportStatus::kUnavailable);
+  }
+}
+
+TEST(SendingQueue, ABlockingQueueStopsTheBatcherAndThenTheReceiver) {
+  Tier tier = PlainTier();
+  tier.batch = {.send_batch_size = 0};
+  tier.exporters[0].queue = {.queue_size = 1, .block_on_overflow = true};
+  Bench collector(tier);
+  EXPECT_TRUE(collector.Receive(Traces(1)));
+  EXPECT_TRUE(collector.Receive(Traces(2)));
+  EXPECT_FALSE(collector.Receive(Traces(3)));
+  collector.Drain();
+  for (const std::size_t spans : {1, 2, 3}) EXPECT_THAT(collector.Delivered(), ElementsAre(spans));
+  EXPECT_EQ(collector.Take<ExportAnswer>().at(0).message.status, ExportStatus::kOk);
+  EXPECT_TRUE(collector.node().Drained());
+}
+
+TEST(SendingQueue, ARequestKeepsItsPlaceUntilItsLastBatchIsSent) {
+  Tier tier = PlainTier();
+  tier.exporters[0].queue = {
+      .queue_size = 5, .sizer = Sizer::kItems, .batch = QueueBatchConfig{.min_size = 3, .max_size = 3}};
+  Bench collector(tier);
+  EXPECT_TRUE(collector.Receive(Traces(1)));
+  EXPECT_TRUE(collector.Receive(Traces(4)));
+  EXPECT_THAT(collector.Delivered(), ElementsAre(3));
+  EXPECT_FALSE(collector.Receive(Traces(2)));
+  collector.Wait(200ms);
+  EXPECT_THAT(collector.Delivered(), ElementsAre(2));
+  EXPECT_FALSE(collector.Receive(Traces(6)));
+  EXPECT_EQ(collector.Discarded(DiscardReason::kTooLarge), 6);
+}
+
+TEST(SendingQueue, AFullDiskFailsTheExportAndIsNotWrittenTo) {
+  Tier tier = PlainTier();
+  tier.exporters[0].queue.persistent = true;
+  Bench collector(tier);
+  collector.Receive({SpanOf(1)});
+  collector.disk_is_full = true;
+  EXPECT_FALSE(collector.Receive({SpanOf(2)}));
+  EXPECT_THAT(collector.Delivered(), ElementsAre(1));
+  EXPECT_EQ(collector.Discarded(DiscardReason::kDiskFull), 1);
+  EXPECT_EQ(collector.records(), 1U);
+  collector.disk_is_full = false;
+  EXPECT_TRUE(collector.Receive({SpanOf(2)}));
+  collector.Delivered();
+  collector.Restart();
+  EXPECT_THAT(collector.Delivered(), IsEmpty());
+}
+
+TEST(Batcher, ItsTimerRunsWhileItIsEmpty) {
+  Tier tier = PlainTier();
+  tier.batch.emplace();
+  Bench collector(tier);
+  collector.Wait(550ms);
+  collector.Receive({SpanOf(1)});
+  collector.Wait(50ms);
+  EXPECT_THAT(collector.Delivered(), ElementsAre(1));
+}
+
+TEST(TierNode, IsKilledAboveItsContainersLimit) {
+  Tier tier = PlainTier();
+  tier.memory = {.span_bytes = 100, .measured = false, .container_limit = 200};
+  Bench collector(tier);
+  collector.Receive(Traces(2));
+  EXPECT_EQ(collector.kills, 0);
+  collector.Receive(Traces(1));
+  EXPECT_EQ(collector.kills, 1);
+  EXPECT_EQ(collector.Discarded(DiscardReason::kOutOfMemory), 3);
 }
 
 TEST(TierNode, CopyIsIndependentOfTheOriginal) {

@@ -36,10 +36,10 @@ TEST(GroupByTrace, ReleasesASecondAfterTheFirstSpanAndForgets) {
   EXPECT_EQ(collector.Discarded(DiscardReason::kShutdown), 1);
 }
 
-TEST(TailSampler, DecidesThirtySecondsAfterTheFirstSpanAndLateSpansFollow) {
+TEST(TailSampler, DecidesAtTheTickAfterThirtySecondsAndLateSpansFollow) {
   Bench collector(Sampling({}));
   collector.Receive({SpanOf(1), SpanOf(2)});
-  collector.Wait(29s);
+  collector.Wait(30s);
   collector.Receive({SpanOf(1, 2, 1, 1s)});
   EXPECT_THAT(collector.Delivered(), IsEmpty());
   collector.Wait(1s);
@@ -53,7 +53,7 @@ TEST(TailSampler, OnlyALargeEnoughCacheRemembersAnEvictedDecision) {
     Bench collector(Sampling({.num_traces = 1, .non_sampled_cache_size = cache}));
     for (const auto& span : {SpanOf(1), SpanOf(2), SpanOf(1, 2, 1, 1s)}) {
       collector.Receive({span});
-      collector.Wait(30s);
+      collector.Wait(31s);
     }
     EXPECT_EQ(collector.Delivered().size(), cache == 2 ? 0U : 1U) << cache;
   }
@@ -70,6 +70,27 @@ TEST(TailSampler, EvictsTheOldestAndDecidesOrDropsTheRestAtAShutdown) {
   }
 }
 
+TEST(TailSampler, ACachedDecisionMakesRoomEvenBehindAnUncachedOne) {
+  Bench collector(Sampling({.num_traces = 2, .non_sampled_cache_size = 1}));
+  collector.Receive({SpanOf(1, 1, 0, 1s)});
+  for (const std::uint64_t trace : {2, 3, 2, 3, 2}) {
+    collector.Receive({SpanOf(trace)});
+    collector.Wait(31s);
+  }
+  collector.Receive({SpanOf(1, 2), SpanOf(3), SpanOf(4)});
+  EXPECT_EQ(collector.Announced<facts::CollectorLevel>().back().undecided, 2U);
+  EXPECT_EQ(collector.Discarded(DiscardReason::kSampledOut), 5);
+  EXPECT_EQ(collector.Discarded(DiscardReason::kEvicted), 0);
+}
+
+TEST(TailSampler, DropsATraceAboveTheMaximumSize) {
+  Bench collector(Sampling({.maximum_trace_bytes = 150}));
+  collector.Receive({SpanOf(1, 1, 0, 1s), SpanOf(2, 1, 0, 1s), SpanOf(2, 2), SpanOf(2, 3)});
+  collector.Wait(31s);
+  EXPECT_THAT(collector.Delivered(), ElementsAre(1));
+  EXPECT_GT(collector.Discarded(DiscardReason::kTooLarge), 0);
+}
+
 std::uint64_t TraceOfShard(std::uint32_t shard, std::uint64_t after = 0) {
   while (RouteTrace({0, ++after}, 0b11) != shard) continue;
   return after;
@@ -79,7 +100,7 @@ TEST(HandOver, LeavingMemberHandsOverDecisionsAndSpansAndOwnsNoShardAfterRestart
   const std::uint64_t decided = TraceOfShard(0), pending = TraceOfShard(0, decided);
   Bench collector(Sampling({.hand_over = true}, 2));
   collector.Receive({SpanOf(decided)});
-  collector.Wait(30s);
+  collector.Wait(31s);
   collector.Receive({SpanOf(pending)});
   collector.HearPeer({Heartbeat{true, {{0, 0}, {0, 1}}}});
   collector.Drain();
