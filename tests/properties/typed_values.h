@@ -18,7 +18,7 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"Scenario.workload Scenario.traces Scenario.faults Scenario.variants Cluster.protocol Cluster.nodes "
      "Cluster.config "
      "Cluster.regions Cluster.region_links Traces.tiers Tier.name Expect.known_gaps Expect.sooner Run.duration "
-     "Generated.services Exporter.headers Otlp.headers",
+     "Generated.services Exporter.headers Otlp.headers Policy.status_codes",
      0},
     {"Scenario.cluster Scenario.run Traces.generated", 100},
     {"Scenario.summary", 5, "A sentence."},
@@ -109,27 +109,48 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"Assemble.late_spans", 50, "true"},
     {"Assemble.max_clock_skew", 25, "1ms|1m"},
     {"Assemble.lease", 5, "1s", "one-decider atomic-decision"},
-    {"Exporter.type", 35, "otlp|loadbalancing|loadbalancing"},
+    {"Exporter.type", 35, "otlp|otlp_http|loadbalancing|loadbalancing"},
     {"Exporter.endpoint", 10, "backend|t1"},
     {"Exporter.retry_on_failure Store.replicate", 80},
     {"SendingQueue.storage", 40, "file_storage"},
     {"Retry.enabled", 10, "true|false"},
     {"Retry.max_elapsed_time", 30, "0s|100ms|5s"},
     {"Retry.partial_success", 3, "true", "retry-discipline"},
-    {"Resolver.type", 50, "dns|static"},
+    {"Resolver.type", 50, "dns|static|k8s"},
     {"Store.deduplicate", 15, "content|span_id", "stored-once"},
     {"Replicate.acks", 60, "node|region|remote"},
     {"Replicate.merge", 10, "fields|last_write", "no-lost-report regions-converge"},
 
-    // These change nothing in the model.
+    {"Tier.like", 15, "collector"},
+    {"Tier.memory_mib Tier.releases_per_second Backend.max_recv_msg_size_mib", 8, "1|512"},
+    {"Tier.max_request_body_size", 4, "300|100000"},
+    {"Tier.new_address SendingQueue.fsync", 15, "true|false"},
+    {"Tier.scale_out Traces.backend", 12},
+    {"ScaleOut.nodes", 80, "1"},
+    {"ScaleOut.at Tier.grace_period", 40, "1s|1h"},
+    {"TailSampling.sampling_strategy", 10, "trace-complete|span-ingest", "atomic-decision"},
+    {"TailSampling.maximum_trace_size_bytes", 8, "1|200", "atomic-decision"},
+    {"TailSampling.block_on_overflow", 8, "true", "tiers-drain span-delivery end-to-end-delivery"},
+    {"TailSampling.policy Policy.sub_policy", 50},
+    {"Policy.type", 100,
+     "always_sample|and|boolean_attribute|bytes_limiting|composite|composite|drop|latency|numeric_attribute|"
+     "probabilistic|rate_limiting|span_count|string_attribute|trace_flags|trace_state",
+     "atomic-decision"},
+    {"Policy.name Policy.key Policy.values Policy.hash_salt", 50, "service.name|service-0"},
+    {"Policy.threshold_ms Policy.upper_threshold_ms Policy.sampling_percentage Policy.min_value Policy.max_value "
+     "Policy.min_spans Policy.max_spans Policy.spans_per_second Policy.bytes_per_second Policy.burst_capacity "
+     "Policy.max_total_spans_per_second Policy.percent",
+     70, "2|50"},
+    {"Policy.value Policy.invert_match", 50, "true"},
+    {"Policy.matches", 30, "50%"},
     {"Exporter.tls Exporter.protocol SendingQueue.batch", 15},
     {"Protocol.otlp Otlp.tls Otlp.sending_queue Otlp.retry_on_failure", 70},
     {"Tier.max_recv_msg_size_mib MemoryLimiter.limit_percentage MemoryLimiter.spike_limit_percentage "
-     "GroupByTrace.num_workers TailSampling.expected_new_traces_per_sec TailSampling.maximum_trace_size_bytes "
+     "GroupByTrace.num_workers TailSampling.expected_new_traces_per_sec "
      "Batch.metadata_cardinality_limit Resolver.port Retry.multiplier",
      8, "1|20"},
     {"Retry.randomization_factor", 8, "0.5"},
-    {"Policies.always_sample TailSampling.sample_on_first_match TailSampling.block_on_overflow SendingQueue.enabled "
+    {"Policies.always_sample TailSampling.sample_on_first_match SendingQueue.enabled "
      "SendingQueue.block_on_overflow SendingQueue.wait_for_result",
      8, "true|false"},
     {"Tls.insecure Tls.insecure_skip_verify", 50, "true"},
@@ -137,10 +158,10 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
      30, "name"},
     {"QueueBatch.min_size QueueBatch.max_size", 50, "100"},
     {"QueueBatch.flush_timeout TailSampling.decision_wait_after_root_received", 20, "1s"},
-    {"QueueBatch.sizer SendingQueue.sizer", 20, "items"},
+    {"QueueBatch.sizer SendingQueue.sizer", 20, "items|bytes"},
     {"Exporter.compression Otlp.compression", 10, "gzip"},
     {"Exporter.routing_key", 10, "traceID|service"},
-    {"Exporter.balancer_name", 4, "round_robin"},
+    {"Exporter.balancer_name", 8, "round_robin|pick_first"},
 
     {"Run.settle", 75, "0s|50ms|200ms|1s|2s|5s|20s|1 timeouts|3 timeouts|10 timeouts"},
     {"Run.seed Run.seeds", 5, "0|7"},

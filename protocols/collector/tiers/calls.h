@@ -21,6 +21,7 @@ struct Ticket {
 struct CallResult {
   std::optional<facts::DiscardReason> failure{};
   bool permanent{};
+  core::Duration retry_after{};
 };
 
 struct Calls {

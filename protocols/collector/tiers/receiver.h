@@ -57,7 +57,9 @@ struct Receiver {
 
  private:
   static void Answer(const Unanswered& request, CallResult result, const Context& context) {
-    if (result.permanent) return context.env.Send(request.sender, ExportRefused{request.answer.sequence, true});
+    if (result.permanent || result.retry_after.count() > 0)
+      return context.env.Send(request.sender,
+                              ExportRefused{request.answer.sequence, result.permanent, result.retry_after});
     if (result.failure)
       return context.env.Send(request.sender, ExportAnswer{request.answer.sequence, ExportStatus::kUnavailable});
     // The spans may have left already, so the acknowledgement is announced on a second copy.

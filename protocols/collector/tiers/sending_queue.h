@@ -287,8 +287,10 @@ struct SendingQueue {
   }
   void EndRelayed(Consumer& consumer, CallResult result, const Route& route, const Context& context) {
     using facts::ExportOutcome;
-    if (result.failure && !result.permanent && (route.config.retry.enabled || closed))
-      return Fail(consumer, ExportOutcome::kRetryableError, route, context);
+    if (result.failure && !result.permanent && (route.config.retry.enabled || closed)) {
+      EndAttempt(consumer, {0, ExportOutcome::kRetryableError, result.retry_after}, context);
+      return BackOff(consumer, result.retry_after, route, context);
+    }
     EndAttempt(consumer, {.outcome = result.failure ? ExportOutcome::kPermanentError : ExportOutcome::kSuccess},
                context);
     if (!result.failure) context.Discard(consumer.request->batch, route.destinations, DiscardReason::kDuplicate);
@@ -306,7 +308,7 @@ struct SendingQueue {
     const bool late =
         retry.max_elapsed_time.count() > 0 && consumer.due - consumer.first_attempt > retry.max_elapsed_time;
     if (late || !retry.enabled || consumer.due > consumer.request->ticket.deadline)
-      Finish(consumer, {DiscardReason::kGaveUp}, route, context);
+      Finish(consumer, {DiscardReason::kGaveUp, false, retry_after}, route, context);
   }
 
   void Finish(Consumer& consumer, CallResult result, const Route& route, const Context& context) {
