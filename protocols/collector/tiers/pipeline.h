@@ -219,7 +219,8 @@ struct Pipeline {
   }
   // How many of the spans the first processor can take now.
   std::size_t Admissible(const Spans& spans, const Context& context) const {
-    if (process.outbox.blocked()) return 0;
+    // An assembler must tell its peers of every span that has arrived, so it never stalls one.
+    if (process.outbox.blocked() && !context.tier.assemble) return 0;
     const auto& sampling = context.tier.tail_sampling;
     return sampling && sampling->block_on_overflow ? sampler.Admissible(spans, *sampling) : spans.size();
   }
