@@ -208,6 +208,7 @@ TEST_F(Import, LinksAreFoundOrAskedFor) {
   Has(Printed(0, "c.yaml gateway.yaml --link gateway=c"), {"gateway -> c -> backend"});
   Has(Printed(0, "c.yaml gateway.yaml --only c"), {"applications -> c -> backend"});
   Has(Printed(3, "c.yaml gateway.yaml --link gateway=c,c=gateway"), {"cycle"});
+  Has(Printed(0, kGateway), {"nodes: 1", "several samplers need a balancer"});
   Has(Printed(0, kAgent), {"agent -> members -> backend", "no file describes its members"});
 }
 

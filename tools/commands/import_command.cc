@@ -35,7 +35,7 @@ constexpr ImportOption<std::string> kImportShares[] = {
     {"--failed-traces", &ImportOptions::failed_traces, "the share of traces with an error (default: 1%)"},
     {"--slow-traces", &ImportOptions::slow_traces, "the share of slow traces (default: 1%)"}};
 constexpr ImportOption<std::vector<std::string>> kImportLists[] = {
-    {"--replicas", &ImportOptions::replicas, "[TIER=]N (default: the manifest's, or 2)"},
+    {"--replicas", &ImportOptions::replicas, "[TIER=]N (default: the manifest's, or 2; 1 for a lone sampler)"},
     {"--memory", &ImportOptions::memory, "[TIER=]SIZE: the container's limit, such as 2Gi"},
     {"--grace-period", &ImportOptions::grace_period, "[TIER=]TIME to shut down (default: the manifest's, or 30s)"},
     {"--kind", &ImportOptions::kind, "[TIER=]deployment, daemonset, statefulset, sidecar or host"},

@@ -63,6 +63,10 @@ struct TierWriter {
       nodes = findings.Count(collector.replicas).value_or(1);
       if (collector.replicas.where.key.ends_with("minReplicas")) Assume("stays at its autoscaler's minimum", where);
       where = collector.replicas.where;
+    } else if (HasType(hop.route.processors, "tail_sampling") && !sender.balances() &&
+               !Among(Kind(), "daemonset sidecar")) {
+      nodes = 1;
+      Assume("has 1 replica, since several samplers need a balancer", where);
     } else {
       Assume("has 2 replicas", where);
     }
