@@ -18,18 +18,21 @@ struct DecisionCache {
   };
   Cache sampled;
   Cache non_sampled;
-  ByNode<core::FingerprintMap<bool>> kept;  // by trace, since the node's last start
+  ByNode<Column> decided, kept;  // by trace, since the node's last start
   static constexpr std::string_view kNoOccasion = "no decision went into a cache";
 
   Ruling On(core::NodeId node, const facts::DecisionsCached& f) {
     sampled.size = f.sampled;
     non_sampled.size = f.non_sampled;
+    decided[node] = {};
     kept[node] = {};
     return Ruling::Noted();
   }
-  Ruling On(core::NodeId node, const facts::TraceDecided& f) {
-    const auto [earlier, first] = kept[node].TryEmplace(core::FingerprintOf(f.trace), f.keep);
-    if (!first && !CacheOf(*earlier).MayHaveEvicted()) {
+  Ruling On(core::NodeId node, const facts::TraceDecided& f, const LogViews& logs) {
+    const std::uint32_t trace = logs.ledger().index().trace();
+    const bool first = decided[node].Mark(trace);
+    if (first && f.keep) kept[node].Mark(trace);
+    if (!first && !CacheOf(kept[node].Has(trace)).MayHaveEvicted()) {
       return Ruling::Broken(
           core::Texts(node, " decided about ", TraceText(f.trace), " again, though its cache was never full"));
     }

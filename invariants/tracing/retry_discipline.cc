@@ -1,6 +1,7 @@
 // Retry discipline: a collector resends an export only after a timeout or a retryable error. It backs off first, at
 // least as long as the receiver asked, and stops in time. All times are on the collector's own clock.
 #include "invariants/by_node.h"
+#include "invariants/column.h"
 #include "invariants/invariant.h"
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/params.h"
@@ -14,22 +15,29 @@ struct RetryDiscipline {
     std::optional<facts::AttemptEnded> last;  // none: an attempt is in flight
   };
   ByNode<core::Map<std::uint64_t, Request>> requests;
+  // A request with a final answer keeps only its outcome, plus 1. Requests with nearby numbers share a column.
+  ByNode<core::Map<std::uint64_t, Column>> finished;
 
   Ruling On(core::NodeId node, const facts::AttemptEnded& f) {
-    requests[node][f.request].last = f;
+    if (f.outcome == facts::ExportOutcome::kRetryableError || f.outcome == facts::ExportOutcome::kTimeout) {
+      requests[node][f.request].last = f;
+    } else {
+      requests[node].erase(f.request);
+      finished[node][f.request / Column::kPage].Set(f.request % Column::kPage,
+                                                    static_cast<std::uint64_t>(f.outcome) + 1);
+    }
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::ExportAttempted& f) {
-    const auto [at, first] = requests[node].try_emplace(f.request, Request{f.at, {}});
-    if (first) return Ruling::Fine();
     const auto broken = [&](const std::string& how) {
       return Ruling::Broken(core::Texts(node, " resent an export ", how));
     };
+    if (const std::uint64_t outcome = finished[node][f.request / Column::kPage][f.request % Column::kPage])
+      return broken("after the final answer " + core::Text(static_cast<facts::ExportOutcome>(outcome - 1)));
+    const auto [at, first] = requests[node].try_emplace(f.request, Request{f.at, {}});
+    if (first) return Ruling::Fine();
     const std::optional<facts::AttemptEnded> last = std::exchange(at->second.last, std::nullopt);
     if (!last) return broken("that is still in flight");
-    if (last->outcome != facts::ExportOutcome::kRetryableError && last->outcome != facts::ExportOutcome::kTimeout) {
-      return broken("after the final answer " + core::Text(last->outcome));
-    }
     const core::Duration least = std::max(f.least_backoff, last->retry_after);
     if (f.at - last->at < least) {
       return broken("after " + core::FormatDuration(f.at - last->at) + ", but had to wait " +
@@ -42,6 +50,7 @@ struct RetryDiscipline {
   // After a crash, a persistent queue does not know the outcome of its last attempts.
   Ruling On(core::NodeId node, const facts::Crashed&) {
     requests[node].clear();
+    finished[node].clear();
     return Ruling::Noted();
   }
 };

@@ -1,11 +1,13 @@
 #include "protocols/tracing/span.h"
 
 #include <algorithm>
+#include <mutex>
 #include <utility>
 
 #include "protocols/core/wire.h"
 #include "protocols/tracing/otlp.pb.h"
 #include "protocols/tracing/span_content.h"
+#include "protocols/tracing/span_ref.h"
 
 namespace tracing::inline shipped {
 namespace {
@@ -63,10 +65,28 @@ absl::StatusOr<Batch> Batch::FromRequest(const ExportTraceServiceRequest& reques
 }
 
 Batch Batch::FromOwn(std::string bytes, std::vector<SpanSummary> spans, std::string service) {
-  const core::Fingerprint fingerprint = core::FingerprintOf(bytes);
+  return FromUnpadded(std::move(bytes), std::move(spans), std::move(service), {});
+}
+
+Batch Batch::FromUnpadded(std::string bytes, std::vector<SpanSummary> spans, std::string service, Padding padding) {
+  core::Fingerprint fingerprint = core::FingerprintOf(bytes);
+  for (const std::uint32_t filler : padding.by_span) fingerprint.Mix(filler);
   Batch batch;
-  batch.rep_ = std::make_shared<const Rep>(Rep{std::move(bytes), std::move(spans), std::move(service), fingerprint});
+  batch.rep_ = std::make_shared<const Rep>(
+      Rep{std::move(bytes), std::move(spans), std::move(service), fingerprint, std::move(padding), {}});
   return batch;
+}
+
+std::string_view Batch::PaddedBytes() const {
+  static std::mutex mutex;  // threads may share a batch
+  const std::lock_guard lock(mutex);
+  if (rep_->padded.empty()) AppendPadded(*this, rep_->padded);
+  return rep_->padded;
+}
+
+bool Batch::operator==(const Batch& other) const {
+  if (fingerprint() == other.fingerprint()) return true;
+  return encoded_size() == other.encoded_size() && bytes() == other.bytes();
 }
 
 Batch Batch::Make(const ExportTraceServiceRequest& request, std::string bytes) {
@@ -77,6 +97,11 @@ Batch Batch::Make(const ExportTraceServiceRequest& request, std::string bytes) {
 
 Batch Batch::First(std::size_t count) const {
   if (count >= spans().size()) return *this;
+  if (!padding().empty() && count > 0) {
+    const core::List<SpanRef> all = Split(*this);
+    const Batch first = Join({all.data(), count});
+    return FromUnpadded(first.rep_->bytes, first.rep_->spans, rep_->service, first.rep_->padding);
+  }
   ExportTraceServiceRequest request;
   DecodeRequest(bytes(), request);  // cannot fail: making the batch decoded the same bytes
   auto left = static_cast<int>(count);
@@ -102,7 +127,8 @@ void Batch::AppendTo(std::string& text) const {
 }
 
 void Batch::AppendWire(std::string& out) const {
-  core::AppendVarint(out, bytes().size());
+  core::AppendVarint(out, encoded_size());
+  if (!padding().empty()) return AppendPadded(*this, out);
   out += bytes();
 }
 

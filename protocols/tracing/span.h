@@ -69,6 +69,13 @@ struct SpanSummary {
   bool operator==(const SpanSummary&) const = default;
 };
 
+// Filler at the end of generated spans. It counts in every size, but takes memory only if the bytes are read.
+struct Padding {
+  static constexpr std::uint32_t kLeast = 5;
+  std::vector<std::uint32_t> by_span;  // bytes: 0, or from kLeast to below 2 MiB; empty: no span has any
+  std::size_t export_size{};           // with the filler
+};
+
 // One export: an immutable value.
 class Batch {
  public:
@@ -94,8 +101,15 @@ class Batch {
   static absl::StatusOr<Batch> FromRequest(const faultline::otlp::ExportTraceServiceRequest& request);
   // For an export that this program built, with its summaries. Nothing is checked: it must be within the limits.
   static Batch FromOwn(std::string bytes, std::vector<SpanSummary> spans, std::string service);
+  // The same for bytes that lack their padding. Each of their resources must have one scope.
+  static Batch FromUnpadded(std::string bytes, std::vector<SpanSummary> spans, std::string service, Padding padding);
 
-  std::string_view bytes() const { return rep_ ? std::string_view(rep_->bytes) : std::string_view(); }
+  std::string_view bytes() const { return padding().empty() ? unpadded_bytes() : PaddedBytes(); }
+  std::size_t encoded_size() const { return padding().empty() ? unpadded_bytes().size() : rep_->padding.export_size; }
+  std::string_view unpadded_bytes() const { return rep_ ? std::string_view(rep_->bytes) : std::string_view(); }
+  std::span<const std::uint32_t> padding() const {
+    return rep_ ? rep_->padding.by_span : std::span<const std::uint32_t>();
+  }
   std::span<const SpanSummary> spans() const {
     return rep_ ? std::span<const SpanSummary>(rep_->spans) : std::span<const SpanSummary>();
   }
@@ -105,8 +119,8 @@ class Batch {
   // The same export with only its first `count` spans.
   Batch First(std::size_t count) const;
 
-  core::Fingerprint fingerprint() const;  // of the bytes
-  bool operator==(const Batch& other) const { return fingerprint() == other.fingerprint(); }
+  core::Fingerprint fingerprint() const;      // of the unpadded bytes and the padding
+  bool operator==(const Batch& other) const;  // compares the bytes
 
   // Hooks for core/text.h and core/wire.h. A batch prints as "checkout(35 spans)", and is encoded as its
   // length-prefixed bytes.
@@ -120,7 +134,11 @@ class Batch {
     std::vector<SpanSummary> spans;
     std::string service;
     core::Fingerprint fingerprint;
+    Padding padding;
+    mutable std::string padded;  // written when it is first read
   };
+
+  std::string_view PaddedBytes() const;
 
   // `request` must have passed the checks.
   static Batch Make(const faultline::otlp::ExportTraceServiceRequest& request, std::string bytes);

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "google/protobuf/io/coded_stream.h"
 #include "protocols/core/wire.h"
 #include "protocols/tracing/otlp.pb.h"
 #include "protocols/tracing/span_content.h"
@@ -62,15 +63,9 @@ void PutTime(int field, std::uint64_t nanos, std::string& out) {
   out.append(bytes.data(), bytes.size());
 }
 
-// Padding is a field that OTLP does not define, so it travels with the span but is not part of its content. Its length
-// always takes three bytes: with the shortest varint, some sizes could not be reached.
-void PadSpan(std::size_t size, std::string& span) {
-  constexpr std::size_t kField = 2000, kTagAndLength = 5;
-  if (span.size() + kTagAndLength > size) return;
-  const std::size_t length = size - span.size() - kTagAndLength;
-  core::AppendVarint(span, kField << 3 | 2);
-  for (const std::size_t byte : {length | 0x80, length >> 7 | 0x80, length >> 14}) span += static_cast<char>(byte);
-  span.resize(size);
+// The size of a field that PutBytes writes.
+std::size_t WithPrefix(std::size_t length) {
+  return 1 + google::protobuf::io::CodedOutputStream::VarintSize64(length) + length;
 }
 
 void Encode(const GeneratedSpan& span, std::string& out) {
@@ -126,20 +121,24 @@ Batch EncodeSummarised(const Service& service, std::span<const GeneratedSpan> sp
   Name(service.name, resource);
   std::string envelope = resource.SerializeAsString(), bytes, one;
   constexpr std::size_t kUsualSpan = 80, kMostPrefix = 5;
-  bytes.reserve(envelope.size() + 2 * kMostPrefix +
-                spans.size() * (std::max<std::size_t>(service.span_size, kUsualSpan) + kMostPrefix));
+  bytes.reserve(envelope.size() + 2 * kMostPrefix + spans.size() * (kUsualSpan + kMostPrefix));
+  Padding padding;
+  std::size_t padded = 0;
   for (const GeneratedSpan& span : spans) {
     one.clear();
     Encode(span, one);
-    PadSpan(service.span_size, one);
+    const std::size_t filler = one.size() + Padding::kLeast > service.span_size ? 0 : service.span_size - one.size();
+    if (service.span_size > 0) padding.by_span.push_back(static_cast<std::uint32_t>(filler));
+    padded += WithPrefix(one.size() + filler);
     PutBytes(faultline::otlp::ScopeSpans::kSpansFieldNumber, one, bytes);
   }
+  padding.export_size = WithPrefix(envelope.size() + WithPrefix(padded));
   PutLength(ResourceSpans::kScopeSpansFieldNumber, bytes.size(), envelope);
   std::string head;
   PutLength(faultline::otlp::ExportTraceServiceRequest::kResourceSpansFieldNumber, envelope.size() + bytes.size(),
             head);
   bytes.insert(0, head + envelope);
-  return Batch::FromOwn(std::move(bytes), {summaries.begin(), summaries.end()}, service.name);
+  return Batch::FromUnpadded(std::move(bytes), {summaries.begin(), summaries.end()}, service.name, std::move(padding));
 }
 
 SpanSummary SummaryOf(const Service& service, const GeneratedSpan& span) {

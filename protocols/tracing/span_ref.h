@@ -60,6 +60,7 @@ class SpanRef {
  private:
   struct Layout;
   friend core::List<SpanRef> Split(const Batch& batch);
+  friend void AppendPadded(const Batch& batch, std::string& out);
   friend Batch Join(std::span<const SpanRef> spans);
   friend Batch JoinByTrace(std::span<const SpanRef> spans);
 
@@ -75,5 +76,7 @@ core::List<SpanRef> Split(const Batch& batch);
 Batch Join(std::span<const SpanRef> spans);
 // Like Join, but repeats the resource and scope wherever the trace changes.
 Batch JoinByTrace(std::span<const SpanRef> spans);
+// Writes the bytes of a batch that has Padding.
+void AppendPadded(const Batch& batch, std::string& out);
 
 }  // namespace tracing::inline shipped

@@ -37,7 +37,12 @@ class RingHash {
 };
 
 std::uint32_t MemberAt(const HashRing& ring, const RingHash& hash) {
-  const auto at = std::ranges::lower_bound(ring.points, hash.position(), {}, &HashRing::Point::position);
+  // A binary search without branches, which could not be predicted.
+  const std::uint32_t position = hash.position();
+  auto at = ring.points.begin();
+  for (std::ptrdiff_t count = ring.points.end() - at; count > 1; count -= count / 2)
+    at += at[count / 2].position < position ? count / 2 : 0;
+  at += at->position < position ? 1 : 0;
   return (at == ring.points.end() ? ring.points.front() : *at).member;
 }
 

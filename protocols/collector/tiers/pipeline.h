@@ -95,7 +95,7 @@ struct Pipeline {
   void On(core::NodeId from, const Export& m, const Context& step) {
     const Context context = WithCalls(step);
     const Tier& tier = context.tier;
-    const bool too_large = m.batch.bytes().size() > tier.max_export_bytes && !tier.nodes.Contains(from);
+    const bool too_large = m.batch.encoded_size() > tier.max_export_bytes && !tier.nodes.Contains(from);
     if (const std::optional<core::Refusal> refusal = too_large ? core::Refusal{true} : Refuse(from, context)) {
       return context.env.Send(from, ExportRefused{m.sequence, refusal->permanent, refusal->retry_after});
     }

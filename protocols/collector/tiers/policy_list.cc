@@ -37,7 +37,7 @@ class PolicyEvaluator {
       case Type::kRateLimiting:
         return TakeTokens(count_, policy);
       case Type::kBytesLimiting:
-        return TakeTokens(tracing::Join(spans_).bytes().size(), policy);
+        return TakeTokens(tracing::Join(spans_).encoded_size(), policy);
       case Type::kComposite:
         return FitsComposite(policy);
       default:

@@ -38,7 +38,7 @@ struct QueueBatcher {
     if (items.empty()) due = now + config.flush_timeout;
     const Spans spans = tracing::Split(batch);
     // The spans share the bytes of their resources and scopes.
-    const std::uint64_t shared = (batch.bytes().size() - BytesOf(spans) + spans.size() - 1) / spans.size();
+    const std::uint64_t shared = (batch.encoded_size() - BytesOf(spans) + spans.size() - 1) / spans.size();
     for (const tracing::SpanRef& span : spans) {
       items.push_back({span, request, config.sizer == Sizer::kBytes ? span.encoded_size() + shared : 1});
       size += items.back().size;

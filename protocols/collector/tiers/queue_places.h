@@ -29,7 +29,7 @@ struct QueuePlaces {
   static std::uint64_t SizeOf(const tracing::Batch& batch, const QueueConfig& config) {
     if (!config.enabled) return 0;
     if (config.sizer == Sizer::kRequests) return 1;
-    return config.sizer == Sizer::kItems ? batch.spans().size() : batch.bytes().size();
+    return config.sizer == Sizer::kItems ? batch.spans().size() : batch.encoded_size();
   }
 
   // Why a request of this size cannot have a place now.
@@ -41,7 +41,7 @@ struct QueuePlaces {
   }
 
   void Take(std::uint64_t request, const tracing::Batch& batch, Ticket ticket, const QueueConfig& config) {
-    const Place place{SizeOf(batch, config), batch.bytes().size(), batch.spans().size(), ticket};
+    const Place place{SizeOf(batch, config), batch.encoded_size(), batch.spans().size(), ticket};
     places.emplace_hint(places.end(), request, place);
     used += place.size;
     bytes += place.bytes;

@@ -261,7 +261,7 @@ struct SendingQueue {
     const std::optional<std::uint32_t> member = channel.Pick(consumer.turn, route, context);
     if (!member) return Fail(consumer, facts::ExportOutcome::kRetryableError, route, context);
     // RESOURCE_EXHAUSTED without RetryInfo is permanent (otlpexporter, shouldRetry). So is HTTP's 400.
-    if (request.batch.bytes().size() > route.config.max_request_bytes) {
+    if (request.batch.encoded_size() > route.config.max_request_bytes) {
       EndAttempt(consumer, {.outcome = facts::ExportOutcome::kPermanentError}, context);
       return Finish(consumer, {DiscardReason::kTooLarge, true}, route, context);
     }

@@ -19,7 +19,7 @@ namespace collector::inline shipped::tiers {
 
 // An LRU set of trace ids.
 struct DecisionCache {
-  core::Map<TraceId, std::uint64_t> used;
+  TraceMap<std::uint64_t> used;
   core::Map<std::uint64_t, TraceId> by_use;
   std::uint64_t uses{};
 
@@ -42,11 +42,11 @@ struct DecisionCache {
 
 struct TailSampler {
   TraceBuffer pending;
-  core::Map<TraceId, bool> decided;  // true: keep
-  core::Queue<TraceId> in_memory;    // the oldest first
+  TraceMap<bool> decided;          // true: keep
+  core::Queue<TraceId> in_memory;  // the oldest first
   DecisionCache sampled;
   DecisionCache non_sampled;
-  core::Map<TraceId, std::uint32_t> left{};  // how many of a trace's entries in `in_memory` are obsolete
+  TraceMap<std::uint32_t> left{};  // how many of a trace's entries in `in_memory` are obsolete
   core::Queue<std::pair<core::LocalTime, TraceId>> rooted{};  // traces that are due early, since their root has arrived
   PolicyList policies{};
   core::LocalTime started{};
@@ -98,7 +98,7 @@ struct TailSampler {
     core::List<Sampled> all;
     for (const auto& [use, trace] : sampled.by_use) all.push_back({trace, true});
     for (const auto& [use, trace] : non_sampled.by_use) all.push_back({trace, false});
-    for (const auto& [trace, keep] : decided) {
+    for (const auto& [trace, keep] : core::Map<TraceId, bool>(decided.begin(), decided.end())) {
       if (!(keep ? sampled : non_sampled).used.contains(trace)) all.push_back({trace, keep});
     }
     return all;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "protocols/collector/tiers/context.h"
+#include "protocols/collector/tiers/trace_map.h"
 #include "protocols/core/pool.h"
 
 namespace collector::inline shipped::tiers {
@@ -16,7 +17,7 @@ struct TraceBuffer {
     Spans spans;
     std::uint64_t bytes{};
   };
-  core::Map<TraceId, Trace> traces;
+  TraceMap<Trace> traces;
   core::Map<std::uint64_t, TraceId> by_arrival;
   std::uint64_t arrivals{};
   std::uint64_t spans{};
@@ -45,7 +46,7 @@ struct TraceBuffer {
     Spans taken = std::move(at->second.spans);
     spans -= taken.size();
     bytes -= at->second.bytes;
-    by_arrival.erase(at->second.arrival);
+    by_arrival.erase(id == oldest() ? by_arrival.begin() : by_arrival.find(at->second.arrival));
     traces.erase(at);
     return taken;
   }
