@@ -9,6 +9,8 @@
 namespace invariants {
 namespace {
 
+constexpr std::uint32_t kGuesses = 1 << 15;
+
 std::uint64_t Scattered(std::uint64_t word) {
   const core::Product product = core::Multiply(word, 0x9E3779B97F4A7C15);
   return product.high ^ product.low;
@@ -24,52 +26,74 @@ core::Fingerprint KeyOfTrace(const facts::TraceId& trace) { return {trace.high ^
 }  // namespace
 
 inline bool Numbering::Is(std::uint32_t number, const core::Fingerprint& key) const {
-  return highs_[number] == key.high && (size_ - number > whole_ || lows_[number] == key.low);
+  return HighOf(number) == key.high && (number < halved_ || lows_[number / kBlock][number % kBlock] == key.low);
+}
+
+core::Fingerprint Numbering::KeyOf(std::uint32_t number) const {
+  if (number >= size_) return {0, 0};
+  return {HighOf(number), number < halved_ ? 0 : lows_[number / kBlock][number % kBlock]};
 }
 
 // The key's slot, or the free slot where it would be inserted.
 inline std::uint32_t Numbering::SlotOf(const core::Fingerprint& key) const {
-  const std::uint32_t mask = Mask(), tag = SlotTagOf(key.high, mask);
-  std::uint32_t slot = FirstSlotOf(key.high, mask);
-  for (; slots_[slot] != 0; slot = (slot + 1) & mask) {
-    const std::uint32_t place = slots_[slot] ^ tag;
-    if (place <= mask && Is(place - 1, key)) break;
+  const std::uint32_t tag = SlotTagOf(key.high, mask_);
+  std::uint32_t slot = FirstSlotOf(key.high, mask_);
+  for (; SlotAt(slot) != 0; slot = (slot + 1) & mask_) {
+    const std::uint32_t place = SlotAt(slot) ^ tag;
+    if (place <= mask_ && Is(place - 1, key)) break;
   }
   return slot;
 }
 
 std::uint32_t Numbering::Find(const core::Fingerprint& key) const {
-  return size_ == 0 ? kNone : (slots_[SlotOf(key)] & Mask()) - 1;
+  if (size_ == 0) return kNone;
+  return Is(last_, key) ? last_ : (SlotAt(SlotOf(key)) & mask_) - 1;
 }
 
-std::uint32_t Numbering::Add(const core::Fingerprint& key) {
-  if (core::Rarely(size_ >= slots_.size() / 8 * 7)) Grow();
-  std::uint32_t& slot = slots_[SlotOf(key)];
-  if (slot != 0) return (slot & Mask()) - 1;
-  slot = SlotTagOf(key.high, Mask()) | (size_ + 1);
-  highs_.Set(size_, key.high);
-  lows_.Set(size_, key.low);
-  if (size_ >= whole_) lows_.Set(size_ - whole_, 0);
+[[gnu::flatten]] std::uint32_t Numbering::Add(const core::Fingerprint& key) {
+  if (core::Rarely(size_ >= mask_ / 4 * 3)) Grow();
+  if (recent_.empty()) return last_ = AddToSlots(key);
+  std::uint32_t& follower = followers_[last_ % kGuesses];
+  if (!Is(follower, key)) {
+    std::uint32_t& recent = recent_[FirstSlotOf(key.high, kGuesses - 1)];
+    __builtin_prefetch(&SlotAt(FirstSlotOf(key.high, mask_)));
+    const bool plausible = (recent & ~mask_) == SlotTagOf(key.high, mask_);
+    follower = plausible && Is(recent & mask_, key) ? recent & mask_ : AddToSlots(key);
+    recent = SlotTagOf(key.high, mask_) | follower;
+  }
+  return last_ = follower;
+}
+
+[[gnu::noinline]] std::uint32_t Numbering::AddToSlots(const core::Fingerprint& key) {
+  std::uint32_t& slot = SlotAt(SlotOf(key));
+  if (slot != 0) return (slot & mask_) - 1;
+  slot = SlotTagOf(key.high, mask_) | (size_ + 1);
+  if (size_ % kBlock == 0) {
+    for (auto* halves : {&highs_, &lows_}) halves->emplace_back().reserve(kBlock);
+    if (size_ - halved_ > whole_)
+      lows_[std::exchange(halved_, halved_ + kBlock) / kBlock] = core::List<std::uint64_t>();
+  }
+  highs_.back().push_back(key.high);
+  lows_.back().push_back(key.low);
   return size_++;
 }
 
-void Numbering::Grow() {
-  const std::size_t count = std::max<std::size_t>(64, 2 * slots_.size());
-  CHECK(count - 1 <= UINT32_MAX);
-  slots_ = std::vector<std::uint32_t>();  // frees the old slots first
-  slots_.resize(count);
-  const std::uint32_t mask = Mask();
+[[gnu::noinline]] void Numbering::Grow() {
+  CHECK(mask_ < UINT32_MAX);
+  mask_ = std::max(63U, 2 * mask_ + 1);
+  slots_.assign(mask_ / kBlock + 1, core::List<std::uint32_t>(mask_ % kBlock + 1));
+  if (mask_ >= kGuesses - 1) followers_ = recent_ = core::List<std::uint32_t>(kGuesses);
   for (std::uint32_t number = 0; number < size_; ++number) {
-    __builtin_prefetch(&slots_[FirstSlotOf(highs_[number + 16], mask)]);
-    const std::uint64_t high = highs_[number];
-    std::uint32_t slot = FirstSlotOf(high, mask);
-    while (slots_[slot] != 0) slot = (slot + 1) & mask;
-    slots_[slot] = SlotTagOf(high, mask) | (number + 1);
+    __builtin_prefetch(&SlotAt(FirstSlotOf(HighOf(std::min(number + 16, size_ - 1)), mask_)));
+    const std::uint64_t high = HighOf(number);
+    std::uint32_t slot = FirstSlotOf(high, mask_);
+    while (SlotAt(slot) != 0) slot = (slot + 1) & mask_;
+    SlotAt(slot) = SlotTagOf(high, mask_) | (number + 1);
   }
 }
 
 core::Fingerprint Numbering::fingerprint() const {
-  return core::FingerprintOf(std::pair(highs_.fingerprint(), lows_.fingerprint()));
+  return core::FingerprintOf(std::pair(core::FingerprintOf(highs_), core::FingerprintOf(lows_)));
 }
 
 void SpanIndex::Select(const facts::TraceId& trace) { trace_ = traces_.Add(KeyOfTrace(trace)); }

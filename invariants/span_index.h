@@ -6,7 +6,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <vector>
 
 #include "invariants/by_node.h"
 #include "invariants/column.h"
@@ -19,25 +18,37 @@ class Numbering {
  public:
   static constexpr std::uint32_t kNone = UINT32_MAX;
 
-  // Only the newest `whole` keys keep their low half. The high half must be a hash.
+  // Only the newest `whole` keys are sure to keep their low half. The high half must be a hash.
   explicit Numbering(std::uint32_t whole = kNone) : whole_(whole) {}
 
   std::uint32_t size() const { return size_; }
   std::uint32_t Find(const core::Fingerprint& key) const;
-  std::uint32_t Add(const core::Fingerprint& key);  // a known key keeps its number
-  core::Fingerprint KeyOf(std::uint32_t number) const { return {highs_[number], lows_[number]}; }
+  std::uint32_t Add(const core::Fingerprint& key);      // a known key keeps its number
+  core::Fingerprint KeyOf(std::uint32_t number) const;  // zero for an unknown number
   core::Fingerprint fingerprint() const;
 
  private:
-  std::uint32_t Mask() const { return static_cast<std::uint32_t>(slots_.size() - 1); }
+  static constexpr std::uint32_t kBlock = 1 << 13;  // values
+
+  std::uint32_t SlotAt(std::uint32_t slot) const { return slots_[slot / kBlock][slot % kBlock]; }
+  std::uint32_t& SlotAt(std::uint32_t slot) { return slots_[slot / kBlock][slot % kBlock]; }
+  std::uint64_t HighOf(std::uint32_t number) const { return highs_[number / kBlock][number % kBlock]; }
+  std::uint32_t AddToSlots(const core::Fingerprint& key);
   bool Is(std::uint32_t number, const core::Fingerprint& key) const;
   std::uint32_t SlotOf(const core::Fingerprint& key) const;
   void Grow();
 
   std::uint32_t whole_;
   std::uint32_t size_ = 0;
-  Column highs_, lows_;
-  std::vector<std::uint32_t> slots_;  // as in core::FingerprintMap
+  std::uint32_t halved_ = 0;  // the keys below this number have lost their low half
+  core::List<core::List<std::uint64_t>> highs_, lows_;
+  std::uint32_t mask_ = 0;
+  core::List<core::List<std::uint32_t>> slots_;  // as in core::FingerprintMap, but in the pool, which has huge pages
+  // The slots of a long run miss the processor's cache, so two small tables guess first. Each hop names the spans of a
+  // request in the same order.
+  std::uint32_t last_ = 0;
+  core::List<std::uint32_t> followers_;  // by number: the one that came next
+  core::List<std::uint32_t> recent_;     // by hash
 };
 
 class SpanIndex {

@@ -1,5 +1,7 @@
 #include "invariants/span_ledger.h"
 
+#include <algorithm>
+
 #include "protocols/core/text.h"
 
 namespace invariants {
@@ -47,9 +49,10 @@ SpanLedger::Spans::Iterator SpanLedger::Spans::From(std::uint32_t number) const 
 
 const SpanLedger::Span* SpanLedger::Spans::Find(const core::Fingerprint& content) const {
   const std::uint32_t number = index.Find(content);
-  Span* const span = Open(number);
-  if (span != nullptr) span->trace = index.IdOf(index.TraceOf(number));
-  return span;
+  if (Peek(number) == nullptr) return nullptr;
+  const auto [at, fresh] = found_.try_emplace(number);
+  if (fresh) at->second = (*Iterator{this, number}).second;
+  return &at->second;
 }
 
 std::string SpanLedger::Spans::DescribeLoss(std::uint32_t number, facts::Destinations destination) const {
@@ -63,48 +66,105 @@ core::Fingerprint SpanLedger::Spans::fingerprint() const {
   return all;
 }
 
-SpanLedger::Span* SpanLedger::Spans::Open(std::uint32_t number) const {
-  if (const std::uint64_t place = open_[number]; place != 0) return &records_[place - 1];
-  if (!settled_.Has(number)) return nullptr;
-  Outcome& outcome = outcomes_.begin()[static_cast<std::ptrdiff_t>(settled_.Set(number, 0) - 1)].second;
-  --outcome.spans;
-  return &(NewRecord(number) = outcome.span);
-}
-
-SpanLedger::Span& SpanLedger::Spans::NewRecord(std::uint32_t number) const {
+std::uint32_t SpanLedger::Spans::PlaceOf(const Span& span) {
+  std::uint32_t& place = known_[core::FingerprintOf(span)];
+  if (place != 0) return place;
   if (free_.empty()) {
-    open_.Set(number, records_.size() + 1);
-    return records_.emplace_back();
+    free_.push_back(static_cast<std::uint32_t>(records_.size()));
+    records_.emplace_back();
   }
-  open_.Set(number, free_.back());
-  Span& span = records_[free_.back() - 1];
+  place = free_.back();
   free_.pop_back();
-  span.losses.clear();
-  span.sampled_out = 0;
-  span.in_backend = false;
-  return span;
+  records_[place].span = span;
+  return place;
 }
 
-void SpanLedger::Spans::Settle(std::uint32_t number, const Span& span) {
-  core::Fingerprint key;
-  core::Absorb(key, span.losses);
-  core::Absorb(key, std::pair(span.sampled_out, span.in_backend));
-  Outcome* outcome = outcomes_.Find(key);
-  if (outcome == nullptr) outcome = outcomes_.TryEmplace(key, {span, outcomes_.size() + 1}).first;
-  ++outcome->spans;
-  settled_.Set(number, outcome->place);
-  free_.push_back(static_cast<std::uint32_t>(open_.Set(number, 0)));
+inline void SpanLedger::Spans::Move(std::uint32_t number, std::uint32_t to) {
+  const std::uint64_t from = places_.Set(number, to);
+  from == 0 ? ++size_ : --records_[from].spans;
+  ++records_[to].spans;
+  if (!found_.empty()) found_.clear();
 }
 
-// `change` returns whether the fact is possible.
-template <class Change>
+void SpanLedger::Spans::DropUnusedRecords() {
+  constexpr std::size_t kSpare = 1024;
+  core::EraseIf(known_, [&](const auto& known) {
+    if (records_[known.second].spans > 0) return false;
+    free_.push_back(known.second);
+    return true;
+  });
+  drop_at_ = 2 * known_.size() + kSpare;
+  cache_.assign(kSpare, {});
+}
+
+// The effect of one fact on a span.
+struct SpanLedger::Change {
+  enum Kind : std::uint8_t { kHold = 1, kForward, kDiscard, kFile, kMerge, kStore, kLoseAll };
+  Kind kind{};
+  facts::DiscardReason reason{};
+  facts::Destinations destinations{};
+  core::NodeId node{};
+
+  // Returns whether the fact is possible.
+  bool ApplyTo(Span& span) const {
+    if ((kind == kForward || kind == kDiscard || kind == kFile) && !Remove(span)) return false;
+    if (kind == kHold || kind == kFile || kind == kMerge) span.copies.push_back({node, destinations, kind != kHold});
+    if (kind == kStore) span.in_backend = true;
+    if (kind == kLoseAll) LoseAll(span);
+    if (kind != kDiscard) return true;
+    if (reason == facts::DiscardReason::kSampledOut) {
+      span.sampled_out |= destinations;
+    } else {
+      span.losses.push_back({node, destinations, reason});
+    }
+    return true;
+  }
+  bool Remove(Span& span) const {
+    facts::Destinations left = destinations;
+    core::EraseIf(span.copies, [&](Copy& copy) {
+      if (copy.at != node || copy.filed) return false;
+      const facts::Destinations common = copy.destinations & left;
+      copy.destinations ^= common;
+      left ^= common;
+      return copy.destinations == 0;
+    });
+    return left == 0;
+  }
+  void LoseAll(Span& span) const {
+    core::EraseIf(span.copies, [&](const Copy& copy) {
+      const auto why = copy.filed ? facts::DiscardReason::kDiskLost : facts::DiscardReason::kCrash;
+      if (copy.at == node) span.losses.push_back({node, copy.destinations, why});
+      return copy.at == node;
+    });
+  }
+  std::int32_t OwedFor(const Span& span) const {
+    std::int32_t count = 0;
+    for (const Copy& copy : span.copies) count += copy.at == node && !copy.filed ? std::popcount(copy.destinations) : 0;
+    return count;
+  }
+  [[gnu::noinline]] Spans::Transition From(std::uint32_t from, Spans& in) const {
+    Span span = in.records_[from].span;
+    const std::int32_t before = OwedFor(span);
+    const bool possible = ApplyTo(span);
+    return {std::bit_cast<std::uint64_t>(*this), from, in.PlaceOf(span), OwedFor(span) - before, possible};
+  }
+};
+
+bool SpanLedger::Apply(std::uint32_t number, std::uint32_t from, Change change) {
+  if (core::Rarely(spans.known_.size() >= spans.drop_at_)) spans.DropUnusedRecords();
+  const auto key = std::bit_cast<std::uint64_t>(change);
+  const std::uint64_t hash = (key + from * 0xC2B2AE3D27D4EB4F) * 0x9E3779B97F4A7C15;
+  Spans::Transition& step = spans.cache_[core::Multiply(hash, spans.cache_.size()).high];
+  if (core::Rarely(step.change != key || step.from != from)) step = change.From(from, spans);
+  spans.Move(number, step.to);
+  if (step.owed != 0) Owed(change.node) += static_cast<std::uint64_t>(step.owed);
+  return step.possible;
+}
+
 bool SpanLedger::Update(const core::Fingerprint& content, Change change) {
   spans.index.Select(content);
-  Span* const record = spans.Open(span());
-  if (record == nullptr) return false;
-  const bool possible = change(*record);
-  if (record->copies.empty()) spans.Settle(span(), *record);
-  return possible;
+  const auto from = static_cast<std::uint32_t>(spans.places_[span()]);
+  return from != 0 && Apply(span(), from, change);
 }
 
 // After a restart, the collector announces again the spans that it finds on its disk.
@@ -118,9 +178,7 @@ bool SpanLedger::Enter(core::NodeId node, const facts::CollectorStarted& f) {
 bool SpanLedger::Enter(core::NodeId node, const facts::SpanEmitted& f) {
   spans.index.Select(f.content);
   spans.index.SetTrace(f.trace);
-  if (Span* const known = spans.Open(span())) return Hold(node, *known, all);
-  ++spans.size_;
-  return Hold(node, spans.NewRecord(span()), all);
+  return Apply(span(), static_cast<std::uint32_t>(spans.places_[span()]), {Change::kHold, {}, all, node});
 }
 bool SpanLedger::Enter(core::NodeId node, const facts::SpanConfirmed& f) {
   return Enter(node, facts::SpanForwarded{f.content, all});
@@ -130,48 +188,28 @@ bool SpanLedger::Enter(core::NodeId node, const facts::SpanDropped& f) {
 }
 
 bool SpanLedger::Enter(core::NodeId node, const facts::SpanAccepted& f) {
-  return Update(f.content, [&](Span& span) { return Hold(node, span, f.destinations); });
+  return Update(f.content, {Change::kHold, {}, f.destinations, node});
 }
 
 bool SpanLedger::Enter(core::NodeId node, const facts::SpanForwarded& f) {
-  return Update(f.content, [&](Span& span) { return Remove(node, span, f.destinations); });
+  return Update(f.content, {Change::kForward, {}, f.destinations, node});
 }
 
 bool SpanLedger::Enter(core::NodeId node, const facts::SpanDiscarded& f) {
-  return Update(f.content, [&](Span& span) {
-    if (!Remove(node, span, f.destinations)) return false;
-    if (f.reason == facts::DiscardReason::kSampledOut) {
-      span.sampled_out |= f.destinations;
-    } else {
-      span.losses.push_back({node, f.destinations, f.reason});
-    }
-    return true;
-  });
+  return Update(f.content, {Change::kDiscard, f.reason, f.destinations, node});
 }
 
 bool SpanLedger::Enter(core::NodeId node, const facts::SpanFiled& f) {
   if (f.repeat) return Enter(node, facts::SpanDiscarded{f.content, f.destinations, facts::DiscardReason::kDuplicate});
-  return Update(f.content, [&](Span& span) {
-    if (!Remove(node, span, f.destinations)) return false;
-    span.copies.push_back({node, f.destinations, true});
-    return true;
-  });
+  return Update(f.content, {Change::kFile, {}, f.destinations, node});
 }
 
 bool SpanLedger::Enter(core::NodeId node, const facts::ReportMerged& f) {
-  return Update(f.content, [&](Span& span) {
-    span.copies.push_back({node, f.destination, true});
-    return true;
-  });
+  return Update(f.content, {Change::kMerge, {}, f.destination, node});
 }
 
 // trace-completeness checks that the backend keeps the span.
-bool SpanLedger::Enter(core::NodeId, const facts::SpanStored& f) {
-  return Update(f.content, [](Span& span) {
-    span.in_backend = true;
-    return true;
-  });
-}
+bool SpanLedger::Enter(core::NodeId, const facts::SpanStored& f) { return Update(f.content, {Change::kStore}); }
 
 // A collector's losses are known only when it restarts.
 bool SpanLedger::Enter(core::NodeId node, const facts::Crashed&) {
@@ -185,34 +223,13 @@ std::uint64_t& SpanLedger::Owed(core::NodeId node) {
 }
 
 void SpanLedger::LoseCopiesAt(core::NodeId node) {
-  Owed(node) = 0;
-  spans.open_.ForEach([&](std::uint32_t number, std::uint64_t place) {
-    Span& span = spans.records_[place - 1];
-    core::EraseIf(span.copies, [&](const Copy& copy) {
-      const auto reason = copy.filed ? facts::DiscardReason::kDiskLost : facts::DiscardReason::kCrash;
-      if (copy.at == node) span.losses.push_back({node, copy.destinations, reason});
-      return copy.at == node;
-    });
-    if (span.copies.empty()) spans.Settle(number, span);
+  core::List<std::uint8_t> affected;  // by record
+  for (const Spans::Record& record : spans.records_)
+    affected.push_back(record.spans > 0 && std::ranges::count(record.span.copies, node, &Copy::at) > 0);
+  if (std::ranges::count(affected, 1) == 0) return;
+  spans.places_.ForEach([&](std::uint32_t number, std::uint64_t from) {
+    if (affected[from] != 0) Apply(number, static_cast<std::uint32_t>(from), {Change::kLoseAll, {}, {}, node});
   });
-}
-
-bool SpanLedger::Hold(core::NodeId node, Span& span, facts::Destinations destinations) {
-  span.copies.push_back({node, destinations});
-  ForEachDestination(destinations, [&](facts::Destinations) { ++Owed(node); });
-  return true;
-}
-
-bool SpanLedger::Remove(core::NodeId node, Span& span, facts::Destinations destinations) {
-  core::EraseIf(span.copies, [&](Copy& copy) {
-    if (copy.at != node || copy.filed) return false;
-    const facts::Destinations common = copy.destinations & destinations;
-    copy.destinations ^= common;
-    destinations ^= common;
-    ForEachDestination(common, [&](facts::Destinations) { --Owed(node); });
-    return copy.destinations == 0;
-  });
-  return destinations == 0;
 }
 
 }  // namespace invariants

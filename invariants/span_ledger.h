@@ -3,8 +3,8 @@
 // A span may have several copies at a time, since a sender keeps its copy until the next hop acknowledges it. The span
 // is lost for a destination when no copy is left and none has arrived.
 //
-// A span without copies is settled: it gives up its record, and shares one with all spans of the same outcome. A later
-// fact about it restores the record.
+// Spans with equal copies and losses share one record, so a span costs only the number of its record. The spans of a
+// request also change in the same way, so each change of a record is computed once and cached.
 #pragma once
 
 #include <bit>
@@ -80,20 +80,18 @@ struct SpanLedger {
     bool empty() const { return size_ == 0; }
     Iterator begin() const { return From(0); }
     Iterator end() const { return {this, index.size()}; }
-    // Null for a span that no application emitted. It restores the record of a settled span, which Peek avoids.
+    // Null for a span that no application emitted. The next fact invalidates the result.
     const Span* Find(const core::Fingerprint& content) const;
-    // Like Find, but `trace` is not set, and the next fact invalidates the result.
+    // Quicker than Find, but `trace` is not set.
     const Span* Peek(std::uint32_t number) const {
-      if (const std::uint64_t place = open_[number]; place != 0) return &records_[place - 1];
-      const auto outcome = static_cast<std::ptrdiff_t>(settled_[number]);
-      return outcome == 0 ? nullptr : &outcomes_.begin()[outcome - 1].second.span;
+      const std::uint64_t place = places_[number];
+      return place == 0 ? nullptr : &records_[place].span;
     }
     // Calls `f(span, count)` for each record, with the number of spans that share it. `trace` is not set.
     template <class F>
     void ForEachRecord(F f) const {
-      open_.ForEach([&](std::uint32_t, std::uint64_t place) { f(records_[place - 1], std::uint64_t{1}); });
-      for (const auto& [key, outcome] : outcomes_) {
-        if (outcome.spans > 0) f(outcome.span, outcome.spans);
+      for (const Record& record : records_) {
+        if (record.spans > 0) f(record.span, record.spans);
       }
     }
     std::string DescribeLoss(std::uint32_t number, facts::Destinations destination) const;
@@ -101,22 +99,30 @@ struct SpanLedger {
 
    private:
     friend SpanLedger;
-    struct Outcome {
+    struct Record {
       Span span;
-      std::uint64_t place{};
       std::uint64_t spans{};
+    };
+    struct Transition {
+      std::uint64_t change{};  // 0: none
+      std::uint32_t from{}, to{};
+      std::int32_t owed{};  // the change of the node's count
+      bool possible{};
     };
 
     Iterator From(std::uint32_t number) const;
-    Span* Open(std::uint32_t number) const;
-    Span& NewRecord(std::uint32_t number) const;
-    void Settle(std::uint32_t number, const Span& span);
+    std::uint32_t PlaceOf(const Span& span);
+    void Move(std::uint32_t number, std::uint32_t to);
+    void DropUnusedRecords();
 
     std::size_t size_ = 0;
-    mutable Column open_, settled_;  // by span: its place in `records_` or in `outcomes_`, from 1
-    mutable core::Queue<Span> records_;
-    mutable core::List<std::uint32_t> free_;  // places in `records_`
-    mutable core::FingerprintMap<Outcome> outcomes_;
+    Column places_;  // by span, in `records_`; 0: no application emitted it
+    core::List<Record> records_ = core::List<Record>(1);
+    core::Map<core::Fingerprint, std::uint32_t> known_;  // the places of the records, by their value
+    core::List<std::uint32_t> free_;
+    std::size_t drop_at_ = 0;  // a size of `known_`
+    core::List<Transition> cache_;
+    mutable core::Map<std::uint32_t, Span> found_;  // the results of Find
   };
 
   Spans spans;
@@ -153,10 +159,9 @@ struct SpanLedger {
  private:
   std::uint64_t& Owed(core::NodeId node);
   void LoseCopiesAt(core::NodeId node);
-  template <class Change>
+  struct Change;
   bool Update(const core::Fingerprint& content, Change change);
-  bool Hold(core::NodeId node, Span& span, facts::Destinations destinations);
-  bool Remove(core::NodeId node, Span& span, facts::Destinations destinations);
+  bool Apply(std::uint32_t number, std::uint32_t from, Change change);
 };
 
 }  // namespace invariants

@@ -5,9 +5,13 @@
 namespace core {
 namespace {
 
-// Little-endian on every machine. The loop compiles to one load where possible.
+// Little-endian on every machine. g++ 12 does not merge the loop into one load.
 std::uint64_t LoadLittleEndian(const char* bytes, std::size_t count) {
   std::uint64_t word = 0;
+  if (std::endian::native == std::endian::little && count == sizeof(word)) {
+    std::memcpy(&word, bytes, sizeof(word));
+    return word;
+  }
   for (std::size_t i = 0; i < count; ++i) {
     word |= static_cast<std::uint64_t>(static_cast<unsigned char>(bytes[i])) << (8 * i);
   }

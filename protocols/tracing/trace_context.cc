@@ -1,6 +1,7 @@
 #include "protocols/tracing/trace_context.h"
 
 #include <algorithm>
+#include <array>
 
 #include "absl/container/inlined_vector.h"
 #include "absl/strings/match.h"
@@ -13,24 +14,27 @@ constexpr std::uint8_t kKnownFlags = kSampled | kRandomTraceId;
 
 // Every character must be a lower-case hexadecimal digit.
 std::optional<std::uint64_t> ParseHex(std::string_view digits) {
+  // A table, since a branch between digits and letters cannot be predicted.
+  static constexpr auto kValues = [] {
+    std::array<std::uint8_t, 256> values{};
+    values.fill(16);
+    for (std::uint8_t digit = 0; digit < 16; ++digit) values[digit < 10 ? '0' + digit : 'a' + digit - 10] = digit;
+    return values;
+  }();
   std::uint64_t value = 0;
   for (const char c : digits) {
-    if (c >= '0' && c <= '9') {
-      value = value << 4 | static_cast<std::uint64_t>(c - '0');
-    } else if (c >= 'a' && c <= 'f') {
-      value = value << 4 | static_cast<std::uint64_t>(c - 'a' + 10);
-    } else {
-      return std::nullopt;
-    }
+    const std::uint8_t digit = kValues[static_cast<std::uint8_t>(c)];
+    if (digit == 16) return std::nullopt;
+    value = value << 4 | digit;
   }
   return value;
 }
 
 // RFC 9110 §5.5: whitespace around a header's value is not part of it.
 std::string_view WithoutBlanksAround(std::string_view text) {
-  const std::size_t first = text.find_first_not_of(" \t");
-  if (first == text.npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t") - first + 1);
+  while (text.starts_with(' ') || text.starts_with('\t')) text.remove_prefix(1);
+  while (text.ends_with(' ') || text.ends_with('\t')) text.remove_suffix(1);
+  return text;
 }
 
 // §3.2.4: version 00 ends after its flags; a higher version may continue after a "-".

@@ -1,6 +1,9 @@
-// Settled spans give up their records, and later facts about them are still judged and counted.
+// Settled spans take little memory, and later facts about them are still judged and counted.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include <cstdint>
 #include <map>
@@ -10,6 +13,7 @@
 #include "invariants/invariant.h"
 #include "invariants/span_ledger.h"
 #include "protocols/collector/tiers/topology.h"
+#include "tests/paths.h"
 #include "tools/tallies/span_tally.h"
 
 namespace settled_spans_test {
@@ -19,7 +23,7 @@ using facts::kBackend;
 using testing::HasSubstr;
 
 constexpr core::NodeId kStore{0}, kSampler{1}, kOtherSampler{2}, kApplication{3};
-constexpr std::uint64_t kSpans = invariants::SpanIndex::kWholeFingerprints + 5000;
+constexpr std::uint64_t kSpans = std::uint64_t{2} * invariants::SpanIndex::kWholeFingerprints;
 
 struct Node {
   using Request = core::None;
@@ -141,6 +145,40 @@ TEST_F(SettledSpans, ASharedStoreMustHaveEachAcknowledgedSpan) {
   panel.AtEnd();
   EXPECT_THAT(Violation("trace-completeness"), HasSubstr("does not hold"));
   EXPECT_THAT(Violation("span-causality"), HasSubstr("before it was committed"));
+}
+
+TEST(SpanLedger, ReusesTheRecordsThatNoSpanHas) {
+  invariants::SpanLedger ledger;
+  ledger.Enter(kSampler, facts::CollectorStarted{0, kBackend});
+  for (std::uint32_t span = 0; span < 6000; ++span) {
+    const core::NodeId application{10 + span % 3001};
+    ledger.Enter(application, facts::SpanEmitted{Content(span), {0, 1}, 1, 0});
+    ASSERT_EQ(ledger.spans.Find(Content(span))->copies.at(0).at, application);
+    ASSERT_TRUE(span % 100 == 0 || ledger.Enter(application, facts::SpanConfirmed{Content(span)}));
+  }
+  EXPECT_EQ(ledger.OwedBy(core::NodeId{110}), 1U);
+  EXPECT_FALSE(ledger.Enter(core::NodeId{111}, facts::SpanConfirmed{Content(100)}));
+  EXPECT_TRUE(ledger.Enter(core::NodeId{110}, facts::SpanConfirmed{Content(100)}));
+}
+
+// The peak memory of a run at 10,000 spans a second. Its samplers reach their full size within 3 s.
+long PeakBytes(const char* duration) {
+  const pid_t child = fork();
+  if (child == 0) {
+    execl(FAULTLINE_PROGRAM, "faultline", "run", FAULTLINE_SOURCE_DIR "/tests/benchmarks/scale.txtpb", "--set",
+          duration, "--set", "gateway.tail_sampling.decision_wait=1s", "--set", "gateway.tail_sampling.num_traces=1800",
+          "--quiet", nullptr);
+    _exit(127);
+  }
+  int status = -1;
+  rusage usage{};
+  wait4(child, &status, 0, &usage);
+  EXPECT_EQ(status, 0);
+  return usage.ru_maxrss * 1024;
+}
+
+TEST(LongRun, KeepsFewBytesOfASettledSpan) {
+  EXPECT_LT((PeakBytes("run.duration=46s") - PeakBytes("run.duration=6s")) / 400'000, 64);
 }
 
 TEST(Column, AgreesWithAMapWhilePagesWidenAndEmpty) {

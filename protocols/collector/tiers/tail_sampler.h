@@ -69,6 +69,10 @@ struct TailSampler {
   Spans Add(Spans spans, const Context& context) {
     const core::LocalTime if_first =
         TickAfter(std::max(context.tier.tail_sampling->decision_wait, kSamplerTick), context);
+    for (const tracing::SpanRef& span : spans) {
+      decided.Prefetch(span.summary().trace);
+      pending.traces.Prefetch(span.summary().trace);
+    }
     Spans kept;
     for (tracing::SpanRef& span : spans) {
       const TraceId trace = span.summary().trace;
@@ -174,6 +178,7 @@ struct TailSampler {
     if (const std::optional<bool> keep = policies.Evaluate(spans, count, config, context.now)) return keep;
     const Policies& short_form = config.policies;
     if (!short_form.latency && !short_form.errors && short_form.probability == 0) return std::nullopt;
+    if (short_form.probability >= 1'000'000'000) return true;
     return Keeps(short_form, OutlinesOf(spans)) ? std::optional(true) : std::nullopt;
   }
 

@@ -26,6 +26,9 @@ class TraceMap {
   auto begin() { return entries_.begin(); }
   auto end() { return entries_.end(); }
 
+  void Prefetch(tracing::TraceId key) const {
+    __builtin_prefetch(slots_.data() + (empty() ? 0 : Wrapped(HashOf(key))));
+  }
   bool contains(tracing::TraceId key) const { return find(key) != end(); }
   auto find(tracing::TraceId key) const { return begin() + IndexOf(key); }
   auto find(tracing::TraceId key) { return begin() + IndexOf(key); }
@@ -68,7 +71,10 @@ class TraceMap {
     std::uint32_t place{};  // in `entries_`, from 1; 0: the slot is free
   };
 
-  static std::uint32_t HashOf(tracing::TraceId key) { return static_cast<std::uint32_t>(core::FingerprintOf(key).low); }
+  static std::uint32_t HashOf(tracing::TraceId key) {
+    const core::Product product = core::Multiply(key.high * 0xD6E8FEB86659FD93 + key.low, 0x9E3779B97F4A7C15);
+    return static_cast<std::uint32_t>((product.high ^ product.low) >> 32);
+  }
   std::size_t Wrapped(std::size_t slot) const { return slot & (slots_.size() - 1); }
   // The key's slot, or the free slot where it would be inserted.
   std::size_t SlotOf(tracing::TraceId key) const {
