@@ -11,6 +11,7 @@
 #include "absl/strings/str_split.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
+#include "tools/commands/sweep_answers.h"
 #include "tools/experiments/campaign.h"
 #include "tools/experiments/margin.h"
 #include "tools/support/exit_code.h"
@@ -21,16 +22,6 @@
 
 namespace tools {
 namespace {
-
-struct SweepOptions {
-  std::string scenario;
-  std::string vary;                // PATH=A,B,C or PATH=LO..HI; empty: the scenario's variants
-  std::optional<SeedRange> seeds;  // none: the scenario's own
-  std::uint32_t jobs = 1;
-  std::vector<std::string> sets;
-  std::string traces;
-  OutputOptions output;
-};
 
 struct SweepPoint {
   std::string name;
@@ -71,10 +62,10 @@ class SweepPoints {
 
  private:
   void AddVariants() {
-    Add("as written", options_.scenario, options_.sets);
+    Add("as written", options_.scenario(), options_.sets);
     if (!status_.ok() || !points_.front().experiment.scenario.origin.variant.empty()) return;
     for (const std::string& variant : std::vector(points_.front().experiment.scenario.variants)) {
-      Add(variant, absl::StrCat(options_.scenario, ":", variant), options_.sets);
+      Add(variant, absl::StrCat(options_.scenario(), ":", variant), options_.sets);
     }
   }
 
@@ -87,7 +78,7 @@ class SweepPoints {
     for (const std::string& value : *values) {
       std::vector<std::string> sets = options_.sets;
       sets.push_back(options_.vary.substr(0, options_.vary.find('=') + 1) + value);
-      Add(value.empty() ? "default" : value, options_.scenario, sets);
+      Add(value.empty() ? "default" : value, options_.scenario(), sets);
     }
   }
 
@@ -138,6 +129,7 @@ void PrintSweep(const SweepOptions& options, const std::string& scenario, SeedRa
 }
 
 int SweepCommand(const SweepOptions& options) {
+  if (options.answers) return SweepAnswers(options);
   const auto points = SweepPoints(options).Make();
   if (!points.ok()) return PrintErrors(points.status());
   PrintLeftOut(points->front().experiment);
@@ -172,19 +164,26 @@ int SweepCommand(const SweepOptions& options) {
 
 void DescribeSweep(Command& command) {
   SweepOptions& options = command.Runs(&SweepCommand);
-  command.Add("SCENARIO", options.scenario, "a scenario with tiers: a file, or a name from `faultline list scenarios`")
+  command
+      .Add("SCENARIO", options.input.files,
+           "a scenario with tiers (a file, or a name from `faultline list scenarios`), or Collector configurations")
       .Required();
   command.Add("--vary", options.vary, "PATH=A,B,C or PATH=LO..HI: a column for each value (default: for each variant)");
-  command.AddSeeds(options.seeds, "run the seeds A..B (default: the scenario's)");
+  command.AddSeeds(options.seeds, "run the seeds A..B (default: the scenario's; for answers, 1..3)");
   command.AddJobs(options.jobs);
   command.AddSets(options.sets);
   command.Add("--traces", options.traces, "use these recorded traces instead: a file or a folder");
-  command.AddOutput(options.output);
+  command.AddOutput(options.output, "with answers: print whole paths, and the option for each assumption");
+  AddAnswerOptions(command, options);
   command.SetFooter(
       "Every column sums the runs of the same seeds. Runs continue after a violation.\n"
       "Exit status: 0 all runs reached their end, even with violations; 2 some were cut short or left spans in "
       "flight.\n"
+      "Configurations get answers instead: what an outage, a peak, a restart or a crash loses, and which key cures "
+      "it.\n"
+      "Their exit status: 1 a requirement is not met; 2 inconclusive.\n"
       "Examples:\n"
+      "  faultline sweep agent.yaml gateway.yaml --rate 1000 --survives 5m\n"
       "  faultline sweep gateway_restart\n"
       "  faultline sweep gateway_restart --vary gateway.nodes=2..8");
 }

@@ -132,8 +132,12 @@ std::optional<std::uint64_t> MarginSearch::Next() const {
   for (const std::uint64_t value : first_) {
     if (!tried_.contains(value)) return value;
   }
+  return Narrow(kFinenessShare);
+}
+
+std::optional<std::uint64_t> MarginSearch::Narrow(std::uint64_t share) const {
   for (const std::string& invariant : invariants_) {
-    if (const std::optional<std::uint64_t> value = Refine(invariant)) return value;
+    if (const std::optional<std::uint64_t> value = Refine(invariant, share)) return value;
   }
   return std::nullopt;
 }
@@ -147,7 +151,7 @@ void MarginSearch::Tell(std::uint64_t value, Findings findings) {
 }
 
 // The next value for this invariant: between its first break and the value before that, in the direction of the search.
-std::optional<std::uint64_t> MarginSearch::Refine(const std::string& invariant) const {
+std::optional<std::uint64_t> MarginSearch::Refine(const std::string& invariant, std::uint64_t share) const {
   std::optional<std::uint64_t> before;
   for (const auto& [value, findings] : tried_) {
     const auto finding = findings.find(invariant);
@@ -155,7 +159,7 @@ std::optional<std::uint64_t> MarginSearch::Refine(const std::string& invariant) 
       before = value;
       continue;
     }
-    const std::uint64_t fine = std::max<std::uint64_t>(1, value / kFinenessShare);
+    const std::uint64_t fine = std::max<std::uint64_t>(1, value / share);
     if (!before) return std::nullopt;
     const auto [low, high] = std::minmax(*before, value);
     if (high - low <= fine) return std::nullopt;

@@ -77,6 +77,8 @@ class MarginSearch {
 
   // The value to try next; nothing when every bracket is within 1 % of its value, or one unit.
   std::optional<std::uint64_t> Next() const;
+  // Like Next without the grid, for a caller that finds the brackets. One may be as wide as its value over `share`.
+  [[nodiscard]] std::optional<std::uint64_t> Narrow(std::uint64_t share) const;
   void Tell(std::uint64_t value, Findings findings);
 
   std::vector<Margin> Margins() const;  // by invariant
@@ -89,7 +91,7 @@ class MarginSearch {
     bool operator()(std::uint64_t a, std::uint64_t b) const { return downward ? b < a : a < b; }
   };
 
-  std::optional<std::uint64_t> Refine(const std::string& invariant) const;
+  std::optional<std::uint64_t> Refine(const std::string& invariant, std::uint64_t share) const;
 
   std::vector<std::uint64_t> first_;  // the ends, then the grid
   std::map<std::uint64_t, Findings, Order> tried_;

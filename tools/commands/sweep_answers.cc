@@ -1,0 +1,147 @@
+#include "tools/commands/sweep_answers.h"
+
+#include <algorithm>
+#include <cstdio>
+
+#include "absl/strings/str_cat.h"
+#include "scenarios/format/file.h"
+#include "tools/commands.h"
+#include "tools/sizing/answers_report.h"
+#include "tools/support/exit_code.h"
+#include "tools/support/interrupt.h"
+#include "tools/views/report_text.h"
+
+namespace tools {
+namespace {
+
+constexpr std::uint64_t kMostAnswerSeeds = 1000;
+
+bool NamesConfigurations(const SweepOptions& options) {
+  return options.input.files.size() > 1 || IsYamlName(options.scenario());
+}
+
+Command::Reader WholeSecondsReader(std::uint64_t& seconds, std::chrono::hours most) {
+  return [&seconds, most](const std::string& typed) {
+    const absl::StatusOr<core::Duration> time = core::ParseDuration(typed);
+    if (!time.ok()) return time.status();
+    if (*time < std::chrono::seconds(1) || *time > most)
+      return absl::InvalidArgumentError(absl::StrCat("want 1s..", most.count(), "h, got ", typed));
+    seconds = std::chrono::ceil<std::chrono::seconds>(*time).count();
+    return absl::OkStatus();
+  };
+}
+
+absl::Status CheckAnswerOptions(const SweepOptions& options) {
+  if (!options.vary.empty() || !options.traces.empty()) {
+    return absl::InvalidArgumentError("--vary and --traces are for the table of one scenario, not for answers; `" +
+                                      ProgramName() + " import` writes a scenario");
+  }
+  if (options.seeds && options.seeds->last - options.seeds->first >= kMostAnswerSeeds)
+    return absl::InvalidArgumentError(absl::StrCat("--seeds: want at most ", kMostAnswerSeeds, " seeds for answers"));
+  if (options.questionnaire.peak > sizing::kHighestRate)
+    return absl::InvalidArgumentError(absl::StrCat("--peak: want at most ", sizing::kHighestRate, " spans a second"));
+  if (!NamesConfigurations(options) && options.input != ImportOptions{options.input.files, options.input.rate})
+    return absl::InvalidArgumentError("of the options of `import`, a scenario takes only --rate; use --set");
+  return absl::OkStatus();
+}
+
+absl::Status ReadConfigurations(const SweepOptions& options, sizing::Subject& subject) {
+  absl::StatusOr<Imported> imported = Import(options.input);
+  if (!imported.ok()) return imported.status();
+  auto loaded = scenarios::ParseScenario(imported->scenario, {"imported", "the imported scenario", ""}, options.sets);
+  if (!loaded.ok()) return loaded.status();
+  for (const std::string& tier : imported->tiers) {
+    if (!imported->KeyOf(tier + ".batch")) subject.options.stand_ins.insert(tier);
+  }
+  subject.imported = *std::move(imported);
+  subject.scenario = *std::move(loaded);
+  return absl::OkStatus();
+}
+
+absl::Status ReadScenarioWithTiers(const SweepOptions& options, sizing::Subject& subject) {
+  std::vector<std::string> sets;
+  if (options.input.rate) {
+    sets = {"traces.source=", "traces.speed=", "traces.generated.every=",
+            absl::StrCat("traces.generated.spans_per_second=", *options.input.rate)};
+  }
+  sets.insert(sets.end(), options.sets.begin(), options.sets.end());
+  auto loaded = Load(options.scenario(), sets);
+  if (!loaded.ok()) return loaded.status();
+  subject.scenario = *std::move(loaded);
+  return absl::OkStatus();
+}
+
+absl::Status ReadSubject(const SweepOptions& options, sizing::Subject& subject) {
+  const auto read = NamesConfigurations(options) ? ReadConfigurations : ReadScenarioWithTiers;
+  if (absl::Status status = read(options, subject); !status.ok()) return status;
+  const std::string name = scenarios::Printable(subject.scenario.plan.name);
+  if (subject.scenario.plan.tiers.empty()) return absl::InvalidArgumentError(name + " names no tiers of collectors");
+  if (!subject.scenario.traces->source.empty())
+    return absl::InvalidArgumentError(name + " replays a recording, but answers need load of any length: add --rate");
+  const absl::StatusOr<Experiment> experiment = Prepare(subject.scenario, "");
+  if (!experiment.ok()) return experiment.status();
+  // An import has said the same in the terms of its files. The trials replace the block `run`.
+  for (const sim::Note& note : experiment->notes) {
+    if ((!subject.imported || !options.sets.empty()) && !note.field.starts_with("run."))
+      subject.notes.push_back(NoteText(note));
+  }
+  return CheckOutputs({{"--save", options.save}}, subject.imported ? subject.imported->files : experiment->inputs);
+}
+
+}  // namespace
+
+void AddAnswerOptions(Command& command, SweepOptions& options) {
+  sizing::Questionnaire& questions = options.questionnaire;
+  command.Add("--answers", options.answers, "print the answers for a scenario; the options below imply it");
+  command.Add("--ask", questions.asked, "answer only these questions (default: all)")
+      .SplitAt(',')
+      .OneOf({sizing::kQuestionNames.begin(), sizing::kQuestionNames.end()});
+  command.AddParsed("--survives", "require no loss in a backend outage of this length, such as 5m",
+                    WholeSecondsReader(questions.survives, std::chrono::hours(12)));
+  command.AddCount("--peak", questions.peak, "require no loss at this many spans a second");
+  command.Add("--lossless", questions.lossless, "require no loss in these cases")
+      .SplitAt(',')
+      .OneOf({"steady", "restart", "kill", "power", "scale-out"});
+  command.AddParsed("--downtime", "how long a stopped node is away (default: 10s)",
+                    WholeSecondsReader(options.downtime, std::chrono::hours(1)));
+  command.Add("--save", options.save, "write a scenario whose variants are the runs of the answers");
+  AddImportOptions(command, options.input);
+  command.Then([&options] {
+    options.answers |= NamesConfigurations(options) || options.questionnaire != sizing::Questionnaire{} ||
+                       options.downtime != 0 || !options.save.empty() ||
+                       options.input != ImportOptions{options.input.files};
+    return options.answers ? CheckAnswerOptions(options) : absl::OkStatus();
+  });
+}
+
+int SweepAnswers(const SweepOptions& options) {
+  sizing::Subject subject{.options = {.jobs = options.jobs}, .saved = options.save};
+  if (options.seeds) subject.options.seeds = *options.seeds;
+  if (options.downtime != 0) subject.options.downtime = std::chrono::seconds(options.downtime);
+  if (const absl::Status read = ReadSubject(options, subject); !read.ok()) return PrintErrors(read);
+
+  CatchInterrupts();
+  Progress progress(options.output.progress);
+  sizing::Trials trials(subject.scenario, subject.options);
+  const sizing::Answers answers =
+      Ask(trials, options.questionnaire, [&](const std::string& line) { progress.Show(line); });
+  progress.Clear();
+  if (const absl::Status status = trials.status(); !status.ok() && !absl::IsCancelled(status))
+    return PrintErrors(status);
+
+  const int code = ExitCodeOf(answers);
+  if (options.output.json) {
+    Print(AnswersJson(subject, answers) + "\n");
+  } else if (!answers.answers.empty() && (!options.output.quiet || code != kAsExpected)) {
+    Print(AnswersText(subject, answers, options.output));
+  }
+  if (!options.save.empty() && !answers.answers.empty()) {
+    const absl::Status written = scenarios::WriteFile(options.save, SavedRuns(subject, answers, trials.scenario()));
+    if (!written.ok()) return PrintErrors(written);
+  }
+  if (answers.answers.size() == answers.questions) return code;
+  std::fprintf(stderr, "interrupted after %zu of %zu answers\n", answers.answers.size(), answers.questions);
+  return InterruptCode();
+}
+
+}  // namespace tools

@@ -1,0 +1,64 @@
+// Answers: the losses of a Collector pipeline without a fault, in an outage, at a peak, and when its nodes change.
+//
+// A loss without a fault would hide every other answer. The other questions are then asked with its cure in place, and
+// no requirement is met.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tools/sizing/cure_search.h"
+#include "tools/sizing/limit_search.h"
+#include "tools/sizing/trials.h"
+
+namespace tools::sizing {
+
+// By Question.
+inline constexpr std::array<const char*, 7> kQuestionNames{"steady", "outage", "peak",     "restart",
+                                                           "kill",   "power",  "scale-out"};
+inline std::string NameOf(Question question) { return kQuestionNames.at(static_cast<std::size_t>(question)); }
+
+inline constexpr std::uint64_t kHighestRate = 1'000'000;  // spans a second
+
+struct Questionnaire {
+  std::vector<std::string> asked{};  // names; none: all. A requirement adds its question
+  // The requirements. 0: none.
+  std::uint64_t survives = 0;  // seconds
+  std::uint64_t peak = 0;      // spans a second
+  std::vector<std::string> lossless{};
+
+  bool operator==(const Questionnaire&) const = default;
+};
+
+struct Answer {
+  Stress stress{};  // with a limit, the amount is the one that fails, or else the one that holds
+  Sample sample{};  // under that stress; empty: see `skipped`
+  std::optional<Limit> limit{};
+  Diagnosis diagnosis{};
+  std::string skipped{};  // why the question was not simulated
+};
+
+enum class Fulfilment : std::uint8_t { kMet, kUndecided, kMissed };
+struct Requirement {
+  Stress stress;
+  Fulfilment fulfilment;
+};
+
+struct Answers {
+  std::uint64_t rate = 0;         // spans a second
+  std::vector<Answer> answers{};  // the first is the one without a fault
+  Settings presumed{};            // by all later answers
+  std::size_t questions = 0;      // more than the answers after an interruption
+  std::vector<Requirement> requirements{};
+};
+
+// `show` gets a line of progress several times a second. Errors are in Trials::status.
+Answers Ask(Trials& trials, const Questionnaire& questionnaire, const std::function<void(const std::string&)>& show);
+
+int ExitCodeOf(const Answers& answers);
+
+}  // namespace tools::sizing

@@ -1,0 +1,241 @@
+// The answers as text: a few lines for each, then the changes that they refer to, the assumptions and the verdicts.
+//
+// Several answers often share a change. Each change is therefore printed once, under a number.
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "tools/sizing/answers_report.h"
+#include "tools/support/number_text.h"
+#include "tools/views/columns.h"
+
+namespace tools::sizing {
+namespace {
+
+std::string AmountText(Question question, std::uint64_t amount) {
+  if (question == Question::kPeak) return Grouped(amount) + " spans/s";
+  return amount % 60 == 0 && amount > 0 ? absl::StrCat(amount / 60, "m") : absl::StrCat(amount, "s");
+}
+
+// "12..40 spans". Empty if the count is always 0.
+std::string SpreadText(const Sample& sample, std::uint64_t Trial::*count, const std::string& unit) {
+  const auto [least, most] = std::ranges::minmax(sample, {}, count);
+  if (most.*count == 0) return "";
+  return (least.*count == most.*count ? "" : Grouped(least.*count) + "..") + Count(most.*count, unit);
+}
+
+std::string DamageText(const Sample& sample) {
+  const Trial& worst = sample[Worst(sample)];
+  std::string text = worst.lossless() ? "no loss" : "inconclusive: " + worst.doubt;
+  if (worst.lost > 0)
+    text = (worst.doubt.empty() ? "loses " : "loses at least ") + SpreadText(sample, &Trial::lost, "span");
+  const std::string split = SpreadText(sample, &Trial::split, "trace");
+  const std::string partial = SpreadText(sample, &Trial::partial, "trace");
+  if (!split.empty()) text += ", splits " + split;
+  if (!partial.empty() && worst.lost == 0) text += ", " + partial + " partial";
+  return text;
+}
+
+std::string CausesText(const Sample& sample) {
+  std::vector<std::string> causes;
+  for (const auto& [tier, reason] : CausesOf(sample)) causes.push_back(absl::StrCat(reason, " at ", tier));
+  return causes.empty() ? "" : " (" + absl::StrJoin(causes, ", ") + ")";
+}
+
+std::string LimitText(const Answer& answer) {
+  const Question question = answer.stress.question;
+  const Limit& limit = *answer.limit;
+  std::string text = limit.holds == 0 ? "none found without loss" : "no loss at " + AmountText(question, limit.holds);
+  if (question == Question::kPeak) text += " for " + core::FormatDuration(answer.sample.front().load);
+  if (limit.fails == 0)
+    return text + ", the most that was tried; " + (question == Question::kPeak ? "--peak" : "--survives") +
+           " tries more";
+  const std::uint64_t best = std::ranges::max(limit.by_seed);
+  return text + (best == limit.holds ? " on every seed" : " (best seed: " + AmountText(question, best) + ")");
+}
+
+class AnswersPage {
+ public:
+  AnswersPage(const Subject& subject, const Answers& answers, const OutputOptions& output)
+      : subject_(subject), answers_(answers), output_(output) {}
+
+  std::string Text() {
+    std::ptrdiff_t previous = 0;
+    for (const Answer& answer : answers_.answers) {
+      const std::ptrdiff_t first = std::ssize(rows_);
+      AddAnswer(answer);
+      if (answer.stress.question == Question::kPower) FoldIfRepeated(previous, first);
+      previous = first;
+    }
+    std::string text = Heading() + Flush();
+    AddChanges();
+    text += Flush();
+    AddAssumptions();
+    AddLines("not modelled", NotModelled(subject_));
+    AddLines("note", subject_.notes);
+    AddViews();
+    return text + Flush() + Verdicts();
+  }
+
+ private:
+  [[nodiscard]] std::string Heading() const {
+    std::string text;
+    for (const sim::TierPlan& tier : subject_.scenario.plan.tiers)
+      text += tier.name + " (" + Count(tier.nodes, "node") + "), ";
+    const SeedRange seeds = subject_.options.seeds;
+    return absl::StrCat(text, Grouped(answers_.rate), " spans/s; ranges are over seeds ", seeds.first, "..", seeds.last,
+                        "\n");
+  }
+
+  void AddAnswer(const Answer& answer) {
+    const std::string label = Label(answer.stress);
+    const Sample& sample = answer.sample;
+    if (sample.empty()) return Add(label, "not simulated: " + answer.skipped);
+    const bool is_steady = answer.stress.question == Question::kSteady;
+    const std::string damage = DamageText(sample) + CausesText(sample);
+    if (answer.limit) {
+      Add(label, LimitText(answer));
+      if (answer.limit->fails != 0) Add("  at " + AmountText(answer.stress.question, answer.limit->fails), damage);
+    } else {
+      Add(label, is_steady ? damage + " in " + core::FormatDuration(sample.front().load) : damage);
+    }
+    if (answer.diagnosis.limit) Add("  limit", SettingText(*answer.diagnosis.limit, "not set"));
+    if (answer.diagnosis.cure) AddCure(*answer.diagnosis.cure);
+    if (is_steady && !answers_.presumed.empty() && answers_.questions > 1)
+      Add("", "All answers below presume this cure.");
+  }
+
+  // The arguments are the first rows of the last two answers.
+  void FoldIfRepeated(std::ptrdiff_t previous, std::ptrdiff_t last) {
+    const auto same_text = [](const auto& a, const auto& b) { return a.back() == b.back(); };
+    const auto middle = rows_.begin() + last;
+    if (middle + 1 == rows_.end() || !std::equal(rows_.begin() + previous, middle, middle, rows_.end(), same_text))
+      return;
+    middle->back() = "the same";
+    rows_.erase(middle + 1, rows_.end());
+  }
+
+  void AddCure(const Cure& cure) {
+    const std::string goal =
+        cure.stress.amount == 0 ? "" : " for " + AmountText(cure.stress.question, cure.stress.amount);
+    const std::string effect =
+        cure.changes.empty() ? "" : "with " + Numbers(cure.changes) + ": " + DamageText(cure.sample);
+    if (cure.complete) return Add("  cure" + goal, effect);
+    const std::string why = cure.obstacle.empty() ? "none found" : "none, since " + cure.obstacle;
+    Add("  cure" + goal, effect.empty() ? why : why + "; " + effect);
+  }
+
+  // "[1-3,7]"
+  std::string Numbers(const Settings& changes) {
+    for (const Setting& change : changes) {
+      if (std::ranges::count(changes_, change) == 0) changes_.push_back(change);
+    }
+    const auto has = [&](std::size_t i) { return i < changes_.size() && std::ranges::count(changes, changes_[i]) > 0; };
+    std::vector<std::string> ranges;
+    for (std::size_t i = 0; i < changes_.size(); ++i) {
+      if (!has(i)) continue;
+      const std::size_t first = i;
+      while (has(i + 1)) ++i;
+      ranges.push_back(first == i ? absl::StrCat(i + 1) : absl::StrCat(first + 1, "-", i + 1));
+    }
+    return "[" + absl::StrJoin(ranges, ",") + "]";
+  }
+
+  void AddChanges() {
+    for (std::size_t i = 0; i < changes_.size(); ++i) {
+      const std::string hint = Spell(subject_, changes_[i]).hint;
+      Add(absl::StrCat("[", i + 1, "]"), SettingText(changes_[i], "remove it") + (hint.empty() ? "" : "  # " + hint));
+    }
+  }
+
+  [[nodiscard]] std::string SettingText(const Setting& setting, const char* if_empty) const {
+    const auto [file, line, key, value, hint] = Spell(subject_, setting);
+    const std::string place = WithoutFolder(line > 0 ? absl::StrCat(file, ":", line) : file);
+    if (file.empty() && !value.empty()) return key + "=" + value;
+    return absl::StrCat(place, place.empty() ? "" : " ", key, ": ", value.empty() ? if_empty : value);
+  }
+
+  // A folder that holds all the files tells the reader nothing.
+  [[nodiscard]] std::string WithoutFolder(const std::string& text) const {
+    if (!subject_.imported || output_.verbose) return text;
+    const std::vector<std::string>& files = subject_.imported->files;
+    const std::string folder = files.front().substr(0, files.front().rfind('/') + 1);
+    const auto is_inside = [&](const std::string& path) { return path.starts_with(folder); };
+    return is_inside(text) && std::ranges::all_of(files, is_inside) ? text.substr(folder.size()) : text;
+  }
+
+  [[nodiscard]] std::string Label(const Stress& stress) const {
+    constexpr std::array kLabels{"no fault", "backend outage", "peak",     "rolling restart",
+                                 "kill",     "power failure",  "scale-out"};
+    std::string label = kLabels.at(static_cast<std::size_t>(stress.question));
+    if (stress.tier < 0) return label;
+    const sim::TierPlan& tier = subject_.scenario.plan.tiers[stress.tier];
+    if (stress.question == Question::kRestart && tier.nodes > kMostRestarted)
+      absl::StrAppend(&label, " of ", kMostRestarted);
+    return tier.name + ": " + label;
+  }
+
+  // An assumption ends with its option in parentheses.
+  void AddAssumptions() {
+    std::vector<std::string> lines = Assumptions(subject_);
+    if (!output_.verbose) {
+      for (std::string& line : lines) {
+        if (line.ends_with(')')) line = line.substr(0, line.rfind(" ("));
+      }
+      lines.emplace_back("--verbose names their options");
+    }
+    AddLines("assumed", lines);
+  }
+
+  void AddViews() {
+    std::vector<std::string> names;
+    for (const Answer& answer : answers_.answers) {
+      if (!answer.sample.empty()) names.push_back(RunName(subject_, answer.stress));
+    }
+    const bool is_saved = !subject_.saved.empty();
+    const std::string run = (is_saved ? subject_.saved : "runs.txtpb") + ":" + names[names.size() > 1 ? 1 : 0];
+    Add("see a run",
+        absl::StrCat(is_saved ? "" : "add --save runs.txtpb, then: ", ProgramName(), " view ", ShellQuoted(run)));
+    if (is_saved) Add("", absl::StrCat(absl::StrJoin(names, " "), "; NAME", kChangedRun, " has the changes"));
+  }
+
+  [[nodiscard]] std::string Verdicts() const {
+    const Style style = StyleOf(output_.color);
+    const std::array words{style.Good("met"), style.Doubtful("inconclusive"), style.Bad("NOT MET")};
+    std::string text = answers_.requirements.empty() ? "" : "\n";
+    for (const auto& [stress, fulfilment] : answers_.requirements) {
+      absl::StrAppend(&text, words.at(static_cast<std::size_t>(fulfilment)), ": ", Label(stress),
+                      stress.amount == 0 ? "" : " of " + AmountText(stress.question, stress.amount), " without loss",
+                      answers_.presumed.empty() ? "\n" : "; spans are lost even without a fault\n");
+    }
+    return text;
+  }
+
+  void Add(const std::string& label, const std::string& text) { rows_.push_back({label, scenarios::Printable(text)}); }
+  void AddLines(std::string label, const std::vector<std::string>& lines) {
+    constexpr std::size_t kWidth = 116;  // short lines share a row
+    for (const std::string& whole : lines) {
+      const std::string line = WithoutFolder(whole);
+      if (label.empty() && rows_.back().back().size() + line.size() < kWidth) {
+        rows_.back().back() += "; " + scenarios::Printable(line);
+      } else {
+        Add(std::exchange(label, ""), line);
+      }
+    }
+  }
+  std::string Flush() { return rows_.empty() ? "" : "\n" + AlignedColumns(std::exchange(rows_, {})); }
+
+  const Subject& subject_;
+  const Answers& answers_;
+  const OutputOptions& output_;
+  std::vector<std::vector<std::string>> rows_;
+  Settings changes_;  // in the order of their numbers
+};
+
+}  // namespace
+
+std::string AnswersText(const Subject& subject, const Answers& answers, const OutputOptions& output) {
+  return AnswersPage(subject, answers, output).Text();
+}
+
+}  // namespace tools::sizing
