@@ -195,12 +195,14 @@ bool SpanLedger::Enter(core::NodeId node, const facts::SpanForwarded& f) {
   return Update(f.content, {Change::kForward, {}, f.destinations, node});
 }
 
+// The end of a spare copy explains no loss.
 bool SpanLedger::Enter(core::NodeId node, const facts::SpanDiscarded& f) {
+  if (f.reason == facts::DiscardReason::kDuplicate) return Enter(node, facts::SpanForwarded{f.content, f.destinations});
   return Update(f.content, {Change::kDiscard, f.reason, f.destinations, node});
 }
 
 bool SpanLedger::Enter(core::NodeId node, const facts::SpanFiled& f) {
-  if (f.repeat) return Enter(node, facts::SpanDiscarded{f.content, f.destinations, facts::DiscardReason::kDuplicate});
+  if (f.repeat) return Update(f.content, {Change::kDiscard, facts::DiscardReason::kDuplicate, f.destinations, node});
   return Update(f.content, {Change::kFile, {}, f.destinations, node});
 }
 

@@ -1,7 +1,7 @@
 # The tests that CI always runs under sanitizers. The presets asan-readers and tsan build them in place of the others.
 #
-# Most of a full build goes to the protocol bindings, so the command line here knows Raft alone. Each preset also has a
-# planted bug, which its sanitizer must report.
+# Most of a full build goes to the protocol bindings, so the command line here knows only Raft and the plain backend.
+# Each preset also has a planted bug, which its sanitizer must report.
 
 # With much address randomisation, a relocatable program may land in memory that GCC 12's sanitizers reserve.
 add_link_options(-no-pie)
@@ -10,7 +10,7 @@ add_link_options(-no-pie)
 set_source_files_properties(${PROJECT_SOURCE_DIR}/protocols/coordination/service.cc TARGET_DIRECTORY faultline_protocols
   PROPERTIES HEADER_FILE_ONLY ON)
 
-add_library(raft_binding OBJECT ${PROJECT_BINARY_DIR}/bindings/raft.cc)
+add_library(raft_binding OBJECT ${PROJECT_BINARY_DIR}/bindings/raft.cc ${PROJECT_SOURCE_DIR}/tools/binding/plain/plain_backend.cc)
 target_link_libraries(raft_binding PRIVATE faultline_tools)
 
 function(faultline_with_raft name)
@@ -37,7 +37,7 @@ endif()
 
 add_executable(readers_test ../harness/golden.cc)
 foreach(pattern core/* protocols/json protocols/otlp* protocols/trace_files protocols/tracing/* scenarios/kind scenarios/load
-    scenarios/seed_file scenarios/text scenarios/tier_settings tools/check tools/field_* tools/history_events tools/history_file
+    scenarios/seed_file scenarios/text scenarios/tier_* tools/check tools/field_* tools/history_events tools/history_file
     tools/import*)
   file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/${pattern}_test.cc)
   if(NOT sources)

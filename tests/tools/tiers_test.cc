@@ -24,6 +24,16 @@ TEST(Tiers, LoseTheirDisksOnlyIfDiskFaultsAreEnabled) {
   EXPECT_THAT(Faultline(command + " --set store.disk_faults=false").out, testing::Not(HasSubstr("disk_lost")));
 }
 
+TEST(Tiers, TheSpareCopyOfALateAnswerIsNotBlamedForALoss) {
+  const std::string out =
+      Faultline(
+          "run agent_gateway_lossy --set agent.batch= --set cluster.exports= --set run.duration=3s "
+          "--set 'agent.exporters[0].sending_queue.enabled=false' --set gateway.groupbytrace.num_traces=1")
+          .out;
+  EXPECT_THAT(out, HasSubstr("lost at gateway: evicted"));
+  EXPECT_THAT(out, testing::Not(HasSubstr(": duplicate")));
+}
+
 TEST(Tiers, TheViolationOfAVariantIsSavedAndReplayed) {
   const harness::TemporaryFolder folder;
   const std::string seed = folder.Path("lost.seed");

@@ -105,13 +105,12 @@ class PipelineRecorder {
   void On(const facts::SpanDropped& f) { On(facts::SpanDiscarded{f.content, kAll, static_cast<Reason>(f.reason)}); }
   void On(const facts::SpanDiscarded& f) {
     ForEach(f.content, f.destinations, [&](Span& span) {
-      if (Release(span)) Discard(span, now_, f.reason);
+      if (Release(span) && f.reason != Reason::kDuplicate) Discard(span, now_, f.reason);
     });
   }
   void On(const facts::SpanFiled& f) {
-    if (f.repeat) return On(facts::SpanDiscarded{f.content, f.destinations, Reason::kDuplicate});
     ForEach(f.content, f.destinations, [&](Span& span) {
-      if (Release(span)) File(span);
+      if (Release(span)) f.repeat ? Discard(span, now_, Reason::kDuplicate) : File(span);
     });
   }
   void On(const facts::ReportMerged& f) {
