@@ -17,7 +17,7 @@ namespace scenarios {
 struct TierBlock {
   FieldReader& reader;
   std::string path;
-  bool like_collector = false;  // every field means what it means in the Collector
+  bool like_collector = false;  // every field has the Collector's meaning
 
   TierBlock In(const std::string& field) const { return {reader, path + "." + field, like_collector}; }
   void Problem(const std::string& problem) const { reader.Problem(path, problem); }

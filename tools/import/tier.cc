@@ -119,7 +119,7 @@ struct TierWriter {
   }
 
   // A ring is made of the resolver's answers. Every new pod has a new IP address, but a StatefulSet's keeps its name
-  // (loadbalancingexporter/README.md, return_hostnames).
+  // (loadbalancingexporter, return_hostnames).
   void WriteAddress() const {
     constexpr const char* kKinds = "deployment daemonset statefulset sidecar host";
     const YamlKey option = Option("--kind", "KIND");

@@ -104,6 +104,8 @@ class PipelineRecorder {
   }
   void On(const facts::SpanDropped& f) { On(facts::SpanDiscarded{f.content, kAll, static_cast<Reason>(f.reason)}); }
   void On(const facts::SpanDiscarded& f) {
+    std::uint64_t& received = picture_.nodes[node_].received;
+    if (f.reason == Reason::kDuplicate && received > 0) --received;  // a spare copy
     ForEach(f.content, f.destinations, [&](Span& span) {
       if (Release(span) && f.reason != Reason::kDuplicate) Discard(span, now_, f.reason);
     });

@@ -1,4 +1,4 @@
-// Channel: an exporter's connections to its receivers (gRPC, doc/connectivity-semantics-and-api.md).
+// Channel: an exporter's connections to its receivers (gRPC, "Connectivity Semantics and API").
 //
 // gRPC sends only on ready connections, and fails at once if there is none. It reconnects on a schedule of its own, so
 // exports can fail for two minutes after a receiver is back. HTTP connects anew for each attempt. A silent receiver
@@ -67,7 +67,7 @@ struct Channel {
     const core::Duration last = connection.backoff;
     connection = {peer.incarnation, refused};
     if (!refused || route.config.transport == Transport::kHttp) return;
-    // gRPC, doc/connection-backoff.md: 1 s, then times 1.6 up to 120 s, with a jitter of a fifth.
+    // gRPC, "Connection Backoff Protocol": 1 s, then times 1.6 up to 120 s, with a jitter of a fifth.
     connection.backoff = std::clamp(last * 8 / 5, kFirstReconnect, kLongestReconnect);
     const core::Duration jitter = last.count() == 0 ? last : connection.backoff / 5;
     connection.retry = context.now + connection.backoff - jitter + context.DrawUpTo(2 * jitter);
