@@ -115,7 +115,9 @@ void AddAnswerOptions(Command& command, SweepOptions& options) {
 }
 
 int SweepAnswers(const SweepOptions& options) {
-  sizing::Subject subject{.options = {.jobs = options.jobs}, .saved = options.save};
+  sizing::Subject subject;
+  subject.saved = options.save;
+  subject.options.jobs = options.jobs;
   if (options.seeds) subject.options.seeds = *options.seeds;
   if (options.downtime != 0) subject.options.downtime = std::chrono::seconds(options.downtime);
   if (const absl::Status read = ReadSubject(options, subject); !read.ok()) return PrintErrors(read);

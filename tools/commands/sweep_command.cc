@@ -179,7 +179,7 @@ void DescribeSweep(Command& command) {
       "Every column sums the runs of the same seeds. Runs continue after a violation.\n"
       "Exit status: 0 all runs reached their end, even with violations; 2 some were cut short or left spans in "
       "flight.\n"
-      "Configurations get answers instead: what an outage, a peak, a restart or a crash loses, and which key cures "
+      "Configurations get answers instead: the losses of an outage, a peak, a restart or a crash, and which key cures "
       "it.\n"
       "Their exit status: 1 a requirement is not met; 2 inconclusive.\n"
       "Examples:\n"
