@@ -77,7 +77,10 @@ class TierDrawer {
     }
     if (draw_.Chance(20)) queue.mutable_batch()->set_min_size(Size(4, 64));
     if (queue.has_batch() && draw_.Chance(50)) queue.mutable_batch()->set_max_size(queue.batch().min_size());
-    if (draw_.Chance(20)) queue.set_sizer("items");
+    if (draw_.Chance(20)) {
+      queue.set_sizer("items");
+      queue.set_queue_size(queue.queue_size() + 512);  // an export that can never fit would stall its application
+    }
     if (draw_.Chance(20)) queue.set_block_on_overflow(true);
     if (queue.storage().empty() && draw_.Chance(20))
       draw_.Chance(50) ? queue.set_wait_for_result(true) : queue.set_enabled(false);

@@ -130,7 +130,7 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"ScaleOut.at Tier.grace_period", 40, "1s|1h"},
     {"TailSampling.sampling_strategy", 10, "trace-complete|span-ingest", "atomic-decision"},
     {"TailSampling.maximum_trace_size_bytes", 8, "1|200", "atomic-decision"},
-    {"TailSampling.block_on_overflow", 8, "true", "tiers-drain span-delivery end-to-end-delivery"},
+    {"TailSampling.block_on_overflow", 8, "true", "trace-completeness tiers-drain"},
     {"TailSampling.policy Policy.sub_policy", 50},
     {"Policy.type", 100,
      "always_sample|and|boolean_attribute|bytes_limiting|composite|composite|drop|latency|numeric_attribute|"
@@ -158,7 +158,9 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
      30, "name"},
     {"QueueBatch.min_size QueueBatch.max_size", 50, "100"},
     {"QueueBatch.flush_timeout TailSampling.decision_wait_after_root_received", 20, "1s"},
-    {"QueueBatch.sizer SendingQueue.sizer", 20, "items|bytes"},
+    {"QueueBatch.sizer", 20, "items|bytes"},
+    // An export that is larger than the whole queue is retried in vain.
+    {"SendingQueue.sizer", 20, "items|bytes", "trace-completeness tiers-drain"},
     {"Exporter.compression Otlp.compression", 10, "gzip"},
     {"Exporter.routing_key", 10, "traceID|service"},
     {"Exporter.balancer_name", 8, "round_robin|pick_first"},
