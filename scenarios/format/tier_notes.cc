@@ -132,7 +132,7 @@ void Check(const Typed<Tier::SendingQueue>& queue, const tiers::QueueConfig& use
         "the queue is off");
   }
   if (queue->has_queue_size() && queue->queue_size() == 0)
-    queue.Differs("queue_size", "is read as 1000", "it refuses 0");
+    queue.Differs("queue_size", "0 means the default, which ran instead", "it refuses 0");
   if (!used.persistent) queue.NoEffect({"fsync"}, "the queue has no storage");
   if (used.persistent) queue.NoEffect({"wait_for_result"}, "the queue has storage");
   if (used.persistent && used.fsync && !queue->has_fsync())

@@ -57,6 +57,14 @@ TEST(TierSettings, AnInvalidValueIsRefusedEvenIfItWouldBeUnused) {
   }
 }
 
+TEST(TierSettings, OnlyATierLikeTheCollectorHasItsValidation) {
+  for (const std::string fields : {"memory_limiter { limit_mib: 9 }", "exporters { sending_queue { queue_size: 0 } }",
+                                   "exporters { retry_on_failure { max_elapsed_time: '10s' } }"}) {
+    EXPECT_TRUE(WithTier(fields).ok()) << fields;
+    EXPECT_FALSE(WithTier("like: 'collector' " + fields).ok()) << fields;
+  }
+}
+
 TEST(TierSettings, TheCollectorsOtherSpellingsAreRead) {
   const auto queue = [](const std::string& fields) {
     return TopologyWith("exporters {" + fields + "}").tiers[0].exporters[0].queue;

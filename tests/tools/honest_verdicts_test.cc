@@ -65,7 +65,8 @@ TEST_F(HonestVerdicts, PooledExcusesAMissingOccasionButNotPendingWork) {
   Exits(2, "fuzz --runs 1" + held);
   Exits(0, "run tier_swarm --seeds 1..20");
   Exits(0, "run swarm --seeds 1..60");
-  EXPECT_THAT(Exits(0, "run tier_swarm --seed 5600954"), HasSubstr("backend: 0 stored"));  // sampled out or lost
+  const std::string none = " --set 'traces.tiers[0].name=g' --set g.tail_sampling.policies.probabilistic=0%";
+  EXPECT_THAT(Exits(0, "run tier_swarm --seed 5" + none), HasSubstr("backend: 0 stored"));  // sampled out or lost
 }
 
 TEST_F(HonestVerdicts, PooledNeedsANamedInvariantInSomeRun) {

@@ -22,7 +22,8 @@ TEST(MarginReach, TheDefaultSampleFindsALossThatOneSeedSurvives) {
 
 TEST(MarginReach, ALongFaultLengthensTheStorm) {
   const std::string out = Faultline("run fanout_two_backends --seeds 1..3 --margin 'faults[0].lasts=1m..10h'").out;
-  EXPECT_THAT(out, ContainsRegex("end-to-end-delivery +breaks at 2[5-9][0-9]s"));
+  // After gRPC's attempt at about 180 s, the next comes too late for five minutes of retries.
+  EXPECT_THAT(out, ContainsRegex("end-to-end-delivery +breaks at 1[6-9][0-9]s"));
   EXPECT_THAT(out, HasSubstr("run.duration was lengthened"));
   EXPECT_THAT(out, HasSubstr("larger values were not simulated"));
   EXPECT_THAT(out, Not(HasSubstr("10h")));

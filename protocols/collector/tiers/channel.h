@@ -35,6 +35,7 @@ struct Channel {
 
   void Refresh(const Route& route, const Context& context) {
     due = kNever;
+    if (context.tier.nodes.Contains(route.receivers[0])) return;  // a sampler that leaves still listens to its peers
     for (std::uint32_t member = 0; member < connections.size(); ++member) {
       Refresh(connections[member], context.PeerAt(route.receivers[member]), route, context);
       due = std::min(due, connections[member].retry);
