@@ -146,7 +146,8 @@ std::vector<collector::tiers::Policy> ReadPolicyList(const faultline::scenarios:
   list.reserve(static_cast<std::size_t>(from.policy_size()));
   for (int i = 0; i < from.policy_size(); ++i)
     list.push_back(tier_policies::Read(from.policy(i), block.In(FieldReader::Element("policy", i)), nullptr, count));
-  std::ranges::stable_partition(list, [](const Policy& policy) { return policy.type == Policy::Type::kDrop; });
+  std::stable_partition(list.begin(), list.end(),
+                        [](const Policy& policy) { return policy.type == Policy::Type::kDrop; });
   if (const std::string& code = from.policies().status_code(); code == "OK" || code == "UNSET")
     list.push_back({.type = Policy::Type::kStatusCode, .status_codes = tier_policies::BitOfStatus(code)});
   return list;
