@@ -183,6 +183,7 @@ Network::Network(const Plan& plan, std::uint32_t members, std::uint32_t nodes, s
 // Members beyond the regions' total size are also assigned round-robin.
 void Network::Deal(const std::vector<RegionPlan>& regions) {
   regions_ = static_cast<std::uint32_t>(regions.size());
+  if (regions_ == 0) return;
   for (std::uint32_t place = 0; place < regions_; ++place) {
     for (std::uint32_t left = regions[place].nodes; left > 0 && region_.size() < members_; --left) {
       region_.push_back(place);

@@ -141,6 +141,7 @@ const std::map<std::string, Excuse> kHarmless = {
     {"virtual_synchrony early State", {"the initial state of a view is already decided"}},
     {"virtual_synchrony ignore Multicast", {"costs time: missing updates are requested"}},
     {"virtual_synchrony ignore Delivered", {"costs space and time: Ask and Missing also report progress"}},
+    {"forget QueuesEmptied", {"costs space: the journal keeps requests that have left their queues"}},
     {"early DecisionsLogged", {"reports committed decisions, which a majority has on disk"}},
     {"early TierMessage",
      {"only a shard handover must wait for a sync, in case of a crash; a crash loses a sampler's decisions anyway"}},
@@ -232,7 +233,8 @@ std::vector<Mutant> AllMutants() {
   AddMutants<virtual_synchrony::Node>(kVirtualSynchrony, mutants);
   AddMutants<collector::NodeOf<raft::NodeOf<machines::SpanStore>>>(kCollector, mutants);
   for (Mutant& mutant : mutants) {
-    if (mutant.name.find(" Tier") != std::string::npos || mutant.name.ends_with("DecisionsLogged"))
+    if (mutant.name.find(" Tier") != std::string::npos || mutant.name.ends_with("DecisionsLogged") ||
+        mutant.name.ends_with("QueuesEmptied"))
       mutant.family = kTiers;
   }
   return mutants;
