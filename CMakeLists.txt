@@ -105,6 +105,7 @@ add_library(faultline_protocols STATIC ${PROTOCOL_SOURCES})
 target_link_libraries(faultline_protocols PUBLIC faultline_core faultline_otlp_proto absl::symbolize)
 
 file(GLOB_RECURSE SIM CONFIGURE_DEPENDS sim/*.cc)
+list(FILTER SIM EXCLUDE REGEX "/sim/programs/")
 include(sim/fault_table.cmake)
 file(GLOB FAULTS CONFIGURE_DEPENDS sim/faults/*.cc)
 faultline_fault_table(${PROJECT_BINARY_DIR}/fault_table.cc ${FAULTS})

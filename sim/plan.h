@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <limits>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -19,6 +20,10 @@
 #include "sim/trigger.h"
 
 namespace sim {
+
+namespace programs {
+struct ProgramsPlan;
+}
 
 // Loss in bursts, as on radio links and overloaded routers (Gilbert, "Capacity of a Burst-Noise Channel", 1960; Elliott
 // 1963). A link is in a good or a bad state and may switch with each packet. The fraction of packets sent in the bad
@@ -274,6 +279,7 @@ struct Plan {
   std::vector<Caveat> caveats{};
   // The user wrote this many of `faults`, and a swarm drew the rest.
   std::uint32_t typed_faults = std::numeric_limits<std::uint32_t>::max();
+  std::shared_ptr<const programs::ProgramsPlan> programs{};  // null: the nodes run a protocol
 };
 
 }  // namespace sim

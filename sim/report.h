@@ -20,6 +20,10 @@
 
 namespace sim {
 
+namespace programs {
+struct ProgramsReport;
+}
+
 enum class Outcome : std::uint8_t { kHolds, kViolated, kInconclusive };
 
 // The explanation for a monitor that was active but made no check.
@@ -220,6 +224,7 @@ struct Report {
   std::optional<LagReport> behind{};
   // Windows that never began, and that a seed file needs because the digest counts them. Each with its index there.
   std::vector<std::pair<std::uint32_t, FaultWindow>> awaited{};
+  std::shared_ptr<programs::ProgramsReport> programs{};  // only if the nodes are programs
 };
 
 }  // namespace sim

@@ -225,7 +225,7 @@ void Resolver::ReadQueue(const std::string& path, const faultline::scenarios::Li
 void Resolver::ReadWorkload(const faultline::scenarios::Workload& from, sim::WorkloadPlan& to) {
   constexpr std::uint32_t kMostKeys = 1'000'000;
   to = {.clients = 3, .think = {5ms, 50ms}, .timeout = 1s};
-  ReadPlainFields(*this, "workload", from, {"clients", "keys"}, to, to.mix);
+  ReadPlainFields(*this, "workload", from, {"clients", "keys", "served_by", "consistency", "maelstrom"}, to, to.mix);
   Count("workload.clients", from.clients(), kMostClients, to.clients);
   AtLeast("workload.timeout", 1us, to.timeout);
   Count("workload.keys", from.keys(), kMostKeys, to.mix.keys);
@@ -390,7 +390,7 @@ void Resolver::ReadRun(const faultline::scenarios::Run& from, LoadedScenario& to
   constexpr std::uint64_t kMostEvents = 1'000'000'000'000;
   to.plan.storm = 30s;
   to.plan.settle = 10s;
-  ReadPlainFields(*this, "run", from, {"duration", "settle", "seed", "seeds", "core", "order"}, to.plan,
+  ReadPlainFields(*this, "run", from, {"duration", "settle", "seed", "seeds", "core", "order", "max_calls"}, to.plan,
                   to.plan.schedule);
   Read("run.duration", from.duration(), core::ParseDuration, to.plan.storm);
   AtLeast("run.duration", 1ms, to.plan.storm);

@@ -1,0 +1,62 @@
+// Hardware: all that a simulated machine gets from the engine. That is randomness, a network card, a disk and a
+// console.
+#pragma once
+
+#include <cstdint>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+
+#include "protocols/core/types.h"
+#include "sim/programs/packet.h"
+
+namespace sim::programs {
+
+// The run cannot go on, and shows nothing about the program. The text follows the node's name: "calls io_setup".
+struct Unsupported : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+// The real machine cannot run the program. The text names the missing file, or the facility that the kernel refused.
+struct CannotRun : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
+// Each topic has its own sequence of draws on each machine.
+enum class Topic : std::uint8_t { kSchedule, kEntropy, kNetwork, kDisk };
+
+struct SyncFate {
+  enum class Kind : std::uint8_t { kDone, kFails, kLies };
+  core::Duration latency{};
+  Kind kind = Kind::kDone;
+};
+
+// How a process ended.
+struct Exit {
+  int code = 0;
+  int signal = 0;  // 0: it exited with `code`
+};
+
+// No function may call the machine.
+class Hardware {
+ public:
+  // A number in [0, bound).
+  virtual std::uint64_t Draw(Topic topic, std::uint64_t bound) = 0;
+  // Never to this machine itself.
+  virtual void Send(std::uint32_t node, Packet packet) = 0;
+
+  virtual SyncFate BeginSync() = 0;
+  // Each true answer counts as a refused write.
+  virtual bool DiskIsFull() = 0;
+  // Counts a write, a directory operation, or the beginning or end of a sync. True: the power fails now.
+  virtual bool PowerFails() = 0;
+
+  // `stream` is 1 for standard output and 2 for standard error.
+  virtual void Print(int stream, std::string_view bytes) = 0;
+  // The command has ended by itself or by Terminate. A daemon's command ends with its last process.
+  virtual void Exited(Exit exit) = 0;
+
+ protected:
+  ~Hardware() = default;
+};
+
+}  // namespace sim::programs

@@ -1,0 +1,97 @@
+// Cpu: a real thread, as the kernel models see it. It runs instructions, and the models decide all else.
+#pragma once
+
+#include <array>
+#include <csignal>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/programs/kernel/memory.h"
+
+namespace sim::programs {
+
+using Arguments = std::array<std::uint64_t, 6>;
+using SignalSet = std::uint64_t;  // bit 0 is signal 1
+
+// Why a thread has stopped.
+struct Stop {
+  int fault = 0;  // the signal of a faulting instruction; 0: a system call
+  int fault_code = 0;
+  Address fault_address = 0;
+  std::uint64_t number = 0;
+  Arguments arguments{};
+  Address instruction = 0;
+  Address stack = 0;
+  Duration elapsed{};  // by readings of the clock
+};
+
+// One line of /proc/PID/maps. The last two fields are the real machine's, and a program must never see them.
+struct Mapping {
+  Address begin = 0;
+  Address end = 0;
+  std::string permissions;
+  std::uint64_t offset = 0;
+  std::uint64_t inode = 0;
+  std::string path;
+};
+
+struct Image {
+  int backing = -1;  // a real descriptor of an ELF file
+  std::vector<std::string> arguments{};
+  std::vector<std::string> environment{};
+  std::array<char, 16> random{};  // AT_RANDOM
+};
+
+// The state that the return from a signal handler restores, besides the registers.
+struct SignalContext {
+  SignalSet mask = 0;
+  stack_t alternate_stack{};
+};
+
+struct HandlerEntry {
+  Address handler = 0;
+  Address restorer = 0;
+  std::optional<Address> stack_top{};  // nullopt: the thread's current stack
+  siginfo_t info{};
+  SignalContext saved{};
+};
+
+// The destructor ends the real thread.
+class Cpu : public Memory {
+ public:
+  virtual ~Cpu() = default;
+
+  // Runs up to the next call or fault. Throws Unsupported if neither comes.
+  virtual Stop Resume(Duration monotonic, Duration wall) = 0;
+  virtual void Return(Result result) = 0;
+  // The thread will make this call again.
+  virtual void Repeat(std::uint64_t number) = 0;
+  [[nodiscard]] virtual Address stack() const = 0;
+
+  virtual void EnterHandler(const HandlerEntry& entry) = 0;
+  virtual SignalContext LeaveHandler() = 0;
+
+  // Lets the real kernel make a call that concerns only the process's own memory.
+  virtual Result Native(std::uint64_t number, const Arguments& arguments) = 0;
+  // mmap, with File::Backing in place of the descriptor.
+  virtual Result Map(Arguments arguments, int backing, bool written_through) = 0;
+  [[nodiscard]] virtual std::vector<Mapping> Mappings() const = 0;
+
+  // Of `flags`, only CLONE_VM, CLONE_THREAD and CLONE_SETTLS count. The child's call returns 0.
+  virtual std::unique_ptr<Cpu> Clone(std::uint64_t flags, Address stack, Address tls) = 0;
+};
+
+// Starts real processes.
+class Loader {
+ public:
+  // A new process, before its first instruction. Throws Errno if the real kernel refuses the file.
+  virtual std::unique_ptr<Cpu> Load(const Image& image) = 0;
+
+ protected:
+  ~Loader() = default;
+};
+
+}  // namespace sim::programs

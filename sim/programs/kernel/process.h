@@ -1,0 +1,83 @@
+// Process and Thread: the kernel's records of them. Programs see only these simulated ids.
+#pragma once
+
+#include <sys/resource.h>
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/programs/kernel/call.h"
+
+namespace sim::programs {
+
+// The kernel's struct sigaction.
+struct SignalAction {
+  Address handler = 0;
+  std::uint64_t flags = 0;
+  Address restorer = 0;
+  SignalSet mask = 0;
+};
+
+// The part of a process that a child copies.
+struct Inherited {
+  std::vector<Descriptor> descriptors;
+  FileRef folder;  // the working directory
+  mode_t umask = 022;
+  std::string executable;  // its path in the simulated machine
+  std::vector<std::string> arguments;
+  std::array<SignalAction, NSIG> actions{};
+  std::array<rlimit, RLIM_NLIMITS> limits{};
+  int group = 0;
+  int session = 0;
+  int nice = 0;
+  std::uint64_t address_space = 0;
+  bool has_shared_memory = false;
+};
+
+struct Process : Inherited {
+  // Null if the descriptor is not open.
+  [[nodiscard]] File* Find(int fd) const;
+  // Returns the lowest free descriptor from `least` on, or -EMFILE. Of `flags`, only O_CLOEXEC counts.
+  Result Install(FileRef file, int flags, int least = 0);
+  Result Close(int fd);
+
+  int id = 0;
+  Process* parent = nullptr;     // null: init
+  std::vector<Thread*> threads;  // empty: it has ended
+  std::vector<siginfo_t> pending;
+  std::optional<int> status;  // for wait4; not yet reported
+  int exit_signal = SIGCHLD;
+  int parent_death_signal = 0;
+  bool stopped = false;
+  bool holds_parent = false;  // vfork
+  bool reaped = false;
+  Duration used{};  // processor time
+};
+
+struct Thread {
+  enum class State : std::uint8_t { kReady, kBlocked, kEnded };
+
+  Thread(Kernel& kernel, Process& of_process) : process(of_process), call(kernel, of_process, *this) {}
+
+  Process& process;
+  Call call;
+  std::unique_ptr<Cpu> cpu;
+  int id = 0;
+  State state = State::kReady;
+  std::string name;
+  SignalSet mask = 0;
+  std::optional<SignalSet> mask_after_call;
+  std::vector<siginfo_t> pending;
+  stack_t alternate_stack{};
+  bool interrupted = false;  // its call has ended with kRestarts
+  Address clear_id_at = 0;   // set_tid_address(2)
+  Address robust_list = 0;
+  Duration used{};
+};
+
+}  // namespace sim::programs

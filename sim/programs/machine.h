@@ -1,0 +1,97 @@
+// Machine: one simulated Linux machine that runs an unmodified program.
+//
+// The program's instructions run on the real processor, one thread at a time. A simulated kernel answers its system
+// calls. A machine outlives its processes: a kill keeps the page cache and the network stack, and a power failure keeps
+// the disk. This header is the same on every platform. Functions may throw Unsupported or CannotRun; after that only
+// the destructor, `calls` and `digest` may be used.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "protocols/core/fingerprint.h"
+#include "protocols/core/types.h"
+#include "sim/programs/hardware.h"
+
+namespace sim::programs {
+
+// Every node sees its own folder, and that of the scenario, under these names. Real paths would change the digest.
+inline constexpr std::string_view kNodeFolder = "/node";
+inline constexpr std::string_view kScenarioFolder = "/scenario";
+
+struct MachinePlan {
+  std::uint32_t node = 0;
+  std::vector<std::vector<std::string>> hosts{};  // the names of each node; the first is its host name
+  std::vector<std::string> command{};             // the first word is looked up in PATH, unless it has a slash
+  std::vector<std::string> environment{};         // NAME=VALUE; added to fixed values of PATH, HOME, USER, LANG, TZ
+  std::map<std::string, std::string> files{};     // on a new disk; a relative path starts in the node's folder
+  std::vector<std::string> volumes{};             // further absolute folders that lie on the node's disk
+  std::string scenario_folder{};                  // the real path of kScenarioFolder; empty: there is none
+};
+
+// The readings of a machine's clocks.
+struct Clocks {
+  core::Duration monotonic{};  // since the power came on; it does not restart with the process
+  core::Duration wall{};       // since 1970
+};
+
+enum class Unsynced : std::uint8_t { kDrawn, kLost };
+
+// The effect of a power failure on writes and directory operations that were not durable.
+struct PowerLoss {
+  std::uint64_t unsynced = 0;
+  std::uint64_t lost = 0;            // wholly or in part
+  std::uint64_t torn = 0;            // of those, in part
+  std::vector<std::string> lines{};  // "wal/0.log loses bytes 4096..5120"
+};
+
+class Machine {
+ public:
+  virtual ~Machine() = default;
+
+  // Call this first at each event. Calls take time, so the machine's clocks may be up to one time slice ahead.
+  virtual void SetClocks(Clocks clocks) = 0;
+  // Call this last at each event. It fires the kernel's timers, and runs threads until all block, the time slice ends
+  // or the power fails. Returns the monotonic time from these clocks until the next Run is due; nullopt: never.
+  virtual std::optional<core::Duration> Run() = 0;
+
+  // Starts the command. No process may be left.
+  virtual void Start() = 0;
+  virtual void Receive(std::uint32_t from, const Packet& packet) = 0;
+  // Appends to the command's standard input.
+  virtual void Input(std::string_view bytes) = 0;
+  // Aborts the TCP connections with that node, as a forged reset would. Returns their number.
+  virtual std::uint32_t ResetConnections(std::uint32_t node) = 0;
+
+  // While the processes are paused, the kernel still answers packets.
+  virtual void SetPaused(bool paused) = 0;
+  // Sends SIGTERM.
+  virtual void Terminate() = 0;
+  // Kills all processes. The kernel closes their connections.
+  virtual void Kill() = 0;
+  // Peers hear nothing. The monotonic clock may start again afterwards.
+  virtual PowerLoss FailPower(Unsynced unsynced) = 0;
+  // After FailPower: the disk is as new.
+  virtual void WipeDisk() = 0;
+
+  [[nodiscard]] virtual bool running() const = 0;
+  [[nodiscard]] virtual std::uint64_t calls() const = 0;
+  // Covers the time, thread, place and result of each call, and the bytes that the program wrote.
+  [[nodiscard]] virtual core::Fingerprint digest() const = 0;
+  // The real paths of the programs and libraries that it has loaded, scripts and archives of code included.
+  [[nodiscard]] virtual std::set<std::string> LoadedFiles() const = 0;
+};
+
+// A machine belongs to the thread that made it, as ptrace demands. `hardware` must outlive it.
+std::unique_ptr<Machine> MakeMachine(MachinePlan plan, Hardware& hardware);
+
+// Tries each facility that programs need. Empty: all work.
+std::string WhyProgramsCannotRun();
+
+}  // namespace sim::programs

@@ -1,0 +1,42 @@
+// Packet: a TCP segment, a UDP datagram or an ICMP error between two simulated machines.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace sim::programs {
+
+// An IPv4 address in host order.
+using Ip = std::uint32_t;
+
+// Nodes have the addresses from 127.0.1.1 on, so none of them could ever be routed to a real network.
+inline constexpr Ip kFirstIp = 0x7F000101;
+inline constexpr std::uint32_t kNodesPerSubnet = 250;
+
+constexpr Ip IpOf(std::uint32_t node) { return kFirstIp + node / kNodesPerSubnet * 256 + node % kNodesPerSubnet; }
+
+constexpr std::optional<std::uint32_t> NodeAt(Ip ip, std::uint32_t nodes) {
+  const std::uint32_t node = (ip - kFirstIp) / 256 * kNodesPerSubnet + (ip - kFirstIp) % 256;
+  return node < nodes && IpOf(node) == ip ? std::optional(node) : std::nullopt;
+}
+
+inline std::string IpText(Ip ip) {
+  std::string text = std::to_string(ip >> 24);
+  for (const int shift : {16, 8, 0}) text += "." + std::to_string(ip >> shift & 255);
+  return text;
+}
+
+struct Packet {
+  enum class Kind : std::uint8_t { kSyn, kSynAck, kAck, kData, kFin, kReset, kDatagram, kPortUnreachable };
+
+  Kind kind{};
+  std::uint16_t from_port = 0;
+  std::uint16_t to_port = 0;
+  std::uint64_t sequence = 0;
+  std::uint64_t acknowledged = 0;
+  std::uint32_t window = 0;
+  std::string bytes{};
+};
+
+}  // namespace sim::programs

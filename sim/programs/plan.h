@@ -1,0 +1,40 @@
+// ProgramsPlan: the programs of a scenario, with every placeholder replaced.
+//
+// Nodes are numbered in this order: the members, then one node for each client program. With `traces`, the backend
+// follows the members, and the applications follow it.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "protocols/core/types.h"
+#include "sim/programs/machine.h"
+
+namespace sim::programs {
+
+// The plan's protocol if its cluster consists of programs.
+inline constexpr std::string_view kProtocol = "programs";
+
+// Consecutive members that run the same program.
+struct GroupPlan {
+  std::string name;
+  std::uint32_t first = 0;
+  std::uint32_t nodes = 0;
+  std::uint32_t otlp_port = 0;  // 0: applications do not export to it
+};
+
+enum class Consistency : std::uint8_t { kLinearizable, kSequential, kNone };
+
+struct ProgramsPlan {
+  std::vector<GroupPlan> groups{};
+  std::vector<MachinePlan> machines{};  // of the members, then of the clients
+  std::string maelstrom{};              // the workload; empty: the members are not Maelstrom nodes
+  Consistency consistency = Consistency::kLinearizable;
+  std::uint32_t served_by = 0;  // the group whose nodes the requests name
+  core::Duration recovery_timeout{};
+  std::uint64_t max_calls = 0;  // of all machines together
+};
+
+}  // namespace sim::programs
