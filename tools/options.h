@@ -31,6 +31,7 @@ struct RunOptions {
   std::string view{};      // with `margin`: a page of the runs on both sides of the limit
   std::string plot{};      // with `margin`: an SVG file
   std::string protocol{};  // empty: the scenario's own
+  std::string logs{};      // a folder for the output of programs
 };
 
 struct CompareOptions {
@@ -53,6 +54,7 @@ struct ReplayOptions {
   std::string junit;
   std::string recording;
   OutputOptions output;
+  std::string logs{};  // a folder for the output of programs
 };
 
 struct ShrinkCommandOptions {

@@ -80,6 +80,7 @@ struct Origin {
   std::string folder;      // the base of a relative traces.source
   bool own_input = false;  // a seed file or --traces supplies the traces, so traces.source is only a name
   std::string variant{};   // empty: the scenario itself
+  bool built_in = false;   // the files of its programs are embedded too
 };
 
 struct LoadedScenario {
@@ -94,6 +95,7 @@ struct LoadedScenario {
   // those timeouts.
   std::uint32_t settle_timeouts = 0;
   std::vector<std::string> variants{};  // the names of the variants in the text; removed from `proto`
+  std::vector<std::string> copied{};    // the files of programs whose contents were copied into `proto`
 };
 
 // Adds the errors that only the registries can find. Called only for a scenario that already has other errors.
@@ -108,7 +110,7 @@ absl::StatusOr<LoadedScenario> ParseScenario(std::string_view text, const Origin
 absl::StatusOr<LoadedScenario> Resolve(Scenario proto, Locations where, const Origin& origin,
                                        const std::string& prefix = "");
 
-// Shipped scenarios, sorted.
+// Shipped scenarios, sorted. Those of programs need installed servers, and are listed in program_trust.h.
 std::vector<std::string> ShippedScenarios();
 // The text of a shipped scenario, including its comments.
 std::optional<std::string> ShippedText(const std::string& name);

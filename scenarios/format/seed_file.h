@@ -3,7 +3,7 @@
 // It holds the scenario after --set, the seed, the fault windows that occurred, and the traces unless they are built
 // into the program. It also holds the result: verdict, digest, and a ladder of intermediate digests that locates the
 // first difference. Replaying it needs neither the scenario's file nor the code that drew the faults. It contains no
-// wall time, host or path.
+// wall time, host or path, except the platform of programs (platform.h).
 #pragma once
 
 #include <cstddef>
@@ -55,6 +55,7 @@ struct LoadedSeed {
   std::vector<InputExport> input;
   Expected expected;
   std::string shrunk;  // describes the file before shrinking; empty if it was not shrunk
+  faultline::scenarios::Platform platform{};
 };
 
 // The part of a report that a seed file keeps.
