@@ -5,6 +5,7 @@
 #include <array>
 
 #include "protocols/core/text.h"
+#include "sim/programs/plan.h"
 #include "sim/settle.h"
 #include "sim/time_bounds.h"
 #include "sim/timeliness.h"
@@ -21,6 +22,8 @@ std::uint32_t DigestNumberOf(const ActiveFault& active) {
   const bool recurs = active.window.when && active.window.when->since != core::Duration{};
   return recurs ? active.window.ordinal : active.slot;
 }
+
+const programs::GroupPlan& ServersOf(const Plan& plan) { return plan.programs->groups[plan.programs->served_by]; }
 
 }  // namespace
 
@@ -39,7 +42,8 @@ Engine::Engine(std::shared_ptr<const Plan> plan, Shape shape, std::uint64_t seed
       callers_(plan_->patience, shape.nodes, plan_->workload.clients),
       lag_(plan_->patience, shape.nodes),
       inboxes_(shape.nodes),
-      clients_(*plan_, shape.members) {
+      clients_(*plan_, plan_->programs ? ServersOf(*plan_).nodes : shape.members),
+      first_server_(plan_->programs ? ServersOf(*plan_).first : 0) {
   DrawClocks(plan_->clock, physics_, chooser_);
   DrawDiskBudget(plan_->disk.budget, physics_, chooser_);
 }

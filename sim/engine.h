@@ -25,6 +25,7 @@
 #include "sim/digest.h"
 #include "sim/fault.h"
 #include "sim/inbox.h"
+#include "sim/machine_node.h"
 #include "sim/model/physics.h"
 #include "sim/observers/callers.h"
 #include "sim/observers/causes.h"
@@ -153,6 +154,8 @@ class Engine {
   std::optional<LagReport> behind() const;
   std::size_t pending() const { return scheduler_.pending(); }
   std::size_t waiting(std::uint32_t node) const { return inboxes_[node].size(); }
+  // Why a machine has ended the run; empty: none has.
+  const std::string& cut_short() const { return cut_short_; }
 
  protected:
   Engine(std::shared_ptr<const Plan> plan, Shape shape, std::uint64_t seed);
@@ -280,6 +283,15 @@ class Engine {
   RequestDraw DrawOf(std::uint32_t client) { return clients_.DrawOf(client, chooser_); }
   void EndRequest(core::RequestId id, std::uint32_t replica, bool served, NodeControl& control);
 
+  // --- machines (engine_machines.cc) --------------------------------------------------
+
+  void EndMachineStep(std::uint32_t node, const MachineStep& step);
+  // Passes a request or a reply between a client and its own machine. No fault affects a packet with this number.
+  static constexpr std::uint32_t kOnNoLink = 0xFFFFFFFF;
+  void HandOver(EventKind kind, std::uint32_t slot, std::uint32_t to);
+  // Before EndRequest: the request has certainly had no effect.
+  void TellFailed(core::RequestId id, NodeControl& control);
+
   std::shared_ptr<const Plan> plan_;
   std::int64_t end_ = (plan_->storm + plan_->settle).count();
   core::Tape chooser_;
@@ -375,6 +387,10 @@ class Engine {
   Event last_event_{};
   core::TrueTime aftermath_until_{};  // the effects of faults that have ended may last until then
   std::uint64_t put_in_line_ = 0;     // events that had to wait for a paused or slow node
+  std::uint32_t first_server_ = 0;    // clients number the nodes that they ask from this one
+
+ protected:
+  std::string cut_short_;
 };
 
 }  // namespace sim

@@ -21,7 +21,7 @@ std::optional<Engine::Asking> Engine::BeginRequest(const Event& wake, NodeContro
   callers_.Asked(wake.to, id.sequence, physics_.now);
   if (request->first_probe) control.Tell(EndpointOf(id.client), facts::ProbeSent{});
   Push(physics_.now + plan_->workload.timeout, kClientTimeout, static_cast<std::uint32_t>(id.sequence), wake.to);
-  return Asking{id, request->to};
+  return Asking{id, first_server_ + request->to};
 }
 
 void Engine::EndRequest(core::RequestId id, std::uint32_t replica, bool served, NodeControl& control) {
@@ -31,7 +31,8 @@ void Engine::EndRequest(core::RequestId id, std::uint32_t replica, bool served, 
   } else {
     TellAbandoned(id, facts::AbandonReason::kRefused, control);
   }
-  if (clients_.Answer(client, replica, served)) control.Tell(EndpointOf(id.client), facts::ProbeAnswered{});
+  if (clients_.Answer(client, replica - first_server_, served))
+    control.Tell(EndpointOf(id.client), facts::ProbeAnswered{});
   Think(client);
 }
 

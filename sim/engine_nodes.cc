@@ -170,6 +170,7 @@ void Engine::CrashNode(std::uint32_t node, Keeps keeps, NodeControl& control) {
   const std::uint64_t written = control.Written(node);
   const std::uint64_t survivors = physics_.disks[node].Crash(written, keeps, physics_.AccessDisk(node, chooser_));
   control.Note([&] {
+    if (plan_->programs) return core::Text(core::NodeId{node}) + " is down";
     return core::Text(core::NodeId{node}) + " crashes, " + std::to_string(survivors) + " of " +
            std::to_string(written) + " records survive";
   });
@@ -225,8 +226,8 @@ void Engine::BootNode(std::uint32_t node, NodeControl& control) {
 
 void Engine::Recover(std::uint32_t node, NodeControl& control) {
   control.Recover(node);
-  // An application is one process on a machine that stays up, so its clock is not reset.
-  if (node < physics_.members) physics_.clocks[node].Boot(physics_.now);
+  // An application or a program is a process on a machine that stays up, so its clock is not reset.
+  if (node < physics_.members && !plan_->programs) physics_.clocks[node].Boot(physics_.now);
   control.Note([&] { return core::Text(core::NodeId{node}) + " restarts"; });
   lag_.Runs(node, physics_.now);
   control.Tell(core::NodeId{node}, facts::Restarted{});

@@ -179,6 +179,7 @@ std::uint64_t NextLook(std::uint64_t events, const Plan& plan, const RunOptions&
 // Why the run ends before its plan does; empty: it continues.
 std::string LookAtLimits(Watched& watched, const Plan& plan, const RunOptions& options) {
   const std::uint64_t events = watched.engine().events();
+  if (!watched.engine().cut_short().empty()) return watched.engine().cut_short();
   if (events >= plan.max_events) return "budget of " + std::to_string(plan.max_events) + " events";
   if (events % options.extras.vitals_every != 0) return "";
   watched.JudgeVitals();
@@ -238,6 +239,7 @@ Report Drive(Watched& watched, const Plan& plan, Shape shape, const RunOptions& 
 
   Report report;
   report.seed = options.seed;
+  report.cut_short = engine.cut_short();
   const bool keep_going = options.keep_going || plan.keep_going;
   bool finished = false;
   const std::string* reported = nullptr;  // the monitor whose violation the report has

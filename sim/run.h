@@ -165,6 +165,9 @@ class WatchedWorld final : public Watched {
     do {
       if (!world_.Step(watcher_)) return false;
       context.event = world_.events();
+      if constexpr (MachineNode<N>) {
+        if (!world_.cut_short().empty()) break;
+      }
     } while (world_.events() < last && panel_.broken() == before);
     return true;
   }

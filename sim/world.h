@@ -120,6 +120,7 @@ class World : public Engine {
         Hands<Observer> hands(*this, observer);
         FinishIfDrained(event.to, hands);
       }
+      if constexpr (MachineNode<N>) UpdateMachines(observer);
       Count(event);
       return true;
     }
@@ -384,7 +385,13 @@ class World : public Engine {
     const NodeClocks clocks(physics_, node);
     core::NodeContext node_context{core::NodeId{node}, &clocks, &chooser_, &host.draws, &clocks};
     core::Env<N> env(node_context, ConfigOf(node), effects_);
-    if constexpr (core::ProcessNode<N>) {
+    if constexpr (MachineNode<N>) {
+      Hands<Observer> hands(*this, observer);
+      MachineStep machine{physics_, digest_, hands, cut_short_};
+      host.node.Step(machine, env, [&] { step(host.node, env); });
+      CommitStep(node, observer);
+      EndMachineStep(node, machine);
+    } else if constexpr (core::ProcessNode<N>) {
       const NodeDevices devices(physics_, node);
       node_context.devices = &devices;
       step(host.node, env);
@@ -401,6 +408,21 @@ class World : public Engine {
       step(host.node, env);
       if (!effects_.empty()) CommitStep(node, observer);
     }
+  }
+
+  // Gives an empty step to each machine whose power, process, clocks or connections the event has changed.
+  template <class Observer>
+  void UpdateMachines(Observer& observer) {
+    for (std::uint32_t node = 0; node < hosts_.size(); ++node) {
+      if (config_.IsOutOfDate(node, physics_)) RunNode(node, observer, [](N&, core::Env<N>&) {});
+    }
+  }
+  // Whether a kernel takes this message or timer, which its process could not.
+  template <class Content>
+  [[gnu::always_inline]] bool KernelTakes([[maybe_unused]] std::uint32_t node,
+                                          [[maybe_unused]] const Content& content) const {
+    if constexpr (MachineNode<N>) return N::IsForKernel(content) && physics_.OnlyKernelRuns(node);
+    return false;
   }
 
   template <class Observer>
@@ -616,7 +638,8 @@ class World : public Engine {
     const std::uint32_t slot = event.slot;
     // Effects are only collected while the handler runs, so the packet stays where it is.
     const auto& packet = messages[slot];
-    if (!ComesThrough(event, packet.from, to, messages) || !IsTaken(event, messages, observer)) return false;
+    if (!ComesThrough(event, packet.from, to, messages)) return false;
+    if (!KernelTakes(to, packet.message) && !IsTaken(event, messages, observer)) return false;
     const core::NodeId from{packet.from};
     const std::size_t type = packet.message.index();
     ++physics_.network.counts().delivered;
@@ -679,12 +702,12 @@ class World : public Engine {
     auto& slot = timers_[event.to].slots[event.slot];
     if (!slot.queued || slot.event != event.sequence) return false;
     const Process& process = physics_.processes[event.to];
-    if (core::Rarely(process.pauses > 0)) {
+    if (core::Rarely(process.pauses > 0) && !KernelTakes(event.to, slot.timer)) {
       slot.queued = false;  // Resume schedules it again
       return false;
     }
     if (!IsDue(event)) return false;
-    if (!IsReady(event.to)) {
+    if (!IsReady(event.to) && !KernelTakes(event.to, slot.timer)) {
       Hands<Observer> hands(*this, observer);
       if (CheckReady(event, hands) != Readiness::kReady) return false;
     }
@@ -717,6 +740,7 @@ class World : public Engine {
       const std::uint64_t unique = std::uint64_t{event.to} * 1'000'000'000 + id.sequence;
       typename N::Request request = core::ClientsOf<N>::RandomRequest(DrawOf(event.to), unique);
       if constexpr (MarksSessions<N>) core::ClientsOf<N>::CarryMark(request, clients_[event.to].mark);
+      if constexpr (MachineNode<N>) config_.Complete(request, to, DrawOf(event.to));
       AnnounceInvoked(id, to, request, observer);
       observer.Note(events_ + 1, now(),
                     [&, id = id, to = to] { return core::Texts(id, " asks ", core::NodeId{to}, " ", request); });
@@ -727,6 +751,12 @@ class World : public Engine {
 
   void PostRequest(core::RequestId id, std::uint32_t to, typename N::Request&& request) {
     const std::uint32_t from = ClientEndpoint(core::Number(id.client));
+    if constexpr (MachineNode<N>) {
+      if (const std::optional<std::uint32_t> own = config_.MachineOf(id.client)) {
+        if (causes_) RecordSend(from, *own, &core::internal::AppendAt<typename N::Request>, &request);
+        return HandOver(kRequest, transport_.requests.Put({id, kOnNoLink, std::move(request)}), *own);
+      }
+    }
     SendTo(transport_.requests, from, to, kRequest, to, std::move(request),
            [&](std::uint32_t number, typename N::Request&& content) {
              return transport_.requests.Put({id, number, std::move(content)});
@@ -754,6 +784,13 @@ class World : public Engine {
   [[gnu::noinline]] void PostReply(std::uint32_t from, core::RequestId to, typename N::Reply&& reply) {
     const std::uint32_t client = core::Number(to.client);
     if (client >= clients_.size()) return;
+    if constexpr (MachineNode<N>) {
+      if (config_.MachineOf(to.client)) {
+        if (causes_) RecordSend(from, ClientEndpoint(client), &core::internal::AppendAt<typename N::Reply>, &reply);
+        const std::uint32_t server = core::Number(reply.node);
+        return HandOver(kReply, transport_.replies.Put({to, server, kOnNoLink, std::move(reply)}), client);
+      }
+    }
     SendTo(transport_.replies, from, ClientEndpoint(client), kReply, client, std::move(reply),
            [&](std::uint32_t number, typename N::Reply&& content) {
              return transport_.replies.Put({to, from, number, std::move(content)});
@@ -778,12 +815,17 @@ class World : public Engine {
     if constexpr (MarksSessions<N>) client.mark = core::ClientsOf<N>::MarkAfter(client.mark, packet.reply);
     if (served) AnnounceReturned(packet.id, packet.from, packet.reply, observer);
     Hands<Observer> hands(*this, observer);
+    if constexpr (MachineNode<N>) {
+      if (packet.reply.failed()) TellFailed(packet.id, hands);
+    }
     EndRequest(packet.id, packet.from, served, hands);
     return true;
   }
 
   static bool Served(const typename N::Reply& reply) {
-    if constexpr (requires { reply.result.has_value(); }) {
+    if constexpr (MachineNode<N>) {
+      return reply.ok();
+    } else if constexpr (requires { reply.result.has_value(); }) {
       return reply.result.has_value();
     } else {
       return true;

@@ -48,6 +48,8 @@ struct Linearizability {
   Ruling On(core::NodeId, const facts::Abandoned& f) {
     const Asked& it = asked[core::Number(f.request.client)];
     keys[it.key].GivenUp(it.called);
+    if (f.reason == facts::AbandonReason::kFailed && it.is_write && !keys[it.key].WriteFailed(it.value))
+      return Ruling::Broken("on key ", it.key, " ", it.value, " was read, although its write failed");
     return Ruling::Noted();
   }
 

@@ -42,7 +42,13 @@ std::size_t ClientHistory::On(const facts::Returned& f) {
 
 std::size_t ClientHistory::On(const facts::Abandoned& f) {
   core::Absorb(heard_, f);
-  return open_.at(f.request.client);
+  const std::size_t place = open_.at(f.request.client);
+  if (f.reason != facts::AbandonReason::kFailed) return place;
+  Operation& operation = history_.operations[place];
+  operation.outcome = Outcome::kFailed;
+  operation.returned = Tick();
+  operation.returned_ns = Nanoseconds(f.at);
+  return place;
 }
 
 }  // namespace consistency

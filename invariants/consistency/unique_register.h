@@ -51,6 +51,9 @@ class UniqueRegister {
     return clash;
   }
 
+  // An abandoned write has had no effect. False: its value has been read.
+  bool WriteFailed(std::uint64_t value) { return written_.erase(value) != 0; }
+
   // Whether a value was written twice. From then on, results may be wrong.
   bool repeated() const { return repeated_; }
   std::size_t size() const { return written_.size() + values_.size() + open_.size(); }

@@ -92,6 +92,7 @@ enum class AbandonReason : std::uint8_t {
   kTimedOut,
   kRefused,        // the answer was "unavailable"
   kClientCrashed,  // the engine's clients never crash
+  kFailed,         // the exception: a client program knows that the request has no effect
 };
 struct Abandoned {
   RequestId request;

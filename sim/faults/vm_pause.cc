@@ -28,6 +28,7 @@ void Begin(FaultScope& scope) {
     const std::uint32_t node = core::Number(scope.victims()[i]);
     const bool stands_still = scope.physics.Pause(node);
     scope.Effect(stands_still);
+    if (!scope.physics.machines.empty()) ++scope.physics.machines[node].suspensions;
     if (scope.Word(kMono) == kFrozen) scope.physics.StopLocal(node);
     scope.Note(i, Sleep{length, stands_still, 0});
   }
@@ -42,6 +43,7 @@ void WakeUp(FaultScope& scope) {
       scope.physics.StartLocal(node);
       scope.physics.StepClock(node, -sleep.length);
     }
+    if (!scope.physics.machines.empty()) --scope.physics.machines[node].suspensions;
     const bool waited_to_start = scope.physics.Resume(node) && scope.physics.processes[node].start_due;
     scope.Effect(waited_to_start && sleep.stands_still == 0);
     sleep.awake = 1;

@@ -21,6 +21,10 @@ void Begin(FaultScope& scope) {
     }
     const bool was_down = physics.processes[node].crashes > 0;
     if (!scope.Crash(node, Keeps::kSynced)) continue;  // Crash counts the effect if the node was up
+    if (!physics.machines.empty()) {
+      physics.machines[node].wiped = true;
+      scope.Effect(was_down);
+    }
     Disk& disk = physics.disks[node];
     if (physics.processes[node].halted || disk.durable() == disk.first()) continue;
     const bool wiped = disk.Damage(disk.first(), Flaw::kStale);

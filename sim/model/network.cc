@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "protocols/core/check.h"
+#include "sim/programs/plan.h"
 
 namespace sim {
 namespace {
@@ -153,6 +154,9 @@ void PacketScope::Corrupt(std::uint8_t bits) {
 void PacketScope::ResetConnection() {
   network_.KillInFlight(from, to, kind_);
   network_.KillInFlight(to, from, kind_);
+  if (std::max(from, to) >= network_.resets_.size()) return;
+  network_.resets_[from].push_back(to);
+  network_.resets_[to].push_back(from);
 }
 
 Network::Network(const Plan& plan, std::uint32_t members, std::uint32_t nodes, std::uint32_t clients)
@@ -162,7 +166,9 @@ Network::Network(const Plan& plan, std::uint32_t members, std::uint32_t nodes, s
       endpoints_(nodes + clients),
       first_application_(plan.tiers.empty() ? members : plan.tiers.back().first + plan.tiers.back().nodes),
       packets_(endpoints_ <= kMostCountedByLink ? std::size_t{endpoints_} * endpoints_ : endpoints_),
-      calls_(nodes - members) {
+      calls_(nodes - members),
+      resets_(plan.programs ? nodes : 0) {
+  if (plan.programs && plan.programs->machines.size() > members) first_client_ = members;
   for (const LinkPlan& link : plans_) {
     if (link.fifo) last_arrival_.resize(std::size_t{endpoints_} * endpoints_);
     if (HasState(link)) has_states_ = true;

@@ -258,10 +258,12 @@ class Network {
   LinkClass ClassOf(std::uint32_t from, std::uint32_t to) const {
     const std::uint32_t outer = from > to ? from : to;
     if (core::Usually(outer < members_)) return LinkClass::kPeer;
-    return outer < nodes_ ? LinkClass::kExport : LinkClass::kClient;
+    return outer < first_client_ ? LinkClass::kExport : LinkClass::kClient;
   }
   const MessageCounts& counts() const { return counts_; }
   MessageCounts& counts() { return counts_; }
+  // For programs: the peers whose connections with this node a fault has reset. The node's machine empties the list.
+  core::List<std::uint32_t>& resets(std::uint32_t node) { return resets_[node]; }
 
  private:
   friend class PacketScope;
@@ -351,6 +353,7 @@ class Network {
   std::uint32_t endpoints_ = 0;
   std::uint32_t regions_ = 1;
   std::uint32_t first_application_ = 0;
+  std::uint32_t first_client_ = nodes_;         // the machines of client programs count as clients
   std::vector<std::uint32_t> region_;           // by endpoint; empty: there is one region
   std::vector<Latency> between_regions_;        // by source region, then destination; empty: no extra latency
   std::vector<std::vector<LinkState>> states_;  // by from, then to; empty where nothing was sent
@@ -363,7 +366,8 @@ class Network {
   std::span<const std::string_view> message_names_;
   std::uint32_t carried_ = 0;
   MessageCounts counts_;
-  std::vector<std::uint32_t> calls_;  // by application: packets sent to other applications
+  std::vector<std::uint32_t> calls_;               // by application: packets sent to other applications
+  std::vector<core::List<std::uint32_t>> resets_;  // by node; empty unless the nodes are programs
 };
 
 }  // namespace sim

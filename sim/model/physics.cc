@@ -40,6 +40,7 @@ Physics::Physics(const Plan& plan, std::uint32_t members, std::uint32_t nodes, s
       keep_quorum(plan.keep_quorum),
       tiers(plan.tiers),
       clients_choose_voters(plan.workload.mix.changes != Ratio{}) {
+  if (plan.programs) machines.resize(nodes);
   unreplicated = std::min(plan.unreplicated, members);
   quorum = std::max(quorum, unreplicated);
   for (const RegionPlan& region : plan.regions) zones.push_back(region.name);
@@ -137,7 +138,17 @@ bool Physics::Damage(std::uint32_t node, std::uint64_t record, Flaw flaw) {
   return disks[node].Damage(record, flaw);
 }
 
+void Physics::CutPower(std::uint32_t node, Keeps keeps) {
+  if (!processes[node].frozen && std::exchange(machines[node].powered, false)) machines[node].outage = keeps;
+}
+
+bool Physics::OnlyKernelRuns(std::uint32_t node) const {
+  const Process& process = processes[node];
+  return machines[node].powered && machines[node].suspensions == 0 && (!process.up() || process.pauses > 0);
+}
+
 bool Physics::Crash(std::uint32_t node, Keeps keeps) {
+  if (!machines.empty() && keeps != Keeps::kAll) CutPower(node, keeps);
   if (!Stop(node)) return false;
   orders.push_back({Order::Kind::kCrash, node, keeps});
   return true;

@@ -76,6 +76,14 @@ struct FileDisk {
   std::uint64_t written = 0;  // records
 };
 
+// The faults of a whole machine (sim/machine_node.h). It clears `outage` and `wiped` when it has acted on them.
+struct MachineFaults {
+  bool powered = true;
+  std::optional<Keeps> outage{};
+  bool wiped = false;
+  std::uint32_t suspensions = 0;  // pauses that stop the kernel too
+};
+
 struct Physics {
   Physics() = default;
   Physics(const Plan& plan, std::uint32_t members, std::uint32_t nodes, std::uint32_t clients);
@@ -122,6 +130,10 @@ struct Physics {
   // An interval that contains true time, centred on the clock's reading. The clock knows its error, so the half width
   // grows with that error. A fault may make the interval wrong.
   core::WallInterval WallBounds(std::uint32_t node);
+
+  // For machines. The power may also fail while the process is down.
+  void CutPower(std::uint32_t node, Keeps keeps);
+  [[nodiscard]] bool OnlyKernelRuns(std::uint32_t node) const;
 
   // Whether `keep_quorum` allows this node to be taken down.
   bool MayFall(std::uint32_t node) const;
@@ -184,6 +196,7 @@ struct Physics {
   std::vector<FileDisk> files;                  // by node, then by file
   bool clients_choose_voters = false;           // so any membership may come next
   std::vector<core::Replacement> replacements;  // by node; empty: the protocol is not core::Replaceable
+  std::vector<MachineFaults> machines;          // by node; empty unless the nodes are programs
 };
 
 // Chooses the disks that the budget does not protect. An application's disk is always protected: it has no replica.

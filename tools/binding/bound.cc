@@ -12,7 +12,6 @@
 #include "tools/tallies/transaction_tally.h"
 
 namespace tools::internal {
-namespace {
 
 sim::RunOptions OptionsOf(const Job& job) {
   return {.seed = job.seed,
@@ -28,6 +27,19 @@ sim::RunOptions OptionsOf(const Job& job) {
           .extras = job.extras};
 }
 
+sim::ExportTimes ExportTimesOf(const collector::Traffic& traffic) {
+  const collector::ExporterConfig& exporter = traffic.exporter;
+  const collector::GeneratedConfig& generated = traffic.generated;
+  sim::ExportTimes times{exporter.schedule_delay, exporter.timeout + exporter.initial_backoff};
+  if (generated.services > 0) times.pipeline = generated.work.max * (generated.depth + 1);
+  if (generated.slow > 0) times.pipeline += generated.slow_work.max * generated.depth;
+  if (generated.slow_traces > 0) times.pipeline += generated.slow_work.max;
+  if (traffic.tiers.topology) times.pipeline += LongestTransit(*traffic.tiers.topology);
+  return times;
+}
+
+namespace {
+
 std::shared_ptr<sim::Plan> PlanOf(const Job& job, const Cluster& cluster, core::Duration recovery_timeout) {
   auto plan = std::make_shared<sim::Plan>(*job.plan);
   plan->electorate = cluster.electorate;
@@ -41,17 +53,6 @@ std::shared_ptr<sim::Plan> PlanOf(const Job& job, const Cluster& cluster, core::
   if (cluster.needs.keeps_leader && plan->tiers.empty() && sim::Revisions(*plan).empty())
     plan->answer_within = cluster.needs.answer;
   return plan;
-}
-
-sim::ExportTimes ExportTimesOf(const collector::Traffic& traffic) {
-  const collector::ExporterConfig& exporter = traffic.exporter;
-  const collector::GeneratedConfig& generated = traffic.generated;
-  sim::ExportTimes times{exporter.schedule_delay, exporter.timeout + exporter.initial_backoff};
-  if (generated.services > 0) times.pipeline = generated.work.max * (generated.depth + 1);
-  if (generated.slow > 0) times.pipeline += generated.slow_work.max * generated.depth;
-  if (generated.slow_traces > 0) times.pipeline += generated.slow_work.max;
-  if (traffic.tiers.topology) times.pipeline += LongestTransit(*traffic.tiers.topology);
-  return times;
 }
 
 std::string RefusesOrder(const BoundProtocol& bound, const sim::Plan& plan, core::Order::Kind kind) {

@@ -37,6 +37,9 @@ struct Configuration {
   Cluster (*cluster)(const sim::Plan&);
 };
 
+sim::RunOptions OptionsOf(const Job& job);
+sim::ExportTimes ExportTimesOf(const collector::Traffic& traffic);
+
 // A run that is ready to start.
 struct PreparedRun {
   std::shared_ptr<const sim::Plan> plan;

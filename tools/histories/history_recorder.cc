@@ -15,7 +15,7 @@ void HistoryRecorder::On(core::NodeId, const facts::Invoked& f) {
 void HistoryRecorder::On(core::NodeId, const facts::Returned& f) { asked_[clients_.On(f)].ending = Ending::kAnswered; }
 
 void HistoryRecorder::On(core::NodeId, const facts::Abandoned& f) {
-  const bool refused = f.reason == facts::AbandonReason::kRefused;
+  const bool refused = f.reason == facts::AbandonReason::kRefused || f.reason == facts::AbandonReason::kFailed;
   asked_[clients_.On(f)].ending = refused ? Ending::kRefused : Ending::kTimedOut;
 }
 

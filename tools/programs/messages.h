@@ -1,0 +1,54 @@
+// The messages, timers, requests, replies and facts of a cluster of programs.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+
+#include "protocols/core/facts.h"
+#include "protocols/core/facts/foreign_facts.h"
+#include "protocols/core/types.h"
+#include "sim/programs/packet.h"
+
+namespace tools::programs {
+
+struct Packet {
+  sim::programs::Packet content;
+  void AppendTo(std::string& text) const;
+};
+// A Packet is for the kernel. Other messages are for the process: they wait in a pause, and are lost while it is down.
+using Message = std::variant<Packet>;
+
+// All timers but kKernel belong to the process, and end with it.
+struct Timer {
+  enum class Kind : std::uint8_t { kKernel, kProcess };
+  Kind kind{};
+  std::uint64_t number = 0;
+  bool operator==(const Timer&) const = default;
+};
+
+struct Request {
+  std::optional<facts::Operation> function{};  // unset: it is no part of the history of the registers
+  std::uint64_t key = 0;
+  std::uint64_t value = 0;  // unique in the run
+  core::NodeId node{};      // the server to ask
+  void AppendTo(std::string& text) const;
+};
+
+struct Reply {
+  // As in Jepsen: the operation has happened, will never happen, or may happen.
+  enum class Type : std::uint8_t { kOk, kFail, kInfo };
+  Type type{};
+  std::optional<std::uint64_t> value{};
+  core::NodeId node{};  // of the request
+  std::string error{};
+
+  [[nodiscard]] bool ok() const { return type == Type::kOk; }
+  [[nodiscard]] bool failed() const { return type == Type::kFail; }
+  void AppendTo(std::string& text) const;
+};
+
+using Fact = std::variant<facts::LibraryStarted, facts::LibraryFailed>;
+
+}  // namespace tools::programs

@@ -1,0 +1,47 @@
+// Workload: the nodes and requests of one kind of run, such as servers with client programs.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <vector>
+
+#include "invariants/invariant.h"
+#include "sim/programs/plan.h"
+#include "sim/workload.h"
+#include "tools/binding/catalog.h"
+#include "tools/programs/behaviour.h"
+
+namespace tools::programs {
+
+// A run that is about to begin. A workload adjusts it when it is made, and may keep a reference.
+struct Setup {
+  const Job& job;
+  sim::Plan& plan;
+  std::uint32_t nodes = 0;                    // at first, one for each machine of the plan
+  facts::Promise promise{};                   // at first, nothing
+  std::vector<invariants::FactTag> silent{};  // at first, it has every Fact that `no-crash` does not read
+  std::vector<invariants::Monitor*> observers{};
+
+  // The run announces these facts, so their invariants apply.
+  template <class... F>
+  void Announces() {
+    (std::erase(silent, invariants::TagOf<F>()), ...);
+  }
+};
+
+class Workload {
+ public:
+  virtual ~Workload() = default;
+
+  // Called once for each node, in order.
+  virtual std::unique_ptr<Behaviour> MakeBehaviour(Host& host) = 0;
+  // May change a client's next request, which is a read or a write by the scenario's mix.
+  virtual void Complete(Request& /*request*/, const sim::RequestDraw& /*draw*/) {}
+  // After the run, and after the job's history has been filled. The behaviours still exist.
+  virtual void Finish(sim::Report& /*report*/) {}
+};
+
+// Each may throw Misconfigured.
+std::unique_ptr<Workload> MakeClientsWorkload(Setup& setup);
+
+}  // namespace tools::programs
