@@ -14,10 +14,13 @@
 #include "scenarios/format/kind.h"
 #include "scenarios/format/latency.h"
 #include "scenarios/format/plain_fields.h"
+#include "scenarios/format/program_trust.h"
+#include "scenarios/format/programs.h"
 #include "scenarios/format/set.h"
 #include "scenarios/format/tiers.h"
 #include "scenarios/format/variants.h"
 #include "scenarios/program_name.h"
+#include "sim/programs/plan.h"
 
 namespace scenarios {
 namespace {
@@ -81,6 +84,7 @@ void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
   to.plan.name = origin_.variant.empty() ? origin_.name : origin_.name + "-" + origin_.variant;
   to.plan.summary = from.summary();
   to.plan.protocol = from.cluster().protocol();
+  if (HasPrograms(from)) to.plan.protocol = sim::programs::kProtocol;
   if (to.plan.protocol.empty() && from.has_traces()) to.plan.protocol = kPlainBackend;
   ReadCluster(from.cluster(), to.plan);
   ReadRun(from.run(), to);
@@ -107,7 +111,11 @@ void Resolver::ReadCluster(const faultline::scenarios::Cluster& from, sim::Plan&
   ReadPlainFields(*this, "cluster", from, {"protocol", "nodes"}, to);
   if (to.protocol.empty()) Problem("cluster.protocol", "name one of `" + ProgramName() + " list protocols`");
   to.nodes = to.protocol == kPlainBackend ? 1 : 5;
-  Count("cluster.nodes", from.nodes(), kMostNodes, to.nodes);
+  if (from.programs().empty()) {
+    Count("cluster.nodes", from.nodes(), kMostNodes, to.nodes);
+  } else {
+    to.nodes = MembersOf(from);
+  }
   ReadParameters("cluster.config", from.config(), to.config);
   ReadRegions(from, to);
   ReadLink("cluster.network", from.network(), to.peer);
@@ -476,9 +484,15 @@ bool LooksLikePath(const std::string& scenario) {
 
 const EmbeddedFile* Shipped(const std::string& name) {
   for (const EmbeddedFile& file : EmbeddedFiles()) {
-    if (file.path == name + ".txtpb") return &file;
+    if (file.path == name + ".txtpb" || file.path == "programs/" + name + ".txtpb") return &file;
   }
   return nullptr;
+}
+
+std::vector<std::string> BuiltInScenarios() {
+  std::vector<std::string> names = ShippedScenarios();
+  for (std::string& name : ProgramScenarios()) names.push_back(std::move(name));
+  return names;
 }
 
 // Fills `to` with the valid fields even if others have errors.
@@ -486,6 +500,7 @@ absl::Status ResolveInto(Scenario proto, Locations where, const Origin& origin, 
                          LoadedScenario& to) {
   Resolver resolver(where, origin, prefix);
   resolver.Resolve(proto, to);
+  ReadPrograms(proto, origin, resolver, to);
   to.proto = std::move(proto);
   to.where = std::move(where);
   to.origin = origin;
@@ -525,19 +540,23 @@ absl::StatusOr<LoadedScenario> LoadScenario(const std::string& name, std::span<c
   if (!LooksLikePath(scenario)) {
     const EmbeddedFile* shipped = Shipped(scenario);
     if (shipped != nullptr)
-      return ParseScenario(
-          shipped->bytes,
-          {.name = scenario, .file = scenario + ".txtpb", .folder = "", .own_input = own_input, .variant = variant},
-          sets, check);
+      return ParseScenario(shipped->bytes,
+                           {.name = scenario,
+                            .file = scenario + ".txtpb",
+                            .folder = "",
+                            .own_input = own_input,
+                            .variant = variant,
+                            .built_in = true},
+                           sets, check);
     return absl::NotFoundError("no shipped scenario \"" + Printable(scenario) + "\"" +
-                               core::DidYouMean(scenario, ShippedScenarios()) + " (`" + ProgramName() +
+                               core::DidYouMean(scenario, BuiltInScenarios()) + " (`" + ProgramName() +
                                " list scenarios` has them all; a path needs a \"/\" or a \".\")");
   }
   const absl::StatusOr<std::string> text = ReadTextFile(scenario, kMostScenarioBytes);
   if (!text.ok()) {
     if (absl::Status other = InsteadOfScenario(scenario); !other.ok()) return other;
     return absl::NotFoundError(Printable(std::string(text.status().message())) +
-                               core::DidYouMean(FileStem(scenario), ShippedScenarios()));
+                               core::DidYouMean(FileStem(scenario), BuiltInScenarios()));
   }
   const std::string folder = std::filesystem::path(scenario).parent_path().string();
   absl::StatusOr<LoadedScenario> loaded = ParseScenario(*text,
@@ -560,7 +579,8 @@ std::optional<std::string> ShippedText(const std::string& name) {
 std::vector<std::string> ShippedScenarios() {
   std::vector<std::string> names;
   for (const EmbeddedFile& file : EmbeddedFiles()) {
-    if (file.path.ends_with(".txtpb")) names.emplace_back(file.path.substr(0, file.path.size() - 6));
+    if (file.path.ends_with(".txtpb") && file.path.find('/') == file.path.npos)
+      names.emplace_back(file.path.substr(0, file.path.size() - 6));
   }
   return names;
 }

@@ -7,6 +7,8 @@
 #include "google/protobuf/descriptor.h"
 #include "protocols/core/nearest.h"
 #include "protocols/core/params.h"
+#include "scenarios/format/placeholders.h"
+#include "scenarios/format/programs.h"
 #include "scenarios/scenario.pb.h"
 
 namespace scenarios {
@@ -127,6 +129,7 @@ std::vector<std::string> NamesIn(const Message& message) {
   std::vector<std::string> names = FieldNames(*message.GetDescriptor());
   if (const auto* scenario = dynamic_cast<const faultline::scenarios::Scenario*>(&message)) {
     for (const auto& tier : scenario->traces().tiers()) names.push_back(Printable(tier.name()));
+    for (const auto& program : scenario->cluster().programs()) names.push_back(NameOfProgram(program));
   }
   return names;
 }
@@ -158,14 +161,19 @@ absl::Status Descend(Message& message, std::string_view path, const std::string&
   return Descend(ByKey(message, *field, std::string(rest)), "value", value);
 }
 
-// A path may begin with the name of a tier: "gateway.nodes" is "traces.tiers[1].nodes".
-std::string WithTierExpanded(std::string_view path, const Message& message) {
+// A path may begin with the name of a tier or program: "gateway.nodes" is "traces.tiers[1].nodes".
+std::string WithNameExpanded(std::string_view path, const Message& message) {
   const auto* scenario = dynamic_cast<const faultline::scenarios::Scenario*>(&message);
   const std::string first(path.substr(0, path.find('.')));
-  for (int i = 0; scenario != nullptr && i < scenario->traces().tiers_size(); ++i) {
-    if (scenario->traces().tiers(i).name() != first || message.GetDescriptor()->FindFieldByName(first) != nullptr)
-      continue;
-    return "traces.tiers[" + std::to_string(i) + "]" + std::string(path.substr(first.size()));
+  if (scenario == nullptr || message.GetDescriptor()->FindFieldByName(first) != nullptr) return std::string(path);
+  const auto within = [&](const std::string& list, int index) {
+    return list + "[" + std::to_string(index) + "]" + std::string(path.substr(first.size()));
+  };
+  for (int i = 0; i < scenario->traces().tiers_size(); ++i) {
+    if (scenario->traces().tiers(i).name() == first) return within("traces.tiers", i);
+  }
+  for (int i = 0; i < scenario->cluster().programs_size(); ++i) {
+    if (NameOfProgram(scenario->cluster().programs(i)) == first) return within("cluster.programs", i);
   }
   return std::string(path);
 }
@@ -178,9 +186,10 @@ absl::Status Set(std::string_view assignment, Message& message, Locations& locat
   if (equals == std::string_view::npos || equals == 0) {
     return Bad(option + ": want PATH=VALUE as in cluster.nodes=7");
   }
-  const std::string path = WithTierExpanded(assignment.substr(0, equals), message);
+  const std::string path = WithNameExpanded(assignment.substr(0, equals), message);
   const std::string value(assignment.substr(equals + 1));
-  if (Printable(value) != value) return Bad(option + ": want UTF-8 text without control characters");
+  if (path.ends_with("].text") ? !IsFileText(value) : Printable(value) != value)
+    return Bad(option + ": want UTF-8 text without control characters");
   const absl::Status done = Descend(message, path, value);
   if (!done.ok()) return Bad(option + ": " + Printable(std::string(done.message())));
   locations.where[path] = option;

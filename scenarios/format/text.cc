@@ -15,6 +15,7 @@
 #include "google/protobuf/text_format.h"
 #include "protocols/core/nearest.h"
 #include "protocols/core/params.h"
+#include "scenarios/format/placeholders.h"
 #include "scenarios/format/tokens.h"
 
 namespace scenarios {
@@ -230,7 +231,8 @@ void TextReader::ReadText(Message& message, const FieldDescriptor& field, const 
     return Skip(at);
   }
   while (tokens_.next().kind == Token::Kind::kText) value += PieceOfText(path);
-  if (field.type() != FieldDescriptor::TYPE_BYTES && !IsPlainText(value)) {
+  const bool is_file = field.full_name() == "faultline.scenarios.Program.File.text";
+  if (field.type() != FieldDescriptor::TYPE_BYTES && !(is_file ? IsFileText(value) : IsPlainText(value))) {
     Mistake(at, path, "want UTF-8 text without control characters");
     value = Printable(value);
   }

@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "protocols/core/params.h"
+#include "scenarios/format/program_trust.h"
 #include "scenarios/format/text.h"
 
 namespace tools {
@@ -106,6 +107,15 @@ void Command::AddJobs(std::uint32_t& jobs) {
 
 void Command::AddSets(std::vector<std::string>& sets) {
   Add("--set", sets, "PATH=VALUE: change one field, as in cluster.nodes=7");
+}
+
+void Command::AddAllowPrograms() {
+  auto& allowed = Variable<bool>();
+  Add("--allow-programs", allowed, "run the commands that a scenario or seed file names; this is no sandbox");
+  Then([&allowed] {
+    if (allowed) scenarios::AllowPrograms(true);
+    return absl::OkStatus();
+  });
 }
 
 void Command::AddOutput(OutputOptions& output, std::string help_of_verbose) {

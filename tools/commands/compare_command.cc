@@ -481,6 +481,7 @@ void DescribeCompare(Command& command) {
   command.AddSets(options.sets);
   command.Add("--histories", options.histories, "write the history of each run to this folder");
   command.Add("--view", options.view, "write a page with each protocol's run of the first seed, on one time axis");
+  command.AddAllowPrograms();
   command.AddOutput(options.output);
   command.SetFooter(
       "For each seed, the first protocol's run draws the faults. The others get the same windows and victims,\n"

@@ -357,6 +357,7 @@ void DescribeDoctor(Command& command) {
   command.Add("--determinism", options.determinism,
               "SCENARIO: run it in processes with perturbed environments, and compare the results");
   command.AddSeeds(options.seeds, "compare the seeds A..B, both included");
+  command.AddAllowPrograms();
   command.AddOutput(options.output);
   command.Then([&] {
     return options.seeds && options.determinism.empty()

@@ -8,6 +8,7 @@
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
+#include "tools/support/suggestion.h"
 #include "tools/views/explain_text.h"
 #include "tools/views/terminal.h"
 
@@ -23,7 +24,7 @@ std::string Matters(const ExplainOptions& options, const Explanation& explanatio
   const scenarios::SeedFileSize size = scenarios::SizeOf(*file);
   constexpr std::size_t kMostParts = 12;
   if (size.windows + size.requests > kMostParts || !file->has_requests())
-    return "matters       `" + ProgramName() + " shrink " + ShellQuoted(options.file) +
+    return "matters       `" + Suggest("shrink") + " " + ShellQuoted(options.file) +
            "` finds the faults and requests that matter\n";
   const Shrunk cause{*file, explanation.report.violation->event, explanation.report.violation->time};
   const ShrinkOptions how{options.jobs, UINT64_MAX, &StopRequested()};
@@ -76,6 +77,7 @@ void DescribeExplain(Command& command) {
   auto& no_odds = command.Variable<bool>();
   command.Add("--no-odds", no_odds, "show only the events, without the odds");
   command.AddJobs(options.jobs);
+  command.AddAllowPrograms();
   command.AddOutput(options.output);
   command.Then([&] {
     if (no_odds) options.odds = 0;

@@ -21,6 +21,7 @@
 #include "tools/support/build_info.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
+#include "tools/support/suggestion.h"
 #include "tools/views/explain_text.h"
 #include "tools/views/junit.h"
 #include "tools/views/report_text.h"
@@ -265,7 +266,7 @@ void FuzzSession::Annotate(const Discovery& discovery) {
   constexpr std::size_t kMostAnnotations = 10;
   if (std::getenv("GITHUB_ACTIONS") == nullptr || ++annotations_ > kMostAnnotations) return;
   Print("::error title=" + discovery.finding.monitor + "::" +
-        Escaped(discovery.report.violation->explanation + "\n" + ProgramName() + " replay " +
+        Escaped(discovery.report.violation->explanation + "\n" + Suggest("replay") + " " +
                 corpus_.CauseFolder(discovery.finding.cause) + "/smallest.seed") +
         "\n");
 }
@@ -338,7 +339,7 @@ int FuzzSession::Conclude(int code) {
     return InterruptCode();
   }
   if (!options_.output.json && !options_.output.quiet && !results_.findings.empty())
-    Print("replay        " + ProgramName() + " replay " + ShellQuoted(options_.corpus + "/violations") + "\n");
+    Print("replay        " + Suggest("replay") + " " + ShellQuoted(options_.corpus + "/violations") + "\n");
   return code;
 }
 
@@ -360,7 +361,7 @@ std::vector<TestCase> FuzzSession::TestCases() const {
       if (finding.monitor != monitor || !test.failure.empty()) continue;
       constexpr std::size_t kMostTold = 64 << 10;
       const std::string folder = corpus_.CauseFolder(finding.cause);
-      test.failure = ProgramName() + " replay " + ShellQuoted(folder + "/smallest.seed");
+      test.failure = Suggest("replay") + " " + ShellQuoted(folder + "/smallest.seed");
       test.details = finding.target + ", seed " + std::to_string(finding.seed) + ": " + finding.steps + "\n" +
                      scenarios::ReadBeginning(folder + "/explain.txt", kMostTold);
     }
@@ -471,6 +472,7 @@ void DescribeFuzz(Command& command) {
   command.AddCount("--shrink-events", options.shrink_events,
                    "event budget for shrinking each violation (default: 5000000)");
   command.Add("--junit", options.junit, "write the verdicts as JUnit XML");
+  command.AddAllowPrograms();
   command.AddOutput(options.output);
   command.Then([&] {
     constexpr std::uint64_t kDefaultRuns = 1000;
@@ -496,7 +498,7 @@ REGISTER_COMMAND(40, "fuzz", "Search many generated runs for violations, then sh
 }  // namespace
 
 std::string CommandLine(const FuzzOptions& options) {
-  std::string line = ProgramName() + " fuzz";
+  std::string line = Suggest("fuzz");
   for (const std::string& scenario : options.scenarios) line += " " + ShellQuoted(scenario);
   for (const std::string& protocol : options.protocols) line += " --protocol " + ShellQuoted(protocol);
   for (const std::string& set : options.sets) line += " --set " + ShellQuoted(set);

@@ -19,6 +19,7 @@
 #include "scenarios/format/seed_file.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
+#include "tools/commands/logs.h"
 #include "tools/experiments/difference.h"
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/nearby_seeds.h"
@@ -27,6 +28,7 @@
 #include "tools/support/build_info.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
+#include "tools/support/suggestion.h"
 #include "tools/views/junit.h"
 #include "tools/views/report_text.h"
 #include "tools/views/terminal.h"
@@ -123,7 +125,7 @@ int BisectCode(const Replayed& replayed, ReplayExpect expect) {
 std::string SinceWhen(const std::string& file) {
   return "since when    git bisect start --term-old violated --term-new fixed HEAD COMMIT-THAT-VIOLATES\n"
          "              git bisect run sh -c " +
-         ShellQuoted("cmake --build build || exit 125; " + ProgramName() + " replay " + ShellQuoted(file) +
+         ShellQuoted("cmake --build build || exit 125; " + Suggest("replay") + " " + ShellQuoted(file) +
                      " --bisect --expect violated") +
          "\n";
 }
@@ -239,10 +241,15 @@ void ReplaySession::ReplayOne(const std::string& file) {
     ++unreadable_;
     return Refuse(file, experiment.status());
   }
+  const absl::Status logs =
+      PrepareLogs(options_.logs, experiment->scenario.plan,
+                  {{"--recording", options_.recording}, {"--junit", options_.junit}}, experiment->inputs);
+  if (!logs.ok()) return Refuse(file, logs);
   absl::StatusOr<sim::Report> report = tools::Run(*experiment, {.seed = seed->seed, .stop = &StopRequested()});
   progress_.Clear();
   if (!report.ok()) return Refuse(file, report.status());
   if (StopRequested()) return;
+  if (const absl::Status written = WriteLogs(options_.logs, *report); !written.ok()) Worsen(PrintErrors(written));
   Replayed replayed{scenarios::Printable(file), std::move(seed->expected), *std::move(report), Outcome::kChanged, ""};
   Compare(replayed);
   TryNearbySeeds(*experiment, replayed);
@@ -294,7 +301,7 @@ void ReplaySession::Say(const sim::Plan& plan, const Replayed& replayed) {
   bisect_code_ = bisect_code_ == kUnexpected || bisect == kUnexpected ? kUnexpected : std::max(bisect_code_, bisect);
 
   TestCase test{"replay", replayed.file, "", "", replayed.explanation, "", Since(file_began_)};
-  if (code == kUnexpected) test.failure = ProgramName() + " replay " + ShellQuoted(replayed.file);
+  if (code == kUnexpected) test.failure = Suggest("replay") + " " + ShellQuoted(replayed.file);
   if (code == kInconclusive) test.skipped = replayed.explanation;
   cases_.push_back(std::move(test));
   unexpected_ += code == kUnexpected && options_.expect != ReplayExpect::kRecorded;
@@ -345,7 +352,7 @@ void ReplaySession::PrintTotals() {
 int ReplaySession::Interrupted(const std::vector<std::string>& files, std::size_t from) {
   progress_.Clear();
   WriteJUnit();
-  std::string line = "interrupted; continue with\n  " + ProgramName() + " replay";
+  std::string line = "interrupted; continue with\n  " + Suggest("replay");
   for (std::size_t i = from; i < files.size(); ++i) line += " " + ShellQuoted(files[i]);
   std::fprintf(stderr, "%s\n", line.c_str());
   return InterruptCode();
@@ -366,6 +373,8 @@ int ReplayCommand(const ReplayOptions& options) {
     if (!written.ok()) code = Worse(code, PrintErrors(written));
     return options.bisect ? kCannotTell : code;
   }
+  if (!options.logs.empty() && files->size() > 1)
+    return PrintErrors(absl::InvalidArgumentError("--logs: want one seed file, got " + std::to_string(files->size())));
   return ReplaySession(options).Run(*files);
 }
 
@@ -385,7 +394,9 @@ void DescribeReplay(Command& command) {
               "for `git bisect run`: 0 holds, 1 violated as recorded, 125 anything else;\n"
               "--expect violated swaps 0 and 1, to find the commit with the fix");
   command.Add("--recording", options.recording, "write every event of the first file's run");
+  command.Add("--logs", options.logs, "write the output of each node's program into this folder; for one seed file");
   command.Add("--junit", options.junit, "write the outcomes as JUnit XML");
+  command.AddAllowPrograms();
   command.AddOutput(options.output);
   command.SetFooter(
       "Examples:\n"

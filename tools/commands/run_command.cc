@@ -19,6 +19,7 @@
 #include "scenarios/format/text.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
+#include "tools/commands/logs.h"
 #include "tools/experiments/campaign.h"
 #include "tools/experiments/casting.h"
 #include "tools/experiments/repeat.h"
@@ -28,6 +29,7 @@
 #include "tools/support/build_info.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
+#include "tools/support/suggestion.h"
 #include "tools/views/judgement_text.h"
 #include "tools/views/junit.h"
 #include "tools/views/report_json.h"
@@ -48,6 +50,7 @@ std::string OutputWords(const RunOptions& options) {
   if (!options.recording.empty()) words += " --recording " + ShellQuoted(options.recording);
   if (!options.history.empty()) words += " --history " + ShellQuoted(options.history);
   if (!options.junit.empty()) words += " --junit " + ShellQuoted(options.junit);
+  if (!options.logs.empty()) words += " --logs " + ShellQuoted(options.logs);
   return words + (options.output.json ? " --format json" : "");
 }
 
@@ -97,6 +100,7 @@ class RunSession {
   std::string WholeOutage() const;
   void PrintNextStep();
   void WriteFiles();
+  void WriteNodeLogs();
   void WriteJUnit();
   void WriteOne(const std::string& path, const std::string& text);
   std::optional<sim::Report> Again(RunRequest how);
@@ -121,9 +125,10 @@ class RunSession {
   std::atomic<std::int64_t> reached_ = 0;  // the simulated time of a run in progress
   Summary summary_;
   core::Duration settle_asked_for_{};
-  std::optional<sim::Report> kept_;   // the run that files and explanations are about
-  std::optional<sim::Report> first_;  // the first seed's run
-  bool repeated_ = false;             // some run has been repeated
+  std::optional<sim::Report> kept_;        // the run that files and explanations are about
+  std::optional<sim::Report> first_;       // the first seed's run
+  std::optional<sim::Report> unexpected_;  // the first unexpected run of programs
+  bool repeated_ = false;                  // some run has been repeated
   int exit_code_ = kAsExpected;
   const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
 };
@@ -148,6 +153,7 @@ void RunSession::Hear(const sim::Report& report) {
   summary_.Add(report);
   settle_asked_for_ = std::max(settle_asked_for_, SettleAskedFor(report));
   if (!first_) first_ = report;
+  if (!unexpected_ && report.programs && !report.as_expected) unexpected_ = report;
   Keep(report);
   PrintOne(report);
   ShowProgress();
@@ -205,6 +211,7 @@ void RunSession::Conclude() {
   if (speak && many()) Print((kept_ ? "\n" : "") + (brief() ? BriefSummaryText : SummaryText)(plan_, summary_, style_));
   if (speak && !unchecked.empty()) Print("inconclusive  no run checked " + unchecked + "\n");
   WriteFiles();
+  WriteNodeLogs();
   Recheck();
   WriteJUnit();
   if (speak && !StopRequested()) PrintNextStep();
@@ -293,6 +300,14 @@ void RunSession::WriteFiles() {
   if (!options_.recording.empty()) WriteOne(options_.recording, absl::StrJoin(again->recording, "\n") + "\n");
 }
 
+void RunSession::WriteNodeLogs() {
+  if (options_.logs.empty() || !first_) return;
+  const sim::Report& report = kept_ ? *kept_ : unexpected_ ? *unexpected_ : *first_;
+  const absl::Status written = WriteLogs(options_.logs, report);
+  if (!written.ok()) return Worsen(PrintErrors(written));
+  if (many()) PrintNote(options_.logs + " has the logs of seed " + std::to_string(report.seed));
+}
+
 // Called last, since non-determinism may show only when a run is repeated.
 void RunSession::WriteJUnit() {
   if (options_.junit.empty()) return;
@@ -343,7 +358,7 @@ void RunSession::PrintNextStep() {
     const std::string file = plan_.name + "-" + std::to_string(kept_->seed) + ".seed";
     const std::string again = options_.save.empty()
                                   ? CommandLine(options_, SeedWords(kept_->seed)) + " --save " + ShellQuoted(file)
-                                  : ProgramName() + " replay " + ShellQuoted(options_.save);
+                                  : Suggest("replay") + " " + ShellQuoted(options_.save);
     return Print("replay        " + again + "\n" + Hint());
   }
   if (settle_asked_for_ > core::Duration{} && settle_asked_for_ <= scenarios::FieldReader::kLongest) {
@@ -390,11 +405,11 @@ int RunSession::Interrupted(std::uint64_t finished) {
 int RunCommand(const RunOptions& options) {
   if (!options.margin.empty()) return MarginCommand(options);
   absl::StatusOr<Experiment> experiment = PrepareOn(options.protocol, options.scenario, options.sets, options.traces);
-  const absl::Status outputs = CheckOutputs({{"--save", options.save},
-                                             {"--recording", options.recording},
-                                             {"--history", options.history},
-                                             {"--junit", options.junit}},
-                                            experiment.ok() ? experiment->inputs : std::vector<std::string>{});
+  const std::vector<OutputFile> files{{"--save", options.save},
+                                      {"--recording", options.recording},
+                                      {"--history", options.history},
+                                      {"--junit", options.junit}};
+  const absl::Status outputs = CheckOutputs(files, experiment.ok() ? experiment->inputs : std::vector<std::string>{});
   if (!outputs.ok()) return PrintErrors(outputs);
   if (!experiment.ok()) return PrintErrors(experiment.status());
   const SeedRange seeds = options.seeds.value_or(SeedRange{experiment->scenario.seed, experiment->scenario.seed});
@@ -405,6 +420,8 @@ int RunCommand(const RunOptions& options) {
         " has no clients that record a history; pick a scenario with a `workload` block, without "
         "conflicts=siblings"));
   }
+  const absl::Status logs = PrepareLogs(options.logs, experiment->scenario.plan, files, experiment->inputs);
+  if (!logs.ok()) return PrintErrors(logs);
   return RunExperiment(options, *std::move(experiment), seeds);
 }
 
@@ -427,11 +444,12 @@ void DescribeRun(Command& command) {
   command.Add("--recording", options.recording, "write every event of the run, or of the first violated seed");
   command.Add("--history", options.history,
               "write the client history of the run, or of the first violated seed, for `faultline check`");
+  command.Add("--logs", options.logs, "write the output of each node's program into this folder");
   command.Add("--junit", options.junit, "write the verdicts as JUnit XML");
   command
       .Add("--margin", options.margin,
            "PATH=LO..HI: find the smallest value of a duration, share or count that breaks each invariant")
-      .Excludes({"--save", "--recording", "--history", "--junit"});
+      .Excludes({"--save", "--recording", "--history", "--logs", "--junit"});
   command.Add("--downward", options.downward, "with --margin: search from HI to LO, as for a wait or a queue size")
       .Needs("--margin");
   command.Add("--view", options.view, "with --margin: write an HTML page of a run that breaks beside one that holds")
@@ -441,6 +459,7 @@ void DescribeRun(Command& command) {
   auto& keep_going = command.Variable<bool>();
   command.Add("--keep-going", keep_going,
               "continue after a violation and report every violated invariant (--set run.keep_going=true)");
+  command.AddAllowPrograms();
   command.AddOutput(options.output);
   command.Then([&] {
     if (options.scenario.empty() && options.protocol.empty()) return absl::InvalidArgumentError("SCENARIO is required");
@@ -465,7 +484,7 @@ REGISTER_COMMAND(10, "run", "Run a scenario and check every invariant on every s
 }  // namespace
 
 std::string CommandLine(const RunOptions& options, const std::string& seeds) {
-  std::string line = ProgramName() + " run " + ShellQuoted(options.scenario);
+  std::string line = Suggest("run") + " " + ShellQuoted(options.scenario);
   if (!options.protocol.empty()) line += " --protocol " + ShellQuoted(options.protocol);
   for (const std::string& set : options.sets) line += " --set " + ShellQuoted(set);
   if (!options.traces.empty()) line += " --traces " + ShellQuoted(options.traces);

@@ -9,6 +9,7 @@
 #include "tools/support/build_info.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
+#include "tools/support/suggestion.h"
 #include "tools/views/explain_text.h"
 #include "tools/views/judgement_text.h"
 #include "tools/views/report_text.h"
@@ -35,7 +36,7 @@ std::string Text(const ShrinkOutcome& outcome, const std::string& output, const 
          Grouped(outcome.runs) + " runs, " + Grouped(outcome.events) + " events" +
          (outcome.finished ? "" : "; ended early: there may be a smaller one") + "\n" +
          CauseText(outcome.last.file, ablation) + "wrote         " + ShellQuoted(output) + "\nreplay        " +
-         ProgramName() + " replay " + ShellQuoted(output) + "\n";
+         Suggest("replay") + " " + ShellQuoted(output) + "\n";
 }
 
 }  // namespace
@@ -77,6 +78,7 @@ void DescribeShrink(Command& command) {
   command.AddJobs(options.jobs);
   command.AddCount("--max-events", options.max_events,
                    "event budget of all runs together; starting a run costs 350 (default: 45000000)");
+  command.AddAllowPrograms();
   command.AddOutput(options.output);
   command.SetFooter(
       "Removes faults, requests, nodes and settings as long as the same invariant is violated, then reports the\n"

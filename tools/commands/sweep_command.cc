@@ -173,6 +173,7 @@ void DescribeSweep(Command& command) {
   command.AddJobs(options.jobs);
   command.AddSets(options.sets);
   command.Add("--traces", options.traces, "use these recorded traces instead: a file or a folder");
+  command.AddAllowPrograms();
   command.AddOutput(options.output, "with answers: print whole paths, and the option for each assumption");
   AddAnswerOptions(command, options);
   command.SetFooter(

@@ -222,6 +222,7 @@ void DescribeView(Command& command) {
   command.Add("--no-odds", no_odds, "leave out the odds").Excludes({"--odds"});
   command.Add("--no-twin", no_twin, "leave out the twin, the nearest run that holds");
   command.AddJobs(options.jobs);
+  command.AddAllowPrograms();
   command.AddOutput(options.output);
   command.Then([&] {
     if (no_odds) options.odds = 0;

@@ -156,6 +156,7 @@ absl::StatusOr<Experiment> Prepare(scenarios::LoadedScenario scenario, const std
   experiment.left_out = std::move(left_out);
   experiment.notes = NotesOn(experiment);
   experiment.inputs = {experiment.scenario.origin.file, embedded ? "" : source};
+  for (const std::string& file : experiment.scenario.copied) experiment.inputs.push_back(file);
   if (absl::Status length = internal::CheckRecordingLength(experiment); !length.ok()) return length;
   if (absl::Status envelopes = internal::CheckEnvelopes(experiment); !envelopes.ok()) return envelopes;
   return experiment;

@@ -11,6 +11,7 @@
 #include "sim/roles.h"
 #include "tools/binding/catalog.h"
 #include "tools/support/exit_code.h"
+#include "tools/support/suggestion.h"
 #include "tools/views/explain_text.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/parameter_text.h"
@@ -167,11 +168,11 @@ std::string DiscoveryText(const FuzzTarget& target, const Discovery& discovery, 
   return style.Bad("VIOLATED") + "  " + finding.monitor + "  " + target.name() + ", seed " +
          std::to_string(finding.seed) + ", event " + Grouped(violation.event) + ", " + Seconds(violation.time) +
          "\n  " + scenarios::Printable(violation.explanation) + "\n  shrunk  " + finding.steps +
-         (discovery.shrunk.finished ? ""
-                                    : "; ended early, `" + ProgramName() + " shrink " +
-                                          ShellQuoted(folder + "/first.seed") + "` goes further") +
+         (discovery.shrunk.finished
+              ? ""
+              : "; ended early, `" + Suggest("shrink") + " " + ShellQuoted(folder + "/first.seed") + "` goes further") +
          "\n" + discovery.explanation + "  wrote   " + smallest + "\n  view    " + ShellQuoted(folder + "/view.html") +
-         "\n  replay  " + ProgramName() + " replay " + smallest + "\n";
+         "\n  replay  " + Suggest("replay") + " " + smallest + "\n";
 }
 
 int CodeOf(const FuzzResults& results) {

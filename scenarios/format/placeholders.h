@@ -1,0 +1,43 @@
+// Placeholders: the parts of a program's command, environment and files that differ between nodes.
+//
+//   {{name}} {{number}} {{address}}      this node: n0, 1, 127.0.1.1
+//   {{folder}} {{scenario}} {{backend}}  two folders, and the address that receives spans
+//   {{n2.address}} {{redis.name}}        another node, or the first node of a program
+//   {{each peers ","}}...{{end}}         once for each node of a set, which is "this node" inside
+//   {{"{{"}} {{bytes 00ff}}              literal text and literal bytes
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "absl/status/statusor.h"
+#include "sim/programs/plan.h"
+
+namespace scenarios {
+
+// The node for which a text is expanded.
+struct Viewpoint {
+  std::span<const sim::programs::GroupPlan> groups;
+  std::uint32_t members = 0;
+  std::uint32_t node = 0;  // the clients follow the members
+  bool has_backend = false;
+};
+
+// "n2", "c0".
+std::string HostName(const Viewpoint& viewpoint);
+
+// An error in a text of several lines names the line. A result above `most_bytes` is an error.
+absl::StatusOr<std::string> ExpandPlaceholders(std::string_view text, const Viewpoint& viewpoint,
+                                               std::size_t most_bytes);
+
+// Whether a scenario may hold this as a file's `text`: UTF-8, with tabs and line ends as its only control characters.
+bool IsFileText(std::string_view text);
+// A file text that expands as `text` does.
+std::string AsFileText(std::string_view text);
+// A file text that expands to `bytes`.
+std::string AsLiteralText(std::string_view bytes);
+
+}  // namespace scenarios

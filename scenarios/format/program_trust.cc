@@ -1,0 +1,165 @@
+#include "scenarios/format/program_trust.h"
+
+#include <atomic>
+#include <filesystem>
+#include <set>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_replace.h"
+#include "scenarios/embedded.h"
+#include "scenarios/format/file.h"
+#include "scenarios/format/placeholders.h"
+#include "scenarios/format/variants.h"
+#include "scenarios/program_name.h"
+
+namespace scenarios {
+namespace {
+
+constexpr std::string_view kProgramsFolder = "programs/", kScenarioEnding = ".txtpb";
+constexpr std::size_t kMostBytesOfCopy = 1 << 20, kMostBytesOfCopies = 16 << 20;
+
+std::atomic<bool> programs_are_allowed = false;
+
+struct ProgramBlock {
+  std::string field;
+  Program* program;
+};
+
+std::vector<ProgramBlock> BlocksOf(Scenario& scenario) {
+  std::vector<ProgramBlock> blocks;
+  for (Program& program : *scenario.mutable_cluster()->mutable_programs())
+    blocks.push_back({ProgramField(static_cast<int>(blocks.size())), &program});
+  if (scenario.workload().has_client()) blocks.push_back({kClientField, scenario.mutable_workload()->mutable_client()});
+  return blocks;
+}
+
+const std::string& SourceOf(const Program::File& file) { return file.from().empty() ? file.template_() : file.from(); }
+
+bool IsAmbiguous(const Program::File& file) {
+  return !file.text().empty() + !file.from().empty() + !file.template_().empty() > 1;
+}
+
+void SetContents(Program::File& file, std::string_view contents) {
+  if (file.path().empty()) file.set_path(std::filesystem::path(SourceOf(file)).filename().string());
+  file.set_text(file.from().empty() ? AsFileText(contents) : AsLiteralText(contents));
+  file.clear_from();
+  file.clear_template_();
+}
+
+void CopyBuiltInFiles(Program& program) {
+  for (Program::File& file : *program.mutable_files()) {
+    const std::optional<std::string_view> contents = BuiltInProgramFile(SourceOf(file));
+    if (contents && !IsAmbiguous(file)) SetContents(file, *contents);
+  }
+}
+
+// Names the fields that do not count, so that a new field counts.
+std::string IdentityOf(Program program) {
+  program.clear_nodes();
+  program.clear_recovery_timeout();
+  return PrintText(program);
+}
+
+// The tests load every built-in scenario and variant, so errors are ignored here.
+std::set<std::string> BuiltInIdentities() {
+  std::set<std::string> identities;
+  for (const std::string& name : ProgramScenarios()) {
+    Scenario written;
+    Locations where;
+    ParseText(*BuiltInProgramFile(name + std::string(kScenarioEnding)), name, written, where).IgnoreError();
+    for (int i = -1; i < written.variants_size(); ++i) {
+      Scenario scenario = written;
+      ChooseVariant(i < 0 ? "" : written.variants(i).name(), scenario, where).IgnoreError();
+      for (const ProgramBlock& block : BlocksOf(scenario)) {
+        CopyBuiltInFiles(*block.program);
+        identities.insert(IdentityOf(*block.program));
+      }
+    }
+  }
+  return identities;
+}
+
+bool IsBuiltIn(const ProgramBlock& block) {
+  static const std::set<std::string> identities = BuiltInIdentities();
+  return identities.contains(IdentityOf(*block.program));
+}
+
+// ASCII only: invisible and right-to-left characters could disguise a command.
+std::string Undisguised(const std::string& text) {
+  return "\"" + absl::StrReplaceAll(absl::CEscape(text), {{"\\'", "'"}}) + "\"";
+}
+
+std::string RefusalOf(const Program& program) {
+  std::string text = "runs " + Undisguised(program.command());
+  for (const std::string& variable : program.env()) text += ", env " + Undisguised(variable);
+  for (const Program::File& file : program.files())
+    text += ", file " + Undisguised(SourceOf(file).empty() ? file.path() : SourceOf(file));
+  return text + "; if you trust it, add --allow-programs";
+}
+
+absl::Status CopyRealFile(Program::File& file, const Origin& origin, std::vector<std::string>& copied) {
+  if (IsAmbiguous(file)) return absl::InvalidArgumentError("want only one of `text`, `template` and `from`");
+  const std::string source = SourceOf(file), path = (std::filesystem::path(origin.folder) / source).string();
+  const absl::StatusOr<std::string> contents = (file.from().empty() ? ReadTextFile : ReadFile)(path, kMostBytesOfCopy);
+  if (contents.ok()) {
+    SetContents(file, *contents);
+    copied.push_back(path);
+    return absl::OkStatus();
+  }
+  std::error_code ignored;
+  const std::string advice = std::filesystem::exists(path, ignored) ? "; programs can read it below {{scenario}}"
+                             : BuiltInProgramFile(source) ? "; `" + ProgramName() + " list " + source + "` prints it"
+                                                          : "";
+  return absl::InvalidArgumentError(std::string(contents.status().message()) + advice);
+}
+
+void CopyRealFiles(const ProgramBlock& block, const Origin& origin, FieldReader& reader,
+                   std::vector<std::string>& copied) {
+  std::size_t bytes = 0;
+  for (int i = 0; i < block.program->files_size(); ++i) {
+    Program::File& file = *block.program->mutable_files(i);
+    if (SourceOf(file).empty()) continue;
+    const std::string field = FieldReader::Element(block.field + ".files", i);
+    const absl::Status read = CopyRealFile(file, origin, copied);
+    if (!read.ok()) reader.Problem(field, std::string(read.message()));
+    bytes += file.text().size();
+    if (bytes > kMostBytesOfCopies) return reader.Problem(field, "want at most 16 MiB of files");
+  }
+}
+
+}  // namespace
+
+void AllowPrograms(bool allowed) { programs_are_allowed = allowed; }
+bool ProgramsAreAllowed() { return programs_are_allowed; }
+
+std::vector<std::string> ProgramScenarios() {
+  std::vector<std::string> names;
+  for (const EmbeddedFile& file : EmbeddedFiles()) {
+    if (file.path.starts_with(kProgramsFolder) && file.path.ends_with(kScenarioEnding))
+      names.push_back(std::filesystem::path(file.path).stem().string());
+  }
+  return names;
+}
+
+std::optional<std::string_view> BuiltInProgramFile(const std::string& name) {
+  for (const EmbeddedFile& file : EmbeddedFiles()) {
+    if (file.path.starts_with(kProgramsFolder) && file.path.substr(kProgramsFolder.size()) == name) return file.bytes;
+  }
+  return std::nullopt;
+}
+
+Trust AdmitPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader, std::vector<std::string>& copied) {
+  const std::vector<ProgramBlock> blocks = BlocksOf(scenario);
+  for (const ProgramBlock& block : blocks) {
+    if (origin.built_in) CopyBuiltInFiles(*block.program);
+  }
+  if (std::all_of(blocks.begin(), blocks.end(), IsBuiltIn)) return Trust::kBuiltIn;
+  if (!ProgramsAreAllowed()) {
+    for (const ProgramBlock& block : blocks) reader.Problem(block.field, RefusalOf(*block.program));
+    return Trust::kRefused;
+  }
+  for (const ProgramBlock& block : blocks) CopyRealFiles(block, origin, reader, copied);
+  return Trust::kAllowed;
+}
+
+}  // namespace scenarios

@@ -1,0 +1,213 @@
+#include "scenarios/format/programs.h"
+
+#include <array>
+#include <filesystem>
+#include <memory>
+#include <set>
+
+#include "protocols/core/nearest.h"
+#include "scenarios/format/command_words.h"
+#include "scenarios/format/program_machines.h"
+#include "scenarios/format/program_trust.h"
+#include "sim/programs/plan.h"
+#include "sim/targets.h"
+
+namespace scenarios {
+namespace {
+
+using sim::programs::ProgramsPlan;
+
+constexpr int kMostPrograms = 16, kMostOfProgramList = 256;
+constexpr std::uint32_t kDefaultProgramNodes = 3, kMostMachines = 100, kHighestPort = 65'535;
+constexpr std::uint64_t kDefaultMaxCalls = 20'000'000, kMostCalls = 1'000'000'000'000;
+constexpr core::Duration kDefaultRecoveryTimeout = std::chrono::seconds(10);
+constexpr core::Between kThinkOfPrograms{std::chrono::milliseconds(50), std::chrono::milliseconds(300)};
+constexpr core::Duration kSettleOfMaelstrom = std::chrono::seconds(20);  // its final reads wait for 10 s
+constexpr std::array kMaelstromWorkloads{"echo",      "unique-ids", "broadcast", "g-set", "set",
+                                         "g-counter", "pn-counter", "counter",   "lin-kv"};
+
+std::uint32_t NodesOfProgram(const faultline::scenarios::Cluster& cluster, const Program& program) {
+  const std::uint32_t nodes = cluster.programs_size() == 1 && cluster.nodes() > 0 ? cluster.nodes() : program.nodes();
+  return nodes == 0 ? kDefaultProgramNodes : std::min(nodes, kMostMachines);
+}
+
+// Placeholders and fault targets give these names another meaning.
+bool IsReservedName(const std::string& name) {
+  for (const sim::Target& target : sim::Targets()) {
+    if (target.name == name) return true;
+  }
+  const bool is_node =
+      name.size() > 1 && (name[0] == 'n' || name[0] == 'c') && name.find_first_not_of("0123456789", 1) == name.npos;
+  return is_node || name == "nodes" || name == "peers" || name == "backend" || name == "client";
+}
+
+// The package is printed in a command to type (Debian Policy Manual, section 5.6.1).
+bool AreDebianPackages(const std::string& text) {
+  return text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789+-. ") == text.npos &&
+         (" " + text).find(" -") == text.npos && (text + " ").find("- ") == text.npos;
+}
+
+// False: the block is too large to read.
+bool CheckBlock(const std::string& field, const Program& program, FieldReader& reader) {
+  if (!AreDebianPackages(program.package()))
+    reader.Problem(field + ".package", "want names of Debian packages, with spaces between them");
+  const int longest = std::max(
+      {program.env_size(), program.files_size(), program.volumes_size(), program.aliases_size(), program.needs_size()});
+  if (longest > kMostOfProgramList) reader.Problem(field, "want at most 256 entries in each list");
+  return longest <= kMostOfProgramList;
+}
+
+void ReadGroups(const faultline::scenarios::Cluster& cluster, FieldReader& reader, ProgramsPlan& to) {
+  std::set<std::string> names;
+  std::uint32_t members = 0, checked = 0;
+  for (int i = 0; i < std::min(cluster.programs_size(), kMostPrograms); ++i) {
+    const Program& program = cluster.programs(i);
+    const std::string field = ProgramField(i);
+    sim::programs::GroupPlan group{NameOfProgram(program), members, NodesOfProgram(cluster, program)};
+    reader.NewName(field + ".name", group.name, names);
+    if (IsReservedName(group.name)) reader.Problem(field + ".name", "the name \"" + group.name + "\" is reserved");
+    reader.Count(field + ".nodes", program.nodes(), kMostMachines, checked);
+    reader.Count(field + ".otlp_port", program.otlp_port(), kHighestPort, group.otlp_port);
+    core::Duration timeout = kDefaultRecoveryTimeout;
+    reader.Read(field + ".recovery_timeout", program.recovery_timeout(), core::ParseDuration, timeout);
+    reader.AtLeast(field + ".recovery_timeout", std::chrono::milliseconds(1), timeout);
+    to.recovery_timeout = std::max(to.recovery_timeout, timeout);
+    members += group.nodes;
+    to.groups.push_back(std::move(group));
+  }
+  reader.Count("cluster.nodes", std::max(cluster.nodes(), members), kMostMachines, checked);
+  if (cluster.programs_size() > 1 && cluster.nodes() != 0 && cluster.nodes() != members) {
+    reader.Problem("cluster.nodes", "the programs have " + std::to_string(members) +
+                                        " nodes together; change the `nodes` of one program instead");
+  }
+}
+
+void ReadPromise(const faultline::scenarios::Workload& from, FieldReader& reader, ProgramsPlan& to) {
+  if (from.consistency() == "sequential") {
+    to.consistency = sim::programs::Consistency::kSequential;
+  } else if (from.consistency() == "none") {
+    to.consistency = sim::programs::Consistency::kNone;
+  } else if (!from.consistency().empty() && from.consistency() != "linearizable") {
+    reader.Problem("workload.consistency",
+                   "want \"linearizable\", \"sequential\" or \"none\", got \"" + from.consistency() + "\"");
+  }
+  if (from.served_by().empty()) return;
+  std::vector<std::string> names;
+  for (const sim::programs::GroupPlan& group : to.groups) {
+    if (group.name == from.served_by()) to.served_by = static_cast<std::uint32_t>(names.size());
+    names.push_back(group.name);
+  }
+  if (names[to.served_by] == from.served_by()) return;
+  reader.Problem("workload.served_by",
+                 "no program \"" + from.served_by() + "\"" + core::DidYouMean(from.served_by(), names));
+}
+
+void ReadClients(const faultline::scenarios::Workload& from, FieldReader& reader, sim::WorkloadPlan& to) {
+  if (from.think().empty()) to.think = kThinkOfPrograms;
+  reader.Count("workload.clients", from.clients(), kMostMachines, to.clients);
+  if (from.has_client() == !from.maelstrom().empty()) {
+    to.clients = 0;
+    if (from.ByteSizeLong() > 0) reader.Problem("workload", "programs want either a `client` or `maelstrom`");
+  }
+  const Program& client = from.client();
+  if (client.nodes() != 0) reader.Problem("workload.client.nodes", "set workload.clients instead");
+  if (!client.name().empty() || client.otlp_port() != 0 || !client.recovery_timeout().empty())
+    reader.Problem(kClientField, "a client has no `name`, `otlp_port` or `recovery_timeout`");
+}
+
+void ReadMaelstrom(const Scenario& scenario, FieldReader& reader, sim::Plan& to) {
+  const faultline::scenarios::Workload& from = scenario.workload();
+  if (std::find(kMaelstromWorkloads.begin(), kMaelstromWorkloads.end(), from.maelstrom()) ==
+      kMaelstromWorkloads.end()) {
+    reader.Problem("workload.maelstrom", "want one of " + absl::StrJoin(kMaelstromWorkloads, ", ") +
+                                             core::DidYouMean(from.maelstrom(), kMaelstromWorkloads));
+  }
+  if (!from.consistency().empty() || !from.served_by().empty())
+    reader.Problem("workload", "a Maelstrom workload has no `consistency` or `served_by`");
+  if (scenario.run().settle().empty()) to.settle = kSettleOfMaelstrom;
+}
+
+// A program's name stands for all of its nodes.
+std::vector<std::string> NodesOfTargets(const std::vector<std::string>& targets, const ProgramsPlan& programs) {
+  std::vector<std::string> expanded;
+  for (const std::string& target : targets) {
+    const auto group = std::find_if(programs.groups.begin(), programs.groups.end(),
+                                    [&](const sim::programs::GroupPlan& each) { return each.name == target; });
+    if (group == programs.groups.end()) {
+      expanded.push_back(target);
+      continue;
+    }
+    for (std::uint32_t i = 0; i < group->nodes; ++i) expanded.push_back("n" + std::to_string(group->first + i));
+  }
+  return expanded;
+}
+
+// faultline plays the backend, which is a tier of one node after the members.
+void ReadBackend(const Scenario& scenario, const ProgramsPlan& programs, FieldReader& reader, sim::Plan& to) {
+  const bool receives = std::any_of(programs.groups.begin(), programs.groups.end(),
+                                    [](const sim::programs::GroupPlan& group) { return group.otlp_port != 0; });
+  if (!receives) reader.Problem("traces", "want a program with an `otlp_port`, to which the applications export");
+  if (scenario.traces().tiers_size() > 0)
+    reader.Problem("traces.tiers[0]", "a scenario has programs or tiers, not both");
+  to.tiers.push_back({.name = "backend", .first = to.nodes, .nodes = 1});
+}
+
+void RejectFieldsOfPrograms(const Scenario& scenario, FieldReader& reader) {
+  const auto reject = [&](const char* field, bool given) {
+    if (given) reader.Problem(field, "needs cluster.programs");
+  };
+  reject("cluster.protocol", scenario.cluster().protocol() == sim::programs::kProtocol);
+  reject(kClientField, scenario.workload().has_client());
+  reject("workload.served_by", !scenario.workload().served_by().empty());
+  reject("workload.consistency", !scenario.workload().consistency().empty());
+  reject("workload.maelstrom", !scenario.workload().maelstrom().empty());
+  reject("run.max_calls", scenario.run().max_calls() != 0);
+}
+
+}  // namespace
+
+std::string NameOfProgram(const Program& program) {
+  if (!program.name().empty()) return program.name();
+  const auto words = SplitCommand(program.command());
+  const std::string first = words.ok() ? words->front() : program.command().substr(0, program.command().find(' '));
+  const std::string name = std::filesystem::path(first).stem().string();
+  return FieldReader::IsName(name) && !IsReservedName(name) ? name : "program";
+}
+
+std::uint32_t MembersOf(const faultline::scenarios::Cluster& cluster) {
+  std::uint32_t members = 0;
+  for (int i = 0; i < std::min(cluster.programs_size(), kMostPrograms); ++i)
+    members += NodesOfProgram(cluster, cluster.programs(i));
+  return members;
+}
+
+void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader, LoadedScenario& to) {
+  if (!HasPrograms(scenario)) return RejectFieldsOfPrograms(scenario, reader);
+  const faultline::scenarios::Cluster& cluster = scenario.cluster();
+  const auto plan = std::make_shared<ProgramsPlan>();
+  to.plan.programs = plan;
+  if (!cluster.protocol().empty() && cluster.protocol() != sim::programs::kProtocol)
+    reader.Problem("cluster.protocol", "a cluster runs a protocol or programs, not both");
+  ReadGroups(cluster, reader, *plan);
+  ReadPromise(scenario.workload(), reader, *plan);
+  ReadClients(scenario.workload(), reader, to.plan.workload);
+  if (scenario.has_traces()) ReadBackend(scenario, *plan, reader, to.plan);
+  plan->maelstrom = scenario.workload().maelstrom();
+  if (!plan->maelstrom.empty()) ReadMaelstrom(scenario, reader, to.plan);
+  for (sim::FaultPlan& fault : to.plan.faults) fault.targets = NodesOfTargets(fault.targets, *plan);
+  plan->max_calls = scenario.run().max_calls() == 0 ? kDefaultMaxCalls : scenario.run().max_calls();
+  if (plan->max_calls > kMostCalls) reader.Problem("run.max_calls", "want at most 10^12");
+
+  if (cluster.programs_size() > kMostPrograms) return reader.Problem("cluster.programs", "want at most 16 programs");
+  bool is_bounded = CheckBlock(kClientField, scenario.workload().client(), reader) && to.plan.nodes <= kMostMachines;
+  for (int i = 0; i < cluster.programs_size(); ++i)
+    is_bounded &= CheckBlock(ProgramField(i), cluster.programs(i), reader);
+  const Trust trust = is_bounded ? AdmitPrograms(scenario, origin, reader, to.copied) : Trust::kRefused;
+  if (trust == Trust::kRefused) return;
+  plan->machines = ReadMachines(scenario, to.plan, reader);
+  // A seed file chooses the folder, so programs that run without permission get none.
+  if (trust == Trust::kAllowed) ShareScenarioFolder(origin.folder, plan->machines);
+  if (!reader.status().ok()) plan->machines.clear();
+}
+
+}  // namespace scenarios

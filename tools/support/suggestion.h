@@ -1,0 +1,16 @@
+// The beginning of a suggested command that runs a scenario.
+#pragma once
+
+#include <string>
+
+#include "scenarios/format/program_trust.h"
+#include "scenarios/program_name.h"
+
+namespace tools {
+
+// "faultline replay". It passes on the user's permission, and never adds one that the user did not give.
+inline std::string Suggest(const std::string& command) {
+  return scenarios::ProgramName() + " " + command + (scenarios::ProgramsAreAllowed() ? " --allow-programs" : "");
+}
+
+}  // namespace tools
