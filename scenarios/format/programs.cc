@@ -142,14 +142,12 @@ std::vector<std::string> NodesOfTargets(const std::vector<std::string>& targets,
   return expanded;
 }
 
-// faultline plays the backend, which is a tier of one node after the members.
-void ReadBackend(const Scenario& scenario, const ProgramsPlan& programs, FieldReader& reader, sim::Plan& to) {
+void CheckTracesOfPrograms(const Scenario& scenario, const ProgramsPlan& programs, FieldReader& reader) {
   const bool receives = std::any_of(programs.groups.begin(), programs.groups.end(),
                                     [](const sim::programs::GroupPlan& group) { return group.otlp_port != 0; });
   if (!receives) reader.Problem("traces", "want a program with an `otlp_port`, to which the applications export");
   if (scenario.traces().tiers_size() > 0)
     reader.Problem("traces.tiers[0]", "a scenario has programs or tiers, not both");
-  to.tiers.push_back({.name = "backend", .first = to.nodes, .nodes = 1});
 }
 
 void RejectFieldsOfPrograms(const Scenario& scenario, FieldReader& reader) {
@@ -191,7 +189,7 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
   ReadGroups(cluster, reader, *plan);
   ReadPromise(scenario.workload(), reader, *plan);
   ReadClients(scenario.workload(), reader, to.plan.workload);
-  if (scenario.has_traces()) ReadBackend(scenario, *plan, reader, to.plan);
+  if (scenario.has_traces()) CheckTracesOfPrograms(scenario, *plan, reader);
   plan->maelstrom = scenario.workload().maelstrom();
   if (!plan->maelstrom.empty()) ReadMaelstrom(scenario, reader, to.plan);
   for (sim::FaultPlan& fault : to.plan.faults) fault.targets = NodesOfTargets(fault.targets, *plan);
