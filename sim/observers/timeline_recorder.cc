@@ -150,6 +150,7 @@ std::string TimelineRecorder::StateOf(std::uint32_t node) {
   if (process.halted) return "halted";
   if (!process.up()) return "down";
   if (process.pauses > 0) return "paused";
+  if (physics.network.ClassOf(0, node) == LinkClass::kClient) return "client program";
   if (node >= physics.first_application()) return "application";
   if (node >= physics.members) return "up";
   if (const std::string_view own = watched_.StateName(node); !own.empty()) return Hyphenated(own);

@@ -14,6 +14,7 @@
 #include "sim/targets.h"
 #include "tools/binding/registries.h"
 #include "tools/experiments/orders.h"
+#include "tools/programs/refusals.h"
 
 namespace tools::internal {
 namespace {
@@ -182,8 +183,12 @@ absl::Status CheckNames(const scenarios::LoadedScenario& scenario, const std::st
     CheckMessages(check, prefix + "faults", plan.faults, known);
     if (plan.windows) CheckMessages(check, "windows", *plan.windows, known);
   }
+  if (plan.programs) {
+    for (const auto& [path, reason] : programs::RefusedFields(plan, scenario.traces.has_value(), prefix))
+      check.Add(path, absl::InvalidArgumentError(reason));
+  }
   const auto check_order = [&](const std::string& path, const auto& fault) {
-    if (protocol == nullptr) return;
+    if (protocol == nullptr || plan.programs) return;
     const Vocabulary& known = scenario.traces ? protocol->of_collectors : protocol->of_clients;
     const OrderProblem problem = CheckOrder(*protocol, known, plan, fault.kind, fault.targets, fault.params);
     if (!problem.field.empty()) check.Add(path + "." + problem.field, absl::InvalidArgumentError(problem.text));

@@ -53,6 +53,7 @@ class LineProgram : public Program {
  private:
   std::string output_;  // not yet passed to OnLine
   bool wrote_ = false;  // since the machine last ran
+  bool overflowed_ = false;
 };
 
 }  // namespace tools::programs

@@ -1,0 +1,121 @@
+// The binding of programs: one world for every workload, under an unlisted name of the catalog.
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <vector>
+
+#include "sim/programs/report.h"
+#include "sim/run.h"
+#include "sim/time_bounds.h"
+#include "tools/binding/bound.h"
+#include "tools/programs/computer.h"
+
+namespace tools::programs {
+namespace {
+
+std::unique_ptr<Workload> MakeWorkload(Setup& setup) { return MakeClientsWorkload(setup); }
+
+// Leaves `progress` undecided if the run does not show that the programs are to blame.
+class ProgramsPanel : public Recording<invariants::Panel<Node>> {
+ public:
+  ProgramsPanel(HistoryRecorder* recorder, Cluster& cluster)
+      : Recording(recorder, cluster.setup.silent), cluster_(cluster) {
+    for (invariants::Monitor* observer : cluster.setup.observers) AddObserver(*observer);
+  }
+  void OnEngineFact(core::NodeId node, const facts::Engine& fact) {
+    if (std::holds_alternative<facts::Closing>(fact)) cluster_.closing = true;
+    Recording::OnEngineFact(node, fact);
+  }
+  void AtEnd() {
+    constexpr std::array<std::string_view, 1> kProgress{"progress"};
+    if (!cluster_.served) Excuse(kProgress, "no operation ever succeeded, so see the logs for a wrong setting");
+    if (!cluster_.disabled.empty()) Excuse(kProgress, cluster_.disabled);
+    Recording::AtEnd();
+  }
+
+ private:
+  Cluster& cluster_;
+};
+
+// Programs report no log versions, which the session guarantees need. The rules on vitals assume a known protocol.
+Setup DefaultSetup(const Job& job, sim::Plan& plan) {
+  using invariants::TagOf;
+  plan.patience = plan.programs->recovery_timeout;
+  plan.may_block = plan.elects = true;
+  plan.caveats.insert(plan.caveats.end(), job.caveats.begin(), job.caveats.end());
+  Setup setup{job, plan, static_cast<std::uint32_t>(plan.programs->machines.size())};
+  setup.silent = {TagOf<facts::SessionGuaranteesPromised>(), TagOf<facts::Vitals>(), TagOf<facts::Timely>()};
+  for (const invariants::FactTag fact : invariants::internal::kTagsOf<Fact>) setup.silent.push_back(fact);
+  if (!plan.max_dropped) setup.silent.push_back(TagOf<facts::LossesAllowed>());
+  setup.Announces<facts::LibraryStarted, facts::LibraryFailed>();
+  return setup;
+}
+
+// TCP doubles its wait at each retransmission (RFC 6298, §5.5). So a connection may stay silent for as long again as it
+// was cut, up to Linux's TCP_RTO_MAX.
+core::Duration LongestTcpBackOff(const sim::Plan& plan) {
+  const bool has_faults = plan.windows ? !plan.windows->empty() : !plan.faults.empty();
+  if (!has_faults || !plan.programs->maelstrom.empty()) return {};
+  return std::min<core::Duration>(plan.storm, std::chrono::seconds(120));
+}
+
+void CompleteSetup(Setup& setup) {
+  sim::Plan& plan = setup.plan;
+  plan.settle_needed = sim::SettleNeeded(plan) + LongestTcpBackOff(plan) + kRestartDelay;
+  for (const invariants::FactTag fact : invariants::NotPromised(setup.promise)) setup.silent.push_back(fact);
+  if (plan.workload.clients == 0) setup.silent.push_back(invariants::TagOf<facts::ProbeSent>());
+}
+
+void ReportPrograms(const Cluster& cluster, sim::Report& report) {
+  report.programs = std::make_shared<sim::programs::ProgramsReport>();
+  report.programs->unsupported = cluster.unsupported;
+  for (const auto& computer : cluster.computers) computer->AddTo(report);
+  for (std::size_t fact = report.announced.size(); fact-- > 0;) {
+    if (std::ranges::count(cluster.setup.silent, invariants::internal::kTagsOf<Fact>[fact]) > 0)
+      report.announced.erase(report.announced.begin() + static_cast<std::ptrdiff_t>(fact));
+  }
+  cluster.workload.Finish(report);
+}
+
+absl::StatusOr<sim::Report> RunPrograms(const Job& job) try {
+  if (!job.plan->programs) return absl::InvalidArgumentError("the scenario has no cluster.programs");
+  const auto plan = std::make_shared<sim::Plan>(*job.plan);
+  Setup setup = DefaultSetup(job, *plan);
+  const std::unique_ptr<Workload> workload = MakeWorkload(setup);
+  CompleteSetup(setup);
+
+  Cluster cluster{setup, *workload};
+  for (std::uint32_t node = 0; node < setup.nodes; ++node)
+    cluster.computers.push_back(std::make_unique<Computer>(cluster, node));
+  HistoryRecorder recorder(/*stores_told=*/false);
+  ProgramsPanel panel(job.history != nullptr ? &recorder : nullptr, cluster);
+  sim::Report report = sim::Run<Node>(plan, {&cluster}, {plan->nodes, setup.nodes}, panel, internal::OptionsOf(job));
+  if (!cluster.error.ok()) return cluster.error;
+  if (job.history != nullptr) *job.history = recorder.Take();
+  ReportPrograms(cluster, report);
+  return report;
+} catch (const Misconfigured& reason) {
+  return absl::InvalidArgumentError(reason.what());
+}
+
+Protocol DescribePrograms() {
+  const auto& facts = core::kTypeNames<Fact>;
+  const auto& messages = core::kTypeNames<Message>;
+  Protocol entry;
+  entry.name = sim::programs::kProtocol;
+  entry.check = [](const sim::Plan&) { return absl::OkStatus(); };  // see refusals.h
+  entry.patience = [](const sim::Plan& plan) {
+    return plan.programs ? plan.programs->recovery_timeout : core::Duration{};
+  };
+  entry.draw_config = [](core::Duration, const scenarios::SwarmDraw&) { return std::vector<core::Parameter>(); };
+  entry.histories = [](const sim::Plan&) { return true; };
+  entry.run = entry.collect = RunPrograms;
+  entry.of_clients = entry.of_collectors = {{facts.begin(), facts.end()}, {messages.begin(), messages.end()}};
+  entry.origin = Origin::kShipped;
+  return entry;
+}
+
+[[maybe_unused]] const bool kProgramsAreBound = (AddUnlisted(DescribePrograms()), true);
+
+}  // namespace
+}  // namespace tools::programs

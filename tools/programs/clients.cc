@@ -1,0 +1,151 @@
+// Servers with client programs. The engine's clients generate and time operations, and these programs perform them.
+//
+// A client program has one operation at a time. If it is late, only the newest operation waits for it, and only until
+// that one times out too. A program that stays stuck is restarted, as Jepsen replaces a crashed client.
+#include <chrono>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "protocols/tracing/json.h"
+#include "tools/programs/program.h"
+#include "tools/programs/workload.h"
+
+namespace tools::programs {
+namespace {
+
+// A client may apply its timeout to the connection and to the answer separately.
+core::Duration StuckAfter(core::Duration timeout) { return 2 * timeout + std::chrono::seconds(1); }
+
+struct ClientResult {
+  std::optional<std::uint64_t> id;
+  std::optional<Reply::Type> type;
+  bool has_value = false;  // which may be null
+  std::optional<std::uint64_t> value;
+  std::string error;
+};
+
+Reply::Type ReadResultType(tracing::JsonReader& in) {
+  const std::string word = in.ReadString();
+  if (word == "ok") return Reply::Type::kOk;
+  if (word == "fail") return Reply::Type::kFail;
+  if (word != "info") in.Fail(R"(want "ok", "fail" or "info")");
+  return Reply::Type::kInfo;
+}
+
+// Other keys are skipped, so a client may print the operation with its result added.
+ClientResult ReadClientResult(tracing::JsonReader& in) {
+  ClientResult result;
+  in.ReplaceHalfSurrogates();
+  in.BeginObject();
+  while (const auto key = in.NextKey()) {
+    result.has_value = result.has_value || *key == "value";
+    const bool is_null = in.Peek() == tracing::JsonReader::Kind::kNull;
+    if (*key == "id") {
+      result.id = in.ReadUint64();
+    } else if (*key == "type") {
+      result.type = ReadResultType(in);
+    } else if (*key == "value" && !is_null) {
+      result.value = in.ReadUint64();
+    } else if (*key == "error" && !is_null) {
+      result.error = in.ReadString();
+    } else {
+      in.Skip();
+    }
+  }
+  in.Finish();
+  return result;
+}
+
+class ClientProgram final : public LineProgram {
+ public:
+  ClientProgram(Host& host, const sim::programs::MachinePlan& plan, core::Duration timeout)
+      : LineProgram(host, plan), timeout_(timeout) {}
+
+  void Start() override {
+    current_.reset();
+    LineProgram::Start();
+  }
+
+  void OnRequest(core::RequestId id, const Request& request) override {
+    if (current_ && host().now() - current_->asked >= StuckAfter(timeout_)) {
+      host().Log(absl::StrCat("is restarted: it has printed no result for operation ", current_->id.sequence));
+      Kill();
+      Start();
+    }
+    waiting_ = Task{id, request, host().now()};
+    if (!current_) BeginWaiting();
+  }
+
+ private:
+  struct Task {
+    core::RequestId id;
+    Request request;
+    core::TrueTime asked;
+  };
+
+  void BeginWaiting() {
+    const std::optional<Task> task = std::exchange(waiting_, std::nullopt);
+    if (!task) return;
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(task->asked + timeout_ - host().now()).count();
+    if (left <= 0) return;
+    current_ = task;
+    const Request& request = task->request;
+    const bool writes = request.function == facts::Operation::kWrite;
+    const std::uint32_t node = core::Number(request.node);
+    WriteLine(absl::StrCat(R"({"id":)", task->id.sequence, R"(,"f":")", writes ? "write" : "read", R"(","key":)",
+                           request.key, writes ? absl::StrCat(R"(,"value":)", request.value) : "", R"(,"node":"n)",
+                           node, R"(","address":")", sim::programs::IpText(sim::programs::IpOf(node)),
+                           R"(","timeout":)", left / 1000, ".", absl::Dec(left % 1000, absl::kZeroPad3), "}"));
+  }
+
+  void OnLine(std::string_view line) override {
+    if (line.empty()) return;
+    tracing::JsonReader in(line, "result");
+    ClientResult result = ReadClientResult(in);
+    if (!in.ok()) Reject(line, std::string(in.status().message()) + "; logs belong on standard error");
+    if (!result.id || !result.type) Reject(line, R"(a result needs "id" and "type")");
+    if (!current_ || current_->id.sequence != *result.id) Reject(line, "no operation with this id is open");
+    const bool has_read = result.type == Reply::Type::kOk && current_->request.function == facts::Operation::kRead;
+    if (has_read && !result.has_value) Reject(line, R"(a read needs "value": a number, or null)");
+    if (!has_read) result.value.reset();
+    if (!result.error.empty()) host().Log(absl::StrCat("ends operation ", *result.id, " with: ", result.error));
+    host().Answer(current_->id, {*result.type, result.value, current_->request.node, std::move(result.error)});
+    current_.reset();
+    BeginWaiting();
+  }
+
+  core::Duration timeout_;
+  std::optional<Task> current_;  // the program has it
+  std::optional<Task> waiting_;
+};
+
+class ClientsWorkload final : public Workload {
+ public:
+  explicit ClientsWorkload(const sim::Plan& plan) : plan_(plan) {}
+
+  std::unique_ptr<Behaviour> MakeBehaviour(Host& host) override {
+    const sim::programs::MachinePlan& machine = plan_.programs->machines[host.node()];
+    if (host.node() < plan_.nodes) return std::make_unique<Program>(host, machine);
+    return std::make_unique<ClientProgram>(host, machine, plan_.workload.timeout);
+  }
+
+ private:
+  const sim::Plan& plan_;
+};
+
+}  // namespace
+
+std::unique_ptr<Workload> MakeClientsWorkload(Setup& setup) {
+  using sim::programs::Consistency;
+  sim::Plan& plan = setup.plan;
+  plan.workload.clients = setup.nodes - plan.nodes;
+  plan.needs.request = StuckAfter(plan.workload.timeout);
+  const Consistency consistency = plan.workload.clients > 0 ? plan.programs->consistency : Consistency::kNone;
+  if (consistency == Consistency::kLinearizable) setup.promise = facts::Promise::kLinearizability;
+  if (consistency == Consistency::kSequential) setup.promise = facts::Promise::kSequentialConsistency;
+  return std::make_unique<ClientsWorkload>(plan);
+}
+
+}  // namespace tools::programs

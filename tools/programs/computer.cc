@@ -1,0 +1,207 @@
+#include "tools/programs/computer.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "absl/cleanup/cleanup.h"
+#include "absl/strings/str_cat.h"
+#include "sim/digest.h"
+#include "sim/programs/report.h"
+
+namespace tools::programs {
+namespace {
+
+constexpr core::Duration kFirstDate = std::chrono::seconds(1'767'225'600);  // 2026-01-01 00:00 UTC
+constexpr core::Duration kTimeToBoot = std::chrono::seconds(10);
+constexpr std::size_t kLongestReason = 1000;
+
+// Programs seed their generators with the time, often in milliseconds. Equal clocks would give them equal timeouts.
+core::Duration DrawClockOffset(Host& host) {
+  constexpr core::Duration kStep = std::chrono::milliseconds(1);
+  constexpr std::uint32_t kSteps = 32;
+  return kStep * (host.node() % kSteps) + core::Duration{host.Draw(sim::programs::Topic::kEntropy, kStep.count())};
+}
+
+}  // namespace
+
+bool Computer::IsOutOfDate(sim::Physics& physics) const {
+  const sim::MachineFaults& machine = physics.machines[node_];
+  return machine.outage || machine.wiped || boot_ != physics.disks[node_].boot() ||
+         paused_ != (physics.processes[node_].pauses > 0) || clock_ != physics.clocks[node_] ||
+         !physics.network.resets(node_).empty() || closing_ != cluster_.closing;
+}
+
+void Computer::Step(Node& shown, sim::MachineStep& step, Node::Env& env, absl::FunctionRef<void()> handler) {
+  if (!step.cut_short.empty()) return;
+  step_ = &step;
+  env_ = &env;
+  const absl::Cleanup detach = [this] {
+    step_ = nullptr;
+    env_ = nullptr;
+  };
+  const auto explain = [this](const std::string& what) { return Name() + " (" + ProgramName() + ")" + what; };
+  try {
+    BeginStep();
+    handler();
+    EndStep(shown);
+  } catch (const sim::programs::Unsupported& reason) {
+    cluster_.unsupported = Name() + " " + Excerpt(reason.what(), kLongestReason);
+    step.cut_short = "unsupported: " + cluster_.unsupported;
+  } catch (const sim::programs::CannotRun& reason) {
+    cluster_.error = absl::FailedPreconditionError(explain(": " + Excerpt(reason.what(), kLongestReason)));
+  } catch (const Misconfigured& reason) {
+    cluster_.error = absl::InvalidArgumentError(explain(" ") + reason.what());
+  }
+  if (!cluster_.error.ok()) step.cut_short = "error";
+  broken_ = !step.cut_short.empty();
+  // The engine looks only after many events, which may take seconds here.
+  if (const std::atomic<bool>* stop = cluster_.setup.job.stop; stop != nullptr && *stop) step.cut_short = "stopped";
+}
+
+void Computer::BeginStep() {
+  sim::Physics& physics = step_->physics;
+  if (!behaviour_) {
+    clock_offset_ = DrawClockOffset(*this);
+    behaviour_ = cluster_.workload.MakeBehaviour(*this);
+  }
+  sim::programs::Machine* const machine = behaviour_->machine();
+  next_run_ = core::Duration{};
+  SetClocks();
+
+  const std::optional<sim::Keeps> outage = std::exchange(faults().outage, std::nullopt);
+  if (outage) FailPower(*outage);
+  if (boot_ != physics.disks[node_].boot()) Kill();
+  if (outage) behaviour_->FailPower();
+  if (std::exchange(faults().wiped, false) && machine != nullptr) {
+    machine->WipeDisk();
+    damage_ = "a wiped disk";
+    Log("gets an empty disk");
+  }
+
+  const bool paused = physics.processes[node_].pauses > 0;
+  if (std::exchange(paused_, paused) != paused && machine != nullptr) machine->SetPaused(paused);
+  for (const std::uint32_t peer : physics.network.resets(node_)) behaviour_->ResetConnections(peer);
+  physics.network.resets(node_).clear();
+  if (std::exchange(closing_, cluster_.closing) != cluster_.closing && runs()) behaviour_->OnClosing();
+}
+
+void Computer::EndStep(Node& shown) {
+  constexpr Timer kWake{Timer::Kind::kKernel};
+  if (next_run_ && faults().powered) {
+    Arm(kWake, {*next_run_, *next_run_});
+  } else {
+    Cancel(kWake);
+  }
+  shown.starts = starts_;
+  shown.syncs = disk_.counts().syncs;
+  shown.finished = behaviour_->finished();
+  shown.last_line = console_.last_line();
+
+  const sim::programs::Machine* const machine = behaviour_->machine();
+  if (machine == nullptr) return;
+  step_->digest.Absorb(machine->digest());
+  cluster_.calls += machine->calls() - std::exchange(calls_, machine->calls());
+  if (const std::uint64_t budget = cluster_.setup.plan.programs->max_calls; cluster_.calls > budget) {
+    throw sim::programs::Unsupported(
+        absl::StrCat("has made ", calls_, " system calls, and all nodes may make ", budget, " (run.max_calls)"));
+  }
+}
+
+void Computer::SetClocks() {
+  clock_ = step_->physics.clocks[node_];
+  behaviour_->SetClocks({kTimeToBoot + clock_offset_ + (clock_.Local(now()) - powered_at_),
+                         kFirstDate + clock_offset_ + clock_.Wall(now()).time_since_epoch()});
+}
+
+void Computer::Start() {
+  if (!runs()) return;  // the same event has stopped it again
+  if (!std::exchange(faults().powered, true)) {
+    powered_at_ = clock_.Local(now());
+    SetClocks();
+  }
+  ++starts_;
+  life_ = {.excuse = damage_};
+  console_.ForgetLastLines();
+  console_.Remark("starts", now().time_since_epoch());
+  behaviour_->Start();
+}
+
+void Computer::Terminate() {
+  life_.terminated = true;
+  console_.Remark("gets SIGTERM", now().time_since_epoch());
+  behaviour_->Terminate();
+}
+
+void Computer::Run() {
+  next_run_ = behaviour_->Run();
+  if (const auto exit = std::exchange(life_.exit, std::nullopt); exit && !step_->power_fails) Supervise(*exit);
+}
+
+void Computer::Kill() {
+  boot_ = step_->physics.disks[node_].boot();
+  if (behaviour_->machine() != nullptr && behaviour_->machine()->running()) LogEnd("is killed");
+  behaviour_->Kill();
+  life_.exit.reset();
+}
+
+void Computer::FailPower(sim::Keeps keeps) {
+  using sim::programs::Unsynced;
+  if (behaviour_->machine() == nullptr) return;
+  const sim::programs::PowerLoss loss =
+      behaviour_->machine()->FailPower(keeps == sim::Keeps::kRandom ? Unsynced::kDrawn : Unsynced::kLost);
+  losses_.lost += loss.lost;
+  losses_.torn += loss.torn;
+  if (std::exchange(disk_lied_, false) && loss.lost > 0) damage_ = "a lying sync";
+  LogEnd(absl::StrCat("loses power, and ", loss.lost, " of ", loss.unsynced, " unsynced changes"));
+  for (const std::string& line : loss.lines) Log("disk: " + line);
+}
+
+// As with systemd's Restart=on-failure, a command that ends well is not started again.
+void Computer::Supervise(sim::programs::Exit exit) {
+  if (life_.terminated) return;  // the shutdown's window restarts it
+  if (is_client()) throw Misconfigured(ExitText(exit) + ", but a client must keep reading operations" + LastOutput());
+  if (life_.excuse.empty()) {
+    if (exit.code == 0 && exit.signal == 0) return;
+    if (IsStartingUp()) throw Misconfigured(ExitText(exit) + " at its first start, before any fault" + LastOutput());
+    Announce(facts::LibraryFailed{ExitText(exit) + LastOutput()});
+  } else if (now().time_since_epoch() > cluster_.setup.plan.storm) {
+    cluster_.disabled = Name() + " still fails after " + std::string(life_.excuse) + " (injected)";
+  }
+  step_->restart_after = life_.restart;
+}
+
+bool Computer::IsStartingUp() const {
+  return starts_ == 1 && !cluster_.served && now().time_since_epoch() < cluster_.setup.plan.patience &&
+         std::ranges::max(step_->physics.effects) == 0;
+}
+
+void Computer::AddTo(sim::Report& report) {
+  const sim::programs::Machine* const machine = behaviour_ ? behaviour_->machine() : nullptr;
+  if (machine == nullptr) return;
+  console_.Flush(report.simulated, [](const std::string&) {});
+  report.programs->nodes.push_back({Name(), ProgramName(), starts_, machine->calls(), console_.Text()});
+  if (!broken_) report.programs->loaded.merge(machine->LoadedFiles());
+  report.disk.syncs += disk_.counts().syncs;
+  report.disk.failed += disk_.counts().failed;
+  report.disk.lost += losses_.lost;
+  report.disk.torn += losses_.torn;
+}
+
+bool Computer::is_client() const {
+  const sim::Plan& plan = cluster_.setup.plan;
+  return node_ >= plan.nodes && node_ < plan.programs->machines.size();
+}
+
+std::string Computer::Name() const {
+  return is_client() ? absl::StrCat("c", node_ - cluster_.setup.plan.nodes) : absl::StrCat("n", node_);
+}
+
+std::string Computer::ProgramName() const {
+  for (const sim::programs::GroupPlan& group : cluster_.setup.plan.programs->groups) {
+    if (node_ < group.first + group.nodes) return group.name;
+  }
+  return is_client() ? "client" : "faultline";
+}
+
+}  // namespace tools::programs

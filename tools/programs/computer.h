@@ -1,0 +1,131 @@
+// Computer: the hardware of one node, and the supervisor of its process.
+//
+// Faults change only the engine's physics. Each step begins by comparing the physics with the computer's last view of
+// them, and passes the differences to the behaviour. Threads run only in the node's own events, so any other step ends
+// by arming the kernel's timer.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "sim/model/physics.h"
+#include "tools/programs/console.h"
+#include "tools/programs/node.h"
+#include "tools/programs/workload.h"
+
+namespace tools::programs {
+
+// The supervisor's wait before it starts a failed process again.
+inline constexpr core::Duration kRestartDelay = std::chrono::seconds(1);
+
+class Computer final : public Host {
+ public:
+  Computer(Cluster& cluster, std::uint32_t node) : cluster_(cluster), node_(node) {}
+
+  bool IsOutOfDate(sim::Physics& physics) const;
+  // A behaviour that throws ends the run.
+  void Step(Node& shown, sim::MachineStep& step, Node::Env& env, absl::FunctionRef<void()> handler);
+  // These four are for the handler.
+  Behaviour& behaviour() { return *behaviour_; }
+  void Start();
+  void Terminate();
+  void Run();
+
+  void AddTo(sim::Report& report);
+
+ private:
+  // The state of the current process.
+  struct Life {
+    bool terminated = false;
+    std::string_view excuse{};  // the fault that justifies a failure; empty: none does
+    core::Between restart{kRestartDelay, kRestartDelay};
+    std::optional<sim::programs::Exit> exit{};  // not yet supervised
+  };
+
+  // --- computer.cc ---
+  void BeginStep();
+  void EndStep(Node& shown);
+  void SetClocks();
+  void FailPower(sim::Keeps keeps);
+  void Kill();
+  void Supervise(sim::programs::Exit exit);
+  [[nodiscard]] bool IsStartingUp() const;
+  [[nodiscard]] bool is_client() const;
+  [[nodiscard]] std::string Name() const;
+  [[nodiscard]] std::string ProgramName() const;
+
+  // --- devices.cc ---
+  std::uint64_t Draw(sim::programs::Topic topic, std::uint64_t bound) override;
+  void Send(std::uint32_t node, sim::programs::Packet packet) override;
+  sim::programs::SyncFate BeginSync() override;
+  bool DiskIsFull() override;
+  bool PowerFails() override;
+  void Print(int stream, std::string_view bytes) override;
+  void Exited(sim::programs::Exit exit) override;
+  [[nodiscard]] bool runs() const override;
+  void Answer(core::RequestId id, Reply reply) override;
+  void Tell(const facts::Engine& fact) override;
+  void Log(std::string_view event) override;
+  [[nodiscard]] std::string LastOutput() const override;
+  void LogEnd(std::string_view event);
+  void Record(std::string_view verb, std::string_view text) const;
+
+  [[nodiscard]] std::uint32_t node() const override { return node_; }
+  [[nodiscard]] const core::NodeContext& context() const override { return env_->node_context(); }
+  [[nodiscard]] core::TrueTime now() const override { return step_->physics.now; }
+  void Post(std::uint32_t to, Message message) override { env_->Send(core::NodeId{to}, std::move(message)); }
+  void Arm(Timer timer, core::Between after) override { env_->Arm(timer, after); }
+  void Cancel(Timer timer) override { env_->Cancel(timer); }
+  void Announce(Fact fact) override { env_->Announce(std::move(fact)); }
+  [[nodiscard]] sim::MachineFaults& faults() const { return step_->physics.machines[node_]; }
+
+  Cluster& cluster_;
+  std::uint32_t node_;
+  sim::MachineStep* step_ = nullptr;  // these two are null between steps
+  Node::Env* env_ = nullptr;
+  std::optional<core::Duration> next_run_;
+
+  // The last view of the physics.
+  sim::Clock clock_;
+  std::uint32_t boot_ = 0;
+  bool paused_ = false;
+  bool closing_ = false;
+
+  core::Duration clock_offset_{};
+  core::LocalTime powered_at_{};
+  std::array<std::uint64_t, static_cast<std::size_t>(sim::programs::Topic::kDisk) + 1> draws_{};  // by topic
+  sim::Disk disk_;  // decides the fate of syncs; each is one record
+  sim::DiskCounts losses_;
+  bool disk_lied_ = false;
+  std::string_view damage_;  // the fault that justifies every later failure
+  Life life_;
+  std::uint64_t starts_ = 0;
+  std::uint64_t calls_ = 0;
+  bool broken_ = false;  // the behaviour has thrown
+  Console console_;
+  std::unique_ptr<Behaviour> behaviour_;  // last, since its destructor may use the hardware
+};
+
+// The state that the computers of a run share.
+struct Cluster {
+  const Setup& setup;
+  Workload& workload;
+  std::uint64_t calls = 0;
+  bool closing = false;
+  bool served = false;     // some request has succeeded
+  std::string disabled{};  // says which node still failed after the storm, because of an injected fault
+  std::string unsupported{};
+  absl::Status error{};
+  std::vector<std::unique_ptr<Computer>> computers{};
+};
+
+// "exits with status 3"
+std::string ExitText(sim::programs::Exit exit);
+
+}  // namespace tools::programs

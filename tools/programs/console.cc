@@ -1,0 +1,78 @@
+#include "tools/programs/console.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "protocols/core/text.h"
+#include "scenarios/format/text.h"
+
+namespace tools::programs {
+namespace {
+
+constexpr std::size_t kLongestLogLine = 2000;
+constexpr std::size_t kLogPartBytes = std::size_t{128} * 1024;
+
+}  // namespace
+
+std::string Excerpt(std::string_view bytes, std::size_t most) {
+  std::string text;
+  core::AppendEscaped(text, bytes.substr(0, most));
+  if (bytes.size() > most) text += "...";
+  return scenarios::Printable(absl::StrReplaceAll(text, {{"\n", "\\n"}, {"\t", " "}}));
+}
+
+void Console::Print(int stream, std::string_view bytes, core::Duration now, OnLine on_line) {
+  std::string& line = unfinished_[stream == 1 ? 0 : 1];
+  while (true) {
+    const std::size_t end = bytes.find('\n');
+    line += bytes.substr(0, std::min(end, kLongestLogLine + 1 - line.size()));
+    if (end == std::string_view::npos) return;
+    EndLine(line, now, on_line);
+    bytes.remove_prefix(end + 1);
+  }
+}
+
+void Console::Flush(core::Duration now, OnLine on_line) {
+  for (std::string& line : unfinished_) {
+    if (!line.empty()) EndLine(line, now, on_line);
+  }
+}
+
+void Console::Remark(std::string_view event, core::Duration now) { Add("-- ", event, now); }
+
+std::string Console::LastLines() const {
+  std::string text;
+  for (std::size_t line = lines_ - std::min(lines_, kLastLines); line < lines_; ++line)
+    text.append("\n    ").append(last_[line % kLastLines]);
+  return text;
+}
+
+std::string_view Console::last_line() const {
+  if (lines_ == 0) return {};
+  return last_[(lines_ - 1) % kLastLines];
+}
+
+std::string Console::Text() const {
+  return cut_ == 0 ? head_ + tail_ : absl::StrCat(head_, "-- ", cut_, " lines are left out\n", tail_);
+}
+
+void Console::EndLine(std::string& line, core::Duration now, OnLine on_line) {
+  std::string& printable = last_[lines_++ % kLastLines];
+  printable = Excerpt(line, kLongestLogLine);
+  line.clear();
+  Add("", printable, now);
+  on_line(printable);
+}
+
+void Console::Add(std::string_view mark, std::string_view line, core::Duration now) {
+  std::string& part = head_.size() < kLogPartBytes ? head_ : tail_;
+  core::AppendDuration(part, now);
+  part.append("  ").append(mark).append(line).append("\n");
+  if (tail_.size() < 2 * kLogPartBytes) return;
+  const std::string_view old(tail_.data(), tail_.find('\n', kLogPartBytes) + 1);
+  cut_ += static_cast<std::uint64_t>(std::ranges::count(old, '\n'));
+  tail_.erase(0, old.size());
+}
+
+}  // namespace tools::programs

@@ -1,0 +1,49 @@
+// Console: the log of one node, in bounded memory. It keeps the beginning and the end of a long log.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "absl/functional/function_ref.h"
+#include "protocols/core/types.h"
+
+namespace tools::programs {
+
+// The first `most` bytes as one line that is safe in a terminal. "..." marks a cut.
+std::string Excerpt(std::string_view bytes, std::size_t most);
+
+class Console {
+ public:
+  using OnLine = absl::FunctionRef<void(const std::string&)>;
+
+  // Output of the process on stream 1 or 2. `on_line` gets each line that these bytes complete.
+  void Print(int stream, std::string_view bytes, core::Duration now, OnLine on_line);
+  // The process has ended, perhaps in the middle of a line.
+  void Flush(core::Duration now, OnLine on_line);
+  // A line that faultline writes, such as "-- starts".
+  void Remark(std::string_view event, core::Duration now);
+
+  // The last lines of output, each indented after a line feed.
+  [[nodiscard]] std::string LastLines() const;
+  void ForgetLastLines() { lines_ = 0; }
+  [[nodiscard]] std::string_view last_line() const;
+  [[nodiscard]] std::string Text() const;
+
+ private:
+  static constexpr std::size_t kLastLines = 12;
+
+  void EndLine(std::string& line, core::Duration now, OnLine on_line);
+  void Add(std::string_view mark, std::string_view line, core::Duration now);
+
+  std::array<std::string, 2> unfinished_;     // by stream
+  std::array<std::string, kLastLines> last_;  // a ring
+  std::size_t lines_ = 0;                     // added to the ring
+  std::string head_;
+  std::string tail_;
+  std::uint64_t cut_ = 0;  // lines between the two
+};
+
+}  // namespace tools::programs

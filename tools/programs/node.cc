@@ -1,0 +1,74 @@
+#include "tools/programs/node.h"
+
+#include "tools/programs/computer.h"
+
+namespace tools::programs {
+namespace {
+
+Computer& ComputerOf(const Node::Env& env) { return *env.config().cluster->computers[core::Number(env.self())]; }
+
+}  // namespace
+
+facts::Promise Node::Config::Promises() const { return cluster->setup.promise; }
+
+bool Node::Config::IsOutOfDate(std::uint32_t node, sim::Physics& physics) const {
+  return cluster->computers[node]->IsOutOfDate(physics);
+}
+
+std::optional<std::uint32_t> Node::Config::MachineOf(core::ClientId client) const {
+  const sim::Plan& plan = cluster->setup.plan;
+  const std::uint32_t node = plan.nodes + core::Number(client);
+  return node < plan.programs->machines.size() ? std::optional(node) : std::nullopt;
+}
+
+void Node::Config::Complete(Request& request, std::uint32_t to, const sim::RequestDraw& draw) const {
+  request.node = core::NodeId{to};
+  cluster->workload.Complete(request, draw);
+}
+
+void Node::Step(sim::MachineStep& step, Env& env, absl::FunctionRef<void()> handler) {
+  ComputerOf(env).Step(*this, step, env, handler);
+}
+
+void Node::Start(Env& env) { ComputerOf(env).Start(); }
+
+void Node::On(core::NodeId from, const Packet& packet, Env& env) {
+  ComputerOf(env).behaviour().Receive(core::Number(from), packet.content);
+  ComputerOf(env).Run();
+}
+
+void Node::On(core::NodeId from, const Message& message, Env& env) {
+  ComputerOf(env).behaviour().OnMessage(core::Number(from), message);
+  ComputerOf(env).Run();
+}
+
+void Node::On(Timer timer, Env& env) {
+  if (!IsForKernel(timer)) ComputerOf(env).behaviour().OnTimer(timer);
+  ComputerOf(env).Run();
+}
+
+void Node::On(core::RequestId id, const Request& request, Env& env) {
+  ComputerOf(env).behaviour().OnRequest(id, request);
+  ComputerOf(env).Run();
+}
+
+void Node::Drain(Env& env) { ComputerOf(env).Terminate(); }
+void Node::Stop(Env& env) { ComputerOf(env).behaviour().Stop(); }
+
+Request Node::RandomRequest(const sim::RequestDraw& draw, std::uint64_t unique) {
+  Request request;
+  request.function = draw.mix.reads.Happens(draw) ? facts::Operation::kRead : facts::Operation::kWrite;
+  request.key = draw.mix.hot.Happens(draw) ? 0 : draw(draw.mix.keys);
+  request.value = unique;
+  return request;
+}
+
+std::optional<facts::Invoked> Node::Describe(const Request& request) {
+  if (!request.function) return std::nullopt;
+  const bool writes = request.function == facts::Operation::kWrite;
+  return facts::Invoked{{}, *request.function, request.key, writes ? request.value : 0};
+}
+
+facts::Returned Node::Describe(const Reply& reply) { return {{}, reply.value, {}, {}, {}}; }
+
+}  // namespace tools::programs

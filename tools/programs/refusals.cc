@@ -1,0 +1,75 @@
+#include "tools/programs/refusals.h"
+
+#include <algorithm>
+#include <initializer_list>
+#include <string_view>
+
+#include "absl/strings/str_cat.h"
+#include "sim/targets.h"
+
+namespace tools::programs {
+namespace {
+
+bool IsAmong(std::string_view word, std::initializer_list<std::string_view> words) {
+  return std::ranges::count(words, word) > 0;
+}
+
+// Null: the kind applies.
+const char* WhyKindIsRefused(std::string_view kind, bool has_traces) {
+  if (IsAmong(kind, {"bit_rot", "latent_sector_error", "misdirected_write", "phantom_write"}))
+    return "damage to their synced files is not modelled";
+  if (IsAmong(kind, {"add_member", "remove_member", "transfer_leadership", "change_parameter"}))
+    return "faultline cannot give them an operator's commands";
+  if (kind == "clock_bound_violated") return "their clocks have no error bounds";
+  if (IsAmong(kind, {"export_refusal", "header_damage"}) && !has_traces) return "the scenario has no `traces`";
+  return nullptr;
+}
+
+const char* WhyTargetIsRefused(std::string_view target, bool has_traces) {
+  if (IsAmong(target, {"leader", sim::kCurrentLeader, "follower", "candidate", "voter", "in_doubt", "shortest_log"}))
+    return "their roles are unknown; use any, minority, a program's name or a node like n0";
+  if (target == "application" && !has_traces) return "the scenario has no `traces`";
+  return nullptr;
+}
+
+void RefuseField(const std::string& path, const std::string& what, const char* why,
+                 std::vector<RefusedField>& refused) {
+  if (why != nullptr) refused.push_back({path, absl::StrCat(what, " does not apply to programs: ", why)});
+}
+
+template <class Fault>
+void RefuseFaults(const std::string& list, const std::vector<Fault>& faults, bool has_traces,
+                  std::vector<RefusedField>& refused) {
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    const std::string path = absl::StrCat(list, "[", i, "]");
+    RefuseField(path + ".kind", faults[i].kind, WhyKindIsRefused(faults[i].kind, has_traces), refused);
+    for (const std::string& target : faults[i].targets)
+      RefuseField(path + ".targets", target, WhyTargetIsRefused(target, has_traces), refused);
+  }
+}
+
+}  // namespace
+
+std::vector<RefusedField> RefusedFields(const sim::Plan& plan, bool has_traces, const std::string& prefix) {
+  std::vector<RefusedField> refused;
+  RefuseFaults(prefix + "faults", plan.faults, has_traces, refused);
+  if (plan.windows) RefuseFaults("windows", *plan.windows, has_traces, refused);
+
+  const auto refuse_if = [&](bool is_set, const char* field, const char* why) {
+    if (is_set) RefuseField(prefix + field, "this setting", why, refused);
+  };
+  const sim::DiskPlan usual;
+  constexpr const char* kLikeExt4 = "a power failure treats their files as ext4 may";
+  refuse_if(plan.disk.order != usual.order, "cluster.disk.order", kLikeExt4);
+  refuse_if(plan.disk.persist != usual.persist, "cluster.disk.persist", kLikeExt4);
+  refuse_if(plan.disk.torn != usual.torn, "cluster.disk.torn", kLikeExt4);
+  refuse_if(!plan.disk.sync, "cluster.disk.no_sync", "they decide when to sync");
+  refuse_if(plan.clock.uncertainty.count() != 0, "cluster.clock.uncertainty", "their clocks have no error bounds");
+  refuse_if(plan.workload.mix.changes != sim::Ratio{}, "workload.changes", "their clients only read and write");
+  refuse_if(plan.workload.mix.transfers != sim::Ratio{}, "workload.transfers", "their clients only read and write");
+  refuse_if(plan.serve_within.count() != 0, "run.serve_within", "majority-serves is not checked");
+  refuse_if(plan.max_pending != 0, "run.max_pending", "bounded-queues is not checked");
+  return refused;
+}
+
+}  // namespace tools::programs
