@@ -24,6 +24,7 @@ namespace sim::programs {
 // Every node sees its own folder, and that of the scenario, under these names. Real paths would change the digest.
 inline constexpr std::string_view kNodeFolder = "/node";
 inline constexpr std::string_view kScenarioFolder = "/scenario";
+inline constexpr std::string_view kDefaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 struct MachinePlan {
   std::uint32_t node = 0;
@@ -82,7 +83,7 @@ class Machine {
 
   [[nodiscard]] virtual bool running() const = 0;
   [[nodiscard]] virtual std::uint64_t calls() const = 0;
-  // Covers the time, thread, place and result of each call, and the bytes that the program wrote.
+  // Covers the time, thread, number and result of each call, and the bytes that the program wrote.
   [[nodiscard]] virtual core::Fingerprint digest() const = 0;
   // The real paths of the programs and libraries that it has loaded, scripts and archives of code included.
   [[nodiscard]] virtual std::set<std::string> LoadedFiles() const = 0;

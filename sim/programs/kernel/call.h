@@ -68,6 +68,7 @@ class Call {
   // Whether another attempt may end differently.
   bool IsDue();
   void Wake() { woken_ = true; }
+  [[nodiscard]] bool woken() const { return woken_; }
   // Drops all references to files.
   void End();
 
@@ -94,6 +95,7 @@ class Call {
   bool on_wall_clock_ = false;
   bool watches_all_ = false;
   bool woken_ = false;
+  bool interruptible_ = false;
   std::uint64_t seen_changes_ = 0;
 };
 

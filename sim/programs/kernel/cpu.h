@@ -23,8 +23,6 @@ struct Stop {
   Address fault_address = 0;
   std::uint64_t number = 0;
   Arguments arguments{};
-  Address instruction = 0;
-  Address stack = 0;
   Duration elapsed{};  // by readings of the clock
 };
 
@@ -45,10 +43,18 @@ struct Image {
   std::array<char, 16> random{};  // AT_RANDOM
 };
 
+// A stack_t without padding.
+struct SignalStack {
+  Address base = 0;
+  int flags = 0;
+  int unused = 0;
+  std::uint64_t size = 0;
+};
+
 // The state that the return from a signal handler restores, besides the registers.
 struct SignalContext {
   SignalSet mask = 0;
-  stack_t alternate_stack{};
+  SignalStack alternate_stack{};
 };
 
 struct HandlerEntry {

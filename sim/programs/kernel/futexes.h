@@ -19,7 +19,6 @@ class Futexes {
   };
 
   void Add(Call& call, Key key, std::uint32_t bits) { waiters_.push_back({&call, key, bits}); }
-  [[nodiscard]] bool Waits(const Call& call) const;
   void Remove(const Call& call);
   // These return the number of waiters that they woke or moved.
   int Wake(Key key, int most, std::uint32_t bits = ~0U);

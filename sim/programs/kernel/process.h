@@ -61,6 +61,7 @@ struct Process : Inherited {
 
 struct Thread {
   enum class State : std::uint8_t { kReady, kBlocked, kEnded };
+  static constexpr std::size_t kMostNameBytes = 15;
 
   Thread(Kernel& kernel, Process& of_process) : process(of_process), call(kernel, of_process, *this) {}
 
@@ -73,7 +74,7 @@ struct Thread {
   SignalSet mask = 0;
   std::optional<SignalSet> mask_after_call;
   std::vector<siginfo_t> pending;
-  stack_t alternate_stack{};
+  SignalStack alternate_stack{};
   bool interrupted = false;  // its call has ended with kRestarts
   Address clear_id_at = 0;   // set_tid_address(2)
   Address robust_list = 0;

@@ -1,0 +1,13 @@
+// The data that tracer/build_time/generate.cc writes during the build.
+#pragma once
+
+#include <array>
+#include <string_view>
+
+namespace sim::programs {
+
+extern const std::string_view kVdsoImage;
+extern const std::string_view kSeccompFilter;          // an array of struct sock_filter
+extern const std::array<const char*, 512> kCallNames;  // empty: libseccomp does not know the number
+
+}  // namespace sim::programs

@@ -1,0 +1,131 @@
+#include "sim/programs/kernel/call.h"
+
+#include <fcntl.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/programs/generated.h"
+#include "sim/programs/kernel/calls.h"
+#include "sim/programs/kernel/exec.h"
+#include "sim/programs/kernel/kernel.h"
+#include "sim/programs/kernel/pipes.h"
+#include "sim/programs/kernel/processes.h"
+#include "sim/programs/kernel/signals.h"
+
+namespace sim::programs {
+namespace {
+
+constexpr Duration kTimerSlack = std::chrono::microseconds(50);  // the default; prctl(2), PR_SET_TIMERSLACK
+
+CallTable MakeCallTable() {
+  CallTable table{};
+  for (const auto add : {AddSystemCalls, AddClockCalls, AddDescriptorCalls, AddEpollCalls, AddEventCounterCalls,
+                         AddExecCalls, AddFileCalls, AddFutexCalls, AddMappingCalls, AddPipeCalls, AddPollCalls,
+                         AddProcessCalls, AddSignalCalls, AddSocketCalls, AddTimerCalls}) {
+    add(table);
+  }
+  return table;
+}
+
+}  // namespace
+
+std::string CallName(std::uint64_t number) {
+  if (number < kCallNames.size() && *kCallNames[number] != '\0') return kCallNames[number];
+  return "system call " + std::to_string(number);
+}
+
+Call::Call(Kernel& of_machine, Process& of_process, Thread& of_thread)
+    : kernel(of_machine), context(of_machine.context), process(of_process), thread(of_thread) {}
+
+Memory& Call::memory() const { return thread.cpu != nullptr ? *thread.cpu : OwnMemory(); }
+
+File& Call::FileAt(std::size_t argument) {
+  FileRef& file = files_[argument];
+  if (file != nullptr) return *file;
+  if (process.Find(Int(argument)) == nullptr) throw Errno{EBADF};
+  file = process.descriptors[Int(argument)].file;
+  return *file;
+}
+
+void Call::SetTimeout(Duration timeout) {
+  if (deadline_ != kNever || timeout == kNever) return;
+  deadline_ = timeout > Duration{} ? context.now + timeout + kTimerSlack : context.now;
+}
+
+void Call::SetWallDeadline(Duration wall) {
+  if (deadline_ != kNever) return;
+  SetTimeout(wall - context.wall());
+  deadline_ += context.wall_offset;
+  on_wall_clock_ = true;
+}
+
+Duration Call::deadline() const { return on_wall_clock_ ? deadline_ - context.wall_offset : deadline_; }
+
+Duration Call::remaining() const { return std::max(deadline() - kTimerSlack - context.now, Duration{}); }
+
+Result Call::Block(OnSignal on_signal) {
+  interruptible_ = on_signal != OnSignal::kKeepWaiting;
+  if (!interruptible_ || !HasSignal(thread)) return kBlocks;
+  if (progress > 0) return progress;
+  return on_signal == OnSignal::kRestart ? kRestarts : -EINTR;
+}
+
+Result Call::Await(File& file, std::uint32_t events) {
+  if ((file.flags & O_NONBLOCK) != 0) return -EAGAIN;
+  Watch(file, events | POLLERR | POLLHUP);
+  return Block(OnSignal::kRestart);
+}
+
+void Call::MaskSignals(Address set, std::uint64_t size) {
+  if (set == 0 || retried) return;
+  if (size != sizeof(SignalSet)) throw Errno{EINVAL};
+  thread.mask_after_call = std::exchange(thread.mask, memory().Get<SignalSet>(set) & kBlockable);
+}
+
+void Call::Raise(int signal) { SendSignal(thread, SignalInfo(signal, SI_USER, process.id)); }
+
+void Call::Refuse(std::string_view detail) const {
+  throw Unsupported("calls " + CallName(number) + " with " + std::string(detail));
+}
+
+void Call::Begin(std::uint64_t of_number, const Arguments& with_arguments) {
+  number = of_number;
+  arguments = with_arguments;
+  retried = on_wall_clock_ = woken_ = false;
+  progress = 0;
+  deadline_ = kNever;
+}
+
+Result Call::Attempt() {
+  static const CallTable kTable = MakeCallTable();
+  if (number >= kTable.size() || kTable[number] == nullptr)
+    throw Unsupported("calls " + CallName(number) + ", which the simulated kernel lacks");
+  watches_.clear();
+  watches_all_ = false;
+  Result result = 0;
+  try {
+    result = kTable[number](*this);
+  } catch (const Errno& error) {
+    result = -error.number;
+  }
+  retried = true;
+  woken_ = false;
+  seen_changes_ = context.changes;
+  return result;
+}
+
+bool Call::IsDue() {
+  if (woken_ || timed_out()) return true;
+  if (std::exchange(seen_changes_, context.changes) == context.changes) return false;
+  const auto holds = [](const Watched& watch) { return (watch.file->Poll() & watch.events) != 0; };
+  return watches_all_ || (interruptible_ && HasSignal(thread)) || std::ranges::any_of(watches_, holds);
+}
+
+void Call::End() {
+  state.reset();
+  watches_.clear();
+  for (FileRef& file : files_) file.reset();
+}
+
+}  // namespace sim::programs

@@ -1,0 +1,150 @@
+#include "sim/programs/kernel/futexes.h"
+
+#include <linux/futex.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/programs/kernel/kernel.h"
+
+namespace sim::programs {
+namespace {
+
+Futexes::Key FutexKey(const Thread& thread, Address address, int operation = 0) {
+  if (address % sizeof(int) != 0) throw Errno{EINVAL};
+  if ((operation & FUTEX_PRIVATE_FLAG) == 0 && thread.process.has_shared_memory) {
+    for (const Mapping& mapping : thread.cpu->Mappings()) {
+      if (address >= mapping.begin && address < mapping.end && mapping.permissions.ends_with('s'))
+        return {true, mapping.inode, address - mapping.begin + mapping.offset};
+    }
+  }
+  return {false, thread.process.address_space, address};
+}
+
+Futexes::Key FutexAt(const Call& call, std::size_t argument) {
+  return FutexKey(call.thread, call[argument], call.Int(1));
+}
+
+// FUTEX_WAIT has a relative timeout, FUTEX_WAIT_BITSET an absolute one.
+void SetFutexTimeout(Call& call) {
+  const Duration time = call.memory().GetTimespec(call[3]);
+  if ((call.Int(1) & FUTEX_CMD_MASK) == FUTEX_WAIT) return call.SetTimeout(time);
+  if ((call.Int(1) & FUTEX_CLOCK_REALTIME) != 0) return call.SetWallDeadline(time);
+  call.SetTimeout(time - call.context.now);
+}
+
+Result WaitOnFutex(Call& call, std::uint32_t bits) {
+  if (call.woken()) return 0;
+  const bool is_timed = call[3] != 0;
+  if (!call.retried) {
+    if (is_timed) SetFutexTimeout(call);
+    const Futexes::Key key = FutexAt(call, 0);
+    if (call.memory().Get<int>(call[0]) != call.Int(2)) return -EAGAIN;
+    call.kernel.futexes.Add(call, key, bits);
+  }
+  const Result result = call.timed_out() ? -ETIMEDOUT : call.Block(is_timed ? OnSignal::kFail : OnSignal::kRestart);
+  if (result != kBlocks) call.kernel.futexes.Remove(call);
+  return result;
+}
+
+Result RequeueFutex(Call& call) {
+  if (call.Int(2) < 0 || call.Int(3) < 0) return -EINVAL;
+  const int woken = call.kernel.futexes.Wake(FutexAt(call, 0), call.Int(2));
+  return woken + call.kernel.futexes.Move(FutexAt(call, 0), FutexAt(call, 4), call.Int(3));
+}
+
+Result OperateFutex(Call& call) {
+  const auto bits = static_cast<std::uint32_t>(call[5]);
+  const int most = std::max(call.Int(2), 1);
+  switch (const int operation = call.Int(1) & FUTEX_CMD_MASK) {
+    case FUTEX_WAIT:
+      return WaitOnFutex(call, FUTEX_BITSET_MATCH_ANY);
+    case FUTEX_WAIT_BITSET:
+      return bits == 0 ? -EINVAL : WaitOnFutex(call, bits);
+    case FUTEX_WAKE:
+      return call.kernel.futexes.Wake(FutexAt(call, 0), most);
+    case FUTEX_WAKE_BITSET:
+      return bits == 0 ? -EINVAL : call.kernel.futexes.Wake(FutexAt(call, 0), most, bits);
+    case FUTEX_REQUEUE:
+      return RequeueFutex(call);
+    case FUTEX_CMP_REQUEUE:
+      return call.memory().Get<int>(call[0]) == call.Int(5) ? RequeueFutex(call) : -EAGAIN;
+    case FUTEX_UNLOCK_PI:
+      return -ENOSYS;  // glibc probes for priority inheritance, which a kernel may lack
+    default:
+      call.Refuse("operation " + std::to_string(operation));
+  }
+}
+
+// The kernel's "robust futex ABI": each mutex that the thread holds is marked, and one waiter is woken.
+void ReleaseRobustMutexes(Thread& thread, Address head) {
+  Memory& memory = *thread.cpu;
+  const auto [first, offset, pending] = memory.Get<std::array<Address, 3>>(head);
+  const auto release = [&](Address word) {
+    const auto value = memory.Get<std::uint32_t>(word);
+    if (static_cast<int>(value & FUTEX_TID_MASK) != thread.id) return;
+    memory.Put<std::uint32_t>(word, (value & FUTEX_WAITERS) | FUTEX_OWNER_DIED);
+    thread.call.kernel.futexes.Wake(FutexKey(thread, word), 1);
+  };
+  int left = ROBUST_LIST_LIMIT;
+  for (Address entry = first; entry != head && left-- > 0; entry = memory.Get<Address>(entry)) release(entry + offset);
+  if (pending != 0) release(pending + offset);
+}
+
+}  // namespace
+
+void Futexes::Remove(const Call& call) {
+  std::erase_if(waiters_, [&](const Waiter& waiter) { return waiter.call == &call; });
+}
+
+int Futexes::Wake(Key key, int most, std::uint32_t bits) {
+  int woken = 0;
+  for (const Waiter& waiter : waiters_) {
+    if (woken == most || waiter.key != key || (waiter.bits & bits) == 0) continue;
+    waiter.call->Wake();
+    ++woken;
+  }
+  std::erase_if(waiters_, [](const Waiter& waiter) { return waiter.call->woken(); });
+  return woken;
+}
+
+int Futexes::Move(Key from, Key to, int most) {
+  int moved = 0;
+  for (Waiter& waiter : waiters_) {
+    if (moved == most || waiter.key != from) continue;
+    waiter.key = to;
+    ++moved;
+  }
+  return moved;
+}
+
+void ReleaseFutexes(Thread& thread) {
+  Futexes& futexes = thread.call.kernel.futexes;
+  futexes.Remove(thread.call);
+  const Address robust_list = std::exchange(thread.robust_list, 0);
+  const Address id = std::exchange(thread.clear_id_at, 0);
+  try {
+    if (id != 0) {
+      thread.cpu->Put(id, 0);
+      futexes.Wake(FutexKey(thread, id, FUTEX_PRIVATE_FLAG), 1);
+    }
+    if (robust_list != 0) ReleaseRobustMutexes(thread, robust_list);
+  } catch (const Errno&) {
+    return;  // Linux also ignores bad addresses here
+  }
+}
+
+void AddFutexCalls(CallTable& table) {
+  table[SYS_futex] = OperateFutex;
+  table[SYS_set_tid_address] = [](Call& call) -> Result {
+    call.thread.clear_id_at = call[0];
+    return call.thread.id;
+  };
+  table[SYS_set_robust_list] = [](Call& call) -> Result {
+    if (call[1] != sizeof(robust_list_head)) return -EINVAL;
+    call.thread.robust_list = call[0];
+    return 0;
+  };
+}
+
+}  // namespace sim::programs

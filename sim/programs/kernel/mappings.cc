@@ -1,0 +1,67 @@
+// The calls on memory that the seccomp filter stops. The real kernel does the mapping.
+#include <fcntl.h>
+#include <sys/mman.h>
+
+#include "sim/programs/kernel/calls.h"
+#include "sim/programs/kernel/process.h"
+
+namespace sim::programs {
+namespace {
+
+Result MapMemory(Call& call) {
+  // The real machine's huge pages and limit on locked memory must make no difference.
+  if ((call[3] & MAP_HUGETLB) != 0) return -ENOMEM;
+  Arguments arguments = call.arguments;
+  arguments[3] &= ~std::uint64_t{MAP_LOCKED};
+  const bool is_shared = (call[3] & MAP_SHARED) != 0;
+  const bool writes = (call[2] & PROT_WRITE) != 0;
+  call.process.has_shared_memory |= is_shared && writes;
+  if ((call[3] & MAP_ANONYMOUS) != 0 || call.FileAt(4).Name() == "/dev/zero") {
+    arguments[3] |= MAP_ANONYMOUS;
+    return call.thread.cpu->Native(SYS_mmap, arguments);
+  }
+  File& file = call.FileAt(4);
+  if ((file.flags & O_PATH) != 0) return -EBADF;
+  const int mode = file.flags & O_ACCMODE;
+  if (mode == O_WRONLY || (is_shared && writes && mode != O_RDWR)) return -EACCES;
+  // Inaccessible mappings are made in order to call mprotect later.
+  const bool written_through = is_shared && mode == O_RDWR && (writes || call[2] == PROT_NONE);
+  const Result backing = file.Backing(written_through);
+  return backing < 0 ? backing : call.thread.cpu->Map(arguments, static_cast<int>(backing), written_through);
+}
+
+Result AdviseOnMemory(Call& call) {
+  if (call[0] % kPageBytes != 0) return -EINVAL;
+  switch (call.Int(2)) {
+    case MADV_DONTNEED:
+    case MADV_FREE:  // otherwise the contents would depend on the real machine's memory pressure
+      return call.thread.cpu->Native(SYS_madvise, {call[0], call[1], MADV_DONTNEED});
+    case MADV_DONTFORK:
+    case MADV_DOFORK:
+    case MADV_WIPEONFORK:
+    case MADV_KEEPONFORK:
+    case MADV_REMOVE:
+      return call.thread.cpu->Native(SYS_madvise, call.arguments);
+    default:
+      return call.Int(2) >= MADV_NORMAL && call.Int(2) <= MADV_PAGEOUT ? 0 : -EINVAL;  // mere hints
+  }
+}
+
+// Every mapped page counts as resident.
+Result ReportResidence(Call& call) {
+  const Result result = call.thread.cpu->Native(SYS_mincore, call.arguments);
+  if (result == 0) call.memory().Write(call[2], std::string((call[1] + kPageBytes - 1) / kPageBytes, '\1'));
+  return result;
+}
+
+}  // namespace
+
+void AddMappingCalls(CallTable& table) {
+  table[SYS_mmap] = MapMemory;
+  table[SYS_madvise] = AdviseOnMemory;
+  table[SYS_mincore] = ReportResidence;
+  for (const int lock : {SYS_mlock, SYS_mlock2, SYS_munlock, SYS_mlockall, SYS_munlockall})
+    table[lock] = AlwaysReturns<0>;
+}
+
+}  // namespace sim::programs

@@ -1,0 +1,213 @@
+#include "sim/programs/kernel/scheduler.h"
+
+#include <sys/wait.h>
+
+#include <bit>
+#include <cinttypes>
+#include <cstdio>
+#include <cstdlib>
+#include <utility>
+
+#include "protocols/core/check.h"
+#include "sim/programs/kernel/exec.h"
+#include "sim/programs/kernel/kernel.h"
+#include "sim/programs/kernel/pipes.h"
+#include "sim/programs/kernel/processes.h"
+#include "sim/programs/kernel/signals.h"
+
+namespace sim::programs {
+namespace {
+
+constexpr Duration kCallCost = std::chrono::microseconds(2);
+constexpr Duration kTimeSlice = std::chrono::microseconds(100);
+// The uptime at which the command starts. Programs take a reading near zero for "never".
+constexpr Duration kBootTime = std::chrono::seconds(100);
+constexpr Duration kSmallestStep = std::chrono::milliseconds(1);  // of the wall clock; less is slewing
+constexpr std::uint64_t kCallsPerSwitch = 16;                     // on average, if other threads are ready
+
+void PrintCall(const Call& call, Result result) {
+  std::fprintf(stderr,
+               "%" PRId64 " node %u thread %d %s(%#" PRIx64 ", %#" PRIx64 ", %#" PRIx64 ", %#" PRIx64 ") = %" PRId64
+               "\n",
+               (call.context.now - kBootTime).count(), call.kernel.plan.node, call.thread.id,
+               CallName(call.number).c_str(), call[0], call[1], call[2], call[3], result);
+}
+
+class ScheduledMachine final : public Machine {
+ public:
+  ScheduledMachine(MachinePlan plan, Hardware& hardware, std::shared_ptr<Loader> loader)
+      : loader_(std::move(loader)), kernel_(std::move(plan), hardware, *loader_) {}
+  ~ScheduledMachine() override { kernel_.network.PowerOff(); }
+
+  void SetClocks(Clocks clocks) override {
+    engine_now_ = clocks.monotonic + kBootTime;
+    context_.now = std::max(context_.now, engine_now_);
+    const Duration before = std::exchange(context_.wall_offset, clocks.wall - engine_now_);
+    if (std::chrono::abs(context_.wall_offset - before) >= kSmallestStep) kernel_.timers.WallClockStepped();
+  }
+
+  std::optional<Duration> Run() override {
+    while (!context_.power_fails) {
+      const Duration next = FindReadyThreads();
+      if (context_.power_fails || next == kNever) break;
+      if (ready_.empty() || context_.now >= engine_now_ + kTimeSlice) return next - engine_now_;
+      Step(ChooseThread());
+    }
+    return std::nullopt;
+  }
+
+  void Start() override {
+    CHECK(!running());
+    Thread& thread = AddProcess(kernel_);
+    command_ = thread.id;
+    thread.process.folder = kernel_.files.OpenNodeFolder();
+    input_ = OpenStandardStreams(kernel_, thread.process);
+    ExecuteCommand(thread);
+  }
+
+  void Receive(std::uint32_t from, const Packet& packet) override { kernel_.network.Receive(from, packet); }
+  void Input(std::string_view bytes) override {
+    if (input_ != nullptr) input_->Append(bytes);
+  }
+  std::uint32_t ResetConnections(std::uint32_t node) override { return kernel_.network.ResetConnections(node); }
+  void SetPaused(bool paused) override { paused_ = paused; }
+
+  void Terminate() override {
+    for (const auto& process : kernel_.processes) {
+      if (process->parent == nullptr) SendSignal(*process, SignalInfo(SIGTERM, SI_USER, kInitProcess));
+    }
+  }
+
+  void Kill() override {
+    for (const auto& process : kernel_.processes) EndProcess(*process, SIGKILL);
+    kernel_.threads.clear();
+    kernel_.processes.clear();
+  }
+
+  PowerLoss FailPower(Unsynced unsynced) override {
+    context_.power_fails = true;
+    kernel_.network.PowerOff();
+    Kill();
+    PowerLoss loss = kernel_.files.FailPower(unsynced);
+    kernel_.network.PowerOn();
+    context_.now = {};
+    context_.power_fails = false;
+    return loss;
+  }
+
+  void WipeDisk() override { kernel_.files.Wipe(); }
+
+  [[nodiscard]] bool running() const override { return !kernel_.threads.empty(); }
+  [[nodiscard]] std::uint64_t calls() const override { return calls_; }
+  [[nodiscard]] core::Fingerprint digest() const override { return context_.digest; }
+  [[nodiscard]] std::set<std::string> LoadedFiles() const override {
+    std::set<std::string> files = kernel_.files.LoadedFiles();
+    files.insert(kernel_.executed.begin(), kernel_.executed.end());
+    return files;
+  }
+
+ private:
+  // Fires timers and retries blocked calls until nothing changes. Returns when the machine has work next.
+  Duration FindReadyThreads() {
+    for (;;) {
+      if (std::exchange(kernel_.has_ended, false)) RemoveEnded();
+      Duration next = std::min({kernel_.timers.Advance(kernel_), kernel_.network.Advance(), kernel_.files.Advance()});
+      bool attempted = false;
+      ready_.clear();
+      for (const auto& thread : kernel_.threads) {
+        if (paused_ || context_.power_fails || thread->process.stopped) continue;
+        if (thread->state == Thread::State::kReady) ready_.push_back(thread.get());
+        if (thread->state != Thread::State::kBlocked) continue;
+        next = std::min(next, thread->call.deadline());
+        if (!thread->call.IsDue()) continue;
+        Attempt(*thread);
+        attempted = true;
+      }
+      if (!attempted && !kernel_.has_ended) return ready_.empty() ? std::max(next, context_.now) : context_.now;
+    }
+  }
+
+  Thread& ChooseThread() {
+    const auto draw = [&](std::uint64_t bound) {
+      return ready_.size() == 1 ? 0 : context_.hardware.Draw(Topic::kSchedule, bound);
+    };
+    const auto last = std::ranges::find(ready_, last_thread_, &Thread::id);
+    Thread* chosen = last != ready_.end() && draw(kCallsPerSwitch) != 0 ? *last : ready_[draw(ready_.size())];
+    last_thread_ = chosen->id;
+    return *chosen;
+  }
+
+  void Step(Thread& thread) {
+    DeliverSignals(thread);
+    if (thread.state == Thread::State::kEnded || thread.process.stopped) return;
+    const Stop stop = thread.cpu->Resume(context_.now, context_.wall());
+    for (Duration* time : {&context_.now, &thread.used, &thread.process.used}) *time += kCallCost + stop.elapsed;
+    ++calls_;
+    if (stop.fault != 0) {
+      siginfo_t info = SignalInfo(stop.fault, stop.fault_code, 0);
+      info.si_addr = std::bit_cast<void*>(stop.fault_address);
+      return ForceSignal(thread, info);
+    }
+    thread.call.Begin(stop.number, stop.arguments);
+    Attempt(thread);
+  }
+
+  void Attempt(Thread& thread) {
+    Result result = thread.call.Attempt();
+    if (result == kBlocks) {
+      thread.state = Thread::State::kBlocked;
+      return;
+    }
+    thread.interrupted = result == kRestarts;
+    if (thread.interrupted) result = -EINTR;
+    Record(thread.call, result == kNoResult ? 0 : result);
+    thread.call.End();
+    if (thread.state == Thread::State::kEnded) return;
+    thread.state = Thread::State::kReady;
+    if (result != kNoResult) thread.cpu->Return(result);
+    // At once, so that the signal interrupts no other thread, and while the call's own mask applies.
+    if (result == -EINTR) DeliverSignals(thread);
+    thread.mask = std::exchange(thread.mask_after_call, std::nullopt).value_or(thread.mask);
+  }
+
+  // Addresses are left out, because versions of the real kernel place mappings differently.
+  void Record(const Call& call, Result result) {
+    context_.digest.Mix(static_cast<std::uint64_t>(context_.now.count()));
+    context_.digest.Mix(call.number << 32 | static_cast<std::uint32_t>(call.thread.id));
+    if (call.number != SYS_mmap) context_.digest.Mix(static_cast<std::uint64_t>(result));
+    if (prints_calls_) PrintCall(call, result);
+  }
+
+  // Plays init. A command that exits with 0 and leaves processes behind is a daemon.
+  void RemoveEnded() {
+    std::erase_if(kernel_.threads, [](const auto& thread) { return thread->state == Thread::State::kEnded; });
+    for (const auto& process : kernel_.processes) {
+      if (process->parent != nullptr || !process->threads.empty() || std::exchange(process->reaped, true)) continue;
+      const int status = *process->status;
+      if (running() && (process->id != command_ || status == 0)) continue;
+      Kill();
+      return context_.hardware.Exited({WEXITSTATUS(status), WTERMSIG(status)});
+    }
+    std::erase_if(kernel_.processes, [](const auto& process) { return process->reaped; });
+  }
+
+  std::shared_ptr<Loader> loader_;
+  Kernel kernel_;
+  Context& context_ = kernel_.context;
+  std::shared_ptr<Pipe> input_;
+  std::vector<Thread*> ready_;
+  Duration engine_now_{};
+  std::uint64_t calls_ = 0;
+  int command_ = 0;  // the id of its first process
+  int last_thread_ = 0;
+  bool paused_ = false;
+  bool prints_calls_ = std::getenv("FAULTLINE_PRINT_CALLS") != nullptr;
+};
+
+}  // namespace
+
+std::unique_ptr<Machine> MakeMachine(MachinePlan plan, Hardware& hardware, std::shared_ptr<Loader> loader) {
+  return std::make_unique<ScheduledMachine>(std::move(plan), hardware, std::move(loader));
+}
+
+}  // namespace sim::programs

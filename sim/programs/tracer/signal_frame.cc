@@ -1,0 +1,93 @@
+// The frame of a signal handler, laid out as by Linux (arch/x86/kernel/signal_64.c,
+// arch/x86/include/uapi/asm/sigcontext.h).
+//
+// The tracer builds it, so the real kernel knows no handler and no mask, and has no say in the delivery.
+#include <elf.h>
+#include <sys/ucontext.h>
+#include <sys/uio.h>
+
+#include <bit>
+#include <cstddef>
+
+#include "sim/programs/tracer/traced_thread.h"
+
+namespace sim::programs {
+namespace {
+
+// glibc's ucontext_t is longer than the kernel's.
+struct KernelContext {
+  std::uint64_t flags;
+  Address link;
+  SignalStack stack;
+  mcontext_t machine;
+  SignalSet mask;
+};
+
+struct SignalFrame {
+  Address restorer;
+  KernelContext context;
+  siginfo_t info;
+};
+
+using Registers = user_regs_struct;
+// In the order of mcontext_t::gregs.
+constexpr std::array kSavedRegisters{
+    &Registers::r8,  &Registers::r9,  &Registers::r10, &Registers::r11, &Registers::r12, &Registers::r13,
+    &Registers::r14, &Registers::r15, &Registers::rdi, &Registers::rsi, &Registers::rbp, &Registers::rbx,
+    &Registers::rdx, &Registers::rax, &Registers::rcx, &Registers::rsp, &Registers::rip, &Registers::eflags};
+
+constexpr std::uint64_t kRedZone = 128;
+constexpr std::uint64_t kDirectionFlag = 0x400;
+
+// The floating-point and vector registers, in the layout of XSAVE.
+struct VectorState {
+  // The part before AMX, which no program is granted. The rest would overflow a small alternate stack.
+  [[nodiscard]] std::size_t saved() const { return std::min<std::size_t>(place.iov_len, 2696); }
+
+  std::array<char, std::size_t{16} << 10> bytes{};
+  iovec place{bytes.data(), bytes.size()};
+};
+
+}  // namespace
+
+void TracedThread::EnterHandler(const HandlerEntry& entry) {
+  VectorState vectors;
+  Trace(PTRACE_GETREGSET, NT_X86_XSTATE, &vectors.place);
+  const Address vectors_at = (entry.stack_top.value_or(registers_.rsp - kRedZone) - vectors.saved()) / 64 * 64;
+  Write(vectors_at, {vectors.bytes.data(), vectors.saved()});
+
+  SignalFrame frame{};
+  frame.restorer = entry.restorer;
+  frame.info = entry.info;
+  frame.context.mask = entry.saved.mask;
+  frame.context.stack = entry.saved.alternate_stack;
+  frame.context.machine.fpregs = std::bit_cast<fpregset_t>(vectors_at);
+  for (std::size_t i = 0; i < kSavedRegisters.size(); ++i)
+    frame.context.machine.gregs[i] = static_cast<greg_t>(registers_.*kSavedRegisters[i]);
+  const Address frame_at = (vectors_at - sizeof frame) / 16 * 16 - 8;
+  Put(frame_at, frame);
+
+  registers_.rip = entry.handler;
+  registers_.rsp = frame_at;
+  registers_.rdi = static_cast<std::uint64_t>(entry.info.si_signo);
+  registers_.rsi = frame_at + offsetof(SignalFrame, info);
+  registers_.rdx = frame_at + offsetof(SignalFrame, context);
+  registers_.rax = 0;
+  registers_.eflags &= ~kDirectionFlag;
+}
+
+// The handler's return has popped the restorer.
+SignalContext TracedThread::LeaveHandler() {
+  const auto context = Get<KernelContext>(registers_.rsp);
+  if (context.machine.fpregs != nullptr) {
+    VectorState vectors;
+    Trace(PTRACE_GETREGSET, NT_X86_XSTATE, &vectors.place);
+    Read(std::bit_cast<Address>(context.machine.fpregs), {vectors.bytes.data(), vectors.saved()});
+    if (ptrace(PTRACE_SETREGSET, id_, NT_X86_XSTATE, &vectors.place) != 0) throw Errno{EFAULT};
+  }
+  for (std::size_t i = 0; i < kSavedRegisters.size(); ++i)
+    registers_.*kSavedRegisters[i] = static_cast<std::uint64_t>(context.machine.gregs[i]);
+  return {context.mask, context.stack};
+}
+
+}  // namespace sim::programs

@@ -1,0 +1,34 @@
+// Joins the simulated kernel to the tracer.
+#include <sys/mman.h>
+
+#include "absl/cleanup/cleanup.h"
+#include "sim/programs/kernel/scheduler.h"
+#include "sim/programs/machine.h"
+#include "sim/programs/tracer/tracer.h"
+
+namespace sim::programs {
+
+std::unique_ptr<Machine> MakeMachine(MachinePlan plan, Hardware& hardware) {
+  return MakeMachine(std::move(plan), hardware, Tracer::OfThisThread());
+}
+
+// Runs a copy of faultline itself up to its first system call.
+std::string WhyProgramsCannotRun() {
+  try {
+    const int self = open("/proc/self/exe", O_RDONLY | O_CLOEXEC);
+    if (self < 0) KernelRefuses("access to /proc");
+    const absl::Cleanup close_self = [self] { close(self); };
+    const std::shared_ptr<Tracer> tracer = Tracer::OfThisThread();
+    const std::unique_ptr<Cpu> cpu = tracer->Load({self, {"faultline"}});
+    cpu->Resume({}, {});
+    cpu->Map({0, kPageBytes, PROT_READ, MAP_PRIVATE}, self, false);
+    cpu->EnterHandler({});
+    return "";
+  } catch (const std::runtime_error& refusal) {
+    return refusal.what();
+  } catch (const Errno& error) {
+    return "the kernel refuses execveat: " + std::generic_category().message(error.number);
+  }
+}
+
+}  // namespace sim::programs

@@ -1,0 +1,74 @@
+// TracedThread: a real thread under ptrace. It is stopped whenever none of these functions runs.
+#pragma once
+
+#include <sys/ptrace.h>
+#include <sys/types.h>
+#include <sys/user.h>
+
+#include <memory>
+
+#include "sim/programs/kernel/cpu.h"
+#include "sim/programs/tracer/tracer.h"
+
+namespace sim::programs {
+
+// The instructions `syscall; int3`, with which the tracer makes a call in a thread's name.
+inline constexpr std::uint64_t kGadget = 0xCC050F;
+inline constexpr Address kGadgetAddress = kClockPageAddress - sizeof kGadget;
+
+// The destructor kills and reaps the process.
+struct TracedProcess {
+  TracedProcess(pid_t of_process, pid_t of_group) : id(of_process), group(of_group) {}
+  TracedProcess(const TracedProcess&) = delete;
+  TracedProcess& operator=(const TracedProcess&) = delete;
+  ~TracedProcess();
+
+  pid_t id;
+  pid_t group;
+};
+
+class TracedThread final : public Cpu {
+ public:
+  TracedThread(Tracer& tracer, std::shared_ptr<TracedProcess> process, pid_t id)
+      : tracer_(tracer), process_(std::move(process)), id_(id) {}
+  ~TracedThread() override;
+
+  // Takes control of a new process, and makes a call before the gadget is mapped.
+  Result FirstNative(std::uint64_t number, const Arguments& arguments);
+
+  void Read(Address address, std::span<char> bytes) override;
+  void Write(Address address, std::string_view bytes) override;
+
+  Stop Resume(Duration monotonic, Duration wall) override;
+  void Return(Result result) override { registers_.rax = static_cast<std::uint64_t>(result); }
+  void Repeat(std::uint64_t number) override;
+  [[nodiscard]] Address stack() const override { return registers_.rsp; }
+
+  // These two are in signal_frame.cc.
+  void EnterHandler(const HandlerEntry& entry) override;
+  SignalContext LeaveHandler() override;
+
+  Result Native(std::uint64_t number, const Arguments& arguments) override;
+  Result Map(Arguments arguments, int backing, bool written_through) override;
+  [[nodiscard]] std::vector<Mapping> Mappings() const override;
+  std::unique_ptr<Cpu> Clone(std::uint64_t flags, Address stack, Address tls) override;
+
+ private:
+  void Trace(__ptrace_request request, Address address, const void* data) const;
+  // Lets the thread run with these registers. The real kernel skips the call at which it had stopped.
+  void Continue(user_regs_struct registers) const;
+  // Returns the status of the next stop. `whom` is as for waitpid.
+  int Wait(pid_t whom) const;
+  [[nodiscard]] user_regs_struct RegistersFor(Address gadget, std::uint64_t number, const Arguments& arguments) const;
+  Result CallAt(Address gadget, std::uint64_t number, const Arguments& arguments);
+  Stop RunToStop();
+  bool EmulateTimeStampCounter();
+  [[nodiscard]] std::string Place() const;
+
+  Tracer& tracer_;
+  std::shared_ptr<TracedProcess> process_;
+  pid_t id_;
+  user_regs_struct registers_{};  // with which it will resume
+};
+
+}  // namespace sim::programs

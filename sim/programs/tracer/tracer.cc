@@ -1,0 +1,170 @@
+#include "sim/programs/tracer/tracer.h"
+
+#include <elf.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/mman.h>
+#include <sys/personality.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+
+#include <cstring>
+#include <system_error>
+
+#include "protocols/core/check.h"
+#include "sim/programs/generated.h"
+#include "sim/programs/tracer/traced_thread.h"
+
+namespace sim::programs {
+namespace {
+
+constexpr std::size_t kSharedBytes = kVdsoBytes + kPageBytes;
+constexpr std::size_t kScratchOffset = kVdsoBytes + sizeof(ClockPage);
+// The only descriptors of a new process. It closes both before its first instruction.
+constexpr int kProgramDescriptor = 0;
+constexpr int kSharedDescriptor = 1;
+
+std::vector<const char*> PointersTo(const std::vector<std::string>& strings) {
+  std::vector<const char*> pointers;
+  pointers.reserve(strings.size() + 1);
+  for (const std::string& string : strings) pointers.push_back(string.c_str());
+  pointers.push_back(nullptr);
+  return pointers;
+}
+
+// The child shares faultline's memory until its execve, so it only makes system calls.
+struct Launch {
+  int program;
+  int shared_file;
+  std::vector<const char*> arguments;
+  std::vector<const char*> environment;
+  pid_t parent = getpid();
+  const char* refused = nullptr;
+  int error = 0;
+
+  [[nodiscard]] bool KeepOnlyTwoDescriptors() const {
+    const int first = fcntl(program, F_DUPFD, 2);
+    const int second = fcntl(shared_file, F_DUPFD, 2);
+    return dup3(first, kProgramDescriptor, O_CLOEXEC) >= 0 && dup2(second, kSharedDescriptor) >= 0 &&
+           syscall(SYS_close_range, 2, ~0U, 0) == 0;
+  }
+
+  // Returns the facility that failed.
+  [[nodiscard]] const char* Prepare() const {
+    constexpr rlimit kStack{8 << 20, 8 << 20};  // the layout of memory depends on it
+    constexpr rlimit kNoCoreDump{};
+    if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent) return "PR_SET_PDEATHSIG";
+    if (setsid() < 0) return "setsid";
+    if (ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0) return "ptrace";
+    if (personality(ADDR_NO_RANDOMIZE) < 0) return "personality(ADDR_NO_RANDOMIZE)";
+    if (setrlimit(RLIMIT_STACK, &kStack) != 0 || setrlimit(RLIMIT_CORE, &kNoCoreDump) != 0) return "a stack of 8 MiB";
+    if (!KeepOnlyTwoDescriptors()) return "close_range";
+    if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return "PR_SET_NO_NEW_PRIVS";
+    if (prctl(PR_SET_TSC, PR_TSC_SIGSEGV) != 0) return "PR_SET_TSC";
+    return nullptr;
+  }
+
+  static int InChild(void* self) {
+    Launch& launch = *static_cast<Launch*>(self);
+    launch.refused = launch.Prepare();
+    if (launch.refused == nullptr)
+      syscall(SYS_execveat, kProgramDescriptor, "", launch.arguments.data(), launch.environment.data(), AT_EMPTY_PATH);
+    launch.error = errno;
+    return 1;
+  }
+
+  // The process never gets a real signal, except the SIGTRAP that stops it after its execve (ptrace(2)).
+  pid_t Start() {
+    sigset_t blocked;
+    sigset_t before;
+    sigfillset(&blocked);
+    sigdelset(&blocked, SIGTRAP);
+    std::vector<char> stack(std::size_t{64} << 10);
+    pthread_sigmask(SIG_SETMASK, &blocked, &before);
+    const pid_t child = clone(InChild, stack.data() + stack.size(), CLONE_VM | CLONE_VFORK | SIGCHLD, this);
+    pthread_sigmask(SIG_SETMASK, &before, nullptr);
+    if (child < 0) KernelRefuses("another process");
+    if (error == 0 && refused == nullptr) return child;
+    waitpid(child, nullptr, __WALL);
+    if (refused != nullptr) KernelRefuses(refused, error);
+    throw Errno{error};
+  }
+};
+
+// The vector follows the arguments and the environment (System V ABI for AMD64, §3.4.1).
+void RewriteAuxiliaryVector(Cpu& cpu, const Image& image) {
+  for (Address at = cpu.stack() + 8 * (image.arguments.size() + image.environment.size() + 3);; at += 16) {
+    const auto [type, value] = cpu.Get<std::array<std::uint64_t, 2>>(at);
+    if (type == AT_NULL) return;
+    if (type == AT_SYSINFO_EHDR) cpu.Put(at + 8, kVdsoAddress);
+    if (type == AT_RANDOM) cpu.Put(value, image.random);
+    if (type >= AT_UID && type <= AT_EGID) cpu.Put<std::uint64_t>(at + 8, kUser);
+  }
+}
+
+void Demand(Result result, std::string_view facility) {
+  if (result < 0) KernelRefuses(facility, static_cast<int>(-result));
+}
+
+}  // namespace
+
+void KernelRefuses(std::string_view facility, int error) {
+  throw CannotRun("the kernel refuses " + std::string(facility) + ": " + std::generic_category().message(error));
+}
+
+std::shared_ptr<Tracer> Tracer::OfThisThread() {
+  thread_local std::weak_ptr<Tracer> current;
+  std::shared_ptr<Tracer> tracer = current.lock();
+  if (tracer == nullptr) current = tracer = std::make_shared<Tracer>();
+  return tracer;
+}
+
+Tracer::Tracer() : shared_file_(memfd_create("vdso", MFD_CLOEXEC)) {
+  if (shared_file_ < 0) KernelRefuses("memfd_create");
+  void* shared = MAP_FAILED;
+  if (ftruncate(shared_file_, kSharedBytes) == 0)
+    shared = mmap(nullptr, kSharedBytes, PROT_READ | PROT_WRITE, MAP_SHARED, shared_file_, 0);
+  if (shared == MAP_FAILED) {
+    close(shared_file_);
+    KernelRefuses("shared memory");
+  }
+  shared_ = static_cast<char*>(shared);
+  CHECK(kVdsoImage.size() <= kGadgetAddress - kVdsoAddress);
+  kVdsoImage.copy(shared_, kVdsoImage.size());
+  std::memcpy(shared_ + (kGadgetAddress - kVdsoAddress), &kGadget, sizeof kGadget);
+}
+
+Tracer::~Tracer() {
+  munmap(shared_, kSharedBytes);
+  close(shared_file_);
+}
+
+Address Tracer::Share(std::string_view bytes) {
+  CHECK(kScratchOffset + bytes.size() < kSharedBytes);
+  shared_[kScratchOffset + bytes.copy(shared_ + kScratchOffset, bytes.size())] = '\0';
+  return kVdsoAddress + kScratchOffset;
+}
+
+std::unique_ptr<Cpu> Tracer::Load(const Image& image) {
+  const pid_t id =
+      Launch{image.backing, shared_file_, PointersTo(image.arguments), PointersTo(image.environment)}.Start();
+  auto thread = std::make_unique<TracedThread>(*this, std::make_shared<TracedProcess>(id, id), id);
+  Demand(thread->FirstNative(
+             SYS_mmap, {kVdsoAddress, kVdsoBytes, PROT_READ | PROT_EXEC, MAP_PRIVATE | MAP_FIXED, kSharedDescriptor}),
+         "an executable mapping of a memfd");
+  Demand(thread->Native(SYS_mmap, {kClockPageAddress, kPageBytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED,
+                                   kSharedDescriptor, kVdsoBytes}),
+         "shared memory");
+  thread->Native(SYS_close, {kSharedDescriptor});
+
+  const Address filter = Share(kSeccompFilter);
+  const Address header = filter + kSeccompFilter.size();  // a struct sock_fprog
+  thread->Put(header, std::array<std::uint64_t, 2>{kSeccompFilter.size() / sizeof(sock_filter), filter});
+  Demand(thread->Native(SYS_seccomp, {SECCOMP_SET_MODE_FILTER, 0, header}), "seccomp");
+  RewriteAuxiliaryVector(*thread, image);
+  return thread;
+}
+
+}  // namespace sim::programs

@@ -1,0 +1,47 @@
+#include "sim/programs/tracer/watchdog.h"
+
+#include <csignal>
+#include <ctime>
+#include <utility>
+
+namespace sim::programs {
+
+Watchdog::~Watchdog() {
+  {
+    const std::lock_guard lock(mutex_);
+    ends_ = true;
+  }
+  ending_.notify_one();
+  thread_.join();
+}
+
+void Watchdog::Watch(pid_t process, pid_t thread) {
+  const std::lock_guard lock(mutex_);
+  process_ = process;
+  running_ = thread;
+  expired_ = false;
+  ++turns_;
+}
+
+bool Watchdog::Expired() {
+  const std::lock_guard lock(mutex_);
+  return expired_;
+}
+
+void Watchdog::Patrol() {
+  std::unique_lock lock(mutex_);
+  std::uint64_t turn = 0;
+  std::chrono::nanoseconds used_before{};
+  while (!ending_.wait_for(lock, std::chrono::milliseconds(200), [this] { return ends_; })) {
+    clockid_t clock{};
+    timespec time{};
+    if (process_ == 0 || clock_getcpuclockid(process_, &clock) != 0 || clock_gettime(clock, &time) != 0) continue;
+    const auto used = std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
+    if (std::exchange(turn, turns_) != turns_) used_before = used;
+    if (used - used_before < kLimit) continue;
+    expired_ = true;
+    tgkill(process_, running_, SIGSTOP);
+  }
+}
+
+}  // namespace sim::programs
