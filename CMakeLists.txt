@@ -111,6 +111,7 @@ file(GLOB FAULTS CONFIGURE_DEPENDS sim/faults/*.cc)
 faultline_fault_table(${PROJECT_BINARY_DIR}/fault_table.cc ${FAULTS})
 add_library(faultline_sim STATIC ${SIM} ${PROJECT_BINARY_DIR}/fault_table.cc)
 target_link_libraries(faultline_sim PUBLIC faultline_core)
+include(sim/programs/kernel.cmake)
 
 file(GLOB CONSISTENCY CONFIGURE_DEPENDS invariants/consistency/*.cc)
 add_library(faultline_consistency STATIC ${CONSISTENCY})

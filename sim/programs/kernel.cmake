@@ -1,0 +1,43 @@
+# The simulated kernel and the tracer, as a part of faultline_sim. Without x86-64 Linux and libseccomp, faultline is
+# built without them, and says so when a scenario names a program.
+set(PROGRAMS ${CMAKE_CURRENT_LIST_DIR})
+find_library(FAULTLINE_SECCOMP_LIBRARY seccomp)
+find_path(FAULTLINE_SECCOMP_INCLUDE seccomp.h)
+set(FAULTLINE_TRACES OFF)
+if(NOT LINUX OR NOT CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64 OR NOT CMAKE_SIZEOF_VOID_P EQUAL 8 OR CMAKE_CROSSCOMPILING)
+  message(STATUS "faultline: programs can be nodes only on x86-64 Linux")
+elseif(FAULTLINE_SECCOMP_LIBRARY AND FAULTLINE_SECCOMP_INCLUDE)
+  set(FAULTLINE_TRACES ON)
+elseif(FAULTLINE_TESTS)
+  message(FATAL_ERROR "libseccomp was not found (Debian: libseccomp-dev), and the tests of programs need it")
+else()
+  message(STATUS "faultline: libseccomp was not found, so programs cannot be nodes")
+endif()
+if(NOT FAULTLINE_TRACES)
+  target_sources(faultline_sim PRIVATE ${PROGRAMS}/unavailable.cc)
+  return()
+endif()
+
+# The vDSO runs inside other programs, so it gets none of this build's options.
+set(VDSO ${PROGRAMS}/tracer/build_time/vdso)
+add_custom_command(OUTPUT vdso.so DEPENDS ${VDSO}.cc ${VDSO}.ld ${PROGRAMS}/tracer/clock_page.h VERBATIM
+  COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -O2 -I${PROJECT_SOURCE_DIR} -fPIC -shared -nostdlib -s -fno-stack-protector
+    -fno-asynchronous-unwind-tables -fno-exceptions -T ${VDSO}.ld
+    -Wl,--hash-style=both,-soname,linux-vdso.so.1,--build-id=none,--no-undefined ${VDSO}.cc -o vdso.so)
+add_executable(faultline_generate ${PROGRAMS}/tracer/build_time/generate.cc)
+target_include_directories(faultline_generate SYSTEM PRIVATE ${FAULTLINE_SECCOMP_INCLUDE})
+target_link_libraries(faultline_generate PRIVATE faultline_options ${FAULTLINE_SECCOMP_LIBRARY})
+add_custom_command(OUTPUT tracer_data.cc DEPENDS faultline_generate ${PROJECT_BINARY_DIR}/vdso.so
+  COMMAND faultline_generate vdso.so > tracer_data.cc)
+
+add_library(faultline_kernel OBJECT ${PROJECT_BINARY_DIR}/tracer_data.cc)
+target_link_libraries(faultline_kernel PRIVATE faultline_core)
+# A call costs far more in the real kernel than in this code.
+target_compile_options(faultline_kernel PRIVATE $<$<CONFIG:Release>:-O1>)
+set_target_properties(faultline_kernel PROPERTIES UNITY_BUILD ${FAULTLINE_UNITY} UNITY_BUILD_MODE GROUP)
+foreach(folder files kernel net tracer)
+  file(GLOB sources CONFIGURE_DEPENDS ${PROGRAMS}/${folder}/*.cc)
+  target_sources(faultline_kernel PRIVATE ${sources})
+  set_source_files_properties(${sources} PROPERTIES UNITY_GROUP ${folder})
+endforeach()
+target_sources(faultline_sim PRIVATE $<TARGET_OBJECTS:faultline_kernel>)
