@@ -37,6 +37,9 @@ struct Packet {
   std::uint64_t acknowledged = 0;
   std::uint32_t window = 0;
   std::string bytes{};
+  Ip from_ip = 0;
+  Ip to_ip = 0;
+  bool reports_gap = false;  // the segment at `acknowledged` is overdue, and later ones have arrived
 };
 
 }  // namespace sim::programs

@@ -14,7 +14,8 @@ class Network {
   ~Network();
 
   void Receive(std::uint32_t from, const Packet& packet);
-  // Fires the timers that are due, and returns the time of the next. It is called after every system call.
+  // Sends the waiting packets, fires the timers that are due, and returns the time of the next. It is called after
+  // every attempt at a system call.
   Duration Advance();
   std::uint32_t ResetConnections(std::uint32_t node);
   // All sockets are closed between these two, and no packet leaves. The monotonic clock starts again afterwards.
