@@ -1,0 +1,95 @@
+#include "sim/programs/files/file_system.h"
+
+#include <unistd.h>
+
+#include "sim/programs/files/open_file.h"
+#include "sim/programs/files/walk.h"
+#include "sim/programs/kernel/kernel.h"
+
+namespace sim::programs {
+
+files::State& files::StateOf(Call& call) { return call.kernel.files.state(); }
+
+files::InodeRef FileSystem::State::MakeInode(files::Store store, mode_t mode) {
+  files::Usage& usage = store == files::Store::kDisk ? disk_usage : memory_usage;
+  if (usage.inodes == files::kMostInodes) disk.CommitAll();
+  if (usage.inodes == files::kMostInodes) throw Errno{ENOSPC};
+  auto inode = std::make_shared<files::Inode>(store, mode, ++last_inode, &usage);
+  inode->accessed = inode->modified = inode->changed = context.wall();
+  return inode;
+}
+
+void FileSystem::State::CountOperation(const files::Inode& inode) {
+  if (inode.store == files::Store::kDisk && !context.power_fails) context.power_fails = context.hardware.PowerFails();
+}
+
+FileSystem::FileSystem(Context& context, const MachinePlan& plan) : state_(std::make_unique<State>(context, plan)) {
+  files::Boot(*state_);
+}
+
+FileSystem::~FileSystem() = default;
+
+Duration FileSystem::Advance() {
+  if (state_->context.power_fails) return kNever;
+  const Duration next_collection = state_->cache.Advance();
+  return std::min(next_collection, state_->disk.Advance());
+}
+
+PowerLoss FileSystem::FailPower(Unsynced unsynced) {
+  Advance();
+  state_->cache.KeepMirrors({});
+  PowerLoss loss = state_->disk.FailPower(unsynced);
+  files::Boot(*state_);
+  return loss;
+}
+
+void FileSystem::Wipe() {
+  state_->volumes.clear();
+  files::Boot(*state_);
+}
+
+std::set<std::string> FileSystem::LoadedFiles() const { return state_->host.loaded; }
+
+FileRef FileSystem::OpenNodeFolder() {
+  return std::make_shared<files::OpenFile>(*state_, state_->volumes.at(std::string(kNodeFolder)), O_PATH);
+}
+
+FileRef FileSystem::OpenExecutable(Call& call, int folder, std::string_view path, int flags) {
+  const files::InodeRef inode = files::Find(call, folder, path, flags).Get();
+  if (inode->is_link()) throw Errno{ELOOP};
+  if (!inode->is_regular() || inode->Denies(X_OK) != 0) throw Errno{EACCES};
+  if (!inode->host_path.empty()) {
+    if (state_->host.Open(*inode) < 0) throw Errno{EACCES};
+    state_->host.loaded.insert(inode->host_path);
+  }
+  return std::make_shared<files::OpenFile>(*state_, inode, O_RDONLY);
+}
+
+Result FileSystem::MakeSocket(Call& call, std::string_view path) {
+  try {
+    const files::Place place = files::Walk(call, AT_FDCWD, path, files::LastLink::kKeep);
+    return static_cast<Result>(files::Create(call, place, S_IFSOCK | 0777)->number);
+  } catch (const Errno& error) {
+    return error.number == EEXIST ? -EADDRINUSE : -error.number;
+  }
+}
+
+Result FileSystem::FindSocket(Call& call, std::string_view path) {
+  const files::Place place = files::Find(call, AT_FDCWD, path, 0);
+  if (const int error = place.Missing()) return -error;
+  if (place.other || !S_ISSOCK(place.inode->mode)) return -ECONNREFUSED;
+  if (const int error = place.inode->Denies(W_OK)) return -error;
+  return static_cast<Result>(place.inode->number);
+}
+
+void AddFileCalls(CallTable& table) {
+  files::AddOpenCalls(table);
+  files::AddNameCalls(table);
+  files::AddStatusCalls(table);
+  files::AddAttributeCalls(table);
+  files::AddDataCalls(table);
+  files::AddSyncCalls(table);
+  files::AddInotifyCalls(table);
+}
+
+}  // namespace sim::programs

@@ -1,0 +1,139 @@
+// The name space of a machine that has just got power. Each layer lies over the earlier ones:
+//
+// 1. the host, read-only;
+// 2. generated files, and empty folders in memory;
+// 3. the scenario's folder, and the real files that the command needs but layer 2 has hidden;
+// 4. the volumes of the disk. A file of the plan that lies in no volume is mounted alone, as a container would have it.
+#include <system_error>
+
+#include "sim/programs/files/walk.h"
+
+namespace sim::programs::files {
+namespace {
+
+constexpr mode_t kFolderMode = S_IFDIR | 0755;
+
+std::string FolderOf(const std::string& path) { return path.substr(0, path.rfind('/')); }
+
+[[noreturn]] void CannotInstall(std::string_view path, int error) {
+  throw CannotRun("cannot make " + std::string(path) + " on the node: " + std::generic_category().message(error));
+}
+
+InodeRef InstallAt(State& state, const Place& place, Store store, mode_t mode) {
+  const bool writable = store == Store::kDisk || store == Store::kMemory;
+  InodeRef inode = writable ? state.MakeInode(store, mode) : MakeReadOnly(store, mode, *place.folder, place.name);
+  inode->accessed = inode->modified = inode->changed = kInstalledAt;
+  place.folder->SetEntry(place.name, inode);
+  if (store == Store::kDisk && place.folder->store != Store::kDisk) state.volumes[inode->Path()] = inode;
+  return inode;
+}
+
+// Makes the folders above the path.
+Place Prepare(State& state, std::string_view path) {
+  Place place{.inode = state.root};
+  const std::vector<std::string> names = Split(path, "/");
+  for (const std::string& name : names) {
+    if (!place.inode) place.inode = InstallAt(state, place, place.folder->store, kFolderMode);
+    place = Walk(state, nullptr, place.inode, name, &name == &names.back() ? LastLink::kKeep : LastLink::kFollow);
+    if (place.error != 0) CannotInstall(path, place.error);
+  }
+  if (!place.has_plain_name()) CannotInstall(path, EINVAL);
+  return place;
+}
+
+bool IsHidden(std::string_view path) {
+  for (const std::string_view folder : kMemoryFolders) {
+    if (LiesIn(path, folder) && path != folder) return true;
+  }
+  return false;
+}
+
+// A script needs the files beside it, and a program in PREFIX/bin needs PREFIX/lib.
+std::string WithSurroundings(std::string path) {
+  if (!IsRealFolder(path) && IsHidden(FolderOf(path))) path = FolderOf(path);
+  if ((path.ends_with("/bin") || path.ends_with("/sbin")) && IsHidden(FolderOf(path))) path = FolderOf(path);
+  return path;
+}
+
+void AddHiddenPaths(std::string_view word, std::set<std::string>& paths) {
+  for (const std::string& part : Split(word, " \t\n=:,;'\"*@<>()")) {
+    const std::string real = part.starts_with('/') ? RealPath(part) : "";
+    if (real.empty() || LiesIn(part, "/proc") || (LiesIn(part, "/dev") && !IsHidden(part))) continue;
+    std::string named;
+    for (const std::string& name : Split(part, "/")) {
+      if (name == "..") break;
+      if (name != ".") named += "/" + name;
+    }
+    if (IsHidden(named)) paths.insert(WithSurroundings(named));
+    if (IsHidden(real)) paths.insert(WithSurroundings(real));
+  }
+}
+
+void ShowNamedFiles(State& state) {
+  std::set<std::string> paths;  // a folder comes before its contents
+  for (const std::string& word : state.plan.command) AddHiddenPaths(word, paths);
+  for (const std::string& word : state.plan.environment) AddHiddenPaths(word, paths);
+  std::vector<std::string_view> shown;
+  for (const std::string& path : paths) {
+    if (std::any_of(shown.begin(), shown.end(), [&](std::string_view folder) { return LiesIn(path, folder); }))
+      continue;
+    const Place place = Prepare(state, path);
+    ShowRealFile(*place.folder, place.name, RealPath(path));
+    shown.emplace_back(path);
+  }
+}
+
+void ShowScenario(State& state) {
+  if (state.plan.scenario_folder.empty()) return;
+  state.real_scenario_folder = RealPath(state.plan.scenario_folder);
+  const Place place = Prepare(state, kScenarioFolder);
+  const InodeRef folder = ShowRealFile(*place.folder, place.name, state.real_scenario_folder);
+  if (folder) folder->installed = false;  // each checkout has other times
+}
+
+void InstallPlannedFile(State& state, const std::string& name, const std::string& bytes) {
+  const Place place = Prepare(state, name.starts_with('/') ? name : std::string(kNodeFolder) + "/" + name);
+  if (place.inode && place.inode->is_folder()) CannotInstall(name, EISDIR);
+  const bool executable = bytes.starts_with("#!") || bytes.starts_with(kElfMagic);
+  const InodeRef file = InstallAt(state, place, Store::kDisk, S_IFREG | (executable ? 0755 : 0644));
+  file->cache.Apply(Change::Write(0, bytes));
+  file->stored.pages = file->cache;
+  file->Charge();
+}
+
+void MakeDisk(State& state) {
+  std::set<std::string> folders(state.plan.volumes.begin(), state.plan.volumes.end());
+  folders.emplace(kNodeFolder);
+  try {
+    for (const std::string& path : folders) Install(state, path, Store::kDisk, kFolderMode);
+    for (const auto& [name, bytes] : state.plan.files) InstallPlannedFile(state, name, bytes);
+  } catch (const Errno& error) {
+    CannotInstall("the scenario's files", error.number);
+  }
+}
+
+}  // namespace
+
+Inode& Install(State& state, std::string_view path, Store store, mode_t mode) {
+  return *InstallAt(state, Prepare(state, path), store, mode);
+}
+
+void Boot(State& state) {
+  state.boot_id.clear();
+  state.root = std::make_shared<Inode>(Store::kHost, kFolderMode, std::uint64_t{1}, nullptr);
+  state.root->host_path = "/";
+  state.root->installed = true;
+  state.root->links = 1;
+  InstallSystemFiles(state);
+  for (const std::string_view path : kMemoryFolders) Install(state, path, Store::kMemory, S_IFDIR | S_ISVTX | 0777);
+  ShowScenario(state);
+  ShowNamedFiles(state);
+  for (const auto& [path, volume] : state.volumes) {
+    const Place place = Prepare(state, path);
+    --volume->links;  // its entry in the old name space
+    place.folder->SetEntry(place.name, volume);
+  }
+  if (state.volumes.empty()) MakeDisk(state);
+}
+
+}  // namespace sim::programs::files

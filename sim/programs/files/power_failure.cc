@@ -1,0 +1,174 @@
+// A power failure draws one of the states that ext4 may leave. disk.h lists the sources.
+//
+// 1. A prefix of the journal survives. It may end anywhere, since any other process can force a commit.
+// 2. Each page survives as it was at some moment, whatever happens to other pages and files (Bornholt et al.).
+// 3. A page that is overwritten in place may be torn between sectors (Pillai et al.).
+// 4. A new block or a new size is metadata, which follows its data (data=ordered). So such a page is never torn, and
+//    survives only with all earlier operations of the journal.
+// 5. Appends survive as a prefix, which ends with a write or a page (Pillai et al.).
+#include "sim/programs/files/disk.h"
+
+namespace sim::programs::files {
+namespace {
+
+constexpr std::uint64_t kSectorsPerPage = kPageBytes / kSectorBytes;
+constexpr std::uint64_t kAllSectors = (1 << kSectorsPerPage) - 1;
+constexpr std::size_t kMostLossLines = 100;
+
+void ReportLoss(PowerLoss& loss, std::string path, const std::string& what) {
+  if (path.size() > kNodeFolder.size() && LiesIn(path, kNodeFolder)) path.erase(0, kNodeFolder.size() + 1);
+  if (loss.lines.size() < kMostLossLines) loss.lines.push_back(path + " loses " + what);
+}
+
+// Applies the surviving part of one file's pending changes to its stored pages.
+class Remains {
+ public:
+  Remains(Inode& file, Hardware& hardware, std::uint64_t committed, PowerLoss& loss)
+      : file_(file), pages_(file.stored.pages), hardware_(hardware), committed_(committed), loss_(loss) {}
+
+  void Draw(Unsynced unsynced) {
+    const std::vector<Change>& pending = file_.stored.pending;
+    // The write-back had finished some changes, and may have been busy with the others.
+    const bool drawn = unsynced == Unsynced::kDrawn && file_.links > 0;
+    const std::uint64_t finished = drawn ? hardware_.Draw(Topic::kDisk, pending.size() + 1) : 0;
+    const Progress rest = drawn && hardware_.Draw(Topic::kDisk, 2) == 1 ? Progress::kBusy : Progress::kNotBegun;
+    bool same_blocks = true;  // after a truncation that is lost, writes went to blocks that the file does not have
+    for (std::size_t i = 0; i < pending.size(); ++i) {
+      const Change& change = pending[i];
+      const Progress progress = i < finished ? Progress::kFinished : rest;
+      if (change.kind == Change::Kind::kWrite) {
+        Write(change, same_blocks ? progress : Progress::kNotBegun);
+      } else if (change.sequence <= committed_) {
+        pages_.Apply(change);
+      } else {
+        same_blocks = false;
+      }
+    }
+    LoseFailedPages();
+    ReportRun();
+  }
+
+ private:
+  enum class Progress : std::uint8_t { kNotBegun, kBusy, kFinished };
+
+  void Write(const Change& write, Progress progress) {
+    if (write.bytes.empty()) return;  // its sync has failed
+    std::uint64_t kept = 0;
+    for (std::uint64_t page = write.range.first_page(); page < write.range.end_page(); ++page) {
+      const Range part = write.range.Within(Range::OfPage(page));
+      const std::uint64_t sectors = DrawSectors(write, part, progress);
+      if (sectors != kAllSectors) {
+        final_pages_.insert(page);
+        if (part.end > pages_.size()) final_size_ = true;
+      }
+      kept += WriteSectors(write, page, sectors);
+    }
+    ++loss_.unsynced;
+    if (kept < write.range.size()) ++loss_.lost;
+    if (kept < write.range.size() && kept > 0) ++loss_.torn;
+  }
+
+  // One bit for each sector of the page that gets this part of the write.
+  std::uint64_t DrawSectors(const Change& write, Range part, Progress progress) {
+    const bool in_place = pages_.Overwrites(part);
+    if (progress == Progress::kNotBegun || final_pages_.contains(part.first_page())) return 0;  // rule 2
+    if (!in_place && write.sequence > committed_) return 0;                                     // rule 4
+    if (part.end > pages_.size() && final_size_) return 0;                                      // rule 5
+    if (progress == Progress::kFinished || hardware_.Draw(Topic::kDisk, 2) == 1) return kAllSectors;
+    const bool tears = in_place && hardware_.Draw(Topic::kDisk, 2) == 1;  // rule 3
+    return tears ? hardware_.Draw(Topic::kDisk, kAllSectors) : 0;
+  }
+
+  std::uint64_t WriteSectors(const Change& write, std::uint64_t page, std::uint64_t sectors) {
+    std::uint64_t kept = 0;
+    for (std::uint64_t sector = 0; sector < kSectorsPerPage; ++sector) {
+      const std::uint64_t begin = page * kPageBytes + sector * kSectorBytes;
+      const Range part = write.range.Within({begin, begin + kSectorBytes});
+      if (part.empty()) continue;
+      if ((sectors >> sector & 1) == 0) {
+        Lose(part);
+        continue;
+      }
+      pages_.Apply(Change::Write(part.begin, write.bytes.substr(part.begin - write.range.begin, part.size())));
+      kept += part.size();
+    }
+    return kept;
+  }
+
+  void LoseFailedPages() {
+    for (const std::uint64_t page : file_.stored.failed_pages) {
+      const Range part = Range::OfPage(page).Within({0, file_.cache.size()});
+      if (pages_.Read(part) == file_.cache.Read(part)) continue;
+      ++loss_.unsynced;
+      ++loss_.lost;
+      Lose(part);
+    }
+  }
+
+  void Lose(Range range) {
+    if (range.begin < run_.begin || range.begin > run_.end) {
+      ReportRun();
+      run_ = range;
+    }
+    run_.end = std::max(run_.end, range.end);
+  }
+
+  void ReportRun() {
+    if (run_.empty()) return;
+    ReportLoss(loss_, file_.Path(), "bytes " + std::to_string(run_.begin) + ".." + std::to_string(run_.end));
+  }
+
+  Inode& file_;
+  Pages& pages_;
+  Hardware& hardware_;
+  std::uint64_t committed_;
+  PowerLoss& loss_;
+  std::set<std::uint64_t> final_pages_;  // they have missed a write, so they get no later one
+  bool final_size_ = false;
+  Range run_{0, 0};  // lost, and not yet reported
+};
+
+}  // namespace
+
+PowerLoss Disk::FailPower(Unsynced unsynced) {
+  PowerLoss loss;
+  syncs_.clear();
+  for (const Operation& operation : journal_) {
+    if (operation.kind != Operation::Kind::kFlush) ++loss.unsynced;
+  }
+  if (unsynced == Unsynced::kDrawn) {
+    const std::uint64_t kept = context_.hardware.Draw(Topic::kDisk, journal_.size() + 1);  // rule 1
+    Commit(kept < journal_.size() ? journal_[kept].sequence - 1 : sequence_);
+  }
+  const std::vector<InodeRef> dirty = DirtyFiles();
+  UndoJournal(loss);
+  for (const InodeRef& file : dirty) {
+    Remains(*file, context_.hardware, committed_, loss).Draw(unsynced);
+    file->cache = file->stored.pages;
+    file->Charge();
+    file->usage->dirty_bytes -= file->stored.dirty_bytes;
+    file->stored = Stored();
+    file->stored.pages = file->cache;
+  }
+  journal_.clear();
+  CommitAll();
+  next_work_ = kNever;
+  return loss;
+}
+
+void Disk::UndoJournal(PowerLoss& loss) {
+  const auto path_of = [](const Naming& naming) { return naming.folder->Path() + "/" + naming.name; };
+  for (auto operation = journal_.rbegin(); operation != journal_.rend(); ++operation) {
+    if (operation->kind == Operation::Kind::kFlush) continue;
+    const std::vector<Naming>& names = operation->names_before;
+    std::string what = std::string("its ") + operation->verb;
+    if (names.size() > 1) what += " to " + names.back().name;
+    ReportLoss(loss, names.empty() ? operation->inode->Path() : path_of(names.front()), what);
+    ++loss.lost;
+    for (const Naming& naming : names) naming.folder->SetEntry(naming.name, naming.inode);
+    if (operation->kind == Operation::Kind::kMode) operation->inode->mode = operation->mode_before;
+  }
+  std::reverse(loss.lines.begin(), loss.lines.end());
+}
+
+}  // namespace sim::programs::files

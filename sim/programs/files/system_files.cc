@@ -1,0 +1,169 @@
+// The files that describe the simulated machine: /dev, /sys, the top of /proc, and the machine's identity in /etc.
+//
+// They are the ones that C libraries and language runtimes read. Any other file of /proc or /sys does not exist.
+#include "sim/programs/files/proc.h"
+#include "sim/programs/files/state.h"
+#include "sim/programs/kernel/kernel.h"
+
+namespace sim::programs::files {
+namespace {
+
+struct FixedText {
+  const char* path;
+  const char* text;
+};
+
+constexpr FixedText kSystemLinks[] = {
+    {"/dev/fd", "/proc/self/fd"},
+    {"/dev/stdin", "/proc/self/fd/0"},
+    {"/dev/stdout", "/proc/self/fd/1"},
+    {"/dev/stderr", "/proc/self/fd/2"},
+    {"/proc/mounts", "self/mounts"},
+    {"/etc/mtab", "/proc/self/mounts"},
+    {"/var/run", "/run"},
+};
+
+constexpr FixedText kKernelTexts[] = {
+    {"/proc/cpuinfo",
+     "processor\t: 0\nvendor_id\t: faultline\ncpu family\t: 6\nmodel\t\t: 1\nmodel name\t: simulated processor\n"
+     "stepping\t: 0\ncpu MHz\t\t: 1000.000\ncache size\t: 1024 KB\nphysical id\t: 0\nsiblings\t: 1\ncore id\t\t: 0\n"
+     "cpu cores\t: 1\nflags\t\t: fpu tsc cx8 cmov mmx fxsr sse sse2 syscall lm\n\n"},
+    {"/proc/filesystems", "nodev\tsysfs\nnodev\ttmpfs\nnodev\tproc\n\text4\n"},
+    {"/proc/sys/fs/file-max", "1048576\n"},
+    {"/proc/sys/fs/nr_open", "1048576\n"},
+    {"/proc/sys/fs/pipe-max-size", "1048576\n"},
+    {"/proc/sys/kernel/cap_last_cap", "40\n"},
+    {"/proc/sys/kernel/ngroups_max", "65536\n"},
+    {"/proc/sys/kernel/osrelease", "6.1.0\n"},
+    {"/proc/sys/kernel/ostype", "Linux\n"},
+    {"/proc/sys/kernel/pid_max", "4194304\n"},
+    {"/proc/sys/net/core/somaxconn", "4096\n"},
+    {"/proc/sys/net/ipv4/ip_local_port_range", "32768\t60999\n"},
+    {"/proc/sys/vm/max_map_count", "65530\n"},
+    {"/proc/sys/vm/overcommit_memory", "1\n"},
+    {"/proc/sys/vm/swappiness", "0\n"},
+    {"/proc/version", "Linux version 6.1.0 (faultline)\n"},
+    {"/sys/devices/system/clocksource/clocksource0/current_clocksource", "tsc\n"},
+    {"/sys/devices/system/cpu/cpu0/online", "1\n"},
+    {"/sys/devices/system/cpu/online", "0\n"},
+    {"/sys/devices/system/cpu/possible", "0\n"},
+    {"/sys/devices/system/cpu/present", "0\n"},
+    {"/sys/kernel/mm/transparent_hugepage/enabled", "always madvise [never]\n"},
+    {"/sys/kernel/mm/transparent_hugepage/hpage_pmd_size", "2097152\n"},
+};
+
+constexpr FixedText kSettingTexts[] = {
+    {"/etc/group", "root:x:0:\nnode:x:1000:\nnogroup:x:65534:\n"},
+    {"/etc/host.conf", "multi on\n"},
+    {"/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\nservices: files\nprotocols: files\n"},
+    {"/etc/passwd",
+     "root:x:0:0:root:/root:/bin/sh\nnode:x:1000:1000:node:/node:/bin/sh\n"
+     "nobody:x:65534:65534:nobody:/nonexistent:/usr/sbin/nologin\n"},
+    {"/etc/resolv.conf", "nameserver 127.0.0.1\n"},
+    {"/etc/timezone", "Etc/UTC\n"},
+};
+
+// tzfile(5), version 1: no transitions, one type of local time, and its name of four bytes.
+std::string UtcZone() {
+  std::string zone = "TZif";
+  zone.append(32, '\0').append("\0\0\0\1\0\0\0\4", 8).append(6, '\0').append("UTC").push_back('\0');
+  return zone;
+}
+
+std::string HostsText(const MachinePlan& plan) {
+  std::string text = "127.0.0.1 localhost\n";
+  for (std::uint32_t node = 0; node < plan.hosts.size(); ++node) {
+    text += IpText(IpOf(node));
+    for (const std::string& name : plan.hosts[node]) text.append(" ").append(name);
+    text += '\n';
+  }
+  return text;
+}
+
+std::string MemoryText(Call& /*call*/, Thread& /*thread*/) {
+  std::string text;
+  const auto add = [&](const char* name, std::uint64_t bytes) {
+    text += Printed("%-15s %8lu kB\n", name, bytes >> 10);
+  };
+  add("MemTotal:", kMemoryBytes);
+  for (const char* name : {"MemFree:", "MemAvailable:"}) add(name, kMemoryBytes / 4 * 3);
+  for (const char* name : {"Buffers:", "Cached:", "Active:", "Inactive:", "SwapTotal:", "SwapFree:"}) add(name, 0);
+  add("Hugepagesize:", std::uint64_t{2} << 20);
+  return text;
+}
+
+std::string ProcessorText(Call& call, Thread& /*thread*/) {
+  const std::int64_t idle = call.context.now / kTick;
+  return Printed(
+      "cpu  0 0 0 %ld 0 0 0 0 0 0\ncpu0 0 0 0 %ld 0 0 0 0 0 0\nintr 0\nctxt 0\nbtime %ld\nprocesses %d\n"
+      "procs_running 1\nprocs_blocked 0\n",
+      idle, idle, call.context.wall_offset / std::chrono::seconds(1), call.kernel.last_id);
+}
+
+std::string UptimeText(Call& call, Thread& /*thread*/) {
+  const std::int64_t ticks = call.context.now / kTick;
+  return Printed("%ld.%02ld %ld.%02ld\n", ticks / 100, ticks % 100, ticks / 100, ticks % 100);
+}
+
+std::string LoadText(Call& call, Thread& /*thread*/) {
+  return Printed("0.00 0.00 0.00 1/%zu %d\n", call.kernel.threads.size(), call.kernel.last_id);
+}
+
+std::string UuidText(Call& call, Thread& /*thread*/) {
+  std::string text = "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx\n";
+  for (char& digit : text) {
+    if (digit == 'x') digit = "0123456789abcdef"[call.context.hardware.Draw(Topic::kEntropy, 16)];
+  }
+  return text;
+}
+
+std::string BootIdText(Call& call, Thread& thread) {
+  std::string& id = StateOf(call).boot_id;
+  if (id.empty()) id = UuidText(call, thread);
+  return id;
+}
+
+Inode& InstallKernelFile(State& state, const char* path) {
+  return Install(state, path, Store::kGenerated, S_IFREG | 0444);
+}
+
+void InstallSetting(State& state, const char* path, std::string_view text) {
+  Install(state, path, Store::kHost, S_IFREG | 0644).cache.Apply(Change::Write(0, std::string(text)));
+}
+
+void InstallIdentity(State& state) {
+  const MachinePlan& plan = state.plan;
+  const bool named = plan.node < plan.hosts.size() && !plan.hosts[plan.node].empty();
+  const std::string name = named ? plan.hosts[plan.node].front() + "\n" : "localhost\n";
+  InstallKernelFile(state, "/proc/sys/kernel/hostname").text = name;
+  InstallSetting(state, "/etc/hostname", name);
+  InstallSetting(state, "/etc/hosts", HostsText(plan));
+  InstallSetting(state, "/etc/localtime", UtcZone());
+  InstallSetting(state, "/etc/machine-id", core::ToHex(core::FingerprintOf(plan.node)) + "\n");
+}
+
+}  // namespace
+
+void InstallSystemFiles(State& state) {
+  for (const char* path : {"/dev", "/sys"}) Install(state, path, Store::kGenerated, S_IFDIR | 0755);
+  Install(state, "/proc", Store::kGenerated, S_IFDIR | 0555).list = ListProcesses;
+  for (const auto& [path, device] : {std::pair{"/dev/null", Device::kNull},
+                                     {"/dev/zero", Device::kZero},
+                                     {"/dev/full", Device::kFull},
+                                     {"/dev/random", Device::kRandom},
+                                     {"/dev/urandom", Device::kUrandom}}) {
+    Install(state, path, Store::kGenerated, S_IFCHR | 0666).device = device;
+  }
+  for (const auto& [path, text] : kSystemLinks) Install(state, path, Store::kGenerated, S_IFLNK | 0777).text = text;
+  for (const auto& [path, text] : kKernelTexts) InstallKernelFile(state, path).text = text;
+  for (const auto& [path, text] : kSettingTexts) InstallSetting(state, path, text);
+  InstallKernelFile(state, "/proc/meminfo").generate = MemoryText;
+  InstallKernelFile(state, "/proc/stat").generate = ProcessorText;
+  InstallKernelFile(state, "/proc/uptime").generate = UptimeText;
+  InstallKernelFile(state, "/proc/loadavg").generate = LoadText;
+  InstallKernelFile(state, "/proc/sys/kernel/random/uuid").generate = UuidText;
+  InstallKernelFile(state, "/proc/sys/kernel/random/boot_id").generate = BootIdText;
+  InstallIdentity(state);
+}
+
+}  // namespace sim::programs::files
