@@ -97,7 +97,7 @@ endif()
 
 file(GLOB CORE CONFIGURE_DEPENDS protocols/core/*.cc)
 add_library(faultline_core STATIC ${CORE})
-target_link_libraries(faultline_core PUBLIC $<BUILD_INTERFACE:faultline_options> absl::btree absl::inlined_vector absl::status absl::statusor absl::strings)
+target_link_libraries(faultline_core PUBLIC $<BUILD_INTERFACE:faultline_options> absl::btree absl::inlined_vector absl::status absl::statusor absl::strings absl::time)
 
 file(GLOB_RECURSE PROTOCOL_SOURCES CONFIGURE_DEPENDS protocols/*.cc)
 list(FILTER PROTOCOL_SOURCES EXCLUDE REGEX "protocols/core/")

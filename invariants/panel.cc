@@ -3,6 +3,7 @@
 #include <tuple>
 
 #include "invariants/invariant.h"
+#include "protocols/core/facts/pipeline_facts.h"
 #include "protocols/core/facts/tier_facts.h"
 
 namespace invariants::internal {
@@ -18,6 +19,7 @@ bool Holds(std::span<const FactTag> tags, FactTag tag) {
 }
 
 bool IsAnnounced(FactTag tag, const Announcer& announcer) {
+  if (Holds(kTagsOf<facts::OfPipelines>, tag)) return true;  // no invariant depends on them
   if (Holds(kTagsOf<facts::OfTiers>, tag) && !announcer.has_tiers) return false;
   if (IsOf<facts::Backlog>(tag) && !announcer.has_backlogs) return false;
   if (IsOf<facts::ProbeSent, facts::ProbeAnswered>(tag) && !announcer.has_clients) return false;

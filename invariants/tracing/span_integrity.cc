@@ -1,6 +1,7 @@
 // Span integrity: every stored span was emitted by an application, and is unchanged.
 #include "invariants/invariant.h"
 #include "invariants/span_ledger.h"
+#include "protocols/core/facts/pipeline_facts.h"
 #include "protocols/core/text.h"
 
 namespace invariants::span_integrity {
@@ -26,6 +27,12 @@ struct SpanIntegrity {
     if (emitted == ChecksumOfIds(f)) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " stored a span whose ids differ from those it was emitted with");
   }
+  static Ruling On(core::NodeId /*node*/, const facts::SpanAltered& f) {
+    constexpr std::array kHow{", which no application sent", " with another name",     " with another kind",
+                              " with another start time",    " with another end time", " with another status code"};
+    return Ruling::Broken("the backend received the span " + core::ToHex({f.span, 0}).substr(0, 2 * sizeof(f.span)) +
+                          " of " + TraceText(f.trace) + kHow[static_cast<std::size_t>(f.field)]);
+  }
 };
 
 void Accepted(Story& story) {
@@ -37,7 +44,8 @@ void Rejected(Story& story) {
   story(0, facts::SpanStored{{1, 1}, {0, 1}, 1, 5});
 }
 REGISTER_INVARIANT("span-integrity", SpanIntegrity, "every stored span was emitted, and is unchanged",
-                   "OTLP specification: receivers forward data unchanged", facts::SpanEmitted, facts::SpanStored);
+                   "OTLP specification: receivers forward data unchanged", facts::SpanEmitted, facts::SpanStored,
+                   facts::SpanAltered);
 
 }  // namespace
 }  // namespace invariants::span_integrity

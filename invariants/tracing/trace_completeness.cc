@@ -5,14 +5,19 @@
 // a span that still waits at the end is not. Spans that an application held in memory when it crashed are exempt, since
 // the engine saw the crash. If they were acknowledged, they must still be stored.
 //
+// A span that a program acknowledged must reach the backend, unless it was refused or rejected permanently. If the
+// scenario allows a share of losses, all spans that did not arrive count against that share instead.
+//
 // A span that may still be on its way leaves the invariant undecided; see settle_time.h.
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
+#include "invariants/pipeline_view.h"
 #include "invariants/settle_time.h"
 #include "invariants/span_ledger.h"
 #include "protocols/core/pool.h"
@@ -30,11 +35,27 @@ struct TraceCompleteness {
   ByNode<Column> stores;  // since each node last started
   core::List<core::NodeId> core_nodes;
   facts::TimeToSettle settle;
-  std::uint64_t served{};            // spans confirmed or first acknowledged since the closing phase began
-  ByNode<std::uint64_t> stored;      // the number of spans in each store
-  ByNode<std::uint64_t> at_closing;  // the same when the closing phase began
-  bool closing{};
+  std::uint64_t served{};        // spans confirmed or first acknowledged since the closing phase began
+  ByNode<std::uint64_t> stored;  // the number of spans in each store
+  std::optional<ByNode<std::uint64_t>> at_closing;  // the same when the closing phase began, if it has
+  PipelineView pipeline;
 
+  Ruling On(core::NodeId /*node*/, const facts::BehindPrograms& f) {
+    pipeline.programs = f;
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId /*node*/, const facts::ExportAcknowledged& f, core::TrueTime now) {
+    pipeline.exports.push_back({f, now});
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId /*node*/, const facts::SpanRefused& f, const LogViews& logs) {
+    pipeline.Refuse(f.content, logs.ledger().index());
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::Restarted& /*f*/, core::TrueTime now) {
+    if (core::Number(node) < pipeline.programs.nodes) pipeline.restarts.push_back({node, now});
+    return Ruling::Noted();
+  }
   Ruling On(core::NodeId, const facts::TimeToSettle& f) {
     settle = f;
     return Ruling::Noted();
@@ -45,14 +66,15 @@ struct TraceCompleteness {
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::SpanConfirmed&, const LogViews& logs) {
-    served += closing;
+    served += at_closing.has_value();
+    if (pipeline.programs.nodes > 0) pipeline.Confirm(logs.ledger().span());
     return Account(node, logs.ledger().span());
   }
   Ruling On(core::NodeId node, const facts::SpanDropped&, const LogViews& logs) {
     return Account(node, logs.ledger().span());
   }
   Ruling On(core::NodeId, const facts::SpanAcknowledged&, const LogViews& logs) {
-    if (acknowledged.Mark(logs.ledger().span()) && closing) {
+    if (acknowledged.Mark(logs.ledger().span()) && at_closing) {
       late.Mark(logs.ledger().span());
       ++served;
     }
@@ -75,7 +97,6 @@ struct TraceCompleteness {
     return logs.store_is_shared() ? Ruling::Noted() : On(node, facts::StoreEmptied{});
   }
   Ruling On(core::NodeId, const facts::Closing&) {
-    closing = true;
     at_closing = stored;
     return Ruling::Noted();
   }
@@ -110,10 +131,33 @@ struct TraceCompleteness {
       rulings.push_back(served > 0 ? JudgeSlow(settle, problem, 2 * waiting, served)
                                    : JudgeWaiting(settle, "exporters", problem));
     }
+    if (pipeline.programs.nodes > 0) rulings.push_back(JudgePrograms(index));
     return rulings;
   }
 
  private:
+  // Behind programs, `acknowledged` holds the spans that have reached the backend.
+  [[gnu::cold]] Ruling JudgePrograms(const SpanIndex& index) const {
+    const PipelineView::Losses losses = pipeline.LossesBeside(acknowledged);
+    const std::uint64_t absent = index.size() - acknowledged.Count();
+    const std::uint64_t explained = losses.refused + losses.rejected;
+    std::string problem = core::Texts(losses.missing, " of ", pipeline.export_of.Count(),
+                                      " acknowledged spans had not reached the backend when the run ended");
+    if (const auto allowed = pipeline.programs.losses_allowed) {
+      const std::uint64_t most = std::uint64_t{*allowed} * index.size() / 1'000'000'000;
+      // span-delivery judges losses that lie with the applications alone.
+      if (absent <= most || losses.missing + explained == 0) return Ruling::Noted();
+      problem = core::Texts(absent, " of ", index.size(), " spans had not reached the backend when the run ended") +
+                ", and the scenario allows " + core::FormatPartsPerBillion(*allowed);
+      if (explained > most) return Ruling::Broken(problem + "; " + core::Text(explained) + " were refused or rejected");
+    } else if (losses.missing == 0) {
+      return Ruling::Noted();
+    }
+    if (losses.missing > 0) problem += " (the first: " + pipeline.Describe(losses.first_missing, index) + ")";
+    if (core_nodes.size() < pipeline.programs.nodes)
+      return Ruling::Undecided(problem + ", but a node that was not healed may hold them");
+    return served > 0 ? JudgeSlow(settle, problem, absent, served) : JudgeWaiting(settle, "programs", problem);
+  }
   Ruling Account(core::NodeId node, std::uint32_t span) {
     accounted.Increment(span);
     if (const std::uint64_t count = held[node][span]; count > 0) held[node].Set(span, count - 1);
@@ -135,8 +179,8 @@ struct TraceCompleteness {
     const core::NodeId node = MissingAt(span, logs);
     const std::string problem = core::Texts(node, " does not hold the acknowledged span ", content);
     if (late.Has(span)) return JudgeSlow(settle, problem, 1, 1);
-    if (!closing || stored[node] <= at_closing[node]) return JudgeUnconverged(settle, problem);
-    return JudgeSlow(settle, problem, logs.ledger().index().size() - stored[node], stored[node] - at_closing[node]);
+    if (!at_closing || stored[node] <= (*at_closing)[node]) return JudgeUnconverged(settle, problem);
+    return JudgeSlow(settle, problem, logs.ledger().index().size() - stored[node], stored[node] - (*at_closing)[node]);
   }
 };
 
@@ -155,7 +199,8 @@ REGISTER_INVARIANT(
     "after settling, every span is accounted for, and each acknowledged one is stored once per core node",
     "Alpern & Schneider, Defining liveness, with a time bound", facts::SpanEmitted, facts::SpanConfirmed,
     facts::SpanDropped, facts::SpanAcknowledged, facts::SpanStored, facts::StoreEmptied, facts::Crashed, facts::InCore,
-    facts::TimeToSettle, facts::Closing);
+    facts::TimeToSettle, facts::Closing, facts::Restarted, facts::BehindPrograms, facts::ExportAcknowledged,
+    facts::SpanRefused);
 
 }  // namespace
 }  // namespace invariants::trace_completeness

@@ -243,9 +243,10 @@ absl::Status CheckVictims(const Experiment& experiment) {
   const sim::Plan& plan = experiment.scenario.plan;
   if (!experiment.traffic || !plan.windows) return absl::OkStatus();
   const std::uint32_t applications = collector::Assign(*experiment.traffic).applications();
+  const std::uint32_t between = plan.programs ? 1 : experiment.traffic->tiers.nodes;  // the backend, or the tiers
   for (std::size_t i = 0; i < plan.windows->size(); ++i) {
     for (const core::NodeId node : (*plan.windows)[i].nodes) {
-      if (core::Number(node) < plan.nodes + experiment.traffic->tiers.nodes + applications) continue;
+      if (core::Number(node) < plan.nodes + between + applications) continue;
       return absl::InvalidArgumentError(experiment.scenario.where.Error(
           absl::StrCat("windows[", i, "].nodes"),
           absl::StrCat("no node ", core::Text(node), " in a cluster of ", plan.nodes, " with ", applications,

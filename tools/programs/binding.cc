@@ -13,9 +13,12 @@
 namespace tools::programs {
 namespace {
 
-std::unique_ptr<Workload> MakeWorkload(Setup& setup) { return MakeClientsWorkload(setup); }
+std::unique_ptr<Workload> MakeWorkload(Setup& setup) {
+  if (setup.job.traffic) return MakePipelineWorkload(setup);
+  return MakeClientsWorkload(setup);
+}
 
-// Leaves `progress` undecided if the run does not show that the programs are to blame.
+// Leaves the invariants of progress undecided if the run does not show that the programs are to blame.
 class ProgramsPanel : public Recording<invariants::Panel<Node>> {
  public:
   ProgramsPanel(HistoryRecorder* recorder, Cluster& cluster)
@@ -27,7 +30,7 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
     Recording::OnEngineFact(node, fact);
   }
   void AtEnd() {
-    constexpr std::array<std::string_view, 1> kProgress{"progress"};
+    constexpr std::array<std::string_view, 2> kProgress{"progress", "trace-completeness"};
     if (!cluster_.served) Excuse(kProgress, "no operation ever succeeded, so see the logs for a wrong setting");
     if (!cluster_.disabled.empty()) Excuse(kProgress, cluster_.disabled);
     Recording::AtEnd();

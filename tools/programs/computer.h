@@ -82,7 +82,7 @@ class Computer final : public Host {
   void Post(std::uint32_t to, Message message) override { env_->Send(core::NodeId{to}, std::move(message)); }
   void Arm(Timer timer, core::Between after) override { env_->Arm(timer, after); }
   void Cancel(Timer timer) override { env_->Cancel(timer); }
-  void Announce(Fact fact) override { env_->Announce(std::move(fact)); }
+  void Announce(Fact fact) override;
   [[nodiscard]] sim::MachineFaults& faults() const { return step_->physics.machines[node_]; }
 
   Cluster& cluster_;
@@ -118,7 +118,7 @@ struct Cluster {
   Workload& workload;
   std::uint64_t calls = 0;
   bool closing = false;
-  bool served = false;     // some request has succeeded
+  bool served = false;     // some request or export has succeeded
   std::string disabled{};  // says which node still failed after the storm, because of an injected fault
   std::string unsupported{};
   absl::Status error{};

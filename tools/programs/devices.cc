@@ -76,6 +76,11 @@ void Computer::Answer(core::RequestId id, Reply reply) {
   env_->Reply(id, std::move(reply));
 }
 
+void Computer::Announce(Fact fact) {
+  cluster_.served = cluster_.served || std::holds_alternative<facts::ExportAcknowledged>(fact);
+  env_->Announce(std::move(fact));
+}
+
 void Computer::Tell(const facts::Engine& fact) { step_->control.Tell(core::NodeId{node_}, fact); }
 
 void Computer::Log(std::string_view event) {

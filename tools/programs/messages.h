@@ -6,8 +6,11 @@
 #include <string>
 #include <variant>
 
+#include "protocols/collector/messages.h"
 #include "protocols/core/facts.h"
+#include "protocols/core/facts/backend_facts.h"
 #include "protocols/core/facts/foreign_facts.h"
+#include "protocols/core/facts/pipeline_facts.h"
 #include "protocols/core/types.h"
 #include "sim/programs/packet.h"
 
@@ -18,7 +21,7 @@ struct Packet {
   void AppendTo(std::string& text) const;
 };
 // A Packet is for the kernel. Other messages are for the process: they wait in a pause, and are lost while it is down.
-using Message = std::variant<Packet>;
+using Message = std::variant<Packet, collector::Call>;
 
 // All timers but kKernel belong to the process, and end with it.
 struct Timer {
@@ -49,6 +52,9 @@ struct Reply {
   void AppendTo(std::string& text) const;
 };
 
-using Fact = std::variant<facts::LibraryStarted, facts::LibraryFailed>;
+using Fact = std::variant<facts::LibraryStarted, facts::LibraryFailed, facts::SpanEmitted, facts::SpanDropped,
+                          facts::SpanConfirmed, facts::ExporterLevel, facts::ChildStarted, facts::SpanStored,
+                          facts::SpanAcknowledged, facts::StoreShared, facts::StoreEmptied, facts::BehindPrograms,
+                          facts::ExportAcknowledged, facts::SpanRefused, facts::SpanAltered>;
 
 }  // namespace tools::programs

@@ -1,5 +1,6 @@
 #include "tools/programs/node.h"
 
+#include "protocols/tracing/trace_context.h"
 #include "tools/programs/computer.h"
 
 namespace tools::programs {
@@ -70,5 +71,12 @@ std::optional<facts::Invoked> Node::Describe(const Request& request) {
 }
 
 facts::Returned Node::Describe(const Reply& reply) { return {{}, reply.value, {}, {}, {}}; }
+
+void Node::Manifest(const Message& message, absl::FunctionRef<void(const facts::Engine&)> tell) {
+  const auto* call = std::get_if<collector::Call>(&message);
+  if (call == nullptr) return;
+  if (const auto context = tracing::ParseTraceparent(call->traceparent))
+    tell(facts::ContextCarried{collector::ToFact(context->trace), context->parent.value});
+}
 
 }  // namespace tools::programs

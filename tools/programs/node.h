@@ -57,6 +57,10 @@ struct Node {
   static void Stop(Env& env);
   static void Replay(core::None /*record*/) {}
 
+  // Reports the trace context of an application's call. Packets are opaque.
+  static constexpr bool kHasManifest = true;
+  static void Manifest(const Message& message, absl::FunctionRef<void(const facts::Engine&)> tell);
+
   static bool IsForKernel(const Message& message) { return std::holds_alternative<Packet>(message); }
   static bool IsForKernel(Timer timer) { return timer.kind == Timer::Kind::kKernel; }
 

@@ -43,8 +43,11 @@ void RefuseFaults(const std::string& list, const std::vector<Fault>& faults, boo
   for (std::size_t i = 0; i < faults.size(); ++i) {
     const std::string path = absl::StrCat(list, "[", i, "]");
     RefuseField(path + ".kind", faults[i].kind, WhyKindIsRefused(faults[i].kind, has_traces), refused);
-    for (const std::string& target : faults[i].targets)
+    for (const std::string& target : faults[i].targets) {
       RefuseField(path + ".targets", target, WhyTargetIsRefused(target, has_traces), refused);
+      if (faults[i].kind == "export_refusal" && target != "backend")
+        RefuseField(path + ".targets", faults[i].kind, "they give their own answers; use the target backend", refused);
+    }
   }
 }
 

@@ -43,5 +43,6 @@ class Workload {
 
 // Each may throw Misconfigured.
 std::unique_ptr<Workload> MakeClientsWorkload(Setup& setup);
+std::unique_ptr<Workload> MakePipelineWorkload(Setup& setup);
 
 }  // namespace tools::programs

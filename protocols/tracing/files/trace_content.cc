@@ -184,6 +184,18 @@ absl::StatusOr<TraceContent> ReadTraceContent(ZeroCopyInputStream& file, std::st
   return ReadAll(file, name);
 }
 
+std::optional<std::string> UnpackGzip(std::string_view packed, std::size_t most) {
+  google::protobuf::io::ArrayInputStream bytes(packed.data(), static_cast<int>(packed.size()));
+  CheckedGzip in(&bytes);
+  std::string unpacked;
+  while (const std::optional<std::string_view> piece = NextPiece(in)) {
+    if (piece->size() > most - unpacked.size()) return std::nullopt;
+    unpacked += *piece;
+  }
+  if (!in.complete()) return std::nullopt;
+  return unpacked;
+}
+
 absl::Status ForEachMessage(std::string_view bytes, std::string_view name,
                             const std::function<absl::Status(std::string_view message, std::size_t number)>& take,
                             TraceContent::Kind kind) {

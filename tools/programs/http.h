@@ -1,0 +1,92 @@
+// HTTP/1.1 messages (RFC 9112): an incremental reader for one direction of a connection.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace tools::programs::http {
+
+enum Status : int {
+  kOk = 200,
+  kNoContent = 204,
+  kNotModified = 304,
+  kBadRequest = 400,
+  kNotFound = 404,
+  kMethodNotAllowed = 405,
+  kContentTooLarge = 413,
+  kUnsupportedMediaType = 415,
+  kTooManyRequests = 429,
+  kHeadTooLarge = 431,
+  kNotImplemented = 501,
+  kBadGateway = 502,
+  kUnavailable = 503,
+  kGatewayTimeout = 504,
+};
+
+struct Message {
+  std::string method{}, target{};               // of a request
+  int status = 0;                               // of a response
+  std::map<std::string, std::string> fields{};  // by lower-case name; repeated fields are joined with commas
+  std::string body{};
+  bool closes = false;  // the connection ends after this exchange
+
+  // Empty if the field is absent.
+  [[nodiscard]] std::string_view Field(const std::string& name) const;
+};
+
+struct Error {
+  Status status{};  // a server's answer
+  std::string text;
+};
+
+class Reader {
+ public:
+  enum class Of : std::uint8_t { kRequests, kResponses };
+  static constexpr std::size_t kMaxHead = 64 << 10;
+
+  Reader(Of kind, std::size_t max_body) : kind_(kind), max_body_(max_body) {}
+
+  // Consumes `input` up to the end of the next message, and returns that message once it is whole. Skips 1xx responses.
+  std::optional<Message> Read(std::string& input);
+  // The peer has closed the connection, which ends a response that states no length.
+  std::optional<Message> End();
+  // True once for a request whose sender waits for "100 Continue" (RFC 9110 §10.1.1).
+  bool TakeExpectation();
+  // After an error the connection is unusable.
+  [[nodiscard]] const std::optional<Error>& error() const { return error_; }
+
+ private:
+  enum class Part : std::uint8_t { kStart, kFields, kBody, kUntilEnd, kChunkSize, kChunk, kChunkEnd, kTrailer, kDone };
+
+  // These two return false if they need more input.
+  bool TakeBytes(std::string_view& input);
+  bool TakeLine(std::string_view& input);
+  void OnLine(std::string_view line);
+  void OnStartLine(std::string_view line);
+  void OnField(std::string_view line);
+  void BeginBody();
+  void ExpectBytes(std::string_view count, int base, Part part);
+  Message Finish();
+  void Fail(Status status, std::string_view text);
+
+  Of kind_;
+  std::size_t max_body_;
+  Part part_ = Part::kStart;
+  Message message_;
+  std::size_t line_bytes_ = 0;  // since the last byte of a body
+  std::size_t left_ = 0;        // of the body or chunk
+  bool expects_ = false;
+  std::optional<Error> error_;
+};
+
+// Each line of `fields` ends with CRLF. These add Content-Length.
+std::string Post(std::string_view target, std::string_view fields, std::string_view body);
+std::string Response(Status status, std::string_view fields, std::string_view body);
+
+inline constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
+
+}  // namespace tools::programs::http

@@ -1,0 +1,222 @@
+#include "tools/programs/otlp_http.h"
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
+#include "absl/strings/numbers.h"
+#include "absl/time/time.h"
+#include "google/protobuf/unknown_field_set.h"
+#include "protocols/tracing/files/trace_content.h"
+#include "protocols/tracing/files/zstd.h"
+#include "protocols/tracing/json.h"
+#include "protocols/tracing/otlp.h"
+
+namespace tools::programs::otlp {
+namespace {
+
+using google::protobuf::UnknownField;
+using google::protobuf::UnknownFieldSet;
+
+constexpr std::string_view kProtobuf = "application/x-protobuf";
+constexpr std::string_view kJson = "application/json";
+constexpr std::string_view kTracesPath = "/v1/traces";
+
+// Field numbers of ExportTraceServiceResponse, ExportTracePartialSuccess and google.rpc.Status.
+constexpr int kPartialSuccess = 1;
+constexpr int kRejectedSpans = 1;
+constexpr int kMessageText = 2;
+
+// A field's value without its parameters.
+std::string TokenOf(const http::Message& message, const std::string& name) {
+  const std::string_view value = message.Field(name);
+  return absl::AsciiStrToLower(std::string(value.substr(0, value.find_first_of("; "))));
+}
+bool IsJson(const http::Message& message) { return TokenOf(message, "content-type") == kJson; }
+
+// A program's text, made fit for a message.
+std::string Excerpt(std::string_view text) {
+  constexpr std::size_t kLongest = 200;
+  return absl::CHexEscape(std::string(text.substr(0, kLongest)));
+}
+
+std::optional<std::string> UnpackedBody(const http::Message& message, std::size_t most) {
+  if (!WhyOtherCompression(message).empty()) return std::nullopt;
+  const std::string coding = TokenOf(message, "content-encoding");
+  if (coding == "gzip") return tracing::UnpackGzip(message.body, most);
+  if (coding == "zstd") return tracing::UnpackZstd(message.body, most);
+  return message.body;
+}
+
+// A batch's padding is an unknown field, which a Collector would drop. An attribute fills its queues as intended.
+std::string WithPaddingAsAttribute(const tracing::Batch& batch) {
+  constexpr std::uint32_t kAttributeBytes = 18;  // the key, three tags and three lengths
+  auto request = tracing::Decode(batch);
+  request.DiscardUnknownFields();
+  auto padding = batch.padding().begin();
+  for (auto& resource : *request.mutable_resource_spans()) {
+    for (auto& span : *resource.mutable_scope_spans(0)->mutable_spans()) {
+      const std::uint32_t bytes = *padding++;
+      if (bytes <= kAttributeBytes) continue;
+      auto& attribute = *span.add_attributes();
+      attribute.set_key("padding");
+      attribute.mutable_value()->set_string_value(std::string(bytes - kAttributeBytes, 'x'));
+    }
+  }
+  return request.SerializeAsString();
+}
+
+const UnknownField* LastField(const UnknownFieldSet& fields, int number, UnknownField::Type type) {
+  for (int i = fields.field_count(); i-- > 0;) {
+    if (fields.field(i).number() == number && fields.field(i).type() == type) return &fields.field(i);
+  }
+  return nullptr;
+}
+
+std::int64_t RejectedInProtobuf(const std::string& body) {
+  UnknownFieldSet response, partial;
+  if (!response.ParseFromString(body)) return 0;
+  const UnknownField* field = LastField(response, kPartialSuccess, UnknownField::TYPE_LENGTH_DELIMITED);
+  if (field == nullptr || !partial.ParseFromString(field->length_delimited())) return 0;
+  field = LastField(partial, kRejectedSpans, UnknownField::TYPE_VARINT);
+  return field == nullptr ? 0 : static_cast<std::int64_t>(field->varint());
+}
+
+std::int64_t RejectedInJson(const std::string& body) {
+  tracing::JsonReader in(body, "response");
+  const auto enter = [&in](std::string_view wanted) {
+    in.BeginObject();
+    for (auto key = in.NextKey(); key; key = in.NextKey()) {
+      if (*key == wanted) return true;
+      in.Skip();
+    }
+    return false;
+  };
+  return enter("partialSuccess") && enter("rejectedSpans") ? in.ReadInt64() : 0;
+}
+
+// RFC 9110 §10.2.3: seconds, or a date.
+core::Duration RetryAfter(const http::Message& response, core::Duration wall) {
+  constexpr std::int64_t kLongest = 86'400;  // seconds
+  const std::string value(response.Field("retry-after"));
+  std::int64_t seconds = 0;
+  if (absl::Time date; absl::ParseTime("%a, %d %b %E4Y %H:%M:%S GMT", value, &date, nullptr)) {
+    seconds = absl::ToInt64Seconds(date - absl::FromUnixSeconds(wall / std::chrono::seconds(1)));
+  } else if (!absl::SimpleAtoi(value, &seconds)) {
+    return {};
+  }
+  return std::chrono::seconds(std::clamp<std::int64_t>(seconds, 0, kLongest));
+}
+
+absl::StatusOr<tracing::Batch> BatchOfJson(const std::string& body) {
+  const auto request = tracing::ParseJson(body, "request");
+  if (!request.ok()) return request.status();
+  return tracing::Batch::FromRequest(*request);
+}
+
+std::string FieldsOfResponse(const http::Message& request) {
+  const std::string type(IsJson(request) ? kJson : kProtobuf);
+  return "Content-Type: " + type + (request.closes ? "\r\nConnection: close\r\n" : "\r\n");
+}
+
+std::string PartialSuccess(const http::Message& request, std::uint64_t rejected) {
+  const std::string why = "invalid trace or span id";
+  if (IsJson(request))
+    return R"({"partialSuccess":{"rejectedSpans":")" + std::to_string(rejected) + R"(","errorMessage":")" + why +
+           "\"}}";
+  UnknownFieldSet response, partial;
+  partial.AddVarint(kRejectedSpans, rejected);
+  partial.AddLengthDelimited(kMessageText, why);
+  partial.SerializeToString(response.AddLengthDelimited(kPartialSuccess));
+  std::string body;
+  response.SerializeToString(&body);
+  return body;
+}
+
+std::string StatusMessage(const http::Message& request, const std::string& text) {
+  if (IsJson(request)) {
+    tracing::JsonWriter out;
+    out.BeginObject();
+    out.Key("message");
+    out.String(text);
+    out.EndObject();
+    return out.Take();
+  }
+  UnknownFieldSet status;
+  status.AddLengthDelimited(kMessageText, text);
+  std::string body;
+  status.SerializeToString(&body);
+  return body;
+}
+
+}  // namespace
+
+std::string WriteExport(const tracing::Batch& batch, std::string_view host) {
+  const std::string fields = "Host: " + std::string(host) + "\r\nContent-Type: " + std::string(kProtobuf) + "\r\n";
+  if (batch.padding().empty()) return http::Post(kTracesPath, fields, batch.bytes());
+  return http::Post(kTracesPath, fields, WithPaddingAsAttribute(batch));
+}
+
+Answer ReadAnswer(const http::Message& response, core::Duration wall) {
+  // "Retryable Response Codes". 500 is not among them.
+  for (const int status : {http::kTooManyRequests, http::kBadGateway, http::kUnavailable, http::kGatewayTimeout}) {
+    if (response.status == status) return {Answer::Kind::kRetry, 0, RetryAfter(response, wall)};
+  }
+  // The specification names only 200. The Collector's exporter takes any 2xx for a success.
+  if (response.status / 100 != 2) return {Answer::Kind::kRefused};
+  const std::string body = UnpackedBody(response, kMaxResponse).value_or("");
+  const std::int64_t rejected = IsJson(response) ? RejectedInJson(body) : RejectedInProtobuf(body);
+  return {Answer::Kind::kAccepted, static_cast<std::uint64_t>(std::max<std::int64_t>(rejected, 0))};
+}
+
+std::string WhyOtherProtocol(std::string_view first_bytes) {
+  const std::string cure =
+      " to the backend, which takes only plain OTLP/HTTP: use the exporter `otlp_http` (`otlphttp` in older "
+      "Collectors) "
+      "with `endpoint: http://backend:4318`";
+  if (first_bytes.starts_with("PRI ")) return "speaks gRPC or HTTP/2" + cure;  // RFC 9113 §3.4
+  if (first_bytes.starts_with('\x16')) return "speaks TLS" + cure;             // RFC 8446 §5.1
+  return "";
+}
+
+std::string WhyOtherCompression(const http::Message& request) {
+  const std::string coding = TokenOf(request, "content-encoding");
+  if (coding.empty() || coding == "identity" || coding == "gzip" || (coding == "zstd" && tracing::ReadsZstd()))
+    return "";
+  return "compresses with \"" + Excerpt(coding) +
+         "\", which the backend cannot unpack: give the exporter `compression: gzip`";
+}
+
+std::variant<tracing::Batch, http::Error> ReadExport(const http::Message& request) {
+  const std::string path = request.target.substr(0, request.target.find('?'));
+  if (path != kTracesPath && path != "/v1/metrics" && path != "/v1/logs")
+    return http::Error{http::kNotFound, "the path is \"" + Excerpt(path) + "\", not /v1/traces"};
+  if (request.method != "POST") return http::Error{http::kMethodNotAllowed, "the method is not POST"};
+  if (!IsJson(request) && TokenOf(request, "content-type") != kProtobuf)
+    return http::Error{http::kUnsupportedMediaType, "the type is neither application/x-protobuf nor application/json"};
+  if (path != kTracesPath) return tracing::Batch();
+  std::optional<std::string> body = UnpackedBody(request, tracing::Batch::kMaxBytes);
+  if (!body) return http::Error{http::kBadRequest, "the body is damaged, or unpacks to more than 64 MiB"};
+  auto batch = IsJson(request) ? BatchOfJson(*body) : tracing::Batch::FromBytes(*std::move(body));
+  if (!batch.ok()) return http::Error{http::kBadRequest, Excerpt(std::string(batch.status().message()))};
+  return *std::move(batch);
+}
+
+std::string WriteSuccess(const http::Message& request, std::uint64_t rejected) {
+  const std::string empty = IsJson(request) ? "{}" : "";
+  return http::Response(http::kOk, FieldsOfResponse(request),
+                        rejected == 0 ? empty : PartialSuccess(request, rejected));
+}
+
+std::string WriteFailure(const http::Message& request, const http::Error& error, core::Duration retry_after) {
+  std::string fields = FieldsOfResponse(request);
+  if (error.status == http::kMethodNotAllowed) fields += "Allow: POST\r\n";
+  if (const auto seconds = std::chrono::ceil<std::chrono::seconds>(retry_after).count(); seconds > 0)
+    fields += "Retry-After: " + std::to_string(seconds) + "\r\n";
+  return http::Response(error.status, fields, request.method == "HEAD" ? "" : StatusMessage(request, error.text));
+}
+
+}  // namespace tools::programs::otlp

@@ -1,0 +1,47 @@
+// The requests and responses of OTLP over HTTP (OTLP specification, "OTLP/HTTP"), for both sides.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "protocols/core/types.h"
+#include "protocols/tracing/span.h"
+#include "tools/programs/http.h"
+
+namespace tools::programs::otlp {
+
+inline constexpr std::uint16_t kGrpcPort = 4317;
+inline constexpr std::uint16_t kHttpPort = 4318;
+inline constexpr std::size_t kMaxResponse = 4 << 20;
+
+// --- the client ---
+
+std::string WriteExport(const tracing::Batch& batch, std::string_view host);
+
+struct Answer {
+  enum class Kind : std::uint8_t { kAccepted, kRetry, kRefused };
+  Kind kind{};
+  std::uint64_t rejected = 0;  // of a partial success, which does not say which spans
+  core::Duration retry_after{};
+  bool operator==(const Answer&) const = default;
+};
+// `wall` is the time since 1970, for a Retry-After that is a date.
+Answer ReadAnswer(const http::Message& response, core::Duration wall);
+
+// --- the server ---
+
+// These two describe a client that faultline cannot serve, and name the setting to change. Empty: it can be served.
+std::string WhyOtherProtocol(std::string_view first_bytes);
+std::string WhyOtherCompression(const http::Message& request);
+
+// Metrics and logs give an empty batch, so that a configuration may export them too.
+std::variant<tracing::Batch, http::Error> ReadExport(const http::Message& request);
+
+// A response has the encoding of its request.
+std::string WriteSuccess(const http::Message& request, std::uint64_t rejected);
+std::string WriteFailure(const http::Message& request, const http::Error& error, core::Duration retry_after = {});
+
+}  // namespace tools::programs::otlp

@@ -1,0 +1,137 @@
+// An application in front of programs: collector::Application, whose exports become HTTP requests.
+//
+// It keeps one connection alive, and closes it when it abandons a request. So a response always belongs to the current
+// export.
+#include <utility>
+
+#include "protocols/collector/application.h"
+#include "tools/programs/otlp_http.h"
+#include "tools/programs/pipeline.h"
+
+namespace tools::programs {
+namespace {
+
+class HttpApplication final : public PipelineEnd {
+ public:
+  using PipelineEnd::PipelineEnd;
+
+  void Start() override { application_.Start(*this); }
+  void OnTimer(Timer timer) override {
+    const auto kind = static_cast<collector::ApplicationTimer::Kind>(timer.number);
+    if (kind == collector::ApplicationTimer::Kind::kExportTimeout) Disconnect();
+    application_.On(collector::ApplicationTimer{kind}, *this);
+    if (draining_) application_.ExportFinished(*this);
+  }
+  void OnMessage(std::uint32_t /*from*/, const Message& message) override {
+    const auto* call = std::get_if<collector::Call>(&message);
+    if (call != nullptr && !draining_) application_.On(*call, *this);
+  }
+  void Terminate() override {
+    draining_ = true;
+    application_.Drain(*this);
+  }
+  [[nodiscard]] bool finished() const override { return application_.Drained(); }
+  void Stop() override { application_.Stop(*this); }
+
+  // --- the application's Env ---
+
+  [[nodiscard]] const Pipeline& config() const { return pipeline_; }
+  [[nodiscard]] core::NodeId self() const { return core::NodeId{host_.node()}; }
+  [[nodiscard]] core::LocalTime now() const { return host_.context().clocks->Local(); }
+  [[nodiscard]] core::WallTime wall() const { return host_.context().clocks->Wall(); }
+  // Without devices: only TCP tells the exporter about its receiver.
+  [[nodiscard]] core::NodeContext node_context() const { return {.chooser = host_.context().chooser}; }
+  std::uint64_t Draw(std::uint64_t bound) { return host_.Draw(sim::programs::Topic::kEntropy, bound); }
+  void Announce(Fact fact) { host_.Announce(std::move(fact)); }
+  void Arm(collector::ApplicationTimer timer, core::Between after) { host_.Arm(TimerOf(timer), after); }
+  void Cancel(collector::ApplicationTimer timer) { host_.Cancel(TimerOf(timer)); }
+  void Send(core::NodeId to, collector::Call call) { host_.Post(core::Number(to), std::move(call)); }
+  void Send(core::NodeId receiver, const collector::Export& m) {
+    const auto [node, port] = pipeline_.receivers[core::Number(receiver)];
+    if (link_ && link_->node != node) Disconnect();
+    if (!link_) link_ = Link{node, endpoint_->Connect(node, port)};
+    link_->awaited = m.sequence;
+    pipeline_.sent.Add(m.batch);
+    const std::string host = sim::programs::IpText(sim::programs::IpOf(node)) + ":" + std::to_string(port);
+    endpoint_->Write(link_->connection, otlp::WriteExport(m.batch, host));
+  }
+
+ private:
+  struct Link {
+    std::uint32_t node = 0;
+    Endpoint::Connection connection{};
+    std::optional<std::uint64_t> awaited{};  // the sequence number of the export
+    std::string input{};
+    http::Reader reader{http::Reader::Of::kResponses, otlp::kMaxResponse};
+  };
+
+  void Poll() override {
+    if (!link_) return;
+    const Endpoint::State state = endpoint_->Read(link_->connection, link_->input);
+    pipeline_.reached_program |= state == Endpoint::State::kOpen;
+    std::optional<http::Message> response = link_->reader.Read(link_->input);
+    if (!response && state == Endpoint::State::kPeerClosed) response = link_->reader.End();
+    const std::optional<http::Error>& error = link_->reader.error();
+    const bool ended = error || state == Endpoint::State::kPeerClosed || state == Endpoint::State::kFailed;
+    if (!response && !ended) return;
+
+    const core::NodeId from{link_->node};
+    if (error) {
+      pipeline_.troubles.try_emplace(Pipeline::Trouble::kBadResponse,
+                                     core::Text(from) + " answered an export, but " + error->text +
+                                         "; otlp_port must be that of OTLP/HTTP, not gRPC");
+    }
+    const std::optional<std::uint64_t> sequence = std::exchange(link_->awaited, std::nullopt);
+    if (ended || !sequence || response->closes || !link_->input.empty()) Disconnect();
+    if (!sequence) return;
+    if (response) return OnResponse(from, *sequence, *response);
+    // OTLP specification, "All Other Responses": the client retries after a disconnect.
+    application_.On(collector::ExportAnswer{*sequence, collector::ExportStatus::kUnavailable}, *this);
+  }
+
+  void OnResponse(core::NodeId from, std::uint64_t sequence, const http::Message& response) {
+    const otlp::Answer answer = otlp::ReadAnswer(response, clocks_.wall);
+    if (answer.kind == otlp::Answer::Kind::kAccepted) {
+      // The exporter itself counts the invalid spans as rejected.
+      std::uint64_t invalid = 0;
+      for (const tracing::SpanSummary& span : application_.exporter.sending->batch.spans())
+        invalid += span.valid ? 0 : 1;
+      Announce(facts::ExportAcknowledged{from, answer.rejected - std::min(answer.rejected, invalid)});
+      return application_.On(collector::ExportAnswer{sequence, collector::ExportStatus::kOk, answer.rejected}, *this);
+    }
+    const bool permanent = answer.kind == otlp::Answer::Kind::kRefused;
+    if (permanent) {
+      pipeline_.troubles.try_emplace(Pipeline::Trouble::kRefusal, core::Text(from) + " refused an export with HTTP " +
+                                                                      std::to_string(response.status) +
+                                                                      ", which OTLP forbids to retry");
+    }
+    application_.On(collector::ExportRefused{sequence, permanent, answer.retry_after}, *this);
+  }
+
+  void EndProcess() override {
+    Disconnect();
+    application_ = {};
+    draining_ = false;
+  }
+
+  void Disconnect() {
+    if (link_) endpoint_->Close(link_->connection);
+    link_.reset();
+  }
+
+  static Timer TimerOf(collector::ApplicationTimer timer) {
+    return {Timer::Kind::kProcess, static_cast<std::uint64_t>(timer.kind)};
+  }
+
+  collector::Application application_{};
+  bool draining_ = false;
+  std::optional<Link> link_;
+};
+
+}  // namespace
+
+std::unique_ptr<Behaviour> MakeApplication(Host& host, Pipeline& pipeline) {
+  return std::make_unique<HttpApplication>(host, pipeline);
+}
+
+}  // namespace tools::programs
