@@ -71,6 +71,16 @@ TEST(TracedMachine, APausedProgramGetsItsInputLater) {
   EXPECT_EQ(lone.RunFor(1s), "late");
 }
 
+TEST(TracedMachine, TheMonotonicClockStartsAgainWithThePower) {
+  LoneMachine lone(Shell("echo up; sleep 9999"));
+  lone.RunFor(1h);
+  lone.machine->FailPower(Unsynced::kLost);
+  lone.RunFor(1s);
+  lone.now = {};
+  lone.Start();
+  EXPECT_EQ(lone.RunFor(1s), "up\nup\n");
+}
+
 TEST(TracedMachine, MemoryDoesNotGrowWithTime) {
   LoneMachine lone(Shell("while sleep 60; do echo beat >new; mv new old; done"));
   lone.RunFor(10min);

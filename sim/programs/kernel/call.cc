@@ -16,7 +16,9 @@
 namespace sim::programs {
 namespace {
 
-constexpr Duration kTimerSlack = std::chrono::microseconds(50);  // the default; prctl(2), PR_SET_TIMERSLACK
+// Timeouts end at a tick, as in a kernel with HZ=1000 and no high-resolution timers (time(7)). Runtimes that poll with
+// shorter sleeps would otherwise spend most of their calls on that.
+using Tick = std::chrono::milliseconds;
 
 CallTable MakeCallTable() {
   CallTable table{};
@@ -50,7 +52,8 @@ File& Call::FileAt(std::size_t argument) {
 
 void Call::SetTimeout(Duration timeout) {
   if (deadline_ != kNever || timeout == kNever) return;
-  deadline_ = timeout > Duration{} ? context.now + timeout + kTimerSlack : context.now;
+  deadline_ = context.now + std::max(timeout, Duration{});
+  if (timeout > Duration{}) slack_ = std::chrono::ceil<Tick>(deadline_) - deadline_;
 }
 
 void Call::SetWallDeadline(Duration wall) {
@@ -60,9 +63,9 @@ void Call::SetWallDeadline(Duration wall) {
   on_wall_clock_ = true;
 }
 
-Duration Call::deadline() const { return on_wall_clock_ ? deadline_ - context.wall_offset : deadline_; }
+Duration Call::deadline() const { return deadline_ + slack_ - (on_wall_clock_ ? context.wall_offset : Duration{}); }
 
-Duration Call::remaining() const { return std::max(deadline() - kTimerSlack - context.now, Duration{}); }
+Duration Call::remaining() const { return std::max(deadline() - slack_ - context.now, Duration{}); }
 
 Result Call::Block(OnSignal on_signal) {
   interruptible_ = on_signal != OnSignal::kKeepWaiting;
@@ -95,6 +98,7 @@ void Call::Begin(std::uint64_t of_number, const Arguments& with_arguments) {
   retried = on_wall_clock_ = woken_ = false;
   progress = 0;
   deadline_ = kNever;
+  slack_ = {};
 }
 
 Result Call::Attempt() {

@@ -40,7 +40,7 @@ class Call {
   // The file whose descriptor is this argument, or EBADF. Later attempts get the same file, even if it was closed.
   File& FileAt(std::size_t argument);
 
-  // Only the first timeout of a call counts. A positive one is extended by the timer slack.
+  // Only the first timeout of a call counts. A positive one lasts until the next tick.
   void SetTimeout(Duration timeout);
   void SetWallDeadline(Duration wall);
   [[nodiscard]] Duration deadline() const;
@@ -92,6 +92,7 @@ class Call {
   std::array<FileRef, 6> files_;
   std::vector<Watched> watches_;
   Duration deadline_ = kNever;
+  Duration slack_{};
   bool on_wall_clock_ = false;
   bool watches_all_ = false;
   bool woken_ = false;

@@ -10,9 +10,6 @@
 namespace sim::programs::clock_calls {
 namespace {
 
-// A sleep may always last longer than requested (nanosleep(2)). Runtimes that poll with shorter ones would spend most
-// of their calls on that.
-constexpr Duration kShortestSleep = std::chrono::milliseconds(1);
 constexpr Duration kClockTick = std::chrono::milliseconds(10);  // _SC_CLK_TCK
 
 bool IsWall(int clock) { return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI; }
@@ -72,10 +69,9 @@ Result GetUsage(Call& call) {
 }
 
 Result SleepFor(Call& call, Address length, Address remaining) {
-  if (!call.retried) call.SetTimeout(std::max(call.memory().GetTimespec(length), kShortestSleep));
+  if (!call.retried) call.SetTimeout(call.memory().GetTimespec(length));
   const Result result = call.timed_out() ? 0 : call.Block(OnSignal::kFail);
-  if (result == -EINTR && remaining != 0)
-    call.memory().PutTimespec(remaining, std::min(call.remaining(), call.memory().GetTimespec(length)));
+  if (result == -EINTR && remaining != 0) call.memory().PutTimespec(remaining, call.remaining());
   return result;
 }
 

@@ -41,7 +41,7 @@ class ScheduledMachine final : public Machine {
 
   void SetClocks(Clocks clocks) override {
     engine_now_ = clocks.monotonic + kBootTime;
-    context_.now = std::max(context_.now, engine_now_);
+    context_.now = powered_ ? std::max(context_.now, engine_now_) : engine_now_;
     const Duration before = std::exchange(context_.wall_offset, clocks.wall - engine_now_);
     if (std::chrono::abs(context_.wall_offset - before) >= kSmallestStep) kernel_.timers.WallClockStepped();
   }
@@ -58,6 +58,7 @@ class ScheduledMachine final : public Machine {
 
   void Start() override {
     CHECK(!running());
+    powered_ = true;
     Thread& thread = AddProcess(kernel_);
     command_ = thread.id;
     thread.process.folder = kernel_.files.OpenNodeFolder();
@@ -90,8 +91,7 @@ class ScheduledMachine final : public Machine {
     Kill();
     PowerLoss loss = kernel_.files.FailPower(unsynced);
     kernel_.network.PowerOn();
-    context_.now = {};
-    context_.power_fails = false;
+    powered_ = context_.power_fails = false;
     return loss;
   }
 
@@ -200,6 +200,7 @@ class ScheduledMachine final : public Machine {
   std::uint64_t calls_ = 0;
   int command_ = 0;  // the id of its first process
   int last_thread_ = 0;
+  bool powered_ = false;
   bool paused_ = false;
   bool prints_calls_ = std::getenv("FAULTLINE_PRINT_CALLS") != nullptr;
 };
