@@ -142,10 +142,7 @@ std::vector<std::string> NodesOfTargets(const std::vector<std::string>& targets,
   return expanded;
 }
 
-void CheckTracesOfPrograms(const Scenario& scenario, const ProgramsPlan& programs, FieldReader& reader) {
-  const bool receives = std::any_of(programs.groups.begin(), programs.groups.end(),
-                                    [](const sim::programs::GroupPlan& group) { return group.otlp_port != 0; });
-  if (!receives) reader.Problem("traces", "want a program with an `otlp_port`, to which the applications export");
+void CheckTracesOfPrograms(const Scenario& scenario, FieldReader& reader) {
   if (scenario.traces().tiers_size() > 0)
     reader.Problem("traces.tiers[0]", "a scenario has programs or tiers, not both");
 }
@@ -189,7 +186,7 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
   ReadGroups(cluster, reader, *plan);
   ReadPromise(scenario.workload(), reader, *plan);
   ReadClients(scenario.workload(), reader, to.plan.workload);
-  if (scenario.has_traces()) CheckTracesOfPrograms(scenario, *plan, reader);
+  if (scenario.has_traces()) CheckTracesOfPrograms(scenario, reader);
   plan->maelstrom = scenario.workload().maelstrom();
   if (!plan->maelstrom.empty()) ReadMaelstrom(scenario, reader, to.plan);
   for (sim::FaultPlan& fault : to.plan.faults) fault.targets = NodesOfTargets(fault.targets, *plan);
