@@ -38,7 +38,7 @@ struct Options {
   int wants_tos = 0;
   int wants_errors = 0;
 
-  // These only tune performance, or concern what cannot happen here. They are kept for getsockopt.
+  // These have no effect on the model. They are kept for getsockopt.
   int no_delay = 0;
   int quick_ack = 1;
   int defer_accept = 0;

@@ -1,4 +1,4 @@
-// Socket: what the socket calls need of each family. A name is the bytes of a struct sockaddr.
+// Socket: the interface between the socket calls and each family. A name is the bytes of a struct sockaddr.
 #pragma once
 
 #include <fcntl.h>

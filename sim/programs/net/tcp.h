@@ -1,7 +1,8 @@
 // TCP (RFC 9293), with the timers and limits of Linux (RFC 6298, tcp(7)).
 //
 // Sequence numbers have 64 bits and start at random, so they never wrap, and a segment of an earlier connection or boot
-// never fits. Not modelled: urgent data, Nagle's algorithm, and the growth of buffers and of the congestion window.
+// never fits. Not modelled: urgent data, the wait of a lingering close, Nagle's algorithm, and the growth of buffers
+// and of the congestion window.
 #pragma once
 
 #include <algorithm>

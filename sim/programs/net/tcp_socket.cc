@@ -100,7 +100,7 @@ class TcpSocket final : public Socket {
   }
 
  private:
-  // What connect has told the program so far.
+  // The state that connect has reported so far.
   enum class Phase : std::uint8_t { kUnconnected, kConnecting, kConnected };
 
   Result AwaitConnection(Call& call, Result if_unfinished) {

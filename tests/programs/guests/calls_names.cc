@@ -1,10 +1,10 @@
-// Interfaces and host names. It prints only what all machines share, and asks for no name that needs a name server.
+// Interfaces and host names. The output is the same on every machine, and no name here needs a name server.
 #include <ifaddrs.h>
 #include <linux/rtnetlink.h>
 #include <net/if.h>
 #include <netdb.h>
 
-#include "sockets.h"
+#include "tests/programs/guests/sockets.h"
 
 namespace sockets {
 

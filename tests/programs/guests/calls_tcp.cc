@@ -1,7 +1,7 @@
 // TCP sockets: connecting, closing, ports and options.
 #include <netinet/tcp.h>
 
-#include "streams.h"
+#include "tests/programs/guests/streams.h"
 
 namespace sockets {
 

@@ -1,5 +1,5 @@
 // UDP sockets: boundaries, errors, control messages and batches.
-#include "sockets.h"
+#include "tests/programs/guests/sockets.h"
 
 namespace sockets {
 

@@ -2,7 +2,7 @@
 #include <sys/stat.h>
 #include <sys/un.h>
 
-#include "streams.h"
+#include "tests/programs/guests/streams.h"
 
 namespace sockets {
 

@@ -5,7 +5,7 @@
 
 #include <cstdlib>
 
-#include "sockets.h"
+#include "tests/programs/guests/sockets.h"
 
 static void Print(const char* name, const sockaddr* address) {
   if (address->sa_family != AF_INET) return;

@@ -14,13 +14,9 @@
 #include <cstdio>
 #include <cstring>
 
-#define SAY(call) sockets::Say(__func__, #call, (call))
+#include "tests/programs/guests/say.h"
 
 namespace sockets {
-
-inline void Say(const char* story, const char* call, long result) {
-  printf("%s: %s = %ld %s\n", story, call, result, result < 0 ? strerror(errno) : "");
-}
 
 struct Name {
   sockaddr_storage bytes{};

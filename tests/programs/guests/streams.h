@@ -2,8 +2,9 @@
 #pragma once
 
 #include <pthread.h>
+#include <sys/sendfile.h>
 
-#include "sockets.h"
+#include "tests/programs/guests/sockets.h"
 
 namespace sockets {
 
@@ -99,9 +100,10 @@ inline void Edges(Pair pair) {
 
 inline void LongBlockingWrite(Pair pair) {
   static char copy[sizeof bulk];
+  static long received = 0;
   for (size_t i = 0; i < sizeof bulk; i += 97) bulk[i] = static_cast<char>(i % 251);
   const auto read_all = [](void* fd) -> void* {
-    SAY(recv(*static_cast<int*>(fd), copy, sizeof copy, MSG_WAITALL));
+    received = recv(*static_cast<int*>(fd), copy, sizeof copy, MSG_WAITALL);
     return nullptr;
   };
   pthread_t reader{};
@@ -109,7 +111,31 @@ inline void LongBlockingWrite(Pair pair) {
   const long written = write(pair.a, bulk, sizeof bulk);
   pthread_join(reader, nullptr);
   SAY(written);
+  SAY(received);
   SAY(memcmp(bulk, copy, sizeof bulk));
+}
+
+inline void Interruption(Pair pair) {
+  struct sigaction action {};
+  action.sa_handler = [](int) {};
+  action.sa_flags = SA_RESTART;  // signal(7): it does not apply to a socket with a timeout
+  sigaction(SIGALRM, &action, nullptr);
+  const timeval minute{60, 0};
+  setsockopt(pair.b, SOL_SOCKET, SO_RCVTIMEO, &minute, sizeof minute);
+  Send(pair.a, "part");
+  Events(pair.b, POLLIN);
+  ualarm(5000, 5000);
+  SAY(Receive(pair.b, 9, MSG_WAITALL));
+  SAY(Receive(pair.b));
+  ualarm(0, 0);
+}
+
+inline void SendFile(Pair pair) {
+  const int file = open("sent", O_RDWR | O_CREAT, 0600);
+  unlink("sent");
+  SAY(pwrite(file, "contents", 8, 0));
+  SAY(sendfile(pair.a, file, nullptr, 99));
+  SAY(Receive(pair.b));
 }
 
 inline void TellStreamStories(Pair (*connected)()) {
@@ -120,6 +146,8 @@ inline void TellStreamStories(Pair (*connected)()) {
   WriteToClosedPeer(connected());
   Edges(connected());
   LongBlockingWrite(connected());
+  Interruption(connected());
+  SendFile(connected());
 }
 
 }  // namespace sockets
