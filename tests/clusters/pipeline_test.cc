@@ -91,6 +91,12 @@ TEST_F(Relays, OnlyAttributesMayChange) {
   EXPECT_THAT(Run(0, "reparents", Violates("context-causality")), HasSubstr("parent differs"));
 }
 
+TEST_F(Relays, IntendedEditsHideNoLoss) {
+  const std::string gap = "expect { known_gaps { monitor: 'span-integrity' reason: 'on purpose' } }";
+  EXPECT_THAT(Run(0, "renames", gap), HasSubstr(" 0 in flight"));
+  EXPECT_THAT(Run(1, "invents", gap), HasSubstr("had not reached the backend"));
+}
+
 TEST_F(Relays, DeclaredLossesAreCountedAndNotMissing) {
   EXPECT_THAT(Run(0, "rejects"), AllOf(HasSubstr("dropped: rejected"), Not(HasSubstr("missing"))));
   EXPECT_THAT(Run(0, "correct", Refusal("permanent")), HasSubstr("dropped: refused"));

@@ -128,6 +128,8 @@ class PipelineWorkload final : public Workload {
     pipeline_.programs.nodes = plan_.nodes;
     if (plan_.max_dropped) pipeline_.programs.losses_allowed = plan_.max_dropped->parts_per_billion;
     plan_.workload.clients = 0;
+    // A pipeline that edits spans on purpose must still be judged for losses, at the end of the run.
+    plan_.keep_going |= std::ranges::count(plan_.known_gaps, "span-integrity", &sim::KnownGap::monitor) > 0;
     AddBackend(plan_);
     AddApplications(pipeline_.assignment->applications(), plan_);
     SetTimes(traffic, plan_);
