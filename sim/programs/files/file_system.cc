@@ -36,7 +36,7 @@ Duration FileSystem::Advance() {
 }
 
 PowerLoss FileSystem::FailPower(Unsynced unsynced) {
-  Advance();
+  state_->disk.Advance();
   state_->cache.KeepMirrors({});
   PowerLoss loss = state_->disk.FailPower(unsynced);
   files::Boot(*state_);

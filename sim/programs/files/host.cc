@@ -34,11 +34,16 @@ mode_t ShownMode(mode_t real) {
   return (real & S_IFMT) | (S_ISDIR(real) || (real & 0111) != 0 ? 0755 : 0644);
 }
 
+// Python lists the folder of its script. Files that runs leave there must not change the digest of a replay.
+bool IsLeftByRuns(const Inode& folder, std::string_view name) {
+  return !folder.installed && (name.ends_with(".seed") || name == "__pycache__");
+}
+
 }  // namespace
 
 InodeRef Host::Find(Inode& folder, const std::string& name) {
   const std::string path = (folder.host_path == "/" ? "" : folder.host_path) + "/" + name;
-  if (absent_.contains(path)) return nullptr;
+  if (absent_.contains(path) || IsLeftByRuns(folder, name)) return nullptr;
   if (InodeRef found = ShowRealFile(folder, name, path)) return found;
   if (absent_.size() == kMostAbsent) absent_.clear();
   absent_.insert(path);
@@ -107,19 +112,20 @@ InodeRef ShowRealFile(Inode& folder, const std::string& name, const std::string&
   return inode;
 }
 
-std::map<std::string, mode_t> ListRealFolder(const std::string& real_path) {
+std::map<std::string, mode_t> ListRealFolder(const Inode& folder) {
   std::map<std::string, mode_t> types;
-  DIR* const folder = opendir(real_path.c_str());
-  if (folder == nullptr && errno == EACCES) return types;
-  if (folder == nullptr) RealFailure("list " + real_path);
-  while (const dirent* entry = readdir(folder)) {
+  DIR* const stream = opendir(folder.host_path.c_str());
+  if (stream == nullptr && errno == EACCES) return types;
+  if (stream == nullptr) RealFailure("list " + folder.host_path);
+  while (const dirent* entry = readdir(stream)) {
     struct stat status {};
     status.st_mode = DTTOIF(entry->d_type);
-    if (entry->d_type == DT_UNKNOWN) fstatat(dirfd(folder), entry->d_name, &status, AT_SYMLINK_NOFOLLOW);
+    if (entry->d_type == DT_UNKNOWN) fstatat(dirfd(stream), entry->d_name, &status, AT_SYMLINK_NOFOLLOW);
     const std::string name = entry->d_name;
-    if (IsShownType(status.st_mode) && name != "." && name != "..") types[name] = status.st_mode;
+    if (IsShownType(status.st_mode) && name != "." && name != ".." && !IsLeftByRuns(folder, name))
+      types[name] = status.st_mode;
   }
-  closedir(folder);
+  closedir(stream);
   return types;
 }
 

@@ -45,6 +45,6 @@ bool IsRealFolder(const std::string& path);
 // Enters a real file into any folder, under any name. Null if programs may not see it.
 InodeRef ShowRealFile(Inode& folder, const std::string& name, const std::string& real_path);
 // The names and types in a real folder.
-std::map<std::string, mode_t> ListRealFolder(const std::string& real_path);
+std::map<std::string, mode_t> ListRealFolder(const Inode& folder);
 
 }  // namespace sim::programs::files

@@ -56,7 +56,9 @@ std::string WithSurroundings(std::string path) {
 }
 
 void AddHiddenPaths(std::string_view word, std::set<std::string>& paths) {
-  for (const std::string& part : Split(word, " \t\n=:,;'\"*@<>()")) {
+  std::vector<std::string> parts = Split(word, " \t\n=:,;'\"*@<>()");  // it may be a script
+  for (std::string& with_spaces : Split(word, "=:")) parts.push_back(std::move(with_spaces));
+  for (const std::string& part : parts) {
     const std::string real = part.starts_with('/') ? RealPath(part) : "";
     if (real.empty() || LiesIn(part, "/proc") || (LiesIn(part, "/dev") && !IsHidden(part))) continue;
     std::string named;

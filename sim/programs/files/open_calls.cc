@@ -111,7 +111,7 @@ std::vector<OpenFile::Listed> ListFolder(Call& call, Inode& folder) {
   Entries known = ListProc(call, folder);
   known.insert(folder.entries.begin(), folder.entries.end());
   std::map<std::string, mode_t> modes;
-  if (!folder.host_path.empty()) modes = ListRealFolder(folder.host_path);
+  if (!folder.host_path.empty()) modes = ListRealFolder(folder);
   for (const auto& [name, inode] : known) modes[name] = inode->mode;
   const InodeRef parent = folder.parent.lock();
   std::vector<OpenFile::Listed> listing;

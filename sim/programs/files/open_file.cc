@@ -30,7 +30,7 @@ OpenFile::~OpenFile() {
   for (const bool is_flock : {false, true}) {
     state.locks.Set({.inode = inode->number, .file = this, .is_flock = is_flock, .type = F_UNLCK});
   }
-  if (std::exchange(inode->stored.flush_at_close, false)) state.disk.Flush(*inode);
+  if (std::exchange(inode->stored.flush_at_close, false) && !context.power_fails) state.disk.Flush(*inode);
   state.watchers.Used(*inode, Writes(*this) ? IN_CLOSE_WRITE : IN_CLOSE_NOWRITE);
 }
 
@@ -167,10 +167,6 @@ Result OpenFile::Backing(bool written_through) {
   if ((flags & O_PATH) != 0) return -EBADF;
   if (written_through && !Writes(*this)) return -EACCES;
   if (written_through && (inode->seals & kWriteSeals) != 0) return -EPERM;
-  if (inode->device == Device::kZero) {
-    state.zeros = MakeRealMemory(kMostFileBytes);
-    return state.zeros.fd();
-  }
   if (!inode->is_regular() || inode->store == Store::kGenerated) return -ENODEV;
   if (inode->host_path.empty()) return state.cache.Mirror(*inode, written_through);
   state.host.NoteMapped(*inode);

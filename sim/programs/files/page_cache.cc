@@ -26,7 +26,9 @@ void ApplyToMirror(const RealDescriptor& mirror, const Change& change) {
 
 void MakeMirror(Inode& file) {
   const Pages& pages = file.cache;
-  file.mirror = MakeRealMemory(pages.size());
+  file.mirror = RealDescriptor(memfd_create("file", MFD_CLOEXEC));
+  if (!file.mirror) RealFailure("use memfd_create");
+  ApplyToMirror(file.mirror, Change::Resize(pages.size()));
   for (std::uint64_t at = pages.NextData(0); at < pages.size(); at = pages.NextData(at + kPageBytes)) {
     ApplyToMirror(file.mirror, Change::Write(at, pages.Read({at, at + kPageBytes})));
   }
@@ -36,13 +38,6 @@ void MakeMirror(Inode& file) {
 }
 
 }  // namespace
-
-RealDescriptor MakeRealMemory(std::uint64_t size) {
-  RealDescriptor memory(memfd_create("file", MFD_CLOEXEC));
-  if (!memory) RealFailure("use memfd_create");
-  ApplyToMirror(memory, Change::Resize(size));
-  return memory;
-}
 
 std::string PageCache::Read(Inode& file, Range range) {
   Collect(file, range);

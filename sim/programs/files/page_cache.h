@@ -42,7 +42,4 @@ class PageCache {
   Duration collect_at_ = kNever;
 };
 
-// A real memfd full of zeros.
-RealDescriptor MakeRealMemory(std::uint64_t size);
-
 }  // namespace sim::programs::files

@@ -2,7 +2,7 @@
 //
 // 1. A prefix of the journal survives. It may end anywhere, since any other process can force a commit.
 // 2. Each page survives as it was at some moment, whatever happens to other pages and files (Bornholt et al.).
-// 3. A page that is overwritten in place may be torn between sectors (Pillai et al.).
+// 3. A page that is overwritten in place may be torn: only its first sectors are new (Pillai et al.).
 // 4. A new block or a new size is metadata, which follows its data (data=ordered). So such a page is never torn, and
 //    survives only with all earlier operations of the journal.
 // 5. Appends survive as a prefix, which ends with a write or a page (Pillai et al.).
@@ -11,8 +11,6 @@
 namespace sim::programs::files {
 namespace {
 
-constexpr std::uint64_t kSectorsPerPage = kPageBytes / kSectorBytes;
-constexpr std::uint64_t kAllSectors = (1 << kSectorsPerPage) - 1;
 constexpr std::size_t kMostLossLines = 100;
 
 void ReportLoss(PowerLoss& loss, std::string path, const std::string& what) {
@@ -56,43 +54,29 @@ class Remains {
     std::uint64_t kept = 0;
     for (std::uint64_t page = write.range.first_page(); page < write.range.end_page(); ++page) {
       const Range part = write.range.Within(Range::OfPage(page));
-      const std::uint64_t sectors = DrawSectors(write, part, progress);
-      if (sectors != kAllSectors) {
-        final_pages_.insert(page);
-        if (part.end > pages_.size()) final_size_ = true;
-      }
-      kept += WriteSectors(write, page, sectors);
+      const std::uint64_t size = DrawKeptBytes(write, part, progress);
+      if (size > 0) pages_.Apply(Change::Write(part.begin, write.bytes.substr(part.begin - write.range.begin, size)));
+      kept += size;
+      if (size == part.size()) continue;
+      Lose({part.begin + size, part.end});
+      final_pages_.insert(page);
+      if (part.end > pages_.size()) final_size_ = true;
     }
     ++loss_.unsynced;
     if (kept < write.range.size()) ++loss_.lost;
     if (kept < write.range.size() && kept > 0) ++loss_.torn;
   }
 
-  // One bit for each sector of the page that gets this part of the write.
-  std::uint64_t DrawSectors(const Change& write, Range part, Progress progress) {
+  // For the part of a write that lies in one page.
+  std::uint64_t DrawKeptBytes(const Change& write, Range part, Progress progress) {
     const bool in_place = pages_.Overwrites(part);
     if (progress == Progress::kNotBegun || final_pages_.contains(part.first_page())) return 0;  // rule 2
     if (!in_place && write.sequence > committed_) return 0;                                     // rule 4
     if (part.end > pages_.size() && final_size_) return 0;                                      // rule 5
-    if (progress == Progress::kFinished || hardware_.Draw(Topic::kDisk, 2) == 1) return kAllSectors;
-    const bool tears = in_place && hardware_.Draw(Topic::kDisk, 2) == 1;  // rule 3
-    return tears ? hardware_.Draw(Topic::kDisk, kAllSectors) : 0;
-  }
-
-  std::uint64_t WriteSectors(const Change& write, std::uint64_t page, std::uint64_t sectors) {
-    std::uint64_t kept = 0;
-    for (std::uint64_t sector = 0; sector < kSectorsPerPage; ++sector) {
-      const std::uint64_t begin = page * kPageBytes + sector * kSectorBytes;
-      const Range part = write.range.Within({begin, begin + kSectorBytes});
-      if (part.empty()) continue;
-      if ((sectors >> sector & 1) == 0) {
-        Lose(part);
-        continue;
-      }
-      pages_.Apply(Change::Write(part.begin, write.bytes.substr(part.begin - write.range.begin, part.size())));
-      kept += part.size();
-    }
-    return kept;
+    if (progress == Progress::kFinished || hardware_.Draw(Topic::kDisk, 2) == 1) return part.size();
+    if (!in_place || hardware_.Draw(Topic::kDisk, 2) == 0) return 0;
+    const std::uint64_t tear = part.begin + hardware_.Draw(Topic::kDisk, part.size());  // rule 3
+    return Range{part.begin, tear - tear % kSectorBytes}.size();
   }
 
   void LoseFailedPages() {

@@ -31,7 +31,6 @@ struct FileSystem::State {
   files::Watchers watchers;
   files::Entries volumes;  // the folders and single files of the disk, by the path where they are mounted
   files::InodeRef root;
-  files::RealDescriptor zeros;  // for the latest mapping of /dev/zero
   std::string real_scenario_folder;
   std::string boot_id;  // drawn at its first use
 };
