@@ -2,6 +2,7 @@
 // would look like a bug in the user's program.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <filesystem>
 #include <set>

@@ -54,6 +54,12 @@ FileRef FileSystem::OpenNodeFolder() {
   return std::make_shared<files::OpenFile>(*state_, state_->volumes.at(std::string(kNodeFolder)), O_PATH);
 }
 
+FileRef FileSystem::OpenMemory(std::uint64_t size) {
+  const files::InodeRef inode = state_->MakeInode(files::Store::kMemory, S_IFREG | 0600);
+  state_->cache.Apply(*inode, files::Change::Resize(size));
+  return std::make_shared<files::OpenFile>(*state_, inode, O_RDWR);
+}
+
 FileRef FileSystem::OpenExecutable(Call& call, int folder, std::string_view path, int flags) {
   const files::InodeRef inode = files::Find(call, folder, path, flags).Get();
   if (inode->is_link()) throw Errno{ELOOP};

@@ -26,6 +26,8 @@ class FileSystem {
 
   // The first working directory.
   FileRef OpenNodeFolder();
+  // A file of zeros in memory, without a name.
+  FileRef OpenMemory(std::uint64_t size);
   // For execveat: an executable regular file whose Name is its full path. Throws Errno. It reads no memory of `call`.
   FileRef OpenExecutable(Call& call, int folder, std::string_view path, int flags);
   // For Unix sockets. These return the inode number, which is never used twice, or the error of bind or connect.

@@ -24,7 +24,7 @@ CallTable MakeCallTable() {
   CallTable table{};
   for (const auto add : {AddSystemCalls, AddClockCalls, AddDescriptorCalls, AddEpollCalls, AddEventCounterCalls,
                          AddExecCalls, AddFileCalls, AddFutexCalls, AddMappingCalls, AddPipeCalls, AddPollCalls,
-                         AddProcessCalls, AddSignalCalls, AddSocketCalls, AddTimerCalls}) {
+                         AddProcessCalls, AddSegmentCalls, AddSignalCalls, AddSocketCalls, AddTimerCalls}) {
     add(table);
   }
   return table;

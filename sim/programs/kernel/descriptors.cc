@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "sim/programs/kernel/calls.h"
-#include "sim/programs/kernel/process.h"
+#include "sim/programs/kernel/kernel.h"
 
 namespace sim::programs {
 
@@ -72,7 +72,6 @@ Result SetCloseOnExec(Call& call, bool value) {
 }
 
 Result SetFlags(Call& call, int which, int values) {
-  if ((which & values & O_ASYNC) != 0) call.Refuse("O_ASYNC");
   File& file = call.FileAt(0);
   file.flags = (file.flags & ~which) | (values & which);
   return 0;
@@ -93,7 +92,13 @@ Result Control(Call& call) {
     case F_SETFL:
       return SetFlags(call, O_APPEND | O_ASYNC | O_DIRECT | O_NOATIME | O_NONBLOCK, call.Int(2));
     case F_SETOWN:
-      return 0;  // it matters only with O_ASYNC
+      call.kernel.file_owners.OwnerOf(file) = call.Int(2);
+      return 0;
+    case F_GETOWN:
+    case F_GETOWN_EX:
+    case F_SETOWN_EX:
+    case F_SETSIG:
+      call.Refuse("command " + std::to_string(command));
     default:
       return file.Fcntl(call, command, call[2]);
   }

@@ -81,6 +81,7 @@ void ForgetOldImage(Thread& thread) {
     action = {action.handler == kIgnoreAction ? kIgnoreAction : kDefaultAction};
   kernel.timers.Remove(process.id, 0);
   process.address_space = ++kernel.address_spaces;
+  process.segments.clear();
   process.holds_parent = process.has_shared_memory = false;
   ++kernel.context.changes;
 }

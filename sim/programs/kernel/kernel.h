@@ -7,8 +7,10 @@
 #include <vector>
 
 #include "sim/programs/files/file_system.h"
+#include "sim/programs/kernel/file_owners.h"
 #include "sim/programs/kernel/futexes.h"
 #include "sim/programs/kernel/process.h"
+#include "sim/programs/kernel/segments.h"
 #include "sim/programs/kernel/timers.h"
 #include "sim/programs/machine.h"
 #include "sim/programs/net/network.h"
@@ -26,6 +28,8 @@ struct Kernel {
   Network network{context, plan.node, static_cast<std::uint32_t>(plan.hosts.size())};
   Futexes futexes;
   Timers timers;
+  Segments segments;
+  FileOwners file_owners;
   // These come after the models that their files refer to, so they are destroyed first.
   std::vector<std::unique_ptr<Process>> processes;
   std::vector<std::unique_ptr<Thread>> threads;

@@ -37,6 +37,7 @@ struct Inherited {
   int nice = 0;
   std::uint64_t address_space = 0;
   bool has_shared_memory = false;
+  std::map<Address, int> segments;  // attached by shmat
 };
 
 struct Process : Inherited {

@@ -89,6 +89,7 @@ class ScheduledMachine final : public Machine {
     context_.power_fails = true;
     kernel_.network.PowerOff();
     Kill();
+    kernel_.segments = {};
     PowerLoss loss = kernel_.files.FailPower(unsynced);
     kernel_.network.PowerOn();
     powered_ = context_.power_fails = false;
@@ -112,6 +113,7 @@ class ScheduledMachine final : public Machine {
     for (;;) {
       if (std::exchange(kernel_.has_ended, false)) RemoveEnded();
       Duration next = std::min({kernel_.timers.Advance(kernel_), kernel_.network.Advance(), kernel_.files.Advance()});
+      kernel_.file_owners.Signal(kernel_);
       bool attempted = false;
       ready_.clear();
       for (const auto& thread : kernel_.threads) {
@@ -174,7 +176,7 @@ class ScheduledMachine final : public Machine {
   void Record(const Call& call, Result result) {
     context_.digest.Mix(static_cast<std::uint64_t>(context_.now.count()));
     context_.digest.Mix(call.number << 32 | static_cast<std::uint32_t>(call.thread.id));
-    if (call.number != SYS_mmap) context_.digest.Mix(static_cast<std::uint64_t>(result));
+    if (call.number != SYS_mmap && call.number != SYS_shmat) context_.digest.Mix(static_cast<std::uint64_t>(result));
     if (prints_calls_) PrintCall(call, result);
   }
 

@@ -128,6 +128,18 @@ void Epoll() {
   }
 }
 
+void SignalOnInput() {
+  Handle(SIGIO);
+  SAY(pipe(ends));
+  SAY(fcntl(ends[0], F_SETOWN, getpid()));
+  SAY(write(ends[1], bytes, 1));
+  SAY(handled);
+  SAY(fcntl(ends[0], F_SETFL, O_ASYNC));
+  SAY(write(ends[1], bytes, 1));
+  SAY(handled);
+  close(ends[0]);
+}
+
 }  // namespace
 
 int main() {
@@ -136,4 +148,5 @@ int main() {
   Pipes();
   CountersAndSelect();
   Epoll();
+  SignalOnInput();
 }

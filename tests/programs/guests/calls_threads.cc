@@ -2,6 +2,7 @@
 #include <linux/futex.h>
 #include <semaphore.h>
 #include <sys/mman.h>
+#include <sys/shm.h>
 
 #include "tests/programs/guests/tasks.h"
 
@@ -81,6 +82,23 @@ void BetweenProcesses() {
   SAY(StatusOf(child));
 }
 
+void Segments() {
+  SAY(shmget(IPC_PRIVATE, 0, 0600));
+  const int id = shmget(IPC_PRIVATE, 56, 0600);
+  auto* count = static_cast<long*>(shmat(id, nullptr, 0));
+  SAY(shmctl(id, IPC_RMID, nullptr));
+  shmid_ds status{};
+  const auto attachments = [&] {
+    return shmctl(id, IPC_STAT, &status) < 0 ? -1 : static_cast<long>(status.shm_nattch);
+  };
+  SAY(StatusOf(Child([&] { *count = attachments(); })));
+  SAY(*count);
+  SAY(attachments());
+  SAY(status.shm_perm.mode);
+  for (int i = 0; i < 2; ++i) SAY(shmdt(count));
+  SAY(attachments());
+}
+
 void Memory() {
   auto* page = static_cast<char*>(mmap(nullptr, 4096, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
   *page = 1;
@@ -102,5 +120,6 @@ int main() {
   Futexes();
   Threads();
   BetweenProcesses();
+  Segments();
   Memory();
 }
