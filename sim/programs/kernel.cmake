@@ -1,5 +1,8 @@
-# The simulated kernel and the tracer, as a part of faultline_sim. Without x86-64 Linux and libseccomp, faultline is
-# built without them, and says so when a scenario names a program.
+# The simulated kernel is a part of faultline_sim. The tracer is a library of its own, because it reads the real clock
+# and environment, which tests/lint/symbols.sh forbids in the simulation. Without x86-64 Linux and libseccomp,
+# faultline is built without both, and says so when a scenario names a program.
+add_library(faultline_tracer STATIC)
+target_link_libraries(faultline_tracer PUBLIC faultline_sim)
 set(PROGRAMS ${CMAKE_CURRENT_LIST_DIR})
 find_library(FAULTLINE_SECCOMP_LIBRARY seccomp)
 find_path(FAULTLINE_SECCOMP_INCLUDE seccomp.h)
@@ -14,7 +17,7 @@ else()
   message(STATUS "faultline: libseccomp was not found, so programs cannot be nodes")
 endif()
 if(NOT FAULTLINE_TRACES)
-  target_sources(faultline_sim PRIVATE ${PROGRAMS}/unavailable.cc)
+  target_sources(faultline_tracer PRIVATE ${PROGRAMS}/unavailable.cc)
   return()
 endif()
 
@@ -35,9 +38,14 @@ target_link_libraries(faultline_kernel PRIVATE faultline_core)
 # A call costs far more in the real kernel than in this code.
 target_compile_options(faultline_kernel PRIVATE $<$<CONFIG:Release>:-O1>)
 set_target_properties(faultline_kernel PROPERTIES UNITY_BUILD ${FAULTLINE_UNITY} UNITY_BUILD_MODE GROUP)
-foreach(folder files kernel net tracer)
+foreach(folder files kernel net)
   file(GLOB sources CONFIGURE_DEPENDS ${PROGRAMS}/${folder}/*.cc)
   target_sources(faultline_kernel PRIVATE ${sources})
   set_source_files_properties(${sources} PROPERTIES UNITY_GROUP ${folder})
 endforeach()
 target_sources(faultline_sim PRIVATE $<TARGET_OBJECTS:faultline_kernel>)
+
+file(GLOB sources CONFIGURE_DEPENDS ${PROGRAMS}/tracer/*.cc)
+target_sources(faultline_tracer PRIVATE ${sources})
+target_compile_options(faultline_tracer PRIVATE $<$<CONFIG:Release>:-O1>)
+set_target_properties(faultline_tracer PROPERTIES UNITY_BUILD ${FAULTLINE_UNITY})

@@ -25,7 +25,7 @@ faultline_lint(symbols ${LINT}/symbols.sh ${CMAKE_NM}
 faultline_lint(namespaces ${LINT}/namespaces.sh ${CMAKE_NM}
   $<TARGET_FILE:faultline_core> $<TARGET_FILE:faultline_protocols> $<TARGET_FILE:faultline_sim>
   $<TARGET_FILE:faultline_consistency> $<TARGET_FILE:faultline_scenarios> $<TARGET_OBJECTS:faultline_invariants>
-  $<TARGET_OBJECTS:faultline_bindings> $<TARGET_OBJECTS:faultline_tools>)
+  $<TARGET_OBJECTS:faultline_bindings> $<TARGET_OBJECTS:faultline_tools> $<TARGET_FILE:faultline_tracer>)
 add_library(lint_colliding OBJECT colliding.cc)
 faultline_lint(namespace_burglars ${LINT}/namespaces.sh ${CMAKE_NM} $<TARGET_OBJECTS:lint_colliding>)
 set_tests_properties(lint.namespace_burglars PROPERTIES PASS_REGULAR_EXPRESSION "namespace raft::inline shipped")

@@ -16,7 +16,7 @@ endforeach()
 install(TARGETS faultline)
 install(TARGETS faultline_core faultline_otlp_proto faultline_scenario_proto faultline_fuzz_proto faultline_protocols
     faultline_sim faultline_consistency faultline_scenarios faultline_invariants faultline_tools faultline_bindings
-    faultline_main
+    faultline_main faultline_tracer
   EXPORT faultlineTargets
   OBJECTS DESTINATION ${CMAKE_INSTALL_LIBDIR}/faultline)
 install(EXPORT faultlineTargets NAMESPACE faultline:: DESTINATION ${FAULTLINE_CMAKE})

@@ -4,8 +4,6 @@
 
 #include <bit>
 #include <cinttypes>
-#include <cstdio>
-#include <cstdlib>
 #include <utility>
 
 #include "protocols/core/check.h"
@@ -25,18 +23,17 @@ constexpr Duration kBootTime = std::chrono::seconds(100);
 constexpr Duration kSmallestStep = std::chrono::milliseconds(1);  // of the wall clock; less is slewing
 constexpr std::uint64_t kCallsPerSwitch = 16;                     // on average, if other threads are ready
 
-void PrintCall(const Call& call, Result result) {
-  std::fprintf(stderr,
-               "%" PRId64 " node %u thread %d %s(%#" PRIx64 ", %#" PRIx64 ", %#" PRIx64 ", %#" PRIx64 ") = %" PRId64
-               "\n",
-               (call.context.now - kBootTime).count(), call.kernel.plan.node, call.thread.id,
-               CallName(call.number).c_str(), call[0], call[1], call[2], call[3], result);
+void PrintCall(std::FILE* file, const Call& call, Result result) {
+  std::fprintf(
+      file, "%" PRId64 " node %u thread %d %s(%#" PRIx64 ", %#" PRIx64 ", %#" PRIx64 ", %#" PRIx64 ") = %" PRId64 "\n",
+      (call.context.now - kBootTime).count(), call.kernel.plan.node, call.thread.id, CallName(call.number).c_str(),
+      call[0], call[1], call[2], call[3], result);
 }
 
 class ScheduledMachine final : public Machine {
  public:
-  ScheduledMachine(MachinePlan plan, Hardware& hardware, std::shared_ptr<Loader> loader)
-      : loader_(std::move(loader)), kernel_(std::move(plan), hardware, *loader_) {}
+  ScheduledMachine(MachinePlan plan, Hardware& hardware, std::shared_ptr<Loader> loader, std::FILE* call_log)
+      : loader_(std::move(loader)), kernel_(std::move(plan), hardware, *loader_), call_log_(call_log) {}
   ~ScheduledMachine() override { kernel_.network.PowerOff(); }
 
   void SetClocks(Clocks clocks) override {
@@ -177,7 +174,7 @@ class ScheduledMachine final : public Machine {
     context_.digest.Mix(static_cast<std::uint64_t>(context_.now.count()));
     context_.digest.Mix(call.number << 32 | static_cast<std::uint32_t>(call.thread.id));
     if (call.number != SYS_mmap && call.number != SYS_shmat) context_.digest.Mix(static_cast<std::uint64_t>(result));
-    if (prints_calls_) PrintCall(call, result);
+    if (call_log_ != nullptr) PrintCall(call_log_, call, result);
   }
 
   // Plays init. A command that exits with 0 and leaves processes behind is a daemon.
@@ -204,13 +201,14 @@ class ScheduledMachine final : public Machine {
   int last_thread_ = 0;
   bool powered_ = false;
   bool paused_ = false;
-  bool prints_calls_ = std::getenv("FAULTLINE_PRINT_CALLS") != nullptr;
+  std::FILE* call_log_;
 };
 
 }  // namespace
 
-std::unique_ptr<Machine> MakeMachine(MachinePlan plan, Hardware& hardware, std::shared_ptr<Loader> loader) {
-  return std::make_unique<ScheduledMachine>(std::move(plan), hardware, std::move(loader));
+std::unique_ptr<Machine> MakeMachine(MachinePlan plan, Hardware& hardware, std::shared_ptr<Loader> loader,
+                                     std::FILE* call_log) {
+  return std::make_unique<ScheduledMachine>(std::move(plan), hardware, std::move(loader), call_log);
 }
 
 }  // namespace sim::programs

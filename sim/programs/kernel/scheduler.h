@@ -3,6 +3,7 @@
 // Instructions take no simulated time. Each call takes a little, so a loop of calls lets time pass.
 #pragma once
 
+#include <cstdio>
 #include <memory>
 
 #include "sim/programs/kernel/cpu.h"
@@ -10,6 +11,8 @@
 
 namespace sim::programs {
 
-std::unique_ptr<Machine> MakeMachine(MachinePlan plan, Hardware& hardware, std::shared_ptr<Loader> loader);
+// `call_log` gets a line for each call, unless it is null.
+std::unique_ptr<Machine> MakeMachine(MachinePlan plan, Hardware& hardware, std::shared_ptr<Loader> loader,
+                                     std::FILE* call_log);
 
 }  // namespace sim::programs

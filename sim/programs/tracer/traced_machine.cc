@@ -9,7 +9,8 @@
 namespace sim::programs {
 
 std::unique_ptr<Machine> MakeMachine(MachinePlan plan, Hardware& hardware) {
-  return MakeMachine(std::move(plan), hardware, Tracer::OfThisThread());
+  std::FILE* call_log = std::getenv("FAULTLINE_PRINT_CALLS") != nullptr ? stderr : nullptr;
+  return MakeMachine(std::move(plan), hardware, Tracer::OfThisThread(), call_log);
 }
 
 // Runs a copy of faultline itself up to its first system call.
