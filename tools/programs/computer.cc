@@ -13,7 +13,6 @@ namespace tools::programs {
 namespace {
 
 constexpr core::Duration kFirstDate = std::chrono::seconds(1'767'225'600);  // 2026-01-01 00:00 UTC
-constexpr core::Duration kTimeToBoot = std::chrono::seconds(10);
 constexpr std::size_t kLongestReason = 1000;
 
 // Programs seed their generators with the time, often in milliseconds. Equal clocks would give them equal timeouts.
@@ -110,7 +109,7 @@ void Computer::EndStep(Node& shown) {
 
 void Computer::SetClocks() {
   clock_ = step_->physics.clocks[node_];
-  behaviour_->SetClocks({kTimeToBoot + clock_offset_ + (clock_.Local(now()) - powered_at_),
+  behaviour_->SetClocks({clock_offset_ + (clock_.Local(now()) - powered_at_),
                          kFirstDate + clock_offset_ + clock_.Wall(now()).time_since_epoch()});
 }
 
