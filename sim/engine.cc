@@ -23,6 +23,11 @@ std::uint32_t DigestNumberOf(const ActiveFault& active) {
   return recurs ? active.window.ordinal : active.slot;
 }
 
+// The recovery timeout of programs is a generous bound, which would hide outages that their clients notice.
+core::Duration LongestNormalGap(const Plan& plan) {
+  return plan.programs && plan.workload.clients > 0 ? std::min(plan.patience, plan.workload.timeout) : plan.patience;
+}
+
 const programs::GroupPlan& ServersOf(const Plan& plan) { return plan.programs->groups[plan.programs->served_by]; }
 
 }  // namespace
@@ -39,7 +44,7 @@ Engine::Engine(std::shared_ptr<const Plan> plan, Shape shape, std::uint64_t seed
       chooser_(seed),
       physics_(*plan_, shape.members, shape.nodes, plan_->workload.clients),
       scheduler_(plan_->schedule, shape.nodes, chooser_),
-      callers_(plan_->patience, shape.nodes, plan_->workload.clients),
+      callers_(LongestNormalGap(*plan_), shape.nodes, plan_->workload.clients),
       lag_(plan_->patience, shape.nodes),
       inboxes_(shape.nodes),
       clients_(*plan_, plan_->programs ? ServersOf(*plan_).nodes : shape.members),

@@ -1,9 +1,24 @@
 // The engine's services to nodes that are whole machines (machine_node.h).
+#include <algorithm>
+
 #include "sim/engine.h"
+#include "sim/programs/plan.h"
 
 namespace sim {
+namespace {
+
+bool AreAllServed(ClientGroup& clients) {
+  for (std::uint32_t client = 0; client < clients.size(); ++client) {
+    if (!clients[client].served) return false;
+  }
+  return true;
+}
+
+}  // namespace
 
 void Engine::EndMachineStep(std::uint32_t node, const MachineStep& step) {
+  if (plan_->programs->settles_until_served && AreAllServed(clients_))
+    end_ = std::min(end_, std::max(now(), plan_->storm + plan_->patience).count());
   if (step.power_fails) {
     physics_.CutPower(node, Keeps::kRandom);
     FailPower(node, step.control);

@@ -190,6 +190,7 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
   plan->maelstrom = scenario.workload().maelstrom();
   if (!plan->maelstrom.empty()) ReadMaelstrom(scenario, reader, to.plan);
   for (sim::FaultPlan& fault : to.plan.faults) fault.targets = NodesOfTargets(fault.targets, *plan);
+  plan->settles_until_served = scenario.workload().has_client() && scenario.run().settle().empty();
   plan->max_calls = scenario.run().max_calls() == 0 ? kDefaultMaxCalls : scenario.run().max_calls();
   if (plan->max_calls > kMostCalls) reader.Problem("run.max_calls", "want at most 10^12");
 

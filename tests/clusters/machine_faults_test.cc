@@ -44,7 +44,7 @@ TEST(MachineFaults, APowerFailureAfterAKillStillLosesThePageCache) {
       Fault("crash", Param("keeps", "all")) + Fault("crash", Param("keeps", "synced"), "at: '1s' lasts: '10ms'");
   const sim::Report report = Trial{.server = Command("server no_file_sync"), .more = faults}.Run();
   EXPECT_GT(report.disk.lost, 0U);
-  EXPECT_THAT(LogOf(report, 0), HasSubstr("1s  -- loses power"));
+  EXPECT_THAT(LogOf(report, 0), HasSubstr("1.000000s  -- loses power"));
 }
 
 TEST(MachineFaults, EachKindHasAnEffectOrIsRefused) {
@@ -56,7 +56,8 @@ TEST(MachineFaults, EachKindHasAnEffectOrIsRefused) {
   for (const sim::FaultKind* kind : sim::FaultKinds()) {
     const std::string name(kind->name);
     SCOPED_TRACE(name);
-    const Trial trial{.more = Fault(name, "targets: 'store'" + params[name])};
+    const Trial trial{.more = Fault(name, "targets: 'store'" + params[name]),
+                      .sets = {"workload.keys=4", "workload.think=20ms..40ms"}};
     if (refused.contains(name)) {
       EXPECT_THAT(trial.Error(), HasSubstr(name + " does not apply to programs"));
       continue;

@@ -28,7 +28,7 @@ struct Trial {
   std::string before{};
 
   [[nodiscard]] absl::StatusOr<tools::Experiment> Prepare() const {
-    std::string text = "run { duration: '2s' settle: '30s' } " + more + " cluster { " + before +
+    std::string text = "run { duration: '2s' } " + more + " cluster { " + before +
                        " programs { name: 'store' nodes: 1 recovery_timeout: '1s' " + server + " }" +
                        " network { latency: '1ms..2ms' } disk { sync_latency: '10ms' budget: 'unrestricted' } }";
     if (!client.empty())

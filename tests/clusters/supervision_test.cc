@@ -71,6 +71,11 @@ TEST(Supervision, ProgressIsOwedOnlyByAServerThatHasServed) {
   EXPECT_THAT(Verdict(trial.Run()), StartsWith("progress"));
 }
 
+TEST(Supervision, ARunEndsWhenAllAreServedUnlessItHasATimeToSettle) {
+  EXPECT_EQ(Trial{}.Run().simulated, std::chrono::seconds(3));
+  EXPECT_EQ(Trial{.sets = {"run.settle=5s"}}.Run().simulated, std::chrono::seconds(7));
+}
+
 TEST(Supervision, AnUnknownCallALoopAndTheBudgetAreUnsupported) {
   const auto unsupported = [](const char* why) {
     return AllOf(StartsWith("inconclusive: unsupported: n0"), HasSubstr(why));
@@ -85,6 +90,12 @@ TEST(Supervision, AnInterruptEndsTheRunAtTheNextStep) {
   const sim::Report report = Trial{}.Run({.stop = &stop});
   EXPECT_EQ(report.cut_short, "stopped");
   EXPECT_EQ(report.events, 0U);
+}
+
+TEST(Console, QuotesAPanicAboveItsStack) {
+  tools::programs::Console console;
+  console.Print(2, "ready\npanic: bad index\nf()\ng()\nmain()\n", {}, [](const std::string&) {});
+  EXPECT_EQ(console.LastLines(2, "|"), "|panic: bad index|...|g()|main()");
 }
 
 TEST(Console, KeepsBothEndsOfALongLog) {

@@ -57,14 +57,17 @@ Setup DefaultSetup(const Job& job, sim::Plan& plan) {
 // TCP doubles its wait at each retransmission (RFC 6298, §5.5). So a connection may stay silent for as long again as it
 // was cut, up to Linux's TCP_RTO_MAX.
 core::Duration LongestTcpBackOff(const sim::Plan& plan) {
-  const bool has_faults = plan.windows ? !plan.windows->empty() : !plan.faults.empty();
-  if (!has_faults || !plan.programs->maelstrom.empty()) return {};
+  if (!plan.programs->maelstrom.empty()) return {};
   return std::min<core::Duration>(plan.storm, std::chrono::seconds(120));
 }
 
 void CompleteSetup(Setup& setup) {
   sim::Plan& plan = setup.plan;
-  plan.settle_needed = sim::SettleNeeded(plan) + LongestTcpBackOff(plan) + kRestartDelay;
+  const bool has_faults = plan.windows ? !plan.windows->empty() : !plan.faults.empty();
+  const core::Duration recovery = sim::SettleNeeded(plan) + kRestartDelay;
+  plan.settle_needed = has_faults ? recovery + LongestTcpBackOff(plan) : recovery;
+  // The factor allows for faults whose effects outlast the storm.
+  if (plan.programs->settles_until_served) plan.settle = 2 * recovery + LongestTcpBackOff(plan);
   for (const invariants::FactTag fact : invariants::NotPromised(setup.promise)) setup.silent.push_back(fact);
   if (plan.workload.clients == 0) setup.silent.push_back(invariants::TagOf<facts::ProbeSent>());
 }
@@ -77,6 +80,8 @@ void ReportPrograms(const Cluster& cluster, sim::Report& report) {
     if (std::ranges::count(cluster.setup.silent, invariants::internal::kTagsOf<Fact>[fact]) > 0)
       report.announced.erase(report.announced.begin() + static_cast<std::ptrdiff_t>(fact));
   }
+  // The reports of the nodes have their starts and failures.
+  std::erase_if(report.announced, [](const auto& fact) { return fact.first.starts_with("Library"); });
   cluster.workload.Finish(report);
 }
 

@@ -14,6 +14,7 @@ namespace {
 
 constexpr core::Duration kFirstDate = std::chrono::seconds(1'767'225'600);  // 2026-01-01 00:00 UTC
 constexpr std::size_t kLongestReason = 1000;
+constexpr std::size_t kQuotedLines = 4;  // a violation is a single line
 
 // Programs seed their generators with the time, often in milliseconds. Equal clocks would give them equal timeouts.
 core::Duration DrawClockOffset(Host& host) {
@@ -119,7 +120,6 @@ void Computer::Start() {
     powered_at_ = clock_.Local(now());
     SetClocks();
   }
-  ++starts_;
   life_ = {.excuse = damage_};
   console_.ForgetLastLines();
   console_.Remark("starts", now().time_since_epoch());
@@ -163,7 +163,8 @@ void Computer::Supervise(sim::programs::Exit exit) {
   if (life_.excuse.empty()) {
     if (exit.code == 0 && exit.signal == 0) return;
     if (IsStartingUp()) throw Misconfigured(ExitText(exit) + " at its first start, before any fault" + LastOutput());
-    Announce(facts::LibraryFailed{ExitText(exit) + LastOutput()});
+    const std::string lines = console_.LastLines(kQuotedLines, " | ");
+    Announce(facts::LibraryFailed{ExitText(exit) + (lines.empty() ? "" : "; its log ends with" + lines)});
   } else if (now().time_since_epoch() > cluster_.setup.plan.storm) {
     cluster_.disabled = Name() + " still fails after " + std::string(life_.excuse) + " (injected)";
   }

@@ -70,6 +70,7 @@ class Computer final : public Host {
   void Exited(sim::programs::Exit exit) override;
   [[nodiscard]] bool runs() const override;
   void Answer(core::RequestId id, Reply reply) override;
+  void Announce(Fact fact) override;
   void Tell(const facts::Engine& fact) override;
   void Log(std::string_view event) override;
   [[nodiscard]] std::string LastOutput() const override;
@@ -82,7 +83,6 @@ class Computer final : public Host {
   void Post(std::uint32_t to, Message message) override { env_->Send(core::NodeId{to}, std::move(message)); }
   void Arm(Timer timer, core::Between after) override { env_->Arm(timer, after); }
   void Cancel(Timer timer) override { env_->Cancel(timer); }
-  void Announce(Fact fact) override;
   [[nodiscard]] sim::MachineFaults& faults() const { return step_->physics.machines[node_]; }
 
   Cluster& cluster_;

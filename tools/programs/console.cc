@@ -41,10 +41,11 @@ void Console::Flush(core::Duration now, OnLine on_line) {
 
 void Console::Remark(std::string_view event, core::Duration now) { Add("-- ", event, now); }
 
-std::string Console::LastLines() const {
+std::string Console::LastLines(std::size_t count, std::string_view mark) const {
   std::string text;
-  for (std::size_t line = lines_ - std::min(lines_, kLastLines); line < lines_; ++line)
-    text.append("\n    ").append(last_[line % kLastLines]);
+  const std::size_t first = lines_ - std::min(lines_, count);
+  if (!panic_.empty() && panic_line_ < first) text.append(mark).append(panic_).append(mark).append("...");
+  for (std::size_t line = first; line < lines_; ++line) text.append(mark).append(last_[line % kLastLines]);
   return text;
 }
 
@@ -60,6 +61,10 @@ std::string Console::Text() const {
 void Console::EndLine(std::string& line, core::Duration now, OnLine on_line) {
   std::string& printable = last_[lines_++ % kLastLines];
   printable = Excerpt(line, kLongestLogLine);
+  if (line.starts_with("panic: ") || line.starts_with("fatal error: ")) {
+    panic_ = printable;
+    panic_line_ = lines_ - 1;
+  }
   line.clear();
   Add("", printable, now);
   on_line(printable);

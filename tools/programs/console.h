@@ -17,6 +17,7 @@ std::string Excerpt(std::string_view bytes, std::size_t most);
 
 class Console {
  public:
+  static constexpr std::size_t kLastLines = 12;
   using OnLine = absl::FunctionRef<void(const std::string&)>;
 
   // Output of the process on stream 1 or 2. `on_line` gets each line that these bytes complete.
@@ -26,21 +27,25 @@ class Console {
   // A line that faultline writes, such as "-- starts".
   void Remark(std::string_view event, core::Duration now);
 
-  // The last lines of output, each indented after a line feed.
-  [[nodiscard]] std::string LastLines() const;
-  void ForgetLastLines() { lines_ = 0; }
+  // The last lines of output, each after `mark`. `count` is at most kLastLines. They follow the headline of an
+  // earlier panic, since the runtime of Go prints a long stack after it.
+  [[nodiscard]] std::string LastLines(std::size_t count, std::string_view mark) const;
+  void ForgetLastLines() {
+    lines_ = 0;
+    panic_.clear();
+  }
   [[nodiscard]] std::string_view last_line() const;
   [[nodiscard]] std::string Text() const;
 
  private:
-  static constexpr std::size_t kLastLines = 12;
-
   void EndLine(std::string& line, core::Duration now, OnLine on_line);
   void Add(std::string_view mark, std::string_view line, core::Duration now);
 
   std::array<std::string, 2> unfinished_;     // by stream
   std::array<std::string, kLastLines> last_;  // a ring
   std::size_t lines_ = 0;                     // added to the ring
+  std::string panic_;
+  std::size_t panic_line_ = 0;
   std::string head_;
   std::string tail_;
   std::uint64_t cut_ = 0;  // lines between the two

@@ -78,6 +78,7 @@ void Computer::Answer(core::RequestId id, Reply reply) {
 
 void Computer::Announce(Fact fact) {
   cluster_.served = cluster_.served || std::holds_alternative<facts::ExportAcknowledged>(fact);
+  starts_ += std::holds_alternative<facts::LibraryStarted>(fact);
   env_->Announce(std::move(fact));
 }
 
@@ -96,11 +97,12 @@ void Computer::LogEnd(std::string_view event) {
 }
 
 void Computer::Record(std::string_view verb, std::string_view text) const {
-  step_->control.Note([&] { return Name().append(" ").append(verb).append(text); });
+  step_->control.Note(
+      [&] { return absl::StrCat("n", node_, is_client() ? " (" + Name() + ") " : " ").append(verb).append(text); });
 }
 
 std::string Computer::LastOutput() const {
-  const std::string lines = console_.LastLines();
+  const std::string lines = console_.LastLines(Console::kLastLines, "\n    ");
   return lines.empty() ? "; it logged nothing" : "; its log ends with:" + lines;
 }
 

@@ -29,6 +29,7 @@ struct Timer {
   Kind kind{};
   std::uint64_t number = 0;
   bool operator==(const Timer&) const = default;
+  void AppendTo(std::string& text) const { text += kind == Kind::kKernel ? "of the kernel" : "of the process"; }
 };
 
 struct Request {
