@@ -54,10 +54,13 @@ void AddProgramFault(const ProgramFault& kind, Stream draw, Scenario& scenario) 
   fault.set_every(RangeText(every / 2, every * 3 / 2));
   fault.set_lasts(RangeText(lasts / 4, lasts));
   fault.add_targets(OneAlternative(kind.targets, draw));
-  if (kind.parameter == nullptr) return;
-  auto& parameter = *fault.add_params();
-  parameter.set_key(kind.parameter);
-  parameter.set_value(OneAlternative(kind.values, draw));
+  const auto add = [&](const char* key, const char* values) {
+    auto& parameter = *fault.add_params();
+    parameter.set_key(key);
+    parameter.set_value(OneAlternative(values, draw));
+  };
+  if (kind.parameter != nullptr) add(kind.parameter, kind.values);
+  if (fault.kind() == "partition") add("outsiders", "false|false|true");
 }
 
 // Maelstrom nodes are written to keep their state in memory, so only a scenario's own faults end them.

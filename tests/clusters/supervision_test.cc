@@ -82,7 +82,7 @@ TEST(Supervision, AnUnknownCallALoopAndTheBudgetAreUnsupported) {
   };
   EXPECT_THAT(Verdict(Trial{Command("unknown_call")}.Run()), unsupported("lookup_dcookie"));
   EXPECT_THAT(Verdict(Trial{Command("spin")}.Run()), unsupported("without"));
-  EXPECT_THAT(Verdict(Trial{Command("clock"), "", "", {"run.max_calls=50"}}.Run()), unsupported("run.max_calls"));
+  EXPECT_THAT(Verdict(Trial{Command("clock"), "", "", {"run.max_calls=10"}}.Run()), unsupported("run.max_calls"));
 }
 
 TEST(Supervision, AnInterruptEndsTheRunAtTheNextStep) {
