@@ -6,6 +6,7 @@
 
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "sim/programs/kernel/kernel.h"
 #include "sim/programs/kernel/processes.h"
@@ -23,6 +24,9 @@ struct FileMachine final : PlainHardware, Loader {
 
   static std::uint64_t Word(std::int64_t number) { return number; }
   static std::uint64_t Word(const void* pointer) { return reinterpret_cast<std::uint64_t>(pointer); }
+  static std::uint64_t Word(char* buffer) { return reinterpret_cast<std::uint64_t>(buffer); }
+  // Memory::Text may read up to the end of the page, which a sanitizer would report.
+  std::uint64_t Word(const char* text) { return Word(texts.emplace_back(text).append(kPageBytes, '\0').data()); }
   template <class... Values>
   Result Do(std::uint64_t number, Values... values) {
     return Finish(number, {Word(values)...});
@@ -35,6 +39,7 @@ struct FileMachine final : PlainHardware, Loader {
       result = thread->call.Attempt();
     }
     thread->call.End();
+    texts.clear();
     return result;
   }
   void Pass(Duration time) {
@@ -45,7 +50,7 @@ struct FileMachine final : PlainHardware, Loader {
 
   Result Open(const std::string& path, int flags = O_RDWR | O_CREAT) { return Do(SYS_open, path.c_str(), flags, 0666); }
   // Returns the descriptor, which stays open.
-  Result Write(const std::string& path, const std::string& bytes, std::int64_t offset = 0) {
+  Result Write(const std::string& path, std::string bytes, std::int64_t offset = 0) {
     const Result fd = Open(path);
     EXPECT_EQ(Do(SYS_pwrite64, fd, bytes.data(), std::ssize(bytes), offset), std::ssize(bytes)) << path;
     return fd;
@@ -83,6 +88,7 @@ struct FileMachine final : PlainHardware, Loader {
   bool full = false;
   int operations = 0;
   int fatal_operation = 0;
+  std::vector<std::string> texts;
   Kernel kernel;
   Thread* thread = nullptr;
 };

@@ -1,4 +1,4 @@
-// What a program sees of the real machine, and that it changes nothing there.
+// A program sees only parts of the real machine, and changes nothing there.
 #include <gmock/gmock.h>
 #include <sys/xattr.h>
 

@@ -52,7 +52,7 @@ class Disk {
   void BeginSync(Inode& inode, SyncScope scope, SyncFate fate);
   // Returns the time of the next background work.
   Duration Advance();
-  // Afterwards, folders and page cache hold what the disk holds.
+  // Afterwards, folders and page cache agree with the disk.
   PowerLoss FailPower(Unsynced unsynced);
 
  private:

@@ -133,7 +133,7 @@ struct Inode : std::enable_shared_from_this<Inode> {
   std::weak_ptr<File> leads_to;
 };
 
-// Read-only inodes are numbered by their place, so the numbers do not depend on what else the real machine has.
+// Read-only inodes are numbered by their place, so the numbers do not depend on the real machine's other files.
 std::uint64_t NumberAt(const Inode& folder, std::string_view name);
 InodeRef MakeReadOnly(Store store, mode_t mode, const Inode& folder, std::string_view name);
 

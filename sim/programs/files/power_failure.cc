@@ -134,7 +134,6 @@ PowerLoss Disk::FailPower(Unsynced unsynced) {
     file->stored = Stored();
     file->stored.pages = file->cache;
   }
-  journal_.clear();
   CommitAll();
   next_work_ = kNever;
   return loss;
@@ -142,15 +141,16 @@ PowerLoss Disk::FailPower(Unsynced unsynced) {
 
 void Disk::UndoJournal(PowerLoss& loss) {
   const auto path_of = [](const Naming& naming) { return naming.folder->Path() + "/" + naming.name; };
-  for (auto operation = journal_.rbegin(); operation != journal_.rend(); ++operation) {
-    if (operation->kind == Operation::Kind::kFlush) continue;
-    const std::vector<Naming>& names = operation->names_before;
-    std::string what = std::string("its ") + operation->verb;
+  for (; !journal_.empty(); journal_.pop_back()) {
+    const Operation& operation = journal_.back();
+    if (operation.kind == Operation::Kind::kFlush) continue;
+    const std::vector<Naming>& names = operation.names_before;
+    std::string what = std::string("its ") + operation.verb;
     if (names.size() > 1) what += " to " + names.back().name;
-    ReportLoss(loss, names.empty() ? operation->inode->Path() : path_of(names.front()), what);
+    ReportLoss(loss, names.empty() ? operation.inode->Path() : path_of(names.front()), what);
     ++loss.lost;
     for (const Naming& naming : names) naming.folder->SetEntry(naming.name, naming.inode);
-    if (operation->kind == Operation::Kind::kMode) operation->inode->mode = operation->mode_before;
+    if (operation.kind == Operation::Kind::kMode) operation.inode->mode = operation.mode_before;
   }
   std::reverse(loss.lines.begin(), loss.lines.end());
 }

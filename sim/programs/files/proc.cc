@@ -50,6 +50,8 @@ namespace {
 // The real use of memory depends on the real machine, so every process shows these sizes.
 constexpr std::uint64_t kVirtualBytes = std::uint64_t{256} << 20;
 constexpr std::uint64_t kResidentBytes = std::uint64_t{32} << 20;
+// The top page of the first thread's stack, since addresses are not randomised. The JVM finds that stack by it.
+constexpr Address kStartOfStack = 0x7FFF'FFFF'E000;
 
 Thread* ThreadOf(Call& call, const Inode& inode) {
   if (inode.task == 0) return &call.thread;
@@ -70,16 +72,12 @@ const char* RunState(const Thread& thread) {
 
 std::string StatText(Call& /*call*/, Thread& thread) {
   const Process& process = thread.process;
-  Address stack = 0;  // the JVM finds the first thread's stack by this field
-  for (const Mapping& mapping : thread.cpu->Mappings()) {
-    if (mapping.path == "[stack]") stack = mapping.end - kPageBytes;
-  }
   return Printed(
       "%d (%s) %c %d %d %d 0 -1 0 0 0 0 0 %ld 0 0 0 %d %d %zu 0 0 %lu %lu %lu 0 0 %lu "
       "0 0 0 0 0 0 0 0 0 %d 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n",
       thread.id, thread.name.c_str(), *RunState(thread), ParentId(process), process.group, process.session,
       process.used / kTick, 20 + process.nice, process.nice, process.threads.size(), kVirtualBytes,
-      kResidentBytes / kPageBytes, process.limits[RLIMIT_RSS].rlim_cur, stack, process.exit_signal);
+      kResidentBytes / kPageBytes, process.limits[RLIMIT_RSS].rlim_cur, kStartOfStack, process.exit_signal);
 }
 
 std::string StatusText(Call& /*call*/, Thread& thread) {

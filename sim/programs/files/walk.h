@@ -13,7 +13,7 @@
 
 namespace sim::programs::files {
 
-// What to do if the last name of a path is a link.
+// The treatment of a link that is the last name of a path.
 enum class LastLink : std::uint8_t { kFollow, kFollowBeforeSlash, kKeep };
 
 // The end of a walk.
