@@ -122,6 +122,9 @@ set_tests_properties(example PROPERTIES TIMEOUT 1200)
 add_test(NAME example.messages COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/examples/messages.sh ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
 set_tests_properties(example.messages PROPERTIES TIMEOUT 300 ENVIRONMENT "CXX=${CMAKE_CXX_COMPILER}")
 
+add_test(NAME bootstrap COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/examples/bootstrap.sh ${CMAKE_SOURCE_DIR})
+set_tests_properties(bootstrap PROPERTIES TIMEOUT 120)
+
 # Files and code written for an earlier release must keep working.
 add_test(NAME released COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/released/try.sh ${CMAKE_BINARY_DIR})
 set_tests_properties(released PROPERTIES TIMEOUT 1200)
