@@ -82,6 +82,7 @@ struct FuzzOptions {
   std::string junit;
   OutputOptions output;
   bool violations_fail = true;  // false: violations do not change the exit code
+  bool default_runs = false;    // `runs` was not typed, so programs get fewer
 };
 
 struct ExplainOptions {
@@ -89,6 +90,7 @@ struct ExplainOptions {
   std::uint64_t odds = 100;  // re-randomised runs per sampled event; 0: none
   std::uint32_t jobs = 1;
   OutputOptions output;
+  bool odds_of_programs = false;  // `odds` also applies to programs, whose runs take seconds
 };
 
 struct MergeOptions {

@@ -127,6 +127,25 @@ void ReadMaelstrom(const Scenario& scenario, FieldReader& reader, sim::Plan& to)
   if (scenario.run().settle().empty()) to.settle = kSettleOfMaelstrom;
 }
 
+// Later checks know only the other targets, so they could not suggest a program.
+void CheckSpellingOfTargets(const sim::Plan& plan, FieldReader& reader) {
+  std::vector<std::string> names;
+  for (const sim::programs::GroupPlan& group : plan.programs->groups) names.push_back(group.name);
+  int fault_index = 0;
+  for (const sim::FaultPlan& fault : plan.faults) {
+    const std::string list = FieldReader::Element("faults", fault_index++) + ".targets";
+    for (std::size_t i = 0; i < fault.targets.size(); ++i) {
+      const std::string& target = fault.targets[i];
+      const std::string_view nearest = core::Nearest(target, names);
+      if (nearest.empty() || nearest == target || IsReservedName(target) ||
+          sim::CheckTarget(target, plan.nodes, plan.regions, plan.tiers).ok())
+        continue;
+      reader.Problem(FieldReader::Element(list, static_cast<int>(i)),
+                     "no such target" + core::DidYouMean(target, names));
+    }
+  }
+}
+
 // A program's name stands for all of its nodes.
 std::vector<std::string> NodesOfTargets(const std::vector<std::string>& targets, const ProgramsPlan& programs) {
   std::vector<std::string> expanded;
@@ -189,6 +208,7 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
   if (scenario.has_traces()) CheckTracesOfPrograms(scenario, reader);
   plan->maelstrom = scenario.workload().maelstrom();
   if (!plan->maelstrom.empty()) ReadMaelstrom(scenario, reader, to.plan);
+  CheckSpellingOfTargets(to.plan, reader);
   for (sim::FaultPlan& fault : to.plan.faults) fault.targets = NodesOfTargets(fault.targets, *plan);
   plan->settles_until_served = scenario.workload().has_client() && scenario.run().settle().empty();
   plan->max_calls = scenario.run().max_calls() == 0 ? kDefaultMaxCalls : scenario.run().max_calls();

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <charconv>
+#include <filesystem>
 #include <optional>
 #include <utility>
 
 #include "protocols/core/params.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/kind.h"
+#include "scenarios/format/platform.h"
 #include "scenarios/program_name.h"
 
 namespace scenarios {
@@ -218,6 +220,14 @@ bool SourceIsEmbedded(const std::string& source) {
   return source.empty() || std::find(known.begin(), known.end(), source) != known.end();
 }
 
+// On another machine, the files that lay beside the scenario are expected beside the seed file.
+std::string ScenarioFolderOf(const SeedFile& proto, const std::string& file) {
+  const std::string& recorded = proto.platform().scenario_folder();
+  std::error_code ignored;
+  if (!proto.has_platform() || std::filesystem::is_directory(recorded, ignored)) return recorded;
+  return std::filesystem::path(file).parent_path().string();
+}
+
 std::string FirstLine(const std::string& name) { return "# faultline replay " + name + ".seed\n"; }
 
 }  // namespace
@@ -264,6 +274,7 @@ SeedFile SeedFileOf(const LoadedScenario& scenario, const sim::Report& report, c
   }
   if (scenario.plan.workload.sent) Write(*scenario.plan.workload.sent, *file.mutable_requests());
   Write(ExpectedOf(report), *file.mutable_expected());
+  if (report.programs) *file.mutable_platform() = PlatformOf(scenario.plan, report);
   return file;
 }
 
@@ -309,7 +320,8 @@ absl::StatusOr<LoadedSeed> Resolve(SeedFile proto, Locations where, const std::s
     return absl::InvalidArgumentError(
         where.Error("scenario.traces.source", "\"" + source + "\" is not built in and the file has no `input`"));
   }
-  const Origin origin{.name = proto.name(), .file = file, .folder = "", .own_input = !proto.input().empty()};
+  const Origin origin{
+      .name = proto.name(), .file = file, .folder = ScenarioFolderOf(proto, file), .own_input = !proto.input().empty()};
   absl::StatusOr<LoadedScenario> scenario =
       Resolve(std::move(*proto.mutable_scenario()), std::move(where), origin, "scenario.");
   if (!scenario.ok()) return scenario.status();
@@ -318,6 +330,7 @@ absl::StatusOr<LoadedSeed> Resolve(SeedFile proto, Locations where, const std::s
   loaded.file = file;
   loaded.version = proto.version();
   loaded.shrunk = proto.shrunk();
+  loaded.platform = proto.platform();
   loaded.scenario = *std::move(scenario);
   sim::Plan& plan = loaded.scenario.plan;
   Reader reader(loaded.scenario.where);
@@ -327,6 +340,7 @@ absl::StatusOr<LoadedSeed> Resolve(SeedFile proto, Locations where, const std::s
   const std::optional<TracesPlan>& traces = loaded.scenario.traces;
   std::uint32_t others = traces ? kMostReplaying + traces->generated.services : 0;
   for (const sim::TierPlan& tier : loaded.scenario.plan.tiers) others += tier.nodes;
+  if (plan.programs) others += plan.workload.clients + 1;  // client programs, and a node that faultline plays
   for (int i = 0; i < proto.windows_size(); ++i) {
     reader.Read(proto.windows(i), "windows[" + std::to_string(i) + "]", plan.nodes, others, windows.emplace_back());
   }
@@ -355,6 +369,7 @@ absl::StatusOr<SeedFile> ReadSeedFile(const std::string& path) {
   SeedFile file;
   Locations where;
   if (const absl::Status parsed = ParseText(*text, Printable(path), file, where); !parsed.ok()) return parsed;
+  if (file.has_platform()) file.mutable_platform()->set_scenario_folder(ScenarioFolderOf(file, path));
   return file;
 }
 

@@ -18,9 +18,8 @@ struct NodeReport {
 
 struct ProgramsReport {
   std::vector<NodeReport> nodes{};
-  std::string unsupported{};        // why the run could not go on
-  std::string not_deterministic{};  // how a repetition differed
-  std::set<std::string> loaded{};   // see Machine::LoadedFiles
+  std::string unsupported{};       // why the run could not go on
+  std::set<std::string> loaded{};  // see Machine::LoadedFiles
 };
 
 }  // namespace sim::programs

@@ -11,6 +11,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
+#include "scenarios/format/set.h"
 #include "tests/harness/workspace.h"
 #include "tests/properties/false_alarms.h"
 #include "tests/properties/typed_scenario.h"
@@ -221,6 +222,16 @@ TEST(TypedScenarios, SetEveryField) {
   scenarios::Scenario base;
   scenarios::Locations where;
   ASSERT_TRUE(scenarios::ParseText(kBaseScenario, "", base, where).ok());
+  RemoveSetFields(base, unset);
+  // A protocol's scenario must refuse these fields. tests/scenarios/programs_test.cc sets them.
+  std::set<std::string> of_programs;
+  AddFields(*faultline::scenarios::Program::descriptor(), of_programs);
+  for (const std::string& field : of_programs) unset.erase(field);
+  for (const std::string set : {"cluster.programs[0].command=sh", "workload.client.command=sh", "workload.served_by=sh",
+                                "workload.consistency=none", "workload.maelstrom=echo", "run.max_calls=1"}) {
+    EXPECT_FALSE(scenarios::LoadScenario("consistency", {&set, 1}).ok()) << set;
+    ASSERT_TRUE(scenarios::Set(set, base, where).ok());
+  }
   RemoveSetFields(base, unset);
   for (std::uint64_t seed = 0; seed < 20'000 && !unset.empty(); ++seed)
     RemoveSetFields(TypeScenario({"raft"}, 80, seed).Prepare()->scenario.proto, unset);

@@ -20,6 +20,8 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
      "Cluster.regions Cluster.region_links Traces.tiers Tier.name Expect.known_gaps Expect.sooner Run.duration "
      "Generated.services Exporter.headers Otlp.headers Policy.status_codes",
      0},
+    // Programs replace the protocol under test. tests/scenarios/programs_test.cc types their fields.
+    {"Cluster.programs Workload.client Workload.served_by Workload.consistency Workload.maelstrom Run.max_calls", 0},
     {"Scenario.cluster Scenario.run Traces.generated", 100},
     {"Scenario.summary", 5, "A sentence."},
     {"Scenario.expect", 25},

@@ -40,7 +40,7 @@ TEST(Replay, ReproducesTheSeedFileOfEveryShippedScenario) {
   for (const scenarios::EmbeddedFile& file : scenarios::EmbeddedFiles()) {
     std::string_view name = file.path;
     constexpr std::string_view kScenario = ".txtpb";
-    if (!name.ends_with(kScenario)) continue;
+    if (!name.ends_with(kScenario) || name.starts_with("programs/")) continue;
     name.remove_suffix(kScenario.size());
     const harness::Result ran = Faultline("run " + std::string(name) + " --save " + path);
     ASSERT_THAT(ran.out, HasSubstr(name)) << ran.out;

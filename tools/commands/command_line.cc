@@ -57,8 +57,7 @@ std::vector<std::string> ShippedScenarios() {
   constexpr std::string_view kEnding = ".txtpb";
   std::vector<std::string> names;
   for (const scenarios::EmbeddedFile& file : scenarios::EmbeddedFiles()) {
-    if (!file.path.ends_with(kEnding) || file.path.find('/') != std::string_view::npos) continue;
-    names.emplace_back(file.path.substr(0, file.path.size() - kEnding.size()));
+    if (file.path.ends_with(kEnding)) names.push_back(std::filesystem::path(file.path).stem().string());
   }
   return names;
 }

@@ -163,6 +163,9 @@ absl::StatusOr<Contestant> Admit(const scenarios::LoadedScenario& own, const std
 absl::StatusOr<std::vector<Contestant>> AdmitAll(const CompareOptions& options) {
   const absl::StatusOr<scenarios::LoadedScenario> own = Load(options.scenario, options.sets);
   if (!own.ok()) return own.status();
+  if (own->plan.programs)
+    return absl::InvalidArgumentError(own->plan.name +
+                                      " runs programs, and `compare` is for protocols; `run` each variant instead");
   if (!options.histories.empty() && own->traces) {
     return absl::InvalidArgumentError("--histories: " + own->plan.name + " has no clients that record a history");
   }

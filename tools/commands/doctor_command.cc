@@ -21,6 +21,9 @@
 #include "invariants/invariant.h"
 #include "protocols/tracing/json.h"
 #include "scenarios/format/file.h"
+#include "scenarios/format/platform.h"
+#include "scenarios/format/program_trust.h"
+#include "sim/programs/machine.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/commands/perturbation.h"
@@ -101,6 +104,21 @@ std::string JudgedExamples() {
                             : ": " + absl::StrJoin(misjudged, "; "));
 }
 
+std::string TracingOfPrograms() {
+  const std::string why_not = sim::programs::WhyProgramsCannotRun();
+  return why_not.empty() ? "tracing works" : "cannot run: " + why_not;
+}
+
+std::string InstalledServers() {
+  std::vector<std::string> installed, missing;
+  for (const std::string& name : scenarios::ProgramScenarios()) {
+    const absl::StatusOr<scenarios::LoadedScenario> scenario = scenarios::LoadScenario(name);
+    (scenario.ok() && scenarios::CheckInstalled(*scenario).ok() ? installed : missing).push_back(name);
+  }
+  return "installed: " + (installed.empty() ? "none" : absl::StrJoin(installed, ", ")) +
+         (missing.empty() ? "" : "; not installed: " + absl::StrJoin(missing, ", "));
+}
+
 Facts Describe() {
   return {{"faultline", std::string(Version())},
           {"compiler", Compiler()},
@@ -112,7 +130,9 @@ Facts Describe() {
           {"processors", std::to_string(std::thread::hardware_concurrency())},
           {"system", System()},
           {"environment", Environment()},
-          {"invariants", JudgedExamples()}};
+          {"invariants", JudgedExamples()},
+          {"programs", TracingOfPrograms()},
+          {"servers", InstalledServers()}};
 }
 
 int PrintFacts(bool json) {
@@ -157,6 +177,11 @@ std::vector<std::string> Lines(const std::string& text) {
   std::istringstream in(text);
   for (std::string line; std::getline(in, line);) lines.push_back(line);
   return lines;
+}
+
+std::vector<std::string> WithPermission(std::vector<std::string> arguments) {
+  if (scenarios::ProgramsAreAllowed()) arguments.emplace_back("--allow-programs");
+  return arguments;
 }
 
 class Scratch {
@@ -217,7 +242,7 @@ std::vector<std::string> Examination::Arguments(const std::string& jobs) const {
     arguments.push_back("--seeds");
     arguments.push_back(std::to_string(options_.seeds->first) + ".." + std::to_string(options_.seeds->last));
   }
-  return arguments;
+  return WithPermission(std::move(arguments));
 }
 
 int Examination::Run() {
@@ -299,8 +324,9 @@ void Examination::TellWhere(const std::string& seed, const Perturbation& plain, 
 absl::StatusOr<scenarios::Expected> Examination::Save(const std::string& seed, const Perturbation& way,
                                                       const std::string& file) {
   const std::string path = scratch_.Path(file);
-  const absl::StatusOr<ChildResult> run =
-      RunChild(program_, {"run", scenario_, "--quiet", "--progress", "never", "--seed", seed, "--save", path}, way);
+  const absl::StatusOr<ChildResult> run = RunChild(
+      program_, WithPermission({"run", scenario_, "--quiet", "--progress", "never", "--seed", seed, "--save", path}),
+      way);
   if (!run.ok()) return run.status();
   const absl::StatusOr<scenarios::LoadedSeed> saved = scenarios::LoadSeedFile(path);
   if (!saved.ok()) return saved.status();

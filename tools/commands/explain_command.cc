@@ -43,7 +43,8 @@ int ExplainCommand(const ExplainOptions& options) {
   if (!experiment.ok()) return PrintErrors(experiment.status());
   CatchInterrupts();
   Progress progress(options.output.progress);
-  ExplainHow how{options.odds, options.jobs, &StopRequested(), options.output.verbose};
+  ExplainHow how{experiment->scenario.plan.programs && !options.odds_of_programs ? 0 : options.odds, options.jobs,
+                 &StopRequested(), options.output.verbose};
   how.progress = [&progress](const std::string& line) { progress.Show(line); };
   absl::StatusOr<Explanation> explanation = Explain(*experiment, number, how);
   if (absl::IsFailedPrecondition(explanation.status()) && !monitor.empty()) {
@@ -73,14 +74,17 @@ namespace {
 void DescribeExplain(Command& command) {
   ExplainOptions& options = command.Runs(&ExplainCommand);
   command.Add("SEEDFILE", options.file, "a seed file whose run violates an invariant").Required();
-  command.AddCount("--odds", options.odds, "re-randomised runs per sampled event, to estimate the odds (default: 100)");
+  auto& odds = command.Variable<std::optional<std::uint64_t>>();
+  command.AddCount("--odds", odds,
+                   "re-randomised runs per sampled event, to estimate the odds (default: 100; programs: none)");
   auto& no_odds = command.Variable<bool>();
   command.Add("--no-odds", no_odds, "show only the events, without the odds");
   command.AddJobs(options.jobs);
   command.AddAllowPrograms();
   command.AddOutput(options.output);
   command.Then([&] {
-    if (no_odds) options.odds = 0;
+    options.odds = no_odds ? 0 : odds.value_or(options.odds);
+    options.odds_of_programs = odds.has_value();
     return absl::OkStatus();
   });
   command.SetFooter(

@@ -32,6 +32,14 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
+// A run of programs takes seconds.
+constexpr std::uint64_t kDefaultRunsOfPrograms = 50, kRunsOfProgramsPerJob = 2;
+
+bool FuzzesPrograms(const FuzzPlan& plan) {
+  return std::ranges::any_of(
+      plan.targets, [](const FuzzTarget& target) { return target.experiment.scenario.plan.programs != nullptr; });
+}
+
 // An empty `protocol` means the scenario's own.
 absl::StatusOr<FuzzTarget> MakeTarget(const std::string& scenario, const std::string& protocol,
                                       const std::vector<std::string>& sets) {
@@ -198,7 +206,8 @@ bool FuzzSession::Goes() const {
 
 std::uint64_t FuzzSession::Until() const {
   const ShardProgress& share = results_.shares.front();
-  const std::uint64_t piece = share.First() + (kRunsOfAPiece - 1) * share.of + 1;
+  const std::uint64_t runs = FuzzesPrograms(plan_) ? kRunsOfProgramsPerJob * options_.jobs : kRunsOfAPiece;
+  const std::uint64_t piece = share.First() + (runs - 1) * share.of + 1;
   return options_.runs ? std::min(piece, *options_.runs) : piece;
 }
 
@@ -367,6 +376,7 @@ std::vector<TestCase> FuzzSession::TestCases() const {
     }
     cases.push_back(std::move(test));
   }
+  AddUnsupported("fuzz", results_.unsupported, cases);
   if (results_.missed > 0)
     cases.push_back({"fuzz", "expected violation", "missed in " + std::to_string(results_.missed) + " runs", "", ""});
   if (CodeWithoutViolations(results_) == kInconclusive)
@@ -389,6 +399,7 @@ int FuzzCommand(const FuzzOptions& given) {
   if (const absl::Status outputs = CheckOutputs({{"--junit", given.junit}}, inputs); !outputs.ok())
     return PrintErrors(outputs);
   FuzzOptions options = given;
+  if (options.default_runs && FuzzesPrograms(*plan)) options.runs = std::max(kDefaultRunsOfPrograms, options.shards);
   if (options.seeds_each) options.runs = *options.seeds_each * plan->targets.size();
   absl::StatusOr<Corpus> corpus = Corpus::Open(options.corpus);
   if (!corpus.ok()) return PrintErrors(corpus.status());
@@ -444,7 +455,7 @@ void DescribeFuzz(Command& command) {
               "every protocol that can run it");
   command.Add("--protocol", options.protocols, "run them on this protocol; may be given several times");
   command.AddSets(options.sets);
-  command.AddCount("--runs", options.runs, "total number of runs (default: 1000)");
+  command.AddCount("--runs", options.runs, "total number of runs (default: 1000; with programs: 50)");
   command
       .AddParsed("--seeds", "run the seeds A..B, both included, of each scenario on each protocol",
                  std::bind_front(ReadFuzzSeeds, std::ref(options)))
@@ -478,7 +489,8 @@ void DescribeFuzz(Command& command) {
     constexpr std::uint64_t kDefaultRuns = 1000;
     if (keep_going) options.max_causes = 0;
     options.violations_fail = violations_exit != "0";
-    if (!options.runs && !options.for_ && !options.seeds_each) options.runs = kDefaultRuns;
+    options.default_runs = !options.runs && !options.for_ && !options.seeds_each;
+    if (options.default_runs) options.runs = kDefaultRuns;
     return absl::OkStatus();
   });
   command.SetFooter(

@@ -2,12 +2,15 @@
 #include <algorithm>
 #include <array>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "invariants/consistency/check.h"
 #include "protocols/core/nearest.h"
 #include "protocols/tracing/json.h"
+#include "scenarios/embedded.h"
 #include "scenarios/format/load.h"
+#include "scenarios/format/program_trust.h"
 #include "sim/targets.h"
 #include "tools/binding/catalog.h"
 #include "tools/binding/registries.h"
@@ -92,7 +95,9 @@ std::vector<Item> ConsistencyItems() {
 
 absl::StatusOr<std::vector<Item>> ScenarioItems() {
   std::vector<Item> items;
-  for (const std::string& name : scenarios::ShippedScenarios()) {
+  std::vector<std::string> names = scenarios::ShippedScenarios();
+  for (std::string& name : scenarios::ProgramScenarios()) names.push_back(std::move(name));
+  for (const std::string& name : names) {
     const absl::StatusOr<scenarios::LoadedScenario> scenario = scenarios::LoadScenario(name);
     if (!scenario.ok()) return scenario.status();
     items.push_back({name, scenario->plan.summary, {}, "protocol", scenario->plan.protocol});
@@ -190,6 +195,15 @@ int ListVariant(const std::string& name) {
   return kAsExpected;
 }
 
+// A copy of a scenario of programs also needs the files that it names.
+void NoteFilesOf(const std::string& scenario) {
+  for (const scenarios::EmbeddedFile& file : scenarios::EmbeddedFiles()) {
+    const std::string name(file.path.substr(file.path.find('/') + 1));
+    if (scenarios::BuiltInProgramFile(name) && scenario.find(name + "\"") != std::string::npos)
+      PrintNote(absl::StrCat("a copy also needs: ", ProgramName(), " list ", name, " >", name));
+  }
+}
+
 // Describes the entry with this name, from the first list that has one.
 int ListOneEntry(const ListOptions& options) {
   std::vector<std::string> known(kLists.begin(), kLists.end());
@@ -213,6 +227,11 @@ int ListOneEntry(const ListOptions& options) {
 int ListCommand(const ListOptions& options) {
   if (const auto text = scenarios::ShippedText(options.what)) {
     Print(*text);
+    NoteFilesOf(*text);
+    return kAsExpected;
+  }
+  if (const auto file = scenarios::BuiltInProgramFile(options.what)) {
+    Print(std::string(*file));
     return kAsExpected;
   }
   if (scenarios::ShippedText(options.what.substr(0, options.what.find(':')))) return ListVariant(options.what);

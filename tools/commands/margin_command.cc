@@ -342,7 +342,8 @@ int MarginCommand(const RunOptions& options) {
       !writable.ok())
     return PrintErrors(writable);
   report.scenario = lowest->scenario.plan.name;
-  report.seeds = options.seeds.value_or(SampleFrom(lowest->scenario.seed));
+  const std::uint64_t seed = lowest->scenario.seed;
+  report.seeds = options.seeds.value_or(lowest->scenario.plan.programs ? SeedRange{seed, seed} : SampleFrom(seed));
   const absl::StatusOr<Experiment> drawn = ForSeed(*lowest, report.seeds.first);
   if (!drawn.ok()) return PrintErrors(drawn.status());
   return MarginSession(options, std::move(report), drawn->scenario.plan).Run();

@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "scenarios/format/text.h"
+#include "tools/experiments/confirmation.h"
 #include "tools/experiments/notes.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
@@ -24,6 +25,7 @@ int PrintErrors(const absl::Status& status) {
     const bool goes_on = internal || line.starts_with(" ");
     std::fprintf(stderr, "%s%s\n", goes_on ? "" : "error: ", line.c_str());
   }
+  if (IsNotDeterministic(status)) return kNotDeterministic;
   return internal ? kInternalError : kCouldNotRun;
 }
 

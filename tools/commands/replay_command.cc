@@ -16,7 +16,9 @@
 #include "absl/strings/str_join.h"
 #include "protocols/tracing/json.h"
 #include "scenarios/format/file.h"
+#include "scenarios/format/platform.h"
 #include "scenarios/format/seed_file.h"
+#include "sim/programs/report.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/commands/logs.h"
@@ -101,8 +103,24 @@ std::string CorrectionsSince(const scenarios::LoadedSeed& seed, const Replayed& 
   return "; faultline " + seed.version + " recorded it, and CHANGELOG.md lists later corrections";
 }
 
+bool IsUnsupported(const sim::Report& report) { return report.programs && !report.programs->unsupported.empty(); }
+
+std::string RemarksOnPrograms(const scenarios::LoadedSeed& seed, const Replayed& replayed) {
+  const sim::Report& report = replayed.report;
+  if (!report.programs) return "";
+  // Compare gives the reason only for another verdict.
+  std::string text =
+      IsUnsupported(report) && report.outcome == replayed.expected.verdict ? "; " + report.cut_short : "";
+  const std::string difference =
+      scenarios::PlatformDifference(seed.platform, scenarios::PlatformOf(seed.scenario.plan, report));
+  if (!difference.empty()) return text + "; the platform differs: " + difference;
+  if (replayed.outcome == Outcome::kReproduced) return text;
+  return text + "; programs, libraries and processor are as recorded, but other files that they read may differ";
+}
+
 // The exit code of this one replay.
 int CodeOf(sim::Plan plan, const Replayed& replayed, ReplayExpect expect) {
+  if (IsUnsupported(replayed.report) && !replayed.report.violation) return kInconclusive;
   if (expect == ReplayExpect::kRecorded) return replayed.outcome == Outcome::kReproduced ? kAsExpected : kUnexpected;
   if (expect == ReplayExpect::kViolated && replayed.violated_as_recorded()) return kAsExpected;
   if (replayed.elsewhere) return kUnexpected;
@@ -247,8 +265,8 @@ void ReplaySession::ReplayOne(const std::string& file) {
   if (!logs.ok()) return Refuse(file, logs);
   absl::StatusOr<sim::Report> report = tools::Run(*experiment, {.seed = seed->seed, .stop = &StopRequested()});
   progress_.Clear();
-  if (!report.ok()) return Refuse(file, report.status());
   if (StopRequested()) return;
+  if (!report.ok()) return Refuse(file, report.status());
   if (const absl::Status written = WriteLogs(options_.logs, *report); !written.ok()) Worsen(PrintErrors(written));
   Replayed replayed{scenarios::Printable(file), std::move(seed->expected), *std::move(report), Outcome::kChanged, ""};
   Compare(replayed);
@@ -256,6 +274,7 @@ void ReplaySession::ReplayOne(const std::string& file) {
   if (StopRequested()) return;
   if (replayed.outcome != Outcome::kReproduced && !Explain(*experiment, replayed)) return;
   if (replayed.outcome != Outcome::kReproduced) replayed.explanation += CorrectionsSince(*seed, replayed);
+  replayed.explanation += RemarksOnPrograms(*seed, replayed);
   WriteRecording(*experiment, seed->seed);
   Say(experiment->scenario.plan, replayed);
 }
@@ -327,6 +346,7 @@ void ReplaySession::WriteRecording(const Experiment& experiment, std::uint64_t s
 void ReplaySession::PrintTotals() {
   std::uint64_t files = unreadable_;
   for (const auto& [outcome, number] : totals_) files += number;
+  if (files == 0 && !cases_.empty()) return;  // each run ended with an error
   if (files == 0) {
     cases_.push_back({"replay", "seed files", "", "there is none: nothing ran", ""});
     Worsen(kInconclusive);

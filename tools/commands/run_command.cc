@@ -22,6 +22,7 @@
 #include "tools/commands/logs.h"
 #include "tools/experiments/campaign.h"
 #include "tools/experiments/casting.h"
+#include "tools/experiments/confirmation.h"
 #include "tools/experiments/repeat.h"
 #include "tools/experiments/summary.h"
 #include "tools/experiments/verdict.h"
@@ -139,7 +140,11 @@ int RunSession::Run() {
       experiment_, {.seeds = seeds_, .jobs = options_.jobs, .extras = {.reached = &reached_}},
       [this](const sim::Report& report) { Hear(report); }, [this] { ShowProgress(); });
   progress_.Clear();
-  if (!outcome.status.ok()) return Worse(exit_code_, PrintErrors(outcome.status));
+  if (!outcome.status.ok()) {
+    Worsen(PrintErrors(outcome.status));
+    if (IsNotDeterministic(outcome.status)) WriteJUnit();
+    return exit_code_;
+  }
   Conclude();
   if (options_.output.verbose) {
     const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began_;
@@ -263,6 +268,7 @@ std::optional<sim::Report> RunSession::Again(RunRequest how) {
 void RunSession::Recheck() {
   if (repeated_ || !first_ || StopRequested() || BeginsTheSame(experiment_, *first_)) return;
   const absl::StatusOr<sim::Report> again = tools::Run(experiment_, {.seed = first_->seed});
+  if (IsNotDeterministic(again.status())) return Worsen(PrintErrors(again.status()));
   Doubt(*first_, again.ok() ? *again : *first_);
 }
 
@@ -339,6 +345,7 @@ std::vector<TestCase> RunSession::TestCases() const {
     }
     cases.push_back(std::move(test));
   }
+  AddUnsupported(plan_.name, summary_.unsupported, cases);
   if (exit_code_ == kInconclusive)
     cases.push_back({plan_.name, "verdict", "", "inconclusive", summary_.why_unfinished});
   if (exit_code_ == kNotDeterministic)
@@ -367,9 +374,13 @@ void RunSession::PrintNextStep() {
                  " --set run.settle=" + core::FormatDuration(settle_asked_for_) + "\n");
   }
   if (exit_code_ == kInconclusive && !many() && summary_.unfinished == 0) Print(NeverAnnounced(*kept_) + Hint());
+  if (unexpected_ && options_.logs.empty())
+    return Print("try           " + CommandLine(options_, SeedWords(unexpected_->seed)) + " --logs logs\n");
   if (exit_code_ != kAsExpected && !many() && !options_.output.verbose)
     return Print("try           " + CommandLine(options_, SeedWords(seeds_.first)) + " --verbose\n");
-  const std::uint64_t count = many() ? std::min<std::uint64_t>(seeds_.last - seeds_.first, 999) + 1 : 100;
+  const std::uint64_t count = many()           ? std::min<std::uint64_t>(seeds_.last - seeds_.first, 999) + 1
+                              : plan_.programs ? 10
+                                               : 100;
   if (seeds_.last > UINT64_MAX - count) return;
   Print("try           " + CommandLine(options_, SeedWords(seeds_.last + 1, seeds_.last + count)) + "\n");
 }
@@ -473,7 +484,7 @@ void DescribeRun(Command& command) {
       "  faultline run leader_crash --margin cluster.config.heartbeat=10ms..2s\n"
       "It tries both ends and a coarse grid, then bisects each invariant's first break to within 1 % or one\n"
       "unit. It assumes that an invariant that breaks at one value breaks at every larger one, and reports any\n"
-      "exception that it finds. Each value gets 20 seeds, unless --seed or --seeds is given.\n"
+      "exception that it finds. Each value gets 20 seeds (programs: 1), unless --seed or --seeds is given.\n"
       "With --margin the exit status is 0 if any invariant was checked, even if some broke.\n"
       "Examples:\n"
       "  faultline run flagship --seed 42\n"

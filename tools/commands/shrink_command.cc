@@ -76,8 +76,9 @@ void DescribeShrink(Command& command) {
   command.Add("SEEDFILE", options.file, "a seed file whose run violates an invariant").Required();
   command.Add("-o,--output", options.output_file, "the seed file to write (default: NAME.shrunk.seed for NAME.seed)");
   command.AddJobs(options.jobs);
-  command.AddCount("--max-events", options.max_events,
-                   "event budget of all runs together; starting a run costs 350 (default: 45000000)");
+  command.AddCount(
+      "--max-events", options.max_events,
+      "event budget of all runs together; starting a run costs 350, or 400000 with programs (default: 45000000)");
   command.AddAllowPrograms();
   command.AddOutput(options.output);
   command.SetFooter(

@@ -85,6 +85,10 @@ class SweepPoints {
   void Add(const std::string& name, const std::string& scenario, const std::vector<std::string>& sets) {
     absl::StatusOr<scenarios::LoadedScenario> loaded = Load(scenario, sets, options_.traces);
     if (!loaded.ok()) return status_.Update(loaded.status());
+    if (loaded->plan.programs) {
+      return status_.Update(absl::InvalidArgumentError(
+          loaded->plan.name + " runs programs, and `sweep` is for modelled collectors; `run` each variant instead"));
+    }
     if (loaded->plan.tiers.empty()) {
       return status_.Update(absl::InvalidArgumentError(
           loaded->plan.name + " names no tiers of collectors; `run --margin` and `compare` take any scenario"));

@@ -13,9 +13,11 @@
 #include "protocols/core/text.h"
 #include "protocols/tracing/files/trace_files.h"
 #include "scenarios/embedded.h"
+#include "scenarios/format/platform.h"
 #include "scenarios/swarm/swarm.h"
 #include "sim/fault.h"
 #include "tools/experiments/caveats.h"
+#include "tools/experiments/confirmation.h"
 #include "tools/experiments/notes.h"
 #include "tools/experiments/validation.h"
 #include "tools/experiments/verdict.h"
@@ -116,6 +118,7 @@ Experiment Assemble(scenarios::LoadedScenario scenario, std::vector<tracing::Rec
   if (scenario.traces) experiment.traffic = MakeTraffic(*scenario.traces, std::move(recorded));
   experiment.protocol = FindProtocol(scenario.plan.protocol);
   experiment.own_input = own_input;
+  experiment.inputs = scenarios::InputsOfPrograms(scenario);
   ResolveSettle(*experiment.protocol, scenario);
   experiment.scenario = std::move(scenario);
   return experiment;
@@ -155,8 +158,7 @@ absl::StatusOr<Experiment> Prepare(scenarios::LoadedScenario scenario, const std
   Experiment experiment = Assemble(std::move(scenario), std::move(recorded), !source.empty() && !embedded);
   experiment.left_out = std::move(left_out);
   experiment.notes = NotesOn(experiment);
-  experiment.inputs = {experiment.scenario.origin.file, embedded ? "" : source};
-  for (const std::string& file : experiment.scenario.copied) experiment.inputs.push_back(file);
+  experiment.inputs.insert(experiment.inputs.end(), {experiment.scenario.origin.file, embedded ? "" : source});
   if (absl::Status length = internal::CheckRecordingLength(experiment); !length.ok()) return length;
   if (absl::Status envelopes = internal::CheckEnvelopes(experiment); !envelopes.ok()) return envelopes;
   return experiment;
@@ -169,7 +171,7 @@ absl::StatusOr<Experiment> Prepare(scenarios::LoadedSeed seed) {
   auto recorded = reads_embedded ? ReadEmbedded(seed.scenario.traces->source) : ReadInput(seed);
   if (!recorded.ok()) return recorded.status();
   Experiment experiment = Assemble(std::move(seed.scenario), *std::move(recorded), own_input);
-  experiment.inputs = {seed.file};
+  experiment.inputs.push_back(seed.file);
   if (absl::Status victims = internal::CheckVictims(experiment); !victims.ok()) return victims;
   if (absl::Status envelopes = internal::CheckEnvelopes(experiment); !envelopes.ok()) return envelopes;
   return experiment;
@@ -246,6 +248,7 @@ bool HasHistory(const Experiment& experiment) {
 }
 
 absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& request) {
+  if (absl::Status installed = scenarios::CheckInstalled(experiment.scenario); !installed.ok()) return installed;
   if (experiment.scenario.proto.has_swarm()) {
     const absl::StatusOr<Experiment> drawn = ForSeed(experiment, request.seed);
     if (!drawn.ok()) return drawn.status();
@@ -281,7 +284,7 @@ absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& 
                             : " serves no clients; give the scenario a `traces` block"));
   }
   try {
-    absl::StatusOr<sim::Report> report = entry(job);
+    absl::StatusOr<sim::Report> report = job.plan->programs ? RunConfirmed(entry, job) : entry(job);
     if (!report.ok()) return report;
     report->notes.insert(report->notes.begin(), experiment.notes.begin(), experiment.notes.end());
     Judge(experiment.scenario.plan, *report);

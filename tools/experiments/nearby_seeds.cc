@@ -6,9 +6,10 @@ namespace tools {
 
 std::optional<std::uint64_t> NearbyViolatingSeed(const Experiment& experiment, std::uint64_t seed,
                                                  const std::string& monitor, std::atomic<bool>* stop) {
-  constexpr std::uint64_t kSeeds = 64, kMostEvents = 500'000;
+  constexpr std::uint64_t kSeeds = 64, kSeedsOfPrograms = 4, kMostEvents = 500'000;
+  const std::uint64_t seeds = experiment.scenario.plan.programs ? kSeedsOfPrograms : kSeeds;
   std::uint64_t events = 0;
-  for (std::uint64_t i = 1; i <= kSeeds && events < kMostEvents && !(stop != nullptr && *stop); ++i) {
+  for (std::uint64_t i = 1; i <= seeds && events < kMostEvents && !(stop != nullptr && *stop); ++i) {
     const absl::StatusOr<sim::Report> report = Run(experiment, {.seed = seed + i, .stop = stop});
     if (!report.ok()) return std::nullopt;
     if (Violates(*report, monitor)) return seed + i;

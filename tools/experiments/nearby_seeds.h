@@ -14,6 +14,7 @@
 namespace tools {
 
 // The first seed after `seed` that violates the invariant. Tries 64 seeds, or as many as 500,000 events allow.
+// Programs get 4 seeds.
 std::optional<std::uint64_t> NearbyViolatingSeed(const Experiment& experiment, std::uint64_t seed,
                                                  const std::string& monitor, std::atomic<bool>* stop);
 

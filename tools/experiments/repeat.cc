@@ -5,10 +5,13 @@
 #include <utility>
 
 #include "scenarios/format/seed_file.h"
+#include "tools/experiments/confirmation.h"
 #include "tools/experiments/difference.h"
 
 namespace tools {
 namespace {
+
+constexpr std::uint64_t kCheapEventsOfPrograms = 2'000;
 
 // Whether two ladders have equal digests at every checkpoint that both have. They need not end at the same event.
 bool Agree(const std::vector<sim::Checkpoint>& one, const std::vector<sim::Checkpoint>& other) {
@@ -32,9 +35,9 @@ bool BeginsTheSame(const Experiment& experiment, const sim::Report& report) {
   absl::StatusOr<Experiment> drawn = ForSeed(experiment, report.seed);
   if (!drawn.ok()) return true;
   std::uint64_t& most = drawn->scenario.plan.max_events;
-  most = std::min(most, kCheapEvents);
+  most = std::min(most, report.programs ? kCheapEventsOfPrograms : kCheapEvents);
   const absl::StatusOr<sim::Report> again = Run(*drawn, {.seed = report.seed});
-  if (!again.ok()) return true;
+  if (!again.ok()) return !IsNotDeterministic(again.status());
   const bool whole = again->cut_short == report.cut_short;
   return Agree(report.ladder, again->ladder) && (!whole || again->digest == report.digest);
 }
@@ -48,6 +51,7 @@ std::string WhyTwoDigests(const Experiment& experiment, const std::string& who, 
   const bool differ = one.ok() && other.ok() && one->digest != other->digest;
   text += differ ? FirstDifference(scenarios::ExpectedOf(*one), scenarios::ExpectedOf(*other))
                  : FirstDifference(scenarios::ExpectedOf(first), scenarios::ExpectedOf(second));
+  if (first.programs) return text + WhyProgramsDiffer(first, second);
   return text + "\n  a handler of " + experiment.protocol->name +
          " reads something from outside the run: a clock, an address, a random number, uninitialised memory; "
          "every other result is in doubt";

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/programs/report.h"
 #include "tools/experiments/verdict.h"
 #include "tools/tallies/tier_tally.h"
 #include "tools/tallies/transaction_tally.h"
@@ -83,6 +84,12 @@ void Summary::Add(const sim::Report& report) {
   for (const sim::Note& note : report.notes) ++notes[note];
   if (report.missed && !first_missed) first_missed = report.seed;
   if (const std::string why = Unfinished(report); !why.empty() && unfinished++ == 0) why_unfinished = why;
+  if (!report.programs) return;
+  if (!report.programs->unsupported.empty()) ++unsupported[report.programs->unsupported];
+  for (const sim::programs::NodeReport& node : report.programs->nodes) {
+    starts += node.starts;
+    calls += node.calls;
+  }
 }
 
 std::vector<std::string> Summary::NeverChecked() const {

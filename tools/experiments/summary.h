@@ -70,10 +70,12 @@ struct Summary {
   core::Fingerprint digests;                        // of all digests, in the order of the seeds
   std::optional<sim::TierCounts> tiers;
   std::optional<sim::TransactionCounts> transactions;
-  std::map<sim::Note, std::uint64_t> notes{};   // with the number of runs
-  std::optional<std::uint64_t> first_missed{};  // seed of the first run without the expected violation
-  std::uint64_t unfinished = 0;                 // runs with work or a check that they had to finish
-  std::string why_unfinished{};                 // of the first
+  std::map<sim::Note, std::uint64_t> notes{};          // with the number of runs
+  std::optional<std::uint64_t> first_missed{};         // seed of the first run without the expected violation
+  std::uint64_t unfinished = 0;                        // runs with work or a check that they had to finish
+  std::string why_unfinished{};                        // of the first
+  std::uint64_t starts = 0, calls = 0;                 // of programs
+  std::map<std::string, std::uint64_t> unsupported{};  // runs, by reason
 
   void Add(const sim::Report& report);
   // The invariants that applied to every run, must make checks, and made none.

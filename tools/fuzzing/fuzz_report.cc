@@ -146,10 +146,10 @@ void WriteFindings(FieldWriter& out, const FuzzResults& results) {
   out.EndArray();
 }
 
-void WriteKnownGaps(FieldWriter& out, const FuzzResults& results) {
-  out.Key("known_gaps");
+void WriteReasons(FieldWriter& out, std::string_view key, const std::map<std::string, std::uint64_t>& reasons) {
+  out.Key(key);
   out.BeginArray();
-  for (const auto& [reason, runs] : results.known_gaps) {
+  for (const auto& [reason, runs] : reasons) {
     out.BeginObject();
     out.Text("reason", reason);
     out.Whole("runs", runs);
@@ -194,6 +194,8 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
             " runs without the violation that their scenario expects\n";
   for (const auto& [reason, runs] : results.known_gaps)
     text += "  known gap   " + Grouped(runs) + " of them: " + scenarios::Printable(reason) + "\n";
+  for (const auto& [reason, runs] : results.unsupported)
+    text += "  unsupported " + Count(runs, "run") + ": " + reason + "\n";
   text += "  repeated    " + Grouped(results.repeated) + " runs, to the same digests\n";
   text += CoverageText(results, style, verbose);
   if (verbose) text += UnmetText(results);
@@ -216,7 +218,8 @@ std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldW
   out.BeginObject();
   WriteTotals(out, results);
   WriteFindings(out, results);
-  WriteKnownGaps(out, results);
+  WriteReasons(out, "known_gaps", results.known_gaps);
+  if (!results.unsupported.empty()) WriteReasons(out, "unsupported", results.unsupported);
   more(out);
   out.EndObject();
   return out.Take() + "\n";

@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "scenarios/format/text.h"
+#include "sim/programs/report.h"
 #include "tools/fuzzing/fuzz.pb.h"
 
 namespace tools {
@@ -101,6 +102,8 @@ void FuzzResults::Add(const std::string& protocol, const sim::Report& report) {
   inconclusive += report.outcome == sim::Outcome::kInconclusive;
   missed += report.missed;
   if (!report.known_gap.empty()) ++known_gaps[report.known_gap];
+  if (report.programs && !report.programs->unsupported.empty())
+    ++unsupported[scenarios::Printable(report.programs->unsupported)];
   digests = Sum(digests, report.digest);
   for (const sim::MonitorReport& monitor : report.monitors) {
     Judged& total = judged[monitor.name];
@@ -207,6 +210,11 @@ std::string PrintFuzzResults(const FuzzResults& results) {
     added.set_name(reason);
     added.set_runs(runs);
   }
+  for (const auto& [reason, runs] : results.unsupported) {
+    auto& added = *proto.add_unsupported();
+    added.set_name(reason);
+    added.set_runs(runs);
+  }
   PrintTargets(results, proto);
   return scenarios::PrintText(proto);
 }
@@ -256,6 +264,7 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
   }
   for (const auto& one : proto.further()) results.further[{one.target(), one.monitor()}] = one.runs();
   for (const auto& one : proto.known_gap()) results.known_gaps[one.name()] = one.runs();
+  for (const auto& one : proto.unsupported()) results.unsupported[one.name()] = one.runs();
   ParseTargets(proto, results);
   return results;
 }
@@ -301,6 +310,7 @@ absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b) {
   joined.findings.insert(b.findings.begin(), b.findings.end());
   for (const auto& [kind, runs] : b.further) joined.further[kind] += runs;
   for (const auto& [reason, runs] : b.known_gaps) joined.known_gaps[reason] += runs;
+  for (const auto& [reason, runs] : b.unsupported) joined.unsupported[reason] += runs;
   for (const auto& [kind, traits] : b.traits) joined.traits[kind].Join(traits);
   for (const auto& [kind, canary] : b.canaries) {
     FuzzResults::Canary& sum = joined.canaries[kind];

@@ -67,6 +67,7 @@ struct FuzzResults {
   std::map<std::string, std::uint64_t> known_gaps;      // violations that are no failure, by reason
   std::map<Kind, Traits> traits;    // of the runs with an unexpected violation; monitor "": of the runs that passed
   std::map<Kind, Canary> canaries;  // of the targets that expect a violation
+  std::map<std::string, std::uint64_t> unsupported{};  // runs of programs, by reason
 
   void Add(const std::string& protocol, const sim::Report& report);
   // Counts the run for its target. `expected` is the invariant that the scenario expects to be violated, or empty.

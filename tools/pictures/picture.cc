@@ -161,7 +161,7 @@ absl::StatusOr<PicturedRun> DepictHolding(Experiment experiment, RunRequest requ
 
 std::uint64_t OddsRunsFor(const sim::Report& report, const PictureOptions& options) {
   constexpr std::uint64_t kRuns = 100;
-  return options.odds.value_or(report.violation->event <= options.odds_up_to_events ? kRuns : 0);
+  return options.odds.value_or(!report.programs && report.violation->event <= options.odds_up_to_events ? kRuns : 0);
 }
 
 absl::StatusOr<PicturedRun> DepictViolated(const Experiment& experiment, const sim::Report& rehearsed,
@@ -323,7 +323,7 @@ absl::StatusOr<Picture> Depict(const Experiment& experiment, std::uint64_t seed,
   picture.settings = SettingsOf(*drawn);
   picture.runs.push_back(*std::move(run));
   if (!report->violation || !fits) return picture;
-  if (!options.odds && OddsRunsFor(*report, options) == 0) {
+  if (!options.odds && !report->programs && OddsRunsFor(*report, options) == 0) {
     picture.notes.emplace_back("The odds of so long a run take time: `view --odds 100` counts them.");
   }
   if (!options.twin) return picture;

@@ -5,6 +5,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "tools/views/report_text.h"
 #include "tools/views/xml.h"
 
 namespace tools {
@@ -51,6 +52,12 @@ std::string CaseText(const TestCase& test) {
 }
 
 }  // namespace
+
+void AddUnsupported(const std::string& suite, const std::map<std::string, std::uint64_t>& runs,
+                    std::vector<TestCase>& cases) {
+  for (const auto& [reason, count] : runs)
+    cases.push_back({suite, "unsupported", "", "unsupported in " + Count(count, "run") + ": " + reason, ""});
+}
 
 std::string JUnitText(const std::vector<TestCase>& cases, std::chrono::milliseconds took) {
   std::size_t errors = 0, failures = 0, skipped = 0;

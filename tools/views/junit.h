@@ -7,6 +7,8 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,6 +24,10 @@ struct TestCase {
   std::string error{};  // lines: why it could not run; empty: it did
   std::chrono::milliseconds took{};
 };
+
+// A skipped case for each reason why runs of programs were unsupported.
+void AddUnsupported(const std::string& suite, const std::map<std::string, std::uint64_t>& runs,
+                    std::vector<TestCase>& cases);
 
 // `took` is the total time. Invariants that are checked in the same runs have no separate times.
 std::string JUnitText(const std::vector<TestCase>& cases, std::chrono::milliseconds took = {});

@@ -6,6 +6,7 @@
 #include "scenarios/format/text.h"
 #include "tools/experiments/verdict.h"
 #include "tools/views/json_fields.h"
+#include "tools/views/programs_report.h"
 #include "tools/views/tier_report.h"
 #include "tools/views/transaction_report.h"
 
@@ -214,6 +215,7 @@ std::string ReportJson(const sim::Report& report) {
   if (!report.shortfalls.empty()) Write(report.shortfalls, out);
   if (!report.notes.empty()) Write(report.notes, out);
   if (report.behind) Write(*report.behind, out);
+  if (report.programs) WritePrograms(*report.programs, out);
   out.EndObject();
   return out.Take();
 }

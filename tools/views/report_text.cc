@@ -11,6 +11,7 @@
 #include "tools/binding/catalog.h"
 #include "tools/experiments/verdict.h"
 #include "tools/views/parameter_text.h"
+#include "tools/views/programs_report.h"
 #include "tools/views/tier_report.h"
 #include "tools/views/transaction_report.h"
 
@@ -50,7 +51,8 @@ std::string VerdictWords(const sim::Plan& plan, const sim::Report& report) {
       words += ", but " + monitor.name + " was not checked";
   }
   const sim::Shortfall* of_run = ShortfallOf(report, "");
-  if (const std::string& why = of_run != nullptr ? of_run->text : report.cut_short; !why.empty()) words += ": " + why;
+  if (const std::string& why = of_run != nullptr ? of_run->text : report.cut_short; !why.empty())
+    words += ": " + scenarios::Printable(why);
   if (!report.excused.empty()) words += ", excused: " + report.excused;
   return words;
 }
@@ -277,6 +279,7 @@ std::string SummaryLine(const sim::Plan& plan, const Summary& summary) {
 // The outcomes of the requests, spans or transactions.
 std::string LoadLines(const sim::Report& report) {
   std::string text;
+  if (report.programs) text += Label("programs") + ProgramsText(*report.programs) + "\n";
   if (report.requests) text += RequestsLine(*report.requests);
   if (report.service) text += ServiceLine(*report.service, report.spans.has_value());
   if (report.behind) {
@@ -305,6 +308,10 @@ std::string NoteLines(const Summary& summary) {
 
 std::string LoadLines(const Summary& summary) {
   std::string text;
+  if (summary.starts > 0)
+    text += Label("programs") + Count(summary.starts, "start") + ", " + Count(summary.calls, "call") + "\n";
+  for (const auto& [reason, runs] : summary.unsupported)
+    text += Label("unsupported") + Count(runs, "run") + ": " + scenarios::Printable(reason) + "\n";
   if (summary.tiers) text += TierLines(*summary.tiers);
   if (summary.transactions) text += TransactionLines(*summary.transactions);
   if (summary.halted > 0) text += Label("halted") + Count(summary.halted, "node") + ": they cannot trust their disks\n";

@@ -1,0 +1,200 @@
+#include "scenarios/format/platform.h"
+
+#include <sys/utsname.h>
+#include <unistd.h>
+
+#include <array>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <sstream>
+
+#include "scenarios/format/program_trust.h"
+#include "sim/programs/plan.h"
+#include "sim/programs/report.h"
+
+namespace scenarios {
+namespace {
+
+// A program reads such files, and hardly ever creates them.
+constexpr std::array kEndingsOfInputs{".py",  ".js",  ".mjs",  ".sh",   ".rb",  ".pl",   ".lua",
+                                      ".jar", ".cfg", ".conf", ".yaml", ".yml", ".toml", ".ini"};
+
+bool PathExists(const std::filesystem::path& path) { return ::access(path.c_str(), F_OK) == 0; }
+
+bool IsExecutableFile(const std::string& path) {
+  std::error_code ignored;
+  return std::filesystem::is_regular_file(path, ignored) && ::access(path.c_str(), X_OK) == 0;
+}
+
+// `path` with the folder `to` in place of `from`, if it lies there.
+std::string Rebased(const std::string& path, std::string_view from, std::string_view to) {
+  if (from.empty() || !path.starts_with(std::string(from) + "/")) return path;
+  return std::string(to) + path.substr(from.size());
+}
+
+// Checks one block of a scenario, as its first node sees it.
+class Installation {
+ public:
+  Installation(const LoadedScenario& scenario, const Program& program, std::uint32_t node)
+      : scenario_(scenario), program_(program), machine_(scenario.plan.programs->machines[node]) {}
+
+  void Check(const std::string& field, FieldReader& reader) const {
+    const std::string problem = CommandProblem();
+    if (!problem.empty()) return reader.Problem(field + ".command", problem);
+    for (int i = 0; i < program_.needs_size(); ++i) {
+      const std::filesystem::path path = Beside(Rebased(program_.needs(i), "{{scenario}}", "."));
+      if (PathExists(path)) continue;
+      return reader.Problem(FieldReader::Element(field + ".needs", i), "no such file: " + path.string() + Advice());
+    }
+    if (scenario_.origin.built_in || scenario_.plan.windows) return;  // it has run before
+    for (const std::string& word : machine_.command) {
+      const std::string path = word.substr(word.find('=') + 1);
+      if (!IsInputBeside(path)) continue;
+      reader.Problem(field + ".command", "a node starts in its own folder; write {{scenario}}/" + path);
+    }
+  }
+
+ private:
+  [[nodiscard]] std::string CommandProblem() const {
+    const std::string& command = machine_.command.front();
+    if (command.starts_with('/')) {
+      if (CanRun(command)) return "";
+      const std::string real = Real(command);
+      return PathExists(real) ? real + " is not an executable file; use chmod +x, or name its interpreter first"
+                              : "no such program: " + real + Advice();
+    }
+    std::string search(sim::programs::kDefaultPath);
+    for (const std::string& variable : machine_.environment) {
+      if (variable.starts_with("PATH=")) search = variable.substr(variable.find('=') + 1);
+    }
+    std::istringstream folders(search);
+    for (std::string folder; std::getline(folders, folder, ':');) {
+      if (CanRun(std::filesystem::path(sim::programs::kNodeFolder) / folder / command)) return "";
+    }
+    const bool is_near = machine_.files.contains(command) || IsExecutableFile(Beside(command));
+    if (is_near && program_.package().empty()) return command + " is not in the PATH of programs; write ./" + command;
+    if (!program_.package().empty()) return command + " is not installed" + Advice();
+    return "no program " + command + " in " + search + "; install it, or write its path";
+  }
+
+  [[nodiscard]] bool CanRun(const std::string& path) const {
+    return IsOwnFile(Rebased(path, sim::programs::kNodeFolder, ".")) || IsExecutableFile(Real(path));
+  }
+  [[nodiscard]] bool IsOwnFile(const std::filesystem::path& path) const {
+    return machine_.files.contains(path.lexically_normal().string());
+  }
+  [[nodiscard]] bool IsInputBeside(const std::filesystem::path& path) const {
+    return std::count(kEndingsOfInputs.begin(), kEndingsOfInputs.end(), path.extension().string()) > 0 &&
+           path.is_relative() && !IsOwnFile(path) && PathExists(Beside(path));
+  }
+  [[nodiscard]] std::string Real(const std::string& path) const {
+    return Rebased(path, sim::programs::kScenarioFolder, machine_.scenario_folder);
+  }
+  [[nodiscard]] std::filesystem::path Beside(const std::filesystem::path& path) const {
+    return (scenario_.origin.folder / path).lexically_normal();
+  }
+  [[nodiscard]] std::string Advice() const {
+    return program_.package().empty() ? "" : "; on Debian: sudo apt-get install " + program_.package();
+  }
+
+  const LoadedScenario& scenario_;
+  const Program& program_;
+  const sim::programs::MachinePlan& machine_;
+};
+
+// A virtual machine may give several models one name, so the numbers count too.
+std::string ProcessorModel() {
+  std::map<std::string, std::string> values;
+  std::ifstream file("/proc/cpuinfo");
+  for (std::string line; std::getline(file, line) && !line.empty();) {
+    const std::size_t colon = line.find(": ");
+    if (colon != line.npos) values[line.substr(0, line.find_first_of("\t:"))] = line.substr(colon + 2);
+  }
+  return Printable(values["model name"] + " (family " + values["cpu family"] + ", model " + values["model"] + ")");
+}
+
+// The real kernel chooses the addresses of mappings.
+std::string KernelRelease() {
+  utsname name{};
+  ::uname(&name);
+  return Printable(name.release);
+}
+
+std::string HashOfFile(const std::string& path) {
+  constexpr std::size_t kPiece = 1 << 16;  // another size would give other hashes
+  std::ifstream file(path, std::ios::binary);
+  std::string piece(kPiece, '\0');
+  core::Fingerprint hash;
+  while (file) {
+    file.read(piece.data(), kPiece);
+    hash.MixBytes({piece.data(), static_cast<std::size_t>(file.gcount())});
+  }
+  return file.eof() ? core::ToHex(hash.Finished()) : "unreadable";
+}
+
+}  // namespace
+
+absl::Status CheckInstalled(const LoadedScenario& scenario) {
+  if (!scenario.plan.programs) return absl::OkStatus();
+  const Locations unknown{scenario.origin.file, {}};
+  FieldReader reader(scenario.where.file.empty() ? unknown : scenario.where,
+                     scenario.where.where.contains("scenario") ? "scenario." : "");
+  int index = 0;
+  for (const sim::programs::GroupPlan& group : scenario.plan.programs->groups) {
+    Installation(scenario, scenario.proto.cluster().programs(index), group.first).Check(ProgramField(index), reader);
+    ++index;
+  }
+  if (scenario.proto.workload().has_client())
+    Installation(scenario, scenario.proto.workload().client(), scenario.plan.nodes).Check(kClientField, reader);
+  return reader.status();
+}
+
+std::vector<std::string> InputsOfPrograms(const LoadedScenario& scenario) {
+  std::vector<std::string> inputs = scenario.copied;
+  if (!scenario.plan.programs) return inputs;
+  for (const sim::programs::MachinePlan& machine : scenario.plan.programs->machines) {
+    for (const std::string& word : machine.command) {
+      std::string path =
+          Rebased(word.substr(word.find('=') + 1), sim::programs::kScenarioFolder, machine.scenario_folder);
+      if (path.starts_with('/')) inputs.push_back(std::move(path));
+    }
+  }
+  return inputs;
+}
+
+Platform PlatformOf(const sim::Plan& plan, const sim::Report& report) {
+  const std::string& folder = plan.programs->machines.front().scenario_folder;
+  Platform platform;
+  platform.set_processor(ProcessorModel() + " under Linux " + KernelRelease());
+  platform.set_scenario_folder(Printable(folder));
+  for (const std::string& path : report.programs->loaded) {
+    faultline::scenarios::LoadedFile& file = *platform.add_files();
+    file.set_path(Printable(Rebased(path, folder, sim::programs::kScenarioFolder)));
+    file.set_hash(HashOfFile(path));
+  }
+  return platform;
+}
+
+std::string PlatformDifference(const Platform& recorded, const Platform& now) {
+  constexpr std::size_t kMostNamed = 5;
+  std::vector<std::string> differences, new_files;
+  if (recorded.processor() != now.processor())
+    differences.push_back("the machine was " + recorded.processor() + " and is " + now.processor());
+  std::map<std::string, std::string> hashes;
+  for (const auto& file : recorded.files()) hashes[file.path()] = file.hash();
+  for (const auto& file : now.files()) {
+    const auto then = hashes.extract(file.path());
+    if (!then) new_files.push_back(file.path());
+    if (then && then.mapped() != file.hash()) differences.push_back(file.path() + " has changed");
+  }
+  for (const auto& [path, hash] : hashes) differences.push_back(path + " is no longer loaded");
+  for (const std::string& path : new_files) differences.push_back(path + " is new");
+  if (const std::size_t all = differences.size(); all > kMostNamed) {
+    differences.resize(kMostNamed);
+    differences.push_back("and " + std::to_string(all - kMostNamed) + " more");
+  }
+  return absl::StrJoin(differences, ", ");
+}
+
+}  // namespace scenarios

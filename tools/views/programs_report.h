@@ -1,0 +1,16 @@
+// The programs of a run, as text and as JSON.
+#pragma once
+
+#include <string>
+
+#include "sim/report.h"
+#include "tools/views/json_fields.h"
+
+namespace tools {
+
+// "3 etcd, 2 client; 7 starts, 87,422 calls".
+std::string ProgramsText(const sim::programs::ProgramsReport& report);
+
+void WritePrograms(const sim::programs::ProgramsReport& report, FieldWriter& out);
+
+}  // namespace tools
