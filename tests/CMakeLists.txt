@@ -113,6 +113,7 @@ add_subdirectory(fuzzers)
 add_subdirectory(survival)
 if(FAULTLINE_TRACES)
   add_subdirectory(programs)
+  add_subdirectory(servers)
 endif()
 
 # A project outside this tree, built against the installed faultline.

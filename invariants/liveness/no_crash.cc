@@ -1,4 +1,4 @@
-// No crash: a foreign library neither crashes nor misuses its interface, under any machine or network fault.
+// No crash: a program or library neither crashes nor misuses its interface, under any machine or network fault.
 #include "invariants/invariant.h"
 #include "protocols/core/facts/foreign_facts.h"
 #include "protocols/core/text.h"
@@ -18,7 +18,7 @@ void Rejected(Story& story) {
   story(0, facts::LibraryStarted{});
   story(0, facts::LibraryFailed{"gets SIGSEGV"});
 }
-REGISTER_INVARIANT("no-crash", NoCrash, "a foreign library neither crashes nor misuses its memory or its interface",
+REGISTER_INVARIANT("no-crash", NoCrash, "a program or library neither crashes nor misuses its memory or its interface",
                    "C standard, annex J.2 (undefined behaviour); the library's own assertions", facts::LibraryStarted,
                    facts::LibraryFailed);
 

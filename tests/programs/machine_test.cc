@@ -8,9 +8,11 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
+#include <fstream>
 #include <sstream>
 #include <thread>
 
+#include "tests/harness/temporary_folder.h"
 #include "tests/programs/guests.h"
 #include "tests/programs/lone_machine.h"
 
@@ -38,6 +40,21 @@ TEST(TracedMachine, TheSeedDecidesScheduleAndRandomness) {
     EXPECT_NE(our_line, their_line) << source;
   }
   EXPECT_NE(first.machine->digest(), other.machine->digest());
+}
+
+TEST(TracedMachine, AnUnusedFileBesideTheScenarioKeepsTheDigest) {
+  const harness::TemporaryFolder folder;
+  MachinePlan plan = Shell("echo /scenario/*.conf");
+  plan.scenario_folder = folder.path();
+  const auto digest_with = [&](const char* name) {
+    std::ofstream(plan.scenario_folder + "/" + name).put('x');
+    LoneMachine lone(plan);
+    lone.RunFor();
+    return lone.machine->digest();
+  };
+  const core::Fingerprint first = digest_with("a.conf");
+  EXPECT_EQ(digest_with("run.html"), first);
+  EXPECT_NE(digest_with("b.conf"), first);
 }
 
 TEST(TracedMachine, SleepTakesSimulatedTimeOnly) {

@@ -43,7 +43,7 @@ class File : public std::enable_shared_from_this<File> {
   // A real descriptor with the contents, for mmap and execve, or an error. It stays the file's.
   virtual Result Backing(bool /*written_through*/) { return -ENODEV; }
 
-  // Call this whenever Linux would wake those who wait for these events. Edge-triggered epoll reads the counts.
+  // Call this whenever Linux would wake the waiters for these events. Edge-triggered epoll reads the counts.
   void Notify(std::uint32_t events) {
     ++context.changes;
     if ((events & ~(POLLOUT | POLLWRNORM)) != 0) ++read_edges;

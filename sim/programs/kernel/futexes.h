@@ -33,7 +33,7 @@ class Futexes {
   std::vector<Waiter> waiters_;
 };
 
-// A thread ends: wakes those who join it, or who wait for its robust mutexes.
+// A thread ends: wakes the threads that join it, or that wait for its robust mutexes.
 void ReleaseFutexes(Thread& thread);
 
 void AddFutexCalls(CallTable& table);

@@ -23,6 +23,12 @@ constexpr Duration kBootTime = std::chrono::seconds(100);
 constexpr Duration kSmallestStep = std::chrono::milliseconds(1);  // of the wall clock; less is slewing
 constexpr std::uint64_t kCallsPerSwitch = 16;                     // on average, if other threads are ready
 
+// The digest leaves these results out. Versions of the real kernel place mappings differently, and an unrelated new
+// file makes a listing longer. If the program acts on such a difference, its later calls show it.
+bool RevealsRealMachine(std::uint64_t call) {
+  return call == SYS_mmap || call == SYS_shmat || call == SYS_getdents || call == SYS_getdents64;
+}
+
 void PrintCall(std::FILE* file, const Call& call, Result result) {
   std::fprintf(
       file, "%" PRId64 " node %u thread %d %s(%#" PRIx64 ", %#" PRIx64 ", %#" PRIx64 ", %#" PRIx64 ") = %" PRId64 "\n",
@@ -169,11 +175,10 @@ class ScheduledMachine final : public Machine {
     thread.mask = std::exchange(thread.mask_after_call, std::nullopt).value_or(thread.mask);
   }
 
-  // Addresses are left out, because versions of the real kernel place mappings differently.
   void Record(const Call& call, Result result) {
     context_.digest.Mix(static_cast<std::uint64_t>(context_.now.count()));
     context_.digest.Mix(call.number << 32 | static_cast<std::uint32_t>(call.thread.id));
-    if (call.number != SYS_mmap && call.number != SYS_shmat) context_.digest.Mix(static_cast<std::uint64_t>(result));
+    if (!RevealsRealMachine(call.number)) context_.digest.Mix(static_cast<std::uint64_t>(result));
     if (call_log_ != nullptr) PrintCall(call_log_, call, result);
   }
 
