@@ -6,7 +6,7 @@
 # Makes a minimal Debian 12 in a temporary folder, copies the committed tree (git archive HEAD), and types a new user's
 # commands there. An unprivileged user goes first, and must be told which packages are missing. Then root runs the
 # commands, and then the first user again, in the tree that root built. The packages made there are run in otherwise
-# empty roots.
+# empty roots. Last, the first user runs real servers with the installed package.
 #
 # With --all as the first argument, root also runs `tools/test --all`.
 #
@@ -119,6 +119,14 @@ step "second Debian: the README's digest" 0 same_digest "$bare" faultline
 mkdir -p "$empty/proc"
 tar -xzf "$packages"/faultline-*.tar.gz -C "$empty" --strip-components 1
 step "the tarball alone: the README's digest" 0 same_digest "$empty" /bin/faultline
+
+step "root: tools/bootstrap --with programs" 0 as_root /srv/faultline/tools/bootstrap --with programs
+step "root: no server's service is enabled" 1 as_root sh -c \
+  'ls /etc/rc?.d/S* /etc/systemd/system/*.wants | grep -E "etcd|zookeeper|redis|nats"'
+step "root: dpkg --install the package" 0 as_root sh -c 'dpkg --install /srv/faultline/build/packages/faultline_*.deb'
+for scenario in etcd zookeeper redis_sentinel nats maelstrom; do
+  step "visitor: faultline run $scenario" 0 as_visitor faultline run "$scenario"
+done
 
 echo
 cat "$report"
