@@ -22,7 +22,6 @@ constexpr std::uint32_t kDefaultProgramNodes = 3, kMostMachines = 100, kHighestP
 constexpr std::uint64_t kDefaultMaxCalls = 20'000'000, kMostCalls = 1'000'000'000'000;
 constexpr core::Duration kDefaultRecoveryTimeout = std::chrono::seconds(10);
 constexpr core::Between kThinkOfPrograms{std::chrono::milliseconds(50), std::chrono::milliseconds(300)};
-constexpr core::Duration kSettleOfMaelstrom = std::chrono::seconds(20);  // its final reads wait for 10 s
 constexpr std::array kMaelstromWorkloads{"echo",      "unique-ids", "broadcast", "g-set", "set",
                                          "g-counter", "pn-counter", "counter",   "lin-kv"};
 
@@ -115,7 +114,7 @@ void ReadClients(const faultline::scenarios::Workload& from, FieldReader& reader
     reader.Problem(kClientField, "a client has no `name`, `otlp_port` or `recovery_timeout`");
 }
 
-void ReadMaelstrom(const Scenario& scenario, FieldReader& reader, sim::Plan& to) {
+void ReadMaelstrom(const Scenario& scenario, FieldReader& reader) {
   const faultline::scenarios::Workload& from = scenario.workload();
   if (std::find(kMaelstromWorkloads.begin(), kMaelstromWorkloads.end(), from.maelstrom()) ==
       kMaelstromWorkloads.end()) {
@@ -124,7 +123,6 @@ void ReadMaelstrom(const Scenario& scenario, FieldReader& reader, sim::Plan& to)
   }
   if (!from.consistency().empty() || !from.served_by().empty())
     reader.Problem("workload", "a Maelstrom workload has no `consistency` or `served_by`");
-  if (scenario.run().settle().empty()) to.settle = kSettleOfMaelstrom;
 }
 
 // Later checks know only the other targets, so they could not suggest a program.
@@ -207,10 +205,11 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
   ReadClients(scenario.workload(), reader, to.plan.workload);
   if (scenario.has_traces()) CheckTracesOfPrograms(scenario, reader);
   plan->maelstrom = scenario.workload().maelstrom();
-  if (!plan->maelstrom.empty()) ReadMaelstrom(scenario, reader, to.plan);
+  if (!plan->maelstrom.empty()) ReadMaelstrom(scenario, reader);
   CheckSpellingOfTargets(to.plan, reader);
   for (sim::FaultPlan& fault : to.plan.faults) fault.targets = NodesOfTargets(fault.targets, *plan);
-  plan->settles_until_served = scenario.workload().has_client() && scenario.run().settle().empty();
+  plan->settles_until_served =
+      (scenario.workload().has_client() || !plan->maelstrom.empty()) && scenario.run().settle().empty();
   plan->max_calls = scenario.run().max_calls() == 0 ? kDefaultMaxCalls : scenario.run().max_calls();
   if (plan->max_calls > kMostCalls) reader.Problem("run.max_calls", "want at most 10^12");
 

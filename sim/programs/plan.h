@@ -35,7 +35,7 @@ struct ProgramsPlan {
   std::uint32_t served_by = 0;  // the group whose nodes the requests name
   core::Duration recovery_timeout{};
   std::uint64_t max_calls = 0;  // of all machines together
-  // The scenario has client programs and no run.settle. So they get the time that `progress` needs, but the run ends
+  // The scenario has clients and no run.settle. So they get the time that `progress` needs, but the run ends
   // once all are served and `recovery_timeout` has passed since the storm.
   bool settles_until_served = false;
 };

@@ -27,6 +27,7 @@
 #include "tools/experiments/summary.h"
 #include "tools/experiments/verdict.h"
 #include "tools/histories/history_file.h"
+#include "tools/programs/maelstrom/operations.h"
 #include "tools/support/build_info.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
@@ -53,6 +54,15 @@ std::string OutputWords(const RunOptions& options) {
   if (!options.junit.empty()) words += " --junit " + ShellQuoted(options.junit);
   if (!options.logs.empty()) words += " --logs " + ShellQuoted(options.logs);
   return words + (options.output.json ? " --format json" : "");
+}
+
+// The options with which `check` judges the history.
+std::string CheckOptionsOf(const Experiment& experiment) {
+  if (const auto* workload = programs::maelstrom::WorkloadOf(experiment.scenario.plan)) {
+    return " --model " + std::string(workload->model) +
+           (workload->eventual() ? "  # tests linearizability, which this workload does not promise" : "");
+  }
+  return experiment.protocol->workload.empty() ? " --consistency all" : " --model " + experiment.protocol->workload;
 }
 
 // An invariant is enabled as soon as its facts are declared, so a fact that is never announced leaves it inconclusive.
@@ -357,10 +367,8 @@ std::vector<TestCase> RunSession::TestCases() const {
 // Suggests the next command to type.
 void RunSession::PrintNextStep() {
   if (kept_ && !options_.history.empty())
-    Print(
-        "judge         " + ProgramName() + " check " + ShellQuoted(options_.history) +
-        (experiment_.protocol->workload.empty() ? " --consistency all" : " --model " + experiment_.protocol->workload) +
-        "\n");
+    Print("judge         " + ProgramName() + " check " + ShellQuoted(options_.history) + CheckOptionsOf(experiment_) +
+          "\n");
   if (kept_ && kept_->violation) {
     const std::string file = plan_.name + "-" + std::to_string(kept_->seed) + ".seed";
     const std::string again = options_.save.empty()
@@ -426,6 +434,10 @@ int RunCommand(const RunOptions& options) {
   const SeedRange seeds = options.seeds.value_or(SeedRange{experiment->scenario.seed, experiment->scenario.seed});
   PrintLeftOut(*experiment);
   if (!options.history.empty() && !HasHistory(*experiment)) {
+    const auto* workload = programs::maelstrom::WorkloadOf(experiment->scenario.plan);
+    if (workload != nullptr && workload->model.empty())
+      return PrintErrors(
+          absl::InvalidArgumentError("--history: `check` has no model for " + std::string(workload->name)));
     return PrintErrors(absl::InvalidArgumentError(
         "--history: " + experiment->scenario.plan.name +
         " has no clients that record a history; pick a scenario with a `workload` block, without "

@@ -260,9 +260,11 @@ absl::StatusOr<Explanation> Explain(const Experiment& experiment, std::uint64_t 
 std::optional<consistency::Counterexample> SeenByClients(const std::string& monitor,
                                                          const consistency::History& history) {
   const bool sequential = monitor == "sequential-consistency";
-  if (!sequential && monitor != "linearizability") return std::nullopt;
+  const bool has_cas = monitor == "cas-linearizability";
+  if (!sequential && !has_cas && monitor != "linearizability") return std::nullopt;
   const auto consistency = sequential ? consistency::Consistency::kSequential : consistency::Consistency::kLinearizable;
-  return consistency::Check(history, *consistency::FindModel("register"), consistency).counterexample;
+  return consistency::Check(history, *consistency::FindModel(has_cas ? "cas-register" : "register"), consistency)
+      .counterexample;
 }
 
 }  // namespace tools

@@ -9,12 +9,14 @@
 #include "sim/time_bounds.h"
 #include "tools/binding/bound.h"
 #include "tools/programs/computer.h"
+#include "tools/programs/maelstrom/operations.h"
 
 namespace tools::programs {
 namespace {
 
 std::unique_ptr<Workload> MakeWorkload(Setup& setup) {
   if (setup.job.traffic) return MakePipelineWorkload(setup);
+  if (!setup.plan.programs->maelstrom.empty()) return MakeMaelstromWorkload(setup);
   return MakeClientsWorkload(setup);
 }
 
@@ -116,7 +118,10 @@ Protocol DescribePrograms() {
     return plan.programs ? plan.programs->recovery_timeout : core::Duration{};
   };
   entry.draw_config = [](core::Duration, const scenarios::SwarmDraw&) { return std::vector<core::Parameter>(); };
-  entry.histories = [](const sim::Plan&) { return true; };
+  entry.histories = [](const sim::Plan& plan) {
+    const maelstrom::WorkloadKind* workload = maelstrom::WorkloadOf(plan);
+    return workload == nullptr || !workload->model.empty();
+  };
   entry.run = entry.collect = RunPrograms;
   entry.of_clients = entry.of_collectors = {{facts.begin(), facts.end()}, {messages.begin(), messages.end()}};
   entry.origin = Origin::kShipped;

@@ -13,8 +13,15 @@ void Packet::AppendTo(std::string& text) const {
   text += '}';
 }
 
+void Line::AppendTo(std::string& out) const {
+  constexpr std::size_t kShownBytes = 300;
+  out += "Line" + Excerpt(text, kShownBytes);
+}
+
 void Request::AppendTo(std::string& text) const {
-  if (function == facts::Operation::kRead) {
+  if (call) {
+    text += call->Summary();
+  } else if (function == facts::Operation::kRead) {
     text += core::Texts("Read{k", key, "}");
   } else {
     text += core::Texts(function ? "Write{k" : "Request{k", key, " ", value, "}");

@@ -10,6 +10,7 @@
 #include "protocols/core/facts.h"
 #include "protocols/core/facts/backend_facts.h"
 #include "protocols/core/facts/foreign_facts.h"
+#include "protocols/core/facts/maelstrom_facts.h"
 #include "protocols/core/facts/pipeline_facts.h"
 #include "protocols/core/types.h"
 #include "sim/programs/packet.h"
@@ -20,8 +21,13 @@ struct Packet {
   sim::programs::Packet content;
   void AppendTo(std::string& text) const;
 };
+// Of Maelstrom's protocol.
+struct Line {
+  std::string text;
+  void AppendTo(std::string& out) const;
+};
 // A Packet is for the kernel. Other messages are for the process: they wait in a pause, and are lost while it is down.
-using Message = std::variant<Packet, collector::Call>;
+using Message = std::variant<Packet, collector::Call, Line>;
 
 // All timers but kKernel belong to the process, and end with it.
 struct Timer {
@@ -35,8 +41,9 @@ struct Timer {
 struct Request {
   std::optional<facts::Operation> function{};  // unset: it is no part of the history of the registers
   std::uint64_t key = 0;
-  std::uint64_t value = 0;  // unique in the run
-  core::NodeId node{};      // the server to ask
+  std::uint64_t value = 0;                       // unique in the run
+  core::NodeId node{};                           // the server to ask
+  std::optional<facts::OperationCalled> call{};  // for a Maelstrom node, instead of `function`
   void AppendTo(std::string& text) const;
 };
 
@@ -56,6 +63,8 @@ struct Reply {
 using Fact = std::variant<facts::LibraryStarted, facts::LibraryFailed, facts::SpanEmitted, facts::SpanDropped,
                           facts::SpanConfirmed, facts::ExporterLevel, facts::ChildStarted, facts::SpanStored,
                           facts::SpanAcknowledged, facts::StoreShared, facts::StoreEmptied, facts::BehindPrograms,
-                          facts::ExportAcknowledged, facts::SpanRefused, facts::SpanAltered>;
+                          facts::ExportAcknowledged, facts::SpanRefused, facts::SpanAltered, facts::ServesSet,
+                          facts::ServesCounter, facts::ServesRegisters, facts::OperationCalled, facts::OperationEnded,
+                          facts::Echoed, facts::IdGenerated>;
 
 }  // namespace tools::programs

@@ -44,5 +44,6 @@ class Workload {
 // Each may throw Misconfigured.
 std::unique_ptr<Workload> MakeClientsWorkload(Setup& setup);
 std::unique_ptr<Workload> MakePipelineWorkload(Setup& setup);
+std::unique_ptr<Workload> MakeMaelstromWorkload(Setup& setup);
 
 }  // namespace tools::programs

@@ -1,0 +1,80 @@
+#!/bin/sh
+# Runs each Maelstrom workload with a right and a wrong node, nodes that break the protocol, and the shipped scenario.
+#
+#   maelstrom.sh PROGRAM
+set -eu
+if [ -z "${CI-}" ] && ! command -v python3 >/dev/null; then exit 77; fi
+program=$(realpath "$1")
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cp "$(dirname "$0")/maelstrom_node.py" "$work"
+cd "$work"
+failures=0
+
+# expect CODE PATTERN COMMAND...: the command ends with this code, and its output is short and matches.
+expect() {
+  want=$1 pattern=$2 code=0
+  shift 2
+  "$@" >out 2>&1 || code=$?
+  if [ "$code" = "$want" ] && grep -Eq -- "$pattern" out && [ "$(wc -c <out)" -lt 20000 ]; then return; fi
+  echo "FAILED: $*: want exit code $want and /$pattern/, got $code:"
+  head -c 4000 out
+  failures=$((failures + 1))
+}
+
+# play WORKLOAD MODE NODES [TEXT [OPTION...]]: TEXT is added to the scenario.
+play() {
+  cat >test.txtpb <<END
+cluster { programs { nodes: $3 command: "python3 -S maelstrom_node.py $2 $1" files { from: "maelstrom_node.py" } } }
+workload { maelstrom: "$1" keys: 2 }
+run { duration: "3s" }
+${4-}
+END
+  shift $(($# < 4 ? 3 : 4))
+  "$program" run test.txtpb --allow-programs "$@"
+}
+
+restart='faults { kind: "crash" at: "300ms" lasts: "100ms" targets: "n0" }'
+expect 0 'echo +holds' play echo right 1
+expect 1 'echoes "Please echo [0-9]+" as "what\?"' play echo wrong 1
+expect 0 'unique-ids +holds' play unique-ids right 2
+expect 1 'which n0 generated before' play unique-ids right 1 "$restart"
+expect 0 'unique-ids +holds' play unique-ids lin-tso 1 "$restart"
+
+expect 0 'eventual-set +holds' play broadcast right 3
+expect 1 'final read of n. lacks' play broadcast wrong 2
+expect 0 'eventual-set +holds' play g-set right 2
+expect 1 'final read of n. lacks' play set wrong 2
+expect 2 'less than 10s to converge' play set wrong 2 '' --set run.settle=5s
+
+expect 0 'eventual-counter +holds' play g-counter right 2 'faults { kind: "packet_duplication" at: "0s" }'
+expect 1 'acknowledged adds sum to' play g-counter wrong 2
+expect 0 'eventual-counter +holds' play pn-counter right 2
+expect 1 'acknowledged adds sum to' play counter wrong 2
+# The node adds, and then reports an error. Only 14 is definite.
+expect 0 'eventual-counter +holds' play g-counter 13 1
+expect 1 'acknowledged adds sum to' play g-counter 14 1
+
+expect 0 'check lin.jsonl --model cas-register' play lin-kv lin-kv 1 '' --history lin.jsonl
+expect 0 holds "$program" check lin.jsonl --model cas-register
+expect 1 'as seen by its clients' play lin-kv seq-kv 1 '' --history seq.jsonl
+expect 1 violated "$program" check seq.jsonl --model cas-register
+expect 1 'as seen by its clients' play lin-kv lww-kv 1
+for model in set counter; do
+  expect 0 "--model $model" play "$model" right 1 '' --history one.jsonl
+  expect 0 holds "$program" check one.jsonl --model "$model"
+done
+expect 3 'no model for echo' play echo right 1 '' --history none.jsonl
+
+expect 3 'logs belong on standard error' play echo chatty 1
+expect 3 'longer than 1 MiB' play echo endless 1
+expect 3 'dest "n1" is no node, client or service' play lin-kv n1 1
+expect 3 'want a reply of the type "echo_ok"' play echo mistyped 1
+expect 3 'does not answer "init"' play echo unflushed 1
+expect 3 'does not answer "init"' play echo unflushed 1 "$restart"
+expect 3 'answers "topology" with error 10 "not yet"' play broadcast refuses 1
+
+expect 0 'cas-linearizability +holds' "$program" run maelstrom
+expect 0 'cas-linearizability +holds' "$program" run maelstrom:random
+expect 0 'as seen by its clients' "$program" run maelstrom:no_sync
+[ "$failures" = 0 ]

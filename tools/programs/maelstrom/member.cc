@@ -1,0 +1,129 @@
+#include "tools/programs/maelstrom/member.h"
+
+#include <chrono>
+#include <utility>
+
+#include "protocols/core/params.h"
+#include "protocols/core/text.h"
+#include "sim/programs/plan.h"
+
+namespace tools::programs::maelstrom {
+namespace {
+
+constexpr Timer kReleaseLines{Timer::Kind::kProcess, 0};
+constexpr Timer kGreetingDeadline{Timer::Kind::kProcess, 1};
+constexpr Timer kGreetAgain{Timer::Kind::kProcess, 2};
+constexpr Timer kReadAgain{Timer::Kind::kProcess, 3};
+
+constexpr core::Duration kLongestHold = std::chrono::seconds(1);
+constexpr core::Duration kLongestGreeting = std::chrono::seconds(10);  // src/maelstrom/db.clj
+
+core::Between Exactly(core::Duration time) { return {time, time}; }
+
+}  // namespace
+
+Member::Member(Host& host, const sim::Plan& plan, Router& router)
+    : LineProgram(host, plan.programs->machines[host.node()]),
+      plan_(plan),
+      router_(router),
+      client_(router.ClientOf(host.node())),
+      greetings_(Greetings(router.workload(), host.node(), router.members())) {}
+
+void Member::Start() {
+  LineProgram::Start();
+  const Object object = router_.workload().object;
+  if (object == Object::kSet) host().Announce(facts::ServesSet{});
+  if (object == Object::kCounter) host().Announce(facts::ServesCounter{});
+  if (object == Object::kRegisters) host().Announce(facts::ServesRegisters{});
+  greeted_ = 0;
+  holds_lines_ = true;
+  held_lines_.clear();
+  held_calls_.clear();
+  host().Arm(kReleaseLines, Exactly(kLongestHold));
+  host().Arm(kGreetingDeadline, Exactly(kLongestGreeting));
+  Greet();
+}
+
+void Member::OnMessage(std::uint32_t from, const Message& message) {
+  const std::string& line = std::get<Line>(message).text;
+  if (holds_lines_ && from < router_.members()) return held_lines_.push_back(line);
+  WriteLine(line);
+}
+
+void Member::OnRequest(core::RequestId, const Request& request) { Ask(*request.call); }
+
+void Member::OnTimer(Timer timer) {
+  if (timer == kReleaseLines) return ReleaseLines();
+  if (timer == kReadAgain) return OnClosing();
+  if (timer == kGreetAgain) return Greet();
+  if (!FailsWithoutFault()) return host().Arm(kGreetingDeadline, Exactly(plan_.workload.timeout));
+  throw Misconfigured("does not answer " + FieldOf(greetings_[greeted_], "type") + " within " +
+                      core::FormatDuration(kLongestGreeting) +
+                      ": a reply needs in_reply_to, a line feed and a flush of standard output" + host().LastOutput());
+}
+
+void Member::OnClosing() {
+  if (!router_.workload().eventual() || router_.WasServed(client_)) return;
+  if (ready()) Ask({{client_, ++sequence_}, Function::kFinalRead});
+  host().Arm(kReadAgain, Exactly(plan_.workload.timeout));
+}
+
+void Member::OnLine(std::string_view line) {
+  try {
+    const Envelope envelope = ReadEnvelope(line);
+    if (!ready() && envelope.destination == core::Text(client_)) return OnGreeted(ReadBody(envelope));
+    router_.Route(line, envelope, host());
+  } catch (const Malformed& malformed) {
+    Reject(line, malformed.what());
+  }
+}
+
+void Member::Greet() {
+  Body& greeting = greetings_[greeted_];
+  greeting["msg_id"] = std::to_string(++sequence_);
+  Write(client_, greeting);
+}
+
+void Member::OnGreeted(const Body& reply) {
+  if (!Answers(reply, sequence_)) return;
+  if (ErrorOf(greetings_[greeted_], reply)) {
+    const std::string refusal = "answers " + FieldOf(greetings_[greeted_], "type") + " with " + ErrorText(reply);
+    if (FailsWithoutFault()) throw Misconfigured(refusal);
+    host().Log(refusal);
+    return host().Arm(kGreetAgain, Exactly(plan_.workload.timeout));
+  }
+  host().Cancel(kGreetAgain);
+  if (++greeted_ < greetings_.size()) return Greet();
+  was_ready_ = true;
+  host().Cancel(kGreetingDeadline);
+  host().Cancel(kReleaseLines);
+  ReleaseLines();
+  for (const auto& [client, call] : std::exchange(held_calls_, {})) Ask(call);
+}
+
+void Member::ReleaseLines() {
+  holds_lines_ = false;
+  for (const std::string& line : std::exchange(held_lines_, {})) WriteLine(line);
+}
+
+void Member::Ask(const Call& call) {
+  if (!ready()) {
+    held_calls_[call.request.client] = call;
+  } else if (router_.Begin(call, host())) {
+    Write(call.request.client, RequestBody(router_.workload(), call));
+  }
+}
+
+void Member::Write(core::ClientId client, const Body& body) {
+  WriteLine(LineOf(core::Text(client), core::Text(core::NodeId{host().node()}), body));
+}
+
+// Whether a failed greeting shows that the program cannot run this workload at all.
+bool Member::FailsWithoutFault() const {
+  const bool healed =
+      plan_.core != sim::Core::kQuorum && host().now() >= core::TrueTime{plan_.storm + kLongestGreeting};
+  const bool calm = plan_.windows ? plan_.windows->empty() : plan_.faults.empty();
+  return !was_ready_ && (healed || calm);
+}
+
+}  // namespace tools::programs::maelstrom

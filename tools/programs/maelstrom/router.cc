@@ -1,0 +1,68 @@
+#include "tools/programs/maelstrom/router.h"
+
+#include <string>
+#include <utility>
+
+#include "tools/programs/maelstrom/services.h"
+
+namespace tools::programs::maelstrom {
+
+bool Router::Begin(const Call& call, Host& host) {
+  Session& session = sessions_[core::Number(call.request.client)];
+  if (!session.begun.insert(call.request.sequence).second) return false;
+  if (call.request.sequence == *session.begun.rbegin()) {
+    session.open = call;
+    session.asked = core::NodeId{host.node()};
+  }
+  host.Announce(call);
+  return true;
+}
+
+void Router::Route(std::string_view line, const Envelope& envelope, Host& host) {
+  if (host.node() < members_ && !NumberOf(envelope.source, 'n', members_) && !ClientNamed(envelope.source))
+    throw Malformed("src " + Abridged(JsonString(envelope.source)) + " is no node or client");
+  if (Services::Has(envelope.destination)) return host.Post(members_, Line{std::string(line)});
+  if (const auto member = NumberOf(envelope.destination, 'n', members_))
+    return host.Post(*member, Line{std::string(line)});
+  const std::optional<std::uint32_t> client = ClientNamed(envelope.destination);
+  if (!client) throw Malformed("dest " + Abridged(JsonString(envelope.destination)) + " is no node, client or service");
+
+  // As in Maelstrom, a client ignores all but the reply that it waits for.
+  Session& session = sessions_[*client];
+  const Body reply = ReadBody(envelope);
+  if (session.open && Answers(reply, session.open->request.sequence)) End(session, reply, host);
+}
+
+std::int64_t Router::LastSeen(std::uint64_t key) const {
+  const auto seen = last_seen_.find(key);
+  return seen == last_seen_.end() ? 0 : seen->second;
+}
+
+std::optional<std::uint32_t> Router::ClientNamed(std::string_view id) const {
+  return NumberOf(id, 'c', clients_ + members_);
+}
+
+void Router::End(Session& session, const Body& reply, Host& host) {
+  const Call call = *std::exchange(session.open, std::nullopt);
+  Reply answer{.type = Reply::Type::kInfo, .node = session.asked};
+  if (std::optional<facts::OperationEnded> ended = ResultOf(workload_, call, reply)) {
+    answer.type = ended->outcome == Outcome::kRefused ? Reply::Type::kFail : Reply::Type::kOk;
+    if (ended->outcome == Outcome::kOk) NoteSuccess(call, *ended, reply, host);
+    host.Announce(*std::move(ended));
+  }
+  if (!answer.ok()) answer.error = ErrorText(reply);
+  session.served |= answer.ok();
+  if (call.function != Function::kFinalRead) host.Answer(call.request, std::move(answer));
+}
+
+void Router::NoteSuccess(const Call& call, const facts::OperationEnded& ended, const Body& reply, Host& host) {
+  if (call.function == Function::kEcho) {
+    host.Announce(facts::Echoed{FieldOf(RequestBody(workload_, call), "echo"), Abridged(FieldOf(reply, "echo"))});
+  } else if (call.function == Function::kGenerate) {
+    host.Announce(facts::IdGenerated{Abridged(FieldOf(reply, "id"))});
+  } else if (workload_.object == Object::kRegisters) {
+    last_seen_[call.key] = ended.values.empty() ? call.value : ended.values.front();
+  }
+}
+
+}  // namespace tools::programs::maelstrom

@@ -1,0 +1,55 @@
+// Router: takes each line of a Maelstrom node or service to its destination, and matches replies to operations.
+//
+// All nodes share it, because a node may forward a client's request, and any other node may answer. The services run
+// on the node after the members. After the engine's clients, each member has one for its greetings and its final read.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string_view>
+#include <vector>
+
+#include "tools/programs/behaviour.h"
+#include "tools/programs/maelstrom/operations.h"
+
+namespace tools::programs::maelstrom {
+
+class Router {
+ public:
+  Router(const WorkloadKind& workload, std::uint32_t members, std::uint32_t clients)
+      : workload_(workload), members_(members), clients_(clients), sessions_(clients + members) {}
+
+  // Announces the operation. False: the network has duplicated its request, which a node must see only once.
+  bool Begin(const Call& call, Host& host);
+  // Throws Malformed.
+  void Route(std::string_view line, const Envelope& envelope, Host& host);
+
+  [[nodiscard]] const WorkloadKind& workload() const { return workload_; }
+  [[nodiscard]] std::uint32_t members() const { return members_; }
+  [[nodiscard]] core::ClientId ClientOf(std::uint32_t member) const { return core::ClientId{clients_ + member}; }
+  [[nodiscard]] bool WasServed(core::ClientId client) const { return sessions_[core::Number(client)].served; }
+  // The value that a client last wrote or read; 0 if there is none.
+  [[nodiscard]] std::int64_t LastSeen(std::uint64_t key) const;
+
+ private:
+  struct Session {
+    std::set<std::uint64_t> begun;
+    std::optional<Call> open;  // only the latest operation can still end
+    core::NodeId asked{};
+    bool served = false;
+  };
+
+  [[nodiscard]] std::optional<std::uint32_t> ClientNamed(std::string_view id) const;
+  void End(Session& session, const Body& reply, Host& host);
+  void NoteSuccess(const Call& call, const facts::OperationEnded& ended, const Body& reply, Host& host);
+
+  const WorkloadKind& workload_;
+  std::uint32_t members_;
+  std::uint32_t clients_;
+  std::vector<Session> sessions_;
+  std::map<std::uint64_t, std::int64_t> last_seen_;
+};
+
+}  // namespace tools::programs::maelstrom

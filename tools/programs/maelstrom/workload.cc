@@ -1,0 +1,142 @@
+// The workloads of Maelstrom (github.com/jepsen-io/maelstrom), for nodes that were written for it.
+//
+// The engine's clients choose the time, node and key of each request, and whether it reads. Elements and written values
+// are unique, so that each read names its write. They are small too, since many nodes keep them in 32 bits.
+#include "tools/programs/workload.h"
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "invariants/maelstrom/final_reads.h"
+#include "invariants/maelstrom/operation_history.h"
+#include "protocols/core/check.h"
+#include "sim/time_bounds.h"
+#include "tools/programs/maelstrom/member.h"
+#include "tools/programs/maelstrom/services.h"
+
+namespace tools::programs {
+namespace maelstrom {
+namespace {
+
+class ServiceNode final : public Behaviour {
+ public:
+  ServiceNode(Host& host, Router& router) : host_(host), router_(router) {}
+
+  void Start() override {}
+  void OnMessage(std::uint32_t, const Message& message) override {
+    const std::string& text = std::get<Line>(message).text;
+    received_ += text.size();
+    if (received_ > kMostBytes) throw sim::programs::Unsupported("runs the services, and gets over 1 GiB of requests");
+    try {
+      const Envelope request = ReadEnvelope(text);
+      const auto draw = [this](std::uint64_t bound) { return host_.Draw(sim::programs::Topic::kSchedule, bound); };
+      const std::string reply = LineOf(request.destination, request.source, services_.Serve(request, draw));
+      router_.Route(reply, ReadEnvelope(reply), host_);
+    } catch (const Malformed& malformed) {
+      throw Misconfigured(std::string("runs the services, and cannot answer a forwarded request: ") + malformed.what());
+    }
+  }
+
+ private:
+  static constexpr std::uint64_t kMostBytes = std::uint64_t{1} << 30;  // bounds the stores
+
+  Host& host_;
+  Router& router_;
+  Services services_;
+  std::uint64_t received_ = 0;
+};
+
+// An invariant that checks nothing and only records.
+struct Recorder {
+  invariants::OperationHistory* history;
+
+  invariants::Ruling On(core::NodeId, const Call& f, core::TrueTime now) const {
+    history->On(f, now);
+    return invariants::Ruling::Noted();
+  }
+  invariants::Ruling On(core::NodeId node, const facts::OperationEnded& f, core::TrueTime now) const {
+    history->On(node, f, now);
+    return invariants::Ruling::Noted();
+  }
+  static core::Fingerprint fingerprint() { return {}; }
+};
+
+// Without run.settle, a run would end when its clients are served, before the final reads. The factor allows for faults
+// whose effects outlast the storm.
+void WaitForFinalReads(sim::Plan& plan) {
+  auto programs = std::make_shared<sim::programs::ProgramsPlan>(*plan.programs);
+  programs->settles_until_served = false;
+  plan.programs = std::move(programs);
+  plan.settle = 2 * std::max(sim::SettleNeeded(plan), invariants::FinalReads::kQuietTime);
+}
+
+class MaelstromWorkload final : public Workload {
+ public:
+  MaelstromWorkload(Setup& setup, const WorkloadKind& kind)
+      : setup_(setup), kind_(kind), router_(kind, setup.plan.nodes, setup.plan.workload.clients) {
+    setup.nodes = setup.plan.nodes + 1;
+    if (kind.eventual() && setup.plan.programs->settles_until_served) WaitForFinalReads(setup.plan);
+    setup.Announces<Call, facts::OperationEnded>();
+    if (kind.object == Object::kEcho) setup.Announces<facts::Echoed>();
+    if (kind.object == Object::kIds) setup.Announces<facts::IdGenerated>();
+    if (kind.object == Object::kSet) setup.Announces<facts::ServesSet>();
+    if (kind.object == Object::kCounter) setup.Announces<facts::ServesCounter>();
+    if (kind.object == Object::kRegisters) setup.Announces<facts::ServesRegisters>();
+    if (setup.job.history == nullptr || kind.model.empty()) return;
+    history_ = invariants::OperationHistory(consistency::FindModel(kind.model)->kind);
+    setup.observers.push_back(&recorder_);
+  }
+
+  std::unique_ptr<Behaviour> MakeBehaviour(Host& host) override {
+    if (host.node() < router_.members()) return std::make_unique<Member>(host, setup_.plan, router_);
+    return std::make_unique<ServiceNode>(host, router_);
+  }
+
+  void Complete(Request& request, const sim::RequestDraw& draw) override {
+    Call& call =
+        request.call.emplace(Call{{core::ClientId{draw.self}, draw.client.sequence}, FunctionOf(request, draw)});
+    request.function.reset();
+    if (kind_.object == Object::kRegisters) call.key = request.key;
+    if (call.function == Function::kCas) call.expected = router_.LastSeen(call.key);
+    if (call.function != Function::kRead) call.value = ValueOf(draw);
+  }
+
+  void Finish(sim::Report&) override {
+    if (setup_.job.history != nullptr) *setup_.job.history = {history_.history(), {}};
+  }
+
+ private:
+  [[nodiscard]] Function FunctionOf(const Request& request, const sim::RequestDraw& draw) const {
+    if (kind_.object == Object::kEcho) return Function::kEcho;
+    if (kind_.object == Object::kIds) return Function::kGenerate;
+    if (request.function == facts::Operation::kRead) return Function::kRead;
+    if (kind_.object == Object::kRegisters) return draw(2) == 0 ? Function::kWrite : Function::kCas;
+    return draw.client.probing ? Function::kRead : Function::kAdd;  // the time after the storm stays quiet
+  }
+
+  [[nodiscard]] std::int64_t ValueOf(const sim::RequestDraw& draw) const {
+    constexpr std::int64_t kLargestDelta = 4;  // src/maelstrom/workload/pn_counter.clj
+    if (kind_.object == Object::kCounter)
+      return kind_.least_delta + static_cast<std::int64_t>(draw(kLargestDelta - kind_.least_delta + 1));
+    return static_cast<std::int64_t>(draw.client.sequence * setup_.plan.workload.clients + draw.self);
+  }
+
+  Setup& setup_;
+  const WorkloadKind& kind_;
+  Router router_;
+  invariants::OperationHistory history_;
+  invariants::internal::MonitorOf<Recorder, Call, facts::OperationEnded> recorder_{Recorder{&history_}};
+};
+
+}  // namespace
+}  // namespace maelstrom
+
+std::unique_ptr<Workload> MakeMaelstromWorkload(Setup& setup) {
+  const maelstrom::WorkloadKind* kind = maelstrom::WorkloadOf(setup.plan);
+  CHECK(kind != nullptr);
+  return std::make_unique<maelstrom::MaelstromWorkload>(setup, *kind);
+}
+
+}  // namespace tools::programs
