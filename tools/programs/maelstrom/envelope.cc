@@ -53,7 +53,7 @@ std::int64_t ReadInteger(JsonReader& in) {
 }  // namespace
 
 bool IsDefinite(std::int64_t code) {
-  constexpr std::array<std::int64_t, 9> kDefinite{1, 10, 11, 12, 14, 20, 21, 22, 30};  // doc/protocol.md, "Errors"
+  constexpr std::array<std::int64_t, 9> kDefinite{1, 10, 11, 12, 14, 20, 21, 22, 30};  // "Protocol", "Errors"
   return std::ranges::count(kDefinite, code) > 0;
 }
 

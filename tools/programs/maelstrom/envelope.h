@@ -1,4 +1,4 @@
-// Envelope: one line of Maelstrom's protocol (github.com/jepsen-io/maelstrom, doc/protocol.md).
+// Envelope: one line of Maelstrom's protocol (github.com/jepsen-io/maelstrom, "Protocol").
 //
 // Keys, values and ids may be any JSON value. They are kept as canonical text: without blanks, with sorted keys and
 // with one spelling of each string. Numbers keep their spelling, so 1 and 1.0 differ, as in Maelstrom.

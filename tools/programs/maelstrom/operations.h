@@ -1,4 +1,4 @@
-// Operations: the requests of Maelstrom's workloads, and the meaning of their replies (doc/workloads.md).
+// Operations: the requests of Maelstrom's workloads, and the meaning of their replies ("Workloads").
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Services: Maelstrom's key-value stores and its timestamp oracle (doc/services.md, src/maelstrom/service.clj).
+// Services: Maelstrom's key-value stores and its timestamp oracle ("Services", src/maelstrom/service.clj).
 //
 // The weak stores use their freedom on purpose, so that a node which assumes more fails. No service ever crashes.
 #pragma once
