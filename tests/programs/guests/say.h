@@ -5,9 +5,9 @@
 #include <cstdio>
 #include <cstring>
 
-#define SAY(call) Say(__func__, #call, (call))
+#define SAY(call) Say(__LINE__, #call, (call))
 
-inline void Say(const char* story, const char* call, long result) {
-  printf("%s: %s = %ld %s\n", story, call, result, result < 0 ? strerror(errno) : "");
+inline void Say(int line, const char* call, long result) {
+  printf("%d: %s = %ld %s\n", line, call, result, result < 0 ? strerror(errno) : "");
   fflush(stdout);
 }
