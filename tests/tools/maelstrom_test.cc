@@ -109,7 +109,7 @@ TEST_F(MaelstromServices, SeqKvIsStaleButMonotonic) {
   EXPECT_EQ(Ask("n1", kRead), "40");
 }
 
-// The example of doc/services.md.
+// The example of "Services".
 TEST_F(MaelstromServices, SeqKvMayWriteInThePast) {
   service = "seq-kv";
   Ask("n1", Write(1));

@@ -1,4 +1,4 @@
-// Facts of Maelstrom's workloads (github.com/jepsen-io/maelstrom, doc/workloads.md).
+// Facts of Maelstrom's workloads (github.com/jepsen-io/maelstrom, "Workloads").
 //
 // An operation lasts from the line that a node is given to the line that answers it. Maelstrom's clients have no
 // latency either, because latency hides anomalies.
