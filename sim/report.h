@@ -21,8 +21,9 @@
 namespace sim {
 
 namespace programs {
+struct Capture;
 struct ProgramsReport;
-}
+}  // namespace programs
 
 enum class Outcome : std::uint8_t { kHolds, kViolated, kInconclusive };
 
@@ -181,6 +182,7 @@ struct RunExtras {
   std::optional<TimelineOptions> timeline{};     // with `record`: fill Report::timeline
   std::uint64_t vitals_every = 1024;             // events between two checks of facts::Vitals and `stop`; at least 1
   std::atomic<std::int64_t>* reached = nullptr;  // receives the simulated time in nanoseconds, for a progress line
+  const programs::Capture* capture = nullptr;    // for programs: receives their packets and files
 };
 
 struct Report {

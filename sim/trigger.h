@@ -31,6 +31,7 @@ struct Trigger {
   std::uint32_t occurrence = 1;
   core::Duration after{};
   core::Duration since{};  // earlier occurrences do not count
+  std::string pattern{};   // for programs: the file or log line contains it; `*` stands for any text
 
   bool operator==(const Trigger&) const = default;
 };

@@ -17,12 +17,18 @@ namespace sim::programs {
 // The plan's protocol if its cluster consists of programs.
 inline constexpr std::string_view kProtocol = "programs";
 
+// Patterns of the log lines with which a node announces each role.
+struct RolePatterns {
+  std::vector<std::string> leader{}, follower{}, candidate{};
+};
+
 // Consecutive members that run the same program.
 struct GroupPlan {
   std::string name;
   std::uint32_t first = 0;
   std::uint32_t nodes = 0;
   std::uint32_t otlp_port = 0;  // 0: applications do not export to it
+  RolePatterns roles{};
 };
 
 enum class Consistency : std::uint8_t { kLinearizable, kSequential, kNone };
@@ -38,6 +44,7 @@ struct ProgramsPlan {
   // The scenario has clients and no run.settle. So they get the time that `progress` needs, but the run ends
   // once all are served and `recovery_timeout` has passed since the storm.
   bool settles_until_served = false;
+  std::uint32_t value_size = 0;
 };
 
 }  // namespace sim::programs

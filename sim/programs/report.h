@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/programs/moment.h"
+
 namespace sim::programs {
 
 struct NodeReport {
@@ -20,6 +22,7 @@ struct ProgramsReport {
   std::vector<NodeReport> nodes{};
   std::string unsupported{};       // why the run could not go on
   std::set<std::string> loaded{};  // see Machine::LoadedFiles
+  std::vector<Moment> moments{};   // in order; only of a run with a trail or a recording
 };
 
 }  // namespace sim::programs
