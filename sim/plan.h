@@ -137,6 +137,10 @@ struct SentRequest {
   core::Duration at{};
   std::uint64_t draws = 0;  // the client's count of earlier draws; it identifies the draws that generate the content
   std::uint32_t node = 0;   // the receiver
+  // For client programs: replaces the drawn content, which changes with the seed.
+  enum class Operation : std::uint8_t { kDrawn, kRead, kWrite };
+  Operation operation = Operation::kDrawn;
+  std::uint32_t key = 0;
   bool operator==(const SentRequest&) const = default;
 };
 

@@ -183,6 +183,7 @@ struct RunExtras {
   std::uint64_t vitals_every = 1024;             // events between two checks of facts::Vitals and `stop`; at least 1
   std::atomic<std::int64_t>* reached = nullptr;  // receives the simulated time in nanoseconds, for a progress line
   const programs::Capture* capture = nullptr;    // for programs: receives their packets and files
+  bool confirms = true;                          // for programs: repeat a run that violates an invariant
 };
 
 struct Report {

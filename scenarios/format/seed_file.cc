@@ -11,6 +11,7 @@
 #include "scenarios/format/kind.h"
 #include "scenarios/format/platform.h"
 #include "scenarios/program_name.h"
+#include "sim/programs/plan.h"
 
 namespace scenarios {
 namespace {
@@ -18,6 +19,7 @@ namespace {
 using faultline::scenarios::SeedFile;
 
 constexpr std::string_view kVerdicts[] = {"holds", "violated", "inconclusive"};
+constexpr std::string_view kRequestOperations[] = {"", "read", "write"};
 
 void Write(const std::vector<core::Parameter>& from,
            google::protobuf::RepeatedPtrField<faultline::scenarios::Parameter>& to) {
@@ -64,6 +66,8 @@ void Write(const std::vector<sim::SentRequest>& from, faultline::scenarios::Requ
     added.set_at(core::FormatDuration(request.at));
     added.set_draws(std::to_string(request.draws));
     added.set_node(request.node);
+    added.set_operation(std::string(kRequestOperations[static_cast<std::size_t>(request.operation)]));
+    added.set_key(request.key);
   }
 }
 
@@ -139,7 +143,19 @@ class Reader {
       if (read.sequence <= last[read.client])
         Problem(path + ".sequence", "want increasing numbers for each client, from 1");
       last[read.client] = read.sequence;
+      if (!request.operation().empty() || request.key() != 0) ReadOperation(request, path, plan, read);
     }
+  }
+
+  void ReadOperation(const faultline::scenarios::Request& from, const std::string& path, const sim::Plan& plan,
+                     sim::SentRequest& to) {
+    if (!plan.programs || !plan.programs->maelstrom.empty())
+      return Problem(path + ".operation", "only requests of client programs have an operation and a key");
+    const auto* found = std::find(std::begin(kRequestOperations) + 1, std::end(kRequestOperations), from.operation());
+    if (found == std::end(kRequestOperations)) return Problem(path + ".operation", "want read or write");
+    if (from.key() >= plan.workload.mix.keys) return Problem(path + ".key", "want a number below workload.keys");
+    to.operation = static_cast<sim::SentRequest::Operation>(found - std::begin(kRequestOperations));
+    to.key = from.key();
   }
 
   void Read(const faultline::scenarios::Expected& from, Expected& to) {

@@ -45,6 +45,7 @@ struct ProgramsPlan {
   // once all are served and `recovery_timeout` has passed since the storm.
   bool settles_until_served = false;
   std::uint32_t value_size = 0;
+  core::Duration longest_idle = core::Duration::max();  // shortens the wait of `settles_until_served`, in trials
 };
 
 }  // namespace sim::programs

@@ -58,7 +58,7 @@ int ShrinkCommand(const ShrinkCommandOptions& options) {
     return absl::IsFailedPrecondition(outcome.status()) ? kUnexpected : code;
   }
   outcome->last.file.set_shrunk(Steps(*outcome));
-  const absl::StatusOr<SeedFile> recorded = Recorded(outcome->last.file, Version());
+  const absl::StatusOr<SeedFile> recorded = RecordedResult(*outcome, Version());
   const absl::Status saved = recorded.ok() ? scenarios::SaveSeedFile(output, *recorded) : recorded.status();
   if (!saved.ok()) return PrintErrors(saved);
   Counterfactuals ablation;

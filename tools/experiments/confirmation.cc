@@ -59,7 +59,7 @@ std::string LogDifference(const sim::programs::ProgramsReport& first, const sim:
 absl::StatusOr<sim::Report> RunConfirmed(const decltype(Protocol::run)& run, Job job) {
   static ConfirmedDigests confirmed;
   absl::StatusOr<sim::Report> first = run(job);
-  if (!first.ok() || !first->violation || confirmed.Has(first->digest)) return first;
+  if (!first.ok() || !first->violation || !job.extras.confirms || confirmed.Has(first->digest)) return first;
   job.record = job.causes = false;
   job.history = nullptr;
   job.span_observer = nullptr;

@@ -8,6 +8,16 @@ namespace {
 
 Computer& ComputerOf(const Node::Env& env) { return *env.config().cluster->computers[core::Number(env.self())]; }
 
+// A seed file may state a request's content.
+void ReplayOperation(const sim::WorkloadPlan& plan, const sim::Client& client, Request& request) {
+  using Operation = sim::SentRequest::Operation;
+  if (!plan.sent || client.replayed == 0 || client.probing) return;
+  const sim::SentRequest& sent = (*plan.sent)[client.replayed - 1];
+  if (sent.operation == Operation::kDrawn) return;
+  request.function = sent.operation == Operation::kRead ? facts::Operation::kRead : facts::Operation::kWrite;
+  request.key = sent.key;
+}
+
 }  // namespace
 
 facts::Promise Node::Config::Promises() const { return cluster->setup.promise; }
@@ -24,6 +34,7 @@ std::optional<std::uint32_t> Node::Config::MachineOf(core::ClientId client) cons
 
 void Node::Config::Complete(Request& request, std::uint32_t to, const sim::RequestDraw& draw) const {
   request.node = core::NodeId{to};
+  ReplayOperation(cluster->setup.plan.workload, draw.client, request);
   cluster->workload.Complete(request, draw);
 }
 

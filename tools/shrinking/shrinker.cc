@@ -456,6 +456,14 @@ absl::StatusOr<SeedFile> Recorded(const SeedFile& file, std::string_view version
   return recorded;
 }
 
+absl::StatusOr<SeedFile> RecordedResult(const ShrinkOutcome& outcome, std::string_view version) {
+  if (!outcome.recorded) return Recorded(outcome.last.file, version);
+  SeedFile recorded = *outcome.recorded;
+  recorded.set_version(std::string(version));
+  recorded.set_shrunk(outcome.last.file.shrunk());
+  return recorded;
+}
+
 Counterfactuals Ablate(const Shrunk& cause, const std::string& monitor, const ShrinkOptions& options) {
   const SeedFile& file = cause.file;
   ShrinkOutcome spent;

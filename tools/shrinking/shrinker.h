@@ -47,6 +47,8 @@ struct ShrinkOutcome {
   std::uint64_t runs = 0;
   std::uint64_t events = 0;  // of all runs
   bool finished = false;     // nothing smaller was found; false: out of budget, or stopped
+  // Only for programs, whose runs are too slow to repeat: `last` as Recorded would return it.
+  std::optional<scenarios::SeedFile> recorded{};
 };
 
 // Converts a run, made with a trail, to a seed file without expectations. Client requests, application exports and
@@ -65,6 +67,8 @@ std::vector<core::Parameter> LeastConfiguration(const Protocol& protocol);
 
 // Runs the seed file unchanged, and returns it with the outcome recorded.
 absl::StatusOr<scenarios::SeedFile> Recorded(const scenarios::SeedFile& file, std::string_view version);
+// Likewise for the smallest version. It needs no run for programs.
+absl::StatusOr<scenarios::SeedFile> RecordedResult(const ShrinkOutcome& outcome, std::string_view version);
 
 // Ablation of a cause: how many runs have the same violation with all parts, and how many without each part. It uses
 // `seeds` consecutive seeds, starting with the file's own.
