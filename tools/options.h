@@ -15,6 +15,14 @@
 
 namespace tools {
 
+// The exports of a run of programs. An empty path: not wanted.
+struct ExportOptions {
+  std::string logs{};   // a folder
+  std::string files{};  // a folder
+  std::string pcap{};
+  std::optional<std::uint64_t> at_event{};  // none: at the end of the run
+};
+
 struct RunOptions {
   std::string scenario;
   std::optional<SeedRange> seeds;  // none: the scenario's own first seed
@@ -31,7 +39,7 @@ struct RunOptions {
   std::string view{};      // with `margin`: a page of the runs on both sides of the limit
   std::string plot{};      // with `margin`: an SVG file
   std::string protocol{};  // empty: the scenario's own
-  std::string logs{};      // a folder for the output of programs
+  ExportOptions exports{};
 };
 
 struct CompareOptions {
@@ -54,7 +62,7 @@ struct ReplayOptions {
   std::string junit;
   std::string recording;
   OutputOptions output;
-  std::string logs{};  // a folder for the output of programs
+  ExportOptions exports{};
 };
 
 struct ShrinkCommandOptions {

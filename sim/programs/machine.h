@@ -3,7 +3,7 @@
 // The program's instructions run on the real processor, one thread at a time. A simulated kernel answers its system
 // calls. A machine outlives its processes: a kill keeps the page cache and the network stack, and a power failure keeps
 // the disk. This header is the same on every platform. Functions may throw Unsupported or CannotRun; after that only
-// the destructor, `calls` and `digest` may be used.
+// the destructor, `calls`, `digest` and VisitDisk may be used.
 #pragma once
 
 #include <cstdint>
@@ -52,6 +52,8 @@ struct PowerLoss {
   std::vector<std::string> lines{};  // "wal/0.log loses bytes 4096..5120"
 };
 
+class DiskVisitor;  // capture.h
+
 class Machine {
  public:
   virtual ~Machine() = default;
@@ -87,6 +89,8 @@ class Machine {
   [[nodiscard]] virtual core::Fingerprint digest() const = 0;
   // The real paths of the programs and libraries that it has loaded, scripts and archives of code included.
   [[nodiscard]] virtual std::set<std::string> LoadedFiles() const = 0;
+  // The node's folder and volumes as a program would see them now.
+  virtual void VisitDisk(DiskVisitor& visitor) const = 0;
 };
 
 // A machine belongs to the thread that made it, as ptrace demands. `hardware` must outlive it.

@@ -260,14 +260,15 @@ void ReplaySession::ReplayOne(const std::string& file) {
     return Refuse(file, experiment.status());
   }
   const absl::Status logs =
-      PrepareLogs(options_.logs, experiment->scenario.plan,
+      PrepareLogs(options_.exports.logs, experiment->scenario.plan,
                   {{"--recording", options_.recording}, {"--junit", options_.junit}}, experiment->inputs);
   if (!logs.ok()) return Refuse(file, logs);
   absl::StatusOr<sim::Report> report = tools::Run(*experiment, {.seed = seed->seed, .stop = &StopRequested()});
   progress_.Clear();
   if (StopRequested()) return;
   if (!report.ok()) return Refuse(file, report.status());
-  if (const absl::Status written = WriteLogs(options_.logs, *report); !written.ok()) Worsen(PrintErrors(written));
+  if (const absl::Status written = WriteLogs(options_.exports.logs, *report); !written.ok())
+    Worsen(PrintErrors(written));
   Replayed replayed{scenarios::Printable(file), std::move(seed->expected), *std::move(report), Outcome::kChanged, ""};
   Compare(replayed);
   TryNearbySeeds(*experiment, replayed);
@@ -393,7 +394,7 @@ int ReplayCommand(const ReplayOptions& options) {
     if (!written.ok()) code = Worse(code, PrintErrors(written));
     return options.bisect ? kCannotTell : code;
   }
-  if (!options.logs.empty() && files->size() > 1)
+  if (!options.exports.logs.empty() && files->size() > 1)
     return PrintErrors(absl::InvalidArgumentError("--logs: want one seed file, got " + std::to_string(files->size())));
   return ReplaySession(options).Run(*files);
 }
@@ -414,7 +415,8 @@ void DescribeReplay(Command& command) {
               "for `git bisect run`: 0 holds, 1 violated as recorded, 125 anything else;\n"
               "--expect violated swaps 0 and 1, to find the commit with the fix");
   command.Add("--recording", options.recording, "write every event of the first file's run");
-  command.Add("--logs", options.logs, "write the output of each node's program into this folder; for one seed file");
+  command.Add("--logs", options.exports.logs,
+              "write the output of each node's program into this folder; for one seed file");
   command.Add("--junit", options.junit, "write the outcomes as JUnit XML");
   command.AddAllowPrograms();
   command.AddOutput(options.output);

@@ -52,7 +52,7 @@ std::string OutputWords(const RunOptions& options) {
   if (!options.recording.empty()) words += " --recording " + ShellQuoted(options.recording);
   if (!options.history.empty()) words += " --history " + ShellQuoted(options.history);
   if (!options.junit.empty()) words += " --junit " + ShellQuoted(options.junit);
-  if (!options.logs.empty()) words += " --logs " + ShellQuoted(options.logs);
+  if (!options.exports.logs.empty()) words += " --logs " + ShellQuoted(options.exports.logs);
   return words + (options.output.json ? " --format json" : "");
 }
 
@@ -317,11 +317,11 @@ void RunSession::WriteFiles() {
 }
 
 void RunSession::WriteNodeLogs() {
-  if (options_.logs.empty() || !first_) return;
+  if (options_.exports.logs.empty() || !first_) return;
   const sim::Report& report = kept_ ? *kept_ : unexpected_ ? *unexpected_ : *first_;
-  const absl::Status written = WriteLogs(options_.logs, report);
+  const absl::Status written = WriteLogs(options_.exports.logs, report);
   if (!written.ok()) return Worsen(PrintErrors(written));
-  if (many()) PrintNote(options_.logs + " has the logs of seed " + std::to_string(report.seed));
+  if (many()) PrintNote(options_.exports.logs + " has the logs of seed " + std::to_string(report.seed));
 }
 
 // Called last, since non-determinism may show only when a run is repeated.
@@ -382,7 +382,7 @@ void RunSession::PrintNextStep() {
                  " --set run.settle=" + core::FormatDuration(settle_asked_for_) + "\n");
   }
   if (exit_code_ == kInconclusive && !many() && summary_.unfinished == 0) Print(NeverAnnounced(*kept_) + Hint());
-  if (unexpected_ && options_.logs.empty())
+  if (unexpected_ && options_.exports.logs.empty())
     return Print("try           " + CommandLine(options_, SeedWords(unexpected_->seed)) + " --logs logs\n");
   if (exit_code_ != kAsExpected && !many() && !options_.output.verbose)
     return Print("try           " + CommandLine(options_, SeedWords(seeds_.first)) + " --verbose\n");
@@ -443,7 +443,7 @@ int RunCommand(const RunOptions& options) {
         " has no clients that record a history; pick a scenario with a `workload` block, without "
         "conflicts=siblings"));
   }
-  const absl::Status logs = PrepareLogs(options.logs, experiment->scenario.plan, files, experiment->inputs);
+  const absl::Status logs = PrepareLogs(options.exports.logs, experiment->scenario.plan, files, experiment->inputs);
   if (!logs.ok()) return PrintErrors(logs);
   return RunExperiment(options, *std::move(experiment), seeds);
 }
@@ -467,7 +467,7 @@ void DescribeRun(Command& command) {
   command.Add("--recording", options.recording, "write every event of the run, or of the first violated seed");
   command.Add("--history", options.history,
               "write the client history of the run, or of the first violated seed, for `faultline check`");
-  command.Add("--logs", options.logs, "write the output of each node's program into this folder");
+  command.Add("--logs", options.exports.logs, "write the output of each node's program into this folder");
   command.Add("--junit", options.junit, "write the verdicts as JUnit XML");
   command
       .Add("--margin", options.margin,

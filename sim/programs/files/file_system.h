@@ -23,6 +23,7 @@ class FileSystem {
   PowerLoss FailPower(Unsynced unsynced);
   void Wipe();
   [[nodiscard]] std::set<std::string> LoadedFiles() const;
+  void VisitDisk(DiskVisitor& visitor) const;
 
   // The first working directory.
   FileRef OpenNodeFolder();

@@ -109,6 +109,7 @@ class ScheduledMachine final : public Machine {
     files.insert(kernel_.executed.begin(), kernel_.executed.end());
     return files;
   }
+  void VisitDisk(DiskVisitor& visitor) const override { kernel_.files.VisitDisk(visitor); }
 
  private:
   // Fires timers and retries blocked calls until nothing changes. Returns when the machine has work next.
