@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -23,6 +24,10 @@
 #include "tools/experiments/experiment.h"
 
 namespace tools {
+
+namespace story {
+struct Story;
+}
 
 // One event, with the changes that it made to a node's state.
 struct Step {
@@ -51,6 +56,7 @@ struct Explanation {
   std::uint64_t runs = 0;                           // for each entry of `odds`
   std::vector<Odds> odds;                           // by event
   std::vector<std::uint64_t> past_events{};         // the numbers of those `past` events, sorted
+  std::shared_ptr<const story::Story> story{};      // only of programs; `steps` then has its chosen lines
 
   // The violating event without node names, such as "hears from RequestVote". Empty if the violation was found by the
   // final check, since the last event is then arbitrary.

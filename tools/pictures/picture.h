@@ -53,6 +53,11 @@ struct PicturedRun {
   std::optional<std::uint64_t> parting;   // the first event in which it differs from the picture's first run
   std::vector<std::string> node_names{};  // with tiers: "gateway/0", which the page shows for "n5"
 
+  // Only of programs. Their timeline leaves events out, so `numbers` has the run's own number for each that remains.
+  std::shared_ptr<const story::Story> story{};
+  std::vector<std::uint64_t> numbers{};
+  std::uint64_t NumberOf(std::uint64_t event) const { return numbers.empty() ? event : numbers[event]; }
+
   // "n3", "c0".
   std::string NameOf(sim::Timeline::Endpoint endpoint) const;
   // "partition n0 n2 shape=halves".
