@@ -7,6 +7,7 @@ namespace sim {
 std::optional<ClientGroup::Wake> ClientGroup::NextWake(std::uint32_t client, core::TrueTime now,
                                                        core::Chooser& chooser) {
   const WorkloadPlan& workload = plan_->workload;
+  if (!in_storm() && clients_[client].pause) return Wake{now + *clients_[client].pause};
   if (!workload.sent || !in_storm()) return Wake{now + clients_[client].Think(workload, client, chooser)};
   std::size_t& next = clients_[client].replayed;
   while (next < workload.sent->size()) {

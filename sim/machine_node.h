@@ -7,6 +7,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "protocols/core/types.h"
 
@@ -14,6 +15,7 @@ namespace sim {
 
 class Digest;
 class NodeControl;
+struct ActiveFault;
 struct Physics;
 
 template <class N>
@@ -27,6 +29,8 @@ struct MachineStep {
   std::string& cut_short;                        // set it to end the run after this event
   bool power_fails = false;                      // the countdown of `crash_at_storage_op` has ended
   std::optional<core::Between> restart_after{};  // the process has ended
+  const std::vector<ActiveFault>* windows = nullptr;
+  core::TrueTime watch_until{};  // the run lasts until then, even if every client is served
 };
 
 }  // namespace sim

@@ -37,7 +37,8 @@ struct Client {
   core::ClientMark mark;     // see MarksSessions
   // The last request's operation on the store, if its protocol describes it. Unset for an order.
   std::optional<facts::Operation> function;
-  std::uint64_t losses = 0;  // Engine::Losses, when it sent the last request
+  std::uint64_t losses = 0;               // Engine::Losses, when it sent the last request
+  std::optional<core::Duration> pause{};  // after the storm, it replaces the time to think
 
   std::uint64_t Draw(std::uint64_t bound, std::uint32_t self, core::Chooser& chooser) {
     return chooser.Choose({core::Purpose::kClient, self, 0, draws++}, bound);

@@ -388,6 +388,7 @@ class World : public Engine {
     if constexpr (MachineNode<N>) {
       Hands<Observer> hands(*this, observer);
       MachineStep machine{physics_, digest_, hands, cut_short_};
+      machine.windows = &windows();
       host.node.Step(machine, env, [&] { step(host.node, env); });
       CommitStep(node, observer);
       EndMachineStep(node, machine);
@@ -735,12 +736,15 @@ class World : public Engine {
     const std::optional<Asking> asking = BeginRequest(event, hands);
     if (!asking) return false;
     if constexpr (requires(const RequestDraw& draw) { core::ClientsOf<N>::RandomRequest(draw, 0); }) {
-      const auto [id, to] = *asking;
+      auto [id, to] = *asking;
       // Unique and readable: 7000000012 is the 12th request of c7.
       const std::uint64_t unique = std::uint64_t{event.to} * 1'000'000'000 + id.sequence;
       typename N::Request request = core::ClientsOf<N>::RandomRequest(DrawOf(event.to), unique);
       if constexpr (MarksSessions<N>) core::ClientsOf<N>::CarryMark(request, clients_[event.to].mark);
-      if constexpr (MachineNode<N>) config_.Complete(request, to, DrawOf(event.to));
+      if constexpr (MachineNode<N>) {
+        config_.Complete(request, to, DrawOf(event.to));
+        to = core::Number(request.node);
+      }
       AnnounceInvoked(id, to, request, observer);
       observer.Note(events_ + 1, now(),
                     [&, id = id, to = to] { return core::Texts(id, " asks ", core::NodeId{to}, " ", request); });

@@ -30,6 +30,11 @@ struct SyncFate {
   Kind kind = Kind::kDone;
 };
 
+// A program's writes to this file go to Hardware::Print, as this stream. The file stays empty.
+inline constexpr std::string_view kAssertionsFolder = "/run/faultline";
+inline constexpr std::string_view kAssertionsFile = "/run/faultline/sdk.jsonl";
+inline constexpr int kAssertionsStream = 3;
+
 // How a process ended.
 struct Exit {
   int code = 0;
@@ -50,7 +55,7 @@ class Hardware {
   // Counts a write, a directory operation, or the beginning or end of a sync. True: the power fails now.
   virtual bool PowerFails() = 0;
 
-  // `stream` is 1 for standard output and 2 for standard error.
+  // `stream` is 1 for standard output, 2 for standard error, or kAssertionsStream.
   virtual void Print(int stream, std::string_view bytes) = 0;
   // The command has ended by itself or by Terminate. A daemon's command ends with its last process.
   virtual void Exited(Exit exit) = 0;

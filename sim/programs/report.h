@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/assertion_counts.h"
 #include "sim/programs/moment.h"
 
 namespace sim::programs {
@@ -23,6 +24,7 @@ struct ProgramsReport {
   std::string unsupported{};       // why the run could not go on
   std::set<std::string> loaded{};  // see Machine::LoadedFiles
   std::vector<Moment> moments{};   // in order; only of a run with a trail or a recording
+  AssertionCounts assertions{};
 };
 
 }  // namespace sim::programs

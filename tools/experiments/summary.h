@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "protocols/core/fingerprint.h"
+#include "sim/assertion_counts.h"
 #include "sim/report.h"
 #include "sim/roles.h"
 #include "tools/experiments/parameter_coverage.h"
@@ -76,6 +77,7 @@ struct Summary {
   std::string why_unfinished{};                        // of the first
   std::uint64_t starts = 0, calls = 0;                 // of programs
   std::map<std::string, std::uint64_t> unsupported{};  // runs, by reason
+  sim::AssertionCounts assertions{};
 
   void Add(const sim::Report& report);
   // The invariants that applied to every run, must make checks, and made none.

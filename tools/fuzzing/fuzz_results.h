@@ -10,6 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "protocols/core/fingerprint.h"
+#include "sim/assertion_counts.h"
 #include "sim/report.h"
 #include "tools/experiments/parameter_coverage.h"
 #include "tools/fuzzing/traits.h"
@@ -68,6 +69,7 @@ struct FuzzResults {
   std::map<Kind, Traits> traits;    // of the runs with an unexpected violation; monitor "": of the runs that passed
   std::map<Kind, Canary> canaries;  // of the targets that expect a violation
   std::map<std::string, std::uint64_t> unsupported{};  // runs of programs, by reason
+  sim::AssertionCounts assertions{};
 
   void Add(const std::string& protocol, const sim::Report& report);
   // Counts the run for its target. `expected` is the invariant that the scenario expects to be violated, or empty.
