@@ -5,8 +5,10 @@
 #include <array>
 
 #include "protocols/core/text.h"
+#include "sim/programs/moment.h"
 #include "sim/programs/plan.h"
 #include "sim/settle.h"
+#include "sim/targets.h"
 #include "sim/time_bounds.h"
 #include "sim/timeliness.h"
 
@@ -17,10 +19,10 @@ namespace {
 constexpr std::uint32_t kMostEndpoints = 256;  // beyond this, finding a linked majority would take too long
 
 // Identifies a window in the digest. A seed file omits the windows of a recurring trigger that never began, so the
-// positions of the others are not stable.
-std::uint32_t DigestNumberOf(const ActiveFault& active) {
+// positions of the others are not stable. For programs, it omits all windows that never began.
+std::uint32_t DigestNumberOf(const ActiveFault& active, const Plan& plan) {
   const bool recurs = active.window.when && active.window.when->since != core::Duration{};
-  return recurs ? active.window.ordinal : active.slot;
+  return recurs || plan.programs ? active.window.ordinal : active.slot;
 }
 
 // The recovery timeout of programs is a generous bound, which would hide outages that their clients notice.
@@ -350,6 +352,10 @@ void Engine::ScheduleStorm(const NodeControl& control) {
 // A trigger with a sender can only be a message. The plan has been validated, so the name exists.
 void Engine::Await(std::uint32_t window, const NodeControl& control) {
   const Trigger& trigger = *windows_[window].window.when;
+  if (const auto action = plan_->programs ? programs::ActionNamed(trigger.what) : std::nullopt) {
+    return triggers_.Await(window, trigger, Triggers::Kind::kAction, static_cast<std::uint32_t>(*action),
+                           windows_[window].window.fault);
+  }
   for (const Triggers::Kind kind : {Triggers::Kind::kFact, Triggers::Kind::kMessage}) {
     if (kind == Triggers::Kind::kFact && trigger.from) continue;
     const std::span<const std::string_view> names = control.NamesOf(kind);
@@ -360,26 +366,34 @@ void Engine::Await(std::uint32_t window, const NodeControl& control) {
   }
 }
 
-// A triggered window keeps its drawn length. It does not begin if the storm is over by then.
 void Engine::Match(const Triggers::Occurrence& occurrence) {
   triggers_.Arm(now());
-  triggers_.Match(occurrence, [&](std::uint32_t place) {
-    if (!windows_[place].awaited) {  // it is open, and follows the leader
-      windows_[place].moves = true;
-      Push(physics_.now, kFaultTick, place, 0);
-      return;
-    }
-    FaultWindow& window = windows_[place].window;
-    const core::Duration length = window.end - window.begin;
-    const core::Duration begin = now() + window.when->after;
-    if (begin >= plan_->storm) return;
-    windows_[place].awaited = false;
-    windows_[place].trigger = occurrence.node;
-    window.begin = begin;
-    window.end = std::min(begin + length, plan_->storm);
+  triggers_.Match(occurrence, [&](std::uint32_t place) { Fire(place, occurrence.node); });
+}
+
+// A triggered window keeps its drawn length. It does not begin if the storm is over by then.
+bool Engine::Fire(std::uint32_t place, std::uint32_t node) {
+  if (!windows_[place].awaited) {  // it is open, and follows the leader
+    windows_[place].moves = true;
+    Push(physics_.now, kFaultTick, place, 0);
+    return false;
+  }
+  FaultWindow& window = windows_[place].window;
+  const core::Duration length = window.end - window.begin;
+  const core::Duration begin = now() + window.when->after;
+  if (begin >= plan_->storm) return false;
+  windows_[place].awaited = false;
+  windows_[place].trigger = node;
+  window.begin = begin;
+  window.end = std::min(begin + length, plan_->storm);
+  if (plan_->programs) {  // a drawn rank would change the ranks of other windows before this one begins
+    scheduler_.PushLast(core::TrueTime{window.begin}, kFaultBegin, place, 0);
+    scheduler_.PushLast(core::TrueTime{window.end}, kFaultEnd, place, 0);
+  } else {
     Push(core::TrueTime{window.begin}, kFaultBegin, place, 0);
     Push(core::TrueTime{window.end}, kFaultEnd, place, 0);
-  });
+  }
+  return begin == now();
 }
 
 bool Engine::Happen(const Event& event, NodeControl& control) {
@@ -414,7 +428,7 @@ bool Engine::Begin(const Event& event, NodeControl& control) {
   BeginFault(*plan_, active, physics_, chooser_);
   open_.push_back(event.slot);
   Disturb();
-  Absorb(event, DigestNumberOf(windows_[event.slot]));
+  Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
   digest_.Absorb(active.window.nodes);
   control.Note([&] { return "fault " + active.window.kind + " begins " + core::Text(active.window.nodes); });
   GoOn(event.slot, control);
@@ -423,6 +437,10 @@ bool Engine::Begin(const Event& event, NodeControl& control) {
 }
 
 void Engine::FollowLeader(std::uint32_t window, const NodeControl& control) {
+  if (plan_->programs && FollowsLeader(windows_[window].window.targets)) {
+    constexpr auto kElected = static_cast<std::uint32_t>(programs::Action::kLeaderElected);
+    return triggers_.Await(window, {}, Triggers::Kind::kAction, kElected);
+  }
   const std::span<const std::string_view> facts = control.NamesOf(Triggers::Kind::kFact);
   const auto elected = std::find(facts.begin(), facts.end(), "LeaderElected");
   if (elected == facts.end()) return;
@@ -439,7 +457,7 @@ bool Engine::Move(const Event& event, NodeControl& control) {
   if (!leader || std::find(victims.begin(), victims.end(), core::NodeId{*leader}) != victims.end()) return false;
   MoveFault(*plan_, active, physics_, chooser_);
   LookWhoCanServe();
-  Absorb(event, DigestNumberOf(windows_[event.slot]));
+  Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
   digest_.Absorb(active.window.nodes);
   control.Note([&] { return "fault " + active.window.kind + " moves to " + core::Text(active.window.nodes); });
   GoOn(event.slot, control);
@@ -452,7 +470,7 @@ bool Engine::Tick(const Event& event, NodeControl& control) {
   if (active.moves) return Move(event, control);
   if (!active.begun || active.next_tick != physics_.now) return false;
   TickFault(active, physics_, chooser_);
-  Absorb(event, DigestNumberOf(windows_[event.slot]));
+  Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
   control.Note([&] { return "fault " + active.window.kind + " continues " + core::Text(active.window.nodes); });
   GoOn(event.slot, control);
   return true;
@@ -467,7 +485,7 @@ void Engine::GoOn(std::uint32_t window, NodeControl& control) {
 
 bool Engine::End(const Event& event, NodeControl& control) {
   if (!windows_[event.slot].begun) return false;
-  Absorb(event, DigestNumberOf(windows_[event.slot]));
+  Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
   Close(event.slot, control);
   return true;
 }

@@ -156,6 +156,8 @@ class Engine {
   std::size_t waiting(std::uint32_t node) const { return inboxes_[node].size(); }
   // Why a machine has ended the run; empty: none has.
   const std::string& cut_short() const { return cut_short_; }
+  // Matches a program's action (programs/moment.h) against the triggers. True: a fault begins at this instant.
+  bool MatchAction(const Triggers::Occurrence& action, std::string_view text);
 
  protected:
   Engine(std::shared_ptr<const Plan> plan, Shape shape, std::uint64_t seed);
@@ -315,6 +317,8 @@ class Engine {
   [[gnu::noinline]] core::Duration AddSlack(std::uint32_t node, core::Duration length);
 
   void Await(std::uint32_t window, const NodeControl& control);
+  // The window's trigger has occurred at this node. True: the window begins at this instant.
+  bool Fire(std::uint32_t place, std::uint32_t node);
   bool Begin(const Event& event, NodeControl& control);
   bool Tick(const Event& event, NodeControl& control);
   void FollowLeader(std::uint32_t window, const NodeControl& control);

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "sim/engine.h"
+#include "sim/pattern.h"
 #include "sim/programs/plan.h"
 
 namespace sim {
@@ -27,6 +28,16 @@ void Engine::EndMachineStep(std::uint32_t node, const MachineStep& step) {
     StopNode(node, Keeps::kAll, step.control);
     RestartAfter(node, *step.restart_after);
   }
+}
+
+bool Engine::MatchAction(const Triggers::Occurrence& action, std::string_view text) {
+  const auto counts = [&](std::uint32_t place) {
+    return !windows_[place].awaited || MatchesPattern(windows_[place].window.when->pattern, text);
+  };
+  bool begins_now = false;
+  triggers_.Arm(now());
+  triggers_.MatchIf(action, counts, [&](std::uint32_t place) { begins_now |= Fire(place, action.node); });
+  return begins_now;
 }
 
 void Engine::HandOver(EventKind kind, std::uint32_t slot, std::uint32_t to) {

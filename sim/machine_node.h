@@ -14,6 +14,7 @@
 namespace sim {
 
 class Digest;
+class Engine;
 class NodeControl;
 struct ActiveFault;
 struct Physics;
@@ -23,6 +24,7 @@ concept MachineNode = N::kIsMachine;
 
 // The engine's parts that a machine uses during one step, and the step's consequences.
 struct MachineStep {
+  Engine& engine;
   Physics& physics;
   Digest& digest;
   NodeControl& control;

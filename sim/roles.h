@@ -59,10 +59,11 @@ struct Roles {
   std::vector<core::Epoch> epoch;
   std::vector<core::Membership> membership;  // each node's current membership, if its protocol has one
   Voters voters;
-  std::vector<core::Index> accepted;  // the highest slot in which the node has accepted a value
-  std::vector<core::Index> missing;   // a node with a new disk has yet to commit up to here; 0: nothing is missing
-  core::Index applied;                // the last entry that any node has applied
-  core::Epoch applied_epoch;          // of that entry
+  std::vector<core::Index> accepted;    // the highest slot in which the node has accepted a value
+  std::vector<core::Index> missing;     // a node with a new disk has yet to commit up to here; 0: nothing is missing
+  core::Index applied;                  // the last entry that any node has applied
+  core::Epoch applied_epoch;            // of that entry
+  std::vector<std::uint32_t> roleless;  // members that take no part in elections, and so are no followers
 
   // Takes a single fact. A variant of facts would match this overload and be silently ignored.
   template <class F>

@@ -72,6 +72,7 @@ void AddOneThat(Is&& is, FaultScope& scope) {
 }
 
 bool Follows(Node node, const FaultScope& scope) {
+  if (std::ranges::count(scope.physics.roles.roleless, node) > 0) return false;
   return scope.physics.processes[node].up() && scope.physics.roles.leader != node;
 }
 void AddFollower(FaultScope& scope) {

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "protocols/core/params.h"
 #include "protocols/core/words.h"
+#include "sim/pattern.h"
 
 namespace sim {
 namespace {
@@ -54,12 +55,24 @@ bool ReadWord(std::string_view word, Trigger& trigger) {
   return ReadPlaces(word, trigger);
 }
 
+// The pattern with its quotes, or nothing. It reaches to the last quote, so it may contain others.
+std::string_view QuotedPattern(std::string_view text) {
+  const std::size_t first = text.find('\''), last = text.rfind('\'');
+  return first == last ? std::string_view() : text.substr(first, last - first + 1);
+}
+
 }  // namespace
 
 absl::StatusOr<Trigger> ParseTrigger(std::string_view text) {
-  const std::vector<std::string_view> words = core::SplitWords(text);
   Trigger trigger;
-  const std::size_t most_words = text.find('@') == std::string_view::npos ? 4 : 5;
+  std::string rest(text);
+  if (const std::string_view quoted = QuotedPattern(text); !quoted.empty()) {
+    trigger.pattern = quoted.substr(1, quoted.size() - 2);
+    if (!IsPattern(trigger.pattern)) return absl::InvalidArgumentError(kWantPattern);
+    rest.replace(rest.find('\''), quoted.size(), " ");
+  }
+  const std::vector<std::string_view> words = core::SplitWords(rest);
+  const std::size_t most_words = rest.find('@') == std::string_view::npos ? 4 : 5;
   bool understood = !words.empty() && words.size() <= most_words && IsName(words.front());
   for (std::size_t i = 1; understood && i < words.size(); ++i) understood = ReadWord(words[i], trigger);
   if (!understood) {
@@ -74,6 +87,7 @@ absl::StatusOr<Trigger> ParseTrigger(std::string_view text) {
 
 std::string FormatTrigger(const Trigger& trigger) {
   std::string text = trigger.what;
+  if (!trigger.pattern.empty()) text += " '" + trigger.pattern + "'";
   if (trigger.from) text += " n" + std::to_string(core::Number(*trigger.from)) + "->";
   if (trigger.node) text += (trigger.from ? "n" : " n") + std::to_string(core::Number(*trigger.node));
   if (trigger.occurrence != 1) text += " #" + std::to_string(trigger.occurrence);

@@ -4,6 +4,7 @@
 //   LeaderElected n1 #2        the second time that n1 does
 //   Append n2->n4 #3 +5ms      5 ms after the third such message from n2 has reached n4
 //   VoteCast @3s               the first time from 3 s on
+//   Wrote 'wal/*.log'          the first time that a program writes such a file (programs/moment.h)
 //
 // A change to latencies, timers or code shifts the times of a run. A triggered fault still hits the same situation.
 #pragma once
@@ -50,7 +51,7 @@ auto FindTriggerName(const Trigger& trigger, const Names& names) {
 // The triggers that have not fired yet, each with a number that identifies its owner.
 class Triggers {
  public:
-  enum class Kind : std::uint8_t { kFact, kMessage };
+  enum class Kind : std::uint8_t { kFact, kMessage, kAction };
   // One occurrence of a fact or message. `type` is the index of its type. For a fact, `from` equals `node`.
   struct Occurrence {
     Kind kind;
@@ -78,8 +79,14 @@ class Triggers {
   // Matches an occurrence against the triggers, and calls `come` with the owner of each trigger that fires.
   template <class Come>
   void Match(const Occurrence& occurrence, Come&& come) {
+    const auto always = [](std::uint32_t /*who*/) { return true; };
+    MatchIf(occurrence, always, std::forward<Come>(come));
+  }
+  // The occurrence counts only for the owners for which `counts` is true.
+  template <class Counts, class Come>
+  void MatchIf(const Occurrence& occurrence, Counts&& counts, Come&& come) {
     for (std::size_t i = 0; i < awaited_.size();) {
-      if (!awaited_[i].IsMetBy(occurrence) || --awaited_[i].left > 0) {
+      if (!awaited_[i].IsMetBy(occurrence) || !counts(awaited_[i].who) || --awaited_[i].left > 0) {
         ++i;
         continue;
       }
@@ -119,7 +126,7 @@ class Triggers {
 
   std::vector<Awaited> awaited_;
   std::vector<Awaited> dormant_;                       // the next one last
-  std::array<std::uint64_t, 2> types_{};               // by kind: a bit for each awaited type, modulo 64
+  std::array<std::uint64_t, 3> types_{};               // by kind: a bit for each awaited type, modulo 64
   core::Duration next_since_ = core::Duration::max();  // of the dormant triggers
 };
 

@@ -387,7 +387,7 @@ class World : public Engine {
     core::Env<N> env(node_context, ConfigOf(node), effects_);
     if constexpr (MachineNode<N>) {
       Hands<Observer> hands(*this, observer);
-      MachineStep machine{physics_, digest_, hands, cut_short_};
+      MachineStep machine{*this, physics_, digest_, hands, cut_short_};
       machine.windows = &windows();
       host.node.Step(machine, env, [&] { step(host.node, env); });
       CommitStep(node, observer);

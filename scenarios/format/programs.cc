@@ -7,8 +7,10 @@
 
 #include "protocols/core/nearest.h"
 #include "scenarios/format/command_words.h"
+#include "scenarios/format/latency.h"
 #include "scenarios/format/program_machines.h"
 #include "scenarios/format/program_trust.h"
+#include "sim/pattern.h"
 #include "sim/programs/plan.h"
 #include "sim/targets.h"
 
@@ -56,6 +58,35 @@ bool CheckBlock(const std::string& field, const Program& program, FieldReader& r
   return longest <= kMostOfProgramList;
 }
 
+sim::programs::RolePatterns ReadRoles(const std::string& field, const Program::Roles& from, FieldReader& reader) {
+  constexpr int kMostPatterns = 16;
+  const auto read = [&](const char* role, const auto& patterns) {
+    if (patterns.size() > kMostPatterns) reader.Problem(field, "want at most 16 patterns for each role");
+    std::vector<std::string> list;
+    for (int i = 0; i < std::min(patterns.size(), kMostPatterns); ++i) {
+      if (!sim::IsPattern(patterns[i])) reader.Problem(FieldReader::Element(field + role, i), sim::kWantPattern);
+      list.push_back(patterns[i]);
+    }
+    return list;
+  };
+  if (from.leader().empty()) reader.Problem(field, "want a pattern for `leader`");
+  return {read(".leader", from.leader()), read(".follower", from.follower()), read(".candidate", from.candidate())};
+}
+
+// Clients keep the default schedule.
+void ReadThreads(const faultline::scenarios::Cluster& cluster, FieldReader& reader, ProgramsPlan& to) {
+  sim::programs::ThreadsPlan threads;
+  reader.Read("cluster.threads.preempt", cluster.threads().preempt(), ParseRatio, threads.preempt);
+  reader.Read("cluster.threads.stall", cluster.threads().stall(), ParseRatio, threads.stall);
+  reader.Read("cluster.threads.stall_time", cluster.threads().stall_time(), core::ParseBetween, threads.stall_time);
+  if (threads.preempt == sim::Ratio{})
+    reader.Problem("cluster.threads.preempt", "want more than 0%, or a thread that polls would starve the others");
+  if (threads.stall_time.max > std::chrono::seconds(1)) reader.Problem("cluster.threads.stall_time", "want at most 1s");
+  for (sim::programs::MachinePlan& machine : to.machines) {
+    if (machine.node < MembersOf(cluster)) machine.threads = threads;
+  }
+}
+
 void ReadGroups(const faultline::scenarios::Cluster& cluster, FieldReader& reader, ProgramsPlan& to) {
   std::set<std::string> names;
   std::uint32_t members = 0, checked = 0;
@@ -71,6 +102,7 @@ void ReadGroups(const faultline::scenarios::Cluster& cluster, FieldReader& reade
     reader.Read(field + ".recovery_timeout", program.recovery_timeout(), core::ParseDuration, timeout);
     reader.AtLeast(field + ".recovery_timeout", std::chrono::milliseconds(1), timeout);
     to.recovery_timeout = std::max(to.recovery_timeout, timeout);
+    if (program.has_roles()) group.roles = ReadRoles(field + ".roles", program.roles(), reader);
     members += group.nodes;
     to.groups.push_back(std::move(group));
   }
@@ -110,6 +142,7 @@ void ReadClients(const faultline::scenarios::Workload& from, FieldReader& reader
   }
   const Program& client = from.client();
   if (client.nodes() != 0) reader.Problem("workload.client.nodes", "set workload.clients instead");
+  if (client.has_roles()) reader.Problem("workload.client.roles", "a client has no roles");
   if (!client.name().empty() || client.otlp_port() != 0 || !client.recovery_timeout().empty())
     reader.Problem(kClientField, "a client has no `name`, `otlp_port` or `recovery_timeout`");
 }
@@ -169,6 +202,7 @@ void RejectFieldsOfPrograms(const Scenario& scenario, FieldReader& reader) {
     if (given) reader.Problem(field, "needs cluster.programs");
   };
   reject("cluster.protocol", scenario.cluster().protocol() == sim::programs::kProtocol);
+  reject("cluster.threads", scenario.cluster().has_threads());
   reject(kClientField, scenario.workload().has_client());
   reject("workload.served_by", !scenario.workload().served_by().empty());
   reject("workload.consistency", !scenario.workload().consistency().empty());
@@ -220,6 +254,7 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
   const Trust trust = is_bounded ? AdmitPrograms(scenario, origin, reader, to.copied) : Trust::kRefused;
   if (trust == Trust::kRefused) return;
   plan->machines = ReadMachines(scenario, to.plan, reader);
+  ReadThreads(cluster, reader, *plan);
   // A seed file chooses the folder, so programs that run without permission get none.
   if (trust == Trust::kAllowed) ShareScenarioFolder(origin.folder, plan->machines);
   if (!reader.status().ok()) plan->machines.clear();

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "protocols/core/types.h"
+#include "sim/programs/moment.h"
 #include "sim/programs/packet.h"
 
 namespace sim::programs {
@@ -35,6 +36,15 @@ inline constexpr std::string_view kAssertionsFolder = "/run/faultline";
 inline constexpr std::string_view kAssertionsFile = "/run/faultline/sdk.jsonl";
 inline constexpr int kAssertionsStream = 3;
 
+// A change or a sync of a file or folder on the disk. Paths are absolute.
+struct FileAction {
+  Action action{};
+  std::string path{};
+  std::uint64_t offset = 0;  // these two are as in Moment
+  std::uint64_t size = 0;
+  std::string old_path{};  // of a rename
+};
+
 // How a process ended.
 struct Exit {
   int code = 0;
@@ -54,6 +64,10 @@ class Hardware {
   virtual bool DiskIsFull() = 0;
   // Counts a write, a directory operation, or the beginning or end of a sync. True: the power fails now.
   virtual bool PowerFails() = 0;
+  // Called after the change, and before BeginSync. Stores to a mapped file are not seen.
+  virtual void Observe(const FileAction& /*action*/) {}
+  // True: a fault is about to begin, so Run must return before the next call.
+  [[nodiscard]] virtual bool Interrupts() const { return false; }
 
   // `stream` is 1 for standard output, 2 for standard error, or kAssertionsStream.
   virtual void Print(int stream, std::string_view bytes) = 0;

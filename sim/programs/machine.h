@@ -3,7 +3,7 @@
 // The program's instructions run on the real processor, one thread at a time. A simulated kernel answers its system
 // calls. A machine outlives its processes: a kill keeps the page cache and the network stack, and a power failure keeps
 // the disk. This header is the same on every platform. Functions may throw Unsupported or CannotRun; after that only
-// the destructor, `calls`, `digest` and VisitDisk may be used.
+// the destructor, `calls`, `stalls`, `digest` and VisitDisk may be used.
 #pragma once
 
 #include <cstdint>
@@ -17,6 +17,7 @@
 
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/types.h"
+#include "sim/model/distribution.h"
 #include "sim/programs/hardware.h"
 
 namespace sim::programs {
@@ -26,6 +27,13 @@ inline constexpr std::string_view kNodeFolder = "/node";
 inline constexpr std::string_view kScenarioFolder = "/scenario";
 inline constexpr std::string_view kDefaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
+// See kernel/stalls.h.
+struct ThreadsPlan {
+  Ratio preempt{Ratio::kBillion / 16};  // at each call: any ready thread runs next
+  Ratio stall{};
+  core::Between stall_time{std::chrono::milliseconds(1), std::chrono::milliseconds(20)};
+};
+
 struct MachinePlan {
   std::uint32_t node = 0;
   std::vector<std::vector<std::string>> hosts{};  // the names of each node; the first is its host name
@@ -34,6 +42,7 @@ struct MachinePlan {
   std::map<std::string, std::string> files{};     // on a new disk; a relative path starts in the node's folder
   std::vector<std::string> volumes{};             // further absolute folders that lie on the node's disk
   std::string scenario_folder{};                  // the real path of kScenarioFolder; empty: there is none
+  ThreadsPlan threads{};
 };
 
 // The readings of a machine's clocks.
@@ -85,6 +94,7 @@ class Machine {
 
   [[nodiscard]] virtual bool running() const = 0;
   [[nodiscard]] virtual std::uint64_t calls() const = 0;
+  [[nodiscard]] virtual std::uint64_t stalls() const = 0;
   // Covers the time, thread, number and result of each call, and the bytes that the program wrote.
   [[nodiscard]] virtual core::Fingerprint digest() const = 0;
   // The real paths of the programs and libraries that it has loaded, scripts and archives of code included.

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -12,22 +13,31 @@ namespace sim::programs {
 
 // The comments give the action's text, which a trigger may match.
 enum class Action : std::uint8_t {
-  kStarted,       // none
-  kWrote,         // the file, relative to the node's folder
-  kSyncBegan,     // the file or folder
-  kSynced,        // the file or folder
-  kCreated,       // the file or folder
-  kTruncated,     // the file
-  kRenamed,       // the new name
-  kRemoved,       // the file or folder
-  kReplied,       // "read" or "write": a client has got "ok" from this node
-  kLogged,        // the line
-  kLoggedRarely,  // the line; few earlier lines of the run resemble it
+  kStarted,        // none
+  kWrote,          // the file, relative to the node's folder
+  kSyncBegan,      // the file or folder
+  kSynced,         // the file or folder
+  kCreated,        // the file or folder
+  kTruncated,      // the file
+  kRenamed,        // the new name
+  kRemoved,        // the file or folder
+  kReplied,        // "read" or "write": a client has got "ok" from this node
+  kLogged,         // the line
+  kLoggedRarely,   // the line; few earlier lines of the run resemble it
+  kRecovering,     // the file or folder that a restarted process changes in its first second
+  kLeaderElected,  // the line that matches `roles.leader`
 };
 // As triggers name them.
-inline constexpr std::array<std::string_view, 11> kActionNames{"Started", "Wrote",     "SyncBegan",   "Synced",
-                                                               "Created", "Truncated", "Renamed",     "Removed",
-                                                               "Replied", "Logged",    "LoggedRarely"};
+inline constexpr std::array<std::string_view, 13> kActionNames{
+    "Started", "Wrote",   "SyncBegan", "Synced",       "Created",    "Truncated",    "Renamed",
+    "Removed", "Replied", "Logged",    "LoggedRarely", "Recovering", "LeaderElected"};
+
+constexpr std::optional<Action> ActionNamed(std::string_view name) {
+  for (std::size_t i = 0; i < kActionNames.size(); ++i) {
+    if (kActionNames[i] == name) return static_cast<Action>(i);
+  }
+  return std::nullopt;
+}
 
 struct Moment {
   std::uint64_t event = 0;

@@ -17,13 +17,14 @@ struct NodeReport {
   std::uint64_t starts = 0;
   std::uint64_t calls = 0;
   std::string log{};  // its output and its starts and ends, each line with its time; the middle of a long log is cut
+  std::uint64_t stalls = 0;
 };
 
 struct ProgramsReport {
   std::vector<NodeReport> nodes{};
   std::string unsupported{};       // why the run could not go on
   std::set<std::string> loaded{};  // see Machine::LoadedFiles
-  std::vector<Moment> moments{};   // in order; only of a run with a trail or a recording
+  std::vector<Moment> moments{};   // the first ones, in order; only of a run with a trail or a recording
   AssertionCounts assertions{};
 };
 

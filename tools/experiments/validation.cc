@@ -11,6 +11,7 @@
 #include "protocols/core/text.h"
 #include "protocols/tracing/span_ref.h"
 #include "sim/fault.h"
+#include "sim/programs/moment.h"
 #include "sim/targets.h"
 #include "tools/binding/registries.h"
 #include "tools/experiments/orders.h"
@@ -81,17 +82,27 @@ void CheckParameters(NameCheck& check, const std::string& path, const std::strin
 // A fault's trigger must be a fact or message of this protocol. A trigger with a sender must be a message, since a fact
 // belongs to a single node.
 template <class Faults>
-void CheckTriggers(NameCheck& check, const std::string& list, const Faults& faults, const Vocabulary& known) {
+void CheckTriggers(NameCheck& check, const std::string& list, const Faults& faults, const Vocabulary& known,
+                   const sim::Plan& plan) {
   if (std::ranges::none_of(faults, [](const auto& fault) { return fault.when.has_value(); })) return;
   std::vector<std::string> all = known.facts;
   all.insert(all.end(), known.messages.begin(), known.messages.end());
+  if (plan.programs) all.insert(all.begin(), sim::programs::kActionNames.begin(), sim::programs::kActionNames.end());
   for (std::size_t i = 0; i < faults.size(); ++i) {
     if (!faults[i].when) continue;
     const bool message = faults[i].when->from.has_value();
     const std::vector<std::string>& names = message ? known.messages : all;
-    if (sim::FindTriggerName(*faults[i].when, names) != names.end()) continue;
-    check.Check(list + "[" + std::to_string(i) + "].when", message ? "message" : "fact or message",
-                faults[i].when->what, names);
+    const auto path = [&] { return list + "[" + std::to_string(i) + "].when"; };
+    if (sim::FindTriggerName(*faults[i].when, names) == names.end()) {
+      check.Check(path(),
+                  message         ? "message"
+                  : plan.programs ? "action"
+                                  : "fact or message",
+                  faults[i].when->what, names);
+    } else if (!faults[i].when->pattern.empty() &&
+               !(plan.programs && sim::programs::ActionNamed(faults[i].when->what))) {
+      check.Add(path(), absl::InvalidArgumentError("only an action of programs can have a pattern"));
+    }
   }
 }
 
@@ -178,8 +189,8 @@ absl::Status CheckNames(const scenarios::LoadedScenario& scenario, const std::st
     CheckParameters(check, prefix + "cluster.config", plan.protocol, plan.config, protocol->parameters);
     if (check.problems() == before) CheckConfig(check, prefix + "cluster.config", *protocol, plan);
     const Vocabulary& known = scenario.traces ? protocol->of_collectors : protocol->of_clients;
-    CheckTriggers(check, prefix + "faults", plan.faults, known);
-    if (plan.windows) CheckTriggers(check, "windows", *plan.windows, known);
+    CheckTriggers(check, prefix + "faults", plan.faults, known, plan);
+    if (plan.windows) CheckTriggers(check, "windows", *plan.windows, known, plan);
     CheckMessages(check, prefix + "faults", plan.faults, known);
     if (plan.windows) CheckMessages(check, "windows", *plan.windows, known);
   }

@@ -40,6 +40,12 @@ bool NothingStruck(const sim::Plan& plan, const sim::Report& report) {
          std::ranges::all_of(report.faults, [](const sim::FaultReport& fault) { return fault.effects == 0; });
 }
 
+// A swarm cannot know which actions a program has.
+bool AimedBlindly(const sim::Plan& plan) {
+  return plan.programs && plan.typed_faults == 0 &&
+         std::ranges::any_of(plan.faults, [](const sim::FaultPlan& fault) { return fault.when.has_value(); });
+}
+
 bool LostItsCore(const sim::Report& report, const std::string& monitor) {
   return !report.excused.empty() && std::ranges::count(kOfHealedCore, monitor) > 0;
 }
@@ -54,7 +60,7 @@ std::optional<sim::Shortfall> FallsShort(const sim::Plan& plan, const sim::Repor
   if (monitor.undecided || LostItsCore(report, monitor.name)) return shortfall;
   if (plan.pooled) return std::nullopt;
   if (named || !monitor.no_occasion) return shortfall;
-  if (!NothingStruck(plan, report)) return std::nullopt;
+  if (!NothingStruck(plan, report) || AimedBlindly(plan)) return std::nullopt;
   shortfall.text += ", and no fault had an effect";
   return shortfall;
 }

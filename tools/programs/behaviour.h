@@ -32,6 +32,8 @@ class Host : public sim::programs::Hardware {
 
   virtual void Post(std::uint32_t to, Message message) = 0;
   virtual void Answer(core::RequestId id, Reply reply) = 0;
+  // For the triggers: this member has given a client its "ok".
+  virtual void Replied(std::uint32_t member, facts::Operation operation) = 0;
   virtual void Arm(Timer timer, core::Between after) = 0;
   virtual void Cancel(Timer timer) = 0;
   // The invariants get a node's facts after the step, and the engine's facts at once.

@@ -74,9 +74,10 @@ void CompleteSetup(Setup& setup) {
   if (plan.workload.clients == 0) setup.silent.push_back(invariants::TagOf<facts::ProbeSent>());
 }
 
-void ReportPrograms(const Cluster& cluster, sim::Report& report) {
+void ReportPrograms(Cluster& cluster, sim::Report& report) {
   report.programs = std::make_shared<sim::programs::ProgramsReport>();
   report.programs->unsupported = cluster.unsupported;
+  report.programs->moments = cluster.moments.Take();
   for (const auto& computer : cluster.computers) computer->AddTo(report);
   for (std::size_t fact = report.announced.size(); fact-- > 0;) {
     if (std::ranges::count(cluster.setup.silent, invariants::internal::kTagsOf<Fact>[fact]) > 0)

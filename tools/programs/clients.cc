@@ -68,6 +68,11 @@ class ClientProgram final : public LineProgram {
     LineProgram::Start();
   }
 
+  void Receive(std::uint32_t from, const sim::programs::Packet& packet) override {
+    if (current_ && !packet.bytes.empty()) current_->heard_from = from;
+    LineProgram::Receive(from, packet);
+  }
+
   void OnRequest(core::RequestId id, const Request& request) override {
     if (current_ && host().now() - current_->asked >= StuckAfter(timeout_)) {
       host().Log(absl::StrCat("is restarted: it has printed no result for operation ", current_->id.sequence));
@@ -83,6 +88,7 @@ class ClientProgram final : public LineProgram {
     core::RequestId id;
     Request request;
     core::TrueTime asked;
+    std::optional<std::uint32_t> heard_from{};  // last; the server that was asked may redirect the client
   };
 
   void BeginWaiting() {
@@ -111,6 +117,8 @@ class ClientProgram final : public LineProgram {
     if (has_read && !result.has_value) Reject(line, R"(a read needs "value": a number, or null)");
     if (!has_read) result.value.reset();
     if (!result.error.empty()) host().Log(absl::StrCat("ends operation ", *result.id, " with: ", result.error));
+    if (result.type == Reply::Type::kOk && current_->heard_from)
+      host().Replied(*current_->heard_from, *current_->request.function);
     host().Answer(current_->id, {*result.type, result.value, current_->request.node, std::move(result.error)});
     current_.reset();
     BeginWaiting();

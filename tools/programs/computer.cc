@@ -97,6 +97,7 @@ void Computer::EndStep(Node& shown) {
   shown.syncs = disk_.counts().syncs;
   shown.finished = behaviour_->finished();
   shown.last_line = console_.last_line();
+  ShowRole(shown);
 
   const sim::programs::Machine* const machine = behaviour_->machine();
   if (machine == nullptr) return;
@@ -124,6 +125,7 @@ void Computer::Start() {
   console_.ForgetLastLines();
   console_.Remark("starts", now().time_since_epoch());
   behaviour_->Start();
+  ObserveStart();
 }
 
 void Computer::Terminate() {
@@ -180,7 +182,8 @@ void Computer::AddTo(sim::Report& report) {
   const sim::programs::Machine* const machine = behaviour_ ? behaviour_->machine() : nullptr;
   if (machine == nullptr) return;
   console_.Flush(report.simulated, [](const std::string&) {});
-  report.programs->nodes.push_back({Name(), ProgramName(), starts_, machine->calls(), console_.Text()});
+  report.programs->nodes.push_back(
+      {Name(), ProgramName(), starts_, machine->calls(), console_.Text(), machine->stalls()});
   if (!broken_) report.programs->loaded.merge(machine->LoadedFiles());
   report.disk.syncs += disk_.counts().syncs;
   report.disk.failed += disk_.counts().failed;

@@ -16,6 +16,7 @@
 #include "absl/status/status.h"
 #include "sim/model/physics.h"
 #include "tools/programs/console.h"
+#include "tools/programs/moments.h"
 #include "tools/programs/node.h"
 #include "tools/programs/workload.h"
 
@@ -46,6 +47,8 @@ class Computer final : public Host {
     std::string_view excuse{};  // the fault that justifies a failure; empty: none does
     core::Between restart{kRestartDelay, kRestartDelay};
     std::optional<sim::programs::Exit> exit{};  // not yet supervised
+    std::optional<sim::Role> role{};
+    core::TrueTime recovers_until{};
   };
 
   // --- computer.cc ---
@@ -59,6 +62,17 @@ class Computer final : public Host {
   [[nodiscard]] bool is_client() const;
   [[nodiscard]] std::string Name() const;
   [[nodiscard]] std::string ProgramName() const;
+
+  // --- moments.cc ---
+  void ObserveStart();
+  void Observe(const sim::programs::FileAction& file) override;
+  void ObserveLine(const std::string& line);
+  void Replied(std::uint32_t member, facts::Operation operation) override;
+  void TakeRole(sim::Role role, const std::string& line);
+  void ShowRole(Node& shown) const;
+  void Reach(sim::programs::Moment moment);
+  [[nodiscard]] bool Interrupts() const override;
+  [[nodiscard]] bool is_member() const;
 
   // --- devices.cc ---
   std::uint64_t Draw(sim::programs::Topic topic, std::uint64_t bound) override;
@@ -102,6 +116,7 @@ class Computer final : public Host {
   std::array<std::uint64_t, static_cast<std::size_t>(sim::programs::Topic::kDisk) + 1> draws_{};  // by topic
   sim::Disk disk_;  // decides the fate of syncs; each is one record
   sim::DiskCounts losses_;
+  std::string sync_text_;  // BeginSync records it, with the fate of the sync
   bool disk_lied_ = false;
   std::string_view damage_;  // the fault that justifies every later failure
   Life life_;
@@ -122,6 +137,7 @@ struct Cluster {
   std::string disabled{};  // says which node still failed after the storm, because of an injected fault
   std::string unsupported{};
   absl::Status error{};
+  Moments moments{};
   std::vector<std::unique_ptr<Computer>> computers{};
 };
 

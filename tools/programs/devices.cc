@@ -32,13 +32,13 @@ sim::programs::SyncFate Computer::BeginSync() {
     fate.kind = Kind::kFails;
     life_.excuse = damage_ = "a failed sync";
     life_.restart = faulty.errors.restart;
-    Log("begins a sync that fails");
+    Log(sync_text_ + " that fails");
   } else if (faulty.lying.on()) {
     fate.kind = Kind::kLies;
     disk_lied_ = true;
-    Record("begins a sync", " that persists nothing");
+    Record(sync_text_, " that persists nothing");
   } else {
-    Record("begins a sync", "");
+    Record(sync_text_, "");
   }
   faulty.errors.armed = disk_.errors.armed;
   return fate;
@@ -61,7 +61,7 @@ bool Computer::PowerFails() {
 
 void Computer::Print(int stream, std::string_view bytes) {
   if (stream == 1 && behaviour_->TakeOutput(bytes)) return;
-  console_.Print(stream, bytes, now().time_since_epoch(), [this](const std::string& line) { Record("logs: ", line); });
+  console_.Print(stream, bytes, now().time_since_epoch(), [this](const std::string& line) { ObserveLine(line); });
 }
 
 void Computer::Exited(sim::programs::Exit exit) {

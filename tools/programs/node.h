@@ -12,6 +12,7 @@
 #include "absl/functional/function_ref.h"
 #include "protocols/core/env.h"
 #include "sim/machine_node.h"
+#include "sim/roles.h"
 #include "sim/workload.h"
 #include "tools/programs/messages.h"
 
@@ -43,6 +44,11 @@ struct Node {
   std::uint64_t syncs = 0;
   bool finished = false;
   std::string last_line;
+  std::optional<sim::Role> role;
+
+  [[nodiscard]] std::string_view StateName(const Config& /*config*/, core::NodeId /*self*/) const {
+    return role ? sim::kRoleNames[static_cast<std::size_t>(*role)] : "";
+  }
 
   // Surrounds each of the handlers below.
   void Step(sim::MachineStep& step, Env& env, absl::FunctionRef<void()> handler);

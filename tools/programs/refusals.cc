@@ -5,10 +5,15 @@
 #include <string_view>
 
 #include "absl/strings/str_cat.h"
+#include "sim/pattern.h"
+#include "sim/programs/moment.h"
+#include "sim/programs/plan.h"
 #include "sim/targets.h"
 
 namespace tools::programs {
 namespace {
+
+using sim::programs::RolePatterns;
 
 bool IsAmong(std::string_view word, std::initializer_list<std::string_view> words) {
   return std::ranges::count(words, word) > 0;
@@ -25,9 +30,26 @@ const char* WhyKindIsRefused(std::string_view kind, bool has_traces) {
   return nullptr;
 }
 
-const char* WhyTargetIsRefused(std::string_view target, bool has_traces) {
-  if (IsAmong(target, {"leader", sim::kCurrentLeader, "follower", "candidate", "voter", "in_doubt", "shortest_log"}))
-    return "their roles are unknown; use any, minority, a program's name or a node like n0";
+bool HasPatterns(const sim::Plan& plan, std::vector<std::string> RolePatterns::*role) {
+  return std::ranges::any_of(plan.programs->groups, [role](const auto& group) { return !(group.roles.*role).empty(); });
+}
+
+const char* WhyTriggerIsRefused(const sim::Trigger& trigger, const sim::Plan& plan) {
+  using sim::programs::Action;
+  const std::optional<Action> action = sim::programs::ActionNamed(trigger.what);
+  const auto matches = [&](std::string_view text) { return sim::MatchesPattern(trigger.pattern, text); };
+  if (action && trigger.node && core::Number(*trigger.node) >= plan.nodes) return "that node is no member";
+  if (action == Action::kStarted && !matches("")) return "a start has no text to match";
+  if (action == Action::kReplied && !matches("read") && !matches("write")) return "a reply is to a 'read' or a 'write'";
+  if (action == Action::kLeaderElected && !HasPatterns(plan, &RolePatterns::leader)) return "none has `roles`";
+  return nullptr;
+}
+
+const char* WhyTargetIsRefused(std::string_view target, const sim::Plan& plan, bool has_traces) {
+  if (IsAmong(target, {"leader", sim::kCurrentLeader, "follower"}) && !HasPatterns(plan, &RolePatterns::leader))
+    return "their roles are unknown; add `roles`, or use any, minority, a program's name or a node like n0";
+  if (target == "candidate" && !HasPatterns(plan, &RolePatterns::candidate)) return "none has `roles.candidate`";
+  if (IsAmong(target, {"voter", "in_doubt", "shortest_log"})) return "their votes and logs are unknown";
   if (target == "application" && !has_traces) return "the scenario has no `traces`";
   return nullptr;
 }
@@ -38,13 +60,15 @@ void RefuseField(const std::string& path, const std::string& what, const char* w
 }
 
 template <class Fault>
-void RefuseFaults(const std::string& list, const std::vector<Fault>& faults, bool has_traces,
+void RefuseFaults(const std::string& list, const std::vector<Fault>& faults, const sim::Plan& plan, bool has_traces,
                   std::vector<RefusedField>& refused) {
   for (std::size_t i = 0; i < faults.size(); ++i) {
     const std::string path = absl::StrCat(list, "[", i, "]");
     RefuseField(path + ".kind", faults[i].kind, WhyKindIsRefused(faults[i].kind, has_traces), refused);
+    if (faults[i].when)
+      RefuseField(path + ".when", "this trigger", WhyTriggerIsRefused(*faults[i].when, plan), refused);
     for (const std::string& target : faults[i].targets) {
-      RefuseField(path + ".targets", target, WhyTargetIsRefused(target, has_traces), refused);
+      RefuseField(path + ".targets", target, WhyTargetIsRefused(target, plan, has_traces), refused);
       if (faults[i].kind == "export_refusal" && target != "backend")
         RefuseField(path + ".targets", faults[i].kind, "they give their own answers; use the target backend", refused);
     }
@@ -55,8 +79,8 @@ void RefuseFaults(const std::string& list, const std::vector<Fault>& faults, boo
 
 std::vector<RefusedField> RefusedFields(const sim::Plan& plan, bool has_traces, const std::string& prefix) {
   std::vector<RefusedField> refused;
-  RefuseFaults(prefix + "faults", plan.faults, has_traces, refused);
-  if (plan.windows) RefuseFaults("windows", *plan.windows, has_traces, refused);
+  RefuseFaults(prefix + "faults", plan.faults, plan, has_traces, refused);
+  if (plan.windows) RefuseFaults("windows", *plan.windows, plan, has_traces, refused);
 
   const auto refuse_if = [&](bool is_set, const char* field, const char* why) {
     if (is_set) RefuseField(prefix + field, "this setting", why, refused);

@@ -8,16 +8,18 @@ namespace tools {
 
 std::string ProgramsText(const sim::programs::ProgramsReport& report) {
   std::string text;
-  std::uint64_t starts = 0, calls = 0;
+  std::uint64_t starts = 0, calls = 0, stalls = 0;
   for (std::size_t i = 0, first = 0; i < report.nodes.size(); ++i) {
     const sim::programs::NodeReport& node = report.nodes[i];
     starts += node.starts;
     calls += node.calls;
+    stalls += node.stalls;
     if (i + 1 < report.nodes.size() && report.nodes[i + 1].program == node.program) continue;
     absl::StrAppend(&text, first == 0 ? "" : ", ", i + 1 - first, " ", node.program);
     first = i + 1;
   }
-  return text + "; " + Count(starts, "start") + ", " + Count(calls, "call");
+  return text + "; " + Count(starts, "start") + ", " + Count(calls, "call") +
+         (stalls > 0 ? ", " + Count(stalls, "stall") : "");
 }
 
 void WritePrograms(const sim::programs::ProgramsReport& report, FieldWriter& out) {
@@ -30,6 +32,7 @@ void WritePrograms(const sim::programs::ProgramsReport& report, FieldWriter& out
     out.Text("program", node.program);
     out.Whole("starts", node.starts);
     out.Whole("calls", node.calls);
+    out.Whole("stalls", node.stalls);
     out.EndObject();
   }
   out.EndArray();

@@ -113,7 +113,8 @@ Result Allocate(Call& call) {
   if (reserves) cache.Apply(inode, {Change::Kind::kReserve, range});
   if (grows) cache.Apply(inode, Change::Resize(range.end));
   file.state.watchers.Used(inode, IN_MODIFY);
-  file.state.CountOperation(inode);
+  file.state.Report(inode, action == 0 ? FileAction{Action::kTruncated, inode.Path(), 0, inode.size()}
+                                       : FileAction{Action::kWrote, inode.Path(), range.begin, range.size()});
   return 0;
 }
 
@@ -218,7 +219,7 @@ Result Truncate(Call& call, Inode& file, std::uint64_t size) {
   State& state = StateOf(call);
   state.cache.Apply(file, Change::Resize(size));
   state.watchers.Used(file, IN_MODIFY);
-  state.CountOperation(file);
+  state.Report(file, {Action::kTruncated, file.Path(), 0, size});
   return 0;
 }
 

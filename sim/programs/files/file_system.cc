@@ -23,6 +23,11 @@ void FileSystem::State::CountOperation(const files::Inode& inode) {
   if (inode.store == files::Store::kDisk && !context.power_fails) context.power_fails = context.hardware.PowerFails();
 }
 
+void FileSystem::State::Report(const files::Inode& inode, const FileAction& action) {
+  if (inode.store == files::Store::kDisk && !context.power_fails) context.hardware.Observe(action);
+  CountOperation(inode);
+}
+
 FileSystem::FileSystem(Context& context, const MachinePlan& plan) : state_(std::make_unique<State>(context, plan)) {
   files::Boot(*state_);
 }

@@ -11,10 +11,12 @@ namespace {
 
 constexpr std::uint32_t kMostLinks = 65'000;  // link(2), for ext4
 
+std::string PathOfName(const Place& place) { return place.folder->Path() + "/" + place.name; }
+
 void AddName(State& state, const Place& place, const InodeRef& inode) {
   state.disk.SetNames("creation", {{place.folder, place.name, inode}});
   state.watchers.EntryChanged(*place.folder, place.name, *inode, IN_CREATE);
-  state.CountOperation(*inode);
+  state.Report(*inode, {Action::kCreated, PathOfName(place)});
 }
 
 Result MakeFolder(Call& call, int folder, Address path, mode_t mode) {
@@ -70,7 +72,7 @@ Result RemoveName(State& state, const Place& place) {
   state.disk.SetNames("removal", {{place.folder, place.name, nullptr}});
   TellOfRemoval(state.watchers, *place.inode);
   state.watchers.EntryChanged(*place.folder, place.name, *place.inode, IN_DELETE);
-  state.CountOperation(*place.inode);
+  state.Report(*place.inode, {Action::kRemoved, PathOfName(place)});
   return 0;
 }
 
@@ -144,7 +146,7 @@ Result Rename(Call& call, int from_folder, Address from_path, int to_folder, Add
   TellOfMove(state.watchers, from, to);
   if (exchanges) TellOfMove(state.watchers, to, from);
   if (replaces) TellOfRemoval(state.watchers, *to.inode);
-  state.CountOperation(*from.inode);
+  state.Report(*from.inode, {.action = Action::kRenamed, .path = PathOfName(to), .old_path = PathOfName(from)});
   return 0;
 }
 

@@ -75,7 +75,7 @@ Result OpenFile::WriteAt(Call& call, const Buffers& buffers, std::uint64_t& offs
     offset = begin + written;
     if ((flags & O_DIRECT) != 0) state.disk.Flush(*inode);  // the drive's own cache holds it until the next commit
     state.watchers.Used(*inode, IN_MODIFY);
-    state.CountOperation(*inode);
+    state.Report(*inode, {Action::kWrote, inode->Path(), begin, offset - begin});
     if ((how & O_DSYNC) == 0) return written;
     call.progress = written;
   }

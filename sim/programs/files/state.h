@@ -18,6 +18,8 @@ struct FileSystem::State {
   files::InodeRef MakeInode(files::Store store, mode_t mode);
   // Call this after each write or directory operation, and at both ends of a sync. The power may fail there.
   void CountOperation(const files::Inode& inode);
+  // Shows the action to the hardware, and counts it.
+  void Report(const files::Inode& inode, const FileAction& action);
 
   Context& context;
   const MachinePlan& plan;

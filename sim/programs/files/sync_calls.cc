@@ -18,7 +18,7 @@ void StartSync(Call& call, std::vector<InodeRef> inodes, SyncScope scope) {
   State& state = StateOf(call);
   const auto wait = std::make_shared<SyncWait>(SyncWait{std::move(inodes)});
   call.state = wait;
-  state.CountOperation(*wait->inodes.front());
+  state.Report(*wait->inodes.front(), {Action::kSyncBegan, wait->inodes.front()->Path()});
   if (call.context.power_fails) return;
   const SyncFate fate = call.context.hardware.BeginSync();
   if (scope == SyncScope::kDisk) state.cache.CollectAll();
@@ -37,6 +37,7 @@ Result AwaitSync(Call& call) {
     return call.Block(OnSignal::kKeepWaiting);
   }
   StateOf(call).disk.Advance();
+  if (!wait.fails) call.context.hardware.Observe({Action::kSynced, wait.inodes.front()->Path()});
   StateOf(call).CountOperation(*wait.inodes.front());
   return wait.fails ? -EIO : 0;
 }

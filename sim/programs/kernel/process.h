@@ -79,6 +79,7 @@ struct Thread {
   bool interrupted = false;  // its call has ended with kRestarts
   Address clear_id_at = 0;   // set_tid_address(2)
   Address robust_list = 0;
+  Duration stalled_until{};
   Duration used{};
 };
 

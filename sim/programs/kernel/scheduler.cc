@@ -12,6 +12,7 @@
 #include "sim/programs/kernel/pipes.h"
 #include "sim/programs/kernel/processes.h"
 #include "sim/programs/kernel/signals.h"
+#include "sim/programs/kernel/stalls.h"
 
 namespace sim::programs {
 namespace {
@@ -21,7 +22,6 @@ constexpr Duration kTimeSlice = std::chrono::microseconds(100);
 // The uptime at which the command starts. Programs take a reading near zero for "never".
 constexpr Duration kBootTime = std::chrono::seconds(100);
 constexpr Duration kSmallestStep = std::chrono::milliseconds(1);  // of the wall clock; less is slewing
-constexpr std::uint64_t kCallsPerSwitch = 16;                     // on average, if other threads are ready
 
 // The digest leaves these results out. Versions of the real kernel place mappings differently, and an unrelated new
 // file makes a listing longer. If the program acts on such a difference, its later calls show it.
@@ -52,7 +52,9 @@ class ScheduledMachine final : public Machine {
   std::optional<Duration> Run() override {
     while (!context_.power_fails) {
       const Duration next = FindReadyThreads();
-      if (context_.power_fails || next == kNever) break;
+      if (context_.power_fails) break;
+      if (context_.hardware.Interrupts()) return std::max(context_.now - engine_now_, kCallCost);
+      if (next == kNever) break;
       if (ready_.empty() || context_.now >= engine_now_ + kTimeSlice) return next - engine_now_;
       Step(ChooseThread());
     }
@@ -103,6 +105,7 @@ class ScheduledMachine final : public Machine {
 
   [[nodiscard]] bool running() const override { return !kernel_.threads.empty(); }
   [[nodiscard]] std::uint64_t calls() const override { return calls_; }
+  [[nodiscard]] std::uint64_t stalls() const override { return stalls_; }
   [[nodiscard]] core::Fingerprint digest() const override { return context_.digest; }
   [[nodiscard]] std::set<std::string> LoadedFiles() const override {
     std::set<std::string> files = kernel_.files.LoadedFiles();
@@ -118,16 +121,21 @@ class ScheduledMachine final : public Machine {
       if (std::exchange(kernel_.has_ended, false)) RemoveEnded();
       Duration next = std::min({kernel_.timers.Advance(kernel_), kernel_.network.Advance(), kernel_.files.Advance()});
       kernel_.file_owners.Signal(kernel_);
-      bool attempted = false;
+      bool attempted = false, interrupted = context_.hardware.Interrupts();
       ready_.clear();
       for (const auto& thread : kernel_.threads) {
-        if (paused_ || context_.power_fails || thread->process.stopped) continue;
+        if (paused_ || interrupted || context_.power_fails || thread->process.stopped) continue;
+        if (context_.now < thread->stalled_until) {
+          next = std::min(next, thread->stalled_until);
+          continue;
+        }
         if (thread->state == Thread::State::kReady) ready_.push_back(thread.get());
         if (thread->state != Thread::State::kBlocked) continue;
         next = std::min(next, thread->call.deadline());
         if (!thread->call.IsDue()) continue;
         Attempt(*thread);
         attempted = true;
+        interrupted = context_.hardware.Interrupts();
       }
       if (!attempted && !kernel_.has_ended) return ready_.empty() ? std::max(next, context_.now) : context_.now;
     }
@@ -138,7 +146,8 @@ class ScheduledMachine final : public Machine {
       return ready_.size() == 1 ? 0 : context_.hardware.Draw(Topic::kSchedule, bound);
     };
     const auto last = std::ranges::find(ready_, last_thread_, &Thread::id);
-    Thread* chosen = last != ready_.end() && draw(kCallsPerSwitch) != 0 ? *last : ready_[draw(ready_.size())];
+    const bool goes_on = last != ready_.end() && !kernel_.plan.threads.preempt.Happens(draw);
+    Thread* chosen = goes_on ? *last : ready_[draw(ready_.size())];
     last_thread_ = chosen->id;
     return *chosen;
   }
@@ -155,7 +164,16 @@ class ScheduledMachine final : public Machine {
       return ForceSignal(thread, info);
     }
     thread.call.Begin(stop.number, stop.arguments);
-    Attempt(thread);
+    if (!Stall(thread, StallBefore(thread.call))) return Attempt(thread);
+    thread.state = Thread::State::kBlocked;
+    thread.call.Wake();
+  }
+
+  bool Stall(Thread& thread, Duration length) {
+    if (length == Duration{}) return false;
+    thread.stalled_until = context_.now + length;
+    ++stalls_;
+    return true;
   }
 
   void Attempt(Thread& thread) {
@@ -170,6 +188,7 @@ class ScheduledMachine final : public Machine {
     thread.call.End();
     if (thread.state == Thread::State::kEnded) return;
     thread.state = Thread::State::kReady;
+    if (!RevealsRealMachine(thread.call.number)) Stall(thread, StallAfter(thread.call, result));
     if (result != kNoResult) thread.cpu->Return(result);
     // At once, so that the signal interrupts no other thread, and while the call's own mask applies.
     if (result == -EINTR) DeliverSignals(thread);
@@ -203,6 +222,7 @@ class ScheduledMachine final : public Machine {
   std::vector<Thread*> ready_;
   Duration engine_now_{};
   std::uint64_t calls_ = 0;
+  std::uint64_t stalls_ = 0;
   int command_ = 0;  // the id of its first process
   int last_thread_ = 0;
   bool powered_ = false;

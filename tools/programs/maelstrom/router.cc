@@ -52,7 +52,10 @@ void Router::End(Session& session, const Body& reply, Host& host) {
   }
   if (!answer.ok()) answer.error = ErrorText(reply);
   session.served |= answer.ok();
-  if (call.function != Function::kFinalRead) host.Answer(call.request, std::move(answer));
+  if (call.function == Function::kFinalRead) return;
+  if (answer.ok())
+    host.Replied(host.node(), call.function == Function::kRead ? facts::Operation::kRead : facts::Operation::kWrite);
+  host.Answer(call.request, std::move(answer));
 }
 
 void Router::NoteSuccess(const Call& call, const facts::OperationEnded& ended, const Body& reply, Host& host) {
