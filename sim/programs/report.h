@@ -14,6 +14,7 @@ struct NodeReport {
   std::uint64_t starts = 0;
   std::uint64_t calls = 0;
   std::string log{};  // its output and its starts and ends, each line with its time; the middle of a long log is cut
+  bool left_early = false;  // it exited with 0 before any fault had an effect
 };
 
 struct ProgramsReport {

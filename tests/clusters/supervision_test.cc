@@ -59,6 +59,11 @@ TEST(Supervision, AFatalSignalViolatesNoCrashAndQuotesTheLog) {
               AllOf(StartsWith("no-crash: n0 dies of SIGABRT"), HasSubstr("panic: \\x1b[2Jtired")));
 }
 
+TEST(Supervision, ProgramsThatAllExitAtOnceShowNothing) {
+  for (const std::string& faults : {std::string(), Fault("crash")})
+    EXPECT_THAT(Verdict(Trial{"command: 'true'", "", faults}.Run()), StartsWith("inconclusive: every program exited"));
+}
+
 TEST(Supervision, AFailureAtTheFirstStartIsAnError) {
   EXPECT_THAT(Trial{Command("typo")}.Error(),
               AllOf(HasSubstr("n0 (store) exits with status 2"), HasSubstr("no such role")));

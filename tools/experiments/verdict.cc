@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "sim/programs/report.h"
 #include "tools/experiments/caveats.h"
 #include "tools/support/exit_code.h"
 
@@ -63,6 +64,8 @@ std::optional<sim::Shortfall> FallsShort(const sim::Plan& plan, const sim::Repor
 std::string WhyIdle(const sim::Plan& plan, const sim::Report& report) {
   const bool takes_requests = report.requests && FindMonitor(report, "progress") != nullptr;
   if (takes_requests && report.requests->answered == 0) return "no request was answered";
+  if (report.programs && std::ranges::all_of(report.programs->nodes, &sim::programs::NodeReport::left_early))
+    return "every program exited with status 0 before any fault";
   if (!report.spans) return "";
   const sim::SpanCounts& spans = *report.spans;
   if (spans.stored + (report.tiers ? report.tiers->destinations.front().stored : spans.acknowledged) > 0) return "";

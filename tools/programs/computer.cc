@@ -180,7 +180,7 @@ void Computer::AddTo(sim::Report& report) {
   const sim::programs::Machine* const machine = behaviour_ ? behaviour_->machine() : nullptr;
   if (machine == nullptr) return;
   console_.Flush(report.simulated, [](const std::string&) {});
-  report.programs->nodes.push_back({Name(), ProgramName(), starts_, machine->calls(), console_.Text()});
+  report.programs->nodes.push_back({Name(), ProgramName(), starts_, machine->calls(), console_.Text(), left_early_});
   if (!broken_) report.programs->loaded.merge(machine->LoadedFiles());
   report.disk.syncs += disk_.counts().syncs;
   report.disk.failed += disk_.counts().failed;

@@ -107,6 +107,7 @@ class Computer final : public Host {
   Life life_;
   std::uint64_t starts_ = 0;
   std::uint64_t calls_ = 0;
+  bool left_early_ = false;
   bool broken_ = false;  // the behaviour has thrown
   Console console_;
   std::unique_ptr<Behaviour> behaviour_;  // last, since its destructor may use the hardware

@@ -1,4 +1,5 @@
 // A computer's devices: randomness, network card, disk and console, on top of the engine's physics.
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -66,6 +67,7 @@ void Computer::Print(int stream, std::string_view bytes) {
 
 void Computer::Exited(sim::programs::Exit exit) {
   life_.exit = exit;
+  if (exit.code == 0 && exit.signal == 0 && std::ranges::max(step_->physics.effects) == 0) left_early_ = true;
   LogEnd(ExitText(exit));
 }
 
