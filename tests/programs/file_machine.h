@@ -6,7 +6,6 @@
 
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "sim/programs/kernel/kernel.h"
 #include "sim/programs/kernel/processes.h"
@@ -24,9 +23,6 @@ struct FileMachine final : PlainHardware, Loader {
 
   static std::uint64_t Word(std::int64_t number) { return number; }
   static std::uint64_t Word(const void* pointer) { return reinterpret_cast<std::uint64_t>(pointer); }
-  static std::uint64_t Word(char* buffer) { return reinterpret_cast<std::uint64_t>(buffer); }
-  // Memory::Text may read up to the end of the page, which a sanitizer would report.
-  std::uint64_t Word(const char* text) { return Word(texts.emplace_back(text).append(kPageBytes, '\0').data()); }
   template <class... Values>
   Result Do(std::uint64_t number, Values... values) {
     return Finish(number, {Word(values)...});
@@ -39,7 +35,6 @@ struct FileMachine final : PlainHardware, Loader {
       result = thread->call.Attempt();
     }
     thread->call.End();
-    texts.clear();
     return result;
   }
   void Pass(Duration time) {
@@ -88,7 +83,6 @@ struct FileMachine final : PlainHardware, Loader {
   bool full = false;
   int operations = 0;
   int fatal_operation = 0;
-  std::vector<std::string> texts;
   Kernel kernel;
   Thread* thread = nullptr;
 };

@@ -32,6 +32,7 @@ class Pointers final : public Memory {
   }
 
  private:
+  [[nodiscard]] std::size_t ReadableFrom(Address /*address*/) const override { return 1; }  // the object may end there
   static char* At(Address address) {
     if (address < kPageBytes) throw Errno{EFAULT};
     return std::bit_cast<char*>(address);
@@ -49,8 +50,7 @@ std::string Memory::Text(Address address, std::size_t most) {
   std::array<char, 256> buffer{};
   for (std::string text; text.size() < most;) {
     const Address at = address + text.size();
-    const std::string_view part(buffer.data(),
-                                std::min({buffer.size(), kPageBytes - at % kPageBytes, most - text.size()}));
+    const std::string_view part(buffer.data(), std::min({buffer.size(), ReadableFrom(at), most - text.size()}));
     Read(at, {buffer.data(), part.size()});
     const std::size_t end = part.find('\0');
     text += part.substr(0, end);

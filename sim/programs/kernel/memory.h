@@ -39,6 +39,8 @@ class Memory {
 
  protected:
   ~Memory() = default;
+  // How many bytes from a valid address on may be read as well.
+  [[nodiscard]] virtual std::size_t ReadableFrom(Address address) const { return kPageBytes - address % kPageBytes; }
 };
 
 // faultline's own memory: an address is a pointer.
