@@ -1,6 +1,7 @@
 // The models of threads, signals, timers and pipes, without a process. An address is a pointer into the test.
 #include "sim/programs/kernel/kernel.h"
 
+#include <fcntl.h>
 #include <gtest/gtest.h>
 #include <linux/futex.h>
 #include <sys/epoll.h>
@@ -84,6 +85,34 @@ TEST_F(KernelModel, AKilledWriterHangsUpItsPipeOnce) {
   EXPECT_EQ(Again(a), 1);
   EXPECT_EQ(+event.events, EPOLLHUP);
   EXPECT_EQ(Do(a, SYS_epoll_wait, epoll, &event, 1, 0), 0);
+}
+
+TEST_F(KernelModel, AfterAHundredEmptyPollsEachLastsUntilATickOrAnEvent) {
+  std::uint64_t count = 1;
+  pollfd counter{static_cast<int>(Do(a, SYS_eventfd2, 0, O_NONBLOCK)), POLLIN, 0};
+  b.process.descriptors = a.process.descriptors;
+  for (int i = 0; i < 100; ++i) {
+    ASSERT_EQ(Do(a, SYS_poll, &counter, 1, 0), 0);
+    ASSERT_EQ(Do(a, SYS_read, counter.fd, &count, 8), -EAGAIN);
+  }
+  EXPECT_EQ(Do(a, SYS_poll, &counter, 1, 0), kBlocks);
+  Do(b, SYS_kill, a.id, SIGUSR1);
+  EXPECT_EQ(Again(a), kBlocks);
+  kernel.context.now += 1ms;
+  EXPECT_EQ(Again(a), 0);
+  EXPECT_EQ(Do(a, SYS_poll, &counter, 1, 0), kBlocks);
+  Do(b, SYS_write, counter.fd, &count, 8);
+  EXPECT_EQ(Again(a), 1);
+  EXPECT_EQ(Do(a, SYS_poll), 0);
+}
+
+TEST_F(KernelModel, EmptyPollsBetweenOtherWorkNeverWait) {
+  const std::uint64_t one = 1;
+  const Result counter = Do(a, SYS_eventfd2);
+  for (int i = 0; i < 300; ++i) {
+    ASSERT_EQ(Do(a, SYS_poll), 0);
+    Do(a, SYS_write, counter, &one, 8);
+  }
 }
 
 TEST_F(KernelModel, OnlyListedCallsFailWithEnosys) {

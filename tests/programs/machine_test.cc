@@ -62,6 +62,16 @@ TEST(TracedMachine, SleepTakesSimulatedTimeOnly) {
   EXPECT_EQ(lone.RunFor(2h), "124\n1750003600\n");
 }
 
+TEST(TracedMachine, AProgramThatSpinsMakesOneCallPerTick) {
+  for (const char* call : {"poll", "select", "epoll_wait", "sched_yield"}) {
+    LoneMachine lone(PlanToRun({GUESTS "/spinner", call}));
+    lone.RunFor(10ms);
+    const std::uint64_t before = lone.machine->calls();
+    lone.RunFor(100ms);
+    EXPECT_EQ(lone.machine->calls() - before, 100U) << call;
+  }
+}
+
 TEST(TracedMachine, ADaemonEndsWithItsLastProcess) {
   LoneMachine lone(Shell("(trap 'exit 7' TERM; while sleep 1; do :; done) &"));
   lone.RunFor(3s);

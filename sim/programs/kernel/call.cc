@@ -19,6 +19,7 @@ namespace {
 // Timeouts end at a tick, as in a kernel with HZ=1000 and no high-resolution timers (time(7)). Runtimes that poll with
 // shorter sleeps would otherwise spend most of their calls on that.
 using Tick = std::chrono::milliseconds;
+constexpr std::uint64_t kFreeEmptyPolls = 100;  // in a row
 
 CallTable MakeCallTable() {
   CallTable table{};
@@ -80,6 +81,17 @@ Result Call::Await(File& file, std::uint32_t events) {
   return Block(OnSignal::kRestart);
 }
 
+// A thread that spins would make 500 calls per tick. So it loses the processor until the next tick, as it may on a busy
+// machine. An event brings it back at once.
+Result Call::AwaitPoll() {
+  if (!retried && timed_out()) {
+    is_empty_poll_ = true;
+    if (++empty_polls_ > kFreeEmptyPolls) slack_ = Tick(1) - deadline_ % Tick(1);
+  }
+  if (timed_out()) return 0;
+  return Block(is_empty_poll_ ? OnSignal::kKeepWaiting : OnSignal::kFail);
+}
+
 void Call::MaskSignals(Address set, std::uint64_t size) {
   if (set == 0 || retried) return;
   if (size != sizeof(SignalSet)) throw Errno{EINVAL};
@@ -95,7 +107,7 @@ void Call::Refuse(std::string_view detail) const {
 void Call::Begin(std::uint64_t of_number, const Arguments& with_arguments) {
   number = of_number;
   arguments = with_arguments;
-  retried = on_wall_clock_ = woken_ = false;
+  retried = on_wall_clock_ = woken_ = is_empty_poll_ = false;
   progress = 0;
   deadline_ = kNever;
   slack_ = {};
@@ -113,6 +125,8 @@ Result Call::Attempt() {
   } catch (const Errno& error) {
     result = -error.number;
   }
+  const bool spins = is_empty_poll_ ? result <= 0 : result == -EAGAIN || number == SYS_clock_gettime;
+  if (!spins) empty_polls_ = 0;
   retried = true;
   woken_ = false;
   seen_changes_ = context.changes;

@@ -54,6 +54,8 @@ class Call {
   Result Block(OnSignal on_signal);
   // For a read or write that has done nothing: -EAGAIN if the file is nonblocking, or else a wait for these events.
   Result Await(File& file, std::uint32_t events);
+  // For a poll, select or epoll_wait that has found nothing: 0 after the timeout, or else a wait for its watches.
+  Result AwaitPoll();
 
   // Replaces the signal mask until the call returns, as ppoll does. A null address changes nothing.
   void MaskSignals(Address set, std::uint64_t size);
@@ -97,6 +99,8 @@ class Call {
   bool watches_all_ = false;
   bool woken_ = false;
   bool interruptible_ = false;
+  bool is_empty_poll_ = false;     // it had no time to wait, and found nothing at first
+  std::uint64_t empty_polls_ = 0;  // since the thread last did anything else
   std::uint64_t seen_changes_ = 0;
 };
 

@@ -56,9 +56,9 @@ class Epoll final : public File {
     }
     std::rotate(interests_.begin(), next, interests_.end());  // the round robin of epoll_wait(2), NOTES
     call.memory().Write(call[1], {reinterpret_cast<const char*>(ready_.data()), ready_.size() * sizeof(epoll_event)});
-    if (!ready_.empty() || call.timed_out()) return std::ssize(ready_);
+    if (!ready_.empty()) return std::ssize(ready_);
     call.Watch(*this, POLLIN);
-    return call.Block(OnSignal::kFail);
+    return call.AwaitPoll();
   }
 
  private:

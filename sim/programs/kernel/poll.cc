@@ -30,7 +30,7 @@ Result PollFiles(Call& call) {
     }
     ready += entry.revents != 0;
   }
-  const Result result = ready > 0 || call.timed_out() ? ready : call.Block(OnSignal::kFail);
+  const Result result = ready > 0 ? ready : call.AwaitPoll();
   if (result != kBlocks) PutArray(call, call[0], entries);
   return result;
 }
@@ -68,7 +68,7 @@ Result SelectFiles(Call& call) {
     call.memory().Read(call[i + 1], BytesOf(sets[i]));
     ready += KeepReady(call, sets[i], count, kEvents[i]);
   }
-  if (ready == 0 && !call.timed_out()) return call.Block(OnSignal::kFail);
+  if (const Result waited = ready == 0 ? call.AwaitPoll() : 0) return waited;
   for (std::size_t i = 0; i < sets.size(); ++i) PutArray(call, call[i + 1], sets[i]);
   return ready;
 }
