@@ -90,6 +90,28 @@ TEST(ProgramDisk, AReservedPageIsWrittenWhollyOrNotAtAll) {
   EXPECT_EQ(After(story, 100), (States{"-|-", "|-", "...|-", "nn.|-"}));
 }
 
+TEST(ProgramDisk, ReservingSpaceInASynchronousFileIsDurable) {
+  const auto story = [](FileMachine& m) {
+    EXPECT_EQ(m.Do(SYS_fallocate, m.Open("a", O_RDWR | O_CREAT | O_DSYNC), 0, 0, 1024), 0);
+  };
+  EXPECT_EQ(After(story), States{"..|-"});
+}
+
+void OverwriteDirectly(FileMachine& m) {
+  Save(m, "a", "o");
+  Save(m, "b", "o");
+  m.Do(SYS_write, m.Open("a", O_WRONLY | O_DIRECT), Sectors("n").data(), 512);
+}
+
+TEST(ProgramDisk, ADirectWriteNeedsTheSyncOfAnyFile) {
+  EXPECT_EQ(After(OverwriteDirectly), (States{"o|o", "n|o"}));
+  const auto with_sync = [](FileMachine& m) {
+    OverwriteDirectly(m);
+    m.Do(SYS_fdatasync, Put(m, "b", "n"));
+  };
+  EXPECT_EQ(After(with_sync), States{"n|n"});
+}
+
 void Replace(FileMachine& m) {
   Save(m, "a", "o");
   Save(m, "b", "n");
@@ -197,6 +219,20 @@ TEST(ProgramDisk, AFailedSyncReportsOnceAndItsPagesStayUnwrittenUntilTheyChange)
   m.Pass(1h);
   EXPECT_EQ(m.FailPower().lost, 1U);
   EXPECT_EQ(Letters(m.Read("a")), "oooooooonx");
+}
+
+TEST(ProgramDisk, StoringTheSameBytesInAMappingRepairsAFailedSync) {
+  FileMachine m;
+  const Result fd = m.Write("a", "old");
+  m.Do(SYS_fsync, fd);
+  const auto mapped = static_cast<int>(m.thread->process.Find(static_cast<int>(fd))->Backing(true));
+  m.next_sync = SyncFate::Kind::kFails;
+  for (const Result result : {-EIO, 0}) {
+    ASSERT_EQ(pwrite(mapped, "new", 3, 0), 3);
+    EXPECT_EQ(m.Do(SYS_fsync, fd), result);
+  }
+  m.FailPower();
+  EXPECT_EQ(m.Read("a"), "new");
 }
 
 TEST(ProgramDisk, ASyncThatLiesSavesNothing) {

@@ -93,7 +93,8 @@ Result TruncateOpenFile(Call& call) {
 }
 
 Result Allocate(Call& call) {
-  const OpenFile& file = OpenFileAt(call, 0, ESPIPE);
+  OpenFile& file = OpenFileAt(call, 0, ESPIPE);
+  if (call.state) return SyncFile(call, file, SyncScope::kFile);
   Inode& inode = *file.inode;
   PageCache& cache = file.state.cache;
   const Range range{NotNegative(call[2]), call[2] + NotNegative(call[3])};
@@ -114,7 +115,8 @@ Result Allocate(Call& call) {
   if (grows) cache.Apply(inode, Change::Resize(range.end));
   file.state.watchers.Used(inode, IN_MODIFY);
   file.state.CountOperation(inode);
-  return 0;
+  // ext4_fallocate waits for the commit if either bit of O_SYNC is set.
+  return (file.flags & O_SYNC) != 0 ? SyncFile(call, file, SyncScope::kFile) : 0;
 }
 
 Result Advise(Call& call) {

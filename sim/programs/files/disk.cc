@@ -176,7 +176,18 @@ void Disk::Finish(const Sync& sync) {
   for (const InodeRef& file : sync.inode ? std::vector{sync.inode} : DirtyFiles()) {
     if (WriteData(*file, sync.covers)) commits = true;
   }
-  if (commits) Commit(sync.covers);
+  // Even without a commit, ext4_sync_file empties the drive's cache, which may hold flushed data of other files.
+  Commit(commits ? sync.covers : LastFlush(sync.covers));
+}
+
+std::uint64_t Disk::LastFlush(std::uint64_t up_to) const {
+  std::uint64_t last = 0;
+  for (const Operation& operation : journal_) {
+    if (operation.kind != Operation::Kind::kFlush || operation.sequence > up_to) continue;
+    const std::vector<Change>& pending = operation.inode->stored.pending;
+    if (!pending.empty() && pending.front().sequence < operation.sequence) last = operation.sequence;
+  }
+  return last;
 }
 
 std::vector<InodeRef> Disk::DirtyFiles() {

@@ -43,7 +43,7 @@ class Disk {
   void Touch(Inode& inode);
   // Call this before the change is made in the page cache.
   void Record(Inode& inode, Change change);
-  // The file's data so far reaches the disk before any later metadata.
+  // The file's data so far reaches the disk before any later metadata, and with any later sync.
   void Flush(Inode& inode);
   // Makes all metadata durable, which frees the space of removed files.
   void CommitAll() { Commit(sequence_); }
@@ -79,6 +79,8 @@ class Disk {
   // Returns whether the data needs new metadata to be found.
   bool WriteData(Inode& inode, std::uint64_t up_to) const;
   void Finish(const Sync& sync);
+  // The sequence number of the last Flush whose data is not yet durable, or 0.
+  [[nodiscard]] std::uint64_t LastFlush(std::uint64_t up_to) const;
   // In the order of their numbers. It forgets files that are clean or gone.
   std::vector<InodeRef> DirtyFiles();
   void UndoJournal(PowerLoss& loss);

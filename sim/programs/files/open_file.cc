@@ -73,7 +73,7 @@ Result OpenFile::WriteAt(Call& call, const Buffers& buffers, std::uint64_t& offs
     const Result written = WriteToCache(call, buffers, begin);
     if (written < 0) return written;
     offset = begin + written;
-    if ((flags & O_DIRECT) != 0) state.disk.Flush(*inode);  // the drive's own cache holds it until the next commit
+    if ((flags & O_DIRECT) != 0) state.disk.Flush(*inode);  // the drive's own cache may still hold it
     state.watchers.Used(*inode, IN_MODIFY);
     state.CountOperation(*inode);
     if ((how & O_DSYNC) == 0) return written;

@@ -88,7 +88,9 @@ void PageCache::CollectPages(Inode& file, Range range) {
   const std::string bytes = file.mirror.Read(range);
   for (std::size_t at = 0; at < bytes.size(); at += kPageBytes) {
     const std::string_view page = std::string_view(bytes).substr(at, kPageBytes);
-    if (file.cache.PageAt((range.begin + at) / kPageBytes).starts_with(page)) continue;
+    const std::uint64_t number = (range.begin + at) / kPageBytes;
+    // After a failed sync the program may have stored the same bytes again, which no comparison shows.
+    if (file.cache.PageAt(number).starts_with(page) && !file.stored.failed_pages.contains(number)) continue;
     Keep(file, Change::Write(range.begin + at, std::string(page)));
     if (file.usage->space > kMostSpace) throw Unsupported("fills its disk through a mapping");
   }

@@ -2,10 +2,13 @@
 //
 // 1. A prefix of the journal survives. It may end anywhere, since any other process can force a commit.
 // 2. Each page survives as it was at some moment, whatever happens to other pages and files (Bornholt et al.).
-// 3. A page that is overwritten in place may be torn: only its first sectors are new (Pillai et al.).
+// 3. A page that is overwritten in place may be torn between sectors (Pillai et al.). Here, the first ones are new.
 // 4. A new block or a new size is metadata, which follows its data (data=ordered). So such a page is never torn, and
 //    survives only with all earlier operations of the journal.
 // 5. Appends survive as a prefix, which ends with a write or a page (Pillai et al.).
+//
+// ext4 is harsher than rules 4 and 5: an append within a file's last block journals the size without the data
+// (ext4_da_write_end). Where the model leaves a shorter file, ext4 may thus leave one that ends in zeros.
 #include "sim/programs/files/disk.h"
 
 namespace sim::programs::files {
