@@ -15,6 +15,8 @@ namespace {
 
 constexpr SignalSet kIgnoredByDefault = SetOf(SIGCHLD) | SetOf(SIGCONT) | SetOf(SIGURG) | SetOf(SIGWINCH);
 constexpr SignalSet kStopByDefault = SetOf(SIGSTOP) | SetOf(SIGTSTP) | SetOf(SIGTTIN) | SetOf(SIGTTOU);
+constexpr SignalSet kSynchronous =
+    SetOf(SIGSEGV) | SetOf(SIGBUS) | SetOf(SIGILL) | SetOf(SIGTRAP) | SetOf(SIGFPE) | SetOf(SIGSYS);
 constexpr int kFirstRealTimeSignal = 32;
 constexpr std::size_t kMostQueuedSignals = 4096;
 
@@ -119,11 +121,13 @@ bool HasSignal(const Thread& thread) {
   return false;
 }
 
-// The thread's own signals come first, and low numbers before high ones (kernel/signal.c, dequeue_signal).
+// The thread's own signals come first. In each queue, those of faults lead, and then low numbers (kernel/signal.c,
+// dequeue_signal and next_signal).
 std::optional<siginfo_t> TakeSignal(Thread& thread, SignalSet wanted) {
   for (std::vector<siginfo_t>* queue : {&thread.pending, &thread.process.pending}) {
-    const SignalSet set = SignalsIn(*queue) & wanted;
+    SignalSet set = SignalsIn(*queue) & wanted;
     if (set == 0) continue;
+    if ((set & kSynchronous) != 0) set &= kSynchronous;
     const auto first = std::ranges::find(*queue, std::countr_zero(set) + 1, &siginfo_t::si_signo);
     const siginfo_t info = *first;
     queue->erase(first);

@@ -111,9 +111,21 @@ void FaultOnAnAlternateStack() {
   SAY(StatusOf(Child([] { asm volatile("ud2"); })));
 }
 
+void Order() {
+  sigset_t all{};
+  sigfillset(&all);
+  sigprocmask(SIG_BLOCK, &all, nullptr);
+  kill(getpid(), SIGINT);
+  kill(getpid(), SIGHUP);
+  kill(getpid(), SIGSEGV);
+  raise(SIGTERM);
+  for (int i = 0; i < 4; ++i) SAY(sigwaitinfo(&all, nullptr));
+}
+
 }  // namespace
 
 int main() {
+  SAY(StatusOf(Child(Order)));
   StandardSignalsMergeAndRealTimeSignalsQueue();
   Actions();
   Waiting();
