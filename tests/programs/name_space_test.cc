@@ -163,7 +163,8 @@ TEST(NameSpace, PermissionsAndFeaturesAreThoseOfAnOrdinaryUserOnExt4) {
   EXPECT_EQ(m.Do(SYS_chmod, "a", 0400), 0);
   EXPECT_EQ(m.Open("a"), -EACCES);
   EXPECT_EQ(m.Do(SYS_mknod, "fifo", S_IFIFO | 0600), 0);
-  EXPECT_THROW(m.Open("fifo"), Unsupported);
+  EXPECT_EQ(m.Open("fifo", O_RDONLY), kBlocks);
+  EXPECT_EQ(m.Open("fifo", O_WRONLY | O_NONBLOCK), -ENXIO);
 }
 
 }  // namespace sim::programs::name_space_test

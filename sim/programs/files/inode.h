@@ -14,6 +14,7 @@
 
 #include "sim/programs/files/pages.h"
 #include "sim/programs/kernel/call.h"
+#include "sim/programs/kernel/pipes.h"
 
 namespace sim::programs::files {
 
@@ -111,6 +112,7 @@ struct Inode : std::enable_shared_from_this<Inode> {
   std::uint32_t subfolders = 0;
   std::string text;  // of a link, or of a generated file that never changes
   Device device = Device::kNone;
+  std::weak_ptr<Pipe> pipe;  // of a named pipe, while that is open
 
   // page_cache.h
   Pages cache;

@@ -56,6 +56,13 @@ Result OpenUnnamed(Call& call, const InodeRef& folder, int flags, mode_t mode) {
   return InstallOpenFile(call, inode, flags);
 }
 
+std::shared_ptr<Pipe> PipeOf(State& state, const InodeRef& inode) {
+  if (!inode->pipe.expired()) return inode->pipe.lock();
+  auto pipe = std::make_shared<Pipe>(Pipe{.place = std::make_shared<OpenFile>(state, inode, O_PATH)});
+  inode->pipe = pipe;
+  return pipe;
+}
+
 Result OpenExisting(Call& call, const InodeRef& inode, int flags) {
   const bool reads = (flags & O_ACCMODE) != O_WRONLY;
   const bool writes = (flags & (O_ACCMODE | O_TRUNC)) != O_RDONLY;
@@ -63,7 +70,7 @@ Result OpenExisting(Call& call, const InodeRef& inode, int flags) {
   if (inode->is_folder() && (writes || (flags & O_CREAT) != 0)) return -EISDIR;
   if (const int error = inode->Denies((reads ? R_OK : 0) | (writes ? W_OK : 0))) return -error;
   if (S_ISSOCK(inode->mode)) return -ENXIO;
-  if (S_ISFIFO(inode->mode)) call.Refuse("a named pipe");
+  if (S_ISFIFO(inode->mode)) return OpenNamedPipe(call, PipeOf(StateOf(call), inode), flags);
   if (inode->is_regular() && !inode->host_path.empty()) {
     if (const int real = StateOf(call).host.Open(*inode); real < 0) return real;
     StateOf(call).host.NoteOpened(*inode);
@@ -76,6 +83,7 @@ Result OpenExisting(Call& call, const InodeRef& inode, int flags) {
 }
 
 Result Open(Call& call, int folder, Address path, int flags, mode_t permissions) {
+  if (call.state) return AwaitOtherEnd(call, flags);
   if ((flags & O_PATH) != 0) flags &= O_PATH | O_CLOEXEC | O_DIRECTORY | O_NOFOLLOW;
   const bool creates = (flags & O_CREAT) != 0;
   const bool exclusive = creates && (flags & O_EXCL) != 0;

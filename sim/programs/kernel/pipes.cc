@@ -29,59 +29,51 @@ class PipeEnd : public File {
         std::bit_ceil(std::max<std::uint64_t>(static_cast<std::uint32_t>(argument), kPageBytes));
     if (capacity > kLargest) return -EPERM;
     if (capacity < pipe_->bytes.size()) return -EBUSY;
-    if (pipe_->writer != nullptr) pipe_->writer->Notify(POLLOUT);
+    pipe_->writers.Notify(POLLOUT);
     return static_cast<Result>(pipe_->capacity = capacity);
   }
   void Stat(struct stat& status) const override {
+    if (pipe_->place) return pipe_->place->Stat(status);
     status.st_mode = S_IFIFO | 0600;
     status.st_ino = pipe_->inode;
   }
-  [[nodiscard]] std::string Name() const override { return "pipe:[" + std::to_string(pipe_->inode) + "]"; }
+  [[nodiscard]] std::string Name() const override {
+    return pipe_->place ? pipe_->place->Name() : "pipe:[" + std::to_string(pipe_->inode) + "]";
+  }
 
  protected:
   std::shared_ptr<Pipe> pipe_;
 };
 
-class PipeReader final : public PipeEnd {
+// It reads or writes. A named pipe may also be opened for both.
+class PipeFile final : public PipeEnd {
  public:
-  PipeReader(Context& of_kernel, int open_flags, std::shared_ptr<Pipe> pipe)
-      : PipeEnd(of_kernel, O_RDONLY | open_flags, std::move(pipe)) {
-    pipe_->reader = this;
+  PipeFile(Context& of_kernel, int open_flags, std::shared_ptr<Pipe> pipe)
+      : PipeEnd(of_kernel, open_flags, std::move(pipe)) {
+    if (reads()) Join(pipe_->readers);
+    if (writes()) Join(pipe_->writers);
+    if (other_side().closed()) missed_opens_ = other_side().opens;
+    ++context.changes;
   }
-  ~PipeReader() override {
-    pipe_->reader = nullptr;
-    if (pipe_->writer != nullptr) pipe_->writer->Notify(POLLERR);
+  ~PipeFile() override {
+    if (std::erase(pipe_->readers.files, this) > 0 && pipe_->readers.closed()) pipe_->writers.Notify(POLLERR);
+    if (std::erase(pipe_->writers.files, this) > 0 && pipe_->writers.closed()) pipe_->readers.Notify(POLLHUP);
   }
 
   Result Read(Call& call, const Buffers& buffers) override {
     const std::string_view part = std::string_view(pipe_->bytes).substr(0, buffers.size());
-    if (part.empty()) return pipe_->ended || buffers.size() == 0 ? 0 : call.Await(*this, POLLIN);
+    const bool ended = pipe_->writers.closed() && !pipe_->endless;
+    if (part.empty()) return ended || buffers.size() == 0 ? 0 : call.Await(*this, POLLIN);
     buffers.Write(0, part);
-    if (pipe_->room() < PIPE_BUF && pipe_->writer != nullptr) pipe_->writer->Notify(POLLOUT);
+    if (pipe_->room() < PIPE_BUF) pipe_->writers.Notify(POLLOUT);
     pipe_->bytes.erase(0, part.size());
     return std::ssize(part);
-  }
-  [[nodiscard]] std::uint32_t Poll() const override {
-    return (pipe_->bytes.empty() ? 0 : POLLIN | POLLRDNORM) | (pipe_->ended ? POLLHUP : 0);
-  }
-};
-
-class PipeWriter final : public PipeEnd {
- public:
-  PipeWriter(Context& of_kernel, int open_flags, std::shared_ptr<Pipe> pipe)
-      : PipeEnd(of_kernel, O_WRONLY | open_flags, std::move(pipe)) {
-    pipe_->writer = this;
-  }
-  ~PipeWriter() override {
-    pipe_->writer = nullptr;
-    pipe_->ended = true;
-    if (pipe_->reader != nullptr) pipe_->reader->Notify(POLLHUP);
   }
 
   // A write of up to PIPE_BUF bytes is never split.
   Result Write(Call& call, const Buffers& buffers) override {
     if (buffers.size() == 0) return 0;
-    if (pipe_->reader == nullptr) {
+    if (pipe_->readers.closed()) {
       call.Raise(SIGPIPE);
       return call.progress > 0 ? call.progress : -EPIPE;
     }
@@ -97,10 +89,24 @@ class PipeWriter final : public PipeEnd {
     return call.Await(*this, POLLOUT);
   }
   [[nodiscard]] std::uint32_t Poll() const override {
-    return (pipe_->room() >= PIPE_BUF ? POLLOUT | POLLWRNORM : 0) | (pipe_->reader == nullptr ? POLLERR : 0);
+    std::uint32_t events = pipe_->readers.closed() ? POLLERR : 0;
+    if (pipe_->writers.closed() && has_met_other_side()) events |= POLLHUP;
+    if (reads() && !pipe_->bytes.empty()) events |= POLLIN | POLLRDNORM;
+    if (writes() && pipe_->room() >= PIPE_BUF) events |= POLLOUT | POLLWRNORM;
+    return events;
   }
+  [[nodiscard]] bool has_met_other_side() const { return other_side().opens > missed_opens_; }
 
  private:
+  void Join(Pipe::Side& side) {
+    side.files.push_back(this);
+    ++side.opens;
+  }
+  [[nodiscard]] bool reads() const { return (flags & O_ACCMODE) != O_WRONLY; }
+  [[nodiscard]] bool writes() const { return (flags & O_ACCMODE) != O_RDONLY; }
+  [[nodiscard]] const Pipe::Side& other_side() const { return reads() ? pipe_->writers : pipe_->readers; }
+
+  std::uint64_t missed_opens_ = 0;  // of the other side, if that was closed when this file was opened
   std::string part_;
 };
 
@@ -133,9 +139,11 @@ Result OpenPipe(Call& call, int flags) {
   if ((flags & ~(O_CLOEXEC | O_NONBLOCK)) != 0) return -EINVAL;
   call.memory().Get<std::array<int, 2>>(call[0]);  // a bad address must leave no descriptor behind
   const std::shared_ptr<Pipe> pipe = NewPipe(call.kernel);
-  const auto install = [&](FileRef end) { return static_cast<int>(call.process.Install(std::move(end), flags)); };
-  const std::array ends{install(std::make_shared<PipeReader>(call.context, flags & O_NONBLOCK, pipe)),
-                        install(std::make_shared<PipeWriter>(call.context, flags & O_NONBLOCK, pipe))};
+  const auto install = [&](int access) {
+    const auto end = std::make_shared<PipeFile>(call.context, access | (flags & O_NONBLOCK), pipe);
+    return static_cast<int>(call.process.Install(end, flags));
+  };
+  const std::array ends{install(O_RDONLY), install(O_WRONLY)};
   if (ends[1] < 0) {
     call.process.Close(ends[0]);
     return ends[1];
@@ -146,9 +154,25 @@ Result OpenPipe(Call& call, int flags) {
 
 }  // namespace
 
+Result OpenNamedPipe(Call& call, const std::shared_ptr<Pipe>& pipe, int flags) {
+  const int lasting = flags & (O_ACCMODE | O_NONBLOCK);
+  if ((flags & O_ACCMODE) == O_ACCMODE) return -EINVAL;
+  if (lasting == (O_WRONLY | O_NONBLOCK) && pipe->readers.closed()) return -ENXIO;
+  call.state = std::make_shared<PipeFile>(call.context, lasting, pipe);
+  return AwaitOtherEnd(call, flags);
+}
+
+Result AwaitOtherEnd(Call& call, int flags) {
+  const auto end = std::static_pointer_cast<PipeFile>(call.state);
+  if (end->has_met_other_side() || (flags & O_NONBLOCK) != 0) return call.process.Install(end, flags);
+  call.WatchAnyChange();
+  return call.Block(OnSignal::kRestart);
+}
+
 std::shared_ptr<Pipe> OpenStandardStreams(Kernel& kernel, Process& process) {
   std::shared_ptr<Pipe> input = NewPipe(kernel);
-  process.Install(std::make_shared<PipeReader>(kernel.context, 0, input), 0);
+  input->endless = true;
+  process.Install(std::make_shared<PipeFile>(kernel.context, O_RDONLY, input), 0);
   for (const int stream : {1, 2})
     process.Install(std::make_shared<Console>(kernel.context, stream, NewPipe(kernel)), 0);
   return input;

@@ -4,6 +4,7 @@
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/ioctl.h>
+#include <sys/stat.h>
 #include <sys/uio.h>
 
 #include "tests/programs/guests/tasks.h"
@@ -140,6 +141,44 @@ void SignalOnInput() {
   close(ends[0]);
 }
 
+void NamedPipes() {
+  SAY(mkfifo("fifo", 0640));
+  SAY(open("fifo", O_WRONLY | O_NONBLOCK));
+  SAY(open("fifo", O_ACCMODE));
+  const int reader = open("fifo", O_RDONLY | O_NONBLOCK);
+  SAY(Events(reader));
+  SAY(read(reader, bytes, 1));
+  const int writer = open("fifo", O_WRONLY | O_TRUNC);
+  const int both = open("fifo", O_RDWR);
+  SAY(read(reader, bytes, 1));
+  SAY(write(writer, bytes, 2));
+  SAY(Events(both));
+  SAY(read(both, bytes, 1));
+  close(writer);
+  SAY(Events(reader));
+  close(both);
+  SAY(Events(reader));
+  const int late = open("fifo", O_RDONLY | O_NONBLOCK);
+  SAY(Events(late));
+  struct stat status {};
+  SAY(fstat(late, &status));
+  SAY(status.st_mode);
+  close(late);
+  close(reader);  // the unread byte is dropped
+}
+
+void WaitsForTheOtherEnd() {
+  Handle(SIGALRM);
+  AlarmEvery(1000);
+  const int interrupted = open("fifo", O_WRONLY);
+  AlarmEvery(0);
+  SAY(interrupted);
+  const pid_t writer = Child([] { _exit(write(open("fifo", O_WRONLY), bytes, 5) == 5 && unlink("fifo") == 0); });
+  const int reader = open("fifo", O_RDONLY);
+  for (int i = 0; i < 2; ++i) SAY(read(reader, bytes, 9));
+  SAY(StatusOf(writer));
+}
+
 }  // namespace
 
 int main() {
@@ -149,4 +188,6 @@ int main() {
   CountersAndSelect();
   Epoll();
   SignalOnInput();
+  NamedPipes();
+  WaitsForTheOtherEnd();
 }
