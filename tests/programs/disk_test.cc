@@ -1,5 +1,7 @@
 // The states that a power failure may leave. Most tests list them all, so they show both a loss and a guarantee.
 #include <gmock/gmock.h>
+#include <sys/uio.h>
+#include <unistd.h>
 
 #include "sim/programs/files/state.h"
 #include "tests/programs/file_machine.h"
@@ -82,6 +84,15 @@ TEST(ProgramDisk, OverwritesTearAndOvertakeEachOther) {
   EXPECT_EQ(After(two_pages, 150), (States{"ooooooooo|-", "xoooooooo|-", "ooooooooy|-", "xoooooooy|-"}));
 }
 
+TEST(ProgramDisk, WritesToOnePageSurviveInOrder) {
+  const auto story = [](FileMachine& m) {
+    Save(m, "a", "oo");
+    Put(m, "a", "x");
+    Put(m, "a", "y", 1);
+  };
+  EXPECT_EQ(After(story, 150), (States{"oo|-", "xo|-", "xy|-"}));
+}
+
 TEST(ProgramDisk, AReservedPageIsWrittenWhollyOrNotAtAll) {
   const auto story = [](FileMachine& m) {
     m.Do(SYS_fallocate, m.Open("a"), 0, 0, 1536);
@@ -132,6 +143,28 @@ TEST(ProgramDisk, ARenameNeedsTheSyncOfItsFolder) {
   EXPECT_EQ(After(with_data_sync), (States{"o|x", "x|-"}));
 }
 
+void ReplaceAndAppend(FileMachine& m) {
+  Replace(m);
+  Put(m, "a", "x", 1);
+}
+
+TEST(ProgramDisk, AnAppendSurvivesOnlyWithEarlierRenames) {
+  EXPECT_EQ(After(ReplaceAndAppend), (States{"o|n", "n|-", "nx|-"}));
+  const auto with_data_sync = [](FileMachine& m) {
+    ReplaceAndAppend(m);
+    m.Do(SYS_fdatasync, m.Open("a"));
+  };
+  EXPECT_EQ(After(with_data_sync), States{"nx|-"});
+}
+
+TEST(ProgramDisk, TheSyncOfARenamedFileSavesItsNewName) {
+  const auto story = [](FileMachine& m) {
+    Replace(m);
+    m.Do(SYS_fsync, m.Open("a"));
+  };
+  EXPECT_EQ(After(story), States{"n|-"});
+}
+
 TEST(ProgramDisk, OnlyARenameOverAFileWaitsForTheData) {
   const auto over_a_file = [](FileMachine& m) {
     Save(m, "a", "o");
@@ -153,6 +186,27 @@ TEST(ProgramDisk, RewritingAFileMayEmptyItButNeverMixesVersions) {
     m.Do(SYS_close, Put(m, "a", "n"));
   };
   EXPECT_EQ(After(story), (States{"ooo|-", "|-", "n|-"}));
+}
+
+TEST(ProgramDisk, ARewrittenFileIsSavedByTheFirstCommitAfterItsClose) {
+  const auto story = [](FileMachine& m) {
+    Save(m, "a", "o");
+    m.Open("a", O_WRONLY | O_TRUNC);
+    m.Do(SYS_close, Put(m, "a", "n"));
+    Save(m, "b", "n");
+  };
+  EXPECT_EQ(After(story), States{"n|n"});
+}
+
+TEST(ProgramDisk, ASingleWriteCanAskForItsSync) {
+  for (const auto& [flags, left] : {std::pair{0, "none"}, {RWF_DSYNC, "text"}, {RWF_SYNC, "text"}}) {
+    FileMachine m;
+    std::string text = "text";
+    const iovec part{text.data(), text.size()};
+    EXPECT_EQ(m.Do(SYS_pwritev2, m.Open("a"), &part, 1, 0, 0, flags), 4);
+    m.FailPower();
+    EXPECT_EQ(m.Read("a"), left);
+  }
 }
 
 TEST(ProgramDisk, NamesBecomeDurableAfterFiveSecondsAndDataAfterThirty) {

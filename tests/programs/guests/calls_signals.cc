@@ -122,10 +122,24 @@ void Order() {
   for (int i = 0; i < 4; ++i) SAY(sigwaitinfo(&all, nullptr));
 }
 
+void MaskOfAHandler() {
+  struct sigaction action {};
+  action.sa_handler = [](int) {
+    raise(SIGUSR2);
+    SAY(handled);
+  };
+  sigaddset(&action.sa_mask, SIGUSR2);
+  sigaction(SIGUSR1, &action, nullptr);
+  Handle(SIGUSR2);
+  raise(SIGUSR1);
+  SAY(handled);
+}
+
 }  // namespace
 
 int main() {
   SAY(StatusOf(Child(Order)));
+  SAY(StatusOf(Child(MaskOfAHandler)));
   StandardSignalsMergeAndRealTimeSignalsQueue();
   Actions();
   Waiting();
