@@ -1,5 +1,7 @@
 // The states that a power failure may leave. Most tests list them all, so they show both a loss and a guarantee.
 #include <gmock/gmock.h>
+#include <sys/uio.h>
+#include <unistd.h>
 
 #include "sim/programs/files/state.h"
 #include "tests/programs/file_machine.h"
@@ -82,12 +84,43 @@ TEST(ProgramDisk, OverwritesTearAndOvertakeEachOther) {
   EXPECT_EQ(After(two_pages, 150), (States{"ooooooooo|-", "xoooooooo|-", "ooooooooy|-", "xoooooooy|-"}));
 }
 
+TEST(ProgramDisk, WritesToOnePageSurviveInOrder) {
+  const auto story = [](FileMachine& m) {
+    Save(m, "a", "oo");
+    Put(m, "a", "x");
+    Put(m, "a", "y", 1);
+  };
+  EXPECT_EQ(After(story, 150), (States{"oo|-", "xo|-", "xy|-"}));
+}
+
 TEST(ProgramDisk, AReservedPageIsWrittenWhollyOrNotAtAll) {
   const auto story = [](FileMachine& m) {
     m.Do(SYS_fallocate, m.Open("a"), 0, 0, 1536);
     Put(m, "a", "nn");
   };
   EXPECT_EQ(After(story, 100), (States{"-|-", "|-", "...|-", "nn.|-"}));
+}
+
+TEST(ProgramDisk, ReservingSpaceInASynchronousFileIsDurable) {
+  const auto story = [](FileMachine& m) {
+    EXPECT_EQ(m.Do(SYS_fallocate, m.Open("a", O_RDWR | O_CREAT | O_DSYNC), 0, 0, 1024), 0);
+  };
+  EXPECT_EQ(After(story), States{"..|-"});
+}
+
+void OverwriteDirectly(FileMachine& m) {
+  Save(m, "a", "o");
+  Save(m, "b", "o");
+  m.Do(SYS_write, m.Open("a", O_WRONLY | O_DIRECT), Sectors("n").data(), 512);
+}
+
+TEST(ProgramDisk, ADirectWriteNeedsTheSyncOfAnyFile) {
+  EXPECT_EQ(After(OverwriteDirectly), (States{"o|o", "n|o"}));
+  const auto with_sync = [](FileMachine& m) {
+    OverwriteDirectly(m);
+    m.Do(SYS_fdatasync, Put(m, "b", "n"));
+  };
+  EXPECT_EQ(After(with_sync), States{"n|n"});
 }
 
 void Replace(FileMachine& m) {
@@ -108,6 +141,28 @@ TEST(ProgramDisk, ARenameNeedsTheSyncOfItsFolder) {
     m.Do(SYS_fdatasync, Put(m, "a", "x"));
   };
   EXPECT_EQ(After(with_data_sync), (States{"o|x", "x|-"}));
+}
+
+void ReplaceAndAppend(FileMachine& m) {
+  Replace(m);
+  Put(m, "a", "x", 1);
+}
+
+TEST(ProgramDisk, AnAppendSurvivesOnlyWithEarlierRenames) {
+  EXPECT_EQ(After(ReplaceAndAppend), (States{"o|n", "n|-", "nx|-"}));
+  const auto with_data_sync = [](FileMachine& m) {
+    ReplaceAndAppend(m);
+    m.Do(SYS_fdatasync, m.Open("a"));
+  };
+  EXPECT_EQ(After(with_data_sync), States{"nx|-"});
+}
+
+TEST(ProgramDisk, TheSyncOfARenamedFileSavesItsNewName) {
+  const auto story = [](FileMachine& m) {
+    Replace(m);
+    m.Do(SYS_fsync, m.Open("a"));
+  };
+  EXPECT_EQ(After(story), States{"n|-"});
 }
 
 TEST(ProgramDisk, OnlyARenameOverAFileWaitsForTheData) {
@@ -131,6 +186,27 @@ TEST(ProgramDisk, RewritingAFileMayEmptyItButNeverMixesVersions) {
     m.Do(SYS_close, Put(m, "a", "n"));
   };
   EXPECT_EQ(After(story), (States{"ooo|-", "|-", "n|-"}));
+}
+
+TEST(ProgramDisk, ARewrittenFileIsSavedByTheFirstCommitAfterItsClose) {
+  const auto story = [](FileMachine& m) {
+    Save(m, "a", "o");
+    m.Open("a", O_WRONLY | O_TRUNC);
+    m.Do(SYS_close, Put(m, "a", "n"));
+    Save(m, "b", "n");
+  };
+  EXPECT_EQ(After(story), States{"n|n"});
+}
+
+TEST(ProgramDisk, ASingleWriteCanAskForItsSync) {
+  for (const auto& [flags, left] : {std::pair{0, "none"}, {RWF_DSYNC, "text"}, {RWF_SYNC, "text"}}) {
+    FileMachine m;
+    std::string text = "text";
+    const iovec part{text.data(), text.size()};
+    EXPECT_EQ(m.Do(SYS_pwritev2, m.Open("a"), &part, 1, 0, 0, flags), 4);
+    m.FailPower();
+    EXPECT_EQ(m.Read("a"), left);
+  }
 }
 
 TEST(ProgramDisk, NamesBecomeDurableAfterFiveSecondsAndDataAfterThirty) {
@@ -197,6 +273,20 @@ TEST(ProgramDisk, AFailedSyncReportsOnceAndItsPagesStayUnwrittenUntilTheyChange)
   m.Pass(1h);
   EXPECT_EQ(m.FailPower().lost, 1U);
   EXPECT_EQ(Letters(m.Read("a")), "oooooooonx");
+}
+
+TEST(ProgramDisk, StoringTheSameBytesInAMappingRepairsAFailedSync) {
+  FileMachine m;
+  const Result fd = m.Write("a", "old");
+  m.Do(SYS_fsync, fd);
+  const auto mapped = static_cast<int>(m.thread->process.Find(static_cast<int>(fd))->Backing(true));
+  m.next_sync = SyncFate::Kind::kFails;
+  for (const Result result : {-EIO, 0}) {
+    ASSERT_EQ(pwrite(mapped, "new", 3, 0), 3);
+    EXPECT_EQ(m.Do(SYS_fsync, fd), result);
+  }
+  m.FailPower();
+  EXPECT_EQ(m.Read("a"), "new");
 }
 
 TEST(ProgramDisk, ASyncThatLiesSavesNothing) {

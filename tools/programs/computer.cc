@@ -183,7 +183,7 @@ void Computer::AddTo(sim::Report& report) {
   if (machine == nullptr) return;
   console_.Flush(report.simulated, [](const std::string&) {});
   report.programs->nodes.push_back(
-      {Name(), ProgramName(), starts_, machine->calls(), console_.Text(), machine->stalls()});
+      {Name(), ProgramName(), starts_, machine->calls(), console_.Text(), machine->stalls(), left_early_});
   if (!broken_) report.programs->loaded.merge(machine->LoadedFiles());
   report.disk.syncs += disk_.counts().syncs;
   report.disk.failed += disk_.counts().failed;

@@ -111,9 +111,35 @@ void FaultOnAnAlternateStack() {
   SAY(StatusOf(Child([] { asm volatile("ud2"); })));
 }
 
+void Order() {
+  sigset_t all{};
+  sigfillset(&all);
+  sigprocmask(SIG_BLOCK, &all, nullptr);
+  kill(getpid(), SIGINT);
+  kill(getpid(), SIGHUP);
+  kill(getpid(), SIGSEGV);
+  raise(SIGTERM);
+  for (int i = 0; i < 4; ++i) SAY(sigwaitinfo(&all, nullptr));
+}
+
+void MaskOfAHandler() {
+  struct sigaction action {};
+  action.sa_handler = [](int) {
+    raise(SIGUSR2);
+    SAY(handled);
+  };
+  sigaddset(&action.sa_mask, SIGUSR2);
+  sigaction(SIGUSR1, &action, nullptr);
+  Handle(SIGUSR2);
+  raise(SIGUSR1);
+  SAY(handled);
+}
+
 }  // namespace
 
 int main() {
+  SAY(StatusOf(Child(Order)));
+  SAY(StatusOf(Child(MaskOfAHandler)));
   StandardSignalsMergeAndRealTimeSignalsQueue();
   Actions();
   Waiting();
