@@ -1,7 +1,7 @@
 // A key-value server with one file for each key, and its client program. Each can have a planted mistake.
 //
 //   register_store server correct|no_file_sync|no_directory_sync|early_reply|aborts|quits
-//   register_store client correct|sticks|denies|babbles|rambles
+//   register_store client correct|sticks|denies|babbles|rambles|prefers_n1
 //   register_store clock|spin|unknown_call
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -95,7 +95,7 @@ void Perform(const char* line) {
   const Field id(line, "\"id\":"), written(line, "\"value\":");
   const int server = socket(AF_INET, SOCK_STREAM, 0);
   SetTimeouts(server, static_cast<long>(atof(Field(line, "\"timeout\":").text) * 450'000));
-  const sockaddr_in address = AddressOf(Field(line, "\"address\":\"").text);
+  const sockaddr_in address = AddressOf(Is("prefers_n1") ? "127.0.1.2" : Field(line, "\"address\":\"").text);
   const bool connected = connect(server, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
   char request[64];
   snprintf(request, sizeof request, "%s %s", Field(line, "\"key\":").text, written.text);
