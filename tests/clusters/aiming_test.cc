@@ -1,7 +1,9 @@
 // Faults that are aimed at the actions and roles of programs, and stalls of threads.
 #include "absl/strings/str_join.h"
 #include "scenarios/format/seed_file.h"
+#include "sim/programs/plan.h"
 #include "tests/clusters/register_store.h"
+#include "tools/experiments/verdict.h"
 
 namespace register_store::aiming {
 namespace {
@@ -122,6 +124,7 @@ TEST(Aiming, ASeedFileReplaysAndALaterWindowLeavesTheEarlierRunAlone) {
   for (std::uint64_t seed = 1; seed <= 4; ++seed) {
     const sim::Report report = tools::Run(experiment, {.seed = seed, .record = true}).value();
     scenarios::SeedFile file = scenarios::SeedFileOf(experiment.scenario, report, {}, "");
+    file.set_name("aimed");
     ASSERT_GT(file.windows_size(), 3);
     EXPECT_EQ(Replay(file, seed).digest, report.digest);
 
@@ -131,6 +134,18 @@ TEST(Aiming, ASeedFileReplaysAndALaterWindowLeavesTheEarlierRunAlone) {
     without.resize(LinesBeforePause(report).size());
     EXPECT_EQ(without, LinesBeforePause(report));
   }
+}
+
+TEST(Aiming, OnlyATypedTriggerThatNeverFiresIsInconclusive) {
+  sim::Plan plan;
+  plan.programs = std::make_shared<sim::programs::ProgramsPlan>();
+  plan.faults.emplace_back().when.emplace();
+  sim::Report report = Trial{.more = At("Removed")}.Run();
+  report.monitors.push_back({"of-restarts", sim::Outcome::kInconclusive, 0, "no node restarted"});
+  report.monitors.back().no_occasion = true;
+  EXPECT_EQ(tools::VerdictOf(plan, report).outcome, sim::Outcome::kInconclusive);
+  plan.typed_faults = 0;
+  EXPECT_EQ(tools::VerdictOf(plan, report).outcome, sim::Outcome::kHolds);
 }
 
 // n3 has no roles.
