@@ -19,10 +19,10 @@ struct Capture {
   // These are called after that event, or at an earlier end of the run: the first two for each machine, then `done`.
   std::function<void(const std::string& node, const std::string& text)> log{};
   std::function<void(const std::string& node, const Machine&)> disk{};
-  std::function<void()> done{};
+  std::function<void(std::uint64_t events)> done{};
 };
 
-// A file, folder, symbolic link or socket.
+// A file, folder, symbolic link, named pipe or socket.
 struct DiskEntry {
   std::string path;         // absolute, on the node
   std::uint32_t mode = 0;   // type and permissions, as in inode(7)

@@ -66,6 +66,16 @@ TEST_F(ProgramCommands, SuggestionsCampaignsAndChildrenGetThePermission) {
   EXPECT_THAT(Allowed(0, "doctor --determinism s.txtpb"), HasSubstr("  deterministic"));
 }
 
+TEST_F(ProgramCommands, MergePassesOnThePermissionButACorpusCannotGrantIt) {
+  Scenario("abort");
+  Allowed(1, "fuzz s.txtpb");
+  Allowed(1, "merge found --view page.html");
+  EXPECT_THAT(Read("page.html"), HasSubstr("faultline replay --allow-programs found/"));
+  Exits(1, "merge found --view page.html");
+  EXPECT_THAT(Read("page.html"), HasSubstr("faultline replay found/"));
+  EXPECT_THAT(Allowed(0, "campaign slurm s.txtpb"), HasSubstr("report.html --allow-programs"));
+}
+
 TEST_F(ProgramCommands, ReportsAndLogsShowEachNode) {
   Scenario("calm");
   EXPECT_THAT(Allowed(0, "run s.txtpb --logs a/b --save s.seed"), HasSubstr("programs    2 server; 2 starts, "));

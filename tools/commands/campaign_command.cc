@@ -12,6 +12,7 @@
 
 #include "absl/strings/match.h"
 #include "protocols/core/check.h"
+#include "scenarios/format/program_trust.h"
 #include "scenarios/format/text.h"
 #include "tools/commands.h"
 #include "tools/commands/campaign_engines.h"
@@ -214,6 +215,7 @@ void DescribeCampaign(Command& command) {
     absl::Status status = Retype(fuzz, IsSharedByShards, fleet.fuzz);
     status.Update(Retype(merge, IsChoiceOfMerge, fleet.merge));
     status.Update(fuzz.Complete());
+    if (scenarios::ProgramsAreAllowed()) fleet.merge.emplace_back("--allow-programs");
     fleet.sightings = std::get<MergeOptions>(merge.ToInvocation()).sightings;
     status.Update(CheckEngine(options));
     status.Update(CheckNames(options));

@@ -109,13 +109,13 @@ void Command::AddSets(std::vector<std::string>& sets) {
   Add("--set", sets, "PATH=VALUE: change one field, as in cluster.nodes=7");
 }
 
-void Command::AddAllowPrograms() {
+Argument& Command::AddAllowPrograms() {
   auto& allowed = Variable<bool>();
-  Add("--allow-programs", allowed, "run the commands that a scenario or seed file names; this is no sandbox");
   Then([&allowed] {
     if (allowed) scenarios::AllowPrograms(true);
     return absl::OkStatus();
   });
+  return Add("--allow-programs", allowed, "run the commands that a scenario or seed file names; this is no sandbox");
 }
 
 void Command::AddOutput(OutputOptions& output, std::string help_of_verbose) {

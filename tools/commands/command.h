@@ -83,7 +83,7 @@ class Command {
   void AddJobs(std::uint32_t& jobs);
   void AddSets(std::vector<std::string>& sets);
   // For every command that can run a scenario.
-  void AddAllowPrograms();
+  Argument& AddAllowPrograms();
   void AddOutput(OutputOptions& output, std::string help_of_verbose = "also print every seed and every fault window");
 
   // Adds a step that completes or checks the options. After parsing, steps and readers run in the order of addition.

@@ -248,6 +248,7 @@ void DescribeMerge(Command& command) {
   command.Add("--baseline", options.baseline, "a corpus from before a change: only other causes are failures");
   command.Add("--sightings", options.sightings, "a file that records when each cause was seen; it is read and updated");
   command.Add("--view", options.view, "write the causes, alarms and speed as one HTML page");
+  command.AddAllowPrograms().help = "add this option to the replay commands of --view; merge runs no program";
   command.AddOutput(options.output);
   command.Then([&options] {
     const auto normal = [](const std::string& path) { return std::filesystem::path(path).lexically_normal(); };

@@ -21,7 +21,7 @@
 #include "sim/programs/report.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
-#include "tools/commands/logs.h"
+#include "tools/commands/exports.h"
 #include "tools/experiments/difference.h"
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/nearby_seeds.h"
@@ -259,16 +259,16 @@ void ReplaySession::ReplayOne(const std::string& file) {
     ++unreadable_;
     return Refuse(file, experiment.status());
   }
-  const absl::Status logs =
-      PrepareLogs(options_.exports.logs, experiment->scenario.plan,
-                  {{"--recording", options_.recording}, {"--junit", options_.junit}}, experiment->inputs);
-  if (!logs.ok()) return Refuse(file, logs);
-  absl::StatusOr<sim::Report> report = tools::Run(*experiment, {.seed = seed->seed, .stop = &StopRequested()});
+  Exports exports(options_.exports, {{"--recording", options_.recording}, {"--junit", options_.junit}},
+                  experiment->inputs);
+  if (const absl::Status prepared = exports.Prepare(experiment->scenario.plan); !prepared.ok())
+    return Refuse(file, prepared);
+  absl::StatusOr<sim::Report> report =
+      tools::Run(*experiment, {.seed = seed->seed, .stop = &StopRequested(), .extras = {.capture = exports.capture()}});
   progress_.Clear();
+  if (const absl::Status written = exports.Finish(); !written.ok()) Worsen(PrintErrors(written));
   if (StopRequested()) return;
   if (!report.ok()) return Refuse(file, report.status());
-  if (const absl::Status written = WriteLogs(options_.exports.logs, *report); !written.ok())
-    Worsen(PrintErrors(written));
   Replayed replayed{scenarios::Printable(file), std::move(seed->expected), *std::move(report), Outcome::kChanged, ""};
   Compare(replayed);
   TryNearbySeeds(*experiment, replayed);
@@ -394,8 +394,9 @@ int ReplayCommand(const ReplayOptions& options) {
     if (!written.ok()) code = Worse(code, PrintErrors(written));
     return options.bisect ? kCannotTell : code;
   }
-  if (!options.exports.logs.empty() && files->size() > 1)
-    return PrintErrors(absl::InvalidArgumentError("--logs: want one seed file, got " + std::to_string(files->size())));
+  if (const std::string option = FirstExport(options.exports); !option.empty() && files->size() > 1)
+    return PrintErrors(
+        absl::InvalidArgumentError(option + ": want one seed file, got " + std::to_string(files->size())));
   return ReplaySession(options).Run(*files);
 }
 
@@ -415,8 +416,7 @@ void DescribeReplay(Command& command) {
               "for `git bisect run`: 0 holds, 1 violated as recorded, 125 anything else;\n"
               "--expect violated swaps 0 and 1, to find the commit with the fix");
   command.Add("--recording", options.recording, "write every event of the first file's run");
-  command.Add("--logs", options.exports.logs,
-              "write the output of each node's program into this folder; for one seed file");
+  AddExports(command, options.exports);
   command.Add("--junit", options.junit, "write the outcomes as JUnit XML");
   command.AddAllowPrograms();
   command.AddOutput(options.output);

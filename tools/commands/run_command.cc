@@ -19,7 +19,7 @@
 #include "scenarios/format/text.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
-#include "tools/commands/logs.h"
+#include "tools/commands/exports.h"
 #include "tools/experiments/campaign.h"
 #include "tools/experiments/casting.h"
 #include "tools/experiments/confirmation.h"
@@ -52,8 +52,14 @@ std::string OutputWords(const RunOptions& options) {
   if (!options.recording.empty()) words += " --recording " + ShellQuoted(options.recording);
   if (!options.history.empty()) words += " --history " + ShellQuoted(options.history);
   if (!options.junit.empty()) words += " --junit " + ShellQuoted(options.junit);
-  if (!options.exports.logs.empty()) words += " --logs " + ShellQuoted(options.exports.logs);
-  return words + (options.output.json ? " --format json" : "");
+  return words + ExportWords(options.exports) + (options.output.json ? " --format json" : "");
+}
+
+std::vector<OutputFile> OutputsOfRun(const RunOptions& options) {
+  return {{"--save", options.save},
+          {"--recording", options.recording},
+          {"--history", options.history},
+          {"--junit", options.junit}};
 }
 
 // The options with which `check` judges the history.
@@ -111,7 +117,7 @@ class RunSession {
   std::string WholeOutage() const;
   void PrintNextStep();
   void WriteFiles();
-  void WriteNodeLogs();
+  void Export(std::uint64_t seed, const sim::Report* earlier);
   void WriteJUnit();
   void WriteOne(const std::string& path, const std::string& text);
   std::optional<sim::Report> Again(RunRequest how);
@@ -134,6 +140,7 @@ class RunSession {
   const std::size_t width_ = ScreenWidth();
   Progress progress_;
   std::atomic<std::int64_t> reached_ = 0;  // the simulated time of a run in progress
+  Exports exports_{options_.exports, OutputsOfRun(options_), experiment_.inputs};
   Summary summary_;
   core::Duration settle_asked_for_{};
   std::optional<sim::Report> kept_;        // the run that files and explanations are about
@@ -145,13 +152,16 @@ class RunSession {
 };
 
 int RunSession::Run() {
+  if (const absl::Status prepared = exports_.Prepare(plan_); !prepared.ok()) return PrintErrors(prepared);
   CatchInterrupts();
+  const sim::RunExtras extras{.reached = &reached_, .capture = many() ? nullptr : exports_.capture()};
   const CampaignOutcome outcome = RunSeeds(
-      experiment_, {.seeds = seeds_, .jobs = options_.jobs, .extras = {.reached = &reached_}},
+      experiment_, {.seeds = seeds_, .jobs = options_.jobs, .extras = extras},
       [this](const sim::Report& report) { Hear(report); }, [this] { ShowProgress(); });
   progress_.Clear();
   if (!outcome.status.ok()) {
     Worsen(PrintErrors(outcome.status));
+    Export(seeds_.first + outcome.finished, nullptr);
     if (IsNotDeterministic(outcome.status)) WriteJUnit();
     return exit_code_;
   }
@@ -226,7 +236,7 @@ void RunSession::Conclude() {
   if (speak && many()) Print((kept_ ? "\n" : "") + (brief() ? BriefSummaryText : SummaryText)(plan_, summary_, style_));
   if (speak && !unchecked.empty()) Print("inconclusive  no run checked " + unchecked + "\n");
   WriteFiles();
-  WriteNodeLogs();
+  if (const auto& shown = kept_ ? kept_ : unexpected_ ? unexpected_ : first_) Export(shown->seed, &*shown);
   Recheck();
   WriteJUnit();
   if (speak && !StopRequested()) PrintNextStep();
@@ -316,12 +326,16 @@ void RunSession::WriteFiles() {
   if (!options_.recording.empty()) WriteOne(options_.recording, absl::StrJoin(again->recording, "\n") + "\n");
 }
 
-void RunSession::WriteNodeLogs() {
-  if (options_.exports.logs.empty() || !first_) return;
-  const sim::Report& report = kept_ ? *kept_ : unexpected_ ? *unexpected_ : *first_;
-  const absl::Status written = WriteLogs(options_.exports.logs, report);
-  if (!written.ok()) return Worsen(PrintErrors(written));
-  if (many()) PrintNote(options_.exports.logs + " has the logs of seed " + std::to_string(report.seed));
+// A single seed was captured as it ran. One of many runs again. Without `earlier`, its error has been printed.
+void RunSession::Export(std::uint64_t seed, const sim::Report* earlier) {
+  if (many() && exports_.capture() != nullptr) {
+    const auto again = tools::Run(experiment_, {.seed = seed, .extras = {.capture = exports_.capture()}});
+    if (earlier != nullptr && !again.ok()) Worsen(PrintErrors(again.status()));
+    if (earlier != nullptr && again.ok() && again->digest != earlier->digest) Doubt(*earlier, *again);
+    repeated_ = true;
+    if (exports_.done()) PrintNote("exported seed " + std::to_string(seed) + ":" + ExportWords(options_.exports));
+  }
+  if (const absl::Status written = exports_.Finish(); !written.ok()) Worsen(PrintErrors(written));
 }
 
 // Called last, since non-determinism may show only when a run is repeated.
@@ -424,11 +438,8 @@ int RunSession::Interrupted(std::uint64_t finished) {
 int RunCommand(const RunOptions& options) {
   if (!options.margin.empty()) return MarginCommand(options);
   absl::StatusOr<Experiment> experiment = PrepareOn(options.protocol, options.scenario, options.sets, options.traces);
-  const std::vector<OutputFile> files{{"--save", options.save},
-                                      {"--recording", options.recording},
-                                      {"--history", options.history},
-                                      {"--junit", options.junit}};
-  const absl::Status outputs = CheckOutputs(files, experiment.ok() ? experiment->inputs : std::vector<std::string>{});
+  const absl::Status outputs =
+      CheckOutputs(OutputsOfRun(options), experiment.ok() ? experiment->inputs : std::vector<std::string>{});
   if (!outputs.ok()) return PrintErrors(outputs);
   if (!experiment.ok()) return PrintErrors(experiment.status());
   const SeedRange seeds = options.seeds.value_or(SeedRange{experiment->scenario.seed, experiment->scenario.seed});
@@ -443,8 +454,6 @@ int RunCommand(const RunOptions& options) {
         " has no clients that record a history; pick a scenario with a `workload` block, without "
         "conflicts=siblings"));
   }
-  const absl::Status logs = PrepareLogs(options.exports.logs, experiment->scenario.plan, files, experiment->inputs);
-  if (!logs.ok()) return PrintErrors(logs);
   return RunExperiment(options, *std::move(experiment), seeds);
 }
 
@@ -467,12 +476,12 @@ void DescribeRun(Command& command) {
   command.Add("--recording", options.recording, "write every event of the run, or of the first violated seed");
   command.Add("--history", options.history,
               "write the client history of the run, or of the first violated seed, for `faultline check`");
-  command.Add("--logs", options.exports.logs, "write the output of each node's program into this folder");
+  AddExports(command, options.exports);
   command.Add("--junit", options.junit, "write the verdicts as JUnit XML");
   command
       .Add("--margin", options.margin,
            "PATH=LO..HI: find the smallest value of a duration, share or count that breaks each invariant")
-      .Excludes({"--save", "--recording", "--history", "--logs", "--junit"});
+      .Excludes({"--save", "--recording", "--history", "--logs", "--files", "--pcap", "--junit"});
   command.Add("--downward", options.downward, "with --margin: search from HI to LO, as for a wait or a queue size")
       .Needs("--margin");
   command.Add("--view", options.view, "with --margin: write an HTML page of a run that breaks beside one that holds")

@@ -14,6 +14,7 @@
 #include "tools/support/exit_code.h"
 #include "tools/support/number_text.h"
 #include "tools/support/shell_words.h"
+#include "tools/support/suggestion.h"
 #include "tools/views/xml.h"
 
 namespace tools {
@@ -261,7 +262,7 @@ class Causes {
     return Html::Element("b", first.cause) + " " + tag + " " + Html::Link(folder + "/explain.txt", "explanation") +
            (pictured ? ", " + Html::Link(folder + "/view.html", "picture") : Html()) +
            Small(first.target + ", seed " + std::to_string(first.seed)) +
-           Html::Element("code", ProgramName() + " replay " + ShellQuoted(seed));
+           Html::Element("code", Suggest("replay") + " " + ShellQuoted(seed));
   }
   [[nodiscard]] Html Often(const CauseRecord& record) const {
     return Count(record.runs, "run") +

@@ -101,6 +101,7 @@ absl::StatusOr<sim::Report> RunPrograms(const Job& job) try {
   HistoryRecorder recorder(/*stores_told=*/false);
   ProgramsPanel panel(job.history != nullptr ? &recorder : nullptr, cluster);
   sim::Report report = sim::Run<Node>(plan, {&cluster}, {plan->nodes, setup.nodes}, panel, internal::OptionsOf(job));
+  if (job.stop == nullptr || !*job.stop) cluster.EndCapture();
   if (!cluster.error.ok()) return cluster.error;
   if (job.history != nullptr) *job.history = recorder.Take();
   ReportPrograms(cluster, report);

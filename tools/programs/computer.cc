@@ -7,12 +7,12 @@
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
 #include "sim/digest.h"
+#include "sim/programs/capture.h"
 #include "sim/programs/report.h"
 
 namespace tools::programs {
 namespace {
 
-constexpr core::Duration kFirstDate = std::chrono::seconds(1'767'225'600);  // 2026-01-01 00:00 UTC
 constexpr std::size_t kLongestReason = 1000;
 constexpr std::size_t kQuotedLines = 4;  // a violation is a single line
 
@@ -42,6 +42,7 @@ void Computer::Step(Node& shown, sim::MachineStep& step, Node::Env& env, absl::F
   };
   const auto explain = [this](const std::string& what) { return Name() + " (" + ProgramName() + ")" + what; };
   try {
+    cluster_.EndCaptureIfDue();
     BeginStep();
     handler();
     EndStep(shown);
@@ -62,6 +63,7 @@ void Computer::Step(Node& shown, sim::MachineStep& step, Node::Env& env, absl::F
 void Computer::BeginStep() {
   sim::Physics& physics = step_->physics;
   if (!behaviour_) {
+    if (cluster_.capture != nullptr && cluster_.capture->log) console_.BeginLongCopy();
     clock_offset_ = DrawClockOffset(*this);
     behaviour_ = cluster_.workload.MakeBehaviour(*this);
   }

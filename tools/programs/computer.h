@@ -22,6 +22,7 @@
 
 namespace tools::programs {
 
+inline constexpr core::Duration kFirstDate = std::chrono::seconds(1'767'225'600);  // 2026-01-01 00:00 UTC
 // The supervisor's wait before it starts a failed process again.
 inline constexpr core::Duration kRestartDelay = std::chrono::seconds(1);
 
@@ -39,6 +40,7 @@ class Computer final : public Host {
   void Run();
 
   void AddTo(sim::Report& report);
+  void AddTo(const sim::programs::Capture& capture);
 
  private:
   // The state of the current process.
@@ -140,6 +142,11 @@ struct Cluster {
   absl::Status error{};
   Moments moments{};
   std::vector<std::unique_ptr<Computer>> computers{};
+
+  // --- export/taps.cc ---
+  const sim::programs::Capture* capture = setup.job.extras.capture;  // null once it has ended
+  void EndCaptureIfDue();
+  void EndCapture();
 };
 
 // "exits with status 3"

@@ -10,8 +10,10 @@
 namespace tools::programs {
 namespace {
 
-constexpr std::size_t kLongestLogLine = 2000;
-constexpr std::size_t kLogPartBytes = std::size_t{128} * 1024;
+constexpr std::size_t kLongestCopiedLine = std::size_t{1} << 20;
+constexpr std::size_t kCopiedPartBytes = std::size_t{32} << 20;
+
+void IgnoreLine(const std::string& /*line*/) {}
 
 }  // namespace
 
@@ -23,10 +25,12 @@ std::string Excerpt(std::string_view bytes, std::size_t most) {
 }
 
 void Console::Print(int stream, std::string_view bytes, core::Duration now, OnLine on_line) {
+  if (long_copy_) long_copy_->Print(stream, bytes, now, IgnoreLine);
+  printed_at_ = now;
   std::string& line = unfinished_[stream == 1 ? 0 : 1];
   while (true) {
     const std::size_t end = bytes.find('\n');
-    line += bytes.substr(0, std::min(end, kLongestLogLine + 1 - line.size()));
+    line += bytes.substr(0, std::min(end, longest_line_ + 1 - line.size()));
     if (end == std::string_view::npos) return;
     EndLine(line, now, on_line);
     bytes.remove_prefix(end + 1);
@@ -34,12 +38,16 @@ void Console::Print(int stream, std::string_view bytes, core::Duration now, OnLi
 }
 
 void Console::Flush(core::Duration now, OnLine on_line) {
+  if (long_copy_) long_copy_->Flush(now, IgnoreLine);
   for (std::string& line : unfinished_) {
     if (!line.empty()) EndLine(line, now, on_line);
   }
 }
 
-void Console::Remark(std::string_view event, core::Duration now) { Add("-- ", event, now); }
+void Console::Remark(std::string_view event, core::Duration now) {
+  if (long_copy_) long_copy_->Remark(event, now);
+  Add("-- ", event, now);
+}
 
 std::string Console::LastLines(std::size_t count, std::string_view mark) const {
   std::string text;
@@ -58,9 +66,22 @@ std::string Console::Text() const {
   return cut_ == 0 ? head_ + tail_ : absl::StrCat(head_, "-- ", cut_, " lines are left out\n", tail_);
 }
 
+void Console::BeginLongCopy() {
+  long_copy_ = std::make_unique<Console>();
+  long_copy_->longest_line_ = kLongestCopiedLine;
+  long_copy_->part_bytes_ = kCopiedPartBytes;
+}
+
+std::string Console::TakeLongCopy() {
+  const std::unique_ptr<Console> copy = std::move(long_copy_);
+  if (!copy) return "";
+  copy->Flush(printed_at_, IgnoreLine);
+  return copy->Text();
+}
+
 void Console::EndLine(std::string& line, core::Duration now, OnLine on_line) {
   std::string& printable = last_[lines_++ % kLastLines];
-  printable = Excerpt(line, kLongestLogLine);
+  printable = Excerpt(line, longest_line_);
   if (line.starts_with("panic: ") || line.starts_with("fatal error: ")) {
     panic_ = printable;
     panic_line_ = lines_ - 1;
@@ -71,11 +92,11 @@ void Console::EndLine(std::string& line, core::Duration now, OnLine on_line) {
 }
 
 void Console::Add(std::string_view mark, std::string_view line, core::Duration now) {
-  std::string& part = head_.size() < kLogPartBytes ? head_ : tail_;
+  std::string& part = head_.size() < part_bytes_ ? head_ : tail_;
   core::AppendDuration(part, now);
   part.append("  ").append(mark).append(line).append("\n");
-  if (tail_.size() < 2 * kLogPartBytes) return;
-  const std::string_view old(tail_.data(), tail_.find('\n', kLogPartBytes) + 1);
+  if (tail_.size() < 2 * part_bytes_) return;
+  const std::string_view old(tail_.data(), tail_.find('\n', part_bytes_) + 1);
   cut_ += static_cast<std::uint64_t>(std::ranges::count(old, '\n'));
   tail_.erase(0, old.size());
 }

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -37,6 +38,10 @@ class Console {
   [[nodiscard]] std::string_view last_line() const;
   [[nodiscard]] std::string Text() const;
 
+  // A copy with far higher limits, for export. The other functions keep their results.
+  void BeginLongCopy();
+  std::string TakeLongCopy();
+
  private:
   void EndLine(std::string& line, core::Duration now, OnLine on_line);
   void Add(std::string_view mark, std::string_view line, core::Duration now);
@@ -49,6 +54,10 @@ class Console {
   std::string head_;
   std::string tail_;
   std::uint64_t cut_ = 0;  // lines between the two
+  std::size_t longest_line_ = 2000;
+  std::size_t part_bytes_ = std::size_t{128} << 10;
+  core::Duration printed_at_{};
+  std::unique_ptr<Console> long_copy_;
 };
 
 }  // namespace tools::programs

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/engine.h"
+#include "sim/programs/capture.h"
 #include "tools/programs/computer.h"
 
 namespace tools::programs {
@@ -17,7 +18,10 @@ std::uint64_t Computer::Draw(sim::programs::Topic topic, std::uint64_t bound) {
 }
 
 void Computer::Send(std::uint32_t node, sim::programs::Packet packet) {
-  if (step_ != nullptr && faults().powered && !step_->power_fails) Post(node, Packet{std::move(packet)});
+  if (step_ == nullptr || !faults().powered || step_->power_fails) return;
+  if (cluster_.capture != nullptr && cluster_.capture->packet)
+    cluster_.capture->packet(kFirstDate + now().time_since_epoch(), packet);
+  Post(node, Packet{std::move(packet)});
 }
 
 sim::programs::SyncFate Computer::BeginSync() {
