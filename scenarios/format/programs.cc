@@ -210,6 +210,13 @@ void RejectFieldsOfPrograms(const Scenario& scenario, FieldReader& reader) {
   reject("run.max_calls", scenario.run().max_calls() != 0);
 }
 
+// Under this promise, every violation of `durability` is also one of `linearizability`.
+void ExtendKnownGap(sim::Plan& plan) {
+  if (plan.programs->consistency != sim::programs::Consistency::kLinearizable) return;
+  const auto gap = std::ranges::find(plan.known_gaps, "linearizability", &sim::KnownGap::monitor);
+  if (gap != plan.known_gaps.end()) plan.known_gaps.push_back({"durability", gap->reason});
+}
+
 }  // namespace
 
 std::string NameOfProgram(const Program& program) {
@@ -236,6 +243,7 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
     reader.Problem("cluster.protocol", "a cluster runs a protocol or programs, not both");
   ReadGroups(cluster, reader, *plan);
   ReadPromise(scenario.workload(), reader, *plan);
+  ExtendKnownGap(to.plan);
   ReadClients(scenario.workload(), reader, to.plan.workload);
   if (scenario.has_traces()) CheckTracesOfPrograms(scenario, reader);
   plan->maelstrom = scenario.workload().maelstrom();

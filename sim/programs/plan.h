@@ -42,7 +42,7 @@ struct ProgramsPlan {
   core::Duration recovery_timeout{};
   std::uint64_t max_calls = 0;  // of all machines together
   // The scenario has clients and no run.settle. So they get the time that `progress` needs, but the run ends
-  // once all are served and `recovery_timeout` has passed since the storm.
+  // once all are served and every process has run for a while.
   bool settles_until_served = false;
   std::uint32_t value_size = 0;
   core::Duration longest_idle = core::Duration::max();  // shortens the wait of `settles_until_served`, in trials

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/cleanup/cleanup.h"
+#include "absl/strings/escaping.h"
 #include "scenarios/format/program_trust.h"
 #include "sim/programs/report.h"
 #include "tests/programs/guests.h"
@@ -17,6 +18,13 @@ namespace register_store {
 
 inline std::string Command(const std::string& arguments) {
   return "command: \"'" GUESTS "/register_store' " + arguments + "\"";
+}
+
+// The guest `scripted`, with the steps of each start.
+inline std::string Scripted(const std::vector<std::string>& starts) {
+  std::string command = "'" GUESTS "/scripted'";
+  for (const std::string& steps : starts) command += " '" + steps + "'";
+  return "command: \"" + absl::CEscape(command) + "\"";
 }
 
 // The store is n0, unless `before` has other programs.
@@ -63,6 +71,12 @@ inline std::string Fault(const std::string& kind, const std::string& more = "",
 inline std::string Verdict(const sim::Report& report) {
   if (report.violation) return report.violation->monitor + ": " + report.violation->explanation;
   return report.shortfalls.empty() ? "holds" : "inconclusive: " + report.shortfalls[0].text;
+}
+inline std::uint64_t Judged(const sim::Report& report, const std::string& invariant) {
+  for (const sim::MonitorReport& monitor : report.monitors) {
+    if (monitor.name == invariant) return monitor.judged;
+  }
+  return 0;
 }
 inline std::string LogOf(const sim::Report& report, std::size_t node) { return report.programs->nodes.at(node).log; }
 

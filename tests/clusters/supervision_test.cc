@@ -28,7 +28,7 @@ TEST(ClientPrograms, AskTheProgramThatServesAndLeaveAHistory) {
   std::vector<std::string> checked;
   checked.reserve(report.monitors.size());
   for (const sim::MonitorReport& monitor : report.monitors) checked.push_back(monitor.name);
-  EXPECT_THAT(checked, testing::ElementsAre("linearizability", "no-crash", "progress"));
+  EXPECT_THAT(checked, testing::ElementsAre("durability", "linearizability", "no-crash", "progress"));
 }
 
 TEST(ClientPrograms, AFailedWriteMustNotBeRead) {
@@ -72,8 +72,10 @@ TEST(Supervision, AFailureAtTheFirstStartIsAnError) {
 TEST(Supervision, ProgressIsOwedOnlyByAServerThatHasServed) {
   EXPECT_THAT(Verdict(Trial{.server = Command("clock"), .sets = {"workload.think=1s"}}.Run()),
               StartsWith("inconclusive"));
-  const Trial trial{.server = Command("server quits"), .sets = {"workload.think=500ms"}};
+  const Trial trial{.server = Command("server stalls"), .sets = {"workload.think=500ms"}};
   EXPECT_THAT(Verdict(trial.Run()), StartsWith("progress"));
+  const Trial wiped{trial.server, trial.client, Fault("wipe", "", "at: '1ms' lasts: '1ms'"), trial.sets};
+  EXPECT_THAT(Verdict(wiped.Run()), AllOf(StartsWith("inconclusive"), HasSubstr("a wiped disk")));
 }
 
 TEST(Supervision, ARunEndsWhenAllAreServedUnlessItHasATimeToSettle) {

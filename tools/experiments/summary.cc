@@ -85,6 +85,7 @@ void Summary::Add(const sim::Report& report) {
   if (report.missed && !first_missed) first_missed = report.seed;
   if (const std::string why = Unfinished(report); !why.empty() && unfinished++ == 0) why_unfinished = why;
   if (!report.programs) return;
+  sim::AddAssertionCounts(report.programs->assertions, assertions);
   if (!report.programs->unsupported.empty()) ++unsupported[report.programs->unsupported];
   for (const sim::programs::NodeReport& node : report.programs->nodes) {
     starts += node.starts;

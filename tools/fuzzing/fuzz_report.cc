@@ -12,6 +12,7 @@
 #include "tools/binding/catalog.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/suggestion.h"
+#include "tools/views/assertion_report.h"
 #include "tools/views/explain_text.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/parameter_text.h"
@@ -196,6 +197,7 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
     text += "  known gap   " + Grouped(runs) + " of them: " + scenarios::Printable(reason) + "\n";
   for (const auto& [reason, runs] : results.unsupported)
     text += "  unsupported " + Count(runs, "run") + ": " + reason + "\n";
+  text += AssertionLines(results.assertions);
   text += "  repeated    " + Grouped(results.repeated) + " runs, to the same digests\n";
   text += CoverageText(results, style, verbose);
   if (verbose) text += UnmetText(results);
@@ -220,6 +222,7 @@ std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldW
   WriteFindings(out, results);
   WriteReasons(out, "known_gaps", results.known_gaps);
   if (!results.unsupported.empty()) WriteReasons(out, "unsupported", results.unsupported);
+  WriteAssertions(results.assertions, out);
   more(out);
   out.EndObject();
   return out.Take() + "\n";

@@ -83,6 +83,17 @@ void PrintTargets(const FuzzResults& results, Proto& proto) {
   }
 }
 
+void PrintAssertions(const sim::AssertionCounts& counts, Proto& proto) {
+  for (const auto& [assertion, count] : counts) {
+    auto& added = *proto.add_assertion();
+    added.set_kind(assertion.first);
+    added.set_name(assertion.second);
+    added.set_held(count.held);
+    added.set_failed(count.failed);
+    added.set_runs(count.runs);
+  }
+}
+
 void ParseTargets(const Proto& proto, FuzzResults& results) {
   for (const auto& one : proto.traits()) {
     Traits& traits = results.traits[{one.target(), one.monitor()}];
@@ -104,6 +115,7 @@ void FuzzResults::Add(const std::string& protocol, const sim::Report& report) {
   if (!report.known_gap.empty()) ++known_gaps[report.known_gap];
   if (report.programs && !report.programs->unsupported.empty())
     ++unsupported[scenarios::Printable(report.programs->unsupported)];
+  if (report.programs) sim::AddAssertionCounts(report.programs->assertions, assertions);
   digests = Sum(digests, report.digest);
   for (const sim::MonitorReport& monitor : report.monitors) {
     Judged& total = judged[monitor.name];
@@ -216,6 +228,7 @@ std::string PrintFuzzResults(const FuzzResults& results) {
     added.set_runs(runs);
   }
   PrintTargets(results, proto);
+  PrintAssertions(results.assertions, proto);
   return scenarios::PrintText(proto);
 }
 
@@ -265,6 +278,8 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
   for (const auto& one : proto.further()) results.further[{one.target(), one.monitor()}] = one.runs();
   for (const auto& one : proto.known_gap()) results.known_gaps[one.name()] = one.runs();
   for (const auto& one : proto.unsupported()) results.unsupported[one.name()] = one.runs();
+  for (const auto& one : proto.assertion())
+    results.assertions[{one.kind(), one.name()}] = {one.held(), one.failed(), one.runs()};
   ParseTargets(proto, results);
   return results;
 }
@@ -316,6 +331,7 @@ absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b) {
     FuzzResults::Canary& sum = joined.canaries[kind];
     sum = {sum.runs + canary.runs, sum.found + canary.found};
   }
+  sim::AddAssertionCounts(b.assertions, joined.assertions);
   KeepFirstOfEachKind(joined);
   return joined;
 }

@@ -1,6 +1,5 @@
 // The binding of programs: one world for every workload, under an unlisted name of the catalog.
 #include <algorithm>
-#include <chrono>
 #include <memory>
 #include <vector>
 
@@ -33,8 +32,13 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
   }
   void AtEnd() {
     constexpr std::array<std::string_view, 2> kProgress{"progress", "trace-completeness"};
+    constexpr std::array<std::string_view, 1> kOfClients{"progress"};
     if (!cluster_.served) Excuse(kProgress, "no operation ever succeeded, so see the logs for a wrong setting");
     if (!cluster_.disabled.empty()) Excuse(kProgress, cluster_.disabled);
+    if (cluster_.disabled.empty() && !cluster_.damaged.empty()) Excuse(kOfClients, cluster_.damaged);
+    const auto tell = [this](core::NodeId node, const Fact& fact) { OnFact(node, fact); };
+    for (const auto& computer : cluster_.computers) computer->EndProbation(tell);
+    cluster_.workload.AtEnd(tell);
     Recording::AtEnd();
   }
 
@@ -52,15 +56,9 @@ Setup DefaultSetup(const Job& job, sim::Plan& plan) {
   setup.silent = {TagOf<facts::SessionGuaranteesPromised>(), TagOf<facts::Vitals>(), TagOf<facts::Timely>()};
   for (const invariants::FactTag fact : invariants::internal::kTagsOf<Fact>) setup.silent.push_back(fact);
   if (!plan.max_dropped) setup.silent.push_back(TagOf<facts::LossesAllowed>());
-  setup.Announces<facts::LibraryStarted, facts::LibraryFailed>();
+  setup.Announces<facts::LibraryStarted, facts::LibraryFailed, facts::DiskBetrayed, facts::RestartSucceeded,
+                  facts::RestartFailed, facts::AssertionHeld, facts::AssertionFailed>();
   return setup;
-}
-
-// TCP doubles its wait at each retransmission (RFC 6298, §5.5). So a connection may stay silent for as long again as it
-// was cut, up to Linux's TCP_RTO_MAX.
-core::Duration LongestTcpBackOff(const sim::Plan& plan) {
-  if (!plan.programs->maelstrom.empty()) return {};
-  return std::min<core::Duration>(plan.storm, std::chrono::seconds(120));
 }
 
 void CompleteSetup(Setup& setup) {
@@ -74,6 +72,17 @@ void CompleteSetup(Setup& setup) {
   if (plan.workload.clients == 0) setup.silent.push_back(invariants::TagOf<facts::ProbeSent>());
 }
 
+// A program need not assert, restart or be written to. The reports of the nodes and invariants count these facts.
+void DropIdleEntries(const sim::Plan& plan, sim::Report& report) {
+  std::erase_if(report.monitors, [&](const sim::MonitorReport& monitor) {
+    const bool is_optional = monitor.name == "assertions" || monitor.name == "restart" || monitor.name == "durability";
+    const bool is_named = monitor.name == plan.violates || std::ranges::count(plan.holds, monitor.name) > 0;
+    return is_optional && !is_named && monitor.judged == 0 && !monitor.undecided;
+  });
+  for (const char* prefix : {"Library", "Restart", "Assertion", "Final", "DiskBetrayed"})
+    std::erase_if(report.announced, [&](const auto& fact) { return fact.first.starts_with(prefix); });
+}
+
 void ReportPrograms(Cluster& cluster, sim::Report& report) {
   report.programs = std::make_shared<sim::programs::ProgramsReport>();
   report.programs->unsupported = cluster.unsupported;
@@ -83,8 +92,8 @@ void ReportPrograms(Cluster& cluster, sim::Report& report) {
     if (std::ranges::count(cluster.setup.silent, invariants::internal::kTagsOf<Fact>[fact]) > 0)
       report.announced.erase(report.announced.begin() + static_cast<std::ptrdiff_t>(fact));
   }
-  // The reports of the nodes have their starts and failures.
-  std::erase_if(report.announced, [](const auto& fact) { return fact.first.starts_with("Library"); });
+  DropIdleEntries(cluster.setup.plan, report);
+  report.programs->assertions = cluster.assertions;
   cluster.workload.Finish(report);
 }
 

@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/tracing/json.h"
+#include "tools/programs/final_reader.h"
 #include "tools/programs/program.h"
 #include "tools/programs/workload.h"
 
@@ -60,8 +61,8 @@ ClientResult ReadClientResult(tracing::JsonReader& in) {
 
 class ClientProgram final : public LineProgram {
  public:
-  ClientProgram(Host& host, const sim::programs::MachinePlan& plan, core::Duration timeout)
-      : LineProgram(host, plan), timeout_(timeout) {}
+  ClientProgram(Host& host, FinalReader& reader, const sim::programs::MachinePlan& plan, core::Duration timeout)
+      : LineProgram(host, plan), reader_(reader), timeout_(timeout) {}
 
   void Start() override {
     current_.reset();
@@ -79,6 +80,7 @@ class ClientProgram final : public LineProgram {
       Kill();
       Start();
     }
+    if (request.is_final) reader_.OnAsked(host().now());
     waiting_ = Task{id, request, host().now()};
     if (!current_) BeginWaiting();
   }
@@ -119,28 +121,52 @@ class ClientProgram final : public LineProgram {
     if (!result.error.empty()) host().Log(absl::StrCat("ends operation ", *result.id, " with: ", result.error));
     if (result.type == Reply::Type::kOk && current_->heard_from)
       host().Replied(*current_->heard_from, *current_->request.function);
-    host().Answer(current_->id, {*result.type, result.value, current_->request.node, std::move(result.error)});
+    Reply reply{*result.type, result.value, current_->request.node, std::move(result.error)};
+    if (current_->request.is_final) reader_.OnResult(host(), current_->request, current_->asked, reply);
+    host().Answer(current_->id, std::move(reply));
     current_.reset();
     BeginWaiting();
   }
 
+  FinalReader& reader_;
   core::Duration timeout_;
   std::optional<Task> current_;  // the program has it
   std::optional<Task> waiting_;
 };
 
+struct FactsForReader {
+  FinalReader* reader = nullptr;
+
+  template <class F>
+  invariants::Ruling On(core::NodeId node, const F& f) {
+    reader->On(node, f);
+    return invariants::Ruling::Noted();
+  }
+  static core::Fingerprint fingerprint() { return {}; }
+};
+
 class ClientsWorkload final : public Workload {
  public:
-  explicit ClientsWorkload(const sim::Plan& plan) : plan_(plan) {}
+  explicit ClientsWorkload(Setup& setup) : plan_(setup.plan), reader_(setup.plan) {
+    if (plan_.workload.clients == 0) return;
+    setup.Announces<facts::FinalValue, facts::FinalReadsMissed>();
+    setup.observers.push_back(&observer_);
+  }
 
   std::unique_ptr<Behaviour> MakeBehaviour(Host& host) override {
     const sim::programs::MachinePlan& machine = plan_.programs->machines[host.node()];
     if (host.node() < plan_.nodes) return std::make_unique<Program>(host, machine);
-    return std::make_unique<ClientProgram>(host, machine, plan_.workload.timeout);
+    return std::make_unique<ClientProgram>(host, reader_, machine, plan_.workload.timeout);
   }
+  void Complete(Request& request, const sim::RequestDraw& draw) override { reader_.Complete(request, draw); }
+  void AtEnd(TellFact tell) override { reader_.TellMissed(tell); }
 
  private:
   const sim::Plan& plan_;
+  FinalReader reader_;
+  invariants::internal::MonitorOf<FactsForReader, facts::Invoked, facts::Returned, facts::DiskBetrayed,
+                                  facts::TimeToSettle, facts::InCore>
+      observer_{FactsForReader{&reader_}};
 };
 
 }  // namespace
@@ -153,7 +179,7 @@ std::unique_ptr<Workload> MakeClientsWorkload(Setup& setup) {
   const Consistency consistency = plan.workload.clients > 0 ? plan.programs->consistency : Consistency::kNone;
   if (consistency == Consistency::kLinearizable) setup.promise = facts::Promise::kLinearizability;
   if (consistency == Consistency::kSequential) setup.promise = facts::Promise::kSequentialConsistency;
-  return std::make_unique<ClientsWorkload>(plan);
+  return std::make_unique<ClientsWorkload>(setup);
 }
 
 }  // namespace tools::programs

@@ -14,7 +14,6 @@ namespace tools::programs {
 namespace {
 
 constexpr std::size_t kLongestReason = 1000;
-constexpr std::size_t kQuotedLines = 4;  // a violation is a single line
 
 // Programs seed their generators with the time, often in milliseconds. Equal clocks would give them equal timeouts.
 core::Duration DrawClockOffset(Host& host) {
@@ -24,6 +23,9 @@ core::Duration DrawClockOffset(Host& host) {
 }
 
 }  // namespace
+
+Computer::Computer(Cluster& cluster, std::uint32_t node)
+    : cluster_(cluster), node_(node), assertions_(*this, Name(), cluster.assertions) {}
 
 bool Computer::IsOutOfDate(sim::Physics& physics) const {
   const sim::MachineFaults& machine = physics.machines[node_];
@@ -71,13 +73,14 @@ void Computer::BeginStep() {
   next_run_ = core::Duration{};
   SetClocks();
 
+  ReviewProbation();
   const std::optional<sim::Keeps> outage = std::exchange(faults().outage, std::nullopt);
   if (outage) FailPower(*outage);
   if (boot_ != physics.disks[node_].boot()) Kill();
   if (outage) behaviour_->FailPower();
   if (std::exchange(faults().wiped, false) && machine != nullptr) {
     machine->WipeDisk();
-    damage_ = "a wiped disk";
+    NoteDamage("a wiped disk");
     Log("gets an empty disk");
   }
 
@@ -95,6 +98,8 @@ void Computer::EndStep(Node& shown) {
   } else {
     Cancel(kWake);
   }
+  for (std::uint32_t member = 0; member < cluster_.setup.plan.nodes; ++member)
+    step_->watch_until = std::max(step_->watch_until, cluster_.computers[member]->WatchUntil(step_->physics));
   shown.starts = starts_;
   shown.syncs = disk_.counts().syncs;
   shown.finished = behaviour_->finished();
@@ -123,7 +128,7 @@ void Computer::Start() {
     powered_at_ = clock_.Local(now());
     SetClocks();
   }
-  life_ = {.excuse = damage_};
+  life_ = {.began = now(), .on_probation = starts_ > 0 && !is_client(), .excuse = damage_};
   console_.ForgetLastLines();
   console_.Remark("starts", now().time_since_epoch());
   behaviour_->Start();
@@ -138,12 +143,16 @@ void Computer::Terminate() {
 
 void Computer::Run() {
   next_run_ = behaviour_->Run();
+  assertions_.ThrowIfInvalid();
   if (const auto exit = std::exchange(life_.exit, std::nullopt); exit && !step_->power_fails) Supervise(*exit);
 }
 
 void Computer::Kill() {
   boot_ = step_->physics.disks[node_].boot();
-  if (behaviour_->machine() != nullptr && behaviour_->machine()->running()) LogEnd("is killed");
+  if (behaviour_->machine() != nullptr && behaviour_->machine()->running()) {
+    NoteEnd("a kill");
+    LogEnd("is killed");
+  }
   behaviour_->Kill();
   life_.exit.reset();
 }
@@ -153,31 +162,18 @@ void Computer::FailPower(sim::Keeps keeps) {
   if (behaviour_->machine() == nullptr) return;
   const sim::programs::PowerLoss loss =
       behaviour_->machine()->FailPower(keeps == sim::Keeps::kRandom ? Unsynced::kDrawn : Unsynced::kLost);
+  NoteEnd("a power failure");
   losses_.lost += loss.lost;
   losses_.torn += loss.torn;
-  if (std::exchange(disk_lied_, false) && loss.lost > 0) damage_ = "a lying sync";
+  if (std::exchange(disk_lied_, false) && loss.lost > 0) NoteDamage("a lying sync");
   LogEnd(absl::StrCat("loses power, and ", loss.lost, " of ", loss.unsynced, " unsynced changes"));
   for (const std::string& line : loss.lines) Log("disk: " + line);
 }
 
-// As with systemd's Restart=on-failure, a command that ends well is not started again.
-void Computer::Supervise(sim::programs::Exit exit) {
-  if (life_.terminated) return;  // the shutdown's window restarts it
-  if (is_client()) throw Misconfigured(ExitText(exit) + ", but a client must keep reading operations" + LastOutput());
-  if (life_.excuse.empty()) {
-    if (exit.code == 0 && exit.signal == 0) return;
-    if (IsStartingUp()) throw Misconfigured(ExitText(exit) + " at its first start, before any fault" + LastOutput());
-    const std::string lines = console_.LastLines(kQuotedLines, " | ");
-    Announce(facts::LibraryFailed{ExitText(exit) + (lines.empty() ? "" : "; its log ends with" + lines)});
-  } else if (now().time_since_epoch() > cluster_.setup.plan.storm) {
-    cluster_.disabled = Name() + " still fails after " + std::string(life_.excuse) + " (injected)";
-  }
-  step_->restart_after = life_.restart;
-}
-
-bool Computer::IsStartingUp() const {
-  return starts_ == 1 && !cluster_.served && now().time_since_epoch() < cluster_.setup.plan.patience &&
-         std::ranges::max(step_->physics.effects) == 0;
+void Computer::NoteDamage(std::string_view cause) {
+  damage_ = cause;
+  cluster_.damaged = Name() + " had " + std::string(cause) + " (injected)";
+  Announce(facts::DiskBetrayed{std::string(cause)});
 }
 
 void Computer::AddTo(sim::Report& report) {

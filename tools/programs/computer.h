@@ -15,6 +15,7 @@
 
 #include "absl/status/status.h"
 #include "sim/model/physics.h"
+#include "tools/programs/assertions.h"
 #include "tools/programs/console.h"
 #include "tools/programs/moments.h"
 #include "tools/programs/node.h"
@@ -28,7 +29,7 @@ inline constexpr core::Duration kRestartDelay = std::chrono::seconds(1);
 
 class Computer final : public Host {
  public:
-  Computer(Cluster& cluster, std::uint32_t node) : cluster_(cluster), node_(node) {}
+  Computer(Cluster& cluster, std::uint32_t node);
 
   bool IsOutOfDate(sim::Physics& physics) const;
   // A behaviour that throws ends the run.
@@ -39,6 +40,8 @@ class Computer final : public Host {
   void Terminate();
   void Run();
 
+  // Announces the result of the latest restart.
+  void EndProbation(TellFact tell);
   void AddTo(sim::Report& report);
   void AddTo(const sim::programs::Capture& capture);
 
@@ -46,11 +49,22 @@ class Computer final : public Host {
   // The state of the current process.
   struct Life {
     bool terminated = false;
+    core::TrueTime began{};
+    bool on_probation = false;
     std::string_view excuse{};  // the fault that justifies a failure; empty: none does
     core::Between restart{kRestartDelay, kRestartDelay};
     std::optional<sim::programs::Exit> exit{};  // not yet supervised
     std::optional<sim::Role> role{};
     core::TrueTime recovers_until{};
+  };
+
+  // The starts since a process last outlived its probation.
+  struct Restarts {
+    std::string cause{};  // "a power failure at 4.2s"
+    std::uint32_t failures = 0;
+    std::string unreported{};  // the first of them
+    bool unsteady = false;     // a process has ended by itself
+    bool hopeless = false;     // the run does not wait for another start
   };
 
   // --- computer.cc ---
@@ -59,8 +73,7 @@ class Computer final : public Host {
   void SetClocks();
   void FailPower(sim::Keeps keeps);
   void Kill();
-  void Supervise(sim::programs::Exit exit);
-  [[nodiscard]] bool IsStartingUp() const;
+  void NoteDamage(std::string_view cause);
   [[nodiscard]] bool is_client() const;
   [[nodiscard]] std::string Name() const;
   [[nodiscard]] std::string ProgramName() const;
@@ -75,6 +88,17 @@ class Computer final : public Host {
   void Reach(sim::programs::Moment moment);
   [[nodiscard]] bool Interrupts() const override;
   [[nodiscard]] bool is_member() const;
+
+  // --- supervision.cc ---
+  void Supervise(sim::programs::Exit exit);
+  [[nodiscard]] bool IsStartingUp() const;
+  void ExcuseFailure(std::string_view fault);
+  [[nodiscard]] std::string FaultThatCutsOff() const;
+  void NoteEnd(std::string_view cause);
+  void FailProbation(const std::string& failure);
+  void ReviewProbation();
+  // The earliest end of the run that gives this node's process time to fail.
+  [[nodiscard]] core::TrueTime WatchUntil(const sim::Physics& physics) const;
 
   // --- devices.cc ---
   std::uint64_t Draw(sim::programs::Topic topic, std::uint64_t bound) override;
@@ -122,6 +146,8 @@ class Computer final : public Host {
   bool disk_lied_ = false;
   std::string_view damage_;  // the fault that justifies every later failure
   Life life_;
+  Restarts restarts_;
+  AssertionReader assertions_;
   std::uint64_t starts_ = 0;
   std::uint64_t calls_ = 0;
   bool left_early_ = false;
@@ -138,6 +164,8 @@ struct Cluster {
   bool closing = false;
   bool served = false;     // some request or export has succeeded
   std::string disabled{};  // says which node still failed after the storm, because of an injected fault
+  std::string damaged{};   // says which node has lost synced data, after which a server may refuse to serve
+  sim::AssertionCounts assertions{};
   std::string unsupported{};
   absl::Status error{};
   Moments moments{};

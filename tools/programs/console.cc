@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "protocols/core/text.h"
@@ -12,6 +13,7 @@ namespace {
 
 constexpr std::size_t kLongestCopiedLine = std::size_t{1} << 20;
 constexpr std::size_t kCopiedPartBytes = std::size_t{32} << 20;
+constexpr core::Duration kHeadlineLasts = std::chrono::seconds(1);
 
 void IgnoreLine(const std::string& /*line*/) {}
 
@@ -52,7 +54,8 @@ void Console::Remark(std::string_view event, core::Duration now) {
 std::string Console::LastLines(std::size_t count, std::string_view mark) const {
   std::string text;
   const std::size_t first = lines_ - std::min(lines_, count);
-  if (!panic_.empty() && panic_line_ < first) text.append(mark).append(panic_).append(mark).append("...");
+  if (!headline_.text.empty() && headline_.line < first)
+    text.append(mark).append(headline_.text).append(mark).append("...");
   for (std::size_t line = first; line < lines_; ++line) text.append(mark).append(last_[line % kLastLines]);
   return text;
 }
@@ -79,13 +82,29 @@ std::string Console::TakeLongCopy() {
   return copy->Text();
 }
 
+bool Console::HasPanicked(core::Duration now) const {
+  return headline_.severity == Severity::kPanic && now - headline_.time <= kHeadlineLasts;
+}
+
+// The line is in lower case. The panics are those of Go, Python, Java and Rust. Frames of a stack are indented.
+Console::Severity Console::SeverityOf(std::string_view line) {
+  const auto has = [&](std::string_view word) { return line.find(word) != std::string_view::npos; };
+  for (const char* start : {"panic: ", "fatal error: ", "traceback (most recent", "exception in thread "}) {
+    if (line.starts_with(start)) return Severity::kPanic;
+  }
+  if (line.starts_with("thread '") && has(" panicked at ")) return Severity::kPanic;
+  if (line.starts_with(' ') || line.starts_with('\t')) return Severity::kNone;
+  if (has("panic") || has("fatal") || has("exception")) return Severity::kFatal;
+  return has("error") ? Severity::kError : Severity::kNone;
+}
+
 void Console::EndLine(std::string& line, core::Duration now, OnLine on_line) {
   std::string& printable = last_[lines_++ % kLastLines];
   printable = Excerpt(line, longest_line_);
-  if (line.starts_with("panic: ") || line.starts_with("fatal error: ")) {
-    panic_ = printable;
-    panic_line_ = lines_ - 1;
-  }
+  absl::AsciiStrToLower(&line);
+  const Severity severity = SeverityOf(line);
+  if (now - headline_.time > kHeadlineLasts) headline_ = {};
+  if (severity != Severity::kNone && severity >= headline_.severity) headline_ = {severity, printable, lines_ - 1, now};
   line.clear();
   Add("", printable, now);
   on_line(printable);

@@ -28,13 +28,15 @@ class Console {
   // A line that faultline writes, such as "-- starts".
   void Remark(std::string_view event, core::Duration now);
 
-  // The last lines of output, each after `mark`. `count` is at most kLastLines. They follow the headline of an
-  // earlier panic, since the runtime of Go prints a long stack after it.
+  // The last lines of output, each after `mark`. `count` is at most kLastLines. They follow the most
+  // telling line of the last second, since runtimes print a long stack after an error.
   [[nodiscard]] std::string LastLines(std::size_t count, std::string_view mark) const;
   void ForgetLastLines() {
     lines_ = 0;
-    panic_.clear();
+    headline_ = {};
   }
+  // Whether a language's runtime has just reported a panic or an uncaught exception.
+  [[nodiscard]] bool HasPanicked(core::Duration now) const;
   [[nodiscard]] std::string_view last_line() const;
   [[nodiscard]] std::string Text() const;
 
@@ -43,14 +45,22 @@ class Console {
   std::string TakeLongCopy();
 
  private:
+  enum class Severity : std::uint8_t { kNone, kError, kFatal, kPanic };
+  struct Headline {
+    Severity severity{};
+    std::string text{};
+    std::size_t line = 0;
+    core::Duration time{};
+  };
+
+  static Severity SeverityOf(std::string_view line);
   void EndLine(std::string& line, core::Duration now, OnLine on_line);
   void Add(std::string_view mark, std::string_view line, core::Duration now);
 
   std::array<std::string, 2> unfinished_;     // by stream
   std::array<std::string, kLastLines> last_;  // a ring
   std::size_t lines_ = 0;                     // added to the ring
-  std::string panic_;
-  std::size_t panic_line_ = 0;
+  Headline headline_;
   std::string head_;
   std::string tail_;
   std::uint64_t cut_ = 0;  // lines between the two

@@ -35,7 +35,8 @@ sim::programs::SyncFate Computer::BeginSync() {
   if (!disk_.EndSync(access)) {
     disk_.DiscardUnsynced();
     fate.kind = Kind::kFails;
-    life_.excuse = damage_ = "a failed sync";
+    NoteDamage("a failed sync");
+    life_.excuse = damage_;
     life_.restart = faulty.errors.restart;
     Log(sync_text_ + " that fails");
   } else if (faulty.lying.on()) {
@@ -65,6 +66,7 @@ bool Computer::PowerFails() {
 }
 
 void Computer::Print(int stream, std::string_view bytes) {
+  if (stream == sim::programs::kAssertionsStream) return assertions_.Read(bytes);
   if (stream == 1 && behaviour_->TakeOutput(bytes)) return;
   console_.Print(stream, bytes, now().time_since_epoch(), [this](const std::string& line) { ObserveLine(line); });
 }
@@ -84,7 +86,10 @@ void Computer::Answer(core::RequestId id, Reply reply) {
 
 void Computer::Announce(Fact fact) {
   cluster_.served = cluster_.served || std::holds_alternative<facts::ExportAcknowledged>(fact);
-  starts_ += std::holds_alternative<facts::LibraryStarted>(fact);
+  if (std::holds_alternative<facts::LibraryStarted>(fact)) {
+    ++starts_;
+    assertions_.DropUnfinishedLine();
+  }
   env_->Announce(std::move(fact));
 }
 

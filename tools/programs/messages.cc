@@ -22,7 +22,7 @@ void Request::AppendTo(std::string& text) const {
   if (call) {
     text += call->Summary();
   } else if (function == facts::Operation::kRead) {
-    text += core::Texts("Read{k", key, "}");
+    text += core::Texts(is_final ? "FinalRead{k" : "Read{k", key, "}");
   } else {
     text += core::Texts(function ? "Write{k" : "Request{k", key, " ", value, "}");
   }

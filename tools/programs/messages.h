@@ -12,6 +12,7 @@
 #include "protocols/core/facts/foreign_facts.h"
 #include "protocols/core/facts/maelstrom_facts.h"
 #include "protocols/core/facts/pipeline_facts.h"
+#include "protocols/core/facts/program_facts.h"
 #include "protocols/core/types.h"
 #include "sim/programs/packet.h"
 
@@ -44,6 +45,8 @@ struct Request {
   std::uint64_t value = 0;                       // unique in the run
   core::NodeId node{};                           // the server to ask
   std::optional<facts::OperationCalled> call{};  // for a Maelstrom node, instead of `function`
+  bool is_final = false;                         // see final_reader.h
+  bool in_history = true;
   void AppendTo(std::string& text) const;
 };
 
@@ -60,11 +63,13 @@ struct Reply {
   void AppendTo(std::string& text) const;
 };
 
-using Fact = std::variant<facts::LibraryStarted, facts::LibraryFailed, facts::SpanEmitted, facts::SpanDropped,
-                          facts::SpanConfirmed, facts::ExporterLevel, facts::ChildStarted, facts::SpanStored,
-                          facts::SpanAcknowledged, facts::StoreShared, facts::StoreEmptied, facts::BehindPrograms,
-                          facts::ExportAcknowledged, facts::SpanRefused, facts::SpanAltered, facts::ServesSet,
-                          facts::ServesCounter, facts::ServesRegisters, facts::OperationCalled, facts::OperationEnded,
-                          facts::Echoed, facts::IdGenerated>;
+using Fact =
+    std::variant<facts::LibraryStarted, facts::LibraryFailed, facts::SpanEmitted, facts::SpanDropped,
+                 facts::SpanConfirmed, facts::ExporterLevel, facts::ChildStarted, facts::SpanStored,
+                 facts::SpanAcknowledged, facts::StoreShared, facts::StoreEmptied, facts::BehindPrograms,
+                 facts::ExportAcknowledged, facts::SpanRefused, facts::SpanAltered, facts::ServesSet,
+                 facts::ServesCounter, facts::ServesRegisters, facts::OperationCalled, facts::OperationEnded,
+                 facts::Echoed, facts::IdGenerated, facts::FinalValue, facts::FinalReadsMissed, facts::DiskBetrayed,
+                 facts::RestartSucceeded, facts::RestartFailed, facts::AssertionHeld, facts::AssertionFailed>;
 
 }  // namespace tools::programs

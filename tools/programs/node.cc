@@ -76,7 +76,7 @@ Request Node::RandomRequest(const sim::RequestDraw& draw, std::uint64_t unique) 
 }
 
 std::optional<facts::Invoked> Node::Describe(const Request& request) {
-  if (!request.function) return std::nullopt;
+  if (!request.function || !request.in_history) return std::nullopt;
   const bool writes = request.function == facts::Operation::kWrite;
   return facts::Invoked{{}, *request.function, request.key, writes ? request.value : 0};
 }

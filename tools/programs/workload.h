@@ -5,6 +5,7 @@
 #include <memory>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "invariants/invariant.h"
 #include "sim/programs/plan.h"
 #include "sim/workload.h"
@@ -19,7 +20,7 @@ struct Setup {
   sim::Plan& plan;
   std::uint32_t nodes = 0;                    // at first, one for each machine of the plan
   facts::Promise promise{};                   // at first, nothing
-  std::vector<invariants::FactTag> silent{};  // at first, it has every Fact that `no-crash` does not read
+  std::vector<invariants::FactTag> silent{};  // at first, it has every Fact but those of a Computer
   std::vector<invariants::Monitor*> observers{};
 
   // The run announces these facts, so their invariants apply.
@@ -29,6 +30,8 @@ struct Setup {
   }
 };
 
+using TellFact = absl::FunctionRef<void(core::NodeId, const Fact&)>;
+
 class Workload {
  public:
   virtual ~Workload() = default;
@@ -37,9 +40,16 @@ class Workload {
   virtual std::unique_ptr<Behaviour> MakeBehaviour(Host& host) = 0;
   // May change a client's next request, which is a read or a write by the scenario's mix.
   virtual void Complete(Request& /*request*/, const sim::RequestDraw& /*draw*/) {}
+  // The run has reached its end, and the invariants are about to judge it.
+  virtual void AtEnd(TellFact /*tell*/) {}
   // After the run, and after the job's history has been filled. The behaviours still exist.
   virtual void Finish(sim::Report& /*report*/) {}
 };
+
+// Whether the operations of client programs name this node.
+bool ServesClients(const sim::Plan& plan, std::uint32_t node);
+// How long a connection may stay silent after the storm.
+core::Duration LongestTcpBackOff(const sim::Plan& plan);
 
 // Each may throw Misconfigured.
 std::unique_ptr<Workload> MakeClientsWorkload(Setup& setup);

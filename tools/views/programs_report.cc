@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/programs/report.h"
+#include "tools/views/assertion_report.h"
 #include "tools/views/report_text.h"
 
 namespace tools {
@@ -24,6 +25,7 @@ std::string ProgramsText(const sim::programs::ProgramsReport& report) {
 
 void WritePrograms(const sim::programs::ProgramsReport& report, FieldWriter& out) {
   if (!report.unsupported.empty()) out.Text("unsupported", report.unsupported);
+  WriteAssertions(report.assertions, out);
   out.Key("programs");
   out.BeginArray();
   for (const sim::programs::NodeReport& node : report.nodes) {

@@ -8,8 +8,10 @@
 #include "protocols/core/params.h"
 #include "scenarios/format/seed_file.h"
 #include "scenarios/format/text.h"
+#include "sim/programs/report.h"
 #include "tools/binding/catalog.h"
 #include "tools/experiments/verdict.h"
+#include "tools/views/assertion_report.h"
 #include "tools/views/parameter_text.h"
 #include "tools/views/programs_report.h"
 #include "tools/views/tier_report.h"
@@ -280,6 +282,7 @@ std::string SummaryLine(const sim::Plan& plan, const Summary& summary) {
 std::string LoadLines(const sim::Report& report) {
   std::string text;
   if (report.programs) text += Label("programs") + ProgramsText(*report.programs) + "\n";
+  if (report.programs) text += AssertionLines(report.programs->assertions);
   if (report.requests) text += RequestsLine(*report.requests);
   if (report.service) text += ServiceLine(*report.service, report.spans.has_value());
   if (report.behind) {
@@ -310,6 +313,7 @@ std::string LoadLines(const Summary& summary) {
   std::string text;
   if (summary.starts > 0)
     text += Label("programs") + Count(summary.starts, "start") + ", " + Count(summary.calls, "call") + "\n";
+  text += AssertionLines(summary.assertions);
   for (const auto& [reason, runs] : summary.unsupported)
     text += Label("unsupported") + Count(runs, "run") + ": " + scenarios::Printable(reason) + "\n";
   if (summary.tiers) text += TierLines(*summary.tiers);

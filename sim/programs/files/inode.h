@@ -112,7 +112,8 @@ struct Inode : std::enable_shared_from_this<Inode> {
   std::uint32_t subfolders = 0;
   std::string text;  // of a link, or of a generated file that never changes
   Device device = Device::kNone;
-  std::weak_ptr<Pipe> pipe;  // of a named pipe, while that is open
+  std::weak_ptr<Pipe> pipe;       // of a named pipe, while that is open
+  bool takes_assertions = false;  // see kAssertionsFile
 
   // page_cache.h
   Pages cache;

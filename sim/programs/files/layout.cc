@@ -128,6 +128,8 @@ void Boot(State& state) {
   state.root->links = 1;
   InstallSystemFiles(state);
   for (const std::string_view path : kMemoryFolders) Install(state, path, Store::kMemory, S_IFDIR | S_ISVTX | 0777);
+  // It is no device, since SDKs truncate it and change its mode.
+  Install(state, kAssertionsFile, Store::kMemory, S_IFREG | 0644).takes_assertions = true;
   ShowScenario(state);
   ShowNamedFiles(state);
   for (const auto& [path, volume] : state.volumes) {

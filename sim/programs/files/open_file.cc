@@ -15,6 +15,17 @@ constexpr int kWriteSeals = F_SEAL_WRITE | F_SEAL_FUTURE_WRITE;
 // It ends with a page, so that a long write does not tear in other places than a short one.
 Range FirstPart(Range range) { return range.Within({0, range.WholePages().begin + kCopiedAtOnce}); }
 
+Result PrintAssertions(Context& context, const Buffers& buffers) {
+  std::string part;
+  for (std::size_t done = 0; done < buffers.size(); done += part.size()) {
+    part.resize(std::min(buffers.size() - done, kCopiedAtOnce));
+    buffers.Read(done, part);
+    context.digest.MixBytes(part);
+    context.hardware.Print(kAssertionsStream, part);
+  }
+  return static_cast<Result>(buffers.size());
+}
+
 }  // namespace
 
 OpenFile::OpenFile(State& of_machine, InodeRef of_inode, int open_flags)
@@ -66,6 +77,7 @@ std::string OpenFile::BytesAt(Call& call, Range range) {
 
 Result OpenFile::WriteAt(Call& call, const Buffers& buffers, std::uint64_t& offset, int how) {
   if (!Writes(*this)) return -EBADF;
+  if (inode->takes_assertions) return PrintAssertions(context, buffers);
   if (inode->device == Device::kFull) return -ENOSPC;
   if (inode->device != Device::kNone || buffers.size() == 0) return static_cast<Result>(buffers.size());
   if (!call.state) {

@@ -116,8 +116,13 @@ Result ExecuteAt(Call& call, int folder, std::size_t first, int flags) {
 
 // PATH stays the first entry.
 std::vector<std::string> EnvironmentOf(const MachinePlan& plan) {
-  std::vector<std::string> all{"PATH=" + std::string(kDefaultPath), "HOME=" + std::string(kNodeFolder), "USER=node",
-                               "LANG=C.UTF-8", "TZ=UTC"};
+  std::vector<std::string> all{"PATH=" + std::string(kDefaultPath),
+                               "HOME=" + std::string(kNodeFolder),
+                               "USER=node",
+                               "LANG=C.UTF-8",
+                               "TZ=UTC",
+                               "ANTITHESIS_SDK_LOCAL_OUTPUT=" + std::string(kAssertionsFile),
+                               "ANTITHESIS_OUTPUT_DIR=" + std::string(kAssertionsFolder)};
   for (const std::string& entry : plan.environment) {
     const std::string name = entry.substr(0, entry.find('=')) + "=";
     const auto same = std::ranges::find_if(all, [&](const std::string& other) { return other.starts_with(name); });

@@ -1,6 +1,6 @@
 // A key-value server with one file for each key, and its client program. Each can have a planted mistake.
 //
-//   register_store server correct|no_file_sync|no_directory_sync|early_reply|aborts|quits
+//   register_store server correct|no_file_sync|no_directory_sync|early_reply|aborts|quits|stalls|lags
 //   register_store client correct|sticks|denies|babbles|rambles|prefers_n1
 //   register_store clock|spin|unknown_call
 #include <arpa/inet.h>
@@ -18,6 +18,7 @@
 namespace {
 
 const char* variant = "";
+const time_t started = time(nullptr);
 bool Is(const char* name) { return strcmp(variant, name) == 0; }
 
 long Must(long result, const char* call) {
@@ -53,7 +54,7 @@ void Store(int folder, const char* key, const Value& value, int peer) {
 
 void Load(const char* key, int peer) {
   Value value{};
-  const int file = open(key, O_RDONLY);
+  const int file = Is("lags") && time(nullptr) < started + 2 ? -1 : open(key, O_RDONLY);
   SendText(peer, read(file, value, sizeof value) > 0 && value[0] != 0 ? value : "null");
   close(file);
 }
@@ -69,7 +70,7 @@ void Serve() {
   Must(bind(listener, reinterpret_cast<const sockaddr*>(&address), sizeof address), "bind");
   listen(listener, 64);
   fputs("ready\n", stderr);
-  for (int served = 0; served < 5 || !(Is("aborts") || Is("quits")); ++served) {
+  for (int served = 0; served < 5 || !(Is("aborts") || Is("quits") || Is("stalls")); ++served) {
     const int peer = accept(listener, nullptr, nullptr);
     SetTimeouts(peer, 50'000);
     char request[64] = {};
@@ -79,6 +80,7 @@ void Serve() {
     if (words == 2) Store(folder, key, value, peer);
     close(peer);
   }
+  if (Is("stalls")) pause();
   if (Is("quits")) exit(0);
   fputs("panic: \033[2Jtired", stderr);
   abort();

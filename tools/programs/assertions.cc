@@ -1,0 +1,150 @@
+#include "tools/programs/assertions.h"
+
+#include <algorithm>
+#include <array>
+#include <optional>
+
+#include "absl/strings/str_cat.h"
+#include "protocols/tracing/json.h"
+#include "tools/programs/console.h"
+
+namespace tools::programs {
+namespace {
+
+constexpr std::size_t kLongestAssertionLine = std::size_t{1} << 20;
+constexpr std::size_t kLongestAssertionText = 300;
+constexpr std::array<std::string_view, 5> kAssertionKinds{"always", "always_or_unreachable", "sometimes", "reachable",
+                                                          "unreachable"};
+
+std::string_view ReadRawValue(tracing::JsonReader& in) {
+  in.Peek();  // skips blanks
+  const std::string_view rest = in.Rest();
+  in.Skip();
+  return rest.substr(0, rest.size() - in.Rest().size());
+}
+
+std::string ReadSourceLocation(tracing::JsonReader& in) {
+  std::string file, line;
+  in.BeginObject();
+  while (const auto key = in.NextKey()) {
+    if (*key == "file" && in.Peek() == tracing::JsonReader::Kind::kString) {
+      file = in.ReadString();
+    } else if (*key == "begin_line") {
+      line = ":" + std::string(ReadRawValue(in));
+    } else {
+      in.Skip();
+    }
+  }
+  return file.empty() ? file : file + line;
+}
+
+}  // namespace
+
+struct AssertionReader::Assertion {
+  std::string kind;  // empty: the object is another event
+  std::string name;
+  std::string_view condition, hit, details;  // as JSON, since other events may use these keys differently
+  std::string location;
+
+  void Read(tracing::JsonReader& in) {
+    in.BeginObject();
+    while (const auto key = in.NextKey()) {
+      if (*key == "antithesis_assert") {
+        ReadSdkForm(in);
+      } else if (std::ranges::count(kAssertionKinds, *key) > 0 && in.Peek() == tracing::JsonReader::Kind::kString) {
+        kind = *key;
+        name = in.ReadString();
+      } else {
+        ReadSharedField(*key, in);
+      }
+    }
+    if (!kind.empty() && is_hit() && has_condition() && condition != "true" && condition != "false")
+      in.Fail(R"(want "condition": true or false)");
+  }
+
+  void ReadSdkForm(tracing::JsonReader& in) {
+    std::string type;
+    bool must_hit = true;
+    in.BeginObject();
+    while (const auto key = in.NextKey()) {
+      if (*key == "assert_type") {
+        type = in.ReadString();
+      } else if (*key == "must_hit") {
+        must_hit = in.ReadBool();
+      } else if (*key == "message" || (*key == "id" && name.empty())) {
+        name = in.ReadString();
+      } else if (*key == "location" && in.Peek() == tracing::JsonReader::Kind::kObject) {
+        location = ReadSourceLocation(in);
+      } else {
+        ReadSharedField(*key, in);
+      }
+    }
+    if (type == "always") kind = must_hit ? "always" : "always_or_unreachable";
+    if (type == "sometimes") kind = type;
+    if (type == "reachability") kind = must_hit ? "reachable" : "unreachable";
+    if (kind.empty()) in.Fail(R"(want "assert_type": "always", "sometimes" or "reachability")");
+  }
+
+  void ReadSharedField(std::string_view key, tracing::JsonReader& in) {
+    const std::string_view value = ReadRawValue(in);
+    if (key == "condition") condition = value;
+    if (key == "hit") hit = value;
+    if (key == "details" && value != "null" && value != "{}") details = value;
+  }
+
+  [[nodiscard]] bool is_hit() const { return hit != "false"; }
+  [[nodiscard]] bool has_condition() const { return kind != "reachable" && kind != "unreachable"; }
+  [[nodiscard]] bool holds() const { return has_condition() ? condition == "true" : kind == "reachable"; }
+
+  [[nodiscard]] std::string FailureText() const {
+    return absl::StrCat(has_condition() ? "fails its assertion \"" : "reaches the unreachable \"",
+                        Excerpt(name, kLongestAssertionText), "\"", location.empty() ? "" : " in ",
+                        Excerpt(location, kLongestAssertionText),
+                        details.empty() ? "" : "; details: ", Excerpt(details, kLongestAssertionText));
+  }
+};
+
+void AssertionReader::Read(std::string_view bytes) {
+  while (error_.empty()) {
+    const std::size_t end = bytes.find('\n');
+    line_ += bytes.substr(0, end);
+    if (line_.size() > kLongestAssertionLine) error_ = "the line is longer than 1 MiB";
+    if (end == std::string_view::npos || !error_.empty()) return;
+    ReadLine();
+    bytes.remove_prefix(end + 1);
+  }
+}
+
+// Threads that write their line feeds separately may leave two objects in one line.
+void AssertionReader::ReadLine() {
+  tracing::JsonReader in(line_, "assertion");
+  in.ReplaceHalfSurrogates();
+  while (in.ok() && in.NextValue()) {
+    Assertion assertion;
+    assertion.Read(in);
+    if (in.ok() && !assertion.kind.empty()) Count(assertion);
+    if (counts_.size() > sim::kMostAssertions) in.Fail(absl::StrCat("want at most ", sim::kMostAssertions, " names"));
+  }
+  error_ = std::string(in.status().message());
+  if (error_.empty()) line_.clear();
+}
+
+void AssertionReader::Count(const Assertion& assertion) {
+  sim::AssertionCount& count = counts_[{assertion.kind, Excerpt(assertion.name, kLongestAssertionText)}];
+  if (!assertion.is_hit()) return;
+  if (assertion.holds()) {
+    count.runs = 1;
+    if (++count.held == 1 && assertion.kind.starts_with("always")) host_.Announce(facts::AssertionHeld{});
+  } else if (++count.failed == 1 && assertion.kind != "sometimes") {
+    host_.Log(assertion.FailureText());
+    host_.Announce(facts::AssertionFailed{node_, assertion.FailureText()});
+  }
+}
+
+void AssertionReader::ThrowIfInvalid() const {
+  if (error_.empty()) return;
+  throw Misconfigured("writes an invalid assertion: " + Excerpt(error_, kLongestAssertionText) + "\n    " +
+                      Excerpt(line_, kLongestAssertionText));
+}
+
+}  // namespace tools::programs

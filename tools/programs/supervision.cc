@@ -1,0 +1,124 @@
+// The supervisor of a computer's process. It starts a failed process again, and decides what the failure shows.
+//
+// 1. SIGTERM and faults of the disk justify any end.
+// 2. A fault that may cut the node off from its peers justifies an error status, but no fatal signal or panic.
+// 3. A restarted process is on probation at first. Three failures in a row on probation violate `restart`.
+// 4. Any other failure violates `no-crash`. One on probation does so when a later start has succeeded.
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "sim/fault.h"
+#include "sim/time_bounds.h"
+#include "tools/programs/computer.h"
+
+namespace tools::programs {
+namespace {
+
+constexpr std::uint32_t kTriesToRestart = 3;
+constexpr std::size_t kQuotedLines = 4;  // a violation is a single line
+constexpr core::Duration kLongestProbation = std::chrono::seconds(5);
+constexpr core::Duration kShortestWatch = std::chrono::seconds(1);
+
+core::Duration ProbationOf(const sim::Plan& plan) { return std::min(plan.patience, kLongestProbation); }
+
+bool MayCutOff(const sim::FaultWindow& window, core::NodeId node) {
+  const auto is = [&](std::string_view family) { return window.kind.starts_with(family); };
+  if (is("clock_") || is("leap_second") || is("sync_lie")) return false;
+  const bool is_local = is("crash") || is("hazard") || is("sync_error") || is("disk_full");
+  return std::ranges::any_of(window.nodes, [&](core::NodeId victim) { return !is_local || victim != node; });
+}
+
+}  // namespace
+
+// As with systemd's Restart=on-failure, a command that ends well is not started again, unless clients need it.
+void Computer::Supervise(sim::programs::Exit exit) {
+  const sim::Plan& plan = cluster_.setup.plan;
+  const bool on_probation = std::exchange(life_.on_probation, false);
+  if (life_.terminated) return NoteEnd("a shutdown");  // its window restarts it
+  if (is_client()) throw Misconfigured(ExitText(exit) + ", but a client must keep reading operations" + LastOutput());
+  const bool ended_well = exit.code == 0 && exit.signal == 0;
+  if (ended_well && life_.excuse.empty() && !ServesClients(plan, node_)) return;
+  step_->restart_after = life_.restart;
+  if (!on_probation) NoteEnd("its own exit");
+  if (!life_.excuse.empty()) return ExcuseFailure(life_.excuse);
+  if (IsStartingUp()) throw Misconfigured(ExitText(exit) + " at its first start, before any fault" + LastOutput());
+
+  const bool gives_up = exit.signal == 0 && exit.code != 0 && !console_.HasPanicked(now().time_since_epoch());
+  if (const std::string fault = gives_up ? FaultThatCutsOff() : ""; !fault.empty()) {
+    restarts_.unsteady = true;
+    return Log("may have been cut off by " + fault + ", which justifies its exit");
+  }
+  const std::string lines = console_.LastLines(kQuotedLines, " | ");
+  const std::string failure = absl::StrCat(ExitText(exit), ended_well ? " although clients need it" : "",
+                                           lines.empty() ? "" : "; its log ends with", lines);
+  if (on_probation) return FailProbation(failure);
+  Announce(facts::LibraryFailed{failure});
+}
+
+bool Computer::IsStartingUp() const {
+  return starts_ == 1 && !cluster_.served && now().time_since_epoch() < cluster_.setup.plan.patience &&
+         std::ranges::max(step_->physics.effects) == 0;
+}
+
+void Computer::ExcuseFailure(std::string_view fault) {
+  NoteEnd(fault);
+  if (now().time_since_epoch() <= cluster_.setup.plan.storm) return;
+  cluster_.disabled = Name() + " still fails after " + std::string(fault) + " (injected)";
+  restarts_.hopeless = true;
+}
+
+// After a fault, TCP may stay silent for as long again, and the process may need its recovery timeout to notice.
+std::string Computer::FaultThatCutsOff() const {
+  const sim::Plan& plan = cluster_.setup.plan;
+  if (plan.nodes == 1) return "";
+  if (step_->physics.processes[node_].frozen) return "run.core";
+  if (!cluster_.disabled.empty()) return "a peer's damaged disk";
+  for (const sim::ActiveFault& fault : *step_->windows) {
+    if (!fault.HasCome(now()) || !MayCutOff(fault.window, core::NodeId{node_})) continue;
+    const core::TrueTime end{fault.window.end + sim::AftermathOf(fault, plan, step_->physics)};
+    const core::Duration length = fault.window.end - fault.window.begin;
+    if (life_.began < end && now() < end + length + plan.patience) return "the fault " + fault.window.kind;
+  }
+  return "";
+}
+
+void Computer::NoteEnd(std::string_view cause) {
+  life_.on_probation = false;
+  if (restarts_.failures == 0) restarts_.cause = std::string(cause) + " at " + core::Text(now());
+}
+
+// The first failure tells most, since it may leave the files in a worse state.
+void Computer::FailProbation(const std::string& failure) {
+  restarts_.unsteady = true;
+  if (++restarts_.failures == 1) restarts_.unreported = failure;
+  if (restarts_.failures != kTriesToRestart) return;
+  restarts_.hopeless = true;
+  Announce(facts::RestartFailed{absl::StrCat("does not start again after ", restarts_.cause, ": in the first of ",
+                                             kTriesToRestart, " tries it ", std::exchange(restarts_.unreported, ""))});
+}
+
+void Computer::ReviewProbation() {
+  if (!life_.on_probation || paused_ || now() - life_.began < ProbationOf(cluster_.setup.plan)) return;
+  EndProbation([this](core::NodeId, const Fact& fact) { Announce(fact); });
+}
+
+void Computer::EndProbation(TellFact tell) {
+  const core::NodeId node{node_};
+  if (std::exchange(life_.on_probation, false)) tell(node, facts::RestartSucceeded{});
+  if (!restarts_.unreported.empty())
+    tell(node, facts::LibraryFailed{"restarts after " + restarts_.cause + ", and " + restarts_.unreported});
+  restarts_ = {};
+}
+
+core::TrueTime Computer::WatchUntil(const sim::Physics& physics) const {
+  const sim::Plan& plan = cluster_.setup.plan;
+  const sim::Process& process = physics.processes[node_];
+  if (process.frozen || restarts_.hopeless) return {};
+  if (!process.up() || (step_ != nullptr && step_->restart_after)) return core::TrueTime::max();
+  const core::TrueTime calm{plan.storm + kShortestWatch};
+  return std::max(calm, life_.began + (restarts_.unsteady ? ProbationOf(plan) : kShortestWatch));
+}
+
+}  // namespace tools::programs

@@ -1,0 +1,21 @@
+#include "tools/programs/workload.h"
+
+#include <algorithm>
+#include <chrono>
+
+namespace tools::programs {
+
+bool ServesClients(const sim::Plan& plan, std::uint32_t node) {
+  const sim::programs::GroupPlan& servers = plan.programs->groups[plan.programs->served_by];
+  const bool has_client_programs = plan.programs->machines.size() > plan.nodes;
+  return has_client_programs && node >= servers.first && node < servers.first + servers.nodes;
+}
+
+// TCP doubles its wait at each retransmission (RFC 6298, §5.5). So a connection may stay silent for as long again as it
+// was cut, up to Linux's TCP_RTO_MAX.
+core::Duration LongestTcpBackOff(const sim::Plan& plan) {
+  if (!plan.programs->maelstrom.empty()) return {};
+  return std::min<core::Duration>(plan.storm, std::chrono::seconds(120));
+}
+
+}  // namespace tools::programs

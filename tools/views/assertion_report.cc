@@ -1,0 +1,52 @@
+#include "tools/views/assertion_report.h"
+
+#include "absl/strings/str_cat.h"
+#include "scenarios/format/text.h"
+
+namespace tools {
+namespace {
+
+constexpr std::string_view kSatisfied = "satisfied";
+
+std::string_view StateOfAssertion(const std::string& kind, const sim::AssertionCount& count) {
+  if (count.failed > 0 && kind != "sometimes") return "failed";
+  if (count.held > 0 || kind.ends_with("unreachable")) return kSatisfied;
+  return count.failed > 0 ? "never true" : "never reached";
+}
+
+}  // namespace
+
+std::string AssertionLines(const sim::AssertionCounts& counts) {
+  constexpr std::size_t kMostLines = 10;
+  constexpr const char* kIndent = "              ";
+  if (counts.empty()) return "";
+  std::string lines;
+  std::size_t open = 0;
+  for (const auto& [assertion, count] : counts) {
+    const std::string state(StateOfAssertion(assertion.first, count));
+    if (state == kSatisfied || ++open > kMostLines) continue;
+    absl::StrAppend(&lines, kIndent, state, ": ", scenarios::Printable(assertion.first + " \"" + assertion.second),
+                    "\"\n");
+  }
+  if (open > kMostLines) absl::StrAppend(&lines, kIndent, open - kMostLines, " more with --format json\n");
+  return absl::StrCat("  asserted    ", counts.size() - open, " of ", counts.size(), " satisfied\n", lines);
+}
+
+void WriteAssertions(const sim::AssertionCounts& counts, FieldWriter& out) {
+  if (counts.empty()) return;
+  out.Key("assertions");
+  out.BeginArray();
+  for (const auto& [assertion, count] : counts) {
+    out.BeginObject();
+    out.Text("kind", assertion.first);
+    out.Text("name", assertion.second);
+    out.Text("state", StateOfAssertion(assertion.first, count));
+    out.Whole("true", count.held);
+    out.Whole("false", count.failed);
+    out.Whole("runs_true", count.runs);
+    out.EndObject();
+  }
+  out.EndArray();
+}
+
+}  // namespace tools
