@@ -24,6 +24,7 @@
 #include "tools/binding/registries.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
+#include "tools/commands/compare_programs.h"
 #include "tools/experiments/comparison.h"
 #include "tools/experiments/in_order.h"
 #include "tools/histories/history_file.h"
@@ -160,24 +161,19 @@ absl::StatusOr<Contestant> Admit(const scenarios::LoadedScenario& own, const std
   return Contestant{name, *std::move(experiment), swarm ? named->settings : std::vector<std::string>{}};
 }
 
-absl::StatusOr<std::vector<Contestant>> AdmitAll(const CompareOptions& options) {
-  const absl::StatusOr<scenarios::LoadedScenario> own = Load(options.scenario, options.sets);
-  if (!own.ok()) return own.status();
-  if (own->plan.programs)
-    return absl::InvalidArgumentError(own->plan.name +
-                                      " runs programs, and `compare` is for protocols; `run` each variant instead");
-  if (!options.histories.empty() && own->traces) {
-    return absl::InvalidArgumentError("--histories: " + own->plan.name + " has no clients that record a history");
+absl::StatusOr<std::vector<Contestant>> AdmitAll(const CompareOptions& options, const scenarios::LoadedScenario& own) {
+  if (!options.histories.empty() && own.traces) {
+    return absl::InvalidArgumentError("--histories: " + own.plan.name + " has no clients that record a history");
   }
-  if (options.protocols.empty() && own->plan.protocol == scenarios::kPlainBackend)
+  if (options.protocols.empty() && own.plan.protocol == scenarios::kPlainBackend)
     return RefusedProtocols(
         "the scenario has a plain backend; name protocols to replace it, or compare settings with `sweep`");
   std::vector<Contestant> contestants;
-  for (const std::string& name : options.protocols.empty() ? Comparable(*own) : options.protocols) {
+  for (const std::string& name : options.protocols.empty() ? Comparable(own) : options.protocols) {
     for (const Contestant& other : contestants) {
       if (other.name == name) return RefusedProtocols("\"" + scenarios::Printable(name) + "\" is named twice");
     }
-    absl::StatusOr<Contestant> contestant = Admit(*own, name);
+    absl::StatusOr<Contestant> contestant = Admit(own, name);
     if (!contestant.ok()) return contestant.status();
     contestants.push_back(*std::move(contestant));
   }
@@ -456,7 +452,10 @@ absl::Status MakeFolder(const std::string& path) {
 }  // namespace
 
 int CompareCommand(const CompareOptions& options) {
-  absl::StatusOr<std::vector<Contestant>> contestants = AdmitAll(options);
+  absl::StatusOr<scenarios::LoadedScenario> own = Load(options.scenario, options.sets);
+  if (!own.ok()) return PrintErrors(own.status());
+  if (own->plan.programs) return CompareWithModel(options, *std::move(own));
+  absl::StatusOr<std::vector<Contestant>> contestants = AdmitAll(options, *own);
   if (!contestants.ok()) return PrintErrors(contestants.status());
   if (!contestants->empty()) {
     const Experiment& first = contestants->front().experiment;
@@ -498,6 +497,9 @@ void DescribeCompare(Command& command) {
       "Healing is the time from the end of the storm until a new request is committed, and until the whole core\n"
       "has applied it.\n"
       "A commit is one entry, counted once per cluster. Messages and bytes are those between its nodes.\n"
+      "A scenario of Collector programs runs beside the model that `import` makes of their --config files, by\n"
+      "default for one seed. Both get the same spans and fault windows, but draw their own delays and back-offs.\n"
+      "Refused spans were given up by their application. Lost spans were acknowledged and not delivered.\n"
       "Exit status: 0 everything was checked, even if a consistency is violated; 1 an invariant is violated;\n"
       "2 a result is inconclusive; 4 a repeated run gave another digest.\n"
       "Examples:\n"

@@ -49,6 +49,10 @@ struct ConfigFile {
 // The names are distinct and valid for tiers, and the variables are substituted.
 std::vector<Collector> FindCollectors(const ImportOptions& options, Sources& sources, Findings& findings);
 
+// import.cc. The remaining steps of an import. It fails if `findings` already has an error.
+absl::StatusOr<Imported> ImportCollectors(const std::vector<Collector>& collectors, const ImportOptions& options,
+                                          Findings& findings);
+
 // Whether a map has a section of a Collector's configuration.
 bool IsConfig(const Cursor& at);
 // Returns a valid name that is not in `taken`, and adds it there.

@@ -57,7 +57,11 @@ bool CheckWithLoader(importing::Findings& findings) {
 absl::StatusOr<Imported> Import(const ImportOptions& options) {
   importing::Sources sources;
   importing::Findings findings;
-  const std::vector<importing::Collector> collectors = FindCollectors(options, sources, findings);
+  return ImportCollectors(FindCollectors(options, sources, findings), options, findings);
+}
+
+absl::StatusOr<Imported> importing::ImportCollectors(const std::vector<Collector>& collectors,
+                                                     const ImportOptions& options, Findings& findings) {
   if (!findings.ok()) return findings.status();
   const std::vector<importing::Hop> chain = LinkCollectors(collectors, options, findings);
   if (chain.size() > facts::kMostTiers) findings.Error({}, "a scenario has at most 8 tiers: choose with --only");

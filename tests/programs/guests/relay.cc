@@ -1,4 +1,4 @@
-// relay MODE HOST: receives OTLP/HTTP on port 4318 and forwards it to HOST. It stands in for a Collector.
+// relay MODE HOST [IGNORED...]: receives OTLP/HTTP on port 4318 and forwards it to HOST. It stands in for a Collector.
 //
 // In the mode `correct`, it appends each export to a file and syncs that before it answers. A thread forwards the file,
 // from its beginning after each restart. Each other mode changes one thing, where `Is` names it.
@@ -198,7 +198,7 @@ void Spawn(void* (*function)(void*), void* argument) {
 }  // namespace
 
 int main(int count, char** words) {
-  if (count != 3) return 2;
+  if (count < 3) return 2;
   mode = words[1];
   next_host = words[2];
   std::signal(SIGPIPE, SIG_IGN);

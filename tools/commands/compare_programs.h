@@ -1,0 +1,11 @@
+// `compare` for a scenario of Collector programs: runs each seed through them and through their model.
+#pragma once
+
+#include "scenarios/format/load.h"
+#include "tools/options.h"
+
+namespace tools {
+
+int CompareWithModel(const CompareOptions& options, scenarios::LoadedScenario scenario);
+
+}  // namespace tools

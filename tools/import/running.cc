@@ -1,0 +1,120 @@
+#include "tools/import/running.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <utility>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/strip.h"
+#include "scenarios/format/text.h"
+#include "tools/import/addresses.h"
+
+namespace tools::importing {
+namespace {
+
+// A location without a scheme is a file (the Collector's confmap/resolver.go).
+void MergeConfigAt(const std::string& location, const RunningCollector& from, Yaml& config, Sources& sources,
+                   Findings& findings) {
+  const std::string path = std::filesystem::path(std::string(absl::StripPrefix(location, "file:"))).lexically_normal();
+  const auto file = from.files.find(std::string(absl::StripPrefix(path, from.folder + "/")));
+  if (file == from.files.end())
+    return findings.Error({.key = from.name}, "each --config must name one of the program's `files`");
+  const std::string& name = sources.file_names.emplace_back(scenarios::Printable(from.name + "/" + file->first));
+  if (file->second.size() > kMostYamlBytes) return findings.Error({name}, "is larger than 1 MiB");
+  const auto documents = sources.parser.ParseFile(file->second, name);
+  if (!documents.ok()) return findings.Error(documents.status());
+  if (!documents->empty()) MergeYaml(config, documents->front());
+}
+
+Collector ReadRunning(const RunningCollector& from, Sources& sources, Findings& findings) {
+  Collector collector{from.name, {}};
+  findings.tier = from.name;
+  for (std::size_t i = 1; i < from.command.size(); ++i) {
+    const std::string& word = from.command[i];
+    const std::string flag = word.substr(0, word.find('='));
+    if (Among(flag, "--set --feature-gates")) findings.NotModelled({.key = from.name}, "the argument " + flag);
+    if (flag != "--config" || (word == flag && ++i == from.command.size())) continue;
+    const std::string location = word == flag ? from.command[i] : word.substr(flag.size() + 1);
+    MergeConfigAt(location, from, collector.config, sources, findings);
+  }
+  if (findings.ok() && !IsConfig(collector.root()))
+    findings.Error({.key = from.name},
+                   "the model needs a Collector's configuration: want --config FILE in the command");
+  for (const std::string& variable : from.environment)
+    collector.variables[variable.substr(0, variable.find('='))] = variable.substr(variable.find('=') + 1);
+  Substitute(collector.config, collector.variables, sources.parser);
+  return collector;
+}
+
+bool SendsToOneOf(const Route& route, const std::vector<std::string>& hosts) {
+  const std::string host = absl::StrJoin(AddressOf(route.exporter).labels, ".");
+  return route.delivers &&
+         std::ranges::any_of(hosts, [&](const std::string& one) { return absl::EqualsIgnoreCase(one, host); });
+}
+
+// Chooses the first route that leads to one of `targets`. Returns that target's index, or their number.
+std::size_t LinkToOneOf(const Collector& collector, const std::vector<RunningCollector>& targets,
+                        ImportOptions& options, Findings& findings) {
+  findings.tier = collector.name;
+  for (const Route& route : RoutesOf(collector, findings)) {
+    for (std::size_t i = 0; i < targets.size(); ++i) {
+      if (!SendsToOneOf(route, targets[i].hosts)) continue;
+      options.links.push_back(absl::StrCat(collector.name, "=", targets[i].name));
+      options.exporters.push_back(absl::StrCat(collector.name, "=", route.exporter.id));
+      if (route.exporter.balances())
+        findings.NotModelled(route.exporter.config.where, "the members' addresses, so a trace may go to another one");
+      return i;
+    }
+  }
+  findings.Error({.key = collector.name}, "no trace pipeline exports to another program or to the backend");
+  return targets.size();
+}
+
+// `targets` has the collectors, and then the backend.
+void LinkRunning(const std::vector<Collector>& collectors, const std::vector<RunningCollector>& targets,
+                 ImportOptions& options, Findings& findings) {
+  std::size_t at = 0, hops = 0;
+  for (; at < collectors.size() && hops <= collectors.size(); ++hops)
+    at = LinkToOneOf(collectors[at], targets, options, findings);
+  if (findings.ok() && hops != collectors.size())
+    findings.Error({}, "the model needs one chain through all programs, from " + targets[0].name + " to the backend");
+}
+
+// The scenario of the programs gives the load and the links, and its user has no options of `import`.
+void KeepNotesOnTiers(std::vector<ImportNote>& notes) {
+  std::erase_if(notes, [](const ImportNote& note) { return note.tier.empty(); });
+  for (ImportNote& note : notes)
+    note.text.resize(std::min({note.text.size(), note.text.find(" (--"), note.text.find(": give --")}));
+}
+
+}  // namespace
+}  // namespace tools::importing
+
+namespace tools {
+
+absl::StatusOr<Imported> ImportRunning(const std::vector<RunningCollector>& running,
+                                       const std::vector<std::string>& backend) {
+  importing::Sources sources;
+  importing::Findings findings;
+  // Only sizing reads a tier's grace period. The fault `shutdown` has its own.
+  ImportOptions options{.files = {}, .grace_period = {"30s"}, .kind = {"host"}};
+  std::vector<importing::Collector> collectors;
+  for (const RunningCollector& one : running) {
+    collectors.push_back(importing::ReadRunning(one, sources, findings));
+    options.replicas.push_back(absl::StrCat(one.name, "=", one.replicas));
+  }
+  std::vector<RunningCollector> targets = running;
+  targets.push_back({.name = "backend", .hosts = backend});
+  if (findings.ok()) importing::LinkRunning(collectors, targets, options, findings);
+  absl::StatusOr<Imported> imported = ImportCollectors(collectors, options, findings);
+  if (!imported.ok()) return imported;
+  if (imported->tiers.size() != running.size())
+    return absl::InvalidArgumentError("the model needs programs, not the backend, as the members of a balancer");
+  importing::KeepNotesOnTiers(imported->assumed);
+  importing::KeepNotesOnTiers(imported->not_modelled);
+  return imported;
+}
+
+}  // namespace tools
