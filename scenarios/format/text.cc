@@ -204,7 +204,7 @@ void TextReader::ReadBlock(Message& message, const FieldDescriptor& field, const
       *(field.is_repeated() ? reflection.AddMessage(&message, &field) : reflection.MutableMessage(&message, &field));
   ReadFields(inner, path + ".", &open);
   const FieldDescriptor* key = inner.GetDescriptor()->FindFieldByName("key");
-  if (key == nullptr) return;
+  if (key == nullptr || key->cpp_type() != FieldDescriptor::CPPTYPE_STRING) return;
   locations_.where.emplace(list + "." + inner.GetReflection()->GetString(inner, key), At(locations_.file, at));
 }
 
