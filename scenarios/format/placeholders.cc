@@ -118,7 +118,8 @@ class Expander {
     if (placeholder == "end") return Fail("this {{end}} closes no {{each}}");
     if (placeholder.starts_with("each ")) return Fail("want {{end}} before the next {{each}}");
     if (placeholder == "backend") return Fail("only a scenario with `traces` has a {{backend}}");
-    std::vector<std::string> known{"name", "number", "address", "folder", "scenario", "backend", "each", "end"};
+    std::vector<std::string> known(kPlaceholderWords.begin(), kPlaceholderWords.end());
+    for (const core::Parameter& variable : viewpoint_.variables) known.push_back(variable.key);
     known.push_back("n" + std::to_string(viewpoint_.members - 1) + ".address");
     for (const sim::programs::GroupPlan& group : viewpoint_.groups) known.push_back(group.name + ".address");
     const std::string shown(placeholder.substr(0, kLongestPlaceholderShown));
@@ -129,6 +130,9 @@ class Expander {
 
   [[nodiscard]] std::optional<std::string> ValueOf(std::string_view placeholder, std::uint32_t node) const {
     if (std::optional<std::string> literal = WithoutQuotes(placeholder)) return literal;
+    for (const auto& [key, value] : viewpoint_.variables) {
+      if (key == placeholder) return value;
+    }
     if (placeholder == "folder") return std::string(sim::programs::kNodeFolder);
     if (placeholder == "scenario") return std::string(sim::programs::kScenarioFolder);
     if (placeholder == "backend" && viewpoint_.has_backend) return Property("address", viewpoint_.members);
@@ -168,7 +172,7 @@ class Expander {
   }
 
   const std::string_view text_;
-  const Viewpoint viewpoint_;
+  const Viewpoint& viewpoint_;
   const std::size_t most_bytes_;
   std::size_t at_ = 0;
   std::string result_, problem_;

@@ -5,18 +5,25 @@
 //   {{n2.address}} {{redis.name}}        another node, or the first node of a program
 //   {{each peers ","}}...{{end}}         once for each node of a set, which is "this node" inside
 //   {{"{{"}} {{bytes 00ff}}              literal text and literal bytes
+//   {{snapshot_count}}                   a variable of the program
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/statusor.h"
+#include "protocols/core/params.h"
 #include "sim/programs/plan.h"
 
 namespace scenarios {
+
+inline constexpr std::array kPlaceholderWords{"name",    "number", "address", "folder", "scenario",
+                                              "backend", "each",   "end",     "bytes"};
 
 // The node for which a text is expanded.
 struct Viewpoint {
@@ -24,6 +31,7 @@ struct Viewpoint {
   std::uint32_t members = 0;
   std::uint32_t node = 0;  // the clients follow the members
   bool has_backend = false;
+  std::vector<core::Parameter> variables{};
 };
 
 // "n2", "c0".

@@ -6,6 +6,7 @@
 #include "scenarios/format/command_words.h"
 #include "scenarios/format/placeholders.h"
 #include "scenarios/format/program_trust.h"
+#include "scenarios/format/program_variables.h"
 
 namespace scenarios {
 namespace {
@@ -20,11 +21,12 @@ bool LiesBelow(const std::string& path, std::string_view folder) { return path.s
 
 class MachineReader {
  public:
-  MachineReader(const Viewpoint& viewpoint, FieldReader& reader) : viewpoint_(viewpoint), reader_(reader) {}
+  MachineReader(Viewpoint viewpoint, FieldReader& reader) : viewpoint_(std::move(viewpoint)), reader_(reader) {}
 
   // Reads the next node.
   void Add(const std::string& field, const Program& program) {
     machines_.emplace_back().node = viewpoint_.node;
+    viewpoint_.variables = VariablesOf(program);
     hosts_.push_back({HostName(viewpoint_)});
     ReadList(field + ".env", program.env(), &MachineReader::AddVariable);
     ReadList(field + ".volumes", program.volumes(), &MachineReader::AddVolume);

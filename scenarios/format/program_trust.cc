@@ -1,10 +1,12 @@
 #include "scenarios/format/program_trust.h"
 
+#include <algorithm>
 #include <atomic>
 #include <filesystem>
 #include <set>
 
 #include "absl/strings/escaping.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "scenarios/embedded.h"
 #include "scenarios/format/file.h"
@@ -57,6 +59,9 @@ void CopyBuiltInFiles(Program& program) {
 std::string IdentityOf(Program program) {
   program.clear_nodes();
   program.clear_recovery_timeout();
+  for (Program::Variable& variable : *program.mutable_variables()) {
+    if (std::ranges::count(variable.values(), variable.value()) > 0) variable.clear_value();
+  }
   return PrintText(program);
 }
 
@@ -92,6 +97,10 @@ std::string Undisguised(const std::string& text) {
 std::string RefusalOf(const Program& program) {
   std::string text = "runs " + Undisguised(program.command());
   for (const std::string& variable : program.env()) text += ", env " + Undisguised(variable);
+  for (const Program::Variable& variable : program.variables()) {
+    const std::string values = variable.value().empty() ? absl::StrJoin(variable.values(), " | ") : variable.value();
+    text += ", variable " + Undisguised(variable.key() + "=" + values);
+  }
   for (const Program::File& file : program.files())
     text += ", file " + Undisguised(SourceOf(file).empty() ? file.path() : SourceOf(file));
   return text + "; if you trust it, add --allow-programs";

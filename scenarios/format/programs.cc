@@ -10,6 +10,7 @@
 #include "scenarios/format/latency.h"
 #include "scenarios/format/program_machines.h"
 #include "scenarios/format/program_trust.h"
+#include "scenarios/format/program_variables.h"
 #include "sim/pattern.h"
 #include "sim/programs/plan.h"
 #include "sim/targets.h"
@@ -20,7 +21,7 @@ namespace {
 using sim::programs::ProgramsPlan;
 
 constexpr int kMostPrograms = 16, kMostOfProgramList = 256;
-constexpr std::uint32_t kDefaultProgramNodes = 3, kMostMachines = 100, kHighestPort = 65'535;
+constexpr std::uint32_t kDefaultProgramNodes = 3, kMostMachines = 100, kHighestPort = 65'535, kLargestValue = 1 << 20;
 constexpr std::uint64_t kDefaultMaxCalls = 20'000'000, kMostCalls = 1'000'000'000'000;
 constexpr core::Duration kDefaultRecoveryTimeout = std::chrono::seconds(10);
 constexpr core::Between kThinkOfPrograms{std::chrono::milliseconds(50), std::chrono::milliseconds(300)};
@@ -52,9 +53,10 @@ bool AreDebianPackages(const std::string& text) {
 bool CheckBlock(const std::string& field, const Program& program, FieldReader& reader) {
   if (!AreDebianPackages(program.package()))
     reader.Problem(field + ".package", "want names of Debian packages, with spaces between them");
-  const int longest = std::max(
-      {program.env_size(), program.files_size(), program.volumes_size(), program.aliases_size(), program.needs_size()});
+  const int longest = std::max({program.env_size(), program.files_size(), program.volumes_size(),
+                                program.aliases_size(), program.needs_size(), program.variables_size()});
   if (longest > kMostOfProgramList) reader.Problem(field, "want at most 256 entries in each list");
+  if (longest <= kMostOfProgramList) CheckVariables(field, program, reader);
   return longest <= kMostOfProgramList;
 }
 
@@ -122,6 +124,7 @@ void ReadPromise(const faultline::scenarios::Workload& from, FieldReader& reader
     reader.Problem("workload.consistency",
                    "want \"linearizable\", \"sequential\" or \"none\", got \"" + from.consistency() + "\"");
   }
+  reader.Count("workload.value_size", from.value_size(), kLargestValue, to.value_size);
   if (from.served_by().empty()) return;
   std::vector<std::string> names;
   for (const sim::programs::GroupPlan& group : to.groups) {
@@ -154,8 +157,8 @@ void ReadMaelstrom(const Scenario& scenario, FieldReader& reader) {
     reader.Problem("workload.maelstrom", "want one of " + absl::StrJoin(kMaelstromWorkloads, ", ") +
                                              core::DidYouMean(from.maelstrom(), kMaelstromWorkloads));
   }
-  if (!from.consistency().empty() || !from.served_by().empty())
-    reader.Problem("workload", "a Maelstrom workload has no `consistency` or `served_by`");
+  if (!from.consistency().empty() || !from.served_by().empty() || from.value_size() != 0)
+    reader.Problem("workload", "a Maelstrom workload has no `consistency`, `served_by` or `value_size`");
 }
 
 // Later checks know only the other targets, so they could not suggest a program.
@@ -206,6 +209,7 @@ void RejectFieldsOfPrograms(const Scenario& scenario, FieldReader& reader) {
   reject(kClientField, scenario.workload().has_client());
   reject("workload.served_by", !scenario.workload().served_by().empty());
   reject("workload.consistency", !scenario.workload().consistency().empty());
+  reject("workload.value_size", scenario.workload().value_size() != 0);
   reject("workload.maelstrom", !scenario.workload().maelstrom().empty());
   reject("run.max_calls", scenario.run().max_calls() != 0);
 }

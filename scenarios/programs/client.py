@@ -3,6 +3,8 @@ import json
 import socket
 import sys
 
+NEVER_WRITTEN = 0
+
 
 class Session:
     """A connection to one node. Any OSError ends it, and the next operation makes a new one."""
@@ -15,10 +17,10 @@ class Session:
         self.socket.connect((address, self.port))
         self.input = self.socket.makefile("rb")
 
-    def read(self, key: int) -> int | None:
+    def read(self, key: int) -> bytes | None:
         raise NotImplementedError
 
-    def write(self, key: int, value: int) -> None:
+    def write(self, key: int, value: bytes) -> None:
         raise NotImplementedError
 
     def receive(self, size: int) -> bytes:
@@ -34,6 +36,20 @@ class Session:
         return line.decode().rstrip()
 
 
+def encode(value: int, size: int) -> bytes:
+    return (b"%d" % value).ljust(size, b"x")
+
+
+def decode(data: bytes | None, size: int) -> int | None:
+    if data is None:
+        return None
+    digits = data[:19].rstrip(b"x")
+    if digits.isdigit() and data == encode(int(digits), size):
+        return int(digits)
+    print("damaged value:", data, file=sys.stderr)
+    return NEVER_WRITTEN
+
+
 def serve(connect: type[Session]) -> None:
     session = None
     address = ""
@@ -46,10 +62,10 @@ def serve(connect: type[Session]) -> None:
                 session = connect(address, operation["timeout"])
             session.socket.settimeout(operation["timeout"])
             if operation["f"] == "read":
-                result["value"] = session.read(operation["key"])
+                result["value"] = decode(session.read(operation["key"]), operation["size"])
             else:
                 result["type"] = "info"  # from here on, the write may take effect whatever the answer is
-                session.write(operation["key"], operation["value"])
+                session.write(operation["key"], encode(operation["value"], operation["size"]))
             result["type"] = "ok"
         except OSError as error:
             result["error"] = str(error)

@@ -23,11 +23,11 @@ class JetStream(Session):
         super().__init__(address, timeout)
         self.socket.sendall(f'CONNECT {{"verbose":false}}\r\nSUB _INBOX.{sys.argv[1]}.* 1\r\n'.encode())
         if not JetStream.stream_exists:
-            self.request("$JS.API.STREAM.CREATE.store", STREAM)
+            self.request("$JS.API.STREAM.CREATE.store", json.dumps(STREAM))
             JetStream.stream_exists = True
 
-    def request(self, subject: str, content: object) -> Any:
-        inbox, body = next(inboxes), json.dumps(content)
+    def request(self, subject: str, body: str) -> Any:
+        inbox = next(inboxes)
         self.socket.sendall(f"PUB {subject} {inbox} {len(body)}\r\n{body}\r\n".encode())
         while not (line := self.receive_line()).startswith(f"MSG {inbox} "):
             if line == "PING":
@@ -37,12 +37,12 @@ class JetStream(Session):
             raise OSError(reply["error"].get("description"))
         return reply
 
-    def read(self, key: int) -> int | None:
-        message = self.request("$JS.API.STREAM.MSG.GET.store", {"last_by_subj": f"key.{key}"}).get("message")
-        return int(b64decode(message["data"])) if message else None
+    def read(self, key: int) -> bytes | None:
+        message = self.request("$JS.API.STREAM.MSG.GET.store", json.dumps({"last_by_subj": f"key.{key}"})).get("message")
+        return b64decode(message.get("data", "")) if message else None
 
-    def write(self, key: int, value: int) -> None:
-        self.request(f"key.{key}", value)
+    def write(self, key: int, value: bytes) -> None:
+        self.request(f"key.{key}", value.decode())
 
 
 serve(JetStream)

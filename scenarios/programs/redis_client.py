@@ -1,10 +1,19 @@
-"""Redis behind Sentinel: https://redis.io/docs/latest/develop/reference/sentinel-clients/"""
+"""Redis behind Sentinel, or as a cluster. The argument says which: sentinel or cluster.
+
+https://redis.io/docs/latest/develop/reference/sentinel-clients/
+https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/
+"""
+import sys
+
 from client import Session, serve
 
 
-class Connection(Session):
+class Redis(Session):
+    port = 6379
+
     def call(self, command: str) -> list[str]:
-        self.socket.sendall(f"{command}\r\n".encode())
+        words = command.split()
+        self.socket.sendall((f"*{len(words)}\r\n" + "".join(f"${len(word)}\r\n{word}\r\n" for word in words)).encode())
         return self.reply()
 
     def reply(self) -> list[str]:
@@ -19,26 +28,35 @@ class Connection(Session):
             return [] if rest == "-1" else [self.receive_line()]
         return [rest]
 
+    def read(self, key: int) -> bytes | None:
+        found = self.call(f"GET {key}")
+        return found[0].encode() if found else None
 
-class Sentinel(Connection):
+    def write(self, key: int, value: bytes) -> None:
+        self.call(f"SET {key} {value.decode()}")
+
+
+class Sentinel(Redis):
     port = 26379
 
 
-class Primary(Connection):
-    port = 6379
-
+class Primary(Redis):
     def __init__(self, sentinel: str, timeout: float) -> None:
         address, _ = Sentinel(sentinel, timeout).call("SENTINEL get-master-addr-by-name store")
         super().__init__(address, timeout)
         if self.call("ROLE")[0] != "master":
             raise OSError(f"{address} is not the primary")
 
-    def read(self, key: int) -> int | None:
-        found = self.call(f"GET {key}")
-        return int(found[0]) if found else None
 
-    def write(self, key: int, value: int) -> None:
-        self.call(f"SET {key} {value}")
+class Cluster(Redis):
+    def call(self, command: str) -> list[str]:
+        try:
+            return super().call(command)
+        except OSError as error:
+            if not str(error).startswith("MOVED "):
+                raise
+            owner = str(error).split()[-1].split(":")[0]
+            return Redis(owner, self.socket.gettimeout() or 1).call(command)
 
 
-serve(Primary)
+serve(Primary if sys.argv[1] == "sentinel" else Cluster)

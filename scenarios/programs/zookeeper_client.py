@@ -37,14 +37,14 @@ class ZooKeeper(Session):
             raise OSError(f"error {error}")
         return None if error else reply[16:]
 
-    def read(self, key: int) -> int | None:
+    def read(self, key: int) -> bytes | None:
         # Even after `sync` a read may be stale, but not after a write ("ZooKeeper Internals", Consistency Guarantees).
         self.call(SET_DATA, "/", sized(b"") + ANY_VERSION)
         reply = self.call(GET_DATA, f"/{key}", b"\0")
-        return None if reply is None else int(reply[4:4 + int.from_bytes(reply[:4], "big")])
+        return None if reply is None else reply[4:4 + int.from_bytes(reply[:4], "big")]
 
-    def write(self, key: int, value: int) -> None:
-        data = sized(b"%d" % value)
+    def write(self, key: int, value: bytes) -> None:
+        data = sized(value)
         while not self.call(SET_DATA, f"/{key}", data + ANY_VERSION):
             if self.call(CREATE, f"/{key}", data + OPEN_AND_PERSISTENT):
                 return

@@ -4,9 +4,9 @@
 #include <array>
 #include <chrono>
 #include <string>
-#include <vector>
 
-#include "absl/strings/str_split.h"
+#include "scenarios/format/programs.h"
+#include "scenarios/swarm/swarm_program_faults.h"
 #include "scenarios/swarm/swarm_stream.h"
 
 namespace scenarios {
@@ -14,88 +14,79 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Targets and values are alternatives, separated by "|".
-struct ProgramFault {
-  const char* kind;
-  std::uint32_t weight;
-  bool ends_processes;
-  const char* targets;
-  const char* parameter = nullptr;
-  const char* values = nullptr;
-};
-constexpr std::array kProgramFaults{
-    ProgramFault{"partition", 6, false, "any|minority", "direction", "both|both|in|out"},
-    ProgramFault{"crash", 6, true, "any|any|minority|all", "keeps", "random|synced|all"},
-    ProgramFault{"pause", 3, false, "any|minority"},
-    ProgramFault{"clock_step", 2, false, "any|minority"},
-    ProgramFault{"crash_at_storage_op", 2, true, "any", "op", "1..10|1..50"},
-    ProgramFault{"shutdown", 2, true, "any"},
-    ProgramFault{"hang", 1, true, "any"},
-    ProgramFault{"vm_pause", 1, false, "any", "mono", "running"},
-    ProgramFault{"connection_reset", 1, false, "any|all", "chance", "1%|5%"},
-    ProgramFault{"packet_loss", 1, false, "any|all", "chance", "1%|5%|20%"},
-    ProgramFault{"packet_delay", 1, false, "any|all"},
-    ProgramFault{"disk_stall", 1, false, "any"},
-    ProgramFault{"slow_cpu", 1, false, "any", "by", "100us..1ms"},
-};
+// Small clusters are cheap, and a single node has no replica to hide its mistakes.
+constexpr std::array<std::uint32_t, 12> kSizesOfPrograms{1, 1, 1, 2, 3, 3, 3, 3, 3, 3, 4, 5};
 
-std::string OneAlternative(const char* alternatives, Stream& draw) {
-  const std::vector<std::string> all = absl::StrSplit(alternatives, '|');
-  return draw.OneOf(all);
-}
-
-// It strikes two to four times in the storm, on average.
-void AddProgramFault(const ProgramFault& kind, Stream draw, Scenario& scenario) {
-  const auto storm = std::max<core::Duration>(core::ParseDuration(scenario.run().duration()).value_or(10s), 100ms);
-  const core::Duration every = draw.Length(storm / 5, storm / 3);
-  const core::Duration lasts = draw.Length(every / 5, every * 2 / 3);
-  auto& fault = *scenario.add_faults();
-  fault.set_kind(kind.kind);
-  fault.set_every(RangeText(every / 2, every * 3 / 2));
-  fault.set_lasts(RangeText(lasts / 4, lasts));
-  fault.add_targets(OneAlternative(kind.targets, draw));
-  const auto add = [&](const char* key, const char* values) {
-    auto& parameter = *fault.add_params();
-    parameter.set_key(key);
-    parameter.set_value(OneAlternative(values, draw));
-  };
-  if (kind.parameter != nullptr) add(kind.parameter, kind.values);
-  if (fault.kind() == "partition") add("outsiders", "false|false|true");
-}
-
-// Maelstrom nodes are written to keep their state in memory, so only a scenario's own faults end them.
-void DrawProgramFaults(core::Chooser& chooser, Scenario& scenario) {
-  constexpr std::uint64_t kMostKinds = 4;
-  const auto& without = scenario.swarm().without();
-  std::vector<const ProgramFault*> urn;
-  for (const ProgramFault& kind : kProgramFaults) {
-    if (kind.ends_processes && !scenario.workload().maelstrom().empty()) continue;
-    if (std::find(without.begin(), without.end(), kind.kind) == without.end())
-      urn.insert(urn.end(), kind.weight, &kind);
+// Variables of the same key and values are equal in all programs.
+void DrawVariables(core::Chooser& chooser, faultline::scenarios::Program& program) {
+  for (auto& variable : *program.mutable_variables()) {
+    Stream draw(chooser, "variable " + variable.key());
+    const auto index = static_cast<int>(draw(static_cast<std::uint64_t>(variable.values_size())));
+    if (variable.value().empty() && index > 0) variable.set_value(variable.values(index));
   }
-  Stream draw(chooser, "kinds");
-  for (std::uint64_t left = 1 + draw(kMostKinds); left > 0 && !urn.empty(); --left) {
-    const ProgramFault* const kind = draw.OneOf(urn);
-    std::erase(urn, kind);
-    AddProgramFault(*kind, Stream(chooser, kind->kind), scenario);
+}
+
+void DrawMembers(core::Chooser& chooser, faultline::scenarios::Cluster& cluster) {
+  for (auto& program : *cluster.mutable_programs()) {
+    if (cluster.nodes() == 0 && program.nodes() == 0)
+      program.set_nodes(Stream(chooser, "size of " + NameOfProgram(program)).OneOf(kSizesOfPrograms));
+    DrawVariables(chooser, program);
   }
 }
 
 void DrawProgramHardware(Stream draw, faultline::scenarios::Cluster& cluster) {
   const core::Duration delay = draw.Length(200us, 5ms);
-  const core::Duration sync = draw.Length(500us, 10ms);
+  const core::Duration sync = draw.Length(1ms, 30ms);
   const char* const drift = draw.OneOf(std::array{"0ppm", "50ppm", "200ppm"});
   if (cluster.network().latency().empty()) cluster.mutable_network()->set_latency(RangeText(delay / 2, delay));
   if (cluster.disk().sync_latency().empty()) cluster.mutable_disk()->set_sync_latency(RangeText(sync / 2, sync));
   if (cluster.clock().drift().empty()) cluster.mutable_clock()->set_drift(drift);
 }
 
+void DrawThreads(Stream draw, faultline::scenarios::Threads& threads) {
+  const char* const preempt = draw.OneOf(std::array{"", "1%", "50%"});
+  const char* const stall = draw.OneOf(std::array{"", "", "2%", "20%"});
+  if (threads.preempt().empty()) threads.set_preempt(preempt);
+  if (threads.stall().empty()) threads.set_stall(stall);
+}
+
+// Few keys show stale reads. With many, a lost write is seldom overwritten before it is missed. Large values span
+// several sectors, so a power failure can tear them.
+void DrawProgramLoad(Stream draw, faultline::scenarios::Workload& load) {
+  const std::uint32_t clients = draw.OneOf(std::array{1U, 2U, 3U, 3U, 5U});
+  const std::uint32_t keys = draw.OneOf(std::array{1U, 3U, 8U, 20U});
+  const char* const reads = draw.OneOf(std::array{"20%", "50%", "50%", "70%"});
+  const auto size = static_cast<std::uint32_t>(draw.Chance(50) ? draw.Magnitude(100, 10'000) : 0);
+  const core::Duration between_requests = draw.Length(15ms, 150ms);  // of all clients together
+  if (load.clients() == 0) load.set_clients(clients);
+  if (load.think().empty()) load.set_think(RangeText(1ms, 2 * between_requests * load.clients()));
+  if (!load.has_client()) return;
+  if (load.keys() == 0) load.set_keys(keys);
+  if (load.reads().empty()) load.set_reads(reads);
+  if (load.value_size() == 0) load.set_value_size(size);
+}
+
+core::Duration DrawStormLength(Stream draw, Scenario& scenario) {
+  constexpr core::Duration kDefault = 30s;
+  auto& run = *scenario.mutable_run();
+  // Recorded traces, and the times that the scenario names, were checked against the default.
+  if (run.duration().empty() && !scenario.has_traces() && scenario.faults().empty() && run.warm_up().empty())
+    run.set_duration(core::FormatDuration(draw.Length(7s, 20s)));
+  return std::max<core::Duration>(core::ParseDuration(run.duration()).value_or(kDefault), 1s);
+}
+
 }  // namespace
 
 Scenario DrawSwarmOfPrograms(Scenario scenario, std::uint64_t seed) {
   core::Seeded chooser(seed);
-  DrawProgramHardware(Stream(chooser, "hardware"), *scenario.mutable_cluster());
-  DrawProgramFaults(chooser, scenario);
+  faultline::scenarios::Cluster& cluster = *scenario.mutable_cluster();
+  DrawMembers(chooser, cluster);
+  DrawProgramHardware(Stream(chooser, "hardware"), cluster);
+  DrawThreads(Stream(chooser, "threads"), *cluster.mutable_threads());
+  if (scenario.workload().has_client()) DrawVariables(chooser, *scenario.mutable_workload()->mutable_client());
+  if (scenario.workload().has_client() || !scenario.workload().maelstrom().empty())
+    DrawProgramLoad(Stream(chooser, "load"), *scenario.mutable_workload());
+  DrawProgramFaults(chooser, DrawStormLength(Stream(chooser, "storm"), scenario), scenario);
   scenario.clear_swarm();
   return scenario;
 }

@@ -163,7 +163,7 @@ TEST_F(ProgramCommands, SearchesMakeFewTrials) {
   EXPECT_THAT(Allowed(0, "explain small.seed"), Not(HasSubstr("odds")));
   EXPECT_THAT(Allowed(0, "view small.seed"), HasSubstr("without crash"));
   Scenario("calm");
-  EXPECT_THAT(Allowed(0, "fuzz s.txtpb --set cluster.nodes=1"), HasSubstr(" 50 runs"));
+  EXPECT_THAT(Allowed(0, "fuzz s.txtpb --set cluster.nodes=1"), HasSubstr(" 200 runs"));
 }
 
 TEST_F(ProgramCommands, CommandsForModelsRefuse) {

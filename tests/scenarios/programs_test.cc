@@ -187,13 +187,36 @@ TEST_F(ProgramFields, WithoutPermissionCommandsAreShownAndNoFileIsOpened) {
             "if you trust it, add --allow-programs");
 }
 
+TEST_F(ProgramFields, AVariableIsAPlaceholderWithADefault) {
+  const std::string more = "env: 'A={{size}}' variables { key: 'size' values: ['1', '2'] }";
+  const auto environment = [&](const Words& sets) {
+    return Parse(sets, more).value().plan.programs->machines[0].environment;
+  };
+  EXPECT_EQ(environment({}), Words{"A=1"});
+  EXPECT_EQ(environment({"sh.variables.size={{name}}"}), Words{"A={{name}}"});
+  for (const auto& [set, error] : Cases{{"sh.variables.sise=2", "no `values`; did you mean \"size\"?"},
+                                        {"sh.env=A={{sise}}", "did you mean \"size\"?"},
+                                        {"sh.variables[0].key=address", "has a meaning already"},
+                                        {"sh.variables[0].values[1]=", "only the first"},
+                                        {"workload.value_size=2000000", "workload.value_size"}})
+    EXPECT_THAT(Errors({set}, more), HasSubstr(error));
+}
+
+TEST_F(ProgramFields, OnlyTheListedValuesOfABuiltInVariableNeedNoPermission) {
+  AllowPrograms(false);
+  EXPECT_TRUE(LoadScenario("etcd", Words{"etcd.variables.snapshot_count=3"}).ok());
+  for (const char* set : {"etcd.variables.snapshot_count=3 --debug", "etcd.variables[0].values=3 --debug"})
+    EXPECT_THAT(LoadScenario("etcd", Words{set}).status().ToString(),
+                HasSubstr("variable \"snapshot_count=3 --debug\""));
+}
+
 TEST_F(ProgramFields, OnlyUnchangedBuiltInProgramsNeedNoPermission) {
   AllowPrograms(false);
   ASSERT_FALSE(ProgramScenarios().empty());
   for (const std::string& name : ProgramScenarios()) {
     SCOPED_TRACE(name);
     EXPECT_EQ(std::ranges::count(ShippedScenarios(), name), 0);
-    LoadedScenario loaded = LoadScenario(name, Words{"cluster.programs[0].nodes=5", "faults="}).value();
+    LoadedScenario loaded = LoadScenario(name, Words{"cluster.programs[0].nodes=7", "faults="}).value();
     EXPECT_EQ(ThroughSeedFile(loaded).value().scenario.plan.programs->machines[0].scenario_folder, "");
     for (const std::string& variant : loaded.variants)
       EXPECT_TRUE(ThroughSeedFile(LoadScenario(absl::StrCat(name, ":", variant)).value()).ok());

@@ -1,5 +1,5 @@
 # Real servers and Python. Outside CI, a test is skipped if its server is missing (tools/bootstrap --with programs).
-foreach(scenario etcd nats redis_sentinel zookeeper)
+foreach(scenario etcd nats redis_cluster redis_sentinel zookeeper)
   add_test(NAME server.${scenario} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/shipped.sh ${FAULTLINE_PROGRAM} ${scenario})
   set_tests_properties(server.${scenario} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()

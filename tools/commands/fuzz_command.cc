@@ -33,7 +33,7 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 // A run of programs takes seconds.
-constexpr std::uint64_t kDefaultRunsOfPrograms = 50, kRunsOfProgramsPerJob = 2;
+constexpr std::uint64_t kDefaultRunsOfPrograms = 200, kRunsOfProgramsPerJob = 4;
 
 bool FuzzesPrograms(const FuzzPlan& plan) {
   return std::ranges::any_of(
@@ -45,6 +45,12 @@ absl::StatusOr<FuzzTarget> MakeTarget(const std::string& scenario, const std::st
                                       const std::vector<std::string>& sets) {
   absl::StatusOr<Experiment> experiment = PrepareOn(protocol, scenario, sets, "");
   if (!experiment.ok()) return experiment.status();
+  const scenarios::LoadedScenario& loaded = experiment->scenario;
+  // The faults of a built-in server are a fixed tour for `run`.
+  if (loaded.plan.programs && loaded.origin.built_in && loaded.origin.variant.empty())
+    return MakeTarget(scenario + ":random", protocol, sets);
+  if (loaded.plan.programs && loaded.plan.faults.empty() && !loaded.proto.has_swarm())
+    experiment->notes.push_back({"faults", "there are none; add `swarm {}` to let each seed draw them"});
   const std::string name = experiment->protocol->name;
   return FuzzTarget{scenario, name, *std::move(experiment)};
 }
@@ -455,7 +461,7 @@ void DescribeFuzz(Command& command) {
               "every protocol that can run it");
   command.Add("--protocol", options.protocols, "run them on this protocol; may be given several times");
   command.AddSets(options.sets);
-  command.AddCount("--runs", options.runs, "total number of runs (default: 1000; with programs: 50)");
+  command.AddCount("--runs", options.runs, "total number of runs (default: 1000; with programs: 200)");
   command
       .AddParsed("--seeds", "run the seeds A..B, both included, of each scenario on each protocol",
                  std::bind_front(ReadFuzzSeeds, std::ref(options)))

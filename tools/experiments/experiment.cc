@@ -14,6 +14,7 @@
 #include "protocols/tracing/files/trace_files.h"
 #include "scenarios/embedded.h"
 #include "scenarios/format/platform.h"
+#include "scenarios/format/program_variables.h"
 #include "scenarios/swarm/swarm.h"
 #include "sim/fault.h"
 #include "tools/experiments/caveats.h"
@@ -221,11 +222,18 @@ absl::StatusOr<Experiment> DrawnFor(const Experiment& experiment, std::uint64_t 
 }
 
 // The drawn values that a summary reports besides faults: protocol parameters, cluster size and operator workload.
-std::vector<core::Parameter> DrawnParameters(const sim::Plan& plan) {
+std::vector<core::Parameter> DrawnParameters(const scenarios::LoadedScenario& scenario) {
+  const sim::Plan& plan = scenario.plan;
   std::vector<core::Parameter> drawn = plan.config;
+  for (const auto& program : scenario.proto.cluster().programs()) {
+    for (const core::Parameter& variable : scenarios::VariablesOf(program)) {
+      if (std::ranges::count(drawn, variable) == 0) drawn.push_back(variable);
+    }
+  }
   drawn.push_back({"nodes", std::to_string(plan.nodes)});
   if (plan.workload.clients == 0) return drawn;
   drawn.push_back({"clients", std::to_string(plan.workload.clients)});
+  if (plan.programs) return drawn;
   drawn.push_back({"changes", plan.workload.mix.changes.parts_per_billion == 0 ? "off" : "on"});
   drawn.push_back({"transfers", plan.workload.mix.transfers.parts_per_billion == 0 ? "off" : "on"});
   return drawn;
@@ -255,7 +263,12 @@ absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& 
     absl::StatusOr<sim::Report> report = Run(*drawn, request);
     if (report.ok()) {
       report->configuration = scenarios::ConfigurationOf(drawn->scenario.proto);
-      report->drawn = DrawnParameters(drawn->scenario.plan);
+      report->drawn = DrawnParameters(drawn->scenario);
+    } else if (drawn->scenario.plan.programs && absl::IsInvalidArgument(report.status())) {
+      // The program may refuse a drawn size or setting.
+      std::string text = absl::StrCat(report.status().message(), "\n  seed ", request.seed, " drew");
+      for (const auto& [key, value] : DrawnParameters(drawn->scenario)) absl::StrAppend(&text, " ", key, "=", value);
+      return absl::InvalidArgumentError(text);
     }
     return report;
   }

@@ -61,8 +61,9 @@ ClientResult ReadClientResult(tracing::JsonReader& in) {
 
 class ClientProgram final : public LineProgram {
  public:
-  ClientProgram(Host& host, FinalReader& reader, const sim::programs::MachinePlan& plan, core::Duration timeout)
-      : LineProgram(host, plan), reader_(reader), timeout_(timeout) {}
+  ClientProgram(Host& host, FinalReader& reader, const sim::programs::MachinePlan& plan, core::Duration timeout,
+                std::uint32_t value_size)
+      : LineProgram(host, plan), reader_(reader), timeout_(timeout), value_size_(value_size) {}
 
   void Start() override {
     current_.reset();
@@ -105,7 +106,8 @@ class ClientProgram final : public LineProgram {
     WriteLine(absl::StrCat(R"({"id":)", task->id.sequence, R"(,"f":")", writes ? "write" : "read", R"(","key":)",
                            request.key, writes ? absl::StrCat(R"(,"value":)", request.value) : "", R"(,"node":"n)",
                            node, R"(","address":")", sim::programs::IpText(sim::programs::IpOf(node)),
-                           R"(","timeout":)", left / 1000, ".", absl::Dec(left % 1000, absl::kZeroPad3), "}"));
+                           R"(","timeout":)", left / 1000, ".", absl::Dec(left % 1000, absl::kZeroPad3), R"(,"size":)",
+                           value_size_, "}"));
   }
 
   void OnLine(std::string_view line) override {
@@ -130,6 +132,7 @@ class ClientProgram final : public LineProgram {
 
   FinalReader& reader_;
   core::Duration timeout_;
+  std::uint32_t value_size_;
   std::optional<Task> current_;  // the program has it
   std::optional<Task> waiting_;
 };
@@ -156,7 +159,7 @@ class ClientsWorkload final : public Workload {
   std::unique_ptr<Behaviour> MakeBehaviour(Host& host) override {
     const sim::programs::MachinePlan& machine = plan_.programs->machines[host.node()];
     if (host.node() < plan_.nodes) return std::make_unique<Program>(host, machine);
-    return std::make_unique<ClientProgram>(host, reader_, machine, plan_.workload.timeout);
+    return std::make_unique<ClientProgram>(host, reader_, machine, plan_.workload.timeout, plan_.programs->value_size);
   }
   void Complete(Request& request, const sim::RequestDraw& draw) override { reader_.Complete(request, draw); }
   void AtEnd(TellFact tell) override { reader_.TellMissed(tell); }
