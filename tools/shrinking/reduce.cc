@@ -10,6 +10,8 @@
 #include "google/protobuf/descriptor.h"
 #include "google/protobuf/message.h"
 #include "protocols/core/params.h"
+#include "scenarios/format/programs.h"
+#include "scenarios/format/text.h"
 #include "scenarios/swarm/swarm.h"
 #include "sim/fault.h"
 
@@ -36,9 +38,10 @@ struct Setting {
 };
 
 // Fields that do not count as settings, because they define the experiment or are reduced separately.
-constexpr std::string_view kFixed[] = {"cluster.protocol", "cluster.nodes",    "workload.clients", "run.duration",
-                                       "run.settle",       "run.seed",         "run.seeds",        "run.max_events",
-                                       "traces.source",    "traces.generated", "workload.client"};
+constexpr std::string_view kFixed[] = {
+    "cluster.protocol", "cluster.nodes",      "workload.clients",     "run.duration",       "run.settle",
+    "run.seed",         "run.seeds",          "run.max_events",       "traces.source",      "traces.generated",
+    "workload.client",  "workload.served_by", "workload.consistency", "workload.maelstrom", "run.max_calls"};
 
 bool IsFixed(const std::string& path) {
   return std::find(std::begin(kFixed), std::end(kFixed), path) != std::end(kFixed);
@@ -81,6 +84,14 @@ void Remove(RepeatedPtrField<Parameter>& list, const std::string& key) {
   }
 }
 
+void AddVariables(faultline::scenarios::Program& program, const std::string& name, std::vector<Setting>& settings) {
+  for (auto& variable : *program.mutable_variables()) {
+    if (variable.value().empty() || variable.values().empty() || variable.value() == variable.values(0)) continue;
+    settings.push_back({Printable(name + ".variables." + variable.key()), Printable(variable.value()),
+                        [&variable] { variable.clear_value(); }});
+  }
+}
+
 std::vector<Setting> SettingsOf(SeedFile& file) {
   std::vector<Setting> settings;
   faultline::scenarios::Scenario& scenario = *file.mutable_scenario();
@@ -96,6 +107,9 @@ std::vector<Setting> SettingsOf(SeedFile& file) {
                           cluster.clear_region_links();
                         }});
   }
+  for (auto& program : *cluster.mutable_programs()) AddVariables(program, NameOfProgram(program), settings);
+  if (scenario.workload().has_client())
+    AddVariables(*scenario.mutable_workload()->mutable_client(), "workload.client", settings);
   if (scenario.has_workload()) AddSettings(*scenario.mutable_workload(), "workload.", settings);
   if (scenario.has_traces()) AddSettings(*scenario.mutable_traces(), "traces.", settings);
   if (scenario.has_run()) AddSettings(*scenario.mutable_run(), "run.", settings);
@@ -356,6 +370,20 @@ std::string DescribeWindow(const Window& window) {
   return text + "  " + window.begin() + ".." + window.end();
 }
 
+// For programs, a kill and a power failure are different faults.
+std::string DescribeWindowOfPrograms(const Window& window) {
+  std::string text = DescribeWindow(window);
+  for (const std::string& target : window.targets()) text += "  " + target;
+  for (const Parameter& parameter : window.params()) text += "  " + parameter.key() + "=" + parameter.value();
+  return Printable(text);
+}
+
+std::string DescribeRequest(const faultline::scenarios::Request& request) {
+  std::string text = "c" + std::to_string(request.client()) + " asks n" + std::to_string(request.node());
+  if (!request.operation().empty()) text += " to " + request.operation() + " k" + std::to_string(request.key());
+  return text + "  " + request.at();
+}
+
 std::string DescribeVictim(const SeedFile& file, std::size_t place) {
   for (const Window& window : file.windows()) {
     if (window.nodes_size() < 2) continue;
@@ -433,15 +461,13 @@ std::string DescribePart(const SeedFile& file, Part part, std::size_t place) {
   const int at = static_cast<int>(place);
   switch (part) {
     case Part::kWindow:
-      return DescribeWindow(file.windows(at));
+      return (HasPrograms(file.scenario()) ? DescribeWindowOfPrograms : DescribeWindow)(file.windows(at));
     case Part::kVictim:
       return DescribeVictim(file, place);
     case Part::kClient:
       return "c" + std::to_string(ClientsOf(file)[place]);
-    case Part::kRequest: {
-      const faultline::scenarios::Request& request = file.requests().request(at);
-      return "c" + std::to_string(request.client()) + " asks n" + std::to_string(request.node()) + "  " + request.at();
-    }
+    case Part::kRequest:
+      return DescribeRequest(file.requests().request(at));
     case Part::kExport:
       return "export  " + file.input(at).at();
     case Part::kSetting: {

@@ -12,6 +12,7 @@
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/experiments/verdict.h"
 #include "tools/shrinking/candidates.h"
+#include "tools/shrinking/program_shrinker.h"
 #include "tools/support/workers.h"
 
 namespace tools {
@@ -63,7 +64,6 @@ class TrialRunner {
 
   std::uint64_t budget() const { return options_.max_events; }
   std::uint64_t left() const { return options_.max_events - std::min(options_.max_events, spent_); }
-  [[nodiscard]] bool of_programs() const { return scenarios::HasPrograms(outcome_.first.file.scenario()); }
   bool spent() const { return spent_ >= options_.max_events || stopped(); }
 
   // The first of `count` versions that violates the outcome's invariant and is accepted, with its index. Later versions
@@ -74,12 +74,12 @@ class TrialRunner {
     for (std::size_t at = 0; at < count && !spent();) {
       std::vector<Trial> trials(std::min(at_once, count - at));
       workers_.Do(trials.size(), [&](std::size_t i) { trials[i] = Try(make, at + i, most); });
-      if (options_.jobs > 1 && !of_programs()) at_once = std::min(2 * at_once, kMostAtOnce * options_.jobs);
+      if (options_.jobs > 1) at_once = std::min(2 * at_once, kMostAtOnce * options_.jobs);
       for (Trial& trial : trials) {
         if (spent()) return std::nullopt;
         ++outcome_.runs;
         outcome_.events += trial.events;
-        spent_ += trial.events + (of_programs() ? kEventsToBeginPrograms : kEventsToBegin);
+        spent_ += trial.events + kEventsToBegin;
         if (trial.violating && accept(*trial.violating)) return std::pair{at, *std::move(trial.violating)};
         ++at;
       }
@@ -100,7 +100,7 @@ class TrialRunner {
   // Batches grow with each rejection, since an acceptance becomes less likely. Runs after an accepted one are wasted.
   static constexpr std::size_t kMostAtOnce = 16;
   // The charge for loading a version and setting up its cluster. Another value would change the results for a budget.
-  static constexpr std::uint64_t kEventsToBegin = 350, kEventsToBeginPrograms = 400'000;
+  static constexpr std::uint64_t kEventsToBegin = 350;
 
   const ShrinkOptions& options_;
   ShrinkOutcome& outcome_;
@@ -146,7 +146,6 @@ class Search {
 
   void Go() {
     if (const auto fixed = scenarios::AtFixedTimes(best().file)) TakeFirst({*fixed}, 1);
-    if (trials_.of_programs()) return RemoveOnly();
     TryRandomCandidates(kPartForFirstSketches, best().events / kLongerSketch);
     do Reduce();
     while (!trials_.spent() && TryRandomCandidates(kPartForRandomCandidates, best().events));
@@ -159,14 +158,6 @@ class Search {
   }
 
  private:
-  // A trial of programs takes seconds. So parts are only removed, and each version gets one seed.
-  void RemoveOnly() {
-    EndAtViolation();
-    for (const Part part : {Part::kWindow, Part::kVictim, Part::kRequest}) TakeOut(part, SIZE_MAX);
-    EndAtViolation();
-    outcome_.finished = !trials_.spent();
-  }
-
   // Tries large removals of every kind first. The pieces get smaller as the runs do.
   void Reduce() {
     EndAtViolation();
@@ -251,7 +242,7 @@ class Search {
     bool lasts = false;
     const auto accept = [&](const Shrunk& version) {
       if (!wanted(version.file, version.events)) return false;
-      lasts = !trials_.of_programs() && HappensUnderOthers(version.file, version.events);
+      lasts = HappensUnderOthers(version.file, version.events);
       return lasts || !lasts_;
     };
     auto found = trials_.First(count, make, most, accept);
@@ -277,7 +268,6 @@ class Search {
 
   // The number of seeds per version that the budget allows, at most `seeds`.
   std::uint64_t Affordable(std::uint64_t seeds, std::size_t versions = 1) const {
-    if (trials_.of_programs()) return 1;
     return std::clamp<std::uint64_t>(trials_.left() / kPartOfBudget / Most() / versions, 1, seeds);
   }
   // A larger removal is worth more seeds.
@@ -410,11 +400,11 @@ absl::StatusOr<ShrinkOutcome> Begin(const SeedFile& file) {
                              "please report this text with the seed file");
 }
 
-constexpr std::uint32_t kWeighedSeeds = 20, kWeighedSeedsOfPrograms = 3;
+constexpr std::uint32_t kWeighedSeeds = 20;
 constexpr std::uint32_t kRareSeeds = 200;  // used if fewer than kRarelyViolated of those seeds violate
 constexpr std::uint32_t kRarelyViolated = 5;
-constexpr std::uint64_t kMostEventsOfRare = 20'000;                   // longer runs get only kWeighedSeeds
-constexpr std::size_t kMostAblated = 12, kMostAblatedOfPrograms = 4;  // parts
+constexpr std::uint64_t kMostEventsOfRare = 20'000;  // longer runs get only kWeighedSeeds
+constexpr std::size_t kMostAblated = 12;             // parts
 
 }  // namespace
 
@@ -437,6 +427,12 @@ SeedFile PartsOf(const Experiment& experiment, const sim::Report& report, std::s
 
 absl::StatusOr<ShrinkOutcome> Shrink(const SeedFile& file, const ShrinkOptions& options,
                                      const std::function<void(const ShrinkOutcome&)>& progress) {
+  if (scenarios::HasPrograms(file.scenario())) {
+    absl::StatusOr<ShrinkOutcome> outcome = ShrinkPrograms(file, options, progress);
+    if (!outcome.ok()) return outcome;
+    for (SeedFile* result : {&outcome->last.file, &*outcome->recorded}) ExpectOnly(outcome->monitor, *result);
+    return outcome;
+  }
   absl::StatusOr<ShrinkOutcome> outcome = Begin(file);
   if (!outcome.ok()) return outcome;
   const std::string_view name = outcome->first.file.scenario().cluster().protocol();
@@ -466,13 +462,13 @@ absl::StatusOr<SeedFile> RecordedResult(const ShrinkOutcome& outcome, std::strin
 
 Counterfactuals Ablate(const Shrunk& cause, const std::string& monitor, const ShrinkOptions& options) {
   const SeedFile& file = cause.file;
+  if (scenarios::HasPrograms(file.scenario())) return AblatePrograms(file, monitor, options);
   ShrinkOutcome spent;
   spent.monitor = monitor;
   ShrinkOptions free = options;
   free.max_events = UINT64_MAX;
   TrialRunner trials(free, spent);
-  const bool of_programs = scenarios::HasPrograms(file.scenario());
-  std::uint32_t seeds = of_programs ? kWeighedSeedsOfPrograms : kWeighedSeeds;
+  std::uint32_t seeds = kWeighedSeeds;
   const auto count = [&](const SeedFile& version) {
     std::uint32_t violated = 0;
     trials.First(
@@ -484,14 +480,14 @@ Counterfactuals Ablate(const Shrunk& cause, const std::string& monitor, const Sh
     return violated;
   };
   std::uint32_t with_all = count(file);
-  if (!of_programs && with_all < kRarelyViolated && cause.events < kMostEventsOfRare) {
+  if (with_all < kRarelyViolated && cause.events < kMostEventsOfRare) {
     seeds = kRareSeeds;
     with_all = count(file);
   }
   Counterfactuals ablation{seeds, with_all, {}, 0};
   for (const Part part : {Part::kWindow, Part::kRequest, Part::kExport}) {
     for (std::size_t place = 0; place < scenarios::CountParts(file, part) && !trials.spent(); ++place) {
-      if (ablation.parts.size() == (of_programs ? kMostAblatedOfPrograms : kMostAblated)) {
+      if (ablation.parts.size() == kMostAblated) {
         ++ablation.more;
         continue;
       }

@@ -1,0 +1,257 @@
+#include "tools/shrinking/program_shrinker.h"
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "tools/experiments/nearby_seeds.h"
+#include "tools/shrinking/program_trials.h"
+#include "tools/shrinking/script_attempts.h"
+#include "tools/shrinking/script_edits.h"
+#include "tools/shrinking/script_guesses.h"
+#include "tools/shrinking/signature.h"
+#include "tools/support/workers.h"
+
+namespace tools {
+namespace {
+
+using scenarios::Part;
+using scenarios::SeedFile;
+using scripts::Script;
+
+// A script of this size is easy to read, so its edits get no further attempts.
+constexpr std::size_t kReadableFaults = 3, kReadableRequests = 10;
+constexpr std::uint32_t kFirstAttempts = 3, kMostAttempts = 24, kAttemptsOfDetails = 2;
+constexpr std::size_t kFinestSplit = 8;        // a smaller share of the parts is not worth a trial
+constexpr std::uint64_t kMostCallsFactor = 3;  // of a trial, compared to the original
+constexpr std::chrono::milliseconds kLongGap{2000}, kShortGap{200};
+
+bool IsStopped(const ShrinkOptions& options) { return options.stop != nullptr && *options.stop; }
+
+Shrunk VersionOf(SeedFile file, const ProgramTrial& trial) {
+  return {std::move(file), trial.report.violation->event, trial.report.violation->time};
+}
+
+class ProgramSearch {
+ public:
+  ProgramSearch(ProgramTrial original, const ShrinkOptions& options,
+                const std::function<void(const ShrinkOutcome&)>& progress)
+      : options_(options),
+        progress_(progress),
+        limits_{.calls = kMostCallsFactor * original.calls, .stop = options.stop},
+        workers_(options.jobs) {
+    Charge(original);
+    Adopt(std::move(original));
+    outcome_.first = outcome_.last;
+  }
+
+  ShrinkOutcome Go() {
+    for (std::uint32_t attempts = kFirstAttempts; attempts <= kMostAttempts;) {
+      const std::size_t before = parts();
+      Reduce(attempts);
+      if (is_readable() || spent()) break;
+      if (2 * parts() >= before) attempts *= 2;
+    }
+    Simplify();
+    outcome_.finished = !spent();
+    Conclude();
+    return std::move(outcome_);
+  }
+
+ private:
+  // Requests go last, since a dense load meets a fault wherever an edit has moved it.
+  void Reduce(std::uint32_t attempts) {
+    Try(GuessCause(best()), attempts);
+    TryEach(GuessFaults(best()), attempts);
+    TryEach({WithNodes(best(), 1), WithNodes(best(), 3)}, attempts);
+    Try(WithDefaultHardware(best()), kAttemptsOfDetails);
+    Remove(Part::kWindow, attempts);
+    TryEach(GuessRequests(best()), attempts);
+    BeginEarly();
+    Remove(Part::kRequest, attempts);
+    if (best().requests.size() > kReadableRequests)
+      TryEach(WithOtherValues(WithLastWrites(best(), kReadableRequests - 1)), attempts);
+  }
+
+  void Simplify() {
+    const scripts::Size before = SizeOf(best());
+    TryEach({WithClients(best(), 1), WithClients(best(), 2)}, kAttemptsOfDetails);
+    for (std::size_t place = 0; place < best().faults.size();) {
+      if (!TryEach(WithPlainerFault(best(), place), kAttemptsOfDetails)) ++place;
+    }
+    Try(Without(best(), Part::kSetting, 0, Count(best(), Part::kSetting)), kAttemptsOfDetails);
+    Remove(Part::kSetting, kAttemptsOfDetails);
+    BeginEarly();
+    TryEach({WithGapsUpTo(best(), kShortGap), WithGapsUpTo(best(), kLongGap)}, kAttemptsOfDetails);
+    if (SizeOf(best()) < before) {
+      for (const Part part : {Part::kWindow, Part::kRequest}) Remove(part, kAttemptsOfDetails);
+    }
+    TryFiles({FileOf(InWholeMilliseconds(best()))});
+  }
+
+  void BeginEarly() {
+    const core::Duration ready = ready_ == core::Duration::max() ? core::Duration{} : ready_;
+    TryEach({BeginningAt(best(), ready + kShortGap), BeginningAt(best(), ready + kLongGap)}, kAttemptsOfDetails);
+  }
+
+  // Removes halves, then smaller pieces, each from the end.
+  void Remove(Part part, std::uint32_t attempts) {
+    for (std::size_t piece = Count(best(), part); piece > 0 && !spent();) {
+      piece = (std::min(piece, Count(best(), part)) + 1) / 2;
+      if (piece < Count(best(), part) / kFinestSplit) return;
+      for (std::size_t end = Count(best(), part); end > 0;) {
+        const std::size_t begin = end - std::min(end, piece);
+        Try(Without(best(), part, begin, end), attempts);
+        end = std::min(begin, Count(best(), part));
+      }
+      if (piece == 1) return;
+    }
+  }
+
+  bool TryEach(const std::vector<Script>& scripts, std::uint32_t attempts) {
+    return std::ranges::any_of(scripts, [&](const Script& script) { return Try(script, attempts); });
+  }
+
+  // True: the best script is smaller now.
+  bool Try(const Script& script, std::uint32_t attempts) {
+    const scripts::Size before = SizeOf(best());
+    if (spent() || SizeOf(script) >= before) return false;
+    std::vector<SeedFile> files;
+    std::set<core::Fingerprint> distinct;
+    for (std::uint32_t number = 0; distinct.size() < attempts; ++number) {
+      SeedFile file = FileOf(Attempt(script, number));
+      if (distinct.insert(IdOf(file)).second && !tried_.contains(IdOf(file))) files.push_back(std::move(file));
+    }
+    TryFiles(files);
+    return SizeOf(best()) < before;
+  }
+
+  // Adopts the first file that fails alike. Later files that ran beside it leave no trace, so that the result does not
+  // depend on the number of jobs.
+  void TryFiles(const std::vector<SeedFile>& files) {
+    for (std::size_t at = 0; at < files.size() && !spent();) {
+      std::vector<ProgramTrial> trials(std::min<std::size_t>(options_.jobs, files.size() - at));
+      workers_.Do(trials.size(), [&](std::size_t i) { trials[i] = TryPrograms(files[at + i], limits_); });
+      for (ProgramTrial& trial : trials) {
+        if (spent()) return;
+        tried_.insert(IdOf(files[at++]));
+        if (Consider(std::move(trial))) return;
+      }
+    }
+  }
+
+  bool Consider(ProgramTrial trial) {
+    Charge(trial);
+    const sim::Report& original = adopted_.front().report;
+    const bool is_good =
+        trial.script && trial.report.cut_short.empty() && IsSameFailure(*trial.report.violation, *original.violation) &&
+        trial.report.known_gap.empty() == original.known_gap.empty() && SizeOf(*trial.script) <= SizeOf(best());
+    if (is_good) Adopt(std::move(trial));
+    progress_(outcome_);
+    return is_good;
+  }
+
+  // A run that ends with an error has no counts, so it costs as much as the best one.
+  void Charge(const ProgramTrial& trial) {
+    ++outcome_.runs;
+    outcome_.events += trial.report.events;
+    charged_ += trial.status.ok() ? trial.charge : adopted_.back().charge;
+  }
+
+  void Adopt(ProgramTrial trial) {
+    ready_ = std::min(ready_, trial.script->ready);
+    outcome_.monitor = trial.report.violation->monitor;
+    outcome_.last = VersionOf(FileOf(*trial.script), trial);
+    adopted_.push_back(std::move(trial));
+  }
+
+  // The best script omits what followed its violation, so it may not have run in this form. After a stop, the result
+  // is the last run that failed, without confirmation.
+  void Conclude() {
+    if (!IsStopped(options_) && !tried_.contains(IdOf(FileOf(best())))) Consider(TryPrograms(FileOf(best()), limits_));
+    SeedFile recorded = RecordBest();
+    while (adopted_.size() > 1 && !IsStopped(options_) && !Repeats(recorded)) {
+      adopted_.resize(adopted_.size() / 2);  // the original is confirmed
+      recorded = RecordBest();
+    }
+    outcome_.monitor = adopted_.back().report.violation->monitor;
+    outcome_.last = VersionOf(recorded, adopted_.back());
+    outcome_.last.file.clear_expected();
+    if (adopted_.size() == 1) outcome_.first = outcome_.last;
+    outcome_.recorded = std::move(recorded);
+  }
+
+  [[nodiscard]] SeedFile RecordBest() const {
+    const ProgramTrial& trial = adopted_.back();
+    return SeedFileOf(trial.experiment.scenario, trial.report, OwnInput(trial.experiment), best().frame.version());
+  }
+
+  bool Repeats(const SeedFile& recorded) {
+    const ProgramTrial again = TryPrograms(recorded, limits_);
+    Charge(again);
+    return again.report.digest == adopted_.back().report.digest || IsStopped(options_);
+  }
+
+  static core::Fingerprint IdOf(const SeedFile& file) { return core::FingerprintOf(file.SerializeAsString()); }
+  [[nodiscard]] const Script& best() const { return *adopted_.back().script; }
+  [[nodiscard]] std::size_t parts() const { return best().faults.size() + best().requests.size(); }
+  [[nodiscard]] bool spent() const { return charged_ >= options_.max_events || IsStopped(options_); }
+  [[nodiscard]] bool is_readable() const {
+    return best().faults.size() <= kReadableFaults && best().requests.size() <= kReadableRequests;
+  }
+
+  const ShrinkOptions& options_;
+  const std::function<void(const ShrinkOutcome&)>& progress_;
+  TrialLimits limits_;
+  Workers workers_;
+  std::vector<ProgramTrial> adopted_;  // from the original to the best
+  std::set<core::Fingerprint> tried_;
+  core::Duration ready_ = core::Duration::max();  // the earliest answer in any of those runs
+  std::uint64_t charged_ = 0;
+  ShrinkOutcome outcome_;
+};
+
+}  // namespace
+
+absl::StatusOr<ShrinkOutcome> ShrinkPrograms(const SeedFile& file, const ShrinkOptions& options,
+                                             const std::function<void(const ShrinkOutcome&)>& progress) {
+  ProgramTrial original = TryPrograms(file, {.confirms = true});
+  if (!original.status.ok()) return original.status;
+  if (original.script) return ProgramSearch(std::move(original), options, progress).Go();
+  const std::string& monitor = file.expected().monitor();
+  const auto seed =
+      monitor.empty() ? std::nullopt : NearbyViolatingSeed(original.experiment, original.report.seed, monitor, nullptr);
+  if (!seed)
+    return absl::FailedPreconditionError(file.name() + ": violates nothing now, so that there is nothing to shrink");
+  SeedFile nearby = file;
+  nearby.set_seed(std::to_string(*seed));
+  return ShrinkPrograms(nearby, options, progress);
+}
+
+Counterfactuals AblatePrograms(const SeedFile& file, const std::string& monitor, const ShrinkOptions& options) {
+  constexpr std::uint32_t kSeeds = 3;
+  constexpr std::size_t kMostParts = 4;
+  Workers workers(options.jobs);
+  const auto count = [&](const SeedFile& version, std::uint32_t first_seed) {
+    std::atomic<std::uint32_t> violated = 0;
+    workers.Do(IsStopped(options) ? 0 : kSeeds - first_seed, [&](std::size_t i) {
+      SeedFile seeded = version;
+      seeded.set_seed(std::to_string(std::stoull(file.seed()) + first_seed + i));
+      const std::optional<sim::Violation> found = TryPrograms(seeded, {.stop = options.stop}).report.violation;
+      if (found && (found->monitor == monitor || (JudgesReads(found->monitor) && JudgesReads(monitor)))) ++violated;
+    });
+    return violated.load();
+  };
+  Counterfactuals ablation{kSeeds, 1 + count(file, 1), {}, 0};
+  for (const Part part : {Part::kWindow, Part::kRequest, Part::kExport}) {
+    const std::size_t all = CountParts(file, part), tested = std::min(all, kMostParts - ablation.parts.size());
+    for (std::size_t place = 0; place < tested; ++place)
+      ablation.parts.push_back({part, place, count(WithoutParts(file, part, place, place + 1), 0)});
+    ablation.more += all - tested;
+  }
+  return ablation;
+}
+
+}  // namespace tools

@@ -1,0 +1,185 @@
+#include "tools/shrinking/script.h"
+
+#include <algorithm>
+#include <charconv>
+#include <chrono>
+#include <string>
+#include <string_view>
+
+#include "scenarios/format/seed_file.h"
+#include "sim/pattern.h"
+#include "sim/programs/report.h"
+#include "tools/shrinking/signature.h"
+
+namespace tools::scripts {
+namespace {
+
+using core::Duration;
+using sim::programs::Action;
+using sim::programs::Moment;
+
+// A fault at a fixed time counts as following an action that is at most this old.
+constexpr Duration kRecentAction = std::chrono::milliseconds(20);
+// The storm outlasts the violation by this, since a smaller version may fail a little later.
+constexpr Duration kSpareTime = std::chrono::milliseconds(500);
+
+std::optional<std::uint32_t> NumberAfter(std::string_view word, std::string_view text) {
+  const std::size_t at = text.find(word);
+  if (at == text.npos) return std::nullopt;
+  std::uint32_t number = 0;
+  const auto read = std::from_chars(text.data() + at + word.size(), text.data() + text.size(), number);
+  return read.ec == std::errc() ? std::optional(number) : std::nullopt;
+}
+
+scenarios::SeedFile FrameOf(scenarios::SeedFile file, const sim::Plan& plan, const sim::Report& report) {
+  file.clear_windows();
+  file.clear_requests();
+  file.clear_expected();
+  scenarios::Scenario& scenario = *file.mutable_scenario();
+  scenario.clear_faults();
+  scenario.mutable_cluster()->set_nodes(plan.nodes);
+  if (plan.workload.clients > 0) scenario.mutable_workload()->set_clients(plan.workload.clients);
+  scenario.mutable_run()->clear_warm_up();
+  scenario.mutable_run()->clear_quiet();
+  const bool may_pass_a_gap = !scenario.expect().known_gaps().empty() && report.known_gap.empty();
+  if (!may_pass_a_gap) scenario.mutable_run()->clear_keep_going();
+  return file;
+}
+
+// The history begins with the storm's requests, in the same order.
+void AddRequests(const sim::Report& report, const consistency::History& history, Script& script) {
+  for (std::size_t i = 0; i < report.sent.size() && report.sent[i].at <= report.violation->time; ++i) {
+    Request& request = script.requests.emplace_back(Request{report.sent[i]});
+    if (i >= history.operations.size()) continue;
+    const consistency::Operation& seen = history.operations[i];
+    const bool reads = seen.function == consistency::Function::kRead;
+    request.operation = reads ? Request::Operation::kRead : Request::Operation::kWrite;
+    request.key = NumberAfter("k", history.keys[seen.key]).value_or(0);
+    request.answered = seen.outcome == consistency::Outcome::kOk;
+    request.violates = Duration{seen.returned_ns} == report.violation->time;
+    if (request.answered) script.ready = std::min(script.ready, Duration{seen.returned_ns});
+  }
+}
+
+bool Counts(const sim::Trigger& trigger, const Moment& moment) {
+  return trigger.what == sim::programs::kActionNames[static_cast<std::size_t>(moment.action)] &&
+         (!trigger.node || core::Number(*trigger.node) == moment.node) &&
+         sim::MatchesPattern(trigger.pattern, moment.text);
+}
+
+bool Follows(const Fault& fault, const Moment& moment) {
+  if (fault.when) return moment.time + fault.when->after == fault.begin && Counts(*fault.when, moment);
+  return moment.action < Action::kReplied && moment.time < fault.begin && fault.begin - moment.time <= kRecentAction &&
+         fault.Hits(core::NodeId{moment.node});
+}
+
+void FindAction(const std::vector<Moment>& moments, const Script& script, Fault& fault) {
+  const auto found = std::find_if(moments.rbegin(), moments.rend(), [&](const Moment& m) { return Follows(fault, m); });
+  if (found == moments.rend()) return;
+  // In a shorter run, other lines are rare.
+  const Action action = found->action == Action::kLoggedRarely ? Action::kLogged : found->action;
+  sim::Trigger& trigger = fault.action.emplace();
+  trigger.what = sim::programs::kActionNames[static_cast<std::size_t>(action)];
+  if (!found->text.empty()) trigger.pattern = sim::ShapeOf(found->text);
+  trigger.node = core::NodeId{found->node};
+  trigger.after = fault.begin - found->time;
+  const Duration since = StimulusOf(script, fault);
+  trigger.occurrence = static_cast<std::uint32_t>(
+      std::count_if(found, moments.rend(), [&](const Moment& m) { return m.time >= since && Counts(trigger, m); }));
+}
+
+void AddFaults(const sim::Report& report, Script& script) {
+  for (const sim::FaultWindow& window : report.windows) {
+    if (window.begin > report.violation->time) continue;
+    const auto later = std::ranges::upper_bound(script.faults, window.begin, {}, &Fault::begin);
+    script.faults.insert(later, Fault{window})->end = std::min(window.end, script.storm);
+  }
+  for (Fault& fault : script.faults) {
+    FindAction(report.programs->moments, script, fault);
+    for (const Moment& moment : report.programs->moments) {
+      if (moment.action == Action::kLeaderElected && moment.time <= fault.begin)
+        fault.leader = core::NodeId{moment.node};
+    }
+  }
+  if (!script.faults.empty()) script.first_leader = script.faults.front().leader;
+}
+
+// A kill is the plainest crash, and a power failure that keeps random changes is the least plain.
+std::size_t DetailsOf(const Fault& fault) {
+  constexpr std::size_t kOfRandomLoss = 2;
+  std::size_t details = fault.nodes.size(), of_loss = fault.is_crash() ? kOfRandomLoss : 0;
+  for (const core::Parameter& parameter : fault.params) {
+    if (parameter.key != "keeps") {
+      ++details;
+    } else if (parameter.value != "random") {
+      of_loss = parameter.value == "all" ? 0 : 1;
+    }
+  }
+  return details + of_loss;
+}
+
+}  // namespace
+
+bool Fault::Hits(core::NodeId node) const { return std::find(nodes.begin(), nodes.end(), node) != nodes.end(); }
+
+Script ScriptOf(const scenarios::SeedFile& file, const sim::Plan& plan, const sim::Report& report,
+                const consistency::History& history) {
+  const sim::Violation& violation = *report.violation;
+  const Duration enough = std::chrono::ceil<std::chrono::milliseconds>(violation.time + kSpareTime);
+  Script script{FrameOf(file, plan, report), report.seed, std::min(plan.storm, enough)};
+  if (JudgesReads(violation.monitor)) {
+    script.key = NumberAfter("key ", violation.explanation);
+  } else if (violation.node && core::Number(*violation.node) < plan.nodes) {
+    script.failed = violation.node;
+  }
+  AddRequests(report, history, script);
+  AddFaults(report, script);
+  return script;
+}
+
+scenarios::SeedFile FileOf(const Script& script) {
+  scenarios::SeedFile file = script.frame;
+  file.set_seed(std::to_string(script.seed));
+  file.mutable_scenario()->mutable_run()->set_duration(core::FormatDuration(script.storm));
+  scenarios::LoadedScenario scenario;
+  scenario.plan.workload.sent.emplace(script.requests.begin(), script.requests.end());
+  sim::Report report;
+  report.windows.assign(script.faults.begin(), script.faults.end());
+  const scenarios::SeedFile parts = scenarios::SeedFileOf(scenario, report, {}, "");
+  *file.mutable_windows() = parts.windows();
+  if (file.scenario().workload().clients() > 0) *file.mutable_requests() = parts.requests();
+  return file;
+}
+
+Duration LastWriteBy(const Script& script, Duration time) {
+  Duration last{};
+  for (const Request& request : script.requests) {
+    if (request.may_write() && request.at <= time) last = request.at;
+  }
+  return last;
+}
+
+Duration LastRestartBy(const Script& script, Duration time) {
+  Duration last{};
+  for (const Fault& fault : script.faults) {
+    const bool restarts = fault.is_crash() || fault.kind == "shutdown";
+    if (restarts && fault.begin < time && fault.end <= time) last = std::max(last, fault.end);
+  }
+  return last;
+}
+
+Duration StimulusOf(const Script& script, const Fault& fault) {
+  const Duration time = fault.begin - fault.action->after;
+  const std::optional<Action> action = sim::programs::ActionNamed(fault.action->what);
+  if (action == Action::kStarted || action == Action::kRecovering) return LastRestartBy(script, time);
+  return std::max(LastRestartBy(script, time), LastWriteBy(script, time));
+}
+
+Size SizeOf(const Script& script) {
+  const scenarios::SeedFileSize frame = scenarios::SizeOf(script.frame);
+  Size size{script.faults.size(), script.requests.size(), frame.nodes, frame.clients, frame.settings, script.storm};
+  for (const Fault& fault : script.faults) size.details += DetailsOf(fault);
+  return size;
+}
+
+}  // namespace tools::scripts

@@ -1,0 +1,71 @@
+// Script: a violated run of programs, in a form that the shrinker can edit.
+//
+// It has the faults and requests of a seed file up to the violation. It also keeps what the run showed about each of
+// them, so that the shrinker can guess which ones matter.
+#pragma once
+
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "invariants/consistency/history.h"
+#include "sim/report.h"
+#include "tools/shrinking/reduce.h"
+
+namespace tools::scripts {
+
+struct Fault : sim::FaultWindow {
+  // The program's action that the fault followed. Its occurrence counts from StimulusOf, and it has no `since`.
+  std::optional<sim::Trigger> action{};
+  std::optional<core::NodeId> leader{};  // the last one elected before the fault
+
+  [[nodiscard]] bool is_crash() const { return kind == "crash"; }
+  [[nodiscard]] bool Hits(core::NodeId node) const;
+};
+
+struct Request : sim::SentRequest {
+  bool answered = true;
+  bool violates = false;  // its result is the violation
+
+  [[nodiscard]] bool may_write() const { return operation != Operation::kRead; }
+};
+
+struct Script {
+  scenarios::SeedFile frame{};  // everything but the next four fields
+  std::uint64_t seed = 0;
+  core::Duration storm{};
+  std::vector<Fault> faults{};      // by their beginnings
+  std::vector<Request> requests{};  // by time
+
+  std::optional<std::uint32_t> key{};            // of a wrong read
+  std::optional<core::NodeId> failed{};          // the node that crashed
+  std::optional<core::NodeId> first_leader{};    // at the run's first fault
+  core::Duration ready = core::Duration::max();  // the time of the first answer
+
+  [[nodiscard]] std::uint32_t nodes() const { return frame.scenario().cluster().nodes(); }
+  [[nodiscard]] bool has_equal_nodes() const { return frame.scenario().cluster().programs_size() == 1; }
+};
+
+// `report` has a violation and a trail. `history` is empty without client programs.
+Script ScriptOf(const scenarios::SeedFile& file, const sim::Plan& plan, const sim::Report& report,
+                const consistency::History& history);
+scenarios::SeedFile FileOf(const Script& script);
+
+// The last such time up to `time`, or zero.
+core::Duration LastWriteBy(const Script& script, core::Duration time);
+core::Duration LastRestartBy(const Script& script, core::Duration time);
+// The time of the write or restart that probably led to the fault's action, or zero.
+core::Duration StimulusOf(const Script& script, const Fault& fault);
+
+// The most important field comes first.
+struct Size {
+  std::size_t faults = 0, requests = 0, nodes = 0, clients = 0;
+  std::size_t details = 0;  // victims, parameters and settings
+  core::Duration storm{};
+  auto operator<=>(const Size&) const = default;
+};
+Size SizeOf(const Script& script);
+
+}  // namespace tools::scripts

@@ -1,0 +1,17 @@
+// Attempts: different ways to run one edited script.
+//
+// An edit shifts all later actions of the programs, so a crash at its old time misses the moment that mattered. The
+// first attempts therefore tie each crash to an action. Later ones also change the seed, which decides elections and
+// what a disk keeps.
+#pragma once
+
+#include <cstdint>
+
+#include "tools/shrinking/script.h"
+
+namespace tools::scripts {
+
+// Attempts count from 0, the most promising one. Some of the first ones may be equal.
+Script Attempt(Script script, std::uint32_t number);
+
+}  // namespace tools::scripts

@@ -1,0 +1,24 @@
+// Signature: tells the failures of programs apart.
+//
+// All crashes violate one invariant, whatever their causes. Their messages differ, but so do the times, nodes and
+// offsets within one message. So a signature has the message without its numbers.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "sim/report.h"
+
+namespace tools {
+
+// The invariant, and the message of a crash, failed restart or assertion: "restart: panic: entry * is missing".
+std::string SignatureOf(const sim::Violation& violation);
+
+// Whether the invariant judges the values that client programs read. The first read that misses a write decides which
+// of these invariants reports the loss.
+bool JudgesReads(std::string_view monitor);
+
+// Whether the signatures are equal, or both violations are wrong reads.
+bool IsSameFailure(const sim::Violation& one, const sim::Violation& other);
+
+}  // namespace tools
