@@ -17,6 +17,7 @@
 #include "protocols/core/fingerprint.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/text.h"
+#include "tools/fuzzing/symptom.h"
 
 namespace tools {
 namespace {
@@ -259,6 +260,7 @@ std::string CauseOf(const std::string& protocol, const std::string& monitor, con
                                       {"receives a shutdown signal", "is told to stop"},
                                       {"SuspectReply", "Opinion"}});
   cause += "\n";
+  if (std::string symptom = SymptomOf(smallest); !symptom.empty()) cause = std::move(symptom);
   constexpr std::size_t kDigits = 8;
   return monitor + "-" + core::ToHex(core::FingerprintOf(cause)).substr(0, kDigits);
 }

@@ -63,7 +63,7 @@ class Corpus {
 };
 
 // The name under which a violation is filed: the invariant, and a seed-independent fingerprint of its cause. `last`
-// describes the event at which the violation was detected (Explanation::Last).
+// describes the event at which the violation was detected (Explanation::Last). For programs, only the symptom counts.
 std::string CauseOf(const std::string& protocol, const std::string& monitor, const scenarios::SeedFile& smallest,
                     const std::string& last);
 

@@ -7,6 +7,7 @@
 #include "scenarios/swarm/swarm.h"
 #include "tools/experiments/in_order.h"
 #include "tools/experiments/repeat.h"
+#include "tools/fuzzing/symptom.h"
 #include "tools/support/interrupt.h"
 #include "tools/views/explain_text.h"
 
@@ -97,13 +98,15 @@ class Piece {
   absl::Status LookInto(std::uint64_t run, const sim::Report& report) {
     const FuzzTarget& target = plan_.TargetOf(run);
     const FuzzResults::Kind kind{target.name(), report.violation->monitor};
-    if (results_.Shrunk(kind).size() >= kShrunkOfAKind) {
+    const auto only_count = [&] {
       ++results_.further[kind];
       return absl::OkStatus();
-    }
+    };
+    if (!report.programs && !results_.WouldShrink(kind, "")) return only_count();
     const absl::StatusOr<Experiment> drawn = ForSeed(target.experiment, report.seed);
     if (!drawn.ok()) return drawn.status();
     const scenarios::SeedFile as_found = scenarios::SeedFileOf(drawn->scenario, report, OwnInput(*drawn), version_);
+    if (!results_.WouldShrink(kind, SymptomOf(as_found))) return only_count();
     const ShrinkOptions options{jobs_, plan_.shrink_events, &StopRequested()};
     absl::StatusOr<ShrinkOutcome> shrunk =
         Shrink(as_found, options, [&](const ShrinkOutcome&) { callbacks_.progress(made_); });
@@ -118,8 +121,8 @@ class Piece {
                     ShrinkOutcome shrunk) {
     const FuzzTarget& target = plan_.TargetOf(run);
     shrunk.last.file.set_shrunk(Steps(shrunk));
-    const absl::StatusOr<scenarios::SeedFile> first = Recorded(as_found, version_);
-    const absl::StatusOr<scenarios::SeedFile> smallest = Recorded(shrunk.last.file, version_);
+    const absl::StatusOr<scenarios::SeedFile> first = report.programs ? as_found : Recorded(as_found, version_);
+    const absl::StatusOr<scenarios::SeedFile> smallest = RecordedResult(shrunk, version_);
     if (!first.ok() || !smallest.ok()) return first.ok() ? smallest.status() : first.status();
     const absl::StatusOr<Explanation> told = ExplanationOf(*smallest);
     if (!told.ok()) return told.status();
@@ -127,10 +130,11 @@ class Piece {
     if (StopRequested()) return absl::CancelledError();
 
     const std::string cause = CauseOf(target.protocol, shrunk.monitor, *smallest, told->Last());
-    const Discovery discovery{{run, report.seed, target.name(), shrunk.monitor, cause, Steps(shrunk)},
-                              report,
-                              shrunk,
-                              CauseText(shrunk.last.file, ablation)};
+    const Discovery discovery{
+        {run, report.seed, target.name(), report.violation->monitor, cause, Steps(shrunk), SymptomOf(as_found)},
+        report,
+        shrunk,
+        CauseText(shrunk.last.file, ablation)};
     const std::string text = ExplanationText(*told, kMostSteps, {}) + "matters\n" + discovery.explanation;
     const std::string page = callbacks_.draw && !corpus_.Has(cause) ? callbacks_.draw(*smallest) : "";
     if (StopRequested()) return absl::CancelledError();

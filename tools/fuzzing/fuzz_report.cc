@@ -8,6 +8,7 @@
 
 #include "scenarios/format/text.h"
 #include "sim/fault.h"
+#include "sim/programs/plan.h"
 #include "sim/roles.h"
 #include "tools/binding/catalog.h"
 #include "tools/support/exit_code.h"
@@ -84,7 +85,7 @@ ParameterGaps AllGaps(const FuzzResults& results) {
 }
 
 std::string ParametersText(const FuzzResults& results, bool verbose) {
-  if (results.parameters.empty()) return "";
+  if (results.parameters.size() == results.parameters.count(std::string(sim::programs::kProtocol))) return "";
   constexpr std::size_t kMostNames = 8;
   return "  parameters  " +
          ParameterText(AllGaps(results), verbose ? std::numeric_limits<std::size_t>::max() : kMostNames) + "\n";
@@ -142,6 +143,7 @@ void WriteFindings(FieldWriter& out, const FuzzResults& results) {
     out.Text("monitor", finding.monitor);
     out.Text("cause", finding.cause);
     out.Text("steps", finding.steps);
+    if (!finding.symptom.empty()) out.Text("symptom", finding.symptom);
     out.EndObject();
   }
   out.EndArray();
@@ -204,6 +206,7 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
   for (const auto& [run, finding] : results.findings) {
     text += "  " + style.Bad("violated") + "    " + finding.monitor + "  " + finding.target + ", seed " +
             std::to_string(finding.seed) + "  " + finding.cause + "\n";
+    if (!finding.symptom.empty()) text += "              " + scenarios::Printable(finding.symptom) + "\n";
   }
   for (const auto& [kind, runs] : results.further) {
     text += "              and " + Grouped(runs) + " more of " + kind.second + " by " + kind.first + "\n";

@@ -50,15 +50,13 @@ bool SameRuns(const ShardProgress& a, const ShardProgress& b) { return a.index =
 
 // After a merge, shrunk violations that are no longer among the first of their kind are only counted.
 void KeepFirstOfEachKind(FuzzResults& results) {
-  std::map<FuzzResults::Kind, std::size_t> seen;
-  for (auto at = results.findings.begin(); at != results.findings.end();) {
-    const FuzzResults::Kind kind{at->second.target, at->second.monitor};
-    if (++seen[kind] <= kShrunkOfAKind) {
-      ++at;
-      continue;
+  for (auto& [run, finding] : std::exchange(results.findings, {})) {
+    const FuzzResults::Kind kind{finding.target, finding.monitor};
+    if (results.WouldShrink(kind, finding.symptom)) {
+      results.findings[run] = std::move(finding);
+    } else {
+      ++results.further[kind];
     }
-    ++results.further[kind];
-    at = results.findings.erase(at);
   }
 }
 
@@ -150,6 +148,13 @@ std::vector<std::uint64_t> FuzzResults::Shrunk(const Kind& kind) const {
   return shrunk;
 }
 
+bool FuzzResults::WouldShrink(const Kind& kind, const std::string& symptom) const {
+  const std::vector<std::uint64_t> shrunk = Shrunk(kind);
+  if (symptom.empty()) return shrunk.size() < kShrunkOfAKind;
+  return shrunk.size() < kSymptomsOfAKind &&
+         std::ranges::none_of(shrunk, [&](std::uint64_t run) { return findings.at(run).symptom == symptom; });
+}
+
 std::uint64_t FuzzResults::MetOnce() const {
   return static_cast<std::uint64_t>(
       std::count_if(cells.begin(), cells.end(), [](const auto& cell) { return cell.second == 1; }));
@@ -210,6 +215,7 @@ std::string PrintFuzzResults(const FuzzResults& results) {
     added.set_monitor(finding.monitor);
     added.set_cause(finding.cause);
     added.set_steps(finding.steps);
+    added.set_symptom(finding.symptom);
   }
   for (const auto& [kind, runs] : results.further) {
     auto& added = *proto.add_further();
@@ -273,7 +279,8 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
     // `merge` writes to the folder of this name.
     if (one.cause().find("..") != std::string::npos)
       return absl::InvalidArgumentError(where.Error("finding", "want a cause without \"..\""));
-    results.findings[one.run()] = {one.run(), one.seed(), one.target(), one.monitor(), one.cause(), one.steps()};
+    results.findings[one.run()] = {one.run(),   one.seed(),  one.target(), one.monitor(),
+                                   one.cause(), one.steps(), one.symptom()};
   }
   for (const auto& one : proto.further()) results.further[{one.target(), one.monitor()}] = one.runs();
   for (const auto& one : proto.known_gap()) results.known_gaps[one.name()] = one.runs();

@@ -35,8 +35,9 @@ struct ShrunkViolation {
   std::uint64_t seed = 0;
   std::string target;
   std::string monitor;
-  std::string cause;  // its folder in the corpus
-  std::string steps;  // how much smaller it became
+  std::string cause;      // its folder in the corpus
+  std::string steps;      // how much smaller it became
+  std::string symptom{};  // see symptom.h; empty for protocols
 };
 
 struct FuzzResults {
@@ -76,6 +77,8 @@ struct FuzzResults {
   void AddToTarget(const std::string& target, const std::string& expected, const sim::Report& report);
   // The numbers of the shrunk runs of a kind, in ascending order.
   std::vector<std::uint64_t> Shrunk(const Kind& kind) const;
+  // Whether a violation after all of `findings` is shrunk, and not only counted.
+  [[nodiscard]] bool WouldShrink(const Kind& kind, const std::string& symptom) const;
 
   // The number of cells that exactly one run reached. Divided by the number of runs, it estimates the new cells that
   // the next run reaches, if drawn from the same distribution. See Good, "The population frequencies of species and the
@@ -86,6 +89,8 @@ struct FuzzResults {
 
 // Only this many violations of a kind are shrunk: those with the lowest run numbers.
 inline constexpr std::size_t kShrunkOfAKind = 3;
+// Of programs, the first violation of each of this many symptoms.
+inline constexpr std::size_t kSymptomsOfAKind = 8;
 
 std::string PrintFuzzResults(const FuzzResults& results);
 absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::string& file);

@@ -1,0 +1,104 @@
+// The swarm of programs, and the findings that a campaign shrinks.
+#include <map>
+#include <set>
+
+#include "scenarios/format/program_variables.h"
+#include "tests/clusters/register_store.h"
+#include "tools/experiments/casting.h"
+#include "tools/fuzzing/fuzz_results.h"
+#include "tools/fuzzing/symptom.h"
+
+namespace search_test {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsSupersetOf;
+
+// The values that many seeds draw for each aspect of a built-in scenario. No process runs.
+std::map<std::string, std::set<std::string>> Drawn(const std::string& name, const std::vector<std::string>& sets) {
+  const tools::Experiment swarm = tools::PrepareOn("", name + ":random", sets, "").value();
+  std::map<std::string, std::set<std::string>> drawn;
+  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+    const scenarios::LoadedScenario one = tools::ForSeed(swarm, seed).value().scenario;
+    drawn["nodes"].insert(std::to_string(one.plan.nodes));
+    drawn["keys"].insert(std::to_string(one.plan.workload.mix.keys));
+    drawn["stall"].insert(one.proto.cluster().threads().stall());
+    for (const auto& [key, value] : scenarios::VariablesOf(one.proto.cluster().programs(0))) drawn[key].insert(value);
+    for (const sim::FaultPlan& fault : one.plan.faults) {
+      drawn[fault.kind].insert(fault.targets.begin(), fault.targets.end());
+      if (fault.when) drawn["when"].insert(fault.when->what);
+    }
+  }
+  return drawn;
+}
+
+TEST(SwarmOfPrograms, DrawsSizeLoadThreadsVariablesAndAimedFaults) {
+  auto drawn = Drawn("etcd", {});
+  EXPECT_THAT(drawn["nodes"], ElementsAre("1", "2", "3", "4", "5"));
+  EXPECT_THAT(drawn["pre_vote"], ElementsAre("false", "true"));
+  EXPECT_GT(drawn["keys"].size(), 1U);
+  EXPECT_GT(drawn["stall"].size(), 1U);
+  EXPECT_THAT(drawn["crash"], IsSupersetOf({"all", "leader", "trigger"}));
+  EXPECT_THAT(drawn["when"], IsSupersetOf({"Wrote", "Replied", "Renamed", "Recovering", "LoggedRarely"}));
+}
+
+TEST(SwarmOfPrograms, KeepsWhatTheScenarioSets) {
+  auto drawn =
+      Drawn("etcd", {"cluster.nodes=3", "workload.keys=2", "etcd.variables.pre_vote=false", "swarm.without=crash"});
+  EXPECT_THAT(drawn["nodes"], ElementsAre("3"));
+  EXPECT_THAT(drawn["keys"], ElementsAre("2"));
+  EXPECT_THAT(drawn["pre_vote"], ElementsAre("false"));
+  EXPECT_FALSE(drawn.contains("crash"));
+}
+
+TEST(SwarmOfPrograms, DrawsValidScenariosForEveryBuiltInServer) {
+  for (const std::string& name : scenarios::ProgramScenarios())
+    EXPECT_TRUE(Drawn(name, {}).contains("partition")) << name;
+}
+
+TEST(SwarmOfPrograms, FindsEachMissingSync) {
+  for (const std::string bug : {"no_file_sync", "no_directory_sync", "early_reply"}) {
+    const register_store::Trial trial{.server = register_store::Command("server " + bug), .more = "swarm {}"};
+    std::uint64_t seed = 1;
+    while (!trial.Run({.seed = seed}).violation) ASSERT_LT(++seed, 50U) << bug;
+  }
+}
+
+TEST(Symptoms, AKillAndAPowerFailureDifferUnlessTheProgramSaysWhyItFails) {
+  const auto symptom = [](const char* monitor, const char* explanation, const char* keeps) {
+    scenarios::SeedFile file;
+    file.mutable_scenario()->mutable_cluster()->add_programs()->set_command("db");
+    file.mutable_expected()->set_monitor(monitor);
+    file.mutable_expected()->set_explanation(explanation);
+    auto& crash = *file.add_windows();
+    crash.set_kind("crash");
+    crash.add_params()->set_key("keeps");
+    crash.mutable_params(0)->set_value(keeps);
+    return tools::SymptomOf(file);
+  };
+  EXPECT_EQ(symptom("durability", "", "all"), "db: wrong read in a cluster after a kill");
+  EXPECT_EQ(symptom("linearizability", "", "synced"), "db: wrong read in a cluster after a power failure");
+  EXPECT_EQ(symptom("restart", "n0 exits; its log ends with | panic: entry 7", "all"),
+            symptom("restart", "n1 exits; its log ends with | panic: entry 12", "synced"));
+}
+
+TEST(Symptoms, MergedShardsKeepTheFirstFindingOfEach) {
+  tools::FuzzResults even, odd;
+  even.shares = {{0, 2, 6}};
+  odd.shares = {{1, 2, 6}};
+  std::uint64_t run = 0;
+  for (const char* symptom : {"a", "a", "b", "c", "d", "b"}) {
+    (run % 2 == 0 ? even : odd).findings[run] = {run, run, "db", "restart", "folder", "", symptom};
+    ++run;
+  }
+  const tools::FuzzResults joined = tools::Join(odd, even).value();
+  const tools::FuzzResults read = tools::ParseFuzzResults(tools::PrintFuzzResults(joined), "f").value();
+  const tools::FuzzResults::Kind kind{"db", "restart"};
+  EXPECT_THAT(read.Shrunk(kind), ElementsAre(0, 2, 3, 4));
+  EXPECT_EQ(read.further.at(kind), 2U);
+  EXPECT_FALSE(read.WouldShrink(kind, "c"));
+  EXPECT_TRUE(read.WouldShrink(kind, "e"));
+}
+
+}  // namespace
+}  // namespace search_test
