@@ -42,6 +42,7 @@ constexpr std::array kRestarts{
     ProgramFault{"shutdown", 2, "", "any|leader|all"},
     ProgramFault{"disk_full", 1, "|Created", "any|leader"},
 };
+constexpr ProgramFault kCrashInFirstStart{"crash", 1, "Created|Wrote|SyncBegan", kAroundTrigger, "keeps", kAnyKeeps};
 constexpr ProgramFault kCrashInRecovery{"crash", 1, "Recovering", "trigger", "keeps", kAnyKeeps};
 
 // These last long enough for a failover.
@@ -83,10 +84,9 @@ class ProgramStorm {
 
   // Adds recurring faults. The mean pause and the longest window of each are drawn from the two ranges.
   void Add(std::uint64_t count, std::span<const ProgramFault> kinds, core::Between pause, core::Between length) {
-    const auto& without = scenario_.swarm().without();
     std::vector<const ProgramFault*> urn;
     for (const ProgramFault& kind : kinds) {
-      if (std::ranges::count(without, kind.kind) == 0) urn.insert(urn.end(), kind.weight, &kind);
+      if (Allows(kind)) urn.insert(urn.end(), kind.weight, &kind);
     }
     for (; count > 0 && !urn.empty(); --count) {
       Stream draw(chooser_, absl::StrCat("fault ", drawn_++));
@@ -97,7 +97,16 @@ class ProgramStorm {
     }
   }
 
+  void AddOnce(const ProgramFault& kind, core::Between length) {
+    Stream draw(chooser_, "single fault");
+    if (Allows(kind)) AddFault(kind, draw).set_lasts(core::FormatBetween(length));
+  }
+
  private:
+  [[nodiscard]] bool Allows(const ProgramFault& kind) const {
+    return std::ranges::count(scenario_.swarm().without(), kind.kind) == 0;
+  }
+
   faultline::scenarios::Fault& AddFault(const ProgramFault& kind, Stream& draw) {
     auto& fault = *scenario_.add_faults();
     fault.set_kind(kind.kind);
@@ -142,6 +151,7 @@ void DrawProgramFaults(core::Chooser& chooser, core::Duration storm, Scenario& s
   if (restarts && draw.Chance(30)) faults.Add(1, {&kCrashInRecovery, 1}, {storm / 8, storm / 4}, brief);
   if (isolates) faults.Add(1 + draw(2), kIsolations, {storm / 8, storm / 3}, {storm / 8, storm * 2 / 3});
   faults.Add(draw(3), kNuisances, {storm / 6, storm / 3}, {storm / 8, storm / 2});
+  if (restarts && scenario.run().warm_up().empty() && draw.Chance(10)) faults.AddOnce(kCrashInFirstStart, brief);
 }
 
 }  // namespace scenarios

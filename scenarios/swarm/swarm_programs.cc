@@ -60,6 +60,7 @@ void DrawProgramLoad(Stream draw, faultline::scenarios::Workload& load) {
   const core::Duration between_requests = draw.Length(15ms, 150ms);  // of all clients together
   if (load.clients() == 0) load.set_clients(clients);
   if (load.think().empty()) load.set_think(RangeText(1ms, 2 * between_requests * load.clients()));
+  if (load.clients() > 1 && draw.Chance(35)) load.set_sticky(true);  // some then stay with a deposed leader
   if (!load.has_client()) return;
   if (load.keys() == 0) load.set_keys(keys);
   if (load.reads().empty()) load.set_reads(reads);
