@@ -70,7 +70,8 @@ TEST_F(Relays, AQueueInMemoryIsLostInAKill) {
 
 TEST_F(Relays, AnUnsyncedQueueIsLostOnlyInAPowerFailure) {
   Run(0, "unsynced", Crash("all") + lossless);
-  Run(0, "unsynced", Crash("synced") + incomplete);
+  Run(0, "unsynced", Crash("synced") + incomplete, "--save a.seed");
+  EXPECT_THAT(Exits(0, "view a.seed --as svg -o - --allow-programs"), HasSubstr("n0 loses power"));
   Run(0, "correct", Crash("synced") + lossless);
 }
 

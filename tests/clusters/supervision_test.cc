@@ -44,7 +44,7 @@ TEST(ClientPrograms, AStuckOneIsRestartedAndGetsNoStaleOperation) {
   const sim::Report report = Trial{.client = Command("client sticks")}.Run({.record = true});
   EXPECT_EQ(Verdict(report), "holds");
   EXPECT_EQ(report.programs->nodes[1].starts, 2U);
-  const auto connects = [](const std::string& line) { return line.find(" Syn{") != std::string::npos; };
+  const auto connects = [](const std::string& line) { return line.find("->n0 Syn{") != std::string::npos; };
   EXPECT_EQ(static_cast<std::uint64_t>(std::ranges::count_if(report.recording, connects)), report.requests->answered);
 }
 

@@ -77,4 +77,5 @@ expect 3 'answers "topology" with error 10 "not yet"' play broadcast refuses 1
 expect 0 'cas-linearizability +holds' "$program" run maelstrom
 expect 0 'cas-linearizability +holds' "$program" run maelstrom:random
 expect 0 'as seen by its clients' "$program" run maelstrom:no_sync
+expect 0 'c[0-9] gets [0-9]' "$program" run maelstrom:no_sync
 [ "$failures" = 0 ]

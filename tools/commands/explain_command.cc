@@ -26,6 +26,7 @@ std::string Matters(const ExplainOptions& options, const Explanation& explanatio
   if (size.windows + size.requests > kMostParts || !file->has_requests())
     return "matters       `" + Suggest("shrink") + " " + ShellQuoted(options.file) +
            "` finds the faults and requests that matter\n";
+  if (explanation.story && !options.odds_of_programs) return "";  // each part would cost runs
   const Shrunk cause{*file, explanation.report.violation->event, explanation.report.violation->time};
   const ShrinkOptions how{options.jobs, UINT64_MAX, &StopRequested()};
   const std::string cause_text = CauseText(*file, Ablate(cause, explanation.report.violation->monitor, how));
@@ -90,6 +91,7 @@ void DescribeExplain(Command& command) {
   command.SetFooter(
       "Shows the causal past of the violation and the state of each node. It also shows when the violation\n"
       "became likely and inevitable (the odds), and which faults and requests matter.\n"
+      "For programs it shows selected requests, log lines, file operations and faults instead.\n"
       "Small causes are easier to read, so shrink first.\n"
       "Exit status: 0 explained; 1 the file no longer violates any invariant.\n"
       "Examples:\n"

@@ -23,6 +23,7 @@
 #include "tools/experiments/campaign.h"
 #include "tools/experiments/casting.h"
 #include "tools/experiments/confirmation.h"
+#include "tools/experiments/explanation.h"
 #include "tools/experiments/repeat.h"
 #include "tools/experiments/summary.h"
 #include "tools/experiments/verdict.h"
@@ -36,6 +37,7 @@
 #include "tools/views/junit.h"
 #include "tools/views/report_json.h"
 #include "tools/views/report_text.h"
+#include "tools/views/story_text.h"
 #include "tools/views/terminal.h"
 
 namespace tools {
@@ -114,6 +116,7 @@ class RunSession {
   void ShowProgress();
   void Conclude();
   void ShowViolation();
+  void ShowStory();
   std::string WholeOutage() const;
   void PrintNextStep();
   void WriteFiles();
@@ -242,7 +245,27 @@ void RunSession::Conclude() {
   if (speak && !StopRequested()) PrintNextStep();
 }
 
+// The last events of programs are mostly heartbeats, so the chosen lines of their story take that place.
+void RunSession::ShowStory() {
+  constexpr std::size_t kBriefLines = 10;
+  constexpr std::uint64_t kMostEvents = 2'000'000;  // a story keeps them all in memory
+  Print(ViolationText(plan_, *kept_, {}, style_));
+  if ((brief() && many()) || kept_->events > kMostEvents) return;
+  RecordedHistory recorded;
+  const std::optional<sim::Report> again = Again({.record = true,
+                                                  .history = HasHistory(experiment_) ? &recorded : nullptr,
+                                                  .extras = {.timeline = story::kWithoutFields}});
+  if (!again) return;
+  const story::Story story =
+      story::Tell(*again, recorded.history, SeenByClients(kept_->violation->monitor, recorded.history));
+  const std::size_t most = brief() ? kBriefLines : story::kUsualLines;
+  Print(StoryText(story, most, style_));
+  if (const std::string rest = LeftOutOfStory(story, most); !rest.empty()) Print("left out      " + rest + "\n");
+  Print(ClientsView(kept_->violation->monitor, recorded.history));
+}
+
 void RunSession::ShowViolation() {
+  if (kept_->programs) return ShowStory();
   const std::uint64_t violated_at = kept_->violation->event;
   RecordedHistory recorded;
   const std::optional<sim::Report> again =

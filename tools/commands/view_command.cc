@@ -15,6 +15,8 @@
 #include "tools/pictures/exports.h"
 #include "tools/pictures/page.h"
 #include "tools/pictures/pipeline.h"
+#include "tools/pictures/story_picture.h"
+#include "tools/story/story.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
 #include "tools/views/json_fields.h"
@@ -90,8 +92,12 @@ absl::StatusOr<Picture> DepictViewed(const ViewedRun& viewed, const PictureOptio
   return picture;
 }
 
+// Only for programs, so ExportFormats lacks it.
+constexpr ExportFormat kSvgFormat{"svg", ".svg", kDrawnLines, "open it in a browser", nullptr, R"(class="faultline")"};
+
 // Null: the HTML page.
 const ExportFormat* FormatNamed(const std::string& name) {
+  if (name == kSvgFormat.name) return &kSvgFormat;
   const auto found = std::ranges::find(ExportFormats(), name, &ExportFormat::name);
   return found == ExportFormats().end() ? nullptr : &*found;
 }
@@ -159,11 +165,28 @@ std::string ViewJson(const Picture& picture, const std::string& path, const std:
   return out.Take() + "\n";
 }
 
+// The file's bytes, and the events that it covers.
+std::pair<std::string, EventWindow> RenderView(const Picture& picture, const ExportFormat* format,
+                                               std::optional<std::uint64_t> events) {
+  const PicturedRun& run = picture.runs.front();
+  const EventWindow all{0, run.NumberOf(run.timeline.events.size() - 1)};
+  if (format == nullptr) return {PageOf(picture), all};
+  if (run.story) {
+    const std::size_t lines = events.value_or(std::min(kDrawnLines, run.story->essential));
+    if (format == &kSvgFormat) return {StorySvg(run, lines), all};
+    if (format->write == MermaidOf) return {StoryMermaid(run, lines), all};
+  }
+  const EventWindow window = WindowOf(run, events.value_or(format->most_events));
+  return {format->write(run, window), {run.NumberOf(window.first), run.NumberOf(window.last)}};
+}
+
 int ViewCommand(const ViewOptions& options) {
   const ExportFormat* format = FormatNamed(options.as);
   const absl::StatusOr<ViewedRun> viewed =
       IsSeedFile(options.input) ? LoadViewedSeed(options) : LoadViewedScenario(options);
   if (!viewed.ok()) return PrintErrors(viewed.status());
+  if (format == &kSvgFormat && !viewed->experiment.scenario.plan.programs)
+    return PrintErrors(absl::InvalidArgumentError("--as svg draws only runs of programs; try --as mermaid"));
   const absl::StatusOr<std::string> path = ViewPathOf(options, format, viewed->experiment.inputs);
   if (!path.ok()) return PrintErrors(path.status());
 
@@ -181,10 +204,7 @@ int ViewCommand(const ViewOptions& options) {
   progress.Clear();
   if (!picture.ok()) return PrintPictureError(picture.status());
 
-  const PicturedRun& run = picture->runs.front();
-  const EventWindow window = page ? EventWindow{0, run.timeline.events.size() - 1}
-                                  : WindowOf(run, options.events.value_or(format->most_events));
-  const std::string bytes = page ? PageOf(*picture) : format->write(run, window);
+  const auto [bytes, window] = RenderView(*picture, format, options.events);
   if (StopRequested()) return PrintPictureError(absl::CancelledError());
   if (*path == "-") {
     Print(bytes);
@@ -208,7 +228,7 @@ void DescribeView(Command& command) {
   command.Add("-o,--output", options.output_file,
               "the file to write, - for standard output (default: named after the input)");
   command.Add("--as", options.as, "html, or the format of another viewer (default: html)")
-      .OneOf({"html", "mermaid", "shiviz", "perfetto", "jaeger", "otlp"});
+      .OneOf({"html", "mermaid", "shiviz", "perfetto", "jaeger", "otlp", "svg"});
   command.AddCount("--events", options.events,
                    "with --as: the number of events to export, up to the violation or the end");
   command.AddSeed("with a scenario: run this seed, decimal or 0x...",
@@ -233,6 +253,7 @@ void DescribeView(Command& command) {
   command.SetFooter(
       "The page is one file that needs no network. It opens at the violation; press ? for its keys.\n"
       "With tiers of collectors it opens at the pipeline: where, when and why spans were lost.\n"
+      "For programs, svg and mermaid draw the main lines of `explain`; --events limits their number.\n"
       "Small causes are easier to read, so shrink first.\n"
       "Exit status: 0 written, even if the run has a violation.\n"
       "Examples:\n"

@@ -13,6 +13,7 @@
 #include "protocols/core/text.h"
 #include "sim/observers/causes.h"
 #include "tools/experiments/verdict.h"
+#include "tools/story/story.h"
 #include "tools/support/workers.h"
 
 namespace tools {
@@ -64,13 +65,15 @@ class Explainer {
 
   absl::StatusOr<Explanation> Go() {
     RecordedHistory recorded;
+    std::optional<sim::TimelineOptions> timeline = how_.timeline;
+    if (experiment_.scenario.plan.programs && !timeline) timeline = story::kWithoutFields;
     absl::StatusOr<sim::Report> report =
         Run(Limited(how_.max_events), {.seed = seed_,
                                        .record = true,
                                        .trail = true,
                                        .causes = true,
                                        .history = HasHistory(experiment_) ? &recorded : nullptr,
-                                       .extras = {.whole_trail = how_.all, .timeline = how_.timeline}});
+                                       .extras = {.whole_trail = how_.all, .timeline = timeline}});
     if (!report.ok()) return report.status();
     if (!report->violation) {
       return absl::FailedPreconditionError(report->scenario + ": violates nothing now: there is nothing to explain");
@@ -79,7 +82,11 @@ class Explainer {
     told_.history = std::move(recorded.history);
     told_.seen = SeenByClients(violation().monitor, told_.history);
     if (told_.seen) FindSeen();
-    TellPast();
+    if (told_.report.programs) {
+      TellStory();
+    } else {
+      TellPast();
+    }
     if (how_.runs > 0) Fork();
     return std::move(told_);
   }
@@ -151,6 +158,18 @@ class Explainer {
     }
   }
 
+  void TellStory() {
+    const auto story = std::make_shared<story::Story>(story::Tell(told_.report, told_.history, told_.seen));
+    if (how_.all) story->most_explained = story::kAllLines;
+    for (const story::Line* line : story->Choose(story->most_explained)) {
+      if (told_.steps.empty() || told_.steps.back().event != line->event)
+        told_.steps.push_back({line->event, line->time, {}, {}, line->proves});
+      told_.steps.back().lines.push_back(story->Sentence(*line));
+    }
+    told_.past = Past().size();
+    told_.story = story;
+  }
+
   // "n3 term=t7"
   void Believe(const Said& said, std::map<std::uint64_t, Step>& steps) {
     const std::size_t space = said.text.find(' '), equals = said.text.find('=');
@@ -197,6 +216,10 @@ class Explainer {
   }
 
   std::string WhatHappened(std::uint64_t event) const {
+    if (told_.story) {
+      const auto after = std::ranges::upper_bound(told_.story->lines, event, {}, &story::Line::event);
+      return after == told_.story->lines.begin() ? "" : told_.story->Brief(*std::prev(after));
+    }
     for (const std::string& line : told_.report.recording) {
       const Said said = Split(line);
       if (said.event == event) return InWords(said.text);
@@ -246,7 +269,7 @@ std::string InWords(const std::string& text) {
 }
 
 std::string Explanation::Last() const {
-  if (!report.violation->node || steps.empty() || steps.back().lines.empty()) return "";
+  if (story || !report.violation->node || steps.empty() || steps.back().lines.empty()) return "";
   const std::string& line = steps.back().lines.front();
   std::vector<std::string> words = absl::StrSplit(line.substr(0, line.find('{')), ' ');
   std::erase_if(words, [](const std::string& word) { return word.find_first_of("0123456789") != std::string::npos; });

@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "tools/pictures/exports.h"
+#include "tools/pictures/story_picture.h"
+#include "tools/story/story.h"
 #include "tools/views/report_text.h"
 
 namespace tools {
@@ -32,7 +34,6 @@ class MermaidWriter {
 
   // Adds events from the last one backwards, up to Mermaid's limit: beyond 50,000 characters it shows an error.
   std::string Write() {
-    constexpr std::size_t kMostBytes = 45'000;
     std::string body = run_.violation ? ViolationNote(*run_.violation) : "";
     std::uint64_t first = window_.last + 1;
     for (; first > window_.first; --first) {
@@ -41,13 +42,38 @@ class MermaidWriter {
       if (body.size() + lines.size() > kMostBytes) break;
       body.insert(0, lines);
     }
-    std::string text = "sequenceDiagram\n  %% events " + std::to_string(std::max<std::uint64_t>(first, 1)) + " to " +
-                       std::to_string(window_.last) + "\n";
-    for (const sim::Timeline::Endpoint endpoint : named_) text += "  participant " + run_.NameOf(endpoint) + "\n";
-    return text + body;
+    return Heading(first, window_.last) + body;
+  }
+
+  std::string WriteStory(std::size_t most_lines) {
+    std::string body = run_.violation ? ViolationNote(*run_.violation) : "";
+    const std::vector<const story::Line*> lines = run_.story->Choose(most_lines);
+    for (auto line = lines.rbegin(); line != lines.rend() && body.size() < kMostBytes; ++line)
+      body.insert(0, LineOf(**line));
+    return Heading(1, run_.NumberOf(window_.last)) + body;
   }
 
  private:
+  static constexpr std::size_t kMostBytes = 45'000;
+
+  std::string Heading(std::uint64_t first, std::uint64_t last) const {
+    std::string text = "sequenceDiagram\n  %% events " + std::to_string(std::max<std::uint64_t>(first, 1)) + " to " +
+                       std::to_string(last) + "\n";
+    for (const sim::Timeline::Endpoint endpoint : named_) text += "  participant " + run_.NameOf(endpoint) + "\n";
+    return text;
+  }
+
+  std::string LineOf(story::Line line) {
+    constexpr std::size_t kMostLetters = 100;
+    std::string text = MermaidText(line.peer ? line.text : run_.story->Caption(line), kMostLetters);
+    if (!line.remark.empty()) text += "<br/>" + MermaidText(line.remark);
+    std::ranges::sort(line.lanes);
+    if (!line.peer) return Note(line.lanes, " " + text);
+    const std::string subject = Name(line.lanes.front()), peer = Name(*line.peer);
+    return "  " + (line.kind == story::Kind::kResult ? peer + "-->>" + subject : subject + "->>" + peer) + ": " + text +
+           "\n";
+  }
+
   std::string Name(sim::Timeline::Endpoint endpoint) {
     named_.insert(endpoint);
     return run_.NameOf(endpoint);
@@ -68,6 +94,7 @@ class MermaidWriter {
   std::string ViolationNote(const sim::Violation& violation) {
     constexpr std::size_t kMostLetters = 300;
     const std::string text = MermaidText("VIOLATED " + violation.monitor + ": " + violation.explanation, kMostLetters);
+    if (run_.story) return Note({0, static_cast<story::Lane>(run_.story->programs.size() - 1)}, "wrap:" + text);
     return Note({}, "wrap:" + text);
   }
 
@@ -98,5 +125,9 @@ class MermaidWriter {
 }  // namespace
 
 std::string MermaidOf(const PicturedRun& run, EventWindow window) { return MermaidWriter(run, window).Write(); }
+
+std::string StoryMermaid(const PicturedRun& run, std::size_t most_lines) {
+  return MermaidWriter(run, WindowOf(run, 1)).WriteStory(most_lines);
+}
 
 }  // namespace tools

@@ -13,6 +13,7 @@
 #include "tools/pictures/data_writer.h"
 #include "tools/pictures/deflate.h"
 #include "tools/pictures/pipeline_data.h"
+#include "tools/story/story.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/report_text.h"
 
@@ -65,6 +66,7 @@ class RunDataWriter : DataWriter {
       List("points", run_.odds, [&](const Odds& odds) { Row(odds.after_event, odds.violated); });
     });
     List("nodeNames", run_.node_names, [&](const std::string& name) { out_.String(name); });
+    if (run_.story) WriteChosenLines(*run_.story);
     WriteLanes();
     WriteEvents();
     WritePackets();
@@ -100,6 +102,13 @@ class RunDataWriter : DataWriter {
         out_.EndObject();
       });
     });
+  }
+
+  void WriteChosenLines(const story::Story& story) {
+    Differences("numbers", run_.numbers, std::identity{});
+    if (!run_.violation) return;
+    List("chosen", story.Choose(story.most_explained),
+         [&](const story::Line* line) { Row(line->event, Intern(Displayable(story.Brief(*line)))); });
   }
 
   void WriteLanes() {

@@ -130,7 +130,7 @@ class PerfettoWriter {
 
   WireMessage Describe(std::uint64_t number, std::uint64_t track) const {
     WireMessage event = NewEvent(kInstant, track, TitleOf(timeline_.events[number]));
-    Annotate(event, "event", std::to_string(number));
+    Annotate(event, "event", std::to_string(run_.NumberOf(number)));
     Annotate(event, "what", absl::StrJoin(timeline_.events[number].lines, "\n"));
     return event;
   }

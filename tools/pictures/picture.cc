@@ -10,7 +10,9 @@
 #include "tools/binding/registries.h"
 #include "tools/experiments/twin.h"
 #include "tools/pictures/pipeline.h"
+#include "tools/pictures/story_picture.h"
 #include "tools/shrinking/reduce.h"
+#include "tools/story/story.h"
 #include "tools/views/report_text.h"
 
 namespace tools {
@@ -154,7 +156,9 @@ absl::StatusOr<PicturedRun> DepictHolding(Experiment experiment, RunRequest requ
   request.history = HasHistory(experiment) ? &recorded : nullptr;
   absl::StatusOr<sim::Report> report = Run(experiment, request);
   if (!report.ok()) return report.status();
+  const auto story = report->programs ? std::make_shared<story::Story>(story::Tell(*report)) : nullptr;
   PicturedRun run = Pictured(rehearsed, *report, recorded.history);
+  if (story) Retell(story, run);
   if (report->events == rehearsed.events) run.digest = core::ToHex(report->digest);
   return run;
 }
@@ -184,6 +188,7 @@ absl::StatusOr<PicturedRun> DepictViolated(const Experiment& experiment, const s
   if (const auto shown = CounterexampleOf(*told)) run.proof = ProofOf(*shown, told->history, run.timeline);
   run.odds_runs = told->runs;
   run.odds = std::move(told->odds);
+  if (told->story) Retell(told->story, run);
   return run;
 }
 

@@ -50,7 +50,7 @@ std::vector<RunSpan> SpansOf(const PicturedRun& run, EventWindow window) {
     const sim::Timeline::Event& event = timeline.events[number];
     RunSpan span{event.places.size() == 1 ? run.NameOf(event.places.front()) : kOwnService, TitleOf(event), event.time,
                  event.time};
-    span.attributes = {{"faultline.event", std::to_string(number)},
+    span.attributes = {{"faultline.event", std::to_string(run.NumberOf(number))},
                        {"faultline.what", absl::StrJoin(event.lines, "; ")}};
     if (const sim::Timeline::Packet* delivered = packets.DeliveredBy(number)) {
       span.start = std::max(run.TimeOf(delivered->sent), first_time);

@@ -103,6 +103,7 @@ class Computer final : public Host {
   // --- devices.cc ---
   std::uint64_t Draw(sim::programs::Topic topic, std::uint64_t bound) override;
   void Send(std::uint32_t node, sim::programs::Packet packet) override;
+  void Post(std::uint32_t to, Message message) override;
   sim::programs::SyncFate BeginSync() override;
   bool DiskIsFull() override;
   bool PowerFails() override;
@@ -120,7 +121,6 @@ class Computer final : public Host {
   [[nodiscard]] std::uint32_t node() const override { return node_; }
   [[nodiscard]] const core::NodeContext& context() const override { return env_->node_context(); }
   [[nodiscard]] core::TrueTime now() const override { return step_->physics.now; }
-  void Post(std::uint32_t to, Message message) override { env_->Send(core::NodeId{to}, std::move(message)); }
   void Arm(Timer timer, core::Between after) override { env_->Arm(timer, after); }
   void Cancel(Timer timer) override { env_->Cancel(timer); }
   [[nodiscard]] sim::MachineFaults& faults() const { return step_->physics.machines[node_]; }

@@ -24,6 +24,14 @@ void Computer::Send(std::uint32_t node, sim::programs::Packet packet) {
   Post(node, Packet{std::move(packet)});
 }
 
+// The recording shows whether a reply left before or after a write of the same event.
+void Computer::Post(std::uint32_t to, Message message) {
+  const auto* packet = std::get_if<Packet>(&message);
+  if (packet == nullptr || packet->ConcernsProgram())
+    step_->control.Note([&] { return core::Texts(core::NodeId{node_}, " sends ", core::NodeId{to}, " ", message); });
+  env_->Send(core::NodeId{to}, std::move(message));
+}
+
 sim::programs::SyncFate Computer::BeginSync() {
   using Kind = sim::programs::SyncFate::Kind;
   sim::Disk& faulty = step_->physics.disks[node_];

@@ -1,15 +1,40 @@
 #include "tools/programs/messages.h"
 
+#include "absl/strings/ascii.h"
 #include "protocols/core/text.h"
 #include "tools/programs/console.h"
 
 namespace tools::programs {
+namespace {
+
+// A run of white space becomes one space, and a run of other unprintable bytes one dot.
+std::string LegibleExcerpt(std::string_view bytes) {
+  constexpr std::size_t kLongest = 56;
+  std::string text;
+  for (const char byte : bytes) {
+    if (text.size() == kLongest) return text + "...";
+    const char filler = absl::ascii_isspace(byte) ? ' ' : '.';
+    if (absl::ascii_isgraph(byte)) {
+      text += byte;
+    } else if (!text.ends_with(filler)) {
+      text += filler;
+    }
+  }
+  if (text.ends_with(' ')) text.pop_back();
+  return text;
+}
+
+}  // namespace
+
+bool Packet::ConcernsProgram() const {
+  using Kind = sim::programs::Packet::Kind;
+  return !content.bytes.empty() || (content.kind != Kind::kAck && content.kind != Kind::kData);
+}
 
 void Packet::AppendTo(std::string& text) const {
-  constexpr std::size_t kShownBytes = 48;
   text += core::Texts(content.kind, "{", content.from_port, ">", content.to_port);
   if (!content.bytes.empty())
-    text += core::Texts(" ", content.bytes.size(), "B \"") + Excerpt(content.bytes, kShownBytes) + '"';
+    text += core::Texts(" ", content.bytes.size(), "B \"") + LegibleExcerpt(content.bytes) + '"';
   text += '}';
 }
 

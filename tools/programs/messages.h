@@ -20,6 +20,8 @@ namespace tools::programs {
 
 struct Packet {
   sim::programs::Packet content;
+  // False for a bare acknowledgement or a probe.
+  [[nodiscard]] bool ConcernsProgram() const;
   void AppendTo(std::string& text) const;
 };
 // Of Maelstrom's protocol.

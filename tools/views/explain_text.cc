@@ -10,6 +10,7 @@
 #include "tools/views/judgement_json.h"
 #include "tools/views/judgement_text.h"
 #include "tools/views/report_text.h"
+#include "tools/views/story_text.h"
 
 namespace tools {
 namespace {
@@ -86,6 +87,26 @@ std::string BeliefsText(const Explanation& explanation, bool whole) {
   return text;
 }
 
+std::string ExplanationHeading(const sim::Report& report) {
+  return "explain       " + report.violation->monitor + " in " + report.scenario + ", seed " +
+         std::to_string(report.seed) + "\n              ";
+}
+
+std::string ExplainedViolation(const sim::Violation& violation, const Style& style) {
+  return style.Bad("VIOLATED") + "      " + violation.monitor + ", event " + Grouped(violation.event) + ", " +
+         Seconds(violation.time) + "\n  " + scenarios::Printable(violation.explanation) + "\n";
+}
+
+std::string ExplanationOfPrograms(const Explanation& explanation, const Style& style) {
+  const story::Story& story = *explanation.story;
+  std::string text = ExplanationHeading(explanation.report) + ProgramsOfStory(story) + "\n" +
+                     StoryText(story, story.most_explained, style) +
+                     ExplainedViolation(*explanation.report.violation, style);
+  const std::string left_out = LeftOutOfStory(story, story.most_explained);
+  if (!left_out.empty()) text += "left out      " + left_out + "; --verbose shows all\n";
+  return text + OddsText(explanation);
+}
+
 }  // namespace
 
 std::string Steps(const ShrinkOutcome& outcome) {
@@ -148,10 +169,10 @@ std::string ShrinkJson(const ShrinkOutcome& outcome, const std::string& file, co
 }
 
 std::string ExplanationText(const Explanation& explanation, std::size_t most, const Style& style) {
+  if (explanation.story) return ExplanationOfPrograms(explanation, style);
   const sim::Violation& violation = *explanation.report.violation;
   const bool whole = most == SIZE_MAX;
-  std::string text = "explain       " + violation.monitor + " in " + explanation.report.scenario + ", seed " +
-                     std::to_string(explanation.report.seed) + "\n              " + Grouped(explanation.past) + " of " +
+  std::string text = ExplanationHeading(explanation.report) + Grouped(explanation.past) + " of " +
                      Grouped(violation.event) + " events are in its causal past, " + Grouped(explanation.steps.size()) +
                      " of them are shown\n";
   const std::size_t first = explanation.steps.size() - std::min(most, explanation.steps.size());
@@ -163,8 +184,7 @@ std::string ExplanationText(const Explanation& explanation, std::size_t most, co
       ++left_out;
     }
   }
-  text += style.Bad("VIOLATED") + "      " + violation.monitor + ", event " + Grouped(violation.event) + ", " +
-          Seconds(violation.time) + "\n  " + scenarios::Printable(violation.explanation) + "\n";
+  text += ExplainedViolation(violation, style);
   if (explanation.report.trail.changes_until < violation.event) {
     text += "left out      the states of nodes after event " + Grouped(explanation.report.trail.changes_until) +
             ": --verbose shows them\n";
@@ -214,6 +234,7 @@ std::string ExplanationJson(const Explanation& explanation) {
     out.EndObject();
   }
   out.EndArray();
+  if (explanation.story) WriteStory(*explanation.story, explanation.story->most_explained, out);
   out.EndObject();
   return out.Take() + "\n";
 }

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_join.h"
 #include "protocols/core/params.h"
+#include "protocols/core/text.h"
 #include "scenarios/format/seed_file.h"
 #include "scenarios/format/text.h"
 #include "sim/programs/report.h"
@@ -158,7 +159,13 @@ std::string TransactionLines(const sim::TransactionCounts& counts) {
   return Label("committed") + CommitsText(counts) + "\n" + Label("blocked") + BlockedText(counts) + "\n";
 }
 
-std::string Moment(const sim::Violation& violation) {
+std::string Moment(const sim::Report& report) {
+  sim::Violation violation = *report.violation;
+  if (report.programs && violation.node) {  // clients have no number among the nodes
+    const auto& nodes = report.programs->nodes;
+    if (std::ranges::count(nodes, core::Text(*violation.node), &sim::programs::NodeReport::name) == 0)
+      violation.node.reset();
+  }
   std::string text = "at event " + Grouped(violation.event) + " (";
   if (violation.node) text += "n" + std::to_string(core::Number(*violation.node)) + ", ";
   return text + Seconds(violation.time) + ")";
@@ -430,7 +437,7 @@ std::string ViolationText(const sim::Plan& plan, const sim::Report& report, cons
                           const Style& style) {
   const sim::Violation& violation = *report.violation;
   std::string text = "\n" + style.Bad("VIOLATED") + "  " + violation.monitor + "  in " + plan.name + ", seed " +
-                     std::to_string(report.seed) + ", " + Moment(violation) + "\n  " +
+                     std::to_string(report.seed) + ", " + Moment(report) + "\n  " +
                      scenarios::Printable(violation.explanation) + "\n";
   if (!tail.empty()) text += "  the last " + Count(tail.size(), "line") + " of the recording:\n";
   for (const std::string& line : tail) text += "    " + Readable(line) + "\n";
@@ -441,8 +448,8 @@ std::string SeedLine(const sim::Plan& plan, const sim::Report& report, const Sty
   std::string line = "  seed " + Padded(std::to_string(report.seed), 8) +
                      Painted(report.outcome, Padded(VerdictWords(plan, report), kVerdictWidth), style);
   if (report.violation) {
-    line += report.violation->monitor + " " + Moment(*report.violation) + "  " +
-            scenarios::Printable(report.violation->explanation);
+    line +=
+        report.violation->monitor + " " + Moment(report) + "  " + scenarios::Printable(report.violation->explanation);
   }
   for (const sim::Shortfall& shortfall : report.shortfalls) {
     if (!shortfall.monitor.empty()) line += shortfall.monitor + "  " + scenarios::Printable(shortfall.text) + "  ";

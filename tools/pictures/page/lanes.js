@@ -193,13 +193,13 @@ const radiusOf = (event) => (event >= 100 && event < 1000 ? 11 : 8);
 function drawEvent(frame, {run, rowOf}, event, roomy) {
   const {pen} = frame, x = frame.xOfEvent(run, event), kind = run.kind[event];
   if (kind === Kind.start) return;
-  const numbered = roomy && event < 1000 && run.steps[countBelow(run.steps, event)] === event;
+  const numbered = roomy && run.numberOf(event) < 1000 && run.steps[countBelow(run.steps, event)] === event;
   const colour = !run.inPast[event] ? pen.pale : kind === Kind.fault ? pen.fault : pen.ink;
   for (const lane of run.placesOf(event)) {
     const y = rowOf[lane]?.y;
     if (y === undefined) continue;
     drawTick(pen, kind, x, y, colour);
-    const number = String(event), radius = radiusOf(event);
+    const number = String(run.numberOf(event)), radius = radiusOf(run.numberOf(event));
     if (!numbered || !pen.isFree(x - radius + 3, y - radius + 3, 2 * radius - 6, 2 * radius - 6)) continue;
     pen.ring(x, y, radius, colour, 1.3, pen.paper);
     pen.text(number, x - pen.widthOf(number) / 2, y + 0.5, colour);
@@ -212,9 +212,10 @@ function drawEvent(frame, {run, rowOf}, event, roomy) {
 function captionsOf(run, event, lane) {
   const name = run.lanes[lane].name + " ";
   if (run.lanes[lane].client) return [];
-  const captions = run.linesOf(event).filter((line) => line.startsWith(name)).map((line) => line.slice(name.length));
+  const chosen = run.linesOfStep(event), lines = chosen.length > 0 ? chosen : run.linesOf(event);
+  const captions = lines.filter((line) => line.startsWith(name)).map((line) => line.slice(name.length));
   const news = captions.includes("restarts") && event !== run.violation?.event ? ["restarts"] : captions;
-  return news.filter((text) => !/^(hears from|synced) /.test(text)).map((text) => text.replace(/^announces /, ""));
+  return news.filter((text) => !/^(hears from|synced|sends|connects|accepts|closes|refuses|resets) /.test(text)).map((text) => text.replace(/^announces /, ""));
 }
 
 const typeOf = (text) => text.replace(/[{,].*/, "");
@@ -306,7 +307,7 @@ function drawVerticals(frame, panel) {
   if (run.violation) {
     const {event, lane, rule, atEnd} = run.violation, x = atEnd ? frame.xOfTime(run.end) : frame.xOfEvent(run, event);
     pen.line(x, top, x, bottom, pen.bad, 1.5, [8, 3]);
-    if (rowOf[lane]) pen.ring(x, rowOf[lane].y, radiusOf(event) + 4.5, pen.bad, 3, pen.paper);
+    if (rowOf[lane]) pen.ring(x, rowOf[lane].y, radiusOf(run.numberOf(event)) + 4.5, pen.bad, 3, pen.paper);
     frame.flag(`✕ ${rule} violated`, x, bottom + LINE / 2 + 1, pen.bad);
   }
 }
@@ -323,5 +324,5 @@ function drawSelection(frame, {run, rowOf, rows}) {
     for (let row = 0; row < 4; ++row) pen.box(x - 4 + row, y + 2 * row, 8 - 2 * row, 2, pen.found);  // a triangle
     x += 3;
   }
-  if (rowOf[view.lane]) pen.ring(frame.xOfEvent(run, view.event), rowOf[view.lane].y, radiusOf(view.event) + 1, pen.chosen, 2.5);
+  if (rowOf[view.lane]) pen.ring(frame.xOfEvent(run, view.event), rowOf[view.lane].y, radiusOf(run.numberOf(view.event)) + 1, pen.chosen, 2.5);
 }

@@ -21,7 +21,7 @@ class Panels {
   // A click on an event calls `select(run, event, lane)`.
   constructor(select) { this.select = select; }
 
-  eventLink(run, event, lane) { return link(`event ${grouped(event)}`, () => this.select(run, event, lane)); }
+  eventLink(run, event, lane) { return link(`event ${grouped(run.numberOf(event))}`, () => this.select(run, event, lane)); }
 
   showHeader(picture) {
     const run = picture.runs[0];
@@ -51,12 +51,12 @@ class Panels {
         ...[...states].slice(0, 16).map((name) => item(name, (pen) => pen.state(name, 0, 2, 24, 12))),
         item("message", (pen) => pen.arrow(0, 14, 23, 2, pen.ink, 1.3)),
         item("lost", (pen) => (pen.line(0, 14, 18, 5, pen.bad, 1, [4, 3]), pen.cross(18, 5, pen.bad))),
-        item("timer", tick(Kind.timer, 14)),
+        item(runs[0].numbers ? "timeout" : "timer", tick(Kind.timer, 14)),
         item("disk sync", tick(Kind.sync, 1)),
         item("fault", (pen) => (pen.box(0, 0, 24, 16, pen.faultFill), pen.box(0, 0, 24, 2, pen.fault))),
         ...(runs.some((run) => run.cuts.length > 0)
             ? [item("side of a partition", (pen) => drawBracket(pen, [{top: -3, height: 22}], 10, 6))] : []),
-        ...(runs[0].violation ? [item("no part of the cause", (pen) => pen.arrow(0, 14, 23, 2, pen.pale, 1))] : []));
+        ...(runs[0].violation && !runs[0].numbers ? [item("no part of the cause", (pen) => pen.arrow(0, 14, 23, 2, pen.pale, 1))] : []));
   }
 
   // The operations that prove a violation of consistency. Only the order of calls and returns is to scale.
@@ -114,15 +114,15 @@ class Panels {
   }
 
   step(run, event) {
-    const lines = run.linesOf(event).map((line) => element("span", {className: line.startsWith("fault ") ? "fault" : ""}, line));
+    const lines = run.linesOfStep(event).map((line) => element("span", {className: line.startsWith("fault ") ? "fault" : ""}, line));
     if (run.violation?.event === event) lines.push(element("span", {className: "broken"}, `✕ ${run.violation.sentence}`));
-    return element("li", {}, element("button", {onclick: () => this.select(run, event)}, element("b", {}, grouped(event)),
+    return element("li", {}, element("button", {onclick: () => this.select(run, event)}, element("b", {}, grouped(run.numberOf(event))),
                                      muted(seconds(run.time[event])), element("span", {className: "lines"}, lines)));
   }
 
   showEvent({run, event, lane}, named) {
     const state = run.stateAt(lane, event), name = run.lanes[lane].name;
-    const title = `${named ? run.name + ": " : ""}${name}${state ? ", " + state : ""}, after event ${grouped(event)}`;
+    const title = `${named ? run.name + ": " : ""}${name}${state ? ", " + state : ""}, after event ${grouped(run.numberOf(event))}`;
     const gap = event > 0 ? `, ${duration(run.time[event] - run.time[event - 1])} after the event before` : "";
     const note = run.inPast[event] || event === 0 ? "" : ". It is no part of the cause.";
     const inspector = byId("inspector"), hadFocus = inspector.contains(document.activeElement);
@@ -172,7 +172,7 @@ class Panels {
     byId("tables").replaceChildren(...[
       this.foldedTable("Other runs", ["run", "result", "parts at"], others, (other) => [
         link(other.name, () => this.select(other, other.parting?.event ?? 0)), other.result,
-        other.parting ? `event ${grouped(other.parting.event)}` : ""]),
+        other.parting ? `event ${grouped(run.numberOf(other.parting.event))}` : ""]),
       this.foldedTable("Faults", ["fault", "when"], run.faults, (fault) => [fault.text, span(fault.begin, fault.end)]),
       this.foldedTable("Partitions", ["links that are cut", "when"], run.cuts, (cut) => [linksOf(cut), span(cut.begin, cut.end)]),
       this.foldedTable("States", ["node", "state", "from"], run.states, ([event, lane, name]) => [

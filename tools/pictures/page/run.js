@@ -60,6 +60,7 @@ class Run {
     this.kind = data.events.kind;
     this.otherPlaces = new Map(data.places.map(([event, ...lanes]) => [event, lanes]));
     this.steps = runningSum(data.steps);
+    this.numbers = data.numbers && runningSum(data.numbers);
     // For a violation by the cluster as a whole, as at the end of the run, every earlier event is in the causal past.
     this.located = data.violation?.lane >= 0;
     this.inPast = new Uint8Array(this.count).fill(this.located ? 0 : 1, 0, data.violation ? data.violation.event + 1 : this.count);
@@ -113,6 +114,12 @@ class Run {
     return lane >= 0 ? [lane] : this.otherPlaces.get(event) ?? [];
   }
   laneOf(event) { return this.placesOf(event)[0] ?? 0; }
+
+  // A page of programs leaves events out, but shows the run's own numbers. Its steps have only the lines of `explain`.
+  numberOf(event) { return this.numbers?.[event] ?? event; }
+  linesOfStep(event) {
+    return this.chosen?.filter(([number]) => number === this.numberOf(event)).map(([, text]) => this.texts[text]) ?? this.linesOf(event);
+  }
 
   linesOf(event) { return this.texts[this.events.text[event]].split("\n"); }
   deliveryOf(packet) { return this.packets.sent[packet] + this.packets.outcome[packet]; }

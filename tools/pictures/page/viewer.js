@@ -26,13 +26,14 @@ class Viewer {
     const number = (name) => (given.get(name) ? Number(given.get(name)) : NaN);
     const run = picture.runs[number("run")] ?? main;
     const beside = !picture.twin || run !== main || given.get("twin") === "1";
-    const scale = Object.hasOwn(SCALES, given.get("scale")) ? given.get("scale") : main.located ? "steps" : "time";
+    const closeUp = (shown) => shown.located && !(shown.chosen && shown.count > MOST_LABELLED);  // programs: not at heartbeats
+    const scale = Object.hasOwn(SCALES, given.get("scale")) ? given.get("scale") : closeUp(main) ? "steps" : "time";
     this.runs = beside ? picture.runs : [main];
     this.scale = new Scale(this.runs, scale);
     this.layOut();
     const named = run.time[number("event")] !== undefined;
     const event = named ? number("event") : run.violation?.event ?? 0;
-    if (named || run.located) this.showAround(run, event);
+    if (named || closeUp(run)) this.showAround(run, event);
     else this.showAll();
     this.select(run, event, run.lanes.findIndex((lane) => lane.name === given.get("node")));
     if (number("from") < number("to") && isFinite(number("to") - number("from"))) this.show(number("from"), number("to"));
@@ -66,7 +67,8 @@ class Viewer {
   layOut() {
     if (!showsEvents()) return;
     const share = (100 * Diagram.idealHeight(this.runs)) / document.querySelector("main").clientHeight;
-    document.documentElement.style.setProperty("--diagram", `${Math.min(Math.max(share, 40), this.runs.length > 1 ? 80 : 68)}%`);
+    const most = this.runs.length > 1 ? 80 : this.main.chosen ? 52 : 68;  // the steps of programs say more than their packets
+    document.documentElement.style.setProperty("--diagram", `${Math.min(Math.max(share, 40), most)}%`);
     this.panels.showLegend(this.runs);
     this.diagram.layOut(this.runs);
     for (const name in SCALES) byId(`scale-${name}`).ariaPressed = String(name === this.scale.name);

@@ -1,0 +1,216 @@
+// A story as one static picture. Time runs down narrow lanes, and each sentence stands beside its mark.
+//
+// All text is monospaced, so the layout needs no font metrics. The colours are those of the page.
+#include <algorithm>
+#include <map>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/substitute.h"
+#include "tools/pictures/story_picture.h"
+#include "tools/story/story.h"
+#include "tools/support/number_text.h"
+#include "tools/views/story_text.h"
+#include "tools/views/xml.h"
+
+namespace tools {
+namespace {
+
+constexpr const char* kStoryStyle = R"(<style>
+svg{--paper:#fff;--ink:#16191d;--muted:#555d68;--pale:#c9cfd6;--bad:#b83a00;--good:#00694d;--fault:#7a5200;--lead:#0072b2}
+@media(prefers-color-scheme:dark){
+svg{--paper:#14171b;--ink:#eceff3;--muted:#a6afbb;--pale:#4e5763;--bad:#ff9257;--good:#4fd6ac;--fault:#f2c25c;--lead:#74c0f5}}
+svg{color:var(--ink,#000);font:13px ui-monospace,"DejaVu Sans Mono",Menlo,Consolas,monospace}
+text,tspan,circle,rect{fill:currentColor}
+path{fill:none;stroke:currentColor;stroke-width:1.6;stroke-linejoin:round}
+.card{fill:var(--paper,#fff);stroke:var(--pale,#ccc)}.paper{color:var(--paper,#fff)}.band{fill:#e69f00;opacity:.13}
+.muted{color:var(--muted)}.bad{color:var(--bad)}.good{color:var(--good)}.fault{color:var(--fault)}
+.strong{font-weight:700}.small{font-size:11px}.cross{stroke-width:2.6}.dashed{stroke-dasharray:4 3}
+.lane{color:var(--pale)}.up{stroke-width:5}.leader{stroke-width:5;color:var(--lead)}.down{stroke-dasharray:2 4}
+</style>
+)";
+
+// At most three rows, broken at spaces where possible.
+std::vector<std::string> WrappedRows(std::string text, std::size_t width) {
+  constexpr std::size_t kMostRows = 3;
+  std::vector<std::string> rows;
+  while (!text.empty() && rows.size() < kMostRows) {
+    std::string row = Fitted(text, width);
+    const std::size_t space = row.rfind(' ');
+    if (row != text && space != std::string::npos && space > width / 2) row.resize(space + 1);
+    text.erase(0, row.size());
+    rows.push_back(std::move(row));
+  }
+  if (!text.empty()) rows.back() += "…";
+  return rows;
+}
+
+// A long path keeps its last folder and its name.
+std::string WithShortPath(const std::string& text, const std::string& path) {
+  constexpr std::size_t kLongestPath = 28;
+  if (path.size() <= kLongestPath || std::ranges::count(path, '/') < 3) return text;
+  return absl::StrReplaceAll(text, {{path, "…" + path.substr(path.rfind('/', path.rfind('/') - 1))}});
+}
+
+class StoryDrawing {
+ public:
+  StoryDrawing(const PicturedRun& run, std::size_t most_lines)
+      : run_(run), story_(*run.story), lines_(story_.Choose(most_lines)) {
+    int letters = kFewestLetters;
+    for (const Line* line : lines_) {
+      letters =
+          std::clamp(static_cast<int>(WithShortPath(story_.Caption(*line), line->file).size()), letters, kLetters);
+      for (const story::Lane lane : line->lanes) x_[lane] = 0;
+      if (line->peer) x_[*line->peer] = 0;
+      if (line->proves && line->kind == Kind::kResult) last_result_ = line;
+    }
+    const int gap = x_.size() <= 3 ? 64 : 40;
+    int x = kFirstLane - gap;
+    for (auto lane = x_.lower_bound(story_.nodes); lane != x_.end(); ++lane) lane->second = x += gap;
+    for (auto lane = x_.begin(); lane != x_.lower_bound(story_.nodes); ++lane) lane->second = x += gap;
+    text_x_ = x + 40;
+    width_ = text_x_ + letters * kLetter + kMargin;
+  }
+
+  std::string Draw() {
+    DrawHeading();
+    const int top = y_ - kRow / 2;
+    for (const Line* line : lines_) DrawRow(*line);
+    for (const auto& [lane, x] : x_) DrawLane(lane, top);
+    for (const Line* line : lines_) DrawLinkToLoss(*line);
+    Text(kMargin, y_ += 8, "muted small", Footer());
+    return absl::Substitute(
+               R"(<svg xmlns="http://www.w3.org/2000/svg" class="faultline" width="$0" height="$1" viewBox="0 0 $0 $1" role="img">)"
+               "\n<title>$2</title>\n$3"
+               R"(<rect class="card" x=".5" y=".5" width="$4" height="$5" rx="8"/>)",
+               width_, y_ + kMargin, XmlContent(run_.result), kStoryStyle, width_ - 1, y_ + kMargin - 1) +
+           "\n" + behind_ + marks_ + "</svg>\n";
+  }
+
+ private:
+  using Line = story::Line;
+  using Kind = story::Kind;
+  static constexpr int kMargin = 20, kFirstLane = 112, kRow = 26, kWrappedRow = 17, kLetter = 8;  // pixels
+  static constexpr int kFewestLetters = 60, kLetters = 76;                                        // of a row
+
+  void DrawHeading() {
+    const std::string badge = run_.violation ? run_.violation->monitor : "no violation";
+    const std::string sentence = run_.violation ? story_.violation : run_.result;
+    const int badge_width = (static_cast<int>(badge.size()) + 2) * kLetter, x = kMargin + badge_width + 12;
+    absl::SubstituteAndAppend(&marks_, R"(<rect class="$0" x="$1" y="$2" width="$3" height="24" rx="4"/>)",
+                              run_.violation ? "bad" : "muted", kMargin, y_ - 12, badge_width);
+    Text(kMargin + badge_width / 2, y_, "paper strong", badge, "middle");
+    Paragraph(x, "strong", sentence);
+    y_ += kRow;
+    for (const auto& [lane, lane_x] : x_) Text(lane_x, y_, "strong", story_.NameOf(lane), "middle");
+    y_ += kRow;
+  }
+
+  void DrawRow(const Line& line) {
+    const int y = y_of_[&line] = y_;
+    const std::string look = LookOf(line), time = Seconds(std::chrono::floor<std::chrono::milliseconds>(line.time));
+    if (std::exchange(time_, time) != time) Text(kFirstLane - 30, y, "muted small", time, "end");
+    Paragraph(text_x_, look, WithShortPath(story_.Caption(line), line.file));
+    Paragraph(text_x_, "muted small", line.remark);
+    y_ += kRow - kWrappedRow;
+    if (line.kind == Kind::kFault || line.kind == Kind::kStop || line.kind == Kind::kLoss) {
+      absl::SubstituteAndAppend(&behind_, R"(<rect class="band" x="1" y="$0" width="$1" height="$2"/>)", y - kRow / 2,
+                                width_ - 2, y_ - y);
+    }
+    for (const story::Lane lane : line.lanes) DrawMark(line, x_[lane], y, look);
+  }
+
+  [[nodiscard]] std::string LookOf(const Line& line) const {
+    if (&line == last_result_ || line.kind == Kind::kLoss) return "bad strong";
+    if (line.kind == Kind::kStop) return line.failed ? "bad strong" : "fault strong";
+    if (line.kind == Kind::kFault) return "fault strong";
+    if (line.proves) return line.kind == Kind::kResult && !line.failed ? "good strong" : "strong";
+    if (line.kind == Kind::kLog || line.kind == Kind::kData || line.kind == Kind::kConnection) return "muted";
+    return line.kind == Kind::kRole ? "leader" : "";
+  }
+
+  void DrawMark(const Line& line, int x, int y, const std::string& look) {
+    if (line.peer && line.kind == Kind::kResult) return DrawArrow(x_[*line.peer], x, y, look);
+    if (line.peer) return DrawArrow(x, x_[*line.peer], y, line.failed ? look + " dashed" : look);
+    if (line.kind == Kind::kStop) return Path(marks_, look + " cross", x - 6, y - 6, "l12 12m0-12l-12 12");
+    if (line.file.empty()) {
+      absl::SubstituteAndAppend(&marks_, R"(<circle class="$0" cx="$1" cy="$2" r="4.5"/>)", look, x, y);
+    } else {
+      absl::SubstituteAndAppend(&marks_, R"(<rect class="$0" x="$1" y="$2" width="10" height="10" rx="2"/>)", look,
+                                x - 5, y - 5);
+    }
+  }
+
+  void DrawArrow(int from, int to, int y, const std::string& look) {
+    const int tip = from < to ? to - 4 : to + 4;
+    Path(marks_, look, from, y, absl::StrCat("H", tip));
+    Path(marks_, look.substr(0, look.find(" dashed")), tip, y, from < to ? "m-7-4l7 4l-7 4" : "m7-4l-7 4l7 4");
+  }
+
+  void DrawLinkToLoss(const Line& write) {
+    if (write.kind != Kind::kWrite || !write.sequel) return;
+    const auto loss = y_of_.find(&story_.lines[*write.sequel]);
+    if (loss == y_of_.end()) return;
+    Path(marks_, "bad", x_[write.lanes.front()] + 8, y_of_[&write],
+         absl::StrCat("h4q6 0 6 6V", loss->second - 6, "q0 6-6 6h-4"));
+  }
+
+  // Lines that are left out change the look too, between the rows around them.
+  void DrawLane(story::Lane lane, int from) {
+    std::string look = "lane";
+    for (std::size_t i = 0; i < story_.told; ++i) {
+      const Line& line = story_.lines[i];
+      if (line.kind != Kind::kStart && line.kind != Kind::kStop && line.kind != Kind::kRole) continue;
+      const auto row = y_of_.lower_bound(&line);
+      if (row == y_of_.end() || std::ranges::count(line.lanes, lane) == 0) continue;
+      const int to = row->first == &line ? row->second : row->second - kRow / 2;
+      if (to > from) Path(behind_, look, x_[lane], std::exchange(from, to), absl::StrCat("V", to));
+      look = line.kind == Kind::kStop ? "lane down" : "lane up";
+      if (line.text == "becomes leader") look = "leader";
+    }
+    Path(behind_, look, x_[lane], from, absl::StrCat("V", y_ - kRow / 2));
+  }
+
+  [[nodiscard]] std::string Footer() const {
+    const bool has_leader = behind_.find("leader") != std::string::npos;
+    return absl::StrCat(Fitted(ProgramsOfStory(story_), kFewestLetters), has_leader ? " · blue: leader · " : " · ",
+                        lines_.size(), " of ", Count(story_.told, "line"));
+  }
+
+  void Paragraph(int x, const std::string& look, const std::string& text) {
+    for (const std::string& row :
+         WrappedRows(scenarios::Printable(text), std::max(width_ - kMargin - x, kLetter) / kLetter)) {
+      Text(x, y_, look, row);
+      y_ += kWrappedRow;
+    }
+  }
+
+  void Text(int x, int y, const std::string& look, const std::string& text, const char* anchor = "start") {
+    absl::SubstituteAndAppend(&marks_,
+                              R"(<text class="$0" x="$1" y="$2" text-anchor="$3">$4</text>)"
+                              "\n",
+                              look, x, y + 4, anchor, XmlContent(text));
+  }
+
+  static void Path(std::string& layer, const std::string& look, int x, int y, const std::string& course) {
+    absl::SubstituteAndAppend(&layer,
+                              R"(<path class="$0" d="M$1 $2$3"/>)"
+                              "\n",
+                              look, x, y, course);
+  }
+
+  const PicturedRun& run_;
+  const story::Story& story_;
+  std::vector<const Line*> lines_;
+  const Line* last_result_ = nullptr;  // of the proof
+  std::map<story::Lane, int> x_;
+  std::map<const Line*, int> y_of_;  // in the story's order
+  int text_x_ = 0, width_ = 0, y_ = kMargin + 10;
+  std::string time_;  // of the previous row
+  std::string behind_, marks_;
+};
+
+}  // namespace
+
+std::string StorySvg(const PicturedRun& run, std::size_t most_lines) { return StoryDrawing(run, most_lines).Draw(); }
+
+}  // namespace tools

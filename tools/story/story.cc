@@ -1,0 +1,113 @@
+// A story's sentences, and the choice among them.
+#include "tools/story/story.h"
+
+#include <algorithm>
+#include <functional>
+
+#include "invariants/consistency/check.h"
+#include "tools/story/log_lines.h"
+
+namespace tools::story {
+namespace {
+
+std::string InPlural(std::string text) {
+  if (text.starts_with("is ")) return text.replace(0, 2, "are");
+  return text.erase(std::min(text.find(' '), text.size()) - 1, 1);
+}
+
+std::string WithSubjects(const Story& story, const Line& line, const std::string& text) {
+  if (line.kind == Kind::kFault || line.lanes.empty()) return text;
+  std::string subjects;
+  for (const Lane lane : line.lanes) {
+    if (!subjects.empty()) subjects += lane == line.lanes.back() ? " and " : ", ";
+    subjects += story.NameOf(lane);
+  }
+  return subjects + " " + (line.lanes.size() > 1 ? InPlural(text) : text);
+}
+
+// A Maelstrom operation counts as called only when it arrives.
+void MarkProof(Story& story, const consistency::Operation& operation) {
+  const auto after = std::ranges::upper_bound(story.lines, core::Duration{operation.called_ns}, {}, &Line::time);
+  const auto request = std::find_if(std::reverse_iterator(after), story.lines.rend(), [&](const Line& line) {
+    return line.kind == Kind::kRequest && line.lanes.front() == story.nodes + operation.process;
+  });
+  if (request != story.lines.rend()) request->proves = true;
+}
+
+// Marks the writes whose key and value the violation names, and the last read of that key.
+void MarkProofByKey(Story& story, std::string violation) {
+  constexpr std::string_view kKey = "key ";
+  const std::size_t at = violation.find(kKey);
+  if (at == std::string::npos) return;
+  const std::string key = violation.substr(at, violation.find(' ', at + kKey.size()) - at);
+  const std::string writes = "writes " + key + " =", reads = "reads " + key + " ";
+  violation.erase(at, key.size()).push_back(' ');
+  bool named = false;
+  Line* last_read = nullptr;
+  for (Line& line : story.lines) {
+    if (named && story.Succeeds(line) && line.text.starts_with(reads)) last_read = &line;
+    if (line.kind != Kind::kRequest || !line.text.starts_with(writes)) continue;
+    const std::string value = line.text.substr(writes.size(), line.text.rfind("at ") - writes.size());
+    if (violation.find(value) != std::string::npos) named = line.proves = true;
+  }
+  if (last_read != nullptr) last_read->proves = true;
+}
+
+}  // namespace
+
+Lane Story::LaneOf(std::uint32_t endpoint) const {
+  return endpoint < nodes + client_machines ? endpoint : endpoint - client_machines;
+}
+
+std::string Story::NameOf(Lane lane) const {
+  return lane < nodes ? "n" + std::to_string(lane) : "c" + std::to_string(lane - nodes);
+}
+
+std::string Story::Sentence(const Line& line) const {
+  return WithSubjects(*this, line, line.remark.empty() ? line.text : line.text + " (" + line.remark + ")");
+}
+
+std::string Story::Brief(const Line& line) const { return line.kind == Kind::kLog ? Caption(line) : Sentence(line); }
+
+std::string Story::Caption(const Line& line) const {
+  if (line.kind != Kind::kLog) return WithSubjects(*this, line, line.text);
+  return WithSubjects(*this, line, std::string(kLogs).append(MessageOf(line.text)));
+}
+
+bool Story::Succeeds(const Line& line) const {
+  return line.kind == Kind::kRequest && line.sequel.value_or(told) < told && !lines[*line.sequel].failed;
+}
+
+// Lines of one rank belong together, so either all or none of them are chosen.
+std::vector<const Line*> Story::Choose(std::size_t most) const {
+  std::vector<int> ranks(told);
+  for (std::size_t i = 0; i < told; ++i) ranks[i] = lines[i].rank;
+  std::sort(ranks.begin(), ranks.end(), std::greater());
+  const int too_low = most < told ? ranks[most] : 0;
+  std::vector<const Line*> chosen;
+  for (std::size_t i = 0; i < told; ++i) {
+    if (most == kAllLines || lines[i].rank > too_low) chosen.push_back(&lines[i]);
+  }
+  return chosen;
+}
+
+Story Tell(const sim::Report& report) { return Tell(report, {}, std::nullopt); }
+
+Story Tell(const sim::Report& report, const consistency::History& history,
+           const std::optional<consistency::Counterexample>& seen) {
+  Story story = ReadLines(report);
+  const std::uint64_t last = report.violation ? report.violation->event : report.events;
+  story.told = std::ranges::upper_bound(story.lines, last, {}, &Line::event) - story.lines.begin();
+  if (report.violation)
+    story.violation = report.violation->explanation.substr(0, report.violation->explanation.find("; its log ends"));
+  if (seen) {
+    for (const std::uint32_t operation : seen->operations) MarkProof(story, history.operations[operation]);
+  } else {
+    MarkProofByKey(story, story.violation);
+  }
+  TraceLosses(story);
+  Rank(story);
+  return story;
+}
+
+}  // namespace tools::story

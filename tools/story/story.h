@@ -1,0 +1,105 @@
+// Story: a run of programs in the servers' terms: requests, log lines, connections, files and faults.
+//
+// Heartbeats put nearly every event into the causal past of a violation. So a story ranks its lines by general rules
+// (ranks.cc), and each view shows the highest ranks that it has room for. A rank is a guess, and proves no cause.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/report.h"
+
+namespace consistency {
+struct Counterexample;
+struct History;
+}  // namespace consistency
+
+namespace tools::story {
+
+// Nodes first, then clients. A client and the machine of its program share a lane.
+using Lane = std::uint32_t;
+
+enum class Kind : std::uint8_t {
+  kRequest,
+  kResult,
+  kLog,
+  kRole,
+  kConnection,
+  kData,
+  kWrite,
+  kSync,
+  kSynced,
+  kFile,  // a creation, new size, rename or removal
+  kLoss,
+  kStart,
+  kStop,
+  kFault,
+  kOther
+};
+
+struct Bytes {
+  std::uint64_t begin = 0;
+  std::uint64_t end = 0;  // excluded
+};
+
+struct Line {
+  std::uint64_t event = 0;
+  core::Duration time{};
+  Kind kind{};
+  std::vector<Lane> lanes{};  // the subjects, or a fault's victims
+  std::string text{};         // follows the name of one subject: "loses power"; a fault's is a whole sentence
+  std::string remark{};       // "cut by a partition"
+  bool failed = false;        // of a result, connection, packet, sync or process; of a write: it is lost later
+  std::optional<Lane> peer{};
+  std::optional<std::size_t> packet{};  // in the timeline
+  std::string label{};                  // of the packet
+  std::string file{};
+  std::optional<Bytes> bytes{};
+  // The index of a request's result, a fault's end, a stop's next start, or a lost write's loss.
+  std::optional<std::size_t> sequel{};
+  bool proves = false;  // a request or result that shows the violation
+  int rank = 0;         // 0: only a full listing has it
+};
+
+inline constexpr std::size_t kUsualLines = 26, kAllLines = SIZE_MAX;
+
+struct Story {
+  std::uint32_t nodes = 0;
+  std::uint32_t client_machines = 0;
+  std::vector<std::string> programs{};  // by lane; empty for clients and simulated nodes
+  std::vector<Line> lines{};
+  std::size_t told = 0;  // this many lines lead up to the violation or the end
+  std::size_t most_explained = kUsualLines;
+  std::size_t essential = 0;  // this many outrank the details of traffic
+  std::string violation{};    // its sentence, without quoted log lines
+
+  [[nodiscard]] Lane LaneOf(std::uint32_t endpoint) const;
+  [[nodiscard]] std::string NameOf(Lane lane) const;
+  // "n0 and n1 lose power", with its remark.
+  [[nodiscard]] std::string Sentence(const Line& line) const;
+  // The same without a log line's own time.
+  [[nodiscard]] std::string Brief(const Line& line) const;
+  // Also without the remark.
+  [[nodiscard]] std::string Caption(const Line& line) const;
+  // Whether the line is a request whose success is told.
+  [[nodiscard]] bool Succeeds(const Line& line) const;
+  // At most this many lines of the highest ranks, in order. kAllLines gives all that are told.
+  [[nodiscard]] std::vector<const Line*> Choose(std::size_t most) const;
+};
+
+// A run with a recording and these options has all that Tell needs.
+inline constexpr sim::TimelineOptions kWithoutFields{UINT64_MAX};
+
+Story Tell(const sim::Report& report);
+Story Tell(const sim::Report& report, const consistency::History& history,
+           const std::optional<consistency::Counterexample>& seen);
+
+// The steps of Tell.
+Story ReadLines(const sim::Report& report);
+void TraceLosses(Story& story);
+void Rank(Story& story);
+
+}  // namespace tools::story

@@ -1,0 +1,118 @@
+#include "tools/views/story_text.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+#include "protocols/core/text.h"
+#include "tools/support/number_text.h"
+
+namespace tools {
+namespace {
+
+struct StoryKindNames {
+  const char* json;
+  std::string_view counted_as;
+};
+constexpr std::array<StoryKindNames, static_cast<std::size_t>(story::Kind::kOther) + 1> kStoryKinds{{
+    {"request", "request"},
+    {"result", ""},
+    {"log", "log line"},
+    {"role", "role change"},
+    {"connection", "packet"},
+    {"data", "packet"},
+    {"write", "file operation"},
+    {"sync", "file operation"},
+    {"synced", ""},
+    {"file", "file operation"},
+    {"loss", "lost change"},
+    {"start", ""},
+    {"stop", "stop"},
+    {"fault", "fault"},
+    {"other", "other line"},
+}};
+
+const StoryKindNames& KindNamesOf(const story::Line& line) { return kStoryKinds[static_cast<std::size_t>(line.kind)]; }
+
+std::string StoryColumn(const std::string& text, std::size_t width) {
+  return std::string(width - std::min(width, text.size()), ' ') + text;
+}
+
+std::string ShortSentence(const story::Story& story, const story::Line& line) {
+  constexpr std::size_t kWidest = 200;
+  const std::string text = story.Brief(line);
+  const std::string fitted = Fitted(text, kWidest);
+  return fitted == text ? text : fitted + " ...";
+}
+
+void WriteStoryLine(const story::Story& story, const story::Line& line, FieldWriter& out) {
+  out.BeginObject();
+  out.Whole("event", line.event);
+  out.Time("time_ns", line.time);
+  out.Text("kind", KindNamesOf(line).json);
+  out.Key("nodes");
+  out.BeginArray();
+  for (const story::Lane lane : line.lanes) out.String(story.NameOf(lane));
+  out.EndArray();
+  if (line.peer) out.Text("peer", story.NameOf(*line.peer));
+  if (!line.file.empty()) out.Text("file", line.file);
+  if (line.bytes && !line.file.empty()) out.Whole("offset", line.bytes->begin);
+  if (line.bytes) out.Whole("size", line.bytes->end - line.bytes->begin);
+  out.Text("text", story.Sentence(line));
+  out.EndObject();
+}
+
+}  // namespace
+
+std::string ProgramsOfStory(const story::Story& story) {
+  std::string text;
+  for (story::Lane lane = 0; lane < story.nodes && !story.programs[lane].empty(); ++lane) {
+    if (lane > 0) text += story.programs[lane - 1] == story.programs[lane] ? " " : "; ";
+    text += story.NameOf(lane);
+    if (lane + 1 == story.nodes || story.programs[lane + 1] != story.programs[lane])
+      text += ": " + story.programs[lane];
+  }
+  return scenarios::Printable(text);
+}
+
+std::string StoryText(const story::Story& story, std::size_t most, const Style& style) {
+  constexpr std::size_t kEventWidth = 7, kTimeWidth = 13;
+  std::string text = StoryColumn("event", kEventWidth) + StoryColumn("time", kTimeWidth);
+  text += std::ranges::any_of(story.lines, &story::Line::proves) ? "   (* shows the violation)\n" : "\n";
+  for (const story::Line* line : story.Choose(most)) {
+    std::string time,
+        told = scenarios::Printable(most == story::kAllLines ? story.Sentence(*line) : ShortSentence(story, *line));
+    core::AppendDuration(time, line->time);
+    if (line->kind == story::Kind::kFault || line->kind == story::Kind::kStop) told = style.Doubtful(told);
+    if (line->kind == story::Kind::kLoss) told = style.Bad(told);
+    text += StoryColumn(std::to_string(line->event), kEventWidth) + StoryColumn(time, kTimeWidth);
+    text.append(line->proves ? " * " : "   ").append(told).append("\n");
+  }
+  return text;
+}
+
+std::string LeftOutOfStory(const story::Story& story, std::size_t most) {
+  std::map<std::string_view, std::uint64_t> counts;
+  const std::vector<const story::Line*> chosen = story.Choose(most);
+  for (std::size_t i = 0; i < story.told; ++i) {
+    const story::Line& line = story.lines[i];
+    if (!std::ranges::binary_search(chosen, &line) && !line.text.starts_with("fault ends"))
+      ++counts[KindNamesOf(line).counted_as];
+  }
+  std::string text;
+  for (const auto& [noun, count] : counts) {
+    if (!noun.empty()) text += (text.empty() ? "" : ", ") + Count(count, std::string(noun));
+  }
+  return text;
+}
+
+void WriteStory(const story::Story& story, std::size_t most, FieldWriter& out) {
+  const std::vector<const story::Line*> chosen = story.Choose(most);
+  out.Key("story");
+  out.BeginArray();
+  for (const story::Line* line : chosen) WriteStoryLine(story, *line, out);
+  out.EndArray();
+  out.Whole("left_out", story.told - chosen.size());
+}
+
+}  // namespace tools
