@@ -45,7 +45,6 @@ struct ProgramsPlan {
   // once all are served and every process has run for a while.
   bool settles_until_served = false;
   std::uint32_t value_size = 0;
-  core::Duration longest_idle = core::Duration::max();  // shortens the wait of `settles_until_served`, in trials
 };
 
 }  // namespace sim::programs

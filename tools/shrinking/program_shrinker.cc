@@ -70,13 +70,14 @@ class ProgramSearch {
     Remove(Part::kWindow, attempts);
     TryEach(GuessRequests(best()), attempts);
     BeginEarly();
-    Remove(Part::kRequest, attempts);
     if (best().requests.size() > kReadableRequests)
-      TryEach(WithOtherValues(WithLastWrites(best(), kReadableRequests - 1)), attempts);
+      TryEach(WithOtherValues(WithLastWrites(best(), kReadableRequests - 1)), attempts - 1);
+    Remove(Part::kRequest, attempts);
   }
 
   void Simplify() {
     const scripts::Size before = SizeOf(best());
+    for (std::size_t place = 0; place < best().faults.size(); ++place) SimplifyTrigger(place);
     TryEach({WithClients(best(), 1), WithClients(best(), 2)}, kAttemptsOfDetails);
     for (std::size_t place = 0; place < best().faults.size();) {
       if (!TryEach(WithPlainerFault(best(), place), kAttemptsOfDetails)) ++place;
@@ -88,7 +89,12 @@ class ProgramSearch {
     if (SizeOf(best()) < before) {
       for (const Part part : {Part::kWindow, Part::kRequest}) Remove(part, kAttemptsOfDetails);
     }
-    TryFiles({FileOf(InWholeMilliseconds(best()))});
+  }
+
+  void SimplifyTrigger(std::size_t place) {
+    std::vector<SeedFile> files;
+    for (const Script& script : WithPlainerTrigger(best(), place)) files.push_back(FileOf(script));
+    TryFiles(files);
   }
 
   void BeginEarly() {
@@ -103,7 +109,8 @@ class ProgramSearch {
       if (piece < Count(best(), part) / kFinestSplit) return;
       for (std::size_t end = Count(best(), part); end > 0;) {
         const std::size_t begin = end - std::min(end, piece);
-        Try(Without(best(), part, begin, end), attempts);
+        if (piece == 1 || end - begin < Count(best(), part))
+          Try(Without(best(), part, begin, end), is_readable() ? kAttemptsOfDetails : attempts);
         end = std::min(begin, Count(best(), part));
       }
       if (piece == 1) return;
@@ -170,7 +177,9 @@ class ProgramSearch {
   // The best script omits what followed its violation, so it may not have run in this form. After a stop, the result
   // is the last run that failed, without confirmation.
   void Conclude() {
-    if (!IsStopped(options_) && !tried_.contains(IdOf(FileOf(best())))) Consider(TryPrograms(FileOf(best()), limits_));
+    for (const SeedFile& file : {FileOf(InWholeMilliseconds(best())), FileOf(best())}) {
+      if (IsStopped(options_) || (tried_.insert(IdOf(file)).second && Consider(TryPrograms(file, limits_)))) break;
+    }
     SeedFile recorded = RecordBest();
     while (adopted_.size() > 1 && !IsStopped(options_) && !Repeats(recorded)) {
       adopted_.resize(adopted_.size() / 2);  // the original is confirmed
@@ -233,10 +242,12 @@ absl::StatusOr<ShrinkOutcome> ShrinkPrograms(const SeedFile& file, const ShrinkO
 Counterfactuals AblatePrograms(const SeedFile& file, const std::string& monitor, const ShrinkOptions& options) {
   constexpr std::uint32_t kSeeds = 3;
   constexpr std::size_t kMostParts = 4;
+  // A large cause has resisted the shrinker's other seeds, and its runs are slow.
+  const std::uint32_t seeds = CountParts(file, Part::kRequest) > kReadableRequests ? 1 : kSeeds;
   Workers workers(options.jobs);
   const auto count = [&](const SeedFile& version, std::uint32_t first_seed) {
     std::atomic<std::uint32_t> violated = 0;
-    workers.Do(IsStopped(options) ? 0 : kSeeds - first_seed, [&](std::size_t i) {
+    workers.Do(IsStopped(options) ? 0 : seeds - first_seed, [&](std::size_t i) {
       SeedFile seeded = version;
       seeded.set_seed(std::to_string(std::stoull(file.seed()) + first_seed + i));
       const std::optional<sim::Violation> found = TryPrograms(seeded, {.stop = options.stop}).report.violation;
@@ -244,7 +255,7 @@ Counterfactuals AblatePrograms(const SeedFile& file, const std::string& monitor,
     });
     return violated.load();
   };
-  Counterfactuals ablation{kSeeds, 1 + count(file, 1), {}, 0};
+  Counterfactuals ablation{seeds, 1 + count(file, 1), {}, 0};
   for (const Part part : {Part::kWindow, Part::kRequest, Part::kExport}) {
     const std::size_t all = CountParts(file, part), tested = std::min(all, kMostParts - ablation.parts.size());
     for (std::size_t place = 0; place < tested; ++place)

@@ -11,8 +11,8 @@
 namespace tools {
 namespace {
 
-// With these, the default budget lasts for about a hundred trials of three Java servers.
-constexpr std::uint64_t kChargeOfACall = 7, kChargeOfAStart = 2'000, kChargeOfATrial = 10'000;
+// With these, the default budget lasts for about ninety trials of three Java servers.
+constexpr std::uint64_t kChargeOfACall = 9, kChargeOfAStart = 2'000, kChargeOfATrial = 10'000;
 
 absl::Status RunTrial(const scenarios::SeedFile& file, const TrialLimits& limits, ProgramTrial& trial) {
   absl::StatusOr<scenarios::LoadedSeed> loaded = scenarios::Resolve(file, {}, file.name());

@@ -378,8 +378,19 @@ std::string DescribeWindowOfPrograms(const Window& window) {
   return Printable(text);
 }
 
-std::string DescribeRequest(const faultline::scenarios::Request& request) {
-  std::string text = "c" + std::to_string(request.client()) + " asks n" + std::to_string(request.node());
+// Requests count the nodes of the program that serves them.
+std::uint32_t FirstServerOf(const SeedFile& file) {
+  const std::string& served_by = file.scenario().workload().served_by();
+  Cluster before;
+  for (const auto& program : file.scenario().cluster().programs()) {
+    if (served_by.empty() || NameOfProgram(program) == served_by) break;
+    *before.add_programs() = program;
+  }
+  return MembersOf(before);
+}
+
+std::string DescribeRequest(const faultline::scenarios::Request& request, std::uint32_t first_server) {
+  std::string text = "c" + std::to_string(request.client()) + " asks n" + std::to_string(first_server + request.node());
   if (!request.operation().empty()) text += " to " + request.operation() + " k" + std::to_string(request.key());
   return text + "  " + request.at();
 }
@@ -467,7 +478,7 @@ std::string DescribePart(const SeedFile& file, Part part, std::size_t place) {
     case Part::kClient:
       return "c" + std::to_string(ClientsOf(file)[place]);
     case Part::kRequest:
-      return DescribeRequest(file.requests().request(at));
+      return DescribeRequest(file.requests().request(at), FirstServerOf(file));
     case Part::kExport:
       return "export  " + file.input(at).at();
     case Part::kSetting: {

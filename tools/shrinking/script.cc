@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "scenarios/format/seed_file.h"
 #include "sim/pattern.h"
@@ -20,6 +22,9 @@ using sim::programs::Moment;
 
 // A fault at a fixed time counts as following an action that is at most this old.
 constexpr Duration kRecentAction = std::chrono::milliseconds(20);
+// A landmark is at most this old, and happens at most once for so many writes.
+constexpr Duration kRecentLandmark = std::chrono::milliseconds(100);
+constexpr std::ptrdiff_t kWritesOfALandmark = 4;
 // The storm outlasts the violation by this, since a smaller version may fail a little later.
 constexpr Duration kSpareTime = std::chrono::milliseconds(500);
 
@@ -73,19 +78,48 @@ bool Follows(const Fault& fault, const Moment& moment) {
          fault.Hits(core::NodeId{moment.node});
 }
 
+sim::Trigger TriggerAt(const Moment& moment, const Fault& fault) {
+  // In a shorter run, other lines are rare.
+  const Action action = moment.action == Action::kLoggedRarely ? Action::kLogged : moment.action;
+  sim::Trigger trigger;
+  trigger.what = sim::programs::kActionNames[static_cast<std::size_t>(action)];
+  if (!moment.text.empty()) trigger.pattern = sim::ShapeOf(moment.text);
+  trigger.node = core::NodeId{moment.node};
+  trigger.after = fault.begin - moment.time;
+  return trigger;
+}
+
 void FindAction(const std::vector<Moment>& moments, const Script& script, Fault& fault) {
   const auto found = std::find_if(moments.rbegin(), moments.rend(), [&](const Moment& m) { return Follows(fault, m); });
   if (found == moments.rend()) return;
-  // In a shorter run, other lines are rare.
-  const Action action = found->action == Action::kLoggedRarely ? Action::kLogged : found->action;
-  sim::Trigger& trigger = fault.action.emplace();
-  trigger.what = sim::programs::kActionNames[static_cast<std::size_t>(action)];
-  if (!found->text.empty()) trigger.pattern = sim::ShapeOf(found->text);
-  trigger.node = core::NodeId{found->node};
-  trigger.after = fault.begin - found->time;
+  sim::Trigger& trigger = fault.action.emplace(TriggerAt(*found, fault));
   const Duration since = StimulusOf(script, fault);
   trigger.occurrence = static_cast<std::uint32_t>(
       std::count_if(found, moments.rend(), [&](const Moment& m) { return m.time >= since && Counts(trigger, m); }));
+}
+
+// The latest one is best, since delays vary between runs.
+void FindLandmark(const std::vector<Moment>& moments, const Script& script, Fault& fault) {
+  const auto is_candidate = [&](const Moment& moment) {
+    const core::NodeId node{moment.node};
+    return moment.action != Action::kStarted && moment.action < Action::kReplied && moment.time <= fault.begin &&
+           fault.Hits(node) && node == script.failed.value_or(node);
+  };
+  const auto writes = std::ranges::count_if(script.requests, [&](const Request& request) {
+    return request.may_write() && request.answered && request.at <= fault.begin;
+  });
+  std::set<std::pair<std::string, std::string>> seen;
+  for (auto moment = moments.rbegin(); moment != moments.rend() && moment->time + kRecentLandmark >= fault.begin;
+       ++moment) {
+    // Unrelated steps sync the same folder, and the pattern "." matches most files.
+    if (!is_candidate(*moment) || moment->text == ".") continue;
+    const sim::Trigger trigger = TriggerAt(*moment, fault);
+    if (!seen.emplace(trigger.what, trigger.pattern).second) continue;
+    const auto is_alike = [&](const Moment& other) { return other.time >= script.ready && Counts(trigger, other); };
+    if (std::count_if(moment + 1, moments.rend(), is_alike) * kWritesOfALandmark > writes) continue;
+    fault.landmark = trigger;
+    return;
+  }
 }
 
 void AddFaults(const sim::Report& report, Script& script) {
@@ -96,6 +130,7 @@ void AddFaults(const sim::Report& report, Script& script) {
   }
   for (Fault& fault : script.faults) {
     FindAction(report.programs->moments, script, fault);
+    if (fault.is_crash()) FindLandmark(report.programs->moments, script, fault);
     for (const Moment& moment : report.programs->moments) {
       if (moment.action == Action::kLeaderElected && moment.time <= fault.begin)
         fault.leader = core::NodeId{moment.node};

@@ -19,6 +19,8 @@ namespace tools::scripts {
 struct Fault : sim::FaultWindow {
   // The program's action that the fault followed. Its occurrence counts from StimulusOf, and it has no `since`.
   std::optional<sim::Trigger> action{};
+  // A rare file operation shortly before a crash, such as a step of a snapshot.
+  std::optional<sim::Trigger> landmark{};
   std::optional<core::NodeId> leader{};  // the last one elected before the fault
 
   [[nodiscard]] bool is_crash() const { return kind == "crash"; }

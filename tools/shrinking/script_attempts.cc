@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <utility>
 
 #include "protocols/core/chooser.h"
@@ -23,13 +24,13 @@ void AtSameAction(const Script& script, Fault& fault) {
 }
 
 // A snapshot follows a certain number of writes, rather than a certain write.
-void AtFirstSuchAction(const Script& script, Fault& fault) {
-  if (!fault.action) return;
-  const Duration restart = LastRestartBy(script, fault.begin), stimulus = StimulusOf(script, fault);
-  const auto first = std::ranges::find_if(script.requests, [&](const Request& one) { return one.at >= restart; });
-  fault.when = fault.action;
-  fault.when->occurrence = 1;
-  fault.when->since = first == script.requests.end() ? stimulus : std::min(first->at, stimulus);
+void AtFirstLandmark(const Script& script, Fault& fault) {
+  if (!fault.landmark) return AtSameAction(script, fault);
+  const Duration restart = LastRestartBy(script, fault.begin), time = fault.begin - fault.landmark->after;
+  const auto first = std::ranges::find_if(
+      script.requests, [&](const Request& one) { return one.answered && restart <= one.at && one.at <= time; });
+  fault.when = fault.landmark;
+  fault.when->since = first == script.requests.end() ? std::max(restart, LastWriteBy(script, time)) : first->at;
 }
 
 // A write is never less durable than at its acknowledgement.
@@ -40,11 +41,33 @@ void AtLastReply(const Script& script, Fault& fault) {
 }
 
 void AtWorstMoment(const Script& script, Fault& fault) {
-  if (fault.is_crash()) (script.key ? AtLastReply : AtFirstSuchAction)(script, fault);
+  if (fault.is_crash()) (script.key ? AtLastReply : AtFirstLandmark)(script, fault);
 }
 
-constexpr std::array kTimings{AtSameAction, AtWorstMoment, Unchanged, AtSameTime};
-constexpr std::uint32_t kAttemptsWithOwnSeed = 3;
+// What a power failure keeps at random changes with every edit. A lost write needs nothing to be kept, and a landmark
+// usually needs its own change.
+void AtWorstMomentWithoutLuck(const Script& script, Fault& fault) {
+  AtWorstMoment(script, fault);
+  const auto is_fixed = [](const core::Parameter& one) { return one.key == "keeps" && one.value != "random"; };
+  if (!fault.is_crash() || std::ranges::any_of(fault.params, is_fixed)) return;
+  if (script.key || fault.landmark) fault.params = {{"keeps", script.key ? "synced" : "all"}};
+}
+
+struct Approach {
+  void (*aim)(const Script&, Fault&);
+  bool keeps_seed;
+};
+// One for each of the first attempts. Later attempts draw one for each fault.
+constexpr std::array kApproaches{Approach{AtSameAction, true},     Approach{AtWorstMomentWithoutLuck, true},
+                                 Approach{AtWorstMoment, false},   Approach{Unchanged, true},
+                                 Approach{AtFirstLandmark, false}, Approach{AtSameTime, false}};
+
+// Each edit gets other seeds, since one seed may be unlucky for all of them.
+std::uint64_t OtherSeed(const Script& script, std::uint32_t number) {
+  constexpr std::uint64_t kSeeds = 1'000'000;
+  const auto faults = static_cast<std::uint32_t>(script.faults.size());
+  return core::Seeded(script.seed).Choose({core::Purpose::kSwarm, number, faults, script.requests.size()}, kSeeds);
+}
 
 void TargetLeader(Fault& fault) {
   const bool names_a_node = fault.when && fault.when->node;
@@ -66,15 +89,27 @@ Script UnderFirstLeader(Script script) {
 }  // namespace
 
 Script Attempt(Script script, std::uint32_t number) {
-  if (number >= kAttemptsWithOwnSeed) script.seed += number;
+  const bool is_drawn = number >= kApproaches.size();
+  if (is_drawn || !kApproaches[number].keeps_seed) script.seed = OtherSeed(script, number);
   core::Seeded dice(script.seed);
   for (std::uint32_t place = 0; place < script.faults.size(); ++place) {
-    const std::uint64_t drawn = dice.Choose({core::Purpose::kSwarm, place}, kTimings.size());
-    const auto timing = kTimings[number < kAttemptsWithOwnSeed ? number : drawn];
-    timing(script, script.faults[place]);
-    if (timing != Unchanged) TargetLeader(script.faults[place]);
+    const std::uint64_t drawn = dice.Choose({core::Purpose::kSwarm, place}, kApproaches.size());
+    const auto aim = kApproaches[is_drawn ? drawn : number].aim;
+    aim(script, script.faults[place]);
+    if (aim != Unchanged) TargetLeader(script.faults[place]);
   }
   return UnderFirstLeader(std::move(script));
+}
+
+std::vector<Script> WithPlainerTrigger(const Script& script, std::size_t place) {
+  std::vector<Script> versions;
+  const Fault& fault = script.faults[place];
+  if (!fault.when || fault.when->after == Duration{}) return versions;
+  const auto another = [&]() -> Fault& { return versions.emplace_back(script).faults[place]; };
+  if (script.key && fault.is_crash()) AtLastReply(script, another());
+  another().when->after = {};
+  another().when->after = std::chrono::ceil<std::chrono::milliseconds>(fault.when->after);
+  return versions;
 }
 
 }  // namespace tools::scripts

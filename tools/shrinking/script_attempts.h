@@ -5,7 +5,9 @@
 // what a disk keeps.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <vector>
 
 #include "tools/shrinking/script.h"
 
@@ -13,5 +15,8 @@ namespace tools::scripts {
 
 // Attempts count from 0, the most promising one. Some of the first ones may be equal.
 Script Attempt(Script script, std::uint32_t number);
+
+// Versions in which a fault's trigger has no delay or a round one, the plainest first.
+std::vector<Script> WithPlainerTrigger(const Script& script, std::size_t place);
 
 }  // namespace tools::scripts

@@ -61,6 +61,7 @@ Script Renumbered(Script script, absl::FunctionRef<std::uint32_t(std::uint32_t)>
     }
     if (fault.when) renumber(fault.when->node);
     if (fault.action) renumber(fault.action->node);
+    if (fault.landmark) renumber(fault.landmark->node);
     renumber(fault.leader);
   }
   renumber(script.first_leader);

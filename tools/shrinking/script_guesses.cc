@@ -17,7 +17,7 @@ constexpr Duration kInProgress = std::chrono::milliseconds(100);
 
 bool IsDisruptive(const Fault& fault) {
   return fault.kind.starts_with("crash") || fault.kind.ends_with("pause") || fault.kind == "partition" ||
-         fault.kind == "shutdown";
+         fault.kind == "shutdown" || fault.kind == "disk_full";
 }
 
 bool WritesTheKey(const Script& script, const Request& request) {
@@ -69,6 +69,16 @@ Duration LastFaultOrEnd(const Script& script) {
   return script.faults.empty() ? script.storm : script.faults.back().begin;
 }
 
+// An isolated leader acknowledges writes only until it notices.
+Script WithFirstWritesOfLastFault(Script script) {
+  if (script.faults.empty() || script.faults.back().is_crash()) return script;
+  const Duration begin = script.faults.back().begin;
+  std::erase_if(script.requests,
+                [=](const Request& one) { return !one.may_write() || !one.answered || one.at < begin; });
+  script.requests.resize(std::min(script.requests.size(), kFewRequests));
+  return script;
+}
+
 }  // namespace
 
 std::vector<Script> GuessFaults(const Script& script) {
@@ -84,8 +94,9 @@ std::vector<Script> GuessRequests(const Script& script) {
             WithLast(script, SIZE_MAX, [&](const Request& one) { return one.at <= LastFaultOrEnd(script); })};
   }
   const auto uses_the_key = [&](const Request& one) { return one.key == script.key && MayHaveEffect(script, one); };
-  return {WithWritesOfTheKey(script, 1), WithLast(script, kSeveralRequests, uses_the_key),
-          WithLastWrites(script, kSeveralRequests), WithLastWrites(script, kManyRequests)};
+  return {WithWritesOfTheKey(script, 1), WithFirstWritesOfLastFault(script),
+          WithLast(script, kSeveralRequests, uses_the_key), WithLastWrites(script, kSeveralRequests),
+          WithLastWrites(script, kManyRequests)};
 }
 
 Script GuessCause(const Script& script) {
