@@ -174,7 +174,7 @@ class ProgramSearch {
     adopted_.push_back(std::move(trial));
   }
 
-  // The best script omits what followed its violation, so it may not have run in this form. After a stop, the result
+  // The best script omits the parts after its violation, so it may not have run in this form. After a stop, the result
   // is the last run that failed, without confirmation.
   void Conclude() {
     for (const SeedFile& file : {FileOf(InWholeMilliseconds(best())), FileOf(best())}) {

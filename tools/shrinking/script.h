@@ -1,6 +1,6 @@
 // Script: a violated run of programs, in a form that the shrinker can edit.
 //
-// It has the faults and requests of a seed file up to the violation. It also keeps what the run showed about each of
+// It has the faults and requests of a seed file up to the violation. It also keeps the run's observations on each of
 // them, so that the shrinker can guess which ones matter.
 #pragma once
 

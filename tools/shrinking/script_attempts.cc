@@ -44,7 +44,7 @@ void AtWorstMoment(const Script& script, Fault& fault) {
   if (fault.is_crash()) (script.key ? AtLastReply : AtFirstLandmark)(script, fault);
 }
 
-// What a power failure keeps at random changes with every edit. A lost write needs nothing to be kept, and a landmark
+// A power failure's random losses change with every edit. A lost write needs nothing to be kept, and a landmark
 // usually needs its own change.
 void AtWorstMomentWithoutLuck(const Script& script, Fault& fault) {
   AtWorstMoment(script, fault);

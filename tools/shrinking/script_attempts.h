@@ -2,7 +2,7 @@
 //
 // An edit shifts all later actions of the programs, so a crash at its old time misses the moment that mattered. The
 // first attempts therefore tie each crash to an action. Later ones also change the seed, which decides elections and
-// what a disk keeps.
+// a disk's losses.
 #pragma once
 
 #include <cstddef>
