@@ -234,6 +234,13 @@ TEST(ProgramDisk, AKillKeepsWhatAPowerFailureReportsAsLost) {
   EXPECT_EQ(m.FailPower().unsynced, 0U);
 }
 
+TEST(ProgramDisk, AFileInALostFolderIsReportedWithItsPath) {
+  FileMachine m;
+  m.Do(SYS_mkdir, "d", 0700);
+  m.Write("d/a", "new");
+  EXPECT_THAT(m.FailPower().lines, testing::Contains("d/a loses bytes 0..3"));
+}
+
 TEST(ProgramDisk, ASyncCoversOnlyEarlierWrites) {
   FileMachine m;
   Call sync(m.kernel, m.thread->process, *m.thread);

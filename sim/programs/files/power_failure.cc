@@ -9,6 +9,8 @@
 //
 // ext4 is harsher than rules 4 and 5: an append within a file's last block journals the size without the data
 // (ext4_da_write_end). Where the model leaves a shorter file, ext4 may thus leave one that ends in zeros.
+#include <array>
+
 #include "sim/programs/files/disk.h"
 
 namespace sim::programs::files {
@@ -29,14 +31,17 @@ class Remains {
 
   void Draw(Unsynced unsynced) {
     const std::vector<Change>& pending = file_.stored.pending;
-    // The write-back had finished some changes, and may have been busy with the others.
-    const bool drawn = unsynced == Unsynced::kDrawn && file_.links > 0;
-    const std::uint64_t finished = drawn ? hardware_.Draw(Topic::kDisk, pending.size() + 1) : 0;
-    const Progress rest = drawn && hardware_.Draw(Topic::kDisk, 2) == 1 ? Progress::kBusy : Progress::kNotBegun;
+    // The write-back had finished some changes. It was idle, or busy with all others, or in the middle of the next.
+    constexpr std::array kStates{Progress::kNotBegun, Progress::kBusy, Progress::kCut};
+    const bool drawn = unsynced == Unsynced::kDrawn && file_.links > 0 && !pending.empty();
+    const Progress next = kStates[drawn ? hardware_.Draw(Topic::kDisk, kStates.size()) : 0];
+    const Progress rest = next == Progress::kCut ? Progress::kNotBegun : next;
+    const std::uint64_t most_finished = pending.size() - (next == Progress::kNotBegun ? 0 : 1);
+    const std::uint64_t finished = drawn ? hardware_.Draw(Topic::kDisk, most_finished + 1) : 0;
     bool same_blocks = true;  // after a truncation that is lost, writes went to blocks that the file does not have
     for (std::size_t i = 0; i < pending.size(); ++i) {
       const Change& change = pending[i];
-      const Progress progress = i < finished ? Progress::kFinished : rest;
+      const Progress progress = i < finished ? Progress::kFinished : i == finished ? next : rest;
       if (change.kind == Change::Kind::kWrite) {
         Write(change, same_blocks ? progress : Progress::kNotBegun);
       } else if (change.sequence <= committed_) {
@@ -50,10 +55,11 @@ class Remains {
   }
 
  private:
-  enum class Progress : std::uint8_t { kNotBegun, kBusy, kFinished };
+  enum class Progress : std::uint8_t { kNotBegun, kBusy, kCut, kFinished };
 
   void Write(const Change& write, Progress progress) {
     if (write.bytes.empty()) return;  // its sync has failed
+    if (progress == Progress::kCut) cut_ = write.range.begin + hardware_.Draw(Topic::kDisk, write.range.size());
     std::uint64_t kept = 0;
     for (std::uint64_t page = write.range.first_page(); page < write.range.end_page(); ++page) {
       const Range part = write.range.Within(Range::OfPage(page));
@@ -76,6 +82,10 @@ class Remains {
     if (progress == Progress::kNotBegun || final_pages_.contains(part.first_page())) return 0;  // rule 2
     if (!in_place && write.sequence > committed_) return 0;                                     // rule 4
     if (part.end > pages_.size() && final_size_) return 0;                                      // rule 5
+    if (progress == Progress::kCut) {
+      const std::uint64_t unit = in_place ? kSectorBytes : kPageBytes;
+      return part.Within({0, (cut_ / unit + 1) * unit}).size();
+    }
     if (progress == Progress::kFinished || hardware_.Draw(Topic::kDisk, 2) == 1) return part.size();
     if (!in_place || hardware_.Draw(Topic::kDisk, 2) == 0) return 0;
     const std::uint64_t tear = part.begin + hardware_.Draw(Topic::kDisk, part.size());  // rule 3
@@ -112,7 +122,8 @@ class Remains {
   PowerLoss& loss_;
   std::set<std::uint64_t> final_pages_;  // they have missed a write, so they get no later one
   bool final_size_ = false;
-  Range run_{0, 0};  // lost, and not yet reported
+  std::uint64_t cut_ = 0;  // a byte of the last sector or page that was written back
+  Range run_{0, 0};        // lost, and not yet reported
 };
 
 }  // namespace
@@ -128,6 +139,7 @@ PowerLoss Disk::FailPower(Unsynced unsynced) {
     Commit(kept < journal_.size() ? journal_[kept].sequence - 1 : sequence_);
   }
   const std::vector<InodeRef> dirty = DirtyFiles();
+  const auto undone = journal_;  // keeps lost folders alive, for the paths of their files
   UndoJournal(loss);
   for (const InodeRef& file : dirty) {
     Remains(*file, context_.hardware, committed_, loss).Draw(unsynced);
