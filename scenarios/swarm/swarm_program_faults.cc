@@ -29,23 +29,25 @@ struct ProgramFault {
 
 constexpr const char* kAnyKeeps = "random|random|synced|all";
 constexpr const char* kAroundTrigger = "trigger|trigger|all";
-constexpr const char* kOfProtocol = "|Replied 'write'|LoggedRarely";
+constexpr const char* kOfProtocol = "|Replied 'write'|LoggedRarely|LeaderElected";
 
 // Programs lose data between a write and its sync, and where they replace files (Pillai et al., OSDI 2014). Replicas
 // hide that, unless they fail together (Alagappan et al., "Correlated Crash Vulnerabilities", OSDI 2016).
 constexpr std::array kRestarts{
     ProgramFault{"crash", 5, "Replied 'write'", "trigger|all|all|majority", "keeps", kAnyKeeps},
-    ProgramFault{"crash", 5, "Wrote|SyncBegan|Synced", kAroundTrigger, "keeps", kAnyKeeps},
+    ProgramFault{"crash", 5, "Wrote|SyncBegan", kAroundTrigger, "keeps", "random"},
+    ProgramFault{"crash", 2, "Wrote|Synced", kAroundTrigger, "keeps", "synced|all"},
     ProgramFault{"crash", 6, "Created|Created|Renamed|Renamed|Truncated|Removed", kAroundTrigger, "keeps", kAnyKeeps},
-    ProgramFault{"crash", 2, "LoggedRarely", "trigger|trigger|leader|all", "keeps", kAnyKeeps},
+    ProgramFault{"crash", 3, "LoggedRarely|LeaderElected", "trigger|trigger|any|all", "keeps", kAnyKeeps},
     ProgramFault{"crash", 3, "", "any|leader|minority|all", "keeps", kAnyKeeps},
     ProgramFault{"shutdown", 2, "", "any|leader|all"},
-    ProgramFault{"disk_full", 1, "|Created", "any|leader"},
+    ProgramFault{"disk_full", 2, "||Created", "any|leader|all"},
 };
 constexpr ProgramFault kCrashInFirstStart{"crash", 1, "Created|Wrote|SyncBegan", kAroundTrigger, "keeps", kAnyKeeps};
+constexpr ProgramFault kLastCrash{"crash", 1, "", "all", "keeps", "random|synced|all|all"};
 constexpr ProgramFault kCrashInRecovery{"crash", 1, "Recovering", "trigger", "keeps", kAnyKeeps};
 
-// These last long enough for a failover.
+constexpr ProgramFault kLeaderCutOff{"partition", 1, "|Replied 'write'|Replied 'write'", "leader"};
 constexpr std::array kIsolations{
     ProgramFault{"partition", 6, kOfProtocol, "leader|leader|any|minority", "direction", "both|both|both|in|out"},
     ProgramFault{"partition", 2, "", "leader|any", "shape", "bridge|random_edges"},
@@ -72,57 +74,81 @@ std::string OneAlternative(const char* alternatives, Stream& draw) {
 std::string DrawTriggerAt(std::string action, Stream& draw) {
   constexpr std::uint64_t kLatest = 8;
   if (action.empty()) return "";
-  if (const std::uint64_t nth = draw.Magnitude(1, kLatest); nth > 1 && draw.Chance(60))
+  const bool is_rare = action == "LeaderElected";
+  if (const std::uint64_t nth = draw.Magnitude(1, kLatest); nth > 1 && !is_rare && draw.Chance(60))
     absl::StrAppend(&action, " #", nth);
-  if (draw.Chance(35)) absl::StrAppend(&action, " +", core::FormatDuration(draw.Length(100us, 50ms)));
+  if (draw.Chance(35)) absl::StrAppend(&action, " +", core::FormatDuration(draw.Length(100us, 200ms)));
   return action;
 }
 
 class ProgramStorm {
  public:
-  ProgramStorm(core::Chooser& chooser, Scenario& scenario) : chooser_(chooser), scenario_(scenario) {}
+  using Fault = faultline::scenarios::Fault;
+  using Kinds = std::span<const ProgramFault>;
 
-  // Adds recurring faults. The mean pause and the longest window of each are drawn from the two ranges.
-  void Add(std::uint64_t count, std::span<const ProgramFault> kinds, core::Between pause, core::Between length) {
-    std::vector<const ProgramFault*> urn;
-    for (const ProgramFault& kind : kinds) {
-      if (Allows(kind)) urn.insert(urn.end(), kind.weight, &kind);
-    }
-    for (; count > 0 && !urn.empty(); --count) {
-      Stream draw(chooser_, absl::StrCat("fault ", drawn_++));
-      faultline::scenarios::Fault& fault = AddFault(*draw.OneOf(urn), draw);
-      const core::Duration every = draw.Length(pause.min, pause.max), lasts = draw.Length(length.min, length.max);
-      fault.set_every(RangeText(every / 2, every * 3 / 2));
-      fault.set_lasts(RangeText(lasts / 2, lasts));
+  ProgramStorm(core::Chooser& chooser, core::Duration storm, Scenario& scenario)
+      : draw_(chooser, "faults"), storm_(storm), scenario_(scenario) {}
+
+  // The mean pause and the longest window of each fault are drawn from the two ranges.
+  void AddRecurring(std::uint64_t count, Kinds kinds, core::Between pause, core::Between length) {
+    for (; count > 0; --count) {
+      const core::Duration every = draw_.Length(pause.min, pause.max);
+      if (Fault* fault = Add(kinds, length)) fault->set_every(RangeText(every / 2, every * 3 / 2));
     }
   }
 
-  void AddOnce(const ProgramFault& kind, core::Between length) {
-    Stream draw(chooser_, "single fault");
-    if (Allows(kind)) AddFault(kind, draw).set_lasts(core::FormatBetween(length));
+  // A node that already suffers one fault gets another. Independent faults would seldom coincide.
+  void AddPair(Kinds first, Kinds second) {
+    const std::string victim = KnowsLeader() ? "leader" : absl::StrCat("n", draw_(MembersOf(scenario_.cluster())));
+    core::Duration at = draw_.Length(storm_ / 4, storm_ * 2 / 3);
+    for (const Kinds kinds : {first, second}) {
+      Fault* const fault = Add(kinds, {storm_ / 6, storm_ / 2});
+      if (fault == nullptr) continue;
+      fault->clear_when();
+      fault->set_at(core::FormatDuration(at));
+      fault->set_targets(0, victim);
+      at += draw_.Length(storm_ / 10'000, storm_ / 20);
+    }
+  }
+
+  // No later write hides a loss, and the final reads see only what the disks hold.
+  void AddLastCrash() {
+    if (Fault* fault = Add({&kLastCrash, 1}, {storm_, storm_}))
+      fault->set_when("Replied 'write' @" + core::FormatDuration(storm_ * 17 / 20));
+  }
+
+  // Null: the scenario excludes all of these kinds.
+  Fault* Add(Kinds kinds, core::Between length) {
+    std::vector<const ProgramFault*> urn;
+    for (const ProgramFault& kind : kinds) {
+      if (std::ranges::count(scenario_.swarm().without(), kind.kind) == 0) urn.insert(urn.end(), kind.weight, &kind);
+    }
+    if (urn.empty()) return nullptr;
+    const ProgramFault& kind = *draw_.OneOf(urn);
+    const core::Duration lasts = draw_.Length(length.min, length.max);
+    Fault& fault = *scenario_.add_faults();
+    fault.set_kind(kind.kind);
+    fault.set_lasts(RangeText(lasts / 2, lasts));
+    Aim(kind, fault);
+    if (kind.parameter != nullptr) AddParameter(kind.parameter, kind.values, fault);
+    if (fault.kind() == "partition" && draw_.Chance(15)) AddParameter("outsiders", "true", fault);
+    return &fault;
   }
 
  private:
-  [[nodiscard]] bool Allows(const ProgramFault& kind) const {
-    return std::ranges::count(scenario_.swarm().without(), kind.kind) == 0;
+  // Without roles, the node that replies or logs is the best guess of the leader.
+  void Aim(const ProgramFault& kind, Fault& fault) {
+    std::string action = OneAlternative(kind.actions, draw_), target = OneAlternative(kind.targets, draw_);
+    if (action == "LeaderElected" && !KnowsLeader()) action = "LoggedRarely";
+    if (target == "leader" && !KnowsLeader()) target = action.empty() ? "any" : "trigger";
+    fault.set_when(DrawTriggerAt(action, draw_));
+    fault.add_targets(target);
   }
 
-  faultline::scenarios::Fault& AddFault(const ProgramFault& kind, Stream& draw) {
-    auto& fault = *scenario_.add_faults();
-    fault.set_kind(kind.kind);
-    fault.set_when(DrawTriggerAt(OneAlternative(kind.actions, draw), draw));
-    std::string target = OneAlternative(kind.targets, draw);
-    // Without roles, the node that replies or logs is the best guess.
-    if (target == "leader" && !KnowsLeader()) target = fault.when().empty() ? "any" : "trigger";
-    fault.add_targets(target);
-    const auto add = [&](const char* key, const char* values) {
-      auto& parameter = *fault.add_params();
-      parameter.set_key(key);
-      parameter.set_value(OneAlternative(values, draw));
-    };
-    if (kind.parameter != nullptr) add(kind.parameter, kind.values);
-    if (fault.kind() == "partition" && draw.Chance(20)) add("outsiders", "true");
-    return fault;
+  void AddParameter(const char* key, const char* values, Fault& fault) {
+    auto& parameter = *fault.add_params();
+    parameter.set_key(key);
+    parameter.set_value(OneAlternative(values, draw_));
   }
 
   [[nodiscard]] bool KnowsLeader() const {
@@ -130,9 +156,9 @@ class ProgramStorm {
                                [](const auto& program) { return program.roles().leader_size() > 0; });
   }
 
-  core::Chooser& chooser_;
+  Stream draw_;
+  core::Duration storm_;
   Scenario& scenario_;
-  std::uint32_t drawn_ = 0;
 };
 
 }  // namespace
@@ -145,13 +171,23 @@ void DrawProgramFaults(core::Chooser& chooser, core::Duration storm, Scenario& s
   const bool restarts = scenario.workload().maelstrom().empty() && (draw.Chance(70) || is_alone);
   const bool isolates = !restarts || (draw.Chance(50) && !is_alone);
 
-  ProgramStorm faults(chooser, scenario);
-  const core::Between brief{storm / 200, storm / 6};
-  if (restarts) faults.Add(1 + draw(3), kRestarts, {storm / 6, storm / 2}, brief);
-  if (restarts && draw.Chance(30)) faults.Add(1, {&kCrashInRecovery, 1}, {storm / 8, storm / 4}, brief);
-  if (isolates) faults.Add(1 + draw(2), kIsolations, {storm / 8, storm / 3}, {storm / 8, storm * 2 / 3});
-  faults.Add(draw(3), kNuisances, {storm / 6, storm / 3}, {storm / 8, storm / 2});
-  if (restarts && scenario.run().warm_up().empty() && draw.Chance(10)) faults.AddOnce(kCrashInFirstStart, brief);
+  ProgramStorm faults(chooser, storm, scenario);
+  const bool may_start_early = scenario.run().warm_up().empty();
+  if (restarts) {
+    const core::Between brief{storm / 2000, storm / 6};
+    faults.AddRecurring(1 + draw(3), kRestarts, {storm / 14, storm / 2}, brief);
+    if (draw.Chance(25)) faults.AddRecurring(1, {&kCrashInRecovery, 1}, {storm / 8, storm / 4}, brief);
+    if (draw.Chance(10) && may_start_early) faults.Add({&kCrashInFirstStart, 1}, brief);
+    if (draw.Chance(60)) faults.AddLastCrash();
+  }
+  if (isolates) {
+    // The servers' timeouts are unknown, so the lengths vary widely. Short pauses depose one leader after another.
+    const std::uint64_t of_leader = draw(2);
+    faults.AddRecurring(of_leader, {&kLeaderCutOff, 1}, {storm / 100, storm / 4}, {storm / 20, storm / 2});
+    faults.AddRecurring(1 + draw(2) - of_leader, kIsolations, {storm / 20, storm / 3}, {storm / 20, storm / 2});
+    if (draw.Chance(40) && may_start_early) faults.AddPair(kIsolations, kNuisances);
+  }
+  faults.AddRecurring(draw(3), kNuisances, {storm / 10, storm / 3}, {storm / 8, storm / 2});
 }
 
 }  // namespace scenarios

@@ -35,9 +35,11 @@ void DrawMembers(core::Chooser& chooser, faultline::scenarios::Cluster& cluster)
 }
 
 void DrawProgramHardware(Stream draw, faultline::scenarios::Cluster& cluster) {
-  const core::Duration delay = draw.Length(200us, 5ms);
+  const core::Duration delay = draw.Length(200us, 30ms);
   const core::Duration sync = draw.Length(1ms, 30ms);
   const char* const drift = draw.OneOf(std::array{"0ppm", "50ppm", "200ppm"});
+  // Near clients see states that the members have not yet exchanged.
+  if (!cluster.has_network() && !cluster.has_clients()) cluster.mutable_clients()->set_latency("100us..300us");
   if (cluster.network().latency().empty()) cluster.mutable_network()->set_latency(RangeText(delay / 2, delay));
   if (cluster.disk().sync_latency().empty()) cluster.mutable_disk()->set_sync_latency(RangeText(sync / 2, sync));
   if (cluster.clock().drift().empty()) cluster.mutable_clock()->set_drift(drift);
@@ -53,15 +55,17 @@ void DrawThreads(Stream draw, faultline::scenarios::Threads& threads) {
 // Few keys show stale reads. With many, a lost write is seldom overwritten before it is missed. Large values span
 // several sectors, so a power failure can tear them.
 void DrawProgramLoad(Stream draw, faultline::scenarios::Workload& load) {
-  const std::uint32_t clients = draw.OneOf(std::array{1U, 2U, 3U, 3U, 5U});
+  const std::uint32_t clients = draw.OneOf(std::array{1U, 2U, 3U, 3U, 5U, 6U});
   const std::uint32_t keys = draw.OneOf(std::array{1U, 3U, 8U, 20U});
   const char* const reads = draw.OneOf(std::array{"20%", "50%", "50%", "70%"});
-  const auto size = static_cast<std::uint32_t>(draw.Chance(50) ? draw.Magnitude(100, 10'000) : 0);
+  const std::uint32_t size = draw.OneOf(std::array{0U, 0U, 700U, 5000U, 9000U});
+  const char* const timeout = draw.OneOf(std::array{"", "", "3s"});
   const core::Duration between_requests = draw.Length(15ms, 150ms);  // of all clients together
   if (load.clients() == 0) load.set_clients(clients);
   if (load.think().empty()) load.set_think(RangeText(1ms, 2 * between_requests * load.clients()));
   if (load.clients() > 1 && draw.Chance(35)) load.set_sticky(true);  // some then stay with a deposed leader
   if (!load.has_client()) return;
+  if (load.timeout().empty()) load.set_timeout(timeout);
   if (load.keys() == 0) load.set_keys(keys);
   if (load.reads().empty()) load.set_reads(reads);
   if (load.value_size() == 0) load.set_value_size(size);
