@@ -11,7 +11,7 @@ from typing import Any
 from client import Session, serve
 
 STREAM = {"name": "store", "subjects": ["key.*"], "storage": "file", "num_replicas": min(len(sys.argv) - 2, 5)}
-NO_MESSAGE = 10037
+NO_MESSAGE, NO_STREAM = 10037, 10059
 inboxes = (f"_INBOX.{sys.argv[1]}.{number}" for number in count())
 
 
@@ -34,6 +34,8 @@ class JetStream(Session):
                 self.socket.sendall(b"PONG\r\n")
         reply = json.loads(self.receive(int(line.split()[-1]) + 2))
         if "error" in reply and reply["error"].get("err_code") != NO_MESSAGE:
+            if reply["error"].get("err_code") == NO_STREAM:
+                JetStream.stream_exists = False  # the next session creates it again, and then finds it empty
             raise OSError(reply["error"].get("description"))
         return reply
 

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "protocols/core/params.h"
 #include "scenarios/format/file.h"
+#include "scenarios/format/programs.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/commands/perturbation.h"
@@ -125,7 +126,10 @@ std::string PageOfCause(const scenarios::SeedFile& smallest, std::uint32_t jobs)
   constexpr std::uint64_t kOddsUpToEvents = 300;  // low, since the campaign waits for the odds
   const absl::StatusOr<scenarios::LoadedSeed> loaded = scenarios::Resolve(smallest, {}, smallest.name());
   const absl::StatusOr<Experiment> experiment = loaded.ok() ? Prepare(*loaded) : loaded.status();
-  const PictureOptions how{.odds_up_to_events = kOddsUpToEvents, .jobs = jobs, .stop = &StopRequested()};
+  const PictureOptions how{.odds_up_to_events = kOddsUpToEvents,
+                           .twin = !scenarios::HasPrograms(smallest.scenario()),
+                           .jobs = jobs,
+                           .stop = &StopRequested()};
   const absl::StatusOr<Picture> picture =
       experiment.ok() ? Depict(*experiment, loaded->seed, how) : experiment.status();
   if (picture.ok()) return PageOf(*picture);

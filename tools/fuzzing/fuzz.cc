@@ -126,7 +126,9 @@ class Piece {
     if (!first.ok() || !smallest.ok()) return first.ok() ? smallest.status() : first.status();
     const absl::StatusOr<Explanation> told = ExplanationOf(*smallest);
     if (!told.ok()) return told.status();
-    const Counterfactuals ablation = Ablate(shrunk.last, shrunk.monitor, {jobs_, 0, &StopRequested()});
+    // For programs, an ablation can cost more than the search.
+    const Counterfactuals ablation =
+        report.programs ? Counterfactuals{} : Ablate(shrunk.last, shrunk.monitor, {jobs_, 0, &StopRequested()});
     if (StopRequested()) return absl::CancelledError();
 
     const std::string cause = CauseOf(target.protocol, shrunk.monitor, *smallest, told->Last());

@@ -13,7 +13,11 @@ namespace {
 constexpr std::size_t kMostFinalKeys = 100;
 constexpr std::size_t kLongestTrouble = 200;
 constexpr core::Duration kPauseBetweenReads = std::chrono::milliseconds(1);
-constexpr core::Duration kPauseBetweenRetries = std::chrono::milliseconds(100);
+
+// It grows, since the retries at a server that never recovers would cost more than the storm.
+core::Duration PauseBeforeRetry(core::Duration spent) {
+  return std::max<core::Duration>(std::chrono::milliseconds(100), spent / 20);
+}
 
 // The rest of the time to settle belongs to the probes.
 core::Duration TimeForFinalReads(const sim::Plan& plan) {
@@ -41,7 +45,7 @@ void FinalReader::Complete(Request& request, const sim::RequestDraw& draw) {
   draw.client.pause.reset();
   if (gave_up_ || finished_ == servers_.size()) return;
   draw.client.probing = false;
-  draw.client.pause = readers_[draw.self].succeeded ? kPauseBetweenReads : kPauseBetweenRetries;
+  draw.client.pause = readers_[draw.self].succeeded ? kPauseBetweenReads : PauseBeforeRetry(spent_);
   Server& server = NextServer(draw.self);
   request.function = facts::Operation::kRead;
   request.node = server.node;

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "scenarios/format/programs.h"
 #include "scenarios/format/text.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/judgement_json.h"
@@ -118,6 +119,10 @@ std::string Steps(const ShrinkOutcome& outcome) {
 
 std::string CauseText(const scenarios::SeedFile& file, const Counterfactuals& ablation) {
   std::string text;
+  if (ablation.seeds == 0 && scenarios::HasPrograms(file.scenario())) {
+    for (std::size_t i = 0; i < scenarios::CountParts(file, Part::kWindow); ++i)
+      text += "  " + scenarios::DescribePart(file, Part::kWindow, i) + "\n";
+  }
   for (const Counterfactual& part : ablation.parts) {
     std::string line = "  " + scenarios::DescribePart(file, part.part, part.place);
     line.resize(std::max<std::size_t>(line.size(), 40), ' ');
