@@ -1,0 +1,116 @@
+"""What a node keeps on disk: the files `term`, `snapshot` and `log`.
+
+An entry is (index, term, key, value). In the log file, it replaces all earlier entries from its index on.
+"""
+import os
+
+from wire import pack, unpack
+
+
+class Storage:
+    def __init__(self, bug):
+        self.bug = bug
+        self.folder = os.open(".", os.O_RDONLY)
+        self.term, self.vote = load("term", (0, None))
+        if bug == "forgotten_vote":
+            self.vote = None
+        self.base, self.base_term, self.base_values = load("snapshot", (0, 0, {}))
+        self.entries = []  # those after `base`
+        data = read("log") if os.path.exists("log") else b""
+        records, intact = unpack(data)
+        self.replay(records)
+        # After a kill or a failed sync, what was read may be only in the page cache. So it is written again.
+        tail = data[intact:] if bug == "kept_torn_tail" else b""
+        self.replace("log", pack_all(self.entries) + tail)
+        self.log = os.open("log", os.O_WRONLY | os.O_APPEND)
+
+    def replay(self, records):
+        continues_snapshot = True
+        for entry in records:
+            index, term = entry[:2]
+            if index <= self.base:
+                self.entries = []
+                continues_snapshot = (index, term) == (self.base, self.base_term)
+            elif continues_snapshot:
+                self.put(entry)
+
+    def last(self):
+        return self.base + len(self.entries)
+
+    def entry(self, index):
+        return self.entries[index - self.base - 1]
+
+    def after(self, index):
+        return self.entries[index - self.base:]
+
+    def term_at(self, index):
+        return self.base_term if index == self.base else self.entry(index)[1]
+
+    def has(self, index, term):
+        return index < self.base or (index <= self.last() and self.term_at(index) == term)
+
+    def put(self, entry):
+        assert entry[0] <= self.last() + 1, "the log has a gap"
+        self.entries[entry[0] - self.base - 1:] = [entry]
+
+    def append(self, entries):
+        for entry in entries:
+            self.put(entry)
+        try:
+            write(self.log, pack_all(entries))
+        except OSError:
+            if self.bug != "ignored_write_error":
+                raise
+
+    def sync(self):
+        os.fdatasync(self.log)
+
+    def save_term(self, term, vote):
+        self.term, self.vote = term, vote
+        save = overwrite if self.bug == "term_in_place" else self.replace
+        save("term", pack((term, vote)))
+
+    def save_snapshot(self, index, term, values):
+        self.entries = self.after(index) if self.has(index, term) else []
+        self.base, self.base_term, self.base_values = index, term, dict(values)
+        files = [("snapshot", pack((index, term, values))), ("log", pack_all(self.entries))]
+        if self.bug == "early_compaction":
+            files.reverse()
+        for name, data in files:
+            self.replace(name, data)
+        os.close(self.log)
+        self.log = os.open("log", os.O_WRONLY | os.O_APPEND)
+
+    def replace(self, name, data):
+        overwrite(name + ".new", data)
+        os.rename(name + ".new", name)
+        os.fsync(self.folder)
+
+
+def pack_all(entries):
+    return b"".join(map(pack, entries))
+
+
+def read(name):
+    with open(name, "rb", buffering=0) as file:
+        return file.read()
+
+
+def load(name, default):
+    if not os.path.exists(name):
+        return default
+    records, _ = unpack(read(name))
+    assert records, f"the {name} file is damaged"
+    return records[0]
+
+
+def write(file, data):
+    while data:
+        data = data[os.write(file, data):]
+
+
+def overwrite(name, data):
+    file = os.open(name, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o644)
+    write(file, data)
+    os.fsync(file)
+    os.close(file)
