@@ -7,3 +7,5 @@ add_test(NAME server.maelstrom COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/maelstrom.
 set_tests_properties(server.maelstrom PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 add_test(NAME server.pcap COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/pcap.sh ${FAULTLINE_PROGRAM})
 set_tests_properties(server.pcap PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+add_test(NAME server.store COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/store.sh ${FAULTLINE_PROGRAM})
+set_tests_properties(server.store PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)

@@ -19,7 +19,7 @@ class Storage:
         data = read("log") if os.path.exists("log") else b""
         records, intact = unpack(data)
         self.replay(records)
-        # After a kill or a failed sync, what was read may be only in the page cache. So it is written again.
+        # After a kill or a failed sync, these entries may be only in the page cache. So they are written again.
         tail = data[intact:] if bug == "kept_torn_tail" else b""
         self.replace("log", pack_all(self.entries) + tail)
         self.log = os.open("log", os.O_WRONLY | os.O_APPEND)
