@@ -100,9 +100,9 @@ class ProgramStorm {
   // A node that already suffers one fault gets another. Independent faults would seldom coincide.
   void AddPair(Kinds first, Kinds second) {
     const std::string victim = KnowsLeader() ? "leader" : absl::StrCat("n", draw_(MembersOf(scenario_.cluster())));
-    core::Duration at = draw_.Length(storm_ / 4, storm_ * 2 / 3);
+    core::Duration at = draw_.Length(storm_ / 5, storm_ * 4 / 5);
     for (const Kinds kinds : {first, second}) {
-      Fault* const fault = Add(kinds, {storm_ / 6, storm_ / 2});
+      Fault* const fault = Add(kinds, {storm_ / 10, storm_ / 3});
       if (fault == nullptr) continue;
       fault->clear_when();
       fault->set_at(core::FormatDuration(at));
@@ -185,7 +185,13 @@ void DrawProgramFaults(core::Chooser& chooser, core::Duration storm, Scenario& s
     const std::uint64_t of_leader = draw(2);
     faults.AddRecurring(of_leader, {&kLeaderCutOff, 1}, {storm / 100, storm / 4}, {storm / 20, storm / 2});
     faults.AddRecurring(1 + draw(2) - of_leader, kIsolations, {storm / 20, storm / 3}, {storm / 20, storm / 2});
-    if (draw.Chance(40) && may_start_early) faults.AddPair(kIsolations, kNuisances);
+    for (std::uint64_t pairs = may_start_early ? draw(3) : 0; pairs > 0; --pairs) {
+      if (restarts && draw.Chance(40)) {
+        faults.AddPair(kNuisances, kRestarts);
+      } else {
+        faults.AddPair(kIsolations, kNuisances);
+      }
+    }
   }
   faults.AddRecurring(draw(3), kNuisances, {storm / 10, storm / 3}, {storm / 8, storm / 2});
 }
