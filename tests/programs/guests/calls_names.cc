@@ -58,7 +58,9 @@ void Hosts() {
   hints.ai_family = AF_INET;
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
-  SAY(getaddrinfo("localhost", "80", &hints, &found) == 0 && IsLoopback(found->ai_addr, 80));
+  // A minimal real system lacks this file, and would ask its name server.
+  const char* const name = access("/etc/hosts", R_OK) == 0 ? "localhost" : "127.0.0.1";
+  SAY(getaddrinfo(name, "80", &hints, &found) == 0 && IsLoopback(found->ai_addr, 80));
   hints.ai_flags = AI_NUMERICHOST;
   SAY(getaddrinfo("localhost", "80", &hints, &found) == EAI_NONAME);
 }
