@@ -46,9 +46,7 @@ class Raft:
             self.proposed.append((None, None, None))  # §6.4: a term begins with an empty entry
         if self.role == "leader":
             self.append_proposed()
-            stored = self.majority(self.disk.last(), lambda peer: peer.match)
-            if stored > self.commit and self.disk.term_at(stored) == self.disk.term:  # §3.6.2
-                self.apply(stored)
+            self.advance_commit()
             self.answer_reads()
         else:
             for client, _, _ in self.proposed + self.reads:
@@ -118,13 +116,15 @@ class Raft:
             if self.bug != "unsynced_follower":
                 self.disk.sync()
         match = previous + len(entries)
-        self.apply(min(commit, match))
+        self.apply(min(commit, self.disk.last() if self.bug == "commit_past_match" else match))
         return True, match
 
     def on_snapshot(self, index, term, values):
         if index > self.commit:
             self.disk.save_snapshot(index, term, values)
-            self.commit, self.values = index, values
+            self.commit = index
+            if self.bug != "unloaded_snapshot":
+                self.values = values
         return True, index
 
     def on_reply(self, address, request, term, ok, index):
@@ -137,6 +137,8 @@ class Raft:
             peer.granted = ok
             return
         peer.round, peer.lease, peer.next = peer.sent_round, peer.sent_lease, index + 1
+        if self.bug == "old_heartbeat":
+            peer.round = self.round
         if ok:
             peer.match = index
 
@@ -148,7 +150,17 @@ class Raft:
         self.proposed = []
         if entries:
             self.disk.append(entries)
+            if self.bug == "commit_before_sync":
+                self.advance_commit()
             self.disk.sync()
+
+    def advance_commit(self):
+        stored = self.majority(self.disk.last(), lambda peer: peer.match)
+        if self.bug == "half_commits":
+            matches = sorted([self.disk.last(), *(peer.match for peer in self.progress.values())])
+            stored = matches[len(matches) // 2]
+        if stored > self.commit and self.disk.term_at(stored) == self.disk.term:  # §3.6.2
+            self.apply(stored)
 
     def apply(self, commit):
         while self.commit < commit:

@@ -31,6 +31,8 @@ class Storage:
             if index <= self.base:
                 self.entries = []
                 continues_snapshot = (index, term) == (self.base, self.base_term)
+            elif index <= self.last() and self.bug == "first_record_wins":
+                continue
             elif continues_snapshot:
                 self.put(entry)
 
@@ -57,7 +59,7 @@ class Storage:
         for entry in entries:
             self.put(entry)
         try:
-            write(self.log, pack_all(entries))
+            self.write(self.log, pack_all(entries))
         except OSError:
             if self.bug != "ignored_write_error":
                 raise
@@ -67,7 +69,7 @@ class Storage:
 
     def save_term(self, term, vote):
         self.term, self.vote = term, vote
-        save = overwrite if self.bug == "term_in_place" else self.replace
+        save = self.overwrite if self.bug == "term_in_place" else self.replace
         save("term", pack((term, vote)))
 
     def save_snapshot(self, index, term, values):
@@ -82,9 +84,25 @@ class Storage:
         self.log = os.open("log", os.O_WRONLY | os.O_APPEND)
 
     def replace(self, name, data):
-        overwrite(name + ".new", data)
+        self.overwrite(name + ".new", data)
+        if self.bug == "remove_before_rename" and os.path.exists(name):
+            os.remove(name)
         os.rename(name + ".new", name)
         os.fsync(self.folder)
+
+    def overwrite(self, name, data):
+        if_present = os.O_EXCL if self.bug == "leftover_file" else os.O_TRUNC
+        file = os.open(name, os.O_WRONLY | os.O_CREAT | if_present, 0o644)
+        self.write(file, data)
+        if not (self.bug == "unsynced_snapshot" and name == "snapshot.new"):
+            os.fsync(file)
+        os.close(file)
+
+    def write(self, file, data):
+        while data:
+            data = data[os.write(file, data):]
+            if self.bug == "short_write":
+                break
 
 
 def pack_all(entries):
@@ -102,15 +120,3 @@ def load(name, default):
     records, _ = unpack(read(name))
     assert records, f"the {name} file is damaged"
     return records[0]
-
-
-def write(file, data):
-    while data:
-        data = data[os.write(file, data):]
-
-
-def overwrite(name, data):
-    file = os.open(name, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o644)
-    write(file, data)
-    os.fsync(file)
-    os.close(file)
