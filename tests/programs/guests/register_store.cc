@@ -18,7 +18,7 @@
 namespace {
 
 const char* variant = "";
-const time_t started = time(nullptr);
+const time_t kStarted = time(nullptr);
 bool Is(const char* name) { return strcmp(variant, name) == 0; }
 
 long Must(long result, const char* call) {
@@ -54,7 +54,7 @@ void Store(int folder, const char* key, const Value& value, int peer) {
 
 void Load(const char* key, int peer) {
   Value value{};
-  const int file = Is("lags") && time(nullptr) < started + 2 ? -1 : open(key, O_RDONLY);
+  const int file = Is("lags") && time(nullptr) < kStarted + 2 ? -1 : open(key, O_RDONLY);
   SendText(peer, read(file, value, sizeof value) > 0 && value[0] != 0 ? value : "null");
   close(file);
 }
