@@ -3,6 +3,7 @@
 
 #include "tests/clusters/register_store.h"
 #include "tools/shrinking/program_trials.h"
+#include "tools/shrinking/script_guesses.h"
 #include "tools/shrinking/shrinker.h"
 #include "tools/shrinking/signature.h"
 #include "tools/views/explain_text.h"
@@ -88,6 +89,14 @@ TEST_F(ShrinkingPrograms, AFailedRestartMovesToTheFirstSnapshotOfTheShortestInte
   EXPECT_THAT(Cause(outcome), AllOf(HasSubstr("when Renamed 'snapshot'"), HasSubstr("keeps=all  necessary"),
                                     HasSubstr("store.variables.interval  4\n"), Not(HasSubstr("idle"))));
   ExpectReplays(outcome);
+}
+
+TEST_F(ShrinkingPrograms, ACrashBetweenTwoFailedRestartsIsNoSuspect) {
+  Trial trial = FailedRestart();
+  trial.more += Fault("crash", "", "when: 'Started #2 @2s' lasts: '100ms'");
+  const tools::scripts::Script script = tools::TryPrograms(Found(trial), {}).script.value_or(tools::scripts::Script{});
+  ASSERT_EQ(std::ranges::count_if(script.faults, &tools::scripts::Fault::is_crash), 2);
+  EXPECT_EQ(GuessCause(script).faults.at(0).when.value_or(sim::Trigger{}).what, "Renamed");
 }
 
 TEST_F(ShrinkingPrograms, TheBudgetEndsTheSearchAlikeForAnyNumberOfJobs) {

@@ -63,6 +63,7 @@ class ProgramSearch {
  private:
   // Requests go last, since a dense load meets a fault wherever an edit has moved it.
   void Reduce(std::uint32_t attempts) {
+    Try(WithNodes(GuessCause(best()), 1), kAttemptsOfDetails);  // the cheapest trials
     Try(GuessCause(best()), attempts);
     TryEach(GuessFaults(best()), attempts);
     TryEach({WithNodes(best(), 1), WithNodes(best(), 3)}, attempts);

@@ -153,6 +153,13 @@ std::size_t DetailsOf(const Fault& fault) {
   return details + of_loss;
 }
 
+// From "n1 does not start again after a kill at 3.272857s: ...", which omits nanoseconds.
+Duration TimeOfCause(std::string_view explanation) {
+  const std::string_view cause = explanation.substr(0, explanation.find(':'));
+  const absl::StatusOr<Duration> time = core::ParseDuration(cause.substr(cause.rfind(' ') + 1));
+  return time.ok() ? *time + std::chrono::microseconds(1) : Duration::max();
+}
+
 }  // namespace
 
 bool Fault::Hits(core::NodeId node) const { return std::find(nodes.begin(), nodes.end(), node) != nodes.end(); }
@@ -166,6 +173,7 @@ Script ScriptOf(const scenarios::SeedFile& file, const sim::Plan& plan, const si
     script.key = NumberAfter("key ", violation.explanation);
   } else if (violation.node && core::Number(*violation.node) < plan.nodes) {
     script.failed = violation.node;
+    if (violation.monitor == "restart") script.doomed = TimeOfCause(violation.explanation);
   }
   AddRequests(report, history, script);
   AddFaults(report, script);

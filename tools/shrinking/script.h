@@ -41,10 +41,11 @@ struct Script {
   std::vector<Fault> faults{};      // by their beginnings
   std::vector<Request> requests{};  // by time
 
-  std::optional<std::uint32_t> key{};            // of a wrong read
-  std::optional<core::NodeId> failed{};          // the node that crashed
-  std::optional<core::NodeId> first_leader{};    // at the run's first fault
-  core::Duration ready = core::Duration::max();  // the time of the first answer
+  std::optional<std::uint32_t> key{};             // of a wrong read
+  std::optional<core::NodeId> failed{};           // the node that crashed
+  std::optional<core::NodeId> first_leader{};     // at the run's first fault
+  core::Duration ready = core::Duration::max();   // the time of the first answer
+  core::Duration doomed = core::Duration::max();  // the failed node's restarts have failed since then
 
   [[nodiscard]] std::uint32_t nodes() const { return frame.scenario().cluster().nodes(); }
   [[nodiscard]] bool has_equal_nodes() const { return frame.scenario().cluster().programs_size() == 1; }

@@ -37,6 +37,7 @@ Duration LastWriteOfTheKey(const Script& script) {
 Script WithSuspects(Script script, std::size_t most) {
   const Duration written = LastWriteOfTheKey(script);
   std::erase_if(script.faults, [&](const Fault& fault) {
+    if (fault.begin > script.doomed) return true;
     if (script.failed) return !fault.kind.starts_with("crash") || !fault.Hits(*script.failed);
     return !IsDisruptive(fault) || fault.end < written;
   });

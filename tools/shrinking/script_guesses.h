@@ -1,7 +1,7 @@
 // Guesses: the few faults and requests that probably cause a violation. A right guess saves dozens of trials.
 //
 // A wrong read usually needs the last write to its key, and a fault that ended after that write. A node that fails
-// usually needs its last crash, and the writes just before that crash.
+// usually needs the last crash before its first failure, and the writes just before that crash.
 #pragma once
 
 #include <cstddef>
