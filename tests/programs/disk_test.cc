@@ -53,6 +53,14 @@ TEST(ProgramDisk, ANewFileMayBeMissingOrEmptyUntilItsSync) {
   EXPECT_EQ(After([](FileMachine& m) { m.Do(SYS_fdatasync, Put(m, "a", "nn")); }), States{"nn|-"});
 }
 
+TEST(ProgramDisk, ATruncationWithinABlockSavesThatBlock) {
+  const auto story = [](FileMachine& m) {
+    Save(m, "a", "oo");
+    m.Do(SYS_ftruncate, Put(m, "a", "n"), 512);
+  };
+  EXPECT_EQ(After(story), (States{"oo|-", "no|-", "n|-"}));
+}
+
 TEST(ProgramDisk, ASyncSavesTheNamesOfOtherFilesButNotTheirData) {
   const auto story = [](FileMachine& m) {
     Put(m, "a", "n");

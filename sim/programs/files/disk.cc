@@ -62,6 +62,8 @@ void Disk::Record(Inode& inode, Change change) {
   } else {
     const bool resizes = change.kind == Change::Kind::kResize;
     if (resizes && change.range.end == 0) inode.stored.flush_at_close = true;  // auto_da_alloc
+    // __ext4_block_zero_page_range orders the new last block before the commit. The model saves the whole file.
+    if (resizes && change.range.end < inode.cache.size() && change.range.end % kPageBytes != 0) Flush(inode);
     Journal({Operation::Kind::kExtents, resizes ? "new size" : "fallocate", inode.shared_from_this()});
   }
   AddPending(inode, std::move(change));
