@@ -42,7 +42,11 @@ bool Engine::MatchAction(const Triggers::Occurrence& action, std::string_view te
 void Engine::HandOver(EventKind kind, std::uint32_t slot, std::uint32_t to) {
   ++physics_.network.counts().sent;
   if (causes_) RecordCopy(kind, slot, physics_.now);
-  scheduler_.PushLast(physics_.now, kind, slot, to);
+  if (kind == kReply) {
+    Push(physics_.now, kind, slot, to);  // before a fault that it triggers
+  } else {
+    scheduler_.PushLast(physics_.now, kind, slot, to);
+  }
 }
 
 void Engine::TellFailed(core::RequestId id, NodeControl& control) {

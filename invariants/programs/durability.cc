@@ -32,10 +32,12 @@ struct Durability {
     const WriteLedger::Write* const owed = ledger.Owed(read);
     if (owed == nullptr) return Ruling::Noted();
     if (!ledger.IsStale(read)) return Ruling::Fine();
-    const std::string loss = core::Texts("a write is lost: ", owed->server, " acknowledged ", owed->value, " for key ",
-                                         read.key, " to ", owed->request.client, " at ", *owed->acknowledged,
-                                         ", but after healing ", read.server, " returns ") +
-                             ValueText(read);
+    // These servers may have redirected their clients.
+    const std::string loss =
+        core::Texts("an acknowledged write is lost: ", owed->request.client, " wrote key ", read.key, " = ",
+                    owed->value, " through ", owed->server, " at ", *owed->acknowledged,
+                    ", but the final read through ", read.server, " returns ") +
+        ValueText(read);
     return excuse.empty() ? Ruling::Broken(loss) : Ruling::Undecided(loss + excuse);
   }
   Ruling On(core::NodeId server, const facts::FinalReadsMissed& f) const {

@@ -27,8 +27,9 @@ Trial WithStalledNodes(const std::string& numbers) {
 TEST(Durability, ALostWriteIsNamedUnderEveryPromise) {
   for (const std::string promise : {"linearizable", "sequential", "none"}) {
     const sim::Report report = OneWrite("no_directory_sync", promise).Run();
-    EXPECT_THAT(Verdict(report), testing::MatchesRegex("durability: a write is lost: n0 acknowledged 1 for key . to c0 "
-                                                       "at 0.*s, but after healing n0 returns no value"));
+    EXPECT_THAT(Verdict(report),
+                testing::MatchesRegex("durability: an acknowledged write is lost: c0 wrote key . = 1 "
+                                      "through n0 at 0.*s, but the final read through n0 returns no value"));
     EXPECT_EQ(report.simulated > 3s, promise != "linearizable");
     const sim::Report correct = OneWrite("correct", promise).Run();
     EXPECT_EQ(Verdict(correct), "holds");

@@ -33,7 +33,8 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
   void AtEnd() {
     constexpr std::array<std::string_view, 2> kProgress{"progress", "trace-completeness"};
     constexpr std::array<std::string_view, 1> kOfClients{"progress"};
-    if (!cluster_.served) Excuse(kProgress, "no operation ever succeeded, so see the logs for a wrong setting");
+    if (!cluster_.served)
+      Excuse(kProgress, "no operation ever succeeded, so see the logs for a wrong setting or a broken first start");
     if (!cluster_.disabled.empty()) Excuse(kProgress, cluster_.disabled);
     if (cluster_.disabled.empty() && !cluster_.damaged.empty()) Excuse(kOfClients, cluster_.damaged);
     const auto tell = [this](core::NodeId node, const Fact& fact) { OnFact(node, fact); };
