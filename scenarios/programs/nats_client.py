@@ -40,7 +40,8 @@ class JetStream(Session):
         return reply
 
     def read(self, key: int) -> bytes | None:
-        message = self.request("$JS.API.STREAM.MSG.GET.store", json.dumps({"last_by_subj": f"key.{key}"})).get("message")
+        query = json.dumps({"last_by_subj": f"key.{key}"})
+        message = self.request("$JS.API.STREAM.MSG.GET.store", query).get("message")
         return b64decode(message.get("data", "")) if message else None
 
     def write(self, key: int, value: bytes) -> None:

@@ -46,7 +46,7 @@ TEST(Durability, AStaleServerMayCatchUpUnlessItIsLinearizable) {
 TEST(Durability, EveryServerIsRead) {
   Trial trial = OneWrite("correct", "none");
   trial.sets.emplace_back("store.nodes=2");
-  EXPECT_THAT(Verdict(trial.Run()), testing::ContainsRegex("^durability.*(n0 ack.*n1|n1 ack.*n0) returns no value"));
+  EXPECT_THAT(Verdict(trial.Run()), testing::ContainsRegex("^durability.*(n0 at.*n1|n1 at.*n0) returns no value"));
 }
 
 TEST(Durability, AWipeJustifiesALoss) {

@@ -16,7 +16,8 @@ mkdir bin
 ln -s "$program" bin/faultline
 block textproto >mine.txtpb
 block python >mine.py
-"$program" list client.py >client.py
+loop=client.py
+"$program" list "$loop" >client.py
 block sh | PATH=$work/bin:$PATH sh >out
 cat out
 for line in '^mine +holds' '> 1 fault, ' 'fsync.*everysec' 'n0 loses bytes .* of appendonlydir/'; do
