@@ -111,7 +111,7 @@ class ProgramStorm {
     }
   }
 
-  // No later write hides a loss, and the final reads see only what the disks hold.
+  // No later write hides a loss, and the final reads see only the data on disk.
   void AddLastCrash() {
     if (Fault* fault = Add({&kLastCrash, 1}, {storm_, storm_}))
       fault->set_when("Replied 'write' @" + core::FormatDuration(storm_ * 17 / 20));

@@ -227,8 +227,10 @@ TEST(TypedScenarios, SetEveryField) {
   std::set<std::string> of_programs;
   AddFields(*faultline::scenarios::Program::descriptor(), of_programs);
   for (const std::string& field : of_programs) unset.erase(field);
-  for (const std::string set : {"cluster.programs[0].command=sh", "workload.client.command=sh", "workload.served_by=sh",
-                                "workload.consistency=none", "workload.maelstrom=echo", "run.max_calls=1"}) {
+  for (const std::string set :
+       {"cluster.programs[0].command=sh", "workload.client.command=sh", "workload.served_by=sh",
+        "workload.consistency=none", "workload.maelstrom=echo", "run.max_calls=1", "workload.value_size=1",
+        "cluster.threads.preempt=1%", "cluster.threads.stall=1%", "cluster.threads.stall_time=1ms"}) {
     EXPECT_FALSE(scenarios::LoadScenario("consistency", {&set, 1}).ok()) << set;
     ASSERT_TRUE(scenarios::Set(set, base, where).ok());
   }

@@ -157,6 +157,8 @@ class Ranker {
     std::erase_if(losses,
                   [&](std::size_t at) { return !lines_[at].bytes && !distinct.insert(lines_[at].text).second; });
     Prefer(losses, [](const Line& line) { return line.bytes.has_value(); });
+    // The program cared enough for these bytes to begin a sync.
+    Prefer(losses, [](const Line& line) { return line.remark.ends_with("sync not finished"); });
     Prefer(losses, [&](const Line& line) { return written.contains(NameIn(line.text)) || IsInAlarm(line.file); });
     Award(losses, kLosses);
   }
