@@ -52,7 +52,9 @@ class ProgramSearch {
       const std::size_t before = parts();
       Reduce(attempts);
       if (is_readable() || spent()) break;
-      if (2 * parts() >= before) attempts *= 2;
+      if (2 * parts() < before) continue;
+      RemoveIdleFaults();
+      attempts *= 2;
     }
     Simplify();
     outcome_.finished = !spent();
@@ -74,6 +76,12 @@ class ProgramSearch {
     if (best().requests.size() > kReadableRequests)
       TryEach(WithOtherValues(WithLastWrites(best(), kReadableRequests - 1)), attempts - 1);
     Remove(Part::kRequest, attempts);
+  }
+
+  // A failure that needs exact timing survives only the removal of faults that had no effect.
+  void RemoveIdleFaults() {
+    for (std::size_t end = best().faults.size(); end > 0; end = std::min(end - 1, best().faults.size()))
+      TryFiles({FileOf(Without(best(), Part::kWindow, end - 1, end))});
   }
 
   void Simplify() {
