@@ -21,6 +21,14 @@ TEST(Restart, ThreeFailedStartsNameTheFaultAndTheTellingLine) {
               StartsWith("restart: n0 does not start again after a shutdown"));
 }
 
+TEST(Restart, TheCausePrecedesTheFirstFailureEvenIfThatWasExcused) {
+  const std::string faults = Fault("crash", "targets: 'n0'", "at: '100ms' lasts: '100ms'") +
+                             Fault("partition", "", "at: '150ms' lasts: '1500ms'") +
+                             Fault("crash", "targets: 'n0'", "at: '1350ms' lasts: '100ms'");
+  const Trial trial{Scripted({";", "sleep 100;exit 1"}), "", faults, {"run.settle=8s", "store.nodes=2"}};
+  EXPECT_THAT(Verdict(trial.Run()), StartsWith("restart: n0 does not start again after a power failure at 0.1"));
+}
+
 TEST(Restart, FewerOrLaterFailuresAreCrashes) {
   EXPECT_THAT(Verdict(RunStarts({";", "abort", "abort", ";"}, "crash")),
               StartsWith("no-crash: n0 restarts after a power"));

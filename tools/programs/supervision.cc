@@ -86,7 +86,7 @@ std::string Computer::FaultThatCutsOff() const {
 
 void Computer::NoteEnd(std::string_view cause) {
   life_.on_probation = false;
-  if (restarts_.failures == 0) restarts_.cause = std::string(cause) + " at " + core::Text(now());
+  if (!restarts_.unsteady) restarts_.cause = std::string(cause) + " at " + core::Text(now());
 }
 
 // The first failure tells most, since it may leave the files in a worse state.

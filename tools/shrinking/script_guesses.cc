@@ -38,7 +38,8 @@ Script WithSuspects(Script script, std::size_t most) {
   const Duration written = LastWriteOfTheKey(script);
   std::erase_if(script.faults, [&](const Fault& fault) {
     if (fault.begin > script.doomed) return true;
-    if (script.failed) return !fault.kind.starts_with("crash") || !fault.Hits(*script.failed);
+    const bool restarts = fault.kind.starts_with("crash") || fault.kind == "shutdown";
+    if (script.failed) return !restarts || !fault.Hits(*script.failed);
     return !IsDisruptive(fault) || fault.end < written;
   });
   while (script.faults.size() > most) script.faults.erase(script.key ? script.faults.end() - 1 : script.faults.begin());
