@@ -97,12 +97,15 @@ endif()
 
 file(GLOB CORE CONFIGURE_DEPENDS protocols/core/*.cc)
 add_library(faultline_core STATIC ${CORE})
-target_link_libraries(faultline_core PUBLIC $<BUILD_INTERFACE:faultline_options> absl::btree absl::inlined_vector absl::status absl::statusor absl::strings absl::time)
+target_link_libraries(faultline_core PUBLIC $<BUILD_INTERFACE:faultline_options> absl::btree absl::inlined_vector absl::status absl::statusor absl::strings absl::time
+  absl::symbolize)
+# An object of its own, which only faultline_program links.
+set_source_files_properties(protocols/core/hooks.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 file(GLOB_RECURSE PROTOCOL_SOURCES CONFIGURE_DEPENDS protocols/*.cc)
 list(FILTER PROTOCOL_SOURCES EXCLUDE REGEX "protocols/core/")
 add_library(faultline_protocols STATIC ${PROTOCOL_SOURCES})
-target_link_libraries(faultline_protocols PUBLIC faultline_core faultline_otlp_proto absl::symbolize)
+target_link_libraries(faultline_protocols PUBLIC faultline_core faultline_otlp_proto)
 
 file(GLOB_RECURSE SIM CONFIGURE_DEPENDS sim/*.cc)
 list(FILTER SIM EXCLUDE REGEX "/sim/programs/")
@@ -133,8 +136,9 @@ faultline_embed(${PROJECT_BINARY_DIR}/scenarios/embedded.cc scenarios EmbeddedFi
 include(scenarios/field_lists.cmake)
 faultline_field_lists(${PROJECT_BINARY_DIR}/scenarios/field_lists.h ${PROJECT_SOURCE_DIR}/scenarios/scenario.proto)
 file(GLOB_RECURSE SCENARIO_SOURCES CONFIGURE_DEPENDS scenarios/*.cc)
-# These two work on scenarios alone, and released programs find them in this library.
-set(SCENARIO_SHRINKING ${PROJECT_SOURCE_DIR}/tools/shrinking/reduce.cc ${PROJECT_SOURCE_DIR}/tools/shrinking/candidates.cc)
+# These work on scenarios alone, and released programs find them in this library.
+set(SCENARIO_SHRINKING ${PROJECT_SOURCE_DIR}/tools/shrinking/reduce.cc ${PROJECT_SOURCE_DIR}/tools/shrinking/candidates.cc
+  ${PROJECT_SOURCE_DIR}/tools/shrinking/reduce_tiers.cc)
 list(APPEND SCENARIO_SOURCES ${SCENARIO_SHRINKING})
 add_library(faultline_scenarios STATIC ${SCENARIO_SOURCES} ${PROJECT_BINARY_DIR}/scenarios/embedded.cc)
 target_link_libraries(faultline_scenarios PUBLIC faultline_tracer faultline_sim faultline_scenario_proto)

@@ -293,7 +293,8 @@ class Seats {
   struct Seat {
     std::string name;
     std::unique_ptr<Monitor> monitor;
-    bool passed = false;  // see GoPast
+    bool passed = false;    // see GoPast
+    bool backstop = false;  // see backstops.h
   };
   Seats& operator=(const Seats&) = delete;
   std::vector<Seat>& seats() { return seats_; }
@@ -306,8 +307,10 @@ class Seats {
   void GoPast(std::string_view name);
   // A failed check of these invariants leaves them undecided, and the run continues. Call it before the first fact.
   void Excuse(std::span<const std::string_view> names, const std::string& why);
-  // Whether the invariant named by GoOnTo could still replace the result of `broken`.
-  bool GoesOn() const { return wanted_ < seats_.size() && broken_ != wanted_; }
+  // The run expects a violation of this invariant, which is therefore no backstop.
+  void Expect(std::string_view name);
+  // Whether the run must continue, because a preferred violation could still replace the result of `broken`.
+  bool GoesOn() const;
   // Why this invariant of the catalogue does not apply to the run. Empty if it applies.
   std::string WhyAbsent(std::string_view name) const;
   const LogViews& logs() const { return logs_; }

@@ -2,8 +2,11 @@
 #include <algorithm>
 #include <tuple>
 
+#include "invariants/backstops.h"
 #include "invariants/invariant.h"
+#include "protocols/core/facts/coordination_facts.h"
 #include "protocols/core/facts/pipeline_facts.h"
+#include "protocols/core/facts/read_facts.h"
 #include "protocols/core/facts/tier_facts.h"
 
 namespace invariants::internal {
@@ -20,6 +23,7 @@ bool Holds(std::span<const FactTag> tags, FactTag tag) {
 
 bool IsAnnounced(FactTag tag, const Announcer& announcer) {
   if (Holds(kTagsOf<facts::OfPipelines>, tag)) return true;  // no invariant depends on them
+  if (IsOf<facts::LeasesHold>(tag)) return true;
   if (Holds(kTagsOf<facts::OfTiers>, tag) && !announcer.has_tiers) return false;
   if (IsOf<facts::Backlog>(tag) && !announcer.has_backlogs) return false;
   if (IsOf<facts::ProbeSent, facts::ProbeAnswered>(tag) && !announcer.has_clients) return false;
@@ -39,6 +43,9 @@ std::string WhySilent(FactTag tag, std::string_view name) {
   if (IsOf<facts::ProbeSent, facts::ProbeAnswered>(tag)) return "there are no clients";
   if (IsOf<facts::Invoked, facts::Returned, facts::Abandoned>(tag)) return "no client records its operations";
   if (IsOf<facts::Timely>(tag)) return "no stable leader is promised with these links, disks and settings";
+  if (IsOf<facts::Calm>(tag)) return "no steady service is promised with these links, disks, clients and settings";
+  if (IsOf<facts::LeasesHold>(tag)) return "no lease is promised with these clocks, disks and settings";
+  if (IsOf<facts::CounterAccessed>(tag)) return "no lock guards a counter on a reliable disk";
   if (IsOf<facts::DeliveryPromised>(tag)) return "no tier is durable";
   if (IsOf<facts::TraceDecided>(tag)) return "no tier decides about traces";
   if (IsOf<facts::TraceFinalized>(tag)) return "no tier assembles traces";
@@ -106,7 +113,7 @@ Seats::Seats(const Announcer& announcer, const std::vector<FactTag>& silent) : a
   const Selection& selection = CachedSelection(announcer, silent);
   seats_.reserve(selection.invariants.size());
   for (const Invariant& invariant : selection.invariants)
-    seats_.push_back({std::string(invariant.name), invariant.make()});
+    seats_.push_back({std::string(invariant.name), invariant.make(), false, IsBackstop(invariant)});
   for (const auto& [fact, seat, handler] : selection.of_engine)
     engine_facts_[fact].push_back({seat, seats_[seat].monitor.get(), handler});
 }
@@ -124,7 +131,8 @@ Seats::Seats(const Seats& other)
       announcer_(other.announcer_),
       silent_(other.silent_),
       wanted_(other.wanted_) {
-  for (const Seat& seat : other.seats_) seats_.push_back({seat.name, seat.monitor->Clone(), seat.passed});
+  for (const Seat& seat : other.seats_)
+    seats_.push_back({seat.name, seat.monitor->Clone(), seat.passed, seat.backstop});
   FindListeners(kTagsOf<facts::Engine>, engine_facts_.data());
 }
 
@@ -174,6 +182,15 @@ void Seats::GoPast(std::string_view name) {
   for (Seat& seat : seats_) seat.passed |= seat.name == name;
 }
 
+void Seats::Expect(std::string_view name) {
+  for (Seat& seat : seats_) seat.backstop &= seat.name != name;
+}
+
+bool Seats::GoesOn() const {
+  if (wanted_ < seats_.size()) return broken_ != wanted_;
+  return broken_ < seats_.size() && seats_[broken_].backstop;
+}
+
 void Seats::Excuse(std::span<const std::string_view> names, const std::string& why) {
   for (Seat& seat : seats_) {
     std::string& excuse = seat.monitor->excuse;
@@ -193,7 +210,8 @@ std::string Seats::WhyAbsent(std::string_view name) const {
 
 void Seats::NoteBroken(std::size_t seat, core::NodeId node) {
   if (broken_ < seats_.size()) {
-    const bool outranks = seat == wanted_ || (seats_[broken_].passed && !seats_[seat].passed);
+    const auto rank = [&](std::size_t place) { return std::pair(!seats_[place].backstop, !seats_[place].passed); };
+    const bool outranks = seat == wanted_ || rank(seat) > rank(broken_);
     if (broken_ == wanted_ || !outranks) return;
   }
   broken_ = seat;

@@ -5,8 +5,10 @@
 #include <array>
 
 #include "protocols/core/text.h"
+#include "sim/calm.h"
 #include "sim/programs/moment.h"
 #include "sim/programs/plan.h"
+#include "sim/service_rule.h"
 #include "sim/settle.h"
 #include "sim/targets.h"
 #include "sim/time_bounds.h"
@@ -142,6 +144,7 @@ std::vector<std::uint32_t> Engine::PlacesOf(const Event& event) const {
 void Engine::TellStated(facts::Promise promise, NodeControl& control) const {
   facts::ForEachPromised(promise, [&](const auto& fact) { control.Tell(facts::kNobody, fact); });
   control.Tell(facts::kNobody, facts::TimeToSettle{plan_->settle_needed, plan_->settle});
+  TellIfCalm(control);
   if (!plan_->tiers.empty()) control.Tell(facts::kNobody, facts::BehindTiers{});
   if (plan_->max_dropped) control.Tell(facts::kNobody, facts::LossesAllowed{plan_->max_dropped->parts_per_billion});
 }
@@ -291,6 +294,7 @@ std::vector<std::uint32_t> Engine::UndisturbedMembers() const {
 }
 
 std::vector<std::uint32_t> Engine::LinkedMajority(std::vector<std::uint32_t> whole, std::uint32_t endpoints) const {
+  if (physics_.owes_service) return LinkedServers(physics_, std::move(whole), endpoints);
   // Repeatedly remove the node with the most cut links. Of two sides, this removes the smaller one.
   const auto cuts_of = [&](std::uint32_t node) {
     std::uint32_t cuts = 0;
@@ -423,9 +427,20 @@ bool Engine::Happen(const Event& event, NodeControl& control) {
 
 // --- faults ------------------------------------------------------------------------
 
+void Engine::ReadOwnStates(const NodeControl& control) {
+  OwnStates& own = physics_.own_states;
+  if (own.nodes.empty()) return;
+  for (std::uint32_t node = 0; node < physics_.members; ++node) {
+    const Process& process = physics_.processes[node];
+    own.nodes[node].state = process.up() && !process.start_due ? own.Declared(control.StateOf(node)) : OwnStates::kDown;
+  }
+}
+
 bool Engine::Begin(const Event& event, NodeControl& control) {
   ActiveFault& active = windows_[event.slot];
+  ReadOwnStates(control);
   BeginFault(*plan_, active, physics_, chooser_);
+  EndCalm(control);
   open_.push_back(event.slot);
   Disturb();
   Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
@@ -455,6 +470,7 @@ bool Engine::Move(const Event& event, NodeControl& control) {
   const auto& victims = active.window.nodes;
   const std::optional<std::uint32_t> leader = physics_.roles.leader;
   if (!leader || std::find(victims.begin(), victims.end(), core::NodeId{*leader}) != victims.end()) return false;
+  ReadOwnStates(control);
   MoveFault(*plan_, active, physics_, chooser_);
   LookWhoCanServe();
   Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
@@ -497,6 +513,15 @@ void Engine::Close(std::uint32_t window, NodeControl& control) {
   CalmDown();
   control.Note([&] { return "fault " + active.window.kind + " ends " + core::Text(active.window.nodes); });
   CarryOutOrders(control);
+  TellIfCalm(control);
+}
+
+void Engine::TellIfCalm(NodeControl& control) const {
+  if (!open_.empty() || settling_) return;
+  if (const auto calm = CalmAfter(aftermath_until_, *plan_, physics_)) control.Tell(facts::kNobody, *calm);
+}
+void Engine::EndCalm(NodeControl& control) const {
+  if (open_.empty() && CanBeCalm(*plan_)) control.Tell(facts::kNobody, facts::CalmEnded{});
 }
 
 void Engine::EndWindow(ActiveFault& active) {
@@ -563,6 +588,7 @@ void Engine::CarryOutOrders(NodeControl& control) {
 // The storm is over; see settle.h.
 bool Engine::Settle(const Event& event, NodeControl& control) {
   Absorb(event, 0);
+  EndCalm(control);
   settling_ = true;
   core_ = ChooseCore(plan_->core, physics_, chooser_);
   clients_.EndStorm(!core_.empty());

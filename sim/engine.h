@@ -83,6 +83,9 @@ class NodeControl {
   virtual void Tell(core::NodeId about, const facts::Engine& fact) = 0;
   virtual void Note(absl::FunctionRef<std::string()> text) = 0;
 
+  // The state of a running node, if its protocol declares `kStateNames`.
+  [[nodiscard]] virtual std::string_view StateOf(std::uint32_t /*node*/) const { return {}; }
+
  protected:
   ~NodeControl() = default;
 };
@@ -319,6 +322,7 @@ class Engine {
   void Await(std::uint32_t window, const NodeControl& control);
   // The window's trigger has occurred at this node. True: the window begins at this instant.
   bool Fire(std::uint32_t place, std::uint32_t node);
+  void ReadOwnStates(const NodeControl& control);
   bool Begin(const Event& event, NodeControl& control);
   bool Tick(const Event& event, NodeControl& control);
   void FollowLeader(std::uint32_t window, const NodeControl& control);
@@ -331,6 +335,8 @@ class Engine {
   // The cluster is disturbed until the matching CalmDown: a window is open, or a process has yet to restart.
   void Disturb();
   void CalmDown();
+  void TellIfCalm(NodeControl& control) const;
+  void EndCalm(NodeControl& control) const;
   // The members that are up and are not victims of an open fault.
   std::vector<std::uint32_t> UndisturbedMembers() const;
   // A majority of `whole` whose nodes are linked to one another and to the clients below `endpoints`. Empty: none was

@@ -3,12 +3,14 @@
 #include <utility>
 
 #include "protocols/core/failed_check.h"
+#include "protocols/core/handler.h"
 #include "protocols/core/text.h"
 #include "sim/engine.h"
 
 namespace sim {
 
 void Engine::NoSuchReceiver(std::uint32_t from, std::uint32_t to) const {
+  core::crashes::running.sender = from;
   throw core::BrokenContract(core::Texts(core::NodeId{from}, " sends a message to ", core::NodeId{to},
                                          ", and the last node is ", core::NodeId{node_count() - 1}));
 }

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <memory>
 #include <optional>
@@ -12,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "protocols/core/healthy.h"
 #include "protocols/core/needs.h"
 #include "protocols/core/params.h"
 #include "protocols/core/pool.h"
@@ -236,6 +238,9 @@ struct ExportTimes {
   core::Duration pipeline{};     // a request's own work, and the way through all tiers
 };
 
+// A protocol's `Config::OwesService`. Empty: a majority owes service.
+using ServiceRule = std::function<bool(const core::Healthy&)>;
+
 struct Plan {
   std::string name;
   std::string summary;
@@ -284,6 +289,7 @@ struct Plan {
   // The user wrote this many of `faults`, and a swarm drew the rest.
   std::uint32_t typed_faults = std::numeric_limits<std::uint32_t>::max();
   std::shared_ptr<const programs::ProgramsPlan> programs{};  // null: the nodes run a protocol
+  ServiceRule owes_service{};
 };
 
 }  // namespace sim

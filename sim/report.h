@@ -73,7 +73,7 @@ struct FaultReport {
 // The number of victims that a kind of fault hit in this role and phase.
 struct CoverageCell {
   std::string kind;
-  std::string_view role;   // of kRoleNames
+  std::string_view role;   // of kRoleNames, or see own_states.h
   std::string_view phase;  // of kPhaseNames
   std::uint64_t victims = 0;
 };
@@ -140,6 +140,7 @@ struct Violation {
   core::Duration time{};
   std::optional<core::NodeId> node;
   std::string explanation;
+  std::vector<std::string> stack{};  // of a crashed handler, from the innermost function; depends on inlining
 };
 
 // The digest after `event` events, at `time`.
@@ -173,7 +174,11 @@ struct Trail {
 struct Timeline;
 struct TimelineOptions {
   std::uint64_t fields_from_event = 0;  // the fields of nodes are not recorded before this event
+  bool differences = false;             // fill Timeline::Change::difference
+  bool whole = false;                   // follow fields of any size, and cut no difference
 };
+
+struct Breakpoint;  // see observers/breakpoint.h
 
 // A new option of a run goes here. tools::RunRequest, tools::Job and sim::RunOptions pass the struct on whole. Their
 // other fields stay where they are, because released programs initialise them by name.
@@ -184,6 +189,7 @@ struct RunExtras {
   std::atomic<std::int64_t>* reached = nullptr;  // receives the simulated time in nanoseconds, for a progress line
   const programs::Capture* capture = nullptr;    // for programs: receives their packets and files
   bool confirms = true;                          // for programs: repeat a run that violates an invariant
+  Breakpoint* breakpoint = nullptr;
 };
 
 struct Report {

@@ -6,6 +6,8 @@
 #include <string>
 
 #include "sim/fault_notes.h"
+#include "sim/node_crash.h"
+#include "sim/observers/breakpoint.h"
 #include "sim/observers/timeline_recorder.h"
 
 namespace sim::internal {
@@ -65,6 +67,10 @@ std::vector<CoverageCell> ReportCoverage(const Physics& physics) {
       }
     }
   }
+  for (const auto& [cell, victims] : physics.own_states.struck) {
+    const auto& [kind, state, phase] = cell;
+    cells.push_back({std::string(kinds[kind]->name), state, phase, victims});
+  }
   return cells;
 }
 
@@ -83,7 +89,7 @@ void ReportDisks(const Physics& physics, bool coreless, Report& report) {
   for (const FileDisk& file : physics.files) add(file.disk);
   for (const Process& process : physics.processes) report.halted += process.halted;
   if (!coreless) return;
-  report.excused = "no majority has an intact disk:";
+  report.excused = physics.owes_service ? "no service is owed without the disks of" : "no majority has an intact disk:";
   for (std::uint32_t node = 0; node < physics.members; ++node) {
     if (!physics.Sound(node)) report.excused += " n" + std::to_string(node);
   }
@@ -151,7 +157,12 @@ void ReportAbsent(const Plan& plan, const Watched& watched, Report& report) {
   named.insert(plan.until);
   for (const std::string& name : named) {
     const std::string reason = watched.WhyAbsent(name);
-    if (!reason.empty()) report.monitors.push_back({name, Outcome::kInconclusive, 0, "not applicable: " + reason});
+    if (reason.empty()) continue;
+    if (name == kNoCrash) {  // the guard checks it, without any fact
+      report.monitors.push_back({name, Outcome::kHolds, report.events + 1, ""});
+    } else {
+      report.monitors.push_back({name, Outcome::kInconclusive, 0, "not applicable: " + reason});
+    }
   }
 }
 
@@ -170,7 +181,7 @@ void ReportViolation(const Broken& broken, const Plan& plan, const Engine& engin
 
 // The number of the next event after which the run loop has work besides stepping.
 std::uint64_t NextLook(std::uint64_t events, const Plan& plan, const RunOptions& options) {
-  if (options.trail || options.extras.timeline) return events + 1;
+  if (options.trail || options.extras.timeline || options.extras.breakpoint != nullptr) return events + 1;
   const std::uint64_t every = options.extras.vitals_every;
   const std::uint64_t next = std::min(plan.max_events, (events / every + 1) * every);
   return options.fresh && options.fresh->after_event > events ? std::min(next, options.fresh->after_event) : next;
@@ -199,6 +210,91 @@ void ReportWatched(Watched& watched, const Plan& plan, Report& report) {
   SortMonitors(report);
 }
 
+// A crash jumps out of Play, so everything that the report needs is a member.
+class RunLoop {
+ public:
+  RunLoop(Watched& watched, const Plan& plan, Shape shape, const RunOptions& options)
+      : watched_(watched), engine_(watched.engine()), plan_(plan), options_(options) {
+    if (options.trail) {
+      engine_.KeepRequests();
+      trail_.emplace(watched.node_type(), watched.node(0), shape.nodes, options.extras.whole_trail);
+    }
+    if (options.causes) engine_.KeepCauses();
+    if (options.extras.timeline) timeline_.emplace(watched, shape, *options.extras.timeline, plan.max_events);
+    report_.seed = options.seed;
+  }
+
+  Report Run() {
+    std::optional<NodeCrash> crash;
+    if (plan_.programs) {
+      Play();  // their handlers are the simulated kernel
+    } else {
+      crash = GuardNodes([this] { Play(); });
+    }
+    if (crash) EndEventWith(*crash);
+    ReportWatched(watched_, plan_, report_);
+    if (trail_) report_.trail = trail_->Take();
+    if (timeline_) report_.timeline = std::make_shared<Timeline>(timeline_->Take());
+    if (watched_.broken().name != reported_) ReportViolation(watched_.broken(), plan_, engine_, finished_, report_);
+    if (crash && plan_.until.empty() && watched_.GoesOn()) report_.violation.reset();  // it yields to any other
+    if (crash) ReportCrash(*crash, plan_, report_);
+    return std::move(report_);
+  }
+
+ private:
+  void Play() {
+    if (breakpoint_ != nullptr) breakpoint_->Before(0);
+    watched_.Start();
+    started_ = true;
+    Observe();
+    report_.cut_short = engine_.cut_short();
+    const bool keep_going = options_.keep_going || plan_.keep_going;
+    while (report_.cut_short.empty()) {
+      if (const Broken broken = watched_.broken(); broken.name != reported_) {
+        reported_ = broken.name;
+        ReportViolation(broken, plan_, engine_, false, report_);
+        if (!keep_going && !watched_.GoesOn()) break;
+      }
+      if (options_.fresh && engine_.events() == options_.fresh->after_event) engine_.Reseed(options_.fresh->seed);
+      if (breakpoint_ != nullptr) breakpoint_->Before(engine_.events() + 1);
+      finished_ = !watched_.StepTo(NextLook(engine_.events(), plan_, options_));
+      if (finished_) break;
+      Observe();
+      report_.cut_short = LookAtLimits(watched_, plan_, options_);
+    }
+    if (finished_) watched_.JudgeVitals();
+    if (finished_ && (watched_.broken().name == nullptr || keep_going || watched_.GoesOn())) watched_.JudgeEnd();
+  }
+
+  void Observe() {
+    const auto node = [this](std::uint32_t number) {
+      return watched_.crashed == number ? nullptr : watched_.node(number);
+    };
+    if (trail_) trail_->Note(engine_, node);
+    if (timeline_) timeline_->Note();
+    if (breakpoint_ != nullptr) breakpoint_->After(engine_.events(), engine_.touched());
+  }
+
+  void EndEventWith(const NodeCrash& crash) {
+    watched_.crashed = crash.node;
+    if (!crash.is_intact) watched_.Abandon(crash.node);
+    if (started_) watched_.CountInterrupted();
+    if (options_.record) AddLine(engine_.events(), engine_.now(), crash.explanation, watched_.lines());
+    Observe();
+  }
+
+  Watched& watched_;
+  Engine& engine_;
+  const Plan& plan_;
+  const RunOptions& options_;
+  Breakpoint* const breakpoint_ = options_.extras.breakpoint;
+  std::optional<AnyTrailRecorder> trail_;
+  std::optional<TimelineRecorder> timeline_;
+  Report report_;
+  bool started_ = false, finished_ = false;
+  const std::string* reported_ = nullptr;  // the monitor whose violation the report has
+};
+
 }  // namespace
 
 void ReportMonitor(const std::string& name, std::uint64_t judged, const std::string& violation,
@@ -220,49 +316,7 @@ void ReportMonitor(const std::string& name, std::uint64_t judged, const std::str
 
 Report Drive(Watched& watched, const Plan& plan, Shape shape, const RunOptions& options) {
   CHECK(options.extras.vitals_every > 0);
-  Engine& engine = watched.engine();
-  std::optional<AnyTrailRecorder> trail;
-  const auto node = [&watched](std::uint32_t number) { return watched.node(number); };
-  if (options.trail) {
-    engine.KeepRequests();
-    trail.emplace(watched.node_type(), node(0), shape.nodes, options.extras.whole_trail);
-  }
-  if (options.causes) engine.KeepCauses();
-  std::optional<TimelineRecorder> timeline;
-  if (options.extras.timeline) timeline.emplace(watched, shape, *options.extras.timeline, plan.max_events);
-  const auto note = [&] {
-    if (trail) trail->Note(engine, node);
-    if (timeline) timeline->Note();
-  };
-  watched.Start();
-  note();
-
-  Report report;
-  report.seed = options.seed;
-  report.cut_short = engine.cut_short();
-  const bool keep_going = options.keep_going || plan.keep_going;
-  bool finished = false;
-  const std::string* reported = nullptr;  // the monitor whose violation the report has
-  while (report.cut_short.empty()) {
-    if (const Broken broken = watched.broken(); broken.name != reported) {
-      reported = broken.name;
-      ReportViolation(broken, plan, engine, false, report);
-      if (!keep_going && !watched.GoesOn()) break;
-    }
-    if (options.fresh && engine.events() == options.fresh->after_event) engine.Reseed(options.fresh->seed);
-    finished = !watched.StepTo(NextLook(engine.events(), plan, options));
-    if (finished) break;
-    note();
-    report.cut_short = LookAtLimits(watched, plan, options);
-  }
-  if (finished) watched.JudgeVitals();
-  if (finished && (watched.broken().name == nullptr || keep_going || watched.GoesOn())) watched.JudgeEnd();
-
-  ReportWatched(watched, plan, report);
-  if (trail) report.trail = trail->Take();
-  if (timeline) report.timeline = std::make_shared<Timeline>(timeline->Take());
-  if (watched.broken().name != reported) ReportViolation(watched.broken(), plan, engine, finished, report);
-  return report;
+  return RunLoop(watched, plan, shape, options).Run();
 }
 
 }  // namespace sim::internal

@@ -124,6 +124,8 @@ class Watched {
   virtual void Start() = 0;
   // Runs at least one step: up to event number `last`, or until `broken()` changes. False: the plan has ended.
   virtual bool StepTo(std::uint64_t last) = 0;
+  virtual void CountInterrupted() = 0;
+  virtual void Abandon(std::uint32_t node) = 0;
 
   virtual Broken broken() const = 0;
   virtual bool GoesOn() const = 0;
@@ -135,6 +137,8 @@ class Watched {
   virtual std::vector<std::string>& lines() = 0;
   virtual void ReportMonitors(std::uint32_t nodes, Report& report) = 0;
   virtual std::string WhyAbsent(const std::string& monitor) const = 0;
+
+  std::optional<std::uint32_t> crashed;  // this node is half changed, so observers must not read it
 
  protected:
   ~Watched() = default;
@@ -171,6 +175,8 @@ class WatchedWorld final : public Watched {
     } while (world_.events() < last && panel_.broken() == before);
     return true;
   }
+  void CountInterrupted() override { world_.CountInterrupted(); }
+  void Abandon(std::uint32_t node) override { world_.Abandon(node); }
 
   Broken broken() const override {
     const auto* seat = panel_.broken();
@@ -213,6 +219,7 @@ template <core::Node N, class Panel>
                                                    ReviseConfig<typename N::Config> revise = nullptr) {
   core::ThisThreadsCheckContext() = {options.seed, 0};
   if (!plan->until.empty()) panel.GoOnTo(plan->until);
+  if constexpr (requires { panel.Expect(""); }) panel.Expect(plan->violates);
   if constexpr (requires { panel.GoPast(""); }) {
     for (const KnownGap& gap : plan->known_gaps) panel.GoPast(gap.monitor);
   }

@@ -199,6 +199,8 @@ const RoleTarget* FindRole(std::string_view name) {
 std::vector<Target> Targets() {
   std::vector<Target> targets;
   for (const RoleTarget& role : kRoleTargets) targets.push_back(role.target);
+  targets.push_back(
+      {"state:NAME", "a member in that state, if its protocol lists states in `list protocols --verbose`"});
   targets.push_back({"zone:NAME", "all members of the region of that name"});
   targets.push_back(
       {"tier:NAME",
@@ -215,7 +217,7 @@ absl::Status CheckTarget(std::string_view target, std::uint32_t members, const s
     return absl::InvalidArgumentError(
         absl::StrCat("no node ", std::string(target), " in this cluster: it has n0 to n", members - 1));
   }
-  if (node >= 0 || FindRole(target) != nullptr) return absl::OkStatus();
+  if (node >= 0 || FindRole(target) != nullptr || StateOfTarget(target)) return absl::OkStatus();
   if (target.starts_with(kZone)) {
     const std::string_view name = target.substr(kZone.size());
     if (std::any_of(regions.begin(), regions.end(), [&](const RegionPlan& r) { return r.name == name; })) {
@@ -258,6 +260,11 @@ bool FollowsLeader(const std::vector<std::string>& targets) {
   return std::find(targets.begin(), targets.end(), kCurrentLeader) != targets.end();
 }
 
+std::optional<std::string> StateOfTarget(std::string_view target) {
+  if (!target.starts_with(kStatePrefix)) return std::nullopt;
+  return std::string(target.substr(kStatePrefix.size()));
+}
+
 void AddVictims(std::string_view target, FaultScope& scope) {
   if (const int node = NodeNumber(target); node >= 0) return Add(static_cast<Node>(node), scope);
   if (target.starts_with(kZone)) {
@@ -266,6 +273,10 @@ void AddVictims(std::string_view target, FaultScope& scope) {
   if (target.starts_with(kTier)) {
     const core::List<Node> nodes = TierNodes(target, scope.physics.tiers);
     return AddSome(target.ends_with(kAnyOfTier) ? 1 : nodes.size(), nodes, scope);
+  }
+  if (const std::optional<std::string> state = StateOfTarget(target)) {
+    const std::vector<OwnStates::OfNode>& nodes = scope.physics.own_states.nodes;
+    return AddOneThat([&](Node node) { return !nodes.empty() && nodes[node].state == *state; }, scope);
   }
   FindRole(target)->add(scope);
 }

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -34,6 +35,10 @@ core::List<core::NodeId> NodesAt(std::string_view place, const Physics& physics)
 // Whether a fault with these targets moves when another node is elected.
 inline constexpr std::string_view kCurrentLeader = "current_leader";
 bool FollowsLeader(const std::vector<std::string>& targets);
+
+// The "tail" of "state:tail"; none for any other target. CheckTarget accepts every state, since it knows no protocol.
+inline constexpr std::string_view kStatePrefix = "state:";
+std::optional<std::string> StateOfTarget(std::string_view target);
 
 // Resolves the target now and adds its nodes to the window's victims, without duplicates.
 void AddVictims(std::string_view target, FaultScope& scope);

@@ -64,7 +64,8 @@ Duration Convergence(const Plan& plan) { return Recovery(plan) + Times(5 * 2 + 2
 // also be refused twice, which costs only its think time.
 Duration Attempts(const Plan& plan) {
   constexpr std::uint64_t kAttemptsUnderLoss = 6;
-  const std::uint32_t silent = plan.core == Core::kQuorum ? (plan.nodes - 1) / 2 : 0;
+  const std::uint32_t dispensable = plan.owes_service ? plan.nodes - 1 : (plan.nodes - 1) / 2;
+  const std::uint32_t silent = plan.core == Core::kQuorum ? dispensable : 0;
   const Duration lossless = Times(silent + 2, AskAgain(plan)) + Times(2, plan.workload.think.max);
   if (!IsLossy(plan.peer) && !IsLossy(CallersLink(plan))) return lossless;
   return std::max(lossless,

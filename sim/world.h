@@ -27,10 +27,12 @@
 
 #include "protocols/core/check.h"
 #include "protocols/core/facts.h"
+#include "protocols/core/handler.h"
 #include "protocols/core/host.h"
 #include "protocols/core/likely.h"
 #include "protocols/core/order.h"
 #include "protocols/core/params.h"
+#include "protocols/core/state_name.h"
 #include "protocols/core/text.h"
 #include "protocols/core/variants.h"
 #include "sim/engine.h"
@@ -76,6 +78,10 @@ class World : public Engine {
     if constexpr (core::HasFiles<N>) GiveFiles(N::kExtraFiles);
     if constexpr (core::Replaceable<N> && !core::HasFiles<N> && !core::HandlesDamage<N>)
       physics_.replacements.resize(shape.nodes);
+    if constexpr (kHasOwnStates) {
+      physics_.own_states.declared = core::kDeclaredStates<N>;
+      physics_.own_states.nodes.resize(shape.nodes);
+    }
   }
 
   // Without this call, no node's parameters change.
@@ -107,7 +113,7 @@ class World : public Engine {
   // Runs the next event. False: no event remains before the end of the plan.
   template <class Observer>
   bool Step(Observer& observer) {
-    for (Event event; scheduler_.TryPop(event);) {
+    for (Event& event = popped_; scheduler_.TryPop(event);) {
       if (event.at > end_) [[unlikely]] {
         scheduler_.PutBack(event);  // happens once, so it is cheaper than peeking before each step
         break;
@@ -129,6 +135,14 @@ class World : public Engine {
     return false;
   }
 
+  // Counts the event that a node's crash has interrupted. The world cannot continue.
+  [[gnu::cold]] void CountInterrupted() { Count(popped_); }
+  // Leaks a crashed node and its effects, whose destructors may crash too.
+  [[gnu::cold]] void Abandon(std::uint32_t node) {
+    ::new (static_cast<void*>(&hosts_[node].node)) N{};
+    std::construct_at(&effects_);
+  }
+
   // Delivers an external request to this node now. The sender is not a client of this world, so nothing awaits the
   // reply.
   template <class Observer>
@@ -136,7 +150,9 @@ class World : public Engine {
     CHECK(core::Number(id.client) >= clients_.size());
     if (!physics_.processes[node].attentive()) return;
     digest_.Absorb(request);
-    RunNode(node, observer, [&](N& n, core::Env<N>& env) { n.On(id, request, env); });
+    RunNode(node, observer, [&](N& n, core::Env<N>& env) {
+      FAULTLINE_HANDLER(node, core::crashes::kRequests, n.On(id, request, env));
+    });
   }
 
   const std::vector<core::Host<N>>& hosts() const { return hosts_; }
@@ -169,6 +185,7 @@ class World : public Engine {
   std::size_t carried() const { return transport_.size(); }
 
  private:
+  static constexpr bool kHasOwnStates = !core::kDeclaredStates<N>.empty();
   static constexpr bool kDrains = requires(N n, const N& still, core::Env<N>& env) {
     n.Drain(env);
     { still.Drained() } -> std::same_as<bool>;
@@ -194,6 +211,7 @@ class World : public Engine {
       }
       world_.hosts_[node].Crash(survivors);
       world_.timers_[node].Clear();
+      if constexpr (kHasOwnStates) world_.physics_.own_states.nodes[node] = {};
     }
     [[gnu::cold]] void CrashFile([[maybe_unused]] std::uint32_t node, [[maybe_unused]] std::uint32_t file,
                                  [[maybe_unused]] std::uint64_t survivors) override {
@@ -203,18 +221,20 @@ class World : public Engine {
       }
     }
     void Recover(std::uint32_t node) override {
+      core::crashes::running.node = node;
       world_.hosts_[node].Recover();
       if constexpr (core::Replaceable<N>) {
         const std::vector<core::Replacement>& all = world_.physics_.replacements;
-        if (!all.empty() && all[node].fence > core::Epoch{}) world_.hosts_[node].node.OnReplaced(all[node]);
+        if (!all.empty() && all[node].fence > core::Epoch{})
+          FAULTLINE_HANDLER(node, core::crashes::kReplacement, world_.hosts_[node].node.OnReplaced(all[node]));
       }
     }
     bool handles_damage() const override { return core::HandlesDamage<N>; }
     void StartDamaged(std::uint32_t node, const core::Damage& damage) override {
       if constexpr (core::HandlesDamage<N>) {
         world_.RunNode(node, observer_, [&](N& n, core::Env<N>& env) {
-          n.OnDamage(damage, env);
-          n.Start(env);
+          FAULTLINE_HANDLER(node, core::crashes::kDamage, n.OnDamage(damage, env));
+          FAULTLINE_HANDLER(node, core::crashes::kStart, n.Start(env));
         });
       }
     }
@@ -222,15 +242,23 @@ class World : public Engine {
 
     bool can_drain() const override { return kDrains; }
     [[gnu::cold]] void Drain(std::uint32_t node) override {
-      if constexpr (kDrains) world_.RunNode(node, observer_, [](N& n, core::Env<N>& env) { n.Drain(env); });
+      if constexpr (kDrains)
+        world_.RunNode(node, observer_, [node](N& n, core::Env<N>& env) {
+          FAULTLINE_HANDLER(node, core::crashes::kShutdown, n.Drain(env));
+        });
     }
     bool HasDrained(std::uint32_t node) const override {
       const core::Host<N>& host = world_.hosts_[node];
-      if constexpr (kDrains) return host.holds_nothing() && host.node.Drained();
-      return host.holds_nothing();
+      bool drained = host.holds_nothing();
+      if constexpr (kDrains)
+        FAULTLINE_HANDLER(node, core::crashes::kShutdown, drained = drained && host.node.Drained());
+      return drained;
     }
     [[gnu::cold]] void Stop(std::uint32_t node) override {
-      if constexpr (kDrains) world_.RunNode(node, observer_, [](N& n, core::Env<N>& env) { n.Stop(env); });
+      if constexpr (kDrains)
+        world_.RunNode(node, observer_, [node](N& n, core::Env<N>& env) {
+          FAULTLINE_HANDLER(node, core::crashes::kShutdown, n.Stop(env));
+        });
     }
 
     bool IsDue(const Event& event) override { return world_.IsDue(event); }
@@ -242,7 +270,9 @@ class World : public Engine {
     [[gnu::cold]] void Obey(std::uint32_t node, const core::Order& order) override {
       if constexpr (core::TakesOrders<N>) {
         const core::RequestId id{core::kOperator, world_.events_ + 1};
-        world_.RunNode(node, observer_, [&](N& n, core::Env<N>& env) { n.On(id, order, env); });
+        world_.RunNode(node, observer_, [&](N& n, core::Env<N>& env) {
+          FAULTLINE_HANDLER(node, core::crashes::kOrders, n.On(id, order, env));
+        });
       }
     }
     [[gnu::cold]] void Revise(std::uint32_t node, const core::Parameter& parameter) override {
@@ -254,6 +284,11 @@ class World : public Engine {
     void Tell(core::NodeId about, const facts::Engine& fact) override { observer_.OnEngineFact(about, fact); }
     void Note(absl::FunctionRef<std::string()> text) override {
       observer_.Note(world_.events_ + 1, world_.now(), text);
+    }
+    [[nodiscard]] std::string_view StateOf([[maybe_unused]] std::uint32_t node) const override {
+      if constexpr (kHasOwnStates)
+        return core::StateNameOf(world_.hosts_[node].node, world_.ConfigOf(node), core::NodeId{node});
+      return {};
     }
 
    private:
@@ -318,6 +353,8 @@ class World : public Engine {
           if constexpr (kVisitsOnce) observer.OnAlternative(core::NodeId{node}, type, f);
         },
         fact);
+    if constexpr (kHasOwnStates)
+      physics_.own_states.nodes[node].last_fact = core::kTypeNames<typename N::Fact>[fact.index()];
     if constexpr (!kVisitsOnce) observer.OnFact(core::NodeId{node}, fact);
   }
 
@@ -459,7 +496,8 @@ class World : public Engine {
 
   template <class Observer>
   [[gnu::noinline]] void StartNode(std::uint32_t node, Observer& observer) {
-    RunNode(node, observer, [](N& n, core::Env<N>& env) { n.Start(env); });
+    RunNode(node, observer,
+            [node](N& n, core::Env<N>& env) { FAULTLINE_HANDLER(node, core::crashes::kStart, n.Start(env)); });
   }
 
   template <class Observer>
@@ -519,8 +557,10 @@ class World : public Engine {
       ExitNode(event.to, hands);
       return true;
     }
-    RunNode(event.to, observer,
-            [&](N& n, core::Env<N>& env) { n.OnWritten(file, *records, end == FileSync::kDone, env); });
+    RunNode(event.to, observer, [&](N& n, core::Env<N>& env) {
+      const std::uint64_t count = *records;
+      FAULTLINE_HANDLER(event.to, core::crashes::kWrites, n.OnWritten(file, count, end == FileSync::kDone, env));
+    });
     return true;
   }
 
@@ -664,7 +704,8 @@ class World : public Engine {
           core::VisitInline(
               [&](const auto& message) __attribute__((always_inline)) {
                 digest_.Absorb(message);
-                if (core::Usually(!ignored)) n.On(from, message, env);
+                const std::string_view& name = core::internal::kTypeName<std::remove_cvref_t<decltype(message)>>;
+                if (core::Usually(!ignored)) FAULTLINE_HANDLER(to, name, n.On(from, message, env));
                 std::destroy_at(&message);  // the variant's destructor would dispatch on the type again
               },
               packet.message);
@@ -717,7 +758,8 @@ class World : public Engine {
     Absorb(event, 0);
     digest_.Absorb(timer);
     observer.Note(events_ + 1, now(), [&] { return core::Texts(core::NodeId{event.to}, " timer ", timer); });
-    RunNode(event.to, observer, [&](N& n, core::Env<N>& env) { n.On(timer, env); });
+    RunNode(event.to, observer,
+            [&](N& n, core::Env<N>& env) { FAULTLINE_HANDLER(event.to, core::crashes::kTimers, n.On(timer, env)); });
     return true;
   }
 
@@ -781,7 +823,9 @@ class World : public Engine {
     observer.Note(events_ + 1, now(),
                   [&] { return core::Texts(packet.id, "->", core::NodeId{event.to}, " ", packet.request); });
     if (settling()) observer.OnEngineFact(core::NodeId{event.to}, facts::LateRequest{});
-    RunNode(event.to, observer, [&](N& n, core::Env<N>& env) { n.On(packet.id, packet.request, env); });
+    RunNode(event.to, observer, [&](N& n, core::Env<N>& env) {
+      FAULTLINE_HANDLER(event.to, core::crashes::kRequests, n.On(packet.id, packet.request, env));
+    });
     return true;
   }
 
@@ -829,10 +873,8 @@ class World : public Engine {
   static bool Served(const typename N::Reply& reply) {
     if constexpr (MachineNode<N>) {
       return reply.ok();
-    } else if constexpr (requires { reply.result.has_value(); }) {
-      return reply.result.has_value();
     } else {
-      return true;
+      return !core::IsRefusal<N>(reply);
     }
   }
 
@@ -874,6 +916,7 @@ class World : public Engine {
   Transport<N> transport_;
   std::array<std::uint64_t, std::variant_size_v<typename N::Fact>> announced_{};
   core::Effects<N> effects_;  // empty between steps
+  Event popped_{};            // a member, so that it survives a crash
   [[no_unique_address]] internal::Forks<std::copyable<N>> forks_;
 };
 

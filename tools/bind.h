@@ -21,8 +21,10 @@
 #include "protocols/convergence/replica.h"
 #include "protocols/core/check.h"
 #include "protocols/core/facts/coordination_facts.h"
+#include "protocols/core/healthy.h"
 #include "protocols/core/order.h"
 #include "protocols/core/params.h"
+#include "protocols/core/state_name.h"
 #include "protocols/core/text.h"
 #include "protocols/core/variants.h"
 #include "protocols/machines/key_value.h"
@@ -32,6 +34,7 @@
 #include "tools/binding/catalog.h"
 #include "tools/binding/parameters.h"
 #include "tools/histories/history_recorder.h"
+#include "tools/support/optimisation.h"
 #include "tools/tallies/span_tally.h"
 
 namespace tools {
@@ -140,6 +143,23 @@ constexpr bool MajorityServes() {
   }
 }
 
+// If an operator changes parameters, service is owed only where each of the configurations owes it.
+template <class Config>
+sim::ServiceRule ServiceRuleOf(const Config& config, [[maybe_unused]] const sim::Plan& plan) {
+  if constexpr (requires { config.OwesService(core::Healthy{}); }) {
+    std::vector<Config> configs{config};
+    for (const core::Parameter& parameter : sim::Revisions(plan))
+      Revise(configs.emplace_back(configs.back()), parameter);
+    return [configs](const core::Healthy& healthy) {
+      return std::ranges::all_of(configs, [&](const Config& one) { return one.OwesService(healthy); });
+    };
+  } else {
+    static_assert(
+        !requires { &Config::OwesService; }, "want `bool OwesService(const core::Healthy&) const`");
+    return {};
+  }
+}
+
 template <class Node, class Config>
 [[gnu::cold]] Cluster ClusterOf(const sim::Plan& plan) {
   const auto config = ConfigOf<Config>(plan);
@@ -153,6 +173,10 @@ template <class Node, class Config>
   if constexpr (requires { config.election_timeout; }) cluster.elects = true;
   const auto silence = [&]<class F>(const F&) { cluster.silent.push_back(invariants::TagOf<F>()); };
   if constexpr (requires { config.ForEachSilentFact(silence); }) config.ForEachSilentFact(silence);
+  cluster.owes_service = ServiceRuleOf(config, plan);
+  bool is_steady = false;
+  if constexpr (requires { config.SteadyUnderLoad(); }) is_steady = config.SteadyUnderLoad();
+  if (!is_steady) silence(facts::Calm{});
   return cluster;
 }
 
@@ -224,7 +248,8 @@ absl::StatusOr<sim::Report> RunCollectors(const Job& job) {
 }
 
 template <class Node>
-inline constexpr Names kNames{core::kTypeNames<typename Node::Fact>, core::kTypeNames<typename Node::Message>};
+inline constexpr Names kNames{core::kTypeNames<typename Node::Fact>, core::kTypeNames<typename Node::Message>,
+                              core::kDeclaredStates<Node>};
 
 template <class Config>
 concept KnownBad = Config::kKnownBad;
@@ -272,6 +297,7 @@ struct Binding {
     bound.collect = internal::RunCollectors<Collectors>;
     bound.of_collectors = internal::kNames<Collectors>;
     bound.has_log = core::AlternativeOf<facts::EntryApplied, typename Collectors::Fact>;
+    internal::has_unoptimised_protocol |= origin == Origin::kUser && !FAULTLINE_IS_OPTIMISED;
     internal::AddBound(name, summary, bound, origin);
   }
 };
@@ -286,6 +312,7 @@ struct NodeBinding {
       bound.collect = internal::RunCollectors<collector::NodeOf<Backend>>;
       bound.of_collectors = internal::kNames<collector::NodeOf<Backend>>;
     }
+    internal::has_unoptimised_protocol |= origin == Origin::kUser && !FAULTLINE_IS_OPTIMISED;
     internal::AddBound(name, summary, bound, origin);
   }
 };

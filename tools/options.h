@@ -63,6 +63,7 @@ struct ReplayOptions {
   std::string recording;
   OutputOptions output;
   ExportOptions exports{};
+  std::optional<std::uint64_t> break_at{};  // an event
 };
 
 struct ShrinkCommandOptions {
@@ -86,11 +87,12 @@ struct FuzzOptions {
   std::string corpus = "found";
   std::uint64_t max_causes = 1;  // stop after this many distinct causes; 0: no limit
   std::uint32_t repeat_permille = 50;
-  std::uint64_t shrink_events = 5'000'000;
+  std::uint64_t shrink_events = 5'000'000;  // 0: --no-shrink
   std::string junit;
   OutputOptions output;
-  bool violations_fail = true;  // false: violations do not change the exit code
-  bool default_runs = false;    // `runs` was not typed, so programs get fewer
+  bool violations_fail = true;        // false: violations do not change the exit code
+  bool default_runs = false;          // `runs` was not typed, so programs get fewer
+  bool default_shrink_events = true;  // `shrink_events` was not typed, so large runs get more
 };
 
 struct ExplainOptions {

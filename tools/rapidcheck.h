@@ -14,14 +14,16 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "tools/shrinking/drawn_run.h"
 
 namespace tools {
 
-inline rc::Gen<scenarios::SeedFile> AnyRunOf(const std::string& protocol, const std::string& scenario = "swarm") {
+inline rc::Gen<scenarios::SeedFile> AnyRunOf(const std::string& protocol, const std::string& scenario = "swarm",
+                                             const std::vector<std::string>& overrides = {}) {
   return rc::gen::shrink(rc::gen::map(rc::gen::noShrink(rc::gen::arbitrary<std::uint64_t>()),
-                                      [=](std::uint64_t seed) { return DrawRun(protocol, seed, scenario); }),
+                                      [=](std::uint64_t seed) { return DrawRun(protocol, seed, scenario, overrides); }),
                          [](const scenarios::SeedFile& run) {
                            return rc::seq::filter(rc::seq::fromContainer(SmallerRuns(run)), &Finishes);
                          });

@@ -2,9 +2,12 @@
 // 1994). Every reply names the version of the replicated state that it read or created. Each guarantee is therefore one
 // comparison per reply, and it finds violations that clients did not happen to observe. The checks apply if the
 // protocol reports versions and promises the guarantees.
+//
+// Versions that count per key say nothing about the order of two keys, so each key is then checked by itself.
 #pragma once
 
 #include <algorithm>
+#include <utility>
 
 #include "invariants/invariant.h"
 #include "protocols/core/pool.h"
@@ -26,21 +29,35 @@ struct SessionRule {
   static constexpr std::string_view kNoOccasion = Compare::kNoOccasion;
 
   core::List<SessionVersions> sessions;  // by client
+  core::List<std::uint64_t> keys{};      // by client: of the pending request
+  core::Map<std::pair<core::ClientId, std::uint64_t>, SessionVersions> by_key{};
 
   Ruling On(core::NodeId, const facts::SessionGuaranteesPromised&) { return Ruling::Noted(); }
   Ruling On(core::NodeId, const facts::Invoked& f) {
     const std::size_t client = core::Number(f.request.client);
     if (client >= sessions.size()) sessions.resize(client + 1);
+    if (client >= keys.size()) keys.resize(client + 1);
+    keys[client] = f.key;
     sessions[client].writes = f.function == facts::Operation::kWrite;
     return Ruling::Noted();
   }
   Ruling On(core::NodeId, const facts::Returned& f) {
-    if (f.version.value == 0) return Ruling::Noted();  // no version was reported
-    SessionVersions& session = sessions[core::Number(f.request.client)];
+    if (f.version.value == 0 && !f.per_key) return Ruling::Noted();  // no version was reported
+    SessionVersions& session = SessionOf(f);
+    if (f.version.value == 0 && session.writes) return Ruling::Noted();  // but a read of version 0 found no write
     Ruling ruling = Compare()(session, f);
     core::Index& latest = session.writes ? session.written : session.read;
     latest = std::max(latest, f.version);
     return ruling;
+  }
+
+ private:
+  SessionVersions& SessionOf(const facts::Returned& f) {
+    const std::size_t client = core::Number(f.request.client);
+    if (!f.per_key) return sessions[client];
+    SessionVersions& session = by_key[{f.request.client, keys[client]}];
+    session.writes = sessions[client].writes;
+    return session;
   }
 };
 

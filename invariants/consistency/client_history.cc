@@ -36,7 +36,7 @@ std::size_t ClientHistory::On(const facts::Returned& f) {
   operation.returned = Tick();
   operation.returned_ns = Nanoseconds(f.at);
   operation.replica = static_cast<std::int32_t>(core::Number(f.replica));
-  operation.version = f.version.value;
+  if (!f.per_key) operation.version = f.version.value;  // a history's versions order all keys
   return place;
 }
 

@@ -29,7 +29,7 @@ struct MajorityServes {
     if (f.unserved <= f.serve_within) return Ruling::Fine();
     const auto unserved = std::chrono::floor<std::chrono::milliseconds>(f.unserved);
     return Ruling::Broken("no request was answered for " + core::FormatDuration(unserved) +
-                          " although a majority was up, connected and free of faults; the bound is " +
+                          " although enough nodes were up, connected and free of faults; the bound is " +
                           core::FormatDuration(f.serve_within));
   }
 };

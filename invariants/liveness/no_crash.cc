@@ -1,4 +1,5 @@
 // No crash: a program or library neither crashes nor misuses its interface, under any machine or network fault.
+// The crashes of a protocol's own handlers need no fact: sim/node_crash.h reports them.
 #include "invariants/invariant.h"
 #include "protocols/core/facts/foreign_facts.h"
 #include "protocols/core/text.h"
@@ -18,7 +19,8 @@ void Rejected(Story& story) {
   story(0, facts::LibraryStarted{});
   story(0, facts::LibraryFailed{"gets SIGSEGV"});
 }
-REGISTER_INVARIANT("no-crash", NoCrash, "a program or library neither crashes nor misuses its memory or its interface",
+REGISTER_INVARIANT("no-crash", NoCrash,
+                   "a node, program or library neither crashes nor misuses its memory or its interface",
                    "C standard, annex J.2 (undefined behaviour); the library's own assertions", facts::LibraryStarted,
                    facts::LibraryFailed);
 

@@ -125,6 +125,7 @@ struct Node {
   }
 
   void On(RequestId id, const Request&, Env& env) { env.Reply(id, {Claim(env)}); }
+  static bool IsRefusal(const Reply& reply) { return !reply.result.has_value(); }
   template <class Draw>
   static Request RandomRequest(Draw&&, std::uint64_t) {
     return {};

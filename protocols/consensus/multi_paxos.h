@@ -1090,7 +1090,7 @@ struct NodeOf {
     Leader& leader = std::get<Leader>(role);
     const Unconfirmed read{id, asker, std::max(replica.applied, leader.inherited), leader.rounds + 1};
     if (!leader.one.CoversNextSlot(memberships, replica.applied)) return Refuse(read, env);
-    if (HasLease(leader, env)) return ReadAt(read, env);
+    if (HasLease(leader, env)) return ReadAt(read, env, facts::LeaseVoters::Of(membership()));
     BeginRound(env);
     leader.reads.push_back(read);
     ConfirmReads(env);
@@ -1122,8 +1122,8 @@ struct NodeOf {
     return since > LocalTime{} && env.now() - since < env.config().Lease();
   }
 
-  void ReadAt(const Unconfirmed& confirmed, Env& env) {
-    env.Announce(facts::ReadPermitted{confirmed.request, confirmed.index});
+  void ReadAt(const Unconfirmed& confirmed, Env& env, facts::LeaseVoters lease = {}) {
+    env.Announce(facts::ReadPermitted{confirmed.request, confirmed.index, lease});
     if (confirmed.asker != env.self())
       return env.Send(confirmed.asker, ReadIndexReply{confirmed.request, confirmed.index});
     reads.Permit(confirmed.request, confirmed.index);

@@ -891,7 +891,7 @@ struct NodeOf {
     Leader& leader = std::get<Leader>(role);
     // At least our first entry: until it commits, our commit index may be too low (thesis, §6.4, step 1).
     const Index index = std::max(commit, leader.first);
-    if (HasLease(leader, env)) return ReadAt(id, asker, index, env);
+    if (HasLease(leader, env)) return ReadAt(id, asker, index, env, facts::LeaseVoters::Of(membership()));
     BeginRound(env);
     leader.reads.push_back({id, asker, index, leader.rounds});
     ConfirmReads(env);
@@ -917,8 +917,8 @@ struct NodeOf {
     return since > LocalTime{} && env.now() - since < env.config().Lease();
   }
 
-  void ReadAt(RequestId id, NodeId asker, Index index, Env& env) {
-    env.Announce(facts::ReadPermitted{id, index});
+  void ReadAt(RequestId id, NodeId asker, Index index, Env& env, facts::LeaseVoters lease = {}) {
+    env.Announce(facts::ReadPermitted{id, index, lease});
     if (asker != env.self()) return env.Send(asker, ReadIndexReply{id, index});
     reads.Permit(id, index);
     reads.Answer(replica, env);

@@ -300,7 +300,8 @@ struct NodeOf {
       Support(m.vote, env);
     }
     looking->Record(ReceivedVote{from, m.vote});
-    Consider(env);
+    // A different vote can end a quorum for ours, but cannot complete one.
+    if (looking->settling || m.vote == ballot.vote) Consider(env);
   }
 
   // --- sessions -----------------------------------------------------------------------------

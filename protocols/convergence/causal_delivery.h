@@ -42,20 +42,24 @@ struct OpenFetches {
   static constexpr std::string_view kReleasedName = "Inquiries";
   struct Inquiry {
     std::uint64_t executed{};  // our total progress when we asked
-    bool open{};               // the answer may still come
+    bool open{};               // no answer has come
+    std::uint64_t period{};    // in which we asked; in a later one the answer counts as lost
   };
   core::Map<core::NodeId, Inquiry> last;            // by peer
   core::List<core::NodeId> lately;                  // peers asked for a pending update's causes since the last timer
   core::Map<core::NodeId, RepairBudget> budgets{};  // for our answers to each peer
+  std::uint64_t period{};                           // the number of timers so far
 
-  void Ask(core::NodeId whom, const VectorClock& progress) { last[whom] = {Total(progress), true}; }
+  void Ask(core::NodeId whom, const VectorClock& progress) { last[whom] = {Total(progress), true, period}; }
   void Answered(core::NodeId whom) {
     const auto at = last.find(whom);
     if (at != last.end()) at->second.open = false;
   }
   bool MayAsk(core::NodeId whom, const VectorClock& progress) const {
     const auto at = last.find(whom);
-    return at == last.end() || (!at->second.open && at->second.executed != Total(progress));
+    if (at == last.end()) return true;
+    const bool awaited = at->second.open && at->second.period == period;
+    return !awaited && at->second.executed != Total(progress);
   }
   // True: this peer has not been asked since the last timer.
   bool BeginLately(core::NodeId whom) {
@@ -66,7 +70,7 @@ struct OpenFetches {
   // Allows lost requests to be retried.
   void OnTimer() {
     lately.clear();
-    for (auto& [whom, inquiry] : last) inquiry.open = false;
+    ++period;
   }
 
  private:
@@ -117,6 +121,7 @@ void DeliverPending(const VectorClock& delivered, DataByDot<M>& pending, Execute
 template <machines::Convergent M>
 core::List<Data<M>> Beyond(const DataByDot<M>& kept, const VectorClock& progress, VectorClock delivered,
                            std::size_t most) {
+  if (delivered.Covers(progress)) return {};
   core::List<Data<M>> beyond;
   for (bool more = true; more && beyond.size() < most;) {
     more = false;
@@ -178,11 +183,11 @@ core::List<Data<M>> Within(RepairBudget& budget, core::NodeId to, const DataByDo
 // The pointwise minimum of `progress` and the clocks of `others`.
 template <class Others>
 VectorClock ReachedByAll(const VectorClock& progress, const Others& others) {
-  VectorClock all;
-  for (const auto& count : progress.counts) {
-    std::uint64_t events = count.events;
-    for (const auto& [node, clock] : others) events = std::min(events, clock[count.process]);
-    all.Raise(count.process, events);
+  VectorClock all = progress;
+  for (const auto& [node, clock] : others) {
+    if (clock.Covers(all)) continue;
+    for (auto& count : all.counts) count.events = std::min(count.events, clock[count.process]);
+    core::EraseIf(all.counts, [](const auto& count) { return count.events == 0; });
   }
   return all;
 }

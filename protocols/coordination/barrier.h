@@ -97,6 +97,7 @@ struct Recipe {
   static Request RandomRequest(Draw&&, std::uint64_t) {
     return {};
   }
+  static bool IsRefusal(const Reply& reply) { return !reply.result.has_value(); }
 
  private:
   void BeginRound(auto& env) {

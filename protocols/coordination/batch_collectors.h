@@ -213,6 +213,7 @@ struct Recipe {
   static Request RandomRequest(Draw&&, std::uint64_t unique) {
     return {unique};
   }
+  static bool IsRefusal(const Reply& reply) { return !reply.result.has_value(); }
 
  private:
   void Finalise(auto& env) {

@@ -77,7 +77,8 @@ struct Recipe {
   using Record = std::variant<Durable>;
   using Fact = std::variant<facts::EpochEntered, facts::LeaderElected, facts::LeaseRequested, facts::SessionRenewed,
                             facts::ExpiryProposed, facts::SessionEnded, facts::LockQueued, facts::LockGranted,
-                            facts::LockEntered, facts::LeaseTrusted, facts::ResourceAccessed, facts::AccessRefused>;
+                            facts::LockEntered, facts::LeaseTrusted, facts::ResourceAccessed, facts::AccessRefused,
+                            facts::CounterAccessed>;
   using Request = coordination::Job;
   using Reply = coordination::Done;  // the counter
   using Timer = std::variant<coordination::RenewTimer, coordination::WorkTimer, coordination::ResendTimer>;
@@ -104,7 +105,9 @@ struct Recipe {
   void On(coordination::RenewTimer timer, auto& env) { session.On(timer, env); }
 
   void On(NodeId from, const coordination::Access& m, auto& env) {
-    if (durable.resource.On(from, m, env)) env.Write(durable);
+    if (!durable.resource.On(from, m, env)) return;
+    env.Write(durable);
+    env.Announce(facts::CounterAccessed{m.holder, m.number > 0, durable.resource.value});
   }
   void On(NodeId, const coordination::AccessReply& m, auto& env) {
     if (section) section->On(m, env);
@@ -122,6 +125,7 @@ struct Recipe {
   static Request RandomRequest(Draw&&, std::uint64_t) {
     return {};
   }
+  static bool IsRefusal(const Reply& reply) { return !reply.result.has_value(); }
 
   std::string_view StateName(const Config& config, NodeId self) const {
     if (self == config.ResourceNode()) return "resource";

@@ -200,6 +200,7 @@ struct Node {
   static Request RandomRequest(Draw&&, std::uint64_t) {
     return {};
   }
+  static bool IsRefusal(const Reply& reply) { return !reply.result.has_value(); }
 
  private:
   void Store(std::optional<Key> value, Env& env) {

@@ -170,6 +170,7 @@ struct Node {
     if (draw(4) != 0) return {};
     return {static_cast<std::uint32_t>(draw(4))};
   }
+  static bool IsRefusal(const Reply& reply) { return !reply.result.has_value(); }
 
  private:
   void Persist(const auto& record, Env& env) {

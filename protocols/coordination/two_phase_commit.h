@@ -198,6 +198,7 @@ struct Recipe {
     if (draw(2) == 0) std::swap(request.from, request.to);
     return request;
   }
+  static bool IsRefusal(const Reply& reply) { return !reply.result.has_value(); }
 
  private:
   void Begin(core::RequestId request, const Request& what, auto& env) {

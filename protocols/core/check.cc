@@ -1,10 +1,10 @@
 #include "protocols/core/check.h"
 
 #include <cstdio>
-#include <cstdlib>
 #include <string>
 
 #include "protocols/core/failed_check.h"
+#include "protocols/core/guard.h"
 
 namespace core {
 namespace {
@@ -22,19 +22,11 @@ CheckContext& ThisThreadsCheckContext() {
 }
 
 void CheckFailed(const char* condition, const char* file, int line) {
-  if (catchers > 0) {
-    throw FailedCheck("CHECK(" + std::string(condition) + ") failed at " + file + ":" + std::to_string(line));
-  }
-  const CheckContext& at = ThisThreadsCheckContext();
+  if (crashes::IsGuarded()) crashes::FailAssertion("CHECK", condition, file, static_cast<unsigned>(line));
+  const std::string what = "CHECK(" + std::string(condition) + ") failed at " + file + ":" + std::to_string(line);
+  if (catchers > 0) throw FailedCheck(what);
   std::fflush(stdout);
-  std::fprintf(stderr,
-               "internal error: CHECK(%s) failed at %s:%d\n"
-               "  in the run of seed %llu, after event %llu\n"
-               "  this is a bug in faultline: please report this text and the command that printed it\n",
-               condition, file, line, static_cast<unsigned long long>(at.seed),
-               static_cast<unsigned long long>(at.event));
-  std::fflush(stderr);
-  std::_Exit(70);
+  crashes::Fail(what);
 }
 
 }  // namespace core

@@ -1,5 +1,5 @@
-// CHECK: an assertion about our own code, also active in release builds. A failure is a bug in faultline or in a
-// protocol under test. It prints the seed and the event, which reproduce it, and exits with 70.
+// CHECK: an assertion that is also active in release builds. In a node's handler, a failure violates `no-crash`.
+// Elsewhere it prints the seed and the event, which reproduce it, and exits with 70.
 #pragma once
 
 #include <cstdint>

@@ -20,4 +20,18 @@ struct ClientsOfNode<N> {
 template <class N>
 using ClientsOf = typename internal::ClientsOfNode<N>::type;
 
+// Whether the reply leaves its client unserved. Without a declaration, an empty field `result` does, as released.
+template <class N>
+bool IsRefusal([[maybe_unused]] const typename N::Reply& reply) {
+  using Clients = ClientsOf<N>;
+  if constexpr (requires { Clients::IsRefusal(reply); }) {
+    return Clients::IsRefusal(reply);
+  } else {
+    static_assert(
+        !requires { &Clients::IsRefusal; }, "want `static bool IsRefusal(const Reply&)`");
+    if constexpr (requires { reply.result.has_value(); }) return !reply.result.has_value();
+    return false;
+  }
+}
+
 }  // namespace core

@@ -314,7 +314,9 @@ template <class Inner, class Outer, class OnReply>
   }
   for (auto& sent : effects.sent_unsynced) outer.SendUnsynced(sent.to, Message{sent.message});
   for (auto& sent : effects.sent) outer.Send(sent.to, Message{sent.message});
-  for (auto& fact : effects.announced) outer.Announce(Fact{fact});
+  for (auto& fact : effects.announced) {
+    if (!IsOmittedFrom<typename Outer::Fact>(fact)) outer.Announce(Fact{fact});
+  }
   for (auto& replied : effects.replied) on_reply(replied.to, std::move(replied.reply));
 }
 

@@ -62,6 +62,15 @@ struct InCore {};
 struct Timely {};
 // A client's request reached this node after the storm.
 struct LateRequest {};
+// The storm goes on, but no fault is open, every disk is intact and the network is timely (sim/calm.h).
+struct Calm {
+  core::TrueTime from{};      // by then the nodes have had time to recover from earlier faults
+  core::Duration recovery{};  // the protocol's recovery timeout
+  std::uint32_t nodes{};
+  bool patient_clients{};  // their links, timeouts and number let every request succeed
+};
+// A fault begins, or the storm ends.
+struct CalmEnded {};
 
 // After the storm each client must get one more answer.
 struct ProbeSent {};
@@ -86,6 +95,7 @@ struct Returned {
   NodeId replica{};                    // that answered
   Index version;                       // the log index of the state that was read or written
   core::TrueTime at{};
+  bool per_key{};  // `version` instead counts the writes of this key, from 1
 };
 // An abandoned request may still take effect, once, at any later time.
 enum class AbandonReason : std::uint8_t {
@@ -147,7 +157,7 @@ inline constexpr NodeId kNobody{0xFFFFFFFF};
 using Engine = std::variant<SpanCarried, ContextCarried, Crashed, Restarted, Halted, InCore, ProbeSent, ProbeAnswered,
                             Vitals, Closing, Invoked, Returned, Abandoned, LinearizabilityPromised,
                             SequentialConsistencyPromised, SessionGuaranteesPromised, LossesAllowed, TimeToSettle,
-                            BehindTiers, Backlog, Timely, LateRequest, DiskReplaced>;
+                            BehindTiers, Backlog, Timely, LateRequest, DiskReplaced, Calm, CalmEnded>;
 
 // A node that reports its backlogs.
 template <class N>

@@ -22,6 +22,7 @@
 
 #include "protocols/core/check.h"
 #include "protocols/core/env.h"
+#include "protocols/core/handler.h"
 #include "protocols/core/likely.h"
 #include "protocols/core/variants.h"
 
@@ -253,12 +254,13 @@ struct Host {
   // Rebuilds the durable fields from the journal and then from each file. Call Start afterwards.
   void Recover() {
     Reset();
-    for (const auto& record : journal) {
-      Visit([this](const auto& r) { node.Replay(r); }, record);
-    }
+    const auto replay = [this](const auto& r) {
+      FAULTLINE_HANDLER(crashes::running.node, crashes::kReplay, node.Replay(r));
+    };
+    for (const auto& record : journal) Visit(replay, record);
     if constexpr (HasFiles<N>) {
       for (const File<N>& file : files.all) {
-        for (const auto& record : file.stored) Visit([this](const auto& r) { node.Replay(r); }, record);
+        for (const auto& record : file.stored) Visit(replay, record);
       }
     }
   }

@@ -11,6 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/core/sanitizer.h"
+
 namespace core::internal {
 
 constinit thread_local FreeBlocks free_blocks = {};
@@ -101,11 +103,20 @@ void Enlarge(FreeStack& stack, Slabs& slabs) {
   stack = {std::uninitialized_copy(stack.bottom, stack.top, bottom), bottom, first + slots};
 }
 
+// Sanitized code bypasses the pool (blocks.h). If we are linked with such code, we share its containers and must too.
+bool IsBypassed() {
+#if defined(__SANITIZE_ADDRESS__)
+  return false;
+#else
+  return HasAddressSanitizer();
+#endif
+}
+
 }  // namespace
 
 void* NewBlock(std::size_t block_class) {
   const std::size_t bytes = kSmallestBlock << block_class;
-  if (has_finished) return ::operator new(bytes);
+  if (has_finished || IsBypassed()) return ::operator new(bytes);
   Slabs& slabs = OwnSlabs();
   if (free_blocks[block_class].top != free_blocks[block_class].bottom) return TakeBlock(bytes);
   if (bytes >= kCacheLine) return slabs.Cut(bytes);
@@ -116,6 +127,7 @@ void* NewBlock(std::size_t block_class) {
 }
 
 void GiveToFullStack(void* block, std::size_t block_class) noexcept {
+  if (IsBypassed()) return ::operator delete(block);
   if (has_finished) return;  // the block is never reused
   FreeStack& stack = free_blocks[block_class];
   try {

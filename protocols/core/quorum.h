@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <iterator>
 #include <span>
 #include <type_traits>
 #include <utility>
@@ -65,7 +66,8 @@ T ReachedByMajority(std::span<T> reached) {
       reached[place] = most;
     }
   } else {
-    std::sort(reached.begin(), reached.end(), [](const T& a, const T& b) { return b < a; });
+    const auto middle = reached.begin() + std::ssize(reached) / 2;
+    std::nth_element(reached.begin(), middle, reached.end(), [](const T& a, const T& b) { return b < a; });
   }
   // From the top: floor(n/2) voters have reached at least as much, and this one makes the majority.
   return reached[reached.size() / 2];

@@ -1,7 +1,9 @@
 // State name: the label that diagrams show for a node's current state.
 #pragma once
 
+#include <array>
 #include <cstddef>
+#include <iterator>
 #include <string_view>
 #include <type_traits>
 
@@ -28,5 +30,26 @@ std::string_view StateNameOf(const Node& node, const Config& config, NodeId self
     return "";
   }
 }
+
+namespace internal {
+template <class Node>
+constexpr auto DeclaredStates() {
+  if constexpr (requires { std::string_view(Node::kStateNames[0]); }) {
+    std::array<std::string_view, std::size(Node::kStateNames)> names;
+    for (std::size_t i = 0; i < names.size(); ++i) names[i] = Node::kStateNames[i];
+    return names;
+  } else if constexpr (requires(const Node& node) { node.substrate; }) {
+    return DeclaredStates<decltype(Node::substrate)>();
+  } else if constexpr (requires(const Node& node) { node.library; }) {
+    return DeclaredStates<decltype(Node::library)>();
+  } else {
+    return std::array<std::string_view, 0>{};
+  }
+}
+}  // namespace internal
+
+// The names that the node offers to faults and coverage in `kStateNames`. Empty: they use the roles of an election.
+template <class Node>
+inline constexpr auto kDeclaredStates = internal::DeclaredStates<Node>();
 
 }  // namespace core

@@ -34,6 +34,16 @@ concept AlternativeOf = internal::kHolds<T, V>;
 
 namespace internal {
 
+// A fact that a released node gained later declares `kOptional`. An outer node need not list it, and never receives it.
+template <class T, class Wide>
+concept OmittedFrom = T::kOptional && !kHolds<T, Wide>;
+
+template <class Wide, class... A>
+constexpr bool IsOmittedFrom(const std::variant<A...>& narrow) {
+  std::size_t place = 0;
+  return ((place++ == narrow.index() && OmittedFrom<A, Wide>) || ...);
+}
+
 template <class T>
 concept PlainValue = std::is_trivially_copyable_v<T> && std::is_nothrow_default_constructible_v<T>;
 
@@ -76,6 +86,8 @@ struct Alternatives<std::variant<A...>, std::index_sequence<I...>> {
       held.~T();  // NOLINT(bugprone-use-after-move): a moved-from value may be destroyed
       ::new (static_cast<void*>(&from)) Variant(std::variant_alternative_t<Plainest(), Variant>());
       return To(std::move(value));
+    } else if constexpr (OmittedFrom<T, To>) {
+      __builtin_trap();
     } else {
       return To(std::move(held));
     }
@@ -84,8 +96,12 @@ struct Alternatives<std::variant<A...>, std::index_sequence<I...>> {
   static constexpr To (*kMove[])(Variant&) = {&MoveOne<To, I>...};
 
   template <class To, class T>
-  static To CopyOne(const void* held) {
-    return To(T(*static_cast<const T*>(held)));
+  static To CopyOne([[maybe_unused]] const void* held) {
+    if constexpr (OmittedFrom<T, To>) {
+      __builtin_trap();
+    } else {
+      return To(T(*static_cast<const T*>(held)));
+    }
   }
   template <class To>
   static constexpr To (*kCopy[])(const void*) = {&CopyOne<To, A>...};

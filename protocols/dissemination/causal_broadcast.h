@@ -22,6 +22,7 @@
 #include "protocols/convergence/causal_delivery.h"
 #include "protocols/convergence/peer_shuffle.h"
 #include "protocols/convergence/replica.h"
+#include "protocols/convergence/stability.h"
 #include "protocols/core/env.h"
 #include "protocols/core/pool.h"
 #include "protocols/machines/key_value.h"
@@ -140,6 +141,7 @@ struct NodeOf {
   convergence::PeerShuffle turn;
   convergence::OpenFetches inquiries;
   std::uint32_t records{};  // since the last checkpoint
+  convergence::Stability stability{};
 
   const Replica& replica() const { return local; }
 
@@ -319,14 +321,7 @@ struct NodeOf {
   // Drops the updates that all nodes have executed, since no node will request them again.
   void DropStable(Env& env) {
     if (kept.empty() || reached.size() + 1 < env.config().nodes) return;
-    const bool stable =
-        std::any_of(kept.begin(), kept.end(), [this](const auto& item) { return IsStable(item.first); });
-    if (!stable) return;
-    Persist(Stable{convergence::ReachedByAll(Progress(), reached)}, env);
-  }
-  bool IsStable(const Dot& dot) const {
-    return std::all_of(reached.begin(), reached.end(),
-                       [&](const auto& other) { return convergence::IsIn(dot, other.second); });
+    if (stability.Advance(kept, Progress(), reached)) Persist(Stable{stability.everywhere}, env);
   }
 };
 

@@ -76,6 +76,7 @@ struct Clients {
     }
     return request;
   }
+  static bool IsRefusal(const Reply<M>& reply) { return !reply.result.has_value(); }
 
   // None: an operator's request, which does not reach the machine.
   static std::optional<facts::Invoked> Describe(const Request<M>& request) requires machines::Described<M> {

@@ -23,9 +23,9 @@ namespace scenarios {
 // The shortest settle time that a swarm draws, in timeouts. No correct protocol has needed that long.
 inline constexpr std::uint64_t kFewestTimeouts = 10;
 
-// The names of a protocol's types of facts and messages.
+// The names of a protocol's types of facts and messages, and of its declared states.
 struct SwarmNames {
-  std::span<const std::string> facts{}, messages{};
+  std::span<const std::string> facts{}, messages{}, states{};
 };
 
 // Everything that a swarm knows about its protocol. Only `configure` is required.

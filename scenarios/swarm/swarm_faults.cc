@@ -12,6 +12,7 @@
 
 #include "scenarios/swarm/swarm_stream.h"
 #include "sim/fault.h"
+#include "sim/targets.h"
 
 namespace scenarios {
 namespace {
@@ -139,6 +140,7 @@ class Storm {
     Fault& fault = Add(kind.name);
     if (draw.Chance(40)) DrawTrigger(draw, fault);
     DrawTarget(draw, usage, fault);
+    DrawState(draw, fault);
     // The defaults give a kind's plainest form: a partition isolates its victims, a crash loses unsynced records.
     const bool is_plain = !usage.kind.empty() && draw.Chance(40);
     DrawRhythm(draw, usage, is_plain, fault);
@@ -173,7 +175,7 @@ class Storm {
 
   // Each type has the same chance, however seldom it occurs. So windows begin at moments that a clock would miss.
   void DrawTrigger(Stream& draw, Fault& fault) const {
-    const auto& [facts, messages] = conditions_.names;
+    const auto& [facts, messages, states] = conditions_.names;
     if (facts.empty() && messages.empty()) return;
     const std::size_t type = draw(facts.size() + messages.size());
     const Duration after = draw.Chance(50) ? 1us : draw.Length(timeout_ / 500, timeout_ / 5);
@@ -196,6 +198,16 @@ class Storm {
     } else if (draw.Chance(50)) {
       fault.add_targets(target);
     }
+  }
+
+  // A protocol's own states replace the roles of an election, or half of them if it has elections too.
+  void DrawState(Stream& draw, Fault& fault) const {
+    constexpr std::array kRoles{"leader", "follower", "shortest_log", "candidate", "voter"};
+    const SwarmNames& names = conditions_.names;
+    if (names.states.empty() || fault.targets().empty()) return;
+    if (std::find(kRoles.begin(), kRoles.end(), fault.targets(0)) == kRoles.end()) return;
+    if (std::count(names.facts.begin(), names.facts.end(), "LeaderElected") > 0 && draw.Chance(50)) return;
+    fault.set_targets(0, std::string(sim::kStatePrefix) + draw.OneOf(names.states));
   }
 
   // Returns whether the fault is limited to one type of message.

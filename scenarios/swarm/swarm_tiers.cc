@@ -47,6 +47,8 @@ class TierDrawer {
   }
 
  private:
+  static constexpr std::uint32_t kEveryDecision = 10'000;
+
   std::string Time(core::Duration low, core::Duration high) { return core::FormatDuration(draw_.Length(low, high)); }
   std::uint32_t Size(std::uint32_t low, std::uint32_t high) {
     return static_cast<std::uint32_t>(draw_.Magnitude(low, high));
@@ -84,6 +86,8 @@ class TierDrawer {
     if (draw_.Chance(20)) queue.set_block_on_overflow(true);
     if (queue.storage().empty() && draw_.Chance(20))
       draw_.Chance(50) ? queue.set_wait_for_result(true) : queue.set_enabled(false);
+    // A sampler would wait for one flush after each trace, and never catch up with the retries of its senders.
+    if (queue.wait_for_result() && queue.has_batch()) queue.mutable_batch()->set_flush_timeout("5ms");
     if (draw_.Chance(30)) exporter.set_type("otlp_http");
     Tier::Retry& retry = *exporter.mutable_retry_on_failure();
     retry.set_initial_interval(Time(50ms, 300ms));
@@ -131,6 +135,10 @@ class TierDrawer {
     sampling.mutable_decision_cache()->set_sampled_cache_size(Size(8, 1000));
     sampling.mutable_decision_cache()->set_non_sampled_cache_size(Size(8, 1000));
     if (!sampling.hand_over() && !tier.has_groupbytrace()) sampling.set_block_on_overflow(draw_.Chance(30));
+    if (!sampling.block_on_overflow()) return;
+    // Blocked senders time out and retry. If their traces were decided anew each time, the overload would never end.
+    sampling.mutable_decision_cache()->set_sampled_cache_size(kEveryDecision);
+    sampling.mutable_decision_cache()->set_non_sampled_cache_size(kEveryDecision);
   }
 
   // Faults can delay a span indefinitely. So either the assembler expects late spans, or it ends every trace by timeout

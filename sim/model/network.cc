@@ -213,6 +213,12 @@ core::Duration Network::LongestLatency() const {
   return plans_[static_cast<std::size_t>(LinkClass::kPeer)].latency.Longest() + far;
 }
 
+core::Duration Network::LongestLatencyOf(std::uint32_t from, std::uint32_t to) const {
+  core::Duration far{};
+  for (const Latency& latency : between_regions_) far = std::max(far, latency.Longest());
+  return PlanOf(from, to).latency.Longest() + PlanOf(from, to).base_latency.max + far;
+}
+
 template <class Choices>
 Fate Network::FateOf(std::uint32_t from, std::uint32_t to, core::TrueTime now, Choices& chooser,
                      std::vector<std::uint64_t>& effects, std::uint64_t size) {

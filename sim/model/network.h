@@ -251,6 +251,8 @@ class Network {
   bool Linked(std::uint32_t a, std::uint32_t b) const { return !IsCut(a, b) && !IsCut(b, a); }
   // Between two members, excluding the delays of faults.
   core::Duration LongestLatency() const;
+  // Likewise on this link, with its base latency, as if it joined the most distant regions.
+  core::Duration LongestLatencyOf(std::uint32_t from, std::uint32_t to) const;
   std::uint32_t nodes() const { return nodes_; }
   // Members fill the regions in order. Applications and clients are each assigned round-robin, from the first region.
   std::uint32_t region(std::uint32_t endpoint) const { return region_.empty() ? 0 : region_[endpoint]; }

@@ -8,6 +8,7 @@
 #include "protocols/core/check.h"
 #include "protocols/core/quorum.h"
 #include "sim/fault.h"
+#include "sim/service_rule.h"
 
 namespace sim {
 namespace {
@@ -39,7 +40,8 @@ Physics::Physics(const Plan& plan, std::uint32_t members, std::uint32_t nodes, s
       spared(FaultKinds().size()),
       keep_quorum(plan.keep_quorum),
       tiers(plan.tiers),
-      clients_choose_voters(plan.workload.mix.changes != Ratio{}) {
+      clients_choose_voters(plan.workload.mix.changes != Ratio{}),
+      owes_service(plan.owes_service) {
   if (plan.programs) machines.resize(nodes);
   unreplicated = std::min(plan.unreplicated, members);
   quorum = std::max(quorum, unreplicated);
@@ -85,6 +87,15 @@ Phase Physics::PhaseOf(std::uint32_t node) const {
   return roles.leader ? Phase::kSteady : Phase::kElecting;
 }
 
+void Physics::CountVictim(std::uint32_t kind, std::uint32_t node) {
+  if (own_states.nodes.empty()) {
+    ++struck[StruckAt(kind, RoleOf(node), PhaseOf(node))];
+    return;
+  }
+  const OwnStates::OfNode& own = own_states.nodes[node];
+  ++own_states.struck[{kind, own.state, Syncs(node) ? OwnStates::kWriting : own.last_fact}];
+}
+
 bool Physics::Syncs(std::uint32_t node) const {
   for (std::size_t file = 0; file < files_per_node; ++file) {
     if (files[std::size_t{node} * files_per_node + file].disk.syncing()) return true;
@@ -100,6 +111,7 @@ bool Physics::Sound(std::uint32_t node) const {
 }
 
 bool Physics::HasSoundQuorum() const {
+  if (owes_service) return ServiceIsOwed(*this, [this](std::uint32_t node) { return Intact(node); });
   std::uint32_t sound = 0;
   for (std::uint32_t node = 0; node < members; ++node) {
     if (node >= members - unreplicated && !Sound(node)) return false;
@@ -266,6 +278,8 @@ void Physics::Freeze(std::uint32_t node) {
 
 bool Physics::MayFall(std::uint32_t node) const {
   if (!keep_quorum || node >= members || !processes[node].stands()) return true;
+  if (owes_service)
+    return ServiceIsOwed(*this, [&](std::uint32_t other) { return other != node && processes[other].stands(); });
   if (node >= members - unreplicated) return false;
   const auto standing =
       std::count_if(processes.begin(), processes.begin() + members, [](const Process& p) { return p.stands(); });

@@ -19,6 +19,7 @@
 #include "sim/model/clock.h"
 #include "sim/model/disk.h"
 #include "sim/model/network.h"
+#include "sim/own_states.h"
 #include "sim/plan.h"
 #include "sim/roles.h"
 
@@ -142,6 +143,8 @@ struct Physics {
 
   Role RoleOf(std::uint32_t node) const;
   Phase PhaseOf(std::uint32_t node) const;
+  // Adds a victim of this kind of fault to the coverage table.
+  void CountVictim(std::uint32_t kind, std::uint32_t node);
   // Whether the budget allows this node to lose durable records (see DiskBudget). Check before causing such a loss, and
   // call Spare on its disk if it is not allowed.
   bool MayDamage(std::uint32_t node) const { return may_damage[node] != 0; }
@@ -149,7 +152,7 @@ struct Physics {
   bool Sound(std::uint32_t node) const;
   // Sound, and not still catching up on a new disk.
   [[nodiscard]] bool Intact(std::uint32_t node) const { return Sound(node) && roles.missing[node] == core::Index{}; }
-  // Whether the intact nodes are a majority of the voters.
+  // Whether the intact nodes are a majority of the voters, or satisfy `owes_service`.
   bool HasSoundQuorum() const;
   // Whether an operator has removed the node, so that the cluster does not depend on its disk.
   [[nodiscard]] bool IsRetired(std::uint32_t node) const;
@@ -197,6 +200,8 @@ struct Physics {
   bool clients_choose_voters = false;           // so any membership may come next
   std::vector<core::Replacement> replacements;  // by node; empty: the protocol is not core::Replaceable
   std::vector<MachineFaults> machines;          // by node; empty unless the nodes are programs
+  ServiceRule owes_service;                     // replaces `quorum`, except in the disk budget
+  OwnStates own_states;
 };
 
 // Chooses the disks that the budget does not protect. An application's disk is always protected: it has no replica.

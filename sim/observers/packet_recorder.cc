@@ -11,6 +11,7 @@ void PacketRecorder::Send(std::uint32_t from, std::uint32_t to, std::string text
 
 void PacketRecorder::Carry(std::size_t kind, std::uint32_t slot, core::Duration arrival) {
   if (!before_send_) packets_.push_back(packets_.back());  // a duplicate
+  packets_.back().copy = !before_send_;
   before_send_.reset();
   packets_.back().end = arrival;
   std::vector<std::size_t>& in_slot = in_slot_[kind];
@@ -30,6 +31,12 @@ void PacketRecorder::Drop(std::size_t kind, std::uint32_t slot, Timeline::Fate f
   Timeline::Packet& packet = packets_[in_slot_[kind].at(slot)];
   packet.fate = fate;
   packet.end = now;
+}
+
+std::span<Timeline::Packet> PacketRecorder::SentInEvent() {
+  std::size_t first = packets_.size();
+  while (first > 0 && packets_[first - 1].sent == event_) --first;
+  return std::span(packets_).subspan(first);
 }
 
 void PacketRecorder::EndEvent(const MessageCounts& counts) {

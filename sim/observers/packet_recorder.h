@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -25,6 +26,8 @@ class PacketRecorder {
   void Deliver(std::size_t kind, std::uint32_t slot, core::Duration now);
   void Drop(std::size_t kind, std::uint32_t slot, Timeline::Fate fate, core::Duration now);
 
+  // The packets that the current event has sent.
+  std::span<Timeline::Packet> SentInEvent();
   // After the start of the run, and after each event.
   void EndEvent(const MessageCounts& counts);
   std::vector<Timeline::Packet> Take() { return std::move(packets_); }

@@ -7,6 +7,7 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -40,7 +41,10 @@ struct Timeline {
     std::uint64_t delivered = 0;  // event; 0: none
     core::Duration end{};         // when it was delivered or lost, or is due
     Fate fate = Fate::kInFlight;
-    std::string text;  // empty once delivered: the event has it
+    std::string text;   // empty once delivered: the event has it
+    bool copy = false;  // the network made it from the previous packet
+    bool slow = false;  // its delivery took over twice the link's longest latency, including any wait at the receiver
+    bool before_sync = false;  // records that its sender had written earlier were not yet durable when it left
   };
 
   // From this event on the node is in this state: "leader", "down".
@@ -55,6 +59,13 @@ struct Timeline {
     Endpoint node = 0;
     std::uint32_t field = 0;  // index in `fields`
     std::string value;
+    std::string difference{};  // from the previous value, if requested (difference.h); empty: both print the same
+  };
+  // A field that is itself a node, with the names of its types.
+  struct InnerNode {
+    std::string field;
+    std::span<const std::string_view> messages;
+    std::span<const std::string_view> facts;
   };
 
   // Between two events.
@@ -92,6 +103,7 @@ struct Timeline {
   std::vector<Fault> faults;
   std::vector<Cut> cuts;
   std::vector<Request> requests;
+  std::vector<InnerNode> inner_nodes{};
 };
 
 }  // namespace sim

@@ -5,6 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "sim/observers/difference.h"
+
 namespace sim::internal {
 namespace {
 
@@ -71,13 +73,39 @@ std::uint64_t FollowedFrom(std::size_t bytes, std::uint64_t last_event) {
   return bytes <= kSmall ? 0 : last_event - std::min(last_event, std::max(kMostBytes / bytes, kFewestEvents));
 }
 
+// Finds the innermost nodes. A member with the same facts as its parent is the parent's main part, and does not count.
+void FindInnerNodes(const std::string& prefix, const StructType& parent, std::vector<Timeline::InnerNode>& found) {
+  for (const FieldType& field : std::span(parent.types, parent.fields)) {
+    if (field.inner == nullptr) continue;
+    const StructType& type = *field.inner;
+    const std::string path = prefix + std::string(field.name);
+    const std::size_t before = found.size();
+    FindInnerNodes(path + ".", type, found);
+    if (found.size() == before && !type.facts.empty() && !std::ranges::equal(type.facts, parent.facts))
+      found.push_back({path, type.messages, type.facts});
+  }
+}
+
+// Whether the packets that a node has just sent are ahead of its disk. Every write starts a sync. The end of a sync
+// releases packets that have waited for their records, so the next sync says nothing about them.
+bool SendsBeforeSync(const Physics& physics, std::uint32_t node, Timeline::Kind event) {
+  const Disk& journal = physics.disks[node];
+  if (journal.durable() < journal.acknowledged()) return true;  // the disk lied
+  if (event == Timeline::Kind::kSync) return false;
+  const std::size_t files = physics.files.size() / physics.disks.size();
+  return journal.syncing() ||
+         std::ranges::any_of(std::span(physics.files).subspan(node * files, files),
+                             [](const FileDisk& file) { return file.disk.durable() < file.written; });
+}
+
 }  // namespace
 
 TimelineRecorder::TimelineRecorder(Watched& watched, Shape shape, const TimelineOptions& options,
                                    std::uint64_t last_event)
     : watched_(watched),
       engine_(watched.engine()),
-      last_event_(last_event),
+      options_(options),
+      last_event_(options.whole ? 0 : last_event),
       led_(shape.nodes),
       states_(shape.nodes),
       known_(shape.nodes) {
@@ -88,17 +116,19 @@ TimelineRecorder::TimelineRecorder(Watched& watched, Shape shape, const Timeline
   last_request_.resize(timeline_.clients);
   DescribeFields("", watched.node_type(), fields_);
   for (const Field& field : fields_) timeline_.fields.push_back(field.name);
+  FindInnerNodes("", watched.node_type(), timeline_.inner_nodes);
   elects_ = std::ranges::any_of(watched.Announced(), [](const auto& fact) { return fact.first == "LeaderElected"; });
 }
 
 void TimelineRecorder::Note() {
   NoteEvent();
+  NoteSends();
   engine_.packets().EndEvent(engine_.physics().network.counts());
   const bool everywhere = event() == 0 || event() == timeline_.changes_from;
   const auto [first, last] = everywhere ? std::pair{std::uint32_t{0}, timeline_.nodes} : engine_.touched();
   for (std::uint32_t node = first; node < last; ++node) {
     NoteState(node);
-    if (event() >= timeline_.changes_from) NoteFields(node);
+    if (event() >= timeline_.changes_from && watched_.crashed != node) NoteFields(node);
   }
   if (timeline_.events.back().kind == Timeline::Kind::kFault) {
     NoteFaults();
@@ -109,6 +139,11 @@ void TimelineRecorder::Note() {
 
 Timeline TimelineRecorder::Take() {
   timeline_.packets = engine_.packets().Take();
+  for (Timeline::Packet& packet : timeline_.packets) {
+    if (packet.delivered == 0) continue;
+    const core::Duration delay = packet.end - timeline_.events[packet.sent].time;
+    packet.slow = delay / 2 > engine_.physics().network.LongestLatencyOf(packet.from, packet.to);
+  }
   return std::move(timeline_);
 }
 
@@ -134,6 +169,12 @@ void TimelineRecorder::NoteEvent() {
   }
 }
 
+void TimelineRecorder::NoteSends() {
+  const Timeline::Kind kind = timeline_.events.back().kind;
+  for (Timeline::Packet& packet : engine_.packets().SentInEvent())
+    packet.before_sync = packet.from < timeline_.nodes && SendsBeforeSync(engine_.physics(), packet.from, kind);
+}
+
 void TimelineRecorder::NoteState(std::uint32_t node) {
   std::string state = StateOf(node);
   if (state == states_[node]) return;
@@ -147,7 +188,7 @@ std::string TimelineRecorder::StateOf(std::uint32_t node) {
   // Roles tracks only one leader. A deposed leader still acts as one until it learns of a later epoch or crashes.
   if (physics.roles.leader == node) led_[node] = physics.roles.epoch[node];
   if (!process.up()) led_[node].reset();
-  if (process.halted) return "halted";
+  if (process.halted || watched_.crashed == node) return "halted";
   if (!process.up()) return "down";
   if (process.pauses > 0) return "paused";
   if (physics.network.ClassOf(0, node) == LinkClass::kClient) return "client program";
@@ -178,6 +219,16 @@ void TimelineRecorder::NoteField(std::uint32_t node, std::uint32_t field, const 
     value.text = "(large: not recorded before event " + std::to_string(from) + ")";
   }
   timeline_.changes.push_back({event(), node, field, BriefOf(value, fields_[field].is_list)});
+  if (options_.differences) timeline_.changes.back().difference = DifferenceTo(value.text, known);
+}
+
+std::string TimelineRecorder::DifferenceTo(const std::string& text, KnownField& known) const {
+  constexpr std::size_t kLongest = 400;
+  if (text == known.text) return "";
+  std::string difference = text.empty() ? "\"\"" : Difference(known.text, text);
+  known.text = text;
+  if (difference.size() > kLongest && !options_.whole) return difference.substr(0, kLongest) + "...";
+  return difference;
 }
 
 void TimelineRecorder::NoteFaults() {

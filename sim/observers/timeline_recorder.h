@@ -34,13 +34,16 @@ class TimelineRecorder {
   struct KnownField {
     std::optional<core::Fingerprint> fingerprint;
     std::uint64_t followed_from = 0;  // event
+    std::string text{};               // only for differences
   };
 
   void NoteEvent();
+  void NoteSends();
   void NoteState(std::uint32_t node);
   std::string StateOf(std::uint32_t node);
   void NoteFields(std::uint32_t node);
   void NoteField(std::uint32_t node, std::uint32_t field, const void* place);
+  std::string DifferenceTo(const std::string& text, KnownField& known) const;
   void NoteFaults();
   void NoteCuts();
   void NoteRequests();
@@ -48,6 +51,7 @@ class TimelineRecorder {
 
   Watched& watched_;
   Engine& engine_;
+  const TimelineOptions options_;
   const std::uint64_t last_event_;
   Timeline timeline_;
   std::size_t lines_taken_ = 0;

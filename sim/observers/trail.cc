@@ -62,6 +62,7 @@ void AnyTrailRecorder::Note(const Engine& world, absl::FunctionRef<const void*(s
   if (full_) return;
   const auto [first, last] = event == 0 ? std::pair<std::uint32_t, std::uint32_t>(0, nodes_) : world.touched();
   for (std::uint32_t touched = first; touched < last; ++touched) {
+    if (node(touched) == nullptr) continue;  // it has crashed
     places_.clear();
     FindFields(*type_, node(touched), places_);
     changes_.Note(event, world.now(), touched, places_);

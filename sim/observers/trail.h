@@ -12,6 +12,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -57,7 +58,22 @@ struct StructType {
   std::size_t fields;
   const FieldType* types;
   void (*find)(const void* value, const void** fields);
+  // The names of a node's types; empty for other structs.
+  std::span<const std::string_view> messages{};
+  std::span<const std::string_view> facts{};
 };
+
+template <class T>
+constexpr StructType WithNodeTypes(StructType type) {
+  if constexpr (requires {
+                  typename T::Message;
+                  typename T::Fact;
+                }) {
+    type.messages = core::kTypeNames<typename T::Message>;
+    type.facts = core::kTypeNames<typename T::Fact>;
+  }
+  return type;
+}
 
 template <class T>
 [[gnu::cold]] core::Fingerprint FingerprintAt(const void* field) {
@@ -86,9 +102,9 @@ template <class T, class... F, std::size_t... kPlace>
 inline constexpr std::array<FieldType, sizeof...(F)> kFieldTypes<T, std::tuple<F...>, std::index_sequence<kPlace...>>{
     FieldTypeOf<T, kPlace, F>()...};
 template <class T>
-constinit const StructType TypeOf<T>::kValue{
-    core::kFieldCount<T>, kFieldTypes<T, core::FieldTuple<T>, std::make_index_sequence<core::kFieldCount<T>>>.data(),
-    &core::internal::FindFields<T>};
+constinit const StructType TypeOf<T>::kValue = WithNodeTypes<T>(
+    {core::kFieldCount<T>, kFieldTypes<T, core::FieldTuple<T>, std::make_index_sequence<core::kFieldCount<T>>>.data(),
+     &core::internal::FindFields<T>});
 
 void DescribeFields(const std::string& prefix, const StructType& type, std::vector<Field>& fields);
 void FindFields(const StructType& type, const void* value, std::vector<const void*>& places);

@@ -60,6 +60,8 @@ class Toured final : public Watched {  // NOLINT(cppcoreguidelines-virtual-class
     TakeTurns();
     world_.Start();
   }
+  void CountInterrupted() override { world_.CountInterrupted(); }
+  void Abandon(std::uint32_t node) override { world_.Abandon(node); }
   bool StepTo(std::uint64_t last) override {
     constexpr std::uint64_t kBetweenLooks = 32;
     const std::string* const violated = broken().name;

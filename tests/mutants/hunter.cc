@@ -136,7 +136,7 @@ void JudgeRun(const absl::StatusOr<sim::Report>& report, Told& told) {
     Tell(told.killer, "crash");
     Tell(told.what, std::string(report.status().message()));
   } else if (report->violation) {
-    Tell(told.killer, report->violation->monitor);
+    Tell(told.killer, report->violation->monitor == "no-crash" ? "crash" : report->violation->monitor);
     Tell(told.what, report->violation->explanation);
   } else if (!report->cut_short.empty()) {
     Tell(told.killer, "endless-run");

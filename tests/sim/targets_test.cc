@@ -239,7 +239,7 @@ TEST(Targets, EveryListedTargetIsValid) {
   std::vector<std::string> roles;
   for (const Target& target : Targets()) {
     EXPECT_FALSE(target.summary.empty()) << target.name;
-    if (target.name == "zone:NAME" || target.name == "tier:NAME" || target.name == "nN") continue;
+    if (target.name.ends_with(":NAME") || target.name == "nN") continue;
     roles.emplace_back(target.name);
     EXPECT_TRUE(CheckTarget(target.name, 3, {}).ok()) << target.name;
   }

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -96,6 +97,23 @@ TEST_F(Campaigns, SaveEachViolationWithSeedFilesAndAnExplanation) {
   EXPECT_EQ(Faultline("replay --expect violated " + Path("found/violations")).code, kAsExpected);
 }
 
+TEST_F(Campaigns, AnnounceASeedFileBeforeTheyShrinkIt) {
+  const std::string out = Fuzz("found").out, words = "volatile_votes raft, seed 9; shrinking ";
+  ASSERT_LT(out.find(words), out.find("VIOLATED"));
+  const std::size_t path = out.find(words) + words.size();
+  EXPECT_THAT(Faultline("replay " + out.substr(path, out.find('\n', path) - path)).out, HasSubstr("REPRODUCED"));
+}
+
+TEST_F(Campaigns, WithNoShrinkLeaveACorpusThatMergesAndReplays) {
+  const harness::Result result = Faultline("fuzz volatile_votes --runs 10 --no-shrink --corpus " + Path("quick"));
+  EXPECT_EQ(result.code, kUnexpected);
+  EXPECT_THAT(result.out, HasSubstr(" shrink " + Path("quick/unshrunk/")));
+  EXPECT_FALSE(fs::exists(Path("quick/latest/view.html")));
+  EXPECT_EQ(Faultline("merge " + Path("all") + " " + Path("quick")).code, kUnexpected);
+  EXPECT_EQ(Faultline("replay " + Path("all")).code, kAsExpected);
+  EXPECT_EQ(Fuzz("both", "--no-shrink").code, kCouldNotRun);
+}
+
 TEST_F(Campaigns, CorpusDoesNotDependOnTheNumberOfThreads) {
   EXPECT_EQ(Fuzz("three", "--jobs 3").code, kUnexpected);
   EXPECT_EQ(Contents(Path("three")), Whole());
@@ -112,6 +130,14 @@ TEST_F(Campaigns, MergedShardsEqualTheUnshardedCampaign) {
   EXPECT_EQ(Faultline("merge " + Path("then") + " " + Path("some") + " " + Path("1")).code, kUnexpected);
   EXPECT_EQ(Contents(Path("then")), Whole());
   EXPECT_EQ(Faultline("merge " + Path("all") + " " + Path("all")).code, kUnexpected);
+  EXPECT_EQ(Contents(Path("all")), Whole());
+}
+
+TEST_F(Campaigns, RotatingShardsAlsoEqualTheUnshardedCampaign) {
+  for (const std::string shard : {"0", "1", "2", "3", "4", "5", "6", "7"})
+    EXPECT_LE(Fuzz("shard-" + shard, "--shard " + shard + "/8").code, kUnexpected);
+  EXPECT_EQ(Corpus::Read(Path("shard-0"))->AllResults()->front().second.canaries.size(), 2U);  // one for each target
+  EXPECT_EQ(Faultline("merge " + Path("all") + " " + Path("shard-*")).code, kUnexpected);
   EXPECT_EQ(Contents(Path("all")), Whole());
 }
 
@@ -327,6 +353,11 @@ TEST(FuzzCommandLine, IncludesEveryOptionNeededToResume) {
   EXPECT_EQ(CommandLine(options),
             "faultline fuzz --protocol raft --runs 10 --seed 7 --shard 2/3 --corpus found --max-violations 4 "
             "--recheck 12.5% --shrink-events 9");
+  options.shrink_events = 0;
+  EXPECT_THAT(CommandLine(options), testing::EndsWith("% --no-shrink"));
+  options.shrink_events = FuzzOptions{}.shrink_events;
+  options.default_shrink_events = false;
+  EXPECT_THAT(CommandLine(options), testing::EndsWith("% --shrink-events 5000000"));
 }
 
 TEST(FuzzPlanTest, AShardResumesAtItsOwnNextRun) {
@@ -338,6 +369,24 @@ TEST(FuzzPlanTest, AShardResumesAtItsOwnNextRun) {
   EXPECT_EQ(share.First(), 5u);
   share.next = 6;
   EXPECT_EQ(share.First(), 8u);
+}
+
+TEST(FuzzPlanTest, ShardsDivideTheRunsAndEachMeetsEveryTarget) {
+  for (std::uint64_t targets = 1; targets <= 16; ++targets) {
+    for (std::uint64_t of = 1; of <= 20; ++of) {
+      std::set<std::uint64_t> runs;
+      for (std::uint64_t index = 0; index < of; ++index) {
+        std::set<std::uint64_t> met;
+        for (ShardProgress share{index, of, 0, false, targets}; share.First() < of * targets;
+             share.next = share.First() + 1) {
+          EXPECT_TRUE(runs.insert(share.First()).second);
+          met.insert(share.First() % targets);
+        }
+        EXPECT_EQ(met.size(), targets) << index << "/" << of;
+      }
+      EXPECT_EQ(runs.size(), of * targets);
+    }
+  }
 }
 
 // A plan that repeats every run.
@@ -367,6 +416,27 @@ TEST(Fuzz, BeginsNoRunWhenTimeIsUp) {
   ASSERT_TRUE(FuzzPiece(plan, 30, 1, *corpus, "0.1.0", results, callbacks).ok());
   EXPECT_EQ(results.runs, 5u);
   EXPECT_EQ(results.shares.front().First(), 5u);
+}
+
+TEST(Fuzz, WithoutShrinkingAViolationCostsNoFurtherRun) {
+  Protocol protocol;
+  protocol.name = "made-up";
+  int calls = 0;
+  protocol.run = [&](const Job&) -> absl::StatusOr<sim::Report> {
+    ++calls;
+    sim::Report report;
+    report.violation = {"vote-once", 1, {}, {}, "n0 voted twice"};
+    report.as_expected = false;
+    return report;
+  };
+  FuzzPlan plan = PlanOf(protocol);
+  plan.shrink_events = plan.repeat_permille = 0;
+  const harness::TemporaryFolder folder;
+  FuzzResults results = Nothing(plan, "0.1.0", "one");
+  const FuzzCallbacks callbacks{[] { return false; }, [](std::uint64_t) {}, [](const Discovery&) { return true; }, {}};
+  ASSERT_TRUE(FuzzPiece(plan, 1, 1, *Corpus::Open(folder.Path("found")), "0.1.0", results, callbacks).ok());
+  EXPECT_EQ(results.findings.size(), 1U);
+  EXPECT_EQ(calls, 1);
 }
 
 // A fake protocol whose repeated runs give different digests.
@@ -432,6 +502,9 @@ TEST(FuzzResultsTest, IncompatibleResultsDoNotJoin) {
   EXPECT_GOLDEN("fuzz/join", {{"different first seeds", harness::Refusal(Join(Part(0, 3), other))}});
   other = Part(1, 3);
   other.targets = {"swarm zab 0123"};
+  EXPECT_FALSE(Join(Part(0, 3), other).ok());
+  other = Part(1, 3);
+  other.shares.front().targets = 3;
   EXPECT_FALSE(Join(Part(0, 3), other).ok());
   other = Part(1, 3);
   other.version = "0.2.0";

@@ -121,6 +121,15 @@ TEST_F(Reviews, SightingsSpanNightsInAnyOrderAndCountEachOnce) {
   EXPECT_THAT(page, HasSubstr("200 runs a minute"));
 }
 
+TEST_F(Reviews, ACauseGetsASentenceFromItsSeedFile) {
+  Save("night", Night({"a"}));
+  std::filesystem::create_directory(folder_.Path("night/violations/a"));
+  Write("night/violations/a/smallest.seed",
+        "windows { kind: 'pause' } windows { kind: 'crash' } windows { kind: 'pause' } "
+        "expected { explanation: 'n1 voted <twice>' }");
+  EXPECT_THAT(Page("night"), HasSubstr("<p>After pause and crash, n1 voted &lt;twice&gt;.</p>"));
+}
+
 TEST_F(Reviews, ADamagedStatsFileCostsOnlyTheSpeed) {
   Save("night", Night({"a"}));
   Write("night/stats.json", "{\"milliseconds\":");

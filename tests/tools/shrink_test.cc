@@ -13,6 +13,7 @@
 #include "tools/binding/catalog.h"
 #include "tools/commands.h"
 #include "tools/experiments/experiment.h"
+#include "tools/shrinking/reduce_tiers.h"
 #include "tools/support/exit_code.h"
 
 namespace tools::shrink_test {
@@ -76,7 +77,7 @@ TEST(Shrink, ReducesTheSettleTime) {
   ASSERT_EQ(report->violation->time, std::chrono::seconds(31));
   const ShrinkOutcome outcome =
       Shrunken(scenarios::SeedFileOf(experiment->scenario, *report, {}, "0.1.0"), {.max_events = 2'000'000});
-  EXPECT_EQ(outcome.last.file.scenario().run().settle(), "10 timeouts");  // fewer decide nothing on these links
+  EXPECT_EQ(outcome.last.file.scenario().run().settle(), "4 timeouts");  // with the clients' longer default timeout
   EXPECT_LE(2 * outcome.last.events, outcome.first.events);
 }
 
@@ -212,6 +213,19 @@ TEST(Shrink, StopsWhenTheEventBudgetIsExhausted) {
   EXPECT_FALSE(outcome->finished);
   EXPECT_LT(outcome->events, 30'000u);
   EXPECT_EQ(Recorded(outcome->last.file, "0.1.0")->expected().monitor(), outcome->monitor);
+}
+
+TEST(Shrink, ALargeRunGetsMoreBudgetOnlyIfAllowed) {
+  constexpr std::uint64_t kBudget = 20'000;
+  const SeedFile found = Found("frozen_lease");
+  EXPECT_LT(Shrunken(found, {.max_events = kBudget}).runs,
+            Shrunken(found, {.max_events = kBudget, .more_if_large = true}).runs);
+}
+
+TEST(Shrink, RemovesTiersAndTheirNodes) {
+  const ShrinkOutcome outcome = Shrunken(Found("retry_duplicates:by_span_id"), {.max_events = 1'000'000});
+  EXPECT_LT(scenarios::CountTierParts(outcome.last.file), scenarios::CountTierParts(outcome.first.file));
+  EXPECT_LE(outcome.last.events, 300U);
 }
 
 TEST(Shrink, StopsOnRequestWithTheBestResultSoFar) {

@@ -1,6 +1,7 @@
 #include "tools/binding/bound.h"
 
 #include <algorithm>
+#include <numeric>
 #include <string>
 #include <utility>
 
@@ -8,6 +9,7 @@
 #include "protocols/collector/tiers/topology.h"
 #include "sim/time_bounds.h"
 #include "sim/timeliness.h"
+#include "tools/binding/backstops.h"
 #include "tools/histories/workload_recorder.h"
 #include "tools/tallies/transaction_tally.h"
 
@@ -48,11 +50,33 @@ std::shared_ptr<sim::Plan> PlanOf(const Job& job, const Cluster& cluster, core::
   plan->patience = recovery_timeout;
   plan->needs = cluster.needs;
   plan->elects = cluster.elects;
+  plan->owes_service = cluster.owes_service;
   plan->caveats.insert(plan->caveats.end(), job.caveats.begin(), job.caveats.end());
   // Tiers send requests that carry no span, so the cluster is never known to be idle. An operator may change a timeout.
   if (cluster.needs.keeps_leader && plan->tiers.empty() && sim::Revisions(*plan).empty())
     plan->answer_within = cluster.needs.answer;
   return plan;
+}
+
+// A rule that no set of members satisfies would turn off every check of progress.
+absl::Status CheckServiceRule(const sim::Plan& plan) {
+  if (!plan.owes_service) return absl::OkStatus();
+  std::vector<std::uint32_t> all(plan.nodes);
+  std::iota(all.begin(), all.end(), 0);
+  if (plan.owes_service({all})) return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrCat("Config::OwesService of ", plan.protocol,
+                                                 " is false although every node is healthy (cluster.nodes=", plan.nodes,
+                                                 ")"));
+}
+
+// The core is a mere majority even for a protocol that has never claimed to survive the loss of a node.
+void HintAtServiceRule(sim::Plan& plan) {
+  const bool has_claim = !plan.may_block || plan.owes_service || plan.electorate != 0 || plan.unreplicated != 0;
+  if (has_claim || plan.core != sim::Core::kQuorum) return;
+  plan.caveats.push_back(
+      {sim::Caveat::Kind::kHint,
+       {"progress", "livelock-freedom", "deadlock-freedom"},
+       "run.core may heal only a majority; a protocol that needs more declares Config::OwesService"});
 }
 
 std::string RefusesOrder(const BoundProtocol& bound, const sim::Plan& plan, core::Order::Kind kind) {
@@ -68,7 +92,9 @@ std::string RefusesOrder(const BoundProtocol& bound, const sim::Plan& plan, core
 }
 
 Vocabulary VocabularyOf(const Names& names) {
-  return {{names.facts.begin(), names.facts.end()}, {names.messages.begin(), names.messages.end()}};
+  return {{names.facts.begin(), names.facts.end()},
+          {names.messages.begin(), names.messages.end()},
+          {names.states.begin(), names.states.end()}};
 }
 
 // An invariant about a component is checked only if some tier has that component.
@@ -143,14 +169,18 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
   if (absl::Status status = world.config.check(*job.plan); !status.ok()) return status;
   const Cluster cluster = world.config.cluster(*job.plan);
   const auto plan = PlanOf(job, cluster, world.config.patience(*job.plan));
+  if (absl::Status status = CheckServiceRule(*plan); !status.ok()) return status;
+  HintAtServiceRule(*plan);
   plan->settle_needed = sim::SettleNeeded(*plan);
   ClientsRun run{{plan, {plan->nodes, plan->nodes}, OptionsOf(job), invariants::NotPromised(cluster.promise)}};
   run.silent.insert(run.silent.end(), cluster.silent.begin(), cluster.silent.end());
   if (!sim::IsTimely(*plan)) run.silent.push_back(invariants::TagOf<facts::Timely>());
+  SilenceUnpromised(*plan, run.silent);
   std::optional<HistoryRecorder> recorder;
   if (world.describes_requests && job.history != nullptr && WorkloadOf(world.facts).empty())
     run.recorder = &recorder.emplace(world.tells_stores);
   sim::Report report = PlayObserved(job, world, run);
+  DropIdleBackstops(*plan, report);
   if (recorder) *job.history = recorder->Take();
   return report;
 }
@@ -165,6 +195,7 @@ void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const 
 absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfCollectors& world) {
   if (absl::Status status = world.config.check(*job.plan); !status.ok()) return status;
   const auto plan = PlanOf(job, world.config.cluster(*job.plan), world.config.patience(*job.plan));
+  if (absl::Status status = CheckServiceRule(*plan); !status.ok()) return status;
   plan->ask_again = collector::AskAgain(job.traffic->exporter);
   plan->exports = ExportTimesOf(*job.traffic);
   plan->workload.clients = 0;
@@ -179,6 +210,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   if (job.traffic->generated.services < 2) run.silent.push_back(invariants::TagOf<facts::ChildStarted>());
   if (!plan->max_dropped) run.silent.push_back(invariants::TagOf<facts::LossesAllowed>());
   if (!sim::IsTimely(*plan)) run.silent.push_back(invariants::TagOf<facts::Timely>());
+  SilenceUnpromised(*plan, run.silent);
   std::optional<TierTally> tiers;
   sim::TierCounts tier_counts;
   if (topology) {
@@ -191,6 +223,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   run.transactions = &counting;
   run.observer = job.span_observer;
   sim::Report report = world.play(run);
+  DropIdleBackstops(*plan, report);
   if (const auto counts = transactions.Counts(core::TrueTime{report.simulated}); counts.begun > 0)
     report.transactions = counts;
   report.spans = std::move(spans);
@@ -204,15 +237,33 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   return report;
 }
 
-void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound, Origin origin) {
+Protocol CatalogEntryOf(std::string_view name, std::string_view summary, const BoundProtocol& bound, Origin origin) {
   const std::string workload(WorkloadOf(bound.facts));
   // Protocols for earlier releases could not declare it, and used these names.
   const std::string compared(bound.compared.value_or(workload.empty() ? "reads" : "decision"));
-  AddToCatalog({std::string(name), std::string(summary), bound.parameters(), bound.config.check, bound.config.patience,
-                bound.draw_config, bound.histories, bound.run, bound.collect, VocabularyOf(bound.of_clients),
-                VocabularyOf(bound.of_collectors), bound.needs,
-                [bound](const sim::Plan& plan, core::Order::Kind kind) { return RefusesOrder(bound, plan, kind); },
-                workload, bound.known_bad, origin, compared, bound.commits, bound.has_log});
+  return {std::string(name),
+          std::string(summary),
+          bound.parameters(),
+          bound.config.check,
+          bound.config.patience,
+          bound.draw_config,
+          bound.histories,
+          bound.run,
+          bound.collect,
+          VocabularyOf(bound.of_clients),
+          VocabularyOf(bound.of_collectors),
+          bound.needs,
+          [bound](const sim::Plan& plan, core::Order::Kind kind) { return RefusesOrder(bound, plan, kind); },
+          workload,
+          bound.known_bad,
+          origin,
+          compared,
+          bound.commits,
+          bound.has_log};
+}
+
+void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound, Origin origin) {
+  AddToCatalog(CatalogEntryOf(name, summary, bound, origin));
 }
 
 }  // namespace tools::internal

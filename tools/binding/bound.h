@@ -28,6 +28,7 @@ struct Cluster {
   std::vector<invariants::FactTag> silent{};  // facts that no node announces in this configuration
   core::Needs needs{};
   bool elects = false;
+  sim::ServiceRule owes_service{};
 };
 
 // Queries on a protocol's configuration. All but `check` require a plan that has passed `check`.
@@ -81,6 +82,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
 
 struct Names {
   std::span<const std::string_view> facts, messages;
+  std::span<const std::string_view> states{};
 };
 // See Protocol.
 struct BoundProtocol {
@@ -99,6 +101,7 @@ struct BoundProtocol {
   bool commits = false;
   bool has_log = false;
 };
+Protocol CatalogEntryOf(std::string_view name, std::string_view summary, const BoundProtocol& bound, Origin origin);
 void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound,
               Origin origin = Origin::kUser);
 

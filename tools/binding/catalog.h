@@ -56,6 +56,7 @@ struct Parameter {
 // The facts and messages of a protocol that can trigger a fault.
 struct Vocabulary {
   std::vector<std::string> facts, messages;
+  std::vector<std::string> states{};  // the node's `kStateNames`, which a fault can target
 };
 
 enum class Origin : std::uint8_t { kUser, kShipped };

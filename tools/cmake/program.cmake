@@ -2,8 +2,7 @@
 # add_subdirectory.
 #
 # faultline_program(NAME SOURCE...) builds faultline's command line, extended by the protocols and invariants that these
-# sources register. With LIBRARY it leaves out `main`, for a test suite. With FOREIGN, a failed `assert` in a static
-# library becomes a violation that quotes the condition (protocols/foreign).
+# sources register. With LIBRARY it leaves out `main`, for a test suite. FOREIGN is accepted and has no effect.
 function(faultline_program name)
   cmake_parse_arguments(program "LIBRARY;FOREIGN" "" "" ${ARGN})
   add_executable(${name} ${program_UNPARSED_ARGUMENTS} $<TARGET_OBJECTS:faultline::faultline_tools>
@@ -14,9 +13,18 @@ function(faultline_program name)
   target_link_libraries(${name} PRIVATE faultline::faultline_scenarios faultline::faultline_protocols
     faultline::faultline_consistency faultline::faultline_fuzz_proto CLI11::CLI11 Threads::Threads)
   faultline_reads_zstd(${name})
-  if(program_FOREIGN)
-    target_link_options(${name} PRIVATE LINKER:--wrap=__assert_fail)
-  endif()
+  faultline_catches_crashes(${name})
+endfunction()
+
+# Makes `assert`, `exit` and the reports of sanitizers violate `no-crash` (protocols/core/hooks.cc). If UBSan may
+# recover, it reports each place only once, so a second run would hold.
+function(faultline_catches_crashes name)
+  target_compile_options(${name} PRIVATE -fno-sanitize-recover=undefined)
+  target_link_options(${name} PRIVATE LINKER:--wrap=__assert_fail,--wrap=exit,--wrap=_Znwm)
+  foreach(size 1 2 4 8 16 _n)
+    target_link_options(${name} PRIVATE LINKER:--wrap=__asan_report_load${size},--wrap=__asan_report_store${size})
+  endforeach()
+  target_link_libraries(${name} PRIVATE ${CMAKE_DL_LIBS})
 endfunction()
 
 # Links zstd, if it is installed (Debian: libzstd-dev), so that the program can read compressed traces. Our references
@@ -35,6 +43,7 @@ endfunction()
 # target_link_libraries(PROGRAM PRIVATE ledger_node) for each program.
 function(faultline_part name)
   add_library(${name} OBJECT ${ARGN})
+  target_compile_options(${name} PRIVATE -fno-sanitize-recover=undefined)
   target_link_libraries(${name} PUBLIC faultline::faultline_scenarios faultline::faultline_protocols
     faultline::faultline_consistency)
 endfunction()

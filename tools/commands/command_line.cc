@@ -12,6 +12,7 @@
 #include "tools/commands/pages.h"
 #include "tools/support/build_info.h"
 #include "tools/support/exit_code.h"
+#include "tools/support/optimisation.h"
 
 namespace tools {
 namespace {
@@ -146,7 +147,8 @@ Invocation ParseAnd(int argc, char** argv, Invocation (*execute)(const Command&)
   }
   CLI::App root("A deterministic simulator for distributed systems: same scenario, same seed, same run.",
                 ProgramName());
-  root.set_version_flag("--version", "faultline " + std::string(Version()));
+  const bool optimised = FAULTLINE_IS_OPTIMISED && !internal::has_unoptimised_protocol;
+  root.set_version_flag("--version", "faultline " + std::string(Version()) + (optimised ? "" : " (unoptimised)"));
   root.footer(
       WithProgramName("Examples:\n"
                       "  faultline list scenarios\n"
@@ -187,6 +189,8 @@ Invocation ParseAnd(int argc, char** argv, Invocation (*execute)(const Command&)
   if (chosen == commands.end()) return Done{PrintPage(root, name, shell)};
   const absl::Status complete = chosen->second.Complete();
   if (!complete.ok()) return Done{Complain(std::string(complete.message()), name + " ")};
+  if (internal::has_unoptimised_protocol && (name == "fuzz" || name == "run" || name == "shrink"))
+    std::fputs("note: this build is unoptimised; -DCMAKE_BUILD_TYPE=Release searches much faster\n", stderr);
   return execute(chosen->second);
 }
 

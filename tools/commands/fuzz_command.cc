@@ -11,6 +11,7 @@
 #include "protocols/core/params.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/programs.h"
+#include "scenarios/format/text.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/commands/perturbation.h"
@@ -39,6 +40,10 @@ constexpr std::uint64_t kDefaultRunsOfPrograms = 200, kRunsOfProgramsPerJob = 4;
 bool FuzzesPrograms(const FuzzPlan& plan) {
   return std::ranges::any_of(
       plan.targets, [](const FuzzTarget& target) { return target.experiment.scenario.plan.programs != nullptr; });
+}
+
+bool HasDefaultShrinking(const FuzzOptions& options) {
+  return options.default_shrink_events && options.shrink_events == FuzzOptions{}.shrink_events;
 }
 
 // An empty `protocol` means the scenario's own.
@@ -91,6 +96,7 @@ absl::StatusOr<FuzzPlan> MakePlan(const FuzzOptions& options) {
   plan.shards = options.shards;
   plan.repeat_permille = options.repeat_permille;
   plan.shrink_events = options.shrink_events;
+  plan.more_if_large = HasDefaultShrinking(options);
   std::vector<std::string> scenarios = options.scenarios, protocols = options.protocols;
   const bool all = scenarios == std::vector<std::string>{"all"};
   if (protocols.empty() && !scenarios.empty() && !all) protocols.push_back("");
@@ -156,6 +162,7 @@ class FuzzSession {
   std::uint64_t Until() const;
   std::string NewOfLate();
   void ShowProgress(std::uint64_t made);
+  void Announce(const FuzzTarget& target, const sim::Report& report, const std::string& file);
   bool Discover(const Discovery& discovery);
   void Leave(const FuzzTarget& target, const sim::Report& report);
   void Remark(const FuzzTarget& target, const sim::Report& report);
@@ -174,9 +181,10 @@ class FuzzSession {
   Progress progress_;
   FuzzResults results_;
   std::uint64_t runs_before_ = 0;
-  std::uint64_t found_ = 0;         // violations that were shrunk
-  std::set<std::string> causes_;    // found by this process
-  std::set<std::string> remarked_;  // the subjects of the notes printed so far
+  std::uint64_t found_ = 0;                 // violations, without the one that is being shrunk
+  std::optional<std::uint64_t> shrinking_;  // the events of that one, so far
+  std::set<std::string> causes_;            // found by this process
+  std::set<std::string> remarked_;          // the subjects of the notes printed so far
   std::size_t annotations_ = 0;
   Clock::time_point began_ = Clock::now(), minute_began_ = began_, wrote_stats_{};
   std::size_t cells_then_ = 0;  // when the minute began
@@ -195,7 +203,7 @@ absl::Status FuzzSession::Resume() {
   results_ = ours ? *std::move(before) : Nothing(plan_, Version(), program);
   runs_before_ = results_.runs;
   cells_then_ = results_.cells.size();
-  found_ = results_.findings.size();
+  found_ = results_.violated;
   if (options_.output.quiet || !begun) return absl::OkStatus();
   if (ours) {
     std::fprintf(stderr, "resuming after %s runs\n", Grouped(runs_before_).c_str());
@@ -217,7 +225,7 @@ bool FuzzSession::Goes() const {
 std::uint64_t FuzzSession::Until() const {
   const ShardProgress& share = results_.shares.front();
   const std::uint64_t runs = FuzzesPrograms(plan_) ? kRunsOfProgramsPerJob * options_.jobs : kRunsOfAPiece;
-  const std::uint64_t piece = share.First() + (runs - 1) * share.of + 1;
+  const std::uint64_t piece = share.Upcoming(runs - 1) + 1;
   return options_.runs ? std::min(piece, *options_.runs) : piece;
 }
 
@@ -237,8 +245,11 @@ void FuzzSession::ShowProgress(std::uint64_t made) {
   const std::uint64_t runs = results_.runs + made - runs_before_;
   std::string line = "  " + Grouped(results_.runs + made) + " runs";
   if (seconds > 1) line += "  " + Grouped(static_cast<std::uint64_t>(static_cast<double>(runs) / seconds)) + "/s";
-  line += "  " + Grouped(results_.cells.size()) + " cells" + NewOfLate() + "  " + Grouped(found_) + " violations";
-  if (options_.for_) {
+  line += "  " + Grouped(results_.cells.size()) + " cells" + NewOfLate() + "  " +
+          Count(found_ + (shrinking_ ? 1 : 0), "violation");
+  if (shrinking_) {
+    line += "  shrinking: " + Count(*shrinking_, "event");
+  } else if (options_.for_) {
     const double left = std::chrono::duration<double>(*options_.for_).count() - seconds;
     line += "  " + std::to_string(static_cast<int>(std::max(left, 0.0))) + " s left";
   } else if (options_.runs) {
@@ -247,9 +258,18 @@ void FuzzSession::ShowProgress(std::uint64_t made) {
   progress_.Show(line);
 }
 
+void FuzzSession::Announce(const FuzzTarget& target, const sim::Report& report, const std::string& file) {
+  shrinking_ = report.violation->event;
+  if (options_.output.quiet) return;
+  progress_.Clear();
+  const std::string line = absl::StrCat("found     ", report.violation->monitor, "  ", target.name(), ", seed ",
+                                        report.seed, "; shrinking ", ShellQuoted(file));
+  std::fprintf(stderr, "%s\n", scenarios::Printable(line).c_str());
+}
+
 // Returns whether the campaign should continue.
 bool FuzzSession::Discover(const Discovery& discovery) {
-  ++found_;
+  shrinking_.reset();
   progress_.Clear();
   const bool fresh = causes_.insert(discovery.finding.cause).second;
   const bool more = options_.max_causes == 0 || causes_.size() < options_.max_causes;
@@ -309,7 +329,12 @@ int FuzzSession::Run() {
       [this](const Discovery& found) { return Discover(found); },
       [this](const FuzzTarget& target, const sim::Report& report) { Leave(target, report); },
       [this](const scenarios::SeedFile& smallest) { return PageOfCause(smallest, options_.jobs); },
-      [this](const FuzzTarget& target, const sim::Report& report) { Remark(target, report); }};
+      [this](const FuzzTarget& target, const sim::Report& report) {
+        found_ += report.violation && !report.as_expected;
+        Remark(target, report);
+      },
+      std::bind_front(&FuzzSession::Announce, this),
+      [this](const ShrinkOutcome& so_far) { shrinking_ = so_far.last.events; }};
   while (Goes()) {
     const absl::Status done = FuzzPiece(plan_, Until(), options_.jobs, corpus_, Version(), results_, callbacks);
     if (!done.ok()) progress_.Clear();
@@ -490,14 +515,21 @@ void DescribeFuzz(Command& command) {
       .OneOf({"0", "1"});
   command.AddParsed("--recheck", "share of the runs to repeat as a determinism check (default: 5%)",
                     std::bind_front(ReadRecheck, std::ref(options)));
-  command.AddCount("--shrink-events", options.shrink_events,
-                   "event budget for shrinking each violation (default: 5000000)");
+  auto& shrink_events = command.Variable<std::optional<std::uint64_t>>();
+  command.AddCount("--shrink-events", shrink_events,
+                   "event budget for shrinking each violation (default: 5000000; up to five times that for a large run "
+                   "of a protocol)");
+  auto& no_shrink = command.Variable<bool>();
+  command.Add("--no-shrink", no_shrink, "save violations as found, without shrinking, ablation or pictures")
+      .Excludes({"--shrink-events"});
   command.Add("--junit", options.junit, "write the verdicts as JUnit XML");
   command.AddAllowPrograms();
   command.AddOutput(options.output);
   command.Then([&] {
     constexpr std::uint64_t kDefaultRuns = 1000;
     if (keep_going) options.max_causes = 0;
+    options.default_shrink_events = !shrink_events;
+    options.shrink_events = no_shrink ? 0 : shrink_events.value_or(options.shrink_events);
     options.violations_fail = violations_exit != "0";
     options.default_runs = !options.runs && !options.for_ && !options.seeds_each;
     if (options.default_runs) options.runs = kDefaultRuns;
@@ -536,7 +568,8 @@ std::string CommandLine(const FuzzOptions& options) {
   const FuzzOptions usual;
   if (options.repeat_permille != usual.repeat_permille)
     line += " --recheck " + core::FormatPartsPerBillion(options.repeat_permille * kPermille);
-  if (options.shrink_events != usual.shrink_events) line += " --shrink-events " + std::to_string(options.shrink_events);
+  if (options.shrink_events == 0) return line + " --no-shrink";
+  if (!HasDefaultShrinking(options)) line += " --shrink-events " + std::to_string(options.shrink_events);
   return line;
 }
 

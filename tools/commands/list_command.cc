@@ -48,6 +48,7 @@ std::vector<Item> Protocols() {
                           {"messages", alone.messages},
                           {"facts_of_collectors", Without(collectors.facts, alone.facts)},
                           {"messages_of_collectors", Without(collectors.messages, alone.messages)}};
+    if (!alone.states.empty()) items.back().words.emplace_back("states", alone.states);
   }
   return items;
 }

@@ -83,6 +83,7 @@ class Merge {
         const Source& source = found_.at({campaign, run});
         const absl::Status kept = out.Has(finding.cause) ? out.SeeAgain(finding) : out.Adopt(*source.corpus, finding);
         if (!kept.ok()) return kept;
+        if (absl::Status copied = out.AdoptSeed(*source.corpus, campaign, run); !copied.ok()) return copied;
       }
       if (const absl::Status saved = out.WriteResults(NameOf(campaign, results), results); !saved.ok()) return saved;
     }

@@ -18,8 +18,10 @@
 #include "scenarios/format/file.h"
 #include "scenarios/format/platform.h"
 #include "scenarios/format/seed_file.h"
+#include "sim/node_crash.h"
 #include "sim/programs/report.h"
 #include "tools/commands.h"
+#include "tools/commands/break_at.h"
 #include "tools/commands/command.h"
 #include "tools/commands/exports.h"
 #include "tools/experiments/difference.h"
@@ -31,6 +33,7 @@
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
 #include "tools/support/suggestion.h"
+#include "tools/views/debug_text.h"
 #include "tools/views/junit.h"
 #include "tools/views/report_text.h"
 #include "tools/views/terminal.h"
@@ -217,6 +220,7 @@ class ReplaySession {
   std::vector<TestCase> cases_;
   Clock::time_point began_ = Clock::now(), file_began_ = began_;
   std::string fixed_;  // the first FIXED file
+  std::string debug_;  // the line for the first violation
   std::uint64_t unreadable_ = 0, unexpected_ = 0;
   bool recorded_ = false;
   int exit_code_ = kAsExpected;
@@ -263,6 +267,11 @@ void ReplaySession::ReplayOne(const std::string& file) {
                   experiment->inputs);
   if (const absl::Status prepared = exports.Prepare(experiment->scenario.plan); !prepared.ok())
     return Refuse(file, prepared);
+  if (options_.break_at) {
+    progress_.Clear();
+    if (const absl::Status stopped = BreakAt(*experiment, seed->seed, *options_.break_at, file); !stopped.ok())
+      return Refuse(file, stopped);
+  }
   absl::StatusOr<sim::Report> report =
       tools::Run(*experiment, {.seed = seed->seed, .stop = &StopRequested(), .extras = {.capture = exports.capture()}});
   progress_.Clear();
@@ -332,6 +341,11 @@ void ReplaySession::Say(const sim::Plan& plan, const Replayed& replayed) {
   const std::string padded = word + std::string(12 - word.size(), ' ');
   Print("  " + (code == kAsExpected ? style_.Good(padded) : style_.Bad(padded)) + replayed.file + "  " +
         scenarios::Printable(replayed.explanation) + "\n");
+  const std::optional<sim::Violation>& violation = replayed.report.violation;
+  if (!violation || plan.programs) return;
+  if (!sim::ShapeOfCrash(*violation).empty()) Print("    " + violation->explanation + "\n" + StackText(*violation));
+  if (debug_.empty() && !options_.break_at)
+    debug_ = "debug         " + DebugCommand(replayed.file, violation->event) + "\n";
 }
 
 void ReplaySession::WriteRecording(const Experiment& experiment, std::uint64_t seed) {
@@ -367,7 +381,7 @@ void ReplaySession::PrintTotals() {
     line += "; " + Grouped(unexpected_) + " not as --expect " +
             (options_.expect == ReplayExpect::kHolds ? "holds" : "violated") + " wants";
   if (files == 0) line += "nothing ran";
-  Print(line + "\n" + (fixed_.empty() || options_.bisect ? "" : SinceWhen(fixed_)));
+  Print(line + "\n" + debug_ + (fixed_.empty() || options_.bisect ? "" : SinceWhen(fixed_)));
 }
 
 int ReplaySession::Interrupted(const std::vector<std::string>& files, std::size_t from) {
@@ -394,7 +408,8 @@ int ReplayCommand(const ReplayOptions& options) {
     if (!written.ok()) code = Worse(code, PrintErrors(written));
     return options.bisect ? kCannotTell : code;
   }
-  if (const std::string option = FirstExport(options.exports); !option.empty() && files->size() > 1)
+  if (const std::string option = options.break_at ? "--break-at" : FirstExport(options.exports);
+      !option.empty() && files->size() > 1)
     return PrintErrors(
         absl::InvalidArgumentError(option + ": want one seed file, got " + std::to_string(files->size())));
   return ReplaySession(options).Run(*files);
@@ -416,6 +431,12 @@ void DescribeReplay(Command& command) {
               "for `git bisect run`: 0 holds, 1 violated as recorded, 125 anything else;\n"
               "--expect violated swaps 0 and 1, to find the commit with the fix");
   command.Add("--recording", options.recording, "write every event of the first file's run");
+  const auto read_event = [&options](const std::string& typed) {
+    const absl::StatusOr<std::uint64_t> event = core::ParseCount(typed);
+    if (event.ok()) options.break_at = *event;
+    return event.status();
+  };
+  command.AddParsed("--break-at", "stop gdb or lldb just before the handler of this event; 0 is the start", read_event);
   AddExports(command, options.exports);
   command.Add("--junit", options.junit, "write the outcomes as JUnit XML");
   command.AddAllowPrograms();

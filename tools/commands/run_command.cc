@@ -33,6 +33,7 @@
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
 #include "tools/support/suggestion.h"
+#include "tools/views/debug_text.h"
 #include "tools/views/judgement_text.h"
 #include "tools/views/junit.h"
 #include "tools/views/report_json.h"
@@ -411,7 +412,8 @@ void RunSession::PrintNextStep() {
     const std::string again = options_.save.empty()
                                   ? CommandLine(options_, SeedWords(kept_->seed)) + " --save " + ShellQuoted(file)
                                   : Suggest("replay") + " " + ShellQuoted(options_.save);
-    return Print("replay        " + again + "\n" + Hint());
+    const std::string debug = DebugCommand(options_.save.empty() ? file : options_.save, kept_->violation->event);
+    return Print("replay        " + again + "\n" + (plan_.programs ? "" : "debug         " + debug + "\n") + Hint());
   }
   if (settle_asked_for_ > core::Duration{} && settle_asked_for_ <= scenarios::FieldReader::kLongest) {
     return Print("try           " +

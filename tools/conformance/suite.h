@@ -80,6 +80,8 @@ struct WithClients {
     plan.electorate = tools::internal::ElectorateOf(config);
     if constexpr (requires { config.Unreplicated(); }) plan.unreplicated = config.Unreplicated();
     plan.may_block = !tools::internal::MajorityServes<Node>();
+    if constexpr (requires { config.OwesService(core::Healthy{}); })
+      plan.owes_service = [config](const core::Healthy& healthy) { return config.OwesService(healthy); };
     return {std::make_shared<sim::Plan>(plan), config, sim::Shape{members, members}};
   }
 };

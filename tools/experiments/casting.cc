@@ -5,6 +5,7 @@
 
 #include "scenarios/format/text.h"
 #include "sim/fault.h"
+#include "sim/targets.h"
 #include "tools/experiments/orders.h"
 
 namespace tools {
@@ -99,6 +100,10 @@ std::string WhyNotPlayedBy(const Protocol& protocol, const scenarios::LoadedScen
       if (key == sim::kMessageParameter.name && !value.empty() && value != sim::kAnyMessage &&
           !Knows(known.messages, value))
         return "this protocol has no message " + value;
+    }
+    for (const std::string& target : fault.targets) {
+      const std::optional<std::string> state = sim::StateOfTarget(target);
+      if (state && !Knows(known.states, *state)) return "this protocol has no state " + *state;
     }
     if (!fault.when || Knows(known.facts, fault.when->what) ||
         sim::FindTriggerName(*fault.when, known.messages) != known.messages.end())

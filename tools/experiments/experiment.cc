@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/core/check.h"
-#include "protocols/core/failed_check.h"
+#include "protocols/core/guard.h"
 #include "protocols/core/text.h"
 #include "protocols/tracing/files/trace_files.h"
 #include "scenarios/embedded.h"
@@ -108,8 +108,8 @@ scenarios::SwarmProtocol SwarmProtocolOf(const Protocol& protocol, std::uint32_t
           needs,
           HasLog(protocol),
           recovery_timeout,
-          {protocol.of_clients.facts, protocol.of_clients.messages},
-          {protocol.of_collectors.facts, protocol.of_collectors.messages},
+          {protocol.of_clients.facts, protocol.of_clients.messages, protocol.of_clients.states},
+          {protocol.of_collectors.facts, protocol.of_collectors.messages, protocol.of_collectors.states},
           false,
           can_remove};
 }
@@ -306,17 +306,11 @@ absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& 
     return absl::ResourceExhaustedError(absl::StrCat("memory ran out in the run of seed ", request.seed,
                                                      ", after event ", core::ThisThreadsCheckContext().event,
                                                      "; reduce run.duration, the load, cluster.nodes or --jobs"));
-  } catch (const core::BrokenContract& broken) {
-    const core::CheckContext& at = core::ThisThreadsCheckContext();
-    return absl::InternalError(absl::StrCat("internal error: ", broken.what(), "\n  in the run of seed ", at.seed,
-                                            ", after event ", at.event, "\n  this is a bug in the protocol ",
-                                            experiment.protocol->name));
   } catch (const std::exception& thrown) {
     const core::CheckContext& at = core::ThisThreadsCheckContext();
-    return absl::InternalError(
-        "internal error: " + std::string(thrown.what()) + "\n  in the run of seed " + std::to_string(at.seed) +
-        ", after event " + std::to_string(at.event) +
-        "\n  this is a bug in faultline: please report this text and the command that printed it");
+    return absl::InternalError("internal error: " + std::string(thrown.what()) + "\n  in the run of seed " +
+                               std::to_string(at.seed) + ", after event " + std::to_string(at.event) + "\n  " +
+                               core::crashes::kWhoseBug);
   }
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <set>
+#include <span>
 #include <thread>
 #include <utility>
 
@@ -11,7 +12,9 @@
 #include "absl/strings/str_split.h"
 #include "invariants/consistency/check.h"
 #include "protocols/core/text.h"
+#include "sim/node_crash.h"
 #include "sim/observers/causes.h"
+#include "tools/experiments/folding.h"
 #include "tools/experiments/verdict.h"
 #include "tools/story/story.h"
 #include "tools/support/workers.h"
@@ -19,7 +22,7 @@
 namespace tools {
 namespace {
 
-// A line of a recording, such as "204 1.230000s  n1->n2 Vote{t3 yes}" or "204 1.230000s n3 term=t7". `event` is the
+// A line of a recording, such as "204 1.230000s  n1->n2 Vote{t3 yes}". `event` is the
 // leading number, and `text` follows the time.
 struct Said {
   std::uint64_t event = 0;
@@ -57,6 +60,8 @@ bool ChangesSomething(const Step& step) {
 }
 
 constexpr std::size_t kFew = 30;  // events: a causal past this small is shown in full
+// Following the nodes' fields is expensive, and only the last steps of a long run are shown.
+constexpr std::uint64_t kMostEventsWithChanges = 5'000;
 
 class Explainer {
  public:
@@ -65,15 +70,7 @@ class Explainer {
 
   absl::StatusOr<Explanation> Go() {
     RecordedHistory recorded;
-    std::optional<sim::TimelineOptions> timeline = how_.timeline;
-    if (experiment_.scenario.plan.programs && !timeline) timeline = story::kWithoutFields;
-    absl::StatusOr<sim::Report> report =
-        Run(Limited(how_.max_events), {.seed = seed_,
-                                       .record = true,
-                                       .trail = true,
-                                       .causes = true,
-                                       .history = HasHistory(experiment_) ? &recorded : nullptr,
-                                       .extras = {.whole_trail = how_.all, .timeline = timeline}});
+    absl::StatusOr<sim::Report> report = Record(recorded);
     if (!report.ok()) return report.status();
     if (!report->violation) {
       return absl::FailedPreconditionError(report->scenario + ": violates nothing now: there is nothing to explain");
@@ -87,7 +84,7 @@ class Explainer {
     } else {
       TellPast();
     }
-    if (how_.runs > 0) Fork();
+    if (how_.runs > 0 && violation().event > 0 && sim::ExtraCostOf(told_.report) == 0) Fork();
     return std::move(told_);
   }
 
@@ -95,6 +92,26 @@ class Explainer {
   static constexpr int kHalvings = 8;
 
   const sim::Violation& violation() const { return *told_.report.violation; }
+
+  // The timeline follows fields backwards from the end of the run, so a first run finds that end.
+  absl::StatusOr<sim::Report> Record(RecordedHistory& recorded) const {
+    sim::TimelineOptions timeline = how_.timeline.value_or(story::kWithoutFields);
+    std::uint64_t limit = how_.max_events;
+    if (!experiment_.scenario.plan.programs) {
+      absl::StatusOr<sim::Report> first = Run(Limited(limit), {.seed = seed_});
+      if (!first.ok() || !first->violation) return first;
+      const std::uint64_t violated = first->violation->event;
+      limit = std::min(limit, (how_.timeline ? first->events : violated) + 1);
+      const std::uint64_t from = how_.all ? 0 : violated - std::min(violated, kMostEventsWithChanges);
+      timeline = {std::min(from, timeline.fields_from_event), true, how_.all};
+    }
+    return Run(Limited(limit), {.seed = seed_,
+                                .record = true,
+                                .trail = true,
+                                .causes = true,
+                                .history = HasHistory(experiment_) ? &recorded : nullptr,
+                                .extras = {.timeline = timeline}});
+  }
 
   // Finds the events of the client requests and replies that show the violation, and the events that sent those
   // replies.
@@ -151,11 +168,12 @@ class Explainer {
       const auto at = steps.find(said.event);
       if (at != steps.end()) at->second.lines.push_back(InWords(said.text));
     }
-    for (const std::string& change : told_.report.trail.changes) Believe(Split(change), steps);
+    if (told_.report.timeline) Annotate(*told_.report.timeline, steps);
     for (auto& [event, step] : steps) {
       if (how_.all || past.size() <= kFew || ChangesSomething(step) || step.seen || event == violation().event)
         told_.steps.push_back(std::move(step));
     }
+    if (told_.report.timeline && !how_.all) FoldConsensus(told_);
   }
 
   void TellStory() {
@@ -170,17 +188,30 @@ class Explainer {
     told_.story = story;
   }
 
-  // "n3 term=t7"
-  void Believe(const Said& said, std::map<std::uint64_t, Step>& steps) {
-    const std::size_t space = said.text.find(' '), equals = said.text.find('=');
-    if (space == std::string::npos || equals == std::string::npos || said.event > violation().event) return;
-    const std::string node = said.text.substr(0, space), field = said.text.substr(space + 1, equals - space - 1),
-                      value = said.text.substr(equals + 1);
-    const auto at = steps.find(said.event);
-    if (at == steps.end()) return;
+  void Annotate(const sim::Timeline& timeline, std::map<std::uint64_t, Step>& steps) {
+    if (timeline.events.empty()) return;
+    told_.start_lines = timeline.events.front().lines.size() - 1;  // without "the run starts"
+    told_.changes_from = timeline.changes_from;
+    for (const sim::Timeline::Change& change : timeline.changes) {
+      const auto at = steps.find(change.event);
+      if (at != steps.end() && change.event > timeline.changes_from && change.event <= violation().event)
+        Believe(change, timeline.fields[change.field], at->second);
+    }
+    for (const auto& [event, marks] : MarkDeliveries(timeline)) {
+      if (const auto at = steps.find(event); at != steps.end()) at->second.marks = marks;
+    }
+    told_.states.resize(timeline.nodes);
+    for (const sim::Timeline::State& state : timeline.states) {
+      if (state.event <= violation().event) told_.states[state.node] = state.name;
+    }
+  }
+
+  void Believe(const sim::Timeline::Change& change, const std::string& field, Step& step) {
+    const std::string node = core::Text(core::NodeId{change.node});
+    told_.beliefs[node][field] = change.value;
     // A field that shows only a summary of itself may change without a difference in its text.
-    if (std::exchange(told_.beliefs[node][field], value) != value || how_.all)
-      at->second.changes.push_back(node + " " + field + ": " + value);
+    if (change.difference.empty() && !how_.all) return;
+    step.changes.push_back(node + " " + field + ": " + (change.difference.empty() ? change.value : change.difference));
   }
 
   [[nodiscard]] Experiment Limited(std::uint64_t events) const {
@@ -220,7 +251,7 @@ class Explainer {
       const auto after = std::ranges::upper_bound(told_.story->lines, event, {}, &story::Line::event);
       return after == told_.story->lines.begin() ? "" : told_.story->Brief(*std::prev(after));
     }
-    for (const std::string& line : told_.report.recording) {
+    for (const std::string& line : std::span(told_.report.recording).subspan(told_.start_lines)) {
       const Said said = Split(line);
       if (said.event == event) return InWords(said.text);
       if (said.event > event) break;

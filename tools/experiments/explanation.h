@@ -21,6 +21,7 @@
 #include "absl/status/statusor.h"
 #include "invariants/consistency/check.h"
 #include "sim/report.h"
+#include "tools/experiments/delivery_marks.h"
 #include "tools/experiments/experiment.h"
 
 namespace tools {
@@ -36,6 +37,8 @@ struct Step {
   std::vector<std::string> lines;    // "n2 hears from n1: Vote{t3 yes}", "n2 announces LeaderElected{t3}"
   std::vector<std::string> changes;  // "n2 term: t3"
   bool seen = false;                 // a client's request or reply that shows the violation
+  std::optional<DeliveryMarks> marks{};
+  bool folded = false;  // it belongs to Explanation::folded_layer
 };
 
 // How many runs, identical up to this event and re-randomised after it, have the same violation.
@@ -57,6 +60,10 @@ struct Explanation {
   std::vector<Odds> odds;                           // by event
   std::vector<std::uint64_t> past_events{};         // the numbers of those `past` events, sorted
   std::shared_ptr<const story::Story> story{};      // only of programs; `steps` then has its chosen lines
+  std::string folded_layer{};                       // the field of a consensus layer that is not to blame (folding.h)
+  std::vector<std::string> states{};                // by node, at the violation: "leader", "down"
+  std::size_t start_lines = 0;                      // the first lines of event 1 that belong to the start of the run
+  std::uint64_t changes_from = 0;                   // steps up to this event lack their changes
 
   // The violating event without node names, such as "hears from RequestVote". Empty if the violation was found by the
   // final check, since the last event is then arbitrary.
@@ -69,7 +76,7 @@ struct ExplainHow {
   const std::atomic<bool>* stop = nullptr;
   bool all = false;              // include every event of the causal past, and every state change
   std::uint64_t even_steps = 6;  // sample the odds at this many even intervals, then where they rise most
-  std::optional<sim::TimelineOptions> timeline{};  // fill Report::timeline
+  std::optional<sim::TimelineOptions> timeline{};  // for Report::timeline; none: as the steps need it
   // Gets a line of progress between the runs for the odds, in the calling thread.
   std::function<void(const std::string&)> progress{};
   std::uint64_t max_events = UINT64_MAX;  // of the recorded run; a timeline has large fields only near this limit

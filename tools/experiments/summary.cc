@@ -72,7 +72,10 @@ void Summary::Add(const sim::Report& report) {
     announced[name].runs += times > 0;
   }
   for (const sim::CoverageCell& cell : report.coverage) {
-    coverage[cell.kind][PlaceOf(cell.role, sim::kRoleNames)][PlaceOf(cell.phase, sim::kPhaseNames)] += cell.victims;
+    cells[cell.kind][{cell.role, cell.phase}] += cell.victims;
+    const std::size_t role = PlaceOf(cell.role, sim::kRoleNames), phase = PlaceOf(cell.phase, sim::kPhaseNames);
+    if (role < sim::kRoleNames.size() && phase < sim::kPhaseNames.size())
+      coverage[cell.kind][role][phase] += cell.victims;
   }
   // A swarm may draw other tiers for each run, whose counts do not add up.
   if (report.tiers && !report.configuration) AddTierCounts(*report.tiers, tiers ? *tiers : tiers.emplace());

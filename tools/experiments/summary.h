@@ -8,6 +8,8 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "protocols/core/fingerprint.h"
@@ -78,6 +80,8 @@ struct Summary {
   std::uint64_t starts = 0, calls = 0;                 // of programs
   std::map<std::string, std::uint64_t> unsupported{};  // runs, by reason
   sim::AssertionCounts assertions{};
+  // Victims by kind of fault, then by role and phase. Unlike `coverage`, it also holds a protocol's own names.
+  std::map<std::string, std::map<std::pair<std::string_view, std::string_view>, std::uint64_t>> cells{};
 
   void Add(const sim::Report& report);
   // The invariants that applied to every run, must make checks, and made none.

@@ -117,6 +117,22 @@ void CheckMessages(NameCheck& check, const std::string& list, const Faults& faul
   }
 }
 
+template <class Faults>
+void CheckStates(NameCheck& check, const std::string& list, const Faults& faults, const Vocabulary& known) {
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    for (std::size_t place = 0; place < faults[i].targets.size(); ++place) {
+      const std::optional<std::string> state = sim::StateOfTarget(faults[i].targets[place]);
+      if (!state) continue;
+      const std::string path = absl::StrCat(list, "[", i, "].targets[", place, "]");
+      if (known.states.empty()) {
+        check.Add(path, absl::NotFoundError("these nodes declare no kStateNames; see `faultline list targets`"));
+      } else {
+        check.Check(path, "state", *state, known.states);
+      }
+    }
+  }
+}
+
 // Reports each value that cannot be parsed. If all can, reports values that are inconsistent with each other.
 void CheckConfig(NameCheck& check, const std::string& path, const Protocol& protocol, const sim::Plan& plan) {
   if (!protocol.check) return;
@@ -193,6 +209,8 @@ absl::Status CheckNames(const scenarios::LoadedScenario& scenario, const std::st
     if (plan.windows) CheckTriggers(check, "windows", *plan.windows, known, plan);
     CheckMessages(check, prefix + "faults", plan.faults, known);
     if (plan.windows) CheckMessages(check, "windows", *plan.windows, known);
+    CheckStates(check, prefix + "faults", plan.faults, known);
+    if (plan.windows) CheckStates(check, "windows", *plan.windows, known);
   }
   if (plan.programs) {
     for (const auto& [path, reason] : programs::RefusedFields(plan, scenario.traces.has_value(), prefix))

@@ -86,7 +86,7 @@ std::vector<fs::path> EntriesOf(const fs::path& folder) {
 // lock holder knows that none of them is about to rename such a file.
 void SweepUp(const fs::path& corpus) {
   std::vector<fs::path> folders = EntriesOf(corpus / "violations");
-  folders.insert(folders.end(), {corpus, corpus / "shards"});
+  folders.insert(folders.end(), {corpus, corpus / "shards", corpus / "unshrunk"});
   for (const fs::path& folder : folders) {
     for (const fs::path& path : EntriesOf(folder)) {
       const std::string name = path.filename().string(), cause = LinkedCause(path);
@@ -167,6 +167,26 @@ absl::Status Corpus::Keep(const ShrunkViolation& finding, const scenarios::SeedF
     if (const absl::Status linked = PointLatestAt(finding.cause); !linked.ok()) return linked;
   }
   return See(finding.cause, SeenLine(finding));
+}
+
+std::string Corpus::SeedPath(const std::string& name, std::uint64_t run) const {
+  return Path("unshrunk/" + name.substr(0, name.find('-')) + "-" + std::to_string(run) + ".seed");
+}
+
+absl::Status Corpus::KeepSeed(const std::string& name, std::uint64_t run, const scenarios::SeedFile& file) const {
+  const Lock lock(Path(".lock"));
+  if (absl::Status made = MakeFolder(Path("unshrunk")); !made.ok()) return made;
+  return scenarios::SaveSeedFile(SeedPath(name, run), file);
+}
+
+absl::Status Corpus::AdoptSeed(const Corpus& other, const std::string& name, std::uint64_t run) const {
+  const std::string from = other.SeedPath(name, run);
+  if (!Exists(from)) return absl::OkStatus();
+  const absl::StatusOr<std::string> bytes = scenarios::ReadFile(from, scenarios::kMostSeedFileBytes);
+  if (!bytes.ok()) return bytes.status();
+  const Lock lock(Path(".lock"));
+  if (absl::Status made = MakeFolder(Path("unshrunk")); !made.ok()) return made;
+  return scenarios::WriteFile(SeedPath(name, run), *bytes);
 }
 
 // Lines are sorted and unique, so the file does not depend on the order of the processes.

@@ -4,6 +4,7 @@
 //   latest                          a link to the violation that was found last
 //   stats.json                      progress: the only file that depends on wall-clock time
 //   shards/<campaign>-0-of-1.results
+//   unshrunk/<campaign>-<run>.seed  a violation as found, saved before it is shrunk
 //   violations/<invariant>-<cause>/ first.seed  smallest.seed  explain.txt  seen.txt
 //
 // Names derive from content, never from time or host, so processes that find the same cause write the same files. Files
@@ -37,6 +38,13 @@ class Corpus {
                     const scenarios::SeedFile& smallest, const std::string& explanation,
                     const std::string& page = "") const;
   bool Has(const std::string& cause) const;
+
+  // The path of a run's seed file as found. `name` is that of the campaign or of one of its shards.
+  [[nodiscard]] std::string SeedPath(const std::string& name, std::uint64_t run) const;
+  [[nodiscard]] absl::Status KeepSeed(const std::string& name, std::uint64_t run,
+                                      const scenarios::SeedFile& file) const;
+  // Copies that file from another corpus. Older corpora have none.
+  [[nodiscard]] absl::Status AdoptSeed(const Corpus& other, const std::string& name, std::uint64_t run) const;
 
   // The results so far of the campaign with this name; empty results if it has no file.
   absl::StatusOr<FuzzResults> ReadResults(const std::string& name) const;

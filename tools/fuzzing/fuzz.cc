@@ -1,10 +1,13 @@
 #include "tools/fuzzing/fuzz.h"
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
 #include "protocols/core/fingerprint.h"
+#include "scenarios/format/text.h"
 #include "scenarios/swarm/swarm.h"
+#include "sim/node_crash.h"
 #include "tools/experiments/in_order.h"
 #include "tools/experiments/repeat.h"
 #include "tools/fuzzing/symptom.h"
@@ -50,10 +53,10 @@ class Piece {
 
   absl::Status Go(std::uint64_t until) {
     ShardProgress& share = results_.shares.front();
-    const std::uint64_t first = share.First();
-    if (first >= until) return absl::OkStatus();
-    const SeedRange places{0, (until - 1 - first) / share.of};
-    const auto number = [&](std::uint64_t place) { return first + place * share.of; };
+    if (share.First() >= until) return absl::OkStatus();
+    const auto number = [begun = share](std::uint64_t place) { return begun.Upcoming(place); };
+    SeedRange places{0, 0};
+    while (number(places.last + 1) < until) ++places.last;
     std::vector<sim::Report> reports;
     const auto progress = [&] { callbacks_.progress(made_ = reports.size()); };
     const CampaignOutcome outcome = DoInOrder<sim::Report>(
@@ -102,14 +105,20 @@ class Piece {
       ++results_.further[kind];
       return absl::OkStatus();
     };
-    if (!report.programs && !results_.WouldShrink(kind, "")) return only_count();
+    const bool has_symptom = report.programs || !sim::ShapeOfCrash(*report.violation).empty();
+    if (!has_symptom && !results_.WouldShrink(kind, "")) return only_count();
     const absl::StatusOr<Experiment> drawn = ForSeed(target.experiment, report.seed);
     if (!drawn.ok()) return drawn.status();
     const scenarios::SeedFile as_found = scenarios::SeedFileOf(drawn->scenario, report, OwnInput(*drawn), version_);
     if (!results_.WouldShrink(kind, SymptomOf(as_found))) return only_count();
-    const ShrinkOptions options{jobs_, plan_.shrink_events, &StopRequested()};
-    absl::StatusOr<ShrinkOutcome> shrunk =
-        Shrink(as_found, options, [&](const ShrinkOutcome&) { callbacks_.progress(made_); });
+    if (absl::Status kept = corpus_.KeepSeed(plan_.Name(), run, as_found); !kept.ok()) return kept;
+    if (plan_.shrink_events == 0) return KeepUnshrunk(run, report, as_found);
+    if (callbacks_.announce) callbacks_.announce(target, report, corpus_.SeedPath(plan_.Name(), run));
+    const ShrinkOptions options{jobs_, plan_.shrink_events, &StopRequested(), plan_.more_if_large};
+    absl::StatusOr<ShrinkOutcome> shrunk = Shrink(as_found, options, [&](const ShrinkOutcome& so_far) {
+      if (callbacks_.shrinking) callbacks_.shrinking(so_far);
+      callbacks_.progress(made_);
+    });
     if (absl::IsFailedPrecondition(shrunk.status())) return NotAgain(report, target.name());
     if (!shrunk.ok()) return shrunk.status();
     if (StopRequested()) return absl::CancelledError();
@@ -126,9 +135,10 @@ class Piece {
     if (!first.ok() || !smallest.ok()) return first.ok() ? smallest.status() : first.status();
     const absl::StatusOr<Explanation> told = ExplanationOf(*smallest);
     if (!told.ok()) return told.status();
-    // For programs, an ablation can cost more than the search.
-    const Counterfactuals ablation =
-        report.programs ? Counterfactuals{} : Ablate(shrunk.last, shrunk.monitor, {jobs_, 0, &StopRequested()});
+    // For programs and slow crashes, an ablation can cost more than the search.
+    const Counterfactuals ablation = report.programs || sim::ExtraCostOf(report) > 0
+                                         ? Counterfactuals{}
+                                         : Ablate(shrunk.last, shrunk.monitor, {jobs_, 0, &StopRequested()});
     if (StopRequested()) return absl::CancelledError();
 
     const std::string cause = CauseOf(target.protocol, shrunk.monitor, *smallest, told->Last());
@@ -143,6 +153,20 @@ class Piece {
     if (absl::Status kept = corpus_.Keep(discovery.finding, *first, *smallest, text, page); !kept.ok()) return kept;
     results_.findings[run] = discovery.finding;
     enough_ = !callbacks_.discover(discovery);
+    return absl::OkStatus();
+  }
+
+  // The cause is unknown, so the protocol and the symptom name the folder. It is never that of a shrunk run.
+  absl::Status KeepUnshrunk(std::uint64_t run, const sim::Report& report, const scenarios::SeedFile& as_found) {
+    const FuzzTarget& target = plan_.TargetOf(run);
+    const std::string &monitor = report.violation->monitor, symptom = SymptomOf(as_found);
+    const std::string cause = CauseOf(target.protocol, monitor + "-unshrunk", {}, symptom);
+    const ShrunkViolation finding{run, report.seed, target.name(), monitor, cause, "not shrunk", symptom};
+    const std::string text =
+        "VIOLATED      " + monitor + "\n  " + scenarios::Printable(report.violation->explanation) + "\n";
+    if (absl::Status kept = corpus_.Keep(finding, as_found, as_found, text); !kept.ok()) return kept;
+    results_.findings[run] = finding;
+    enough_ = !callbacks_.discover({finding, report, {}, "", corpus_.SeedPath(plan_.Name(), run)});
     return absl::OkStatus();
   }
 
@@ -184,6 +208,7 @@ bool FuzzPlan::IsRepeated(std::uint64_t run) const { return core::FingerprintOf(
 std::string FuzzPlan::Name() const {
   std::string words =
       std::to_string(first_seed) + "\n" + std::to_string(repeat_permille) + "\n" + std::to_string(shrink_events) + "\n";
+  if (!more_if_large && shrink_events == FuzzPlan{}.shrink_events) words += "at most\n";
   for (const FuzzTarget& target : targets) words += TargetWords(target) + "\n";
   constexpr std::size_t kDigits = 16;
   return core::ToHex(core::FingerprintOf(words)).substr(0, kDigits) + "-" + std::to_string(shard) + "-of-" +
@@ -197,6 +222,7 @@ FuzzResults Nothing(const FuzzPlan& plan, std::string_view version, std::string_
   results.first_seed = plan.first_seed;
   for (const FuzzTarget& target : plan.targets) results.targets.push_back(TargetWords(target));
   results.shares = {{plan.shard, plan.shards, 0}};
+  if (std::gcd(plan.targets.size(), plan.shards) > 1) results.shares.front().targets = plan.targets.size();
   return results;
 }
 

@@ -1,7 +1,7 @@
 // Fuzz: a campaign of generated runs over scenarios and protocols. It runs in batches ("pieces"), so it can be stopped,
 // resumed and sharded across machines.
 //
-// With T targets, run n uses target n mod T and seed first + n / T. Each of N shards takes every N-th run. So a run
+// With T targets, run n uses target n mod T and seed first + n / T. Each of N shards takes one run in N. So a run
 // depends only on its number, and sharding or resuming a campaign does not change its results.
 #pragma once
 
@@ -32,8 +32,9 @@ struct FuzzPlan {
   std::vector<FuzzTarget> targets;
   std::uint64_t first_seed = 1;
   std::uint64_t shard = 0, shards = 1;
-  std::uint32_t repeat_permille = 50;  // share of runs that are repeated to compare digests
-  std::uint64_t shrink_events = 5'000'000;
+  std::uint32_t repeat_permille = 50;       // share of runs that are repeated to compare digests
+  std::uint64_t shrink_events = 5'000'000;  // 0: violations are stored as found, without another run
+  bool more_if_large = false;               // see ShrinkOptions
 
   const FuzzTarget& TargetOf(std::uint64_t run) const { return targets[run % targets.size()]; }
   std::uint64_t SeedOf(std::uint64_t run) const { return first_seed + run / targets.size(); }
@@ -51,6 +52,7 @@ struct Discovery {
   sim::Report report;  // of the run that found it
   ShrinkOutcome shrunk;
   std::string explanation;
+  std::string unshrunk{};  // the path of the seed file, if the plan shrinks nothing
 };
 
 struct FuzzCallbacks {
@@ -62,6 +64,9 @@ struct FuzzCallbacks {
   // Renders the page of a new cause. If it is unset or returns an empty string, the corpus gets no page.
   std::function<std::string(const scenarios::SeedFile&)> draw{};
   std::function<void(const FuzzTarget&, const sim::Report&)> count{};  // gets each run that is counted, in order
+  // Gets a violation and the path of its seed file, before it is shrunk.
+  std::function<void(const FuzzTarget&, const sim::Report&, const std::string&)> announce{};
+  std::function<void(const ShrinkOutcome&)> shrinking{};  // called between the shrinker's runs, before `progress`
 };
 
 // Runs the next piece of the campaign, up to run number `until`. On return, `results` holds all work done so far and

@@ -9,11 +9,12 @@
 #include "scenarios/format/text.h"
 #include "sim/fault.h"
 #include "sim/programs/plan.h"
-#include "sim/roles.h"
 #include "tools/binding/catalog.h"
+#include "tools/binding/coverage_axes.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/suggestion.h"
 #include "tools/views/assertion_report.h"
+#include "tools/views/debug_text.h"
 #include "tools/views/explain_text.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/parameter_text.h"
@@ -31,19 +32,37 @@ std::set<std::string> Protocols(const FuzzResults& results) {
   return protocols;
 }
 
+// A cell is named "protocol fault role phase", and only its role may contain spaces.
+CoverageAxes AxesIn(const FuzzResults& results, const std::string& protocol) {
+  CoverageAxes axes = CoverageAxesOf(protocol);
+  const std::string prefix = protocol + " ";
+  for (const auto& [name, runs] : results.cells) {
+    if (!name.starts_with(prefix)) continue;
+    const std::size_t role = name.find(' ', prefix.size()), phase = name.rfind(' ');
+    if (role < phase) axes.Include(name.substr(role + 1, phase - role - 1), name.substr(phase + 1));
+  }
+  return axes;
+}
+
 // The number of possible cells: for each protocol, every fault in every role and phase.
 std::size_t AllCells(const FuzzResults& results) {
-  return Protocols(results).size() * results.struck.size() * sim::kRoleNames.size() * sim::kPhaseNames.size();
+  std::size_t cells = 0;
+  for (const std::string& protocol : Protocols(results)) {
+    const CoverageAxes axes = AxesIn(results, protocol);
+    cells += results.struck.size() * axes.roles.size() * axes.phases.size();
+  }
+  return cells;
 }
 
 // "  not met     raft crash: leader joining, learner idle": a line for each protocol and fault with uncovered cells.
 std::string UnmetText(const FuzzResults& results) {
   std::string text;
   for (const std::string& protocol : Protocols(results)) {
+    const CoverageAxes axes = AxesIn(results, protocol);
     for (const auto& [fault, total] : results.struck) {
       std::string unmet;
-      for (const std::string_view role : sim::kRoleNames) {
-        for (const std::string_view phase : sim::kPhaseNames) {
+      for (const std::string_view role : axes.roles) {
+        for (const std::string_view phase : axes.phases) {
           const std::string where = std::string(role) + " " + std::string(phase);
           if (!results.cells.contains(protocol + " " + fault + " " + where))
             unmet += (unmet.empty() ? "" : ", ") + where;
@@ -168,14 +187,24 @@ std::string DiscoveryText(const FuzzTarget& target, const Discovery& discovery, 
   const ShrunkViolation& finding = discovery.finding;
   const sim::Violation& violation = *discovery.report.violation;
   const std::string smallest = ShellQuoted(folder + "/smallest.seed");
-  return style.Bad("VIOLATED") + "  " + finding.monitor + "  " + target.name() + ", seed " +
-         std::to_string(finding.seed) + ", event " + Grouped(violation.event) + ", " + Seconds(violation.time) +
-         "\n  " + scenarios::Printable(violation.explanation) + "\n  shrunk  " + finding.steps +
+  const std::string heading = style.Bad("VIOLATED") + "  " + finding.monitor + "  " + target.name() + ", seed " +
+                              std::to_string(finding.seed) + ", event " + Grouped(violation.event) + ", " +
+                              Seconds(violation.time) + "\n  " + scenarios::Printable(violation.explanation) + "\n" +
+                              StackText(violation);
+  if (!discovery.unshrunk.empty()) {
+    const std::string file = ShellQuoted(discovery.unshrunk) + "\n";
+    return heading + "  wrote   " + file + "  shrink  " + Suggest("shrink") + " " + file + "  replay  " +
+           Suggest("replay") + " " + file;
+  }
+  return heading + "  shrunk  " + finding.steps +
          (discovery.shrunk.finished
               ? ""
               : "; ended early, `" + Suggest("shrink") + " " + ShellQuoted(folder + "/first.seed") + "` goes further") +
          "\n" + discovery.explanation + "  wrote   " + smallest + "\n  view    " + ShellQuoted(folder + "/view.html") +
-         "\n  replay  " + Suggest("replay") + " " + smallest + "\n";
+         "\n  replay  " + Suggest("replay") + " " + smallest + "\n" +
+         (discovery.report.programs
+              ? ""
+              : "  debug   " + DebugCommand(folder + "/smallest.seed", discovery.shrunk.last.events) + "\n");
 }
 
 int CodeOf(const FuzzResults& results) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <numeric>
 #include <tuple>
 
 #include "scenarios/format/text.h"
@@ -41,7 +42,9 @@ std::vector<ShardProgress> Joined(std::vector<ShardProgress> shares) {
     next = std::min(next, shares[i].First());
   }
   for (const ShardProgress& share : shares) {
-    if (share.First() - next >= of) return shares;  // one is ahead of another
+    ShardProgress level = share;
+    level.next = next;
+    if (share.First() != level.First()) return shares;  // one is ahead of another
   }
   return {{0, 1, next, std::ranges::any_of(shares, &ShardProgress::unfinished)}};
 }
@@ -102,6 +105,13 @@ void ParseTargets(const Proto& proto, FuzzResults& results) {
 }
 
 }  // namespace
+
+std::uint64_t ShardProgress::Upcoming(std::uint64_t count) const {
+  const std::uint64_t rows_per_column = targets / std::gcd(targets, of);
+  const auto run_in = [&](std::uint64_t row) { return row * of + (index + row % targets / rows_per_column) % of; };
+  const std::uint64_t row = next / of;
+  return run_in(row + (run_in(row) < next ? 1 : 0) + count);
+}
 
 void FuzzResults::Add(const std::string& protocol, const sim::Report& report) {
   ++runs;
@@ -175,6 +185,7 @@ std::string PrintFuzzResults(const FuzzResults& results) {
     added.set_of(share.of);
     added.set_next(share.next);
     added.set_unfinished(share.unfinished);
+    added.set_rotates(share.targets > 1);
   }
   proto.set_runs(results.runs);
   proto.set_events(results.events);
@@ -254,7 +265,8 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
   for (const auto& share : proto.share()) {
     if (share.of() == 0 || share.index() >= share.of())
       return absl::InvalidArgumentError(where.Error("share", "want an index below `of`"));
-    results.shares.push_back({share.index(), share.of(), share.next(), share.unfinished()});
+    const std::uint64_t targets = share.rotates() ? std::max(proto.target_size(), 1) : 1;
+    results.shares.push_back({share.index(), share.of(), share.next(), share.unfinished(), targets});
   }
   if (results.shares.empty()) return absl::InvalidArgumentError(where.Error("share", "want at least one"));
   results.runs = proto.runs();
@@ -305,6 +317,8 @@ absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b) {
   }
   for (const ShardProgress& share : a.shares) {
     for (const ShardProgress& other : b.shares) {
+      if (share.of == other.of && share.targets != other.targets)
+        return differ("their builds divide the runs differently");
       if (!SameRuns(share, other) && share.of == other.of) continue;
       return differ("both have runs of shard " + std::to_string(other.index) + "/" + std::to_string(other.of));
     }

@@ -17,16 +17,22 @@
 
 namespace tools {
 
-// A shard's progress. The shard has the runs n with n % of == index; those below `next` are done.
+// A shard's progress. The runs form rows of `of`, and the shard has one run of each row; those below `next` are done.
+//
+// It begins in column `index`. If `of` and the number of targets T have a common divisor g, a column has only T / g of
+// the targets. So the shard rotates through g columns, and meets every target once in T rows.
 struct ShardProgress {
   std::uint64_t index = 0;
   std::uint64_t of = 1;
   std::uint64_t next = 0;
-  bool unfinished = false;  // its process is still running, or was interrupted, was killed or failed
+  bool unfinished = false;    // its process is still running, or was interrupted, was killed or failed
+  std::uint64_t targets = 1;  // 1: the shard stays in its column
   auto operator<=>(const ShardProgress&) const = default;
 
   // The shard's first run that is not done.
-  std::uint64_t First() const { return next <= index ? index : index + (next - index + of - 1) / of * of; }
+  [[nodiscard]] std::uint64_t First() const { return Upcoming(0); }
+  // Its run `count` places after that one.
+  [[nodiscard]] std::uint64_t Upcoming(std::uint64_t count) const;
 };
 
 // A violation that was shrunk.

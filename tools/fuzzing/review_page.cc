@@ -11,6 +11,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "scenarios/format/text.h"
+#include "tools/fuzzing/cause_sentence.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/number_text.h"
 #include "tools/support/shell_words.h"
@@ -259,8 +260,10 @@ class Causes {
     const std::string seed = (folder.starts_with('-') ? "./" : "") + folder + "/smallest.seed";
     std::error_code ignored;
     const bool pictured = std::filesystem::exists(page_folder_ / folder / "view.html", ignored);
+    const std::string sentence = CauseSentence(page_folder_ / seed);
     return Html::Element("b", first.cause) + " " + tag + " " + Html::Link(folder + "/explain.txt", "explanation") +
            (pictured ? ", " + Html::Link(folder + "/view.html", "picture") : Html()) +
+           (sentence.empty() ? Html() : Html::Element("p", sentence)) +
            Small(first.target + ", seed " + std::to_string(first.seed)) +
            Html::Element("code", Suggest("replay") + " " + ShellQuoted(seed));
   }

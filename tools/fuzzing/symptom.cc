@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/programs.h"
+#include "sim/node_crash.h"
 #include "tools/shrinking/signature.h"
 
 namespace tools {
@@ -26,10 +27,14 @@ const char* HarshestFault(const scenarios::SeedFile& file) {
 }  // namespace
 
 std::string SymptomOf(const scenarios::SeedFile& file) {
-  if (!scenarios::HasPrograms(file.scenario())) return "";
   const auto& cluster = file.scenario().cluster();
+  const sim::Violation violation{file.expected().monitor(), 0, {}, {}, file.expected().explanation()};
+  if (!scenarios::HasPrograms(file.scenario())) {
+    const std::string crash = sim::ShapeOfCrash(violation);
+    return crash.empty() ? "" : absl::StrCat(cluster.protocol(), ": ", crash);
+  }
   const std::string program = scenarios::NameOfProgram(cluster.programs(0)), &monitor = file.expected().monitor();
-  const std::string signature = SignatureOf({monitor, 0, {}, {}, file.expected().explanation()});
+  const std::string signature = SignatureOf(violation);
   if (signature != monitor) return absl::StrCat(program, ": ", signature);
   return absl::StrCat(program, ": ", JudgesReads(monitor) ? "wrong read" : monitor,
                       scenarios::MembersOf(cluster) == 1 ? " in one node" : " in a cluster", HarshestFault(file));

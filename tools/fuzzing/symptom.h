@@ -9,7 +9,8 @@
 
 namespace tools {
 
-// "etcd: wrong read in one node after a kill". The file must record a violation. Empty for a protocol.
+// "etcd: wrong read in one node after a kill". The file must record a violation.
+// Empty for a protocol, unless it has crashed.
 std::string SymptomOf(const scenarios::SeedFile& file);
 
 }  // namespace tools

@@ -10,6 +10,7 @@
 #include "protocols/core/params.h"
 #include "scenarios/swarm/swarm.h"
 #include "tools/shrinking/reduce.h"
+#include "tools/shrinking/reduce_tiers.h"
 
 namespace scenarios {
 namespace {
@@ -43,6 +44,40 @@ void TakeOne(std::vector<SeedFile> versions, SeedFile& file, Dice& dice) {
   if (!versions.empty()) file = std::move(versions[dice.Below(versions.size())]);
 }
 
+// Resets the links together with the protocol's timeouts, since either rarely works without the other.
+void ResetTiming(SeedFile& file) {
+  auto& cluster = *file.mutable_scenario()->mutable_cluster();
+  cluster.clear_network();
+  cluster.clear_clients();
+  cluster.clear_exports();
+  if (!cluster.disk().no_sync()) cluster.clear_disk();
+  for (int i = cluster.config_size(); i-- > 0;) {
+    if (core::ParseBetween(cluster.config(i).value()).ok()) cluster.mutable_config()->DeleteSubrange(i, 1);
+  }
+}
+
+// Divides a duration or a range. Other text stays.
+void Divide(std::string& text, int divisor) {
+  const absl::StatusOr<core::Between> range = core::ParseBetween(text);
+  if (!range.ok()) return;
+  text = core::FormatDuration(range->min / divisor);
+  if (range->max > range->min) text += ".." + core::FormatDuration(range->max / divisor);
+}
+
+constexpr int kSpeeds[] = {1, 2, 3, 5, 8, 12, 20, 32, 50, 80};
+
+SeedFile AtDefaultTiming(SeedFile file, int speed) {
+  ResetTiming(file);
+  for (std::string* time : TimesOf(file)) Divide(*time, speed);
+  auto& scenario = *file.mutable_scenario();
+  scenario.mutable_run()->clear_warm_up();
+  if (scenario.has_workload()) scenario.mutable_workload()->clear_think();
+  if (scenario.traces().has_generated())
+    Divide(*scenario.mutable_traces()->mutable_generated()->mutable_every(), speed);
+  if (std::vector<SeedFile> hasty = AskingLess(file); !hasty.empty()) file = std::move(hasty.back());
+  return SettlingLess(file).value_or(file);
+}
+
 class Sketcher {
  public:
   Sketcher(const SeedFile& file, std::uint64_t number) : file_(file), dice_(number) {}
@@ -63,6 +98,10 @@ class Sketcher {
     if (candidate.scenario().has_traces()) DrawSome(file_.input(), *candidate.mutable_input());
     if (Below(2) == 0) TakeOne(AskingLess(candidate), candidate, dice_);
     if (Below(2) == 0) TakeOne(WithFewerClients(candidate), candidate, dice_);
+    for (std::uint64_t count = Below(1 + kMostOfAKind); count > 0; --count) {
+      TakeOne(WithSimplerTiers(candidate), candidate, dice_);
+      TakeOne(WithFewerSpans(candidate), candidate, dice_);
+    }
     return SettlingLess(candidate).value_or(std::move(candidate));
   }
 
@@ -88,11 +127,12 @@ class Sketcher {
     return candidate;
   }
 
-  // Keeps all settings, none, or a random subset.
+  // Keeps all settings, none, a random subset, or all but the timing.
   void DrawSettings(SeedFile& candidate) {
-    const std::uint64_t which = Below(3);
+    const std::uint64_t which = Below(4);
     if (which == 0) candidate = WithoutSettingsIf(std::move(candidate), [] { return true; });
     if (which == 1) candidate = WithoutSettingsIf(std::move(candidate), [&] { return Below(2) == 0; });
+    if (which == 2) ResetTiming(candidate);
   }
 
   void DrawWindows(google::protobuf::RepeatedPtrField<Window>& windows) {
@@ -105,8 +145,11 @@ class Sketcher {
       window.set_end(core::FormatDuration(times.second));
       window.clear_when();
       if (window.nodes().empty()) continue;  // the fault affects links
+      const std::uint32_t victim = window.nodes(static_cast<int>(Below(window.nodes_size())));
+      const std::uint32_t cluster = file_.scenario().cluster().nodes();
+      const bool in_tier = victim >= cluster && !file_.scenario().traces().tiers().empty();
       window.clear_nodes();
-      window.add_nodes(static_cast<std::uint32_t>(Below(nodes_)));
+      window.add_nodes(in_tier ? victim - cluster + nodes_ : static_cast<std::uint32_t>(Below(nodes_)));
     }
   }
 
@@ -176,11 +219,17 @@ void MoveOneTime(SeedFile& file, Dice& dice) {
 
 }  // namespace
 
+std::vector<SeedFile> WithDefaultTiming(const SeedFile& file) {
+  std::vector<SeedFile> versions;
+  for (const int speed : kSpeeds) versions.push_back(AtDefaultTiming(file, speed));
+  return versions;
+}
+
 SeedFile MutatedCandidate(const SeedFile& file, std::uint64_t number) {
   Dice dice(number);
   SeedFile varied = file;
   for (std::uint64_t changes = dice.Below(1 + kMostChanges); changes > 0; --changes) {
-    switch (dice.Below(8)) {
+    switch (dice.Below(10)) {
       case 0:
         varied = OneSooner(std::move(varied), [&](std::size_t count) { return dice.Below(count); });
         break;
@@ -196,10 +245,18 @@ SeedFile MutatedCandidate(const SeedFile& file, std::uint64_t number) {
       case 4:
         TakeOne(WithFewerClients(varied), varied, dice);
         break;
+      case 5:
+        TakeOne(dice.Below(2) == 0 ? WithSimplerTiers(varied) : WithFewerSpans(varied), varied, dice);
+        break;
+      case 6:
+        if (auto less = SettlingLess(varied)) varied = *std::move(less);
+        break;
       default:
         varied = WithoutSome(varied, dice);
     }
   }
+  // A rare violation is likelier under its own seed.
+  if (dice.Below(2) == 0 && varied.SerializeAsString() != file.SerializeAsString()) return varied;
   varied.set_seed(std::to_string(1 + dice.Below(kSeeds)));
   return varied;
 }

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <vector>
 
 #include "scenarios/scenario.pb.h"
 
@@ -16,14 +17,18 @@ namespace scenarios {
 // * at most `most_nodes` nodes;
 // * at most three each of the file's faults, requests and recorded exports, at new times and on new nodes;
 // * sometimes, up to three requests of new clients in place of a generated load;
-// * all, some or none of the settings;
+// * all, some or none of the settings, and often simpler tiers;
 // * the shortest safe settle time.
 faultline::scenarios::SeedFile RandomCandidate(const faultline::scenarios::SeedFile& file, std::uint32_t most_nodes,
                                                std::uint64_t number);
 
-// Returns the mutation of `file` that `number` selects: a new seed and up to four changes. A change removes parts,
-// nodes or load, makes all times earlier, or moves one time. The result may be an invalid seed file.
+// Returns the mutation of `file` that `number` selects: up to four changes, and often a new seed. A change removes
+// parts, nodes, tiers or load, makes all times earlier, or moves one time. The result may be an invalid seed file.
 faultline::scenarios::SeedFile MutatedCandidate(const faultline::scenarios::SeedFile& file, std::uint64_t number);
+
+// Candidates with the default links, disks and timeouts. Those are usually faster by an unknown factor, so each
+// candidate speeds the storm up by another one.
+std::vector<faultline::scenarios::SeedFile> WithDefaultTiming(const faultline::scenarios::SeedFile& file);
 
 // Released names.
 inline faultline::scenarios::SeedFile Sketch(const faultline::scenarios::SeedFile& file, std::uint32_t most_nodes,

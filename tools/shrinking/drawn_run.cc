@@ -32,8 +32,10 @@ absl::StatusOr<sim::Report> ReportOfRun(const SeedFile& run) {
 
 }  // namespace
 
-SeedFile DrawRun(const std::string& protocol, std::uint64_t seed, const std::string& scenario) {
-  const std::vector<std::string> sets = {"cluster.protocol=" + protocol};
+SeedFile DrawRun(const std::string& protocol, std::uint64_t seed, const std::string& scenario,
+                 const std::vector<std::string>& overrides) {
+  std::vector<std::string> sets = {"cluster.protocol=" + protocol};
+  sets.insert(sets.end(), overrides.begin(), overrides.end());
   const Experiment experiment =
       OrThrow(ForSeed(OrThrow(Prepare(OrThrow(scenarios::LoadScenario(scenario, sets)), "")), seed));
   const sim::Report report = OrThrow(Run(experiment, {.seed = seed, .trail = true}));

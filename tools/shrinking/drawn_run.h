@@ -10,8 +10,10 @@
 namespace tools {
 
 // The run that this seed draws, whatever its outcome, with its faults and requests as removable parts. `scenario` is a
-// file or a shipped name. Throws std::invalid_argument if the run cannot be drawn.
-scenarios::SeedFile DrawRun(const std::string& protocol, std::uint64_t seed, const std::string& scenario = "swarm");
+// file or a shipped name. Each override is a `--set`, such as "cluster.nodes=3". Throws std::invalid_argument if the
+// run cannot be drawn.
+scenarios::SeedFile DrawRun(const std::string& protocol, std::uint64_t seed, const std::string& scenario = "swarm",
+                            const std::vector<std::string>& overrides = {});
 
 // The run's violation, such as "vote-once: n1 voted twice in t3". Empty if the run finished without one.
 // Otherwise the text begins with "could not run", or with "inconclusive" if work was still pending.

@@ -9,6 +9,7 @@
 
 #include "google/protobuf/descriptor.h"
 #include "google/protobuf/message.h"
+#include "invariants/backstops.h"
 #include "protocols/core/params.h"
 #include "scenarios/format/programs.h"
 #include "scenarios/format/text.h"
@@ -69,6 +70,8 @@ void AddSettings(Message& message, const std::string& prefix, std::vector<Settin
   for (const FieldDescriptor* field : fields) {
     const std::string path = prefix + field->name();
     if (field->is_repeated() || IsFixed(path)) continue;
+    // Without it, a violation after a trial's last event could replace the backstop's.
+    if (path == "run.until" && std::ranges::count(invariants::kBackstops, ValueOf(message, *field)) > 0) continue;
     if (field->cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE) {
       AddSettings(*reflection.MutableMessage(&message, field), path + ".", settings);
     } else {
@@ -631,6 +634,15 @@ std::vector<SeedFile> WithFewerNodes(const SeedFile& file) {
     smaller.push_back(WithNodes(file, nodes, true));
   }
   return smaller;
+}
+
+void ForgetNodes(SeedFile& file, std::uint32_t first, std::uint32_t count) {
+  const auto place = [&](std::uint32_t node) -> std::optional<std::uint32_t> {
+    if (node < first) return node;
+    return node < first + count ? std::nullopt : std::optional(node - count);
+  };
+  ChangeVictims(file, place);
+  ChangeNamedNodes(file, place);
 }
 
 std::vector<SeedFile> WithFewerClients(const SeedFile& file) {

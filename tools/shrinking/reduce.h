@@ -84,6 +84,9 @@ std::vector<SeedFile> WithLeastCounts(const SeedFile& file, const std::vector<co
 // nodes.
 std::vector<SeedFile> WithFewerNodes(const SeedFile& file);
 
+// Drops the faults of the nodes in [first, first + count), and renumbers the later nodes in all faults.
+void ForgetNodes(SeedFile& file, std::uint32_t first, std::uint32_t count);
+
 // Candidates with fewer clients, the fewest first. They keep the clients that still have requests, renumbered from 0.
 // Some keep a few more, because all clients send requests after the storm. The last candidate does not renumber.
 std::vector<SeedFile> WithFewerClients(const SeedFile& file);

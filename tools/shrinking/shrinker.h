@@ -39,6 +39,7 @@ struct ShrinkOptions {
   std::uint32_t jobs = 1;
   std::uint64_t max_events = 45'000'000;  // budget for all runs together; starting a run costs 350
   const std::atomic<bool>* stop = nullptr;
+  bool more_if_large = false;  // a protocol's run that is still large gets up to five times the budget
 };
 
 struct ShrinkOutcome {
@@ -49,6 +50,7 @@ struct ShrinkOutcome {
   bool finished = false;     // nothing smaller was found; false: out of budget, or stopped
   // Only for programs, whose runs are too slow to repeat: `last` as Recorded would return it.
   std::optional<scenarios::SeedFile> recorded{};
+  std::string signature{};  // that every version of a protocol's run must have; see signature.h. Empty: any
 };
 
 // Converts a run, made with a trail, to a seed file without expectations. Client requests, application exports and

@@ -4,6 +4,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
+#include "sim/node_crash.h"
 #include "sim/pattern.h"
 
 namespace tools {
@@ -32,6 +33,7 @@ std::string SignatureOf(const sim::Violation& violation) {
     const std::size_t after_node = text.find(' ') + 1;
     return violation.monitor + ": " + text.substr(after_node, text.find("; details: ") - after_node);
   }
+  if (const std::string crash = sim::ShapeOfCrash(violation); !crash.empty()) return violation.monitor + ": " + crash;
   const std::size_t log = text.find(kBeforeLog);
   if (log == text.npos) return violation.monitor;
   return violation.monitor + ": " + sim::ShapeOf(FatalLine(text.substr(log + kBeforeLog.size())));

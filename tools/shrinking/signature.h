@@ -1,4 +1,4 @@
-// Signature: tells the failures of programs apart.
+// Signature: tells the failures of programs, and the crashes of nodes, apart.
 //
 // All crashes violate one invariant, whatever their causes. Their messages differ, but so do the times, nodes and
 // offsets within one message. So a signature has the message without its numbers.

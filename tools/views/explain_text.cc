@@ -1,12 +1,15 @@
 #include "tools/views/explain_text.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <string_view>
 #include <utility>
 
 #include "scenarios/format/programs.h"
 #include "scenarios/format/text.h"
+#include "tools/experiments/folding.h"
+#include "tools/views/debug_text.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/judgement_json.h"
 #include "tools/views/judgement_text.h"
@@ -40,18 +43,97 @@ bool TellsOfFault(const Step& step) {
 // `whole`: never cut the text.
 std::string Told(const std::string& text, bool whole) { return whole ? scenarios::Printable(text) : Readable(text); }
 
-std::string StepText(const Step& step, bool whole, const Style& style) {
+// The columns before a step's text.
+std::string StepMargin(std::string event = "", std::string time = "") {
+  constexpr std::size_t kEventWidth = 7, kTimeWidth = 12;
+  event.insert(0, kEventWidth - std::min(event.size(), kEventWidth), ' ');
+  time.resize(std::max(time.size(), kTimeWidth), ' ');
+  return event + "  " + time + " ";
+}
+
+// "(duplicate of event 9; late: sent at event 7, 0.613 s earlier, overtaken by event 14)".
+std::string MarksText(const DeliveryMarks& marks) {
+  const std::string sent = "at event " + std::to_string(marks.sent);
   std::string text;
-  std::string time = Seconds(step.time);
-  for (const std::string& line : step.lines) {
+  if (marks.duplicate_of != 0) text += "; duplicate of event " + std::to_string(marks.duplicate_of);
+  if (marks.late()) text += "; late: sent " + sent + ", " + Seconds(marks.delay) + " earlier";
+  if (marks.overtaken_by != 0) text += ", overtaken by event " + std::to_string(marks.overtaken_by);
+  if (marks.before_sync) text += marks.late() ? "; sent before a sync" : "; sent before a sync, " + sent;
+  return text.replace(0, 2, "(") + ")";
+}
+
+void WriteMarks(const DeliveryMarks& marks, FieldWriter& out) {
+  out.Key("marks");
+  out.BeginObject();
+  out.Whole("sent_event", marks.sent);
+  out.Time("delay_ns", marks.delay);
+  out.Flag("late", marks.late());
+  out.Flag("before_sync", marks.before_sync);
+  if (marks.overtaken_by != 0) out.Whole("overtaken_by", marks.overtaken_by);
+  if (marks.duplicate_of != 0) out.Whole("duplicate_of", marks.duplicate_of);
+  out.EndObject();
+}
+
+// As on the page, the facts that nodes announce at the start of the run are event 0.
+std::string StepText(const Step& step, const Explanation& explanation, bool whole, const Style& style) {
+  const std::string& folded = explanation.folded_layer;
+  const std::size_t first_own = step.event == 1 ? explanation.start_lines : 0;
+  std::string text, margin = StepMargin("0", Seconds({}));
+  for (std::size_t i = 0; i < step.lines.size(); ++i) {
+    const std::string& line = step.lines[i];
+    if (i == first_own) margin = StepMargin(std::to_string(step.event), Seconds(step.time));
+    if (!folded.empty() && AnnouncesConsensus(line)) continue;
     const std::string told = Told(line, whole);
-    text += "  " + std::string(time.empty() ? 12 : 0, ' ') + time +
-            std::string(time.empty() ? 0 : 12 - std::min<std::size_t>(time.size(), 12), ' ') + "  " +
-            (line.starts_with("fault ") ? style.Doubtful(told) : told) + "\n";
-    time.clear();
+    text += std::exchange(margin, StepMargin()) + (line.starts_with("fault ") ? style.Doubtful(told) : told) + "\n";
+    if (i == first_own && step.marks) text += margin + style.Doubtful(MarksText(*step.marks)) + "\n";
   }
-  for (const std::string& change : step.changes) text += "                  " + Told(change, whole) + "\n";
+  for (const std::string& change : step.changes) {
+    if (!IsChangeOfLayer(change, folded)) text += StepMargin() + "  " + Told(change, whole) + "\n";
+  }
   return text;
+}
+
+// The last `most` steps that are not folded, and the earlier faults and requests that show the violation.
+std::vector<const Step*> ShownSteps(const Explanation& explanation, std::size_t most) {
+  std::vector<const Step*> shown;
+  for (std::size_t i = explanation.steps.size(); i-- > 0;) {
+    const Step& step = explanation.steps[i];
+    if (!step.folded && (shown.size() < most || TellsOfFault(step) || step.seen)) shown.push_back(&step);
+  }
+  std::ranges::reverse(shown);
+  return shown;
+}
+
+std::string OmissionsText(const Explanation& explanation, std::size_t shown) {
+  const auto folded = static_cast<std::size_t>(std::ranges::count_if(explanation.steps, &Step::folded));
+  std::string text;
+  if (folded > 0) {
+    text += "folded        the consensus layer `" + explanation.folded_layer + "`: " + Count(folded, "step") +
+            ", its facts and its fields; --verbose shows them\n";
+  }
+  if (explanation.changes_from > 0) {
+    text += "left out      the fields of nodes up to event " + Grouped(explanation.changes_from) +
+            "; --verbose shows them\n";
+  }
+  if (const std::size_t earlier = explanation.steps.size() - folded - shown; earlier > 0)
+    text += "left out      " + Count(earlier, "earlier step") + "; --verbose shows all\n";
+  return text;
+}
+
+// "holding: n0 n1; resource: n2". Nodes that are merely up are left out.
+std::string NodeStatesText(const std::vector<std::string>& states) {
+  constexpr std::size_t kMostNamed = 9;
+  std::map<std::string, std::vector<std::size_t>> nodes_in;
+  for (std::size_t node = 0; node < states.size(); ++node) {
+    if (states[node] != "up") nodes_in[states[node]].push_back(node);
+  }
+  std::string text;
+  for (const auto& [state, nodes] : nodes_in) {
+    text += (text.empty() ? "at that time  " : "; ") + Readable(state) + ":";
+    for (std::size_t i = 0; i < std::min(nodes.size(), kMostNamed); ++i) text += " n" + std::to_string(nodes[i]);
+    if (nodes.size() > kMostNamed) text += " and " + Grouped(nodes.size() - kMostNamed) + " more";
+  }
+  return text.empty() ? "" : text + "\n";
 }
 
 std::string WholePercent(std::uint64_t part, std::uint64_t whole) {
@@ -82,8 +164,11 @@ std::string OddsText(const Explanation& explanation) {
 std::string BeliefsText(const Explanation& explanation, bool whole) {
   std::string text;
   for (const auto& [node, fields] : explanation.beliefs) {
-    text += "  state of " + node + "\n";
-    for (const auto& [field, value] : fields) text += "    " + field + ": " + Told(value, whole) + "\n";
+    std::string heading = "  state of " + node + "\n";
+    for (const auto& [field, value] : fields) {
+      if (IsFieldOfLayer(field, explanation.folded_layer)) continue;
+      text += std::exchange(heading, "") + "    " + field + ": " + Told(value, whole) + "\n";
+    }
   }
   return text;
 }
@@ -95,7 +180,7 @@ std::string ExplanationHeading(const sim::Report& report) {
 
 std::string ExplainedViolation(const sim::Violation& violation, const Style& style) {
   return style.Bad("VIOLATED") + "      " + violation.monitor + ", event " + Grouped(violation.event) + ", " +
-         Seconds(violation.time) + "\n  " + scenarios::Printable(violation.explanation) + "\n";
+         Seconds(violation.time) + "\n  " + scenarios::Printable(violation.explanation) + "\n" + StackText(violation);
 }
 
 std::string ExplanationOfPrograms(const Explanation& explanation, const Style& style) {
@@ -177,24 +262,13 @@ std::string ExplanationText(const Explanation& explanation, std::size_t most, co
   if (explanation.story) return ExplanationOfPrograms(explanation, style);
   const sim::Violation& violation = *explanation.report.violation;
   const bool whole = most == SIZE_MAX;
+  const std::vector<const Step*> shown = ShownSteps(explanation, most);
   std::string text = ExplanationHeading(explanation.report) + Grouped(explanation.past) + " of " +
-                     Grouped(violation.event) + " events are in its causal past, " + Grouped(explanation.steps.size()) +
-                     " of them are shown\n";
-  const std::size_t first = explanation.steps.size() - std::min(most, explanation.steps.size());
-  std::size_t left_out = 0;
-  for (std::size_t i = 0; i < explanation.steps.size(); ++i) {
-    if (i >= first || TellsOfFault(explanation.steps[i]) || explanation.steps[i].seen) {
-      text += StepText(explanation.steps[i], whole, style);
-    } else {
-      ++left_out;
-    }
-  }
-  text += ExplainedViolation(violation, style);
-  if (explanation.report.trail.changes_until < violation.event) {
-    text += "left out      the states of nodes after event " + Grouped(explanation.report.trail.changes_until) +
-            ": --verbose shows them\n";
-  }
-  if (left_out > 0) text += "left out      " + Grouped(left_out) + " earlier steps; --verbose shows all\n";
+                     Grouped(violation.event) + " events are in its causal past, " + Grouped(shown.size()) +
+                     " of them are shown\n  event  time\n";
+  for (const Step* step : shown) text += StepText(*step, explanation, whole, style);
+  text += ExplainedViolation(violation, style) + NodeStatesText(explanation.states) +
+          OmissionsText(explanation, shown.size());
   if (explanation.seen) text += "as seen by its clients\n" + CounterexampleText(explanation.history, *explanation.seen);
   return text + BeliefsText(explanation, whole) + OddsText(explanation);
 }
@@ -225,6 +299,8 @@ std::string ExplanationJson(const Explanation& explanation) {
       for (const std::string& text : *texts) out.String(scenarios::Printable(text));
       out.EndArray();
     }
+    if (step.marks) WriteMarks(*step.marks, out);
+    if (step.folded) out.Flag("folded", true);
     out.EndObject();
   }
   out.EndArray();
@@ -240,6 +316,7 @@ std::string ExplanationJson(const Explanation& explanation) {
   }
   out.EndArray();
   if (explanation.story) WriteStory(*explanation.story, explanation.story->most_explained, out);
+  if (!explanation.folded_layer.empty()) out.Text("folded_layer", explanation.folded_layer);
   out.EndObject();
   return out.Take() + "\n";
 }

@@ -139,6 +139,12 @@ void Write(const sim::Violation& violation, Writer& out) {
   out.Whole("time_ns", static_cast<std::uint64_t>(violation.time.count()));
   out.Text("node", violation.node ? "n" + std::to_string(core::Number(*violation.node)) : "");
   out.Text("explanation", violation.explanation);
+  if (!violation.stack.empty()) {
+    out.Key("stack");
+    out.BeginArray();
+    for (const std::string& function : violation.stack) out.String(scenarios::Printable(function));
+    out.EndArray();
+  }
   out.EndObject();
 }
 

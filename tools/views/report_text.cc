@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "protocols/core/params.h"
 #include "protocols/core/text.h"
@@ -11,8 +12,10 @@
 #include "scenarios/format/text.h"
 #include "sim/programs/report.h"
 #include "tools/binding/catalog.h"
+#include "tools/binding/coverage_axes.h"
 #include "tools/experiments/verdict.h"
 #include "tools/views/assertion_report.h"
+#include "tools/views/debug_text.h"
 #include "tools/views/parameter_text.h"
 #include "tools/views/programs_report.h"
 #include "tools/views/tier_report.h"
@@ -172,58 +175,66 @@ std::string Moment(const sim::Report& report) {
 }
 
 // Whether any fault hit a node of this role. Many protocols have no leaders.
-bool IsMet(const std::map<std::string, Coverage>& coverage, std::size_t role) {
-  return std::any_of(coverage.begin(), coverage.end(), [role](const auto& kind) {
-    const auto& cells = kind.second[role];
-    return std::any_of(cells.begin(), cells.end(), [](std::uint64_t victims) { return victims != 0; });
+bool IsMet(const Summary& summary, std::string_view role) {
+  return std::ranges::any_of(summary.cells, [role](const auto& kind) {
+    return std::ranges::any_of(kind.second, [role](const auto& cell) { return cell.first.first == role; });
   });
 }
 
-// For each kind of fault, its victims by role and phase, and the combinations that it never hit.
-std::string CoverageText(const std::map<std::string, Coverage>& coverage) {
+// For each kind of fault, its victims in this role by phase.
+std::string VictimsText(const Summary& summary, const std::string& role, const std::vector<std::string>& phases) {
   constexpr std::size_t kCellWidth = 11;
-  std::string text;
-  for (std::size_t role = 0; role < sim::kRoleNames.size(); ++role) {
-    if (!IsMet(coverage, role)) continue;
-    text += Label(text.empty() ? "coverage" : "") + Padded("of a " + std::string(sim::kRoleNames[role]), kKindWidth);
-    for (const std::string_view phase : sim::kPhaseNames) text += Padded(std::string(phase), kCellWidth);
-    text += "\n";
-    for (const auto& [kind, cells] : coverage) {
-      text += Label("") + Padded("  " + kind, kKindWidth);
-      for (const std::uint64_t victims : cells[role]) text += Padded(victims == 0 ? "-" : Grouped(victims), kCellWidth);
-      text += "\n";
+  const auto width = [](const std::string& phase) { return phase.size() < kCellWidth ? kCellWidth : phase.size() + 1; };
+  std::string text = Padded("of a " + role, kKindWidth);
+  for (const std::string& phase : phases) text += Padded(phase, width(phase));
+  for (const auto& [kind, cells] : summary.cells) {
+    text += "\n" + Label("") + Padded("  " + kind, kKindWidth);
+    for (const std::string& phase : phases) {
+      const auto cell = cells.find({role, phase});
+      text += Padded(cell == cells.end() ? "-" : Grouped(cell->second), width(phase));
     }
   }
-  return text;
+  return text + "\n";
 }
 
-std::string EmptyCells(const std::map<std::string, Coverage>& coverage) {
-  if (coverage.empty()) return "";
+std::string EmptyCells(const Summary& summary, const CoverageAxes& axes) {
   std::string text;
-  std::size_t cells = 0, empty = 0;
-  for (std::size_t role = 0; role < sim::kRoleNames.size(); ++role) {
-    if (!IsMet(coverage, role)) {
-      cells += coverage.size() * sim::kPhaseNames.size();
-      empty += coverage.size() * sim::kPhaseNames.size();
-      text += Label("") + "never a " + std::string(sim::kRoleNames[role]) + ": by any fault\n";
+  const std::size_t cells = summary.cells.size() * axes.roles.size() * axes.phases.size();
+  std::size_t empty = 0;
+  for (const std::string& role : axes.roles) {
+    if (!IsMet(summary, role)) {
+      empty += summary.cells.size() * axes.phases.size();
+      absl::StrAppend(&text, Label(""), "never a ", role, ": by any fault\n");
       continue;
     }
-    for (std::size_t phase = 0; phase < sim::kPhaseNames.size(); ++phase) {
+    for (const std::string& phase : axes.phases) {
       std::string kinds;
       std::size_t missing = 0;
-      for (const auto& [kind, struck] : coverage) {
-        ++cells;
-        if (struck[role][phase] != 0) continue;
+      for (const auto& [kind, struck] : summary.cells) {
+        if (struck.contains({role, phase})) continue;
         ++missing;
         kinds += " " + kind;
       }
       empty += missing;
       if (missing == 0) continue;
-      text += Label("") + "never a " + std::string(sim::kRoleNames[role]) + " " + std::string(sim::kPhaseNames[phase]) +
-              ":" + (missing == coverage.size() ? " by any fault" : kinds) + "\n";
+      absl::StrAppend(&text, Label(""), "never a ", role, " ", phase, ":",
+                      missing == summary.cells.size() ? " by any fault" : kinds, "\n");
     }
   }
   return Label("cells") + Grouped(cells - empty) + " of " + Grouped(cells) + " fault x role x phase were met\n" + text;
+}
+
+// The victims by role and phase, and the combinations that no fault hit.
+std::string CoverageText(const Summary& summary, CoverageAxes axes) {
+  if (summary.cells.empty()) return "";
+  for (const auto& [kind, cells] : summary.cells) {
+    for (const auto& [cell, victims] : cells) axes.Include(cell.first, cell.second);
+  }
+  std::string text;
+  for (const std::string& role : axes.roles) {
+    if (IsMet(summary, role)) text += Label(text.empty() ? "coverage" : "") + VictimsText(summary, role, axes.phases);
+  }
+  return text + EmptyCells(summary, axes);
 }
 
 std::string MonitorTotalLine(const std::string& name, const MonitorTotal& total, const Style& style) {
@@ -438,7 +449,7 @@ std::string ViolationText(const sim::Plan& plan, const sim::Report& report, cons
   const sim::Violation& violation = *report.violation;
   std::string text = "\n" + style.Bad("VIOLATED") + "  " + violation.monitor + "  in " + plan.name + ", seed " +
                      std::to_string(report.seed) + ", " + Moment(report) + "\n  " +
-                     scenarios::Printable(violation.explanation) + "\n";
+                     scenarios::Printable(violation.explanation) + "\n" + StackText(violation);
   if (!tail.empty()) text += "  the last " + Count(tail.size(), "line") + " of the recording:\n";
   for (const std::string& line : tail) text += "    " + Readable(line) + "\n";
   return text;
@@ -467,7 +478,7 @@ std::string SummaryText(const sim::Plan& plan, const Summary& summary, const Sty
     text += FactTotalLine(std::exchange(label, ""), name, total, style);
   }
   text += MessagesLine(summary.messages) + LoadLines(summary) + NoteLines(summary);
-  if (plan.pooled) text += CoverageText(summary.coverage) + EmptyCells(summary.coverage);
+  if (plan.pooled) text += CoverageText(summary, CoverageAxesOf(plan.protocol));
   if (const auto protocol = Catalog().find(plan.protocol);
       protocol != Catalog().end() && !summary.parameters.met.empty()) {
     constexpr std::size_t kMostNames = 12;

@@ -119,7 +119,20 @@ struct Exporter {
     }
     for (std::uint32_t member = 0; member < shares.size(); ++member) {
       if (shares[member].empty()) continue;
+      AnnounceRoutes(shares[member], member, context);
       queues[member].Offer(context.Join(shares[member]), RouteOf(member, context), context, ticket);
+    }
+  }
+  void AnnounceRoutes(const Spans& share, std::uint32_t member, const Context& context) const {
+    if (ConfigIn(context).resolver->routing_key == RoutingKey::kService) return;
+    core::Fingerprint addresses;
+    for (const std::uint32_t part : {context.tier.nodes.first, place, receivers.first}) core::Absorb(addresses, part);
+    core::Absorb(addresses, resolver.addresses);
+    const std::uint64_t hash = addresses.Finished().low;
+    for (std::size_t i = 0; i < share.size(); ++i) {
+      const TraceId trace = share[i].summary().trace;
+      if (i == 0 || trace != share[i - 1].summary().trace)
+        context.env.Announce(facts::TraceRouted{ToFact(trace), resolver.listed, hash, member});
     }
   }
 

@@ -159,7 +159,10 @@ struct Pipeline {
     if (context.tier.hands_over()) hand_over.Leave(context);
   }
   bool Drained() const { return process.phase == Phase::kClosing && process.timer == kNever; }
-  void Stop(const Context& context) { LoseMemory(DiscardReason::kShutdown, context); }
+  void Stop(const Context& context) {
+    if (Drained()) context.env.Announce(facts::CollectorDrained{FlushesEverything(context.tier)});
+    LoseMemory(DiscardReason::kShutdown, context);
+  }
 
   // Runs after every handler.
   void EndStep(const Context& step) {
@@ -291,6 +294,10 @@ struct Pipeline {
       BatchByTrace(sampler.DecideUntil(kNever, context), context);
     while (!batcher.spans.empty()) process.outbox.Add(batcher.Cut(*context.tier.batch));
     Advance(context);
+  }
+  static bool FlushesEverything(const Tier& tier) {
+    const bool drops_pending = tier.tail_sampling && tier.tail_sampling->drop_pending_traces_on_shutdown;
+    return !drops_pending && !tier.groupbytrace && !tier.exporters_stop_first;
   }
   void CloseExporters(const Context& context) {
     for (Exporter& exporter : exporters) exporter.Close(context);

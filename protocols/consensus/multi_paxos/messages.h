@@ -88,6 +88,7 @@ struct Config {
   void ForEachSilentFact(F&& f) const {
     if (reads != Reads::kIndex && reads != Reads::kLease) f(facts::ReadPermitted{});
   }
+  static bool SteadyUnderLoad() { return true; }
 
   // The recovery timeout: how long a healthy cluster may take to resume work. One election.
   core::Duration RecoveryTimeout() const { return election_timeout.max; }

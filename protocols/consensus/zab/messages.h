@@ -83,6 +83,7 @@ struct Config {
   std::uint32_t Voters() const { return nodes - std::min(observers.value_or(0), nodes - 1); }
   std::uint32_t Electorate() const { return Voters(); }
   std::uint64_t CounterLimit() const { return counter_limit.value_or(0xFFFFFFFF); }
+  bool SteadyUnderLoad() const { return !counter_limit; }  // an exhausted counter ends the epoch
 
   facts::Promise Promises() const {
     return reads <= Reads::kSync ? facts::Promise::kLinearizability : facts::Promise::kSequentialConsistency;

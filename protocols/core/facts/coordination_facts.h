@@ -88,6 +88,13 @@ struct ResourceAccessed {
   SessionId holder;
   std::optional<std::uint64_t> token;  // none: the resource checks no tokens
 };
+// This resource is a counter that starts at 0, and each write is meant to increment it.
+struct CounterAccessed {
+  static constexpr bool kOptional = true;
+  SessionId holder;
+  bool write{};
+  std::uint64_t value{};  // after the access
+};
 // This resource has refused an access, because it has seen a higher token.
 struct AccessRefused {
   std::uint32_t lock{};

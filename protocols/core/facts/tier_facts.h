@@ -28,6 +28,19 @@ struct CollectorStarted {
 };
 // Promises that every span that this collector acknowledges reaches its destinations.
 struct DeliveryPromised {};
+// This collector has finished a graceful shutdown before its deadline, and stops now.
+struct CollectorDrained {
+  static constexpr bool kOptional = true;
+  bool flushes{};  // false: its configuration drops some spans at every shutdown
+};
+// This balancer has chosen a member of the next tier by the trace's id.
+struct TraceRouted {
+  static constexpr bool kOptional = true;
+  TraceId trace;
+  std::uint64_t listed{};     // one bit for each member on its list
+  std::uint64_t addresses{};  // a hash of the exporter's identity and its members' addresses
+  std::uint32_t member{};
+};
 
 // --- custody of spans --------------------------------------------------------------
 
@@ -161,8 +174,9 @@ struct ReportMerged {
   std::uint64_t reports{};  // the number of reports in the record after the merge
 };
 
-using OfTiers = std::variant<CollectorStarted, DeliveryPromised, SpanAccepted, SpanForwarded, SpanFiled, SpanDiscarded,
-                             CollectorLevel, ExportAttempted, AttemptEnded, TraceDecided, TraceFinalized, SpanAdjusted,
-                             ReplicaStarted, ReportMerged, DecisionsCached, TraceFetched>;
+using OfTiers =
+    std::variant<CollectorStarted, DeliveryPromised, SpanAccepted, SpanForwarded, SpanFiled, SpanDiscarded,
+                 CollectorLevel, ExportAttempted, AttemptEnded, TraceDecided, TraceFinalized, SpanAdjusted,
+                 ReplicaStarted, ReportMerged, DecisionsCached, TraceFetched, CollectorDrained, TraceRouted>;
 
 }  // namespace facts

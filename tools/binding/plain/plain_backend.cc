@@ -10,7 +10,7 @@ namespace {
 Protocol DescribePlainBackend() {
   using Node = collector::NodeOf<collector::PlainBackend>;
   constexpr Configuration kConfig = kConfiguration<collector::PlainBackend>;
-  const auto& [facts, messages] = kNames<Node>;
+  const auto& [facts, messages, states] = kNames<Node>;
   Protocol plain;
   plain.name = scenarios::kPlainBackend;
   plain.check = kConfig.check;

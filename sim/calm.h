@@ -1,0 +1,19 @@
+// Calm: a part of the storm in which nothing excuses an election or a failed request. The invariants of sustained harm
+// check only these parts.
+#pragma once
+
+#include <optional>
+
+#include "protocols/core/facts.h"
+#include "sim/model/physics.h"
+#include "sim/plan.h"
+
+namespace sim {
+
+// Whether clients load a timely cluster, and give it no orders.
+bool CanBeCalm(const Plan& plan);
+
+// Call it when no fault is open. The effects of earlier faults may last until `aftermath`. Empty: they may last longer.
+std::optional<facts::Calm> CalmAfter(core::TrueTime aftermath, const Plan& plan, const Physics& physics);
+
+}  // namespace sim

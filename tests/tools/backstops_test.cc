@@ -1,0 +1,166 @@
+// Backstops: their rank among violations, the runs that they check, and the clauses that their examples leave out.
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+#include "invariants/backstops.h"
+#include "invariants/liveness/calm_view.h"
+#include "protocols/core/facts/coordination_facts.h"
+#include "protocols/core/facts/read_facts.h"
+#include "protocols/core/facts/tier_facts.h"
+#include "tools/experiments/experiment.h"
+
+namespace tools::backstops_test {
+namespace {
+
+using invariants::Story;
+using testing::HasSubstr;
+
+struct Counter {
+  using Request = core::None;
+  using Fact = std::variant<facts::CounterAccessed, facts::LeaderElected>;
+};
+using Panel = invariants::Panel<Counter>;
+
+void LoseUpdate(Panel& panel) { panel.OnFact({}, facts::CounterAccessed{{}, true, 0}); }
+void ElectTwo(Panel& panel) {
+  for (const core::NodeId node : {core::NodeId{0}, core::NodeId{1}}) panel.OnFact(node, facts::LeaderElected{{1}});
+}
+
+TEST(Backstops, AreInTheCatalogue) {
+  for (const auto name : invariants::kBackstops) EXPECT_NE(invariants::Find(name), nullptr) << name;
+}
+
+TEST(Backstops, YieldToALaterViolationEvenIfItIsAKnownGap) {
+  Panel panel;
+  panel.GoPast("election-safety");
+  LoseUpdate(panel);
+  EXPECT_EQ(panel.broken()->name, "no-lost-update");
+  EXPECT_TRUE(panel.GoesOn());
+  ElectTwo(panel);
+  EXPECT_EQ(panel.broken()->name, "election-safety");
+  EXPECT_FALSE(panel.GoesOn());
+}
+
+TEST(Backstops, EndARunThatAsksForThem) {
+  for (const auto ask : {&Panel::Expect, &Panel::GoOnTo}) {
+    Panel panel;
+    (panel.*ask)("no-lost-update");
+    LoseUpdate(panel);
+    EXPECT_FALSE(panel.GoesOn());
+    ElectTwo(panel);
+    EXPECT_EQ(panel.broken()->name, "no-lost-update");
+  }
+}
+
+constexpr const char* kFastCluster = R"(
+  cluster { protocol: "raft" nodes: 3 network { latency: "1ms..2ms" } disk { sync_latency: "1ms" } }
+  workload { clients: 2 think: "10ms..20ms" timeout: "3s" }
+  run { duration: "6s" }
+)";
+
+// Whether the report lists the backstop, which must then hold.
+bool Checks(const std::string& name, const std::vector<std::string>& sets, const std::string& blocks = "") {
+  auto scenario = scenarios::ParseScenario(kFastCluster + blocks, {.name = "fast", .file = "fast", .folder = ""}, sets);
+  const sim::Report report = Run(Prepare(std::move(scenario).value(), "").value(), {.seed = 1}).value();
+  const auto monitor = std::ranges::find(report.monitors, name, &sim::MonitorReport::name);
+  if (monitor == report.monitors.end()) return false;
+  EXPECT_EQ(monitor->outcome, sim::Outcome::kHolds) << monitor->explanation;
+  return true;
+}
+
+TEST(Backstops, CheckSustainedHarmOnlyWhereNothingExcusesIt) {
+  for (const char* name : {"leader-under-load", "served-share"}) {
+    for (const std::string protocol : {"raft", "multi_paxos", "zab"})
+      EXPECT_TRUE(Checks(name, {"cluster.protocol=" + protocol})) << name << " " << protocol;
+    for (const char* set : {"cluster.network.loss=1%", "workload.transfers=10%", "run.duration=100ms"})
+      EXPECT_FALSE(Checks(name, {set})) << name << " " << set;
+    EXPECT_FALSE(Checks(name, {"cluster.protocol=zab", "cluster.config.counter_limit=10"}));
+    EXPECT_FALSE(Checks(name, {}, R"(faults { kind: "packet_loss" at: "0s" lasts: "6s" })"));
+    EXPECT_TRUE(Checks(name, {}, R"(faults { kind: "packet_loss" at: "0s" lasts: "1s" })"));
+  }
+  for (const char* set : {"workload.timeout=5ms", "cluster.clients.loss=50%", "cluster.config.sessions=1"})
+    EXPECT_FALSE(Checks("served-share", {set})) << set;
+}
+
+TEST(Backstops, CheckLeasesOnlyOnTheClocksThatTheyAssume) {
+  const std::string leases = "cluster.config.reads=lease";
+  const auto fault = [](const std::string& kind) { return R"(faults { at: "3s" lasts: "1s" kind: ")" + kind + "\" }"; };
+  EXPECT_TRUE(Checks("exclusive-lease", {leases}, fault("clock_wander")));
+  EXPECT_TRUE(Checks("exclusive-lease", {leases, "cluster.protocol=multi_paxos"}));
+  EXPECT_FALSE(Checks("exclusive-lease", {leases}, fault("clock_drift")));
+  EXPECT_FALSE(Checks("exclusive-lease", {leases}, fault("vm_pause")));
+  EXPECT_FALSE(Checks("exclusive-lease", {leases, "cluster.clock.drift=1%"}));
+}
+
+TEST(Backstops, CheckACounterOnlyOnADiskThatKeepsIt) {
+  EXPECT_TRUE(Checks("no-lost-update", {"cluster.protocol=fenced_lock"}));
+  EXPECT_FALSE(Checks("no-lost-update", {"cluster.protocol=fenced_lock", "cluster.disk.budget=unrestricted"}));
+}
+
+struct Example {
+  std::unique_ptr<invariants::Monitor> monitor;
+  Story story{*monitor};
+};
+Example ExampleOf(const char* name) { return {invariants::Find(name)->make()}; }
+
+TEST(ExclusiveLease, IgnoresVotesDuringTheReadButNotASuccessor) {
+  auto [monitor, story] = ExampleOf("exclusive-lease");
+  const facts::ReadPermitted lease{{}, {}, {0b111, 0b111}};
+  EXPECT_EQ(core::Text(lease), "ReadPermitted{c0#0 i0}");
+  story(0, facts::LeaderElected{{1}});
+  story(9, facts::Invoked{});
+  story.At(std::chrono::seconds(1));
+  for (const unsigned voter : {1, 2}) story(voter, facts::VoteCast{{2}, core::NodeId{1}});
+  story(0, lease);
+  EXPECT_EQ(monitor->judged, 1U);
+  EXPECT_EQ(monitor->violation, "");
+  story(0, facts::LeadershipTransferred{{1}, core::NodeId{1}});
+  story(0, lease);
+  EXPECT_THAT(monitor->violation, HasSubstr("named a successor"));
+}
+
+TEST(LeaderUnderLoad, CountsAgainAfterEachFault) {
+  auto [monitor, story] = ExampleOf("leader-under-load");
+  for (unsigned epoch = 1; epoch < 10; ++epoch) {
+    story(0, invariants::kCalmPair);
+    ElectInPair(story, epoch);
+    story(0, facts::CalmEnded{});
+  }
+  EXPECT_EQ(monitor->violation, "");
+}
+
+TEST(CompleteDrain, ExcusesASettingOnlyUntilTheCollectorIsDrained) {
+  auto [monitor, story] = ExampleOf("complete-drain");
+  const facts::SpanDiscarded dropped{{}, facts::kBackend, facts::DiscardReason::kShutdown};
+  story(3, dropped);
+  story(3, facts::CollectorDrained{.flushes = false});
+  EXPECT_EQ(monitor->violation, "");
+  story(3, dropped);
+  EXPECT_THAT(monitor->violation, HasSubstr("still held spans"));
+}
+
+TEST(NoLostUpdate, LetsACrashHideAWriteButNotUndoOne) {
+  auto [monitor, story] = ExampleOf("no-lost-update");
+  story(5, facts::Crashed{});
+  story(5, facts::CounterAccessed{{}, false, 1});
+  EXPECT_EQ(monitor->violation, "");
+  story(5, facts::Crashed{});
+  story(5, facts::CounterAccessed{{}, false, 0});
+  EXPECT_THAT(monitor->violation, HasSubstr("add up to 1"));
+}
+
+TEST(TraceAffinity, RejectsAMemberThatIsNotListed) {
+  auto [monitor, story] = ExampleOf("trace-affinity");
+  story(3, facts::TraceRouted{{0, 1}, 0b101, 0, 1});
+  EXPECT_THAT(monitor->violation, HasSubstr("not on its list"));
+}
+
+}  // namespace
+}  // namespace tools::backstops_test

@@ -1,0 +1,323 @@
+#include "tools/shrinking/search.h"
+
+#include <algorithm>
+#include <chrono>
+#include <deque>
+#include <utility>
+
+#include "scenarios/swarm/swarm.h"
+#include "tools/shrinking/candidates.h"
+#include "tools/shrinking/reduce_tiers.h"
+#include "tools/shrinking/trials.h"
+
+namespace tools::trials {
+namespace {
+
+using scenarios::Part;
+using Versions = std::vector<SeedFile>;
+
+// With `more_if_large`, runs of more events than these get a multiple of the budget.
+constexpr std::uint64_t kSmallRun = 60, kTimesIfNotSmall = 2, kLargeRun = 300, kTimesIfLarge = 5;
+// A small run is final once 1/kPartInVain of the budget, and at least kLeastInVain events, have not improved it.
+constexpr std::uint64_t kPartInVain = 3, kLeastInVain = 1'500'000;
+// Polishing gets 1/N of the budget, and so does each check under other seeds.
+constexpr std::uint64_t kPartForPolish = 25, kPartForOthers = 200;
+// A reduction of the cost by 1/kHalvesDebt halves a pass's debt.
+constexpr std::uint64_t kHalvesDebt = 20;
+
+// A systematic pass tries each version with `effort` seeds. A turn without success doubles the effort.
+constexpr std::uint64_t kMostEffort = 32, kMostOtherSeeds = 48, kPiecesPerEffort = 4, kRunsPerEffort = 16;
+// A random pass spends about kEventsOfATurn at a time, and gives up after kRandomTurns turns without success.
+constexpr std::uint64_t kEventsOfATurn = 30'000, kRandomTurns = 400;
+// Mutations start from the latest versions that cost at most 1/kDetour more than the best one.
+constexpr std::uint64_t kMostRelatives = 8, kDetour = 4;
+
+// The cost of a cause is the effort to read it, in events.
+std::uint64_t Cost(const Shrunk& version) {
+  constexpr std::uint64_t kOfAFault = 60, kOfANode = 20, kOfALine = 8;
+  const scenarios::SeedFileSize size = scenarios::SizeOf(version.file);
+  return version.events + kOfAFault * size.windows + kOfANode * size.nodes +
+         kOfALine * (size.settings + size.requests + size.clients + scenarios::CountTierParts(version.file));
+}
+
+struct Pass {
+  std::function<void()> turn;
+  std::uint64_t share = 1;     // of the budget, while no pass succeeds
+  std::uint64_t patience = 1;  // it rests after this many failures, until another pass succeeds
+  std::uint64_t debt = 0, effort = 1;
+  std::uint64_t failures = 0;  // turns at full effort since the last improvement
+};
+
+class Search {
+ public:
+  Search(const ShrinkOptions& options, std::vector<core::Parameter> least, ShrinkOutcome& outcome,
+         const std::function<void(const ShrinkOutcome&)>& progress)
+      : options_(options),
+        trials_(options, outcome),
+        least_(std::move(least)),
+        outcome_(outcome),
+        progress_(progress),
+        originals_(AlsoWithLeastCounts(outcome.first.file)),
+        passes_(Passes()) {}
+
+  void Go() {
+    const std::uint64_t reserve = options_.max_events / kPartForPolish;
+    for (;;) {
+      const std::uint64_t limit = Budget() - reserve;
+      trials_.set_limit(limit);
+      Pass* const pass = Next();
+      if (trials_.spent() || pass == nullptr) break;
+      const std::uint64_t turn = EventsOfATurn() + kRunsPerEffort * pass->effort * (best().events + kEventsToBegin);
+      trials_.set_limit(std::min(limit, trials_.charged() + turn));
+      GiveTurn(*pass);
+    }
+    outcome_.finished = !trials_.spent();
+    trials_.set_limit(options_.more_if_large ? trials_.charged() + reserve : options_.max_events);
+    Polish();
+  }
+
+ private:
+  // --- the schedule ---
+
+  // In the order of their first turns.
+  std::vector<Pass> Passes() {
+    std::vector<Pass> passes{{.turn = [this] { Sketch(100); }, .share = 6, .patience = kRandomTurns / 4},
+                             {.turn = [this] { Sketch(400); }, .share = 6, .patience = kRandomTurns / 4},
+                             {.turn = [this] { EndSooner(); }, .share = 2},
+                             {[this] { Repeat(scenarios::WithoutATime); }},
+                             {[this] { Repeat(scenarios::WithFewerNodes); }},
+                             {.turn = [this] { Repeat(scenarios::WithDefaultTiming); }, .share = 2},
+                             {[this] { Repeat(scenarios::WithSimplerTiers); }},
+                             {[this] { Repeat(scenarios::WithFewerSpans); }},
+                             {.turn = [this] { Sketch(Longest()); }, .share = 2, .patience = kRandomTurns / 4}};
+    for (const Part part : scenarios::kParts) passes.push_back({[this, part] { TakeOut(part); }});
+    passes.push_back({[this] { Simplify(); }});
+    passes.push_back({[this] { Repeat(scenarios::Sooner); }});
+    passes.push_back({.turn = [this] { Mutate(); }, .share = 24, .patience = kRandomTurns});
+    return passes;
+  }
+
+  [[nodiscard]] std::uint64_t Budget() const {
+    if (!options_.more_if_large || best().events <= kSmallRun) return options_.max_events;
+    return options_.max_events * (best().events > kLargeRun ? kTimesIfLarge : kTimesIfNotSmall);
+  }
+
+  // A small budget must reach the later passes too.
+  [[nodiscard]] std::uint64_t EventsOfATurn() const {
+    constexpr std::uint64_t kFewestTurns = 32;
+    return std::min(kEventsOfATurn, options_.max_events / kFewestTurns);
+  }
+
+  // Null if the search is finished.
+  Pass* Next() {
+    const std::uint64_t enough = std::max(options_.max_events / kPartInVain, kLeastInVain);
+    if (best().events <= kSmallRun && trials_.charged() - improved_at_ > enough) return nullptr;
+    Pass* next = nullptr;
+    for (Pass& pass : passes_) {
+      if (pass.failures < pass.patience && (next == nullptr || pass.debt < next->debt)) next = &pass;
+    }
+    return next;
+  }
+
+  void GiveTurn(Pass& pass) {
+    const std::uint64_t charged = trials_.charged(), cost = Cost(best());
+    effort_ = pass.effort;
+    pass.turn();
+    const std::uint64_t reduction = cost - Cost(best());
+    pass.debt += (trials_.charged() - charged) / pass.share;
+    if (reduction == 0) {
+      if (pass.effort == kMostEffort) ++pass.failures;
+      pass.effort = std::min(2 * pass.effort, kMostEffort);
+      return;
+    }
+    improved_at_ = trials_.charged();
+    pass.debt = pass.debt * cost / (cost + kHalvesDebt * reduction);
+    // Failures on a larger run say less about this one.
+    for (Pass& each : passes_) {
+      each.debt -= each.debt * reduction / cost;
+      each.effort = std::max<std::uint64_t>(each.effort / 2, 1);
+      each.failures = 0;
+    }
+  }
+
+  // The last improvement may have left needless parts, and its times are arbitrary.
+  void Polish() {
+    constexpr std::uint64_t kEffort = 4;
+    effort_ = kEffort;
+    EndAtViolation();
+    TakeOut(Part::kWindow);
+    Simplify();
+    TakeOut(Part::kSetting);
+    for (const int milliseconds : {100, 10, 1}) Round(std::chrono::milliseconds(milliseconds));
+  }
+
+  // --- random passes ---
+
+  // Tries small storms of at most `most` events, drawn from the parts of the original and of the best version.
+  void Sketch(std::uint64_t most) {
+    const Versions latest = AlsoWithLeastCounts(best().file);
+    const std::uint32_t nodes = best().file.scenario().cluster().nodes();
+    Sample(std::min(most, Longest()), [&](std::uint64_t number) {
+      const Versions& sources = number % 2 == 0 ? originals_ : latest;
+      return scenarios::RandomCandidate(sources[number / 2 % sources.size()], nodes, number);
+    });
+  }
+
+  // Versions that violate under many seeds leave more relatives, so the mutations drift towards such versions.
+  void Mutate() {
+    Versions sources = AlsoWithLeastCounts(best().file);
+    for (const Shrunk& relative : relatives_) {
+      if (Cost(relative) <= WithDetour(Cost(best()))) sources.push_back(relative.file);
+    }
+    Sample(WithDetour(best().events), [&](std::uint64_t number) {
+      return scenarios::MutatedCandidate(sources[number % 3 == 0 ? 0 : number / 3 % sources.size()], number);
+    });
+  }
+
+  void Sample(std::uint64_t most, const Runner::Make& draw) {
+    const std::uint64_t count = 1 + EventsOfATurn() / (most + kEventsToBegin);
+    const auto make = [&](std::size_t place) { return draw(drawn_ + place); };
+    TryAll(count, make, Cost(best()) - 1, most);
+    drawn_ += count;
+  }
+
+  [[nodiscard]] Versions AlsoWithLeastCounts(const SeedFile& file) const {
+    Versions versions = scenarios::WithLeastCounts(file, least_);
+    versions.insert(versions.begin(), file);
+    return versions;
+  }
+
+  // --- systematic passes ---
+
+  // Removes parts of one kind: all, then halves, then quarters, as far as the effort allows.
+  void TakeOut(Part part) {
+    const std::size_t all = scenarios::CountParts(best().file, part);
+    const std::size_t least = effort_ == kMostEffort ? 1 : std::max<std::size_t>(all / kPiecesPerEffort / effort_, 1);
+    for (std::size_t size = all; size >= least; size = size == 1 ? 0 : (size + 1) / 2) {
+      for (std::size_t begin = 0; begin < scenarios::CountParts(best().file, part);) {
+        const std::size_t count = scenarios::CountParts(best().file, part);
+        // A larger removal is worth more seeds.
+        const std::uint64_t seeds = std::clamp<std::uint64_t>(kPiecesPerEffort * effort_ * size / count, 1, effort_);
+        const auto taken = TrySeeds((count - begin + size - 1) / size, seeds, [&](std::size_t piece) {
+          const std::size_t at = begin + piece * size;
+          return scenarios::WithoutParts(best().file, part, at, at + size);
+        });
+        if (!taken) break;
+        begin += *taken * size;
+      }
+    }
+  }
+
+  // Nothing after the violation can contribute to it, so the storm may end there.
+  void EndAtViolation() {
+    const auto end = std::chrono::ceil<std::chrono::milliseconds>(best().time) + std::chrono::milliseconds(1);
+    if (const auto shorter = scenarios::EndingAt(best().file, end)) TakeFirst({*shorter});
+  }
+
+  // Shortens the storm and the settle phase, so that final checks happen sooner.
+  void EndSooner() {
+    if (const auto fixed = scenarios::AtFixedTimes(best().file)) TakeFirst({*fixed});
+    EndAtViolation();
+    TakeFirst(scenarios::AskingLess(best().file));
+    std::optional<SeedFile> less = scenarios::SettlingLess(best().file);
+    if (!less || TakeFirst({*less}) || best().file.scenario().run().settle().ends_with(" timeouts")) return;
+    // On slow links, the shortest settle time may be too short to decide a liveness invariant.
+    less->mutable_scenario()->mutable_run()->set_settle(std::to_string(scenarios::kFewestTimeouts) + " timeouts");
+    TakeFirst({*less});
+  }
+
+  void Simplify() {
+    TakeFirst(scenarios::WithFewerClients(best().file));
+    TakeFirst(scenarios::WithLeastCounts(best().file, least_));
+    while (TakeFirst(scenarios::Plainer(best().file, outcome_.first.file))) continue;
+  }
+
+  // Adopts one of the versions again and again, while that lowers the cost.
+  void Repeat(Versions (*versions_of)(const SeedFile&)) {
+    for (std::uint64_t before = UINT64_MAX; Cost(best()) < before;) {
+      before = Cost(best());
+      TakeFirst(versions_of(best().file));
+    }
+  }
+
+  void Round(core::Duration unit) {
+    constexpr std::size_t kMostTimes = 40;  // more are rounded all together or not at all
+    while (!trials_.spent()) {
+      Versions rounder = scenarios::Rounder(best().file, unit);
+      if (rounder.size() > kMostTimes) rounder.resize(1);
+      if (!TrySeeds(rounder.size(), 1, [&](std::size_t place) { return rounder[place]; })) return;
+    }
+  }
+
+  // --- trials ---
+
+  [[nodiscard]] const Shrunk& best() const { return outcome_.last; }
+  static std::uint64_t WithDetour(std::uint64_t events) { return events + events / kDetour + kDetour; }
+  // A version with fewer parts may take somewhat longer to fail.
+  [[nodiscard]] std::uint64_t Longest() const { return WithDetour(best().events) + kSmallRun; }
+
+  bool TakeFirst(const Versions& versions) {
+    return TrySeeds(versions.size(), effort_, [&](std::size_t place) { return versions[place]; }).has_value();
+  }
+
+  // Tries each version with the best one's seed and with new seeds, and adopts the first that costs no more.
+  std::optional<std::size_t> TrySeeds(std::size_t count, std::uint64_t seeds, const Runner::Make& make) {
+    const std::uint64_t own = SeedOf(best().file), cost = Cost(best());
+    const auto seeded = [&](std::size_t place) {
+      return WithSeed(make(place / seeds), place % seeds == 0 ? own : drawn_ + place);
+    };
+    const auto found = TryAll(count * seeds, seeded, cost, std::min(cost, Longest()));
+    drawn_ += count * seeds;
+    return found ? std::optional(*found / seeds) : std::nullopt;
+  }
+
+  // Adopts the first version that has the violation within `most` events, and costs at most `cost`.
+  std::optional<std::size_t> TryAll(std::size_t count, const Runner::Make& make, std::uint64_t cost,
+                                    std::uint64_t most) {
+    const auto accept = [&](const Shrunk& version) {
+      const std::uint64_t own = Cost(version);
+      if (own <= WithDetour(cost)) relatives_.push_back(version);
+      if (relatives_.size() > kMostRelatives) relatives_.pop_front();
+      if (own > cost || version.events > outcome_.first.events) return false;
+      if (!HappensUnderOthers(version)) return !lasts_;
+      lasts_ = true;
+      return true;
+    };
+    // A run that exhausts its events skips the final checks, so the limit is one higher.
+    auto found = trials_.First(count, make, most + 1, accept);
+    if (found) outcome_.last = std::move(found->second);
+    progress_(outcome_);
+    return found ? std::optional(found->first) : std::nullopt;
+  }
+
+  // Whether one of the following seeds, which `replay` also tries, shows the violation too. A violation under a single
+  // seed may vanish with the next code change, however unrelated.
+  bool HappensUnderOthers(const Shrunk& version) {
+    const auto another = [&](std::size_t place) { return WithSeed(version.file, SeedOf(version.file) + 1 + place); };
+    const auto any = [](const Shrunk&) { return true; };
+    const std::uint64_t most = 2 * version.events + 500, seeds = options_.max_events / kPartForOthers / most;
+    return trials_.First(std::clamp<std::uint64_t>(seeds, 1, kMostOtherSeeds), another, most, any).has_value();
+  }
+
+  const ShrinkOptions& options_;
+  Runner trials_;
+  const std::vector<core::Parameter> least_;
+  ShrinkOutcome& outcome_;
+  const std::function<void(const ShrinkOutcome&)>& progress_;
+  const Versions originals_;
+  std::vector<Pass> passes_;
+  std::deque<Shrunk> relatives_;
+  std::uint64_t effort_ = 1;       // of the current turn
+  std::uint64_t drawn_ = 0;        // random candidates and seeds so far
+  std::uint64_t improved_at_ = 0;  // the charge at the last improvement
+  bool lasts_ = false;             // the best also fails under other seeds; smaller versions must too
+};
+
+}  // namespace
+
+void SearchForSmaller(const ShrinkOptions& options, std::vector<core::Parameter> least, ShrinkOutcome& outcome,
+                      const std::function<void(const ShrinkOutcome&)>& progress) {
+  Search(options, std::move(least), outcome, progress).Go();
+}
+
+}  // namespace tools::trials

@@ -1,0 +1,69 @@
+#include "tools/shrinking/trials.h"
+
+#include <algorithm>
+
+#include "protocols/core/failed_check.h"
+#include "scenarios/format/seed_file.h"
+#include "sim/node_crash.h"
+#include "tools/experiments/verdict.h"
+#include "tools/shrinking/signature.h"
+
+namespace tools::trials {
+
+absl::StatusOr<Experiment> PrepareFile(SeedFile file, std::uint64_t& seed) {
+  const std::string name = file.name();
+  absl::StatusOr<scenarios::LoadedSeed> loaded = scenarios::Resolve(std::move(file), {}, name);
+  if (!loaded.ok()) return loaded.status();
+  seed = loaded->seed;
+  return Prepare(*std::move(loaded));
+}
+
+absl::StatusOr<sim::Report> RunFile(SeedFile file, std::uint64_t most) {
+  std::uint64_t seed = 0;
+  absl::StatusOr<Experiment> experiment = PrepareFile(std::move(file), seed);
+  if (!experiment.ok()) return experiment.status();
+  sim::Plan& plan = experiment->scenario.plan;
+  plan.max_events = std::min(plan.max_events, most);
+  const core::CatchChecks catcher;  // Run turns the exception into a status
+  return Run(*experiment, {.seed = seed});
+}
+
+std::uint64_t SeedOf(const SeedFile& file) { return std::stoull(file.seed()); }
+
+SeedFile WithSeed(SeedFile file, std::uint64_t seed) {
+  file.set_seed(std::to_string(seed));
+  return file;
+}
+
+std::optional<std::pair<std::size_t, Shrunk>> Runner::First(std::size_t count, const Make& make, std::uint64_t most,
+                                                            const Accept& accept) {
+  // Batches grow with each rejection, since an acceptance becomes less likely. Runs after an accepted one are wasted.
+  constexpr std::size_t kMostAtOnce = 16;
+  std::size_t at_once = options_.jobs;
+  for (std::size_t at = 0; at < count && !spent();) {
+    std::vector<Trial> trials(std::min(at_once, count - at));
+    workers_.Do(trials.size(), [&](std::size_t i) { trials[i] = Try(make, at + i, most); });
+    if (options_.jobs > 1) at_once = std::min(2 * at_once, kMostAtOnce * options_.jobs);
+    for (Trial& trial : trials) {
+      if (spent()) return std::nullopt;
+      ++outcome_.runs;
+      outcome_.events += trial.events;
+      charged_ += trial.events + kEventsToBegin;
+      if (trial.violating && accept(*trial.violating)) return std::pair{at, *std::move(trial.violating)};
+      ++at;
+    }
+  }
+  return std::nullopt;
+}
+
+// Few versions violate. So a run consumes its version, and the thread that allocated a report also frees it.
+Runner::Trial Runner::Try(const Make& make, std::size_t index, std::uint64_t most) const {
+  const absl::StatusOr<sim::Report> report = RunFile(make(index), most);
+  if (!report.ok()) return {};
+  const std::uint64_t events = report->events + sim::ExtraCostOf(*report);
+  if (!Violates(*report, outcome_.monitor)) return {events};
+  if (!outcome_.signature.empty() && SignatureOf(*report->violation) != outcome_.signature) return {events};
+  return {events, Shrunk{make(index), report->violation->event, report->violation->time}};
+}
+
+}  // namespace tools::trials

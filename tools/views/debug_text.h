@@ -1,0 +1,29 @@
+// The lines of a violation's report that lead to its place in the code.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "scenarios/format/text.h"
+#include "sim/report.h"
+#include "tools/support/shell_words.h"
+#include "tools/support/suggestion.h"
+
+namespace tools {
+
+inline constexpr const char* kUnderGdb = "gdb -ex run -ex step --args ";
+inline constexpr const char* kUnderLldb = "lldb -o run -o step -- ";
+
+// The command that stops in the handler of this event.
+inline std::string DebugCommand(const std::string& file, std::uint64_t event, const char* debugger = kUnderGdb) {
+  return debugger + Suggest("replay") + " " + ShellQuoted(file) + " --break-at " + std::to_string(event);
+}
+
+// A line for each function of a crash.
+inline std::string StackText(const sim::Violation& violation) {
+  std::string text;
+  for (const std::string& function : violation.stack) text += "    in " + scenarios::Printable(function) + "\n";
+  return text;
+}
+
+}  // namespace tools
