@@ -1,6 +1,7 @@
 #include "sim/observers/difference.h"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <map>
 #include <optional>
@@ -16,14 +17,21 @@ constexpr std::size_t kShortValue = 60;  // bytes
 constexpr int kDeepest = 16;             // levels of nesting that are compared
 constexpr std::size_t kNowhere = std::string_view::npos;
 
+// How each byte changes the depth. Scanning large values is most of the work, and a table needs no branches.
+constexpr std::array<int, 256> kNesting = [] {
+  std::array<int, 256> nesting{};
+  nesting['['] = nesting['{'] = nesting['('] = 1;
+  nesting[']'] = nesting['}'] = nesting[')'] = -1;
+  return nesting;
+}();
+
 // The position of the first `wanted` outside all brackets.
 std::size_t FindOutside(std::string_view text, char wanted) {
   int depth = 0;
   for (std::size_t at = 0; at < text.size(); ++at) {
     const char letter = text[at];
     if (depth == 0 && letter == wanted) return at;
-    if (letter == '[' || letter == '{' || letter == '(') ++depth;
-    if (letter == ']' || letter == '}' || letter == ')') --depth;
+    depth += kNesting[static_cast<unsigned char>(letter)];
   }
   return kNowhere;
 }

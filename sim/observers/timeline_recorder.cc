@@ -66,11 +66,12 @@ std::string BriefOf(const FormattedValue& value, bool is_list) {
 }
 
 // The first event at which a field with this much text is followed.
-std::uint64_t FollowedFrom(std::size_t bytes, std::uint64_t last_event) {
+std::uint64_t FollowedFrom(std::size_t bytes, std::uint64_t last_event, const TimelineOptions& options) {
   constexpr std::size_t kSmall = 4'000;
-  constexpr std::uint64_t kMostBytes = 200'000'000;  // summed over the events
   constexpr std::uint64_t kFewestEvents = 100;
-  return bytes <= kSmall ? 0 : last_event - std::min(last_event, std::max(kMostBytes / bytes, kFewestEvents));
+  // Summed over the events. A difference also has to parse the old and the new text.
+  const std::uint64_t most_bytes = options.differences ? 40'000'000 : 200'000'000;
+  return bytes <= kSmall ? 0 : last_event - std::min(last_event, std::max(most_bytes / bytes, kFewestEvents));
 }
 
 // Finds the innermost nodes. A member with the same facts as its parent is the parent's main part, and does not count.
@@ -214,7 +215,7 @@ void TimelineRecorder::NoteField(std::uint32_t node, std::uint32_t field, const 
   FormattedValue value{"", fields_[field].fingerprint(place)};
   if (std::exchange(known.fingerprint, value.hash) == value.hash) return;
   fields_[field].append(value.text, place);
-  if (const std::uint64_t from = FollowedFrom(value.text.size(), last_event_); event() < from) {
+  if (const std::uint64_t from = FollowedFrom(value.text.size(), last_event_, options_); event() < from) {
     known = {std::nullopt, from};
     value.text = "(large: not recorded before event " + std::to_string(from) + ")";
   }
