@@ -285,6 +285,7 @@ struct Pipeline {
     Flush(context);
     sampler.pending.DiscardAll(DiscardReason::kShutdown, context);
     if (!process.outbox.idle()) return;
+    if (HasUnattendedRequest(context)) return;
     process.phase = Phase::kClosing;
     CloseExporters(context);
   }
@@ -298,6 +299,14 @@ struct Pipeline {
   static bool FlushesEverything(const Tier& tier) {
     const bool drops_pending = tier.tail_sampling && tier.tail_sampling->drop_pending_traces_on_shutdown;
     return !drops_pending && !tier.groupbytrace && !tier.exporters_stop_first;
+  }
+  // An assembler or a reroute does not wait for its request. Closing a full queue would drop it.
+  bool HasUnattendedRequest(const Context& context) {
+    bool found = false;
+    ForEachQueue(context, [&](const SendingQueue& queue, const Route&) {
+      for (const SendingQueue::Request& request : queue.blocked) found = found || request.ticket.number == 0;
+    });
+    return found;
   }
   void CloseExporters(const Context& context) {
     for (Exporter& exporter : exporters) exporter.Close(context);

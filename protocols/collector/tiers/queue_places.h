@@ -61,13 +61,17 @@ struct QueuePlaces {
     places.erase(at);
   }
 
+  // A place must be free on disk before it is reused, or a restart would find more requests than the queue can hold.
+  void WriteDeletions(const Context& context) {
+    for (const std::uint64_t number : undeleted) context.Write({Dequeued{number}});
+    undeleted.clear();
+  }
+
  private:
   void Delete(std::uint64_t request, std::uint64_t request_bytes, const Context& context) {
     deleted_bytes += request_bytes;
     undeleted.push_back(request);
-    if (context.DiskIsFull()) return;
-    for (const std::uint64_t number : undeleted) context.Write({Dequeued{number}});
-    undeleted.clear();
+    if (!context.DiskIsFull()) WriteDeletions(context);
   }
 };
 

@@ -207,6 +207,7 @@ struct SendingQueue {
         continue;
       }
       request.number = context.NewNumber();
+      room.WriteDeletions(context);
       if (config.persistent) context.Write({Enqueued{request.number, route.name, request.batch}});
       if (!config.caller_waits()) context.EndPart(std::exchange(request.ticket, {}), {});
       Push(std::move(request), route);

@@ -315,6 +315,34 @@ TEST(SendingQueue, AFullDiskFailsTheExportAndIsNotWrittenTo) {
   EXPECT_THAT(collector.Delivered(), IsEmpty());
 }
 
+TEST(SendingQueue, APlaceThatWasFreedOnAFullDiskIsNotTakenTwiceAfterARestart) {
+  Tier tier = PlainTier();
+  tier.exporters[0].queue = {.queue_size = 1, .persistent = true};
+  Bench collector(tier);
+  collector.Receive({SpanOf(1)});
+  collector.disk_is_full = true;
+  collector.Delivered();
+  collector.disk_is_full = false;
+  EXPECT_TRUE(collector.Receive({SpanOf(2), SpanOf(3)}));
+  collector.Restart();
+  EXPECT_THAT(collector.Delivered(), ElementsAre(2));
+}
+
+TEST(SendingQueue, AShutdownWaitsForAnAssembledTraceThatAFullQueueBlocks) {
+  Tier tier = PlainTier();
+  tier.assemble = {.quiet = 100ms, .policies = {.latency = 0s}};
+  tier.exporters[0].queue = {.queue_size = 1, .block_on_overflow = true};
+  Bench collector(tier);
+  for (const std::uint64_t trace : {1, 2}) {
+    collector.Receive({SpanOf(trace)});
+    collector.Wait(1s);
+  }
+  collector.Drain();
+  EXPECT_THAT(collector.Delivered(), ElementsAre(1));
+  EXPECT_THAT(collector.Delivered(), ElementsAre(1));
+  EXPECT_TRUE(collector.node().Drained());
+}
+
 TEST(Batcher, ItsTimerRunsWhileItIsEmpty) {
   Tier tier = PlainTier();
   tier.batch.emplace();
