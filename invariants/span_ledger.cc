@@ -115,9 +115,16 @@ struct SpanLedger::Change {
     if (reason == facts::DiscardReason::kSampledOut) {
       span.sampled_out |= destinations;
     } else {
-      span.losses.push_back({node, destinations, reason});
+      Note({node, destinations, reason}, span);
     }
     return true;
+  }
+  // A repeated loss replaces the earlier one. Otherwise a record would grow with each retry at a full queue.
+  static void Note(const Loss& loss, Span& span) {
+    core::EraseIf(span.losses, [&](const Loss& old) {
+      return old.at == loss.at && old.destinations == loss.destinations && old.reason == loss.reason;
+    });
+    span.losses.push_back(loss);
   }
   bool Remove(Span& span) const {
     facts::Destinations left = destinations;
@@ -133,7 +140,7 @@ struct SpanLedger::Change {
   void LoseAll(Span& span) const {
     core::EraseIf(span.copies, [&](const Copy& copy) {
       const auto why = copy.filed ? facts::DiscardReason::kDiskLost : facts::DiscardReason::kCrash;
-      if (copy.at == node) span.losses.push_back({node, copy.destinations, why});
+      if (copy.at == node) Note({node, copy.destinations, why}, span);
       return copy.at == node;
     });
   }

@@ -1,5 +1,6 @@
 // Bounded memory: no sending queue is longer than configured. A collector that has been at its memory limit for a whole
-// check interval acknowledges nothing more.
+// check interval acknowledges nothing more. One without spans counts nothing against either limit: a leak would fill it
+// only after a long time.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "protocols/core/facts/tier_facts.h"
@@ -32,6 +33,10 @@ struct BoundedMemory {
   Ruling On(core::NodeId node, const facts::CollectorLevel& f) {
     if (f.queue_room < 0)
       return Ruling::Broken(core::Texts("a queue of ", node, " has ", -f.queue_room, " requests too many"));
+    if (f.owed == 0 && f.in_memory == 0 && (f.queue_used > 0 || f.memory > 0)) {
+      return Ruling::Broken(node, " holds no span, but counts ", f.queue_used, " units in a queue and ", f.memory,
+                            " bytes in memory");
+    }
     auto& [limits, full_since, acknowledged] = collectors[node];
     if (std::exchange(acknowledged, 0) > 0 && full_since && f.at - *full_since >= limits.check_interval) {
       return Ruling::Broken(

@@ -1722,6 +1722,14 @@ TEST(CompletionSoundness, OnlySpansAfterTheFetchCountAsLate) {
                  [](Story& story) { CompleteWithOneOfTwo(story, 2); });
 }
 
+TEST(BoundedMemory, ACollectorWithoutSpansCountsNothing) {
+  ExpectAccepted("bounded-memory",
+                 [](Story& story) { story(3, facts::CollectorLevel{.owed = 1, .queue_used = 1, .memory = 9}); });
+  ExpectRejected("bounded-memory", "1 units in a queue",
+                 [](Story& story) { story(3, facts::CollectorLevel{.queue_used = 1}); });
+  ExpectRejected("bounded-memory", "9 bytes", [](Story& story) { story(3, facts::CollectorLevel{.memory = 9}); });
+}
+
 TEST(DecisionCache, RestartEmptiesTheCache) {
   ExpectAccepted("decision-cache", [](Story& story) {
     for (const std::uint64_t life : {1, 2}) {
