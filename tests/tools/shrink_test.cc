@@ -228,6 +228,22 @@ TEST(Shrink, RemovesTiersAndTheirNodes) {
   EXPECT_LE(outcome.last.events, 300U);
 }
 
+TEST(Shrink, MovesNoQueueBehindTheProcessorOfADurableTier) {
+  SeedFile file;
+  auto& traces = *file.mutable_scenario()->mutable_traces();
+  auto& agent = *traces.add_tiers();
+  agent.set_durable(true);
+  agent.mutable_batch();
+  agent.add_exporters()->set_endpoint("gateway");
+  auto& gateway = *traces.add_tiers();
+  gateway.set_name("gateway");
+  gateway.add_exporters()->mutable_sending_queue()->set_queue_size(1);
+  for (const SeedFile& version : scenarios::WithSimplerTiers(file)) {
+    const auto& first = version.scenario().traces().tiers(0);
+    EXPECT_FALSE(first.has_batch() && first.exporters(0).has_sending_queue());
+  }
+}
+
 TEST(Shrink, StopsOnRequestWithTheBestResultSoFar) {
   std::atomic<bool> stop = false;
   const SeedFile found = Found("volatile_votes");

@@ -30,6 +30,20 @@ bool RoutesTraces(const SeedFile& file, const Tier& tier) {
   });
 }
 
+bool HasProcessor(const Tier& tier) {
+  return tier.has_batch() || tier.has_groupbytrace() || tier.has_tail_sampling() || tier.has_assemble();
+}
+
+// A tier without processors reports a full queue to its sender. Behind the sender's processor, that queue would drop
+// spans.
+bool PushesBack(const SeedFile& file, const Tier& tier) {
+  const auto leads_here = [&](const Tier::Exporter& exporter) { return exporter.endpoint() == tier.name(); };
+  return !HasProcessor(tier) && !tier.exporters().empty() &&
+         std::ranges::any_of(TiersOf(file), [&](const Tier& sender) {
+           return sender.durable() && HasProcessor(sender) && std::ranges::any_of(sender.exporters(), leads_here);
+         });
+}
+
 // The tier's senders get its exporters instead.
 SeedFile WithoutTier(SeedFile file, int place) {
   const Tier gone = TiersOf(file)[place];
@@ -59,7 +73,7 @@ SeedFile WithTierOfSize(SeedFile file, int place, std::uint32_t nodes) {
   return file;
 }
 
-// The settle time grows with these waits. The values are the least that a swarm draws.
+// The settle time grows with these waits. A swarm may draw these values too.
 void WaitLess(Tier& tier) {
   const auto shorten = [](std::string* wait, const char* least) {
     if (core::ParseDuration(*wait).value_or(core::Duration{}) > *core::ParseDuration(least)) *wait = least;
@@ -93,7 +107,7 @@ void AddWithPlainBackend(const SeedFile& file, std::vector<SeedFile>& versions) 
 
 void AddSimplerVersions(const SeedFile& file, int place, std::vector<SeedFile>& versions) {
   const Tier& tier = TiersOf(file)[place];
-  if (!RoutesTraces(file, tier)) versions.push_back(WithoutTier(file, place));
+  if (!RoutesTraces(file, tier) && !PushesBack(file, tier)) versions.push_back(WithoutTier(file, place));
   for (std::uint32_t nodes = FewestNodes(tier); nodes < NodesOf(tier); nodes += (nodes + 1) / 2)
     versions.push_back(WithTierOfSize(file, place, nodes));
   const std::string before = tier.SerializeAsString();
