@@ -100,6 +100,7 @@ class Swarm {
   void DrawMix(faultline::scenarios::Workload& workload);
   void DrawTraces(faultline::scenarios::Traces& traces);
   void DrawGenerated(Stream& draw, faultline::scenarios::Traces& traces);
+  void DrawExporter(Stream& draw, Duration schedule, Duration timeout, faultline::scenarios::Traces& traces);
   void DrawRun();
   [[nodiscard]] std::uint64_t DrawSettle(Stream& draw) const;
   [[nodiscard]] StormConditions Conditions() const;
@@ -122,6 +123,9 @@ void Swarm::DrawCluster() {
   faultline::scenarios::Cluster& cluster = *scenario_.mutable_cluster();
   // In a small cluster, every node has seen nearly everything that the others have.
   constexpr std::array<std::uint32_t, 20> kNodes{1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 6, 7};
+  // Behind drawn tiers, a large cluster would take most of the run's time.
+  constexpr std::array<std::uint32_t, 6> kBehindTiers{1, 1, 1, 2, 3, 3};
+  if (cluster.nodes() == 0 && scenario_.swarm().tiers()) cluster.set_nodes(Of("nodes").OneOf(kBehindTiers));
   if (cluster.nodes() == 0) cluster.set_nodes(Of("nodes").OneOf(kNodes));
   DrawDelays(cluster, 1);
   DrawClock(*cluster.mutable_clock());
@@ -193,6 +197,7 @@ void Swarm::DrawConfiguration(faultline::scenarios::Cluster& cluster) {
     if (suited && suited->min == 0s && attempt < kMostForTimers) continue;
     if (suited && !protocol_.is_compared) DrawDelaysWithin(cluster, suited->min);
     assumed = suited ? std::max(suited->max, round_trip()) : std::min<Duration>(generosity * round_trip(), 2min);
+    if (!suited && scenario_.swarm().tiers()) assumed = std::max<Duration>(assumed, 50ms);  // fewer heartbeats
     const Duration least = suited ? std::max(suited->min, round_trip()) : assumed;
     config = DrawAround(given, protocol_.configure, draw, {least, assumed});
     const bool valid = is_valid(config);
@@ -302,7 +307,8 @@ void Swarm::ChooseLoad() {
 void Swarm::DrawStorm() {
   faultline::scenarios::Run& run = *scenario_.mutable_run();
   Stream draw = Of("storm");
-  Duration drawn = 10s;
+  Duration drawn =
+      scenario_.swarm().tiers() && scenario_.faults().empty() ? 18s : 10s;  // for several restarts in a row
   if (scales_)
     drawn = draw.Chance(15) ? draw.Length(timeout_, 10 * timeout_) : draw.Length(15 * timeout_, 80 * timeout_);
   if (run.duration().empty()) run.set_duration(core::FormatDuration(drawn));
@@ -347,11 +353,12 @@ void Swarm::DrawMix(faultline::scenarios::Workload& workload) {
 }
 
 void Swarm::DrawGenerated(Stream& draw, faultline::scenarios::Traces& traces) {
-  const auto services = static_cast<std::uint32_t>(1 + draw(5));
-  const Duration every = has_tiers_ ? draw.Length(20ms, 500ms) : draw.Length(storm_ / 100, storm_ / 3);
+  const auto services = static_cast<std::uint32_t>(has_tiers_ ? 2 + draw(3) : 1 + draw(5));
+  Duration every = has_tiers_ ? draw.Length(80ms, 1s) : draw.Length(storm_ / 100, storm_ / 3);
   const Duration work = draw.Length(1ms, 50ms);
   const auto depth = static_cast<std::uint32_t>(1 + draw(4));
   const auto fan_out = static_cast<std::uint32_t>(1 + draw(3));
+  if (has_tiers_) every = std::max<Duration>(every, 20ms * depth * fan_out * fan_out);  // large traces
   const faultline::scenarios::Generated& given = given_.traces().generated();
   if (!traces.source().empty() && given.services() == 0 && given.spans_per_second() == 0) return;
   faultline::scenarios::Generated& generated = *traces.mutable_generated();
@@ -371,9 +378,14 @@ void Swarm::DrawTraces(faultline::scenarios::Traces& traces) {
   DrawGenerated(draw, traces);
   const Duration schedule = std::max<Duration>(draw.Length(timeout_ / 20, 2 * timeout_), 1ms);
   const Duration timeout = DrawTimeout(draw);
+  DrawExporter(draw, schedule, timeout, traces);
+  if (!scenario_.swarm().tiers() || !traces.tiers().empty()) return;
+  DrawTiers(Of("tiers"), timeout, protocol_.has_log, scenario_);
+  traces.mutable_exporter()->MergeFrom(given_.traces().exporter());
+}
+
+void Swarm::DrawExporter(Stream& draw, Duration schedule, Duration timeout, faultline::scenarios::Traces& traces) {
   Duration backoff = std::max<Duration>(draw.Length(timeout_ / 20, timeout_ / 2), 1ms);
-  if (scenario_.swarm().tiers() && traces.tiers().empty())
-    DrawTiers(Of("tiers"), timeout, protocol_.has_log, scenario_);
   const faultline::scenarios::Exporter& given = given_.traces().exporter();
   if (!given.like().empty()) return;  // it selects all values
   if (!given.max_backoff().empty())

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <set>
 #include <string>
 
@@ -95,10 +96,41 @@ TEST(TierSettings, ASwarmDrawsThoseThatNeedAParticularFault) {
       if (tier.durable() && !tier.regional() && tier.store().replicate().acks() == "remote") seen.insert("region");
       if (tier.tail_sampling().policies().latency().empty()) continue;
       seen.insert("restarts");
-      for (const auto& fault : drawn.faults()) EXPECT_EQ(fault.kind(), "shutdown") << seed;
+      for (const auto& fault : drawn.faults())
+        EXPECT_THAT(fault.kind(), testing::AnyOf("shutdown", "packet_loss", "packet_duplication")) << seed;
     }
   }
   EXPECT_THAT(seen, testing::UnorderedElementsAre("rejection", "wipe", "region", "restarts"));
+}
+
+Scenario DrawnTiers(const Scenario& base, std::uint64_t seed) {
+  return DrawSwarm(base, seed, [](core::Duration, const SwarmDraw&) { return std::vector<core::Parameter>{}; });
+}
+
+TEST(TierSettings, ASwarmOftenDrawsEachKindOfQueuePolicyAndRefusal) {
+  const Scenario base = LoadScenario("tier_swarm")->proto;
+  std::vector<std::string> texts;
+  for (std::uint64_t seed = 1; seed <= 1000; ++seed) texts.push_back(DrawnTiers(base, seed).ShortDebugString());
+  for (const char* word : {"permanent", "retry_after", "disk_full", "num_consumers", "wait_for_result", "pick_first",
+                           "new_address", "scale_out", "span-ingest", "span_count", "rate_limiting", "sub_policy",
+                           "maximum_trace_size_bytes", "max_request_body_size"}) {
+    const auto has_word = [&](const std::string& text) { return text.find(word) != std::string::npos; };
+    EXPECT_GE(std::ranges::count_if(texts, has_word), 5) << word;
+  }
+}
+
+TEST(TierSettings, ASwarmRespectsGivenSettingsAndFaults) {
+  Scenario base = LoadScenario("tier_swarm")->proto;
+  base.add_faults()->set_kind("crash");
+  base.mutable_swarm()->add_without("shutdown");
+  base.mutable_traces()->mutable_exporter()->set_timeout("7s");
+  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+    const Scenario drawn = DrawnTiers(base, seed);
+    EXPECT_EQ(drawn.traces().exporter().timeout(), "7s");
+    for (const auto& fault : drawn.faults()) EXPECT_NE(fault.kind(), "shutdown");
+    for (const auto& tier : drawn.traces().tiers())
+      EXPECT_FALSE(tier.durable() && (tier.has_batch() || tier.has_tail_sampling())) << seed;
+  }
 }
 
 }  // namespace

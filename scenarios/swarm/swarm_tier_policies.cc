@@ -1,0 +1,76 @@
+#include "scenarios/swarm/swarm_tier_policies.h"
+
+#include <array>
+#include <cstdint>
+#include <string>
+
+namespace scenarios {
+namespace swarm_tier_policies {
+namespace {
+
+using faultline::scenarios::Tier;
+using DrawCondition = void (*)(Stream&, Tier::Policy&);
+
+void DrawById(Stream& draw, Tier::Policy& policy) {
+  if (draw.Chance(30)) {
+    policy.set_type("ottl_condition");
+    return policy.set_matches("50%");
+  }
+  policy.set_type("probabilistic");
+  policy.set_sampling_percentage("50");
+  policy.set_hash_salt(std::to_string(draw(100)));
+}
+
+void DrawByContent(Stream& draw, Tier::Policy& policy) {
+  const std::string type = draw.OneOf(
+      std::array{"latency", "span_count", "status_code", "string_attribute", "rate_limiting", "bytes_limiting"});
+  const auto amount = static_cast<std::uint32_t>(draw.Magnitude(2, 50));
+  policy.set_type(type);
+  if (type == "latency") policy.set_threshold_ms(amount);
+  if (type == "latency" && draw.Chance(30)) policy.set_upper_threshold_ms(4 * amount);
+  if (type == "span_count") policy.set_min_spans(2 + amount / 20);
+  if (type == "status_code") policy.add_status_codes("ERROR");
+  if (type == "rate_limiting") policy.set_spans_per_second(amount);
+  if (type == "bytes_limiting") policy.set_bytes_per_second(100 * amount);
+  if (type != "string_attribute") return;
+  policy.set_key("service.name");
+  policy.add_values("service-1");
+  policy.set_invert_match(draw.Chance(50));
+}
+
+Tier::Policy& Add(const char* type, Tier::TailSampling& sampling) {
+  Tier::Policy& policy = *sampling.add_policy();
+  policy.set_type(type);
+  return policy;
+}
+
+void DrawList(Stream& draw, DrawCondition condition, Tier::TailSampling& sampling) {
+  condition(draw, draw.Chance(20) ? *Add("not", sampling).add_sub_policy() : *sampling.add_policy());
+  if (draw.Chance(25)) {
+    Tier::Policy& both = Add("and", sampling);
+    condition(draw, *both.add_sub_policy());
+    DrawById(draw, *both.add_sub_policy());
+  }
+  if (draw.Chance(25)) condition(draw, *Add("drop", sampling).add_sub_policy());
+  if (sampling.policy_size() > 1) sampling.set_sample_on_first_match(draw.Chance(30));
+}
+
+}  // namespace
+}  // namespace swarm_tier_policies
+
+void DrawPoliciesById(Stream& draw, faultline::scenarios::Tier::TailSampling& sampling) {
+  if (draw.Chance(50)) return swarm_tier_policies::DrawList(draw, swarm_tier_policies::DrawById, sampling);
+  sampling.mutable_policies()->set_probabilistic("50%");
+}
+
+void DrawPoliciesByContent(Stream& draw, faultline::scenarios::Tier::TailSampling& sampling) {
+  swarm_tier_policies::DrawList(draw, swarm_tier_policies::DrawByContent, sampling);
+  if (!draw.Chance(15)) return;
+  auto& composite = swarm_tier_policies::Add("composite", sampling);
+  composite.set_max_total_spans_per_second(10);
+  auto& part = *composite.add_sub_policy();
+  part.set_percent(50);
+  swarm_tier_policies::DrawByContent(draw, part);
+}
+
+}  // namespace scenarios
