@@ -64,7 +64,7 @@ TEST_F(HonestVerdicts, PooledExcusesAMissingOccasionButNotPendingWork) {
   Exits(2, "run" + held);
   Exits(2, "fuzz --runs 1" + held);
   Exits(0, "run tier_swarm --seeds 1..20");
-  for (const std::string seed : {"1844", "1985"}) Exits(0, "run tier_swarm --seed " + seed);  // their gateways block
+  for (const std::string seed : {"27", "36", "65"}) Exits(0, "run tier_swarm --seed " + seed);  // their gateways block
   Exits(0, "run swarm --seeds 1..60");
   const std::string none = " --set 'traces.tiers[0].name=g' --set g.tail_sampling.policies.probabilistic=0%";
   EXPECT_THAT(Exits(0, "run tier_swarm --seed 5" + none), HasSubstr("backend: 0 stored"));  // sampled out or lost
