@@ -17,9 +17,9 @@ TEST(LongPicture, FollowsLargeFieldsOnlyNearTheEnd) {
   const sim::Timeline& timeline = picture.runs.front().timeline;
   std::map<std::uint32_t, std::string> last;  // of n0, by field
   int large = 0;
-  for (const auto& [event, node, field, value] : timeline.changes) {
-    if (value.starts_with("(large")) ++large;
-    if (node == 0) last[field] = value;
+  for (const sim::Timeline::Change& change : timeline.changes) {
+    if (change.value.starts_with("(large")) ++large;
+    if (change.node == 0) last[change.field] = change.value;
   }
   EXPECT_GT(large, 0);
   for (const auto& [field, value] : last) EXPECT_FALSE(value.starts_with("(large")) << timeline.fields[field];
