@@ -9,6 +9,22 @@
 #include "tools/shrinking/signature.h"
 
 namespace tools::trials {
+namespace {
+
+absl::StatusOr<sim::Report> RunWithoutFaults(SeedFile file, std::uint64_t most) {
+  file.clear_windows();
+  file.mutable_scenario()->clear_faults();
+  return RunFile(std::move(file), most);
+}
+
+// Any correct pipeline loses spans once it is small enough for its load. That would not explain a loss by a fault.
+bool IsLossByFaults(const ShrinkOutcome& outcome) {
+  if (outcome.monitor != "end-to-end-delivery" && outcome.monitor != "span-delivery") return false;
+  const SeedFile& file = outcome.first.file;
+  return !file.windows().empty() && !Violates(RunWithoutFaults(file, UINT64_MAX), outcome.monitor);
+}
+
+}  // namespace
 
 absl::StatusOr<Experiment> PrepareFile(SeedFile file, std::uint64_t& seed) {
   const std::string name = file.name();
@@ -35,6 +51,13 @@ SeedFile WithSeed(SeedFile file, std::uint64_t seed) {
   return file;
 }
 
+Runner::Runner(const ShrinkOptions& options, ShrinkOutcome& outcome)
+    : options_(options),
+      outcome_(outcome),
+      workers_(options.jobs),
+      limit_(options.max_events),
+      needs_faults_(IsLossByFaults(outcome)) {}
+
 std::optional<std::pair<std::size_t, Shrunk>> Runner::First(std::size_t count, const Make& make, std::uint64_t most,
                                                             const Accept& accept) {
   // Batches grow with each rejection, since an acceptance becomes less likely. Runs after an accepted one are wasted.
@@ -60,9 +83,14 @@ std::optional<std::pair<std::size_t, Shrunk>> Runner::First(std::size_t count, c
 Runner::Trial Runner::Try(const Make& make, std::size_t index, std::uint64_t most) const {
   const absl::StatusOr<sim::Report> report = RunFile(make(index), most);
   if (!report.ok()) return {};
-  const std::uint64_t events = report->events + sim::ExtraCostOf(*report);
+  std::uint64_t events = report->events + sim::ExtraCostOf(*report);
   if (!Violates(*report, outcome_.monitor)) return {events};
   if (!outcome_.signature.empty() && SignatureOf(*report->violation) != outcome_.signature) return {events};
+  if (needs_faults_) {
+    const absl::StatusOr<sim::Report> calm = RunWithoutFaults(make(index), 2 * most);  // a fault may save events
+    if (calm.ok()) events += calm->events;
+    if (Violates(calm, outcome_.monitor)) return {events};
+  }
   return {events, Shrunk{make(index), report->violation->event, report->violation->time}};
 }
 

@@ -28,8 +28,7 @@ class Runner {
   using Make = std::function<SeedFile(std::size_t)>;  // gives the same version for the same index
   using Accept = std::function<bool(const Shrunk&)>;
 
-  Runner(const ShrinkOptions& options, ShrinkOutcome& outcome)
-      : options_(options), outcome_(outcome), workers_(options.jobs), limit_(options.max_events) {}
+  Runner(const ShrinkOptions& options, ShrinkOutcome& outcome);
 
   [[nodiscard]] std::uint64_t charged() const { return charged_; }
   [[nodiscard]] bool spent() const { return charged_ >= limit_ || (options_.stop != nullptr && *options_.stop); }
@@ -51,6 +50,7 @@ class Runner {
   ShrinkOutcome& outcome_;
   Workers workers_;
   std::uint64_t limit_, charged_ = 0;
+  const bool needs_faults_;  // a version must hold without its faults
 };
 
 }  // namespace tools::trials
