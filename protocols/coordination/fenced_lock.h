@@ -107,7 +107,7 @@ struct Recipe {
   void On(NodeId from, const coordination::Access& m, auto& env) {
     if (!durable.resource.On(from, m, env)) return;
     env.Write(durable);
-    env.Announce(facts::CounterAccessed{m.holder, m.number > 0, durable.resource.value});
+    AnnounceCounter(m, env);
   }
   void On(NodeId, const coordination::AccessReply& m, auto& env) {
     if (section) section->On(m, env);
@@ -160,6 +160,13 @@ struct Recipe {
     callers.Answer(section->result(), env);
     section.reset();
     session.End(env);
+  }
+
+  // A recipe that extends this one may have its own list of facts.
+  template <class N>
+  void AnnounceCounter([[maybe_unused]] const coordination::Access& access, [[maybe_unused]] core::Env<N>& env) const {
+    if constexpr (core::AlternativeOf<facts::CounterAccessed, typename N::Fact>)
+      env.Announce(facts::CounterAccessed{access.holder, access.number > 0, durable.resource.value});
   }
 };
 
