@@ -85,6 +85,10 @@ says FIXED
 ends 70 "$program" run "$project/fragile.txtpb" --set cluster.config.bug=invariant
 says 'your own invariant' errors
 
+# No campaign survives a corrupted heap, but it must end and name the seed.
+ends 70 "$program" fuzz "$project/fragile.txtpb" --set cluster.config.bug=heap --corpus heap --seeds 5..5 --jobs 2
+says 'in the run of seed 5,' errors
+
 program=$built/fragile_debug
 finds overrun 'misuses memory' Node::Misbehave
 finds copy 'misuses memory' Node::Misbehave

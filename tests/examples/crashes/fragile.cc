@@ -34,6 +34,7 @@ enum class Bug : std::uint8_t {
   kOverrun,
   kCopy,
   kOverflow,
+  kHeap,
   kInvariant
 };
 
@@ -63,10 +64,17 @@ struct Pinged {
 // The compiler must not foresee the crashes.
 volatile int one = 1;
 int* volatile nowhere = nullptr;
+void* volatile block = nullptr;
 
 [[gnu::noinline]] int Descend(int depth) {
   const std::vector<int> kept(static_cast<std::size_t>(one), depth);
   return one == 1 ? Descend(depth + 1) + kept.back() : 0;
+}
+
+void CorruptHeap(std::size_t bytes) {
+  block = std::malloc(bytes);
+  std::memset(block, 0xFF, bytes + 32);  // into the header of the next block
+  std::free(block);
 }
 
 struct Node {
@@ -118,6 +126,7 @@ struct Node {
     if (bug == Bug::kOverrun) list[size] = 1;
     if (bug == Bug::kCopy) std::memcpy(&number, list.data(), size * sizeof number);
     if (bug == Bug::kOverflow) one = one + INT_MAX;
+    if (bug == Bug::kHeap) CorruptHeap(size * 5000);
   }
 
   template <class Draw>
