@@ -6,7 +6,6 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/core/chooser.h"
 #include "protocols/core/params.h"
 #include "scenarios/swarm/swarm.h"
 #include "tools/shrinking/reduce.h"
@@ -24,26 +23,6 @@ constexpr std::uint64_t kLengths = 6;  // number of storm lengths, each twice th
 constexpr std::uint64_t kSeeds = 1'000'000;
 constexpr std::uint64_t kMostChanges = 4;  // per variation
 
-// A sequence of random draws, determined by `number`.
-class Dice {
- public:
-  explicit Dice(std::uint64_t number) : chooser_(number) {}
-
-  std::uint64_t Below(std::uint64_t bound) { return chooser_.Choose({core::Purpose::kSwarm, 0, 0, draws_++}, bound); }
-  Duration Before(Duration end) {
-    return Duration{static_cast<Duration::rep>(Below(static_cast<std::uint64_t>(end.count())))};
-  }
-
- private:
-  core::Seeded chooser_;
-  std::uint64_t draws_ = 0;
-};
-
-// Replaces `file` with a random one of `versions`, if there are any.
-void TakeOne(std::vector<SeedFile> versions, SeedFile& file, Dice& dice) {
-  if (!versions.empty()) file = std::move(versions[dice.Below(versions.size())]);
-}
-
 // Resets the links together with the protocol's timeouts, since either rarely works without the other.
 void ResetTiming(SeedFile& file) {
   auto& cluster = *file.mutable_scenario()->mutable_cluster();
@@ -56,24 +35,16 @@ void ResetTiming(SeedFile& file) {
   }
 }
 
-// Divides a duration or a range. Other text stays.
-void Divide(std::string& text, int divisor) {
-  const absl::StatusOr<core::Between> range = core::ParseBetween(text);
-  if (!range.ok()) return;
-  text = core::FormatDuration(range->min / divisor);
-  if (range->max > range->min) text += ".." + core::FormatDuration(range->max / divisor);
-}
-
 constexpr int kSpeeds[] = {1, 2, 3, 5, 8, 12, 20, 32, 50, 80};
 
 SeedFile AtDefaultTiming(SeedFile file, int speed) {
   ResetTiming(file);
-  for (std::string* time : TimesOf(file)) Divide(*time, speed);
+  ChangeTimes(file, [speed](Duration time) { return time / speed; });
   auto& scenario = *file.mutable_scenario();
   scenario.mutable_run()->clear_warm_up();
   if (scenario.has_workload()) scenario.mutable_workload()->clear_think();
   if (scenario.traces().has_generated())
-    Divide(*scenario.mutable_traces()->mutable_generated()->mutable_every(), speed);
+    DivideTime(*scenario.mutable_traces()->mutable_generated()->mutable_every(), speed);
   if (std::vector<SeedFile> hasty = AskingLess(file); !hasty.empty()) file = std::move(hasty.back());
   return SettlingLess(file).value_or(file);
 }
@@ -198,17 +169,6 @@ class Sketcher {
   Duration storm_{};
 };
 
-// Removes 1, 2, 4, … consecutive parts of a random kind.
-SeedFile WithoutSome(const SeedFile& file, Dice& dice) {
-  const Part part = kParts[dice.Below(std::size(kParts))];
-  const std::size_t count = CountParts(file, part);
-  if (count == 0) return file;
-  std::size_t size = 1;
-  while (size < count && dice.Below(2) == 0) size *= 2;
-  const std::size_t begin = dice.Below(count);
-  return WithoutParts(file, part, begin, begin + size);
-}
-
 void MoveOneTime(SeedFile& file, Dice& dice) {
   const std::vector<std::string*> times = TimesOf(file);
   const absl::StatusOr<Duration> storm = core::ParseDuration(*times.back());
@@ -223,6 +183,16 @@ std::vector<SeedFile> WithDefaultTiming(const SeedFile& file) {
   std::vector<SeedFile> versions;
   for (const int speed : kSpeeds) versions.push_back(AtDefaultTiming(file, speed));
   return versions;
+}
+
+SeedFile WithoutSomeParts(const SeedFile& file, Dice& dice) {
+  const Part part = kParts[dice.Below(std::size(kParts))];
+  const std::size_t count = CountParts(file, part);
+  if (count == 0) return file;
+  std::size_t size = 1;
+  while (size < count && dice.Below(2) == 0) size *= 2;
+  const std::size_t begin = dice.Below(count);
+  return WithoutParts(file, part, begin, begin + size);
 }
 
 SeedFile MutatedCandidate(const SeedFile& file, std::uint64_t number) {
@@ -252,7 +222,7 @@ SeedFile MutatedCandidate(const SeedFile& file, std::uint64_t number) {
         if (auto less = SettlingLess(varied)) varied = *std::move(less);
         break;
       default:
-        varied = WithoutSome(varied, dice);
+        varied = WithoutSomeParts(varied, dice);
     }
   }
   // A rare violation is likelier under its own seed.

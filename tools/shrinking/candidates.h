@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "scenarios/scenario.pb.h"
+#include "tools/shrinking/dice.h"
 
 namespace scenarios {
 
@@ -29,6 +30,9 @@ faultline::scenarios::SeedFile MutatedCandidate(const faultline::scenarios::Seed
 // Candidates with the default links, disks and timeouts. Those are usually faster by an unknown factor, so each
 // candidate speeds the storm up by another one.
 std::vector<faultline::scenarios::SeedFile> WithDefaultTiming(const faultline::scenarios::SeedFile& file);
+
+// Removes 1, 2, 4, … consecutive parts of a random kind.
+SeedFile WithoutSomeParts(const SeedFile& file, Dice& dice);
 
 // Released names.
 inline faultline::scenarios::SeedFile Sketch(const faultline::scenarios::SeedFile& file, std::uint32_t most_nodes,

@@ -95,6 +95,11 @@ void AddVariables(faultline::scenarios::Program& program, const std::string& nam
   }
 }
 
+// A queue that counts spans or bytes may be too small for the default batch, and would then refuse it forever.
+bool NeedsSmallExports(const faultline::scenarios::Tier& tier) {
+  return std::ranges::any_of(tier.exporters(), [](const auto& one) { return !one.sending_queue().sizer().empty(); });
+}
+
 std::vector<Setting> SettingsOf(SeedFile& file) {
   std::vector<Setting> settings;
   faultline::scenarios::Scenario& scenario = *file.mutable_scenario();
@@ -115,6 +120,8 @@ std::vector<Setting> SettingsOf(SeedFile& file) {
     AddVariables(*scenario.mutable_workload()->mutable_client(), "workload.client", settings);
   if (scenario.has_workload()) AddSettings(*scenario.mutable_workload(), "workload.", settings);
   if (scenario.has_traces()) AddSettings(*scenario.mutable_traces(), "traces.", settings);
+  if (std::ranges::any_of(scenario.traces().tiers(), NeedsSmallExports))
+    std::erase_if(settings, [](const Setting& setting) { return setting.path == "traces.exporter.max_batch"; });
   if (scenario.has_run()) AddSettings(*scenario.mutable_run(), "run.", settings);
   return settings;
 }
@@ -209,10 +216,6 @@ using Change = std::function<Duration(Duration)>;
 void ChangeTime(std::string* text, const Change& change) {
   const absl::StatusOr<Duration> time = core::ParseDuration(*text);
   if (time.ok()) *text = core::FormatDuration(std::max(change(*time), Duration{}));
-}
-
-void ChangeTimes(SeedFile& file, const Change& change) {
-  for (std::string* time : TimesOf(file)) ChangeTime(time, change);
 }
 
 Duration TimeOf(const std::string& text) {
@@ -645,6 +648,15 @@ void ForgetNodes(SeedFile& file, std::uint32_t first, std::uint32_t count) {
   ChangeNamedNodes(file, place);
 }
 
+void ExchangeNodes(SeedFile& file, std::uint32_t one, std::uint32_t other) {
+  const auto place = [=](std::uint32_t node) { return node == one || node == other ? one + other - node : node; };
+  const auto kept = [&](std::uint32_t node) { return std::optional(place(node)); };
+  ChangeVictims(file, kept);
+  ChangeNamedNodes(file, kept);
+  if (!file.has_requests()) return;
+  for (auto& request : *file.mutable_requests()->mutable_request()) request.set_node(place(request.node()));
+}
+
 std::vector<SeedFile> WithFewerClients(const SeedFile& file) {
   std::vector<SeedFile> smaller;
   const std::uint32_t clients = file.scenario().workload().clients();
@@ -701,6 +713,24 @@ std::vector<std::string*> TimesOf(SeedFile& file) {
   for (auto& input : *file.mutable_input()) times.push_back(input.mutable_at());
   times.push_back(file.mutable_scenario()->mutable_run()->mutable_duration());
   return times;
+}
+
+void ChangeTimes(SeedFile& file, const Change& change) {
+  for (std::string* time : TimesOf(file)) ChangeTime(time, change);
+  for (Window& window : *file.mutable_windows()) {
+    if (window.when().empty()) continue;
+    absl::StatusOr<sim::Trigger> trigger = sim::ParseTrigger(window.when());
+    if (!trigger.ok()) continue;
+    trigger->since = std::max(change(trigger->since), Duration{});
+    window.set_when(sim::FormatTrigger(*trigger));
+  }
+}
+
+void DivideTime(std::string& text, int divisor) {
+  const absl::StatusOr<core::Between> range = core::ParseBetween(text);
+  if (!range.ok()) return;
+  text = core::FormatDuration(range->min / divisor);
+  if (range->max > range->min) text += ".." + core::FormatDuration(range->max / divisor);
 }
 
 std::vector<SeedFile> Sooner(const SeedFile& file) {

@@ -11,6 +11,7 @@
 #include <compare>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -86,6 +87,8 @@ std::vector<SeedFile> WithFewerNodes(const SeedFile& file);
 
 // Drops the faults of the nodes in [first, first + count), and renumbers the later nodes in all faults.
 void ForgetNodes(SeedFile& file, std::uint32_t first, std::uint32_t count);
+// Gives each of the two nodes the faults and requests of the other.
+void ExchangeNodes(SeedFile& file, std::uint32_t one, std::uint32_t other);
 
 // Candidates with fewer clients, the fewest first. They keep the clients that still have requests, renumbered from 0.
 // Some keep a few more, because all clients send requests after the storm. The last candidate does not renumber.
@@ -103,6 +106,10 @@ SeedFile OneSooner(SeedFile file, absl::FunctionRef<std::size_t(std::size_t)> ch
 
 // The fields that hold times: those of the windows, the requests and the exports, and last the storm's duration.
 std::vector<std::string*> TimesOf(SeedFile& file);
+// Maps those times, and the times from which triggers wait.
+void ChangeTimes(SeedFile& file, const std::function<core::Duration(core::Duration)>& change);
+// Divides a duration or a range. Other text stays.
+void DivideTime(std::string& text, int divisor);
 
 // Candidates with times rounded to `unit`: first all times together, then each time alone.
 std::vector<SeedFile> Rounder(const SeedFile& file, core::Duration unit);

@@ -30,10 +30,6 @@ bool RoutesTraces(const SeedFile& file, const Tier& tier) {
   });
 }
 
-bool HasProcessor(const Tier& tier) {
-  return tier.has_batch() || tier.has_groupbytrace() || tier.has_tail_sampling() || tier.has_assemble();
-}
-
 // A tier without processors reports a full queue to its sender. Behind the sender's processor, that queue would drop
 // spans.
 bool PushesBack(const SeedFile& file, const Tier& tier) {
@@ -59,6 +55,22 @@ SeedFile WithoutTier(SeedFile file, int place) {
   return file;
 }
 
+// The tier's senders keep their queues and retries, and export to the backend.
+SeedFile WithoutLastHop(SeedFile file, int place) {
+  for (Tier& sender : MutableTiers(file)) {
+    for (Tier::Exporter& exporter : *sender.mutable_exporters()) {
+      if (exporter.endpoint() != TiersOf(file)[place].name()) continue;
+      exporter.set_endpoint("backend");
+      if (exporter.type() == "loadbalancing") exporter.clear_type();
+      exporter.clear_resolver();
+      exporter.clear_routing_key();
+      exporter.clear_protocol();
+      exporter.clear_balancer_name();
+    }
+  }
+  return WithoutTier(std::move(file), place);
+}
+
 // Replication and hand-over keep their promises only with peers.
 std::uint32_t FewestNodes(const Tier& tier) {
   if (tier.durable() && tier.disk_faults()) return NodesOf(tier);
@@ -71,6 +83,22 @@ SeedFile WithTierOfSize(SeedFile file, int place, std::uint32_t nodes) {
   tier.set_nodes(nodes);
   tier.clear_regional();
   return file;
+}
+
+// Each version lacks one node other than the last, since the faults of the last one may matter.
+void AddWithoutANode(const SeedFile& file, int place, std::vector<SeedFile>& versions) {
+  const Tier& tier = TiersOf(file)[place];
+  if (file.windows().empty() || NodesOf(tier) <= FewestNodes(tier)) return;
+  const std::uint32_t first = FirstNodeOf(file, place), kept = NodesOf(tier) - 1;
+  for (std::uint32_t node = 0; node < std::min(kept, 3U); ++node) {
+    SeedFile exchanged = file;
+    ExchangeNodes(exchanged, first + node, first + kept);
+    versions.push_back(WithTierOfSize(std::move(exchanged), place, kept));
+  }
+}
+
+void StoreUnreplicated(Tier& tier) {
+  if (tier.has_store() && !tier.disk_faults()) tier.mutable_store()->clear_replicate();
 }
 
 // The settle time grows with these waits. A swarm may draw these values too.
@@ -108,17 +136,26 @@ void AddWithPlainBackend(const SeedFile& file, std::vector<SeedFile>& versions) 
 void AddSimplerVersions(const SeedFile& file, int place, std::vector<SeedFile>& versions) {
   const Tier& tier = TiersOf(file)[place];
   if (!RoutesTraces(file, tier) && !PushesBack(file, tier)) versions.push_back(WithoutTier(file, place));
+  if (place > 0 && tier.exporters_size() == 1 && tier.exporters(0).endpoint() == "backend")
+    versions.push_back(WithoutLastHop(file, place));
   for (std::uint32_t nodes = FewestNodes(tier); nodes < NodesOf(tier); nodes += (nodes + 1) / 2)
     versions.push_back(WithTierOfSize(file, place, nodes));
+  AddWithoutANode(file, place, versions);
   const std::string before = tier.SerializeAsString();
   const auto add = [&](absl::FunctionRef<void(Tier&)> change) {
     Tier changed = tier;
     change(changed);
     if (changed.SerializeAsString() != before) MutableTiers(versions.emplace_back(file))[place] = std::move(changed);
   };
-  for (const auto clear : {&Tier::clear_assemble, &Tier::clear_tail_sampling, &Tier::clear_groupbytrace,
-                           &Tier::clear_batch, &Tier::clear_memory_limiter})
+  for (const auto clear :
+       {&Tier::clear_assemble, &Tier::clear_tail_sampling, &Tier::clear_groupbytrace, &Tier::clear_batch,
+        &Tier::clear_memory_limiter, &Tier::clear_scale_out, &Tier::clear_new_address, &Tier::clear_max_span_size,
+        &Tier::clear_max_request_body_size, &Tier::clear_releases_per_second, &Tier::clear_exporters_stop_first})
     add([clear](Tier& changed) { (changed.*clear)(); });
+  const int policies = tier.tail_sampling().policy_size();
+  for (int i = 0; policies > 1 && i < policies; ++i)
+    add([i](Tier& changed) { changed.mutable_tail_sampling()->mutable_policy()->DeleteSubrange(i, 1); });
+  add(StoreUnreplicated);
   add(SendUnbatched);
   add(WaitLess);
 }
@@ -126,11 +163,16 @@ void AddSimplerVersions(const SeedFile& file, int place, std::vector<SeedFile>& 
 }  // namespace
 }  // namespace reduce_tiers
 
+bool HasProcessor(const faultline::scenarios::Tier& tier) {
+  return tier.has_batch() || tier.has_groupbytrace() || tier.has_tail_sampling() || tier.has_assemble();
+}
+
 std::size_t CountTierParts(const SeedFile& file) {
   std::size_t count = file.scenario().traces().generated().services();
   for (const auto& tier : reduce_tiers::TiersOf(file)) {
     count += reduce_tiers::NodesOf(tier) + tier.exporters_size() + tier.has_assemble() + tier.has_tail_sampling() +
-             tier.has_groupbytrace() + tier.has_batch() + tier.has_memory_limiter();
+             tier.has_groupbytrace() + tier.has_batch() + tier.has_memory_limiter() +
+             tier.tail_sampling().policy_size();
   }
   return count;
 }

@@ -7,6 +7,7 @@
 
 #include "scenarios/swarm/swarm.h"
 #include "tools/shrinking/candidates.h"
+#include "tools/shrinking/edits.h"
 #include "tools/shrinking/reduce_tiers.h"
 #include "tools/shrinking/trials.h"
 
@@ -17,9 +18,11 @@ using scenarios::Part;
 using Versions = std::vector<SeedFile>;
 
 // With `more_if_large`, runs of more events than these get a multiple of the budget.
-constexpr std::uint64_t kSmallRun = 60, kTimesIfNotSmall = 2, kLargeRun = 300, kTimesIfLarge = 5;
+constexpr std::uint64_t kSmallRun = 60, kTimesIfNotSmall = 4, kLargeRun = 300, kTimesIfLarge = 5;
 // A small run is final once 1/kPartInVain of the budget, and at least kLeastInVain events, have not improved it.
 constexpr std::uint64_t kPartInVain = 3, kLeastInVain = 1'500'000;
+// A run is a local minimum if its cost has not fallen by 1/kLeastHeadway in the latter half of a descent.
+constexpr std::uint64_t kLeastHeadway = 20;
 // Polishing gets 1/N of the budget, and so does each check under other seeds.
 constexpr std::uint64_t kPartForPolish = 25, kPartForOthers = 200;
 // A reduction of the cost by 1/kHalvesDebt halves a pass's debt.
@@ -31,6 +34,8 @@ constexpr std::uint64_t kMostEffort = 32, kMostOtherSeeds = 48, kPiecesPerEffort
 constexpr std::uint64_t kEventsOfATurn = 30'000, kRandomTurns = 400;
 // Mutations start from the latest versions that cost at most 1/kDetour more than the best one.
 constexpr std::uint64_t kMostRelatives = 8, kDetour = 4;
+// A generation has kChildren, and one in kBestIsParent descends from the best version.
+constexpr std::uint64_t kChildren = 16, kBestIsParent = 8;
 
 // The cost of a cause is the effort to read it, in events.
 std::uint64_t Cost(const Shrunk& version) {
@@ -39,6 +44,55 @@ std::uint64_t Cost(const Shrunk& version) {
   return version.events + kOfAFault * size.windows + kOfANode * size.nodes +
          kOfALine * (size.settings + size.requests + size.clients + scenarios::CountTierParts(version.file));
 }
+
+// Recent versions with the violation. Age decides which ones leave, so the family can drift out of a local minimum.
+class Family {
+ public:
+  // Starts anew if another pass has found a far smaller version.
+  void Follow(const Shrunk& best) {
+    const std::uint64_t cost = Cost(best);
+    std::erase_if(members_, [=](const Member& member) { return member.cost > cost + cost / 2; });
+    if (members_.empty()) members_.push_back({best.file, best.events, cost});
+  }
+
+  // A child may cost a little more than the average member.
+  void Offer(Shrunk child) {
+    const std::uint64_t cost = Cost(child), mean = Mean(&Member::cost);
+    if (cost > mean + mean / kTolerance) return;
+    members_.push_back({std::move(child.file), child.events, cost});
+    if (members_.size() > kMostMembers) members_.pop_front();
+  }
+
+  [[nodiscard]] const SeedFile& Parent(std::uint64_t number) const { return members_[number % members_.size()].file; }
+  [[nodiscard]] std::uint64_t UsualEvents() const { return Mean(&Member::events); }
+
+ private:
+  static constexpr std::uint64_t kMostMembers = 8;
+  static constexpr std::uint64_t kTolerance = 12;
+  struct Member {
+    SeedFile file;
+    std::uint64_t events = 0, cost = 0;
+  };
+
+  [[nodiscard]] std::uint64_t Mean(std::uint64_t Member::*field) const {
+    std::uint64_t sum = 0;
+    for (const Member& member : members_) sum += member.*field;
+    return sum / members_.size();
+  }
+
+  std::deque<Member> members_;
+};
+
+// One way down from the original run.
+struct Descent {
+  Shrunk best;
+  std::uint64_t begun_at = 0, headway_at = 0;  // charges
+  std::uint64_t cost_at_headway = UINT64_MAX;
+  std::deque<Shrunk> relatives{};
+  Family edited{}, bred{};
+  bool lasts = false;           // the best also fails under other seeds; smaller versions must too
+  std::uint64_t unchecked = 0;  // adoptions under the same seed until then
+};
 
 struct Pass {
   std::function<void()> turn;
@@ -58,7 +112,8 @@ class Search {
         outcome_(outcome),
         progress_(progress),
         originals_(AlsoWithLeastCounts(outcome.first.file)),
-        passes_(Passes()) {}
+        passes_(Passes()),
+        descent_{outcome.first} {}
 
   void Go() {
     const std::uint64_t reserve = options_.max_events / kPartForPolish;
@@ -70,7 +125,9 @@ class Search {
       const std::uint64_t turn = EventsOfATurn() + kRunsPerEffort * pass->effort * (best().events + kEventsToBegin);
       trials_.set_limit(std::min(limit, trials_.charged() + turn));
       GiveTurn(*pass);
+      if (IsStuck()) StartOver();
     }
+    descent_ = {.best = outcome_.last, .lasts = result_lasts_};
     outcome_.finished = !trials_.spent();
     trials_.set_limit(options_.more_if_large ? trials_.charged() + reserve : options_.max_events);
     Polish();
@@ -81,8 +138,8 @@ class Search {
 
   // In the order of their first turns.
   std::vector<Pass> Passes() {
-    std::vector<Pass> passes{{.turn = [this] { Sketch(100); }, .share = 6, .patience = kRandomTurns / 4},
-                             {.turn = [this] { Sketch(400); }, .share = 6, .patience = kRandomTurns / 4},
+    std::vector<Pass> passes{{.turn = [this] { Sketch(100); }, .share = 12, .patience = kRandomTurns / 4},
+                             {.turn = [this] { Sketch(400); }, .share = 12, .patience = kRandomTurns / 4},
                              {.turn = [this] { EndSooner(); }, .share = 2},
                              {[this] { Repeat(scenarios::WithoutATime); }},
                              {[this] { Repeat(scenarios::WithFewerNodes); }},
@@ -93,13 +150,16 @@ class Search {
     for (const Part part : scenarios::kParts) passes.push_back({[this, part] { TakeOut(part); }});
     passes.push_back({[this] { Simplify(); }});
     passes.push_back({[this] { Repeat(scenarios::Sooner); }});
-    passes.push_back({.turn = [this] { Mutate(); }, .share = 24, .patience = kRandomTurns});
+    passes.push_back({.turn = [this] { Mutate(); }, .share = 12, .patience = kRandomTurns / 4});
+    passes.push_back({.turn = [this] { KeepEnding(); }, .share = 6, .patience = kRandomTurns / 4});
+    passes.push_back({.turn = [this] { Edit(); }, .share = 48, .patience = kRandomTurns});
+    passes.push_back({.turn = [this] { Breed(); }, .share = 48, .patience = kRandomTurns});
     return passes;
   }
 
   [[nodiscard]] std::uint64_t Budget() const {
-    if (!options_.more_if_large || best().events <= kSmallRun) return options_.max_events;
-    return options_.max_events * (best().events > kLargeRun ? kTimesIfLarge : kTimesIfNotSmall);
+    if (!options_.more_if_large || outcome_.last.events <= kSmallRun) return options_.max_events;
+    return options_.max_events * (outcome_.last.events > kLargeRun ? kTimesIfLarge : kTimesIfNotSmall);
   }
 
   // A small budget must reach the later passes too.
@@ -111,12 +171,26 @@ class Search {
   // Null if the search is finished.
   Pass* Next() {
     const std::uint64_t enough = std::max(options_.max_events / kPartInVain, kLeastInVain);
-    if (best().events <= kSmallRun && trials_.charged() - improved_at_ > enough) return nullptr;
+    if (outcome_.last.events <= kSmallRun && trials_.charged() - improved_at_ > enough) return nullptr;
     Pass* next = nullptr;
     for (Pass& pass : passes_) {
       if (pass.failures < pass.patience && (next == nullptr || pass.debt < next->debt)) next = &pass;
     }
     return next;
+  }
+
+  // Another descent must be able to get as far with the rest of the budget.
+  [[nodiscard]] bool IsStuck() const {
+    constexpr std::uint64_t kFewestRuns = 4000;
+    const std::uint64_t now = trials_.charged();
+    const std::uint64_t useful =
+        std::max(descent_.headway_at - descent_.begun_at, kFewestRuns * (best().events + kEventsToBegin));
+    return now - descent_.headway_at > useful && now + useful < Budget();
+  }
+
+  void StartOver() {
+    descent_ = {outcome_.first, trials_.charged(), trials_.charged()};
+    passes_ = Passes();
   }
 
   void GiveTurn(Pass& pass) {
@@ -130,7 +204,6 @@ class Search {
       pass.effort = std::min(2 * pass.effort, kMostEffort);
       return;
     }
-    improved_at_ = trials_.charged();
     pass.debt = pass.debt * cost / (cost + kHalvesDebt * reduction);
     // Failures on a larger run say less about this one.
     for (Pass& each : passes_) {
@@ -146,6 +219,7 @@ class Search {
     effort_ = kEffort;
     EndAtViolation();
     TakeOut(Part::kWindow);
+    TakeOut(Part::kRequest);
     Simplify();
     TakeOut(Part::kSetting);
     for (const int milliseconds : {100, 10, 1}) Round(std::chrono::milliseconds(milliseconds));
@@ -166,12 +240,57 @@ class Search {
   // Versions that violate under many seeds leave more relatives, so the mutations drift towards such versions.
   void Mutate() {
     Versions sources = AlsoWithLeastCounts(best().file);
-    for (const Shrunk& relative : relatives_) {
+    for (const Shrunk& relative : descent_.relatives) {
       if (Cost(relative) <= WithDetour(Cost(best()))) sources.push_back(relative.file);
     }
     Sample(WithDetour(best().events), [&](std::uint64_t number) {
       return scenarios::MutatedCandidate(sources[number % 3 == 0 ? 0 : number / 3 % sources.size()], number);
     });
+  }
+
+  // The steps that lead to a violation are usually the last ones.
+  void KeepEnding() {
+    Sample(best().events, [&](std::uint64_t number) {
+      return WithSeed(scenarios::EndingCandidate(best().file, best().time, number), number);
+    });
+  }
+
+  // Under the same seed, the run is unchanged up to the edit.
+  void Edit() {
+    Evolve(descent_.edited, [&](const SeedFile& file, std::uint64_t number) {
+      return scenarios::EditedCandidate(file, least_, number);
+    });
+  }
+
+  // Under new seeds, only versions that need little luck have descendants. Those also survive larger removals.
+  void Breed() {
+    Evolve(descent_.bred, [&](const SeedFile& file, std::uint64_t number) {
+      return WithSeed(scenarios::EditedCandidate(file, least_, number), number);
+    });
+  }
+
+  void Evolve(Family& family, absl::FunctionRef<SeedFile(const SeedFile&, std::uint64_t)> child_of) {
+    const std::uint64_t end = trials_.charged() + EventsOfATurn();
+    while (!trials_.spent() && trials_.charged() < end) {
+      const std::uint64_t cost = Cost(best());
+      family.Follow(best());
+      const auto make = [&](std::size_t place) {
+        const std::uint64_t number = drawn_ + place;
+        return child_of(number % kBestIsParent == 0 ? best().file : family.Parent(number / kBestIsParent + place),
+                        number);
+      };
+      std::vector<Shrunk> children;
+      trials_.First(kChildren, make, WithDetour(std::max(family.UsualEvents(), best().events)),
+                    [&](const Shrunk& child) {
+                      children.push_back(child);
+                      return WithDetour(Cost(child)) < cost;
+                    });
+      drawn_ += kChildren;
+      const auto smallest = std::ranges::min_element(children, {}, Cost);
+      if (smallest != children.end() && Cost(*smallest) < cost && MayAdopt(*smallest)) Adopt(*smallest);
+      for (Shrunk& child : children) family.Offer(std::move(child));
+      progress_(outcome_);
+    }
   }
 
   void Sample(std::uint64_t most, const Runner::Make& draw) {
@@ -251,7 +370,7 @@ class Search {
 
   // --- trials ---
 
-  [[nodiscard]] const Shrunk& best() const { return outcome_.last; }
+  [[nodiscard]] const Shrunk& best() const { return descent_.best; }
   static std::uint64_t WithDetour(std::uint64_t events) { return events + events / kDetour + kDetour; }
   // A version with fewer parts may take somewhat longer to fail.
   [[nodiscard]] std::uint64_t Longest() const { return WithDetour(best().events) + kSmallRun; }
@@ -276,18 +395,42 @@ class Search {
                                     std::uint64_t most) {
     const auto accept = [&](const Shrunk& version) {
       const std::uint64_t own = Cost(version);
-      if (own <= WithDetour(cost)) relatives_.push_back(version);
-      if (relatives_.size() > kMostRelatives) relatives_.pop_front();
-      if (own > cost || version.events > outcome_.first.events) return false;
-      if (!HappensUnderOthers(version)) return !lasts_;
-      lasts_ = true;
-      return true;
+      if (own <= WithDetour(cost)) descent_.relatives.push_back(version);
+      if (descent_.relatives.size() > kMostRelatives) descent_.relatives.pop_front();
+      return own <= cost && MayAdopt(version);
     };
     // A run that exhausts its events skips the final checks, so the limit is one higher.
     auto found = trials_.First(count, make, most + 1, accept);
-    if (found) outcome_.last = std::move(found->second);
+    if (found) Adopt(std::move(found->second));
     progress_(outcome_);
     return found ? std::optional(found->first) : std::nullopt;
+  }
+
+  void Adopt(Shrunk version) {
+    const std::uint64_t cost = Cost(version);
+    if (cost + cost / kLeastHeadway < descent_.cost_at_headway) {
+      descent_.cost_at_headway = cost;
+      descent_.headway_at = trials_.charged();
+    }
+    // A result that needs its own seed must make up for that.
+    const std::uint64_t handicap = result_lasts_ && !descent_.lasts ? 2 : 1;
+    if (handicap * cost <= Cost(outcome_.last)) {
+      if (cost < Cost(outcome_.last)) improved_at_ = trials_.charged();
+      outcome_.last = version;
+      result_lasts_ = descent_.lasts;
+    }
+    descent_.best = std::move(version);
+  }
+
+  bool MayAdopt(const Shrunk& version) {
+    constexpr std::uint64_t kCheckedOneIn = 8;
+    if (version.events > outcome_.first.events) return false;
+    // Under the same seed, a lucky version rarely stops being one.
+    if (!descent_.lasts && version.file.seed() == best().file.seed() && ++descent_.unchecked % kCheckedOneIn != 1)
+      return true;
+    if (!HappensUnderOthers(version)) return !descent_.lasts;
+    descent_.lasts = true;
+    return true;
   }
 
   // Whether one of the following seeds, which `replay` also tries, shows the violation too. A violation under a single
@@ -306,11 +449,11 @@ class Search {
   const std::function<void(const ShrinkOutcome&)>& progress_;
   const Versions originals_;
   std::vector<Pass> passes_;
-  std::deque<Shrunk> relatives_;
+  Descent descent_;
   std::uint64_t effort_ = 1;       // of the current turn
   std::uint64_t drawn_ = 0;        // random candidates and seeds so far
-  std::uint64_t improved_at_ = 0;  // the charge at the last improvement
-  bool lasts_ = false;             // the best also fails under other seeds; smaller versions must too
+  std::uint64_t improved_at_ = 0;  // the charge at the result's last improvement
+  bool result_lasts_ = false;
 };
 
 }  // namespace

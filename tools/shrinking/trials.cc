@@ -24,6 +24,13 @@ bool IsLossByFaults(const ShrinkOutcome& outcome) {
   return !file.windows().empty() && !Violates(RunWithoutFaults(file, UINT64_MAX), outcome.monitor);
 }
 
+StopFlaws FlawsOfOriginal(const SeedFile& file) {
+  constexpr StopFlaws kAny{true, true, true};
+  if (file.scenario().traces().tiers().empty()) return kAny;
+  const absl::StatusOr<sim::Report> report = RunFile(file, UINT64_MAX);
+  return report.ok() ? StopFlawsOf(*report) : kAny;
+}
+
 }  // namespace
 
 absl::StatusOr<Experiment> PrepareFile(SeedFile file, std::uint64_t& seed) {
@@ -56,7 +63,8 @@ Runner::Runner(const ShrinkOptions& options, ShrinkOutcome& outcome)
       outcome_(outcome),
       workers_(options.jobs),
       limit_(options.max_events),
-      needs_faults_(IsLossByFaults(outcome)) {}
+      needs_faults_(IsLossByFaults(outcome)),
+      allowed_flaws_(FlawsOfOriginal(outcome.first.file)) {}
 
 std::optional<std::pair<std::size_t, Shrunk>> Runner::First(std::size_t count, const Make& make, std::uint64_t most,
                                                             const Accept& accept) {
@@ -86,6 +94,7 @@ Runner::Trial Runner::Try(const Make& make, std::size_t index, std::uint64_t mos
   std::uint64_t events = report->events + sim::ExtraCostOf(*report);
   if (!Violates(*report, outcome_.monitor)) return {events};
   if (!outcome_.signature.empty() && SignatureOf(*report->violation) != outcome_.signature) return {events};
+  if (StopFlawsOf(*report).Exceeds(allowed_flaws_)) return {events};
   if (needs_faults_) {
     const absl::StatusOr<sim::Report> calm = RunWithoutFaults(make(index), 2 * most);  // a fault may save events
     if (calm.ok()) events += calm->events;

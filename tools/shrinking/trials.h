@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "tools/shrinking/shrinker.h"
+#include "tools/shrinking/signature.h"
 #include "tools/support/workers.h"
 
 namespace tools::trials {
@@ -51,6 +52,7 @@ class Runner {
   Workers workers_;
   std::uint64_t limit_, charged_ = 0;
   const bool needs_faults_;  // a version must hold without its faults
+  const StopFlaws allowed_flaws_;
 };
 
 }  // namespace tools::trials
