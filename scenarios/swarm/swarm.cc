@@ -25,13 +25,15 @@ constexpr std::uint64_t kMostDrawn = 8;  // clients
 // retries could overload it forever.
 constexpr std::uint64_t kRoomForTiers = 64;
 
+bool AsksForTiers(const Scenario& scenario) { return scenario.swarm().tiers() || !scenario.traces().tiers().empty(); }
+
 // Such times were chosen for a storm of 10 s and for timers that suit the network.
 bool HasTimesOfItsOwn(const Scenario& scenario) {
   const faultline::scenarios::Run& run = scenario.run();
   const bool in_run = !run.duration().empty() || !run.warm_up().empty() || !run.settle().empty() ||
                       !run.serve_within().empty() || run.has_quiet();
   return in_run || !scenario.faults().empty() || !scenario.workload().timeout().empty() ||
-         scenario.traces().has_exporter() || !scenario.traces().tiers().empty() || scenario.swarm().tiers();
+         scenario.traces().has_exporter() || AsksForTiers(scenario);
 }
 
 // Asks for tiers in a twentieth of the seeds, if the scenario leaves the load and all times open. Such a run takes
@@ -66,7 +68,8 @@ class Swarm {
         given_(base),
         chooser_(seed),
         protocol_(protocol),
-        scales_(!protocol.is_compared && !HasTimesOfItsOwn(scenario_)) {}
+        scales_(!protocol.is_compared && !HasTimesOfItsOwn(scenario_)),
+        features_(protocol.is_compared || AsksForTiers(scenario_) ? SwarmFeatures{} : SwarmFeatures::Of(seed)) {}
 
   Scenario Draw() {
     DrawCluster();
@@ -111,6 +114,7 @@ class Swarm {
   core::Seeded chooser_;
   const SwarmProtocol& protocol_;
   const bool scales_;  // the storm and the timers may have any length
+  const SwarmFeatures features_;
   bool has_tiers_ = false;
   Duration timeout_ = 300ms;  // the protocol's recovery timeout, which is the unit of most drawn times
   Duration storm_{};
@@ -126,7 +130,7 @@ void Swarm::DrawCluster() {
   // Behind drawn tiers, a large cluster would take most of the run's time.
   constexpr std::array<std::uint32_t, 6> kBehindTiers{1, 1, 1, 2, 3, 3};
   if (cluster.nodes() == 0 && scenario_.swarm().tiers()) cluster.set_nodes(Of("nodes").OneOf(kBehindTiers));
-  if (cluster.nodes() == 0) cluster.set_nodes(Of("nodes").OneOf(kNodes));
+  if (cluster.nodes() == 0) cluster.set_nodes(features_.Has(SwarmFeature::kFiveNodes) ? 5 : Of("nodes").OneOf(kNodes));
   DrawDelays(cluster, 1);
   DrawClock(*cluster.mutable_clock());
   cluster.mutable_clock()->MergeFrom(given_.cluster().clock());
@@ -186,6 +190,8 @@ void Swarm::DrawConfiguration(faultline::scenarios::Cluster& cluster) {
   // Some timers are generous, as the defaults of real systems are. Much then happens within one timeout.
   Stream timers = Of("timers");
   const auto generosity = static_cast<std::int64_t>(scales_ && timers.Chance(20) ? timers.Magnitude(2, 30) : 1);
+  const DrawConfig configure =
+      features_.Has(SwarmFeature::kLowLimits) ? WithLowLimits(protocol_.configure) : protocol_.configure;
   const auto is_valid = [&](const std::vector<core::Parameter>& config) {
     return given.empty() || !protocol_.recovery_timeout || protocol_.recovery_timeout(cluster.nodes(), config) > 0s;
   };
@@ -193,13 +199,13 @@ void Swarm::DrawConfiguration(faultline::scenarios::Cluster& cluster) {
   Duration assumed{};  // the round trip that the timers allow for
   for (int attempt = 0; attempt < kMostAttempts; ++attempt) {
     const Stream draw = Of(attempt == 0 ? "config" : "config " + std::to_string(attempt));
-    const std::optional<core::Between> suited = RoundTripsOf(given, protocol_.configure, draw);
+    const std::optional<core::Between> suited = RoundTripsOf(given, configure, draw);
     if (suited && suited->min == 0s && attempt < kMostForTimers) continue;
     if (suited && !protocol_.is_compared) DrawDelaysWithin(cluster, suited->min);
     assumed = suited ? std::max(suited->max, round_trip()) : std::min<Duration>(generosity * round_trip(), 2min);
     if (!suited && scenario_.swarm().tiers()) assumed = std::max<Duration>(assumed, 50ms);  // fewer heartbeats
     const Duration least = suited ? std::max(suited->min, round_trip()) : assumed;
-    config = DrawAround(given, protocol_.configure, draw, {least, assumed});
+    config = DrawAround(given, configure, draw, {least, assumed});
     const bool valid = is_valid(config);
     if (!valid) config = given;  // the scenario was validated with the defaults
     if (protocol_.needs) needs_ = protocol_.needs(config);
@@ -294,9 +300,9 @@ void Swarm::DrawClock(faultline::scenarios::Clock& clock) {
 
 // Collectors only write. Clients also read and give orders, which reaches more code. So most runs have clients.
 void Swarm::ChooseLoad() {
-  has_tiers_ = scenario_.swarm().tiers() || !scenario_.traces().tiers().empty();
+  has_tiers_ = AsksForTiers(scenario_);
   if (!scenario_.has_workload() && !scenario_.has_traces()) {
-    const bool clients = !has_tiers_ && Of("load").Chance(75);
+    const bool clients = !has_tiers_ && (Of("load").Chance(75) || features_.NeedClients());
     clients ? scenario_.mutable_workload()->Clear() : scenario_.mutable_traces()->Clear();
   }
   has_tiers_ = has_tiers_ && scenario_.has_traces();
@@ -313,7 +319,8 @@ void Swarm::DrawStorm() {
     drawn = draw.Chance(15) ? draw.Length(timeout_, 10 * timeout_) : draw.Length(15 * timeout_, 80 * timeout_);
   if (run.duration().empty()) run.set_duration(core::FormatDuration(drawn));
   storm_ = std::max<Duration>(core::ParseDuration(run.duration()).value_or(drawn), 1ms);
-  if (run.warm_up().empty()) run.set_warm_up(core::FormatDuration(std::min(timeout_, storm_ / 10)));
+  const Duration warm_up = features_.Has(SwarmFeature::kCalmStart) ? storm_ / 2 : std::min(timeout_, storm_ / 10);
+  if (run.warm_up().empty()) run.set_warm_up(core::FormatDuration(warm_up));
 }
 
 // The timeout must be long enough for a reply to arrive. A shorter one would be a misconfiguration, not a fault. If the
@@ -326,7 +333,13 @@ Duration Swarm::DrawTimeout(Stream& draw) {
 
 void Swarm::DrawClients(faultline::scenarios::Workload& workload) {
   Stream draw = Of("clients");
-  const auto clients = static_cast<std::uint32_t>(1 + draw(kMostDrawn));
+  // In a given block, `sticky: false` looks the same as no value.
+  const bool sticky = features_.Has(SwarmFeature::kStickyClients) && workload.ByteSizeLong() == 0;
+  if (sticky) {
+    workload.set_sticky(true);
+    workload.set_keys(1);
+  }
+  const auto clients = static_cast<std::uint32_t>(sticky ? kMostDrawn : 1 + draw(kMostDrawn));
   if (workload.clients() == 0) workload.set_clients(std::min(clients, std::max(needs_.clients.value_or(clients), 1u)));
   // The number of requests is drawn, not their rate, so a long storm costs little more than a short one.
   const auto requests = static_cast<std::int64_t>(draw.Magnitude(150, 3000));
@@ -348,6 +361,9 @@ void Swarm::DrawMix(faultline::scenarios::Workload& workload) {
   Stream order = Of("orders");
   const char* changes = order.OneOf(std::array{"0%", "0%", "5%", "25%"});
   const char* transfers = order.OneOf(std::array{"0%", "0%", "2%", "10%"});
+  if (features_.Has(SwarmFeature::kChanges)) changes = "20%";
+  if (features_.Has(SwarmFeature::kTransfers)) transfers = "15%";
+  if (features_.Has(SwarmFeature::kCalmStart)) changes = transfers = "0%";
   if (workload.changes().empty()) workload.set_changes(changes);
   if (workload.transfers().empty()) workload.set_transfers(transfers);
 }
@@ -447,6 +463,7 @@ StormConditions Swarm::Conditions() const {
   std::vector<core::Parameter> config;
   for (const auto& one : scenario_.cluster().config()) config.push_back({one.key(), one.value()});
   conditions.can_remove = protocol_.can_remove && protocol_.can_remove(scenario_.cluster().nodes(), config);
+  conditions.features = features_;
   return conditions;
 }
 

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <functional>
 #include <string>
+#include <utility>
 
 namespace scenarios {
 namespace {
@@ -63,6 +64,16 @@ std::vector<core::Parameter> DrawAround(const std::vector<core::Parameter>& give
   }
   for (const core::Parameter& parameter : given) Replace(parameter, config);
   return config;
+}
+
+DrawConfig WithLowLimits(DrawConfig configure) {
+  return [configure = std::move(configure)](core::Duration round_trip, const SwarmDraw& draw) {
+    return configure(round_trip, [&draw](std::uint64_t bound) {
+      constexpr std::uint64_t kMostModes = 4;  // so few values are more likely a choice of modes than a size
+      if (bound > kMostModes) bound = std::min(bound, std::uint64_t{2} << draw(3));
+      return draw(bound);
+    });
+  };
 }
 
 }  // namespace scenarios

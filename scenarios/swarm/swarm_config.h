@@ -24,4 +24,7 @@ std::optional<core::Between> RoundTripsOf(const std::vector<core::Parameter>& gi
 std::vector<core::Parameter> DrawAround(const std::vector<core::Parameter>& given, const DrawConfig& configure,
                                         const Stream& draw, core::Between round_trips);
 
+// Gives the protocol small random numbers. Its snapshots, batches and tables then reach their limits all the time.
+DrawConfig WithLowLimits(DrawConfig configure);
+
 }  // namespace scenarios

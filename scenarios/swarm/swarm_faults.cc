@@ -10,9 +10,10 @@
 #include <string_view>
 #include <vector>
 
+#include "scenarios/swarm/swarm_fault_parts.h"
+#include "scenarios/swarm/swarm_sequences.h"
 #include "scenarios/swarm/swarm_stream.h"
 #include "sim/fault.h"
-#include "sim/targets.h"
 
 namespace scenarios {
 namespace {
@@ -88,12 +89,6 @@ std::string DrawValue(const FaultParameter& parameter, std::string_view range, S
   return "";
 }
 
-void SetParameter(std::string_view key, std::string value, Fault& fault) {
-  faultline::scenarios::Parameter& added = *fault.add_params();
-  added.set_key(std::string(key));
-  added.set_value(std::move(value));
-}
-
 class Storm {
  public:
   Storm(core::Chooser& chooser, const StormConditions& conditions, Scenario& scenario)
@@ -112,35 +107,40 @@ class Storm {
                     : percent < 15 ? Mix(kHalfOfAll)
                     : percent < 40 ? Mix(kPowerCuts)
                                    : Mix(kFailovers);
-    for (const sim::FaultKind* kind : kinds) {
-      const Usage& usage = UsageOf(kind->name, mix);
-      Stream part = Of("take part " + std::string(kind->name));
-      if (part.Chance(usage.first)) DrawRecurring(*kind, usage, "fault ");
-      if (part.Chance(usage.second)) DrawRecurring(*kind, usage, "another ");
-    }
-    DrawRoughNetwork();
+    Holds(SwarmFeature::kSequences) ? DrawSequences(chooser_, conditions_, scenario_) : DrawMix(kinds, mix);
+    if (Holds(SwarmFeature::kStandingFault)) DrawStandingFault();
+    if (Holds(SwarmFeature::kLateCopies)) DrawLateCopies();
+    if (!Holds(SwarmFeature::kCalmStart)) DrawRoughNetwork();
     DrawBlackout();
     DrawReplacement();
   }
 
  private:
   Stream Of(std::string_view part) { return {chooser_, part}; }
-  [[nodiscard]] bool Allows(std::string_view kind) const {
-    return std::ranges::count(scenario_.swarm().without(), kind) == 0;
-  }
+  [[nodiscard]] bool Allows(std::string_view kind) const { return AllowsFault(scenario_, kind); }
+  [[nodiscard]] bool Holds(SwarmFeature feature) const { return conditions_.features.Has(feature); }
   Fault& Add(std::string_view kind) {
     Fault& fault = *scenario_.add_faults();
     fault.set_kind(std::string(kind));
     return fault;
   }
 
+  void DrawMix(const std::vector<const sim::FaultKind*>& kinds, Mix mix) {
+    for (const sim::FaultKind* kind : kinds) {
+      const Usage& usage = UsageOf(kind->name, mix);
+      Stream part = Of("take part " + std::string(kind->name));
+      if (part.Chance(usage.first)) DrawRecurring(*kind, usage, "fault ");
+      if (part.Chance(usage.second)) DrawRecurring(*kind, usage, "another ");
+    }
+  }
+
   void DrawRecurring(const sim::FaultKind& kind, const Usage& usage, const std::string& which) {
     const std::string part = which + std::string(kind.name);
     Stream draw = Of(part);
     Fault& fault = Add(kind.name);
-    if (draw.Chance(40)) DrawTrigger(draw, fault);
+    if (draw.Chance(40)) DrawTrigger(draw, conditions_, fault);
     DrawTarget(draw, usage, fault);
-    DrawState(draw, fault);
+    DrawState(draw, conditions_.names, fault);
     // The defaults give a kind's plainest form: a partition isolates its victims, a crash loses unsynced records.
     const bool is_plain = !usage.kind.empty() && draw.Chance(40);
     DrawRhythm(draw, usage, is_plain, fault);
@@ -149,7 +149,7 @@ class Storm {
       Stream value = Of(part + " " + std::string(parameter.name));
       if (parameter.form == Form::kMessage) DrawMessage(value, fault);
       if (parameter.swarm.empty()) continue;
-      SetParameter(parameter.name, DrawValue(parameter, RangeOf(kind, parameter), value), fault);
+      SetFaultParameter(parameter.name, DrawValue(parameter, RangeOf(kind, parameter), value), fault);
     }
   }
 
@@ -173,16 +173,6 @@ class Storm {
     fault.set_lasts(RangeText(lasts / 4, lasts));
   }
 
-  // Each type has the same chance, however seldom it occurs. So windows begin at moments that a clock would miss.
-  void DrawTrigger(Stream& draw, Fault& fault) const {
-    const auto& [facts, messages, states] = conditions_.names;
-    if (facts.empty() && messages.empty()) return;
-    const std::size_t type = draw(facts.size() + messages.size());
-    const Duration after = draw.Chance(50) ? 1us : draw.Length(timeout_ / 500, timeout_ / 5);
-    fault.set_when((type < facts.size() ? facts[type] : messages[type - facts.size()]) + " +" +
-                   core::FormatDuration(after));
-  }
-
   void DrawTarget(Stream& draw, const Usage& usage, Fault& fault) const {
     constexpr std::array kTargets{"leader",   "follower",  "any", "minority", "shortest_log",
                                   "majority", "candidate", "all", "voter",    "in_doubt"};
@@ -200,21 +190,40 @@ class Storm {
     }
   }
 
-  // A protocol's own states replace the roles of an election, or half of them if it has elections too.
-  void DrawState(Stream& draw, Fault& fault) const {
-    constexpr std::array kRoles{"leader", "follower", "shortest_log", "candidate", "voter"};
-    const SwarmNames& names = conditions_.names;
-    if (names.states.empty() || fault.targets().empty()) return;
-    if (std::find(kRoles.begin(), kRoles.end(), fault.targets(0)) == kRoles.end()) return;
-    if (std::count(names.facts.begin(), names.facts.end(), "LeaderElected") > 0 && draw.Chance(50)) return;
-    fault.set_targets(0, std::string(sim::kStatePrefix) + draw.OneOf(names.states));
-  }
-
   // Returns whether the fault is limited to one type of message.
   bool DrawMessage(Stream& draw, Fault& fault) const {
     if (conditions_.names.messages.empty() || !draw.Chance(50)) return false;
-    SetParameter(sim::kMessageParameter.name, draw.OneOf(conditions_.names.messages), fault);
+    SetFaultParameter(sim::kMessageParameter.name, draw.OneOf(conditions_.names.messages), fault);
     return true;
+  }
+
+  // The other faults then meet a cluster that has no node to spare.
+  void DrawStandingFault() {
+    Stream draw = Of("standing fault");
+    const std::string_view kind = draw.Chance(50) ? "crash" : "partition";
+    if (!Allows(kind)) return;
+    Fault& fault = Add(kind);
+    fault.set_at(core::FormatDuration(conditions_.storm / (Holds(SwarmFeature::kCalmStart) ? 2 : 8)));
+    fault.set_lasts(core::FormatDuration(conditions_.storm / 2));
+    fault.add_targets("any");
+    if (kind == "partition") SetFaultParameter("shape", "spur", fault);
+  }
+
+  // The window ends early enough for the last late packet to arrive in the storm.
+  Fault& AddToAllLinks(std::string_view kind, Duration late) {
+    Fault& fault = Add(kind);
+    fault.set_at("0s");
+    fault.set_lasts(core::FormatDuration(conditions_.storm - late));
+    fault.add_targets("all");
+    return fault;
+  }
+
+  void DrawLateCopies() {
+    if (!Allows("packet_duplication")) return;
+    const Duration late = std::min(Of("late copies").Length(timeout_, 16 * timeout_), conditions_.storm / 2);
+    Fault& fault = AddToAllLinks("packet_duplication", late);
+    SetFaultParameter("chance", "60%", fault);
+    SetFaultParameter("after", RangeText({}, late), fault);
   }
 
   // For the whole storm, some packets are lost, or arrive or are repeated several timeouts late. If only one type of
@@ -230,16 +239,13 @@ class Storm {
       Stream draw = Of("rough network " + std::to_string(++number));
       if (!draw.Chance(50) || !Allows(kind)) continue;
       const Duration late = std::min(draw.Length(timeout_ / 2, 8 * timeout_), conditions_.storm / 2);
-      Fault& fault = Add(kind);
-      fault.set_at("0s");
-      fault.set_lasts(core::FormatDuration(conditions_.storm - late));  // so the last late packet arrives in the storm
-      fault.add_targets("all");
+      Fault& fault = AddToAllLinks(kind, late);
       const std::uint64_t most = delay.empty() ? 30 : 60;
       const std::uint64_t percent =
           DrawMessage(draw, fault) ? draw.Magnitude(30, 100) : draw.Magnitude(most / 10, most);
-      SetParameter("chance", std::to_string(percent) + "%", fault);
-      if (!delay.empty()) SetParameter(delay, RangeText({}, late), fault);
-      if (draw.Chance(70)) SetParameter(sim::kLinksParameter.name, "peer", fault);
+      SetFaultParameter("chance", std::to_string(percent) + "%", fault);
+      if (!delay.empty()) SetFaultParameter(delay, RangeText({}, late), fault);
+      if (draw.Chance(70)) SetFaultParameter(sim::kLinksParameter.name, "peer", fault);
     }
   }
 

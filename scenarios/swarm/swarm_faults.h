@@ -7,6 +7,7 @@
 #include "protocols/core/chooser.h"
 #include "protocols/core/types.h"
 #include "scenarios/swarm/swarm.h"
+#include "scenarios/swarm/swarm_features.h"
 
 namespace scenarios {
 
@@ -17,6 +18,7 @@ struct StormConditions {
   // How much faults may add to the clocks' drift, in parts per million. Empty: no guarantee depends on clocks.
   std::optional<std::uint32_t> spare_drift{};
   bool can_remove = false;  // an operator can remove a member
+  SwarmFeatures features{};
 };
 
 // Appends to the scenario's faults. The rest of the scenario must have been drawn.
