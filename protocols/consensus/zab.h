@@ -310,6 +310,10 @@ struct NodeOf {
   template <class M>
   requires core::AlternativeOf<M, Content>
   void On(NodeId from, const M& m, Env& env) {
+    // Two servers may give the same name to their connections to each other. Only the direction tells these apart.
+    using ToLeader = std::variant<FollowerInfo, AckEpoch, AckNewLeader, Ack, Forward, Sync>;
+    if (core::AlternativeOf<M, ToLeader> != std::holds_alternative<Leading>(role))
+      return Reject(from, m.stamp.connection, env);
     if constexpr (std::is_same_v<M, FollowerInfo>) Admit(from, m.stamp.connection);
     Session* session = SessionWith(from, m.stamp.connection);
     if (session == nullptr) return Reject(from, m.stamp.connection, env);
