@@ -110,6 +110,9 @@ struct Config {
     replication::RandomizeElections(*this, round_trip, draw);
     if (draw(3) != 0) alpha = std::uint32_t{1} << draw(9);
     replication::RandomizeBatches(*this, draw);
+    // A membership change fills alpha slots with no-ops, and requests wait for that many round trips.
+    constexpr std::uint32_t kMostRoundTrips = 32;
+    alpha = std::min(alpha, kMostRoundTrips * max_batch * max_inflight);
     leases = static_cast<Switch>(draw(4) != 0);
     reads = static_cast<Reads>(draw(3));
     max_drift = replication::RandomDrift(draw);
