@@ -12,6 +12,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "protocols/core/chooser.h"
+#include "scenarios/swarm/swarm_features.h"
 #include "sim/fault.h"
 #include "tools/experiments/experiment.h"
 
@@ -78,7 +79,9 @@ TEST(Swarm, FaultKindsAreDrawnWithTheDocumentedFrequencies) {
   std::size_t kinds = 0;
   for (const sim::FaultKind* kind : sim::FaultKinds()) kinds += kind->beyond.empty();
   constexpr int kSeeds = 2000;
-  for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
+  for (std::uint64_t seed = 1, counted = 0; counted < kSeeds; ++seed) {
+    if (SwarmFeatures::Of(seed).Has(SwarmFeature::kSequences)) continue;
+    ++counted;
     const Scenario drawn = Drawn(kOpen, seed);
     std::set<std::string> taking_part;
     for (const auto& fault : drawn.faults()) {

@@ -1,0 +1,93 @@
+// The features that batches of seeds hold on, and the sequences of faults.
+#include "scenarios/swarm/swarm_features.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "scenarios/swarm/swarm.h"
+
+namespace scenarios::swarm_features_test {
+namespace {
+
+using faultline::scenarios::Fault;
+
+// The scenarios of the first 100 seeds that hold the feature on.
+std::vector<Scenario> DrawnWith(SwarmFeature feature, const std::string& given = "") {
+  const std::string text = "cluster { protocol: \"raft\" } swarm {} " + given;
+  const Scenario base = ParseScenario(text, {.name = "x", .file = "x.txtpb", .folder = ""}).value().proto;
+  const auto configure = [](core::Duration /*round_trip*/, const SwarmDraw& draw) {
+    return std::vector<core::Parameter>{{"limit", std::to_string(draw(1000))}};
+  };
+  std::vector<Scenario> drawn;
+  for (std::uint64_t seed = 1; drawn.size() < 100; ++seed) {
+    if (SwarmFeatures::Of(seed).Has(feature)) drawn.push_back(DrawSwarm(base, seed, configure));
+  }
+  return drawn;
+}
+
+core::Duration TimeOf(const std::string& text) { return core::ParseDuration(text).value(); }
+
+TEST(HeldFeatures, AllPairsThatCanMeetDoSoInADefaultCampaign) {
+  std::set<std::pair<SwarmFeature, SwarmFeature>> pairs;
+  int plain = 0;
+  for (std::uint64_t seed = 1; seed <= 1000; ++seed) {
+    const std::vector<SwarmFeature> held = SwarmFeatures::Of(seed).held;
+    EXPECT_EQ(held, SwarmFeatures::Of(seed / 4 * 4).held);
+    plain += held.empty() ? 1 : 0;
+    for (const SwarmFeature one : held) {
+      for (const SwarmFeature other : held) pairs.emplace(one, other);
+    }
+  }
+  EXPECT_EQ(pairs.size(), 9U * 9 - 2 * 3);  // three features exclude a calm start
+  EXPECT_NEAR(plain, 300, 120);
+}
+
+TEST(HeldFeatures, SetTheClusterAndTheLoad) {
+  for (const Scenario& one : DrawnWith(SwarmFeature::kFiveNodes)) EXPECT_EQ(one.cluster().nodes(), 5U);
+  for (const Scenario& one : DrawnWith(SwarmFeature::kChanges)) EXPECT_EQ(one.workload().changes(), "20%");
+  for (const Scenario& one : DrawnWith(SwarmFeature::kTransfers)) EXPECT_EQ(one.workload().transfers(), "15%");
+  for (const Scenario& one : DrawnWith(SwarmFeature::kLowLimits))
+    EXPECT_LT(std::stoi(one.cluster().config(0).value()), 8);
+}
+
+TEST(HeldFeatures, ClientsAreStickyOnlyIfTheirBlockIsOpen) {
+  for (const Scenario& one : DrawnWith(SwarmFeature::kStickyClients)) EXPECT_TRUE(one.workload().sticky());
+  for (const Scenario& one : DrawnWith(SwarmFeature::kStickyClients, "workload { keys: 3 }"))
+    EXPECT_FALSE(one.workload().sticky());
+}
+
+TEST(HeldFeatures, ACalmStartHasNoOrdersAndNoPartitions) {
+  for (const Scenario& one : DrawnWith(SwarmFeature::kCalmStart)) {
+    const core::Duration half = TimeOf(one.run().duration()) / 2;
+    EXPECT_EQ(TimeOf(one.run().warm_up()), half);
+    EXPECT_EQ(one.workload().changes(), "0%");
+    const auto is_early = [&](const Fault& fault) {
+      return fault.kind() == "partition" && !fault.at().empty() && TimeOf(fault.at()) < half;
+    };
+    EXPECT_TRUE(std::none_of(one.faults().begin(), one.faults().end(), is_early));
+  }
+}
+
+bool RestartsOneWhileAnotherIsCutOff(const Fault& cut, const Fault& crash) {
+  if (cut.kind() != "partition" || crash.kind() != "crash" || cut.at().empty() || crash.at().empty()) return false;
+  if (cut.targets(0) == crash.targets(0) || crash.targets(0) == "all") return false;
+  return TimeOf(crash.at()) + TimeOf(crash.lasts()) < TimeOf(cut.at()) + TimeOf(cut.lasts());
+}
+
+TEST(HeldFeatures, SequencesOftenRestartOneNodeWhileAnotherIsCutOff) {
+  int runs = 0;
+  for (const Scenario& one : DrawnWith(SwarmFeature::kSequences)) {
+    const auto& faults = one.faults();
+    runs += std::adjacent_find(faults.begin(), faults.end(), RestartsOneWhileAnotherIsCutOff) != faults.end() ? 1 : 0;
+  }
+  EXPECT_GT(runs, 20);
+}
+
+}  // namespace
+}  // namespace scenarios::swarm_features_test
