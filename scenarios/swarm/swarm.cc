@@ -36,12 +36,12 @@ bool HasTimesOfItsOwn(const Scenario& scenario) {
          scenario.traces().has_exporter() || AsksForTiers(scenario);
 }
 
-// Asks for tiers in a twentieth of the seeds, if the scenario leaves the load and all times open. Such a run takes
-// about four times as long as another.
+// Asks for tiers in a fifth of the seeds, if the scenario leaves the load and all times open. Such a run takes
+// about twice as long as another.
 Scenario WithTiersByChance(Scenario base, std::uint64_t seed, const SwarmProtocol& protocol) {
   const bool is_open = !base.has_workload() && !base.has_traces() && !HasTimesOfItsOwn(base);
   core::Seeded chooser(seed);
-  if (is_open && protocol.has_log && !protocol.is_compared && Stream(chooser, "has tiers").Chance(5))
+  if (is_open && protocol.has_log && !protocol.is_compared && Stream(chooser, "has tiers").Chance(20))
     base.mutable_swarm()->set_tiers(true);
   return base;
 }

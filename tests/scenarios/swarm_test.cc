@@ -111,7 +111,7 @@ TEST(Swarm, SomeSeedsDrawTiersIfTheLoadIsOpenAndTheProtocolHasALog) {
       count += DrawSwarm(base, seed, NoConfig, {}, has_log).traces().tiers().empty() ? 0 : 1;
     return count;
   };
-  EXPECT_NEAR(with_tiers(kOpen, true), kSeeds * 0.05, 30);
+  EXPECT_NEAR(with_tiers(kOpen, true), kSeeds * 0.2, 30);
   EXPECT_EQ(with_tiers(kOpen, false), 0);
   EXPECT_EQ(with_tiers(kOpen + " traces {}", true), 0);
   EXPECT_EQ(with_tiers(kOpen + " run { duration: \"1s\" }", true), 0);
