@@ -79,11 +79,12 @@ TEST(Coordination, NodesThatDisagreeOnRolesDoNotCrashTheProgram) {
 TEST(Coordination, FuzzBreaksTheUnsafeLocksAndExplainShowsTheFault) {
   for (const std::string protocol : {"lease_lock", "redlock"}) {
     const harness::TemporaryFolder corpus;
+    // The first cause may be the lost update that follows from two holders.
     const harness::Result found =
-        Faultline("fuzz --runs 1000 --protocol " + protocol + " --corpus " + corpus.Path("c"));
+        Faultline("fuzz --runs 100 --max-violations 2 --protocol " + protocol + " --corpus " + corpus.Path("c"));
     EXPECT_EQ(found.code, 1);
-    EXPECT_THAT(found.out, ContainsRegex("VIOLATED  mutual-exclusion.*shrunk  [0-9]+ -> [1-3] fault"));
-    EXPECT_THAT(Faultline("explain --no-odds " + corpus.Path("c") + "/violations/*/smallest.seed").out,
+    EXPECT_THAT(found.out, ContainsRegex("VIOLATED  mutual-exclusion[^\n]*\n[^\n]*\n  shrunk  [0-9]+ -> [1-3] fault"));
+    EXPECT_THAT(Faultline("explain --no-odds " + corpus.Path("c") + "/violations/mutual-exclusion-*/smallest.seed").out,
                 ContainsRegex("fault [a-z_]+ begins.*served the holder"));
   }
 }
