@@ -333,13 +333,7 @@ Duration Swarm::DrawTimeout(Stream& draw) {
 
 void Swarm::DrawClients(faultline::scenarios::Workload& workload) {
   Stream draw = Of("clients");
-  // In a given block, `sticky: false` looks the same as no value.
-  const bool sticky = features_.Has(SwarmFeature::kStickyClients) && workload.ByteSizeLong() == 0;
-  if (sticky) {
-    workload.set_sticky(true);
-    workload.set_keys(1);
-  }
-  const auto clients = static_cast<std::uint32_t>(sticky ? kMostDrawn : 1 + draw(kMostDrawn));
+  const auto clients = static_cast<std::uint32_t>(1 + draw(kMostDrawn));
   if (workload.clients() == 0) workload.set_clients(std::min(clients, std::max(needs_.clients.value_or(clients), 1u)));
   // The number of requests is drawn, not their rate, so a long storm costs little more than a short one.
   const auto requests = static_cast<std::int64_t>(draw.Magnitude(150, 3000));

@@ -22,7 +22,6 @@ enum class SwarmFeature : std::uint8_t {
   kFiveNodes,      // the fewest with which a minority can be a group
   kChanges,        // of the membership
   kTransfers,      // of the leadership
-  kStickyClients,  // many clients use one key, and stay with a node that is cut off
   kCalmStart,      // sustained harm shows only without faults and orders
 };
 
@@ -31,8 +30,9 @@ struct SwarmFeatures {
 
   static SwarmFeatures Of(std::uint64_t seed) {
     using enum SwarmFeature;
-    constexpr std::array kDrawn{kSequences, kSequences, kStandingFault, kLateCopies,    kLowLimits,
-                                kFiveNodes, kChanges,   kTransfers,     kStickyClients, kCalmStart};
+    // Sequences and low limits find the most, so they count twice.
+    constexpr std::array kDrawn{kSequences, kSequences, kStandingFault, kLateCopies, kLowLimits,
+                                kFiveNodes, kChanges,   kTransfers,     kLowLimits,  kCalmStart};
     core::Seeded chooser(seed / kSeedsPerBatch);
     Stream draw(chooser, "features");
     SwarmFeatures features;
@@ -47,7 +47,7 @@ struct SwarmFeatures {
   [[nodiscard]] bool Has(SwarmFeature feature) const { return std::ranges::count(held, feature) > 0; }
   [[nodiscard]] bool NeedClients() const {
     using enum SwarmFeature;
-    return Has(kChanges) || Has(kTransfers) || Has(kStickyClients) || Has(kCalmStart);
+    return Has(kChanges) || Has(kTransfers) || Has(kCalmStart);
   }
 
   std::vector<SwarmFeature> held;

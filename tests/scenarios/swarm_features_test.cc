@@ -18,8 +18,8 @@ namespace {
 using faultline::scenarios::Fault;
 
 // The scenarios of the first 100 seeds that hold the feature on.
-std::vector<Scenario> DrawnWith(SwarmFeature feature, const std::string& given = "") {
-  const std::string text = "cluster { protocol: \"raft\" } swarm {} " + given;
+std::vector<Scenario> DrawnWith(SwarmFeature feature) {
+  const std::string text = "cluster { protocol: \"raft\" } swarm {}";
   const Scenario base = ParseScenario(text, {.name = "x", .file = "x.txtpb", .folder = ""}).value().proto;
   const auto configure = [](core::Duration /*round_trip*/, const SwarmDraw& draw) {
     return std::vector<core::Parameter>{{"limit", std::to_string(draw(1000))}};
@@ -44,7 +44,7 @@ TEST(HeldFeatures, AllPairsThatCanMeetDoSoInADefaultCampaign) {
       for (const SwarmFeature other : held) pairs.emplace(one, other);
     }
   }
-  EXPECT_EQ(pairs.size(), 9U * 9 - 2 * 3);  // three features exclude a calm start
+  EXPECT_EQ(pairs.size(), 8U * 8 - 2 * 3);  // three features exclude a calm start
   EXPECT_NEAR(plain, 300, 120);
 }
 
@@ -54,12 +54,6 @@ TEST(HeldFeatures, SetTheClusterAndTheLoad) {
   for (const Scenario& one : DrawnWith(SwarmFeature::kTransfers)) EXPECT_EQ(one.workload().transfers(), "15%");
   for (const Scenario& one : DrawnWith(SwarmFeature::kLowLimits))
     EXPECT_LT(std::stoi(one.cluster().config(0).value()), 8);
-}
-
-TEST(HeldFeatures, ClientsAreStickyOnlyIfTheirBlockIsOpen) {
-  for (const Scenario& one : DrawnWith(SwarmFeature::kStickyClients)) EXPECT_TRUE(one.workload().sticky());
-  for (const Scenario& one : DrawnWith(SwarmFeature::kStickyClients, "workload { keys: 3 }"))
-    EXPECT_FALSE(one.workload().sticky());
 }
 
 TEST(HeldFeatures, ACalmStartHasNoOrdersAndNoPartitions) {
