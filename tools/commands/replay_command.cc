@@ -381,7 +381,7 @@ void ReplaySession::PrintTotals() {
     line += "; " + Grouped(unexpected_) + " not as --expect " +
             (options_.expect == ReplayExpect::kHolds ? "holds" : "violated") + " wants";
   if (files == 0) line += "nothing ran";
-  Print(line + "\n" + debug_ + (fixed_.empty() || options_.bisect ? "" : SinceWhen(fixed_)));
+  Print(line + "\n" + (files == 1 ? debug_ : "") + (fixed_.empty() || options_.bisect ? "" : SinceWhen(fixed_)));
 }
 
 int ReplaySession::Interrupted(const std::vector<std::string>& files, std::size_t from) {
