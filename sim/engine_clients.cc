@@ -7,8 +7,8 @@ namespace sim {
 void Engine::Think(std::uint32_t client) {
   const std::optional<ClientGroup::Wake> wake = clients_.NextWake(client, physics_.now, chooser_);
   if (!wake) return callers_.BecomeIdle(client, physics_.now);
-  // Shrinking removes requests. A client whose retries are gone no longer waits for service.
-  if (wake->replayed != 0 && wake->at - physics_.now > plan_->workload.timeout + plan_->workload.think.max)
+  const WorkloadPlan& workload = plan_->workload;
+  if (wake->replayed != 0 && workload.idle_in_gaps && wake->at - physics_.now > workload.timeout + workload.think.max)
     callers_.BecomeIdle(client, physics_.now);
   Push(wake->at, kClientWake, wake->replayed, client);
 }

@@ -156,6 +156,8 @@ struct WorkloadPlan {
   // If set, clients replay these requests in time order during the storm and generate none. A request is delayed while
   // its client still waits for the previous answer.
   std::optional<std::vector<SentRequest>> sent{};
+  // Shrinking removes requests from `sent`. A client whose retries are gone no longer waits for service.
+  bool idle_in_gaps = true;
 };
 
 // A fault as the scenario specifies it. Its windows are drawn from this.

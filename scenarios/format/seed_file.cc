@@ -292,7 +292,10 @@ SeedFile SeedFileOf(const LoadedScenario& scenario, const sim::Report& report, c
     added.set_at(core::FormatDuration(one.at));
     added.set_request(one.request);
   }
-  if (scenario.plan.workload.sent) Write(*scenario.plan.workload.sent, *file.mutable_requests());
+  if (scenario.plan.workload.sent) {
+    Write(*scenario.plan.workload.sent, *file.mutable_requests());
+    file.mutable_requests()->set_idle_in_gaps(scenario.plan.workload.idle_in_gaps);
+  }
   Write(ExpectedOf(report), *file.mutable_expected());
   if (report.programs) *file.mutable_platform() = PlatformOf(scenario.plan, report);
   return file;
@@ -364,7 +367,10 @@ absl::StatusOr<LoadedSeed> Resolve(SeedFile proto, Locations where, const std::s
   for (int i = 0; i < proto.windows_size(); ++i) {
     reader.Read(proto.windows(i), "windows[" + std::to_string(i) + "]", plan.nodes, others, windows.emplace_back());
   }
-  if (proto.has_requests()) reader.Read(proto.requests(), plan, plan.workload.sent.emplace());
+  if (proto.has_requests()) {
+    reader.Read(proto.requests(), plan, plan.workload.sent.emplace());
+    plan.workload.idle_in_gaps = proto.requests().idle_in_gaps();
+  }
   for (int i = 0; i < proto.input_size(); ++i) {
     InputExport& input = loaded.input.emplace_back();
     reader.Value("input[" + std::to_string(i) + "].at", proto.input(i).at(), core::ParseDuration, input.at);

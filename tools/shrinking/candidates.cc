@@ -134,6 +134,7 @@ class Sketcher {
     candidate.mutable_scenario()->mutable_workload()->set_clients(
         std::max(1u, static_cast<std::uint32_t>(times.size())));
     auto& requests = *candidate.mutable_requests();
+    requests.set_idle_in_gaps(true);
     for (std::uint32_t client = 0; client < times.size(); ++client) {
       auto& request = *requests.add_request();
       request.set_client(client);
