@@ -34,7 +34,9 @@ concept AlternativeOf = internal::kHolds<T, V>;
 
 namespace internal {
 
-// A fact that a released node gained later declares `kOptional`. An outer node need not list it, and never receives it.
+// A fact that a released node gained later declares `kOptional`, and StepInner gives it only to an outer node that
+// lists it. It also converts to a released fact that says nothing new, so a visitor of the released facts stays
+// complete.
 template <class T, class Wide>
 concept OmittedFrom = T::kOptional && !kHolds<T, Wide>;
 
@@ -86,8 +88,6 @@ struct Alternatives<std::variant<A...>, std::index_sequence<I...>> {
       held.~T();  // NOLINT(bugprone-use-after-move): a moved-from value may be destroyed
       ::new (static_cast<void*>(&from)) Variant(std::variant_alternative_t<Plainest(), Variant>());
       return To(std::move(value));
-    } else if constexpr (OmittedFrom<T, To>) {
-      __builtin_trap();
     } else {
       return To(std::move(held));
     }
@@ -96,12 +96,8 @@ struct Alternatives<std::variant<A...>, std::index_sequence<I...>> {
   static constexpr To (*kMove[])(Variant&) = {&MoveOne<To, I>...};
 
   template <class To, class T>
-  static To CopyOne([[maybe_unused]] const void* held) {
-    if constexpr (OmittedFrom<T, To>) {
-      __builtin_trap();
-    } else {
-      return To(T(*static_cast<const T*>(held)));
-    }
+  static To CopyOne(const void* held) {
+    return To(T(*static_cast<const T*>(held)));
   }
   template <class To>
   static constexpr To (*kCopy[])(const void*) = {&CopyOne<To, A>...};

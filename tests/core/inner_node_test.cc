@@ -10,6 +10,7 @@ namespace {
 struct Old {};
 struct Added {
   static constexpr bool kOptional = true;
+  operator Old() const { return {}; }  // NOLINT(google-explicit-constructor)
 };
 
 template <class... Facts>

@@ -32,6 +32,7 @@ void Deliver(Node& node, core::NodeId from, const M& m, Node::Env& env) {
 }  // namespace
 
 void Node::Replay(const TierRecord& record) {
+  if (record.content.get() == nullptr) return;
   core::Visit([this](const auto& entry) { pipeline.Open().Replay(entry); }, record.content.get()->value);
 }
 

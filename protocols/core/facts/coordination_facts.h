@@ -94,6 +94,8 @@ struct CounterAccessed {
   SessionId holder;
   bool write{};
   std::uint64_t value{};  // after the access
+  // Repeats the fact before it; see `kOptional` in variants.h.
+  operator ResourceAccessed() const { return {0, holder, std::nullopt}; }  // NOLINT(google-explicit-constructor)
 };
 // This resource has refused an access, because it has seen a higher token.
 struct AccessRefused {

@@ -28,19 +28,6 @@ struct CollectorStarted {
 };
 // Promises that every span that this collector acknowledges reaches its destinations.
 struct DeliveryPromised {};
-// This collector has finished a graceful shutdown before its deadline, and stops now.
-struct CollectorDrained {
-  static constexpr bool kOptional = true;
-  bool flushes{};  // false: its configuration drops some spans at every shutdown
-};
-// This balancer has chosen a member of the next tier by the trace's id.
-struct TraceRouted {
-  static constexpr bool kOptional = true;
-  TraceId trace;
-  std::uint64_t listed{};     // one bit for each member on its list
-  std::uint64_t addresses{};  // a hash of the exporter's identity and its members' addresses
-  std::uint32_t member{};
-};
 
 // --- custody of spans --------------------------------------------------------------
 
@@ -172,6 +159,24 @@ struct ReportMerged {
   Destinations destination{};
   std::uint64_t record{};   // a hash of all fields of the record after the merge
   std::uint64_t reports{};  // the number of reports in the record after the merge
+};
+
+// --- optional facts (variants.h), which convert to the end of an empty trace ---------
+
+// This collector has finished a graceful shutdown before its deadline, and stops now.
+struct CollectorDrained {
+  static constexpr bool kOptional = true;
+  bool flushes{};                               // false: its configuration drops some spans at every shutdown
+  operator SpanAdjusted() const { return {}; }  // NOLINT(google-explicit-constructor)
+};
+// This balancer has chosen a member of the next tier by the trace's id.
+struct TraceRouted {
+  static constexpr bool kOptional = true;
+  TraceId trace;
+  std::uint64_t listed{};     // one bit for each member on its list
+  std::uint64_t addresses{};  // a hash of the exporter's identity and its members' addresses
+  std::uint32_t member{};
+  operator SpanAdjusted() const { return {}; }  // NOLINT(google-explicit-constructor)
 };
 
 using OfTiers =
