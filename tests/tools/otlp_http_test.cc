@@ -118,7 +118,7 @@ TEST(OtlpHttp, ReadsEachEncoding) {
 TEST(OtlpHttp, RejectsBadRequests) {
   const std::string packed = Gzipped(std::string(SharedSpans().bytes()));
   EXPECT_EQ(Received(Export(packed.substr(0, packed.size() - 1), "gzip")), 400);
-  EXPECT_FALSE(tracing::UnpackGzip(packed, SharedSpans().bytes().size() - 1));
+  EXPECT_TRUE(absl::IsOutOfRange(tracing::UnpackGzip(packed, SharedSpans().bytes().size() - 1).status()));
   EXPECT_EQ(Received(Export("\n\x7F")), 400);
   EXPECT_EQ(Received(Export("{", "", "application/json")), 400);
   EXPECT_EQ(Received({"POST", "/"}), 404);

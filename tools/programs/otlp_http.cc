@@ -14,6 +14,7 @@
 #include "protocols/tracing/files/zstd.h"
 #include "protocols/tracing/json.h"
 #include "protocols/tracing/otlp.h"
+#include "protocols/tracing/otlp_response.h"
 
 namespace tools::programs::otlp {
 namespace {
@@ -25,17 +26,15 @@ constexpr std::string_view kProtobuf = "application/x-protobuf";
 constexpr std::string_view kJson = "application/json";
 constexpr std::string_view kTracesPath = "/v1/traces";
 
-// Field numbers of ExportTraceServiceResponse, ExportTracePartialSuccess and google.rpc.Status.
-constexpr int kPartialSuccess = 1;
-constexpr int kRejectedSpans = 1;
-constexpr int kMessageText = 2;
-
 // A field's value without its parameters.
 std::string TokenOf(const http::Message& message, const std::string& name) {
   const std::string_view value = message.Field(name);
   return absl::AsciiStrToLower(std::string(value.substr(0, value.find_first_of("; "))));
 }
 bool IsJson(const http::Message& message) { return TokenOf(message, "content-type") == kJson; }
+tracing::OtlpEncoding EncodingOf(const http::Message& message) {
+  return IsJson(message) ? tracing::OtlpEncoding::kJson : tracing::OtlpEncoding::kProtobuf;
+}
 
 // A program's text, made fit for a message.
 std::string Excerpt(std::string_view text) {
@@ -46,7 +45,10 @@ std::string Excerpt(std::string_view text) {
 std::optional<std::string> UnpackedBody(const http::Message& message, std::size_t most) {
   if (!WhyOtherCompression(message).empty()) return std::nullopt;
   const std::string coding = TokenOf(message, "content-encoding");
-  if (coding == "gzip") return tracing::UnpackGzip(message.body, most);
+  if (coding == "gzip") {
+    absl::StatusOr<std::string> unpacked = tracing::UnpackGzip(message.body, most);
+    return unpacked.ok() ? std::optional(*std::move(unpacked)) : std::nullopt;
+  }
   if (coding == "zstd") return tracing::UnpackZstd(message.body, most);
   return message.body;
 }
@@ -79,9 +81,9 @@ const UnknownField* LastField(const UnknownFieldSet& fields, int number, Unknown
 std::int64_t RejectedInProtobuf(const std::string& body) {
   UnknownFieldSet response, partial;
   if (!response.ParseFromString(body)) return 0;
-  const UnknownField* field = LastField(response, kPartialSuccess, UnknownField::TYPE_LENGTH_DELIMITED);
+  const UnknownField* field = LastField(response, tracing::kPartialSuccessField, UnknownField::TYPE_LENGTH_DELIMITED);
   if (field == nullptr || !partial.ParseFromString(field->length_delimited())) return 0;
-  field = LastField(partial, kRejectedSpans, UnknownField::TYPE_VARINT);
+  field = LastField(partial, tracing::kRejectedSpansField, UnknownField::TYPE_VARINT);
   return field == nullptr ? 0 : static_cast<std::int64_t>(field->varint());
 }
 
@@ -120,36 +122,6 @@ absl::StatusOr<tracing::Batch> BatchOfJson(const std::string& body) {
 std::string FieldsOfResponse(const http::Message& request) {
   const std::string type(IsJson(request) ? kJson : kProtobuf);
   return "Content-Type: " + type + (request.closes ? "\r\nConnection: close\r\n" : "\r\n");
-}
-
-std::string PartialSuccess(const http::Message& request, std::uint64_t rejected) {
-  const std::string why = "invalid trace or span id";
-  if (IsJson(request))
-    return R"({"partialSuccess":{"rejectedSpans":")" + std::to_string(rejected) + R"(","errorMessage":")" + why +
-           "\"}}";
-  UnknownFieldSet response, partial;
-  partial.AddVarint(kRejectedSpans, rejected);
-  partial.AddLengthDelimited(kMessageText, why);
-  partial.SerializeToString(response.AddLengthDelimited(kPartialSuccess));
-  std::string body;
-  response.SerializeToString(&body);
-  return body;
-}
-
-std::string StatusMessage(const http::Message& request, const std::string& text) {
-  if (IsJson(request)) {
-    tracing::JsonWriter out;
-    out.BeginObject();
-    out.Key("message");
-    out.String(text);
-    out.EndObject();
-    return out.Take();
-  }
-  UnknownFieldSet status;
-  status.AddLengthDelimited(kMessageText, text);
-  std::string body;
-  status.SerializeToString(&body);
-  return body;
 }
 
 }  // namespace
@@ -206,9 +178,7 @@ std::variant<tracing::Batch, http::Error> ReadExport(const http::Message& reques
 }
 
 std::string WriteSuccess(const http::Message& request, std::uint64_t rejected) {
-  const std::string empty = IsJson(request) ? "{}" : "";
-  return http::Response(http::kOk, FieldsOfResponse(request),
-                        rejected == 0 ? empty : PartialSuccess(request, rejected));
+  return http::Response(http::kOk, FieldsOfResponse(request), tracing::SuccessBody(EncodingOf(request), rejected));
 }
 
 std::string WriteFailure(const http::Message& request, const http::Error& error, core::Duration retry_after) {
@@ -216,7 +186,8 @@ std::string WriteFailure(const http::Message& request, const http::Error& error,
   if (error.status == http::kMethodNotAllowed) fields += "Allow: POST\r\n";
   if (const auto seconds = std::chrono::ceil<std::chrono::seconds>(retry_after).count(); seconds > 0)
     fields += "Retry-After: " + std::to_string(seconds) + "\r\n";
-  return http::Response(error.status, fields, request.method == "HEAD" ? "" : StatusMessage(request, error.text));
+  return http::Response(error.status, fields,
+                        request.method == "HEAD" ? "" : tracing::FailureBody(EncodingOf(request), error.text));
 }
 
 }  // namespace tools::programs::otlp

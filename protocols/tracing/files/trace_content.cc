@@ -184,15 +184,15 @@ absl::StatusOr<TraceContent> ReadTraceContent(ZeroCopyInputStream& file, std::st
   return ReadAll(file, name);
 }
 
-std::optional<std::string> UnpackGzip(std::string_view packed, std::size_t most) {
+absl::StatusOr<std::string> UnpackGzip(std::string_view packed, std::size_t most) {
   google::protobuf::io::ArrayInputStream bytes(packed.data(), static_cast<int>(packed.size()));
   CheckedGzip in(&bytes);
   std::string unpacked;
   while (const std::optional<std::string_view> piece = NextPiece(in)) {
-    if (piece->size() > most - unpacked.size()) return std::nullopt;
+    if (piece->size() > most - unpacked.size()) return absl::OutOfRangeError("too large");
     unpacked += *piece;
   }
-  if (!in.complete()) return std::nullopt;
+  if (!in.complete()) return absl::InvalidArgumentError("damaged gzip");
   return unpacked;
 }
 
