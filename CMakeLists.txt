@@ -147,6 +147,7 @@ include(tools/cmake/yaml.cmake)
 # The command line is built from libraries, so that tests can link it too: the protocol bindings, and the rest.
 file(GLOB TOOLS CONFIGURE_DEPENDS tools/*.cc tools/*/*.cc tools/programs/*/*.cc)
 list(REMOVE_ITEM TOOLS ${PROJECT_SOURCE_DIR}/tools/main.cc ${SCENARIO_SHRINKING})
+list(FILTER TOOLS EXCLUDE REGEX "/tools/(runtime|node)/[^/]*$")
 include(tools/cmake/bindings.cmake)
 add_library(faultline_bindings OBJECT ${BINDINGS})
 file(GLOB PAGE CONFIGURE_DEPENDS tools/pictures/page/*)
@@ -179,6 +180,7 @@ target_link_libraries(faultline PRIVATE faultline_scenarios faultline_protocols 
 include(tools/cmake/moved_headers.cmake)
 include(tools/cmake/program.cmake)
 faultline_reads_zstd(faultline)
+include(tools/cmake/runtime.cmake)
 
 # A statically linked program, for tools/package. Abseil's archives depend on one another, so they are linked as a
 # group.

@@ -47,3 +47,31 @@ function(faultline_part name)
   target_link_libraries(${name} PUBLIC faultline::faultline_scenarios faultline::faultline_protocols
     faultline::faultline_consistency)
 endfunction()
+
+# faultline_server(NAME HEADER NODE) builds a server that runs the node on real sockets and disks, as in
+# faultline_server(ledger_server ledger.h ledger::Node). `check` finds the protocol of its logs by the name of the node's
+# namespace. If you registered another name, add PROTOCOL and that name.
+function(faultline_server name header node)
+  cmake_parse_arguments(server "" PROTOCOL "" ${ARGN})
+  if(NOT TARGET faultline::faultline_runtime)
+    message(FATAL_ERROR "faultline was installed without its runtime: build the target faultline-node, and install again")
+  endif()
+  if(NOT server_PROTOCOL)
+    string(REGEX MATCH "[A-Za-z0-9_]+" server_PROTOCOL "${node}")
+  endif()
+  if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${header}")
+    cmake_path(ABSOLUTE_PATH header)
+  endif()
+  file(CONFIGURE OUTPUT ${name}_main.cc @ONLY CONTENT [[// Generated: the server of @node@.
+#include "@header@"
+#include "tools/runtime/driver.h"
+#include "tools/runtime/json_api.h"
+
+int main(int argc, char** argv) {
+  using Driver = tools::runtime::Driver<@node@, tools::runtime::JsonApi>;
+  return tools::runtime::Main(argc, argv, {{"@server_PROTOCOL@", "", Driver::Make}});
+}
+]])
+  add_executable(${name} ${CMAKE_CURRENT_BINARY_DIR}/${name}_main.cc)
+  target_link_libraries(${name} PRIVATE faultline::faultline_runtime)
+endfunction()

@@ -1,0 +1,48 @@
+// The log of the facts that a node announced during one start: `facts.1`, `facts.2` and so on in its data folder.
+//
+// Real clocks cannot order the facts of different nodes, but causality can (Lamport, "Time, Clocks, and the Ordering of
+// Events", 1978). Each frame carries the position of its sender's log, and the receiver logs that before it acts.
+//
+// A file is kFactLogMagic, followed by blocks. A block is its length (4 bytes), its contents and their CRC-32C (4). The
+// first block holds a FactLogHeader, and the others hold entries, all in wire form. A block is written before any later
+// output or record leaves the process. It is not synced, so a log survives a kill, but not a power failure.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "protocols/core/params.h"
+#include "tools/runtime/identity.h"
+
+namespace tools::runtime {
+
+inline constexpr std::string_view kFactLogMagic = "faultline facts 1\n";
+
+struct FactLogHeader {
+  Identity identity;
+  std::uint64_t folder{};  // the random id of the data folder
+  std::uint64_t start{};
+  std::vector<core::Parameter> parameters;
+  std::vector<std::string> names, shapes;  // of the alternatives of the node's Fact
+};
+
+struct LogPosition {
+  std::uint64_t start{};
+  std::uint64_t entries{};  // 0 if the node keeps no log
+  auto operator<=>(const LogPosition&) const = default;
+};
+
+// Later entries happened after that node's log had reached this position.
+struct Heard {
+  std::uint32_t from{};
+  LogPosition position;
+};
+
+// The string is the wire form of a Fact.
+using FactLogEntry = std::variant<std::string, Heard>;
+
+}  // namespace tools::runtime

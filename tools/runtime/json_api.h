@@ -1,0 +1,34 @@
+// The API of any node: POST /request takes its Request as JSON, and returns its Reply.
+//
+// An API has `Translate`, which returns either the response or a call of the node. It may also have `Observe(fact)`,
+// and a static `WhyInvalid(config)`.
+#pragma once
+
+#include <string>
+#include <variant>
+
+#include "tools/runtime/client_slots.h"
+#include "tools/runtime/http.h"
+#include "tools/runtime/value_json.h"
+
+namespace tools::runtime {
+
+struct JsonApi {
+  template <class N>
+  static std::variant<HttpResponse, Call<N>> Translate(const HttpRequest& request, const N& /*node*/) {
+    if (request.path != "/request") return HttpResponse{404, "the paths are /request and /status"};
+    if (request.method != "POST") return WrongMethod("POST");
+    Call<N> call{{}, [](const typename N::Reply& reply) {
+                   tracing::JsonWriter out;
+                   WriteJson(out, reply);
+                   return HttpResponse{200, out.Take() + "\n"};
+                 }};
+    tracing::JsonReader in(request.body, "request");
+    ReadJson(in, call.request);
+    in.Finish();
+    if (!in.ok()) return HttpResponse{400, std::string(in.status().message())};
+    return call;
+  }
+};
+
+}  // namespace tools::runtime
