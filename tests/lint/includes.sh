@@ -30,6 +30,9 @@ BEGIN {
   may["sim"] = "absl protocols/core"
   may["invariants"] = "absl protocols/core"
   may["scenarios"] = "absl protocols/core sim protobuf topology"
+  # Servers contain nothing of the simulator.
+  may["tools/runtime"] = "absl protocols/core protocols/tracing boost CLI11"
+  may["tools/node"] = "absl protocols/core protocols/tracing protocols/machines tools/runtime"
   may["tools"] = "everything"
   may["tests"] = "everything"
 
@@ -49,7 +52,7 @@ function layer(path,  parts) {
 
 function folder(path,  parts) {
   split(path, parts, "/")
-  return parts[1] == "protocols" ? parts[1] "/" parts[2] : parts[1]
+  return parts[1] == "protocols" || path ~ /^tools\/(runtime|node)\// ? parts[1] "/" parts[2] : parts[1]
 }
 
 # Classifies an included path: a folder of the project, a library, "standard", or "" if unknown.
@@ -57,6 +60,7 @@ function wanted(target, quoted) {
   if (target ~ /^absl\//) return "absl"
   if (target ~ /^google\/protobuf\//) return "protobuf"
   if (target ~ /^yaml-cpp\//) return "yaml-cpp"
+  if (target ~ /^boost\//) return "boost"
   if (target == "CLI/CLI.hpp") return "CLI11"
   if (target ~ /^(gtest|gmock|rapidcheck|benchmark)(\/|\.h$)/) return "test libraries"
   if (target ~ /^protocols\/tracing\/.*\.pb\.h$/) return "otlp"
@@ -78,7 +82,7 @@ function reject(why) {
   sub(/[>"].*$/, "", target)
   from = folder(FILENAME)
   to = wanted(target, quoted)
-  if (target == "CLI/CLI.hpp") cli[++clis] = FILENAME
+  if (target == "CLI/CLI.hpp" && FILENAME != "tools/runtime/command_line.cc") cli[++clis] = FILENAME
 
   if (!(from in may)) reject(from "/ is not in the table of tests/lint/includes.sh: add its allowed includes")
   else if (to == "") reject("\"" target "\": write the path from the root of the repository")
@@ -91,7 +95,7 @@ function reject(why) {
 }
 
 END {
-  # It takes 6 to 10 s to compile.
+  # It takes 6 to 10 s to compile. Servers are other programs, with a command line of their own.
   for (i = 2; i <= clis; ++i) {
     printf "%s: CLI/CLI.hpp is already included by %s; only one file may include it\n", cli[i], cli[1]
     rejected = 1
