@@ -5,7 +5,7 @@
 FROM debian:12-slim
 COPY . /faultline
 RUN /faultline/tools/bootstrap && rm -rf /var/lib/apt/lists/*
-RUN /faultline/tools/run --help
+RUN /faultline/tools/run --help && cmake --build /faultline/build/release --target faultline-node --parallel 2
 # The jobs of `faultline campaign --image` bypass the entry point, and call the program by name.
 RUN cmake --install /faultline/build/release --prefix /usr/local
 ENTRYPOINT ["/faultline/tools/run"]

@@ -123,5 +123,5 @@ cd_work() {
 }
 
 needed="Needed: CMake 3.25, Ninja, a C++20 compiler, pkg-config, Abseil, Protobuf 3.21 with protoc, CLI11, yaml-cpp,
-GoogleTest with gMock, RapidCheck and Google Benchmark; libseccomp to run whole programs.
+GoogleTest with gMock, RapidCheck and Google Benchmark; libseccomp to run whole programs; Boost's headers for servers.
 On Debian 12 and later tools/bootstrap installs them."

@@ -28,7 +28,7 @@ cmake --install "$build" --prefix "$work/tarball" --component manual >/dev/null
 diff -r "image$prefix/share/doc" tarball/share/doc || fail "the tarball's manual is incomplete"
 
 mkdir stranger
-printf 'rule link\n  command = c++ /nowhere/libstranger.a\nbuild faultline_static: link\n' >stranger/build.ninja
+printf 'rule link\n  command = c++ /nowhere/libstranger.a\nbuild faultline_static faultline_node_static: link\n' >stranger/build.ninja
 : >stranger/CMakeCache.txt
 "$root/tools/notices" stranger incomplete >out 2>&1
 grep -q '^warning: add the licence' out || fail "a library without a notice gets no warning"
@@ -39,8 +39,8 @@ if ! [ -f /usr/share/doc/libabsl-dev/copyright ]; then
 fi
 "$root/tools/notices" "$build" notices >out 2>&1
 if grep '^warning' out; then fail "a notice is missing"; fi
-for source in abseil cli11 gcc glibc protobuf yaml-cpp zlib; do
-  grep -q "${source}[-0-9]* (= " out || fail "Built-Using lacks $source"
+for source in abseil boost cli11 gcc glibc protobuf yaml-cpp zlib; do
+  grep -q "${source}[-0-9.]* (= " out || fail "Built-Using lacks $source"
   grep -q "Source package: $source" notices/NOTICE || fail "the notices lack $source"
 done
 grep -q 'University of Cincinnati' notices/NOTICE || fail "the notices lack the copyright of CLI11"

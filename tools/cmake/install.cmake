@@ -14,6 +14,8 @@ foreach(target faultline_core faultline_otlp_proto faultline_scenario_proto faul
 endforeach()
 
 install(TARGETS faultline)
+# `tools/run` builds neither. An exported target must exist, so faultlineConfig.cmake looks for the library itself.
+install(TARGETS faultline-node faultline_runtime OPTIONAL)
 install(TARGETS faultline_core faultline_otlp_proto faultline_scenario_proto faultline_fuzz_proto faultline_protocols
     faultline_sim faultline_consistency faultline_scenarios faultline_invariants faultline_tools faultline_bindings
     faultline_main faultline_tracer
@@ -21,7 +23,8 @@ install(TARGETS faultline_core faultline_otlp_proto faultline_scenario_proto fau
   OBJECTS DESTINATION ${CMAKE_INSTALL_LIBDIR}/faultline)
 install(EXPORT faultlineTargets NAMESPACE faultline:: DESTINATION ${FAULTLINE_CMAKE})
 foreach(folder protocols sim invariants scenarios tools)
-  install(DIRECTORY ${folder} ${CMAKE_BINARY_DIR}/${folder} DESTINATION ${FAULTLINE_INCLUDE} FILES_MATCHING PATTERN "*.h")
+  install(DIRECTORY ${folder} ${CMAKE_BINARY_DIR}/${folder} DESTINATION ${FAULTLINE_INCLUDE} FILES_MATCHING PATTERN "*.h"
+    REGEX "/tools/runtime/(asio|group_commit|http_server|link|listener|peers)\\.h$" EXCLUDE)  # these need Boost
 endforeach()
 write_basic_package_version_file(${CMAKE_BINARY_DIR}/faultlineConfigVersion.cmake COMPATIBILITY ExactVersion)
 install(FILES tools/cmake/faultlineConfig.cmake tools/cmake/program.cmake ${CMAKE_BINARY_DIR}/faultlineConfigVersion.cmake DESTINATION ${FAULTLINE_CMAKE})
