@@ -119,6 +119,7 @@ step "second Debian: the README's digest" 0 same_digest "$bare" faultline
 mkdir -p "$empty/proc"
 tar -xzf "$packages"/faultline-*.tar.gz -C "$empty" --strip-components 1
 step "the tarball alone: the README's digest" 0 same_digest "$empty" /bin/faultline
+step "the tarball alone: faultline-node" 0 inside "$empty" / /bin/faultline-node --version
 
 step "root: tools/bootstrap --with programs" 0 as_root /srv/faultline/tools/bootstrap --with programs
 step "root: no server's service is enabled" 1 as_root sh -c \
@@ -127,6 +128,7 @@ step "root: dpkg --install the package" 0 as_root sh -c 'dpkg --install /srv/fau
 for scenario in etcd zookeeper redis_sentinel nats maelstrom; do
   step "visitor: faultline run $scenario" 0 as_visitor faultline run "$scenario"
 done
+step "visitor: the tutorial, with the package" 0 as_visitor sh /srv/faultline/tests/docs/tutorial.sh
 
 echo
 cat "$report"

@@ -1,11 +1,11 @@
 #!/bin/sh
 # Follows docs/tutorial.md in an empty folder, against an installed faultline. tutorial.awk defines the steps.
 #
-#   tutorial.sh BUILD
+#   tutorial.sh [BUILD]      without BUILD, faultline must be installed already
 set -eu
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd -P)
 work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+trap 'cat "$work"/reader.*/pid 2>/dev/null | xargs -r kill || :; rm -rf "$work"' EXIT
 
 follow() (cd "$(mktemp -d "$work/reader.XXXXXX")" && awk -f "$here/tutorial.awk" "$1")
 
@@ -45,7 +45,11 @@ rejects 's/^-old/-gone/' 'old line'
 rejects 's/console/sh/' 'cannot follow'
 rejects '11,16d' 'at least one command'
 
-cmake --install "$1" --prefix "$work/installed" >/dev/null
-export CMAKE_PREFIX_PATH="$work/installed"
+if [ $# -gt 0 ]; then
+  cmake --install "$1" --prefix "$work/installed" >/dev/null
+  export CMAKE_PREFIX_PATH="$work/installed"
+fi
 unset GITHUB_ACTIONS # it adds annotations to the output
-follow "$here/../../docs/tutorial.md"
+. "$here/../examples/ports.sh"
+sed "s/\\b830\\([0-2]\\)\\b/$ports\\1/g" "$here/../../docs/tutorial.md" >"$work/tutorial.md"
+follow "$work/tutorial.md"

@@ -7,7 +7,9 @@ build=$1
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd -P)
 source=$(CDPATH='' cd -- "$here/../.." && pwd -P)
 work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+server=
+trap 'if [ -n "$server" ]; then kill "$server"; fi; rm -rf "$work"' EXIT
+. "$here/ports.sh"
 
 fail() {
   echo "FAILED: $1" >&2
@@ -57,6 +59,34 @@ RC_PARAMS='seed=20260101' build/ledger_properties >"$work/out" 2>&1 || code=$?
 says 'never-goes-back' "$work/out"
 says '# faultline replay' "$work/out"
 
+# Real processes have the same bug: n1 learns a number from n0, and is then restarted alone.
+ask() { curl -s --retry 8 --retry-all-errors "localhost:$ports$1/request" -d "$2"; }
+serve() {
+  build/ledger_server --facts "$@" 2>>"$work/servers" &
+  server=$!
+}
+stop() {
+  kill "$server"
+  wait "$server" || fail "$(cat "$work/servers")"
+  server=
+}
+# after_restart NUMBER
+after_restart() {
+  rm -rf data
+  serve --local 3 --listen "${ports}0"
+  [ "$(ask 0 7)" = 7 ] || fail "$(cat "$work/servers")"
+  until [ "$(ask 1 0)" != 0 ]; do sleep 0.1; done
+  stop
+  serve --id 1 --peers "${ports}3,${ports}4,${ports}5" --listen "${ports}1" --data data/n1
+  [ "$(ask 1 3)" = "$1" ] || fail "want $1 after a restart: $(cat "$work/servers")"
+  stop
+}
+after_restart 3
+code=0
+build/ledger check data >"$work/out" || code=$?
+[ "$code" = 1 ] || fail "check exited with status $code: $(cat "$work/out")"
+says 'n1 is at 3 after it had been at 7' "$work/out"
+
 # With the bug fixed, every check passes.
 sed -i 's/^    number = m.number;.*/    Replay(Raised{m.number}); env.Write(Raised{m.number});/' ledger.h
 cmake --build build >"$work/log" || fail "$(tail -40 "$work/log")"
@@ -64,3 +94,5 @@ build/ledger replay found/violations --expect holds >"$work/out" || fail "after 
 build/ledger fuzz ledger.txtpb --runs 200 --progress never >"$work/out" || fail "$(cat "$work/out")"
 RC_PARAMS='seed=20260101' build/ledger_properties >"$work/out" 2>&1 || fail "$(cat "$work/out")"
 build/ledger_conformance >"$work/out" 2>&1 || fail "$(cat "$work/out")"
+after_restart 7
+build/ledger check data >"$work/out" || fail "$(cat "$work/out")"

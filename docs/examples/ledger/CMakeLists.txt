@@ -16,6 +16,11 @@ faultline_part(ledger_node ledger.cc never_goes_back.cc)
 faultline_program(ledger)
 target_link_libraries(ledger PRIVATE ledger_node)
 
+# The same node on real sockets and disks, if faultline was installed with its runtime.
+if(TARGET faultline::faultline_runtime)
+  faultline_server(ledger_server ledger.h ledger::Node)
+endif()
+
 # The same search as a test suite, if GoogleTest and RapidCheck are installed.
 find_package(GTest CONFIG)
 find_package(rapidcheck CONFIG)
