@@ -61,7 +61,10 @@ void Declare(CLI::App& app, const std::vector<Offer>& offers, Options& options, 
           ->delimiter(',')
           ->excludes(local);
   peers->needs(
-      app.add_option("--id", identity.self, "this node's position in --peers, from 0")->type_name("N")->needs(peers));
+      app.add_option("--id", identity.self, "this node's position in --peers, from 0; n0 also means 0")
+          ->type_name("N")
+          ->transform([](const std::string& id) { return id.size() > 1 && id.front() == 'n' ? id.substr(1) : id; })
+          ->needs(peers));
   app.add_option("--cluster", identity.cluster, "a name that all peers must share")
       ->type_name("NAME")
       ->capture_default_str();
