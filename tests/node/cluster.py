@@ -87,6 +87,10 @@ class Cluster:
             node.start()
         eventually(lambda: all(node.status().get("connected_peers") == len(self.nodes) - 1 for node in self.nodes))
 
+    def leaders(self):
+        """The nodes that have won an election since their last start. Usually that is one node."""
+        return [node for node in self.nodes if "became leader" in node.log().rpartition("serves http")[2]]
+
     def __enter__(self):
         return self
 
