@@ -78,7 +78,7 @@ void DescribeShrink(Command& command) {
   command.AddJobs(options.jobs);
   command.AddCount(
       "--max-events", options.max_events,
-      "event budget of all runs together; starting a run costs 350, a program's call 9 (default: 45000000)");
+      "event budget of all runs together; starting a run costs 350, a program's call 4 (default: 45000000)");
   command.AddAllowPrograms();
   command.AddOutput(options.output);
   command.SetFooter(
