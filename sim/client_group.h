@@ -54,13 +54,13 @@ class ClientGroup {
 
   // Whether a client waits although nothing was lost since it asked.
   bool AnyIgnored(std::uint64_t losses) const;
+  // Only during the storm: the clients of a permanently failed node must eventually switch to another.
+  bool sticky() const { return plan_->workload.sticky && in_storm(); }
 
  private:
   enum class Phase : std::uint8_t { kStorm, kProbing, kOver };
 
   bool in_storm() const { return phase_ == Phase::kStorm; }
-  // Only during the storm: the clients of a permanently failed node must eventually switch to another.
-  bool sticky() const { return plan_->workload.sticky && in_storm(); }
 
   const Plan* plan_;
   std::uint32_t members_;

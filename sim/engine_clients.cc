@@ -33,6 +33,7 @@ void Engine::EndRequest(core::RequestId id, std::uint32_t replica, bool served, 
     callers_.Served(client, physics_.now);
   } else {
     TellAbandoned(id, facts::AbandonReason::kRefused, control);
+    if (clients_.sticky()) callers_.liveness.StickyClientRefused(physics_.now);
   }
   if (clients_.Answer(client, replica - first_server_, served))
     control.Tell(EndpointOf(id.client), facts::ProbeAnswered{});

@@ -50,6 +50,11 @@ class Liveness {
     moved_ = now;  // a read may be answered without anything being committed
     BecomeIdle(client, now);
   }
+  // A client that asks no other node was refused. In a cluster that has worked, its node may merely be a removed
+  // member, or a follower that forwards nothing.
+  void StickyClientRefused(core::TrueTime now) {
+    if (moved_ > core::TrueTime{}) moved_ = now;
+  }
 
   // A fault begins or ends. `calm`: no fault remains. `now` is in the future if the fault's effects last until then.
   void Disturbed(core::TrueTime now, bool calm) {

@@ -94,6 +94,11 @@ TEST_F(HonestVerdicts, ServiceWithoutABoundIsNotChecked) {
               ContainsRegex("majority-serves +no occasion[^\n]*workload.sticky"));
 }
 
+TEST_F(HonestVerdicts, StickyClientsAtARemovedMemberShowNoLivelock) {
+  EXPECT_THAT(Exits(0, "run swarm --protocol raft --set workload.sticky=true --seed 283"),
+              ContainsRegex("livelock-freedom +holds"));
+}
+
 TEST_F(HonestVerdicts, TimeBoundsAllowForRetryAfter) {
   const std::string refusal =
       " --set faults= --set 'faults[0].kind=export_refusal' --set 'faults[0].at=19s' --set 'faults[0].lasts=1s'";
