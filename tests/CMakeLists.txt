@@ -101,6 +101,7 @@ foreach(folder ${TEST_FOLDERS})
   faultline_discover_tests(${folder}_test)
 endforeach()
 target_compile_options(consistency_test PRIVATE $<$<CONFIG:Release>:-O1>)  # each mutant of a checker runs these again
+target_link_libraries(runtime_test PRIVATE faultline_runtime)
 
 add_subdirectory(campaigns)
 add_subdirectory(docs)

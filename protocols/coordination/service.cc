@@ -186,3 +186,4 @@ template class core::Boxed<coordination::LogReplica>;
 template class core::Boxed<coordination::LogMessage>;
 template class core::Boxed<coordination::LogRecord>;
 template class core::WireBoxed<coordination::LogMessage>;
+template class core::WireBoxed<coordination::LogRecord>;

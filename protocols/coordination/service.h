@@ -29,6 +29,7 @@ extern template class core::Boxed<coordination::LogReplica>;
 extern template class core::Boxed<coordination::LogMessage>;
 extern template class core::Boxed<coordination::LogRecord>;
 extern template class core::WireBoxed<coordination::LogMessage>;
+extern template class core::WireBoxed<coordination::LogRecord>;
 
 namespace coordination::inline shipped {
 
@@ -46,7 +47,7 @@ struct SessionStatus {
 };
 
 struct Logged {
-  core::Boxed<LogRecord> content;
+  core::WireBoxed<LogRecord> content;
   bool checkpoint{};  // of the consensus protocol
 };
 
