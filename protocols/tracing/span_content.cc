@@ -262,10 +262,10 @@ SpanHead HeadOf(const Span& span) {
 
 }  // namespace
 
-bool HasFewMessages(std::string_view bytes) {
+bool HasFewMessages(std::string_view bytes, int most) {
   CodedInputStream in(reinterpret_cast<const std::uint8_t*>(bytes.data()), static_cast<int>(bytes.size()));
   in.SetRecursionLimit(kMaxMessageDepth);
-  int left = Batch::kMaxMessages;
+  int left = most;
   return CountMessages(in, *ExportTraceServiceRequest::descriptor(), left);
 }
 

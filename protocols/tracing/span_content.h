@@ -13,8 +13,8 @@
 
 namespace tracing::inline shipped {
 
-// Whether there are at most Batch::kMaxMessages messages. It counts them without decoding.
-bool HasFewMessages(std::string_view bytes);
+// Whether there are at most `most` messages. It counts them without decoding.
+bool HasFewMessages(std::string_view bytes, int most = Batch::kMaxMessages);
 
 // `bytes` must not exceed Batch::kMaxBytes. The nesting limit is slightly above that of a batch.
 bool DecodeRequest(std::string_view bytes, faultline::otlp::ExportTraceServiceRequest& request);

@@ -33,7 +33,7 @@ class TraceReader : public JsonReader {
   // Three characters can become a message of a hundred bytes, so the size of the text does not bound memory. Messages
   // are therefore counted per export.
   bool CountMessage();
-  void BeginExport() { messages_left_ = Batch::kMaxMessages; }
+  void BeginExport(int most = Batch::kMaxMessages) { messages_left_ = most; }
   template <class ReadElement>
   void ReadEach(ReadElement read) {
     BeginArray();

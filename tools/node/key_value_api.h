@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "absl/strings/numbers.h"
+#include "protocols/core/saved_text.h"
 #include "protocols/machines/key_value.h"
 #include "tools/runtime/client_slots.h"
 #include "tools/runtime/http.h"
@@ -28,7 +29,7 @@ struct KeyValueApi {
     machines::KeyValue::Command& command = call.request.command;
     if (!absl::SimpleAtoi(request.path.substr(kPrefix.size()), &command.key))
       return HttpResponse{400, "want a key from 0 to 4294967295"};
-    if (writes && !absl::SimpleAtoi(request.body, &command.value))
+    if (writes && !absl::SimpleAtoi(core::ReadSavedText(request.body), &command.value))
       return HttpResponse{400, "want a body from 0 to 18446744073709551615"};
     if (writes) command.operation = machines::KeyValue::Operation::kPut;
     return call;

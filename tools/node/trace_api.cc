@@ -5,18 +5,63 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "protocols/core/saved_text.h"
 #include "protocols/tracing/otlp.h"
 #include "protocols/tracing/otlp_response.h"
+#include "protocols/tracing/span_content.h"
 #include "protocols/tracing/span_ref.h"
+#include "protocols/tracing/trace_reader.h"
 #include "tools/runtime/limits.h"
 
 namespace tools::runtime {
 namespace {
 
+using faultline::otlp::ExportTraceServiceRequest;
+
+absl::Status TooManyMessages() {
+  return absl::OutOfRangeError(absl::StrCat("the export exceeds ", limits::kMessages, " Protobuf messages; split it"));
+}
+
+absl::Status FromProtobuf(std::string_view body, ExportTraceServiceRequest& parsed) {
+  const bool has_few = tracing::HasFewMessages(body, limits::kMessages);
+  if (has_few && tracing::DecodeRequest(body, parsed)) return absl::OkStatus();
+  if (!has_few && tracing::HasFewMessages(body)) return TooManyMessages();
+  return absl::InvalidArgumentError("the body is not an ExportTraceServiceRequest, or is nested too deep");
+}
+
+absl::Status FromJson(const std::string& body, ExportTraceServiceRequest& parsed) {
+  const std::string text = core::ReadSavedText(body);
+  tracing::TraceReader in(text, "request");
+  in.BeginExport(limits::kMessages);
+  tracing::ReadRequest(in, parsed);
+  in.Finish();
+  return in.ok() || in.CountMessage() ? in.status() : TooManyMessages();
+}
+
+// Summarise and Join repeat a resource for each of its scopes, so a small export could cost hours and gigabytes.
+std::size_t RepeatedBytes(const ExportTraceServiceRequest& parsed) {
+  std::size_t repeated = 0;
+  for (const auto& resource : parsed.resource_spans()) {
+    if (resource.scope_spans_size() < 2) continue;
+    std::size_t own = resource.ByteSizeLong();
+    for (const auto& scope : resource.scope_spans()) {
+      const std::size_t size = scope.ByteSizeLong();
+      own -= 1 + google::protobuf::io::CodedOutputStream::VarintSize64(size) + size;  // with its tag and length
+    }
+    repeated += own * static_cast<std::size_t>(resource.scope_spans_size() - 1);
+  }
+  return repeated;
+}
+
+// OutOfRange means that the export is too large.
 absl::StatusOr<tracing::Batch> BatchOf(const HttpRequest& request) {
-  if (request.type == kProtobuf) return tracing::Batch::FromBytes(request.body);
-  const auto parsed = tracing::ParseJson(request.body, "request");
-  return parsed.ok() ? tracing::Batch::FromRequest(*parsed) : parsed.status();
+  ExportTraceServiceRequest parsed;
+  const absl::Status read =
+      request.type == kProtobuf ? FromProtobuf(request.body, parsed) : FromJson(request.body, parsed);
+  if (!read.ok()) return read;
+  if (RepeatedBytes(parsed) > limits::kBodyBytes)
+    return absl::OutOfRangeError("too many scopes share a large resource; split the export");
+  return tracing::Batch::FromRequest(parsed);
 }
 
 HttpResponse Success(std::string_view type, std::size_t rejected) {
@@ -38,7 +83,7 @@ TraceApi::Export TraceApi::Read(const HttpRequest& request) {
   if (request.type != kProtobuf && request.type != kJson)
     return {{415, "Content-Type: want application/x-protobuf or application/json"}};
   const absl::StatusOr<tracing::Batch> batch = BatchOf(request);
-  if (!batch.ok()) return {{400, std::string(batch.status().message())}};
+  if (!batch.ok()) return {{absl::IsOutOfRange(batch.status()) ? 413U : 400U, std::string(batch.status().message())}};
   if (std::ranges::all_of(batch->spans(), &tracing::SpanSummary::valid)) return {Success(request.type, 0), *batch};
   core::List<tracing::SpanRef> spans = tracing::Split(*batch);
   const std::size_t rejected = std::erase_if(spans, [](const tracing::SpanRef& span) { return !span.summary().valid; });
@@ -68,9 +113,10 @@ HttpResponse TraceApi::Find(const HttpRequest& request, const machines::SpanStor
       return {422, absl::StrCat("the trace exceeds ", limits::kTraceBytes, " bytes")};
   }
   if (request.accepts_protobuf) return {200, std::move(bytes), kProtobuf};
-  const absl::StatusOr<tracing::Batch> whole = tracing::Batch::FromBytes(std::move(bytes));
-  if (!whole.ok()) return {422, "the trace is too large for JSON; send Accept: application/x-protobuf"};
-  return {200, tracing::WriteJson(tracing::Decode(*whole)) + "\n"};
+  ExportTraceServiceRequest whole;
+  if (!FromProtobuf(bytes, whole).ok())
+    return {422, "the trace is too large for JSON; send Accept: application/x-protobuf"};
+  return {200, tracing::WriteJson(whole) + "\n"};
 }
 
 }  // namespace tools::runtime

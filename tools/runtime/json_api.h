@@ -7,6 +7,7 @@
 #include <string>
 #include <variant>
 
+#include "protocols/core/saved_text.h"
 #include "tools/runtime/client_slots.h"
 #include "tools/runtime/http.h"
 #include "tools/runtime/value_json.h"
@@ -23,7 +24,8 @@ struct JsonApi {
                    WriteJson(out, reply);
                    return HttpResponse{200, out.Take() + "\n"};
                  }};
-    tracing::JsonReader in(request.body, "request");
+    const std::string text = core::ReadSavedText(request.body);
+    tracing::JsonReader in(text, "request");
     ReadJson(in, call.request);
     in.Finish();
     if (!in.ok()) return HttpResponse{400, std::string(in.status().message())};

@@ -126,7 +126,9 @@ void ReadElements(tracing::JsonReader& in, T& value) {
   value.clear();
   for (in.BeginArray(); in.NextElement();) {
     if constexpr (requires { typename T::mapped_type; }) {
+      const std::size_t before = value.size();
       value.insert(Read<std::pair<typename T::key_type, typename T::mapped_type>>(in));
+      if (value.size() == before) in.Fail("this key is listed twice");
     } else {
       value.insert(value.end(), Read<typename T::value_type>(in));
     }
