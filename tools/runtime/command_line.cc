@@ -69,6 +69,8 @@ void Declare(CLI::App& app, const std::vector<Offer>& offers, Options& options, 
       ->type_name("NAME")
       ->capture_default_str();
   app.add_option("--set", texts.parameters, "a parameter of the protocol, equal on all nodes")->type_name("KEY=VALUE");
+  app.add_flag("--new-parameters", options.changes_parameters,
+               "accept other parameters than at the last start; some changes lose data");
   app.add_option("--quota", options.quota_mib, "refuse writes while the journal is larger")
       ->type_name("MIB")
       ->check(CLI::Range(1U, 1U << 20))

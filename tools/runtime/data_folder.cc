@@ -44,7 +44,7 @@ absl::Status DataFolder::Create(const Identity& identity, std::uint32_t journals
     if (::access(at.parent_path().c_str(), R_OK | W_OK) != 0) break;
     if (absl::Status named = SyncName(at); !named.ok()) return named;
   }
-  stored_ = {identity, {}, 0, std::vector<std::uint64_t>(identity.nodes)};
+  stored_ = {identity, {}, 0, std::vector<std::uint64_t>(identity.nodes), {}};
   stored_.folders[identity.self] = RandomId();
   return absl::OkStatus();
 }
@@ -66,7 +66,19 @@ absl::Status DataFolder::Load(const Identity& identity, const std::vector<std::s
   return absl::OkStatus();
 }
 
-absl::Status DataFolder::CountStart() {
+absl::Status DataFolder::CheckParameters(const std::vector<core::Parameter>& parameters) const {
+  for (const core::Parameter& before : stored_.parameters) {
+    const auto now = std::ranges::find(parameters, before.key, &core::Parameter::key);
+    if (now == parameters.end() || now->value == before.value) continue;
+    return absl::FailedPreconditionError(path_.string() + " was written with --set " + before.key + "=" + before.value +
+                                         ", not " + now->value +
+                                         ". If the change cannot affect stored data or quorums, add --new-parameters");
+  }
+  return absl::OkStatus();
+}
+
+absl::Status DataFolder::CountStart(const std::vector<core::Parameter>& parameters) {
+  stored_.parameters = parameters;
   ++stored_.starts;
   return identity_file_.Replace(core::ToWire(stored_));
 }

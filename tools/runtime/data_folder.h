@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "protocols/core/params.h"
 #include "tools/runtime/file.h"
 #include "tools/runtime/identity.h"
 #include "tools/runtime/journal.h"
@@ -20,8 +21,11 @@ class DataFolder {
 
   // Creates the folder, or checks that it belongs to this node. `records` has the shape of each type of record.
   absl::Status Open(const Identity& identity, const std::vector<std::string>& records, std::uint32_t journals);
+  // Fails if a parameter had another value at the last start. Replay may then reach another state: with a new limit on
+  // sessions, for example, it ignores the acknowledged writes that had none.
+  [[nodiscard]] absl::Status CheckParameters(const std::vector<core::Parameter>& parameters) const;
   // Call it once the node has recovered, and before it acts.
-  absl::Status CountStart();
+  absl::Status CountStart(const std::vector<core::Parameter>& parameters);
 
   // Journal 0 is the node's journal, and the others are its extra files.
   [[nodiscard]] std::filesystem::path JournalPath(std::uint32_t journal) const;
@@ -36,6 +40,7 @@ class DataFolder {
     std::vector<std::string> records;
     std::uint64_t starts{};
     std::vector<std::uint64_t> folders;
+    std::vector<core::Parameter> parameters;
   };
 
   absl::Status Create(const Identity& identity, std::uint32_t journals);

@@ -13,6 +13,7 @@
 
 #include "protocols/core/facts/election_facts.h"
 #include "protocols/core/host.h"
+#include "protocols/core/text.h"
 #include "protocols/core/wire.h"
 #include "tools/runtime/client_slots.h"
 #include "tools/runtime/log.h"
@@ -135,7 +136,8 @@ class Driver final : public Service {
   void Arm(const typename N::Timer& timer, core::Between after) {
     Cancel(timer);
     const std::uint64_t extra = env_.Draw(static_cast<std::uint64_t>((after.max - after.min).count()) + 1);
-    const core::LocalTime deadline = env_.now() + after.min + core::Duration(extra);
+    const core::LocalTime now = env_.now();
+    const core::LocalTime deadline = now + std::min(after.min + core::Duration(extra), core::LocalTime::max() - now);
     const auto is_later = [deadline](const Armed& armed) { return armed.deadline > deadline; };
     timers_.insert(std::partition_point(timers_.begin(), timers_.end(), is_later), {timer, deadline});
   }
@@ -199,7 +201,10 @@ class Driver final : public Service {
 
   [[gnu::noinline]] void Commit() {
     if constexpr (core::ProcessNode<N>) {
-      if (effects_.process.last_fact) Announce(*effects_.process.last_fact);
+      if (const auto& fact = effects_.process.last_fact) {
+        Announce(*fact);
+        Log(core::Text(*fact));  // such as the reason for a library's crash
+      }
       if (effects_.process.exits) platform_->Kill({});
     }
     host_.Commit(effects_, *this, core::Mutation{}, /*wait=*/true);

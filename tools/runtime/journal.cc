@@ -111,6 +111,7 @@ absl::Status Journal::Replace(std::string_view block) {
   if (status.ok()) status = next.Append(block);
   if (status.ok()) status = next.file_.Rename(path_);
   if (status.ok()) *this = std::move(next);
+  if (!status.ok()) ::unlink(DraftOf(path_).c_str());  // it may have taken all the space of the disk
   return status;
 }
 

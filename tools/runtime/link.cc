@@ -5,6 +5,15 @@
 #include "tools/runtime/limits.h"
 
 namespace tools::runtime {
+namespace {
+
+// One large frame must not keep its memory for as long as the link lives.
+void DropFront(std::string& buffer, std::size_t count) {
+  buffer.erase(0, count);
+  if (count > limits::kMiB) buffer.shrink_to_fit();
+}
+
+}  // namespace
 
 void Link::Dial(const Address& address) {
   const auto connected = [this, self = shared_from_this()](Error error, const Tcp::endpoint&) {
@@ -38,7 +47,7 @@ void Link::Flush() {
   if (!connected_ || closed_ || queued_.empty() || !sending_.empty()) return;
   sending_.swap(queued_);
   asio::async_write(socket_, asio::buffer(sending_), [this, self = shared_from_this()](Error error, std::size_t) {
-    sending_.clear();
+    DropFront(sending_, sending_.size());
     error ? Close() : Flush();
   });
 }
@@ -79,7 +88,7 @@ bool Link::TakeFrames() {
     if (!receive_(*this, frame)) return false;
     greeted_ = true;
   }
-  received_.erase(0, received_.size() - rest.size());
+  DropFront(received_, received_.size() - rest.size());
   return true;
 }
 

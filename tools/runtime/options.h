@@ -30,6 +30,7 @@ struct Options {
   std::vector<Address> peers;  // of all nodes, including this one; empty: there are no others
   std::vector<core::Parameter> parameters;
   std::uint32_t quota_mib = 256;
+  bool changes_parameters = false;
   bool logs_facts = false;
   bool local = false;  // run all nodes on this machine
 };

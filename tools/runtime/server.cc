@@ -42,6 +42,7 @@ class Server final : public Platform {
     const Identity& identity = options_.identity;
     const Description description = service_.Describe();
     DieUnlessOk(folder_.Open(identity, description.records, description.journals));
+    if (!options_.changes_parameters) DieUnlessOk(folder_.CheckParameters(description.parameters));
     for (std::uint32_t number = 0; number < description.journals; ++number) Recover(number);
     peers_.emplace(io_, options_, VersionOf(identity, description), description.parameters, folder_,
                    std::bind_front(&Server::Receive, this));
@@ -51,7 +52,7 @@ class Server final : public Platform {
           options_.data, FactLogHeader{identity, folder_.IdOf(identity.self), folder_.starts() + 1,
                                        description.parameters, description.fact_names, description.facts});
     }
-    DieUnlessOk(folder_.CountStart());
+    DieUnlessOk(folder_.CountStart(description.parameters));
     service_.Start(*this, identity.self, folder_.starts(), RandomId());
     Log(absl::StrCat("serves http://", options_.listen.Text(), " as process ", ::getpid()));
     signals_.async_wait([this](Error, int) { BeginShutdown(); });
@@ -97,7 +98,7 @@ class Server final : public Platform {
   [[nodiscard]] std::string WhyUnavailable(const HttpRequest& request) const override {
     if (DiskIsFull()) return "the disk is full";
     if (IsPaused()) return "the disk is too slow";
-    if (request.method != "GET" && journals_.front().file_bytes() > options_.quota_mib * limits::kMiB)
+    if (request.method != "GET" && JournalBytes() > options_.quota_mib * limits::kMiB)
       return absl::StrCat("the journal exceeds its --quota of ", options_.quota_mib, " MiB");
     return "";
   }
@@ -113,6 +114,13 @@ class Server final : public Platform {
       service_.Synced(number, records);
       EndEvent();
     });
+  }
+
+  // A node may keep its whole log in an extra file.
+  [[nodiscard]] std::uint64_t JournalBytes() const {
+    std::uint64_t bytes = 0;
+    for (const GroupCommit& journal : journals_) bytes += journal.file_bytes();
+    return bytes;
   }
 
   // A paused node gets no messages, requests or timers, so its backlog cannot grow. To its peers it looks cut off.
@@ -147,9 +155,9 @@ class Server final : public Platform {
     const Identity& identity = options_.identity;
     std::uint32_t connected = 0;
     for (std::uint32_t node = 0; node < identity.nodes; ++node) connected += peers_->IsConnected(node) ? 1 : 0;
-    return {200, absl::StrCat(R"({"id":)", identity.self, R"(,"nodes":)", identity.nodes, R"(,"connected_peers":)",
-                              connected, R"(,"starts":)", folder_.starts(), R"(,"journal_bytes":)",
-                              journals_.front().file_bytes(), "}\n")};
+    return {200,
+            absl::StrCat(R"({"id":)", identity.self, R"(,"nodes":)", identity.nodes, R"(,"connected_peers":)",
+                         connected, R"(,"starts":)", folder_.starts(), R"(,"journal_bytes":)", JournalBytes(), "}\n")};
   }
 
   void ReleaseResponses() {
