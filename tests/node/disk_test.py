@@ -113,7 +113,8 @@ class Syncs(Case):
     @classmethod
     def setUpClass(cls):
         cls.shim = cls.enterClassContext(tempfile.TemporaryDirectory()) + "/shim.so"
-        subprocess.run(["c++", "-shared", "-fPIC", "-o", cls.shim, Path(__file__).with_name("disk_shim.cc")], check=True)
+        source = Path(__file__).with_name("disk_shim.cc")
+        subprocess.run(["c++", "-shared", "-fPIC", "-o", cls.shim, source], check=True)
 
     def with_fault(self, node, fault):
         node.data.mkdir()

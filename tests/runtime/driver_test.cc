@@ -15,7 +15,7 @@ namespace tools::runtime::driver_test {
 
 using std::chrono::seconds;
 
-// Does what each request says, and announces what happens to it.
+// Runs the action of each request, and announces its other events.
 struct Puppet {
   struct Config {
     std::uint32_t nodes{};

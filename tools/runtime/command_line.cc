@@ -46,7 +46,7 @@ void Declare(CLI::App& app, const std::vector<Offer>& offers, Options& options, 
   Identity& identity = options.identity;
   app.set_version_flag("--version", FAULTLINE_RELEASE);
   AddChoice(app, "--protocol", "how the nodes replicate", offers, &Offer::protocol, identity.protocol);
-  AddChoice(app, "--store", "what they replicate", offers, &Offer::store, identity.store);
+  AddChoice(app, "--store", "the kind of data", offers, &Offer::store, identity.store);
   CLI::Option* local =
       app.add_option("--local", texts.local, "run a cluster of N processes on this machine, on 2N ports from --listen")
           ->type_name("N")

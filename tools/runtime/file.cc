@@ -56,7 +56,7 @@ absl::Status File::Truncate(std::uint64_t size) const {
   return ::ftruncate(descriptor_, static_cast<off_t>(size)) == 0 ? absl::OkStatus() : Failure("truncate");
 }
 
-// A failed sync must never be retried: Linux marks the pages clean, so the retry would succeed without writing them
+// A failed sync must never be retried. Linux marks the pages clean, so the retry would succeed without writing them
 // (Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020, §3).
 absl::Status File::Sync() const {
   return ::fsync(descriptor_) == 0 ? absl::OkStatus() : absl::DataLossError(Failure("sync").message());

@@ -1,4 +1,4 @@
-// Identity: who a node is. Its data folder and its peers must agree with it.
+// Identity: a node's cluster and its place there. Its data folder and its peers must agree with it.
 #pragma once
 
 #include <cstdint>

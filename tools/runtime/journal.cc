@@ -90,7 +90,7 @@ absl::Status Journal::Append(std::string_view block) {
   const std::uint64_t before = size_;
   absl::Status status = WriteBlock(block);
   if (status.ok()) status = SyncAndSeal();
-  // After a failed sync, the next start could read from the page cache what never reaches the disk.
+  // After a failed sync, the next start could read a cached block that never reaches the disk.
   if (!status.ok()) file_.Truncate(absl::IsDataLoss(status) ? durable_ : before).IgnoreError();
   return status;
 }

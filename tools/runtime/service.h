@@ -31,7 +31,7 @@ class Platform : public core::Clocks, public core::Devices {
   ~Platform() = default;
 };
 
-// What a node's types and configuration determine.
+// A node's types and configuration.
 struct Description {
   std::vector<std::string> records, facts;  // the shape of each alternative
   std::vector<std::string> fact_names;
