@@ -7,3 +7,37 @@ foreach(script maelstrom own_server pcap store)
   add_test(NAME server.${script} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/${script}.sh ${FAULTLINE_PROGRAM})
   set_tests_properties(server.${script} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()
+
+# The real runtime, as a whole program.
+add_test(NAME server.faultline_node COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/shipped.sh ${FAULTLINE_PROGRAM} faultline_node 2
+  --allow-programs --set node.variables.program=$<TARGET_FILE:faultline-node>)
+set_tests_properties(server.faultline_node PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+function(faultline_search_of_runtime name node scenario verdict runs)
+  add_test(NAME server.runtime.${name} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/runtime.sh ${FAULTLINE_PROGRAM}
+    $<TARGET_FILE:${node}> ${scenario} ${verdict} ${runs})
+  set_tests_properties(server.runtime.${name} PROPERTIES TIMEOUT 1800 SKIP_RETURN_CODE 77)
+endfunction()
+faultline_search_of_runtime(random faultline-node faultline_node holds 10)
+faultline_search_of_runtime(checkpoints faultline-node faultline_node:checkpoints holds 2)
+
+# Each patch removes a sync from one source, and names the scenario that must catch it.
+# The linker takes the patched object instead of the library's.
+find_program(PATCH patch REQUIRED)
+file(GLOB patches CONFIGURE_DEPENDS runtime_mutants/*.patch)
+foreach(patch ${patches})
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${patch})
+  cmake_path(GET patch STEM name)
+  file(STRINGS ${patch} source REGEX "^\\+\\+\\+ b/")
+  string(REPLACE "+++ b/" "" source "${source}")
+  file(STRINGS ${patch} scenario REGEX "^Scenario: ")
+  string(REPLACE "Scenario: " "" scenario "${scenario}")
+  set(planted ${CMAKE_CURRENT_BINARY_DIR}/${name})
+  add_custom_command(OUTPUT ${planted}/${source} DEPENDS ${patch} ${CMAKE_SOURCE_DIR}/${source} ../mutants/plant.sh
+    COMMAND sh ${CMAKE_SOURCE_DIR}/tests/mutants/plant.sh ${PATCH} ${patch} ${CMAKE_SOURCE_DIR} ${planted} Plants Scenario
+    COMMENT "Planting ${name}" VERBATIM)
+  add_executable(node_${name} ${planted}/${source})
+  target_link_libraries(node_${name} PRIVATE faultline_node_objects)
+  target_compile_options(node_${name} PRIVATE $<$<CONFIG:Release>:-O1>)
+  # Another compiler or Python gives other runs, so the limit is generous.
+  faultline_search_of_runtime(${name} node_${name} ${scenario} caught 200)
+endforeach()

@@ -2,9 +2,10 @@
 # Runs a built-in scenario of real programs. Its clients must be served and judged under each of its faults. Then seeds
 # with random faults run twice, in other folders and with other --jobs: all must be supported, with equal results.
 #
-#   shipped.sh PROGRAM SCENARIO [SEEDS]
+#   shipped.sh PROGRAM SCENARIO [SEEDS [OPTION…]]
 set -eu
 program=$(realpath "$1") scenario=$2 seeds=${3:-2}
+shift $(($# < 3 ? $# : 3))
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
@@ -15,7 +16,7 @@ fail() {
 }
 
 status=0
-"$program" run "$scenario" >out 2>&1 || status=$?
+"$program" run "$scenario" "$@" >out 2>&1 || status=$?
 cat out
 if [ "$status" = 3 ] && [ -z "${CI-}" ] && grep -q 'apt.* install' out; then exit 77; fi
 [ "$status" = 0 ] || fail "exit status $status"
@@ -27,8 +28,8 @@ done
 for jobs in 1 2; do
   mkdir "folder$jobs"
   # A server may really have a defect, so only the statuses above 2 are failures.
-  (cd "folder$jobs" && "$program" run "$scenario:random" --seeds "1..$seeds" --jobs "$jobs" --verbose --progress never ||
-    [ $? -le 2 ]) >"random$jobs" || fail "the random faults did not run"
+  (cd "folder$jobs" && "$program" run "$scenario:random" --seeds "1..$seeds" --jobs "$jobs" --verbose --progress never \
+    "$@" || [ $? -le 2 ]) >"random$jobs" || fail "the random faults did not run"
 done
 cat random1
 grep -Eq "^ *digest +[0-9a-f]{32}" random1 || fail "no digest"
