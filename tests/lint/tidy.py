@@ -20,7 +20,7 @@ import new_code
 
 # The analyser's default of 225,000 steps for each function would take most of the time.
 FLAGS = ["-std=c++20", "-w", "-ferror-limit=0", "-Xclang", "-analyzer-config", "-Xclang", "max-nodes=3000",
-         "-DFAULTLINE_EXACT_INCLUDES", '-DDRIVE_SYMBOL="drive"', '-DHUNTED_PROTOCOL="raft"']
+         "-DFAULTLINE_EXACT_INCLUDES", '-DDRIVE_SYMBOL="drive"', '-DHUNTED_PROTOCOL="raft"', '-DFAULTLINE_RELEASE="0"']
 DIAGNOSTIC = re.compile(r"^(.+?):(\d+):\d+: (warning|error): (.*)$", re.MULTILINE)
 MARKER = 0  # stands for a line number
 

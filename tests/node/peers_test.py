@@ -47,7 +47,7 @@ class RealPeers(Case):
             self.assert_has(cluster.nodes[1], 1)
 
     def test_a_stopped_peer_is_dropped_and_catches_up(self):
-        cluster = self.cluster()
+        cluster = self.cluster("--set", "election_timeout=1s..2s")  # large messages are slow on a busy machine
         cluster.start()
         node, _, stopped = cluster.nodes
         stopped.process.send_signal(signal.SIGSTOP)
