@@ -7,7 +7,8 @@
 #include <cstdlib>
 
 extern "C" int fsync(int fd) {
-  static const int folder = ::open(std::getenv("DISK_FAULTS"), O_RDONLY);
+  static const char* const path = std::getenv("DISK_FAULTS");
+  static const int folder = path == nullptr ? -1 : ::open(path, O_RDONLY);
   while (::faccessat(folder, "stall", F_OK, 0) == 0) ::usleep(10'000);
   if (::faccessat(folder, "fail", F_OK, 0) != 0) return static_cast<int>(::syscall(SYS_fsync, fd));
   errno = EIO;

@@ -77,8 +77,14 @@ def mebibytes(node, name):
 class Case(unittest.TestCase):
     def cluster(self, *options, size=3):
         cluster = self.enterContext(Cluster(*options, size=size))
-        self.addCleanup(lambda: [self.assertNotRegex(node.log(), "Sanitizer|runtime error") for node in cluster.nodes])
+        for node in cluster.nodes:
+            self.addCleanup(self.check_log, node)
         return cluster
+
+    def check_log(self, node):
+        if node.process and node.process.poll():
+            print(f"{self.id()}: status {node.process.poll()} after {node.log().splitlines()[-1:]}")
+        self.assertNotRegex(node.log(), "Sanitizer|runtime error")
 
     def single(self, *options):
         """A collector without peers, which has stored trace 1."""

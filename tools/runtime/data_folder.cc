@@ -32,7 +32,7 @@ absl::Status DataFolder::Open(const Identity& identity, const std::vector<std::s
 absl::Status DataFolder::Create(const Identity& identity, std::uint32_t journals) {
   for (std::uint32_t number = 0; number < journals; ++number) {
     Journal journal(JournalPath(number));
-    const absl::Status made =
+    absl::Status made =
         fs::exists(JournalPath(number)) ? journal.Recover([](std::string_view) { return false; }) : journal.Replace("");
     if (!made.ok() && fs::exists(JournalPath(number)) && absl::IsDataLoss(made))
       return absl::DataLossError(JournalPath(number).string() +
