@@ -1,5 +1,6 @@
 """Runs servers as processes on loopback, for the tests in this folder."""
 
+import atexit
 import http.client
 import json
 import os
@@ -14,13 +15,21 @@ PROTOCOLS = ["raft", "multi_paxos", "zab", "gossip", "causal_broadcast"]
 LOOPBACK = "127.0.0.1"
 
 
+def reserve(port):
+    """Keeps other tests off a port, even while its node is down. A server with SO_REUSEADDR can still listen on it."""
+    holder = socket.socket()
+    atexit.register(holder.close)
+    holder.bind((LOOPBACK, port))
+    holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)  # only now, so that another holder makes `bind` fail
+
+
 def free_ports(count):
     """Consecutive ports below the kernel's range for outgoing connections, so that a restart finds them free."""
     while True:
         first = random.SystemRandom().randrange(10_000, 32_000)
         try:
             for port in range(first, first + count):
-                socket.create_server((LOOPBACK, port)).close()
+                reserve(port)
             return list(range(first, first + count))
         except OSError:
             continue

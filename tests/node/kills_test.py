@@ -13,7 +13,7 @@ import signal
 import subprocess
 import unittest
 
-from cluster import Cluster, eventually
+from cluster import Cluster, eventually, reserve
 from load import KeyValueLoad, SpanLoad
 
 KILLS = int(os.environ.get("KILLS", 6))
@@ -131,6 +131,10 @@ class PlantedFailures(unittest.TestCase):
             cluster.nodes[0].process.terminate()
             cluster.nodes[0].process.wait()
             self.assertRaisesRegex(AssertionError, "ended by itself", kill, cluster.nodes)
+
+    def test_no_other_test_gets_the_port_of_a_node_that_is_down(self):
+        with Cluster(size=1) as cluster:
+            self.assertRaises(OSError, reserve, cluster.nodes[0].port)
 
 
 if __name__ == "__main__":
