@@ -13,6 +13,10 @@
 // constant is called `kNoOccasionAlone`. A reason that depends on the run is a method, `WhyNoOccasion`. Any other
 // invariant must make a check in every run.
 //
+// `check` passes the facts of a real cluster in causal order, which may differ from the order in real time. An
+// invariant that relies on real time, as one about leases does, defines `static constexpr bool kNeedsRealTimeOrder =
+// true`.
+//
 // Dispatch needs no search: a Panel keeps a list of listeners for each alternative of a node's Fact variant.
 #pragma once
 
@@ -102,6 +106,16 @@ template <class Rule>
 concept JudgesLogsAtEnd = requires(Rule rule, const LogViews& logs) {
   { rule.AtEnd(logs) } -> std::same_as<std::vector<Ruling>>;
 };
+template <class Rule, class F>
+concept TakesLogs = requires(Rule rule, core::NodeId node, const F& fact, const LogViews& logs) {
+  rule.On(node, fact, logs);
+};
+template <class Rule, class F>
+concept TakesTime = !TakesLogs<Rule, F> && requires(Rule rule, core::NodeId node, const F& fact, core::TrueTime now) {
+  rule.On(node, fact, now);
+};
+template <class Rule>
+concept NeedsRealTimeOrder = Rule::kNeedsRealTimeOrder;
 
 }  // namespace internal
 
@@ -109,6 +123,13 @@ template <class F>
 constexpr FactTag TagOf() {
   return &internal::kTag<F>;
 }
+
+// The needs of an invariant, besides its facts in causal order.
+struct Demands {
+  bool true_time = true;
+  bool real_time_order = true;
+  bool end_of_run = true;
+};
 
 // One invariant with its type erased.
 class Monitor {
@@ -131,6 +152,7 @@ class Monitor {
   virtual std::string_view NoOccasion(std::uint32_t nodes) const = 0;
   // The name of a fact that the invariant handles; empty for other facts.
   virtual std::string_view NameOf(FactTag tag) const = 0;
+  [[nodiscard]] virtual Demands demands() const { return {}; }
 
   std::uint64_t judged = 0;
   std::string violation;  // the first violation; empty if there is none
@@ -248,6 +270,9 @@ class MonitorOf final : public Monitor {
     ((tag == &kTag<Facts_> ? void(name = core::TypeName<Facts_>()) : void()), ...);
     return name;
   }
+  [[nodiscard]] Demands demands() const override {
+    return {(TakesTime<Rule, Facts_> || ...), NeedsRealTimeOrder<Rule>, JudgesAtEnd<Rule> || JudgesLogsAtEnd<Rule>};
+  }
 
  private:
   template <class F>
@@ -259,9 +284,9 @@ class MonitorOf final : public Monitor {
   template <class F>
   Ruling Judge(core::NodeId node, const F& f, [[maybe_unused]] const LogViews& logs,
                [[maybe_unused]] core::TrueTime now) {
-    if constexpr (requires { rule_.On(node, f, logs); }) {
+    if constexpr (TakesLogs<Rule, F>) {
       return rule_.On(node, f, logs);
-    } else if constexpr (requires { rule_.On(node, f, now); }) {
+    } else if constexpr (TakesTime<Rule, F>) {
       return rule_.On(node, f, now);
     } else {
       return rule_.On(node, f);

@@ -277,7 +277,8 @@ constexpr BoundProtocol Bound() {
           .facts = invariants::internal::kTagsOf<typename Node::Fact>,
           .known_bad = KnownBad<Config>,
           .compared = ComparedOf<Config>(),
-          .commits = core::AlternativeOf<facts::Committed, typename Node::Fact>};
+          .commits = core::AlternativeOf<facts::Committed, typename Node::Fact>,
+          .fact_types = kFactTypes<typename Node::Fact>};
 }
 
 }  // namespace internal
@@ -296,6 +297,7 @@ struct Binding {
     bound.run = internal::RunClientsOf<NodeOf>;
     bound.collect = internal::RunCollectors<Collectors>;
     bound.of_collectors = internal::kNames<Collectors>;
+    bound.span_fact_types = kFactTypes<typename NodeOf<machines::SpanStore>::Fact>;
     bound.has_log = core::AlternativeOf<facts::EntryApplied, typename Collectors::Fact>;
     internal::has_unoptimised_protocol |= origin == Origin::kUser && !FAULTLINE_IS_OPTIMISED;
     internal::AddBound(name, summary, bound, origin);

@@ -122,6 +122,7 @@ struct CheckOptions {
   std::optional<std::uint64_t> max_steps;
   std::optional<std::uint64_t> max_bytes;
   OutputOptions output;
+  std::vector<std::string> folders{};  // with the logs of real nodes, in place of a history
 };
 
 struct ListOptions {

@@ -97,6 +97,12 @@ Vocabulary VocabularyOf(const Names& names) {
           {names.states.begin(), names.states.end()}};
 }
 
+std::vector<const FactType*> AddressesOf(std::span<const FactType> types) {
+  std::vector<const FactType*> addresses;
+  for (const FactType& type : types) addresses.push_back(&type);
+  return addresses;
+}
+
 // An invariant about a component is checked only if some tier has that component.
 void SilenceUnused(const collector::tiers::Topology& topology, std::vector<invariants::FactTag>& silent) {
   using collector::tiers::Tier;
@@ -259,7 +265,10 @@ Protocol CatalogEntryOf(std::string_view name, std::string_view summary, const B
           origin,
           compared,
           bound.commits,
-          bound.has_log};
+          bound.has_log,
+          AddressesOf(bound.fact_types),
+          AddressesOf(bound.span_fact_types),
+          [config = bound.config](const sim::Plan& plan) { return config.cluster(plan).silent; }};
 }
 
 void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound, Origin origin) {

@@ -13,6 +13,7 @@
 #include "invariants/invariant.h"
 #include "sim/run.h"
 #include "tools/binding/catalog.h"
+#include "tools/binding/fact_types.h"
 #include "tools/histories/history_recorder.h"
 #include "tools/tallies/span_tally.h"
 
@@ -100,6 +101,7 @@ struct BoundProtocol {
   std::optional<std::string_view> compared{};  // unset: the protocol does not declare it
   bool commits = false;
   bool has_log = false;
+  std::span<const FactType> fact_types{}, span_fact_types{};
 };
 Protocol CatalogEntryOf(std::string_view name, std::string_view summary, const BoundProtocol& bound, Origin origin);
 void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound,

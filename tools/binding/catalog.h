@@ -59,6 +59,8 @@ struct Vocabulary {
   std::vector<std::string> states{};  // the node's `kStateNames`, which a fault can target
 };
 
+struct FactType;
+
 enum class Origin : std::uint8_t { kUser, kShipped };
 
 struct Protocol {
@@ -84,6 +86,10 @@ struct Protocol {
   std::string compared{};  // the parameter whose values `compare` lists by default, if it has that parameter
   bool commits = false;    // it agrees on one log before it answers
   bool has_log = false;    // its collectors apply all exports in one order
+  // The facts that real nodes log: the protocol or its key-value store, and its store of spans.
+  std::vector<const FactType*> fact_types{}, span_fact_types{};
+  // The invariants::FactTag of each fact that no node announces in a validated configuration.
+  std::function<std::vector<const char*>(const sim::Plan&)> silent{};
 };
 
 inline bool HasLog(const Protocol& protocol) { return protocol.has_log; }
