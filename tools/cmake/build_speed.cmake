@@ -76,7 +76,7 @@ if(FAULTLINE_UNITY)
     if(group MATCHES "shrinking|fuzzing")  # a group of their own would parse the same headers again
       set(group experiments)
     endif()
-    if(group MATCHES "support|histories|tallies|binding")
+    if(group MATCHES "support|histories|tallies|binding|fact_logs")
       set(group base)
     endif()
     if(source MATCHES "commands/(command_line|pages)")  # so that a change of a command does not compile CLI11 again

@@ -1,4 +1,4 @@
-// check: checks a client history from any source.
+// check: checks a client history from any source, or the logs of a real cluster.
 #include <unistd.h>
 
 #include <algorithm>
@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <cstdio>
 #include <cstring>
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -26,6 +27,7 @@
 #include "tools/experiments/comparison.h"
 #include "tools/histories/history_file.h"
 #include "tools/support/exit_code.h"
+#include "tools/views/cluster_report.h"
 #include "tools/views/judgement_json.h"
 #include "tools/views/judgement_text.h"
 #include "tools/views/report_text.h"
@@ -354,10 +356,20 @@ void CatchInterruptsOf(const CheckOptions& options) {
   std::signal(SIGTERM, OnSignal);
 }
 
+int CheckFolders(const CheckOptions& options) {
+  const absl::StatusOr<fact_logs::ClusterReport> report = fact_logs::CheckCluster(options.folders);
+  if (!report.ok())
+    return PrintErrors(absl::InvalidArgumentError(scenarios::Printable(std::string(report.status().message()))));
+  Print(options.output.json ? ClusterJson(*report) + "\n" : ClusterText(*report, options.output));
+  if (report->outcome == sim::Outcome::kHolds) return kAsExpected;
+  return report->outcome == sim::Outcome::kViolated ? kUnexpected : kInconclusive;
+}
+
 }  // namespace
 
 int CheckCommand(const CheckOptions& options) {
   CatchInterruptsOf(options);
+  if (!options.folders.empty()) return CheckFolders(options);
   const absl::StatusOr<Model> model = ModelOf(options.model);
   if (!model.ok()) return PrintErrors(model.status());
   // Validate the options first, since reading the file may take long.
@@ -387,8 +399,9 @@ void DescribeCheck(Command& command) {
   CheckOptions& options = command.Runs(&CheckCommand);
   command
       .Add("HISTORY", options.history,
-           "a file in faultline's format, or Jepsen's in EDN, JSON or a log; \"-\" is standard input")
+           "a file in faultline's format, or Jepsen's in EDN, JSON or a log; \"-\" is standard input; or a data folder")
       .Required();
+  command.Add("FOLDER", options.folders, "the data folders of the other nodes");
   command.Add("--model", options.model, "the data model, from `" + ProgramName() + " list models` (default: register)");
   auto& named = command.Variable<std::optional<std::string>>();
   command.Add("--consistency", named,
@@ -406,23 +419,42 @@ void DescribeCheck(Command& command) {
     if (named) options.consistency = *named;
     return absl::OkStatus();
   });
+  command.Then([&] {
+    if (std::error_code error; options.history == "-" || !std::filesystem::is_directory(options.history, error)) {
+      if (options.folders.empty()) return absl::OkStatus();
+      return absl::InvalidArgumentError("want one history or several folders, but " +
+                                        scenarios::Printable(options.history) + " is not a folder");
+    }
+    if (named || options.initial || options.max_steps || options.max_bytes || options.model != CheckOptions().model)
+      return absl::InvalidArgumentError(
+          "a folder takes no --model, --consistency, --initial, --max-steps or --max-memory");
+    options.folders.insert(options.folders.begin(), options.history);
+    return absl::OkStatus();
+  });
   command.SetFooter(
       "A violation is shown with the smallest counterexample found; --quiet omits it, and is quicker.\n"
       "--consistency all prints a line for each consistency of the model, strongest first. It includes\n"
       "convergence only if the history has audits.\n"
       "\"ok\":false says that a cas, acquire or release was tried and found another value or lock state.\n"
       "\"ok\":\"refused\" says that it was never tried, as Jepsen's :fail does.\n"
-      "Exit status: 0 holds, 1 violated, 2 inconclusive (a limit was reached, or no operation succeeded),\n"
-      "3 could not check.\n"
+      "Folders hold the logs of nodes that ran with --facts. They are merged in causal order, and judged by\n"
+      "the safety invariants that need no global clock. The other invariants are named.\n"
+      "Exit status: 0 holds, 1 violated, 2 inconclusive (a limit was reached, no operation succeeded, or\n"
+      "facts are missing), 3 could not check.\n"
       "Examples:\n"
       "  faultline check history.edn --model cas-register --initial 0\n"
-      "  faultline check history.jsonl --consistency all --format json");
+      "  faultline check history.jsonl --consistency all --format json\n"
+      "  faultline check data");
 }
-REGISTER_COMMAND(80, "check", "Check the consistency of a client history, from a run or a real cluster", DescribeCheck);
+REGISTER_COMMAND(80, "check", "Check the consistency of a client history, or the logs of a real cluster",
+                 DescribeCheck);
 
 }  // namespace
 
 std::string CommandLine(const CheckOptions& options, const std::string& consistency) {
+  std::string folders;
+  for (const std::string& folder : options.folders) folders += " " + ShellQuoted(folder);
+  if (!folders.empty()) return ProgramName() + " check" + folders;
   return ProgramName() + " check " + ShellQuoted(options.history) + " --model " + ShellQuoted(options.model) +
          " --consistency " + ShellQuoted(consistency) +
          (!options.initial           ? ""

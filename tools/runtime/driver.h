@@ -50,6 +50,7 @@ class Driver final : public Service {
         .journals = 1,
         .parameters = core::parameters::WriteParameters(core::parameters::ParameterFieldsOf<Config>(), &config_)};
     if constexpr (core::HasFiles<N>) description.journals += N::kExtraFiles;
+    description.kill_loses_facts = core::ProcessNode<N>;
     return description;
   }
 

@@ -13,18 +13,24 @@ namespace tools::runtime {
 
 class FactLog {
  public:
-  FactLog(const std::filesystem::path& folder, const FactLogHeader& header);
+  // Fills in the header from `log` on.
+  FactLog(const std::filesystem::path& folder, FactLogHeader header);
 
   void Add(const FactLogEntry& entry);
   void Hear(std::uint32_t from, LogPosition position);
   void Flush();
-  [[nodiscard]] std::uint64_t entries() const { return entries_; }
+  void Close();
+  [[nodiscard]] LogPosition position() const { return position_; }
 
  private:
   File file_;
-  std::uint64_t size_ = 0, entries_ = 0;
+  std::uint64_t size_ = 0;
+  LogPosition position_;
   std::string block_;
   std::vector<LogPosition> heard_;  // by node
 };
+
+// For every start, so that `check` notices one without a log.
+void NoteStart(const std::filesystem::path& folder, std::uint64_t start);
 
 }  // namespace tools::runtime

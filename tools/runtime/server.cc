@@ -49,15 +49,18 @@ class Server final : public Platform {
     http_.emplace(io_, options_.listen, std::bind_front(&Server::Handle, this));
     if (options_.logs_facts) {  // before the start counts, so that a kill leaves no start without a log
       facts_ = std::make_unique<FactLog>(
-          options_.data, FactLogHeader{identity, folder_.IdOf(identity.self), folder_.starts() + 1,
-                                       description.parameters, description.fact_names, description.facts});
+          options_.data,
+          FactLogHeader{identity, folder_.IdOf(identity.self), folder_.starts() + 1, description.parameters,
+                        description.fact_names, description.facts, description.kill_loses_facts});
     }
     DieUnlessOk(folder_.CountStart(description.parameters));
+    NoteStart(options_.data, folder_.starts());
     service_.Start(*this, identity.self, folder_.starts(), RandomId());
     Log(absl::StrCat("serves http://", options_.listen.Text(), " as process ", ::getpid()));
     signals_.async_wait([this](Error, int) { BeginShutdown(); });
     Tick();
     io_.run();
+    if (facts_) facts_->Close();
     Log("stopped");
     std::_Exit(0);
   }
@@ -85,7 +88,7 @@ class Server final : public Platform {
 
   [[nodiscard]] bool CanSend(std::uint32_t to) const override { return peers_->HasRoom(to); }
   void Send(std::uint32_t to, std::string_view frame) override {
-    peers_->Send(to, core::ToWire(LogPosition{folder_.starts(), facts_ ? facts_->entries() : 0}).append(frame));
+    peers_->Send(to, core::ToWire(facts_ ? facts_->position() : LogPosition{folder_.starts()}).append(frame));
   }
   void Write(std::uint32_t journal, std::string_view record) override { journals_[journal].Add(record); }
   void WriteCheckpoint(std::string_view record) override {

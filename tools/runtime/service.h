@@ -38,6 +38,9 @@ struct Description {
   std::string frames;  // their shape
   std::uint32_t journals{};
   std::vector<core::Parameter> parameters;  // all of them
+  // When a core::ProcessNode crashes, the simulator announces the facts of its surviving records. A real process
+  // cannot.
+  bool kill_loses_facts{};
 };
 
 // A node, as the machine sees it (driver.h). Functions that take bytes return false if they cannot read them.
