@@ -7,3 +7,14 @@ foreach(script ${scripts})
   set_tests_properties(${name} PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77
     ENVIRONMENT "FAULTLINE=$<TARGET_FILE:faultline>;FAULTLINE_NODE=$<TARGET_FILE:faultline-node>")
 endforeach()
+
+# A user's protocol and invariant, for `check`.
+set(ledger ${PROJECT_SOURCE_DIR}/docs/examples/ledger)
+faultline_program(facts_ledger ${ledger}/ledger.cc ${ledger}/never_goes_back.cc)
+faultline_server(facts_ledger_server ${ledger}/ledger.h ledger::Node)
+foreach(program facts_ledger facts_ledger_server)
+  target_compile_options(${program} PRIVATE $<$<CONFIG:Release>:-Og>)
+  add_dependencies(node_programs ${program})
+endforeach()
+set_property(TEST node.facts APPEND PROPERTY ENVIRONMENT
+  LEDGER=$<TARGET_FILE:facts_ledger> LEDGER_SERVER=$<TARGET_FILE:facts_ledger_server>)
