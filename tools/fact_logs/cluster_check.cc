@@ -122,6 +122,7 @@ class ClusterCheck {
   void NoteViolation(const Seat& seat, const std::string& where) {
     if (std::exchange(report_.outcome, sim::Outcome::kViolated) == sim::Outcome::kViolated) return;
     report_.reason = std::string(seat.invariant->name) + " failed first, " + where;
+    if (!seat.invariant->shipped) report_.reason += " (if it relies on real time, give it kNeedsRealTimeOrder)";
   }
 
   [[nodiscard]] sim::MonitorReport ReportOf(const Seat& seat) const {
