@@ -443,8 +443,7 @@ void DescribeCheck(Command& command) {
       "facts are missing), 3 could not check.\n"
       "Examples:\n"
       "  faultline check history.edn --model cas-register --initial 0\n"
-      "  faultline check history.jsonl --consistency all --format json\n"
-      "  faultline check data");
+      "  faultline check data --format json");
 }
 REGISTER_COMMAND(80, "check", "Check the consistency of a client history, or the logs of a real cluster",
                  DescribeCheck);
