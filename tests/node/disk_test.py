@@ -30,7 +30,7 @@ class Folder(Case):
                               ("--set sessions=4", "was written with --set sessions=none, not 4")]:
             node.start(*options.split())
             self.assert_stops(node, text)
-        for options in ["--set max_batch=8 --new-parameters", "--set max_batch=8"]:
+        for options in ["--set max_batch=8 --new-parameters", "", "--set max_batch=8"]:
             node.start(*options.split())
             self.assert_has(node, 1)
             node.kill()

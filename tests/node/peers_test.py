@@ -24,7 +24,7 @@ def frame(content):
 class RealPeers(Case):
     def test_other_options_are_refused(self):
         for options, text in [("--cluster other", 'it is n1 of 2 in cluster "other"'), ("--store kv", "of raft for kv"),
-                              ("--set max_batch=1", "n1 does not have max_batch=64")]:
+                              ("--set max_batch=1", "n1 does not have max_batch=16")]:
             first, second = self.cluster(size=2).nodes
             first.start()
             second.start(*options.split())

@@ -4,6 +4,7 @@
 // command.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <map>
 #include <string>
@@ -32,6 +33,18 @@ class TraceApi {
     if (std::holds_alternative<facts::StoreEmptied>(fact)) spans_.clear();
     if (const auto* span = std::get_if<facts::SpanStored>(&fact))
       spans_.emplace(tracing::TraceId{span->trace.high, span->trace.low}, span->content);
+  }
+
+  // A protocol's defaults suit small commands that take no time. An export may have megabytes, and a checkpoint stops
+  // the node while it encodes the whole store.
+  template <class Config>
+  static void SetDefaults(Config& config) {
+    using std::chrono_literals::operator""ms;
+    config.max_batch = 16;
+    if constexpr (requires { config.snapshot_chunk; }) config.snapshot_chunk = 16;
+    if constexpr (requires { config.election_timeout; }) config.election_timeout = {1000ms, 2000ms};
+    if constexpr (requires { config.tick; }) config.tick = 200ms;
+    if constexpr (requires { config.pause; }) config.pause = {300ms, 600ms};
   }
 
  private:

@@ -29,6 +29,7 @@ class DataFolder {
 
   // Journal 0 is the node's journal, and the others are its extra files.
   [[nodiscard]] std::filesystem::path JournalPath(std::uint32_t journal) const;
+  [[nodiscard]] const std::vector<core::Parameter>& parameters() const { return stored_.parameters; }
   [[nodiscard]] std::uint64_t starts() const { return stored_.starts; }
   // The random id of that node's folder; 0: this node has never met it.
   [[nodiscard]] std::uint64_t IdOf(std::uint32_t node) const { return stored_.folders[node]; }

@@ -30,6 +30,7 @@ class Driver final : public Service {
 
   absl::Status Configure(std::uint32_t nodes, const std::vector<core::Parameter>& parameters) override {
     config_.nodes = nodes;
+    if constexpr (requires { Api::SetDefaults(config_); }) Api::SetDefaults(config_);
     for (const core::Parameter& parameter : parameters) {
       const absl::Status set = core::parameters::SetParameter(parameter, config_);
       if (!set.ok()) return absl::InvalidArgumentError(parameter.key + ": " + std::string(set.message()));

@@ -1,7 +1,7 @@
 // The API of any node: POST /request takes its Request as JSON, and returns its Reply.
 //
 // An API has `Translate`, which returns either the response or a call of the node. It may also have `Observe(fact)`,
-// and a static `WhyInvalid(config)`.
+// and the static `SetDefaults(config)` and `WhyInvalid(config)`.
 #pragma once
 
 #include <string>

@@ -40,9 +40,9 @@ class Server final : public Platform {
 
   [[noreturn]] void Run() {
     const Identity& identity = options_.identity;
-    const Description description = service_.Describe();
+    Description description = service_.Describe();
     DieUnlessOk(folder_.Open(identity, description.records, description.journals));
-    if (!options_.changes_parameters) DieUnlessOk(folder_.CheckParameters(description.parameters));
+    if (!options_.changes_parameters) description.parameters = KeepParameters();
     for (std::uint32_t number = 0; number < description.journals; ++number) Recover(number);
     peers_.emplace(io_, options_, VersionOf(identity, description), description.parameters, folder_,
                    std::bind_front(&Server::Receive, this));
@@ -109,6 +109,20 @@ class Server final : public Platform {
  private:
   // A shutdown waits for the clients' requests, then for the node, then for the disk.
   enum class Phase : std::uint8_t { kServing, kDrainingClients, kDrainingNode, kSyncing };
+
+  // The values of the last start replace the defaults, which a later version may change.
+  std::vector<core::Parameter> KeepParameters() {
+    std::vector<core::Parameter> wanted;
+    for (const core::Parameter& now : service_.Describe().parameters) {
+      const auto before = std::ranges::find(folder_.parameters(), now.key, &core::Parameter::key);
+      if (before != folder_.parameters().end() && *before != now) wanted.push_back(*before);
+    }
+    wanted.insert(wanted.end(), options_.parameters.begin(), options_.parameters.end());
+    DieUnlessOk(service_.Configure(options_.identity.nodes, wanted));
+    std::vector<core::Parameter> all = service_.Describe().parameters;
+    DieUnlessOk(folder_.CheckParameters(all));
+    return all;
+  }
 
   void Recover(std::uint32_t number) {
     Journal journal(folder_.JournalPath(number));
