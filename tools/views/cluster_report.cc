@@ -6,6 +6,7 @@
 #include "tools/support/number_text.h"
 #include "tools/views/columns.h"
 #include "tools/views/json_fields.h"
+#include "tools/views/monitor_json.h"
 #include "tools/views/terminal.h"
 
 namespace tools {
@@ -64,16 +65,7 @@ std::string ClusterJson(const fact_logs::ClusterReport& report) {
   out.EndArray();
   out.Key("monitors");
   out.BeginArray();
-  for (const sim::MonitorReport& monitor : report.monitors) {
-    out.BeginObject();
-    out.Text("name", monitor.name);
-    out.Text("verdict", scenarios::OutcomeName(monitor.outcome));
-    out.Whole("judged", monitor.judged);
-    out.Text("explanation", monitor.explanation);
-    if (monitor.no_occasion) out.Flag("no_occasion", true);
-    if (monitor.undecided) out.Flag("undecided", true);
-    out.EndObject();
-  }
+  for (const sim::MonitorReport& monitor : report.monitors) WriteMonitorJson(monitor, monitor.no_occasion, out);
   out.EndArray();
   out.Key("not_applied");
   out.BeginObject();

@@ -6,6 +6,7 @@
 #include "scenarios/format/text.h"
 #include "tools/experiments/verdict.h"
 #include "tools/views/json_fields.h"
+#include "tools/views/monitor_json.h"
 #include "tools/views/programs_report.h"
 #include "tools/views/tier_report.h"
 #include "tools/views/transaction_report.h"
@@ -66,16 +67,7 @@ void Write(const sim::ServiceReport& service, Writer& out) {
 void WriteMonitors(const sim::Report& report, Writer& out) {
   out.Key("monitors");
   out.BeginArray();
-  for (const sim::MonitorReport& monitor : report.monitors) {
-    out.BeginObject();
-    out.Text("name", monitor.name);
-    out.Text("verdict", scenarios::OutcomeName(monitor.outcome));
-    out.Whole("judged", monitor.judged);
-    out.Text("explanation", monitor.explanation);
-    if (IsWaived(report, monitor)) out.Flag("no_occasion", true);
-    if (monitor.undecided) out.Flag("undecided", true);
-    out.EndObject();
-  }
+  for (const sim::MonitorReport& monitor : report.monitors) WriteMonitorJson(monitor, IsWaived(report, monitor), out);
   out.EndArray();
 }
 
