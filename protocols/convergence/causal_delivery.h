@@ -13,6 +13,7 @@
 
 #include "protocols/clocks/vector_clock.h"
 #include "protocols/clocks/version_vector.h"
+#include "protocols/convergence/node_map.h"
 #include "protocols/convergence/repair_budget.h"
 #include "protocols/convergence/store.h"
 #include "protocols/core/pool.h"
@@ -45,10 +46,10 @@ struct OpenFetches {
     bool open{};               // no answer has come
     std::uint64_t period{};    // in which we asked; in a later one the answer counts as lost
   };
-  core::Map<core::NodeId, Inquiry> last;            // by peer
-  core::List<core::NodeId> lately;                  // peers asked for a pending update's causes since the last timer
-  core::Map<core::NodeId, RepairBudget> budgets{};  // for our answers to each peer
-  std::uint64_t period{};                           // the number of timers so far
+  NodeMap<Inquiry> last;            // by peer
+  core::List<core::NodeId> lately;  // peers asked for a pending update's causes since the last timer
+  NodeMap<RepairBudget> budgets{};  // for our answers to each peer
+  std::uint64_t period{};           // the number of timers so far
 
   void Ask(core::NodeId whom, const VectorClock& progress) { last[whom] = {Total(progress), true, period}; }
   void Answered(core::NodeId whom) {

@@ -9,19 +9,32 @@
 
 #include "protocols/clocks/vector_clock.h"
 #include "protocols/convergence/causal_delivery.h"
-#include "protocols/core/pool.h"
+#include "protocols/convergence/node_map.h"
 #include "protocols/core/types.h"
 
 namespace convergence::inline shipped {
 
 // Both fields only save work, so a crash may lose them.
 struct Stability {
-  using Reports = core::Map<core::NodeId, VectorClock>;
+  using Reports = NodeMap<VectorClock>;
 
   VectorClock everywhere;  // executed by all nodes, and no longer kept
   core::NodeId laggard{};  // the peer that last lacked a kept update
 
-  // Whether a kept update has become stable. If so, the caller must drop the updates in `everywhere`.
+  // Joins a peer's report with its earlier ones.
+  void Note(core::NodeId from, const VectorClock& delivered, Reports& reached) const {
+    // Every peer has reported `everywhere`. In an idle cluster, this saves reading reports that have left the cache.
+    if (!everywhere.empty() && everywhere.Covers(delivered)) return;
+    VectorClock& known = reached[from];
+    if (delivered.Covers(known)) {
+      known = delivered;  // cheaper than a join, which only an overtaken report needs
+    } else {
+      known.Join(delivered);
+    }
+  }
+
+  // Whether a kept update has become stable. If so, the caller must drop the updates in `everywhere`. Every peer
+  // must have reported.
   template <class Kept>
   bool Advance(const Kept& kept, const VectorClock& progress, const Reports& reached) {
     auto behind = reached.find(laggard);

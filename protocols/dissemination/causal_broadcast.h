@@ -20,6 +20,7 @@
 #include "protocols/clocks/vector_clock.h"
 #include "protocols/clocks/version_vector.h"
 #include "protocols/convergence/causal_delivery.h"
+#include "protocols/convergence/node_map.h"
 #include "protocols/convergence/peer_shuffle.h"
 #include "protocols/convergence/replica.h"
 #include "protocols/convergence/stability.h"
@@ -136,8 +137,8 @@ struct NodeOf {
   Replica local;
   convergence::DataByDot<Machine> kept;  // executed here, and not yet known to be stable
   // Volatile.
-  convergence::DataByDot<Machine> pending;  // arrived before their causes
-  core::Map<NodeId, VectorClock> reached;   // the progress that each peer has reported
+  convergence::DataByDot<Machine> pending;    // arrived before their causes
+  convergence::NodeMap<VectorClock> reached;  // the progress that each peer has reported
   convergence::PeerShuffle turn;
   convergence::OpenFetches inquiries;
   std::uint32_t records{};  // since the last checkpoint
@@ -314,7 +315,7 @@ struct NodeOf {
   }
 
   void Hear(NodeId from, const VectorClock& delivered, Env& env) {
-    reached[from].Join(delivered);
+    stability.Note(from, delivered, reached);
     local.Hear(from, {delivered, {}}, env);
   }
 

@@ -39,6 +39,33 @@ TEST(Stability, LaggardOfOneWriterDoesNotHoldUpAnother) {
   EXPECT_EQ(stability.everywhere, Clock(0, 1));
 }
 
+TEST(Stability, OvertakenReportTakesNothingBack) {
+  const Stability stability;
+  Stability::Reports reached;
+  stability.Note(kN1, Clock(1, 0), reached);
+  stability.Note(kN1, Clock(2, 1), reached);
+  stability.Note(kN1, Clock(1, 1), reached);
+  EXPECT_EQ(reached.at(kN1), Clock(2, 1));
+  stability.Note(kN1, Clock(0, 3), reached);
+  EXPECT_EQ(reached.at(kN1), Clock(2, 3));
+}
+
+TEST(Stability, EmptyReportCountsAsAReport) {
+  Stability::Reports reached;
+  Stability{}.Note(kN1, Clock(0, 0), reached);
+  EXPECT_TRUE(reached.contains(kN1));
+}
+
+TEST(Stability, ReportBeyondTheStableUpdatesIsNoted) {
+  Stability stability;
+  Stability::Reports reached{{kN1, Clock(1, 0)}, {kN2, Clock(2, 0)}};
+  ASSERT_TRUE(stability.Advance(Kept{{{kN0, 1}, true}}, Clock(2, 0), reached));
+  stability.Note(kN2, Clock(1, 0), reached);
+  EXPECT_EQ(reached.at(kN2), Clock(2, 0));
+  stability.Note(kN1, Clock(2, 0), reached);
+  EXPECT_TRUE(stability.Advance(Kept{{{kN0, 2}, true}}, Clock(2, 0), reached));
+}
+
 TEST(OpenFetches, AsksAgainAfterProgressAndAnAnswerOrATimer) {
   OpenFetches fetches;
   fetches.Ask(kN1, Clock(1, 0));
