@@ -17,6 +17,10 @@
 // invariant that relies on real time, as one about leases does, defines `static constexpr bool kNeedsRealTimeOrder =
 // true`.
 //
+// An invariant with a deadline has a member `core::TrueTime alarm` and handles facts::Health, which it gets after the
+// first event at or after that time. A run may have no alarms (sim/run.h), so `AtEnd` must find the same violations.
+// Facts in `using OptionalFacts = std::variant<…>` are handled if the protocol announces them, and are not required.
+//
 // Dispatch needs no search: a Panel keeps a list of listeners for each alternative of a node's Fact variant.
 #pragma once
 
@@ -31,8 +35,10 @@
 #include <variant>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "invariants/log_view.h"
 #include "protocols/core/facts.h"
+#include "protocols/core/facts/health_facts.h"
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/likely.h"
 #include "protocols/core/text.h"
@@ -41,52 +47,72 @@
 
 namespace invariants {
 
+// Tells the checks of one invariant apart, so that a violation does not shrink into another bug. By default, each place
+// that calls Ruling::Broken is a kind of its own.
+struct ViolationKind {
+  constexpr explicit ViolationKind(std::uint32_t line = __builtin_LINE()) : value(line) {}
+  std::uint32_t value;
+};
+
 // An invariant's result for one fact.
 class [[nodiscard]] Ruling {
  public:
   // The fact was recorded for later, and no check was made.
-  static Ruling Noted() { return Ruling(Kind::kNoted); }
+  static Ruling Noted() { return Ruling(Result::kNoted); }
   static Ruling Fine(std::uint32_t times = 1) {
-    Ruling ruling(Kind::kFine);
+    Ruling ruling(Result::kFine);
     ruling.times_ = times;
     return ruling;
   }
   // These are inline and leave their work to cold functions. Otherwise the address of a handler's result would escape,
   // and every check would pass its result through memory.
-  [[gnu::always_inline]] static Ruling Broken(std::string why) { return {Kind::kBroken, 1, Hold(std::move(why))}; }
+  [[gnu::always_inline]] static Ruling Broken(std::string why, ViolationKind kind = ViolationKind()) {
+    return {Result::kBroken, 1, Hold(std::move(why), kind)};
+  }
   // The same with the parts of the message, as for core::Texts. A handler that builds no string needs no stack frame.
   template <class First, class Second, class... Rest>
-  [[gnu::always_inline]] static Ruling Broken(First first, Second second, Rest... rest) {
-    return {Kind::kBroken, 1, Join(first, second, rest...)};
+  requires(!std::is_same_v<Second, ViolationKind>) [[gnu::always_inline]] static Ruling
+      Broken(First first, Second second, Rest... rest) {
+    return {Result::kBroken, 1, Join(first, second, rest...)};
   }
   // The invariant cannot be decided, for the reason `why`. The verdict is inconclusive even if earlier checks passed.
   [[gnu::always_inline]] static Ruling Undecided(std::string why) {
-    return {Kind::kUndecided, 0, Hold(std::move(why))};
+    return {Result::kUndecided, 0, Hold(std::move(why), ViolationKind(0))};
   }
   std::uint32_t judged() const { return times_; }
   bool explained() const { return why_ != nullptr; }  // broken or undecided
-  bool broken() const { return kind_ == Kind::kBroken; }
-  bool undecided() const { return kind_ == Kind::kUndecided; }
-  const std::string& why() const { return *why_; }
+  bool broken() const { return result_ == Result::kBroken; }
+  bool undecided() const { return result_ == Result::kUndecided; }
+  const std::string& why() const { return why_->text; }
 
  private:
-  enum class Kind : std::uint8_t { kNoted, kFine, kBroken, kUndecided };
+  enum class Result : std::uint8_t { kNoted, kFine, kBroken, kUndecided };
   friend class Monitor;
-  explicit Ruling(Kind kind) : kind_(kind) {}
-  [[gnu::always_inline]] Ruling(Kind kind, std::uint32_t times, std::string* why)
-      : kind_(kind), times_(times), why_(why) {}
+  struct Reason {
+    std::string text;
+    ViolationKind kind;
+  };
+  explicit Ruling(Result result) : result_(result) {}
+  [[gnu::always_inline]] Ruling(Result result, std::uint32_t times, Reason* why)
+      : result_(result), times_(times), why_(why) {}
   // The caller owns the result.
-  [[gnu::cold, gnu::noinline, gnu::returns_nonnull]] static std::string* Hold(std::string&& why) {
-    return new std::string(std::move(why));
+  [[gnu::cold, gnu::noinline, gnu::returns_nonnull]] static Reason* Hold(std::string&& why, ViolationKind kind) {
+    return new Reason{std::move(why), kind};
   }
+  // No default argument can follow the parts, so the first literal among them identifies the place.
   template <class... Parts>
-  [[gnu::cold, gnu::noinline, gnu::returns_nonnull]] static std::string* Join(Parts... parts) {
-    return Hold(core::Texts(parts...));
+  [[gnu::cold, gnu::noinline, gnu::returns_nonnull]] static Reason* Join(Parts... parts) {
+    std::string_view literal;
+    const auto look_at = [&literal]<class Part>([[maybe_unused]] const Part& part) {
+      if constexpr (std::is_same_v<Part, const char*>) literal = literal.empty() ? part : literal;
+    };
+    (look_at(parts), ...);
+    return Hold(core::Texts(parts...), ViolationKind(static_cast<std::uint32_t>(core::FingerprintOf(literal).high)));
   }
 
-  Kind kind_;
-  std::uint32_t times_ = 0;           // the number of checks made
-  std::unique_ptr<std::string> why_;  // set only if broken or undecided
+  Result result_;
+  std::uint32_t times_ = 0;      // the number of checks made
+  std::unique_ptr<Reason> why_;  // set only if broken or undecided
 };
 
 // Identifies a type of fact.
@@ -116,6 +142,14 @@ concept TakesTime = !TakesLogs<Rule, F> && requires(Rule rule, core::NodeId node
 };
 template <class Rule>
 concept NeedsRealTimeOrder = Rule::kNeedsRealTimeOrder;
+template <class Rule, class F>
+concept TakesLogsAndTime = requires(Rule rule, core::NodeId node, const F& fact, const LogViews& logs) {
+  rule.On(node, fact, logs, core::TrueTime{});
+};
+template <class Rule>
+concept HasAlarm = TakesLogsAndTime<Rule, facts::Health> && requires(Rule rule) {
+  { rule.alarm } -> std::same_as<core::TrueTime&>;
+};
 
 }  // namespace internal
 
@@ -153,38 +187,44 @@ class Monitor {
   // The name of a fact that the invariant handles; empty for other facts.
   virtual std::string_view NameOf(FactTag tag) const = 0;
   [[nodiscard]] virtual Demands demands() const { return {}; }
+  // When the invariant wants facts::Health next. Null: it has no alarm.
+  [[nodiscard]] virtual const core::TrueTime* alarm() const { return nullptr; }
 
   std::uint64_t judged = 0;
-  std::string violation;  // the first violation; empty if there is none
-  std::string undecided;  // why the invariant could not be decided; otherwise empty
-  std::string excuse;     // why a failed check proves nothing in this run and leaves it undecided; empty: it counts
+  std::string violation;   // the first violation; empty if there is none
+  std::string undecided;   // why the invariant could not be decided; otherwise empty
+  std::string excuse;      // why a failed check proves nothing in this run and leaves it undecided; empty: it counts
+  std::uint32_t kind = 0;  // of the violation; see ViolationKind
 
   // Records the ruling. Returns true if it is the first violation.
   bool Count(const Ruling& ruling) {
     judged += ruling.judged();
-    return ruling.explained() && Keep(ruling.kind_, ruling.why());
+    return ruling.explained() && Keep(ruling.result_, *ruling.why_);
   }
 
  protected:
   // Like Count, but leaves the ruling nothing to free.
   [[gnu::always_inline]] bool CountAndClear(Ruling& ruling) {
     judged += ruling.judged();
-    std::string* const why = ruling.why_.release();
-    return core::Rarely(why != nullptr) && KeepAndFree(ruling.kind_, why);
+    Ruling::Reason* const why = ruling.why_.release();
+    return core::Rarely(why != nullptr) && KeepAndFree(ruling.result_, why);
   }
 
  private:
   // Not cold: g++ 12 would then take the path of a passed check for cold too, and optimise it for size.
-  [[gnu::noinline]] bool Keep(Ruling::Kind kind, const std::string& why) {
-    const bool broken = kind == Ruling::Kind::kBroken && excuse.empty();
+  [[gnu::noinline]] bool Keep(Ruling::Result result, const Ruling::Reason& why) {
+    const bool broken = result == Ruling::Result::kBroken && excuse.empty();
     const bool first = broken && violation.empty();
-    if (first) violation = why;
-    if (!broken && undecided.empty()) undecided = excuse.empty() ? why : why + "; " + excuse;
+    if (first) {
+      violation = why.text;
+      kind = why.kind.value;
+    }
+    if (!broken && undecided.empty()) undecided = excuse.empty() ? why.text : why.text + "; " + excuse;
     return first;
   }
-  [[gnu::noinline]] bool KeepAndFree(Ruling::Kind kind, std::string* why) {
-    const std::unique_ptr<std::string> owned(why);
-    return Keep(kind, *owned);
+  [[gnu::noinline]] bool KeepAndFree(Ruling::Result result, Ruling::Reason* why) {
+    const std::unique_ptr<Ruling::Reason> owned(why);
+    return Keep(result, *owned);
   }
 };
 
@@ -194,7 +234,7 @@ class Story {
   explicit Story(Monitor& monitor) : monitor_(monitor) {}
   template <class F>
   [[gnu::cold, gnu::noinline]] void operator()(std::uint32_t node, const F& fact) {
-    logs_.Observe(core::NodeId{node}, fact);
+    logs_.Observe(core::NodeId{node}, fact, now_);
     const Monitor::Handler handler = monitor_.HandlerOf(TagOf<F>());
     if (handler == nullptr) return;
     handler(monitor_, core::NodeId{node}, &fact, logs_, now_);
@@ -245,6 +285,12 @@ class MonitorOf final : public Monitor {
   [[gnu::cold]] core::Fingerprint fingerprint() const override { return core::FingerprintOf(rule_); }
   bool remembers() const override { return !std::is_empty_v<Rule>; }
   Handler HandlerOf(FactTag tag) const override {
+    if constexpr (HasAlarm<Rule>) {
+      if (tag == &kTag<facts::Health>) return &Handle<facts::Health>;
+    }
+    if constexpr (requires { typename Rule::OptionalFacts; }) {
+      if (const Handler handler = HandlerAmong(tag, std::type_identity<typename Rule::OptionalFacts>())) return handler;
+    }
     Handler handler = nullptr;
     ((tag == &kTag<Facts_> ? void(handler = &Handle<Facts_>) : void()), ...);
     return handler;
@@ -271,10 +317,21 @@ class MonitorOf final : public Monitor {
     return name;
   }
   [[nodiscard]] Demands demands() const override {
-    return {(TakesTime<Rule, Facts_> || ...), NeedsRealTimeOrder<Rule>, JudgesAtEnd<Rule> || JudgesLogsAtEnd<Rule>};
+    return {((TakesTime<Rule, Facts_> || TakesLogsAndTime<Rule, Facts_>) || ...), NeedsRealTimeOrder<Rule>,
+            JudgesAtEnd<Rule> || JudgesLogsAtEnd<Rule>};
+  }
+  [[nodiscard]] const core::TrueTime* alarm() const override {
+    if constexpr (HasAlarm<Rule>) return &rule_.alarm;
+    return nullptr;
   }
 
  private:
+  template <class... F>
+  static Handler HandlerAmong(FactTag tag, std::type_identity<std::variant<F...>> /*facts*/) {
+    Handler handler = nullptr;
+    ((tag == &kTag<F> ? void(handler = &Handle<F>) : void()), ...);
+    return handler;
+  }
   template <class F>
   static bool Handle(Monitor& monitor, core::NodeId node, const void* fact, const LogViews& logs, core::TrueTime now) {
     auto& self = static_cast<MonitorOf&>(monitor);
@@ -284,7 +341,9 @@ class MonitorOf final : public Monitor {
   template <class F>
   Ruling Judge(core::NodeId node, const F& f, [[maybe_unused]] const LogViews& logs,
                [[maybe_unused]] core::TrueTime now) {
-    if constexpr (TakesLogs<Rule, F>) {
+    if constexpr (TakesLogsAndTime<Rule, F>) {
+      return rule_.On(node, f, logs, now);
+    } else if constexpr (TakesLogs<Rule, F>) {
       return rule_.On(node, f, logs);
     } else if constexpr (TakesTime<Rule, F>) {
       return rule_.On(node, f, now);
@@ -347,6 +406,18 @@ class Seats {
     if (!listeners.empty()) TellEngineFact(listeners, node, fact);
   }
   void AtEnd();
+  // Calls `f(name, monitor)` with each monitor as AtEnd would leave it.
+  void PreviewEnd(absl::FunctionRef<void(const std::string&, const Monitor&)> f) const;
+
+  [[nodiscard]] bool IsAlarmDue() const {
+    bool is_due = false;
+    for (const Alarm& alarm : alarms_) is_due |= *alarm.at <= now_;
+    return is_due;
+  }
+  // Tells the invariants whose alarm is due.
+  void OnHealth(const facts::Health& health);
+  // Turns off the alarms of all other invariants.
+  void KeepAlarmOf(std::string_view name);
 
  protected:
   struct Listener {
@@ -374,6 +445,11 @@ class Seats {
   LogViews logs_;
 
  private:
+  struct Alarm {
+    std::size_t seat;
+    const core::TrueTime* at;  // in the monitor of that seat
+  };
+
   void TellEngineFact(const core::List<Listener>& listeners, core::NodeId node, const facts::Engine& fact);
   void NoteBroken(std::size_t seat, core::NodeId node);
 
@@ -387,6 +463,7 @@ class Seats {
   std::size_t broken_ = kNone;
   std::size_t wanted_ = kNone;
   core::NodeId broken_at_{};
+  core::List<Alarm> alarms_;
 };
 
 template <class Variant>
@@ -421,7 +498,7 @@ class Panel : public internal::Seats {
   using Visited = Panel;
   template <class F>
   void OnAlternative(core::NodeId node, std::size_t index, const F& f) {
-    logs_.Observe(node, f);
+    logs_.Observe(node, f, now());
     Tell(node_facts_[index], node, &f);
   }
 

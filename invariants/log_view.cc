@@ -27,6 +27,15 @@ void LogViews::Observe(core::NodeId node, const facts::SpanCarried& f) {
 void LogViews::Observe(core::NodeId /*node*/, const facts::SpanAcknowledged& f) {
   ledger_.Open().spans.index.Select(f.content);
 }
+// The most frequent fact, since a restarted node stores every span again.
+void LogViews::Observe(core::NodeId node, const facts::SpanStored& f) {
+  SpanLedger& ledger = ledger_.Open();
+  if (!ledger.has_tiers) return ledger.spans.index.Select(f.content);
+  ledger.last_was_possible = ledger.Enter(node, f);
+}
+void LogViews::Observe(core::NodeId node, const facts::ChildStarted& f, core::TrueTime now) {
+  ledger_.Open().stamps.Enter(node, f, now);
+}
 void LogViews::Observe(core::NodeId /*node*/, const facts::TraceDecided& f) {
   ledger_.Open().spans.index.Select(f.trace);
 }
@@ -39,6 +48,7 @@ void LogViews::EnterInLedger(core::NodeId node, const LedgerFact& fact) {
   SpanLedger& ledger = ledger_.Open();
   core::Visit(
       [&]<class F>(const F& f) {
+        if constexpr (std::is_same_v<F, facts::SpanEmitted>) ledger.stamps.Enter(node, f);
         if (ledger.has_tiers) {
           ledger.last_was_possible = ledger.Enter(node, f);
         } else if constexpr (!std::is_same_v<F, facts::Crashed>) {

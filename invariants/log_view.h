@@ -103,8 +103,14 @@ class LogViews {
   void Observe(core::NodeId node, const facts::CollectorStarted& f);
   void Observe(core::NodeId node, const facts::SpanCarried& f);
   void Observe(core::NodeId node, const facts::SpanAcknowledged& f);
+  void Observe(core::NodeId node, const facts::SpanStored& f);
   void Observe(core::NodeId node, const facts::TraceDecided& f);
   void Observe(core::NodeId node, const facts::TraceFinalized& f);
+  void Observe(core::NodeId node, const facts::ChildStarted& f, core::TrueTime now = {});
+  template <class F>
+  void Observe(core::NodeId node, const F& f, core::TrueTime /*now*/) {
+    Observe(node, f);
+  }
   void Observe(core::NodeId /*node*/, const facts::StoreShared& /*f*/) { store_is_shared_ = true; }
   template <class F>
   void Observe([[maybe_unused]] core::NodeId node, [[maybe_unused]] const F& f) {

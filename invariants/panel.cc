@@ -45,6 +45,7 @@ std::string WhySilent(FactTag tag, std::string_view name) {
   if (IsOf<facts::Timely>(tag)) return "no stable leader is promised with these links, disks and settings";
   if (IsOf<facts::Calm>(tag)) return "no steady service is promised with these links, disks, clients and settings";
   if (IsOf<facts::LeasesHold>(tag)) return "no lease is promised with these clocks, disks and settings";
+  if (IsOf<facts::SkewAllowed>(tag)) return "expect.max_clock_skew is not set";
   if (IsOf<facts::CounterAccessed>(tag)) return "no lock guards a counter on a reliable disk";
   if (IsOf<facts::DeliveryPromised>(tag)) return "no tier is durable";
   if (IsOf<facts::TraceDecided>(tag)) return "no tier decides about traces";
@@ -116,6 +117,9 @@ Seats::Seats(const Announcer& announcer, const std::vector<FactTag>& silent) : a
     seats_.push_back({std::string(invariant.name), invariant.make(), false, IsBackstop(invariant)});
   for (const auto& [fact, seat, handler] : selection.of_engine)
     engine_facts_[fact].push_back({seat, seats_[seat].monitor.get(), handler});
+  for (std::size_t seat = 0; seat < seats_.size(); ++seat) {
+    if (const core::TrueTime* at = seats_[seat].monitor->alarm()) alarms_.push_back({seat, at});
+  }
 }
 
 void Seats::AddSelectedListeners(core::List<Listener>* listeners) const {
@@ -134,6 +138,7 @@ Seats::Seats(const Seats& other)
   for (const Seat& seat : other.seats_)
     seats_.push_back({seat.name, seat.monitor->Clone(), seat.passed, seat.backstop});
   FindListeners(kTagsOf<facts::Engine>, engine_facts_.data());
+  for (const Alarm& alarm : other.alarms_) alarms_.push_back({alarm.seat, seats_[alarm.seat].monitor->alarm()});
 }
 
 void Seats::FindListeners(std::span<const FactTag> facts, core::List<Listener>* listeners) const {
@@ -171,6 +176,30 @@ void Seats::AtEnd() {
       if (monitor.Count(ruling)) NoteBroken(seat, core::NodeId{});
     }
   }
+}
+
+void Seats::PreviewEnd(absl::FunctionRef<void(const std::string&, const Monitor&)> f) const {
+  for (const Seat& seat : seats_) {
+    const std::unique_ptr<Monitor> copy = seat.monitor->demands().end_of_run ? seat.monitor->Clone() : nullptr;
+    if (copy) {
+      for (const Ruling& ruling : copy->AtEnd(logs_)) copy->Count(ruling);
+    }
+    f(seat.name, copy ? *copy : *seat.monitor);
+  }
+}
+
+// A violated invariant has nothing more to report.
+void Seats::OnHealth(const facts::Health& health) {
+  for (const Alarm& alarm : alarms_) {
+    Monitor& monitor = *seats_[alarm.seat].monitor;
+    if (*alarm.at <= now_ && monitor.HandlerOf(TagOf<facts::Health>())(monitor, facts::kNobody, &health, logs_, now_))
+      NoteBroken(alarm.seat, facts::kNobody);
+  }
+  core::EraseIf(alarms_, [&](const Alarm& alarm) { return !seats_[alarm.seat].monitor->violation.empty(); });
+}
+
+void Seats::KeepAlarmOf(std::string_view name) {
+  core::EraseIf(alarms_, [&](const Alarm& alarm) { return seats_[alarm.seat].name != name; });
 }
 
 void Seats::GoOnTo(std::string_view name) {

@@ -13,7 +13,7 @@ void PipelineView::Refuse(const core::Fingerprint& content, const SpanIndex& ind
   if (const std::uint32_t span = index.Find(content); span != Numbering::kNone) refused.Mark(span);
 }
 
-PipelineView::Losses PipelineView::LossesBeside(const Column& arrived) const {
+PipelineView::Losses PipelineView::LossesBeside(const SpanSet& arrived) const {
   Losses losses;
   std::vector<std::uint64_t> absent(exports.size());
   export_of.ForEach([&](std::uint32_t span, std::uint64_t number) {

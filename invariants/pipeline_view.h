@@ -40,7 +40,7 @@ struct PipelineView {
   void Confirm(std::uint32_t span) { export_of.Set(span, exports.size()); }
   void Refuse(const core::Fingerprint& content, const SpanIndex& index);
 
-  [[nodiscard]] Losses LossesBeside(const Column& arrived) const;
+  [[nodiscard]] Losses LossesBeside(const SpanSet& arrived) const;
   // "n0 acknowledged a span of the trace 41c2… at 2.5s, and n0 restarted at 4s"
   [[nodiscard]] std::string Describe(std::uint32_t span, const SpanIndex& index) const;
 };

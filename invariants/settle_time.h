@@ -17,16 +17,18 @@ inline std::string AskToSettle(core::Duration enough) {
 }
 
 // Clients, exporters or tiers still wait.
-inline Ruling JudgeWaiting(const facts::TimeToSettle& settle, const std::string& who, const std::string& problem) {
-  if (settle.given >= settle.needed) return Ruling::Broken(problem);
+inline Ruling JudgeWaiting(const facts::TimeToSettle& settle, const std::string& who, const std::string& problem,
+                           ViolationKind kind = ViolationKind()) {
+  if (settle.given >= settle.needed) return Ruling::Broken(problem, kind);
   return Ruling::Undecided(problem + ", but the time to settle, " + core::FormatDuration(settle.given) +
                            ", is too short for the timeouts of the " + who + AskToSettle(settle.needed));
 }
 
 // The nodes of the core do not agree yet.
-inline Ruling JudgeUnconverged(const facts::TimeToSettle& settle, const std::string& problem) {
-  if (settle.given >= settle.to_converge) return Ruling::Broken(problem);
-  return JudgeWaiting(settle, "nodes", problem);
+inline Ruling JudgeUnconverged(const facts::TimeToSettle& settle, const std::string& problem,
+                               ViolationKind kind = ViolationKind()) {
+  if (settle.given >= settle.to_converge) return Ruling::Broken(problem, kind);
+  return JudgeWaiting(settle, "nodes", problem, kind);
 }
 
 // A backlog shrank by `done` items during the closing phase, and has `left`. That is slow, not stuck.

@@ -52,15 +52,14 @@ std::uint32_t Numbering::Find(const core::Fingerprint& key) const {
 
 [[gnu::flatten]] std::uint32_t Numbering::Add(const core::Fingerprint& key) {
   if (core::Rarely(size_ >= mask_ / 4 * 3)) Grow();
-  if (recent_.empty()) return last_ = AddToSlots(key);
   std::uint32_t& follower = followers_[last_ % kGuesses];
-  if (!Is(follower, key)) {
-    std::uint32_t& recent = recent_[FirstSlotOf(key.high, kGuesses - 1)];
-    __builtin_prefetch(&SlotAt(FirstSlotOf(key.high, mask_)));
-    const bool plausible = (recent & ~mask_) == SlotTagOf(key.high, mask_);
-    follower = plausible && Is(recent & mask_, key) ? recent & mask_ : AddToSlots(key);
-    recent = SlotTagOf(key.high, mask_) | follower;
-  }
+  if (core::Usually(size_ > 0 && Is(follower, key))) return last_ = follower;
+  if (recent_.empty()) return last_ = follower = AddToSlots(key);
+  std::uint32_t& recent = recent_[FirstSlotOf(key.high, kGuesses - 1)];
+  __builtin_prefetch(&SlotAt(FirstSlotOf(key.high, mask_)));
+  const bool plausible = (recent & ~mask_) == SlotTagOf(key.high, mask_);
+  follower = plausible && Is(recent & mask_, key) ? recent & mask_ : AddToSlots(key);
+  recent = SlotTagOf(key.high, mask_) | follower;
   return last_ = follower;
 }
 
@@ -82,7 +81,8 @@ std::uint32_t Numbering::Find(const core::Fingerprint& key) const {
   CHECK(mask_ < UINT32_MAX);
   mask_ = std::max(63U, 2 * mask_ + 1);
   slots_.assign(mask_ / kBlock + 1, core::List<std::uint32_t>(mask_ % kBlock + 1));
-  if (mask_ >= kGuesses - 1) followers_ = recent_ = core::List<std::uint32_t>(kGuesses);
+  followers_.resize(std::min(mask_, kGuesses - 1) + 1);
+  if (mask_ >= kGuesses - 1) recent_ = core::List<std::uint32_t>(kGuesses);
   for (std::uint32_t number = 0; number < size_; ++number) {
     __builtin_prefetch(&SlotAt(FirstSlotOf(HighOf(std::min(number + 16, size_ - 1)), mask_)));
     const std::uint64_t high = HighOf(number);

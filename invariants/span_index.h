@@ -9,6 +9,7 @@
 
 #include "invariants/by_node.h"
 #include "invariants/column.h"
+#include "invariants/span_set.h"
 #include "protocols/core/facts/span_facts.h"
 
 namespace invariants {
@@ -44,8 +45,8 @@ class Numbering {
   core::List<core::List<std::uint64_t>> highs_, lows_;
   std::uint32_t mask_ = 0;
   core::List<core::List<std::uint32_t>> slots_;  // as in core::FingerprintMap, but in the pool, which has huge pages
-  // The slots of a long run miss the processor's cache, so two small tables guess first. Each hop names the spans of a
-  // request in the same order.
+  // Slots are scattered in memory, so two small tables guess first. Each hop names the spans of a request in the same
+  // order, and so does each replay of a journal. Only a long run has `recent_`.
   std::uint32_t last_ = 0;
   core::List<std::uint32_t> followers_;  // by number: the one that came next
   core::List<std::uint32_t> recent_;     // by hash
@@ -71,6 +72,8 @@ class SpanIndex {
   bool WasCarriedTo(core::NodeId node) const {
     return core::Number(node) < carried_.values.size() && carried_.values[core::Number(node)].Has(span_);
   }
+  // The spans that delivered messages have brought to each node.
+  [[nodiscard]] const core::List<SpanSet>& carried() const { return carried_.values; }
   core::Fingerprint fingerprint() const;
 
   void Select(const core::Fingerprint& content) { span_ = spans_.Add(content); }
@@ -84,7 +87,7 @@ class SpanIndex {
   Numbering traces_;
   core::List<std::uint32_t> bounds_;  // by page of spans: a number just above those of its traces
   Column below_bound_;                // by span: its trace, as a distance that needs few bits
-  ByNode<Column> carried_;
+  ByNode<SpanSet> carried_;
   std::uint32_t span_ = 0, trace_ = 0;
 };
 

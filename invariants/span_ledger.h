@@ -16,6 +16,7 @@
 
 #include "invariants/node_set.h"
 #include "invariants/span_index.h"
+#include "invariants/span_stamps.h"
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/fingerprint_map.h"
 #include "protocols/core/list.h"
@@ -131,6 +132,7 @@ struct SpanLedger {
   NodeSet collectors;
   bool last_was_possible = true;  // the result of the last Enter that LogViews called
   bool has_tiers = false;
+  SpanStamps stamps{};
 
   const SpanIndex& index() const { return spans.index; }
   std::uint32_t span() const { return spans.index.span(); }

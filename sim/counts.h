@@ -22,6 +22,12 @@ struct SpanCounts {
   std::uint64_t in_flight = 0;                   // queued or being exported at the end
   std::map<std::string, std::uint64_t> dropped;  // by reason
   std::uint64_t broken_traces = 0;               // requests in which a span lost the link to its caller
+  // Distinct spans that will never reach one of their destinations, and their traces. Sampling loses no span.
+  std::uint64_t lost = 0;
+  std::uint64_t incomplete_traces = 0;
+  std::uint64_t children = 0;        // spans whose parent is in the run
+  std::uint64_t early_children = 0;  // of those, the ones that are stamped before their parent
+  core::Duration most_early{};       // the largest such difference
 };
 
 // The fate of the distinct spans on their way through the tiers to one destination. Each span is counted once.

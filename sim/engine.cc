@@ -18,8 +18,6 @@ namespace sim {
 
 namespace {
 
-constexpr std::uint32_t kMostEndpoints = 256;  // beyond this, finding a linked majority would take too long
-
 // Identifies a window in the digest. A seed file omits the windows of a recurring trigger that never began, so the
 // positions of the others are not stable. For programs, it omits all windows that never began.
 std::uint32_t DigestNumberOf(const ActiveFault& active, const Plan& plan) {
@@ -72,9 +70,12 @@ Engine::~Engine() = default;
   if (core::Rarely(causes_.has_value()) || core::Rarely(callers_.meter.has_value()) ||
       core::Rarely(chooser_.overridden()))
     return {0, Network::Flight::Outcome::kUndecided};
-  return physics_.network.SendPlainly(from, to, chooser_.seeded(), [&](core::Duration delay) {
+  const Network::Flight flight = physics_.network.SendPlainly(from, to, chooser_.seeded(), [&](core::Duration delay) {
     scheduler_.Push(scheduler_.Align(physics_.now + delay), kind, slot, about, chooser_);
   });
+  const bool is_cut = core::Rarely(flight.outcome == Network::Flight::Outcome::kUndecided) &&
+                      physics_.network.CutPlainly(from, to, physics_.effects);
+  return is_cut ? Network::Flight{0, Network::Flight::Outcome::kLost} : flight;
 }
 
 core::Duration Engine::DrawTimer(std::uint32_t node, core::Between after) {
@@ -147,6 +148,7 @@ void Engine::TellStated(facts::Promise promise, NodeControl& control) const {
   TellIfCalm(control);
   if (!plan_->tiers.empty()) control.Tell(facts::kNobody, facts::BehindTiers{});
   if (plan_->max_dropped) control.Tell(facts::kNobody, facts::LossesAllowed{plan_->max_dropped->parts_per_billion});
+  if (plan_->max_clock_skew) control.Tell(facts::kNobody, facts::SkewAllowed{*plan_->max_clock_skew});
 }
 
 void Engine::KeepRequests() { clients_.KeepRequests(); }
@@ -237,6 +239,7 @@ facts::Vitals Engine::VitalsWith(std::size_t pending) const {
   vitals.most_pending = MostPending();
   const LoadSoFar load{requests().sent, callers_.liveness.spans()};
   vitals.patience = LongestStall(*plan_, load);
+  if (settle_.given > plan_->settle) vitals.patience = std::max(vitals.patience, settle_.needed);
   const bool is_watched = physics_.network.endpoints() <= kMostEndpoints || windows_.empty();
   if (is_watched) vitals.serve_within = ServeWithin(*plan_, load);
   if (!physics_.HasSoundQuorum()) return vitals;  // progress is not required
@@ -264,6 +267,7 @@ std::optional<LagReport> Engine::behind() const {
 
 // If no majority reaches all clients (say, a region is cut off with its clients), it must still serve those it reaches.
 void Engine::LookWhoCanServe() {
+  changed_at_ = physics_.now;
   const Network& network = physics_.network;
   const std::vector<std::uint32_t> undisturbed = UndisturbedMembers();
   if (!LinkedMajority(undisturbed, network.endpoints()).empty()) return callers_.service.Disturbed(true, physics_.now);
@@ -486,6 +490,7 @@ bool Engine::Tick(const Event& event, NodeControl& control) {
   if (active.moves) return Move(event, control);
   if (!active.begun || active.next_tick != physics_.now) return false;
   TickFault(active, physics_, chooser_);
+  changed_at_ = physics_.now;
   Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
   control.Note([&] { return "fault " + active.window.kind + " continues " + core::Text(active.window.nodes); });
   GoOn(event.slot, control);
@@ -612,13 +617,31 @@ bool Engine::Settle(const Event& event, NodeControl& control) {
   LookWhoCanServe();
   if (!core_.empty()) {
     const core::Duration aftermath = std::max(aftermath_until_, physics_.now) - physics_.now;
-    control.Tell(facts::kNobody, SettleAfter(*plan_, {requests().sent, callers_.liveness.spans()}, aftermath));
+    settle_ = SettleAfter(*plan_, {requests().sent, callers_.liveness.spans()}, aftermath);
+    if (MaySettleLonger()) settle_.needed += DetourAround(physics_.members - core_.size(), *plan_);
+    control.Tell(facts::kNobody, settle_);
   }
   for (const std::uint32_t node : core_) control.Tell(core::NodeId{node}, facts::InCore{});
   if (!core_.empty() && IsTimely(*plan_)) control.Tell(facts::kNobody, facts::Timely{});
   for (std::uint32_t client = 0; client < clients_.size(); ++client) {
     if (!clients_[client].waiting) Think(client);
   }
+  return true;
+}
+
+bool Engine::MaySettleLonger() const { return plan_->settles_until_done && LongerSettle(settle_) != core::Duration{}; }
+
+// The new closing phase begins without an event: the queue has already passed that time if it is nearly empty.
+void Engine::LengthenSettle(NodeControl& control) {
+  settle_.given = LongerSettle(settle_);
+  end_ = (plan_->storm + settle_.given - settle_.given / 5).count();
+  control.Tell(facts::kNobody, settle_);
+}
+
+bool Engine::CloseAgain(NodeControl& control) {
+  if (settle_.given <= plan_->settle || end_ >= (plan_->storm + settle_.given).count()) return false;
+  end_ = (plan_->storm + settle_.given).count();
+  control.Tell(facts::kNobody, facts::Closing{});
   return true;
 }
 

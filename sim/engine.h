@@ -19,6 +19,7 @@
 #include "protocols/core/chooser.h"
 #include "protocols/core/env.h"
 #include "protocols/core/facts.h"
+#include "protocols/core/facts/health_facts.h"
 #include "protocols/core/text.h"
 #include "protocols/core/types.h"
 #include "sim/client_group.h"
@@ -157,6 +158,8 @@ class Engine {
   std::optional<LagReport> behind() const;
   std::size_t pending() const { return scheduler_.pending(); }
   std::size_t waiting(std::uint32_t node) const { return inboxes_[node].size(); }
+  // The run has reached its end, and has not had the time to settle that its settings need.
+  [[nodiscard]] bool MaySettleLonger() const;
   // Why a machine has ended the run; empty: none has.
   const std::string& cut_short() const { return cut_short_; }
   // Matches a program's action (programs/moment.h) against the triggers. True: a fault begins at this instant.
@@ -217,6 +220,12 @@ class Engine {
                                                                   const std::uint64_t* counts);
   // `pending`: packets, running timers, and outputs that wait for a sync. Expensive: it visits every node.
   facts::Vitals VitalsWith(std::size_t pending) const;
+  // Without the parts that need the nodes or their packets (engine_health.cc).
+  [[nodiscard]] facts::Health HealthOfMembers() const;
+  // Moves the end of the run to the start of a new closing phase.
+  void LengthenSettle(NodeControl& control);
+  // At that start: begins the closing phase and moves the end again. False: the run has reached its real end.
+  bool CloseAgain(NodeControl& control);
   // Counts lost packets and crashes. Each of them may have lost a request or its answer.
   std::uint64_t Losses() const;
 
@@ -315,6 +324,8 @@ class Engine {
   Digest digest_;
 
  private:
+  static constexpr std::uint32_t kMostEndpoints = 256;  // beyond this, finding a linked majority would take too long
+
   // Records the event's causes, changes priorities and extends the digest's ladder, as far as each is due.
   void NoteEvent(const Event& event);
   [[gnu::noinline]] core::Duration AddSlack(std::uint32_t node, core::Duration length);
@@ -343,6 +354,7 @@ class Engine {
   // found.
   std::vector<std::uint32_t> LinkedMajority(std::vector<std::uint32_t> whole, std::uint32_t endpoints) const;
   void LookWhoCanServe();
+  [[nodiscard]] std::vector<std::uint32_t> HealthyMembers() const;
   // By endpoint: whether it is the victim of a fault.
   core::List<std::uint8_t> Victims() const;
   // Undoes the fault, and notes how long its effects may last.
@@ -398,6 +410,8 @@ class Engine {
   core::TrueTime aftermath_until_{};  // the effects of faults that have ended may last until then
   std::uint64_t put_in_line_ = 0;     // events that had to wait for a paused or slow node
   std::uint32_t first_server_ = 0;    // clients number the nodes that they ask from this one
+  core::TrueTime changed_at_{};       // when a fault last began, acted or ended, or a node went down or came up
+  facts::TimeToSettle settle_{};      // once a core has healed
 
  protected:
   std::string cut_short_;

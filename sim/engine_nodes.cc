@@ -183,6 +183,7 @@ void Engine::CrashNode(std::uint32_t node, Keeps keeps, NodeControl& control) {
 void Engine::TakeDown(std::uint32_t node, std::uint64_t survivors, NodeControl& control) {
   control.Crash(node, survivors);
   ++crashes_;
+  changed_at_ = physics_.now;
   physics_.roles.Crashed(node);
   callers_.Crashed(node, physics_.now);
   physics_.processes[node].start_due = physics_.processes[node].reading = false;
@@ -228,6 +229,7 @@ void Engine::BootNode(std::uint32_t node, NodeControl& control) {
 
 void Engine::Recover(std::uint32_t node, NodeControl& control) {
   control.Recover(node);
+  changed_at_ = physics_.now;
   // An application or a program is a process on a machine that stays up, so its clock is not reset.
   if (node < physics_.members && !plan_->programs) physics_.clocks[node].Boot(physics_.now);
   control.Note([&] { return core::Text(core::NodeId{node}) + " restarts"; });

@@ -292,6 +292,10 @@ struct Plan {
   std::uint32_t typed_faults = std::numeric_limits<std::uint32_t>::max();
   std::shared_ptr<const programs::ProgramsPlan> programs{};  // null: the nodes run a protocol
   ServiceRule owes_service{};
+  // While work is pending, `settle` doubles, up to the time that the settings need. See RunExtras::is_pending.
+  bool settles_until_done = false;
+  std::optional<core::Duration> max_clock_skew{};  // how long before its parent a span may be stamped; unset: any time
+  bool has_alarms = true;  // false: an invariant with an alarm (invariants/invariant.h) judges only at the end
 };
 
 }  // namespace sim

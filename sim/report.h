@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -141,6 +142,7 @@ struct Violation {
   std::optional<core::NodeId> node;
   std::string explanation;
   std::vector<std::string> stack{};  // of a crashed handler, from the innermost function; depends on inlining
+  std::uint32_t kind = 0;  // tells the invariant's checks apart (invariants::ViolationKind); differs between versions
 };
 
 // The digest after `event` events, at `time`.
@@ -180,6 +182,8 @@ struct TimelineOptions {
 
 struct Breakpoint;  // see observers/breakpoint.h
 
+struct Report;
+
 // A new option of a run goes here. tools::RunRequest, tools::Job and sim::RunOptions pass the struct on whole. Their
 // other fields stay where they are, because released programs initialise them by name.
 struct RunExtras {
@@ -190,6 +194,9 @@ struct RunExtras {
   const programs::Capture* capture = nullptr;    // for programs: receives their packets and files
   bool confirms = true;                          // for programs: repeat a run that violates an invariant
   Breakpoint* breakpoint = nullptr;
+  // With Plan::settles_until_done: whether a run with these results needs more time. tools::Run sets it.
+  std::function<bool(Report)> is_pending{};
+  bool seeks_causes = true;  // control runs test which settings a failure depends on (tools/experiments/hints.h)
 };
 
 struct Report {

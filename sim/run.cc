@@ -174,8 +174,13 @@ void SortMonitors(Report& report) {
 
 void ReportViolation(const Broken& broken, const Plan& plan, const Engine& engine, bool at_end, Report& report) {
   if (broken.name == nullptr) return;
-  report.violation = Violation{*broken.name, engine.events(), engine.now(), std::nullopt,
-                               *broken.violation + CaveatsOn(*broken.name, Caveat::Kind::kHint, plan)};
+  report.violation = Violation{*broken.name,
+                               engine.events(),
+                               engine.now(),
+                               std::nullopt,
+                               *broken.violation + CaveatsOn(*broken.name, Caveat::Kind::kHint, plan),
+                               {},
+                               broken.kind};
   if (!at_end && broken.node != facts::kNobody) report.violation->node = broken.node;
 }
 
@@ -198,6 +203,12 @@ std::string LookAtLimits(Watched& watched, const Plan& plan, const RunOptions& o
   return options.stop != nullptr && options.stop->load(std::memory_order_relaxed) ? "stopped" : "";
 }
 
+void CompleteMonitors(const Watched& watched, const Plan& plan, Report& report) {
+  for (MonitorReport& monitor : report.monitors) ReportCaveats(plan, monitor);
+  ReportAbsent(plan, watched, report);
+  SortMonitors(report);
+}
+
 void ReportWatched(Watched& watched, const Plan& plan, Report& report) {
   ReportEngine(watched.engine(), plan, report);
   report.announced = watched.Announced();
@@ -205,9 +216,7 @@ void ReportWatched(Watched& watched, const Plan& plan, Report& report) {
   report.recording = std::move(watched.lines());
   report.causes = watched.engine().TakeCauses();
   watched.ReportMonitors(plan.nodes, report);
-  for (MonitorReport& monitor : report.monitors) ReportCaveats(plan, monitor);
-  ReportAbsent(plan, watched, report);
-  SortMonitors(report);
+  CompleteMonitors(watched, plan, report);
 }
 
 // A crash jumps out of Play, so everything that the report needs is a member.
@@ -257,13 +266,28 @@ class RunLoop {
       }
       if (options_.fresh && engine_.events() == options_.fresh->after_event) engine_.Reseed(options_.fresh->seed);
       if (breakpoint_ != nullptr) breakpoint_->Before(engine_.events() + 1);
-      finished_ = !watched_.StepTo(NextLook(engine_.events(), plan_, options_));
-      if (finished_) break;
+      if (!watched_.StepTo(NextLook(engine_.events(), plan_, options_))) {
+        finished_ = !watched_.BeginsClosing() && !GetsMoreTime();
+        if (finished_) break;
+        continue;
+      }
       Observe();
       report_.cut_short = LookAtLimits(watched_, plan_, options_);
     }
-    if (finished_) watched_.JudgeVitals();
     if (finished_ && (watched_.broken().name == nullptr || keep_going || watched_.GoesOn())) watched_.JudgeEnd();
+  }
+
+  // At the end of the time to settle.
+  bool GetsMoreTime() {
+    watched_.JudgeVitals();
+    if (!options_.extras.is_pending || !engine_.MaySettleLonger() || watched_.broken().name != nullptr) return false;
+    Report preview;
+    ReportEngine(engine_, plan_, preview);
+    watched_.PreviewEnd(plan_.nodes, preview);
+    CompleteMonitors(watched_, plan_, preview);
+    if (!options_.extras.is_pending(std::move(preview))) return false;
+    watched_.SettleLonger();
+    return true;
   }
 
   void Observe() {
@@ -312,6 +336,13 @@ void ReportMonitor(const std::string& name, std::uint64_t judged, const std::str
     monitor.explanation = monitor.no_occasion ? no_occasion : kJudgedNothing;
   }
   report.monitors.push_back(std::move(monitor));
+}
+
+std::optional<std::string> OnlyAlarmOf(const Plan& plan) {
+  if (!plan.has_alarms) return "";
+  if (!plan.until.empty()) return plan.until;
+  if (!plan.violates.empty() || !plan.known_gaps.empty()) return plan.violates;
+  return std::nullopt;
 }
 
 Report Drive(Watched& watched, const Plan& plan, Shape shape, const RunOptions& options) {

@@ -7,6 +7,9 @@
 // Later violations mean less, because one broken guarantee breaks those that depend on it. They still show which
 // invariants failed in that run. The reported violation is the first that is not a known gap, or else the first.
 //
+// With `Plan::settles_until_done`, a run that would end with work pending gets more time. Copies of the monitors show
+// whether it would, so a run that needs no more time is the same as with a fixed `settle`.
+//
 // With `Plan::until`, the run continues until that monitor is violated. Other violations count only if it never is.
 #pragma once
 
@@ -107,11 +110,16 @@ std::vector<FaultWindow> ReportWindows(const std::vector<ActiveFault>& windows, 
 void ReportMonitor(const std::string& name, std::uint64_t judged, const std::string& violation,
                    const std::string& undecided, std::string_view no_occasion, Report& report);
 
+// A scenario that waits for a violation must get it before an alarm ends the run. Returns the only invariant that keeps
+// its alarm, which may be none (""). Unset: all do.
+std::optional<std::string> OnlyAlarmOf(const Plan& plan);
+
 // The monitor whose violation counts.
 struct Broken {
   const std::string* name = nullptr;  // null: there is none
   const std::string* violation = nullptr;
   core::NodeId node{};
+  std::uint32_t kind = 0;
 };
 
 // A world and its panel with their types erased, so that the run loop (Drive) is compiled once.
@@ -131,6 +139,10 @@ class Watched {
   virtual bool GoesOn() const = 0;
   virtual void JudgeVitals() = 0;
   virtual void JudgeEnd() = 0;
+  // Like JudgeEnd and ReportMonitors, but changes no monitor.
+  virtual void PreviewEnd(std::uint32_t nodes, Report& report) = 0;
+  virtual void SettleLonger() = 0;
+  virtual bool BeginsClosing() = 0;
 
   virtual std::vector<std::pair<std::string, std::uint64_t>> Announced() const = 0;
   virtual std::optional<Effort> Measured() const = 0;
@@ -169,6 +181,9 @@ class WatchedWorld final : public Watched {
     do {
       if (!world_.Step(watcher_)) return false;
       context.event = world_.events();
+      if constexpr (kHasAlarms) {
+        if (core::Rarely(panel_.IsAlarmDue())) TellHealth();
+      }
       if constexpr (MachineNode<N>) {
         if (!world_.cut_short().empty()) break;
       }
@@ -181,7 +196,9 @@ class WatchedWorld final : public Watched {
   Broken broken() const override {
     const auto* seat = panel_.broken();
     if (seat == nullptr) return {};
-    return {&seat->name, &seat->monitor->violation, panel_.broken_at()};
+    Broken broken{&seat->name, &seat->monitor->violation, panel_.broken_at()};
+    if constexpr (kHasAlarms) broken.kind = seat->monitor->kind;
+    return broken;
   }
   bool GoesOn() const override { return panel_.GoesOn(); }
   void JudgeVitals() override {
@@ -189,6 +206,15 @@ class WatchedWorld final : public Watched {
     world_.TellBacklogs(panel_);
   }
   void JudgeEnd() override { panel_.AtEnd(); }
+  void PreviewEnd([[maybe_unused]] std::uint32_t nodes, [[maybe_unused]] Report& report) override {
+    if constexpr (kHasAlarms) {
+      panel_.PreviewEnd([&](const std::string& name, const auto& monitor) {
+        ReportMonitor(name, monitor.judged, monitor.violation, monitor.undecided, monitor.NoOccasion(nodes), report);
+      });
+    }
+  }
+  void SettleLonger() override { world_.SettleLonger(watcher_); }
+  bool BeginsClosing() override { return world_.BeginsClosing(watcher_); }
 
   std::vector<std::pair<std::string, std::uint64_t>> Announced() const override { return world_.Announced(); }
   std::optional<Effort> Measured() const override { return world_.Measured(); }
@@ -203,6 +229,11 @@ class WatchedWorld final : public Watched {
   std::string WhyAbsent(const std::string& monitor) const override { return panel_.WhyAbsent(monitor); }
 
  private:
+  // False for the panel of a released program that is not derived from invariants::Panel.
+  static constexpr bool kHasAlarms = requires(Panel & panel) { panel.IsAlarmDue(); };
+
+  [[gnu::noinline]] void TellHealth() requires kHasAlarms { panel_.OnHealth(world_.Health()); }
+
   World<N> world_;
   Panel& panel_;
   Watcher<Panel> watcher_;
@@ -227,6 +258,9 @@ template <core::Node N, class Panel>
     for (const Caveat& caveat : plan->caveats) {
       if (caveat.kind == Caveat::Kind::kExcuse) panel.Excuse(caveat.monitors, caveat.text);
     }
+  }
+  if constexpr (requires { panel.KeepAlarmOf(""); }) {
+    if (const std::optional<std::string> only = internal::OnlyAlarmOf(*plan)) panel.KeepAlarmOf(*only);
   }
   internal::WatchedWorld<N, Panel> watched(plan, config, shape, panel, options, revise);
   return internal::Drive(watched, *plan, shape, options);

@@ -56,6 +56,13 @@ class Slab {
     return *slots_[slot];
   }
 
+  template <class F>
+  void ForEach(F f) const {
+    for (const std::optional<T>& slot : slots_) {
+      if (slot) f(*slot);
+    }
+  }
+
   // Starts to load the slot, which need not exist.
   void Prefetch(std::uint32_t slot) const {
     if (core::Usually(slot < slots_.size())) core::Prefetch(slots_[slot]);

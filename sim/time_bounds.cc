@@ -171,6 +171,30 @@ Duration AftermathOf(const ActiveFault& active, const Plan& plan, const Physics&
   return HeldUpBy(active, plan) + plan.disk.read_latency.Longest();  // a victim may have to restart
 }
 
+// Attempts allows for the nodes outside a core that is only a quorum.
+Duration DetourAround(std::uint64_t halted, const Plan& plan) {
+  return HasClients(plan) || plan.core == Core::kQuorum ? Duration{} : Times(halted, AskAgain(plan));
+}
+
+// The next closing phase, a fifth of the whole, cannot begin before the last one has ended.
+Duration LongerSettle(const facts::TimeToSettle& settle) {
+  const Duration most = std::min<Duration>(settle.needed, std::chrono::hours(24));
+  if (settle.given >= most) return {};
+  return std::chrono::ceil<std::chrono::seconds>(std::clamp(most, settle.given + settle.given / 4, 2 * settle.given));
+}
+
+// With a bandwidth, the delay depends on the load. With heavy loss or hasty timeouts, recovery may fail many times.
+Duration SpreadWithin(const Plan& plan, LoadSoFar load) {
+  constexpr std::uint64_t kLightLoss = Ratio::kBillion / 20;
+  const LinkPlan& link = plan.peer;
+  const bool is_harsh = link.bandwidth != 0 || link.loss_burst != LossBurst{} ||
+                        std::uint64_t{link.loss.parts_per_billion} + link.corrupt.parts_per_billion > kLightLoss;
+  const bool is_hasty =
+      !plan.needs.obstacle.empty() || plan.needs.answer.value_or(kBeyondAnyRun) < AnswerOf(plan).longest;
+  if (plan.programs || plan.settle_needed == Duration{} || is_harsh || is_hasty) return {};
+  return Times(3, Convergence(plan)) + CatchUp(plan, load);
+}
+
 Duration LongestStall(const Plan& plan, LoadSoFar load) {
   return std::max(plan.settle, SettleAfter(plan, load, {}).needed);
 }

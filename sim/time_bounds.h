@@ -43,6 +43,13 @@ facts::TimeToSettle SettleAfter(const Plan& plan, LoadSoFar load, core::Duration
 // How long the effects of a window may outlast it.
 core::Duration AftermathOf(const ActiveFault& active, const Plan& plan, const Physics& physics);
 
+// How much longer an exporter may need if this many members have halted, since it tries the members in turn.
+core::Duration DetourAround(std::uint64_t halted, const Plan& plan);
+// The next time to settle for a run that still has work pending; 0: the run has reached its bound.
+core::Duration LongerSettle(const facts::TimeToSettle& settle);
+
+// The bound of trace-completeness: the time for an update to reach all healthy members. 0: there is none.
+core::Duration SpreadWithin(const Plan& plan, LoadSoFar load);
 // The bound of livelock-freedom.
 core::Duration LongestStall(const Plan& plan, LoadSoFar load);
 // The bound of majority-serves. 0: there is none.

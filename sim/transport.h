@@ -18,6 +18,7 @@
 #include "protocols/core/variants.h"
 #include "sim/model/network.h"
 #include "sim/model/physics.h"
+#include "sim/shared_packets.h"
 #include "sim/slab.h"
 
 namespace sim {
@@ -51,7 +52,8 @@ class Transport {
     typename N::Reply reply;
   };
 
-  Slab<Packet> messages;
+  std::conditional_t<core::kHasBroadcasts<typename N::Message>, SharedPackets<typename N::Message>, Slab<Packet>>
+      messages;
   Slab<RequestPacket> requests;
   Slab<ReplyPacket> replies;
 

@@ -135,6 +135,19 @@ class World : public Engine {
     return false;
   }
 
+  // After the last step: gives the run more time to settle. Requires MaySettleLonger.
+  template <class Observer>
+  [[gnu::cold]] void SettleLonger(Observer& observer) {
+    Hands<Observer> hands(*this, observer);
+    LengthenSettle(hands);
+  }
+  // When Step finds no event: true if the run continues with another closing phase.
+  template <class Observer>
+  [[gnu::cold]] bool BeginsClosing(Observer& observer) {
+    Hands<Observer> hands(*this, observer);
+    return CloseAgain(hands);
+  }
+
   // Counts the event that a node's crash has interrupted. The world cannot continue.
   [[gnu::cold]] void CountInterrupted() { Count(popped_); }
   // Leaks a crashed node and its effects, whose destructors may crash too.
@@ -171,6 +184,24 @@ class World : public Engine {
       for (const auto& slot : timers.slots) pending += slot.armed;
     }
     return VitalsWith(pending);
+  }
+  // The result refers to this world.
+  [[nodiscard, gnu::cold]] facts::Health Health() const {
+    facts::Health health = HealthOfMembers();
+    if constexpr (requires { N::kHasManifest; }) {
+      health.for_each_span_in_flight = [this](facts::Health::SpanVisitor visit) {
+        transport_.messages.ForEach([&](const auto& packet) {
+          N::Manifest(packet.message, [&](const facts::Engine& fact) {
+            if (const auto* span = std::get_if<facts::SpanCarried>(&fact)) visit(span->content);
+          });
+        });
+      };
+      health.may_hide_spans = [this](core::NodeId node) {
+        const Process& process = physics_.processes[core::Number(node)];
+        return !process.up() || process.start_due || !hosts_[core::Number(node)].holds_nothing();
+      };
+    }
+    return health;
   }
   template <class Observer>
   [[gnu::cold]] void TellBacklogs([[maybe_unused]] Observer& observer) const {
@@ -640,13 +671,12 @@ class World : public Engine {
   }
 
   // Whether this event's packet gets through its link now. If not, the packet is dropped or scheduled again.
-  template <class Carried>
-  [[gnu::always_inline]] bool ComesThrough(const Event& event, std::uint32_t from, std::uint32_t to,
-                                           Slab<Carried>& slab) {
+  template <class Packets>
+  [[gnu::always_inline]] bool ComesThrough(const Event& event, std::uint32_t from, std::uint32_t to, Packets& slab) {
     return (from != to && !physics_.network.watches_arrivals()) || PassesChecks(event, from, to, slab);
   }
-  template <class Carried>
-  [[gnu::noinline]] bool PassesChecks(const Event& event, std::uint32_t from, std::uint32_t to, Slab<Carried>& slab) {
+  template <class Packets>
+  [[gnu::noinline]] bool PassesChecks(const Event& event, std::uint32_t from, std::uint32_t to, Packets& slab) {
     const Passage passage = CheckPassage(event, from, to, slab[event.slot].number);
     if (passage == Passage::kKilled) {
       RecordDrop(event, from == to ? Timeline::Fate::kDead : Timeline::Fate::kKilled);
@@ -656,12 +686,12 @@ class World : public Engine {
   }
 
   // Whether the receiver handles the packet now. If not, the packet waits in the inbox or is dropped.
-  template <class Carried, class Observer>
-  [[gnu::always_inline]] bool IsTaken(const Event& event, Slab<Carried>& slab, Observer& observer) {
+  template <class Packets, class Observer>
+  [[gnu::always_inline]] bool IsTaken(const Event& event, Packets& slab, Observer& observer) {
     return IsReady(event.to) || IsTakenByBusy(event, slab, observer);
   }
-  template <class Carried, class Observer>
-  [[gnu::noinline]] bool IsTakenByBusy(const Event& event, Slab<Carried>& slab, Observer& observer) {
+  template <class Packets, class Observer>
+  [[gnu::noinline]] bool IsTakenByBusy(const Event& event, Packets& slab, Observer& observer) {
     Hands<Observer> hands(*this, observer);
     const Readiness readiness = CheckReady(event, hands);
     if (readiness == Readiness::kDead) {

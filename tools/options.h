@@ -64,6 +64,7 @@ struct ReplayOptions {
   OutputOptions output;
   ExportOptions exports{};
   std::optional<std::uint64_t> break_at{};  // an event
+  bool allow_empty = false;                 // a folder may be missing or have no seed file
 };
 
 struct ShrinkCommandOptions {

@@ -1,15 +1,15 @@
-# A workflow for a project that tests its own protocol, such as docs/examples/ledger. Copy it to
-# .github/workflows/faultline.yml. Replace `ledger` with your program's name. Set the repository variable
-# FAULTLINE_REPOSITORY to the owner/name of your copy of faultline on GitHub.
+# A workflow for a project with scenarios (*.txtpb) in its top folder. Copy it to .github/workflows/faultline.yml. Set
+# the repository variable FAULTLINE_REPOSITORY to the owner/name of your copy of faultline on GitHub.
 #
-# Every pull request replays the past failures kept in `seeds`, and fuzzes for five minutes. The nightly job fuzzes for
-# two hours with new seeds. Violations become annotations, and their seed files are kept as artifacts.
+# Every pull request replays the past failures in tests/seeds, if there are any, and fuzzes for five minutes. The nightly
+# job fuzzes for two hours with new seeds. Violations become annotations, and their seed files are kept as artifacts.
 name: faultline
 on:
   pull_request:
   schedule: [{cron: "17 2 * * *"}]
 env:
   FAULTLINE: main  # prefer a tag or a commit: its packages are built once and cached
+  PROGRAM: faultline  # for a protocol of your own, the program that CMake builds, such as build/ledger
 
 jobs:
   hunt:
@@ -27,16 +27,17 @@ jobs:
         with: {repository: "${{ vars.FAULTLINE_REPOSITORY }}", ref: "${{ env.FAULTLINE }}", path: faultline}
       - if: steps.packages.outputs.cache-hit != 'true'
         run: faultline/tools/package && cp -r faultline/build/packages .
-      - run: |
-          apt-get update
-          apt-get install -y ./packages/*.deb cmake ninja-build g++ libabsl-dev libprotobuf-dev protobuf-compiler libcli11-dev
+      - run: apt-get update && apt-get install -y ./packages/*.deb
+      - if: env.PROGRAM != 'faultline'
+        run: |
+          apt-get install -y cmake ninja-build g++ libabsl-dev libprotobuf-dev protobuf-compiler libcli11-dev
           cmake -B build -G Ninja -DCMAKE_BUILD_TYPE=Release
           cmake --build build
-      - run: if [ -d seeds ]; then build/ledger replay seeds --expect holds --junit replay.xml; fi
+      - run: $PROGRAM replay tests/seeds --expect holds --allow-empty --junit replay.xml
       - if: github.event_name == 'pull_request'
-        run: build/ledger fuzz *.txtpb --for 5m --junit fuzz.xml
+        run: $PROGRAM fuzz *.txtpb --for 5m --junit fuzz.xml
       - if: github.event_name == 'schedule'
-        run: build/ledger fuzz *.txtpb --for 2h --keep-going --seed "$(date +%Y%m%d)000000" --junit fuzz.xml
+        run: $PROGRAM fuzz *.txtpb --for 2h --keep-going --seed "$(date +%Y%m%d)000000" --junit fuzz.xml
       - if: always()
         uses: actions/upload-artifact@v6
         with: {name: found, path: "found/violations\nreplay.xml\nfuzz.xml"}

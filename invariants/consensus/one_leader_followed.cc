@@ -19,9 +19,8 @@ struct OneLeaderFollowed {
     core::NodeId leader{};
     bool operator==(const Followed&) const = default;
   };
-  // The leaders that each node has followed. Before the closing phase, only the last one is kept, until the node
-  // crashes or enters another epoch. During the closing phase, all are kept.
-  ByNode<core::List<Followed>> followed;
+  ByNode<core::List<Followed>> current;   // each node's leader, until the node crashes or enters another epoch
+  ByNode<core::List<Followed>> followed;  // all leaders of each node since the closing phase began
   core::List<core::NodeId> core;
   bool closing{};
   facts::TimeToSettle settle;
@@ -31,8 +30,8 @@ struct OneLeaderFollowed {
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::LeaderFollowed& f) {
-    if (!closing) followed[node].clear();
-    followed[node].push_back({f.epoch, f.leader});
+    current[node].assign(1, {f.epoch, f.leader});
+    if (closing) followed[node].push_back({f.epoch, f.leader});
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::EpochEntered&) { return Leave(node); }
@@ -43,12 +42,14 @@ struct OneLeaderFollowed {
   }
   Ruling On(core::NodeId, const facts::Closing&) {
     closing = true;
+    followed = current;
     return Ruling::Noted();
   }
   std::vector<Ruling> AtEnd(const LogViews& logs) {
     std::vector<Ruling> rulings;
     core::EraseIf(core, [&](core::NodeId node) { return !logs.IsMember(node); });  // removed nodes have no leader
     if (core.empty()) return rulings;
+    if (!closing) followed = current;
     const core::List<Followed> candidates = followed[core.front()];
     const bool agreed = std::any_of(candidates.begin(), candidates.end(), [&](const Followed& candidate) {
       return std::all_of(core.begin(), core.end(), [&](core::NodeId node) {
@@ -63,7 +64,7 @@ struct OneLeaderFollowed {
 
  private:
   Ruling Leave(core::NodeId node) {
-    if (!closing) followed[node].clear();
+    current[node].clear();
     return Ruling::Noted();
   }
   std::string Describe() {

@@ -45,6 +45,8 @@ struct Quiescence {
   }
   Ruling On(core::NodeId, const facts::Closing&, core::TrueTime now) {
     closing = now;
+    news = false;
+    repeated.clear();
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::UpdateKnown&) {
@@ -62,6 +64,8 @@ struct Quiescence {
   }
   std::vector<Ruling> AtEnd() {
     std::vector<Ruling> rulings;
+    if (news && settle.given < settle.needed)
+      rulings.push_back(JudgeWaiting(settle, "nodes", "updates still spread in the closing phase"));
     if (!closing || news) return rulings;
     for (const core::NodeId node : members) rulings.push_back(Judge(node));
     return rulings;

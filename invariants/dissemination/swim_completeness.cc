@@ -71,6 +71,7 @@ struct SwimCompleteness {
     owed = taken;
     down_at_closing = down;
     for (const core::NodeId node : core) {
+      views[node].alive = {};
       for (const core::NodeId member : core) NoteAlive(views[node], member);
     }
     return Ruling::Noted();

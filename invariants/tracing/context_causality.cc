@@ -9,6 +9,7 @@
 #include <variant>
 
 #include "invariants/invariant.h"
+#include "invariants/span_stamps.h"
 #include "protocols/core/fingerprint_map.h"
 #include "protocols/core/list.h"
 #include "protocols/core/text.h"
@@ -29,9 +30,6 @@ struct ContextCausality {
   core::FingerprintMap<Started> started;
   std::uint64_t forget_at = kAlwaysKept;  // a size of `started`
 
-  static core::Fingerprint Key(const facts::TraceId& trace, std::uint64_t span) {
-    return core::FingerprintOf(std::pair(trace, span));
-  }
   static core::Fingerprint Key(core::NodeId node, const facts::TraceId& trace, std::uint64_t parent) {
     return core::FingerprintOf(std::pair(node, std::pair(trace, parent)));
   }
@@ -43,7 +41,7 @@ struct ContextCausality {
   }
   Ruling On(core::NodeId node, const facts::ChildStarted& f) {
     if (started.size() >= forget_at) ForgetEmitted();
-    started[Key(f.trace, f.span)] = {f.parent};
+    started[KeyOfSpan(f.trace, f.span)] = {f.parent};
     std::optional<facts::ContextCarried>& context = ArrivedAt(node);
     if (f.parent == 0) {
       if (!context || context->parent != f.origin.caller) return Ruling::Noted();
@@ -57,17 +55,17 @@ struct ContextCausality {
     return Ruling::Broken(core::Text(node) + " started a child of a parent that no delivered message told it of");
   }
   Ruling On(core::NodeId node, const facts::SpanEmitted& f) {
-    Started* span = started.Find(Key(f.trace, f.span));
+    Started* span = started.Find(KeyOfSpan(f.trace, f.span));
     if (span == nullptr) return Ruling::Noted();
     span->emitted = true;
     if (span->parent == f.parent) return Ruling::Noted();
     return Ruling::Broken(core::Text(node) + " emitted a span whose parent differs from the one it was started with");
   }
   Ruling On(core::NodeId node, const facts::SpanStored& f) {
-    const Started* span = started.Find(Key(f.trace, f.span));
+    const Started* span = started.Find(KeyOfSpan(f.trace, f.span));
     if (span == nullptr) return Ruling::Noted();  // the span comes from a recorded trace, or is forgotten
     if (span->parent == f.parent) return Ruling::Fine();
-    return Ruling::Broken(core::Text(node) + " stored a span whose parent differs from the one it was started with");
+    return Ruling::Broken(node, " stored a span whose parent differs from the one it was started with");
   }
   // A service ignores calls while it shuts down.
   Ruling On(core::NodeId node, const facts::Crashed& /*fact*/) {

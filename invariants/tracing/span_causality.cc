@@ -13,8 +13,8 @@ namespace invariants::span_causality {
 namespace {
 
 struct SpanCausality {
-  ByNode<Column> stored;
-  Column acknowledged;
+  ByNode<SpanSet> stored;
+  SpanSet acknowledged;
   bool behind_tiers{};  // if so, the first tier acknowledges, and hop-conservation checks that
 
   Ruling On(core::NodeId, const facts::BehindTiers&) {
@@ -24,7 +24,7 @@ struct SpanCausality {
   static Ruling On(core::NodeId, const facts::SpanCarried&) { return Ruling::Noted(); }  // the index records it
   Ruling On(core::NodeId node, const facts::SpanStored&, const LogViews& logs) {
     if (!logs.ledger().index().WasCarriedTo(node)) {
-      return Ruling::Broken(core::Text(node) + " stored a span that no delivered message had brought it");
+      return Ruling::Broken(node, " stored a span that no delivered message had brought it");
     }
     stored[node].Mark(logs.ledger().span());
     return Ruling::Fine();

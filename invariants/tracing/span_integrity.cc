@@ -9,23 +9,27 @@ namespace {
 
 // Never zero. It misses one in 2^32 changes of the ids.
 template <class F>
-std::uint64_t ChecksumOfIds(const F& f) {
-  return core::FingerprintOf(std::array{f.trace.high, f.trace.low, f.span, f.parent}).high % UINT32_MAX + 1;
+std::uint32_t ChecksumOfIds(const F& f) {
+  core::Fingerprint ids;
+  for (const std::uint64_t id : {f.trace.high, f.trace.low, f.span, f.parent}) ids.Mix(id);
+  return std::max(static_cast<std::uint32_t>(ids.high ^ ids.low), 1U);
 }
 
 struct SpanIntegrity {
   // The content identifies a span and covers every field. A store also announces the ids, which are compared too.
-  Column checksums;
+  core::List<std::uint32_t> checksums;  // by span; 0: nobody emitted it
 
   Ruling On(core::NodeId, const facts::SpanEmitted& f, const LogViews& logs) {
-    if (!checksums.Has(logs.ledger().span())) checksums.Set(logs.ledger().span(), ChecksumOfIds(f));
+    const std::uint32_t span = logs.ledger().span();
+    while (checksums.size() <= span) checksums.push_back(0);
+    if (checksums[span] == 0) checksums[span] = ChecksumOfIds(f);
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::SpanStored& f, const LogViews& logs) const {
-    const std::uint64_t emitted = checksums[logs.ledger().span()];
-    if (emitted == 0) return Ruling::Broken(core::Text(node) + " stored a span that nobody emitted");
+    const std::uint32_t emitted = logs.ledger().span() < checksums.size() ? checksums[logs.ledger().span()] : 0;
+    if (emitted == 0) return Ruling::Broken(node, " stored a span that nobody emitted");
     if (emitted == ChecksumOfIds(f)) return Ruling::Fine();
-    return Ruling::Broken(core::Text(node) + " stored a span whose ids differ from those it was emitted with");
+    return Ruling::Broken(node, " stored a span whose ids differ from those it was emitted with");
   }
   static Ruling On(core::NodeId /*node*/, const facts::SpanAltered& f) {
     constexpr std::array kHow{", which no application sent", " with another name",     " with another kind",

@@ -1,6 +1,9 @@
 // Trace completeness: after the settle time, every span is accounted for, and every acknowledged span is stored exactly
 // once on every node of the core. A shared store (facts::StoreShared) must have received it at least once.
 //
+// Two violations are found during the run: the loss of an acknowledged span's last copy (last_copies.h), and a span
+// that a healthy node lacks for too long (overdue_spans.h).
+//
 // The applications announce the spans that they emit. A span that its application dropped and counted is accounted for;
 // a span that still waits at the end is not. Spans that an application held in memory when it crashed are exempt, since
 // the engine saw the crash. If they were acknowledged, they must still be stored.
@@ -20,24 +23,43 @@
 #include "invariants/pipeline_view.h"
 #include "invariants/settle_time.h"
 #include "invariants/span_ledger.h"
+#include "invariants/tracing/last_copies.h"
+#include "invariants/tracing/overdue_spans.h"
+#include "protocols/core/facts/paxos_facts.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
 
 namespace invariants::trace_completeness {
 namespace {
 
+constexpr ViolationKind kMissingOnNode;
+
 struct TraceCompleteness {
-  Column emitted;    // counts exact duplicates; excludes spans lost in a crash
-  Column accounted;  // confirmed or dropped
-  Column acknowledged;
-  Column late;            // first acknowledged during the closing phase, so it may still be on its way to some nodes
-  ByNode<Column> held;    // by application
-  ByNode<Column> stores;  // since each node last started
+  using OptionalFacts = std::variant<facts::EntryApplied, facts::LogRecovered, facts::LogTruncated,
+                                     facts::VotesRecovered, facts::ValueRecovered, facts::ValueAccepted,
+                                     facts::SnapshotTaken, facts::SnapshotRestored, facts::UpdatesRecovered>;
+
+  struct Applications {
+    Column emitted;       // counts exact duplicates; excludes spans lost in a crash
+    Column accounted;     // confirmed or dropped
+    ByNode<Column> held;  // by application
+  };
+  struct ClosingPhase {
+    ByNode<std::uint64_t> stored;  // when it began
+    SpanSet late;                  // first acknowledged since, so it may still be on its way to some nodes
+    std::uint64_t served{};        // spans confirmed or first acknowledged since
+  };
+
+  Applications applications;
+  SpanSet acknowledged;
+  ByNode<SpanSet> stores;        // since each node last started
+  ByNode<std::uint64_t> stored;  // the number of spans in each store
+  LastCopies copies;
+  OverdueSpans overdue;
+  core::TrueTime alarm{};
   core::List<core::NodeId> core_nodes;
   facts::TimeToSettle settle;
-  std::uint64_t served{};        // spans confirmed or first acknowledged since the closing phase began
-  ByNode<std::uint64_t> stored;  // the number of spans in each store
-  std::optional<ByNode<std::uint64_t>> at_closing;  // the same when the closing phase began, if it has
+  std::optional<ClosingPhase> closing;
   PipelineView pipeline;
 
   Ruling On(core::NodeId /*node*/, const facts::BehindPrograms& f) {
@@ -61,12 +83,12 @@ struct TraceCompleteness {
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::SpanEmitted&, const LogViews& logs) {
-    emitted.Increment(logs.ledger().span());
-    held[node].Increment(logs.ledger().span());
+    applications.emitted.Increment(logs.ledger().span());
+    applications.held[node].Increment(logs.ledger().span());
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::SpanConfirmed&, const LogViews& logs) {
-    served += at_closing.has_value();
+    if (closing) ++closing->served;
     if (pipeline.programs.nodes > 0) pipeline.Confirm(logs.ledger().span());
     return Account(node, logs.ledger().span());
   }
@@ -74,38 +96,90 @@ struct TraceCompleteness {
     return Account(node, logs.ledger().span());
   }
   Ruling On(core::NodeId, const facts::SpanAcknowledged&, const LogViews& logs) {
-    if (acknowledged.Mark(logs.ledger().span()) && at_closing) {
-      late.Mark(logs.ledger().span());
-      ++served;
+    const std::uint32_t span = logs.ledger().span();
+    if (!acknowledged.Mark(span)) return Ruling::Noted();
+    overdue.Acknowledged(span);
+    if (closing) {
+      closing->late.Mark(span);
+      ++closing->served;
     }
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::SpanStored&, const LogViews& logs) {
+    const std::uint32_t span = logs.ledger().span();
     ++stored[node];
-    if (stores[logs.StoreOf(node)].Mark(logs.ledger().span()) || logs.store_is_shared()) return Ruling::Fine();
-    return Ruling::Broken(core::Text(node) + " stored one span twice");
+    if (!stores[logs.StoreOf(node)].Mark(span))
+      return logs.store_is_shared() ? Ruling::Fine() : Ruling::Broken(node, " stored one span twice");
+    copies.Stored(node, span, logs);
+    overdue.Stored(node, span);
+    return Ruling::Fine();
   }
   Ruling On(core::NodeId node, const facts::StoreEmptied&) {
-    stores[node] = {};
+    copies.Emptied(node, stores[node]);
+    overdue.Emptied(node);
+    stores[node].words.clear();
     stored[node] = 0;
     return Ruling::Noted();
   }
   // A node's own store is volatile and is rebuilt from the log.
   Ruling On(core::NodeId node, const facts::Crashed&, const LogViews& logs) {
-    held[node].ForEach([&](std::uint32_t span, std::uint64_t count) { emitted.Set(span, emitted[span] - count); });
-    held[node] = {};
+    Column& emitted = applications.emitted;
+    std::exchange(applications.held[node], {}).ForEach([&](std::uint32_t span, std::uint64_t count) {
+      emitted.Set(span, emitted[span] - count);
+    });
     return logs.store_is_shared() ? Ruling::Noted() : On(node, facts::StoreEmptied{});
   }
   Ruling On(core::NodeId, const facts::Closing&) {
-    at_closing = stored;
+    closing = ClosingPhase{stored, {}};
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::InCore&) {
     core_nodes.push_back(node);
     return Ruling::Noted();
   }
+
+  // --- the copies on disk ---
+
+  Ruling On(core::NodeId /*node*/, const facts::EntryApplied& f) {
+    copies.applying = f.index;
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId /*node*/, const facts::LogRecovered& /*f*/) { return MayHaveLost(LastCopies::Family::kLog); }
+  Ruling On(core::NodeId /*node*/, const facts::LogTruncated& /*f*/) { return MayHaveLost(LastCopies::Family::kLog); }
+  Ruling On(core::NodeId node, const facts::VotesRecovered& f) {
+    copies.acceptors[node] = {f.base, {}};
+    return MayHaveLost(LastCopies::Family::kSlots);
+  }
+  Ruling On(core::NodeId node, const facts::ValueRecovered& f) { return Accept(node, f.slot); }
+  Ruling On(core::NodeId node, const facts::ValueAccepted& f) { return Accept(node, f.slot); }
+  Ruling On(core::NodeId node, const facts::SnapshotTaken& f) { return Cover(node, f.index); }
+  Ruling On(core::NodeId node, const facts::SnapshotRestored& f) { return Cover(node, f.index); }
+  Ruling On(core::NodeId node, const facts::UpdatesRecovered& /*f*/) {
+    if (std::ranges::count(copies.recovered, node) == 0) copies.recovered.push_back(node);
+    return MayHaveLost(LastCopies::Family::kStores);
+  }
+
+  Ruling On(core::NodeId /*nobody*/, const facts::Health& health, const LogViews& logs, core::TrueTime now) {
+    const SpanIndex& index = logs.ledger().index();
+    const auto lost = alarm == kAfterThisEvent ? copies.FindLost(acknowledged, stores, logs) : std::nullopt;
+    const auto late = overdue.Look(health, stores, logs, now);
+    alarm = overdue.next_look;
+    if (!health.has_sound_quorum) copies.is_excused = true;
+    if (lost && !copies.is_excused) {
+      return Ruling::Broken(core::Texts("the last copy of the acknowledged span ", index.ContentOf(*lost), " of ",
+                                        TraceText(index.IdOf(index.TraceOf(*lost))),
+                                        " is lost: no node has it on its disk"));
+    }
+    if (!late) return Ruling::Noted();
+    const auto waited = std::chrono::floor<std::chrono::milliseconds>(late->waited);
+    return Ruling::Broken(core::Texts(late->node, " does not hold the acknowledged span ", index.ContentOf(late->span),
+                                      ", after ", core::Duration{waited}, " in which it was healthy and connected"),
+                          kMissingOnNode);
+  }
+
   std::vector<Ruling> AtEnd(const LogViews& logs) {
     const SpanIndex& index = logs.ledger().index();
+    const auto& [emitted, accounted, held] = applications;
     std::uint64_t waiting = 0;
     std::uint32_t fine = 0;
     std::vector<std::pair<core::Fingerprint, std::uint32_t>> suspects;
@@ -128,14 +202,32 @@ struct TraceCompleteness {
     const bool owed = !core_nodes.empty();  // without a core, no export can be served
     if (waiting > 0 && owed) {
       const std::string problem = std::to_string(waiting) + " spans are neither confirmed nor dropped at the end";
-      rulings.push_back(served > 0 ? JudgeSlow(settle, problem, 2 * waiting, served)
-                                   : JudgeWaiting(settle, "exporters", problem));
+      rulings.push_back(Served() > 0 ? JudgeSlow(settle, problem, 2 * waiting, Served())
+                                     : JudgeWaiting(settle, "exporters", problem));
     }
     if (pipeline.programs.nodes > 0) rulings.push_back(JudgePrograms(index));
     return rulings;
   }
 
  private:
+  static constexpr core::TrueTime kAfterThisEvent = core::TrueTime::min();
+
+  Ruling MayHaveLost(LastCopies::Family family) {
+    copies.family = family;
+    alarm = kAfterThisEvent;
+    return Ruling::Noted();
+  }
+  Ruling Accept(core::NodeId node, core::Index slot) {
+    if (copies.family == LastCopies::Family::kSlots)
+      copies.acceptors[node].slots.Mark(static_cast<std::uint32_t>(slot.value));
+    return Ruling::Noted();
+  }
+  Ruling Cover(core::NodeId node, core::Index index) {
+    copies.acceptors[node].base = std::max(copies.acceptors[node].base, index);
+    return Ruling::Noted();
+  }
+  [[nodiscard]] std::uint64_t Served() const { return closing ? closing->served : 0; }
+
   // Behind programs, `acknowledged` holds the spans that have reached the backend.
   [[gnu::cold]] Ruling JudgePrograms(const SpanIndex& index) const {
     const PipelineView::Losses losses = pipeline.LossesBeside(acknowledged);
@@ -156,11 +248,13 @@ struct TraceCompleteness {
     if (losses.missing > 0) problem += " (the first: " + pipeline.Describe(losses.first_missing, index) + ")";
     if (core_nodes.size() < pipeline.programs.nodes)
       return Ruling::Undecided(problem + ", but a node that was not healed may hold them");
-    return served > 0 ? JudgeSlow(settle, problem, absent, served) : JudgeWaiting(settle, "programs", problem);
+    if (Served() > 0) return JudgeSlow(settle, problem, absent, Served());
+    return JudgeWaiting(settle, "programs", problem);
   }
   Ruling Account(core::NodeId node, std::uint32_t span) {
-    accounted.Increment(span);
-    if (const std::uint64_t count = held[node][span]; count > 0) held[node].Set(span, count - 1);
+    applications.accounted.Increment(span);
+    Column& held = applications.held[node];
+    if (const std::uint64_t count = held[span]; count > 0) held.Set(span, count - 1);
     return Ruling::Noted();
   }
   // The first node that must hold the span and does not. A removed node receives no more spans.
@@ -172,15 +266,17 @@ struct TraceCompleteness {
     return facts::kNobody;
   }
   Ruling JudgeSuspect(const core::Fingerprint& content, std::uint32_t span, const LogViews& logs) {
+    const auto& [emitted, accounted, held] = applications;
     if (accounted[span] > emitted[span]) {
       return Ruling::Broken("the span ", content, " was emitted ", emitted[span], " times, confirmed or dropped ",
                             accounted[span], " times");
     }
     const core::NodeId node = MissingAt(span, logs);
     const std::string problem = core::Texts(node, " does not hold the acknowledged span ", content);
-    if (late.Has(span)) return JudgeSlow(settle, problem, 1, 1);
-    if (!at_closing || stored[node] <= (*at_closing)[node]) return JudgeUnconverged(settle, problem);
-    return JudgeSlow(settle, problem, logs.ledger().index().size() - stored[node], stored[node] - (*at_closing)[node]);
+    if (closing && closing->late.Has(span)) return JudgeSlow(settle, problem, 1, 1);
+    if (!closing || stored[node] <= closing->stored[node]) return JudgeUnconverged(settle, problem, kMissingOnNode);
+    return JudgeSlow(settle, problem, logs.ledger().index().size() - stored[node],
+                     stored[node] - closing->stored[node]);
   }
 };
 
@@ -196,7 +292,7 @@ void Accepted(Story& story) { TellStored(story, 3); }
 void Rejected(Story& story) { TellStored(story, 2); }
 REGISTER_INVARIANT(
     "trace-completeness", TraceCompleteness,
-    "after settling, every span is accounted for, and each acknowledged one is stored once per core node",
+    "every span is accounted for, and an acknowledged one is never lost and reaches each healthy node once, in time",
     "Alpern & Schneider, Defining liveness, with a time bound", facts::SpanEmitted, facts::SpanConfirmed,
     facts::SpanDropped, facts::SpanAcknowledged, facts::SpanStored, facts::StoreEmptied, facts::Crashed, facts::InCore,
     facts::TimeToSettle, facts::Closing, facts::Restarted, facts::BehindPrograms, facts::ExportAcknowledged,

@@ -84,7 +84,9 @@ struct Application {
         break;
     }
     ExportDue(env);
-    AnnounceLevel(env);
+    facts::ExporterLevel level = Level();
+    level.retried = timer.kind == ApplicationTimer::Kind::kRetry;
+    env.Announce(level);
   }
 
   // Starts no new work. Running operations continue, and their spans are exported as they end, without batching
@@ -144,9 +146,12 @@ struct Application {
     env.Arm(ApplicationTimer{kind}, {after, after});
   }
 
+  [[nodiscard]] facts::ExporterLevel Level() const {
+    return {exporter.held() + finished.size(), exporter.sending.has_value(), exporter.pauses()};
+  }
   template <class Env>
   void AnnounceLevel(Env& env) {
-    env.Announce(facts::ExporterLevel{exporter.held() + finished.size(), exporter.sending.has_value()});
+    env.Announce(Level());
   }
 
   // Only one export is in flight, and a batch is cut only when it can be sent. Spans accumulate meanwhile, so a slow
@@ -203,14 +208,16 @@ struct Application {
   template <class Env>
   void Replay(Env& env) {
     const tracing::Batch& batch = env.config().traffic->recorded[Share(env)[replayed++]].batch;
-    for (const tracing::SpanSummary& span : batch.spans()) AnnounceEmitted(span, env);
+    for (const tracing::SpanSummary& span : batch.spans())
+      AnnounceEmitted(span, span.valid ? span.start_nanos : 0, env);
     exporter.Enqueue(batch, finished.size(), env);
     ArmRecorded(env);
   }
 
   template <class Env>
-  static void AnnounceEmitted(const tracing::SpanSummary& span, Env& env) {
-    env.Announce(facts::SpanEmitted{span.content, ToFact(span.trace), span.id.value, span.parent.value});
+  static void AnnounceEmitted(const tracing::SpanSummary& span, std::uint64_t recorded_start, Env& env) {
+    env.Announce(
+        facts::SpanEmitted{span.content, ToFact(span.trace), span.id.value, span.parent.value, recorded_start});
   }
 
   // --- generated traffic --------------------------------------------------------
@@ -274,7 +281,7 @@ struct Application {
                                 .name = ServiceNumber(env),
                                 .kind = 2,  // server
                                 .trace_state = tracing::FormatTracestate(received->state)};
-    env.Announce(facts::ChildStarted{ToFact(span.trace), id.value, span.parent.value, origin});
+    env.Announce(facts::ChildStarted{ToFact(span.trace), id.value, span.parent.value, origin, env.wall()});
     received->context.parent = id;
     CallOthers(tree, *std::move(received), {origin.request, id.value}, env);
     if (generated.early_reports) Emit(span, env);
@@ -324,7 +331,7 @@ struct Application {
   template <class Env>
   [[gnu::noinline]] void Emit(const tracing::GeneratedSpan& span, Env& env) {
     const tracing::SpanSummary summary = tracing::SummaryOf(service, span);
-    AnnounceEmitted(summary, env);
+    AnnounceEmitted(summary, 0, env);
     if (exporter.queued + finished.size() >= env.config().traffic->exporter.max_queue) {
       env.Announce(facts::SpanDropped{summary.content, facts::DropReason::kQueueFull});
       return;

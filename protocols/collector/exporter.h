@@ -57,6 +57,7 @@ struct Exporter {
   }
 
   bool busy() const { return sending.has_value() || !queue.empty(); }
+  [[nodiscard]] bool pauses() const { return sending && sending->pausing; }
   std::uint64_t held() const { return queued + (sending ? sending->batch.spans().size() : 0); }
 
   // Queues a batch. `waiting` spans are held elsewhere but count towards the same bound. A batch that is sent

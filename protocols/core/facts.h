@@ -123,7 +123,8 @@ struct LossesAllowed {
   std::uint32_t parts_per_billion{};
 };
 // How long a correct run may need after the storm (sim/time_bounds.h), and how long the scenario gives it. Announced at
-// the start of the run. Announced again when a core has healed, since faults may have effects that outlast the storm.
+// the start of the run. Announced again when a core has healed, since faults may have effects that outlast the storm,
+// and whenever a run without `run.settle` gets more time.
 struct TimeToSettle {
   core::Duration needed{};  // until every client or exporter is served; 0: unknown
   core::Duration given{};
@@ -134,6 +135,7 @@ struct TimeToSettle {
 struct BehindTiers {};
 
 // The run ends soon. Any state that some node of the core has reached by now must reach the whole core by the end.
+// If the run then gets more time, it has another closing phase, which replaces this one.
 struct Closing {};
 // The health of the whole run, announced periodically and at its end. It describes no particular node.
 struct Vitals {
@@ -152,12 +154,18 @@ struct Backlog {
   std::uint64_t items{};
   std::uint64_t limit{};  // from the node's configuration
 };
+// How long before its parent a span may be stamped. Announced once, at the start, and only if the scenario limits that.
+struct SkewAllowed {
+  static constexpr bool kOptional = true;  // see variants.h
+  core::Duration skew{};
+  operator Backlog() const { return {}; }  // NOLINT(google-explicit-constructor)
+};
 inline constexpr NodeId kNobody{0xFFFFFFFF};
 
 using Engine = std::variant<SpanCarried, ContextCarried, Crashed, Restarted, Halted, InCore, ProbeSent, ProbeAnswered,
                             Vitals, Closing, Invoked, Returned, Abandoned, LinearizabilityPromised,
                             SequentialConsistencyPromised, SessionGuaranteesPromised, LossesAllowed, TimeToSettle,
-                            BehindTiers, Backlog, Timely, LateRequest, DiskReplaced, Calm, CalmEnded>;
+                            BehindTiers, Backlog, Timely, LateRequest, DiskReplaced, Calm, CalmEnded, SkewAllowed>;
 
 // A node that reports its backlogs.
 template <class N>

@@ -20,6 +20,7 @@
 #include <variant>
 #include <vector>
 
+#include "protocols/core/broadcast.h"
 #include "protocols/core/check.h"
 #include "protocols/core/env.h"
 #include "protocols/core/handler.h"
@@ -106,6 +107,50 @@ struct Held {
   }
 };
 
+// Like Held, for messages. A broadcast to consecutive nodes is stored once.
+template <class Sent>
+class HeldBroadcasts {
+ public:
+  bool empty() const { return size_ == 0; }
+  std::size_t size() const { return size_; }
+
+  void Add(List<Sent>& from, std::uint64_t until) {
+    if (from.empty()) return;
+    Run* last = nullptr;
+    for (Sent& sent : from) {
+      if (last != nullptr && Number(sent.to) == Number(last->first.to) + last->count &&
+          IsSameBroadcast(last->first.message, sent.message)) {
+        ++last->count;
+      } else {
+        last = &runs_.outputs.emplace_back(Run{std::move(sent), 1});
+      }
+    }
+    size_ += from.size();
+    from.clear();
+    runs_.marks.push_back({until, runs_.size()});
+  }
+  template <class Leave>
+  void Release(std::uint64_t synced, Leave&& leave) {
+    runs_.Release(synced, [&](Run& run) {
+      size_ -= run.count;
+      for (; run.count > 1; --run.count) {
+        Sent copy = run.first;
+        leave(copy);
+        run.first.to = NodeId{Number(run.first.to) + 1};
+      }
+      leave(run.first);
+    });
+  }
+
+ private:
+  struct Run {
+    Sent first;
+    std::uint32_t count;
+  };
+  Held<Run> runs_;
+  std::size_t size_ = 0;
+};
+
 template <class N>
 struct Files {};
 template <HasFiles N>
@@ -126,7 +171,7 @@ struct Host {
   std::uint64_t synced = 0;           // records known to be durable; at most written()
   // Outputs that wait for a sync. A sync releases them by kind: facts, then messages, then replies.
   Held<typename N::Fact> held_facts;
-  Held<Sent> held_messages;
+  std::conditional_t<kHasBroadcasts<typename N::Message>, HeldBroadcasts<Sent>, Held<Sent>> held_messages;
   Held<Replied> held_replies;
   std::uint64_t draws = 0;
   [[no_unique_address]] Files<N> files{};

@@ -430,6 +430,8 @@ void Resolver::ReadQuiet(const faultline::scenarios::Quiet& from, sim::Plan& to)
 void Resolver::ReadSettle(const std::string& text, LoadedScenario& to) {
   constexpr std::string_view kUnit = " timeouts";
   constexpr std::uint64_t kMost = 10'000;
+  to.plan.settles_until_done = text.empty() || text == kSettleUntilDone;
+  if (to.plan.settles_until_done) return;
   if (!text.ends_with(kUnit)) return Read("run.settle", text, core::ParseDuration, to.plan.settle);
   const absl::StatusOr<std::uint64_t> count = core::ParseCount(text.substr(0, text.size() - kUnit.size()));
   if (!count.ok() || *count < 1 || *count > kMost) {

@@ -83,6 +83,9 @@ struct Origin {
   bool built_in = false;   // the files of its programs are embedded too
 };
 
+// The default of run.settle.
+inline constexpr std::string_view kSettleUntilDone = "auto";
+
 struct LoadedScenario {
   Scenario proto;  // as written, --set applied
   Origin origin;

@@ -254,8 +254,8 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
   if (!plan->maelstrom.empty()) ReadMaelstrom(scenario, reader);
   CheckSpellingOfTargets(to.plan, reader);
   for (sim::FaultPlan& fault : to.plan.faults) fault.targets = NodesOfTargets(fault.targets, *plan);
-  plan->settles_until_served =
-      (scenario.workload().has_client() || !plan->maelstrom.empty()) && scenario.run().settle().empty();
+  if (scenario.workload().has_client() || !plan->maelstrom.empty())
+    plan->settles_until_served = std::exchange(to.plan.settles_until_done, false);
   plan->max_calls = scenario.run().max_calls() == 0 ? kDefaultMaxCalls : scenario.run().max_calls();
   if (plan->max_calls > kMostCalls) reader.Problem("run.max_calls", "want at most 10^12");
 

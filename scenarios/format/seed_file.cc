@@ -276,6 +276,8 @@ SeedFile SeedFileOf(const LoadedScenario& scenario, const sim::Report& report, c
   file.set_name(scenario.plan.name);
   file.set_seed(std::to_string(report.seed));
   *file.mutable_scenario() = scenario.proto;
+  if (scenario.plan.settles_until_done)
+    file.mutable_scenario()->mutable_run()->set_settle(std::string(kSettleUntilDone));
   if (!input.empty()) file.mutable_scenario()->mutable_traces()->set_source("input");
   // A replay would take a swarm's idle faults for typed ones, and call the run inconclusive.
   const auto is_idle = [](const sim::FaultReport& fault) { return fault.effects == 0; };
@@ -356,6 +358,8 @@ absl::StatusOr<LoadedSeed> Resolve(SeedFile proto, Locations where, const std::s
   loaded.platform = proto.platform();
   loaded.scenario = *std::move(scenario);
   sim::Plan& plan = loaded.scenario.plan;
+  // Releases up to commit 92c520c9 settled for exactly 10 s by default. Later seed files name their time to settle.
+  if (loaded.scenario.proto.run().settle().empty()) plan.settles_until_done = false;
   Reader reader(loaded.scenario.where);
   if (proto.name().empty()) reader.Problem("name", "want the scenario's name");
   reader.Value("seed", proto.seed(), core::ParseCount, loaded.seed);

@@ -192,6 +192,12 @@ absl::Status Set(std::string_view assignment, Message& message, Locations& locat
     return Bad(option + ": want UTF-8 text without control characters");
   const absl::Status done = Descend(message, path, value);
   if (!done.ok()) return Bad(option + ": " + Printable(std::string(done.message())));
+  // Without spans, a limit on them would be an error.
+  auto* scenario = dynamic_cast<faultline::scenarios::Scenario*>(&message);
+  if (scenario != nullptr && path == "traces" && scenario->has_expect()) {
+    scenario->mutable_expect()->clear_max_dropped();
+    scenario->mutable_expect()->clear_max_clock_skew();
+  }
   locations.where[path] = option;
   return absl::OkStatus();
 }

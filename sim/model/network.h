@@ -205,6 +205,16 @@ class Network {
     return {fate.number, Flight::Outcome::kArrives};
   }
 
+  // The usual case of Send during a partition: a cut link that is otherwise plain. False: nothing was done.
+  bool CutPlainly(std::uint32_t from, std::uint32_t to, std::vector<std::uint64_t>& effects) {
+    if (!IsCut(from, to) || has_states_) return false;
+    ++counts_.sent;
+    ++PacketsOf(from, to);
+    ++counts_.cut;
+    ++effects[damage_[LinkIndex(from, to)].cut_by];
+    return true;
+  }
+
   // The names of the protocol's types of messages. They must outlive the network.
   void NameMessages(std::span<const std::string_view> names) { message_names_ = names; }
   // The number of this type. No message has the number of an unknown name.

@@ -6,11 +6,15 @@
 // need time to notice the change. A client that is cut off from that majority does not count, whether it waits or is
 // served.
 //
+// An exporter backs off for seconds after one failure, and nothing shows that the cluster is down meanwhile. So the
+// reported outage leaves out the last pause of a gap, in which no caller asked.
+//
 // This class only observes: it affects neither the run's decisions nor the digest.
 #pragma once
 
 #include <algorithm>
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 #include "protocols/core/facts.h"
@@ -33,22 +37,19 @@ class Service {
     using Step = CallerUpdate::Step;
     const CallerUpdate update = CallerUpdateOf(f);
     if (update.relay) return;
-    if (update.holds) Wait(update.waits, now, caller);
+    if (update.holds) {
+      SetWaits(update.waits, now, caller);
+      if (update.retried) SetAsks(update.waits, now, caller);
+      SetAsks(update.waits && !update.pauses, now, caller);
+    }
     if (update.step == Step::kServed || update.step == Step::kRefused) Served(now, caller);
   }
   void Crashed(std::uint32_t application, core::TrueTime now) { Wait(false, now, application); }
 
   // Whether this client or application waits, from now on.
   void Wait(bool waits, core::TrueTime now, std::uint32_t endpoint = 0) {
-    Caller& caller = callers_[endpoint];
-    if (caller.waits == waits) return;
-    caller.waits = waits;
-    const std::int32_t more = waits ? 1 : -1;
-    if (waiting_ == 0 || waiting_ + more == 0) EndGap(now);
-    waiting_ += more;
-    if (!caller.entitled) return;
-    if (entitled_waiting_ == 0 || entitled_waiting_ + more == 0) EndOwedGap(now);
-    entitled_waiting_ += more;
+    SetWaits(waits, now, endpoint);
+    SetAsks(waits, now, endpoint);
   }
   void Served(core::TrueTime now, std::uint32_t endpoint = 0) {
     EndGap(now);
@@ -83,17 +84,39 @@ class Service {
   struct Caller {
     bool waits = false;
     bool entitled = true;  // it reaches a healthy majority
+    bool asks = false;     // it waits, and does not back off
   };
 
+  void SetWaits(bool waits, core::TrueTime now, std::uint32_t endpoint) {
+    Caller& caller = callers_[endpoint];
+    if (caller.waits == waits) return;
+    caller.waits = waits;
+    const std::int32_t more = waits ? 1 : -1;
+    if (waiting_ == 0 || waiting_ + more == 0) EndGap(now);
+    waiting_ += more;
+    if (!caller.entitled) return;
+    if (entitled_waiting_ == 0 || entitled_waiting_ + more == 0) EndOwedGap(now);
+    entitled_waiting_ += more;
+  }
+  void SetAsks(bool asks, core::TrueTime now, std::uint32_t endpoint) {
+    if (std::exchange(callers_[endpoint].asks, asks) == asks) return;
+    if (asks && asking_ == 0) pause_until_ = now;
+    asking_ += asks ? 1 : -1;
+    if (asking_ == 0) pause_from_ = now;
+  }
+
   void EndGap(core::TrueTime now) {
-    const core::Duration gap = waiting_ > 0 ? now - gap_since_ : core::Duration{};
-    report_.waited += gap;
-    if (gap > recovery_timeout_) report_.unserved += gap;
-    if (gap > report_.longest) {
-      report_.longest = gap;
-      report_.longest_from = gap_since_.time_since_epoch();
-    }
-    gap_since_ = now;
+    const core::TrueTime since = std::exchange(gap_since_, now);
+    if (waiting_ == 0) return;
+    report_.waited += now - since;
+    CountOutage(since, pause_from_);
+    if (asking_ > 0) CountOutage(std::max(since, pause_until_), now);
+  }
+  void CountOutage(core::TrueTime from, core::TrueTime until) {
+    if (until - from > recovery_timeout_) report_.unserved += until - from;
+    if (until - from <= report_.longest) return;
+    report_.longest = until - from;
+    report_.longest_from = from.time_since_epoch();
   }
   void EndOwedGap(core::TrueTime now) {
     owed_ = OwedBy(now);
@@ -104,8 +127,10 @@ class Service {
   std::vector<Caller> callers_;  // by endpoint
   std::int32_t waiting_ = 0;
   std::int32_t entitled_waiting_ = 0;
-  core::TrueTime gap_since_{};   // the start of the current gap
-  core::TrueTime owed_since_{};  // the same, counting only entitled callers
+  std::int32_t asking_ = 0;
+  core::TrueTime pause_from_{}, pause_until_{};  // the last time in which no caller asked
+  core::TrueTime gap_since_{};                   // the start of the current gap
+  core::TrueTime owed_since_{};                  // the same, counting only entitled callers
   core::TrueTime owed_from_{};
   core::Duration owed_{};
   ServiceReport report_;

@@ -82,6 +82,9 @@ class Toured final : public Watched {  // NOLINT(cppcoreguidelines-virtual-class
   [[nodiscard]] bool GoesOn() const override { return world_.GoesOn(); }
   void JudgeVitals() override { world_.JudgeVitals(); }
   void JudgeEnd() override { world_.JudgeEnd(); }
+  void PreviewEnd(std::uint32_t nodes, sim::Report& report) override { world_.PreviewEnd(nodes, report); }
+  void SettleLonger() override { world_.SettleLonger(); }
+  bool BeginsClosing() override { return world_.BeginsClosing(); }
   [[nodiscard]] std::vector<std::pair<std::string, std::uint64_t>> Announced() const override {
     return world_.Announced();
   }

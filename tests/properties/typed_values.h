@@ -185,6 +185,7 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"Expect.violates", 8, "progress|election-safety|majority-serves"},
     {"Expect.pooled", 40, "true"},
     {"Expect.protocols", 10, "raft|gossip"},
+    {"Expect.max_clock_skew", 40, "0s|100ms|24h", "timestamp-causality"},
     {"Expect.max_dropped", 40, "0%|5%|100%", "span-delivery end-to-end-delivery"},
 });
 

@@ -110,7 +110,8 @@ TEST_F(HonestVerdicts, AShortSettleConvictsNoCorrectProtocol) {
   for (const std::string settle : {"100ms", "200ms"}) {
     EXPECT_THAT(Exits(2, "run leader_crash --seeds 1..30 --set run.settle=" + settle), HasSubstr(" 0 violated"));
   }
-  ExpectTheAdviceToHelp("run " + Field("slow-election.txtpb"));
+  ExpectTheAdviceToHelp("run " + Field("slow-election.txtpb") + " --set run.settle=10s");
+  Exits(0, "run " + Field("slow-election.txtpb"));
 }
 
 TEST_F(HonestVerdicts, AnsweredRequestsAndHeldPacketsAreNoBacklog) {

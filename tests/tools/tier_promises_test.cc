@@ -68,7 +68,8 @@ TEST(TierPromises, RemoteAcknowledgementsSurviveARegionWithoutRegional) {
 }
 
 TEST(TierPromises, ARejectedSpanIsNotLostByACrashOfItsSender) {
-  const std::string report = ExpectHolds("crash_wal_replay", {"traces.tiers[1].name=limit", "limit.max_span_size=60"});
+  const std::string report =
+      ExpectHolds("crash_wal_replay", {"traces.tiers[1].name=limit", "limit.max_span_size=60", "expect.max_dropped="});
   EXPECT_THAT(report, HasSubstr("lost at limit: rejected"));
   EXPECT_THAT(report, Not(HasSubstr("lost at gateway")));
 }

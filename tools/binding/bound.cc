@@ -192,7 +192,7 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
 }
 
 void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const CollectorsRun& run) {
-  *run.spans = tally.Counts();
+  *run.spans = tally.Counts(logs);
   if (run.tiers != nullptr) *run.tier_counts = run.tiers->Counts(logs.ledger());
   for (const tracing::RecordedExport& recorded : run.traffic->recorded)
     run.spans->read += recorded.batch.spans().size();
@@ -215,6 +215,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   // A single service calls no other, so it never starts a child span.
   if (job.traffic->generated.services < 2) run.silent.push_back(invariants::TagOf<facts::ChildStarted>());
   if (!plan->max_dropped) run.silent.push_back(invariants::TagOf<facts::LossesAllowed>());
+  if (!plan->max_clock_skew) run.silent.push_back(invariants::TagOf<facts::SkewAllowed>());
   if (!sim::IsTimely(*plan)) run.silent.push_back(invariants::TagOf<facts::Timely>());
   SilenceUnpromised(*plan, run.silent);
   std::optional<TierTally> tiers;

@@ -27,6 +27,7 @@
 #include "tools/views/explain_text.h"
 #include "tools/views/junit.h"
 #include "tools/views/report_text.h"
+#include "tools/views/span_report.h"
 #include "tools/views/terminal.h"
 
 namespace tools {
@@ -409,6 +410,7 @@ std::vector<TestCase> FuzzSession::TestCases() const {
       test.details = finding.target + ", seed " + std::to_string(finding.seed) + ": " + finding.steps + "\n" +
                      scenarios::ReadBeginning(folder + "/explain.txt", kMostTold);
     }
+    if (monitor == kOfCompleteness) AddSpanTotals(results_.spans, nullptr, test);
     cases.push_back(std::move(test));
   }
   AddUnsupported("fuzz", results_.unsupported, cases);

@@ -36,6 +36,7 @@
 #include "tools/views/debug_text.h"
 #include "tools/views/junit.h"
 #include "tools/views/report_text.h"
+#include "tools/views/span_report.h"
 #include "tools/views/terminal.h"
 
 namespace tools {
@@ -93,6 +94,24 @@ void Compare(Replayed& replayed) {
     replayed.explanation = now + " now, " + then + " when recorded";
     if (const std::string doubt = DoubtAbout(report); !doubt.empty()) replayed.explanation += "; " + doubt;
   }
+}
+
+// Releases up to commit 92c520c9 found a lost or missing span only at the end of a run. A violation that they recorded
+// is reproduced if the run reaches it when it is judged in their way.
+void TryWithoutAlarms(Experiment& experiment, Replayed& replayed) {
+  const sim::Report& report = replayed.report;
+  const scenarios::Expected& expected = replayed.expected;
+  if (!report.spans || !report.violation || report.violation->event >= expected.event) return;
+  experiment.scenario.plan.has_alarms = false;
+  absl::StatusOr<sim::Report> again = Run(experiment, {.seed = report.seed, .stop = &StopRequested()});
+  if (!again.ok() || !Violates(*again, expected.monitor) || core::ToHex(again->digest) != expected.digest) {
+    experiment.scenario.plan.has_alarms = true;
+    return;
+  }
+  const sim::Violation sooner = *report.violation;
+  replayed.report = *std::move(again);
+  Compare(replayed);
+  replayed.explanation += "; `run` now reports " + sooner.monitor + " at event " + Grouped(sooner.event);
 }
 
 // Commit e9ab0c9 wrote its version without the commit.
@@ -172,12 +191,14 @@ std::string JsonLine(const Replayed& replayed) {
 }
 
 // Expands each folder to its *.seed files, sorted by path. The extension is matched in any case.
-absl::StatusOr<std::vector<std::string>> SeedFiles(const std::vector<std::string>& paths) {
+absl::StatusOr<std::vector<std::string>> SeedFiles(const std::vector<std::string>& paths, bool allow_empty) {
   namespace fs = std::filesystem;
   std::vector<std::string> files;
   for (const std::string& path : paths) {
     std::error_code error;
-    if (!fs::is_directory(path, error)) {
+    const fs::file_type type = fs::status(path, error).type();
+    if (allow_empty && type == fs::file_type::not_found && !scenarios::HasEnding(path, ".seed")) continue;
+    if (type != fs::file_type::directory) {
       files.push_back(path);
       continue;
     }
@@ -280,11 +301,14 @@ void ReplaySession::ReplayOne(const std::string& file) {
   if (!report.ok()) return Refuse(file, report.status());
   Replayed replayed{scenarios::Printable(file), std::move(seed->expected), *std::move(report), Outcome::kChanged, ""};
   Compare(replayed);
+  TryWithoutAlarms(*experiment, replayed);
   TryNearbySeeds(*experiment, replayed);
   if (StopRequested()) return;
   if (replayed.outcome != Outcome::kReproduced && !Explain(*experiment, replayed)) return;
   if (replayed.outcome != Outcome::kReproduced) replayed.explanation += CorrectionsSince(*seed, replayed);
   replayed.explanation += RemarksOnPrograms(*seed, replayed);
+  if (const auto& spans = replayed.report.spans; spans && spans->lost > 0)
+    replayed.explanation += "; " + BriefLossText(SpanTotals::Of(*spans));
   WriteRecording(*experiment, seed->seed);
   Say(experiment->scenario.plan, replayed);
 }
@@ -364,7 +388,7 @@ void ReplaySession::PrintTotals() {
   if (files == 0 && !cases_.empty()) return;  // each run ended with an error
   if (files == 0) {
     cases_.push_back({"replay", "seed files", "", "there is none: nothing ran", ""});
-    Worsen(kInconclusive);
+    if (!options_.allow_empty) Worsen(kInconclusive);
   }
   if (options_.output.json || options_.output.quiet) return;
   std::string line = Grouped(files) + (files == 1 ? " file: " : " files: ");
@@ -396,7 +420,7 @@ int ReplaySession::Interrupted(const std::vector<std::string>& files, std::size_
 }  // namespace
 
 int ReplayCommand(const ReplayOptions& options) {
-  const absl::StatusOr<std::vector<std::string>> files = SeedFiles(options.paths);
+  const absl::StatusOr<std::vector<std::string>> files = SeedFiles(options.paths, options.allow_empty);
   const absl::Status outputs =
       CheckOutputs({{"--recording", options.recording}, {"--junit", options.junit}}, files.value_or(options.paths));
   if (!outputs.ok()) return PrintErrors(outputs);
@@ -430,6 +454,8 @@ void DescribeReplay(Command& command) {
   command.Add("--bisect", options.bisect,
               "for `git bisect run`: 0 holds, 1 violated as recorded, 125 anything else;\n"
               "--expect violated swaps 0 and 1, to find the commit with the fix");
+  command.Add("--allow-empty", options.allow_empty, "succeed if a folder is missing or has no seed files")
+      .Excludes({"--bisect"});
   command.Add("--recording", options.recording, "write every event of the first file's run");
   const auto read_event = [&options](const std::string& typed) {
     const absl::StatusOr<std::uint64_t> event = core::ParseCount(typed);
@@ -444,7 +470,7 @@ void DescribeReplay(Command& command) {
   command.SetFooter(
       "Examples:\n"
       "  faultline replay first.seed\n"
-      "  faultline replay tests/seeds --expect holds");
+      "  faultline replay tests/seeds --expect holds --allow-empty");
 }
 REGISTER_COMMAND(20, "replay", "Repeat recorded runs and compare the results", DescribeReplay);
 

@@ -38,6 +38,7 @@
 #include "tools/views/junit.h"
 #include "tools/views/report_json.h"
 #include "tools/views/report_text.h"
+#include "tools/views/span_report.h"
 #include "tools/views/story_text.h"
 #include "tools/views/terminal.h"
 
@@ -391,6 +392,7 @@ std::vector<TestCase> RunSession::TestCases() const {
     } else if (total.inconclusive != total.no_occasion) {
       test.skipped = "inconclusive in " + std::to_string(total.inconclusive - total.no_occasion) + " runs";
     }
+    if (name == kOfCompleteness) AddSpanTotals(summary_.spans, &plan_, test);
     cases.push_back(std::move(test));
   }
   AddUnsupported(plan_.name, summary_.unsupported, cases);

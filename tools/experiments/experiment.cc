@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <exception>
+#include <functional>
 #include <new>
 #include <string_view>
 #include <utility>
@@ -19,6 +20,7 @@
 #include "sim/fault.h"
 #include "tools/experiments/caveats.h"
 #include "tools/experiments/confirmation.h"
+#include "tools/experiments/hints.h"
 #include "tools/experiments/notes.h"
 #include "tools/experiments/validation.h"
 #include "tools/experiments/verdict.h"
@@ -272,6 +274,8 @@ absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& 
     }
     return report;
   }
+  sim::RunExtras extras = request.extras;
+  extras.is_pending = std::bind_front(IsPending, std::cref(experiment.scenario.plan));
   const Job job{.plan = &experiment.scenario.plan,
                 .seed = request.seed,
                 .traffic = experiment.traffic,
@@ -285,7 +289,7 @@ absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& 
                 .causes = request.causes,
                 .fresh = request.fresh,
                 .history = request.history,
-                .extras = request.extras,
+                .extras = std::move(extras),
                 .caveats = CaveatsOf(experiment),
                 .span_observer = request.span_observer};
   core::ThisThreadsCheckContext() = {request.seed, 0};
@@ -300,6 +304,7 @@ absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& 
     absl::StatusOr<sim::Report> report = job.plan->programs ? RunConfirmed(entry, job) : entry(job);
     if (!report.ok()) return report;
     report->notes.insert(report->notes.begin(), experiment.notes.begin(), experiment.notes.end());
+    if (request.extras.seeks_causes && !request.fresh) AddHints(experiment, request, *report);
     Judge(experiment.scenario.plan, *report);
     return report;
   } catch (const std::bad_alloc&) {

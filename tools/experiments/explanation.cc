@@ -237,7 +237,7 @@ class Explainer {
         constexpr std::uint64_t kFar = std::uint64_t{1} << 63;
         // Nodes draw at startup, before the first event, so re-randomising everything needs another seed.
         const RunRequest request =
-            after_event == 0 ? RunRequest{.seed = kFar + number}
+            after_event == 0 ? RunRequest{.seed = kFar + number, .extras = {.seeks_causes = false}}
                              : RunRequest{.seed = seed_, .fresh = sim::FreshChoices{after_event, kFar + number}};
         violated += Violates(Run(hurried, request), violation().monitor);
       }

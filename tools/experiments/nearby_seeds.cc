@@ -10,7 +10,8 @@ std::optional<std::uint64_t> NearbyViolatingSeed(const Experiment& experiment, s
   const std::uint64_t seeds = experiment.scenario.plan.programs ? kSeedsOfPrograms : kSeeds;
   std::uint64_t events = 0;
   for (std::uint64_t i = 1; i <= seeds && events < kMostEvents && !(stop != nullptr && *stop); ++i) {
-    const absl::StatusOr<sim::Report> report = Run(experiment, {.seed = seed + i, .stop = stop});
+    const absl::StatusOr<sim::Report> report =
+        Run(experiment, {.seed = seed + i, .stop = stop, .extras = {.seeks_causes = false}});
     if (!report.ok()) return std::nullopt;
     if (Violates(*report, monitor)) return seed + i;
     events += report->events;

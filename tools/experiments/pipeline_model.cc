@@ -103,6 +103,7 @@ scenarios::Scenario WithTiersForPrograms(const scenarios::LoadedScenario& progra
   model.clear_expect();
   auto& expect = *model.mutable_expect();
   expect.set_max_dropped(programs.proto.expect().max_dropped());
+  expect.set_max_clock_skew(programs.proto.expect().max_clock_skew());
   *(programs.plan.violates == kDeliveryOfPrograms ? expect.mutable_violates() : expect.add_holds()) =
       InvariantInModel(kDeliveryOfPrograms, programs.plan);
   return model;
@@ -153,6 +154,7 @@ absl::StatusOr<PipelineModel> ModelOfPrograms(const Experiment& programs) {
   absl::StatusOr<Experiment> experiment = Prepare(*std::move(tiers), "");
   if (!experiment.ok()) return experiment.status();
   experiment->scenario.plan.settle = scenario.plan.settle;  // "20 timeouts" would differ
+  experiment->scenario.plan.settles_until_done = scenario.plan.settles_until_done;
   std::vector<PipelineModel::Node> nodes = NodesInModel(scenario.plan, experiment->scenario.plan);
   return PipelineModel{*std::move(experiment), *std::move(imported), std::move(nodes)};
 }

@@ -22,7 +22,7 @@ bool Agree(const std::vector<sim::Checkpoint>& one, const std::vector<sim::Check
   });
 }
 
-// Runs on a new thread, whose memory has other addresses than the caller's.
+// Runs on a new thread, whose memory has other addresses than the caller's, and may reuse that of a finished worker.
 absl::StatusOr<sim::Report> RunNearby(const Experiment& experiment, const RunRequest& request) {
   absl::StatusOr<sim::Report> report = absl::UnknownError("");
   std::jthread([&] { report = Run(experiment, request); }).join();
@@ -36,7 +36,7 @@ bool BeginsTheSame(const Experiment& experiment, const sim::Report& report) {
   if (!drawn.ok()) return true;
   std::uint64_t& most = drawn->scenario.plan.max_events;
   most = std::min(most, report.programs ? kCheapEventsOfPrograms : kCheapEvents);
-  const absl::StatusOr<sim::Report> again = Run(*drawn, {.seed = report.seed});
+  const absl::StatusOr<sim::Report> again = RunNearby(*drawn, {.seed = report.seed, .extras = {.seeks_causes = false}});
   if (!again.ok()) return !IsNotDeterministic(again.status());
   const bool whole = again->cut_short == report.cut_short;
   return Agree(report.ladder, again->ladder) && (!whole || again->digest == report.digest);

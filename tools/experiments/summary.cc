@@ -81,6 +81,7 @@ void Summary::Add(const sim::Report& report) {
   if (report.tiers && !report.configuration) AddTierCounts(*report.tiers, tiers ? *tiers : tiers.emplace());
   if (report.transactions)
     AddTransactionCounts(*report.transactions, transactions ? *transactions : transactions.emplace());
+  if (report.spans) spans.Add(SpanTotals::Of(*report.spans));
   parameters.Add(report.drawn);
   if (!report.known_gap.empty()) ++known_gaps[report.known_gap];
   core::Absorb(digests, report.digest);

@@ -17,6 +17,7 @@
 #include "sim/report.h"
 #include "sim/roles.h"
 #include "tools/experiments/parameter_coverage.h"
+#include "tools/tallies/span_totals.h"
 
 namespace tools {
 
@@ -82,6 +83,7 @@ struct Summary {
   sim::AssertionCounts assertions{};
   // Victims by kind of fault, then by role and phase. Unlike `coverage`, it also holds a protocol's own names.
   std::map<std::string, std::map<std::pair<std::string_view, std::string_view>, std::uint64_t>> cells{};
+  SpanTotals spans{};
 
   void Add(const sim::Report& report);
   // The invariants that applied to every run, must make checks, and made none.

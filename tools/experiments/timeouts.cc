@@ -38,6 +38,15 @@ std::optional<std::string> Enough(const Protocol& protocol, sim::Plan plan, core
 
 }  // namespace
 
+void LengthenTimeouts(const Protocol& protocol, core::Duration answer, sim::Plan& plan) {
+  for (std::size_t tried = 0; tried < protocol.parameters.size(); ++tried) {
+    const core::Needs needs = protocol.needs(plan);
+    const auto enough = needs.answer.value_or(answer) < answer ? Enough(protocol, plan, answer) : std::nullopt;
+    if (!enough) return;
+    ValueOf(needs, protocol, plan) = *enough;
+  }
+}
+
 std::string ShortTimeout(const Protocol& protocol, const sim::Plan& plan, core::Duration answer) {
   const core::Needs needs = protocol.needs ? protocol.needs(plan) : core::Needs{};
   if (!needs.answer || *needs.answer >= answer) return "";

@@ -259,6 +259,10 @@ absl::Status CheckLosses(const scenarios::LoadedScenario& scenario) {
   const sim::Plan& plan = scenario.plan;
   const bool named =
       plan.violates == kRule || std::find(plan.holds.begin(), plan.holds.end(), kRule) != plan.holds.end();
+  if (plan.max_clock_skew && !scenario.traces && !scenario.proto.has_swarm()) {
+    return absl::InvalidArgumentError(
+        scenario.where.Error("expect.max_clock_skew", "without a `traces` block there are no spans to stamp"));
+  }
   std::string problem;
   if (named && !plan.max_dropped)
     problem = "span-delivery judges this share of spans: \"0%\" allows none to be dropped";

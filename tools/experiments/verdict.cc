@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/programs/report.h"
+#include "tools/binding/backstops.h"
 #include "tools/experiments/caveats.h"
 #include "tools/support/exit_code.h"
 
@@ -63,6 +64,7 @@ std::optional<sim::Shortfall> FallsShort(const sim::Plan& plan, const sim::Repor
   if (named || !monitor.no_occasion) return shortfall;
   if (!NothingStruck(plan, report) || AimedBlindly(plan)) return std::nullopt;
   shortfall.text += ", and no fault had an effect";
+  if (plan.typed_faults > 0) shortfall.text += ": give faults[0] another kind, other targets or more time";
   return shortfall;
 }
 
@@ -124,6 +126,16 @@ RunVerdict VerdictOf(const sim::Plan& plan, const sim::Report& report) {
   };
   verdict.exit_code = std::ranges::all_of(verdict.shortfalls, is_excused) ? kAsExpected : kInconclusive;
   return verdict;
+}
+
+bool IsPending(const sim::Plan& plan, sim::Report report) {
+  if (std::ranges::count(report.monitors, sim::Outcome::kViolated, &sim::MonitorReport::outcome) > 0) return false;
+  DropIdleBackstops(plan, report);
+  const RunVerdict verdict = VerdictOf(plan, report);
+  return verdict.exit_code == kInconclusive &&
+         std::ranges::any_of(verdict.shortfalls, [](const sim::Shortfall& shortfall) {
+           return shortfall.unfinished || std::ranges::count(kOfHealedCore, shortfall.monitor) > 0;
+         });
 }
 
 void Judge(const sim::Plan& plan, sim::Report& report) {

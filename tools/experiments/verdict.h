@@ -30,6 +30,9 @@ struct RunVerdict {
 // A pure function of the plan's expectations and the run's observations.
 RunVerdict VerdictOf(const sim::Plan& plan, const sim::Report& report);
 
+// Whether the run would be inconclusive because of work that more time to settle may finish.
+bool IsPending(const sim::Plan& plan, sim::Report report);
+
 // Records the verdict in the report. It changes no invariant's result.
 void Judge(const sim::Plan& plan, sim::Report& report);
 int ExitCodeOf(const sim::Plan& plan, const sim::Report& report);

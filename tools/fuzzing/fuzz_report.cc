@@ -19,6 +19,7 @@
 #include "tools/views/json_fields.h"
 #include "tools/views/parameter_text.h"
 #include "tools/views/report_text.h"
+#include "tools/views/span_report.h"
 
 namespace tools {
 namespace {
@@ -220,7 +221,8 @@ int CodeWithoutViolations(const FuzzResults& results) {
 std::string FuzzText(const FuzzResults& results, const Style& style, bool verbose) {
   std::string text = "fuzz          " + Grouped(results.runs) + " runs  " + Grouped(results.as_expected) +
                      " as expected  " + Grouped(results.violated) + " violated  " + Grouped(results.inconclusive) +
-                     " inconclusive  " + Grouped(results.events) + " events\n";
+                     " inconclusive  " + (results.spans.lost > 0 ? BriefLossText(results.spans) + "  " : "") +
+                     Grouped(results.events) + " events\n";
   if (results.missed > 0)
     text += "  " + style.Bad("missed") + "      " + Grouped(results.missed) +
             " runs without the violation that their scenario expects\n";
@@ -228,7 +230,7 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
     text += "  known gap   " + Grouped(runs) + " of them: " + scenarios::Printable(reason) + "\n";
   for (const auto& [reason, runs] : results.unsupported)
     text += "  unsupported " + Count(runs, "run") + ": " + reason + "\n";
-  text += AssertionLines(results.assertions);
+  text += AssertionLines(results.assertions) + SpanLines(results.spans, nullptr);
   text += "  repeated    " + Grouped(results.repeated) + " runs, to the same digests\n";
   text += CoverageText(results, style, verbose);
   if (verbose) text += UnmetText(results);
@@ -256,6 +258,7 @@ std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldW
   if (!results.unsupported.empty()) WriteReasons(out, "unsupported", results.unsupported);
   WriteAssertions(results.assertions, out);
   more(out);
+  WriteSpanTotals(results.spans, out);
   out.EndObject();
   return out.Take() + "\n";
 }

@@ -95,6 +95,26 @@ void PrintAssertions(const sim::AssertionCounts& counts, Proto& proto) {
   }
 }
 
+void PrintSpans(const SpanTotals& totals, faultline::tools::Spans& proto) {
+  proto.set_runs(totals.runs);
+  proto.set_runs_with_loss(totals.runs_with_loss);
+  proto.set_spans(totals.spans);
+  proto.set_lost(totals.lost);
+  proto.set_traces(totals.traces);
+  proto.set_incomplete_traces(totals.incomplete_traces);
+  proto.set_children(totals.children);
+  proto.set_early_children(totals.early_children);
+  proto.set_most_early_ns(static_cast<std::uint64_t>(totals.most_early.count()));
+}
+
+SpanTotals ParseSpans(const faultline::tools::Spans& proto) {
+  const core::Duration most_early{
+      static_cast<std::int64_t>(std::min<std::uint64_t>(proto.most_early_ns(), INT64_MAX / 2))};
+  return {proto.runs(),     proto.runs_with_loss(), proto.spans(),
+          proto.lost(),     proto.traces(),         proto.incomplete_traces(),
+          proto.children(), proto.early_children(), most_early};
+}
+
 void ParseTargets(const Proto& proto, FuzzResults& results) {
   for (const auto& one : proto.traits()) {
     Traits& traits = results.traits[{one.target(), one.monitor()}];
@@ -124,6 +144,7 @@ void FuzzResults::Add(const std::string& protocol, const sim::Report& report) {
   if (report.programs && !report.programs->unsupported.empty())
     ++unsupported[scenarios::Printable(report.programs->unsupported)];
   if (report.programs) sim::AddAssertionCounts(report.programs->assertions, assertions);
+  if (report.spans) spans.Add(SpanTotals::Of(*report.spans));
   digests = Sum(digests, report.digest);
   for (const sim::MonitorReport& monitor : report.monitors) {
     Judged& total = judged[monitor.name];
@@ -248,6 +269,7 @@ std::string PrintFuzzResults(const FuzzResults& results) {
   }
   PrintTargets(results, proto);
   PrintAssertions(results.assertions, proto);
+  if (results.spans.runs > 0) PrintSpans(results.spans, *proto.mutable_spans());
   return scenarios::PrintText(proto);
 }
 
@@ -302,6 +324,7 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
   for (const auto& one : proto.assertion())
     results.assertions[{one.kind(), one.name()}] = {one.held(), one.failed(), one.runs()};
   ParseTargets(proto, results);
+  results.spans = ParseSpans(proto.spans());
   return results;
 }
 
@@ -355,6 +378,7 @@ absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b) {
     sum = {sum.runs + canary.runs, sum.found + canary.found};
   }
   sim::AddAssertionCounts(b.assertions, joined.assertions);
+  joined.spans.Add(b.spans);
   KeepFirstOfEachKind(joined);
   return joined;
 }

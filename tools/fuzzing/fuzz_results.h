@@ -14,6 +14,7 @@
 #include "sim/report.h"
 #include "tools/experiments/parameter_coverage.h"
 #include "tools/fuzzing/traits.h"
+#include "tools/tallies/span_totals.h"
 
 namespace tools {
 
@@ -77,6 +78,7 @@ struct FuzzResults {
   std::map<Kind, Canary> canaries;  // of the targets that expect a violation
   std::map<std::string, std::uint64_t> unsupported{};  // runs of programs, by reason
   sim::AssertionCounts assertions{};
+  SpanTotals spans{};
 
   void Add(const std::string& protocol, const sim::Report& report);
   // Counts the run for its target. `expected` is the invariant that the scenario expects to be violated, or empty.

@@ -76,6 +76,7 @@ Setup DefaultSetup(const Job& job, sim::Plan& plan) {
   setup.silent = {TagOf<facts::SessionGuaranteesPromised>(), TagOf<facts::Vitals>(), TagOf<facts::Timely>()};
   for (const invariants::FactTag fact : invariants::internal::kTagsOf<Fact>) setup.silent.push_back(fact);
   if (!plan.max_dropped) setup.silent.push_back(TagOf<facts::LossesAllowed>());
+  if (!plan.max_clock_skew) setup.silent.push_back(TagOf<facts::SkewAllowed>());
   setup.Announces<facts::LibraryStarted, facts::LibraryFailed, facts::DiskBetrayed, facts::RestartSucceeded,
                   facts::RestartFailed, facts::AssertionHeld, facts::AssertionFailed>();
   return setup;

@@ -21,10 +21,11 @@ constexpr core::Duration kLongestCollectorBackOff = std::chrono::seconds(45);
 struct PipelineTally {
   SpanTally spans;
   invariants::PipelineView view;
-  invariants::Column arrived;
+  invariants::SpanSet arrived;
+  const invariants::LogViews* logs = nullptr;  // of the panel; null: no span was emitted
 
   [[nodiscard]] sim::SpanCounts Counts() const {
-    sim::SpanCounts counts = spans.Counts();
+    sim::SpanCounts counts = logs != nullptr ? spans.Counts(*logs) : spans.Counts();
     counts.stored = arrived.Count();
     const invariants::PipelineView::Losses losses = view.LossesBeside(arrived);
     if (losses.refused > 0) counts.dropped["refused"] += losses.refused;
@@ -39,6 +40,7 @@ struct PipelineCounter {
 
   template <class F>
   invariants::Ruling On(core::NodeId node, const F& f, const invariants::LogViews& logs) {
+    tally->logs = &logs;
     tally->spans.On(node, f, logs);
     if constexpr (std::is_same_v<F, facts::ExportAcknowledged>) tally->view.exports.push_back({f});
     if constexpr (std::is_same_v<F, facts::SpanConfirmed>) tally->view.Confirm(logs.ledger().span());

@@ -8,6 +8,7 @@
 #include "scenarios/swarm/swarm.h"
 #include "tools/shrinking/candidates.h"
 #include "tools/shrinking/edits.h"
+#include "tools/shrinking/plainest.h"
 #include "tools/shrinking/reduce_tiers.h"
 #include "tools/shrinking/trials.h"
 
@@ -111,11 +112,13 @@ class Search {
         least_(std::move(least)),
         outcome_(outcome),
         progress_(progress),
-        originals_(AlsoWithLeastCounts(outcome.first.file)),
+        origin_(outcome.first),
         passes_(Passes()),
         descent_{outcome.first} {}
 
   void Go() {
+    TryPlainest();
+    originals_ = AlsoWithLeastCounts(origin_.file);
     const std::uint64_t reserve = options_.max_events / kPartForPolish;
     for (;;) {
       const std::uint64_t limit = Budget() - reserve;
@@ -135,6 +138,23 @@ class Search {
 
  private:
   // --- the schedule ---
+
+  // If a plain version has the violation, the search starts from it, so no later pass brings a fault back.
+  void TryPlainest() {
+    constexpr std::uint64_t kPartForPlainest = 4, kSeeds = 2;
+    trials_.set_limit(options_.max_events / kPartForPlainest);
+    const Versions versions = scenarios::PlainestVersions(origin_.file);
+    const auto make = [&](std::size_t place) {
+      return WithSeed(versions[place / kSeeds], SeedOf(origin_.file) + place % kSeeds);
+    };
+    auto found = trials_.First(versions.size() * kSeeds, make, Longest() + 1, [&](const Shrunk& version) {
+      return Cost(version) < Cost(origin_) || version.file.windows().empty();
+    });
+    if (!found) return;
+    outcome_.last = origin_ = std::move(found->second);
+    descent_ = {origin_};
+    progress_(outcome_);
+  }
 
   // In the order of their first turns.
   std::vector<Pass> Passes() {
@@ -189,7 +209,7 @@ class Search {
   }
 
   void StartOver() {
-    descent_ = {outcome_.first, trials_.charged(), trials_.charged()};
+    descent_ = {origin_, trials_.charged(), trials_.charged()};
     passes_ = Passes();
   }
 
@@ -424,7 +444,7 @@ class Search {
 
   bool MayAdopt(const Shrunk& version) {
     constexpr std::uint64_t kCheckedOneIn = 8;
-    if (version.events > outcome_.first.events) return false;
+    if (version.events > std::max(outcome_.first.events, origin_.events)) return false;
     // Under the same seed, a lucky version rarely stops being one.
     if (!descent_.lasts && version.file.seed() == best().file.seed() && ++descent_.unchecked % kCheckedOneIn != 1)
       return true;
@@ -447,7 +467,8 @@ class Search {
   const std::vector<core::Parameter> least_;
   ShrinkOutcome& outcome_;
   const std::function<void(const ShrinkOutcome&)>& progress_;
-  const Versions originals_;
+  Shrunk origin_;  // of every descent
+  Versions originals_;
   std::vector<Pass> passes_;
   Descent descent_;
   std::uint64_t effort_ = 1;       // of the current turn

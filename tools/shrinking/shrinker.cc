@@ -9,6 +9,7 @@
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/experiments/verdict.h"
+#include "tools/shrinking/plainest.h"
 #include "tools/shrinking/program_shrinker.h"
 #include "tools/shrinking/search.h"
 #include "tools/shrinking/signature.h"
@@ -58,6 +59,7 @@ absl::StatusOr<ShrinkOutcome> Begin(const SeedFile& file) {
   ShrinkOutcome outcome;
   outcome.monitor = report->violation->monitor;
   outcome.signature = SignatureOf(*report->violation);
+  outcome.kind = report->violation->kind;
   outcome.runs = 1;
   outcome.events = report->events;
   for (const RequestsAs requests : {RequestsAs::kParts, RequestsAs::kLoad}) {
@@ -71,6 +73,10 @@ absl::StatusOr<ShrinkOutcome> Begin(const SeedFile& file) {
   *outcome.last.file.mutable_scenario()->mutable_faults() = file.scenario().faults();
   outcome.first = outcome.last;
   if (Violates(RunFile(outcome.last.file, UINT64_MAX), outcome.monitor)) return outcome;
+  // The run may have lasted until the violation only because other invariants were still undecided.
+  outcome.last.file.mutable_scenario()->mutable_expect()->clear_holds();
+  outcome.first = outcome.last;
+  if (Violates(RunFile(outcome.last.file, UINT64_MAX), outcome.monitor)) return outcome;
   return absl::InternalError("internal error: " + file.name() +
                              " holds when it is replayed from its recorded schedule\n  this is a bug in faultline: " +
                              "please report this text with the seed file");
@@ -81,6 +87,23 @@ constexpr std::uint32_t kRareSeeds = 200;  // used if fewer than kRarelyViolated
 constexpr std::uint32_t kRarelyViolated = 5;
 constexpr std::uint64_t kMostEventsOfRare = 20'000;  // longer runs get only kWeighedSeeds
 constexpr std::size_t kMostAblated = 12;             // parts
+
+// Whether a plain run fails the same check. The cause's own load may have shrunk too far to show that.
+bool HappensWithoutFaults(const Shrunk& cause, ShrinkOutcome& wanted, trials::Runner& trials) {
+  constexpr std::size_t kSeeds = 3;
+  const absl::StatusOr<sim::Report> report = RunFile(cause.file, UINT64_MAX);
+  if (!Violates(report, wanted.monitor)) return false;
+  wanted.signature = SignatureOf(*report->violation);
+  wanted.kind = report->violation->kind;
+  std::vector<SeedFile> versions = scenarios::PlainestVersions(cause.file);
+  std::erase_if(versions, [](const SeedFile& version) { return !version.windows().empty(); });
+  versions.push_back(scenarios::WithOrdinaryLoad(cause.file));
+  const auto make = [&](std::size_t place) {
+    return WithSeed(versions[place / kSeeds], trials::SeedOf(cause.file) + place % kSeeds);
+  };
+  return trials.First(versions.size() * kSeeds, make, 4 * cause.events + 10'000, [](const Shrunk&) { return true; })
+      .has_value();
+}
 
 }  // namespace
 
@@ -170,6 +193,10 @@ Counterfactuals Ablate(const Shrunk& cause, const std::string& monitor, const Sh
       }
       ablation.parts.push_back({part, place, count(scenarios::WithoutParts(file, part, place, place + 1))});
     }
+  }
+  const auto seems_needed = [](const Counterfactual& one) { return one.part == Part::kWindow && one.without == 0; };
+  if (std::ranges::any_of(ablation.parts, seems_needed) && HappensWithoutFaults(cause, spent, trials)) {
+    for (Counterfactual& one : ablation.parts) one.is_avoidable = one.part == Part::kWindow;
   }
   return ablation;
 }

@@ -1,6 +1,7 @@
 // Shrinker: searches for the smallest cause of a violation.
 //
-// It removes parts of a seed file, and keeps each version whose run still violates the same invariant. It removes
+// It removes parts of a seed file, and keeps each version whose run still fails the same check of the same invariant.
+// It first tries no faults, no loss and little load (plainest.h). Then it removes
 // halves first, then smaller pieces, down to single parts (delta debugging; Zeller & Hildebrandt, "Simplifying and
 // isolating failure-inducing input", 2002).
 //
@@ -50,7 +51,8 @@ struct ShrinkOutcome {
   bool finished = false;     // nothing smaller was found; false: out of budget, or stopped
   // Only for programs, whose runs are too slow to repeat: `last` as Recorded would return it.
   std::optional<scenarios::SeedFile> recorded{};
-  std::string signature{};  // that every version of a protocol's run must have; see signature.h. Empty: any
+  std::string signature{};              // that every version of a protocol's run must have; see signature.h. Empty: any
+  std::optional<std::uint32_t> kind{};  // likewise: which of the invariant's checks fails (sim::Violation)
 };
 
 // Converts a run, made with a trail, to a seed file without expectations. Client requests, application exports and
@@ -78,6 +80,7 @@ struct Counterfactual {
   scenarios::Part part{};
   std::size_t place = 0;
   std::uint32_t without = 0;
+  bool is_avoidable = false;  // a fault, although a run without any has the violation under another load
 };
 struct Counterfactuals {
   std::uint32_t seeds = 0;

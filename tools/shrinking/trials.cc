@@ -48,7 +48,7 @@ absl::StatusOr<sim::Report> RunFile(SeedFile file, std::uint64_t most) {
   sim::Plan& plan = experiment->scenario.plan;
   plan.max_events = std::min(plan.max_events, most);
   const core::CatchChecks catcher;  // Run turns the exception into a status
-  return Run(*experiment, {.seed = seed});
+  return Run(*experiment, {.seed = seed, .extras = {.seeks_causes = false}});
 }
 
 std::uint64_t SeedOf(const SeedFile& file) { return std::stoull(file.seed()); }
@@ -94,6 +94,7 @@ Runner::Trial Runner::Try(const Make& make, std::size_t index, std::uint64_t mos
   std::uint64_t events = report->events + sim::ExtraCostOf(*report);
   if (!Violates(*report, outcome_.monitor)) return {events};
   if (!outcome_.signature.empty() && SignatureOf(*report->violation) != outcome_.signature) return {events};
+  if (outcome_.kind.value_or(report->violation->kind) != report->violation->kind) return {events};
   if (StopFlawsOf(*report).Exceeds(allowed_flaws_)) return {events};
   if (needs_faults_) {
     const absl::StatusOr<sim::Report> calm = RunWithoutFaults(make(index), 2 * most);  // a fault may save events

@@ -308,7 +308,8 @@ Trial Trials::Simulate(std::vector<std::string> sets) {
   Trial trial{.seed = scenario->seed, .sets = std::move(sets), .load = scenario->plan.storm};
   const auto experiment = Prepare(*std::move(scenario), "");
   if (!experiment.ok()) return Fail(experiment.status());
-  const auto report = tools::Run(*experiment, {.seed = trial.seed, .stop = &StopRequested()});
+  const auto report =
+      tools::Run(*experiment, {.seed = trial.seed, .stop = &StopRequested(), .extras = {.seeks_causes = false}});
   if (!report.ok()) return Fail(report.status());
   CountSpans(*report, trial);
   trial.struck = Struck(experiment->scenario.plan, *report);

@@ -15,10 +15,14 @@ SpanTally::~SpanTally() = default;
 void SpanTally::On(core::NodeId node, const facts::SpanEmitted&, const Logs& logs) {
   ++counts_.emitted;
   ++held_[node];
+  waiting_[node].Mark(logs.ledger().span());
   counts_.duplicates += !emitted_.Mark(logs.ledger().span());
   counts_.traces += traces_.Mark(logs.ledger().index().trace());
 }
-void SpanTally::On(core::NodeId node, const facts::SpanConfirmed&, const Logs&) { --held_[node]; }
+void SpanTally::On(core::NodeId node, const facts::SpanConfirmed&, const Logs& logs) {
+  --held_[node];
+  waiting_[node].Remove(logs.ledger().span());
+}
 void SpanTally::On(core::NodeId, const facts::SpanAcknowledged&, const Logs& logs) {
   counts_.acknowledged += acknowledged_.Mark(logs.ledger().span());
 }
@@ -27,15 +31,17 @@ void SpanTally::On(core::NodeId node, const facts::SpanStored&, const Logs& logs
 }
 void SpanTally::On(core::NodeId node, const facts::InCore&, const Logs& logs) { core_.insert(logs.StoreOf(node)); }
 
-void SpanTally::On(core::NodeId node, const facts::SpanDropped& f, const Logs&) {
+void SpanTally::On(core::NodeId node, const facts::SpanDropped& f, const Logs& logs) {
   ++dropped_[static_cast<std::size_t>(f.reason)];
   --held_[node];
+  waiting_[node].Remove(logs.ledger().span());
 }
 
 // After a crash, a node stores its spans again from its journal. The spans that an application held are lost.
 void SpanTally::On(core::NodeId node, const facts::Crashed&, const Logs& logs) {
   if (!logs.store_is_shared()) stored_[node] = {};
   dropped_[static_cast<std::size_t>(facts::DiscardReason::kCrash)] += std::exchange(held_[node], 0);
+  waiting_[node] = {};
 }
 
 void SpanTally::On(core::NodeId node, const facts::StoreEmptied&, const Logs&) { stored_[node] = {}; }
@@ -50,10 +56,42 @@ sim::SpanCounts SpanTally::Counts() const {
   if (members_) std::erase_if(owed, [&](core::NodeId node) { return !members_->membership.Contains(node); });
   const auto& stores = stored_.values;
   if (owed.empty() || core::Number(*owed.rbegin()) >= stores.size()) return counts;
-  stores[core::Number(*owed.begin())].ForEach([&](std::uint32_t span, std::uint64_t) {
-    counts.stored += std::ranges::all_of(owed, [&](core::NodeId node) { return stores[core::Number(node)].Has(span); });
-  });
+  invariants::SpanSet everywhere = stores[core::Number(*owed.begin())];
+  for (const core::NodeId node : owed) everywhere.Intersect(stores[core::Number(node)]);
+  counts.stored = everywhere.Count();
   return counts;
+}
+
+sim::SpanCounts SpanTally::Counts(const Logs& logs) const {
+  const invariants::SpanLedger& ledger = logs.ledger();
+  sim::SpanCounts counts = Counts();
+  invariants::SpanSet incomplete;
+  LostSpans(ledger).ForEach([&](std::uint32_t span) {
+    ++counts.lost;
+    counts.incomplete_traces += incomplete.Mark(ledger.index().TraceOf(span)) ? 1 : 0;
+  });
+  counts.children = ledger.stamps.counts.children;
+  counts.early_children = ledger.stamps.counts.early;
+  counts.most_early = ledger.stamps.counts.most_early;
+  return counts;
+}
+
+// A span that its application gave up is not lost if an earlier attempt stored it.
+invariants::SpanSet SpanTally::LostSpans(const invariants::SpanLedger& ledger) const {
+  invariants::SpanSet lost;
+  if (ledger.has_tiers) {
+    emitted_.ForEach([&](std::uint32_t span) {
+      invariants::ForEachDestination(ledger.all, [&](facts::Destinations destination) {
+        if (ledger.spans.Peek(span)->FateAt(destination) == invariants::SpanLedger::Fate::kLost) lost.Mark(span);
+      });
+    });
+    return lost;
+  }
+  lost = emitted_;
+  lost.Subtract(acknowledged_);
+  for (const invariants::SpanSet& store : stored_.values) lost.Subtract(store);
+  for (const invariants::SpanSet& waiting : waiting_.values) lost.Subtract(waiting);
+  return lost;
 }
 
 }  // namespace tools

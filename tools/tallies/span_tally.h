@@ -14,6 +14,7 @@
 #include "invariants/column.h"
 #include "invariants/log_view.h"
 #include "invariants/node_set.h"
+#include "invariants/span_set.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/fingerprint_map.h"
 #include "protocols/core/variants.h"
@@ -63,14 +64,19 @@ class SpanTally {
   void On(core::NodeId, const F&, const Logs&) {}
 
   sim::SpanCounts Counts() const;
+  // With the lost spans and the timestamps, for which it needs the logs that observed the facts.
+  [[nodiscard]] sim::SpanCounts Counts(const Logs& logs) const;
 
  private:
+  [[nodiscard]] invariants::SpanSet LostSpans(const invariants::SpanLedger& ledger) const;
+
   Logs own_logs_;
   sim::SpanCounts counts_;
   std::array<std::uint64_t, facts::kDiscardReasonNames.size()> dropped_{};
   invariants::ByNode<std::uint64_t> held_;  // by application: neither confirmed nor dropped
-  invariants::Column emitted_, acknowledged_, traces_;
-  invariants::ByNode<invariants::Column> stored_;
+  invariants::SpanSet emitted_, acknowledged_, traces_;
+  invariants::ByNode<invariants::SpanSet> waiting_;  // the spans of `held_`
+  invariants::ByNode<invariants::SpanSet> stored_;
   std::set<core::NodeId> core_;
   std::optional<facts::MembershipAdopted> members_;  // the latest; none: the protocol announces no membership
   std::set<std::uint64_t> broken_;                   // requests

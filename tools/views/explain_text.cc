@@ -30,6 +30,7 @@ std::string Arrow(std::uint64_t from, std::uint64_t to, const char* one, const c
 // Classifies a part by how often the violation occurs without it: never, less often, or as often.
 std::string_view AblationLabel(const Counterfactual& part, const Counterfactuals& ablation) {
   constexpr std::uint32_t kFew = 3;  // with fewer violations, zero is often chance
+  if (part.without == 0 && part.is_avoidable) return "avoidable";
   if (part.without == 0 && ablation.with_all < kFew) return "too rare to tell";
   if (part.without == 0) return "necessary";
   return part.without < ablation.with_all ? "contributing" : "irrelevant under most seeds";

@@ -120,6 +120,11 @@ void Write(const sim::SpanCounts& spans, Writer& out) {
   out.Whole("duplicates", spans.duplicates);
   out.Whole("acknowledged", spans.acknowledged);
   if (spans.broken_traces > 0) out.Whole("broken_traces", spans.broken_traces);
+  out.Whole("lost", spans.lost);
+  out.Whole("incomplete_traces", spans.incomplete_traces);
+  out.Whole("children", spans.children);
+  out.Whole("early_children", spans.early_children);
+  out.Time("most_early_ns", spans.most_early);
   out.EndObject();
 }
 

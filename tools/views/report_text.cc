@@ -18,6 +18,7 @@
 #include "tools/views/debug_text.h"
 #include "tools/views/parameter_text.h"
 #include "tools/views/programs_report.h"
+#include "tools/views/span_report.h"
 #include "tools/views/tier_report.h"
 #include "tools/views/transaction_report.h"
 
@@ -51,15 +52,19 @@ std::string VerdictWords(const sim::Plan& plan, const sim::Report& report) {
     words += ", as expected";
   }
   if (report.missed) words += ", but " + plan.violates + " was to be violated";
-  for (const sim::MonitorReport& monitor : report.monitors) {  // `pooled` allows this in one run
-    if (report.outcome == sim::Outcome::kHolds && monitor.judged == 0 &&
-        std::ranges::count(plan.holds, monitor.name) > 0)
-      words += ", but " + monitor.name + " was not checked";
+  std::vector<std::string> unchecked;  // `pooled` allows this in one run
+  for (const sim::MonitorReport& monitor : report.monitors) {
+    const bool is_required =
+        plan.holds.empty() ? !monitor.no_occasion : std::ranges::count(plan.holds, monitor.name) > 0;
+    if (report.outcome == sim::Outcome::kHolds && monitor.judged == 0 && is_required) unchecked.push_back(monitor.name);
   }
+  if (unchecked.size() == 1) words += ", but " + unchecked.front() + " was not checked";
+  if (unchecked.size() > 1) words += ", but " + Count(unchecked.size(), "invariant") + " were not checked";
   const sim::Shortfall* of_run = ShortfallOf(report, "");
   if (const std::string& why = of_run != nullptr ? of_run->text : report.cut_short; !why.empty())
     words += ": " + scenarios::Printable(why);
   if (!report.excused.empty()) words += ", excused: " + report.excused;
+  if (report.spans && report.spans->lost > 0) words += "; " + BriefLossText(SpanTotals::Of(*report.spans));
   return words;
 }
 
@@ -76,6 +81,8 @@ std::string MonitorLine(const sim::Report& report, const sim::MonitorReport& mon
   if (monitor.judged == 0 && !says_why) return line + style.Doubtful("  never judged") + "\n";
   const sim::Shortfall* shortfall = ShortfallOf(report, monitor.name);
   if (says_why) line += "  " + scenarios::Printable(shortfall != nullptr ? shortfall->text : monitor.explanation);
+  if (monitor.name == kOfCompleteness && report.spans && report.spans->lost > 0)
+    line += (says_why ? "; " : "  ") + style.Doubtful(BriefLossText(SpanTotals::Of(*report.spans)));
   return line + "\n";
 }
 
@@ -120,9 +127,9 @@ std::string RequestsLine(const sim::RequestCounts& r) {
 }
 
 // Availability is the share of waiting time in which answers came within the protocol's recovery timeout. Exporters
-// back off for longer than that, so for them only the longest outage is printed.
+// back off for longer than that, so for them only the longest outage is printed, if it exceeds that timeout.
 std::string ServiceLine(const sim::ServiceReport& s, bool exporters) {
-  if (s.waited.count() == 0) return "";
+  if (s.waited.count() == 0 || (exporters && s.unserved.count() == 0)) return "";
   constexpr std::int64_t kPerMille = 1000;
   const std::int64_t served =
       kPerMille - static_cast<std::int64_t>(static_cast<__int128>(kPerMille) * s.unserved.count() / s.waited.count());
@@ -237,7 +244,8 @@ std::string CoverageText(const Summary& summary, CoverageAxes axes) {
   return text + EmptyCells(summary, axes);
 }
 
-std::string MonitorTotalLine(const std::string& name, const MonitorTotal& total, const Style& style) {
+std::string MonitorTotalLine(const std::string& name, const Summary& summary, const Style& style) {
+  const MonitorTotal& total = summary.monitors.at(name);
   std::string verdicts = Grouped(total.holds) + " hold";
   if (total.violated != 0) verdicts += ", " + Grouped(total.violated) + " violated";
   const std::uint64_t inconclusive = total.inconclusive - total.no_occasion;
@@ -248,6 +256,7 @@ std::string MonitorTotalLine(const std::string& name, const MonitorTotal& total,
   if (total.never_had_occasion()) return line + ": " + scenarios::Printable(total.why_no_occasion) + "\n";
   if (total.judged == 0) return line + style.Doubtful("  never judged") + "\n";
   if (total.least_judged == 0 && inconclusive != 0) line += style.Doubtful("  judged nothing in some runs");
+  if (name == kOfCompleteness && summary.spans.lost > 0) line += "  " + style.Doubtful(BriefLossText(summary.spans));
   return line + "\n";
 }
 
@@ -293,11 +302,11 @@ std::string SummaryLine(const sim::Plan& plan, const Summary& summary) {
   return Padded(plan.name, kNameWidth) + Count(summary.runs, "run") + "  " + Grouped(summary.as_expected) +
          " as expected  " + Grouped(summary.violated) + " violated  " + Grouped(summary.inconclusive) +
          " inconclusive  " + (summary.excused > 0 ? Grouped(summary.excused) + " excused  " : "") +
-         Count(summary.events, "event") + "\n";
+         (summary.spans.lost > 0 ? BriefLossText(summary.spans) + "  " : "") + Count(summary.events, "event") + "\n";
 }
 
 // The outcomes of the requests, spans or transactions.
-std::string LoadLines(const sim::Report& report) {
+std::string LoadLines(const sim::Plan& plan, const sim::Report& report) {
   std::string text;
   if (report.programs) text += Label("programs") + ProgramsText(*report.programs) + "\n";
   if (report.programs) text += AssertionLines(report.programs->assertions);
@@ -308,6 +317,7 @@ std::string LoadLines(const sim::Report& report) {
             Seconds(report.behind->length) + " from " + Seconds(report.behind->from) + "\n";
   }
   if (report.spans) text += report.tiers ? TierLines(*report.tiers) : SpansLines(*report.spans);
+  if (report.spans) text += SpanLines(SpanTotals::Of(*report.spans), &plan);
   if (report.spans && report.spans->broken_traces > 0)
     text += Label("broken") + Count(report.spans->broken_traces, "trace") + ", by damaged headers\n";
   if (report.transactions) text += TransactionLines(*report.transactions);
@@ -327,7 +337,7 @@ std::string NoteLines(const Summary& summary) {
   return text;
 }
 
-std::string LoadLines(const Summary& summary) {
+std::string LoadLines(const sim::Plan& plan, const Summary& summary) {
   std::string text;
   if (summary.starts > 0)
     text += Label("programs") + Count(summary.starts, "start") + ", " + Count(summary.calls, "call") + "\n";
@@ -335,6 +345,7 @@ std::string LoadLines(const Summary& summary) {
   for (const auto& [reason, runs] : summary.unsupported)
     text += Label("unsupported") + Count(runs, "run") + ": " + scenarios::Printable(reason) + "\n";
   if (summary.tiers) text += TierLines(*summary.tiers);
+  text += SpanLines(summary.spans, &plan);
   if (summary.transactions) text += TransactionLines(*summary.transactions);
   if (summary.halted > 0) text += Label("halted") + Count(summary.halted, "node") + ": they cannot trust their disks\n";
   for (const auto& [reason, runs] : summary.known_gaps) {
@@ -394,7 +405,7 @@ std::string BriefRunText(const sim::Plan& plan, const sim::Report& report, const
   Summary totals;
   totals.Add(report);
   return VerdictLine(plan, report, style) + FirstLines(violated + undecided + unchecked) + TotalLines(totals, style) +
-         LoadLines(report) + FirstLines(NoteLines(report)) + Label("digest") + core::ToHex(report.digest) + "\n";
+         LoadLines(plan, report) + FirstLines(NoteLines(report)) + Label("digest") + core::ToHex(report.digest) + "\n";
 }
 
 std::string BriefSeedLine(const sim::Report& report, const Style& style) {
@@ -409,13 +420,13 @@ std::string BriefSummaryText(const sim::Plan& plan, const Summary& summary, cons
   std::string violated, inconclusive;
   for (const auto& [name, total] : summary.monitors) {
     if (total.violated > 0) {
-      violated += MonitorTotalLine(name, total, style);
+      violated += MonitorTotalLine(name, summary, style);
     } else if (summary.inconclusive > 0 && total.inconclusive > total.no_occasion) {
-      inconclusive += MonitorTotalLine(name, total, style);
+      inconclusive += MonitorTotalLine(name, summary, style);
     }
   }
   return SummaryLine(plan, summary) + FirstLines(violated + inconclusive) + TotalLines(summary, style) +
-         LoadLines(summary) + FirstLines(NoteLines(summary)) + Label("digest") +
+         LoadLines(plan, summary) + FirstLines(NoteLines(summary)) + Label("digest") +
          core::ToHex(summary.digests.Finished()) + " of all runs\n";
 }
 
@@ -432,7 +443,7 @@ std::string RunText(const sim::Plan& plan, const sim::Report& report, const Styl
   }
   text += MessagesLine(report.messages);
   text += DiskLines(report.disk, report.halted);
-  text += LoadLines(report) + NoteLines(report);
+  text += LoadLines(plan, report) + NoteLines(report);
   if (!report.announced.empty()) text += AnnouncedLines(report.announced);
   if (report.configuration) text += Label("drawn") + core::ToHex(*report.configuration) + "\n";
   return text + Label("digest") + core::ToHex(report.digest) + "\n";
@@ -470,14 +481,14 @@ std::string SeedLine(const sim::Plan& plan, const sim::Report& report, const Sty
 
 std::string SummaryText(const sim::Plan& plan, const Summary& summary, const Style& style) {
   std::string text = SummaryLine(plan, summary);
-  for (const auto& [name, total] : summary.monitors) text += MonitorTotalLine(name, total, style);
+  for (const auto& [name, total] : summary.monitors) text += MonitorTotalLine(name, summary, style);
   std::string label = "faults";
   for (const auto& [kind, total] : summary.faults) text += FaultTotalLine(std::exchange(label, ""), kind, total, style);
   label = "announced";
   for (const auto& [name, total] : summary.announced) {
     text += FactTotalLine(std::exchange(label, ""), name, total, style);
   }
-  text += MessagesLine(summary.messages) + LoadLines(summary) + NoteLines(summary);
+  text += MessagesLine(summary.messages) + LoadLines(plan, summary) + NoteLines(summary);
   if (plan.pooled) text += CoverageText(summary, CoverageAxesOf(plan.protocol));
   if (const auto protocol = Catalog().find(plan.protocol);
       protocol != Catalog().end() && !summary.parameters.met.empty()) {

@@ -137,9 +137,11 @@ struct Vote {
 };
 enum class State : std::uint8_t { kLooking, kFollowing, kLeading };
 struct Notification {
+  static constexpr bool kBroadcast = true;
   std::uint64_t round{};
   State state{};
   Vote vote;
+  bool operator==(const Notification&) const = default;
 };
 
 // --- sessions -----------------------------------------------------------------------------

@@ -21,7 +21,8 @@ struct SpanEmitted {
   core::Fingerprint content;
   TraceId trace;
   std::uint64_t span;
-  std::uint64_t parent;  // 0: none
+  std::uint64_t parent;            // 0: none
+  std::uint64_t recorded_start{};  // of a valid span of a recorded trace, in nanoseconds since 1970; otherwise 0
 };
 enum class DropReason : std::uint8_t {
   kQueueFull,
@@ -37,7 +38,9 @@ struct SpanDropped {
 // How many spans the application believes it holds, queued or in an unanswered export. Announced after every change.
 struct ExporterLevel {
   std::uint64_t held;
-  bool waits{};  // for the answer to an export
+  bool waits{};    // for the answer to an export
+  bool pauses{};   // with `waits`: it backs off, so no attempt is on its way
+  bool retried{};  // it has just made another attempt, which a refused connection may already have ended
 };
 // The application has received the acknowledgement of this span.
 struct SpanConfirmed {
@@ -65,7 +68,8 @@ struct ChildStarted {
   TraceId trace;
   std::uint64_t span;
   std::uint64_t parent;
-  CallOrigin origin{};  // with a caller, this is the only child of the call that has just arrived
+  CallOrigin origin{};     // with a caller, this is the only child of the call that has just arrived
+  core::WallTime start{};  // the span's timestamp
 };
 
 }  // namespace facts

@@ -1,0 +1,32 @@
+// Health: the engine's view of the cluster between two events. An invariant gets it when its alarm is due
+// (invariants/invariant.h).
+#pragma once
+
+#include <cstdint>
+#include <functional>
+
+#include "absl/functional/function_ref.h"
+#include "protocols/core/fingerprint.h"
+#include "protocols/core/list.h"
+#include "protocols/core/types.h"
+
+namespace facts {
+
+struct Health {
+  // Members that are up, linked to one another and enough to serve, while all other members are silent. Empty: none.
+  core::List<core::NodeId> healthy;
+  core::TrueTime since{};  // no fault has begun, acted or ended since then
+  // How long an update may take to reach all healthy members. 0: the settings give no bound.
+  core::Duration spread_within{};
+  bool is_calm = false;          // no fault is open, and no other member will return
+  bool has_sound_quorum = true;  // false: injected faults have destroyed more disks than the protocol tolerates
+
+  using SpanVisitor = absl::FunctionRef<void(const core::Fingerprint& content)>;
+  // Visits the spans in all packets that are in flight.
+  std::function<void(SpanVisitor)> for_each_span_in_flight = [](SpanVisitor /*visit*/) {};
+  // Whether the node may have spans that it has not announced: it is down, or its outputs wait for a sync.
+  std::function<bool(core::NodeId)> may_hide_spans = [](core::NodeId /*node*/) { return false; };
+  std::uint32_t members = 0;
+};
+
+}  // namespace facts

@@ -1,0 +1,49 @@
+// Which members owe one another their data at this moment (facts::Health).
+//
+// A member that is half alive can hold the others up without any bug, for example as a leader that loses most packets.
+// So members count as healthy only while every other member is down, paused or cut off from them in both directions.
+#include <algorithm>
+
+#include "sim/engine.h"
+#include "sim/time_bounds.h"
+
+namespace sim {
+
+facts::Health Engine::HealthOfMembers() const {
+  facts::Health health;
+  for (const std::uint32_t node : HealthyMembers()) health.healthy.push_back(core::NodeId{node});
+  health.since = std::max(changed_at_, aftermath_until_);
+  health.spread_within = SpreadWithin(*plan_, {requests().sent, callers_.liveness.spans()});
+  health.is_calm =
+      !health.healthy.empty() && disturbances_ == 0 && (settling_ || health.healthy.size() == physics_.members);
+  health.has_sound_quorum = physics_.HasSoundQuorum();
+  health.members = physics_.members;
+  return health;
+}
+
+std::vector<std::uint32_t> Engine::HealthyMembers() const {
+  if (settling_) return core_;
+  const auto has_no_victim = [this](std::uint32_t place) {
+    return FaultKinds()[windows_[place].kind]->order || windows_[place].window.nodes.empty();
+  };
+  if (std::ranges::any_of(open_, has_no_victim) || !physics_.HasSoundQuorum()) return {};
+  const core::List<std::uint8_t> is_victim = Victims();
+  std::vector<std::uint32_t> healthy;
+  for (std::uint32_t node = 0; node < physics_.members; ++node) {
+    if (physics_.processes[node].attentive() && is_victim[node] == 0 && physics_.Intact(node)) healthy.push_back(node);
+  }
+  if (open_.empty() && healthy.size() == physics_.members) return healthy;
+  if (physics_.network.endpoints() > kMostEndpoints) return {};
+  healthy = LinkedMajority(std::move(healthy), physics_.members);
+  for (std::uint32_t other = 0; other < physics_.members; ++other) {
+    const Process& process = physics_.processes[other];
+    if (!process.up() || process.pauses > 0 || std::ranges::binary_search(healthy, other)) continue;
+    const auto is_cut = [&](std::uint32_t node) {
+      return physics_.network.IsCut(node, other) && physics_.network.IsCut(other, node);
+    };
+    if (!std::ranges::all_of(healthy, is_cut)) return {};
+  }
+  return healthy;
+}
+
+}  // namespace sim

@@ -1,0 +1,17 @@
+// Hints: names the settings that a failure depends on, after control runs have shown that it does.
+//
+// A setting is a suspect if it can keep a correct protocol from satisfying the failed invariant. It is named only if
+// the invariant holds once the setting is harmless. Unless it does harm only during faults, the run must also fail
+// without any fault, or the same change must cure other seeds that fail.
+#pragma once
+
+#include "sim/report.h"
+#include "tools/experiments/experiment.h"
+
+namespace tools {
+
+// Appends the hints to the explanations of the violated invariants, or else of the undecided ones. Runs of programs are
+// too slow for control runs, and get none.
+void AddHints(const Experiment& experiment, const RunRequest& request, sim::Report& report);
+
+}  // namespace tools

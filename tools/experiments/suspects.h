@@ -1,0 +1,22 @@
+// Suspects: the settings of a scenario that can keep a correct protocol from satisfying some invariants.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tools/experiments/experiment.h"
+
+namespace tools {
+
+struct SuspectSetting {
+  std::vector<std::string_view> monitors;
+  std::string text;                       // names the setting
+  std::function<void(Experiment&)> cure;  // makes the setting harmless
+  bool needs_faults = false;              // it may do no harm in a run without faults
+};
+
+std::vector<SuspectSetting> SuspectSettingsOf(const Experiment& experiment);
+
+}  // namespace tools

@@ -1,0 +1,26 @@
+// The words and JSON for lost spans and early timestamps, which all reports share.
+#pragma once
+
+#include <string>
+
+#include "sim/plan.h"
+#include "tools/tallies/span_totals.h"
+#include "tools/views/json_fields.h"
+#include "tools/views/junit.h"
+
+namespace tools {
+
+// The invariant whose row and JUnit case tell the losses.
+inline constexpr std::string_view kOfCompleteness = "trace-completeness";
+
+// "658 spans lost, 214 traces incomplete"
+std::string BriefLossText(const SpanTotals& totals);
+// The rows `lost` and `timestamps`. Each names the scenario's limit, or else the setting that would be one. `plan` is
+// null if the runs are of several scenarios.
+std::string SpanLines(const SpanTotals& totals, const sim::Plan* plan);
+// Appends the same to the output of a JUnit case.
+void AddSpanTotals(const SpanTotals& totals, const sim::Plan* plan, TestCase& test);
+// Writes nothing if no run had traces.
+void WriteSpanTotals(const SpanTotals& totals, FieldWriter& out);
+
+}  // namespace tools
