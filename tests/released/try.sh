@@ -21,7 +21,7 @@ corrected() {
   [ "$(grep -c 'a listed correction of applications' out)" = $# ] || fail "$(cat out)"
 }
 
-cp -R "$here/seeds" "$here/corpus" "$here/example" "$here/2879d015" "$work"
+cp -R "$here/seeds" "$here/corpus" "$here/example" "$here/2879d015" "$here/92c520c9" "$work"
 cd "$work"
 # DIVERGED is no failure: the same verdict, by other steps.
 "$build/faultline" replay seeds corpus/violations --progress never >out || :
@@ -41,6 +41,12 @@ grep -q '^fuzz  *20 runs  16 as expected  4 violated' out || fail "$(cat out)"
 for corpus in corpus ../corpus; do # a new campaign may share the folder
   "$build/faultline" fuzz --protocol raft --runs 1 --corpus $corpus >out 2>&1 || fail "$(cat out)"
 done
+cd ../92c520c9
+"$build/faultline" replay seeds corpus/violations --progress never >out || fail "$(cat out)"
+grep -q '^[0-9]* files: [0-9]* reproduced$' out || fail "$(cat out)"
+grep -q 'missing_span.seed .*now reports trace-completeness at event' out || fail "$(cat out)"
+"$build/faultline" merge joined corpus >out || [ $? = 1 ] || fail "$(cat out)"
+grep -q '^fuzz  *6 runs  0 as expected  6 violated' out || fail "$(cat out)"
 cd ..
 
 cmake --install "$build" --prefix "$work/installed" >log || fail "$(cat log)"
