@@ -17,6 +17,13 @@ namespace {
 
 constexpr std::string_view kTemporaryPrefix = ".faultline-partial-", kTemporaryPattern = "XXXXXX";
 
+// Reading the umask changes it for a moment, so that happens before any thread starts.
+const mode_t kUmask = [] {
+  const mode_t mask = ::umask(077);
+  ::umask(mask);
+  return mask;
+}();
+
 // Closes the file descriptor on destruction.
 class OpenFile {
  public:
@@ -95,13 +102,13 @@ bool HasEnding(std::string_view path, std::string_view ending) {
 }
 
 absl::Status WriteFile(const std::string& path, std::string_view bytes) {
-  constexpr mode_t kEveryone = 0644, kPermissions = 0777;
+  constexpr mode_t kEveryone = 0666, kPermissions = 0777;
   struct stat facts {};
   const bool exists = ::stat(path.c_str(), &facts) == 0;
   // Renaming over a device would remove the device.
   if (exists && !S_ISREG(facts.st_mode))
     return absl::InvalidArgumentError(path + ": cannot write: want a regular file");
-  const mode_t mode = exists ? facts.st_mode & kPermissions : kEveryone;
+  const mode_t mode = exists ? facts.st_mode & kPermissions : kEveryone & ~kUmask;
   std::string temporary = std::filesystem::path(path).replace_filename(kTemporaryPrefix).concat(kTemporaryPattern);
   OpenFile file(::mkostemp(temporary.data(), O_CLOEXEC));
   if (file.number() < 0) return Failed(path, "write");

@@ -185,6 +185,16 @@ std::string BytesPlaceholder(std::string_view bytes) {
 // `printed` is the character that Printable gives for `c`.
 bool SuitsFileText(char c, char printed) { return c == printed || c == '\n' || c == '\r' || c == '\t'; }
 
+// Like Printable, but a file may have the controls U+0080 to U+009F.
+std::string PrintableInFile(std::string_view text) {
+  std::string printed = Printable(text);
+  for (std::size_t i = 0; i + 1 < text.size(); ++i) {
+    if (text[i] == '\xC2' && (static_cast<unsigned char>(text[i + 1]) & 0xE0) == 0x80)
+      printed.replace(i, 2, text, i, 2);
+  }
+  return printed;
+}
+
 }  // namespace
 
 std::string HostName(const Viewpoint& viewpoint) {
@@ -198,11 +208,11 @@ absl::StatusOr<std::string> ExpandPlaceholders(std::string_view text, const View
 }
 
 bool IsFileText(std::string_view text) {
-  return std::equal(text.begin(), text.end(), Printable(text).begin(), SuitsFileText);
+  return std::equal(text.begin(), text.end(), PrintableInFile(text).begin(), SuitsFileText);
 }
 
 std::string AsFileText(std::string_view text) {
-  const std::string printed = Printable(text);
+  const std::string printed = PrintableInFile(text);
   std::string result;
   for (std::size_t i = 0; i < text.size(); ++i)
     result += SuitsFileText(text[i], printed[i]) ? std::string(1, text[i]) : BytesPlaceholder(text.substr(i, 1));

@@ -354,7 +354,11 @@ std::string Printable(std::string_view text) {
   std::string out;
   while (!text.empty()) {
     const std::size_t length = SequenceLength(text);
-    out += length == 0 || IsControl(text[0]) ? std::string("?") : std::string(text.substr(0, length));
+    const bool is_c1 =
+        length == 2 && text[0] == '\xC2' && static_cast<unsigned char>(text[1]) < 0xA0;  // U+0080..U+009F
+    // Callers rely on one mark for each byte.
+    out += length == 0 || IsControl(text[0]) || is_c1 ? std::string(is_c1 ? "??" : "?")
+                                                      : std::string(text.substr(0, length));
     text.remove_prefix(std::max<std::size_t>(1, length));
   }
   return out;
