@@ -2,6 +2,9 @@
 #
 #   docker build -t faultline . && docker run --rm faultline
 #   docker run --rm -v "$PWD:/here" -w /here faultline run my.txtpb
+#
+# Whole programs also need `docker run --security-opt seccomp=unconfined`, since the default profile refuses to turn
+# address randomisation off.
 FROM debian:12-slim
 COPY . /faultline
 RUN /faultline/tools/bootstrap && rm -rf /var/lib/apt/lists/*

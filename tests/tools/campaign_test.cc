@@ -42,6 +42,11 @@ TEST_F(CampaignCommand, PrintsTheTextForEachEngine) {
   EXPECT_GOLDEN("campaign/engines", [&](const std::string& line) { return harness::Exited(0, Campaign(line)); });
 }
 
+TEST_F(CampaignCommand, ContainersAllowTheCallsOfPrograms) {
+  EXPECT_THAT(Campaign("github maelstrom --runs 9 --image x").out, HasSubstr("--security-opt seccomp=unconfined"));
+  EXPECT_THAT(Campaign("kubernetes maelstrom --runs 9 --image x --claim c").out, HasSubstr("type: Unconfined"));
+}
+
 TEST_F(CampaignCommand, RefusesBadArgumentsAndWritesNothing) {
   EXPECT_GOLDEN("campaign/arguments", [&](const std::string& line) { return harness::Exited(3, Campaign(line)); });
   EXPECT_EQ(folder_.FileCount(), 1u);

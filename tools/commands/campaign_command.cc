@@ -93,7 +93,7 @@ absl::Status CheckEngine(const Options& options) {
 }
 
 // Loads the scenarios as `fuzz` will. The swarm stands for `all`, which includes it.
-absl::Status CheckTargets(const FuzzOptions& fuzz) {
+absl::Status CheckTargets(const FuzzOptions& fuzz, Fleet& fleet) {
   const bool swarm = fuzz.scenarios.empty() || fuzz.scenarios == std::vector<std::string>{"all"};
   for (const std::string& scenario : swarm ? std::vector<std::string>{"swarm"} : fuzz.scenarios) {
     for (const std::string& protocol : fuzz.protocols) {
@@ -102,6 +102,7 @@ absl::Status CheckTargets(const FuzzOptions& fuzz) {
     if (!fuzz.protocols.empty()) continue;
     absl::StatusOr<scenarios::LoadedScenario> loaded = Load(scenario, fuzz.sets);
     if (!loaded.ok()) return loaded.status();
+    fleet.runs_programs = fleet.runs_programs || loaded->plan.programs != nullptr;
     if (swarm) continue;  // it will run on other protocols than its own
     if (const auto prepared = Prepare(*std::move(loaded), ""); !prepared.ok()) return prepared.status();
   }
@@ -118,14 +119,15 @@ int Submit(const std::string& script) {
 }
 
 int Execute(const Options& options) {
-  if (const absl::Status checked = CheckTargets(options.fuzz); !checked.ok()) return PrintErrors(checked);
+  Fleet fleet = options.fleet;
+  if (const absl::Status checked = CheckTargets(options.fuzz, fleet); !checked.ok()) return PrintErrors(checked);
   if (options.engine == "github" && options.fleet.duration > std::chrono::hours(6) - kReserve) {
     PrintNote("--for: GitHub ends a job after 6h, including set-up and shrinking; use more --shards and less time");
   }
-  if (options.submit) return Submit(SlurmScript(options.fleet));
-  Print(options.engine == "slurm"    ? SlurmScript(options.fleet)
-        : options.engine == "github" ? GithubWorkflow(options.fleet)
-                                     : KubernetesManifest(options.fleet));
+  if (options.submit) return Submit(SlurmScript(fleet));
+  Print(options.engine == "slurm"    ? SlurmScript(fleet)
+        : options.engine == "github" ? GithubWorkflow(fleet)
+                                     : KubernetesManifest(fleet));
   return kAsExpected;
 }
 

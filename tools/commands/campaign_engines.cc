@@ -65,7 +65,7 @@ spec:
             - -c
             - |-
               @FUZZ@
-          resources: {requests: {cpu: '@JOBS@'}}
+          resources: {requests: {cpu: '@JOBS@'}}@SECURITY@
           volumeMounts: [{name: corpora, mountPath: /corpora}]
       volumes: [{name: corpora, persistentVolumeClaim: {claimName: '@CLAIM@'}}]
 ---
@@ -213,18 +213,25 @@ std::string SlurmScript(const Fleet& fleet) {
 
 std::string KubernetesManifest(const Fleet& fleet) {
   const std::string folder = "/corpora/" + fleet.folder;
-  return Filled(kKubernetes, fleet,
-                {{"@IMAGE@", YamlQuoted(fleet.image)},
-                 {"@CLAIM@", fleet.claim},
-                 {"@FUZZ@", ForKubernetes(FuzzLine(fleet, folder, "JOB_COMPLETION_INDEX"))},
-                 {"@MERGE@", ForKubernetes(MergeLine(fleet, folder))}});
+  return Filled(
+      kKubernetes, fleet,
+      {{"@IMAGE@", YamlQuoted(fleet.image)},
+       {"@CLAIM@", fleet.claim},
+       {"@SECURITY@", fleet.runs_programs ? "\n          securityContext: {seccompProfile: {type: Unconfined}}" : ""},
+       {"@FUZZ@", ForKubernetes(FuzzLine(fleet, folder, "JOB_COMPLETION_INDEX"))},
+       {"@MERGE@", ForKubernetes(MergeLine(fleet, folder))}});
 }
 
 std::string GithubWorkflow(const Fleet& fleet) {
   std::string indices = "0";
   for (std::uint64_t index = 1; index < fleet.shards; ++index) indices += ", " + std::to_string(index);
   std::string prepare = "    runs-on: ubuntu-latest\n";
-  if (!fleet.image.empty()) prepare += "    container: " + YamlQuoted(fleet.image) + "\n";
+  if (!fleet.image.empty()) {
+    const std::string image = YamlQuoted(fleet.image);
+    prepare += "    container: " +
+               (fleet.runs_programs ? "{image: " + image + ", options: '--security-opt seccomp=unconfined'}" : image) +
+               "\n";
+  }
   prepare += "    steps:\n      - uses: actions/checkout@v5";
   if (!fleet.setup.empty()) prepare += "\n      - run: " + YamlQuoted(fleet.setup);
   // Each night gets new seeds. The number stays the same when a failed job is run again.

@@ -31,6 +31,8 @@ struct Fleet {
   std::string setup;  // GitHub: a shell command
   // `--for`. The initialiser lets released code omit the field without a warning.
   std::optional<std::chrono::nanoseconds> duration = std::nullopt;
+  // Some scenario runs whole programs. The default seccomp profile of containers refuses their `personality` call.
+  bool runs_programs = false;
 };
 
 // A shell script that submits two jobs.
