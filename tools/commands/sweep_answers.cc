@@ -45,6 +45,19 @@ absl::Status CheckAnswerOptions(const SweepOptions& options) {
   return absl::OkStatus();
 }
 
+sizing::Gap GapOf(const ImportNote& note) {
+  using sizing::Question;
+  sizing::Gap gap{NoteText(note), {}, (note.risks & kRiskOfFalseLoss) != 0};
+  for (const auto& [question, risk] :
+       {std::pair(Question::kSteady, kNoRisk), std::pair(Question::kOutage, kRiskUnderLoad),
+        std::pair(Question::kPeak, kRiskUnderLoad), std::pair(Question::kRestart, kRiskAtRestart),
+        std::pair(Question::kKill, kRiskAtKill), std::pair(Question::kPower, kRiskAtPowerFailure),
+        std::pair(Question::kScaleOut, kNoRisk)}) {
+    if ((note.risks & (risk | kRiskWithoutFault)) != 0) gap.questions.insert(question);
+  }
+  return gap;
+}
+
 absl::Status ReadConfigurations(const SweepOptions& options, sizing::Subject& subject) {
   absl::StatusOr<Imported> imported = Import(options.input);
   if (!imported.ok()) return imported.status();
@@ -53,6 +66,8 @@ absl::Status ReadConfigurations(const SweepOptions& options, sizing::Subject& su
   for (const std::string& tier : imported->tiers) {
     if (!imported->KeyOf(tier + ".batch")) subject.options.stand_ins.insert(tier);
   }
+  for (const ImportNote& note : imported->not_modelled) subject.options.gaps.push_back(GapOf(note));
+  subject.options.has_entry_service = imported->has_entry_service;
   subject.imported = *std::move(imported);
   subject.scenario = *std::move(loaded);
   return absl::OkStatus();

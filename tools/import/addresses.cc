@@ -1,6 +1,7 @@
 #include "tools/import/addresses.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
@@ -32,6 +33,19 @@ Cursor FirstOf(const Cursor& list) { return list.Children().empty() ? list : lis
 
 std::string WordsOfName(const std::string& name) {
   return absl::StrReplaceAll(absl::AsciiStrToLower(name), {{"-", " "}, {"_", " "}});
+}
+
+bool IsLoopback(const Address& address) { return Among(address.labels[0], "localhost 127 [::1]"); }
+
+// A gRPC client uses TLS unless it is `insecure` and has no authority (config/configtls, ClientConfig.LoadTLSConfig).
+// An HTTP client follows its URL. Unset: a variable hides the answer.
+std::optional<bool> SpeaksTls(const Component& exporter) {
+  const Cursor client = exporter.balances() ? exporter.config["protocol"]["otlp"] : exporter.config;
+  const Cursor endpoint = client[client["traces_endpoint"].set() ? "traces_endpoint" : "endpoint"], tls = client["tls"];
+  if (endpoint.text().starts_with("https://")) return true;
+  if (TransportOf(exporter) == "http") return endpoint.text().empty() ? std::nullopt : std::optional(false);
+  if (tls["insecure"].Is(Yaml::Kind::kUnknown)) return std::nullopt;
+  return !Among(tls["insecure"].text(), "true True TRUE") || tls["ca_file"].set() || tls["ca_pem"].set();
 }
 
 }  // namespace
@@ -92,6 +106,26 @@ Cursor ListenerFor(const Component& exporter, const Collector& collector, const 
     if (AddressAt(listener["endpoint"], transport == "grpc" ? "4317" : "4318").port == port) return listener;
   }
   return {};
+}
+
+std::string ObstacleToLink(const Component& exporter, const Collector& collector, const Route& route) {
+  const Address address = AddressOf(exporter);
+  const Cursor listener = ListenerFor(exporter, collector, route);
+  if (!listener.exists()) {
+    const bool is_hidden = std::ranges::any_of(route.receivers, [&](const Component& receiver) {
+      const Cursor endpoint = receiver.config["protocols"][TransportOf(exporter)]["endpoint"];
+      return endpoint.Is(Yaml::Kind::kUnknown) && AddressAt(endpoint, "").port.empty();
+    });
+    return address.port.empty() || is_hidden ? "" : "no receiver for " + TransportOf(exporter) + " has that port";
+  }
+  // The default is localhost since Collector 0.104.
+  const Cursor endpoint = listener["endpoint"];
+  const bool is_local = endpoint.set() ? IsLoopback(AddressAt(endpoint, "")) : !collector.opens_receivers;
+  if (is_local && !IsLoopback(address)) return "its receiver listens on localhost only";
+  const std::optional<bool> speaks_tls = SpeaksTls(exporter);
+  if (!speaks_tls || *speaks_tls == listener["tls"].set()) return "";
+  return *speaks_tls ? "the exporter uses TLS, and the receiver does not"
+                     : "the receiver uses TLS, and the exporter does not";
 }
 
 }  // namespace tools::importing

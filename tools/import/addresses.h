@@ -23,5 +23,7 @@ const KubernetesService* ServiceAt(const Address& address, const Collector& coll
 bool Resembles(const Address& address, const Collector& collector);
 // The block of the route's receiver that listens on the exporter's port and transport. Absent if there is none.
 Cursor ListenerFor(const Component& exporter, const Collector& collector, const Route& route);
+// Why the exporter's requests cannot reach that receiver: its port, its interface or TLS. Empty: nothing is known.
+std::string ObstacleToLink(const Component& exporter, const Collector& collector, const Route& route);
 
 }  // namespace tools::importing

@@ -70,7 +70,7 @@ void Block::Counts(std::string_view keys) {
     const Cursor at = Take(key);
     const auto count = findings.Count(at);
     if (count > kMost)
-      findings.NotModelled(at.where, absl::StrCat("runs as ", kMost, ", the most that a scenario holds"));
+      findings.NotModelled(at.where, absl::StrCat("runs as ", kMost, ", the most that a scenario holds"), kNoRisk);
     Set(key, count ? std::to_string(std::min(*count, kMost)) : "", at.where);
   }
 }
@@ -94,7 +94,7 @@ void Block::Times(std::string_view keys) {
   constexpr core::Duration kLongest = scenarios::FieldReader::kLongest;
   for (const std::string& key : SplitWords(keys)) {
     const auto time = findings.Time(Take(key));
-    if (time > kLongest) findings.NotModelled(from[key].where, "runs as 24h, the length of the longest run");
+    if (time > kLongest) findings.NotModelled(from[key].where, "runs as 24h, the length of the longest run", kNoRisk);
     Set(key, time ? InQuotes(core::FormatDuration(std::min(*time, kLongest))) : "", from[key].where);
   }
 }

@@ -211,19 +211,24 @@ class Linker {
   void NoteLeftOut(const Edge& edge, const std::vector<Hop>& chain) {
     const std::string& name = findings_.tier = edge.from->name;
     const Hop* hop = HopOf(chain, edge.from);
-    if (hop == nullptr) return findings_.NotModelled(edge.from->root().where, name + " is not on the simulated route");
+    // The route that leads to it has a note of its own.
+    if (hop == nullptr)
+      return findings_.NotModelled(edge.from->root().where, name + " is not on the simulated route", kNoRisk);
     const Component& exporter = edge.route.exporter;
     if (!edge.route.delivers) return findings_.Ignored(exporter.config.where, "sends no spans to a backend");
+    const unsigned risks = edge.wanted ? kRiskWithoutFault : kNoRisk;  // an option may exclude it on purpose
     for (const Component& pipeline : edge.route.pipelines) {
       if (HasId(hop->route.pipelines, pipeline.id)) continue;
-      return findings_.NotModelled(
-          pipeline.config.where, absl::StrCat("only one route is simulated, and gets all spans (--pipeline ", name, "=",
-                                              SafeName(pipeline.id), ")"));
+      return findings_.NotModelled(pipeline.config.where,
+                                   absl::StrCat("only one route is simulated, and gets all spans (--pipeline ", name,
+                                                "=", SafeName(pipeline.id), ")"),
+                                   risks);
     }
     findings_.NotModelled(
         exporter.config.where,
         absl::StrCat("only one exporter is simulated; this one also takes memory and may refuse spans (--exporter ",
-                     name, "=", SafeName(exporter.id), ")"));
+                     name, "=", SafeName(exporter.id), ")"),
+        risks);
   }
 
   const ImportOptions& options_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <utility>
 
 #include "absl/strings/ascii.h"
@@ -100,6 +101,26 @@ void AddUnmounted(std::vector<ConfigFile>& files, std::vector<Collector>& collec
   }
 }
 
+// The Collector reads the top-level key `a::b` as `b` within `a` (confmap, NewFromStringMap).
+void ExpandKeyPaths(Yaml& config) {
+  const auto is_path = [](const Yaml& child) { return child.key.find("::") != std::string::npos; };
+  std::vector<Yaml> paths;
+  std::ranges::copy_if(config.children, std::back_inserter(paths), is_path);
+  for (Yaml& value : paths) {
+    const std::string path = value.key;
+    std::vector<std::string> keys = absl::StrSplit(path, "::");
+    if (keys.size() > kMostDepth) continue;
+    for (; !keys.empty(); keys.pop_back()) {
+      value.key = keys.back();
+      Yaml map{.kind = Yaml::Kind::kMap, .file = value.file, .line = value.line};
+      map.children.push_back(std::move(value));
+      value = std::move(map);
+    }
+    std::erase_if(config.children, [&](const Yaml& child) { return child.key == path; });
+    MergeYaml(config, value);
+  }
+}
+
 Variables GivenVariables(const ImportOptions& options, Findings& findings) {
   Variables variables;
   for (const std::string& typed : options.env) {
@@ -165,6 +186,7 @@ std::vector<Collector> FindCollectors(const ImportOptions& options, Sources& sou
     const bool clashes = std::count(reserved.begin(), reserved.end(), collector.name) > 0;
     collector.name = UniqueName(collector.name + (clashes ? "-collector" : ""), names);
     for (const auto& [name, value] : given) collector.variables[name] = value;
+    ExpandKeyPaths(collector.config);
     Substitute(collector.config, collector.variables, sources.parser);
   }
   if (options.only.empty()) return collectors;

@@ -27,6 +27,8 @@ struct Collector {
   Cursor replicas{}, memory{}, grace_period{};  // without a file: no manifest has a place for it
   std::string name_space{};
   std::vector<KubernetesService> services{};
+  bool opens_receivers = false;  // the operator and the Helm chart fill in an address that others can reach
+  Cursor mounts{}, volumes{};    // of its container and pod; without a file: no manifest has a place for them
 
   [[nodiscard]] Cursor root() const { return Cursor::Root(config, config_key); }
 };

@@ -7,7 +7,44 @@
 namespace tools::importing {
 namespace {
 
-void CopyStorage(Block& queue, const Cursor& root) {
+// The mount with the longest path that contains the directory; absent if there is none.
+Cursor MountOf(const std::string& directory, const Collector& collector) {
+  Cursor best;
+  for (const Cursor& mount : collector.mounts.Children()) {
+    const std::string path = mount["mountPath"].text();
+    const bool contains = (directory + "/").starts_with(path.ends_with('/') ? path : path + "/");
+    if (contains && path.size() > best["mountPath"].text().size()) best = mount;
+  }
+  return best;
+}
+
+// Kubernetes, "Volumes": a container's own files end with it, and an emptyDir with its pod. A mount without a volume is
+// a StatefulSet's claim.
+void NoteLifeOfDirectory(const Cursor& extension, const Collector& collector, Findings& findings) {
+  const Cursor directory = extension["directory"];
+  if (collector.mounts.where.file.empty() || directory.Is(Yaml::Kind::kUnknown))
+    return findings.Assumed(extension.where,
+                            "a restarted replica finds its directory again, which an emptyDir does not ensure");
+  const Cursor mount = MountOf(directory.set() ? directory.text() : "/var/lib/otelcol/file_storage", collector);
+  if (!mount.exists()) {
+    return findings.NotModelled(directory.where, "is on no volume, so the queue ends with its container",
+                                kRiskAtRestart | kRiskAtKill | kRiskAtPowerFailure);
+  }
+  for (const Cursor& volume : collector.volumes.Children()) {
+    if (volume["name"].text() != mount["name"].text()) continue;
+    if (volume["emptyDir"]["medium"].text() == "Memory") {
+      findings.NotModelled(volume.where, "is in memory, so the queue ends with its pod or its machine's power",
+                           kRiskAtRestart | kRiskAtPowerFailure);
+    } else if (volume["emptyDir"].exists() || volume["ephemeral"].exists()) {
+      findings.NotModelled(volume.where, "ends with its pod, and so does the queue", kRiskAtRestart);
+    } else if (volume["hostPath"].exists() && collector.kind != "daemonset") {
+      findings.NotModelled(volume.where, "stays behind if the next pod runs on another machine", kRiskAtRestart);
+    }
+  }
+}
+
+void CopyStorage(Block& queue, const Collector& collector) {
+  const Cursor root = collector.root();
   Findings& findings = queue.findings;
   const Cursor id = queue.Take("storage");
   queue.Locate("fsync", root["extensions"]["file_storage"]["fsync"].where);
@@ -26,7 +63,7 @@ void CopyStorage(Block& queue, const Cursor& root) {
   storage.Harmless("directory timeout compaction create_directory directory_permissions recreate");
   storage.Finish();
   findings.Modelled(extension.where, "keeps the queue on disk");
-  findings.Assumed(extension.where, "a restarted replica finds its directory again, which an emptyDir does not ensure");
+  NoteLifeOfDirectory(extension, collector, findings);
 }
 
 // A key without a value turns an optional block on, and `enabled: false` turns it off (configoptional/optional.go).
@@ -50,9 +87,9 @@ void CopyQueueBatch(Block& queue) {
   batch.Finish();
 }
 
-void CopyQueue(Block& sender, const Cursor& root) {
+void CopyQueue(Block& sender, const Collector& collector) {
   const Cursor from = sender.Take("sending_queue");
-  sender.Locate("sending_queue.fsync", root["extensions"]["file_storage"]["fsync"].where);
+  sender.Locate("sending_queue.fsync", collector.root()["extensions"]["file_storage"]["fsync"].where);
   if (!from.exists()) return;
   Block queue = sender.Add("sending_queue", from);
   queue.Flags("enabled");
@@ -60,15 +97,15 @@ void CopyQueue(Block& sender, const Cursor& root) {
   queue.PositiveCounts("queue_size num_consumers");
   queue.Word("sizer", "requests items bytes");
   queue.Flags("block_on_overflow wait_for_result");
-  CopyStorage(queue, root);
+  CopyStorage(queue, collector);
   CopyQueueBatch(queue);
   queue.Finish();
 }
 
 // The keys that all exporters share (exporter/exporterhelper).
-void CopySender(Block& sender, const Cursor& root) {
+void CopySender(Block& sender, const Collector& collector) {
   sender.Times("timeout");
-  CopyQueue(sender, root);
+  CopyQueue(sender, collector);
   const Cursor from = sender.Take("retry_on_failure");
   if (!from.set()) return;
   Block retry = sender.Add("retry_on_failure", from);
@@ -110,13 +147,13 @@ void CopyResolver(Block& balancer) {
   resolver.Finish();
 }
 
-void CopyBalancer(Block& balancer, const Cursor& root) {
+void CopyBalancer(Block& balancer, const Collector& collector) {
   balancer.Word("routing_key", "traceID service attributes resource metric streamID");
   balancer.Take("routing_attributes");
   CopyResolver(balancer);
   Block protocol = balancer.Add("protocol", balancer.Take("protocol"));
   Block member = protocol.Add("otlp", protocol.Take("otlp"));
-  CopySender(member, root);
+  CopySender(member, collector);
   member.Harmless("balancer_name");
   FinishClient(member);
   protocol.Finish();
@@ -135,7 +172,7 @@ void WriteExporter(const Hop& hop, const std::string& endpoint, Block& tier) {
   Block exporter = tier.Add("exporters[0]", from.config);
   exporter.Set("type", InQuotes(type), from.config.where);
   exporter.Set("endpoint", InQuotes(endpoint), from.config["endpoint"].where);
-  CopySender(exporter, root);
+  CopySender(exporter, *hop.collector);
   if (!hop.route.delivers) {
     return findings.NotModelled(
         hop.route.pipelines.back().config["exporters"].where,
@@ -143,7 +180,7 @@ void WriteExporter(const Hop& hop, const std::string& endpoint, Block& tier) {
   }
   exporter.to.comment = from.config.where.key;
   findings.Modelled(from.config.where, "queue, retries and timeout, towards " + endpoint);
-  if (from.balances()) return CopyBalancer(exporter, root);
+  if (from.balances()) return CopyBalancer(exporter, *hop.collector);
   if (!Among(from.type, "otlp otlp_grpc otlphttp otlp_http"))
     return findings.NotModelled(
         from.config.where,

@@ -33,7 +33,7 @@ std::string InBaseTen(std::string text) {
 
 }  // namespace
 
-void Findings::Note(std::vector<ImportNote>& list, const YamlKey& where, const std::string& text) {
+void Findings::Note(std::vector<ImportNote>& list, const YamlKey& where, const std::string& text, unsigned risks) {
   constexpr std::size_t kMostNotes = 2000;
   if (list.size() == kMostNotes) return Error({}, "more than 2000 notes: import fewer files");
   for (const ImportNote& old : list) {
@@ -41,7 +41,7 @@ void Findings::Note(std::vector<ImportNote>& list, const YamlKey& where, const s
         old.tier == tier && old.text == text)
       return;
   }
-  list.push_back({tier, where, scenarios::Printable(text)});
+  list.push_back({tier, where, scenarios::Printable(text), risks});
 }
 
 void Findings::Error(const YamlKey& where, const std::string& text) {

@@ -22,7 +22,9 @@ class Findings {
 
   void Modelled(const YamlKey& where, const std::string& text) { Note(result.modelled, where, text); }
   void Ignored(const YamlKey& where, const std::string& text) { Note(result.ignored, where, text); }
-  void NotModelled(const YamlKey& where, const std::string& text) { Note(result.not_modelled, where, text); }
+  void NotModelled(const YamlKey& where, const std::string& text, unsigned risks = kRiskWithoutFault) {
+    Note(result.not_modelled, where, text, risks);
+  }
   void Assumed(const YamlKey& where, const std::string& text) { Note(result.assumed, where, text); }
   void Error(const YamlKey& where, const std::string& text);
   void Error(const absl::Status& status) { Error({}, std::string(status.message())); }
@@ -42,7 +44,7 @@ class Findings {
   bool Has(const Cursor& at, Yaml::Kind kind, const std::string& wanted);
 
  private:
-  void Note(std::vector<ImportNote>& list, const YamlKey& where, const std::string& text);
+  void Note(std::vector<ImportNote>& list, const YamlKey& where, const std::string& text, unsigned risks = kNoRisk);
   std::optional<std::uint64_t> Number(const Cursor& at, int decimals);
 
   std::vector<std::string> errors_;

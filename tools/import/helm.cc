@@ -70,6 +70,9 @@ Collector ReadChart(const Cursor& values, const std::string& name, YamlParser& p
   collector.replicas = scales ? values["autoscaling"]["minReplicas"] : values["replicaCount"];
   collector.memory = values["resources"]["limits"]["memory"];
   collector.grace_period = values["terminationGracePeriodSeconds"];
+  collector.opens_receivers = !alternate;
+  collector.mounts = values["extraVolumeMounts"];
+  collector.volumes = values["extraVolumes"];
   for (const Cursor& variable : values["extraEnvs"].Children()) {
     if (variable["value"].Is(Yaml::Kind::kScalar))
       collector.variables[variable["name"].text()] = variable["value"].text();

@@ -52,10 +52,22 @@ struct YamlKey {
   bool written = false;  // false: the setting has its default
 };
 
+// The cases in which something that is not modelled could lose spans. Flags.
+enum ImportRisk : std::uint8_t {
+  kNoRisk = 0,
+  kRiskWithoutFault = 1,  // and so in every case
+  kRiskUnderLoad = 2,     // an outage or a peak
+  kRiskAtRestart = 4,
+  kRiskAtKill = 8,
+  kRiskAtPowerFailure = 16,
+  kRiskOfFalseLoss = 32,  // the model may also lose spans that the real pipeline keeps
+};
+
 struct ImportNote {
   std::string tier;  // empty: the whole scenario
   YamlKey where;     // may be empty
   std::string text;
+  unsigned risks = kNoRisk;  // ImportRisk
 };
 
 // "gateway.yaml:12: processors.filter: TEXT", on one line.
@@ -68,7 +80,9 @@ struct Imported {
   std::vector<std::string> files;  // those that were read
   std::uint64_t rate = 0;          // spans a second, given or assumed
   std::vector<ImportNote> modelled, ignored, not_modelled, assumed;
-  std::map<std::string, YamlKey> keys;  // for KeyOf
+  std::map<std::string, YamlKey> keys;                  // for KeyOf
+  std::multimap<std::string, YamlKey> further_batches;  // by tier: the batch processors before the modelled one
+  bool has_entry_service = false;  // the first tier is a Deployment, whose Service leads applications to a ready pod
 
   // `path` is as --set takes it, such as "gateway.exporters[0].sending_queue.queue_size" or "gateway.nodes". The field
   // and its block need not be set. Empty if neither a key nor an option sets it.

@@ -70,6 +70,11 @@ class ManifestReader {
     const Cursor least = spec["autoscaler"]["minReplicas"];
     collector.replicas = least.set() ? least : spec["replicas"];
     collector.services = {{collector.name + "-collector"}, {collector.name + "-collector-headless", true}};
+    collector.opens_receivers = true;
+    for (const Cursor& argument : spec["args"].Children()) {
+      if (Among(argument.value->key, "set feature-gates config"))
+        findings_.NotModelled(argument.where, "is not applied");
+    }
     ReadContainer(resource, spec, spec, collector);
     collectors.push_back(std::move(collector));
   }
@@ -99,7 +104,8 @@ class ManifestReader {
     }
     for (const Cursor& container : Each(pod["spec"]["containers"])) {
       if (LooksLikeCollector(container))
-        findings_.NotModelled(container.where, "is left out, because its configuration is not among the files");
+        findings_.NotModelled(container.where, "is left out, because its configuration is not among the files",
+                              kNoRisk);
     }
   }
 
@@ -191,6 +197,8 @@ class ManifestReader {
     collector.name_space = ResourceSpace(resource);
     collector.memory = container["resources"]["limits"]["memory"];
     collector.grace_period = pod["terminationGracePeriodSeconds"];
+    collector.mounts = container["volumeMounts"];
+    collector.volumes = pod["volumes"];
     const auto define = [&](const std::string& name, const Cursor& value) {
       collector.variables.erase(name);
       if (value.Is(Yaml::Kind::kScalar) && Afford(name.size() + value.value->Bytes()))

@@ -21,7 +21,7 @@ void NoteOtherProcessor(const Component& processor, Findings& findings) {
             "k8s_attributes k8s_tagger resourcedetection resource_detection gen_ai_normalizer")) {
     findings.Ignored(where, "only edits spans");
   } else if (Among(processor.type, "filter probabilistic_sampler")) {
-    findings.NotModelled(where, "drops spans, but here all pass: give --rate without the dropped spans");
+    findings.NotModelled(where, "drops spans, but here all pass: give --rate without the dropped spans", kNoRisk);
   } else {
     findings.NotModelled(where, "an unknown processor, which may hold or drop spans; here all pass at once");
   }
@@ -123,12 +123,16 @@ void WriteProcessors(const Hop& hop, const Hop* decider, const ImportOptions& op
     if (!Among(processor.type, kModelledProcessors)) {
       NoteOtherProcessor(processor, tier.findings);
     } else if (const std::string reason = ReasonToLeaveOut(hop, place, decider); !reason.empty()) {
-      tier.findings.NotModelled(processor.config.where, "is left out: " + reason);
+      // The batch or the sampler after it holds spans in memory too.
+      const bool is_batch = processor.type == "batch";
+      tier.findings.NotModelled(processor.config.where, "is left out: " + reason,
+                                is_batch ? kNoRisk : kRiskWithoutFault);
+      if (is_batch) tier.findings.result.further_batches.emplace(hop.name, processor.config.where);
     } else {
       if (processor.type == "memory_limiter" && AnyOfTypes(processors.first(place), kModelledProcessors))
         tier.findings.NotModelled(
             processor.config.where,
-            "runs first here, so senders retry; at its real place, the spans that it refuses are lost");
+            "runs first here, so senders retry; at its real place, the spans that it refuses are lost", kRiskUnderLoad);
       CopyProcessor(processor, options, tier, tiers);
     }
   }

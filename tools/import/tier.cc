@@ -138,7 +138,8 @@ struct TierWriter {
     if (service != nullptr && !service->headless && !Resolver()["k8s"].set()) {
       findings.NotModelled(
           sender.config.where,
-          "its Service is not headless, so a real connection stays with one replica; here it sees all of " + hop.name);
+          "its Service is not headless, so a real connection stays with one replica; here it sees all of " + hop.name,
+          kRiskUnderLoad);
     } else if (service == nullptr && !sender.balances()) {
       findings.Assumed(sender.config.where, "its endpoint resolves to every replica of " + hop.name);
     }
@@ -172,9 +173,16 @@ struct TierWriter {
       if (HasType(hop.route.receivers, "otlp")) {
         findings.Ignored(receiver.config.where, "all spans arrive by OTLP");
       } else {
-        findings.NotModelled(receiver.config.where, "runs as an OTLP receiver");
+        findings.NotModelled(receiver.config.where, "runs as an OTLP receiver", kNoRisk);
       }
     }
+  }
+
+  // `--link` may stand for a proxy that changes the port or ends TLS.
+  void CheckLink(const Hop& from) const {
+    if (from.collector == nullptr || OptionFor(options.links, from.collector->name)) return;
+    const std::string obstacle = ObstacleToLink(sender, collector, hop.route);
+    if (!obstacle.empty()) findings.NotModelled(sender.config.where, "cannot connect to " + hop.name + ": " + obstacle);
   }
 
   void NoteSurroundings() const {
@@ -182,7 +190,8 @@ struct TierWriter {
       if (connector.type == "forward") {
         findings.Modelled(connector.config.where, "joins two pipelines");
       } else {
-        findings.NotModelled(connector.config.where, "runs as `forward`: every span takes the simulated route");
+        findings.NotModelled(connector.config.where, "runs as `forward`: every span takes the simulated route",
+                             kRiskWithoutFault | (connector.type == "failover" ? kRiskOfFalseLoss : kNoRisk));
       }
     }
     const Cursor service = collector.root()["service"];
@@ -251,6 +260,9 @@ Tiers WriteTiers(const std::vector<Hop>& chain, const ImportOptions& options, Fi
     const YamlKey& pipeline = hop.route.pipelines[0].config.where;
     tier.to.comment = pipeline.file + ": " + pipeline.key;
     writer.WriteReceivers();
+    if (place > 0) writer.CheckLink(chain[place - 1]);
+    if (place == 0)
+      findings.result.has_entry_service = writer.Kind() == "deployment" && !hop.collector->services.empty();
     WriteProcessors(hop, DeciderOf(chain), options, tier, tiers);
     WriteExporter(hop, place + 1 < chain.size() ? chain[place + 1].name : "backend", tier);
     writer.NoteSurroundings();

@@ -86,7 +86,8 @@ class Inquiry {
       result_.rate = std::clamp<std::uint64_t>(first.emitted / (first.load / std::chrono::seconds(1)), 1, kHighestRate);
     const Fulfilment fulfilment = FulfilmentOf(steady.sample);
     if (fulfilment == Fulfilment::kUndecided) obstacle_ = "the run without a fault is inconclusive";
-    if (fulfilment != Fulfilment::kMissed) return;
+    if (MayLoseFalsely()) obstacle_ = "the pipeline's failover is not modelled";
+    if (fulfilment != Fulfilment::kMissed || MayLoseFalsely()) return;
     if (steady.diagnosis.cure->complete) {
       result_.presumed = steady.diagnosis.cure->changes;
     } else {
@@ -100,9 +101,15 @@ class Inquiry {
     Answer answer{stress, trials_.RunAll(stress, result_.presumed)};
     // Traces that are split even without a fault have their cure in the first answer.
     const bool is_news = stress.question == Question::kSteady || result_.answers.front().sample.front().split == 0;
+    if (MayLoseFalsely()) return answer;
     if (is_news || FulfilmentOf(answer.sample) == Fulfilment::kMissed)
       answer.diagnosis = Diagnose(trials_, answer.sample, stress, result_.presumed, kUsualGrowth);
     return answer;
+  }
+
+  // A cure for such a loss could break the real pipeline.
+  [[nodiscard]] bool MayLoseFalsely() const {
+    return std::ranges::any_of(trials_.options().gaps, &Gap::hides_survival);
   }
 
   [[nodiscard]] std::string WhyNot(const Stress& stress) const {
@@ -155,7 +162,13 @@ class Inquiry {
       if (!answer.limit || answer.limit->holds < amount) fulfilment = std::max(fulfilment, FulfilmentOf(answer.sample));
     }
     if (!simulated) fulfilment = std::max(fulfilment, Fulfilment::kUndecided);
-    result_.requirements.push_back({{.question = question, .amount = amount}, fulfilment});
+    Requirement requirement{{.question = question, .amount = amount}, fulfilment};
+    for (const Gap& gap : trials_.options().gaps) {
+      if (!gap.questions.contains(question) || (fulfilment == Fulfilment::kMissed && !gap.hides_survival)) continue;
+      requirement.fulfilment = Fulfilment::kUndecided;
+      requirement.gaps.push_back(gap.text);
+    }
+    result_.requirements.push_back(std::move(requirement));
   }
 
   [[nodiscard]] std::uint64_t RequiredAmount(Question question) const {

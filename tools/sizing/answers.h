@@ -46,6 +46,7 @@ enum class Fulfilment : std::uint8_t { kMet, kUndecided, kMissed };
 struct Requirement {
   Stress stress;
   Fulfilment fulfilment;
+  std::vector<std::string> gaps{};  // the parts that are not modelled, and leave it inconclusive
 };
 
 struct Answers {

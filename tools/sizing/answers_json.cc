@@ -89,6 +89,7 @@ class AnswersWriter {
     out_.BeginObject();
     WriteFields(requirement.stress);
     out_.Text("verdict", kVerdicts.at(static_cast<std::size_t>(requirement.fulfilment)));
+    if (!requirement.gaps.empty()) List("not_modelled", requirement.gaps);
     out_.EndObject();
   }
 

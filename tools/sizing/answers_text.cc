@@ -203,10 +203,11 @@ class AnswersPage {
     const Style style = StyleOf(output_.color);
     const std::array words{style.Good("met"), style.Doubtful("inconclusive"), style.Bad("NOT MET")};
     std::string text = answers_.requirements.empty() ? "" : "\n";
-    for (const auto& [stress, fulfilment] : answers_.requirements) {
+    for (const auto& [stress, fulfilment, gaps] : answers_.requirements) {
       absl::StrAppend(&text, words.at(static_cast<std::size_t>(fulfilment)), ": ", Label(stress),
                       stress.amount == 0 ? "" : " of " + AmountText(stress.question, stress.amount), " without loss",
                       answers_.presumed.empty() ? "\n" : "; spans are lost even without a fault\n");
+      for (const std::string& gap : gaps) absl::StrAppend(&text, "  not modelled: ", WithoutFolder(gap), "\n");
     }
     return text;
   }

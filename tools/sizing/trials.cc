@@ -29,17 +29,19 @@ core::Duration BackOffAfter(core::Duration failing, const collector::tiers::Retr
 struct Adjustments {
   bool whole_grace = false;  // a restart waits for the whole grace period
   bool timed_crash = false;  // a crash does not wait for an export
+  std::uint32_t victim = 0;  // of a crash; its place in the tier
   bool long_settle = false;
 };
 
 // Writes the faults and times of a trial.
 class Script {
  public:
-  Script(const scenarios::LoadedScenario& scenario, core::Duration downtime, Adjustments adjustments,
+  Script(const scenarios::LoadedScenario& scenario, const TrialOptions& options, Adjustments adjustments,
          std::vector<std::string>& sets)
       : scenario_(scenario),
         topology_(*scenario.traces->topology),
-        downtime_(downtime),
+        downtime_(options.downtime),
+        has_entry_service_(options.has_entry_service),
         adjustments_(adjustments),
         sets_(sets) {}
 
@@ -84,6 +86,7 @@ class Script {
     const collector::tiers::Tier& tier = topology_.tiers[position];
     const core::Duration grace = GracePeriod(scenario_.proto.traces().tiers(position));
     const core::Duration away = adjustments_.whole_grace ? grace + downtime_ : downtime_;
+    if (position == 0 && has_entry_service_) RetryAtOtherNodes();
     core::Duration at = WarmUp();
     for (std::uint32_t member = 0; member < std::min(tier.nodes.count, kMostRestarted); ++member, at += away + 5s) {
       AddFault("shutdown", absl::StrCat("tier:", tier.name, "/", member), away,
@@ -92,9 +95,19 @@ class Script {
     return at + Recovery(away);
   }
 
+  // Only `like: "sdk"` stays with one node, so its other settings are spelled out.
+  void RetryAtOtherNodes() {
+    const scenarios::ExporterPlan& sdk = scenario_.traces->exporter;
+    if (!sdk.one_endpoint) return;
+    sets_.emplace_back("traces.exporter.like=");
+    for (const auto& [field, time] :
+         {std::pair("timeout", sdk.timeout), std::pair("give_up", sdk.give_up), std::pair("deadline", sdk.deadline)})
+      sets_.push_back(absl::StrCat("traces.exporter.", field, "=", time.count() == 0 ? "never" : FormatDuration(time)));
+  }
+
   // At an arbitrary moment a node often holds nothing, and a few seeds would report that its crash is harmless.
   core::Duration AddCrash(const collector::tiers::Tier& tier, const std::string& keeps) {
-    const std::string victim = "tier:" + tier.name + "/0";
+    const std::string victim = absl::StrCat("tier:", tier.name, "/", adjustments_.victim);
     const auto stall = [&](const std::string& place) {
       AddFault("partition", victim, kStall + downtime_,
                {"at=" + FormatDuration(WarmUp()), "params.direction=out", "params.with=" + place});
@@ -108,7 +121,8 @@ class Script {
       for (std::uint32_t node = 0; node < topology_.backend.count; ++node) stall(absl::StrCat("n", node));
     }
     const std::string at = FormatDuration(WarmUp() + kStall);
-    const std::string after_export = absl::StrCat("when=SpanAccepted n", tier.nodes.first, " @", at, " +1ms");
+    const std::string after_export =
+        absl::StrCat("when=SpanAccepted n", tier.nodes.first + adjustments_.victim, " @", at, " +1ms");
     AddFault("crash", victim, downtime_,
              {adjustments_.timed_crash ? "at=" + at : after_export, "params.keeps=" + keeps});
     return WarmUp() + kStall + downtime_ + Recovery(downtime_);
@@ -159,6 +173,7 @@ class Script {
   const scenarios::LoadedScenario& scenario_;
   const collector::tiers::Topology& topology_;
   core::Duration downtime_;
+  bool has_entry_service_;
   Adjustments adjustments_;
   std::vector<std::string>& sets_;
   int faults_ = 0;
@@ -277,14 +292,19 @@ Trial Trials::RunAnew(const Stress& stress, const Settings& settings, std::uint6
   Adjustments adjustments;
   const auto simulate = [&] {
     std::vector<std::string> sets = Assignments(settings);
-    Script(*scenario, options_.downtime, adjustments, sets).Write(stress);
+    Script(*scenario, options_, adjustments, sets).Write(stress);
     sets.push_back(absl::StrCat("run.seed=", seed));
     return Simulate(std::move(sets));
   };
   Trial trial = simulate();
-  if (stress.crashes() && !trial.struck) {
-    adjustments.timed_crash = true;
+  // Senders may use only some nodes. The crash of an idle one shows nothing, unless it still loses spans.
+  while (stress.crashes() && !trial.struck && ++adjustments.victim < scenario->plan.tiers[stress.tier].nodes)
     trial = simulate();
+  if (stress.crashes() && !trial.struck) {
+    adjustments = {.timed_crash = true};
+    trial = simulate();
+    if (trial.doubt.empty()) trial.doubt = "no node of the tier received spans before its crash";
+    return trial;
   }
   // The end of a fault window also ends a shutdown. That must not cost spans that the grace period would have saved.
   if (stress.question == Question::kRestart) {

@@ -70,11 +70,20 @@ using Sample = std::vector<Trial>;  // a trial for each seed
 // The causes of all losses, the largest first.
 std::vector<LossCause> CausesOf(const Sample& sample);
 
+// Something that is not modelled, and could lose spans.
+struct Gap {
+  std::string text;
+  std::set<Question> questions;  // whose requirement it leaves inconclusive
+  bool hides_survival = false;   // the model may also lose spans that the real pipeline keeps
+};
+
 struct TrialOptions {
   SeedRange seeds{1, 3};
   std::uint32_t jobs = 1;
   core::Duration downtime = std::chrono::seconds(10);  // of a node that restarts
   std::set<std::string> stand_ins{};                   // tiers that an import made up: the user cannot change them
+  std::vector<Gap> gaps{};
+  bool has_entry_service = false;  // during a restart, it leads applications to a node of the first tier that is ready
 };
 
 class Trials {
