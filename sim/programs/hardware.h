@@ -73,6 +73,8 @@ class Hardware {
   virtual void Print(int stream, std::string_view bytes) = 0;
   // The command has ended by itself or by Terminate. A daemon's command ends with its last process.
   virtual void Exited(Exit exit) = 0;
+  // A process, which may be the command's own, has died of a signal that stands for a bug, such as SIGSEGV.
+  virtual void ProcessCrashed(std::string_view /*executable*/, int /*signal*/) {}
 
  protected:
   ~Hardware() = default;

@@ -18,7 +18,20 @@ struct NodeReport {
   std::uint64_t calls = 0;
   std::string log{};  // its output and its starts and ends, each line with its time; the middle of a long log is cut
   std::uint64_t stalls = 0;
-  bool left_early = false;  // it exited with 0 before any fault had an effect
+  bool left_early = false;  // it exited with 0 before any fault could disturb it
+};
+
+// One thing that the programs must have done before the run may hold.
+struct Evidence {
+  enum class Kind : std::uint8_t { kOperation, kAfterHealing, kMember };
+  Kind kind{};
+  std::string subject{};  // an operation, or a member such as "n1"
+  std::uint64_t tried = 0;
+  std::uint64_t shown = 0;  // acknowledgements of the operation, or answers of the member
+  std::string commonest_error{};
+  std::uint64_t times_of_error = 0;
+
+  [[nodiscard]] bool missing() const { return tried > 0 && shown == 0; }
 };
 
 struct ProgramsReport {
@@ -27,6 +40,7 @@ struct ProgramsReport {
   std::set<std::string> loaded{};  // see Machine::LoadedFiles
   std::vector<Moment> moments{};   // the first ones, in order; only of a run with a trail or a recording
   AssertionCounts assertions{};
+  std::vector<Evidence> evidence{};
 };
 
 }  // namespace sim::programs

@@ -60,10 +60,16 @@ TEST(Durability, AKnownGapOfLinearizabilityCoversIt) {
   EXPECT_EQ(trial.Run().known_gap, "no sync");
 }
 
-TEST(Durability, ASilentServerIsNoticedUnlessOnlyOneServes) {
+TEST(Durability, ASilentServerIsNoticed) {
   EXPECT_THAT(Verdict(WithStalledNodes("2").Run()),
               testing::AllOf(StartsWith("inconclusive: n1 did not serve the final read"), HasSubstr("refused")));
-  EXPECT_EQ(Verdict(WithStalledNodes("23").Run()), "holds");
+  EXPECT_THAT(Verdict(WithStalledNodes("23").Run()), StartsWith("inconclusive: n1 did not serve the final read"));
+}
+
+TEST(Durability, FollowersMayRefuseIfOneServerServes) {
+  Trial trial = WithStalledNodes("23");
+  trial.server.replace(trial.server.find("sleep 999"), 9, R"(\"$0\" server refuses read 0)");
+  EXPECT_EQ(Verdict(trial.Run()), "holds");
 }
 
 TEST(Durability, ReadsAreBoundedAndEndTheRunEarly) {

@@ -105,6 +105,14 @@ TEST_F(Relays, DeclaredLossesAreCountedAndNotMissing) {
   EXPECT_THAT(Run(2, "fails"), HasSubstr("HTTP 500"));
 }
 
+TEST_F(Relays, EachReceiverMustAcceptSpansAfterHealing) {
+  EXPECT_THAT(Run(2, "tires"), HasSubstr("no export was acknowledged after healing; the commonest error: HTTP 500"));
+  const std::string good = Relay("good", "correct backend", "otlp_port: 4318");
+  EXPECT_THAT(
+      RunPrograms(2, good + Relay("bad", "fails backend", "otlp_port: 4318"), "", "--set traces.generated.services=8"),
+      HasSubstr("not served by n1"));
+}
+
 TEST_F(Relays, ThrottlingOnlyDelays) {
   Run(0, "correct", Refusal("throttled") + lossless);
   Run(0, "throttles", lossless);

@@ -27,7 +27,9 @@ TEST(ClientPrograms, AskTheProgramThatServesAndLeaveAHistory) {
               AllOf(Contains(HasSubstr("n2 logs: ready")), Contains(HasSubstr("n0 exits with status 0"))));
   std::vector<std::string> checked;
   checked.reserve(report.monitors.size());
-  for (const sim::MonitorReport& monitor : report.monitors) checked.push_back(monitor.name);
+  for (const sim::MonitorReport& monitor : report.monitors) {
+    if (!monitor.no_occasion) checked.push_back(monitor.name);
+  }
   EXPECT_THAT(checked, testing::ElementsAre("durability", "linearizability", "no-crash", "progress"));
 }
 
@@ -37,7 +39,7 @@ TEST(ClientPrograms, AFailedWriteMustNotBeRead) {
   };
   EXPECT_THAT(under("linearizable"), StartsWith("linearizability"));
   EXPECT_THAT(under("sequential"), StartsWith("sequential-consistency"));
-  EXPECT_EQ(under("none"), "holds");
+  EXPECT_THAT(under("none"), StartsWith("inconclusive: no write was acknowledged"));
 }
 
 TEST(ClientPrograms, AStuckOneIsRestartedAndGetsNoStaleOperation) {

@@ -41,6 +41,14 @@ expect 0 'unique-ids +holds' play unique-ids right 2
 expect 1 'which n0 generated before' play unique-ids right 1 "$restart"
 expect 0 'unique-ids +holds' play unique-ids lin-tso 1 "$restart"
 
+expect 0 'unique-ids +holds' play unique-ids right 3 'faults { kind: "partition" at: "1s" lasts: "1s" }'
+expect 0 'echo +holds' play echo antithesis 1
+expect 2 'n1 did not serve' play echo deaf 2
+for operation in read write cas; do
+  expect 2 "no $operation was acknowledged; the commonest error: error 10" play lin-kv "no-$operation" 1
+done
+expect 2 'no add was acknowledged' play g-counter no-add 1
+
 expect 0 'eventual-set +holds' play broadcast right 3
 expect 1 'final read of n. lacks' play broadcast wrong 2
 expect 0 'eventual-set +holds' play g-set right 2

@@ -5,6 +5,8 @@ import sys
 mode = sys.argv[1]
 name, nodes, neighbours = "", [], []
 elements, deltas, generated = set(), {}, 0
+if mode == "antithesis":
+    print('Assertion output will be sent to: "/sink"', flush=True)
 
 
 def send(to, body, source=None):
@@ -54,6 +56,9 @@ def answer(client, body):
 for line in sys.stdin:
     message = json.loads(line)
     sender, body = message["src"], message["body"]
+    assert isinstance(message["id"], int)
+    if mode == "deaf" and name == "n1":
+        continue
     if mode == "chatty":
         print("got \x1b[31m" + line.strip() * 100, flush=True)
     while mode == "endless":
@@ -62,6 +67,11 @@ for line in sys.stdin:
         spread(body["element"], neighbours)
     elif body["type"] == "delta":
         deltas[body["id"]] = body["delta"]
+    elif mode == "no-" + body["type"]:
+        send(sender, {"type": "error", "code": 10,
+                      "in_reply_to": body["msg_id"]})
+    elif "key" in body and mode.startswith("no-"):
+        send("lin-kv", body, sender)
     elif "key" in body:
         send(mode, body, sender)  # the service answers the client
     elif body["type"] == "generate" and mode == "lin-tso":

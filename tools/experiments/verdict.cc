@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "sim/fault.h"
 #include "sim/programs/report.h"
 #include "tools/binding/backstops.h"
 #include "tools/experiments/caveats.h"
@@ -36,10 +37,14 @@ RunVerdict VerdictOfViolation(const sim::Plan& plan, const sim::Report& report) 
   return {sim::Outcome::kViolated, code, std::move(gap)};
 }
 
-// Faults were planned, and none had any effect.
+// Faults were planned, and none had any effect. Programs that serve clients without any packet across a partition have
+// withstood it.
 bool NothingStruck(const sim::Plan& plan, const sim::Report& report) {
-  return !plan.faults.empty() &&
-         std::ranges::all_of(report.faults, [](const sim::FaultReport& fault) { return fault.effects == 0; });
+  const bool programs_served = report.programs && !report.programs->evidence.empty() && plan.nodes > 1;
+  return !plan.faults.empty() && std::ranges::none_of(report.faults, [&](const sim::FaultReport& fault) {
+    const int kind = programs_served && fault.windows > 0 ? sim::FindFaultKind(fault.kind) : -1;
+    return fault.effects > 0 || (kind >= 0 && sim::FaultKinds()[static_cast<std::size_t>(kind)]->cuts_links);
+  });
 }
 
 // A swarm cannot know which actions a program has.
@@ -62,7 +67,7 @@ std::optional<sim::Shortfall> FallsShort(const sim::Plan& plan, const sim::Repor
   if (monitor.undecided || LostItsCore(report, monitor.name)) return shortfall;
   if (plan.pooled) return std::nullopt;
   if (named || !monitor.no_occasion) return shortfall;
-  if (!NothingStruck(plan, report) || AimedBlindly(plan)) return std::nullopt;
+  if (report.programs || !NothingStruck(plan, report)) return std::nullopt;
   shortfall.text += ", and no fault had an effect";
   if (plan.typed_faults > 0) shortfall.text += ": give faults[0] another kind, other targets or more time";
   return shortfall;
@@ -85,6 +90,27 @@ std::string WhyIdle(const sim::Plan& plan, const sim::Report& report) {
   return spans.in_flight == 0 && is_explained ? "" : "no span was stored";
 }
 
+std::string MissingText(const sim::programs::Evidence& evidence) {
+  using Kind = sim::programs::Evidence::Kind;
+  std::string text = "no " + evidence.subject + " was acknowledged";
+  if (evidence.kind == Kind::kAfterHealing) text += " after healing";
+  if (evidence.kind == Kind::kMember) text = evidence.subject + " did not serve";
+  return evidence.commonest_error.empty() ? text : text + "; the commonest error: " + evidence.commonest_error;
+}
+
+// An invariant of progress that has fallen short, and may be excused, already covers the time after healing.
+void AddMissingEvidence(const sim::Report& report, std::vector<sim::Shortfall>& shortfalls) {
+  const bool covered = std::ranges::any_of(shortfalls, [](const sim::Shortfall& shortfall) {
+    return std::ranges::count(kOfHealedCore, shortfall.monitor) > 0;
+  });
+  if (covered && !report.excused.empty()) return;
+  auto place = shortfalls.begin();
+  for (const sim::programs::Evidence& evidence : report.programs->evidence) {
+    if (!evidence.missing() || (covered && evidence.kind != sim::programs::Evidence::Kind::kOperation)) continue;
+    place = shortfalls.insert(place, {"", MissingText(evidence), true}) + 1;
+  }
+}
+
 std::vector<sim::Shortfall> ShortfallsOf(const sim::Plan& plan, const sim::Report& report) {
   if (!report.cut_short.empty()) return {{"", report.cut_short, true}};
   std::vector<sim::Shortfall> shortfalls;
@@ -99,7 +125,8 @@ std::vector<sim::Shortfall> ShortfallsOf(const sim::Plan& plan, const sim::Repor
   if (std::ranges::none_of(report.monitors, Held)) shortfalls.push_back({"", "no invariant made a check"});
   if (std::string why = WhyIdle(plan, report); !why.empty() && (report.excused.empty() || shortfalls.empty()))
     shortfalls.push_back({"", std::move(why), true});
-  // For a protocol, an invariant that waits for a fault reports this. Programs have none.
+  if (report.programs) AddMissingEvidence(report, shortfalls);
+  // For a protocol, an invariant that waits for a fault reports this.
   if (report.programs && shortfalls.empty() && !plan.pooled && NothingStruck(plan, report) && !AimedBlindly(plan))
     shortfalls.push_back({"", "no fault had an effect"});
   return shortfalls;

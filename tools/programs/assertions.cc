@@ -23,6 +23,21 @@ std::string_view ReadRawValue(tracing::JsonReader& in) {
   return rest.substr(0, rest.size() - in.Rest().size());
 }
 
+// Python's json.dumps writes NaN, Infinity and -Infinity, which JSON lacks. They become strings.
+std::string WithQuotedNonNumbers(std::string_view line) {
+  constexpr std::array<std::string_view, 3> kWords{"NaN", "Infinity", "-Infinity"};
+  std::string json;
+  for (bool in_string = false; !line.empty();) {
+    const auto word = std::ranges::find_if(kWords, [&](std::string_view one) { return line.starts_with(one); });
+    const bool is_word = !in_string && word != kWords.end();
+    const std::string_view piece = line.substr(0, is_word ? word->size() : line[0] == '\\' ? 2 : 1);
+    in_string = in_string != (piece == "\"");
+    json += is_word ? '"' + std::string(piece) + '"' : std::string(piece);
+    line.remove_prefix(piece.size());
+  }
+  return json;
+}
+
 std::string ReadSourceLocation(tracing::JsonReader& in) {
   std::string file, line;
   in.BeginObject();
@@ -117,6 +132,8 @@ void AssertionReader::Read(std::string_view bytes) {
 
 // Threads that write their line feeds separately may leave two objects in one line.
 void AssertionReader::ReadLine() {
+  if (line_.find("NaN") != std::string::npos || line_.find("Infinity") != std::string::npos)
+    line_ = WithQuotedNonNumbers(line_);
   tracing::JsonReader in(line_, "assertion");
   in.ReplaceHalfSurrogates();
   while (in.ok() && in.NextValue()) {

@@ -21,8 +21,6 @@ std::unique_ptr<Workload> MakeWorkload(Setup& setup) {
 
 absl::StatusOr<sim::Report> RunPrograms(const Job& job);
 
-bool HasFaults(const sim::Plan& plan) { return plan.windows ? !plan.windows->empty() : !plan.faults.empty(); }
-
 // A control run. It tells a first start that a fault has broken from a wrong setting.
 bool ServesWithoutFaults(const Job& job) {
   if (!HasFaults(*job.plan)) return false;
@@ -52,12 +50,13 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
     constexpr std::array<std::string_view, 2> kProgress{"progress", "trace-completeness"};
     constexpr std::array<std::string_view, 1> kOfClients{"progress"};
     const bool has_clients = cluster_.setup.plan.workload.clients > 0;
-    if (!cluster_.served && !(has_clients && ServesWithoutFaults(cluster_.setup.job)))
-      Excuse(kProgress, "no operation ever succeeded, so see the logs for a wrong setting or a broken first start");
+    const std::string idle(cluster_.served ? cluster_.setup.evidence.NeverAcknowledged() : "operation");
+    if (!idle.empty() && !(has_clients && ServesWithoutFaults(cluster_.setup.job)))
+      Excuse(kProgress, "no " + idle + " ever succeeded, so see the logs for a wrong setting or a broken first start");
     if (!cluster_.disabled.empty()) Excuse(kProgress, cluster_.disabled);
     if (cluster_.disabled.empty() && !cluster_.damaged.empty()) Excuse(kOfClients, cluster_.damaged);
     const auto tell = [this](core::NodeId node, const Fact& fact) { OnFact(node, fact); };
-    for (const auto& computer : cluster_.computers) computer->EndProbation(tell);
+    for (const auto& computer : cluster_.computers) computer->EndRun(tell);
     cluster_.workload.AtEnd(tell);
     Recording::AtEnd();
   }
@@ -92,13 +91,8 @@ void CompleteSetup(Setup& setup) {
   if (plan.workload.clients == 0) setup.silent.push_back(invariants::TagOf<facts::ProbeSent>());
 }
 
-// A program need not assert, restart or be written to. The reports of the nodes and invariants count these facts.
-void DropIdleEntries(const sim::Plan& plan, sim::Report& report) {
-  std::erase_if(report.monitors, [&](const sim::MonitorReport& monitor) {
-    const bool is_optional = monitor.name == "assertions" || monitor.name == "restart" || monitor.name == "durability";
-    const bool is_named = monitor.name == plan.violates || std::ranges::count(plan.holds, monitor.name) > 0;
-    return is_optional && !is_named && monitor.judged == 0 && !monitor.undecided;
-  });
+// The reports of the nodes and invariants count these facts.
+void DropCountedFacts(sim::Report& report) {
   for (const char* prefix : {"Library", "Restart", "Assertion", "Final", "DiskBetrayed"})
     std::erase_if(report.announced, [&](const auto& fact) { return fact.first.starts_with(prefix); });
 }
@@ -112,8 +106,9 @@ void ReportPrograms(Cluster& cluster, sim::Report& report) {
     if (std::ranges::count(cluster.setup.silent, invariants::internal::kTagsOf<Fact>[fact]) > 0)
       report.announced.erase(report.announced.begin() + static_cast<std::ptrdiff_t>(fact));
   }
-  DropIdleEntries(cluster.setup.plan, report);
+  DropCountedFacts(report);
   report.programs->assertions = cluster.assertions;
+  report.programs->evidence = cluster.setup.evidence.Evidence();
   cluster.workload.Finish(report);
 }
 
@@ -130,7 +125,7 @@ absl::StatusOr<sim::Report> RunPrograms(const Job& job) try {
   HistoryRecorder recorder(/*stores_told=*/false);
   ProgramsPanel panel(job.history != nullptr ? &recorder : nullptr, cluster);
   sim::Report report = sim::Run<Node>(plan, {&cluster}, {plan->nodes, setup.nodes}, panel, internal::OptionsOf(job));
-  if (job.stop == nullptr || !*job.stop) cluster.EndCapture();
+  cluster.EndCapture();
   if (!cluster.error.ok()) return cluster.error;
   if (job.history != nullptr) *job.history = recorder.Take();
   ReportPrograms(cluster, report);

@@ -61,9 +61,12 @@ ClientResult ReadClientResult(tracing::JsonReader& in) {
 
 class ClientProgram final : public LineProgram {
  public:
-  ClientProgram(Host& host, FinalReader& reader, const sim::programs::MachinePlan& plan, core::Duration timeout,
-                std::uint32_t value_size)
-      : LineProgram(host, plan), reader_(reader), timeout_(timeout), value_size_(value_size) {}
+  ClientProgram(Host& host, FinalReader& reader, Setup& setup)
+      : LineProgram(host, setup.plan.programs->machines[host.node()]),
+        reader_(reader),
+        evidence_(setup.evidence),
+        plan_(setup.plan),
+        timeout_(plan_.workload.timeout) {}
 
   void Start() override {
     current_.reset();
@@ -71,7 +74,7 @@ class ClientProgram final : public LineProgram {
   }
 
   void Receive(std::uint32_t from, const sim::programs::Packet& packet) override {
-    if (current_ && !packet.bytes.empty()) current_->heard_from = from;
+    if (!packet.bytes.empty()) Hear(from);
     LineProgram::Receive(from, packet);
   }
 
@@ -94,6 +97,20 @@ class ClientProgram final : public LineProgram {
     std::optional<std::uint32_t> heard_from{};  // last; the server that was asked may redirect the client
   };
 
+  void Hear(std::uint32_t from) {
+    if (ServesClients(plan_, from)) evidence_.Answered(from);
+    if (!current_ || from >= plan_.nodes) return;
+    current_->heard_from = from;
+    if (current_->request.is_final) reader_.OnHeard(core::NodeId{from});
+  }
+
+  void Count(const Task& task, const Reply& reply) {
+    const char* const without_text = reply.failed() ? R"("fail" without a text)" : R"("info" without a text)";
+    if (!reply.ok()) return evidence_.Failed(task.id, reply.error.empty() ? without_text : reply.error);
+    if (!task.heard_from) return evidence_.Failed(task.id, "the client said ok, but no server had sent it anything");
+    evidence_.Acknowledged(task.id);
+  }
+
   void BeginWaiting() {
     const std::optional<Task> task = std::exchange(waiting_, std::nullopt);
     if (!task) return;
@@ -107,7 +124,7 @@ class ClientProgram final : public LineProgram {
                            request.key, writes ? absl::StrCat(R"(,"value":)", request.value) : "", R"(,"node":"n)",
                            node, R"(","address":")", sim::programs::IpText(sim::programs::IpOf(node)),
                            R"(","timeout":)", left / 1000, ".", absl::Dec(left % 1000, absl::kZeroPad3), R"(,"size":)",
-                           value_size_, "}"));
+                           plan_.programs->value_size, "}"));
   }
 
   void OnLine(std::string_view line) override {
@@ -124,6 +141,7 @@ class ClientProgram final : public LineProgram {
     if (result.type == Reply::Type::kOk && current_->heard_from)
       host().Replied(*current_->heard_from, *current_->request.function);
     Reply reply{*result.type, result.value, current_->request.node, std::move(result.error)};
+    Count(*current_, reply);
     if (current_->request.is_final) reader_.OnResult(host(), current_->request, current_->asked, reply);
     host().Answer(current_->id, std::move(reply));
     current_.reset();
@@ -131,8 +149,9 @@ class ClientProgram final : public LineProgram {
   }
 
   FinalReader& reader_;
+  EvidenceLog& evidence_;
+  const sim::Plan& plan_;
   core::Duration timeout_;
-  std::uint32_t value_size_;
   std::optional<Task> current_;  // the program has it
   std::optional<Task> waiting_;
 };
@@ -150,21 +169,31 @@ struct FactsForReader {
 
 class ClientsWorkload final : public Workload {
  public:
-  explicit ClientsWorkload(Setup& setup) : plan_(setup.plan), reader_(setup.plan) {
+  explicit ClientsWorkload(Setup& setup) : setup_(setup), plan_(setup.plan), reader_(setup.plan) {
     if (plan_.workload.clients == 0) return;
+    for (std::uint32_t node = 0; node < plan_.nodes; ++node) {
+      if (ServesClients(plan_, node)) setup.evidence.AddMember(node);
+    }
     setup.Announces<facts::FinalValue, facts::FinalReadsMissed>();
     setup.observers.push_back(&observer_);
   }
 
   std::unique_ptr<Behaviour> MakeBehaviour(Host& host) override {
-    const sim::programs::MachinePlan& machine = plan_.programs->machines[host.node()];
-    if (host.node() < plan_.nodes) return std::make_unique<Program>(host, machine);
-    return std::make_unique<ClientProgram>(host, reader_, machine, plan_.workload.timeout, plan_.programs->value_size);
+    if (host.node() >= plan_.nodes) return std::make_unique<ClientProgram>(host, reader_, setup_);
+    return std::make_unique<Program>(host, plan_.programs->machines[host.node()]);
   }
-  void Complete(Request& request, const sim::RequestDraw& draw) override { reader_.Complete(request, draw); }
+  void Complete(Request& request, const sim::RequestDraw& draw) override {
+    const bool after_healing = draw.client.probing;
+    reader_.Complete(request, draw);
+    const std::string_view drawn = request.function == facts::Operation::kWrite ? kWriteOperation : "read";
+    const std::string_view operation = setup_.evidence.Steer(drawn, draw);
+    if (operation == kWriteOperation) request.function = facts::Operation::kWrite;
+    setup_.evidence.Begin({core::ClientId{draw.self}, draw.client.sequence}, operation, after_healing);
+  }
   void AtEnd(TellFact tell) override { reader_.TellMissed(tell); }
 
  private:
+  Setup& setup_;
   const sim::Plan& plan_;
   FinalReader reader_;
   invariants::internal::MonitorOf<FactsForReader, facts::Invoked, facts::Returned, facts::DiskBetrayed,

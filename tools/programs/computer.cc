@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <numeric>
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
@@ -74,6 +75,7 @@ void Computer::BeginStep() {
   SetClocks();
 
   ReviewProbation();
+  ReviewCrashedProcess();
   const std::optional<sim::Keeps> outage = std::exchange(faults().outage, std::nullopt);
   if (outage) FailPower(*outage);
   if (boot_ != physics.disks[node_].boot()) Kill();
@@ -128,6 +130,7 @@ void Computer::Start() {
     powered_at_ = clock_.Local(now());
     SetClocks();
   }
+  if (!has_run_) earlier_effects_ = Effects();
   life_ = {.began = now(), .on_probation = starts_ > 0 && !is_client(), .excuse = damage_};
   console_.ForgetLastLines();
   console_.Remark("starts", now().time_since_epoch());
@@ -150,6 +153,7 @@ void Computer::Run() {
 void Computer::Kill() {
   boot_ = step_->physics.disks[node_].boot();
   if (behaviour_->machine() != nullptr && behaviour_->machine()->running()) {
+    has_run_ = has_run_ || now() > life_.began;
     NoteEnd("a kill");
     LogEnd("is killed");
   }
@@ -160,6 +164,7 @@ void Computer::Kill() {
 void Computer::FailPower(sim::Keeps keeps) {
   using sim::programs::Unsynced;
   if (behaviour_->machine() == nullptr) return;
+  has_run_ = has_run_ || (behaviour_->machine()->running() && now() > life_.began);
   const sim::programs::PowerLoss loss =
       behaviour_->machine()->FailPower(keeps == sim::Keeps::kRandom ? Unsynced::kDrawn : Unsynced::kLost);
   NoteEnd("a power failure");
@@ -187,6 +192,10 @@ void Computer::AddTo(sim::Report& report) {
   report.disk.failed += disk_.counts().failed;
   report.disk.lost += losses_.lost;
   report.disk.torn += losses_.torn;
+}
+
+std::uint64_t Computer::Effects() const {
+  return std::accumulate(step_->physics.effects.begin(), step_->physics.effects.end(), std::uint64_t{0});
 }
 
 bool Computer::is_client() const {

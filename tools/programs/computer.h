@@ -40,12 +40,18 @@ class Computer final : public Host {
   void Terminate();
   void Run();
 
-  // Announces the result of the latest restart.
-  void EndProbation(TellFact tell);
+  // Announces the failures and the restart that are still under review.
+  void EndRun(TellFact tell);
   void AddTo(sim::Report& report);
   void AddTo(const sim::programs::Capture& capture);
 
  private:
+  // A process has crashed. If the command then fails too, the rules for that failure apply instead.
+  struct CrashedProcess {
+    std::string failure;
+    core::TrueTime time{};
+  };
+
   // The state of the current process.
   struct Life {
     bool terminated = false;
@@ -74,6 +80,7 @@ class Computer final : public Host {
   void FailPower(sim::Keeps keeps);
   void Kill();
   void NoteDamage(std::string_view cause);
+  [[nodiscard]] std::uint64_t Effects() const;
   [[nodiscard]] bool is_client() const;
   [[nodiscard]] std::string Name() const;
   [[nodiscard]] std::string ProgramName() const;
@@ -97,6 +104,9 @@ class Computer final : public Host {
   void NoteEnd(std::string_view cause);
   void FailProbation(const std::string& failure);
   void ReviewProbation();
+  void EndProbation(TellFact tell);
+  void ProcessCrashed(std::string_view executable, int signal) override;
+  void ReviewCrashedProcess();
   // The earliest end of the run that gives this node's process time to fail.
   [[nodiscard]] core::TrueTime WatchUntil(const sim::Physics& physics) const;
 
@@ -150,6 +160,9 @@ class Computer final : public Host {
   AssertionReader assertions_;
   std::uint64_t starts_ = 0;
   std::uint64_t calls_ = 0;
+  std::optional<CrashedProcess> crashed_process_;
+  bool has_run_ = false;               // a process of it has lived for some time
+  std::uint64_t earlier_effects_ = 0;  // of all faults, before that process began
   bool left_early_ = false;
   bool broken_ = false;  // the behaviour has thrown
   Console console_;

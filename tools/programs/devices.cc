@@ -81,7 +81,8 @@ void Computer::Print(int stream, std::string_view bytes) {
 
 void Computer::Exited(sim::programs::Exit exit) {
   life_.exit = exit;
-  if (exit.code == 0 && exit.signal == 0 && std::ranges::max(step_->physics.effects) == 0) left_early_ = true;
+  if (exit.code == 0 && exit.signal == 0 && Effects() == earlier_effects_) left_early_ = true;
+  has_run_ = true;
   LogEnd(ExitText(exit));
 }
 

@@ -71,6 +71,11 @@ void FinalReader::OnAsked(core::TrueTime now) {
   if (OnlyOneServes() && now - first_finished_ >= plan_.patience) gave_up_ = true;
 }
 
+void FinalReader::OnHeard(core::NodeId node) {
+  const auto server = std::ranges::find(servers_, node, &Server::node);
+  if (server != servers_.end()) server->has_answered = true;
+}
+
 void FinalReader::OnResult(Host& client, const Request& request, core::TrueTime asked, const Reply& reply) {
   Server& server = *std::ranges::find(servers_, request.node, &Server::node);
   if (!reply.ok()) {
@@ -101,8 +106,9 @@ bool FinalReader::IsStrict() const {
 }
 
 bool FinalReader::OnlyOneServes() const {
-  const auto lags = [](const Server& server) { return server.stale_since && !server.unread.empty(); };
-  return finished_ == 1 && std::ranges::none_of(servers_, lags);
+  return finished_ == 1 && std::ranges::all_of(servers_, [](const Server& server) {
+           return server.unread.empty() || (server.has_answered && !server.stale_since);
+         });
 }
 
 void FinalReader::TellMissed(TellFact tell) const {

@@ -3,7 +3,8 @@
 // The clients share this work, and send their probes only when it is done, so no probe overwrites the evidence. A read
 // that fails is tried again. So is a stale one, unless the servers promise linearizability.
 //
-// In some systems only the leader serves. So a server is expected to answer only if two others have, or none.
+// In some systems only the leader serves. So if exactly one server serves, a refusal or a redirection is enough from
+// the others. Silence is not.
 #pragma once
 
 #include <cstdint>
@@ -28,8 +29,9 @@ class FinalReader {
 
   // Turns a probe into a final read, if one is left.
   void Complete(Request& request, const sim::RequestDraw& draw);
-  // These two follow a final read to its client program and back.
+  // These three follow a final read to its client program and back.
   void OnAsked(core::TrueTime now);
+  void OnHeard(core::NodeId node);
   void OnResult(Host& client, const Request& request, core::TrueTime asked, const Reply& reply);
 
   void TellMissed(TellFact tell) const;
@@ -39,7 +41,8 @@ class FinalReader {
     core::NodeId node{};
     std::vector<std::uint64_t> unread{};  // keys; the first is next
     std::optional<core::TrueTime> stale_since{};
-    std::string trouble{};  // with the last read that did not count
+    std::string trouble{};      // with the last read that did not count
+    bool has_answered = false;  // it has sent a client something during a final read
   };
   // A client.
   struct Reader {

@@ -98,6 +98,7 @@ class PipelineWorkload final : public Workload {
   explicit PipelineWorkload(Setup& setup) : plan_(setup.plan) {
     const collector::Traffic& traffic = *setup.job.traffic;
     Configure(traffic);
+    pipeline_.evidence = &setup.evidence;
     setup.nodes = pipeline_.nodes;
     setup.Announces<facts::SpanEmitted, facts::SpanDropped, facts::SpanConfirmed, facts::ExporterLevel,
                     facts::SpanStored, facts::SpanAcknowledged, facts::StoreShared, facts::StoreEmptied,

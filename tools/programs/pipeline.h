@@ -11,6 +11,7 @@
 #include "protocols/collector/traffic.h"
 #include "sim/programs/endpoint.h"
 #include "tools/programs/behaviour.h"
+#include "tools/programs/evidence.h"
 #include "tools/programs/sent_spans.h"
 
 namespace tools::programs {
@@ -34,6 +35,7 @@ struct Pipeline {
   facts::BehindPrograms programs;
   std::vector<Receiver> receivers;
   SentSpans sent;
+  EvidenceLog* evidence = nullptr;
 
   // For the report's notes.
   std::map<Trouble, std::string> troubles;  // the first of each kind

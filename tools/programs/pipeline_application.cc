@@ -52,6 +52,7 @@ class HttpApplication final : public PipelineEnd {
     if (!link_) link_ = Link{node, endpoint_->Connect(node, port)};
     link_->awaited = m.sequence;
     pipeline_.sent.Add(m.batch);
+    pipeline_.evidence->Begin(IdOf(m.sequence), kExportOperation, IsHealed());
     const std::string host = sim::programs::IpText(sim::programs::IpOf(node)) + ":" + std::to_string(port);
     endpoint_->Write(link_->connection, otlp::WriteExport(m.batch, host));
   }
@@ -96,17 +97,33 @@ class HttpApplication final : public PipelineEnd {
       std::uint64_t invalid = 0;
       for (const tracing::SpanSummary& span : application_.exporter.sending->batch.spans())
         invalid += span.valid ? 0 : 1;
-      Announce(facts::ExportAcknowledged{from, answer.rejected - std::min(answer.rejected, invalid)});
+      const std::uint64_t rejected = answer.rejected - std::min(answer.rejected, invalid);
+      const std::size_t spans = application_.exporter.sending->batch.spans().size();
+      // The rejection of a single span may be that span's fault, unless it happens again.
+      const bool rejected_before = std::exchange(all_were_rejected_, rejected > 0 && answer.rejected >= spans);
+      const bool rejects_all = all_were_rejected_ && (spans > 1 || rejected_before);
+      CountFinalAnswer(from, sequence, rejects_all ? "a partial success that rejects every span" : "");
+      Announce(facts::ExportAcknowledged{from, rejected});
       return application_.On(collector::ExportAnswer{sequence, collector::ExportStatus::kOk, answer.rejected}, *this);
     }
     const bool permanent = answer.kind == otlp::Answer::Kind::kRefused;
+    const std::string status = "HTTP " + std::to_string(response.status);
+    permanent ? CountFinalAnswer(from, sequence, status) : pipeline_.evidence->Failed(IdOf(sequence), status);
     if (permanent) {
-      pipeline_.troubles.try_emplace(Pipeline::Trouble::kRefusal, core::Text(from) + " refused an export with HTTP " +
-                                                                      std::to_string(response.status) +
-                                                                      ", which OTLP forbids to retry");
+      pipeline_.troubles.try_emplace(Pipeline::Trouble::kRefusal, core::Text(from) + " refused an export with " +
+                                                                      status + ", which OTLP forbids to retry");
     }
     application_.On(collector::ExportRefused{sequence, permanent, answer.retry_after}, *this);
   }
+
+  // An application does not try another receiver after a final refusal, so each receiver's last answer counts.
+  void CountFinalAnswer(core::NodeId from, std::uint64_t sequence, const std::string& error) const {
+    EvidenceLog& evidence = *pipeline_.evidence;
+    error.empty() ? evidence.Acknowledged(IdOf(sequence)) : evidence.Failed(IdOf(sequence), error);
+    error.empty() ? evidence.Answered(core::Number(from)) : evidence.Refused(core::Number(from), error);
+  }
+  [[nodiscard]] core::RequestId IdOf(std::uint64_t sequence) const { return {core::ClientId{host_.node()}, sequence}; }
+  [[nodiscard]] bool IsHealed() const { return host_.now().time_since_epoch() >= pipeline_.load_ends; }
 
   void EndProcess() override {
     Disconnect();
@@ -125,6 +142,7 @@ class HttpApplication final : public PipelineEnd {
 
   collector::Application application_{};
   bool draining_ = false;
+  bool all_were_rejected_ = false;  // of the spans of the last accepted export
   std::optional<Link> link_;
 };
 

@@ -40,7 +40,8 @@ std::optional<core::Duration> LineProgram::Run() {
     if (line.size() > kLongestLine) Reject(line, "the line is longer than 1 MiB");
     if (line.size() == rest.size()) break;
     rest.remove_prefix(line.size() + 1);
-    OnLine(line);
+    // The Antithesis SDK for Python announces its file on standard output.
+    if (!line.starts_with("Assertion output will be sent to")) OnLine(line);
   }
   output_.erase(0, output_.size() - rest.size());
   return wrote_ ? core::Duration{} : next;

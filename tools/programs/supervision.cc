@@ -4,6 +4,7 @@
 // 2. A fault that may cut the node off from its peers justifies an error status, but no fatal signal or panic.
 // 3. A restarted process is on probation at first. Three failures in a row on probation violate `restart`.
 // 4. Any other failure violates `no-crash`. One on probation does so when a later start has succeeded.
+// 5. So does the crash of another process of the node, if the command survives it.
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -18,6 +19,7 @@ namespace {
 
 constexpr std::uint32_t kTriesToRestart = 3;
 constexpr std::size_t kQuotedLines = 4;  // a violation is a single line
+constexpr std::size_t kLongestName = 100;
 constexpr core::Duration kLongestProbation = std::chrono::seconds(5);
 constexpr core::Duration kShortestWatch = std::chrono::seconds(1);
 
@@ -39,6 +41,7 @@ void Computer::Supervise(sim::programs::Exit exit) {
   if (life_.terminated) return NoteEnd("a shutdown");  // its window restarts it
   if (is_client()) throw Misconfigured(ExitText(exit) + ", but a client must keep reading operations" + LastOutput());
   const bool ended_well = exit.code == 0 && exit.signal == 0;
+  if (!ended_well || ServesClients(plan, node_)) crashed_process_.reset();
   if (ended_well && life_.excuse.empty() && !ServesClients(plan, node_)) return;
   step_->restart_after = life_.restart;
   if (!on_probation) NoteEnd("its own exit");
@@ -102,6 +105,23 @@ void Computer::FailProbation(const std::string& failure) {
 void Computer::ReviewProbation() {
   if (!life_.on_probation || paused_ || now() - life_.began < ProbationOf(cluster_.setup.plan)) return;
   EndProbation([this](core::NodeId, const Fact& fact) { Announce(fact); });
+}
+
+void Computer::ProcessCrashed(std::string_view executable, int signal) {
+  if (step_ == nullptr || is_client() || life_.terminated || !life_.excuse.empty() || crashed_process_) return;
+  const std::string name = Excerpt(executable.substr(executable.rfind('/') + 1), kLongestName);
+  crashed_process_ = {"has a process (" + name + ") that " + ExitText({.signal = signal}), now()};
+}
+
+void Computer::ReviewCrashedProcess() {
+  if (!crashed_process_ || paused_ || now() - crashed_process_->time < kShortestWatch) return;
+  Log(crashed_process_->failure);
+  Announce(facts::LibraryFailed{std::exchange(crashed_process_, std::nullopt)->failure});
+}
+
+void Computer::EndRun(TellFact tell) {
+  if (crashed_process_) tell(core::NodeId{node_}, facts::LibraryFailed{crashed_process_->failure});
+  EndProbation(tell);
 }
 
 void Computer::EndProbation(TellFact tell) {

@@ -11,6 +11,7 @@
 #include "sim/workload.h"
 #include "tools/binding/catalog.h"
 #include "tools/programs/behaviour.h"
+#include "tools/programs/evidence.h"
 
 namespace tools::programs {
 
@@ -22,6 +23,7 @@ struct Setup {
   facts::Promise promise{};                   // at first, nothing
   std::vector<invariants::FactTag> silent{};  // at first, it has every Fact but those of a Computer
   std::vector<invariants::Monitor*> observers{};
+  EvidenceLog evidence{};  // the workload fills it during the run
 
   // The run announces these facts, so their invariants apply.
   template <class... F>
@@ -46,6 +48,7 @@ class Workload {
   virtual void Finish(sim::Report& /*report*/) {}
 };
 
+bool HasFaults(const sim::Plan& plan);
 // Whether the operations of client programs name this node.
 bool ServesClients(const sim::Plan& plan, std::uint32_t node);
 // How long a connection may stay silent after the storm.

@@ -6,6 +6,28 @@
 #include "tools/views/report_text.h"
 
 namespace tools {
+namespace {
+
+using sim::programs::Evidence;
+
+void WriteEvidence(const std::vector<Evidence>& all, FieldWriter& out) {
+  out.Key("evidence");
+  out.BeginArray();
+  for (const Evidence& evidence : all) {
+    out.BeginObject();
+    out.Text("kind", evidence.kind == Evidence::Kind::kOperation ? "operation"
+                     : evidence.kind == Evidence::Kind::kMember  ? "member"
+                                                                 : "after_healing");
+    out.Text("subject", evidence.subject);
+    out.Whole("tried", evidence.tried);
+    out.Whole("shown", evidence.shown);
+    if (evidence.times_of_error > 0) out.Text("commonest_error", evidence.commonest_error);
+    out.EndObject();
+  }
+  out.EndArray();
+}
+
+}  // namespace
 
 std::string ProgramsText(const sim::programs::ProgramsReport& report) {
   std::string text;
@@ -23,6 +45,28 @@ std::string ProgramsText(const sim::programs::ProgramsReport& report) {
          (stalls > 0 ? ", " + Count(stalls, "stall") : "");
 }
 
+std::string EvidenceLines(const sim::programs::ProgramsReport& report) {
+  std::string text, silent;
+  std::size_t members = 0;
+  const auto add = [&](const std::string& line) {
+    text += (text.empty() ? "  evidence    " : "              ") + line + "\n";
+  };
+  for (const Evidence& evidence : report.evidence) {
+    if (evidence.kind == Evidence::Kind::kMember) {
+      ++members;
+      if (evidence.shown == 0) silent += " " + evidence.subject;
+      continue;
+    }
+    std::string line = evidence.subject + (evidence.kind == Evidence::Kind::kAfterHealing ? " after healing: " : ": ") +
+                       Grouped(evidence.shown) + " of " + Grouped(evidence.tried) + " acknowledged";
+    if (evidence.times_of_error > 0)
+      line += "; " + Grouped(evidence.times_of_error) + " got: " + evidence.commonest_error;
+    add(line);
+  }
+  if (members > 0) add(silent.empty() ? "served by " + Count(members, "member") : "not served by" + silent);
+  return text;
+}
+
 void WritePrograms(const sim::programs::ProgramsReport& report, FieldWriter& out) {
   if (!report.unsupported.empty()) out.Text("unsupported", report.unsupported);
   WriteAssertions(report.assertions, out);
@@ -38,6 +82,7 @@ void WritePrograms(const sim::programs::ProgramsReport& report, FieldWriter& out
     out.EndObject();
   }
   out.EndArray();
+  WriteEvidence(report.evidence, out);
 }
 
 }  // namespace tools

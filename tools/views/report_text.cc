@@ -311,6 +311,7 @@ std::string LoadLines(const sim::Plan& plan, const sim::Report& report) {
   if (report.programs) text += Label("programs") + ProgramsText(*report.programs) + "\n";
   if (report.programs) text += AssertionLines(report.programs->assertions);
   if (report.requests) text += RequestsLine(*report.requests);
+  if (report.programs) text += EvidenceLines(*report.programs);
   if (report.service) text += ServiceLine(*report.service, report.spans.has_value());
   if (report.behind) {
     text += Label("behind") + "n" + std::to_string(core::Number(report.behind->node)) + " ran behind the others for " +

@@ -184,6 +184,8 @@ void EndProcess(Process& process, int status) {
       SendSignal(*child, SignalInfo(child->parent_death_signal, SI_USER, process.id));
   }
   ++kernel.context.changes;
+  if (status == SIGSEGV || status == SIGBUS || status == SIGILL || status == SIGABRT || status == SIGFPE)
+    kernel.context.hardware.ProcessCrashed(process.executable, status);
   ReportStatus(process, status);
 }
 

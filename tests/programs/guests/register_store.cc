@@ -2,6 +2,7 @@
 //
 //   register_store server correct|no_file_sync|no_directory_sync|early_reply|aborts|quits|stalls|lags|starts_once
 //   register_store client correct|sticks|denies|babbles|rambles|prefers_n1
+//   register_store server|client refuses|ignores|fakes read|write FROM_SECOND
 //   register_store clock|spin|unknown_call
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -20,6 +21,14 @@ namespace {
 const char* variant = "";
 const time_t kStarted = time(nullptr);
 bool Is(const char* name) { return strcmp(variant, name) == 0; }
+
+const char* flawed_operation = "";
+long flawed_from = 0;
+bool IsFlawed(const char* flaw, bool writes) {
+  constexpr time_t kFirstDate = 1'767'225'600;  // of every run
+  return Is(flaw) && strcmp(flawed_operation, writes ? "write" : "read") == 0 &&
+         time(nullptr) >= kFirstDate + flawed_from;
+}
 
 long Must(long result, const char* call) {
   if (result >= 0) return result;
@@ -80,8 +89,14 @@ void Serve() {
     char request[64] = {};
     Value key{}, value{};
     const int words = read(peer, request, sizeof request - 1) > 0 ? sscanf(request, "%23s %23s", key, value) : 0;
-    if (words == 1) Load(key, peer);
-    if (words == 2) Store(folder, key, value, peer);
+    if (IsFlawed("refuses", words == 2)) {
+      SendText(peer, "no");
+    } else if (IsFlawed("fakes", words == 2)) {
+      SendText(peer, "null");
+    } else if (!IsFlawed("ignores", words == 2)) {
+      if (words == 1) Load(key, peer);
+      if (words == 2) Store(folder, key, value, peer);
+    }
     close(peer);
   }
   if (Is("stalls")) pause();
@@ -99,6 +114,12 @@ struct Field {
 
 void Perform(const char* line) {
   const Field id(line, "\"id\":"), written(line, "\"value\":");
+  const bool writes = written.text[0] != 0;
+  if (IsFlawed("ignores", writes)) return;
+  if (IsFlawed("refuses", writes) || IsFlawed("fakes", writes)) {
+    printf("{\"id\":%s,\"type\":\"%s\",\"value\":null}\n", id.text, Is("fakes") ? "ok" : "fail");
+    return;
+  }
   const int server = socket(AF_INET, SOCK_STREAM, 0);
   SetTimeouts(server, static_cast<long>(atof(Field(line, "\"timeout\":").text) * 450'000));
   const sockaddr_in address = AddressOf(Is("prefers_n1") ? "127.0.1.2" : Field(line, "\"address\":\"").text);
@@ -107,8 +128,11 @@ void Perform(const char* line) {
   snprintf(request, sizeof request, "%s %s", Field(line, "\"key\":").text, written.text);
   if (connected) SendText(server, request);
   if (Value value{}; connected && read(server, value, sizeof value - 1) > 0) {
-    const bool denies = Is("denies") && written.text[0] != 0;
-    printf("{\"id\":%s,\"type\":\"%s\",\"value\":%s}\n", id.text, denies ? "fail" : "ok", value);
+    if (strcmp(value, "no") == 0) {
+      printf("{\"id\":%s,\"type\":\"fail\",\"error\":\"read-only\"}\n", id.text);
+    } else {
+      printf("{\"id\":%s,\"type\":\"%s\",\"value\":%s}\n", id.text, Is("denies") && writes ? "fail" : "ok", value);
+    }
   } else {
     printf("{\"id\":%s,\"type\":\"%s\",\"error\":\"%s\"}\n", id.text, connected ? "info" : "fail", strerror(errno));
   }
@@ -134,6 +158,10 @@ void PrintClocks() {
 int main(int argc, char** argv) {
   const char* role = argc > 1 ? argv[1] : "";
   if (argc > 2) variant = argv[2];
+  if (argc > 4) {
+    flawed_operation = argv[3];
+    flawed_from = strtol(argv[4], nullptr, 10);
+  }
   if (strcmp(role, "server") == 0) Serve();
   if (strcmp(role, "client") == 0) RunClient();
   if (strcmp(role, "clock") == 0) PrintClocks();

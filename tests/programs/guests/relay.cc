@@ -147,6 +147,7 @@ void* Serve(void* argument) {
     dprintf(peer, "HTTP/1.1 %d\r\n%sContent-Length: %zu\r\n\r\n%s", status,
             Is("throttles") ? "Retry-After: 30\r\n" : "", std::strlen(body), body);
     if (Is("throttles")) mode = "correct";
+    if (Is("tires")) mode = "fails";
   }
   close(peer);
   return nullptr;

@@ -3,9 +3,11 @@
 #include <chrono>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "protocols/core/params.h"
 #include "protocols/core/text.h"
 #include "sim/programs/plan.h"
+#include "tools/programs/workload.h"
 
 namespace tools::programs::maelstrom {
 namespace {
@@ -47,7 +49,7 @@ void Member::Start() {
 void Member::OnMessage(std::uint32_t from, const Message& message) {
   const std::string& line = std::get<Line>(message).text;
   if (holds_lines_ && from < router_.members()) return held_lines_.push_back(line);
-  WriteLine(line);
+  Deliver(line);
 }
 
 void Member::OnRequest(core::RequestId, const Request& request) { Ask(*request.call); }
@@ -103,7 +105,7 @@ void Member::OnGreeted(const Body& reply) {
 
 void Member::ReleaseLines() {
   holds_lines_ = false;
-  for (const std::string& line : std::exchange(held_lines_, {})) WriteLine(line);
+  for (const std::string& line : std::exchange(held_lines_, {})) Deliver(line);
 }
 
 void Member::Ask(const Call& call) {
@@ -115,15 +117,21 @@ void Member::Ask(const Call& call) {
 }
 
 void Member::Write(core::ClientId client, const Body& body) {
-  WriteLine(LineOf(core::Text(client), core::Text(core::NodeId{host().node()}), body));
+  Deliver(LineOf(core::Text(client), core::Text(core::NodeId{host().node()}), body));
+}
+
+// Maelstrom's network numbers each message (src/maelstrom/net.clj), and drops other fields of its envelope.
+void Member::Deliver(std::string_view line) {
+  const Envelope envelope = ReadEnvelope(line);
+  WriteLine(absl::StrCat(R"({"id":)", router_.NextMessageId(), R"(,"src":)", JsonString(envelope.source), R"(,"dest":)",
+                         JsonString(envelope.destination), R"(,"body":)", std::string(envelope.body), "}"));
 }
 
 // Whether a failed greeting shows that the program cannot run this workload at all.
 bool Member::FailsWithoutFault() const {
   const bool healed =
       plan_.core != sim::Core::kQuorum && host().now() >= core::TrueTime{plan_.storm + kLongestGreeting};
-  const bool calm = plan_.windows ? plan_.windows->empty() : plan_.faults.empty();
-  return !was_ready_ && (healed || calm);
+  return !was_ready_ && (healed || !HasFaults(plan_));
 }
 
 }  // namespace tools::programs::maelstrom

@@ -33,6 +33,7 @@ class Member final : public LineProgram {
   void OnGreeted(const Body& reply);
   void ReleaseLines();
   void Ask(const Call& call);
+  void Deliver(std::string_view line);
   void Write(core::ClientId client, const Body& body);
   [[nodiscard]] bool ready() const { return greeted_ == greetings_.size(); }
   [[nodiscard]] bool FailsWithoutFault() const;

@@ -52,7 +52,9 @@ void Router::End(Session& session, const Body& reply, Host& host) {
   }
   if (!answer.ok()) answer.error = ErrorText(reply);
   session.served |= answer.ok();
+  evidence_.Answered(core::Number(session.asked));
   if (call.function == Function::kFinalRead) return;
+  answer.ok() ? evidence_.Acknowledged(call.request) : evidence_.Failed(call.request, answer.error);
   if (answer.ok())
     host.Replied(host.node(), call.function == Function::kRead ? facts::Operation::kRead : facts::Operation::kWrite);
   host.Answer(call.request, std::move(answer));

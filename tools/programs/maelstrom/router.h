@@ -12,19 +12,21 @@
 #include <vector>
 
 #include "tools/programs/behaviour.h"
+#include "tools/programs/evidence.h"
 #include "tools/programs/maelstrom/operations.h"
 
 namespace tools::programs::maelstrom {
 
 class Router {
  public:
-  Router(const WorkloadKind& workload, std::uint32_t members, std::uint32_t clients)
-      : workload_(workload), members_(members), clients_(clients), sessions_(clients + members) {}
+  Router(const WorkloadKind& workload, std::uint32_t members, std::uint32_t clients, EvidenceLog& evidence)
+      : workload_(workload), evidence_(evidence), members_(members), clients_(clients), sessions_(clients + members) {}
 
   // Announces the operation. False: the network has duplicated its request, which a node must see only once.
   bool Begin(const Call& call, Host& host);
   // Throws Malformed.
   void Route(std::string_view line, const Envelope& envelope, Host& host);
+  std::uint64_t NextMessageId() { return messages_++; }
 
   [[nodiscard]] const WorkloadKind& workload() const { return workload_; }
   [[nodiscard]] std::uint32_t members() const { return members_; }
@@ -46,10 +48,12 @@ class Router {
   void NoteSuccess(const Call& call, const facts::OperationEnded& ended, const Body& reply, Host& host);
 
   const WorkloadKind& workload_;
+  EvidenceLog& evidence_;
   std::uint32_t members_;
   std::uint32_t clients_;
   std::vector<Session> sessions_;
   std::map<std::uint64_t, std::int64_t> last_seen_;
+  std::uint64_t messages_ = 0;
 };
 
 }  // namespace tools::programs::maelstrom

@@ -72,12 +72,32 @@ void WaitForFinalReads(sim::Plan& plan) {
   plan.settle = 2 * std::max(sim::SettleNeeded(plan), invariants::FinalReads::kQuietTime);
 }
 
+std::string_view OperationName(Function function) {
+  switch (function) {
+    case Function::kWrite:
+      return kWriteOperation;
+    case Function::kCas:
+      return kCasOperation;
+    case Function::kAdd:
+      return "add";
+    case Function::kEcho:
+      return "echo";
+    case Function::kGenerate:
+      return "generate";
+    case Function::kRead:
+    case Function::kFinalRead:
+      break;
+  }
+  return "read";
+}
+
 class MaelstromWorkload final : public Workload {
  public:
   MaelstromWorkload(Setup& setup, const WorkloadKind& kind)
-      : setup_(setup), kind_(kind), router_(kind, setup.plan.nodes, setup.plan.workload.clients) {
+      : setup_(setup), kind_(kind), router_(kind, setup.plan.nodes, setup.plan.workload.clients, setup.evidence) {
     setup.nodes = setup.plan.nodes + 1;
     if (kind.eventual() && setup.plan.programs->settles_until_served) WaitForFinalReads(setup.plan);
+    for (std::uint32_t node = 0; node < setup.plan.nodes; ++node) setup.evidence.AddMember(node);
     setup.Announces<Call, facts::OperationEnded>();
     if (kind.object == Object::kEcho) setup.Announces<facts::Echoed>();
     if (kind.object == Object::kIds) setup.Announces<facts::IdGenerated>();
@@ -95,8 +115,16 @@ class MaelstromWorkload final : public Workload {
   }
 
   void Complete(Request& request, const sim::RequestDraw& draw) override {
+    const bool after_healing = draw.client.probing;
     Call& call =
         request.call.emplace(Call{{core::ClientId{draw.self}, draw.client.sequence}, FunctionOf(request, draw)});
+    if (kind_.object == Object::kRegisters) {
+      const std::string_view steered = setup_.evidence.Steer(OperationName(call.function), draw);
+      if (steered == kWriteOperation) call.function = Function::kWrite;
+      if (steered == kCasOperation) call.function = Function::kCas;
+    }
+    setup_.evidence.Begin(call.request, OperationName(call.function), after_healing);
+    if (!HasFaults(setup_.plan)) setup_.evidence.AskedHealthy(core::Number(request.node));
     request.function.reset();
     if (kind_.object == Object::kRegisters) call.key = request.key;
     if (call.function == Function::kCas) call.expected = router_.LastSeen(call.key);

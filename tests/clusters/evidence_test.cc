@@ -1,0 +1,117 @@
+// A run of programs holds only if they did their work.
+#include "absl/strings/str_cat.h"
+#include "tests/clusters/register_store.h"
+#include "tests/harness/workspace.h"
+
+namespace register_store {
+namespace {
+
+using testing::AllOf;
+using testing::ContainsRegex;
+using testing::HasSubstr;
+using testing::StartsWith;
+
+const std::string kCrash = Fault("crash");
+
+// Every combination: a server or client treats one kind of operation wrongly, from the start or from a later second on.
+TEST(Evidence, NoUselessSubjectHolds) {
+  for (const std::string& more : {std::string(), kCrash, kCrash + " expect { pooled: true }"}) {
+    for (const std::string promise : {"workload.consistency=linearizable", "workload.consistency=none"}) {
+      EXPECT_EQ(Verdict(Trial{.more = more, .sets = {promise}}.Run()), "holds");
+      for (const char* flaw :
+           {"refuses read", "refuses write", "ignores read", "ignores write", "fakes read", "fakes write"}) {
+        for (const char* second : {" 0", " 1"}) {
+          const std::string arguments = absl::StrCat(flaw, second);
+          SCOPED_TRACE(absl::StrCat(arguments, more, promise));
+          EXPECT_FALSE(
+              (Trial{.server = Command("server " + arguments), .more = more, .sets = {promise}}.Run().as_expected));
+          EXPECT_FALSE(
+              (Trial{.client = Command("client " + arguments), .more = more, .sets = {promise}}.Run().as_expected));
+        }
+      }
+    }
+  }
+}
+
+TEST(Evidence, AServerThatRefusesEveryWriteLeavesTheRunInconclusive) {
+  EXPECT_EQ(Verdict(Trial{.server = Command("server refuses write 0"), .more = kCrash}.Run()),
+            "inconclusive: no write was acknowledged; the commonest error: read-only");
+}
+
+TEST(Evidence, ProgressNeedsAWriteAfterHealing) {
+  for (const std::string reads : {"workload.reads=50%", "workload.reads=70%"}) {
+    EXPECT_THAT(Verdict(Trial{.server = Command("server refuses write 1"), .more = kCrash, .sets = {reads}}.Run()),
+                StartsWith("progress: "));
+  }
+  EXPECT_EQ(Verdict(Trial{.server = Command("server refuses write 0"), .sets = {"workload.reads=100%"}}.Run()),
+            "holds");
+}
+
+TEST(Evidence, OnlyAServerCanAcknowledge) {
+  EXPECT_THAT(Verdict(Trial{.client = Command("client fakes read 0"), .sets = {"workload.reads=100%"}}.Run()),
+              HasSubstr("no server had sent it anything"));
+}
+
+TEST(Evidence, ACrashOfAnyProcessCounts) {
+  const auto after = [](const std::string& child) {
+    return Trial{.server = "command: \"sh -c '\\\"$1\\\" \\\"" + child +
+                           "\\\"; exec \\\"$0\\\" server correct' '" GUESTS "/register_store' '" GUESTS "/scripted'\""}
+        .Run();
+  };
+  EXPECT_EQ(Verdict(after("abort")), "no-crash: n0 has a process (scripted) that dies of SIGABRT");
+  EXPECT_EQ(Verdict(after("exit 1")), "holds");
+}
+
+TEST(Evidence, AFaultBeforeTheFirstStartTestsNoProgram) {
+  for (const std::string at : {"at: '0s' lasts: '1s'", "at: '500ms' lasts: '1s'"}) {
+    EXPECT_THAT(Verdict(Trial{Scripted({"exit 0"}), "", Fault("crash", "", at)}.Run()),
+                StartsWith("inconclusive: every program exited"));
+  }
+}
+
+TEST(Evidence, ServersThatNeedNoPacketWithstandAPartition) {
+  const Trial trial{.more = Fault("partition"), .sets = {"store.nodes=3", "workload.reads=100%"}};
+  EXPECT_EQ(Verdict(trial.Run()), "holds");
+}
+
+TEST(Evidence, AnAssertionMayHaveNumbersThatJsonLacks) {
+  EXPECT_EQ(
+      Verdict(
+          Trial{Scripted({R"(assert {"always":"NaN \" NaN","condition":false,"details":[NaN,-Infinity]})"}), ""}.Run()),
+      R"(assertions: n0 fails its assertion "NaN " NaN"; details: ["NaN","-Infinity"])");
+}
+
+class EvidenceReports : public testing::Test, public harness::Workspace {
+ protected:
+  void Describe(const std::string& server) const {
+    Write("a.txtpb", "cluster { programs { nodes: 1 recovery_timeout: '1s' " + Command("server " + server) +
+                         " } } workload { client { " + Command("client correct") + " } } run { duration: '2s' }");
+  }
+};
+
+TEST_F(EvidenceReports, ShowTheEvidenceAndTheIdleInvariants) {
+  Describe("correct");
+  EXPECT_THAT(Exits(0, "run a.txtpb --allow-programs"),
+              AllOf(ContainsRegex("write after healing: [1-9]"), HasSubstr("served by 1 member"),
+                    ContainsRegex("restart +no occasion")));
+  Describe("refuses write 0");
+  EXPECT_THAT(Exits(2, "run a.txtpb --allow-programs --save a.seed"),
+              AllOf(ContainsRegex("write: 0 of [0-9]+ acknowledged; [0-9]+ got: read-only"), HasSubstr("durability")));
+  EXPECT_THAT(Exits(2, "run a.txtpb --allow-programs --format json"),
+              ContainsRegex(R"("subject":"write","tried":"[0-9]+","shown":"0","commonest_error":"read-only")"));
+  EXPECT_THAT(Exits(2, "fuzz a.txtpb --allow-programs --runs 2"), HasSubstr("no write was acknowledged"));
+  EXPECT_NE(Faultline("replay a.seed --allow-programs --expect holds").code, 0);
+}
+
+TEST_F(EvidenceReports, AnInterruptedRunLeavesItsLogs) {
+  Describe("correct");
+  // The folder exists once the run is prepared.
+  harness::Shell("cd " + path().string() +
+                 " && { " FAULTLINE_PROGRAM
+                 " run a.txtpb --allow-programs --set run.duration=10h --logs logs & "
+                 "until [ -d logs ]; do sleep 0.1; done; sleep 2; kill -TERM $!; wait $!; }");
+  EXPECT_THAT(Read("logs/n0.log"), HasSubstr("starts"));
+}
+
+}  // namespace
+}  // namespace register_store
