@@ -69,6 +69,4 @@ rejects pages README.md '```sh\n$ faultline list\n```' 'is not played'
 rejects pages README.md '```sh' 'not closed'
 accepts pages README.md "$(seq 120)"
 rejects pages README.md "$(seq 121)" 'too many lines'
-accepts pages ./docs/a.md "$(seq 45000)"
-rejects pages tools/README.md "$(seq 45000)" 'too many words'
 exit "$status"

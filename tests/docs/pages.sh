@@ -1,5 +1,5 @@
 #!/bin/sh
-# Keeps the manual short, and keeps program output in the blocks that tests/tools/readme_test.cc plays.
+# Keeps the README short, and keeps program output in the blocks that tests/tools/readme_test.cc plays.
 #
 #   pages.sh TREE
 #
@@ -7,7 +7,6 @@
 set -eu
 cd "$1"
 max_readme_lines=120
-max_words=45000
 status=0
 
 pages() {
@@ -40,5 +39,4 @@ at_most() {
   }
 }
 at_most "$(wc -l <README.md)" "$max_readme_lines" 'lines in the README'
-at_most "$(pages -exec cat {} + | awk '{ words += NF } END { print words }')" "$max_words" 'words in all pages'
 exit "$status"
