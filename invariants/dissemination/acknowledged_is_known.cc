@@ -1,6 +1,12 @@
 // Acknowledged is known: when an update is acknowledged as durable on W nodes, at least W nodes have it on disk,
 // including the acknowledging node. The update therefore survives W - 1 failures.
+//
+// A node that announces an update as known has told its peers that it is on disk. So no restart may take it back.
+#include <optional>
+#include <variant>
+
 #include "invariants/by_node.h"
+#include "invariants/dissemination/recovery_facts.h"
 #include "invariants/dissemination/updates.h"
 #include "invariants/invariant.h"
 
@@ -8,8 +14,23 @@ namespace invariants::acknowledged_is_known {
 namespace {
 
 struct AcknowledgedIsKnown {
+  using OptionalFacts = std::variant<facts::RecoveryBegan, facts::RecoveryEnded>;
   ByNode<NameSet> known;
+  ByNode<NameSet> before_restart;
 
+  Ruling On(core::NodeId node, const facts::RecoveryBegan&) {
+    before_restart[node] = known[node];
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::RecoveryEnded&) {
+    std::optional<facts::UpdateName> lost;
+    before_restart[node].ForEachNotIn(known[node], [&lost](const facts::UpdateName& name) {
+      lost = name;
+      return false;
+    });
+    if (!lost) return Ruling::Noted();
+    return Ruling::Broken(core::Text(node) + " has restarted without " + Name(*lost) + ", which it had on disk");
+  }
   Ruling On(core::NodeId node, const facts::UpdatesRecovered&) {
     known[node] = {};
     return Ruling::Noted();

@@ -1,5 +1,6 @@
 """`check` on the logs of real nodes. $FACTS_ROUNDS multiplies the kills."""
 
+import itertools
 import json
 import os
 import random
@@ -106,6 +107,22 @@ class Protocols(Case):
                 serve_writes(cluster, [5, 6])
                 report = self.expect("violated", cluster.path)
                 self.assertIn(INVARIANTS[protocol][1], names(report, "violated"))
+
+    def test_a_restart_that_loses_an_acknowledged_update_is_caught_without_further_writes(self):
+        for protocol, size in itertools.product(["gossip", "causal_broadcast"], [1, 3]):
+            with self.subTest(protocol=protocol, size=size), Cluster(
+                    "--facts", "--protocol", protocol, "--store", "kv", "--set", f"acks={size}", size=size) as cluster:
+                serve_writes(cluster, [1])
+                journal = cluster.nodes[-1].data / "journal"
+                old = journal.read_bytes()
+                serve_writes(cluster, [2])
+                self.expect("holds", cluster.path)
+                journal.write_bytes(old)
+                cluster.start()
+                stop(cluster)
+                report = self.expect("violated", cluster.path)
+                self.assertIn("acknowledged-is-known", names(report, "violated"))
+                self.assertIn(f"n{size - 1} has restarted without n0:2", str(report))
 
     def test_a_start_without_facts_is_noticed(self):
         with Cluster("--facts", "--store", "kv", size=1) as cluster:

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "invariants/dissemination/recovery_facts.h"
 #include "tools/binding/catalog.h"
 #include "tools/fact_logs/applicability.h"
 #include "tools/fact_logs/causal_merge.h"
@@ -86,6 +88,8 @@ class ClusterCheck {
 
   absl::Status Take(std::uint32_t node, const Step& step) {
     if (step.end.entries == 0) return Start(node, step);
+    const bool recovers = restarted_.erase(node) > 0;
+    if (recovers) Tell(node, step, facts::RecoveryBegan{});
     for (const std::string& bytes : step.facts) {
       ++report_.facts;
       core::WireReader in{bytes};
@@ -97,20 +101,24 @@ class ClusterCheck {
       }
       return absl::InvalidArgumentError(logs_.at(node).PathOf(step.end.start) + " has an invalid fact");
     }
+    if (recovers) Tell(node, step, facts::RecoveryEnded{});
     return absl::OkStatus();
   }
 
   absl::Status Start(std::uint32_t node, const Step& step) {
     ++report_.starts;
     if (step.end.start == 1) return absl::OkStatus();
-    const facts::Crashed crashed;
-    const facts::Restarted restarted;
-    views_.Observe(core::NodeId{node}, crashed);
-    Tell(node, step, invariants::TagOf<facts::Crashed>(), &crashed);
-    Tell(node, step, invariants::TagOf<facts::Restarted>(), &restarted);
+    views_.Observe(core::NodeId{node}, facts::Crashed{});
+    Tell(node, step, facts::Crashed{});
+    Tell(node, step, facts::Restarted{});
+    restarted_.insert(node);
     return Accept(logs_.at(node), step.end.start);  // the log may have appeared during the merge
   }
 
+  template <class F>
+  void Tell(std::uint32_t node, const Step& step, const F& fact) {
+    Tell(node, step, invariants::TagOf<F>(), &fact);
+  }
   void Tell(std::uint32_t node, const Step& step, invariants::FactTag tag, const void* fact) {
     for (Seat& seat : seats_) {
       const invariants::Monitor::Handler handler = seat.monitor->HandlerOf(tag);
@@ -159,6 +167,7 @@ class ClusterCheck {
   ClusterFacts facts_;
   invariants::LogViews views_;
   std::vector<Seat> seats_;
+  std::set<std::uint32_t> restarted_;  // and has not made a step since
   ClusterReport report_;
 };
 
