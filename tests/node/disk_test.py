@@ -4,15 +4,20 @@ import os
 import resource
 import subprocess
 import tempfile
+import time
 import unittest
 from pathlib import Path
 
-from cluster import eventually
+from cluster import PROTOCOLS, eventually
 from guards import MIB, Case, export, find, head, long_test, post, response_on, span, store
 
 
 def limit_files(node, size):
     resource.prlimit(node.process.pid, resource.RLIMIT_FSIZE, (size, resource.RLIM_INFINITY))
+
+
+def is_paused(node):
+    return b"too slow" in node.request("GET", "/status").body
 
 
 class Folder(Case):
@@ -109,16 +114,45 @@ class Full(Case):
         self.assert_refused(post(node, export(span(3))), 503, "--quota of 1 MiB")
 
 
-class Syncs(Case):
+class Shimmed(Case):
     @classmethod
     def setUpClass(cls):
         cls.shim = cls.enterClassContext(tempfile.TemporaryDirectory()) + "/shim.so"
         source = Path(__file__).with_name("disk_shim.cc")
-        subprocess.run(["c++", "-shared", "-fPIC", "-o", cls.shim, source], check=True)
+        subprocess.run(["c++", "-std=c++20", "-shared", "-fPIC", "-o", cls.shim, source], check=True)
 
-    def with_fault(self, node, fault):
-        node.data.mkdir()
+    def start(self, node):
+        node.data.mkdir(exist_ok=True)
         node.start(env={**os.environ, "LD_PRELOAD": self.shim, "DISK_FAULTS": str(node.data)})
+
+
+class Small(Shimmed):
+    def test_checkpoints_are_put_off_until_the_disk_has_room(self):
+        for protocol in PROTOCOLS:
+            every = "checkpoint_every" if protocol in ("gossip", "causal_broadcast") else "snapshot_every"
+            with self.subTest(protocol):
+                node, = self.cluster("--protocol", protocol, "--quota", "6", "--set", f"{every}=80", size=1).nodes
+                node.data.mkdir()
+                (node.data / "capacity").write_text(str(8 * MIB))
+                self.start(node)
+                store(node, export(span(1)))
+                self.assertIn("--quota 6 may need 18 MiB of disk, and only 7 MiB are available", node.log())
+                trace = 2
+                while (response := post(node, export(span(trace, name=b"x" * 64_000)))).status == 200:
+                    trace += 1
+                    time.sleep(0.005)
+                self.assert_refused(response, 503, "--quota of 6 MiB")
+                self.assertIn("no room for checkpoints", node.log())
+                node.kill()
+                self.start(node)
+                self.assert_has(node, 1, trace - 1)
+                (node.data / "capacity").write_text(str(100 * MIB))
+                eventually(lambda: "room for checkpoints again" in node.log())
+
+
+class Syncs(Shimmed):
+    def with_fault(self, node, fault):
+        self.start(node)
         store(node, export(span(1)))
         eventually(lambda: node.status()["connected_peers"] == node.status()["nodes"] - 1)
         (node.data / fault).touch()
@@ -145,12 +179,28 @@ class Syncs(Case):
         (node.data / "stall").unlink()
         store(node, body)
 
+    def test_retries_during_a_stall_do_not_use_up_the_quota(self):
+        node = self.with_fault(self.cluster("--quota", "1", size=1).nodes[0], "stall")
+        body = export(span(2, name=b"x" * 300_000))
+        self.assertEqual([post(node, body).status for _ in range(5)], [503] * 5)
+        self.assert_refused(post(node, body), 503, "the disk has not finished a write within 3 s")
+        (node.data / "stall").unlink()
+        store(node, body)
+        self.assertEqual(post(node, export(span(3))).status, 200)
+
+    def test_a_burst_waits_its_turn(self):
+        node = self.with_fault(self.cluster(size=1).nodes[0], "stall")
+        bodies = [export(span(trace, name=b"x" * MIB)) for trace in range(2, 14)]
+        connections = [self.connect(node.port, head(len(body)) + body) for body in bodies]
+        (node.data / "stall").unlink()
+        self.assertEqual({response_on(connection).status for connection in connections}, {200})
+
     def test_the_node_pauses_when_too_many_outputs_wait(self):
         node = self.with_fault(self.cluster("--protocol", "gossip", size=1).nodes[0], "stall")
         for trace in (2, 3):  # each span is a fact
             body = export(b"".join(span(trace, number, b"") for number in range(1, 101_000)))
             self.connect(node.port, head(len(body)) + body)
-        eventually(lambda: node.request("GET", "/status").status != 200)
+        eventually(lambda: is_paused(node))
         self.assert_refused(post(node, export(span(4))), 503, "the disk is too slow")
         (node.data / "stall").unlink()
         store(node, export(span(4)))
@@ -160,7 +210,7 @@ class Syncs(Case):
         fast.start()
         self.with_fault(slow, "stall")
         traces = iter(range(2, 200))
-        while slow.request("GET", "/status").status == 200:
+        while not is_paused(slow):
             store(fast, export(span(next(traces), name=b"x" * MIB)))
         self.assert_refused(post(slow, export(span(1))), 503, "the disk is too slow")
         self.assert_memory_below(slow, 300)

@@ -80,7 +80,7 @@ class ScriptedPeer(Case):
 
     def test_damaged_and_oversized_frames_close_the_link(self):
         node, port, hello = self.replace_second_node()
-        for sent in [b"GET / HTTP/1.1\r\n", word(512 * MIB), frame(hello) + word(512 * MIB + 1),
+        for sent in [b"GET / HTTP/1.1\r\n", word(512 * MIB), frame(hello) + word(1024 * MIB + 1),
                      frame(hello) + word(0) + word(1)]:
             with self.assertRaises(ConnectionError):
                 self.connect(port, sent + bytes(64 * MIB))  # the zeros are valid empty frames

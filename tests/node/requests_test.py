@@ -7,7 +7,7 @@ import select
 import time
 import unittest
 
-from cluster import eventually
+from cluster import PROTOCOLS, Cluster, eventually
 from guards import (JSON, MIB, PROTOBUF, Case, export, field, find, head, long_test, post, read_until_closed,
                     response_on, span, store)
 
@@ -110,7 +110,7 @@ class Unusual(Case):
 
 class Oversized(Case):
     def test_bodies_and_headers(self):
-        node = self.single()
+        node = self.single("--max-body", "4")
         self.assertEqual(post(node, b"{}".ljust(4 * MIB), JSON).status, 200)
         self.assert_refused(post(node, b"{}".ljust(4 * MIB + 1), JSON), 413, "exceeds 4194304")
         self.assertEqual(node.request("GET", "/status", None, {"X": "x" * 16_000}).status, 200)
@@ -120,13 +120,34 @@ class Oversized(Case):
             self.assert_refused(response_on(self.connect(node.port, sent)), status, "exceeds")
         self.assert_memory_below(node, 50)
 
-    def test_gzip_bomb(self):
+    def test_the_default_limits(self):
         node = self.single()
+        self.assertEqual(post(node, b"{}".ljust(20 * MIB), JSON).status, 200)
+        self.assert_refused(post(node, b"{}".ljust(20 * MIB + 1), JSON), 413, "20971520 bytes, the node's --max-body")
+        self.assert_refused(post(node, gzip.compress(bytes(16 * MIB)) * 200, GZIP), 413, "exceeds 20971520")
+        self.assert_refused(post(node, export(field(2, b"") * 1_400_000)), 413, "1310720 Protobuf messages")
+        self.assertEqual(post(node, export(field(2, b"") * 1_310_000)).status, 200)
+        self.assert_memory_below(node, 700)
+
+    def test_a_default_batch_of_the_collector_reaches_every_node(self):
+        attributes = b"".join(field(9, field(1, b"app.key.%02d" % key) + field(2, field(1, b"v" * 25)))
+                              for key in range(56))
+        body = export(b"".join(span(trace, more=attributes) for trace in range(1, 8193)))
+        self.assertGreater(len(body), 19 * MIB)
+        for protocol in PROTOCOLS:
+            with self.subTest(protocol), Cluster("--protocol", protocol) as cluster:
+                cluster.start()
+                store(cluster.nodes[0], body)
+                for node in cluster.nodes:
+                    self.assert_has(node, 1, 8192)
+
+    def test_gzip_bomb(self):
+        node = self.single("--max-body", "4")
         self.assert_refused(post(node, gzip.compress(bytes(16 * MIB)) * 200, GZIP), 413, "exceeds 4194304")
         self.assert_memory_below(node, 50)
 
     def test_empty_spans_and_attributes(self):
-        node = self.single()
+        node = self.single("--max-body", "4")
         for body, headers in [
             (export(field(2, b"") * 2_000_000), PROTOBUF),
             (export(span(2, more=field(9, b"") * 2_000_000)), PROTOBUF),

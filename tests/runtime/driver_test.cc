@@ -112,11 +112,16 @@ struct Machine final : Platform {
     events += core::Texts("send ", to, ";");
     last_frame = frame;
   }
-  void Write(std::uint32_t journal, std::string_view record) override {
+  std::string& AddRecord(std::uint32_t journal) override {
+    if (std::exchange(checkpoint_follows, false)) return checkpoint;
     events += core::Texts("write ", journal, ";");
-    records += record;
+    return records;
   }
-  void WriteCheckpoint(std::string_view /*record*/) override { events += "checkpoint;"; }
+  void BeginCheckpoint() override {
+    events += "checkpoint;";
+    checkpoint_follows = true;
+  }
+  bool CheckRoomForCheckpoint() override { return !is_full; }
   bool LogsFacts() const override { return true; }
   void LogFact(std::string_view bytes) override {
     Puppet::Fact fact;
@@ -126,8 +131,8 @@ struct Machine final : Platform {
   std::string WhyUnavailable(const HttpRequest& /*request*/) const override { return is_full ? "full" : ""; }
 
   core::LocalTime now{seconds(100)};
-  bool is_full = false;
-  std::string events, last_body, last_frame, records;
+  bool is_full = false, checkpoint_follows = false;
+  std::string events, last_body, last_frame, records, checkpoint;
   Driver<Puppet, JsonApi> driver;
 };
 
@@ -249,15 +254,15 @@ TEST(ClientSlots, ALateReplyAnswersNoLaterRequestEvenAfterARestart) {
   }
 }
 
-TEST(ClientSlots, WaitingBytesAreBounded) {
+TEST(ClientSlots, ALargeRequestMayWaitLonger) {
   Machine machine;
   std::string large = R"({"action":"write"})";
-  large.resize(limits::kPendingBytes, ' ');
+  large.resize(10 * limits::kBytesPerTick, ' ');
   machine.Post(large);
-  machine.Do("write");
-  machine.driver.Synced(0, 1);
-  machine.Post(large);
-  EXPECT_EQ(machine.TakeEvents(), "write 0;429;200;write 0;");
+  for (int tick = 1; tick < limits::kReply / limits::kTick + 10; ++tick) machine.driver.Tick();
+  EXPECT_EQ(machine.TakeEvents(), "write 0;");
+  machine.driver.Tick();
+  EXPECT_EQ(machine.TakeEvents(), "503;");
 }
 
 }  // namespace tools::runtime::driver_test

@@ -27,7 +27,7 @@ faultline_node_offers(MultiPaxos consensus/multi_paxos)
 faultline_node_offers(Zab consensus/zab)
 faultline_node_offers(Gossip dissemination/gossip)
 faultline_node_offers(CausalBroadcast dissemination/causal_broadcast)
-target_link_libraries(faultline_node_objects PUBLIC faultline_runtime)
+target_link_libraries(faultline_node_objects PUBLIC faultline_runtime absl::btree)
 add_executable(faultline-node ${ON_REQUEST})
 target_link_libraries(faultline-node PRIVATE faultline_node_objects)
 

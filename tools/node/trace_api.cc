@@ -1,6 +1,7 @@
 #include "tools/node/trace_api.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 
 #include "absl/strings/ascii.h"
@@ -18,24 +19,24 @@ namespace {
 
 using faultline::otlp::ExportTraceServiceRequest;
 
-absl::Status TooManyMessages() {
-  return absl::OutOfRangeError(absl::StrCat("the export exceeds ", limits::kMessages, " Protobuf messages; split it"));
+absl::Status TooManyMessages(int most) {
+  return absl::OutOfRangeError(absl::StrCat("the export exceeds ", most, " Protobuf messages; split it"));
 }
 
-absl::Status FromProtobuf(std::string_view body, ExportTraceServiceRequest& parsed) {
-  const bool has_few = tracing::HasFewMessages(body, limits::kMessages);
+absl::Status FromProtobuf(std::string_view body, int most, ExportTraceServiceRequest& parsed) {
+  const bool has_few = tracing::HasFewMessages(body, most);
   if (has_few && tracing::DecodeRequest(body, parsed)) return absl::OkStatus();
-  if (!has_few && tracing::HasFewMessages(body)) return TooManyMessages();
+  if (!has_few && tracing::HasFewMessages(body)) return TooManyMessages(most);
   return absl::InvalidArgumentError("the body is not an ExportTraceServiceRequest, or is nested too deep");
 }
 
-absl::Status FromJson(const std::string& body, ExportTraceServiceRequest& parsed) {
+absl::Status FromJson(const std::string& body, int most, ExportTraceServiceRequest& parsed) {
   const std::string text = core::ReadSavedText(body);
   tracing::TraceReader in(text, "request");
-  in.BeginExport(limits::kMessages);
+  in.BeginExport(most);
   tracing::ReadRequest(in, parsed);
   in.Finish();
-  return in.ok() || in.CountMessage() ? in.status() : TooManyMessages();
+  return in.ok() || in.CountMessage() ? in.status() : TooManyMessages(most);
 }
 
 // Summarise and Join repeat a resource for each of its scopes, so a small export could cost hours and gigabytes.
@@ -56,10 +57,11 @@ std::size_t RepeatedBytes(const ExportTraceServiceRequest& parsed) {
 // OutOfRange means that the export is too large.
 absl::StatusOr<tracing::Batch> BatchOf(const HttpRequest& request) {
   ExportTraceServiceRequest parsed;
+  const int most = limits::Messages(request.body_limit);
   const absl::Status read =
-      request.type == kProtobuf ? FromProtobuf(request.body, parsed) : FromJson(request.body, parsed);
+      request.type == kProtobuf ? FromProtobuf(request.body, most, parsed) : FromJson(request.body, most, parsed);
   if (!read.ok()) return read;
-  if (RepeatedBytes(parsed) > limits::kBodyBytes)
+  if (RepeatedBytes(parsed) > request.body_limit)
     return absl::OutOfRangeError("too many scopes share a large resource; split the export");
   return tracing::Batch::FromRequest(parsed);
 }
@@ -90,21 +92,30 @@ TraceApi::Export TraceApi::Read(const HttpRequest& request) {
   return {Success(request.type, rejected), tracing::Join(spans)};
 }
 
-HttpResponse TraceApi::Find(const HttpRequest& request, const machines::SpanStore& store) const {
+std::variant<HttpResponse, tracing::TraceId> TraceApi::TraceOf(const HttpRequest& request) {
   if (!request.path.starts_with(std::string(kPath) + "/"))
-    return {404, "with --store spans, the paths are /v1/traces, /v1/traces/ID and /status"};
+    return HttpResponse{404, "with --store spans, the paths are /v1/traces, /v1/traces/ID and /status"};
   if (request.method != "GET") return WrongMethod("GET");
   const std::optional<tracing::TraceId> trace = ParseTraceId(request.path.substr(kPath.size() + 1));
-  if (!trace) return {400, "want a trace id of 32 hexadecimal digits"};
+  if (!trace) return HttpResponse{400, "want a trace id of 32 hexadecimal digits"};
+  return *trace;
+}
 
+bool TraceApi::HasAll(const tracing::Batch& batch) const {
+  const auto has = [this](const tracing::SpanSummary& span) { return spans_.contains({span.trace, span.content}); };
+  return std::ranges::all_of(batch.spans(), has);
+}
+
+HttpResponse TraceApi::Find(tracing::TraceId trace, bool as_protobuf, const machines::SpanStore& store) const {
   std::map<std::uint32_t, std::vector<std::uint32_t>> places;  // by export
-  for (auto [at, end] = spans_.equal_range(*trace); at != end; ++at) {
+  for (auto at = spans_.lower_bound({trace, {0, 0}}); at != spans_.end() && at->first == trace; ++at) {
     if (const auto* place = store.spans.Find(at->second)) places[place->batch].push_back(place->span);
   }
   if (places.empty()) return {404, "this node has no span of that trace"};
 
   std::string bytes;  // concatenated Protobuf messages are their merge
-  for (const auto& [batch, positions] : places) {
+  for (auto& [batch, positions] : places) {
+    std::ranges::sort(positions);
     const core::List<tracing::SpanRef> all = tracing::Split(store.batches[batch]);
     core::List<tracing::SpanRef> wanted;
     for (const std::uint32_t position : positions) wanted.push_back(all[position]);
@@ -112,9 +123,9 @@ HttpResponse TraceApi::Find(const HttpRequest& request, const machines::SpanStor
     if (bytes.size() > limits::kTraceBytes)
       return {422, absl::StrCat("the trace exceeds ", limits::kTraceBytes, " bytes")};
   }
-  if (request.accepts_protobuf) return {200, std::move(bytes), kProtobuf};
+  if (as_protobuf) return {200, std::move(bytes), kProtobuf};
   ExportTraceServiceRequest whole;
-  if (!FromProtobuf(bytes, whole).ok())
+  if (!FromProtobuf(bytes, limits::Messages(0), whole).ok())
     return {422, "the trace is too large for JSON; send Accept: application/x-protobuf"};
   return {200, tracing::WriteJson(whole) + "\n"};
 }

@@ -6,10 +6,13 @@
 
 #include <chrono>
 #include <cstddef>
-#include <map>
+#include <cstdint>
 #include <string>
+#include <utility>
 #include <variant>
 
+#include "absl/container/btree_set.h"
+#include "protocols/core/env.h"
 #include "protocols/machines/span_store.h"
 #include "tools/runtime/client_slots.h"
 #include "tools/runtime/http.h"
@@ -17,16 +20,38 @@
 namespace tools::runtime {
 
 class TraceApi {
+  template <class N>
+  static constexpr bool kHasLog = core::AlternativeOf<facts::EntryApplied, typename N::Fact>;
+
  public:
   template <class N>
-  std::variant<HttpResponse, Call<N>> Translate(const HttpRequest& request, const N& node) const {
-    if (request.path != kPath) return Find(request, StoreOf(node));
+  std::variant<HttpResponse, Call<N>> Translate(const HttpRequest& request, const N& node) {
+    if (request.path != kPath) return TranslateRead(request, node);
     Export read = Read(request);
-    if (read.batch.spans().empty()) return std::move(read.response);
-    Call<N> call{{}, [response = std::move(read.response)](const typename N::Reply&) { return response; }};
+    // A log is applied only once a majority has it, so a repeat needs no new entry.
+    if (read.batch.spans().empty() || (kHasLog<N> && HasAll(read.batch))) return std::move(read.response);
+    Call<N> call{{}, [this, response = std::move(read.response)](const typename N::Reply&) {
+                   lags_ = false;
+                   return response;
+                 }};
     call.request.command = std::move(read.batch);
     return call;
   }
+
+  // Without a log, a node stores an export before enough others have it. A repeat waits for that update, as if it had
+  // made it. Returns false if there is none.
+  template <class N>
+  requires(!kHasLog<N>) static bool JoinsEqual(N& node, core::RequestId id, const typename N::Request& request,
+                                               core::Env<N>& env) {
+    auto& replica = ReplicaOf(node);
+    const auto& store = replica.store();
+    const auto equal = store.subjects.find(machines::SpanStore::Subject(request.command));
+    if (equal == store.subjects.end() || equal->second.empty()) return false;
+    replica.Wait({store.standing.at(equal->second.front()), id, {}}, env);
+    return true;
+  }
+
+  void Start(std::uint64_t starts) { lags_ = starts > 1; }
 
   template <class Fact>
   void Observe(const Fact& fact) {
@@ -47,6 +72,16 @@ class TraceApi {
     if constexpr (requires { config.pause; }) config.pause = {300ms, 600ms};
   }
 
+  // No span is ever removed, so a checkpoint frees little space. The node can do without.
+  template <class Config>
+  static void PutOffCheckpoints(Config& config) {
+    if constexpr (requires { config.snapshot_every; }) {
+      config.snapshot_every = UINT32_MAX;
+    } else {
+      config.checkpoint_every = UINT32_MAX;
+    }
+  }
+
  private:
   static constexpr std::string_view kPath = "/v1/traces";
 
@@ -57,19 +92,38 @@ class TraceApi {
   };
 
   template <class N>
-  static const machines::SpanStore& StoreOf(const N& node) {
-    if constexpr (requires { node.replica(); }) {
-      return node.replica().machine;
+  static auto& ReplicaOf(N& node) {
+    if constexpr (requires { node.anti_entropy; }) {
+      return node.anti_entropy.replica;
+    } else if constexpr (requires { node.local; }) {
+      return node.local;
     } else {
-      return node.replica.machine;
+      return node.replica;
     }
   }
 
+  // A restarted node applies its log again only once it learns what is committed. So its first read waits for an empty
+  // export, which follows all earlier entries.
+  template <class N>
+  std::variant<HttpResponse, Call<N>> TranslateRead(const HttpRequest& request, const N& node) {
+    std::variant<HttpResponse, tracing::TraceId> trace = TraceOf(request);
+    if (HttpResponse* refusal = std::get_if<0>(&trace)) return std::move(*refusal);
+    const auto find = [this, &node, id = std::get<1>(trace), as_protobuf = request.accepts_protobuf] {
+      lags_ = false;
+      return Find(id, as_protobuf, ReplicaOf(node).machine);
+    };
+    if (!kHasLog<N> || !lags_) return find();
+    return Call<N>{{}, [find](const typename N::Reply&) { return find(); }};
+  }
+
   static Export Read(const HttpRequest& request);
-  [[nodiscard]] HttpResponse Find(const HttpRequest& request, const machines::SpanStore& store) const;
+  static std::variant<HttpResponse, tracing::TraceId> TraceOf(const HttpRequest& request);
+  [[nodiscard]] bool HasAll(const tracing::Batch& batch) const;
+  [[nodiscard]] HttpResponse Find(tracing::TraceId trace, bool as_protobuf, const machines::SpanStore& store) const;
 
   // Built from facts, which wait for the disk. So a reader never sees a span that a crash could take back.
-  std::multimap<tracing::TraceId, core::Fingerprint> spans_;
+  absl::btree_set<std::pair<tracing::TraceId, core::Fingerprint>> spans_;
+  bool lags_ = false;  // the store may lack spans that it had before the last start
 };
 
 }  // namespace tools::runtime

@@ -4,7 +4,6 @@
 // request borrows one of this node's few clients. Their numbers continue above all those of earlier starts.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -35,8 +34,6 @@ class ClientSlots {
   ClientSlots(std::uint32_t self, std::uint32_t nodes, std::uint64_t starts)
       : self_(self), nodes_(nodes), first_sequence_((starts - 1) << kSequenceBits) {}
 
-  [[nodiscard]] bool HasRoom(std::size_t bytes) const { return pending_bytes_ + bytes <= limits::kPendingBytes; }
-
   // Takes the call's `answer`, and adds the client's mark to its request.
   core::RequestId Begin(Call<N>& call, const HttpRequest& http, Respond respond) {
     std::uint32_t number = 0;
@@ -46,9 +43,8 @@ class ClientSlots {
     slot.mark.seen = {http.seen};
     if constexpr (requires { Clients::CarryMark(call.request, slot.mark); })
       Clients::CarryMark(call.request, slot.mark);
-    slot.waiting =
-        Waiting{std::move(call.answer), std::move(respond), http.body.size(), limits::kReply / limits::kTick};
-    pending_bytes_ += http.body.size();
+    const auto more_ticks = static_cast<std::int64_t>(http.body.size() / limits::kBytesPerTick);
+    slot.waiting = Waiting{std::move(call.answer), std::move(respond), limits::kReply / limits::kTick + more_ticks};
     return {core::ClientId{number * nodes_ + self_}, ++slot.sequence};
   }
 
@@ -79,7 +75,6 @@ class ClientSlots {
   struct Waiting {
     decltype(Call<N>::answer) answer;
     Respond respond;
-    std::size_t bytes;
     std::int64_t ticks_left;
   };
   struct Slot {
@@ -90,14 +85,12 @@ class ClientSlots {
 
   void End(Slot& slot, HttpResponse response) {
     response.seen = slot.mark.seen.value;
-    pending_bytes_ -= slot.waiting->bytes;
     std::exchange(slot.waiting, std::nullopt)->respond(std::move(response));
   }
 
   std::uint32_t self_ = 0, nodes_ = 1;
   std::uint64_t first_sequence_ = 0;
   std::vector<Slot> slots_;  // at most one for each connection
-  std::size_t pending_bytes_ = 0;
 };
 
 }  // namespace tools::runtime

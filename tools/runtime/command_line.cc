@@ -75,6 +75,10 @@ void Declare(CLI::App& app, const std::vector<Offer>& offers, Options& options, 
       ->type_name("MIB")
       ->check(CLI::Range(1U, 1U << 20))
       ->capture_default_str();
+  app.add_option("--max-body", options.max_body_mib, "refuse a request whose body is larger, also when unpacked")
+      ->type_name("MIB")
+      ->check(CLI::Range(1U, limits::kLargestBodyMiB))
+      ->capture_default_str();
   app.add_flag("--facts", options.logs_facts, "log the node's facts in the data folder, for `faultline check`");
 }
 

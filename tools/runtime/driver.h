@@ -70,6 +70,9 @@ class Driver final : public Service {
     chooser_ = core::Seeded(seed);
     context_ = {core::NodeId{self}, &platform, &chooser_, &host_.draws, nullptr, &platform};
     clients_ = ClientSlots<N>(self, config_.nodes, starts);
+    configured_ = config_;
+    if constexpr (requires { api_.Start(starts); }) api_.Start(starts);
+    PaceCheckpoints();
     host_.node.Start(env_);
     Commit();
   }
@@ -83,13 +86,15 @@ class Driver final : public Service {
   }
 
   void Handle(const HttpRequest& request, Respond respond) override {
-    if (!clients_.HasRoom(request.body.size())) return respond({429, "too many requests wait for the cluster"});
     std::variant<HttpResponse, Call<N>> translated = api_.Translate(request, std::as_const(host_.node));
     if (HttpResponse* response = std::get_if<0>(&translated)) return respond(std::move(*response));
     if (std::string why = platform_->WhyUnavailable(request); !why.empty()) return respond({503, std::move(why)});
     Call<N>& call = std::get<1>(translated);
     const core::RequestId id = clients_.Begin(call, request, std::move(respond));
-    host_.node.On(id, std::as_const(call.request), env_);
+    bool is_repeat = false;
+    if constexpr (requires { Api::JoinsEqual(host_.node, id, call.request, env_); })
+      is_repeat = Api::JoinsEqual(host_.node, id, call.request, env_);
+    if (!is_repeat) host_.node.On(id, std::as_const(call.request), env_);
     Commit();
   }
 
@@ -117,7 +122,10 @@ class Driver final : public Service {
     return timers_.empty() ? core::LocalTime::max() : timers_.back().deadline;
   }
 
-  void Tick() override { platform_->DiskIsFull() ? clients_.RefuseAll("the disk is full") : clients_.Tick(); }
+  void Tick() override {
+    platform_->DiskIsFull() ? clients_.RefuseAll("the disk is full") : clients_.Tick();
+    PaceCheckpoints();
+  }
   [[nodiscard]] std::size_t Held() const override { return host_.held(); }
 
   void Drain() override {
@@ -170,12 +178,12 @@ class Driver final : public Service {
   void WantSync() {
     for (; !host_.journal.empty(); host_.journal.pop_front(), ++host_.dropped) {
       const Record& record = host_.journal.front();
-      const std::string bytes = core::ToWire(record);
-      core::kCheckpoints<Record>[record.index()] ? platform_->WriteCheckpoint(bytes) : platform_->Write(0, bytes);
+      if (core::kCheckpoints<Record>[record.index()]) platform_->BeginCheckpoint();
+      core::AppendWire(platform_->AddRecord(0), record);
     }
   }
   void WriteFile(std::uint32_t file) requires core::HasFiles<N> {
-    platform_->Write(file + 1, core::ToWire(*host_.files.all[file].pending.back().record));
+    core::AppendWire(platform_->AddRecord(file + 1), *host_.files.all[file].pending.back().record);
   }
 
  private:
@@ -212,12 +220,19 @@ class Driver final : public Service {
     host_.Commit(effects_, *this, core::Mutation{}, /*wait=*/true);
   }
 
+  void PaceCheckpoints() {
+    if constexpr (requires { Api::PutOffCheckpoints(config_); }) {
+      config_ = configured_;
+      if (!platform_->CheckRoomForCheckpoint()) Api::PutOffCheckpoints(config_);
+    }
+  }
+
   void SendFrame(std::uint32_t to, const Frame& frame) {
     if (platform_->CanSend(to)) platform_->Send(to, core::ToWire(frame));
   }
 
   Platform* platform_ = nullptr;
-  Config config_;
+  Config config_, configured_;  // they differ while checkpoints are put off
   core::Seeded chooser_;
   core::NodeContext context_;
   core::Host<N> host_{};

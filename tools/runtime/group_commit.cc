@@ -1,6 +1,5 @@
 #include "tools/runtime/group_commit.h"
 
-#include "tools/runtime/limits.h"
 #include "tools/runtime/log.h"
 
 namespace tools::runtime {
@@ -8,13 +7,15 @@ namespace tools::runtime {
 GroupCommit::GroupCommit(asio::io_context& io, Journal journal, std::function<void(std::uint64_t)> synced)
     : io_(io), journal_(std::move(journal)), synced_(std::move(synced)), file_bytes_(journal_.size()), retry_(io) {}
 
-void GroupCommit::Add(std::string_view record) {
-  next_.bytes += record;
+std::string& GroupCommit::Add() {
   ++next_.records;
+  return next_.bytes;
 }
 
 void GroupCommit::DropEarlier() {
   next_.bytes.clear();
+  // Growing would copy the store once more. Pages that stay untouched take no memory.
+  next_.bytes.reserve(limits::kCheckpointPerJournal * file_bytes_);
   next_.replaces = true;
 }
 

@@ -1,6 +1,7 @@
 // The HTTP requests and responses that a server's API handles.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <string>
@@ -16,7 +17,8 @@ struct HttpRequest {
   std::string type;  // of the body, in lower case and without parameters
   std::string body;  // decompressed
   bool accepts_protobuf = false;
-  std::uint64_t seen = 0;  // the header Faultline-Seen: the latest state that the client has seen
+  std::uint64_t seen = 0;      // the header Faultline-Seen: the latest state that the client has seen
+  std::size_t body_limit = 0;  // the server's, in bytes
 };
 
 struct HttpResponse {

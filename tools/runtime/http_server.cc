@@ -36,8 +36,11 @@ void EncodeFailure(const Message& request, HttpResponse& response) {
   }
 }
 
+HttpResponse TooLarge(std::size_t limit) {
+  return {413, absl::StrCat("the body exceeds ", limit, " bytes, the node's --max-body")};
+}
+
 HttpResponse RefusalFor(Error error) {
-  if (error == http::error::body_limit) return {413, absl::StrCat("the body exceeds ", limits::kBodyBytes, " bytes")};
   if (error == http::error::header_limit)
     return {431, absl::StrCat("the header exceeds ", limits::kHeaderBytes, " bytes")};
   return {400, "malformed HTTP: " + error.message()};
@@ -58,8 +61,8 @@ std::optional<HttpResponse> Decode(Message& message, HttpRequest& request) {
   const std::string encoding = TokenOf(message, http::field::content_encoding);
   if (encoding.empty() || encoding == "identity") return std::nullopt;
   if (encoding != "gzip") return HttpResponse{415, "Content-Encoding: want gzip or none"};
-  absl::StatusOr<std::string> unpacked = tracing::UnpackGzip(request.body, limits::kBodyBytes);
-  if (absl::IsOutOfRange(unpacked.status())) return RefusalFor(http::error::body_limit);
+  absl::StatusOr<std::string> unpacked = tracing::UnpackGzip(request.body, request.body_limit);
+  if (absl::IsOutOfRange(unpacked.status())) return TooLarge(request.body_limit);
   if (!unpacked.ok()) return HttpResponse{400, "the body is not valid gzip"};
   request.body = *std::move(unpacked);
   return std::nullopt;
@@ -86,13 +89,15 @@ class HttpServer::Connection : public std::enable_shared_from_this<Connection> {
   }
 
   void Write(HttpResponse response) {
+    if (phase_ == Phase::kQueued) std::erase(server_.queue_, shared_from_this());
     if (closed()) return;
     const Message& request = parser_->get();
     if (response.status >= 400) EncodeFailure(request, response);
     response_ = {};
     response_.result(response.status);
     response_.version(request.version());
-    response_.keep_alive(phase_ == Phase::kHandling && parser_->keep_alive() && !server_.draining_);
+    const bool has_read_all = phase_ == Phase::kQueued || phase_ == Phase::kHandling;
+    response_.keep_alive(has_read_all && parser_->keep_alive() && !server_.draining_);
     response_.set(http::field::content_type, std::string(response.type));
     if (response.status == 429 || response.status == 503) response_.set(http::field::retry_after, "1");
     if (!response.allowed.empty()) response_.set(http::field::allow, std::string(response.allowed));
@@ -109,12 +114,29 @@ class HttpServer::Connection : public std::enable_shared_from_this<Connection> {
   void Tick() {
     if (phase_ == Phase::kIdle && server_.draining_) return Close();
     if (phase_ == Phase::kHandling || --ticks_left_ > 0) return;
+    if (phase_ == Phase::kShedding) return Write({429, "too many bytes are in transfer"});
+    if (phase_ == Phase::kQueued) return Write({429, "too many requests wait for the cluster"});
     if (phase_ != Phase::kReading) return Close();
     Write({408, absl::StrCat("the request did not arrive within ", limits::kTransfer.count(), " s")});
   }
 
+  void Handle() {
+    phase_ = Phase::kHandling;
+    HttpRequest request;
+    request.body_limit = server_.body_limit_;
+    if (std::optional<HttpResponse> refusal = Decode(parser_->get(), request)) return Write(*std::move(refusal));
+    Account(0);
+    const std::size_t bytes = request.body.size();
+    server_.pending_ += bytes;
+    server_.handle_(std::move(request), [this, self = shared_from_this(), bytes](HttpResponse response) {
+      server_.pending_ -= bytes;
+      Write(std::move(response));
+      if (!server_.queue_.empty()) asio::post(socket_.get_executor(), [&server = server_] { server.Admit(); });
+    });
+  }
+
  private:
-  enum class Phase : std::uint8_t { kIdle, kReading, kHandling, kWriting, kLingering };
+  enum class Phase : std::uint8_t { kIdle, kReading, kShedding, kQueued, kHandling, kWriting, kLingering };
 
   void Enter(Phase phase, std::chrono::seconds limit) {
     phase_ = phase;
@@ -124,7 +146,7 @@ class HttpServer::Connection : public std::enable_shared_from_this<Connection> {
   void AwaitRequest() {
     parser_.emplace();
     parser_->header_limit(limits::kHeaderBytes);
-    parser_->body_limit(limits::kBodyBytes);
+    parser_->body_limit(server_.body_limit_);
     header_bytes_ = 0;
     Enter(Phase::kIdle, limits::kIdle);
   }
@@ -139,14 +161,14 @@ class HttpServer::Connection : public std::enable_shared_from_this<Connection> {
       input_.consume(used);
       if (in_header) header_bytes_ += used;
     }
+    if (error == http::error::body_limit) return Write(TooLarge(server_.body_limit_));
     if (error && error != http::error::need_more) return Write(RefusalFor(error));
     // Beast bounds neither a header that arrives in pieces, nor a chunk's extensions and trailer.
     if (header_bytes_ + (error ? input_.size() : 0) > limits::kHeaderBytes)
       return Write(RefusalFor(http::error::header_limit));
     Account(parser_->get().body().size());
-    if (phase_ == Phase::kReading && server_.buffered_ > limits::kBufferedBytes)
-      return Write({429, "too many bytes are in transfer"});
-    if (parser_->is_done()) return Handle();
+    if (phase_ == Phase::kReading && server_.buffered_ > limits::kBufferedBytes) return Shed();
+    if (parser_->is_done()) return Enqueue();
     if (!had_header && parser_->is_header_done() && TokenOf(parser_->get(), http::field::expect) == "100-continue") {
       // RFC 9110, §10.1.1. It fits the socket's buffer unless the client has left earlier responses unread.
       socket_.non_blocking(true, error);
@@ -156,13 +178,19 @@ class HttpServer::Connection : public std::enable_shared_from_this<Connection> {
     Read();
   }
 
-  void Handle() {
-    phase_ = Phase::kHandling;
-    HttpRequest request;
-    if (std::optional<HttpResponse> refusal = Decode(parser_->get(), request)) return Write(*std::move(refusal));
+  // The refusal comes late. Otherwise clients that retry at once would keep the node busy with reading their bodies.
+  void Shed() {
+    std::string().swap(parser_->get().body());
     Account(0);
-    server_.handle_(std::move(request),
-                    [self = shared_from_this()](HttpResponse response) { self->Write(std::move(response)); });
+    Enter(Phase::kShedding, limits::kQueue);
+    Read();
+  }
+
+  void Enqueue() {
+    if (parser_->get().body().empty()) return Handle();
+    Enter(Phase::kQueued, limits::kQueue);
+    server_.queue_.push_back(shared_from_this());
+    server_.Admit();
   }
 
   void Written() {
@@ -200,8 +228,10 @@ class HttpServer::Connection : public std::enable_shared_from_this<Connection> {
   bool reads_ = false;
 };
 
-HttpServer::HttpServer(asio::io_context& io, const Address& address, Handle handle)
-    : handle_(std::move(handle)), listener_(io, address, [this](Tcp::socket socket) { Accept(std::move(socket)); }) {}
+HttpServer::HttpServer(asio::io_context& io, const Address& address, std::size_t body_limit, Handle handle)
+    : handle_(std::move(handle)),
+      body_limit_(body_limit),
+      listener_(io, address, [this](Tcp::socket socket) { Accept(std::move(socket)); }) {}
 
 void HttpServer::Accept(Tcp::socket socket) {
   std::erase_if(connections_, std::mem_fn(&Connection::closed));
@@ -209,6 +239,14 @@ void HttpServer::Accept(Tcp::socket socket) {
   Connection& connection = *connections_.emplace_back(std::make_shared<Connection>(*this, std::move(socket)));
   if (connections_.size() > limits::kConnections) return connection.Write({503, "too many connections"});
   connection.Read();
+}
+
+void HttpServer::Admit() {
+  while (!queue_.empty() && pending_ < limits::kPendingBytes) {
+    const std::shared_ptr<Connection> first = std::move(queue_.front());
+    queue_.pop_front();
+    first->Handle();
+  }
 }
 
 void HttpServer::Tick() {

@@ -1,7 +1,8 @@
 // The API of any node: POST /request takes its Request as JSON, and returns its Reply.
 //
-// An API has `Translate`, which returns either the response or a call of the node. It may also have `Observe(fact)`,
-// and the static `SetDefaults(config)` and `WhyInvalid(config)`.
+// An API has `Translate`, which returns either the response or a call of the node. It may also have `Start(starts)`
+// and `Observe(fact)`, and the static `SetDefaults(config)`, `WhyInvalid(config)`, `PutOffCheckpoints(config)` and
+// `JoinsEqual(node, id, request, env)`. tools/node/trace_api.h shows most of them.
 #pragma once
 
 #include <string>

@@ -8,6 +8,7 @@
 
 #include "protocols/core/params.h"
 #include "tools/runtime/identity.h"
+#include "tools/runtime/limits.h"
 
 namespace tools::runtime {
 
@@ -30,6 +31,7 @@ struct Options {
   std::vector<Address> peers;  // of all nodes, including this one; empty: there are no others
   std::vector<core::Parameter> parameters;
   std::uint32_t quota_mib = 256;
+  std::uint32_t max_body_mib = limits::kDefaultBodyMiB;
   bool changes_parameters = false;
   bool logs_facts = false;
   bool local = false;  // run all nodes on this machine

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <ctime>
 #include <deque>
+#include <filesystem>
 #include <optional>
 
 #include "absl/strings/str_cat.h"
@@ -46,7 +47,7 @@ class Server final : public Platform {
     for (std::uint32_t number = 0; number < description.journals; ++number) Recover(number);
     peers_.emplace(io_, options_, VersionOf(identity, description), description.parameters, folder_,
                    std::bind_front(&Server::Receive, this));
-    http_.emplace(io_, options_.listen, std::bind_front(&Server::Handle, this));
+    http_.emplace(io_, options_.listen, options_.max_body_mib * limits::kMiB, std::bind_front(&Server::Handle, this));
     if (options_.logs_facts) {  // before the start counts, so that a kill leaves no start without a log
       facts_ = std::make_unique<FactLog>(
           options_.data,
@@ -55,6 +56,7 @@ class Server final : public Platform {
     }
     DieUnlessOk(folder_.CountStart(description.parameters));
     NoteStart(options_.data, folder_.starts());
+    WarnOfSmallDisk();
     service_.Start(*this, identity.self, folder_.starts(), RandomId());
     Log(absl::StrCat("serves http://", options_.listen.Text(), " as process ", ::getpid()));
     signals_.async_wait([this](Error, int) { BeginShutdown(); });
@@ -90,10 +92,16 @@ class Server final : public Platform {
   void Send(std::uint32_t to, std::string_view frame) override {
     peers_->Send(to, core::ToWire(facts_ ? facts_->position() : LogPosition{folder_.starts()}).append(frame));
   }
-  void Write(std::uint32_t journal, std::string_view record) override { journals_[journal].Add(record); }
-  void WriteCheckpoint(std::string_view record) override {
-    journals_.front().DropEarlier();
-    Write(0, record);
+  std::string& AddRecord(std::uint32_t journal) override { return journals_[journal].Add(); }
+  void BeginCheckpoint() override { journals_.front().DropEarlier(); }
+  bool CheckRoomForCheckpoint() override {
+    // Requests that are under way may add to the journal before the next check.
+    const std::uint64_t journal = JournalBytes() + std::min<std::uint64_t>(JournalBytes(), limits::kPendingBytes);
+    const bool has_room = FreeBytes() >= limits::kCheckpointPerJournal * journal;
+    if (std::exchange(has_room_for_checkpoint_, has_room) != has_room)
+      Log(has_room ? "the disk has room for checkpoints again"
+                   : "the disk has no room for checkpoints; they are put off");
+    return has_room;
   }
   [[nodiscard]] bool LogsFacts() const override { return facts_ != nullptr; }
   void LogFact(std::string_view fact) override { facts_->Add(std::string(fact)); }
@@ -101,8 +109,12 @@ class Server final : public Platform {
   [[nodiscard]] std::string WhyUnavailable(const HttpRequest& request) const override {
     if (DiskIsFull()) return "the disk is full";
     if (IsPaused()) return "the disk is too slow";
-    if (request.method != "GET" && JournalBytes() > options_.quota_mib * limits::kMiB)
+    if (request.method == "GET") return "";
+    if (JournalBytes() > options_.quota_mib * limits::kMiB)
       return absl::StrCat("the journal exceeds its --quota of ", options_.quota_mib, " MiB");
+    // Each retry would add another copy of the same write.
+    if (std::ranges::any_of(journals_, &GroupCommit::is_late))
+      return absl::StrCat("the disk has not finished a write within ", limits::kReply.count(), " s");
     return "";
   }
 
@@ -138,6 +150,21 @@ class Server final : public Platform {
     std::uint64_t bytes = 0;
     for (const GroupCommit& journal : journals_) bytes += journal.file_bytes();
     return bytes;
+  }
+
+  // A file system that cannot tell counts as having room.
+  [[nodiscard]] std::uint64_t FreeBytes() const {
+    std::error_code unknown;
+    const std::filesystem::space_info space = std::filesystem::space(options_.data, unknown);
+    return unknown || space.capacity == 0 ? UINT64_MAX / 2 : space.available;
+  }
+
+  void WarnOfSmallDisk() const {
+    const std::uint64_t needed = std::uint64_t{1 + limits::kCheckpointPerJournal} * options_.quota_mib;
+    if (const std::uint64_t usable = (FreeBytes() + JournalBytes()) / limits::kMiB; usable < needed) {
+      Log(absl::StrCat("--quota ", options_.quota_mib, " may need ", needed, " MiB of disk, and only ", usable,
+                       " MiB are available"));
+    }
   }
 
   // A paused node gets no messages, requests or timers, so its backlog cannot grow. To its peers it looks cut off.
@@ -206,6 +233,7 @@ class Server final : public Platform {
   }
 
   void Tick() {
+    for (GroupCommit& journal : journals_) journal.Tick();
     service_.Tick();
     if (phase_ != Phase::kServing) ContinueShutdown();
     EndEvent();
@@ -251,6 +279,7 @@ class Server final : public Platform {
   core::LocalTime alarm_at_ = core::LocalTime::max(), drain_ends_;
   Phase phase_ = Phase::kServing;
   bool will_flush_ = false;
+  bool has_room_for_checkpoint_ = true;
 };
 
 }  // namespace

@@ -20,8 +20,12 @@ class Platform : public core::Clocks, public core::Devices {
   // False: a frame for this peer would be dropped, and must not be sent.
   [[nodiscard]] virtual bool CanSend(std::uint32_t to) const = 0;
   virtual void Send(std::uint32_t to, std::string_view frame) = 0;
-  virtual void Write(std::uint32_t journal, std::string_view record) = 0;
-  virtual void WriteCheckpoint(std::string_view record) = 0;
+  // The caller appends one record to the result at once.
+  virtual std::string& AddRecord(std::uint32_t journal) = 0;
+  // The next record of journal 0 replaces all earlier ones.
+  virtual void BeginCheckpoint() = 0;
+  // Whether the disk has room for one. A change is logged.
+  virtual bool CheckRoomForCheckpoint() = 0;
   [[nodiscard]] virtual bool LogsFacts() const = 0;
   virtual void LogFact(std::string_view fact) = 0;
   // Why the node must not be given this request now, or an empty string.
