@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <set>
 
+#include "absl/strings/match.h"
 #include "scenarios/format/command_words.h"
 #include "scenarios/format/placeholders.h"
 #include "scenarios/format/program_trust.h"
@@ -18,6 +19,16 @@ constexpr std::size_t kMostExpandedBytes = 64 << 20, kLongestProgramPath = 1024,
 std::string NormalPath(const std::string& path) { return std::filesystem::path(path).lexically_normal().string(); }
 
 bool LiesBelow(const std::string& path, std::string_view folder) { return path.starts_with(std::string(folder) + "/"); }
+
+// faultline-node is built and packed with faultline, in a folder that the PATH of programs may lack.
+std::string PathOfCompanion(const std::string& program) {
+  if (program != "faultline-node") return program;
+  std::error_code unknown;
+  const std::filesystem::path folder = std::filesystem::read_symlink("/proc/self/exe", unknown).parent_path();
+  const std::string searched = ":" + std::string(sim::programs::kDefaultPath) + ":";
+  if (unknown || absl::StrContains(searched, ":" + folder.string() + ":")) return program;
+  return std::filesystem::exists(folder / program, unknown) ? (folder / program).string() : program;
+}
 
 class MachineReader {
  public:
@@ -106,6 +117,7 @@ class MachineReader {
       const bool is_own = machines_.back().files.contains(path);
       program = std::string(is_own ? sim::programs::kNodeFolder : sim::programs::kScenarioFolder) + "/" + path;
     }
+    program = PathOfCompanion(program);
     machines_.back().command = *std::move(words);
   }
 
