@@ -251,7 +251,10 @@ void AddExporter(const TierText::Exporter& from, const Block& block, std::size_t
     Link(exporter, traces.tiers(static_cast<int>(next)), topology.tiers[next]);
   }
   tiers::Tier& tier = topology.tiers[place];
-  if ((tier.destinations & exporter.destinations) != 0) {
+  exporter.standby = from.standby();
+  if (exporter.standby && (tier.exporters.empty() || tier.exporters.back().destinations != exporter.destinations))
+    return block.In("standby").Problem("want an exporter before this one that leads to the same destinations");
+  if (!exporter.standby && (tier.destinations & exporter.destinations) != 0) {
     return block.Problem("another exporter of this tier leads to the same destination");
   }
   tier.destinations |= exporter.destinations;

@@ -7,6 +7,7 @@
 #include "tests/harness/golden.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
+#include "tests/harness/workspace.h"
 
 namespace tiers_test {
 namespace {
@@ -32,6 +33,32 @@ TEST(Tiers, TheSpareCopyOfALateAnswerIsNotBlamedForALoss) {
           .out;
   EXPECT_THAT(out, HasSubstr("lost at gateway: evicted"));
   EXPECT_THAT(out, testing::Not(HasSubstr(": duplicate")));
+}
+
+TEST(Tiers, AStandbyExporterTakesWhatTheFirstFails) {
+  const harness::Workspace folder;
+  folder.Write("a.txtpb", R"(
+    traces {
+      generated { services: 3 every: "200ms" }
+      exporter { schedule_delay: "500ms" }
+      tiers {
+        name: "gateway" nodes: 2 batch {}
+        exporters { endpoint: "first" sending_queue { enabled: false } retry_on_failure { enabled: false } }
+        exporters { endpoint: "backend" standby: true }
+      }
+      tiers { name: "first" exporters { sending_queue { enabled: false } } }
+    }
+    faults { kind: "crash" at: "2s" lasts: "5s" targets: "tier:first" }
+    run { duration: "10s" }
+    expect { max_dropped: "0%" })");
+  folder.Exits(0, "run a.txtpb --seeds 1..5");
+  EXPECT_THAT(folder.Exits(1, "run a.txtpb --set 'gateway.exporters[1].sending_queue.sizer=bytes'"),
+              HasSubstr("lost at gateway"));
+  EXPECT_THAT(folder.Exits(3, "run a.txtpb --set 'gateway.exporters[0].standby=true'"),
+              HasSubstr("want an exporter before"));
+  // Every copy is accounted for, whatever stops the gateway.
+  for (const std::string batch : {"", " --set gateway.batch="})
+    folder.Exits(0, "fuzz a.txtpb --runs 40 --set faults= --set expect.max_dropped= --set swarm.without=" + batch);
 }
 
 TEST(Tiers, TheViolationOfAVariantIsSavedAndReplayed) {

@@ -15,6 +15,7 @@
 #include "protocols/collector/tiers/assembler.h"
 #include "protocols/collector/tiers/batcher.h"
 #include "protocols/collector/tiers/exporter.h"
+#include "protocols/collector/tiers/failover.h"
 #include "protocols/collector/tiers/group_by_trace.h"
 #include "protocols/collector/tiers/hand_over.h"
 #include "protocols/collector/tiers/lease_table.h"
@@ -40,6 +41,7 @@ struct Pipeline {
     Calls calls{};
     Receiver receiver{};
     Outbox outbox{};
+    Failover failover{};
   };
 
   Process process;
@@ -218,7 +220,9 @@ struct Pipeline {
     if (spans.empty()) return true;
     if (context.tier.decides() || context.tier.batch)
       return process.receiver.stalled.empty() && Admissible(spans, context) == spans.size();
-    return std::ranges::all_of(exporters, [&](const Exporter& exporter) { return exporter.HasRoom(spans, context); });
+    return std::ranges::all_of(exporters, [&](const Exporter& exporter) {
+      return context.tier.exporters[exporter.place].standby || exporter.HasRoom(spans, context);
+    });
   }
   // How many of the spans the first processor can take now.
   std::size_t Admissible(const Spans& spans, const Context& context) const {
@@ -254,7 +258,9 @@ struct Pipeline {
     while (batcher.IsReady(context.now, *config)) process.outbox.Add(batcher.Cut(*config));
   }
   void FanOut(const Spans& spans, Ticket ticket, const Context& context) {
-    for (Exporter& exporter : exporters) exporter.Offer(spans, context, ticket);
+    for (std::uint32_t place = 0; place < exporters.size(); ++place) {
+      if (!context.tier.exporters[place].standby) process.failover.Offer(exporters, place, spans, ticket, context);
+    }
     if (context.tier.store) store.Add(spans, context);
   }
 
@@ -263,6 +269,7 @@ struct Pipeline {
     Receiver& receiver = process.receiver;
     for (bool more = true; more;) {
       for (Exporter& exporter : exporters) exporter.Relay(context);
+      process.failover.Resume(exporters, context);
       process.outbox.Send(context, [&](const Spans& spans, Ticket ticket) { FanOut(spans, ticket, context); });
       more = std::exchange(process.calls.news, false);
       if (more) receiver.AnswerExported(context);
@@ -284,7 +291,7 @@ struct Pipeline {
     groups.pending.DiscardAll(DiscardReason::kShutdown, context);  // it has no flush (contrib #50007)
     Flush(context);
     sampler.pending.DiscardAll(DiscardReason::kShutdown, context);
-    if (!process.outbox.idle()) return;
+    if (!process.outbox.idle() || !process.failover.attempts.empty()) return;
     if (HasUnattendedRequest(context)) return;
     process.phase = Phase::kClosing;
     CloseExporters(context);
@@ -319,6 +326,7 @@ struct Pipeline {
     sampler.pending.DiscardAll(reason, context);
     context.Discard(std::exchange(batcher, {}).spans, reason);
     process.outbox.DiscardAll(reason, context);
+    process.failover.DiscardAll(reason, context);
     ForEachQueue(context, [&](SendingQueue& queue, const Route& route) {
       route.config.persistent ? queue.Close(route, context, reason) : queue.DiscardAll(reason, route, context);
     });
@@ -344,6 +352,7 @@ struct Pipeline {
     level.undecided = groups.pending.spans + sampler.pending.spans + assembler.spans;
     level.in_memory = level.undecided + batcher.spans.size() + stalled.spans + released.spans;
     level.owed = level.in_memory * static_cast<std::uint64_t>(std::popcount(context.tier.destinations));
+    level.owed += process.failover.Owed(context);
     std::uint64_t bytes = groups.pending.bytes + sampler.pending.bytes + batcher.bytes + stalled.bytes + released.bytes;
     ForEachQueue(context, [&](const SendingQueue& queue, const Route& route) {
       level.owed += queue.spans * static_cast<std::uint64_t>(std::popcount(route.destinations));

@@ -54,7 +54,8 @@ core::Duration TimeToDrain(const Topology& topology) {
     if (tier.batch) sum += tier.batch->timeout;
     if (tier.memory_limiter) sum += tier.memory_limiter->check_interval + tier.memory_limiter->retry_after;
     core::Duration slowest{};
-    for (const ExporterConfig& exporter : tier.exporters) slowest = std::max(slowest, TimeToExport(exporter));
+    for (const ExporterConfig& exporter : tier.exporters)
+      slowest = exporter.standby ? slowest + TimeToExport(exporter) : std::max(slowest, TimeToExport(exporter));
     sum += slowest;
   }
   return sum;

@@ -228,6 +228,7 @@ struct ExporterConfig {
   std::uint32_t regions = 1;                 // of the receivers' tier
   std::optional<QueueConfig> outer{};        // of a balancer, before the members' queues
   bool members_share_file = false;           // their queues are persistent, which the Collector does not support
+  bool standby = false;                      // gets only the requests that the exporter before it fails (failover.h)
 };
 
 struct ReplicateConfig {
@@ -253,7 +254,7 @@ struct Tier {
   std::string name;
   Nodes nodes;
   std::uint32_t regions = 1;             // above 1 for a regional tier, which has equally many nodes in each
-  facts::Destinations destinations = 0;  // of its exporters and its store; no two of those share one
+  facts::Destinations destinations = 0;  // of its exporters and its store; only a standby shares one
   bool durable = false;                  // announces facts::DeliveryPromised
   bool exporters_stop_first = false;
   std::uint32_t max_span_size = 0;  // bytes; 0: unlimited
