@@ -72,7 +72,7 @@ TEST_F(Import, ManifestsSayHowCollectorsRun) {
   Has(Printed(0, kManifests),
       {"edge -> sampler -> backend", "nodes: 3 memory_mib: 1536 grace_period: '45s' max_recv_msg_size_mib: 16",
        "queue_size: 5000 num_consumers: 4 storage: 'file_storage' fsync: true", "protocol { otlp { timeout: '1s' } }",
-       "edge has 2 replicas (--replicas edge=N)", "--set is not applied"},
+       "edge has 2 replicas (--replicas edge=N)", "--set overrides the configuration"},
       {"new_address", "--link edge"});
   Has(Printed(0,
               absl::StrCat(kManifests,
@@ -212,7 +212,7 @@ TEST_F(Import, LinksAreFoundOrAskedFor) {
   Has(Printed(0, kAgent), {"agent -> members -> backend", "no file describes its members"});
 }
 
-TEST_F(Import, OneRouteIsSimulatedAndTheOthersAreNamed) {
+TEST_F(Import, RoutesWithTheSameProcessorsAreSimulatedAndTheOthersAreNamed) {
   const std::string parts = R"(
 receivers: {otlp: {protocols: {grpc: }}, otlp/ring: {protocols: {grpc: {endpoint: "${IP}:5000"}}}}
 connectors: {forward: }
@@ -223,7 +223,8 @@ service:
     traces/out: {receivers: [forward], processors: [batch], exporters: [debug, kafka, otlp]}
     traces/ring: {receivers: [otlp/ring], exporters: [forward]}
 )";
-  Has(Accepted(parts), {"batch {} exporters { type: 'otlp_grpc'", "(--exporter c=kafka)", "debug: sends no spans"});
+  Has(Accepted(parts),
+      {"batch {} exporters { type: 'otlp_grpc'", "c -> backend-2", "store {}", "debug: sends no spans"});
   Has(Accepted(parts, "--exporter c=kafka"), {"kafka: runs as otlp_http", "(--exporter c=otlp)"});
   Has(Accepted(parts + "    traces: {receivers: [otlp], exporters: [otlp]}"), {"(--pipeline c=traces/ring)"},
       {"batch {}"});

@@ -42,18 +42,50 @@ TEST_F(Requirements, ACrashHitsANodeThatCarriesSpans) {
     EXPECT_THAT(Sweep(1, "one.yaml", "--rate 200 --applications 1 --lossless " + event), HasSubstr("NOT MET"));
 }
 
-TEST_F(Requirements, ARouteThatIsLeftOutIsNamed) {
-  EXPECT_THAT(Sweep(2, "two.yaml", std::string(kOutage) + " --quiet"),
-              HasSubstr("without loss\n  not modelled: two.yaml:4: exporters.otlp/old"));
-  EXPECT_THAT(Sweep(2, "two.yaml", std::string(kSteady) + " --format json"),
-              HasSubstr(R"("verdict":"inconclusive","not_modelled":[)"));
+TEST_F(Requirements, EveryExporterIsSimulated) {
+  EXPECT_THAT(Sweep(1, "two.yaml", kOutage), AllOf(HasSubstr("2 backends"), HasSubstr("exporters.otlp/old.")));
+  Sweep(0, "two.yaml", kSteady);
   Sweep(0, "two.yaml", std::string(kOutage) + " --exporter otlp/new");
   Sweep(1, "two.yaml", std::string(kOutage) + " --exporter otlp/old");
-  Sweep(2, "two-backends.yaml", kOutage);
+  EXPECT_THAT(Sweep(1, "two-backends.yaml", kOutage), HasSubstr("otlp/vendor.retry_on_failure.enabled: true"));
+}
+
+TEST_F(Requirements, ARouteThatIsLeftOutIsNamed) {
+  Edit("two-backends.yaml", "[otlp/own, otlp/vendor]}",
+       "[otlp/own]}\n    traces/2: {receivers: [otlp], exporters: [otlp/vendor]}");
+  const std::string command = std::string("sweep two-backends.yaml --seed 1 --ask steady ") + kOutage;
+  EXPECT_THAT(Exits(2, command + " --quiet"),
+              HasSubstr("without loss\n  not modelled: two-backends.yaml:15: service.pipelines.traces/2"));
+  EXPECT_THAT(Exits(2, command + " --format json"), HasSubstr(R"("verdict":"inconclusive","not_modelled":[)"));
   EXPECT_THAT(Sweep(2, "balancer.yaml", "--rate 50 --lossless restart --downtime 2s"),
               HasSubstr("describes its members"));
   Sweep(2, "kafka.yaml", kSteady);
-  EXPECT_THAT(Sweep(2, "arguments.yaml", kOutage), HasSubstr("spec.args.set"));
+}
+
+TEST_F(Requirements, ACureIsOfferedOnlyIfTheEditedFilesWouldPass) {
+  Edit("two-backends.yaml", "  batch:", "  batch: {metadata_keys: [tenant]}");
+  EXPECT_THAT(Exits(1, std::string("sweep two-backends.yaml --seed 1 --ask steady ") + kOutage),
+              HasSubstr("none, since a part that is not modelled could still lose spans"));
+}
+
+TEST_F(Requirements, ArgumentsOverrideTheConfiguration) {
+  EXPECT_THAT(Sweep(1, "arguments.yaml", kOutage), HasSubstr("enabled: true  # change the --set in spec.args.set"));
+  Edit("arguments.yaml", "enabled=false", "enabled=$(RETRY)");
+  EXPECT_THAT(Exits(2, std::string("sweep arguments.yaml --seed 1 --ask steady ") + kOutage),
+              HasSubstr("spec.args.set"));
+}
+
+TEST_F(Requirements, QueuebatchIsABatcher) {
+  const std::string command = "sweep a.yaml --seed 1 --rate 2000 --ask outage --survives 20s";
+  for (const std::string processors : {"tail_sampling", "tail_sampling, queuebatch"}) {
+    Write("a.yaml", R"(
+receivers: {otlp: {protocols: {grpc: }}}
+processors: {queuebatch: , tail_sampling: {decision_wait: 1s, policies: [{name: all, type: always_sample}]}}
+exporters: {otlp: {endpoint: a}}
+service: {pipelines: {traces: {receivers: [otlp], exporters: [otlp], processors: [)" +
+                        processors + "]}}}");
+    Exits(processors.ends_with("queuebatch") ? 0 : 1, command);
+  }
 }
 
 TEST_F(Requirements, EachLinkMustBeAbleToConnect) {
@@ -85,14 +117,32 @@ TEST_F(Requirements, TheQueuesDirectoryMustOutlastTheEvent) {
   EXPECT_EQ(codes("directory: /q", "directory: /queue"), "222");
 }
 
-TEST_F(Requirements, NoCureBreaksAFailover) {
-  EXPECT_THAT(Sweep(2, "failover.yaml", kOutage),
+TEST_F(Requirements, AFailoverIsSimulated) {
+  Sweep(0, "failover.yaml", "--rate 50 --survives 10m");
+  const std::string command = "sweep failover.yaml --seed 1 --ask steady --rate 50 ";
+  Edit("failover.yaml", "sending_queue: {enabled: false}\n    retry_on_failure: {enabled: false}", "");
+  EXPECT_THAT(Exits(1, command + "--survives 10m"), HasSubstr("otlp/main.sending_queue.enabled: false"));
+  Edit("failover.yaml", "otlp/spare: {", "otlp/spare: {sending_queue: {sizer: bytes, queue_size: 10}, ");
+  EXPECT_THAT(Exits(1, command + "--survives 1m"), Not(HasSubstr("otlp/main.")));
+}
+
+TEST_F(Requirements, NoCureBreaksAFailoverThatIsNotModelled) {
+  Edit("failover.yaml", "failover: {", "failover: {sending_queue: {}, ");
+  EXPECT_THAT(Exits(2, std::string("sweep failover.yaml --seed 1 --ask steady ") + kOutage),
               AllOf(HasSubstr("connectors.failover"), Not(HasSubstr("enabled: true"))));
 }
 
-TEST_F(Requirements, AServiceLeadsApplicationsPastARestart) {
+TEST_F(Requirements, ARollingUpdateFollowsTheManifest) {
   Sweep(0, "three-replicas.yaml", "--lossless restart");
+  Sweep(0, "three-replicas.yaml", "--lossless restart --replicas 1");
   Sweep(1, "three-replicas.yaml", "--lossless restart --kind host");
+  for (const std::string strategy : {"{type: Recreate}", "{rollingUpdate: {maxUnavailable: 100%}}",
+                                     "{rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}"}) {
+    Edit("three-replicas.yaml", "replicas: 3", "replicas: 3\n  deploymentUpdateStrategy: " + strategy);
+    const std::string command = "sweep three-replicas.yaml --seed 1 --ask steady --lossless restart";
+    Exits(strategy.find("maxSurge") == std::string::npos ? 1 : 0, command);
+    Exits(1, command + " --replicas 1");
+  }
 }
 
 TEST_F(Requirements, ACureRemovesEveryBatchProcessor) {

@@ -68,6 +68,9 @@ absl::Status ReadConfigurations(const SweepOptions& options, sizing::Subject& su
   }
   for (const ImportNote& note : imported->not_modelled) subject.options.gaps.push_back(GapOf(note));
   subject.options.has_entry_service = imported->has_entry_service;
+  subject.options.rollouts = imported->rollouts;
+  subject.options.backends = {imported->backends.begin(), imported->backends.end()};
+  subject.options.outage_targets = imported->outage_targets;
   subject.imported = *std::move(imported);
   subject.scenario = *std::move(loaded);
   return absl::OkStatus();

@@ -27,8 +27,9 @@ struct Collector {
   Cursor replicas{}, memory{}, grace_period{};  // without a file: no manifest has a place for it
   std::string name_space{};
   std::vector<KubernetesService> services{};
-  bool opens_receivers = false;  // the operator and the Helm chart fill in an address that others can reach
-  Cursor mounts{}, volumes{};    // of its container and pod; without a file: no manifest has a place for them
+  bool opens_receivers = false;         // the operator and the Helm chart fill in an address that others can reach
+  Cursor mounts{}, volumes{};           // of its container and pod; without a file: no manifest has a place for them
+  Cursor strategy{}, rolling_update{};  // of a Deployment
 
   [[nodiscard]] Cursor root() const { return Cursor::Root(config, config_key); }
 };
@@ -64,8 +65,8 @@ std::string UniqueName(const std::string& wish, std::vector<std::string>& taken)
 // of ConfigMaps to `files`.
 std::vector<Collector> ReadManifests(const std::vector<Cursor>& resources, std::vector<ConfigFile>& files,
                                      YamlParser& parser, Findings& findings);
-// Notes the arguments of a container that change its configuration.
-void NoteArguments(const Cursor& arguments, Findings& findings);
+// Applies the --set arguments of a container, and notes the others that change its behaviour.
+void ReadArguments(const Cursor& arguments, Collector& collector, YamlParser& parser, Findings& findings);
 
 // helm.cc. Returns the collectors in a file of Helm values.
 std::vector<Collector> ReadHelmValues(const Cursor& values, const std::string& name, YamlParser& parser,

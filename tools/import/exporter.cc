@@ -162,20 +162,21 @@ void CopyBalancer(Block& balancer, const Collector& collector) {
 
 }  // namespace
 
-void WriteExporter(const Hop& hop, const std::string& endpoint, Block& tier) {
+void WriteExporter(const Hop& hop, std::size_t place, Block& tier) {
   Findings& findings = tier.findings;
+  const auto& [route, endpoint, standby] = hop.exits[place];
   const Cursor root = hop.collector->root();
-  const Component from = hop.route.delivers
-                             ? hop.route.exporter
-                             : Component{"otlp_grpc/new", "otlp_grpc", root["exporters"]["otlp_grpc/new"]};
+  const Component from =
+      route.delivers ? route.exporter : Component{"otlp_grpc/new", "otlp_grpc", root["exporters"]["otlp_grpc/new"]};
   const std::string type = from.balances() ? "load_balancing" : "otlp_" + TransportOf(from);
-  Block exporter = tier.Add("exporters[0]", from.config);
+  Block exporter = tier.Add("exporters[" + std::to_string(place) + "]", from.config);
   exporter.Set("type", InQuotes(type), from.config.where);
   exporter.Set("endpoint", InQuotes(endpoint), from.config["endpoint"].where);
+  if (standby) exporter.to.Add("standby", "true");
   CopySender(exporter, *hop.collector);
-  if (!hop.route.delivers) {
+  if (!route.delivers) {
     return findings.NotModelled(
-        hop.route.pipelines.back().config["exporters"].where,
+        route.pipelines.back().config["exporters"].where,
         "none sends spans to a backend, so a default otlp_grpc exporter stands in: add the file that has the real one");
   }
   exporter.to.comment = from.config.where.key;

@@ -82,7 +82,9 @@ Collector ReadChart(const Cursor& values, const std::string& name, YamlParser& p
     collector.name = full;
     collector.services.push_back({full, values["service"]["clusterIP"].text() == "None"});
   }
-  NoteArguments(values["command"]["extraArgs"], findings);
+  collector.strategy = values["rollout"]["strategy"];
+  collector.rolling_update = values["rollout"]["rollingUpdate"];
+  ReadArguments(values["command"]["extraArgs"], collector, parser, findings);
   return collector;
 }
 

@@ -73,6 +73,9 @@ struct ImportNote {
 // "gateway.yaml:12: processors.filter: TEXT", on one line.
 std::string NoteText(const ImportNote& note);
 
+// How a Deployment replaces its pods.
+enum class Rollout : std::uint8_t { kOldFirst, kNewFirst, kAllAtOnce };
+
 // Notes and keys are free of control characters.
 struct Imported {
   std::string scenario;            // the loader has accepted it; it has no faults
@@ -83,6 +86,11 @@ struct Imported {
   std::map<std::string, YamlKey> keys;                  // for KeyOf
   std::multimap<std::string, YamlKey> further_batches;  // by tier: the batch processors before the modelled one
   bool has_entry_service = false;  // the first tier is a Deployment, whose Service leads applications to a ready pod
+  std::map<std::string, Rollout> rollouts;      // by tier; absent: kOldFirst
+  std::vector<std::string> backends;            // the tiers that stand for backends
+  std::vector<std::string> outage_targets;      // of the faults that take the backends down
+  std::vector<std::vector<std::string>> paths;  // of names: from the applications to the backend, then each branch
+  std::vector<YamlKey> overrides;               // the --set arguments
 
   // `path` is as --set takes it, such as "gateway.exporters[0].sending_queue.queue_size" or "gateway.nodes". The field
   // and its block need not be set. Empty if neither a key nor an option sets it.

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_replace.h"
 #include "tools/import/collectors.h"
 
 namespace tools::importing {
@@ -36,6 +38,23 @@ std::vector<std::string> ConfigArguments(const Cursor& container) {
 bool LooksLikeCollector(const Cursor& container) {
   const std::string names = container["name"].text() + " " + container["image"].text();
   return names.find("collector") != std::string::npos || names.find("otelcol") != std::string::npos;
+}
+
+// The Collector reads `a.b=c` as one more configuration, `a::b: c` (otelcol/flags.go). Kubernetes expands $(NAME).
+void ApplySet(const Cursor& argument, const std::string& assignment, Collector& collector, YamlParser& parser,
+              Findings& findings) {
+  const std::size_t equals = assignment.find('=');
+  if (equals != std::string::npos && !absl::StrContains(assignment, "$(")) {
+    Yaml text = *argument.value;
+    text.block_line = 0;
+    text.text = absl::StrReplaceAll(assignment.substr(0, equals), {{".", "::"}}) + ": " + assignment.substr(equals + 1);
+    if (const absl::StatusOr<Yaml> set = parser.ParseScalar(text); set.ok() && set->children.size() == 1) {
+      collector.config.Entry(set->children[0].key) = set->children[0];
+      findings.result.overrides.push_back(argument.where);
+      return findings.Modelled(argument.where, "--set overrides the configuration");
+    }
+  }
+  findings.NotModelled(argument.where, "--set is not applied");
 }
 
 class ManifestReader {
@@ -72,9 +91,11 @@ class ManifestReader {
     collector.services = {{collector.name + "-collector"}, {collector.name + "-collector-headless", true}};
     collector.opens_receivers = true;
     for (const Cursor& argument : spec["args"].Children()) {
-      if (Among(argument.value->key, "set feature-gates config"))
-        findings_.NotModelled(argument.where, "is not applied");
+      if (argument.value->key == "set") ApplySet(argument, argument.text(), collector, parser_, findings_);
+      if (Among(argument.value->key, "feature-gates config")) findings_.NotModelled(argument.where, "is not applied");
     }
+    collector.strategy = spec["deploymentUpdateStrategy"]["type"];
+    collector.rolling_update = spec["deploymentUpdateStrategy"]["rollingUpdate"];
     ReadContainer(resource, spec, spec, collector);
     collectors.push_back(std::move(collector));
   }
@@ -97,8 +118,9 @@ class ManifestReader {
       }
       ReadServices(resource, pod["metadata"]["labels"], collector);
       ReadContainer(resource, pod["spec"], container, collector);
-      NoteArguments(container["command"], findings_);
-      NoteArguments(container["args"], findings_);
+      collector.strategy = resource["spec"]["strategy"]["type"];
+      collector.rolling_update = resource["spec"]["strategy"]["rollingUpdate"];
+      for (const char* list : {"command", "args"}) ReadArguments(container[list], collector, parser_, findings_);
       collectors.push_back(std::move(collector));
       return;  // another container with the same volume is a helper
     }
@@ -223,10 +245,19 @@ class ManifestReader {
 
 }  // namespace
 
-void NoteArguments(const Cursor& arguments, Findings& findings) {
+void ReadArguments(const Cursor& arguments, Collector& collector, YamlParser& parser, Findings& findings) {
+  constexpr std::string_view kSet = "--set=";
+  std::string previous;
   for (const Cursor& argument : arguments.Children()) {
-    for (const std::string& flag : SplitWords("--set --feature-gates")) {
-      if (argument.text().starts_with(flag)) findings.NotModelled(argument.where, flag + " is not applied");
+    const std::string text = argument.text();
+    if (std::exchange(previous, text) == "--set") {
+      ApplySet(argument, text, collector, parser, findings);
+    } else if (text.starts_with(kSet)) {
+      ApplySet(argument, text.substr(kSet.size()), collector, parser, findings);
+    } else if (text != "--set") {
+      for (const std::string flag : {"--set", "--feature-gates"}) {  // also within a shell's command
+        if (absl::StrContains(text, flag)) findings.NotModelled(argument.where, flag + " is not applied");
+      }
     }
   }
 }

@@ -7,12 +7,11 @@
 #include <chrono>
 #include <span>
 
+#include "protocols/core/params.h"
 #include "tools/import/tier.h"
 
 namespace tools::importing {
 namespace {
-
-constexpr const char* kModelledProcessors = "memory_limiter groupbytrace tail_sampling batch";
 
 void NoteOtherProcessor(const Component& processor, Findings& findings) {
   const YamlKey& where = processor.config.where;
@@ -81,6 +80,32 @@ void CopyBatcher(Block& block) {
   block.NotModelled("metadata_keys metadata_cardinality_limit", "all spans share one batch");
 }
 
+// Its defaults are those of `batch`: 8192 spans or 200 ms, and it blocks its callers when full (processor/
+// queuebatchprocessor, createDefaultConfig).
+void CopyQueueBatcher(Block& block) {
+  Findings& findings = block.findings;
+  Block batch(block.Take("batch"), block.to, block.path, findings);
+  for (const auto& [key, field] :
+       {std::pair("min_size", "send_batch_size"), std::pair("max_size", "send_batch_max_size")}) {
+    const std::optional<std::uint64_t> spans = findings.Count(batch.Take(key));
+    block.Set(field, spans ? std::to_string(std::min<std::uint64_t>(*spans, UINT32_MAX)) : "", batch.from[key].where);
+  }
+  const std::optional<core::Duration> timeout = findings.Time(batch.Take("flush_timeout"));
+  block.Set("timeout", timeout ? InQuotes(core::FormatDuration(*timeout)) : "", batch.from["flush_timeout"].where);
+  for (const auto& [key, usual] :
+       {std::pair(batch.Take("enabled"), "true"), std::pair(batch.Take("sizer"), "items"),
+        std::pair(block.Take("enabled"), "true"), std::pair(block.Take("block_on_overflow"), "true")}) {
+    if (key.set() && key.text() != usual) findings.NotModelled(key.where, std::string("runs as ") + usual);
+  }
+  for (const Cursor& key : {block.Take("storage"), block.Take("wait_for_result")}) {
+    if (key.set() && key.text() != "false")
+      findings.NotModelled(key.where, "here it acknowledges spans in memory", kRiskWithoutFault | kRiskOfFalseLoss);
+  }
+  block.NotModelled("queue_size num_consumers sizer", "it holds one batch, and hands on one at a time");
+  batch.NotModelled("partition", "all spans share one batch");
+  batch.Finish();
+}
+
 void CopyProcessor(const Component& processor, const ImportOptions& options, Block& tier, Tiers& tiers) {
   Block block = tier.Add(processor.type, processor.config);
   if (processor.id != processor.type) block.to.comment = processor.config.where.key;
@@ -102,7 +127,7 @@ void CopyProcessor(const Component& processor, const ImportOptions& options, Blo
     role = block.from["policies"].Children().empty() ? "has no policy, so it drops every trace"
                                                      : "holds and samples each trace";
   } else {
-    CopyBatcher(block);
+    TypeOfId(processor.id) == "batch" ? CopyBatcher(block) : CopyQueueBatcher(block);
     wait("timeout", 0);
     role = "joins requests";
   }
@@ -134,6 +159,11 @@ void WriteProcessors(const Hop& hop, const Hop* decider, const ImportOptions& op
             processor.config.where,
             "runs first here, so senders retry; at its real place, the spans that it refuses are lost", kRiskUnderLoad);
       CopyProcessor(processor, options, tier, tiers);
+    }
+  }
+  for (const Exit& exit : hop.exits) {
+    for (const Component& processor : exit.route.processors) {
+      if (!Among(processor.type, kModelledProcessors)) NoteOtherProcessor(processor, tier.findings);
     }
   }
 }

@@ -36,7 +36,8 @@ std::vector<Component> ComponentsOf(const Cursor& root, const Cursor& pipeline, 
       findings.Error(reference.where, absl::StrCat(shown, " is not defined under ", section,
                                                    "; if another file defines it, give both as A.yaml+B.yaml"));
     } else if (!HasId(components, id)) {
-      components.push_back({id, TypeOfId(id), own.exists() ? own : connector});
+      const bool batches = processors && Among(TypeOfId(id), "queuebatch queue_batch");
+      components.push_back({id, batches ? "batch" : TypeOfId(id), own.exists() ? own : connector});
     } else if (processors) {
       findings.Error(reference.where, shown + " is listed twice");
     }

@@ -8,9 +8,11 @@
 
 namespace tools::importing {
 
+inline constexpr const char* kModelledProcessors = "memory_limiter groupbytrace tail_sampling batch";
+
 struct Component {
-  std::string id;  // TYPE or TYPE/NAME
-  std::string type;
+  std::string id;    // TYPE or TYPE/NAME
+  std::string type;  // the processor `queuebatch` counts as `batch`, which it replaces
   Cursor config;
 
   [[nodiscard]] bool balances() const { return Among(type, "loadbalancing load_balancing"); }

@@ -78,9 +78,9 @@ std::string ScenarioText(const Tiers& tiers, const ImportOptions& options, Findi
   text +=
       "cluster { exports { latency: \"200us..1ms\" } }  # without a protocol, the backend acknowledges and forgets\n";
   text += FieldText(traces);
-  text +=
-      "# For an outage of the backend, add:\n# faults { kind: \"crash\" at: \"10s\" lasts: \"45s\" targets: "
-      "\"backend\" }\n";
+  text += "# For an outage of the backend, add:\n";
+  for (const std::string& target : result.outage_targets)
+    absl::StrAppend(&text, R"(# faults { kind: "crash" at: "10s" lasts: "45s" targets: )", InQuotes(target), " }\n");
   text += "run { duration: " + InQuotes(core::FormatDuration(minutes(1) + waits)) +
           " settle: " + InQuotes(core::FormatDuration(minutes(5) + waits)) + " keep_going: true }\n";
   return text + "expect { holds: \"end-to-end-delivery\" max_dropped: \"0%\" }  # one lost span is a violation\n";

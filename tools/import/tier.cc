@@ -8,6 +8,7 @@
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/core/params.h"
 #include "tools/import/addresses.h"
+#include "tools/import/branches.h"
 
 namespace tools::importing {
 namespace {
@@ -132,6 +133,26 @@ struct TierWriter {
     tier.to.Add("new_address", "true", "a restart moves a replica on the balancer's ring");
   }
 
+  // Kubernetes, "Deployments": by default a quarter of the pods may be extra, rounded up, and a quarter unavailable,
+  // rounded down.
+  void NoteRollout(std::uint64_t nodes) const {
+    if (Kind() != "deployment" || collector.kind != "deployment") return;
+    const auto pods = [&](const char* key, std::uint64_t rounding) {
+      const std::string text = collector.rolling_update[key].set() ? collector.rolling_update[key].text() : "25%";
+      if (!text.ends_with('%')) return ParseScaled(text, 0).value_or(0);
+      return (std::min<std::uint64_t>(ParseScaled(text.substr(0, text.size() - 1), 0).value_or(0), 100) * nodes +
+              rounding) /
+             100;
+    };
+    if (collector.strategy.text() == "Recreate" || pods("maxUnavailable", 0) >= nodes) {
+      findings.result.rollouts[hop.name] = Rollout::kAllAtOnce;
+      const Cursor cause = collector.strategy.text() == "Recreate" ? collector.strategy : collector.rolling_update;
+      findings.Modelled(cause.where, "an update stops all replicas at once");
+    } else if (pods("maxSurge", 99) > 0) {
+      findings.result.rollouts[hop.name] = Rollout::kNewFirst;
+    }
+  }
+
   void NoteSpread() const {
     if (sender.type.empty()) return;
     const KubernetesService* service = ServiceAt(AddressOf(sender), collector);
@@ -179,19 +200,35 @@ struct TierWriter {
   }
 
   // `--link` may stand for a proxy that changes the port or ends TLS.
-  void CheckLink(const Hop& from) const {
-    if (from.collector == nullptr || OptionFor(options.links, from.collector->name)) return;
+  void CheckLink() const {
+    if (hop.from == nullptr || OptionFor(options.links, hop.from->name)) return;
     const std::string obstacle = ObstacleToLink(sender, collector, hop.route);
     if (!obstacle.empty()) findings.NotModelled(sender.config.where, "cannot connect to " + hop.name + ": " + obstacle);
   }
 
+  void NoteConnector(const Component& connector) const {
+    const YamlKey& where = connector.config.where;
+    const auto stands_by = [&](const Exit& exit) { return exit.standby && HasId(exit.route.connectors, connector.id); };
+    if (connector.type == "forward") return findings.Modelled(where, "joins two pipelines");
+    if (std::ranges::any_of(hop.exits, stands_by)) {
+      findings.Modelled(where, "hands a failed request to its next level");
+      return findings.Assumed(where, "an outage hits only its first level, which every request tries first");
+    }
+    // These only divide the spans. A route that is left out has a note of its own.
+    const bool divides = Among(connector.type, "routing roundrobin round_robin");
+    findings.NotModelled(
+        where, "runs as `forward`: every span takes each simulated route",
+        divides ? kNoRisk : kRiskWithoutFault | (connector.type == "failover" ? kRiskOfFalseLoss : kNoRisk));
+  }
+
   void NoteSurroundings() const {
-    for (const Component& connector : hop.route.connectors) {
-      if (connector.type == "forward") {
-        findings.Modelled(connector.config.where, "joins two pipelines");
-      } else {
-        findings.NotModelled(connector.config.where, "runs as `forward`: every span takes the simulated route",
-                             kRiskWithoutFault | (connector.type == "failover" ? kRiskOfFalseLoss : kNoRisk));
+    for (const Exit& exit : hop.exits) {
+      for (const Component& connector : exit.route.connectors) NoteConnector(connector);
+      const auto is_stalled = [&](const Exit& other) { return MayStallOwnBatch(exit.route, other.route); };
+      if (std::ranges::any_of(hop.exits, is_stalled)) {
+        findings.NotModelled(exit.route.exporter.config.where,
+                             "may stall its pipeline's batch processor, which here all pipelines share",
+                             kRiskUnderLoad);
       }
     }
     const Cursor service = collector.root()["service"];
@@ -221,11 +258,47 @@ const Hop* DeciderOf(const std::vector<Hop>& chain) {
   return nullptr;
 }
 
-void WriteStandIn(Field& tier) {
-  tier.comment = "stands in for the balancer's members";
+void WriteRelay(const Hop& hop, Field& tier) {
   Field& exporter = tier.Add("exporters");
+  exporter.Add("endpoint", InQuotes(hop.exits[0].target));
   exporter.Add("sending_queue").Add("enabled", "false");
   exporter.Add("retry_on_failure").Add("enabled", "false");
+}
+
+void WriteBackend(const Hop& hop, Field& tier, Imported& result) {
+  tier.comment = "the backend of " + hop.sender.config.where.key;
+  result.backends.push_back(hop.name);
+  if (hop.role == Hop::Role::kStore) tier.Add("store");
+  if (hop.role == Hop::Role::kPrimary) WriteRelay(hop, tier);
+}
+
+std::vector<std::vector<std::string>> PathsOf(const std::vector<Hop>& hops) {
+  const auto follow = [&hops](const std::string& from, const std::string& to) {
+    std::vector<std::string> path{from, to};
+    for (const Hop& hop : hops) {
+      if (hop.name == path.back() && !hop.exits.empty()) path.push_back(hop.exits[0].target);
+    }
+    return path;
+  };
+  std::vector<std::vector<std::string>> paths{follow("applications", hops[0].name)};
+  for (const Hop& hop : hops) {
+    for (std::size_t place = 1; place < hop.exits.size(); ++place)
+      paths.push_back(follow(hop.name, hop.exits[place].target));
+  }
+  return paths;
+}
+
+// A failover's later levels share the destination of its first, and stay up.
+std::vector<std::string> OutageTargets(const std::vector<Hop>& hops) {
+  std::vector<std::string> targets{kBackend};
+  for (const Hop& hop : hops) {
+    if (hop.role == Hop::Role::kStore || hop.role == Hop::Role::kPrimary) targets.push_back(hop.name);
+  }
+  for (const Hop& hop : hops) {
+    if (hop.role == Hop::Role::kPrimary) std::erase(targets, hop.exits[0].target);
+  }
+  for (std::string& target : targets) target.insert(0, target == kBackend ? "" : "tier:");
+  return targets;
 }
 
 }  // namespace
@@ -233,40 +306,42 @@ void WriteStandIn(Field& tier) {
 Tiers WriteTiers(const std::vector<Hop>& chain, const ImportOptions& options, Findings& findings) {
   Tiers tiers;
   const Collector unknown{};
-  const Component applications{};
   std::vector<std::string>& names = findings.result.tiers;
-  for (std::size_t place = 0; place < chain.size(); ++place) {
-    const Hop& hop = chain[place];
+  for (const Hop& hop : chain) {
     findings.tier = names.emplace_back(hop.name);
     Block tier({}, tiers.fields.emplace_back(Field{"tiers"}), hop.name, findings);
-    const TierWriter writer{hop,
-                            hop.collector == nullptr ? unknown : *hop.collector,
-                            place == 0 ? applications : chain[place - 1].route.exporter,
-                            options,
-                            tier,
-                            findings};
     tier.to.Add("name", InQuotes(hop.name));
     tier.to.Add("like", InQuotes("collector"), "a field that is left out has the Collector's default");
+    if (hop.role == Hop::Role::kStore || hop.role == Hop::Role::kPrimary) {
+      WriteBackend(hop, tier.to, findings.result);
+      continue;
+    }
+    const TierWriter writer{hop,     hop.collector == nullptr ? unknown : *hop.collector, hop.sender, options, tier,
+                            findings};
+    const bool is_first = &hop == chain.data();
     const std::uint64_t nodes = writer.WriteNodes();
-    if (place == 0) tiers.first_nodes = nodes;
+    if (is_first) tiers.first_nodes = nodes;
     if (nodes > 1) writer.NoteSpread();
     writer.WriteMemory();
     writer.WriteGracePeriod();
     writer.WriteAddress();
-    if (hop.collector == nullptr) {
-      WriteStandIn(tier.to);
+    if (hop.role == Hop::Role::kMembers) {
+      tier.to.comment = "stands in for the balancer's members";
+      WriteRelay(hop, tier.to);
       continue;
     }
     const YamlKey& pipeline = hop.route.pipelines[0].config.where;
     tier.to.comment = pipeline.file + ": " + pipeline.key;
     writer.WriteReceivers();
-    if (place > 0) writer.CheckLink(chain[place - 1]);
-    if (place == 0)
-      findings.result.has_entry_service = writer.Kind() == "deployment" && !hop.collector->services.empty();
+    writer.CheckLink();
+    writer.NoteRollout(nodes);
+    if (is_first) findings.result.has_entry_service = writer.Kind() == "deployment" && !hop.collector->services.empty();
     WriteProcessors(hop, DeciderOf(chain), options, tier, tiers);
-    WriteExporter(hop, place + 1 < chain.size() ? chain[place + 1].name : "backend", tier);
+    for (std::size_t place = 0; place < hop.exits.size(); ++place) WriteExporter(hop, place, tier);
     writer.NoteSurroundings();
   }
+  findings.result.outage_targets = OutageTargets(chain);
+  findings.result.paths = PathsOf(chain);
   findings.tier.clear();
   CheckOptionNames("--replicas", options.replicas, names, findings);
   CheckOptionNames("--memory", options.memory, names, findings);

@@ -25,7 +25,7 @@ Tiers WriteTiers(const std::vector<Hop>& chain, const ImportOptions& options, Fi
 // Each of these has a file of its own. `decider` is the only hop that may group or sample.
 void WriteProcessors(const Hop& hop, const Hop* decider, const ImportOptions& options, Block& tier, Tiers& tiers);
 void WritePolicies(const ImportOptions& options, Block& sampler, Tiers& tiers);
-void WriteExporter(const Hop& hop, const std::string& endpoint, Block& tier);
+void WriteExporter(const Hop& hop, std::size_t place, Block& tier);  // `place` is among its exits
 
 // Reads the value of an option, such as "1%".
 std::string ShareOption(const std::string& option, const std::string& typed, Findings& findings);

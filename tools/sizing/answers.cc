@@ -37,6 +37,7 @@ class Inquiry {
     if (result_.answers.empty()) return result_;
     ReadSteady(result_.answers.front());
     if (!later.empty()) AnswerAll(later);
+    for (Answer& answer : result_.answers) DoubtCure(answer);
     for (std::size_t i = 0; i < kQuestionNames.size() && result_.answers.size() == result_.questions; ++i) {
       if (const auto question = static_cast<Question>(i); IsRequired(question)) Judge(question);
     }
@@ -47,6 +48,7 @@ class Inquiry {
   [[nodiscard]] std::vector<Stress> LaterQuestions() const {
     std::vector<Stress> all{{Question::kOutage}, {Question::kPeak}};
     for (int tier = 0; tier < trials_.scenario().traces().tiers_size(); ++tier) {
+      if (trials_.options().backends.contains(trials_.scenario().traces().tiers(tier).name())) continue;
       for (const Question question : {Question::kRestart, Question::kKill, Question::kPower, Question::kScaleOut})
         all.push_back({question, tier});
     }
@@ -86,7 +88,7 @@ class Inquiry {
       result_.rate = std::clamp<std::uint64_t>(first.emitted / (first.load / std::chrono::seconds(1)), 1, kHighestRate);
     const Fulfilment fulfilment = FulfilmentOf(steady.sample);
     if (fulfilment == Fulfilment::kUndecided) obstacle_ = "the run without a fault is inconclusive";
-    if (MayLoseFalsely()) obstacle_ = "the pipeline's failover is not modelled";
+    if (MayLoseFalsely()) obstacle_ = "a part that could save spans is not modelled";
     if (fulfilment != Fulfilment::kMissed || MayLoseFalsely()) return;
     if (steady.diagnosis.cure->complete) {
       result_.presumed = steady.diagnosis.cure->changes;
@@ -105,6 +107,15 @@ class Inquiry {
     if (is_news || FulfilmentOf(answer.sample) == Fulfilment::kMissed)
       answer.diagnosis = Diagnose(trials_, answer.sample, stress, result_.presumed, kUsualGrowth);
     return answer;
+  }
+
+  // The edited files would not meet a requirement.
+  void DoubtCure(Answer& answer) const {
+    std::optional<Cure>& cure = answer.diagnosis.cure;
+    const auto concerns = [&](const Gap& gap) { return gap.questions.contains(answer.stress.question); };
+    if (!cure || !cure->complete || std::ranges::none_of(trials_.options().gaps, concerns)) return;
+    cure->complete = false;
+    cure->obstacle = "a part that is not modelled could still lose spans";
   }
 
   // A cure for such a loss could break the real pipeline.

@@ -39,6 +39,10 @@ Spelling Spell(const Subject& subject, const Setting& setting) {
   const YamlKey key = subject.imported->KeyOf(setting.path()).value_or(YamlKey{.key = setting.path()});
   Spelling spelling{key.file, key.line, key.key, setting.value};
   Translate(setting, spelling);
+  for (const YamlKey& argument : subject.imported->overrides) {
+    if (key.written && key.file == argument.file && key.line == argument.line)
+      spelling.hint = "change the --set in " + argument.key;
+  }
   for (const auto& [tier, batch] : subject.imported->further_batches) {
     if (tier == setting.tier && setting.key == "batch" && setting.value.empty())
       spelling.hint += (spelling.hint.empty() ? "also remove " : ", ") + batch.key;

@@ -80,8 +80,11 @@ class AnswersPage {
  private:
   [[nodiscard]] std::string Heading() const {
     std::string text;
-    for (const sim::TierPlan& tier : subject_.scenario.plan.tiers)
-      text += tier.name + " (" + Count(tier.nodes, "node") + "), ";
+    for (const sim::TierPlan& tier : subject_.scenario.plan.tiers) {
+      if (!subject_.options.backends.contains(tier.name)) text += tier.name + " (" + Count(tier.nodes, "node") + "), ";
+    }
+    if (const std::size_t backends = subject_.options.outage_targets.size(); backends > 1)
+      text += Count(backends, "backend") + ", each of which counts its own losses, ";
     const SeedRange seeds = subject_.options.seeds;
     return absl::StrCat(text, Grouped(answers_.rate), " spans/s; ranges are over seeds ", seeds.first, "..", seeds.last,
                         "\n");

@@ -26,6 +26,8 @@ struct Sender {
   std::string exporter_key;  // "exporters[0]."
   std::string key;           // the same, or "exporters[0].protocol.otlp."
 
+  bool has_standby = false;
+
   [[nodiscard]] bool per_member() const { return exporter.resolver && &queue == &exporter.queue; }
 };
 
@@ -76,11 +78,18 @@ class Adviser {
     if (reason == "crash") SurviveCrash(tier);
     if (reason == "shutdown") SurviveShutdown(tier);
     for (const Sender& sender : SendersOf(tier)) {
+      if (sender.has_standby && (reason == "queue_full" || reason == "gave_up")) FailAtOnce(sender);
       if (reason == "queue_full") RelieveQueue(sender);
       if (reason == "gave_up" || reason == "refused") RetryLonger(sender);
       if (reason == "too_large" || reason == "refused") ShrinkRequests(sender);
       if (reason == "endpoint_removed" || reason == "gave_up") Reroute(sender);
     }
+  }
+
+  void FailAtOnce(const Sender& sender) {
+    const std::string queue = sender.key + "sending_queue.enabled", retry = sender.key + "retry_on_failure.enabled";
+    remedies_.push_back({{sender.tier.name, sender.queue.enabled ? queue : retry, "true"},
+                         {{sender.tier.name, queue, "false"}, {sender.tier.name, retry, "false"}}});
   }
 
   // A tier that refuses exports moves its loss to the senders.
@@ -224,6 +233,7 @@ class Adviser {
       remedy.changes = Merged(std::move(remedy.changes), {{tier.name, key, to}});
     };
     for (const Sender& sender : SendersOf(tier)) {
+      if (sender.has_standby && !sender.queue.enabled) continue;
       const std::string queue = sender.exporter_key + "sending_queue.";
       if (sender.per_member() && (sender.queue.enabled || !sender.exporter.outer)) {
         remedy.changes = Merged(std::move(remedy.changes), OuterLevelOnly(sender));
@@ -298,8 +308,11 @@ class Adviser {
       const ExporterConfig& exporter = tier.exporters[i];
       const std::string key = absl::StrCat("exporters[", i, "].");
       const bool is_nested = exporter.resolver && (text.like() == "collector" || text.exporters(i).has_protocol());
+      const bool has_standby = i + 1 < std::ssize(tier.exporters) && tier.exporters[i + 1].standby;
+      // A queue or retries would hide its failures from the failover.
+      if (has_standby && !exporter.queue.enabled && !exporter.queue.retry.enabled) continue;
       if (exporter.outer) senders.push_back({tier, exporter, *exporter.outer, key, key});
-      senders.push_back({tier, exporter, exporter.queue, key, is_nested ? key + "protocol.otlp." : key});
+      senders.push_back({tier, exporter, exporter.queue, key, is_nested ? key + "protocol.otlp." : key, has_standby});
     }
     return senders;
   }

@@ -40,8 +40,8 @@ class Script {
          std::vector<std::string>& sets)
       : scenario_(scenario),
         topology_(*scenario.traces->topology),
+        options_(options),
         downtime_(options.downtime),
-        has_entry_service_(options.has_entry_service),
         adjustments_(adjustments),
         sets_(sets) {}
 
@@ -78,7 +78,8 @@ class Script {
   }
 
   core::Duration AddOutage(core::Duration length) {
-    AddFault("crash", "backend", length, {"at=" + FormatDuration(WarmUp()), "params.keeps=all"});
+    for (const std::string& target : options_.outage_targets)
+      AddFault("crash", target, length, {"at=" + FormatDuration(WarmUp()), "params.keeps=all"});
     return WarmUp() + length + Recovery(length);
   }
 
@@ -86,13 +87,26 @@ class Script {
     const collector::tiers::Tier& tier = topology_.tiers[position];
     const core::Duration grace = GracePeriod(scenario_.proto.traces().tiers(position));
     const core::Duration away = adjustments_.whole_grace ? grace + downtime_ : downtime_;
-    if (position == 0 && has_entry_service_) RetryAtOtherNodes();
-    core::Duration at = WarmUp();
-    for (std::uint32_t member = 0; member < std::min(tier.nodes.count, kMostRestarted); ++member, at += away + 5s) {
+    if (position == 0 && options_.has_entry_service) RetryAtOtherNodes();
+    const Rollout rollout =
+        options_.rollouts.contains(tier.name) ? options_.rollouts.at(tier.name) : Rollout::kOldFirst;
+    const bool together = rollout == Rollout::kAllAtOnce;
+    const std::uint32_t members = together ? tier.nodes.count : std::min(tier.nodes.count, kMostRestarted);
+    core::Duration at = rollout == Rollout::kNewFirst && tier.nodes.count == 1 ? AddSuccessor(position) : WarmUp();
+    for (std::uint32_t member = 0; member < members; ++member) {
       AddFault("shutdown", absl::StrCat("tier:", tier.name, "/", member), away,
                {"at=" + FormatDuration(at), "params.deadline=" + FormatDuration(grace)});
+      if (!together || member + 1 == members) at += away + 5s;
     }
     return at + Recovery(away);
+  }
+
+  // A second node is ready before the only one stops; among several replicas, the others play that part. Returns the
+  // time of that stop. An export that found the second node still down must have ended, or it could fail twice.
+  core::Duration AddSuccessor(int position) {
+    sets_.push_back(absl::StrCat("traces.tiers[", position, "].nodes=2"));
+    AddFault("crash", absl::StrCat("tier:", topology_.tiers[position].name, "/1"), WarmUp() - 1s, {"at=0s"});
+    return WarmUp() + (position == 0 ? scenario_.traces->exporter.deadline : core::Duration{});
   }
 
   // Only `like: "sdk"` stays with one node, so its other settings are spelled out.
@@ -172,8 +186,8 @@ class Script {
 
   const scenarios::LoadedScenario& scenario_;
   const collector::tiers::Topology& topology_;
+  const TrialOptions& options_;
   core::Duration downtime_;
-  bool has_entry_service_;
   Adjustments adjustments_;
   std::vector<std::string>& sets_;
   int faults_ = 0;

@@ -20,6 +20,7 @@
 #include "absl/status/statusor.h"
 #include "scenarios/format/load.h"
 #include "tools/experiments/seeds.h"
+#include "tools/import/import.h"
 
 namespace tools::sizing {
 
@@ -84,6 +85,9 @@ struct TrialOptions {
   std::set<std::string> stand_ins{};                   // tiers that an import made up: the user cannot change them
   std::vector<Gap> gaps{};
   bool has_entry_service = false;  // during a restart, it leads applications to a node of the first tier that is ready
+  std::map<std::string, Rollout> rollouts{};
+  std::set<std::string> backends{};  // tiers that stand for backends; they are also stand-ins
+  std::vector<std::string> outage_targets{"backend"};
 };
 
 class Trials {

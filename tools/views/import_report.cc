@@ -1,6 +1,7 @@
 #include "tools/views/import_report.h"
 
 #include <vector>
+#include "absl/strings/str_join.h"
 
 namespace tools {
 namespace {
@@ -17,9 +18,8 @@ constexpr ImportSection kImportSections[] = {{"modelled", "modelled", &Imported:
 }  // namespace
 
 std::string ImportText(const Imported& imported, const OutputOptions& output) {
-  std::string text = "applications";
-  for (const std::string& tier : imported.tiers) text += " -> " + tier;
-  text += " -> backend\n";
+  std::string text;
+  for (const std::vector<std::string>& path : imported.paths) text += absl::StrJoin(path, " -> ") + "\n";
   for (const ImportSection& section : kImportSections) {
     if (output.quiet && section.notes != &Imported::not_modelled) continue;
     const std::vector<ImportNote>& notes = imported.*section.notes;
