@@ -23,9 +23,9 @@ struct NodeReport {
 
 // One thing that the programs must have done before the run may hold.
 struct Evidence {
-  enum class Kind : std::uint8_t { kOperation, kAfterHealing, kMember };
+  enum class Kind : std::uint8_t { kOperation, kAfterHealing, kMember, kRollCall };
   Kind kind{};
-  std::string subject{};  // an operation, or a member such as "n1"
+  std::string subject{};  // an operation, a member such as "n1", or with kRollCall both: "write at n1"
   std::uint64_t tried = 0;
   std::uint64_t shown = 0;  // acknowledgements of the operation, or answers of the member
   std::string commonest_error{};

@@ -8,9 +8,13 @@ foreach(script maelstrom own_server pcap store)
   set_tests_properties(server.${script} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()
 
+foreach(property useless_subjects collector_configurations)
+  add_test(NAME server.${property} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${property}.py ${FAULTLINE_PROGRAM})
+  set_tests_properties(server.${property} PROPERTIES TIMEOUT 600)
+endforeach()
+
 # The real runtime, as a whole program.
-add_test(NAME server.faultline_node COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/shipped.sh ${FAULTLINE_PROGRAM} faultline_node 2
-  --allow-programs --set node.variables.program=$<TARGET_FILE:faultline-node>)
+add_test(NAME server.faultline_node COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/shipped.sh ${FAULTLINE_PROGRAM} faultline_node)
 set_tests_properties(server.faultline_node PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 function(faultline_search_of_runtime name node scenario verdict runs)
   add_test(NAME server.runtime.${name} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/runtime.sh ${FAULTLINE_PROGRAM}

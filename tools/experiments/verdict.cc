@@ -94,6 +94,7 @@ std::string MissingText(const sim::programs::Evidence& evidence) {
   using Kind = sim::programs::Evidence::Kind;
   std::string text = "no " + evidence.subject + " was acknowledged";
   if (evidence.kind == Kind::kAfterHealing) text += " after healing";
+  if (evidence.kind == Kind::kRollCall) text = "no " + evidence.subject + " was served after healing";
   if (evidence.kind == Kind::kMember) text = evidence.subject + " did not serve";
   return evidence.commonest_error.empty() ? text : text + "; the commonest error: " + evidence.commonest_error;
 }

@@ -106,7 +106,8 @@ class ClientProgram final : public LineProgram {
 
   void Count(const Task& task, const Reply& reply) {
     const char* const without_text = reply.failed() ? R"("fail" without a text)" : R"("info" without a text)";
-    if (!reply.ok()) return evidence_.Failed(task.id, reply.error.empty() ? without_text : reply.error);
+    if (!reply.ok())
+      return evidence_.Failed(task.id, reply.error.empty() ? without_text : reply.error, task.heard_from.has_value());
     if (!task.heard_from) return evidence_.Failed(task.id, "the client said ok, but no server had sent it anything");
     evidence_.Acknowledged(task.id);
   }
@@ -174,6 +175,8 @@ class ClientsWorkload final : public Workload {
     for (std::uint32_t node = 0; node < plan_.nodes; ++node) {
       if (ServesClients(plan_, node)) setup.evidence.AddMember(node);
     }
+    setup.evidence.WantWrite(plan_);
+    if (AllMembersHeal(plan_)) setup.evidence.SetRoll({kWriteOperation});  // the final reads have asked each for a read
     setup.Announces<facts::FinalValue, facts::FinalReadsMissed>();
     setup.observers.push_back(&observer_);
   }
@@ -185,10 +188,13 @@ class ClientsWorkload final : public Workload {
   void Complete(Request& request, const sim::RequestDraw& draw) override {
     const bool after_healing = draw.client.probing;
     reader_.Complete(request, draw);
-    const std::string_view drawn = request.function == facts::Operation::kWrite ? kWriteOperation : "read";
-    const std::string_view operation = setup_.evidence.Steer(drawn, draw);
-    if (operation == kWriteOperation) request.function = facts::Operation::kWrite;
-    setup_.evidence.Begin({core::ClientId{draw.self}, draw.client.sequence}, operation, after_healing);
+    const std::string_view drawn = request.function == facts::Operation::kWrite ? kWriteOperation : kReadOperation;
+    if (reader_.HasMissed()) setup_.evidence.SetRoll({});
+    const EvidenceLog::Task task = setup_.evidence.Steer({drawn, core::Number(request.node), request.key}, draw);
+    request.function = task.operation == kWriteOperation ? facts::Operation::kWrite : facts::Operation::kRead;
+    request.node = core::NodeId{task.member};
+    request.key = task.key;
+    setup_.evidence.Begin({core::ClientId{draw.self}, draw.client.sequence}, task, after_healing);
   }
   void AtEnd(TellFact tell) override { reader_.TellMissed(tell); }
 

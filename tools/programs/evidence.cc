@@ -23,11 +23,11 @@ sim::programs::Evidence EvidenceLog::Tally::As(sim::programs::Evidence::Kind kin
   return evidence;
 }
 
-void EvidenceLog::Begin(core::RequestId id, std::string_view operation, bool after_healing) {
+void EvidenceLog::Begin(core::RequestId id, Task task, bool after_healing) {
   Caller& caller = callers_[id.client];
-  caller = {id.sequence, operation, after_healing, caller.served_after_healing};
-  ++operations_[operation].all.tried;
-  if (after_healing) ++operations_[operation].healed.tried;
+  caller = {id.sequence, task, after_healing, caller.served_after_healing, std::exchange(steers_to_roll_, false)};
+  ++operations_[task.operation].all.tried;
+  if (after_healing) ++operations_[task.operation].healed.tried;
 }
 
 EvidenceLog::Caller* EvidenceLog::End(core::RequestId id) {
@@ -40,37 +40,70 @@ EvidenceLog::Caller* EvidenceLog::End(core::RequestId id) {
 void EvidenceLog::Acknowledged(core::RequestId id) {
   Caller* const caller = End(id);
   if (caller == nullptr) return;
-  Operation& operation = operations_[caller->operation];
+  Operation& operation = operations_[caller->task.operation];
   ++operation.all.shown;
   operation.last_error.reset();
+  const Task& task = caller->task;
+  if (task.operation == kWriteOperation) written_key_ = task.key;
   if (!caller->after_healing) return;
   ++operation.healed.shown;
   caller->served_after_healing = true;
+  if (!caller->in_roll) return;
+  AnswerRoll(task);
+  if (task.operation == kWriteOperation || task.operation == kCasOperation)
+    read_back_ = {kReadOperation, task.member, task.key};
 }
 
-void EvidenceLog::Failed(core::RequestId id, const std::string& error) {
+void EvidenceLog::Failed(core::RequestId id, const std::string& error, bool answers_roll) {
   const Caller* const caller = End(id);
   if (caller == nullptr) return;
-  Operation& operation = operations_[caller->operation];
+  Operation& operation = operations_[caller->task.operation];
   operation.all.AddError(error);
   operation.last_error = error;
-  if (caller->after_healing) operation.healed.AddError(error);
+  if (!caller->after_healing) return;
+  operation.healed.AddError(error);
+  if (caller->in_roll) answers_roll ? AnswerRoll(caller->task) : RollOf(caller->task).AddError(error);
+}
+
+void EvidenceLog::WantWrite(const sim::Plan& plan) {
+  wants_write_ = plan.workload.mix.reads.parts_per_billion < sim::Ratio::kBillion;
+}
+
+std::string_view EvidenceLog::LackingOperation() const {
+  for (const std::string_view name : {kWriteOperation, kCasOperation, kReadOperation}) {
+    const auto operation = operations_.find(name);
+    if (operation != operations_.end() ? operation->second.healed.shown == 0 : name == kWriteOperation && wants_write_)
+      return name;
+  }
+  return "";
+}
+
+// One silent member decides the verdict, so the roll call ends there.
+std::optional<EvidenceLog::Task> EvidenceLog::NextOfRoll() {
+  constexpr std::uint64_t kAttempts = 4;
+  for (const std::string_view operation : steered_) {
+    for (const auto& member : members_) {
+      const Task task{operation, member.first, written_key_};
+      if (!operations_.contains(operation) || RollOf(task).shown > 0) continue;
+      return RollOf(task).tried < kAttempts ? std::optional(task) : std::nullopt;
+    }
+  }
+  return std::nullopt;
 }
 
 // The first request stays as drawn, since a read may show a loss that a write would cover.
-std::string_view EvidenceLog::Steer(std::string_view drawn, const sim::RequestDraw& draw) const {
-  constexpr std::uint32_t kAlways = 1'000'000'000;
+EvidenceLog::Task EvidenceLog::Steer(Task drawn, const sim::RequestDraw& draw) {
+  steers_to_roll_ = false;
   if (draw.self != 0 || !draw.client.probing) return drawn;
-  const auto cas = operations_.find(kCasOperation), write = operations_.find(kWriteOperation);
-  std::vector<std::string_view> lacking;
-  if (cas != operations_.end() && cas->second.all.shown == 0) lacking.push_back(kCasOperation);
-  if (write != operations_.end() ? write->second.healed.shown == 0 : draw.mix.reads.parts_per_billion < kAlways)
-    lacking.push_back(kWriteOperation);
-  if (lacking.empty()) return drawn;
-  const auto caller = callers_.find(core::ClientId{0});
-  const std::string_view next = caller != callers_.end() && caller->second.served_after_healing ? lacking[0] : drawn;
-  draw.client.probing = lacking.size() == 1 && next == lacking[0];
-  return next;
+  draw.client.probing = false;
+  if (!callers_[core::ClientId{0}].served_after_healing) return drawn;
+  if (const std::string_view lacking = LackingOperation(); !lacking.empty()) return {lacking, drawn.member, drawn.key};
+  if (read_back_) return *std::exchange(read_back_, std::nullopt);
+  const std::optional<Task> next = NextOfRoll();
+  steers_to_roll_ = next.has_value();
+  if (next) CallRoll(*next);
+  draw.client.probing = !next;
+  return next.value_or(drawn);
 }
 
 std::string_view EvidenceLog::NeverAcknowledged() const {
@@ -83,13 +116,19 @@ std::vector<sim::programs::Evidence> EvidenceLog::Evidence() const {
   std::vector<sim::programs::Evidence> evidence;
   for (const auto& [name, operation] : operations_) evidence.push_back(operation.all.As(Kind::kOperation, name));
   for (const auto& [name, operation] : operations_) {
-    if ((name != kWriteOperation && name != kExportOperation) || operation.all.shown == 0) continue;
+    if (operation.all.shown == 0) continue;
     Tally healed = operation.healed;
     // A recording may end before the storm does. Its last export then decides.
-    if (healed.tried == 0 && operation.last_error) healed = {.tried = 1, .errors = {{*operation.last_error, 1}}};
-    if (healed.tried > 0) evidence.push_back(healed.As(Kind::kAfterHealing, name));
+    if (name == kExportOperation && healed.tried == 0 && operation.last_error)
+      healed = {.tried = 1, .errors = {{*operation.last_error, 1}}};
+    const bool is_shown = name == kWriteOperation || name == kExportOperation || healed.shown == 0;
+    if (healed.tried > 0 && is_shown) evidence.push_back(healed.As(Kind::kAfterHealing, name));
   }
   for (const auto& [member, tally] : members_) evidence.push_back(tally.As(Kind::kMember, absl::StrCat("n", member)));
+  for (const auto& [task, tally] : roll_) {
+    if (tally.tried > 0 && tally.shown == 0)
+      evidence.push_back(tally.As(Kind::kRollCall, absl::StrCat(std::string(task.first), " at n", task.second)));
+  }
   return evidence;
 }
 

@@ -34,6 +34,7 @@ class FinalReader {
   void OnHeard(core::NodeId node);
   void OnResult(Host& client, const Request& request, core::TrueTime asked, const Reply& reply);
 
+  [[nodiscard]] bool HasMissed() const { return gave_up_ && finished_ < servers_.size() && !OnlyOneServes(); }
   void TellMissed(TellFact tell) const;
 
  private:

@@ -99,6 +99,7 @@ class PipelineWorkload final : public Workload {
     const collector::Traffic& traffic = *setup.job.traffic;
     Configure(traffic);
     pipeline_.evidence = &setup.evidence;
+    pipeline_.calls_roll = AllMembersHeal(plan_);
     setup.nodes = pipeline_.nodes;
     setup.Announces<facts::SpanEmitted, facts::SpanDropped, facts::SpanConfirmed, facts::ExporterLevel,
                     facts::SpanStored, facts::SpanAcknowledged, facts::StoreShared, facts::StoreEmptied,

@@ -36,6 +36,7 @@ struct Pipeline {
   std::vector<Receiver> receivers;
   SentSpans sent;
   EvidenceLog* evidence = nullptr;
+  bool calls_roll = false;
 
   // For the report's notes.
   std::map<Trouble, std::string> troubles;  // the first of each kind

@@ -52,7 +52,7 @@ class HttpApplication final : public PipelineEnd {
     if (!link_) link_ = Link{node, endpoint_->Connect(node, port)};
     link_->awaited = m.sequence;
     pipeline_.sent.Add(m.batch);
-    pipeline_.evidence->Begin(IdOf(m.sequence), kExportOperation, IsHealed());
+    pipeline_.evidence->Begin(IdOf(m.sequence), {kExportOperation, node}, IsHealed());
     const std::string host = sim::programs::IpText(sim::programs::IpOf(node)) + ":" + std::to_string(port);
     endpoint_->Write(link_->connection, otlp::WriteExport(m.batch, host));
   }

@@ -6,6 +6,7 @@
 
 #include "tools/programs/otlp_http.h"
 #include "tools/programs/pipeline.h"
+#include "tools/programs/pipeline_roll_call.h"
 
 namespace tools::programs {
 namespace {
@@ -19,6 +20,11 @@ class HttpBackend final : public PipelineEnd {
     host_.Announce(facts::StoreShared{});
     host_.Announce(pipeline_.programs);
   }
+  void OnClosing() override {
+    if (pipeline_.calls_roll && roll_call_.Ask(*endpoint_))
+      host_.Arm({Timer::Kind::kProcess, 0}, {RollCall::kPatience, RollCall::kPatience});
+  }
+  void OnTimer(Timer /*timer*/) override { OnClosing(); }
 
  private:
   static constexpr std::array kPorts{otlp::kGrpcPort, otlp::kHttpPort};
@@ -30,6 +36,7 @@ class HttpBackend final : public PipelineEnd {
   };
 
   void Poll() override {
+    roll_call_.Poll(*endpoint_);
     for (const std::uint16_t port : kPorts) {
       while (const auto connection = endpoint_->Accept(port)) clients_[*connection] = {};
     }
@@ -116,6 +123,7 @@ class HttpBackend final : public PipelineEnd {
   }
 
   std::map<Endpoint::Connection, Client> clients_;
+  RollCall roll_call_{pipeline_};
 };
 
 }  // namespace

@@ -7,6 +7,8 @@ namespace tools::programs {
 
 bool HasFaults(const sim::Plan& plan) { return plan.windows ? !plan.windows->empty() : !plan.faults.empty(); }
 
+bool AllMembersHeal(const sim::Plan& plan) { return plan.core == sim::Core::kAll; }
+
 bool ServesClients(const sim::Plan& plan, std::uint32_t node) {
   const sim::programs::GroupPlan& servers = plan.programs->groups[plan.programs->served_by];
   const bool has_client_programs = plan.programs->machines.size() > plan.nodes;

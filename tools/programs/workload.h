@@ -49,6 +49,7 @@ class Workload {
 };
 
 bool HasFaults(const sim::Plan& plan);
+bool AllMembersHeal(const sim::Plan& plan);
 // Whether the operations of client programs name this node.
 bool ServesClients(const sim::Plan& plan, std::uint32_t node);
 // How long a connection may stay silent after the storm.

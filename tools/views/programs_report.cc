@@ -57,7 +57,7 @@ std::string EvidenceLines(const sim::programs::ProgramsReport& report) {
       if (evidence.shown == 0) silent += " " + evidence.subject;
       continue;
     }
-    std::string line = evidence.subject + (evidence.kind == Evidence::Kind::kAfterHealing ? " after healing: " : ": ") +
+    std::string line = evidence.subject + (evidence.kind == Evidence::Kind::kOperation ? ": " : " after healing: ") +
                        Grouped(evidence.shown) + " of " + Grouped(evidence.tried) + " acknowledged";
     if (evidence.times_of_error > 0)
       line += "; " + Grouped(evidence.times_of_error) + " got: " + evidence.commonest_error;

@@ -19,6 +19,8 @@ constexpr Timer kReadAgain{Timer::Kind::kProcess, 3};
 
 constexpr core::Duration kLongestHold = std::chrono::seconds(1);
 constexpr core::Duration kLongestGreeting = std::chrono::seconds(10);  // src/maelstrom/db.clj
+constexpr core::Duration kClosingPoll = std::chrono::milliseconds(100);
+constexpr std::int64_t kLastElement = 999'999'999;  // above those of the clients
 
 core::Between Exactly(core::Duration time) { return {time, time}; }
 
@@ -65,9 +67,17 @@ void Member::OnTimer(Timer timer) {
 }
 
 void Member::OnClosing() {
-  if (!router_.workload().eventual() || router_.WasServed(client_)) return;
-  if (ready()) Ask({{client_, ++sequence_}, Function::kFinalRead});
-  host().Arm(kReadAgain, Exactly(plan_.workload.timeout));
+  if (!router_.workload().eventual() || router_.HasAdded(client_)) return;
+  const bool has_read = router_.WasServed(client_);
+  if (has_read && plan_.workload.mix.reads.parts_per_billion == sim::Ratio::kBillion) return;
+  host().Arm(kReadAgain, Exactly(kClosingPoll));
+  // An earlier add could repair a state that a final read must show.
+  if (!ready() || (has_read && !router_.HaveAllRead())) return;
+  if (std::exchange(adds_, has_read) == has_read && host().now() < ask_again_) return;
+  ask_again_ = host().now() + plan_.workload.timeout;
+  Call call{{client_, ++sequence_}, has_read ? Function::kAdd : Function::kFinalRead};
+  if (has_read) call.value = router_.workload().object == Object::kSet ? kLastElement - host().node() : 1;
+  Ask(call);
 }
 
 void Member::OnLine(std::string_view line) {

@@ -44,6 +44,8 @@ class Member final : public LineProgram {
   std::uint64_t sequence_ = 0;  // of that client
   std::vector<Body> greetings_;
   bool was_ready_ = false;
+  bool adds_ = false;  // its final read is over
+  core::TrueTime ask_again_{};
 
   // Of the current process.
   std::size_t greeted_ = 0;

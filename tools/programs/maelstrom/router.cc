@@ -1,11 +1,18 @@
 #include "tools/programs/maelstrom/router.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
 #include "tools/programs/maelstrom/services.h"
 
 namespace tools::programs::maelstrom {
+
+namespace {
+
+bool IsUnsupported(const Body& reply) { return FieldOf(reply, "code") == std::to_string(kNotSupported); }
+
+}  // namespace
 
 bool Router::Begin(const Call& call, Host& host) {
   Session& session = sessions_[core::Number(call.request.client)];
@@ -14,7 +21,11 @@ bool Router::Begin(const Call& call, Host& host) {
     session.open = call;
     session.asked = core::NodeId{host.node()};
   }
-  host.Announce(call);
+  if (IsRollCall(call)) {
+    evidence_.CallRoll({kAddOperation, host.node()});
+  } else {
+    host.Announce(call);
+  }
   return true;
 }
 
@@ -33,6 +44,14 @@ void Router::Route(std::string_view line, const Envelope& envelope, Host& host) 
   if (session.open && Answers(reply, session.open->request.sequence)) End(session, reply, host);
 }
 
+bool Router::HaveAllRead() const {
+  return std::all_of(sessions_.begin() + clients_, sessions_.end(), [](const Session& one) { return one.served; });
+}
+
+bool Router::IsRollCall(const Call& call) const {
+  return call.function == Function::kAdd && core::Number(call.request.client) >= clients_;
+}
+
 std::int64_t Router::LastSeen(std::uint64_t key) const {
   const auto seen = last_seen_.find(key);
   return seen == last_seen_.end() ? 0 : seen->second;
@@ -44,6 +63,12 @@ std::optional<std::uint32_t> Router::ClientNamed(std::string_view id) const {
 
 void Router::End(Session& session, const Body& reply, Host& host) {
   const Call call = *std::exchange(session.open, std::nullopt);
+  if (IsRollCall(call)) {
+    const std::optional<facts::OperationEnded> ended = ResultOf(workload_, call, reply);
+    session.has_added |= ended && ended->outcome == Outcome::kOk;
+    if (session.has_added) evidence_.AnswerRoll({kAddOperation, core::Number(session.asked)});
+    return;
+  }
   Reply answer{.type = Reply::Type::kInfo, .node = session.asked};
   if (std::optional<facts::OperationEnded> ended = ResultOf(workload_, call, reply)) {
     answer.type = ended->outcome == Outcome::kRefused ? Reply::Type::kFail : Reply::Type::kOk;
@@ -54,7 +79,8 @@ void Router::End(Session& session, const Body& reply, Host& host) {
   session.served |= answer.ok();
   evidence_.Answered(core::Number(session.asked));
   if (call.function == Function::kFinalRead) return;
-  answer.ok() ? evidence_.Acknowledged(call.request) : evidence_.Failed(call.request, answer.error);
+  const bool may_refuse = workload_.object == Object::kRegisters && !IsUnsupported(reply);  // as a follower
+  answer.ok() ? evidence_.Acknowledged(call.request) : evidence_.Failed(call.request, answer.error, may_refuse);
   if (answer.ok())
     host.Replied(host.node(), call.function == Function::kRead ? facts::Operation::kRead : facts::Operation::kWrite);
   host.Answer(call.request, std::move(answer));

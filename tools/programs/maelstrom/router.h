@@ -1,7 +1,8 @@
 // Router: takes each line of a Maelstrom node or service to its destination, and matches replies to operations.
 //
 // All nodes share it, because a node may forward a client's request, and any other node may answer. The services run
-// on the node after the members. After the engine's clients, each member has one for its greetings and its final read.
+// on the node after the members. After the engine's clients, each member has one for its greetings, its final read
+// and the add after that, which only shows that it still takes adds. The invariants never see that add.
 #pragma once
 
 #include <cstdint>
@@ -32,6 +33,9 @@ class Router {
   [[nodiscard]] std::uint32_t members() const { return members_; }
   [[nodiscard]] core::ClientId ClientOf(std::uint32_t member) const { return core::ClientId{clients_ + member}; }
   [[nodiscard]] bool WasServed(core::ClientId client) const { return sessions_[core::Number(client)].served; }
+  [[nodiscard]] bool HasAdded(core::ClientId client) const { return sessions_[core::Number(client)].has_added; }
+  // Whether every member has served its final read.
+  [[nodiscard]] bool HaveAllRead() const;
   // The value that a client last wrote or read; 0 if there is none.
   [[nodiscard]] std::int64_t LastSeen(std::uint64_t key) const;
 
@@ -41,9 +45,11 @@ class Router {
     std::optional<Call> open;  // only the latest operation can still end
     core::NodeId asked{};
     bool served = false;
+    bool has_added = false;  // in the roll call
   };
 
   [[nodiscard]] std::optional<std::uint32_t> ClientNamed(std::string_view id) const;
+  [[nodiscard]] bool IsRollCall(const Call& call) const;
   void End(Session& session, const Body& reply, Host& host);
   void NoteSuccess(const Call& call, const facts::OperationEnded& ended, const Body& reply, Host& host);
 

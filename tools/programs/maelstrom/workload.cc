@@ -8,6 +8,7 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "invariants/maelstrom/final_reads.h"
 #include "invariants/maelstrom/operation_history.h"
@@ -79,7 +80,7 @@ std::string_view OperationName(Function function) {
     case Function::kCas:
       return kCasOperation;
     case Function::kAdd:
-      return "add";
+      return kAddOperation;
     case Function::kEcho:
       return "echo";
     case Function::kGenerate:
@@ -88,7 +89,7 @@ std::string_view OperationName(Function function) {
     case Function::kFinalRead:
       break;
   }
-  return "read";
+  return kReadOperation;
 }
 
 class MaelstromWorkload final : public Workload {
@@ -98,6 +99,9 @@ class MaelstromWorkload final : public Workload {
     setup.nodes = setup.plan.nodes + 1;
     if (kind.eventual() && setup.plan.programs->settles_until_served) WaitForFinalReads(setup.plan);
     for (std::uint32_t node = 0; node < setup.plan.nodes; ++node) setup.evidence.AddMember(node);
+    if (kind.object == Object::kRegisters) setup.evidence.WantWrite(setup.plan);
+    if (AllMembersHeal(setup.plan))
+      setup.evidence.SetRoll({kWriteOperation, kCasOperation, kReadOperation, "echo", "generate"});
     setup.Announces<Call, facts::OperationEnded>();
     if (kind.object == Object::kEcho) setup.Announces<facts::Echoed>();
     if (kind.object == Object::kIds) setup.Announces<facts::IdGenerated>();
@@ -118,15 +122,17 @@ class MaelstromWorkload final : public Workload {
     const bool after_healing = draw.client.probing;
     Call& call =
         request.call.emplace(Call{{core::ClientId{draw.self}, draw.client.sequence}, FunctionOf(request, draw)});
-    if (kind_.object == Object::kRegisters) {
-      const std::string_view steered = setup_.evidence.Steer(OperationName(call.function), draw);
-      if (steered == kWriteOperation) call.function = Function::kWrite;
-      if (steered == kCasOperation) call.function = Function::kCas;
+    EvidenceLog::Task task{OperationName(call.function), core::Number(request.node), request.key};
+    if (!after_healing && !setup_.plan.workload.sticky) task.member = Spread(task.member);
+    if (!kind_.eventual()) task = setup_.evidence.Steer(task, draw);
+    for (const Function function : {Function::kRead, Function::kWrite, Function::kCas}) {
+      if (task.operation == OperationName(function)) call.function = function;
     }
-    setup_.evidence.Begin(call.request, OperationName(call.function), after_healing);
+    request.node = core::NodeId{task.member};
+    setup_.evidence.Begin(call.request, task, after_healing);
     if (!HasFaults(setup_.plan)) setup_.evidence.AskedHealthy(core::Number(request.node));
     request.function.reset();
-    if (kind_.object == Object::kRegisters) call.key = request.key;
+    if (kind_.object == Object::kRegisters) call.key = task.key;
     if (call.function == Function::kCas) call.expected = router_.LastSeen(call.key);
     if (call.function != Function::kRead) call.value = ValueOf(draw);
   }
@@ -136,6 +142,15 @@ class MaelstromWorkload final : public Workload {
   }
 
  private:
+  // Maelstrom has a client for each node. Here clients may be fewer, so a neglected node gets the request.
+  std::uint32_t Spread(std::uint32_t drawn) {
+    constexpr std::uint64_t kLead = 4;
+    const auto least = static_cast<std::uint32_t>(std::ranges::min_element(asked_) - asked_.begin());
+    const std::uint32_t member = asked_[drawn] >= 2 * asked_[least] + kLead ? least : drawn;
+    ++asked_[member];
+    return member;
+  }
+
   [[nodiscard]] Function FunctionOf(const Request& request, const sim::RequestDraw& draw) const {
     if (kind_.object == Object::kEcho) return Function::kEcho;
     if (kind_.object == Object::kIds) return Function::kGenerate;
@@ -154,6 +169,7 @@ class MaelstromWorkload final : public Workload {
   Setup& setup_;
   const WorkloadKind& kind_;
   Router router_;
+  std::vector<std::uint64_t> asked_ = std::vector<std::uint64_t>(router_.members());  // during the storm
   invariants::OperationHistory history_;
   invariants::internal::MonitorOf<Recorder, Call, facts::OperationEnded> recorder_{Recorder{&history_}};
 };
