@@ -18,7 +18,7 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"Scenario.workload Scenario.traces Scenario.faults Scenario.variants Cluster.protocol Cluster.nodes "
      "Cluster.config "
      "Cluster.regions Cluster.region_links Traces.tiers Tier.name Expect.known_gaps Expect.sooner Run.duration "
-     "Generated.services Exporter.headers Otlp.headers Policy.status_codes",
+     "Generated.services Exporter.headers Otlp.headers Policy.status_codes Exporter.standby",
      0},
     // Programs replace the protocol under test. tests/scenarios/programs_test.cc types their fields.
     {"Cluster.programs Workload.client Workload.served_by Workload.consistency Workload.maelstrom Run.max_calls", 0},

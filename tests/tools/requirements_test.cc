@@ -76,12 +76,12 @@ TEST_F(Requirements, ArgumentsOverrideTheConfiguration) {
 }
 
 TEST_F(Requirements, QueuebatchIsABatcher) {
-  const std::string command = "sweep a.yaml --seed 1 --rate 2000 --ask outage --survives 20s";
+  const std::string command = "sweep a.yaml --seed 1 --rate 200 --replicas 1 --ask outage --survives 20s";
   for (const std::string processors : {"tail_sampling", "tail_sampling, queuebatch"}) {
     Write("a.yaml", R"(
 receivers: {otlp: {protocols: {grpc: }}}
 processors: {queuebatch: , tail_sampling: {decision_wait: 1s, policies: [{name: all, type: always_sample}]}}
-exporters: {otlp: {endpoint: a}}
+exporters: {otlp: {endpoint: a, sending_queue: {queue_size: 100}}}
 service: {pipelines: {traces: {receivers: [otlp], exporters: [otlp], processors: [)" +
                         processors + "]}}}");
     Exits(processors.ends_with("queuebatch") ? 0 : 1, command);

@@ -52,13 +52,15 @@ TEST(Tiers, AStandbyExporterTakesWhatTheFirstFails) {
     run { duration: "10s" }
     expect { max_dropped: "0%" })");
   folder.Exits(0, "run a.txtpb --seeds 1..5");
-  EXPECT_THAT(folder.Exits(1, "run a.txtpb --set 'gateway.exporters[1].sending_queue.sizer=bytes'"),
+  const std::string queue = " --set 'gateway.exporters[1].sending_queue.";
+  EXPECT_THAT(folder.Exits(1, "run a.txtpb" + queue + "sizer=bytes'" + queue + "queue_size=1'"),
               HasSubstr("lost at gateway"));
   EXPECT_THAT(folder.Exits(3, "run a.txtpb --set 'gateway.exporters[0].standby=true'"),
               HasSubstr("want an exporter before"));
   // Every copy is accounted for, whatever stops the gateway.
   for (const std::string batch : {"", " --set gateway.batch="})
-    folder.Exits(0, "fuzz a.txtpb --runs 40 --set faults= --set expect.max_dropped= --set swarm.without=" + batch);
+    folder.Exits(
+        0, "fuzz a.txtpb --runs 40 --set faults= --set expect= --set expect.pooled=true --set swarm.without=" + batch);
 }
 
 TEST(Tiers, TheViolationOfAVariantIsSavedAndReplayed) {

@@ -18,7 +18,7 @@ inline constexpr const char* kBackend = "backend";
 struct Exit {
   Route route;
   std::string target;    // a later hop, or kBackend
-  bool standby = false;  // it gets only what the exit before it fails
+  bool standby = false;  // it gets only the requests that the previous exit fails
 };
 
 struct Hop {

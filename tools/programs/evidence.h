@@ -53,7 +53,7 @@ class EvidenceLog {
   void CallRoll(const Task& task) { ++RollOf(task).tried; }
   void AnswerRoll(const Task& task) { ++RollOf(task).shown; }
 
-  // A client's next request. After its first success, client 0 asks for what the run lacks, and probes last.
+  // A client's next request. After its first success, client 0 sends the missing operations, and probes last.
   Task Steer(Task drawn, const sim::RequestDraw& draw);
 
   // An operation that was tried and never acknowledged; empty: there is none.

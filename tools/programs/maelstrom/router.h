@@ -1,8 +1,8 @@
 // Router: takes each line of a Maelstrom node or service to its destination, and matches replies to operations.
 //
 // All nodes share it, because a node may forward a client's request, and any other node may answer. The services run
-// on the node after the members. After the engine's clients, each member has one for its greetings, its final read
-// and the add after that, which only shows that it still takes adds. The invariants never see that add.
+// on the node after the members. Each member has a client of its own, numbered after the engine's clients. That client
+// sends the greetings, the final read and one more add. The invariants never see that add.
 #pragma once
 
 #include <cstdint>
