@@ -21,9 +21,11 @@ Registrar::Registrar(Invariant invariant) {
                                    [](const Invariant& a, const Invariant& b) { return a.name < b.name; });
   if (at == all.end() || at->name != invariant.name || at->shipped == invariant.shipped) {
     all.insert(at, invariant);
-  } else if (at->shipped) {
-    *at = invariant;
+    return;
   }
+  // A replacement without traits is treated like the shipped one, except where that relies on its exact checks.
+  if (at->shipped) std::swap(*at, invariant);
+  if (at->traits == 0) at->traits = invariant.traits & ~(kInCausalOrder | kBackstop);
 }
 
 }  // namespace internal
@@ -35,6 +37,19 @@ const Invariant* Find(std::string_view name) {
     if (invariant.name == name) return &invariant;
   }
   return nullptr;
+}
+
+bool HasTraits(std::string_view name, Traits traits) {
+  const Invariant* invariant = Find(name);
+  return invariant != nullptr && (invariant->traits & traits) == traits;
+}
+
+std::vector<std::string_view> NamesWithAny(Traits traits) {
+  std::vector<std::string_view> names;
+  for (const Invariant& invariant : All()) {
+    if ((invariant.traits & traits) != 0) names.push_back(invariant.name);
+  }
+  return names;
 }
 
 std::vector<FactTag> NotPromised(facts::Promise promise) {

@@ -21,6 +21,8 @@
 // first event at or after that time. A run may have no alarms (sim/run.h), so `AtEnd` must find the same violations.
 // Facts in `using OptionalFacts = std::variant<…>` are handled if the protocol announces them, and are not required.
 //
+// `kTraits` tells the tools how to treat an invariant (traits.h).
+//
 // Dispatch needs no search: a Panel keeps a list of listeners for each alternative of a node's Fact variant.
 #pragma once
 
@@ -37,6 +39,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "invariants/log_view.h"
+#include "invariants/traits.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/facts/health_facts.h"
 #include "protocols/core/fingerprint.h"
@@ -260,6 +263,7 @@ struct Invariant {
   void (*accepted)(Story&);
   void (*rejected)(Story&);
   bool shipped = false;  // a user's invariant of the same name replaces it
+  Traits traits = 0;
 };
 
 // All invariants, sorted by name.
@@ -354,6 +358,12 @@ class MonitorOf final : public Monitor {
   Rule rule_;
 };
 
+template <class Rule>
+constexpr Traits TraitsOf() {
+  if constexpr (requires { Rule::kTraits; }) return Rule::kTraits;
+  return 0;
+}
+
 struct Registrar {
   explicit Registrar(Invariant invariant);
 };
@@ -378,7 +388,7 @@ class Seats {
     std::string name;
     std::unique_ptr<Monitor> monitor;
     bool passed = false;    // see GoPast
-    bool backstop = false;  // see backstops.h
+    bool backstop = false;  // see kBackstop
   };
   Seats& operator=(const Seats&) = delete;
   std::vector<Seat>& seats() { return seats_; }
@@ -519,4 +529,4 @@ class Panel : public internal::Seats {
 #define REGISTER_INVARIANT(NAME, RULE, STATEMENT, SOURCE, ...)                                                   \
   static const ::invariants::internal::Registrar registrar_##RULE(                                               \
       {NAME, STATEMENT, SOURCE, &::invariants::internal::MonitorOf<RULE, __VA_ARGS__>::Make, Accepted, Rejected, \
-       FAULTLINE_SHIPPED})
+       FAULTLINE_SHIPPED, ::invariants::internal::TraitsOf<RULE>()})

@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <tuple>
 
-#include "invariants/backstops.h"
 #include "invariants/invariant.h"
 #include "protocols/core/facts/coordination_facts.h"
 #include "protocols/core/facts/pipeline_facts.h"
@@ -114,7 +113,7 @@ Seats::Seats(const Announcer& announcer, const std::vector<FactTag>& silent) : a
   const Selection& selection = CachedSelection(announcer, silent);
   seats_.reserve(selection.invariants.size());
   for (const Invariant& invariant : selection.invariants)
-    seats_.push_back({std::string(invariant.name), invariant.make(), false, IsBackstop(invariant)});
+    seats_.push_back({std::string(invariant.name), invariant.make(), false, (invariant.traits & kBackstop) != 0});
   for (const auto& [fact, seat, handler] : selection.of_engine)
     engine_facts_[fact].push_back({seat, seats_[seat].monitor.get(), handler});
   for (std::size_t seat = 0; seat < seats_.size(); ++seat) {

@@ -11,13 +11,11 @@
 namespace sim {
 namespace {
 
-// These faults leave queues behind, whose length depends on the load.
 bool MayHaveQueuesLeft(const Physics& physics) {
-  const auto place_of = [](std::string_view name) {
-    return static_cast<std::size_t>(std::ranges::find(FaultKinds(), name, &FaultKind::name) - FaultKinds().begin());
-  };
-  static const std::size_t bandwidth = place_of("bandwidth"), slow_cpu = place_of("slow_cpu");
-  return physics.effects[bandwidth] + physics.effects[slow_cpu] > 0;
+  for (std::size_t kind = 0; kind < FaultKinds().size(); ++kind) {
+    if (physics.effects[kind] > 0 && FaultKinds()[kind]->traits.leaves_queues) return true;
+  }
+  return false;
 }
 
 bool HasPatientClients(const Plan& plan) {

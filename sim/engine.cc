@@ -219,10 +219,11 @@ std::uint64_t Engine::Losses() const {
 // Packets pile up for as long as a fault holds them back, whatever the protocol does. The default allows for them.
 std::uint64_t Engine::MostPending() const {
   constexpr std::uint64_t kMostPerEndpoint = 5'000;
-  static const std::array kHolding{FindFaultKind("bandwidth"), FindFaultKind("clog"), FindFaultKind("swizzle")};
   if (plan_->max_pending != 0) return plan_->max_pending;
   std::uint64_t most = kMostPerEndpoint * (4 + physics_.network.endpoints()) + put_in_line_;
-  for (const int kind : kHolding) most += physics_.effects[static_cast<std::size_t>(kind)];
+  const std::vector<const FaultKind*>& kinds = FaultKinds();
+  for (std::size_t kind = 0; kind < kinds.size(); ++kind)
+    most += kinds[kind]->traits.holds_packets ? physics_.effects[kind] : 0;
   return most;
 }
 

@@ -223,6 +223,18 @@ Links LinksOfVictims(const FaultScope& scope, std::size_t direction, std::size_t
   return chosen;
 }
 
+const FaultTraits& TraitsOf(std::string_view kind) {
+  static constexpr FaultTraits kOfUnknown;
+  const int place = FindFaultKind(kind);
+  return place < 0 ? kOfUnknown : FaultKinds()[static_cast<std::size_t>(place)]->traits;
+}
+
+FaultTraits::Stop StopOf(std::string_view kind, const std::vector<core::Parameter>& params) {
+  const FaultTraits::Stop stop = TraitsOf(kind).stop;
+  const bool keeps_all = std::ranges::count(params, core::Parameter{"keeps", "all"}) > 0;
+  return stop == FaultTraits::Stop::kPowerFailure && keeps_all ? FaultTraits::Stop::kKill : stop;
+}
+
 int FindFaultKind(std::string_view name) {
   const auto& kinds = FaultKinds();
   for (std::size_t i = 0; i < kinds.size(); ++i) {

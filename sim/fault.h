@@ -175,6 +175,30 @@ Notes FaultScope::Noted(std::size_t victim) const {
   return std::bit_cast<Notes>(words);
 }
 
+// What the engine and the tools must know of a kind, besides its physics.
+struct FaultTraits {
+  enum class Stop : std::uint8_t { kNone, kShutdown, kKill, kPowerFailure };
+  enum class Disk : std::uint8_t { kIntact, kFails, kLies, kDamaged };
+
+  Stop stop = Stop::kNone;       // how the victims' processes end; see StopOf
+  bool stops_in_window = false;  // at moments of its own, and not for the whole window
+  bool pauses = false;           // the victims' processes stand still
+  Disk disk = Disk::kIntact;     // kLies and kDamaged lose synced data, so the disk budget applies
+  bool moves_clocks = false;     // and does nothing else
+  bool holds_packets = false;    // they pile up while it lasts; it counts each as an effect
+  bool leaves_queues = false;    // whose length depends on the load
+  // The parameter that says how long a packet, a sync, a restart or an exporter may be held up after the window. A
+  // count multiplies a packet's delay if the kind holds packets, and otherwise a sync's.
+  std::string_view outlasts_by = "";
+  bool needs_traces = false;
+  std::string_view not_for_programs = "";  // why whole programs refuse it
+
+  [[nodiscard]] bool loses_synced_data() const { return disk == Disk::kLies || disk == Disk::kDamaged; }
+};
+
+inline constexpr std::string_view kNoDamageToFiles = "damage to their synced files is not modelled";
+inline constexpr std::string_view kNoOrdersToPrograms = "faultline cannot give them an operator's commands";
+
 struct FaultKind {
   std::string_view name;
   std::string_view summary;
@@ -189,12 +213,17 @@ struct FaultKind {
   std::vector<std::string_view> reasons = {};  // categories in which its effects are also counted; see EffectOf
   bool cuts_links = false;                     // it only cuts links, and its victims are only one side of them
   std::optional<core::Order::Kind> order{};    // the operator's order about the victims; see operator.h
+  FaultTraits traits{};
 };
 
 // Sorted by name. The table is generated from the files of sim/faults/.
 const std::vector<const FaultKind*>& FaultKinds();
 // The kind's index in FaultKinds(), or -1.
 int FindFaultKind(std::string_view name);
+// An unknown kind has the defaults.
+const FaultTraits& TraitsOf(std::string_view kind);
+// How a window of this kind ends its victims' processes. A power failure with `keeps` `all` is a kill.
+FaultTraits::Stop StopOf(std::string_view kind, const std::vector<core::Parameter>& params);
 
 // Validates the kind, its parameters and its targets. `members`: the number of nodes in the cluster.
 absl::Status CheckFault(const FaultPlan& plan, std::uint32_t members, const std::vector<RegionPlan>& regions = {},

@@ -23,12 +23,6 @@ struct WindowCounts {
   std::size_t protected_tiers = 0;  // the same, outside the cluster
 };
 
-bool DamagesDisks(std::string_view kind) {
-  constexpr std::array<std::string_view, 6> kKinds{
-      "bit_rot", "latent_sector_error", "misdirected_write", "phantom_write", "sync_lie", "wipe"};
-  return std::ranges::count(kKinds, kind) > 0;
-}
-
 void CountWindow(const ActiveFault& active, const Plan& plan, const Physics& physics, WindowCounts& counts) {
   const FaultWindow& window = active.window;
   const bool is_cut = window.end - window.begin < active.wanted;
@@ -36,7 +30,10 @@ void CountWindow(const ActiveFault& active, const Plan& plan, const Physics& phy
   counts.cut += is_cut;
   counts.cut_by_storm += is_cut && window.end == plan.storm;
   counts.without_victims += window.nodes.empty() && active.before.empty();
-  if (!DamagesDisks(window.kind) || (window.kind == "wipe" && physics.spared[active.kind] == 0)) return;
+  // A kind that takes its victim down may damage a removed member's disk, so only its own count shows a refusal.
+  const FaultTraits& traits = FaultKinds()[active.kind]->traits;
+  if (!traits.loses_synced_data() || (traits.stop != FaultTraits::Stop::kNone && physics.spared[active.kind] == 0))
+    return;
   for (const core::NodeId victim : window.nodes) {
     const std::uint32_t node = core::Number(victim);
     if (!physics.MayDamage(node)) ++(node < physics.members ? counts.protected_disks : counts.protected_tiers);

@@ -97,30 +97,14 @@ Duration CatchUp(const Plan& plan, LoadSoFar load) {
          SendingTime(plan.exporter, load.spans);
 }
 
-// The parameters that say how long a packet, a sync, a restart or an exporter may be held up after the window.
-struct Outlasting {
-  std::string_view kind;
-  std::string_view parameter;
-};
-constexpr std::array<Outlasting, 10> kOutlasting{{{"clog", "times"},
-                                                  {"crash_at_storage_op", "restart"},
-                                                  {"disk_slow", "times"},
-                                                  {"disk_stall", "by"},
-                                                  {"export_refusal", "retry_after"},
-                                                  {"hazard", "down"},
-                                                  {"packet_delay", "by"},
-                                                  {"packet_reordering", "by"},
-                                                  {"slow_cpu", "by"},
-                                                  {"sync_error", "restart"}}};
-
 Duration HeldUpBy(const ActiveFault& active, const Plan& plan) {
   const FaultKind& kind = *FaultKinds()[active.kind];
-  const auto* const known = std::ranges::find(kOutlasting, kind.name, &Outlasting::kind);
-  if (known == kOutlasting.end()) return {};
-  const auto parameter = std::ranges::find(kind.parameters, known->parameter, &FaultParameter::name);
+  if (kind.traits.outlasts_by.empty()) return {};
+  const auto parameter = std::ranges::find(kind.parameters, kind.traits.outlasts_by, &FaultParameter::name);
   const std::int64_t most = active.values[static_cast<std::size_t>(parameter - kind.parameters.begin())].max;
   if (parameter->form == FaultParameter::Form::kDuration) return Duration{most};
-  const Duration usual = kind.name == "clog" ? DelayOf(plan.peer, plan).typical : plan.disk.sync_latency.Longest();
+  const Duration usual =
+      kind.traits.holds_packets ? DelayOf(plan.peer, plan).typical : plan.disk.sync_latency.Longest();
   return Times(static_cast<std::uint64_t>(most), usual);
 }
 

@@ -16,6 +16,7 @@ namespace invariants::exactly_once {
 namespace {
 
 struct ExactlyOnce {
+  static constexpr Traits kTraits = kInCausalOrder;
   struct Execution {
     std::uint64_t sequence{};
     core::Index index;

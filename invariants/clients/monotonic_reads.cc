@@ -5,6 +5,7 @@ namespace invariants::monotonic_reads {
 namespace {
 
 struct MonotonicReads {
+  static constexpr Traits kTraits = kOfFreshReads;
   static constexpr std::string_view kNoOccasion = "no session read twice";
 
   Ruling operator()(const SessionVersions& session, const facts::Returned& f) const {

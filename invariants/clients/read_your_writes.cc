@@ -5,6 +5,7 @@ namespace invariants::read_your_writes {
 namespace {
 
 struct ReadYourWrites {
+  static constexpr Traits kTraits = kOfFreshReads;
   static constexpr std::string_view kNoOccasion = "no session read after it had written";
 
   Ruling operator()(const SessionVersions& session, const facts::Returned& f) const {

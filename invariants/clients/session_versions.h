@@ -27,6 +27,7 @@ struct SessionVersions {
 template <class Compare>
 struct SessionRule {
   static constexpr std::string_view kNoOccasion = Compare::kNoOccasion;
+  static constexpr Traits kTraits = internal::TraitsOf<Compare>();
 
   core::List<SessionVersions> sessions;  // by client
   core::List<std::uint64_t> keys{};      // by client: of the pending request

@@ -13,6 +13,7 @@ namespace invariants::clock_resynchronised {
 namespace {
 
 struct ClockResynchronised {
+  static constexpr Traits kTraits = kOfHealedCore;
   struct Lately {  // since the closing phase began
     NodeSet servers;
     std::uint32_t heard{};  // the size of `servers`

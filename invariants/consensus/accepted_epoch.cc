@@ -9,6 +9,7 @@ namespace invariants::accepted_epoch {
 namespace {
 
 struct AcceptedEpoch {
+  static constexpr Traits kTraits = kInCausalOrder;
   core::Map<core::NodeId, core::Epoch> accepted;
 
   Ruling On(core::NodeId node, const facts::EpochEntered& f) {

@@ -28,6 +28,7 @@ struct AcceptorDisk {
 };
 
 struct AcknowledgedIsAccepted {
+  static constexpr Traits kTraits = kInCausalOrder;
   ByNode<AcceptorDisk> disks;
   ByIndex<core::Fingerprint> applied;  // by slot
   core::Index furthest;                // the highest acknowledged slot

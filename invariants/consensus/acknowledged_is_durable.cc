@@ -10,6 +10,7 @@ namespace invariants::acknowledged_is_durable {
 namespace {
 
 struct AcknowledgedIsDurable {
+  static constexpr Traits kTraits = kInCausalOrder;
   core::Index furthest;  // the highest acknowledged entry, and its chain
   std::uint64_t chain{};
 

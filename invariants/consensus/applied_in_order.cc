@@ -11,6 +11,7 @@ namespace invariants::applied_in_order {
 namespace {
 
 struct AppliedInOrder {
+  static constexpr Traits kTraits = kInCausalOrder;
   struct Progress {  // since the node last started
     core::Index applied;
     core::Index committed;

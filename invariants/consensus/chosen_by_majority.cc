@@ -11,6 +11,7 @@ namespace invariants::chosen_by_majority {
 namespace {
 
 struct ChosenByMajority {
+  static constexpr Traits kTraits = kInCausalOrder;
   static constexpr std::string_view kNoOccasion = "no ballot was held";
 
   Ruling On(core::NodeId node, const facts::ValueChosen& f, const LogViews& logs) {

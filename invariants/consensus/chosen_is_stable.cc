@@ -19,6 +19,7 @@ struct SlotHistory {
 };
 
 struct ChosenIsStable {
+  static constexpr Traits kTraits = kInCausalOrder;
   static constexpr std::string_view kNoOccasion = "no ballot was held";
 
   ByIndex<SlotHistory> by_slot;

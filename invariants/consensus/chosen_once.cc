@@ -15,6 +15,7 @@ struct Choice {
 };
 
 struct ChosenOnce {
+  static constexpr Traits kTraits = kInCausalOrder;
   ByIndex<Choice> by_slot;
 
   Ruling On(core::NodeId node, const facts::ValueChosen& f) { return Judge(node, f.slot, f.value); }

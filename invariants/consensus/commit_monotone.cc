@@ -9,6 +9,7 @@ namespace invariants::commit_monotone {
 namespace {
 
 struct CommitMonotone {
+  static constexpr Traits kTraits = kInCausalOrder;
   ByNode<core::Index> committed;  // since the node last started
 
   Ruling On(core::NodeId node, const facts::Committed& f) { return GoOn(node, f.index, "committed"); }

@@ -9,6 +9,7 @@ namespace invariants::committed_by_majority {
 namespace {
 
 struct CommittedByMajority {
+  static constexpr Traits kTraits = kInCausalOrder;
   core::Index furthest;  // the highest committed entry, and its chain
   std::uint64_t chain{};
 

@@ -16,6 +16,7 @@ namespace invariants::committed_in_epoch {
 namespace {
 
 struct CommittedInEpoch {
+  static constexpr Traits kTraits = kInCausalOrder;
   struct Premature {
     core::NodeId node{};
     facts::Committed commit;

@@ -20,6 +20,7 @@ struct CommittedPart {
 };
 
 struct CommittedIsDurable {
+  static constexpr Traits kTraits = kInCausalOrder;
   ByNode<CommittedPart> parts;
   bool any_recovered = false;
 

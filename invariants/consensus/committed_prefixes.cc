@@ -11,6 +11,7 @@ namespace invariants::committed_prefixes {
 namespace {
 
 struct CommittedPrefixes {
+  static constexpr Traits kTraits = kInCausalOrder;
   core::Index longest;  // the length of the committed log before the current fact
 
   Ruling On(core::NodeId node, const facts::Committed& f, const LogViews& logs) {

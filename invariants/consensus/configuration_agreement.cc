@@ -17,6 +17,7 @@ struct Configured {
 };
 
 struct ConfigurationAgreement {
+  static constexpr Traits kTraits = kInCausalOrder;
   static constexpr std::string_view kNoOccasionAlone = "there is one node only";
 
   ByNode<core::List<Configured>> adopted;  // from entries that the node does not yet know to be committed

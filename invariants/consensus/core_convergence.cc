@@ -15,6 +15,7 @@ namespace invariants::core_convergence {
 namespace {
 
 struct CoreConvergence {
+  static constexpr Traits kTraits = kOfHealedCore;
   ByNode<core::Index> applied;  // by each node since it last started
   core::List<core::NodeId> core;
   core::Index owed{};              // every node of the core must reach this index; set when the closing phase begins

@@ -8,6 +8,7 @@ namespace invariants::election_safety {
 namespace {
 
 struct ElectionSafety {
+  static constexpr Traits kTraits = kInCausalOrder;
   core::Map<core::Epoch, core::NodeId> leaders;  // ever elected
 
   Ruling On(core::NodeId node, const facts::LeaderElected& f) {

@@ -11,6 +11,7 @@ namespace invariants::epoch_monotone {
 namespace {
 
 struct EpochMonotone {
+  static constexpr Traits kTraits = kInCausalOrder;
   struct Past {
     core::Epoch latest;  // across restarts
     bool running{};      // the node has announced its starting epoch

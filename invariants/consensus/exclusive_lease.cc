@@ -15,6 +15,7 @@ namespace invariants::exclusive_lease {
 namespace {
 
 struct ExclusiveLease {
+  static constexpr Traits kTraits = kBackstop;
   static constexpr std::string_view kNoOccasion = "no leader read under a lease";
 
   struct Member {

@@ -8,6 +8,7 @@ namespace invariants::global_primary_order {
 namespace {
 
 struct GlobalPrimaryOrder {
+  static constexpr Traits kTraits = kInCausalOrder;
   static constexpr std::string_view kNoOccasion = "no node delivered transactions of two primaries";
 
   ByNode<core::Epoch> last;  // the epoch of each node's last delivery since it started

@@ -20,6 +20,7 @@ struct Transaction {
 };
 
 struct Integrity {
+  static constexpr Traits kTraits = kInCausalOrder;
   ByEpoch<ByIndex<Transaction>> transactions;  // by counter, from 1
 
   Ruling On(core::NodeId node, const facts::TransactionBroadcast& f) {

@@ -7,6 +7,7 @@ namespace invariants::leader_append_only {
 namespace {
 
 struct LeaderAppendOnly {
+  static constexpr Traits kTraits = kInCausalOrder;
   ByNode<core::Epoch> leading;  // 0: the node is not a leader
 
   Ruling On(core::NodeId node, const facts::LeaderElected& f) {

@@ -19,6 +19,7 @@ struct FurthestCommit {
 };
 
 struct LeaderCompleteness {
+  static constexpr Traits kTraits = kInCausalOrder;
   static constexpr std::string_view kNoOccasion = "no leader was elected after something had been committed";
 
   ByEpoch<FurthestCommit> commits;

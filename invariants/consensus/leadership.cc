@@ -12,6 +12,7 @@ namespace invariants::leadership {
 namespace {
 
 struct Leadership {
+  static constexpr Traits kTraits = kInCausalOrder;
   core::Map<core::Epoch, core::NodeId> leaders;
 
   Ruling On(core::NodeId node, const facts::CurrentEpochSet& f) {

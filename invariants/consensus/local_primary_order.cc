@@ -22,6 +22,7 @@ struct Zxid {
 };
 
 struct LocalPrimaryOrder {
+  static constexpr Traits kTraits = kInCausalOrder;
   ByNode<Zxid> last;        // each node's last delivery since it started
   ByIndex<Zxid> delivered;  // the latest delivery at each index; index i is at i - 1
 

@@ -29,6 +29,7 @@ struct Place {
 };
 
 struct LogMatching {
+  static constexpr Traits kTraits = kInCausalOrder;
   ByIndex<Place> places;  // entry i is at i - 1
 
   Ruling On(core::NodeId node, const facts::EntryAppended& f, const LogViews& logs) {

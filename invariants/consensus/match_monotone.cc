@@ -11,6 +11,7 @@ namespace invariants::match_monotone {
 namespace {
 
 struct MatchMonotone {
+  static constexpr Traits kTraits = kInCausalOrder;
   static constexpr std::string_view kNoOccasionAlone = "there is one node only";
 
   struct Count {

@@ -10,6 +10,7 @@ namespace invariants::match_soundness {
 namespace {
 
 struct MatchSoundness {
+  static constexpr Traits kTraits = kInCausalOrder;
   static constexpr std::string_view kNoOccasionAlone = "there is one node only";
 
   ByNode<core::Epoch> epochs;

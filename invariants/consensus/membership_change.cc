@@ -37,6 +37,7 @@ bool AlwaysMeet(const core::Membership& a, const core::Membership& b) {
 }
 
 struct MembershipChange {
+  static constexpr Traits kTraits = kInCausalOrder;
   struct Current {
     core::Index index;
     std::uint64_t chain{};                       // of the log up to `index`

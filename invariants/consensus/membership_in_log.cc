@@ -25,6 +25,7 @@ struct Logged {
 };
 
 struct MembershipInLog {
+  static constexpr Traits kTraits = kInCausalOrder;
   static constexpr std::string_view kNoOccasion = "no election was held";
 
   struct Stale {

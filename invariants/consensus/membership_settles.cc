@@ -11,6 +11,7 @@ namespace invariants::membership_settles {
 namespace {
 
 struct MembershipSettles {
+  static constexpr Traits kTraits = kOfHealedCore;
   ByNode<core::Membership> memberships;
   core::List<core::NodeId> core;
   facts::TimeToSettle settle;

@@ -14,6 +14,7 @@ namespace invariants::one_leader_followed {
 namespace {
 
 struct OneLeaderFollowed {
+  static constexpr Traits kTraits = kOfHealedCore;
   struct Followed {
     core::Epoch epoch;
     core::NodeId leader{};

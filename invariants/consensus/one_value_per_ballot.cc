@@ -11,6 +11,7 @@ namespace invariants::one_value_per_ballot {
 namespace {
 
 struct OneValuePerBallot {
+  static constexpr Traits kTraits = kInCausalOrder;
   static constexpr std::string_view kNoOccasion = "no ballot was held";
 
   Ruling On(core::NodeId node, const facts::ValueProposed& f, const LogViews& logs) { return Judge(node, f, logs); }

@@ -13,6 +13,7 @@ namespace invariants::primary_integrity {
 namespace {
 
 struct PrimaryIntegrity {
+  static constexpr Traits kTraits = kInCausalOrder;
   static constexpr std::string_view kNoOccasion = "no primary succeeded another whose transactions had been delivered";
 
   struct Leadership {

@@ -11,6 +11,7 @@ namespace invariants::promises_kept {
 namespace {
 
 struct PromisesKept {
+  static constexpr Traits kTraits = kInCausalOrder;
   static constexpr std::string_view kNoOccasion = "no ballot was held";
 
   ByNode<core::Epoch> promised;

@@ -17,6 +17,7 @@ namespace invariants::read_index {
 namespace {
 
 struct ReadIndex {
+  static constexpr Traits kTraits = kOfFreshReads;
   static constexpr std::string_view kNoOccasion = "no leader permitted a read";
 
   struct Begun {

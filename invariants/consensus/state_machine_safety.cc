@@ -19,6 +19,7 @@ struct FirstApplied {
 };
 
 struct StateMachineSafety {
+  static constexpr Traits kTraits = kInCausalOrder;
   static constexpr std::string_view kNoOccasionAlone = "there is one node only";
 
   struct State {

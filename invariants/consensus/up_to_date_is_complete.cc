@@ -27,6 +27,7 @@ struct Mark {
 };
 
 struct UpToDateIsComplete {
+  static constexpr Traits kTraits = kInCausalOrder;
   core::List<Mark> marks;  // both epochs and indices increase
 
   // Listing this fact excludes protocols without such votes, where a new leader may fetch the entries that it lacks.

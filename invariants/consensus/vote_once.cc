@@ -8,6 +8,7 @@ namespace invariants::vote_once {
 namespace {
 
 struct VoteOnce {
+  static constexpr Traits kTraits = kInCausalOrder;
   core::Map<core::NodeId, facts::VoteCast> last;  // by voter; epochs only increase
 
   Ruling On(core::NodeId node, const facts::VoteCast& f) {

@@ -13,6 +13,7 @@ namespace invariants::votes_safe {
 namespace {
 
 struct VotesSafe {
+  static constexpr Traits kTraits = kInCausalOrder;
   static constexpr std::string_view kNoOccasion = "no ballot was held";
 
   ByNode<core::Epoch> promised;

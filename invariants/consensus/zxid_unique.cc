@@ -10,6 +10,7 @@ namespace invariants::zxid_unique {
 namespace {
 
 struct ZxidUnique {
+  static constexpr Traits kTraits = kInCausalOrder;
   ByEpoch<std::uint64_t> last;  // the last counter assigned in each epoch
 
   Ruling On(core::NodeId node, const facts::TransactionBroadcast& f) {

@@ -10,6 +10,7 @@ namespace invariants::no_lost_update {
 namespace {
 
 struct NoLostUpdate {
+  static constexpr Traits kTraits = kBackstop;
   static constexpr std::string_view kNoOccasion = "no holder reached the counter";
 
   struct Counter {

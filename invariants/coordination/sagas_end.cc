@@ -5,6 +5,7 @@ namespace invariants::sagas_end {
 namespace {
 
 struct SagasEnd {
+  static constexpr Traits kTraits = kOfHealedCore;
   Unfinished open;
 
   Ruling On(core::NodeId node, const facts::SagaBegun& f, core::TrueTime now) {

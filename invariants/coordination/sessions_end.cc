@@ -5,6 +5,7 @@ namespace invariants::sessions_end {
 namespace {
 
 struct SessionsEnd {
+  static constexpr Traits kTraits = kOfHealedCore;
   Revisions revisions;
   Unfinished open;
 

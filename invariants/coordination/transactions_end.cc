@@ -7,6 +7,7 @@ namespace invariants::transactions_end {
 namespace {
 
 struct TransactionsEnd {
+  static constexpr Traits kTraits = kOfHealedCore;
   Unfinished open;  // at participants
   core::Map<facts::TransactionId, core::TrueTime> recorded;
   core::FingerprintMap<bool> forgotten;

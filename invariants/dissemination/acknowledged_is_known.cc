@@ -14,6 +14,7 @@ namespace invariants::acknowledged_is_known {
 namespace {
 
 struct AcknowledgedIsKnown {
+  static constexpr Traits kTraits = kInCausalOrder | kOfWrites;
   using OptionalFacts = std::variant<facts::RecoveryBegan, facts::RecoveryEnded>;
   ByNode<NameSet> known;
   ByNode<NameSet> before_restart;

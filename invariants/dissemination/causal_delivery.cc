@@ -11,6 +11,7 @@ namespace invariants::causal_delivery {
 namespace {
 
 struct CausalDelivery {
+  static constexpr Traits kTraits = kInCausalOrder | kOfWrites;
   using Counts = core::Map<core::NodeId, std::uint64_t>;  // the number of updates from each writer
   ByNode<Counts> executed;
   core::Map<facts::UpdateName, Counts> causes;

@@ -15,6 +15,7 @@ namespace invariants::known_is_held {
 namespace {
 
 struct KnownIsHeld {
+  static constexpr Traits kTraits = kInCausalOrder | kOfWrites;
   struct Issued {
     core::Fingerprint subject;
     std::optional<UpdatePlace> place;  // empty until some node announces that it stores the update

@@ -9,6 +9,7 @@ namespace invariants::no_resurrection {
 namespace {
 
 struct NoResurrection {
+  static constexpr Traits kTraits = kInCausalOrder | kOfWrites;
   ByNode<core::FingerprintMap<UpdatePlace>> standing;  // by subject
 
   Ruling On(core::NodeId node, const facts::UpdateStands& f) {

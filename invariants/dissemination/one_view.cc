@@ -16,6 +16,7 @@ namespace invariants::one_view {
 namespace {
 
 struct OneView {
+  static constexpr Traits kTraits = kOfHealedCore;
   ByNode<std::vector<core::Index>> installed;  // by each node, in order
   core::List<core::NodeId> core;
   core::Index latest;  // the highest view in the core when it healed

@@ -25,6 +25,7 @@ struct Repetition {
 };
 
 struct Quiescence {
+  static constexpr Traits kTraits = kOfHealedCore;
   NodeSet core;
   core::List<core::NodeId> members;  // the nodes of `core`
   core::TrueTime healed{};

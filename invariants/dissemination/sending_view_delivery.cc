@@ -20,6 +20,7 @@ namespace invariants::sending_view_delivery {
 namespace {
 
 struct SendingViewDelivery {
+  static constexpr Traits kTraits = kOfWrites;
   struct Member {
     std::vector<core::Index> installed;  // in order
     core::List<core::NodeId> others;     // the members of its view, including itself

@@ -24,6 +24,7 @@ struct Sum {
 };
 
 struct StrongConvergence {
+  static constexpr Traits kTraits = kInCausalOrder | kOfWrites;
   static constexpr std::string_view kNoOccasionAlone = "there is one node only";
 
   struct State {

@@ -18,6 +18,7 @@ namespace invariants::swim_completeness {
 namespace {
 
 struct SwimCompleteness {
+  static constexpr Traits kTraits = kOfHealedCore;
   static constexpr std::string_view kNoOccasionAlone = "there is one node only";
 
   struct View {

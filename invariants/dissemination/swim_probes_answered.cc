@@ -11,6 +11,7 @@ namespace invariants::swim_probes_answered {
 namespace {
 
 struct SwimProbesAnswered {
+  static constexpr Traits kTraits = kOfHealedCore;
   static constexpr std::string_view kNoOccasionAlone = "there is one node only";
 
   core::List<core::NodeId> core;

@@ -8,6 +8,7 @@ namespace invariants::update_named_once {
 namespace {
 
 struct UpdateNamedOnce {
+  static constexpr Traits kTraits = kInCausalOrder | kOfWrites;
   NameSet given;
 
   Ruling On(core::NodeId node, const facts::UpdateIssued& f) {

@@ -15,6 +15,7 @@ namespace invariants::updates_spread {
 namespace {
 
 struct UpdatesSpread {
+  static constexpr Traits kTraits = kOfHealedCore | kOfWrites;
   ByNode<NameSet> known;
   NameSet acknowledged;
   NameSet owed;                  // every node of the core must learn these; set when the closing phase begins

@@ -10,6 +10,7 @@ namespace invariants::bounded_queues {
 namespace {
 
 struct BoundedQueues {
+  static constexpr Traits kTraits = kOfPace;
   std::uint64_t most{};  // the peak number of pending items
 
   Ruling On(core::NodeId, const facts::Vitals& f) {

@@ -8,6 +8,7 @@ namespace invariants::leader_under_load {
 namespace {
 
 struct LeaderUnderLoad {
+  static constexpr Traits kTraits = kBackstop;
   static constexpr std::string_view kNoOccasion = "no calm part of the storm had a leader that all nodes followed";
   // An operator's last order may take effect late, and a leader may have run out of time during the last fault.
   static constexpr std::uint32_t kExcused = 2;

@@ -11,6 +11,7 @@ namespace invariants::livelock_freedom {
 namespace {
 
 struct LivelockFreedom {
+  static constexpr Traits kTraits = kOfService;
   core::Duration longest{};  // the longest stall so far
 
   Ruling On(core::NodeId, const facts::Vitals& f) {

@@ -11,6 +11,7 @@ namespace invariants::majority_serves {
 namespace {
 
 struct MajorityServes {
+  static constexpr Traits kTraits = kOfService;
   core::Duration longest{};  // the longest time without a reply so far
   bool behind_tiers{};
 

@@ -9,6 +9,7 @@ namespace invariants::progress {
 namespace {
 
 struct Progress {
+  static constexpr Traits kTraits = kOfHealedCore | kOfService;
   core::Map<core::NodeId, bool> answered;  // by client, once it has sent its probe
   facts::TimeToSettle settle;
 

@@ -13,6 +13,7 @@ namespace invariants::served_share {
 namespace {
 
 struct ServedShare {
+  static constexpr Traits kTraits = kBackstop;
   static constexpr std::string_view kNoOccasion = "no calm part of the storm had enough requests of patient clients";
   static constexpr std::uint32_t kPoorPeriods = 3;
   // Each client may try every node before it finds one that serves it. It then stays there.

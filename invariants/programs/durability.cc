@@ -11,6 +11,7 @@ namespace invariants::durability {
 namespace {
 
 struct Durability {
+  static constexpr Traits kTraits = kOfReadValues;
   static constexpr std::string_view kNoOccasion = "no write was acknowledged";
 
   WriteLedger ledger;

@@ -22,6 +22,7 @@ namespace {
 constexpr ViolationKind kLost;
 
 struct AcknowledgedIsDelivered {
+  static constexpr Traits kTraits = kOfHealedCore;
   using OptionalFacts = std::variant<facts::SpanDiscarded, facts::SpanForwarded, facts::SpanDropped,
                                      facts::SpanConfirmed, facts::CollectorStarted, facts::Crashed>;
 

@@ -14,6 +14,7 @@ namespace invariants::complete_drain {
 namespace {
 
 struct CompleteDrain {
+  static constexpr Traits kTraits = kBackstop;
   static constexpr std::string_view kNoOccasion = "no collector finished a graceful shutdown";
   // Abandoned requests stay in `failing`. At this size it stops changing, and excuses the rest of the incarnation.
   static constexpr std::size_t kMostFailing = 256;

@@ -11,6 +11,7 @@ namespace invariants::end_to_end_delivery {
 namespace {
 
 struct EndToEndDelivery {
+  static constexpr Traits kTraits = kOfHealedCore | kOfLosses;
   std::uint32_t allowed{};  // parts per billion
 
   static Ruling On(core::NodeId, const facts::CollectorStarted&) { return Ruling::Noted(); }

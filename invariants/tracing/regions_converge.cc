@@ -10,6 +10,7 @@ namespace invariants::regions_converge {
 namespace {
 
 struct RegionsConverge {
+  static constexpr Traits kTraits = kOfPace;
   // A set of reports is represented by the sum of their stamps' hashes.
   struct Replica {
     core::FingerprintMap<std::uint64_t> by_trace;

@@ -27,6 +27,7 @@ std::string_view ReasonOf(facts::DropReason reason) {
 constexpr std::uint32_t kAll = 1'000'000'000;
 
 struct SpanDelivery {
+  static constexpr Traits kTraits = kOfHealedCore | kOfLosses;
   std::uint32_t allowed = kAll;  // parts per billion
   std::uint64_t emitted{};
   std::uint64_t dropped{};

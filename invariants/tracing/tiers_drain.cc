@@ -11,6 +11,7 @@ namespace invariants::tiers_drain {
 namespace {
 
 struct TiersDrain {
+  static constexpr Traits kTraits = kOfHealedCore;
   core::Map<core::NodeId, facts::CollectorLevel> levels;
   facts::TimeToSettle settle;
   bool has_core{};             // without a core, the backend accepts nothing

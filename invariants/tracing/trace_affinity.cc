@@ -13,6 +13,7 @@ namespace invariants::trace_affinity {
 namespace {
 
 struct TraceAffinity {
+  static constexpr Traits kTraits = kBackstop;
   static constexpr std::string_view kNoOccasion = "no balancer routed a trace by its id";
   static constexpr std::size_t kSlots = 4096;
 

@@ -35,6 +35,7 @@ namespace {
 constexpr ViolationKind kMissingOnNode;
 
 struct TraceCompleteness {
+  static constexpr Traits kTraits = kOfHealedCore;
   using OptionalFacts = std::variant<facts::EntryApplied, facts::LogRecovered, facts::LogTruncated,
                                      facts::VotesRecovered, facts::ValueRecovered, facts::ValueAccepted,
                                      facts::SnapshotTaken, facts::SnapshotRestored, facts::UpdatesRecovered>;

@@ -15,6 +15,7 @@ const FaultKind add_member{
     .end = StopGivingOrders,
     .tick = GiveOrders,
     .beyond = kClientsGiveOrders,
-    .order = core::Order::Kind::kAdd};
+    .order = core::Order::Kind::kAdd,
+    .traits = {.not_for_programs = kNoOrdersToPrograms}};
 
 }  // namespace sim::faults::of_add_member

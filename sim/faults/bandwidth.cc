@@ -32,15 +32,16 @@ void Begin(FaultScope& scope) {
 
 using Form = FaultParameter::Form;
 extern const FaultKind bandwidth;
-const FaultKind bandwidth{
-    "bandwidth",
-    "the victims' links have limited bandwidth; effects: packets delayed",
-    "any",
-    {{"rate", Form::kCount, "10000", "bytes per second; drawn once per window", "1..1000000000000", "1000..1000000"},
-     kDirectionParameter,
-     kLinksParameter,
-     kWithParameter},
-    Begin,
-    StopInterfering};
+const FaultKind bandwidth{.name = "bandwidth",
+                          .summary = "the victims' links have limited bandwidth; effects: packets delayed",
+                          .targets = "any",
+                          .parameters = {{"rate", Form::kCount, "10000", "bytes per second; drawn once per window",
+                                          "1..1000000000000", "1000..1000000"},
+                                         kDirectionParameter,
+                                         kLinksParameter,
+                                         kWithParameter},
+                          .begin = Begin,
+                          .end = StopInterfering,
+                          .traits = {.holds_packets = true, .leaves_queues = true}};
 
 }  // namespace sim::faults::of_bandwidth

@@ -17,8 +17,13 @@ void End(FaultScope&) {}  // the damage is permanent
 using Form = FaultParameter::Form;
 extern const FaultKind bit_rot;
 const FaultKind bit_rot{
-    "bit_rot", "bits of durable records flip; checksums detect it at the next start; effects: records damaged",
-    "any",     {{"records", Form::kCount, "1", "number per victim, applied when the window begins", "0..1000", "1..3"}},
-    Begin,     End};
+    .name = "bit_rot",
+    .summary = "bits of durable records flip; checksums detect it at the next start; effects: records damaged",
+    .targets = "any",
+    .parameters = {{"records", Form::kCount, "1", "number per victim, applied when the window begins", "0..1000",
+                    "1..3"}},
+    .begin = Begin,
+    .end = End,
+    .traits = {.disk = FaultTraits::Disk::kDamaged, .not_for_programs = kNoDamageToFiles}};
 
 }  // namespace sim::faults::of_bit_rot

@@ -27,6 +27,7 @@ const FaultKind change_parameter{
                     "required: a key of cluster.config and its new value, such as election_timeout=1s..2s"}},
     .begin = Begin,
     .end = End,
-    .beyond = "a swarm draws the parameters of a whole cluster"};
+    .beyond = "a swarm draws the parameters of a whole cluster",
+    .traits = {.not_for_programs = kNoOrdersToPrograms}};
 
 }  // namespace sim::faults::of_change_parameter

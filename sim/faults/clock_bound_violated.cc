@@ -29,13 +29,14 @@ void End(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind clock_bound_violated;
 const FaultKind clock_bound_violated{
-    "clock_bound_violated",
-    "the victims' wall clock bounds do not contain true time; effects: wrong bounds that were read",
-    "any",
-    {{"by", Form::kDuration, "1ms..1s", "distance between the bounds and true time", "0s..24h", "1us..10s"}},
-    Begin,
-    End,
-    nullptr,
-    "protocols may rely on the bounds of the wall clock"};
+    .name = "clock_bound_violated",
+    .summary = "the victims' wall clock bounds do not contain true time; effects: wrong bounds that were read",
+    .targets = "any",
+    .parameters = {{"by", Form::kDuration, "1ms..1s", "distance between the bounds and true time", "0s..24h",
+                    "1us..10s"}},
+    .begin = Begin,
+    .end = End,
+    .beyond = "protocols may rely on the bounds of the wall clock",
+    .traits = {.moves_clocks = true, .not_for_programs = "their clocks have no error bounds"}};
 
 }  // namespace sim::faults::of_clock_bound_violated

@@ -87,13 +87,16 @@ void End(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind clock_discipline;
 const FaultKind clock_discipline{
-    "clock_discipline",
-    "a daemon steps and slews the victims' wall clocks towards true time, as NTP does; effects: corrections",
-    "all",
-    {{"poll", Form::kDuration, "1s..64s", "time between measurements; drawn once per window", "1s..1024s", "1s..64s"},
-     {"error", Form::kDuration, "1ms", "largest error of a measurement, in either direction", "0s..10s", "10us..10ms"}},
-    Begin,
-    End,
-    Poll};
+    .name = "clock_discipline",
+    .summary = "a daemon steps and slews the victims' wall clocks towards true time, as NTP does; effects: corrections",
+    .targets = "all",
+    .parameters = {{"poll", Form::kDuration, "1s..64s", "time between measurements; drawn once per window", "1s..1024s",
+                    "1s..64s"},
+                   {"error", Form::kDuration, "1ms", "largest error of a measurement, in either direction", "0s..10s",
+                    "10us..10ms"}},
+    .begin = Begin,
+    .end = End,
+    .tick = Poll,
+    .traits = {.moves_clocks = true}};
 
 }  // namespace sim::faults::of_clock_discipline

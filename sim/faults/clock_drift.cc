@@ -31,13 +31,14 @@ void End(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind clock_drift;
 const FaultKind clock_drift{
-    "clock_drift",
-    "clocks of the victims run fast or slow; effects: clocks changed",
-    "any",
-    {{"by", Form::kShare, "0%..1%", "how much faster or slower", "0%..10%", "10ppm..10%", kMostDrift},
-     {"direction", Form::kWord, "either", "faster, slower, or either at random", "either|faster|slower",
-      "either|faster|slower"}},
-    Begin,
-    End};
+    .name = "clock_drift",
+    .summary = "clocks of the victims run fast or slow; effects: clocks changed",
+    .targets = "any",
+    .parameters = {{"by", Form::kShare, "0%..1%", "how much faster or slower", "0%..10%", "10ppm..10%", kMostDrift},
+                   {"direction", Form::kWord, "either", "faster, slower, or either at random", "either|faster|slower",
+                    "either|faster|slower"}},
+    .begin = Begin,
+    .end = End,
+    .traits = {.moves_clocks = true}};
 
 }  // namespace sim::faults::of_clock_drift

@@ -21,8 +21,12 @@ void End(FaultScope& scope) {
 
 extern const FaultKind clock_freeze;
 const FaultKind clock_freeze{
-    "clock_freeze", "the victims' wall clocks stop, and catch up when the window ends; effects: clocks frozen",
-    "any",          {},
-    Begin,          End};
+    .name = "clock_freeze",
+    .summary = "the victims' wall clocks stop, and catch up when the window ends; effects: clocks frozen",
+    .targets = "any",
+    .parameters = {},
+    .begin = Begin,
+    .end = End,
+    .traits = {.moves_clocks = true}};
 
 }  // namespace sim::faults::of_clock_freeze

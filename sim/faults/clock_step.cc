@@ -30,12 +30,13 @@ void End(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind clock_step;
 const FaultKind clock_step{
-    "clock_step",
-    "the victims' wall clocks jump, and the jump is undone when the window ends; effects: jumps",
-    "any",
-    {{"by", Form::kDuration, "11ms..288s", "size of the jump, forward or back; the default is Jepsen's range",
-      "0s..24h", "11ms..288s"}},
-    Begin,
-    End};
+    .name = "clock_step",
+    .summary = "the victims' wall clocks jump, and the jump is undone when the window ends; effects: jumps",
+    .targets = "any",
+    .parameters = {{"by", Form::kDuration, "11ms..288s",
+                    "size of the jump, forward or back; the default is Jepsen's range", "0s..24h", "11ms..288s"}},
+    .begin = Begin,
+    .end = End,
+    .traits = {.moves_clocks = true}};
 
 }  // namespace sim::faults::of_clock_step

@@ -47,14 +47,16 @@ void End(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind clock_strobe;
 const FaultKind clock_strobe{
-    "clock_strobe",
-    "the victims' wall clocks flip back and forth; effects: flips",
-    "any",
-    {{"delta", Form::kDuration, "4ms..262s", "size of a flip, forward or back; drawn once per victim", "0s..24h",
-      "4ms..262s"},
-     {"period", Form::kDuration, "1ms..1s", "time between flips; drawn once per window", "1ms..1h", "1ms..1s"}},
-    Begin,
-    End,
-    FlipAll};
+    .name = "clock_strobe",
+    .summary = "the victims' wall clocks flip back and forth; effects: flips",
+    .targets = "any",
+    .parameters = {{"delta", Form::kDuration, "4ms..262s", "size of a flip, forward or back; drawn once per victim",
+                    "0s..24h", "4ms..262s"},
+                   {"period", Form::kDuration, "1ms..1s", "time between flips; drawn once per window", "1ms..1h",
+                    "1ms..1s"}},
+    .begin = Begin,
+    .end = End,
+    .tick = FlipAll,
+    .traits = {.moves_clocks = true}};
 
 }  // namespace sim::faults::of_clock_strobe

@@ -50,14 +50,16 @@ void End(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind clock_wander;
 const FaultKind clock_wander{
-    "clock_wander",
-    "the rate of the victims' clocks follows a random walk; effects: rate changes",
-    "any",
-    {{"step", Form::kShare, "50ppm", "largest single change of the rate", "0%..10%", "1ppm..200ppm"},
-     {"bound", Form::kShare, "500ppm", "largest total deviation of the rate", "0%..10%", "50ppm..1%", kMostDrift},
-     {"every", Form::kDuration, "1s..60s", "time between changes", "1ms..24h", "1s..60s"}},
-    Begin,
-    End,
-    TakeSteps};
+    .name = "clock_wander",
+    .summary = "the rate of the victims' clocks follows a random walk; effects: rate changes",
+    .targets = "any",
+    .parameters = {{"step", Form::kShare, "50ppm", "largest single change of the rate", "0%..10%", "1ppm..200ppm"},
+                   {"bound", Form::kShare, "500ppm", "largest total deviation of the rate", "0%..10%", "50ppm..1%",
+                    kMostDrift},
+                   {"every", Form::kDuration, "1s..60s", "time between changes", "1ms..24h", "1s..60s"}},
+    .begin = Begin,
+    .end = End,
+    .tick = TakeSteps,
+    .traits = {.moves_clocks = true}};
 
 }  // namespace sim::faults::of_clock_wander

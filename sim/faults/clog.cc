@@ -67,19 +67,23 @@ void Begin(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind clog;
 const FaultKind clog{
-    "clog",
-    "the victims' links hold, drop or slow all packets until the window ends; effects: packets held, lost or slowed",
-    "any",
-    {{"scope", Form::kWord, "both",
-      "packets that the victims send, receive, or both; link: one link from each victim to a member",
-      "both|send|receive|link", "both|send|receive|link"},
-     {"mode", Form::kWord, "hold",
-      "hold: packets arrive at the window's end, even those in flight; drop: new packets are lost; slow: see times",
-      "hold|drop|slow", "hold|drop|slow"},
-     {"times", Form::kCount, "2..100", "for mode slow: factor on each packet's delay; drawn once per window", "1..1000",
-      "2..100"},
-     kWithParameter},
-    Begin,
-    StopInterfering};
+    .name = "clog",
+    .summary =
+        "the victims' links hold, drop or slow all packets until the window ends; effects: packets held, lost or "
+        "slowed",
+    .targets = "any",
+    .parameters =
+        {{"scope", Form::kWord, "both",
+          "packets that the victims send, receive, or both; link: one link from each victim to a member",
+          "both|send|receive|link", "both|send|receive|link"},
+         {"mode", Form::kWord, "hold",
+          "hold: packets arrive at the window's end, even those in flight; drop: new packets are lost; slow: see times",
+          "hold|drop|slow", "hold|drop|slow"},
+         {"times", Form::kCount, "2..100", "for mode slow: factor on each packet's delay; drawn once per window",
+          "1..1000", "2..100"},
+         kWithParameter},
+    .begin = Begin,
+    .end = StopInterfering,
+    .traits = {.holds_packets = true, .outlasts_by = "times"}};
 
 }  // namespace sim::faults::of_clog

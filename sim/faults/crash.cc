@@ -21,15 +21,17 @@ void End(FaultScope& scope) { scope.RestartAll(static_cast<Mail>(scope.Word(kMai
 
 using Form = FaultParameter::Form;
 extern const FaultKind crash;
-const FaultKind crash{"crash",
-                      "the victims lose their volatile state and restart when the window ends; effects: crashes",
-                      "any",
-                      {{"keeps", Form::kWord, "random",
-                        "which unsynced records survive: random (power failure, as set in cluster.disk), synced (power "
-                        "failure, none survives), all (process crash)",
-                        "random|synced|all", "random|synced|all"},
-                       kMailParameter},
-                      Begin,
-                      End};
+const FaultKind crash{
+    .name = "crash",
+    .summary = "the victims lose their volatile state and restart when the window ends; effects: crashes",
+    .targets = "any",
+    .parameters = {{"keeps", Form::kWord, "random",
+                    "which unsynced records survive: random (power failure, as set in cluster.disk), synced (power "
+                    "failure, none survives), all (process crash)",
+                    "random|synced|all", "random|synced|all"},
+                   kMailParameter},
+    .begin = Begin,
+    .end = End,
+    .traits = {.stop = FaultTraits::Stop::kPowerFailure}};
 
 }  // namespace sim::faults::of_crash

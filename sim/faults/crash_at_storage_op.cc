@@ -27,13 +27,15 @@ void End(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind crash_at_storage_op;
 const FaultKind crash_at_storage_op{
-    "crash_at_storage_op",
-    "the victims' power fails at a storage operation; effects: power failures",
-    "any",
-    {{"op", Form::kCount, "1", "number of the operation within the window; each append, sync start and sync end counts",
-      "1..1000000000", "1..200"},
-     {"restart", Form::kDuration, "100ms..1s", "time until the node restarts", "0s..1h", "10ms..5s"}},
-    Begin,
-    End};
+    .name = "crash_at_storage_op",
+    .summary = "the victims' power fails at a storage operation; effects: power failures",
+    .targets = "any",
+    .parameters = {{"op", Form::kCount, "1",
+                    "number of the operation within the window; each append, sync start and sync end counts",
+                    "1..1000000000", "1..200"},
+                   {"restart", Form::kDuration, "100ms..1s", "time until the node restarts", "0s..1h", "10ms..5s"}},
+    .begin = Begin,
+    .end = End,
+    .traits = {.stop = FaultTraits::Stop::kPowerFailure, .stops_in_window = true, .outlasts_by = "restart"}};
 
 }  // namespace sim::faults::of_crash_at_storage_op

@@ -26,12 +26,14 @@ void End(FaultScope& scope) {
 }  // namespace
 
 extern const FaultKind disk_full;
-const FaultKind disk_full{
-    "disk_full",
-    "the disk is full: a process stops at its next write and restarts when the window ends; effects: processes stopped",
-    "any",
-    {},
-    Begin,
-    End};
+const FaultKind disk_full{.name = "disk_full",
+                          .summary =
+                              "the disk is full: a process stops at its next write and restarts when the window ends; "
+                              "effects: processes stopped",
+                          .targets = "any",
+                          .parameters = {},
+                          .begin = Begin,
+                          .end = End,
+                          .traits = {.disk = FaultTraits::Disk::kFails}};
 
 }  // namespace sim::faults::of_disk_full

@@ -28,8 +28,12 @@ void End(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind disk_slow;
 const FaultKind disk_slow{
-    "disk_slow", "the victims' syncs take several times as long; effects: syncs delayed",
-    "any",       {{"times", Form::kCount, "2..20", "factor on each sync's latency", "1..1000", "2..20"}},
-    Begin,       End};
+    .name = "disk_slow",
+    .summary = "the victims' syncs take several times as long; effects: syncs delayed",
+    .targets = "any",
+    .parameters = {{"times", Form::kCount, "2..20", "factor on each sync's latency", "1..1000", "2..20"}},
+    .begin = Begin,
+    .end = End,
+    .traits = {.outlasts_by = "times"}};
 
 }  // namespace sim::faults::of_disk_slow

@@ -29,8 +29,12 @@ void End(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind disk_stall;
 const FaultKind disk_stall{
-    "disk_stall", "syncs of the victims take longer; effects: syncs delayed",
-    "any",        {{"by", Form::kDuration, "50ms..500ms", "delay added to each sync", "0s..1h", "1ms..5s"}},
-    Begin,        End};
+    .name = "disk_stall",
+    .summary = "syncs of the victims take longer; effects: syncs delayed",
+    .targets = "any",
+    .parameters = {{"by", Form::kDuration, "50ms..500ms", "delay added to each sync", "0s..1h", "1ms..5s"}},
+    .begin = Begin,
+    .end = End,
+    .traits = {.outlasts_by = "by"}};
 
 }  // namespace sim::faults::of_disk_stall

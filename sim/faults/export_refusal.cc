@@ -39,17 +39,17 @@ void End(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind export_refusal;
 const FaultKind export_refusal{
-    "export_refusal",
-    "collectors refuse exports, temporarily or permanently; effects: exports refused",
-    "all",
-    {{"answer", Form::kWord, "throttled", "throttled: try again later; permanent: never send this again",
-      "throttled|permanent"},
-     {"retry_after", Form::kDuration, "30s",
-      "for throttled: the delay that the collector requests; 0s: it requests none", "0s..24h"},
-     {"chance", Form::kShare, "100%", "probability that an export is refused"}},
-    Begin,
-    End,
-    nullptr,
-    "only exporters notice it"};
+    .name = "export_refusal",
+    .summary = "collectors refuse exports, temporarily or permanently; effects: exports refused",
+    .targets = "all",
+    .parameters = {{"answer", Form::kWord, "throttled", "throttled: try again later; permanent: never send this again",
+                    "throttled|permanent"},
+                   {"retry_after", Form::kDuration, "30s",
+                    "for throttled: the delay that the collector requests; 0s: it requests none", "0s..24h"},
+                   {"chance", Form::kShare, "100%", "probability that an export is refused"}},
+    .begin = Begin,
+    .end = End,
+    .beyond = "only exporters notice it",
+    .traits = {.outlasts_by = "retry_after", .needs_traces = true}};
 
 }  // namespace sim::faults::of_export_refusal

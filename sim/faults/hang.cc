@@ -32,8 +32,12 @@ void End(FaultScope& scope) {
 
 extern const FaultKind hang;
 const FaultKind hang{
-    "hang", "the victims stop responding, and are killed and restarted when the window ends; effects: hangs",
-    "any",  {kMailParameter},
-    Begin,  End};
+    .name = "hang",
+    .summary = "the victims stop responding, and are killed and restarted when the window ends; effects: hangs",
+    .targets = "any",
+    .parameters = {kMailParameter},
+    .begin = Begin,
+    .end = End,
+    .traits = {.stop = FaultTraits::Stop::kKill}};
 
 }  // namespace sim::faults::of_hang

@@ -82,22 +82,23 @@ void End(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind hazard;
 const FaultKind hazard{
-    "hazard",
-    "the victims crash at random, more often at critical moments; effects: crashes",
-    "all",
-    {{"chance", Form::kShare, "1%", "probability per round that a victim crashes", "", "0.1%..10%"},
-     {"every", Form::kDuration, "100ms", "time between rounds", "1ms..1h", "10ms..1s"},
-     {"factor", Form::kCount, "10",
-      "multiplies the chance for a node that is syncing, leading, a candidate, the last voter, in doubt or recovering",
-      "1..1000000", "1..100"},
-     {"down", Form::kDuration, "100ms..1s", "time from a crash to the restart", "0s..1h", "10ms..5s"},
-     {"keeps", Form::kWord, "random", "which unsynced records survive, as for crash", "random|synced|all",
-      "random|synced|all"},
-     kMailParameter},
-    Begin,
-    End,
-    Tick,
-    "",
-    {"steady", "writing", "leading", "phase"}};
+    .name = "hazard",
+    .summary = "the victims crash at random, more often at critical moments; effects: crashes",
+    .targets = "all",
+    .parameters = {{"chance", Form::kShare, "1%", "probability per round that a victim crashes", "", "0.1%..10%"},
+                   {"every", Form::kDuration, "100ms", "time between rounds", "1ms..1h", "10ms..1s"},
+                   {"factor", Form::kCount, "10",
+                    "multiplies the chance for a node that is syncing, leading, a candidate, the last voter, in doubt "
+                    "or recovering",
+                    "1..1000000", "1..100"},
+                   {"down", Form::kDuration, "100ms..1s", "time from a crash to the restart", "0s..1h", "10ms..5s"},
+                   {"keeps", Form::kWord, "random", "which unsynced records survive, as for crash", "random|synced|all",
+                    "random|synced|all"},
+                   kMailParameter},
+    .begin = Begin,
+    .end = End,
+    .tick = Tick,
+    .reasons = {"steady", "writing", "leading", "phase"},
+    .traits = {.stop = FaultTraits::Stop::kPowerFailure, .stops_in_window = true, .outlasts_by = "down"}};
 
 }  // namespace sim::faults::of_hazard

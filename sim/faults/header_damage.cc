@@ -30,17 +30,17 @@ using Form = FaultParameter::Form;
 // NOLINTNEXTLINE(readability-identifier-naming): a kind is named like its file
 extern const FaultKind header_damage;
 const FaultKind header_damage{
-    "header_damage",
-    "the trace headers of the victims' calls are stripped or damaged; effects: calls altered",
-    "application",
-    {{"chance", Form::kShare, "100%", "probability that a call is altered"},
-     {"mode", Form::kWord, "strip",
-      "strip both headers, truncate traceparent, replace its parent id, or make tracestate invalid",
-      "strip|truncate|parent|tracestate"},
-     kDirectionParameter},
-    Begin,
-    StopInterfering,
-    nullptr,
-    "only generated services notice it"};
+    .name = "header_damage",
+    .summary = "the trace headers of the victims' calls are stripped or damaged; effects: calls altered",
+    .targets = "application",
+    .parameters = {{"chance", Form::kShare, "100%", "probability that a call is altered"},
+                   {"mode", Form::kWord, "strip",
+                    "strip both headers, truncate traceparent, replace its parent id, or make tracestate invalid",
+                    "strip|truncate|parent|tracestate"},
+                   kDirectionParameter},
+    .begin = Begin,
+    .end = StopInterfering,
+    .beyond = "only generated services notice it",
+    .traits = {.needs_traces = true}};
 
 }  // namespace sim::faults::of_header_damage

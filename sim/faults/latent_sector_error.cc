@@ -17,11 +17,13 @@ void End(FaultScope&) {}  // the damage is permanent
 using Form = FaultParameter::Form;
 extern const FaultKind latent_sector_error;
 const FaultKind latent_sector_error{
-    "latent_sector_error",
-    "durable records become unreadable; detected at the next start; effects: records damaged",
-    "any",
-    {{"records", Form::kCount, "1", "number per victim, applied when the window begins", "0..1000", "1..10"}},
-    Begin,
-    End};
+    .name = "latent_sector_error",
+    .summary = "durable records become unreadable; detected at the next start; effects: records damaged",
+    .targets = "any",
+    .parameters = {{"records", Form::kCount, "1", "number per victim, applied when the window begins", "0..1000",
+                    "1..10"}},
+    .begin = Begin,
+    .end = End,
+    .traits = {.disk = FaultTraits::Disk::kDamaged, .not_for_programs = kNoDamageToFiles}};
 
 }  // namespace sim::faults::of_latent_sector_error

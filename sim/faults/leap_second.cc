@@ -59,14 +59,15 @@ void End(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind leap_second;
 const FaultKind leap_second{
-    "leap_second",
-    "the victims' wall clocks lose a second and regain it when the window ends; effects: clocks changed",
-    "all",
-    {{"mode", Form::kWord, "repeat",
-      "one second occurs twice (repeat), or the clock runs slow throughout the window (smear)", "repeat|smear",
-      "repeat|smear"}},
-    Begin,
-    End,
-    Repeat};
+    .name = "leap_second",
+    .summary = "the victims' wall clocks lose a second and regain it when the window ends; effects: clocks changed",
+    .targets = "all",
+    .parameters = {{"mode", Form::kWord, "repeat",
+                    "one second occurs twice (repeat), or the clock runs slow throughout the window (smear)",
+                    "repeat|smear", "repeat|smear"}},
+    .begin = Begin,
+    .end = End,
+    .tick = Repeat,
+    .traits = {.moves_clocks = true}};
 
 }  // namespace sim::faults::of_leap_second

@@ -33,11 +33,13 @@ void End(FaultScope&) {}  // the damage is permanent
 using Form = FaultParameter::Form;
 extern const FaultKind misdirected_write;
 const FaultKind misdirected_write{
-    "misdirected_write",
-    "durable records overwrite others; their positions reveal it at the next start; effects: writes misdirected",
-    "any",
-    {{"writes", Form::kCount, "1", "number per victim, applied when the window begins", "0..1000", "1"}},
-    Begin,
-    End};
+    .name = "misdirected_write",
+    .summary =
+        "durable records overwrite others; their positions reveal it at the next start; effects: writes misdirected",
+    .targets = "any",
+    .parameters = {{"writes", Form::kCount, "1", "number per victim, applied when the window begins", "0..1000", "1"}},
+    .begin = Begin,
+    .end = End,
+    .traits = {.disk = FaultTraits::Disk::kDamaged, .not_for_programs = kNoDamageToFiles}};
 
 }  // namespace sim::faults::of_misdirected_write

@@ -18,15 +18,16 @@ void Begin(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind packet_delay;
 const FaultKind packet_delay{
-    "packet_delay",
-    "packets of the victims take longer; effects: packets delayed",
-    "any",
-    {{"by", Form::kDuration, "0ms..50ms", "delay added to each packet", "0s..1h", "100us..500ms"},
-     kDirectionParameter,
-     kLinksParameter,
-     kWithParameter,
-     kMessageParameter},
-    Begin,
-    StopInterfering};
+    .name = "packet_delay",
+    .summary = "packets of the victims take longer; effects: packets delayed",
+    .targets = "any",
+    .parameters = {{"by", Form::kDuration, "0ms..50ms", "delay added to each packet", "0s..1h", "100us..500ms"},
+                   kDirectionParameter,
+                   kLinksParameter,
+                   kWithParameter,
+                   kMessageParameter},
+    .begin = Begin,
+    .end = StopInterfering,
+    .traits = {.outlasts_by = "by"}};
 
 }  // namespace sim::faults::of_packet_delay

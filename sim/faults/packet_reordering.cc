@@ -23,16 +23,17 @@ void Begin(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind packet_reordering;
 const FaultKind packet_reordering{
-    "packet_reordering",
-    "some packets of the victims are held back and overtaken; effects: packets held back",
-    "any",
-    {{"chance", Form::kShare, "10%", "probability that a packet is held back", "", "0.1%..50%"},
-     {"by", Form::kDuration, "1ms..50ms", "time for which it is held back", "0s..1h", "1ms..500ms"},
-     kDirectionParameter,
-     kLinksParameter,
-     kWithParameter,
-     kMessageParameter},
-    Begin,
-    StopInterfering};
+    .name = "packet_reordering",
+    .summary = "some packets of the victims are held back and overtaken; effects: packets held back",
+    .targets = "any",
+    .parameters = {{"chance", Form::kShare, "10%", "probability that a packet is held back", "", "0.1%..50%"},
+                   {"by", Form::kDuration, "1ms..50ms", "time for which it is held back", "0s..1h", "1ms..500ms"},
+                   kDirectionParameter,
+                   kLinksParameter,
+                   kWithParameter,
+                   kMessageParameter},
+    .begin = Begin,
+    .end = StopInterfering,
+    .traits = {.outlasts_by = "by"}};
 
 }  // namespace sim::faults::of_packet_reordering

@@ -25,7 +25,12 @@ void End(FaultScope& scope) {
 }  // namespace
 
 extern const FaultKind pause;
-const FaultKind pause{"pause", "the victims pause and resume when the window ends; effects: pauses", "any", {}, Begin,
-                      End};
+const FaultKind pause{.name = "pause",
+                      .summary = "the victims pause and resume when the window ends; effects: pauses",
+                      .targets = "any",
+                      .parameters = {},
+                      .begin = Begin,
+                      .end = End,
+                      .traits = {.pauses = true}};
 
 }  // namespace sim::faults::of_pause

@@ -17,11 +17,14 @@ void End(FaultScope&) {}  // the damage is permanent
 using Form = FaultParameter::Form;
 extern const FaultKind phantom_write;
 const FaultKind phantom_write{
-    "phantom_write",
-    "acknowledged records were never written; the sync number or the watermark reveals it; effects: records lost",
-    "any",
-    {{"records", Form::kCount, "1", "number per victim, applied when the window begins", "0..1000", "1..2"}},
-    Begin,
-    End};
+    .name = "phantom_write",
+    .summary =
+        "acknowledged records were never written; the sync number or the watermark reveals it; effects: records lost",
+    .targets = "any",
+    .parameters = {{"records", Form::kCount, "1", "number per victim, applied when the window begins", "0..1000",
+                    "1..2"}},
+    .begin = Begin,
+    .end = End,
+    .traits = {.disk = FaultTraits::Disk::kDamaged, .not_for_programs = kNoDamageToFiles}};
 
 }  // namespace sim::faults::of_phantom_write

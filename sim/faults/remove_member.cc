@@ -14,6 +14,7 @@ const FaultKind remove_member{
     .end = StopGivingOrders,
     .tick = GiveOrders,
     .beyond = kClientsGiveOrders,
-    .order = core::Order::Kind::kRemove};
+    .order = core::Order::Kind::kRemove,
+    .traits = {.not_for_programs = kNoOrdersToPrograms}};
 
 }  // namespace sim::faults::of_remove_member

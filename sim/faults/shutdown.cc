@@ -35,15 +35,17 @@ void End(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind shutdown;
 const FaultKind shutdown{
-    "shutdown",
-    "the victims shut down gracefully within a deadline and restart when the window ends; effects: shutdowns",
-    "any",
-    {{"deadline", Form::kDuration, "1s",
-      "time to finish their work; they are stopped after it, or at the window's end if that is earlier", "0s..1h",
-      "10ms..5s"},
-     kMailParameter},
-    Begin,
-    End,
-    Tick};
+    .name = "shutdown",
+    .summary =
+        "the victims shut down gracefully within a deadline and restart when the window ends; effects: shutdowns",
+    .targets = "any",
+    .parameters = {{"deadline", Form::kDuration, "1s",
+                    "time to finish their work; they are stopped after it, or at the window's end if that is earlier",
+                    "0s..1h", "10ms..5s"},
+                   kMailParameter},
+    .begin = Begin,
+    .end = End,
+    .tick = Tick,
+    .traits = {.stop = FaultTraits::Stop::kShutdown}};
 
 }  // namespace sim::faults::of_shutdown

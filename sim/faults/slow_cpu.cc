@@ -25,8 +25,12 @@ void End(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind slow_cpu;
 const FaultKind slow_cpu{
-    "slow_cpu", "the victims need time to process each event, and later events queue up; effects: events slowed",
-    "any",      {{"by", Form::kDuration, "100us..10ms", "processing time per event", "0s..1h", "100us..50ms"}},
-    Begin,      End};
+    .name = "slow_cpu",
+    .summary = "the victims need time to process each event, and later events queue up; effects: events slowed",
+    .targets = "any",
+    .parameters = {{"by", Form::kDuration, "100us..10ms", "processing time per event", "0s..1h", "100us..50ms"}},
+    .begin = Begin,
+    .end = End,
+    .traits = {.leaves_queues = true, .outlasts_by = "by"}};
 
 }  // namespace sim::faults::of_slow_cpu

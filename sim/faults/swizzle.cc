@@ -53,8 +53,12 @@ void Begin(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind swizzle;
 const FaultKind swizzle{
-    "swizzle", "victims are clogged one by one and released one by one in another order; effects: packets held",
-    "all",     {{"share", Form::kShare, "50%", "probability that a victim is clogged", "", "20%..100%"}},
-    Begin,     StopInterfering};
+    .name = "swizzle",
+    .summary = "victims are clogged one by one and released one by one in another order; effects: packets held",
+    .targets = "all",
+    .parameters = {{"share", Form::kShare, "50%", "probability that a victim is clogged", "", "20%..100%"}},
+    .begin = Begin,
+    .end = StopInterfering,
+    .traits = {.holds_packets = true}};
 
 }  // namespace sim::faults::of_swizzle

@@ -30,14 +30,16 @@ void End(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind sync_error;
 const FaultKind sync_error{
-    "sync_error",
-    "the victims' syncs fail, which stops their processes; effects: syncs failed",
-    "any",
-    {{"mode", Form::kWord, "once", "once: at most one sync per victim fails in the window; sticky: any sync may fail",
-      "once|sticky", "once|sticky"},
-     {"chance", Form::kShare, "100%", "probability that a sync fails", "", "1%..100%"},
-     {"restart", Form::kDuration, "100ms..1s", "time until the process restarts", "0s..1h", "10ms..5s"}},
-    Begin,
-    End};
+    .name = "sync_error",
+    .summary = "the victims' syncs fail, which stops their processes; effects: syncs failed",
+    .targets = "any",
+    .parameters = {{"mode", Form::kWord, "once",
+                    "once: at most one sync per victim fails in the window; sticky: any sync may fail", "once|sticky",
+                    "once|sticky"},
+                   {"chance", Form::kShare, "100%", "probability that a sync fails", "", "1%..100%"},
+                   {"restart", Form::kDuration, "100ms..1s", "time until the process restarts", "0s..1h", "10ms..5s"}},
+    .begin = Begin,
+    .end = End,
+    .traits = {.disk = FaultTraits::Disk::kFails, .outlasts_by = "restart"}};
 
 }  // namespace sim::faults::of_sync_error

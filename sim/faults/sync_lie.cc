@@ -26,9 +26,13 @@ void End(FaultScope& scope) {
 
 extern const FaultKind sync_lie;
 const FaultKind sync_lie{
-    "sync_lie", "the victims' syncs are acknowledged but persist nothing; effects: syncs",
-    "any",      {},
-    Begin,      End,
-    nullptr,    "if a disk lies about a sync, no protocol can keep its promises through a power failure"};
+    .name = "sync_lie",
+    .summary = "the victims' syncs are acknowledged but persist nothing; effects: syncs",
+    .targets = "any",
+    .parameters = {},
+    .begin = Begin,
+    .end = End,
+    .beyond = "if a disk lies about a sync, no protocol can keep its promises through a power failure",
+    .traits = {.disk = FaultTraits::Disk::kLies}};
 
 }  // namespace sim::faults::of_sync_lie

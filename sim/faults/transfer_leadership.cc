@@ -13,6 +13,7 @@ const FaultKind transfer_leadership{
     .end = StopGivingOrders,
     .tick = GiveOrders,
     .beyond = kClientsGiveOrders,
-    .order = core::Order::Kind::kTransfer};
+    .order = core::Order::Kind::kTransfer,
+    .traits = {.not_for_programs = kNoOrdersToPrograms}};
 
 }  // namespace sim::faults::of_transfer_leadership

@@ -65,14 +65,17 @@ void End(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind vm_pause;
 const FaultKind vm_pause{
-    "vm_pause",
-    "the victims are suspended; if their clocks stop too, they resume with lagging wall clocks; effects: pauses",
-    "any",
-    {{"mono", Form::kWord, "frozen", "whether their clocks stop too (frozen) or keep running (running)",
-      "frozen|running", "frozen|running", "running"},
-     {"asleep", Form::kShare, "50%", "fraction of the window for which they are suspended", "1%..100%", "10%..100%"}},
-    Begin,
-    End,
-    WakeUp};
+    .name = "vm_pause",
+    .summary =
+        "the victims are suspended; if their clocks stop too, they resume with lagging wall clocks; effects: pauses",
+    .targets = "any",
+    .parameters = {{"mono", Form::kWord, "frozen", "whether their clocks stop too (frozen) or keep running (running)",
+                    "frozen|running", "frozen|running", "running"},
+                   {"asleep", Form::kShare, "50%", "fraction of the window for which they are suspended", "1%..100%",
+                    "10%..100%"}},
+    .begin = Begin,
+    .end = End,
+    .tick = WakeUp,
+    .traits = {.pauses = true}};
 
 }  // namespace sim::faults::of_vm_pause

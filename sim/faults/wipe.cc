@@ -38,12 +38,15 @@ void End(FaultScope& scope) { scope.RestartAll(static_cast<Mail>(scope.Word(kMai
 
 using Form = FaultParameter::Form;
 extern const FaultKind wipe;
-const FaultKind wipe{"wipe",
-                     "the victims lose power and come back with empty disks; effects: disks wiped, or crashes before "
-                     "anything was written",
-                     "any",
-                     {kMailParameter},
-                     Begin,
-                     End};
+const FaultKind wipe{
+    .name = "wipe",
+    .summary =
+        "the victims lose power and come back with empty disks; effects: disks wiped, or crashes before "
+        "anything was written",
+    .targets = "any",
+    .parameters = {kMailParameter},
+    .begin = Begin,
+    .end = End,
+    .traits = {.stop = FaultTraits::Stop::kPowerFailure, .disk = FaultTraits::Disk::kDamaged}};
 
 }  // namespace sim::faults::of_wipe

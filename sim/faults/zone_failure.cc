@@ -25,14 +25,15 @@ void End(FaultScope& scope) { scope.RestartAll(static_cast<Mail>(scope.Word(kMai
 using Form = FaultParameter::Form;
 extern const FaultKind zone_failure;
 const FaultKind zone_failure{
-    "zone_failure",
-    "all nodes of a region (without regions: a third of the cluster) lose power together; effects: crashes",
-    "zone",
-    {{"keeps", Form::kWord, "random",
-      "which unsynced records survive: random (as set in cluster.disk) or synced (none)", "random|synced",
-      "random|synced"},
-     kMailParameter},
-    Begin,
-    End};
+    .name = "zone_failure",
+    .summary = "all nodes of a region (without regions: a third of the cluster) lose power together; effects: crashes",
+    .targets = "zone",
+    .parameters = {{"keeps", Form::kWord, "random",
+                    "which unsynced records survive: random (as set in cluster.disk) or synced (none)", "random|synced",
+                    "random|synced"},
+                   kMailParameter},
+    .begin = Begin,
+    .end = End,
+    .traits = {.stop = FaultTraits::Stop::kPowerFailure}};
 
 }  // namespace sim::faults::of_zone_failure

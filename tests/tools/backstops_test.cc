@@ -9,8 +9,9 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "invariants/backstops.h"
+#include "invariants/invariant.h"
 #include "invariants/liveness/calm_view.h"
+#include "invariants/traits.h"
 #include "protocols/core/facts/coordination_facts.h"
 #include "protocols/core/facts/read_facts.h"
 #include "protocols/core/facts/tier_facts.h"
@@ -34,7 +35,9 @@ void ElectTwo(Panel& panel) {
 }
 
 TEST(Backstops, AreInTheCatalogue) {
-  for (const auto name : invariants::kBackstops) EXPECT_NE(invariants::Find(name), nullptr) << name;
+  EXPECT_THAT(invariants::NamesWithAny(invariants::kBackstop),
+              testing::ElementsAre("complete-drain", "exclusive-lease", "leader-under-load", "no-lost-update",
+                                   "served-share", "trace-affinity"));
 }
 
 TEST(Backstops, YieldToALaterViolationEvenIfItIsAKnownGap) {

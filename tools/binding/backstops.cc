@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "invariants/backstops.h"
+#include "invariants/invariant.h"
 #include "protocols/core/facts/coordination_facts.h"
 #include "protocols/core/facts/read_facts.h"
 #include "protocols/core/params.h"
@@ -60,10 +60,10 @@ void SilenceUnpromised(const sim::Plan& plan, std::vector<invariants::FactTag>& 
 void DropIdleBackstops(const sim::Plan& plan, sim::Report& report) {
   std::erase_if(report.monitors, [&](const sim::MonitorReport& monitor) {
     const std::string& name = monitor.name;
-    if (monitor.outcome == sim::Outcome::kHolds || std::ranges::count(invariants::kBackstops, name) == 0) return false;
+    if (monitor.outcome == sim::Outcome::kHolds || !invariants::HasTraits(name, invariants::kBackstop)) return false;
     const bool is_named = name == plan.violates || name == plan.until || std::ranges::count(plan.holds, name) > 0;
     const bool is_reported = report.violation && report.violation->monitor == name;
-    return !is_named && !is_reported && invariants::IsBackstop(*invariants::Find(name));
+    return !is_named && !is_reported;
   });
 }
 

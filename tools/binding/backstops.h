@@ -1,4 +1,4 @@
-// The runs that backstops check, and their place in a report. invariants/backstops.h has the idea.
+// The runs that backstops check, and their place in a report. invariants/traits.h has the idea.
 #pragma once
 
 #include <vector>

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "invariants/traits.h"
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/core/params.h"
 #include "sim/time_bounds.h"
@@ -17,7 +18,7 @@ namespace {
 std::vector<sim::Caveat> CaveatsOfClients(const sim::Plan& plan, const core::Needs& needs) {
   std::vector<sim::Caveat> caveats;
   const auto excuse_service = [&caveats](std::string why) {
-    caveats.push_back({sim::Caveat::Kind::kExcuse, {kOfService.begin(), kOfService.end()}, std::move(why)});
+    caveats.push_back({sim::Caveat::Kind::kExcuse, invariants::NamesWithAny(invariants::kOfService), std::move(why)});
   };
   const sim::WorkloadPlan& workload = plan.workload;
   if (const core::Duration request = RequestAmong(workload.clients, plan, needs); workload.timeout < request) {
@@ -30,10 +31,8 @@ std::vector<sim::Caveat> CaveatsOfClients(const sim::Plan& plan, const core::Nee
                                 " sessions and evict each other (cluster.config.sessions)"));
   }
   if (workload.mix.reads.parts_per_billion == sim::Ratio::kBillion) {
-    caveats.push_back({sim::Caveat::Kind::kNoOccasion,
-                       {"acknowledged-is-known", "causal-delivery", "known-is-held", "no-resurrection",
-                        "sending-view-delivery", "strong-convergence", "update-named-once", "updates-spread"},
-                       "clients write nothing"});
+    caveats.push_back(
+        {sim::Caveat::Kind::kNoOccasion, invariants::NamesWithAny(invariants::kOfWrites), "clients write nothing"});
   }
   return caveats;
 }

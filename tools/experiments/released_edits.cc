@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <string>
 
-#include "tools/experiments/caveats.h"
+#include "invariants/traits.h"
 #include "tools/experiments/timeouts.h"
 #include "tools/experiments/verdict.h"
 
@@ -10,7 +10,7 @@ namespace tools {
 namespace {
 
 bool ViolatesService(const sim::Report& report) {
-  return report.violation && std::ranges::count(kOfService, report.violation->monitor) > 0;
+  return report.violation && invariants::HasTraits(report.violation->monitor, invariants::kOfService);
 }
 
 // The next violated invariant takes the place of the excused one.

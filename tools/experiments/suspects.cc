@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "invariants/traits.h"
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/core/params.h"
 #include "sim/time_bounds.h"
@@ -83,10 +84,9 @@ class SuspectFinder {
       if (revisions.insert(changed.key + "=" + changed.value).second) LookAtRevision(changed);
     }
     if (const auto drift = NeedsOf(plan_).drift; drift && std::uint64_t{*drift} * 1000 < plan_.clock.max_drift_ppb) {
-      suspects_.push_back({{"linearizability", "monotonic-reads", "read-index", "read-your-writes"},
+      suspects_.push_back({invariants::NamesWithAny(invariants::kOfFreshReads),
                            "cluster.clock.drift is above the drift that the protocol assumes",
-                           OnPlan([](sim::Plan& plan) { plan.clock.max_drift_ppb = 0; }),
-                           true});
+                           OnPlan([](sim::Plan& plan) { plan.clock.max_drift_ppb = 0; }), true});
     }
     if (plan_.nodes > kManyNodes) {
       suspects_.push_back(
@@ -156,7 +156,7 @@ class SuspectFinder {
     const core::Duration request = RequestAmong(plan_.workload.clients, plan_, NeedsOf(plan_));
     const core::Duration timeout = plan_.workload.timeout;
     if (timeout < request || timeout >= std::min(request * 3 / 2, sim::RequestOf(plan_).longest)) return;
-    suspects_.push_back({{kOfService.begin(), kOfService.end()},
+    suspects_.push_back({invariants::NamesWithAny(invariants::kOfService),
                          "many requests take longer than workload.timeout",
                          OnPlan([request](sim::Plan& plan) { plan.workload.timeout = kAmple * request; })});
   }
@@ -198,9 +198,8 @@ class SuspectFinder {
     return protocol_.needs ? protocol_.needs(plan) : core::Needs{};
   }
   void OfProgress(std::string text, Cure cure) {
-    std::vector<std::string_view> monitors{"bounded-queues", "livelock-freedom", "majority-serves", "regions-converge"};
-    monitors.insert(monitors.end(), kOfHealedCore.begin(), kOfHealedCore.end());
-    suspects_.push_back({std::move(monitors), std::move(text), std::move(cure)});
+    constexpr invariants::Traits kLiveness = invariants::kOfHealedCore | invariants::kOfService | invariants::kOfPace;
+    suspects_.push_back({invariants::NamesWithAny(kLiveness), std::move(text), std::move(cure)});
   }
 
   const Experiment& experiment_;

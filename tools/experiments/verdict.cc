@@ -4,10 +4,10 @@
 #include <optional>
 #include <utility>
 
+#include "invariants/traits.h"
 #include "sim/fault.h"
 #include "sim/programs/report.h"
 #include "tools/binding/backstops.h"
-#include "tools/experiments/caveats.h"
 #include "tools/support/exit_code.h"
 
 namespace tools {
@@ -19,6 +19,10 @@ const sim::MonitorReport* FindMonitor(const sim::Report& report, const std::stri
 }
 
 bool Held(const sim::MonitorReport& monitor) { return monitor.outcome == sim::Outcome::kHolds; }
+
+bool AwaitsAnswers(const sim::MonitorReport& monitor) {
+  return invariants::HasTraits(monitor.name, invariants::kOfHealedCore | invariants::kOfService);
+}
 
 std::string KnownGapOf(const sim::Plan& plan, const std::string& monitor) {
   const auto gap = std::ranges::find(plan.known_gaps, monitor, &sim::KnownGap::monitor);
@@ -54,7 +58,7 @@ bool AimedBlindly(const sim::Plan& plan) {
 }
 
 bool LostItsCore(const sim::Report& report, const std::string& monitor) {
-  return !report.excused.empty() && std::ranges::count(kOfHealedCore, monitor) > 0;
+  return !report.excused.empty() && invariants::HasTraits(monitor, invariants::kOfHealedCore);
 }
 
 std::optional<sim::Shortfall> FallsShort(const sim::Plan& plan, const sim::Report& report,
@@ -75,7 +79,7 @@ std::optional<sim::Shortfall> FallsShort(const sim::Plan& plan, const sim::Repor
 
 // A cluster that does nothing keeps every safety invariant. Empty: this one did something.
 std::string WhyIdle(const sim::Plan& plan, const sim::Report& report) {
-  const bool takes_requests = report.requests && FindMonitor(report, "progress") != nullptr;
+  const bool takes_requests = report.requests && std::ranges::any_of(report.monitors, AwaitsAnswers);
   if (takes_requests && report.requests->answered == 0) return "no request was answered";
   if (report.programs && std::ranges::all_of(report.programs->nodes, &sim::programs::NodeReport::left_early))
     return "every program exited with status 0 before any fault";
@@ -102,7 +106,7 @@ std::string MissingText(const sim::programs::Evidence& evidence) {
 // An invariant of progress that has fallen short, and may be excused, already covers the time after healing.
 void AddMissingEvidence(const sim::Report& report, std::vector<sim::Shortfall>& shortfalls) {
   const bool covered = std::ranges::any_of(shortfalls, [](const sim::Shortfall& shortfall) {
-    return std::ranges::count(kOfHealedCore, shortfall.monitor) > 0;
+    return invariants::HasTraits(shortfall.monitor, invariants::kOfHealedCore);
   });
   if (covered && !report.excused.empty()) return;
   auto place = shortfalls.begin();
@@ -162,7 +166,7 @@ bool IsPending(const sim::Plan& plan, sim::Report report) {
   const RunVerdict verdict = VerdictOf(plan, report);
   return verdict.exit_code == kInconclusive &&
          std::ranges::any_of(verdict.shortfalls, [](const sim::Shortfall& shortfall) {
-           return shortfall.unfinished || std::ranges::count(kOfHealedCore, shortfall.monitor) > 0;
+           return shortfall.unfinished || invariants::HasTraits(shortfall.monitor, invariants::kOfHealedCore);
          });
 }
 

@@ -1,7 +1,6 @@
 #include "tools/fact_logs/applicability.h"
 
 #include <algorithm>
-#include <array>
 
 #include "protocols/core/facts/pipeline_facts.h"
 
@@ -10,23 +9,6 @@ namespace {
 
 using invariants::FactTag;
 using invariants::TagOf;
-
-// The shipped invariants that hold in every causal order. Their final checks hold after any step.
-// clang-format off
-constexpr auto kCausal = std::to_array<std::string_view>({
-    // These read one node's facts at a time.
-    "accepted-epoch", "applied-in-order", "commit-monotone", "epoch-monotone", "global-primary-order",
-    "leader-append-only", "match-monotone", "no-resurrection", "promises-kept", "update-named-once", "vote-once",
-    "zxid-unique",
-    // These demand that two facts agree, whichever comes first.
-    "chosen-is-stable", "chosen-once", "committed-prefixes", "configuration-agreement", "election-safety",
-    "exactly-once", "integrity", "leader-completeness", "leadership", "log-matching", "one-value-per-ballot",
-    "primary-integrity", "state-machine-safety", "strong-convergence", "up-to-date-is-complete",
-    // These demand earlier facts of other nodes. A correct node has heard of those, and no later fact undoes them.
-    "acknowledged-is-accepted", "acknowledged-is-durable", "acknowledged-is-known", "causal-delivery",
-    "chosen-by-majority", "committed-by-majority", "committed-in-epoch", "committed-is-durable", "elected-by-majority",
-    "known-is-held", "local-primary-order", "match-soundness", "membership-change", "membership-in-log", "votes-safe"});
-// clang-format on
 
 template <class Variant>
 bool IsIn(FactTag tag) {
@@ -75,7 +57,7 @@ std::string WhyNotApplicable(const invariants::Invariant& invariant, const invar
   for (const FactTag tag : tags) {
     if (std::string why = WhyUnknown(tag, std::string(monitor.NameOf(tag)), cluster); !why.empty()) return why;
   }
-  if (invariant.shipped && std::ranges::count(kCausal, invariant.name) > 0) return "";
+  if ((invariant.traits & invariants::kInCausalOrder) != 0) return "";
   if (invariant.shipped || demands.real_time_order) return "it may rely on the real-time order of unrelated facts";
   return demands.end_of_run ? "its AtEnd may check liveness, and logs can end at any moment" : "";
 }

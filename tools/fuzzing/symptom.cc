@@ -4,24 +4,23 @@
 
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/programs.h"
+#include "sim/fault.h"
 #include "sim/node_crash.h"
 #include "tools/shrinking/signature.h"
 
 namespace tools {
 namespace {
 
-bool IsKill(const faultline::scenarios::Window& window) {
-  const auto keeps_all = [](const auto& parameter) { return parameter.key() == "keeps" && parameter.value() == "all"; };
-  return window.kind() == "hang" || window.kind() == "shutdown" || std::ranges::any_of(window.params(), keeps_all);
-}
-
-bool IsPowerFailure(const faultline::scenarios::Window& window) {
-  return (window.kind().starts_with("crash") || window.kind() == "hazard") && !IsKill(window);
-}
-
 const char* HarshestFault(const scenarios::SeedFile& file) {
-  if (std::ranges::any_of(file.windows(), IsPowerFailure)) return " after a power failure";
-  return std::ranges::any_of(file.windows(), IsKill) ? " after a kill" : "";
+  using Stop = sim::FaultTraits::Stop;
+  Stop harshest = Stop::kNone;
+  for (const faultline::scenarios::Window& window : file.windows()) {
+    std::vector<core::Parameter> params;
+    for (const auto& parameter : window.params()) params.push_back({parameter.key(), parameter.value()});
+    harshest = std::max(harshest, sim::StopOf(window.kind(), params));
+  }
+  if (harshest == Stop::kPowerFailure) return " after a power failure";
+  return harshest == Stop::kNone ? "" : " after a kill";
 }
 
 }  // namespace

@@ -31,7 +31,8 @@ bool ServesWithoutFaults(const Job& job) {
   const auto control = RunPrograms({.plan = &calm, .seed = job.seed, .traffic = nullptr, .stop = job.stop});
   core::ThisThreadsCheckContext() = context;
   return control.ok() && std::ranges::any_of(control->monitors, [](const sim::MonitorReport& monitor) {
-           return monitor.name == "progress" && monitor.outcome == sim::Outcome::kHolds;
+           return invariants::HasTraits(monitor.name, invariants::kOfService) &&
+                  monitor.outcome == sim::Outcome::kHolds;
          });
 }
 
@@ -47,14 +48,15 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
     Recording::OnEngineFact(node, fact);
   }
   void AtEnd() {
-    constexpr std::array<std::string_view, 2> kProgress{"progress", "trace-completeness"};
-    constexpr std::array<std::string_view, 1> kOfClients{"progress"};
+    std::vector<std::string_view> progress = invariants::NamesWithAny(invariants::kOfHealedCore);
+    std::erase_if(progress, [](std::string_view name) { return invariants::HasTraits(name, invariants::kOfLosses); });
     const bool has_clients = cluster_.setup.plan.workload.clients > 0;
     const std::string idle(cluster_.served ? cluster_.setup.evidence.NeverAcknowledged() : "operation");
     if (!idle.empty() && !(has_clients && ServesWithoutFaults(cluster_.setup.job)))
-      Excuse(kProgress, "no " + idle + " ever succeeded, so see the logs for a wrong setting or a broken first start");
-    if (!cluster_.disabled.empty()) Excuse(kProgress, cluster_.disabled);
-    if (cluster_.disabled.empty() && !cluster_.damaged.empty()) Excuse(kOfClients, cluster_.damaged);
+      Excuse(progress, "no " + idle + " ever succeeded, so see the logs for a wrong setting or a broken first start");
+    if (!cluster_.disabled.empty()) Excuse(progress, cluster_.disabled);
+    if (cluster_.disabled.empty() && !cluster_.damaged.empty())
+      Excuse(invariants::NamesWithAny(invariants::kOfService), cluster_.damaged);
     const auto tell = [this](core::NodeId node, const Fact& fact) { OnFact(node, fact); };
     for (const auto& computer : cluster_.computers) computer->EndRun(tell);
     cluster_.workload.AtEnd(tell);

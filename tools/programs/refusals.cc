@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "absl/strings/str_cat.h"
+#include "sim/fault.h"
 #include "sim/pattern.h"
 #include "sim/programs/moment.h"
 #include "sim/programs/plan.h"
@@ -19,15 +20,10 @@ bool IsAmong(std::string_view word, std::initializer_list<std::string_view> word
   return std::ranges::count(words, word) > 0;
 }
 
-// Null: the kind applies.
-const char* WhyKindIsRefused(std::string_view kind, bool has_traces) {
-  if (IsAmong(kind, {"bit_rot", "latent_sector_error", "misdirected_write", "phantom_write"}))
-    return "damage to their synced files is not modelled";
-  if (IsAmong(kind, {"add_member", "remove_member", "transfer_leadership", "change_parameter"}))
-    return "faultline cannot give them an operator's commands";
-  if (kind == "clock_bound_violated") return "their clocks have no error bounds";
-  if (IsAmong(kind, {"export_refusal", "header_damage"}) && !has_traces) return "the scenario has no `traces`";
-  return nullptr;
+// Empty: the kind applies.
+std::string WhyKindIsRefused(std::string_view kind, bool has_traces) {
+  const sim::FaultTraits& traits = sim::TraitsOf(kind);
+  return traits.needs_traces && !has_traces ? "the scenario has no `traces`" : std::string(traits.not_for_programs);
 }
 
 bool HasPatterns(const sim::Plan& plan, std::vector<std::string> RolePatterns::*role) {
@@ -64,7 +60,8 @@ void RefuseFaults(const std::string& list, const std::vector<Fault>& faults, con
                   std::vector<RefusedField>& refused) {
   for (std::size_t i = 0; i < faults.size(); ++i) {
     const std::string path = absl::StrCat(list, "[", i, "]");
-    RefuseField(path + ".kind", faults[i].kind, WhyKindIsRefused(faults[i].kind, has_traces), refused);
+    if (const std::string why = WhyKindIsRefused(faults[i].kind, has_traces); !why.empty())
+      RefuseField(path + ".kind", faults[i].kind, why.c_str(), refused);
     if (faults[i].when)
       RefuseField(path + ".when", "this trigger", WhyTriggerIsRefused(*faults[i].when, plan), refused);
     for (const std::string& target : faults[i].targets) {

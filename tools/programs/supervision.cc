@@ -26,9 +26,10 @@ constexpr core::Duration kShortestWatch = std::chrono::seconds(1);
 core::Duration ProbationOf(const sim::Plan& plan) { return std::min(plan.patience, kLongestProbation); }
 
 bool MayCutOff(const sim::FaultWindow& window, core::NodeId node) {
-  const auto is = [&](std::string_view family) { return window.kind.starts_with(family); };
-  if (is("clock_") || is("leap_second") || is("sync_lie")) return false;
-  const bool is_local = is("crash") || is("hazard") || is("sync_error") || is("disk_full");
+  using Traits = sim::FaultTraits;
+  const Traits& traits = sim::TraitsOf(window.kind);
+  if (traits.moves_clocks || traits.disk == Traits::Disk::kLies) return false;
+  const bool is_local = traits.stop != Traits::Stop::kNone || traits.disk == Traits::Disk::kFails;
   return std::ranges::any_of(window.nodes, [&](core::NodeId victim) { return !is_local || victim != node; });
 }
 

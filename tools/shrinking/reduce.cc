@@ -9,7 +9,7 @@
 
 #include "google/protobuf/descriptor.h"
 #include "google/protobuf/message.h"
-#include "invariants/backstops.h"
+#include "invariants/traits.h"
 #include "protocols/core/params.h"
 #include "scenarios/format/programs.h"
 #include "scenarios/format/text.h"
@@ -71,7 +71,7 @@ void AddSettings(Message& message, const std::string& prefix, std::vector<Settin
     const std::string path = prefix + field->name();
     if (field->is_repeated() || IsFixed(path)) continue;
     // Without it, a violation after a trial's last event could replace the backstop's.
-    if (path == "run.until" && std::ranges::count(invariants::kBackstops, ValueOf(message, *field)) > 0) continue;
+    if (path == "run.until" && invariants::HasTraits(ValueOf(message, *field), invariants::kBackstop)) continue;
     if (field->cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE) {
       AddSettings(*reflection.MutableMessage(&message, field), path + ".", settings);
     } else {

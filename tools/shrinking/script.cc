@@ -184,6 +184,13 @@ Duration TimeOfCause(std::string_view explanation) {
 
 }  // namespace
 
+bool Fault::is_crash() const {
+  const sim::FaultTraits& traits = sim::TraitsOf(kind);
+  if (traits.stop != sim::FaultTraits::Stop::kPowerFailure || traits.stops_in_window) return false;
+  const sim::FaultKind& own = *sim::FaultKinds()[static_cast<std::size_t>(sim::FindFaultKind(kind))];
+  return std::ranges::count(own.parameters, "keeps", &sim::FaultParameter::name) > 0;
+}
+
 bool Fault::Hits(core::NodeId node) const { return std::find(nodes.begin(), nodes.end(), node) != nodes.end(); }
 
 std::vector<Election> ElectionsOf(const sim::Report& report) {
@@ -237,7 +244,7 @@ Duration LastWriteBy(const Script& script, Duration time) {
 Duration LastRestartBy(const Script& script, Duration time) {
   Duration last{};
   for (const Fault& fault : script.faults) {
-    const bool restarts = fault.is_crash() || fault.kind == "shutdown";
+    const bool restarts = fault.restarts() && !sim::TraitsOf(fault.kind).stops_in_window;
     if (restarts && fault.begin < time && fault.end <= time) last = std::max(last, fault.end);
   }
   return last;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "invariants/consistency/history.h"
+#include "sim/fault.h"
 #include "sim/report.h"
 #include "tools/shrinking/reduce.h"
 
@@ -23,7 +24,9 @@ struct Fault : sim::FaultWindow {
   std::optional<sim::Trigger> landmark{};
   std::optional<core::NodeId> leader{};  // the last one elected before the fault
 
-  [[nodiscard]] bool is_crash() const { return kind == "crash"; }
+  [[nodiscard]] bool restarts() const { return sim::TraitsOf(kind).stop != sim::FaultTraits::Stop::kNone; }
+  // It takes its victims down for the whole window, and its parameter `keeps` says what their disks lose.
+  [[nodiscard]] bool is_crash() const;
   [[nodiscard]] bool Hits(core::NodeId node) const;
 };
 

@@ -16,8 +16,9 @@ constexpr std::size_t kFewRequests = 3, kSeveralRequests = 9, kManyRequests = 30
 constexpr Duration kInProgress = std::chrono::milliseconds(100);
 
 bool IsDisruptive(const Fault& fault) {
-  return fault.kind.starts_with("crash") || fault.kind.ends_with("pause") || fault.kind == "partition" ||
-         fault.kind == "shutdown" || fault.kind == "disk_full";
+  const sim::FaultKind& kind = *sim::FaultKinds()[static_cast<std::size_t>(sim::FindFaultKind(fault.kind))];
+  return fault.restarts() || kind.traits.pauses || kind.cuts_links ||
+         kind.traits.disk == sim::FaultTraits::Disk::kFails;
 }
 
 bool WritesTheKey(const Script& script, const Request& request) {
@@ -38,8 +39,7 @@ Script WithSuspects(Script script, std::size_t most) {
   const Duration written = LastWriteOfTheKey(script);
   std::erase_if(script.faults, [&](const Fault& fault) {
     if (fault.begin > script.doomed) return true;
-    const bool restarts = fault.kind.starts_with("crash") || fault.kind == "shutdown";
-    if (script.failed) return !restarts || !fault.Hits(*script.failed);
+    if (script.failed) return !fault.restarts() || !fault.Hits(*script.failed);
     return !IsDisruptive(fault) || fault.end < written;
   });
   while (script.faults.size() > most) script.faults.erase(script.key ? script.faults.end() - 1 : script.faults.begin());

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "invariants/backstops.h"
+#include "invariants/traits.h"
 #include "scenarios/format/programs.h"
 #include "scenarios/format/seed_file.h"
 #include "scenarios/swarm/swarm.h"
@@ -35,7 +35,7 @@ void ExpectOnly(const std::string& monitor, SeedFile& file) {
 // A trial may end before the violation that would replace a backstop's, so the file must ask for the backstop. Empty:
 // it needs no change.
 std::optional<SeedFile> EndingAtBackstop(SeedFile file, const std::string& monitor) {
-  if (std::ranges::count(invariants::kBackstops, monitor) == 0 || file.scenario().run().until() == monitor) return {};
+  if (!invariants::HasTraits(monitor, invariants::kBackstop) || file.scenario().run().until() == monitor) return {};
   file.mutable_scenario()->mutable_run()->set_until(monitor);
   return file;
 }

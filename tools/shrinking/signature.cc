@@ -5,6 +5,8 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
+#include "invariants/traits.h"
+#include "sim/fault.h"
 #include "sim/node_crash.h"
 #include "sim/pattern.h"
 
@@ -40,9 +42,7 @@ std::string SignatureOf(const sim::Violation& violation) {
   return violation.monitor + ": " + sim::ShapeOf(FatalLine(text.substr(log + kBeforeLog.size())));
 }
 
-bool JudgesReads(std::string_view monitor) {
-  return monitor == "linearizability" || monitor == "sequential-consistency" || monitor == "durability";
-}
+bool JudgesReads(std::string_view monitor) { return invariants::HasTraits(monitor, invariants::kOfReadValues); }
 
 bool IsSameFailure(const sim::Violation& one, const sim::Violation& other) {
   return (JudgesReads(one.monitor) && JudgesReads(other.monitor)) || SignatureOf(one) == SignatureOf(other);
@@ -55,7 +55,8 @@ StopFlaws StopFlawsOf(const sim::Report& report) {
   std::vector<const sim::FaultWindow*> stops;
   std::uint64_t ended = 0;
   for (const sim::FaultWindow& window : report.windows) {
-    if (window.kind != "shutdown" || window.begin > report.violation->time) continue;
+    if (sim::TraitsOf(window.kind).stop != sim::FaultTraits::Stop::kShutdown || window.begin > report.violation->time)
+      continue;
     for (const sim::FaultWindow* other : stops) flaws.overlap |= window.begin < other->end && other->begin < window.end;
     stops.push_back(&window);
     if (window.end > report.violation->time) continue;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "invariants/traits.h"
 #include "protocols/core/failed_check.h"
 #include "scenarios/format/seed_file.h"
 #include "sim/node_crash.h"
@@ -19,7 +20,7 @@ absl::StatusOr<sim::Report> RunWithoutFaults(SeedFile file, std::uint64_t most) 
 
 // Any correct pipeline loses spans once it is small enough for its load. That would not explain a loss by a fault.
 bool IsLossByFaults(const ShrinkOutcome& outcome) {
-  if (outcome.monitor != "end-to-end-delivery" && outcome.monitor != "span-delivery") return false;
+  if (!invariants::HasTraits(outcome.monitor, invariants::kOfLosses)) return false;
   const SeedFile& file = outcome.first.file;
   return !file.windows().empty() && !Violates(RunWithoutFaults(file, UINT64_MAX), outcome.monitor);
 }
