@@ -40,6 +40,7 @@
 #include "absl/functional/function_ref.h"
 #include "invariants/log_view.h"
 #include "invariants/traits.h"
+#include "protocols/core/details.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/facts/health_facts.h"
 #include "protocols/core/fingerprint.h"
@@ -82,6 +83,11 @@ class [[nodiscard]] Ruling {
   [[gnu::always_inline]] static Ruling Undecided(std::string why) {
     return {Result::kUndecided, 0, Hold(std::move(why), ViolationKind(0))};
   }
+  // For a broken or undecided ruling: `Ruling::Broken(why).With({.key = 3})`.
+  [[gnu::cold]] Ruling With(core::Details details) && {
+    if (why_ != nullptr) why_->details = std::move(details);
+    return std::move(*this);
+  }
   std::uint32_t judged() const { return times_; }
   bool explained() const { return why_ != nullptr; }  // broken or undecided
   bool broken() const { return result_ == Result::kBroken; }
@@ -94,6 +100,10 @@ class [[nodiscard]] Ruling {
   struct Reason {
     std::string text;
     ViolationKind kind;
+    core::Details details{};
+  };
+  struct Free {
+    [[gnu::cold, gnu::noinline]] void operator()(Reason* why) const { delete why; }
   };
   explicit Ruling(Result result) : result_(result) {}
   [[gnu::always_inline]] Ruling(Result result, std::uint32_t times, Reason* why)
@@ -114,8 +124,8 @@ class [[nodiscard]] Ruling {
   }
 
   Result result_;
-  std::uint32_t times_ = 0;      // the number of checks made
-  std::unique_ptr<Reason> why_;  // set only if broken or undecided
+  std::uint32_t times_ = 0;            // the number of checks made
+  std::unique_ptr<Reason, Free> why_;  // set only if broken or undecided
 };
 
 // Identifies a type of fact.
@@ -194,10 +204,11 @@ class Monitor {
   [[nodiscard]] virtual const core::TrueTime* alarm() const { return nullptr; }
 
   std::uint64_t judged = 0;
-  std::string violation;   // the first violation; empty if there is none
-  std::string undecided;   // why the invariant could not be decided; otherwise empty
-  std::string excuse;      // why a failed check proves nothing in this run and leaves it undecided; empty: it counts
-  std::uint32_t kind = 0;  // of the violation; see ViolationKind
+  std::string violation;    // the first violation; empty if there is none
+  std::string undecided;    // why the invariant could not be decided; otherwise empty
+  std::string excuse;       // why a failed check proves nothing in this run and leaves it undecided; empty: it counts
+  std::uint32_t kind = 0;   // of the violation; see ViolationKind
+  core::Details details{};  // of the violation, or else of `undecided`
 
   // Records the ruling. Returns true if it is the first violation.
   bool Count(const Ruling& ruling) {
@@ -218,6 +229,7 @@ class Monitor {
   [[gnu::noinline]] bool Keep(Ruling::Result result, const Ruling::Reason& why) {
     const bool broken = result == Ruling::Result::kBroken && excuse.empty();
     const bool first = broken && violation.empty();
+    if (violation.empty() && (broken || undecided.empty())) details = why.details;
     if (first) {
       violation = why.text;
       kind = why.kind.value;

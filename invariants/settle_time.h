@@ -12,16 +12,19 @@
 
 namespace invariants {
 
-inline std::string AskToSettle(core::Duration enough) {
-  return ": set run.settle=" + core::FormatDuration(std::chrono::ceil<std::chrono::seconds>(enough)) + " or more";
+inline Ruling AskToSettle(const std::string& problem, core::Duration enough) {
+  enough = std::chrono::ceil<std::chrono::seconds>(enough);
+  return Ruling::Undecided(problem + ": set run.settle=" + core::FormatDuration(enough) + " or more")
+      .With({.settle_needed = enough});
 }
 
 // Clients, exporters or tiers still wait.
 inline Ruling JudgeWaiting(const facts::TimeToSettle& settle, const std::string& who, const std::string& problem,
                            ViolationKind kind = ViolationKind()) {
   if (settle.given >= settle.needed) return Ruling::Broken(problem, kind);
-  return Ruling::Undecided(problem + ", but the time to settle, " + core::FormatDuration(settle.given) +
-                           ", is too short for the timeouts of the " + who + AskToSettle(settle.needed));
+  return AskToSettle(problem + ", but the time to settle, " + core::FormatDuration(settle.given) +
+                         ", is too short for the timeouts of the " + who,
+                     settle.needed);
 }
 
 // The nodes of the core do not agree yet.
@@ -37,7 +40,7 @@ inline Ruling JudgeSlow(const facts::TimeToSettle& settle, const std::string& pr
   constexpr std::uint64_t kMostPhases = 10'000;
   const auto phases = static_cast<std::int64_t>(std::min(left / done + 1, kMostPhases));
   const core::Duration enough = settle.given + settle.given / 5 * phases * 2;  // at half the rate so far
-  return Ruling::Undecided(problem + ", but the backlog still shrinks" + AskToSettle(std::max(enough, settle.needed)));
+  return AskToSettle(problem + ", but the backlog still shrinks", std::max(enough, settle.needed));
 }
 
 // For a limit on losses that the spans in flight could still exceed. Another invariant judges whether they are late.

@@ -32,7 +32,18 @@ core::Duration LongestNormalGap(const Plan& plan) {
 
 const programs::GroupPlan& ServersOf(const Plan& plan) { return plan.programs->groups[plan.programs->served_by]; }
 
+void RecordFault(Entry::Kind kind, const ActiveFault& active, NodeControl& control) {
+  control.Record([&] {
+    return Entry{.kind = kind, .type = FaultKinds()[active.kind]->name, .content = core::Text(active.window.nodes)};
+  });
+}
+
 }  // namespace
+
+void NodeControl::RecordAt(Entry::Kind kind, std::uint32_t node, std::uint64_t count, std::uint64_t total,
+                           std::uint32_t file) {
+  Record([&] { return Entry{.kind = kind, .node = core::NodeId{node}, .file = file, .count = count, .total = total}; });
+}
 
 core::LocalTime NodeClocks::Local() const { return physics_.clocks[node_].Local(physics_.now); }
 core::WallTime NodeClocks::Wall() const { return physics_.clocks[node_].Wall(physics_.now); }
@@ -450,7 +461,7 @@ bool Engine::Begin(const Event& event, NodeControl& control) {
   Disturb();
   Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
   digest_.Absorb(active.window.nodes);
-  control.Note([&] { return "fault " + active.window.kind + " begins " + core::Text(active.window.nodes); });
+  RecordFault(Entry::Kind::kFaultBegins, active, control);
   GoOn(event.slot, control);
   if (!active.window.targets.empty()) FollowLeader(event.slot, control);
   return true;
@@ -480,7 +491,7 @@ bool Engine::Move(const Event& event, NodeControl& control) {
   LookWhoCanServe();
   Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
   digest_.Absorb(active.window.nodes);
-  control.Note([&] { return "fault " + active.window.kind + " moves to " + core::Text(active.window.nodes); });
+  RecordFault(Entry::Kind::kFaultMoves, active, control);
   GoOn(event.slot, control);
   return true;
 }
@@ -493,7 +504,7 @@ bool Engine::Tick(const Event& event, NodeControl& control) {
   TickFault(active, physics_, chooser_);
   changed_at_ = physics_.now;
   Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
-  control.Note([&] { return "fault " + active.window.kind + " continues " + core::Text(active.window.nodes); });
+  RecordFault(Entry::Kind::kFaultContinues, active, control);
   GoOn(event.slot, control);
   return true;
 }
@@ -517,7 +528,7 @@ void Engine::Close(std::uint32_t window, NodeControl& control) {
   EndWindow(active);
   std::erase(open_, window);
   CalmDown();
-  control.Note([&] { return "fault " + active.window.kind + " ends " + core::Text(active.window.nodes); });
+  RecordFault(Entry::Kind::kFaultEnds, active, control);
   CarryOutOrders(control);
   TellIfCalm(control);
 }
@@ -571,18 +582,22 @@ void Engine::CarryOutOrders(NodeControl& control) {
         break;
       case Order::Kind::kObey:
         digest_.Absorb(order.from_operator);
-        control.Note([&] {
-          return "an operator asks " + core::Text(core::NodeId{order.node}) + " to " +
-                 std::string(core::kOrderWords[static_cast<std::size_t>(order.from_operator.kind)]) + " " +
-                 core::Text(order.from_operator.member);
+        control.Record([&] {
+          return Entry{.kind = Entry::Kind::kOrder,
+                       .node = core::NodeId{order.node},
+                       .peer = order.from_operator.member,
+                       .type = core::kOrderWords[static_cast<std::size_t>(order.from_operator.kind)]};
         });
         control.Obey(order.node, order.from_operator);
         break;
       case Order::Kind::kRevise: {
         const ActiveFault& active = windows_[order.window];
         const core::Parameter changed = *SettingOf(*FaultKinds()[active.kind], active.window.params);
-        control.Note(
-            [&] { return core::Text(core::NodeId{order.node}) + " gets " + changed.key + "=" + changed.value; });
+        control.Record([&] {
+          return Entry{.kind = Entry::Kind::kRevised,
+                       .node = core::NodeId{order.node},
+                       .content = changed.key + "=" + changed.value};
+        });
         control.Revise(order.node, changed);
         break;
       }
@@ -602,10 +617,11 @@ bool Engine::Settle(const Event& event, NodeControl& control) {
   for (std::uint32_t node = 0; node < node_count(); ++node) {
     if (physics_.processes[node].frozen && physics_.processes[node].pauses > 0) DropLine(node, control);  // never read
   }
-  control.Note([&] {
-    std::string text = "the storm is over, the core is";
-    for (const std::uint32_t node : core_) text += " " + core::Text(core::NodeId{node});
-    return text;
+  control.Record([&] {
+    Entry entry{Entry::Kind::kStormEnds};
+    for (const std::uint32_t node : core_)
+      entry.content += (entry.content.empty() ? "" : " ") + core::Text(core::NodeId{node});
+    return entry;
   });
   for (ActiveFault& active : windows_) {
     if (!active.begun) continue;

@@ -30,6 +30,7 @@
 #include "sim/model/physics.h"
 #include "sim/observers/callers.h"
 #include "sim/observers/causes.h"
+#include "sim/observers/entry.h"
 #include "sim/observers/lag.h"
 #include "sim/observers/packet_recorder.h"
 #include "sim/plan.h"
@@ -86,6 +87,13 @@ class NodeControl {
 
   // The state of a running node, if its protocol declares `kStateNames`.
   [[nodiscard]] virtual std::string_view StateOf(std::uint32_t /*node*/) const { return {}; }
+
+  // Adds to the recording. `entry` is called only if there is one.
+  virtual void Record(absl::FunctionRef<Entry()> entry) {
+    Note([entry] { return TextOf(entry()); });
+  }
+  void RecordAt(Entry::Kind kind, std::uint32_t node, std::uint64_t count = 0, std::uint64_t total = 0,
+                std::uint32_t file = 0);
 
  protected:
   ~NodeControl() = default;
@@ -259,8 +267,6 @@ class Engine {
     Absorb(event, 0);
     return true;
   }
-  // The recording's line for a successful sync.
-  [[gnu::cold]] std::string SyncedText(std::uint32_t node) const;
   // Stops a node that was told to shut down and has no work left.
   void FinishIfDrained(std::uint32_t node, NodeControl& control);
 

@@ -43,7 +43,7 @@ void Engine::EndRequest(core::RequestId id, std::uint32_t replica, bool served, 
 bool Engine::TimeOut(const Event& event, NodeControl& control) {
   if (!clients_.TimeOut(event.to, event.slot)) return false;
   Absorb(event, 0);
-  control.Note([&] { return core::Text(core::ClientId{event.to}) + " times out"; });
+  control.Record([&] { return Entry{.kind = Entry::Kind::kTimesOut, .request = {core::ClientId{event.to}, 0}}; });
   TellAbandoned({core::ClientId{event.to}, clients_[event.to].sequence}, facts::AbandonReason::kTimedOut, control);
   Think(event.to);
   return true;

@@ -79,11 +79,8 @@ Engine::FileSync Engine::EndFileSync(const Event& event, std::uint32_t file, Nod
   const bool done = disk.EndSync(AccessFile(event.to, file));
   Disk& machine = physics_.disks[event.to];
   if (!machine.full.on()) machine.errors.armed = disk.errors.armed;
-  control.Note([&] {
-    const core::NodeId node{event.to};
-    return done ? core::Texts(node, " synced ", disk.acknowledged(), " records of file ", file)
-                : core::Texts(node, ": a sync of file ", file, " failed");
-  });
+  control.RecordAt(done ? Entry::Kind::kFileSynced : Entry::Kind::kFileSyncFails, event.to, disk.acknowledged(), 0,
+                   file);
   if (!done) return FileSync::kFailed;
   if (!PowerFails(event.to)) return FileSync::kDone;
   FailPower(event.to, control);
@@ -94,11 +91,7 @@ void Engine::CrashFiles(std::uint32_t node, Keeps keeps, NodeControl& control) {
   for (std::uint32_t file = 0; file < physics_.files_per_node; ++file) {
     FileDisk& medium = FileAt(node, file);
     const std::uint64_t survivors = medium.disk.Crash(medium.written, keeps, AccessFile(node, file));
-    if (medium.written > survivors) {
-      control.Note([&] {
-        return core::Texts(core::NodeId{node}, " keeps ", survivors, " of ", medium.written, " records of file ", file);
-      });
-    }
+    if (medium.written > survivors) control.RecordAt(Entry::Kind::kFileKeeps, node, survivors, medium.written, file);
     medium.written = survivors;
     control.CrashFile(node, file, survivors);
   }

@@ -89,10 +89,6 @@ void Engine::DropLine(std::uint32_t node, NodeControl& control) {
   Push(physics_.now + latency, kSync, disk.boot(), node);
 }
 
-std::string Engine::SyncedText(std::uint32_t node) const {
-  return core::Text(core::NodeId{node}) + " synced " + std::to_string(physics_.disks[node].acknowledged()) + " records";
-}
-
 bool Engine::EndSync(const Event& event, NodeControl& control, bool* happened) {
   Disk& disk = physics_.disks[event.to];
   *happened = false;
@@ -101,7 +97,7 @@ bool Engine::EndSync(const Event& event, NodeControl& control, bool* happened) {
   *happened = true;
   Absorb(event, 0);
   const bool done = disk.EndSync(physics_.AccessDisk(event.to, chooser_));
-  control.Note([&] { return done ? SyncedText(event.to) : core::Texts(core::NodeId{event.to}, ": a sync failed"); });
+  control.RecordAt(done ? Entry::Kind::kSynced : Entry::Kind::kSyncFails, event.to, disk.acknowledged());
   if (!done) {
     // Never retry: a second sync would succeed although records are lost.
     StopNode(event.to, Keeps::kAll, control);
@@ -171,11 +167,7 @@ bool Engine::RestartStopped(const Event& event, NodeControl& control) {
 void Engine::CrashNode(std::uint32_t node, Keeps keeps, NodeControl& control) {
   const std::uint64_t written = control.Written(node);
   const std::uint64_t survivors = physics_.disks[node].Crash(written, keeps, physics_.AccessDisk(node, chooser_));
-  control.Note([&] {
-    if (plan_->programs) return core::Text(core::NodeId{node}) + " is down";
-    return core::Text(core::NodeId{node}) + " crashes, " + std::to_string(survivors) + " of " +
-           std::to_string(written) + " records survive";
-  });
+  control.RecordAt(plan_->programs ? Entry::Kind::kIsDown : Entry::Kind::kCrashes, node, survivors, written);
   CrashFiles(node, keeps, control);
   TakeDown(node, survivors, control);
 }
@@ -218,7 +210,7 @@ void Engine::BootNode(std::uint32_t node, NodeControl& control) {
   if (std::exchange(process.new_disk, false)) {
     disk.Truncate(disk.first());
     control.Crash(node, disk.first());
-    control.Note([&] { return core::Text(core::NodeId{node}) + " gets an empty disk"; });
+    control.RecordAt(Entry::Kind::kGetsEmptyDisk, node);
     control.Tell(core::NodeId{node}, facts::DiskReplaced{physics_.replacements[node].index});
   }
   const Disk::Recovery recovery = disk.Recover();
@@ -232,7 +224,7 @@ void Engine::Recover(std::uint32_t node, NodeControl& control) {
   changed_at_ = physics_.now;
   // An application or a program is a process on a machine that stays up, so its clock is not reset.
   if (node < physics_.members && !plan_->programs) physics_.clocks[node].Boot(physics_.now);
-  control.Note([&] { return core::Text(core::NodeId{node}) + " restarts"; });
+  control.RecordAt(Entry::Kind::kRestarts, node);
   lag_.Runs(node, physics_.now);
   control.Tell(core::NodeId{node}, facts::Restarted{});
 }
@@ -240,11 +232,7 @@ void Engine::Recover(std::uint32_t node, NodeControl& control) {
 // Halt, never lie: a node may have made promises in the records that it can no longer read. It takes no further part,
 // unless its protocol handles damage.
 void Engine::BootDamaged(std::uint32_t node, const Disk::Recovery& recovery, NodeControl& control) {
-  control.Note([&] {
-    return core::Text(core::NodeId{node}) + " cannot read its disk: of " +
-           std::to_string(recovery.intact + recovery.damaged) + " durable records the first " +
-           std::to_string(recovery.intact) + " are intact";
-  });
+  control.RecordAt(Entry::Kind::kCannotRead, node, recovery.intact, recovery.intact + recovery.damaged);
   const bool in_tier = node >= physics_.members;  // it continues with the readable records
   if (in_tier || control.handles_damage()) {
     physics_.disks[node].Truncate(recovery.intact);
@@ -255,7 +243,7 @@ void Engine::BootDamaged(std::uint32_t node, const Disk::Recovery& recovery, Nod
   }
   physics_.processes[node].halted = true;
   DropLine(node, control);  // packets that arrived while its start was delayed
-  control.Note([&] { return core::Text(core::NodeId{node}) + " halts"; });
+  control.RecordAt(Entry::Kind::kHalts, node);
   control.Tell(core::NodeId{node}, facts::Halted{});
 }
 
@@ -274,7 +262,7 @@ void Engine::TellToFinish(std::uint32_t node, NodeControl& control) {
   Process& process = physics_.processes[node];
   if (process.pauses > 0 || !process.up()) return;  // a paused node is notified when it resumes
   process.told = true;
-  control.Note([&] { return core::Text(core::NodeId{node}) + " receives a shutdown signal"; });
+  control.RecordAt(Entry::Kind::kGetsShutdownSignal, node);
   control.Drain(node);
   if (IsDrained(node, control)) physics_.Finish(node);
 }
@@ -300,7 +288,7 @@ void Engine::FinishNode(std::uint32_t node, NodeControl& control) {
   if (process.told && process.pauses == 0) control.Stop(node);
   const std::uint64_t written = control.Written(node);
   physics_.disks[node].Crash(written, Keeps::kAll, physics_.AccessDisk(node, chooser_));
-  control.Note([&] { return core::Text(core::NodeId{node}) + " stops"; });
+  control.RecordAt(Entry::Kind::kStops, node);
   CrashFiles(node, Keeps::kAll, control);
   TakeDown(node, written, control);
 }

@@ -45,7 +45,7 @@ void NoteFault(const Plan& plan, std::size_t place, const WindowCounts& counts, 
                std::vector<Note>& notes) {
   const FaultPlan& fault = plan.faults[place];
   const auto note = [&](const char* field, const std::string& text) {
-    notes.push_back({absl::StrCat("faults[", place, "].", field), fault.kind + " " + text});
+    notes.push_back({absl::StrCat("faults[", place, "].", field), fault.kind + " " + text, true});
   };
   const auto storm_end = [&] { return "the storm ended at " + core::FormatDuration(plan.storm) + " (run.duration)"; };
   if (counts.begun == 0) {
@@ -72,7 +72,8 @@ void NoteSpared(const Plan& plan, const std::vector<WindowCounts>& counts, const
   }
   const auto note = [&](const char* field, const std::vector<std::size_t>& places, const char* remedy) {
     if (!places.empty())
-      notes.push_back({field, absl::StrCat("spared victims of faults[", absl::StrJoin(places, ","), "]", remedy)});
+      notes.push_back(
+          {field, absl::StrCat("spared victims of faults[", absl::StrJoin(places, ","), "]", remedy), true});
   };
   note("cluster.disk.budget", by_budget, "; \"unrestricted\" spares none");
   note("run.keep_quorum", by_quorum, "");

@@ -11,9 +11,6 @@
 namespace sim {
 namespace {
 
-constexpr const char* kInHandler = " in its handler of ";
-constexpr const char* kAgainstContract = ", which breaks the contract of nodes";
-
 // Without the engine's and the runtime's functions, and with a recursive function only once.
 std::vector<std::string> FunctionsOfNode(const std::vector<std::string>& functions) {
   constexpr std::size_t kMostFunctions = 12;
@@ -36,6 +33,15 @@ std::string OnOneLine(std::string text) {
   return text;
 }
 
+// An assertion has no value of the run in its text, and only its line may tell it from the next one.
+core::Details DetailsOf(const core::crashes::Crash& crash) {
+  using Kind = core::crashes::CrashKind;
+  const std::string what = OnOneLine(crash.what);
+  const bool is_exact = crash.kind == Kind::kAssertion || crash.kind == Kind::kUndefined;
+  return {.signature = (is_exact ? what : ShapeOf(what)) + kSignatureInHandler + std::string(crash.handler),
+          .is_slow = crash.kind != Kind::kOther && crash.kind != Kind::kAssertion};
+}
+
 }  // namespace
 
 std::optional<NodeCrash> GuardNodes(absl::FunctionRef<void()> run) {
@@ -43,11 +49,16 @@ std::optional<NodeCrash> GuardNodes(absl::FunctionRef<void()> run) {
   try {
     const auto crash = core::crashes::Guard(core::crashes::Guarded::kHandlers, run);
     if (!crash) return std::nullopt;
-    const std::string what = OnOneLine(crash->what) + kInHandler + std::string(crash->handler);
+    const std::string what = OnOneLine(crash->what) + " in its handler of " + std::string(crash->handler);
     return NodeCrash{running.node, core::Text(core::NodeId{running.node}) + " " + what,
-                     FunctionsOfNode(crash->functions), crash->is_intact};
+                     FunctionsOfNode(crash->functions), crash->is_intact, DetailsOf(*crash)};
   } catch (const core::BrokenContract& broken) {
-    return NodeCrash{running.sender, std::string(broken.what()) + kAgainstContract, {}};
+    const std::string what = broken.what();  // it begins with the node's name
+    return NodeCrash{running.sender,
+                     what + ", which breaks the contract of nodes",
+                     {},
+                     true,
+                     {.signature = ShapeOf(what.substr(what.find(' ') + 1)) + kSignatureOfContract}};
   }
 }
 
@@ -58,28 +69,14 @@ void ReportCrash(const NodeCrash& crash, const Plan& plan, Report& report) {
   const bool earlier_counts = report.violation && plan.until != kNoCrash &&
                               std::ranges::count(plan.known_gaps, report.violation->monitor, &KnownGap::monitor) == 0;
   if (earlier_counts) return;
-  report.violation = {kNoCrash,          report.events, report.simulated, core::NodeId{crash.node},
-                      crash.explanation, crash.stack};
-}
-
-std::string ShapeOfCrash(const Violation& violation) {
-  if (violation.monitor != kNoCrash) return "";
-  std::string text = violation.explanation.substr(violation.explanation.find(' ') + 1);
-  const std::size_t place = text.rfind(text.ends_with(kAgainstContract) ? kAgainstContract : kInHandler);
-  if (place == std::string::npos) return "";
-  // An assertion has no value of the run in its text, and only its line may tell it from the next one.
-  if (text.starts_with("fails ") || text.starts_with("has undefined ")) return text;
-  return ShapeOf(text.substr(0, place)) + text.substr(place);
+  report.violation = {
+      kNoCrash, report.events, report.simulated, core::NodeId{crash.node}, crash.explanation, crash.stack,
+      0,        crash.details};
 }
 
 std::uint64_t ExtraCostOf(const Report& report) {
   constexpr std::uint64_t kOfSlowCrash = 50'000;
-  if (!report.violation) return 0;
-  const std::string shape = ShapeOfCrash(*report.violation);
-  for (const char* slow : {core::crashes::kEndless, "overflows", "misuses", "has undefined"}) {
-    if (shape.starts_with(slow)) return kOfSlowCrash;
-  }
-  return 0;
+  return report.violation && report.violation->details.is_slow ? kOfSlowCrash : 0;
 }
 
 }  // namespace sim

@@ -22,6 +22,7 @@ struct NodeCrash {
   std::string explanation;
   std::vector<std::string> stack;
   bool is_intact = true;  // the node can still be destroyed
+  core::Details details{};
 };
 
 // Empty if `run` returned. A crash outside a handler is not caught.
@@ -30,8 +31,9 @@ std::optional<NodeCrash> GuardNodes(absl::FunctionRef<void()> run);
 // Adds the crash to the report of the run that it ended.
 void ReportCrash(const NodeCrash& crash, const Plan& plan, Report& report);
 
-// The explanation without the node, numbers and addresses. Empty: the violation is not a handler's crash.
-std::string ShapeOfCrash(const Violation& violation);
+// The ends of the signatures of crashes. Stored causes are named after them, so they never change.
+inline constexpr const char* kSignatureInHandler = " in its handler of ";
+inline constexpr const char* kSignatureOfContract = ", which breaks the contract of nodes";
 
 // The time that the run's crash took, in events. It depends only on the kind of crash, so budgets stay deterministic.
 std::uint64_t ExtraCostOf(const Report& report);

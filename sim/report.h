@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/core/details.h"
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/params.h"
 #include "protocols/core/types.h"
@@ -40,12 +41,14 @@ struct MonitorReport {
   bool no_occasion = false;
   // It had something to check and could not finish, as when work is still pending. `explanation` says what is missing.
   bool undecided = false;
+  core::Duration settle_needed{};  // for a decision; 0: unknown
 };
 
 // A way in which the run differs from its scenario.
 struct Note {
   std::string field;  // as --set names it
   std::string text;
+  bool is_on_fault = false;  // a typed fault did less than it says
   auto operator<=>(const Note&) const = default;
 };
 
@@ -54,6 +57,7 @@ struct Shortfall {
   std::string monitor;  // empty: the run as a whole
   std::string text;
   bool unfinished = false;  // work or a check was left unfinished; false: there was nothing to check
+  core::Duration settle_needed{};
 };
 
 // The longest period in which a running node stayed behind the others; see lag.h.
@@ -143,6 +147,7 @@ struct Violation {
   std::string explanation;
   std::vector<std::string> stack{};  // of a crashed handler, from the innermost function; depends on inlining
   std::uint32_t kind = 0;  // tells the invariant's checks apart (invariants::ViolationKind); differs between versions
+  core::Details details{};
 };
 
 // The digest after `event` events, at `time`.

@@ -12,10 +12,15 @@
 
 namespace sim::internal {
 
-void AddLine(std::uint64_t event, core::Duration now, std::string_view text, std::vector<std::string>& lines) {
+void Recorder::Add(std::uint64_t event, core::Duration now, Entry entry) {
   std::string& line = lines.emplace_back(std::to_string(event) + " ");
   core::AppendDuration(line, now);
-  line.append("  ").append(text);
+  line.append("  ").append(TextOf(entry));
+  if (keeps_entries) entries.push_back(std::move(entry));
+}
+
+void Recorder::Add(std::uint64_t event, core::Duration now, const EntrySource& source) {
+  Add(event, now, EntryOf(source));
 }
 
 std::vector<FaultReport> ReportFaults(const std::vector<ActiveFault>& windows, const Physics& physics) {
@@ -181,6 +186,7 @@ void ReportViolation(const Broken& broken, const Plan& plan, const Engine& engin
                                *broken.violation + CaveatsOn(*broken.name, Caveat::Kind::kHint, plan),
                                {},
                                broken.kind};
+  if (broken.details != nullptr) report.violation->details = *broken.details;
   if (!at_end && broken.node != facts::kNobody) report.violation->node = broken.node;
 }
 
@@ -213,7 +219,7 @@ void ReportWatched(Watched& watched, const Plan& plan, Report& report) {
   ReportEngine(watched.engine(), plan, report);
   report.announced = watched.Announced();
   report.effort = watched.Measured();
-  report.recording = std::move(watched.lines());
+  report.recording = std::move(watched.recorder().lines);
   report.causes = watched.engine().TakeCauses();
   watched.ReportMonitors(plan.nodes, report);
   CompleteMonitors(watched, plan, report);
@@ -303,7 +309,7 @@ class RunLoop {
     watched_.crashed = crash.node;
     if (!crash.is_intact) watched_.Abandon(crash.node);
     if (started_) watched_.CountInterrupted();
-    if (options_.record) AddLine(engine_.events(), engine_.now(), crash.explanation, watched_.lines());
+    if (options_.record) watched_.recorder().Add(engine_.events(), engine_.now(), Entry{.content = crash.explanation});
     Observe();
   }
 
@@ -322,7 +328,8 @@ class RunLoop {
 }  // namespace
 
 void ReportMonitor(const std::string& name, std::uint64_t judged, const std::string& violation,
-                   const std::string& undecided, std::string_view no_occasion, Report& report) {
+                   const std::string& undecided, std::string_view no_occasion, core::Duration settle_needed,
+                   Report& report) {
   MonitorReport monitor{name, Outcome::kHolds, judged, violation};
   if (!violation.empty()) {
     monitor.outcome = Outcome::kViolated;
@@ -330,6 +337,7 @@ void ReportMonitor(const std::string& name, std::uint64_t judged, const std::str
     monitor.outcome = Outcome::kInconclusive;
     monitor.explanation = undecided;
     monitor.undecided = true;
+    monitor.settle_needed = settle_needed;
   } else if (judged == 0) {
     monitor.outcome = Outcome::kInconclusive;
     monitor.no_occasion = !no_occasion.empty() && report.cut_short.empty();

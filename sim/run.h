@@ -51,7 +51,15 @@ struct RunOptions {
 };
 
 namespace internal {
-void AddLine(std::uint64_t event, core::Duration now, std::string_view text, std::vector<std::string>& lines);
+// The recording of a run.
+struct Recorder {
+  bool keeps_entries = false;
+  std::vector<std::string> lines{};
+  std::vector<Entry> entries{};  // those that the timeline has not taken yet
+
+  void Add(std::uint64_t event, core::Duration now, Entry entry);
+  void Add(std::uint64_t event, core::Duration now, const EntrySource& source);
+};
 }  // namespace internal
 
 // Passes facts to a panel of monitors and, if requested, records a line for each event. `Panel` has OnFact and
@@ -88,19 +96,24 @@ class Watcher {
   // False: Note does nothing.
   bool records() const { return options_.record; }
 
-  std::vector<std::string>& lines() { return lines_; }
+  std::vector<std::string>& lines() { return recorder_.lines; }
+  internal::Recorder& recorder() { return recorder_; }
 
  private:
   // Kept out of line, so that the usual run without a recording pays nothing for formatting. It takes `make` by
   // value, so that its captures need not be in memory.
   template <class MakeText>
   [[gnu::cold, gnu::noinline]] void AddLine(std::uint64_t event, core::Duration now, MakeText make) {
-    internal::AddLine(event, now, make(), lines_);
+    if constexpr (requires { make.entry(); }) {
+      recorder_.Add(event, now, make.make());
+    } else {
+      recorder_.Add(event, now, Entry{.content = make()});
+    }
   }
 
   Panel& panel_;
   const RunOptions& options_;
-  std::vector<std::string> lines_;
+  internal::Recorder recorder_{options_.extras.timeline.has_value()};
 };
 
 namespace internal {
@@ -108,7 +121,8 @@ namespace internal {
 std::vector<FaultReport> ReportFaults(const std::vector<ActiveFault>& windows, const Physics& physics);
 std::vector<FaultWindow> ReportWindows(const std::vector<ActiveFault>& windows, core::Duration now);
 void ReportMonitor(const std::string& name, std::uint64_t judged, const std::string& violation,
-                   const std::string& undecided, std::string_view no_occasion, Report& report);
+                   const std::string& undecided, std::string_view no_occasion, core::Duration settle_needed,
+                   Report& report);
 
 // A scenario that waits for a violation must get it before an alarm ends the run. Returns the only invariant that keeps
 // its alarm, which may be none (""). Unset: all do.
@@ -120,6 +134,7 @@ struct Broken {
   const std::string* violation = nullptr;
   core::NodeId node{};
   std::uint32_t kind = 0;
+  const core::Details* details = nullptr;
 };
 
 // A world and its panel with their types erased, so that the run loop (Drive) is compiled once.
@@ -146,7 +161,7 @@ class Watched {
 
   virtual std::vector<std::pair<std::string, std::uint64_t>> Announced() const = 0;
   virtual std::optional<Effort> Measured() const = 0;
-  virtual std::vector<std::string>& lines() = 0;
+  virtual Recorder& recorder() = 0;
   virtual void ReportMonitors(std::uint32_t nodes, Report& report) = 0;
   virtual std::string WhyAbsent(const std::string& monitor) const = 0;
 
@@ -197,7 +212,10 @@ class WatchedWorld final : public Watched {
     const auto* seat = panel_.broken();
     if (seat == nullptr) return {};
     Broken broken{&seat->name, &seat->monitor->violation, panel_.broken_at()};
-    if constexpr (kHasAlarms) broken.kind = seat->monitor->kind;
+    if constexpr (kHasAlarms) {
+      broken.kind = seat->monitor->kind;
+      broken.details = &seat->monitor->details;
+    }
     return broken;
   }
   bool GoesOn() const override { return panel_.GoesOn(); }
@@ -208,9 +226,8 @@ class WatchedWorld final : public Watched {
   void JudgeEnd() override { panel_.AtEnd(); }
   void PreviewEnd([[maybe_unused]] std::uint32_t nodes, [[maybe_unused]] Report& report) override {
     if constexpr (kHasAlarms) {
-      panel_.PreviewEnd([&](const std::string& name, const auto& monitor) {
-        ReportMonitor(name, monitor.judged, monitor.violation, monitor.undecided, monitor.NoOccasion(nodes), report);
-      });
+      panel_.PreviewEnd(
+          [&](const std::string& name, const auto& monitor) { AddMonitor(name, monitor, nodes, report); });
     }
   }
   void SettleLonger() override { world_.SettleLonger(watcher_); }
@@ -218,13 +235,10 @@ class WatchedWorld final : public Watched {
 
   std::vector<std::pair<std::string, std::uint64_t>> Announced() const override { return world_.Announced(); }
   std::optional<Effort> Measured() const override { return world_.Measured(); }
-  std::vector<std::string>& lines() override { return watcher_.lines(); }
+  Recorder& recorder() override { return watcher_.recorder(); }
   void ReportMonitors(std::uint32_t nodes, Report& report) override {
     report.monitors.reserve(panel_.seats().size());
-    for (const auto& seat : panel_.seats()) {
-      ReportMonitor(seat.name, seat.monitor->judged, seat.monitor->violation, seat.monitor->undecided,
-                    seat.monitor->NoOccasion(nodes), report);
-    }
+    for (const auto& seat : panel_.seats()) AddMonitor(seat.name, *seat.monitor, nodes, report);
   }
   std::string WhyAbsent(const std::string& monitor) const override { return panel_.WhyAbsent(monitor); }
 
@@ -232,6 +246,13 @@ class WatchedWorld final : public Watched {
   // False for the panel of a released program that is not derived from invariants::Panel.
   static constexpr bool kHasAlarms = requires(Panel & panel) { panel.IsAlarmDue(); };
 
+  template <class Monitor>
+  static void AddMonitor(const std::string& name, const Monitor& monitor, std::uint32_t nodes, Report& report) {
+    core::Duration settle{};
+    if constexpr (kHasAlarms) settle = monitor.details.settle_needed;
+    ReportMonitor(name, monitor.judged, monitor.violation, monitor.undecided, monitor.NoOccasion(nodes), settle,
+                  report);
+  }
   [[gnu::noinline]] void TellHealth() requires kHasAlarms { panel_.OnHealth(world_.Health()); }
 
   World<N> world_;

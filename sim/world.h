@@ -12,6 +12,7 @@
 // and, optionally, a line of text per event and the time before each event (`OnTime`). They change nothing.
 #pragma once
 
+#include <any>
 #include <array>
 #include <concepts>
 #include <cstddef>
@@ -314,8 +315,9 @@ class World : public Engine {
 
     void Tell(core::NodeId about, const facts::Engine& fact) override { observer_.OnEngineFact(about, fact); }
     void Note(absl::FunctionRef<std::string()> text) override {
-      observer_.Note(world_.events_ + 1, world_.now(), text);
+      Record([text] { return Entry{.content = text()}; });
     }
+    void Record(absl::FunctionRef<Entry()> entry) override { world_.Note(observer_, entry); }
     [[nodiscard]] std::string_view StateOf([[maybe_unused]] std::uint32_t node) const override {
       if constexpr (kHasOwnStates)
         return core::StateNameOf(world_.hosts_[node].node, world_.ConfigOf(node), core::NodeId{node});
@@ -346,6 +348,23 @@ class World : public Engine {
     void WantSync() { world.SyncJournal(node, observer); }
   };
 
+  // `make` is called only for a recording.
+  template <class Observer, class Make>
+  [[gnu::always_inline]] void Note(Observer& observer, Make make) const {
+    observer.Note(events_ + 1, now(), Noted{make});
+  }
+  template <class T>
+  static EntrySource::Value ValueAt(const T& value) {
+    return {&value, &core::internal::AppendAt<T>};
+  }
+  // A story of machines also needs the fields of their requests, replies and facts.
+  template <class T>
+  static EntrySource::Value DetailAt(const T& value) {
+    EntrySource::Value at = ValueAt(value);
+    if constexpr (MachineNode<N>) at.copy = [](const void* place) { return std::any(*static_cast<const T*>(place)); };
+    return at;
+  }
+
   template <class Observer>
   void Announce(std::uint32_t node, const typename N::Fact& fact, Observer& observer) {
     AnnounceAll(node, {&fact, 1}, observer);
@@ -369,7 +388,9 @@ class World : public Engine {
   [[gnu::always_inline]] void MatchAndNote(std::uint32_t node, const typename N::Fact& fact, Observer& observer) {
     if (triggers_.Concern(Triggers::Kind::kFact, fact.index(), now()))
       Match({Triggers::Kind::kFact, static_cast<std::uint32_t>(fact.index()), node, node});
-    observer.Note(events_ + 1, now(), [node, &fact] { return core::Texts(core::NodeId{node}, " announces ", fact); });
+    Note(observer, [node, &fact] {
+      return EntrySource{Entry::Kind::kFact, node, DetailAt(fact), core::kTypeNames<typename N::Fact>[fact.index()]};
+    });
   }
   template <class Observer>
   [[gnu::always_inline]] void Distribute(std::uint32_t node, const typename N::Fact& fact, Observer& observer) {
@@ -548,7 +569,9 @@ class World : public Engine {
     }
     const std::uint32_t node = event.to;
     if (EndSyncPlainly(event)) [[likely]] {
-      observer.Note(events_ + 1, now(), [this, node] { return SyncedText(node); });
+      Note(observer, [this, node] {
+        return EntrySource{.kind = Entry::Kind::kSynced, .node = node, .count = physics_.disks[node].acknowledged()};
+      });
     } else {
       Hands<Observer> hands(*this, observer);
       if (bool happened = false; !EndSync(event, hands, &happened)) return happened;
@@ -715,8 +738,9 @@ class World : public Engine {
     const std::size_t type = packet.message.index();
     ++physics_.network.counts().delivered;
     if (causes_) RecordDelivery(event);
-    observer.Note(events_ + 1, now(), [&packet, to] {
-      return core::Texts(core::NodeId{packet.from}, "->", core::NodeId{to}, " ", packet.message);
+    Note(observer, [&packet, to] {
+      return EntrySource{Entry::Kind::kMessage, to, ValueAt(packet.message),
+                         core::kTypeNames<typename N::Message>[packet.message.index()], packet.from};
     });
     if constexpr (requires { observer.OnMessage(from, core::NodeId{to}, packet.message); }) {
       observer.OnMessage(from, core::NodeId{to}, packet.message);
@@ -787,7 +811,7 @@ class World : public Engine {
     const typename N::Timer timer = slot.timer;
     Absorb(event, 0);
     digest_.Absorb(timer);
-    observer.Note(events_ + 1, now(), [&] { return core::Texts(core::NodeId{event.to}, " timer ", timer); });
+    Note(observer, [&] { return EntrySource{Entry::Kind::kTimer, event.to, ValueAt(timer)}; });
     RunNode(event.to, observer,
             [&](N& n, core::Env<N>& env) { FAULTLINE_HANDLER(event.to, core::crashes::kTimers, n.On(timer, env)); });
     return true;
@@ -818,8 +842,9 @@ class World : public Engine {
         to = core::Number(request.node);
       }
       AnnounceInvoked(id, to, request, observer);
-      observer.Note(events_ + 1, now(),
-                    [&, id = id, to = to] { return core::Texts(id, " asks ", core::NodeId{to}, " ", request); });
+      Note(observer, [&, id = id, to = to] {
+        return EntrySource{.kind = Entry::Kind::kAsks, .node = to, .value = DetailAt(request), .request = id};
+      });
       PostRequest(id, to, std::move(request));
     }
     return true;
@@ -850,8 +875,10 @@ class World : public Engine {
     ++physics_.network.counts().delivered;
     Absorb(event, core::Number(packet.id.client));
     digest_.Absorb(packet.request);
-    observer.Note(events_ + 1, now(),
-                  [&] { return core::Texts(packet.id, "->", core::NodeId{event.to}, " ", packet.request); });
+    Note(observer, [&] {
+      return EntrySource{
+          .kind = Entry::Kind::kRequest, .node = event.to, .value = ValueAt(packet.request), .request = packet.id};
+    });
     if (settling()) observer.OnEngineFact(core::NodeId{event.to}, facts::LateRequest{});
     RunNode(event.to, observer, [&](N& n, core::Env<N>& env) {
       FAULTLINE_HANDLER(event.to, core::crashes::kRequests, n.On(packet.id, packet.request, env));
@@ -885,8 +912,10 @@ class World : public Engine {
     ++physics_.network.counts().delivered;
     Absorb(event, packet.from);
     digest_.Absorb(packet.reply);
-    observer.Note(events_ + 1, now(),
-                  [&] { return core::Texts(core::NodeId{packet.from}, "->", packet.id, " ", packet.reply); });
+    Note(observer, [&] {
+      return EntrySource{
+          .kind = Entry::Kind::kReply, .node = packet.from, .value = DetailAt(packet.reply), .request = packet.id};
+    });
     Client& client = clients_[event.to];
     if (!client.waiting || packet.id.sequence != client.sequence) return true;  // it has timed out
     const bool served = Served(packet.reply);

@@ -47,7 +47,8 @@ struct Linearizability {
     const auto clash = keys[it.key].Returned(it.is_write ? it.value : f.value, it.called, ++now);
     if (!clash) return Ruling::Fine();
     const bool may_have_failed = writes_failed && clash->value && !clash->other;
-    return Ruling::Broken(Explain(it.key, *clash) + (may_have_failed ? ", or its write failed" : ""));
+    return Ruling::Broken(Explain(it.key, *clash) + (may_have_failed ? ", or its write failed" : ""))
+        .With(DetailsOf(it.key, clash->value, clash->other.value_or(std::nullopt)));
   }
   Ruling On(core::NodeId, const facts::Abandoned& f) {
     const Asked& it = asked[core::Number(f.request.client)];
@@ -55,11 +56,19 @@ struct Linearizability {
     if (f.reason != facts::AbandonReason::kFailed || !it.is_write) return Ruling::Noted();
     writes_failed = true;
     if (!keys[it.key].WriteFailed(it.value))
-      return Ruling::Broken("on key ", it.key, " ", it.value, " was read, although its write failed");
+      return Ruling::Broken("on key ", it.key, " ", it.value, " was read, although its write failed")
+          .With(DetailsOf(it.key, it.value, std::nullopt));
     return Ruling::Noted();
   }
 
  private:
+  [[gnu::cold]] static core::Details DetailsOf(std::uint64_t key, std::optional<std::uint64_t> one,
+                                               std::optional<std::uint64_t> other) {
+    core::Details details{.key = key};
+    if (one) details.values.push_back(*one);
+    if (other) details.values.push_back(*other);
+    return details;
+  }
   static std::string Explain(std::uint64_t key, const consistency::UniqueRegister::Clash& clash) {
     const std::string where = "on key " + core::Text(key) + " ";
     const std::string value = clash.value ? core::Text(*clash.value) : "nothing";

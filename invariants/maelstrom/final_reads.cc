@@ -63,8 +63,8 @@ Ruling FinalReads::JudgeWrong(const Member& reader, const std::string& problem) 
   }
   const core::Duration lacking = kQuietTime - (reader.called - quiet_since);
   if (lacking <= core::Duration{}) return JudgeUnconverged(settle, problem);
-  return Ruling::Undecided(problem + ", but the nodes had less than " + core::FormatDuration(kQuietTime) +
-                           " to converge" + AskToSettle(std::max(settle.given + 2 * lacking, settle.to_converge)));
+  return AskToSettle(problem + ", but the nodes had less than " + core::FormatDuration(kQuietTime) + " to converge",
+                     std::max(settle.given + 2 * lacking, settle.to_converge));
 }
 
 void TellOfFinalRead(Story& story, const std::vector<std::int64_t>& values) {

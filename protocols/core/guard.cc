@@ -50,6 +50,7 @@ struct GuardedCall {
 struct GuardedThread {
   GuardedCall* call = nullptr;  // the innermost
   CrashText noted{};
+  CrashKind kind = CrashKind::kOther;
   CallStack stack;  // of the noted crash, or else of the latest exception
   bool is_intact = true;
   bool is_capturing = false;
@@ -111,7 +112,7 @@ void OnFatalSignal(int number, siginfo_t* info, void* /*context*/) {
   }
   if (!IsGuarded()) ExitForCrash(name);
   guarded.is_intact = false;
-  if (number == SIGSEGV && InGuardedHandler() && IsNearStackEnd(info->si_addr)) Fail(kOverflow);
+  if (number == SIGSEGV && InGuardedHandler() && IsNearStackEnd(info->si_addr)) Fail(kOverflow, CrashKind::kOverflow);
   CrashText what;
   std::snprintf(what.data(), what.size(), "gets %s", name);
   Fail(what.data());
@@ -127,7 +128,7 @@ void EndLoop() {
     if (guarded.watchdog.overdue() < kTicksOfPatience) return;
     guarded.is_intact = false;
   }
-  Fail(kEndless);
+  Fail(kEndless, CrashKind::kEndless);
 }
 
 void OnTick(int /*signal*/) {
@@ -186,13 +187,14 @@ void NoteException() {
 Crash TakeCrash() {
   guarded.call = nullptr;
   UnblockTicks();
-  if (std::string_view(guarded.noted.data()) == kEndless) guarded.watchdog.Convict();
+  if (guarded.kind == CrashKind::kEndless) guarded.watchdog.Convict();
   guarded.watchdog = {};
   running.ticks = 0;
   running.misused_memory = guarded.is_capturing = false;
   if (!guarded.is_intact) ProbeHeap();
   return {std::exchange(guarded.noted, {}).data(), running.handler != nullptr ? *running.handler : "",
-          guarded.stack.Names(), std::exchange(guarded.is_intact, true)};
+          guarded.stack.Names(), std::exchange(guarded.is_intact, true),
+          std::exchange(guarded.kind, CrashKind::kOther)};
 }
 
 void CaptureGuardedStack() {
@@ -223,6 +225,7 @@ void CatchSignals() {
   if (what == Guarded::kHandlers) running = {};
   running.ticks = 0;
   guarded.noted.front() = '\0';
+  guarded.kind = CrashKind::kOther;
   guarded.stack.Clear();
   const absl::Cleanup leave = [what, outer = guarded.call] {
     guarded.call = outer;
@@ -247,9 +250,10 @@ bool InGuardedHandler() {
 
 bool IsGuarded() { return InGuardedHandler() || (guarded.call != nullptr && guarded.call->what == Guarded::kLibrary); }
 
-void Note(std::string_view what) {
+void Note(std::string_view what, CrashKind kind) {
   if (!IsGuarded() || guarded.noted.front() != '\0') return;
   guarded.noted[what.copy(guarded.noted.data(), guarded.noted.size() - 1)] = '\0';
+  guarded.kind = kind;
   CaptureGuardedStack();
 }
 
@@ -259,9 +263,9 @@ void FailAsNoted() {
   ::siglongjmp(guarded.call->back, 1);
 }
 
-void Fail(std::string_view what) {
+void Fail(std::string_view what, CrashKind kind) {
   if (!IsGuarded()) ExitForCrash(what);
-  Note(what);
+  Note(what, kind);
   FailAsNoted();
 }
 
@@ -273,7 +277,7 @@ void FailAssertion(const char* macro, const char* condition, const char* file, u
   } else {
     std::snprintf(what.data(), what.size(), "fails %s(%.400s) at %s:%u", macro, condition, name, line);
   }
-  Fail(what.data());
+  Fail(what.data(), CrashKind::kAssertion);
 }
 
 void BeforeThrow() {
@@ -285,7 +289,7 @@ void BeforeAllocation() {
   if (!InGuardedHandler() || std::uncaught_exceptions() > 0) return;
   const bool overflows = IsNearStackEnd(__builtin_frame_address(0));
   if (!overflows && guarded.watchdog.overdue() == 0) return;
-  Note(overflows ? kOverflow : kEndless);
+  Note(overflows ? kOverflow : kEndless, overflows ? CrashKind::kOverflow : CrashKind::kEndless);
   running.ticks = 0;  // unwinding takes time too
   throw std::bad_alloc();
 }

@@ -17,11 +17,15 @@ namespace core::crashes {
 
 inline constexpr const char* kEndless = "does not return";
 
+enum class CrashKind : std::uint8_t { kOther, kAssertion, kUndefined, kMisuse, kOverflow, kEndless };
+
 struct Crash {
-  std::string what;                    // follows the node's name: "gets SIGSEGV". It is the same in every build
+  // Follows the node's name: "gets SIGSEGV". It is the same in every build, and stored causes are named after it.
+  std::string what;
   std::string_view handler;            // see handler.h
   std::vector<std::string> functions;  // from the innermost outward
   bool is_intact = true;               // the crashed code's objects can still be destroyed
+  CrashKind kind = CrashKind::kOther;
 };
 
 enum class Guarded : std::uint8_t {
@@ -38,11 +42,11 @@ bool IsGuarded();
 bool InGuardedHandler();
 
 // Crashes. Outside guarded code, this prints the seed, the event and the stack, and exits with 70.
-[[noreturn]] void Fail(std::string_view what);
+[[noreturn]] void Fail(std::string_view what, CrashKind kind = CrashKind::kOther);
 // Fails with "fails assert(x > 0) at node.h:12".
 [[noreturn]] void FailAssertion(const char* macro, const char* condition, const char* file, unsigned line);
 // Describes a crash that is about to follow. For callers that hold a lock, and so must return.
-void Note(std::string_view what);
+void Note(std::string_view what, CrashKind kind);
 
 // For hooks.cc.
 void BeforeThrow();

@@ -67,7 +67,7 @@ namespace {
 
 // Whether an access is an overflow or a use after free can depend on earlier runs, so the text names neither.
 void NoteMisuse() {
-  Note("misuses memory (AddressSanitizer)");
+  Note("misuses memory (AddressSanitizer)", CrashKind::kMisuse);
   running.misused_memory = true;
 }
 
@@ -130,7 +130,7 @@ void OnUndefined() {
   std::array<char, 256> what{};
   std::snprintf(what.data(), what.size(), "has undefined behaviour (%s) at %s:%u", kind,
                 file + (std::string_view(file).rfind('/') + 1), line);
-  Note(what.data());
+  Note(what.data(), CrashKind::kUndefined);
 }
 
 }  // namespace core::crashes

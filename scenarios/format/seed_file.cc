@@ -77,6 +77,7 @@ void Write(const Expected& from, faultline::scenarios::Expected& to) {
     to.set_monitor(from.monitor);
     to.set_event(std::to_string(from.event));
     to.set_explanation(from.explanation);
+    to.set_signature(from.signature);
   }
   to.set_digest(from.digest);
   to.set_events(std::to_string(from.events));
@@ -169,6 +170,7 @@ class Reader {
       Problem("expected.monitor", "want the violated monitor exactly if the verdict is violated");
     if (names_one) Value("expected.event", from.event(), core::ParseCount, to.event);
     to.explanation = from.explanation();
+    to.signature = from.signature();
     Digest("expected.digest", from.digest(), to.digest);
     Value("expected.events", from.events(), core::ParseCount, to.events);
     for (int i = 0; i < from.ladder_size(); ++i) {
@@ -259,6 +261,7 @@ Expected ExpectedOf(const sim::Report& report) {
     expected.monitor = report.violation->monitor;
     expected.event = report.violation->event;
     expected.explanation = Printable(report.violation->explanation);
+    expected.signature = Printable(report.violation->details.signature);
   }
   for (const sim::Checkpoint& checkpoint : report.ladder) {
     expected.ladder.push_back({checkpoint.event, checkpoint.time, core::ToHex(checkpoint.digest)});

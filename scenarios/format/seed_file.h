@@ -44,7 +44,8 @@ struct Expected {
   std::string digest;
   std::uint64_t events = 0;
   std::vector<Rung> ladder;
-  sim::Trail trail;  // empty if the run was saved without a trail
+  sim::Trail trail;         // empty if the run was saved without a trail
+  std::string signature{};  // see core::Details
 };
 
 struct LoadedSeed {

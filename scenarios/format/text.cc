@@ -375,6 +375,7 @@ std::string Locations::Of(std::string_view path) const {
 }
 
 std::string Locations::Error(std::string_view path, std::string_view problem) const {
+  if (problems != nullptr) problems->emplace_back(path, Printable(problem));
   return Printable(Of(path) + ": " + std::string(path) + ": " + std::string(problem));
 }
 

@@ -22,6 +22,8 @@ namespace scenarios {
 struct Locations {
   std::string file;
   std::map<std::string, std::string, std::less<>> where;  // path to "raft.txtpb:7:12"
+  // If set, Error adds each path and problem here, for a caller that knows better where the field came from.
+  std::vector<std::pair<std::string, std::string>>* problems = nullptr;
 
   // The position of `path`, or of its nearest enclosing field if `path` is not in the file.
   std::string Of(std::string_view path) const;

@@ -16,7 +16,7 @@ namespace tiers = collector::tiers;
 using faultline::scenarios::Scenario;
 using faultline::scenarios::Tier;
 using Fields = std::initializer_list<const char*>;
-using Notes = std::vector<std::pair<std::string, std::string>>;
+using Notes = std::vector<TierNote>;
 
 // One block of the scenario's text.
 template <class Message>
@@ -32,20 +32,24 @@ struct Typed {
   }
 
   // Skips the fields that are not set.
-  void Note(Fields fields, const std::string& sentence) const {
+  void Note(Fields fields, const std::string& sentence, TierNote::Kind kind = TierNote::Kind::kRunsDifferently) const {
     const google::protobuf::Reflection& reflection = *Message::GetReflection();
     for (const char* name : fields) {
       const google::protobuf::FieldDescriptor* field = Message::descriptor()->FindFieldByName(name);
       CHECK(field != nullptr);
       if (field->is_repeated() ? reflection.FieldSize(text, field) > 0 : reflection.HasField(text, field))
-        notes.emplace_back(absl::StrCat(path, ".", name), sentence);
+        notes.push_back({absl::StrCat(path, ".", name), sentence, kind});
     }
   }
-  void NoEffect(Fields fields, const std::string& reason) const { Note(fields, "has no effect: " + reason); }
-  void NotModelled(Fields fields, const std::string& instead) const { Note(fields, "is not modelled: " + instead); }
+  void NoEffect(Fields fields, const std::string& reason) const {
+    Note(fields, "has no effect: " + reason, TierNote::Kind::kNoEffect);
+  }
+  void NotModelled(Fields fields, const std::string& instead) const {
+    Note(fields, "is not modelled: " + instead, TierNote::Kind::kNotModelled);
+  }
   // Also for a field that is not set.
   void Differs(const char* field, const std::string& here, const std::string& there) const {
-    notes.emplace_back(absl::StrCat(path, ".", field), absl::StrCat(here, "; the real Collector differs: ", there));
+    notes.push_back({absl::StrCat(path, ".", field), absl::StrCat(here, "; the real Collector differs: ", there)});
   }
 };
 
@@ -189,8 +193,8 @@ void CheckBalancer(const Typed<Tier::Exporter>& exporter, const tiers::ExporterC
   const bool two_levels = exporter->has_protocol() || hop.like_collector;
   const char* storage = two_levels ? "protocol.otlp.sending_queue.storage" : "sending_queue.storage";
   if (used.members_share_file) {
-    exporter.notes.emplace_back(absl::StrCat(exporter.path, ".", storage),
-                                "lets only one member's exporter start, so exports fail; move it to the outer queue");
+    exporter.notes.push_back({absl::StrCat(exporter.path, ".", storage),
+                              "lets only one member's exporter start, so exports fail; move it to the outer queue"});
   } else if (used.queue.persistent) {
     exporter.Differs(storage, "gives each member a persistent queue", "only its outer queue can persist");
   }
@@ -257,7 +261,7 @@ void Check(const Typed<Tier>& tier, const tiers::Tier& used, const sim::TierPlan
 }  // namespace
 }  // namespace tier_notes
 
-std::vector<std::pair<std::string, std::string>> UnusedTierSettings(const faultline::scenarios::Scenario& scenario) {
+std::vector<TierNote> UnusedTierSettings(const faultline::scenarios::Scenario& scenario) {
   const Locations nowhere;
   FieldReader reader(nowhere, "");
   sim::Plan plan;
@@ -266,7 +270,7 @@ std::vector<std::pair<std::string, std::string>> UnusedTierSettings(const faultl
   const auto topology = ReadTiers(scenario.traces(), reader, plan);
   tier_notes::Notes notes;
   if (scenario.traces().has_backend() && scenario.traces().tiers().empty())
-    notes.emplace_back("traces.backend", "has no effect: there are no tiers");
+    notes.push_back({"traces.backend", "has no effect: there are no tiers", TierNote::Kind::kNoEffect});
   if (topology == nullptr || !reader.status().ok()) return notes;
   for (int i = 0; i < scenario.traces().tiers_size(); ++i) {
     tier_notes::Check({scenario.traces().tiers(i), FieldReader::Element("traces.tiers", i), notes},

@@ -15,6 +15,7 @@
 
 #include "protocols/core/params.h"
 #include "protocols/core/types.h"
+#include "sim/observers/entry.h"
 
 namespace sim {
 
@@ -27,6 +28,7 @@ struct Timeline {
     Kind kind{};
     std::vector<Endpoint> places;
     std::vector<std::string> lines;  // of the recording, without number and time
+    std::vector<Entry> entries{};    // one for each line
   };
 
   enum class Fate : std::uint8_t { kDelivered, kInFlight, kLost, kCut, kCorrupted, kOverflowed, kDead, kKilled };
@@ -105,5 +107,12 @@ struct Timeline {
   std::vector<Request> requests;
   std::vector<InnerNode> inner_nodes{};
 };
+
+// The text of a packet, delivered or not.
+inline const std::string& ContentOf(const Timeline& timeline, const Timeline::Packet& packet) {
+  if (packet.fate != Timeline::Fate::kDelivered) return packet.text;
+  const Timeline::Event& event = timeline.events[packet.delivered];
+  return event.entries.empty() ? event.lines.front() : event.entries.front().content;
+}
 
 }  // namespace sim

@@ -1,6 +1,7 @@
 #include "sim/observers/timeline_recorder.h"
 
 #include <algorithm>
+#include <iterator>
 #include <numeric>
 #include <string_view>
 #include <utility>
@@ -154,20 +155,20 @@ void TimelineRecorder::NoteEvent() {
   if (event() == 0) {
     noted.places.resize(timeline_.nodes);
     std::iota(noted.places.begin(), noted.places.end(), 0U);
-    noted.lines.emplace_back("the run starts");
+    noted.entries.push_back({Entry::Kind::kRunStarts});
   } else {
     noted.kind = TimelineKindOf(static_cast<EventKind>(engine_.last_event().kind));
     noted.places = engine_.PlacesOf(engine_.last_event());
     std::ranges::sort(noted.places);
     noted.places.erase(std::unique(noted.places.begin(), noted.places.end()), noted.places.end());
   }
-  // Two spaces end the number and the time; see AddLine.
-  for (const std::vector<std::string>& lines = watched_.lines(); lines_taken_ < lines.size(); ++lines_taken_) {
-    noted.lines.push_back(lines[lines_taken_].substr(lines[lines_taken_].find("  ") + 2));
-  }
-  if (noted.lines.empty()) {
-    noted.lines.emplace_back(engine_.last_event().kind == kClosing ? "the closing phase begins" : "nothing changes");
-  }
+  std::vector<Entry>& entries = watched_.recorder().entries;
+  noted.entries.insert(noted.entries.end(), std::move_iterator(entries.begin()), std::move_iterator(entries.end()));
+  entries.clear();
+  if (noted.entries.empty())
+    noted.entries.push_back(
+        {engine_.last_event().kind == kClosing ? Entry::Kind::kClosingBegins : Entry::Kind::kNothing});
+  for (const Entry& entry : noted.entries) noted.lines.push_back(TextOf(entry));
 }
 
 void TimelineRecorder::NoteSends() {

@@ -54,7 +54,6 @@ class TimelineRecorder {
   const TimelineOptions options_;
   const std::uint64_t last_event_;
   Timeline timeline_;
-  std::size_t lines_taken_ = 0;
 
   bool elects_ = false;                          // the protocol announces leaders
   std::vector<std::optional<core::Epoch>> led_;  // by node: the epoch in which it was last elected

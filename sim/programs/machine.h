@@ -53,12 +53,22 @@ struct Clocks {
 
 enum class Unsynced : std::uint8_t { kDrawn, kLost };
 
+// A change that a power failure has undone: a range of bytes, or else an operation on a name.
+struct LostChange {
+  std::string path{};  // relative, if it lies in the node's folder
+  std::uint64_t begin = 0;
+  std::uint64_t end = 0;
+  std::string_view operation{};  // "rename"
+  std::string new_name{};
+  bool operator==(const LostChange&) const = default;
+};
+
 // The effect of a power failure on writes and directory operations that were not durable.
 struct PowerLoss {
   std::uint64_t unsynced = 0;
-  std::uint64_t lost = 0;            // wholly or in part
-  std::uint64_t torn = 0;            // of those, in part
-  std::vector<std::string> lines{};  // "wal/0.log loses bytes 4096..5120"
+  std::uint64_t lost = 0;             // wholly or in part
+  std::uint64_t torn = 0;             // of those, in part
+  std::vector<LostChange> changes{};  // the first ones
 };
 
 class DiskVisitor;  // capture.h

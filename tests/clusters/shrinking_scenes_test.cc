@@ -89,7 +89,8 @@ Script FailedRestartAfter(const Moment& last) {
   sim::Plan plan;
   plan.nodes = 5;
   sim::Report report;
-  report.violation = {"restart", 0, 9s, core::NodeId{4}, "n4 does not start again after a kill at 6.000000s: why"};
+  report.violation = {"restart", 0, 9s, core::NodeId{4}, "n4 does not start again"};
+  report.violation->details.cause_at = 6s + 7ns;
   report.sent = {{}};
   report.programs = std::make_shared<sim::programs::ProgramsReport>();
   report.programs->moments = {{0, 2s, 4, Action::kSynced, "copy.1"}, {0, 3s, 4, Action::kStarted},

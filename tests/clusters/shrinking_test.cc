@@ -2,6 +2,7 @@
 #include <atomic>
 
 #include "tests/clusters/register_store.h"
+#include "tools/fuzzing/stored_signature.h"
 #include "tools/shrinking/program_trials.h"
 #include "tools/shrinking/script_guesses.h"
 #include "tools/shrinking/shrinker.h"
@@ -136,15 +137,22 @@ TEST_F(ShrinkingPrograms, AStatedOperationIsCheckedAndIndependentOfTheSeed) {
   EXPECT_THAT(tools::TryPrograms(file, {}).status.ToString(), HasSubstr("want read or write"));
 }
 
+std::string StoredSignature(const std::string& monitor, const std::string& explanation) {
+  faultline::scenarios::Expected expected;
+  expected.set_monitor(monitor);
+  expected.set_explanation(explanation);
+  return monitor + ": " + tools::StoredSignatureOf(expected);
+}
+
 TEST(Signature, HasTheFatalMessageWithoutItsNumbers) {
   const auto of = [](const std::string& lines) {
-    return tools::SignatureOf({"restart", 0, {}, {}, "n1 exits with status 2; its log ends with | " + lines});
+    return StoredSignature("restart", "n1 exits with status 2; its log ends with | " + lines);
   };
   EXPECT_EQ(of("ready | entry 17 is missing"), "restart: entry * is missing");
   EXPECT_EQ(of("elected | panic: term 0x1f | bye"), "restart: panic: term *");
   EXPECT_EQ(of("12:00 C | no snapshot | ... | main.go:3"), "restart: no snapshot");
   EXPECT_EQ(of("Traceback (most recent call last): | ... |   f() | KeyError: 3"), "restart: KeyError: *");
-  EXPECT_EQ(tools::SignatureOf({"assertions", 0, {}, {}, "n2 fails its assertion \"a\"; details: 7"}),
+  EXPECT_EQ(StoredSignature("assertions", "n2 fails its assertion \"a\"; details: 7"),
             "assertions: fails its assertion \"a\"");
   EXPECT_TRUE(tools::IsSameFailure({"linearizability", 0, {}, {}, ""}, {"durability", 0, {}, {}, ""}));
   EXPECT_FALSE(tools::IsSameFailure({"progress", 0, {}, {}, ""}, {"durability", 0, {}, {}, ""}));

@@ -4,7 +4,7 @@
 #include "gmock/gmock.h"
 #include "tests/harness/workspace.h"
 #include "tests/programs/guests.h"
-#include "tools/story/log_lines.h"
+#include "tools/programs/log_lines.h"
 
 namespace story_test {
 namespace {
@@ -107,14 +107,13 @@ TEST_F(Stories, AProgramsLastWordsStayText) {
 }
 
 TEST(LogLines, LoseTheirTimesAndShowTheirAlarm) {
-  using tools::story::Alarm, tools::story::AlarmOf, tools::story::MessageOf;
-  EXPECT_EQ(MessageOf("logs: [105] 2026/01/01 00:00:07.001065 [WRN] full"), "[WRN] full");
-  EXPECT_EQ(MessageOf(R"(logs: {"ts":"00:00:07","msg":"is full"})"), R"("is full"})");
-  EXPECT_EQ(MessageOf("logs: up since 00:00:07"), "up since 00:00:07");
-  EXPECT_THAT(tools::story::FixedWordsOf("logs: peer 8e9e05 left term 3"),
-              testing::ElementsAre("peer", "left", "term"));
-  EXPECT_EQ(AlarmOf("logs: [WRN] full"), Alarm::kWarning);
-  EXPECT_EQ(AlarmOf("logs: transferred"), Alarm::kNone);
+  using tools::programs::Alarm, tools::programs::AlarmOf, tools::programs::MessageOf;
+  EXPECT_EQ(MessageOf("[105] 2026/01/01 00:00:07.001065 [WRN] full"), "[WRN] full");
+  EXPECT_EQ(MessageOf(R"({"ts":"00:00:07","msg":"is full"})"), R"("is full"})");
+  EXPECT_EQ(MessageOf("up since 00:00:07"), "up since 00:00:07");
+  EXPECT_THAT(tools::programs::FixedWordsOf("peer 8e9e05 left term 3"), testing::ElementsAre("peer", "left", "term"));
+  EXPECT_EQ(AlarmOf("[WRN] full"), Alarm::kWarning);
+  EXPECT_EQ(AlarmOf("transferred"), Alarm::kNone);
 }
 
 }  // namespace

@@ -101,10 +101,23 @@ TEST(Supervision, AnInterruptEndsTheRunAtTheNextStep) {
   EXPECT_EQ(report.events, 0U);
 }
 
+TEST(Failures, AreToldApartByTheirWholeFatalLine) {
+  const auto details_of = [](const std::string& why) {
+    const std::string program =
+        "programs { name: 'srv' nodes: 1 command: \"sh -c 'sleep 2; echo FATAL \\\\| " + why + "; exit 3'\" }";
+    return Trial{.sets = {"workload.served_by=store"}, .before = program}.Run().violation.value().details;
+  };
+  const core::Details corrupt = details_of("entry 17 is corrupt");
+  EXPECT_EQ(corrupt.signature, "FATAL | entry * is corrupt");
+  EXPECT_EQ(corrupt.exit_status, 3);
+  EXPECT_EQ(corrupt.unquoted, "n0 exits with status 3");
+  EXPECT_EQ(details_of("a snapshot is missing").signature, "FATAL | a snapshot is missing");
+}
+
 TEST(Console, QuotesAPanicAboveItsStack) {
   tools::programs::Console console;
   console.Print(2, "ready\npanic: bad index\nf()\ng()\nmain()\n", {}, [](const std::string&) {});
-  EXPECT_EQ(console.LastLines(2, "|"), "|panic: bad index|...|g()|main()");
+  EXPECT_EQ(console.LastLines(2).Text("|"), "|panic: bad index|...|g()|main()");
 }
 
 TEST(Console, KeepsBothEndsOfALongLog) {

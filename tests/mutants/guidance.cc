@@ -89,7 +89,7 @@ class Toured final : public Watched {  // NOLINT(cppcoreguidelines-virtual-class
     return world_.Announced();
   }
   [[nodiscard]] std::optional<sim::Effort> Measured() const override { return world_.Measured(); }
-  std::vector<std::string>& lines() override { return world_.lines(); }
+  sim::internal::Recorder& recorder() override { return world_.recorder(); }
   void ReportMonitors(std::uint32_t nodes, sim::Report& report) override { world_.ReportMonitors(nodes, report); }
   [[nodiscard]] std::string WhyAbsent(const std::string& monitor) const override { return world_.WhyAbsent(monitor); }
 

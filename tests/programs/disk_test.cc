@@ -237,7 +237,8 @@ TEST(ProgramDisk, AKillKeepsWhatAPowerFailureReportsAsLost) {
   m.Restart();
   EXPECT_EQ(Letters(m.Read("a")), "nxy");
   const PowerLoss loss = m.FailPower();
-  EXPECT_THAT(loss.lines, ElementsAre("b loses its rename to a", "b loses bytes 512..1536"));
+  EXPECT_THAT(loss.changes, ElementsAre(sim::programs::LostChange{"b", 0, 0, "rename", "a"},
+                                        sim::programs::LostChange{"b", 512, 1536}));
   EXPECT_EQ(loss.lost, 3U);
   EXPECT_EQ(m.FailPower().unsynced, 0U);
 }
@@ -246,7 +247,7 @@ TEST(ProgramDisk, AFileInALostFolderIsReportedWithItsPath) {
   FileMachine m;
   m.Do(SYS_mkdir, "d", 0700);
   m.Write("d/a", "new");
-  EXPECT_THAT(m.FailPower().lines, testing::Contains("d/a loses bytes 0..3"));
+  EXPECT_THAT(m.FailPower().changes, testing::Contains(sim::programs::LostChange{"d/a", 0, 3}));
 }
 
 TEST(ProgramDisk, ASyncCoversOnlyEarlierWrites) {

@@ -32,7 +32,7 @@ harness::Output Notes(const std::string& fields) {
   const auto loaded = WithTier(fields);
   if (!loaded.ok()) return loaded.status();
   std::string text;
-  for (const auto& [path, note] : UnusedTierSettings(loaded->proto))
+  for (const auto& [path, note, kind] : UnusedTierSettings(loaded->proto))
     absl::StrAppend(&text, text.empty() ? "" : "\n", path, " ", note);
   return text.empty() ? "no note" : text;
 }

@@ -367,7 +367,7 @@ void ReplaySession::Say(const sim::Plan& plan, const Replayed& replayed) {
         scenarios::Printable(replayed.explanation) + "\n");
   const std::optional<sim::Violation>& violation = replayed.report.violation;
   if (!violation || plan.programs) return;
-  if (!sim::ShapeOfCrash(*violation).empty()) Print("    " + violation->explanation + "\n" + StackText(*violation));
+  if (!violation->details.signature.empty()) Print("    " + violation->explanation + "\n" + StackText(*violation));
   if (debug_.empty() && !options_.break_at)
     debug_ = "debug         " + DebugCommand(replayed.file, violation->event) + "\n";
 }

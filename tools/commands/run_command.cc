@@ -87,14 +87,8 @@ std::string NeverAnnounced(const sim::Report& report) {
 
 // The longest settle time that an undecided invariant asks for. 0: none does.
 core::Duration SettleAskedFor(const sim::Report& report) {
-  const std::string field = "run.settle=";
   core::Duration longest{};
-  for (const sim::Shortfall& shortfall : report.shortfalls) {
-    const std::size_t at = shortfall.text.find(field), begin = at + field.size();
-    if (at == std::string::npos) continue;
-    const std::string value = shortfall.text.substr(begin, shortfall.text.find(' ', begin) - begin);
-    longest = std::max(longest, core::ParseDuration(value).value_or(core::Duration{}));
-  }
+  for (const sim::Shortfall& shortfall : report.shortfalls) longest = std::max(longest, shortfall.settle_needed);
   return longest;
 }
 
@@ -444,8 +438,7 @@ std::string RunSession::Hint() const {
   const auto judged =
       std::find_if(kept_->monitors.begin(), kept_->monitors.end(),
                    [](const sim::MonitorReport& monitor) { return monitor.outcome == sim::Outcome::kHolds; });
-  const auto is_on_fault = [](const sim::Note& note) { return NoteText(note).find("faults[") != std::string::npos; };
-  if (std::ranges::any_of(kept_->notes, is_on_fault)) return "";  // the note has the better advice
+  if (std::ranges::any_of(kept_->notes, &sim::Note::is_on_fault)) return "";  // the note has the better advice
   if (!plan_.holds.empty() || judged == kept_->monitors.end()) return "";
   return "expect        an invariant that checked nothing is inconclusive: add faults that exercise it,\n"
          "              or name the invariants that must hold, as in\n"

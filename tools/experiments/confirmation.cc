@@ -4,7 +4,7 @@
 #include <mutex>
 #include <set>
 
-#include "absl/strings/match.h"
+#include "absl/strings/cord.h"
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/seed_file.h"
 #include "sim/programs/report.h"
@@ -13,7 +13,7 @@
 namespace tools {
 namespace {
 
-constexpr const char* kNotDeterministicPrefix = "not deterministic: ";
+constexpr const char* kNotDeterministicMark = "faultline/not-deterministic";  // a payload of the status
 
 // Commands run a violated seed several times, to show, save and explain it. A run with a confirmed digest is itself a
 // repetition.
@@ -77,16 +77,20 @@ absl::StatusOr<sim::Report> RunConfirmed(const decltype(Protocol::run)& run, Job
   const absl::StatusOr<sim::Report> third = run(job);
   const sim::Report& other =
       third.ok() && third->cut_short.empty() && third->digest != second->digest ? *third : *first;
-  return absl::DataLossError(absl::StrCat(kNotDeterministicPrefix, "seed ", job.seed, " of ", job.plan->name,
-                                          " gave digest ", core::ToHex(first->digest), ", then ",
-                                          core::ToHex(second->digest), "\n  ",
-                                          FirstDifference(scenarios::ExpectedOf(other), scenarios::ExpectedOf(*second)),
-                                          WhyProgramsDiffer(other, *second)));
+  return NotDeterministicError(
+      absl::StrCat("seed ", job.seed, " of ", job.plan->name, " gave digest ", core::ToHex(first->digest), ", then ",
+                   core::ToHex(second->digest), "\n  ",
+                   FirstDifference(scenarios::ExpectedOf(other), scenarios::ExpectedOf(*second)),
+                   WhyProgramsDiffer(other, *second)));
 }
 
-bool IsNotDeterministic(const absl::Status& status) {
-  return absl::IsDataLoss(status) && absl::StartsWith(status.message(), kNotDeterministicPrefix);
+absl::Status NotDeterministicError(const std::string& why) {
+  absl::Status status = absl::DataLossError("not deterministic: " + why);
+  status.SetPayload(kNotDeterministicMark, {});
+  return status;
 }
+
+bool IsNotDeterministic(const absl::Status& status) { return status.GetPayload(kNotDeterministicMark).has_value(); }
 
 std::string WhyProgramsDiffer(const sim::Report& first, const sim::Report& second) {
   return (first.programs && second.programs ? LogDifference(*first.programs, *second.programs) : "") +

@@ -15,6 +15,7 @@ namespace tools {
 // Runs a job of programs, and repeats it after a violation. IsNotDeterministic recognises the error for a difference.
 absl::StatusOr<sim::Report> RunConfirmed(const decltype(Protocol::run)& run, Job job);
 
+absl::Status NotDeterministicError(const std::string& why);
 bool IsNotDeterministic(const absl::Status& status);
 
 // The end of the error for two runs of programs that differ: their first different output, and the likely causes.

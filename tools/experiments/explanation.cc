@@ -1,20 +1,20 @@
 #include "tools/experiments/explanation.h"
 
 #include <algorithm>
-#include <charconv>
 #include <set>
-#include <span>
 #include <thread>
 #include <utility>
 
+#include "absl/functional/function_ref.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "invariants/consistency/check.h"
 #include "protocols/core/text.h"
 #include "sim/node_crash.h"
 #include "sim/observers/causes.h"
+#include "tools/experiments/cause_words.h"
 #include "tools/experiments/folding.h"
+#include "tools/experiments/released_recordings.h"
 #include "tools/experiments/verdict.h"
 #include "tools/story/story.h"
 #include "tools/support/workers.h"
@@ -22,41 +22,25 @@
 namespace tools {
 namespace {
 
-// A line of a recording, such as "204 1.230000s  n1->n2 Vote{t3 yes}". `event` is the
-// leading number, and `text` follows the time.
-struct Said {
-  std::uint64_t event = 0;
-  std::string text;
-};
+using EntryKind = sim::Entry::Kind;
 
-Said Split(const std::string& line) {
-  Said said;
-  const auto [end, error] = std::from_chars(line.data(), line.data() + line.size(), said.event);
-  const std::size_t number = static_cast<std::size_t>(end - line.data());
-  const std::size_t time = line.find(' ', number + 1);
-  if (error != std::errc() || time == std::string::npos) return said;
-  said.text = line.substr(line.find_first_not_of(' ', time));
-  return said;
-}
-
-// "c3" for "c3#7 asks n1 Request{…}" and for "n1->c3#7 Reply{…}"; empty if the line is no client's request or reply.
-std::string ClientOf(const std::string& text) {
-  const std::size_t space = text.find(' ');
-  if (space == std::string::npos) return "";
-  const std::size_t arrow = text.find("->");
-  const bool told = arrow < space;
-  if (!told && !text.substr(space).starts_with(" asks ")) return "";
-  const std::size_t begin = told ? arrow + 2 : 0;
-  const std::string who = text.substr(begin, space - begin);
-  return who.starts_with("c") ? who.substr(0, who.find('#')) : "";
+// The timeline has these so that no event is without a line.
+bool IsFiller(const sim::Entry& entry) {
+  return entry.kind == EntryKind::kRunStarts || entry.kind == EntryKind::kClosingBegins ||
+         entry.kind == EntryKind::kNothing;
 }
 
 // A step with one line is a message, timer or sync without effect. Faults and requests count even so: a pause changes
 // no field, but matters.
 bool ChangesSomething(const Step& step) {
-  return step.lines.size() > 1 || !step.changes.empty() ||
-         (!step.lines.empty() &&
-          (step.lines.front().starts_with("fault ") || step.lines.front().find(" asks ") != std::string::npos));
+  const auto counts = [](const sim::Entry& entry) { return entry.is_fault() || entry.kind == EntryKind::kAsks; };
+  return step.entries.size() > 1 || !step.changes.empty() || std::ranges::any_of(step.entries, counts);
+}
+
+// Most invariants give only a sentence, in which a node's name is a word of its own.
+bool IsAbout(const sim::Violation& violation, core::NodeId node) {
+  const std::vector<std::string> words = absl::StrSplit(violation.explanation, absl::ByAnyChar(" ,:;()"));
+  return std::ranges::count(violation.details.nodes, node) > 0 || std::ranges::count(words, core::Text(node)) > 0;
 }
 
 constexpr std::size_t kFew = 30;  // events: a causal past this small is shown in full
@@ -76,6 +60,7 @@ class Explainer {
       return absl::FailedPreconditionError(report->scenario + ": violates nothing now: there is nothing to explain");
     }
     told_.report = *std::move(report);
+    if (!told_.report.timeline) untimed_ = EntriesOfRecording(told_.report);
     told_.history = std::move(recorded.history);
     told_.seen = SeenByClients(violation().monitor, told_.history);
     if (told_.seen) FindSeen();
@@ -92,6 +77,18 @@ class Explainer {
   static constexpr int kHalvings = 8;
 
   const sim::Violation& violation() const { return *told_.report.violation; }
+
+  // Visits the entries of the events in [first, end). As in a recording, event 1 has those of the start too.
+  void ForEachEntry(std::uint64_t first, std::uint64_t end,
+                    absl::FunctionRef<void(std::uint64_t event, const sim::Entry&)> visit) const {
+    const sim::Timeline* timeline = told_.report.timeline.get();
+    end = std::min<std::uint64_t>(end, timeline != nullptr ? timeline->events.size() : untimed_.size());
+    for (std::uint64_t event = first == 1 ? 0 : first; event < end; ++event) {
+      for (const sim::Entry& entry : timeline != nullptr ? timeline->events[event].entries : untimed_[event]) {
+        if (!IsFiller(entry)) visit(std::max<std::uint64_t>(event, 1), entry);
+      }
+    }
+  }
 
   // The timeline follows fields backwards from the end of the run, so a first run finds that end.
   absl::StatusOr<sim::Report> Record(RecordedHistory& recorded) const {
@@ -116,22 +113,20 @@ class Explainer {
   // Finds the events of the client requests and replies that show the violation, and the events that sent those
   // replies.
   void FindSeen() {
-    std::set<std::pair<std::string, std::int64_t>> moments;  // "c3", when
+    std::set<std::pair<core::ClientId, std::int64_t>> moments;
     for (const std::uint32_t place : told_.seen->operations) {
       const consistency::Operation& operation = told_.history.operations[place];
-      const std::string client = core::Text(core::ClientId{operation.process});
+      const core::ClientId client{operation.process};
       moments.insert({client, operation.called_ns});
       if (operation.returned != consistency::kNever) moments.insert({client, operation.returned_ns});
     }
-    for (const std::string& line : told_.report.recording) {
-      const Said said = Split(line);
-      if (said.event == 0 || said.event > told_.report.causes.size()) continue;
-      const std::int64_t at = told_.report.causes[said.event - 1].time.count();
-      if (!moments.contains({ClientOf(said.text), at})) continue;
-      seen_.insert(said.event);
-      // A stale read changes nothing at the node that answers it.
-      if (const std::uint64_t answered = told_.report.causes[said.event - 1].sent_by) seen_.insert(answered);
-    }
+    ForEachEntry(1, told_.report.causes.size() + 1, [&](std::uint64_t event, const sim::Entry& entry) {
+      const sim::Cause& cause = told_.report.causes[event - 1];
+      if (entry.kind != EntryKind::kAsks && entry.kind != EntryKind::kReply) return;
+      if (!moments.contains({entry.request.client, cause.time.count()})) return;
+      seen_.insert(event);
+      if (cause.sent_by != 0) seen_.insert(cause.sent_by);  // a stale read changes nothing at the node that answers it
+    });
   }
 
   // The causal past of the violation. An invariant compares the facts of several nodes, so this includes the causal
@@ -141,15 +136,12 @@ class Explainer {
     const auto add = [&](std::uint64_t event) {
       for (const std::uint64_t behind : sim::CausalPast(told_.report.causes, event)) past.insert(behind);
     };
-    std::map<std::string, std::uint64_t> last;  // announcement of each node
-    for (const std::string& line : told_.report.recording) {
-      const Said said = Split(line);
-      const std::size_t node = said.text.find(" announces ");
-      if (node != std::string::npos && said.event < violation().event) last[said.text.substr(0, node)] = said.event;
-    }
-    for (const std::string& word :
-         std::vector<std::string>(absl::StrSplit(violation().explanation, absl::ByAnyChar(" ,:;()")))) {
-      if (const auto named = last.find(word); named != last.end()) add(named->second);
+    std::map<core::NodeId, std::uint64_t> last;  // announcement of each node
+    ForEachEntry(1, violation().event, [&](std::uint64_t event, const sim::Entry& entry) {
+      if (entry.kind == EntryKind::kFact && event < violation().event) last[entry.node] = event;
+    });
+    for (const auto& [node, event] : last) {
+      if (IsAbout(violation(), node)) add(event);
     }
     for (const std::uint64_t event : seen_) add(event);
     add(violation().event);
@@ -163,11 +155,12 @@ class Explainer {
     std::map<std::uint64_t, Step> steps;
     for (const std::uint64_t event : past)
       steps[event] = {event, told_.report.causes[event - 1].time, {}, {}, seen_.contains(event)};
-    for (const std::string& line : told_.report.recording) {
-      Said said = Split(line);
-      const auto at = steps.find(said.event);
-      if (at != steps.end()) at->second.lines.push_back(InWords(said.text));
-    }
+    ForEachEntry(1, UINT64_MAX, [&](std::uint64_t event, const sim::Entry& entry) {
+      const auto at = steps.find(event);
+      if (at == steps.end()) return;
+      at->second.entries.push_back(entry);
+      at->second.lines.push_back(sim::WordsOf(entry));
+    });
     if (told_.report.timeline) Annotate(*told_.report.timeline, steps);
     for (auto& [event, step] : steps) {
       if (how_.all || past.size() <= kFew || ChangesSomething(step) || step.seen || event == violation().event)
@@ -212,6 +205,7 @@ class Explainer {
     // A field that shows only a summary of itself may change without a difference in its text.
     if (change.difference.empty() && !how_.all) return;
     step.changes.push_back(node + " " + field + ": " + (change.difference.empty() ? change.value : change.difference));
+    step.fields.push_back(field);
   }
 
   [[nodiscard]] Experiment Limited(std::uint64_t events) const {
@@ -251,12 +245,11 @@ class Explainer {
       const auto after = std::ranges::upper_bound(told_.story->lines, event, {}, &story::Line::event);
       return after == told_.story->lines.begin() ? "" : told_.story->Brief(*std::prev(after));
     }
-    for (const std::string& line : std::span(told_.report.recording).subspan(told_.start_lines)) {
-      const Said said = Split(line);
-      if (said.event == event) return InWords(said.text);
-      if (said.event > event) break;
-    }
-    return "";
+    std::vector<std::string> lines;
+    ForEachEntry(event, event + 1,
+                 [&](std::uint64_t, const sim::Entry& entry) { lines.push_back(sim::WordsOf(entry)); });
+    const std::size_t own = event == 1 ? told_.start_lines : 0;
+    return event > 0 && own < lines.size() ? lines[own] : "";
   }
 
   // Samples the odds at even intervals, then bisects the steepest rise, down to one event or for kHalvings steps.
@@ -289,22 +282,14 @@ class Explainer {
   const ExplainHow& how_;
   std::set<std::uint64_t> seen_;  // events
   Explanation told_;
+  std::vector<std::vector<sim::Entry>> untimed_;  // by event, if the report has no timeline
 };
 
 }  // namespace
 
-std::string InWords(const std::string& text) {
-  const std::size_t arrow = text.find("->"), space = text.find(' ');
-  if (arrow == std::string::npos || space == std::string::npos || arrow > space) return text;
-  return text.substr(arrow + 2, space - arrow - 2) + " hears from " + text.substr(0, arrow) + ":" + text.substr(space);
-}
-
 std::string Explanation::Last() const {
-  if (story || !report.violation->node || steps.empty() || steps.back().lines.empty()) return "";
-  const std::string& line = steps.back().lines.front();
-  std::vector<std::string> words = absl::StrSplit(line.substr(0, line.find('{')), ' ');
-  std::erase_if(words, [](const std::string& word) { return word.find_first_of("0123456789") != std::string::npos; });
-  return absl::StrJoin(words, " ");
+  if (!report.violation->node || steps.empty() || steps.back().entries.empty()) return "";
+  return CauseWordsOf(steps.back().entries.front());
 }
 
 absl::StatusOr<Explanation> Explain(const Experiment& experiment, std::uint64_t seed, const ExplainHow& how) {

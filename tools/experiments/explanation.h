@@ -20,6 +20,7 @@
 
 #include "absl/status/statusor.h"
 #include "invariants/consistency/check.h"
+#include "sim/observers/entry.h"
 #include "sim/report.h"
 #include "tools/experiments/delivery_marks.h"
 #include "tools/experiments/experiment.h"
@@ -38,7 +39,9 @@ struct Step {
   std::vector<std::string> changes;  // "n2 term: t3"
   bool seen = false;                 // a client's request or reply that shows the violation
   std::optional<DeliveryMarks> marks{};
-  bool folded = false;  // it belongs to Explanation::folded_layer
+  bool folded = false;                // it belongs to Explanation::folded_layer
+  std::vector<sim::Entry> entries{};  // one for each line, unless there is a story
+  std::vector<std::string> fields{};  // the field of each change: "service.log"
 };
 
 // How many runs, identical up to this event and re-randomised after it, have the same violation.
@@ -65,8 +68,8 @@ struct Explanation {
   std::size_t start_lines = 0;                      // the first lines of event 1 that belong to the start of the run
   std::uint64_t changes_from = 0;                   // steps up to this event lack their changes
 
-  // The violating event without node names, such as "hears from RequestVote". Empty if the violation was found by the
-  // final check, since the last event is then arbitrary.
+  // The violating event without node names, such as "hears from RequestVote" (cause_words.h). Empty if the violation
+  // was found by the final check, since the last event is then arbitrary.
   std::string Last() const;
 };
 
@@ -82,7 +85,7 @@ struct ExplainHow {
   std::uint64_t max_events = UINT64_MAX;  // of the recorded run; a timeline has large fields only near this limit
 };
 
-// Rewords a line of a recording for a step: "n1->n2 Vote{t3 yes}" becomes "n2 hears from n1: Vote{t3 yes}".
+// A released name: sim::WordsOf for a line of a recording in the wording of commit 92c520c9.
 std::string InWords(const std::string& text);
 
 // FailedPrecondition: the run violates nothing.

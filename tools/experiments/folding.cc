@@ -37,14 +37,8 @@ bool Has(std::span<const std::string_view> names, std::string_view name) {
   return std::ranges::find(names, name) != names.end();
 }
 
-// The name of the type with which a value's text begins.
-std::string_view TypeIn(std::string_view value) { return value.substr(0, value.find_first_of("{ ")); }
-
-// "Committed{i3}" of "n1 announces Committed{i3}"; empty for any other line.
-std::string_view FactIn(std::string_view line) {
-  constexpr std::string_view kVerb = "announces ";
-  line.remove_prefix(line.find(' ') + 1);
-  return line.starts_with(kVerb) ? line.substr(kVerb.size()) : std::string_view();
+bool IsFactAmong(const sim::Entry& entry, std::span<const std::string_view> names) {
+  return entry.kind == sim::Entry::Kind::kFact && Has(names, entry.type);
 }
 
 std::vector<std::string_view> FactsHeardBy(const std::string& name) {
@@ -61,9 +55,8 @@ bool Blames(const std::string& invariant, const Layer& layer, const Explanation&
   for (const std::string_view fact : heard) {
     if (Has(core::kTypeNames<ConsensusFact>, fact)) return true;
   }
-  for (const std::string& line : told.steps.back().lines) {
-    const std::string_view fact = TypeIn(FactIn(line));
-    if (Has(heard, fact) && Has(layer.facts, fact)) return true;
+  for (const sim::Entry& entry : told.steps.back().entries) {
+    if (IsFactAmong(entry, heard) && IsFactAmong(entry, layer.facts)) return true;
   }
   return std::ranges::none_of(told.report.announced, [&](const auto& counted) {
     return Has(heard, counted.first) && !Has(layer.facts, counted.first);
@@ -92,12 +85,11 @@ class StepFolder {
   bool Folds(const Step& step) {
     const sim::Timeline::Event& event = timeline_.events[step.event];
     if (event.places.size() != 1 || !replicas_.contains(event.places.front())) return false;
-    const auto is_inside = [&](const std::string& change) { return IsChangeOfLayer(change, layer_.field); };
-    if (HasNews(event) || step.seen || !std::ranges::all_of(step.changes, is_inside)) return false;
+    const auto is_inside = [&](const std::string& field) { return IsFieldOfLayer(field, layer_.field); };
+    if (HasNews(event) || step.seen || !std::ranges::all_of(step.fields, is_inside)) return false;
     if (event.kind == Kind::kTimer || event.kind == Kind::kSync) return !step.changes.empty() || event.lines.size() > 1;
-    const std::string_view line = event.lines.front();  // "n1->n2 Vote{t3}"
-    return event.kind == Kind::kDelivery && line.starts_with('n') &&
-           Has(layer_.messages, TypeIn(line.substr(line.find(' ') + 1)));
+    const sim::Entry& first = event.entries.front();
+    return first.kind == sim::Entry::Kind::kMessage && Has(layer_.messages, first.type);
   }
 
  private:
@@ -105,12 +97,11 @@ class StepFolder {
   bool HasNews(const sim::Timeline::Event& event) {
     const sim::Timeline::Endpoint node = event.places.front();
     bool has_effects = false, repeats = false;
-    for (const std::string& line : std::span(event.lines).subspan(1)) {
-      if (AnnouncesConsensus(line)) continue;
-      const std::string_view fact = FactIn(line);
-      if (!Has(layer_.facts, TypeIn(fact)) || Has(heard_, TypeIn(fact))) return true;
+    for (const sim::Entry& entry : std::span(event.entries).subspan(1)) {
+      if (AnnouncesConsensus(entry)) continue;
+      if (!IsFactAmong(entry, layer_.facts) || IsFactAmong(entry, heard_)) return true;
       has_effects = true;
-      if (first_announcer_.try_emplace(fact, node).first->second != node) repeats = true;
+      if (first_announcer_.try_emplace(entry.content, node).first->second != node) repeats = true;
     }
     return has_effects && !repeats;
   }
@@ -138,16 +129,12 @@ void FoldConsensus(Explanation& explanation) {
   }
 }
 
-bool AnnouncesConsensus(std::string_view line) {
-  return folding::Has(core::kTypeNames<folding::ConsensusFact>, folding::TypeIn(folding::FactIn(line)));
+bool AnnouncesConsensus(const sim::Entry& entry) {
+  return folding::IsFactAmong(entry, core::kTypeNames<folding::ConsensusFact>);
 }
 
 bool IsFieldOfLayer(std::string_view field, std::string_view layer) {
   return field.starts_with(layer) && field.substr(layer.size()).starts_with('.');
-}
-
-bool IsChangeOfLayer(std::string_view change, std::string_view layer) {
-  return IsFieldOfLayer(change.substr(change.find(' ') + 1), layer);
 }
 
 }  // namespace tools

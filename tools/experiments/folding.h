@@ -15,10 +15,9 @@ namespace tools {
 // Sets `folded_layer`, and `folded` of the steps. The report must have a timeline.
 void FoldConsensus(Explanation& explanation);
 
-// Whether a step's line announces a fact of consensus: "n1 announces Committed{i3}".
-bool AnnouncesConsensus(std::string_view line);
-// "service.log" is in the layer "service", and so is a step's change "n1 service.log: 3".
+// Whether the entry is a fact of consensus, such as Committed.
+bool AnnouncesConsensus(const sim::Entry& entry);
+// "service.log" is in the layer "service".
 bool IsFieldOfLayer(std::string_view field, std::string_view layer);
-bool IsChangeOfLayer(std::string_view change, std::string_view layer);
 
 }  // namespace tools

@@ -34,7 +34,7 @@ class NoteTaker {
     experiment_.traffic ? NoteTraces(*experiment_.traffic) : NoteWorkload();
     NoteRun();
     for (auto& [path, text] : UnusedParameters(*experiment_.protocol, plan_)) Add(path, text);
-    for (auto& [path, text] : scenarios::UnusedTierSettings(scenario_)) Add(path, text);
+    for (const auto& note : scenarios::UnusedTierSettings(scenario_)) Add(note.path, note.text);
     return std::move(notes_);
   }
 
@@ -141,7 +141,9 @@ class NoteTaker {
   void Unused(const std::string& path, const std::string& when) {
     if (IsTyped(path)) Add(path, "has no effect " + when);
   }
-  void Add(std::string path, std::string text) { notes_.push_back({std::move(path), std::move(text)}); }
+  void Add(const std::string& path, std::string text) {
+    notes_.push_back({path, std::move(text), path.starts_with("faults[")});
+  }
 
   const Experiment& experiment_;
   const scenarios::Scenario& scenario_;

@@ -64,7 +64,7 @@ bool LostItsCore(const sim::Report& report, const std::string& monitor) {
 std::optional<sim::Shortfall> FallsShort(const sim::Plan& plan, const sim::Report& report,
                                          const sim::MonitorReport& monitor) {
   if (Held(monitor)) return std::nullopt;
-  sim::Shortfall shortfall{monitor.name, monitor.explanation, monitor.undecided};
+  sim::Shortfall shortfall{monitor.name, monitor.explanation, monitor.undecided, monitor.settle_needed};
   if (monitor.name == plan.violates) return shortfall;
   const bool named = std::ranges::count(plan.holds, monitor.name) > 0;
   if (!named && !plan.holds.empty()) return std::nullopt;

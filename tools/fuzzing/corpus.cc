@@ -274,7 +274,7 @@ std::string CauseOf(const std::string& protocol, const std::string& monitor, con
   std::string cause = protocol + "\n" + monitor + "\n";
   for (const std::string& kind : kinds) cause += kind + "\n";
   if (smallest.requests().request_size() > 0 || smallest.input_size() > 0) cause += "asked\n";
-  // In the released wording, so that a cause keeps its folder in stored corpora.
+  // `last` has the words of 2879d015 (CauseWordsOf). The first release had others, and its corpora keep their folders.
   cause += absl::StrReplaceAll(last, {{"times out", "gives up waiting"},
                                       {"continues", "goes on"},
                                       {"receives a shutdown signal", "is told to stop"},

@@ -105,7 +105,7 @@ class Piece {
       ++results_.further[kind];
       return absl::OkStatus();
     };
-    const bool has_symptom = report.programs || !sim::ShapeOfCrash(*report.violation).empty();
+    const bool has_symptom = report.programs || !report.violation->details.signature.empty();
     if (!has_symptom && !results_.WouldShrink(kind, "")) return only_count();
     const absl::StatusOr<Experiment> drawn = ForSeed(target.experiment, report.seed);
     if (!drawn.ok()) return drawn.status();

@@ -5,7 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/programs.h"
 #include "sim/fault.h"
-#include "sim/node_crash.h"
+#include "tools/fuzzing/stored_signature.h"
 #include "tools/shrinking/signature.h"
 
 namespace tools {
@@ -27,14 +27,11 @@ const char* HarshestFault(const scenarios::SeedFile& file) {
 
 std::string SymptomOf(const scenarios::SeedFile& file) {
   const auto& cluster = file.scenario().cluster();
-  const sim::Violation violation{file.expected().monitor(), 0, {}, {}, file.expected().explanation()};
-  if (!scenarios::HasPrograms(file.scenario())) {
-    const std::string crash = sim::ShapeOfCrash(violation);
-    return crash.empty() ? "" : absl::StrCat(cluster.protocol(), ": ", crash);
-  }
-  const std::string program = scenarios::NameOfProgram(cluster.programs(0)), &monitor = file.expected().monitor();
-  const std::string signature = SignatureOf(violation);
-  if (signature != monitor) return absl::StrCat(program, ": ", signature);
+  const std::string &monitor = file.expected().monitor(), signature = StoredSignatureOf(file.expected());
+  if (!scenarios::HasPrograms(file.scenario()))
+    return signature.empty() ? "" : absl::StrCat(cluster.protocol(), ": ", signature);
+  const std::string program = scenarios::NameOfProgram(cluster.programs(0));
+  if (!signature.empty()) return absl::StrCat(program, ": ", monitor, ": ", signature);
   return absl::StrCat(program, ": ", JudgesReads(monitor) ? "wrong read" : monitor,
                       scenarios::MembersOf(cluster) == 1 ? " in one node" : " in a cluster", HarshestFault(file));
 }

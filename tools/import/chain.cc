@@ -109,8 +109,8 @@ class Tree {
     if (edge.certain || !edge.route.delivers || (edge.to == nullptr && edge.route.exporter.balances())) return;
     const char* backend = hops_[place].exits.size() == 1 ? "the backend" : "another backend";
     findings_.Assumed(edge.route.exporter.config.where,
-                      absl::StrCat("sends to ", edge.to == nullptr ? backend : edge.to->name, " (--link ",
-                                   edge.from->name, "=TIER)"));
+                      absl::StrCat("sends to ", edge.to == nullptr ? backend : edge.to->name),
+                      "--link " + edge.from->name + "=TIER");
   }
 
   // The edges of all levels, if `first` is the first level of a failover and each level is one exporter to a backend.
@@ -168,16 +168,13 @@ class Tree {
     const unsigned risks = edge.wanted ? kRiskWithoutFault : kNoRisk;  // an option may exclude it on purpose
     for (const Component& pipeline : edge.route.pipelines) {
       if (HasId(hop->route.pipelines, pipeline.id)) continue;
-      return findings_.NotModelled(pipeline.config.where,
-                                   absl::StrCat("its route to ", SafeName(exporter.id),
-                                                " is left out, and the others get all spans (--pipeline ", name, "=",
-                                                SafeName(pipeline.id), ")"),
-                                   risks);
+      return findings_.NotModelled(
+          pipeline.config.where,
+          absl::StrCat("its route to ", SafeName(exporter.id), " is left out, and the others get all spans"), risks,
+          absl::StrCat("--pipeline ", name, "=", SafeName(pipeline.id)));
     }
-    findings_.NotModelled(exporter.config.where,
-                          absl::StrCat("is left out, but it also takes memory and may refuse spans (--exporter ", name,
-                                       "=", SafeName(exporter.id), ")"),
-                          risks);
+    findings_.NotModelled(exporter.config.where, "is left out, but it also takes memory and may refuse spans", risks,
+                          absl::StrCat("--exporter ", name, "=", SafeName(exporter.id)));
   }
 
   Links links_;

@@ -33,7 +33,9 @@ std::string InBaseTen(std::string text) {
 
 }  // namespace
 
-void Findings::Note(std::vector<ImportNote>& list, const YamlKey& where, const std::string& text, unsigned risks) {
+void Findings::Note(std::vector<ImportNote>& list, const YamlKey& where, const std::string& plain, unsigned risks,
+                    const std::string& option) {
+  const std::string text = option.empty() ? plain : plain + " (" + option + ")";
   constexpr std::size_t kMostNotes = 2000;
   if (list.size() == kMostNotes) return Error({}, "more than 2000 notes: import fewer files");
   for (const ImportNote& old : list) {
@@ -41,7 +43,7 @@ void Findings::Note(std::vector<ImportNote>& list, const YamlKey& where, const s
         old.tier == tier && old.text == text)
       return;
   }
-  list.push_back({tier, where, scenarios::Printable(text), risks});
+  list.push_back({tier, where, scenarios::Printable(text), risks, scenarios::Printable(plain)});
 }
 
 void Findings::Error(const YamlKey& where, const std::string& text) {
@@ -61,7 +63,7 @@ bool Findings::Has(const Cursor& at, Yaml::Kind kind, const std::string& wanted)
     return false;
   }
   if (!at.value->defaulted.empty())
-    Assumed(at.where, "the variable's default (--env " + at.value->defaulted + "=VALUE)");
+    Assumed(at.where, "the variable's default", "--env " + at.value->defaulted + "=VALUE");
   return true;
 }
 

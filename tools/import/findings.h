@@ -22,10 +22,14 @@ class Findings {
 
   void Modelled(const YamlKey& where, const std::string& text) { Note(result.modelled, where, text); }
   void Ignored(const YamlKey& where, const std::string& text) { Note(result.ignored, where, text); }
-  void NotModelled(const YamlKey& where, const std::string& text, unsigned risks = kRiskWithoutFault) {
-    Note(result.not_modelled, where, text, risks);
+  void NotModelled(const YamlKey& where, const std::string& text, unsigned risks = kRiskWithoutFault,
+                   const std::string& option = "") {
+    Note(result.not_modelled, where, text, risks, option);
   }
-  void Assumed(const YamlKey& where, const std::string& text) { Note(result.assumed, where, text); }
+  // `option` changes the assumption, and follows the text in parentheses.
+  void Assumed(const YamlKey& where, const std::string& text, const std::string& option = "") {
+    Note(result.assumed, where, text, kNoRisk, option);
+  }
   void Error(const YamlKey& where, const std::string& text);
   void Error(const absl::Status& status) { Error({}, std::string(status.message())); }
 
@@ -44,7 +48,8 @@ class Findings {
   bool Has(const Cursor& at, Yaml::Kind kind, const std::string& wanted);
 
  private:
-  void Note(std::vector<ImportNote>& list, const YamlKey& where, const std::string& text, unsigned risks = kNoRisk);
+  void Note(std::vector<ImportNote>& list, const YamlKey& where, const std::string& text, unsigned risks = kNoRisk,
+            const std::string& option = "");
   std::optional<std::uint64_t> Number(const Cursor& at, int decimals);
 
   std::vector<std::string> errors_;

@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
 #include "protocols/core/facts/tier_facts.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/load.h"
@@ -13,14 +12,22 @@
 namespace tools {
 namespace {
 
-// The loader writes "FILE:LINE:COLUMN: PATH: PROBLEM". The user has not seen that file, and needs the YAML key.
-void ReportAtKeys(const absl::Status& refusal, importing::Findings& findings) {
-  for (const absl::string_view line : absl::StrSplit(refusal.message(), '\n')) {
-    std::vector<std::string> parts = absl::StrSplit(line, absl::MaxSplits(": ", 2));
-    parts.resize(3);
-    const std::optional<YamlKey> key = findings.result.KeyOf(parts[1]);
-    findings.Error(key.value_or(YamlKey{}), key ? parts[2] : std::string(line));
+// The user has not seen the scenario, so a problem is reported at its YAML key.
+std::optional<scenarios::Scenario> Loaded(const std::string& text, importing::Findings& findings) {
+  const scenarios::Origin origin{.name = "imported", .file = "the scenario", .folder = ""};
+  std::vector<std::pair<std::string, std::string>> problems;
+  scenarios::Scenario proto;
+  scenarios::Locations where{.file = origin.file, .where = {}, .problems = &problems};
+  absl::Status status = scenarios::ParseText(text, origin.file, proto, where);
+  if (status.ok()) {
+    absl::StatusOr<scenarios::LoadedScenario> loaded = scenarios::Resolve(std::move(proto), where, origin, "");
+    if (loaded.ok()) return std::move(loaded->proto);
+    status = loaded.status();
   }
+  if (problems.empty()) findings.Error(status);
+  for (const auto& [path, problem] : problems)
+    findings.Error(findings.result.KeyOf(path).value_or(YamlKey{.key = path}), problem);
+  return std::nullopt;
 }
 
 // Returns whether the loader added a note.
@@ -28,21 +35,18 @@ bool CheckWithLoader(importing::Findings& findings) {
   const Imported& result = findings.result;
   if (result.scenario.size() > scenarios::kMostScenarioBytes) findings.Error({}, "the scenario would exceed 1 MiB");
   if (!findings.ok()) return false;
-  const auto loaded =
-      scenarios::ParseScenario(result.scenario, {.name = "imported", .file = "the scenario", .folder = ""});
-  if (!loaded.ok()) {
-    ReportAtKeys(loaded.status(), findings);
-    return false;
-  }
-  const auto unused = scenarios::UnusedTierSettings(loaded->proto);
-  for (const auto& [path, text] : unused) {
+  const std::optional<scenarios::Scenario> scenario = Loaded(result.scenario, findings);
+  if (!scenario) return false;
+  using Kind = scenarios::TierNote::Kind;
+  const auto unused = scenarios::UnusedTierSettings(*scenario);
+  for (const auto& [path, text, kind] : unused) {
     for (std::size_t place = 0; place < result.tiers.size(); ++place) {
       if (path.starts_with(absl::StrCat("traces.tiers[", place, "]"))) findings.tier = result.tiers[place];
     }
     const YamlKey key = result.KeyOf(path).value_or(YamlKey{.key = path});
-    if (text.starts_with("is not modelled")) {
+    if (kind == Kind::kNotModelled) {
       findings.NotModelled(key, text);
-    } else if (!text.starts_with("has no effect")) {
+    } else if (kind == Kind::kRunsDifferently) {
       findings.Modelled(key, text);
     } else if (key.written) {
       findings.Ignored(key, text);

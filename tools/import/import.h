@@ -67,7 +67,8 @@ struct ImportNote {
   std::string tier;  // empty: the whole scenario
   YamlKey where;     // may be empty
   std::string text;
-  unsigned risks = kNoRisk;  // ImportRisk
+  unsigned risks = kNoRisk;      // ImportRisk
+  std::string without_option{};  // the text without its advice, such as "(--rate N)"
 };
 
 // "gateway.yaml:12: processors.filter: TEXT", on one line.

@@ -63,7 +63,7 @@ class PolicyWriter {
     tiers_.guessed_policies.push_back(name);
     const std::string option = "--matches " + name + "=SHARE";
     const std::optional<std::string> given = OptionFor(options_.matches, name);
-    if (!given) findings_.Assumed(settings.from.where, "10% of the traces meet its condition (" + option + ")");
+    if (!given) findings_.Assumed(settings.from.where, "10% of the traces meet its condition", option);
     settings.Set("matches", InQuotes(ShareOption("--matches", given.value_or("10%"), findings_)), {.key = option});
     settings.Flags("invert_match");
     for (const std::string& key : SplitWords(

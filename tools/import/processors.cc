@@ -20,7 +20,7 @@ void NoteOtherProcessor(const Component& processor, Findings& findings) {
             "k8s_attributes k8s_tagger resourcedetection resource_detection gen_ai_normalizer")) {
     findings.Ignored(where, "only edits spans");
   } else if (Among(processor.type, "filter probabilistic_sampler")) {
-    findings.NotModelled(where, "drops spans, but here all pass: give --rate without the dropped spans", kNoRisk);
+    findings.NotModelled(where, "drops spans, but here all pass", kNoRisk, "give --rate without the dropped spans");
   } else {
     findings.NotModelled(where, "an unknown processor, which may hold or drop spans; here all pass at once");
   }

@@ -85,8 +85,7 @@ void LinkRunning(const std::vector<Collector>& collectors, const std::vector<Run
 // The scenario of the programs gives the load and the links, and its user has no options of `import`.
 void KeepNotesOnTiers(std::vector<ImportNote>& notes) {
   std::erase_if(notes, [](const ImportNote& note) { return note.tier.empty(); });
-  for (ImportNote& note : notes)
-    note.text.resize(std::min({note.text.size(), note.text.find(" (--"), note.text.find(": give --")}));
+  for (ImportNote& note : notes) note.text = note.without_option;
 }
 
 }  // namespace

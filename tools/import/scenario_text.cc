@@ -28,12 +28,12 @@ Field LoadField(const Tiers& tiers, const ImportOptions& options, Findings& find
   };
   const auto count = [&](const char* field, const char* option, std::optional<std::uint64_t> given, std::uint64_t usual,
                          const char* unit) {
-    if (!given) findings.Assumed({}, absl::StrCat(usual, unit, " (", option, " N)"));
+    if (!given) findings.Assumed({}, absl::StrCat(usual, unit), absl::StrCat(option, " N"));
     add(field, std::to_string(given.value_or(usual)), option);
     return given.value_or(usual);
   };
   const auto share = [&](const char* field, const char* option, const std::string& given, const std::string& verb) {
-    if (given.empty()) findings.Assumed({}, absl::StrCat("1% of the traces ", verb, " (", option, " SHARE)"));
+    if (given.empty()) findings.Assumed({}, absl::StrCat("1% of the traces ", verb), absl::StrCat(option, " SHARE"));
     add(field, InQuotes(ShareOption(option, given.empty() ? "1%" : given, findings)), option);
   };
   findings.result.rate = count("spans_per_second", "--rate", options.rate, 1000, " spans a second");
@@ -66,8 +66,8 @@ std::string ScenarioText(const Tiers& tiers, const ImportOptions& options, Findi
   traces.fields.push_back(LoadField(tiers, options, findings));
   traces.Add("exporter", "", "of each application").Add("like", InQuotes("sdk"));
   for (const Field& tier : tiers.fields) traces.fields.push_back(tier);
-  findings.Assumed({}, "links take 200us..1ms, and the backend answers at once (the scenario's cluster.exports)");
-  findings.Assumed({}, "the backend takes requests of 4 MiB by gRPC, 20 MiB by HTTP (the scenario's traces.backend)");
+  findings.Assumed({}, "links take 200us..1ms, and the backend answers at once", "the scenario's cluster.exports");
+  findings.Assumed({}, "the backend takes requests of 4 MiB by gRPC, 20 MiB by HTTP", "the scenario's traces.backend");
   const core::Duration waits =
       std::min<core::Duration>(std::chrono::ceil<std::chrono::seconds>(tiers.waits), minutes(600));
   const Imported& result = findings.result;

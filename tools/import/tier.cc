@@ -44,7 +44,7 @@ struct TierWriter {
     return {.key = absl::StrCat(option, " ", hop.name, "=", value)};
   }
   void Assume(const std::string& text, const YamlKey& option) const {
-    findings.Assumed({}, absl::StrCat(hop.name, " ", text, " (", option.key, ")"));
+    findings.Assumed({}, absl::StrCat(hop.name, " ", text), option.key);
   }
   [[nodiscard]] std::string Kind() const { return Given(options.kind).value_or(collector.kind); }
   [[nodiscard]] Cursor Resolver() const { return sender.balances() ? sender.config["resolver"] : Cursor{}; }

@@ -26,11 +26,11 @@ std::string TitleOf(const sim::Timeline::Event& event) {
   using Kind = sim::Timeline::Kind;
   if (event.kind == Kind::kSync) return "sync";
   if (event.kind == Kind::kRequest) return "request";
-  const std::string& line = event.lines.front();
-  std::size_t begin = 0;
-  if (event.kind == Kind::kDelivery) begin = line.find(": ") + 2;
-  if (event.kind == Kind::kTimer || event.kind == Kind::kTimeout) begin = line.find(' ') + 1;
-  std::string title = line.substr(begin, line.find_first_of("{[,", begin) - begin);
+  if (event.kind == Kind::kTimeout) return "times out";
+  std::string title = event.lines.front();
+  if (!event.entries.empty() && event.kind == Kind::kDelivery) title = event.entries.front().content;
+  if (!event.entries.empty() && event.kind == Kind::kTimer) title = "timer " + event.entries.front().content;
+  title.resize(std::min(title.size(), title.find_first_of("{[,")));
   if (title.ends_with(' ')) title.pop_back();
   return title.empty() ? "message" : title;
 }

@@ -8,6 +8,7 @@
 #include "protocols/core/text.h"
 #include "scenarios/format/text.h"
 #include "tools/binding/registries.h"
+#include "tools/experiments/confirmation.h"
 #include "tools/experiments/twin.h"
 #include "tools/pictures/pipeline.h"
 #include "tools/pictures/story_picture.h"
@@ -26,7 +27,11 @@ constexpr std::uint64_t kMostEventsWithTwin = 50'000;
 
 void MakeDisplayable(Timeline& timeline) {
   for (Timeline::Event& event : timeline.events) {
-    for (std::string& line : event.lines) line = Displayable(InWords(line));
+    for (std::size_t i = 0; i < event.entries.size(); ++i) {
+      sim::Entry& entry = event.entries[i];
+      event.lines[i] = Displayable(sim::WordsOf(entry));
+      entry.content = Displayable(std::move(entry.content));
+    }
   }
   for (Timeline::Packet& packet : timeline.packets) packet.text = Displayable(std::move(packet.text));
   for (Timeline::State& state : timeline.states) state.name = Displayable(state.name);
@@ -73,8 +78,8 @@ RequestPlaces PlacesOfRequests(const Timeline& timeline) {
 std::vector<std::string> TextsOfRequests(const Timeline& timeline, const consistency::History& history) {
   std::vector<std::string> texts;
   for (const Timeline::Request& request : timeline.requests) {
-    const std::string& line = timeline.events[request.during.begin].lines.front();
-    texts.push_back(line.substr(line.find(' ') + 1));
+    const sim::Entry& asked = timeline.events[request.during.begin].entries.front();
+    texts.push_back(core::Texts("asks ", asked.node, " ") + asked.content);
   }
   const RequestPlaces places = PlacesOfRequests(timeline);
   for (const consistency::Operation& operation : history.operations) {
@@ -278,8 +283,8 @@ std::string Displayable(std::string text) {
 }
 
 absl::Status TwoDigestsError(std::uint64_t seed) {
-  return absl::DataLossError("not deterministic: seed " + std::to_string(seed) +
-                             " gave two digests; `run` names the first event that differs");
+  return NotDeterministicError("seed " + std::to_string(seed) +
+                               " gave two digests; `run` names the first event that differs");
 }
 
 std::string PicturedRun::NameOf(Timeline::Endpoint endpoint) const {
@@ -294,11 +299,7 @@ std::string PicturedRun::TextOf(const Timeline::Fault& fault) const {
   return Displayable(text);
 }
 
-std::string PicturedRun::TextOf(const Timeline::Packet& packet) const {
-  if (packet.fate != Timeline::Fate::kDelivered) return packet.text;
-  const std::string& line = timeline.events[packet.delivered].lines.front();  // "n1 hears from n0: Vote{t1}"
-  return line.substr(line.find(": ") + 2);
-}
+std::string PicturedRun::TextOf(const Timeline::Packet& packet) const { return ContentOf(timeline, packet); }
 
 absl::StatusOr<Picture> Depict(const Experiment& experiment, std::uint64_t seed, const PictureOptions& options) {
   const absl::StatusOr<Experiment> drawn = ForSeed(experiment, seed);

@@ -165,7 +165,7 @@ class StoryDrawing {
       const int to = row->first == &line ? row->second : row->second - kRow / 2;
       if (to > from) Path(behind_, look, x_[lane], std::exchange(from, to), absl::StrCat("V", to));
       look = line.kind == Kind::kStop ? "lane down" : "lane up";
-      if (line.text == "becomes leader") look = "leader";
+      if (line.detail == story::Detail::kLeads) look = "leader";
     }
     Path(behind_, look, x_[lane], from, absl::StrCat("V", y_ - kRow / 2));
   }

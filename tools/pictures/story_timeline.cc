@@ -10,6 +10,11 @@
 namespace tools {
 namespace {
 
+void AddEntry(sim::Entry entry, sim::Timeline::Event& event) {
+  event.lines.push_back(sim::WordsOf(entry));
+  event.entries.push_back(std::move(entry));
+}
+
 // Keeps the packets of the story's lines, and the requests and replies that cross the network.
 void RetellPackets(const story::Story& story, PicturedRun& run) {
   sim::Timeline& timeline = run.timeline;
@@ -21,15 +26,20 @@ void RetellPackets(const story::Story& story, PicturedRun& run) {
   for (const story::Line& line : story.lines) {
     if (line.packet) labels[*line.packet] = Displayable(line.label);
   }
-  for (sim::Timeline::Event& event : timeline.events) event.lines.clear();
-  timeline.events.front().lines = {"the run starts"};
+  for (sim::Timeline::Event& event : timeline.events) {
+    event.lines.clear();
+    event.entries.clear();
+  }
+  AddEntry({sim::Entry::Kind::kRunStarts}, timeline.events.front());
   auto label = labels.begin();
   for (sim::Timeline::Packet& packet : std::exchange(timeline.packets, {})) {
     packet.text = std::move(*label++);
     if (packet.text.empty()) continue;
     if (packet.fate == sim::Timeline::Fate::kDelivered) {
-      timeline.events[packet.delivered].lines = {story.NameOf(packet.to) + " hears from " + story.NameOf(packet.from) +
-                                                 ": " + std::exchange(packet.text, "")};
+      sim::Timeline::Event& event = timeline.events[packet.delivered];
+      event.lines = {story.NameOf(packet.to) + " hears from " + story.NameOf(packet.from) + ": " + packet.text};
+      event.entries = {{sim::Entry::Kind::kMessage, core::NodeId{packet.to}, core::NodeId{packet.from}}};
+      event.entries.front().content = std::exchange(packet.text, "");
     }
     timeline.packets.push_back(std::move(packet));
   }
@@ -87,7 +97,7 @@ void VisitEventNumbers(PicturedRun& run, absl::FunctionRef<void(std::uint64_t&)>
 void DropSilentEvents(PicturedRun& run) {
   std::vector<sim::Timeline::Event> events = std::exchange(run.timeline.events, {});
   VisitEventNumbers(run, [&](std::uint64_t& event) {
-    if (events[event].lines.empty()) events[event].lines = {"time passes"};
+    if (events[event].lines.empty()) AddEntry({.content = "time passes"}, events[event]);
   });
   for (std::uint64_t number = 0; number < events.size(); ++number) {
     if (events[number].lines.empty()) continue;
@@ -111,7 +121,7 @@ void Retell(std::shared_ptr<const story::Story> told, PicturedRun& run) {
   }
   for (const story::Line& line : story.lines) {
     sim::Timeline::Event& event = run.timeline.events[line.event];
-    event.lines.push_back(Displayable(story.Brief(line)));
+    AddEntry({.content = Displayable(story.Brief(line))}, event);
     if (line.kind == story::Kind::kSynced && event.kind == Kind::kOther) event.kind = Kind::kSync;
   }
   if (run.violation && std::ranges::count(run.steps, run.violation->event) == 0)

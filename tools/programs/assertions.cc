@@ -111,11 +111,14 @@ struct AssertionReader::Assertion {
   [[nodiscard]] bool has_condition() const { return kind != "reachable" && kind != "unreachable"; }
   [[nodiscard]] bool holds() const { return has_condition() ? condition == "true" : kind == "reachable"; }
 
-  [[nodiscard]] std::string FailureText() const {
+  // Stored causes are named after it, so its words never change.
+  [[nodiscard]] std::string Signature() const {
     return absl::StrCat(has_condition() ? "fails its assertion \"" : "reaches the unreachable \"",
                         Excerpt(name, kLongestAssertionText), "\"", location.empty() ? "" : " in ",
-                        Excerpt(location, kLongestAssertionText),
-                        details.empty() ? "" : "; details: ", Excerpt(details, kLongestAssertionText));
+                        Excerpt(location, kLongestAssertionText));
+  }
+  [[nodiscard]] std::string FailureText() const {
+    return absl::StrCat(Signature(), details.empty() ? "" : "; details: ", Excerpt(details, kLongestAssertionText));
   }
 };
 
@@ -153,8 +156,8 @@ void AssertionReader::Count(const Assertion& assertion) {
     count.runs = 1;
     if (++count.held == 1 && assertion.kind.starts_with("always")) host_.Announce(facts::AssertionHeld{});
   } else if (++count.failed == 1 && assertion.kind != "sometimes") {
-    host_.Log(assertion.FailureText());
-    host_.Announce(facts::AssertionFailed{node_, assertion.FailureText()});
+    host_.Log(acts::Other{assertion.FailureText()});
+    host_.Fail(facts::AssertionFailed{node_, assertion.FailureText()}, {.signature = assertion.Signature()});
   }
 }
 

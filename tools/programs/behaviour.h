@@ -10,8 +10,10 @@
 #include <string>
 #include <string_view>
 
+#include "protocols/core/details.h"
 #include "protocols/core/env.h"
 #include "sim/programs/machine.h"
+#include "tools/programs/acts.h"
 #include "tools/programs/messages.h"
 
 namespace tools::programs {
@@ -40,8 +42,10 @@ class Host : public sim::programs::Hardware {
   virtual void Announce(Fact fact) = 0;
   virtual void Tell(const facts::Engine& fact) = 0;
 
-  // Adds to the node's log and to the recording. `event` follows the node's name: "starts".
-  virtual void Log(std::string_view event) = 0;
+  // Adds to the node's log and to the recording.
+  virtual void Log(const Act& act) = 0;
+  // Announces a failure. The violation that it causes gets the details.
+  virtual void Fail(Fact failure, core::Details details) = 0;
   // The end of the process's output, to append to an error.
   [[nodiscard]] virtual std::string LastOutput() const = 0;
 

@@ -36,6 +36,11 @@ bool ServesWithoutFaults(const Job& job) {
          });
 }
 
+bool IsFailure(const Fact& fact) {
+  return std::holds_alternative<facts::LibraryFailed>(fact) || std::holds_alternative<facts::RestartFailed>(fact) ||
+         std::holds_alternative<facts::AssertionFailed>(fact);
+}
+
 // Leaves the invariants of progress undecided if the run does not show that the programs are to blame.
 class ProgramsPanel : public Recording<invariants::Panel<Node>> {
  public:
@@ -46,6 +51,19 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
   void OnEngineFact(core::NodeId node, const facts::Engine& fact) {
     if (std::holds_alternative<facts::Closing>(fact)) cluster_.closing = true;
     Recording::OnEngineFact(node, fact);
+  }
+  // The facts of failures have only a sentence, so their details come from the cluster.
+  void OnFact(core::NodeId node, const Fact& fact) {
+    if (!IsFailure(fact) || cluster_.failures.empty()) return Recording::OnFact(node, fact);
+    std::vector<invariants::Monitor*> holding;
+    for (const auto& seat : seats()) {
+      if (seat.monitor->violation.empty()) holding.push_back(seat.monitor.get());
+    }
+    Recording::OnFact(node, fact);
+    for (invariants::Monitor* monitor : holding) {
+      if (!monitor->violation.empty()) monitor->details = cluster_.failures.front();
+    }
+    cluster_.failures.pop_front();
   }
   void AtEnd() {
     std::vector<std::string_view> progress = invariants::NamesWithAny(invariants::kOfHealedCore);

@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/tracing/json.h"
+#include "tools/programs/console.h"
 #include "tools/programs/final_reader.h"
 #include "tools/programs/program.h"
 #include "tools/programs/workload.h"
@@ -80,7 +81,8 @@ class ClientProgram final : public LineProgram {
 
   void OnRequest(core::RequestId id, const Request& request) override {
     if (current_ && host().now() - current_->asked >= StuckAfter(timeout_)) {
-      host().Log(absl::StrCat("is restarted: it has printed no result for operation ", current_->id.sequence));
+      host().Log(
+          acts::Other{absl::StrCat("is restarted: it has printed no result for operation ", current_->id.sequence)});
       Kill();
       Start();
     }
@@ -138,7 +140,7 @@ class ClientProgram final : public LineProgram {
     const bool has_read = result.type == Reply::Type::kOk && current_->request.function == facts::Operation::kRead;
     if (has_read && !result.has_value) Reject(line, R"(a read needs "value": a number, or null)");
     if (!has_read) result.value.reset();
-    if (!result.error.empty()) host().Log(absl::StrCat("ends operation ", *result.id, " with: ", result.error));
+    if (!result.error.empty()) host().Log(acts::EndsOperation{*result.id, Excerpt(result.error, kLongestRemark)});
     if (result.type == Reply::Type::kOk && current_->heard_from)
       host().Replied(*current_->heard_from, *current_->request.function);
     Reply reply{*result.type, result.value, current_->request.node, std::move(result.error)};

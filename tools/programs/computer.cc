@@ -83,7 +83,7 @@ void Computer::BeginStep() {
   if (std::exchange(faults().wiped, false) && machine != nullptr) {
     machine->WipeDisk();
     NoteDamage("a wiped disk");
-    Log("gets an empty disk");
+    Log(acts::Other{"gets an empty disk"});
   }
 
   const bool paused = physics.processes[node_].pauses > 0;
@@ -155,7 +155,7 @@ void Computer::Kill() {
   if (behaviour_->machine() != nullptr && behaviour_->machine()->running()) {
     has_run_ = has_run_ || now() > life_.began;
     NoteEnd("a kill");
-    LogEnd("is killed");
+    LogEnd(acts::IsKilled{});
   }
   behaviour_->Kill();
   life_.exit.reset();
@@ -171,8 +171,12 @@ void Computer::FailPower(sim::Keeps keeps) {
   losses_.lost += loss.lost;
   losses_.torn += loss.torn;
   if (std::exchange(disk_lied_, false) && loss.lost > 0) NoteDamage("a lying sync");
-  LogEnd(absl::StrCat("loses power, and ", loss.lost, " of ", loss.unsynced, " unsynced changes"));
-  for (const std::string& line : loss.lines) Log("disk: " + line);
+  LogEnd(acts::LosesPower{loss.lost, loss.unsynced});
+  for (sim::programs::LostChange change : loss.changes) {
+    change.path = Excerpt(change.path, kLongestRemark);
+    change.new_name = Excerpt(change.new_name, kLongestRemark);
+    Log(acts::Loses{std::move(change)});
+  }
 }
 
 void Computer::NoteDamage(std::string_view cause) {

@@ -7,6 +7,7 @@
 
 #include <array>
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <optional>
 #include <string>
@@ -46,9 +47,15 @@ class Computer final : public Host {
   void AddTo(const sim::programs::Capture& capture);
 
  private:
+  struct Failure {
+    std::string what;
+    LogExcerpt log{};
+    core::Details details{};
+  };
+
   // A process has crashed. If the command then fails too, the rules for that failure apply instead.
   struct CrashedProcess {
-    std::string failure;
+    Failure failure;
     core::TrueTime time{};
   };
 
@@ -67,10 +74,11 @@ class Computer final : public Host {
   // The starts since a process last outlived its probation.
   struct Restarts {
     std::string cause{};  // "a power failure at 4.2s"
+    core::Duration cause_at{};
     std::uint32_t failures = 0;
-    std::string unreported{};  // the first of them
-    bool unsteady = false;     // a process has ended by itself
-    bool hopeless = false;     // the run does not wait for another start
+    std::optional<Failure> unreported{};  // the first of them
+    bool unsteady = false;                // a process has ended by itself
+    bool hopeless = false;                // the run does not wait for another start
   };
 
   // --- computer.cc ---
@@ -102,7 +110,9 @@ class Computer final : public Host {
   void ExcuseFailure(std::string_view fault);
   [[nodiscard]] std::string FaultThatCutsOff() const;
   void NoteEnd(std::string_view cause);
-  void FailProbation(const std::string& failure);
+  void FailProbation(Failure failure);
+  // Returns the words for its fact, and keeps its details for the violation.
+  std::string Describe(Failure failure);
   void ReviewProbation();
   void EndProbation(TellFact tell);
   void ProcessCrashed(std::string_view executable, int signal) override;
@@ -123,10 +133,12 @@ class Computer final : public Host {
   void Answer(core::RequestId id, Reply reply) override;
   void Announce(Fact fact) override;
   void Tell(const facts::Engine& fact) override;
-  void Log(std::string_view event) override;
+  void Log(const Act& act) override;
+  void Fail(Fact failure, core::Details details) override;
   [[nodiscard]] std::string LastOutput() const override;
-  void LogEnd(std::string_view event);
-  void Record(std::string_view verb, std::string_view text) const;
+  void LogEnd(const Act& act);
+  // `act` is called only for a recording.
+  void Record(absl::FunctionRef<Act()> act) const;
 
   [[nodiscard]] std::uint32_t node() const override { return node_; }
   [[nodiscard]] const core::NodeContext& context() const override { return env_->node_context(); }
@@ -152,7 +164,7 @@ class Computer final : public Host {
   std::array<std::uint64_t, static_cast<std::size_t>(sim::programs::Topic::kDisk) + 1> draws_{};  // by topic
   sim::Disk disk_;  // decides the fate of syncs; each is one record
   sim::DiskCounts losses_;
-  std::string sync_text_;  // BeginSync records it, with the fate of the sync
+  sim::programs::FileAction sync_;  // BeginSync records it, with its fate
   bool disk_lied_ = false;
   std::string_view damage_;  // the fault that justifies every later failure
   Life life_;
@@ -182,6 +194,7 @@ struct Cluster {
   std::string unsupported{};
   absl::Status error{};
   Moments moments{};
+  std::deque<core::Details> failures{};  // of the failures that are announced, and that the invariants have yet to see
   std::vector<std::unique_ptr<Computer>> computers{};
 
   // --- export/taps.cc ---
@@ -189,8 +202,5 @@ struct Cluster {
   void EndCaptureIfDue();
   void EndCapture();
 };
-
-// "exits with status 3"
-std::string ExitText(sim::programs::Exit exit);
 
 }  // namespace tools::programs

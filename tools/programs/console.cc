@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "protocols/core/text.h"
@@ -51,13 +50,12 @@ void Console::Remark(std::string_view event, core::Duration now) {
   Add("-- ", event, now);
 }
 
-std::string Console::LastLines(std::size_t count, std::string_view mark) const {
-  std::string text;
+LogExcerpt Console::LastLines(std::size_t count) const {
+  LogExcerpt excerpt;
   const std::size_t first = lines_ - std::min(lines_, count);
-  if (!headline_.text.empty() && headline_.line < first)
-    text.append(mark).append(headline_.text).append(mark).append("...");
-  for (std::size_t line = first; line < lines_; ++line) text.append(mark).append(last_[line % kLastLines]);
-  return text;
+  if (headline_.line < first) excerpt.headline = headline_.text;
+  for (std::size_t line = first; line < lines_; ++line) excerpt.lines.push_back(last_[line % kLastLines]);
+  return excerpt;
 }
 
 std::string_view Console::last_line() const {
@@ -86,22 +84,9 @@ bool Console::HasPanicked(core::Duration now) const {
   return headline_.severity == Severity::kPanic && now - headline_.time <= kHeadlineLasts;
 }
 
-// The line is in lower case. The panics are those of Go, Python, Java and Rust. Frames of a stack are indented.
-Console::Severity Console::SeverityOf(std::string_view line) {
-  const auto has = [&](std::string_view word) { return line.find(word) != std::string_view::npos; };
-  for (const char* start : {"panic: ", "fatal error: ", "traceback (most recent", "exception in thread "}) {
-    if (line.starts_with(start)) return Severity::kPanic;
-  }
-  if (line.starts_with("thread '") && has(" panicked at ")) return Severity::kPanic;
-  if (line.starts_with(' ') || line.starts_with('\t')) return Severity::kNone;
-  if (has("panic") || has("fatal") || has("exception")) return Severity::kFatal;
-  return has("error") ? Severity::kError : Severity::kNone;
-}
-
 void Console::EndLine(std::string& line, core::Duration now, OnLine on_line) {
   std::string& printable = last_[lines_++ % kLastLines];
   printable = Excerpt(line, longest_line_);
-  absl::AsciiStrToLower(&line);
   const Severity severity = SeverityOf(line);
   if (now - headline_.time > kHeadlineLasts) headline_ = {};
   if (severity != Severity::kNone && severity >= headline_.severity) headline_ = {severity, printable, lines_ - 1, now};

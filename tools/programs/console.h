@@ -10,11 +10,15 @@
 
 #include "absl/functional/function_ref.h"
 #include "protocols/core/types.h"
+#include "tools/programs/log_lines.h"
 
 namespace tools::programs {
 
 // The first `most` bytes as one line that is safe in a terminal. "..." marks a cut.
 std::string Excerpt(std::string_view bytes, std::size_t most);
+
+// Of a program's text within a line that faultline writes.
+inline constexpr std::size_t kLongestRemark = 500;
 
 class Console {
  public:
@@ -28,9 +32,8 @@ class Console {
   // A line that faultline writes, such as "-- starts".
   void Remark(std::string_view event, core::Duration now);
 
-  // The last lines of output, each after `mark`. `count` is at most kLastLines. They follow the most
-  // telling line of the last second, since runtimes print a long stack after an error.
-  [[nodiscard]] std::string LastLines(std::size_t count, std::string_view mark) const;
+  // `count` is at most kLastLines. The headline is the most telling line of the last second.
+  [[nodiscard]] LogExcerpt LastLines(std::size_t count) const;
   void ForgetLastLines() {
     lines_ = 0;
     headline_ = {};
@@ -45,7 +48,6 @@ class Console {
   std::string TakeLongCopy();
 
  private:
-  enum class Severity : std::uint8_t { kNone, kError, kFatal, kPanic };
   struct Headline {
     Severity severity{};
     std::string text{};
@@ -53,7 +55,6 @@ class Console {
     core::Duration time{};
   };
 
-  static Severity SeverityOf(std::string_view line);
   void EndLine(std::string& line, core::Duration now, OnLine on_line);
   void Add(std::string_view mark, std::string_view line, core::Duration now);
 

@@ -1,6 +1,5 @@
 // A computer's devices: randomness, network card, disk and console, on top of the engine's physics.
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -27,8 +26,7 @@ void Computer::Send(std::uint32_t node, sim::programs::Packet packet) {
 // The recording shows whether a reply left before or after a write of the same event.
 void Computer::Post(std::uint32_t to, Message message) {
   const auto* packet = std::get_if<Packet>(&message);
-  if (packet == nullptr || packet->ConcernsProgram())
-    step_->control.Note([&] { return core::Texts(core::NodeId{node_}, " sends ", core::NodeId{to}, " ", message); });
+  if (packet == nullptr || packet->ConcernsProgram()) Record([&] { return SendOf(to, message); });
   env_->Send(core::NodeId{to}, std::move(message));
 }
 
@@ -46,14 +44,12 @@ sim::programs::SyncFate Computer::BeginSync() {
     NoteDamage("a failed sync");
     life_.excuse = damage_;
     life_.restart = faulty.errors.restart;
-    Log(sync_text_ + " that fails");
+    Log(acts::UsesFile{sync_, fate.kind});
   } else if (faulty.lying.on()) {
     fate.kind = Kind::kLies;
     disk_lied_ = true;
-    Record(sync_text_, " that persists nothing");
-  } else {
-    Record(sync_text_, "");
   }
+  if (fate.kind != Kind::kFails) Record([&] { return acts::UsesFile{sync_, fate.kind}; });
   faulty.errors.armed = disk_.errors.armed;
   return fate;
 }
@@ -83,7 +79,7 @@ void Computer::Exited(sim::programs::Exit exit) {
   life_.exit = exit;
   if (exit.code == 0 && exit.signal == 0 && Effects() == earlier_effects_) left_early_ = true;
   has_run_ = true;
-  LogEnd(ExitText(exit));
+  LogEnd(acts::Exits{exit});
 }
 
 bool Computer::runs() const { return step_->physics.processes[node_].up() && !paused_; }
@@ -104,36 +100,37 @@ void Computer::Announce(Fact fact) {
 
 void Computer::Tell(const facts::Engine& fact) { step_->control.Tell(core::NodeId{node_}, fact); }
 
-void Computer::Log(std::string_view event) {
-  constexpr std::size_t kLongestEvent = 500;
-  const std::string printable = Excerpt(event, kLongestEvent);
-  console_.Remark(printable, now().time_since_epoch());
-  Record("", printable);
+void Computer::Fail(Fact failure, core::Details details) {
+  cluster_.failures.push_back(std::move(details));
+  Announce(std::move(failure));
 }
 
-void Computer::LogEnd(std::string_view event) {
-  console_.Flush(now().time_since_epoch(), [this](const std::string& line) { Record("logs: ", line); });
-  Log(event);
+void Computer::Log(const Act& act) {
+  console_.Remark(WordsOf(act), now().time_since_epoch());
+  Record([&] { return act; });
 }
 
-void Computer::Record(std::string_view verb, std::string_view text) const {
-  step_->control.Note(
-      [&] { return absl::StrCat("n", node_, is_client() ? " (" + Name() + ") " : " ").append(verb).append(text); });
+void Computer::LogEnd(const Act& act) {
+  console_.Flush(now().time_since_epoch(),
+                 [this](const std::string& line) { Record([&] { return acts::Logs{line}; }); });
+  Log(act);
+}
+
+void Computer::Record(absl::FunctionRef<Act()> act) const {
+  step_->control.Record([&] {
+    Act done = act();
+    const bool names_client = is_client() && !std::holds_alternative<acts::Sends>(done);
+    std::string text = absl::StrCat("n", node_, names_client ? " (" + Name() + ") " : " ", WordsOf(done));
+    return sim::Entry{.kind = sim::Entry::Kind::kOfMachine,
+                      .node = core::NodeId{node_},
+                      .content = std::move(text),
+                      .detail = std::move(done)};
+  });
 }
 
 std::string Computer::LastOutput() const {
-  const std::string lines = console_.LastLines(Console::kLastLines, "\n    ");
+  const std::string lines = console_.LastLines(Console::kLastLines).Text("\n    ");
   return lines.empty() ? "; it logged nothing" : "; its log ends with:" + lines;
-}
-
-std::string ExitText(sim::programs::Exit exit) {
-  // The numbers of x86-64 Linux, from 1; see signal(7).
-  constexpr std::array kSignals{"HUP",  "INT",  "QUIT", "ILL",  "TRAP", "ABRT", "BUS", "FPE",
-                                "KILL", "USR1", "SEGV", "USR2", "PIPE", "ALRM", "TERM"};
-  const auto signal = static_cast<std::size_t>(exit.signal);
-  if (signal == 0) return absl::StrCat("exits with status ", exit.code);
-  if (signal > kSignals.size()) return absl::StrCat("dies of signal ", signal);
-  return absl::StrCat("dies of SIG", kSignals[signal - 1]);
 }
 
 }  // namespace tools::programs

@@ -7,6 +7,8 @@
 namespace tools::programs {
 namespace {
 
+constexpr std::size_t kShownBytesOfLine = 300;
+
 // A run of white space becomes one space, and a run of other unprintable bytes one dot.
 std::string LegibleExcerpt(std::string_view bytes) {
   constexpr std::size_t kLongest = 56;
@@ -38,9 +40,18 @@ void Packet::AppendTo(std::string& text) const {
   text += '}';
 }
 
-void Line::AppendTo(std::string& out) const {
-  constexpr std::size_t kShownBytes = 300;
-  out += "Line" + Excerpt(text, kShownBytes);
+void Line::AppendTo(std::string& out) const { out += "Line" + Excerpt(text, kShownBytesOfLine); }
+
+acts::Sends SendOf(std::uint32_t to, const Message& message) {
+  const std::string text = core::Text(message);
+  acts::Sends sends{to, text, text, std::nullopt};
+  if (const auto* line = std::get_if<Line>(&message)) sends.payload = Excerpt(line->text, kShownBytesOfLine);
+  if (const auto* packet = std::get_if<Packet>(&message)) {
+    const sim::programs::Packet& content = packet->content;
+    sends.payload = '"' + LegibleExcerpt(content.bytes) + '"';
+    sends.segment = {content.kind, content.from_port, content.to_port, content.bytes.size()};
+  }
+  return sends;
 }
 
 void Request::AppendTo(std::string& text) const {
@@ -53,9 +64,11 @@ void Request::AppendTo(std::string& text) const {
   }
 }
 
-void Reply::AppendTo(std::string& text) const {
+std::string Reply::Content() const {
   constexpr std::size_t kShownBytes = 200;
-  text += core::Text(type) + "{" + (value ? core::Text(*value) : Excerpt(error, kShownBytes)) + "}";
+  return value ? core::Text(*value) : Excerpt(error, kShownBytes);
 }
+
+void Reply::AppendTo(std::string& text) const { text += core::Text(type) + "{" + Content() + "}"; }
 
 }  // namespace tools::programs

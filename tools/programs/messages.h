@@ -15,6 +15,7 @@
 #include "protocols/core/facts/program_facts.h"
 #include "protocols/core/types.h"
 #include "sim/programs/packet.h"
+#include "tools/programs/acts.h"
 
 namespace tools::programs {
 
@@ -31,6 +32,7 @@ struct Line {
 };
 // A Packet is for the kernel. Other messages are for the process: they wait in a pause, and are lost while it is down.
 using Message = std::variant<Packet, collector::Call, Line>;
+acts::Sends SendOf(std::uint32_t to, const Message& message);
 
 // All timers but kKernel belong to the process, and end with it.
 struct Timer {
@@ -62,6 +64,8 @@ struct Reply {
 
   [[nodiscard]] bool ok() const { return type == Type::kOk; }
   [[nodiscard]] bool failed() const { return type == Type::kFail; }
+  // The value, or else the beginning of the error.
+  [[nodiscard]] std::string Content() const;
   void AppendTo(std::string& text) const;
 };
 

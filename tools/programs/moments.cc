@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_cat.h"
 #include "protocols/core/fingerprint.h"
 #include "sim/engine.h"
 #include "sim/pattern.h"
@@ -25,23 +24,6 @@ std::string PathInNodeFolder(std::string_view path) {
   if (path == kNodeFolder) return ".";
   if (path.starts_with(kNodeFolder) && path[kNodeFolder.size()] == '/') path.remove_prefix(kNodeFolder.size() + 1);
   return Excerpt(path, kLongestPath);
-}
-
-std::string FileActionText(const sim::programs::FileAction& file, const std::string& path) {
-  switch (file.action) {
-    case Action::kWrote:
-      return absl::StrCat("writes ", path, " ", file.offset, "..", file.offset + file.size);
-    case Action::kTruncated:
-      return absl::StrCat("resizes ", path, " to ", file.size);
-    case Action::kRenamed:
-      return absl::StrCat("renames ", PathInNodeFolder(file.old_path), " to ", path);
-    case Action::kCreated:
-      return "creates " + path;
-    case Action::kRemoved:
-      return "removes " + path;
-    default:
-      return "ends a sync of " + path;
-  }
 }
 
 std::optional<sim::Role> RoleInLine(const sim::programs::RolePatterns& roles, std::string_view line) {
@@ -82,10 +64,13 @@ void Computer::ObserveStart() {
 
 void Computer::Observe(const sim::programs::FileAction& file) {
   const std::string path = PathInNodeFolder(file.path);
+  const auto relative = [&] {
+    return sim::programs::FileAction{file.action, path, file.offset, file.size, PathInNodeFolder(file.old_path)};
+  };
   if (file.action == Action::kSyncBegan) {
-    sync_text_ = "begins a sync of " + path;
-  } else if (cluster_.setup.job.record) {
-    Record("", FileActionText(file, path));
+    sync_ = relative();
+  } else {
+    Record([&] { return acts::UsesFile{relative()}; });
   }
   if (!is_member()) return;
   Reach({.node = node_, .action = file.action, .text = path, .offset = file.offset, .size = file.size});
@@ -94,7 +79,7 @@ void Computer::Observe(const sim::programs::FileAction& file) {
 }
 
 void Computer::ObserveLine(const std::string& line) {
-  Record("logs: ", line);
+  Record([&] { return acts::Logs{line}; });
   if (!is_member()) return;
   Reach({.node = node_, .action = Action::kLogged, .text = line});
   if (cluster_.moments.CountAsRare(line)) Reach({.node = node_, .action = Action::kLoggedRarely, .text = line});
@@ -112,7 +97,7 @@ void Computer::TakeRole(sim::Role role, const std::string& line) {
   sim::Roles& roles = step_->physics.roles;
   const bool leads = role == sim::Role::kLeader, led = roles.leader == node_;
   if (std::exchange(life_.role, role) == role && leads == led) return;
-  Record("becomes ", sim::kRoleNames[static_cast<std::size_t>(role)]);
+  Record([&] { return acts::TakesRole{role}; });
   roles.candidate[node_] = role == sim::Role::kCandidate;
   if (led) roles.leader.reset();
   if (!leads) return;

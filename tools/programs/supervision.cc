@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/fault.h"
+#include "sim/pattern.h"
 #include "sim/time_bounds.h"
 #include "tools/programs/computer.h"
 
@@ -40,25 +41,35 @@ void Computer::Supervise(sim::programs::Exit exit) {
   const sim::Plan& plan = cluster_.setup.plan;
   const bool on_probation = std::exchange(life_.on_probation, false);
   if (life_.terminated) return NoteEnd("a shutdown");  // its window restarts it
-  if (is_client()) throw Misconfigured(ExitText(exit) + ", but a client must keep reading operations" + LastOutput());
+  const std::string exits = WordsOf(acts::Exits{exit});
+  if (is_client()) throw Misconfigured(exits + ", but a client must keep reading operations" + LastOutput());
   const bool ended_well = exit.code == 0 && exit.signal == 0;
   if (!ended_well || ServesClients(plan, node_)) crashed_process_.reset();
   if (ended_well && life_.excuse.empty() && !ServesClients(plan, node_)) return;
   step_->restart_after = life_.restart;
   if (!on_probation) NoteEnd("its own exit");
   if (!life_.excuse.empty()) return ExcuseFailure(life_.excuse);
-  if (IsStartingUp()) throw Misconfigured(ExitText(exit) + " at its first start, before any fault" + LastOutput());
+  if (IsStartingUp()) throw Misconfigured(exits + " at its first start, before any fault" + LastOutput());
 
   const bool gives_up = exit.signal == 0 && exit.code != 0 && !console_.HasPanicked(now().time_since_epoch());
   if (const std::string fault = gives_up ? FaultThatCutsOff() : ""; !fault.empty()) {
     restarts_.unsteady = true;
-    return Log("may have been cut off by " + fault + ", which justifies its exit");
+    return Log(acts::Other{"may have been cut off by " + fault + ", which justifies its exit"});
   }
-  const std::string lines = console_.LastLines(kQuotedLines, " | ");
-  const std::string failure = absl::StrCat(ExitText(exit), ended_well ? " although clients need it" : "",
-                                           lines.empty() ? "" : "; its log ends with", lines);
-  if (on_probation) return FailProbation(failure);
-  Announce(facts::LibraryFailed{failure});
+  Failure failure{exits + (ended_well ? " although clients need it" : ""),
+                  console_.LastLines(kQuotedLines),
+                  {.exit_status = StatusOf(exit)}};
+  if (on_probation) return FailProbation(std::move(failure));
+  Announce(facts::LibraryFailed{Describe(std::move(failure))});
+}
+
+std::string Computer::Describe(Failure failure) {
+  core::Details& details = cluster_.failures.emplace_back(std::move(failure.details));
+  details.nodes = {core::NodeId{node_}};
+  if (failure.log.lines.empty()) return failure.what;
+  details.signature = sim::ShapeOf(failure.log.FatalLine());
+  details.unquoted = Name() + " " + failure.what;
+  return failure.what + "; its log ends with" + failure.log.Text(" | ");
 }
 
 bool Computer::IsStartingUp() const {
@@ -90,17 +101,22 @@ std::string Computer::FaultThatCutsOff() const {
 
 void Computer::NoteEnd(std::string_view cause) {
   life_.on_probation = false;
-  if (!restarts_.unsteady) restarts_.cause = std::string(cause) + " at " + core::Text(now());
+  if (restarts_.unsteady) return;
+  restarts_.cause = std::string(cause) + " at " + core::Text(now());
+  restarts_.cause_at = now().time_since_epoch();
 }
 
 // The first failure tells most, since it may leave the files in a worse state.
-void Computer::FailProbation(const std::string& failure) {
+void Computer::FailProbation(Failure failure) {
   restarts_.unsteady = true;
-  if (++restarts_.failures == 1) restarts_.unreported = failure;
+  if (++restarts_.failures == 1) restarts_.unreported = std::move(failure);
   if (restarts_.failures != kTriesToRestart) return;
   restarts_.hopeless = true;
-  Announce(facts::RestartFailed{absl::StrCat("does not start again after ", restarts_.cause, ": in the first of ",
-                                             kTriesToRestart, " tries it ", std::exchange(restarts_.unreported, ""))});
+  Failure first = *std::exchange(restarts_.unreported, std::nullopt);
+  first.what = absl::StrCat("does not start again after ", restarts_.cause, ": in the first of ", kTriesToRestart,
+                            " tries it ", first.what);
+  first.details.cause_at = restarts_.cause_at;
+  Announce(facts::RestartFailed{Describe(std::move(first))});
 }
 
 void Computer::ReviewProbation() {
@@ -111,25 +127,27 @@ void Computer::ReviewProbation() {
 void Computer::ProcessCrashed(std::string_view executable, int signal) {
   if (step_ == nullptr || is_client() || life_.terminated || !life_.excuse.empty() || crashed_process_) return;
   const std::string name = Excerpt(executable.substr(executable.rfind('/') + 1), kLongestName);
-  crashed_process_ = {"has a process (" + name + ") that " + ExitText({.signal = signal}), now()};
+  crashed_process_ = {{"has a process (" + name + ") that " + WordsOf(acts::Exits{{.signal = signal}})}, now()};
 }
 
 void Computer::ReviewCrashedProcess() {
   if (!crashed_process_ || paused_ || now() - crashed_process_->time < kShortestWatch) return;
-  Log(crashed_process_->failure);
-  Announce(facts::LibraryFailed{std::exchange(crashed_process_, std::nullopt)->failure});
+  Log(acts::Other{crashed_process_->failure.what});
+  Announce(facts::LibraryFailed{Describe(std::exchange(crashed_process_, std::nullopt)->failure)});
 }
 
 void Computer::EndRun(TellFact tell) {
-  if (crashed_process_) tell(core::NodeId{node_}, facts::LibraryFailed{crashed_process_->failure});
+  if (crashed_process_) tell(core::NodeId{node_}, facts::LibraryFailed{Describe(crashed_process_->failure)});
   EndProbation(tell);
 }
 
 void Computer::EndProbation(TellFact tell) {
   const core::NodeId node{node_};
   if (std::exchange(life_.on_probation, false)) tell(node, facts::RestartSucceeded{});
-  if (!restarts_.unreported.empty())
-    tell(node, facts::LibraryFailed{"restarts after " + restarts_.cause + ", and " + restarts_.unreported});
+  if (std::optional<Failure>& failure = restarts_.unreported) {
+    failure->what = "restarts after " + restarts_.cause + ", and " + failure->what;
+    tell(node, facts::LibraryFailed{Describe(*failure)});
+  }
   restarts_ = {};
 }
 

@@ -27,14 +27,12 @@ constexpr Duration kRecentLandmark = std::chrono::milliseconds(100);
 constexpr std::ptrdiff_t kWritesOfALandmark = 4;
 // The storm outlasts the violation by this, since a smaller version may fail a little later.
 constexpr Duration kSpareTime = std::chrono::milliseconds(500);
-constexpr Duration kPrintedTimeUnit = std::chrono::microseconds(1);
 
-std::optional<std::uint32_t> NumberAfter(std::string_view word, std::string_view text) {
-  const std::size_t at = text.find(word);
-  if (at == text.npos) return std::nullopt;
+// A history names the key 3 "k3".
+std::uint32_t NumberOfKey(std::string_view name) {
   std::uint32_t number = 0;
-  const auto read = std::from_chars(text.data() + at + word.size(), text.data() + text.size(), number);
-  return read.ec == std::errc() ? std::optional(number) : std::nullopt;
+  if (name.starts_with('k')) std::from_chars(name.data() + 1, name.data() + name.size(), number);
+  return number;
 }
 
 scenarios::SeedFile FrameOf(scenarios::SeedFile file, const sim::Plan& plan, const sim::Report& report) {
@@ -60,7 +58,7 @@ void AddRequests(const sim::Report& report, const consistency::History& history,
     const consistency::Operation& seen = history.operations[i];
     const bool reads = seen.function == consistency::Function::kRead;
     request.operation = reads ? Request::Operation::kRead : Request::Operation::kWrite;
-    request.key = NumberAfter("k", history.keys[seen.key]).value_or(0);
+    request.key = NumberOfKey(history.keys[seen.key]);
     request.answered = seen.outcome == consistency::Outcome::kOk;
     request.violates = Duration{seen.returned_ns} == report.violation->time;
     if (request.answered) script.ready = std::min(script.ready, Duration{seen.returned_ns});
@@ -130,7 +128,7 @@ void FindInterruptedStep(const std::vector<Moment>& moments, Script& script) {
   for (const Moment& moment : moments) {
     if (core::NodeId{moment.node} != script.failed) continue;
     if (moment.action == Action::kStarted) {
-      if (moment.time + kPrintedTimeUnit >= script.doomed) break;
+      if (moment.time >= script.doomed) break;
       catches_up = moment.time > script.ready;
       steps.clear();
     } else if (moment.action == Action::kReplied) {
@@ -175,13 +173,6 @@ std::size_t DetailsOf(const Fault& fault) {
   return details + of_loss;
 }
 
-// From "n1 does not start again after a kill at 3.272857s: ...", which omits nanoseconds.
-Duration TimeOfCause(std::string_view explanation) {
-  const std::string_view cause = explanation.substr(0, explanation.find(':'));
-  const absl::StatusOr<Duration> time = core::ParseDuration(cause.substr(cause.rfind(' ') + 1));
-  return time.ok() ? *time + kPrintedTimeUnit : Duration::max();
-}
-
 }  // namespace
 
 bool Fault::is_crash() const {
@@ -207,10 +198,10 @@ Script ScriptOf(const scenarios::SeedFile& file, const sim::Plan& plan, const si
   const Duration enough = std::chrono::ceil<std::chrono::milliseconds>(violation.time + kSpareTime);
   Script script{FrameOf(file, plan, report), report.seed, std::min(plan.storm, enough)};
   if (JudgesReads(violation.monitor)) {
-    script.key = NumberAfter("key ", violation.explanation);
+    script.key = violation.details.key;
   } else if (violation.node && core::Number(*violation.node) < plan.nodes) {
     script.failed = violation.node;
-    if (violation.monitor == "restart") script.doomed = TimeOfCause(violation.explanation);
+    script.doomed = violation.details.cause_at.value_or(Duration::max());
   }
   AddRequests(report, history, script);
   script.elections = ElectionsOf(report);

@@ -3,43 +3,14 @@
 #include <chrono>
 #include <vector>
 
-#include "absl/strings/ascii.h"
-#include "absl/strings/str_split.h"
 #include "invariants/traits.h"
 #include "sim/fault.h"
-#include "sim/node_crash.h"
-#include "sim/pattern.h"
 
 namespace tools {
-namespace {
-
-// `quoted` is from Console::LastLines. Most of its lines tell of earlier work, which varies.
-std::string FatalLine(const std::string& quoted) {
-  const std::size_t gap = quoted.find(" | ... | ");
-  const std::vector<std::string> lines = absl::StrSplit(quoted.substr(0, gap), " | ");
-  // Python ends a traceback with the message, whereas other languages begin with it.
-  if (lines.back().starts_with("Traceback") && gap != quoted.npos) return quoted.substr(quoted.rfind(" | ") + 3);
-  for (const char* word : {"panic", "fatal", "exception"}) {
-    for (const std::string& line : lines) {
-      if (!line.starts_with(' ') && absl::AsciiStrToLower(line).find(word) != line.npos) return line;
-    }
-  }
-  return lines.back();
-}
-
-}  // namespace
 
 std::string SignatureOf(const sim::Violation& violation) {
-  constexpr std::string_view kBeforeLog = "; its log ends with | ";
-  const std::string& text = violation.explanation;
-  if (violation.monitor == "assertions") {
-    const std::size_t after_node = text.find(' ') + 1;
-    return violation.monitor + ": " + text.substr(after_node, text.find("; details: ") - after_node);
-  }
-  if (const std::string crash = sim::ShapeOfCrash(violation); !crash.empty()) return violation.monitor + ": " + crash;
-  const std::size_t log = text.find(kBeforeLog);
-  if (log == text.npos) return violation.monitor;
-  return violation.monitor + ": " + sim::ShapeOf(FatalLine(text.substr(log + kBeforeLog.size())));
+  const std::string& signature = violation.details.signature;
+  return signature.empty() ? violation.monitor : violation.monitor + ": " + signature;
 }
 
 bool JudgesReads(std::string_view monitor) { return invariants::HasTraits(monitor, invariants::kOfReadValues); }

@@ -50,12 +50,16 @@ Spelling Spell(const Subject& subject, const Setting& setting) {
   return spelling;
 }
 
-std::vector<std::string> Assumptions(const Subject& subject) {
+std::vector<std::string> Assumptions(const Subject& subject, bool with_options) {
   std::vector<std::string> lines;
   if (subject.imported) {
-    for (const ImportNote& note : subject.imported->assumed) lines.push_back(NoteText(note));
+    for (ImportNote note : subject.imported->assumed) {
+      if (!with_options) note.text = note.without_option;
+      lines.push_back(NoteText(note));
+    }
   }
-  lines.push_back("a stopped node is back after " + core::FormatDuration(subject.options.downtime) + " (--downtime)");
+  lines.push_back("a stopped node is back after " + core::FormatDuration(subject.options.downtime) +
+                  (with_options ? " (--downtime)" : ""));
   lines.push_back("a crash hits one node whose exports have stalled for " + core::FormatDuration(kStall));
   return lines;
 }

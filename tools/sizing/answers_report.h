@@ -29,7 +29,7 @@ struct Spelling {
 };
 Spelling Spell(const Subject& subject, const Setting& setting);
 
-std::vector<std::string> Assumptions(const Subject& subject);
+std::vector<std::string> Assumptions(const Subject& subject, bool with_options = true);
 std::vector<std::string> NotModelled(const Subject& subject);
 
 // "outage", "kill_gateway". The run of its cure has the ending kChangedRun.

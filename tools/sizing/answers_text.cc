@@ -178,15 +178,9 @@ class AnswersPage {
     return tier.name + ": " + label;
   }
 
-  // An assumption ends with its option in parentheses.
   void AddAssumptions() {
-    std::vector<std::string> lines = Assumptions(subject_);
-    if (!output_.verbose) {
-      for (std::string& line : lines) {
-        if (line.ends_with(')')) line = line.substr(0, line.rfind(" ("));
-      }
-      lines.emplace_back("--verbose names their options");
-    }
+    std::vector<std::string> lines = Assumptions(subject_, output_.verbose);
+    if (!output_.verbose) lines.emplace_back("--verbose names their options");
     AddLines("assumed", lines);
   }
 

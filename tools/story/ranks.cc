@@ -7,11 +7,15 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/strings/ascii.h"
-#include "tools/story/log_lines.h"
+#include "tools/programs/log_lines.h"
 #include "tools/story/story.h"
 
 namespace tools::story {
 namespace {
+
+using programs::Alarm;
+using programs::AlarmOf;
+using programs::IsIndented;
 
 struct Scores {
   int first;
@@ -43,11 +47,14 @@ using Test = absl::FunctionRef<bool(const Line&)>;
 
 bool Has(std::string_view text, std::string_view part) { return text.find(part) != std::string_view::npos; }
 bool IsAt(const Line& line, Lane lane) { return std::ranges::count(line.lanes, lane) > 0; }
-bool IsFault(const Line& line) { return line.kind == Kind::kStop || line.text.starts_with("fault begins"); }
+bool IsFault(const Line& line) {
+  return line.kind == Kind::kStop || (line.kind == Kind::kFault && line.detail != Detail::kEnd);
+}
 bool IsStorage(const Line& line) { return !line.file.empty() && line.kind != Kind::kLoss; }
 
-// Of the file with which the text ends.
-std::string_view NameIn(std::string_view text) { return text.substr(text.find_last_of("/ ") + 1); }
+std::string_view NameIn(std::string_view path) { return path.substr(path.rfind('/') + 1); }
+// The name that the line's file has afterwards.
+std::string_view NameAfter(const Line& line) { return NameIn(line.new_name.empty() ? line.file : line.new_name); }
 
 bool IsLegible(std::string_view data) {
   return 4 * static_cast<std::size_t>(std::ranges::count(data, '.')) < data.size();
@@ -74,11 +81,12 @@ class Ranker {
  private:
   // If the violation blames a failed process, the story is about that node, up to the first of its failures in a row.
   void FindFailure() {
-    const auto is_blamed = [&](Lane lane) { return violation_.starts_with(story_.NameOf(lane) + " "); };
+    const core::Details& details = story_.details;
+    const auto is_blamed = [&](Lane lane) { return std::ranges::count(details.nodes, core::NodeId{lane}) > 0; };
     for (const std::size_t at : Latest([&](const Line& line) {
            return line.kind == Kind::kStop && std::ranges::any_of(line.lanes, is_blamed);
          })) {
-      if (!lines_[at].failed || !Has(violation_, lines_[at].text)) return;
+      if (!lines_[at].failed || lines_[at].exit_status != details.exit_status) return;
       failed_ = lines_[at].lanes.front();
       end_ = at + 1;
     }
@@ -97,7 +105,7 @@ class Ranker {
 
   void RankService() {
     Places shown;
-    AddFirst(Latest([&](const Line& line) { return story_.Succeeds(line) && !line.text.starts_with("reads"); }), shown);
+    AddFirst(Latest([&](const Line& line) { return story_.Succeeds(line) && line.detail != Detail::kRead; }), shown);
     const std::size_t from = shown.empty() ? 0 : shown.front();
     std::set<std::string_view> errors;
     const auto fails_anew = [&](const Line& line) {
@@ -134,11 +142,11 @@ class Ranker {
     Places news, alarms;
     for (std::size_t at = 0; at < end_; ++at) {
       const Line& line = lines_[at];
-      if (line.kind != Kind::kLog || IsIndented(line)) continue;
+      if (line.kind != Kind::kLog || IsIndented(line.log)) continue;
       const std::size_t before = known.size();
-      for (const std::string_view word : FixedWordsOf(line.text)) known.insert(word);
+      for (const std::string_view word : programs::FixedWordsOf(line.log)) known.insert(word);
       if (at < normal || known.size() == before) continue;
-      if (AlarmOf(line.text) != Alarm::kNone) {
+      if (AlarmOf(line.log) != Alarm::kNone) {
         alarms.push_back(at);
       } else if (news.empty() || line.time - lines_[news.back()].time > std::chrono::milliseconds(50)) {
         news.push_back(at);  // the first of a burst
@@ -152,14 +160,14 @@ class Ranker {
   void RankLosses() {
     std::set<std::string_view> written, distinct;
     for (const std::size_t at : Latest([&](const Line& line) { return IsDuringWrite(line); }))
-      written.insert(NameIn(lines_[at].text));
+      written.insert(NameAfter(lines_[at]));
     Places losses = Nearest(Latest([](const Line& line) { return line.kind == Kind::kLoss; }));
     std::erase_if(losses,
                   [&](std::size_t at) { return !lines_[at].bytes && !distinct.insert(lines_[at].text).second; });
     Prefer(losses, [](const Line& line) { return line.bytes.has_value(); });
     // The program cared enough for these bytes to begin a sync.
-    Prefer(losses, [](const Line& line) { return line.remark.ends_with("sync not finished"); });
-    Prefer(losses, [&](const Line& line) { return written.contains(NameIn(line.text)) || IsInAlarm(line.file); });
+    Prefer(losses, [](const Line& line) { return line.detail == Detail::kUnfinishedSync; });
+    Prefer(losses, [&](const Line& line) { return written.contains(NameAfter(line)) || IsInAlarm(line.file); });
     Award(losses, kLosses);
   }
 
@@ -209,7 +217,7 @@ class Ranker {
       if (line.kind == Kind::kStop) std::erase_if(leaders, [&](Lane lane) { return IsAt(line, lane); });
       if (line.kind != Kind::kRole) continue;
       const Lane lane = line.lanes.front();
-      if (line.text.ends_with("leader") ? leaders.insert(lane).second : leaders.erase(lane) > 0) changes.push_back(at);
+      if (line.detail == Detail::kLeads ? leaders.insert(lane).second : leaders.erase(lane) > 0) changes.push_back(at);
     }
     Award(Nearest(changes), kLeaders);
   }
@@ -260,10 +268,10 @@ class Ranker {
     const Places starts =
         Latest([&](const Line& line) { return line.kind == Kind::kStart && IsAt(line, lane); }, 0, stop);
     Places words = WorstFirst(
-        Latest([&](const Line& line) { return line.kind == Kind::kLog && IsAt(line, lane) && !IsIndented(line); },
+        Latest([&](const Line& line) { return line.kind == Kind::kLog && IsAt(line, lane) && !IsIndented(line.log); },
                starts.empty() ? 0 : starts.front(), stop));
     // A stack trace may follow the message.
-    if (!words.empty() && AlarmOf(lines_[words.front()].text) == Alarm::kFatal)
+    if (!words.empty() && AlarmOf(lines_[words.front()].log) == Alarm::kFatal)
       std::erase_if(words, [&](std::size_t at) { return at > words.front(); });
     Award({stop}, kLastEvent);
     Award(words, kLastWords);
@@ -271,13 +279,11 @@ class Ranker {
 
   // --- tests ---
 
-  static bool IsIndented(const Line& log) { return log.text.size() == kLogs.size() || log.text[kLogs.size()] == ' '; }
-
   // During the proof's last acknowledged write.
   [[nodiscard]] bool IsDuringWrite(const Line& line) const {
     for (const std::size_t at : proof_) {
       const Line& request = lines_[at];
-      if (story_.Succeeds(request) && !request.text.starts_with("reads"))
+      if (story_.Succeeds(request) && request.detail != Detail::kRead)
         return &request < &line && &line < &lines_[*request.sequel];
     }
     return false;
@@ -286,7 +292,7 @@ class Ranker {
   [[nodiscard]] bool IsInAlarm(std::string_view file) const {
     const std::string_view name = NameIn(file);
     return std::ranges::any_of(alarms_,
-                               [&](std::size_t at) { return lines_[at].rank > 0 && Has(lines_[at].text, name); });
+                               [&](std::size_t at) { return lines_[at].rank > 0 && Has(lines_[at].log, name); });
   }
 
   // --- lists of candidates ---
@@ -317,7 +323,7 @@ class Ranker {
   }
 
   [[nodiscard]] Places WorstFirst(Places logs) const {
-    SortBy(logs, [](const Line& line) { return -static_cast<int>(AlarmOf(line.text)); });
+    SortBy(logs, [](const Line& line) { return -static_cast<int>(AlarmOf(line.log)); });
     return logs;
   }
 

@@ -1,108 +1,57 @@
-// Turns a timeline into a story's lines. Timers, deliveries and the engine's own bookkeeping give none.
-//
-// Only the beginning of a recorded line decides its kind. A program's text never stands there.
+// Turns a timeline's entries into a story's lines. Timers, deliveries and the engine's own bookkeeping give none.
 #include <algorithm>
-#include <array>
-#include <charconv>
+#include <any>
 #include <map>
 #include <set>
 #include <utility>
 
-#include "absl/strings/str_replace.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "sim/fault.h"
 #include "sim/observers/timeline.h"
 #include "sim/programs/report.h"
-#include "tools/story/log_lines.h"
+#include "tools/programs/messages.h"
 #include "tools/story/story.h"
 
 namespace tools::story {
 namespace {
 
 using sim::Timeline;
+namespace acts = programs::acts;
 
-// The unread rest of a recorded line.
-struct Cursor {
-  std::string_view rest;
+// Other lines say what these facts say.
+bool IsToldOtherwise(const programs::Fact& fact) {
+  const auto is_any = [&fact]<class... F>(F... /*types*/) { return (std::holds_alternative<F>(fact) || ...); };
+  return is_any(facts::LibraryFailed{}, facts::OperationCalled{}, facts::RestartSucceeded{}, facts::RestartFailed{},
+                facts::AssertionHeld{}, facts::AssertionFailed{}, facts::DiskBetrayed{});
+}
 
-  bool Skip(std::string_view prefix) {
-    if (!rest.starts_with(prefix)) return false;
-    rest.remove_prefix(prefix.size());
-    return true;
-  }
-  // Reads the prefix and a number, or nothing.
-  std::optional<std::uint64_t> Number(std::string_view prefix) {
-    if (!rest.starts_with(prefix)) return std::nullopt;
-    std::uint64_t number = 0;
-    const auto [end, error] = std::from_chars(rest.data() + prefix.size(), rest.data() + rest.size(), number);
-    if (error != std::errc()) return std::nullopt;
-    rest.remove_prefix(end - rest.data());
-    return number;
-  }
-  // Also skips the mark.
-  std::string Until(std::string_view mark) { return Take(rest.find(mark), mark); }
-  std::string UntilLast(std::string_view mark) { return Take(rest.rfind(mark), mark); }
-  std::string Take(std::size_t size, std::string_view mark) {
-    std::string taken(rest.substr(0, size));
-    rest.remove_prefix(taken.size());
-    Skip(mark);
-    return taken;
-  }
-  Bytes Range() { return {Number("").value_or(0), Number("..").value_or(0)}; }
-};
+// The lines of such a fault's victims say more.
+bool IsToldByItsStops(const Timeline::Fault& fault) {
+  const sim::FaultTraits& traits = sim::TraitsOf(fault.kind);
+  return traits.stop == sim::FaultTraits::Stop::kPowerFailure && !traits.loses_synced_data();
+}
 
-struct Verb {
-  std::string_view recorded;
-  std::optional<Kind> kind{};  // none: the story leaves the line out
-  std::string_view told{};     // replaces the line
-};
-constexpr auto kVerbs = std::to_array<Verb>({
-    {kLogs, Kind::kLog},
-    {"becomes ", Kind::kRole},
-    {"writes ", Kind::kWrite},
-    {"begins a sync of ", Kind::kSync},
-    {"ends a sync of ", Kind::kSynced},
-    {"creates ", Kind::kFile},
-    {"resizes ", Kind::kFile},
-    {"renames ", Kind::kFile},
-    {"removes ", Kind::kFile},
-    {"disk: ", Kind::kLoss},
-    {"announces LibraryStarted", Kind::kStart, "starts"},
-    {"loses power", Kind::kStop, "loses power"},
-    {"is killed", Kind::kStop},
-    {"exits ", Kind::kStop},
-    {"dies ", Kind::kStop},
-    {"receives a shutdown signal", Kind::kOther, "gets SIGTERM"},
-    {"announces Library"},
-    {"announces OperationCalled"},
-    {"announces Restart"},
-    {"announces Assertion"},
-    {"announces DiskBetrayed"},
-    {"timer "},
-    {"is down"},
-    {"stops"},
-    {"restarts"},
-    {"ends operation "},
-    {"", Kind::kOther},
-});
-
-// `in` follows the verb.
-void ReadFile(Cursor in, Line& line) {
-  if (line.kind == Kind::kWrite) {
-    line.file = in.UntilLast(" ");
-    line.text = "writes bytes " + std::string(in.rest) + " of " + line.file;
-    line.bytes = in.Range();
-  } else if (line.kind == Kind::kLoss) {
-    line.file = in.UntilLast(" loses ");
-    const std::string what = in.Skip("its ") ? "the " + in.Until(" to ") : std::string(in.rest);
-    line.text = "loses " + what + " of " + line.file;
-    if (what == in.rest && in.Skip("bytes ")) line.bytes = in.Range();
-    if (!in.rest.empty()) line.text.append(" to ").append(in.rest);
-  } else if (line.kind == Kind::kSync || line.kind == Kind::kSynced) {
-    line.failed = in.rest.ends_with(" that fails") || in.rest.ends_with(" that persists nothing");
-    line.file = line.failed ? in.UntilLast(" that ") : std::string(in.rest);
-    if (line.file == ".") line.text.replace(line.text.find('.'), 1, "its folder");
-  } else if (line.kind == Kind::kFile) {
-    line.file = in.UntilLast(" to ");
+void DescribeRequest(const programs::Request& request, Line& line) {
+  using Function = facts::OperationCalled::Function;
+  const auto& call = request.call;
+  line.key = call ? call->key : request.key;
+  line.value = call ? static_cast<std::uint64_t>(call->value) : request.value;
+  if (call ? call->function == Function::kRead : request.function == facts::Operation::kRead) {
+    line.detail = Detail::kRead;
+    line.text = absl::StrCat("reads key ", line.key);
+  } else if (call ? call->function == Function::kWrite : request.function.has_value()) {
+    line.detail = Detail::kWrite;
+    line.text = absl::StrCat("writes key ", line.key, " = ", line.value);
   }
+}
+
+// Empty: there is nothing to tell but the success.
+std::string ResultOf(const facts::OperationEnded& ended) {
+  using Outcome = facts::OperationEnded::Outcome;
+  if (ended.outcome != Outcome::kOk) return ended.outcome == Outcome::kMismatch ? "a mismatch" : "";
+  if (ended.values.size() > facts::OperationEnded::kMostShown) return absl::StrCat(ended.values.size(), " values");
+  return absl::StrJoin(ended.values, " ");
 }
 
 class LineReader {
@@ -124,7 +73,7 @@ class LineReader {
     for (; event_ < timeline_.events.size(); ++event_) {
       first_of_event_ = story_.lines.size();
       if (timeline_.events[event_].kind == Timeline::Kind::kFault) ReadFaults();
-      for (const std::string& text : timeline_.events[event_].lines) ReadLine({text});
+      for (const sim::Entry& entry : timeline_.events[event_].entries) ReadEntry(entry);
     }
     for (Line& line : story_.lines) {
       if (line.kind == Kind::kRequest) line.text += " at " + story_.NameOf(*line.peer);
@@ -140,63 +89,61 @@ class LineReader {
     std::string result{};        // of a Maelstrom operation, whose reply lacks it
   };
 
-  void ReadLine(Cursor in) {
-    if (const auto client = in.Number("c")) {
-      const auto lane = static_cast<Lane>(story_.nodes + *client);
-      const auto sequence = in.Number("#");
-      if (const auto node = in.Number(" asks n")) ReadRequest(lane, *sequence, static_cast<Lane>(*node), in);
-      if (in.Skip(" times out") && open_[lane]) AddResult(lane, "times out").failed = true;
-    } else if (const auto node = in.Number("n")) {
-      if (const auto asker = in.Number("->c")) return ReadResult(static_cast<Lane>(story_.nodes + *asker), in);
-      if (in.Number(" (c")) in.Skip(")");
-      if (const auto to = in.Number(" sends n"); to && in.Skip(" "))
-        return ReadMessage(static_cast<Lane>(*node), static_cast<Lane>(*to), in);
-      if (in.Number(" announces FinalValue{n")) return ReadFinalValue(static_cast<Lane>(*node), in);
-      if (Cursor fact = in; fact.Skip(" announces OperationEnded{") && KeepResult(fact)) return;
-      if (in.Skip(" ")) ReadAction(static_cast<Lane>(*node), in);
+  void ReadEntry(const sim::Entry& entry) {
+    using Of = sim::Entry::Kind;
+    const Lane node = core::Number(entry.node), client = LaneOf(entry.request);
+    if (entry.kind == Of::kAsks) {
+      open_[client] = {story_.lines.size(), entry.request.sequence};
+      Line& line = Add(Kind::kRequest, {client}, "requests " + entry.content);
+      line.peer = node;
+      DescribeRequest(std::any_cast<const programs::Request&>(entry.detail), line);
+    } else if (entry.kind == Of::kReply && IsAwaited(entry.request)) {
+      ReadReply(client, std::any_cast<const programs::Reply&>(entry.detail));
+    } else if (entry.kind == Of::kTimesOut && open_[client]) {
+      AddResult(client, "times out").failed = true;
+    } else if (entry.kind == Of::kGetsShutdownSignal) {
+      Add(Kind::kOther, {node}, "gets SIGTERM");
+    } else if (entry.kind == Of::kFact) {
+      ReadFact(node, std::any_cast<const programs::Fact&>(entry.detail), entry.content);
+    } else if (entry.kind == Of::kOfMachine) {
+      const auto& act = std::any_cast<const programs::Act&>(entry.detail);
+      const bool concerns_clients = std::holds_alternative<acts::Sends>(act) ||
+                                    std::holds_alternative<acts::Logs>(act) || std::holds_alternative<acts::Other>(act);
+      if (node < story_.nodes || concerns_clients) std::visit([&](const auto& one) { ReadAct(node, one); }, act);
     }
   }
 
-  void ReadRequest(Lane client, std::uint64_t sequence, Lane node, Cursor in) {
-    std::string text = "requests" + std::string(in.rest);
-    if (in.Skip(" Read{k") || in.Skip(" FinalRead{k")) text = "reads key " + in.Until("}");
-    if (in.Skip(" Write{k")) text = "writes key " + absl::StrReplaceAll(in.Until("}"), {{" ", " = "}});
-    open_[client] = {story_.lines.size(), sequence};
-    Add(Kind::kRequest, {client}, std::move(text)).peer = node;
+  // --- clients ---
+
+  [[nodiscard]] Lane LaneOf(core::RequestId id) const { return story_.nodes + core::Number(id.client); }
+
+  // False after a timeout.
+  [[nodiscard]] bool IsAwaited(core::RequestId id) const {
+    const Lane client = LaneOf(id);
+    return client < open_.size() && open_[client] && open_[client]->sequence == id.sequence;
   }
 
-  void ReadResult(Lane client, Cursor in) {
-    if (!open_[client] || in.Number("#") != open_[client]->sequence) return;  // it has timed out
+  void ReadReply(Lane client, const programs::Reply& reply) {
     const Line& request = story_.lines[open_[client]->line];
     const Lane server = *request.peer;
-    const std::string type = in.Until("{"), content = in.rest == "}" ? open_[client]->result : in.UntilLast("}");
-    const char* const empty = request.text.starts_with("reads") ? "no value" : "ok";
+    const std::string content = reply.Content().empty() ? open_[client]->result : reply.Content();
+    const char* const empty = request.detail == Detail::kRead ? "no value" : "ok";
     Line& result = AddResult(client, "gets " + (content.empty() ? empty : content));
     result.peer = server;
-    result.failed = type != " Ok";
+    result.failed = !reply.ok();
     if (result.failed) result.text = content.empty() ? "gets an error" : "gets an error: " + content;
-    if (type == " Info") result.remark = "outcome unknown";
-  }
-
-  // Reads "c1#5 Ok [61]}". False: no client waits for it.
-  bool KeepResult(Cursor in) {
-    const std::size_t client = story_.nodes + in.Number("c").value_or(open_.size());
-    if (client >= open_.size() || !open_[client] || in.Number("#") != open_[client]->sequence) return false;
-    if (in.Skip(" Mismatch")) open_[client]->result = "a mismatch";
-    if (in.Skip(" Ok ")) open_[client]->result = in.Skip("[") ? in.Until("]") : in.Until("}");
-    return true;
+    if (!reply.ok() && !reply.failed()) result.remark = "outcome unknown";
   }
 
   // A wrong final value ends the run before its reply is recorded.
-  void ReadFinalValue(Lane client, Cursor in) {
-    const std::string key = "key " + std::to_string(in.Number(" ").value_or(0));
-    const std::optional<std::uint64_t> value = in.Number(" ");
-    const std::string text = "gets " + (value ? std::to_string(*value) : "no value");
-    if (open_[client] && story_.lines[open_[client]->line].text == "reads " + key) {
-      const Lane server = *story_.lines[open_[client]->line].peer;
+  void ReadFinalValue(Lane client, const facts::FinalValue& read) {
+    const std::string text = "gets " + (read.value ? std::to_string(*read.value) : "no value");
+    const Line* request = open_[client] ? &story_.lines[open_[client]->line] : nullptr;
+    if (request != nullptr && request->detail == Detail::kRead && request->key == read.key) {
+      const Lane server = *request->peer;
       AddResult(client, text).peer = server;
     } else {
-      Add(Kind::kOther, {client}, text + " for " + key + ", after its timeout");
+      Add(Kind::kOther, {client}, absl::StrCat(text, " for key ", read.key, ", after its timeout"));
     }
   }
 
@@ -205,92 +152,149 @@ class LineReader {
     return Add(Kind::kResult, {client}, std::move(text));
   }
 
-  void ReadAction(Lane lane, Cursor in) {
-    const std::string_view text = in.rest;
-    const Verb& verb = *std::ranges::find_if(kVerbs, [&in](const Verb& each) { return in.Skip(each.recorded); });
-    if (!verb.kind || (lane >= story_.nodes && verb.kind != Kind::kLog && verb.kind != Kind::kOther)) return;
-    std::string told(verb.told.empty() ? text : verb.told);
-    if (verb.kind == Kind::kStart || verb.kind == Kind::kStop) return AddStartOrStop(*verb.kind, lane, told);
-    ReadFile(in, Add(*verb.kind, {lane}, std::move(told)));
+  void ReadFact(Lane lane, const programs::Fact& fact, const std::string& text) {
+    const auto* ended = std::get_if<facts::OperationEnded>(&fact);
+    if (const auto* read = std::get_if<facts::FinalValue>(&fact)) {
+      ReadFinalValue(lane, *read);
+    } else if (ended != nullptr && IsAwaited(ended->request)) {
+      open_[LaneOf(ended->request)]->result = ResultOf(*ended);
+    } else if (std::holds_alternative<facts::LibraryStarted>(fact)) {
+      if (lane < story_.nodes) AddStartOrStop(lane, {.kind = Kind::kStart, .text = "starts"});
+    } else if (!IsToldOtherwise(fact)) {
+      Add(Kind::kOther, {lane}, "announces " + text);
+    }
+  }
+
+  // --- processes ---
+
+  void ReadAct(Lane lane, const acts::Logs& act) { Add(Kind::kLog, {lane}, programs::WordsOf(act)).log = act.line; }
+  void ReadAct(Lane lane, const acts::Other& act) { Add(Kind::kOther, {lane}, act.text); }
+  static void ReadAct(Lane /*lane*/, const acts::EndsOperation& /*act*/) {}  // the result has the error
+  void ReadAct(Lane lane, const acts::TakesRole& act) {
+    Line& line = Add(Kind::kRole, {lane}, programs::WordsOf(act));
+    if (act.role == sim::Role::kLeader) line.detail = Detail::kLeads;
+  }
+  void ReadAct(Lane lane, const acts::LosesPower& /*act*/) {
+    AddStartOrStop(lane, {.kind = Kind::kStop, .text = "loses power", .detail = Detail::kPowerFailure});
+  }
+  void ReadAct(Lane lane, const acts::IsKilled& act) {
+    AddStartOrStop(lane, {.kind = Kind::kStop, .text = programs::WordsOf(act)});
+  }
+  void ReadAct(Lane lane, const acts::Exits& act) {
+    const int status = programs::StatusOf(act.exit);
+    AddStartOrStop(lane,
+                   {.kind = Kind::kStop, .text = programs::WordsOf(act), .failed = status != 0, .exit_status = status});
   }
 
   // Nodes that do the same in one event share a line.
-  void AddStartOrStop(Kind kind, Lane lane, const std::string& text) {
+  void AddStartOrStop(Lane lane, Line line) {
+    const Kind kind = line.kind;
     std::size_t at = first_of_event_;
-    while (at < story_.lines.size() && story_.lines[at].text != text) ++at;
-    if (at == story_.lines.size())
-      Add(kind, {}, text).failed = text.starts_with("dies") || (text.starts_with("exits") && !text.ends_with(" 0"));
+    while (at < story_.lines.size() && story_.lines[at].text != line.text) ++at;
+    if (at == story_.lines.size()) Add(std::move(line));
     if (std::ranges::count(story_.lines[at].lanes, lane) == 0) story_.lines[at].lanes.push_back(lane);
     std::ranges::sort(story_.lines[at].lanes);
     if (open_[lane] && open_[lane]->line < at) story_.lines[open_[lane]->line].sequel = at;
     open_[lane] = kind == Kind::kStop ? std::optional(Open{at}) : std::nullopt;
   }
 
-  void ReadMessage(Lane from, Lane to, Cursor in) {
-    Line& line = Add(Kind::kData, {from}, "");
-    line.peer = to;
-    FindPacket(in.rest, line);
-    in.Skip("Line");
-    line.label = in.rest;
-    const std::string type = in.Until("{");
-    if (const auto from_port = in.Number(""), to_port = in.Number(">"); from_port && to_port) {
-      const auto size = in.Number(" ");
-      if (!size) return WordConnection(type, {from, *from_port}, {to, *to_port}, line);
-      in.Skip("B ");
-      line.label = in.UntilLast("}");
-      line.bytes = {0, *size};
+  // --- files ---
+
+  void ReadAct(Lane lane, acts::UsesFile act) {
+    using sim::programs::Action;
+    using Fate = sim::programs::SyncFate::Kind;
+    sim::programs::FileAction& file = act.file;
+    Line& line = Add(Kind::kFile, {lane}, "");
+    line.file = file.action == Action::kRenamed ? file.old_path : file.path;
+    if (file.action == Action::kRenamed) line.new_name = file.path;
+    if (file.action == Action::kTruncated) line.detail = Detail::kResize;
+    if (file.action == Action::kSyncBegan || file.action == Action::kSynced) {
+      line.kind = file.action == Action::kSynced ? Kind::kSynced : Kind::kSync;
+      line.failed = act.fate != Fate::kDone;
+      if (act.fate == Fate::kLies) line.detail = Detail::kLies;
+      if (file.path == ".") file.path = "its folder";
     }
-    line.text = "sends " + story_.NameOf(to) + " " + line.label + (type == "Fin" ? " and closes" : "");
-    // A client program may turn to another server than the one that its operation names.
-    if (from >= story_.nodes && open_[from]) story_.lines[open_[from]->line].peer = to;
+    line.text = programs::WordsOf(act);
+    if (file.action != Action::kWrote) return;
+    line.kind = Kind::kWrite;
+    line.bytes = {file.offset, file.offset + file.size};
+    line.text = absl::StrCat("writes bytes ", line.bytes->begin, "..", line.bytes->end, " of ", line.file);
   }
 
-  using Port = std::pair<Lane, std::uint64_t>;
+  void ReadAct(Lane lane, const acts::Loses& act) {
+    const sim::programs::LostChange& change = act.change;
+    const std::string what = change.operation.empty() ? absl::StrCat("bytes ", change.begin, "..", change.end)
+                                                      : "the " + std::string(change.operation);
+    Line& line = Add(Kind::kLoss, {lane}, "loses " + what + " of " + change.path);
+    line.file = change.path;
+    line.new_name = change.new_name;
+    if (change.operation.empty()) line.bytes = {change.begin, change.end};
+    if (!change.new_name.empty()) line.text += " to " + change.new_name;
+  }
 
-  void WordConnection(const std::string& type, Port from, Port to, Line& line) {
+  // --- the network ---
+
+  using Segment = acts::Sends::Segment;
+  using Control = sim::programs::Packet::Kind;
+
+  void ReadAct(Lane from, const acts::Sends& act) {
+    Line& line = Add(Kind::kData, {from}, "");
+    line.peer = act.to;
+    FindPacket(act.message, line);
+    if (act.segment && act.segment->size == 0) return WordConnection(from, *act.segment, line);
+    if (act.segment) line.bytes = {0, act.segment->size};
+    line.label = act.payload;
+    const bool closes = act.segment && act.segment->kind == Control::kFin;
+    line.text = "sends " + story_.NameOf(act.to) + " " + line.label + (closes ? " and closes" : "");
+    // A client program may turn to another server than the one that its operation names.
+    if (from >= story_.nodes && open_[from]) story_.lines[open_[from]->line].peer = act.to;
+  }
+
+  void WordConnection(Lane from, const Segment& segment, Line& line) {
     const auto word = [&](const char* label, const char* text) {
       line.label = label;
-      line.text = text + story_.NameOf(to.first) + ":" + std::to_string(to.second);
+      line.text = absl::StrCat(text, story_.NameOf(*line.peer), ":", segment.to_port);
     };
-    const bool answers = connecting_.erase(to) > 0;
+    const bool answers = connecting_.erase({*line.peer, segment.to_port}) > 0;
     line.kind = Kind::kConnection;
-    if (type == "Syn") {
-      connecting_.insert(from);
+    if (segment.kind == Control::kSyn) {
+      connecting_.emplace(from, segment.from_port);
       return word("connect", "connects to ");
     }
-    if (type == "SynAck") return word("accept", "accepts a connection from ");
-    if (type == "Fin") return word("close", "closes its connection to ");
-    if (type == "Datagram") return word("empty", "sends an empty datagram to ");
+    if (segment.kind == Control::kSynAck) return word("accept", "accepts a connection from ");
+    if (segment.kind == Control::kFin) return word("close", "closes its connection to ");
+    if (segment.kind == Control::kDatagram) return word("empty", "sends an empty datagram to ");
     line.failed = true;
-    if (type != "Reset") return word("refuse", "refuses a datagram from ");
+    if (segment.kind != Control::kReset) return word("refuse", "refuses a datagram from ");
     if (answers) return word("refuse", "refuses a connection from ");
     word("reset", "resets its connection to ");
   }
 
-  void FindPacket(std::string_view text, Line& line) {
+  // Packets that concern no program have no act, so the next packet with the same content is the one.
+  void FindPacket(const std::string& message, Line& line) {
     const std::vector<Timeline::Packet>& packets = timeline_.packets;
     while (packet_ < packets.size() && packets[packet_].sent < event_) ++packet_;
     for (std::size_t at = packet_; at < packets.size() && packets[at].sent == event_; ++at) {
       const Timeline::Packet& packet = packets[at];
-      const bool delivered = packet.fate == Timeline::Fate::kDelivered;
-      const std::string& known = delivered ? timeline_.events[packet.delivered].lines.front() : packet.text;
-      if (packet.to != line.peer || !known.ends_with(text)) continue;
+      if (packet.to != line.peer || ContentOf(timeline_, packet) != message) continue;
       line.packet = at;
-      line.failed = !delivered && packet.fate != Timeline::Fate::kInFlight;
+      line.failed = packet.fate != Timeline::Fate::kDelivered && packet.fate != Timeline::Fate::kInFlight;
       if (line.failed) line.remark = Timeline::kFateNames[static_cast<std::size_t>(packet.fate)];
       packet_ = at + 1;
       return;
     }
   }
 
+  // --- faults ---
+
   void ReadFaults() {
     for (const auto& [fault, begin] : fault_ends_[event_]) {
       story_.lines[begin].sequel = story_.lines.size();
-      Add(Kind::kFault, fault->victims, "fault ends: " + fault->kind + Names(fault->victims));
+      Add(Kind::kFault, fault->victims, "fault ends: " + fault->kind + Names(fault->victims)).detail = Detail::kEnd;
     }
     for (; fault_ < timeline_.faults.size() && timeline_.faults[fault_].during.begin == event_; ++fault_) {
       const Timeline::Fault& fault = timeline_.faults[fault_];
-      if (fault.kind.starts_with("crash")) continue;  // the lines of its victims say more
+      if (IsToldByItsStops(fault)) continue;
       if (fault.during.end > event_) fault_ends_[*fault.during.end].emplace_back(&fault, story_.lines.size());
       Line& line = Add(Kind::kFault, fault.victims, "fault begins: " + fault.kind + Names(fault.victims));
       for (const core::Parameter& parameter : fault.params) line.text += " " + parameter.key + "=" + parameter.value;
@@ -320,8 +324,12 @@ class LineReader {
   }
 
   Line& Add(Kind kind, std::vector<Lane> lanes, std::string text) {
-    story_.lines.push_back({event_, timeline_.events[event_].time, kind, std::move(lanes), std::move(text)});
-    return story_.lines.back();
+    return Add({.kind = kind, .lanes = std::move(lanes), .text = std::move(text)});
+  }
+  Line& Add(Line line) {
+    line.event = event_;
+    line.time = timeline_.events[event_].time;
+    return story_.lines.emplace_back(std::move(line));
   }
 
   const Timeline& timeline_;
@@ -330,7 +338,7 @@ class LineReader {
   std::size_t first_of_event_ = 0;
   std::size_t packet_ = 0, fault_ = 0;  // the first that are unread
   std::vector<std::optional<Open>> open_;
-  std::set<Port> connecting_;
+  std::set<std::pair<Lane, std::uint16_t>> connecting_;  // ports
   // By event, each with the line of its beginning.
   std::map<std::uint64_t, std::vector<std::pair<const Timeline::Fault*, std::size_t>>> fault_ends_;
 };

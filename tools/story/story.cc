@@ -5,7 +5,8 @@
 #include <functional>
 
 #include "invariants/consistency/check.h"
-#include "tools/story/log_lines.h"
+#include "tools/programs/acts.h"
+#include "tools/programs/log_lines.h"
 
 namespace tools::story {
 namespace {
@@ -25,6 +26,10 @@ std::string WithSubjects(const Story& story, const Line& line, const std::string
   return subjects + " " + (line.lanes.size() > 1 ? InPlural(text) : text);
 }
 
+std::string WithoutItsTime(const std::string& log) {
+  return programs::WordsOf(programs::acts::Logs{std::string(programs::MessageOf(log))});
+}
+
 // A Maelstrom operation counts as called only when it arrives.
 void MarkProof(Story& story, const consistency::Operation& operation) {
   const auto after = std::ranges::upper_bound(story.lines, core::Duration{operation.called_ns}, {}, &Line::time);
@@ -35,20 +40,14 @@ void MarkProof(Story& story, const consistency::Operation& operation) {
 }
 
 // Marks the writes whose key and value the violation names, and the last read of that key.
-void MarkProofByKey(Story& story, std::string violation) {
-  constexpr std::string_view kKey = "key ";
-  const std::size_t at = violation.find(kKey);
-  if (at == std::string::npos) return;
-  const std::string key = violation.substr(at, violation.find(' ', at + kKey.size()) - at);
-  const std::string writes = "writes " + key + " =", reads = "reads " + key + " ";
-  violation.erase(at, key.size()).push_back(' ');
+void MarkProofByKey(Story& story) {
+  const core::Details& details = story.details;
   bool named = false;
   Line* last_read = nullptr;
   for (Line& line : story.lines) {
-    if (named && story.Succeeds(line) && line.text.starts_with(reads)) last_read = &line;
-    if (line.kind != Kind::kRequest || !line.text.starts_with(writes)) continue;
-    const std::string value = line.text.substr(writes.size(), line.text.rfind("at ") - writes.size());
-    if (violation.find(value) != std::string::npos) named = line.proves = true;
+    if (line.kind != Kind::kRequest || line.key != details.key) continue;
+    if (named && line.detail == Detail::kRead && story.Succeeds(line)) last_read = &line;
+    if (line.detail == Detail::kWrite && std::ranges::count(details.values, line.value) > 0) named = line.proves = true;
   }
   if (last_read != nullptr) last_read->proves = true;
 }
@@ -71,7 +70,7 @@ std::string Story::Brief(const Line& line) const { return line.kind == Kind::kLo
 
 std::string Story::Caption(const Line& line) const {
   if (line.kind != Kind::kLog) return WithSubjects(*this, line, line.text);
-  return WithSubjects(*this, line, std::string(kLogs).append(MessageOf(line.text)));
+  return WithSubjects(*this, line, WithoutItsTime(line.log));
 }
 
 bool Story::Succeeds(const Line& line) const {
@@ -98,13 +97,15 @@ Story Tell(const sim::Report& report, const consistency::History& history,
   Story story = ReadLines(report);
   const std::uint64_t last = report.violation ? report.violation->event : report.events;
   story.told = std::ranges::upper_bound(story.lines, last, {}, &Line::event) - story.lines.begin();
-  if (report.violation)
-    story.violation = report.violation->explanation.substr(0, report.violation->explanation.find("; its log ends"));
+  if (report.violation) {
+    story.details = report.violation->details;
+    story.violation = story.details.unquoted.empty() ? report.violation->explanation : story.details.unquoted;
+  }
   if (seen) {
     for (const std::uint32_t operation : seen->operations) MarkProof(story, history.operations[operation]);
   }
   // A checker's counterexample omits a failed write, which leaves only the read of its value.
-  if (!seen || seen->operations.size() == 1) MarkProofByKey(story, story.violation);
+  if (!seen || seen->operations.size() == 1) MarkProofByKey(story);
   TraceLosses(story);
   Rank(story);
   return story;

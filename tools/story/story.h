@@ -45,6 +45,19 @@ struct Bytes {
   std::uint64_t end = 0;  // excluded
 };
 
+// Tells the lines of one kind apart.
+enum class Detail : std::uint8_t {
+  kNone,
+  kRead,  // of a request
+  kWrite,
+  kLeads,           // of a role
+  kResize,          // of a file
+  kLies,            // of a sync that fails
+  kUnfinishedSync,  // of a loss
+  kPowerFailure,    // of a stop
+  kEnd,             // of a fault
+};
+
 struct Line {
   std::uint64_t event = 0;
   core::Duration time{};
@@ -62,6 +75,13 @@ struct Line {
   std::optional<std::size_t> sequel{};
   bool proves = false;  // a request or result that shows the violation
   int rank = 0;         // 0: only a full listing has it
+
+  Detail detail = Detail::kNone;
+  std::string log{};       // the program's own line
+  std::string new_name{};  // of a file that is renamed
+  std::uint64_t key = 0;   // of a read or a write
+  std::uint64_t value = 0;
+  std::optional<int> exit_status{};  // as in core::Details
 };
 
 inline constexpr std::size_t kUsualLines = 26, kAllLines = SIZE_MAX;
@@ -75,6 +95,7 @@ struct Story {
   std::size_t most_explained = kUsualLines;
   std::size_t essential = 0;  // this many outrank the details of traffic
   std::string violation{};    // its sentence, without quoted log lines
+  core::Details details{};    // of the violation
 
   [[nodiscard]] Lane LaneOf(std::uint32_t endpoint) const;
   [[nodiscard]] std::string NameOf(Lane lane) const;

@@ -36,10 +36,7 @@ std::string_view AblationLabel(const Counterfactual& part, const Counterfactuals
   return part.without < ablation.with_all ? "contributing" : "irrelevant under most seeds";
 }
 
-bool TellsOfFault(const Step& step) {
-  return std::any_of(step.lines.begin(), step.lines.end(),
-                     [](const std::string& line) { return line.starts_with("fault "); });
-}
+bool TellsOfFault(const Step& step) { return std::ranges::any_of(step.entries, &sim::Entry::is_fault); }
 
 // `whole`: never cut the text.
 std::string Told(const std::string& text, bool whole) { return whole ? scenarios::Printable(text) : Readable(text); }
@@ -81,15 +78,16 @@ std::string StepText(const Step& step, const Explanation& explanation, bool whol
   const std::size_t first_own = step.event == 1 ? explanation.start_lines : 0;
   std::string text, margin = StepMargin("0", Seconds({}));
   for (std::size_t i = 0; i < step.lines.size(); ++i) {
-    const std::string& line = step.lines[i];
+    const sim::Entry entry = i < step.entries.size() ? step.entries[i] : sim::Entry{};
     if (i == first_own) margin = StepMargin(std::to_string(step.event), Seconds(step.time));
-    if (!folded.empty() && AnnouncesConsensus(line)) continue;
-    const std::string told = Told(line, whole);
-    text += std::exchange(margin, StepMargin()) + (line.starts_with("fault ") ? style.Doubtful(told) : told) + "\n";
+    if (!folded.empty() && AnnouncesConsensus(entry)) continue;
+    const std::string told = Told(step.lines[i], whole);
+    text += std::exchange(margin, StepMargin()) + (entry.is_fault() ? style.Doubtful(told) : told) + "\n";
     if (i == first_own && step.marks) text += margin + style.Doubtful(MarksText(*step.marks)) + "\n";
   }
-  for (const std::string& change : step.changes) {
-    if (!IsChangeOfLayer(change, folded)) text += StepMargin() + "  " + Told(change, whole) + "\n";
+  for (std::size_t i = 0; i < step.changes.size(); ++i) {
+    if (folded.empty() || !IsFieldOfLayer(step.fields.at(i), folded))
+      text += StepMargin() + "  " + Told(step.changes[i], whole) + "\n";
   }
   return text;
 }

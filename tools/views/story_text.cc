@@ -96,7 +96,7 @@ std::string LeftOutOfStory(const story::Story& story, std::size_t most) {
   const std::vector<const story::Line*> chosen = story.Choose(most);
   for (std::size_t i = 0; i < story.told; ++i) {
     const story::Line& line = story.lines[i];
-    if (!std::ranges::binary_search(chosen, &line) && !line.text.starts_with("fault ends"))
+    if (!std::ranges::binary_search(chosen, &line) && line.detail != story::Detail::kEnd)
       ++counts[KindNamesOf(line).counted_as];
   }
   std::string text;

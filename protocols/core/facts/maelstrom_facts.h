@@ -41,12 +41,12 @@ struct OperationCalled {
 struct OperationEnded {
   // kMismatch: a cas found another value, or none. kRefused: the operation will never take effect.
   enum class Outcome : std::uint8_t { kOk, kMismatch, kRefused };
+  static constexpr std::size_t kMostShown = 16;  // values
   core::RequestId request{};
   Outcome outcome{};
   std::vector<std::int64_t> values{};  // of a read, sorted and distinct; a missing key has none
 
   void AppendTo(std::string& text) const {
-    constexpr std::size_t kMostShown = 16;
     text += core::Texts("OperationEnded{", request, " ", outcome, " ");
     text += values.size() <= kMostShown ? core::Texts(values, "}") : core::Texts(values.size(), " values}");
   }

@@ -16,11 +16,12 @@
 namespace sim::programs::files {
 namespace {
 
-constexpr std::size_t kMostLossLines = 100;
+constexpr std::size_t kMostLostChanges = 100;
 
-void ReportLoss(PowerLoss& loss, std::string path, const std::string& what) {
+void ReportLoss(PowerLoss& loss, LostChange change) {
+  std::string& path = change.path;
   if (path.size() > kNodeFolder.size() && LiesIn(path, kNodeFolder)) path.erase(0, kNodeFolder.size() + 1);
-  if (loss.lines.size() < kMostLossLines) loss.lines.push_back(path + " loses " + what);
+  if (loss.changes.size() < kMostLostChanges) loss.changes.push_back(std::move(change));
 }
 
 // Applies the surviving part of one file's pending changes to its stored pages.
@@ -112,7 +113,7 @@ class Remains {
 
   void ReportRun() {
     if (run_.empty()) return;
-    ReportLoss(loss_, file_.Path(), "bytes " + std::to_string(run_.begin) + ".." + std::to_string(run_.end));
+    ReportLoss(loss_, {file_.Path(), run_.begin, run_.end});
   }
 
   Inode& file_;
@@ -160,14 +161,14 @@ void Disk::UndoJournal(PowerLoss& loss) {
     const Operation& operation = journal_.back();
     if (operation.kind == Operation::Kind::kFlush) continue;
     const std::vector<Naming>& names = operation.names_before;
-    std::string what = std::string("its ") + operation.verb;
-    if (names.size() > 1) what += " to " + names.back().name;
-    ReportLoss(loss, names.empty() ? operation.inode->Path() : path_of(names.front()), what);
+    ReportLoss(loss, {.path = names.empty() ? operation.inode->Path() : path_of(names.front()),
+                      .operation = operation.verb,
+                      .new_name = names.size() > 1 ? names.back().name : ""});
     ++loss.lost;
     for (const Naming& naming : names) naming.folder->SetEntry(naming.name, naming.inode);
     if (operation.kind == Operation::Kind::kMode) operation.inode->mode = operation.mode_before;
   }
-  std::reverse(loss.lines.begin(), loss.lines.end());
+  std::reverse(loss.changes.begin(), loss.changes.end());
 }
 
 }  // namespace sim::programs::files

@@ -7,6 +7,7 @@
 #include "protocols/core/params.h"
 #include "protocols/core/text.h"
 #include "sim/programs/plan.h"
+#include "tools/programs/console.h"
 #include "tools/programs/workload.h"
 
 namespace tools::programs::maelstrom {
@@ -101,7 +102,7 @@ void Member::OnGreeted(const Body& reply) {
   if (ErrorOf(greetings_[greeted_], reply)) {
     const std::string refusal = "answers " + FieldOf(greetings_[greeted_], "type") + " with " + ErrorText(reply);
     if (FailsWithoutFault()) throw Misconfigured(refusal);
-    host().Log(refusal);
+    host().Log(acts::Other{Excerpt(refusal, kLongestRemark)});
     return host().Arm(kGreetAgain, Exactly(plan_.workload.timeout));
   }
   host().Cancel(kGreetAgain);

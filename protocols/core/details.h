@@ -1,0 +1,28 @@
+// Details: what the tools need to know of a violation, or of an undecided check, besides its sentence. All is optional.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "protocols/core/types.h"
+
+namespace core {
+
+struct Details {
+  std::vector<NodeId> nodes{};          // whose last facts are compared; `explain` adds those that the sentence names
+  std::optional<std::uint64_t> key{};   // that was read wrongly
+  std::vector<std::uint64_t> values{};  // of the writes to that key that show it
+  Duration settle_needed{};             // with this `run.settle`, the check could be decided
+
+  // The rest is about crashes and other failures of a process.
+  // Tells failures of one invariant apart: "panic: entry * is missing". Stored causes are named after it.
+  std::string signature{};
+  bool is_slow = false;                // the crash costs far more processor time than an event
+  std::optional<Duration> cause_at{};  // since then the node has failed to start
+  std::optional<int> exit_status{};    // or minus the number of the fatal signal
+  std::string unquoted{};  // the sentence without the lines that it quotes from a log; empty: it quotes none
+};
+
+}  // namespace core

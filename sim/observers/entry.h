@@ -1,0 +1,101 @@
+// Entry: one line of a recording, as data. entry.cc words it, and nothing reads those words again.
+#pragma once
+
+#include <any>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "protocols/core/text.h"
+#include "protocols/core/types.h"
+
+namespace sim {
+
+struct Entry {
+  // The comments name the fields that a kind has besides `node`.
+  enum class Kind : std::uint8_t {
+    kRemark,  // content: a whole sentence, of which nothing more is known
+    kRunStarts,
+    kClosingBegins,
+    kNothing,
+    kMessage,   // peer, type, content
+    kAsks,      // request, content. `node` is the receiver
+    kRequest,   // the same, when it arrives
+    kReply,     // request, content. `node` is the sender
+    kTimesOut,  // request, with only its client
+    kTimer,     // content
+    kFact,      // type, content
+    kSynced,    // count
+    kSyncFails,
+    kFileSynced,     // file, count
+    kFileSyncFails,  // file
+    kFileKeeps,      // file, count, total
+    kCrashes,        // count, total
+    kIsDown,
+    kGetsEmptyDisk,
+    kRestarts,
+    kCannotRead,  // count, total
+    kHalts,
+    kGetsShutdownSignal,
+    kStops,
+    kFaultBegins,  // type: the kind; content: the victims
+    kFaultMoves,
+    kFaultContinues,
+    kFaultEnds,
+    kOrder,      // type: what the operator wants; peer: the member that it concerns
+    kRevised,    // content: the parameter with its value
+    kStormEnds,  // content: the core
+    kOfMachine,  // content: a whole sentence; detail
+  };
+
+  Kind kind{};
+  core::NodeId node{};
+  core::NodeId peer{};
+  std::uint32_t file = 0;
+  core::RequestId request{};
+  std::uint64_t count = 0;  // of records
+  std::uint64_t total = 0;
+  std::string_view type{};
+  std::string content{};  // the text of a value
+  std::any detail{};      // only of machines (machine_node.h): a copy of that value, or what a program has done
+
+  [[nodiscard]] bool is_delivery() const {
+    return kind == Kind::kMessage || kind == Kind::kRequest || kind == Kind::kReply;
+  }
+  [[nodiscard]] bool is_fault() const { return kind >= Kind::kFaultBegins && kind <= Kind::kFaultEnds; }
+};
+
+// As a recording has it: "n1->n2 Vote{t3 yes}".
+std::string TextOf(const Entry& entry);
+// As an explanation has it: "n2 hears from n1: Vote{t3 yes}".
+std::string WordsOf(const Entry& entry);
+
+// An entry whose value has no text yet. It is cheap to compile, which counts because every world has its own copy.
+struct EntrySource {
+  struct Value {
+    const void* place = nullptr;
+    core::internal::Append append = nullptr;
+    std::any (*copy)(const void* place) = nullptr;
+  };
+  Entry::Kind kind{};
+  std::uint32_t node = 0;
+  Value value{};
+  std::string_view type{};
+  std::uint32_t peer = 0;
+  core::RequestId request{};
+  std::uint64_t count = 0;
+};
+Entry EntryOf(const EntrySource& source);
+inline Entry EntryOf(Entry entry) { return entry; }
+
+// What an observer's Note gets. `make` returns an Entry or its source. Calling the whole gives the line of text.
+template <class Make>
+struct Noted {
+  Make make;
+  [[nodiscard]] Entry entry() const { return EntryOf(make()); }
+  std::string operator()() const { return TextOf(entry()); }
+};
+template <class Make>
+Noted(Make) -> Noted<Make>;
+
+}  // namespace sim

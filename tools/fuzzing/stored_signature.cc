@@ -1,0 +1,45 @@
+#include "tools/fuzzing/stored_signature.h"
+
+#include <vector>
+
+#include "absl/strings/str_split.h"
+#include "sim/node_crash.h"
+#include "sim/pattern.h"
+#include "tools/programs/log_lines.h"
+
+namespace tools {
+namespace {
+
+// `text` follows the node's name.
+std::string SignatureOfStoredCrash(const std::string& text) {
+  const bool of_contract = text.ends_with(sim::kSignatureOfContract);
+  const std::size_t place = text.rfind(of_contract ? sim::kSignatureOfContract : sim::kSignatureInHandler);
+  if (place == std::string::npos) return "";
+  if (text.starts_with("fails ") || text.starts_with("has undefined ")) return text;
+  return sim::ShapeOf(text.substr(0, place)) + text.substr(place);
+}
+
+std::string SignatureOfStoredLog(const std::string& quoted) {
+  constexpr std::string_view kGap = " | ... | ";
+  const std::size_t gap = quoted.find(kGap);
+  programs::LogExcerpt log;
+  if (gap != std::string::npos) log.headline = quoted.substr(0, gap);
+  log.lines = absl::StrSplit(gap == std::string::npos ? quoted : quoted.substr(gap + kGap.size()), " | ");
+  return sim::ShapeOf(log.FatalLine());
+}
+
+}  // namespace
+
+std::string StoredSignatureOf(const faultline::scenarios::Expected& expected) {
+  constexpr std::string_view kBeforeLog = "; its log ends with | ";
+  if (!expected.signature().empty()) return expected.signature();
+  const std::string text = expected.explanation().substr(expected.explanation().find(' ') + 1);
+  if (expected.monitor() == "assertions") return text.substr(0, text.find("; details: "));
+  if (expected.monitor() == sim::kNoCrash) {
+    if (std::string crash = SignatureOfStoredCrash(text); !crash.empty()) return crash;
+  }
+  const std::size_t log = text.find(kBeforeLog);
+  return log == std::string::npos ? "" : SignatureOfStoredLog(text.substr(log + kBeforeLog.size()));
+}
+
+}  // namespace tools

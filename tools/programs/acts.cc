@@ -1,0 +1,67 @@
+#include "tools/programs/acts.h"
+
+#include <array>
+
+#include "absl/strings/str_cat.h"
+
+namespace tools::programs {
+namespace {
+
+struct ActWords {
+  std::string operator()(const acts::Sends& act) const { return absl::StrCat("sends n", act.to, " ", act.message); }
+  std::string operator()(const acts::Logs& act) const { return "logs: " + act.line; }
+  std::string operator()(const acts::TakesRole& act) const {
+    return "becomes " + std::string(sim::kRoleNames[static_cast<std::size_t>(act.role)]);
+  }
+  std::string operator()(const acts::UsesFile& act) const {
+    using sim::programs::Action;
+    using Fate = sim::programs::SyncFate::Kind;
+    const sim::programs::FileAction& file = act.file;
+    switch (file.action) {
+      case Action::kWrote:
+        return absl::StrCat("writes ", file.path, " ", file.offset, "..", file.offset + file.size);
+      case Action::kTruncated:
+        return absl::StrCat("resizes ", file.path, " to ", file.size);
+      case Action::kRenamed:
+        return absl::StrCat("renames ", file.old_path, " to ", file.path);
+      case Action::kCreated:
+        return "creates " + file.path;
+      case Action::kRemoved:
+        return "removes " + file.path;
+      case Action::kSyncBegan:
+        return absl::StrCat("begins a sync of ", file.path, act.fate == Fate::kFails ? " that fails" : "",
+                            act.fate == Fate::kLies ? " that persists nothing" : "");
+      default:
+        return "ends a sync of " + file.path;
+    }
+  }
+  std::string operator()(const acts::Loses& act) const {
+    const sim::programs::LostChange& change = act.change;
+    const std::string loses = "disk: " + change.path + " loses ";
+    if (change.operation.empty()) return absl::StrCat(loses, "bytes ", change.begin, "..", change.end);
+    return loses + "its " + std::string(change.operation) + (change.new_name.empty() ? "" : " to " + change.new_name);
+  }
+  std::string operator()(const acts::LosesPower& act) const {
+    return absl::StrCat("loses power, and ", act.lost, " of ", act.unsynced, " unsynced changes");
+  }
+  std::string operator()(const acts::IsKilled& /*act*/) const { return "is killed"; }
+  std::string operator()(const acts::Exits& act) const {
+    // The numbers of x86-64 Linux, from 1; see signal(7).
+    constexpr std::array kSignals{"HUP",  "INT",  "QUIT", "ILL",  "TRAP", "ABRT", "BUS", "FPE",
+                                  "KILL", "USR1", "SEGV", "USR2", "PIPE", "ALRM", "TERM"};
+    const auto signal = static_cast<std::size_t>(act.exit.signal);
+    if (signal == 0) return absl::StrCat("exits with status ", act.exit.code);
+    if (signal > kSignals.size()) return absl::StrCat("dies of signal ", signal);
+    return absl::StrCat("dies of SIG", kSignals[signal - 1]);
+  }
+  std::string operator()(const acts::EndsOperation& act) const {
+    return absl::StrCat("ends operation ", act.sequence, " with: ", act.error);
+  }
+  std::string operator()(const acts::Other& act) const { return act.text; }
+};
+
+}  // namespace
+
+std::string WordsOf(const Act& act) { return std::visit(ActWords{}, act); }
+
+}  // namespace tools::programs
