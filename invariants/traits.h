@@ -29,6 +29,14 @@ inline constexpr Traits kOfFreshReads = 1U << 6;
 inline constexpr Traits kOfWrites = 1U << 7;
 // It limits the spans that are lost, as any pipeline loses some once it is too small for its load.
 inline constexpr Traits kOfLosses = 1U << 8;
+// A cluster violates it by standing still, as one does that needs more than a healed majority.
+inline constexpr Traits kOfStandstill = 1U << 9;
+// It needs several assemblers of traces to agree, which they can only through a replicated log.
+inline constexpr Traits kOfAgreedDecisions = 1U << 10;
+// A violation shows in the clients' history of registers, so `explain` looks there for the smallest counterexample.
+inline constexpr Traits kOfLinearizableHistory = 1U << 11;
+inline constexpr Traits kOfSequentialHistory = 1U << 12;
+inline constexpr Traits kOfCompareAndSet = 1U << 13;  // the registers have that operation too
 
 // Whether the catalogue has this invariant, with all of these traits.
 bool HasTraits(std::string_view name, Traits traits);

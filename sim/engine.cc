@@ -19,18 +19,11 @@ namespace sim {
 namespace {
 
 // Identifies a window in the digest. A seed file omits the windows of a recurring trigger that never began, so the
-// positions of the others are not stable. For programs, it omits all windows that never began.
+// positions of the others are not stable. Of independent windows, it omits all that never began.
 std::uint32_t DigestNumberOf(const ActiveFault& active, const Plan& plan) {
   const bool recurs = active.window.when && active.window.when->since != core::Duration{};
-  return recurs || plan.programs ? active.window.ordinal : active.slot;
+  return recurs || plan.independent_windows ? active.window.ordinal : active.slot;
 }
-
-// The recovery timeout of programs is a generous bound, which would hide outages that their clients notice.
-core::Duration LongestNormalGap(const Plan& plan) {
-  return plan.programs && plan.workload.clients > 0 ? std::min(plan.patience, plan.workload.timeout) : plan.patience;
-}
-
-const programs::GroupPlan& ServersOf(const Plan& plan) { return plan.programs->groups[plan.programs->served_by]; }
 
 void RecordFault(Entry::Kind kind, const ActiveFault& active, NodeControl& control) {
   control.Record([&] {
@@ -57,11 +50,11 @@ Engine::Engine(std::shared_ptr<const Plan> plan, Shape shape, std::uint64_t seed
       chooser_(seed),
       physics_(*plan_, shape.members, shape.nodes, plan_->workload.clients),
       scheduler_(plan_->schedule, shape.nodes, chooser_),
-      callers_(LongestNormalGap(*plan_), shape.nodes, plan_->workload.clients),
+      callers_(plan_->normal_gap.value_or(plan_->patience), shape.nodes, plan_->workload.clients),
       lag_(plan_->patience, shape.nodes),
       inboxes_(shape.nodes),
-      clients_(*plan_, plan_->programs ? ServersOf(*plan_).nodes : shape.members),
-      first_server_(plan_->programs ? ServersOf(*plan_).first : 0) {
+      clients_(*plan_, plan_->servers ? plan_->servers->nodes : shape.members),
+      first_server_(plan_->servers ? plan_->servers->first : 0) {
   DrawClocks(plan_->clock, physics_, chooser_);
   DrawDiskBudget(plan_->disk.budget, physics_, chooser_);
 }
@@ -406,7 +399,7 @@ bool Engine::Fire(std::uint32_t place, std::uint32_t node) {
   windows_[place].trigger = node;
   window.begin = begin;
   window.end = std::min(begin + length, plan_->storm);
-  if (plan_->programs) {  // a drawn rank would change the ranks of other windows before this one begins
+  if (plan_->independent_windows) {  // a drawn rank would change the ranks of other windows before this one begins
     scheduler_.PushLast(core::TrueTime{window.begin}, kFaultBegin, place, 0);
     scheduler_.PushLast(core::TrueTime{window.end}, kFaultEnd, place, 0);
   } else {

@@ -296,6 +296,15 @@ struct Plan {
   bool settles_until_done = false;
   std::optional<core::Duration> max_clock_skew{};  // how long before its parent a span may be stamped; unset: any time
   bool has_alarms = true;  // false: an invariant with an alarm (invariants/invariant.h) judges only at the end
+  // Removing a window changes neither the draws of the others nor their numbers in the digest.
+  bool independent_windows = false;
+  bool knows_convergence = true;               // time_bounds.h can tell how soon the nodes must agree
+  std::optional<core::Duration> normal_gap{};  // a longer wait of clients is an outage; unset: `patience`
+  struct Servers {
+    std::uint32_t first = 0;
+    std::uint32_t nodes = 0;
+  };
+  std::optional<Servers> servers{};  // the nodes that clients ask; unset: all members
 };
 
 }  // namespace sim

@@ -133,7 +133,7 @@ void ReportEngine(const Engine& engine, const Plan& plan, Report& report) {
   report.sent = engine.SentRequests();
   report.notes = NotesOnFaults(plan, engine);
   report.behind = engine.behind();
-  if (!plan.programs) report.awaited = ReportAwaited(engine);
+  if (!plan.independent_windows) report.awaited = ReportAwaited(engine);
 }
 
 // The plan's caveats of one kind about this monitor, each after "; ".

@@ -175,7 +175,7 @@ Duration SpreadWithin(const Plan& plan, LoadSoFar load) {
                         std::uint64_t{link.loss.parts_per_billion} + link.corrupt.parts_per_billion > kLightLoss;
   const bool is_hasty =
       !plan.needs.obstacle.empty() || plan.needs.answer.value_or(kBeyondAnyRun) < AnswerOf(plan).longest;
-  if (plan.programs || plan.settle_needed == Duration{} || is_harsh || is_hasty) return {};
+  if (!plan.knows_convergence || plan.settle_needed == Duration{} || is_harsh || is_hasty) return {};
   return Times(3, Convergence(plan)) + CatchUp(plan, load);
 }
 

@@ -13,7 +13,7 @@ namespace invariants::linearizability {
 namespace {
 
 struct Linearizability {
-  static constexpr Traits kTraits = kOfReadValues | kOfFreshReads;
+  static constexpr Traits kTraits = kOfReadValues | kOfFreshReads | kOfLinearizableHistory;
   struct Asked {
     std::uint64_t key{};
     bool is_write{};

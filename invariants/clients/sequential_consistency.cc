@@ -15,7 +15,7 @@ namespace invariants::sequential_consistency {
 namespace {
 
 struct SequentialConsistency {
-  static constexpr Traits kTraits = kOfReadValues;
+  static constexpr Traits kTraits = kOfReadValues | kOfSequentialHistory;
   consistency::ClientHistory clients;
 
   Ruling On(core::NodeId, const facts::SequentialConsistencyPromised&) { return Ruling::Noted(); }

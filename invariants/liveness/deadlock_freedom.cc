@@ -9,6 +9,7 @@ namespace invariants::deadlock_freedom {
 namespace {
 
 struct DeadlockFreedom {
+  static constexpr Traits kTraits = kOfStandstill;
   std::uint64_t most{};  // the peak number of pending requests
 
   Ruling On(core::NodeId, const facts::Vitals& f) {

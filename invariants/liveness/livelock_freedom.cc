@@ -11,7 +11,7 @@ namespace invariants::livelock_freedom {
 namespace {
 
 struct LivelockFreedom {
-  static constexpr Traits kTraits = kOfService;
+  static constexpr Traits kTraits = kOfService | kOfStandstill;
   core::Duration longest{};  // the longest stall so far
 
   Ruling On(core::NodeId, const facts::Vitals& f) {

@@ -9,7 +9,7 @@ namespace invariants::progress {
 namespace {
 
 struct Progress {
-  static constexpr Traits kTraits = kOfHealedCore | kOfService;
+  static constexpr Traits kTraits = kOfHealedCore | kOfService | kOfStandstill;
   core::Map<core::NodeId, bool> answered;  // by client, once it has sent its probe
   facts::TimeToSettle settle;
 

@@ -11,6 +11,7 @@ namespace invariants::cas_linearizability {
 namespace {
 
 struct CasLinearizability {
+  static constexpr Traits kTraits = kOfLinearizableHistory | kOfCompareAndSet;
   OperationHistory operations;
   std::uint32_t results = 0;
 

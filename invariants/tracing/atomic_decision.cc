@@ -11,6 +11,7 @@ namespace invariants::atomic_decision {
 namespace {
 
 struct AtomicDecision {
+  static constexpr Traits kTraits = kOfAgreedDecisions;
   Column decided, kept, decided_by;  // the first decision about each trace
   NodeSet deciders;
 

@@ -9,6 +9,7 @@ namespace invariants::one_decider {
 namespace {
 
 struct OneDecider {
+  static constexpr Traits kTraits = kOfAgreedDecisions;
   core::FingerprintMap<facts::DecisionName> decisions;  // by trace
 
   Ruling On(core::NodeId, const facts::TraceFinalized& f) {

@@ -83,9 +83,7 @@ class Resolver : public FieldReader {
 void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
   to.plan.name = origin_.variant.empty() ? origin_.name : origin_.name + "-" + origin_.variant;
   to.plan.summary = from.summary();
-  to.plan.protocol = from.cluster().protocol();
-  if (HasPrograms(from)) to.plan.protocol = sim::programs::kProtocol;
-  if (to.plan.protocol.empty() && from.has_traces()) to.plan.protocol = kPlainBackend;
+  to.plan.protocol = ProtocolOf(from);
   ReadCluster(from.cluster(), to.plan);
   ReadRun(from.run(), to);
   if (from.has_traces() && from.has_workload())
@@ -518,6 +516,12 @@ absl::StatusOr<LoadedScenario> Resolve(Scenario proto, Locations where, const Or
   const absl::Status resolved = ResolveInto(std::move(proto), std::move(where), origin, prefix, loaded);
   if (!resolved.ok()) return Together(loaded.where, {resolved});
   return loaded;
+}
+
+std::string ProtocolOf(const Scenario& scenario) {
+  if (HasPrograms(scenario)) return std::string(sim::programs::kProtocol);
+  const std::string& named = scenario.cluster().protocol();
+  return named.empty() && scenario.has_traces() ? std::string(kPlainBackend) : named;
 }
 
 absl::StatusOr<LoadedScenario> ParseScenario(std::string_view text, const Origin& origin,

@@ -113,6 +113,9 @@ absl::StatusOr<LoadedScenario> ParseScenario(std::string_view text, const Origin
 absl::StatusOr<LoadedScenario> Resolve(Scenario proto, Locations where, const Origin& origin,
                                        const std::string& prefix = "");
 
+// The name of the catalog's entry that runs it.
+std::string ProtocolOf(const Scenario& scenario);
+
 // Shipped scenarios, sorted. Those of programs need installed servers, and are listed in program_trust.h.
 std::vector<std::string> ShippedScenarios();
 // The text of a shipped scenario, including its comments.

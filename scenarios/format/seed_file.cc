@@ -282,10 +282,6 @@ SeedFile SeedFileOf(const LoadedScenario& scenario, const sim::Report& report, c
   if (scenario.plan.settles_until_done)
     file.mutable_scenario()->mutable_run()->set_settle(std::string(kSettleUntilDone));
   if (!input.empty()) file.mutable_scenario()->mutable_traces()->set_source("input");
-  // A replay would take a swarm's idle faults for typed ones, and call the run inconclusive.
-  const auto is_idle = [](const sim::FaultReport& fault) { return fault.effects == 0; };
-  if (report.programs && report.outcome == sim::Outcome::kHolds && std::ranges::all_of(report.faults, is_idle))
-    file.mutable_scenario()->clear_faults();
   auto awaited = report.awaited.begin();
   for (const sim::FaultWindow& window : report.windows) {
     for (; awaited != report.awaited.end() && std::cmp_equal(awaited->first, file.windows_size()); ++awaited)
@@ -302,7 +298,12 @@ SeedFile SeedFileOf(const LoadedScenario& scenario, const sim::Report& report, c
     file.mutable_requests()->set_idle_in_gaps(scenario.plan.workload.idle_in_gaps);
   }
   Write(ExpectedOf(report), *file.mutable_expected());
-  if (report.programs) *file.mutable_platform() = PlatformOf(scenario.plan, report);
+  if (!report.programs) return file;
+  *file.mutable_platform() = PlatformOf(scenario.plan, report);
+  // A replay would take a swarm's idle faults for typed ones, and call the run inconclusive.
+  const auto is_idle = [](const sim::FaultReport& fault) { return fault.effects == 0; };
+  if (report.outcome == sim::Outcome::kHolds && std::ranges::all_of(report.faults, is_idle))
+    file.mutable_scenario()->clear_faults();
   return file;
 }
 

@@ -166,9 +166,11 @@ Network::Network(const Plan& plan, std::uint32_t members, std::uint32_t nodes, s
       endpoints_(nodes + clients),
       first_application_(plan.tiers.empty() ? members : plan.tiers.back().first + plan.tiers.back().nodes),
       packets_(endpoints_ <= kMostCountedByLink ? std::size_t{endpoints_} * endpoints_ : endpoints_),
-      calls_(nodes - members),
-      resets_(plan.programs ? nodes : 0) {
-  if (plan.programs && plan.programs->machines.size() > members) first_client_ = members;
+      calls_(nodes - members) {
+  if (plan.programs) {
+    resets_.resize(nodes);
+    if (plan.programs->machines.size() > members) first_client_ = members;
+  }
   for (const LinkPlan& link : plans_) {
     if (link.fifo) last_arrival_.resize(std::size_t{endpoints_} * endpoints_);
     if (HasState(link)) has_states_ = true;

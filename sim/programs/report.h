@@ -8,6 +8,7 @@
 
 #include "sim/assertion_counts.h"
 #include "sim/programs/moment.h"
+#include "sim/report.h"
 
 namespace sim::programs {
 
@@ -42,5 +43,11 @@ struct ProgramsReport {
   AssertionCounts assertions{};
   std::vector<Evidence> evidence{};
 };
+
+// An empty report if the nodes are no programs.
+inline const ProgramsReport& ReportOf(const Report& report) {
+  static const ProgramsReport none;
+  return report.programs ? *report.programs : none;
+}
 
 }  // namespace sim::programs

@@ -74,8 +74,7 @@ void HintAtServiceRule(sim::Plan& plan) {
   const bool has_claim = !plan.may_block || plan.owes_service || plan.electorate != 0 || plan.unreplicated != 0;
   if (has_claim || plan.core != sim::Core::kQuorum) return;
   plan.caveats.push_back(
-      {sim::Caveat::Kind::kHint,
-       {"progress", "livelock-freedom", "deadlock-freedom"},
+      {sim::Caveat::Kind::kHint, invariants::NamesWithAny(invariants::kOfStandstill),
        "run.core may heal only a majority; a protocol that needs more declares Config::OwesService"});
 }
 

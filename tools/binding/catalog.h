@@ -20,6 +20,7 @@
 #include "scenarios/swarm/draws.h"
 #include "sim/plan.h"
 #include "sim/report.h"
+#include "tools/binding/seam.h"
 #include "tools/histories/history_recorder.h"
 
 namespace invariants {
@@ -56,7 +57,8 @@ struct Parameter {
 // The facts and messages of a protocol that can trigger a fault.
 struct Vocabulary {
   std::vector<std::string> facts, messages;
-  std::vector<std::string> states{};  // the node's `kStateNames`, which a fault can target
+  std::vector<std::string> states{};   // the node's `kStateNames`, which a fault can target
+  std::vector<std::string> actions{};  // these also trigger faults, and may have a pattern
 };
 
 struct FactType;
@@ -90,6 +92,8 @@ struct Protocol {
   std::vector<const FactType*> fact_types{}, span_fact_types{};
   // The invariants::FactTag of each fact that no node announces in a validated configuration.
   std::function<std::vector<const char*>(const sim::Plan&)> silent{};
+  Efforts efforts{};
+  Ways ways{};
 };
 
 inline bool HasLog(const Protocol& protocol) { return protocol.has_log; }

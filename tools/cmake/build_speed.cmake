@@ -73,7 +73,7 @@ if(FAULTLINE_UNITY)
   foreach(source ${TOOLS})
     cmake_path(GET source PARENT_PATH folder)
     cmake_path(GET folder STEM group)
-    if(group MATCHES "shrinking|fuzzing")  # a group of their own would parse the same headers again
+    if(group MATCHES "shrinking|fuzzing|seam")  # a group of their own would parse the same headers again
       set(group experiments)
     endif()
     if(group MATCHES "support|histories|tallies|binding|fact_logs")

@@ -24,7 +24,8 @@ absl::StatusOr<sim::Report> RunTo(const Experiment& experiment, std::uint64_t se
 
 absl::Status BreakAt(Experiment experiment, std::uint64_t seed, std::uint64_t event, const std::string& file) {
   sim::Plan& plan = experiment.scenario.plan;
-  if (plan.programs) return absl::InvalidArgumentError("--break-at: programs have no handlers; try --logs");
+  if (!experiment.protocol->ways.has_handlers)
+    return absl::InvalidArgumentError("--break-at: programs have no handlers; try --logs");
   plan.max_events = std::min(plan.max_events, std::max<std::uint64_t>(event, 1));
   sim::Breakpoint asked{event, core::crashes::IsDebugged()};
   if (asked.traps && FAULTLINE_IS_OPTIMISED && !internal::has_unoptimised_protocol)

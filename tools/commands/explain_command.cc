@@ -26,7 +26,7 @@ std::string Matters(const ExplainOptions& options, const Explanation& explanatio
   if (size.windows + size.requests > kMostParts || !file->has_requests())
     return "matters       `" + Suggest("shrink") + " " + ShellQuoted(options.file) +
            "` finds the faults and requests that matter\n";
-  if (explanation.story && !options.odds_of_programs) return "";  // each part would cost runs
+  if (!EntryFor(*file).efforts.spare_runs && !options.odds_of_programs) return "";
   const Shrunk cause{*file, explanation.report.violation->event, explanation.report.violation->time};
   const ShrinkOptions how{options.jobs, UINT64_MAX, &StopRequested()};
   const std::string cause_text = CauseText(*file, Ablate(cause, explanation.report.violation->monitor, how));
@@ -44,7 +44,7 @@ int ExplainCommand(const ExplainOptions& options) {
   if (!experiment.ok()) return PrintErrors(experiment.status());
   CatchInterrupts();
   Progress progress(options.output.progress);
-  ExplainHow how{experiment->scenario.plan.programs && !options.odds_of_programs ? 0 : options.odds, options.jobs,
+  ExplainHow how{experiment->protocol->efforts.spare_runs || options.odds_of_programs ? options.odds : 0, options.jobs,
                  &StopRequested(), options.output.verbose};
   how.progress = [&progress](const std::string& line) { progress.Show(line); };
   absl::StatusOr<Explanation> explanation = Explain(*experiment, number, how);

@@ -10,7 +10,6 @@
 #include "absl/strings/str_cat.h"
 #include "protocols/core/params.h"
 #include "scenarios/format/file.h"
-#include "scenarios/format/programs.h"
 #include "scenarios/format/text.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
@@ -35,12 +34,13 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-// A run of programs takes seconds.
-constexpr std::uint64_t kDefaultRunsOfPrograms = 200, kRunsOfProgramsPerJob = 4;
-
-bool FuzzesPrograms(const FuzzPlan& plan) {
-  return std::ranges::any_of(
-      plan.targets, [](const FuzzTarget& target) { return target.experiment.scenario.plan.programs != nullptr; });
+// Those of the slowest target.
+const Efforts& EffortsOf(const FuzzPlan& plan) {
+  static const Efforts usual;
+  for (const FuzzTarget& target : plan.targets) {
+    if (!target.experiment.protocol->efforts.spare_runs) return target.experiment.protocol->efforts;
+  }
+  return usual;
 }
 
 bool HasDefaultShrinking(const FuzzOptions& options) {
@@ -53,10 +53,10 @@ absl::StatusOr<FuzzTarget> MakeTarget(const std::string& scenario, const std::st
   absl::StatusOr<Experiment> experiment = PrepareOn(protocol, scenario, sets, "");
   if (!experiment.ok()) return experiment.status();
   const scenarios::LoadedScenario& loaded = experiment->scenario;
-  // The faults of a built-in server are a fixed tour for `run`.
-  if (loaded.plan.programs && loaded.origin.built_in && loaded.origin.variant.empty())
-    return MakeTarget(scenario + ":random", protocol, sets);
-  if (loaded.plan.programs && loaded.plan.faults.empty() && !loaded.proto.has_swarm())
+  const std::string variant(experiment->protocol->ways.fuzzed_variant);
+  if (!variant.empty() && loaded.origin.built_in && loaded.origin.variant.empty())
+    return MakeTarget(scenario + ":" + variant, protocol, sets);
+  if (!variant.empty() && loaded.plan.faults.empty() && !loaded.proto.has_swarm())
     experiment->notes.push_back({"faults", "there are none; add `swarm {}` to let each seed draw them"});
   const std::string name = experiment->protocol->name;
   return FuzzTarget{scenario, name, *std::move(experiment)};
@@ -134,7 +134,7 @@ std::string PageOfCause(const scenarios::SeedFile& smallest, std::uint32_t jobs)
   const absl::StatusOr<scenarios::LoadedSeed> loaded = scenarios::Resolve(smallest, {}, smallest.name());
   const absl::StatusOr<Experiment> experiment = loaded.ok() ? Prepare(*loaded) : loaded.status();
   const PictureOptions how{.odds_up_to_events = kOddsUpToEvents,
-                           .twin = !scenarios::HasPrograms(smallest.scenario()),
+                           .twin = EntryFor(smallest).efforts.spare_runs,
                            .jobs = jobs,
                            .stop = &StopRequested()};
   const absl::StatusOr<Picture> picture =
@@ -225,7 +225,8 @@ bool FuzzSession::Goes() const {
 
 std::uint64_t FuzzSession::Until() const {
   const ShardProgress& share = results_.shares.front();
-  const std::uint64_t runs = FuzzesPrograms(plan_) ? kRunsOfProgramsPerJob * options_.jobs : kRunsOfAPiece;
+  const std::optional<std::uint64_t> per_job = EffortsOf(plan_).runs_per_job;
+  const std::uint64_t runs = per_job ? *per_job * options_.jobs : kRunsOfAPiece;
   const std::uint64_t piece = share.Upcoming(runs - 1) + 1;
   return options_.runs ? std::min(piece, *options_.runs) : piece;
 }
@@ -436,7 +437,8 @@ int FuzzCommand(const FuzzOptions& given) {
   if (const absl::Status outputs = CheckOutputs({{"--junit", given.junit}}, inputs); !outputs.ok())
     return PrintErrors(outputs);
   FuzzOptions options = given;
-  if (options.default_runs && FuzzesPrograms(*plan)) options.runs = std::max(kDefaultRunsOfPrograms, options.shards);
+  if (const auto runs = EffortsOf(*plan).fuzz_runs; runs && options.default_runs)
+    options.runs = std::max(*runs, options.shards);
   if (options.seeds_each) options.runs = *options.seeds_each * plan->targets.size();
   absl::StatusOr<Corpus> corpus = Corpus::Open(options.corpus);
   if (!corpus.ok()) return PrintErrors(corpus.status());

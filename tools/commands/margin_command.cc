@@ -343,7 +343,8 @@ int MarginCommand(const RunOptions& options) {
     return PrintErrors(writable);
   report.scenario = lowest->scenario.plan.name;
   const std::uint64_t seed = lowest->scenario.seed;
-  report.seeds = options.seeds.value_or(lowest->scenario.plan.programs ? SeedRange{seed, seed} : SampleFrom(seed));
+  report.seeds =
+      options.seeds.value_or(lowest->protocol->efforts.spare_runs ? SampleFrom(seed) : SeedRange{seed, seed});
   const absl::StatusOr<Experiment> drawn = ForSeed(*lowest, report.seeds.first);
   if (!drawn.ok()) return PrintErrors(drawn.status());
   return MarginSession(options, std::move(report), drawn->scenario.plan).Run();

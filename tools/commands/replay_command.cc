@@ -125,7 +125,7 @@ std::string CorrectionsSince(const scenarios::LoadedSeed& seed, const Replayed& 
   return "; faultline " + seed.version + " recorded it, and CHANGELOG.md lists later corrections";
 }
 
-bool IsUnsupported(const sim::Report& report) { return report.programs && !report.programs->unsupported.empty(); }
+bool IsUnsupported(const sim::Report& report) { return !sim::programs::ReportOf(report).unsupported.empty(); }
 
 std::string RemarksOnPrograms(const scenarios::LoadedSeed& seed, const Replayed& replayed) {
   const sim::Report& report = replayed.report;
@@ -366,7 +366,7 @@ void ReplaySession::Say(const sim::Plan& plan, const Replayed& replayed) {
   Print("  " + (code == kAsExpected ? style_.Good(padded) : style_.Bad(padded)) + replayed.file + "  " +
         scenarios::Printable(replayed.explanation) + "\n");
   const std::optional<sim::Violation>& violation = replayed.report.violation;
-  if (!violation || plan.programs) return;
+  if (!violation || !FindProtocol(plan.protocol)->ways.has_handlers) return;
   if (!violation->details.signature.empty()) Print("    " + violation->explanation + "\n" + StackText(*violation));
   if (debug_.empty() && !options_.break_at)
     debug_ = "debug         " + DebugCommand(replayed.file, violation->event) + "\n";

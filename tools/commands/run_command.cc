@@ -105,6 +105,7 @@ class RunSession {
   int Run();
 
  private:
+  [[nodiscard]] const Ways& ways() const { return experiment_.protocol->ways; }
   void Hear(const sim::Report& report);
   void PrintOne(const sim::Report& report);
   void PrintDrawn(const sim::Report& report);
@@ -177,7 +178,7 @@ void RunSession::Hear(const sim::Report& report) {
   summary_.Add(report);
   settle_asked_for_ = std::max(settle_asked_for_, SettleAskedFor(report));
   if (!first_) first_ = report;
-  if (!unexpected_ && report.programs && !report.as_expected) unexpected_ = report;
+  if (!unexpected_ && !ways().has_handlers && !report.as_expected) unexpected_ = report;
   Keep(report);
   PrintOne(report);
   ShowProgress();
@@ -253,7 +254,7 @@ void RunSession::ShowStory() {
                                                   .extras = {.timeline = story::kWithoutFields}});
   if (!again) return;
   const story::Story story =
-      story::Tell(*again, recorded.history, SeenByClients(kept_->violation->monitor, recorded.history));
+      ways().tell(*again, recorded.history, SeenByClients(kept_->violation->monitor, recorded.history));
   const std::size_t most = brief() ? kBriefLines : story::kUsualLines;
   Print(StoryText(story, most, style_));
   if (const std::string rest = LeftOutOfStory(story, most); !rest.empty()) Print("left out      " + rest + "\n");
@@ -261,7 +262,7 @@ void RunSession::ShowStory() {
 }
 
 void RunSession::ShowViolation() {
-  if (kept_->programs) return ShowStory();
+  if (ways().tell != nullptr) return ShowStory();
   const std::uint64_t violated_at = kept_->violation->event;
   RecordedHistory recorded;
   const std::optional<sim::Report> again =
@@ -409,7 +410,8 @@ void RunSession::PrintNextStep() {
                                   ? CommandLine(options_, SeedWords(kept_->seed)) + " --save " + ShellQuoted(file)
                                   : Suggest("replay") + " " + ShellQuoted(options_.save);
     const std::string debug = DebugCommand(options_.save.empty() ? file : options_.save, kept_->violation->event);
-    return Print("replay        " + again + "\n" + (plan_.programs ? "" : "debug         " + debug + "\n") + Hint());
+    return Print("replay        " + again + "\n" + (ways().has_handlers ? "debug         " + debug + "\n" : "") +
+                 Hint());
   }
   if (settle_asked_for_ > core::Duration{} && settle_asked_for_ <= scenarios::FieldReader::kLongest) {
     return Print("try           " +
@@ -421,9 +423,8 @@ void RunSession::PrintNextStep() {
     return Print("try           " + CommandLine(options_, SeedWords(unexpected_->seed)) + " --logs logs\n");
   if (exit_code_ != kAsExpected && !many() && !options_.output.verbose)
     return Print("try           " + CommandLine(options_, SeedWords(seeds_.first)) + " --verbose\n");
-  const std::uint64_t count = many()           ? std::min<std::uint64_t>(seeds_.last - seeds_.first, 999) + 1
-                              : plan_.programs ? 10
-                                               : 100;
+  const std::uint64_t count = many() ? std::min<std::uint64_t>(seeds_.last - seeds_.first, 999) + 1
+                                     : experiment_.protocol->efforts.suggested_seeds;
   if (seeds_.last > UINT64_MAX - count) return;
   Print("try           " + CommandLine(options_, SeedWords(seeds_.last + 1, seeds_.last + count)) + "\n");
 }

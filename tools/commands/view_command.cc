@@ -185,7 +185,7 @@ int ViewCommand(const ViewOptions& options) {
   const absl::StatusOr<ViewedRun> viewed =
       IsSeedFile(options.input) ? LoadViewedSeed(options) : LoadViewedScenario(options);
   if (!viewed.ok()) return PrintErrors(viewed.status());
-  if (format == &kSvgFormat && !viewed->experiment.scenario.plan.programs)
+  if (format == &kSvgFormat && viewed->experiment.protocol->ways.tell == nullptr)
     return PrintErrors(absl::InvalidArgumentError("--as svg draws only runs of programs; try --as mermaid"));
   const absl::StatusOr<std::string> path = ViewPathOf(options, format, viewed->experiment.inputs);
   if (!path.ok()) return PrintErrors(path.status());

@@ -42,8 +42,7 @@ std::vector<sim::Caveat> CaveatsOfTiers(const collector::Traffic& traffic, const
   const auto must_agree = [](const collector::tiers::Tier& tier) { return tier.assemble && tier.nodes.count > 1; };
   if (!traffic.tiers.topology || HasLog(protocol) || std::ranges::none_of(traffic.tiers.topology->tiers, must_agree))
     return {};
-  return {{sim::Caveat::Kind::kHint,
-           {"atomic-decision", "one-decider"},
+  return {{sim::Caveat::Kind::kHint, invariants::NamesWithAny(invariants::kOfAgreedDecisions),
            "several assemblers need a cluster.protocol with a replicated log"}};
 }
 

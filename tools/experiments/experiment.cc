@@ -19,7 +19,6 @@
 #include "scenarios/swarm/swarm.h"
 #include "sim/fault.h"
 #include "tools/experiments/caveats.h"
-#include "tools/experiments/confirmation.h"
 #include "tools/experiments/hints.h"
 #include "tools/experiments/notes.h"
 #include "tools/experiments/validation.h"
@@ -266,8 +265,8 @@ absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& 
     if (report.ok()) {
       report->configuration = scenarios::ConfigurationOf(drawn->scenario.proto);
       report->drawn = DrawnParameters(drawn->scenario);
-    } else if (drawn->scenario.plan.programs && absl::IsInvalidArgument(report.status())) {
-      // The program may refuse a drawn size or setting.
+    } else if (absl::IsInvalidArgument(report.status())) {
+      // A program may refuse a drawn size or setting.
       std::string text = absl::StrCat(report.status().message(), "\n  seed ", request.seed, " drew");
       for (const auto& [key, value] : DrawnParameters(drawn->scenario)) absl::StrAppend(&text, " ", key, "=", value);
       return absl::InvalidArgumentError(text);
@@ -301,7 +300,7 @@ absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& 
                             : " serves no clients; give the scenario a `traces` block"));
   }
   try {
-    absl::StatusOr<sim::Report> report = job.plan->programs ? RunConfirmed(entry, job) : entry(job);
+    absl::StatusOr<sim::Report> report = entry(job);
     if (!report.ok()) return report;
     report->notes.insert(report->notes.begin(), experiment.notes.begin(), experiment.notes.end());
     if (request.extras.seeks_causes && !request.fresh) AddHints(experiment, request, *report);

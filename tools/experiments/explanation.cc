@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "invariants/consistency/check.h"
+#include "invariants/traits.h"
 #include "protocols/core/text.h"
 #include "sim/node_crash.h"
 #include "sim/observers/causes.h"
@@ -64,7 +65,7 @@ class Explainer {
     told_.history = std::move(recorded.history);
     told_.seen = SeenByClients(violation().monitor, told_.history);
     if (told_.seen) FindSeen();
-    if (told_.report.programs) {
+    if (tell_ != nullptr) {
       TellStory();
     } else {
       TellPast();
@@ -94,7 +95,7 @@ class Explainer {
   absl::StatusOr<sim::Report> Record(RecordedHistory& recorded) const {
     sim::TimelineOptions timeline = how_.timeline.value_or(story::kWithoutFields);
     std::uint64_t limit = how_.max_events;
-    if (!experiment_.scenario.plan.programs) {
+    if (tell_ == nullptr) {
       absl::StatusOr<sim::Report> first = Run(Limited(limit), {.seed = seed_});
       if (!first.ok() || !first->violation) return first;
       const std::uint64_t violated = first->violation->event;
@@ -170,7 +171,7 @@ class Explainer {
   }
 
   void TellStory() {
-    const auto story = std::make_shared<story::Story>(story::Tell(told_.report, told_.history, told_.seen));
+    const auto story = std::make_shared<story::Story>(tell_(told_.report, told_.history, told_.seen));
     if (how_.all) story->most_explained = story::kAllLines;
     for (const story::Line* line : story->Choose(story->most_explained)) {
       if (told_.steps.empty() || told_.steps.back().event != line->event)
@@ -280,6 +281,7 @@ class Explainer {
   const Experiment& experiment_;
   const std::uint64_t seed_;
   const ExplainHow& how_;
+  const decltype(Ways::tell) tell_ = experiment_.protocol->ways.tell;
   std::set<std::uint64_t> seen_;  // events
   Explanation told_;
   std::vector<std::vector<sim::Entry>> untimed_;  // by event, if the report has no timeline
@@ -298,9 +300,9 @@ absl::StatusOr<Explanation> Explain(const Experiment& experiment, std::uint64_t 
 
 std::optional<consistency::Counterexample> SeenByClients(const std::string& monitor,
                                                          const consistency::History& history) {
-  const bool sequential = monitor == "sequential-consistency";
-  const bool has_cas = monitor == "cas-linearizability";
-  if (!sequential && !has_cas && monitor != "linearizability") return std::nullopt;
+  const bool sequential = invariants::HasTraits(monitor, invariants::kOfSequentialHistory);
+  const bool has_cas = invariants::HasTraits(monitor, invariants::kOfCompareAndSet);
+  if (!sequential && !invariants::HasTraits(monitor, invariants::kOfLinearizableHistory)) return std::nullopt;
   const auto consistency = sequential ? consistency::Consistency::kSequential : consistency::Consistency::kLinearizable;
   return consistency::Check(history, *consistency::FindModel(has_cas ? "cas-register" : "register"), consistency)
       .counterexample;

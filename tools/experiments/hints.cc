@@ -90,7 +90,9 @@ class ControlRuns {
 void AddHints(const Experiment& experiment, const RunRequest& request, sim::Report& report) {
   ControlRuns controls(experiment, request, report);
   const auto has_failed = [&](const sim::MonitorReport& monitor) { return controls.HasFailed(monitor); };
-  if (report.programs || !report.cut_short.empty() || std::ranges::none_of(report.monitors, has_failed)) return;
+  if (!experiment.protocol->efforts.spare_runs || !report.cut_short.empty() ||
+      std::ranges::none_of(report.monitors, has_failed))
+    return;
   std::vector<SuspectSetting> suspects = SuspectSettingsOf(experiment);
   std::erase_if(suspects, [&](const SuspectSetting& suspect) { return !controls.Concerns(suspect, report); });
   const auto is_harmful = [&](const SuspectSetting& suspect) {

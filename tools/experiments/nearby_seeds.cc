@@ -6,8 +6,8 @@ namespace tools {
 
 std::optional<std::uint64_t> NearbyViolatingSeed(const Experiment& experiment, std::uint64_t seed,
                                                  const std::string& monitor, std::atomic<bool>* stop) {
-  constexpr std::uint64_t kSeeds = 64, kSeedsOfPrograms = 4, kMostEvents = 500'000;
-  const std::uint64_t seeds = experiment.scenario.plan.programs ? kSeedsOfPrograms : kSeeds;
+  constexpr std::uint64_t kMostEvents = 500'000;
+  const std::uint64_t seeds = experiment.protocol->efforts.nearby_seeds;
   std::uint64_t events = 0;
   for (std::uint64_t i = 1; i <= seeds && events < kMostEvents && !(stop != nullptr && *stop); ++i) {
     const absl::StatusOr<sim::Report> report =

@@ -11,8 +11,6 @@
 namespace tools {
 namespace {
 
-constexpr std::uint64_t kCheapEventsOfPrograms = 2'000;
-
 // Whether two ladders have equal digests at every checkpoint that both have. They need not end at the same event.
 bool Agree(const std::vector<sim::Checkpoint>& one, const std::vector<sim::Checkpoint>& other) {
   return std::all_of(one.begin(), one.end(), [&](const sim::Checkpoint& rung) {
@@ -35,7 +33,7 @@ bool BeginsTheSame(const Experiment& experiment, const sim::Report& report) {
   absl::StatusOr<Experiment> drawn = ForSeed(experiment, report.seed);
   if (!drawn.ok()) return true;
   std::uint64_t& most = drawn->scenario.plan.max_events;
-  most = std::min(most, report.programs ? kCheapEventsOfPrograms : kCheapEvents);
+  most = std::min(most, experiment.protocol->efforts.repeated_events);
   const absl::StatusOr<sim::Report> again = RunNearby(*drawn, {.seed = report.seed, .extras = {.seeks_causes = false}});
   if (!again.ok()) return !IsNotDeterministic(again.status());
   const bool whole = again->cut_short == report.cut_short;
@@ -51,7 +49,7 @@ std::string WhyTwoDigests(const Experiment& experiment, const std::string& who, 
   const bool differ = one.ok() && other.ok() && one->digest != other->digest;
   text += differ ? FirstDifference(scenarios::ExpectedOf(*one), scenarios::ExpectedOf(*other))
                  : FirstDifference(scenarios::ExpectedOf(first), scenarios::ExpectedOf(second));
-  if (first.programs) return text + WhyProgramsDiffer(first, second);
+  if (const auto why = experiment.protocol->ways.why_different) return text + why(first, second);
   return text + "\n  a handler of " + experiment.protocol->name +
          " reads something from outside the run: a clock, an address, a random number, uninitialised memory; "
          "every other result is in doubt";

@@ -88,10 +88,10 @@ void Summary::Add(const sim::Report& report) {
   for (const sim::Note& note : report.notes) ++notes[note];
   if (report.missed && !first_missed) first_missed = report.seed;
   if (const std::string why = Unfinished(report); !why.empty() && unfinished++ == 0) why_unfinished = why;
-  if (!report.programs) return;
-  sim::AddAssertionCounts(report.programs->assertions, assertions);
-  if (!report.programs->unsupported.empty()) ++unsupported[report.programs->unsupported];
-  for (const sim::programs::NodeReport& node : report.programs->nodes) {
+  const sim::programs::ProgramsReport& programs = sim::programs::ReportOf(report);
+  sim::AddAssertionCounts(programs.assertions, assertions);
+  if (!programs.unsupported.empty()) ++unsupported[programs.unsupported];
+  for (const sim::programs::NodeReport& node : programs.nodes) {
     starts += node.starts;
     calls += node.calls;
   }

@@ -70,9 +70,9 @@ class TwinSearch {
 
  private:
   bool Holds(const Twin& twin) {
-    constexpr std::uint64_t kBudget = 5'000'000, kTrialsOfPrograms = 8;
+    constexpr std::uint64_t kBudget = 5'000'000;
     if (spent_ >= kBudget || (stop_ != nullptr && stop_->load())) return false;
-    if (violated_.programs) spent_ += kBudget / kTrialsOfPrograms;
+    spent_ += kBudget / base_.protocol->efforts.twin_trials;
     Experiment bounded = twin.experiment;
     bounded.scenario.plan.max_events = std::min(bounded.scenario.plan.max_events, kBudget);
     const absl::StatusOr<sim::Report> report =

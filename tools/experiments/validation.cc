@@ -11,11 +11,9 @@
 #include "protocols/core/text.h"
 #include "protocols/tracing/span_ref.h"
 #include "sim/fault.h"
-#include "sim/programs/moment.h"
 #include "sim/targets.h"
 #include "tools/binding/registries.h"
 #include "tools/experiments/orders.h"
-#include "tools/programs/refusals.h"
 
 namespace tools::internal {
 namespace {
@@ -83,24 +81,19 @@ void CheckParameters(NameCheck& check, const std::string& path, const std::strin
 // belongs to a single node.
 template <class Faults>
 void CheckTriggers(NameCheck& check, const std::string& list, const Faults& faults, const Vocabulary& known,
-                   const sim::Plan& plan) {
+                   const Ways& ways) {
   if (std::ranges::none_of(faults, [](const auto& fault) { return fault.when.has_value(); })) return;
   std::vector<std::string> all = known.facts;
   all.insert(all.end(), known.messages.begin(), known.messages.end());
-  if (plan.programs) all.insert(all.begin(), sim::programs::kActionNames.begin(), sim::programs::kActionNames.end());
+  all.insert(all.begin(), known.actions.begin(), known.actions.end());
   for (std::size_t i = 0; i < faults.size(); ++i) {
     if (!faults[i].when) continue;
     const bool message = faults[i].when->from.has_value();
     const std::vector<std::string>& names = message ? known.messages : all;
     const auto path = [&] { return list + "[" + std::to_string(i) + "].when"; };
     if (sim::FindTriggerName(*faults[i].when, names) == names.end()) {
-      check.Check(path(),
-                  message         ? "message"
-                  : plan.programs ? "action"
-                                  : "fact or message",
-                  faults[i].when->what, names);
-    } else if (!faults[i].when->pattern.empty() &&
-               !(plan.programs && sim::programs::ActionNamed(faults[i].when->what))) {
+      check.Check(path(), message ? "message" : std::string(ways.trigger_noun), faults[i].when->what, names);
+    } else if (!faults[i].when->pattern.empty() && std::ranges::count(known.actions, faults[i].when->what) == 0) {
       check.Add(path(), absl::InvalidArgumentError("only an action of programs can have a pattern"));
     }
   }
@@ -205,19 +198,20 @@ absl::Status CheckNames(const scenarios::LoadedScenario& scenario, const std::st
     CheckParameters(check, prefix + "cluster.config", plan.protocol, plan.config, protocol->parameters);
     if (check.problems() == before) CheckConfig(check, prefix + "cluster.config", *protocol, plan);
     const Vocabulary& known = scenario.traces ? protocol->of_collectors : protocol->of_clients;
-    CheckTriggers(check, prefix + "faults", plan.faults, known, plan);
-    if (plan.windows) CheckTriggers(check, "windows", *plan.windows, known, plan);
+    CheckTriggers(check, prefix + "faults", plan.faults, known, protocol->ways);
+    if (plan.windows) CheckTriggers(check, "windows", *plan.windows, known, protocol->ways);
     CheckMessages(check, prefix + "faults", plan.faults, known);
     if (plan.windows) CheckMessages(check, "windows", *plan.windows, known);
     CheckStates(check, prefix + "faults", plan.faults, known);
     if (plan.windows) CheckStates(check, "windows", *plan.windows, known);
   }
-  if (plan.programs) {
-    for (const auto& [path, reason] : programs::RefusedFields(plan, scenario.traces.has_value(), prefix))
+  const auto refuse = protocol == nullptr ? nullptr : protocol->ways.refuse;
+  if (refuse != nullptr) {
+    for (const auto& [path, reason] : refuse(plan, scenario.traces.has_value(), prefix))
       check.Add(path, absl::InvalidArgumentError(reason));
   }
   const auto check_order = [&](const std::string& path, const auto& fault) {
-    if (protocol == nullptr || plan.programs) return;
+    if (protocol == nullptr || refuse != nullptr) return;
     const Vocabulary& known = scenario.traces ? protocol->of_collectors : protocol->of_clients;
     const OrderProblem problem = CheckOrder(*protocol, known, plan, fault.kind, fault.targets, fault.params);
     if (!problem.field.empty()) check.Add(path + "." + problem.field, absl::InvalidArgumentError(problem.text));

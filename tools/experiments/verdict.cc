@@ -6,8 +6,8 @@
 
 #include "invariants/traits.h"
 #include "sim/fault.h"
-#include "sim/programs/report.h"
 #include "tools/binding/backstops.h"
+#include "tools/programs/demands.h"
 #include "tools/support/exit_code.h"
 
 namespace tools {
@@ -41,20 +41,12 @@ RunVerdict VerdictOfViolation(const sim::Plan& plan, const sim::Report& report) 
   return {sim::Outcome::kViolated, code, std::move(gap)};
 }
 
-// Faults were planned, and none had any effect. Programs that serve clients without any packet across a partition have
-// withstood it.
-bool NothingStruck(const sim::Plan& plan, const sim::Report& report) {
-  const bool programs_served = report.programs && !report.programs->evidence.empty() && plan.nodes > 1;
+// Faults were planned, and none had any effect.
+bool NothingStruck(const sim::Plan& plan, const sim::Report& report, const programs::Demands& demands) {
   return !plan.faults.empty() && std::ranges::none_of(report.faults, [&](const sim::FaultReport& fault) {
-    const int kind = programs_served && fault.windows > 0 ? sim::FindFaultKind(fault.kind) : -1;
+    const int kind = demands.withstands_cuts && fault.windows > 0 ? sim::FindFaultKind(fault.kind) : -1;
     return fault.effects > 0 || (kind >= 0 && sim::FaultKinds()[static_cast<std::size_t>(kind)]->cuts_links);
   });
-}
-
-// A swarm cannot know which actions a program has.
-bool AimedBlindly(const sim::Plan& plan) {
-  return plan.programs && plan.typed_faults == 0 &&
-         std::ranges::any_of(plan.faults, [](const sim::FaultPlan& fault) { return fault.when.has_value(); });
 }
 
 bool LostItsCore(const sim::Report& report, const std::string& monitor) {
@@ -62,7 +54,7 @@ bool LostItsCore(const sim::Report& report, const std::string& monitor) {
 }
 
 std::optional<sim::Shortfall> FallsShort(const sim::Plan& plan, const sim::Report& report,
-                                         const sim::MonitorReport& monitor) {
+                                         const programs::Demands& demands, const sim::MonitorReport& monitor) {
   if (Held(monitor)) return std::nullopt;
   sim::Shortfall shortfall{monitor.name, monitor.explanation, monitor.undecided, monitor.settle_needed};
   if (monitor.name == plan.violates) return shortfall;
@@ -71,56 +63,48 @@ std::optional<sim::Shortfall> FallsShort(const sim::Plan& plan, const sim::Repor
   if (monitor.undecided || LostItsCore(report, monitor.name)) return shortfall;
   if (plan.pooled) return std::nullopt;
   if (named || !monitor.no_occasion) return shortfall;
-  if (report.programs || !NothingStruck(plan, report)) return std::nullopt;
+  if (demands.judges_effects || !NothingStruck(plan, report, demands)) return std::nullopt;
   shortfall.text += ", and no fault had an effect";
   if (plan.typed_faults > 0) shortfall.text += ": give faults[0] another kind, other targets or more time";
   return shortfall;
 }
 
 // A cluster that does nothing keeps every safety invariant. Empty: this one did something.
-std::string WhyIdle(const sim::Plan& plan, const sim::Report& report) {
+std::string WhyIdle(const sim::Plan& plan, const sim::Report& report, const programs::Demands& demands) {
   const bool takes_requests = report.requests && std::ranges::any_of(report.monitors, AwaitsAnswers);
   if (takes_requests && report.requests->answered == 0) return "no request was answered";
-  if (report.programs && std::ranges::all_of(report.programs->nodes, &sim::programs::NodeReport::left_early))
-    return "every program exited with status 0 before any fault";
+  if (!demands.why_idle.empty()) return demands.why_idle;
   if (!report.spans) return "";
   const sim::SpanCounts& spans = *report.spans;
   if (spans.stored + (report.tiers ? report.tiers->destinations.front().stored : spans.acknowledged) > 0) return "";
   // Samplers may drop every span. In one of many runs, there may be none, or faults may destroy the few that there are.
   const bool sampled = spans.dropped.contains("sampled_out");
-  const bool by_chance = plan.pooled && (spans.emitted == 0 || !(plan.faults.empty() || NothingStruck(plan, report)));
+  const bool by_chance =
+      plan.pooled && (spans.emitted == 0 || !(plan.faults.empty() || NothingStruck(plan, report, demands)));
   // An exporter that gave up may have met a backend that never answers, so one of these reasons is not enough.
   const bool is_explained = spans.dropped.contains("gave_up") ? sampled && by_chance : sampled || by_chance;
   return spans.in_flight == 0 && is_explained ? "" : "no span was stored";
 }
 
-std::string MissingText(const sim::programs::Evidence& evidence) {
-  using Kind = sim::programs::Evidence::Kind;
-  std::string text = "no " + evidence.subject + " was acknowledged";
-  if (evidence.kind == Kind::kAfterHealing) text += " after healing";
-  if (evidence.kind == Kind::kRollCall) text = "no " + evidence.subject + " was served after healing";
-  if (evidence.kind == Kind::kMember) text = evidence.subject + " did not serve";
-  return evidence.commonest_error.empty() ? text : text + "; the commonest error: " + evidence.commonest_error;
-}
-
 // An invariant of progress that has fallen short, and may be excused, already covers the time after healing.
-void AddMissingEvidence(const sim::Report& report, std::vector<sim::Shortfall>& shortfalls) {
+void AddMissingEvidence(const sim::Report& report, const programs::Demands& demands,
+                        std::vector<sim::Shortfall>& shortfalls) {
   const bool covered = std::ranges::any_of(shortfalls, [](const sim::Shortfall& shortfall) {
     return invariants::HasTraits(shortfall.monitor, invariants::kOfHealedCore);
   });
   if (covered && !report.excused.empty()) return;
   auto place = shortfalls.begin();
-  for (const sim::programs::Evidence& evidence : report.programs->evidence) {
-    if (!evidence.missing() || (covered && evidence.kind != sim::programs::Evidence::Kind::kOperation)) continue;
-    place = shortfalls.insert(place, {"", MissingText(evidence), true}) + 1;
+  for (const programs::Demands::Missing& missing : demands.missing) {
+    if (!covered || !missing.is_after_healing) place = shortfalls.insert(place, {"", missing.text, true}) + 1;
   }
 }
 
 std::vector<sim::Shortfall> ShortfallsOf(const sim::Plan& plan, const sim::Report& report) {
   if (!report.cut_short.empty()) return {{"", report.cut_short, true}};
+  const programs::Demands demands = programs::DemandsOf(plan, report);
   std::vector<sim::Shortfall> shortfalls;
   for (const sim::MonitorReport& monitor : report.monitors) {
-    if (auto shortfall = FallsShort(plan, report, monitor)) shortfalls.push_back(*std::move(shortfall));
+    if (auto shortfall = FallsShort(plan, report, demands, monitor)) shortfalls.push_back(*std::move(shortfall));
   }
   const auto require = [&](const std::string& name) {
     if (!name.empty() && FindMonitor(report, name) == nullptr) shortfalls.push_back({name, "not applicable"});
@@ -128,11 +112,10 @@ std::vector<sim::Shortfall> ShortfallsOf(const sim::Plan& plan, const sim::Repor
   require(plan.violates);
   if (!plan.pooled) std::ranges::for_each(plan.holds, require);
   if (std::ranges::none_of(report.monitors, Held)) shortfalls.push_back({"", "no invariant made a check"});
-  if (std::string why = WhyIdle(plan, report); !why.empty() && (report.excused.empty() || shortfalls.empty()))
+  if (std::string why = WhyIdle(plan, report, demands); !why.empty() && (report.excused.empty() || shortfalls.empty()))
     shortfalls.push_back({"", std::move(why), true});
-  if (report.programs) AddMissingEvidence(report, shortfalls);
-  // For a protocol, an invariant that waits for a fault reports this.
-  if (report.programs && shortfalls.empty() && !plan.pooled && NothingStruck(plan, report) && !AimedBlindly(plan))
+  AddMissingEvidence(report, demands, shortfalls);
+  if (demands.needs_effect && shortfalls.empty() && NothingStruck(plan, report, demands))
     shortfalls.push_back({"", "no fault had an effect"});
   return shortfalls;
 }

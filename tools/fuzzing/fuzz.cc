@@ -82,6 +82,8 @@ class Piece {
   FuzzResults Take() { return std::move(results_); }
 
  private:
+  static bool HasSpareRuns(const FuzzTarget& target) { return target.experiment.protocol->efforts.spare_runs; }
+
   // If shrinking is interrupted, the run is not counted, and a resumed campaign repeats it.
   absl::Status Hear(std::uint64_t run, sim::Report report) {
     if (report.violation && !report.as_expected) {
@@ -105,7 +107,7 @@ class Piece {
       ++results_.further[kind];
       return absl::OkStatus();
     };
-    const bool has_symptom = report.programs || !report.violation->details.signature.empty();
+    const bool has_symptom = !HasSpareRuns(target) || !report.violation->details.signature.empty();
     if (!has_symptom && !results_.WouldShrink(kind, "")) return only_count();
     const absl::StatusOr<Experiment> drawn = ForSeed(target.experiment, report.seed);
     if (!drawn.ok()) return drawn.status();
@@ -130,13 +132,13 @@ class Piece {
                     ShrinkOutcome shrunk) {
     const FuzzTarget& target = plan_.TargetOf(run);
     shrunk.last.file.set_shrunk(Steps(shrunk));
-    const absl::StatusOr<scenarios::SeedFile> first = report.programs ? as_found : Recorded(as_found, version_);
+    const absl::StatusOr<scenarios::SeedFile> first = HasSpareRuns(target) ? Recorded(as_found, version_) : as_found;
     const absl::StatusOr<scenarios::SeedFile> smallest = RecordedResult(shrunk, version_);
     if (!first.ok() || !smallest.ok()) return first.ok() ? smallest.status() : first.status();
     const absl::StatusOr<Explanation> told = ExplanationOf(*smallest);
     if (!told.ok()) return told.status();
     // For programs and slow crashes, an ablation can cost more than the search.
-    const Counterfactuals ablation = report.programs || sim::ExtraCostOf(report) > 0
+    const Counterfactuals ablation = !HasSpareRuns(target) || sim::ExtraCostOf(report) > 0
                                          ? Counterfactuals{}
                                          : Ablate(shrunk.last, shrunk.monitor, {jobs_, 0, &StopRequested()});
     if (StopRequested()) return absl::CancelledError();

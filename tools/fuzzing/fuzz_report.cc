@@ -203,7 +203,7 @@ std::string DiscoveryText(const FuzzTarget& target, const Discovery& discovery, 
               : "; ended early, `" + Suggest("shrink") + " " + ShellQuoted(folder + "/first.seed") + "` goes further") +
          "\n" + discovery.explanation + "  wrote   " + smallest + "\n  view    " + ShellQuoted(folder + "/view.html") +
          "\n  replay  " + Suggest("replay") + " " + smallest + "\n" +
-         (discovery.report.programs
+         (!EntryFor(discovery.shrunk.last.file).ways.has_handlers
               ? ""
               : "  debug   " + DebugCommand(folder + "/smallest.seed", discovery.shrunk.last.events) + "\n");
 }

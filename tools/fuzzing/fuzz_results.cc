@@ -141,9 +141,9 @@ void FuzzResults::Add(const std::string& protocol, const sim::Report& report) {
   inconclusive += report.outcome == sim::Outcome::kInconclusive;
   missed += report.missed;
   if (!report.known_gap.empty()) ++known_gaps[report.known_gap];
-  if (report.programs && !report.programs->unsupported.empty())
-    ++unsupported[scenarios::Printable(report.programs->unsupported)];
-  if (report.programs) sim::AddAssertionCounts(report.programs->assertions, assertions);
+  const sim::programs::ProgramsReport& programs = sim::programs::ReportOf(report);
+  if (!programs.unsupported.empty()) ++unsupported[scenarios::Printable(programs.unsupported)];
+  sim::AddAssertionCounts(programs.assertions, assertions);
   if (report.spans) spans.Add(SpanTotals::Of(*report.spans));
   digests = Sum(digests, report.digest);
   for (const sim::MonitorReport& monitor : report.monitors) {

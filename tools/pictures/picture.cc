@@ -161,22 +161,23 @@ absl::StatusOr<PicturedRun> DepictHolding(Experiment experiment, RunRequest requ
   request.history = HasHistory(experiment) ? &recorded : nullptr;
   absl::StatusOr<sim::Report> report = Run(experiment, request);
   if (!report.ok()) return report.status();
-  const auto story = report->programs ? std::make_shared<story::Story>(story::Tell(*report)) : nullptr;
+  const auto tell = experiment.protocol->ways.tell;
+  const auto story = tell != nullptr ? std::make_shared<story::Story>(tell(*report, {}, std::nullopt)) : nullptr;
   PicturedRun run = Pictured(rehearsed, *report, recorded.history);
   if (story) Retell(story, run);
   if (report->events == rehearsed.events) run.digest = core::ToHex(report->digest);
   return run;
 }
 
-std::uint64_t OddsRunsFor(const sim::Report& report, const PictureOptions& options) {
+std::uint64_t OddsRunsFor(const Efforts& efforts, const sim::Report& report, const PictureOptions& options) {
   constexpr std::uint64_t kRuns = 100;
-  return options.odds.value_or(!report.programs && report.violation->event <= options.odds_up_to_events ? kRuns : 0);
+  return options.odds.value_or(efforts.spare_runs && report.violation->event <= options.odds_up_to_events ? kRuns : 0);
 }
 
 absl::StatusOr<PicturedRun> DepictViolated(const Experiment& experiment, const sim::Report& rehearsed,
                                            const PictureOptions& options) {
   constexpr std::uint64_t kSmallCause = 60;  // events: the odds are counted after each of them
-  ExplainHow how{OddsRunsFor(rehearsed, options), options.jobs, options.stop};
+  ExplainHow how{OddsRunsFor(experiment.protocol->efforts, rehearsed, options), options.jobs, options.stop};
   how.progress = options.progress;
   how.max_events = rehearsed.events + 1;
   how.timeline = TimelineOptionsFor(rehearsed, options);
@@ -329,7 +330,8 @@ absl::StatusOr<Picture> Depict(const Experiment& experiment, std::uint64_t seed,
   picture.settings = SettingsOf(*drawn);
   picture.runs.push_back(*std::move(run));
   if (!report->violation || !fits) return picture;
-  if (!options.odds && !report->programs && OddsRunsFor(*report, options) == 0) {
+  const Efforts& efforts = experiment.protocol->efforts;
+  if (!options.odds && efforts.spare_runs && OddsRunsFor(efforts, *report, options) == 0) {
     picture.notes.emplace_back("The odds of so long a run take time: `view --odds 100` counts them.");
   }
   if (!options.twin) return picture;

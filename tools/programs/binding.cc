@@ -1,4 +1,5 @@
-// The binding of programs: one world for every workload, under an unlisted name of the catalog.
+#include "tools/programs/binding.h"
+
 #include <algorithm>
 #include <memory>
 #include <vector>
@@ -90,6 +91,10 @@ Setup DefaultSetup(const Job& job, sim::Plan& plan) {
   using invariants::TagOf;
   plan.patience = plan.programs->recovery_timeout;
   plan.may_block = plan.elects = true;
+  plan.independent_windows = true;
+  plan.knows_convergence = false;
+  const sim::programs::GroupPlan& servers = plan.programs->groups[plan.programs->served_by];
+  plan.servers = {servers.first, servers.nodes};
   plan.caveats.insert(plan.caveats.end(), job.caveats.begin(), job.caveats.end());
   Setup setup{job, plan, static_cast<std::uint32_t>(plan.programs->machines.size())};
   setup.silent = {TagOf<facts::SessionGuaranteesPromised>(), TagOf<facts::Vitals>(), TagOf<facts::Timely>()};
@@ -103,6 +108,8 @@ Setup DefaultSetup(const Job& job, sim::Plan& plan) {
 
 void CompleteSetup(Setup& setup) {
   sim::Plan& plan = setup.plan;
+  // The recovery timeout is a generous bound, which would hide outages that clients notice.
+  if (plan.workload.clients > 0) plan.normal_gap = std::min(plan.patience, plan.workload.timeout);
   const core::Duration recovery = sim::SettleNeeded(plan) + kRestartDelay;
   plan.settle_needed = HasFaults(plan) ? recovery + LongestTcpBackOff(plan) : recovery;
   // The factor allows for faults whose effects outlast the storm.
@@ -154,6 +161,8 @@ absl::StatusOr<sim::Report> RunPrograms(const Job& job) try {
   return absl::InvalidArgumentError(reason.what());
 }
 
+}  // namespace
+
 Protocol DescribePrograms() {
   const auto& facts = core::kTypeNames<Fact>;
   const auto& messages = core::kTypeNames<Message>;
@@ -169,12 +178,11 @@ Protocol DescribePrograms() {
     return workload == nullptr || !workload->model.empty();
   };
   entry.run = entry.collect = RunPrograms;
-  entry.of_clients = entry.of_collectors = {{facts.begin(), facts.end()}, {messages.begin(), messages.end()}};
+  const auto& actions = sim::programs::kActionNames;
+  entry.of_clients = entry.of_collectors = {
+      {facts.begin(), facts.end()}, {messages.begin(), messages.end()}, {}, {actions.begin(), actions.end()}};
   entry.origin = Origin::kShipped;
   return entry;
 }
 
-[[maybe_unused]] const bool kProgramsAreBound = (AddUnlisted(DescribePrograms()), true);
-
-}  // namespace
 }  // namespace tools::programs

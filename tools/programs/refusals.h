@@ -5,13 +5,9 @@
 #include <vector>
 
 #include "sim/plan.h"
+#include "tools/binding/seam.h"
 
 namespace tools::programs {
-
-struct RefusedField {
-  std::string path;  // "faults[2].kind"
-  std::string reason;
-};
 
 // `prefix` precedes the paths of the scenario's fields, but not those of a seed file's windows.
 std::vector<RefusedField> RefusedFields(const sim::Plan& plan, bool has_traces, const std::string& prefix);

@@ -3,14 +3,12 @@
 #include <algorithm>
 
 #include "invariants/traits.h"
-#include "scenarios/format/programs.h"
 #include "scenarios/format/seed_file.h"
 #include "scenarios/swarm/swarm.h"
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/experiments/verdict.h"
 #include "tools/shrinking/plainest.h"
-#include "tools/shrinking/program_shrinker.h"
 #include "tools/shrinking/search.h"
 #include "tools/shrinking/signature.h"
 #include "tools/shrinking/trials.h"
@@ -107,6 +105,12 @@ bool HappensWithoutFaults(const Shrunk& cause, ShrinkOutcome& wanted, trials::Ru
 
 }  // namespace
 
+const Protocol& EntryFor(const SeedFile& file) {
+  static const Protocol unknown;
+  const Protocol* found = FindProtocol(scenarios::ProtocolOf(file.scenario()));
+  return found != nullptr ? *found : unknown;
+}
+
 std::vector<core::Parameter> LeastConfiguration(const Protocol& protocol) {
   return protocol.draw_config(core::Duration{}, [](std::uint64_t) { return 0; });
 }
@@ -126,16 +130,15 @@ SeedFile PartsOf(const Experiment& experiment, const sim::Report& report, std::s
 
 absl::StatusOr<ShrinkOutcome> Shrink(const SeedFile& file, const ShrinkOptions& options,
                                      const std::function<void(const ShrinkOutcome&)>& progress) {
-  if (scenarios::HasPrograms(file.scenario())) {
-    absl::StatusOr<ShrinkOutcome> outcome = ShrinkPrograms(file, options, progress);
+  const Protocol& protocol = EntryFor(file);
+  if (protocol.ways.shrink != nullptr) {
+    absl::StatusOr<ShrinkOutcome> outcome = protocol.ways.shrink(file, options, progress);
     if (!outcome.ok()) return outcome;
     for (SeedFile* result : {&outcome->last.file, &*outcome->recorded}) ExpectOnly(outcome->monitor, *result);
     return outcome;
   }
   absl::StatusOr<ShrinkOutcome> outcome = Begin(file);
   if (!outcome.ok()) return outcome;
-  const std::string_view name = outcome->first.file.scenario().cluster().protocol();
-  const Protocol& protocol = *FindProtocol(name.empty() ? scenarios::kPlainBackend : name);
   trials::SearchForSmaller(options, LeastConfiguration(protocol), *outcome, progress);
   return outcome;
 }
@@ -161,7 +164,7 @@ absl::StatusOr<SeedFile> RecordedResult(const ShrinkOutcome& outcome, std::strin
 
 Counterfactuals Ablate(const Shrunk& cause, const std::string& monitor, const ShrinkOptions& options) {
   const SeedFile& file = cause.file;
-  if (scenarios::HasPrograms(file.scenario())) return AblatePrograms(file, monitor, options);
+  if (const auto ablate = EntryFor(file).ways.ablate) return ablate(file, monitor, options);
   ShrinkOutcome spent;
   spent.monitor = monitor;
   ShrinkOptions free = options;

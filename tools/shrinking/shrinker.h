@@ -66,6 +66,9 @@ scenarios::SeedFile PartsOf(const Experiment& experiment, const sim::Report& rep
 absl::StatusOr<ShrinkOutcome> Shrink(const scenarios::SeedFile& file, const ShrinkOptions& options,
                                      const std::function<void(const ShrinkOutcome&)>& progress);
 
+// The catalog's entry that runs the file. An unknown protocol gets one with the defaults.
+const Protocol& EntryFor(const scenarios::SeedFile& file);
+
 // The configuration with the lowest compatible counts that a swarm can draw: the result if every draw is 0.
 std::vector<core::Parameter> LeastConfiguration(const Protocol& protocol);
 

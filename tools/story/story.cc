@@ -90,8 +90,6 @@ std::vector<const Line*> Story::Choose(std::size_t most) const {
   return chosen;
 }
 
-Story Tell(const sim::Report& report) { return Tell(report, {}, std::nullopt); }
-
 Story Tell(const sim::Report& report, const consistency::History& history,
            const std::optional<consistency::Counterexample>& seen) {
   Story story = ReadLines(report);

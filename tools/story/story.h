@@ -114,7 +114,6 @@ struct Story {
 // A run with a recording and these options has all that Tell needs.
 inline constexpr sim::TimelineOptions kWithoutFields{UINT64_MAX};
 
-Story Tell(const sim::Report& report);
 Story Tell(const sim::Report& report, const consistency::History& history,
            const std::optional<consistency::Counterexample>& seen);
 

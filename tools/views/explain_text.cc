@@ -6,7 +6,6 @@
 #include <string_view>
 #include <utility>
 
-#include "scenarios/format/programs.h"
 #include "scenarios/format/text.h"
 #include "tools/experiments/folding.h"
 #include "tools/views/debug_text.h"
@@ -203,7 +202,7 @@ std::string Steps(const ShrinkOutcome& outcome) {
 
 std::string CauseText(const scenarios::SeedFile& file, const Counterfactuals& ablation) {
   std::string text;
-  if (ablation.seeds == 0 && scenarios::HasPrograms(file.scenario())) {
+  if (ablation.seeds == 0) {
     for (std::size_t i = 0; i < scenarios::CountParts(file, Part::kWindow); ++i)
       text += "  " + scenarios::DescribePart(file, Part::kWindow, i) + "\n";
   }

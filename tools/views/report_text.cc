@@ -308,10 +308,11 @@ std::string SummaryLine(const sim::Plan& plan, const Summary& summary) {
 // The outcomes of the requests, spans or transactions.
 std::string LoadLines(const sim::Plan& plan, const sim::Report& report) {
   std::string text;
-  if (report.programs) text += Label("programs") + ProgramsText(*report.programs) + "\n";
-  if (report.programs) text += AssertionLines(report.programs->assertions);
+  const sim::programs::ProgramsReport& programs = sim::programs::ReportOf(report);
+  if (!programs.nodes.empty()) text += Label("programs") + ProgramsText(programs) + "\n";
+  text += AssertionLines(programs.assertions);
   if (report.requests) text += RequestsLine(*report.requests);
-  if (report.programs) text += EvidenceLines(*report.programs);
+  text += EvidenceLines(programs);
   if (report.service) text += ServiceLine(*report.service, report.spans.has_value());
   if (report.behind) {
     text += Label("behind") + "n" + std::to_string(core::Number(report.behind->node)) + " ran behind the others for " +

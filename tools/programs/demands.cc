@@ -1,0 +1,37 @@
+#include "tools/programs/demands.h"
+
+#include <algorithm>
+
+#include "sim/programs/report.h"
+
+namespace tools::programs {
+namespace {
+
+std::string MissingText(const sim::programs::Evidence& evidence) {
+  using Kind = sim::programs::Evidence::Kind;
+  std::string text = "no " + evidence.subject + " was acknowledged";
+  if (evidence.kind == Kind::kAfterHealing) text += " after healing";
+  if (evidence.kind == Kind::kRollCall) text = "no " + evidence.subject + " was served after healing";
+  if (evidence.kind == Kind::kMember) text = evidence.subject + " did not serve";
+  return evidence.commonest_error.empty() ? text : text + "; the commonest error: " + evidence.commonest_error;
+}
+
+}  // namespace
+
+Demands DemandsOf(const sim::Plan& plan, const sim::Report& report) {
+  if (!report.programs) return {};
+  const auto is_aimed = [](const sim::FaultPlan& fault) { return fault.when.has_value(); };
+  Demands demands{
+      .withstands_cuts = !report.programs->evidence.empty() && plan.nodes > 1,
+      .judges_effects = true,
+      .needs_effect = !plan.pooled && (plan.typed_faults > 0 || std::ranges::none_of(plan.faults, is_aimed))};
+  for (const sim::programs::Evidence& evidence : report.programs->evidence) {
+    if (evidence.missing())
+      demands.missing.push_back({MissingText(evidence), evidence.kind != sim::programs::Evidence::Kind::kOperation});
+  }
+  if (std::ranges::all_of(report.programs->nodes, &sim::programs::NodeReport::left_early))
+    demands.why_idle = "every program exited with status 0 before any fault";
+  return demands;
+}
+
+}  // namespace tools::programs

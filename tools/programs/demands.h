@@ -1,0 +1,28 @@
+// Demands: what a run of programs must have shown before it may hold. They are an input of the verdict
+// (tools/experiments/verdict.h). A protocol has none: its invariants say what they lack.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/report.h"
+
+namespace tools::programs {
+
+struct Demands {
+  struct Missing {
+    std::string text;
+    bool is_after_healing = false;  // an invariant of progress would report it too
+  };
+  std::vector<Missing> missing{};
+  std::string why_idle{};
+  // Programs that serve clients without any packet across a partition have withstood it.
+  bool withstands_cuts = false;
+  // Faults without effect are a shortfall of the whole run, not of an invariant that waits for one.
+  bool judges_effects = false;
+  bool needs_effect = false;  // false: a swarm has aimed at actions that it could not know
+};
+
+Demands DemandsOf(const sim::Plan& plan, const sim::Report& report);
+
+}  // namespace tools::programs

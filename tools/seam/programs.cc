@@ -1,0 +1,36 @@
+// The catalog's entry for whole programs: all that the commands do differently for them (tools/binding/seam.h).
+#include "tools/experiments/confirmation.h"
+#include "tools/programs/binding.h"
+#include "tools/programs/refusals.h"
+#include "tools/shrinking/program_shrinker.h"
+#include "tools/story/story.h"
+
+namespace tools {
+namespace {
+
+Protocol EntryOfPrograms() {
+  Protocol entry = programs::DescribePrograms();
+  entry.run = entry.collect = [once = entry.run](const Job& job) { return RunConfirmed(once, job); };
+  // A run takes seconds.
+  entry.efforts = {.fuzz_runs = 200,
+                   .runs_per_job = 4,
+                   .suggested_seeds = 10,
+                   .nearby_seeds = 4,
+                   .repeated_events = 2'000,
+                   .twin_trials = 8,
+                   .spare_runs = false};
+  entry.ways = {.has_handlers = false,
+                .fuzzed_variant = "random",  // the faults of a built-in server are a fixed tour for `run`
+                .trigger_noun = "action",
+                .refuse = programs::RefusedFields,
+                .why_different = WhyProgramsDiffer,
+                .tell = story::Tell,
+                .shrink = ShrinkPrograms,
+                .ablate = AblatePrograms};
+  return entry;
+}
+
+[[maybe_unused]] const bool kProgramsAreBound = (AddUnlisted(EntryOfPrograms()), true);
+
+}  // namespace
+}  // namespace tools
