@@ -7,13 +7,13 @@
 #include <vector>
 
 #include "tools/experiments/nearby_seeds.h"
+#include "tools/shrinking/driver.h"
 #include "tools/shrinking/program_trials.h"
 #include "tools/shrinking/script_attempts.h"
 #include "tools/shrinking/script_edits.h"
 #include "tools/shrinking/script_guesses.h"
 #include "tools/shrinking/script_scenes.h"
 #include "tools/shrinking/signature.h"
-#include "tools/support/workers.h"
 
 namespace tools {
 namespace {
@@ -30,8 +30,6 @@ constexpr std::uint64_t kMostCallsFactor = 3;  // of a trial, compared to the or
 constexpr std::uint64_t kSeedsOfScenes = 24;
 constexpr std::chrono::milliseconds kLongGap{2000}, kShortGap{200};
 
-bool IsStopped(const ShrinkOptions& options) { return options.stop != nullptr && *options.stop; }
-
 Shrunk VersionOf(SeedFile file, const ProgramTrial& trial) {
   return {std::move(file), trial.report.violation->event, trial.report.violation->time};
 }
@@ -47,10 +45,9 @@ class ProgramSearch {
  public:
   ProgramSearch(ProgramTrial original, const ShrinkOptions& options,
                 const std::function<void(const ShrinkOutcome&)>& progress)
-      : options_(options),
-        progress_(progress),
+      : progress_(progress),
         limits_{.calls = kMostCallsFactor * original.calls, .stop = options.stop},
-        workers_(options.jobs) {
+        driver_(options, outcome_, 1) {
     Charge(original);
     Adopt(std::move(original));
     outcome_.first = outcome_.last;
@@ -158,18 +155,14 @@ class ProgramSearch {
     return SizeOf(best()) < before;
   }
 
-  // Adopts the first file that fails alike. Later files that ran beside it leave no trace, so that the result does not
-  // depend on the number of jobs.
+  // Adopts the first file that fails alike.
   void TryFiles(const std::vector<SeedFile>& files) {
-    for (std::size_t at = 0; at < files.size() && !spent();) {
-      std::vector<ProgramTrial> trials(std::min<std::size_t>(options_.jobs, files.size() - at));
-      workers_.Do(trials.size(), [&](std::size_t i) { trials[i] = TryPrograms(files[at + i], limits_); });
-      for (ProgramTrial& trial : trials) {
-        if (spent()) return;
-        tried_.insert(IdOf(files[at++]));
-        if (Consider(std::move(trial))) return;
-      }
-    }
+    driver_.TryInOrder(
+        files.size(), [&](std::size_t i) { return TryPrograms(files[i], limits_); },
+        [&](std::size_t i, ProgramTrial trial) {
+          tried_.insert(IdOf(files[i]));
+          return Consider(std::move(trial));
+        });
   }
 
   bool Consider(ProgramTrial trial) {
@@ -185,9 +178,7 @@ class ProgramSearch {
 
   // A run that ends with an error has no counts, so it costs as much as the best one.
   void Charge(const ProgramTrial& trial) {
-    ++outcome_.runs;
-    outcome_.events += trial.report.events;
-    charged_ += trial.status.ok() ? trial.charge : adopted_.back().charge;
+    driver_.Charge(trial.report.events, trial.status.ok() ? trial.charge : adopted_.back().charge);
   }
 
   void Adopt(ProgramTrial trial) {
@@ -201,10 +192,10 @@ class ProgramSearch {
   // is the last run that failed, without confirmation.
   void Conclude() {
     for (const SeedFile& file : {FileOf(InWholeMilliseconds(best())), FileOf(best())}) {
-      if (IsStopped(options_) || (tried_.insert(IdOf(file)).second && Consider(TryPrograms(file, limits_)))) break;
+      if (driver_.stopped() || (tried_.insert(IdOf(file)).second && Consider(TryPrograms(file, limits_)))) break;
     }
     SeedFile recorded = RecordBest();
-    while (adopted_.size() > 1 && !IsStopped(options_) && !Repeats(recorded)) {
+    while (adopted_.size() > 1 && !driver_.stopped() && !Repeats(recorded)) {
       adopted_.resize(adopted_.size() / 2);  // the original is confirmed
       recorded = RecordBest();
     }
@@ -223,25 +214,23 @@ class ProgramSearch {
   bool Repeats(const SeedFile& recorded) {
     const ProgramTrial again = TryPrograms(recorded, limits_);
     Charge(again);
-    return again.report.digest == adopted_.back().report.digest || IsStopped(options_);
+    return again.report.digest == adopted_.back().report.digest || driver_.stopped();
   }
 
   static core::Fingerprint IdOf(const SeedFile& file) { return core::FingerprintOf(file.SerializeAsString()); }
   [[nodiscard]] const Script& best() const { return *adopted_.back().script; }
   [[nodiscard]] std::size_t parts() const { return best().faults.size() + best().requests.size(); }
-  [[nodiscard]] bool spent() const { return charged_ >= options_.max_events || IsStopped(options_); }
+  [[nodiscard]] bool spent() const { return driver_.spent(); }
   [[nodiscard]] bool has_many_faults() const { return best().faults.size() > kReadableFaults; }
   [[nodiscard]] bool is_readable() const { return !has_many_faults() && best().requests.size() <= kReadableRequests; }
 
-  const ShrinkOptions& options_;
   const std::function<void(const ShrinkOutcome&)>& progress_;
   TrialLimits limits_;
-  Workers workers_;
+  ShrinkOutcome outcome_;
+  trials::Driver driver_;
   std::vector<ProgramTrial> adopted_;  // from the original to the best
   std::set<core::Fingerprint> tried_;
   core::Duration ready_ = core::Duration::max();  // the earliest answer in any of those runs
-  std::uint64_t charged_ = 0;
-  ShrinkOutcome outcome_;
 };
 
 }  // namespace
@@ -256,9 +245,7 @@ absl::StatusOr<ShrinkOutcome> ShrinkPrograms(const SeedFile& file, const ShrinkO
       monitor.empty() ? std::nullopt : NearbyViolatingSeed(original.experiment, original.report.seed, monitor, nullptr);
   if (!seed)
     return absl::FailedPreconditionError(file.name() + ": violates nothing now, so that there is nothing to shrink");
-  SeedFile nearby = file;
-  nearby.set_seed(std::to_string(*seed));
-  return ShrinkPrograms(nearby, options, progress);
+  return ShrinkPrograms(trials::WithSeed(file, *seed), options, progress);
 }
 
 Counterfactuals AblatePrograms(const SeedFile& file, const std::string& monitor, const ShrinkOptions& options) {
@@ -266,24 +253,24 @@ Counterfactuals AblatePrograms(const SeedFile& file, const std::string& monitor,
   constexpr std::size_t kMostParts = 4;
   // A large cause has resisted the shrinker's other seeds, and its runs are slow.
   const std::uint32_t seeds = CountParts(file, Part::kRequest) > kReadableRequests ? 1 : kSeeds;
-  Workers workers(options.jobs);
+  ShrinkOutcome unused;
+  trials::Driver driver(options, unused, 1);
+  driver.set_limit(UINT64_MAX);
   const auto count = [&](const SeedFile& version, std::uint32_t first_seed) {
-    std::atomic<std::uint32_t> violated = 0;
-    workers.Do(IsStopped(options) ? 0 : seeds - first_seed, [&](std::size_t i) {
-      SeedFile seeded = version;
-      seeded.set_seed(std::to_string(std::stoull(file.seed()) + first_seed + i));
-      const std::optional<sim::Violation> found = TryPrograms(seeded, {.stop = options.stop}).report.violation;
+    std::uint32_t violated = 0;
+    const auto run = [&](std::size_t i) {
+      const SeedFile seeded = trials::WithSeed(version, trials::SeedOf(file) + first_seed + i);
+      return TryPrograms(seeded, {.stop = options.stop}).report.violation;
+    };
+    driver.TryInOrder(seeds - first_seed, run, [&](std::size_t /*i*/, const std::optional<sim::Violation>& found) {
       if (found && (found->monitor == monitor || (JudgesReads(found->monitor) && JudgesReads(monitor)))) ++violated;
+      return false;
     });
-    return violated.load();
+    return violated;
   };
   Counterfactuals ablation{seeds, 1 + count(file, 1), {}, 0};
-  for (const Part part : {Part::kWindow, Part::kRequest, Part::kExport}) {
-    const std::size_t all = CountParts(file, part), tested = std::min(all, kMostParts - ablation.parts.size());
-    for (std::size_t place = 0; place < tested; ++place)
-      ablation.parts.push_back({part, place, count(WithoutParts(file, part, place, place + 1), 0)});
-    ablation.more += all - tested;
-  }
+  driver.AblateParts(
+      file, kMostParts, [&](const SeedFile& version) { return count(version, 0); }, ablation);
   return ablation;
 }
 

@@ -188,15 +188,7 @@ Counterfactuals Ablate(const Shrunk& cause, const std::string& monitor, const Sh
     with_all = count(file);
   }
   Counterfactuals ablation{seeds, with_all, {}, 0};
-  for (const Part part : {Part::kWindow, Part::kRequest, Part::kExport}) {
-    for (std::size_t place = 0; place < scenarios::CountParts(file, part) && !trials.spent(); ++place) {
-      if (ablation.parts.size() == kMostAblated) {
-        ++ablation.more;
-        continue;
-      }
-      ablation.parts.push_back({part, place, count(scenarios::WithoutParts(file, part, place, place + 1))});
-    }
-  }
+  trials.AblateParts(file, kMostAblated, count, ablation);
   const auto seems_needed = [](const Counterfactual& one) { return one.part == Part::kWindow && one.without == 0; };
   if (std::ranges::any_of(ablation.parts, seems_needed) && HappensWithoutFaults(cause, spent, trials)) {
     for (Counterfactual& one : ablation.parts) one.is_avoidable = one.part == Part::kWindow;

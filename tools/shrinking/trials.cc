@@ -12,6 +12,8 @@
 namespace tools::trials {
 namespace {
 
+constexpr std::size_t kMostTrialsPerJob = 16;
+
 absl::StatusOr<sim::Report> RunWithoutFaults(SeedFile file, std::uint64_t most) {
   file.clear_windows();
   file.mutable_scenario()->clear_faults();
@@ -52,40 +54,23 @@ absl::StatusOr<sim::Report> RunFile(SeedFile file, std::uint64_t most) {
   return Run(*experiment, {.seed = seed, .extras = {.seeks_causes = false}});
 }
 
-std::uint64_t SeedOf(const SeedFile& file) { return std::stoull(file.seed()); }
-
-SeedFile WithSeed(SeedFile file, std::uint64_t seed) {
-  file.set_seed(std::to_string(seed));
-  return file;
-}
-
 Runner::Runner(const ShrinkOptions& options, ShrinkOutcome& outcome)
-    : options_(options),
-      outcome_(outcome),
-      workers_(options.jobs),
-      limit_(options.max_events),
+    : Driver(options, outcome, kMostTrialsPerJob),
+      wanted_(outcome),
       needs_faults_(IsLossByFaults(outcome)),
       allowed_flaws_(FlawsOfOriginal(outcome.first.file)) {}
 
 std::optional<std::pair<std::size_t, Shrunk>> Runner::First(std::size_t count, const Make& make, std::uint64_t most,
                                                             const Accept& accept) {
-  // Batches grow with each rejection, since an acceptance becomes less likely. Runs after an accepted one are wasted.
-  constexpr std::size_t kMostAtOnce = 16;
-  std::size_t at_once = options_.jobs;
-  for (std::size_t at = 0; at < count && !spent();) {
-    std::vector<Trial> trials(std::min(at_once, count - at));
-    workers_.Do(trials.size(), [&](std::size_t i) { trials[i] = Try(make, at + i, most); });
-    if (options_.jobs > 1) at_once = std::min(2 * at_once, kMostAtOnce * options_.jobs);
-    for (Trial& trial : trials) {
-      if (spent()) return std::nullopt;
-      ++outcome_.runs;
-      outcome_.events += trial.events;
-      charged_ += trial.events + kEventsToBegin;
-      if (trial.violating && accept(*trial.violating)) return std::pair{at, *std::move(trial.violating)};
-      ++at;
-    }
-  }
-  return std::nullopt;
+  std::optional<std::pair<std::size_t, Shrunk>> found;
+  TryInOrder(
+      count, [&](std::size_t index) { return Try(make, index, most); },
+      [&](std::size_t index, Trial trial) {
+        Charge(trial.events, trial.events + kEventsToBegin);
+        if (trial.violating && accept(*trial.violating)) found.emplace(index, *std::move(trial.violating));
+        return found.has_value();
+      });
+  return found;
 }
 
 // Few versions violate. So a run consumes its version, and the thread that allocated a report also frees it.
@@ -93,14 +78,14 @@ Runner::Trial Runner::Try(const Make& make, std::size_t index, std::uint64_t mos
   const absl::StatusOr<sim::Report> report = RunFile(make(index), most);
   if (!report.ok()) return {};
   std::uint64_t events = report->events + sim::ExtraCostOf(*report);
-  if (!Violates(*report, outcome_.monitor)) return {events};
-  if (!outcome_.signature.empty() && SignatureOf(*report->violation) != outcome_.signature) return {events};
-  if (outcome_.kind.value_or(report->violation->kind) != report->violation->kind) return {events};
+  if (!Violates(*report, wanted_.monitor)) return {events};
+  if (!wanted_.signature.empty() && SignatureOf(*report->violation) != wanted_.signature) return {events};
+  if (wanted_.kind.value_or(report->violation->kind) != report->violation->kind) return {events};
   if (StopFlawsOf(*report).Exceeds(allowed_flaws_)) return {events};
   if (needs_faults_) {
     const absl::StatusOr<sim::Report> calm = RunWithoutFaults(make(index), 2 * most);  // a fault may save events
     if (calm.ok()) events += calm->events;
-    if (Violates(calm, outcome_.monitor)) return {events};
+    if (Violates(calm, wanted_.monitor)) return {events};
   }
   return {events, Shrunk{make(index), report->violation->event, report->violation->time}};
 }
