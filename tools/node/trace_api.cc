@@ -6,64 +6,17 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
-#include "protocols/core/saved_text.h"
 #include "protocols/tracing/otlp.h"
-#include "protocols/tracing/otlp_response.h"
+#include "protocols/tracing/otlp_http.h"
 #include "protocols/tracing/span_content.h"
 #include "protocols/tracing/span_ref.h"
-#include "protocols/tracing/trace_reader.h"
 #include "tools/runtime/limits.h"
 
 namespace tools::runtime {
 namespace {
 
-using faultline::otlp::ExportTraceServiceRequest;
-
-absl::Status TooManyMessages(int most) {
-  return absl::OutOfRangeError(absl::StrCat("the export exceeds ", most, " Protobuf messages; split it"));
-}
-
-absl::Status FromProtobuf(std::string_view body, int most, ExportTraceServiceRequest& parsed) {
-  const bool has_few = tracing::HasFewMessages(body, most);
-  if (has_few && tracing::DecodeRequest(body, parsed)) return absl::OkStatus();
-  if (!has_few && tracing::HasFewMessages(body)) return TooManyMessages(most);
-  return absl::InvalidArgumentError("the body is not an ExportTraceServiceRequest, or is nested too deep");
-}
-
-absl::Status FromJson(const std::string& body, int most, ExportTraceServiceRequest& parsed) {
-  const std::string text = core::ReadSavedText(body);
-  tracing::TraceReader in(text, "request");
-  in.BeginExport(most);
-  tracing::ReadRequest(in, parsed);
-  in.Finish();
-  return in.ok() || in.CountMessage() ? in.status() : TooManyMessages(most);
-}
-
-// Summarise and Join repeat a resource for each of its scopes, so a small export could cost hours and gigabytes.
-std::size_t RepeatedBytes(const ExportTraceServiceRequest& parsed) {
-  std::size_t repeated = 0;
-  for (const auto& resource : parsed.resource_spans()) {
-    if (resource.scope_spans_size() < 2) continue;
-    std::size_t own = resource.ByteSizeLong();
-    for (const auto& scope : resource.scope_spans()) {
-      const std::size_t size = scope.ByteSizeLong();
-      own -= 1 + google::protobuf::io::CodedOutputStream::VarintSize64(size) + size;  // with its tag and length
-    }
-    repeated += own * static_cast<std::size_t>(resource.scope_spans_size() - 1);
-  }
-  return repeated;
-}
-
-// OutOfRange means that the export is too large.
-absl::StatusOr<tracing::Batch> BatchOf(const HttpRequest& request) {
-  ExportTraceServiceRequest parsed;
-  const int most = limits::Messages(request.body_limit);
-  const absl::Status read =
-      request.type == kProtobuf ? FromProtobuf(request.body, most, parsed) : FromJson(request.body, most, parsed);
-  if (!read.ok()) return read;
-  if (RepeatedBytes(parsed) > request.body_limit)
-    return absl::OutOfRangeError("too many scopes share a large resource; split the export");
-  return tracing::Batch::FromRequest(parsed);
+HttpResponse RefusalOf(const absl::Status& error) {
+  return {static_cast<unsigned>(tracing::otlp_http::HttpStatusOf(error)), std::string(error.message())};
 }
 
 HttpResponse Success(std::string_view type, std::size_t rejected) {
@@ -82,10 +35,9 @@ std::optional<tracing::TraceId> ParseTraceId(const std::string& text) {
 
 TraceApi::Export TraceApi::Read(const HttpRequest& request) {
   if (request.method != "POST") return {WrongMethod("POST")};
-  if (request.type != kProtobuf && request.type != kJson)
-    return {{415, "Content-Type: want application/x-protobuf or application/json"}};
-  const absl::StatusOr<tracing::Batch> batch = BatchOf(request);
-  if (!batch.ok()) return {{absl::IsOutOfRange(batch.status()) ? 413U : 400U, std::string(batch.status().message())}};
+  const absl::StatusOr<tracing::Batch> batch = tracing::otlp_http::ReadExport(
+      request.type, request.body, {limits::Messages(request.body_limit), request.body_limit});
+  if (!batch.ok()) return {RefusalOf(batch.status())};
   if (std::ranges::all_of(batch->spans(), &tracing::SpanSummary::valid)) return {Success(request.type, 0), *batch};
   core::List<tracing::SpanRef> spans = tracing::Split(*batch);
   const std::size_t rejected = std::erase_if(spans, [](const tracing::SpanRef& span) { return !span.summary().valid; });
@@ -124,8 +76,8 @@ HttpResponse TraceApi::Find(tracing::TraceId trace, bool as_protobuf, const mach
       return {422, absl::StrCat("the trace exceeds ", limits::kTraceBytes, " bytes")};
   }
   if (as_protobuf) return {200, std::move(bytes), kProtobuf};
-  ExportTraceServiceRequest whole;
-  if (!FromProtobuf(bytes, limits::Messages(0), whole).ok())
+  faultline::otlp::ExportTraceServiceRequest whole;
+  if (!tracing::HasFewMessages(bytes, limits::Messages(0)) || !tracing::DecodeRequest(bytes, whole))
     return {422, "the trace is too large for JSON; send Accept: application/x-protobuf"};
   return {200, tracing::WriteJson(whole) + "\n"};
 }

@@ -5,16 +5,13 @@
 #include <optional>
 #include <utility>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/time/time.h"
 #include "google/protobuf/unknown_field_set.h"
-#include "protocols/tracing/files/trace_content.h"
-#include "protocols/tracing/files/zstd.h"
 #include "protocols/tracing/json.h"
 #include "protocols/tracing/otlp.h"
-#include "protocols/tracing/otlp_response.h"
+#include "protocols/tracing/otlp_http.h"
 
 namespace tools::programs::otlp {
 namespace {
@@ -22,14 +19,13 @@ namespace {
 using google::protobuf::UnknownField;
 using google::protobuf::UnknownFieldSet;
 
-constexpr std::string_view kProtobuf = "application/x-protobuf";
-constexpr std::string_view kJson = "application/json";
+using tracing::otlp_http::kJson;
+using tracing::otlp_http::kProtobuf;
+
 constexpr std::string_view kTracesPath = "/v1/traces";
 
-// A field's value without its parameters.
 std::string TokenOf(const http::Message& message, const std::string& name) {
-  const std::string_view value = message.Field(name);
-  return absl::AsciiStrToLower(std::string(value.substr(0, value.find_first_of("; "))));
+  return tracing::otlp_http::TokenOf(message.Field(name));
 }
 bool IsJson(const http::Message& message) { return TokenOf(message, "content-type") == kJson; }
 tracing::OtlpEncoding EncodingOf(const http::Message& message) {
@@ -42,15 +38,12 @@ std::string Excerpt(std::string_view text) {
   return absl::CHexEscape(std::string(text.substr(0, kLongest)));
 }
 
-std::optional<std::string> UnpackedBody(const http::Message& message, std::size_t most) {
-  if (!WhyOtherCompression(message).empty()) return std::nullopt;
-  const std::string coding = TokenOf(message, "content-encoding");
-  if (coding == "gzip") {
-    absl::StatusOr<std::string> unpacked = tracing::UnpackGzip(message.body, most);
-    return unpacked.ok() ? std::optional(*std::move(unpacked)) : std::nullopt;
-  }
-  if (coding == "zstd") return tracing::UnpackZstd(message.body, most);
-  return message.body;
+absl::StatusOr<std::string> UnpackedBody(const http::Message& message, std::size_t most) {
+  return tracing::otlp_http::Unpack(TokenOf(message, "content-encoding"), message.body, most);
+}
+
+http::Error RefusalOf(const absl::Status& error) {
+  return {static_cast<http::Status>(tracing::otlp_http::HttpStatusOf(error)), Excerpt(std::string(error.message()))};
 }
 
 // A batch's padding is an unknown field, which a Collector would drop. An attribute fills its queues as intended.
@@ -113,12 +106,6 @@ core::Duration RetryAfter(const http::Message& response, core::Duration wall) {
   return std::chrono::seconds(std::clamp<std::int64_t>(seconds, 0, kLongest));
 }
 
-absl::StatusOr<tracing::Batch> BatchOfJson(const std::string& body) {
-  const auto request = tracing::ParseJson(body, "request");
-  if (!request.ok()) return request.status();
-  return tracing::Batch::FromRequest(*request);
-}
-
 std::string FieldsOfResponse(const http::Message& request) {
   const std::string type(IsJson(request) ? kJson : kProtobuf);
   return "Content-Type: " + type + (request.closes ? "\r\nConnection: close\r\n" : "\r\n");
@@ -156,8 +143,7 @@ std::string WhyOtherProtocol(std::string_view first_bytes) {
 
 std::string WhyOtherCompression(const http::Message& request) {
   const std::string coding = TokenOf(request, "content-encoding");
-  if (coding.empty() || coding == "identity" || coding == "gzip" || (coding == "zstd" && tracing::ReadsZstd()))
-    return "";
+  if (tracing::otlp_http::CanUnpack(coding)) return "";
   return "compresses with \"" + Excerpt(coding) +
          "\", which the backend cannot unpack: give the exporter `compression: gzip`";
 }
@@ -167,13 +153,13 @@ std::variant<tracing::Batch, http::Error> ReadExport(const http::Message& reques
   if (path != kTracesPath && path != "/v1/metrics" && path != "/v1/logs")
     return http::Error{http::kNotFound, "the path is \"" + Excerpt(path) + "\", not /v1/traces"};
   if (request.method != "POST") return http::Error{http::kMethodNotAllowed, "the method is not POST"};
-  if (!IsJson(request) && TokenOf(request, "content-type") != kProtobuf)
-    return http::Error{http::kUnsupportedMediaType, "the type is neither application/x-protobuf nor application/json"};
+  const std::string type = TokenOf(request, "content-type");
+  if (const absl::Status known = tracing::otlp_http::CheckType(type); !known.ok()) return RefusalOf(known);
   if (path != kTracesPath) return tracing::Batch();
-  std::optional<std::string> body = UnpackedBody(request, tracing::Batch::kMaxBytes);
-  if (!body) return http::Error{http::kBadRequest, "the body is damaged, or unpacks to more than 64 MiB"};
-  auto batch = IsJson(request) ? BatchOfJson(*body) : tracing::Batch::FromBytes(*std::move(body));
-  if (!batch.ok()) return http::Error{http::kBadRequest, Excerpt(std::string(batch.status().message()))};
+  const absl::StatusOr<std::string> body = UnpackedBody(request, tracing::Batch::kMaxBytes);
+  if (!body.ok()) return RefusalOf(body.status());
+  absl::StatusOr<tracing::Batch> batch = tracing::otlp_http::ReadExport(type, *body, {});
+  if (!batch.ok()) return RefusalOf(batch.status());
   return *std::move(batch);
 }
 

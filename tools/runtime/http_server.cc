@@ -6,11 +6,9 @@
 #include <boost/beast/http/write.hpp>
 #include <optional>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "protocols/tracing/files/trace_content.h"
-#include "protocols/tracing/otlp_response.h"
+#include "protocols/tracing/otlp_http.h"
 #include "tools/runtime/limits.h"
 
 namespace tools::runtime {
@@ -21,10 +19,8 @@ using Message = http::request<http::string_body>;
 
 constexpr const char* kSeenHeader = "Faultline-Seen";
 
-// A header's value in lower case, without its parameters.
 std::string TokenOf(const Message& message, http::field field) {
-  const std::string value(message[field]);
-  return absl::AsciiStrToLower(absl::StripAsciiWhitespace(value.substr(0, value.find(';'))));
+  return tracing::otlp_http::TokenOf(std::string(message[field]));
 }
 
 void EncodeFailure(const Message& request, HttpResponse& response) {
@@ -58,12 +54,12 @@ std::optional<HttpResponse> Decode(Message& message, HttpRequest& request) {
   if (const std::string seen(message[kSeenHeader]); !seen.empty() && !absl::SimpleAtoi(seen, &request.seen))
     return HttpResponse{400, absl::StrCat(kSeenHeader, ": want a number")};
 
-  const std::string encoding = TokenOf(message, http::field::content_encoding);
-  if (encoding.empty() || encoding == "identity") return std::nullopt;
-  if (encoding != "gzip") return HttpResponse{415, "Content-Encoding: want gzip or none"};
-  absl::StatusOr<std::string> unpacked = tracing::UnpackGzip(request.body, request.body_limit);
-  if (absl::IsOutOfRange(unpacked.status())) return TooLarge(request.body_limit);
-  if (!unpacked.ok()) return HttpResponse{400, "the body is not valid gzip"};
+  absl::StatusOr<std::string> unpacked = tracing::otlp_http::Unpack(TokenOf(message, http::field::content_encoding),
+                                                                    std::move(request.body), request.body_limit);
+  const absl::Status& error = unpacked.status();
+  if (absl::IsOutOfRange(error)) return TooLarge(request.body_limit);
+  if (!error.ok())
+    return HttpResponse{static_cast<unsigned>(tracing::otlp_http::HttpStatusOf(error)), std::string(error.message())};
   request.body = *std::move(unpacked);
   return std::nullopt;
 }
