@@ -4,7 +4,7 @@
 
 #include "gmock/gmock.h"
 #include "sim/observers/entry.h"
-#include "tools/experiments/cause_words.h"
+#include "tools/explaining/cause_words.h"
 
 namespace entries_test {
 namespace {

@@ -7,7 +7,7 @@
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/paths.h"
-#include "tools/experiments/delivery_marks.h"
+#include "tools/explaining/delivery_marks.h"
 
 namespace tools::explain_steps_test {
 namespace {

@@ -1,5 +1,5 @@
 // explain: it shows the events that really happened, in order, and the odds rise towards the violation.
-#include "tools/experiments/explanation.h"
+#include "tools/explaining/explanation.h"
 
 #include <string>
 

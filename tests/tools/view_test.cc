@@ -12,7 +12,7 @@
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/tools/found.h"
-#include "tools/experiments/twin.h"
+#include "tools/explaining/twin.h"
 #include "tools/pictures/deflate.h"
 #include "tools/pictures/exports.h"
 #include "tools/pictures/page.h"

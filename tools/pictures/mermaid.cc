@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "tools/explaining/story.h"
 #include "tools/pictures/exports.h"
 #include "tools/pictures/story_picture.h"
-#include "tools/story/story.h"
 #include "tools/views/report_text.h"
 
 namespace tools {

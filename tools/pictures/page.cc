@@ -10,10 +10,10 @@
 #include "absl/strings/str_replace.h"
 #include "protocols/core/check.h"
 #include "scenarios/format/seed_file.h"
+#include "tools/explaining/story.h"
 #include "tools/pictures/data_writer.h"
 #include "tools/pictures/deflate.h"
 #include "tools/pictures/pipeline_data.h"
-#include "tools/story/story.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/report_text.h"
 

@@ -9,11 +9,11 @@
 #include "scenarios/format/text.h"
 #include "tools/binding/registries.h"
 #include "tools/experiments/confirmation.h"
-#include "tools/experiments/twin.h"
+#include "tools/explaining/story.h"
+#include "tools/explaining/twin.h"
 #include "tools/pictures/pipeline.h"
 #include "tools/pictures/story_picture.h"
 #include "tools/shrinking/reduce.h"
-#include "tools/story/story.h"
 #include "tools/views/report_text.h"
 
 namespace tools {

@@ -16,7 +16,7 @@
 #include "sim/observers/timeline.h"
 #include "sim/report.h"
 #include "tools/experiments/experiment.h"
-#include "tools/experiments/explanation.h"
+#include "tools/explaining/explanation.h"
 
 namespace tools {
 

@@ -6,8 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/substitute.h"
+#include "tools/explaining/story.h"
 #include "tools/pictures/story_picture.h"
-#include "tools/story/story.h"
 #include "tools/support/number_text.h"
 #include "tools/views/story_text.h"
 #include "tools/views/xml.h"

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "absl/functional/function_ref.h"
+#include "tools/explaining/story.h"
 #include "tools/pictures/story_picture.h"
-#include "tools/story/story.h"
 
 namespace tools {
 namespace {

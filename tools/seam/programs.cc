@@ -1,9 +1,9 @@
 // The catalog's entry for whole programs: all that the commands do differently for them (tools/binding/seam.h).
 #include "tools/experiments/confirmation.h"
+#include "tools/explaining/story.h"
 #include "tools/programs/binding.h"
 #include "tools/programs/refusals.h"
 #include "tools/shrinking/program_shrinker.h"
-#include "tools/story/story.h"
 
 namespace tools {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "scenarios/format/text.h"
-#include "tools/experiments/folding.h"
+#include "tools/explaining/folding.h"
 #include "tools/views/debug_text.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/judgement_json.h"

@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <string>
 
-#include "tools/experiments/explanation.h"
+#include "tools/explaining/explanation.h"
 #include "tools/shrinking/shrinker.h"
 #include "tools/views/terminal.h"
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "scenarios/format/text.h"
-#include "tools/experiments/explanation.h"
+#include "tools/explaining/explanation.h"
 #include "tools/histories/history_builder.h"
 #include "tools/views/columns.h"
 #include "tools/views/report_text.h"

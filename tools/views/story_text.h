@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <string>
 
-#include "tools/story/story.h"
+#include "tools/explaining/story.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/terminal.h"
 

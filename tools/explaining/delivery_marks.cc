@@ -1,4 +1,4 @@
-#include "tools/experiments/delivery_marks.h"
+#include "tools/explaining/delivery_marks.h"
 
 #include <algorithm>
 #include <cstddef>

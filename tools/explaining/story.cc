@@ -1,5 +1,5 @@
 // A story's sentences, and the choice among them.
-#include "tools/story/story.h"
+#include "tools/explaining/story.h"
 
 #include <algorithm>
 #include <functional>

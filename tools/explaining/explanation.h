@@ -22,8 +22,8 @@
 #include "invariants/consistency/check.h"
 #include "sim/observers/entry.h"
 #include "sim/report.h"
-#include "tools/experiments/delivery_marks.h"
 #include "tools/experiments/experiment.h"
+#include "tools/explaining/delivery_marks.h"
 
 namespace tools {
 

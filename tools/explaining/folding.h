@@ -8,7 +8,7 @@
 
 #include <string_view>
 
-#include "tools/experiments/explanation.h"
+#include "tools/explaining/explanation.h"
 
 namespace tools {
 

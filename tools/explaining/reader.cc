@@ -10,8 +10,8 @@
 #include "sim/fault.h"
 #include "sim/observers/timeline.h"
 #include "sim/programs/report.h"
+#include "tools/explaining/story.h"
 #include "tools/programs/messages.h"
-#include "tools/story/story.h"
 
 namespace tools::story {
 namespace {

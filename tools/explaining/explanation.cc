@@ -1,4 +1,4 @@
-#include "tools/experiments/explanation.h"
+#include "tools/explaining/explanation.h"
 
 #include <algorithm>
 #include <set>
@@ -13,11 +13,11 @@
 #include "protocols/core/text.h"
 #include "sim/node_crash.h"
 #include "sim/observers/causes.h"
-#include "tools/experiments/cause_words.h"
-#include "tools/experiments/folding.h"
-#include "tools/experiments/released_recordings.h"
 #include "tools/experiments/verdict.h"
-#include "tools/story/story.h"
+#include "tools/explaining/cause_words.h"
+#include "tools/explaining/folding.h"
+#include "tools/explaining/released_recordings.h"
+#include "tools/explaining/story.h"
 #include "tools/support/workers.h"
 
 namespace tools {

@@ -1,10 +1,10 @@
-#include "tools/experiments/released_recordings.h"
+#include "tools/explaining/released_recordings.h"
 
 #include <string>
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
-#include "tools/experiments/explanation.h"
+#include "tools/explaining/explanation.h"
 
 namespace tools {
 

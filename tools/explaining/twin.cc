@@ -1,4 +1,4 @@
-#include "tools/experiments/twin.h"
+#include "tools/explaining/twin.h"
 
 #include <algorithm>
 #include <cstddef>

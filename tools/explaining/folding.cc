@@ -1,4 +1,4 @@
-#include "tools/experiments/folding.h"
+#include "tools/explaining/folding.h"
 
 #include <algorithm>
 #include <map>

@@ -1,4 +1,4 @@
-#include "tools/experiments/cause_words.h"
+#include "tools/explaining/cause_words.h"
 
 #include <vector>
 

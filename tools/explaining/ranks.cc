@@ -7,8 +7,8 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/strings/ascii.h"
+#include "tools/explaining/story.h"
 #include "tools/programs/log_lines.h"
-#include "tools/story/story.h"
 
 namespace tools::story {
 namespace {
