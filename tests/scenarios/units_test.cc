@@ -9,8 +9,8 @@
 #include "scenarios/format/load.h"
 #include "sim/trigger.h"
 #include "tests/paths.h"
+#include "tools/comparing/margin.h"
 #include "tools/experiments/experiment.h"
-#include "tools/experiments/margin.h"
 
 namespace scenarios::units_test {
 namespace {

@@ -8,7 +8,7 @@
 #include <regex>
 #pragma GCC diagnostic pop
 
-#include "tools/experiments/comparison.h"
+#include "tools/comparing/comparison.h"
 
 #include <algorithm>
 #include <functional>

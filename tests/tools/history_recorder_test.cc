@@ -6,7 +6,7 @@
 
 #include "gtest/gtest.h"
 #include "invariants/consistency/check.h"
-#include "tools/experiments/comparison.h"
+#include "tools/comparing/comparison.h"
 #include "tools/experiments/experiment.h"
 #include "tools/histories/history_file.h"
 

@@ -1,5 +1,5 @@
 // The tolerance search, with a fake protocol: the values that it tries, its conclusions, and the command's output.
-#include "tools/experiments/margin.h"
+#include "tools/comparing/margin.h"
 
 #include <csignal>
 #include <cstdlib>

@@ -24,7 +24,7 @@
 #include "scenarios/format/text.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
-#include "tools/experiments/comparison.h"
+#include "tools/comparing/comparison.h"
 #include "tools/histories/history_file.h"
 #include "tools/support/exit_code.h"
 #include "tools/views/cluster_report.h"

@@ -25,7 +25,7 @@
 #include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/commands/compare_programs.h"
-#include "tools/experiments/comparison.h"
+#include "tools/comparing/comparison.h"
 #include "tools/experiments/in_order.h"
 #include "tools/histories/history_file.h"
 #include "tools/pictures/page.h"

@@ -15,10 +15,10 @@
 
 #include "scenarios/format/file.h"
 #include "tools/commands.h"
+#include "tools/comparing/margin.h"
+#include "tools/comparing/margin_reach.h"
 #include "tools/experiments/campaign.h"
 #include "tools/experiments/casting.h"
-#include "tools/experiments/margin.h"
-#include "tools/experiments/margin_reach.h"
 #include "tools/experiments/verdict.h"
 #include "tools/pictures/margin_plot.h"
 #include "tools/pictures/page.h"

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "tools/experiments/margin.h"
+#include "tools/comparing/margin.h"
 #include "tools/views/margin_report.h"
 
 namespace tools {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "tools/experiments/margin.h"
+#include "tools/comparing/margin.h"
 
 namespace tools::sizing {
 namespace {

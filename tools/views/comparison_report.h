@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/experiments/comparison.h"
+#include "tools/comparing/comparison.h"
 #include "tools/views/terminal.h"
 
 namespace tools {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/experiments/margin.h"
+#include "tools/comparing/margin.h"
 #include "tools/experiments/seeds.h"
 #include "tools/views/terminal.h"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/experiments/paired_run.h"
+#include "tools/comparing/paired_run.h"
 #include "tools/views/output_options.h"
 
 namespace tools {

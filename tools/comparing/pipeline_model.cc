@@ -1,4 +1,4 @@
-#include "tools/experiments/pipeline_model.h"
+#include "tools/comparing/pipeline_model.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "tools/experiments/margin_reach.h"
+#include "tools/comparing/margin_reach.h"
 
 #include <algorithm>
 #include <string_view>

@@ -1,10 +1,10 @@
-#include "tools/experiments/paired_run.h"
+#include "tools/comparing/paired_run.h"
 
 #include <algorithm>
 
 #include "invariants/invariant.h"
 #include "invariants/span_ledger.h"
-#include "tools/experiments/pipeline_model.h"
+#include "tools/comparing/pipeline_model.h"
 #include "tools/experiments/verdict.h"
 #include "tools/support/interrupt.h"
 

@@ -1,4 +1,4 @@
-#include "tools/experiments/comparison.h"
+#include "tools/comparing/comparison.h"
 
 #include <algorithm>
 #include <set>

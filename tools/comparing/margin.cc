@@ -1,4 +1,4 @@
-#include "tools/experiments/margin.h"
+#include "tools/comparing/margin.h"
 
 #include <algorithm>
 #include <chrono>

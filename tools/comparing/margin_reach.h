@@ -12,8 +12,8 @@
 
 #include "sim/plan.h"
 #include "sim/report.h"
+#include "tools/comparing/margin.h"
 #include "tools/experiments/experiment.h"
-#include "tools/experiments/margin.h"
 
 namespace tools {
 
