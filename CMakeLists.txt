@@ -145,7 +145,7 @@ target_link_libraries(faultline_scenarios PUBLIC faultline_tracer faultline_sim 
 include(tools/cmake/yaml.cmake)
 
 # The command line is built from libraries, so that tests can link it too: the protocol bindings, and the rest.
-file(GLOB TOOLS CONFIGURE_DEPENDS tools/*.cc tools/*/*.cc tools/programs/*/*.cc)
+file(GLOB TOOLS CONFIGURE_DEPENDS tools/*.cc tools/*/*.cc tools/programs/*/*.cc tools/shrinking/*/*.cc)
 list(REMOVE_ITEM TOOLS ${PROJECT_SOURCE_DIR}/tools/main.cc ${SCENARIO_SHRINKING})
 list(FILTER TOOLS EXCLUDE REGEX "/tools/(runtime|node)/[^/]*$")
 include(tools/cmake/bindings.cmake)

@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/programs/report.h"
-#include "tools/shrinking/script_scenes.h"
+#include "tools/shrinking/programs/script_scenes.h"
 
 namespace shrinking_scenes_test {
 namespace {

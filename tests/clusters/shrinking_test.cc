@@ -3,8 +3,8 @@
 
 #include "tests/clusters/register_store.h"
 #include "tools/fuzzing/stored_signature.h"
-#include "tools/shrinking/program_trials.h"
-#include "tools/shrinking/script_guesses.h"
+#include "tools/shrinking/programs/program_trials.h"
+#include "tools/shrinking/programs/script_guesses.h"
 #include "tools/shrinking/shrinker.h"
 #include "tools/shrinking/signature.h"
 #include "tools/views/explain_text.h"

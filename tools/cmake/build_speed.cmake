@@ -73,8 +73,12 @@ if(FAULTLINE_UNITY)
   foreach(source ${TOOLS})
     cmake_path(GET source PARENT_PATH folder)
     cmake_path(GET folder STEM group)
-    if(group MATCHES "shrinking|fuzzing|seam")  # a group of their own would parse the same headers again
+    # A group of their own would parse the same headers again.
+    if(group MATCHES "explaining|comparing")
       set(group experiments)
+    endif()
+    if(folder MATCHES "/tools/(shrinking|fuzzing|seam)")
+      set(group shrinking)
     endif()
     if(group MATCHES "support|histories|tallies|binding|fact_logs")
       set(group base)

@@ -3,7 +3,7 @@
 #include "tools/explaining/story.h"
 #include "tools/programs/binding.h"
 #include "tools/programs/refusals.h"
-#include "tools/shrinking/program_shrinker.h"
+#include "tools/shrinking/programs/program_shrinker.h"
 
 namespace tools {
 namespace {

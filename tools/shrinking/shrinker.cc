@@ -8,10 +8,10 @@
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/experiments/verdict.h"
-#include "tools/shrinking/plainest.h"
-#include "tools/shrinking/search.h"
+#include "tools/shrinking/protocols/plainest.h"
+#include "tools/shrinking/protocols/search.h"
+#include "tools/shrinking/protocols/trials.h"
 #include "tools/shrinking/signature.h"
-#include "tools/shrinking/trials.h"
 
 namespace tools {
 namespace {

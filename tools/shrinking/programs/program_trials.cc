@@ -1,4 +1,4 @@
-#include "tools/shrinking/program_trials.h"
+#include "tools/shrinking/programs/program_trials.h"
 
 #include <algorithm>
 #include <filesystem>

@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "tools/shrinking/script.h"
+#include "tools/shrinking/programs/script.h"
 
 namespace tools::scripts {
 

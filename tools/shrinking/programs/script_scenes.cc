@@ -1,4 +1,4 @@
-#include "tools/shrinking/script_scenes.h"
+#include "tools/shrinking/programs/script_scenes.h"
 
 #include <algorithm>
 #include <chrono>
@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "tools/shrinking/script_edits.h"
+#include "tools/shrinking/programs/script_edits.h"
 
 namespace tools::scripts {
 namespace {

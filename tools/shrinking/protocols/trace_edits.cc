@@ -1,4 +1,4 @@
-#include "tools/shrinking/trace_edits.h"
+#include "tools/shrinking/protocols/trace_edits.h"
 
 #include <algorithm>
 #include <chrono>

@@ -1,4 +1,4 @@
-#include "tools/shrinking/script_edits.h"
+#include "tools/shrinking/programs/script_edits.h"
 
 #include <algorithm>
 #include <chrono>

@@ -1,4 +1,4 @@
-#include "tools/shrinking/trials.h"
+#include "tools/shrinking/protocols/trials.h"
 
 #include <algorithm>
 

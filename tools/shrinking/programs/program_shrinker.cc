@@ -1,4 +1,4 @@
-#include "tools/shrinking/program_shrinker.h"
+#include "tools/shrinking/programs/program_shrinker.h"
 
 #include <algorithm>
 #include <chrono>
@@ -8,11 +8,11 @@
 
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/shrinking/driver.h"
-#include "tools/shrinking/program_trials.h"
-#include "tools/shrinking/script_attempts.h"
-#include "tools/shrinking/script_edits.h"
-#include "tools/shrinking/script_guesses.h"
-#include "tools/shrinking/script_scenes.h"
+#include "tools/shrinking/programs/program_trials.h"
+#include "tools/shrinking/programs/script_attempts.h"
+#include "tools/shrinking/programs/script_edits.h"
+#include "tools/shrinking/programs/script_guesses.h"
+#include "tools/shrinking/programs/script_scenes.h"
 #include "tools/shrinking/signature.h"
 
 namespace tools {

@@ -1,4 +1,4 @@
-#include "tools/shrinking/edits.h"
+#include "tools/shrinking/protocols/edits.h"
 
 #include <algorithm>
 #include <array>
@@ -8,7 +8,7 @@
 
 #include "tools/shrinking/candidates.h"
 #include "tools/shrinking/dice.h"
-#include "tools/shrinking/trace_edits.h"
+#include "tools/shrinking/protocols/trace_edits.h"
 
 namespace scenarios {
 namespace edits {

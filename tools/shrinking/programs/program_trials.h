@@ -11,7 +11,7 @@
 
 #include "absl/status/status.h"
 #include "tools/experiments/experiment.h"
-#include "tools/shrinking/script.h"
+#include "tools/shrinking/programs/script.h"
 
 namespace tools {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
-#include "tools/shrinking/script.h"
+#include "tools/shrinking/programs/script.h"
 
 namespace tools::scripts {
 

@@ -1,4 +1,4 @@
-#include "tools/shrinking/script_attempts.h"
+#include "tools/shrinking/programs/script_attempts.h"
 
 #include <algorithm>
 #include <array>
@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "protocols/core/chooser.h"
-#include "tools/shrinking/script_edits.h"
+#include "tools/shrinking/programs/script_edits.h"
 
 namespace tools::scripts {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/shrinking/script_guesses.h"
+#include "tools/shrinking/programs/script_guesses.h"
 
 #include <algorithm>
 #include <chrono>

@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <vector>
 
-#include "tools/shrinking/script.h"
+#include "tools/shrinking/programs/script.h"
 
 namespace tools::scripts {
 

@@ -1,4 +1,4 @@
-#include "tools/shrinking/script.h"
+#include "tools/shrinking/programs/script.h"
 
 #include <algorithm>
 #include <charconv>

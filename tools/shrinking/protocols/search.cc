@@ -1,4 +1,4 @@
-#include "tools/shrinking/search.h"
+#include "tools/shrinking/protocols/search.h"
 
 #include <algorithm>
 #include <chrono>
@@ -7,10 +7,10 @@
 
 #include "scenarios/swarm/swarm.h"
 #include "tools/shrinking/candidates.h"
-#include "tools/shrinking/edits.h"
-#include "tools/shrinking/plainest.h"
+#include "tools/shrinking/protocols/edits.h"
+#include "tools/shrinking/protocols/plainest.h"
+#include "tools/shrinking/protocols/trials.h"
 #include "tools/shrinking/reduce_tiers.h"
-#include "tools/shrinking/trials.h"
 
 namespace tools::trials {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/shrinking/plainest.h"
+#include "tools/shrinking/protocols/plainest.h"
 
 #include <algorithm>
 #include <chrono>
