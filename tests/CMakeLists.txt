@@ -67,7 +67,7 @@ add_dependencies(product_tests lint_planted lint_innocent lint_colliding)
 
 file(GLOB TEST_FOLDERS CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/*)
 if(NOT FAULTLINE_TRACES)
-  list(REMOVE_ITEM TEST_FOLDERS clusters programs)
+  list(REMOVE_ITEM TEST_FOLDERS programs)
 endif()
 foreach(folder ${TEST_FOLDERS})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*_test.cc)
@@ -115,7 +115,7 @@ add_subdirectory(fuzzers)
 add_subdirectory(survival)
 if(FAULTLINE_TRACES)
   add_subdirectory(programs)
-  add_subdirectory(servers)
+  add_subdirectory(programs/servers)
 endif()
 
 # A project outside this tree, built against the installed faultline.

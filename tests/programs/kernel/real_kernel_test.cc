@@ -8,7 +8,7 @@
 #include <set>
 
 #include "tests/programs/guests.h"
-#include "tests/programs/lone_machine.h"
+#include "tests/programs/kernel/lone_machine.h"
 
 namespace sim::programs::real_kernel_test {
 namespace {

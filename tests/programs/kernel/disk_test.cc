@@ -4,8 +4,8 @@
 #include <unistd.h>
 
 #include "sim/programs/files/state.h"
-#include "tests/programs/file_machine.h"
 #include "tests/programs/guests.h"
+#include "tests/programs/kernel/file_machine.h"
 
 namespace sim::programs::disk_test {
 

@@ -1,11 +1,11 @@
-// The bytes of a pcap file. tests/servers/pcap.sh has tshark read whole runs.
+// The bytes of a pcap file. tests/programs/servers/pcap.sh has tshark read whole runs.
 #include "tools/programs/export/pcap.h"
 
 #include <map>
 
 #include "sim/programs/capture.h"
 #include "sim/programs/net/options.h"
-#include "tests/clusters/register_store.h"
+#include "tests/programs/faults/register_store.h"
 
 namespace pcap_test {
 namespace {

@@ -36,7 +36,7 @@ foreach(patch ${patches})
   file(STRINGS ${patch} scenario REGEX "^Scenario: ")
   string(REPLACE "Scenario: " "" scenario "${scenario}")
   set(planted ${CMAKE_CURRENT_BINARY_DIR}/${name})
-  add_custom_command(OUTPUT ${planted}/${source} DEPENDS ${patch} ${CMAKE_SOURCE_DIR}/${source} ../mutants/plant.sh
+  add_custom_command(OUTPUT ${planted}/${source} DEPENDS ${patch} ${CMAKE_SOURCE_DIR}/${source} ../../mutants/plant.sh
     COMMAND sh ${CMAKE_SOURCE_DIR}/tests/mutants/plant.sh ${PATCH} ${patch} ${CMAKE_SOURCE_DIR} ${planted} Plants Scenario
     COMMENT "Planting ${name}" VERBATIM)
   add_executable(node_${name} ${planted}/${source})

@@ -4,7 +4,7 @@
 #include <thread>
 
 #include "sim/fault.h"
-#include "tests/clusters/register_store.h"
+#include "tests/programs/faults/register_store.h"
 
 namespace register_store {
 namespace {

@@ -1,7 +1,7 @@
 // The shrinker for programs, on stores with planted mistakes.
 #include <atomic>
 
-#include "tests/clusters/register_store.h"
+#include "tests/programs/faults/register_store.h"
 #include "tools/fuzzing/stored_signature.h"
 #include "tools/shrinking/programs/program_trials.h"
 #include "tools/shrinking/programs/script_guesses.h"

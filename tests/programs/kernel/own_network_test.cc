@@ -3,7 +3,7 @@
 
 #include "tests/programs/guests.h"
 #include "tests/programs/guests/sockets.h"
-#include "tests/programs/lone_machine.h"
+#include "tests/programs/kernel/lone_machine.h"
 
 namespace sim::programs::own_network_test {
 namespace {

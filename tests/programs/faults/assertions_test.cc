@@ -1,6 +1,6 @@
 // The assertions that programs write, from the sink to the totals of a campaign.
-#include "tests/clusters/register_store.h"
 #include "tests/harness/workspace.h"
+#include "tests/programs/faults/register_store.h"
 #include "tools/views/assertion_report.h"
 
 namespace register_store {

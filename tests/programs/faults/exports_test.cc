@@ -1,8 +1,8 @@
 // --logs, --files and --at-event.
 #include <sys/stat.h>
 
-#include "tests/clusters/register_store.h"
 #include "tests/harness/workspace.h"
+#include "tests/programs/faults/register_store.h"
 #include "tools/programs/export/disk_copy.h"
 
 namespace exports_test {

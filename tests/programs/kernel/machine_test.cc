@@ -14,7 +14,7 @@
 
 #include "tests/harness/temporary_folder.h"
 #include "tests/programs/guests.h"
-#include "tests/programs/lone_machine.h"
+#include "tests/programs/kernel/lone_machine.h"
 
 namespace sim::programs::machine_test {
 namespace {

@@ -1,5 +1,5 @@
 // Which ends of a process violate `restart`, which violate `no-crash`, and which a fault justifies.
-#include "tests/clusters/register_store.h"
+#include "tests/programs/faults/register_store.h"
 
 namespace register_store {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "sim/programs/kernel/processes.h"
 #include "sim/programs/kernel/signals.h"
-#include "tests/programs/lone_machine.h"
+#include "tests/programs/kernel/lone_machine.h"
 
 namespace sim::programs::kernel_test {
 namespace {

@@ -1,6 +1,6 @@
 // Final reads, and the invariant that judges them.
 #include "invariants/programs/write_ledger.h"
-#include "tests/clusters/register_store.h"
+#include "tests/programs/faults/register_store.h"
 
 namespace register_store {
 namespace {

@@ -1,7 +1,7 @@
 // A run of programs holds only if they did their work.
 #include "absl/strings/str_cat.h"
-#include "tests/clusters/register_store.h"
 #include "tests/harness/workspace.h"
+#include "tests/programs/faults/register_store.h"
 
 namespace register_store {
 namespace {

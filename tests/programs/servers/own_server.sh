@@ -3,7 +3,7 @@
 #
 #   own_server.sh PROGRAM
 set -eu
-page=$(realpath "$(dirname "$0")/../../docs/own-server.md")
+page=$(realpath "$(dirname "$0")/../../../docs/own-server.md")
 program=$(realpath "$1")
 if [ -z "${CI-}" ] && ! command -v redis-server >/dev/null; then exit 77; fi
 work=$(mktemp -d)

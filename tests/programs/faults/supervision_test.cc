@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <atomic>
 
-#include "tests/clusters/register_store.h"
+#include "tests/programs/faults/register_store.h"
 #include "tools/programs/console.h"
 
 namespace register_store {

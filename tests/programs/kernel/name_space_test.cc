@@ -6,8 +6,8 @@
 #include <fstream>
 
 #include "sim/programs/files/inode.h"
-#include "tests/programs/file_machine.h"
 #include "tests/programs/guests.h"
+#include "tests/programs/kernel/file_machine.h"
 
 namespace sim::programs::name_space_test {
 

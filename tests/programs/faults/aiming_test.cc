@@ -2,7 +2,7 @@
 #include "absl/strings/str_join.h"
 #include "scenarios/format/seed_file.h"
 #include "sim/programs/plan.h"
-#include "tests/clusters/register_store.h"
+#include "tests/programs/faults/register_store.h"
 #include "tools/experiments/verdict.h"
 
 namespace register_store::aiming {

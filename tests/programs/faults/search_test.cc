@@ -3,8 +3,8 @@
 #include <set>
 
 #include "scenarios/format/program_variables.h"
-#include "tests/clusters/register_store.h"
 #include "tests/harness/workspace.h"
+#include "tests/programs/faults/register_store.h"
 #include "tools/experiments/casting.h"
 #include "tools/fuzzing/fuzz_results.h"
 #include "tools/fuzzing/symptom.h"
