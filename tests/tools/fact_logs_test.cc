@@ -1,4 +1,4 @@
-// Logs that real nodes cannot be made to write on demand. tests/node/facts_test.py has the others.
+// Logs that real nodes cannot be made to write on demand. tests/runtime/facts_test.py has the others.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

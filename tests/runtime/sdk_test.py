@@ -75,6 +75,6 @@ class Sdk(unittest.TestCase):
 
 if __name__ == "__main__":
     if not (HERE.parents[1] / "build/sdk/installed.json").exists():
-        print("the OpenTelemetry SDK is not installed (tests/node/install)")
+        print("the OpenTelemetry SDK is not installed (tests/runtime/install)")
         sys.exit(1 if "FAULTLINE_REQUIRE_SDK" in os.environ else 77)
     unittest.main()
