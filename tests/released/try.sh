@@ -50,6 +50,12 @@ grep -q '^fuzz  *6 runs  0 as expected  6 violated' out || fail "$(cat out)"
 cd ..
 
 cmake --install "$build" --prefix "$work/installed" >log || fail "$(cat log)"
+headers=$work/installed/include/faultline
+[ ! -e "$headers/tools/programs/computer.h" ] || fail "an internal header is installed"
+released=$(sed -n 's/;//g; s/^ header //p' "$here"/names/*.txt)
+for header in $released; do
+  [ -f "$headers/$header" ] || fail "$header is not installed"
+done
 for project in example 2879d015/example; do
   cd "$work/$project"
   cmake -B build -G Ninja -DCMAKE_BUILD_TYPE=Release -DCMAKE_CXX_FLAGS_RELEASE='-O0 -DNDEBUG' \

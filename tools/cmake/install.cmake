@@ -22,10 +22,8 @@ install(TARGETS faultline_core faultline_otlp_proto faultline_scenario_proto fau
   EXPORT faultlineTargets
   OBJECTS DESTINATION ${CMAKE_INSTALL_LIBDIR}/faultline)
 install(EXPORT faultlineTargets NAMESPACE faultline:: DESTINATION ${FAULTLINE_CMAKE})
-foreach(folder protocols sim invariants scenarios tools)
-  install(DIRECTORY ${folder} ${CMAKE_BINARY_DIR}/${folder} DESTINATION ${FAULTLINE_INCLUDE} FILES_MATCHING PATTERN "*.h"
-    REGEX "/tools/runtime/(asio|group_commit|http_server|link|listener|peers)\\.h$" EXCLUDE)  # these need Boost
-endforeach()
+install(CODE "set(ROOTS \"${PROJECT_SOURCE_DIR};${PROJECT_BINARY_DIR}\")\nset(TO \"${FAULTLINE_INCLUDE}\")")
+install(SCRIPT tools/cmake/install_headers.cmake)
 write_basic_package_version_file(${CMAKE_BINARY_DIR}/faultlineConfigVersion.cmake COMPATIBILITY ExactVersion)
 install(FILES tools/cmake/faultlineConfig.cmake tools/cmake/program.cmake ${CMAKE_BINARY_DIR}/faultlineConfigVersion.cmake DESTINATION ${FAULTLINE_CMAKE})
 
