@@ -53,7 +53,8 @@ endfunction()
 
 # RapidCheck draws a fresh seed per run unless told: a red test must stay red.
 function(faultline_discover_tests target)
-  gtest_discover_tests(${target} DISCOVERY_TIMEOUT 60 PROPERTIES ENVIRONMENT "RC_PARAMS=seed=20260101" TIMEOUT 600)
+  gtest_discover_tests(${target} DISCOVERY_TIMEOUT 60 PROPERTIES ENVIRONMENT "RC_PARAMS=seed=20260101" TIMEOUT 600
+    LABELS ${target})
 endfunction()
 
 if(FAULTLINE_SANITIZER_TESTS)
@@ -64,6 +65,10 @@ endif()
 # Plain `tools/test` builds only this target.
 add_custom_target(product_tests)
 add_dependencies(product_tests lint_planted lint_innocent lint_colliding)
+
+# Most tests include these. An edit of one of them rebuilds every test.
+set(OWN_HEADERS invariants/invariant.h scenarios/format/seed_file.h sim/run.h tools/experiments/experiment.h)
+list(TRANSFORM OWN_HEADERS PREPEND ${PROJECT_SOURCE_DIR}/)
 
 file(GLOB TEST_FOLDERS CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/*)
 if(NOT FAULTLINE_TRACES)
@@ -94,7 +99,8 @@ foreach(folder ${TEST_FOLDERS})
       <chrono> <map> <optional> <set> <string> <variant> <vector> <filesystem> <fstream> <span> <thread>
       <absl/container/btree_map.h> <absl/container/btree_set.h> <absl/container/inlined_vector.h>
       <absl/functional/function_ref.h> <absl/status/statusor.h> <absl/strings/str_cat.h> <absl/strings/str_join.h>
-      <google/protobuf/generated_message_reflection.h> <google/protobuf/message.h> <google/protobuf/extension_set.h>)
+      <google/protobuf/generated_message_reflection.h> <google/protobuf/message.h> <google/protobuf/extension_set.h>
+      ${OWN_HEADERS})
   else()
     target_precompile_headers(${folder}_test REUSE_FROM ${FIRST_TEST})
   endif()

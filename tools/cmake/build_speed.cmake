@@ -88,4 +88,9 @@ if(FAULTLINE_UNITY)
     endif()
     set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
   endforeach()
+  # These execute once per command. The option goes to a group's file, since a source with options leaves its group.
+  foreach(group commands parsing views pictures import sizing)
+    set_source_files_properties(${PROJECT_BINARY_DIR}/CMakeFiles/faultline_tools.dir/Unity/unity_${group}_cxx.cxx
+      PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-Og>)
+  endforeach()
 endif()

@@ -14,6 +14,51 @@ function(faultline_program name)
     faultline::faultline_consistency faultline::faultline_fuzz_proto CLI11::CLI11 Threads::Threads)
   faultline_reads_zstd(${name})
   faultline_catches_crashes(${name})
+  faultline_precompile_binding(${name})
+  faultline_link_quickly(${name})
+endfunction()
+
+# Most of the time to compile a binding goes to tools/bind.h, so it is precompiled for the sources that include it.
+# CMAKE_DISABLE_PRECOMPILE_HEADERS turns that off. faultline's own tests compile each binding only once.
+function(faultline_precompile_binding name)
+  if(NOT CMAKE_PROJECT_NAME STREQUAL faultline)  # at the end of the folder, since the caller may yet add sources
+    cmake_language(EVAL CODE "cmake_language(DEFER CALL faultline_precompile_now [[${name}]])")
+  endif()
+endfunction()
+
+function(faultline_precompile_now name)
+  get_target_property(own ${name} PRECOMPILE_HEADERS)
+  get_target_property(reused ${name} PRECOMPILE_HEADERS_REUSE_FROM)
+  get_target_property(sources ${name} SOURCES)
+  list(FILTER sources EXCLUDE REGEX "^\\$<TARGET_OBJECTS:")
+  if(own OR reused OR sources MATCHES "\\$<")
+    return()
+  endif()
+  set(others ${sources})
+  foreach(source ${sources})
+    cmake_path(ABSOLUTE_PATH source OUTPUT_VARIABLE path)
+    if(EXISTS "${path}")
+      # A macro that the source defines may change what the header means.
+      file(STRINGS "${path}" lines REGEX "^ *# *(include.*tools/bind\\.h|define|undef)")
+      if(lines MATCHES "tools/bind" AND NOT lines MATCHES "# *(define|undef)")
+        list(REMOVE_ITEM others "${source}")
+      endif()
+    endif()
+  endforeach()
+  if(NOT "${others}" STREQUAL "${sources}")
+    target_precompile_headers(${name} PRIVATE "$<$<COMPILE_LANGUAGE:CXX>:<tools/bind.h$<ANGLE-R>>")
+    set_property(SOURCE ${others} PROPERTY SKIP_PRECOMPILE_HEADERS ON)
+  endif()
+endfunction()
+
+function(faultline_link_quickly name)
+  include(CheckLinkerFlag)
+  check_linker_flag(CXX -fuse-ld=gold FAULTLINE_HAS_GOLD)
+  get_directory_property(options LINK_OPTIONS)
+  set(options "${options} ${CMAKE_EXE_LINKER_FLAGS} ${CMAKE_CXX_FLAGS}")
+  if(FAULTLINE_HAS_GOLD AND NOT options MATCHES "-fuse-ld|-fsanitize|-flto")
+    target_link_options(${name} BEFORE PRIVATE -fuse-ld=gold)
+  endif()
 endfunction()
 
 # Makes `assert`, `exit` and the reports of sanitizers violate `no-crash` (protocols/core/hooks.cc). If UBSan may
@@ -46,6 +91,7 @@ function(faultline_part name)
   target_compile_options(${name} PRIVATE -fno-sanitize-recover=undefined)
   target_link_libraries(${name} PUBLIC faultline::faultline_scenarios faultline::faultline_protocols
     faultline::faultline_consistency)
+  faultline_precompile_binding(${name})
 endfunction()
 
 # faultline_server(NAME HEADER NODE) builds a server that runs the node on real sockets and disks, as in
