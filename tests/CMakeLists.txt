@@ -59,6 +59,7 @@ endfunction()
 
 if(FAULTLINE_SANITIZER_TESTS)
   add_subdirectory(sanitizers)
+  add_subdirectory(fuzzers)
   return()
 endif()
 

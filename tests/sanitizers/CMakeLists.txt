@@ -27,6 +27,15 @@ function(faultline_expect name status text)
   set_tests_properties(${name} PROPERTIES TIMEOUT 600)
 endfunction()
 
+function(faultline_sanitized_tests name folder)
+  file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/${folder}/*_test.cc)
+  add_executable(${name} ${sources})
+  faultline_group_tests(${name} ${sources})
+  target_link_libraries(${name} PRIVATE ${ARGN} GTest::gmock GTest::gtest_main rapidcheck rapidcheck_gtest)
+  faultline_discover_tests(${name})
+endfunction()
+faultline_sanitized_tests(runtime_test runtime faultline_runtime)
+
 if(FAULTLINE_SANITIZE STREQUAL thread)
   faultline_with_raft(planted_race planted_race.cc)
   set(CAMPAIGN fuzz ${CMAKE_CURRENT_SOURCE_DIR}/campaign.txtpb --runs 300 --jobs 2 --shrink-events 2000 --progress never)
@@ -51,6 +60,12 @@ target_link_libraries(readers_test PRIVATE faultline_invariants faultline_tools 
   rapidcheck_gtest)
 faultline_reads_zstd(readers_test)
 faultline_discover_tests(readers_test)
+
+# The sanitizers see the simulated kernel and the tracer, but not the traced guests, whose memory only ptrace reaches.
+if(FAULTLINE_TRACES)
+  faultline_sanitized_tests(programs_test programs/kernel faultline_tracer)
+  add_subdirectory(../programs ${PROJECT_BINARY_DIR}/tests/programs)
+endif()
 
 add_executable(planted_bugs planted_bugs.cc)
 target_link_libraries(planted_bugs PRIVATE faultline_core)
