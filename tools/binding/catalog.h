@@ -93,7 +93,7 @@ struct Protocol {
   // The invariants::FactTag of each fact that no node announces in a validated configuration.
   std::function<std::vector<const char*>(const sim::Plan&)> silent{};
   Efforts efforts{};
-  Ways ways{};
+  OwnWays ways{};
 };
 
 inline bool HasLog(const Protocol& protocol) { return protocol.has_log; }

@@ -48,7 +48,7 @@ struct RefusedField {
 };
 
 // Other ways to do a step. Where a function is null, the usual way applies.
-struct Ways {
+struct OwnWays {
   using SeedFile = faultline::scenarios::SeedFile;
 
   bool has_handlers = true;           // a debugger can stop in them; false: the nodes have logs instead

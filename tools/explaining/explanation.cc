@@ -281,7 +281,7 @@ class Explainer {
   const Experiment& experiment_;
   const std::uint64_t seed_;
   const ExplainHow& how_;
-  const decltype(Ways::tell) tell_ = experiment_.protocol->ways.tell;
+  const decltype(OwnWays::tell) tell_ = experiment_.protocol->ways.tell;
   std::set<std::uint64_t> seen_;  // events
   Explanation told_;
   std::vector<std::vector<sim::Entry>> untimed_;  // by event, if the report has no timeline
