@@ -9,6 +9,7 @@
 namespace honest_verdicts_test {
 namespace {
 
+using testing::AllOf;
 using testing::ContainsRegex;
 using testing::HasSubstr;
 using testing::Not;
@@ -64,7 +65,8 @@ TEST_F(HonestVerdicts, PooledExcusesAMissingOccasionButNotPendingWork) {
   Exits(2, "run" + held);
   Exits(2, "fuzz --runs 1" + held);
   Exits(0, "run tier_swarm --seeds 1..20");
-  for (const std::string seed : {"27", "36", "65"}) Exits(0, "run tier_swarm --seed " + seed);  // their gateways block
+  for (const std::string seed : {"27", "36", "65"})
+    EXPECT_THAT(Exits(0, "run tier_swarm --verbose --seed " + seed), HasSubstr("block_on_overflow: true")) << seed;
   Exits(0, "run swarm --seeds 1..60");
   const std::string none = " --set 'traces.tiers[0].name=g' --set g.tail_sampling.policies.probabilistic=0%";
   EXPECT_THAT(Exits(0, "run tier_swarm --seed 5" + none), HasSubstr("backend: 0 stored"));  // sampled out or lost
@@ -95,8 +97,10 @@ TEST_F(HonestVerdicts, ServiceWithoutABoundIsNotChecked) {
 }
 
 TEST_F(HonestVerdicts, StickyClientsAtARemovedMemberShowNoLivelock) {
-  EXPECT_THAT(Exits(0, "run swarm --protocol raft --set workload.sticky=true --seed 283"),
-              ContainsRegex("livelock-freedom +holds"));
+  EXPECT_THAT(
+      Exits(0, "run " FAULTLINE_SOURCE_DIR "/tests/testdata/verdicts/sticky_at_removed_member.txtpb --seed 283"),
+      AllOf(ContainsRegex("livelock-freedom +holds"),
+            ContainsRegex("sent, [0-9]{1,2} answered, [1-9] [0-9]{3} refused")));
 }
 
 TEST_F(HonestVerdicts, TimeBoundsAllowForRetryAfter) {
