@@ -1,9 +1,9 @@
 #include "sim/observers/causes.h"
 
-#include <algorithm>
-#include <set>
+#include <span>
 
 #include "protocols/core/check.h"
+#include "sim/observers/causality.h"
 
 namespace sim {
 
@@ -21,21 +21,8 @@ void CauseRecorder::Happened(std::uint64_t event, core::Duration time, std::vect
 }
 
 std::vector<std::uint64_t> CausalPast(const std::vector<Cause>& causes, std::uint64_t last) {
-  // Scan backwards from the last event: the causes of an event precede it, so the scan reaches them later.
-  std::vector<std::uint64_t> past;
-  std::set<std::uint32_t> places;  // those with a later event that is in the causal past
-  std::vector<bool> sends(causes.size() + 1);
-  for (std::uint64_t event = std::min<std::uint64_t>(last, causes.size()); event > 0; --event) {
-    const Cause& cause = causes[event - 1];
-    const bool before = std::any_of(cause.places.begin(), cause.places.end(),
-                                    [&](std::uint32_t place) { return places.contains(place); });
-    if (event != last && !before && !sends[event]) continue;
-    past.push_back(event);
-    places.insert(cause.places.begin(), cause.places.end());
-    if (cause.sent_by != 0) sends[cause.sent_by] = true;
-  }
-  std::reverse(past.begin(), past.end());
-  return past;
+  if (last == 0 || last > causes.size()) return {};
+  return Causality(std::span(causes).first(last)).PastOf({&last, 1});
 }
 
 }  // namespace sim

@@ -27,7 +27,7 @@ BEGIN {
   may["protocols/collector"] = "absl protocols/core protocols/machines protocols/clocks protocols/consensus" \
                                " protocols/convergence protocols/dissemination protocols/tracing protobuf otlp topology"
   may["protocols/foreign"] = "absl protocols/core protocols/machines protocols/replication"
-  may["sim"] = "absl protocols/core"
+  may["sim"] = "absl protocols/core causal_graph"
   may["invariants"] = "absl protocols/core"
   may["scenarios"] = "absl protocols/core sim protobuf topology"
   # Servers contain nothing of the simulator.
@@ -65,6 +65,7 @@ function wanted(target, quoted) {
   if (target ~ /^(gtest|gmock|rapidcheck|benchmark)(\/|\.h$)/) return "test libraries"
   if (target ~ /^protocols\/tracing\/.*\.pb\.h$/) return "otlp"
   if (target == "protocols/collector/tiers/topology.h") return "topology"
+  if (target == "protocols/clocks/causal_graph.h" && from == "sim") return "causal_graph"
   if (target ~ /^(protocols\/[a-z_]+|sim|invariants|scenarios|tools|tests|docs)\//) return folder(target)
   return quoted ? "" : "standard"
 }
