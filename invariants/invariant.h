@@ -133,9 +133,8 @@ using FactTag = const char*;
 
 namespace internal {
 
-// The address of kTag<F> identifies the type F.
-template <class F>
-inline constexpr char kTag = 0;
+using core::internal::kTagsOf;
+using core::internal::kTypeTag;
 
 template <class Rule>
 concept JudgesAtEnd = requires(Rule rule) {
@@ -168,8 +167,13 @@ concept HasAlarm = TakesLogsAndTime<Rule, facts::Health> && requires(Rule rule) 
 
 template <class F>
 constexpr FactTag TagOf() {
-  return &internal::kTag<F>;
+  return &internal::kTypeTag<F>;
 }
+
+// An observer gets this when an invariant is violated. If a fact has violated it, the observer gets that fact next.
+struct Breach {
+  std::string_view invariant;
+};
 
 // The needs of an invariant, besides its facts in causal order.
 struct Demands {
@@ -302,16 +306,16 @@ class MonitorOf final : public Monitor {
   bool remembers() const override { return !std::is_empty_v<Rule>; }
   Handler HandlerOf(FactTag tag) const override {
     if constexpr (HasAlarm<Rule>) {
-      if (tag == &kTag<facts::Health>) return &Handle<facts::Health>;
+      if (tag == &kTypeTag<facts::Health>) return &Handle<facts::Health>;
     }
     if constexpr (requires { typename Rule::OptionalFacts; }) {
       if (const Handler handler = HandlerAmong(tag, std::type_identity<typename Rule::OptionalFacts>())) return handler;
     }
     Handler handler = nullptr;
-    ((tag == &kTag<Facts_> ? void(handler = &Handle<Facts_>) : void()), ...);
+    ((tag == &kTypeTag<Facts_> ? void(handler = &Handle<Facts_>) : void()), ...);
     return handler;
   }
-  std::vector<FactTag> Facts() const override { return {&kTag<Facts_>...}; }
+  std::vector<FactTag> Facts() const override { return {&kTypeTag<Facts_>...}; }
   std::vector<Ruling> AtEnd(const LogViews& logs) override {
     if constexpr (JudgesLogsAtEnd<Rule>) {
       return rule_.AtEnd(logs);
@@ -329,7 +333,7 @@ class MonitorOf final : public Monitor {
   }
   std::string_view NameOf(FactTag tag) const override {
     std::string_view name;
-    ((tag == &kTag<Facts_> ? void(name = core::TypeName<Facts_>()) : void()), ...);
+    ((tag == &kTypeTag<Facts_> ? void(name = core::TypeName<Facts_>()) : void()), ...);
     return name;
   }
   [[nodiscard]] Demands demands() const override {
@@ -345,7 +349,7 @@ class MonitorOf final : public Monitor {
   template <class... F>
   static Handler HandlerAmong(FactTag tag, std::type_identity<std::variant<F...>> /*facts*/) {
     Handler handler = nullptr;
-    ((tag == &kTag<F> ? void(handler = &Handle<F>) : void()), ...);
+    ((tag == &kTypeTag<F> ? void(handler = &Handle<F>) : void()), ...);
     return handler;
   }
   template <class F>
@@ -486,12 +490,8 @@ class Seats {
   std::size_t wanted_ = kNone;
   core::NodeId broken_at_{};
   core::List<Alarm> alarms_;
+  core::List<Listener> breach_listeners_;
 };
-
-template <class Variant>
-inline constexpr std::array<FactTag, 0> kTagsOf{};
-template <class... F>
-inline constexpr std::array<FactTag, sizeof...(F)> kTagsOf<std::variant<F...>>{TagOf<F>()...};
 
 }  // namespace internal
 

@@ -159,6 +159,7 @@ void Seats::AddObserver(Monitor& observer, std::span<const FactTag> facts, core:
   };
   add(facts, listeners);
   add(kTagsOf<facts::Engine>, engine_facts_.data());
+  add(kTagsOf<std::variant<Breach>>, &breach_listeners_);
 }
 
 void Seats::TellEngineFact(const core::List<Listener>& listeners, core::NodeId node, const facts::Engine& fact) {
@@ -244,6 +245,8 @@ void Seats::NoteBroken(std::size_t seat, core::NodeId node) {
   }
   broken_ = seat;
   broken_at_ = node;
+  const Breach breach{seats_[seat].name};
+  for (const Listener& listener : breach_listeners_) listener.handler(*listener.monitor, node, &breach, logs_, now_);
 }
 
 }  // namespace invariants::internal

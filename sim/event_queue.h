@@ -5,9 +5,8 @@
 // This class therefore decides, and scenarios have no option for it.
 //
 // The surprise is that it switches at all. Our wheel sorts small slots immediately, so it beats the heap at every size
-// (tests/benchmarks/event_queue.cc). It takes half the time or less (docs/results.md). But a wheel is 324 KiB,
-// while a heap of 16 events is half a KiB. Worlds with few pending events are the ones that are forked and kept by the
-// thousand.
+// (tests/benchmarks/event_queue.cc). But a wheel is 324 KiB, while a heap of 16 events is half a KiB. Worlds with few
+// pending events are the ones that are forked and kept by the thousand.
 #pragma once
 
 #include <cstddef>

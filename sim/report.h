@@ -183,11 +183,14 @@ struct TimelineOptions {
   std::uint64_t fields_from_event = 0;  // the fields of nodes are not recorded before this event
   bool differences = false;             // fill Timeline::Change::difference
   bool whole = false;                   // follow fields of any size, and cut no difference
+  bool lines = true;                    // false: fill neither Report::recording nor Timeline::Event::lines
 };
 
 struct Breakpoint;  // see observers/breakpoint.h
 
 struct Report;
+struct Entry;
+struct EntrySource;
 
 // A new option of a run goes here. tools::RunRequest, tools::Job and sim::RunOptions pass the struct on whole. Their
 // other fields stay where they are, because released programs initialise them by name.
@@ -202,6 +205,8 @@ struct RunExtras {
   // With Plan::settles_until_done: whether a run with these results needs more time. tools::Run sets it.
   std::function<bool(Report)> is_pending{};
   bool seeks_causes = true;  // control runs test which settings a failure depends on (tools/experiments/hints.h)
+  // With `record`: sets the phrase and count of a fact's entry, or returns false if it has no words for that fact.
+  bool (*fact_words)(const EntrySource& fact, Entry& entry) = nullptr;
 };
 
 struct Report {
@@ -246,6 +251,7 @@ struct Report {
   // Windows that never began, and that a seed file needs because the digest counts them. Each with its index there.
   std::vector<std::pair<std::uint32_t, FaultWindow>> awaited{};
   std::shared_ptr<programs::ProgramsReport> programs{};  // only if the nodes are programs
+  std::vector<std::string> node_names{};  // by number: "gateway/0"; empty, or an empty name: "n3" is the only name
 };
 
 }  // namespace sim

@@ -13,13 +13,25 @@
 namespace sim::internal {
 
 void Recorder::Add(std::uint64_t event, core::Duration now, Entry entry) {
-  std::string& line = lines.emplace_back(std::to_string(event) + " ");
-  core::AppendDuration(line, now);
-  line.append("  ").append(TextOf(entry));
-  if (keeps_entries) entries.push_back(std::move(entry));
+  if (!extras.timeline || extras.timeline->lines) {
+    std::string& line = lines.emplace_back(std::to_string(event) + " ");
+    core::AppendDuration(line, now);
+    line.append("  ").append(TextOf(entry));
+  }
+  if (!extras.timeline) return;
+  // In a timeline, the like facts of an event share an entry.
+  const auto is_like = [&](const Entry& other) { return other.phrase == entry.phrase && other.node == entry.node; };
+  const auto like = entry.phrase == nullptr ? entries.end() : std::ranges::find_if(entries, is_like);
+  if (like == entries.end()) return entries.push_back(std::move(entry));
+  like->count = entry.phrase->is_level ? entry.count : like->count + entry.count;
+  like->content.clear();
 }
 
 void Recorder::Add(std::uint64_t event, core::Duration now, const EntrySource& source) {
+  if (source.fact != nullptr && extras.fact_words != nullptr) {
+    Entry entry{.kind = source.kind, .node = core::NodeId{source.node}, .type = source.type};
+    if (extras.fact_words(source, entry)) return Add(event, now, std::move(entry));
+  }
   Add(event, now, EntryOf(source));
 }
 

@@ -53,7 +53,7 @@ struct RunOptions {
 namespace internal {
 // The recording of a run.
 struct Recorder {
-  bool keeps_entries = false;
+  const RunExtras& extras;
   std::vector<std::string> lines{};
   std::vector<Entry> entries{};  // those that the timeline has not taken yet
 
@@ -113,7 +113,7 @@ class Watcher {
 
   Panel& panel_;
   const RunOptions& options_;
-  internal::Recorder recorder_{options_.extras.timeline.has_value()};
+  internal::Recorder recorder_{options_.extras};
 };
 
 namespace internal {

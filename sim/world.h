@@ -389,7 +389,12 @@ class World : public Engine {
     if (triggers_.Concern(Triggers::Kind::kFact, fact.index(), now()))
       Match({Triggers::Kind::kFact, static_cast<std::uint32_t>(fact.index()), node, node});
     Note(observer, [node, &fact] {
-      return EntrySource{Entry::Kind::kFact, node, DetailAt(fact), core::kTypeNames<typename N::Fact>[fact.index()]};
+      return EntrySource{.kind = Entry::Kind::kFact,
+                         .node = node,
+                         .value = DetailAt(fact),
+                         .type = core::kTypeNames<typename N::Fact>[fact.index()],
+                         .tag = core::internal::kTagsOf<typename N::Fact>[fact.index()],
+                         .fact = core::internal::HeldBy(fact)};
     });
   }
   template <class Observer>

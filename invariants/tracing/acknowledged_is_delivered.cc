@@ -66,38 +66,45 @@ struct AcknowledgedIsDelivered {
       if (const std::uint32_t span = ledger.index().Find(content); span != Numbering::kNone) in_flight.Mark(span);
     });
     std::uint64_t lost = 0;
-    std::string first;
+    Loss first;
     for (const auto& [span, since] : suspects) {
       const bool has_waited = health.is_calm && health.spread_within > core::Duration{} &&
                               now >= std::max(since, health.since) + health.spread_within;
       if (in_flight.Has(span) || MayReappear(span, has_waited, health, logs)) continue;
-      if (lost++ == 0) first = ledger.spans.DescribeLoss(span, LostFor(span, ledger));
+      if (lost++ == 0) first = {span, LostFor(span, ledger)};
     }
-    return lost == 0 ? Ruling::Noted() : Lost(lost, first);
+    return lost == 0 ? Ruling::Noted() : Lost(lost, first, ledger);
   }
 
   std::vector<Ruling> AtEnd(const LogViews& logs) const {
     std::uint32_t kept = 0, broken = 0, in_flight = 0;
-    std::string first;
+    Loss first;
     promised.ForEach([&](std::uint32_t number, std::uint64_t destinations) {
       const SpanLedger::Span& span = *logs.ledger().spans.Peek(number);
       ForEachDestination(static_cast<facts::Destinations>(destinations), [&](facts::Destinations destination) {
         const SpanLedger::Fate fate = span.FateAt(destination);
         kept += fate == SpanLedger::Fate::kStored || fate == SpanLedger::Fate::kSampledOut;
         in_flight += fate == SpanLedger::Fate::kInFlight;
-        if (IsLost(span, destination) && broken++ == 0) first = logs.ledger().spans.DescribeLoss(number, destination);
+        if (IsLost(span, destination) && broken++ == 0) first = {number, destination};
       });
     });
     std::vector<Ruling> rulings;
-    rulings.push_back(broken == 0 ? Ruling::Fine(kept) : Lost(broken, first));
+    rulings.push_back(broken == 0 ? Ruling::Fine(kept) : Lost(broken, first, logs.ledger()));
     if (in_flight > 0) rulings.push_back(JudgeInFlight(in_flight, kept + broken + in_flight));
     return rulings;
   }
 
  private:
-  static Ruling Lost(std::uint64_t spans, const std::string& first) {
-    return Ruling::Broken(core::Texts("a durable tier acknowledged ", spans, " spans that never arrived; ", first),
-                          kLost);
+  struct Loss {
+    std::uint32_t span{};
+    facts::Destinations destination{};
+  };
+
+  static Ruling Lost(std::uint64_t spans, Loss first, const SpanLedger& ledger) {
+    return Ruling::Broken(core::Texts("a durable tier acknowledged ", spans, " spans that never arrived; ",
+                                      ledger.spans.DescribeLoss(first.span, first.destination)),
+                          kLost)
+        .With({.span = ledger.index().ContentOf(first.span)});
   }
   static bool IsLost(const SpanLedger::Span& span, facts::Destinations destination) {
     return span.FateAt(destination) == SpanLedger::Fate::kLost &&

@@ -39,14 +39,18 @@ struct EndToEndDelivery {
     const std::uint64_t most = std::uint64_t{allowed} * emitted / 1'000'000'000;
     if (lost + in_flight <= most) return Ruling::Fine(emitted);
     if (lost <= most) return JudgeInFlight(in_flight, emitted);
+    const auto [content, span] = FirstLost(ledger, destination);
     return Ruling::Broken(core::Texts(lost, " of ", emitted, " spans were lost, and the scenario allows ",
-                                      core::FormatPartsPerBillion(allowed), "; ", FirstLoss(ledger, destination)));
+                                      core::FormatPartsPerBillion(allowed), "; ",
+                                      span.DescribeLoss(content, destination)))
+        .With({.span = content});
   }
-  static std::string FirstLoss(const SpanLedger& ledger, facts::Destinations destination) {
-    for (const auto& [content, span] : ledger.spans) {
-      if (span.FateAt(destination) == SpanLedger::Fate::kLost) return span.DescribeLoss(content, destination);
+  static std::pair<core::Fingerprint, SpanLedger::Span> FirstLost(const SpanLedger& ledger,
+                                                                  facts::Destinations destination) {
+    for (const auto& entry : ledger.spans) {
+      if (entry.second.FateAt(destination) == SpanLedger::Fate::kLost) return entry;
     }
-    return "";
+    return {};
   }
 };
 

@@ -27,7 +27,8 @@ struct StampedOnce {
     const bool fresh = stamps.TryEmplace(core::FingerprintOf(f.stamp)).second;
     if (!fresh || unstamped[f.stamped_by][f.content]-- > 0) return Ruling::Fine();
     return Ruling::Broken(core::Texts(node, " has the span ", f.content, " under a new stamp of ", f.stamped_by,
-                                      ", without a new export to that node"));
+                                      ", without a new export to that node"))
+        .With({.span = f.content});
   }
 };
 

@@ -16,8 +16,10 @@ struct StoredOnce {
   Ruling On(core::NodeId node, const facts::SpanFiled& f) {
     const bool fresh = stores[node].TryEmplace(f.content).second;
     if (fresh != f.repeat) return Ruling::Fine();
-    if (!fresh) return Ruling::Broken(core::Texts(node, " stored the span ", f.content, " twice"));
-    return Ruling::Broken(core::Texts(node, " dropped the span ", f.content, " as a repeat of a different span"));
+    if (!fresh)
+      return Ruling::Broken(core::Texts(node, " stored the span ", f.content, " twice")).With({.span = f.content});
+    return Ruling::Broken(core::Texts(node, " dropped the span ", f.content, " as a repeat of a different span"))
+        .With({.span = f.content});
   }
   Ruling On(core::NodeId node, const facts::ReportMerged& f) {
     stores[node].TryEmplace(f.content);

@@ -169,13 +169,15 @@ struct TraceCompleteness {
     if (lost && !copies.is_excused) {
       return Ruling::Broken(core::Texts("the last copy of the acknowledged span ", index.ContentOf(*lost), " of ",
                                         TraceText(index.IdOf(index.TraceOf(*lost))),
-                                        " is lost: no node has it on its disk"));
+                                        " is lost: no node has it on its disk"))
+          .With({.span = index.ContentOf(*lost)});
     }
     if (!late) return Ruling::Noted();
     const auto waited = std::chrono::floor<std::chrono::milliseconds>(late->waited);
     return Ruling::Broken(core::Texts(late->node, " does not hold the acknowledged span ", index.ContentOf(late->span),
                                       ", after ", core::Duration{waited}, " in which it was healthy and connected"),
-                          kMissingOnNode);
+                          kMissingOnNode)
+        .With({.nodes = {late->node}, .span = index.ContentOf(late->span)});
   }
 
   std::vector<Ruling> AtEnd(const LogViews& logs) {
@@ -198,7 +200,9 @@ struct TraceCompleteness {
     std::ranges::sort(suspects);
     for (const auto& [content, span] : suspects) {
       rulings.push_back(JudgeSuspect(content, span, logs));
-      if (rulings.back().broken()) return rulings;
+      if (!rulings.back().broken()) continue;
+      rulings.back() = std::move(rulings.back()).With({.span = content});
+      return rulings;
     }
     const bool owed = !core_nodes.empty();  // without a core, no export can be served
     if (waiting > 0 && owed) {

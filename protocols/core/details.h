@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "protocols/core/fingerprint.h"
 #include "protocols/core/types.h"
 
 namespace core {
@@ -15,6 +16,7 @@ struct Details {
   std::optional<std::uint64_t> key{};   // that was read wrongly
   std::vector<std::uint64_t> values{};  // of the writes to that key that show it
   Duration settle_needed{};             // with this `run.settle`, the check could be decided
+  std::optional<Fingerprint> span{};    // that the sentence names; the tools put its id in place of this fingerprint
 
   // The rest is about crashes and other failures of a process.
   // Tells failures of one invariant apart: "panic: entry * is missing". Stored causes are named after it.

@@ -1,6 +1,7 @@
 // Variants: joins the alternatives of variants, for composed nodes. Also visits and copies variants cheaply.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <new>
 #include <optional>
@@ -24,6 +25,14 @@ template <class T, class V>
 inline constexpr bool kHolds = false;
 template <class T, class... A>
 inline constexpr bool kHolds<T, std::variant<A...>> = (std::is_same_v<T, A> || ...);
+
+// The address of kTypeTag<T> identifies the type T.
+template <class T>
+inline constexpr char kTypeTag = 0;
+template <class Variant>
+inline constexpr std::array<const char*, 0> kTagsOf{};
+template <class... A>
+inline constexpr std::array<const char*, sizeof...(A)> kTagsOf<std::variant<A...>>{&kTypeTag<A>...};
 }  // namespace internal
 
 template <class... V>

@@ -1,6 +1,17 @@
 #include "sim/observers/entry.h"
 
 namespace sim {
+namespace {
+
+std::string Phrased(const Entry& entry) {
+  std::string text = core::Text(entry.node);
+  text.append(" ").append(entry.phrase->verb).append(" ");
+  core::AppendNumber(text, entry.count);
+  text.append(" ").append(entry.phrase->noun).append(entry.count == 1 ? "" : "s");
+  return text.append(entry.content).append(entry.phrase->rest);
+}
+
+}  // namespace
 
 std::string TextOf(const Entry& entry) {
   using core::Texts;
@@ -30,7 +41,7 @@ std::string TextOf(const Entry& entry) {
     case Kind::kTimer:
       return Texts(node, " timer ") + content;
     case Kind::kFact:
-      return Texts(node, " announces ") + content;
+      return entry.phrase != nullptr ? Phrased(entry) : Texts(node, " announces ") + content;
     case Kind::kSynced:
       return Texts(node, " synced ", entry.count, " records");
     case Kind::kSyncFails:

@@ -11,6 +11,14 @@
 
 namespace sim {
 
+// The words for a number of like facts: {"drops", "span", ": its queue is full"}.
+struct Phrase {
+  std::string_view verb;
+  std::string_view noun;  // singular
+  std::string_view rest{};
+  bool is_level = false;  // a later count replaces an earlier one, and is not added to it
+};
+
 struct Entry {
   // The comments name the fields that a kind has besides `node`.
   enum class Kind : std::uint8_t {
@@ -24,7 +32,7 @@ struct Entry {
     kReply,     // request, content. `node` is the sender
     kTimesOut,  // request, with only its client
     kTimer,     // content
-    kFact,      // type, content
+    kFact,      // type, content; or type, phrase, count
     kSynced,    // count
     kSyncFails,
     kFileSynced,     // file, count
@@ -58,6 +66,7 @@ struct Entry {
   std::string_view type{};
   std::string content{};  // the text of a value
   std::any detail{};      // only of machines (machine_node.h): a copy of that value, or what a program has done
+  const Phrase* phrase = nullptr;
 
   [[nodiscard]] bool is_delivery() const {
     return kind == Kind::kMessage || kind == Kind::kRequest || kind == Kind::kReply;
@@ -84,6 +93,8 @@ struct EntrySource {
   std::uint32_t peer = 0;
   core::RequestId request{};
   std::uint64_t count = 0;
+  const char* tag = nullptr;   // of a fact's type: invariants::TagOf
+  const void* fact = nullptr;  // a value of that type
 };
 Entry EntryOf(const EntrySource& source);
 inline Entry EntryOf(Entry entry) { return entry; }

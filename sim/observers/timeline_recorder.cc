@@ -168,6 +168,7 @@ void TimelineRecorder::NoteEvent() {
   if (noted.entries.empty())
     noted.entries.push_back(
         {engine_.last_event().kind == kClosing ? Entry::Kind::kClosingBegins : Entry::Kind::kNothing});
+  if (!options_.lines) return;
   for (const Entry& entry : noted.entries) noted.lines.push_back(TextOf(entry));
 }
 

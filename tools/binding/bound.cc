@@ -161,6 +161,7 @@ sim::Report PlayObserved(const Job& job, const WorldOfClients& world, ClientsRun
   WorkloadObserver recording({&recorder});
   const bool records = job.history != nullptr && !workload.empty();
   if (records) run.observers.push_back(&recording);
+  if (job.span_observer != nullptr) run.observers.push_back(job.span_observer);
   sim::Report report = world.play(run);
   run.observers.clear();
   if (commits) report.transactions = tally.Counts(core::TrueTime{report.simulated});

@@ -46,7 +46,7 @@ struct Job {
   RecordedHistory* history = nullptr;        // fill it; needs clients and a protocol with `histories`
   sim::RunExtras extras{};
   std::vector<sim::Caveat> caveats{};            // added to those of the plan
-  invariants::Monitor* span_observer = nullptr;  // with `traffic`: also receives the facts
+  invariants::Monitor* span_observer = nullptr;  // also receives the facts, with or without `traffic`
 };
 
 struct Parameter {

@@ -56,7 +56,7 @@ struct RunRequest {
   std::optional<sim::FreshChoices> fresh{};
   RecordedHistory* history = nullptr;  // fill it; requires HasHistory
   sim::RunExtras extras{};
-  invariants::Monitor* span_observer = nullptr;  // with traces: also receives the facts
+  invariants::Monitor* span_observer = nullptr;  // also receives the facts, with or without traces
 };
 
 // Whether the experiment has clients that record their requests and replies.
