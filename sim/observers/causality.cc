@@ -7,6 +7,7 @@
 namespace sim {
 
 Causality::Causality(std::span<const Cause> causes) : causes_(causes), dots_(causes.size() + 1) {
+  graph_.most_events = graph_.most_causes = UINT32_MAX;
   std::size_t places = 0;
   for (const Cause& cause : causes) {
     if (!cause.places.empty()) places = std::max<std::size_t>(places, std::ranges::max(cause.places) + 1);

@@ -32,7 +32,7 @@ class Causality {
   [[nodiscard]] std::uint64_t FirstReached(std::uint64_t from, std::uint32_t place, std::uint64_t known) const;
 
   std::span<const Cause> causes_;
-  clocks::CausalGraph graph_{UINT32_MAX, UINT32_MAX};
+  clocks::CausalGraph graph_{};
   std::vector<clocks::Dot> dots_;                   // by event; number 0: it has neither causes nor effects
   std::vector<std::vector<std::uint64_t>> events_;  // by process
 };
