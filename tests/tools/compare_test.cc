@@ -1,13 +1,5 @@
 // compare: the guarantees of each kind of read under one fault schedule, protocols added later, and the counting
 // functions.
-// GCC 12 gives a false warning inside <regex>, depending on inlining.
-#pragma GCC diagnostic push
-#ifndef __clang__
-#pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
-#endif
-#include <regex>
-#pragma GCC diagnostic pop
-
 #include "tools/comparing/comparison.h"
 
 #include <algorithm>
@@ -21,6 +13,7 @@
 #include "scenarios/format/file.h"
 #include "tests/harness/golden.h"
 #include "tests/harness/program.h"
+#include "tests/harness/regex.h"
 #include "tests/harness/temporary_folder.h"
 #include "tools/binding/catalog.h"
 #include "tools/commands.h"

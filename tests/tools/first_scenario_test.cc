@@ -1,9 +1,9 @@
 // Five lines of scenario, with the defaults for everything else, give a true answer about traces.
-#include <regex>
 #include <string>
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "tests/harness/regex.h"
 #include "tests/harness/workspace.h"
 
 namespace first_scenario_test {
