@@ -150,7 +150,7 @@ TEST(Signature, HasTheFatalMessageWithoutItsNumbers) {
   };
   EXPECT_EQ(of("ready | entry 17 is missing"), "restart: entry * is missing");
   EXPECT_EQ(of("elected | panic: term 0x1f | bye"), "restart: panic: term *");
-  EXPECT_EQ(of("12:00 C | no snapshot | ... | main.go:3"), "restart: no snapshot");
+  EXPECT_EQ(of("12:00 C | no snapshot | ... | main.go:3"), "restart: * C | no snapshot");
   EXPECT_EQ(of("Traceback (most recent call last): | ... |   f() | KeyError: 3"), "restart: KeyError: *");
   EXPECT_EQ(StoredSignature("assertions", "n2 fails its assertion \"a\"; details: 7"),
             "assertions: fails its assertion \"a\"");
