@@ -1,11 +1,12 @@
 #!/bin/sh
-# Generates the manual's reference tables from the program, and fails if a page is out of date.
+# Generates the manual's reference tables from the program and its source, and fails if a page is out of date.
 #
 #   tables.sh PROGRAM TREE [--write]
 #
 # A table stands between the lines <!-- table:NAME --> and <!-- end --> of docs/NAME.md.
 # shellcheck disable=SC2016  # awk programs and Markdown
 set -eu
+here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd -P)
 program=$1
 tree=$2
 scratch=$(mktemp -d)
@@ -60,18 +61,29 @@ invariants() {
     }' "$tree"/invariants/*/*.cc -
 }
 
+# The program does not print its system calls. system.cc comes first, because the kernel lets other files override it.
+system_calls() (
+  cd "$tree/sim/programs"
+  awk -f "$here/system_calls.awk" kernel/system.cc kernel/*.cc files/*.cc net/*.cc tracer/build_time/generate.cc
+)
+
 table() {
-  if [ "$1" = commands ]; then "$program" --help; else "$program" list "$1"; fi >"$scratch/output"
+  case $1 in
+    commands) "$program" --help ;;
+    system-calls) ;;
+    *) "$program" list "$1" ;;
+  esac >"$scratch/output"
   case $1 in
     commands) commands ;;
     faults) two_columns kind summary ;;
     invariants) invariants ;;
     protocols) two_columns protocol summary ;;
+    system-calls) system_calls ;;
   esac <"$scratch/output"
 }
 
 status=0
-for name in commands faults invariants protocols; do
+for name in commands faults invariants protocols system-calls; do
   page=$tree/docs/$name.md
   table "$name" >"$scratch/table"
   if ! grep -q '^| `' "$scratch/table"; then

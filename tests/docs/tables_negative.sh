@@ -9,6 +9,8 @@ tree=$2
 copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
 cp -R "$tree/docs" "$tree/invariants" "$copy"
+mkdir "$copy/sim"
+cp -R "$tree/sim/programs" "$copy/sim"
 
 tables() { sh "$tree/tests/docs/tables.sh" "$program" "$copy" "$@" >"$copy/said" 2>&1; }
 
@@ -37,6 +39,10 @@ rule=invariants/consensus/election_safety.cc
 rejects "$rule" 's/facts::LeaderElected/facts::Crashed/' 'invariants.md: the table is out of date'
 rejects "$rule" '/^REGISTER_INVARIANT/d' 'no file registers facts for election-safety'
 rejects "$rule" '1s/.*/REGISTER_INVARIANT("unbuilt", A, "b", "c", facts::Crashed);/' 'does not list unbuilt'
+calls=sim/programs/files/sync_calls.cc
+rejects "$calls" '/table.SYS_fdatasync/d' 'system-calls.md: the table is out of date'
+rejects "$calls" 's/table.SYS_sync. = .*/table[SYS_sync] = AlwaysReturns<-EPERM>;/' 'system-calls.md: the table is out of date'
+rejects "$calls" 's/table.SYS_sync./table[162]/' 'cannot tell which call'
 
 sed '/^| `crash` /d' "$tree/docs/faults.md" >"$copy/docs/faults.md"
 { tables --write && cmp "$tree/docs/faults.md" "$copy/docs/faults.md"; } || fail '--write does not restore a row'
