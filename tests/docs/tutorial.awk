@@ -1,8 +1,12 @@
 # Follows a page in the current folder, as its reader would. Every fenced block is a step:
 #
-#   cpp, cmake   a whole file, which the comment in its first line names
+#   cpp, cmake, python, textproto
+#                a whole file, which the comment in its first line names
 #   diff         "--- FILE", then a line that occurs once in the file after "-", and its replacement after "+"
-#   console      commands after "$ ", which must exit with 0, and their output; "…" stands for any number of lines
+#   console      commands after "$ ", which must exit with 0, and their output; a backslash continues a command
+#
+# In the output, a line "…" stands for any number of lines. Within a line, "…" stands for any text.
+# The variable `skipped` may name languages whose blocks are no steps, as in "sh|json".
 
 /^```/ {
   if (command != "") play()
@@ -11,8 +15,8 @@
   block = block == "" ? $0 : ""
   next
 }
-block == "" { next }
-block ~ /^```(cpp|cmake)$/ {
+block == "" || (skipped != "" && block ~ "^```(" skipped ")$") { next }
+block ~ /^```(cpp|cmake|python|textproto)$/ {
   if (file == "") file = $2
   print >file
   next
@@ -25,6 +29,7 @@ block == "```console" && /^\$ / {
   command = substr($0, 3)
   next
 }
+command ~ /\\$/ { command = command "\n" $0; next }
 command != "" { shown[++shown_count] = $0; next }
 { fail("cannot follow this line") }
 
@@ -62,10 +67,24 @@ function play(    status, line) {
   ++played
 }
 
+# The text that "…" replaces has any width, so a line with one may be aligned differently.
+function describes(pattern, line,    parts, count, i, at) {
+  if (!index(pattern, "…")) return pattern "" == line ""
+  gsub(/ +/, " ", pattern)
+  gsub(/ +/, " ", line)
+  count = split("\n" pattern "\n", parts, "…")
+  line = "\n" line "\n"
+  for (i = 1; i <= count; ++i) {
+    if (!(at = index(line, parts[i]))) return 0
+    line = substr(line, at + length(parts[i]))
+  }
+  return 1
+}
+
 # Whether the shown lines from `s` on describe the output from line `o` on.
 function matches(s, o) {
   for (; s <= shown_count && shown[s] != "…"; ++s) {
-    if (o > output_count || shown[s] "" != output[o++] "") return 0
+    if (o > output_count || !describes(shown[s], output[o++])) return 0
   }
   if (s > shown_count) return o > output_count
   for (; o <= output_count + 1; ++o) {

@@ -25,6 +25,9 @@ $ cat a.cc
 …
 new
 last
+$ echo 'one   two' \
+    three
+one … three
 ```
 END
 follow "$work/right" >/dev/null
@@ -38,12 +41,15 @@ rejects() {
   fi
 }
 rejects 's/^new/ne/' 'other output'
-rejects '/…/d' 'other output'
+rejects '/^…$/d' 'other output'
 rejects '15d' 'other output'
 rejects 's/cat a.cc/&; false/' 'command failed'
 rejects 's/^-old/-gone/' 'old line'
 rejects 's/console/sh/' 'cannot follow'
-rejects '11,16d' 'at least one command'
+rejects 's/^one …/ne …/' 'other output'
+rejects 's/… three/… thre/' 'other output'
+rejects 's/… three/… four … three/' 'other output'
+rejects '11,19d' 'at least one command'
 
 if [ $# -gt 0 ]; then
   cmake --install "$1" --prefix "$work/installed" >/dev/null

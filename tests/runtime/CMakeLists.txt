@@ -8,6 +8,10 @@ foreach(script ${scripts})
     ENVIRONMENT "FAULTLINE=$<TARGET_FILE:faultline>;FAULTLINE_NODE=$<TARGET_FILE:faultline-node>")
 endforeach()
 
+add_test(NAME node.guide
+  COMMAND sh ${PROJECT_SOURCE_DIR}/tests/docs/guide.sh running $<TARGET_FILE:faultline> $<TARGET_FILE:faultline-node> curl)
+set_tests_properties(node.guide PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
+
 # A user's protocol and invariant, for `check`.
 set(ledger ${PROJECT_SOURCE_DIR}/docs/examples/ledger)
 faultline_program(facts_ledger ${ledger}/ledger.cc ${ledger}/never_goes_back.cc)

@@ -3,10 +3,16 @@ foreach(scenario etcd nats redis_cluster redis_sentinel zookeeper)
   add_test(NAME server.${scenario} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/shipped.sh ${FAULTLINE_PROGRAM} ${scenario})
   set_tests_properties(server.${scenario} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()
-foreach(script maelstrom own_server pcap store)
+foreach(script maelstrom pcap store)
   add_test(NAME server.${script} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/${script}.sh ${FAULTLINE_PROGRAM})
   set_tests_properties(server.${script} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()
+
+# The guides that need servers.
+set(GUIDE sh ${CMAKE_SOURCE_DIR}/tests/docs/guide.sh)
+add_test(NAME server.own_server COMMAND ${GUIDE} own-server ${FAULTLINE_PROGRAM} redis-server python3)
+add_test(NAME server.programs_guide COMMAND ${GUIDE} programs ${FAULTLINE_PROGRAM} etcd nats-server python3)
+set_tests_properties(server.own_server server.programs_guide PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 
 function(faultline_defect scenario)
   add_test(NAME server.defect.${scenario} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/defect.sh ${FAULTLINE_PROGRAM} ${scenario} ${ARGN})
