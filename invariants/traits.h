@@ -1,4 +1,4 @@
-// Traits: what the tools must know of an invariant besides its checks. An invariant declares them as in
+// Traits: the properties of an invariant that the tools must know. An invariant declares them as in
 // `static constexpr Traits kTraits = kOfHealedCore | kOfService;`.
 #pragma once
 

@@ -175,7 +175,7 @@ Notes FaultScope::Noted(std::size_t victim) const {
   return std::bit_cast<Notes>(words);
 }
 
-// What the engine and the tools must know of a kind, besides its physics.
+// The properties of a kind that the engine and the tools must know, besides its physics.
 struct FaultTraits {
   enum class Stop : std::uint8_t { kNone, kShutdown, kKill, kPowerFailure };
   enum class Disk : std::uint8_t { kIntact, kFails, kLies, kDamaged };

@@ -1,4 +1,5 @@
-// Details: what the tools need to know of a violation, or of an undecided check, besides its sentence. All is optional.
+// Details: the data of a violation, or of an undecided check, that the tools need besides its sentence. All is
+// optional.
 #pragma once
 
 #include <cstdint>

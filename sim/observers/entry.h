@@ -50,7 +50,7 @@ struct Entry {
     kFaultMoves,
     kFaultContinues,
     kFaultEnds,
-    kOrder,      // type: what the operator wants; peer: the member that it concerns
+    kOrder,      // type: the operator's wish; peer: the member that it concerns
     kRevised,    // content: the parameter with its value
     kStormEnds,  // content: the core
     kOfMachine,  // content: a whole sentence; detail
@@ -65,7 +65,7 @@ struct Entry {
   std::uint64_t total = 0;
   std::string_view type{};
   std::string content{};  // the text of a value
-  std::any detail{};      // only of machines (machine_node.h): a copy of that value, or what a program has done
+  std::any detail{};      // only of machines (machine_node.h): a copy of that value, or a program's act
   const Phrase* phrase = nullptr;
 
   [[nodiscard]] bool is_delivery() const {
@@ -99,7 +99,7 @@ struct EntrySource {
 Entry EntryOf(const EntrySource& source);
 inline Entry EntryOf(Entry entry) { return entry; }
 
-// What an observer's Note gets. `make` returns an Entry or its source. Calling the whole gives the line of text.
+// The argument of an observer's Note. `make` returns an Entry or its source. Calling the whole gives the line of text.
 template <class Make>
 struct Noted {
   Make make;

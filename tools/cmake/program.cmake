@@ -38,7 +38,7 @@ function(faultline_precompile_now name)
   foreach(source ${sources})
     cmake_path(ABSOLUTE_PATH source OUTPUT_VARIABLE path)
     if(EXISTS "${path}")
-      # A macro that the source defines may change what the header means.
+      # A macro that the source defines may change the header's meaning.
       file(STRINGS "${path}" lines REGEX "^ *# *(include.*tools/bind\\.h|define|undef)")
       if(lines MATCHES "tools/bind" AND NOT lines MATCHES "# *(define|undef)")
         list(REMOVE_ITEM others "${source}")

@@ -1,4 +1,4 @@
-// Acts: what a program or its machine does, as data. An entry of the timeline has one as its detail
+// Acts: the actions of a program or its machine, as data. An entry of the timeline has one as its detail
 // (sim::Entry::Kind::kOfMachine). All texts in them are printable.
 #pragma once
 
@@ -23,7 +23,7 @@ struct Sends {
   };
   std::uint32_t to = 0;
   std::string message;             // the text of the whole message
-  std::string payload;             // an excerpt of what the program has sent
+  std::string payload;             // an excerpt of the bytes that the program has sent
   std::optional<Segment> segment;  // none: a line of Maelstrom's protocol, or a call
 };
 struct Logs {

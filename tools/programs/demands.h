@@ -1,4 +1,4 @@
-// Demands: what a run of programs must have shown before it may hold. They are an input of the verdict
+// Demands: the evidence that a run of programs must have before it may hold. They are an input of the verdict
 // (tools/experiments/verdict.h). A protocol has none: its invariants say what they lack.
 #pragma once
 
