@@ -246,7 +246,6 @@ class RunLoop {
       engine_.KeepRequests();
       trail_.emplace(watched.node_type(), watched.node(0), shape.nodes, options.extras.whole_trail);
     }
-    if (options.causes) engine_.KeepCauses();
     if (options.extras.timeline) timeline_.emplace(watched, shape, *options.extras.timeline, plan.max_events);
     report_.seed = options.seed;
   }
@@ -272,6 +271,8 @@ class RunLoop {
   void Play() {
     if (breakpoint_ != nullptr) breakpoint_->Before(0);
     watched_.Start();
+    // Only from here on: no event has sent the messages of the start.
+    if (options_.causes || timeline_) engine_.KeepCauses();
     started_ = true;
     Observe();
     report_.cut_short = engine_.cut_short();

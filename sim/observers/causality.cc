@@ -22,7 +22,7 @@ Causality::Causality(std::span<const Cause> causes) : causes_(causes), dots_(cau
   for (std::uint64_t event = 1; event <= causes.size(); ++event) {
     const Cause& cause = causes[event - 1];
     before.clear();
-    if (cause.sent_by != 0) {
+    if (cause.sent_by != 0 && cause.sent_by < event) {
       if (dots_[cause.sent_by].number == 0) dots_[cause.sent_by] = apart(cause.sent_by, {});
       before.push_back(dots_[cause.sent_by]);
     }
@@ -67,21 +67,32 @@ std::vector<std::uint64_t> Causality::PastOf(std::span<const std::uint64_t> even
   return past;
 }
 
-std::uint64_t Causality::FirstReached(std::uint64_t from, std::uint32_t place, std::uint64_t known) const {
+bool Causality::Reaches(std::uint64_t from, std::uint64_t to) const {
+  return to != 0 && (from == to || Compare(from, to) == clocks::Order::kBefore);
+}
+
+// A message is the better link, even if a fault with several victims has joined the two places earlier.
+std::uint64_t Causality::LinkTo(std::uint64_t from, std::uint32_t place, std::uint64_t known) const {
   const std::vector<std::uint64_t>& events = events_[place];
-  return *std::partition_point(events.begin(), std::ranges::lower_bound(events, known), [&](std::uint64_t event) {
-    return event != from && Compare(from, event) != clocks::Order::kBefore;
+  const auto end = std::ranges::upper_bound(events, known);
+  const auto first =
+      std::partition_point(events.begin(), end, [&](std::uint64_t event) { return !Reaches(from, event); });
+  if (*first == from) return from;
+  const auto delivery = std::find_if(first, end, [&](std::uint64_t event) {
+    const std::uint64_t sent = causes_[event - 1].sent_by;
+    return Reaches(from, sent) && std::ranges::count(causes_[sent - 1].places, place) == 0;
   });
+  return delivery != end ? *delivery : *first;
 }
 
 std::vector<std::uint64_t> Causality::Chain(std::uint64_t from, std::uint64_t to) const {
   std::vector<std::uint64_t> chain;
-  for (std::uint64_t at = to; at != from;) {
+  for (std::uint64_t at = Reaches(from, to) ? to : from; at != from;) {
     const Cause& cause = causes_[at - 1];
-    std::uint64_t first = at;
-    for (const std::uint32_t place : cause.places) first = std::min(first, FirstReached(from, place, at));
-    if (first == at || (at != to && cause.places.size() > 1)) chain.push_back(at);
-    at = first == at ? cause.sent_by : first;
+    std::uint64_t link = at;
+    for (const std::uint32_t place : cause.places) link = std::min(link, LinkTo(from, place, at));
+    if (link == at || (at != to && cause.places.size() > 1)) chain.push_back(at);
+    at = link == at ? cause.sent_by : link;
   }
   std::ranges::reverse(chain);
   return chain;

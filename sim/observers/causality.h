@@ -22,14 +22,15 @@ class Causality {
   [[nodiscard]] clocks::Order Compare(std::uint64_t a, std::uint64_t b) const;
   // These events and all that happened before any of them, in order.
   [[nodiscard]] std::vector<std::uint64_t> PastOf(std::span<const std::uint64_t> events) const;
-  // For an event `from` that happened before `to`: the events by which its influence first got from place to place, in
-  // order. Each is a delivery, or has several places. Empty: both events happened at one place.
+  // The events by which the influence of `from` got from place to place until `to`, in order. Each is a delivery, or
+  // has several places. Empty: both events happened at one place, or `from` did not happen before `to`.
   [[nodiscard]] std::vector<std::uint64_t> Chain(std::uint64_t from, std::uint64_t to) const;
 
  private:
   clocks::Dot Append(std::uint32_t process, std::uint64_t event, const core::List<clocks::Dot>& causes);
-  // The first event at this place that is `from` or happened after it. `known` is such an event.
-  [[nodiscard]] std::uint64_t FirstReached(std::uint64_t from, std::uint32_t place, std::uint64_t known) const;
+  [[nodiscard]] bool Reaches(std::uint64_t from, std::uint64_t to) const;
+  // The event by which the influence of `from` came to this place, at `known` or before it.
+  [[nodiscard]] std::uint64_t LinkTo(std::uint64_t from, std::uint32_t place, std::uint64_t known) const;
 
   std::span<const Cause> causes_;
   clocks::CausalGraph graph_{};

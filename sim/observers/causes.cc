@@ -13,7 +13,9 @@ void CauseRecorder::Sent(std::size_t kind, std::uint32_t slot, std::uint64_t eve
   senders[slot] = event;
 }
 
-void CauseRecorder::Delivered(std::size_t kind, std::uint32_t slot) { sent_by_ = senders_[kind].at(slot); }
+void CauseRecorder::Delivered(std::size_t kind, std::uint32_t slot) {
+  sent_by_ = slot < senders_[kind].size() ? senders_[kind][slot] : 0;
+}
 
 void CauseRecorder::Happened(std::uint64_t event, core::Duration time, std::vector<std::uint32_t> places) {
   CHECK(event == causes_.size() + 1);

@@ -1,12 +1,17 @@
 // The causal past of an event contains exactly the events that could have influenced it.
 #include "sim/observers/causes.h"
 
+#include <algorithm>
+#include <map>
 #include <memory>
+#include <utility>
 #include <vector>
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "protocols/consensus/raft.h"
+#include "rapidcheck/gtest.h"
+#include "sim/observers/causality.h"
 #include "sim/run.h"
 #include "tools/conformance/run.h"
 
@@ -72,7 +77,7 @@ TEST(Causes, AreRecordedForEveryEventWithoutChangingTheRun) {
   std::uint64_t delivered = 0;
   for (std::size_t i = 0; i < with.causes.size(); ++i) {
     delivered += with.causes[i].sent_by != 0;
-    EXPECT_LE(with.causes[i].sent_by, i + 1);
+    EXPECT_LE(with.causes[i].sent_by, i);
   }
   // Messages that nodes send at start-up have no sending event.
   EXPECT_GT(delivered, with.messages.delivered * 9 / 10);
@@ -89,6 +94,76 @@ TEST(Causes, TheCausalPastContainsNoLaterEvent) {
   }
   // Early in a run, the nodes have exchanged few messages.
   EXPECT_LT(CausalPast(report.causes, 10).size(), 10u);
+}
+
+// For each event, whether a path of direct causes leads from it to `last`.
+std::vector<bool> Reaching(const std::vector<Cause>& causes, std::uint64_t last) {
+  std::vector<std::vector<std::uint64_t>> direct(causes.size() + 1);
+  std::map<std::uint32_t, std::uint64_t> latest;
+  for (std::uint64_t event = 1; event <= causes.size(); ++event) {
+    for (const std::uint32_t place : causes[event - 1].places)
+      direct[event].push_back(std::exchange(latest[place], event));
+    direct[event].push_back(causes[event - 1].sent_by);
+  }
+  std::vector<bool> reaches(causes.size() + 1);
+  for (std::vector<std::uint64_t> ahead{last}; !ahead.empty();) {
+    const std::uint64_t event = ahead.back();
+    ahead.pop_back();
+    if (event == 0 || reaches[event]) continue;
+    reaches[event] = true;
+    ahead.insert(ahead.end(), direct[event].begin(), direct[event].end());
+  }
+  return reaches;
+}
+
+bool SharePlace(const Cause& a, const Cause& b) {
+  return std::ranges::find_first_of(a.places, b.places) != a.places.end();
+}
+
+// Each link must start at a place that the chain has reached, and no earlier than the link before it.
+bool IsChain(const std::vector<Cause>& causes, std::uint64_t from, const std::vector<std::uint64_t>& chain,
+             std::uint64_t to) {
+  const auto continues = [&](std::uint64_t a, std::uint64_t b) {
+    return a == b || (a < b && SharePlace(causes[a - 1], causes[b - 1]));
+  };
+  for (const std::uint64_t link : chain) {
+    const std::uint64_t sent = causes[link - 1].sent_by;
+    if (!continues(from, sent != 0 ? sent : link)) return false;
+    from = link;
+  }
+  return continues(from, to);
+}
+
+RC_GTEST_PROP(Causality, OrdersEventsAsPlainReachabilityDoes, ()) {
+  const std::vector<Cause> causes = RunPlan(*rc::gen::arbitrary<std::uint64_t>(), true).causes;
+  const Causality causality(causes);
+  const auto between = [](std::uint64_t first, std::uint64_t last) {
+    return *rc::gen::resize(100, rc::gen::inRange(first, last + 1));
+  };
+  for (int pair = 0; pair < 20; ++pair) {
+    // Only events that are close in time can be concurrent.
+    const std::uint64_t b = between(1, causes.size());
+    const std::uint64_t a = between(pair % 2 == 0 || b <= 30 ? 1 : b - 30, b);
+    const std::vector<bool> reaches = Reaching(causes, b);
+    using clocks::Order;
+    RC_TAG(a == b ? "same" : reaches[a] ? "before" : "concurrent");
+    RC_ASSERT(causality.Compare(a, b) == (a == b ? Order::kEqual : reaches[a] ? Order::kBefore : Order::kConcurrent));
+    RC_ASSERT(causality.Compare(b, a) == (a == b ? Order::kEqual : reaches[a] ? Order::kAfter : Order::kConcurrent));
+    RC_ASSERT(!reaches[a] || IsChain(causes, a, causality.Chain(a, b), b));
+    const std::vector<std::uint64_t> past = causality.PastOf({&b, 1});
+    RC_ASSERT(std::ssize(past) == std::count(reaches.begin(), reaches.end(), true));
+    RC_ASSERT(std::ranges::all_of(past, [&](std::uint64_t event) { return reaches[event]; }));
+  }
+}
+
+TEST(Causality, AFaultJoinsThePastsOfItsVictims) {
+  const std::vector<Cause> causes{{1ms, {0}}, {2ms, {1}}, {3ms, {1, 0}}, {4ms, {}}, {5ms, {0}}, {6ms, {2}, 5}};
+  const Causality causality(causes);
+  EXPECT_EQ(causality.Compare(1, 2), clocks::Order::kConcurrent);
+  EXPECT_EQ(causality.Compare(4, 6), clocks::Order::kConcurrent);
+  EXPECT_EQ(causality.Compare(6, 2), clocks::Order::kAfter);
+  EXPECT_THAT(causality.Chain(2, 6), ElementsAre(3, 6));
+  EXPECT_THAT(causality.Chain(1, 5), ElementsAre());
 }
 
 TEST(FreshChoices, KeepThePastAndChangeTheFuture) {
