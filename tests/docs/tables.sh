@@ -22,7 +22,7 @@ two_columns() {
 # Joins the lines into which the help wraps a description.
 commands() {
   awk '
-    /^Subcommands:/ { inside = 1; next }
+    /^[A-Z].*:$/ && !/^(Options|Examples):/ { inside = 1; next }
     !/^ / { inside = 0 }
     inside { first = /^  [^ ]/; $1 = $1; text = text (text == "" ? "" : first ? "\n" : " ") $0 }
     END { print text }' | two_columns command purpose

@@ -523,7 +523,8 @@ TEST(FuzzResultsTest, CountCoverageCellsThatWereHitOnce) {
   results.runs = 50;
   results.cells = {{"a", 1}, {"b", 7}, {"c", 1}};
   EXPECT_EQ(results.MetOnce(), 2u);
-  EXPECT_THAT(FuzzText(results, {}, false), HasSubstr("reaches about 0.04 new cells"));
+  EXPECT_THAT(FuzzText(results, {}, true), HasSubstr("reaches about 0.04 new cells"));
+  EXPECT_THAT(FuzzText(results, {}, false), testing::Not(HasSubstr("cells")));
 }
 
 TEST(FuzzReport, AnnotationsAreEscaped) { EXPECT_EQ(Escaped("a\n50 %\r"), "a%0A50 %25%0D"); }

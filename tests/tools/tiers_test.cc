@@ -107,8 +107,9 @@ TEST(Sweep, HasAColumnPerValueAndDoesNotDependOnThreads) {
 }
 
 TEST(Sweep, RefusesAMissingOrInvalidVaryOption) {
-  for (const std::string arguments : {"flagship", "backpressure --vary x", "backpressure --vary agent.nodes=1,many",
-                                      "backpressure --vary agent.nodes=3..1"}) {
+  for (const std::string arguments :
+       {"flagship --vary nodes", "backpressure --vary x", "backpressure --vary agent.nodes=1,many",
+        "backpressure --vary agent.nodes=3..1"}) {
     EXPECT_EQ(Faultline("sweep " + arguments).code, 3) << arguments;
   }
 }

@@ -202,15 +202,15 @@ void DescribeCampaign(Command& command) {
   command.AddCount("--shards", fleet.shards, "the number of shards (default: 4)");
   auto& jobs = command.Variable<std::uint64_t>() = 1;
   command.AddCount("--jobs", jobs, "threads and processors of each shard (default: 1)");
-  command.Add("--folder", fleet.folder,
+  command.Add("--folder FOLDER", fleet.folder,
               "the folder of the corpora; use a new one for each campaign (default: campaign)");
-  command.Add("--name", fleet.name, "the name of the jobs (default: faultline)");
+  command.Add("--name NAME", fleet.name, "the name of the jobs (default: faultline)");
   auto& program = command.Variable<std::string>();
-  command.Add("--program", program, "the program's path where the jobs run (default: this program)");
+  command.Add("--program PATH", program, "the program's path where the jobs run (default: this program)");
   command.Add("--submit", options.submit, "slurm: run the script instead of printing it");
-  command.Add("--image", fleet.image, "kubernetes, github: a container image with /bin/sh and the program");
-  command.Add("--claim", fleet.claim, "kubernetes: a PersistentVolumeClaim that all pods can write");
-  command.Add("--setup", fleet.setup, "github: a shell command that builds or installs the program");
+  command.Add("--image IMAGE", fleet.image, "kubernetes, github: a container image with /bin/sh and the program");
+  command.Add("--claim NAME", fleet.claim, "kubernetes: a PersistentVolumeClaim that all pods can write");
+  command.Add("--setup COMMAND", fleet.setup, "github: a shell command that builds or installs the program");
   command.Then([&] {
     constexpr std::uint64_t kMostThreads = 256;
     if (jobs > kMostThreads) return Want("--jobs", "1..256", std::to_string(jobs));

@@ -402,16 +402,17 @@ void DescribeCheck(Command& command) {
            "a file in faultline's format, or Jepsen's in EDN, JSON or a log; \"-\" is standard input; or a data folder")
       .Required();
   command.Add("FOLDER", options.folders, "the data folders of the other nodes");
-  command.Add("--model", options.model, "the data model, from `" + ProgramName() + " list models` (default: register)");
+  command.Add("--model NAME", options.model,
+              "the data model, from `" + ProgramName() + " list models` (default: register)");
   auto& named = command.Variable<std::optional<std::string>>();
-  command.Add("--consistency", named,
+  command.Add("--consistency NAME", named,
               "the consistency to check: a name or column from `" + ProgramName() +
                   " list consistencies`, or all "
                   "(default: linearizable, or the guarantee of a coordination model)");
-  command.Add("--initial", options.initial, "the initial value of every key: 0, abc, '' (default: null)");
+  command.Add("--initial VALUE", options.initial, "the initial value of every key: 0, abc, '' (default: null)");
   command.AddCount("--max-steps", options.max_steps, "stop a search after this many steps");
-  command.AddCount("--max-memory", options.max_bytes, "stop a search when it uses this many bytes");
-  command.AddOutput(options.output);
+  command.AddCount("--max-memory BYTES", options.max_bytes, "stop a search when it uses this many bytes");
+  command.AddOutput(options.output, "also print the steps and the memory that the search took");
   command.Then([&] {
     const consistency::Model* model = consistency::FindModel(options.model);
     const consistency::ConsistencyName* guarantee = model == nullptr ? nullptr : consistency::GuaranteeOf(*model);

@@ -17,6 +17,9 @@ std::vector<CommandEntry>& CommandTable() {
   return table;
 }
 
+std::string WithoutValueName(const std::string& name) { return name.substr(0, name.find(' ')); }
+std::string WithCountName(const std::string& name) { return name == WithoutValueName(name) ? name + " N" : name; }
+
 // We parse numbers ourselves, because CLI11 reads 010 as 8 and saturates on overflow.
 template <class Count>
 Command::Reader CountReader(Count& count) {
@@ -56,9 +59,16 @@ Argument& Argument::Needs(std::string option) {
   return *this;
 }
 
+Argument& Command::AddArgument(const std::string& name, std::string help, Argument::Target target) {
+  Argument& argument = arguments_.emplace_back(Argument{WithoutValueName(name), std::move(help), target});
+  argument.value_name = name.substr(std::min(argument.name.size() + 1, name.size()));
+  argument.group = group_;
+  return argument;
+}
+
 Argument& Command::AddParsed(const std::string& name, std::string help, Reader read) {
   auto& typed = Variable<std::string>();
-  Then([name, &typed, read = std::move(read)] {
+  Then([name = WithoutValueName(name), &typed, read = std::move(read)] {
     const absl::Status status = typed.empty() ? absl::OkStatus() : read(typed);
     if (status.ok()) return absl::OkStatus();
     return absl::InvalidArgumentError(name + ": " + scenarios::Printable(std::string(status.message())));
@@ -67,15 +77,15 @@ Argument& Command::AddParsed(const std::string& name, std::string help, Reader r
 }
 
 Argument& Command::AddCount(const std::string& name, std::optional<std::uint64_t>& count, std::string help) {
-  return AddParsed(name, std::move(help), CountReader(count));
+  return AddParsed(WithCountName(name), std::move(help), CountReader(count));
 }
 
 Argument& Command::AddCount(const std::string& name, std::uint64_t& count, std::string help) {
-  return AddParsed(name, std::move(help), CountReader(count));
+  return AddParsed(WithCountName(name), std::move(help), CountReader(count));
 }
 
 Argument& Command::AddSeed(std::string help, std::function<void(std::uint64_t)> take) {
-  return AddParsed("--seed", std::move(help), [take = std::move(take)](const std::string& typed) {
+  return AddParsed("--seed N", std::move(help), [take = std::move(take)](const std::string& typed) {
     const absl::StatusOr<std::uint64_t> seed = core::ParseCount(typed);
     if (seed.ok()) take(*seed);
     return seed.status();
@@ -84,7 +94,7 @@ Argument& Command::AddSeed(std::string help, std::function<void(std::uint64_t)> 
 
 void Command::AddSeeds(std::optional<SeedRange>& seeds, std::string help_of_range) {
   AddSeed("run this seed, decimal or 0x...", [&seeds](std::uint64_t seed) { seeds = SeedRange{seed, seed}; });
-  AddParsed("--seeds", std::move(help_of_range), [&seeds](const std::string& typed) {
+  AddParsed("--seeds A..B", std::move(help_of_range), [&seeds](const std::string& typed) {
     const absl::StatusOr<SeedRange> range = ParseSeedRange(typed);
     if (range.ok()) seeds = *range;
     return range.status();
@@ -96,7 +106,7 @@ void Command::AddJobs(std::uint32_t& jobs) {
     jobs = std::max(1U, std::thread::hardware_concurrency());
     return absl::OkStatus();
   });
-  AddParsed("--jobs", "threads, one run each (default: one per processor)", [&jobs](const std::string& typed) {
+  AddParsed("--jobs N", "threads, one run each (default: one per processor)", [&jobs](const std::string& typed) {
     const absl::StatusOr<std::uint64_t> count = core::ParseCount(typed);
     if (!count.ok()) return count.status();
     if (*count < 1 || *count > kMostJobs) return absl::InvalidArgumentError("want 1..256, got " + typed);
@@ -106,7 +116,7 @@ void Command::AddJobs(std::uint32_t& jobs) {
 }
 
 void Command::AddSets(std::vector<std::string>& sets) {
-  Add("--set", sets, "PATH=VALUE: change one field, as in cluster.nodes=7");
+  Add("--set PATH=VALUE", sets, "change one field, as in cluster.nodes=7");
 }
 
 Argument& Command::AddAllowPrograms() {
@@ -122,11 +132,15 @@ void Command::AddOutput(OutputOptions& output, std::string help_of_verbose) {
   auto& format = Variable<std::string>();
   auto& color = Variable<std::string>();
   auto& progress = Variable<std::string>();
-  Add("--format", format, "text or json").OneOf({"text", "json"});
+  const std::string group = std::exchange(group_, "Output");
+  Add("--format", format, "for people, or for scripts (default: text)").OneOf({"text", "json"});
   Add("--quiet", output.quiet, "print only unexpected results");
-  Add("--verbose", output.verbose, std::move(help_of_verbose));
-  Add("--color", color, "auto, always or never").OneOf({"auto", "always", "never"});
-  Add("--progress", progress, "auto or never").OneOf({"auto", "never"});
+  Argument& verbose = Add("--verbose", output.verbose, std::move(help_of_verbose));
+  if (verbose.help.empty()) verbose.group.clear();
+  Add("--color", color, "when to use colours (default: auto, on a terminal)").OneOf({"auto", "always", "never"});
+  Add("--progress", progress, "when to show a line of progress (default: auto, on a terminal)")
+      .OneOf({"auto", "never"});
+  group_ = group;
   Then([&] {
     output.json = format == "json";
     output.progress = progress != "never" && !output.quiet;

@@ -43,6 +43,8 @@ struct Argument {
   bool required = false;
   char delimiter = '\0';
   std::vector<std::string> values{}, excludes{}, needs{};
+  std::string value_name{};  // "FILE"
+  std::string group{};       // the heading in the help; empty: it is accepted, but not shown
 };
 
 class Command {
@@ -68,13 +70,17 @@ class Command {
     return *variable;
   }
 
+  // The options that follow stand under this heading in the help. An empty heading hides them.
+  void Group(std::string heading) { group_ = std::move(heading); }
+
+  // The name of an option's value follows its own: "--save FILE".
   template <class T>
-  Argument& Add(std::string name, T& target, std::string help) {
-    return arguments_.emplace_back(Argument{std::move(name), std::move(help), &target});
+  Argument& Add(const std::string& name, T& target, std::string help) {
+    return AddArgument(name, std::move(help), &target);
   }
   // `read` gets the text as typed, unless the option is absent or empty. Its error is prefixed with `name`.
   Argument& AddParsed(const std::string& name, std::string help, Reader read);
-  // A number of at least 1.
+  // A number of at least 1. Its name is N, unless `name` has another.
   Argument& AddCount(const std::string& name, std::optional<std::uint64_t>& count, std::string help);
   Argument& AddCount(const std::string& name, std::uint64_t& count, std::string help);
   Argument& AddSeed(std::string help, std::function<void(std::uint64_t)> take);
@@ -84,7 +90,8 @@ class Command {
   void AddSets(std::vector<std::string>& sets);
   // For every command that can run a scenario.
   Argument& AddAllowPrograms();
-  void AddOutput(OutputOptions& output, std::string help_of_verbose = "also print every seed and every fault window");
+  // Without a help of its own, --verbose has no effect and is not shown.
+  void AddOutput(OutputOptions& output, std::string help_of_verbose = "");
 
   // Adds a step that completes or checks the options. After parsing, steps and readers run in the order of addition.
   void Then(std::function<absl::Status()> step) { steps_.push_back(std::move(step)); }
@@ -99,7 +106,10 @@ class Command {
   [[nodiscard]] Invocation ToInvocation() const { return invocation_ ? invocation_() : Done{Run()}; }
 
  private:
+  Argument& AddArgument(const std::string& name, std::string help, Argument::Target target);
+
   std::deque<Argument> arguments_;
+  std::string group_ = "Options";
   std::string footer_;
   std::vector<std::shared_ptr<void>> variables_;
   std::vector<std::function<absl::Status()>> steps_;
@@ -108,7 +118,7 @@ class Command {
 };
 
 struct CommandEntry {
-  int place;  // the help lists commands in this order
+  int place;  // the help lists commands in this order; command_line.cc has the headings
   const char* name;
   const char* summary;
   void (*describe)(Command&);

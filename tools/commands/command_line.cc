@@ -2,8 +2,10 @@
 #include <cstdio>
 #include <filesystem>
 #include <map>
+#include <memory>
 
 #include "CLI/CLI.hpp"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "protocols/core/nearest.h"
 #include "scenarios/embedded.h"
@@ -24,6 +26,13 @@ std::string WithProgramName(const std::string& help) {
       help, {{"  faultline ", "  " + name}, {"`faultline ", "`" + name}, {"<(faultline ", "<(" + name}});
 }
 
+// The parser leaves two empty lines between groups of options.
+struct HelpFormatter : CLI::Formatter {
+  std::string make_help(const CLI::App* app, std::string name, CLI::AppFormatMode mode) const override {
+    return absl::StrReplaceAll(CLI::Formatter::make_help(app, std::move(name), mode), {{"\n\n\n", "\n\n"}});
+  }
+};
+
 void AddArgument(CLI::App& parser, const Argument& argument) {
   const std::string help = WithProgramName(argument.help);
   const auto add = [&]<class T>(T* target) {
@@ -35,6 +44,10 @@ void AddArgument(CLI::App& parser, const Argument& argument) {
   };
   CLI::Option& option = *std::visit(add, argument.target);
   if (argument.required) option.required();
+  // This text takes the place of the parser's own, such as "TEXT REQUIRED".
+  const std::string value = argument.values.empty() ? argument.value_name : absl::StrJoin(argument.values, "|");
+  option.option_text(value.empty() || option.get_positional() ? " " : value);
+  if (option.nonpositional()) option.group(argument.group);
   if (!argument.values.empty()) option.check(CLI::IsMember(argument.values));
   if (argument.delimiter != '\0') option.delimiter(argument.delimiter);
   // An option that may be repeated takes one value each time, so that a positional argument may follow it.
@@ -45,12 +58,25 @@ void AddArgument(CLI::App& parser, const Argument& argument) {
   for (const std::string& other : argument.needs) option.needs(parser.get_option(other));
 }
 
+constexpr const char* kAboutHeading = "About faultline";
+
+const char* HeadingOf(const CommandEntry& entry) {
+  return entry.place < 60    ? "Find violations"
+         : entry.place < 95  ? "Understand runs"
+         : entry.place < 120 ? "OpenTelemetry Collector"
+                             : kAboutHeading;
+}
+
 // The commands that print the help in another form: the manual page and shell completions.
 void DescribePages(CLI::App& root, std::string& shell) {
   root.add_subcommand("manual", "Print the manual page")
+      ->group(kAboutHeading)
       ->footer(WithProgramName("Examples:\n  faultline manual | man -l -"));
-  CLI::App& command = *root.add_subcommand("completion", "Print a shell completion script");
-  command.add_option("SHELL", shell, "bash or zsh")->required()->check(CLI::IsMember({"bash", "zsh"}));
+  CLI::App& command = *root.add_subcommand("completion", "Print a shell completion script")->group(kAboutHeading);
+  command.add_option("SHELL", shell, "bash or zsh")
+      ->required()
+      ->option_text(" ")
+      ->check(CLI::IsMember({"bash", "zsh"}));
   command.footer(WithProgramName("Examples:\n  source <(faultline completion bash)"));
 }
 
@@ -71,6 +97,7 @@ OptionPage PageOf(const CLI::Option& option) {
   page.takes_value = !page.positional && option.get_items_expected_max() > 0;
   for (const std::string& name : option.get_snames()) page.names.push_back("-" + name);
   for (const std::string& name : option.get_lnames()) page.names.push_back("--" + name);
+  if (option.get_option_text() != " ") page.value_name = option.get_option_text();
   if (page.positional) page.names = {option.get_name()};
   // An option with a fixed set of values has a type name such as "TEXT:{text,json}".
   const std::string type = option.get_type_name();
@@ -86,7 +113,9 @@ OptionPage PageOf(const CLI::Option& option) {
 
 CommandPage PageOf(const CLI::App& command) {
   CommandPage page{command.get_name(), command.get_description(), command.get_footer(), {}};
-  for (const CLI::Option* option : command.get_options()) page.options.push_back(PageOf(*option));
+  for (const CLI::Option* option : command.get_options()) {
+    if (!option->get_group().empty()) page.options.push_back(PageOf(*option));
+  }
   return page;
 }
 
@@ -147,19 +176,24 @@ Invocation ParseAnd(int argc, char** argv, Invocation (*execute)(const Command&)
   }
   CLI::App root("A deterministic simulator for distributed systems: same scenario, same seed, same run.",
                 ProgramName());
+  root.formatter(std::make_shared<HelpFormatter>());
+  root.get_formatter()->label("SUBCOMMAND", "COMMAND");
+  root.get_formatter()->label("Positionals", "Arguments");
   const bool optimised = FAULTLINE_IS_OPTIMISED && !internal::has_unoptimised_protocol;
   root.set_version_flag("--version", "faultline " + std::string(Version()) + (optimised ? "" : " (unoptimised)"));
-  root.footer(
-      WithProgramName("Examples:\n"
-                      "  faultline list scenarios\n"
-                      "  faultline run flagship --seed 42\n"
-                      "Exit status: 0 as expected, 1 not as expected, 2 inconclusive, 3 could not run,\n"
-                      "4 not deterministic, 70 internal error, 130 and 143 interrupted."));
+  root.footer(WithProgramName(
+      "Examples:\n"
+      "  faultline run flagship                   # traces into five collectors over Raft, under faults\n"
+      "  faultline fuzz etcd --allow-programs     # search a real etcd cluster for lost writes\n"
+      "  faultline size otelcol.yaml --survives 5m # does this Collector lose spans in an outage?\n"
+      "  faultline list scenarios\n"
+      "Exit status: 0 as expected, 1 not as expected, 2 inconclusive, 3 could not run,\n"
+      "4 not deterministic, 70 internal error, 130 and 143 interrupted."));
   std::map<std::string, Command> commands;
   for (const CommandEntry& entry : RegisteredCommands()) {
     Command& command = commands[entry.name];
     entry.describe(command);
-    CLI::App& parser = *root.add_subcommand(entry.name, entry.summary);
+    CLI::App& parser = *root.add_subcommand(entry.name, entry.summary)->group(HeadingOf(entry));
     for (const Argument& argument : command.arguments()) AddArgument(parser, argument);
     parser.footer(WithProgramName(command.footer()));
   }

@@ -474,17 +474,17 @@ void DescribeCompare(Command& command) {
   CompareOptions& options = command.Runs(&CompareCommand);
   command.Add("SCENARIO", options.scenario, "a file, or a name from `" + ProgramName() + " list scenarios`").Required();
   command
-      .Add("--protocols", options.protocols,
-           "A,B,...: each is NAME or NAME:key=value[:key=value...] (default: the scenario's protocol in each "
+      .Add("--protocols,--protocol A,B,...", options.protocols,
+           "each is NAME or NAME:key=value[:key=value...] (default: the scenario's protocol in each "
            "read mode, and those with the same kind of guarantee)")
       .SplitAt(',');
   command.AddSeeds(options.seeds, "run the seeds A..B, both included (default: 20 seeds, from the scenario's own)");
   command.AddJobs(options.jobs);
   command.AddSets(options.sets);
-  command.Add("--histories", options.histories, "write the history of each run to this folder");
-  command.Add("--view", options.view, "write a page with each protocol's run of the first seed, on one time axis");
+  command.Add("--histories FOLDER", options.histories, "write the history of each run to this folder");
+  command.Add("--view FILE", options.view, "write a page with each protocol's run of the first seed, on one time axis");
   command.AddAllowPrograms();
-  command.AddOutput(options.output);
+  command.AddOutput(options.output, "for real collectors beside the model: print the details of every run");
   command.SetFooter(
       "For each seed, the first protocol's run draws the faults. The others get the same windows and victims,\n"
       "so \"leader\" is the same node for all. Every history is checked against every consistency in\n"

@@ -380,8 +380,8 @@ namespace {
 
 void DescribeDoctor(Command& command) {
   DoctorOptions& options = command.Runs(&DoctorCommand);
-  command.Add("--determinism", options.determinism,
-              "SCENARIO: run it in processes with perturbed environments, and compare the results");
+  command.Add("--determinism SCENARIO", options.determinism,
+              "run it in processes with perturbed environments, and compare the results");
   command.AddSeeds(options.seeds, "compare the seeds A..B, both included");
   command.AddAllowPrograms();
   command.AddOutput(options.output);

@@ -47,10 +47,10 @@ std::set<std::string> NodesWithLogsIn(const std::string& folder) {
 }  // namespace
 
 void AddExports(Command& command, ExportOptions& options) {
-  command.Add("--logs", options.logs, "write the output of each node's program into this folder");
-  command.Add("--files", options.files, "copy the disk of each node's program into this new or empty folder");
-  command.Add("--pcap", options.pcap, "write the packets between programs, for Wireshark or tshark");
-  command.AddCount("--at-event", options.at_event,
+  command.Add("--logs FOLDER", options.logs, "write the output of each node's program into this folder");
+  command.Add("--files FOLDER", options.files, "copy the disk of each node's program into this new or empty folder");
+  command.Add("--pcap FILE", options.pcap, "write the packets between programs, for Wireshark or tshark");
+  command.AddCount("--at-event EVENT", options.at_event,
                    "write --logs, --files and --pcap as they are after this event (default: the last)");
   command.Then([&options] {
     if (!options.at_event || !FirstExport(options).empty()) return absl::OkStatus();

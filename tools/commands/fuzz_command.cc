@@ -246,9 +246,9 @@ void FuzzSession::ShowProgress(std::uint64_t made) {
   const double seconds = std::chrono::duration<double>(Clock::now() - began_).count();
   const std::uint64_t runs = results_.runs + made - runs_before_;
   std::string line = "  " + Grouped(results_.runs + made) + " runs";
-  if (seconds > 1) line += "  " + Grouped(static_cast<std::uint64_t>(static_cast<double>(runs) / seconds)) + "/s";
-  line += "  " + Grouped(results_.cells.size()) + " cells" + NewOfLate() + "  " +
-          Count(found_ + (shrinking_ ? 1 : 0), "violation");
+  if (seconds > 1 && runs > 0) line += "  " + RateText(runs, seconds);
+  if (options_.output.verbose) line += "  " + Grouped(results_.cells.size()) + " cells" + NewOfLate();
+  line += "  " + Count(found_ + (shrinking_ ? 1 : 0), "violation");
   if (shrinking_) {
     line += "  shrinking: " + Count(*shrinking_, "event");
   } else if (options_.for_) {
@@ -492,15 +492,17 @@ void DescribeFuzz(Command& command) {
   command.Add("SCENARIO", options.scenarios,
               "files, or names from `faultline list scenarios` (default: swarm); all: every shipped scenario on "
               "every protocol that can run it");
-  command.Add("--protocol", options.protocols, "run them on this protocol; may be given several times");
+  command.Add("--protocol NAME", options.protocols, "run them on this protocol; may be given several times");
   command.AddSets(options.sets);
+  command.AddAllowPrograms();
+  command.Group("Runs");
   command.AddCount("--runs", options.runs, "total number of runs (default: 1000; with programs: 200)");
   command
-      .AddParsed("--seeds", "run the seeds A..B, both included, of each scenario on each protocol",
+      .AddParsed("--seeds A..B", "run the seeds A..B, both included, of each scenario on each protocol",
                  std::bind_front(ReadFuzzSeeds, std::ref(options)))
       .Excludes({"--runs"});
   command
-      .AddParsed("--for", "time limit, such as 90s, 10m or 2h; violations found by then are still shrunk",
+      .AddParsed("--for DURATION", "time limit, such as 90s, 10m or 2h; violations found by then are still shrunk",
                  std::bind_front(ReadTimeLimit, std::ref(options)))
       .Excludes({"--runs", "--seeds"});
   command
@@ -508,8 +510,11 @@ void DescribeFuzz(Command& command) {
                [&options](std::uint64_t seed) { options.first_seed = seed; })
       .Excludes({"--seeds"});
   command.AddJobs(options.jobs);
-  command.AddParsed("--shard", "I/N: run shard I of N, counted from 0", std::bind_front(ReadShard, std::ref(options)));
-  command.Add("--corpus", options.corpus, "the folder to write to (default: found)");
+  command.AddParsed("--shard I/N", "run shard I of N, counted from 0", std::bind_front(ReadShard, std::ref(options)));
+  command.AddParsed("--recheck SHARE", "share of the runs to repeat as a determinism check (default: 5%)",
+                    std::bind_front(ReadRecheck, std::ref(options)));
+  command.Group("Violations");
+  command.Add("--corpus FOLDER", options.corpus, "the folder to write to (default: found)");
   command.AddCount("--max-violations", options.max_causes,
                    "stop after this many violations with distinct causes (default: 1)");
   auto& keep_going = command.Variable<bool>();
@@ -517,8 +522,6 @@ void DescribeFuzz(Command& command) {
   auto& violations_exit = command.Variable<std::string>();
   command.Add("--violations-exit", violations_exit, "the exit status after violations; 0 suits a shard (default: 1)")
       .OneOf({"0", "1"});
-  command.AddParsed("--recheck", "share of the runs to repeat as a determinism check (default: 5%)",
-                    std::bind_front(ReadRecheck, std::ref(options)));
   auto& shrink_events = command.Variable<std::optional<std::uint64_t>>();
   command.AddCount("--shrink-events", shrink_events,
                    "event budget for shrinking each violation (default: 5000000; up to five times that for a large run "
@@ -526,9 +529,8 @@ void DescribeFuzz(Command& command) {
   auto& no_shrink = command.Variable<bool>();
   command.Add("--no-shrink", no_shrink, "save violations as found, without shrinking, ablation or pictures")
       .Excludes({"--shrink-events"});
-  command.Add("--junit", options.junit, "write the verdicts as JUnit XML");
-  command.AddAllowPrograms();
-  command.AddOutput(options.output);
+  command.Add("--junit FILE", options.junit, "write the verdicts as JUnit XML");
+  command.AddOutput(options.output, "also print the coverage and its gaps, and the scenarios that `all` leaves out");
   command.Then([&] {
     constexpr std::uint64_t kDefaultRuns = 1000;
     if (keep_going) options.max_causes = 0;

@@ -29,22 +29,25 @@ struct ImportOption {
 
 constexpr ImportOption<std::optional<std::uint64_t>> kImportCounts[] = {
     {"--rate", &ImportOptions::rate, "spans a second, from all applications together (default: 1000)"},
-    {"--span-size", &ImportOptions::span_size, "bytes of an encoded span (default: 500)"},
+    {"--span-size BYTES", &ImportOptions::span_size, "bytes of an encoded span (default: 500)"},
     {"--applications", &ImportOptions::applications, "how many (default: one per 100 spans a second, at least 10)"}};
 constexpr ImportOption<std::string> kImportShares[] = {
-    {"--failed-traces", &ImportOptions::failed_traces, "the share of traces with an error (default: 1%)"},
-    {"--slow-traces", &ImportOptions::slow_traces, "the share of slow traces (default: 1%)"}};
+    {"--failed-traces SHARE", &ImportOptions::failed_traces, "the share of traces with an error (default: 1%)"},
+    {"--slow-traces SHARE", &ImportOptions::slow_traces, "the share of slow traces (default: 1%)"}};
 constexpr ImportOption<std::vector<std::string>> kImportLists[] = {
-    {"--replicas", &ImportOptions::replicas, "[TIER=]N (default: the manifest's, or 2; 1 for a lone sampler)"},
-    {"--memory", &ImportOptions::memory, "[TIER=]SIZE: the container's limit, such as 2Gi"},
-    {"--grace-period", &ImportOptions::grace_period, "[TIER=]TIME to shut down (default: the manifest's, or 30s)"},
-    {"--kind", &ImportOptions::kind, "[TIER=]deployment, daemonset, statefulset, sidecar or host"},
-    {"--env", &ImportOptions::env, "NAME=VALUE: a variable of the configurations"},
-    {"--link", &ImportOptions::links, "TIER=TARGET: the tier exports to that tier, or to backend"},
-    {"--pipeline", &ImportOptions::pipelines, "[TIER=]ID: the trace pipeline to simulate, if there are several"},
-    {"--exporter", &ImportOptions::exporters, "[TIER=]ID: the exporter to simulate, if there are several"},
-    {"--matches", &ImportOptions::matches, "[POLICY=]SHARE of traces that meet an attribute policy (default: 10%)"},
-    {"--only", &ImportOptions::only, "TIER,...: leave out the other collectors of the files"}};
+    {"--replicas [TIER=]N", &ImportOptions::replicas,
+     "the number of nodes (default: the manifest's, or 2; 1 for a lone sampler)"},
+    {"--memory [TIER=]SIZE", &ImportOptions::memory, "the container's limit, such as 2Gi"},
+    {"--grace-period [TIER=]DURATION", &ImportOptions::grace_period,
+     "the time to shut down (default: the manifest's, or 30s)"},
+    {"--kind [TIER=]KIND", &ImportOptions::kind, "deployment, daemonset, statefulset, sidecar or host"},
+    {"--env NAME=VALUE", &ImportOptions::env, "a variable of the configurations"},
+    {"--link TIER=TARGET", &ImportOptions::links, "the tier exports to that tier, or to backend"},
+    {"--pipeline [TIER=]ID", &ImportOptions::pipelines, "the trace pipeline to simulate, if there are several"},
+    {"--exporter [TIER=]ID", &ImportOptions::exporters, "the exporter to simulate, if there are several"},
+    {"--matches [POLICY=]SHARE", &ImportOptions::matches,
+     "the share of traces that meet an attribute policy (default: 10%)"},
+    {"--only TIER,...", &ImportOptions::only, "leave out the other collectors of the files"}};
 
 std::string ImportJson(const Imported& imported) {
   FieldWriter out;
@@ -85,10 +88,10 @@ int ImportCommand(const ImportCommandOptions& options) {
 void DescribeImport(Command& command) {
   ImportCommandOptions& options = command.Runs(&ImportCommand);
   command.Add("FILE", options.from.files, "configurations, manifests or Helm values; A+B merges B over A").Required();
-  command.Add("-o,--output", options.output_file, "write the scenario to this file (default: standard output)");
+  command.Add("-o,--output FILE", options.output_file, "write the scenario to this file (default: standard output)");
   AddImportOptions(command, options.from);
   command.Add("--strict", options.strict, "exit with 1 if a part of the files is not modelled");
-  command.AddOutput(options.output, "no effect: the lists are always complete");
+  command.AddOutput(options.output);
   command.SetFooter(
       "A tier is named after its workload or its file. Headers, tokens, passwords and addresses are never copied.\n"
       "Exit status: 0 imported; 3 could not be imported.\n"
@@ -111,9 +114,9 @@ void AddImportOptions(Command& command, ImportOptions& options) {
 
 std::vector<std::string> ImportArguments(const ImportOptions& options) {
   std::vector<std::string> words;
-  const auto add = [&](const char* name, const std::string& value) {
+  const auto add = [&](std::string_view name, const std::string& value) {
     if (value.empty()) return;
-    words.emplace_back(name);
+    words.emplace_back(name.substr(0, name.find(' ')));  // without the name of its value
     words.push_back(value);
   };
   for (const auto& option : kImportCounts) {

@@ -252,7 +252,7 @@ void DescribeList(Command& command) {
            "protocols, faults, targets (of faults), invariants, scenarios, models or consistencies; or a name\n"
            "from these lists, to describe it. A SCENARIO or SCENARIO:VARIANT is printed as a template for your own")
       .Required();
-  command.AddOutput(options.output);
+  command.AddOutput(options.output, "also list the parameters, facts and messages of each item");
   command.SetFooter(
       "Examples:\n"
       "  faultline list raft\n"

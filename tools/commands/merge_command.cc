@@ -244,13 +244,14 @@ void DescribeMerge(Command& command) {
   command.Add("--all-shards", options.all_shards,
               "exit with 2 if a shard is missing or unfinished, even after violations; finished shards need not be "
               "equally far");
-  command.Add("--canary", options.canaries,
+  command.Add("--canary CAUSE", options.canaries,
               "a planted bug's cause: it is no failure, but its absence is; may be given several times");
-  command.Add("--baseline", options.baseline, "a corpus from before a change: only other causes are failures");
-  command.Add("--sightings", options.sightings, "a file that records when each cause was seen; it is read and updated");
-  command.Add("--view", options.view, "write the causes, alarms and speed as one HTML page");
+  command.Add("--baseline FOLDER", options.baseline, "a corpus from before a change: only other causes are failures");
+  command.Add("--sightings FILE", options.sightings,
+              "a file that records when each cause was seen; it is read and updated");
+  command.Add("--view FILE", options.view, "write the causes, alarms and speed as one HTML page");
   command.AddAllowPrograms().help = "add this option to the replay commands of --view; merge runs no program";
-  command.AddOutput(options.output);
+  command.AddOutput(options.output, "also print the coverage and its gaps");
   command.Then([&options] {
     const auto normal = [](const std::string& path) { return std::filesystem::path(path).lexically_normal(); };
     const bool same = !options.view.empty() && normal(options.view) == normal(options.sightings);

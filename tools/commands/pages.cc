@@ -39,10 +39,15 @@ std::string Roff(const std::string& text) {
   return out;
 }
 
+std::string ValueNameOf(const OptionPage& option) {
+  if (!option.values.empty()) return absl::StrJoin(option.values, "|");
+  return option.value_name.empty() ? "VALUE" : option.value_name;
+}
+
 void AppendOptions(const CommandPage& command, std::string& out) {
   for (const OptionPage& option : command.options) {
     std::string heading = absl::StrJoin(option.names, ", ");
-    if (option.takes_value) heading += option.values.empty() ? " VALUE" : " " + absl::StrJoin(option.values, "|");
+    if (option.takes_value) heading += " " + ValueNameOf(option);
     out += ".TP\n.B " + Roff(heading) + "\n" + Roff(OneLine(option.description)) + "\n";
   }
 }

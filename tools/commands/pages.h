@@ -14,6 +14,7 @@ struct OptionPage {
   bool takes_value = false;            // never set for a positional argument
   std::vector<std::string> values{};   // the only allowed values; empty: anything
   std::vector<std::string> offered{};  // values to suggest besides file names
+  std::string value_name{};            // "FILE"
 };
 struct CommandPage {
   std::string name, description, footer;

@@ -456,16 +456,18 @@ void DescribeReplay(Command& command) {
               "--expect violated swaps 0 and 1, to find the commit with the fix");
   command.Add("--allow-empty", options.allow_empty, "succeed if a folder is missing or has no seed files")
       .Excludes({"--bisect"});
-  command.Add("--recording", options.recording, "write every event of the first file's run");
   const auto read_event = [&options](const std::string& typed) {
     const absl::StatusOr<std::uint64_t> event = core::ParseCount(typed);
     if (event.ok()) options.break_at = *event;
     return event.status();
   };
-  command.AddParsed("--break-at", "stop gdb or lldb just before the handler of this event; 0 is the start", read_event);
-  AddExports(command, options.exports);
-  command.Add("--junit", options.junit, "write the outcomes as JUnit XML");
+  command.AddParsed("--break-at EVENT", "stop gdb or lldb just before the handler of this event; 0 is the start",
+                    read_event);
   command.AddAllowPrograms();
+  command.Group("Files to write");
+  command.Add("--recording FILE", options.recording, "write every event of the first file's run");
+  AddExports(command, options.exports);
+  command.Add("--junit FILE", options.junit, "write the outcomes as JUnit XML");
   command.AddOutput(options.output);
   command.SetFooter(
       "Examples:\n"

@@ -74,7 +74,8 @@ namespace {
 void DescribeShrink(Command& command) {
   ShrinkCommandOptions& options = command.Runs(&ShrinkCommand);
   command.Add("SEEDFILE", options.file, "a seed file whose run violates an invariant").Required();
-  command.Add("-o,--output", options.output_file, "the seed file to write (default: NAME.shrunk.seed for NAME.seed)");
+  command.Add("-o,--output FILE", options.output_file,
+              "the seed file to write (default: NAME.shrunk.seed for NAME.seed)");
   command.AddJobs(options.jobs);
   command.AddCount(
       "--max-events", options.max_events,

@@ -1,4 +1,4 @@
-// sweep: runs one scenario with tiers under several configurations and the same seeds, and tabulates the counts.
+// sweep: runs one scenario under several configurations and the same seeds, and tabulates the counts.
 #include <algorithm>
 #include <cstdio>
 #include <map>
@@ -11,7 +11,7 @@
 #include "absl/strings/str_split.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
-#include "tools/commands/sweep_answers.h"
+#include "tools/commands/size_command.h"
 #include "tools/comparing/margin.h"
 #include "tools/experiments/campaign.h"
 #include "tools/support/exit_code.h"
@@ -85,14 +85,6 @@ class SweepPoints {
   void Add(const std::string& name, const std::string& scenario, const std::vector<std::string>& sets) {
     absl::StatusOr<scenarios::LoadedScenario> loaded = Load(scenario, sets, options_.traces);
     if (!loaded.ok()) return status_.Update(loaded.status());
-    if (loaded->plan.programs) {
-      return status_.Update(absl::InvalidArgumentError(
-          loaded->plan.name + " runs programs, and `sweep` is for modelled collectors; `run` each variant instead"));
-    }
-    if (loaded->plan.tiers.empty()) {
-      return status_.Update(absl::InvalidArgumentError(
-          loaded->plan.name + " names no tiers of collectors; `run --margin` and `compare` take any scenario"));
-    }
     absl::StatusOr<Experiment> experiment = Prepare(*std::move(loaded), options_.traces);
     if (!experiment.ok()) return status_.Update(experiment.status());
     points_.push_back({name, *std::move(experiment)});
@@ -107,7 +99,7 @@ class SweepPoints {
 std::vector<std::string> SweepNotes(const std::vector<SweepColumn>& columns) {
   std::map<sim::Note, std::vector<std::string>> columns_of;
   std::vector<std::string> notes;
-  for (const auto& [name, summary, counts] : columns) {
+  for (const auto& [name, summary, counts, requests] : columns) {
     for (const auto& [note, runs] : summary.notes) columns_of[note].push_back(name);
     if (summary.unfinished == 0) continue;
     notes.push_back(absl::StrCat("column ", name, ": ", summary.unfinished, " of ", Count(summary.runs, "run"),
@@ -133,7 +125,7 @@ void PrintSweep(const SweepOptions& options, const std::string& scenario, SeedRa
 }
 
 int SweepCommand(const SweepOptions& options) {
-  if (options.answers) return SweepAnswers(options);
+  if (options.answers) return SizeCommand(options);
   const auto points = SweepPoints(options).Make();
   if (!points.ok()) return PrintErrors(points.status());
   PrintLeftOut(points->front().experiment);
@@ -148,7 +140,8 @@ int SweepCommand(const SweepOptions& options) {
     const auto show = [&] { progress.Show(absl::StrCat("  ", column.name, "  ", Count(column.summary.runs, "run"))); };
     const auto hear = [&](const sim::Report& report) {
       column.summary.Add(report);
-      AddTierCounts(*report.tiers, column.counts);
+      if (report.tiers) AddTierCounts(*report.tiers, column.counts);
+      if (report.requests) column.Add(*report.requests);
       show();
     };
     const CampaignOutcome outcome = RunSeeds(point.experiment, {seeds, options.jobs, true}, hear, show);
@@ -168,32 +161,27 @@ int SweepCommand(const SweepOptions& options) {
 
 void DescribeSweep(Command& command) {
   SweepOptions& options = command.Runs(&SweepCommand);
-  command
-      .Add("SCENARIO", options.input.files,
-           "a scenario with tiers (a file, or a name from `faultline list scenarios`), or Collector configurations")
-      .Required();
-  command.Add("--vary", options.vary, "PATH=A,B,C or PATH=LO..HI: a column for each value (default: for each variant)");
-  command.AddSeeds(options.seeds, "run the seeds A..B (default: the scenario's; for answers, 1..3)");
+  command.Add("SCENARIO", options.input.files, "a file, or a name from `faultline list scenarios`").Required();
+  command.Add("--vary PATH=VALUES", options.vary,
+              "a column for each of the values A,B,C or LO..HI (default: for each variant)");
+  command.AddSeeds(options.seeds, "run the seeds A..B (default: the scenario's)");
   command.AddJobs(options.jobs);
   command.AddSets(options.sets);
-  command.Add("--traces", options.traces, "use these recorded traces instead: a file or a folder");
+  command.Add("--traces PATH", options.traces, "use these recorded traces instead: a file or a folder");
   command.AddAllowPrograms();
-  command.AddOutput(options.output, "with answers: print whole paths, and the option for each assumption");
-  AddAnswerOptions(command, options);
+  command.AddOutput(options.output);
+  AddSizeOptions(command, options, false);
   command.SetFooter(
       "Every column sums the runs of the same seeds. Runs continue after a violation.\n"
+      "With Collector configurations, or with an option of `size`, it acts as `size`.\n"
       "Exit status: 0 all runs reached their end, even with violations; 2 some were cut short or left spans in "
       "flight.\n"
-      "Configurations get answers instead: the losses of an outage, a peak, a restart or a crash, and which key cures "
-      "it.\n"
-      "Their exit status: 1 a requirement is not met; 2 inconclusive.\n"
       "Examples:\n"
-      "  faultline sweep agent.yaml gateway.yaml --rate 1000 --survives 5m\n"
       "  faultline sweep gateway_restart\n"
-      "  faultline sweep gateway_restart --vary gateway.nodes=2..8");
+      "  faultline sweep gateway_restart --vary gateway.nodes=2..8\n"
+      "  faultline sweep consistency --vary cluster.network.loss=0%,5%,20%");
 }
-REGISTER_COMMAND(100, "sweep", "Count the outcomes of traces under several configurations of collector tiers",
-                 DescribeSweep);
+REGISTER_COMMAND(92, "sweep", "Tabulate the outcomes of a scenario under several values of a setting", DescribeSweep);
 
 }  // namespace
 }  // namespace tools

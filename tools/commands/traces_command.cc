@@ -43,7 +43,7 @@ void DescribeTraces(Command& command) {
   TracesOptions& options = command.Runs(&TracesCommand);
   command.Add("PATH", options.path, "traces of a collector, SDK, Tempo, Jaeger or Zipkin: a file or a folder")
       .Required();
-  command.AddParsed("--max-skew", "how long a child span may start before its parent (default: 0s)",
+  command.AddParsed("--max-skew DURATION", "how long a child span may start before its parent (default: 0s)",
                     [&options](const std::string& typed) {
                       const absl::StatusOr<core::Duration> skew = core::ParseDuration(typed);
                       if (skew.ok()) options.max_skew = *skew;

@@ -125,6 +125,7 @@ std::string CoverageText(const FuzzResults& results, const Style& style, bool ve
   text += "  faults      " + Grouped(results.struck.size() - harmless.size()) + " of " +
           Grouped(results.struck.size()) + " kinds had an effect" +
           (harmless.empty() ? "" : style.Doubtful("  none:" + Names(harmless))) + "\n";
+  if (!verbose) return text + ParametersText(results, verbose);
   text += "  coverage    " + Grouped(results.cells.size()) + " of " + Grouped(AllCells(results)) +
           " cells of protocol, fault, role and phase; some are unreachable\n";
   text += ParametersText(results, verbose);

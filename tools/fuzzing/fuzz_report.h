@@ -20,8 +20,8 @@ int CodeOf(const FuzzResults& results);
 // Likewise, but neither a violation nor a missing expected violation counts as a failure.
 int CodeWithoutViolations(const FuzzResults& results);
 
-// The full report: runs, checks, coverage and its gaps, and the chance that another run covers something new. `verbose`
-// also names each cell that was not reached.
+// The full report: runs, checks and faults. `verbose` adds the coverage, each cell that was not reached, and the chance
+// that another run covers something new.
 std::string FuzzText(const FuzzResults& results, const Style& style, bool verbose);
 std::string FuzzJson(const FuzzResults& results);
 // `more` writes further fields of the object.

@@ -93,7 +93,7 @@ std::string SavedRuns(const Subject& subject, const Answers& answers, scenarios:
     add(name, answer.sample);
     if (answer.diagnosis.cure) add(name + kChangedRun, answer.diagnosis.cure->sample);
   }
-  return "# Each variant is the worst run of one answer of `faultline sweep`.\n" + scenarios::PrintText(base);
+  return "# Each variant is the worst run of one answer of `faultline size`.\n" + scenarios::PrintText(base);
 }
 
 }  // namespace tools::sizing

@@ -15,7 +15,6 @@ namespace {
 constexpr std::size_t kTraceFates = 5;  // the first of kTraceCountFields
 
 std::string WithBlanks(std::string_view name) { return absl::StrReplaceAll(std::string(name), {{"_", " "}}); }
-std::string RoundSeconds(core::Duration time) { return Seconds(std::chrono::round<std::chrono::milliseconds>(time)); }
 
 std::uint64_t LostSpans(const sim::DestinationCounts& counts) {
   std::uint64_t lost = 0;
@@ -46,6 +45,18 @@ std::string TierNodesText(std::vector<sim::TierPlan> tiers) {
   });
 }
 
+bool HasTiers(const SweepColumn& column) { return !column.counts.destinations.empty(); }
+
+// The rows of a scenario without tiers.
+std::vector<std::pair<std::string_view, std::uint64_t>> SweptTotals(const SweepColumn& column) {
+  const Summary& summary = column.summary;
+  return {{"runs_as_expected", summary.as_expected},     {"runs_violated", summary.violated},
+          {"runs_inconclusive", summary.inconclusive},   {"requests_answered", column.requests.answered},
+          {"requests_refused", column.requests.refused}, {"requests_timed_out", column.requests.timed_out},
+          {"spans_emitted", summary.spans.spans},        {"spans_lost", summary.spans.lost},
+          {"messages_sent", summary.messages.sent},      {"events", summary.events}};
+}
+
 }  // namespace
 
 std::vector<std::pair<std::string, std::string>> DescribeTiers(const sim::TierCounts& counts) {
@@ -63,8 +74,8 @@ std::vector<std::pair<std::string, std::string>> DescribeTiers(const sim::TierCo
   lines.emplace_back("traces", TraceCountsText(counts.traces, 0, kTraceFates));
   if (!counts.decides) return lines;
   lines.emplace_back("", TraceCountsText(counts.traces, kTraceFates, kTraceCountFields.size()));
-  std::string decisions = absl::StrCat(Count(counts.decisions, "trace"), ", after ", RoundSeconds(counts.mean_decision),
-                                       " on average and ", RoundSeconds(counts.longest_decision), " at most");
+  std::string decisions = absl::StrCat(Count(counts.decisions, "trace"), ", after ", Rounded(counts.mean_decision),
+                                       " on average and ", Rounded(counts.longest_decision), " at most");
   for (const auto& [verdict, traces] : counts.verdicts)
     absl::StrAppend(&decisions, "; ", Grouped(traces), " ", WithBlanks(verdict));
   lines.emplace_back("decided", decisions);
@@ -103,6 +114,13 @@ void WriteTiers(const sim::TierCounts& counts, FieldWriter& out) {
   out.EndObject();
 }
 
+void SweepColumn::Add(const sim::RequestCounts& more) {
+  requests.sent += more.sent;
+  requests.answered += more.answered;
+  requests.refused += more.refused;
+  requests.timed_out += more.timed_out;
+}
+
 // A column for each configuration: there are fewer of them than of counts.
 std::string SweepTable(const std::vector<SweepColumn>& columns) {
   std::vector<std::vector<std::string>> table;
@@ -111,14 +129,24 @@ std::string SweepTable(const std::vector<SweepColumn>& columns) {
     for (const SweepColumn& column : columns) table.back().push_back(cell(column));
   };
   add("", [](const SweepColumn& column) { return Readable(column.name); });
-  const bool decides = std::ranges::any_of(columns, [](const SweepColumn& column) { return column.counts.decides; });
-  for (const auto& field : std::span(kTraceCountFields).first(decides ? kTraceCountFields.size() : kTraceFates)) {
-    add("traces " + WithBlanks(field.first),
-        [&](const SweepColumn& column) { return Grouped(column.counts.traces.*field.second); });
+  const auto any = [&](const auto& has) { return std::ranges::any_of(columns, has); };
+  if (any(HasTiers)) {
+    const bool decides = any([](const SweepColumn& column) { return column.counts.decides; });
+    for (const auto& field : std::span(kTraceCountFields).first(decides ? kTraceCountFields.size() : kTraceFates)) {
+      add("traces " + WithBlanks(field.first),
+          [&](const SweepColumn& column) { return Grouped(column.counts.traces.*field.second); });
+    }
+    if (decides)
+      add("mean time to decide", [](const SweepColumn& column) { return Rounded(column.counts.mean_decision); });
+    add("spans emitted", [](const SweepColumn& column) { return Grouped(EmittedSpans(column.counts)); });
+  } else {
+    for (std::size_t row = 0; row < SweptTotals(columns.front()).size(); ++row) {
+      const auto total = [row](const SweepColumn& column) { return SweptTotals(column)[row].second; };
+      if (any(total))
+        add(WithBlanks(SweptTotals(columns.front())[row].first),
+            [&](const SweepColumn& column) { return Grouped(total(column)); });
+    }
   }
-  if (decides)
-    add("mean time to decide", [](const SweepColumn& column) { return RoundSeconds(column.counts.mean_decision); });
-  add("spans emitted", [](const SweepColumn& column) { return Grouped(EmittedSpans(column.counts)); });
   std::map<std::string, std::map<const SweepColumn*, std::uint64_t>, std::greater<>> others;  // only in some columns
   for (const SweepColumn& column : columns) {
     for (const sim::DestinationCounts& at : column.counts.destinations) {
@@ -146,14 +174,17 @@ std::string SweepJson(const std::string& scenario, const std::vector<SweepColumn
     out.BeginObject();
     out.Text("name", column.name);
     out.Whole("runs", column.summary.runs);
-    WriteTiers(column.counts, out);
+    if (HasTiers(column)) WriteTiers(column.counts, out);
     out.Key("violated");
     out.BeginObject();
     for (const auto& [name, total] : column.summary.monitors) {
       if (total.violated > 0) out.Whole(name, total.violated);
     }
     out.EndObject();
-    out.Whole("spans_emitted", EmittedSpans(column.counts));
+    if (HasTiers(column)) out.Whole("spans_emitted", EmittedSpans(column.counts));
+    for (const auto& [name, total] : SweptTotals(column)) {
+      if (!HasTiers(column)) out.Whole(name, total);
+    }
     out.EndObject();
   }
   out.EndArray();

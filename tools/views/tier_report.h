@@ -18,7 +18,10 @@ void WriteTiers(const sim::TierCounts& counts, FieldWriter& out);
 struct SweepColumn {
   std::string name;
   Summary summary;
-  sim::TierCounts counts;
+  sim::TierCounts counts;  // without tiers, it has no destinations
+  sim::RequestCounts requests{};
+
+  void Add(const sim::RequestCounts& more);
 };
 std::string SweepTable(const std::vector<SweepColumn>& columns);
 std::string SweepJson(const std::string& scenario, const std::vector<SweepColumn>& columns);

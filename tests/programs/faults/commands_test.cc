@@ -166,10 +166,10 @@ TEST_F(ProgramCommands, SearchesMakeFewTrials) {
   EXPECT_THAT(Allowed(0, "fuzz s.txtpb --set cluster.nodes=1"), HasSubstr(" 200 runs"));
 }
 
-TEST_F(ProgramCommands, CommandsForModelsRefuse) {
+TEST_F(ProgramCommands, CompareRefusesProgramsButSweepTakesThem) {
   Scenario("calm");
-  for (const char* command : {"compare s.txtpb", "sweep s.txtpb"})
-    EXPECT_THAT(Allowed(3, command), HasSubstr("s runs programs"));
+  EXPECT_THAT(Allowed(3, "compare s.txtpb"), HasSubstr("s runs programs"));
+  EXPECT_THAT(Allowed(0, "sweep s.txtpb"), HasSubstr("runs as expected"));
 }
 
 TEST_F(ProgramCommands, AMissingProgramGivesTheCommandThatInstallsIt) {

@@ -1,4 +1,5 @@
-// The form of `sweep` that answers an operator's questions about Collector configurations, or about a scenario's tiers.
+// size: answers an operator's questions about Collector configurations, or about a scenario's tiers. `sweep` accepts
+// its options too, so the two commands share them.
 #pragma once
 
 #include <cstdint>
@@ -28,9 +29,9 @@ struct SweepOptions {
   [[nodiscard]] const std::string& scenario() const { return input.files.front(); }
 };
 
-// Each of these options implies `answers`, as a configuration does.
-void AddAnswerOptions(Command& command, SweepOptions& options);
+// Each of these options implies `answers`, as a configuration does. `are_shown`: in the help.
+void AddSizeOptions(Command& command, SweepOptions& options, bool are_shown);
 
-int SweepAnswers(const SweepOptions& options);
+int SizeCommand(const SweepOptions& options);
 
 }  // namespace tools

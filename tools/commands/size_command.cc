@@ -1,4 +1,4 @@
-#include "tools/commands/sweep_answers.h"
+#include "tools/commands/size_command.h"
 
 #include <algorithm>
 #include <cstdio>
@@ -108,21 +108,24 @@ absl::Status ReadSubject(const SweepOptions& options, sizing::Subject& subject) 
 
 }  // namespace
 
-void AddAnswerOptions(Command& command, SweepOptions& options) {
+void AddSizeOptions(Command& command, SweepOptions& options, bool are_shown) {
   sizing::Questionnaire& questions = options.questionnaire;
-  command.Add("--answers", options.answers, "print the answers for a scenario; the options below imply it");
+  command.Group("");
+  command.Add("--answers", options.answers, "print the answers for a scenario");
+  command.Group(are_shown ? "Questions and requirements" : "");
   command.Add("--ask", questions.asked, "answer only these questions (default: all)")
       .SplitAt(',')
       .OneOf({sizing::kQuestionNames.begin(), sizing::kQuestionNames.end()});
-  command.AddParsed("--survives", "require no loss in a backend outage of this length, such as 5m",
+  command.AddParsed("--survives DURATION", "require no loss in a backend outage of this length, such as 5m",
                     WholeSecondsReader(questions.survives, std::chrono::hours(12)));
   command.AddCount("--peak", questions.peak, "require no loss at this many spans a second");
   command.Add("--lossless", questions.lossless, "require no loss in these cases")
       .SplitAt(',')
       .OneOf({"steady", "restart", "kill", "power", "scale-out"});
-  command.AddParsed("--downtime", "how long a stopped node is away (default: 10s)",
+  command.AddParsed("--downtime DURATION", "how long a stopped node is away (default: 10s)",
                     WholeSecondsReader(options.downtime, std::chrono::hours(1)));
-  command.Add("--save", options.save, "write a scenario whose variants are the runs of the answers");
+  command.Add("--save FILE", options.save, "write a scenario whose variants are the runs of the answers");
+  command.Group(are_shown ? "Load and deployment" : "");
   AddImportOptions(command, options.input);
   command.Then([&options] {
     options.answers |= NamesConfigurations(options) || options.questionnaire != sizing::Questionnaire{} ||
@@ -132,7 +135,7 @@ void AddAnswerOptions(Command& command, SweepOptions& options) {
   });
 }
 
-int SweepAnswers(const SweepOptions& options) {
+int SizeCommand(const SweepOptions& options) {
   sizing::Subject subject;
   subject.saved = options.save;
   subject.options.jobs = options.jobs;
@@ -163,5 +166,31 @@ int SweepAnswers(const SweepOptions& options) {
   std::fprintf(stderr, "interrupted after %zu of %zu answers\n", answers.answers.size(), answers.questions);
   return InterruptCode();
 }
+
+namespace {
+
+void DescribeSize(Command& command) {
+  SweepOptions& options = command.Runs(&SizeCommand);
+  options.answers = true;
+  command
+      .Add("FILE", options.input.files,
+           "Collector configurations, manifests or Helm values; or one scenario with tiers")
+      .Required();
+  command.AddSeeds(options.seeds, "run the seeds A..B (default: 1..3)");
+  command.AddJobs(options.jobs);
+  command.AddSets(options.sets);
+  AddSizeOptions(command, options, true);
+  command.AddOutput(options.output, "print whole paths, and the option for each assumption");
+  command.SetFooter(
+      "The answers give the losses of an outage, a peak, a restart or a crash, and the key that cures each.\n"
+      "Exit status: 0 all requirements are met; 1 one is not met; 2 inconclusive.\n"
+      "Examples:\n"
+      "  faultline size gateway.yaml --rate 5000\n"
+      "  faultline size agent.yaml gateway.yaml --rate 1000 --survives 5m --lossless restart");
+}
+REGISTER_COMMAND(97, "size", "Find the outages, peaks and restarts that a Collector configuration survives",
+                 DescribeSize);
+
+}  // namespace
 
 }  // namespace tools
