@@ -121,7 +121,9 @@ class SuspectFinder {
                            }),
                            true});
     }
-    const sim::Delay answer = sim::AnswerOf(plan);
+    sim::Plan answering = plan;
+    if (!plan.disk.sync) answering.disk.sync_latency = {};  // no answer waits for the disk
+    const sim::Delay answer = sim::AnswerOf(answering);
     if (!needs.answer || *needs.answer >= answer.typical) return;
     OfProgress(ShortTimeout(protocol_, plan, answer.longest), OnPlan([&protocol = protocol_, answer](sim::Plan& cured) {
                  LengthenTimeouts(protocol, answer.longest, cured);
