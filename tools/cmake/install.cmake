@@ -24,7 +24,7 @@ install(TARGETS faultline_core faultline_otlp_proto faultline_scenario_proto fau
 install(EXPORT faultlineTargets NAMESPACE faultline:: DESTINATION ${FAULTLINE_CMAKE})
 install(CODE "set(ROOTS \"${PROJECT_SOURCE_DIR};${PROJECT_BINARY_DIR}\")\nset(TO \"${FAULTLINE_INCLUDE}\")")
 install(SCRIPT tools/cmake/install_headers.cmake)
-write_basic_package_version_file(${CMAKE_BINARY_DIR}/faultlineConfigVersion.cmake COMPATIBILITY ExactVersion)
+write_basic_package_version_file(${CMAKE_BINARY_DIR}/faultlineConfigVersion.cmake COMPATIBILITY AnyNewerVersion)
 install(FILES tools/cmake/faultlineConfig.cmake tools/cmake/program.cmake ${CMAKE_BINARY_DIR}/faultlineConfigVersion.cmake DESTINATION ${FAULTLINE_CMAKE})
 
 # The manual keeps the layout of the tree, so that its links work.

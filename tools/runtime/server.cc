@@ -28,11 +28,13 @@ core::Duration ReadClock(clockid_t clock) {
   return std::chrono::seconds(now.tv_sec) + core::Duration(now.tv_nsec);
 }
 
+// The last release that changed how nodes talk. A cluster may mix the releases since, as in a rolling upgrade.
+constexpr const char* kPeerRelease = "0.1.0";
+
 // The hash tells apart two builds of a user's protocol whose messages differ.
 std::string VersionOf(const Identity& identity, const Description& description) {
-  return absl::StrCat(FAULTLINE_RELEASE " of ", identity.protocol, identity.store.empty() ? "" : " for ",
-                      identity.store, " (messages ", core::ToHex(core::FingerprintOf(description.frames)).substr(0, 8),
-                      ")");
+  return absl::StrCat(kPeerRelease, " of ", identity.protocol, identity.store.empty() ? "" : " for ", identity.store,
+                      " (messages ", core::ToHex(core::FingerprintOf(description.frames)).substr(0, 8), ")");
 }
 
 class Server final : public Platform {
