@@ -10,6 +10,7 @@
 
 #include "protocols/core/types.h"
 #include "tools/experiments/seeds.h"
+#include "tools/explaining/question.h"
 #include "tools/support/shell_words.h"
 #include "tools/views/output_options.h"
 
@@ -96,12 +97,23 @@ struct FuzzOptions {
   bool default_shrink_events = true;  // `shrink_events` was not typed, so large runs get more
 };
 
+// One run of a scenario, and a question about it.
+struct RunChoice {
+  std::optional<std::uint64_t> seed{};
+  std::string protocol{};
+  std::vector<std::string> sets{};
+  std::string traces{};
+  Question question{};
+};
+
 struct ExplainOptions {
-  std::string file;
+  std::string file;          // a seed file or a scenario
   std::uint64_t odds = 100;  // re-randomised runs per sampled event; 0: none
   std::uint32_t jobs = 1;
   OutputOptions output;
   bool odds_of_programs = false;  // `odds` also applies to programs, whose runs take seconds
+  RunChoice run{};
+  bool steps = false;  // list the last events of the causal past, in place of the story
 };
 
 struct MergeOptions {

@@ -17,7 +17,8 @@ struct LivelockFreedom {
   Ruling On(core::NodeId, const facts::Vitals& f) {
     longest = std::max(longest, f.stalled);
     if (f.stalled <= f.patience) return Ruling::Fine();
-    return Ruling::Broken("nothing was committed for " + core::FormatDuration(f.stalled) +
+    const auto stalled = std::chrono::ceil<std::chrono::milliseconds>(f.stalled);
+    return Ruling::Broken("nothing was committed for " + core::FormatDuration(stalled) +
                           " although no fault was active and " + std::to_string(f.owed) +
                           " requests were pending; the bound is " + core::FormatDuration(f.patience));
   }

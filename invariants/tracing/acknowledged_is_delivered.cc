@@ -101,9 +101,10 @@ struct AcknowledgedIsDelivered {
   };
 
   static Ruling Lost(std::uint64_t spans, Loss first, const SpanLedger& ledger) {
-    return Ruling::Broken(core::Texts("a durable tier acknowledged ", spans, " spans that never arrived; ",
-                                      ledger.spans.DescribeLoss(first.span, first.destination)),
-                          kLost)
+    return Ruling::Broken(
+               core::Texts("a durable tier acknowledged ", spans, spans == 1 ? " span" : " spans",
+                           " that never arrived; ", ledger.spans.DescribeLoss(first.span, first.destination)),
+               kLost)
         .With({.span = ledger.index().ContentOf(first.span)});
   }
   static bool IsLost(const SpanLedger::Span& span, facts::Destinations destination) {

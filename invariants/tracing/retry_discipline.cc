@@ -40,8 +40,8 @@ struct RetryDiscipline {
     if (!last) return broken("that is still in flight");
     const core::Duration least = std::max(f.least_backoff, last->retry_after);
     if (f.at - last->at < least) {
-      return broken("after " + core::FormatDuration(f.at - last->at) + ", but had to wait " +
-                    core::FormatDuration(least));
+      return broken("after " + core::FormatDuration(std::chrono::floor<std::chrono::milliseconds>(f.at - last->at)) +
+                    ", but had to wait " + core::FormatDuration(std::chrono::ceil<std::chrono::milliseconds>(least)));
     }
     // Uses the earliest allowed time of the retry, since a timer may fire late.
     const bool late = f.give_up.count() > 0 && last->at + least - at->second.first_attempt > f.give_up;

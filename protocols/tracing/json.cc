@@ -516,7 +516,10 @@ void JsonWriter::Key(std::string_view key) {
 void JsonWriter::String(std::string_view utf8) {
   Separate();
   out_ += '"';
-  for (const char c : utf8) {
+  const auto needs_escape = [](char c) { return c == '"' || c == '\\' || static_cast<unsigned char>(c) < 0x20; };
+  const auto plain = static_cast<std::size_t>(std::ranges::find_if(utf8, needs_escape) - utf8.begin());
+  out_ += utf8.substr(0, plain);
+  for (const char c : utf8.substr(plain)) {
     if (c == '"' || c == '\\') {
       out_ += '\\';
       out_ += c;

@@ -89,7 +89,13 @@ std::string TextOf(const Entry& entry) {
 
 std::string WordsOf(const Entry& entry) {
   const auto hears = [&entry](auto receiver, auto sender) {
-    return core::Texts(receiver, " hears from ", sender, ": ") + entry.content;
+    constexpr std::size_t kUsualLead = 24;
+    std::string words;
+    words.reserve(kUsualLead + entry.content.size());
+    core::AppendText(words, receiver);
+    core::AppendText(words += " hears from ", sender);
+    words.append(": ").append(entry.content);
+    return words;
   };
   if (entry.kind == Entry::Kind::kMessage) return hears(entry.node, entry.peer);
   if (entry.kind == Entry::Kind::kRequest) return hears(entry.node, entry.request);

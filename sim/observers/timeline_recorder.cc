@@ -69,10 +69,10 @@ std::string BriefOf(const FormattedValue& value, bool is_list) {
 // The first event at which a field with this much text is followed.
 std::uint64_t FollowedFrom(std::size_t bytes, std::uint64_t last_event, const TimelineOptions& options) {
   constexpr std::size_t kSmall = 4'000;
-  constexpr std::uint64_t kFewestEvents = 100;
-  // Summed over the events. A difference also has to parse the old and the new text.
-  const std::uint64_t most_bytes = options.differences ? 40'000'000 : 200'000'000;
-  return bytes <= kSmall ? 0 : last_event - std::min(last_event, std::max(most_bytes / bytes, kFewestEvents));
+  // Steps show differences, and need more events than a page, which shows only the start of each value.
+  const std::uint64_t fewest_events = options.differences ? 100 : 10;
+  constexpr std::uint64_t kMostBytes = 40'000'000;  // summed over the events
+  return bytes <= kSmall ? 0 : last_event - std::min(last_event, std::max(kMostBytes / bytes, fewest_events));
 }
 
 // Finds the innermost nodes. A member with the same facts as its parent is the parent's main part, and does not count.
@@ -112,6 +112,9 @@ TimelineRecorder::TimelineRecorder(Watched& watched, Shape shape, const Timeline
       states_(shape.nodes),
       known_(shape.nodes) {
   engine_.KeepPackets();
+  // A picture limits its run to the known length.
+  constexpr std::uint64_t kMostReserved = 2'100'000;
+  if (last_event <= kMostReserved) timeline_.events.reserve(last_event + 1);
   timeline_.nodes = shape.nodes;
   timeline_.clients = engine_.physics().network.endpoints() - shape.nodes;
   timeline_.changes_from = options.fields_from_event;

@@ -12,6 +12,7 @@ const here = path.dirname(fileURLToPath(import.meta.url));
 export const root = path.join(here, "../..");
 export const require = createRequire(path.join(root, "build/node/"));
 export const cause = (name) => path.join(here, "causes", `${name}.seed`);
+export const LAPTOP = {viewport: {width: 1366, height: 768}};
 export const MARKUP_PROGRAM = "tests/pictures/markup_protocol";
 
 const folder = fs.mkdtempSync(path.join(os.tmpdir(), "faultline-pictures-"));

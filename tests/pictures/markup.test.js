@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import fs from "node:fs";
 import path from "node:path";
 import {test} from "node:test";
-import {MARKUP_PROGRAM, markupScenario, open, press, root, scratch, view} from "./harness.js";
+import {faultline, MARKUP_PROGRAM, markupScenario, newPage, open, press, root, scratch, view} from "./harness.js";
 
 // Shows every event and every table, and checks that none of them injects markup.
 async function assertNoMarkup(page, events) {
   await page.evaluate((events) => {
     window.foreign = [];
-    const ours = /^(B|BUTTON|CANVAS|CODE|DEL|DETAILS|H2|INS|LI|P|SPAN|SUMMARY|TABLE|TD|TH|TR)$/;
+    const ours = /^(B|BUTTON|CANVAS|CODE|DEL|DETAILS|H2|INS|LI|OL|P|SPAN|SUMMARY|TABLE|TD|TH|TR)$/;
     new MutationObserver((changes) => {
       const added = changes.flatMap(({addedNodes}) => [...addedNodes]).filter((node) => node instanceof Element);
       foreign.push(...added.flatMap((node) => [node, ...node.querySelectorAll("*")]).filter((node) => !ours.test(node.tagName)));
@@ -40,4 +40,13 @@ test("texts of a recorded trace stay text", async (t) => {
   const written = view(["flagship", "--traces", file]);
   assert.ok(!fs.readFileSync(written, "utf8").includes(markup));
   await assertNoMarkup(await open(t, written), 300);
+
+  const run = ["quiet", "--traces", file], asked = [...run, "--trace", faultline(["explain", ...run]).match(/--trace (\w+)/)[1]];
+  const told = await open(t, view(asked));
+  for (const part of ["#steps", "#trace"]) assert.ok((await told.textContent(part)).includes(markup), part);
+  await assertNoMarkup(told, 10);
+  const picture = await newPage(t);
+  await picture.setContent(fs.readFileSync(view([...asked, "--as", "svg"]), "utf8"));
+  assert.match(await picture.textContent("svg"), /<img src=x/);
+  assert.deepEqual(await picture.evaluate(() => [window.ran, document.scripts.length, document.images.length]), [undefined, 0, 0]);
 });

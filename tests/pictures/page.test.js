@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import fs from "node:fs";
 import {test} from "node:test";
-import {cause, faultline, nextFrame, open, press, require, scratch, view} from "./harness.js";
+import {cause, faultline, LAPTOP, newPage, nextFrame, open, press, require, scratch, view} from "./harness.js";
 
 const votes = view([cause("raft_votes")]), stale = view([cause("raft_stale_read")]), flagship = view(["flagship"]);
 const explained = (name) => JSON.parse(faultline(["explain", cause(name), "--no-odds", "--format", "json"]));
@@ -11,28 +11,56 @@ const xOf = (page, event) => page.evaluate((event) => viewer.diagram.frame.xOfEv
 const pixels = (page) => page.evaluate(() => document.getElementById("canvas").toDataURL());
 
 for (const name of fs.readdirSync(cause("").replace(/\.seed$/, "")).map((file) => file.replace(/\.seed$/, ""))) {
-  test(`${name} opens at its violation, with the steps that explain prints`, async (t) => {
-    const told = explained(name), page = await open(t, view([cause(name)]));
+  test(`${name} opens at the story that explain tells, and its first screen shows all of it`, async (t) => {
+    const told = explained(name), page = await open(t, view([cause(name)]), "", LAPTOP);
     assert.equal(await page.textContent("#verdict"), told.monitor);
     assert.equal(await page.textContent("#sentence"), told.explanation);
     assert.equal(await selected(page), Number(told.event));
-    assert.ok((await xOf(page, Number(told.event))) < 1400);
-    const steps = await page.$$eval("#steps .lines", (all) => all.map((step) => step.innerText.split("\n")));
-    assert.equal(steps.at(-1).pop(), `✕ ${told.explanation}`);
-    // `explain` prints the nodes' start-up facts with event 1; the page has an event 0 for them.
-    const afterStart = (step, i) => (step.event === "1" ? step.lines.slice(-steps[i].length) : step.lines);
-    assert.deepEqual(steps, told.steps.map(afterStart));
-    assert.equal(await page.evaluate(() => viewer.main.inPast.reduce((sum, one) => sum + one)), Number(told.past));
+    assert.ok((await xOf(page, Number(told.event))) < (await page.locator("#canvas").boundingBox()).width);
+    const lines = await page.locator("#steps .lines > *").allTextContents();
+    assert.equal(lines.pop(), `✕ ${told.explanation}`);
+    assert.deepEqual(lines, told.story.map(({text}) => (text.length > 400 ? `${text.slice(0, 400)}…` : text)));
+    const [steps, story] = [await page.locator("#steps").boundingBox(), await page.locator("#story").boundingBox()];
+    assert.ok(steps.y >= story.y && steps.y + steps.height <= 768);
+    const pastOf = () => viewer.main.inPast.slice(1).reduce((sum, one) => sum + one);
+    if (await page.evaluate(() => viewer.main.located)) assert.equal(await page.evaluate(pastOf), Number(told.past));
+  });
+
+  test(`${name} as SVG fits a laptop's screen, and no two of its texts overlap`, async (t) => {
+    const page = await newPage(t, LAPTOP);
+    await page.setContent(fs.readFileSync(view([cause(name), "--as", "svg"]), "utf8"));
+    const {x, y, width, height} = await page.locator("svg").boundingBox();
+    assert.ok(width <= 1366 && height <= 768);
+    const boxes = await page.$$eval("text", (all) => all.map((text) => ({
+      ...text.getBoundingClientRect().toJSON(), text: text.textContent, slants: text.parentElement.tagName === "g"})));
+    for (const [i, a] of boxes.entries()) {
+      assert.ok(a.left >= x && a.right <= x + width && a.top >= y && a.bottom <= y + height, a.text);
+      const meets = (b) => a.left < b.right && b.left < a.right && a.top < b.bottom - 1 && b.top < a.bottom - 1;
+      assert.deepEqual(boxes.slice(0, i).filter((b) => meets(b) && !(a.slants && b.slants)).map(({text}) => text), [], a.text);
+    }
   });
 }
 
-test("j and k walk the cause, and stop at its ends", async (t) => {
-  const steps = explained("raft_stale_read").steps.map(({event}) => Number(event)), page = await open(t, stale);
+test("a trace is a waterfall, which marks missing spans and skewed starts", async (t) => {
+  const lost = await open(t, view([cause("lost_span_tier")]), "", LAPTOP);
+  assert.match(await lost.textContent("#trace li.subject:has(.bar.missing)"), /service-0 op-0 [0-9a-f]{16}.*missing: lost in a restart of gateway\/0/);
+  const trace = faultline(["explain", "flagship"]).match(/--trace (\w+)/)[1];
+  const page = await open(t, view(["flagship", "--trace", trace]), "", LAPTOP);
+  assert.match(await page.textContent("#story-title"), new RegExp(trace));
+  assert.equal(await page.locator("#trace .missing").count(), 0);
+  const early = page.locator("#trace li:has(.early)").first();
+  assert.match(await early.textContent(), /starts .* before its parent/);
+  const [root, stripe] = [await page.locator("#trace .bar").first().boundingBox(), await early.locator(".early").boundingBox()];
+  assert.ok(Math.abs(stripe.x + stripe.width - root.x) < 1);
+});
+
+test("j and k walk the story, and stop at its ends", async (t) => {
+  const steps = [...new Set(explained("raft_stale_read").story.map(({event}) => Number(event)))], page = await open(t, stale);
   for (const event of steps.toReversed()) {
     assert.equal(await selected(page), event);
     assert.match(await page.textContent('#steps [aria-current="true"]'), new RegExp(`^${event}0\\.`));
     const x = await xOf(page, event);
-    assert.ok(x > 84 && x < 1400, `event ${event} is on the screen`);
+    assert.ok(x > 84 && x < 700, `event ${event} is on the screen`);
     await press(page, "k");
   }
   assert.equal(await selected(page), steps[0]);
@@ -214,7 +242,7 @@ test("the Tab key reaches every control, and a selection is announced", async (t
   await press(page, "v", "k");
   assert.match(await page.textContent("[role=status]#spoken"), /n0, leader, after event \d+.*hears from c/);
   await press(page, "?");
-  assert.match(await page.textContent("dialog[open]"), /next step of the cause/);
+  assert.match(await page.textContent("dialog[open]"), /next step of the story/);
 });
 
 for (const colorScheme of ["light", "dark"]) {

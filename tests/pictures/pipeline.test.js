@@ -4,9 +4,8 @@ import assert from "node:assert/strict";
 import fs from "node:fs";
 import path from "node:path";
 import {test} from "node:test";
-import {faultline, open, press, require, root, scratch, view} from "./harness.js";
+import {faultline, LAPTOP, open, press, require, root, scratch, view} from "./harness.js";
 
-const LAPTOP = {viewport: {width: 1366, height: 768}};
 const OUTAGE = path.join(root, "tests/testdata/tiers/outage_and_kill.txtpb");
 const restart = view(["gateway_restart", "--no-twin"]);
 const grouped = (number) => Number(number).toLocaleString("en");
@@ -21,7 +20,7 @@ function scenario(name, traces, faults = "") {
 test("the first screen says where, when and why spans were lost, with the totals of sweep", async (t) => {
   const [swept] = JSON.parse(faultline(["sweep", "gateway_restart", "--seeds", "1..1", "--vary", "gateway.nodes=4", "--format", "json"])).configurations;
   const [backend] = swept.destinations, lost = backend.lost.reduce((sum, {spans}) => sum + Number(spans), 0);
-  const page = await open(t, restart, "", LAPTOP), findings = await textOf(page, ".findings tr");
+  const page = await open(t, restart, "#pipeline", LAPTOP), findings = await textOf(page, ".findings tr");
   assert.match(await textOf(page, "#pipeline h1"), new RegExp(`^${grouped(lost)} of ${grouped(swept.spans_emitted)} spans lost .* at balancer.* 2\\d\\.\\d s`));
   for (const {at, spans} of backend.lost) assert.match(findings, new RegExp(`\\| ${grouped(spans)} spans? lost Follow a trace ${at} `));
   assert.match(findings, /during shutdown of gateway\/0 They were still queued for a collector/);
@@ -37,10 +36,11 @@ test("the first screen says where, when and why spans were lost, with the totals
 });
 
 test("a lost and a split trace can be followed, and the address keeps the choice", async (t) => {
-  const page = await open(t, restart, "", LAPTOP);
+  const page = await open(t, restart, "#pipeline", LAPTOP);
   await page.click(".findings tr:has-text('endpoint removed') a");
   await page.waitForSelector("#followed:focus");
   assert.match(await textOf(page, "#followed tr"), /lost .*service-\d \S+ s emitted .* balancer\/\d \S+ s received .*s endpoint removed/);
+  assert.match(await textOf(page, "#followed .waterfall li:has(.missing)"), /service-\d op-\d .* missing: lost at balancer/);
   await page.click(".findings tr:has-text('split') a");
   await page.click("#followed:has-text('traces split') a:text-is('2')");
   await page.waitForSelector("#followed [aria-current=true]:text-is('2')");
@@ -52,7 +52,7 @@ test("a lost and a split trace can be followed, and the address keeps the choice
 });
 
 test("the events name nodes by tier, and leave the pipeline's keys and address alone", async (t) => {
-  const page = await open(t, restart, "", LAPTOP);
+  const page = await open(t, restart, "#pipeline", LAPTOP);
   await page.click("#pipeline a:has-text('atomic-decision')");
   await page.waitForSelector("#canvas");
   assert.deepEqual(await page.evaluate(() => [0, 3, 5, 11].map((lane) => viewer.main.lanes[lane].name)),
@@ -64,6 +64,11 @@ test("the events name nodes by tier, and leave the pipeline's keys and address a
   await press(page, "k", "?");
   await page.waitForTimeout(300);
   assert.deepEqual(await page.evaluate(() => [location.hash, viewer.event - viewer.main.violation.event]), ["#pipeline", 0]);
+});
+
+test("a run with a violation opens at its story", async (t) => {
+  const page = await open(t, restart, "", LAPTOP);
+  assert.match(await page.innerText("#steps"), /gateway\/\d decides to sample the trace out[^]*decides to keep the trace/);
 });
 
 test("the pointer reads out the plots", async (t) => {
@@ -94,7 +99,7 @@ test("names from files stay text", async (t) => {
   const recorded = fs.readFileSync(path.join(root, "scenarios/data/sdk-shop-json/requests.jsonl"), "utf8");
   fs.writeFileSync(file, recorded.replace(/"stringValue":"/g, (key) => key + markup));
   const rejecting = scenario("<img src=x onerror=window.ran=1>.txtpb", `source: "names.jsonl" tiers { name: "agent" max_span_size: 1 }`);
-  const page = await open(t, view([rejecting, "--no-twin", "--no-odds"]));
+  const page = await open(t, view([rejecting, "--no-twin", "--no-odds"]), "#pipeline");
   await page.click("#pipeline summary");
   for (const part of [".plots", "#followed", "#pipeline details table"]) assert.ok((await page.textContent(part)).includes(markup), part);
   await page.click("#pipeline a:text-is('Events')");
@@ -104,7 +109,7 @@ test("names from files stay text", async (t) => {
 });
 
 test("axe finds nothing wrong in either theme", async (t) => {
-  const page = await open(t, restart);
+  const page = await open(t, restart, "#pipeline");
   await page.evaluate(require("axe-core").source);
   for (const theme of ["dark", "light"]) {
     await page.click("#pipeline button:text-is('Theme')");

@@ -124,7 +124,7 @@ TEST_F(Causes, AStaleReadIsExplainedWithTheWriteThatItMissed) {
   const std::string saved = Path("stale.seed");
   ASSERT_EQ(Faultline("run " + Verdict("late_syncs") + " --set run.until=linearizability --save " + saved).code,
             kAsExpected);
-  const Result told = Faultline("explain --no-odds " + saved);
+  const Result told = Faultline("explain --steps --no-odds " + saved);
   EXPECT_EQ(told.code, kAsExpected);
   const std::size_t seen = told.out.find("as seen by its clients\n");
   ASSERT_NE(seen, std::string::npos) << told.out;
@@ -140,7 +140,7 @@ TEST_F(Causes, VerboseLeavesNothingOut) {
   const std::string saved = Path("stale.seed");
   ASSERT_EQ(Faultline("run " + Verdict("late_syncs") + " --set run.until=linearizability --save " + saved).code,
             kAsExpected);
-  EXPECT_THAT(Faultline("explain --no-odds " + saved).out, HasSubstr("left out "));
+  EXPECT_THAT(Faultline("explain --steps --no-odds " + saved).out, HasSubstr("left out "));
   const std::string all = Faultline("explain --no-odds --verbose " + saved).out;
   EXPECT_THAT(all, Not(HasSubstr("left out ")));
   EXPECT_THAT(all, Not(HasSubstr(" ...\n")));

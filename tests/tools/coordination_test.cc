@@ -85,7 +85,7 @@ TEST(Coordination, FuzzBreaksTheUnsafeLocksAndExplainShowsTheFault) {
     EXPECT_EQ(found.code, 1);
     EXPECT_THAT(found.out, ContainsRegex("VIOLATED  mutual-exclusion[^\n]*\n[^\n]*\n  shrunk  [0-9]+ -> [1-3] fault"));
     EXPECT_THAT(Faultline("explain --no-odds " + corpus.Path("c") + "/violations/mutual-exclusion-*/smallest.seed").out,
-                ContainsRegex("fault [a-z_]+ begins.*served the holder"));
+                ContainsRegex("fault begins: [a-z_]+.*served the holder"));
   }
 }
 

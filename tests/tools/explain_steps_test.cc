@@ -19,13 +19,15 @@ using testing::HasSubstr;
 using testing::Not;
 
 std::string OfCause(const std::string& name, const std::string& options = "") {
-  return Faultline("explain --no-odds " FAULTLINE_SOURCE_DIR "/tests/pictures/causes/" + name + ".seed " + options).out;
+  return Faultline("explain --steps --no-odds " FAULTLINE_SOURCE_DIR "/tests/pictures/causes/" + name + ".seed " +
+                   options)
+      .out;
 }
 
 std::string OfRun(const std::string& run, const std::string& options = "") {
   const harness::TemporaryFolder folder;
   Faultline("run " + run + " --jobs 1 --save " + folder.Path("a.seed"));
-  std::string text = Faultline("explain --no-odds " + folder.Path("a.seed") + " " + options).out;
+  std::string text = Faultline("explain --steps --no-odds " + folder.Path("a.seed") + " " + options).out;
   EXPECT_THAT(text, HasSubstr("VIOLATED"));
   return text;
 }
@@ -97,7 +99,7 @@ TEST(ExplainSteps, BrokenConsensusIsNotFolded) {
 TEST(ExplainSteps, TheRedlockExampleHasTwoHolders) {
   const harness::TemporaryFolder corpus;
   EXPECT_EQ(Faultline("fuzz paused_holder --protocol redlock --corpus " + corpus.Path("c")).code, 1);
-  EXPECT_THAT(Faultline("explain --no-odds " + corpus.Path("c/latest/smallest.seed")).out,
+  EXPECT_THAT(Faultline("explain --steps --no-odds " + corpus.Path("c/latest/smallest.seed")).out,
               ContainsRegex("at that time  holding: n[0-9] n[0-9]"));
 }
 

@@ -147,8 +147,9 @@ TEST_F(FirstScenario, CountsAndForbidsChildrenBeforeTheirParents) {
   Exits(1, "run first.txtpb --set expect.max_clock_skew=" + std::to_string(most - 1) + "ns");
   EXPECT_THAT(
       Exits(1, "run first.txtpb --set expect.max_clock_skew=100ms"),
-      ContainsRegex("starts at -?[0-9.]+s and its parent on n[0-9] at -?[0-9.]+s; the clock of n[0-9] was off by "
-                    "-?[0-9.]+s and that of n[0-9] by -?[0-9.]+s; expect.max_clock_skew allows 100ms"));
+      ContainsRegex(
+          "starts at -?[0-9.]+s and its parent on service-[0-9] at -?[0-9.]+s; the clock of service-[0-9] was off by "
+          "-?[0-9.]+s and that of service-[0-9] by -?[0-9.]+s; expect.max_clock_skew allows 100ms"));
   Exits(3, "run consistency --set expect.max_clock_skew=0s");
 }
 

@@ -40,12 +40,16 @@ std::vector<std::string> TrimmedLines(std::istream&& text) {
 
 std::vector<Example> ExamplesIn(const std::vector<std::string>& page) {
   std::vector<Example> examples;
-  bool quoting = false;
+  bool quoting = false, in_document = false;
   for (const std::string& line : page) {
-    if (line.starts_with("```")) quoting = false;
-    if (line.starts_with("$ ")) {
+    if (line.starts_with("```")) quoting = in_document = false;
+    if (in_document) {
+      examples.back().command += "\n" + line;
+      in_document = line != "END";
+    } else if (line.starts_with("$ ")) {
       examples.push_back({line.substr(2), {}});
       quoting = true;
+      in_document = line.ends_with("<<'END'");
     } else if (quoting && line != "…" && !line.empty()) {
       examples.back().lines.push_back(line);
     }
@@ -100,6 +104,8 @@ std::vector<std::string> Pages() {
     for (const auto& file : std::filesystem::recursive_directory_iterator(Root() / folder)) add(file);
   }
   std::erase(pages, "docs/tutorial.md");  // it compiles code, so its own test plays it against an installation
+  // These need servers, so tests/docs/guide.sh plays them.
+  for (const char* guide : {"docs/own-server.md", "docs/programs.md", "docs/running.md"}) std::erase(pages, guide);
   std::sort(pages.begin(), pages.end());
   return pages;
 }
@@ -118,11 +124,18 @@ TEST(Readme, TheExamplesAreFound) {
   EXPECT_GE(examples, 20U);
 }
 
+TEST(Readme, ShowsThePictureThatItsCommandDraws) {
+  std::vector<std::string> page = Read("README.md");
+  page.insert(page.end(), {"$ cat lost.svg | diff - docs/pictures/lost_span.svg", "```"});
+  EXPECT_EQ(MistakesOf(page), "");
+}
+
 TEST(Readme, WrongExamplesAreRejected) {
   EXPECT_EQ(MistakesOf({"$ faultline list models | cut -d' ' -f1 >a", "$ cat a", "register", "…", "queue"}), "");
   EXPECT_THAT(MistakesOf({"$ faultline list models | cut -d' ' -f1", "queue", "register"}), HasSubstr("not print"));
   EXPECT_THAT(MistakesOf({"$ faultline list models", "invented"}), HasSubstr("not print"));
   EXPECT_THAT(MistakesOf({"$ faultline run --invented"}), HasSubstr("could not run"));
+  EXPECT_THAT(MistakesOf({"$ cat >a <<'END'", "b", "END", "$ cat a", "c"}), HasSubstr("not print"));
   EXPECT_THAT(MistakesOf({"$ cat missing"}), HasSubstr("could not run"));
   EXPECT_THAT(MistakesOf({"$ make"}), HasSubstr("cannot be played"));
 }

@@ -10,6 +10,7 @@
 #include "sim/time_bounds.h"
 #include "sim/timeliness.h"
 #include "tools/binding/backstops.h"
+#include "tools/binding/observer.h"
 #include "tools/histories/workload_recorder.h"
 #include "tools/tallies/transaction_tally.h"
 
@@ -127,28 +128,16 @@ void ReportTiers(const sim::TierCounts& counts, sim::Report& report) {
   if (backend.sampled_out > 0) report.spans->dropped["sampled_out"] = backend.sampled_out;
 }
 
-// An invariant that checks nothing and only forwards its facts.
-template <class To>
-struct Forward {
-  To* to;
-
-  template <class F>
-  invariants::Ruling On(core::NodeId node, const F& fact, core::TrueTime now) {
-    to->On(node, fact, now);
-    return invariants::Ruling::Noted();
-  }
-  core::Fingerprint fingerprint() const { return {}; }
-};
 using TallyObserver =
-    invariants::internal::MonitorOf<Forward<TransactionTally>, facts::TransactionBegun, facts::CommitRecorded,
-                                    facts::TransactionPrepared, facts::ParticipantBlocked, facts::TransactionFinished,
-                                    facts::ParticipantRecovered, facts::Crashed>;
+    Observer<TransactionTally, std::variant<facts::TransactionBegun, facts::CommitRecorded, facts::TransactionPrepared,
+                                            facts::ParticipantBlocked, facts::TransactionFinished,
+                                            facts::ParticipantRecovered, facts::Crashed>>;
 using WorkloadObserver =
-    invariants::internal::MonitorOf<Forward<WorkloadRecorder>, facts::ResourceAccessed, facts::AccessRefused,
-                                    facts::TransferBegun, facts::AuditBegun, facts::BalancesRead, facts::CommitAnswered,
-                                    facts::TransactionAborted, facts::SagaBegun, facts::OrchestratorRecovered,
-                                    facts::StepApplied, facts::StepCompensated, facts::SagaEnded, facts::PartyArrived,
-                                    facts::PartyCounted, facts::PartyPassed, facts::PartyGaveUp>;
+    Observer<WorkloadRecorder,
+             std::variant<facts::ResourceAccessed, facts::AccessRefused, facts::TransferBegun, facts::AuditBegun,
+                          facts::BalancesRead, facts::CommitAnswered, facts::TransactionAborted, facts::SagaBegun,
+                          facts::OrchestratorRecovered, facts::StepApplied, facts::StepCompensated, facts::SagaEnded,
+                          facts::PartyArrived, facts::PartyCounted, facts::PartyPassed, facts::PartyGaveUp>>;
 
 // Runs the protocol, and also counts its transactions and records its workload's history, if it has those.
 sim::Report PlayObserved(const Job& job, const WorldOfClients& world, ClientsRun& run) {

@@ -89,7 +89,7 @@ if(FAULTLINE_UNITY)
     set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
   endforeach()
   # These execute once per command. The option goes to a group's file, since a source with options leaves its group.
-  foreach(group commands parsing views pictures import sizing)
+  foreach(group commands parsing views import sizing)
     set_source_files_properties(${PROJECT_BINARY_DIR}/CMakeFiles/faultline_tools.dir/Unity/unity_${group}_cxx.cxx
       PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-Og>)
   endforeach()

@@ -1,11 +1,14 @@
-// explain: describes the events that led to a violation, in order.
+// explain: tells the story of a violation, a span, a trace or an event, or compares two events.
 #include <cstdio>
 
+#include "protocols/core/params.h"
 #include "scenarios/format/seed_file.h"
 #include "tools/commands.h"
+#include "tools/commands/chosen_run.h"
 #include "tools/commands/command.h"
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/explaining/explanation.h"
+#include "tools/explaining/story.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
 #include "tools/support/suggestion.h"
@@ -15,12 +18,20 @@
 namespace tools {
 namespace {
 
-constexpr std::size_t kMostSteps = 40;
+// The few settings that shrinking leaves are part of the cause.
+std::string SettingsLine(const scenarios::SeedFile& file) {
+  const std::size_t count = scenarios::CountParts(file, scenarios::Part::kSetting);
+  std::string text;
+  for (std::size_t i = 0; i < count && count <= story::kFewSettings; ++i)
+    text += (i == 0 ? "settings      " : "; ") + scenarios::DescribePart(file, scenarios::Part::kSetting, i);
+  return text.empty() ? "" : text + "\n";
+}
 
 // The effect of each part of a small cause. For a large cause, a hint to shrink it first.
 std::string Matters(const ExplainOptions& options, const Explanation& explanation) {
   const absl::StatusOr<scenarios::SeedFile> file = scenarios::ReadSeedFile(options.file);
   if (!file.ok()) return "";
+  if (options.odds == 0) return SettingsLine(*file);
   const scenarios::SeedFileSize size = scenarios::SizeOf(*file);
   constexpr std::size_t kMostParts = 12;
   if (size.windows + size.requests > kMostParts || !file->has_requests())
@@ -36,21 +47,27 @@ std::string Matters(const ExplainOptions& options, const Explanation& explanatio
 }  // namespace
 
 int ExplainCommand(const ExplainOptions& options) {
-  absl::StatusOr<scenarios::LoadedSeed> seed = scenarios::LoadSeedFile(options.file);
-  if (!seed.ok()) return PrintErrors(seed.status());
-  const std::uint64_t number = seed->seed;
-  const std::string monitor = seed->expected.monitor;
-  const absl::StatusOr<Experiment> experiment = Prepare(*std::move(seed));
-  if (!experiment.ok()) return PrintErrors(experiment.status());
+  const absl::StatusOr<ChosenRun> run = LoadChosenRun(options.file, options.run);
+  if (!run.ok()) return PrintErrors(run.status());
+  const Experiment& experiment = run->experiment;
+  const bool lists_steps = options.steps || options.output.verbose;
+  // A scenario's run is not shrunk, so its odds would take long.
+  const bool has_odds = (experiment.protocol->efforts.spare_runs && run->is_seed_file) || options.odds_of_programs;
   CatchInterrupts();
   Progress progress(options.output.progress);
-  ExplainHow how{experiment->protocol->efforts.spare_runs || options.odds_of_programs ? options.odds : 0, options.jobs,
-                 &StopRequested(), options.output.verbose};
-  how.progress = [&progress](const std::string& line) { progress.Show(line); };
-  absl::StatusOr<Explanation> explanation = Explain(*experiment, number, how);
-  if (absl::IsFailedPrecondition(explanation.status()) && !monitor.empty()) {
-    if (const auto other = NearbyViolatingSeed(*experiment, number, monitor, &StopRequested()))
-      explanation = Explain(*experiment, *other, how);
+  const ExplainHow how{.runs = has_odds ? options.odds : 0,
+                       .jobs = options.jobs,
+                       .stop = &StopRequested(),
+                       .all = options.output.verbose,
+                       .progress = [&progress](const std::string& line) { progress.Show(line); },
+                       .question = options.run.question,
+                       .any_run = !run->is_seed_file,
+                       .steps = lists_steps || options.output.json,
+                       .in_words = !options.output.json};
+  absl::StatusOr<Explanation> explanation = Explain(experiment, run->seed, how);
+  if (absl::IsFailedPrecondition(explanation.status()) && !run->recorded_violation.empty()) {
+    if (const auto other = NearbyViolatingSeed(experiment, run->seed, run->recorded_violation, &StopRequested()))
+      explanation = Explain(experiment, *other, how);
   }
   progress.Clear();
   if (!explanation.ok()) {
@@ -64,41 +81,64 @@ int ExplainCommand(const ExplainOptions& options) {
     Print(ExplanationJson(*explanation));
     return code;
   }
-  const std::size_t most = options.output.verbose ? SIZE_MAX : kMostSteps;
-  Print(ExplanationText(*explanation, most, StyleOf(options.output.color)));
-  if (options.odds > 0 && !stopped) Print(Matters(options, *explanation));
+  const Style style = StyleOf(options.output.color);
+  Print(lists_steps ? ExplanationText(*explanation, options.output.verbose ? SIZE_MAX : kMostSteps, style)
+                    : ExplainedStory(*explanation, false, style));
+  if (!stopped && run->is_seed_file && how.question.empty()) Print(Matters(options, *explanation));
   return code;
 }
 
 namespace {
 
+absl::Status ReadEvents(const std::vector<std::string>& typed, Question& question) {
+  if (typed.size() > 2) return absl::InvalidArgumentError("--event: want one event or two");
+  if (!typed.empty() && question.is_about_spans())
+    return absl::InvalidArgumentError("--event cannot be combined with --span or --trace");
+  for (const std::string& number : typed) {
+    const absl::StatusOr<std::uint64_t> event = core::ParseCount(number);
+    if (!event.ok() || *event == 0)
+      return absl::InvalidArgumentError("--event: want a number from 1, got \"" + scenarios::Printable(number) + "\"");
+    question.events.push_back(*event);
+  }
+  return absl::OkStatus();
+}
+
 void DescribeExplain(Command& command) {
   ExplainOptions& options = command.Runs(&ExplainCommand);
-  command.Add("SEEDFILE", options.file, "a seed file whose run violates an invariant").Required();
+  command
+      .Add("SEEDFILE|SCENARIO", options.file, "a seed file, a scenario file, or a name from `faultline list scenarios`")
+      .Required();
+  command.Add("--steps", options.steps, "in place of the story, list the last events with the fields that they change");
   auto& odds = command.Variable<std::optional<std::uint64_t>>();
   command.AddCount("--odds", odds,
-                   "re-randomised runs per sampled event, to estimate the odds (default: 100; programs: none)");
+                   "re-randomised runs per sampled event, to estimate the odds (default: 100 for a seed file; "
+                   "none for programs or a scenario)");
   auto& no_odds = command.Variable<bool>();
   command.Add("--no-odds", no_odds, "show only the events, without the odds");
   command.AddJobs(options.jobs);
   command.AddAllowPrograms();
-  command.AddOutput(options.output);
+  AddRunChoice(command, options.run);
+  auto& events = command.Variable<std::vector<std::string>>();
+  command.Add("--event N[,M]", events, "how event N came about; with M, which of the two happened before the other")
+      .SplitAt(',');
+  command.AddOutput(options.output, "list the whole causal past; for programs, a span or a trace, every line");
   command.Then([&] {
     options.odds = no_odds ? 0 : odds.value_or(options.odds);
     options.odds_of_programs = odds.has_value();
-    return absl::OkStatus();
+    return ReadEvents(events, options.run.question);
   });
   command.SetFooter(
-      "Shows the causal past of the violation and the state of each node. It also shows when the violation\n"
-      "became likely and inevitable (the odds), and which faults and requests matter.\n"
-      "For programs it shows selected requests, log lines, file operations and faults instead.\n"
-      "Small causes are easier to read, so shrink first.\n"
-      "Exit status: 0 explained; 1 the file no longer violates any invariant.\n"
+      "The story follows the subject of the violation: a span, a key, a vote or a lock. The odds show when the\n"
+      "violation became likely and inevitable. Small causes are easier to read, so shrink first.\n"
+      "A question may be about any run, also one that holds.\n"
+      "Exit status: 0 explained; 1 the seed file no longer violates any invariant.\n"
       "Examples:\n"
       "  faultline shrink found.seed -o small.seed\n"
-      "  faultline explain small.seed");
+      "  faultline explain small.seed\n"
+      "  faultline explain full_queues\n"
+      "  faultline explain flagship --event 100,200");
 }
-REGISTER_COMMAND(60, "explain", "Describe the events that led to a violation", DescribeExplain);
+REGISTER_COMMAND(60, "explain", "Tell the story of a violation, a span, a trace or an event", DescribeExplain);
 
 }  // namespace
 }  // namespace tools

@@ -12,6 +12,7 @@
 #include <optional>
 
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "protocols/core/params.h"
 #include "scenarios/format/field_reader.h"
 #include "scenarios/format/file.h"
@@ -23,10 +24,12 @@
 #include "tools/experiments/campaign.h"
 #include "tools/experiments/casting.h"
 #include "tools/experiments/confirmation.h"
+#include "tools/experiments/names.h"
 #include "tools/experiments/repeat.h"
 #include "tools/experiments/summary.h"
 #include "tools/experiments/verdict.h"
 #include "tools/explaining/explanation.h"
+#include "tools/explaining/fact_phrases.h"
 #include "tools/histories/history_file.h"
 #include "tools/programs/maelstrom/operations.h"
 #include "tools/support/build_info.h"
@@ -114,6 +117,7 @@ class RunSession {
   void Conclude();
   void ShowViolation();
   void ShowStory();
+  std::string StoryOfProtocols() const;
   std::string WholeOutage() const;
   void PrintNextStep();
   void WriteFiles();
@@ -261,26 +265,44 @@ void RunSession::ShowStory() {
   Print(ClientsView(kept_->violation->monitor, recorded.history));
 }
 
+std::string RunSession::StoryOfProtocols() const {
+  constexpr std::size_t kBriefLines = 7;
+  const absl::StatusOr<Explanation> told =
+      Explain(experiment_, kept_->seed, {.runs = 0, .steps = false, .in_words = true, .seeks_causes = false});
+  if (!told.ok() || !told->story) return "";
+  const std::string text =
+      StoryText(*told->story, brief() ? kBriefLines : told->story->most_explained, brief() ? Style{} : style_);
+  if (!brief()) return text;
+  std::string fitted;
+  for (const absl::string_view line : absl::StrSplit(text, '\n', absl::SkipEmpty()))
+    fitted += Fitted(std::string(line), width_) + "\n";
+  return fitted;
+}
+
+// A story needs a recording of the whole run. A long run gets its last lines instead.
 void RunSession::ShowViolation() {
   if (ways().tell != nullptr) return ShowStory();
+  constexpr std::uint64_t kMostEventsOfStory = 300'000;
   const std::uint64_t violated_at = kept_->violation->event;
+  std::string story = kept_->events <= kMostEventsOfStory && !(brief() && many()) ? StoryOfProtocols() : "";
   RecordedHistory recorded;
-  const std::optional<sim::Report> again =
-      Again({.record = true,
-             .record_from_event = violated_at < kTailEvents ? 0 : violated_at - kTailEvents,
-             .history = HasHistory(experiment_) ? &recorded : nullptr});
+  const std::optional<sim::Report> again = Again({.record = story.empty(),
+                                                  .record_from_event = violated_at - std::min(violated_at, kTailEvents),
+                                                  .history = HasHistory(experiment_) ? &recorded : nullptr,
+                                                  .extras = {.seeks_causes = false, .fact_words = &PhraseFact}});
   std::vector<std::string> tail;
   if (again) tail = again->recording;
   while (!tail.empty() && plan_.keep_going && std::stoull(tail.back()) > violated_at) tail.pop_back();
-  const std::size_t most = !brief() ? kTailLines : many() ? 0 : kBriefTailLines;
-  if (tail.size() > most) tail.erase(tail.begin(), tail.end() - static_cast<std::ptrdiff_t>(most));
-  if (brief()) {
-    constexpr std::size_t kIndent = 4;
-    for (std::string& line : tail) line = Fitted(line, std::max(width_, 2 * kIndent) - kIndent);
-  }
   const std::string clients = brief() && many() ? "" : ClientsView(kept_->violation->monitor, recorded.history);
-  if (brief() && !clients.empty()) tail.clear();
-  Print(ViolationText(plan_, *kept_, tail, style_) + clients + WholeOutage());
+  const std::size_t most = !brief() ? kTailLines : many() || !clients.empty() ? 0 : kBriefTailLines;
+  if (tail.size() > most) tail.erase(tail.begin(), tail.end() - static_cast<std::ptrdiff_t>(most));
+  for (std::string& line : tail) {
+    constexpr std::size_t kIndent = 4;
+    line = WithNodeNames(line, kept_->node_names);
+    if (brief()) line = Fitted(line, std::max(width_, 2 * kIndent) - kIndent);
+  }
+  if (most == 0 || !again || again->digest != kept_->digest) story.clear();
+  Print(ViolationText(plan_, *kept_, tail, style_) + story + clients + WholeOutage());
 }
 
 // A run ends as soon as an outage is too long. This repeats it to its end, to report the outage's full length.
@@ -487,33 +509,36 @@ namespace {
 void DescribeRun(Command& command) {
   RunOptions& options = command.Runs(&RunCommand);
   command.Add("SCENARIO", options.scenario, "a file, or a name from `faultline list scenarios`");
-  command.Add("--protocol", options.protocol, "run it on this protocol; without SCENARIO, run the swarm");
+  command.Add("--protocol NAME", options.protocol, "run it on this protocol; without SCENARIO, run the swarm");
   command.AddSeeds(options.seeds);
   command.AddJobs(options.jobs);
   command.AddSets(options.sets);
-  command.Add("--traces", options.traces,
+  command.Add("--traces PATH", options.traces,
               "use these traces instead: a file or folder from a collector, SDK, Tempo, Jaeger or Zipkin");
-  command.Add("--save", options.save, "write a seed file of the run, or of the first violated seed");
-  command.Add("--recording", options.recording, "write every event of the run, or of the first violated seed");
-  command.Add("--history", options.history,
-              "write the client history of the run, or of the first violated seed, for `faultline check`");
-  AddExports(command, options.exports);
-  command.Add("--junit", options.junit, "write the verdicts as JUnit XML");
-  command
-      .Add("--margin", options.margin,
-           "PATH=LO..HI: find the smallest value of a duration, share or count that breaks each invariant")
-      .Excludes({"--save", "--recording", "--history", "--logs", "--files", "--pcap", "--junit"});
-  command.Add("--downward", options.downward, "with --margin: search from HI to LO, as for a wait or a queue size")
-      .Needs("--margin");
-  command.Add("--view", options.view, "with --margin: write an HTML page of a run that breaks beside one that holds")
-      .Needs("--margin");
-  command.Add("--plot", options.plot, "with --margin: write the values tried and their results as SVG")
-      .Needs("--margin");
   auto& keep_going = command.Variable<bool>();
   command.Add("--keep-going", keep_going,
               "continue after a violation and report every violated invariant (--set run.keep_going=true)");
   command.AddAllowPrograms();
-  command.AddOutput(options.output);
+  command.Group("Files to write");
+  command.Add("--save FILE", options.save, "write a seed file of the run, or of the first violated seed");
+  command.Add("--recording FILE", options.recording, "write every event of the run, or of the first violated seed");
+  command.Add("--history FILE", options.history,
+              "write the client history of the run, or of the first violated seed, for `faultline check`");
+  AddExports(command, options.exports);
+  command.Add("--junit FILE", options.junit, "write the verdicts as JUnit XML");
+  command.Group("Margins");
+  command
+      .Add("--margin PATH=LO..HI", options.margin,
+           "find the smallest value of a duration, share or count that breaks each invariant")
+      .Excludes({"--save", "--recording", "--history", "--logs", "--files", "--pcap", "--junit"});
+  command.Add("--downward", options.downward, "with --margin: search from HI to LO, as for a wait or a queue size")
+      .Needs("--margin");
+  command
+      .Add("--view FILE", options.view, "with --margin: write an HTML page of a run that breaks beside one that holds")
+      .Needs("--margin");
+  command.Add("--plot FILE", options.plot, "with --margin: write the values tried and their results as SVG")
+      .Needs("--margin");
+  command.AddOutput(options.output, "also print every seed, every fault window, and the scenario that a swarm drew");
   command.Then([&] {
     if (options.scenario.empty() && options.protocol.empty()) return absl::InvalidArgumentError("SCENARIO is required");
     if (options.scenario.empty()) options.scenario = "swarm";

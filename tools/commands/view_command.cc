@@ -7,9 +7,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/file.h"
-#include "scenarios/format/kind.h"
-#include "scenarios/format/seed_file.h"
 #include "tools/commands.h"
+#include "tools/commands/chosen_run.h"
 #include "tools/commands/command.h"
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/explaining/story.h"
@@ -30,49 +29,13 @@ struct ViewOptions {
   std::string input;        // a seed file or a scenario
   std::string output_file;  // empty: named after the input; "-": standard output
   std::string as = "html";
-  std::optional<std::uint64_t> seed;
-  std::vector<std::string> sets;
-  std::string traces;
+  RunChoice run;
   std::optional<std::uint64_t> events;  // to export; none: as many as the format's viewer can handle
   std::optional<std::uint64_t> odds;    // runs per sampled event; none: depends on the length of the run
   bool twin = true;
   std::uint32_t jobs = 1;
   OutputOptions output;
 };
-
-struct ViewedRun {
-  Experiment experiment;
-  std::uint64_t seed = 0;
-  std::string recorded_violation{};  // of a seed file
-};
-
-bool IsSeedFile(const std::string& path) {
-  return scenarios::HasEnding(path, ".seed") || scenarios::KindOfFile(path) == scenarios::FileKind::kSeedFile;
-}
-
-absl::StatusOr<ViewedRun> LoadViewedSeed(const ViewOptions& options) {
-  if (options.seed || !options.sets.empty() || !options.traces.empty()) {
-    return absl::InvalidArgumentError("--seed, --set and --traces are for a scenario: a seed file has its own");
-  }
-  absl::StatusOr<scenarios::LoadedSeed> file = scenarios::LoadSeedFile(options.input);
-  if (!file.ok()) return file.status();
-  const std::uint64_t seed = file->seed;
-  const std::string monitor = file->expected.monitor;
-  absl::StatusOr<Experiment> experiment = Prepare(*std::move(file));
-  if (!experiment.ok()) return experiment.status();
-  return ViewedRun{*std::move(experiment), seed, monitor};
-}
-
-absl::StatusOr<ViewedRun> LoadViewedScenario(const ViewOptions& options) {
-  absl::StatusOr<scenarios::LoadedScenario> scenario = Load(options.input, options.sets, options.traces);
-  if (!scenario.ok()) return scenario.status();
-  const std::uint64_t seed = options.seed.value_or(scenario->seed);
-  absl::StatusOr<Experiment> experiment = Prepare(*std::move(scenario), options.traces);
-  if (!experiment.ok()) return experiment.status();
-  PrintLeftOut(*experiment);
-  PrintNotes(*experiment);
-  return ViewedRun{*std::move(experiment), seed};
-}
 
 // The timeline of a large run with tiers may end before the violation.
 const std::optional<sim::Violation>& ViewedViolation(const Picture& picture) {
@@ -81,7 +44,7 @@ const std::optional<sim::Violation>& ViewedViolation(const Picture& picture) {
 }
 
 // Like `explain`, tries other seeds if the file's own seed no longer shows the recorded violation.
-absl::StatusOr<Picture> DepictViewed(const ViewedRun& viewed, const PictureOptions& how) {
+absl::StatusOr<Picture> DepictViewed(const ChosenRun& viewed, const PictureOptions& how) {
   absl::StatusOr<Picture> picture = Depict(viewed.experiment, viewed.seed, how);
   if (!picture.ok() || ViewedViolation(*picture) || viewed.recorded_violation.empty()) return picture;
   const auto other = NearbyViolatingSeed(viewed.experiment, viewed.seed, viewed.recorded_violation, how.stop);
@@ -92,7 +55,7 @@ absl::StatusOr<Picture> DepictViewed(const ViewedRun& viewed, const PictureOptio
   return picture;
 }
 
-// Only for programs, so ExportFormats lacks it.
+// It draws the story and not the events, so ExportFormats lacks it.
 constexpr ExportFormat kSvgFormat{"svg", ".svg", kDrawnLines, "open it in a browser", nullptr, R"(class="faultline")"};
 
 // Null: the HTML page.
@@ -173,8 +136,8 @@ std::pair<std::string, EventWindow> RenderView(const Picture& picture, const Exp
   if (format == nullptr) return {PageOf(picture), all};
   if (run.story) {
     const std::size_t lines = events.value_or(std::min(kDrawnLines, run.story->essential));
-    if (format == &kSvgFormat) return {StorySvg(run, lines), all};
-    if (format->write == MermaidOf) return {StoryMermaid(run, lines), all};
+    if (format == &kSvgFormat) return {StorySvg(picture, lines), all};
+    if (format->write == MermaidOf && run.story->is_whole) return {StoryMermaid(run, lines), all};
   }
   const EventWindow window = WindowOf(run, events.value_or(format->most_events));
   return {format->write(run, window), {run.NumberOf(window.first), run.NumberOf(window.last)}};
@@ -182,11 +145,8 @@ std::pair<std::string, EventWindow> RenderView(const Picture& picture, const Exp
 
 int ViewCommand(const ViewOptions& options) {
   const ExportFormat* format = FormatNamed(options.as);
-  const absl::StatusOr<ViewedRun> viewed =
-      IsSeedFile(options.input) ? LoadViewedSeed(options) : LoadViewedScenario(options);
+  const absl::StatusOr<ChosenRun> viewed = LoadChosenRun(options.input, options.run);
   if (!viewed.ok()) return PrintErrors(viewed.status());
-  if (format == &kSvgFormat && viewed->experiment.protocol->ways.tell == nullptr)
-    return PrintErrors(absl::InvalidArgumentError("--as svg draws only runs of programs; try --as mermaid"));
   const absl::StatusOr<std::string> path = ViewPathOf(options, format, viewed->experiment.inputs);
   if (!path.ok()) return PrintErrors(path.status());
 
@@ -200,7 +160,9 @@ int ViewCommand(const ViewOptions& options) {
                                                                  .jobs = options.jobs,
                                                                  .stop = &StopRequested(),
                                                                  .progress = show,
-                                                                 .pipeline = page});
+                                                                 .pipeline = page,
+                                                                 .story = format == &kSvgFormat,
+                                                                 .question = options.run.question});
   progress.Clear();
   if (!picture.ok()) return PrintPictureError(picture.status());
 
@@ -225,16 +187,12 @@ void DescribeView(Command& command) {
       .Add("SEEDFILE|SCENARIO", options.input,
            "a seed file, a scenario file, or a name from `faultline list scenarios`")
       .Required();
-  command.Add("-o,--output", options.output_file,
+  command.Add("-o,--output FILE", options.output_file,
               "the file to write, - for standard output (default: named after the input)");
   command.Add("--as", options.as, "html, or the format of another viewer (default: html)")
       .OneOf({"html", "mermaid", "shiviz", "perfetto", "jaeger", "otlp", "svg"});
   command.AddCount("--events", options.events,
                    "with --as: the number of events to export, up to the violation or the end");
-  command.AddSeed("with a scenario: run this seed, decimal or 0x...",
-                  [&options](std::uint64_t seed) { options.seed = seed; });
-  command.AddSets(options.sets);
-  command.Add("--traces", options.traces, "with a scenario: use these recorded traces instead, a file or a folder");
   command.AddCount("--odds", options.odds,
                    "re-randomised runs per sampled event (default: 100; no odds beyond 2000 events)");
   auto& no_odds = command.Variable<bool>();
@@ -243,6 +201,7 @@ void DescribeView(Command& command) {
   command.Add("--no-twin", no_twin, "leave out the twin, the nearest run that holds");
   command.AddJobs(options.jobs);
   command.AddAllowPrograms();
+  AddRunChoice(command, options.run);
   command.AddOutput(options.output);
   command.Then([&] {
     if (no_odds) options.odds = 0;
@@ -251,14 +210,15 @@ void DescribeView(Command& command) {
     return absl::InvalidArgumentError("--events needs --as: the page has every event");
   });
   command.SetFooter(
-      "The page is one file that needs no network. It opens at the violation; press ? for its keys.\n"
-      "With tiers of collectors it opens at the pipeline: where, when and why spans were lost.\n"
-      "For programs, svg and mermaid draw the main lines of `explain`; --events limits their number.\n"
+      "The page is one file that needs no network. It opens at the story; press ? for its keys.\n"
+      "A run with tiers of collectors also has the pipeline: where, when and why spans were lost.\n"
+      "svg draws the main lines of the story, as mermaid does for programs; --events limits their number.\n"
       "Small causes are easier to read, so shrink first.\n"
       "Exit status: 0 written, even if the run has a violation.\n"
       "Examples:\n"
       "  faultline view small.seed\n"
       "  faultline view flagship --seed 42 -o run.html\n"
+      "  faultline view small.seed --as svg\n"
       "  faultline view small.seed --as mermaid -o -");
 }
 REGISTER_COMMAND(70, "view", "Draw a run: time, messages, states, faults and the violation", DescribeView);

@@ -20,6 +20,7 @@
 #include "sim/fault.h"
 #include "tools/experiments/caveats.h"
 #include "tools/experiments/hints.h"
+#include "tools/experiments/names.h"
 #include "tools/experiments/notes.h"
 #include "tools/experiments/validation.h"
 #include "tools/experiments/verdict.h"
@@ -305,6 +306,7 @@ absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& 
     report->notes.insert(report->notes.begin(), experiment.notes.begin(), experiment.notes.end());
     if (request.extras.seeks_causes && !request.fresh) AddHints(experiment, request, *report);
     Judge(experiment.scenario.plan, *report);
+    AddNames(experiment, request, *report);
     return report;
   } catch (const std::bad_alloc&) {
     return absl::ResourceExhaustedError(absl::StrCat("memory ran out in the run of seed ", request.seed,

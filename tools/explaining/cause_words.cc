@@ -78,8 +78,8 @@ std::string FrozenWordsOf(const sim::Entry& entry) {
 }  // namespace
 
 std::string CauseWordsOf(const sim::Entry& entry) {
-  std::vector<std::string> words =
-      absl::StrSplit(FrozenWordsOf(entry) + entry.content.substr(0, entry.content.find('{')), ' ');
+  const std::string name = entry.phrase != nullptr ? std::string(entry.type) : entry.content;
+  std::vector<std::string> words = absl::StrSplit(FrozenWordsOf(entry) + name.substr(0, name.find('{')), ' ');
   std::erase_if(words, [](const std::string& word) { return word.find_first_of("0123456789") != std::string::npos; });
   return absl::StrJoin(words, " ");
 }

@@ -12,12 +12,15 @@
 #include "invariants/traits.h"
 #include "protocols/core/text.h"
 #include "sim/node_crash.h"
-#include "sim/observers/causes.h"
+#include "sim/observers/causality.h"
 #include "tools/experiments/verdict.h"
 #include "tools/explaining/cause_words.h"
+#include "tools/explaining/fact_phrases.h"
 #include "tools/explaining/folding.h"
+#include "tools/explaining/protocol_story.h"
 #include "tools/explaining/released_recordings.h"
 #include "tools/explaining/story.h"
+#include "tools/support/number_text.h"
 #include "tools/support/workers.h"
 
 namespace tools {
@@ -47,6 +50,7 @@ bool IsAbout(const sim::Violation& violation, core::NodeId node) {
 constexpr std::size_t kFew = 30;  // events: a causal past this small is shown in full
 // Following the nodes' fields is expensive, and only the last steps of a long run are shown.
 constexpr std::uint64_t kMostEventsWithChanges = 5'000;
+constexpr std::uint64_t kMostEventsWithFacts = 100'000;  // the last of a story
 
 class Explainer {
  public:
@@ -54,23 +58,29 @@ class Explainer {
       : experiment_(experiment), seed_(seed), how_(how) {}
 
   absl::StatusOr<Explanation> Go() {
-    RecordedHistory recorded;
-    absl::StatusOr<sim::Report> report = Record(recorded);
+    absl::StatusOr<Experiment> drawn = ForSeed(experiment_, seed_);
+    if (!drawn.ok()) return drawn.status();
+    drawn_ = *std::move(drawn);
+    told_.question = question_;
+    absl::StatusOr<sim::Report> report =
+        tell_ != nullptr ? Record(how_.max_events, FieldsFrom(UINT64_MAX), nullptr) : RehearseAndRecord();
     if (!report.ok()) return report.status();
-    if (!report->violation) {
-      return absl::FailedPreconditionError(report->scenario + ": violates nothing now: there is nothing to explain");
-    }
+    if (absl::Status wanted = CheckViolated(*report); !wanted.ok()) return wanted;
     told_.report = *std::move(report);
+    last_ = LastEventOf(told_.report);
     if (!told_.report.timeline) untimed_ = EntriesOfRecording(told_.report);
-    told_.history = std::move(recorded.history);
-    told_.seen = SeenByClients(violation().monitor, told_.history);
+    if (const auto& timeline = told_.report.timeline; timeline && !timeline->events.empty() && tell_ == nullptr)
+      told_.start_lines = timeline->events.front().entries.size() - 1;  // without "the run starts"
+    told_.history = std::move(recorded_.history);
+    if (explains_violation()) told_.seen = SeenByClients(violation().monitor, told_.history);
     if (told_.seen) FindSeen();
-    if (tell_ != nullptr) {
-      TellStory();
+    for (const std::uint64_t event : question_.events) told_.asked.push_back(StepOf(event));
+    if (question_.events.size() == 2) {
+      Compare(question_.events.front(), question_.events.back());
     } else {
-      TellPast();
+      tell_ != nullptr ? TellPrograms() : TellProtocols();
     }
-    if (how_.runs > 0 && violation().event > 0 && sim::ExtraCostOf(told_.report) == 0) Fork();
+    if (how_.runs > 0 && explains_violation() && last_ > 0 && sim::ExtraCostOf(told_.report) == 0) Fork();
     return std::move(told_);
   }
 
@@ -78,6 +88,16 @@ class Explainer {
   static constexpr int kHalvings = 8;
 
   const sim::Violation& violation() const { return *told_.report.violation; }
+  [[nodiscard]] bool explains_violation() const { return question_.empty() && told_.report.violation; }
+
+  [[nodiscard]] absl::Status CheckViolated(const sim::Report& report) const {
+    if (report.violation || how_.any_run || !question_.empty()) return absl::OkStatus();
+    return absl::FailedPreconditionError(report.scenario + ": violates nothing now: there is nothing to explain");
+  }
+  [[nodiscard]] std::uint64_t LastEventOf(const sim::Report& report) const {
+    if (!question_.events.empty()) return std::ranges::max(question_.events);
+    return report.violation && question_.empty() ? report.violation->event : report.events;
+  }
 
   // Visits the entries of the events in [first, end). As in a recording, event 1 has those of the start too.
   void ForEachEntry(std::uint64_t first, std::uint64_t end,
@@ -91,24 +111,57 @@ class Explainer {
     }
   }
 
-  // The timeline follows fields backwards from the end of the run, so a first run finds that end.
-  absl::StatusOr<sim::Report> Record(RecordedHistory& recorded) const {
-    sim::TimelineOptions timeline = how_.timeline.value_or(story::kWithoutFields);
-    std::uint64_t limit = how_.max_events;
-    if (tell_ == nullptr) {
-      absl::StatusOr<sim::Report> first = Run(Limited(limit), {.seed = seed_});
-      if (!first.ok() || !first->violation) return first;
-      const std::uint64_t violated = first->violation->event;
-      limit = std::min(limit, (how_.timeline ? first->events : violated) + 1);
-      const std::uint64_t from = how_.all ? 0 : violated - std::min(violated, kMostEventsWithChanges);
-      timeline = {std::min(from, timeline.fields_from_event), true, how_.all};
+  // A first run finds the story's subject and its end. The timeline follows fields backwards from that end.
+  absl::StatusOr<sim::Report> RehearseAndRecord() {
+    const auto rehearse = [&](invariants::Monitor* observer) {
+      return Run(Limited(how_.max_events),
+                 {.seed = seed_, .extras = {.seeks_causes = how_.seeks_causes}, .span_observer = observer});
+    };
+    if (question_.is_about_spans() && !drawn_.traffic)
+      return absl::NotFoundError(drawn_.scenario.plan.name + " has clients, and no spans or traces");
+    story::Subjects subjects;
+    absl::StatusOr<sim::Report> first =
+        drawn_.traffic ? story::FindSubject(rehearse, question_, subjects) : rehearse(nullptr);
+    if (!first.ok() || !CheckViolated(*first).ok()) return first;
+    told_.first_trace = subjects.example;
+    const std::uint64_t last = LastEventOf(*first);
+    if (!question_.events.empty() && last > first->events)
+      return absl::NotFoundError(
+          absl::StrCat("there is no event ", last, ": the run has ", Count(first->events, "event")));
+    const std::uint64_t limit = std::min(how_.max_events, (how_.timeline ? first->events : last) + 1);
+    sim::TimelineOptions timeline = FieldsFrom(UINT64_MAX);
+    if (how_.steps && question_.events.size() < 2 && !question_.is_about_spans()) {
+      timeline = FieldsFrom(how_.all ? 0 : last - std::min(last, kMostEventsWithChanges));
+      timeline.differences = true;
+      timeline.whole = how_.all;
     }
+    const auto record = [&](invariants::Monitor* observer) { return Record(limit, timeline, observer); };
+    const std::string invariant = first->violation && question_.empty() ? first->violation->monitor : "";
+    absl::StatusOr<sim::Report> report =
+        subjects.found ? story::NoteSpans(record, drawn_, *subjects.found, notes_)
+                       : story::NoteFacts(record, invariant, last - std::min(last, kMostEventsWithFacts), notes_);
+    // Only the first run has looked for likely causes, and for the name of a span.
+    if (report.ok() && report->violation && first->violation && report->violation->monitor == first->violation->monitor)
+      report->violation->explanation = first->violation->explanation;
+    return report;
+  }
+
+  [[nodiscard]] sim::TimelineOptions FieldsFrom(std::uint64_t event) const {
+    return {.fields_from_event = std::min(event, how_.timeline.value_or(story::kWithoutFields).fields_from_event),
+            .lines = !how_.in_words};
+  }
+
+  absl::StatusOr<sim::Report> Record(std::uint64_t limit, const sim::TimelineOptions& timeline,
+                                     invariants::Monitor* observer) {
     return Run(Limited(limit), {.seed = seed_,
                                 .record = true,
-                                .trail = true,
+                                .trail = how_.steps,
                                 .causes = true,
-                                .history = HasHistory(experiment_) ? &recorded : nullptr,
-                                .extras = {.timeline = timeline}});
+                                .history = HasHistory(experiment_) ? &recorded_ : nullptr,
+                                .extras = {.timeline = timeline,
+                                           .seeks_causes = false,
+                                           .fact_words = how_.in_words && tell_ == nullptr ? &PhraseFact : nullptr},
+                                .span_observer = observer});
   }
 
   // Finds the events of the client requests and replies that show the violation, and the events that sent those
@@ -132,45 +185,70 @@ class Explainer {
 
   // The causal past of the violation. An invariant compares the facts of several nodes, so this includes the causal
   // past of the last fact of each node that the violation names.
-  std::set<std::uint64_t> Past() const {
-    std::set<std::uint64_t> past;
-    const auto add = [&](std::uint64_t event) {
-      for (const std::uint64_t behind : sim::CausalPast(told_.report.causes, event)) past.insert(behind);
-    };
+  [[nodiscard]] std::vector<std::uint64_t> Past() const {
+    if (last_ == 0 || last_ > told_.report.causes.size()) return {};
+    std::vector<std::uint64_t> ends(seen_.begin(), seen_.end());
+    ends.push_back(last_);
     std::map<core::NodeId, std::uint64_t> last;  // announcement of each node
-    ForEachEntry(1, violation().event, [&](std::uint64_t event, const sim::Entry& entry) {
-      if (entry.kind == EntryKind::kFact && event < violation().event) last[entry.node] = event;
+    ForEachEntry(1, explains_violation() ? last_ : 0, [&](std::uint64_t event, const sim::Entry& entry) {
+      if (entry.kind == EntryKind::kFact && event < last_) last[entry.node] = event;
     });
     for (const auto& [node, event] : last) {
-      if (IsAbout(violation(), node)) add(event);
+      if (IsAbout(violation(), node)) ends.push_back(event);
     }
-    for (const std::uint64_t event : seen_) add(event);
-    add(violation().event);
-    return past;
+    return sim::Causality(told_.report.causes).PastOf(ends);
+  }
+
+  [[nodiscard]] Step StepOf(std::uint64_t event) const {
+    Step step{event, told_.report.causes[event - 1].time, {}, {}, seen_.contains(event)};
+    ForEachEntry(event, event + 1, [&](std::uint64_t /*event*/, const sim::Entry& entry) {
+      step.entries.push_back(entry);
+      step.lines.push_back(sim::WordsOf(entry));
+    });
+    return step;
+  }
+
+  void Compare(std::uint64_t a, std::uint64_t b) {
+    using Kind = EventOrder::Kind;
+    const sim::Causality causality(told_.report.causes);
+    const clocks::Order order = causality.Compare(a, b);
+    told_.order = {order == clocks::Order::kEqual    ? Kind::kSame
+                   : order == clocks::Order::kBefore ? Kind::kBefore
+                   : order == clocks::Order::kAfter  ? Kind::kAfter
+                                                     : Kind::kConcurrent};
+    if (order == clocks::Order::kConcurrent) return;
+    for (const std::uint64_t event : causality.Chain(std::min(a, b), std::max(a, b)))
+      told_.order->chain.push_back({StepOf(event), told_.report.causes[event - 1].sent_by});
+  }
+
+  void TellProtocols() {
+    const bool is_asked_for = !question_.events.empty();
+    // A story of spans needs no causal past.
+    if ((explains_violation() || is_asked_for) && (how_.steps || how_.timeline || !notes_.trace))
+      told_.past_events = Past();
+    told_.past = told_.past_events.size();
+    if (how_.steps) TellPast();
+    if (!told_.report.timeline) return;
+    for (std::uint32_t node = 0; explains_violation() && node < told_.report.timeline->nodes; ++node) {
+      if (IsAbout(violation(), core::NodeId{node})) told_.report.violation->details.nodes.push_back(core::NodeId{node});
+    }
+    told_.story = std::make_shared<story::Story>(
+        story::Narrate(drawn_.scenario.plan, told_.report, std::move(notes_),
+                       {last_, told_.past_events, is_asked_for, explains_violation()}, told_.history, told_.seen));
   }
 
   void TellPast() {
-    const std::set<std::uint64_t> past = Past();
-    told_.past = past.size();
-    told_.past_events.assign(past.begin(), past.end());
     std::map<std::uint64_t, Step> steps;
-    for (const std::uint64_t event : past)
-      steps[event] = {event, told_.report.causes[event - 1].time, {}, {}, seen_.contains(event)};
-    ForEachEntry(1, UINT64_MAX, [&](std::uint64_t event, const sim::Entry& entry) {
-      const auto at = steps.find(event);
-      if (at == steps.end()) return;
-      at->second.entries.push_back(entry);
-      at->second.lines.push_back(sim::WordsOf(entry));
-    });
+    for (const std::uint64_t event : told_.past_events) steps.emplace_hint(steps.end(), event, StepOf(event));
     if (told_.report.timeline) Annotate(*told_.report.timeline, steps);
     for (auto& [event, step] : steps) {
-      if (how_.all || past.size() <= kFew || ChangesSomething(step) || step.seen || event == violation().event)
+      if (how_.all || told_.past <= kFew || ChangesSomething(step) || step.seen || event == last_)
         told_.steps.push_back(std::move(step));
     }
-    if (told_.report.timeline && !how_.all) FoldConsensus(told_);
+    if (told_.report.timeline && !how_.all && explains_violation()) FoldConsensus(told_);
   }
 
-  void TellStory() {
+  void TellPrograms() {
     const auto story = std::make_shared<story::Story>(tell_(told_.report, told_.history, told_.seen));
     if (how_.all) story->most_explained = story::kAllLines;
     for (const story::Line* line : story->Choose(story->most_explained)) {
@@ -184,11 +262,10 @@ class Explainer {
 
   void Annotate(const sim::Timeline& timeline, std::map<std::uint64_t, Step>& steps) {
     if (timeline.events.empty()) return;
-    told_.start_lines = timeline.events.front().lines.size() - 1;  // without "the run starts"
     told_.changes_from = timeline.changes_from;
     for (const sim::Timeline::Change& change : timeline.changes) {
       const auto at = steps.find(change.event);
-      if (at != steps.end() && change.event > timeline.changes_from && change.event <= violation().event)
+      if (at != steps.end() && change.event > timeline.changes_from && change.event <= last_)
         Believe(change, timeline.fields[change.field], at->second);
     }
     for (const auto& [event, marks] : MarkDeliveries(timeline)) {
@@ -196,7 +273,7 @@ class Explainer {
     }
     told_.states.resize(timeline.nodes);
     for (const sim::Timeline::State& state : timeline.states) {
-      if (state.event <= violation().event) told_.states[state.node] = state.name;
+      if (state.event <= last_) told_.states[state.node] = state.name;
     }
   }
 
@@ -242,7 +319,7 @@ class Explainer {
   }
 
   std::string WhatHappened(std::uint64_t event) const {
-    if (told_.story) {
+    if (told_.story && told_.story->is_whole) {
       const auto after = std::ranges::upper_bound(told_.story->lines, event, {}, &story::Line::event);
       return after == told_.story->lines.begin() ? "" : told_.story->Brief(*std::prev(after));
     }
@@ -281,7 +358,13 @@ class Explainer {
   const Experiment& experiment_;
   const std::uint64_t seed_;
   const ExplainHow& how_;
-  const decltype(OwnWays::tell) tell_ = experiment_.protocol->ways.tell;
+  const Question& question_ = how_.question;
+  // Questions about programs are answered like those about protocols.
+  const decltype(OwnWays::tell) tell_ = question_.empty() ? experiment_.protocol->ways.tell : nullptr;
+  Experiment drawn_;  // by a swarm
+  RecordedHistory recorded_;
+  story::Story notes_;
+  std::uint64_t last_ = 0;        // the event at which the explanation ends
   std::set<std::uint64_t> seen_;  // events
   Explanation told_;
   std::vector<std::vector<sim::Entry>> untimed_;  // by event, if the report has no timeline
@@ -290,7 +373,7 @@ class Explainer {
 }  // namespace
 
 std::string Explanation::Last() const {
-  if (!report.violation->node || steps.empty() || steps.back().entries.empty()) return "";
+  if (!report.violation || !report.violation->node || steps.empty() || steps.back().entries.empty()) return "";
   return CauseWordsOf(steps.back().entries.front());
 }
 

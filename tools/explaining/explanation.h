@@ -1,4 +1,4 @@
-// Explanation: how a violation came about, based on its causal past.
+// Explanation: how a violation came about, as a story (story.h) and as its causal past. It also answers questions.
 //
 // The run is repeated with everything recorded. Events outside the causal past of the violation are left out, as are
 // events that changed nothing. A missed write is not in the causal past of a stale read. So the client operations that
@@ -24,6 +24,7 @@
 #include "sim/report.h"
 #include "tools/experiments/experiment.h"
 #include "tools/explaining/delivery_marks.h"
+#include "tools/explaining/question.h"
 
 namespace tools {
 
@@ -40,7 +41,7 @@ struct Step {
   bool seen = false;                 // a client's request or reply that shows the violation
   std::optional<DeliveryMarks> marks{};
   bool folded = false;                // it belongs to Explanation::folded_layer
-  std::vector<sim::Entry> entries{};  // one for each line, unless there is a story
+  std::vector<sim::Entry> entries{};  // one for each line, except of programs
   std::vector<std::string> fields{};  // the field of each change: "service.log"
 };
 
@@ -49,6 +50,18 @@ struct Odds {
   std::uint64_t after_event = 0;
   std::uint64_t violated = 0;
   std::string what{};  // the event's description
+};
+
+// How the first of two events is related to the second.
+struct EventOrder {
+  enum class Kind : std::uint8_t { kSame, kBefore, kAfter, kConcurrent };
+  // A delivery, or an event that happens at several nodes at once.
+  struct Link {
+    Step step;
+    std::uint64_t sent = 0;  // the event that sent the delivered packet
+  };
+  Kind kind{};
+  std::vector<Link> chain{};  // from the earlier event to the later; empty: they happen at one node, or are concurrent
 };
 
 struct Explanation {
@@ -62,11 +75,15 @@ struct Explanation {
   std::uint64_t runs = 0;                           // for each entry of `odds`
   std::vector<Odds> odds;                           // by event
   std::vector<std::uint64_t> past_events{};         // the numbers of those `past` events, sorted
-  std::shared_ptr<const story::Story> story{};      // only of programs; `steps` then has its chosen lines
+  std::shared_ptr<const story::Story> story{};      // for programs, `steps` has its chosen lines
   std::string folded_layer{};                       // the field of a consensus layer that is not to blame (folding.h)
   std::vector<std::string> states{};                // by node, at the violation: "leader", "down"
   std::size_t start_lines = 0;                      // the first lines of event 1 that belong to the start of the run
   std::uint64_t changes_from = 0;                   // steps up to this event lack their changes
+  Question question{};
+  std::vector<Step> asked{};          // its events
+  std::optional<EventOrder> order{};  // of two of them; there is no story then
+  std::optional<facts::TraceId> first_trace{};
 
   // The violating event without node names, such as "hears from RequestVote" (cause_words.h). Empty if the violation
   // was found by the final check, since the last event is then arbitrary.
@@ -83,12 +100,17 @@ struct ExplainHow {
   // Gets a line of progress between the runs for the odds, in the calling thread.
   std::function<void(const std::string&)> progress{};
   std::uint64_t max_events = UINT64_MAX;  // of the recorded run; a timeline has large fields only near this limit
+  Question question{};
+  bool any_run = false;      // also tell a run that violates nothing, as a question does
+  bool steps = true;         // false: only the story is wanted, which takes less time and memory
+  bool in_words = false;     // steps and timeline have the facts of collectors in words (fact_phrases.h)
+  bool seeks_causes = true;  // as in sim::RunExtras
 };
 
 // A released name: sim::WordsOf for a line of a recording in the wording of commit 92c520c9.
 std::string InWords(const std::string& text);
 
-// FailedPrecondition: the run violates nothing.
+// FailedPrecondition: the run violates nothing. NotFound: it lacks the span, trace or event of the question.
 absl::StatusOr<Explanation> Explain(const Experiment& experiment, std::uint64_t seed, const ExplainHow& how);
 
 // The smallest counterexample in a run's history for a violation of `monitor`. Nothing if the monitor does not check

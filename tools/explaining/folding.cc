@@ -87,7 +87,8 @@ class StepFolder {
     if (event.places.size() != 1 || !replicas_.contains(event.places.front())) return false;
     const auto is_inside = [&](const std::string& field) { return IsFieldOfLayer(field, layer_.field); };
     if (HasNews(event) || step.seen || !std::ranges::all_of(step.fields, is_inside)) return false;
-    if (event.kind == Kind::kTimer || event.kind == Kind::kSync) return !step.changes.empty() || event.lines.size() > 1;
+    if (event.kind == Kind::kTimer || event.kind == Kind::kSync)
+      return !step.changes.empty() || event.entries.size() > 1;
     const sim::Entry& first = event.entries.front();
     return first.kind == sim::Entry::Kind::kMessage && Has(layer_.messages, first.type);
   }
@@ -101,7 +102,9 @@ class StepFolder {
       if (AnnouncesConsensus(entry)) continue;
       if (!IsFactAmong(entry, layer_.facts) || IsFactAmong(entry, heard_)) return true;
       has_effects = true;
-      if (first_announcer_.try_emplace(entry.content, node).first->second != node) repeats = true;
+      if (first_announcer_.try_emplace(entry.phrase != nullptr ? entry.type : entry.content, node).first->second !=
+          node)
+        repeats = true;
     }
     return has_effects && !repeats;
   }

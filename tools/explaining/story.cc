@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "invariants/consistency/check.h"
+#include "tools/experiments/names.h"
 #include "tools/programs/acts.h"
 #include "tools/programs/log_lines.h"
 
@@ -13,7 +14,10 @@ namespace {
 
 std::string InPlural(std::string text) {
   if (text.starts_with("is ")) return text.replace(0, 2, "are");
-  return text.erase(std::min(text.find(' '), text.size()) - 1, 1);
+  if (text.starts_with("does ")) return text.erase(2, 2);
+  const std::size_t end = std::min(text.find(' '), text.size());
+  const std::size_t ending = std::string_view(text).substr(0, end).ends_with("shes") ? 2 : 1;
+  return text.erase(end - ending, ending);
 }
 
 std::string WithSubjects(const Story& story, const Line& line, const std::string& text) {
@@ -59,7 +63,7 @@ Lane Story::LaneOf(std::uint32_t endpoint) const {
 }
 
 std::string Story::NameOf(Lane lane) const {
-  return lane < nodes ? "n" + std::to_string(lane) : "c" + std::to_string(lane - nodes);
+  return lane < nodes ? NameOfNode(names, lane) : "c" + std::to_string(lane - nodes);
 }
 
 std::string Story::Sentence(const Line& line) const {
@@ -90,20 +94,24 @@ std::vector<const Line*> Story::Choose(std::size_t most) const {
   return chosen;
 }
 
-Story Tell(const sim::Report& report, const consistency::History& history,
-           const std::optional<consistency::Counterexample>& seen) {
-  Story story = ReadLines(report);
-  const std::uint64_t last = report.violation ? report.violation->event : report.events;
-  story.told = std::ranges::upper_bound(story.lines, last, {}, &Line::event) - story.lines.begin();
-  if (report.violation) {
-    story.details = report.violation->details;
-    story.violation = story.details.unquoted.empty() ? report.violation->explanation : story.details.unquoted;
-  }
+void Conclude(Story& story, std::uint64_t last_event, const sim::Report& report, const consistency::History& history,
+              const std::optional<consistency::Counterexample>& seen) {
+  story.told = std::ranges::upper_bound(story.lines, last_event, {}, &Line::event) - story.lines.begin();
+  if (!report.violation || report.violation->event != last_event) return;
+  story.details = report.violation->details;
+  story.violation = story.details.unquoted.empty() ? report.violation->explanation : story.details.unquoted;
   if (seen) {
     for (const std::uint32_t operation : seen->operations) MarkProof(story, history.operations[operation]);
   }
   // A checker's counterexample omits a failed write, which leaves only the read of its value.
   if (!seen || seen->operations.size() == 1) MarkProofByKey(story);
+}
+
+Story Tell(const sim::Report& report, const consistency::History& history,
+           const std::optional<consistency::Counterexample>& seen) {
+  Story story = ReadLines(report);
+  story.is_whole = true;
+  Conclude(story, report.violation ? report.violation->event : report.events, report, history, seen);
   TraceLosses(story);
   Rank(story);
   return story;

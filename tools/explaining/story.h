@@ -1,7 +1,10 @@
-// Story: a run of programs in the servers' terms: requests, log lines, connections, files and faults.
+// Story: the few lines of a run that concern one subject, such as a span, a key, a vote or a lock.
 //
-// Heartbeats put nearly every event into the causal past of a violation. So a story ranks its lines by general rules
-// (ranks.cc), and each view shows the highest ranks that it has room for. A rank is a guess, and proves no cause.
+// Heartbeats put nearly every event into the causal past of a violation. So a story ranks its lines by general rules,
+// and each view shows the highest ranks that it has room for. A rank is a guess, and proves no cause.
+//
+// The lines of programs come from their requests, logs, connections and files (program_lines.cc). Those of protocols
+// and tiers come from their facts (protocol_story.h). Both have the faults (line_reader.h).
 #pragma once
 
 #include <cstdint>
@@ -11,6 +14,7 @@
 #include <vector>
 
 #include "sim/report.h"
+#include "tools/explaining/waterfall.h"
 
 namespace consistency {
 struct Counterexample;
@@ -37,6 +41,9 @@ enum class Kind : std::uint8_t {
   kStart,
   kStop,
   kFault,
+  kFact,
+  kSpan,
+  kMessage,  // at its delivery; `peer` has sent it
   kOther
 };
 
@@ -56,7 +63,15 @@ enum class Detail : std::uint8_t {
   kUnfinishedSync,  // of a loss
   kPowerFailure,    // of a stop
   kEnd,             // of a fault
+  kInstant,         // of a fault that has no end
+  kBegins,          // of a span that is only in the waterfall
+  kReplica,         // of a span: one more copy within the cluster
+  kRecovered,       // of a fact: the node repeats it as it restarts
+  kCut,             // of packets that do not arrive
 };
+
+// Identifies the object of a fact: a term, an entry, a session. Lines with a common topic belong together.
+using Topic = std::uint64_t;
 
 struct Line {
   std::uint64_t event = 0;
@@ -82,9 +97,16 @@ struct Line {
   std::uint64_t key = 0;   // of a read or a write
   std::uint64_t value = 0;
   std::optional<int> exit_status{};  // as in core::Details
+  std::string_view type{};           // of a fact
+  bool is_heard = false;             // the violated invariant listens to that fact
+  std::vector<Topic> topics{};
 };
 
-inline constexpr std::size_t kUsualLines = 26, kAllLines = SIZE_MAX;
+// Of data, or of a span.
+inline bool IsLoss(const Line& line) { return line.kind == Kind::kLoss || (line.kind == Kind::kSpan && line.failed); }
+
+inline constexpr std::size_t kFewSettings = 6;  // more than these say nothing about a cause
+inline constexpr std::size_t kUsualLines = 26, kAllRanked = SIZE_MAX - 1, kAllLines = SIZE_MAX;
 
 struct Story {
   std::uint32_t nodes = 0;
@@ -93,9 +115,13 @@ struct Story {
   std::vector<Line> lines{};
   std::size_t told = 0;  // this many lines lead up to the violation or the end
   std::size_t most_explained = kUsualLines;
-  std::size_t essential = 0;  // this many outrank the details of traffic
-  std::string violation{};    // its sentence, without quoted log lines
-  core::Details details{};    // of the violation
+  std::size_t essential = 0;         // this many outrank the details of traffic
+  std::string violation{};           // its sentence, without quoted log lines
+  core::Details details{};           // of the violation
+  std::vector<std::string> names{};  // as sim::Report::node_names
+  bool is_whole = false;             // it has every line worth telling, and so takes the place of the causal past
+  std::string subject{};  // "span 5f3c9a1e0b7d2c44 (checkout, POST /pay) of trace …"; empty: it needs no name
+  std::optional<Waterfall> trace{};  // of that subject
 
   [[nodiscard]] Lane LaneOf(std::uint32_t endpoint) const;
   [[nodiscard]] std::string NameOf(Lane lane) const;
@@ -111,7 +137,7 @@ struct Story {
   [[nodiscard]] std::vector<const Line*> Choose(std::size_t most) const;
 };
 
-// A run with a recording and these options has all that Tell needs.
+// For programs. A run with a recording and these options has all that Tell needs.
 inline constexpr sim::TimelineOptions kWithoutFields{UINT64_MAX};
 
 Story Tell(const sim::Report& report, const consistency::History& history,
@@ -120,6 +146,9 @@ Story Tell(const sim::Report& report, const consistency::History& history,
 // The steps of Tell.
 Story ReadLines(const sim::Report& report);
 void TraceLosses(Story& story);
+// Ends the story at this event, and marks the requests that show the report's violation.
+void Conclude(Story& story, std::uint64_t last_event, const sim::Report& report, const consistency::History& history,
+              const std::optional<consistency::Counterexample>& seen);
 void Rank(Story& story);
 
 }  // namespace tools::story

@@ -35,10 +35,8 @@ absl::StatusOr<sim::Report> RunOnce(const FuzzPlan& plan, std::uint64_t run) {
 absl::StatusOr<Explanation> ExplanationOf(const scenarios::SeedFile& smallest) {
   const absl::StatusOr<scenarios::LoadedSeed> loaded = scenarios::Resolve(smallest, {}, smallest.name());
   const absl::StatusOr<Experiment> experiment = loaded.ok() ? Prepare(*loaded) : loaded.status();
-  return experiment.ok() ? Explain(*experiment, loaded->seed, {.runs = 0}) : experiment.status();
+  return experiment.ok() ? Explain(*experiment, loaded->seed, {.runs = 0, .in_words = true}) : experiment.status();
 }
-
-constexpr std::size_t kMostSteps = 40;  // in explain.txt
 
 class Piece {
  public:
@@ -149,7 +147,7 @@ class Piece {
         report,
         shrunk,
         CauseText(shrunk.last.file, ablation)};
-    const std::string text = ExplanationText(*told, kMostSteps, {}) + "matters\n" + discovery.explanation;
+    const std::string text = ExplainedStory(*told, false, {}) + "matters\n" + discovery.explanation;
     const std::string page = callbacks_.draw && !corpus_.Has(cause) ? callbacks_.draw(*smallest) : "";
     if (StopRequested()) return absl::CancelledError();
     if (absl::Status kept = corpus_.Keep(discovery.finding, *first, *smallest, text, page); !kept.ok()) return kept;

@@ -1,6 +1,7 @@
 #include "tools/pictures/deflate.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
@@ -13,6 +14,13 @@ namespace {
 constexpr std::size_t kWindow = 32'768;
 constexpr std::size_t kShortestMatch = 4;  // the format allows 3, which seldom saves anything under the fixed codes
 constexpr std::size_t kLongestMatch = 258;
+
+constexpr std::array<std::uint8_t, 256> kReversedBytes = [] {
+  std::array<std::uint8_t, 256> reversed{};
+  for (unsigned byte = 1; byte < reversed.size(); ++byte)
+    reversed[byte] = static_cast<std::uint8_t>(reversed[byte >> 1U] >> 1U | (byte & 1U) << 7U);
+  return reversed;
+}();
 
 class FixedBlockWriter {
  public:
@@ -57,9 +65,8 @@ class FixedBlockWriter {
 
   // §3.1.1: a Huffman code goes out with its highest bit first, any other value with its lowest.
   void Code(std::size_t code, unsigned bits) {
-    std::size_t reversed = 0;
-    for (unsigned i = 0; i < bits; ++i) reversed = reversed << 1U | (code >> i & 1U);
-    Bits(reversed, bits);
+    const std::size_t reversed = std::size_t{kReversedBytes[code & 0xFFU]} << 8U | kReversedBytes[code >> 8U];
+    Bits(reversed >> (16 - bits), bits);
   }
 
   void Bits(std::size_t value, unsigned bits) {
@@ -84,7 +91,7 @@ class MatchFinder {
 
   explicit MatchFinder(std::string_view bytes) : bytes_(bytes) {}
 
-  // Each place must be added once, in order.
+  // Places must be added in order.
   void Add(std::size_t place) {
     if (place + kShortestMatch > bytes_.size()) return;
     previous_[place % kWindow] = std::exchange(latest_[HashAt(place)], place);
@@ -92,7 +99,7 @@ class MatchFinder {
 
   // Before the place is added.
   Match LongestAt(std::size_t place) const {
-    constexpr int kMostTried = 24;
+    constexpr int kMostTried = 4;
     Match best;
     if (place + kShortestMatch > bytes_.size()) return best;
     const std::string_view ahead = bytes_.substr(place, kLongestMatch);
@@ -112,8 +119,8 @@ class MatchFinder {
   static constexpr unsigned kHashBits = 16;
 
   std::uint32_t HashAt(std::size_t place) const {
-    std::uint32_t word = 0;
-    for (const char byte : bytes_.substr(place, kShortestMatch)) word = word << 8U | static_cast<unsigned char>(byte);
+    const auto byte = [&](std::size_t i) { return std::uint32_t{static_cast<unsigned char>(bytes_[place + i])}; };
+    const std::uint32_t word = byte(0) | byte(1) << 8U | byte(2) << 16U | byte(3) << 24U;
     return word * 2'654'435'761U >> (32 - kHashBits);
   }
 
@@ -135,7 +142,13 @@ std::string Deflate(std::string_view bytes) {
     } else {
       out.Literal(bytes[place]);
     }
-    for (const std::size_t end = place + (repeats ? match.length : 1); place < end; ++place) finder.Add(place);
+    // The middle of a long match is known from its earlier occurrence.
+    constexpr std::size_t kAtEachEnd = 4;
+    const std::size_t end = place + (repeats ? match.length : 1);
+    for (const std::size_t begin = place; place < end; ++place) {
+      if (place == begin + kAtEachEnd) place = std::max(place, end - kAtEachEnd);
+      finder.Add(place);
+    }
   }
   return out.Finish();
 }

@@ -59,7 +59,11 @@ class MermaidWriter {
   std::string Heading(std::uint64_t first, std::uint64_t last) const {
     std::string text = "sequenceDiagram\n  %% events " + std::to_string(std::max<std::uint64_t>(first, 1)) + " to " +
                        std::to_string(last) + "\n";
-    for (const sim::Timeline::Endpoint endpoint : named_) text += "  participant " + run_.NameOf(endpoint) + "\n";
+    for (const sim::Timeline::Endpoint endpoint : named_) {
+      const bool has_name = endpoint < run_.node_names.size() && !run_.node_names[endpoint].empty();
+      text += "  participant " + run_.NameOf(endpoint) +
+              (has_name ? " as " + MermaidText(run_.node_names[endpoint]) : "") + "\n";
+    }
     return text;
   }
 
@@ -94,7 +98,8 @@ class MermaidWriter {
   std::string ViolationNote(const sim::Violation& violation) {
     constexpr std::size_t kMostLetters = 300;
     const std::string text = MermaidText("VIOLATED " + violation.monitor + ": " + violation.explanation, kMostLetters);
-    if (run_.story) return Note({0, static_cast<story::Lane>(run_.story->programs.size() - 1)}, "wrap:" + text);
+    if (run_.story && run_.story->is_whole)
+      return Note({0, static_cast<story::Lane>(run_.story->programs.size() - 1)}, "wrap:" + text);
     return Note({}, "wrap:" + text);
   }
 

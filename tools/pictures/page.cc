@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <deque>
 #include <string_view>
-#include <unordered_map>
 #include <utility>
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_replace.h"
 #include "protocols/core/check.h"
+#include "protocols/core/fingerprint_map.h"
 #include "scenarios/format/seed_file.h"
 #include "tools/explaining/story.h"
 #include "tools/pictures/data_writer.h"
@@ -16,6 +16,7 @@
 #include "tools/pictures/pipeline_data.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/report_text.h"
+#include "tools/views/waterfall_text.h"
 
 namespace tools {
 namespace {
@@ -39,7 +40,7 @@ std::string LinesOf(const Timeline::Event& event, std::size_t most_bytes) {
     if (text.size() + event.lines[i].size() > most_bytes) {
       return text + "\nleft out: " + Count(event.lines.size() - i, "more line");
     }
-    text += "\n" + event.lines[i];
+    text.append("\n").append(event.lines[i]);
   }
   return text;
 }
@@ -73,7 +74,7 @@ class RunDataWriter : DataWriter {
     WriteNodes();
     WriteFaults();
     WriteRequests();
-    List("texts", texts_, [&](const std::string& text) { out_.String(text); });
+    List("texts", texts_, [&](std::string_view text) { out_.String(text); });
     out_.EndObject();
   }
 
@@ -105,10 +106,18 @@ class RunDataWriter : DataWriter {
   }
 
   void WriteChosenLines(const story::Story& story) {
-    Differences("numbers", run_.numbers, std::identity{});
-    if (!run_.violation) return;
-    List("chosen", story.Choose(story.most_explained),
-         [&](const story::Line* line) { Row(line->event, Intern(Displayable(story.Brief(*line)))); });
+    if (!run_.numbers.empty()) Differences("numbers", run_.numbers, std::identity{});
+    if (!run_.opens_at_story) return;
+    out_.Text("subject", story.subject);
+    if (story.trace) WriteWaterfall(*story.trace, out_);
+    List("chosen", story.Choose(story.most_explained), [&](const story::Line* line) {
+      const bool is_fault = line->kind == story::Kind::kFault || line->kind == story::Kind::kStop;
+      out_.BeginObject();
+      Number("event", line->event);
+      out_.Text("text", Displayable(story.Brief(*line)));
+      out_.Text("tone", story::IsLoss(*line) ? "broken" : is_fault ? "fault" : line->proves ? "proves" : "");
+      out_.EndObject();
+    });
   }
 
   void WriteLanes() {
@@ -132,7 +141,9 @@ class RunDataWriter : DataWriter {
              [](const Event& event) { return event.places.size() == 1 ? std::int64_t{event.places.front()} : -1; });
       const std::size_t most_bytes = MostBytesOfAnEvent(timeline_);
       Column("text", timeline_.events, [&](const Event& event) {
-        return Intern(LinesOf(event, IsNearTheEnd(&event - timeline_.events.data()) ? SIZE_MAX : most_bytes));
+        if (event.lines.size() == 1) return Intern(event.lines.front());
+        const std::size_t room = IsNearTheEnd(&event - timeline_.events.data()) ? SIZE_MAX : most_bytes;
+        return Intern(joined_.emplace_back(LinesOf(event, room)));
       });
     });
     List("places", timeline_.events, [&](const Event& event) {
@@ -209,18 +220,21 @@ class RunDataWriter : DataWriter {
     NumberOrNull("end", interval.end);
   }
 
-  // The text's index in the table.
-  std::uint64_t Intern(const std::string& text) {
-    if (const auto known = places_.find(text); known != places_.end()) return known->second;
-    const std::uint64_t place = texts_.size();
-    places_.emplace(texts_.emplace_back(text), place);
-    return place;
+  // The text's index in the table. The text must outlive this writer.
+  std::uint64_t Intern(std::string_view text) {
+    // A large table would cost a cache miss for each text. Most are unique by then, and deflating finds the repeats.
+    constexpr std::size_t kMostRemembered = 20'000;
+    if (places_.size() >= kMostRemembered) places_ = {};
+    const auto [place, is_new] = places_.TryEmplace(core::FingerprintOf(text), texts_.size());
+    if (is_new) texts_.push_back(text);
+    return *place;
   }
 
   const PicturedRun& run_;
   const Timeline& timeline_;
-  std::deque<std::string> texts_;
-  std::unordered_map<std::string_view, std::uint64_t> places_;  // in texts_
+  std::vector<std::string_view> texts_;
+  std::deque<std::string> joined_;              // the texts of events with several lines
+  core::FingerprintMap<std::uint64_t> places_;  // in texts_
 };
 
 std::string DataOf(const Picture& picture) {
@@ -274,7 +288,7 @@ std::string PageOf(const Picture& picture) {
     style += PageFile("pipeline.css");
   }
   for (const char* name : {"run.js", "scale.js", "pen.js", "pixels.js", "lanes.js", "clients.js", "diagram.js",
-                           "panels.js", "viewer.js", "controls.js"}) {
+                           "panels.js", "waterfall.js", "viewer.js", "controls.js"}) {
     script += "\n" + PageFile(name);
   }
   return absl::StrReplaceAll(PageFile("page.html"),

@@ -9,6 +9,8 @@
 #include "scenarios/format/text.h"
 #include "tools/binding/registries.h"
 #include "tools/experiments/confirmation.h"
+#include "tools/experiments/names.h"
+#include "tools/explaining/fact_phrases.h"
 #include "tools/explaining/story.h"
 #include "tools/explaining/twin.h"
 #include "tools/pictures/pipeline.h"
@@ -25,11 +27,20 @@ using sim::Timeline;
 constexpr std::uint64_t kMostEventsWithFields = 50'000;
 constexpr std::uint64_t kMostEventsWithTwin = 50'000;
 
+constexpr std::size_t kLongestText = 400;
+
+bool IsDisplayable(std::string_view text) {
+  return text.size() <= kLongestText && std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; });
+}
+
 void MakeDisplayable(Timeline& timeline) {
   for (Timeline::Event& event : timeline.events) {
+    event.lines.resize(event.entries.size());
     for (std::size_t i = 0; i < event.entries.size(); ++i) {
       sim::Entry& entry = event.entries[i];
-      event.lines[i] = Displayable(sim::WordsOf(entry));
+      event.lines[i] = sim::WordsOf(entry);
+      if (IsDisplayable(event.lines[i])) continue;
+      event.lines[i] = Displayable(std::move(event.lines[i]));
       entry.content = Displayable(std::move(entry.content));
     }
   }
@@ -134,8 +145,8 @@ absl::StatusOr<sim::Report> Rehearse(const Experiment& experiment, const RunRequ
 }
 
 sim::TimelineOptions TimelineOptionsFor(const sim::Report& report, const PictureOptions& options) {
-  if (!options.fields) return {UINT64_MAX};
-  return {report.events - std::min(report.events, kMostEventsWithFields)};
+  const std::uint64_t from = report.events - std::min(report.events, kMostEventsWithFields);
+  return {.fields_from_event = options.fields ? from : UINT64_MAX, .lines = false};
 }
 
 PicturedRun Pictured(const sim::Report& rehearsed, sim::Report& recorded, const consistency::History& history) {
@@ -145,6 +156,7 @@ PicturedRun Pictured(const sim::Report& rehearsed, sim::Report& recorded, const 
   run.outcome = rehearsed.outcome;
   run.digest = core::ToHex(rehearsed.digest);
   run.end = recorded.simulated;
+  run.node_names = rehearsed.node_names;
   run.timeline = std::move(*recorded.timeline);
   MakeDisplayable(run.timeline);
   run.request_texts = TextsOfRequests(run.timeline, history);
@@ -159,9 +171,11 @@ absl::StatusOr<PicturedRun> DepictHolding(Experiment experiment, RunRequest requ
   RecordedHistory recorded;
   request.record = true;
   request.history = HasHistory(experiment) ? &recorded : nullptr;
+  const auto tell = experiment.protocol->ways.tell;
+  request.extras.seeks_causes = false;
+  if (tell == nullptr) request.extras.fact_words = &PhraseFact;
   absl::StatusOr<sim::Report> report = Run(experiment, request);
   if (!report.ok()) return report.status();
-  const auto tell = experiment.protocol->ways.tell;
   const auto story = tell != nullptr ? std::make_shared<story::Story>(tell(*report, {}, std::nullopt)) : nullptr;
   PicturedRun run = Pictured(rehearsed, *report, recorded.history);
   if (story) Retell(story, run);
@@ -174,48 +188,62 @@ std::uint64_t OddsRunsFor(const Efforts& efforts, const sim::Report& report, con
   return options.odds.value_or(efforts.spare_runs && report.violation->event <= options.odds_up_to_events ? kRuns : 0);
 }
 
-absl::StatusOr<PicturedRun> DepictViolated(const Experiment& experiment, const sim::Report& rehearsed,
-                                           const PictureOptions& options) {
+absl::StatusOr<PicturedRun> DepictExplained(const Experiment& experiment, const sim::Report& rehearsed,
+                                            const PictureOptions& options) {
   constexpr std::uint64_t kSmallCause = 60;  // events: the odds are counted after each of them
-  ExplainHow how{OddsRunsFor(experiment.protocol->efforts, rehearsed, options), options.jobs, options.stop};
-  how.progress = options.progress;
-  how.max_events = rehearsed.events + 1;
-  how.timeline = TimelineOptionsFor(rehearsed, options);
-  if (rehearsed.violation->event <= kSmallCause) how.even_steps = kSmallCause;
+  ExplainHow how{.runs = rehearsed.violation ? OddsRunsFor(experiment.protocol->efforts, rehearsed, options) : 0,
+                 .jobs = options.jobs,
+                 .stop = options.stop,
+                 .timeline = TimelineOptionsFor(rehearsed, options),
+                 .progress = options.progress,
+                 .max_events = rehearsed.events + 1,
+                 .question = options.question,
+                 .any_run = true,
+                 .steps = false,
+                 .in_words = true};
+  if (rehearsed.violation && rehearsed.violation->event <= kSmallCause) how.even_steps = kSmallCause;
   absl::StatusOr<Explanation> told = Explain(experiment, rehearsed.seed, how);
   if (!told.ok()) return told.status();
   PicturedRun run = Pictured(rehearsed, told->report, told->history);
   run.digest = core::ToHex(told->report.digest);
+  run.story = told->story;
+  run.opens_at_story = true;
+  for (const story::Line* line : run.story->Choose(run.story->most_explained)) run.steps.push_back(line->event);
   run.violation = told->report.violation;
-  run.violation->explanation = scenarios::Printable(run.violation->explanation);
-  run.rule_summary = scenarios::Printable(SummaryOfRule(run.violation->monitor));
+  if (run.violation) {
+    run.violation->explanation = scenarios::Printable(run.violation->explanation);
+    run.rule_summary = scenarios::Printable(SummaryOfRule(run.violation->monitor));
+    run.steps.insert(std::ranges::upper_bound(run.steps, run.violation->event), run.violation->event);
+    if (const auto shown = CounterexampleOf(*told)) run.proof = ProofOf(*shown, told->history, run.timeline);
+  }
+  run.steps.erase(std::unique(run.steps.begin(), run.steps.end()), run.steps.end());
   run.past = std::move(told->past_events);
-  for (const Step& step : told->steps) run.steps.push_back(step.event);
-  if (const auto shown = CounterexampleOf(*told)) run.proof = ProofOf(*shown, told->history, run.timeline);
   run.odds_runs = told->runs;
   run.odds = std::move(told->odds);
-  if (told->story) Retell(told->story, run);
+  if (run.story->is_whole) Retell(run.story, run);
   return run;
 }
 
 absl::StatusOr<PicturedRun> DepictRun(const Experiment& experiment, const sim::Report& rehearsed,
                                       const PictureOptions& options) {
   if (options.progress) options.progress("  recording " + Count(rehearsed.events, "event"));
+  const bool has_story = rehearsed.violation || options.story || !options.question.empty();
   absl::StatusOr<PicturedRun> run =
-      rehearsed.violation ? DepictViolated(experiment, rehearsed, options)
-                          : DepictHolding(experiment,
-                                          {.seed = rehearsed.seed,
-                                           .stop = options.stop,
-                                           .extras = {.timeline = TimelineOptionsFor(rehearsed, options)}},
-                                          rehearsed);
+      has_story ? DepictExplained(experiment, rehearsed, options)
+                : DepictHolding(experiment,
+                                {.seed = rehearsed.seed,
+                                 .stop = options.stop,
+                                 .extras = {.timeline = TimelineOptionsFor(rehearsed, options)}},
+                                rehearsed);
   if (absl::Status stopped = CheckNotStopped(options); !stopped.ok()) return stopped;
   if (!run.ok() || run->digest == core::ToHex(rehearsed.digest)) return run;
   return TwoDigestsError(rehearsed.seed);
 }
 
-// A timeline has about ten lines for each span. It may be larger if it explains a violation.
-bool FitsTimeline(const sim::Report& report) {
-  return report.events <= kMostPicturedEvents && report.spans->emitted <= (report.violation ? 500'000U : 100'000U);
+// A timeline grows with the spans too. It may be larger if it explains a violation, or answers a question.
+bool FitsTimeline(const sim::Report& report, const PictureOptions& options) {
+  if (report.events > kMostPicturedEvents) return false;
+  return !options.question.empty() || report.spans->emitted <= (report.violation ? 500'000U : 100'000U);
 }
 
 absl::StatusOr<PicturedRun> DepictBeginning(Experiment experiment, const sim::Report& rehearsed,
@@ -223,9 +251,10 @@ absl::StatusOr<PicturedRun> DepictBeginning(Experiment experiment, const sim::Re
   constexpr std::uint64_t kSpans = 10'000, kEvents = 20'000;
   experiment.scenario.plan.max_events =
       std::min(rehearsed.events / (rehearsed.spans->emitted / kSpans + 1) + 1, kEvents);
-  return DepictHolding(std::move(experiment),
-                       {.seed = rehearsed.seed, .stop = options.stop, .extras = {.timeline = sim::TimelineOptions{}}},
-                       rehearsed);
+  return DepictHolding(
+      std::move(experiment),
+      {.seed = rehearsed.seed, .stop = options.stop, .extras = {.timeline = sim::TimelineOptions{.lines = false}}},
+      rehearsed);
 }
 
 // --- several runs ----------------------------------------------------------------------
@@ -248,7 +277,7 @@ absl::StatusOr<PicturedRun> DepictTwin(Twin twin, const sim::Report& violated, c
   twin.experiment.scenario.plan.max_events = violated.events + violated.events / 8 + kMoreEvents;
   request.extras.timeline = TimelineOptionsFor(violated, options);
   absl::StatusOr<PicturedRun> run = DepictHolding(twin.experiment, request, *whole);
-  if (run.ok()) run->name = "twin, " + Displayable(twin.difference);
+  if (run.ok()) run->name = "twin, " + Displayable(WithNodeNames(twin.difference, run->node_names));
   return run;
 }
 
@@ -266,7 +295,6 @@ absl::Status AddTwin(const Experiment& experiment, const sim::Report& violated, 
   absl::StatusOr<PicturedRun> run = DepictTwin(*std::move(twin), violated, options);
   if (!run.ok()) return run.status();
   run->parting = PartingOf(picture.runs.front().timeline, run->timeline);
-  run->node_names = picture.runs.front().node_names;
   picture.runs.push_back(*std::move(run));
   picture.twin = true;
   return CheckNotStopped(options);
@@ -275,10 +303,9 @@ absl::Status AddTwin(const Experiment& experiment, const sim::Report& violated, 
 }  // namespace
 
 std::string Displayable(std::string text) {
-  constexpr std::size_t kLongest = 400;
-  if (text.size() <= kLongest && std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; })) return text;
-  if (text.size() <= kLongest) return scenarios::Printable(text);
-  std::size_t end = kLongest;
+  if (IsDisplayable(text)) return text;
+  if (text.size() <= kLongestText) return scenarios::Printable(text);
+  std::size_t end = kLongestText;
   while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80U) --end;  // inside a character
   return scenarios::Printable(text.substr(0, end)) + "…";
 }
@@ -315,13 +342,12 @@ absl::StatusOr<Picture> Depict(const Experiment& experiment, std::uint64_t seed,
   const absl::StatusOr<sim::Report> report =
       Rehearse(*drawn, {.seed = seed, .stop = options.stop}, picture.pipeline.get(), options);
   if (!report.ok()) return report.status();
-  const bool fits = !picture.pipeline || FitsTimeline(*report);
+  const bool fits = !picture.pipeline || FitsTimeline(*report, options);
   absl::StatusOr<PicturedRun> run =
       fits ? DepictRun(*drawn, *report, options) : DepictBeginning(*drawn, *report, options);
   if (!run.ok()) return run.status();
-  if (has_tiers) {
-    for (const PipelinePicture::Node& node : LayOutPipeline(*drawn).nodes) run->node_names.push_back(node.name);
-  }
+  if (!fits && !options.question.empty())
+    picture.notes.emplace_back("The run is too large for the story of a span or a trace; `explain` tells it.");
   if (!fits) {
     picture.notes.push_back("The run is large, so Events shows only its first " + Seconds(run->end) +
                             ". Pipeline covers the whole run.");

@@ -45,16 +45,18 @@ struct PicturedRun {
   std::optional<sim::Violation> violation;
   std::string rule_summary;
   std::vector<std::uint64_t> past;   // the causal past of the violation, sorted
-  std::vector<std::uint64_t> steps;  // the events that `explain` shows
+  std::vector<std::uint64_t> steps;  // the events of the story
   std::optional<Proof> proof;
   std::uint64_t odds_runs = 0;
   std::vector<Odds> odds;
 
   std::optional<std::uint64_t> parting;   // the first event in which it differs from the picture's first run
-  std::vector<std::string> node_names{};  // with tiers: "gateway/0", which the page shows for "n5"
+  std::vector<std::string> node_names{};  // as in sim::Report; the page shows "gateway/0" for "n5"
 
-  // Only of programs. Their timeline leaves events out, so `numbers` has the run's own number for each that remains.
+  // A run of protocols has a story only if it violates an invariant, or if PictureOptions ask for one.
   std::shared_ptr<const story::Story> story{};
+  bool opens_at_story = false;
+  // Only of programs. Their timeline leaves events out, so this has the run's own number for each that remains.
   std::vector<std::uint64_t> numbers{};
   std::uint64_t NumberOf(std::uint64_t event) const { return numbers.empty() ? event : numbers[event]; }
 
@@ -90,6 +92,8 @@ struct PictureOptions {
   std::function<void(const std::string&)> progress{};  // as ExplainHow::progress
   // With tiers: fill Picture::pipeline. The timeline of a large run then has only its first events.
   bool pipeline = false;
+  bool story = false;   // also of a run that holds
+  Question question{};  // about a span or a trace, which is then the story's subject
 };
 
 inline constexpr std::uint64_t kMostPicturedEvents = 2'000'000;

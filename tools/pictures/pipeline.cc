@@ -1,10 +1,12 @@
 #include "tools/pictures/pipeline.h"
 
-#include <set>
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "protocols/collector/tiers/topology.h"
+#include "tools/experiments/names.h"
+#include "tools/explaining/fact_phrases.h"
 #include "tools/pictures/pipeline_recorder.h"
 #include "tools/views/report_text.h"
 
@@ -25,29 +27,44 @@ std::vector<std::string> ComponentsOfTier(const collector::tiers::Tier& tier) {
 }
 
 // In the order of their numbers: the backend, the tiers, the applications.
-std::vector<PipelinePicture::Node> NodesOfPipeline(const collector::Traffic& traffic) {
-  const collector::tiers::Topology& topology = *traffic.tiers.topology;
+std::vector<PipelinePicture::Node> NodesOfPipeline(const Experiment& experiment) {
+  const collector::tiers::Topology& topology = *experiment.traffic->tiers.topology;
+  std::vector<std::size_t> stages(topology.backend.count, topology.tiers.size() + 1);
+  for (std::size_t tier = 0; tier < topology.tiers.size(); ++tier)
+    stages.insert(stages.end(), topology.tiers[tier].nodes.count, tier + 1);
   std::vector<PipelinePicture::Node> nodes;
-  std::set<std::string> taken;
-  const auto add = [&](std::string name, std::size_t stage) {
-    name = Displayable(std::move(name));
-    if (!taken.insert(name).second) absl::StrAppend(&name, " (n", nodes.size(), ")");
-    nodes.push_back({name, stage});
-  };
-  for (std::uint32_t i = 0; i < topology.backend.count; ++i)
-    add(topology.backend.count == 1 ? "backend" : absl::StrCat("backend/", i), topology.tiers.size() + 1);
-  for (std::size_t tier = 0; tier < topology.tiers.size(); ++tier) {
-    for (std::uint32_t i = 0; i < topology.tiers[tier].nodes.count; ++i)
-      add(absl::StrCat(topology.tiers[tier].name, "/", i), tier + 1);
-  }
-  const collector::Assignment assignment = collector::Assign(traffic);
-  for (std::uint32_t i = 0; i < assignment.replaying; ++i) {
-    const std::string service(traffic.recorded[assignment.recorded[i].front()].batch.service());
-    add(service.empty() ? "unknown_service" : service, 0);
-  }
-  for (std::uint32_t i = assignment.replaying; i < assignment.applications(); ++i)
-    add(absl::StrCat("service-", i - assignment.replaying), 0);
+  for (std::string& name : NodeNamesOf(experiment))
+    nodes.push_back({std::move(name), nodes.size() < stages.size() ? stages[nodes.size()] : 0});
   return nodes;
+}
+
+Waterfall::Span WaterfallRowOf(const PipelinePicture::FollowedSpan& span, const SpanLabel& label,
+                               const std::string& stage) {
+  using Fate = PipelinePicture::Fate;
+  Waterfall::Span row = RowOfSpan(label, span.parent);
+  if (label.start == 0) {
+    row.start = span.start;
+    row.length = span.length;
+  }
+  const Fate fate = span.ending.fate;
+  row.is_missing = fate == Fate::kLost;
+  row.fate = fate == Fate::kLost       ? absl::StrCat("lost at ", stage, std::string(PhraseOf(span.ending.reason).rest))
+             : fate == Fate::kInFlight ? "waits at " + stage
+             : fate == Fate::kStored   ? "stored"
+                                       : "sampled out";
+  return row;
+}
+
+void DrawWaterfalls(const Experiment& experiment, PipelinePicture& picture) {
+  for (auto& [id, trace] : picture.traces) {
+    const SpanLabels labels(experiment, id);
+    trace.waterfalls.resize(picture.destinations.size(), {core::Text(id), {}});
+    for (const PipelinePicture::FollowedSpan& span : trace.spans) {
+      trace.waterfalls[span.ending.destination].spans.push_back(
+          WaterfallRowOf(span, labels.Of(span.application, span.id), picture.stages[span.ending.stage].name));
+    }
+    std::ranges::for_each(trace.waterfalls, Arrange);
+  }
 }
 
 }  // namespace
@@ -55,7 +72,7 @@ std::vector<PipelinePicture::Node> NodesOfPipeline(const collector::Traffic& tra
 PipelinePicture LayOutPipeline(const Experiment& experiment) {
   const std::vector<collector::tiers::Tier>& tiers = experiment.traffic->tiers.topology->tiers;
   PipelinePicture picture;
-  picture.nodes = NodesOfPipeline(*experiment.traffic);
+  picture.nodes = NodesOfPipeline(experiment);
   picture.application_queue_size = experiment.traffic->exporter.max_queue;
   picture.stages.push_back({"applications"});
   picture.destinations.push_back({facts::kBackend, {0}});
@@ -92,6 +109,7 @@ absl::StatusOr<PipelinePicture> DepictPipeline(const Experiment& experiment, std
   if (!followed.ok()) return followed;
   if (followed->report.digest != picture->report.digest) return TwoDigestsError(seed);
   picture->traces = std::move(followed->traces);
+  DrawWaterfalls(experiment, *picture);
   return picture;
 }
 

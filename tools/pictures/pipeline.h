@@ -12,6 +12,7 @@
 
 #include "absl/status/statusor.h"
 #include "protocols/core/facts/tier_facts.h"
+#include "tools/explaining/waterfall.h"
 #include "tools/pictures/picture.h"
 #include "tools/pictures/time_series.h"
 
@@ -68,6 +69,9 @@ struct PipelinePicture {
     Ending ending{};
     std::vector<Hop> hops{};
     std::uint64_t hops_left_out = 0;  // before the last one
+    std::uint64_t parent = 0;
+    core::NodeId application{};
+    core::Duration start{}, length{};  // of a generated span: its timestamp, and how long it ran in true time
   };
   struct Decision {
     core::Duration time{};
@@ -77,6 +81,7 @@ struct PipelinePicture {
   struct FollowedTrace {
     std::vector<FollowedSpan> spans;
     std::vector<Decision> decisions;
+    std::vector<Waterfall> waterfalls{};  // by destination
   };
 
   std::vector<Stage> stages;  // in the order of the spans' way

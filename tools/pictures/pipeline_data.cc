@@ -9,6 +9,7 @@
 #include "tools/pictures/data_writer.h"
 #include "tools/views/report_text.h"
 #include "tools/views/tier_report.h"
+#include "tools/views/waterfall_text.h"
 
 namespace tools {
 namespace {
@@ -95,7 +96,9 @@ class PipelineDataWriter : DataWriter {
     Objects("endings", endings);
     Objects("spans", shown);
     Objects("decisions", entry.second.decisions);
+    Objects("waterfalls", entry.second.waterfalls);
   }
+  void Write(const Waterfall& waterfall) { WriteWaterfall(waterfall, out_); }
   void Write(const std::pair<const PipelinePicture::Ending, std::size_t>& entry) {
     Write(entry.first);
     Number("count", entry.second);

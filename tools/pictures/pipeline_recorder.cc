@@ -2,12 +2,13 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <optional>
 #include <utility>
 
 #include "absl/container/inlined_vector.h"
-#include "invariants/invariant.h"
 #include "protocols/core/fingerprint_map.h"
+#include "tools/binding/observer.h"
 
 namespace tools {
 namespace {
@@ -22,7 +23,7 @@ class PipelineRecorder {
         processes_(picture.nodes.size()) {}
 
   template <class F>
-  void Note(core::NodeId node, const F& fact, core::TrueTime now) {
+  void On(core::NodeId node, const F& fact, core::TrueTime now) {
     node_ = core::Number(node);
     const auto second = std::chrono::floor<std::chrono::seconds>(now.time_since_epoch());
     if (second > now_ && options_.reached) options_.reached(second);
@@ -78,6 +79,9 @@ class PipelineRecorder {
 
   // --- spans ---
 
+  void On(const facts::ChildStarted& f) {
+    if (picture_.traces.contains(f.trace)) starts_[f.span] = {f.start.time_since_epoch(), now_};
+  }
   void On(const facts::SpanEmitted& f) {
     if (follows() && !picture_.traces.contains(f.trace)) return;
     if (--until_sweep_ == 0) Sweep();
@@ -88,7 +92,13 @@ class PipelineRecorder {
       if (!follows()) continue;
       auto& followed = picture_.traces[f.trace].spans;
       span->place = static_cast<std::uint32_t>(followed.size());
-      followed.push_back({f.span, f.parent == 0});
+      const auto [stamp, began] = starts_.try_emplace(f.span, core::Duration{}, now_).first->second;
+      followed.push_back({.id = f.span,
+                          .root = f.parent == 0,
+                          .parent = f.parent,
+                          .application = core::NodeId{node_},
+                          .start = stamp,
+                          .length = now_ - began});
     }
     Take(f.content, kAll, Action::kEmitted);
   }
@@ -304,20 +314,10 @@ class PipelineRecorder {
   std::vector<core::FingerprintMap<Span>> spans_;  // by destination
   core::FingerprintMap<FirstDecision> decisions_, older_decisions_;
   std::vector<Process> processes_;
+  std::map<std::uint64_t, std::pair<core::Duration, core::Duration>> starts_;  // of followed spans: stamped and true
   core::Duration last_change_{};
   std::uint32_t node_ = 0;  // of the current fact
   core::Duration now_{};
-};
-
-struct ToPipelineRecorder {
-  PipelineRecorder* recorder;
-
-  template <class F>
-  invariants::Ruling On(core::NodeId node, const F& fact, core::TrueTime now) {
-    recorder->Note(node, fact, now);
-    return invariants::Ruling::Noted();
-  }
-  core::Fingerprint fingerprint() const { return {}; }
 };
 
 }  // namespace
@@ -325,10 +325,11 @@ struct ToPipelineRecorder {
 absl::StatusOr<PipelinePicture> RecordPipeline(const Experiment& experiment, RunRequest request, PipelinePicture layout,
                                                const PipelineRecorderOptions& options) {
   PipelineRecorder recorder(layout, options);
-  invariants::internal::MonitorOf<ToPipelineRecorder, facts::SpanEmitted, facts::SpanAccepted, facts::SpanConfirmed,
-                                  facts::SpanForwarded, facts::SpanDropped, facts::SpanDiscarded, facts::SpanFiled,
-                                  facts::ReportMerged, facts::SpanStored, facts::TraceDecided, facts::ExporterLevel,
-                                  facts::CollectorLevel, facts::Crashed, facts::Restarted, facts::CollectorStarted>
+  Observer<PipelineRecorder,
+           std::variant<facts::ChildStarted, facts::SpanEmitted, facts::SpanAccepted, facts::SpanConfirmed,
+                        facts::SpanForwarded, facts::SpanDropped, facts::SpanDiscarded, facts::SpanFiled,
+                        facts::ReportMerged, facts::SpanStored, facts::TraceDecided, facts::ExporterLevel,
+                        facts::CollectorLevel, facts::Crashed, facts::Restarted, facts::CollectorStarted>>
       observer({&recorder});
   request.keep_going = true;
   request.span_observer = &observer;

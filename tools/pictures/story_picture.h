@@ -1,4 +1,4 @@
-// The pictures of a run of programs, which all follow PicturedRun::story.
+// The pictures that follow PicturedRun::story.
 #pragma once
 
 #include <cstddef>
@@ -8,11 +8,12 @@
 
 namespace tools {
 
-// Rewrites the timeline in the story's words, and drops the events of which the story says nothing.
+// For programs. Rewrites the timeline in the story's words, and drops the events of which the story says nothing.
 void Retell(std::shared_ptr<const story::Story> told, PicturedRun& run);
 
 inline constexpr std::size_t kDrawnLines = 16;
-std::string StorySvg(const PicturedRun& run, std::size_t most_lines);
+// Of the first run.
+std::string StorySvg(const Picture& picture, std::size_t most_lines);
 std::string StoryMermaid(const PicturedRun& run, std::size_t most_lines);
 
 }  // namespace tools

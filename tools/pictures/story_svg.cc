@@ -5,10 +5,12 @@
 #include <map>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/substitute.h"
 #include "tools/explaining/story.h"
 #include "tools/pictures/story_picture.h"
 #include "tools/support/number_text.h"
+#include "tools/views/columns.h"
 #include "tools/views/story_text.h"
 #include "tools/views/xml.h"
 
@@ -29,9 +31,9 @@ path{fill:none;stroke:currentColor;stroke-width:1.6;stroke-linejoin:round}
 </style>
 )";
 
-// At most three rows, broken at spaces where possible.
+// At most four rows, broken at spaces where possible.
 std::vector<std::string> WrappedRows(std::string text, std::size_t width) {
-  constexpr std::size_t kMostRows = 3;
+  constexpr std::size_t kMostRows = 4;
   std::vector<std::string> rows;
   while (!text.empty() && rows.size() < kMostRows) {
     std::string row = Fitted(text, width);
@@ -53,20 +55,24 @@ std::string WithShortPath(const std::string& text, const std::string& path) {
 
 class StoryDrawing {
  public:
-  StoryDrawing(const PicturedRun& run, std::size_t most_lines)
-      : run_(run), story_(*run.story), lines_(story_.Choose(most_lines)) {
+  StoryDrawing(const Picture& picture, std::size_t most_lines)
+      : settings_(picture.settings),
+        run_(picture.runs.front()),
+        story_(*run_.story),
+        lines_(story_.Choose(most_lines)) {
     int letters = kFewestLetters;
     for (const Line* line : lines_) {
       letters =
           std::clamp(static_cast<int>(WithShortPath(story_.Caption(*line), line->file).size()), letters, kLetters);
       for (const story::Lane lane : line->lanes) x_[lane] = 0;
       if (line->peer) x_[*line->peer] = 0;
-      if (line->proves && line->kind == Kind::kResult) last_result_ = line;
+      if (line->proves && line->kind != Kind::kRequest) last_result_ = line;
     }
-    const int gap = x_.size() <= 3 ? 64 : 40;
+    const int gap = x_.size() <= 3 ? 64 : x_.size() <= 12 ? 40 : 22;
+    for (const auto& [lane, unused] : x_) longest_name_ = std::max(longest_name_, WidthOf(LaneName(lane)));
+    slants_ = longest_name_ > gap - 4;
     int x = kFirstLane - gap;
-    for (auto lane = x_.lower_bound(story_.nodes); lane != x_.end(); ++lane) lane->second = x += gap;
-    for (auto lane = x_.begin(); lane != x_.lower_bound(story_.nodes); ++lane) lane->second = x += gap;
+    for (const story::Lane lane : LanesInOrder()) x_[lane] = x += gap;
     text_x_ = x + 40;
     width_ = text_x_ + letters * kLetter + kMargin;
   }
@@ -77,6 +83,10 @@ class StoryDrawing {
     for (const Line* line : lines_) DrawRow(*line);
     for (const auto& [lane, x] : x_) DrawLane(lane, top);
     for (const Line* line : lines_) DrawLinkToLoss(*line);
+    if (!story_.is_whole && run_.violation && !settings_.empty() && settings_.size() <= story::kFewSettings) {
+      Paragraph(kMargin, "small", "settings: " + absl::StrJoin(settings_, " · "), 8);
+      y_ -= 8;
+    }
     Text(kMargin, y_ += 8, "muted small", Footer());
     return absl::Substitute(
                R"(<svg xmlns="http://www.w3.org/2000/svg" class="faultline" width="$0" height="$1" viewBox="0 0 $0 $1" role="img">)"
@@ -92,6 +102,22 @@ class StoryDrawing {
   static constexpr int kMargin = 20, kFirstLane = 112, kRow = 26, kWrappedRow = 17, kLetter = 8;  // pixels
   static constexpr int kFewestLetters = 60, kLetters = 76;                                        // of a row
 
+  // Clients, then applications and tiers in the order of a span's way, then the cluster.
+  [[nodiscard]] std::vector<story::Lane> LanesInOrder() const {
+    std::vector<story::Lane> lanes;
+    const auto add = [&](story::Lane lane) {
+      if (std::ranges::count(lanes, lane) == 0) lanes.push_back(lane);
+    };
+    for (auto lane = x_.lower_bound(story_.nodes); lane != x_.end(); ++lane) add(lane->first);
+    for (const Line* line : lines_) {
+      const story::Lane lane = line->lanes.empty() ? story_.nodes : line->lanes.front();
+      const bool has_name = lane < story_.names.size() && !story_.names[lane].empty();
+      if (has_name && (line->kind == Kind::kSpan || line->kind == Kind::kMessage)) add(lane);
+    }
+    for (const auto& [lane, x] : x_) add(lane);
+    return lanes;
+  }
+
   void DrawHeading() {
     const std::string badge = run_.violation ? run_.violation->monitor : "no violation";
     const std::string sentence = run_.violation ? story_.violation : run_.result;
@@ -100,10 +126,25 @@ class StoryDrawing {
                               run_.violation ? "bad" : "muted", kMargin, y_ - 12, badge_width);
     Text(kMargin + badge_width / 2, y_, "paper strong", badge, "middle");
     Paragraph(x, "strong", sentence);
-    y_ += kRow;
-    for (const auto& [lane, lane_x] : x_) Text(lane_x, y_, "strong", story_.NameOf(lane), "middle");
+    if (!story_.subject.empty() && !story_.details.span)
+      Paragraph(kMargin, "muted", story_.subject, kRow - kWrappedRow);
+    y_ += slants_ ? longest_name_ * 3 / 4 + 8 : kRow;
+    for (const auto& [lane, lane_x] : x_) {
+      if (slants_) absl::SubstituteAndAppend(&marks_, R"svg(<g transform="rotate(-45 $0 $1)">)svg", lane_x, y_);
+      Text(lane_x, y_, "strong", LaneName(lane), slants_ ? "start" : "middle");
+      if (slants_) marks_ += "</g>\n";
+    }
     y_ += kRow;
   }
+
+  // The end of a name tells the nodes of a tier apart.
+  [[nodiscard]] std::string LaneName(story::Lane lane) const {
+    constexpr std::size_t kLongest = 20, kEnd = 3;
+    const std::string name = story_.NameOf(lane);
+    if (name.size() <= kLongest) return name;
+    return Fitted(name, kLongest - kEnd - 1) + "…" + name.substr(Fitted(name, name.size() - kEnd).size());
+  }
+  static int WidthOf(const std::string& text) { return static_cast<int>(TextWidth(text)) * kLetter; }
 
   void DrawRow(const Line& line) {
     const int y = y_of_[&line] = y_;
@@ -112,7 +153,7 @@ class StoryDrawing {
     Paragraph(text_x_, look, WithShortPath(story_.Caption(line), line.file));
     Paragraph(text_x_, "muted small", line.remark);
     y_ += kRow - kWrappedRow;
-    if (line.kind == Kind::kFault || line.kind == Kind::kStop || line.kind == Kind::kLoss) {
+    if (line.kind == Kind::kFault || line.kind == Kind::kStop || story::IsLoss(line)) {
       absl::SubstituteAndAppend(&behind_, R"(<rect class="band" x="1" y="$0" width="$1" height="$2"/>)", y - kRow / 2,
                                 width_ - 2, y_ - y);
     }
@@ -120,16 +161,19 @@ class StoryDrawing {
   }
 
   [[nodiscard]] std::string LookOf(const Line& line) const {
-    if (&line == last_result_ || line.kind == Kind::kLoss) return "bad strong";
+    if (&line == last_result_ || story::IsLoss(line)) return "bad strong";
     if (line.kind == Kind::kStop) return line.failed ? "bad strong" : "fault strong";
     if (line.kind == Kind::kFault) return "fault strong";
     if (line.proves) return line.kind == Kind::kResult && !line.failed ? "good strong" : "strong";
-    if (line.kind == Kind::kLog || line.kind == Kind::kData || line.kind == Kind::kConnection) return "muted";
+    for (const Kind kind : {Kind::kLog, Kind::kData, Kind::kConnection, Kind::kMessage}) {
+      if (line.kind == kind) return "muted";
+    }
     return line.kind == Kind::kRole ? "leader" : "";
   }
 
   void DrawMark(const Line& line, int x, int y, const std::string& look) {
-    if (line.peer && line.kind == Kind::kResult) return DrawArrow(x_[*line.peer], x, y, look);
+    if (line.peer && (line.kind == Kind::kResult || line.kind == Kind::kMessage))
+      return DrawArrow(x_[*line.peer], x, y, look);
     if (line.peer) return DrawArrow(x, x_[*line.peer], y, line.failed ? look + " dashed" : look);
     if (line.kind == Kind::kStop) return Path(marks_, look + " cross", x - 6, y - 6, "l12 12m0-12l-12 12");
     if (line.file.empty()) {
@@ -172,11 +216,16 @@ class StoryDrawing {
 
   [[nodiscard]] std::string Footer() const {
     const bool has_leader = behind_.find("leader") != std::string::npos;
-    return absl::StrCat(Fitted(ProgramsOfStory(story_), kFewestLetters), has_leader ? " · blue: leader · " : " · ",
-                        lines_.size(), " of ", Count(story_.told, "line"));
+    std::vector<std::string> parts;
+    if (story_.is_whole) parts.push_back(Fitted(ProgramsOfStory(story_), kFewestLetters));
+    if (has_leader) parts.emplace_back("blue: leader");
+    parts.push_back(story_.is_whole ? absl::StrCat(lines_.size(), " of ", Count(story_.told, "line"))
+                                    : "from a run of " + Count(run_.timeline.events.size() - 1, "event"));
+    return absl::StrJoin(parts, " · ");
   }
 
-  void Paragraph(int x, const std::string& look, const std::string& text) {
+  void Paragraph(int x, const std::string& look, const std::string& text, int space_above = 0) {
+    y_ += space_above;
     for (const std::string& row :
          WrappedRows(scenarios::Printable(text), std::max(width_ - kMargin - x, kLetter) / kLetter)) {
       Text(x, y_, look, row);
@@ -198,6 +247,7 @@ class StoryDrawing {
                               look, x, y, course);
   }
 
+  const std::vector<std::string>& settings_;
   const PicturedRun& run_;
   const story::Story& story_;
   std::vector<const Line*> lines_;
@@ -205,12 +255,16 @@ class StoryDrawing {
   std::map<story::Lane, int> x_;
   std::map<const Line*, int> y_of_;  // in the story's order
   int text_x_ = 0, width_ = 0, y_ = kMargin + 10;
-  std::string time_;  // of the previous row
+  int longest_name_ = 0;  // of the lanes
+  bool slants_ = false;   // those names would not fit side by side
+  std::string time_;      // of the previous row
   std::string behind_, marks_;
 };
 
 }  // namespace
 
-std::string StorySvg(const PicturedRun& run, std::size_t most_lines) { return StoryDrawing(run, most_lines).Draw(); }
+std::string StorySvg(const Picture& picture, std::size_t most_lines) {
+  return StoryDrawing(picture, most_lines).Draw();
+}
 
 }  // namespace tools

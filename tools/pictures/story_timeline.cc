@@ -124,8 +124,6 @@ void Retell(std::shared_ptr<const story::Story> told, PicturedRun& run) {
     AddEntry({.content = Displayable(story.Brief(line))}, event);
     if (line.kind == story::Kind::kSynced && event.kind == Kind::kOther) event.kind = Kind::kSync;
   }
-  if (run.violation && std::ranges::count(run.steps, run.violation->event) == 0)
-    run.steps.push_back(run.violation->event);
   JoinClientLanes(story, run.timeline);
   DropSilentEvents(run);
   if (!run.violation) return;

@@ -369,16 +369,22 @@ SeedFile WithNodes(SeedFile file, std::uint32_t nodes, bool others_take_part) {
 
 // --- descriptions ----------------------------------------------------------------
 
-std::string DescribeWindow(const Window& window) {
+enum class Times : std::uint8_t { kExact, kRounded };
+
+std::string DescribeWindow(const Window& window, Times times) {
   std::string text = window.kind();
   for (const std::uint32_t node : window.nodes()) text += " n" + std::to_string(node);
   if (!window.when().empty()) text += "  when " + window.when();
-  return text + "  " + window.begin() + ".." + window.end();
+  const absl::StatusOr<core::Duration> begin = core::ParseDuration(window.begin()),
+                                       end = core::ParseDuration(window.end());
+  return text + "  " +
+         (times == Times::kRounded && begin.ok() && end.ok() ? RoundedWindow(*begin, *end)
+                                                             : window.begin() + ".." + window.end());
 }
 
 // For programs, a kill and a power failure are different faults.
-std::string DescribeWindowOfPrograms(const Window& window) {
-  std::string text = DescribeWindow(window);
+std::string DescribeWindowOfPrograms(const Window& window, Times times) {
+  std::string text = DescribeWindow(window, times);
   for (const std::string& target : window.targets()) text += "  " + target;
   for (const Parameter& parameter : window.params()) text += "  " + parameter.key() + "=" + parameter.value();
   return Printable(text);
@@ -395,10 +401,11 @@ std::uint32_t FirstServerOf(const SeedFile& file) {
   return MembersOf(before);
 }
 
-std::string DescribeRequest(const faultline::scenarios::Request& request, std::uint32_t first_server) {
+std::string DescribeRequest(const faultline::scenarios::Request& request, std::uint32_t first_server, Times times) {
   std::string text = "c" + std::to_string(request.client()) + " asks n" + std::to_string(first_server + request.node());
   if (!request.operation().empty()) text += " to " + request.operation() + " k" + std::to_string(request.key());
-  return text + "  " + request.at();
+  const absl::StatusOr<core::Duration> at = core::ParseDuration(request.at());
+  return text + "  " + (times == Times::kRounded && at.ok() ? RoundedWindow(*at, *at) : request.at());
 }
 
 std::string DescribeVictim(const SeedFile& file, std::size_t place) {
@@ -418,6 +425,19 @@ void RemoveRange(List& list, std::size_t begin, std::size_t end) {
 }
 
 }  // namespace
+
+std::string RoundedWindow(core::Duration begin, core::Duration end) {
+  const auto text = [](std::chrono::microseconds time) {
+    constexpr std::int64_t kPerSecond = 1'000'000;
+    std::string fraction = std::to_string(kPerSecond + time.count() % kPerSecond).substr(1);
+    fraction.erase(fraction.find_last_not_of('0') + 1);
+    return std::to_string(time.count() / kPerSecond) + (fraction.empty() ? "" : ".") + fraction + "s";
+  };
+  using std::chrono::microseconds, std::chrono::milliseconds, std::chrono::round;
+  if (begin == end) return text(round<milliseconds>(begin));
+  if (end - begin < milliseconds(10)) return text(round<microseconds>(begin)) + ".." + text(round<microseconds>(end));
+  return text(round<milliseconds>(begin)) + ".." + text(round<milliseconds>(end));
+}
 
 std::size_t CountParts(const SeedFile& file, Part part) {
   switch (part) {
@@ -474,17 +494,19 @@ SeedFile WithoutSettingsIf(SeedFile file, absl::FunctionRef<bool()> drops) {
   return file;
 }
 
-std::string DescribePart(const SeedFile& file, Part part, std::size_t place) {
+namespace {
+
+std::string DescribePartWith(Times times, const SeedFile& file, Part part, std::size_t place) {
   const int at = static_cast<int>(place);
   switch (part) {
     case Part::kWindow:
-      return (HasPrograms(file.scenario()) ? DescribeWindowOfPrograms : DescribeWindow)(file.windows(at));
+      return (HasPrograms(file.scenario()) ? DescribeWindowOfPrograms : DescribeWindow)(file.windows(at), times);
     case Part::kVictim:
       return DescribeVictim(file, place);
     case Part::kClient:
       return "c" + std::to_string(ClientsOf(file)[place]);
     case Part::kRequest:
-      return DescribeRequest(file.requests().request(at), FirstServerOf(file));
+      return DescribeRequest(file.requests().request(at), FirstServerOf(file), times);
     case Part::kExport:
       return "export  " + file.input(at).at();
     case Part::kSetting: {
@@ -495,6 +517,16 @@ std::string DescribePart(const SeedFile& file, Part part, std::size_t place) {
     }
   }
   return "";
+}
+
+}  // namespace
+
+std::string DescribePart(const SeedFile& file, Part part, std::size_t place) {
+  return DescribePartWith(Times::kExact, file, part, place);
+}
+
+std::string DescribePartRounded(const SeedFile& file, Part part, std::size_t place) {
+  return DescribePartWith(Times::kRounded, file, part, place);
 }
 
 SeedFileSize SizeOf(const SeedFile& file) {

@@ -43,6 +43,10 @@ SeedFile WithoutParts(const SeedFile& file, Part part, std::size_t begin, std::s
 SeedFile WithoutSettingsIf(SeedFile file, absl::FunctionRef<bool()> drops);
 // "crash n2 1.2s..1.5s", "c0 asks n1 at 1.2s", "cluster.network.loss: 5%".
 std::string DescribePart(const SeedFile& file, Part part, std::size_t place);
+// The same for people, with the times of RoundedWindow.
+std::string DescribePartRounded(const SeedFile& file, Part part, std::size_t place);
+// "3.537s..3.635s", or "3.537s" for a moment. Only a very short window has microseconds.
+std::string RoundedWindow(core::Duration begin, core::Duration end);
 
 // How much there is in a seed file.
 struct SeedFileSize {

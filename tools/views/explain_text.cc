@@ -1,12 +1,15 @@
 #include "tools/views/explain_text.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <optional>
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "scenarios/format/text.h"
+#include "tools/experiments/names.h"
 #include "tools/explaining/folding.h"
 #include "tools/views/debug_text.h"
 #include "tools/views/json_fields.h"
@@ -14,6 +17,7 @@
 #include "tools/views/judgement_text.h"
 #include "tools/views/report_text.h"
 #include "tools/views/story_text.h"
+#include "tools/views/waterfall_text.h"
 
 namespace tools {
 namespace {
@@ -88,7 +92,7 @@ std::string StepText(const Step& step, const Explanation& explanation, bool whol
     if (folded.empty() || !IsFieldOfLayer(step.fields.at(i), folded))
       text += StepMargin() + "  " + Told(step.changes[i], whole) + "\n";
   }
-  return text;
+  return WithNodeNames(text, explanation.report.node_names);
 }
 
 // The last `most` steps that are not folded, and the earlier faults and requests that show the violation.
@@ -142,7 +146,8 @@ std::string WholePercent(std::uint64_t part, std::uint64_t whole) {
 std::string After(const Explanation& explanation, const Odds& odds) {
   if (odds.after_event == 0) return "from the beginning";
   return "after event " + Grouped(odds.after_event) + ", " +
-         Seconds(explanation.report.causes[odds.after_event - 1].time) + "  " + Readable(odds.what);
+         Seconds(explanation.report.causes[odds.after_event - 1].time) + "  " +
+         Readable(WithNodeNames(odds.what, explanation.report.node_names));
 }
 
 std::string OddsText(const Explanation& explanation) {
@@ -171,9 +176,13 @@ std::string BeliefsText(const Explanation& explanation, bool whole) {
   return text;
 }
 
-std::string ExplanationHeading(const sim::Report& report) {
-  return "explain       " + report.violation->monitor + " in " + report.scenario + ", seed " +
-         std::to_string(report.seed) + "\n              ";
+std::string ExplanationHeading(const Explanation& explanation) {
+  const sim::Report& report = explanation.report;
+  const std::string run = report.scenario + ", seed " + std::to_string(report.seed);
+  if (!explanation.question.empty()) return "explain       " + run + "\n";
+  if (report.violation) return "explain       " + report.violation->monitor + " in " + run + "\n";
+  return absl::StrCat("explain       ", run, ": nothing is violated in ", Seconds(report.simulated), " and ",
+                      Count(report.events, "event"), "\n");
 }
 
 std::string ExplainedViolation(const sim::Violation& violation, const Style& style) {
@@ -181,14 +190,102 @@ std::string ExplainedViolation(const sim::Violation& violation, const Style& sty
          Seconds(violation.time) + "\n  " + scenarios::Printable(violation.explanation) + "\n" + StackText(violation);
 }
 
-std::string ExplanationOfPrograms(const Explanation& explanation, const Style& style) {
+std::string ViolationIfAny(const Explanation& explanation, const Style& style) {
+  const std::optional<sim::Violation>& violation = explanation.report.violation;
+  const std::vector<std::uint64_t>& events = explanation.question.events;
+  return violation && (events.empty() || events.front() == violation->event) ? ExplainedViolation(*violation, style)
+                                                                             : "";
+}
+
+// Names the option that shows more.
+std::string BeyondTheStory(const Explanation& explanation) {
   const story::Story& story = *explanation.story;
-  std::string text = ExplanationHeading(explanation.report) + ProgramsOfStory(story) + "\n" +
-                     StoryText(story, story.most_explained, style) +
-                     ExplainedViolation(*explanation.report.violation, style);
-  const std::string left_out = LeftOutOfStory(story, story.most_explained);
-  if (!left_out.empty()) text += "left out      " + left_out + "; --verbose shows all\n";
-  return text + OddsText(explanation);
+  if (story.is_whole) {
+    const std::string left_out = LeftOutOfStory(story, story.most_explained);
+    return left_out.empty() ? "" : "left out      " + left_out + "; --verbose shows all\n";
+  }
+  if (explanation.question.is_about_spans()) return "";
+  if (explanation.report.violation || !explanation.question.empty())
+    return "more          --steps shows the last events with the nodes' fields, and --verbose the whole causal past\n";
+  if (!explanation.first_trace) return "more          --event N tells how an event came about\n";
+  return "more          --trace " + core::Text(*explanation.first_trace) + " follows the run's first trace\n";
+}
+
+constexpr std::array<const char*, 4> kOrderNames{"same", "before", "after", "concurrent"};
+
+std::string OrderText(const Explanation& explanation, bool verbose, const Style& style) {
+  using Kind = EventOrder::Kind;
+  constexpr std::size_t kLinksAtEachEnd = 10;
+  const EventOrder& order = *explanation.order;
+  const std::string a = Grouped(explanation.asked.front().event), b = Grouped(explanation.asked.back().event);
+  std::string text = ExplanationHeading(explanation) + "  event  time\n";
+  for (const Step& step : explanation.asked) text += StepText(step, explanation, verbose, style);
+  if (order.kind == Kind::kSame) return text + "same          both are event " + a + "\n";
+  if (order.kind == Kind::kConcurrent) {
+    return absl::StrCat(text, "concurrent    neither of the events ", a, " and ", b,
+                        " could influence the other: no chain of messages leads from one to the other\n");
+  }
+  absl::StrAppend(&text, order.kind == Kind::kBefore ? "before        " : "after         ", "event ", a, " happened ",
+                  kOrderNames[static_cast<std::size_t>(order.kind)], " event ", b,
+                  order.chain.empty() ? ", at the same node\n" : ", by this chain:\n");
+  for (std::size_t i = 0; i < order.chain.size(); ++i) {
+    if (!verbose && i == kLinksAtEachEnd && order.chain.size() > 2 * kLinksAtEachEnd + 1) {
+      i = order.chain.size() - kLinksAtEachEnd;
+      text += StepMargin() + Count(i - kLinksAtEachEnd, "more link") + "; --verbose shows all\n";
+    }
+    const auto& [step, sent] = order.chain[i];
+    const std::size_t own = step.event == 1 ? explanation.start_lines : 0;
+    const std::string line = own < step.lines.size() ? Told(step.lines[own], verbose) : "an event at several nodes";
+    absl::StrAppend(&text, StepMargin(std::to_string(step.event), Seconds(step.time)),
+                    WithNodeNames(line, explanation.report.node_names),
+                    sent == 0 ? "" : " (sent at event " + std::to_string(sent) + ")", "\n");
+  }
+  return text;
+}
+
+void WriteStep(const Step& step, FieldWriter& out) {
+  out.Whole("event", step.event);
+  out.Time("time_ns", step.time);
+  for (const auto& [key, texts] : {std::pair{"lines", &step.lines}, {"changes", &step.changes}}) {
+    out.Key(key);
+    out.BeginArray();
+    for (const std::string& text : *texts) out.String(scenarios::Printable(text));
+    out.EndArray();
+  }
+  if (step.marks) WriteMarks(*step.marks, out);
+  if (step.folded) out.Flag("folded", true);
+}
+
+void WriteSteps(std::string_view key, const std::vector<Step>& steps, FieldWriter& out) {
+  out.Key(key);
+  out.BeginArray();
+  for (const Step& step : steps) {
+    out.BeginObject();
+    WriteStep(step, out);
+    out.EndObject();
+  }
+  out.EndArray();
+}
+
+void WriteOrder(const EventOrder& order, FieldWriter& out) {
+  out.Text("order", kOrderNames[static_cast<std::size_t>(order.kind)]);
+  out.Key("chain");
+  out.BeginArray();
+  for (const auto& [step, sent] : order.chain) {
+    out.BeginObject();
+    WriteStep(step, out);
+    if (sent != 0) out.Whole("sent_event", sent);
+    out.EndObject();
+  }
+  out.EndArray();
+}
+
+// The names of a seed file's nodes; none if it cannot be run here.
+std::vector<std::string> NodeNamesIn(const scenarios::SeedFile& file) {
+  if (!file.scenario().has_traces()) return {};
+  absl::StatusOr<scenarios::LoadedSeed> loaded = scenarios::Resolve(file, {}, file.name());
+  const absl::StatusOr<Experiment> experiment = loaded.ok() ? Prepare(*std::move(loaded)) : loaded.status();
+  return experiment.ok() ? NodeNamesOf(*experiment) : std::vector<std::string>{};
 }
 
 }  // namespace
@@ -201,13 +298,17 @@ std::string Steps(const ShrinkOutcome& outcome) {
 }
 
 std::string CauseText(const scenarios::SeedFile& file, const Counterfactuals& ablation) {
+  const std::vector<std::string> names = NodeNamesIn(file);
+  const auto describe = [&](Part part, std::size_t place) {
+    return "  " + WithNodeNames(scenarios::DescribePartRounded(file, part, place), names);
+  };
   std::string text;
   if (ablation.seeds == 0) {
     for (std::size_t i = 0; i < scenarios::CountParts(file, Part::kWindow); ++i)
-      text += "  " + scenarios::DescribePart(file, Part::kWindow, i) + "\n";
+      text += describe(Part::kWindow, i) + "\n";
   }
   for (const Counterfactual& part : ablation.parts) {
-    std::string line = "  " + scenarios::DescribePart(file, part.part, part.place);
+    std::string line = describe(part.part, part.place);
     line.resize(std::max<std::size_t>(line.size(), 40), ' ');
     text += line + "  " + std::string(AblationLabel(part, ablation)) + " (violated by " + std::to_string(part.without) +
             " of " + std::to_string(ablation.seeds) + " seeds without it, " + std::to_string(ablation.with_all) +
@@ -256,52 +357,59 @@ std::string ShrinkJson(const ShrinkOutcome& outcome, const std::string& file, co
   return out.Take() + "\n";
 }
 
+std::string ExplainedStory(const Explanation& explanation, bool verbose, const Style& style) {
+  if (explanation.order) return OrderText(explanation, verbose, style);
+  if (!explanation.story) return ExplanationText(explanation, kMostSteps, style);
+  const story::Story& story = *explanation.story;
+  const bool asks_for_spans = explanation.question.is_about_spans();
+  std::string text = ExplanationHeading(explanation);
+  const std::string about = story.is_whole ? ProgramsOfStory(story) : story.subject;
+  if (!about.empty()) text += "              " + about + "\n";
+  for (const Step& step : explanation.asked) {
+    absl::StrAppend(&text, "              ", Grouped(explanation.past - 1), " of the ", Grouped(step.event - 1),
+                    " earlier events happened before event ", Grouped(step.event), ":\n",
+                    StepText(step, explanation, false, style));
+  }
+  text += StoryText(story, verbose && asks_for_spans ? story::kAllRanked : story.most_explained, style);
+  if (asks_for_spans) text += WaterfallText(*story.trace, verbose);
+  return text + ViolationIfAny(explanation, style) + BeyondTheStory(explanation) + OddsText(explanation);
+}
+
 std::string ExplanationText(const Explanation& explanation, std::size_t most, const Style& style) {
-  if (explanation.story) return ExplanationOfPrograms(explanation, style);
-  const sim::Violation& violation = *explanation.report.violation;
   const bool whole = most == SIZE_MAX;
+  const bool has_past =
+      explanation.question.empty() ? explanation.report.violation.has_value() : explanation.question.events.size() == 1;
+  if (!has_past || (explanation.story && explanation.story->is_whole)) return ExplainedStory(explanation, whole, style);
+  const std::uint64_t last =
+      explanation.asked.empty() ? explanation.report.violation->event : explanation.asked.front().event;
   const std::vector<const Step*> shown = ShownSteps(explanation, most);
-  std::string text = ExplanationHeading(explanation.report) + Grouped(explanation.past) + " of " +
-                     Grouped(violation.event) + " events are in its causal past, " + Grouped(shown.size()) +
-                     " of them are shown\n  event  time\n";
+  std::string text =
+      absl::StrCat(ExplanationHeading(explanation), "              ", Grouped(explanation.past), " of ", Grouped(last),
+                   " events are in its causal past, ", Grouped(shown.size()), " of them are shown\n  event  time\n");
+  const std::vector<std::string>& names = explanation.report.node_names;
   for (const Step* step : shown) text += StepText(*step, explanation, whole, style);
-  text += ExplainedViolation(violation, style) + NodeStatesText(explanation.states) +
+  text += ViolationIfAny(explanation, style) + WithNodeNames(NodeStatesText(explanation.states), names) +
           OmissionsText(explanation, shown.size());
   if (explanation.seen) text += "as seen by its clients\n" + CounterexampleText(explanation.history, *explanation.seen);
-  return text + BeliefsText(explanation, whole) + OddsText(explanation);
+  return text + WithNodeNames(BeliefsText(explanation, whole), names) + OddsText(explanation);
 }
 
 std::string ExplanationJson(const Explanation& explanation) {
-  const sim::Violation& violation = *explanation.report.violation;
   FieldWriter out;
   out.BeginObject();
   out.Text("scenario", explanation.report.scenario);
   out.Whole("seed", explanation.report.seed);
-  out.Text("monitor", violation.monitor);
-  out.Whole("event", violation.event);
-  out.Text("explanation", violation.explanation);
+  if (const std::optional<sim::Violation>& violation = explanation.report.violation) {
+    out.Text("monitor", violation->monitor);
+    out.Whole("event", violation->event);
+    out.Text("explanation", violation->explanation);
+  }
   if (explanation.seen) {
     out.Key("counterexample");
     WriteCounterexample(explanation.history, *explanation.seen, out);
   }
   out.Whole("past", explanation.past);
-  out.Key("steps");
-  out.BeginArray();
-  for (const Step& step : explanation.steps) {
-    out.BeginObject();
-    out.Whole("event", step.event);
-    out.Time("time_ns", step.time);
-    for (const auto& [key, texts] : {std::pair{"lines", &step.lines}, {"changes", &step.changes}}) {
-      out.Key(key);
-      out.BeginArray();
-      for (const std::string& text : *texts) out.String(scenarios::Printable(text));
-      out.EndArray();
-    }
-    if (step.marks) WriteMarks(*step.marks, out);
-    if (step.folded) out.Flag("folded", true);
-    out.EndObject();
-  }
-  out.EndArray();
+  WriteSteps("steps", explanation.steps, out);
   out.Whole("runs", explanation.runs);
   out.Key("odds");
   out.BeginArray();
@@ -313,8 +421,10 @@ std::string ExplanationJson(const Explanation& explanation) {
     out.EndObject();
   }
   out.EndArray();
-  if (explanation.story) WriteStory(*explanation.story, explanation.story->most_explained, out);
   if (!explanation.folded_layer.empty()) out.Text("folded_layer", explanation.folded_layer);
+  if (explanation.story) WriteStory(*explanation.story, explanation.story->most_explained, out);
+  if (!explanation.asked.empty()) WriteSteps("events", explanation.asked, out);
+  if (explanation.order) WriteOrder(*explanation.order, out);
   out.EndObject();
   return out.Take() + "\n";
 }

@@ -10,6 +10,8 @@
 
 namespace tools {
 
+inline constexpr std::size_t kMostSteps = 40;  // of `explain --steps`
+
 // "9 -> 2 faults, 214 -> 1 requests, 7 -> 3 nodes, 31 -> 4 settings, 18 226 -> 143 events".
 std::string Steps(const ShrinkOutcome& outcome);
 
@@ -23,6 +25,8 @@ std::string ShrinkJson(const ShrinkOutcome& outcome, const std::string& file, co
 // Shows the last `most` steps, plus earlier faults and those client operations. SIZE_MAX shows all steps and cuts no
 // line.
 std::string ExplanationText(const Explanation& explanation, std::size_t most, const Style& style);
+// The story, then the violation or the answer to the question, and the odds.
+std::string ExplainedStory(const Explanation& explanation, bool verbose, const Style& style);
 std::string ExplanationJson(const Explanation& explanation);
 
 }  // namespace tools

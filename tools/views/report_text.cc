@@ -13,7 +13,9 @@
 #include "sim/programs/report.h"
 #include "tools/binding/catalog.h"
 #include "tools/binding/coverage_axes.h"
+#include "tools/experiments/names.h"
 #include "tools/experiments/verdict.h"
+#include "tools/shrinking/reduce.h"
 #include "tools/views/assertion_report.h"
 #include "tools/views/debug_text.h"
 #include "tools/views/parameter_text.h"
@@ -102,11 +104,11 @@ std::string FaultLine(const std::string& label, const sim::FaultReport& fault, c
          (fault.effects == 0 ? style.Doubtful("  did nothing") : "") + "\n";
 }
 
-std::string WindowLine(const sim::FaultWindow& window) {
-  std::string line = Label("") + "  " + Padded(window.kind, kKindWidth - 2) + core::FormatDuration(window.begin) +
-                     ".." + core::FormatDuration(window.end);
+std::string WindowLine(const sim::FaultWindow& window, const std::vector<std::string>& names) {
+  std::string line =
+      Label("") + "  " + Padded(window.kind, kKindWidth - 2) + scenarios::RoundedWindow(window.begin, window.end);
   if (window.when) line += " when " + sim::FormatTrigger(*window.when) + ":";
-  for (const core::NodeId node : window.nodes) line += " n" + std::to_string(core::Number(node));
+  for (const core::NodeId node : window.nodes) line += " " + NameOfNode(names, core::Number(node));
   for (const core::Parameter& parameter : window.params) line += " " + parameter.key + "=" + parameter.value;
   return line + "\n";
 }
@@ -177,7 +179,7 @@ std::string Moment(const sim::Report& report) {
       violation.node.reset();
   }
   std::string text = "at event " + Grouped(violation.event) + " (";
-  if (violation.node) text += "n" + std::to_string(core::Number(*violation.node)) + ", ";
+  if (violation.node) text += NameOfNode(report.node_names, core::Number(*violation.node)) + ", ";
   return text + Seconds(violation.time) + ")";
 }
 
@@ -315,8 +317,9 @@ std::string LoadLines(const sim::Plan& plan, const sim::Report& report) {
   text += EvidenceLines(programs);
   if (report.service) text += ServiceLine(*report.service, report.spans.has_value());
   if (report.behind) {
-    text += Label("behind") + "n" + std::to_string(core::Number(report.behind->node)) + " ran behind the others for " +
-            Seconds(report.behind->length) + " from " + Seconds(report.behind->from) + "\n";
+    text += Label("behind") + NameOfNode(report.node_names, core::Number(report.behind->node)) +
+            " ran behind the others for " + Seconds(report.behind->length) + " from " + Seconds(report.behind->from) +
+            "\n";
   }
   if (report.spans) text += report.tiers ? TierLines(*report.tiers) : SpansLines(*report.spans);
   if (report.spans) text += SpanLines(SpanTotals::Of(*report.spans), &plan);
@@ -441,7 +444,7 @@ std::string RunText(const sim::Plan& plan, const sim::Report& report, const Styl
     text += FaultLine(std::exchange(label, ""), fault, style);
   }
   if (windows) {
-    for (const sim::FaultWindow& window : report.windows) text += WindowLine(window);
+    for (const sim::FaultWindow& window : report.windows) text += WindowLine(window, report.node_names);
   }
   text += MessagesLine(report.messages);
   text += DiskLines(report.disk, report.halted);

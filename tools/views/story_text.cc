@@ -6,6 +6,7 @@
 
 #include "protocols/core/text.h"
 #include "tools/support/number_text.h"
+#include "tools/views/waterfall_text.h"
 
 namespace tools {
 namespace {
@@ -29,6 +30,9 @@ constexpr std::array<StoryKindNames, static_cast<std::size_t>(story::Kind::kOthe
     {"start", ""},
     {"stop", "stop"},
     {"fault", "fault"},
+    {"fact", "fact"},
+    {"span", "other line"},
+    {"message", "message"},
     {"other", "other line"},
 }};
 
@@ -78,13 +82,14 @@ std::string ProgramsOfStory(const story::Story& story) {
 std::string StoryText(const story::Story& story, std::size_t most, const Style& style) {
   constexpr std::size_t kEventWidth = 7, kTimeWidth = 13;
   std::string text = StoryColumn("event", kEventWidth) + StoryColumn("time", kTimeWidth);
-  text += std::ranges::any_of(story.lines, &story::Line::proves) ? "   (* shows the violation)\n" : "\n";
-  for (const story::Line* line : story.Choose(most)) {
+  const std::vector<const story::Line*> chosen = story.Choose(most);
+  text += std::ranges::any_of(chosen, &story::Line::proves) ? "   (* shows the violation)\n" : "\n";
+  for (const story::Line* line : chosen) {
     std::string time,
         told = scenarios::Printable(most == story::kAllLines ? story.Sentence(*line) : ShortSentence(story, *line));
     core::AppendDuration(time, line->time);
     if (line->kind == story::Kind::kFault || line->kind == story::Kind::kStop) told = style.Doubtful(told);
-    if (line->kind == story::Kind::kLoss) told = style.Bad(told);
+    if (story::IsLoss(*line)) told = style.Bad(told);
     text += StoryColumn(std::to_string(line->event), kEventWidth) + StoryColumn(time, kTimeWidth);
     text.append(line->proves ? " * " : "   ").append(told).append("\n");
   }
@@ -113,6 +118,8 @@ void WriteStory(const story::Story& story, std::size_t most, FieldWriter& out) {
   for (const story::Line* line : chosen) WriteStoryLine(story, *line, out);
   out.EndArray();
   out.Whole("left_out", story.told - chosen.size());
+  if (!story.subject.empty()) out.Text("subject", story.subject);
+  if (story.trace) WriteWaterfall(*story.trace, out);
 }
 
 }  // namespace tools

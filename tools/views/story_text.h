@@ -1,4 +1,4 @@
-// Story text: the chosen lines of a run of programs, for a terminal or as JSON.
+// Story text: the chosen lines of a run, for a terminal or as JSON.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +16,7 @@ std::string ProgramsOfStory(const story::Story& story);
 std::string StoryText(const story::Story& story, std::size_t most, const Style& style);
 // "12 requests, 80 log lines". Empty if nothing is left out.
 std::string LeftOutOfStory(const story::Story& story, std::size_t most);
-// Writes the keys "story" and "left_out".
+// Writes the keys "story" and "left_out", and for a span or trace also "subject" and "trace".
 void WriteStory(const story::Story& story, std::size_t most, FieldWriter& out);
 
 }  // namespace tools

@@ -87,7 +87,6 @@ TEST_F(Stories, EveryPictureUsesTheSameWords) {
                 AllOf(HasSubstr("n0 loses bytes 0..24 of 0"), Not(ContainsRegex(kEngineWords))))
         << format;
   }
-  EXPECT_THAT(Exits(3, "view quiet --as svg"), HasSubstr("only runs of programs"));
 }
 
 TEST_F(Stories, ARunThatHoldsHasAPictureToo) {

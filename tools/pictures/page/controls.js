@@ -2,7 +2,7 @@
 
 // Each row has the keys, their description, and the action. The action gets -1 for the first key and 1 for the second.
 const KEYS = [
-  [["k", "j"], "previous, next step of the cause", (viewer, direction) => viewer.walkCause(direction)],
+  [["k", "j"], "previous, next step of the story", (viewer, direction) => viewer.walkCause(direction)],
   [[",", "."], "previous, next event of this node", (viewer, direction) => viewer.walkLane(direction)],
   [["K", "J"], "the node above, below", (viewer, direction) => viewer.changeLane(direction)],
   [["v"], "the violation", (viewer) => viewer.goToViolation()],

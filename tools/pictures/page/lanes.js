@@ -212,7 +212,7 @@ function drawEvent(frame, {run, rowOf}, event, roomy) {
 function captionsOf(run, event, lane) {
   const name = run.lanes[lane].name + " ";
   if (run.lanes[lane].client) return [];
-  const chosen = run.linesOfStep(event), lines = chosen.length > 0 ? chosen : run.linesOf(event);
+  const chosen = run.storyOf(event).map(({text}) => text), lines = chosen.length > 0 ? chosen : run.linesOf(event);
   const captions = lines.filter((line) => line.startsWith(name)).map((line) => line.slice(name.length));
   const news = captions.includes("restarts") && event !== run.violation?.event ? ["restarts"] : captions;
   return news.filter((text) => !/^(hears from|synced|sends|connects|accepts|closes|refuses|resets) /.test(text)).map((text) => text.replace(/^announces /, ""));
@@ -221,18 +221,19 @@ function captionsOf(run, event, lane) {
 const typeOf = (text) => text.replace(/[{,].*/, "");
 
 // Later events are closer to the violation, so they get free space first. The causal past has priority. Where events
-// are dense, labels have only type names. The selected event is labelled in full.
+// are dense, labels have only type names, and only the story's events have any. The selected event is labelled in full.
 function labelEvents(frame, panel, {first, last, packets, roomy}) {
   const {run} = panel, {pen, view} = frame, wide = last - first <= frame.width / 42;
   for (const row of panel.rows) pen.take(frame.left, row.y - 3, frame.width, row.strip + 3);
   const selected = view.run === run && view.event >= first && view.event < last ? view.event : -1;
   if (selected > 0) labelEvent(frame, panel, selected, true);
+  const matters = (event) => roomy || !run.chosen || run.storyOf(event).length > 0;
   for (const dark of roomy ? [1, 0] : [1]) {
     for (let event = last - 1; event >= Math.max(first, 1); --event) {
-      if (run.inPast[event] === dark && event !== selected) labelEvent(frame, panel, event, wide);
+      if (run.inPast[event] === dark && event !== selected && matters(event)) labelEvent(frame, panel, event, wide);
     }
     for (const packet of packets.toReversed()) {
-      if (isPacketInPast(run, packet) === dark) labelPacket(frame, panel, packet, wide);
+      if (isPacketInPast(run, packet) === dark && matters(run.packets.sent[packet])) labelPacket(frame, panel, packet, wide);
     }
   }
 }

@@ -84,19 +84,20 @@ class Panels {
                           ...sentences.map((sentence) => element("p", {}, sentence.replace(/ \(lines? [^)]*\)/g, ""))));
   }
 
-  // Lists the steps of the cause, or all events if the run holds. Only those around the selected event are listed.
+  // Lists the events of the story, or all events if the run has none. Only those around the selected event are listed.
   showSteps({run, event}) {
-    const AROUND = 60, total = run.violation ? run.steps.length : run.count - 1;
-    const eventOf = (step) => (run.violation ? run.steps[step] : step + 1);
+    const AROUND = 60, total = run.chosen ? run.steps.length : run.count - 1;
+    const eventOf = (step) => (run.chosen ? run.steps[step] : step + 1);
     const current = Math.min(firstWhere(0, total, (step) => eventOf(step) >= event), total - 1);
     const list = byId("steps"), hadFocus = list.contains(document.activeElement);
     if (this.listed?.run !== run || current < this.listed.first || current >= this.listed.last) {
       const first = Math.max(current - AROUND, 0), last = Math.min(first + 2 * AROUND, total);
       this.listed = {run, first, last};
       const part = last - first < total ? `, ${grouped(first + 1)} to ${grouped(last)} of ${grouped(total)}` : "";
-      byId("story-title").textContent = (run.violation ? "Events that lead to the violation" : "Events") + part;
+      byId("story-title").textContent = (run.subject ? `The story of ${run.subject}` : run.chosen ? "The story" : "Events") + part;
       list.replaceChildren(...Array.from({length: last - first}, (_, i) => this.step(run, eventOf(first + i))));
       this.showProof(run);
+      byId("trace").replaceChildren(...(run.trace ? waterfallOf(run.trace) : []));
     }
     list.querySelectorAll("button").forEach((button, i) => {
       const nearest = this.listed.first + i === current;
@@ -114,7 +115,9 @@ class Panels {
   }
 
   step(run, event) {
-    const lines = run.linesOfStep(event).map((line) => element("span", {className: line.startsWith("fault ") ? "fault" : ""}, line));
+    const told = run.chosen ? run.storyOf(event)
+                            : run.linesOf(event).map((text) => ({text, tone: run.kind[event] === Kind.fault ? "fault" : ""}));
+    const lines = told.map(({text, tone}) => element("span", {className: tone}, text));
     if (run.violation?.event === event) lines.push(element("span", {className: "broken"}, `✕ ${run.violation.sentence}`));
     return element("li", {}, element("button", {onclick: () => this.select(run, event)}, element("b", {}, grouped(run.numberOf(event))),
                                      muted(seconds(run.time[event])), element("span", {className: "lines"}, lines)));

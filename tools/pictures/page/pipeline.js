@@ -17,7 +17,8 @@ class PipelinePage {
     });
     this.trace = element("section", {id: "followed", tabIndex: -1});
     document.querySelector("header").prepend(this.tabs("Events"));
-    const [{violation, end}] = picture.runs;
+    const [{violation, end, chosen}] = picture.runs;
+    this.comesFirst = !chosen;  // a story does
     if (!violation && end < data.end) byId("about").after(element("p", {className: "fault"}, picture.notes.join(" ")));
     document.body.append(element("div", {id: "pipeline", role: "main"},
         this.tabs("Pipeline", element("button", {onclick: toggleTheme}, "Theme")), this.headline(), this.about(picture),
@@ -28,7 +29,8 @@ class PipelinePage {
 
   // Returns whether the address is one of this view.
   open(address) {
-    const given = new URLSearchParams(address.slice(1)), shown = address === "" || given.has("pipeline") || given.has("trace");
+    const given = new URLSearchParams(address.slice(1)), isFirst = address === "" && this.comesFirst;
+    const shown = isFirst || given.has("pipeline") || given.has("trace");
     document.body.classList.toggle("at-pipeline", shown);
     this.trace.replaceChildren(...followedTrace(this.data, this.findings, Number(given.get("finding")), given.get("trace")));
     if (given.has("trace")) {
@@ -123,7 +125,7 @@ class PipelinePage {
         .reduce((sum, group) => sum + (new Map(group.nodes).get(node) ?? 0), 0));
     const nodes = data.nodes.map((node, number) => ({...node, number})).filter(({stage}) => stage < data.stages.length - 1);
     return scrolling("Tables", [
-      panels.foldedTable("Nodes", ["node", "in reports", "spans in, with repeats", "out", "sampled out", "lost", "peak queue", "peak memory"],
+      panels.foldedTable("Nodes", ["node", "in seed files", "spans in, with repeats", "out", "sampled out", "lost", "peak queue", "peak memory"],
                          nodes.sort((a, b) => a.stage - b.stage), (node) => [
         node.name, `n${node.number}`, grouped(node.received), grouped(node.forwarded), endedAt(node.number, "sampled out"),
         endedAt(node.number, "lost"), node.queueSize > 0 ? `${grouped(node.queueUsed)} of ${grouped(node.queueSize)}` : "",

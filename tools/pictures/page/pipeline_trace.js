@@ -24,7 +24,7 @@ function traceView(data, trace, destination) {
      span.hopsLeftOut > 0 ? muted(`${counted(span.hopsLeftOut, "step")} left out`) : ""],
     ...path.map((stage) => visitsAt(data, span, stage))]);
   return [element("p", {}, "Trace ", element("code", {}, trace.id), `${wayTo(data, destination)}: ${fates}.`),
-          element("p", {}, decisions.join(" ")),
+          element("p", {}, decisions.join(" ")), ...waterfallOf(trace.waterfalls[destination].trace),
           scrolling("Hops", table(["span", ...path.map((stage) => data.stages[stage].name)], rows)),
           spans.length < totalOf(endings) ? muted(`Left out: ${counted(totalOf(endings) - spans.length, "span")} with the same fates.`) : ""];
 }

@@ -41,14 +41,12 @@ function duration(time) {
   return `${Number((time / unit).toPrecision(3))} ${name}`;
 }
 
-// The engine knows nodes only by number. With tiers, every text of the run gets "gateway/0" for "n5".
+// The engine knows nodes only by number. With traces, its texts get "gateway/0" for "n5".
 function nameNodes(run) {
-  const named = (text) => text.replace(/\bn(\d+)\b/g, (word, node) => run.nodeNames[node] ?? word);
+  const named = (text) => text.replace(/\bn(\d+)\b/g, (word, node) => run.nodeNames[node] || word);
   run.texts = run.texts.map(named);
-  if (run.name.startsWith("twin")) run.name = named(run.name);
   for (const lane of run.lanes) lane.name = named(lane.name);
   for (const fault of run.faults) fault.text = named(fault.text);
-  if (run.violation) run.violation.sentence = named(run.violation.sentence);
 }
 
 class Run {
@@ -115,11 +113,10 @@ class Run {
   }
   laneOf(event) { return this.placesOf(event)[0] ?? 0; }
 
-  // A page of programs leaves events out, but shows the run's own numbers. Its steps have only the lines of `explain`.
+  // A page of programs leaves events out, but shows the run's own numbers.
   numberOf(event) { return this.numbers?.[event] ?? event; }
-  linesOfStep(event) {
-    return this.chosen?.filter(([number]) => number === this.numberOf(event)).map(([, text]) => this.texts[text]) ?? this.linesOf(event);
-  }
+  // The lines that the story has of this event.
+  storyOf(event) { return this.chosen?.filter((line) => line.event === this.numberOf(event)) ?? []; }
 
   linesOf(event) { return this.texts[this.events.text[event]].split("\n"); }
   deliveryOf(packet) { return this.packets.sent[packet] + this.packets.outcome[packet]; }

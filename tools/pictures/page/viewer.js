@@ -14,6 +14,7 @@ class Viewer {
     this.query = "";
     this.found = [];
     this.panels.showHeader(picture);
+    document.body.classList.toggle("told", this.main.chosen !== undefined);
     byId("twin").hidden = !picture.twin;
     byId("violation").hidden = !this.main.violation;
     this.open(location.hash);
@@ -26,20 +27,19 @@ class Viewer {
     const number = (name) => (given.get(name) ? Number(given.get(name)) : NaN);
     const run = picture.runs[number("run")] ?? main;
     const beside = !picture.twin || run !== main || given.get("twin") === "1";
-    const closeUp = (shown) => shown.located && !(shown.chosen && shown.count > MOST_LABELLED);  // programs: not at heartbeats
+    const closeUp = (shown) => (shown.count <= MOST_LABELLED ? shown.chosen : shown.located && !shown.numbers);  // programs: not at heartbeats
     const scale = Object.hasOwn(SCALES, given.get("scale")) ? given.get("scale") : closeUp(main) ? "steps" : "time";
     this.runs = beside ? picture.runs : [main];
     this.scale = new Scale(this.runs, scale);
     this.layOut();
     const named = run.time[number("event")] !== undefined;
-    const event = named ? number("event") : run.violation?.event ?? 0;
+    const event = named ? number("event") : run.violation?.event ?? run.steps[0] ?? 0;
     if (named || closeUp(run)) this.showAround(run, event);
     else this.showAll();
     this.select(run, event, run.lanes.findIndex((lane) => lane.name === given.get("node")));
     if (number("from") < number("to") && isFinite(number("to") - number("from"))) this.show(number("from"), number("to"));
     byId("query").value = given.get("search") ?? "";
     this.search(byId("query").value);
-    if (run.proof && !named) byId("story").scrollTop = 0;
   }
 
   address() {
@@ -67,7 +67,7 @@ class Viewer {
   layOut() {
     if (!showsEvents()) return;
     const share = (100 * Diagram.idealHeight(this.runs)) / document.querySelector("main").clientHeight;
-    const most = this.runs.length > 1 ? 80 : this.main.chosen ? 52 : 68;  // the steps of programs say more than their packets
+    const most = this.runs.length > 1 ? 80 : 68;
     document.documentElement.style.setProperty("--diagram", `${Math.min(Math.max(share, 40), most)}%`);
     this.panels.showLegend(this.runs);
     this.diagram.layOut(this.runs);
@@ -87,8 +87,11 @@ class Viewer {
   showWithMargins(from, to) { this.show(from - (to - from) * 0.03, to + (to - from) * 0.09); }
   showAll() { this.showWithMargins(0, this.scale.length); }
 
+  // A short story is shown whole.
   showAround(run, event) {
-    const last = Math.min(event + OPENING_EVENTS / 4, run.count - 1), first = Math.max(last - OPENING_EVENTS, 0);
+    const last = Math.min(event + OPENING_EVENTS / 4, run.count - 1);
+    const fits = event === run.steps.at(-1) && last - run.steps[0] < MOST_LABELLED;
+    const first = Math.max(Math.min(last - OPENING_EVENTS, fits ? run.steps[0] - 1 : last), 0);
     if (run.count <= OPENING_EVENTS * 1.5) this.showAll();
     else this.showWithMargins(this.scale.ofEvent(run, first), Math.max(this.scale.ofEvent(run, last), this.positionOf(run, event)));
   }
@@ -158,7 +161,7 @@ class Viewer {
   }
 
   walkCause(direction) {
-    const {run} = this, event = run.violation ? this.neighbour(run.steps, direction) : this.event + direction;
+    const {run} = this, event = run.chosen ? this.neighbour(run.steps, direction) : this.event + direction;
     if (event >= 0) this.select(run, event);
   }
 

@@ -1,13 +1,9 @@
-// The rules that rank a story's lines. None of them knows a particular server.
-//
-// Each rule lists its candidates, best first, and gives them falling scores. So no rule can fill the story alone, and a
-// long run gets a few lines from each.
+// The rules that rank the lines of programs. None of them knows a particular server.
 #include <algorithm>
 #include <set>
 
-#include "absl/functional/function_ref.h"
 #include "absl/strings/ascii.h"
-#include "tools/explaining/story.h"
+#include "tools/explaining/ranking.h"
 #include "tools/programs/log_lines.h"
 
 namespace tools::story {
@@ -17,10 +13,6 @@ using programs::Alarm;
 using programs::AlarmOf;
 using programs::IsIndented;
 
-struct Scores {
-  int first;
-  int step;
-};
 constexpr Scores kProof{100, 4};        // the requests that show the violation
 constexpr Scores kLastEvent{100, 25};   // a failure or an announcement at the violation
 constexpr Scores kFaults{96, 12};       // and the ends of processes
@@ -40,16 +32,8 @@ constexpr Scores kNews{50, 9};          // other new log lines
 constexpr Scores kBeforeStop{48, 16};   // a node's last file operation
 constexpr Scores kExchange{40, 10};     // the data of the proof
 constexpr Scores kBrokenLinks{30, 15};  // refused and reset connections
-constexpr int kMostAwards = 1000;       // of all rules together
-
-using Places = std::vector<std::size_t>;  // of lines
-using Test = absl::FunctionRef<bool(const Line&)>;
 
 bool Has(std::string_view text, std::string_view part) { return text.find(part) != std::string_view::npos; }
-bool IsAt(const Line& line, Lane lane) { return std::ranges::count(line.lanes, lane) > 0; }
-bool IsFault(const Line& line) {
-  return line.kind == Kind::kStop || (line.kind == Kind::kFault && line.detail != Detail::kEnd);
-}
 bool IsStorage(const Line& line) { return !line.file.empty() && line.kind != Kind::kLoss; }
 
 std::string_view NameIn(std::string_view path) { return path.substr(path.rfind('/') + 1); }
@@ -60,9 +44,9 @@ bool IsLegible(std::string_view data) {
   return 4 * static_cast<std::size_t>(std::ranges::count(data, '.')) < data.size();
 }
 
-class Ranker {
+class ProgramRanker : Ranking {
  public:
-  explicit Ranker(Story& story) : story_(story), lines_(story.lines), end_(story.told), violation_(story.violation) {}
+  explicit ProgramRanker(Story& told) : Ranking(told), violation_(told.violation) {}
 
   void RankAll() {
     FindFailure();
@@ -75,55 +59,50 @@ class Ranker {
     RankRoles();
     RankTraffic();
     RankViolation();
-    story_.essential = Latest([](const Line& line) { return line.rank > kExchange.first * kMostAwards; }).size();
+    CountAbove(kExchange.first);
   }
 
  private:
   // If the violation blames a failed process, the story is about that node, up to the first of its failures in a row.
   void FindFailure() {
-    const core::Details& details = story_.details;
+    const core::Details& details = story().details;
     const auto is_blamed = [&](Lane lane) { return std::ranges::count(details.nodes, core::NodeId{lane}) > 0; };
     for (const std::size_t at : Latest([&](const Line& line) {
            return line.kind == Kind::kStop && std::ranges::any_of(line.lanes, is_blamed);
          })) {
-      if (!lines_[at].failed || lines_[at].exit_status != details.exit_status) return;
-      failed_ = lines_[at].lanes.front();
-      end_ = at + 1;
+      if (!lines()[at].failed || lines()[at].exit_status != details.exit_status) return;
+      failed_ = lines()[at].lanes.front();
+      EndBefore(at + 1);
     }
   }
 
   void RankRequests() {
-    proof_ = Latest([](const Line& line) { return line.proves; });
-    // The ends of a long proof say most: the wrong result, and the write that it contradicts.
-    constexpr std::ptrdiff_t kAtEachEnd = 4;
-    if (std::ssize(proof_) > 2 * kAtEachEnd) proof_.erase(proof_.begin() + kAtEachEnd, proof_.end() - kAtEachEnd);
-    for (const std::size_t request : proof_)
-      lines_[request].proves = lines_[lines_[request].sequel.value_or(request)].proves = true;
+    proof_ = FindProof();
     Award(proof_, kProof);
     if (proof_.empty() && !failed_) RankService();
   }
 
   void RankService() {
     Places shown;
-    AddFirst(Latest([&](const Line& line) { return story_.Succeeds(line) && line.detail != Detail::kRead; }), shown);
+    AddFirst(Latest([&](const Line& line) { return story().Succeeds(line) && line.detail != Detail::kRead; }), shown);
     const std::size_t from = shown.empty() ? 0 : shown.front();
     std::set<std::string_view> errors;
     const auto fails_anew = [&](const Line& line) {
-      return line.kind == Kind::kRequest && line.sequel && lines_[*line.sequel].failed &&
-             errors.insert(lines_[*line.sequel].text).second;
+      return line.kind == Kind::kRequest && line.sequel && lines()[*line.sequel].failed &&
+             errors.insert(lines()[*line.sequel].text).second;
     };
-    for (const std::size_t request : Latest(fails_anew, from, end_)) shown.push_back(request);
+    for (const std::size_t request : Latest(fails_anew, from, end())) shown.push_back(request);
     Award(shown, kService);
   }
 
   void RankFaults() {
     Places faults = Nearest(Latest(IsFault));
-    if (!proof_.empty()) Prefer(faults, [&](const Line& line) { return line.sequel.value_or(end_) > proof_.back(); });
+    if (!proof_.empty()) Prefer(faults, [&](const Line& line) { return line.sequel.value_or(end()) > proof_.back(); });
     Prefer(faults, [](const Line& line) { return !line.failed; });
     Award(faults, kFaults);
     Places before;
     for (const std::size_t at : faults) {
-      const Line& stop = lines_[at];
+      const Line& stop = lines()[at];
       if (stop.kind != Kind::kStop || stop.rank == 0) continue;
       const auto is_recent = [&](const Line& line) {
         return IsStorage(line) && IsAt(stop, line.lanes.front()) &&
@@ -137,18 +116,18 @@ class Ranker {
   // A line is new if it has words that no earlier line had. Lines before the first fault are normal.
   void RankLogs() {
     const Places faults = Latest(IsFault);
-    const std::size_t normal = faults.empty() ? end_ / 2 : faults.back();
+    const std::size_t normal = faults.empty() ? end() / 2 : faults.back();
     std::set<std::string_view> known;
     Places news, alarms;
-    for (std::size_t at = 0; at < end_; ++at) {
-      const Line& line = lines_[at];
+    for (std::size_t at = 0; at < end(); ++at) {
+      const Line& line = lines()[at];
       if (line.kind != Kind::kLog || IsIndented(line.log)) continue;
       const std::size_t before = known.size();
       for (const std::string_view word : programs::FixedWordsOf(line.log)) known.insert(word);
       if (at < normal || known.size() == before) continue;
       if (AlarmOf(line.log) != Alarm::kNone) {
         alarms.push_back(at);
-      } else if (news.empty() || line.time - lines_[news.back()].time > std::chrono::milliseconds(50)) {
+      } else if (news.empty() || line.time - lines()[news.back()].time > std::chrono::milliseconds(50)) {
         news.push_back(at);  // the first of a burst
       }
     }
@@ -160,10 +139,10 @@ class Ranker {
   void RankLosses() {
     std::set<std::string_view> written, distinct;
     for (const std::size_t at : Latest([&](const Line& line) { return IsDuringWrite(line); }))
-      written.insert(NameAfter(lines_[at]));
+      written.insert(NameAfter(lines()[at]));
     Places losses = Nearest(Latest([](const Line& line) { return line.kind == Kind::kLoss; }));
     std::erase_if(losses,
-                  [&](std::size_t at) { return !lines_[at].bytes && !distinct.insert(lines_[at].text).second; });
+                  [&](std::size_t at) { return !lines()[at].bytes && !distinct.insert(lines()[at].text).second; });
     Prefer(losses, [](const Line& line) { return line.bytes.has_value(); });
     // The program cared enough for these bytes to begin a sync.
     Prefer(losses, [](const Line& line) { return line.detail == Detail::kUnfinishedSync; });
@@ -176,13 +155,13 @@ class Ranker {
     const auto is_lost = [](const Line& line) { return line.kind == Kind::kWrite && line.failed; };
     Places writes = Latest([&](const Line& line) { return is_lost(line) && IsDuringWrite(line); });
     const bool of_proof = !writes.empty();
-    if (!of_proof) writes = Latest([&](const Line& line) { return is_lost(line) && lines_[*line.sequel].rank > 0; });
+    if (!of_proof) writes = Latest([&](const Line& line) { return is_lost(line) && lines()[*line.sequel].rank > 0; });
     std::set<std::size_t> losses;
-    std::erase_if(writes, [&](std::size_t at) { return !losses.insert(*lines_[at].sequel).second; });
-    SortBy(writes, [&](const Line& line) { return -lines_[*line.sequel].rank; });
+    std::erase_if(writes, [&](std::size_t at) { return !losses.insert(*lines()[at].sequel).second; });
+    SortBy(writes, [&](const Line& line) { return -lines()[*line.sequel].rank; });
     Award(writes, of_proof ? kLostProof : kLostWrites);
     for (const std::size_t at : writes) {
-      const Line& write = lines_[at];
+      const Line& write = lines()[at];
       const Places syncs = Latest(
           [&](const Line& line) {
             return line.kind == Kind::kSync && line.lanes == write.lanes && line.file == write.file;
@@ -201,8 +180,8 @@ class Ranker {
     Award(storage, kStorage);
     std::set<std::pair<Lane, std::string_view>> files;
     Places discards;
-    for (std::size_t at = 0; at < end_; ++at) {
-      const Line& line = lines_[at];
+    for (std::size_t at = 0; at < end(); ++at) {
+      const Line& line = lines()[at];
       if (line.rank > 0 && !line.file.empty() && line.bytes) files.emplace(line.lanes.front(), line.file);
       if (line.kind == Kind::kFile && files.erase({line.lanes.front(), line.file}) > 0) discards.push_back(at);
     }
@@ -212,8 +191,8 @@ class Ranker {
   void RankRoles() {
     std::set<Lane> leaders;
     Places changes;
-    for (std::size_t at = 0; at < end_; ++at) {
-      const Line& line = lines_[at];
+    for (std::size_t at = 0; at < end(); ++at) {
+      const Line& line = lines()[at];
       if (line.kind == Kind::kStop) std::erase_if(leaders, [&](Lane lane) { return IsAt(line, lane); });
       if (line.kind != Kind::kRole) continue;
       const Lane lane = line.lanes.front();
@@ -225,12 +204,12 @@ class Ranker {
   void RankTraffic() {
     Places exchange, lost;
     for (const std::size_t at : proof_) {
-      const Lane client = lines_[at].lanes.front(), server = *lines_[at].peer;
+      const Lane client = lines()[at].lanes.front(), server = *lines()[at].peer;
       const auto data = [&](Lane from, Lane to) {
         const auto carries = [&](const Line& line) {
           return line.kind == Kind::kData && line.bytes && IsAt(line, from) && line.peer == to;
         };
-        return Latest(carries, at, lines_[at].sequel.value_or(end_));
+        return Latest(carries, at, lines()[at].sequel.value_or(end()));
       };
       Places asked = data(client, server);
       SortBy(asked, [](const Line& line) { return -static_cast<std::int64_t>(line.bytes->end); });
@@ -240,7 +219,7 @@ class Ranker {
         lost = Latest(
             [&](const Line& line) { return line.packet && line.failed && IsAt(line, server) && IsDuringWrite(line); });
     }
-    std::erase_if(exchange, [&](std::size_t at) { return !IsLegible(lines_[at].label); });
+    std::erase_if(exchange, [&](std::size_t at) { return !IsLegible(lines()[at].label); });
     Award(exchange, kExchange);
     Award(lost, kLostData);
     Award(Nearest(Latest([](const Line& line) { return line.kind == Kind::kConnection && line.failed; })),
@@ -250,7 +229,7 @@ class Ranker {
   void RankViolation() {
     if (violation_.empty()) return;
     const Places last = Latest([&](const Line& line) {
-      return line.event == lines_[end_ - 1].event && (line.kind == Kind::kStop || line.kind == Kind::kOther);
+      return line.event == lines()[end() - 1].event && (line.kind == Kind::kStop || line.kind == Kind::kOther);
     });
     Award(last, kLastEvent);
     const Places failures = Latest([](const Line& line) { return line.kind == Kind::kStop && line.failed; });
@@ -264,14 +243,14 @@ class Ranker {
   }
 
   void RankLastWords(std::size_t stop) {
-    const Lane lane = lines_[stop].lanes.front();
+    const Lane lane = lines()[stop].lanes.front();
     const Places starts =
         Latest([&](const Line& line) { return line.kind == Kind::kStart && IsAt(line, lane); }, 0, stop);
     Places words = WorstFirst(
         Latest([&](const Line& line) { return line.kind == Kind::kLog && IsAt(line, lane) && !IsIndented(line.log); },
                starts.empty() ? 0 : starts.front(), stop));
     // A stack trace may follow the message.
-    if (!words.empty() && AlarmOf(lines_[words.front()].log) == Alarm::kFatal)
+    if (!words.empty() && AlarmOf(lines()[words.front()].log) == Alarm::kFatal)
       std::erase_if(words, [&](std::size_t at) { return at > words.front(); });
     Award({stop}, kLastEvent);
     Award(words, kLastWords);
@@ -282,9 +261,9 @@ class Ranker {
   // During the proof's last acknowledged write.
   [[nodiscard]] bool IsDuringWrite(const Line& line) const {
     for (const std::size_t at : proof_) {
-      const Line& request = lines_[at];
-      if (story_.Succeeds(request) && request.detail != Detail::kRead)
-        return &request < &line && &line < &lines_[*request.sequel];
+      const Line& request = lines()[at];
+      if (story().Succeeds(request) && request.detail != Detail::kRead)
+        return &request < &line && &line < &lines()[*request.sequel];
     }
     return false;
   }
@@ -292,34 +271,13 @@ class Ranker {
   [[nodiscard]] bool IsInAlarm(std::string_view file) const {
     const std::string_view name = NameIn(file);
     return std::ranges::any_of(alarms_,
-                               [&](std::size_t at) { return lines_[at].rank > 0 && Has(lines_[at].log, name); });
+                               [&](std::size_t at) { return lines()[at].rank > 0 && Has(lines()[at].log, name); });
   }
 
   // --- lists of candidates ---
 
-  [[nodiscard]] Places Latest(Test test) const { return Latest(test, 0, end_); }
-  [[nodiscard]] Places Latest(Test test, std::size_t from, std::size_t to) const {
-    Places places;
-    for (std::size_t at = std::min(to, end_); at-- > from;) {
-      if (test(lines_[at])) places.push_back(at);
-    }
-    return places;
-  }
-
   static void AddFirst(const Places& found, Places& to) {
     if (!found.empty()) to.push_back(found.front());
-  }
-
-  void SortBy(Places& places, absl::FunctionRef<std::int64_t(const Line&)> key) const {
-    std::vector<std::pair<std::int64_t, std::size_t>> order(places.size());
-    for (std::size_t i = 0; i < places.size(); ++i) order[i] = {key(lines_[places[i]]), i};
-    std::sort(order.begin(), order.end());
-    const Places before = places;
-    for (std::size_t i = 0; i < places.size(); ++i) places[i] = before[order[i].second];
-  }
-
-  void Prefer(Places& places, Test test) const {
-    SortBy(places, [&](const Line& line) { return test(line) ? 0 : 1; });
   }
 
   [[nodiscard]] Places WorstFirst(Places logs) const {
@@ -330,49 +288,30 @@ class Ranker {
   // In time, to a request of the proof or to the end.
   [[nodiscard]] Places Nearest(Places places) const {
     SortBy(places, [&](const Line& line) {
-      const core::Duration until = line.sequel && IsFault(line) ? lines_[*line.sequel].time : line.time;
-      core::Duration least = lines_[end_ - 1].time - until;
+      const core::Duration until = line.sequel && IsFault(line) ? lines()[*line.sequel].time : line.time;
+      core::Duration least = lines()[end() - 1].time - until;
       for (const std::size_t at : proof_)
-        least = std::min(least, std::max(line.time - lines_[at].time, lines_[at].time - until));
+        least = std::min(least, std::max(line.time - lines()[at].time, lines()[at].time - until));
       return least.count();
     });
     return places;
   }
 
-  // --- ranks ---
-
-  // Of equal scores, the earlier award wins.
+  // The story of a failed process leaves the other nodes out.
   void Award(Places places, Scores scores) {
     std::erase_if(places,
-                  [&](std::size_t at) { return failed_ && !IsAt(lines_[at], *failed_) && !IsFault(lines_[at]); });
-    int score = scores.first;
-    for (auto at = places.begin(); at != places.end() && score > 0; ++at, score -= scores.step)
-      Raise(*at, score * kMostAwards - awards_++);
+                  [&](std::size_t at) { return failed_ && !IsAt(lines()[at], *failed_) && !IsFault(lines()[at]); });
+    Ranking::Award(places, scores);
   }
 
-  // A line brings its sequel, and a loss brings its power failure.
-  void Raise(std::size_t at, int rank) {
-    Line& line = lines_[at];
-    if (line.rank >= rank) return;
-    line.rank = rank;
-    if (line.sequel.value_or(end_) < end_) Raise(*line.sequel, rank);
-    if (line.kind != Kind::kLoss) return;
-    while (at > 0 && lines_[at].kind != Kind::kStop) --at;
-    Raise(at, rank);
-  }
-
-  Story& story_;
-  std::vector<Line>& lines_;
-  std::size_t end_;
   std::string_view violation_;
   Places proof_;  // requests, the latest first
   Places alarms_;
   std::optional<Lane> failed_;
-  int awards_ = 0;
 };
 
 }  // namespace
 
-void Rank(Story& story) { Ranker(story).RankAll(); }
+void Rank(Story& story) { ProgramRanker(story).RankAll(); }
 
 }  // namespace tools::story

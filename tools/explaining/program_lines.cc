@@ -1,16 +1,13 @@
-// Turns a timeline's entries into a story's lines. Timers, deliveries and the engine's own bookkeeping give none.
+// Turns the timeline of programs into a story's lines. Timers, deliveries and the engine's own bookkeeping give none.
 #include <algorithm>
 #include <any>
-#include <map>
 #include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "sim/fault.h"
-#include "sim/observers/timeline.h"
 #include "sim/programs/report.h"
-#include "tools/explaining/story.h"
+#include "tools/explaining/line_reader.h"
 #include "tools/programs/messages.h"
 
 namespace tools::story {
@@ -24,12 +21,6 @@ bool IsToldOtherwise(const programs::Fact& fact) {
   const auto is_any = [&fact]<class... F>(F... /*types*/) { return (std::holds_alternative<F>(fact) || ...); };
   return is_any(facts::LibraryFailed{}, facts::OperationCalled{}, facts::RestartSucceeded{}, facts::RestartFailed{},
                 facts::AssertionHeld{}, facts::AssertionFailed{}, facts::DiskBetrayed{});
-}
-
-// The lines of such a fault's victims say more.
-bool IsToldByItsStops(const Timeline::Fault& fault) {
-  const sim::FaultTraits& traits = sim::TraitsOf(fault.kind);
-  return traits.stop == sim::FaultTraits::Stop::kPowerFailure && !traits.loses_synced_data();
 }
 
 void DescribeRequest(const programs::Request& request, Line& line) {
@@ -54,35 +45,34 @@ std::string ResultOf(const facts::OperationEnded& ended) {
   return absl::StrJoin(ended.values, " ");
 }
 
-class LineReader {
+class ProgramReader : LineReader {
  public:
-  explicit LineReader(const sim::Report& report) : timeline_(*report.timeline) {
+  explicit ProgramReader(const sim::Report& report) : LineReader(report) {
     for (const sim::programs::NodeReport& node : report.programs->nodes) {
       if (node.name.starts_with('c')) {
-        ++story_.client_machines;
+        ++story().client_machines;
       } else if (node.program != "faultline") {
-        story_.programs.push_back(node.program);
+        story().programs.push_back(node.program);
       }
     }
-    story_.nodes = timeline_.nodes - story_.client_machines;
-    story_.programs.resize(story_.nodes + std::max(timeline_.clients, story_.client_machines));
-    open_.resize(story_.programs.size());
+    story().nodes = timeline().nodes - story().client_machines;
+    story().programs.resize(story().nodes + std::max(timeline().clients, story().client_machines));
+    open_.resize(story().programs.size());
   }
 
   Story Read() {
-    for (; event_ < timeline_.events.size(); ++event_) {
-      first_of_event_ = story_.lines.size();
-      if (timeline_.events[event_].kind == Timeline::Kind::kFault) ReadFaults();
-      for (const sim::Entry& entry : timeline_.events[event_].entries) ReadEntry(entry);
+    for (std::uint64_t number = 0; number < timeline().events.size(); ++number) {
+      BeginEvent(number);
+      for (const sim::Entry& entry : timeline().events[event()].entries) ReadEntry(entry);
     }
-    for (Line& line : story_.lines) {
-      if (line.kind == Kind::kRequest) line.text += " at " + story_.NameOf(*line.peer);
+    for (Line& line : story().lines) {
+      if (line.kind == Kind::kRequest) line.text += " at " + story().NameOf(*line.peer);
     }
-    return std::move(story_);
+    return std::move(story());
   }
 
  private:
-  // The line of a lane that awaits its sequel: a client's request, or a node's stop.
+  // A client's request that awaits its result.
   struct Open {
     std::size_t line = 0;
     std::uint64_t sequence = 0;  // of a request
@@ -93,7 +83,7 @@ class LineReader {
     using Of = sim::Entry::Kind;
     const Lane node = core::Number(entry.node), client = LaneOf(entry.request);
     if (entry.kind == Of::kAsks) {
-      open_[client] = {story_.lines.size(), entry.request.sequence};
+      open_[client] = {story().lines.size(), entry.request.sequence};
       Line& line = Add(Kind::kRequest, {client}, "requests " + entry.content);
       line.peer = node;
       DescribeRequest(std::any_cast<const programs::Request&>(entry.detail), line);
@@ -109,13 +99,13 @@ class LineReader {
       const auto& act = std::any_cast<const programs::Act&>(entry.detail);
       const bool concerns_clients = std::holds_alternative<acts::Sends>(act) ||
                                     std::holds_alternative<acts::Logs>(act) || std::holds_alternative<acts::Other>(act);
-      if (node < story_.nodes || concerns_clients) std::visit([&](const auto& one) { ReadAct(node, one); }, act);
+      if (node < story().nodes || concerns_clients) std::visit([&](const auto& one) { ReadAct(node, one); }, act);
     }
   }
 
   // --- clients ---
 
-  [[nodiscard]] Lane LaneOf(core::RequestId id) const { return story_.nodes + core::Number(id.client); }
+  [[nodiscard]] Lane LaneOf(core::RequestId id) const { return story().nodes + core::Number(id.client); }
 
   // False after a timeout.
   [[nodiscard]] bool IsAwaited(core::RequestId id) const {
@@ -124,7 +114,7 @@ class LineReader {
   }
 
   void ReadReply(Lane client, const programs::Reply& reply) {
-    const Line& request = story_.lines[open_[client]->line];
+    const Line& request = story().lines[open_[client]->line];
     const Lane server = *request.peer;
     const std::string content = reply.Content().empty() ? open_[client]->result : reply.Content();
     const char* const empty = request.detail == Detail::kRead ? "no value" : "ok";
@@ -138,7 +128,7 @@ class LineReader {
   // A wrong final value ends the run before its reply is recorded.
   void ReadFinalValue(Lane client, const facts::FinalValue& read) {
     const std::string text = "gets " + (read.value ? std::to_string(*read.value) : "no value");
-    const Line* request = open_[client] ? &story_.lines[open_[client]->line] : nullptr;
+    const Line* request = open_[client] ? &story().lines[open_[client]->line] : nullptr;
     if (request != nullptr && request->detail == Detail::kRead && request->key == read.key) {
       const Lane server = *request->peer;
       AddResult(client, text).peer = server;
@@ -148,7 +138,7 @@ class LineReader {
   }
 
   Line& AddResult(Lane client, std::string text) {
-    story_.lines[std::exchange(open_[client], std::nullopt)->line].sequel = story_.lines.size();
+    story().lines[std::exchange(open_[client], std::nullopt)->line].sequel = story().lines.size();
     return Add(Kind::kResult, {client}, std::move(text));
   }
 
@@ -159,7 +149,7 @@ class LineReader {
     } else if (ended != nullptr && IsAwaited(ended->request)) {
       open_[LaneOf(ended->request)]->result = ResultOf(*ended);
     } else if (std::holds_alternative<facts::LibraryStarted>(fact)) {
-      if (lane < story_.nodes) AddStartOrStop(lane, {.kind = Kind::kStart, .text = "starts"});
+      if (lane < story().nodes) AddStartOrStop(lane, {.kind = Kind::kStart, .text = "starts"});
     } else if (!IsToldOtherwise(fact)) {
       Add(Kind::kOther, {lane}, "announces " + text);
     }
@@ -184,18 +174,6 @@ class LineReader {
     const int status = programs::StatusOf(act.exit);
     AddStartOrStop(lane,
                    {.kind = Kind::kStop, .text = programs::WordsOf(act), .failed = status != 0, .exit_status = status});
-  }
-
-  // Nodes that do the same in one event share a line.
-  void AddStartOrStop(Lane lane, Line line) {
-    const Kind kind = line.kind;
-    std::size_t at = first_of_event_;
-    while (at < story_.lines.size() && story_.lines[at].text != line.text) ++at;
-    if (at == story_.lines.size()) Add(std::move(line));
-    if (std::ranges::count(story_.lines[at].lanes, lane) == 0) story_.lines[at].lanes.push_back(lane);
-    std::ranges::sort(story_.lines[at].lanes);
-    if (open_[lane] && open_[lane]->line < at) story_.lines[open_[lane]->line].sequel = at;
-    open_[lane] = kind == Kind::kStop ? std::optional(Open{at}) : std::nullopt;
   }
 
   // --- files ---
@@ -245,15 +223,15 @@ class LineReader {
     if (act.segment) line.bytes = {0, act.segment->size};
     line.label = act.payload;
     const bool closes = act.segment && act.segment->kind == Control::kFin;
-    line.text = "sends " + story_.NameOf(act.to) + " " + line.label + (closes ? " and closes" : "");
+    line.text = "sends " + story().NameOf(act.to) + " " + line.label + (closes ? " and closes" : "");
     // A client program may turn to another server than the one that its operation names.
-    if (from >= story_.nodes && open_[from]) story_.lines[open_[from]->line].peer = act.to;
+    if (from >= story().nodes && open_[from]) story().lines[open_[from]->line].peer = act.to;
   }
 
   void WordConnection(Lane from, const Segment& segment, Line& line) {
     const auto word = [&](const char* label, const char* text) {
       line.label = label;
-      line.text = absl::StrCat(text, story_.NameOf(*line.peer), ":", segment.to_port);
+      line.text = absl::StrCat(text, story().NameOf(*line.peer), ":", segment.to_port);
     };
     const bool answers = connecting_.erase({*line.peer, segment.to_port}) > 0;
     line.kind = Kind::kConnection;
@@ -272,11 +250,11 @@ class LineReader {
 
   // Packets that concern no program have no act, so the next packet with the same content is the one.
   void FindPacket(const std::string& message, Line& line) {
-    const std::vector<Timeline::Packet>& packets = timeline_.packets;
-    while (packet_ < packets.size() && packets[packet_].sent < event_) ++packet_;
-    for (std::size_t at = packet_; at < packets.size() && packets[at].sent == event_; ++at) {
+    const std::vector<Timeline::Packet>& packets = timeline().packets;
+    while (packet_ < packets.size() && packets[packet_].sent < event()) ++packet_;
+    for (std::size_t at = packet_; at < packets.size() && packets[at].sent == event(); ++at) {
       const Timeline::Packet& packet = packets[at];
-      if (packet.to != line.peer || ContentOf(timeline_, packet) != message) continue;
+      if (packet.to != line.peer || ContentOf(timeline(), packet) != message) continue;
       line.packet = at;
       line.failed = packet.fate != Timeline::Fate::kDelivered && packet.fate != Timeline::Fate::kInFlight;
       if (line.failed) line.remark = Timeline::kFateNames[static_cast<std::size_t>(packet.fate)];
@@ -285,66 +263,13 @@ class LineReader {
     }
   }
 
-  // --- faults ---
-
-  void ReadFaults() {
-    for (const auto& [fault, begin] : fault_ends_[event_]) {
-      story_.lines[begin].sequel = story_.lines.size();
-      Add(Kind::kFault, fault->victims, "fault ends: " + fault->kind + Names(fault->victims)).detail = Detail::kEnd;
-    }
-    for (; fault_ < timeline_.faults.size() && timeline_.faults[fault_].during.begin == event_; ++fault_) {
-      const Timeline::Fault& fault = timeline_.faults[fault_];
-      if (IsToldByItsStops(fault)) continue;
-      if (fault.during.end > event_) fault_ends_[*fault.during.end].emplace_back(&fault, story_.lines.size());
-      Line& line = Add(Kind::kFault, fault.victims, "fault begins: " + fault.kind + Names(fault.victims));
-      for (const core::Parameter& parameter : fault.params) line.text += " " + parameter.key + "=" + parameter.value;
-      line.remark = CutsFrom(fault.victims);
-    }
-  }
-
-  // "n0 cannot reach n1 n2", if this event cuts links.
-  [[nodiscard]] std::string CutsFrom(const std::vector<Lane>& victims) const {
-    const auto cut = std::ranges::find(timeline_.cuts, event_, [](const auto& each) { return each.during.begin; });
-    if (cut == timeline_.cuts.end()) return "";
-    std::string text;
-    for (const Lane victim : victims) {
-      std::vector<Lane> beyond;
-      for (const auto& [from, to] : cut->links) {
-        if (from == victim && story_.LaneOf(to) == to) beyond.push_back(to);
-      }
-      if (!beyond.empty()) text += (text.empty() ? "" : "; ") + story_.NameOf(victim) + " cannot reach" + Names(beyond);
-    }
-    return text;
-  }
-
-  [[nodiscard]] std::string Names(const std::vector<Lane>& lanes) const {
-    std::string names;
-    for (const Lane lane : lanes) names += " " + story_.NameOf(lane);
-    return names;
-  }
-
-  Line& Add(Kind kind, std::vector<Lane> lanes, std::string text) {
-    return Add({.kind = kind, .lanes = std::move(lanes), .text = std::move(text)});
-  }
-  Line& Add(Line line) {
-    line.event = event_;
-    line.time = timeline_.events[event_].time;
-    return story_.lines.emplace_back(std::move(line));
-  }
-
-  const Timeline& timeline_;
-  Story story_;
-  std::uint64_t event_ = 0;
-  std::size_t first_of_event_ = 0;
-  std::size_t packet_ = 0, fault_ = 0;  // the first that are unread
+  std::size_t packet_ = 0;  // the first that is unread
   std::vector<std::optional<Open>> open_;
   std::set<std::pair<Lane, std::uint16_t>> connecting_;  // ports
-  // By event, each with the line of its beginning.
-  std::map<std::uint64_t, std::vector<std::pair<const Timeline::Fault*, std::size_t>>> fault_ends_;
 };
 
 }  // namespace
 
-Story ReadLines(const sim::Report& report) { return LineReader(report).Read(); }
+Story ReadLines(const sim::Report& report) { return ProgramReader(report).Read(); }
 
 }  // namespace tools::story

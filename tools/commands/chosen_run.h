@@ -1,0 +1,25 @@
+// The run that `explain` and `view` are about: that of a seed file, or one seed of a scenario.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "tools/commands/command.h"
+#include "tools/experiments/experiment.h"
+
+namespace tools {
+
+struct ChosenRun {
+  Experiment experiment;
+  std::uint64_t seed = 0;
+  bool is_seed_file = false;
+  std::string recorded_violation{};  // of a seed file
+};
+
+// Adds --seed, --protocol, --set, --traces, --span and --trace.
+void AddRunChoice(Command& command, RunChoice& choice);
+
+absl::StatusOr<ChosenRun> LoadChosenRun(const std::string& input, const RunChoice& choice);
+
+}  // namespace tools

@@ -1,0 +1,176 @@
+#include "tools/experiments/names.h"
+
+#include <algorithm>
+#include <atomic>
+#include <charconv>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "protocols/collector/tiers/topology.h"
+#include "protocols/tracing/otlp.h"
+#include "scenarios/format/text.h"
+#include "tools/binding/observer.h"
+
+namespace tools {
+namespace {
+
+// A name from a file, on one line and of bounded length.
+std::string ShortName(std::string_view name) {
+  constexpr std::size_t kLongest = 80;
+  std::size_t end = std::min(name.size(), kLongest);
+  while (end > 0 && end < name.size() && (static_cast<unsigned char>(name[end]) & 0xC0U) == 0x80U) --end;
+  return scenarios::Printable(std::string(name.substr(0, end))) + (end < name.size() ? "…" : "");
+}
+
+std::string ServiceName(std::string_view recorded) {
+  return recorded.empty() ? "unknown_service" : ShortName(recorded);
+}
+
+std::string ServiceOfResource(const faultline::otlp::Resource& resource) {
+  for (const faultline::otlp::KeyValue& attribute : resource.attributes()) {
+    if (attribute.key() == "service.name") return ServiceName(attribute.value().string_value());
+  }
+  return ServiceName("");
+}
+
+std::uint32_t FirstApplicationOf(const Experiment& experiment) {
+  return experiment.scenario.plan.nodes + experiment.traffic->tiers.nodes +
+         (experiment.protocol->ways.adds_backend ? 1 : 0);
+}
+
+// Stops the run when the span is emitted.
+struct EmissionFinder {
+  core::Fingerprint content;
+  std::atomic<bool> stop = false;
+  std::optional<std::pair<core::NodeId, facts::SpanEmitted>> found{};
+
+  void On(core::NodeId node, const facts::SpanEmitted& f, core::TrueTime /*now*/) {
+    if (f.content.high != content.high) return;  // invariants forget the low half of an old span
+    found = {node, f};
+    stop = true;
+  }
+};
+
+void NameSpan(const Experiment& experiment, const RunRequest& request, sim::Report& report) {
+  sim::Violation& violation = *report.violation;
+  EmissionFinder finder{*violation.details.span};
+  Observer<EmissionFinder, std::variant<facts::SpanEmitted>> observer({&finder});
+  const RunRequest again{.seed = request.seed,
+                         .stop = &finder.stop,
+                         .keep_going = request.keep_going,
+                         .fresh = request.fresh,
+                         .extras = {.confirms = false, .seeks_causes = false},
+                         .span_observer = &observer};
+  if (!Run(experiment, again).ok() || !finder.found) return;
+  const auto& [node, span] = *finder.found;
+  const std::string fingerprint = core::Text(span.content);
+  const std::string name = SpanLabels(experiment, span.trace).Of(node, span.span).Text();
+  const auto spell = [&](std::string& text) { absl::StrReplaceAll({{"span " + fingerprint, "span " + name}}, &text); };
+  spell(violation.explanation);
+  for (sim::MonitorReport& monitor : report.monitors) spell(monitor.explanation);
+}
+
+}  // namespace
+
+std::vector<std::string> NodeNamesOf(const Experiment& experiment) {
+  if (!experiment.traffic) return {};
+  const collector::Traffic& traffic = *experiment.traffic;
+  std::vector<std::string> names;
+  std::set<std::string> taken;
+  const auto add = [&](std::string name) {
+    // A service that is called "n0" or "backend" must not be mistaken for that node.
+    const bool is_numbered = name.size() > 1 && name[0] == 'n' && absl::ascii_isdigit(name[1]);
+    if (is_numbered || !taken.insert(name).second) absl::StrAppend(&name, " (node ", names.size(), ")");
+    names.push_back(std::move(name));
+  };
+  if (const auto& topology = traffic.tiers.topology) {
+    for (std::uint32_t i = 0; i < topology->backend.count; ++i)
+      add(topology->backend.count == 1 ? "backend" : absl::StrCat("backend/", i));
+    for (const collector::tiers::Tier& tier : topology->tiers) {
+      for (std::uint32_t i = 0; i < tier.nodes.count; ++i) add(absl::StrCat(ShortName(tier.name), "/", i));
+    }
+  } else {
+    names.resize(experiment.scenario.plan.nodes);
+    if (names.size() < FirstApplicationOf(experiment)) add("backend");
+  }
+  const collector::Assignment assignment = collector::Assign(traffic);
+  for (std::uint32_t i = 0; i < assignment.applications(); ++i) {
+    add(i < assignment.replaying ? ServiceName(traffic.recorded[assignment.recorded[i].front()].batch.service())
+                                 : absl::StrCat("service-", i - assignment.replaying));
+  }
+  return names;
+}
+
+std::string NameOfNode(const std::vector<std::string>& names, std::uint32_t node) {
+  return node < names.size() && !names[node].empty() ? names[node] : core::Text(core::NodeId{node});
+}
+
+std::string WithNodeNames(std::string_view text, const std::vector<std::string>& names,
+                          std::vector<core::NodeId>* replaced) {
+  if (names.empty()) return std::string(text);
+  const auto is_letter = [](char c) { return absl::ascii_isalnum(c) || c == '_'; };
+  std::string named;
+  while (!text.empty()) {
+    const auto size = static_cast<std::size_t>(std::ranges::find_if_not(text, is_letter) - text.begin());
+    const std::string_view word = text.substr(0, std::max<std::size_t>(size, 1));
+    text.remove_prefix(word.size());
+    std::uint32_t node = UINT32_MAX;
+    const char* const end = word.data() + word.size();
+    const bool is_named = word.front() == 'n' && std::from_chars(word.data() + 1, end, node).ptr == end &&
+                          node < names.size() && !names[node].empty();
+    named += is_named ? names[node] : word;
+    if (is_named && replaced != nullptr) replaced->push_back(core::NodeId{node});
+  }
+  return named;
+}
+
+std::string SpanLabel::Text() const {
+  return absl::StrCat(tracing::ToHex(tracing::SpanId{id}), " (", service, name.empty() ? "" : ", ", name, ")");
+}
+
+SpanLabels::SpanLabels(const Experiment& experiment, const facts::TraceId& trace)
+    : first_generated_(FirstApplicationOf(experiment) + collector::Assign(*experiment.traffic).replaying) {
+  const tracing::TraceId id{trace.high, trace.low};
+  for (const tracing::RecordedExport& recorded : experiment.traffic->recorded) {
+    const std::span<const tracing::SpanSummary> summaries = recorded.batch.spans();
+    if (std::ranges::count(summaries, id, &tracing::SpanSummary::trace) == 0) continue;
+    const faultline::otlp::ExportTraceServiceRequest request = tracing::Decode(recorded.batch);
+    auto summary = summaries.begin();  // in the order of the request
+    for (const auto& of_resource : request.resource_spans()) {
+      for (const auto& of_scope : of_resource.scope_spans()) {
+        for (const auto& span : of_scope.spans()) {
+          const tracing::SpanSummary& own = *summary++;
+          if (own.trace != id) continue;
+          recorded_.try_emplace(own.id.value, SpanLabel{own.id.value, ServiceOfResource(of_resource.resource()),
+                                                        ShortName(span.name()), own.start_nanos, own.end_nanos});
+        }
+      }
+    }
+  }
+}
+
+SpanLabel SpanLabels::Of(core::NodeId application, std::uint64_t id) const {
+  if (const auto known = recorded_.find(id); known != recorded_.end()) return known->second;
+  const std::uint32_t service = core::Number(application) - first_generated_;
+  return {id, absl::StrCat("service-", service), absl::StrCat("op-", service)};
+}
+
+void AddNames(const Experiment& experiment, const RunRequest& request, sim::Report& report) {
+  report.node_names = NodeNamesOf(experiment);
+  if (report.node_names.empty()) return;
+  for (sim::MonitorReport& monitor : report.monitors)
+    monitor.explanation = WithNodeNames(monitor.explanation, report.node_names);
+  for (sim::Shortfall& shortfall : report.shortfalls) shortfall.text = WithNodeNames(shortfall.text, report.node_names);
+  if (!report.violation) return;
+  sim::Violation& violation = *report.violation;
+  // The sentence about a failed process quotes its output, which must stay as it is.
+  if (violation.details.unquoted.empty())
+    violation.explanation = WithNodeNames(violation.explanation, report.node_names, &violation.details.nodes);
+  if (violation.details.span && request.extras.seeks_causes && !request.fresh) NameSpan(experiment, request, report);
+}
+
+}  // namespace tools

@@ -1,0 +1,162 @@
+// Finds the span or trace that a story is about.
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <string>
+#include <variant>
+
+#include "protocols/core/facts/tier_facts.h"
+#include "protocols/core/fingerprint_map.h"
+#include "protocols/tracing/span.h"
+#include "tools/binding/observer.h"
+#include "tools/explaining/protocol_story.h"
+
+namespace tools::story {
+namespace {
+
+class SubjectFinder {
+ public:
+  using Facts = std::variant<invariants::Breach, facts::SpanEmitted, facts::ChildStarted, facts::SpanConfirmed,
+                             facts::SpanDropped, facts::SpanAcknowledged, facts::SpanStored, facts::SpanAccepted,
+                             facts::SpanForwarded, facts::SpanFiled, facts::SpanDiscarded, facts::ReportMerged,
+                             facts::TraceDecided, facts::TraceFinalized, facts::TraceRouted>;
+
+  void On(core::NodeId node, const invariants::Breach& breach, core::TrueTime /*now*/) {
+    breach_ = {invariants::Find(breach.invariant)->make(), std::string(breach.invariant), node, CurrentEvent()};
+  }
+  template <class F>
+  void On(core::NodeId node, const F& f, core::TrueTime /*now*/) {
+    Count(node, f);
+    if (!breach_.monitor || breach_.monitor->HandlerOf(invariants::TagOf<F>()) == nullptr) return;
+    if (breach_.node == node && breach_.event == CurrentEvent()) breaking_[breach_.invariant] = SubjectOf(f);
+    breach_ = {};
+  }
+
+  [[nodiscard]] absl::StatusOr<SpanSubject> Asked(const Question& question) const {
+    const auto is_asked = [&](const Emitted& span) {
+      return question.span.value_or(span.id) == span.id && question.trace.value_or(span.trace) == span.trace;
+    };
+    if (const Emitted* span = First(is_asked))
+      return SpanSubject{span->trace, question.span.value_or(0), question.span.has_value()};
+    const std::string name = question.span ? "span " + tracing::ToHex(tracing::SpanId{*question.span})
+                                           : "span of trace " + core::Text(*question.trace);
+    const std::optional<facts::TraceId> example = Example();
+    return absl::NotFoundError("no application of this run emits a " + name +
+                               (example ? "; its first trace is " + core::Text(*example) : ""));
+  }
+
+  [[nodiscard]] std::optional<SpanSubject> Of(const sim::Violation& violation) const {
+    if (violation.details.span) return Alone(spans_.Find(KeyOf(*violation.details.span)));
+    if (const auto known = breaking_.find(violation.monitor); known != breaking_.end()) return known->second;
+    if (!CountsSpans(violation.monitor)) return std::nullopt;
+    const bool limits_losses = invariants::HasTraits(violation.monitor, invariants::kOfLosses);
+    if (violation.node && !limits_losses) return std::nullopt;
+    if (violation.node)
+      return Alone(First([&](const Emitted& span) { return span.node == violation.node && !span.is_released; }));
+    if (const auto lost = limits_losses ? FirstLost() : std::nullopt) return lost;
+    return Alone(First([](const Emitted& span) { return !span.is_released || (!span.has_ended && !span.is_dropped); }));
+  }
+
+  [[nodiscard]] std::optional<SpanSubject> FirstLost() const {
+    if (const Emitted* dropped = First([](const Emitted& span) { return span.is_dropped && !span.has_ended; }))
+      return Alone(dropped);
+    return Alone(First([](const Emitted& span) { return !span.has_ended; }));
+  }
+  [[nodiscard]] std::optional<facts::TraceId> Example() const {
+    return spans_.size() == 0 ? std::nullopt : std::optional(spans_.begin()->second.trace);
+  }
+
+ private:
+  struct Emitted {
+    facts::TraceId trace;
+    std::uint64_t id = 0;
+    core::NodeId node{};
+    bool is_released = false;  // by its application
+    bool is_dropped = false;   // a copy of it, by any node
+    bool has_ended = false;    // it was stored or sampled out
+  };
+  struct Breached {
+    std::unique_ptr<invariants::Monitor> monitor;  // only to ask what it hears
+    std::string invariant;
+    core::NodeId node{};
+    std::uint64_t event = 0;
+  };
+
+  // Invariants forget the low half of an old span's fingerprint.
+  static core::Fingerprint KeyOf(const core::Fingerprint& content) { return {content.high, content.high}; }
+
+  static bool CountsSpans(const std::string& name) {
+    const invariants::Invariant* invariant = invariants::Find(name);
+    if (invariant == nullptr) return false;
+    const std::unique_ptr<invariants::Monitor> monitor = invariant->make();
+    const std::vector<invariants::FactTag> heard = monitor->Facts();
+    return std::ranges::count(heard, invariants::TagOf<facts::SpanEmitted>()) > 0 ||
+           std::ranges::count(heard, invariants::TagOf<facts::CollectorLevel>()) > 0;
+  }
+
+  static std::optional<SpanSubject> Alone(const Emitted* span) {
+    return span == nullptr ? std::nullopt : std::optional(SpanSubject{span->trace, span->id, true});
+  }
+  [[nodiscard]] const Emitted* First(absl::FunctionRef<bool(const Emitted&)> test) const {
+    for (const auto& [key, span] : spans_) {
+      if (test(span)) return &span;
+    }
+    return nullptr;
+  }
+
+  // A fact that starts a span is judged against its parent, so the whole trace matters.
+  template <class F>
+  [[nodiscard]] std::optional<SpanSubject> SubjectOf(const F& f) const {
+    if constexpr (std::is_same_v<F, facts::SpanEmitted> || std::is_same_v<F, facts::ChildStarted>) {
+      return SpanSubject{f.trace, f.span};
+    } else if constexpr (requires { f.content; }) {
+      return Alone(spans_.Find(KeyOf(f.content)));
+    } else {
+      return SpanSubject{f.trace};
+    }
+  }
+
+  template <class F>
+  void Count(core::NodeId node, const F& f) {
+    if constexpr (std::is_same_v<F, facts::SpanEmitted>) {
+      spans_.TryEmplace(KeyOf(f.content), {f.trace, f.span, node});
+    } else if constexpr (requires { f.content; }) {
+      if (Emitted* span = spans_.Find(KeyOf(f.content))) Change(f, *span);
+    }
+  }
+  template <class F>
+  static void Change(const F& /*f*/, Emitted& /*span*/) {}
+  static void Change(const facts::SpanConfirmed& /*f*/, Emitted& span) { span.is_released = true; }
+  static void Change(const facts::SpanDropped& /*f*/, Emitted& span) { span.is_released = span.is_dropped = true; }
+  static void Change(const facts::SpanStored& /*f*/, Emitted& span) { span.has_ended = true; }
+  static void Change(const facts::SpanFiled& /*f*/, Emitted& span) { span.has_ended = true; }
+  static void Change(const facts::ReportMerged& /*f*/, Emitted& span) { span.has_ended = true; }
+  static void Change(const facts::SpanDiscarded& f, Emitted& span) {
+    if (f.reason == facts::DiscardReason::kDuplicate) return;
+    (f.reason == facts::DiscardReason::kSampledOut ? span.has_ended : span.is_dropped) = true;
+  }
+
+  core::FingerprintMap<Emitted> spans_;                         // in the order of their emission
+  Breached breach_;                                             // until the fact that follows it
+  std::map<std::string, std::optional<SpanSubject>> breaking_;  // by invariant
+};
+
+}  // namespace
+
+absl::StatusOr<sim::Report> FindSubject(ObservedRun run, const Question& question, Subjects& subjects) {
+  SubjectFinder finder;
+  Observer<SubjectFinder, SubjectFinder::Facts> observer({&finder});
+  absl::StatusOr<sim::Report> report = run(&observer);
+  if (!report.ok()) return report;
+  subjects.example = finder.Example();
+  if (question.is_about_spans()) {
+    const absl::StatusOr<SpanSubject> asked = finder.Asked(question);
+    if (!asked.ok()) return asked.status();
+    subjects.found = *asked;
+  } else if (question.empty()) {
+    subjects.found = report->violation ? finder.Of(*report->violation) : finder.FirstLost();
+  }
+  return report;
+}
+
+}  // namespace tools::story
