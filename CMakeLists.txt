@@ -116,7 +116,8 @@ add_library(faultline_sim STATIC ${SIM} ${PROJECT_BINARY_DIR}/fault_table.cc)
 target_link_libraries(faultline_sim PUBLIC faultline_core)
 include(sim/programs/kernel.cmake)
 
-file(GLOB CONSISTENCY CONFIGURE_DEPENDS invariants/consistency/*.cc)
+# The checkers of histories and the catalogue, which a program may link without the shipped invariants.
+file(GLOB CONSISTENCY CONFIGURE_DEPENDS invariants/consistency/*.cc invariants/catalogue.cc)
 add_library(faultline_consistency STATIC ${CONSISTENCY})
 target_link_libraries(faultline_consistency PUBLIC faultline_core)
 
@@ -141,7 +142,7 @@ set(SCENARIO_SHRINKING ${PROJECT_SOURCE_DIR}/tools/shrinking/reduce.cc ${PROJECT
   ${PROJECT_SOURCE_DIR}/tools/shrinking/reduce_tiers.cc)
 list(APPEND SCENARIO_SOURCES ${SCENARIO_SHRINKING})
 add_library(faultline_scenarios STATIC ${SCENARIO_SOURCES} ${PROJECT_BINARY_DIR}/scenarios/embedded.cc)
-target_link_libraries(faultline_scenarios PUBLIC faultline_tracer faultline_sim faultline_scenario_proto)
+target_link_libraries(faultline_scenarios PUBLIC faultline_tracer faultline_sim faultline_consistency faultline_scenario_proto)
 include(tools/cmake/yaml.cmake)
 
 # The command line is built from libraries, so that tests can link it too: the protocol bindings, and the rest.
