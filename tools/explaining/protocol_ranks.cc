@@ -158,22 +158,30 @@ class FactRanker : Ranking {
     if (line.peer) involved_.insert(*line.peer);
     begin_ = std::min(begin_, at);
   }
-  // It concerns one of the subject's nodes, and does not end before the subject's first line.
-  [[nodiscard]] bool IsNear(std::size_t at) const {
+  // It overlaps with the subject's lines.
+  [[nodiscard]] bool IsMeanwhile(std::size_t at) const {
     const Line& line = lines()[at];
     const bool lasts = line.kind != Kind::kRole && line.kind != Kind::kLoss && line.detail != Detail::kInstant;
-    if (involved_.empty()) return true;
-    return at <= until_ && (lasts ? line.sequel.value_or(end()) : at) >= begin_ &&
-           (line.lanes.empty() || std::ranges::any_of(line.lanes, [&](Lane lane) { return involved_.contains(lane); }));
+    return at <= until_ && (lasts ? line.sequel.value_or(end()) : at) >= begin_;
+  }
+  // It also concerns one of the subject's nodes.
+  [[nodiscard]] bool IsNear(std::size_t at) const {
+    const std::vector<Lane>& lanes = lines()[at].lanes;
+    const auto is_involved = [&](Lane lane) { return involved_.contains(lane); };
+    return involved_.empty() || (IsMeanwhile(at) && (lanes.empty() || std::ranges::any_of(lanes, is_involved)));
   }
 
   void RankFaults() {
     Places near, others;
     for (const std::size_t at : Latest(IsFault)) (IsNear(at) ? near : others).push_back(at);
+    // A fault may have struck a node that the span never reached.
+    if (story().trace && !ending_.is_violation)
+      std::erase_if(others, [&](std::size_t at) { return blamed_.empty() || !IsMeanwhile(at); });
+    Prefer(others, [&](const Line& line) { return IsMeanwhile(static_cast<std::size_t>(&line - lines().data())); });
     Prefer(near, [&](const Line& line) { return IsBlamed(line); });
     Prefer(near, [](const Line& line) { return line.kind == Kind::kStop; });
     Award(near, kNearFaults);
-    if (ending_.is_violation || !story().trace) Award(others, kOtherFaults);
+    Award(others, kOtherFaults);
     Places losses = Latest([](const Line& line) { return line.kind == Kind::kLoss; });
     std::erase_if(losses, [&](std::size_t at) { return !IsNear(at); });
     Award(losses, kLosses);

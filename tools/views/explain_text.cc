@@ -182,7 +182,8 @@ std::string ExplanationHeading(const Explanation& explanation) {
   if (!explanation.question.empty()) return "explain       " + run + "\n";
   if (report.violation) return "explain       " + report.violation->monitor + " in " + run + "\n";
   return absl::StrCat("explain       ", run, ": nothing is violated in ", Seconds(report.simulated), " and ",
-                      Count(report.events, "event"), "\n");
+                      Count(report.events, "event"), report.cut_short.empty() ? "" : ", cut short: ", report.cut_short,
+                      "\n");
 }
 
 std::string ExplainedViolation(const sim::Violation& violation, const Style& style) {
