@@ -101,7 +101,8 @@ class Runner(Tree):
         for name in (".ci/run", ".ci/stages", "tools/stages.sh"):
             self.write(name, (ROOT / name).read_text())
         for name in ("tools/bootstrap", "tools/determinism", "tests/pictures/install", "tests/campaigns/install",
-                     "tests/runtime/install", "tests/lint/install", "tests/lint/format.sh", "bin/python3", "bin/ctest"):
+                     "tests/runtime/install", "tests/lint/install", "tests/lint/format.sh", "tests/fuzzers/hunt",
+                     "bin/python3", "bin/ctest"):
             self.write(name, "#!/bin/sh\n")
         self.write("bin/cmake", '#!/bin/sh\n[ "$1" != --fresh ] || { mkdir "build/$3"; : >"build/$3/.ninja_log"; }\n')
         self.write("tools/test", "#!/bin/sh\nprintf '100%% tests passed\\n\\t 7 - a.b (Skipped)\\n'\n")

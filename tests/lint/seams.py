@@ -13,7 +13,8 @@ from collections.abc import Iterator
 
 MOST_NAMES = 15
 MOST_CONDITIONS = 25
-OF_PROGRAMS = re.compile(r"program|story|explaining/losses|/seam/|/script|paired_|pipeline_model|platform|confirmation|commands/exports")
+OF_PROGRAMS = re.compile(r"program|story|explaining/losses|/seam/|/script|paired_|pipeline_model|platform|confirmation"
+                         r"|commands/exports")
 CONDITION = re.compile(
     r"(?:(?:\.|->)programs(?= \?| &&| \|\||\)| != )|HasPrograms\(|programs\(\)\.empty\(|programs::kProtocol"
     r"|programs\.nodes\.empty).*")

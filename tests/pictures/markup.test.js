@@ -41,7 +41,8 @@ test("texts of a recorded trace stay text", async (t) => {
   assert.ok(!fs.readFileSync(written, "utf8").includes(markup));
   await assertNoMarkup(await open(t, written), 300);
 
-  const run = ["quiet", "--traces", file], asked = [...run, "--trace", faultline(["explain", ...run]).match(/--trace (\w+)/)[1]];
+  const run = ["quiet", "--traces", file, "--set", "traces.generated="];
+  const asked = [...run, "--trace", faultline(["explain", ...run]).match(/--trace (\w+)/)[1]];
   const told = await open(t, view(asked));
   for (const part of ["#steps", "#trace"]) assert.ok((await told.textContent(part)).includes(markup), part);
   await assertNoMarkup(told, 10);

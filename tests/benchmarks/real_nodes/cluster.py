@@ -1,1 +1,1 @@
-../../node/cluster.py
+../../runtime/cluster.py
