@@ -270,7 +270,7 @@ std::string RunSession::StoryOfProtocols() const {
   const absl::StatusOr<Explanation> told =
       Explain(experiment_, kept_->seed, {.runs = 0, .steps = false, .in_words = true, .seeks_causes = false});
   if (!told.ok() || !told->story) return "";
-  const std::string text =
+  std::string text =
       StoryText(*told->story, brief() ? kBriefLines : told->story->most_explained, brief() ? Style{} : style_);
   if (!brief()) return text;
   std::string fitted;
@@ -284,9 +284,8 @@ void RunSession::ShowViolation() {
   if (ways().tell != nullptr) return ShowStory();
   constexpr std::uint64_t kMostEventsOfStory = 300'000;
   const std::uint64_t violated_at = kept_->violation->event;
-  std::string story = kept_->events <= kMostEventsOfStory && !(brief() && many()) ? StoryOfProtocols() : "";
   RecordedHistory recorded;
-  const std::optional<sim::Report> again = Again({.record = story.empty(),
+  const std::optional<sim::Report> again = Again({.record = true,
                                                   .record_from_event = violated_at - std::min(violated_at, kTailEvents),
                                                   .history = HasHistory(experiment_) ? &recorded : nullptr,
                                                   .extras = {.seeks_causes = false, .fact_words = &PhraseFact}});
@@ -295,13 +294,15 @@ void RunSession::ShowViolation() {
   while (!tail.empty() && plan_.keep_going && std::stoull(tail.back()) > violated_at) tail.pop_back();
   const std::string clients = brief() && many() ? "" : ClientsView(kept_->violation->monitor, recorded.history);
   const std::size_t most = !brief() ? kTailLines : many() || !clients.empty() ? 0 : kBriefTailLines;
+  const bool has_story = most != 0 && again && again->digest == kept_->digest && kept_->events <= kMostEventsOfStory;
+  const std::string story = has_story ? StoryOfProtocols() : "";
+  if (!story.empty()) tail.clear();
   if (tail.size() > most) tail.erase(tail.begin(), tail.end() - static_cast<std::ptrdiff_t>(most));
   for (std::string& line : tail) {
     constexpr std::size_t kIndent = 4;
     line = WithNodeNames(line, kept_->node_names);
     if (brief()) line = Fitted(line, std::max(width_, 2 * kIndent) - kIndent);
   }
-  if (most == 0 || !again || again->digest != kept_->digest) story.clear();
   Print(ViolationText(plan_, *kept_, tail, style_) + story + clients + WholeOutage());
 }
 
