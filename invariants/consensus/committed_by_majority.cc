@@ -39,8 +39,8 @@ struct CommittedByMajority {
     for (std::uint32_t node = 0; node < logs.members(); ++node) {
       if (holds(core::NodeId{node})) holders += " " + core::Text(core::NodeId{node});
     }
-    return Ruling::Broken("the log up to " + core::Text(furthest) + " is committed, and on the disks of" +
-                          (holders.empty() ? " nobody" : holders) + " only");
+    return Ruling::Broken("the log up to " + core::Text(furthest) + " is committed, and " +
+                          (holders.empty() ? "on no disk" : "on the disks of" + holders + " only"));
   }
 };
 
