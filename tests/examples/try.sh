@@ -46,7 +46,7 @@ build/ledger fuzz ledger.txtpb --runs 200 --progress never >"$work/out" || code=
 [ "$code" = 1 ] || fail "fuzz exited with status $code: $(cat "$work/out")"
 says 'VIOLATED  never-goes-back' "$work/out"
 build/ledger explain found/latest/smallest.seed >"$work/out" || fail "explain: $(cat "$work/out")"
-says 'fault crash begins' "$work/out"
+says 'n0 crashes' "$work/out"
 says 'after it had been at' "$work/out"
 says 'necessary' "$work/out"
 build/ledger replay found/violations >"$work/out" || fail "replay: $(cat "$work/out")"
