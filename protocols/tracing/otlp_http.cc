@@ -91,7 +91,7 @@ absl::Status CheckType(std::string_view type) {
 absl::StatusOr<Batch> ReadExport(std::string_view type, const std::string& body, const Limits& limits) {
   if (absl::Status known = CheckType(type); !known.ok()) return known;
   ExportTraceServiceRequest parsed;
-  const absl::Status read =
+  absl::Status read =
       type == kProtobuf ? FromProtobuf(body, limits.messages, parsed) : FromJson(body, limits.messages, parsed);
   if (!read.ok()) return read;
   if (RepeatedBytes(parsed) > limits.bytes)

@@ -67,7 +67,7 @@ class Tidy(Tree):
     def test_checking_nothing_fails(self) -> None:
         self.expect(self.command, 1, "0 of 0 files")
         self.write("sim/a.cc", "int clean;\n")
-        self.write("bin/clang-tidy", "#!/bin/sh\n")
+        self.write("bin/clang-tidy-22", "#!/bin/sh\n")
         self.expect(self.command, 1, "a.cc: NOT CHECKED")
 
 

@@ -18,6 +18,7 @@ from pathlib import Path
 
 import new_code
 
+TIDY = "clang-tidy-22"  # earlier versions also examine system headers, which takes half as long again
 # The analyser's default of 225,000 steps for each function would take most of the time.
 FLAGS = ["-std=c++20", "-w", "-ferror-limit=0", "-Xclang", "-analyzer-config", "-Xclang", "max-nodes=3000",
          "-DFAULTLINE_EXACT_INCLUDES", '-DDRIVE_SYMBOL="drive"', '-DHUNTED_PROTOCOL="raft"', '-DFAULTLINE_RELEASE="0"']
@@ -41,6 +42,8 @@ def is_header(path: str) -> bool:
 def unit_of(path: str) -> str:
     if re.search(r"^int main\(|LLVMFuzzerTestOneInput", Path(path).read_text(), re.MULTILINE):
         return path
+    if path == "sim/programs/unavailable.cc":  # it stands in for the tracer, and defines the same functions
+        return path
     parts = Path(path).parent.parts or (".",)
     return "/".join(parts[:{"tests": 2, "tools": 2, "docs": len(parts)}.get(parts[0], 1)])
 
@@ -61,8 +64,8 @@ def run_tidy(paths: list[str], build: str) -> Result:
     with tempfile.TemporaryDirectory() as work:
         unit = Path(work, "unit.cc")
         unit.write_text(text)
-        tidy = subprocess.run(["clang-tidy", "--quiet", "--config-file=.clang-tidy", "--header-filter=.*", str(unit),
-                               "--", *FLAGS, f"-I{Path.cwd()}", f"-I{build}", *folders],
+        tidy = subprocess.run([TIDY, "--quiet", "--config-file=.clang-tidy", "--header-filter=.*", str(unit),
+                               "--", *FLAGS, f"-I{Path.cwd()}", f"-isystem{build}", *folders],
                               capture_output=True, text=True, errors="replace")
     result = Result()
     for name, number, severity, message in DIAGNOSTIC.findall(tidy.stdout):

@@ -3,7 +3,7 @@
 # Most of a full build goes to the protocol bindings, so the command line here knows only Raft and the plain backend.
 # Each preset also has a planted bug, which its sanitizer must report.
 
-# With much address randomisation, a relocatable program may land in memory that GCC 12's sanitizers reserve.
+# With much address randomisation, a relocatable program may land in memory that the sanitizers reserve.
 add_link_options(-no-pie)
 
 # Only other bindings need this source, which is the slowest to compile. The target `faultline` cannot link without it.
@@ -29,6 +29,7 @@ endfunction()
 
 function(faultline_sanitized_tests name folder)
   file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/${folder}/*_test.cc)
+  list(FILTER sources EXCLUDE REGEX "/service_record_test")  # it needs service.cc
   add_executable(${name} ${sources})
   faultline_group_tests(${name} ${sources})
   target_link_libraries(${name} PRIVATE ${ARGN} GTest::gmock GTest::gtest_main rapidcheck rapidcheck_gtest)
@@ -66,6 +67,13 @@ if(FAULTLINE_TRACES)
   faultline_sanitized_tests(programs_test programs/kernel faultline_tracer)
   add_subdirectory(../programs ${PROJECT_BINARY_DIR}/tests/programs)
 endif()
+
+# The fuzzers steer by the coverage of the readers. Counting it in other code adds a third to the compile time.
+foreach(target readers_test programs_test raft_binding)
+  if(TARGET ${target})
+    target_compile_options(${target} PRIVATE -fno-sanitize=fuzzer-no-link)
+  endif()
+endforeach()
 
 add_executable(planted_bugs planted_bugs.cc)
 target_link_libraries(planted_bugs PRIVATE faultline_core)

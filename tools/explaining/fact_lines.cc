@@ -33,8 +33,8 @@ struct Key {
 };
 
 template <class... T>
-Line Says(std::string text, const T&... topics) {
-  return {.kind = Kind::kFact, .text = std::move(text), .topics = {About(topics)...}};
+Line Says(const std::string& text, const T&... topics) {
+  return {.kind = Kind::kFact, .text = text, .topics = {About(topics)...}};
 }
 
 std::string Term(core::Epoch epoch) { return Texts("term ", epoch.value); }

@@ -18,7 +18,7 @@ namespace acts = programs::acts;
 
 // Other lines say what these facts say.
 bool IsToldOtherwise(const programs::Fact& fact) {
-  const auto is_any = [&fact]<class... F>(F... /*types*/) { return (std::holds_alternative<F>(fact) || ...); };
+  const auto is_any = [&fact]<class... F>(const F&... /*types*/) { return (std::holds_alternative<F>(fact) || ...); };
   return is_any(facts::LibraryFailed{}, facts::OperationCalled{}, facts::RestartSucceeded{}, facts::RestartFailed{},
                 facts::AssertionHeld{}, facts::AssertionFailed{}, facts::DiskBetrayed{});
 }

@@ -43,9 +43,8 @@ class SpanFollower {
     node_ = core::Number(node);
     event_ = CurrentEvent();
     now_ = now.time_since_epoch();
-    if constexpr (std::is_same_v<F, facts::SpanEmitted> || std::is_same_v<F, facts::ChildStarted>) {
-      if (f.trace == subject_.trace) Note(f);
-    } else if constexpr (requires { f.content; }) {
+    constexpr bool kBeginsSpan = std::is_same_v<F, facts::SpanEmitted> || std::is_same_v<F, facts::ChildStarted>;
+    if constexpr (!kBeginsSpan && requires { f.content; }) {
       if (const auto span = spans_.find(f.content); span != spans_.end()) Note(f, span->second);
     } else if constexpr (requires { f.trace; }) {
       if (f.trace == subject_.trace) Note(f);

@@ -63,7 +63,7 @@ class SubjectFinder {
     return Alone(First([](const Emitted& span) { return !span.has_ended; }));
   }
   [[nodiscard]] std::optional<facts::TraceId> Example() const {
-    return spans_.size() == 0 ? std::nullopt : std::optional(spans_.begin()->second.trace);
+    return spans_.empty() ? std::nullopt : std::optional(spans_.begin()->second.trace);
   }
 
  private:

@@ -34,14 +34,15 @@ void Arrange(Waterfall& waterfall) {
     for (std::vector<std::size_t> ahead{root}; !ahead.empty();) {
       const Waterfall::Span& span = waterfall.spans.emplace_back(spans[ahead.back()]);
       ahead.pop_back();
-      const std::vector<std::size_t>& own = children[span.id];
-      for (auto child = own.rbegin(); child != own.rend(); ++child) {
-        if (is_placed[*child]) continue;
-        is_placed[*child] = true;
-        spans[*child].depth = span.depth + 1;
-        spans[*child].early = std::max(span.start - spans[*child].start, core::Duration{});
-        ahead.push_back(*child);
+      const auto first = static_cast<std::ptrdiff_t>(ahead.size());
+      for (const std::size_t child : children[span.id]) {
+        if (is_placed[child]) continue;
+        is_placed[child] = true;
+        spans[child].depth = span.depth + 1;
+        spans[child].early = std::max(span.start - spans[child].start, core::Duration{});
+        ahead.push_back(child);
       }
+      std::reverse(ahead.begin() + first, ahead.end());  // the earliest child is taken next
     }
   };
   for (std::size_t i = 0; i < spans.size(); ++i) {

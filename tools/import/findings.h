@@ -48,7 +48,7 @@ class Findings {
   bool Has(const Cursor& at, Yaml::Kind kind, const std::string& wanted);
 
  private:
-  void Note(std::vector<ImportNote>& list, const YamlKey& where, const std::string& text, unsigned risks = kNoRisk,
+  void Note(std::vector<ImportNote>& list, const YamlKey& where, const std::string& plain, unsigned risks = kNoRisk,
             const std::string& option = "");
   std::optional<std::uint64_t> Number(const Cursor& at, int decimals);
 

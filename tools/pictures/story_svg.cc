@@ -140,7 +140,7 @@ class StoryDrawing {
   // The end of a name tells the nodes of a tier apart.
   [[nodiscard]] std::string LaneName(story::Lane lane) const {
     constexpr std::size_t kLongest = 20, kEnd = 3;
-    const std::string name = story_.NameOf(lane);
+    std::string name = story_.NameOf(lane);
     if (name.size() <= kLongest) return name;
     return Fitted(name, kLongest - kEnd - 1) + "…" + name.substr(Fitted(name, name.size() - kEnd).size());
   }

@@ -114,6 +114,7 @@ std::string_view EvidenceLog::NeverAcknowledged() const {
 std::vector<sim::programs::Evidence> EvidenceLog::Evidence() const {
   using Kind = sim::programs::Evidence::Kind;
   std::vector<sim::programs::Evidence> evidence;
+  evidence.reserve(operations_.size());
   for (const auto& [name, operation] : operations_) evidence.push_back(operation.all.As(Kind::kOperation, name));
   for (const auto& [name, operation] : operations_) {
     if (operation.all.shown == 0) continue;

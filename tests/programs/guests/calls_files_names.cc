@@ -94,7 +94,7 @@ void WorkingDirectory() {
   SHOW(chdir("file"));
   SHOW(chdir("to_folder/inner"));
   SHOW(rename("../inner", "../../empty"));
-  puts(strrchr(getcwd(path, sizeof path), '/'));
+  if (getcwd(path, sizeof path) != nullptr) puts(strrchr(path, '/'));
   SHOW(getcwd(path, 2) == nullptr ? -1 : 0);
   SHOW(rmdir("../empty"));
   SHOW(getcwd(path, sizeof path) == nullptr ? -1 : 0);

@@ -34,7 +34,7 @@ std::FILE* CompileFilter() {
   std::FILE* file = std::tmpfile();
   Require(file != nullptr && seccomp_export_bpf(filter, fileno(file)) == 0, "seccomp_export_bpf");
   seccomp_release(filter);
-  std::rewind(file);
+  Require(std::fseek(file, 0, SEEK_SET) == 0, "fseek");
   return file;
 }
 
