@@ -9,7 +9,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
 
-# GCC 12's ThreadSanitizer cannot start if the kernel randomises more than 28 bits of an address.
+# ThreadSanitizer cannot start if the kernel randomises more than 28 bits of an address.
 if setarch -R true 2>/dev/null; then
   set -- setarch -R "$@"
 else
@@ -17,7 +17,8 @@ else
 fi
 
 status=0
-TSAN_OPTIONS='halt_on_error=1 exitcode=66' "$@" >output 2>&1 || status=$?
+# ThreadSanitizer drops a report if the earlier access has left its history.
+TSAN_OPTIONS='halt_on_error=1 exitcode=66 history_size=64' "$@" >output 2>&1 || status=$?
 cat output
 # A report from a child process need not change the exit status.
 if [ "$wanted" != 66 ] && grep -q ThreadSanitizer output; then status=66; fi
