@@ -11,7 +11,6 @@
 #include "scenarios/swarm/swarm_faults.h"
 #include "scenarios/swarm/swarm_programs.h"
 #include "scenarios/swarm/swarm_stream.h"
-#include "scenarios/swarm/swarm_thin_link.h"
 #include "scenarios/swarm/swarm_tiers.h"
 
 namespace scenarios {
@@ -465,7 +464,6 @@ StormConditions Swarm::Conditions() const {
 
 Scenario DrawSwarm(const Scenario& base, std::uint64_t seed, const SwarmProtocol& protocol) {
   if (!base.cluster().programs().empty()) return DrawSwarmOfPrograms(base, seed);
-  if (std::optional<Scenario> thin = DrawThinLink(base, seed, protocol)) return *std::move(thin);
   return Swarm(base, seed, protocol).Draw();
 }
 
