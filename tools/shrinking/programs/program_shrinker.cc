@@ -12,7 +12,6 @@
 #include "tools/shrinking/programs/script_attempts.h"
 #include "tools/shrinking/programs/script_edits.h"
 #include "tools/shrinking/programs/script_guesses.h"
-#include "tools/shrinking/programs/script_scenes.h"
 #include "tools/shrinking/signature.h"
 
 namespace tools {
@@ -27,7 +26,6 @@ constexpr std::size_t kReadableFaults = 3, kReadableRequests = 10;
 constexpr std::uint32_t kFirstAttempts = 3, kMostAttempts = 24, kAttemptsOfDetails = 2;
 constexpr std::size_t kFinestSplit = 8;        // a smaller share of the parts is not worth a trial
 constexpr std::uint64_t kMostCallsFactor = 3;  // of a trial, compared to the original
-constexpr std::uint64_t kSeedsOfScenes = 24;
 constexpr std::chrono::milliseconds kLongGap{2000}, kShortGap{200};
 
 Shrunk VersionOf(SeedFile file, const ProgramTrial& trial) {
@@ -54,7 +52,6 @@ class ProgramSearch {
   }
 
   ShrinkOutcome Go() {
-    if (has_many_faults()) TryAsTheyAre(CatchUpScenes(best()));
     for (std::uint32_t attempts = kFirstAttempts; attempts <= kMostAttempts;) {
       const std::size_t before = parts();
       Reduce(attempts);
@@ -73,7 +70,6 @@ class ProgramSearch {
     Try(WithNodes(GuessCause(best()), 1), kAttemptsOfDetails);  // the cheapest trials
     Try(GuessCause(best()), attempts);
     TryEach(GuessFaults(best()), attempts);
-    if (attempts == kFirstAttempts) TryFailoverScenes();
     TryEach({WithNodes(best(), 1), WithNodes(best(), 3)}, attempts);
     Try(WithDefaultHardware(best()), kAttemptsOfDetails);
     Remove(Part::kWindow, attempts);
@@ -82,17 +78,6 @@ class ProgramSearch {
     if (best().requests.size() > kReadableRequests)
       TryEach(WithOtherValues(WithLastWrites(best(), kReadableRequests - 1)), attempts - 1);
     Remove(Part::kRequest, attempts);
-  }
-
-  void TryFailoverScenes() {
-    const auto rehearse = [&](const Script& scene) {
-      ProgramTrial trial = TryPrograms(FileOf(scene), limits_);
-      Charge(trial);
-      progress_(outcome_);
-      return std::move(trial.elections);
-    };
-    for (std::uint64_t i = 0; i < kSeedsOfScenes && has_many_faults() && !spent(); ++i)
-      TryAsTheyAre(FailoverScenes(best(), best().seed + i, rehearse));
   }
 
   void Simplify() {
@@ -221,8 +206,9 @@ class ProgramSearch {
   [[nodiscard]] const Script& best() const { return *adopted_.back().script; }
   [[nodiscard]] std::size_t parts() const { return best().faults.size() + best().requests.size(); }
   [[nodiscard]] bool spent() const { return driver_.spent(); }
-  [[nodiscard]] bool has_many_faults() const { return best().faults.size() > kReadableFaults; }
-  [[nodiscard]] bool is_readable() const { return !has_many_faults() && best().requests.size() <= kReadableRequests; }
+  [[nodiscard]] bool is_readable() const {
+    return best().faults.size() <= kReadableFaults && best().requests.size() <= kReadableRequests;
+  }
 
   const std::function<void(const ShrinkOutcome&)>& progress_;
   TrialLimits limits_;

@@ -1,8 +1,8 @@
 // The shrinker for programs, whose trials take seconds. Shrink and Ablate (shrinker.h) call it.
 //
-// It can afford a few hundred trials at most. So it guesses first (script_guesses.h, script_scenes.h), and then removes
-// parts from the end, which leaves the run before them unchanged. Each edit gets a few attempts (script_attempts.h),
-// and more if the script stays large. Only the result is confirmed by a second run.
+// It can afford a few hundred trials at most. So it guesses first (script_guesses.h), and then removes parts from the
+// end, which leaves the run before them unchanged. Each edit gets a few attempts (script_attempts.h), and more if the
+// script stays large. Only the result is confirmed by a second run.
 #pragma once
 
 #include <functional>

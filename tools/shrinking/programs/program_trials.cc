@@ -58,7 +58,6 @@ ProgramTrial TryPrograms(const scenarios::SeedFile& file, const TrialLimits& lim
   ProgramTrial trial;
   trial.status = RunTrial(file, limits, trial);
   if (!trial.status.ok()) return trial;
-  trial.elections = scripts::ElectionsOf(trial.report);
   const std::uint64_t loading = ChargeOfLoading(*trial.report.programs);
   trial.charge = kChargeOfATrial + trial.report.events;
   for (const sim::programs::NodeReport& node : trial.report.programs->nodes) {

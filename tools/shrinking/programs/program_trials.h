@@ -20,7 +20,6 @@ struct ProgramTrial {
   Experiment experiment{};
   sim::Report report{};                     // without logs and moments
   std::optional<scripts::Script> script{};  // only after a violation
-  std::vector<scripts::Election> elections{};
   std::uint64_t calls = 0;
   std::uint64_t charge = 0;
 };

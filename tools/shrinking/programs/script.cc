@@ -121,28 +121,6 @@ void FindLandmark(const std::vector<Moment>& moments, const Script& script, Faul
   }
 }
 
-// A process that is told to stop may go on for a while, so its life lasts until the next start.
-void FindInterruptedStep(const std::vector<Moment>& moments, Script& script) {
-  std::vector<Moment> steps;
-  bool catches_up = false;
-  for (const Moment& moment : moments) {
-    if (core::NodeId{moment.node} != script.failed) continue;
-    if (moment.action == Action::kStarted) {
-      if (moment.time >= script.doomed) break;
-      catches_up = moment.time > script.ready;
-      steps.clear();
-    } else if (moment.action == Action::kReplied) {
-      catches_up = false;
-    } else if (moment.action < Action::kReplied) {
-      steps.push_back(moment);
-    }
-  }
-  if (!catches_up || steps.empty()) return;
-  sim::Trigger& trigger = script.interrupted.emplace(TriggerAt(steps.back(), steps.back().time));
-  trigger.occurrence =
-      static_cast<std::uint32_t>(std::ranges::count_if(steps, [&](const Moment& m) { return Counts(trigger, m); }));
-}
-
 void AddFaults(const sim::Report& report, Script& script) {
   for (const sim::FaultWindow& window : report.windows) {
     if (window.begin > report.violation->time) continue;
@@ -152,8 +130,9 @@ void AddFaults(const sim::Report& report, Script& script) {
   for (Fault& fault : script.faults) {
     FindAction(report.programs->moments, script, fault);
     if (fault.is_crash()) FindLandmark(report.programs->moments, script, fault);
-    for (const Election& election : script.elections) {
-      if (election.time <= fault.begin) fault.leader = election.winner;
+    for (const Moment& moment : report.programs->moments) {
+      if (moment.action == Action::kLeaderElected && moment.time <= fault.begin)
+        fault.leader = core::NodeId{moment.node};
     }
   }
   if (!script.faults.empty()) script.first_leader = script.faults.front().leader;
@@ -184,14 +163,6 @@ bool Fault::is_crash() const {
 
 bool Fault::Hits(core::NodeId node) const { return std::find(nodes.begin(), nodes.end(), node) != nodes.end(); }
 
-std::vector<Election> ElectionsOf(const sim::Report& report) {
-  std::vector<Election> elections;
-  for (const Moment& moment : report.programs->moments) {
-    if (moment.action == Action::kLeaderElected) elections.push_back({moment.time, core::NodeId{moment.node}});
-  }
-  return elections;
-}
-
 Script ScriptOf(const scenarios::SeedFile& file, const sim::Plan& plan, const sim::Report& report,
                 const consistency::History& history) {
   const sim::Violation& violation = *report.violation;
@@ -204,9 +175,7 @@ Script ScriptOf(const scenarios::SeedFile& file, const sim::Plan& plan, const si
     script.doomed = violation.details.cause_at.value_or(Duration::max());
   }
   AddRequests(report, history, script);
-  script.elections = ElectionsOf(report);
   AddFaults(report, script);
-  if (script.doomed != Duration::max()) FindInterruptedStep(report.programs->moments, script);
   return script;
 }
 

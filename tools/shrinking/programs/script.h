@@ -37,12 +37,6 @@ struct Request : sim::SentRequest {
   [[nodiscard]] bool may_write() const { return operation != Operation::kRead; }
 };
 
-struct Election {
-  core::Duration time{};
-  core::NodeId winner{};
-};
-std::vector<Election> ElectionsOf(const sim::Report& report);
-
 struct Script {
   scenarios::SeedFile frame{};  // everything but the next four fields
   std::uint64_t seed = 0;
@@ -55,9 +49,6 @@ struct Script {
   std::optional<core::NodeId> first_leader{};     // at the run's first fault
   core::Duration ready = core::Duration::max();   // the time of the first answer
   core::Duration doomed = core::Duration::max();  // the failed node's restarts have failed since then
-  std::vector<Election> elections{};
-  // The failed node's last file operation before it was doomed, if it had restarted and not served since.
-  std::optional<sim::Trigger> interrupted{};
 
   [[nodiscard]] std::uint32_t nodes() const { return frame.scenario().cluster().nodes(); }
   [[nodiscard]] bool has_equal_nodes() const { return frame.scenario().cluster().programs_size() == 1; }

@@ -64,7 +64,6 @@ Script Renumbered(Script script, absl::FunctionRef<std::uint32_t(std::uint32_t)>
     if (fault.landmark) renumber(fault.landmark->node);
     renumber(fault.leader);
   }
-  for (Election& election : script.elections) election.winner = core::NodeId{number(core::Number(election.winner))};
   renumber(script.first_leader);
   return script;
 }
