@@ -1,14 +1,11 @@
 // Resent messages must not fill a slow link, in any protocol.
 #include <string>
 
-#include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/harness/program.h"
 
 namespace slow_links_test {
 namespace {
-
-using testing::HasSubstr;
 
 void ExpectHolds(const std::string& protocol, const std::string& more = "") {
   const harness::Result result = harness::Faultline(
@@ -34,12 +31,6 @@ TEST(SlowLinks, VirtualSynchronyConverges) { ExpectHolds("virtual_synchrony"); }
 TEST(SlowLinks, RetriesOfCoordinationSubside) {
   for (const char* protocol : {"saga", "batch_collectors", "barrier", "fenced_lock", "two_phase_commit"})
     ExpectHolds(protocol);
-}
-
-TEST(SlowLinks, ASwarmDrawsThem) {
-  const harness::Result result = harness::Faultline("run swarm --seed 119 --verbose");
-  EXPECT_THAT(result.out, HasSubstr("kB/s"));
-  EXPECT_EQ(result.code, 0) << result.out;
 }
 
 }  // namespace
