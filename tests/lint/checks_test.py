@@ -118,6 +118,11 @@ class Runner(Tree):
         self.write("tests/lint/install", "#!/bin/sh\nexit 1\n")
         self.expect([".ci/run", "linters", "tests"], 1, "FAILED: linters,", "tests: passed", "not requested: packages")
 
+    def test_a_stage_that_starts_early_still_fails(self) -> None:
+        self.environment["CI_MINUTES"] = "0"
+        self.write("bin/python3", '#!/bin/sh\n[ "$1" != tests/lint/tidy.py ] || { echo a finding; exit 1; }\n')
+        self.expect([".ci/run"], 1, "clang-tidy ended with:(.|\n)*a finding", "FAILED: clang-tidy,")
+
     def test_an_unknown_stage_is_refused(self) -> None:
         self.expect([".ci/run", "absent"], 3)
 
