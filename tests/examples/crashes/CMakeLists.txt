@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
 project(fragile LANGUAGES CXX)
-find_package(faultline REQUIRED)
+find_package(faultline 0.1.0 REQUIRED)  # later releases must accept this
 
 faultline_program(fragile fragile.cc)
 target_compile_options(fragile PRIVATE -O2)
