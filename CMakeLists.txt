@@ -130,7 +130,8 @@ target_link_libraries(faultline_invariants PUBLIC faultline_consistency)
 
 # The shipped scenarios and their data are part of the program.
 include(scenarios/embed.cmake)
-file(GLOB EMBEDDED CONFIGURE_DEPENDS scenarios/*.txtpb scenarios/data/*/* scenarios/programs/[a-z]*.*)
+file(GLOB EMBEDDED CONFIGURE_DEPENDS scenarios/*.txtpb scenarios/data/*/* scenarios/programs/[a-z]*.*
+  scenarios/programs/released/*)
 list(FILTER EMBEDDED EXCLUDE REGEX "/decoded.jsonl$")  # a readable copy of the .bin files
 list(SORT EMBEDDED)
 faultline_embed(${PROJECT_BINARY_DIR}/scenarios/embedded.cc scenarios EmbeddedFiles ${PROJECT_SOURCE_DIR}/scenarios ${EMBEDDED})

@@ -345,6 +345,13 @@ core::List<std::uint8_t> Engine::Victims() const {
 void Engine::ScheduleStorm(const NodeControl& control) {
   physics_.network.NameMessages(control.NamesOf(Triggers::Kind::kMessage));
   windows_ = DrawWindows(*plan_, chooser_);
+  awaits_storm_ = plan_->programs && plan_->programs->awaits_ready;
+  if (!awaits_storm_) return ScheduleWindows(control);
+  end_ = core::Duration::max().count();  // the programs' operator limits the wait
+  for (ActiveFault& active : windows_) active.awaited = true;
+}
+
+void Engine::ScheduleWindows(const NodeControl& control) {
   for (std::uint32_t i = 0; i < windows_.size(); ++i) windows_[i].slot = i;
   // Schedule this before the windows that end with the storm: their damage outside the core must not be healed.
   scheduler_.ScheduleAhead(core::TrueTime{plan_->storm}, kSettle, 0, 0, 0, chooser_);

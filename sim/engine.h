@@ -173,6 +173,11 @@ class Engine {
   // Matches a program's action (programs/moment.h) against the triggers. True: a fault begins at this instant.
   bool MatchAction(const Triggers::Occurrence& action, std::string_view text);
 
+  // Load and faults wait until the programs are ready.
+  [[nodiscard]] bool awaits_storm() const { return awaits_storm_; }
+  // They begin now. `plan` is the engine's own, whose times then count from the start of the run.
+  void BeginStorm(Plan& plan, NodeControl& control);
+
  protected:
   Engine(std::shared_ptr<const Plan> plan, Shape shape, std::uint64_t seed);
   Engine(const Engine&);
@@ -337,6 +342,7 @@ class Engine {
   [[gnu::noinline]] core::Duration AddSlack(std::uint32_t node, core::Duration length);
 
   void Await(std::uint32_t window, const NodeControl& control);
+  void ScheduleWindows(const NodeControl& control);
   // The window's trigger has occurred at this node. True: the window begins at this instant.
   bool Fire(std::uint32_t place, std::uint32_t node);
   void ReadOwnStates(const NodeControl& control);
@@ -406,6 +412,7 @@ class Engine {
   std::vector<TimerDraws> timer_draws_ = std::vector<TimerDraws>(inboxes_.size());
   std::uint64_t next_notable_ = 0;  // NoteEvent does nothing for events before this one
   bool settling_ = false;
+  bool awaits_storm_ = false;
   std::vector<std::uint32_t> core_;  // once the storm is over
   std::vector<ActiveFault> windows_;
   std::vector<std::uint32_t> open_;  // indices in windows_

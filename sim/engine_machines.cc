@@ -18,7 +18,7 @@ bool AreAllServed(ClientGroup& clients) {
 }  // namespace
 
 void Engine::EndMachineStep(std::uint32_t node, const MachineStep& step) {
-  if (plan_->programs->settles_until_served && AreAllServed(clients_))
+  if (plan_->programs->settles_until_served && !awaits_storm_ && AreAllServed(clients_))
     end_ = std::min(plan_->storm + plan_->settle, std::max(now(), step.watch_until.time_since_epoch())).count();
   if (step.power_fails) {
     physics_.CutPower(node, Keeps::kRandom);
@@ -27,6 +27,20 @@ void Engine::EndMachineStep(std::uint32_t node, const MachineStep& step) {
     StopNode(node, Keeps::kAll, step.control);
     RestartAfter(node, *step.restart_after);
   }
+}
+
+void Engine::BeginStorm(Plan& plan, NodeControl& control) {
+  awaits_storm_ = false;
+  plan.storm += now();
+  end_ = (plan.storm + plan.settle).count();
+  for (ActiveFault& active : windows_) {
+    programs::Shift(active.window, now());
+    active.awaited = active.window.when.has_value();
+  }
+  for (std::size_t i = 0; plan.workload.sent && i < plan.workload.sent->size(); ++i)
+    (*plan.workload.sent)[i].at += now();
+  ScheduleWindows(control);
+  for (std::uint32_t client = 0; client < clients_.size(); ++client) Think(client);
 }
 
 bool Engine::MatchAction(const Triggers::Occurrence& action, std::string_view text) {

@@ -63,6 +63,7 @@ absl::StatusOr<ParameterValue> Parse(Form form, std::string_view limits, std::st
     }
     case Form::kPlace:    // its validity depends on the cluster; see CheckPlaces
     case Form::kMessage:  // its validity depends on the protocol
+    case Form::kText:
       return ParameterValue{};
     case Form::kSetting: {
       const std::size_t equals = text.find('=');
@@ -142,6 +143,10 @@ core::Between FaultScope::Between(std::size_t parameter) const {
   const ParameterValue& value = active.values[parameter];
   return {core::Duration{value.min}, core::Duration{value.max}};
 }
+std::string_view FaultScope::Text(std::size_t parameter) const {
+  return TextOf(FaultKinds()[active.kind]->parameters[parameter], active.window.params);
+}
+
 core::Duration FaultScope::Duration(std::size_t parameter) { return DrawFrom(Between(parameter)); }
 std::uint64_t FaultScope::Count(std::size_t parameter) {
   const ParameterValue& value = active.values[parameter];

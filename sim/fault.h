@@ -37,6 +37,7 @@ struct FaultParameter {
     kPlace,     // "n0" or "zone:west": the other end of a link; "all": any endpoint
     kSetting,   // "election_timeout=1s..2s": a parameter of the protocol
     kMessage,   // "Vote": one of the protocol's types of messages; "all": any packet
+    kText,      // a name or a pattern that the programs of the scenario give a meaning
   };
   std::string_view name;
   Form form;
@@ -113,6 +114,8 @@ class FaultScope {
   std::uint64_t Count(std::size_t parameter);
   bool Flag(std::size_t parameter) const { return active.values[parameter].min != 0; }
   std::size_t Word(std::size_t parameter) const { return static_cast<std::size_t>(active.values[parameter].min); }
+
+  [[nodiscard]] std::string_view Text(std::size_t parameter) const;
 
   // Uniform in [0, bound).
   std::uint64_t Draw(std::uint64_t bound);
@@ -193,11 +196,13 @@ struct FaultTraits {
   bool needs_traces = false;
   std::string_view not_for_programs = "";  // why whole programs refuse it
 
+  bool needs_programs = false;
+
   [[nodiscard]] bool loses_synced_data() const { return disk == Disk::kLies || disk == Disk::kDamaged; }
 };
 
-inline constexpr std::string_view kNoDamageToFiles = "damage to their synced files is not modelled";
-inline constexpr std::string_view kNoOrdersToPrograms = "faultline cannot give them an operator's commands";
+inline constexpr std::string_view kNoDamageToFiles = "they have files instead of records; use file_damage";
+inline constexpr std::string_view kNoOrdersToPrograms = "give them `operations`, and use the fault operation";
 
 struct FaultKind {
   std::string_view name;

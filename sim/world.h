@@ -108,7 +108,7 @@ class World : public Engine {
     ScheduleStorm(hands);
     TellStated(facts::PromiseOf(config_), hands);
     for (std::uint32_t node = 0; node < hosts_.size(); ++node) StartNode(node, observer);
-    for (std::uint32_t client = 0; client < clients_.size(); ++client) Think(client);
+    for (std::uint32_t client = 0; client < clients_.size() && !awaits_storm(); ++client) Think(client);
   }
 
   // Runs the next event. False: no event remains before the end of the plan.

@@ -397,7 +397,8 @@ void Resolver::ReadRun(const faultline::scenarios::Run& from, LoadedScenario& to
   constexpr std::uint64_t kMostEvents = 1'000'000'000'000;
   to.plan.storm = 30s;
   to.plan.settle = 10s;
-  ReadPlainFields(*this, "run", from, {"duration", "settle", "seed", "seeds", "core", "order", "max_calls"}, to.plan,
+  ReadPlainFields(*this, "run", from,
+                  {"duration", "settle", "seed", "seeds", "core", "order", "max_calls", "first_start"}, to.plan,
                   to.plan.schedule);
   Read("run.duration", from.duration(), core::ParseDuration, to.plan.storm);
   AtLeast("run.duration", 1ms, to.plan.storm);

@@ -150,7 +150,7 @@ class Expander {
     const std::uint32_t members = viewpoint_.members;
     if (property == "name") return HostName({viewpoint_.groups, members, node});
     if (property == "number") return std::to_string((node < members ? node : node - members) + 1);
-    if (property == "address") return sim::programs::IpText(sim::programs::IpOf(node));
+    if (property == "address") return sim::programs::IpText(sim::programs::IpOf(node, viewpoint_.first_ip));
     return std::nullopt;
   }
 

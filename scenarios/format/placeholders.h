@@ -32,6 +32,7 @@ struct Viewpoint {
   std::uint32_t node = 0;  // the clients follow the members
   bool has_backend = false;
   std::vector<core::Parameter> variables{};
+  sim::programs::Ip first_ip = sim::programs::kFirstIp;
 };
 
 // "n2", "c0".

@@ -147,6 +147,8 @@ absl::Status CheckInstalled(const LoadedScenario& scenario) {
   }
   if (scenario.proto.workload().has_client())
     Installation(scenario, scenario.proto.workload().client(), scenario.plan.nodes).Check(kClientField, reader);
+  if (scenario.proto.workload().has_test())
+    Installation(scenario, scenario.proto.workload().test(), scenario.plan.nodes).Check(kTestField, reader);
   return reader.status();
 }
 
@@ -168,6 +170,7 @@ Platform PlatformOf(const sim::Plan& plan, const sim::Report& report) {
   Platform platform;
   platform.set_processor(ProcessorModel() + " under Linux " + KernelRelease());
   platform.set_scenario_folder(Printable(folder));
+  platform.set_kernel(plan.programs->machines.front().kernel.edition);
   for (const std::string& path : report.programs->loaded) {
     faultline::scenarios::LoadedFile& file = *platform.add_files();
     file.set_path(Printable(Rebased(path, folder, sim::programs::kScenarioFolder)));

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "absl/strings/match.h"
+#include "absl/strings/str_split.h"
 #include "scenarios/format/command_words.h"
 #include "scenarios/format/placeholders.h"
 #include "scenarios/format/program_trust.h"
@@ -12,7 +13,9 @@
 namespace scenarios {
 namespace {
 
+using sim::programs::Command;
 using sim::programs::MachinePlan;
+using sim::programs::ProgramsPlan;
 
 constexpr std::size_t kMostExpandedBytes = 64 << 20, kLongestProgramPath = 1024, kLongestHostName = 253;
 
@@ -35,25 +38,68 @@ class MachineReader {
   MachineReader(Viewpoint viewpoint, FieldReader& reader) : viewpoint_(std::move(viewpoint)), reader_(reader) {}
 
   // Reads the next node.
-  void Add(const std::string& field, const Program& program) {
+  void Add(const std::string& field, const Program& program, const std::vector<core::Parameter>& changes = {}) {
     machines_.emplace_back().node = viewpoint_.node;
     viewpoint_.variables = VariablesOf(program);
+    for (const core::Parameter& change : changes) Change(field, program, change);
     hosts_.push_back({HostName(viewpoint_)});
     ReadList(field + ".env", program.env(), &MachineReader::AddVariable);
     ReadList(field + ".volumes", program.volumes(), &MachineReader::AddVolume);
     ReadList(field + ".aliases", program.aliases(), &MachineReader::AddAlias);
     for (int i = 0; i < program.files_size(); ++i) AddFile(FieldReader::Element(field + ".files", i), program.files(i));
-    ReadCommand(field + ".command", program.command());
+    machines_.back().command = ReadCommand(field + ".command", program.command());
+    if (viewpoint_.node < viewpoint_.members) AddOperator(field, program);
     ++viewpoint_.node;
   }
 
-  std::vector<MachinePlan> Finish() && {
+  void Finish(ProgramsPlan& to) && {
     if (viewpoint_.has_backend) hosts_.push_back({"backend"});
     for (MachinePlan& machine : machines_) machine.hosts = hosts_;
-    return std::move(machines_);
+    to.machines = std::move(machines_);
+    to.operators = std::move(operators_);
   }
 
  private:
+  // Only a declared value, since the user has trusted no other.
+  void Change(const std::string& field, const Program& program, const core::Parameter& change) {
+    const auto variable = std::ranges::find(program.variables(), change.key, &Program::Variable::key);
+    if (variable == program.variables().end()) return Problem(field, "there is no variable \"" + change.key + "\"");
+    if (std::ranges::count(variable->values(), change.value) == 0)
+      return Problem(field, "\"" + change.value + "\" is not among the `values` of " + change.key);
+    viewpoint_.variables[static_cast<std::size_t>(variable - program.variables().begin())].value = change.value;
+  }
+
+  void AddOperator(const std::string& field, const Program& program) {
+    const bool is_first = std::ranges::count(viewpoint_.groups, viewpoint_.node, &sim::programs::GroupPlan::first) > 0;
+    sim::programs::OperatorPlan& plan = operators_.emplace_back();
+    plan.setup = ReadCommands(field + ".setup", program.setup());
+    plan.after_start = is_first ? ReadCommands(field + ".bootstrap", program.bootstrap())
+                                : ReadCommands(field + ".join", program.join());
+    if (!program.ready().command().empty())
+      plan.ready_command = ReadCommand(field + ".ready.command", program.ready().command());
+    plan.ready_line = program.ready().logged();
+    for (int i = 0; i < program.operations_size(); ++i) {
+      const Program::Operation& from = program.operations(i);
+      const std::string element = FieldReader::Element(field + ".operations", i);
+      plan.operations.push_back({from.name(), ReadCommands(element + ".begin", from.begin()),
+                                 from.stops() || !from.set().empty(), ReadCommands(element + ".end", from.end())});
+      const std::vector<core::Parameter> own = viewpoint_.variables;
+      for (const std::string& text : from.set()) {
+        const std::pair<std::string, std::string> parts = absl::StrSplit(text, absl::MaxSplits('=', 1));
+        Change(element + ".set", program,
+               plan.operations.back().set.emplace_back(core::Parameter{parts.first, parts.second}));
+      }
+      viewpoint_.variables = own;
+    }
+  }
+
+  std::vector<Command> ReadCommands(const std::string& list,
+                                    const google::protobuf::RepeatedPtrField<std::string>& texts) {
+    std::vector<Command> commands;
+    for (int i = 0; i < texts.size(); ++i) commands.push_back(ReadCommand(FieldReader::Element(list, i), texts[i]));
+    return commands;
+  }
+
   void ReadList(const std::string& list, const google::protobuf::RepeatedPtrField<std::string>& texts,
                 void (MachineReader::*add)(const std::string&, const std::string&)) {
     for (int i = 0; i < texts.size(); ++i) {
@@ -107,9 +153,12 @@ class MachineReader {
     machine.files[path] = Expand(field, file.text());
   }
 
-  void ReadCommand(const std::string& field, const std::string& command) {
+  Command ReadCommand(const std::string& field, const std::string& command) {
     absl::StatusOr<std::vector<std::string>> words = SplitCommand(ExpandString(field, command));
-    if (!words.ok()) return Problem(field, std::string(words.status().message()));
+    if (!words.ok()) {
+      Problem(field, std::string(words.status().message()));
+      return {};
+    }
     std::string& program = words->front();
     if (const std::size_t slash = program.find('/'); slash != 0 && slash != program.npos) {
       const std::string path = NormalPath(program);
@@ -118,7 +167,7 @@ class MachineReader {
       program = std::string(is_own ? sim::programs::kNodeFolder : sim::programs::kScenarioFolder) + "/" + path;
     }
     program = PathOfCompanion(program);
-    machines_.back().command = *std::move(words);
+    return *std::move(words);
   }
 
   std::string Expand(const std::string& field, const std::string& text) {
@@ -147,38 +196,88 @@ class MachineReader {
   Viewpoint viewpoint_;
   FieldReader& reader_;
   std::vector<MachinePlan> machines_;
+  std::vector<sim::programs::OperatorPlan> operators_;
   std::vector<std::vector<std::string>> hosts_;
   std::set<std::string> wrong_;
   std::size_t bytes_left_ = kMostExpandedBytes;
 };
 
-bool MentionsScenarioFolder(const MachinePlan& machine) {
-  const auto mentions = [](const std::string& text) { return text.find(sim::programs::kScenarioFolder) != text.npos; };
-  for (const auto& [path, text] : machine.files) {
-    if (mentions(text)) return true;
+bool MentionsScenarioFolder(const std::string& text) { return text.find(sim::programs::kScenarioFolder) != text.npos; }
+
+bool AnyMentionsScenarioFolder(const std::vector<Command>& commands) {
+  return std::ranges::any_of(commands,
+                             [](const Command& words) { return std::ranges::any_of(words, MentionsScenarioFolder); });
+}
+
+bool NeedsScenarioFolder(const Scenario& scenario, const ProgramsPlan& plan) {
+  std::vector<Command> texts;
+  const auto add = [&](const std::vector<Command>& commands) {
+    texts.insert(texts.end(), commands.begin(), commands.end());
+  };
+  for (const MachinePlan& machine : plan.machines) {
+    add({machine.command, machine.environment});
+    if (std::ranges::any_of(machine.files, [](const auto& file) { return MentionsScenarioFolder(file.second); }))
+      return true;
   }
-  return std::any_of(machine.command.begin(), machine.command.end(), mentions) ||
-         std::any_of(machine.environment.begin(), machine.environment.end(), mentions);
+  for (const sim::programs::OperatorPlan& one : plan.operators) {
+    for (const std::vector<Command>& commands : {one.setup, one.after_start, {one.ready_command}}) add(commands);
+    for (const sim::programs::OperationPlan& operation : one.operations) {
+      add(operation.begin);
+      add(operation.end);
+    }
+  }
+  // A fault may choose another program beside the scenario.
+  for (const Program& program : scenario.cluster().programs()) {
+    for (const Program::Variable& variable : program.variables()) {
+      if (std::ranges::any_of(variable.values(), [](const std::string& value) { return value.starts_with("./"); }))
+        return true;
+    }
+  }
+  return AnyMentionsScenarioFolder(texts);
+}
+
+absl::StatusOr<sim::programs::MemberPlan> ReviseMember(const faultline::scenarios::Cluster& cluster,
+                                                       Viewpoint viewpoint,
+                                                       const std::vector<core::Parameter>& changes) {
+  int group = 0;
+  while (viewpoint.node >= viewpoint.groups[group].first + viewpoint.groups[group].nodes) ++group;
+  const Locations nowhere;
+  FieldReader reader(nowhere, "");
+  MachineReader machines(std::move(viewpoint), reader);
+  machines.Add(ProgramField(group), cluster.programs(group), changes);
+  ProgramsPlan revised;
+  std::move(machines).Finish(revised);
+  if (!reader.status().ok()) return reader.status();
+  return sim::programs::MemberPlan{std::move(revised.machines[0]), std::move(revised.operators[0])};
 }
 
 }  // namespace
 
-std::vector<MachinePlan> ReadMachines(const Scenario& scenario, const sim::Plan& plan, FieldReader& reader) {
-  MachineReader machines({plan.programs->groups, plan.nodes, 0, scenario.has_traces()}, reader);
+sim::programs::Ip FirstIpOf(const faultline::scenarios::Cluster& cluster) {
+  return cluster.kernel().addresses() == "private" ? sim::programs::kFirstPrivateIp : sim::programs::kFirstIp;
+}
+
+void ReadMachines(const Scenario& scenario, const sim::Plan& plan, FieldReader& reader, ProgramsPlan& to) {
+  MachineReader machines({to.groups, plan.nodes, 0, scenario.has_traces(), {}, FirstIpOf(scenario.cluster())}, reader);
   for (int i = 0; i < scenario.cluster().programs_size(); ++i) {
-    for (std::uint32_t k = 0; k < plan.programs->groups[static_cast<std::size_t>(i)].nodes; ++k)
+    for (std::uint32_t k = 0; k < to.groups[static_cast<std::size_t>(i)].nodes; ++k)
       machines.Add(ProgramField(i), scenario.cluster().programs(i));
   }
   for (std::uint32_t k = 0; scenario.workload().has_client() && k < plan.workload.clients; ++k)
     machines.Add(kClientField, scenario.workload().client());
-  return std::move(machines).Finish();
+  if (scenario.workload().has_test()) machines.Add(kTestField, scenario.workload().test());
+  std::move(machines).Finish(to);
+  to.revise = [cluster = scenario.cluster(), groups = to.groups, members = plan.nodes, traces = scenario.has_traces()](
+                  std::uint32_t member, const std::vector<core::Parameter>& changes) {
+    return ReviseMember(cluster, {groups, members, member, traces, {}, FirstIpOf(cluster)}, changes);
+  };
 }
 
-void ShareScenarioFolder(const std::string& folder, std::vector<MachinePlan>& machines) {
-  if (std::none_of(machines.begin(), machines.end(), MentionsScenarioFolder)) return;
+void ShareScenarioFolder(const Scenario& scenario, const std::string& folder, ProgramsPlan& plan) {
+  if (!NeedsScenarioFolder(scenario, plan)) return;
   std::error_code ignored;
   const std::string real = std::filesystem::canonical(folder.empty() ? "." : folder, ignored).string();
-  for (MachinePlan& machine : machines) machine.scenario_folder = real;
+  for (MachinePlan& machine : plan.machines) machine.scenario_folder = real;
 }
 
 }  // namespace scenarios

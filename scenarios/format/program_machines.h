@@ -6,16 +6,18 @@
 
 #include "scenarios/format/field_reader.h"
 #include "scenarios/format/load.h"
-#include "sim/programs/machine.h"
+#include "sim/programs/plan.h"
 
 namespace scenarios {
 
-// `plan` has its groups and its clients. A command such as ./server is one of the node's files, or else lies beside the
-// scenario.
-std::vector<sim::programs::MachinePlan> ReadMachines(const Scenario& scenario, const sim::Plan& plan,
-                                                     FieldReader& reader);
+sim::programs::Ip FirstIpOf(const faultline::scenarios::Cluster& cluster);
+
+// Reads the machines and the operator's commands. `plan` has its clients, and `to` its groups. A command such as
+// ./server is one of the node's files, or else lies beside the scenario.
+void ReadMachines(const Scenario& scenario, const sim::Plan& plan, FieldReader& reader,
+                  sim::programs::ProgramsPlan& to);
 
 // Gives all machines the scenario's folder, if any of them mentions it. Otherwise a seed file needs no such path.
-void ShareScenarioFolder(const std::string& folder, std::vector<sim::programs::MachinePlan>& machines);
+void ShareScenarioFolder(const Scenario& scenario, const std::string& folder, sim::programs::ProgramsPlan& plan);
 
 }  // namespace scenarios

@@ -32,6 +32,7 @@ std::vector<ProgramBlock> BlocksOf(Scenario& scenario) {
   for (Program& program : *scenario.mutable_cluster()->mutable_programs())
     blocks.push_back({ProgramField(static_cast<int>(blocks.size())), &program});
   if (scenario.workload().has_client()) blocks.push_back({kClientField, scenario.mutable_workload()->mutable_client()});
+  if (scenario.workload().has_test()) blocks.push_back({kTestField, scenario.mutable_workload()->mutable_test()});
   return blocks;
 }
 
@@ -48,9 +49,11 @@ void SetContents(Program::File& file, std::string_view contents) {
   file.clear_template_();
 }
 
-void CopyBuiltInFiles(Program& program) {
+// A file in the folder `first` takes the place of the one with its name.
+void CopyBuiltInFiles(Program& program, const std::string& first = "") {
   for (Program::File& file : *program.mutable_files()) {
-    const std::optional<std::string_view> contents = BuiltInProgramFile(SourceOf(file));
+    std::optional<std::string_view> contents = BuiltInProgramFile(first + SourceOf(file));
+    if (!contents) contents = BuiltInProgramFile(SourceOf(file));
     if (contents && !IsAmbiguous(file)) SetContents(file, *contents);
   }
 }
@@ -76,8 +79,11 @@ std::set<std::string> BuiltInIdentities() {
       Scenario scenario = written;
       ChooseVariant(i < 0 ? "" : written.variants(i).name(), scenario, where).IgnoreError();
       for (const ProgramBlock& block : BlocksOf(scenario)) {
-        CopyBuiltInFiles(*block.program);
-        identities.insert(IdentityOf(*block.program));
+        for (const char* first : {"", "released/"}) {  // stored seed files contain the files of their time
+          Program program = *block.program;
+          CopyBuiltInFiles(program, first);
+          identities.insert(IdentityOf(std::move(program)));
+        }
       }
     }
   }
@@ -94,11 +100,26 @@ std::string Undisguised(const std::string& text) {
   return "\"" + absl::StrReplaceAll(absl::CEscape(text), {{"\\'", "'"}}) + "\"";
 }
 
+std::vector<std::string> OperatorCommandsOf(const Program& program) {
+  std::vector<std::string> commands;
+  const auto add = [&](const auto& list) { commands.insert(commands.end(), list.begin(), list.end()); };
+  for (const auto* list : {&program.setup(), &program.bootstrap(), &program.join()}) add(*list);
+  if (!program.ready().command().empty()) commands.push_back(program.ready().command());
+  for (const Program::Operation& operation : program.operations()) {
+    add(operation.begin());
+    add(operation.end());
+  }
+  return commands;
+}
+
 std::string RefusalOf(const Program& program) {
   std::string text = "runs " + Undisguised(program.command());
+  for (const std::string& command : OperatorCommandsOf(program)) text += ", and " + Undisguised(command);
   for (const std::string& variable : program.env()) text += ", env " + Undisguised(variable);
   for (const Program::Variable& variable : program.variables()) {
-    const std::string values = variable.value().empty() ? absl::StrJoin(variable.values(), " | ") : variable.value();
+    std::string values = absl::StrJoin(variable.values(), " | ");  // a fault may choose any of them
+    if (!variable.value().empty() && std::ranges::count(variable.values(), variable.value()) == 0)
+      values = variable.value() + " | " + values;
     text += ", variable " + Undisguised(variable.key() + "=" + values);
   }
   for (const Program::File& file : program.files())

@@ -28,6 +28,7 @@ std::vector<std::string> ProgramScenarios();
 std::optional<std::string_view> BuiltInProgramFile(const std::string& name);
 
 inline constexpr const char* kClientField = "workload.client";
+inline constexpr const char* kTestField = "workload.test";
 inline std::string ProgramField(int index) { return FieldReader::Element("cluster.programs", index); }
 
 enum class Trust : std::uint8_t { kRefused, kBuiltIn, kAllowed };

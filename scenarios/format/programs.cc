@@ -9,6 +9,7 @@
 #include "scenarios/format/command_words.h"
 #include "scenarios/format/latency.h"
 #include "scenarios/format/program_machines.h"
+#include "scenarios/format/program_set_up.h"
 #include "scenarios/format/program_trust.h"
 #include "scenarios/format/program_variables.h"
 #include "sim/pattern.h"
@@ -53,8 +54,10 @@ bool AreDebianPackages(const std::string& text) {
 bool CheckBlock(const std::string& field, const Program& program, FieldReader& reader) {
   if (!AreDebianPackages(program.package()))
     reader.Problem(field + ".package", "want names of Debian packages, with spaces between them");
-  const int longest = std::max({program.env_size(), program.files_size(), program.volumes_size(),
-                                program.aliases_size(), program.needs_size(), program.variables_size()});
+  const int longest =
+      std::max({program.env_size(), program.files_size(), program.volumes_size(), program.aliases_size(),
+                program.needs_size(), program.variables_size(), program.setup_size(), program.bootstrap_size(),
+                program.join_size(), program.operations_size()});
   if (longest > kMostOfProgramList) reader.Problem(field, "want at most 256 entries in each list");
   if (longest <= kMostOfProgramList) CheckVariables(field, program, reader);
   return longest <= kMostOfProgramList;
@@ -87,6 +90,34 @@ void ReadThreads(const faultline::scenarios::Cluster& cluster, FieldReader& read
   for (sim::programs::MachinePlan& machine : to.machines) {
     if (machine.node < MembersOf(cluster)) machine.threads = threads;
   }
+}
+
+void ReadKernel(const Scenario& scenario, std::uint32_t edition, FieldReader& reader, ProgramsPlan& to) {
+  const faultline::scenarios::Kernel& from = scenario.cluster().kernel();
+  using sim::programs::kDiskModelNames;
+  constexpr std::uint32_t kLargestDiskMebibytes = 1 << 20, kMostMappedFiles = 65'530;  // vm.max_map_count
+  constexpr sim::programs::KernelPlan kUsual{.tcp_splits = {sim::Ratio::kBillion / 50}};
+  sim::programs::KernelPlan kernel = edition == 1 ? sim::programs::kFirstKernel : kUsual;
+  const auto* const model = std::ranges::find(kDiskModelNames, from.file_system());
+  if (model != kDiskModelNames.end()) {
+    kernel.file_system = static_cast<sim::programs::DiskModel>(model - kDiskModelNames.begin());
+  } else if (!from.file_system().empty()) {
+    reader.Problem("cluster.kernel.file_system", R"(want "ordered", "ext4", "xfs" or "posix")");
+  }
+  if (!from.listing().empty()) kernel.sorts_listings = from.listing() == "sorted";
+  if (!from.listing().empty() && from.listing() != "sorted" && from.listing() != "random")
+    reader.Problem("cluster.kernel.listing", R"(want "random" or "sorted")");
+  reader.Read("cluster.kernel.tcp_splits", from.tcp_splits(), ParseRatio, kernel.tcp_splits);
+  auto mebibytes = static_cast<std::uint32_t>(kernel.disk_bytes >> 20);
+  reader.Count("cluster.kernel.disk_size_mib", from.disk_size_mib(), kLargestDiskMebibytes, mebibytes);
+  kernel.disk_bytes = std::uint64_t{mebibytes} << 20;
+  reader.Count("cluster.kernel.mapped_files", from.mapped_files(), kMostMappedFiles, kernel.mapped_files);
+  kernel.first_ip = FirstIpOf(scenario.cluster());
+  if (!from.addresses().empty() && from.addresses() != "loopback" &&
+      (from.addresses() != "private" || scenario.has_traces()))
+    reader.Problem("cluster.kernel.addresses", R"(want "loopback", or without `traces` "private")");
+  kernel.members = static_cast<std::uint32_t>(to.operators.size());
+  for (sim::programs::MachinePlan& machine : to.machines) machine.kernel = kernel;
 }
 
 void ReadGroups(const faultline::scenarios::Cluster& cluster, FieldReader& reader, ProgramsPlan& to) {
@@ -139,15 +170,25 @@ void ReadPromise(const faultline::scenarios::Workload& from, FieldReader& reader
 void ReadClients(const faultline::scenarios::Workload& from, FieldReader& reader, sim::WorkloadPlan& to) {
   if (from.think().empty()) to.think = kThinkOfPrograms;
   reader.Count("workload.clients", from.clients(), kMostMachines, to.clients);
-  if (from.has_client() == !from.maelstrom().empty()) {
-    to.clients = 0;
-    if (from.ByteSizeLong() > 0) reader.Problem("workload", "programs want either a `client` or `maelstrom`");
-  }
-  const Program& client = from.client();
-  if (client.nodes() != 0) reader.Problem("workload.client.nodes", "set workload.clients instead");
-  if (client.has_roles()) reader.Problem("workload.client.roles", "a client has no roles");
+  const int kinds = int{from.has_client()} + int{from.has_test()} + int{!from.maelstrom().empty()};
+  if (kinds != 1 || from.has_test()) to.clients = 0;
+  if (kinds != 1 && from.ByteSizeLong() > 0)
+    reader.Problem("workload", "programs want either a `client`, a `test` or `maelstrom`");
+  faultline::scenarios::Workload rest = from;
+  rest.clear_test();
+  rest.clear_served_by();
+  if (kinds == 1 && from.has_test() && rest.ByteSizeLong() > 0)
+    reader.Problem("workload", "a `test` makes its own load, so only `served_by` may stand beside it");
+
+  const Program& client = from.has_test() ? from.test() : from.client();
+  const std::string field = from.has_test() ? kTestField : kClientField;
+  if (client.nodes() != 0)
+    reader.Problem(field + ".nodes", from.has_test() ? "a test runs once" : "set workload.clients instead");
+  if (client.has_roles()) reader.Problem(field + ".roles", "a client has no roles");
   if (!client.name().empty() || client.otlp_port() != 0 || !client.recovery_timeout().empty())
-    reader.Problem(kClientField, "a client has no `name`, `otlp_port` or `recovery_timeout`");
+    reader.Problem(field, "a client has no `name`, `otlp_port` or `recovery_timeout`");
+  if (HasSetUp(client) || !client.operations().empty())
+    reader.Problem(field, "only the cluster's programs have a set-up and `operations`");
 }
 
 void ReadMaelstrom(const Scenario& scenario, FieldReader& reader) {
@@ -206,6 +247,9 @@ void RejectFieldsOfPrograms(const Scenario& scenario, FieldReader& reader) {
   };
   reject("cluster.protocol", scenario.cluster().protocol() == sim::programs::kProtocol);
   reject("cluster.threads", scenario.cluster().has_threads());
+  reject("cluster.kernel", scenario.cluster().has_kernel());
+  reject(kTestField, scenario.workload().has_test());
+  reject("run.first_start", scenario.run().first_start());
   reject(kClientField, scenario.workload().has_client());
   reject("workload.served_by", !scenario.workload().served_by().empty());
   reject("workload.consistency", !scenario.workload().consistency().empty());
@@ -254,21 +298,25 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
   if (!plan->maelstrom.empty()) ReadMaelstrom(scenario, reader);
   CheckSpellingOfTargets(to.plan, reader);
   for (sim::FaultPlan& fault : to.plan.faults) fault.targets = NodesOfTargets(fault.targets, *plan);
-  if (scenario.workload().has_client() || !plan->maelstrom.empty())
+  plan->has_test = scenario.workload().has_test();
+  if (scenario.workload().has_client() || plan->has_test || !plan->maelstrom.empty())
     plan->settles_until_served = std::exchange(to.plan.settles_until_done, false);
   plan->max_calls = scenario.run().max_calls() == 0 ? kDefaultMaxCalls : scenario.run().max_calls();
   if (plan->max_calls > kMostCalls) reader.Problem("run.max_calls", "want at most 10^12");
 
   if (cluster.programs_size() > kMostPrograms) return reader.Problem("cluster.programs", "want at most 16 programs");
   bool is_bounded = CheckBlock(kClientField, scenario.workload().client(), reader) && to.plan.nodes <= kMostMachines;
+  is_bounded &= CheckBlock(kTestField, scenario.workload().test(), reader);
   for (int i = 0; i < cluster.programs_size(); ++i)
     is_bounded &= CheckBlock(ProgramField(i), cluster.programs(i), reader);
   const Trust trust = is_bounded ? AdmitPrograms(scenario, origin, reader, to.copied) : Trust::kRefused;
   if (trust == Trust::kRefused) return;
-  plan->machines = ReadMachines(scenario, to.plan, reader);
+  ReadSetUp(scenario, reader, *plan);
+  ReadMachines(scenario, to.plan, reader, *plan);
   ReadThreads(cluster, reader, *plan);
+  ReadKernel(scenario, origin.kernel_edition, reader, *plan);
   // A seed file chooses the folder, so programs that run without permission get none.
-  if (trust == Trust::kAllowed) ShareScenarioFolder(origin.folder, plan->machines);
+  if (trust == Trust::kAllowed) ShareScenarioFolder(scenario, origin.folder, *plan);
   if (!reader.status().ok()) plan->machines.clear();
 }
 

@@ -12,6 +12,7 @@
 #include "scenarios/format/platform.h"
 #include "scenarios/program_name.h"
 #include "sim/programs/plan.h"
+#include "sim/programs/report.h"
 
 namespace scenarios {
 namespace {
@@ -283,7 +284,8 @@ SeedFile SeedFileOf(const LoadedScenario& scenario, const sim::Report& report, c
     file.mutable_scenario()->mutable_run()->set_settle(std::string(kSettleUntilDone));
   if (!input.empty()) file.mutable_scenario()->mutable_traces()->set_source("input");
   auto awaited = report.awaited.begin();
-  for (const sim::FaultWindow& window : report.windows) {
+  for (sim::FaultWindow window : report.windows) {
+    sim::programs::Shift(window, -sim::programs::ReportOf(report).storm_began);
     for (; awaited != report.awaited.end() && std::cmp_equal(awaited->first, file.windows_size()); ++awaited)
       Write(awaited->second, *file.add_windows());
     Write(window, *file.add_windows());
@@ -349,8 +351,13 @@ absl::StatusOr<LoadedSeed> Resolve(SeedFile proto, Locations where, const std::s
     return absl::InvalidArgumentError(
         where.Error("scenario.traces.source", "\"" + source + "\" is not built in and the file has no `input`"));
   }
-  const Origin origin{
-      .name = proto.name(), .file = file, .folder = ScenarioFolderOf(proto, file), .own_input = !proto.input().empty()};
+  const Origin origin{.name = proto.name(),
+                      .file = file,
+                      .folder = ScenarioFolderOf(proto, file),
+                      .own_input = !proto.input().empty(),
+                      .kernel_edition = std::max(proto.platform().kernel(), 1U)};
+  if (origin.kernel_edition > sim::programs::kKernelEdition)
+    return absl::InvalidArgumentError(where.Error("platform.kernel", "this edition is newer than this program"));
   absl::StatusOr<LoadedScenario> scenario =
       Resolve(std::move(*proto.mutable_scenario()), std::move(where), origin, "scenario.");
   if (!scenario.ok()) return scenario.status();

@@ -74,6 +74,7 @@ std::string DrawValue(const FaultParameter& parameter, std::string_view range, S
     case Form::kPlace:
     case Form::kSetting:
     case Form::kMessage:
+    case Form::kText:
       break;  // a swarm does not draw these
     case Form::kFlag:
     case Form::kWord: {

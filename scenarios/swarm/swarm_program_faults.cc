@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "scenarios/format/program_set_up.h"
 #include "scenarios/format/programs.h"
 #include "scenarios/swarm/swarm_stream.h"
 
@@ -46,6 +47,10 @@ constexpr std::array kRestarts{
 constexpr ProgramFault kCrashInFirstStart{"crash", 1, "Created|Wrote|SyncBegan", kAroundTrigger, "keeps", kAnyKeeps};
 constexpr ProgramFault kLastCrash{"crash", 1, "", "all", "keeps", "random|synced|all|all"};
 constexpr ProgramFault kCrashInRecovery{"crash", 1, "Recovering", "trigger", "keeps", kAnyKeeps};
+
+// By then the program has synced what it means to, and relies on the new name.
+constexpr ProgramFault kCrashAfterRename{"crash",        1,       "Renamed +5ms|Renamed +20ms|Renamed +60ms",
+                                         kAroundTrigger, "keeps", "random|synced"};
 
 constexpr ProgramFault kLeaderCutOff{"partition", 1, "|Replied 'write'|Replied 'write'", "leader"};
 constexpr std::array kIsolations{
@@ -95,7 +100,7 @@ std::string OneAlternative(const char* alternatives, Stream& draw) {
 // A later occurrence or a delay reaches the further steps of a procedure that begins with the action.
 std::string DrawTriggerAt(std::string action, Stream& draw) {
   constexpr std::uint64_t kLatest = 8;
-  if (action.empty()) return "";
+  if (action.empty() || action.find('+') != std::string::npos) return action;
   const bool is_rare = action == "LeaderElected";
   if (const std::uint64_t nth = draw.Magnitude(1, kLatest); nth > 1 && !is_rare && draw.Chance(60))
     absl::StrAppend(&action, " #", nth);
@@ -218,11 +223,12 @@ void DrawProgramFaults(core::Chooser& chooser, core::Duration storm, Scenario& s
 
   ProgramStorm faults(chooser, storm, scenario);
   const bool has_fixed_times = AllowsFixedTimes(scenario);
+  const bool has_set_up = std::ranges::any_of(scenario.cluster().programs(), HasSetUp);
   if (restarts) {
     const core::Between brief{storm / 2000, storm / 6};
     faults.AddRecurring(1 + draw(3), kRestarts, {storm / 14, storm / 2}, brief);
     if (draw.Chance(25)) faults.AddRecurring(1, {&kCrashInRecovery, 1}, {storm / 8, storm / 4}, brief);
-    if (draw.Chance(10) && has_fixed_times) faults.Add({&kCrashInFirstStart, 1}, brief);
+    if (draw.Chance(10) && has_fixed_times && !has_set_up) faults.Add({&kCrashInFirstStart, 1}, brief);
     if (draw.Chance(60)) faults.AddLastCrash();
   }
   if (isolates) {
@@ -239,6 +245,40 @@ void DrawProgramFaults(core::Chooser& chooser, core::Duration storm, Scenario& s
     }
   }
   faults.AddRecurring(draw(3), kNuisances, {storm / 10, storm / 3}, {storm / 8, storm / 2});
+  if (restarts && draw.Chance(25))
+    faults.AddRecurring(1, {&kCrashAfterRename, 1}, {storm / 14, storm / 4}, {storm / 2000, storm / 20});
+}
+
+void DrawFaultsOfFirstStart(core::Chooser& chooser, core::Duration storm, Scenario& scenario) {
+  constexpr std::array kAttacks{
+      ProgramFault{"crash", 4, "Created|Created|Wrote|SyncBegan|Renamed|Logged", kAroundTrigger, "keeps", kAnyKeeps},
+      ProgramFault{"partition", 1, "Started|Logged", "trigger"}};
+  ProgramStorm faults(chooser, storm, scenario);
+  for (std::uint64_t count = 1 + Stream(chooser, "attacks")(2); count > 0; --count)
+    faults.Add(kAttacks, {storm / 2000, storm / 6});
+}
+
+void DrawOperations(core::Chooser& chooser, core::Duration storm, Scenario& scenario) {
+  if (std::ranges::count(scenario.swarm().without(), "operation") > 0) return;
+  std::uint32_t first = 0;
+  for (const auto& program : scenario.cluster().programs()) {
+    const std::uint32_t nodes =
+        scenario.cluster().programs_size() == 1 ? MembersOf(scenario.cluster()) : program.nodes();
+    for (const auto& operation : program.operations()) {
+      Stream draw(chooser, "operation " + operation.name());
+      if (draw.Chance(30)) continue;
+      auto& fault = *scenario.add_faults();
+      const core::Duration every = draw.Length(storm / 8, storm / 2), lasts = draw.Length(storm / 100, storm / 5);
+      const std::string one = nodes == MembersOf(scenario.cluster()) ? "any" : absl::StrCat("n", first + draw(nodes));
+      fault.set_kind("operation");
+      fault.set_every(RangeText(every / 2, every * 3 / 2));
+      fault.set_lasts(RangeText(lasts / 2, lasts));
+      fault.add_targets(draw.Chance(40) ? NameOfProgram(program) : one);
+      fault.add_params()->set_key("name");
+      fault.mutable_params(0)->set_value(operation.name());
+    }
+    first += nodes;
+  }
 }
 
 // A rare interleaving gets a chance in every round, whereas independent faults would seldom arrange it once.

@@ -21,4 +21,10 @@ void DrawProgramFaults(core::Chooser& chooser, core::Duration storm, Scenario& s
 // Instead: rounds, each of which deposes the leader in the same way.
 void DrawFailovers(core::Chooser& chooser, core::Duration storm, Scenario& scenario);
 
+// Adds faults at the first actions of the programs, for `run.first_start`.
+void DrawFaultsOfFirstStart(core::Chooser& chooser, core::Duration storm, Scenario& scenario);
+
+// Adds most of the `operations` that the programs declare.
+void DrawOperations(core::Chooser& chooser, core::Duration storm, Scenario& scenario);
+
 }  // namespace scenarios

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <string>
 
+#include "scenarios/format/program_set_up.h"
 #include "scenarios/format/programs.h"
 #include "scenarios/swarm/swarm_program_faults.h"
 #include "scenarios/swarm/swarm_stream.h"
@@ -19,12 +20,21 @@ constexpr std::array<std::uint32_t, 12> kSizesOfPrograms{1, 1, 1, 2, 3, 3, 3, 3,
 
 constexpr core::Between kStorms{7s, 20s}, kLongStorms{16s, 26s};
 
-// Variables of the same key and values are equal in all programs.
+bool IsSetByOperation(const faultline::scenarios::Program& program, const std::string& key) {
+  return std::ranges::any_of(program.operations(), [&](const auto& operation) {
+    return std::ranges::any_of(operation.set(),
+                               [&](const std::string& change) { return change.starts_with(key + "="); });
+  });
+}
+
+// Variables of the same key and values are equal in all programs. One that an operation sets starts with its default,
+// since its other values are later states, such as a newer version.
 void DrawVariables(core::Chooser& chooser, faultline::scenarios::Program& program) {
   for (auto& variable : *program.mutable_variables()) {
     Stream draw(chooser, "variable " + variable.key());
     const auto index = static_cast<int>(draw(static_cast<std::uint64_t>(variable.values_size())));
-    if (variable.value().empty() && index > 0) variable.set_value(variable.values(index));
+    if (variable.value().empty() && index > 0 && !IsSetByOperation(program, variable.key()))
+      variable.set_value(variable.values(index));
   }
 }
 
@@ -52,6 +62,14 @@ void DrawThreads(Stream draw, faultline::scenarios::Threads& threads) {
   const char* const stall = draw.OneOf(std::array{"", "", "2%", "20%"});
   if (threads.preempt().empty()) threads.set_preempt(preempt);
   if (threads.stall().empty()) threads.set_stall(stall);
+}
+
+// No file system that servers use is as harsh as `posix`, so a scenario has to ask for that.
+void DrawKernel(Stream draw, faultline::scenarios::Kernel& kernel) {
+  const char* const file_system = draw.OneOf(std::array{"", "xfs"});
+  const char* const splits = draw.OneOf(std::array{"", "", "30%"});
+  if (kernel.file_system().empty()) kernel.set_file_system(file_system);
+  if (kernel.tcp_splits().empty()) kernel.set_tcp_splits(splits);
 }
 
 // Few keys show stale reads. With many, a lost write is seldom overwritten before it is missed. Large values span
@@ -106,13 +124,23 @@ Scenario DrawSwarmOfPrograms(Scenario scenario, std::uint64_t seed) {
   DrawMembers(chooser, cluster);
   DrawProgramHardware(Stream(chooser, "hardware"), cluster);
   DrawThreads(Stream(chooser, "threads"), *cluster.mutable_threads());
+  DrawKernel(Stream(chooser, "kernel"), *cluster.mutable_kernel());
+  if (scenario.workload().has_test()) DrawVariables(chooser, *scenario.mutable_workload()->mutable_test());
   if (scenario.workload().has_client()) DrawVariables(chooser, *scenario.mutable_workload()->mutable_client());
   const bool fails_over = CanFailOver(scenario) && Stream(chooser, "failovers").Chance(40);
   if (fails_over) DrawLoadOfFailovers(Stream(chooser, "load of failovers"), *scenario.mutable_workload());
   if (scenario.workload().has_client() || !scenario.workload().maelstrom().empty())
     DrawProgramLoad(Stream(chooser, "load"), *scenario.mutable_workload());
   const core::Duration storm = DrawStormLength(Stream(chooser, "storm"), fails_over ? kLongStorms : kStorms, scenario);
-  (fails_over ? DrawFailovers : DrawProgramFaults)(chooser, storm, scenario);
+  if (std::ranges::any_of(cluster.programs(), HasSetUp) && scenario.faults().empty() && AllowsFixedTimes(scenario) &&
+      Stream(chooser, "first start").Chance(10))
+    scenario.mutable_run()->set_first_start(true);
+  if (scenario.run().first_start()) {
+    DrawFaultsOfFirstStart(chooser, storm, scenario);
+  } else {
+    (fails_over ? DrawFailovers : DrawProgramFaults)(chooser, storm, scenario);
+    DrawOperations(chooser, storm, scenario);
+  }
   scenario.clear_swarm();
   return scenario;
 }

@@ -9,7 +9,12 @@ void Begin(FaultScope& scope) {
   for (const core::NodeId victim : scope.victims()) {
     const std::uint32_t node = core::Number(victim);
     if (node >= scope.physics.members || !scope.Crash(node, Keeps::kAll)) continue;
-    scope.physics.orders.push_back({Order::Kind::kRevise, node, {}, {}, scope.active.slot});
+    if (scope.physics.machines.empty()) {
+      scope.physics.orders.push_back({Order::Kind::kRevise, node, {}, {}, scope.active.slot});
+    } else {
+      scope.physics.machines[node].orders.push_back(
+          {MachineOrder::What::kRevision, scope.active.kind, std::string(scope.Text(0))});
+    }
   }
 }
 
@@ -24,10 +29,10 @@ const FaultKind change_parameter{
         "an operator stops the victims and restarts them with a changed parameter when the window ends; effects: stops",
     .targets = "all",
     .parameters = {{"set", FaultParameter::Form::kSetting, "",
-                    "required: a key of cluster.config and its new value, such as election_timeout=1s..2s"}},
+                    "required: a key of cluster.config, or a variable of a program, and its new value, such as "
+                    "election_timeout=1s..2s"}},
     .begin = Begin,
     .end = End,
-    .beyond = "a swarm draws the parameters of a whole cluster",
-    .traits = {.not_for_programs = kNoOrdersToPrograms}};
+    .beyond = "a swarm draws the parameters of a whole cluster"};
 
 }  // namespace sim::faults::of_change_parameter

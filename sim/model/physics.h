@@ -77,12 +77,23 @@ struct FileDisk {
   std::uint64_t written = 0;  // records
 };
 
-// The faults of a whole machine (sim/machine_node.h). It clears `outage` and `wiped` when it has acted on them.
+// A fault that only the machine can carry out. It counts the effect under `kind`.
+struct MachineOrder {
+  enum class What : std::uint8_t { kOperation, kRevision, kFlip, kTruncation, kRemoval };
+  What what{};
+  std::uint32_t kind = 0;
+  std::string text{};  // the operation's name, KEY=VALUE, or the pattern of files
+  core::Duration lasts{};
+};
+
+// The faults of a whole machine (sim/machine_node.h). It clears `outage`, `wiped` and `orders` when it has acted on
+// them.
 struct MachineFaults {
   bool powered = true;
   std::optional<Keeps> outage{};
   bool wiped = false;
   std::uint32_t suspensions = 0;  // pauses that stop the kernel too
+  std::vector<MachineOrder> orders{};
 };
 
 struct Physics {

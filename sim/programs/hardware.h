@@ -23,7 +23,9 @@ struct CannotRun : std::runtime_error {
 };
 
 // Each topic has its own sequence of draws on each machine.
-enum class Topic : std::uint8_t { kSchedule, kEntropy, kNetwork, kDisk };
+// So a run on a milder file system stays the same up to the first loss that only a harsher one allows.
+enum class Topic : std::uint8_t { kSchedule, kEntropy, kNetwork, kDisk, kHarshDisk, kListing, kSplit };
+inline constexpr std::size_t kTopics = 7;
 
 struct SyncFate {
   enum class Kind : std::uint8_t { kDone, kFails, kLies };
@@ -35,6 +37,8 @@ struct SyncFate {
 inline constexpr std::string_view kAssertionsFolder = "/run/faultline";
 inline constexpr std::string_view kAssertionsFile = "/run/faultline/sdk.jsonl";
 inline constexpr int kAssertionsStream = 3;
+
+inline constexpr int kOperatorStream = 4;  // all output of a task
 
 // A change or a sync of a file or folder on the disk. Paths are absolute.
 struct FileAction {
@@ -60,7 +64,7 @@ class Hardware {
   virtual void Send(std::uint32_t node, Packet packet) = 0;
 
   virtual SyncFate BeginSync() = 0;
-  // Each true answer counts as a refused write.
+  // Each true answer counts as an effect of the fault.
   virtual bool DiskIsFull() = 0;
   // Counts a write, a directory operation, or the beginning or end of a sync. True: the power fails now.
   virtual bool PowerFails() = 0;
@@ -69,10 +73,12 @@ class Hardware {
   // True: a fault is about to begin, so Run must return before the next call.
   [[nodiscard]] virtual bool Interrupts() const { return false; }
 
-  // `stream` is 1 for standard output, 2 for standard error, or kAssertionsStream.
+  // `stream` is 1 for standard output, 2 for standard error, kAssertionsStream or kOperatorStream.
   virtual void Print(int stream, std::string_view bytes) = 0;
   // The command has ended by itself or by Terminate. A daemon's command ends with its last process.
   virtual void Exited(Exit exit) = 0;
+  // The first process of a task has ended by itself.
+  virtual void TaskEnded(Exit /*exit*/) {}
   // A process, which may be the command's own, has died of a signal that stands for a bug, such as SIGSEGV.
   virtual void ProcessCrashed(std::string_view /*executable*/, int /*signal*/) {}
 

@@ -15,10 +15,12 @@
 #include <string_view>
 #include <vector>
 
+#include <functional>
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/types.h"
 #include "sim/model/distribution.h"
 #include "sim/programs/hardware.h"
+#include "sim/programs/kernel_plan.h"
 
 namespace sim::programs {
 
@@ -43,6 +45,7 @@ struct MachinePlan {
   std::vector<std::string> volumes{};             // further absolute folders that lie on the node's disk
   std::string scenario_folder{};                  // the real path of kScenarioFolder; empty: there is none
   ThreadsPlan threads{};
+  KernelPlan kernel{};
 };
 
 // The readings of a machine's clocks.
@@ -60,6 +63,7 @@ struct LostChange {
   std::uint64_t end = 0;
   std::string_view operation{};  // "rename"
   std::string new_name{};
+  bool leaves_zeros = false;  // the file has zeros in their place
   bool operator==(const LostChange&) const = default;
 };
 
@@ -69,6 +73,20 @@ struct PowerLoss {
   std::uint64_t lost = 0;             // wholly or in part
   std::uint64_t torn = 0;             // of those, in part
   std::vector<LostChange> changes{};  // the first ones
+};
+
+// Damage to a file that was synced.
+enum class Damage : std::uint8_t { kFlip, kTruncate, kRemove };
+struct DamagedFile {
+  std::string path;          // as in LostChange
+  std::uint64_t offset = 0;  // of the flipped bit, or the new size
+};
+
+// A process, for a debugger.
+struct CoreFile {
+  int process = 0;
+  std::string executable{};                         // its real path
+  std::function<bool(const std::string&)> write{};  // to this real path; false: errno tells why not
 };
 
 class DiskVisitor;  // capture.h
@@ -83,8 +101,14 @@ class Machine {
   // or the power fails. Returns the monotonic time from these clocks until the next Run is due; nullopt: never.
   virtual std::optional<core::Duration> Run() = 0;
 
-  // Starts the command. No process may be left.
+  // Starts the command. No process of it may be left.
   virtual void Start() = 0;
+  // Starts an operator's command beside it. Its output goes to kOperatorStream, and its end to Hardware::TaskEnded.
+  virtual void StartTask(const std::vector<std::string>& words) = 0;
+  // Kills all processes that tasks have started.
+  virtual void KillTasks() = 0;
+  // Takes the command, the environment and the changed files of this plan, and syncs the disk.
+  virtual void Reconfigure(const MachinePlan& plan) = 0;
   virtual void Receive(std::uint32_t from, const Packet& packet) = 0;
   // Appends to the command's standard input.
   virtual void Input(std::string_view bytes) = 0;
@@ -101,8 +125,16 @@ class Machine {
   virtual PowerLoss FailPower(Unsynced unsynced) = 0;
   // After FailPower: the disk is as new.
   virtual void WipeDisk() = 0;
+  // After Kill: syncs the disk, and draws one of the files with data whose path matches. The plan's own files are
+  // spared.
+  virtual std::optional<DamagedFile> DamageFile(Damage damage, std::string_view pattern) = 0;
 
+  // Tasks do not count.
   [[nodiscard]] virtual bool running() const = 0;
+  // The last requests that a real Linux might have granted, such as "io_uring_setup: Function not implemented".
+  [[nodiscard]] virtual std::vector<std::string> Refusals() const = 0;
+  // They are valid until the machine runs again.
+  [[nodiscard]] virtual std::vector<CoreFile> CoreFiles() const = 0;
   [[nodiscard]] virtual std::uint64_t calls() const = 0;
   [[nodiscard]] virtual std::uint64_t stalls() const = 0;
   // Covers the time, thread, number and result of each call, and the bytes that the program wrote.

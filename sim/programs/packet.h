@@ -10,15 +10,18 @@ namespace sim::programs {
 // An IPv4 address in host order.
 using Ip = std::uint32_t;
 
-// Nodes have the addresses from 127.0.1.1 on, so none of them could ever be routed to a real network.
-inline constexpr Ip kFirstIp = 0x7F000101;
+// Nodes have the addresses from 127.0.1.1 on. Programs that take every address of loopback for their own get those
+// from 10.0.1.1 on.
+inline constexpr Ip kFirstIp = 0x7F000101, kFirstPrivateIp = 0x0A000101;
 inline constexpr std::uint32_t kNodesPerSubnet = 250;
 
-constexpr Ip IpOf(std::uint32_t node) { return kFirstIp + node / kNodesPerSubnet * 256 + node % kNodesPerSubnet; }
+constexpr Ip IpOf(std::uint32_t node, Ip first = kFirstIp) {
+  return first + node / kNodesPerSubnet * 256 + node % kNodesPerSubnet;
+}
 
-constexpr std::optional<std::uint32_t> NodeAt(Ip ip, std::uint32_t nodes) {
-  const std::uint32_t node = (ip - kFirstIp) / 256 * kNodesPerSubnet + (ip - kFirstIp) % 256;
-  return node < nodes && IpOf(node) == ip ? std::optional(node) : std::nullopt;
+constexpr std::optional<std::uint32_t> NodeAt(Ip ip, std::uint32_t nodes, Ip first = kFirstIp) {
+  const std::uint32_t node = (ip - first) / 256 * kNodesPerSubnet + (ip - first) % 256;
+  return node < nodes && IpOf(node, first) == ip ? std::optional(node) : std::nullopt;
 }
 
 inline std::string IpText(Ip ip) {

@@ -9,7 +9,10 @@
 #include <string_view>
 #include <vector>
 
+#include <functional>
+#include "absl/status/statusor.h"
 #include "protocols/core/types.h"
+#include "sim/plan.h"
 #include "sim/programs/machine.h"
 
 namespace sim::programs {
@@ -33,6 +36,31 @@ struct GroupPlan {
 
 enum class Consistency : std::uint8_t { kLinearizable, kSequential, kNone };
 
+using Command = std::vector<std::string>;
+
+// The steps of the fault `operation` on one node, in this order.
+struct OperationPlan {
+  std::string name;
+  std::vector<Command> begin{};
+  bool stops = false;
+  std::vector<Command> end{};
+  std::vector<core::Parameter> set{};
+};
+
+// The commands that an operator runs on one member.
+struct OperatorPlan {
+  std::vector<Command> setup{};        // before its first start
+  std::vector<Command> after_start{};  // `bootstrap` or `join`
+  Command ready_command{};
+  std::string ready_line{};  // a pattern
+  std::vector<OperationPlan> operations{};
+};
+
+struct MemberPlan {
+  MachinePlan machine;
+  OperatorPlan commands;
+};
+
 struct ProgramsPlan {
   std::vector<GroupPlan> groups{};
   std::vector<MachinePlan> machines{};  // of the members, then of the clients
@@ -45,6 +73,22 @@ struct ProgramsPlan {
   // once all are served and every process has run for a while.
   bool settles_until_served = false;
   std::uint32_t value_size = 0;
+
+  std::vector<OperatorPlan> operators{};  // by member
+  // A member's plan after these changes of its variables. Each value must be one of the variable's `values`.
+  std::function<absl::StatusOr<MemberPlan>(std::uint32_t, const std::vector<core::Parameter>&)> revise{};
+  bool awaits_ready = false;         // the storm begins later than the run
+  bool attacks_first_start = false;  // then as soon as each member has had its `setup`
+  bool ready_by_write = false;       // the last condition is that a write is acknowledged
+  core::Duration ready_timeout{};
+  bool has_test = false;  // the machine after the members runs `workload.test`
 };
+
+// Between the times of a plan, which count from the storm's beginning, and those of its run.
+inline void Shift(FaultWindow& window, core::Duration by) {
+  window.begin += by;
+  window.end += by;
+  if (window.when && window.when->since != core::Duration{}) window.when->since += by;
+}
 
 }  // namespace sim::programs

@@ -24,7 +24,7 @@ struct NodeReport {
 
 // One thing that the programs must have done before the run may hold.
 struct Evidence {
-  enum class Kind : std::uint8_t { kOperation, kAfterHealing, kMember, kRollCall };
+  enum class Kind : std::uint8_t { kOperation, kAfterHealing, kMember, kRollCall, kOperatorsWork };
   Kind kind{};
   std::string subject{};  // an operation, a member such as "n1", or with kRollCall both: "write at n1"
   std::uint64_t tried = 0;
@@ -42,6 +42,9 @@ struct ProgramsReport {
   std::vector<Moment> moments{};   // the first ones, in order; only of a run with a trail or a recording
   AssertionCounts assertions{};
   std::vector<Evidence> evidence{};
+  core::Duration storm_began{};
+  bool attacked_first_start = false;
+  std::string_view file_system{};  // empty: no power failure met an unsynced change
 };
 
 // An empty report if the nodes are no programs.

@@ -3,10 +3,16 @@
 #include <algorithm>
 #include <cstdio>
 
+#include <cerrno>
+#include <filesystem>
 #include "absl/strings/str_cat.h"
+#include "protocols/core/check.h"
 #include "protocols/core/watchdog.h"
 #include "sim/observers/breakpoint.h"
+#include "sim/programs/capture.h"
+#include "sim/programs/machine.h"
 #include "tools/support/optimisation.h"
+#include "tools/support/shell_words.h"
 #include "tools/views/debug_text.h"
 
 namespace tools {
@@ -20,13 +26,43 @@ absl::StatusOr<sim::Report> RunTo(const Experiment& experiment, std::uint64_t se
       {.seed = seed, .record = true, .record_from_event = breakpoint.event, .extras = {.breakpoint = &breakpoint}});
 }
 
+// A process has only one tracer, so a debugger gets its core file instead.
+absl::Status WriteCores(const Experiment& experiment, std::uint64_t seed, std::uint64_t event,
+                        const std::string& file) {
+  const std::filesystem::path folder = std::filesystem::path(file).stem().concat(".cores");
+  std::vector<std::string> commands;
+  absl::Status written;
+  sim::programs::Capture capture{.last_event = event};
+  capture.disk = [&](const std::string& node, const sim::programs::Machine& machine) {
+    if (core::ThisThreadsCheckContext().event < event) return;
+    for (const sim::programs::CoreFile& core : machine.CoreFiles()) {
+      const std::string path = folder / absl::StrCat(node, ".", core.process, ".core");
+      std::error_code ignored;
+      std::filesystem::create_directory(folder, ignored);
+      if (!core.write(path))
+        written.Update(absl::InvalidArgumentError("--break-at: cannot write " + path + ": " +
+                                                  std::generic_category().message(errno)));
+      commands.push_back("  gdb " + ShellQuoted(core.executable) + " " + ShellQuoted(path));
+    }
+  };
+  const absl::StatusOr<sim::Report> report = Run(experiment, {.seed = seed, .extras = {.capture = &capture}});
+  if (!report.ok() || !written.ok()) return report.ok() ? written : report.status();
+  if (report->events < event)
+    return absl::InvalidArgumentError(
+        absl::StrCat("--break-at: want an event up to ", report->events, ", got ", event));
+  TellDebugging(commands.empty()
+                    ? absl::StrCat("no process runs after event ", event)
+                    : absl::StrCat("each process after event ", event, "; in gdb, try `thread apply all backtrace`"));
+  for (const std::string& command : commands) TellDebugging(command);
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 absl::Status BreakAt(Experiment experiment, std::uint64_t seed, std::uint64_t event, const std::string& file) {
   sim::Plan& plan = experiment.scenario.plan;
-  if (!experiment.protocol->ways.has_handlers)
-    return absl::InvalidArgumentError("--break-at: programs have no handlers; try --logs");
   plan.max_events = std::min(plan.max_events, std::max<std::uint64_t>(event, 1));
+  if (!experiment.protocol->ways.has_handlers) return WriteCores(experiment, seed, event, file);
   sim::Breakpoint asked{event, core::crashes::IsDebugged()};
   if (asked.traps && FAULTLINE_IS_OPTIMISED && !internal::has_unoptimised_protocol)
     TellDebugging("note: this build is optimised; to step through handlers, use -DCMAKE_BUILD_TYPE=Debug");

@@ -38,6 +38,7 @@ OrderProblem CheckOrder(const Protocol& protocol, const Vocabulary& known, const
                         const std::string& kind, const std::vector<std::string>& targets,
                         const std::vector<core::Parameter>& params) {
   const sim::FaultKind& fault = *sim::FaultKinds()[static_cast<std::size_t>(sim::FindFaultKind(kind))];
+  if (fault.traits.needs_programs) return {"kind", kind + " needs cluster.programs"};
   if (fault.order) {
     std::string refusal =
         protocol.refuses ? protocol.refuses(plan, *fault.order) : protocol.name + " accepts no operator commands";

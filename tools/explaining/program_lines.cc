@@ -159,6 +159,10 @@ class ProgramReader : LineReader {
 
   void ReadAct(Lane lane, const acts::Logs& act) { Add(Kind::kLog, {lane}, programs::WordsOf(act)).log = act.line; }
   void ReadAct(Lane lane, const acts::Other& act) { Add(Kind::kOther, {lane}, act.text); }
+  void ReadAct(Lane lane, const acts::Operates& act) {
+    Line& line = Add(act.is_step ? Kind::kLog : Kind::kOther, {lane}, programs::WordsOf(act));
+    if (act.is_step) line.log = act.text;
+  }
   static void ReadAct(Lane /*lane*/, const acts::EndsOperation& /*act*/) {}  // the result has the error
   void ReadAct(Lane lane, const acts::TakesRole& act) {
     Line& line = Add(Kind::kRole, {lane}, programs::WordsOf(act));
@@ -208,6 +212,7 @@ class ProgramReader : LineReader {
     line.new_name = change.new_name;
     if (change.operation.empty()) line.bytes = {change.begin, change.end};
     if (!change.new_name.empty()) line.text += " to " + change.new_name;
+    if (change.leaves_zeros) line.text += ", which now read as zeros";
   }
 
   // --- the network ---

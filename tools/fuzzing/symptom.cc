@@ -30,7 +30,8 @@ std::string SymptomOf(const scenarios::SeedFile& file) {
   const std::string &monitor = file.expected().monitor(), signature = StoredSignatureOf(file.expected());
   if (!scenarios::HasPrograms(file.scenario()))
     return signature.empty() ? "" : absl::StrCat(cluster.protocol(), ": ", signature);
-  const std::string program = scenarios::NameOfProgram(cluster.programs(0));
+  const std::string program = scenarios::NameOfProgram(cluster.programs(0)) +
+                              (file.scenario().run().first_start() ? " in its first start" : "");
   if (!signature.empty()) return absl::StrCat(program, ": ", monitor, ": ", signature);
   return absl::StrCat(program, ": ", JudgesReads(monitor) ? "wrong read" : monitor,
                       scenarios::MembersOf(cluster) == 1 ? " in one node" : " in a cluster", HarshestFault(file));

@@ -38,7 +38,9 @@ struct ActWords {
   std::string operator()(const acts::Loses& act) const {
     const sim::programs::LostChange& change = act.change;
     const std::string loses = "disk: " + change.path + " loses ";
-    if (change.operation.empty()) return absl::StrCat(loses, "bytes ", change.begin, "..", change.end);
+    if (change.operation.empty())
+      return absl::StrCat(loses, "bytes ", change.begin, "..", change.end,
+                          change.leaves_zeros ? ", and has zeros there" : "");
     return loses + "its " + std::string(change.operation) + (change.new_name.empty() ? "" : " to " + change.new_name);
   }
   std::string operator()(const acts::LosesPower& act) const {
@@ -58,6 +60,7 @@ struct ActWords {
     return absl::StrCat("ends operation ", act.sequence, " with: ", act.error);
   }
   std::string operator()(const acts::Other& act) const { return act.text; }
+  std::string operator()(const acts::Operates& act) const { return "operator: " + act.text; }
 };
 
 }  // namespace

@@ -51,6 +51,11 @@ struct EndsOperation {
   std::uint64_t sequence = 0;
   std::string error;
 };
+// The operator's work on the node.
+struct Operates {
+  std::string text;      // such as "runs `initdb`"
+  bool is_step = false;  // a command or its output
+};
 // Anything of which no tool needs more than its words.
 struct Other {
   std::string text;
@@ -59,7 +64,7 @@ struct Other {
 }  // namespace acts
 
 using Act = std::variant<acts::Sends, acts::Logs, acts::TakesRole, acts::UsesFile, acts::Loses, acts::LosesPower,
-                         acts::IsKilled, acts::Exits, acts::EndsOperation, acts::Other>;
+                         acts::IsKilled, acts::Exits, acts::EndsOperation, acts::Other, acts::Operates>;
 
 // Follows the node's name: "exits with status 3".
 std::string WordsOf(const Act& act);

@@ -14,6 +14,7 @@
 #include "protocols/core/env.h"
 #include "sim/programs/machine.h"
 #include "tools/programs/acts.h"
+#include "tools/programs/log_lines.h"
 #include "tools/programs/messages.h"
 
 namespace tools::programs {
@@ -84,6 +85,10 @@ class Behaviour {
   virtual sim::programs::Machine* machine() { return nullptr; }
   // True: these bytes of standard output are taken, and stay out of the log.
   virtual bool TakeOutput(std::string_view /*bytes*/) { return false; }
+  // For a client before the storm. It tries writes until one is acknowledged, and until then returns the last error.
+  virtual std::optional<std::string> TryFirstWrite() { return std::nullopt; }
+  // True: the end of the process is a result, which it has judged. `log` is the end of its output.
+  virtual bool JudgeExit(sim::programs::Exit /*exit*/, const LogExcerpt& /*log*/) { return false; }
 };
 
 }  // namespace tools::programs

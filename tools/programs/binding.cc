@@ -17,6 +17,7 @@ namespace {
 std::unique_ptr<Workload> MakeWorkload(Setup& setup) {
   if (setup.job.traffic) return MakePipelineWorkload(setup);
   if (!setup.plan.programs->maelstrom.empty()) return MakeMaelstromWorkload(setup);
+  if (setup.plan.programs->has_test) return MakeTestWorkload(setup);
   return MakeClientsWorkload(setup);
 }
 
@@ -73,6 +74,10 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
     const std::string idle(cluster_.served ? cluster_.setup.evidence.NeverAcknowledged() : "operation");
     if (!idle.empty() && !(has_clients && ServesWithoutFaults(cluster_.setup.job)))
       Excuse(progress, "no " + idle + " ever succeeded, so see the logs for a wrong setting or a broken first start");
+    for (const auto& computer : cluster_.computers) {
+      if (const std::string work = computer->UnfinishedWork(); !work.empty())
+        cluster_.setup.evidence.NoteUnfinished(cluster_.disabled = work);
+    }
     if (!cluster_.disabled.empty()) Excuse(progress, cluster_.disabled);
     if (cluster_.disabled.empty() && !cluster_.damaged.empty())
       Excuse(invariants::NamesWithAny(invariants::kOfService), cluster_.damaged);
@@ -110,7 +115,11 @@ void CompleteSetup(Setup& setup) {
   sim::Plan& plan = setup.plan;
   // The recovery timeout is a generous bound, which would hide outages that clients notice.
   if (plan.workload.clients > 0) plan.normal_gap = std::min(plan.patience, plan.workload.timeout);
-  const core::Duration recovery = sim::SettleNeeded(plan) + kRestartDelay;
+  core::Duration recovery = sim::SettleNeeded(plan) + kRestartDelay;
+  // The storm may end in the middle of an operation, or of a first start.
+  const auto has_operations = [](const sim::programs::OperatorPlan& one) { return !one.operations.empty(); };
+  if (std::ranges::any_of(plan.programs->operators, has_operations)) recovery *= 3;
+  if (plan.programs->attacks_first_start) recovery += plan.programs->ready_timeout / 2;
   plan.settle_needed = HasFaults(plan) ? recovery + LongestTcpBackOff(plan) : recovery;
   // The factor allows for faults whose effects outlast the storm.
   if (plan.programs->settles_until_served) plan.settle = 2 * recovery + LongestTcpBackOff(plan);
@@ -128,6 +137,12 @@ void ReportPrograms(Cluster& cluster, sim::Report& report) {
   report.programs = std::make_shared<sim::programs::ProgramsReport>();
   report.programs->unsupported = cluster.unsupported;
   report.programs->moments = cluster.moments.Take();
+  const sim::programs::ProgramsPlan& plan = *cluster.setup.plan.programs;
+  report.programs->storm_began = cluster.storm_began;
+  report.programs->attacked_first_start = plan.attacks_first_start;
+  if (cluster.lost_unsynced)
+    report.programs->file_system =
+        sim::programs::kDiskModelNames[static_cast<std::size_t>(plan.machines.front().kernel.file_system)];
   for (const auto& computer : cluster.computers) computer->AddTo(report);
   for (std::size_t fact = report.announced.size(); fact-- > 0;) {
     if (std::ranges::count(cluster.setup.silent, invariants::internal::kTagsOf<Fact>[fact]) > 0)

@@ -80,24 +80,44 @@ class ClientProgram final : public LineProgram {
   }
 
   void OnRequest(core::RequestId id, const Request& request) override {
-    if (current_ && host().now() - current_->asked >= StuckAfter(timeout_)) {
-      host().Log(
-          acts::Other{absl::StrCat("is restarted: it has printed no result for operation ", current_->id.sequence)});
-      Kill();
-      Start();
-    }
+    RestartIfStuck();
     if (request.is_final) reader_.OnAsked(host().now());
     waiting_ = Task{id, request, host().now()};
     if (!current_) BeginWaiting();
   }
 
+  // These writes have the id 0, and a key that the workload never uses.
+  std::optional<std::string> TryFirstWrite() override {
+    constexpr core::Duration kPause = std::chrono::milliseconds(100);
+    RestartIfStuck();
+    if (first_writes_.error && !current_ && host().now() >= first_writes_.ended + kPause) {
+      const core::NodeId server{plan_.servers->first + first_writes_.count++ % plan_.servers->nodes};
+      waiting_ = Task{{}, {facts::Operation::kWrite, plan_.workload.mix.keys, 1, server}, host().now()};
+      BeginWaiting();
+    }
+    return first_writes_.error;
+  }
+
  private:
+  struct FirstWrites {
+    std::uint32_t count = 0;
+    core::TrueTime ended{};
+    std::optional<std::string> error = "the client printed no result";
+  };
   struct Task {
     core::RequestId id;
     Request request;
     core::TrueTime asked;
     std::optional<std::uint32_t> heard_from{};  // last; the server that was asked may redirect the client
   };
+
+  void RestartIfStuck() {
+    if (!current_ || host().now() - current_->asked < StuckAfter(timeout_)) return;
+    host().Log(
+        acts::Other{absl::StrCat("is restarted: it has printed no result for operation ", current_->id.sequence)});
+    Kill();
+    Start();
+  }
 
   void Hear(std::uint32_t from) {
     if (ServesClients(plan_, from)) evidence_.Answered(from);
@@ -123,11 +143,12 @@ class ClientProgram final : public LineProgram {
     const Request& request = task->request;
     const bool writes = request.function == facts::Operation::kWrite;
     const std::uint32_t node = core::Number(request.node);
-    WriteLine(absl::StrCat(R"({"id":)", task->id.sequence, R"(,"f":")", writes ? "write" : "read", R"(","key":)",
-                           request.key, writes ? absl::StrCat(R"(,"value":)", request.value) : "", R"(,"node":"n)",
-                           node, R"(","address":")", sim::programs::IpText(sim::programs::IpOf(node)),
-                           R"(","timeout":)", left / 1000, ".", absl::Dec(left % 1000, absl::kZeroPad3), R"(,"size":)",
-                           plan_.programs->value_size, "}"));
+    WriteLine(absl::StrCat(
+        R"({"id":)", task->id.sequence, R"(,"f":")", writes ? "write" : "read", R"(","key":)", request.key,
+        writes ? absl::StrCat(R"(,"value":)", request.value) : "", R"(,"node":"n)", node, R"(","address":")",
+        sim::programs::IpText(sim::programs::IpOf(node, plan_.programs->machines.front().kernel.first_ip)),
+        R"(","timeout":)", left / 1000, ".", absl::Dec(left % 1000, absl::kZeroPad3), R"(,"size":)",
+        plan_.programs->value_size, "}"));
   }
 
   void OnLine(std::string_view line) override {
@@ -141,6 +162,12 @@ class ClientProgram final : public LineProgram {
     if (has_read && !result.has_value) Reject(line, R"(a read needs "value": a number, or null)");
     if (!has_read) result.value.reset();
     if (!result.error.empty()) host().Log(acts::EndsOperation{*result.id, Excerpt(result.error, kLongestRemark)});
+    if (*result.id == 0) {
+      first_writes_.ended = host().now();
+      first_writes_.error = "the client's last error is \"" + Excerpt(result.error, kLongestRemark) + '"';
+      if (result.type == Reply::Type::kOk && current_->heard_from) first_writes_.error.reset();
+      return current_.reset();
+    }
     if (result.type == Reply::Type::kOk && current_->heard_from)
       host().Replied(*current_->heard_from, *current_->request.function);
     Reply reply{*result.type, result.value, current_->request.node, std::move(result.error)};
@@ -157,6 +184,7 @@ class ClientProgram final : public LineProgram {
   core::Duration timeout_;
   std::optional<Task> current_;  // the program has it
   std::optional<Task> waiting_;
+  FirstWrites first_writes_;
 };
 
 struct FactsForReader {
@@ -172,7 +200,7 @@ struct FactsForReader {
 
 class ClientsWorkload final : public Workload {
  public:
-  explicit ClientsWorkload(Setup& setup) : setup_(setup), plan_(setup.plan), reader_(setup.plan) {
+  explicit ClientsWorkload(Setup& setup) : setup_(setup), plan_(setup.plan), reader_(setup.plan, setup.evidence) {
     if (plan_.workload.clients == 0) return;
     for (std::uint32_t node = 0; node < plan_.nodes; ++node) {
       if (ServesClients(plan_, node)) setup.evidence.AddMember(node);
@@ -189,6 +217,11 @@ class ClientsWorkload final : public Workload {
   }
   void Complete(Request& request, const sim::RequestDraw& draw) override {
     const bool after_healing = draw.client.probing;
+    if (after_healing && setup_.open_operations > 0) {  // the cluster has not healed yet
+      draw.client.probing = false;
+      request.function = facts::Operation::kRead;
+      return;
+    }
     reader_.Complete(request, draw);
     const std::string_view drawn = request.function == facts::Operation::kWrite ? kWriteOperation : kReadOperation;
     if (reader_.HasMissed()) setup_.evidence.SetRoll({});

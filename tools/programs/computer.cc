@@ -7,6 +7,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "sim/digest.h"
 #include "sim/programs/capture.h"
 #include "sim/programs/report.h"
@@ -30,7 +31,7 @@ Computer::Computer(Cluster& cluster, std::uint32_t node)
 
 bool Computer::IsOutOfDate(sim::Physics& physics) const {
   const sim::MachineFaults& machine = physics.machines[node_];
-  return machine.outage || machine.wiped || boot_ != physics.disks[node_].boot() ||
+  return machine.outage || machine.wiped || !machine.orders.empty() || boot_ != physics.disks[node_].boot() ||
          paused_ != (physics.processes[node_].pauses > 0) || clock_ != physics.clocks[node_] ||
          !physics.network.resets(node_).empty() || closing_ != cluster_.closing;
 }
@@ -69,6 +70,7 @@ void Computer::BeginStep() {
     if (cluster_.capture != nullptr && cluster_.capture->log) console_.BeginLongCopy();
     clock_offset_ = DrawClockOffset(*this);
     behaviour_ = cluster_.workload.MakeBehaviour(*this);
+    PlanSetUp();
   }
   sim::programs::Machine* const machine = behaviour_->machine();
   next_run_ = core::Duration{};
@@ -78,14 +80,19 @@ void Computer::BeginStep() {
   ReviewCrashedProcess();
   const std::optional<sim::Keeps> outage = std::exchange(faults().outage, std::nullopt);
   if (outage) FailPower(*outage);
-  if (boot_ != physics.disks[node_].boot()) Kill();
+  const bool is_killed = boot_ != physics.disks[node_].boot();
+  if (is_killed) Kill();
   if (outage) behaviour_->FailPower();
   if (std::exchange(faults().wiped, false) && machine != nullptr) {
-    machine->WipeDisk();
-    NoteDamage("a wiped disk");
-    Log(acts::Other{"gets an empty disk"});
+    NoteLoss("a wiped disk");
+    WipeDisk();
+  } else if (is_killed && work_.installed) {
+    machine->FailPower(sim::programs::Unsynced::kLost);
+    WipeDisk();
   }
-
+  for (const sim::MachineOrder& order : std::exchange(faults().orders, {})) {
+    if (is_member()) Obey(order);
+  }
   const bool paused = physics.processes[node_].pauses > 0;
   if (std::exchange(paused_, paused) != paused && machine != nullptr) machine->SetPaused(paused);
   for (const std::uint32_t peer : physics.network.resets(node_)) behaviour_->ResetConnections(peer);
@@ -102,6 +109,9 @@ void Computer::EndStep(Node& shown) {
   }
   for (std::uint32_t member = 0; member < cluster_.setup.plan.nodes; ++member)
     step_->watch_until = std::max(step_->watch_until, cluster_.computers[member]->WatchUntil(step_->physics));
+  const sim::Plan& plan = cluster_.setup.plan;
+  if (plan.programs->has_test && !cluster_.computers[plan.nodes]->life_.has_ended)
+    step_->watch_until = core::TrueTime::max();
   shown.starts = starts_;
   shown.syncs = disk_.counts().syncs;
   shown.finished = behaviour_->finished();
@@ -130,6 +140,11 @@ void Computer::Start() {
     powered_at_ = clock_.Local(now());
     SetClocks();
   }
+  if (!work_.holds && !work_.installed) StartProcess();
+}
+
+void Computer::StartProcess() {
+  work_.holds = false;
   if (!has_run_) earlier_effects_ = Effects();
   life_ = {.began = now(), .on_probation = starts_ > 0 && !is_client(), .excuse = damage_};
   console_.ForgetLastLines();
@@ -148,6 +163,7 @@ void Computer::Run() {
   next_run_ = behaviour_->Run();
   assertions_.ThrowIfInvalid();
   if (const auto exit = std::exchange(life_.exit, std::nullopt); exit && !step_->power_fails) Supervise(*exit);
+  Operate();
 }
 
 void Computer::Kill() {
@@ -158,6 +174,8 @@ void Computer::Kill() {
     LogEnd(acts::IsKilled{});
   }
   behaviour_->Kill();
+  if (behaviour_->machine() != nullptr) behaviour_->machine()->KillTasks();
+  task_.Interrupt();
   life_.exit.reset();
 }
 
@@ -169,6 +187,7 @@ void Computer::FailPower(sim::Keeps keeps) {
       behaviour_->machine()->FailPower(keeps == sim::Keeps::kRandom ? Unsynced::kDrawn : Unsynced::kLost);
   NoteEnd("a power failure");
   losses_.lost += loss.lost;
+  cluster_.lost_unsynced = cluster_.lost_unsynced || loss.unsynced > 0;
   losses_.torn += loss.torn;
   if (std::exchange(disk_lied_, false) && loss.lost > 0) NoteDamage("a lying sync");
   LogEnd(acts::LosesPower{loss.lost, loss.unsynced});
@@ -177,6 +196,46 @@ void Computer::FailPower(sim::Keeps keeps) {
     change.new_name = Excerpt(change.new_name, kLongestRemark);
     Log(acts::Loses{std::move(change)});
   }
+}
+
+void Computer::WipeDisk() {
+  behaviour_->machine()->WipeDisk();
+  Log(acts::Other{"gets an empty disk"});
+  if (is_member()) BeginInstallation();
+}
+
+void Computer::Obey(const sim::MachineOrder& order) {
+  using sim::programs::Damage;
+  using What = sim::MachineOrder::What;
+  if (order.what == What::kOperation) return PlanOperation(order);
+  if (order.what == What::kRevision) {
+    const std::pair<std::string, std::string> change = absl::StrSplit(order.text, absl::MaxSplits('=', 1));
+    const std::vector<core::Parameter> changes{{change.first, change.second}};
+    if (cluster_.setup.plan.programs->revise(node_, changes).ok()) Revise(changes);  // or another program has it
+    return;
+  }
+  const Damage damage = order.what == What::kFlip      ? Damage::kFlip
+                        : order.what == What::kRemoval ? Damage::kRemove
+                                                       : Damage::kTruncate;
+  const std::optional<sim::programs::DamagedFile> file = behaviour_->machine()->DamageFile(damage, order.text);
+  if (!file) return;
+  ++step_->physics.effects[order.kind];
+  NoteLoss("a damaged file");
+  const std::string path = Excerpt(file->path, kLongestRemark);
+  Log(acts::Other{damage == Damage::kFlip ? absl::StrCat("has a flipped bit in byte ", file->offset, " of ", path)
+                  : damage == Damage::kRemove
+                      ? "loses the file " + path
+                      : absl::StrCat("loses all of ", path, " from byte ", file->offset, " on")});
+}
+
+// Within the disk budget, the other members still have the data. So this one may refuse, but no answer may be wrong.
+void Computer::NoteLoss(std::string_view cause) {
+  const sim::Plan& plan = cluster_.setup.plan;
+  if (plan.disk.budget != sim::DiskBudget::kQuorum || plan.programs->machines.front().kernel.is_first_edition())
+    return NoteDamage(cause);
+  damage_ = cause;
+  cluster_.damaged = Name() + " had " + std::string(cause) + " (injected)";
+  cluster_.setup.evidence.Excuse(node_);
 }
 
 void Computer::NoteDamage(std::string_view cause) {
@@ -191,6 +250,11 @@ void Computer::AddTo(sim::Report& report) {
   console_.Flush(report.simulated, [](const std::string&) {});
   report.programs->nodes.push_back(
       {Name(), ProgramName(), starts_, machine->calls(), console_.Text(), machine->stalls(), left_early_});
+  if (!cluster_.served && !report.violation && ServesClients(cluster_.setup.plan, node_) &&
+      node_ == cluster_.setup.plan.servers->first) {
+    for (const std::string& refusal : machine->Refusals())
+      report.notes.push_back({"cluster.programs", Name() + " was refused " + Excerpt(refusal, kLongestRemark)});
+  }
   if (!broken_) report.programs->loaded.merge(machine->LoadedFiles());
   report.disk.syncs += disk_.counts().syncs;
   report.disk.failed += disk_.counts().failed;
@@ -215,7 +279,7 @@ std::string Computer::ProgramName() const {
   for (const sim::programs::GroupPlan& group : cluster_.setup.plan.programs->groups) {
     if (node_ < group.first + group.nodes) return group.name;
   }
-  return is_client() ? "client" : "faultline";
+  return !is_client() ? "faultline" : cluster_.setup.plan.programs->has_test ? "test" : "client";
 }
 
 }  // namespace tools::programs

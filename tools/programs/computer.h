@@ -14,12 +14,14 @@
 #include <string_view>
 #include <vector>
 
+#include <functional>
 #include "absl/status/status.h"
 #include "sim/model/physics.h"
 #include "tools/programs/assertions.h"
 #include "tools/programs/console.h"
 #include "tools/programs/moments.h"
 #include "tools/programs/node.h"
+#include "tools/programs/task_runner.h"
 #include "tools/programs/workload.h"
 
 namespace tools::programs {
@@ -44,6 +46,8 @@ class Computer final : public Host {
   // Announces the failures and the restart that are still under review.
   void EndRun(TellFact tell);
   void AddTo(sim::Report& report);
+  // What the operator is still doing here. Empty: nothing.
+  [[nodiscard]] std::string UnfinishedWork() const;
   void AddTo(const sim::programs::Capture& capture);
 
  private:
@@ -62,6 +66,7 @@ class Computer final : public Host {
   // The state of the current process.
   struct Life {
     bool terminated = false;
+    bool has_ended = false;  // by itself
     core::TrueTime began{};
     bool on_probation = false;
     std::string_view excuse{};  // the fault that justifies a failure; empty: none does
@@ -81,6 +86,22 @@ class Computer final : public Host {
     bool hopeless = false;                // the run does not wait for another start
   };
 
+  // The operator's work on this node.
+  struct Work {
+    using Step = std::function<bool()>;  // true: it is done
+
+    sim::programs::OperatorPlan plan{};
+    std::vector<core::Parameter> changes{};  // of its variables so far
+    std::deque<Step> steps{};
+    std::optional<std::size_t> installed{};  // commands of `setup`; unset: all of them
+    std::string operation{};                 // the name of the one in progress
+    core::TrueTime step_began{};
+    bool holds = false;         // the process may not start
+    bool expects_exit = false;  // an operation is about to stop the process
+    bool has_logged_ready = false;
+    bool has_been_installed = false;
+  };
+
   // --- computer.cc ---
   void BeginStep();
   void EndStep(Node& shown);
@@ -92,6 +113,25 @@ class Computer final : public Host {
   [[nodiscard]] bool is_client() const;
   [[nodiscard]] std::string Name() const;
   [[nodiscard]] std::string ProgramName() const;
+
+  void StartProcess();
+  void WipeDisk();
+  void Obey(const sim::MachineOrder& order);
+  void NoteLoss(std::string_view cause);
+  // --- operator.cc ---
+  void PlanSetUp();
+  void PlanOperation(const sim::MachineOrder& order);
+  void BeginInstallation();
+  // Takes all steps that are possible now.
+  void Operate();
+  bool Install();
+  bool RunCommand(const sim::programs::Command& command, core::Duration patience);
+  bool StopForOperation();
+  void Revise(const std::vector<core::Parameter>& changes);
+  void BeginStorm();
+  // Ends the run if it has waited too long.
+  void CheckReadyTimeout(absl::FunctionRef<std::string()> why) const;
+  void TaskEnded(sim::programs::Exit exit) override { task_.Ended(exit); }
 
   // --- moments.cc ---
   void ObserveStart();
@@ -136,6 +176,7 @@ class Computer final : public Host {
   void Log(const Act& act) override;
   void Fail(Fact failure, core::Details details) override;
   [[nodiscard]] std::string LastOutput() const override;
+  [[nodiscard]] std::string RefusalsText() const;
   void LogEnd(const Act& act);
   // `act` is called only for a recording.
   void Record(absl::FunctionRef<Act()> act) const;
@@ -161,14 +202,16 @@ class Computer final : public Host {
 
   core::Duration clock_offset_{};
   core::LocalTime powered_at_{};
-  std::array<std::uint64_t, static_cast<std::size_t>(sim::programs::Topic::kDisk) + 1> draws_{};  // by topic
-  sim::Disk disk_;  // decides the fate of syncs; each is one record
+  std::array<std::uint64_t, sim::programs::kTopics> draws_{};  // by topic
+  sim::Disk disk_;                                             // decides the fate of syncs; each is one record
   sim::DiskCounts losses_;
   sim::programs::FileAction sync_;  // BeginSync records it, with its fate
   bool disk_lied_ = false;
   std::string_view damage_;  // the fault that justifies every later failure
   Life life_;
   Restarts restarts_;
+  Work work_;
+  TaskRunner task_{*this};
   AssertionReader assertions_;
   std::uint64_t starts_ = 0;
   std::uint64_t calls_ = 0;
@@ -183,7 +226,7 @@ class Computer final : public Host {
 
 // The state that the computers of a run share.
 struct Cluster {
-  const Setup& setup;
+  Setup& setup;
   Workload& workload;
   std::uint64_t calls = 0;
   bool closing = false;
@@ -191,6 +234,11 @@ struct Cluster {
   std::string disabled{};  // says which node still failed after the storm, because of an injected fault
   std::string damaged{};   // says which node has lost synced data, after which a server may refuse to serve
   sim::AssertionCounts assertions{};
+  // The members that have had their `setup`, their `bootstrap` or `join`, and that are ready.
+  std::uint32_t installed = 0, joined = 0, ready = 0;
+  std::uint64_t operations_planned = 0;  // the operator takes them in this order
+  core::Duration storm_began{};
+  bool lost_unsynced = false;  // a power failure has met a change that was not durable
   std::string unsupported{};
   absl::Status error{};
   Moments moments{};

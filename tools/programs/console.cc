@@ -53,7 +53,10 @@ void Console::Remark(std::string_view event, core::Duration now) {
 LogExcerpt Console::LastLines(std::size_t count) const {
   LogExcerpt excerpt;
   const std::size_t first = lines_ - std::min(lines_, count);
-  if (headline_.line < first) excerpt.headline = headline_.text;
+  const bool is_headline = headline_.rank != Severity::kNone && cause_.line == headline_.line;
+  if (cause_.line < first && !is_headline) excerpt.cause = cause_.text;
+  excerpt.cause_is_best = !excerpt.cause.empty() && cause_.rank >= Cause::kCrash && headline_.rank <= Severity::kError;
+  if (headline_.line < first && !excerpt.cause_is_best) excerpt.headline = headline_.text;
   for (std::size_t line = first; line < lines_; ++line) excerpt.lines.push_back(last_[line % kLastLines]);
   return excerpt;
 }
@@ -81,7 +84,7 @@ std::string Console::TakeLongCopy() {
 }
 
 bool Console::HasPanicked(core::Duration now) const {
-  return headline_.severity == Severity::kPanic && now - headline_.time <= kHeadlineLasts;
+  return headline_.rank == Severity::kPanic && now - headline_.time <= kHeadlineLasts;
 }
 
 void Console::EndLine(std::string& line, core::Duration now, OnLine on_line) {
@@ -89,7 +92,12 @@ void Console::EndLine(std::string& line, core::Duration now, OnLine on_line) {
   printable = Excerpt(line, longest_line_);
   const Severity severity = SeverityOf(line);
   if (now - headline_.time > kHeadlineLasts) headline_ = {};
-  if (severity != Severity::kNone && severity >= headline_.severity) headline_ = {severity, printable, lines_ - 1, now};
+  if (severity != Severity::kNone && severity >= headline_.rank) headline_ = {severity, printable, lines_ - 1, now};
+  // The first report of a crash is the cause of the others. Of complaints and of nested exceptions, the last one is.
+  const Cause cause = CauseOf(line);
+  if (now - cause_.time > kHeadlineLasts) cause_ = {};
+  if (cause > cause_.rank || (cause == cause_.rank && cause != Cause::kNone && cause != Cause::kCrash))
+    cause_ = {cause, printable, lines_ - 1, now};
   line.clear();
   Add("", printable, now);
   on_line(printable);

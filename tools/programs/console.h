@@ -37,6 +37,7 @@ class Console {
   void ForgetLastLines() {
     lines_ = 0;
     headline_ = {};
+    cause_ = {};
   }
   // Whether a language's runtime has just reported a panic or an uncaught exception.
   [[nodiscard]] bool HasPanicked(core::Duration now) const;
@@ -48,8 +49,9 @@ class Console {
   std::string TakeLongCopy();
 
  private:
-  struct Headline {
-    Severity severity{};
+  template <class Rank>
+  struct Telling {
+    Rank rank{};
     std::string text{};
     std::size_t line = 0;
     core::Duration time{};
@@ -61,7 +63,8 @@ class Console {
   std::array<std::string, 2> unfinished_;     // by stream
   std::array<std::string, kLastLines> last_;  // a ring
   std::size_t lines_ = 0;                     // added to the ring
-  Headline headline_;
+  Telling<Severity> headline_;
+  Telling<Cause> cause_;
   std::string head_;
   std::string tail_;
   std::uint64_t cut_ = 0;  // lines between the two

@@ -3,12 +3,15 @@
 #include <algorithm>
 
 #include "sim/programs/report.h"
+#include "tools/programs/evidence.h"
 
 namespace tools::programs {
 namespace {
 
 std::string MissingText(const sim::programs::Evidence& evidence) {
   using Kind = sim::programs::Evidence::Kind;
+  if (evidence.kind == Kind::kOperatorsWork) return evidence.commonest_error;
+  if (evidence.subject == kTestOperation) return "the test " + evidence.commonest_error;
   std::string text = "no " + evidence.subject + " was acknowledged";
   if (evidence.kind == Kind::kAfterHealing) text += " after healing";
   if (evidence.kind == Kind::kRollCall) text = "no " + evidence.subject + " was served after healing";

@@ -71,12 +71,14 @@ bool Computer::PowerFails() {
 
 void Computer::Print(int stream, std::string_view bytes) {
   if (stream == sim::programs::kAssertionsStream) return assertions_.Read(bytes);
+  if (stream == sim::programs::kOperatorStream) return task_.Print(bytes);
   if (stream == 1 && behaviour_->TakeOutput(bytes)) return;
   console_.Print(stream, bytes, now().time_since_epoch(), [this](const std::string& line) { ObserveLine(line); });
 }
 
 void Computer::Exited(sim::programs::Exit exit) {
   life_.exit = exit;
+  life_.has_ended = true;
   if (exit.code == 0 && exit.signal == 0 && Effects() == earlier_effects_) left_early_ = true;
   has_run_ = true;
   LogEnd(acts::Exits{exit});
@@ -90,7 +92,9 @@ void Computer::Answer(core::RequestId id, Reply reply) {
 }
 
 void Computer::Announce(Fact fact) {
-  cluster_.served = cluster_.served || std::holds_alternative<facts::ExportAcknowledged>(fact);
+  cluster_.served =
+      cluster_.served || std::holds_alternative<facts::ExportAcknowledged>(fact) ||
+      (is_client() && cluster_.setup.plan.programs->has_test && std::holds_alternative<facts::AssertionHeld>(fact));
   if (std::holds_alternative<facts::LibraryStarted>(fact)) {
     ++starts_;
     assertions_.DropUnfinishedLine();
@@ -130,7 +134,15 @@ void Computer::Record(absl::FunctionRef<Act()> act) const {
 
 std::string Computer::LastOutput() const {
   const std::string lines = console_.LastLines(Console::kLastLines).Text("\n    ");
-  return lines.empty() ? "; it logged nothing" : "; its log ends with:" + lines;
+  return (lines.empty() ? "; it logged nothing" : "; its log ends with:" + lines) + RefusalsText();
+}
+
+std::string Computer::RefusalsText() const {
+  std::string text;
+  if (behaviour_ == nullptr || behaviour_->machine() == nullptr) return text;
+  for (const std::string& refusal : behaviour_->machine()->Refusals())
+    text += "\n    " + Excerpt(refusal, kLongestRemark);
+  return text.empty() ? text : "\n  the simulated kernel last refused:" + text;
 }
 
 }  // namespace tools::programs

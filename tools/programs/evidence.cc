@@ -84,7 +84,7 @@ std::optional<EvidenceLog::Task> EvidenceLog::NextOfRoll() {
   for (const std::string_view operation : steered_) {
     for (const auto& member : members_) {
       const Task task{operation, member.first, written_key_};
-      if (!operations_.contains(operation) || RollOf(task).shown > 0) continue;
+      if (!operations_.contains(operation) || IsExcused(task.member) || RollOf(task).shown > 0) continue;
       return RollOf(task).tried < kAttempts ? std::optional(task) : std::nullopt;
     }
   }
@@ -125,7 +125,10 @@ std::vector<sim::programs::Evidence> EvidenceLog::Evidence() const {
     const bool is_shown = name == kWriteOperation || name == kExportOperation || healed.shown == 0;
     if (healed.tried > 0 && is_shown) evidence.push_back(healed.As(Kind::kAfterHealing, name));
   }
-  for (const auto& [member, tally] : members_) evidence.push_back(tally.As(Kind::kMember, absl::StrCat("n", member)));
+  for (const auto& [member, tally] : members_) {
+    if (!IsExcused(member)) evidence.push_back(tally.As(Kind::kMember, absl::StrCat("n", member)));
+  }
+  if (!unfinished_.empty()) evidence.push_back({Kind::kOperatorsWork, "operator", 1, 0, unfinished_, 1});
   for (const auto& [task, tally] : roll_) {
     if (tally.tried > 0 && tally.shown == 0)
       evidence.push_back(tally.As(Kind::kRollCall, absl::StrCat(std::string(task.first), " at n", task.second)));

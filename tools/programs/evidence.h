@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include <set>
 #include "protocols/core/types.h"
 #include "sim/plan.h"
 #include "sim/programs/report.h"
@@ -22,7 +23,7 @@ namespace tools::programs {
 
 // The names of operations have static storage. These have rules of their own.
 inline constexpr std::string_view kReadOperation = "read", kWriteOperation = "write", kCasOperation = "cas";
-inline constexpr std::string_view kAddOperation = "add", kExportOperation = "export";
+inline constexpr std::string_view kAddOperation = "add", kExportOperation = "export", kTestOperation = "test";
 
 class EvidenceLog {
  public:
@@ -42,6 +43,11 @@ class EvidenceLog {
   void AddMember(std::uint32_t member) { members_.try_emplace(member); }
   void AskedHealthy(std::uint32_t member) { ++members_[member].tried; }
   void Answered(std::uint32_t member) { ++members_[member].shown; }
+  // Its disk was damaged, so it may refuse to serve.
+  void Excuse(std::uint32_t member) { excused_.insert(member); }
+  [[nodiscard]] bool IsExcused(std::uint32_t member) const { return excused_.contains(member); }
+  // The run ended in the middle of the operator's work, so the cluster was never whole again.
+  void NoteUnfinished(const std::string& work) { unfinished_ = work; }
   // For good: only later answers count.
   void Refused(std::uint32_t member, const std::string& error) { (members_[member] = {.tried = 1}).AddError(error); }
 
@@ -90,6 +96,8 @@ class EvidenceLog {
   std::map<std::string_view, Operation> operations_;
   std::map<core::ClientId, Caller> callers_;
   std::map<std::uint32_t, Tally> members_;
+  std::set<std::uint32_t> excused_;
+  std::string unfinished_;
   std::map<std::pair<std::string_view, std::uint32_t>, Tally> roll_;
   std::vector<std::string_view> steered_;
   std::optional<Task> read_back_;

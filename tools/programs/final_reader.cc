@@ -68,6 +68,11 @@ FinalReader::Server& FinalReader::NextServer(std::uint32_t client) {
 void FinalReader::OnAsked(core::TrueTime now) {
   spent_ = now.time_since_epoch() - plan_.storm;
   if (spent_ >= TimeForFinalReads(plan_)) gave_up_ = true;
+  for (Server& server : servers_) {
+    if (finished_ == 0 || now - first_finished_ < plan_.patience || !evidence_.IsExcused(core::Number(server.node)))
+      continue;
+    if (!server.stale_since && !std::exchange(server.unread, {}).empty()) ++finished_;
+  }
   if (OnlyOneServes() && now - first_finished_ >= plan_.patience) gave_up_ = true;
 }
 

@@ -13,13 +13,15 @@
 #include <vector>
 
 #include "invariants/programs/write_ledger.h"
+#include "tools/programs/evidence.h"
 #include "tools/programs/workload.h"
 
 namespace tools::programs {
 
 class FinalReader {
  public:
-  explicit FinalReader(const sim::Plan& plan) : plan_(plan), readers_(plan.workload.clients) {}
+  FinalReader(const sim::Plan& plan, const EvidenceLog& evidence)
+      : plan_(plan), evidence_(evidence), readers_(plan.workload.clients) {}
 
   void On(core::NodeId /*client*/, const facts::Invoked& f) { ledger_.On(f); }
   void On(core::NodeId /*client*/, const facts::Returned& f) { ledger_.On(f); }
@@ -58,6 +60,7 @@ class FinalReader {
   [[nodiscard]] bool OnlyOneServes() const;
 
   const sim::Plan& plan_;
+  const EvidenceLog& evidence_;
   invariants::WriteLedger ledger_;
   std::vector<Server> servers_;  // the healed ones
   std::vector<Reader> readers_;

@@ -78,14 +78,29 @@ Alarm AlarmOf(std::string_view line) {
   return Alarm::kNone;
 }
 
+Cause CauseOf(std::string_view line) {
+  const std::string lower = LowerCase(line);
+  if (lower.starts_with("caused by")) return Cause::kRootOfException;
+  if (IsIndented(line) || HasAny(lower, {"==="})) return Cause::kNone;  // a frame, or a banner
+  if (HasAny(lower, {"by signal", "got signal", "is not true", "assertion", "check failed", "segmentation fault",
+                     "what():", "reason:"}))
+    return Cause::kCrash;
+  return AlarmOf(line) >= Alarm::kDamage || HasAny(lower, {"bad ", "cannot ", "can't ", "unable to "})
+             ? Cause::kComplaint
+             : Cause::kNone;
+}
+
 std::string LogExcerpt::Text(std::string_view mark) const {
   std::string text;
-  if (!headline.empty()) text.append(mark).append(headline).append(mark).append("...");
+  for (const std::string* earlier : {&cause, &headline}) {
+    if (!earlier->empty()) text.append(mark).append(*earlier).append(mark).append("...");
+  }
   for (const std::string& line : lines) text.append(mark).append(line);
   return text;
 }
 
 std::string LogExcerpt::FatalLine() const {
+  if (cause_is_best) return cause;
   if (lines.empty()) return headline;
   // Python ends a traceback with the message, whereas other languages begin with it.
   if (!headline.empty()) return headline.starts_with("Traceback") ? lines.back() : headline;

@@ -25,10 +25,17 @@ Severity SeverityOf(std::string_view line);
 enum class Alarm : std::uint8_t { kNone, kWarning, kDamage, kFatal };
 Alarm AlarmOf(std::string_view line);
 
+// How directly a line names the cause of a crash. Reports of crashes often end with hundreds of other lines.
+enum class Cause : std::uint8_t { kNone, kComplaint, kCrash, kRootOfException };
+Cause CauseOf(std::string_view line);
+
 // The end of a log.
 struct LogExcerpt {
   std::string headline{};  // an earlier line that is more telling, such as a panic above its stack; empty: none is
   std::vector<std::string> lines{};
+
+  std::string cause{};         // a line that names the cause, and is none of those
+  bool cause_is_best = false;  // no line is fatal
 
   // Each line after `mark`.
   [[nodiscard]] std::string Text(std::string_view mark) const;

@@ -81,6 +81,7 @@ void Computer::Observe(const sim::programs::FileAction& file) {
 void Computer::ObserveLine(const std::string& line) {
   Record([&] { return acts::Logs{line}; });
   if (!is_member()) return;
+  if (!work_.plan.ready_line.empty() && sim::MatchesPattern(work_.plan.ready_line, line)) work_.has_logged_ready = true;
   Reach({.node = node_, .action = Action::kLogged, .text = line});
   if (cluster_.moments.CountAsRare(line)) Reach({.node = node_, .action = Action::kLoggedRarely, .text = line});
   const std::optional<sim::Role> role = RoleInLine(RolePatternsOf(cluster_.setup.plan, node_), line);

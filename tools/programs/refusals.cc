@@ -4,7 +4,9 @@
 #include <initializer_list>
 #include <string_view>
 
+#include <set>
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "sim/fault.h"
 #include "sim/pattern.h"
 #include "sim/programs/moment.h"
@@ -50,6 +52,30 @@ const char* WhyTargetIsRefused(std::string_view target, const sim::Plan& plan, b
   return nullptr;
 }
 
+// Empty: the fault names an operation or a variable that some member has.
+std::string WhyNameIsUnknown(const std::string& kind, const std::vector<core::Parameter>& params,
+                             const sim::Plan& plan) {
+  const int place = sim::FindFaultKind(kind);
+  if (place < 0 || plan.programs->operators.empty()) return "";
+  if (const auto change = sim::SettingOf(*sim::FaultKinds()[static_cast<std::size_t>(place)], params)) {
+    const auto has_it = [&](const auto& group) { return plan.programs->revise(group.first, {*change}).ok(); };
+    return std::ranges::any_of(plan.programs->groups, has_it)
+               ? ""
+               : "want `set` with a program's variable and one of its `values`, as KEY=VALUE";
+  }
+  const auto files = std::ranges::find(params, "files", &core::Parameter::key);
+  if (files != params.end() && !sim::IsPattern(files->value)) return sim::kWantPattern;
+  if (kind != "operation") return "";
+  std::set<std::string> names;
+  for (const sim::programs::OperatorPlan& member : plan.programs->operators) {
+    for (const sim::programs::OperationPlan& operation : member.operations) names.insert(operation.name);
+  }
+  const auto name = std::ranges::find(params, "name", &core::Parameter::key);
+  if (name != params.end() && names.contains(name->value)) return "";
+  return names.empty() ? "no program has `operations`"
+                       : "want the `name` of an operation: " + absl::StrJoin(names, ", ");
+}
+
 void RefuseField(const std::string& path, const std::string& what, const char* why,
                  std::vector<RefusedField>& refused) {
   if (why != nullptr) refused.push_back({path, absl::StrCat(what, " does not apply to programs: ", why)});
@@ -62,6 +88,8 @@ void RefuseFaults(const std::string& list, const std::vector<Fault>& faults, con
     const std::string path = absl::StrCat(list, "[", i, "]");
     if (const std::string why = WhyKindIsRefused(faults[i].kind, has_traces); !why.empty())
       RefuseField(path + ".kind", faults[i].kind, why.c_str(), refused);
+    if (const std::string why = WhyNameIsUnknown(faults[i].kind, faults[i].params, plan); !why.empty())
+      refused.push_back({path + ".params", why});
     if (faults[i].when)
       RefuseField(path + ".when", "this trigger", WhyTriggerIsRefused(*faults[i].when, plan), refused);
     for (const std::string& target : faults[i].targets) {
@@ -83,10 +111,10 @@ std::vector<RefusedField> RefusedFields(const sim::Plan& plan, bool has_traces, 
     if (is_set) RefuseField(prefix + field, "this setting", why, refused);
   };
   const sim::DiskPlan usual;
-  constexpr const char* kLikeExt4 = "a power failure treats their files as ext4 may";
-  refuse_if(plan.disk.order != usual.order, "cluster.disk.order", kLikeExt4);
-  refuse_if(plan.disk.persist != usual.persist, "cluster.disk.persist", kLikeExt4);
-  refuse_if(plan.disk.torn != usual.torn, "cluster.disk.torn", kLikeExt4);
+  constexpr const char* kHaveFiles = "cluster.kernel.file_system decides what a power failure leaves";
+  refuse_if(plan.disk.order != usual.order, "cluster.disk.order", kHaveFiles);
+  refuse_if(plan.disk.persist != usual.persist, "cluster.disk.persist", kHaveFiles);
+  refuse_if(plan.disk.torn != usual.torn, "cluster.disk.torn", kHaveFiles);
   refuse_if(!plan.disk.sync, "cluster.disk.no_sync", "they decide when to sync");
   refuse_if(plan.clock.uncertainty.count() != 0, "cluster.clock.uncertainty", "their clocks have no error bounds");
   refuse_if(plan.workload.mix.changes != sim::Ratio{}, "workload.changes", "their clients only read and write");

@@ -1,6 +1,6 @@
 // The supervisor of a computer's process. It starts a failed process again, and decides what the failure shows.
 //
-// 1. SIGTERM and faults of the disk justify any end.
+// 1. SIGTERM and faults of the disk justify any end. An operation that stops the node justifies an exit.
 // 2. A fault that may cut the node off from its peers justifies an error status, but no fatal signal or panic.
 // 3. A restarted process is on probation at first. Three failures in a row on probation violate `restart`.
 // 4. Any other failure violates `no-crash`. One on probation does so when a later start has succeeded.
@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "sim/engine.h"
 #include "sim/fault.h"
 #include "sim/pattern.h"
 #include "sim/time_bounds.h"
@@ -41,6 +42,12 @@ void Computer::Supervise(sim::programs::Exit exit) {
   const sim::Plan& plan = cluster_.setup.plan;
   const bool on_probation = std::exchange(life_.on_probation, false);
   if (life_.terminated) return NoteEnd("a shutdown");  // its window restarts it
+  if (behaviour_->JudgeExit(exit, console_.LastLines(kQuotedLines))) return;
+  // A member that is removed may end itself.
+  if (work_.expects_exit && exit.signal == 0 && !console_.HasPanicked(now().time_since_epoch())) {
+    work_.holds = true;
+    return NoteEnd("an operation");
+  }
   const std::string exits = WordsOf(acts::Exits{exit});
   if (is_client()) throw Misconfigured(exits + ", but a client must keep reading operations" + LastOutput());
   const bool ended_well = exit.code == 0 && exit.signal == 0;
@@ -73,7 +80,11 @@ std::string Computer::Describe(Failure failure) {
 }
 
 bool Computer::IsStartingUp() const {
-  return starts_ == 1 && !cluster_.served && now().time_since_epoch() < cluster_.setup.plan.patience &&
+  if (step_->engine.awaits_storm()) return true;
+  const sim::Plan& plan = cluster_.setup.plan;
+  const bool was_ready = plan.programs->awaits_ready && !plan.programs->attacks_first_start;
+  return starts_ == 1 && !cluster_.served && !was_ready &&
+         now().time_since_epoch() - cluster_.storm_began < plan.patience &&
          std::ranges::max(step_->physics.effects) == 0;
 }
 
@@ -90,6 +101,7 @@ std::string Computer::FaultThatCutsOff() const {
   if (plan.nodes == 1) return "";
   if (step_->physics.processes[node_].frozen) return "run.core";
   if (!cluster_.disabled.empty()) return "a peer's damaged disk";
+  if (cluster_.setup.open_operations > 0) return "an operation";
   for (const sim::ActiveFault& fault : *step_->windows) {
     if (!fault.HasCome(now()) || !MayCutOff(fault.window, core::NodeId{node_})) continue;
     const core::TrueTime end{fault.window.end + sim::AftermathOf(fault, plan, step_->physics)};
@@ -155,6 +167,7 @@ core::TrueTime Computer::WatchUntil(const sim::Physics& physics) const {
   const sim::Plan& plan = cluster_.setup.plan;
   const sim::Process& process = physics.processes[node_];
   if (process.frozen || restarts_.hopeless) return {};
+  if (work_.installed || !work_.steps.empty()) return core::TrueTime::max();
   if (!process.up() || (step_ != nullptr && step_->restart_after)) return core::TrueTime::max();
   const core::TrueTime calm{plan.storm + kShortestWatch};
   return std::max(calm, life_.began + (restarts_.unsteady ? ProbationOf(plan) : kShortestWatch));

@@ -25,6 +25,8 @@ struct Setup {
   std::vector<invariants::Monitor*> observers{};
   EvidenceLog evidence{};  // the workload fills it during the run
 
+  std::uint32_t open_operations = 0;  // that the operator has yet to finish
+
   // The run announces these facts, so their invariants apply.
   template <class... F>
   void Announces() {
@@ -60,4 +62,5 @@ std::unique_ptr<Workload> MakeClientsWorkload(Setup& setup);
 std::unique_ptr<Workload> MakePipelineWorkload(Setup& setup);
 std::unique_ptr<Workload> MakeMaelstromWorkload(Setup& setup);
 
+std::unique_ptr<Workload> MakeTestWorkload(Setup& setup);
 }  // namespace tools::programs

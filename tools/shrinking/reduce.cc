@@ -39,10 +39,24 @@ struct Setting {
 };
 
 // Fields that do not count as settings, because they define the experiment or are reduced separately.
-constexpr std::string_view kFixed[] = {
-    "cluster.protocol", "cluster.nodes",      "workload.clients",     "run.duration",       "run.settle",
-    "run.seed",         "run.seeds",          "run.max_events",       "traces.source",      "traces.generated",
-    "workload.client",  "workload.served_by", "workload.consistency", "workload.maelstrom", "run.max_calls"};
+constexpr std::string_view kFixed[] = {"cluster.protocol",
+                                       "cluster.nodes",
+                                       "workload.clients",
+                                       "run.duration",
+                                       "run.settle",
+                                       "run.seed",
+                                       "run.seeds",
+                                       "run.max_events",
+                                       "traces.source",
+                                       "traces.generated",
+                                       "workload.client",
+                                       "workload.served_by",
+                                       "workload.consistency",
+                                       "workload.maelstrom",
+                                       "run.max_calls",
+                                       "workload.test",
+                                       "cluster.kernel.file_system",
+                                       "cluster.kernel.addresses"};
 
 bool IsFixed(const std::string& path) {
   return std::find(std::begin(kFixed), std::end(kFixed), path) != std::end(kFixed);

@@ -5,6 +5,7 @@
 #include "invariants/traits.h"
 #include "scenarios/format/seed_file.h"
 #include "scenarios/swarm/swarm.h"
+#include "sim/programs/report.h"
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/experiments/verdict.h"
@@ -118,7 +119,10 @@ std::vector<core::Parameter> LeastConfiguration(const Protocol& protocol) {
 SeedFile PartsOf(const Experiment& experiment, const sim::Report& report, std::string_view version,
                  RequestsAs requests) {
   scenarios::LoadedScenario scenario = experiment.scenario;
-  if (scenario.plan.workload.clients > 0 && requests == RequestsAs::kParts) scenario.plan.workload.sent = report.sent;
+  if (scenario.plan.workload.clients > 0 && requests == RequestsAs::kParts) {
+    for (sim::SentRequest& request : scenario.plan.workload.sent.emplace(report.sent))
+      request.at -= sim::programs::ReportOf(report).storm_began;
+  }
   SeedFile parts = scenarios::SeedFileOf(scenario, report, AllInput(experiment), version);
   parts.clear_expected();
   parts.mutable_scenario()->clear_faults();

@@ -319,6 +319,8 @@ std::string CauseText(const scenarios::SeedFile& file, const Counterfactuals& ab
   for (std::size_t i = 0; i < scenarios::CountParts(file, Part::kSetting); ++i) {
     text += "  " + scenarios::DescribePart(file, Part::kSetting, i) + "\n";
   }
+  if (const std::string& model = file.scenario().cluster().kernel().file_system(); !model.empty())
+    text += "  cluster.kernel.file_system  " + scenarios::Printable(model) + " (the mildest on which it was seen)\n";
   return text;
 }
 

@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/programs/report.h"
+#include "tools/programs/evidence.h"
 #include "tools/views/assertion_report.h"
 #include "tools/views/report_text.h"
 
@@ -15,9 +16,10 @@ void WriteEvidence(const std::vector<Evidence>& all, FieldWriter& out) {
   out.BeginArray();
   for (const Evidence& evidence : all) {
     out.BeginObject();
-    out.Text("kind", evidence.kind == Evidence::Kind::kOperation ? "operation"
-                     : evidence.kind == Evidence::Kind::kMember  ? "member"
-                                                                 : "after_healing");
+    out.Text("kind", evidence.kind == Evidence::Kind::kOperation       ? "operation"
+                     : evidence.kind == Evidence::Kind::kOperatorsWork ? "operator"
+                     : evidence.kind == Evidence::Kind::kMember        ? "member"
+                                                                       : "after_healing");
     out.Text("subject", evidence.subject);
     out.Whole("tried", evidence.tried);
     out.Whole("shown", evidence.shown);
@@ -41,6 +43,12 @@ std::string ProgramsText(const sim::programs::ProgramsReport& report) {
     absl::StrAppend(&text, first == 0 ? "" : ", ", i + 1 - first, " ", node.program);
     first = i + 1;
   }
+  if (report.attacked_first_start) {
+    text += "; faults during the first start";
+  } else if (report.storm_began != core::Duration{}) {
+    text += "; ready at " + Seconds(report.storm_began);
+  }
+  if (!report.file_system.empty()) text += "; file system " + std::string(report.file_system);
   return text + "; " + Count(starts, "start") + ", " + Count(calls, "call") +
          (stalls > 0 ? ", " + Count(stalls, "stall") : "");
 }
@@ -55,6 +63,13 @@ std::string EvidenceLines(const sim::programs::ProgramsReport& report) {
     if (evidence.kind == Evidence::Kind::kMember) {
       ++members;
       if (evidence.shown == 0) silent += " " + evidence.subject;
+      continue;
+    }
+    if (evidence.kind == Evidence::Kind::kOperatorsWork || evidence.subject == programs::kTestOperation) {
+      add(evidence.subject + ": " +
+          (evidence.shown > 0            ? "passed"
+           : evidence.times_of_error > 0 ? evidence.commonest_error
+                                         : "no result"));
       continue;
     }
     std::string line = evidence.subject + (evidence.kind == Evidence::Kind::kOperation ? ": " : " after healing: ") +
@@ -83,6 +98,9 @@ void WritePrograms(const sim::programs::ProgramsReport& report, FieldWriter& out
   }
   out.EndArray();
   WriteEvidence(report.evidence, out);
+  if (report.storm_began != core::Duration{})
+    out.Whole("storm_began_ns", static_cast<std::uint64_t>(report.storm_began.count()));
+  if (!report.file_system.empty()) out.Text("file_system", std::string(report.file_system));
 }
 
 }  // namespace tools

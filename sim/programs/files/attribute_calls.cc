@@ -6,6 +6,7 @@
 #include <utime.h>
 
 #include "sim/programs/files/walk.h"
+#include "sim/programs/kernel/kernel.h"
 
 namespace sim::programs::files {
 namespace {
@@ -47,7 +48,7 @@ Result ChangeOwner(Call& call, const Place& place, int user, int group) {
 
 Duration NewTime(const Call& call, timespec time, Duration before) {
   if (time.tv_nsec == UTIME_OMIT) return before;
-  if (time.tv_nsec == UTIME_NOW) return call.context.wall();
+  if (time.tv_nsec == UTIME_NOW) return call.kernel.files.state().disk.Stamp();
   if (time.tv_nsec < 0 || Duration(time.tv_nsec) >= std::chrono::seconds(1)) throw Errno{EINVAL};
   constexpr time_t kLatest = kNever / std::chrono::seconds(1) - 1;
   return std::chrono::seconds(std::clamp<time_t>(time.tv_sec, INT32_MIN, kLatest)) + Duration(time.tv_nsec);
@@ -128,13 +129,18 @@ Result SetAttribute(Call& call, const Place& place) {
   if (total > kPageBytes) return -ENOSPC;  // on ext4, all must fit into one block
   std::string value(call[3], '\0');
   if (!value.empty()) call.memory().Read(call[2], value);
-  inode.attributes[name] = value;
+  Attributes changed = inode.attributes;
+  changed[name] = value;
+  StateOf(call).disk.SetAttributes(inode, std::move(changed));
   return AttributesChanged(call, inode);
 }
 
 Result RemoveAttribute(Call& call, const Place& place) {
   Inode& inode = Owned(place);
-  return inode.attributes.erase(AttributeName(call)) == 0 ? -ENODATA : AttributesChanged(call, inode);
+  Attributes changed = inode.attributes;
+  if (changed.erase(AttributeName(call)) == 0) return -ENODATA;
+  StateOf(call).disk.SetAttributes(inode, std::move(changed));
+  return AttributesChanged(call, inode);
 }
 
 // The numbers of getxattr, lgetxattr and fgetxattr are consecutive, and so are those of the other three families.

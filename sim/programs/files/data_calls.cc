@@ -54,12 +54,10 @@ Result WriteAtOffset(Call& call, const Buffers& buffers, int how) {
   return file.WriteAt(call, buffers, offset, file.flags | how);
 }
 
-// The flags of preadv2 and pwritev2, as those of open.
 int TransferFlags(const Call& call) {
   const int flags = call.Int(5);
   if ((flags & ~(RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_APPEND)) != 0) throw Errno{EOPNOTSUPP};
-  return ((flags & RWF_DSYNC) != 0 ? O_DSYNC : 0) | ((flags & RWF_SYNC) != 0 ? O_SYNC : 0) |
-         ((flags & RWF_APPEND) != 0 ? O_APPEND : 0);
+  return OpenFlagsOfTransfer(flags);
 }
 
 Result ReadWithFlags(Call& call) {
@@ -178,6 +176,7 @@ Result SendFile(Call& call, CopyEnd from, File& to, std::uint64_t count) {
 // Only from a file into a pipe. EINVAL says that a file cannot splice, and programs then read and write.
 Result Splice(Call& call) {
   File& to = call.FileAt(2);
+  call.context.limit = "faultline splices only from a file into a pipe";
   const CopyEnd from(call, 0, call[1]);
   if (!to.Name().starts_with("pipe:")) return -EINVAL;
   if (call[3] != 0) return -ESPIPE;
@@ -205,6 +204,11 @@ Result CopyRange(Call& call) {
 }
 
 }  // namespace
+
+int OpenFlagsOfTransfer(int flags) {
+  return ((flags & RWF_DSYNC) != 0 ? O_DSYNC : 0) | ((flags & RWF_SYNC) != 0 ? O_SYNC : 0) |
+         ((flags & RWF_APPEND) != 0 ? O_APPEND : 0);
+}
 
 Result CheckGrowth(Call& call, const Inode& file, std::uint64_t size) {
   if (size > call.process.limits[RLIMIT_FSIZE].rlim_cur) {

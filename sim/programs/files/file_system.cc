@@ -15,7 +15,7 @@ files::InodeRef FileSystem::State::MakeInode(files::Store store, mode_t mode) {
   if (usage.inodes == files::kMostInodes) disk.CommitAll();
   if (usage.inodes == files::kMostInodes) throw Errno{ENOSPC};
   auto inode = std::make_shared<files::Inode>(store, mode, ++last_inode, &usage);
-  inode->accessed = inode->modified = inode->changed = context.wall();
+  inode->accessed = inode->modified = inode->changed = disk.Stamp();
   return inode;
 }
 
@@ -51,6 +51,22 @@ PowerLoss FileSystem::FailPower(Unsynced unsynced) {
 void FileSystem::Wipe() {
   state_->volumes.clear();
   files::Boot(*state_);
+}
+
+void FileSystem::Update(const std::map<std::string, std::string>& files) {
+  state_->cache.CollectAll();
+  state_->disk.SyncAll();
+  for (const auto& [name, bytes] : files) {
+    const auto old = state_->plan.files.find(name);
+    if (old == state_->plan.files.end() || old->second != bytes) files::InstallPlannedFile(*state_, name, bytes);
+  }
+}
+
+void FileSystem::AllowStores(Call& call, Address begin, Address end) {
+  for (const Mapping& mapping : call.thread.cpu->Mappings()) {
+    if (mapping.end <= begin || mapping.begin >= end || !mapping.permissions.ends_with('s')) continue;
+    if (const files::InodeRef file = state_->cache.FileOf(mapping)) state_->cache.Mirror(*file, true);
+  }
 }
 
 std::set<std::string> FileSystem::LoadedFiles() const { return state_->host.loaded; }
@@ -100,6 +116,7 @@ void AddFileCalls(CallTable& table) {
   files::AddAttributeCalls(table);
   files::AddDataCalls(table);
   files::AddSyncCalls(table);
+  files::AddAsyncCalls(table);
   files::AddInotifyCalls(table);
 }
 

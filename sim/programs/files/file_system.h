@@ -22,6 +22,11 @@ class FileSystem {
   // No file is open any more. The monotonic clock starts again afterwards.
   PowerLoss FailPower(Unsynced unsynced);
   void Wipe();
+  // Syncs the disk, and installs those of these files that differ from the plan's.
+  void Update(const std::map<std::string, std::string>& files);
+  std::optional<DamagedFile> DamageFile(Damage damage, std::string_view pattern);
+  // The shared mappings between these addresses have become writable.
+  void AllowStores(Call& call, Address begin, Address end);
   [[nodiscard]] std::set<std::string> LoadedFiles() const;
   void VisitDisk(DiskVisitor& visitor) const;
 

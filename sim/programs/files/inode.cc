@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <system_error>
+#include "sim/programs/machine.h"
 
 namespace sim::programs::files {
 namespace {
@@ -135,6 +136,10 @@ std::vector<std::string> Split(std::string_view text, std::string_view separator
     begin = end + 1;
   }
   return parts;
+}
+
+std::string FromNodeFolder(const std::string& path) {
+  return path.size() > kNodeFolder.size() && LiesIn(path, kNodeFolder) ? path.substr(kNodeFolder.size() + 1) : path;
 }
 
 bool LiesIn(std::string_view path, std::string_view folder) {

@@ -19,7 +19,6 @@
 namespace sim::programs::files {
 
 inline constexpr Duration kInstalledAt = std::chrono::seconds(1'577'836'800);  // 2020, for files without a real time
-inline constexpr std::uint64_t kMostSpace = std::uint64_t{1} << 30;            // of each writable store
 inline constexpr std::uint64_t kMostInodes = 65'536;
 
 // The values of both enums are minor device numbers.
@@ -73,6 +72,8 @@ struct Stored {
   std::uint64_t errors = 0;              // the count of failed syncs
   std::uint64_t errors_reported = 0;
   bool flush_at_close = false;
+  bool has_delayed_blocks = false;  // some pending writes have no blocks yet
+  std::uint64_t committed = 0;      // ahead of the rest of the journal
 };
 
 struct Inode : std::enable_shared_from_this<Inode> {
@@ -143,5 +144,8 @@ InodeRef MakeReadOnly(Store store, mode_t mode, const Inode& folder, std::string
 // The parts between separators, without the empty ones.
 std::vector<std::string> Split(std::string_view text, std::string_view separators);
 bool LiesIn(std::string_view path, std::string_view folder);
+
+// Relative, if the path lies in the node's folder.
+std::string FromNodeFolder(const std::string& path);
 
 }  // namespace sim::programs::files

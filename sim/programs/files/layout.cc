@@ -93,16 +93,6 @@ void ShowScenario(State& state) {
   if (folder) folder->installed = false;  // each checkout has other times
 }
 
-void InstallPlannedFile(State& state, const std::string& name, const std::string& bytes) {
-  const Place place = Prepare(state, name.starts_with('/') ? name : std::string(kNodeFolder) + "/" + name);
-  if (place.inode && place.inode->is_folder()) CannotInstall(name, EISDIR);
-  const bool executable = bytes.starts_with("#!") || bytes.starts_with(kElfMagic);
-  const InodeRef file = InstallAt(state, place, Store::kDisk, S_IFREG | (executable ? 0755 : 0644));
-  file->cache.Apply(Change::Write(0, bytes));
-  file->stored.pages = file->cache;
-  file->Charge();
-}
-
 void MakeDisk(State& state) {
   std::set<std::string> folders(state.plan.volumes.begin(), state.plan.volumes.end());
   folders.emplace(kNodeFolder);
@@ -115,6 +105,16 @@ void MakeDisk(State& state) {
 }
 
 }  // namespace
+
+void InstallPlannedFile(State& state, const std::string& name, const std::string& bytes) {
+  const Place place = Prepare(state, name.starts_with('/') ? name : std::string(kNodeFolder) + "/" + name);
+  if (place.inode && place.inode->is_folder()) CannotInstall(name, EISDIR);
+  const bool executable = bytes.starts_with("#!") || bytes.starts_with(kElfMagic);
+  const InodeRef file = InstallAt(state, place, Store::kDisk, S_IFREG | (executable ? 0755 : 0644));
+  file->cache.Apply(Change::Write(0, bytes));
+  file->stored.pages = file->cache;
+  file->Charge();
+}
 
 Inode& Install(State& state, std::string_view path, Store store, mode_t mode) {
   return *InstallAt(state, Prepare(state, path), store, mode);

@@ -137,9 +137,9 @@ Result Rename(Call& call, int from_folder, Address from_path, int to_folder, Add
   if (from.inode == to.inode) return 0;
   State& state = StateOf(call);
   const bool replaces = to.inode && !exchanges;
-  if (replaces) {  // ext4(5), auto_da_alloc
+  if (replaces) {
     state.cache.Collect(*from.inode);
-    state.disk.Flush(*from.inode);
+    state.disk.NoteReplacement(*from.inode);
   }
   state.disk.SetNames("rename",
                       {{from.folder, from.name, exchanges ? to.inode : nullptr}, {to.folder, to.name, from.inode}});

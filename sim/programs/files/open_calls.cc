@@ -5,6 +5,8 @@
 
 #include <climits>
 
+#include <algorithm>
+#include <span>
 #include "sim/programs/files/open_file.h"
 #include "sim/programs/files/proc.h"
 #include "sim/programs/files/walk.h"
@@ -114,7 +116,17 @@ Result MakeMemoryFile(Call& call) {
   return InstallOpenFile(call, inode, O_RDWR | ((flags & MFD_CLOEXEC) != 0 ? O_CLOEXEC : 0));
 }
 
-// In the order of the names.
+// readdir(3) promises no order. ext4 sorts by a hash of the name, whose seed belongs to the file system.
+void ShuffleListing(State& state, std::span<OpenFile::Listed> entries) {
+  if (!state.hash_seed) state.hash_seed = state.context.hardware.Draw(Topic::kListing, UINT64_MAX);
+  std::ranges::stable_sort(entries, {}, [&](const OpenFile::Listed& entry) {
+    core::Fingerprint hash;
+    hash.Mix(*state.hash_seed);
+    hash.MixBytes(entry.name);
+    return hash.Finished().low;
+  });
+}
+
 std::vector<OpenFile::Listed> ListFolder(Call& call, Inode& folder) {
   Entries known = ListProc(call, folder);
   known.insert(folder.entries.begin(), folder.entries.end());
@@ -129,6 +141,8 @@ std::vector<OpenFile::Listed> ListFolder(Call& call, Inode& folder) {
     const auto entry = known.find(name);
     listing.push_back({name, entry == known.end() ? NumberAt(folder, name) : entry->second->number, mode});
   }
+  if (folder.writable() && !call.context.settings.sorts_listings)
+    ShuffleListing(StateOf(call), std::span(listing).subspan(2));
   return listing;
 }
 

@@ -41,14 +41,14 @@ OpenFile::~OpenFile() {
   for (const bool is_flock : {false, true}) {
     state.locks.Set({.inode = inode->number, .file = this, .is_flock = is_flock, .type = F_UNLCK});
   }
-  if (std::exchange(inode->stored.flush_at_close, false) && !context.power_fails) state.disk.Flush(*inode);
+  if (std::exchange(inode->stored.flush_at_close, false) && !context.power_fails) state.disk.NoteReplacement(*inode);
   state.watchers.Used(*inode, Writes(*this) ? IN_CLOSE_WRITE : IN_CLOSE_NOWRITE);
 }
 
 Result OpenFile::ReadAt(Call& call, const Buffers& buffers, std::uint64_t& offset) {
   if (!Reads(*this)) return -EBADF;
   if (inode->is_folder()) return -EISDIR;
-  if (offset < inode->size() && IsMisaligned(offset, buffers.size())) return -EINVAL;
+  if (offset < inode->size() && IsMisaligned(offset, buffers)) return -EINVAL;
   std::uint64_t done = 0;
   while (done < buffers.size()) {
     const Range part = FirstPart({offset + done, offset + buffers.size()});
@@ -85,18 +85,20 @@ Result OpenFile::WriteAt(Call& call, const Buffers& buffers, std::uint64_t& offs
     const Result written = WriteToCache(call, buffers, begin);
     if (written < 0) return written;
     offset = begin + written;
-    if ((flags & O_DIRECT) != 0) state.disk.Flush(*inode);  // the drive's own cache may still hold it
+    if ((flags & O_DIRECT) != 0) state.disk.Flush(*inode, {begin, offset});  // the drive's own cache may still hold it
     state.watchers.Used(*inode, IN_MODIFY);
     state.Report(*inode, {Action::kWrote, inode->Path(), begin, offset - begin});
     if ((how & O_DSYNC) == 0) return written;
     call.progress = written;
   }
-  const Result synced = SyncFile(call, *this, (how & O_SYNC) == O_SYNC ? SyncScope::kFile : SyncScope::kData);
+  // Only the first attempt uses the range, which is that of the write (generic_write_sync).
+  const Result synced = SyncFile(call, *this, (how & O_SYNC) == O_SYNC ? SyncScope::kFile : SyncScope::kData,
+                                 {offset - call.progress, offset});
   return synced == 0 ? call.progress : synced;
 }
 
 Result OpenFile::WriteToCache(Call& call, const Buffers& buffers, std::uint64_t offset) {
-  if (IsMisaligned(offset, buffers.size())) return -EINVAL;
+  if (IsMisaligned(offset, buffers)) return -EINVAL;
   if ((inode->seals & kWriteSeals) != 0) return -EPERM;
   Range rest{offset, std::min({offset + buffers.size(), kMostFileBytes, call.process.limits[RLIMIT_FSIZE].rlim_cur})};
   if (const Result error = CheckGrowth(call, *inode, std::max(rest.end, offset + 1))) return error;
@@ -117,8 +119,11 @@ Result OpenFile::WriteToCache(Call& call, const Buffers& buffers, std::uint64_t 
   return rest.begin > offset ? static_cast<Result>(rest.begin - offset) : -ENOSPC;
 }
 
-bool OpenFile::IsMisaligned(std::uint64_t offset, std::uint64_t size) const {
-  return (flags & O_DIRECT) != 0 && inode->store == Store::kDisk && (offset | size) % kSectorBytes != 0;
+// open(2), "O_DIRECT".
+bool OpenFile::IsMisaligned(std::uint64_t offset, const Buffers& buffers) const {
+  if ((flags & O_DIRECT) == 0 || inode->store != Store::kDisk) return false;
+  return (offset | buffers.size()) % kSectorBytes != 0 ||
+         (!context.settings.is_first_edition() && !buffers.AreAligned(kSectorBytes));
 }
 
 std::uint64_t OpenFile::Origin(int whence) const {

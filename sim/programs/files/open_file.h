@@ -44,7 +44,7 @@ class OpenFile final : public File {
   std::uint64_t errors_seen;    // of Stored::errors
 
  private:
-  [[nodiscard]] bool IsMisaligned(std::uint64_t offset, std::uint64_t size) const;
+  [[nodiscard]] bool IsMisaligned(std::uint64_t offset, const Buffers& buffers) const;
   std::string BytesAt(Call& call, Range range);
   Result WriteToCache(Call& call, const Buffers& buffers, std::uint64_t offset);
   Result AddSeals(int seals);
@@ -58,11 +58,13 @@ bool Writes(const File& file);
 OpenFile& OpenFileAt(Call& call, std::size_t argument, int otherwise);
 
 // data_calls.cc
+// The flags of pwritev2, as those of open.
+int OpenFlagsOfTransfer(int flags);
 // 0, or the error if the process may not extend the file to that size.
 Result CheckGrowth(Call& call, const Inode& file, std::uint64_t size);
 Result Truncate(Call& call, Inode& file, std::uint64_t size);
 
 // sync_calls.cc: blocks until the disk has answered, and then returns 0 or -EIO. Call::state is set while it waits.
-Result SyncFile(Call& call, OpenFile& file, SyncScope scope);
+Result SyncFile(Call& call, OpenFile& file, SyncScope scope, Range range = {});
 
 }  // namespace sim::programs::files

@@ -7,7 +7,6 @@
 namespace sim::programs::files {
 namespace {
 
-constexpr std::size_t kMostMirrors = 64;  // each takes a real descriptor
 constexpr std::uint64_t kComparedAtOnce = 16 * kPageBytes;
 
 void ApplyToMirror(const RealDescriptor& mirror, const Change& change) {
@@ -51,19 +50,23 @@ void PageCache::Apply(Inode& file, const Change& change) {
 }
 
 bool PageCache::HasSpace(const Inode& inode, std::uint64_t bytes) {
+  const std::uint64_t size = context_.settings.disk_bytes;
   if (bytes == 0) return true;
   if (inode.store == Store::kDisk) {
     if (context_.hardware.DiskIsFull()) return false;
-    if (inode.usage->space + bytes > kMostSpace) disk_.CommitAll();  // as ext4_should_retry_alloc does
+    if (inode.usage->space + bytes > size) disk_.CommitAll();  // as ext4_should_retry_alloc does
   }
-  return inode.usage->space + bytes <= kMostSpace;
+  if (inode.usage->space + bytes <= size) return true;
+  context_.limit = "the limit is cluster.kernel.disk_size_mib";
+  return false;
 }
 
 int PageCache::Mirror(Inode& file, bool written_through) {
   if (!file.mirror) {
     std::erase_if(mirrored_, [](const std::weak_ptr<Inode>& other) { return other.expired(); });
-    if (mirrored_.size() == kMostMirrors) {
-      throw Unsupported("maps more than " + std::to_string(kMostMirrors) + " of its own files at once");
+    if (mirrored_.size() == context_.settings.mapped_files) {  // each takes a real descriptor
+      throw Unsupported("maps more than " + std::to_string(mirrored_.size()) +
+                        " of its own files at once (cluster.kernel.mapped_files)");
     }
     MakeMirror(file);
     mirrored_.push_back(file.weak_from_this());
@@ -92,7 +95,8 @@ void PageCache::CollectPages(Inode& file, Range range) {
     // After a failed sync the program may have stored the same bytes again, which no comparison shows.
     if (file.cache.PageAt(number).starts_with(page) && !file.stored.failed_pages.contains(number)) continue;
     Keep(file, Change::Write(range.begin + at, std::string(page)));
-    if (file.usage->space > kMostSpace) throw Unsupported("fills its disk through a mapping");
+    if (file.usage->space > context_.settings.disk_bytes)
+      throw Unsupported("fills its disk through a mapping (cluster.kernel.disk_size_mib)");
   }
 }
 
@@ -117,7 +121,7 @@ InodeRef PageCache::FileOf(const Mapping& mapping) const {
   return nullptr;
 }
 
-bool PageCache::has_many_mirrors() const { return mirrored_.size() >= kMostMirrors / 2; }
+bool PageCache::has_many_mirrors() const { return mirrored_.size() >= context_.settings.mapped_files / 2; }
 
 void PageCache::KeepMirrors(const std::set<std::uint64_t>& mapped) {
   for (const std::weak_ptr<Inode>& entry : std::exchange(mirrored_, {})) {

@@ -46,7 +46,8 @@ struct Change {
   Kind kind;
   Range range;
   std::string bytes{};
-  std::uint64_t sequence = 0;  // its place among all changes of the disk
+  std::uint64_t sequence = 0;           // its place among all changes of the disk
+  std::uint64_t sized_at = UINT64_MAX;  // a commit up to there saves the size that this write gives the file
 };
 
 class Pages {

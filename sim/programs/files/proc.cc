@@ -103,6 +103,8 @@ std::string MappedName(const State& state, const Mapping& mapping) {
   return std::string(kScenarioFolder) + mapping.path.substr(scenario.size());
 }
 
+// smaps has further lines after each mapping.
+template <bool kWithSizes>
 std::string MapsText(Call& call, Thread& thread) {
   const State& state = StateOf(call);
   std::string text;
@@ -113,6 +115,11 @@ std::string MapsText(Call& call, Thread& thread) {
         Printed("%08lx-%08lx %s %08lx 00:00 %lu ", mapping.begin, mapping.end, mapping.permissions.c_str(),
                 mapping.offset, name.starts_with('/') ? NumberAt(*state.root, name) : 0);
     text.append(name.empty() ? line : Printed("%-73s", line.c_str())).append(name).append("\n");
+    if (!kWithSizes) continue;
+    text += Printed("%-15s %8lu kB\n", "Size:", (mapping.end - mapping.begin) >> 10);
+    for (const char* field :
+         {"Rss:", "Pss:", "Shared_Clean:", "Shared_Dirty:", "Private_Clean:", "Private_Dirty:", "Swap:"})
+      text += Printed("%-15s %8d kB\n", field, 0);
   }
   return text;
 }
@@ -144,9 +151,10 @@ std::string LimitsText(Call& /*call*/, Thread& thread) {
   return text;
 }
 
-std::string CommandText(Call& /*call*/, Thread& thread) {
+template <std::vector<std::string> Inherited::*kStrings>
+std::string StringsText(Call& /*call*/, Thread& thread) {
   std::string text;
-  for (const std::string& argument : thread.process.arguments) text.append(argument).push_back('\0');
+  for (const std::string& string : thread.process.*kStrings) text.append(string).push_back('\0');
   return text;
 }
 
@@ -201,15 +209,23 @@ void ListThread(ProcListing& listing) {
   listing.AddFolder("fd", listing.folder.task, ListDescriptors);
   listing.AddFile("stat", StatText);
   listing.AddFile("status", StatusText);
-  listing.AddFile("maps", MapsText);
+  listing.AddFile("maps", MapsText<false>);
   listing.AddFile("limits", LimitsText);
-  listing.AddFile("cmdline", CommandText);
+  listing.AddFile("cmdline", StringsText<&Inherited::arguments>);
   listing.AddFile("mounts", MountsText);
   listing.AddFile("mountinfo", MountInfoText);
   listing.AddFile("comm", [](Call&, Thread& thread) { return thread.name + "\n"; });
   listing.AddFile("cgroup", [](Call&, Thread&) { return std::string("0::/\n"); });
   listing.AddFile("statm", [](Call&, Thread&) {
     return Printed("%lu %lu 0 0 0 0 0\n", kVirtualBytes / kPageBytes, kResidentBytes / kPageBytes);
+  });
+  if (listing.call.context.settings.is_first_edition()) return;
+  listing.AddLink("net", "/proc/net");
+  listing.AddFile("environ", StringsText<&Inherited::environment>);
+  listing.AddFile("smaps", MapsText<true>);
+  listing.AddFile("io", [](Call&, Thread&) {
+    return std::string(
+        "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\ncancelled_write_bytes: 0\n");
   });
 }
 

@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include <optional>
 #include "sim/programs/files/file_system.h"
 #include "sim/programs/files/host.h"
 #include "sim/programs/files/inotify.h"
@@ -34,7 +35,8 @@ struct FileSystem::State {
   files::Entries volumes;  // the folders and single files of the disk, by the path where they are mounted
   files::InodeRef root;
   std::string real_scenario_folder;
-  std::string boot_id;  // drawn at its first use
+  std::string boot_id;                     // drawn at its first use
+  std::optional<std::uint64_t> hash_seed;  // likewise; it orders listings
 };
 
 namespace files {
@@ -46,6 +48,8 @@ State& StateOf(Call& call);
 inline constexpr std::array<const char*, 4> kMemoryFolders = {"/tmp", "/var/tmp", "/run", "/dev/shm"};
 // Builds the name space. If there are no volumes, it makes a new disk.
 void Boot(State& state);
+// Puts a file of the plan on the disk, as if it were synced.
+void InstallPlannedFile(State& state, const std::string& name, const std::string& bytes);
 // Puts a new inode at an absolute path, over any file that is there, and makes the folders above it.
 Inode& Install(State& state, std::string_view path, Store store, mode_t mode);
 
@@ -58,6 +62,7 @@ void AddStatusCalls(CallTable& table);
 void AddAttributeCalls(CallTable& table);
 void AddDataCalls(CallTable& table);
 void AddSyncCalls(CallTable& table);
+void AddAsyncCalls(CallTable& table);
 void AddInotifyCalls(CallTable& table);
 
 }  // namespace files

@@ -83,8 +83,11 @@ Result StatFileSystem(Call& call, const Place& place) {
   answer.f_flags = kFlagsAreValid | ST_NOATIME | (of_host ? ST_RDONLY : 0);
   if (of_host || (place.inode && place.inode->writable())) {
     const Usage usage = of_host ? Usage{} : *place.inode->usage;
-    answer.f_blocks = kMostSpace / kPageBytes;
-    answer.f_bfree = answer.f_bavail = Range{usage.space, kMostSpace}.size() / kPageBytes;
+    const KernelPlan& settings = call.context.settings;
+    const bool is_full =
+        place.inode->store == Store::kDisk && !settings.is_first_edition() && call.context.hardware.DiskIsFull();
+    answer.f_blocks = settings.disk_bytes / kPageBytes;
+    answer.f_bfree = answer.f_bavail = is_full ? 0 : Range{usage.space, settings.disk_bytes}.size() / kPageBytes;
     answer.f_files = kMostInodes;
     answer.f_ffree = kMostInodes - usage.inodes;
   }

@@ -1,6 +1,7 @@
 // The files that describe the simulated machine: /dev, /sys, the top of /proc, and the machine's identity in /etc.
 //
 // They are the ones that C libraries and language runtimes read. Any other file of /proc or /sys does not exist.
+#include <sys/socket.h>
 #include "sim/programs/files/proc.h"
 #include "sim/programs/files/state.h"
 #include "sim/programs/kernel/kernel.h"
@@ -52,6 +53,20 @@ constexpr FixedText kKernelTexts[] = {
     {"/sys/kernel/mm/transparent_hugepage/hpage_pmd_size", "2097152\n"},
 };
 
+// The first edition of the kernel lacks these.
+constexpr FixedText kLaterTexts[] = {
+    {"/proc/diskstats", " 254      16 vdb 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n"},
+    {"/proc/net/dev",
+     "Inter-|   Receive                                                |  Transmit\n"
+     " face |bytes    packets errs drop fifo frame compressed multicast|"
+     "bytes    packets errs drop fifo colls carrier compressed\n"
+     "    lo: 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n  eth0: 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n"},
+    {"/proc/net/if_inet6", "00000000000000000000000000000001 01 80 10 80       lo\n"},
+    {"/proc/sys/fs/aio-max-nr", "65536\n"},
+    {"/proc/sys/fs/aio-nr", "0\n"},
+    {"/proc/sys/net/ipv6/bindv6only", "0\n"},
+};
+
 constexpr FixedText kSettingTexts[] = {
     {"/etc/group", "root:x:0:\nnode:x:1000:\nnogroup:x:65534:\n"},
     {"/etc/host.conf", "multi on\n"},
@@ -73,7 +88,7 @@ std::string UtcZone() {
 std::string HostsText(const MachinePlan& plan) {
   std::string text = "127.0.0.1 localhost\n";
   for (std::uint32_t node = 0; node < plan.hosts.size(); ++node) {
-    text += IpText(IpOf(node));
+    text += IpText(IpOf(node, plan.kernel.first_ip));
     for (const std::string& name : plan.hosts[node]) text.append(" ").append(name);
     text += '\n';
   }
@@ -123,6 +138,11 @@ std::string BootIdText(Call& call, Thread& thread) {
   return id;
 }
 
+template <int kFamily, int kType>
+std::string SocketsText(Call& call, Thread& /*thread*/) {
+  return call.kernel.network.SocketTable(kFamily, kType);
+}
+
 Inode& InstallKernelFile(State& state, const char* path) {
   return Install(state, path, Store::kGenerated, S_IFREG | 0444);
 }
@@ -164,6 +184,17 @@ void InstallSystemFiles(State& state) {
   InstallKernelFile(state, "/proc/sys/kernel/random/uuid").generate = UuidText;
   InstallKernelFile(state, "/proc/sys/kernel/random/boot_id").generate = BootIdText;
   InstallIdentity(state);
+  if (state.context.settings.is_first_edition()) return;
+  for (const auto& [path, text] : kLaterTexts) InstallKernelFile(state, path).text = text;
+  InstallKernelFile(state, "/proc/net/route").text = Printed(
+      "Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT\n"
+      "eth0\t%08X\t00000000\t0001\t0\t0\t0\t000000FF\t0\t0\t0\n",
+      state.context.settings.first_ip >> 24);
+  InstallKernelFile(state, "/proc/net/tcp").generate = SocketsText<AF_INET, SOCK_STREAM>;
+  InstallKernelFile(state, "/proc/net/tcp6").generate = SocketsText<AF_INET6, SOCK_STREAM>;
+  InstallKernelFile(state, "/proc/net/udp").generate = SocketsText<AF_INET, SOCK_DGRAM>;
+  InstallKernelFile(state, "/proc/net/udp6").generate = SocketsText<AF_INET6, SOCK_DGRAM>;
+  InstallKernelFile(state, "/proc/net/unix").generate = SocketsText<AF_UNIX, 0>;
 }
 
 }  // namespace sim::programs::files

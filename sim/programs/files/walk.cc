@@ -85,6 +85,7 @@ Place Walk(State& state, Call* call, const InodeRef& start, std::string_view pat
 }
 
 Place Walk(Call& call, int folder, std::string_view path, LastLink last) {
+  call.path = path;
   const Place start = path.empty() || path.front() == '/' ? Place{} : StartOfWalk(call, folder);
   if (start.error != 0) return {start.error};
   if (start.other) return {ENOTDIR};

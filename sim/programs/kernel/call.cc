@@ -23,9 +23,10 @@ constexpr std::uint64_t kFreeEmptyPolls = 100;  // in a row
 
 CallTable MakeCallTable() {
   CallTable table{};
-  for (const auto add : {AddSystemCalls, AddClockCalls, AddDescriptorCalls, AddEpollCalls, AddEventCounterCalls,
-                         AddExecCalls, AddFileCalls, AddFutexCalls, AddMappingCalls, AddPipeCalls, AddPollCalls,
-                         AddProcessCalls, AddSegmentCalls, AddSignalCalls, AddSocketCalls, AddTimerCalls}) {
+  for (const auto add :
+       {AddSystemCalls, AddClockCalls, AddDescriptorCalls, AddEpollCalls, AddEventCounterCalls, AddExecCalls,
+        AddFileCalls, AddFutexCalls, AddMappingCalls, AddPipeCalls, AddPollCalls, AddProcessCalls, AddSegmentCalls,
+        AddSemaphoreCalls, AddQueueCalls, AddSignalCalls, AddSocketCalls, AddTimerCalls}) {
     add(table);
   }
   return table;
@@ -109,6 +110,9 @@ void Call::Begin(std::uint64_t of_number, const Arguments& with_arguments) {
   arguments = with_arguments;
   retried = on_wall_clock_ = woken_ = is_empty_poll_ = false;
   progress = 0;
+  path.clear();
+  context.limit = {};
+  thread.continued = false;
   deadline_ = kNever;
   slack_ = {};
 }

@@ -81,6 +81,7 @@ class Call {
   std::uint64_t number = 0;
   Arguments arguments{};
   bool retried = false;
+  std::string path;  // the last one that it has named
   // The handler's own. They start empty and last until the call ends.
   std::int64_t progress = 0;
   std::shared_ptr<void> state;

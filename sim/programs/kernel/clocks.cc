@@ -3,6 +3,9 @@
 
 #include <ctime>
 
+#include <sys/timex.h>
+#include <cstddef>
+#include <cstring>
 #include "sim/programs/kernel/calls.h"
 #include "sim/programs/kernel/kernel.h"
 #include "sim/programs/kernel/processes.h"
@@ -88,10 +91,30 @@ Result SleepOnClock(Call& call) {
   return call.timed_out() ? 0 : call.Block(OnSignal::kFail);
 }
 
-// Other threads run first, and time passes for a loop that yields.
+// The scheduler draws the next thread. Now and then the caller waits for a tick, so time passes for a loop that yields.
 Result Yield(Call& call) {
+  constexpr std::uint64_t kYieldsPerTick = 32;
+  if (!call.retried && !call.context.settings.is_first_edition() && ++call.thread.yields % kYieldsPerTick != 0)
+    return 0;
   call.SetTimeout(Duration(1));
   return call.timed_out() ? 0 : call.Block(OnSignal::kKeepWaiting);
+}
+
+// adjtimex(2). The clock claims to be synchronised, as it does on a machine whose time server is wrong.
+Result AdjustClock(Call& call, Address address) {
+  constexpr long kErrorMicroseconds = 16'000, kTickMicroseconds = 10'000, kTolerance = 500 << 16;
+  const unsigned modes = call.memory().Get<timex>(address).modes;
+  if (modes != 0 && modes != ADJ_OFFSET_SS_READ) return -EPERM;
+  timex state;
+  std::memset(&state, 0, sizeof state);
+  state.modes = modes;
+  state.maxerror = state.esterror = kErrorMicroseconds;
+  state.precision = 1;
+  state.tolerance = kTolerance;
+  state.tick = kTickMicroseconds;
+  call.memory().Put(address, state);
+  call.memory().PutTimeval(address + offsetof(timex, time), call.context.wall());
+  return TIME_OK;
 }
 
 }  // namespace
@@ -108,4 +131,6 @@ void sim::programs::AddClockCalls(CallTable& table) {
   table[SYS_nanosleep] = [](Call& c) { return SleepFor(c, c[0], c[1]); };
   table[SYS_clock_nanosleep] = SleepOnClock;
   table[SYS_sched_yield] = Yield;
+  table[SYS_adjtimex] = [](Call& c) { return AdjustClock(c, c[0]); };
+  table[SYS_clock_adjtime] = [](Call& c) { return c.Int(0) == CLOCK_REALTIME ? AdjustClock(c, c[1]) : -EOPNOTSUPP; };
 }

@@ -5,9 +5,11 @@
 #include <limits>
 #include <span>
 
+#include <string_view>
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/types.h"
 #include "sim/programs/hardware.h"
+#include "sim/programs/kernel_plan.h"
 
 namespace sim::programs {
 
@@ -19,6 +21,7 @@ using core::Duration;
 inline constexpr Duration kNever = Duration::max();
 inline constexpr int kUser = 1000;  // the user and group of every process
 inline constexpr std::uint64_t kPageBytes = 4096;
+inline constexpr std::uint64_t kStackBytes = 8 << 20;                  // at first
 inline constexpr std::uint64_t kMemoryBytes = std::uint64_t{4} << 30;  // as programs are told
 
 // Thrown to end a call with this error number. It is for a program's mistakes; common errors are returned.
@@ -34,6 +37,9 @@ struct Context {
   std::uint64_t changes = 0;
   core::Fingerprint digest{};
   bool power_fails = false;  // Hardware::PowerFails said so; no thread runs any more
+
+  KernelPlan settings{};
+  std::string_view limit{};  // the limit of the simulation that makes the current call fail
 
   [[nodiscard]] Duration wall() const { return now + wall_offset; }
 

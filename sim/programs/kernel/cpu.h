@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include <map>
 #include "sim/programs/kernel/memory.h"
 
 namespace sim::programs {
@@ -41,6 +42,7 @@ struct Image {
   std::vector<std::string> arguments{};
   std::vector<std::string> environment{};
   std::array<char, 16> random{};  // AT_RANDOM
+  bool traps_cpuid = false;
 };
 
 // A stack_t without padding.
@@ -86,6 +88,13 @@ class Cpu : public Memory {
   virtual Result Map(Arguments arguments, int backing, bool written_through) = 0;
   [[nodiscard]] virtual std::vector<Mapping> Mappings() const = 0;
 
+  // From now on, mprotect stops each thread of the process too.
+  virtual void TrapProtection() = 0;
+  // The first thread's stack may grow to this size.
+  virtual void LimitStack(std::uint64_t bytes) = 0;
+  // Writes a core(5) file of the process, which has these threads by their simulated ids. False: see errno.
+  virtual bool WriteCore(const std::string& path, const std::map<int, const Cpu*>& threads) = 0;
+
   // Of `flags`, only CLONE_VM, CLONE_THREAD and CLONE_SETTLS count. The child's call returns 0.
   virtual std::unique_ptr<Cpu> Clone(std::uint64_t flags, Address stack, Address tls) = 0;
 };
@@ -95,6 +104,9 @@ class Loader {
  public:
   // A new process, before its first instruction. Throws Errno if the real kernel refuses the file.
   virtual std::unique_ptr<Cpu> Load(const Image& image) = 0;
+
+  // Call this after threads have run, before code outside the simulated kernel does.
+  virtual void Rest() {}
 
  protected:
   ~Loader() = default;

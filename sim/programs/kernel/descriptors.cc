@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include <cstdlib>
 #include "sim/programs/kernel/calls.h"
 #include "sim/programs/kernel/kernel.h"
 
@@ -95,7 +96,12 @@ Result Control(Call& call) {
       call.kernel.file_owners.OwnerOf(file) = call.Int(2);
       return 0;
     case F_GETOWN:
-    case F_GETOWN_EX:
+      return call.kernel.file_owners.OwnerOf(file);
+    case F_GETOWN_EX: {
+      const int owner = call.kernel.file_owners.OwnerOf(file);
+      call.memory().Put(call[2], f_owner_ex{owner < 0 ? F_OWNER_PGRP : F_OWNER_PID, std::abs(owner)});
+      return 0;
+    }
     case F_SETOWN_EX:
     case F_SETSIG:
       call.Refuse("command " + std::to_string(command));

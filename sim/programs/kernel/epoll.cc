@@ -111,6 +111,7 @@ Result ChangeInterest(Call& call) {
 }
 
 Result WaitForEvents(Call& call) {
+  if (call.thread.continued) return -EINTR;  // signal(7), "Interruption ... by stop signals"
   if (call.number != SYS_epoll_wait) call.MaskSignals(call[4], call[5]);
   if (call.number == SYS_epoll_pwait2) {
     if (call[3] != 0 && !call.retried) call.SetTimeout(call.memory().GetTimespec(call[3]));

@@ -82,7 +82,8 @@ void ForgetOldImage(Thread& thread) {
   kernel.timers.Remove(process.id, 0);
   process.address_space = ++kernel.address_spaces;
   process.segments.clear();
-  process.holds_parent = process.has_shared_memory = false;
+  process.completions.clear();
+  process.holds_parent = process.has_shared_memory = process.traps_protection = false;
   ++kernel.context.changes;
 }
 
@@ -93,7 +94,9 @@ void ReplaceImage(Call& call, int folder, const std::string& path, int flags, Im
   image.backing = static_cast<int>(binary->Backing(false));
   if (image.backing < 0) throw Errno{-image.backing};
   call.context.FillRandom(image.random);
+  image.traps_cpuid = !call.context.settings.is_first_edition();
   std::unique_ptr<Cpu> cpu = call.kernel.loader.Load(image);
+  if (const rlim_t stack = call.process.limits[RLIMIT_STACK].rlim_cur; stack > kStackBytes) cpu->LimitStack(stack);
   for (const Mapping& mapping : cpu->Mappings()) {
     if (mapping.path.starts_with('/') && !mapping.path.ends_with(" (deleted)"))
       call.kernel.executed.insert(mapping.path);
@@ -103,6 +106,7 @@ void ReplaceImage(Call& call, int folder, const std::string& path, int flags, Im
   call.thread.name = path.substr(path.rfind('/') + 1, Thread::kMostNameBytes);
   call.process.executable = binary->Name();
   call.process.arguments = std::move(image.arguments);
+  call.process.environment = std::move(image.environment);
 }
 
 // The path, the arguments and the environment are three arguments in a row.
@@ -144,18 +148,17 @@ std::vector<std::string> CandidatePaths(const std::string& program, const std::s
 
 }  // namespace
 
-void ExecuteCommand(Thread& thread) {
-  const MachinePlan& plan = thread.call.kernel.plan;
-  const Image image{-1, plan.command, EnvironmentOf(plan)};
+void ExecuteCommand(Thread& thread, const std::vector<std::string>& words) {
+  const Image image{-1, words, EnvironmentOf(thread.call.kernel.plan)};
   int reason = ENOENT;
-  for (const std::string& path : CandidatePaths(plan.command.front(), image.environment.front())) {
+  for (const std::string& path : CandidatePaths(words.front(), image.environment.front())) {
     try {
       return ReplaceImage(thread.call, AT_FDCWD, path, 0, image);
     } catch (const Errno& error) {
       if (error.number != ENOENT) reason = error.number;
     }
   }
-  throw CannotRun("cannot start " + plan.command.front() + ": " + std::generic_category().message(reason));
+  throw CannotRun("cannot start " + words.front() + ": " + std::generic_category().message(reason));
 }
 
 void AddExecCalls(CallTable& table) {

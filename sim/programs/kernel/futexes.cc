@@ -5,7 +5,10 @@
 #include <algorithm>
 #include <utility>
 
+#include <climits>
+#include <functional>
 #include "sim/programs/kernel/kernel.h"
+#include "sim/programs/kernel/processes.h"
 
 namespace sim::programs {
 namespace {
@@ -53,6 +56,44 @@ Result RequeueFutex(Call& call) {
   return woken + call.kernel.futexes.Move(FutexAt(call, 0), FutexAt(call, 4), call.Int(3));
 }
 
+// futex(2), "Priority-inheritance futexes". All threads have one priority, so the waiters just compete again.
+Result LockFutex(Call& call, bool waits) {
+  call.kernel.futexes.Remove(call);
+  const auto word = call.memory().Get<std::uint32_t>(call[0]);
+  const auto owner = static_cast<int>(word & FUTEX_TID_MASK);
+  if (owner == call.thread.id) return -EDEADLK;
+  call.memory().Put<std::uint32_t>(call[0], word | (owner == 0 ? call.thread.id : FUTEX_WAITERS));
+  if (owner == 0) return 0;
+  if (!waits) return -EAGAIN;
+  if (call[3] != 0 && !call.retried) call.SetWallDeadline(call.memory().GetTimespec(call[3]));
+  if (call.timed_out()) return -ETIMEDOUT;
+  call.kernel.futexes.Add(call, FutexAt(call, 0), FUTEX_BITSET_MATCH_ANY);
+  return call.Block(OnSignal::kKeepWaiting);
+}
+
+Result UnlockFutex(Call& call) {
+  if (call.context.settings.is_first_edition()) return -ENOSYS;  // glibc then does without priority inheritance
+  if (static_cast<int>(call.memory().Get<std::uint32_t>(call[0]) & FUTEX_TID_MASK) != call.thread.id) return -EPERM;
+  call.memory().Put(call[0], 0);
+  call.kernel.futexes.Wake(FutexAt(call, 0), INT_MAX);
+  return 0;
+}
+
+// futex(2), FUTEX_WAKE_OP. Its two operands have twelve bits and a sign.
+Result ChangeAndWakeFutex(Call& call, int most) {
+  const auto code = static_cast<std::uint32_t>(call[5]);
+  const int old = call.memory().Get<int>(call[4]), bound = static_cast<int>(code << 20) >> 20;
+  auto operand = static_cast<std::uint32_t>(static_cast<int>(code << 8) >> 20);
+  if ((code >> 28 & FUTEX_OP_OPARG_SHIFT) != 0) operand = 1U << operand % 32;
+  const std::array values{operand, old + operand, old | operand, old & ~operand, old ^ operand};
+  const std::array tests{old == bound, old != bound, std::less()(old, bound), old <= bound, std::greater()(old, bound),
+                         old >= bound};
+  if ((code >> 28 & 7) >= values.size() || (code >> 24 & 15) >= tests.size()) return -ENOSYS;
+  call.memory().Put(call[4], values[code >> 28 & 7]);
+  const int woken = call.kernel.futexes.Wake(FutexAt(call, 0), most);
+  return woken + (tests[code >> 24 & 15] ? call.kernel.futexes.Wake(FutexAt(call, 4), std::max(call.Int(3), 1)) : 0);
+}
+
 Result OperateFutex(Call& call) {
   const auto bits = static_cast<std::uint32_t>(call[5]);
   const int most = std::max(call.Int(2), 1);
@@ -69,8 +110,13 @@ Result OperateFutex(Call& call) {
       return RequeueFutex(call);
     case FUTEX_CMP_REQUEUE:
       return call.memory().Get<int>(call[0]) == call.Int(5) ? RequeueFutex(call) : -EAGAIN;
+    case FUTEX_WAKE_OP:
+      return ChangeAndWakeFutex(call, most);
+    case FUTEX_LOCK_PI:
+    case FUTEX_TRYLOCK_PI:
+      return LockFutex(call, operation == FUTEX_LOCK_PI);
     case FUTEX_UNLOCK_PI:
-      return -ENOSYS;  // glibc probes for priority inheritance, which a kernel may lack
+      return UnlockFutex(call);
     default:
       call.Refuse("operation " + std::to_string(operation));
   }
@@ -86,9 +132,11 @@ void ReleaseRobustMutexes(Thread& thread, Address head) {
     memory.Put<std::uint32_t>(word, (value & FUTEX_WAITERS) | FUTEX_OWNER_DIED);
     thread.call.kernel.futexes.Wake(FutexKey(thread, word), 1);
   };
+  constexpr Address kPointer = ~Address{1};  // the lowest bit marks priority inheritance
   int left = ROBUST_LIST_LIMIT;
-  for (Address entry = first; entry != head && left-- > 0; entry = memory.Get<Address>(entry)) release(entry + offset);
-  if (pending != 0) release(pending + offset);
+  for (Address entry = first & kPointer; entry != head && left-- > 0; entry = memory.Get<Address>(entry) & kPointer)
+    release(entry + offset);
+  if (pending != 0) release((pending & kPointer) + offset);
 }
 
 }  // namespace
@@ -139,6 +187,13 @@ void AddFutexCalls(CallTable& table) {
   table[SYS_set_tid_address] = [](Call& call) -> Result {
     call.thread.clear_id_at = call[0];
     return call.thread.id;
+  };
+  table[SYS_get_robust_list] = [](Call& call) -> Result {
+    const Thread* const thread = call.Int(0) == 0 ? &call.thread : FindThread(call.kernel, call.Int(0));
+    if (thread == nullptr) return -ESRCH;
+    call.memory().Put(call[1], thread->robust_list);
+    call.memory().Put(call[2], sizeof(robust_list_head));
+    return 0;
   };
   table[SYS_set_robust_list] = [](Call& call) -> Result {
     if (call[1] != sizeof(robust_list_head)) return -EINVAL;

@@ -9,8 +9,12 @@
 #include "sim/programs/files/file_system.h"
 #include "sim/programs/kernel/file_owners.h"
 #include "sim/programs/kernel/futexes.h"
+#include "sim/programs/kernel/ipc.h"
+#include "sim/programs/kernel/message_queues.h"
 #include "sim/programs/kernel/process.h"
+#include "sim/programs/kernel/refusal_log.h"
 #include "sim/programs/kernel/segments.h"
+#include "sim/programs/kernel/semaphores.h"
 #include "sim/programs/kernel/timers.h"
 #include "sim/programs/machine.h"
 #include "sim/programs/net/network.h"
@@ -19,9 +23,9 @@ namespace sim::programs {
 
 struct Kernel {
   Kernel(MachinePlan of_machine, Hardware& hardware, Loader& process_loader)
-      : plan(std::move(of_machine)), context{hardware}, loader(process_loader) {}
+      : plan(std::move(of_machine)), context{.hardware = hardware, .settings = plan.kernel}, loader(process_loader) {}
 
-  const MachinePlan plan;
+  MachinePlan plan;
   Context context;
   Loader& loader;
   FileSystem files{context, plan};
@@ -29,6 +33,9 @@ struct Kernel {
   Futexes futexes;
   Timers timers;
   Segments segments;
+  Semaphores semaphores;
+  MessageQueues queues;
+  RefusalLog refusals;
   FileOwners file_owners;
   // These come after the models that their files refer to, so they are destroyed first.
   std::vector<std::unique_ptr<Process>> processes;

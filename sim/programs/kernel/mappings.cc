@@ -2,8 +2,12 @@
 #include <fcntl.h>
 #include <sys/mman.h>
 
+#include <algorithm>
+#include <utility>
 #include "sim/programs/kernel/calls.h"
+#include "sim/programs/kernel/kernel.h"
 #include "sim/programs/kernel/process.h"
+#include "sim/programs/kernel/processes.h"
 
 namespace sim::programs {
 namespace {
@@ -27,7 +31,33 @@ Result MapMemory(Call& call) {
   // Inaccessible mappings are made in order to call mprotect later.
   const bool written_through = is_shared && mode == O_RDWR && (writes || call[2] == PROT_NONE);
   const Result backing = file.Backing(written_through);
-  return backing < 0 ? backing : call.thread.cpu->Map(arguments, static_cast<int>(backing), written_through);
+  if (backing < 0) return backing;
+  // mprotect(2): the file's open mode decides. Looking for stores is costly, so that waits until the program asks.
+  const bool may_write_later =
+      is_shared && mode == O_RDWR && !written_through && !call.context.settings.is_first_edition();
+  if (may_write_later && !std::exchange(call.process.traps_protection, true)) call.thread.cpu->TrapProtection();
+  return call.thread.cpu->Map(arguments, static_cast<int>(backing), written_through || may_write_later);
+}
+
+Result ProtectMemory(Call& call) {
+  const Result result = call.thread.cpu->Native(SYS_mprotect, call.arguments);
+  if (result == 0 && (call[2] & PROT_WRITE) != 0) call.kernel.files.AllowStores(call, call[0], call[0] + call[1]);
+  return result;
+}
+
+// process_vm_readv(2) and process_vm_writev.
+Result CopyBetweenProcesses(Call& call) {
+  constexpr std::size_t kMostAtOnce = std::size_t{64} << 20;
+  const Process& other = ProcessAt(call, 0);
+  if (call[5] != 0) return -EINVAL;
+  if (call.Int(0) == 0 || other.threads.empty()) return -ESRCH;
+  Buffers from = Buffers::FromVector(call.memory(), call[1], call[2]);
+  Buffers to = Buffers::FromVector(call.memory(), call[3], call[4]).In(*other.threads.front()->cpu);
+  if (call.number == SYS_process_vm_readv) std::swap(from, to);
+  std::string bytes(std::min({from.size(), to.size(), kMostAtOnce}), '\0');
+  from.Read(0, bytes);
+  to.Write(0, bytes);
+  return std::ssize(bytes);
 }
 
 Result AdviseOnMemory(Call& call) {
@@ -58,6 +88,8 @@ Result ReportResidence(Call& call) {
 
 void AddMappingCalls(CallTable& table) {
   table[SYS_mmap] = MapMemory;
+  table[SYS_mprotect] = ProtectMemory;
+  table[SYS_process_vm_readv] = table[SYS_process_vm_writev] = CopyBetweenProcesses;
   table[SYS_madvise] = AdviseOnMemory;
   table[SYS_mincore] = ReportResidence;
   for (const int lock : {SYS_mlock, SYS_mlock2, SYS_munlock, SYS_mlockall, SYS_munlockall})

@@ -88,6 +88,11 @@ Buffers Buffers::FromVector(Memory& memory, Address vector, std::uint64_t count)
   return buffers;
 }
 
+bool Buffers::AreAligned(std::uint64_t unit) const {
+  const auto is_aligned = [unit](const Part& part) { return (part.address | part.size) % unit == 0; };
+  return memory_ == &OwnMemory() || std::ranges::all_of(parts_, is_aligned);
+}
+
 void Buffers::Add(Part part) {
   if (part.size > SSIZE_MAX) throw Errno{EINVAL};
   part.size = std::min(part.size, kMostTransfer - size_);

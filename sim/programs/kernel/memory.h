@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include <utility>
 #include "absl/container/inlined_vector.h"
 #include "sim/programs/kernel/context.h"
 
@@ -54,6 +55,13 @@ class Buffers {
   static Buffers FromVector(Memory& memory, Address vector, std::uint64_t count);
 
   [[nodiscard]] std::size_t size() const { return size_; }
+  // The same addresses in another process.
+  [[nodiscard]] Buffers In(Memory& memory) && {
+    memory_ = &memory;
+    return std::move(*this);
+  }
+  // faultline's own buffers always are.
+  [[nodiscard]] bool AreAligned(std::uint64_t unit) const;
   // The range must lie within `size`.
   void Read(std::size_t offset, std::span<char> bytes) const;
   void Write(std::size_t offset, std::string_view bytes) const;

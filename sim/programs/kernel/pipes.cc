@@ -95,6 +95,18 @@ class PipeFile final : public PipeEnd {
     if (writes() && pipe_->room() >= PIPE_BUF) events |= POLLOUT | POLLWRNORM;
     return events;
   }
+  // tee(2).
+  Result CopyTo(Call& call, PipeFile& to) {
+    if (!reads() || !to.writes()) return -EBADF;
+    if (pipe_ == to.pipe_) return -EINVAL;
+    if (to.pipe_->readers.closed()) return to.Write(call, {OwnMemory(), 0, 1});  // for its error
+    const std::string_view part = std::string_view(pipe_->bytes).substr(0, std::min(call[2], to.pipe_->room()));
+    to.pipe_->Append(part);
+    if (!part.empty() || call[2] == 0 || (pipe_->bytes.empty() && pipe_->writers.closed())) return std::ssize(part);
+    if ((call[3] & SPLICE_F_NONBLOCK) != 0) return -EAGAIN;
+    return pipe_->bytes.empty() ? call.Await(*this, POLLIN) : call.Await(to, POLLOUT);
+  }
+
   [[nodiscard]] bool has_met_other_side() const { return other_side().opens > missed_opens_; }
 
  private:
@@ -171,16 +183,21 @@ Result AwaitOtherEnd(Call& call, int flags) {
 
 std::shared_ptr<Pipe> OpenStandardStreams(Kernel& kernel, Process& process) {
   std::shared_ptr<Pipe> input = NewPipe(kernel);
-  input->endless = true;
+  input->endless = !process.is_of_task;
   process.Install(std::make_shared<PipeFile>(kernel.context, O_RDONLY, input), 0);
   for (const int stream : {1, 2})
-    process.Install(std::make_shared<Console>(kernel.context, stream, NewPipe(kernel)), 0);
+    process.Install(
+        std::make_shared<Console>(kernel.context, process.is_of_task ? kOperatorStream : stream, NewPipe(kernel)), 0);
   return input;
 }
 
 void AddPipeCalls(CallTable& table) {
   table[SYS_pipe] = [](Call& c) { return OpenPipe(c, 0); };
   table[SYS_pipe2] = [](Call& c) { return OpenPipe(c, c.Int(1)); };
+  table[SYS_tee] = [](Call& c) {
+    auto *from = dynamic_cast<PipeFile*>(&c.FileAt(0)), *to = dynamic_cast<PipeFile*>(&c.FileAt(1));
+    return from == nullptr || to == nullptr ? -EINVAL : from->CopyTo(c, *to);
+  };
 }
 
 }  // namespace sim::programs

@@ -42,7 +42,7 @@ struct Pipe {
 Result OpenNamedPipe(Call& call, const std::shared_ptr<Pipe>& pipe, int flags);
 Result AwaitOtherEnd(Call& call, int flags);
 
-// Gives a new process its descriptors 0, 1 and 2. Returns the pipe behind the first, which never ends.
+// Gives a new process its descriptors 0, 1 and 2. Returns the pipe behind the first, which ends only for a task.
 std::shared_ptr<Pipe> OpenStandardStreams(Kernel& kernel, Process& process);
 
 void AddPipeCalls(CallTable& table);

@@ -23,6 +23,14 @@ struct SignalAction {
   SignalSet mask = 0;
 };
 
+// The kernel's struct io_event.
+struct Completion {
+  std::uint64_t data = 0;
+  Address request = 0;
+  Result result = 0;
+  Result unused = 0;
+};
+
 // The part of a process that a child copies.
 struct Inherited {
   std::vector<Descriptor> descriptors;
@@ -30,6 +38,7 @@ struct Inherited {
   mode_t umask = 022;
   std::string executable;  // its path in the simulated machine
   std::vector<std::string> arguments;
+  std::vector<std::string> environment;
   std::array<SignalAction, NSIG> actions{};
   std::array<rlimit, RLIM_NLIMITS> limits{};
   int group = 0;
@@ -38,6 +47,8 @@ struct Inherited {
   std::uint64_t address_space = 0;
   bool has_shared_memory = false;
   std::map<Address, int> segments;  // attached by shmat
+  bool is_of_task = false;          // see Machine::StartTask
+  bool traps_protection = false;    // see Cpu::TrapProtection
 };
 
 struct Process : Inherited {
@@ -57,7 +68,9 @@ struct Process : Inherited {
   bool stopped = false;
   bool holds_parent = false;  // vfork
   bool reaped = false;
-  Duration used{};  // processor time
+  bool adopts_orphans = false;                             // PR_SET_CHILD_SUBREAPER
+  std::map<Address, std::vector<Completion>> completions;  // by context of io_setup
+  Duration used{};                                         // processor time
 };
 
 struct Thread {
@@ -80,6 +93,9 @@ struct Thread {
   Address clear_id_at = 0;   // set_tid_address(2)
   Address robust_list = 0;
   Duration stalled_until{};
+  bool continued = false;       // by SIGCONT, during its call
+  std::uint64_t yields = 0;     // so far
+  std::uint64_t submitted = 0;  // requests of its io_submit
   Duration used{};
 };
 

@@ -155,7 +155,8 @@ Thread& AddProcess(Kernel& kernel) {
   process.session = kInitProcess;
   process.limits.fill({RLIM_INFINITY, RLIM_INFINITY});
   process.limits[RLIMIT_CORE].rlim_cur = 0;
-  process.limits[RLIMIT_STACK] = {8 << 20, 8 << 20};
+  process.limits[RLIMIT_STACK] = {kStackBytes,
+                                  kernel.context.settings.is_first_edition() ? kStackBytes : RLIM_INFINITY};
   process.limits[RLIMIT_NOFILE] = {1024, 65536};
   return thread;
 }
@@ -176,16 +177,21 @@ void EndProcess(Process& process, int status) {
   process.folder.reset();
   process.holds_parent = false;
   kernel.timers.Remove(process.id, Timers::kAlarm);
+  UndoSemaphores(kernel.semaphores, process.id);
+  Process* adopter = process.parent;
+  while (adopter != nullptr && !adopter->adopts_orphans) adopter = adopter->parent;
   for (const auto& child : kernel.processes) {
     if (child->parent != &process) continue;
-    child->parent = nullptr;
-    child->reaped = child->threads.empty();
+    child->parent = adopter;
+    if (adopter == nullptr) child->reaped = child->threads.empty();
+    if (child->threads.empty() && !child->reaped) ReportStatus(*child, *child->status);
     if (child->parent_death_signal != 0)
       SendSignal(*child, SignalInfo(child->parent_death_signal, SI_USER, process.id));
   }
   ++kernel.context.changes;
-  if (status == SIGSEGV || status == SIGBUS || status == SIGILL || status == SIGABRT || status == SIGFPE)
-    kernel.context.hardware.ProcessCrashed(process.executable, status);
+  const bool is_bug =
+      status == SIGSEGV || status == SIGBUS || status == SIGILL || status == SIGABRT || status == SIGFPE;
+  if (is_bug && !process.is_of_task) kernel.context.hardware.ProcessCrashed(process.executable, status);
   ReportStatus(process, status);
 }
 

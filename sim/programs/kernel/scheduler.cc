@@ -6,6 +6,7 @@
 #include <cinttypes>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
 #include "protocols/core/check.h"
 #include "sim/programs/kernel/exec.h"
 #include "sim/programs/kernel/kernel.h"
@@ -36,6 +37,19 @@ void PrintCall(std::FILE* file, const Call& call, Result result) {
       call[0], call[1], call[2], call[3], result);
 }
 
+std::vector<CoreFile> CoreFilesOf(const Kernel& kernel) {
+  std::vector<CoreFile> files;
+  for (const auto& process : kernel.processes) {
+    if (process->threads.empty()) continue;
+    std::map<int, const Cpu*> threads;
+    for (const Thread* thread : process->threads) threads[thread->id] = thread->cpu.get();
+    Cpu& cpu = *process->threads.front()->cpu;
+    files.push_back({process->id, cpu.Mappings().front().path,
+                     [&cpu, threads](const std::string& path) { return cpu.WriteCore(path, threads); }});
+  }
+  return files;
+}
+
 class ScheduledMachine final : public Machine {
  public:
   ScheduledMachine(MachinePlan plan, Hardware& hardware, std::shared_ptr<Loader> loader, std::FILE* call_log)
@@ -50,6 +64,7 @@ class ScheduledMachine final : public Machine {
   }
 
   std::optional<Duration> Run() override {
+    const absl::Cleanup rest = [this] { loader_->Rest(); };
     while (!context_.power_fails) {
       const Duration next = FindReadyThreads();
       if (context_.power_fails) break;
@@ -63,12 +78,16 @@ class ScheduledMachine final : public Machine {
 
   void Start() override {
     CHECK(!running());
-    powered_ = true;
-    Thread& thread = AddProcess(kernel_);
-    command_ = thread.id;
-    thread.process.folder = kernel_.files.OpenNodeFolder();
-    input_ = OpenStandardStreams(kernel_, thread.process);
-    ExecuteCommand(thread);
+    kernel_.refusals.Clear();
+    command_ = Launch(kernel_.plan.command, false);
+  }
+  void StartTask(const std::vector<std::string>& words) override { task_ = Launch(words, true); }
+  void KillTasks() override { KillIf(&Process::is_of_task); }
+  void Reconfigure(const MachinePlan& plan) override {
+    kernel_.files.Update(plan.files);
+    kernel_.plan.files = plan.files;
+    kernel_.plan.command = plan.command;
+    kernel_.plan.environment = plan.environment;
   }
 
   void Receive(std::uint32_t from, const Packet& packet) override { kernel_.network.Receive(from, packet); }
@@ -80,14 +99,13 @@ class ScheduledMachine final : public Machine {
 
   void Terminate() override {
     for (const auto& process : kernel_.processes) {
-      if (process->parent == nullptr) SendSignal(*process, SignalInfo(SIGTERM, SI_USER, kInitProcess));
+      if (process->parent == nullptr && !process->is_of_task)
+        SendSignal(*process, SignalInfo(SIGTERM, SI_USER, kInitProcess));
     }
   }
 
   void Kill() override {
-    for (const auto& process : kernel_.processes) EndProcess(*process, SIGKILL);
-    kernel_.threads.clear();
-    kernel_.processes.clear();
+    KillIf([](const Process& /*process*/) { return true; });
   }
 
   PowerLoss FailPower(Unsynced unsynced) override {
@@ -95,6 +113,8 @@ class ScheduledMachine final : public Machine {
     kernel_.network.PowerOff();
     Kill();
     kernel_.segments = {};
+    kernel_.semaphores = {};
+    kernel_.queues = {};
     PowerLoss loss = kernel_.files.FailPower(unsynced);
     kernel_.network.PowerOn();
     powered_ = context_.power_fails = false;
@@ -103,7 +123,15 @@ class ScheduledMachine final : public Machine {
 
   void WipeDisk() override { kernel_.files.Wipe(); }
 
-  [[nodiscard]] bool running() const override { return !kernel_.threads.empty(); }
+  std::optional<DamagedFile> DamageFile(Damage damage, std::string_view pattern) override {
+    return kernel_.files.DamageFile(damage, pattern);
+  }
+
+  [[nodiscard]] bool running() const override {
+    return std::ranges::any_of(kernel_.threads, [](const auto& thread) { return !thread->process.is_of_task; });
+  }
+  [[nodiscard]] std::vector<std::string> Refusals() const override { return kernel_.refusals.texts(); }
+  [[nodiscard]] std::vector<CoreFile> CoreFiles() const override { return CoreFilesOf(kernel_); }
   [[nodiscard]] std::uint64_t calls() const override { return calls_; }
   [[nodiscard]] std::uint64_t stalls() const override { return stalls_; }
   [[nodiscard]] core::Fingerprint digest() const override { return context_.digest; }
@@ -115,6 +143,26 @@ class ScheduledMachine final : public Machine {
   void VisitDisk(DiskVisitor& visitor) const override { kernel_.files.VisitDisk(visitor); }
 
  private:
+  // Returns the id of the process.
+  int Launch(const std::vector<std::string>& words, bool is_task) {
+    powered_ = true;
+    Thread& thread = AddProcess(kernel_);
+    thread.process.is_of_task = is_task;
+    thread.process.folder = kernel_.files.OpenNodeFolder();
+    std::shared_ptr<Pipe> input = OpenStandardStreams(kernel_, thread.process);
+    if (!is_task) input_ = std::move(input);
+    ExecuteCommand(thread, words);
+    return thread.id;
+  }
+
+  void KillIf(const std::function<bool(const Process&)>& is_victim) {
+    for (const auto& process : kernel_.processes) {
+      if (is_victim(*process)) EndProcess(*process, SIGKILL);
+    }
+    std::erase_if(kernel_.threads, [&](const auto& thread) { return is_victim(thread->process); });
+    std::erase_if(kernel_.processes, [&](const auto& process) { return is_victim(*process); });
+  }
+
   // Fires timers and retries blocked calls until nothing changes. Returns when the machine has work next.
   Duration FindReadyThreads() {
     for (;;) {
@@ -146,7 +194,8 @@ class ScheduledMachine final : public Machine {
       return ready_.size() == 1 ? 0 : context_.hardware.Draw(Topic::kSchedule, bound);
     };
     const auto last = std::ranges::find(ready_, last_thread_, &Thread::id);
-    const bool goes_on = last != ready_.end() && !kernel_.plan.threads.preempt.Happens(draw);
+    const bool yields = last != ready_.end() && (*last)->call.number == SYS_sched_yield && (*last)->yields > 0;
+    const bool goes_on = last != ready_.end() && !yields && !kernel_.plan.threads.preempt.Happens(draw);
     Thread* chosen = goes_on ? *last : ready_[draw(ready_.size())];
     last_thread_ = chosen->id;
     return *chosen;
@@ -199,6 +248,7 @@ class ScheduledMachine final : public Machine {
     context_.digest.Mix(static_cast<std::uint64_t>(context_.now.count()));
     context_.digest.Mix(call.number << 32 | static_cast<std::uint32_t>(call.thread.id));
     if (!RevealsRealMachine(call.number)) context_.digest.Mix(static_cast<std::uint64_t>(result));
+    kernel_.refusals.Note(call, result);
     if (call_log_ != nullptr) PrintCall(call_log_, call, result);
   }
 
@@ -208,9 +258,12 @@ class ScheduledMachine final : public Machine {
     for (const auto& process : kernel_.processes) {
       if (process->parent != nullptr || !process->threads.empty() || std::exchange(process->reaped, true)) continue;
       const int status = *process->status;
-      if (running() && (process->id != command_ || status == 0)) continue;
-      Kill();
-      return context_.hardware.Exited({WEXITSTATUS(status), WTERMSIG(status)});
+      const Exit exit{WEXITSTATUS(status), WTERMSIG(status)};
+      if (process->id == task_) context_.hardware.TaskEnded(exit);
+      if (process->is_of_task || (running() && (process->id != command_ || status == 0))) continue;
+      KillIf([](const Process& one) { return !one.is_of_task; });
+      kernel_.has_ended = true;  // a task may have ended too
+      return context_.hardware.Exited(exit);
     }
     std::erase_if(kernel_.processes, [](const auto& process) { return process->reaped; });
   }
@@ -224,6 +277,7 @@ class ScheduledMachine final : public Machine {
   std::uint64_t calls_ = 0;
   std::uint64_t stalls_ = 0;
   int command_ = 0;  // the id of its first process
+  int task_ = 0;     // likewise, of the last task
   int last_thread_ = 0;
   bool powered_ = false;
   bool paused_ = false;

@@ -7,6 +7,7 @@
 #include <cstring>
 #include <utility>
 
+#include <sys/syscall.h>
 #include "sim/programs/kernel/kernel.h"
 #include "sim/programs/kernel/processes.h"
 
@@ -31,12 +32,20 @@ void TakeDefaultAction(Process& process, int signal) {
   if (!std::exchange(process.stopped, true)) ReportStatus(process, W_STOPCODE(signal));
 }
 
+void Continue(Process& process) {
+  for (Thread* thread : process.threads) {
+    thread->continued = true;
+    if (thread->call.number == SYS_epoll_wait || thread->call.number == SYS_epoll_pwait) thread->call.Wake();
+  }
+  ReportStatus(process, kContinued);
+}
+
 void Generate(Thread& thread, std::vector<siginfo_t>& queue, const siginfo_t& info) {
   Process& process = thread.process;
   const int signal = info.si_signo;
   ++thread.call.context.changes;
   if ((SetOf(signal) & kBlockable) == 0) return TakeDefaultAction(process, signal);
-  if (signal == SIGCONT && std::exchange(process.stopped, false)) ReportStatus(process, kContinued);
+  if (signal == SIGCONT && std::exchange(process.stopped, false)) Continue(process);
   // A blocked signal stays pending, since its action may change before it is unblocked (kernel/signal.c, sig_ignored).
   if (Ignores(process, signal) && (thread.mask & SetOf(signal)) == 0) return;
   if (signal < kFirstRealTimeSignal && (SignalsIn(queue) & SetOf(signal)) != 0) return;

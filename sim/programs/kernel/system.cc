@@ -10,6 +10,7 @@
 
 #include <cstring>
 
+#include <sys/personality.h>
 #include "sim/programs/kernel/calls.h"
 #include "sim/programs/kernel/kernel.h"
 #include "sim/programs/kernel/processes.h"
@@ -24,7 +25,8 @@ constexpr std::array kMayBeAbsent{SYS_clone3,
                                   SYS_rseq,
                                   SYS_membarrier,
                                   SYS_io_uring_setup,
-                                  SYS_io_setup,
+                                  SYS_mq_open,
+                                  SYS_mq_unlink,
                                   SYS_pidfd_open,
                                   SYS_pidfd_send_signal,
                                   SYS_pkey_alloc,
@@ -81,7 +83,7 @@ Result GetStatistics(Call& call) {
   return Answer(call, 0, info);
 }
 
-// Only the limit on descriptors is enforced.
+// Only the limits on descriptors, on the size of files and on a larger stack have an effect.
 Result ExchangeLimit(Call& call, Process& process, int resource, Address wanted, Address previous) {
   if (resource < 0 || resource >= RLIM_NLIMITS) return -EINVAL;
   const rlimit old = process.limits[resource];
@@ -89,6 +91,8 @@ Result ExchangeLimit(Call& call, Process& process, int resource, Address wanted,
   if (limit.rlim_cur > limit.rlim_max) return -EINVAL;
   if (limit.rlim_max > old.rlim_max) return -EPERM;
   process.limits[resource] = limit;
+  if (resource == RLIMIT_STACK && limit.rlim_cur > std::max(old.rlim_cur, kStackBytes) && !process.threads.empty())
+    process.threads.front()->cpu->LimitStack(limit.rlim_cur);
   if (previous != 0) call.memory().Put(previous, old);
   return 0;
 }
@@ -122,7 +126,10 @@ Result ControlProcess(Call& call) {
     case PR_GET_SECUREBITS:
       return 0;
     case PR_SET_CHILD_SUBREAPER:
-      call.Refuse("PR_SET_CHILD_SUBREAPER");
+      call.process.adopts_orphans = call[1] != 0;
+      return 0;
+    case PR_GET_CHILD_SUBREAPER:
+      return Answer(call, 1, call.process.adopts_orphans ? 1 : 0);
     default:
       return -EINVAL;  // as from a kernel that was built without the feature
   }
@@ -157,6 +164,7 @@ Result GetCapabilities(Call& call) {
 
 Result GetAffinity(Call& call) {
   constexpr std::uint64_t kOnlyProcessor = 1;
+  ProcessAt(call, 0);
   if (call[1] == 0 || call[1] % sizeof kOnlyProcessor != 0) return -EINVAL;
   Answer(call, 2, kOnlyProcessor);
   return sizeof kOnlyProcessor;
@@ -173,7 +181,38 @@ Result SetNice(Call& call) {
   return 0;
 }
 
+// The first version of struct sched_attr, with the default policy.
+Result GetSchedulingAttributes(Call& call) {
+  std::array<int, 12> attributes{sizeof attributes};
+  attributes[4] = ProcessAt(call, 0).nice;
+  return call[2] < sizeof attributes || call[3] != 0 ? -EINVAL : Answer(call, 1, attributes);
+}
+
+// Addresses are never randomised, so a program has no reason to start itself again.
+Result ChangePersonality(Call& call) {
+  const bool is_known = call.Int(0) == -1 || (call.Int(0) & ~ADDR_NO_RANDOMIZE) == 0;
+  return is_known ? ADDR_NO_RANDOMIZE : -EINVAL;
+}
+
 bool IsRealTime(int policy) { return policy == SCHED_FIFO || policy == SCHED_RR; }
+
+Result CheckScheduled(Call& call) {
+  if (call.Int(0) < 0) throw Errno{EINVAL};
+  if (call.Int(0) != kInitProcess) ProcessAt(call, 0);
+  return SCHED_OTHER;
+}
+
+Result SetPolicy(Call& call, int policy, Address priority) {
+  CheckScheduled(call);
+  if (IsRealTime(policy)) return -EPERM;
+  return policy < 0 || call.memory().Get<int>(priority) != 0 ? -EINVAL : 0;
+}
+
+template <Result kOfRealTime>
+Result PriorityBound(Call& call) {
+  if (call.Int(0) < 0 || call.Int(0) > SCHED_DEADLINE) return -EINVAL;
+  return IsRealTime(call.Int(0)) ? kOfRealTime : 0;
+}
 
 }  // namespace
 }  // namespace sim::programs::system_calls
@@ -205,14 +244,21 @@ void sim::programs::AddSystemCalls(CallTable& table) {
   };
 
   table[SYS_sched_getaffinity] = GetAffinity;
-  table[SYS_sched_setaffinity] = [](Call& c) -> Result { return (c.memory().Get<char>(c[2]) & 1) != 0 ? 0 : -EINVAL; };
+  table[SYS_sched_setaffinity] = [](Call& c) -> Result {
+    ProcessAt(c, 0);
+    return (c.memory().Get<char>(c[2]) & 1) != 0 ? 0 : -EINVAL;
+  };
   table[SYS_getcpu] = GetProcessor;
+  table[SYS_personality] = ChangePersonality;
+  table[SYS_sched_getattr] = GetSchedulingAttributes;
+  table[SYS_sched_rr_get_interval] = [](Call& c) { return Answer(c, 1, timespec{0, 4'000'000}); };
   table[SYS_getpriority] = [](Call& c) -> Result { return 20 - ProcessAt(c, 1).nice; };
   table[SYS_setpriority] = SetNice;
-  table[SYS_sched_getparam] = [](Call& c) { return Answer(c, 1, 0); };
-  table[SYS_sched_setscheduler] = [](Call& c) -> Result { return IsRealTime(c.Int(1)) ? -EPERM : 0; };
-  table[SYS_sched_get_priority_min] = [](Call& c) -> Result { return IsRealTime(c.Int(0)) ? 1 : 0; };
-  table[SYS_sched_get_priority_max] = [](Call& c) -> Result { return IsRealTime(c.Int(0)) ? 99 : 0; };
-  for (const int call : {SYS_sched_getscheduler, SYS_sched_setparam, SYS_ioprio_get, SYS_ioprio_set})
-    table[call] = AlwaysReturns<0>;
+  table[SYS_sched_getscheduler] = CheckScheduled;
+  table[SYS_sched_getparam] = [](Call& c) { return CheckScheduled(c) + Answer(c, 1, 0); };
+  table[SYS_sched_setparam] = [](Call& c) { return SetPolicy(c, SCHED_OTHER, c[1]); };
+  table[SYS_sched_setscheduler] = [](Call& c) { return SetPolicy(c, c.Int(1), c[2]); };
+  table[SYS_sched_get_priority_min] = PriorityBound<1>;
+  table[SYS_sched_get_priority_max] = PriorityBound<99>;
+  for (const int call : {SYS_ioprio_get, SYS_ioprio_set}) table[call] = AlwaysReturns<0>;
 }

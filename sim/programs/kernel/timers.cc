@@ -56,21 +56,33 @@ Countdown CountdownFrom(Duration start, Duration value, Duration interval) {
   return {value == Duration{} ? kNever : start + value, interval};
 }
 
-Result PutSetting(Call& call, Address address, const Countdown& countdown) {
+Result PutSetting(Call& call, Address address, const Countdown& countdown, const Context& time) {
   call.memory().PutTimespec(address, countdown.interval);
-  call.memory().PutTimespec(address + sizeof(timespec), TimeLeft(countdown, call.context));
+  call.memory().PutTimespec(address + sizeof(timespec), TimeLeft(countdown, time));
   return 0;
 }
 
 // timer_settime and timerfd_settime have the same arguments.
-Result ChangeSetting(Call& call, int clock, Countdown& countdown) {
+Result ChangeSetting(Call& call, int clock, Countdown& countdown, const Context& time) {
   const Duration interval = call.memory().GetTimespec(call[2]);
   const Duration value = call.memory().GetTimespec(call[2] + sizeof(timespec));
-  if (call[3] != 0) PutSetting(call, call[3], countdown);
+  if (call[3] != 0) PutSetting(call, call[3], countdown, time);
   const bool is_absolute = (call[1] & TIMER_ABSTIME) != 0;
-  countdown = CountdownFrom(is_absolute ? Duration{} : call.context.now, value, interval);
+  countdown = CountdownFrom(is_absolute ? Duration{} : time.now, value, interval);
   countdown.follows_wall = is_absolute && clock == CLOCK_REALTIME;
   return 0;
+}
+
+// The context as the timer sees it. For a timer of processor time, `now` is the time that was used.
+Context TimeOf(Kernel& kernel, const SignalTimer& timer) {
+  Context time = kernel.context;
+  if (timer.counted == 0) return time;
+  const Thread* const thread = FindThread(kernel, timer.counted);
+  const Process* const process = FindProcess(kernel, timer.counted);
+  time.now = {};
+  if (timer.clock == CLOCK_THREAD_CPUTIME_ID && thread != nullptr) time.now = thread->used;
+  if (timer.clock == CLOCK_PROCESS_CPUTIME_ID && process != nullptr) time.now = process->used;
+  return time;
 }
 
 bool IsTimerClock(int clock) { return clock == CLOCK_REALTIME || clock == CLOCK_MONOTONIC || clock == CLOCK_BOOTTIME; }
@@ -86,24 +98,30 @@ Result SetAlarm(Call& call) {
   return left == Duration{} ? 0 : std::max(std::chrono::round<seconds>(left), seconds(1)).count();
 }
 
+SignalTimer& IntervalTimerOf(Call& call) {
+  if (call.Int(0) < ITIMER_REAL || call.Int(0) > ITIMER_PROF) throw Errno{EINVAL};
+  SignalTimer& timer = call.kernel.timers.by_id[{call.process.id, Timers::kAlarm + call.Int(0)}];
+  if (call.Int(0) == ITIMER_REAL) return timer;
+  timer.clock = CLOCK_PROCESS_CPUTIME_ID;
+  timer.counted = call.process.id;
+  timer.signal = call.Int(0) == ITIMER_PROF ? SIGPROF : SIGVTALRM;
+  return timer;
+}
+
 Result GetIntervalTimer(Call& call, Address address) {
-  if (call.Int(0) < ITIMER_REAL || call.Int(0) > ITIMER_PROF) return -EINVAL;
+  const SignalTimer& timer = IntervalTimerOf(call);
   if (address == 0) return 0;
-  const Countdown countdown = call.Int(0) == ITIMER_REAL ? AlarmOf(call) : Countdown{};
-  call.memory().PutTimeval(address, countdown.interval);
-  call.memory().PutTimeval(address + sizeof(timeval), TimeLeft(countdown, call.context));
+  call.memory().PutTimeval(address, timer.countdown.interval);
+  call.memory().PutTimeval(address + sizeof(timeval), TimeLeft(timer.countdown, TimeOf(call.kernel, timer)));
   return 0;
 }
 
 Result SetIntervalTimer(Call& call) {
   const Duration interval = call[1] == 0 ? Duration{} : call.memory().GetTimeval(call[1]);
   const Duration value = call[1] == 0 ? Duration{} : call.memory().GetTimeval(call[1] + sizeof(timeval));
-  if (const Result error = GetIntervalTimer(call, call[2]); error < 0) return error;
-  if (call.Int(0) == ITIMER_REAL) {
-    AlarmOf(call) = CountdownFrom(call.context.now, value, interval);
-  } else if (value != Duration{}) {
-    call.Refuse("a clock of processor time");
-  }
+  GetIntervalTimer(call, call[2]);
+  SignalTimer& timer = IntervalTimerOf(call);
+  timer.countdown = CountdownFrom(TimeOf(call.kernel, timer).now, value, interval);
   return 0;
 }
 
@@ -112,7 +130,13 @@ Result SetIntervalTimer(Call& call) {
 Result CreateTimer(Call& call) {
   SignalTimer timer{.clock = call.Int(0)};
   if (timer.clock > CLOCK_TAI) return -EINVAL;
-  if (!IsTimerClock(timer.clock)) call.Refuse("clock " + std::to_string(timer.clock));
+  if (timer.clock < 0) {  // it holds the number of a thread or process (include/linux/posix-timers.h)
+    timer.counted = ~(timer.clock >> 3);
+    timer.clock = (timer.clock & 4) != 0 ? CLOCK_THREAD_CPUTIME_ID : CLOCK_PROCESS_CPUTIME_ID;
+  }
+  if (timer.counted == 0 && timer.clock == CLOCK_THREAD_CPUTIME_ID) timer.counted = call.thread.id;
+  if (timer.counted == 0 && timer.clock == CLOCK_PROCESS_CPUTIME_ID) timer.counted = call.process.id;
+  if (timer.counted == 0 && !IsTimerClock(timer.clock)) call.Refuse("clock " + std::to_string(timer.clock));
   int id = 0;
   while (call.kernel.timers.by_id.contains({call.process.id, id})) ++id;
   if (id == kMostTimers) return -EAGAIN;
@@ -143,8 +167,8 @@ Result DeleteTimer(Call& call) {
 
 // A timer has at most one pending signal, and counts further expirations as overruns (timer_getoverrun(2)).
 void FireTimer(Kernel& kernel, Process& process, int id, SignalTimer& timer) {
-  const std::uint64_t count = timer.countdown.Expire(kernel.context);
-  if (id == Timers::kAlarm) return SendSignal(process, SignalInfo(SIGALRM, SI_KERNEL, 0));
+  const std::uint64_t count = timer.countdown.Expire(TimeOf(kernel, timer));
+  if (id < 0) return SendSignal(process, SignalInfo(timer.signal, SI_KERNEL, 0));
   Thread* thread = FindThread(kernel, timer.thread);
   if (timer.signal == 0 || (timer.thread != 0 && thread == nullptr)) return;
   const auto capped = [](std::uint64_t overruns) {
@@ -179,7 +203,7 @@ TimerFile& TimerFileOf(Call& call) {
 Result SetTimerFile(Call& call) {
   if ((call.Int(1) & ~(TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET)) != 0) return -EINVAL;
   TimerFile& file = TimerFileOf(call);
-  ChangeSetting(call, file.clock, file.countdown);
+  ChangeSetting(call, file.clock, file.countdown, call.context);
   file.expirations = 0;
   file.cancelled = false;
   file.cancels_on_step = file.countdown.follows_wall && (call.Int(1) & TFD_TIMER_CANCEL_ON_SET) != 0;
@@ -197,12 +221,17 @@ std::uint64_t Countdown::Expire(const Context& context) {
 
 Duration Timers::Advance(Kernel& kernel) {
   const Context& context = kernel.context;
-  const auto is_due = [&](const auto& entry) { return entry.second.countdown.Deadline(context) <= context.now; };
+  const auto is_due = [&](const auto& entry) {
+    const SignalTimer& timer = entry.second;
+    return timer.countdown.Deadline(context) <= (timer.counted == 0 ? context.now : TimeOf(kernel, timer).now);
+  };
   // A signal may end its process and remove timers, so each search starts anew.
   for (auto due = std::ranges::find_if(by_id, is_due); due != by_id.end(); due = std::ranges::find_if(by_id, is_due))
     FireTimer(kernel, *FindProcess(kernel, due->first.first), due->first.second, due->second);
   Duration next = kNever;
-  for (const auto& [id, timer] : by_id) next = std::min(next, timer.countdown.Deadline(context));
+  for (const auto& [id, timer] : by_id) {
+    if (timer.counted == 0) next = std::min(next, timer.countdown.Deadline(context));
+  }
   for (TimerFile* file : files) {
     if (file->expirations > 0) continue;  // the next read counts the later ones
     file->expirations = file->countdown.Expire(context);
@@ -230,12 +259,16 @@ void AddTimerCalls(CallTable& table) {
   table[SYS_getitimer] = [](Call& c) { return GetIntervalTimer(c, c[1]); };
   table[SYS_timer_create] = CreateTimer;
   table[SYS_timer_delete] = DeleteTimer;
-  table[SYS_timer_settime] = [](Call& c) { return ChangeSetting(c, TimerOf(c).clock, TimerOf(c).countdown); };
-  table[SYS_timer_gettime] = [](Call& c) { return PutSetting(c, c[1], TimerOf(c).countdown); };
+  table[SYS_timer_settime] = [](Call& c) {
+    return ChangeSetting(c, TimerOf(c).clock, TimerOf(c).countdown, TimeOf(c.kernel, TimerOf(c)));
+  };
+  table[SYS_timer_gettime] = [](Call& c) {
+    return PutSetting(c, c[1], TimerOf(c).countdown, TimeOf(c.kernel, TimerOf(c)));
+  };
   table[SYS_timer_getoverrun] = [](Call& c) -> Result { return TimerOf(c).overruns; };
   table[SYS_timerfd_create] = CreateTimerFile;
   table[SYS_timerfd_settime] = SetTimerFile;
-  table[SYS_timerfd_gettime] = [](Call& c) { return PutSetting(c, c[1], TimerFileOf(c).countdown); };
+  table[SYS_timerfd_gettime] = [](Call& c) { return PutSetting(c, c[1], TimerFileOf(c).countdown, c.context); };
 }
 
 }  // namespace sim::programs

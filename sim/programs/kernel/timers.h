@@ -31,12 +31,14 @@ struct SignalTimer {
   int thread = 0;        // 0: any
   sigval value{};
   int overruns = 0;
+  int counted = 0;  // for a clock of processor time: the thread or process that uses it
 };
 
 class TimerFile;
 
 struct Timers {
-  static constexpr int kAlarm = -1;  // the id of ITIMER_REAL
+  // The ids of setitimer: ITIMER_REAL has this one, and the other two follow.
+  static constexpr int kAlarm = -3;
 
   // Fires those that are due. Returns the next deadline.
   Duration Advance(Kernel& kernel);

@@ -7,6 +7,7 @@
 #include <array>
 #include <bit>
 
+#include <linux/sock_diag.h>
 #include "sim/programs/kernel/process.h"
 #include "sim/programs/net/socket.h"
 
@@ -111,6 +112,12 @@ std::string DescribeAddress(const Interface& interface) {
   return body;
 }
 
+std::string DescribeIpv6Loopback() {
+  std::string body(BytesOf(ifaddrmsg{AF_INET6, 128, IFA_F_PERMANENT, RT_SCOPE_HOST, kLoopbackIndex}));
+  AddAttribute(body, IFA_ADDRESS, BytesOf(in6addr_loopback));
+  return body;
+}
+
 std::string DescribeRoute(const Interface& interface) {
   std::string body(
       BytesOf(rtmsg{AF_INET, interface.prefix(), 0, 0, RT_TABLE_MAIN, RTPROT_KERNEL, RT_SCOPE_LINK, RTN_UNICAST, 0}));
@@ -122,7 +129,7 @@ std::string DescribeRoute(const Interface& interface) {
 
 class NetlinkSocket final : public QueueSocket {
  public:
-  NetlinkSocket(Stack& of_machine, int type) : QueueSocket(of_machine, {AF_NETLINK, type, NETLINK_ROUTE}) {}
+  NetlinkSocket(Stack& of_machine, int type, int protocol) : QueueSocket(of_machine, {AF_NETLINK, type, protocol}) {}
 
   Result Bind(Call& call, std::string_view name) override {
     const auto address = FromBytes<sockaddr_nl>(name);
@@ -144,7 +151,8 @@ class NetlinkSocket final : public QueueSocket {
       const auto request = FromBytes<nlmsghdr>(rest);
       if (request.nlmsg_len <= sizeof request || request.nlmsg_len > rest.size()) break;
       if (full()) return -ENOBUFS;
-      Dump(call, request, FromBytes<std::uint8_t>(rest.substr(sizeof request)));
+      const std::string_view body = rest.substr(sizeof request, request.nlmsg_len - sizeof request);
+      kind.protocol == NETLINK_ROUTE ? Dump(call, request, FromBytes<std::uint8_t>(body)) : DumpSockets(request, body);
       rest.remove_prefix(std::min<std::size_t>(NLMSG_ALIGN(request.nlmsg_len), rest.size()));
     }
     return static_cast<Result>(size);
@@ -166,7 +174,19 @@ class NetlinkSocket final : public QueueSocket {
       if (type == RTM_GETADDR && family != AF_INET6) Reply(request, RTM_NEWADDR, DescribeAddress(interface));
       if (type == RTM_GETROUTE && family != AF_INET6) Reply(request, RTM_NEWROUTE, DescribeRoute(interface));
     }
+    if (type == RTM_GETADDR && family != AF_INET && !context.settings.is_first_edition())
+      Reply(request, RTM_NEWADDR, DescribeIpv6Loopback());
     Reply(request, NLMSG_DONE, BytesOf(0));
+  }
+
+  void DumpSockets(const nlmsghdr& request, std::string_view body) {
+    try {
+      if (request.nlmsg_type != SOCK_DIAG_BY_FAMILY || (request.nlmsg_flags & NLM_F_DUMP) == 0) throw Errno{EOPNOTSUPP};
+      for (const std::string& socket : DescribeSockets(stack, body)) Reply(request, SOCK_DIAG_BY_FAMILY, socket);
+      Reply(request, NLMSG_DONE, BytesOf(0));
+    } catch (const Errno& failure) {
+      Reply(request, NLMSG_ERROR, BytesOf(nlmsgerr{-failure.number, request}));
+    }
   }
 
   void Reply(const nlmsghdr& request, std::uint16_t type, std::string_view body) {
@@ -181,7 +201,9 @@ class NetlinkSocket final : public QueueSocket {
 
 }  // namespace
 
-FileRef MakeNetlinkSocket(Stack& stack, int type) { return std::make_shared<NetlinkSocket>(stack, type); }
+FileRef MakeNetlinkSocket(Stack& stack, int type, int protocol) {
+  return std::make_shared<NetlinkSocket>(stack, type, protocol);
+}
 
 Result InterfaceIoctl(Call& call, const IpLayer& ip, std::uint32_t request, Address argument) {
   if (request == SIOCGIFCONF) return ListInterfaces(call.memory(), ip, argument);

@@ -10,10 +10,17 @@ std::uint64_t RankForFlow(const Packet& packet, std::uint64_t specificity, std::
 }
 
 Result IpLayer::Route(Ip& from, Ip& to) const {
+  if (IsOfIpv6(to)) {
+    if (!IsOfIpv6(from)) return -EAFNOSUPPORT;
+    from = to = kLoopback6;
+    return 0;
+  }
+  if (from == kAnyOfBoth) from = kAnyIp;
+  if (!IsOfIpv4(from)) return -ENETUNREACH;
   if (to == kAnyIp) to = from == kAnyIp ? kLoopbackIp : from;
-  if (((to ^ own) & kClusterMask) != 0 || !CanBind(from)) return -ENETUNREACH;
+  if ((((to ^ own) & kClusterMask) != 0 && !IsLoopback(to)) || !CanBind(from)) return -ENETUNREACH;
   if (!IsLocal(to) && IsLoopback(from)) return -EINVAL;
-  if (!IsLocal(to) && !NodeAt(to, nodes_)) return -EHOSTUNREACH;
+  if (!IsLocal(to) && !NodeAt(to, nodes_, context.settings.first_ip)) return -EHOSTUNREACH;
   if (from == kAnyIp) from = IsLoopback(to) ? kLoopbackIp : own;
   return 0;
 }
@@ -42,7 +49,7 @@ void IpLayer::Flush(absl::FunctionRef<void(const Packet&)> receive) {
     Packet packet = std::move(outgoing_[done++]);
     if (IsLocal(packet.to_ip)) {
       receive(packet);
-    } else if (const auto node = NodeAt(packet.to_ip, nodes_)) {
+    } else if (const auto node = NodeAt(packet.to_ip, nodes_, context.settings.first_ip)) {
       context.hardware.Send(*node, std::move(packet));
     }
   }

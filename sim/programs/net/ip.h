@@ -1,7 +1,7 @@
 // IpLayer: a machine's addresses, its two routes and its outgoing packets.
 //
-// 127.0.0.0/24 is the machine's own loopback network, and the rest of 127.0.0.0/8 lies behind eth0. There is no default
-// route. Packets wait until Flush, so closing a socket never calls the hardware or another socket.
+// 127.0.0.0/24 is the machine's own loopback network, and the rest of the nodes' /8 lies behind eth0. There is no
+// default route. Packets wait until Flush, so closing a socket never calls the hardware or another socket.
 #pragma once
 
 #include <cerrno>
@@ -23,7 +23,19 @@ inline constexpr int kEthernetIndex = 2;
 inline constexpr int kMtu = 65536;  // of both interfaces; each packet costs an event, so packets are large
 
 constexpr bool IsLoopback(Ip ip) { return ((ip ^ kLoopbackIp) & kLoopbackMask) == 0; }
-constexpr bool Overlap(Ip a, Ip b) { return a == b || a == kAnyIp || b == kAnyIp; }
+
+// A machine's only address of IPv6 is ::1. It and the two meanings of :: get numbers that IPv4 reserves.
+inline constexpr Ip kLoopback6 = 1;
+inline constexpr Ip kAny6 = 2;       // with IPV6_V6ONLY
+inline constexpr Ip kAnyOfBoth = 3;  // without it
+
+constexpr bool IsWildcard(Ip ip) { return ip == kAnyIp || ip == kAny6 || ip == kAnyOfBoth; }
+constexpr bool IsOfIpv4(Ip ip) { return ip != kLoopback6 && ip != kAny6; }
+constexpr bool IsOfIpv6(Ip ip) { return !IsOfIpv4(ip) || ip == kAnyOfBoth; }
+constexpr bool Overlap(Ip a, Ip b) {
+  const bool share_a_version = (IsOfIpv4(a) && IsOfIpv4(b)) || (IsOfIpv6(a) && IsOfIpv6(b));
+  return a == b || ((IsWildcard(a) || IsWildcard(b)) && share_a_version);
+}
 
 struct IpPort {
   Ip ip = kAnyIp;
@@ -42,11 +54,11 @@ std::uint64_t RankForFlow(const Packet& packet, std::uint64_t specificity, std::
 class IpLayer {
  public:
   IpLayer(Context& of_kernel, std::uint32_t node, std::uint32_t nodes)
-      : context(of_kernel), own(IpOf(node)), nodes_(nodes) {}
+      : context(of_kernel), own(IpOf(node, context.settings.first_ip)), nodes_(nodes) {}
 
-  [[nodiscard]] bool IsLocal(Ip ip) const { return ip == own || IsLoopback(ip); }
-  [[nodiscard]] bool CanBind(Ip ip) const { return ip == kAnyIp || IsLocal(ip); }
-  // Replaces kAnyIp in both addresses, or returns the error of connect.
+  [[nodiscard]] bool IsLocal(Ip ip) const { return ip == own || IsLoopback(ip) || ip == kLoopback6; }
+  [[nodiscard]] bool CanBind(Ip ip) const { return IsWildcard(ip) || IsLocal(ip); }
+  // Replaces a wildcard in both addresses, or returns the error of connect.
   Result Route(Ip& from, Ip& to) const;
   // An ephemeral port, or 0 if none is free.
   std::uint16_t DrawPort(absl::FunctionRef<bool(std::uint16_t)> is_free);

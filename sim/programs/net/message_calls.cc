@@ -106,7 +106,7 @@ Buffers BuffersOf(Call& call, const msghdr& header) {
 }
 
 Result ReceiveOn(Call& call, Socket& socket, Message& message) {
-  if (!message.Has(MSG_ERRQUEUE) || socket.kind.family != AF_INET) return socket.Receive(call, message);
+  if (!message.Has(MSG_ERRQUEUE) || !socket.is_ip()) return socket.Receive(call, message);
   if (socket.options.wants_errors != 0 && socket.kind.type == SOCK_DGRAM) call.Refuse("MSG_ERRQUEUE");
   return -EAGAIN;
 }

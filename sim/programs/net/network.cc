@@ -28,7 +28,9 @@ Duration Network::Advance() {
   return state_->tcp.NextTimer();
 }
 
-std::uint32_t Network::ResetConnections(std::uint32_t node) { return state_->tcp.ResetConnections(IpOf(node)); }
+std::uint32_t Network::ResetConnections(std::uint32_t node) {
+  return state_->tcp.ResetConnections(IpOf(node, state_->ip.context.settings.first_ip));
+}
 
 void Network::PowerOff() {
   state_->powered = false;

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 
+#include <string>
 #include "sim/programs/kernel/call.h"
 
 namespace sim::programs {
@@ -18,6 +19,8 @@ class Network {
   // every attempt at a system call.
   Duration Advance();
   std::uint32_t ResetConnections(std::uint32_t node);
+  // The text of a file in /proc/net. The type does not count for AF_UNIX.
+  [[nodiscard]] std::string SocketTable(int family, int type) const;
   // All sockets are closed between these two, and no packet leaves. The monotonic clock starts again afterwards.
   void PowerOff();
   void PowerOn();

@@ -13,6 +13,8 @@ namespace {
 constexpr int kLeastSendBuffer = 4608;     // SOCK_MIN_SNDBUF
 constexpr int kLeastReceiveBuffer = 2304;  // SOCK_MIN_RCVBUF
 
+constexpr std::array<std::string_view, 3> kDeviceNames{"", "lo", "eth0"};  // by index
+
 struct IntOption {
   int level;
   int name;
@@ -47,6 +49,16 @@ constexpr IntOption kIntOptions[] = {
     {SOL_IP, IP_MULTICAST_TTL, &Options::multicast_ttl, -1, UINT8_MAX},
     {SOL_IP, IP_MULTICAST_LOOP, &Options::multicast_loop},
     {SOL_IP, IP_MULTICAST_ALL, &Options::multicast_all},
+    {SOL_IPV6, IPV6_V6ONLY, &Options::only_ipv6},
+    {SOL_IPV6, IPV6_TCLASS, &Options::traffic_class, -1, UINT8_MAX},
+    {SOL_IPV6, IPV6_UNICAST_HOPS, &Options::hops, -1, UINT8_MAX},
+    {SOL_IPV6, IPV6_MULTICAST_HOPS, &Options::multicast_hops, -1, UINT8_MAX},
+    {SOL_IPV6, IPV6_MULTICAST_LOOP, &Options::multicast_loop},
+    {SOL_IPV6, IPV6_MTU_DISCOVER, &Options::mtu_discovery, 0, IPV6_PMTUDISC_OMIT},
+    {SOL_IPV6, IPV6_RECVERR, &Options::wants_errors},
+    {SOL_IPV6, IPV6_RECVPKTINFO, &Options::wants_ipv6_control},
+    {SOL_IPV6, IPV6_RECVTCLASS, &Options::wants_ipv6_control},
+    {SOL_IPV6, IPV6_RECVHOPLIMIT, &Options::wants_ipv6_control},
     {SOL_TCP, TCP_KEEPIDLE, &Options::keep_idle_seconds, 1, INT16_MAX},
     {SOL_TCP, TCP_KEEPINTVL, &Options::keep_interval_seconds, 1, INT16_MAX},
     {SOL_TCP, TCP_KEEPCNT, &Options::keep_probes, 1, INT8_MAX},
@@ -67,7 +79,8 @@ constexpr IntOption kIntOptions[] = {
 constexpr std::int64_t OptionKey(std::int64_t level, std::uint32_t name) { return level << 32 | name; }
 
 bool HasLevel(const Socket& socket, int level) {
-  return level == SOL_SOCKET || (socket.kind.family == AF_INET && (level == SOL_IP || level == socket.kind.protocol));
+  if (level == SOL_IPV6) return socket.kind.family == AF_INET6;
+  return level == SOL_SOCKET || (socket.is_ip() && (level == SOL_IP || level == socket.kind.protocol));
 }
 
 const IntOption& FindIntOption(const Call& call, int level, int name) {
@@ -135,7 +148,14 @@ Result StoreOption(const Call& call, Options& options, int level, int name, std:
     case OptionKey(SOL_IP, IP_MULTICAST_IF):
     case OptionKey(SOL_IP, IP_ADD_MEMBERSHIP):
     case OptionKey(SOL_IP, MCAST_JOIN_GROUP):
+    case OptionKey(SOL_IPV6, IPV6_JOIN_GROUP):
       call.Refuse("multicast");
+    case OptionKey(SOL_SOCKET, SO_BINDTODEVICE): {
+      const auto* const device = std::ranges::find(kDeviceNames, bytes.substr(0, bytes.find('\0')));
+      if (device == kDeviceNames.end()) return -ENODEV;
+      options.device = static_cast<int>(device - kDeviceNames.begin());
+      return 0;
+    }
     case OptionKey(SOL_TCP, TCP_CONGESTION):
       return bytes.substr(0, bytes.find('\0')) == "reno" ? 0 : -ENOENT;
     default:
@@ -200,6 +220,7 @@ std::string LoadOption(const Call& call, Socket& socket, int level, int name) {
     case OptionKey(SOL_SOCKET, SO_PEERCRED):
       return std::string(BytesOf(ucred{0, UINT_MAX, UINT_MAX}));
     case OptionKey(SOL_SOCKET, SO_BINDTODEVICE):
+      return options.device == 0 ? "" : std::string(kDeviceNames[options.device]) + '\0';
     case OptionKey(SOL_IP, IP_OPTIONS):
       return {};
     default:

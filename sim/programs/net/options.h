@@ -10,6 +10,8 @@ inline constexpr int kSegmentBytes = 65483;         // the MTU, less the headers
 inline constexpr int kMostBacklog = 4096;           // somaxconn
 
 struct Options {
+  int is_ipv6 = 0;  // accepted connections inherit it
+  int only_ipv6 = 0;
   int reuse_address = 0;
   int reuse_port = 0;
   int send_buffer = kDefaultBufferBytes;
@@ -58,6 +60,11 @@ struct Options {
   int multicast_ttl = 1;
   int multicast_loop = 1;
   int multicast_all = 1;
+  int traffic_class = 0;
+  int hops = 64;
+  int multicast_hops = 1;
+  int wants_ipv6_control = 0;  // no control message of IPv6 is sent
+  int device = 0;              // SO_BINDTODEVICE
 };
 
 }  // namespace sim::programs::net

@@ -20,14 +20,45 @@ std::string NameOf(IpPort address) {
   return std::string(BytesOf(sockaddr_in{AF_INET, htons(address.port), {htonl(address.ip)}, {}}));
 }
 
-IpPort ParseIpName(std::string_view name) {
-  const auto address = FromBytes<sockaddr_in>(name);
-  if (address.sin_family != AF_INET && address.sin_family != AF_UNSPEC) throw Errno{EAFNOSUPPORT};
-  return {ntohl(address.sin_addr.s_addr), ntohs(address.sin_port)};
+// An address of IPv4 is mapped (RFC 4291 §2.5.5.2).
+in6_addr Ipv6Of(Ip ip) {
+  in6_addr address{};
+  if (ip == kLoopback6) return in6addr_loopback;
+  if (IsWildcard(ip)) return address;
+  address.s6_addr32[2] = htonl(0xFFFF);
+  address.s6_addr32[3] = htonl(ip);
+  return address;
+}
+
+std::string Socket::IpName(IpPort address) const {
+  if (kind.family == AF_INET) return NameOf(address);
+  return std::string(BytesOf(sockaddr_in6{AF_INET6, htons(address.port), 0, Ipv6Of(address.ip), 0}));
+}
+
+// A socket of IPv6 for datagrams also takes a name of IPv4 (udpv6_sendmsg).
+IpPort Socket::ParseIpName(std::string_view name) const {
+  constexpr Ip kNowhere = 0xF0000001;  // reserved, so it has no route
+  const auto of_ipv4 = [](in_addr_t ip) { return ip != 0 && ntohl(ip) <= kAnyOfBoth ? kNowhere : ntohl(ip); };
+  if (kind.family == AF_INET || (kind.type == SOCK_DGRAM && FamilyOf(name) == AF_INET)) {
+    const auto address = FromBytes<sockaddr_in>(name);
+    if (address.sin_family != AF_INET && address.sin_family != AF_UNSPEC) throw Errno{EAFNOSUPPORT};
+    return {of_ipv4(address.sin_addr.s_addr), ntohs(address.sin_port)};
+  }
+  const auto address = FromBytes<sockaddr_in6>(name);
+  const in6_addr& ip = address.sin6_addr;
+  if (address.sin6_family != AF_INET6) throw Errno{EAFNOSUPPORT};
+  const std::uint16_t port = ntohs(address.sin6_port);
+  if (IN6_IS_ADDR_UNSPECIFIED(&ip)) return {options.only_ipv6 != 0 ? kAny6 : kAnyOfBoth, port};
+  if (IN6_IS_ADDR_LOOPBACK(&ip)) return {kLoopback6, port};
+  return {IN6_IS_ADDR_V4MAPPED(&ip) && options.only_ipv6 == 0 ? of_ipv4(ip.s6_addr32[3]) : kNowhere, port};
 }
 
 Socket::Socket(Stack& of_machine, SocketKind of_kind)
-    : File(of_machine.ip.context, O_RDWR), stack(of_machine), kind(of_kind), inode(++stack.last_inode) {}
+    : File(of_machine.ip.context, O_RDWR), stack(of_machine), kind(of_kind), inode(++stack.last_inode) {
+  stack.sockets[inode] = this;
+}
+
+Socket::~Socket() { stack.sockets.erase(inode); }
 
 Result Socket::Read(Call& call, const Buffers& buffers) {
   Message message{buffers};

@@ -32,8 +32,7 @@ T FromBytes(std::string_view bytes) {
 
 inline int FamilyOf(std::string_view name) { return FromBytes<sa_family_t>(name); }
 std::string NameOf(IpPort address);
-// Throws Errno.
-IpPort ParseIpName(std::string_view name);
+in6_addr Ipv6Of(Ip ip);
 
 // The control messages of cmsg(3).
 struct Control {
@@ -63,7 +62,7 @@ struct SocketKind {
 class Socket : public File {
  public:
   Socket(Stack& of_machine, SocketKind of_kind);
-
+  ~Socket() override;
   virtual Result Bind(Call& call, std::string_view name) = 0;
   virtual Result Connect(Call& call, std::string_view name) = 0;
   virtual Result Listen(Call& /*call*/, int /*backlog*/) { return -EOPNOTSUPP; }
@@ -95,6 +94,11 @@ class Socket : public File {
   Result WaitToReceive(Call& call, int message_flags);
   Result WaitToSend(Call& call, int message_flags);
 
+  [[nodiscard]] bool is_ip() const { return kind.family == AF_INET || kind.family == AF_INET6; }
+  // Of a socket of IP, in its family. The second throws Errno.
+  [[nodiscard]] std::string IpName(IpPort address) const;
+  [[nodiscard]] IpPort ParseIpName(std::string_view name) const;
+
   Stack& stack;
   const SocketKind kind;
   const std::uint64_t inode;
@@ -103,6 +107,10 @@ class Socket : public File {
  protected:
   Result TakeError() { return -std::exchange(pending_error(), 0); }
   static Result BrokenPipe(Call& call, const Message& message);
+  // The address of a socket of IP that has not been bound.
+  [[nodiscard]] Ip wildcard() const {
+    return kind.family == AF_INET ? kAnyIp : options.only_ipv6 != 0 ? kAny6 : kAnyOfBoth;
+  }
   // Reads the program's bytes and mixes them into the digest. The result lasts until the next use.
   std::string_view Fetch(const Message& message, std::size_t offset, std::size_t size);
 
@@ -141,10 +149,12 @@ class QueueSocket : public Socket {
   bool write_shut = false;
 };
 
-FileRef MakeTcpSocket(Stack& stack);
-FileRef MakeUdpSocket(Stack& stack);
+FileRef MakeTcpSocket(Stack& stack, int family);
+FileRef MakeUdpSocket(Stack& stack, int family);
 FileRef MakeUnixSocket(Stack& stack, int type);
-FileRef MakeNetlinkSocket(Stack& stack, int type);
+FileRef MakeNetlinkSocket(Stack& stack, int type, int protocol);
+// The bodies of the messages that answer a request of sock_diag(7). Throws Errno.
+std::vector<std::string> DescribeSockets(Stack& stack, std::string_view request);
 void PairUnixSockets(File& first, File& second, int process);
 void ReceiveUdp(Stack& stack, const Packet& packet);
 Result InterfaceIoctl(Call& call, const IpLayer& ip, std::uint32_t request, Address argument);

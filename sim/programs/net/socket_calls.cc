@@ -12,9 +12,9 @@ namespace {
 
 constexpr int kCreationFlags = SOCK_NONBLOCK | SOCK_CLOEXEC;
 
-FileRef MakeIpSocket(Stack& stack, int type, int protocol) {
-  if (type == SOCK_STREAM && (protocol == 0 || protocol == IPPROTO_TCP)) return MakeTcpSocket(stack);
-  if (type == SOCK_DGRAM && (protocol == 0 || protocol == IPPROTO_UDP)) return MakeUdpSocket(stack);
+FileRef MakeIpSocket(Stack& stack, int family, int type, int protocol) {
+  if (type == SOCK_STREAM && (protocol == 0 || protocol == IPPROTO_TCP)) return MakeTcpSocket(stack, family);
+  if (type == SOCK_DGRAM && (protocol == 0 || protocol == IPPROTO_UDP)) return MakeUdpSocket(stack, family);
   if (type == SOCK_RAW) throw Errno{EPERM};
   throw Errno{type == SOCK_STREAM || type == SOCK_DGRAM ? EPROTONOSUPPORT : ESOCKTNOSUPPORT};
 }
@@ -27,16 +27,20 @@ FileRef MakeRequestedSocket(Call& call) {
   const bool is_datagram = type == SOCK_DGRAM || type == SOCK_RAW;
   if (type < 0 || type > SOCK_PACKET) throw Errno{EINVAL};
   switch (call.Int(0)) {
+    case AF_INET6:
+      if (call.context.settings.is_first_edition()) throw Errno{EAFNOSUPPORT};
+      [[fallthrough]];
     case AF_INET:
-      return MakeIpSocket(stack, type, protocol);
+      return MakeIpSocket(stack, call.Int(0), type, protocol);
     case AF_UNIX:
       if (protocol != 0 && protocol != PF_UNIX) throw Errno{EPROTONOSUPPORT};
       if (!is_datagram && type != SOCK_STREAM && type != SOCK_SEQPACKET) throw Errno{ESOCKTNOSUPPORT};
       return MakeUnixSocket(stack, is_datagram ? SOCK_DGRAM : type);
     case AF_NETLINK:
       if (!is_datagram) throw Errno{ESOCKTNOSUPPORT};
-      if (protocol != NETLINK_ROUTE) throw Errno{EPROTONOSUPPORT};
-      return MakeNetlinkSocket(stack, type);
+      if (protocol != NETLINK_ROUTE && (protocol != NETLINK_SOCK_DIAG || call.context.settings.is_first_edition()))
+        throw Errno{EPROTONOSUPPORT};
+      return MakeNetlinkSocket(stack, type, protocol);
     default:
       throw Errno{EAFNOSUPPORT};
   }

@@ -5,12 +5,14 @@
 #include <string>
 #include <vector>
 
+#include <map>
 #include "sim/programs/net/network.h"
 #include "sim/programs/net/tcp.h"
 
 namespace sim::programs {
 
 namespace net {
+class Socket;
 class UdpSocket;
 class UnixSocket;
 using Stack = Network::State;
@@ -21,6 +23,7 @@ struct Network::State {
 
   net::IpLayer ip;
   net::Tcp tcp{ip};
+  std::map<std::uint64_t, const net::Socket*> sockets;  // by inode
   std::vector<net::UdpSocket*> udp_sockets;
   std::vector<net::UnixSocket*> named_sockets;
   std::uint64_t last_inode = 0;

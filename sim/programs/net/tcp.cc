@@ -113,7 +113,7 @@ Tcb* Tcp::FindListener(const Packet& syn) const {
   for (auto at = by_address_.lower_bound({key, 0}); at != by_address_.end() && at->first.first == key; ++at) {
     Tcb& block = *at->second;
     if (block.state != TcpState::kListen || !Overlap(block.local.ip, syn.to_ip)) continue;
-    const std::uint64_t rank = RankForFlow(syn, block.local.ip == kAnyIp ? 0 : 1, block.id_);
+    const std::uint64_t rank = RankForFlow(syn, IsWildcard(block.local.ip) ? 0 : 1, block.id_);
     if (rank < best_rank) continue;
     best = &block;
     best_rank = rank;

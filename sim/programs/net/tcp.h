@@ -135,6 +135,10 @@ class Tcb {
   [[nodiscard]] std::size_t low_water() const { return std::min(options.low_water, options.receive_buffer / 2); }
   [[nodiscard]] std::uint32_t Poll() const;
 
+  // As `ss` shows them. For a listener, these are its waiting connections and its backlog.
+  [[nodiscard]] std::size_t unread() const { return state == TcpState::kListen ? acceptable_.size() : in.bytes.size(); }
+  [[nodiscard]] std::size_t unsent() const { return state == TcpState::kListen ? backlog_ : out.bytes.size(); }
+
   TcpState state = TcpState::kClosed;
   IpPort local;
   IpPort remote;
@@ -165,6 +169,8 @@ class Tcb {
   // tcp_output.cc
   void SendFirstSyn();
   void Transmit();
+  // The end of the next segment, up to `limit`. The data ends at `end`.
+  std::uint64_t DrawSplit(std::uint64_t limit, std::uint64_t end);
   void Retransmit();
   std::uint64_t SendFrom(std::uint64_t from, std::uint64_t limit);
   void SendAck() { Send({.kind = Packet::Kind::kAck, .sequence = out.next}); }
@@ -224,13 +230,14 @@ class Tcp {
   void Forget();
   [[nodiscard]] std::size_t size() const { return by_timer_.size(); }
 
+  [[nodiscard]] std::vector<Tcb*> Select(absl::FunctionRef<bool(const Tcb&)> wanted) const;
+
  private:
   friend class Tcb;
   using Key = std::pair<std::uint64_t, std::uint64_t>;  // the second is the block's id
 
   // Call this last after each change of a block. It deletes a closed block that nobody holds.
   void Refile(Tcb& block);
-  [[nodiscard]] std::vector<Tcb*> Select(absl::FunctionRef<bool(const Tcb&)> wanted) const;
   [[nodiscard]] Tcb* Find(IpPort local, IpPort remote) const;
   [[nodiscard]] Tcb* FindListener(const Packet& syn) const;
   [[nodiscard]] bool Conflicts(const Tcb& block, IpPort address) const;

@@ -23,10 +23,21 @@ void Tcb::Transmit() {
       return;
     }
     if (out.flight.empty()) StartRetryTimer();
-    out.next = SendFrom(out.next, end <= out.window_end ? end + 1 : out.window_end);
+    out.next = SendFrom(out.next, DrawSplit(end <= out.window_end ? end + 1 : out.window_end, end));
     out.fin_sent = out.next > end;
     out.flight.push_back({out.next, now()});
   }
+}
+
+// TCP keeps no boundaries of writes (RFC 9293 §3.7). Half of the splits are in the first bytes, where a header lies.
+std::uint64_t Tcb::DrawSplit(std::uint64_t limit, std::uint64_t end) {
+  constexpr std::uint64_t kHeaderBytes = 8;
+  const auto draw = [this](std::uint64_t bound) { return ip_.context.hardware.Draw(Topic::kSplit, bound); };
+  const std::uint64_t size = std::min<std::uint64_t>(std::min(limit, end) - out.next, kSegmentBytes);
+  const KernelPlan& settings = ip_.context.settings;
+  if (size < 2 || !NodeAt(remote.ip, settings.members, settings.first_ip) || !settings.tcp_splits.Happens(draw))
+    return limit;
+  return out.next + 1 + draw(draw(2) == 0 ? size - 1 : std::min(size - 1, kHeaderBytes));
 }
 
 void Tcb::Retransmit() {

@@ -10,7 +10,8 @@ namespace {
 
 class TcpSocket final : public Socket {
  public:
-  TcpSocket(Stack& of_machine, Tcb& block) : Socket(of_machine, {AF_INET, SOCK_STREAM, IPPROTO_TCP}), block_(block) {
+  TcpSocket(Stack& of_machine, Tcb& block)
+      : Socket(of_machine, {block.options.is_ipv6 != 0 ? AF_INET6 : AF_INET, SOCK_STREAM, IPPROTO_TCP}), block_(block) {
     options = block.options;
     block.file = this;
   }
@@ -19,6 +20,7 @@ class TcpSocket final : public Socket {
   Result Bind(Call& /*call*/, std::string_view name) override { return block_.Bind(ParseIpName(name)); }
 
   Result Listen(Call& /*call*/, int backlog) override {
+    if (block_.local == IpPort{}) block_.local.ip = wildcard();
     return phase_ == Phase::kUnconnected ? block_.Listen(backlog) : -EINVAL;
   }
 
@@ -35,6 +37,7 @@ class TcpSocket final : public Socket {
     if (FamilyOf(name) == AF_UNSPEC) return Disconnect();
     if (phase_ == Phase::kConnected || listening()) return -EISCONN;
     if (phase_ == Phase::kConnecting) return AwaitConnection(call, -EALREADY);
+    if (block_.local == IpPort{}) block_.local.ip = wildcard();
     if (const Result begun = block_.Connect(ParseIpName(name)); begun < 0) return begun;
     phase_ = Phase::kConnecting;
     return AwaitConnection(call, -EINPROGRESS);
@@ -84,8 +87,8 @@ class TcpSocket final : public Socket {
   }
 
   [[nodiscard]] std::uint32_t Poll() const override { return block_.Poll(); }
-  [[nodiscard]] std::string LocalName() const override { return NameOf(block_.local); }
-  [[nodiscard]] std::string PeerName() const override { return NameOf(block_.remote); }
+  [[nodiscard]] std::string LocalName() const override { return IpName(block_.local); }
+  [[nodiscard]] std::string PeerName() const override { return IpName(block_.remote); }
   [[nodiscard]] bool connected() const override { return !block_.closed() && !block_.connecting() && !listening(); }
   [[nodiscard]] bool listening() const override { return block_.state == TcpState::kListen; }
   [[nodiscard]] std::size_t unread() const override { return block_.in.bytes.size(); }
@@ -149,6 +152,10 @@ class TcpSocket final : public Socket {
 
 }  // namespace
 
-FileRef MakeTcpSocket(Stack& stack) { return std::make_shared<TcpSocket>(stack, stack.tcp.Open()); }
+FileRef MakeTcpSocket(Stack& stack, int family) {
+  Tcb& block = stack.tcp.Open();
+  block.options.is_ipv6 = family == AF_INET6 ? 1 : 0;
+  return std::make_shared<TcpSocket>(stack, block);
+}
 
 }  // namespace sim::programs::net

@@ -7,7 +7,7 @@ namespace sim::programs::net {
 
 class UdpSocket final : public QueueSocket {
  public:
-  explicit UdpSocket(Stack& of_machine) : QueueSocket(of_machine, {AF_INET, SOCK_DGRAM, IPPROTO_UDP}) {
+  UdpSocket(Stack& of_machine, int family) : QueueSocket(of_machine, {family, SOCK_DGRAM, IPPROTO_UDP}) {
     stack.udp_sockets.push_back(this);
   }
   ~UdpSocket() override { std::erase(stack.udp_sockets, this); }
@@ -58,15 +58,15 @@ class UdpSocket final : public QueueSocket {
     corked_ = options.cork != 0;
   }
 
-  [[nodiscard]] std::string LocalName() const override { return NameOf(local_); }
-  [[nodiscard]] std::string PeerName() const override { return NameOf(remote_); }
+  [[nodiscard]] std::string LocalName() const override { return IpName(local_); }
+  [[nodiscard]] std::string PeerName() const override { return IpName(remote_); }
   [[nodiscard]] bool connected() const override { return remote_.port != 0; }
 
   // Zero if the packet is not for this socket. Without SO_REUSEPORT, the newest of equal sockets wins.
   [[nodiscard]] std::uint64_t Rank(const Packet& packet) const {
     if (local_.port == 0 || local_.port != packet.to_port || !Overlap(local_.ip, packet.to_ip)) return 0;
     if (connected() && remote_ != SourceOf(packet)) return 0;
-    const int specificity = (connected() ? 1 : 0) + (local_.ip != kAnyIp ? 1 : 0);
+    const int specificity = (connected() ? 1 : 0) + (IsWildcard(local_.ip) ? 0 : 1);
     return RankForFlow(packet, specificity, options.reuse_port != 0 ? inode : 0);
   }
 
@@ -74,7 +74,7 @@ class UdpSocket final : public QueueSocket {
     if (full()) return;
     const in_addr to{htonl(packet.to_ip)};
     const in_pktinfo info{IsLoopback(packet.to_ip) ? kLoopbackIndex : kEthernetIndex, to, to};
-    Enqueue({packet.bytes, NameOf(SourceOf(packet)), {.packet_info = info}});
+    Enqueue({packet.bytes, IpName(SourceOf(packet)), {.packet_info = info}});
   }
 
   void OnPortUnreachable() {
@@ -117,6 +117,7 @@ class UdpSocket final : public QueueSocket {
 
   bool EnsurePort() {
     if (local_.port != 0) return true;
+    if (local_.ip == kAnyIp) local_.ip = wildcard();
     local_.port = stack.ip.DrawPort([&](std::uint16_t port) {
       return std::ranges::none_of(stack.udp_sockets, [&](const UdpSocket* s) { return s->local_.port == port; });
     });
@@ -130,7 +131,7 @@ class UdpSocket final : public QueueSocket {
   bool corked_ = false;
 };
 
-FileRef MakeUdpSocket(Stack& stack) { return std::make_shared<UdpSocket>(stack); }
+FileRef MakeUdpSocket(Stack& stack, int family) { return std::make_shared<UdpSocket>(stack, family); }
 
 void ReceiveUdp(Stack& stack, const Packet& packet) {
   UdpSocket* best = nullptr;

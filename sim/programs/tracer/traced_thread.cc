@@ -7,6 +7,10 @@
 #include <bit>
 #include <fstream>
 
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/resource.h>
+#include <cstddef>
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
@@ -98,6 +102,7 @@ Stop TracedThread::Resume(Duration monotonic, Duration wall) {
 Stop TracedThread::RunToStop() {
   const user_regs_struct& r = registers_;
   for (;;) {
+    tracer_.TrapOwnCpuid(process_->traps_cpuid);
     Continue(registers_);
     // If the process is killed, a wait for its first thread alone would never end.
     const int status = Wait(id_ == process_->id ? -process_->group : id_);
@@ -112,7 +117,7 @@ Stop TracedThread::RunToStop() {
     Trace(PTRACE_GETSIGINFO, 0, &info);
     if (info.si_code <= 0) continue;  // sent from outside the simulation
     if (status == SIGSYS) throw Unsupported("makes a 32-bit system call at " + Place());
-    if (status == SIGSEGV && info.si_code == SI_KERNEL && EmulateTimeStampCounter()) continue;
+    if (status == SIGSEGV && info.si_code == SI_KERNEL && (EmulateTimeStampCounter() || EmulateCpuid())) continue;
     return {.fault = status, .fault_code = info.si_code, .fault_address = std::bit_cast<Address>(info.si_addr)};
   }
 }
@@ -128,6 +133,15 @@ bool TracedThread::EmulateTimeStampCounter() {
   registers_.rdx = ticks >> 32;
   if (is_rdtscp) registers_.rcx = 0;
   registers_.rip += is_rdtscp ? 3 : 2;
+  return true;
+}
+
+bool TracedThread::EmulateCpuid() {
+  if ((ptrace(PTRACE_PEEKTEXT, id_, registers_.rip, nullptr) & 0xFFFF) != 0xA20F) return false;
+  const std::array<std::uint32_t, 4> answer = tracer_.Cpuid(registers_.rax, registers_.rcx);
+  std::size_t next = 0;
+  for (auto* target : {&registers_.rax, &registers_.rbx, &registers_.rcx, &registers_.rdx}) *target = answer[next++];
+  registers_.rip += 2;
   return true;
 }
 
@@ -209,6 +223,24 @@ Result TracedThread::Map(Arguments arguments, int backing, bool written_through)
   return result;
 }
 
+// Of several filters, the strictest answer counts (seccomp(2)).
+void TracedThread::TrapProtection() {
+  constexpr std::array<sock_filter, 4> kFilter{{BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
+                                                BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_mprotect, 0, 1),
+                                                BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
+                                                BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)}};
+  tracer_.AddFilter(*this, {reinterpret_cast<const char*>(kFilter.data()), sizeof kFilter});
+}
+
+// The first mapping lies at least 128 MiB below the stack (mmap_base).
+void TracedThread::LimitStack(std::uint64_t bytes) {
+  constexpr rlim_t kLargest = 120 << 20;
+  rlimit limit{};
+  prlimit(process_->id, RLIMIT_STACK, nullptr, &limit);
+  limit.rlim_cur = std::min({bytes, kLargest, limit.rlim_max});
+  prlimit(process_->id, RLIMIT_STACK, &limit, nullptr);
+}
+
 std::unique_ptr<Cpu> TracedThread::Clone(std::uint64_t flags, Address stack, Address tls) {
   const bool is_thread = (flags & CLONE_THREAD) != 0;
   const std::uint64_t real_flags = is_thread ? CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD
@@ -218,6 +250,7 @@ std::unique_ptr<Cpu> TracedThread::Clone(std::uint64_t flags, Address stack, Add
   auto child = std::make_unique<TracedThread>(
       tracer_, is_thread ? process_ : std::make_shared<TracedProcess>(id, process_->group), id);
   child->Wait(id);
+  child->process_->traps_cpuid = process_->traps_cpuid;
   child->registers_ = registers_;
   child->Return(0);
   if (stack != 0) child->registers_.rsp = stack;

@@ -25,6 +25,7 @@ struct TracedProcess {
 
   pid_t id;
   pid_t group;
+  bool traps_cpuid = false;
 };
 
 class TracedThread final : public Cpu {
@@ -51,6 +52,9 @@ class TracedThread final : public Cpu {
   Result Native(std::uint64_t number, const Arguments& arguments) override;
   Result Map(Arguments arguments, int backing, bool written_through) override;
   [[nodiscard]] std::vector<Mapping> Mappings() const override;
+  void TrapProtection() override;
+  void LimitStack(std::uint64_t bytes) override;
+  bool WriteCore(const std::string& path, const std::map<int, const Cpu*>& threads) override;  // core_file.cc
   std::unique_ptr<Cpu> Clone(std::uint64_t flags, Address stack, Address tls) override;
 
  private:
@@ -63,6 +67,7 @@ class TracedThread final : public Cpu {
   Result CallAt(Address gadget, std::uint64_t number, const Arguments& arguments);
   Stop RunToStop();
   bool EmulateTimeStampCounter();
+  bool EmulateCpuid();
   [[nodiscard]] std::string Place() const;
 
   Tracer& tracer_;

@@ -13,6 +13,8 @@
 #include <cstring>
 #include <system_error>
 
+#include <asm/prctl.h>
+#include <cpuid.h>
 #include "protocols/core/check.h"
 #include "sim/programs/generated.h"
 #include "sim/programs/tracer/traced_thread.h"
@@ -53,13 +55,15 @@ struct Launch {
 
   // Returns the facility that failed.
   [[nodiscard]] const char* Prepare() const {
-    constexpr rlimit kStack{8 << 20, 8 << 20};  // the layout of memory depends on it
+    rlimit stack{};
+    getrlimit(RLIMIT_STACK, &stack);
+    stack.rlim_cur = kStackBytes;  // the layout of memory depends on it
     constexpr rlimit kNoCoreDump{};
     if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent) return "PR_SET_PDEATHSIG";
     if (setsid() < 0) return "setsid";
     if (ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0) return "ptrace";
     if (personality(ADDR_NO_RANDOMIZE) < 0) return "personality(ADDR_NO_RANDOMIZE)";
-    if (setrlimit(RLIMIT_STACK, &kStack) != 0 || setrlimit(RLIMIT_CORE, &kNoCoreDump) != 0) return "a stack of 8 MiB";
+    if (setrlimit(RLIMIT_STACK, &stack) != 0 || setrlimit(RLIMIT_CORE, &kNoCoreDump) != 0) return "a stack of 8 MiB";
     if (!KeepOnlyTwoDescriptors()) return "close_range";
     if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return "PR_SET_NO_NEW_PRIVS";
     if (prctl(PR_SET_TSC, PR_TSC_SIGSEGV) != 0) return "PR_SET_TSC";
@@ -131,6 +135,10 @@ Tracer::Tracer() : shared_file_(memfd_create("vdso", MFD_CLOEXEC)) {
     KernelRefuses("shared memory");
   }
   shared_ = static_cast<char*>(shared);
+  rlimit descriptors{};  // each mapped file takes one
+  getrlimit(RLIMIT_NOFILE, &descriptors);
+  descriptors.rlim_cur = descriptors.rlim_max;
+  setrlimit(RLIMIT_NOFILE, &descriptors);
   CHECK(kVdsoImage.size() <= kGadgetAddress - kVdsoAddress);
   kVdsoImage.copy(shared_, kVdsoImage.size());
   std::memcpy(shared_ + (kGadgetAddress - kVdsoAddress), &kGadget, sizeof kGadget);
@@ -147,10 +155,39 @@ Address Tracer::Share(std::string_view bytes) {
   return kVdsoAddress + kScratchOffset;
 }
 
+void Tracer::AddFilter(Cpu& thread, std::string_view instructions) {
+  const Address filter = Share(instructions);
+  const Address header = filter + instructions.size();  // a struct sock_fprog
+  thread.Put(header, std::array<std::uint64_t, 2>{instructions.size() / sizeof(sock_filter), filter});
+  Demand(thread.Native(SYS_seccomp, {SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_TSYNC, header}), "seccomp");
+}
+
+void Tracer::TrapOwnCpuid(bool traps) {
+  if (std::exchange(traps_own_cpuid_, traps) != traps) syscall(SYS_arch_prctl, ARCH_SET_CPUID, traps ? 0 : 1);
+}
+
+// Intel's Software Developer's Manual, volume 2A, "CPUID", and AMD's Programmer's Manual, volume 3, appendix E.
+std::array<std::uint32_t, 4> Tracer::Cpuid(std::uint32_t leaf, std::uint32_t subleaf) {
+  constexpr std::size_t kMostAnswers = 4096;
+  constexpr std::uint32_t kTransactions = bit_HLE | bit_RTM;  // they abort at any interrupt
+  if (cpuid_.size() == kMostAnswers) cpuid_.clear();
+  const auto [known, is_new] = cpuid_.try_emplace({leaf, subleaf});
+  auto& [a, b, c, d] = known->second;
+  if (!is_new) return known->second;
+  TrapOwnCpuid(false);
+  __cpuid_count(leaf, subleaf, a, b, c, d);
+  if (leaf == 1) b &= 0x00FF'FFFF, c &= ~bit_RDRND;
+  if (leaf == 7 && subleaf == 0) b &= ~(bit_RDSEED | kTransactions), c &= ~bit_RDPID;
+  if (leaf == 0xB || leaf == 0x1F) d = 0;
+  if (leaf == 0x8000'001E) a = b = c = 0;
+  return known->second;
+}
+
 std::unique_ptr<Cpu> Tracer::Load(const Image& image) {
   const pid_t id =
       Launch{image.backing, shared_file_, PointersTo(image.arguments), PointersTo(image.environment)}.Start();
-  auto thread = std::make_unique<TracedThread>(*this, std::make_shared<TracedProcess>(id, id), id);
+  const auto process = std::make_shared<TracedProcess>(id, id);
+  auto thread = std::make_unique<TracedThread>(*this, process, id);
   Demand(thread->FirstNative(
              SYS_mmap, {kVdsoAddress, kVdsoBytes, PROT_READ | PROT_EXEC, MAP_PRIVATE | MAP_FIXED, kSharedDescriptor}),
          "an executable mapping of a memfd");
@@ -159,10 +196,9 @@ std::unique_ptr<Cpu> Tracer::Load(const Image& image) {
          "shared memory");
   thread->Native(SYS_close, {kSharedDescriptor});
 
-  const Address filter = Share(kSeccompFilter);
-  const Address header = filter + kSeccompFilter.size();  // a struct sock_fprog
-  thread->Put(header, std::array<std::uint64_t, 2>{kSeccompFilter.size() / sizeof(sock_filter), filter});
-  Demand(thread->Native(SYS_seccomp, {SECCOMP_SET_MODE_FILTER, 0, header}), "seccomp");
+  process->traps_cpuid =
+      image.traps_cpuid && thread->Native(SYS_arch_prctl, {ARCH_SET_CPUID, 0}) == 0;  // not all processors can
+  AddFilter(*thread, kSeccompFilter);
   RewriteAuxiliaryVector(*thread, image);
   return thread;
 }

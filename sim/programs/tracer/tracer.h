@@ -7,6 +7,9 @@
 #include <memory>
 #include <string_view>
 
+#include <array>
+#include <map>
+#include <utility>
 #include "sim/programs/kernel/cpu.h"
 #include "sim/programs/tracer/clock_page.h"
 #include "sim/programs/tracer/one_core.h"
@@ -26,16 +29,28 @@ class Tracer final : public Loader {
 
   std::unique_ptr<Cpu> Load(const Image& image) override;
 
+  void Rest() override { TrapOwnCpuid(false); }
+  // Linux reprograms the processor at each switch between a thread that traps cpuid and one that does not. Under a
+  // hypervisor that doubles the cost of a call, so the tracer does as the thread that it runs.
+  void TrapOwnCpuid(bool traps);
   ClockPage& clock() { return *reinterpret_cast<ClockPage*>(shared_ + kVdsoBytes); }
   Watchdog& watchdog() { return watchdog_; }
   // Makes a few bytes readable in every process, until the next call. Returns their address there.
   Address Share(std::string_view bytes);
 
+  // Adds a seccomp filter to all threads of the process.
+  void AddFilter(Cpu& thread, std::string_view instructions);
+  // The real processor's answer, without the sources of randomness and the number of the core.
+  std::array<std::uint32_t, 4> Cpuid(std::uint32_t leaf, std::uint32_t subleaf);
+
  private:
   Watchdog watchdog_;
   OneCore core_;
   int shared_file_ = -1;
+  bool traps_own_cpuid_ = false;
   char* shared_ = nullptr;
+  std::map<std::pair<std::uint32_t, std::uint32_t>, std::array<std::uint32_t, 4>>
+      cpuid_;  // a hypervisor answers slowly
 };
 
 }  // namespace sim::programs

@@ -38,7 +38,8 @@ struct Trial {
   [[nodiscard]] absl::StatusOr<tools::Experiment> Prepare() const {
     std::string text = "run { duration: '2s' } " + more + " cluster { " + before +
                        " programs { name: 'store' nodes: 1 recovery_timeout: '1s' " + server + " }" +
-                       " network { latency: '1ms..2ms' } disk { sync_latency: '10ms' budget: 'unrestricted' } }";
+                       " network { latency: '1ms..2ms' } disk { sync_latency: '10ms' budget: 'unrestricted' }" +
+                       " kernel { tcp_splits: '0%' } }";  // the guest reads each request once
     if (!client.empty())
       text += " workload { clients: 2 keys: 2 think: '40ms..120ms' timeout: '300ms' client { " + client + " } }";
     auto loaded = scenarios::ParseScenario(text, {}, sets);

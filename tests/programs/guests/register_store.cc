@@ -1,7 +1,7 @@
 // A key-value server with one file for each key, and its client program. Each can have a planted mistake.
 //
 //   register_store server correct|no_file_sync|no_directory_sync|early_reply|aborts|quits|stalls|lags|starts_once
-//   register_store client correct|sticks|denies|babbles|rambles|prefers_n1
+//   register_store client correct|sticks|denies|babbles|rambles|prefers_n1|ends_lines
 //   register_store server|client refuses|ignores|fakes read|write FROM_SECOND
 //   register_store clock|spin|unknown_call
 #include <arpa/inet.h>
@@ -126,6 +126,7 @@ void Perform(const char* line) {
   const bool connected = connect(server, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
   char request[64];
   snprintf(request, sizeof request, "%s %s", Field(line, "\"key\":").text, written.text);
+  if (Is("ends_lines")) strncat(request, "\n", 2);
   if (connected) SendText(server, request);
   if (Value value{}; connected && read(server, value, sizeof value - 1) > 0) {
     if (strcmp(value, "no") == 0) {

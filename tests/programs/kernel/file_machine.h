@@ -13,8 +13,15 @@
 
 namespace sim::programs {
 
+// power_cuts_test.cc has the losses that the other models add.
+inline MachinePlan OnOrderedDisk() {
+  MachinePlan plan = PlanToRun({});
+  plan.kernel.file_system = DiskModel::kOrdered;
+  return plan;
+}
+
 struct FileMachine final : PlainHardware, Loader {
-  explicit FileMachine(MachinePlan plan = PlanToRun({})) : kernel(std::move(plan), *this, *this) { Restart(); }
+  explicit FileMachine(MachinePlan plan = OnOrderedDisk()) : kernel(std::move(plan), *this, *this) { Restart(); }
 
   std::unique_ptr<Cpu> Load(const Image& /*image*/) override { return nullptr; }
   SyncFate BeginSync() override { return {std::chrono::milliseconds(1), std::exchange(next_sync, {})}; }

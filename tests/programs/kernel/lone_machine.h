@@ -27,7 +27,7 @@ struct PlainHardware : Hardware {
   void Exited(Exit how) override { exit = how; }
 
   core::Seeded chooser{1};
-  std::array<std::uint64_t, 4> draws{};
+  std::array<std::uint64_t, kTopics> draws{};
   std::string output;
   std::optional<Exit> exit;
 };

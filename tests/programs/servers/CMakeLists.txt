@@ -8,6 +8,10 @@ foreach(script maelstrom pcap store)
   set_tests_properties(server.${script} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()
 
+add_test(NAME server.segments COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/segments.sh ${FAULTLINE_PROGRAM}
+  $<TARGET_FILE_DIR:guest_segment_store>)
+set_tests_properties(server.segments PROPERTIES TIMEOUT 600)
+
 # The guides that need servers.
 set(GUIDE sh ${CMAKE_SOURCE_DIR}/tests/docs/guide.sh)
 add_test(NAME server.own_server COMMAND ${GUIDE} own-server ${FAULTLINE_PROGRAM} redis-server python3)

@@ -23,7 +23,7 @@ using scripts::Script;
 
 // A script of this size is easy to read, so its edits get no further attempts.
 constexpr std::size_t kReadableFaults = 3, kReadableRequests = 10;
-constexpr std::uint32_t kFirstAttempts = 3, kMostAttempts = 24, kAttemptsOfDetails = 2;
+constexpr std::uint32_t kFirstAttempts = 3, kMostAttempts = 24, kAttemptsOfDetails = 2, kAttemptsOfFileSystem = 8;
 constexpr std::size_t kFinestSplit = 8;        // a smaller share of the parts is not worth a trial
 constexpr std::uint64_t kMostCallsFactor = 3;  // of a trial, compared to the original
 constexpr std::chrono::milliseconds kLongGap{2000}, kShortGap{200};
@@ -52,12 +52,14 @@ class ProgramSearch {
   }
 
   ShrinkOutcome Go() {
+    TryAsTheyAre(OnMilderFileSystems(best()));
     for (std::uint32_t attempts = kFirstAttempts; attempts <= kMostAttempts;) {
       const std::size_t before = parts();
       Reduce(attempts);
       if (is_readable() || spent()) break;
       if (2 * parts() >= before) attempts *= 2;
     }
+    FindMildestFileSystem();
     Simplify();
     outcome_.finished = !spent();
     Conclude();
@@ -78,6 +80,15 @@ class ProgramSearch {
     if (best().requests.size() > kReadableRequests)
       TryEach(WithOtherValues(WithLastWrites(best(), kReadableRequests - 1)), attempts - 1);
     Remove(Part::kRequest, attempts);
+  }
+
+  // A milder one may lose the same data under another seed.
+  void FindMildestFileSystem() {
+    for (const Script& milder : OnMilderFileSystems(best())) {
+      const std::size_t before = adopted_.size();
+      TryAttempts(milder, is_readable() ? kAttemptsOfFileSystem : kFirstAttempts);
+      if (adopted_.size() > before) return;
+    }
   }
 
   void Simplify() {
@@ -130,6 +141,11 @@ class ProgramSearch {
   bool Try(const Script& script, std::uint32_t attempts) {
     const scripts::Size before = SizeOf(best());
     if (spent() || SizeOf(script) >= before) return false;
+    TryAttempts(script, attempts);
+    return SizeOf(best()) < before;
+  }
+
+  void TryAttempts(const Script& script, std::uint32_t attempts) {
     std::vector<SeedFile> files;
     std::set<core::Fingerprint> distinct;
     for (std::uint32_t number = 0; distinct.size() < attempts; ++number) {
@@ -137,7 +153,6 @@ class ProgramSearch {
       if (distinct.insert(IdOf(file)).second && !tried_.contains(IdOf(file))) files.push_back(std::move(file));
     }
     TryFiles(files);
-    return SizeOf(best()) < before;
   }
 
   // Adopts the first file that fails alike.

@@ -63,7 +63,7 @@ ProgramTrial TryPrograms(const scenarios::SeedFile& file, const TrialLimits& lim
   for (const sim::programs::NodeReport& node : trial.report.programs->nodes) {
     trial.calls += node.calls;
     trial.charge += kChargeOfACall * node.calls + kChargeOfAStart * node.starts;
-    if (node.program != "client") trial.charge += loading * node.starts;
+    if (node.name.starts_with('n')) trial.charge += loading * node.starts;
   }
   *trial.report.programs = {.loaded = std::move(trial.report.programs->loaded)};
   return trial;

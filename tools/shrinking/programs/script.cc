@@ -10,6 +10,7 @@
 
 #include "scenarios/format/seed_file.h"
 #include "sim/pattern.h"
+#include "sim/programs/plan.h"
 #include "sim/programs/report.h"
 #include "tools/shrinking/signature.h"
 
@@ -41,6 +42,10 @@ scenarios::SeedFile FrameOf(scenarios::SeedFile file, const sim::Plan& plan, con
   file.clear_expected();
   scenarios::Scenario& scenario = *file.mutable_scenario();
   scenario.clear_faults();
+  if (!scenario.cluster().kernel().file_system().empty() || !report.programs->file_system.empty()) {
+    const auto model = static_cast<std::size_t>(plan.programs->machines.front().kernel.file_system);
+    scenario.mutable_cluster()->mutable_kernel()->set_file_system(std::string(sim::programs::kDiskModelNames[model]));
+  }
   scenario.mutable_cluster()->set_nodes(plan.nodes);
   if (plan.workload.clients > 0) scenario.mutable_workload()->set_clients(plan.workload.clients);
   scenario.mutable_run()->clear_warm_up();
@@ -138,6 +143,23 @@ void AddFaults(const sim::Report& report, Script& script) {
   if (!script.faults.empty()) script.first_leader = script.faults.front().leader;
 }
 
+// A seed file's times count from the storm's beginning, which an edit may move.
+void CountFromStorm(sim::Report& report, consistency::History& history) {
+  const Duration began = report.programs->storm_began;
+  report.programs = std::make_shared<sim::programs::ProgramsReport>(*report.programs);
+  std::erase_if(report.programs->moments,
+                [began](const Moment& one) { return one.time < began && one.action != Action::kLeaderElected; });
+  for (Moment& moment : report.programs->moments) moment.time -= began;
+  for (sim::FaultWindow& window : report.windows) sim::programs::Shift(window, -began);
+  for (sim::SentRequest& request : report.sent) request.at -= began;
+  for (consistency::Operation& operation : history.operations) {
+    if (Duration{operation.returned_ns} >= began) operation.returned_ns -= began.count();
+  }
+  sim::Violation& violation = *report.violation;
+  violation.time = std::max(violation.time - began, Duration{});
+  if (violation.details.cause_at) *violation.details.cause_at -= began;
+}
+
 // A kill is the plainest crash, and a power failure that keeps random changes is the least plain.
 std::size_t DetailsOf(const Fault& fault) {
   constexpr std::size_t kOfRandomLoss = 2;
@@ -163,8 +185,9 @@ bool Fault::is_crash() const {
 
 bool Fault::Hits(core::NodeId node) const { return std::find(nodes.begin(), nodes.end(), node) != nodes.end(); }
 
-Script ScriptOf(const scenarios::SeedFile& file, const sim::Plan& plan, const sim::Report& report,
-                const consistency::History& history) {
+Script ScriptOf(const scenarios::SeedFile& file, const sim::Plan& plan, sim::Report report,
+                consistency::History history) {
+  CountFromStorm(report, history);
   const sim::Violation& violation = *report.violation;
   const Duration enough = std::chrono::ceil<std::chrono::milliseconds>(violation.time + kSpareTime);
   Script script{FrameOf(file, plan, report), report.seed, std::min(plan.storm, enough)};

@@ -55,8 +55,8 @@ struct Script {
 };
 
 // `report` has a violation and a trail. `history` is empty without client programs.
-Script ScriptOf(const scenarios::SeedFile& file, const sim::Plan& plan, const sim::Report& report,
-                const consistency::History& history);
+Script ScriptOf(const scenarios::SeedFile& file, const sim::Plan& plan, sim::Report report,
+                consistency::History history);
 scenarios::SeedFile FileOf(const Script& script);
 
 // The last such time up to `time`, or zero.

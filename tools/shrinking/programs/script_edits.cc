@@ -4,6 +4,7 @@
 #include <chrono>
 #include <string>
 #include <utility>
+#include "sim/programs/kernel_plan.h"
 
 namespace tools::scripts {
 namespace {
@@ -108,6 +109,17 @@ Script WithDefaultHardware(Script script) {
   cluster.clear_clock();
   cluster.clear_threads();
   return script;
+}
+
+std::vector<Script> OnMilderFileSystems(const Script& script) {
+  const std::string& own = script.frame.scenario().cluster().kernel().file_system();
+  std::vector<Script> versions;
+  for (const std::string_view name : sim::programs::kDiskModelNames) {
+    if (own.empty() || name == own) break;
+    auto& cluster = *versions.emplace_back(script).frame.mutable_scenario()->mutable_cluster();
+    cluster.mutable_kernel()->set_file_system(std::string(name));
+  }
+  return versions;
 }
 
 std::vector<Script> WithPlainerFault(const Script& script, std::size_t place) {

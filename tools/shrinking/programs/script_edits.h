@@ -23,6 +23,8 @@ Script WithNodes(Script script, std::uint32_t nodes);
 Script WithClients(Script script, std::uint32_t clients);
 // Resets links, disks, clocks and thread schedules.
 Script WithDefaultHardware(Script script);
+// Versions with each milder file system, the mildest first.
+std::vector<Script> OnMilderFileSystems(const Script& script);
 // Versions in which one fault has fewer victims or plainer parameters.
 std::vector<Script> WithPlainerFault(const Script& script, std::size_t place);
 // Versions in which one variable has another of its values.

@@ -1,0 +1,73 @@
+"""The loop of a client: an operation comes as a line of JSON, and its result goes back as one."""
+import json
+import socket
+import sys
+
+NEVER_WRITTEN = 0
+
+
+class Session:
+    """A connection to one node. Any OSError ends it, and the next operation makes a new one."""
+
+    port = 0
+
+    def __init__(self, address: str, timeout: float) -> None:
+        self.socket = socket.socket()
+        self.socket.settimeout(timeout)
+        self.socket.connect((address, self.port))
+        self.input = self.socket.makefile("rb")
+
+    def read(self, key: int) -> bytes | None:
+        raise NotImplementedError
+
+    def write(self, key: int, value: bytes) -> None:
+        raise NotImplementedError
+
+    def receive(self, size: int) -> bytes:
+        data = self.input.read(size)
+        if len(data) < size:
+            raise OSError("the server closed the connection")
+        return data
+
+    def receive_line(self) -> str:
+        line = self.input.readline()
+        if not line.endswith(b"\n"):
+            raise OSError("the server closed the connection")
+        return line.decode().rstrip()
+
+
+def encode(value: int, size: int) -> bytes:
+    return (b"%d" % value).ljust(size, b"x")
+
+
+def decode(data: bytes | None, size: int) -> int | None:
+    if data is None:
+        return None
+    digits = data[:19].rstrip(b"x")
+    if digits.isdigit() and data == encode(int(digits), size):
+        return int(digits)
+    print("damaged value:", data, file=sys.stderr)
+    return NEVER_WRITTEN
+
+
+def serve(connect: type[Session]) -> None:
+    session = None
+    address = ""
+    for line in sys.stdin:
+        operation = json.loads(line)
+        result = {"id": operation["id"], "type": "fail"}
+        try:
+            if session is None or address != operation["address"]:
+                address = operation["address"]
+                session = connect(address, operation["timeout"])
+            session.socket.settimeout(operation["timeout"])
+            if operation["f"] == "read":
+                result["value"] = decode(session.read(operation["key"]), operation["size"])
+            else:
+                result["type"] = "info"  # from here on, the write may take effect whatever the answer is
+                session.write(operation["key"], encode(operation["value"], operation["size"]))
+            result["type"] = "ok"
+        except OSError as error:
+            result["error"] = str(error)
+            session = None
+        print(json.dumps(result), flush=True)

@@ -1,0 +1,25 @@
+// System V message queues (msgop(2)).
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/programs/kernel/ipc.h"
+
+namespace sim::programs {
+
+struct MessageQueue {
+  struct Message {
+    std::int64_t type = 0;
+    std::string text{};
+  };
+  ipc_perm permissions{};
+  std::vector<Message> messages{};
+  std::size_t bytes = 0;
+};
+using MessageQueues = IpcTable<MessageQueue>;
+
+void AddQueueCalls(CallTable& table);
+
+}  // namespace sim::programs

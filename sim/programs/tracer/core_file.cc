@@ -1,0 +1,110 @@
+// A core file of a traced process, as Linux writes it (core(5), fs/binfmt_elf.c).
+#include <elf.h>
+#include <sys/procfs.h>
+
+#include <cstring>
+#include <fstream>
+#include <iterator>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "sim/programs/tracer/traced_thread.h"
+
+namespace sim::programs {
+namespace {
+
+template <class T>
+std::string RawBytes(const T& value) {
+  return {reinterpret_cast<const char*>(&value), sizeof value};
+}
+
+std::string CoreNote(Elf64_Word type, std::string contents) {
+  const Elf64_Nhdr header{sizeof "CORE", static_cast<Elf64_Word>(contents.size()), type};
+  contents.resize((contents.size() + 3) / 4 * 4);
+  return RawBytes(header) + std::string("CORE\0\0\0", 8) + contents;
+}
+
+bool IsRealFile(const Mapping& mapping) {
+  return mapping.path.starts_with('/') && !mapping.path.ends_with(" (deleted)");
+}
+
+std::string NoteOfFiles(const std::vector<Mapping>& mappings) {
+  std::string ranges, names;
+  std::uint64_t count = 0;
+  for (const Mapping& mapping : mappings) {
+    if (!IsRealFile(mapping)) continue;
+    ++count;
+    ranges += RawBytes(std::array{mapping.begin, mapping.end, mapping.offset / kPageBytes});
+    names.append(mapping.path).push_back('\0');
+  }
+  return CoreNote(NT_FILE, RawBytes(std::array{count, kPageBytes}) + ranges + names);
+}
+
+Elf64_Ehdr CoreHeader(std::size_t segments) {
+  Elf64_Ehdr header{};
+  std::memcpy(header.e_ident, ELFMAG, SELFMAG);
+  header.e_ident[EI_CLASS] = ELFCLASS64;
+  header.e_ident[EI_DATA] = ELFDATA2LSB;
+  header.e_ident[EI_VERSION] = header.e_version = EV_CURRENT;
+  header.e_type = ET_CORE;
+  header.e_machine = EM_X86_64;
+  header.e_phoff = header.e_ehsize = sizeof header;
+  header.e_phentsize = sizeof(Elf64_Phdr);
+  header.e_phnum = segments;
+  return header;
+}
+
+// Pages of zeros, and those that cannot be read, stay holes.
+void CopyPages(Memory& memory, const Elf64_Phdr& segment, std::ofstream& file) {
+  std::string page(kPageBytes, '\0');
+  for (std::uint64_t at = 0; at < segment.p_filesz; at += kPageBytes) {
+    try {
+      memory.Read(segment.p_vaddr + at, page);
+    } catch (const Errno&) {
+      return;
+    }
+    if (page.find_first_not_of('\0') != std::string::npos)
+      file.seekp(static_cast<std::streamoff>(segment.p_offset + at)) << page;
+  }
+}
+
+}  // namespace
+
+bool TracedThread::WriteCore(const std::string& path, const std::map<int, const Cpu*>& threads) {
+  constexpr std::uint64_t kLargestSegment = std::uint64_t{16} << 30;
+  std::string notes;
+  for (const auto& [id, cpu] : threads) {
+    elf_prstatus status{};
+    status.pr_pid = id;
+    std::memcpy(status.pr_reg, &static_cast<const TracedThread*>(cpu)->registers_, sizeof status.pr_reg);
+    notes += CoreNote(NT_PRSTATUS, RawBytes(status));
+  }
+  std::ifstream vector(absl::StrCat("/proc/", id_, "/auxv"));
+  std::vector<Mapping> mappings = Mappings();
+  notes += CoreNote(NT_AUXV, {std::istreambuf_iterator<char>(vector), {}}) + NoteOfFiles(mappings);
+  std::erase_if(mappings, [](const Mapping& one) {
+    return one.permissions[0] != 'r' || (one.permissions[2] == 'x' && IsRealFile(one)) ||
+           one.end - one.begin > kLargestSegment;
+  });
+  mappings.resize(std::min<std::size_t>(mappings.size(), PN_XNUM - 2));
+
+  std::uint64_t offset = sizeof(Elf64_Ehdr) + (mappings.size() + 1) * sizeof(Elf64_Phdr);
+  std::vector<Elf64_Phdr> segments{{PT_NOTE, 0, offset, 0, 0, notes.size(), 0, 4}};
+  offset = (offset + notes.size()) / kPageBytes * kPageBytes + kPageBytes;
+  for (const Mapping& mapping : mappings) {
+    const std::uint64_t size = mapping.end - mapping.begin;
+    segments.push_back({PT_LOAD, PF_R | PF_W, offset, mapping.begin, 0, size, size, kPageBytes});
+    offset += size;
+  }
+  std::ofstream file(path, std::ios::binary);
+  file << RawBytes(CoreHeader(segments.size()));
+  for (const Elf64_Phdr& segment : segments) file << RawBytes(segment);
+  file << notes;
+  for (std::size_t i = 1; i < segments.size(); ++i) CopyPages(*this, segments[i], file);
+  file.seekp(static_cast<std::streamoff>(offset)).put('\0');
+  file.close();
+  return !file.fail();
+}
+
+}  // namespace sim::programs
