@@ -13,6 +13,7 @@ constexpr std::array kWays{MachineOrder::What::kFlip, MachineOrder::What::kTrunc
 
 void Begin(FaultScope& scope) {
   Physics& physics = scope.physics;
+  if (physics.machines.empty()) return;  // the nodes are no programs
   for (const core::NodeId victim : scope.victims()) {
     const std::uint32_t node = core::Number(victim);
     if (!physics.MayDamage(node)) ++physics.spared[scope.active.kind];

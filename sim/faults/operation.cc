@@ -10,6 +10,7 @@ namespace {
 enum Parameters { kName };
 
 void Begin(FaultScope& scope) {
+  if (scope.physics.machines.empty()) return;  // the nodes are no programs
   const core::Duration lasts = scope.active.window.end - scope.active.window.begin;
   for (const core::NodeId victim : scope.victims()) {
     scope.physics.machines[core::Number(victim)].orders.push_back(

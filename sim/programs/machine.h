@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -15,7 +16,6 @@
 #include <string_view>
 #include <vector>
 
-#include <functional>
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/types.h"
 #include "sim/model/distribution.h"

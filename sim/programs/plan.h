@@ -5,11 +5,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include <functional>
 #include "absl/status/statusor.h"
 #include "protocols/core/types.h"
 #include "sim/plan.h"

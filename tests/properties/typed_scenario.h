@@ -197,6 +197,7 @@ class Typist {
       case kMessage:
         return OneOf(known.messages);
       case kSetting:
+      case kText:
         break;
     }
     return OneOf("election_timeout=1s..2s|heartbeat=20ms|heartbeat=2s|max_batch=1|pause=1s|tick=200ms|retry=1s");

@@ -61,20 +61,10 @@ const std::map<std::string, Parameters, std::less<>>& Harmless() {
 }
 // These kinds always act on each victim, so they do nothing only if they have no victim.
 const std::vector<std::string_view>& WithoutChance() {
-  static const std::vector<std::string_view> kinds{"change_parameter",
-                                                   "clock_freeze",
-                                                   "crash",
-                                                   "crash_at_storage_op",
-                                                   "disk_full",
-                                                   "hang",
-                                                   "leap_second",
-                                                   "partition",
-                                                   "pause",
-                                                   "shutdown",
-                                                   "sync_lie",
-                                                   "vm_pause",
-                                                   "wipe",
-                                                   "zone_failure"};
+  static const std::vector<std::string_view> kinds{"change_parameter", "clock_freeze", "crash", "crash_at_storage_op",
+                                                   "disk_full",        "file_damage",  "hang",  "leap_second",
+                                                   "operation",        "partition",    "pause", "shutdown",
+                                                   "sync_lie",         "vm_pause",     "wipe",  "zone_failure"};
   return kinds;
 }
 
@@ -140,7 +130,7 @@ std::vector<std::pair<std::string_view, Parameters>> Fierce() {
                                                               {"vm_pause", {{"mono", "running"}}},
                                                               {"vm_pause", {{"asleep", "100%"}}}};
   for (const FaultKind* kind : FaultKinds()) {
-    if (kind->name != "hazard" && !kind->order) fierce.push_back({kind->name, {}});
+    if (kind->name != "hazard" && !kind->order && !kind->traits.needs_programs) fierce.push_back({kind->name, {}});
   }
   return fierce;
 }

@@ -1,10 +1,10 @@
 #include "tools/commands/break_at.h"
 
 #include <algorithm>
-#include <cstdio>
-
 #include <cerrno>
+#include <cstdio>
 #include <filesystem>
+
 #include "absl/strings/str_cat.h"
 #include "protocols/core/check.h"
 #include "protocols/core/watchdog.h"

@@ -8,13 +8,13 @@
 #include <array>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include <functional>
 #include "absl/status/status.h"
 #include "sim/model/physics.h"
 #include "tools/programs/assertions.h"

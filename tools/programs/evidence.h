@@ -8,12 +8,12 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include <set>
 #include "protocols/core/types.h"
 #include "sim/plan.h"
 #include "sim/programs/report.h"

@@ -6,9 +6,9 @@
 // 4. Operations take turns. One that stops its node is carried through, even after the storm.
 //
 // A step that waits for another node polls, since only a node's own events may run it.
+#include <tuple>
 #include <utility>
 
-#include <tuple>
 #include "absl/strings/str_cat.h"
 #include "sim/engine.h"
 #include "tools/programs/computer.h"

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <set>
 #include <string_view>
 
-#include <set>
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "sim/fault.h"

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <system_error>
+
 #include "sim/programs/machine.h"
 
 namespace sim::programs::files {

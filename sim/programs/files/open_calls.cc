@@ -3,10 +3,10 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include <climits>
-
 #include <algorithm>
+#include <climits>
 #include <span>
+
 #include "sim/programs/files/open_file.h"
 #include "sim/programs/files/proc.h"
 #include "sim/programs/files/walk.h"

@@ -1,9 +1,9 @@
 // The parts of one machine's file system, and the functions that its subjects share.
 #pragma once
 
+#include <optional>
 #include <string>
 
-#include <optional>
 #include "sim/programs/files/file_system.h"
 #include "sim/programs/files/host.h"
 #include "sim/programs/files/inotify.h"

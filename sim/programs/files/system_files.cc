@@ -2,6 +2,7 @@
 //
 // They are the ones that C libraries and language runtimes read. Any other file of /proc or /sys does not exist.
 #include <sys/socket.h>
+
 #include "sim/programs/files/proc.h"
 #include "sim/programs/files/state.h"
 #include "sim/programs/kernel/kernel.h"

@@ -1,11 +1,11 @@
 // Reading clocks, and sleeping. Most readings never get here, because the vDSO answers them.
 #include <sys/times.h>
-
-#include <ctime>
-
 #include <sys/timex.h>
+
 #include <cstddef>
 #include <cstring>
+#include <ctime>
+
 #include "sim/programs/kernel/calls.h"
 #include "sim/programs/kernel/kernel.h"
 #include "sim/programs/kernel/processes.h"

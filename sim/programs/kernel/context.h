@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <limits>
 #include <span>
-
 #include <string_view>
+
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/types.h"
 #include "sim/programs/hardware.h"

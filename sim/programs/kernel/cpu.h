@@ -4,12 +4,12 @@
 #include <array>
 #include <csignal>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include <map>
 #include "sim/programs/kernel/memory.h"
 
 namespace sim::programs {

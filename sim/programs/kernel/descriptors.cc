@@ -3,9 +3,9 @@
 #include <linux/close_range.h>
 #include <sys/ioctl.h>
 
+#include <cstdlib>
 #include <utility>
 
-#include <cstdlib>
 #include "sim/programs/kernel/calls.h"
 #include "sim/programs/kernel/kernel.h"
 

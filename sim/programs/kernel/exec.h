@@ -3,6 +3,7 @@
 
 #include <string>
 #include <vector>
+
 #include "sim/programs/kernel/process.h"
 
 namespace sim::programs {

@@ -3,10 +3,10 @@
 #include <linux/futex.h>
 
 #include <algorithm>
-#include <utility>
-
 #include <climits>
 #include <functional>
+#include <utility>
+
 #include "sim/programs/kernel/kernel.h"
 #include "sim/programs/kernel/processes.h"
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <utility>
+
 #include "sim/programs/kernel/calls.h"
 #include "sim/programs/kernel/kernel.h"
 #include "sim/programs/kernel/process.h"

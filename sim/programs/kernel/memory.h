@@ -8,8 +8,8 @@
 #include <span>
 #include <string>
 #include <string_view>
-
 #include <utility>
+
 #include "absl/container/inlined_vector.h"
 #include "sim/programs/kernel/context.h"
 

@@ -1,13 +1,13 @@
 #include "sim/programs/kernel/signals.h"
 
 #include <sys/signalfd.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 
 #include <bit>
 #include <cstring>
 #include <utility>
 
-#include <sys/syscall.h>
 #include "sim/programs/kernel/kernel.h"
 #include "sim/programs/kernel/processes.h"
 

@@ -3,6 +3,7 @@
 // With several processors, runtimes would spin while they wait for a thread that cannot run.
 #include <linux/capability.h>
 #include <sched.h>
+#include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/random.h>
 #include <sys/sysinfo.h>
@@ -10,7 +11,6 @@
 
 #include <cstring>
 
-#include <sys/personality.h>
 #include "sim/programs/kernel/calls.h"
 #include "sim/programs/kernel/kernel.h"
 #include "sim/programs/kernel/processes.h"

@@ -1,5 +1,6 @@
 // The interfaces lo and eth0, as the ioctls of netdevice(7) and the dumps of rtnetlink(7) show them. They never change.
 #include <linux/rtnetlink.h>
+#include <linux/sock_diag.h>
 #include <net/if.h>
 #include <net/if_arp.h>
 #include <sys/ioctl.h>
@@ -7,7 +8,6 @@
 #include <array>
 #include <bit>
 
-#include <linux/sock_diag.h>
 #include "sim/programs/kernel/process.h"
 #include "sim/programs/net/socket.h"
 

@@ -3,8 +3,8 @@
 
 #include <cstdint>
 #include <memory>
-
 #include <string>
+
 #include "sim/programs/kernel/call.h"
 
 namespace sim::programs {

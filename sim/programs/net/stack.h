@@ -2,10 +2,10 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
-#include <map>
 #include "sim/programs/net/network.h"
 #include "sim/programs/net/tcp.h"
 

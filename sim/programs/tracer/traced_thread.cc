@@ -1,16 +1,16 @@
 #include "sim/programs/tracer/traced_thread.h"
 
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
 
 #include <bit>
+#include <cstddef>
 #include <fstream>
 
-#include <linux/filter.h>
-#include <linux/seccomp.h>
-#include <sys/resource.h>
-#include <cstddef>
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"

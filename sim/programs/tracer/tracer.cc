@@ -1,5 +1,7 @@
 #include "sim/programs/tracer/tracer.h"
 
+#include <asm/prctl.h>
+#include <cpuid.h>
 #include <elf.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
@@ -13,8 +15,6 @@
 #include <cstring>
 #include <system_error>
 
-#include <asm/prctl.h>
-#include <cpuid.h>
 #include "protocols/core/check.h"
 #include "sim/programs/generated.h"
 #include "sim/programs/tracer/traced_thread.h"

@@ -3,13 +3,13 @@
 // Every real process is a child of faultline, and dies with it. A simulated execve starts a new one.
 #pragma once
 
+#include <array>
 #include <cerrno>
+#include <map>
 #include <memory>
 #include <string_view>
-
-#include <array>
-#include <map>
 #include <utility>
+
 #include "sim/programs/kernel/cpu.h"
 #include "sim/programs/tracer/clock_page.h"
 #include "sim/programs/tracer/one_core.h"

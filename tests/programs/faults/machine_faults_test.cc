@@ -48,14 +48,15 @@ TEST(MachineFaults, APowerFailureAfterAKillStillLosesThePageCache) {
 }
 
 TEST(MachineFaults, EachKindHasAnEffectOrIsRefused) {
-  const std::set<std::string> refused{"add_member",     "bit_rot",       "change_parameter",    "clock_bound_violated",
-                                      "export_refusal", "header_damage", "latent_sector_error", "misdirected_write",
-                                      "phantom_write",  "remove_member", "transfer_leadership"};
+  const std::set<std::string> refused{
+      "add_member",          "bit_rot",           "clock_bound_violated", "export_refusal", "header_damage",
+      "latent_sector_error", "misdirected_write", "phantom_write",        "remove_member",  "transfer_leadership"};
   std::map<std::string, std::string> params{{"partition", Param("outsiders", "true")}};
   for (const char* kind : {"connection_reset", "hazard", "packet_corruption"}) params[kind] = Param("chance", "20%");
   for (const sim::FaultKind* kind : sim::FaultKinds()) {
     const std::string name(kind->name);
     SCOPED_TRACE(name);
+    if (kind->traits.needs_programs || name == "change_parameter") continue;  // operator_test.cc
     const Trial trial{.more = Fault(name, "targets: 'store'" + params[name]),
                       .sets = {"workload.keys=4", "workload.think=20ms..40ms"}};
     if (refused.contains(name)) {

@@ -84,6 +84,13 @@ TEST(SetUp, EachCommandNeedsTrust) {
   EXPECT_THAT(trial.Prepare().status().message(), AllOf(HasSubstr("and \"one\""), HasSubstr("and \"two\"")));
 }
 
+TEST(SetUp, NodesCanHavePrivateAddresses) {
+  const sim::Report report =
+      Trial{.server = kStore + " setup: 'getent hosts n0'", .sets = {"cluster.kernel.addresses=private"}}.Run();
+  EXPECT_EQ(Verdict(report), "holds");
+  EXPECT_THAT(LogOf(report, 0), HasSubstr("10.0.1.1"));
+}
+
 const std::string kVersions =
     Command("server {{version}}") + " variables { key: 'version' values: ['correct', 'aborts'] }";
 

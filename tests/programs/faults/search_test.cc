@@ -24,6 +24,8 @@ std::map<std::string, std::set<std::string>> Drawn(const std::string& name, cons
     drawn["nodes"].insert(std::to_string(one.plan.nodes));
     drawn["keys"].insert(std::to_string(one.plan.workload.mix.keys));
     drawn["stall"].insert(one.proto.cluster().threads().stall());
+    drawn["file_system"].insert(one.proto.cluster().kernel().file_system());
+    drawn["first_start"].insert(one.proto.run().first_start() ? "attacked" : "spared");
     for (const auto& [key, value] : scenarios::VariablesOf(one.proto.cluster().programs(0))) drawn[key].insert(value);
     for (const sim::FaultPlan& fault : one.plan.faults) {
       drawn[fault.kind].insert(fault.targets.begin(), fault.targets.end());
@@ -41,6 +43,18 @@ TEST(SwarmOfPrograms, DrawsSizeLoadThreadsVariablesAndAimedFaults) {
   EXPECT_GT(drawn["stall"].size(), 1U);
   EXPECT_THAT(drawn["crash"], IsSupersetOf({"all", "leader", "trigger"}));
   EXPECT_THAT(drawn["when"], IsSupersetOf({"Wrote", "Replied", "Renamed", "Recovering", "LoggedRarely"}));
+}
+
+TEST(SwarmOfPrograms, DrawsFileSystemsAndWhatTheScenarioDeclares) {
+  auto plain = Drawn("etcd", {});
+  EXPECT_THAT(plain["file_system"], ElementsAre("", "xfs"));
+  EXPECT_THAT(plain["first_start"], ElementsAre("spared"));
+  EXPECT_FALSE(plain.contains("operation") || plain.contains("file_damage"));
+  auto operated = Drawn(
+      "etcd", {"etcd.ready.timeout=1m", "etcd.operations[0].name=calm", "etcd.operations[0].set[0]=pre_vote=true"});
+  EXPECT_THAT(operated["first_start"], ElementsAre("attacked", "spared"));
+  EXPECT_THAT(operated["operation"], ElementsAre("any", "etcd"));
+  EXPECT_THAT(operated["pre_vote"], ElementsAre("false"));
 }
 
 TEST(SwarmOfPrograms, SomeRunsDeposeOneLeaderAfterAnother) {

@@ -1,4 +1,5 @@
 // Prints a line for each source of chance that a process has.
+#include <cpuid.h>
 #include <sys/auxv.h>
 #include <sys/random.h>
 
@@ -21,4 +22,7 @@ int main() {
   clock_gettime(CLOCK_REALTIME, &now);
   printf("%llu %ld %p %lx %d\n", __builtin_ia32_rdtsc(), now.tv_nsec, static_cast<void*>(&now), threads[0],
          sched_getcpu());
+  unsigned features = 0, other = 0;
+  __get_cpuid(1, &other, &other, &features, &other);
+  printf("%s rdrand\n", (features & bit_RDRND) != 0 ? "has" : "lacks");
 }

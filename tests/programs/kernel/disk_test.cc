@@ -330,7 +330,7 @@ TEST(ProgramDisk, SpaceIsBoundedAndComesBack) {
   const Result large = m.Open("a");
   const Result small = m.Open("b");
   EXPECT_EQ(m.Do(SYS_ftruncate, small, std::int64_t{1} << 40), 0);
-  EXPECT_EQ(m.Do(SYS_fallocate, large, 0, 0, 1 << 30), 0);
+  EXPECT_EQ(m.Do(SYS_fallocate, large, 0, 0, std::int64_t{4} << 30), 0);
   m.Do(SYS_unlink, "a");
   EXPECT_EQ(m.Do(SYS_write, small, "x", 1), -ENOSPC);
   m.Do(SYS_close, large);

@@ -42,6 +42,23 @@ TEST(TracedMachine, TheSeedDecidesScheduleAndRandomness) {
   EXPECT_NE(first.machine->digest(), other.machine->digest());
 }
 
+TEST(TracedMachine, CpuidHidesRdrandWhereItCanBeTrapped) {
+  std::ostringstream flags;
+  flags << std::ifstream("/proc/cpuinfo").rdbuf();
+  const auto has = [&](const char* flag) { return flags.str().find(flag) != std::string::npos; };
+  EXPECT_THAT(LoneMachine(PlanToRun({GUESTS "/chance"})).RunFor(),
+              testing::HasSubstr(has(" rdrand") && !has(" cpuid_fault") ? "has rdrand" : "lacks rdrand"));
+}
+
+TEST(TracedMachine, TheSeedOrdersAListingUnlessItIsSorted) {
+  MachinePlan plan = Shell("touch a b c d e f g h; ls -Um; ls -Um");
+  const std::string first = LoneMachine(plan).RunFor();
+  EXPECT_EQ(first.substr(0, first.size() / 2), first.substr(first.size() / 2));
+  EXPECT_NE(first, LoneMachine(plan, 2).RunFor());
+  plan.kernel.sorts_listings = true;
+  EXPECT_THAT(LoneMachine(plan).RunFor(), testing::StartsWith("a, b, c, d, e, f, g, h\n"));
+}
+
 TEST(TracedMachine, AnUnusedFileBesideTheScenarioKeepsTheDigest) {
   const harness::TemporaryFolder folder;
   MachinePlan plan = Shell("echo /scenario/*.conf");

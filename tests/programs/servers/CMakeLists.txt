@@ -42,8 +42,10 @@ endfunction()
 faultline_search_of_runtime(random faultline-node faultline_node holds 10)
 faultline_search_of_runtime(checkpoints faultline-node faultline_node:checkpoints holds 2)
 
+faultline_search_of_runtime(recoveries faultline-node faultline_node:recoveries holds 4)
 # Each patch removes a sync from one source, and names the scenario that must catch it.
 # The linker takes the patched object instead of the library's.
+# The sync of the journal's name in Journal::Recover has no patch: before a node serves, DataFolder::CountStart syncs the same folder.
 find_program(PATCH patch REQUIRED)
 file(GLOB patches CONFIGURE_DEPENDS runtime_mutants/*.patch)
 foreach(patch ${patches})

@@ -1,5 +1,6 @@
 #!/bin/sh
 # Plain `fuzz` finds each mistake of the guest segment_store within 100 runs, and its careful twin holds.
+# gdb can read the stack of the server in a finding.
 #
 #   segments.sh PROGRAM GUESTS [RUNS_OF_THE_TWIN]
 set -eu
@@ -39,3 +40,11 @@ search syncs_wrong_folder 1 'file_system  xfs ' --runs 100
 for flaw in no_sync_before_rename trusts_listing reads_once; do
   search "$flaw" 1 '^VIOLATED +(durability|linearizability) ' --runs 100 --no-shrink
 done
+
+# The core file of the server shows where it waits.
+"$program" replay rejects_zeros/latest/smallest.seed --allow-programs --break-at 3 >out 2>&1
+cat out
+if [ -n "${CI-}" ] || command -v gdb >/dev/null; then
+  gdb -nx -batch -ex backtrace "$guests/segment_store" smallest.cores/n0.*.core 2>&1 | tee stack
+  grep -q ' in main ' stack
+fi

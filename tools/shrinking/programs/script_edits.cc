@@ -4,6 +4,7 @@
 #include <chrono>
 #include <string>
 #include <utility>
+
 #include "sim/programs/kernel_plan.h"
 
 namespace tools::scripts {
