@@ -120,8 +120,9 @@ void FinalReader::TellMissed(TellFact tell) const {
   if (OnlyOneServes()) return;
   for (const Server& server : servers_) {
     if (server.unread.empty()) continue;
-    std::string what = absl::StrCat("did not serve the final read of key ", server.unread.front(), " within ",
-                                    core::Text(spent_), " of healing");
+    std::string what =
+        absl::StrCat("did not serve the final read of key ", server.unread.front(),
+                     spent_.count() > 0 ? " within " + core::Text(spent_) + " of" : " after", " healing");
     if (!server.trouble.empty()) what += "; the client got: " + server.trouble;
     if (!plan_.programs->settles_until_served) what += "; final reads get half of run.settle";
     tell(server.node, facts::FinalReadsMissed{what});

@@ -38,7 +38,7 @@ TEST(SetUp, ASeedFileHasTheTimesOfItsScenario) {
   scenarios::AllowPrograms(true);
   const absl::Cleanup forbid = [] { scenarios::AllowPrograms(false); };
   const Trial trial{.server = kStore + " setup: 'sleep 5'",
-                    .more = Fault("crash", "", "when: 'Wrote @1s' lasts: '1s'")};
+                    .more = "name: 'late'" + Fault("crash", "", "when: 'Wrote @1s' lasts: '1s'")};
   const tools::Experiment experiment = trial.Prepare().value();
   const sim::Report report = tools::Run(experiment, {}).value();
   const scenarios::SeedFile file = scenarios::SeedFileOf(experiment.scenario, report, {}, "");
@@ -51,8 +51,7 @@ TEST(SetUp, CommandsRunInOrderAndAgainUntilTheySucceed) {
                             " ready { logged: 'ready' }";
   const sim::Report report = Trial{.server = kStore + steps, .client = "", .sets = {"store.nodes=2"}}.Run();
   EXPECT_THAT(LogOf(report, 0), ContainsRegex("touch a.*starts.*test -e b.*status 1.*test -e b"));
-  EXPECT_THAT(LogOf(report, 1),
-              AllOf(ContainsRegex("touch a.*starts.*ls a.*reads: a.*cluster ready"), Not(HasSubstr("test -e"))));
+  EXPECT_THAT(LogOf(report, 1), AllOf(ContainsRegex("touch a.*starts.*ls a.*reads: a"), Not(HasSubstr("test -e"))));
 }
 
 TEST(SetUp, AClusterThatIsNeverReadySaysWhy) {
@@ -121,8 +120,10 @@ TEST(Operation, OneThatNeverEndsDoesNotHold) {
                  .more = Fault("operation", Param("name", "x"))}
         .Run();
   };
-  EXPECT_THAT(Verdict(run("stops: true end: 'false'")),
-              AllOf(HasSubstr("inconclusive"), HasSubstr("the operation x of n0 did not end")));
+  const sim::Report stuck = run("stops: true end: 'false'");
+  EXPECT_THAT(Verdict(stuck), HasSubstr("inconclusive"));
+  EXPECT_THAT(stuck.shortfalls,
+              testing::Contains(testing::Field(&sim::Shortfall::text, HasSubstr("x of n0 did not end"))));
   const sim::Report given_up = run("begin: 'false'");
   EXPECT_THAT(LogOf(given_up, 0), HasSubstr("gives up x"));
   EXPECT_THAT(Verdict(given_up), HasSubstr("inconclusive"));

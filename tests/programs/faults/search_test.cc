@@ -50,6 +50,8 @@ TEST(SwarmOfPrograms, DrawsFileSystemsAndWhatTheScenarioDeclares) {
   EXPECT_THAT(plain["file_system"], ElementsAre("", "xfs"));
   EXPECT_THAT(plain["first_start"], ElementsAre("spared"));
   EXPECT_FALSE(plain.contains("operation") || plain.contains("file_damage"));
+  scenarios::AllowPrograms(true);
+  const absl::Cleanup forbid = [] { scenarios::AllowPrograms(false); };
   auto operated = Drawn(
       "etcd", {"etcd.ready.timeout=1m", "etcd.operations[0].name=calm", "etcd.operations[0].set[0]=pre_vote=true"});
   EXPECT_THAT(operated["first_start"], ElementsAre("attacked", "spared"));

@@ -126,12 +126,17 @@ std::uint32_t NumberAfter(const char* head, const char* label) {
   return at == nullptr ? 0 : static_cast<std::uint32_t>(std::strtoul(at + std::strlen(label), nullptr, 10));
 }
 
-// faultline's header always lies in the first segment of its message.
 bool ReadMessage(int peer, char (&head)[256], Record& record) {
   std::memset(head, 0, sizeof(head));
-  if (!ReadExactly(peer, head, 1) || recv(peer, head + 1, sizeof(head) - 2, MSG_PEEK | MSG_DONTWAIT) <= 0) return false;
-  const char* end = std::strstr(head, "\r\n\r\n");
-  if (end == nullptr || !ReadExactly(peer, head + 1, static_cast<std::size_t>(end + 3 - head))) return false;
+  for (const char* end = nullptr; end == nullptr;) {
+    char* const rest = head + std::strlen(head);
+    const auto room = static_cast<std::size_t>(head + sizeof(head) - 1 - rest);
+    if (room < 2 || !ReadExactly(peer, rest, 1)) return false;
+    recv(peer, rest + 1, room - 1, MSG_PEEK | MSG_DONTWAIT);
+    end = std::strstr(head, "\r\n\r\n");
+    const std::size_t part = end != nullptr ? static_cast<std::size_t>(end + 3 - rest) : std::strlen(rest + 1);
+    if (!ReadExactly(peer, rest + 1, part)) return false;
+  }
   record.size = NumberAfter(head, "Content-Length: ");
   return record.size <= kMaxBody && ReadExactly(peer, record.body, record.size);
 }

@@ -117,7 +117,7 @@ TEST_F(KernelModel, EmptyPollsBetweenOtherWorkNeverWait) {
 
 TEST_F(KernelModel, OnlyListedCallsFailWithEnosys) {
   EXPECT_EQ(Do(a, SYS_io_uring_setup), -ENOSYS);
-  EXPECT_THROW(Do(a, SYS_mq_open), Unsupported);
+  EXPECT_THROW(Do(a, SYS_vmsplice), Unsupported);
   EXPECT_THROW(Do(a, -1), Unsupported);
   EXPECT_THROW(Do(a, SYS_clone, CLONE_NEWNET), Unsupported);
 }

@@ -85,7 +85,8 @@ TEST(TracedMachine, AProgramThatSpinsMakesOneCallPerTick) {
     lone.RunFor(10ms);
     const std::uint64_t before = lone.machine->calls();
     lone.RunFor(100ms);
-    EXPECT_EQ(lone.machine->calls() - before, 100U) << call;
+    // A spin lock yields a few times before it expects progress, so only every 32nd yield waits.
+    EXPECT_EQ(lone.machine->calls() - before, call == std::string("sched_yield") ? 3200U : 100U) << call;
   }
 }
 

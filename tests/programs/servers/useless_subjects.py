@@ -32,7 +32,8 @@ def scenario(role, nodes, fault, flaw):
     else:
         rest = f"workload {{ {load} maelstrom: '{role}' }}"
     node = NODE % (("server", "") if role == "client" else (role, flaw))
-    return (f"cluster {{ programs {{ nodes: {nodes} recovery_timeout: '1s' {node} }} }}\n"
+    return (f"cluster {{ programs {{ nodes: {nodes} recovery_timeout: '1s' {node} }}\n"
+            "kernel { tcp_splits: '0%' } }\n"  # the node reads each message once
             f"{rest}\n{fault}\nrun {{ duration: '3s' }}\n")
 
 
