@@ -161,7 +161,7 @@ class ProgramReader : LineReader {
   void ReadAct(Lane lane, const acts::Other& act) { Add(Kind::kOther, {lane}, act.text); }
   void ReadAct(Lane lane, const acts::Operates& act) {
     Line& line = Add(act.is_step ? Kind::kLog : Kind::kOther, {lane}, programs::WordsOf(act));
-    if (act.is_step) line.log = act.text;
+    if (act.is_step) line.log = programs::WordsOf(act);
   }
   static void ReadAct(Lane /*lane*/, const acts::EndsOperation& /*act*/) {}  // the result has the error
   void ReadAct(Lane lane, const acts::TakesRole& act) {

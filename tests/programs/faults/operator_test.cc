@@ -38,10 +38,11 @@ TEST(SetUp, ASeedFileHasTheTimesOfItsScenario) {
   scenarios::AllowPrograms(true);
   const absl::Cleanup forbid = [] { scenarios::AllowPrograms(false); };
   const Trial trial{.server = kStore + " setup: 'sleep 5'",
-                    .more = "name: 'late'" + Fault("crash", "", "when: 'Wrote @1s' lasts: '1s'")};
+                    .more = Fault("crash", "", "when: 'Wrote @1s' lasts: '1s'")};
   const tools::Experiment experiment = trial.Prepare().value();
   const sim::Report report = tools::Run(experiment, {}).value();
-  const scenarios::SeedFile file = scenarios::SeedFileOf(experiment.scenario, report, {}, "");
+  scenarios::SeedFile file = scenarios::SeedFileOf(experiment.scenario, report, {}, "");
+  file.set_name("late");
   EXPECT_EQ(file.windows(0).when(), "Wrote @1s");
   EXPECT_EQ(tools::Run(tools::Prepare(scenarios::Resolve(file, {}, "").value()).value(), {})->digest, report.digest);
 }

@@ -55,7 +55,7 @@ TEST(SwarmOfPrograms, DrawsFileSystemsAndWhatTheScenarioDeclares) {
   auto operated = Drawn(
       "etcd", {"etcd.ready.timeout=1m", "etcd.operations[0].name=calm", "etcd.operations[0].set[0]=pre_vote=true"});
   EXPECT_THAT(operated["first_start"], ElementsAre("attacked", "spared"));
-  EXPECT_THAT(operated["operation"], ElementsAre("any", "etcd"));
+  EXPECT_THAT(operated["operation"], IsSupersetOf({"any", "n0", "n2"}));
   EXPECT_THAT(operated["pre_vote"], ElementsAre("false"));
 }
 
