@@ -230,7 +230,10 @@ TEST(TypedScenarios, SetEveryField) {
   for (const std::string set :
        {"cluster.programs[0].command=sh", "workload.client.command=sh", "workload.served_by=sh",
         "workload.consistency=none", "workload.maelstrom=echo", "run.max_calls=1", "workload.value_size=1",
-        "cluster.threads.preempt=1%", "cluster.threads.stall=1%", "cluster.threads.stall_time=1ms"}) {
+        "cluster.threads.preempt=1%", "cluster.threads.stall=1%", "cluster.threads.stall_time=1ms",
+        "workload.test.command=sh", "run.first_start=true", "cluster.kernel.file_system=xfs",
+        "cluster.kernel.listing=sorted", "cluster.kernel.tcp_splits=1%", "cluster.kernel.disk_size_mib=1",
+        "cluster.kernel.mapped_files=1", "cluster.kernel.addresses=private"}) {
     EXPECT_FALSE(scenarios::LoadScenario("consistency", {&set, 1}).ok()) << set;
     ASSERT_TRUE(scenarios::Set(set, base, where).ok());
   }

@@ -22,7 +22,7 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
      0},
     // Programs replace the protocol under test. tests/scenarios/programs_test.cc types their fields.
     {"Cluster.programs Workload.client Workload.served_by Workload.consistency Workload.maelstrom Run.max_calls", 0},
-    {"Cluster.threads Workload.value_size", 0},
+    {"Cluster.threads Cluster.kernel Workload.value_size Workload.test Run.first_start", 0},
     {"Scenario.cluster Scenario.run Traces.generated", 100},
     {"Scenario.summary", 5, "A sentence."},
     {"Scenario.expect", 25},

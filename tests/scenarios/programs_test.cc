@@ -157,7 +157,7 @@ TEST_F(ProgramFields, MistakesSayWhatToWrite) {
                                         {"cluster.programs[1].command=sh", "is taken"},
                                         {"faults[0].targets=shh", "did you mean \"sh\""},
                                         {"cluster.protocol=raft", "not both"},
-                                        {"workload.keys=3", "either a `client` or `maelstrom`"},
+                                        {"workload.keys=3", "either a `client`, a `test` or `maelstrom`"},
                                         {"workload.maelstrom=linkv", "did you mean \"lin-kv\""},
                                         {"workload.served_by=db", "no program \"db\""},
                                         {"workload.consistency=strong", "want \"linearizable\""}})
@@ -206,8 +206,7 @@ TEST_F(ProgramFields, OnlyTheListedValuesOfABuiltInVariableNeedNoPermission) {
   AllowPrograms(false);
   EXPECT_TRUE(LoadScenario("etcd", Words{"etcd.variables.snapshot_count=3"}).ok());
   for (const char* set : {"etcd.variables.snapshot_count=3 --debug", "etcd.variables[0].values=3 --debug"})
-    EXPECT_THAT(LoadScenario("etcd", Words{set}).status().ToString(),
-                HasSubstr("variable \"snapshot_count=3 --debug\""));
+    EXPECT_THAT(LoadScenario("etcd", Words{set}).status().ToString(), HasSubstr("variable \"snapshot_count=3 --debug"));
 }
 
 TEST_F(ProgramFields, OnlyUnchangedBuiltInProgramsNeedNoPermission) {

@@ -11,7 +11,7 @@
 #include <fstream>
 #include <iostream>
 
-#include "file_steps.h"
+#include "tests/programs/guests/file_steps.h"
 
 namespace {
 
