@@ -96,6 +96,7 @@ class MachineReader {
   std::vector<Command> ReadCommands(const std::string& list,
                                     const google::protobuf::RepeatedPtrField<std::string>& texts) {
     std::vector<Command> commands;
+    commands.reserve(static_cast<std::size_t>(texts.size()));
     for (int i = 0; i < texts.size(); ++i) commands.push_back(ReadCommand(FieldReader::Element(list, i), texts[i]));
     return commands;
   }

@@ -119,7 +119,7 @@ std::string RefusalOf(const Program& program) {
   for (const Program::Variable& variable : program.variables()) {
     std::string values = absl::StrJoin(variable.values(), " | ");  // a fault may choose any of them
     if (!variable.value().empty() && std::ranges::count(variable.values(), variable.value()) == 0)
-      values = variable.value() + " | " + values;
+      values.insert(0, variable.value() + " | ");
     text += ", variable " + Undisguised(variable.key() + "=" + values);
   }
   for (const Program::File& file : program.files())

@@ -42,7 +42,8 @@ class Session:
 
 
 class HttpSession(Session):
-    def request(self, method: str, path: str, body: bytes = b"", headers: dict[str, str] | None = None) -> tuple[int, bytes]:
+    def request(self, method: str, path: str, body: bytes = b"",
+                headers: dict[str, str] | None = None) -> tuple[int, bytes]:
         """Returns the status and the body. A status from 500 on is an error."""
         from http import client as http  # it is slow to load, and most clients do without
 
@@ -79,6 +80,7 @@ def decode(data: bytes | None, size: int) -> int | None:
 def serve(connect: type[Session]) -> None:
     session = None
     address = ""
+    errors: tuple[type[Exception], ...] = (OSError, *connect.errors)
     for line in sys.stdin:
         operation = json.loads(line)
         result = {"id": operation["id"], "type": "fail"}
@@ -94,7 +96,7 @@ def serve(connect: type[Session]) -> None:
                 result["type"] = "info"  # from here on, the write may take effect whatever the answer is
                 session.write(operation["key"], encode(operation["value"], operation["size"]))
             result["type"] = "ok"
-        except (OSError, *connect.errors) as error:
+        except errors as error:
             result["error"] = str(error)
             session = None
         print(json.dumps(result), flush=True)

@@ -48,7 +48,7 @@ constexpr ProgramFault kCrashInFirstStart{"crash", 1, "Created|Wrote|SyncBegan",
 constexpr ProgramFault kLastCrash{"crash", 1, "", "all", "keeps", "random|synced|all|all"};
 constexpr ProgramFault kCrashInRecovery{"crash", 1, "Recovering", "trigger", "keeps", kAnyKeeps};
 
-// By then the program has synced what it means to, and relies on the new name.
+// By then the program has made its syncs, and relies on the new name.
 constexpr ProgramFault kCrashAfterRename{"crash",        1,       "Renamed +5ms|Renamed +20ms|Renamed +60ms",
                                          kAroundTrigger, "keeps", "random|synced"};
 

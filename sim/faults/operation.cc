@@ -23,6 +23,7 @@ void End(FaultScope& /*scope*/) {}  // the operator finishes the work
 }  // namespace
 
 extern const FaultKind operation;
+// NOLINTNEXTLINE(readability-identifier-naming): a kind is named like its file
 const FaultKind operation{
     .name = "operation",
     .summary = "an operator performs one of a program's `operations` on each victim in turn; effects: operations done",

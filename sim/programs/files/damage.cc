@@ -43,7 +43,7 @@ std::optional<DamagedFile> FileSystem::DamageFile(Damage damage, std::string_vie
   files::Inode& file = *candidates[draw(candidates.size())];
   const std::vector<files::Range> ranges = RangesWithData(file.cache);
   const files::Range range = ranges[draw(ranges.size())];
-  const DamagedFile damaged{files::FromNodeFolder(file.Path()), range.begin + draw(range.size())};
+  DamagedFile damaged{files::FromNodeFolder(file.Path()), range.begin + draw(range.size())};
   std::string byte = file.cache.Read({damaged.offset, damaged.offset + 1});
   byte[0] = static_cast<char>(byte[0] ^ 1 << draw(8));
   if (damage == Damage::kRemove) file.parent.lock()->SetEntry(std::string(file.name), nullptr);

@@ -61,7 +61,8 @@ constexpr FixedText kLaterTexts[] = {
      "Inter-|   Receive                                                |  Transmit\n"
      " face |bytes    packets errs drop fifo frame compressed multicast|"
      "bytes    packets errs drop fifo colls carrier compressed\n"
-     "    lo: 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n  eth0: 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n"},
+     "    lo: 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n"
+     "  eth0: 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n"},
     {"/proc/net/if_inet6", "00000000000000000000000000000001 01 80 10 80       lo\n"},
     {"/proc/sys/fs/aio-max-nr", "65536\n"},
     {"/proc/sys/fs/aio-nr", "0\n"},

@@ -1,4 +1,5 @@
 // The set-up of programs, their operations, test programs, and damage to synced files.
+#include "absl/strings/str_cat.h"
 #include "scenarios/format/seed_file.h"
 #include "tests/programs/faults/register_store.h"
 #include "tools/experiments/casting.h"
@@ -181,7 +182,7 @@ TEST(FirstRun, AFailedStartNamesWhatWasRefused) {
 TEST(FirstRun, ACrashIsToldByItsCause) {
   const std::string noise = "log errors:0;log a;log b;log c;log d;log e;";
   for (const std::string cause : {"==> db.c:7 len > 0 is not true", "Caused by: java.io.EOFException"}) {
-    const Trial trial{.server = Scripted({"sleep 1500;log === BUG ===;log " + cause + ";" + noise + "abort"}),
+    const Trial trial{.server = Scripted({absl::StrCat("sleep 1500;log === BUG ===;log ", cause, ";", noise, "abort")}),
                       .client = ""};
     EXPECT_THAT(Verdict(trial.Run()), HasSubstr(cause));
   }
