@@ -30,8 +30,8 @@ void End(FaultScope& scope) { scope.RestartAll(Mail::kDeliver); }
 }  // namespace
 
 using Form = FaultParameter::Form;
-extern const FaultKind file_damage;
 // NOLINTNEXTLINE(readability-identifier-naming): a kind is named like its file
+extern const FaultKind file_damage;
 const FaultKind file_damage{
     .name = "file_damage",
     .summary = "the victims' programs are killed, and restart with one synced file damaged; effects: files damaged",

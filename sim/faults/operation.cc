@@ -22,8 +22,8 @@ void End(FaultScope& /*scope*/) {}  // the operator finishes the work
 
 }  // namespace
 
-extern const FaultKind operation;
 // NOLINTNEXTLINE(readability-identifier-naming): a kind is named like its file
+extern const FaultKind operation;
 const FaultKind operation{
     .name = "operation",
     .summary = "an operator performs one of a program's `operations` on each victim in turn; effects: operations done",

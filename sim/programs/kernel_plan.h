@@ -10,7 +10,7 @@
 
 namespace sim::programs {
 
-// What a power failure may leave; see files/disk.h. Each model allows all that the earlier ones do.
+// The possible losses in a power failure; see files/disk.h. Each model allows all that the earlier ones do.
 enum class DiskModel : std::uint8_t { kOrdered, kExt4, kXfs, kPosix };
 inline constexpr std::array<std::string_view, 4> kDiskModelNames{"ordered", "ext4", "xfs", "posix"};
 

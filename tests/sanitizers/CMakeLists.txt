@@ -30,6 +30,7 @@ endfunction()
 function(faultline_sanitized_tests name folder)
   file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/${folder}/*_test.cc)
   list(FILTER sources EXCLUDE REGEX "/service_record_test")  # it needs service.cc
+  list(FILTER sources EXCLUDE REGEX "/power_cuts_test")  # its thousands of trials take minutes here
   add_executable(${name} ${sources})
   faultline_group_tests(${name} ${sources})
   target_link_libraries(${name} PRIVATE ${ARGN} GTest::gmock GTest::gtest_main rapidcheck rapidcheck_gtest)

@@ -46,7 +46,7 @@ class Computer final : public Host {
   // Announces the failures and the restart that are still under review.
   void EndRun(TellFact tell);
   void AddTo(sim::Report& report);
-  // What the operator is still doing here. Empty: nothing.
+  // The operator's unfinished work here. Empty: nothing.
   [[nodiscard]] std::string UnfinishedWork() const;
   void AddTo(const sim::programs::Capture& capture);
 
