@@ -232,7 +232,7 @@ FaultPlan Some(std::string_view kind) {
   fault.every.emplace();
   fault.every->min = 150ms;
   fault.lasts.min = 200ms;
-  if (kind == "remove_member") fault.targets = {"any"};  // its usual target, a follower, depends on who is up
+  if (kind == "remove_member") fault.targets = {"any"};  // the usual target is a follower, which must be up
   return fault;
 }
 
