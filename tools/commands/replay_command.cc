@@ -461,8 +461,10 @@ void DescribeReplay(Command& command) {
     if (event.ok()) options.break_at = *event;
     return event.status();
   };
-  command.AddParsed("--break-at EVENT", "stop gdb or lldb just before the handler of this event; 0 is the start",
-                    read_event);
+  command.AddParsed(
+      "--break-at EVENT",
+      "stop gdb or lldb just before the handler of this event; 0 is the start. Programs get core files instead",
+      read_event);
   command.AddAllowPrograms();
   command.Group("Files to write");
   command.Add("--recording FILE", options.recording, "write every event of the first file's run");

@@ -88,7 +88,9 @@ class Behaviour {
   // For a client before the storm. It tries writes until one is acknowledged, and until then returns the last error.
   virtual std::optional<std::string> TryFirstWrite() { return std::nullopt; }
   // True: the end of the process is a result, which it has judged. `log` is the end of its output.
-  virtual bool JudgeExit(sim::programs::Exit /*exit*/, const LogExcerpt& /*log*/) { return false; }
+  virtual bool JudgeExit(sim::programs::Exit /*exit*/, const LogExcerpt& /*log*/, bool /*is_before_faults*/) {
+    return false;
+  }
 };
 
 }  // namespace tools::programs

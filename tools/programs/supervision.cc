@@ -42,7 +42,8 @@ void Computer::Supervise(sim::programs::Exit exit) {
   const sim::Plan& plan = cluster_.setup.plan;
   const bool on_probation = std::exchange(life_.on_probation, false);
   if (life_.terminated) return NoteEnd("a shutdown");  // its window restarts it
-  if (behaviour_->JudgeExit(exit, console_.LastLines(kQuotedLines))) return;
+  const bool has_faults = plan.windows ? !plan.windows->empty() : !plan.faults.empty();
+  if (behaviour_->JudgeExit(exit, console_.LastLines(kQuotedLines), has_faults && Effects() == 0)) return;
   // A member that is removed may end itself.
   if (work_.expects_exit && exit.signal == 0 && !console_.HasPanicked(now().time_since_epoch())) {
     work_.holds = true;

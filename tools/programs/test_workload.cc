@@ -19,7 +19,7 @@ class TestProgram final : public Program {
     Program::Receive(from, packet);
   }
 
-  bool JudgeExit(sim::programs::Exit exit, const LogExcerpt& log) override {
+  bool JudgeExit(sim::programs::Exit exit, const LogExcerpt& log, bool is_before_faults) override {
     const std::string exits = WordsOf(acts::Exits{exit});
     if (StatusOf(exit) != 0) {
       setup_.evidence.Failed(kTheTest, exits);
@@ -27,11 +27,13 @@ class TestProgram final : public Program {
       host().Fail(
           facts::AssertionFailed{"c0", log.lines.empty() ? what : what + "; its log ends with" + log.Text(" | ")},
           {.signature = "fails the test: " + sim::ShapeOf(log.FatalLine())});
-    } else if (has_heard_) {
+    } else if (!has_heard_) {
+      setup_.evidence.Failed(kTheTest, "passed, but no server had sent it anything");
+    } else if (is_before_faults) {
+      setup_.evidence.Failed(kTheTest, "passed before any fault had an effect; make it last longer");
+    } else {
       setup_.evidence.Acknowledged(kTheTest);
       host().Announce(facts::AssertionHeld{});
-    } else {
-      setup_.evidence.Failed(kTheTest, "passed, but no server had sent it anything");
     }
     return true;
   }

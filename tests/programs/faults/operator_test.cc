@@ -141,12 +141,14 @@ TEST(Operation, AFaultMayOnlyNameWhatIsDeclared) {
 }
 
 TEST(TestProgram, ItsExitIsTheVerdictIfItHasMetAServer) {
-  const auto verdict = [](const std::string& script) {
+  const auto verdict = [](const std::string& script, const std::string& faults = "") {
     const std::string test = "workload { test { command: \"bash -c '" + script + "'\" } }";
-    return Verdict(Trial{.server = kStore + " ready { logged: 'ready' }", .client = "", .more = test}.Run());
+    return Verdict(Trial{.server = kStore + " ready { logged: 'ready' }", .client = "", .more = test + faults}.Run());
   };
   const std::string asks = "exec 3<>/dev/tcp/n0/7000; echo 1 >&3; read -n4 value <&3; ";
   EXPECT_EQ(verdict(asks + "test $value = null"), "holds");
+  EXPECT_EQ(verdict(asks + "sleep 1", Fault("crash")), "holds");
+  EXPECT_THAT(verdict(asks + "true", Fault("crash")), HasSubstr("inconclusive: the test passed before any fault"));
   EXPECT_THAT(verdict(asks + "echo wrong; exit 3"),
               AllOf(HasSubstr("assertions: c0 fails the test"), HasSubstr("wrong")));
   EXPECT_THAT(verdict(asks + "sleep 999"), HasSubstr("inconclusive: the test did not end"));
