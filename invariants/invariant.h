@@ -395,6 +395,7 @@ struct Announcer {
   bool describes_requests;
   bool has_tiers;
   bool has_backlogs;
+  std::string_view of_workload{};  // the invariant that the clients tell their own facts
 };
 
 // The monitors of one run, independent of the node type. A seat is a monitor with its name.
@@ -500,10 +501,10 @@ template <class N>
 class Panel : public internal::Seats {
  public:
   // Selects the invariants whose facts N announces. `silent` lists the facts that it cannot announce in this run's
-  // configuration. Without `has_tiers`, all of facts::OfTiers are silent too.
-  explicit Panel(const std::vector<FactTag>& silent = {}, bool has_tiers = false)
+  // configuration. Without `has_tiers`, all of facts::OfTiers are silent too. `of_workload` names one more invariant.
+  explicit Panel(const std::vector<FactTag>& silent = {}, bool has_tiers = false, std::string_view of_workload = {})
       : Seats({kTags, !std::is_same_v<typename N::Request, core::None>, facts::DescribesRequests<N>, has_tiers,
-               facts::HasBacklogs<N>},
+               facts::HasBacklogs<N>, of_workload},
               silent) {
     AddSelectedListeners(node_facts_.data());
   }

@@ -7,6 +7,7 @@
 #include "protocols/core/facts/pipeline_facts.h"
 #include "protocols/core/facts/read_facts.h"
 #include "protocols/core/facts/tier_facts.h"
+#include "protocols/core/facts/workload_facts.h"
 
 namespace invariants::internal {
 namespace {
@@ -52,6 +53,9 @@ std::string WhySilent(FactTag tag, std::string_view name) {
   if (IsOf<facts::ReplicaStarted>(tag)) return "no tier has a replicated store";
   if (IsOf<facts::DecisionsCached>(tag)) return "no tier has a decision cache";
   if (IsOf<facts::SpanAdjusted>(tag)) return "no tier adjusts clocks";
+  if (IsOf<facts::WorkloadChosen>(tag)) return "it belongs to another workload.model";
+  if (IsOf<facts::MessagesCounted, facts::SpreadMeasured, facts::SuccessesCounted>(tag))
+    return "`expect` sets no such limit";
   return "no node announces " + std::string(name);
 }
 
@@ -74,7 +78,7 @@ Selection Select(const Announcer& announcer, const std::vector<FactTag>& silent)
   const auto is_announced = [&](FactTag tag) { return !Holds(silent, tag) && IsAnnounced(tag, announcer); };
   for (const Invariant& invariant : Catalogue()) {
     const std::unique_ptr<Monitor> monitor = invariant.make();
-    if (!std::ranges::all_of(monitor->Facts(), is_announced)) continue;
+    if (!std::ranges::all_of(monitor->Facts(), is_announced) && invariant.name != announcer.of_workload) continue;
     const auto add_routes = [&](std::span<const FactTag> facts, std::vector<Selection::Route>& routes) {
       for (std::size_t fact = 0; fact < facts.size(); ++fact) {
         if (const Monitor::Handler handler = monitor->HandlerOf(facts[fact]))
@@ -90,8 +94,8 @@ Selection Select(const Announcer& announcer, const std::vector<FactTag>& silent)
 
 // The facts are a constant of the node's type, so their address identifies them.
 auto KeyOf(const Announcer& announcer) {
-  const auto& [facts, has_clients, describes_requests, has_tiers, has_backlogs] = announcer;
-  return std::tuple(facts.data(), facts.size(), has_clients, describes_requests, has_tiers, has_backlogs);
+  const auto& [facts, has_clients, describes_requests, has_tiers, has_backlogs, of_workload] = announcer;
+  return std::tuple(facts.data(), facts.size(), has_clients, describes_requests, has_tiers, has_backlogs, of_workload);
 }
 
 // Selecting takes longer than a short run, and a program has few kinds of runs. The result is valid until the next
@@ -229,7 +233,7 @@ void Seats::Excuse(std::span<const std::string_view> names, const std::string& w
 
 std::string Seats::WhyAbsent(std::string_view name) const {
   const Invariant* invariant = Find(name);
-  if (invariant == nullptr) return "";
+  if (invariant == nullptr || name == announcer_.of_workload) return "";
   const std::unique_ptr<Monitor> monitor = invariant->make();
   for (const FactTag tag : monitor->Facts()) {
     if (Holds(silent_, tag) || !IsAnnounced(tag, announcer_)) return WhySilent(tag, monitor->NameOf(tag));

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "protocols/core/client_call.h"
 #include "protocols/core/healthy.h"
 #include "protocols/core/needs.h"
 #include "protocols/core/params.h"
@@ -143,6 +144,7 @@ struct SentRequest {
   enum class Operation : std::uint8_t { kDrawn, kRead, kWrite };
   Operation operation = Operation::kDrawn;
   std::uint32_t key = 0;
+  std::optional<core::ClientCall> call{};  // likewise for a workload with a model, which fills in the values
   bool operator==(const SentRequest&) const = default;
 };
 
@@ -158,6 +160,8 @@ struct WorkloadPlan {
   std::optional<std::vector<SentRequest>> sent{};
   // Shrinking removes requests from `sent`. A client whose retries are gone no longer waits for service.
   bool idle_in_gaps = true;
+  std::string model{};        // of invariants/workloads; empty: the node type or the program defines the requests
+  std::string consistency{};  // that the model checks; empty: its default
 };
 
 // A fault as the scenario specifies it. Its windows are drawn from this.
@@ -305,6 +309,10 @@ struct Plan {
     std::uint32_t nodes = 0;
   };
   std::optional<Servers> servers{};  // the nodes that clients ask; unset: all members
+  // Limits on programs; unset or 0: none.
+  std::optional<Ratio> availability{};
+  std::uint32_t max_messages_per_operation = 0;
+  std::optional<core::Duration> max_median_spread{}, max_spread{};
 };
 
 }  // namespace sim

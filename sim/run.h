@@ -86,6 +86,9 @@ class Watcher {
   void OnTime(core::TrueTime now) requires requires(Panel& panel) { panel.OnTime(now); }
   { panel_.OnTime(now); }
 
+  // The source of the requests to nodes that take core::ClientCall.
+  auto& calls() requires requires(Panel& panel) { panel.calls(); }
+  { return panel_.calls(); }
   // A line about event number `event`, which happens at `now`.
   template <class MakeText>
   void Note(std::uint64_t event, core::Duration now, MakeText&& make) {

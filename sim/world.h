@@ -851,6 +851,13 @@ class World : public Engine {
         return EntrySource{.kind = Entry::Kind::kAsks, .node = to, .value = DetailAt(request), .request = id};
       });
       PostRequest(id, to, std::move(request));
+    } else if constexpr (core::ServesCalls<N> && requires { observer.calls(); }) {
+      std::uint32_t to = asking->to;
+      core::ClientCall call = observer.calls().Ask(DrawOf(event.to), to);
+      Note(observer, [&] {
+        return EntrySource{.kind = Entry::Kind::kAsks, .node = to, .value = DetailAt(call), .request = asking->id};
+      });
+      PostRequest(asking->id, to, std::move(call));
     }
     return true;
   }
@@ -926,6 +933,8 @@ class World : public Engine {
     const bool served = Served(packet.reply);
     if constexpr (MarksSessions<N>) client.mark = core::ClientsOf<N>::MarkAfter(client.mark, packet.reply);
     if (served) AnnounceReturned(packet.id, packet.from, packet.reply, observer);
+    if constexpr (core::ServesCalls<N> && requires { observer.calls(); })
+      observer.calls().End(packet.id, packet.reply, core::NodeId{packet.from});
     Hands<Observer> hands(*this, observer);
     if constexpr (MachineNode<N>) {
       if (packet.reply.failed()) TellFailed(packet.id, hands);
@@ -937,6 +946,8 @@ class World : public Engine {
   static bool Served(const typename N::Reply& reply) {
     if constexpr (MachineNode<N>) {
       return reply.ok();
+    } else if constexpr (core::ServesCalls<N>) {
+      return reply.is_served();
     } else {
       return !core::IsRefusal<N>(reply);
     }

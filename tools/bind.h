@@ -184,9 +184,31 @@ template <class Node, class Config = typename Node::Config>
 inline constexpr Configuration kConfiguration{CheckConfig<Config>, LongestRecoveryTimeout<Config>,
                                               ClusterOf<Node, Config>};
 
+template <class Node>
+class PanelOfCalls : public invariants::Panel<Node> {
+ public:
+  explicit PanelOfCalls(const ClientsRun& run)
+      : invariants::Panel<Node>(run.silent, false, run.driver->invariant()), driver_(*run.driver) {
+    this->AddObserver(driver_.Attach(*this));
+  }
+  WorkloadDriver& calls() { return driver_; }
+
+ private:
+  WorkloadDriver& driver_;
+};
+
+template <class Node>
+auto PanelOf(const ClientsRun& run) {
+  if constexpr (core::ServesCalls<Node>) {
+    return PanelOfCalls<Node>(run);
+  } else {
+    return Recording<invariants::Panel<Node>>(run.recorder, run.silent);
+  }
+}
+
 template <class Node, class Config>
 [[gnu::cold]] sim::Report PlayClients(const ClientsRun& run) {
-  Recording<invariants::Panel<Node>> panel(run.recorder, run.silent);
+  auto panel = PanelOf<Node>(run);
   for (invariants::Monitor* observer : run.observers) panel.AddObserver(*observer);
   return sim::Run<Node>(run.plan, ConfigOf<Config>(*run.plan), run.shape, panel, run.options,
                         Revise<typename Node::Config>);
@@ -199,7 +221,8 @@ absl::StatusOr<sim::Report> RunClients(const Job& job) {
                               .describes_requests = facts::DescribesRequests<Node>,
                               .tells_stores = core::AlternativeOf<facts::ValueStored, typename Node::Fact>,
                               .play = PlayClients<Node, Config>,
-                              .facts = invariants::internal::kTagsOf<typename Node::Fact>});
+                              .facts = invariants::internal::kTagsOf<typename Node::Fact>,
+                              .takes_calls = core::ServesCalls<Node>});
 }
 
 // Whether clients write to a store that keeps siblings.
@@ -271,14 +294,15 @@ constexpr BoundProtocol Bound() {
           .draw_config = DrawParameters<Config>,
           .needs = NeedsOf<Config>,
           .takes_orders = core::TakesOrders<Node>,
-          .histories = [](const sim::Plan&) { return facts::DescribesRequests<Node>; },
+          .histories = [](const sim::Plan&) { return facts::DescribesRequests<Node> || core::ServesCalls<Node>; },
           .run = RunClients<Node, Config>,
           .of_clients = kNames<Node>,
           .facts = invariants::internal::kTagsOf<typename Node::Fact>,
           .known_bad = KnownBad<Config>,
           .compared = ComparedOf<Config>(),
           .commits = core::AlternativeOf<facts::Committed, typename Node::Fact>,
-          .fact_types = kFactTypes<typename Node::Fact>};
+          .fact_types = kFactTypes<typename Node::Fact>,
+          .takes_calls = core::ServesCalls<Node>};
 }
 
 }  // namespace internal

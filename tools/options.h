@@ -136,6 +136,7 @@ struct CheckOptions {
   std::optional<std::uint64_t> max_bytes;
   OutputOptions output;
   std::vector<std::string> folders{};  // with the logs of real nodes, in place of a history
+  std::string picture{};               // an SVG file for the cycle of a counterexample; empty: none
 };
 
 struct ListOptions {

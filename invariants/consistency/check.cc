@@ -9,22 +9,20 @@
 #include "invariants/consistency/convergence.h"
 #include "invariants/consistency/drains.h"
 #include "invariants/consistency/guarantees.h"
+#include "invariants/consistency/isolation.h"
 #include "invariants/consistency/linearizability.h"
 #include "invariants/consistency/sequential.h"
 #include "invariants/consistency/sessions.h"
+#include "invariants/consistency/stream.h"
 #include "invariants/consistency/words.h"
 
 namespace consistency {
 namespace {
 
-absl::Status Refused(std::uint32_t line, std::string_view field, const std::string& problem) {
-  return absl::InvalidArgumentError(Words("line ", line, ": ", field, ": ", problem));
-}
-
 // A hint for an error message: the models that have `function`.
 std::string ModelsWith(Function function) {
   std::string names;
-  for (const std::vector<Model>* models : {&Models(), &CoordinationModels()}) {
+  for (const std::vector<Model>* models : {&Models(), &CoordinationModels(), &TransactionModels()}) {
     for (const Model& model : *models) {
       const bool has = std::find(model.functions.begin(), model.functions.end(), function) != model.functions.end();
       if (has) names += Words(names.empty() ? "; judge by " : ", ", model.name);
@@ -52,11 +50,15 @@ class OperationCheck {
       case ModelKind::kRegister:
       case ModelKind::kCasRegister:
       case ModelKind::kMutex:
+      case ModelKind::kStream:  // these three have checks of the whole history
+      case ModelKind::kTxnListAppend:
+      case ModelKind::kTxnRegister:
         return absl::OkStatus();
       case ModelKind::kKvAppend:
         return Want(o, Kind::kString, "a string", o.function == Function::kRead);
       case ModelKind::kCounter:
-        return Want(o, Kind::kInteger, "an integer", false);
+        return Want(o, Kind::kInteger, "an integer",
+                    o.function == Function::kRead && history_.values.kind(kNull) == Kind::kNull);
       case ModelKind::kLock:
         return Want(o, Kind::kInteger, "a token, an integer", false);
       case ModelKind::kQueue:
@@ -96,7 +98,8 @@ class OperationCheck {
 // Validates the initial value of the keys, if it is not null.
 absl::Status CheckInitial(const History& history, const Model& model) {
   const Values::Kind kind = history.values.kind(kNull);
-  const bool any = model.kind == ModelKind::kRegister || model.kind == ModelKind::kCasRegister;
+  const bool any = model.kind == ModelKind::kRegister || model.kind == ModelKind::kCasRegister ||
+                   model.kind == ModelKind::kTxnRegister;
   const bool right =
       (model.kind == ModelKind::kKvAppend && kind == Values::Kind::kString) ||
       ((model.kind == ModelKind::kCounter || model.kind == ModelKind::kBank) && kind == Values::Kind::kInteger);
@@ -187,7 +190,10 @@ std::uint32_t MatricesOf(Consistency consistency) {
 }
 
 Judgement Judge(const History& history, const Model& model, Consistency consistency, const Options& options) {
+  if (HasTransactions(model)) return CheckIsolation(history, model, consistency);
   switch (consistency) {
+    case Consistency::kStreamOrder:
+      return CheckStream(history);
     case Consistency::kLinearizable:
       if (model.kind == ModelKind::kQueue) return CheckWithDrains(history, model, options);
       return CheckLinearizable(history, model, options);
@@ -241,10 +247,35 @@ const std::vector<ConsistencyName>& CoordinationGuarantees() {
        "model saga: all steps complete, or are compensated in reverse order"},
       {C::kNoEarlyRelease, "no-early-release", "no-early-release",
        "model barrier: no party passes before all have arrived"},
+      {C::kStreamOrder, "stream-order", "stream-order", "model stream: a consumer sees no gap, repeat or reversal"},
   };
   return names;
 }
 
+const std::vector<ConsistencyName>& IsolationLevels() {
+  using C = Consistency;
+  static const std::vector<ConsistencyName> names{
+      {C::kStrictSerializable, "strict-serializable", "strong-serializable",
+       "transactions: one total order that respects real time"},
+      {C::kStrongSessionSerializable, "strong-session-serializable", "strong-session-serializable",
+       "transactions: one total order that respects each process's order"},
+      {C::kSerializable, "serializable", "PL-3", "transactions: one total order"},
+      {C::kRepeatableRead, "repeatable-read", "PL-2.99",
+       "transactions: like serializable, since histories have no predicates"},
+      {C::kStrongSnapshotIsolation, "strong-snapshot-isolation", "strong-snapshot-isolation",
+       "transactions: a snapshot has all that had committed before"},
+      {C::kStrongSessionSnapshotIsolation, "strong-session-snapshot-isolation", "strong-session-snapshot-isolation",
+       "transactions: a snapshot has the process's earlier transactions"},
+      {C::kSnapshotIsolation, "snapshot-isolation", "PL-SI",
+       "transactions: each reads one snapshot, and concurrent ones write different keys"},
+      {C::kReadCommitted, "read-committed", "PL-2",
+       "transactions: each reads only its own writes and committed results"},
+      {C::kReadUncommitted, "read-uncommitted", "PL-1", "transactions: all keys agree on the order of writes"},
+  };
+  return names;
+}
+
+bool HasTransactions(const Model& model) { return model.functions.front() == Function::kTransaction; }
 const ConsistencyName* GuaranteeOf(const Model& model) {
   for (std::size_t i = 0; i < CoordinationModels().size(); ++i) {
     if (CoordinationModels()[i].kind == model.kind) return &CoordinationGuarantees()[i];
@@ -253,7 +284,7 @@ const ConsistencyName* GuaranteeOf(const Model& model) {
 }
 
 const ConsistencyName* FindConsistency(std::string_view name) {
-  for (const std::vector<ConsistencyName>* names : {&Consistencies(), &CoordinationGuarantees()}) {
+  for (const std::vector<ConsistencyName>* names : {&Consistencies(), &CoordinationGuarantees(), &IsolationLevels()}) {
     for (const ConsistencyName& known : *names) {
       if (known.name == name || known.column == name) return &known;
     }
@@ -262,7 +293,9 @@ const ConsistencyName* FindConsistency(std::string_view name) {
 }
 
 const ConsistencyName& Describe(Consistency consistency) {
-  const auto& all = consistency > Consistency::kConvergence ? CoordinationGuarantees() : Consistencies();
+  const auto& all = consistency > Consistency::kStreamOrder   ? IsolationLevels()
+                    : consistency > Consistency::kConvergence ? CoordinationGuarantees()
+                                                              : Consistencies();
   return *std::find_if(all.begin(), all.end(),
                        [&](const ConsistencyName& known) { return known.consistency == consistency; });
 }
@@ -281,6 +314,17 @@ bool Implies(Consistency stronger, Consistency weaker) {
       {C::kPram, C::kMonotonicWrites},
       {C::kMonotonicWrites, C::kMonotonicReads},
       {C::kWritesFollowReads, C::kMonotonicReads},
+      {C::kStrictSerializable, C::kStrongSessionSerializable},
+      {C::kStrictSerializable, C::kStrongSnapshotIsolation},
+      {C::kStrongSessionSerializable, C::kSerializable},
+      {C::kStrongSessionSerializable, C::kStrongSessionSnapshotIsolation},
+      {C::kSerializable, C::kRepeatableRead},
+      {C::kSerializable, C::kSnapshotIsolation},
+      {C::kStrongSnapshotIsolation, C::kStrongSessionSnapshotIsolation},
+      {C::kStrongSessionSnapshotIsolation, C::kSnapshotIsolation},
+      {C::kRepeatableRead, C::kReadCommitted},
+      {C::kSnapshotIsolation, C::kReadCommitted},
+      {C::kReadCommitted, C::kReadUncommitted},
   };
   if (stronger == weaker) return true;
   return std::any_of(std::begin(kImplications), std::end(kImplications), [&](const std::pair<C, C>& known) {
@@ -298,7 +342,14 @@ absl::Status Validate(const History& history, const Model& model, Consistency co
       return absl::InvalidArgumentError(
           Words(Describe(consistency).name, " can be judged for the model ", other.name, " only"));
   }
-  if (!linearizable && guarantee == nullptr && model.kind != ModelKind::kRegister) {
+  const bool is_isolation = consistency > Consistency::kStreamOrder;
+  if (is_isolation != HasTransactions(model)) {
+    return absl::InvalidArgumentError(
+        is_isolation ? Words(Describe(consistency).name, " can be judged for transactions only")
+                     : Words("transactions are judged by an isolation level such as serializable, not by ",
+                             Describe(consistency).name));
+  }
+  if (!linearizable && !is_isolation && guarantee == nullptr && model.kind != ModelKind::kRegister) {
     return absl::InvalidArgumentError(Words(Describe(consistency).name,
                                             " can be judged for the model register only; for ", model.name,
                                             ", use linearizable"));
@@ -308,8 +359,10 @@ absl::Status Validate(const History& history, const Model& model, Consistency co
   for (const Operation& o : history.operations) {
     if (absl::Status status = check(o); !status.ok()) return status;
   }
+  if (model.kind == ModelKind::kStream) return ValidateStream(history);
   if (guarantee != nullptr) return absl::OkStatus();  // no guarantee depends on session order
   if (absl::Status status = CheckProcesses(history); !status.ok()) return status;
+  if (is_isolation) return ValidateTransactions(history, model);
   return linearizable ? absl::OkStatus() : CheckUnique(history, consistency);
 }
 

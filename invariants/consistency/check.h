@@ -33,6 +33,17 @@ enum class Consistency : std::uint8_t {
   kAtomicity,
   kSagaGuarantee,
   kNoEarlyRelease,
+  kStreamOrder,
+  // The isolation levels of transactions.
+  kStrictSerializable,
+  kStrongSessionSerializable,
+  kSerializable,
+  kRepeatableRead,
+  kStrongSnapshotIsolation,
+  kStrongSessionSnapshotIsolation,
+  kSnapshotIsolation,
+  kReadCommitted,
+  kReadUncommitted,
 };
 
 struct ConsistencyName {
@@ -47,7 +58,10 @@ const std::vector<ConsistencyName>& Consistencies();
 const std::vector<ConsistencyName>& CoordinationGuarantees();
 // Returns the guarantee of a coordination model, or null for any other model.
 const ConsistencyName* GuaranteeOf(const Model& model);
-// Searches both lists, by name or column.
+// Strongest first.
+const std::vector<ConsistencyName>& IsolationLevels();
+bool HasTransactions(const Model& model);
+// Searches all three lists, by name or column.
 const ConsistencyName* FindConsistency(std::string_view name);
 const ConsistencyName& Describe(Consistency consistency);
 

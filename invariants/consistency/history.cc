@@ -21,6 +21,19 @@ std::uint64_t HashInteger(std::int64_t number) { return Mix(1, static_cast<std::
 
 constexpr std::uint64_t kHashOfNull = 4;
 
+// "read x gave [1], append y 2"
+std::string StepsText(const History& history, const Operation& transaction) {
+  std::string text;
+  for (const Step& step : history.StepsOf(transaction)) {
+    text += (text.empty() ? "" : ", ") + std::string(NameOf(step.function)) + " " + history.keys[step.key];
+    if (step.function != Function::kRead) {
+      text += " " + history.values.Text(step.value);
+    } else if (transaction.outcome == Outcome::kOk) {
+      text += " gave " + history.values.Abridged(step.value);
+    }
+  }
+  return text.empty() ? "an empty transaction" : text;
+}
 }  // namespace
 
 std::string InQuotes(std::string_view text) {
@@ -136,11 +149,25 @@ std::string Values::Text(ValueId id) const {
   return text + "]";
 }
 
+std::string Values::Abridged(ValueId id) const {
+  constexpr std::size_t kLongest = 8, kShown = 6;
+  if (kind(id) != Kind::kList || list(id).size() <= kLongest) return Text(id);
+  std::string text = "[…";
+  for (const ValueId element : std::span(list(id)).last(kShown)) text += "," + Text(element);
+  return text + "]";
+}
+
 std::string_view NameOf(Function function) {
-  static constexpr std::array<std::string_view, 17> kNames{
-      "read",    "write",  "cas",      "append", "add",        "remove", "enqueue", "dequeue", "acquire",
-      "release", "access", "transfer", "step",   "compensate", "finish", "await",   "drain"};
+  static constexpr std::array<std::string_view, 22> kNames{
+      "read",    "write",   "cas",    "append",   "add",    "remove",     "enqueue", "dequeue",
+      "acquire", "release", "access", "transfer", "step",   "compensate", "finish",  "await",
+      "drain",   "txn",     "send",   "poll",     "commit", "committed"};
   return kNames[static_cast<std::size_t>(function)];
+}
+
+bool HasOnlyResult(Function function) {
+  return function == Function::kRead || function == Function::kDequeue || function == Function::kAcquire ||
+         function == Function::kDrain || function == Function::kCommitted;
 }
 
 std::string Text(const History& history, const Operation& operation) {
@@ -148,17 +175,20 @@ std::string Text(const History& history, const Operation& operation) {
   std::string text(NameOf(operation.function));
   const std::string& key = history.keys[operation.key];
   if (!key.empty()) text += " " + key;
-  const bool answers = operation.function == Function::kRead || operation.function == Function::kDequeue ||
-                       operation.function == Function::kAcquire || operation.function == Function::kDrain;
+  const bool answers = HasOnlyResult(operation.function);
+  const bool has_both = operation.function == Function::kSend || operation.function == Function::kPoll;
   if (operation.function == Function::kCas) {
     text += " from " + values.Text(operation.expected) + " to " + values.Text(operation.argument);
+  } else if (operation.function == Function::kTransaction) {
+    text = StepsText(history, operation);
   } else if (!answers) {
-    text += " " + values.Text(operation.argument);
+    text += (operation.function == Function::kPoll ? " from " : " ") + values.Text(operation.argument);
   }
   if (operation.outcome == Outcome::kUnknown) return text + ", outcome unknown";
   if (operation.outcome == Outcome::kFailed) return text + " failed";
   if (operation.outcome == Outcome::kRefused) return text + " did not happen";
-  if (answers) text += " gave " + values.Text(operation.result);
+  if (answers || has_both)
+    text += (operation.function == Function::kSend ? " got offset " : " gave ") + values.Text(operation.result);
   return text;
 }
 

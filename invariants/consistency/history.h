@@ -49,6 +49,9 @@ class Values {
   // In JSON syntax: null, 7, "x", [1,2].
   std::string Text(ValueId id) const;
 
+  // Only the end of a long list: […,7,8,9].
+  [[nodiscard]] std::string Abridged(ValueId id) const;
+
  private:
   struct Content {
     Kind kind{};
@@ -86,6 +89,13 @@ enum class Function : std::uint8_t {
   kAwait,       // argument: how many parties
   // Of a queue; see drains.h.
   kDrain,  // result: a list of the elements; argument: null, unless that list has no order
+  // Its steps are reads, and either writes or appends; see isolation.h.
+  kTransaction,
+  // Of a stream; see stream.h.
+  kSend,       // argument: the message; result: its offset
+  kPoll,       // argument: the first offset that is wanted; result: a list of pairs [offset, message]
+  kCommit,     // argument: the last offset that a consumer has processed
+  kCommitted,  // result: the offset at which a consumer resumes, or null
 };
 
 enum class Outcome : std::uint8_t {
@@ -113,7 +123,16 @@ struct Operation {
   std::uint64_t version = 0;       // the replicas' version of the state read or written; 0 if not reported
   std::int64_t called_ns = -1;     // in true time; -1 if not reported
   std::int64_t returned_ns = -1;
-  std::uint32_t line = 0;  // line in the input file, or number in the run; explanations cite it
+  std::uint32_t line = 0;        // line in the input file, or number in the run; explanations cite it
+  std::uint32_t first_step = 0;  // of a transaction: an index into History::steps
+  std::uint32_t steps = 0;
+};
+
+// One read, write or append of a transaction.
+struct Step {
+  Function function{};
+  std::uint32_t key{};
+  ValueId value{};  // of a read: null unless the transaction has committed
 };
 
 // A replica's value for a key, as inspected by an observer that is not a client.
@@ -131,6 +150,11 @@ struct History {
   std::vector<Audit> audits;          // sorted by `at`
   std::vector<std::string> keys;
   Values values;
+  std::vector<Step> steps{};
+
+  [[nodiscard]] std::span<const Step> StepsOf(const Operation& transaction) const {
+    return std::span(steps).subspan(transaction.first_step, transaction.steps);
+  }
 };
 
 // Quotes and escapes `text` as a JSON string.
@@ -138,6 +162,9 @@ std::string InQuotes(std::string_view text);
 
 // "read", "write", …
 std::string_view NameOf(Function function);
+
+// Whether the function's value is its result rather than its argument.
+bool HasOnlyResult(Function function);
 
 // "write x 7", "read x gave null", "cas x from 1 to 2 failed", "append x 4, outcome unknown", "add x 1 did not happen".
 std::string Text(const History& history, const Operation& operation);

@@ -308,6 +308,7 @@ class CounterStates final : public States {
   struct Hash {
     std::uint64_t operator()(std::uint64_t number) const { return Mix(7, number); }
   };
+  // A counter that was never written may read as null, whose integer is 0.
   std::uint64_t NumberOf(ValueId value) const { return static_cast<std::uint64_t>(values_.integer(value)); }
 
   const Values& values_;
@@ -456,12 +457,29 @@ const std::vector<Model>& CoordinationModels() {
        "steps that all complete or are all compensated",
        {F::kStep, F::kCompensate, F::kFinish}},
       {ModelKind::kBarrier, "barrier", "parties that wait for one another", {F::kAwait}},
+      {ModelKind::kStream,
+       "stream",
+       "a log of messages with offsets, for consumers and watches",
+       {F::kSend, F::kPoll, F::kCommit, F::kCommitted}},
   };
   return models;
 }
 
+const std::vector<Model>& TransactionModels() {
+  static const std::vector<Model> models{
+      {ModelKind::kTxnListAppend,
+       "txn-list-append",
+       "transactions that read lists and append to them",
+       {Function::kTransaction}},
+      {ModelKind::kTxnRegister,
+       "txn-rw-register",
+       "transactions that read and write registers",
+       {Function::kTransaction}},
+  };
+  return models;
+}
 const Model* FindModel(std::string_view name) {
-  for (const std::vector<Model>* models : {&Models(), &CoordinationModels()}) {
+  for (const std::vector<Model>* models : {&Models(), &CoordinationModels(), &TransactionModels()}) {
     for (const Model& model : *models) {
       if (model.name == name) return &model;
     }

@@ -31,7 +31,11 @@ enum class ModelKind : std::uint8_t {
   kResource,
   kBank,
   kSaga,
-  kBarrier
+  kBarrier,
+  kStream,
+  // Transactions, which an isolation level judges (isolation.h).
+  kTxnListAppend,
+  kTxnRegister
 };
 
 struct Model {
@@ -43,7 +47,8 @@ struct Model {
 
 const std::vector<Model>& Models();
 const std::vector<Model>& CoordinationModels();
-// Searches both lists.
+const std::vector<Model>& TransactionModels();
+// Searches all three lists.
 const Model* FindModel(std::string_view name);
 
 using StateId = std::uint32_t;

@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "absl/status/status.h"
 #include "invariants/consistency/history.h"
 #include "protocols/core/text.h"
 
@@ -14,6 +15,10 @@ std::string Words(const Pieces&... pieces) {
   std::string text;
   (core::AppendText(text, pieces), ...);
   return text;
+}
+
+inline absl::Status Refused(std::uint32_t line, std::string_view field, const std::string& problem) {
+  return absl::InvalidArgumentError(Words("line ", line, ": ", field, ": ", problem));
 }
 
 // The caveat is needed because a store may correctly return a value that it held before the history began.

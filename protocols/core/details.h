@@ -26,6 +26,8 @@ struct Details {
   std::optional<Duration> cause_at{};  // since then the node has failed to start
   std::optional<int> exit_status{};    // or minus the number of the fatal signal
   std::string unquoted{};  // the sentence without the lines that it quotes from a log; empty: it quotes none
+
+  std::vector<RequestId> requests{};  // whose results prove a violation of a workload
 };
 
 }  // namespace core

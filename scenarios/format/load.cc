@@ -231,8 +231,8 @@ void Resolver::ReadQueue(const std::string& path, const faultline::scenarios::Li
 void Resolver::ReadWorkload(const faultline::scenarios::Workload& from, sim::WorkloadPlan& to) {
   constexpr std::uint32_t kMostKeys = 1'000'000;
   to = {.clients = 3, .think = {5ms, 50ms}, .timeout = 1s};
-  ReadPlainFields(*this, "workload", from, {"clients", "keys", "served_by", "consistency", "maelstrom", "value_size"},
-                  to, to.mix);
+  ReadPlainFields(*this, "workload", from, {"clients", "keys", "served_by", "maelstrom", "value_size", "topology"}, to,
+                  to.mix);
   Count("workload.clients", from.clients(), kMostClients, to.clients);
   AtLeast("workload.timeout", 1us, to.timeout);
   Count("workload.keys", from.keys(), kMostKeys, to.mix.keys);

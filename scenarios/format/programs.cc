@@ -6,6 +6,7 @@
 #include <set>
 
 #include "protocols/core/nearest.h"
+#include "scenarios/format/calls.h"
 #include "scenarios/format/command_words.h"
 #include "scenarios/format/latency.h"
 #include "scenarios/format/program_machines.h"
@@ -26,8 +27,10 @@ constexpr std::uint32_t kDefaultProgramNodes = 3, kMostMachines = 100, kHighestP
 constexpr std::uint64_t kDefaultMaxCalls = 20'000'000, kMostCalls = 1'000'000'000'000;
 constexpr core::Duration kDefaultRecoveryTimeout = std::chrono::seconds(10);
 constexpr core::Between kThinkOfPrograms{std::chrono::milliseconds(50), std::chrono::milliseconds(300)};
-constexpr std::array kMaelstromWorkloads{"echo",      "unique-ids", "broadcast", "g-set", "set",
-                                         "g-counter", "pn-counter", "counter",   "lin-kv"};
+constexpr std::array kMaelstromWorkloads{"echo",   "unique-ids", "broadcast",       "g-set",
+                                         "set",    "g-counter",  "pn-counter",      "counter",
+                                         "lin-kv", "kafka",      "txn-list-append", "txn-rw-register"};
+constexpr std::array kTopologies{"grid", "line", "total", "tree", "tree2", "tree3", "tree4"};
 
 std::uint32_t NodesOfProgram(const faultline::scenarios::Cluster& cluster, const Program& program) {
   const std::uint32_t nodes = cluster.programs_size() == 1 && cluster.nodes() > 0 ? cluster.nodes() : program.nodes();
@@ -146,8 +149,11 @@ void ReadGroups(const faultline::scenarios::Cluster& cluster, FieldReader& reade
   }
 }
 
-void ReadPromise(const faultline::scenarios::Workload& from, FieldReader& reader, ProgramsPlan& to) {
-  if (from.consistency() == "sequential") {
+// A model has consistencies of its own, which the tools know.
+void ReadPromise(const faultline::scenarios::Workload& from, bool has_model, FieldReader& reader, ProgramsPlan& to) {
+  if (has_model) {
+    to.consistency = sim::programs::Consistency::kNone;
+  } else if (from.consistency() == "sequential") {
     to.consistency = sim::programs::Consistency::kSequential;
   } else if (from.consistency() == "none") {
     to.consistency = sim::programs::Consistency::kNone;
@@ -174,6 +180,8 @@ void ReadClients(const faultline::scenarios::Workload& from, FieldReader& reader
   if (kinds != 1 || from.has_test()) to.clients = 0;
   if (kinds != 1 && from.ByteSizeLong() > 0)
     reader.Problem("workload", "programs want either a `client`, a `test` or `maelstrom`");
+  if (!from.model().empty() && !from.has_client())
+    reader.Problem("workload.model", "needs a `client` that performs its operations");
   faultline::scenarios::Workload rest = from;
   rest.clear_test();
   rest.clear_served_by();
@@ -198,10 +206,28 @@ void ReadMaelstrom(const Scenario& scenario, FieldReader& reader) {
     reader.Problem("workload.maelstrom", "want one of " + absl::StrJoin(kMaelstromWorkloads, ", ") +
                                              core::DidYouMean(from.maelstrom(), kMaelstromWorkloads));
   }
-  if (!from.consistency().empty() || !from.served_by().empty() || from.value_size() != 0)
-    reader.Problem("workload", "a Maelstrom workload has no `consistency`, `served_by` or `value_size`");
+  if (!from.served_by().empty() || from.value_size() != 0)
+    reader.Problem("workload", "a Maelstrom workload has no `served_by` or `value_size`");
+  if (!from.consistency().empty() && !from.maelstrom().starts_with("txn-"))
+    reader.Problem("workload.consistency", "of Maelstrom's workloads, only those of transactions have one");
 }
 
+void CheckFieldsOfMaelstrom(const Scenario& scenario, FieldReader& reader) {
+  const std::string &workload = scenario.workload().maelstrom(), &topology = scenario.workload().topology();
+  const faultline::scenarios::Expect& expect = scenario.expect();
+  if (!topology.empty() && workload != "broadcast")
+    reader.Problem("workload.topology", "needs the Maelstrom workload broadcast");
+  if (!topology.empty() && std::ranges::count(kTopologies, topology) == 0)
+    reader.Problem("workload.topology", "want one of " + absl::StrJoin(kTopologies, ", "));
+  if (expect.max_messages_per_operation() != 0 && workload.empty())
+    reader.Problem("expect.max_messages_per_operation", "needs workload.maelstrom");
+  if (!expect.availability().empty() && workload.empty() && !scenario.workload().has_client())
+    reader.Problem("expect.availability", "needs workload.client or workload.maelstrom");
+  if (workload == "broadcast" || workload == "g-set" || workload == "set") return;
+  constexpr const char* kWantSet = "needs the Maelstrom workload broadcast or g-set";
+  if (!expect.max_median_spread().empty()) reader.Problem("expect.max_median_spread", kWantSet);
+  if (!expect.max_spread().empty()) reader.Problem("expect.max_spread", kWantSet);
+}
 // Later checks know only the other targets, so they could not suggest a program.
 void CheckSpellingOfTargets(const sim::Plan& plan, FieldReader& reader) {
   std::vector<std::string> names;
@@ -252,7 +278,7 @@ void RejectFieldsOfPrograms(const Scenario& scenario, FieldReader& reader) {
   reject("run.first_start", scenario.run().first_start());
   reject(kClientField, scenario.workload().has_client());
   reject("workload.served_by", !scenario.workload().served_by().empty());
-  reject("workload.consistency", !scenario.workload().consistency().empty());
+  reject("workload.consistency", !scenario.workload().consistency().empty() && scenario.workload().model().empty());
   reject("workload.value_size", scenario.workload().value_size() != 0);
   reject("workload.maelstrom", !scenario.workload().maelstrom().empty());
   reject("run.max_calls", scenario.run().max_calls() != 0);
@@ -283,6 +309,7 @@ std::uint32_t MembersOf(const faultline::scenarios::Cluster& cluster) {
 }
 
 void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader, LoadedScenario& to) {
+  CheckFieldsOfMaelstrom(scenario, reader);
   if (!HasPrograms(scenario)) return RejectFieldsOfPrograms(scenario, reader);
   const faultline::scenarios::Cluster& cluster = scenario.cluster();
   const auto plan = std::make_shared<ProgramsPlan>();
@@ -290,11 +317,13 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
   if (!cluster.protocol().empty() && cluster.protocol() != sim::programs::kProtocol)
     reader.Problem("cluster.protocol", "a cluster runs a protocol or programs, not both");
   ReadGroups(cluster, reader, *plan);
-  ReadPromise(scenario.workload(), reader, *plan);
+  to.plan.workload.model = ModelOf(scenario.workload());
+  ReadPromise(scenario.workload(), !to.plan.workload.model.empty(), reader, *plan);
   ExtendKnownGap(to.plan);
   ReadClients(scenario.workload(), reader, to.plan.workload);
   if (scenario.has_traces()) CheckTracesOfPrograms(scenario, reader);
   plan->maelstrom = scenario.workload().maelstrom();
+  plan->topology = scenario.workload().topology();
   if (!plan->maelstrom.empty()) ReadMaelstrom(scenario, reader);
   CheckSpellingOfTargets(to.plan, reader);
   for (sim::FaultPlan& fault : to.plan.faults) fault.targets = NodesOfTargets(fault.targets, *plan);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "protocols/core/params.h"
+#include "scenarios/format/calls.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/kind.h"
 #include "scenarios/format/platform.h"
@@ -69,6 +70,7 @@ void Write(const std::vector<sim::SentRequest>& from, faultline::scenarios::Requ
     added.set_node(request.node);
     added.set_operation(std::string(kRequestOperations[static_cast<std::size_t>(request.operation)]));
     added.set_key(request.key);
+    if (request.call) *added.mutable_call() = StoredCall(*request.call);
   }
 }
 
@@ -146,12 +148,16 @@ class Reader {
         Problem(path + ".sequence", "want increasing numbers for each client, from 1");
       last[read.client] = read.sequence;
       if (!request.operation().empty() || request.key() != 0) ReadOperation(request, path, plan, read);
+      if (!request.has_call()) continue;
+      const absl::StatusOr<core::ClientCall> call = ParseCall(request.call());
+      if (!call.ok()) return Problem(path + ".call", std::string(call.status().message()));
+      read.call = *call;
     }
   }
 
   void ReadOperation(const faultline::scenarios::Request& from, const std::string& path, const sim::Plan& plan,
                      sim::SentRequest& to) {
-    if (!plan.programs || !plan.programs->maelstrom.empty())
+    if (!plan.programs || !plan.programs->maelstrom.empty() || !plan.workload.model.empty())
       return Problem(path + ".operation", "only requests of client programs have an operation and a key");
     const auto* found = std::find(std::begin(kRequestOperations) + 1, std::end(kRequestOperations), from.operation());
     if (found == std::end(kRequestOperations)) return Problem(path + ".operation", "want read or write");

@@ -81,7 +81,8 @@ struct ProgramsPlan {
   bool attacks_first_start = false;  // then as soon as each member has had its `setup`
   bool ready_by_write = false;       // the last condition is that a write is acknowledged
   core::Duration ready_timeout{};
-  bool has_test = false;  // the machine after the members runs `workload.test`
+  bool has_test = false;   // the machine after the members runs `workload.test`
+  std::string topology{};  // of Maelstrom's `broadcast`; empty: a grid
 };
 
 // Between the times of a plan, which count from the storm's beginning, and those of its run.

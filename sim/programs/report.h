@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -35,6 +36,13 @@ struct Evidence {
   [[nodiscard]] bool missing() const { return tried > 0 && shown == 0; }
 };
 
+struct MaelstromFigures {
+  std::uint64_t messages = 0;  // between members and services
+  std::uint64_t operations = 0;
+  std::uint64_t elements = 0;  // of a set; the times until each was everywhere follow
+  core::Duration median_spread{}, longest_spread{};
+};
+
 struct ProgramsReport {
   std::vector<NodeReport> nodes{};
   std::string unsupported{};       // why the run could not go on
@@ -45,6 +53,7 @@ struct ProgramsReport {
   core::Duration storm_began{};
   bool attacked_first_start = false;
   std::string_view file_system{};  // empty: no power failure met an unsynced change
+  std::optional<MaelstromFigures> maelstrom{};
 };
 
 // An empty report if the nodes are no programs.

@@ -139,6 +139,13 @@ using WorkloadObserver =
                           facts::OrchestratorRecovered, facts::StepApplied, facts::StepCompensated, facts::SagaEnded,
                           facts::PartyArrived, facts::PartyCounted, facts::PartyPassed, facts::PartyGaveUp>>;
 
+// One client makes them all, one after the other. The probes follow, and need their usual time.
+core::Duration MakeTimeForFinalReads(sim::Plan& plan) {
+  const core::Duration time = 2 * plan.settle_needed + std::chrono::seconds(10);
+  plan.settle_needed += time;
+  return time;
+}
+
 // Runs the protocol, and also counts its transactions and records its workload's history, if it has those.
 sim::Report PlayObserved(const Job& job, const WorldOfClients& world, ClientsRun& run) {
   TransactionTally tally;
@@ -168,6 +175,9 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
   HintAtServiceRule(*plan);
   plan->settle_needed = sim::SettleNeeded(*plan);
   ClientsRun run{{plan, {plan->nodes, plan->nodes}, OptionsOf(job), invariants::NotPromised(cluster.promise)}};
+  std::optional<WorkloadDriver> driver;
+  if (world.takes_calls)
+    run.driver = &driver.emplace(*plan, WorkloadDriver::Options{.time_for_reads = MakeTimeForFinalReads(*plan)});
   run.silent.insert(run.silent.end(), cluster.silent.begin(), cluster.silent.end());
   if (!sim::IsTimely(*plan)) run.silent.push_back(invariants::TagOf<facts::Timely>());
   SilenceUnpromised(*plan, run.silent);
@@ -177,6 +187,7 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
   sim::Report report = PlayObserved(job, world, run);
   DropIdleBackstops(*plan, report);
   if (recorder) *job.history = recorder->Take();
+  if (driver) driver->Finish(report, job.history);
   return report;
 }
 
@@ -258,7 +269,10 @@ Protocol CatalogEntryOf(std::string_view name, std::string_view summary, const B
           bound.has_log,
           AddressesOf(bound.fact_types),
           AddressesOf(bound.span_fact_types),
-          [config = bound.config](const sim::Plan& plan) { return config.cluster(plan).silent; }};
+          [config = bound.config](const sim::Plan& plan) { return config.cluster(plan).silent; },
+          {},
+          {},
+          bound.takes_calls};
 }
 
 void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound, Origin origin) {

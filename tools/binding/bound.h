@@ -14,6 +14,7 @@
 #include "sim/run.h"
 #include "tools/binding/catalog.h"
 #include "tools/binding/fact_types.h"
+#include "tools/binding/workload_driver.h"
 #include "tools/histories/history_recorder.h"
 #include "tools/tallies/span_tally.h"
 
@@ -53,6 +54,7 @@ struct PreparedRun {
 struct ClientsRun : PreparedRun {
   HistoryRecorder* recorder = nullptr;
   std::vector<invariants::Monitor*> observers{};
+  WorkloadDriver* driver = nullptr;  // for nodes that take core::ClientCall
 };
 struct WorldOfClients {
   Configuration config;
@@ -60,6 +62,7 @@ struct WorldOfClients {
   bool tells_stores;
   sim::Report (*play)(const ClientsRun&);
   std::span<const invariants::FactTag> facts{};  // that its nodes may announce
+  bool takes_calls = false;
 };
 absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients& world);
 
@@ -102,6 +105,7 @@ struct BoundProtocol {
   bool commits = false;
   bool has_log = false;
   std::span<const FactType> fact_types{}, span_fact_types{};
+  bool takes_calls = false;
 };
 Protocol CatalogEntryOf(std::string_view name, std::string_view summary, const BoundProtocol& bound, Origin origin);
 void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound,

@@ -94,6 +94,7 @@ struct Protocol {
   std::function<std::vector<const char*>(const sim::Plan&)> silent{};
   Efforts efforts{};
   OwnWays ways{};
+  bool takes_calls = false;  // its requests are those of `workload.model`
 };
 
 inline bool HasLog(const Protocol& protocol) { return protocol.has_log; }

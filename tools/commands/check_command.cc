@@ -20,6 +20,7 @@
 #include "protocols/core/nearest.h"
 #include "protocols/core/params.h"
 #include "protocols/tracing/json.h"
+#include "scenarios/format/file.h"
 #include "scenarios/format/kind.h"
 #include "scenarios/format/text.h"
 #include "tools/commands.h"
@@ -28,6 +29,7 @@
 #include "tools/histories/history_file.h"
 #include "tools/support/exit_code.h"
 #include "tools/views/cluster_report.h"
+#include "tools/views/cycle_picture.h"
 #include "tools/views/judgement_json.h"
 #include "tools/views/judgement_text.h"
 #include "tools/views/report_text.h"
@@ -60,10 +62,29 @@ absl::Status Unknown(const std::string& option, const std::string& what, const s
 }
 
 absl::StatusOr<Model> ModelOf(const std::string& name) {
-  if (const Model* model = consistency::FindModel(name)) return *model;
+  if (const Model* model = consistency::FindModel(name == "rw-register" ? "txn-rw-register" : name)) return *model;
   std::vector<std::string_view> names = NamesOf(consistency::Models());
   for (const Model& model : consistency::CoordinationModels()) names.push_back(model.name);
+  for (const Model& model : consistency::TransactionModels()) names.push_back(model.name);
   return Unknown("--model", "model", name, std::move(names), "models");
+}
+
+// Elle calls the model of such transactions list-append too. With the default model, their steps decide.
+Model ModelFor(const History& history, const Model& named) {
+  using consistency::Function;
+  using consistency::ModelKind;
+  if (history.operations.empty() || history.operations.front().function != Function::kTransaction) return named;
+  if (named.kind != ModelKind::kListAppend && named.kind != ModelKind::kRegister) return named;
+  const auto has = [&](Function function) {
+    return std::ranges::count(history.steps, function, &consistency::Step::function) > 0;
+  };
+  const bool has_lists = named.kind == ModelKind::kListAppend || has(Function::kAppend);
+  return *consistency::FindModel(has_lists ? "txn-list-append" : "txn-rw-register");
+}
+
+// For transactions, strict serializability takes the place of linearizability (Herlihy & Wing, §3.3).
+Consistency StrongestFor(const Model& model, Consistency named) {
+  return named == Consistency::kLinearizable && HasTransactions(model) ? Consistency::kStrictSerializable : named;
 }
 
 // Whether this consistency is defined for the model, regardless of the history.
@@ -106,7 +127,7 @@ absl::Status CheckInitial(const Initial& initial, const Model& model) {
   const absl::StatusOr<History> nothing = ParseHistory("", "--initial", {}, initial);
   const ConsistencyName* guarantee = consistency::GuaranteeOf(model);
   const absl::Status valid = consistency::Validate(
-      *nothing, model, guarantee != nullptr ? guarantee->consistency : Consistency::kLinearizable);
+      *nothing, model, guarantee != nullptr ? guarantee->consistency : StrongestFor(model, Consistency::kLinearizable));
   return valid.ok() ? valid
                     : absl::InvalidArgumentError("--initial: " + scenarios::Printable(std::string(valid.message())));
 }
@@ -114,16 +135,19 @@ absl::Status CheckInitial(const Initial& initial, const Model& model) {
 // The consistencies to check, in order.
 absl::StatusOr<std::vector<Consistency>> ConsistenciesOf(const std::string& name, const Model& model,
                                                          const History& history) {
-  if (const ConsistencyName* one = consistency::FindConsistency(name)) return std::vector{one->consistency};
+  if (const ConsistencyName* one = consistency::FindConsistency(name))
+    return std::vector{StrongestFor(model, one->consistency)};
   if (name != kAll) {
     std::vector<std::string_view> names = NamesOf(consistency::Consistencies());
     for (const ConsistencyName& guarantee : consistency::CoordinationGuarantees()) names.push_back(guarantee.name);
+    for (const ConsistencyName& level : consistency::IsolationLevels()) names.push_back(level.name);
     names.push_back(kAll);
     return Unknown("--consistency", "consistency", name, std::move(names), "consistencies");
   }
   if (const ConsistencyName* guarantee = consistency::GuaranteeOf(model)) return std::vector{guarantee->consistency};
   std::vector<Consistency> all;
-  for (const ConsistencyName& one : consistency::Consistencies()) {
+  for (const ConsistencyName& one :
+       HasTransactions(model) ? consistency::IsolationLevels() : consistency::Consistencies()) {
     // Reads show convergence only after a quiet period, which histories do not record. So it needs audits.
     const bool observed = one.consistency != Consistency::kConvergence || !history.audits.empty();
     if (observed && Defined(model, one.consistency)) all.push_back(one.consistency);
@@ -197,13 +221,20 @@ class CheckSession {
 int CheckSession::One(Consistency consistency) {
   const absl::Status valid = consistency::Validate(history_, model_, consistency);
   if (!valid.ok()) return PrintErrors(absl::InvalidArgumentError(Where(valid)));
-  const Judgement judgement = Judge(consistency, !options_.output.quiet);
+  const Judgement judgement = Judge(consistency, !options_.output.quiet || !options_.picture.empty());
   Report(consistency, judgement);
+  const bool draws = judgement.counterexample && !options_.picture.empty();
+  if (draws) {
+    const absl::Status written =
+        scenarios::WriteFile(options_.picture, CounterexampleSvg(history_, *judgement.counterexample));
+    if (!written.ok()) return PrintErrors(written);
+  }
   if (!options_.output.json && !options_.output.quiet) {
     if (judgement.counterexample) {
       Print("\n" + CounterexampleText(history_, *judgement.counterexample) + "\n");
       Print(OtherReadings(consistency, *judgement.counterexample));
     }
+    if (draws) Print("wrote         " + scenarios::Printable(options_.picture) + "\n");
     Print(NextStep(consistency, judgement));
   }
   return ExitCodeOfVerdict(judgement.verdict);
@@ -329,8 +360,9 @@ std::string CheckSession::NextStep(Consistency consistency, const Judgement& jud
   if (judgement.verdict == Verdict::kInconclusive && judgement.bytes >= bytes / 2 && bytes < UINT64_MAX / 4)
     return "search more   " + Typed(consistency, steps, std::max(bytes, judgement.bytes) * 4) + "\n";
   // Linearizable implies all the others.
-  const bool settled = judgement.verdict == Verdict::kHolds && consistency == Consistency::kLinearizable;
-  if (Defined(model_, Consistency::kSequential) && !settled && judgement.judged != 0)
+  const bool settled =
+      judgement.verdict == Verdict::kHolds && consistency == StrongestFor(model_, Consistency::kLinearizable);
+  if ((Defined(model_, Consistency::kSequential) || HasTransactions(model_)) && !settled && judgement.judged != 0)
     return "the others    " + CommandLine(options_, std::string(kAll)) + "\n";
   return "as data       " + Typed(consistency, steps, bytes) + " --format json\n";
 }
@@ -388,9 +420,10 @@ int CheckCommand(const CheckOptions& options) {
     const absl::Status other = scenarios::InsteadOfHistory(options.history);
     return PrintErrors(other.ok() ? history.status() : other);
   }
-  CheckSession session(options, *model, *std::move(history));
-  if (options.consistency != kAll) return session.One(known->front());
-  return session.All(*ConsistenciesOf(options.consistency, session.model(), session.history()));
+  const Model judged = ModelFor(*history, *model);
+  CheckSession session(options, judged, *std::move(history));
+  const std::vector<Consistency> all = *ConsistenciesOf(options.consistency, judged, session.history());
+  return options.consistency == kAll ? session.All(all) : session.One(all.front());
 }
 
 namespace {
@@ -405,10 +438,12 @@ void DescribeCheck(Command& command) {
   command.Add("--model NAME", options.model,
               "the data model, from `" + ProgramName() + " list models` (default: register)");
   auto& named = command.Variable<std::optional<std::string>>();
-  command.Add("--consistency NAME", named,
-              "the consistency to check: a name or column from `" + ProgramName() +
-                  " list consistencies`, or all "
-                  "(default: linearizable, or the guarantee of a coordination model)");
+  command.Add(
+      "--consistency NAME", named,
+      "the consistency to check: a name or column from `" + ProgramName() +
+          " list consistencies`, or all "
+          "(default: linearizable, strict-serializable for transactions, or the guarantee of a coordination model)");
+  command.Add("--picture FILE", options.picture, "draw the counterexample into this SVG file");
   command.Add("--initial VALUE", options.initial, "the initial value of every key: 0, abc, '' (default: null)");
   command.AddCount("--max-steps", options.max_steps, "stop a search after this many steps");
   command.AddCount("--max-memory BYTES", options.max_bytes, "stop a search when it uses this many bytes");
@@ -418,6 +453,10 @@ void DescribeCheck(Command& command) {
     const consistency::ConsistencyName* guarantee = model == nullptr ? nullptr : consistency::GuaranteeOf(*model);
     if (guarantee != nullptr) options.consistency = guarantee->name;
     if (named) options.consistency = *named;
+    if (std::error_code error; std::filesystem::equivalent(options.picture, options.history, error))
+      return absl::InvalidArgumentError("--picture: this is the history; want another file");
+    if (!options.picture.empty() && (options.consistency == kAll || !options.folders.empty()))
+      return absl::InvalidArgumentError("--picture: want one history and one consistency");
     return absl::OkStatus();
   });
   command.Then([&] {
@@ -444,6 +483,7 @@ void DescribeCheck(Command& command) {
       "facts are missing), 3 could not check.\n"
       "Examples:\n"
       "  faultline check history.edn --model cas-register --initial 0\n"
+      "  faultline check history.edn --consistency snapshot-isolation --picture cycle.svg\n"
       "  faultline check data --format json");
 }
 REGISTER_COMMAND(80, "check", "Check the consistency of a client history, or the logs of a real cluster",

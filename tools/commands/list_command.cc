@@ -75,7 +75,8 @@ std::vector<Item> TargetItems() {
 
 std::vector<Item> ModelItems() {
   std::vector<Item> items;
-  for (const auto* models : {&consistency::Models(), &consistency::CoordinationModels()}) {
+  for (const auto* models :
+       {&consistency::Models(), &consistency::CoordinationModels(), &consistency::TransactionModels()}) {
     for (const consistency::Model& model : *models) {
       items.push_back({std::string(model.name), std::string(model.summary), {}, "", ""});
       for (const consistency::Function function : model.functions)
@@ -87,7 +88,8 @@ std::vector<Item> ModelItems() {
 
 std::vector<Item> ConsistencyItems() {
   std::vector<Item> items;
-  for (const auto* names : {&consistency::Consistencies(), &consistency::CoordinationGuarantees()}) {
+  for (const auto* names :
+       {&consistency::Consistencies(), &consistency::CoordinationGuarantees(), &consistency::IsolationLevels()}) {
     for (const consistency::ConsistencyName& c : *names)
       items.push_back({std::string(c.name), std::string(c.summary), {}, "column", std::string(c.column)});
   }

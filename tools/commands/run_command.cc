@@ -257,12 +257,11 @@ void RunSession::ShowStory() {
                                                   .history = HasHistory(experiment_) ? &recorded : nullptr,
                                                   .extras = {.timeline = story::kWithoutFields}});
   if (!again) return;
-  const story::Story story =
-      ways().tell(*again, recorded.history, SeenByClients(kept_->violation->monitor, recorded.history));
+  const story::Story story = ways().tell(*again, recorded.history, SeenByClients(kept_->violation->monitor, recorded));
   const std::size_t most = brief() ? kBriefLines : story::kUsualLines;
   Print(StoryText(story, most, style_));
   if (const std::string rest = LeftOutOfStory(story, most); !rest.empty()) Print("left out      " + rest + "\n");
-  Print(ClientsView(kept_->violation->monitor, recorded.history));
+  Print(ClientsView(kept_->violation->monitor, recorded));
 }
 
 std::string RunSession::StoryOfProtocols() const {
@@ -292,7 +291,7 @@ void RunSession::ShowViolation() {
   std::vector<std::string> tail;
   if (again) tail = again->recording;
   while (!tail.empty() && plan_.keep_going && std::stoull(tail.back()) > violated_at) tail.pop_back();
-  const std::string clients = brief() && many() ? "" : ClientsView(kept_->violation->monitor, recorded.history);
+  const std::string clients = brief() && many() ? "" : ClientsView(kept_->violation->monitor, recorded);
   const std::size_t most = !brief() ? kTailLines : many() || !clients.empty() ? 0 : kBriefTailLines;
   const bool has_story = most != 0 && again && again->digest == kept_->digest && kept_->events <= kMostEventsOfStory;
   const std::string story = has_story ? StoryOfProtocols() : "";

@@ -7,6 +7,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "invariants/consistency/check.h"
+#include "invariants/workloads/workload.h"
 #include "protocols/core/nearest.h"
 #include "protocols/core/text.h"
 #include "protocols/tracing/span_ref.h"
@@ -168,6 +170,44 @@ void CheckFault(NameCheck& check, const std::string& path, const sim::FaultPlan&
   }
 }
 
+void CheckCalls(NameCheck& check, const sim::WorkloadPlan& plan, const invariants::workloads::Workload* workload) {
+  const auto is_foreign = [&](core::ClientCall::Function function) {
+    return workload == nullptr || std::ranges::count(workload->functions, function) == 0;
+  };
+  for (std::size_t place = 0; plan.sent && place < plan.sent->size(); ++place) {
+    const std::optional<core::ClientCall>& call = (*plan.sent)[place].call;
+    if (!call) continue;
+    const bool lacks_steps =
+        !call->has_steps() && workload != nullptr && consistency::HasTransactions(workload->model());
+    if (is_foreign(call->function) || lacks_steps ||
+        std::ranges::any_of(call->steps, is_foreign, &core::ClientCall::Step::function))
+      check.Add(absl::StrCat("requests.request[", place, "].call"),
+                absl::InvalidArgumentError("workload.model has no such operation"));
+  }
+}
+
+void CheckWorkload(NameCheck& check, const std::string& path, const Protocol& protocol, const sim::WorkloadPlan& plan) {
+  const invariants::workloads::Workload* const workload = invariants::workloads::FindWorkload(plan.model);
+  std::vector<std::string> models;
+  for (const invariants::workloads::Workload& one : invariants::workloads::Workloads()) models.emplace_back(one.name);
+  if (plan.model.empty()) {
+    if (protocol.takes_calls && protocol.ways.has_handlers)
+      check.Add(path + ".model", absl::InvalidArgumentError(protocol.name + " takes core::ClientCall, so want one of " +
+                                                            absl::StrJoin(models, ", ")));
+  } else if (!protocol.takes_calls) {
+    check.Add(
+        path + ".model",
+        absl::InvalidArgumentError(
+            protocol.name + " has requests of its own; a model needs programs, or a node that takes core::ClientCall"));
+  } else {
+    check.Check(path + ".model", "model", plan.model, models);
+  }
+  if (workload != nullptr && !plan.consistency.empty())
+    check.Check(path + ".consistency", "consistency", plan.consistency,
+                {workload->consistencies.begin(), workload->consistencies.end()});
+  CheckCalls(check, plan, workload);
+}
+
 // `judge` is called only for faults whose names are valid.
 template <class Faults, class Judge>
 void CheckFaults(NameCheck& check, const std::string& list, const Faults& faults, const std::vector<FaultEntry>& known,
@@ -197,6 +237,7 @@ absl::Status CheckNames(const scenarios::LoadedScenario& scenario, const std::st
     const std::size_t before = check.problems();
     CheckParameters(check, prefix + "cluster.config", plan.protocol, plan.config, protocol->parameters);
     if (check.problems() == before) CheckConfig(check, prefix + "cluster.config", *protocol, plan);
+    CheckWorkload(check, prefix + "workload", *protocol, plan.workload);
     const Vocabulary& known = scenario.traces ? protocol->of_collectors : protocol->of_clients;
     CheckTriggers(check, prefix + "faults", plan.faults, known, protocol->ways);
     if (plan.windows) CheckTriggers(check, "windows", *plan.windows, known, protocol->ways);

@@ -71,8 +71,8 @@ class Explainer {
     if (!told_.report.timeline) untimed_ = EntriesOfRecording(told_.report);
     if (const auto& timeline = told_.report.timeline; timeline && !timeline->events.empty() && tell_ == nullptr)
       told_.start_lines = timeline->events.front().entries.size() - 1;  // without "the run starts"
+    if (explains_violation()) told_.seen = SeenByClients(violation().monitor, recorded_);
     told_.history = std::move(recorded_.history);
-    if (explains_violation()) told_.seen = SeenByClients(violation().monitor, told_.history);
     if (told_.seen) FindSeen();
     for (const std::uint64_t event : question_.events) told_.asked.push_back(StepOf(event));
     if (question_.events.size() == 2) {
@@ -391,4 +391,7 @@ std::optional<consistency::Counterexample> SeenByClients(const std::string& moni
       .counterexample;
 }
 
+std::optional<consistency::Counterexample> SeenByClients(const std::string& monitor, const RecordedHistory& recorded) {
+  return monitor == recorded.invariant ? recorded.counterexample : SeenByClients(monitor, recorded.history);
+}
 }  // namespace tools

@@ -25,6 +25,7 @@
 #include "tools/experiments/experiment.h"
 #include "tools/explaining/delivery_marks.h"
 #include "tools/explaining/question.h"
+#include "tools/histories/history_recorder.h"
 
 namespace tools {
 
@@ -118,4 +119,6 @@ absl::StatusOr<Explanation> Explain(const Experiment& experiment, std::uint64_t 
 std::optional<consistency::Counterexample> SeenByClients(const std::string& monitor,
                                                          const consistency::History& history);
 
+// The same, also for the invariant of a workload.
+std::optional<consistency::Counterexample> SeenByClients(const std::string& monitor, const RecordedHistory& recorded);
 }  // namespace tools

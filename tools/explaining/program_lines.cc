@@ -25,13 +25,18 @@ bool IsToldOtherwise(const programs::Fact& fact) {
 
 void DescribeRequest(const programs::Request& request, Line& line) {
   using Function = facts::OperationCalled::Function;
-  const auto& call = request.call;
-  line.key = call ? call->key : request.key;
-  line.value = call ? static_cast<std::uint64_t>(call->value) : request.value;
-  if (call ? call->function == Function::kRead : request.function == facts::Operation::kRead) {
+  if (const auto* of_model = std::get_if<core::ClientCall>(&request.call)) {
+    line.detail = of_model->only_reads() ? Detail::kRead : Detail::kWrite;
+    line.text = "calls " + core::Text(*of_model);
+    return;
+  }
+  const auto* const call = std::get_if<facts::OperationCalled>(&request.call);
+  line.key = call != nullptr ? call->key : request.key;
+  line.value = call != nullptr ? static_cast<std::uint64_t>(call->value) : request.value;
+  if (call != nullptr ? call->function == Function::kRead : request.function == facts::Operation::kRead) {
     line.detail = Detail::kRead;
     line.text = absl::StrCat("reads key ", line.key);
-  } else if (call ? call->function == Function::kWrite : request.function.has_value()) {
+  } else if (call != nullptr ? call->function == Function::kWrite : request.function.has_value()) {
     line.detail = Detail::kWrite;
     line.text = absl::StrCat("writes key ", line.key, " = ", line.value);
   }
@@ -76,7 +81,7 @@ class ProgramReader : LineReader {
   struct Open {
     std::size_t line = 0;
     std::uint64_t sequence = 0;  // of a request
-    std::string result{};        // of a Maelstrom operation, whose reply lacks it
+    std::string result{};        // of an operation whose reply lacks it
   };
 
   void ReadEntry(const sim::Entry& entry) {
@@ -148,6 +153,8 @@ class ProgramReader : LineReader {
       ReadFinalValue(lane, *read);
     } else if (ended != nullptr && IsAwaited(ended->request)) {
       open_[LaneOf(ended->request)]->result = ResultOf(*ended);
+    } else if (const auto* call = std::get_if<facts::CallEnded>(&fact)) {
+      if (IsAwaited(call->request)) open_[LaneOf(call->request)]->result = core::Text(call->result);
     } else if (std::holds_alternative<facts::LibraryStarted>(fact)) {
       if (lane < story().nodes) AddStartOrStop(lane, {.kind = Kind::kStart, .text = "starts"});
     } else if (!IsToldOtherwise(fact)) {

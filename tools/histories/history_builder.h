@@ -35,14 +35,14 @@ inline constexpr std::string_view kRefused = "refused";  // a value of the field
 
 // "read" and "get", "write" and "put", and so on.
 std::optional<consistency::Function> FunctionNamed(std::string_view name);
-// The error for an unknown function name: suggests a known name, or says that transactions cannot be checked.
+// Of a transaction: "r", "w" or "append".
+std::optional<consistency::Function> StepNamed(std::string_view name);
+inline constexpr std::string_view kWantSteps =
+    "want a list of steps [r key value], [w key value] or [append key element]";
+// The error for an unknown function name. It suggests a known name.
 std::string UnknownFunction(std::string_view name);
 
 // Whether the function's value is its result rather than its argument.
-inline bool Answers(consistency::Function function) {
-  using consistency::Function;
-  return function == Function::kRead || function == Function::kDequeue || function == Function::kAcquire ||
-         function == Function::kDrain;
-}
+inline bool Answers(consistency::Function function) { return consistency::HasOnlyResult(function); }
 
 }  // namespace tools

@@ -190,18 +190,25 @@ absl::StatusOr<std::int64_t> HistoryEvents::PlaceInOrder(const Event& event) {
   return static_cast<std::int64_t>(times_.size()) - 1;
 }
 
+// Elle ignores `f`, which some tests leave out or set to read or write.
+bool HistoryEvents::HasSteps(const Event& event) const {
+  EdnReader in(record_->text);
+  in.GoTo(event.value_at);
+  if (!event[Field::kValue] || in.Next().kind != Kind::kOpen) return false;
+  const Piece step = in.Next();
+  if (!event[Field::kF]) return step.kind == Kind::kOpen || step.kind == Kind::kClose;
+  const Piece name = in.Next();
+  return step.kind == Kind::kOpen && name.kind == Kind::kName && StepNamed(name.text);
+}
+
 absl::StatusOr<Function> HistoryEvents::ReadFunction(const Event& event) const {
   const std::optional<Piece>& f = event[Field::kF];
-  if (!f) {
-    EdnReader in(record_->text);
-    in.GoTo(event.value_at);
-    const bool is_transaction = event[Field::kValue] && in.Next().Is("[") && in.Next().Is("[");
-    return Problem(Field::kF,
-                   is_transaction ? UnknownFunction("txn") : "missing; want the operation's name, such as read");
-  }
+  if (HasSteps(event)) return Function::kTransaction;
+  if (!f) return Problem(Field::kF, "missing; want the operation's name, such as read");
   if (!IsWord(*f)) return Problem(Field::kF, "want a name such as read, got " + InWords(*f));
   const std::optional<Function> function = FunctionNamed(f->text);
   if (!function) return Problem(Field::kF, UnknownFunction(f->text));
+  if (*function > Function::kTransaction) return Problem(Field::kF, "streams are read only in faultline's own format");
   return *function;
 }
 
@@ -216,9 +223,14 @@ absl::Status HistoryEvents::Call(const Event& event, std::uint32_t process, std:
     return Problem(Field::kProcess, std::to_string(process) + " calls this, but line " +
                                         std::to_string(to_.history.operations[open->second].line) +
                                         " has no outcome yet; want one operation at a time of each process");
-  if (absl::Status decided = DecideKeys(event, *function); !decided.ok()) return decided;
   Operation operation{
       .process = process, .function = *function, .outcome = Outcome::kUnknown, .called = at, .line = record_->number};
+  if (*function == Function::kTransaction) {
+    if (keys_ == Keys::kUndecided) Settle(Keys::kNotInValues);
+    operation.key = to_.KeyOf("");
+    return ReadSteps(event, to_.history.operations.emplace_back(operation));
+  }
+  if (absl::Status decided = DecideKeys(event, *function); !decided.ok()) return decided;
   Content content;
   if (absl::Status read = ReadContent(event, operation.key, content); !read.ok()) return read;
   if (*function == Function::kCas) {
@@ -246,6 +258,7 @@ absl::Status HistoryEvents::Return(const Event& event, std::uint32_t process, st
   Operation& operation = to_.history.operations[open->second];
   open_.erase(open);
   function_ = operation.function;
+  if (function_ == Function::kTransaction) return EndTransaction(event, operation, type, at);
   if (event[Field::kF] && FunctionNamed(event[Field::kF]->text) != operation.function)
     return Problem(Field::kF, "want " + std::string(consistency::NameOf(operation.function)) + ", which line " +
                                   std::to_string(operation.line) + " called, got " + InWords(*event[Field::kF]));
@@ -267,6 +280,63 @@ absl::Status HistoryEvents::Return(const Event& event, std::uint32_t process, st
   (answers ? operation.result : operation.argument) = ArgumentOf(operation.function, ValueOf(content));
   if (function_ == Function::kDrain && content.is_set) operation.argument = to_.history.values.String("unordered");
   return absl::OkStatus();
+}
+
+absl::Status HistoryEvents::EndTransaction(const Event& event, Operation& transaction, std::string_view type,
+                                           std::int64_t at) {
+  if (type != "info") {
+    transaction.returned = at;
+    transaction.outcome = type == "ok" ? Outcome::kOk : Outcome::kRefused;
+  }
+  if (type != "ok") return transaction.steps == 0 && HasSteps(event) ? ReadSteps(event, transaction) : absl::OkStatus();
+  if (!event[Field::kValue] || event[Field::kValue]->kind == Kind::kNull)
+    return Problem(Field::kValue, "missing; want the steps, with the results of the reads");
+  return ReadSteps(event, transaction);
+}
+
+// The steps of an outcome replace those of the call.
+absl::Status HistoryEvents::ReadSteps(const Event& event, Operation& transaction) {
+  if (!event[Field::kValue] || event[Field::kValue]->kind == Kind::kNull) return absl::OkStatus();
+  EdnReader in(record_->text);
+  in.GoTo(event.value_at);
+  if (const Piece open = in.Next(); !open.Is("[") && !open.Is("("))
+    return Problem(Field::kValue, std::string(kWantSteps));
+  std::vector<consistency::Step>& steps = to_.history.steps;
+  const auto first = static_cast<std::uint32_t>(steps.size());
+  for (Piece open = in.Next(); open.kind != Kind::kClose; open = in.Next()) {
+    const absl::StatusOr<consistency::Step> step =
+        open.Is("[") || open.Is("(") ? ReadStep(in) : Problem(Field::kValue, std::string(kWantSteps));
+    if (!step.ok()) return step.status();
+    steps.push_back(*step);
+  }
+  const auto count = static_cast<std::uint32_t>(steps.size()) - first;
+  if (std::exchange(transaction.steps, count) != count) {
+    transaction.first_step = first;
+  } else {
+    std::copy(steps.begin() + first, steps.end(), steps.begin() + transaction.first_step);
+    steps.resize(first);
+  }
+  return absl::OkStatus();
+}
+
+// After its opening bracket. The call of a read may lack the value.
+absl::StatusOr<consistency::Step> HistoryEvents::ReadStep(EdnReader& in) {
+  const Piece name = in.Next();
+  const std::optional<Function> function = IsWord(name) ? StepNamed(name.text) : std::nullopt;
+  if (!function) return Problem(Field::kValue, std::string(kWantSteps) + ", got " + InWords(name));
+  const Piece key = in.Next();
+  if (key.kind == Kind::kClose) return Problem(Field::kValue, std::string(kWantSteps));
+  const absl::StatusOr<std::string> text = ReadText(key);
+  if (!text.ok()) return text.status();
+  consistency::Step step{*function, to_.KeyOf(*text)};
+  const Piece first = in.Next();
+  if (first.kind == Kind::kClose && *function == Function::kRead) return step;
+  const absl::StatusOr<ValueId> value =
+      first.kind == Kind::kClose ? Problem(Field::kValue, std::string(kWantSteps)) : ReadValue(in, first, 1);
+  if (!value.ok()) return value.status();
+  if (in.Next().kind != Kind::kClose) return Problem(Field::kValue, std::string(kWantSteps));
+  step.value = *value;
+  return step;
 }
 
 absl::Status HistoryEvents::Finish() {

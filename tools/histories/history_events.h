@@ -73,10 +73,15 @@ class HistoryEvents {
   absl::StatusOr<Event> ReadPrinted() const;
   absl::StatusOr<std::int64_t> ReadInteger(const Event& event, Field field) const;
   absl::StatusOr<std::int64_t> PlaceInOrder(const Event& event);
+  [[nodiscard]] bool HasSteps(const Event& event) const;
   absl::StatusOr<consistency::Function> ReadFunction(const Event& event) const;
   absl::Status Call(const Event& event, std::uint32_t process, std::int64_t at);
   absl::Status Return(const Event& event, std::uint32_t process, std::int64_t at);
 
+  absl::Status EndTransaction(const Event& event, consistency::Operation& transaction, std::string_view type,
+                              std::int64_t at);
+  absl::Status ReadSteps(const Event& event, consistency::Operation& transaction);
+  absl::StatusOr<consistency::Step> ReadStep(EdnReader& in);
   absl::Status DecideKeys(const Event& event, consistency::Function function);
   void Settle(Keys keys);
   absl::Status ReadContent(const Event& event, std::uint32_t& key, Content& content);

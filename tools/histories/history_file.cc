@@ -179,6 +179,7 @@ absl::Status HistoryReader::Take(const Record& record) {
   const std::size_t after = history.operations.size() + history.audits.size();
   if (after > before && before == limits_.operations) return problem(limits_.operations, " operations");
   if (history.values.size() > limits_.values) return problem(limits_.values, " different values");
+  if (history.steps.size() > limits_.values) return problem(limits_.values, " steps of transactions");
   return absl::OkStatus();
 }
 
@@ -201,6 +202,18 @@ absl::StatusOr<File> Open(const std::string& path) {
   File file(std::fopen(path.c_str(), "rbe"));
   if (file == nullptr) return absl::NotFoundError(HistoryName(path) + ": cannot open: " + std::strerror(errno));
   return file;
+}
+
+void WriteSteps(const History& history, const Operation& transaction, JsonWriter& out) {
+  out.BeginArray();
+  for (const consistency::Step& step : history.StepsOf(transaction)) {
+    out.BeginArray();
+    out.String(step.function == Function::kAppend ? "append" : step.function == Function::kRead ? "r" : "w");
+    out.String(history.keys[step.key]);
+    WriteValue(history.values, step.value, out);
+    out.EndArray();
+  }
+  out.EndArray();
 }
 
 void WriteLine(const History& history, const Operation& operation, JsonWriter& out) {
@@ -317,11 +330,13 @@ void WriteValueField(const History& history, const Operation& operation, JsonWri
   const bool answers = Answers(operation.function);
   if (answers && operation.outcome != Outcome::kOk) return;
   out.Key("value");
-  if (operation.function != Function::kCas)
+  if (operation.function == Function::kTransaction) return WriteSteps(history, operation, out);
+  const bool is_cas = operation.function == Function::kCas;
+  if (!is_cas && operation.function != Function::kSend && operation.function != Function::kPoll)
     return WriteValue(history.values, answers ? operation.result : operation.argument, out);
   out.BeginArray();
-  WriteValue(history.values, operation.expected, out);
-  WriteValue(history.values, operation.argument, out);
+  WriteValue(history.values, is_cas ? operation.expected : operation.argument, out);
+  WriteValue(history.values, is_cas ? operation.argument : operation.result, out);
   out.EndArray();
 }
 

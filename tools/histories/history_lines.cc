@@ -21,6 +21,10 @@ using tracing::JsonReader;
 
 constexpr std::int64_t kLargestNumber = 0x7FFFFFFF;  // of processes and replicas
 
+constexpr std::string_view kNoNesting = "want null, an integer or a string; lists do not nest";
+
+bool MayNest(Function function) { return function == Function::kTransaction || function == Function::kPoll; }
+
 // ---- Fields ----
 
 enum class Column { kProcess, kF, kKey, kValue, kStart, kEnd, kOk, kReplica, kVersion, kStartNs, kEndNs };
@@ -41,6 +45,7 @@ struct Line {
   ValueId value = consistency::kNull;
   bool is_list = false;           // then `elements` are the value
   std::vector<ValueId> elements;  // not interned yet: for a cas they are two separate values
+  bool nests = false;             // an element is a list
   std::int64_t start = 0;
   std::optional<std::int64_t> end;
   std::optional<bool> ok;
@@ -65,6 +70,7 @@ class LineReader {
   void ReadOk();
   std::string ReadKey();
   void ReadValue();
+  ValueId ReadElement(int depth);
   ValueId ReadScalar(std::string_view want);
   std::int64_t ReadWithin(std::int64_t least, std::int64_t most, std::string_view want);
   std::int64_t ReadTime();
@@ -169,10 +175,19 @@ void LineReader::ReadValue() {
   }
   line_.is_list = true;
   in_.BeginArray();
-  while (in_.NextElement())
-    line_.elements.push_back(ReadScalar("want null, an integer or a string; lists do not nest"));
+  while (in_.NextElement()) line_.elements.push_back(ReadElement(1));
 }
 
+// Only steps and the results of polls have inner lists. If `f` comes later, CheckValue tells.
+ValueId LineReader::ReadElement(int depth) {
+  constexpr int kDeepest = 3;
+  const bool may_nest = !line_.Has(Column::kF) || (!line_.audit && MayNest(line_.function));
+  if (in_.Peek() != JsonReader::Kind::kArray || !may_nest || depth == kDeepest) return ReadScalar(kNoNesting);
+  line_.nests = true;
+  std::vector<ValueId> elements;
+  for (in_.BeginArray(); in_.NextElement();) elements.push_back(ReadElement(depth + 1));
+  return values_.List(elements);
+}
 ValueId LineReader::ReadScalar(std::string_view want) {
   switch (in_.Peek()) {
     case JsonReader::Kind::kNull:
@@ -245,6 +260,11 @@ absl::Status CheckOutcome(const Line& line, const LineProblem& problem) {
 absl::Status CheckValue(const Line& line, const LineProblem& problem) {
   if (line.function == Function::kCas && (!line.is_list || line.elements.size() != 2))
     return problem(Column::kValue, "want [expected, new] of a cas");
+  if ((line.function == Function::kSend || line.function == Function::kPoll) && line.elements.size() != 2)
+    return problem(Column::kValue, line.function == Function::kSend
+                                       ? "want [message, offset] of a send"
+                                       : "want [offset, [[offset, message], …]] of a poll");
+  if (line.function == Function::kTransaction && !line.is_list) return problem(Column::kValue, std::string(kWantSteps));
   const bool locks = line.function == Function::kAcquire || line.function == Function::kRelease;
   if (line.Has(Column::kValue) || locks) return absl::OkStatus();
   const std::string name(consistency::NameOf(line.function));
@@ -304,12 +324,35 @@ Operation OperationOf(const Line& line, std::uint32_t number, HistoryBuilder& to
   if (operation.function == Function::kCas) {
     operation.expected = line.elements[0];
     operation.argument = line.elements[1];
+  } else if (operation.function == Function::kSend || operation.function == Function::kPoll) {
+    operation.argument = line.elements[0];
+    if (operation.outcome == Outcome::kOk) operation.result = line.elements[1];
+  } else if (operation.function == Function::kTransaction) {
+    operation.first_step = static_cast<std::uint32_t>(to.history.steps.size());
+    operation.steps = static_cast<std::uint32_t>(line.elements.size());
   } else if (!Answers(operation.function)) {
     operation.argument = ValueOf(line, to.history.values);
   } else if (operation.outcome == Outcome::kOk) {
     operation.result = ValueOf(line, to.history.values);
   }
   return operation;
+}
+
+absl::Status AddSteps(const Line& line, const LineProblem& problem, HistoryBuilder& to) {
+  using Kind = consistency::Values::Kind;
+  const consistency::Values& values = to.history.values;
+  for (const ValueId step : line.elements) {
+    const bool is_triple = values.kind(step) == Kind::kList && values.list(step).size() == 3;
+    if (!is_triple) return problem(Column::kValue, std::string(kWantSteps));
+    const ValueId name = values.list(step)[0], key = values.list(step)[1];
+    const std::optional<Function> function =
+        values.kind(name) == Kind::kString ? StepNamed(values.string(name)) : std::nullopt;
+    if (!function || values.kind(key) == Kind::kList) return problem(Column::kValue, std::string(kWantSteps));
+    to.history.steps.push_back({*function,
+                                to.KeyOf(values.kind(key) == Kind::kString ? values.string(key) : values.Text(key)),
+                                values.list(step)[2]});
+  }
+  return absl::OkStatus();
 }
 
 }  // namespace
@@ -320,12 +363,13 @@ absl::Status HistoryLines::Read(const Record& record) {
   if (!in.ok()) return in.status();
   const LineProblem problem(name_, record);
   if (!line.Has(Column::kF)) return problem(Column::kF, "missing; want the operation's name, such as \"read\"");
+  if (line.nests && (line.audit || !MayNest(line.function))) return problem(Column::kValue, std::string(kNoNesting));
   if (absl::Status valid = line.audit ? CheckAudit(line, problem) : CheckOperation(line, problem); !valid.ok())
     return valid;
   if (!line.audit) {
     to_.history.operations.push_back(OperationOf(line, record.number, to_));
     if (!HasEnded(line) && line.end) ends_of_unknown_[record.number] = *line.end;
-    return absl::OkStatus();
+    return line.function == Function::kTransaction ? AddSteps(line, problem, to_) : absl::OkStatus();
   }
   to_.history.audits.push_back({.replica = static_cast<std::uint32_t>(line.replica),
                                 .key = to_.KeyOf(line.key),

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "invariants/consistency/client_history.h"
+#include "invariants/consistency/judgement.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/variants.h"
 
@@ -34,6 +35,9 @@ struct Asked {
 struct RecordedHistory {
   consistency::History history;  // of the model `register`, unless the protocol has a Protocol::workload
   std::vector<Asked> asked;      // by operation; of registers only
+  // With `workload.model`: the workload's invariant, and its counterexample if it has one.
+  std::string_view invariant{};
+  std::optional<consistency::Counterexample> counterexample{};
 };
 
 class HistoryRecorder {

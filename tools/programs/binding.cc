@@ -18,6 +18,7 @@ std::unique_ptr<Workload> MakeWorkload(Setup& setup) {
   if (setup.job.traffic) return MakePipelineWorkload(setup);
   if (!setup.plan.programs->maelstrom.empty()) return MakeMaelstromWorkload(setup);
   if (setup.plan.programs->has_test) return MakeTestWorkload(setup);
+  if (!setup.plan.workload.model.empty()) return MakeModelClientsWorkload(setup);
   return MakeClientsWorkload(setup);
 }
 
@@ -47,7 +48,9 @@ bool IsFailure(const Fact& fact) {
 class ProgramsPanel : public Recording<invariants::Panel<Node>> {
  public:
   ProgramsPanel(HistoryRecorder* recorder, Cluster& cluster)
-      : Recording(recorder, cluster.setup.silent), cluster_(cluster) {
+      : Recording(recorder, cluster.setup.silent, false, cluster.setup.driver ? cluster.setup.driver->invariant() : ""),
+        cluster_(cluster) {
+    if (cluster.setup.driver) AddObserver(cluster.setup.driver->Attach(*this));
     for (invariants::Monitor* observer : cluster.setup.observers) AddObserver(*observer);
   }
   void OnEngineFact(core::NodeId node, const facts::Engine& fact) {
@@ -84,6 +87,8 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
     const auto tell = [this](core::NodeId node, const Fact& fact) { OnFact(node, fact); };
     for (const auto& computer : cluster_.computers) computer->EndRun(tell);
     cluster_.workload.AtEnd(tell);
+    if (const std::optional<sim::Ratio> share = cluster_.setup.plan.availability)
+      tell(facts::kNobody, cluster_.setup.evidence.Successes(*share));
     Recording::AtEnd();
   }
 
@@ -108,6 +113,7 @@ Setup DefaultSetup(const Job& job, sim::Plan& plan) {
   if (!plan.max_clock_skew) setup.silent.push_back(TagOf<facts::SkewAllowed>());
   setup.Announces<facts::LibraryStarted, facts::LibraryFailed, facts::DiskBetrayed, facts::RestartSucceeded,
                   facts::RestartFailed, facts::AssertionHeld, facts::AssertionFailed>();
+  if (plan.availability) setup.Announces<facts::SuccessesCounted>();
   return setup;
 }
 
@@ -125,11 +131,18 @@ void CompleteSetup(Setup& setup) {
   if (plan.programs->settles_until_served) plan.settle = 2 * recovery + LongestTcpBackOff(plan);
   for (const invariants::FactTag fact : invariants::NotPromised(setup.promise)) setup.silent.push_back(fact);
   if (plan.workload.clients == 0) setup.silent.push_back(invariants::TagOf<facts::ProbeSent>());
+  if (plan.workload.model.empty()) return;
+  // Maelstrom's transactions have no final reads, so its nodes need never share their writes.
+  const bool is_kafka = plan.programs->maelstrom == "kafka";
+  setup.driver = std::make_unique<WorkloadDriver>(
+      plan, WorkloadDriver::Options{TimeForFinalReads(plan), LongestTcpBackOff(plan),
+                                    is_kafka || plan.programs->maelstrom.empty(), is_kafka});
 }
 
 // The reports of the nodes and invariants count these facts.
 void DropCountedFacts(sim::Report& report) {
-  for (const char* prefix : {"Library", "Restart", "Assertion", "Final", "DiskBetrayed"})
+  for (const char* prefix : {"Library", "Restart", "Assertion", "Final", "DiskBetrayed", "MessagesCounted",
+                             "SpreadMeasured", "SuccessesCounted"})
     std::erase_if(report.announced, [&](const auto& fact) { return fact.first.starts_with(prefix); });
 }
 
@@ -170,6 +183,7 @@ absl::StatusOr<sim::Report> RunPrograms(const Job& job) try {
   cluster.EndCapture();
   if (!cluster.error.ok()) return cluster.error;
   if (job.history != nullptr) *job.history = recorder.Take();
+  if (setup.driver) setup.driver->Finish(report, job.history);
   ReportPrograms(cluster, report);
   return report;
 } catch (const Misconfigured& reason) {
@@ -197,6 +211,7 @@ Protocol DescribePrograms() {
   entry.of_clients = entry.of_collectors = {
       {facts.begin(), facts.end()}, {messages.begin(), messages.end()}, {}, {actions.begin(), actions.end()}};
   entry.origin = Origin::kShipped;
+  entry.takes_calls = true;
   return entry;
 }
 

@@ -111,6 +111,16 @@ std::string_view EvidenceLog::NeverAcknowledged() const {
   return idle == operations_.end() ? "" : idle->first;
 }
 
+facts::SuccessesCounted EvidenceLog::Successes(sim::Ratio required) const {
+  facts::SuccessesCounted counted{.required_per_billion = required.parts_per_billion};
+  for (const auto& [name, operation] : operations_) {
+    counted.succeeded += operation.all.shown;
+    counted.ended += operation.all.tried;
+  }
+  for (const auto& [client, caller] : callers_) counted.ended -= caller.sequence ? 1 : 0;
+  return counted;
+}
+
 std::vector<sim::programs::Evidence> EvidenceLog::Evidence() const {
   using Kind = sim::programs::Evidence::Kind;
   std::vector<sim::programs::Evidence> evidence;

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/core/facts/workload_facts.h"
 #include "protocols/core/types.h"
 #include "sim/plan.h"
 #include "sim/programs/report.h"
@@ -65,6 +66,8 @@ class EvidenceLog {
   // An operation that was tried and never acknowledged; empty: there is none.
   [[nodiscard]] std::string_view NeverAcknowledged() const;
   [[nodiscard]] std::vector<sim::programs::Evidence> Evidence() const;
+
+  [[nodiscard]] facts::SuccessesCounted Successes(sim::Ratio required) const;
 
  private:
   struct Tally {

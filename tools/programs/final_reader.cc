@@ -19,11 +19,6 @@ core::Duration PauseBeforeRetry(core::Duration spent) {
   return std::max<core::Duration>(std::chrono::milliseconds(100), spent / 20);
 }
 
-// The rest of the time to settle belongs to the probes.
-core::Duration TimeForFinalReads(const sim::Plan& plan) {
-  return plan.programs->settles_until_served ? plan.settle_needed : plan.settle / 2;
-}
-
 }  // namespace
 
 void FinalReader::On(core::NodeId node, const facts::InCore& /*f*/) {

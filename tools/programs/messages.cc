@@ -54,9 +54,16 @@ acts::Sends SendOf(std::uint32_t to, const Message& message) {
   return sends;
 }
 
+facts::Operation Request::ReadOrWrite() const {
+  if (function) return *function;
+  return std::get<core::ClientCall>(call).only_reads() ? facts::Operation::kRead : facts::Operation::kWrite;
+}
+
 void Request::AppendTo(std::string& text) const {
-  if (call) {
-    text += call->Summary();
+  if (const auto* operation = std::get_if<facts::OperationCalled>(&call)) {
+    text += operation->Summary();
+  } else if (const auto* of_model = std::get_if<core::ClientCall>(&call)) {
+    of_model->AppendTo(text);
   } else if (function == facts::Operation::kRead) {
     text += core::Texts(is_final ? "FinalRead{k" : "Read{k", key, "}");
   } else {

@@ -13,6 +13,7 @@
 #include "protocols/core/facts/maelstrom_facts.h"
 #include "protocols/core/facts/pipeline_facts.h"
 #include "protocols/core/facts/program_facts.h"
+#include "protocols/core/facts/workload_facts.h"
 #include "protocols/core/types.h"
 #include "sim/programs/packet.h"
 #include "tools/programs/acts.h"
@@ -46,11 +47,15 @@ struct Timer {
 struct Request {
   std::optional<facts::Operation> function{};  // unset: it is no part of the history of the registers
   std::uint64_t key = 0;
-  std::uint64_t value = 0;                       // unique in the run
-  core::NodeId node{};                           // the server to ask
-  std::optional<facts::OperationCalled> call{};  // for a Maelstrom node, instead of `function`
-  bool is_final = false;                         // see final_reader.h
+  std::uint64_t value = 0;  // unique in the run
+  core::NodeId node{};      // the server to ask
+  // Instead of `function`: for a Maelstrom node, or for a workload with a model.
+  std::variant<core::None, facts::OperationCalled, core::ClientCall> call{};
+  bool is_final = false;  // see final_reader.h
   bool in_history = true;
+
+  // Not for a facts::OperationCalled.
+  [[nodiscard]] facts::Operation ReadOrWrite() const;
   void AppendTo(std::string& text) const;
 };
 
@@ -76,6 +81,7 @@ using Fact =
                  facts::ExportAcknowledged, facts::SpanRefused, facts::SpanAltered, facts::ServesSet,
                  facts::ServesCounter, facts::ServesRegisters, facts::OperationCalled, facts::OperationEnded,
                  facts::Echoed, facts::IdGenerated, facts::FinalValue, facts::FinalReadsMissed, facts::DiskBetrayed,
-                 facts::RestartSucceeded, facts::RestartFailed, facts::AssertionHeld, facts::AssertionFailed>;
+                 facts::RestartSucceeded, facts::RestartFailed, facts::AssertionHeld, facts::AssertionFailed,
+                 facts::CallEnded, facts::MessagesCounted, facts::SpreadMeasured, facts::SuccessesCounted>;
 
 }  // namespace tools::programs

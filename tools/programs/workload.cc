@@ -22,4 +22,21 @@ core::Duration LongestTcpBackOff(const sim::Plan& plan) {
   return std::min<core::Duration>(plan.storm, std::chrono::seconds(120));
 }
 
+core::Duration TimeForFinalReads(const sim::Plan& plan) {
+  return plan.programs->settles_until_served ? plan.settle_needed : plan.settle / 2;
+}
+
+void CompleteCall(Setup& setup, Request& request, const sim::RequestDraw& draw) {
+  const bool awaits_operator = draw.client.probing && setup.open_operations > 0;  // the cluster has not healed yet
+  const bool after_healing = draw.client.probing && !awaits_operator;
+  if (awaits_operator) draw.client.probing = false;
+  std::uint32_t server = core::Number(request.node);
+  const auto& call =
+      request.call.emplace<core::ClientCall>(awaits_operator ? setup.driver->Look() : setup.driver->Next(draw, server));
+  request.function.reset();
+  request.node = core::NodeId{server};
+  setup.evidence.Begin({core::ClientId{draw.self}, draw.client.sequence},
+                       {core::ClientCall::NameOf(call.function), server, call.key}, after_healing);
+}
+
 }  // namespace tools::programs

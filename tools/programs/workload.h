@@ -10,6 +10,7 @@
 #include "sim/programs/plan.h"
 #include "sim/workload.h"
 #include "tools/binding/catalog.h"
+#include "tools/binding/workload_driver.h"
 #include "tools/programs/behaviour.h"
 #include "tools/programs/evidence.h"
 
@@ -25,8 +26,8 @@ struct Setup {
   std::vector<invariants::Monitor*> observers{};
   EvidenceLog evidence{};  // the workload fills it during the run
 
-  std::uint32_t open_operations = 0;  // that the operator has yet to finish
-
+  std::uint32_t open_operations = 0;         // that the operator has yet to finish
+  std::unique_ptr<WorkloadDriver> driver{};  // with `workload.model`
   // The run announces these facts, so their invariants apply.
   template <class... F>
   void Announces() {
@@ -55,12 +56,17 @@ bool AllMembersHeal(const sim::Plan& plan);
 // Whether the operations of client programs name this node.
 bool ServesClients(const sim::Plan& plan, std::uint32_t node);
 // How long a connection may stay silent after the storm.
-core::Duration LongestTcpBackOff(const sim::Plan& plan);
+core::Duration LongestTcpBackOff(const sim::Plan& plan);  // The part of the time to settle that belongs to the final
+                                                          // reads. The rest belongs to the probes.
+core::Duration TimeForFinalReads(const sim::Plan& plan);
+// For a workload with a model: asks the driver for the call, and notes it for the evidence.
+void CompleteCall(Setup& setup, Request& request, const sim::RequestDraw& draw);
 
 // Each may throw Misconfigured.
 std::unique_ptr<Workload> MakeClientsWorkload(Setup& setup);
+std::unique_ptr<Workload> MakeModelClientsWorkload(Setup& setup);
 std::unique_ptr<Workload> MakePipelineWorkload(Setup& setup);
 std::unique_ptr<Workload> MakeMaelstromWorkload(Setup& setup);
-
 std::unique_ptr<Workload> MakeTestWorkload(Setup& setup);
+
 }  // namespace tools::programs

@@ -11,6 +11,7 @@
 #include "google/protobuf/message.h"
 #include "invariants/traits.h"
 #include "protocols/core/params.h"
+#include "protocols/core/text.h"
 #include "scenarios/format/programs.h"
 #include "scenarios/format/text.h"
 #include "scenarios/swarm/swarm.h"
@@ -53,6 +54,7 @@ constexpr std::string_view kFixed[] = {"cluster.protocol",
                                        "workload.served_by",
                                        "workload.consistency",
                                        "workload.maelstrom",
+                                       "workload.model",
                                        "run.max_calls",
                                        "workload.test",
                                        "cluster.kernel.file_system",
@@ -415,9 +417,18 @@ std::uint32_t FirstServerOf(const SeedFile& file) {
   return MembersOf(before);
 }
 
+std::string DescribeCall(const faultline::scenarios::Call& call) {
+  if (call.amount() != 0)
+    return core::Texts(call.f(), " ", call.amount(), " from account ", call.key(), " to ", call.to());
+  std::string text;
+  for (const auto& step : call.steps()) text += core::Texts(text.empty() ? "" : ", ", step.f(), " k", step.key());
+  return text.empty() ? core::Texts(call.f(), " k", call.key()) : text;
+}
+
 std::string DescribeRequest(const faultline::scenarios::Request& request, std::uint32_t first_server, Times times) {
   std::string text = "c" + std::to_string(request.client()) + " asks n" + std::to_string(first_server + request.node());
   if (!request.operation().empty()) text += " to " + request.operation() + " k" + std::to_string(request.key());
+  if (request.has_call()) text += " to " + DescribeCall(request.call());
   const absl::StatusOr<core::Duration> at = core::ParseDuration(request.at());
   return text + "  " + (times == Times::kRounded && at.ok() ? RoundedWindow(*at, *at) : request.at());
 }

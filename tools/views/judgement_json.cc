@@ -67,6 +67,23 @@ void WriteAudit(const History& history, const Audit& audit, JsonWriter& out) {
   out.EndObject();
 }
 
+void WriteLevelsAndCycle(const History& history, const Counterexample& counterexample, JsonWriter& out) {
+  out.Key("rules_out");
+  out.BeginArray();
+  for (const std::string_view level : counterexample.rules_out) out.String(level);
+  out.EndArray();
+  out.Key("cycle");
+  out.BeginArray();
+  for (const Counterexample::Edge& edge : counterexample.cycle) {
+    out.BeginObject();
+    Small("line", history.operations[edge.from].line, out);
+    Text("edge", edge.kind, out);
+    if (edge.key) WriteKey(history, *edge.key, out);
+    out.EndObject();
+  }
+  out.EndArray();
+}
+
 void WriteHead(const std::string& name, std::string_view model, consistency::Consistency consistency,
                std::string_view verdict, std::string_view reason, JsonWriter& out) {
   Text("history", name, out);
@@ -90,6 +107,14 @@ std::string JudgementJson(const std::string& name, const History& history, std::
   if (judgement.counterexample) {
     out.Key("counterexample");
     WriteCounterexample(history, *judgement.counterexample, out);
+  }
+  if (judgement.dependencies) {
+    out.Key("dependencies");
+    out.BeginObject();
+    Whole("ww", judgement.dependencies->write_write, out);
+    Whole("wr", judgement.dependencies->write_read, out);
+    Whole("rw", judgement.dependencies->read_write, out);
+    out.EndObject();
   }
   out.EndObject();
   return out.Take();
@@ -120,6 +145,8 @@ void WriteCounterexample(const History& history, const Counterexample& counterex
   out.BeginArray();
   for (const std::string& sentence : counterexample.sentences) out.String(scenarios::Printable(sentence));
   out.EndArray();
+  if (!counterexample.anomaly.empty()) Text("anomaly", counterexample.anomaly, out);
+  if (!counterexample.rules_out.empty()) WriteLevelsAndCycle(history, counterexample, out);
   out.EndObject();
 }
 

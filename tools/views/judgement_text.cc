@@ -14,6 +14,7 @@
 #include "tools/explaining/explanation.h"
 #include "tools/histories/history_builder.h"
 #include "tools/views/columns.h"
+#include "tools/views/cycle_picture.h"
 #include "tools/views/report_text.h"
 
 namespace tools {
@@ -60,6 +61,12 @@ std::string Painted(Verdict verdict, const Style& style) {
   return verdict == Verdict::kViolated ? style.Bad(VerdictName(verdict)) : style.Doubtful(VerdictName(verdict));
 }
 
+// A transaction has no key of its own.
+std::size_t KeysIn(const History& history) {
+  return history.keys.size() -
+         (history.steps.empty() ? 0 : static_cast<std::size_t>(std::ranges::count(history.keys, "")));
+}
+
 // ---- The operations, one a line ----
 
 // The cells of one table row. They are padded once all rows are known.
@@ -70,7 +77,8 @@ constexpr std::size_t kLongestText = 60;  // of an operation, whose value may be
 Cells CellsOf(const History& history, const Operation& operation) {
   const bool ended = operation.outcome != Outcome::kUnknown;
   return {"line " + std::to_string(operation.line), "process " + std::to_string(operation.process),
-          Shortened(scenarios::Printable(consistency::Text(history, operation)), kLongestText),
+          Shortened(scenarios::Printable(consistency::Text(history, operation)),
+                    operation.steps > 1 ? 2 * kLongestText : kLongestText),
           std::to_string(operation.called) + ".." + (ended ? std::to_string(operation.returned) : ""),
           operation.replica < 0 ? "" : "replica " + std::to_string(operation.replica)};
 }
@@ -128,6 +136,7 @@ struct Bar {
 // Drops ", outcome unknown", which the arrow already shows.
 std::string WordsOf(const History& history, const Operation& operation) {
   constexpr std::string_view kUnknown = ", outcome unknown";
+  if (operation.function == Function::kTransaction) return "T" + std::to_string(operation.line);
   std::string words = consistency::Text(history, operation);
   if (words.ends_with(kUnknown)) words.resize(words.size() - kUnknown.size());
   return scenarios::Printable(words);
@@ -263,7 +272,7 @@ std::string JudgementLine(const std::string& name, const History& history, consi
                      (consistency == consistency::Consistency::kConvergence
                           ? " last values, "
                           : " of " + Count(history.operations.size(), "operation") + ", ") +
-                     Count(processes.size(), "process") + ", " + Count(history.keys.size(), "key");
+                     Count(processes.size(), "process") + ", " + Count(KeysIn(history), "key");
   if (!judgement.reason.empty()) line += ": " + scenarios::Printable(judgement.reason);
   return line + "\n";
 }
@@ -271,6 +280,7 @@ std::string JudgementLine(const std::string& name, const History& history, consi
 std::string CounterexampleText(const History& history, const Counterexample& counterexample) {
   std::string text;
   for (const std::string& sentence : counterexample.sentences) text += "  " + scenarios::Printable(sentence) + "\n";
+  if (!counterexample.cycle.empty()) text += "\n" + CycleText(history, counterexample);
   const std::string operations = OperationsText(history, counterexample);
   if (!operations.empty()) text += "\n" + operations;
   const std::string diagram = Diagram(history, counterexample);
@@ -279,8 +289,12 @@ std::string CounterexampleText(const History& history, const Counterexample& cou
 }
 
 std::string ClientsView(const std::string& monitor, const History& history) {
-  const std::optional<Counterexample> seen = SeenByClients(monitor, history);
-  return seen ? "as seen by its clients\n" + CounterexampleText(history, *seen) : "";
+  return ClientsView(monitor, RecordedHistory{history, {}});
+}
+
+std::string ClientsView(const std::string& monitor, const RecordedHistory& recorded) {
+  const std::optional<Counterexample> seen = SeenByClients(monitor, recorded);
+  return seen ? "as seen by its clients\n" + CounterexampleText(recorded.history, *seen) : "";
 }
 
 std::string Diagram(const History& history, const Counterexample& counterexample, std::size_t columns) {

@@ -29,6 +29,28 @@ void WriteEvidence(const std::vector<Evidence>& all, FieldWriter& out) {
   out.EndArray();
 }
 
+std::string MaelstromLines(const sim::programs::MaelstromFigures& figures) {
+  if (figures.operations == 0) return "";
+  const std::uint64_t tenths = (10 * figures.messages + figures.operations / 2) / figures.operations;
+  const std::string text =
+      absl::StrCat("  maelstrom   ", Grouped(tenths / 10), ".", tenths % 10, " messages between nodes per operation\n");
+  if (figures.elements == 0) return text;
+  return absl::StrCat(text, "              an element was at every node after ", Seconds(figures.median_spread),
+                      " at the median, ", Seconds(figures.longest_spread), " at most\n");
+}
+
+void WriteMaelstrom(const sim::programs::MaelstromFigures& figures, FieldWriter& out) {
+  out.Key("maelstrom");
+  out.BeginObject();
+  out.Whole("messages_between_nodes", figures.messages);
+  out.Whole("operations", figures.operations);
+  if (figures.elements > 0) {
+    out.Whole("median_spread_ns", static_cast<std::uint64_t>(figures.median_spread.count()));
+    out.Whole("longest_spread_ns", static_cast<std::uint64_t>(figures.longest_spread.count()));
+  }
+  out.EndObject();
+}
+
 }  // namespace
 
 std::string ProgramsText(const sim::programs::ProgramsReport& report) {
@@ -79,7 +101,7 @@ std::string EvidenceLines(const sim::programs::ProgramsReport& report) {
     add(line);
   }
   if (members > 0) add(silent.empty() ? "served by " + Count(members, "member") : "not served by" + silent);
-  return text;
+  return report.maelstrom ? text + MaelstromLines(*report.maelstrom) : text;
 }
 
 void WritePrograms(const sim::programs::ProgramsReport& report, FieldWriter& out) {
@@ -101,6 +123,7 @@ void WritePrograms(const sim::programs::ProgramsReport& report, FieldWriter& out
   if (report.storm_began != core::Duration{})
     out.Whole("storm_began_ns", static_cast<std::uint64_t>(report.storm_began.count()));
   if (!report.file_system.empty()) out.Text("file_system", std::string(report.file_system));
+  if (report.maelstrom) WriteMaelstrom(*report.maelstrom, out);
 }
 
 }  // namespace tools

@@ -31,6 +31,9 @@ foreach(property useless_subjects collector_configurations)
   set_tests_properties(server.${property} PROPERTIES TIMEOUT 600)
 endforeach()
 
+add_test(NAME server.models COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/models.py ${FAULTLINE_PROGRAM})
+set_tests_properties(server.models PROPERTIES TIMEOUT 900)
+
 # The real runtime, as a whole program.
 add_test(NAME server.faultline_node COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/shipped.sh ${FAULTLINE_PROGRAM} faultline_node)
 set_tests_properties(server.faultline_node PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)

@@ -8,6 +8,7 @@
 #include "protocols/core/text.h"
 #include "sim/programs/plan.h"
 #include "tools/programs/console.h"
+#include "tools/programs/maelstrom/calls.h"
 #include "tools/programs/workload.h"
 
 namespace tools::programs::maelstrom {
@@ -32,7 +33,7 @@ Member::Member(Host& host, const sim::Plan& plan, Router& router)
       plan_(plan),
       router_(router),
       client_(router.ClientOf(host.node())),
-      greetings_(Greetings(router.workload(), host.node(), router.members())) {}
+      greetings_(Greetings(router.workload(), host.node(), router.members(), plan.programs->topology)) {}
 
 void Member::Start() {
   LineProgram::Start();
@@ -43,7 +44,7 @@ void Member::Start() {
   greeted_ = 0;
   holds_lines_ = true;
   held_lines_.clear();
-  held_calls_.clear();
+  held_requests_.clear();
   host().Arm(kReleaseLines, Exactly(kLongestHold));
   host().Arm(kGreetingDeadline, Exactly(kLongestGreeting));
   Greet();
@@ -55,7 +56,18 @@ void Member::OnMessage(std::uint32_t from, const Message& message) {
   Deliver(line);
 }
 
-void Member::OnRequest(core::RequestId, const Request& request) { Ask(*request.call); }
+void Member::OnRequest(core::RequestId id, const Request& request) {
+  const auto* const call = std::get_if<core::ClientCall>(&request.call);
+  if (!ready()) {
+    held_requests_[id.client] = {id, request};
+  } else if (call == nullptr) {
+    Ask(std::get<Call>(request.call));
+  } else if (router_.Begin(id, *call, host())) {
+    Body body = RequestBody(*call);
+    body["msg_id"] = std::to_string(id.sequence);
+    Write(id.client, body);
+  }
+}
 
 void Member::OnTimer(Timer timer) {
   if (timer == kReleaseLines) return ReleaseLines();
@@ -111,7 +123,7 @@ void Member::OnGreeted(const Body& reply) {
   host().Cancel(kGreetingDeadline);
   host().Cancel(kReleaseLines);
   ReleaseLines();
-  for (const auto& [client, call] : std::exchange(held_calls_, {})) Ask(call);
+  for (const auto& [client, held] : std::exchange(held_requests_, {})) OnRequest(held.first, held.second);
 }
 
 void Member::ReleaseLines() {
@@ -120,11 +132,7 @@ void Member::ReleaseLines() {
 }
 
 void Member::Ask(const Call& call) {
-  if (!ready()) {
-    held_calls_[call.request.client] = call;
-  } else if (router_.Begin(call, host())) {
-    Write(call.request.client, RequestBody(router_.workload(), call));
-  }
+  if (router_.Begin(call, host())) Write(call.request.client, RequestBody(router_.workload(), call));
 }
 
 void Member::Write(core::ClientId client, const Body& body) {

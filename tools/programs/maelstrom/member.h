@@ -9,6 +9,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/plan.h"
@@ -51,7 +52,7 @@ class Member final : public LineProgram {
   std::size_t greeted_ = 0;
   bool holds_lines_ = true;
   std::vector<std::string> held_lines_;
-  std::map<core::ClientId, Call> held_calls_;
+  std::map<core::ClientId, std::pair<core::RequestId, Request>> held_requests_;
 };
 
 }  // namespace tools::programs::maelstrom

@@ -9,7 +9,7 @@
 namespace tools::programs::maelstrom {
 namespace {
 
-constexpr std::array<WorkloadKind, 7> kWorkloads{{
+constexpr std::array<WorkloadKind, 10> kWorkloads{{
     {"echo", Object::kEcho},
     {"unique-ids", Object::kIds},
     {"broadcast", Object::kSet, "set", "message", 0, "broadcast", "messages"},
@@ -17,25 +17,43 @@ constexpr std::array<WorkloadKind, 7> kWorkloads{{
     {"g-counter", Object::kCounter, "counter", "delta"},
     {"pn-counter", Object::kCounter, "counter", "delta", -5},
     {"lin-kv", Object::kRegisters, "cas-register"},
+    {"kafka", Object::kModel, "stream"},
+    {"txn-list-append", Object::kModel, "txn-list-append"},
+    {"txn-rw-register", Object::kModel, "txn-rw-register"},
 }};
 
 std::string NodeName(std::uint32_t node) { return "n" + std::to_string(node); }
 
-// Maelstrom's default topology: the nodes fill a square row by row.
-Json Grid(std::uint32_t members) {
-  std::uint32_t side = 1;
-  while (side * side < members) ++side;
-  Body grid;
-  for (std::uint32_t node = 0; node < members; ++node) {
-    std::vector<Json> neighbours;
-    const auto link = [&](std::uint32_t other) { neighbours.push_back(JsonString(NodeName(other))); };
-    if (node + side < members) link(node + side);
-    if (node >= side) link(node - side);
-    if ((node + 1) % side != 0 && node + 1 < members) link(node + 1);
-    if (node % side != 0) link(node - 1);
-    grid[NodeName(node)] = JsonArray(neighbours);
+// src/maelstrom/workload/broadcast.clj. In the default, a grid, the nodes fill a square row by row.
+std::vector<std::uint32_t> NeighboursOf(std::uint32_t node, std::uint32_t members, std::string_view topology) {
+  std::vector<std::uint32_t> near;
+  if (topology == "total") {
+    for (std::uint32_t other = 0; other < members; ++other) near.push_back(other);
+  } else if (topology == "line" || topology.starts_with("tree")) {
+    const std::uint32_t children = topology == "line"   ? 1
+                                   : topology == "tree" ? 2
+                                                        : static_cast<std::uint32_t>(topology.back() - '0');
+    if (node > 0) near.push_back((node - 1) / children);
+    for (std::uint32_t child = 1; child <= children; ++child) near.push_back(node * children + child);
+  } else {
+    std::uint32_t side = 1;
+    while (side * side < members) ++side;
+    near = {node + side, node >= side ? node - side : node, (node + 1) % side != 0 ? node + 1 : node,
+            node % side != 0 ? node - 1 : node};
   }
-  return JsonObject(grid);
+  std::erase_if(near, [=](std::uint32_t other) { return other == node || other >= members; });
+  return near;
+}
+
+Json TopologyOf(std::uint32_t members, std::string_view topology) {
+  Body all;
+  for (std::uint32_t node = 0; node < members; ++node) {
+    std::vector<Json> names;
+    for (const std::uint32_t other : NeighboursOf(node, members, topology))
+      names.push_back(JsonString(NodeName(other)));
+    all[NodeName(node)] = JsonArray(names);
+  }
+  return JsonObject(all);
 }
 
 Body Arguments(const WorkloadKind& workload, const Call& call) {
@@ -89,12 +107,13 @@ const WorkloadKind* WorkloadOf(const sim::Plan& plan) {
   return plan.programs ? FindWorkload(plan.programs->maelstrom) : nullptr;
 }
 
-std::vector<Body> Greetings(const WorkloadKind& workload, std::uint32_t node, std::uint32_t members) {
+std::vector<Body> Greetings(const WorkloadKind& workload, std::uint32_t node, std::uint32_t members,
+                            std::string_view topology) {
   std::vector<Json> ids(members);
   for (std::uint32_t member = 0; member < members; ++member) ids[member] = JsonString(NodeName(member));
   const Body init{{"type", JsonString("init")}, {"node_id", ids[node]}, {"node_ids", JsonArray(ids)}};
   if (workload.name != "broadcast") return {init};
-  return {init, Body{{"type", JsonString("topology")}, {"topology", Grid(members)}}};
+  return {init, Body{{"type", JsonString("topology")}, {"topology", TopologyOf(members, topology)}}};
 }
 
 Body RequestBody(const WorkloadKind& workload, const Call& call) {

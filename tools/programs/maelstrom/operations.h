@@ -17,7 +17,8 @@ using Call = facts::OperationCalled;
 using Function = facts::OperationCalled::Function;
 using Outcome = facts::OperationEnded::Outcome;
 
-enum class Object : std::uint8_t { kEcho, kIds, kSet, kCounter, kRegisters };
+// kModel: the plan names a workload of invariants/workloads; see calls.h.
+enum class Object : std::uint8_t { kEcho, kIds, kSet, kCounter, kRegisters, kModel };
 
 struct WorkloadKind {
   std::string_view name;
@@ -36,7 +37,8 @@ const WorkloadKind* FindWorkload(std::string_view name);
 const WorkloadKind* WorkloadOf(const sim::Plan& plan);
 
 // The requests that a process must answer, one after the other, before it serves clients. They lack `msg_id`.
-std::vector<Body> Greetings(const WorkloadKind& workload, std::uint32_t node, std::uint32_t members);
+std::vector<Body> Greetings(const WorkloadKind& workload, std::uint32_t node, std::uint32_t members,
+                            std::string_view topology);
 Body RequestBody(const WorkloadKind& workload, const Call& call);
 
 // Whether `reply` is for the request with this msg_id. Throws Malformed.

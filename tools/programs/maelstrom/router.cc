@@ -4,6 +4,8 @@
 #include <string>
 #include <utility>
 
+#include "invariants/maelstrom/final_reads.h"
+#include "tools/programs/maelstrom/calls.h"
 #include "tools/programs/maelstrom/services.h"
 
 namespace tools::programs::maelstrom {
@@ -29,12 +31,21 @@ bool Router::Begin(const Call& call, Host& host) {
   return true;
 }
 
+bool Router::Begin(core::RequestId id, const core::ClientCall& call, Host& host) {
+  Session& session = sessions_[core::Number(id.client)];
+  if (!session.begun.empty() && id.sequence <= *session.begun.rbegin()) return false;
+  session.begun = {id.sequence};
+  session.open_call = {id, call};
+  session.asked = core::NodeId{host.node()};
+  setup_.driver->Begin(id, call);
+  return true;
+}
+
 void Router::Route(std::string_view line, const Envelope& envelope, Host& host) {
   if (host.node() < members_ && !NumberOf(envelope.source, 'n', members_) && !ClientNamed(envelope.source))
     throw Malformed("src " + Abridged(JsonString(envelope.source)) + " is no node or client");
-  if (Services::Has(envelope.destination)) return host.Post(members_, Line{std::string(line)});
-  if (const auto member = NumberOf(envelope.destination, 'n', members_))
-    return host.Post(*member, Line{std::string(line)});
+  if (Services::Has(envelope.destination)) return Post(members_, line, host);
+  if (const auto member = NumberOf(envelope.destination, 'n', members_)) return Post(*member, line, host);
   const std::optional<std::uint32_t> client = ClientNamed(envelope.destination);
   if (!client) throw Malformed("dest " + Abridged(JsonString(envelope.destination)) + " is no node, client or service");
 
@@ -42,8 +53,13 @@ void Router::Route(std::string_view line, const Envelope& envelope, Host& host) 
   Session& session = sessions_[*client];
   const Body reply = ReadBody(envelope);
   if (session.open && Answers(reply, session.open->request.sequence)) End(session, reply, host);
+  if (session.open_call && Answers(reply, session.open_call->request.sequence)) EndCall(session, reply, host);
 }
 
+void Router::Post(std::uint32_t to, std::string_view line, Host& host) {
+  if (host.now() <= core::TrueTime{setup_.plan.storm + invariants::FinalReads::kQuietTime}) ++messages_of_servers_;
+  host.Post(to, Line{std::string(line)});
+}
 bool Router::HaveAllRead() const {
   return std::all_of(sessions_.begin() + clients_, sessions_.end(), [](const Session& one) { return one.served; });
 }
@@ -84,6 +100,24 @@ void Router::End(Session& session, const Body& reply, Host& host) {
   if (answer.ok())
     host.Replied(host.node(), call.function == Function::kRead ? facts::Operation::kRead : facts::Operation::kWrite);
   host.Answer(call.request, std::move(answer));
+}
+
+void Router::EndCall(Session& session, const Body& reply, Host& host) {
+  const facts::CallBegan began = *std::exchange(session.open_call, std::nullopt);
+  const core::ClientResult result = ResultOf(began.call, reply);
+  setup_.driver->End(began.request, result, session.asked, !IsUnsupported(reply));
+  evidence_.Answered(core::Number(session.asked));
+  Reply answer{.node = session.asked};
+  if (result.is_served()) {
+    evidence_.Acknowledged(began.request);
+    host.Announce(facts::CallEnded{began.request, result});
+    host.Replied(host.node(), began.call.only_reads() ? facts::Operation::kRead : facts::Operation::kWrite);
+  } else {
+    answer.type = result.outcome == core::ClientResult::Outcome::kRefused ? Reply::Type::kFail : Reply::Type::kInfo;
+    answer.error = ErrorText(reply);
+    evidence_.Failed(began.request, answer.error);
+  }
+  host.Answer(began.request, std::move(answer));
 }
 
 void Router::NoteSuccess(const Call& call, const facts::OperationEnded& ended, const Body& reply, Host& host) {

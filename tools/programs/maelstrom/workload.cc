@@ -13,9 +13,11 @@
 #include "invariants/maelstrom/final_reads.h"
 #include "invariants/maelstrom/operation_history.h"
 #include "protocols/core/check.h"
+#include "sim/programs/report.h"
 #include "sim/time_bounds.h"
 #include "tools/programs/maelstrom/member.h"
 #include "tools/programs/maelstrom/services.h"
+#include "tools/programs/maelstrom/spread_meter.h"
 
 namespace tools::programs {
 namespace maelstrom {
@@ -50,19 +52,22 @@ class ServiceNode final : public Behaviour {
 };
 
 // An invariant that checks nothing and only records.
+template <class Record>
 struct Recorder {
-  invariants::OperationHistory* history;
+  Record* record;
 
   invariants::Ruling On(core::NodeId, const Call& f, core::TrueTime now) const {
-    history->On(f, now);
+    record->On(f, now);
     return invariants::Ruling::Noted();
   }
   invariants::Ruling On(core::NodeId node, const facts::OperationEnded& f, core::TrueTime now) const {
-    history->On(node, f, now);
+    record->On(node, f, now);
     return invariants::Ruling::Noted();
   }
   static core::Fingerprint fingerprint() { return {}; }
 };
+template <class Record>
+using RecorderOf = invariants::internal::MonitorOf<Recorder<Record>, Call, facts::OperationEnded>;
 
 // Without run.settle, a run would end when its clients are served, before the final reads. The factor allows for faults
 // whose effects outlast the storm.
@@ -94,11 +99,14 @@ std::string_view OperationName(Function function) {
 
 class MaelstromWorkload final : public Workload {
  public:
-  MaelstromWorkload(Setup& setup, const WorkloadKind& kind)
-      : setup_(setup), kind_(kind), router_(kind, setup.plan.nodes, setup.plan.workload.clients, setup.evidence) {
+  MaelstromWorkload(Setup& setup, const WorkloadKind& kind) : setup_(setup), kind_(kind), router_(kind, setup) {
     setup.nodes = setup.plan.nodes + 1;
     if (kind.eventual() && setup.plan.programs->settles_until_served) WaitForFinalReads(setup.plan);
     for (std::uint32_t node = 0; node < setup.plan.nodes; ++node) setup.evidence.AddMember(node);
+    if (setup.plan.max_messages_per_operation != 0) setup.Announces<facts::MessagesCounted>();
+    if (setup.plan.max_median_spread || setup.plan.max_spread) setup.Announces<facts::SpreadMeasured>();
+    if (kind.object == Object::kModel) return;
+    if (kind.object == Object::kSet) setup.observers.push_back(&measuring_);
     if (kind.object == Object::kRegisters) setup.evidence.WantWrite(setup.plan);
     if (AllMembersHeal(setup.plan))
       setup.evidence.SetRoll({kWriteOperation, kCasOperation, kReadOperation, "echo", "generate"});
@@ -120,8 +128,10 @@ class MaelstromWorkload final : public Workload {
 
   void Complete(Request& request, const sim::RequestDraw& draw) override {
     const bool after_healing = draw.client.probing;
+    ++operations_;
+    if (kind_.object == Object::kModel) return CompleteForModel(request, draw);
     Call& call =
-        request.call.emplace(Call{{core::ClientId{draw.self}, draw.client.sequence}, FunctionOf(request, draw)});
+        request.call.emplace<Call>(Call{{core::ClientId{draw.self}, draw.client.sequence}, FunctionOf(request, draw)});
     EvidenceLog::Task task{OperationName(call.function), core::Number(request.node), request.key};
     if (!after_healing && !setup_.plan.workload.sticky) task.member = Spread(task.member);
     if (!kind_.eventual()) task = setup_.evidence.Steer(task, draw);
@@ -137,11 +147,27 @@ class MaelstromWorkload final : public Workload {
     if (call.function != Function::kRead) call.value = ValueOf(draw);
   }
 
-  void Finish(sim::Report&) override {
-    if (setup_.job.history != nullptr) *setup_.job.history = {history_.history(), {}};
+  void AtEnd(TellFact tell) override {
+    tell(facts::kNobody,
+         facts::MessagesCounted{router_.messages_of_servers(), operations_, setup_.plan.max_messages_per_operation});
+    tell(facts::kNobody, spread_.Measure(setup_.plan));
+  }
+
+  void Finish(sim::Report& report) override {
+    const facts::SpreadMeasured spread = spread_.Measure(setup_.plan);
+    report.programs->maelstrom = {router_.messages_of_servers(), operations_, spread.elements, spread.median,
+                                  spread.longest};
+    if (setup_.job.history != nullptr && kind_.object != Object::kModel) *setup_.job.history = {history_.history(), {}};
   }
 
  private:
+  void CompleteForModel(Request& request, const sim::RequestDraw& draw) {
+    if (!draw.client.probing && !setup_.plan.workload.sticky)
+      request.node = core::NodeId{Spread(core::Number(request.node))};
+    CompleteCall(setup_, request, draw);
+    if (!HasFaults(setup_.plan)) setup_.evidence.AskedHealthy(core::Number(request.node));
+  }
+
   // Maelstrom has a client for each node. Here clients may be fewer, so a neglected node gets the request.
   std::uint32_t Spread(std::uint32_t drawn) {
     constexpr std::uint64_t kLead = 4;
@@ -171,7 +197,10 @@ class MaelstromWorkload final : public Workload {
   Router router_;
   std::vector<std::uint64_t> asked_ = std::vector<std::uint64_t>(router_.members());  // during the storm
   invariants::OperationHistory history_;
-  invariants::internal::MonitorOf<Recorder, Call, facts::OperationEnded> recorder_{Recorder{&history_}};
+  RecorderOf<invariants::OperationHistory> recorder_{Recorder<invariants::OperationHistory>{&history_}};
+  SpreadMeter spread_;
+  RecorderOf<SpreadMeter> measuring_{Recorder<SpreadMeter>{&spread_}};
+  std::uint64_t operations_ = 0;
 };
 
 }  // namespace

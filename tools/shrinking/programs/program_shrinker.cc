@@ -69,6 +69,7 @@ class ProgramSearch {
  private:
   // Requests go last, since a dense load meets a fault wherever an edit has moved it.
   void Reduce(std::uint32_t attempts) {
+    TryEach(GuessFromProof(best()), kAttemptsOfDetails);
     Try(WithNodes(GuessCause(best()), 1), kAttemptsOfDetails);  // the cheapest trials
     Try(GuessCause(best()), attempts);
     TryEach(GuessFaults(best()), attempts);
@@ -97,6 +98,9 @@ class ProgramSearch {
     TryEach({WithClients(best(), 1), WithClients(best(), 2)}, kAttemptsOfDetails);
     for (std::size_t place = 0; place < best().faults.size();) {
       if (!TryEach(WithPlainerFault(best(), place), kAttemptsOfDetails)) ++place;
+    }
+    for (std::size_t place = 0; is_readable() && place < best().requests.size();) {
+      if (!TryEach(WithPlainerCall(best(), place), kAttemptsOfDetails)) ++place;
     }
     Try(Without(best(), Part::kSetting, 0, Count(best(), Part::kSetting)), kAttemptsOfDetails);
     Remove(Part::kSetting, kAttemptsOfDetails);

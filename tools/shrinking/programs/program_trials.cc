@@ -43,7 +43,7 @@ absl::Status RunTrial(const scenarios::SeedFile& file, const TrialLimits& limits
   plan.programs = programs;
 
   RecordedHistory recorded;
-  if (file.scenario().workload().has_client()) request.history = &recorded;
+  if (file.scenario().workload().has_client() || !plan.workload.model.empty()) request.history = &recorded;
   request.extras.confirms = limits.confirms;
   absl::StatusOr<sim::Report> report = Run(trial.experiment, request);
   if (!report.ok()) return report.status();

@@ -12,6 +12,7 @@
 #include "sim/pattern.h"
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
+#include "tools/shrinking/calls.h"
 #include "tools/shrinking/signature.h"
 
 namespace tools::scripts {
@@ -53,6 +54,17 @@ scenarios::SeedFile FrameOf(scenarios::SeedFile file, const sim::Plan& plan, con
   const bool may_pass_a_gap = !scenario.expect().known_gaps().empty() && report.known_gap.empty();
   if (!may_pass_a_gap) scenario.mutable_run()->clear_keep_going();
   return file;
+}
+
+void AddCalls(const sim::Report& report, const consistency::History& history, Script& script) {
+  for (const sim::SentRequest& sent : report.sent) {
+    const core::RequestId id{core::ClientId{sent.client}, sent.sequence};
+    if (sent.at <= report.violation->time)
+      script.requests.push_back({sent, true, std::ranges::count(report.violation->details.requests, id) > 0});
+  }
+  for (const consistency::Operation& seen : history.operations) {
+    if (seen.outcome == consistency::Outcome::kOk) script.ready = std::min(script.ready, Duration{seen.returned_ns});
+  }
 }
 
 // The history begins with the storm's requests, in the same order.
@@ -197,7 +209,7 @@ Script ScriptOf(const scenarios::SeedFile& file, const sim::Plan& plan, sim::Rep
     script.failed = violation.node;
     script.doomed = violation.details.cause_at.value_or(Duration::max());
   }
-  AddRequests(report, history, script);
+  (plan.workload.model.empty() ? AddRequests : AddCalls)(report, history, script);
   AddFaults(report, script);
   return script;
 }
@@ -244,6 +256,9 @@ Size SizeOf(const Script& script) {
   const scenarios::SeedFileSize frame = scenarios::SizeOf(script.frame);
   Size size{script.faults.size(), script.requests.size(), frame.nodes, frame.clients, frame.settings, script.storm};
   for (const Fault& fault : script.faults) size.details += DetailsOf(fault);
+  for (const Request& request : script.requests)
+    size.details +=
+        request.call ? request.call->steps.size() + (SimplerCalls(script.frame, *request.call).empty() ? 0 : 1) : 0;
   return size;
 }
 

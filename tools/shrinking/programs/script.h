@@ -32,9 +32,9 @@ struct Fault : sim::FaultWindow {
 
 struct Request : sim::SentRequest {
   bool answered = true;
-  bool violates = false;  // its result is the violation
+  bool violates = false;  // its result is the violation, or a part of its proof
 
-  [[nodiscard]] bool may_write() const { return operation != Operation::kRead; }
+  [[nodiscard]] bool may_write() const { return call ? !call->only_reads() : operation != Operation::kRead; }
 };
 
 struct Script {
@@ -68,7 +68,7 @@ core::Duration StimulusOf(const Script& script, const Fault& fault);
 // The most important field comes first.
 struct Size {
   std::size_t faults = 0, requests = 0, nodes = 0, clients = 0;
-  std::size_t details = 0;  // victims, parameters and settings
+  std::size_t details = 0;  // victims, parameters, settings and the parts of calls
   core::Duration storm{};
   auto operator<=>(const Size&) const = default;
 };

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/programs/kernel_plan.h"
+#include "tools/shrinking/calls.h"
 
 namespace tools::scripts {
 namespace {
@@ -138,6 +139,14 @@ std::vector<Script> WithPlainerFault(const Script& script, std::size_t place) {
       if (victim != spared) smaller.nodes.push_back(victim);
     }
   }
+  return versions;
+}
+
+std::vector<Script> WithPlainerCall(const Script& script, std::size_t place) {
+  std::vector<Script> versions;
+  if (!script.requests[place].call) return versions;
+  for (core::ClientCall& call : SimplerCalls(script.frame, *script.requests[place].call))
+    versions.emplace_back(script).requests[place].call = std::move(call);
   return versions;
 }
 

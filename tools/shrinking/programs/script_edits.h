@@ -27,6 +27,8 @@ Script WithDefaultHardware(Script script);
 std::vector<Script> OnMilderFileSystems(const Script& script);
 // Versions in which one fault has fewer victims or plainer parameters.
 std::vector<Script> WithPlainerFault(const Script& script, std::size_t place);
+// Versions in which one request has a plainer call.
+std::vector<Script> WithPlainerCall(const Script& script, std::size_t place);
 // Versions in which one variable has another of its values.
 std::vector<Script> WithOtherValues(const Script& script);
 

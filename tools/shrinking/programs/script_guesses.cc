@@ -81,6 +81,22 @@ Script WithFirstWritesOfLastFault(Script script) {
   return script;
 }
 
+// Nothing after the last request of the proof can matter, except for faults that the final reads show.
+Script EndingWithProof(Script script) {
+  constexpr Duration kSpareTime = std::chrono::seconds(1);
+  while (!script.requests.empty() && !script.requests.back().violates) script.requests.pop_back();
+  Duration last = script.requests.empty() ? Duration{} : script.requests.back().at;
+  for (const Fault& fault : script.faults) last = std::max(last, fault.end);
+  script.storm = std::min<Duration>(script.storm, std::chrono::ceil<std::chrono::milliseconds>(last + kSpareTime));
+  return script;
+}
+
+// A client's first request also waits for its connection, so the earlier overlap may be gone.
+Script Simultaneous(Script script) {
+  for (Request& request : script.requests) request.at = script.requests.front().at;
+  return script;
+}
+
 }  // namespace
 
 std::vector<Script> GuessFaults(const Script& script) {
@@ -104,6 +120,21 @@ std::vector<Script> GuessRequests(const Script& script) {
 Script GuessCause(const Script& script) {
   const Script one_fault = WithSuspects(script, 1);
   return script.key ? WithWritesOfTheKey(one_fault, kFewRequests) : WithLastWrites(one_fault, kFewRequests);
+}
+
+std::vector<Script> GuessFromProof(const Script& script) {
+  if (std::ranges::none_of(script.requests, [](const Request& one) { return one.call && one.violates; })) return {};
+  Script proof = script;
+  std::erase_if(proof.requests, [](const Request& one) { return !one.violates; });
+  Script calm = proof;
+  calm.faults.clear();
+  Script one_fault = proof;
+  std::erase_if(one_fault.faults,
+                [&](const Fault& fault) { return !IsDisruptive(fault) || fault.end < proof.requests.front().at; });
+  if (!one_fault.faults.empty()) one_fault.faults.resize(1);
+  std::vector<Script> guesses{calm, Simultaneous(calm), one_fault, proof, script};
+  for (Script& guess : guesses) guess = EndingWithProof(std::move(guess));
+  return guesses;
 }
 
 Script WithLastWrites(const Script& script, std::size_t writes) {

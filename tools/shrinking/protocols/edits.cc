@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "tools/shrinking/calls.h"
 #include "tools/shrinking/candidates.h"
 #include "tools/shrinking/dice.h"
 #include "tools/shrinking/protocols/trace_edits.h"
@@ -134,6 +135,13 @@ void SortRequests(SeedFile& file) {
   }
 }
 
+void SimplifyCall(const SeedFile& file, Request& request, Dice& dice) {
+  const absl::StatusOr<core::ClientCall> call = ParseCall(request.call());
+  const std::vector<core::ClientCall> simpler =
+      call.ok() ? tools::SimplerCalls(file, *call) : std::vector<core::ClientCall>();
+  if (!simpler.empty()) *request.mutable_call() = StoredCall(simpler[dice.Below(simpler.size())]);
+}
+
 void ChangeRequest(SeedFile& file, Dice& dice) {
   constexpr std::uint64_t kContents = 1000;
   if (file.requests().request().empty()) return;
@@ -142,7 +150,8 @@ void ChangeRequest(SeedFile& file, Dice& dice) {
     case 0:
       return request.set_node(DrawNode(file, dice));
     case 1:
-      return request.set_draws(std::to_string(dice.Below(kContents)));
+      return request.has_call() ? SimplifyCall(file, request, dice)
+                                : request.set_draws(std::to_string(dice.Below(kContents)));
     case 2:
       request.set_client(dice.ElementOf(file.requests().request()).client());
       break;

@@ -1,0 +1,100 @@
+// The isolation checker against an oracle that tries every order. FAULTLINE_HISTORIES sets the number of histories.
+#include <algorithm>
+#include <cstdlib>
+#include <map>
+#include <set>
+
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+#include "tests/consistency/transactions.h"
+
+namespace consistency::isolation_test {
+namespace {
+
+std::uint64_t Histories() {
+  const char* wanted = std::getenv("FAULTLINE_HISTORIES");  // NOLINT(concurrency-mt-unsafe): no thread runs yet
+  return wanted == nullptr ? 10'000 : std::strtoull(wanted, nullptr, 10);
+}
+
+std::string Listed(const History& history) {
+  std::string text;
+  for (const Operation& one : history.operations) {
+    text += "T" + std::to_string(one.line) + " p" + std::to_string(one.process) + " " + std::to_string(one.called) +
+            ".." + std::to_string(one.returned) + " " + Text(history, one) + "\n";
+  }
+  return text;
+}
+
+// Returns the anomaly, or "holds".
+std::string Compare(const History& history, const Model& model, const ConsistencyName& level, bool is_complete) {
+  const Judgement judgement = Check(history, model, level.consistency);
+  const bool is_allowed = SomeOrderExplains(history, model.kind, level.consistency);
+  if (!judgement.counterexample) {
+    EXPECT_TRUE(is_allowed || !is_complete) << level.name << " is missed in\n" << Listed(history);
+    return "holds";
+  }
+  const Counterexample& shown = *judgement.counterexample;
+  EXPECT_THAT(shown.rules_out, testing::Contains(level.name));
+  for (const std::string_view other : shown.rules_out) {
+    EXPECT_FALSE(other == level.name ? is_allowed
+                                     : SomeOrderExplains(history, model.kind, FindConsistency(other)->consistency))
+        << other << " allows\n"
+        << Listed(history) << testing::PrintToString(shown.sentences);
+  }
+  std::set<std::uint32_t> members;
+  for (const Counterexample::Edge& edge : shown.cycle) members.insert(edge.from);
+  EXPECT_EQ(members.size(), shown.cycle.size());
+  EXPECT_EQ(shown.sentences.size(), 1 + std::max<std::size_t>(shown.cycle.size(), 1));
+  return shown.anomaly;
+}
+
+std::map<std::string, int> CompareAll(std::string_view name, std::uint64_t histories) {
+  const Model& model = *FindModel(name);
+  std::map<std::string, int> seen;
+  for (std::uint64_t seed = 0; seed < histories && !testing::Test::HasFailure(); ++seed) {
+    const bool final_read = seed % 4 != 0;
+    const History history = RandomTransactions(model.kind, seed, final_read);
+    EXPECT_TRUE(Validate(history, model, Consistency::kSerializable).ok());
+    for (const ConsistencyName& level : IsolationLevels())
+      ++seen[Compare(history, model, level, final_read && model.kind == ModelKind::kTxnListAppend)];
+  }
+  testing::Test::RecordProperty("results", testing::PrintToString(seen));
+  return seen;
+}
+
+TEST(Isolation, AgreesWithTheOracleOnLists) {
+  const std::map<std::string, int> seen = CompareAll("txn-list-append", Histories());
+  for (const char* result : {"holds", "G0", "G1a", "G1b", "G1c", "G-single", "G-nonadjacent", "G2-item", "lost update",
+                             "internal", "future read", "duplicate elements", "garbage read", "incompatible order",
+                             "G-single-process", "G-single-realtime", "G2-item-realtime"})
+    EXPECT_TRUE(seen.contains(result)) << result;
+}
+
+TEST(Isolation, FindsNothingInRegistersThatTheOracleAllows) {
+  const std::map<std::string, int> seen = CompareAll("txn-rw-register", Histories());
+  for (const char* result : {"holds", "G1a", "G1b", "G1c", "G-single", "G2-item", "lost update", "internal",
+                             "garbage read", "G-single-process", "G-single-realtime"})
+    EXPECT_TRUE(seen.contains(result)) << result;
+}
+
+TEST(Isolation, FindsOneStaleReadInALongHistory) {
+  const Model& model = *FindModel("txn-list-append");
+  History history = LongTransactions(20'000);
+  ASSERT_EQ(Check(history, model, Consistency::kStrictSerializable).verdict, Verdict::kHolds);
+  history.operations.push_back({.process = 10,
+                                .function = Function::kTransaction,
+                                .called = 50'000,
+                                .returned = 50'001,
+                                .line = 20'001,
+                                .first_step = static_cast<std::uint32_t>(history.steps.size()),
+                                .steps = 1});
+  history.steps.push_back({Function::kRead, 1, kNull});
+  EXPECT_EQ(Check(history, model, Consistency::kStrongSessionSerializable).verdict, Verdict::kHolds);
+  const Judgement strict = Check(history, model, Consistency::kStrictSerializable);
+  ASSERT_TRUE(strict.counterexample);
+  EXPECT_EQ(strict.counterexample->anomaly, "G-single-realtime");
+  EXPECT_EQ(strict.counterexample->cycle.size(), 2U);
+}
+
+}  // namespace
+}  // namespace consistency::isolation_test

@@ -1,0 +1,67 @@
+// WorkloadDriver: the clients of a workload (invariants/workloads), whatever carries their calls to the servers.
+//
+// During the storm, each call is drawn or replayed. After it, client 0 changes an unused key in each way, and then
+// makes the final reads through each healed server. Only then does it send its probe. A read that fails is tried again.
+// So is a stale one, until the server has had its time to catch up.
+//
+// In some systems only the leader serves. So if exactly one server serves, a refusal is enough from the others.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string_view>
+
+#include "protocols/core/client_call.h"
+#include "protocols/core/types.h"
+#include "sim/plan.h"
+#include "sim/report.h"
+#include "sim/workload.h"
+
+namespace invariants {
+class Monitor;
+namespace internal {
+class Seats;
+}  // namespace internal
+}  // namespace invariants
+
+namespace tools {
+
+struct RecordedHistory;
+
+class WorkloadDriver {
+ public:
+  struct Options {
+    core::Duration time_for_reads{};  // after the storm
+    core::Duration silence{};         // for which healed servers may still not hear one another
+    bool owes_writes = true;          // false: a final read may be stale for good
+    bool is_kafka = false;
+  };
+
+  // The plan has a valid `workload.model`.
+  WorkloadDriver(const sim::Plan& plan, const Options& options);
+  ~WorkloadDriver();
+
+  [[nodiscard]] std::string_view invariant() const;
+  // The seats must have that invariant, and get the result as an observer.
+  invariants::Monitor& Attach(invariants::internal::Seats& seats);
+
+  // A client's next call. It may change the server, and whether the call is a probe.
+  core::ClientCall Next(const sim::RequestDraw& draw, std::uint32_t& server);
+  // The call leaves its client. It belongs to the history from now on.
+  void Begin(core::RequestId id, const core::ClientCall& call);
+  // Next and Begin.
+  core::ClientCall Ask(const sim::RequestDraw& draw, std::uint32_t& server);
+  // `is_answer`: the result comes from a server, and not just from its client.
+  void End(core::RequestId id, const core::ClientResult& result, core::NodeId server, bool is_answer = true);
+  // A complete call that changes nothing, unless other calls have.
+  [[nodiscard]] core::ClientCall Look() const;
+
+  // Adds the calls to the report's requests. `history` may be null.
+  void Finish(sim::Report& report, RecordedHistory* history) const;
+
+ private:
+  class State;
+  std::unique_ptr<State> state_;
+};
+
+}  // namespace tools
