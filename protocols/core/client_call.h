@@ -67,7 +67,7 @@ struct ClientResult {
   // A value, all elements, all balances, a token or an offset; empty: there is none. Of a dequeue with an unknown
   // outcome: the element that it may have removed. Of a poll: the first offset after those that were compacted.
   std::vector<std::int64_t> values{};
-  // For each step: what a read has found, or the offsets and messages of a poll by turns.
+  // For each step: the values that a read found, or the offsets and messages of a poll by turns.
   std::vector<std::vector<std::int64_t>> of_steps{};
 
   [[nodiscard]] bool is_served() const { return outcome == Outcome::kOk || outcome == Outcome::kDenied; }

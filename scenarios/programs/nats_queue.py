@@ -36,7 +36,7 @@ class WorkQueue(Session):
                 self.socket.sendall(b"PONG\r\n")
         content = self.receive(int(words[-1]) + 2).strip()
         if words[0] == "HMSG" and content.split()[1] not in (b"404", b"408"):
-            created.clear()  # the next session creates what is missing, and then finds it empty
+            created.clear()  # the next session creates a lost stream again, and finds it empty
             raise OSError(content.decode().splitlines()[0])
         return words, content
 

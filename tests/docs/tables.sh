@@ -31,6 +31,10 @@ commands() {
 # One table for each folder. The program prints neither folders nor facts, so these come from the registrations.
 invariants() {
   awk -v sources="$tree/invariants" '
+    FILENAME ~ /\/workloads\/[a-z_]*\.cc$/ {
+      for (part = split($0, quoted, "\"") - 1; part > 0; part -= 2) of_workload[quoted[part]] = 1
+      next
+    }
     FILENAME != "-" {
       if (/^REGISTER_INVARIANT\(/ || call != "") call = call $0
       if (call !~ /\);$/) next
@@ -43,6 +47,11 @@ invariants() {
         facts[name] = facts[name] ", `" substr(call, RSTART + 7, RLENGTH - 7) "`"
       call = ""
       next
+    }
+    !($1 in facts) && $1 in of_workload {
+      if (families[count] != "workloads") families[++count] = "workloads"
+      family[$1] = "workloads"
+      facts[$1] = ", `CallBegan`, `CallEnded`"
     }
     !($1 in facts) { print sources ": no file registers facts for " $1 >"/dev/stderr"; exit 1 }
     {

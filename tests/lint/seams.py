@@ -19,7 +19,7 @@ CONDITION = re.compile(
     r"(?:(?:\.|->)programs(?= \?| &&| \|\||\)| != )|HasPrograms\(|programs\(\)\.empty\(|programs::kProtocol"
     r"|programs\.nodes\.empty).*")
 # Parameters of faults, fields of JSON and Maelstrom's workloads have these names too.
-HOMONYMS = {"assertions", "echo", "restart", "unique-ids"}
+HOMONYMS = {"assertions", "availability", "echo", "restart", "unique-ids"}
 
 
 def matches(tree: pathlib.Path, pattern: re.Pattern[str], skipped: re.Pattern[str] | None) -> Iterator[str]:

@@ -295,9 +295,9 @@ TEST(Check, ChecksAJepsenHistory) {
                     HasSubstr("  line 4   process 1  write 8"), HasSubstr("  line 10  process 2  read gave 4")));
 }
 
-TEST(Check, RefusesTransactionsAsUnsupported) {
+TEST(Check, ExplainsAnAnomalyOfTransactions) {
   const Result result = Faultline("check " + OfJepsen("appends") + " --model list-append");
-  EXPECT_GOLDEN("check/transactions", {{"appends.edn --model list-append", harness::Exited(3, result)}});
+  EXPECT_GOLDEN("check/transactions", {{"appends.edn --model list-append", harness::Exited(1, result)}});
 }
 
 TEST(Check, AStoreMayHaveAnInitialValue) {

@@ -35,7 +35,7 @@ TEST(MaelstromLine, RejectsAllButAnEnvelope) {
 }
 
 TEST(MaelstromOperations, TheTopologyIsAGrid) {
-  EXPECT_EQ(Greetings(*FindWorkload("broadcast"), 0, 5).at(1).at("topology"),
+  EXPECT_EQ(Greetings(*FindWorkload("broadcast"), 0, 5, "").at(1).at("topology"),
             R"({"n0":["n3","n1"],"n1":["n4","n2","n0"],"n2":["n1"],"n3":["n0","n4"],"n4":["n1","n3"]})");
 }
 

@@ -69,7 +69,7 @@ class ModelClient final : public ClientProgram {
       case Function::kRead:
       case Function::kDequeue:
       case Function::kPoll:
-        return is_bool || value_ == Value::kMissing ? R"(this result needs "value": what was found, or null)" : "";
+        return is_bool || value_ == Value::kMissing ? R"(this result needs "value": the data found, or null)" : "";
       case Function::kTxn:
         return value_ == Value::kData ? "" : R"(a txn needs "value": its steps, with the results of the reads)";
       case Function::kSend:

@@ -83,8 +83,9 @@ TEST(SwarmOfPrograms, KeepsWhatTheScenarioSets) {
 }
 
 TEST(SwarmOfPrograms, DrawsValidScenariosForEveryBuiltInServer) {
+  // A single node has no peer to be cut off from.
   for (const std::string& name : scenarios::ProgramScenarios())
-    EXPECT_TRUE(Drawn(name, {}).contains("partition")) << name;
+    EXPECT_TRUE(Drawn(name, {}).contains(name == "postgres" ? "crash" : "partition")) << name;
 }
 
 TEST(SwarmOfPrograms, DrawsValidScenariosForStormsOfAnyLength) {

@@ -3,6 +3,7 @@
     model_server.py MODEL correct|flawed|refusing
     model_server.py client
 """
+import functools
 import json
 import os
 import selectors
@@ -139,15 +140,16 @@ def run_client():
     class Client(Session):
         port = PORT
 
-        def __getattr__(self, function):
-            def call(*arguments):
-                self.socket.sendall(json.dumps([function, *arguments]).encode() + b"\n")
-                reply = json.loads(self.receive_line())
-                if "error" in reply:
-                    raise Refused(reply["error"])
-                return reply["value"]
-            return call
+        def call(self, function, *arguments):
+            self.socket.sendall(json.dumps([function, *arguments]).encode() + b"\n")
+            reply = json.loads(self.receive_line())
+            if "error" in reply:
+                raise Refused(reply["error"])
+            return reply["value"]
 
+    for function in vars(Store):
+        if not function.startswith("_"):
+            setattr(Client, function, functools.partialmethod(Client.call, function))
     serve(Client)
 
 

@@ -1,6 +1,6 @@
 // SpreadMeter: how long the elements of a set take to reach every node.
 //
-// As in Jepsen's checker `set-full`, whose "stable latencies" Maelstrom prints: an element's time runs from its
+// As in Jepsen's checker `set-full`, whose "stable latencies" Maelstrom prints. An element's time runs from its
 // acknowledgement, or its first read if that is earlier, to the call of the last read that lacks it.
 #pragma once
 
