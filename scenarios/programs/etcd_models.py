@@ -120,7 +120,7 @@ class Etcd(Connection):
         watch = self.watches.pop(key, None)
         if watch is None or watch.next != offset:
             watch = Watch(*self.server, key, offset)
-        entries = []
+        entries: list[tuple[int, int]] = []
         for response in watch.responses():
             result = response.get("result", {"canceled": True})
             if "compact_revision" in result and not entries:

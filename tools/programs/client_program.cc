@@ -79,7 +79,11 @@ void ClientProgram::Count(const Task& task, const Reply& reply) {
   const char* const without_text = reply.failed() ? R"("fail" without a text)" : R"("info" without a text)";
   if (!reply.ok())
     return evidence_.Failed(task.id, reply.error.empty() ? without_text : reply.error, task.heard_from.has_value());
-  if (!task.heard_from) return evidence_.Failed(task.id, "the client said ok, but no server had sent it anything");
+  // A subscriber may have got its messages before the poll.
+  const auto* const call = std::get_if<core::ClientCall>(&task.request.call);
+  const bool polls = call != nullptr && call->function == core::ClientCall::Function::kPoll;
+  if (!task.heard_from && !polls)
+    return evidence_.Failed(task.id, "the client said ok, but no server had sent it anything");
   evidence_.Acknowledged(task.id);
 }
 

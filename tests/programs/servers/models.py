@@ -14,7 +14,9 @@ MODELS = {"cas-register": "compare-and-set", "counter": "counter-sum", "set": "s
           "queue": "queue-delivery", "lock": "lock-exclusion", "mutex": "lock-exclusion", "bank": "bank-total",
           "txn-list-append": "isolation", "txn-rw-register": "isolation", "stream": "stream-order"}
 SCENARIO = """
-cluster { programs { name: "server" nodes: 1 command: "python3 -S model_server.py %s %s" files { from: "model_server.py" } } }
+cluster {
+  programs { name: "server" nodes: 1 command: "python3 -S model_server.py %s %s" files { from: "model_server.py" } }
+}
 workload {
   model: "%s"
   client {
