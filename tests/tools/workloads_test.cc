@@ -15,12 +15,9 @@ namespace {
 
 struct Config {
   std::uint32_t nodes = 1;
-  bool is_stack = false;
-  bool refuses = false;
-
+  enum class Flaw : std::uint8_t { kNone, kStack, kRefuses } flaw{};
   static void ForEachParameter(auto&& f) {
-    f("is_stack", &Config::is_stack, "it delivers the newest element");
-    f("refuses", &Config::refuses, "it refuses every enqueue");
+    f("flaw", &Config::flaw, "it delivers the newest element, or refuses every enqueue");
   }
   static void Randomize(core::Duration /*round_trip*/, auto&& /*draw*/) {}
   static core::Duration RecoveryTimeout() { return std::chrono::milliseconds(100); }
@@ -45,10 +42,10 @@ struct Node {
   void On(core::RequestId id, const Request& call, Env& env) {
     std::vector<std::int64_t>& queue = queues[call.key];
     Reply result;
-    if (call.function == Request::Function::kEnqueue && env.config().refuses) {
+    if (call.function == Request::Function::kEnqueue && env.config().flaw == Config::Flaw::kRefuses) {
       result.outcome = Reply::Outcome::kRefused;
     } else if (call.function == Request::Function::kEnqueue) {
-      queue.insert(env.config().is_stack ? queue.end() : queue.begin(), call.value);
+      queue.insert(env.config().flaw == Config::Flaw::kStack ? queue.end() : queue.begin(), call.value);
     } else if (!queue.empty()) {
       result.values = {queue.back()};
       queue.pop_back();
@@ -63,7 +60,7 @@ absl::StatusOr<sim::Report> Play(std::vector<std::string> changes) {
                                    "cluster.nodes=1", "workload.model=queue", "run.duration=3s"});
   absl::StatusOr<scenarios::LoadedScenario> scenario = scenarios::LoadScenario("consistency", changes);
   if (!scenario.ok()) return scenario.status();
-  const absl::StatusOr<Experiment> experiment = Prepare(*std::move(scenario));
+  const absl::StatusOr<Experiment> experiment = Prepare(*std::move(scenario), "");
   return experiment.ok() ? Run(*experiment, {.seed = 1}) : experiment.status();
 }
 
@@ -76,15 +73,15 @@ TEST(WorkloadsOfStructs, ACorrectQueueHolds) {
 }
 
 TEST(WorkloadsOfStructs, AStackIsAQueueOnlyIfTheOrderIsFree) {
-  const sim::Report report = Play({"cluster.config.is_stack=true"}).value();
+  const sim::Report report = Play({"cluster.config.flaw=stack"}).value();
   ASSERT_TRUE(report.violation);
   EXPECT_EQ(report.violation->monitor, "queue-delivery");
-  EXPECT_EQ(Play({"cluster.config.is_stack=true", "workload.consistency=exactly-once"}).value().outcome,
+  EXPECT_EQ(Play({"cluster.config.flaw=stack", "workload.consistency=exactly-once"}).value().outcome,
             sim::Outcome::kHolds);
 }
 
 TEST(WorkloadsOfStructs, ANodeThatRefusesEveryChangeDoesNotHold) {
-  EXPECT_NE(Play({"cluster.config.refuses=true"}).value().outcome, sim::Outcome::kHolds);
+  EXPECT_NE(Play({"cluster.config.flaw=refuses"}).value().outcome, sim::Outcome::kHolds);
 }
 
 TEST(WorkloadsOfStructs, TheModelMustFit) {

@@ -1,7 +1,7 @@
 """Each model with client programs: a correct server holds, a flaw is found and shrunk, and a server that refuses every
 write does not hold.
 
-    models.py PROGRAM [RUNS]
+    models.py PROGRAM [RUNS [MODEL...]]
 """
 import pathlib
 import re
@@ -42,7 +42,9 @@ def play(statuses, command, model, behaviour, *options):
 
 def check(model, invariant):
     assert f"{runs} as expected" in play([0], "fuzz", model, "correct", "--runs", runs)
-    assert re.search(rf"{invariant} +inconclusive.* succeeded", play([2], "run", model, "refusing", "--set", "swarm="))
+    # Transactions that only read succeed, so there `progress` is violated too.
+    refused = play([1] if model.startswith("txn") else [2], "run", model, "refusing", "--set", "swarm=")
+    assert re.search(rf"{invariant} +inconclusive.* succeeded", refused), refused
     play([1], "fuzz", model, "flawed")
     seed = (work / "found/latest/smallest.seed").read_text()
     faults, requests = seed.count("windows {"), seed.count("request {")
@@ -58,5 +60,5 @@ with tempfile.TemporaryDirectory() as folder:
     shutil.copy(pathlib.Path(__file__).with_name("model_server.py"), work)
     for name in ("client.py", "model_client.py"):
         (work / name).write_text(faultline([0], "list", name))
-    for pair in MODELS.items():
-        check(*pair)
+    for name in sys.argv[3:] or MODELS:
+        check(name, MODELS[name])
