@@ -171,6 +171,7 @@ class CycleSearch {
 // A walk can pass a transaction in both of its states. The part that begins after the anti-dependency is forbidden too.
 bool CutToInnerCycle(std::vector<Dependency>& walk) {
   std::vector<std::pair<std::uint32_t, std::ptrdiff_t>> arrivals;
+  arrivals.reserve(walk.size());
   for (const Dependency& edge : walk) arrivals.emplace_back(edge.to.transaction, std::ssize(arrivals));
   std::ranges::sort(arrivals);
   const auto twice = std::ranges::adjacent_find(arrivals, {}, [](const auto& arrival) { return arrival.first; });

@@ -171,7 +171,8 @@ Counterexample::Edge EdgeOf(const Inference& in, const Dependency& edge) {
 std::string RulesOut(Grade grade, Counterexample& to) {
   std::vector<Consistency> weakest;
   std::string text;
-  for (auto level = IsolationLevels().rbegin(); level != IsolationLevels().rend(); ++level) {
+  for (std::size_t place = IsolationLevels().size(); place-- > 0;) {
+    const ConsistencyName* const level = &IsolationLevels()[place];
     if (!GradeOf(level->consistency).Covers(grade)) continue;
     to.rules_out.push_back(level->name);
     if (std::ranges::any_of(weakest, [&](Consistency one) { return Implies(level->consistency, one); })) continue;

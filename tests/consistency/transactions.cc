@@ -101,7 +101,7 @@ class FaultyStore {
     for (std::size_t key = 0; key < client.own.size(); ++key)
       conflicts |= !client.own[key].empty() && states_[client.snapshot][key] != states_.back()[key];
     const bool commits = !draw_.Chance(10) && !(conflicts && aborts_conflicts_);
-    if (commits) Apply(history_, transaction, states_.emplace_back(State(states_.back())));
+    if (commits) Apply(history_, transaction, states_.emplace_back(states_.back()));
     transaction.outcome = draw_.Chance(15) ? Outcome::kUnknown : commits ? Outcome::kOk : Outcome::kRefused;
     if (transaction.outcome != Outcome::kUnknown) transaction.returned = ++now_;
   }
@@ -149,7 +149,7 @@ class Oracle {
       is_complete = is_complete && next.outcome != Outcome::kOk;
       if (!MayCommit(next)) continue;
       order_.push_back(&next);
-      Apply(history_, next, states_.emplace_back(State(states_.back())));
+      Apply(history_, next, states_.emplace_back(states_.back()));
       if (Search()) return true;
       order_.pop_back();
       states_.pop_back();

@@ -51,6 +51,13 @@ expect 2 'no add was acknowledged' play g-counter no-add 1
 
 expect 0 'eventual-set +holds' play broadcast right 3
 expect 1 'final read of n. lacks' play broadcast wrong 2
+limits='expect { max_messages_per_operation: 1000 max_spread: "5s" availability: "100%" }'
+expect 0 'spread-time +holds' play broadcast right 3 "$limits" --set workload.topology=line
+expect 1 'max_messages_per_operation allows 1' play broadcast right 5 'expect { max_messages_per_operation: 1 }'
+expect 1 'max_spread allows 200ms' play broadcast right 3 'expect { max_spread: "200ms" }' \
+  --set cluster.network.latency=900ms --set cluster.clients.latency=1ms
+expect 1 'availability +violated' play echo right 1 "$limits $restart" --set expect.max_spread= \
+  --set 'faults[0].lasts=2s'
 expect 0 'eventual-set +holds' play g-set right 2
 expect 1 'final read of n. lacks' play set wrong 2
 expect 2 'less than 10s to converge' play set wrong 2 '' --set run.settle=5s
