@@ -64,10 +64,15 @@ void FinalCalls::End(const core::ClientResult& result, bool is_answer, bool is_s
   }
   Server& server = servers_[turn_];
   server.has_answered |= is_answer;
+  // A result that moves the read on is progress, even if it is empty, like that of a poll which skips a compaction.
+  std::optional<core::ClientCall> rest =
+      result.is_served() ? generator_.Continue(server.reads.front(), result) : std::nullopt;
   if (is_stale && !server.stale_since) server.stale_since = now;
-  succeeded_ = result.is_served() && (!is_stale || was_final_);
+  succeeded_ = result.is_served() && (rest || !is_stale || was_final_);
   if (!succeeded_) return;
-  if (std::optional<core::ClientCall> rest = generator_.Continue(server.reads.front(), result)) {
+  // Each read has its own time to catch up, since a new watch begins with an empty result.
+  if (rest || !is_stale) server.stale_since.reset();
+  if (rest) {
     server.reads.front() = *std::move(rest);
     return;
   }
