@@ -1,6 +1,7 @@
 """Transactions, locks and watches of etcd, through its JSON gateway: https://etcd.io/docs/v3.4/learning/api/"""
 import json
 import socket
+import time
 from base64 import b64decode, b64encode
 from typing import Any
 
@@ -9,8 +10,7 @@ from model_client import Compacted, Refused, Step, serve
 
 LEASE_SECONDS = 2
 WAIT_FOR_EVENTS = 0.02
-
-
+WAIT_FOR_OLD_EVENTS = 0.25  # etcd looks for watches that lag every 100 ms
 def encode(text: str) -> str:
     return b64encode(text.encode()).decode()
 
@@ -50,7 +50,7 @@ class Watch(Connection):
         prefix = {"key": encode(f"stream/{key}/"), "range_end": encode(f"stream/{key}0")}
         self.begin("watch", create_request={**prefix, "start_revision": max(revision, 1)})
         self.unread = b""
-
+        time.sleep(WAIT_FOR_OLD_EVENTS)
     def has_input(self) -> bool:
         """A timeout would spoil the buffered input, so this looks into the buffer without blocking."""
         timeout = self.socket.gettimeout()
