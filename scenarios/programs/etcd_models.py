@@ -11,6 +11,8 @@ from model_client import Compacted, Refused, Step, serve
 LEASE_SECONDS = 2
 WAIT_FOR_EVENTS = 0.02
 WAIT_FOR_OLD_EVENTS = 0.25  # etcd looks for watches that lag every 100 ms
+
+
 def encode(text: str) -> str:
     return b64encode(text.encode()).decode()
 
@@ -51,6 +53,7 @@ class Watch(Connection):
         self.begin("watch", create_request={**prefix, "start_revision": max(revision, 1)})
         self.unread = b""
         time.sleep(WAIT_FOR_OLD_EVENTS)
+
     def has_input(self) -> bool:
         """A timeout would spoil the buffered input, so this looks into the buffer without blocking."""
         timeout = self.socket.gettimeout()
