@@ -123,9 +123,9 @@ step "the tarball alone: faultline-node" 0 inside "$empty" / /bin/faultline-node
 
 step "root: tools/bootstrap --with programs" 0 as_root /srv/faultline/tools/bootstrap --with programs
 step "root: no server's service is enabled" 1 as_root sh -c \
-  'ls /etc/rc?.d/S* /etc/systemd/system/*.wants | grep -E "etcd|zookeeper|redis|nats"'
+  'ls /etc/rc?.d/S* /etc/systemd/system/*.wants | grep -E "etcd|zookeeper|redis|nats|postgres"'
 step "root: dpkg --install the package" 0 as_root sh -c 'dpkg --install /srv/faultline/build/packages/faultline_*.deb'
-for scenario in etcd zookeeper redis_sentinel nats maelstrom; do
+for scenario in etcd zookeeper redis_sentinel nats postgres maelstrom; do
   step "visitor: faultline run $scenario" 0 as_visitor faultline run "$scenario"
 done
 step "visitor: the tutorial, with the package" 0 as_visitor sh /srv/faultline/tests/docs/tutorial.sh

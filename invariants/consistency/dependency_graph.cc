@@ -178,7 +178,7 @@ bool CutToInnerCycle(std::vector<Dependency>& walk) {
   if (twice == arrivals.end()) return false;
   std::ptrdiff_t by_anti = twice[0].second, otherwise = twice[1].second;
   if (walk.begin()[by_anti].kind != Kind::kReadWrite) std::swap(by_anti, otherwise);
-  std::ranges::rotate(walk, walk.begin() + by_anti + 1);
+  std::rotate(walk.begin(), walk.begin() + by_anti + 1, walk.end());
   walk.resize(static_cast<std::size_t>((otherwise - by_anti + std::ssize(walk)) % std::ssize(walk)));
   return true;
 }

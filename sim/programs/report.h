@@ -41,6 +41,7 @@ struct MaelstromFigures {
   std::uint64_t operations = 0;
   std::uint64_t elements = 0;  // of a set; the times until each was everywhere follow
   core::Duration median_spread{}, longest_spread{};
+  core::Duration between_reads{};  // on average; a shorter spread goes unseen
 };
 
 struct ProgramsReport {

@@ -1,5 +1,5 @@
 // The time to check a history: linearizability by intervals and by search, the causal consistencies, the session
-// guarantees, and sequential consistency.
+// guarantees, sequential consistency, and isolation.
 //
 // Items are operations. `bytes_per_op` is the growth of the process's peak memory, not counting the history. Memory
 // that is linear in the number of operations gives the same figure at every size.
@@ -9,6 +9,7 @@
 #include "protocols/core/check.h"
 #include "tests/benchmarks/support/peak.h"
 #include "tests/consistency/long_history.h"
+#include "tests/consistency/transactions.h"
 
 namespace {
 
@@ -99,5 +100,11 @@ BENCHMARK(Sequential)
     ->Args({100'000, 1})
     ->Unit(benchmark::kMillisecond)
     ->Iterations(1);
+
+void StrictSerializable(benchmark::State& state) {
+  const History history = consistency::LongTransactions(static_cast<std::uint32_t>(state.range(0)));
+  Judge(state, history, "txn-list-append", Consistency::kStrictSerializable);
+}
+BENCHMARK(StrictSerializable)->Arg(100'000)->Arg(1'000'000)->Unit(benchmark::kMillisecond)->Iterations(1);
 
 }  // namespace

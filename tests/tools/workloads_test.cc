@@ -1,23 +1,105 @@
 // A node written as a struct serves the built-in workloads.
+#include <algorithm>
 #include <map>
 #include <string>
 #include <vector>
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "invariants/workloads/workload.h"
 #include "protocols/core/client_call.h"
 #include "scenarios/format/load.h"
 #include "tools/bind.h"
 #include "tools/experiments/experiment.h"
+#include "tools/shrinking/shrinker.h"
 
 namespace tools::workloads_test {
 namespace {
 
+// The models whose calls would not tell them apart.
+enum class Model : std::uint8_t { kOther, kCounter, kBank };
+
+class Store {
+ public:
+  using Function = core::ClientCall::Function;
+  using Numbers = std::vector<std::int64_t>;
+
+  core::ClientResult Perform(const core::ClientCall& call, Model model) {
+    if (model == Model::kBank) return call.function == Function::kRead ? Balances(call) : Transfer(call);
+    core::ClientResult result;
+    for (const core::ClientCall::Step& step : call.steps) {
+      result.of_steps.push_back(call.function == Function::kPoll ? Poll(step)
+                                                                 : Apply({step.function, step.key, step.value}).values);
+    }
+    if (!call.has_steps()) result = Apply(call);
+    if (model == Model::kCounter && call.function == Function::kRead) result.values = {std::ssize(result.values)};
+    return result;
+  }
+  void Reverse(std::uint64_t key) { std::ranges::reverse(data_[key]); }
+
+ private:
+  static core::ClientResult Denied() { return {core::ClientResult::Outcome::kDenied}; }
+
+  core::ClientResult Apply(const core::ClientCall& call) {
+    Numbers& values = data_[call.key];
+    switch (call.function) {
+      case Function::kRead:
+        return {.values = values};
+      case Function::kCas:
+        if (values != Numbers{call.second}) return Denied();
+        [[fallthrough]];
+      case Function::kWrite:
+        values = {call.value};
+        return {};
+      case Function::kDequeue: {
+        if (values.empty()) return {};
+        const std::int64_t first = values.front();
+        values.erase(values.begin());
+        return {.values = {first}};
+      }
+      case Function::kAcquire:
+        if (!values.empty()) return Denied();
+        values = {call.value};
+        return {.values = {++tokens_}};
+      case Function::kRelease:
+        return std::erase(values, call.value) > 0 ? core::ClientResult{} : Denied();
+      default:
+        values.push_back(call.value);
+        return {.values = call.function == Function::kSend ? Numbers{std::ssize(values) - 1} : Numbers{}};
+    }
+  }
+  Numbers Poll(const core::ClientCall::Step& step) {
+    Numbers entries;
+    for (auto offset = static_cast<std::size_t>(step.value); offset < data_[step.key].size(); ++offset)
+      entries.insert(entries.end(), {static_cast<std::int64_t>(offset), data_[step.key][offset]});
+    return entries;
+  }
+  std::int64_t& Balance(std::int64_t account) { return balances_.try_emplace(account, 100).first->second; }
+  core::ClientResult Balances(const core::ClientCall& call) {
+    core::ClientResult result;
+    for (std::int64_t account = 0; account < call.second; ++account) result.values.push_back(Balance(account));
+    return result;
+  }
+  core::ClientResult Transfer(const core::ClientCall& call) {
+    std::int64_t& source = Balance(static_cast<std::int64_t>(call.key));
+    if (source < call.value) return Denied();
+    source -= call.value;
+    Balance(call.second) += call.value;
+    return {};
+  }
+
+  std::map<std::uint64_t, Numbers> data_;
+  std::map<std::int64_t, std::int64_t> balances_;
+  std::int64_t tokens_ = 0;
+};
+
 struct Config {
   std::uint32_t nodes = 1;
-  enum class Flaw : std::uint8_t { kNone, kStack, kRefuses } flaw{};
+  Model model{};
+  enum class Flaw : std::uint8_t { kNone, kForgets, kRefuses, kReverses } flaw{};
   static void ForEachParameter(auto&& f) {
-    f("flaw", &Config::flaw, "it delivers the newest element, or refuses every enqueue");
+    f("model", &Config::model, "what a read returns");
+    f("flaw", &Config::flaw, "it forgets everything at each fifth call, refuses every change, or reverses its queues");
   }
   static void Randomize(core::Duration /*round_trip*/, auto&& /*draw*/) {}
   static core::Duration RecoveryTimeout() { return std::chrono::milliseconds(100); }
@@ -33,63 +115,83 @@ struct Node {
   enum class Timer : std::uint8_t { kNone };
   using Env = core::Env<Node>;
 
-  std::map<std::uint64_t, std::vector<std::int64_t>> queues;
+  Store store;
+  std::uint32_t calls = 0;
 
   static void Start(Env& /*env*/) {}
   static void Replay(core::None /*record*/) {}
   static void On(core::NodeId /*from*/, core::None /*message*/, Env& /*env*/) {}
   static void On(Timer /*timer*/, Env& /*env*/) {}
   void On(core::RequestId id, const Request& call, Env& env) {
-    std::vector<std::int64_t>& queue = queues[call.key];
-    Reply result;
-    if (call.function == Request::Function::kEnqueue && env.config().flaw == Config::Flaw::kRefuses) {
-      result.outcome = Reply::Outcome::kRefused;
-    } else if (call.function == Request::Function::kEnqueue) {
-      queue.insert(env.config().flaw == Config::Flaw::kStack ? queue.end() : queue.begin(), call.value);
-    } else if (!queue.empty()) {
-      result.values = {queue.back()};
-      queue.pop_back();
-    }
-    env.Reply(id, result);
+    const Config::Flaw flaw = env.config().flaw;
+    if (flaw == Config::Flaw::kRefuses && !call.only_reads()) return env.Reply(id, {Reply::Outcome::kRefused});
+    if (flaw == Config::Flaw::kForgets && ++calls % 5 == 0) store = {};
+    if (flaw == Config::Flaw::kReverses && call.function == Request::Function::kDequeue) store.Reverse(call.key);
+    env.Reply(id, store.Perform(call, env.config().model));
   }
 };
 
-absl::StatusOr<sim::Report> Play(std::vector<std::string> changes) {
-  static const NodeBinding<Node> binding("queues", "queues in memory");
-  changes.insert(changes.begin(), {"cluster=", "faults=", "expect=", "workload=", "run=", "cluster.protocol=queues",
-                                   "cluster.nodes=1", "workload.model=queue", "run.duration=3s"});
+absl::StatusOr<Experiment> Prepared(const std::string& model, std::vector<std::string> changes) {
+  static const NodeBinding<Node> binding("objects", "the objects of every model, in memory");
+  changes.insert(changes.begin(), {"cluster=", "faults=", "expect=", "workload=", "run=", "cluster.protocol=objects",
+                                   "cluster.nodes=1", "workload.model=" + model, "run.duration=3s"});
+  if (model == "counter" || model == "bank") changes.push_back("cluster.config.model=" + model);
   absl::StatusOr<scenarios::LoadedScenario> scenario = scenarios::LoadScenario("consistency", changes);
-  if (!scenario.ok()) return scenario.status();
-  const absl::StatusOr<Experiment> experiment = Prepare(*std::move(scenario), "");
-  return experiment.ok() ? Run(*experiment, {.seed = 1}) : experiment.status();
+  return scenario.ok() ? Prepare(*std::move(scenario), "") : scenario.status();
 }
 
-TEST(WorkloadsOfStructs, ACorrectQueueHolds) {
-  const sim::Report report = Play({}).value();
-  EXPECT_EQ(report.outcome, sim::Outcome::kHolds);
-  const auto queue = std::ranges::find(report.monitors, "queue-delivery", &sim::MonitorReport::name);
-  ASSERT_NE(queue, report.monitors.end());
-  EXPECT_GT(queue->judged, 100U);
+class EachModel : public testing::TestWithParam<std::string> {
+ protected:
+  static Experiment With(const std::string& flaw) {
+    return Prepared(GetParam(), {"cluster.config.flaw=" + flaw}).value();
+  }
+  static std::string invariant() { return std::string(invariants::workloads::FindWorkload(GetParam())->invariant); }
+};
+
+TEST_P(EachModel, ACorrectNodeHolds) {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    const sim::Report report = tools::Run(With("none"), {.seed = seed}).value();
+    EXPECT_EQ(report.outcome, sim::Outcome::kHolds) << seed << (report.violation ? report.violation->explanation : "");
+    const auto monitor = std::ranges::find(report.monitors, invariant(), &sim::MonitorReport::name);
+    ASSERT_NE(monitor, report.monitors.end());
+    EXPECT_GT(monitor->judged, 50U);
+  }
 }
 
-TEST(WorkloadsOfStructs, AStackIsAQueueOnlyIfTheOrderIsFree) {
-  const sim::Report report = Play({"cluster.config.flaw=stack"}).value();
+TEST_P(EachModel, AForgetfulNodeIsFoundAndShrunk) {
+  const Experiment experiment = With("forgets");
+  const sim::Report report = tools::Run(experiment, {.seed = 1, .trail = true}).value();
   ASSERT_TRUE(report.violation);
-  EXPECT_EQ(report.violation->monitor, "queue-delivery");
-  EXPECT_EQ(Play({"cluster.config.flaw=stack", "workload.consistency=exactly-once"}).value().outcome,
-            sim::Outcome::kHolds);
+  EXPECT_EQ(report.violation->monitor, invariant());
+  const ShrinkOutcome shrunk =
+      Shrink(PartsOf(experiment, report, "test"), {.max_events = 200'000}, [](const ShrinkOutcome&) {}).value();
+  EXPECT_EQ(shrunk.monitor, invariant());
+  EXPECT_LE(shrunk.last.file.requests().request_size(), 6);
 }
 
-TEST(WorkloadsOfStructs, ANodeThatRefusesEveryChangeDoesNotHold) {
-  EXPECT_NE(Play({"cluster.config.flaw=refuses"}).value().outcome, sim::Outcome::kHolds);
+TEST_P(EachModel, ANodeThatRefusesEveryChangeDoesNotHold) {
+  EXPECT_NE(tools::Run(With("refuses"), {.seed = 1}).value().outcome, sim::Outcome::kHolds);
 }
+
+INSTANTIATE_TEST_SUITE_P(WorkloadsOfStructs, EachModel,
+                         testing::Values("bank", "cas-register", "counter", "lock", "mutex", "queue", "set", "stream",
+                                         "txn-list-append", "txn-rw-register"));
 
 TEST(WorkloadsOfStructs, TheModelMustFit) {
   using testing::HasSubstr;
-  EXPECT_THAT(Play({"workload.model="}).status().ToString(), HasSubstr("takes core::ClientCall"));
-  EXPECT_THAT(Play({"workload.model=queu"}).status().ToString(), HasSubstr("did you mean"));
-  EXPECT_THAT(Play({"workload.consistency=lease"}).status().ToString(), HasSubstr("no consistency"));
-  EXPECT_THAT(Play({"cluster.protocol=raft"}).status().ToString(), HasSubstr("has requests of its own"));
+  EXPECT_THAT(Prepared("", {}).status().ToString(), HasSubstr("takes core::ClientCall"));
+  EXPECT_THAT(Prepared("queu", {}).status().ToString(), HasSubstr("did you mean"));
+  EXPECT_THAT(Prepared("queue", {"workload.consistency=lease"}).status().ToString(), HasSubstr("no consistency"));
+  EXPECT_THAT(Prepared("queue", {"cluster.protocol=raft"}).status().ToString(), HasSubstr("has requests of its own"));
+}
+
+TEST(WorkloadsOfStructs, AQueueMayReorderOnlyIfTheOrderIsFree) {
+  const auto outcome = [](const std::string& consistency) {
+    const auto experiment = Prepared("queue", {"cluster.config.flaw=reverses", "workload.consistency=" + consistency});
+    return Run(experiment.value(), {.seed = 1}).value().outcome;
+  };
+  EXPECT_EQ(outcome("linearizable"), sim::Outcome::kViolated);
+  EXPECT_EQ(outcome("exactly-once"), sim::Outcome::kHolds);
 }
 
 }  // namespace

@@ -421,7 +421,9 @@ int CheckCommand(const CheckOptions& options) {
     return PrintErrors(other.ok() ? history.status() : other);
   }
   const Model judged = ModelFor(*history, *model);
-  CheckSession session(options, judged, *std::move(history));
+  CheckOptions for_hints = options;
+  if (judged.kind != model->kind) for_hints.model = judged.name;
+  CheckSession session(for_hints, judged, *std::move(history));
   const std::vector<Consistency> all = *ConsistenciesOf(options.consistency, judged, session.history());
   return options.consistency == kAll ? session.All(all) : session.One(all.front());
 }

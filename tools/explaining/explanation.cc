@@ -394,4 +394,5 @@ std::optional<consistency::Counterexample> SeenByClients(const std::string& moni
 std::optional<consistency::Counterexample> SeenByClients(const std::string& monitor, const RecordedHistory& recorded) {
   return monitor == recorded.invariant ? recorded.counterexample : SeenByClients(monitor, recorded.history);
 }
+
 }  // namespace tools

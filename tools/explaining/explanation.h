@@ -118,7 +118,7 @@ absl::StatusOr<Explanation> Explain(const Experiment& experiment, std::uint64_t 
 // histories or the violation was invisible to clients.
 std::optional<consistency::Counterexample> SeenByClients(const std::string& monitor,
                                                          const consistency::History& history);
-
 // The same, also for the invariant of a workload.
 std::optional<consistency::Counterexample> SeenByClients(const std::string& monitor, const RecordedHistory& recorded);
+
 }  // namespace tools

@@ -82,6 +82,7 @@ class HistoryEvents {
                               std::int64_t at);
   absl::Status ReadSteps(const Event& event, consistency::Operation& transaction);
   absl::StatusOr<consistency::Step> ReadStep(EdnReader& in);
+
   absl::Status DecideKeys(const Event& event, consistency::Function function);
   void Settle(Keys keys);
   absl::Status ReadContent(const Event& event, std::uint32_t& key, Content& content);

@@ -188,6 +188,7 @@ ValueId LineReader::ReadElement(int depth) {
   for (in_.BeginArray(); in_.NextElement();) elements.push_back(ReadElement(depth + 1));
   return values_.List(elements);
 }
+
 ValueId LineReader::ReadScalar(std::string_view want) {
   switch (in_.Peek()) {
     case JsonReader::Kind::kNull:

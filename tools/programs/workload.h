@@ -28,6 +28,7 @@ struct Setup {
 
   std::uint32_t open_operations = 0;         // that the operator has yet to finish
   std::unique_ptr<WorkloadDriver> driver{};  // with `workload.model`
+
   // The run announces these facts, so their invariants apply.
   template <class... F>
   void Announces() {
@@ -56,8 +57,8 @@ bool AllMembersHeal(const sim::Plan& plan);
 // Whether the operations of client programs name this node.
 bool ServesClients(const sim::Plan& plan, std::uint32_t node);
 // How long a connection may stay silent after the storm.
-core::Duration LongestTcpBackOff(const sim::Plan& plan);  // The part of the time to settle that belongs to the final
-                                                          // reads. The rest belongs to the probes.
+core::Duration LongestTcpBackOff(const sim::Plan& plan);
+// The part of the time to settle that belongs to the final reads. The rest belongs to the probes.
 core::Duration TimeForFinalReads(const sim::Plan& plan);
 // For a workload with a model: asks the driver for the call, and notes it for the evidence.
 void CompleteCall(Setup& setup, Request& request, const sim::RequestDraw& draw);

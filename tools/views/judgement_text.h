@@ -25,8 +25,8 @@ std::string CounterexampleText(const consistency::History& history, const consis
 
 // SeenByClients (explanation.h) as text.
 std::string ClientsView(const std::string& monitor, const consistency::History& history);
-
 std::string ClientsView(const std::string& monitor, const RecordedHistory& recorded);
+
 // One row per process, time from left to right:
 //
 //   process 0  |--write x 1--|  |--write x 2--|

@@ -35,8 +35,9 @@ std::string MaelstromLines(const sim::programs::MaelstromFigures& figures) {
   const std::string text =
       absl::StrCat("  maelstrom   ", Grouped(tenths / 10), ".", tenths % 10, " messages between nodes per operation\n");
   if (figures.elements == 0) return text;
-  return absl::StrCat(text, "              an element was at every node after ", Seconds(figures.median_spread),
-                      " at the median, ", Seconds(figures.longest_spread), " at most\n");
+  return absl::StrCat(text, "              an element was everywhere after ", Seconds(figures.median_spread),
+                      " at the median, ", Seconds(figures.longest_spread), " at most; a read came every ",
+                      Seconds(figures.between_reads), "\n");
 }
 
 void WriteMaelstrom(const sim::programs::MaelstromFigures& figures, FieldWriter& out) {

@@ -49,6 +49,17 @@ for operation in read write cas; do
 done
 expect 2 'no add was acknowledged' play g-counter no-add 1
 
+expect 0 'stream-order +holds' play kafka right 1
+expect 1 'gap: the poll of line' play kafka wrong 1
+expect 1 'no consumer had committed offset' play kafka ahead 1
+expect 2 'stream-order +inconclusive' play kafka no-commit_offsets 1
+for workload in txn-list-append txn-rw-register; do
+  expect 0 'isolation +holds' play "$workload" right 1
+  expect 1 'isolation +violated' play "$workload" wrong 1
+done
+expect 0 'isolation +holds' play txn-rw-register right 2 '' --set workload.consistency=read-committed
+expect 3 'want the steps' play txn-list-append short 1
+
 expect 0 'eventual-set +holds' play broadcast right 3
 expect 1 'final read of n. lacks' play broadcast wrong 2
 limits='expect { max_messages_per_operation: 1000 max_spread: "5s" availability: "100%" }'

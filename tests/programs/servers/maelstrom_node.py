@@ -5,6 +5,7 @@ import sys
 mode = sys.argv[1]
 name, nodes, neighbours = "", [], []
 elements, deltas, generated = set(), {}, 0
+data, committed = {}, {}
 if mode == "antithesis":
     print('Assertion output will be sent to: "/sink"', flush=True)
 
@@ -21,6 +22,31 @@ def spread(element, peers):
             send(peer, {"type": "element", "element": element})
 
 
+def transact(steps):
+    for step in steps:
+        function, key, value = step
+        if function == "r":
+            step[2] = None if mode == "wrong" else data.get(key)
+        else:
+            data[key] = value if function == "w" else data.get(key, []) + [value]
+    return {"txn": steps[1:] if mode == "short" else steps}
+
+
+def serve_log(kind, body):
+    if kind == "send":
+        log = data.setdefault(body["key"], [])
+        log.append([len(log), body["msg"]])
+        return {"offset": log[-1][0]}
+    if kind == "poll":
+        stride = 2 if mode == "wrong" else 1
+        return {"msgs": {key: data.get(key, [])[offset::stride] for key, offset in body["offsets"].items()}}
+    if kind == "commit_offsets":
+        committed.update(body["offsets"])
+        return {}
+    ahead = 5 if mode == "ahead" else 0
+    return {"offsets": {key: committed[key] + ahead for key in body["keys"] if key in committed}}
+
+
 def answer(client, body):
     global name, nodes, neighbours, generated
     kind = body["type"]
@@ -28,6 +54,10 @@ def answer(client, body):
         name, nodes = body["node_id"], body["node_ids"]
     elif mode == "refuses":
         return {"type": "error", "code": 10, "text": "not yet"}
+    elif kind == "txn":
+        return transact(body["txn"])
+    elif sys.argv[2] == "kafka":
+        return serve_log(kind, body)
     elif kind == "topology":
         neighbours = body["topology"][name]
     elif kind == "echo":
@@ -70,10 +100,8 @@ for line in sys.stdin:
     elif mode == "no-" + body["type"]:
         send(sender, {"type": "error", "code": 10,
                       "in_reply_to": body["msg_id"]})
-    elif "key" in body and mode.startswith("no-"):
-        send("lin-kv", body, sender)
-    elif "key" in body:
-        send(mode, body, sender)  # the service answers the client
+    elif "key" in body and sys.argv[2] != "kafka":
+        send("lin-kv" if mode.startswith("no-") else mode, body, sender)  # the service answers the client
     elif body["type"] == "generate" and mode == "lin-tso":
         send(mode, {"type": "ts", "msg_id": [sender, body["msg_id"]]})
     elif body["type"] == "ts_ok":

@@ -60,6 +60,7 @@ void Router::Post(std::uint32_t to, std::string_view line, Host& host) {
   if (host.now() <= core::TrueTime{setup_.plan.storm + invariants::FinalReads::kQuietTime}) ++messages_of_servers_;
   host.Post(to, Line{std::string(line)});
 }
+
 bool Router::HaveAllRead() const {
   return std::all_of(sessions_.begin() + clients_, sessions_.end(), [](const Session& one) { return one.served; });
 }

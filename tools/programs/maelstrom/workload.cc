@@ -155,8 +155,9 @@ class MaelstromWorkload final : public Workload {
 
   void Finish(sim::Report& report) override {
     const facts::SpreadMeasured spread = spread_.Measure(setup_.plan);
-    report.programs->maelstrom = {router_.messages_of_servers(), operations_, spread.elements, spread.median,
-                                  spread.longest};
+    report.programs->maelstrom = {
+        router_.messages_of_servers(), operations_, spread.elements, spread.median, spread.longest,
+        spread.between_reads};
     if (setup_.job.history != nullptr && kind_.object != Object::kModel) *setup_.job.history = {history_.history(), {}};
   }
 

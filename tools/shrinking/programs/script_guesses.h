@@ -16,9 +16,9 @@ std::vector<Script> GuessFaults(const Script& script);
 std::vector<Script> GuessRequests(const Script& script);
 // Guesses both at once.
 Script GuessCause(const Script& script);
-
 // For a violation of a workload, which names the requests of its proof. Otherwise there are none.
 std::vector<Script> GuessFromProof(const Script& script);
+
 // Keeps the wrong read, if any, and this many writes to any key.
 Script WithLastWrites(const Script& script, std::size_t writes);
 
