@@ -276,6 +276,7 @@ const std::vector<ConsistencyName>& IsolationLevels() {
 }
 
 bool HasTransactions(const Model& model) { return model.functions.front() == Function::kTransaction; }
+
 const ConsistencyName* GuaranteeOf(const Model& model) {
   for (std::size_t i = 0; i < CoordinationModels().size(); ++i) {
     if (CoordinationModels()[i].kind == model.kind) return &CoordinationGuarantees()[i];

@@ -51,13 +51,19 @@ struct Collectors {
   }
 };
 
+inline void AddClients(sim::Plan& plan) {
+  plan.workload.clients = 4;
+  plan.workload.think = {10ms, 50ms};
+  plan.workload.timeout = 500ms;
+}
+
 // A replication protocol without consensus, on its own. Clients get their reply when two nodes have the write.
 template <class Spreading>
 struct WithoutAgreement {
   using Node = Spreading;
   static Experiment<Node> Prepare(std::uint32_t members) {
     sim::Plan plan = Storm(members);
-    plan.workload = {4, {10ms, 50ms}, 500ms, 0};
+    AddClients(plan);
     typename Node::Config config;
     config.nodes = members;
     config.acks = 2;

@@ -25,7 +25,7 @@ struct MultiPaxosWithClients {
   using Node = multi_paxos::Node;
   static Experiment<Node> Prepare(std::uint32_t members) {
     sim::Plan plan = Storm(members);
-    plan.workload = {4, {10ms, 50ms}, 500ms, 0};
+    AddClients(plan);
     plan.workload.mix.changes = {10'000'000};
     plan.workload.mix.transfers = {10'000'000};
     multi_paxos::Config config;

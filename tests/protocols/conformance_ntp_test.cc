@@ -20,7 +20,7 @@ struct NtpWithClients {
   static constexpr std::uint64_t kFewestReplays = 4;  // it writes nothing
   static Experiment<Node> Prepare(std::uint32_t members) {
     sim::Plan plan = Storm(members);
-    plan.workload = {4, {10ms, 50ms}, 500ms, 0};
+    AddClients(plan);
     plan.faults.push_back({"clock_bound_violated",
                            {},
                            sim::Latency::Uniform(700ms, 1500ms),

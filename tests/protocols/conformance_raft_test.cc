@@ -27,7 +27,7 @@ struct RaftWithClients {
   using Node = raft::Node;
   static Experiment<Node> Prepare(std::uint32_t members) {
     sim::Plan plan = Storm(members);
-    plan.workload = {4, {10ms, 50ms}, 500ms, 0};
+    AddClients(plan);
     plan.workload.mix.changes = plan.workload.mix.transfers = {20'000'000};
     raft::Config config;
     config.nodes = members;

@@ -22,7 +22,7 @@ struct SwimWithClients {
   static constexpr std::uint64_t kFewestReplays = 20;  // it writes only at start and when it refutes an accusation
   static Experiment<Node> Prepare(std::uint32_t members) {
     sim::Plan plan = Storm(members);
-    plan.workload = {4, {10ms, 50ms}, 500ms, 0};
+    AddClients(plan);
     swim::Config config;
     config.nodes = members;
     plan.electorate = config.Electorate();

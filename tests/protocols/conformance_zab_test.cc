@@ -35,7 +35,7 @@ struct ZabWithClients {
   using Node = zab::Node;
   static Experiment<Node> Prepare(std::uint32_t members) {
     sim::Plan plan = Storm(members);
-    plan.workload = {4, {10ms, 50ms}, 500ms, 0};
+    AddClients(plan);
     zab::Config config;
     config.nodes = members;
     config.reads = zab::Reads::kSync;

@@ -33,7 +33,9 @@ Plan Storm() {
   plan.peer.duplicate = {200'000'000};
   plan.client = plan.peer;
   plan.disk.sync_latency = Latency::Uniform(1ms, 5ms);
-  plan.workload = {4, {1ms, 50ms}, 300ms, 0};
+  plan.workload.clients = 4;
+  plan.workload.think = {1ms, 50ms};
+  plan.workload.timeout = 300ms;
   plan.faults = {{"crash", {}, Latency::Uniform(1s, 2s), Latency::Uniform(100ms, 500ms), {"leader"}, {}},
                  {"partition", {}, Latency::Uniform(1s, 2s), Latency::Uniform(300ms, 700ms), {"minority"}, {}}};
   plan.storm = 10s;
@@ -163,7 +165,10 @@ TEST(History, AReplyMatchesTheFirstExecutionOfItsRequest) {
 TEST(History, RequestsFollowTheConfiguredMix) {
   Plan plan = Storm();
   plan.faults.clear();
-  plan.workload = {8, {1ms, 10ms}, 300ms, 0, false, {.keys = 4, .reads = {800'000'000}, .hot = {200'000'000}}};
+  plan.workload.clients = 8;
+  plan.workload.think = {1ms, 10ms};
+  plan.workload.timeout = 300ms;
+  plan.workload.mix = {.keys = 4, .reads = {800'000'000}, .hot = {200'000'000}};
   plan.storm = 40s;
   std::map<std::uint64_t, std::uint64_t> keys;
   std::uint64_t total = 0, reads = 0;

@@ -633,7 +633,9 @@ TEST(Processes, RaftSurvivesAllProcessFaultsCombined) {
     plan.peer.latency = plan.client.latency = Uniform(1ms, 10ms);
     plan.disk.sync_latency = Uniform(1ms, 5ms);
     plan.disk.torn = {500'000'000};
-    plan.workload = {3, {5ms, 50ms}, 1s, 0};
+    plan.workload.clients = 3;
+    plan.workload.think = {5ms, 50ms};
+    plan.workload.timeout = 1s;
     plan.settle = 10s;
     plan.core = seed % 2 == 0 ? Core::kQuorum : Core::kAll;
     plan.keep_quorum = seed % 4 < 2;

@@ -24,7 +24,9 @@ Plan Storm(TieOrder order) {
   plan.peer.latency = Latency::Uniform(1ms, 10ms);
   plan.client = plan.peer;
   plan.disk.sync_latency = Latency::Uniform(1ms, 5ms);
-  plan.workload = {4, {1ms, 50ms}, 300ms, 0};
+  plan.workload.clients = 4;
+  plan.workload.think = {1ms, 50ms};
+  plan.workload.timeout = 300ms;
   plan.faults = {{"crash", {}, Latency::Uniform(100ms, 300ms), Latency::Uniform(50ms, 200ms), {"leader"}, {}},
                  {"packet_delay", {}, Latency::Uniform(100ms, 300ms), Latency::Uniform(50ms, 200ms), {"any"}, {}}};
   plan.schedule = {order, 3, 2ms};

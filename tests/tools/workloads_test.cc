@@ -19,8 +19,7 @@ namespace {
 // The models whose calls would not tell them apart.
 enum class Model : std::uint8_t { kOther, kCounter, kBank };
 
-class Store {
- public:
+struct Store {
   using Function = core::ClientCall::Function;
   using Numbers = std::vector<std::int64_t>;
 
@@ -35,13 +34,12 @@ class Store {
     if (model == Model::kCounter && call.function == Function::kRead) result.values = {std::ssize(result.values)};
     return result;
   }
-  void Reverse(std::uint64_t key) { std::ranges::reverse(data_[key]); }
+  void Reverse(std::uint64_t key) { std::ranges::reverse(data[key]); }
 
- private:
   static core::ClientResult Denied() { return {core::ClientResult::Outcome::kDenied}; }
 
   core::ClientResult Apply(const core::ClientCall& call) {
-    Numbers& values = data_[call.key];
+    Numbers& values = data[call.key];
     switch (call.function) {
       case Function::kRead:
         return {.values = values};
@@ -60,7 +58,7 @@ class Store {
       case Function::kAcquire:
         if (!values.empty()) return Denied();
         values = {call.value};
-        return {.values = {++tokens_}};
+        return {.values = {++tokens}};
       case Function::kRelease:
         return std::erase(values, call.value) > 0 ? core::ClientResult{} : Denied();
       default:
@@ -70,11 +68,11 @@ class Store {
   }
   Numbers Poll(const core::ClientCall::Step& step) {
     Numbers entries;
-    for (auto offset = static_cast<std::size_t>(step.value); offset < data_[step.key].size(); ++offset)
-      entries.insert(entries.end(), {static_cast<std::int64_t>(offset), data_[step.key][offset]});
+    for (auto offset = static_cast<std::size_t>(step.value); offset < data[step.key].size(); ++offset)
+      entries.insert(entries.end(), {static_cast<std::int64_t>(offset), data[step.key][offset]});
     return entries;
   }
-  std::int64_t& Balance(std::int64_t account) { return balances_.try_emplace(account, 100).first->second; }
+  std::int64_t& Balance(std::int64_t account) { return balances.try_emplace(account, 100).first->second; }
   core::ClientResult Balances(const core::ClientCall& call) {
     core::ClientResult result;
     for (std::int64_t account = 0; account < call.second; ++account) result.values.push_back(Balance(account));
@@ -88,9 +86,9 @@ class Store {
     return {};
   }
 
-  std::map<std::uint64_t, Numbers> data_;
-  std::map<std::int64_t, std::int64_t> balances_;
-  std::int64_t tokens_ = 0;
+  std::map<std::uint64_t, Numbers> data;
+  std::map<std::int64_t, std::int64_t> balances;
+  std::int64_t tokens = 0;
 };
 
 struct Config {
@@ -188,7 +186,7 @@ TEST(WorkloadsOfStructs, TheModelMustFit) {
 TEST(WorkloadsOfStructs, AQueueMayReorderOnlyIfTheOrderIsFree) {
   const auto outcome = [](const std::string& consistency) {
     const auto experiment = Prepared("queue", {"cluster.config.flaw=reverses", "workload.consistency=" + consistency});
-    return Run(experiment.value(), {.seed = 1}).value().outcome;
+    return tools::Run(experiment.value(), {.seed = 1}).value().outcome;
   };
   EXPECT_EQ(outcome("linearizable"), sim::Outcome::kViolated);
   EXPECT_EQ(outcome("exactly-once"), sim::Outcome::kHolds);

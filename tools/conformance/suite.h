@@ -74,7 +74,9 @@ struct WithClients {
   using Node = N;
   static Experiment<Node> Prepare(std::uint32_t members) {
     sim::Plan plan = Storm(members);
-    plan.workload = {4, {10ms, 50ms}, 500ms, 0};
+    plan.workload.clients = 4;
+    plan.workload.think = {10ms, 50ms};
+    plan.workload.timeout = 500ms;
     typename Node::Config config;
     config.nodes = members;
     plan.electorate = tools::internal::ElectorateOf(config);
