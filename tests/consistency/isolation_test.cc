@@ -72,9 +72,28 @@ TEST(Isolation, AgreesWithTheOracleOnLists) {
 
 TEST(Isolation, FindsNothingInRegistersThatTheOracleAllows) {
   const std::map<std::string, int> seen = CompareAll("txn-rw-register", Histories());
-  for (const char* result : {"holds", "G1a", "G1b", "G1c", "G-single", "G2-item", "lost update", "internal",
-                             "garbage read", "G-single-process", "G-single-realtime"})
+  for (const char* result : {"holds", "G1a", "G1b", "G-single", "G2-item", "lost update", "internal", "garbage read",
+                             "G-single-process", "G-single-realtime"})
     EXPECT_TRUE(seen.contains(result)) << result;
+}
+
+// Random histories of registers seldom have this anomaly.
+TEST(Isolation, FindsTwoTransactionsThatReadEachOthersRegister) {
+  History history;
+  history.keys = {"a", "b"};
+  const ValueId one = history.values.Integer(1);
+  for (const std::uint32_t own : {0U, 1U}) {
+    history.operations.push_back({.process = own,
+                                  .function = Function::kTransaction,
+                                  .called = own,
+                                  .returned = 2 + own,
+                                  .line = 1 + own,
+                                  .first_step = 2 * own,
+                                  .steps = 2});
+    history.steps.insert(history.steps.end(), {{Function::kWrite, own, one}, {Function::kRead, 1 - own, one}});
+  }
+  EXPECT_EQ(Compare(history, *FindModel("txn-rw-register"), *FindConsistency("read-committed"), true), "G1c");
+  EXPECT_EQ(Compare(history, *FindModel("txn-rw-register"), *FindConsistency("read-uncommitted"), true), "holds");
 }
 
 TEST(Isolation, FindsOneStaleReadInALongHistory) {
