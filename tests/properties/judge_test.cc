@@ -75,6 +75,11 @@ RC_GTEST_PROP(Judge, NeverConvictsACorrectProtocolAndNamesTheSettingInItsWay, ()
   RC_ASSERT(alarm == std::string());
 }
 
+TEST(Judge, NamesAShortElectionTimeoutAlthoughTheClientsTimeOutToo) {
+  const Setting slow_disk{{"cluster.protocol=raft", "cluster.disk.sync_latency=3s"}};
+  EXPECT_EQ(FalseAlarmIn({.settings = {slow_disk}}), "");
+}
+
 RC_GTEST_PROP(Judge, PassesNoUnexcusedViolationAndNothingUndecided, ()) {
   const TypedScenario scenario = *AnyScenario();
   const tools::Experiment experiment = scenario.Prepare().value();

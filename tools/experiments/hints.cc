@@ -63,13 +63,20 @@ class ControlRuns {
     const sim::Report control = RunControl(std::move(cured), seed);
     const auto still_fails = [&](const sim::MonitorReport& monitor) {
       const auto about = [&](const SuspectSetting& suspect) { return IsAbout(suspect, monitor.name); };
-      return (monitor.outcome == sim::Outcome::kViolated || monitor.undecided) && std::ranges::any_of(suspects, about);
+      const bool has_failed = monitor.outcome == sim::Outcome::kViolated || monitor.undecided;
+      return has_failed && !WasUndecidedBesideViolation(monitor.name) && std::ranges::any_of(suspects, about);
     };
     return !control.monitors.empty() && control.cut_short.empty() && !control.violation &&
            std::ranges::none_of(control.monitors, still_fails);
   }
 
  private:
+  // Such an invariant has an obstacle of its own, like clients that time out too soon, which no cure need remove.
+  [[nodiscard]] bool WasUndecidedBesideViolation(const std::string& name) const {
+    const auto monitor = std::ranges::find(report_.monitors, name, &sim::MonitorReport::name);
+    return report_.violation && monitor != report_.monitors.end() && monitor->undecided && !HasFailed(*monitor);
+  }
+
   // A run that cannot be made has no invariants. `explain` limits the events to those before the violation.
   [[nodiscard]] sim::Report RunControl(Experiment experiment, std::uint64_t seed) const {
     constexpr std::uint64_t kFewestEvents = 2'000'000;
