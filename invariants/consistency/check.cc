@@ -57,8 +57,7 @@ class OperationCheck {
       case ModelKind::kKvAppend:
         return Want(o, Kind::kString, "a string", o.function == Function::kRead);
       case ModelKind::kCounter:
-        return Want(o, Kind::kInteger, "an integer",
-                    o.function == Function::kRead && history_.values.kind(kNull) == Kind::kNull);
+        return Want(o, Kind::kInteger, "an integer", false);
       case ModelKind::kLock:
         return Want(o, Kind::kInteger, "a token, an integer", false);
       case ModelKind::kQueue:

@@ -308,7 +308,6 @@ class CounterStates final : public States {
   struct Hash {
     std::uint64_t operator()(std::uint64_t number) const { return Mix(7, number); }
   };
-  // A counter that was never written may read as null, whose integer is 0.
   std::uint64_t NumberOf(ValueId value) const { return static_cast<std::uint64_t>(values_.integer(value)); }
 
   const Values& values_;

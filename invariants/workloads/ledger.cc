@@ -128,6 +128,8 @@ void Ledger::SetResult(const Call& call, const std::vector<std::int64_t>& values
     operation.result = history_.values.Integer(call.value);
   } else if (call.function == Call::Function::kRead && (model_ == ModelKind::kSet || model_ == ModelKind::kBank)) {
     operation.result = ListOf(values);
+  } else if (call.function == Call::Function::kRead && model_ == ModelKind::kCounter && values.empty()) {
+    operation.result = history_.values.Integer(0);  // most stores lack the key until its first add
   } else if (consistency::HasOnlyResult(operation.function) || call.function == Call::Function::kSend) {
     operation.result = ValueOf(values);
   }

@@ -485,7 +485,6 @@ void DescribeCheck(Command& command) {
       "facts are missing), 3 could not check.\n"
       "Examples:\n"
       "  faultline check history.edn --model cas-register --initial 0\n"
-      "  faultline check history.edn --consistency snapshot-isolation --picture cycle.svg\n"
       "  faultline check data --format json");
 }
 REGISTER_COMMAND(80, "check", "Check the consistency of a client history, or the logs of a real cluster",
