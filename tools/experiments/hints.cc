@@ -64,17 +64,17 @@ class ControlRuns {
     const auto still_fails = [&](const sim::MonitorReport& monitor) {
       const auto about = [&](const SuspectSetting& suspect) { return IsAbout(suspect, monitor.name); };
       const bool has_failed = monitor.outcome == sim::Outcome::kViolated || monitor.undecided;
-      return has_failed && !WasUndecidedBesideViolation(monitor.name) && std::ranges::any_of(suspects, about);
+      return has_failed && !IsBesideViolation(monitor.name) && std::ranges::any_of(suspects, about);
     };
     return !control.monitors.empty() && control.cut_short.empty() && !control.violation &&
            std::ranges::none_of(control.monitors, still_fails);
   }
 
  private:
-  // Such an invariant has an obstacle of its own, like clients that time out too soon, which no cure need remove.
-  [[nodiscard]] bool WasUndecidedBesideViolation(const std::string& name) const {
+  // A cure need not decide such an invariant. It may have an obstacle of its own, like clients that time out too soon.
+  [[nodiscard]] bool IsBesideViolation(const std::string& name) const {
     const auto monitor = std::ranges::find(report_.monitors, name, &sim::MonitorReport::name);
-    return report_.violation && monitor != report_.monitors.end() && monitor->undecided && !HasFailed(*monitor);
+    return report_.violation && monitor != report_.monitors.end() && !HasFailed(*monitor);
   }
 
   // A run that cannot be made has no invariants. `explain` limits the events to those before the violation.
