@@ -151,12 +151,10 @@ void ReadGroups(const faultline::scenarios::Cluster& cluster, FieldReader& reade
 
 // A model has consistencies of its own, which the tools know.
 void ReadPromise(const faultline::scenarios::Workload& from, bool has_model, FieldReader& reader, ProgramsPlan& to) {
-  if (has_model) {
+  if (has_model || from.consistency() == "none") {
     to.consistency = sim::programs::Consistency::kNone;
   } else if (from.consistency() == "sequential") {
     to.consistency = sim::programs::Consistency::kSequential;
-  } else if (from.consistency() == "none") {
-    to.consistency = sim::programs::Consistency::kNone;
   } else if (!from.consistency().empty() && from.consistency() != "linearizable") {
     reader.Problem("workload.consistency",
                    "want \"linearizable\", \"sequential\" or \"none\", got \"" + from.consistency() + "\"");

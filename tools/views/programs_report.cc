@@ -32,7 +32,7 @@ void WriteEvidence(const std::vector<Evidence>& all, FieldWriter& out) {
 std::string MaelstromLines(const sim::programs::MaelstromFigures& figures) {
   if (figures.operations == 0) return "";
   const std::uint64_t tenths = (10 * figures.messages + figures.operations / 2) / figures.operations;
-  const std::string text =
+  std::string text =
       absl::StrCat("  maelstrom   ", Grouped(tenths / 10), ".", tenths % 10, " messages between nodes per operation\n");
   if (figures.elements == 0) return text;
   return absl::StrCat(text, "              an element was everywhere after ", Seconds(figures.median_spread),

@@ -104,7 +104,8 @@ void Router::End(Session& session, const Body& reply, Host& host) {
 }
 
 void Router::EndCall(Session& session, const Body& reply, Host& host) {
-  const facts::CallBegan began = *std::exchange(session.open_call, std::nullopt);
+  const facts::CallBegan began = *session.open_call;
+  session.open_call.reset();
   const core::ClientResult result = ResultOf(began.call, reply);
   setup_.driver->End(began.request, result, session.asked, !IsUnsupported(reply));
   evidence_.Answered(core::Number(session.asked));
