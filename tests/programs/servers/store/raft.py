@@ -87,6 +87,8 @@ class Raft:
         disrupts = kind == "vote" and time.monotonic() < self.heard_at + ELECTION_TIMEOUT  # §4.2.3
         if term < self.disk.term or disrupts:
             return False, 0
+        if self.bug == "term_after_snapshot" and kind == "snapshot":
+            self.on_snapshot(*arguments)
         self.see_term(term)
         if kind == "vote":
             return self.on_vote(sender, *arguments), 0
@@ -102,6 +104,8 @@ class Raft:
         up_to_date = (last_term, last) >= (disk.term_at(disk.last()), disk.last())  # §3.6.1
         if self.bug == "longest_log":
             up_to_date = last >= disk.last()
+        if self.bug == "recovered_last_term" and not disk.entries and disk.base == disk.recovered_base:
+            up_to_date = (last_term, last) >= (0, disk.last())
         if not up_to_date or disk.vote not in (None, candidate):
             return False
         disk.save_term(disk.term, candidate)
@@ -123,6 +127,8 @@ class Raft:
 
     def on_snapshot(self, index, term, values):
         if index > self.commit:
+            if self.bug == "snapshot_in_current_term":
+                term = self.disk.term
             if self.bug == "snapshot_clears_log":
                 self.disk.entries = []
             self.disk.save_snapshot(index, term, values)
@@ -160,9 +166,6 @@ class Raft:
 
     def advance_commit(self):
         stored = self.majority(self.disk.last(), lambda peer: peer.match)
-        if self.bug == "half_commits":
-            matches = sorted([self.disk.last(), *(peer.match for peer in self.progress.values())])
-            stored = matches[len(matches) // 2]
         if self.bug == "old_term_commit":
             self.apply(stored)
         if stored > self.commit and self.disk.term_at(stored) == self.disk.term:  # §3.6.2
@@ -197,6 +200,8 @@ class Raft:
             self.disk.save_term(term, None)
             if self.role == "leader":
                 self.postpone_election()
+                if self.bug == "rollback_on_step_down":
+                    del self.disk.entries[self.commit - self.disk.base:]
             if self.bug == "failed_on_step_down":
                 for client, _ in self.writes.values():
                     if client:

@@ -15,6 +15,9 @@ class Storage:
         if bug == "forgotten_vote":
             self.vote = None
         self.base, self.base_term, self.base_values = load("snapshot", (0, 0, {}))
+        self.recovered_base = self.base
+        if bug == "term_after_snapshot":
+            assert self.term >= self.base_term, "the term is older than the snapshot"
         self.entries = []  # those after `base`
         data = read("log") if os.path.exists("log") else b""
         records, intact = unpack(data)
@@ -31,7 +34,9 @@ class Storage:
         continues_snapshot = True
         for entry in records:
             index, term = entry[:2]
-            if index <= self.base:
+            if index <= self.base and self.bug == "revived_tail":
+                continue
+            elif index <= self.base:
                 self.entries = []
                 continues_snapshot = (index, term) == (self.base, self.base_term)
             elif index <= self.last() and self.bug == "first_record_wins":
@@ -100,6 +105,8 @@ class Storage:
 
     def overwrite(self, name, data):
         if_present = os.O_EXCL if self.bug == "leftover_file" else os.O_TRUNC
+        if self.bug == "appended_leftover":
+            if_present = os.O_APPEND
         file = os.open(name, os.O_WRONLY | os.O_CREAT | if_present, 0o644)
         self.write(file, data)
         if not (self.bug == "unsynced_snapshot" and name == "snapshot.new"):
