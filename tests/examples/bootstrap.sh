@@ -25,7 +25,9 @@ for word do
   case $word in DPkg::Path=*) word=${word#*=} && PATH=${word%%:/usr/*}:$MOCKS ;; esac
   case " $ABSENT " in *" $word "*) echo "install $word" >>"$CALLS" ;; *) continue ;; esac
   if [ "$word" = etcd-server ]; then word=etcd; fi
-  update-rc.d "$word" defaults
+  order=
+  if [ "$word" = postgresql-15 ]; then word=postgresql order="19 21"; fi
+  update-rc.d "$word" defaults $order
   invoke-rc.d --skip-systemd-native "$word" start
   deb-systemd-helper enable "$word.service"
   deb-systemd-invoke start "$word.service"
@@ -44,8 +46,8 @@ try() {
 calls() {
   [ "$(grep -cE "$2" "$CALLS")" = "$1" ] || { echo "want $1 times $2 in:" && cat "$CALLS" && exit 1; }
 }
-servers='etcd-server zookeeper redis-server redis-sentinel nats-server'
-activation='start|enable|defaults$'
+servers='etcd-server zookeeper redis-server redis-sentinel nats-server postgresql-15'
+activation='start|enable|defaults($| )'
 
 try 0 "$servers python3 libseccomp-dev"
 calls 1 '^install'
@@ -53,9 +55,9 @@ calls 1 '^install libseccomp-dev'
 
 for with in programs ci; do
   try 0 "$servers" --with "$with"
-  calls 5 '^install'
+  calls 6 '^install'
   calls 0 "$activation"
-  calls 10 'defaults-disabled|update-state'
+  calls 12 'defaults-disabled|update-state'
 done
 
 # The helpers work as usual for any other package, and installed servers are left alone.
