@@ -12,7 +12,7 @@ namespace {
 
 struct Durability {
   static constexpr Traits kTraits = kOfReadValues;
-  static constexpr std::string_view kNoOccasion = "no write was acknowledged";
+  static constexpr std::string_view kNoOccasion = "no final read followed an acknowledged write";
 
   WriteLedger ledger;
   std::string excuse;
