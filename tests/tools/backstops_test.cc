@@ -37,7 +37,7 @@ void ElectTwo(Panel& panel) {
 TEST(Backstops, AreInTheCatalogue) {
   EXPECT_THAT(invariants::NamesWithAny(invariants::kBackstop),
               testing::ElementsAre("complete-drain", "exclusive-lease", "leader-under-load", "no-lost-update",
-                                   "served-share", "trace-affinity"));
+                                   "own-term-commit", "served-share", "swim-no-false-suspicion", "trace-affinity"));
 }
 
 TEST(Backstops, YieldToALaterViolationEvenIfItIsAKnownGap) {

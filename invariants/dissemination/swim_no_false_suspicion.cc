@@ -1,0 +1,64 @@
+// No false suspicion: on a timely network without faults, every probe is answered in time, so no live member is
+// accused. A detector that keeps accusing live members looks healthy from outside, as long as they refute each
+// accusation.
+#include <cstdint>
+
+#include "invariants/invariant.h"
+#include "invariants/node_set.h"
+#include "protocols/core/facts/member_facts.h"
+
+namespace invariants::swim_no_false_suspicion {
+namespace {
+
+struct SwimNoFalseSuspicion {
+  static constexpr Traits kTraits = kBackstop;
+  static constexpr std::string_view kNoOccasion = "no core was healed on a timely network for long enough";
+
+  NodeSet healed;
+  bool has_time{};  // for the last probes of the storm to end
+  bool timely{};
+  bool checks{};
+
+  Ruling On(core::NodeId /*node*/, const facts::TimeToSettle& f) {
+    has_time = f.given >= f.needed;
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::InCore& /*f*/) {
+    healed.Insert(node);
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId /*node*/, const facts::Timely& /*f*/) {
+    timely = true;
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId /*node*/, const facts::Closing& /*f*/) {
+    checks = timely && has_time;
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId /*node*/, const facts::MemberAnswered& /*f*/) const {
+    return checks ? Ruling::Fine() : Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::MemberAccused& f) const {
+    if (!checks || !healed.Contains(node) || !healed.Contains(f.member)) return Ruling::Noted();
+    return Ruling::Broken(node, " accuses ", f.member, ", although no fault has affected either since the storm");
+  }
+};
+
+void Accuse(Story& story, std::uint32_t member) {
+  story(0, facts::TimeToSettle{});
+  for (const std::uint32_t node : {0U, 1U}) story(node, facts::InCore{});
+  story(0, facts::Timely{});
+  story(0, facts::Closing{});
+  story(1, facts::MemberAnswered{core::NodeId{0}});
+  story(0, facts::MemberAccused{core::NodeId{member}, {0}});
+}
+void Accepted(Story& story) { Accuse(story, 2); }
+void Rejected(Story& story) { Accuse(story, 1); }
+REGISTER_INVARIANT("swim-no-false-suspicion", SwimNoFalseSuspicion,
+                   "near the end, no member of a healed core on a timely network accuses another",
+                   "Das, Gupta & Motivala, SWIM, §3.1 (false positives come from lost or late packets)",
+                   facts::TimeToSettle, facts::InCore, facts::Timely, facts::Closing, facts::MemberAnswered,
+                   facts::MemberAccused);
+
+}  // namespace
+}  // namespace invariants::swim_no_false_suspicion
