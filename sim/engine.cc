@@ -139,6 +139,7 @@ std::vector<std::uint32_t> Engine::PlacesOf(const Event& event) const {
     }
     case kSettle:
     case kClosing:
+    case kLink:
       break;
   }
   std::vector<std::uint32_t> everywhere(node_count());
@@ -352,6 +353,7 @@ void Engine::ScheduleStorm(const NodeControl& control) {
 }
 
 void Engine::ScheduleWindows(const NodeControl& control) {
+  handovers_.TakePeriods(windows_);
   for (std::uint32_t i = 0; i < windows_.size(); ++i) windows_[i].slot = i;
   // Schedule this before the windows that end with the storm: their damage outside the core must not be healed.
   scheduler_.ScheduleAhead(core::TrueTime{plan_->storm}, kSettle, 0, 0, 0, chooser_);
@@ -367,6 +369,7 @@ void Engine::ScheduleWindows(const NodeControl& control) {
     scheduler_.ScheduleAhead(core::TrueTime{window.end}, kFaultEnd, i, window.fault, window.ordinal, chooser_);
   }
   scheduler_.Unfold();
+  ScheduleLink();
 }
 
 // A trigger with a sender can only be a message. The plan has been validated, so the name exists.
@@ -389,6 +392,8 @@ void Engine::Await(std::uint32_t window, const NodeControl& control) {
 void Engine::Match(const Triggers::Occurrence& occurrence) {
   triggers_.Arm(now());
   triggers_.Match(occurrence, [&](std::uint32_t place) { Fire(place, occurrence.node); });
+  if (handovers_.awaits_moment() && !plan_->programs)
+    ShowToHandovers({static_cast<std::uint32_t>(occurrence.kind), occurrence.type, occurrence.node});
 }
 
 // A triggered window keeps its drawn length. It does not begin if the storm is over by then.
@@ -430,6 +435,9 @@ bool Engine::Happen(const Event& event, NodeControl& control) {
       Absorb(event, 0);
       control.Tell(facts::kNobody, facts::Closing{});
       return true;
+    case kLink:
+      AddLink();
+      return false;
     case kRestart:
       return RestartStopped(event, control);
     case kRead:

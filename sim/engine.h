@@ -25,6 +25,7 @@
 #include "sim/client_group.h"
 #include "sim/digest.h"
 #include "sim/fault.h"
+#include "sim/handovers.h"
 #include "sim/inbox.h"
 #include "sim/machine_node.h"
 #include "sim/model/physics.h"
@@ -374,6 +375,14 @@ class Engine {
   std::uint64_t MostPending() const;
   void CarryOutOrders(NodeControl& control);
 
+  // engine_handovers.cc
+  void ScheduleLink();
+  void ShowToHandovers(const Handovers::Moment& moment);
+  void AddLink();
+  // Schedules only its beginning, and returns its index.
+  std::uint32_t AddWindow(FaultWindow window, std::uint32_t place);
+  void ScheduleLate(EventKind kind, std::uint32_t slot);
+
   Readiness PutInLine(const Event& event, NodeControl& control);
   core::Duration DrawWork(std::uint32_t node);
   void DropLine(std::uint32_t node, NodeControl& control);
@@ -416,6 +425,8 @@ class Engine {
   std::vector<std::uint32_t> core_;  // once the storm is over
   std::vector<ActiveFault> windows_;
   std::vector<std::uint32_t> open_;  // indices in windows_
+  Handovers handovers_;
+  std::optional<std::uint32_t> absence_;  // the window that a later link ends
   std::uint32_t disturbances_ = 0;
   std::uint64_t crashes_ = 0;
   std::optional<PacketRecorder> packets_;  // only if requested

@@ -1,8 +1,10 @@
 // The engine's services to nodes that are whole machines (machine_node.h).
 #include <algorithm>
 
+#include "protocols/core/fingerprint.h"
 #include "sim/engine.h"
 #include "sim/pattern.h"
+#include "sim/programs/moment.h"
 #include "sim/programs/plan.h"
 
 namespace sim {
@@ -50,6 +52,8 @@ bool Engine::MatchAction(const Triggers::Occurrence& action, std::string_view te
   bool begins_now = false;
   triggers_.Arm(now());
   triggers_.MatchIf(action, counts, [&](std::uint32_t place) { begins_now |= Fire(place, action.node); });
+  static_assert(programs::kActionNames.size() <= Handovers::kGroups);
+  if (handovers_.awaits_moment()) ShowToHandovers({action.type, core::FingerprintOf(ShapeOf(text)).high, action.node});
   return begins_now;
 }
 

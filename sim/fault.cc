@@ -311,6 +311,7 @@ absl::Status CheckFault(const FaultPlan& plan, std::uint32_t members, const std:
     if (absl::Status status = CheckTarget(target, members, regions, tiers); !status.ok()) return status;
   }
   const FaultKind& known = *FaultKinds()[static_cast<std::size_t>(kind)];
+  if (known.traits.is_chain && plan.when) return Invalid(plan.kind + " chooses its own moments; give `at` or `every`");
   if (absl::Status status = CheckParameters(known, plan.params); !status.ok()) return status;
   return CheckPlaces(known, plan.params, members, regions, tiers);
 }
@@ -420,18 +421,21 @@ std::vector<ActiveFault> DrawWindows(const Plan& plan, core::Chooser& chooser) {
   return InOrder(std::move(windows));
 }
 
+void AimFault(const Plan& plan, ActiveFault& active, Physics& physics, core::Chooser& chooser) {
+  ReadParameters(active, physics);
+  if (active.has_victims || (plan.windows && active.window.targets.empty())) return;
+  active.window.nodes.clear();
+  FaultScope scope(physics, active, FaultScope::Act::kVictims, chooser);
+  const std::vector<std::string>& targets = plan.windows ? active.window.targets : plan.faults[active.place].targets;
+  for (const std::string& target : targets) AddVictims(target, scope);
+  if (targets.empty()) AddVictims(FaultKinds()[active.kind]->targets, scope);
+}
+
 void BeginFault(const Plan& plan, ActiveFault& active, Physics& physics, core::Chooser& chooser) {
   const FaultKind& kind = *FaultKinds()[active.kind];
-  ReadParameters(active, physics);
+  AimFault(plan, active, physics, chooser);
   active.tally.resize(kind.reasons.size());
   active.over = false;
-  if (!plan.windows || !active.window.targets.empty()) {
-    active.window.nodes.clear();
-    FaultScope scope(physics, active, FaultScope::Act::kVictims, chooser);
-    const std::vector<std::string>& targets = plan.windows ? active.window.targets : plan.faults[active.place].targets;
-    for (const std::string& target : targets) AddVictims(target, scope);
-    if (targets.empty()) AddVictims(kind.targets, scope);
-  }
   for (const core::NodeId victim : active.window.nodes) physics.CountVictim(active.kind, core::Number(victim));
   FaultScope scope(physics, active, FaultScope::Act::kBegin, chooser);
   active.begun = true;

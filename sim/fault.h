@@ -90,6 +90,7 @@ struct ActiveFault {
   std::optional<std::uint32_t> trigger{};  // the node at which the trigger occurred
   std::optional<std::uint32_t> message{};  // the type that the kind's kMessage parameter names
   core::Duration wanted{};                 // the drawn length, before the storm's end or a quiet period cut it
+  bool has_victims = false;                // a chain has chosen them, instead of the fault's targets
 
   bool HasCome(core::TrueTime now) const { return !awaited && core::TrueTime{window.begin} <= now; }
 };
@@ -197,6 +198,7 @@ struct FaultTraits {
   std::string_view not_for_programs = "";  // why whole programs refuse it
 
   bool needs_programs = false;
+  bool is_chain = false;  // it opens windows of other kinds, which replace its own (handovers.h)
 
   [[nodiscard]] bool loses_synced_data() const { return disk == Disk::kLies || disk == Disk::kDamaged; }
 };
@@ -250,6 +252,8 @@ std::vector<core::Parameter> Revisions(const Plan& plan);
 // If the plan has fixed windows, those are replayed.
 std::vector<ActiveFault> DrawWindows(const Plan& plan, core::Chooser& chooser);
 
+// Reads the parameters and chooses the victims. BeginFault does that too.
+void AimFault(const Plan& plan, ActiveFault& active, Physics& physics, core::Chooser& chooser);
 void BeginFault(const Plan& plan, ActiveFault& active, Physics& physics, core::Chooser& chooser);
 void TickFault(ActiveFault& active, Physics& physics, core::Chooser& chooser);
 // After a change of leader: ends a fault that follows the leader, and begins it again at the new leader.

@@ -33,6 +33,7 @@ class Schedule {
   Schedule(const SchedulePlan& plan, std::uint32_t nodes, core::Chooser& chooser) : plan_(plan) {
     if (plan.order != TieOrder::kPct) return;
     DrawPriorities(nodes, chooser);
+    first_priority_ = PriorityOf(0);
     for (std::uint32_t change = 1; change < plan.depth; ++change) {
       changes_.push_back(Draw(kPctEvents, chooser) + 1);
     }
@@ -57,7 +58,7 @@ class Schedule {
   // schedule may have fewer windows than were drawn, and the remaining windows keep their ranks.
   std::uint32_t RankOfEnd(std::uint32_t end, std::uint32_t fault, std::uint32_t ordinal, core::Chooser& chooser) const {
     if (!ranks()) return 0;
-    if (plan_.order == TieOrder::kPct) return PriorityOf(0);
+    if (plan_.order == TieOrder::kPct) return first_priority_;
     return DrawRank({core::Purpose::kOrder, 1 + static_cast<std::uint32_t>(kStreams) + end, fault, ordinal}, chooser);
   }
 
@@ -101,6 +102,7 @@ class Schedule {
   std::uint64_t draws_ = 0;
   std::array<std::vector<std::uint64_t>, kStreams> ranked_;  // ranks drawn so far, by stream and number
   std::vector<std::uint32_t> priority_;                      // by node; small comes first
+  std::uint32_t first_priority_ = 0;                         // of n0, before any change
   std::uint32_t last_ = 0;                                   // the largest given so far
   std::vector<std::uint64_t> changes_;                       // events at which a priority changes, the next one last
 };

@@ -32,6 +32,7 @@ enum EventKind : std::uint8_t {
   kRead,
   kWorked,   // a busy node has finished processing an event
   kClosing,  // the run ends soon
+  kLink,     // of a chain of handovers; it is not counted as an event
 };
 inline constexpr EventKind kLastOfNodes = kReply;
 
@@ -65,6 +66,9 @@ class Scheduler {
   void ScheduleAhead(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t fault, std::uint32_t ordinal,
                      core::Chooser& chooser);
   void Unfold();
+  // Schedules an end of a window that was added after Unfold, in the order that ScheduleAhead would have given it.
+  void PushAsIfAhead(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t fault, std::uint32_t ordinal,
+                     core::Chooser& chooser);
 
   // Removes the next event; there must be one.
   Event Pop() {
@@ -100,6 +104,8 @@ class Scheduler {
   }
 
  private:
+  static constexpr int kCountBits = 56 - Schedule::kRankBits;
+
   static Schedule::Stream StreamOf(EventKind kind) {
     switch (kind) {
       case kReply:
@@ -124,7 +130,6 @@ class Scheduler {
   }
 
   Event Numbered(core::TrueTime at, std::uint64_t rank, EventKind kind, std::uint32_t slot, std::uint32_t to) {
-    constexpr int kCountBits = 56 - Schedule::kRankBits;
     return {at.time_since_epoch().count(), rank << kCountBits | scheduled_++, kind, slot, to};
   }
   std::uint64_t Push(const Event& event) {
@@ -138,7 +143,8 @@ class Scheduler {
   EventQueue queue_;
   std::vector<Event> ahead_;  // not in the queue yet, the next one last
   std::uint64_t scheduled_ = 0;
-  std::uint64_t others_ = 0;  // in the queue, of kinds after kLastOfNodes
+  std::uint64_t reserved_ = 0;  // the first of two numbers for each possible window, for PushAsIfAhead
+  std::uint64_t others_ = 0;    // in the queue, of kinds after kLastOfNodes
 };
 
 // Released names.

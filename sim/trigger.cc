@@ -116,7 +116,7 @@ void Triggers::ArmNext() {
 }
 
 void Triggers::Summarise() {
-  types_ = {};
+  types_.fill(watches_all_ ? UINT64_MAX : 0);
   for (const Awaited& one : awaited_) types_[static_cast<std::size_t>(one.kind)] |= std::uint64_t{1} << one.type % 64;
   next_since_ = dormant_.empty() ? core::Duration::max() : dormant_.back().since;
 }

@@ -67,6 +67,11 @@ class Triggers {
   void Arm(core::Duration now) {
     while (!dormant_.empty() && dormant_.back().since <= now) ArmNext();
   }
+  // While this is on, every occurrence is of concern.
+  void WatchAll(bool on) {
+    watches_all_ = on;
+    Summarise();
+  }
   // False if Arm and Match would do nothing for an occurrence of this type.
   bool Concern(Kind kind, std::size_t type, core::Duration now) const {
     return core::Rarely((types_[static_cast<std::size_t>(kind)] >> type % 64 & 1) != 0) ||
@@ -128,6 +133,7 @@ class Triggers {
   std::vector<Awaited> dormant_;                       // the next one last
   std::array<std::uint64_t, 3> types_{};               // by kind: a bit for each awaited type, modulo 64
   core::Duration next_since_ = core::Duration::max();  // of the dormant triggers
+  bool watches_all_ = false;
 };
 
 // Released names.

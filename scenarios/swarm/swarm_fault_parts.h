@@ -25,6 +25,19 @@ inline void SetFaultParameter(std::string_view key, std::string value, faultline
   added.set_value(std::move(value));
 }
 
+inline bool AllowsHandovers(const Scenario& scenario) {
+  const auto allows = [&](const char* kind) { return AllowsFault(scenario, kind); };
+  return std::ranges::all_of(std::array{"handover", "crash", "partition", "pause"}, allows);
+}
+
+inline void AddHandovers(core::Between period, core::Duration pace, Scenario& scenario) {
+  faultline::scenarios::Fault& fault = *scenario.add_faults();
+  fault.set_kind("handover");
+  fault.set_at(core::FormatDuration(period.min));
+  fault.set_lasts(core::FormatDuration(period.max - period.min));
+  SetFaultParameter("pace", core::FormatDuration(pace), fault);
+}
+
 // Each type has the same chance, however seldom it occurs. So windows begin at moments that a clock would miss.
 inline void DrawTrigger(Stream& draw, const StormConditions& conditions, faultline::scenarios::Fault& fault) {
   const auto& [facts, messages, states] = conditions.names;

@@ -100,7 +100,7 @@ class Storm {
     const std::uint64_t percent = draw(100);
     std::vector<const sim::FaultKind*> kinds;
     for (const sim::FaultKind* kind : sim::FaultKinds()) {
-      if (kind->beyond.empty() && Allows(kind->name)) kinds.push_back(kind);
+      if (kind->beyond.empty() && !kind->traits.is_chain && Allows(kind->name)) kinds.push_back(kind);
     }
     if (percent < 2 || kinds.empty()) return;
     if (percent < 7) return DrawRecurring(*draw.OneOf(kinds), kAllKinds.front(), "fault ");
@@ -108,7 +108,13 @@ class Storm {
                     : percent < 15 ? Mix(kHalfOfAll)
                     : percent < 40 ? Mix(kPowerCuts)
                                    : Mix(kFailovers);
-    Holds(SwarmFeature::kSequences) ? DrawSequences(chooser_, conditions_, scenario_) : DrawMix(kinds, mix);
+    if (Holds(SwarmFeature::kSequences)) {
+      DrawSequences(chooser_, conditions_, scenario_);
+    } else if (percent >= 90 && scenario_.cluster().nodes() >= 3 && scenario_.has_workload()) {
+      DrawHandovers();
+    } else {
+      DrawMix(kinds, mix);
+    }
     if (Holds(SwarmFeature::kStandingFault)) DrawStandingFault();
     if (Holds(SwarmFeature::kLateCopies)) DrawLateCopies();
     if (!Holds(SwarmFeature::kCalmStart)) DrawRoughNetwork();
@@ -133,6 +139,13 @@ class Storm {
       if (part.Chance(usage.first)) DrawRecurring(*kind, usage, "fault ");
       if (part.Chance(usage.second)) DrawRecurring(*kind, usage, "another ");
     }
+  }
+
+  void DrawHandovers() {
+    const Duration pace = Of("handovers").Length(timeout_ / 3, 2 * timeout_);
+    const Duration warm_up = core::ParseDuration(scenario_.run().warm_up()).value_or(Duration{});
+    if (AllowsHandovers(scenario_) && warm_up < conditions_.storm)
+      AddHandovers({warm_up, conditions_.storm}, pace, scenario_);
   }
 
   void DrawRecurring(const sim::FaultKind& kind, const Usage& usage, const std::string& which) {

@@ -11,6 +11,7 @@
 #include "absl/strings/str_split.h"
 #include "scenarios/format/program_set_up.h"
 #include "scenarios/format/programs.h"
+#include "scenarios/swarm/swarm_fault_parts.h"
 #include "scenarios/swarm/swarm_stream.h"
 
 namespace scenarios {
@@ -291,6 +292,15 @@ void DrawFailovers(core::Chooser& chooser, core::Duration storm, Scenario& scena
   if (draw.Chance(35)) faults.AddToRounds({&kClockOfDeposed, 1}, round, 3 * lead / 2, {round, round});
   if (draw.Chance(50)) faults.AddToRounds(kAfterElection, round, lead, {lead / 4, 4 * lead});
   if (draw.Chance(30)) faults.AddLastCrash();
+}
+
+// A pace that is too slow only wastes cheap idle time. One that is too fast lets no leader finish its election.
+void DrawHandovers(core::Chooser& chooser, core::Duration storm, Scenario& scenario) {
+  Stream draw(chooser, "chain");
+  const core::Duration pace = draw.Length(800ms, 2s);
+  AddHandovers({std::min(pace, storm / 10), storm}, pace, scenario);
+  ProgramStorm faults(chooser, storm, scenario);
+  if (draw.Chance(30)) faults.AddRecurring(1, kNuisances, {storm / 10, storm / 3}, {storm / 8, storm / 2});
 }
 
 }  // namespace scenarios

@@ -21,6 +21,9 @@ void DrawProgramFaults(core::Chooser& chooser, core::Duration storm, Scenario& s
 // Instead: rounds, each of which deposes the leader in the same way.
 void DrawFailovers(core::Chooser& chooser, core::Duration storm, Scenario& scenario);
 
+// Instead: a chain of handovers (sim/handovers.h).
+void DrawHandovers(core::Chooser& chooser, core::Duration storm, Scenario& scenario);
+
 // Adds faults at the first actions of the programs, for `run.first_start`.
 void DrawFaultsOfFirstStart(core::Chooser& chooser, core::Duration storm, Scenario& scenario);
 

@@ -7,6 +7,7 @@
 
 #include "scenarios/format/program_set_up.h"
 #include "scenarios/format/programs.h"
+#include "scenarios/swarm/swarm_fault_parts.h"
 #include "scenarios/swarm/swarm_program_faults.h"
 #include "scenarios/swarm/swarm_stream.h"
 
@@ -17,8 +18,6 @@ using namespace std::chrono_literals;
 
 // Small clusters are cheap, and a single node has no replica to hide its mistakes.
 constexpr std::array<std::uint32_t, 12> kSizesOfPrograms{1, 1, 1, 2, 3, 3, 3, 3, 3, 3, 4, 5};
-
-constexpr core::Between kStorms{7s, 20s}, kLongStorms{16s, 26s};
 
 bool IsSetByOperation(const faultline::scenarios::Program& program, const std::string& key) {
   return std::ranges::any_of(program.operations(), [&](const auto& operation) {
@@ -103,8 +102,34 @@ void DrawLoadOfFailovers(Stream draw, faultline::scenarios::Workload& load) {
   if (load.think().empty()) load.set_think(RangeText(1ms, 2 * draw.Length(30ms, 100ms) * load.clients()));
 }
 
-bool CanFailOver(const Scenario& scenario) {
-  return MembersOf(scenario.cluster()) >= 3 && scenario.workload().has_client() && AllowsFixedTimes(scenario);
+// With a light load, the moments of elections and recoveries are a larger share of a run's work.
+void DrawLoadOfHandovers(Stream draw, faultline::scenarios::Workload& load) {
+  const auto clients = static_cast<std::uint32_t>(1 + draw(3));
+  const std::uint32_t keys = draw.OneOf(std::array{1U, 2U, 3U, 8U});
+  if (load.clients() == 0) load.set_clients(clients);
+  if (load.keys() == 0) load.set_keys(keys);
+  if (load.think().empty()) load.set_think(RangeText(1ms, 2 * draw.Length(30ms, 300ms) * load.clients()));
+}
+
+// No pattern finds all bugs, so each gets a share of the seeds.
+struct Pattern {
+  void (*draw_faults)(core::Chooser&, core::Duration storm, Scenario&);
+  core::Between storms;
+};
+
+// Also draws the part of the load that the pattern needs.
+Pattern DrawPattern(core::Chooser& chooser, Scenario& scenario) {
+  if (MembersOf(scenario.cluster()) >= 3 && scenario.workload().has_client() && AllowsFixedTimes(scenario)) {
+    if (AllowsHandovers(scenario) && Stream(chooser, "handovers").Chance(35)) {
+      DrawLoadOfHandovers(Stream(chooser, "load of handovers"), *scenario.mutable_workload());
+      return {DrawHandovers, {20s, 32s}};
+    }
+    if (Stream(chooser, "failovers").Chance(40)) {
+      DrawLoadOfFailovers(Stream(chooser, "load of failovers"), *scenario.mutable_workload());
+      return {DrawFailovers, {16s, 26s}};
+    }
+  }
+  return {DrawProgramFaults, {7s, 20s}};
 }
 
 core::Duration DrawStormLength(Stream draw, core::Between lengths, Scenario& scenario) {
@@ -127,18 +152,17 @@ Scenario DrawSwarmOfPrograms(Scenario scenario, std::uint64_t seed) {
   DrawKernel(Stream(chooser, "kernel"), *cluster.mutable_kernel());
   if (scenario.workload().has_test()) DrawVariables(chooser, *scenario.mutable_workload()->mutable_test());
   if (scenario.workload().has_client()) DrawVariables(chooser, *scenario.mutable_workload()->mutable_client());
-  const bool fails_over = CanFailOver(scenario) && Stream(chooser, "failovers").Chance(40);
-  if (fails_over) DrawLoadOfFailovers(Stream(chooser, "load of failovers"), *scenario.mutable_workload());
+  const Pattern pattern = DrawPattern(chooser, scenario);
   if (scenario.workload().has_client() || !scenario.workload().maelstrom().empty())
     DrawProgramLoad(Stream(chooser, "load"), *scenario.mutable_workload());
-  const core::Duration storm = DrawStormLength(Stream(chooser, "storm"), fails_over ? kLongStorms : kStorms, scenario);
+  const core::Duration storm = DrawStormLength(Stream(chooser, "storm"), pattern.storms, scenario);
   if (std::ranges::any_of(cluster.programs(), HasSetUp) && scenario.faults().empty() && AllowsFixedTimes(scenario) &&
       Stream(chooser, "first start").Chance(10))
     scenario.mutable_run()->set_first_start(true);
   if (scenario.run().first_start()) {
     DrawFaultsOfFirstStart(chooser, storm, scenario);
   } else {
-    (fails_over ? DrawFailovers : DrawProgramFaults)(chooser, storm, scenario);
+    pattern.draw_faults(chooser, storm, scenario);
     DrawOperations(chooser, storm, scenario);
   }
   scenario.clear_swarm();

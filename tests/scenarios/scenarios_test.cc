@@ -121,8 +121,8 @@ TEST(Flagship, EveryFaultHasEffectsAndEveryMonitorMakesChecksInEveryRun) {
   const tools::Experiment experiment = Load("flagship");
   const scenarios::LoadedScenario& scenario = experiment.scenario;
   const auto& kinds = sim::FaultKinds();
-  const auto expected =
-      std::count_if(kinds.begin(), kinds.end(), [](const auto* kind) { return kind->beyond.empty(); });
+  const auto expected = std::count_if(kinds.begin(), kinds.end(),
+                                      [](const auto* kind) { return kind->beyond.empty() && !kind->traits.is_chain; });
   for (std::uint64_t seed = scenario.seed; seed < scenario.seed + scenario.seeds; ++seed) {
     const sim::Report report = RunSeed(experiment, seed);
     EXPECT_EQ(std::ssize(report.faults), expected);

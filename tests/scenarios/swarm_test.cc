@@ -77,12 +77,14 @@ TEST(Swarm, FaultKindsAreDrawnWithTheDocumentedFrequencies) {
   std::map<std::string, int> runs;
   std::map<std::size_t, int> sizes;
   std::size_t kinds = 0;
-  for (const sim::FaultKind* kind : sim::FaultKinds()) kinds += kind->beyond.empty();
+  for (const sim::FaultKind* kind : sim::FaultKinds()) kinds += kind->beyond.empty() && !kind->traits.is_chain;
   constexpr int kSeeds = 2000;
+  std::ptrdiff_t chains = 0;
   for (std::uint64_t seed = 1, counted = 0; counted < kSeeds; ++seed) {
     if (SwarmFeatures::Of(seed).Has(SwarmFeature::kSequences)) continue;
     ++counted;
     const Scenario drawn = Drawn(kOpen, seed);
+    chains += std::ranges::count(drawn.faults(), "handover", &faultline::scenarios::Fault::kind);
     std::set<std::string> taking_part;
     for (const auto& fault : drawn.faults()) {
       if (fault.at().empty()) taking_part.insert(fault.kind());  // skips the power failure at the end
@@ -90,14 +92,15 @@ TEST(Swarm, FaultKindsAreDrawnWithTheDocumentedFrequencies) {
     for (const std::string& kind : taking_part) ++runs[kind];
     ++sizes[taking_part.size()];
   }
-  EXPECT_NEAR(sizes[0], kSeeds * 0.023, 34);  // some failovers get no fault by chance
+  EXPECT_NEAR(chains, kSeeds * 0.08, 61);
+  EXPECT_NEAR(sizes[0] - chains, kSeeds * 0.023, 34);  // some failovers get no fault by chance
   EXPECT_NEAR(sizes[kinds], kSeeds * 0.02, 32);
   EXPECT_EQ(runs.size(), kinds);
   const auto either = [](double chance) { return 1 - (1 - chance) * (1 - chance); };
   for (const auto& [kind, count] : runs) {
     const auto [failovers, cuts] = usual.contains(kind) ? usual.at(kind) : std::pair(0.02, 0.02);
     const double share =
-        0.6 * either(failovers) + 0.25 * either(cuts) + 0.06 * 0.5 + 0.02 + 0.05 / static_cast<double>(kinds);
+        0.52 * either(failovers) + 0.25 * either(cuts) + 0.06 * 0.5 + 0.02 + 0.05 / static_cast<double>(kinds);
     EXPECT_NEAR(count, kSeeds * share, 5 * std::sqrt(kSeeds * share * (1 - share))) << kind;
   }
 }

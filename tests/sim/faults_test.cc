@@ -64,7 +64,8 @@ const std::vector<std::string_view>& WithoutChance() {
   static const std::vector<std::string_view> kinds{"change_parameter", "clock_freeze", "crash", "crash_at_storage_op",
                                                    "disk_full",        "file_damage",  "hang",  "leap_second",
                                                    "operation",        "partition",    "pause", "shutdown",
-                                                   "sync_lie",         "vm_pause",     "wipe",  "zone_failure"};
+                                                   "sync_lie",         "vm_pause",     "wipe",  "zone_failure",
+                                                   "handover"};
   return kinds;
 }
 
@@ -130,6 +131,7 @@ std::vector<std::pair<std::string_view, Parameters>> Fierce() {
                                                               {"vm_pause", {{"mono", "running"}}},
                                                               {"vm_pause", {{"asleep", "100%"}}}};
   for (const FaultKind* kind : FaultKinds()) {
+    if (kind->traits.is_chain) continue;  // handovers_test.cc
     if (kind->name != "hazard" && !kind->order && !kind->traits.needs_programs) fierce.push_back({kind->name, {}});
   }
   return fierce;

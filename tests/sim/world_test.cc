@@ -197,6 +197,7 @@ TEST(Faults, EveryKindReportsWindowsAndEffects) {
   for (const FaultKind* kind : FaultKinds()) {
     if (kind->order) continue;                  // tests/tools/orders_test.cc
     if (kind->traits.needs_programs) continue;  // tests/programs/faults/operator_test.cc
+    if (kind->traits.is_chain) continue;        // handovers_test.cc
     Plan plan = Quiet();
     plan.faults = {Example(*kind)};
     ASSERT_TRUE(CheckFault(plan.faults[0], plan.nodes).ok()) << kind->name;
@@ -326,7 +327,8 @@ TEST(Faults, AddingAFaultKeepsTheWindowsAndVictimsOfAnother) {
     }
     return windows;
   };
-  const auto& kinds = FaultKinds();
+  std::vector<const FaultKind*> kinds = FaultKinds();
+  std::erase_if(kinds, [](const FaultKind* kind) { return kind->traits.is_chain; });  // it follows the run's events
   core::Seeded pick(1);
   for (std::uint64_t i = 0; i < 24; ++i) {
     const FaultKind& kind = *kinds[i % kinds.size()];

@@ -1,0 +1,53 @@
+// The engine turns the links of a chain (handovers.h) into windows.
+//
+// A replay has those windows from its start, and has no chain. It must be the same run. So a link is no counted event,
+// draws no rank, and its windows get the order that they would have had from the start.
+#include <utility>
+
+#include "sim/engine.h"
+
+namespace sim {
+
+void Engine::ScheduleLink() {
+  // Programs have better moments than the facts and messages of their machines.
+  triggers_.WatchAll(handovers_.awaits_moment() && !plan_->programs);
+  if (const std::optional<core::TrueTime> due = handovers_.due()) scheduler_.PushLast(*due, kLink, 0, 0);
+}
+
+void Engine::ShowToHandovers(const Handovers::Moment& moment) {
+  if (handovers_.Observe(moment, physics_, chooser_)) ScheduleLink();
+}
+
+void Engine::AddLink() {
+  if (handovers_.due() != physics_.now) return;  // a moment came first
+  const auto served = clients_.size() > 0 ? std::optional(requests().answered) : std::nullopt;
+  Handovers::Link link = handovers_.Advance(*plan_, served, physics_, chooser_);
+  if (link.ends_absence && absence_) {
+    windows_[*absence_].window.end = now() + Handovers::kLead;
+    ScheduleLate(kFaultEnd, *absence_);
+    absence_.reset();
+  }
+  if (link.absence) absence_ = AddWindow(*std::move(link.absence), link.place);
+  if (link.restart) ScheduleLate(kFaultEnd, AddWindow(*std::move(link.restart), link.place));
+  ScheduleLink();
+}
+
+std::uint32_t Engine::AddWindow(FaultWindow window, std::uint32_t place) {
+  const auto slot = static_cast<std::uint32_t>(windows_.size());
+  ActiveFault& active = windows_.emplace_back();
+  active.kind = static_cast<std::uint32_t>(FindFaultKind(window.kind));
+  active.place = place;
+  active.slot = slot;
+  active.has_victims = true;
+  active.window = std::move(window);
+  ScheduleLate(kFaultBegin, slot);
+  return slot;
+}
+
+void Engine::ScheduleLate(EventKind kind, std::uint32_t slot) {
+  const FaultWindow& window = windows_[slot].window;
+  const core::TrueTime at{kind == kFaultBegin ? window.begin : window.end};
+  scheduler_.PushAsIfAhead(at, kind, slot, window.fault, window.ordinal, chooser_);
+}
+
+}  // namespace sim

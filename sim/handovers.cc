@@ -1,0 +1,185 @@
+#include "sim/handovers.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "protocols/core/fingerprint.h"
+#include "protocols/core/quorum.h"
+#include "sim/model/distribution.h"
+#include "sim/time_bounds.h"
+
+namespace sim {
+namespace {
+
+enum Parameters { kPace };
+
+constexpr std::size_t kKindCounts = 2048;  // kinds with the same hash share a count
+constexpr std::int64_t kLongestWait = 3;   // for a moment, in paces
+constexpr std::int64_t kMostSlowdown = 8;  // of the pace
+
+bool Contains(const core::List<core::NodeId>& nodes, core::NodeId node) { return std::ranges::count(nodes, node) > 0; }
+
+std::uint64_t RoleOf(std::uint32_t node, const Roles& roles) {
+  if (roles.leader == node) return 2;
+  return node < roles.candidate.size() ? roles.candidate[node] : 0;
+}
+
+}  // namespace
+
+class Handovers::Dice {
+ public:
+  Dice(Handovers& chain, core::Chooser& chooser) : chain_(chain), chooser_(chooser) {}
+
+  std::uint64_t operator()(std::uint64_t bound) {
+    constexpr auto kAct = static_cast<std::uint32_t>(FaultScope::Act::kTick);
+    return chooser_.Choose({core::Purpose::kFault, chain_.period().fault, kAct, chain_.draws_++}, bound);
+  }
+  bool Chance(std::uint64_t percent) { return (*this)(100) < percent; }
+  core::Duration UpTo(core::Duration most) { return core::Duration{(*this)(CountOf(most) + 1)}; }
+  core::Duration Magnitude(core::Duration least, core::Duration most) {
+    return core::Duration{LogUniform(CountOf(least), CountOf(most), *this)};
+  }
+  // A crash may be a kill or a power failure.
+  core::Parameter Keeps() { return {"keeps", std::array{"random", "synced", "all"}[(*this)(3)]}; }
+
+  static std::uint64_t CountOf(core::Duration length) { return static_cast<std::uint64_t>(length.count()); }
+
+ private:
+  Handovers& chain_;
+  core::Chooser& chooser_;
+};
+
+void Handovers::TakePeriods(std::vector<ActiveFault>& windows) {
+  const auto is_period = [](const ActiveFault& active) {
+    return FaultKinds()[active.kind]->traits.is_chain && !active.window.when;
+  };
+  std::copy_if(windows.rbegin(), windows.rend(), std::back_inserter(periods_), is_period);
+  if (periods_.empty()) return;
+  std::erase_if(windows, is_period);
+  due_ = core::TrueTime{period().begin};
+}
+
+// A kind is owed its share of the links so far, and that share is spread over its occurrences.
+bool Handovers::Observe(const Moment& moment, const Physics& physics, core::Chooser& chooser) {
+  constexpr std::uint64_t kScale = 1000;
+  if (physics.now == linked_at_ || !Contains(period().nodes, core::NodeId{moment.node})) return false;
+  const std::array kind{std::uint64_t{moment.group}, moment.kind, RoleOf(moment.node, physics.roles)};
+  std::uint32_t& occurrences = occurrences_[core::FingerprintOf(kind).high % kKindCounts];
+  std::uint32_t& kinds = kinds_[moment.group];
+  if (kinds == 0) ++groups_;
+  if (occurrences++ == 0 || kinds == 0) ++kinds;
+
+  const std::uint64_t links = kScale * Dice::CountOf(physics.now - began_ + pace_) / Dice::CountOf(pace_);
+  const std::uint64_t odds = kScale * groups_ * kinds * occurrences;
+  Dice dice(*this, chooser);
+  if (dice(odds) >= std::min(links, odds / 4)) return false;  // the limit leaves later occurrences a chance
+  const core::Duration delay = dice.Chance(30) ? dice.UpTo(answer_) : core::Duration{};  // for the moment's messages
+  due_ = std::min(physics.now + delay, last_due());
+  actor_ = core::NodeId{moment.node};
+  awaits_moment_ = false;
+  return true;
+}
+
+Handovers::Link Handovers::Advance(const Plan& plan, std::optional<std::uint64_t> served, Physics& physics,
+                                   core::Chooser& chooser) {
+  if (!periods_.back().begun) BeginPeriod(plan, physics, chooser);
+  if (physics.now >= last_due() || period().nodes.empty()) {
+    EndPeriod(physics.now);
+    return {.ends_absence = true};
+  }
+  if (served) AdaptPace(*served, physics.now);
+  Dice dice(*this, chooser);
+  Link link = DrawLink(physics, dice);
+  linked_at_ = physics.now;
+  due_ = std::min(physics.now + kLongestWait * pace_, last_due());
+  awaits_moment_ = true;
+  return link;
+}
+
+void Handovers::BeginPeriod(const Plan& plan, Physics& physics, core::Chooser& chooser) {
+  ActiveFault& active = periods_.back();
+  AimFault(plan, active, physics, chooser);
+  active.begun = true;
+  pace_ = first_pace_ = FaultScope(physics, active, FaultScope::Act::kBegin, chooser).Duration(kPace);
+  answer_ = AnswerOf(plan).typical;
+  began_ = served_at_ = physics.now;
+  occurrences_.assign(kKindCounts, 0);
+  kinds_ = {};
+  groups_ = 0;
+}
+
+void Handovers::EndPeriod(core::TrueTime now) {
+  periods_.pop_back();
+  absent_.clear();
+  actor_.reset();
+  awaits_moment_ = false;
+  due_.reset();
+  if (!periods_.empty()) due_ = std::max(core::TrueTime{period().begin}, now + kLead);
+}
+
+// A cluster that cannot recover between the links promises nothing, so it can break no promise.
+void Handovers::AdaptPace(std::uint64_t served, core::TrueTime now) {
+  if (std::exchange(served_, served) == served) {
+    if (now - served_at_ < kLongestWait * pace_) return;
+    pace_ = std::min(pace_ * 3 / 2, kMostSlowdown * first_pace_);
+  }
+  served_at_ = now;
+}
+
+// The other links only restart the node of their moment.
+Handovers::Link Handovers::DrawLink(const Physics& physics, Dice& dice) {
+  Link link{.ends_absence = dice.Chance(70), .place = periods_.back().place};
+  const Nodes& members = period().nodes;
+  Nodes pivots{actor_ ? *actor_ : members[dice(members.size())]};
+  actor_.reset();
+  if (link.ends_absence) {
+    // Sometimes nobody leaves, so that laggards catch up.
+    Nodes leaving = dice.Chance(15) ? Nodes{} : DrawMinority(physics.roles.leader, dice);
+    if (!absent_.empty() && !leaving.empty()) {
+      pivots = members;
+      std::erase_if(pivots, [&](core::NodeId node) { return Contains(absent_, node) || Contains(leaving, node); });
+    }
+    if (!dice.Chance(70)) pivots.clear();
+    absent_ = std::move(leaving);
+    if (!absent_.empty()) {
+      // A paused node keeps its old beliefs, and one that is cut off acts on them.
+      const std::uint64_t way = dice(100);
+      link.absence = WindowOf(way < 45   ? "pause"
+                              : way < 75 ? "partition"
+                                         : "crash",
+                              absent_, physics.now, period().end);
+      if (link.absence->kind == "crash") link.absence->params = {dice.Keeps()};
+    }
+  }
+  if (!pivots.empty()) {
+    const core::Duration down = dice.Magnitude(pace_ / 1000, pace_ / 6);  // too brief to be missed
+    const core::Duration end = std::min(physics.now.time_since_epoch() + down, period().end);
+    link.restart = WindowOf("crash", std::move(pivots), physics.now, end);
+    link.restart->params = {dice.Keeps()};
+  }
+  return link;
+}
+
+// A largest minority of nodes that are present. It mostly has the leader.
+Handovers::Nodes Handovers::DrawMinority(std::optional<std::uint32_t> leader, Dice& dice) const {
+  const auto members = static_cast<std::uint32_t>(period().nodes.size());
+  Nodes present = period().nodes, minority;
+  std::erase_if(present, [this](core::NodeId node) { return Contains(absent_, node); });
+  while (minority.size() < members - core::Majority(members)) {
+    auto chosen = leader && minority.empty() && dice.Chance(75) ? std::ranges::find(present, core::NodeId{*leader})
+                                                                : present.end();
+    if (chosen == present.end()) chosen = present.begin() + static_cast<std::ptrdiff_t>(dice(present.size()));
+    minority.push_back(*chosen);
+    present.erase(chosen);
+  }
+  return minority;
+}
+
+// The windows of each kind count as one fault.
+FaultWindow Handovers::WindowOf(const char* kind, Nodes nodes, core::TrueTime now, core::Duration end) {
+  const auto fault = static_cast<std::uint32_t>(period().fault + core::FingerprintOf(std::string_view(kind)).high);
+  return {kind, fault, windows_++, now.time_since_epoch() + kLead, end, std::move(nodes), {}};
+}
+
+}  // namespace sim
