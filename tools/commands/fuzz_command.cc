@@ -181,6 +181,7 @@ class FuzzSession {
   const Style style_;
   Progress progress_;
   FuzzResults results_;
+  std::map<std::string, RepeatRates> rates_;
   std::uint64_t runs_before_ = 0;
   std::uint64_t found_ = 0;                 // violations, without the one that is being shrunk
   std::optional<std::uint64_t> shrinking_;  // the events of that one, so far
@@ -336,7 +337,8 @@ int FuzzSession::Run() {
         Remark(target, report);
       },
       std::bind_front(&FuzzSession::Announce, this),
-      [this](const ShrinkOutcome& so_far) { shrinking_ = so_far.last.events; }};
+      [this](const ShrinkOutcome& so_far) { shrinking_ = so_far.last.events; },
+      options_.runs ? nullptr : &rates_};  // with a number of runs, the results must not depend on timing or shards
   while (Goes()) {
     const absl::Status done = FuzzPiece(plan_, Until(), options_.jobs, corpus_, Version(), results_, callbacks);
     if (!done.ok()) progress_.Clear();

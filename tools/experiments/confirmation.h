@@ -1,7 +1,7 @@
 // Confirmation: a violation by programs counts only if its run repeats.
 //
 // A program runs on the real processor, which has sources of randomness that no tracer can intercept. Every run passes
-// through here, so no command can report a violation that it could not replay.
+// through here, so no command can report a violation that it could not replay. A campaign makes its own repetitions.
 #pragma once
 
 #include <string>

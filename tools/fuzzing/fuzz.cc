@@ -17,20 +17,6 @@
 namespace tools {
 namespace {
 
-// Makes the run, and repeats it to compare digests if the plan selects it for that.
-absl::StatusOr<sim::Report> RunOnce(const FuzzPlan& plan, std::uint64_t run) {
-  const Experiment& experiment = plan.TargetOf(run).experiment;
-  const RunRequest request{.seed = plan.SeedOf(run), .stop = &StopRequested()};
-  absl::StatusOr<sim::Report> report = Run(experiment, request);
-  if (!report.ok() || !plan.IsRepeated(run)) return report;
-  const absl::StatusOr<sim::Report> again = Run(experiment, request);
-  if (StopRequested()) return absl::CancelledError();
-  if (!again.ok()) return again.status();
-  if (again->digest == report->digest) return report;
-  const std::string who = "seed " + std::to_string(request.seed) + " of " + plan.TargetOf(run).name();
-  return absl::DataLossError(WhyTwoDigests(experiment, who, *report, *again));
-}
-
 // Explains the smallest cause, without the odds.
 absl::StatusOr<Explanation> ExplanationOf(const scenarios::SeedFile& smallest) {
   const absl::StatusOr<scenarios::LoadedSeed> loaded = scenarios::Resolve(smallest, {}, smallest.name());
@@ -55,21 +41,27 @@ class Piece {
     const auto number = [begun = share](std::uint64_t place) { return begun.Upcoming(place); };
     SeedRange places{0, 0};
     while (number(places.last + 1) < until) ++places.last;
-    std::vector<sim::Report> reports;
+    std::vector<Made> reports;
     const auto progress = [&] { callbacks_.progress(made_ = reports.size()); };
-    const CampaignOutcome outcome = DoInOrder<sim::Report>(
+    const CampaignOutcome outcome = DoInOrder<Made>(
         places, jobs_,
-        [&](std::uint64_t place) -> absl::StatusOr<sim::Report> {
+        [&](std::uint64_t place) -> absl::StatusOr<Made> {
           if (callbacks_.enough()) return absl::CancelledError();
-          absl::StatusOr<sim::Report> report = RunOnce(plan_, number(place));
-          if (StopRequested() && report.ok() && !report->cut_short.empty()) return absl::CancelledError();
-          return report;
+          if (Skips(number(place))) return Made();
+          absl::StatusOr<sim::Report> report = RunOnce(number(place));
+          if (!report.ok()) return report.status();
+          if (StopRequested() && !report->cut_short.empty()) return absl::CancelledError();
+          return Made(*std::move(report));
         },
-        [&](sim::Report report) { reports.push_back(std::move(report)); }, progress);
+        [&](Made made) { reports.push_back(std::move(made)); }, progress);
     if (!outcome.status.ok()) return outcome.status;
     made_ = reports.size();
     for (std::uint64_t place = 0; place < reports.size(); ++place) {
-      if (const absl::Status heard = Hear(number(place), std::move(reports[place])); !heard.ok()) return heard;
+      if (!reports[place]) {
+        ++results_.skipped;
+      } else if (absl::Status heard = Hear(number(place), *std::move(reports[place])); !heard.ok()) {
+        return heard;
+      }
       share.next = number(place) + 1;
       if (enough_) return absl::OkStatus();
     }
@@ -80,16 +72,67 @@ class Piece {
   FuzzResults Take() { return std::move(results_); }
 
  private:
+  using Made = std::optional<sim::Report>;  // unset: the seed was skipped
+
   static bool HasSpareRuns(const FuzzTarget& target) { return target.experiment.protocol->efforts.spare_runs; }
+  [[nodiscard]] bool HasRates(const FuzzTarget& target) const {
+    return callbacks_.rates != nullptr && !HasSpareRuns(target) && target.experiment.scenario.proto.has_swarm();
+  }
+
+  [[nodiscard]] bool Skips(std::uint64_t run) const {
+    const FuzzTarget& target = plan_.TargetOf(run);
+    if (!HasRates(target) || !callbacks_.rates->contains(target.name())) return false;
+    const absl::StatusOr<Experiment> drawn = ForSeed(target.experiment, plan_.SeedOf(run));
+    return drawn.ok() && callbacks_.rates->at(target.name()).Skips(drawn->scenario.plan, plan_.SeedOf(run));
+  }
+
+  // Makes the run. Repeats it to compare digests if the plan selects it, or to confirm a violation by programs.
+  [[nodiscard]] absl::StatusOr<sim::Report> RunOnce(std::uint64_t run) const {
+    const FuzzTarget& target = plan_.TargetOf(run);
+    const RunRequest request{.seed = plan_.SeedOf(run), .stop = &StopRequested(), .extras = {.confirms = false}};
+    absl::StatusOr<sim::Report> report = Run(target.experiment, request);
+    if (!report.ok()) return report;
+    const bool is_unconfirmed = report->violation && !HasSpareRuns(target) && !HasKnownSymptom(target, *report);
+    if (!is_unconfirmed && !plan_.IsRepeated(run)) return report;
+    const absl::StatusOr<sim::Report> again = Run(target.experiment, request);
+    if (StopRequested()) return absl::CancelledError();
+    if (!again.ok()) return again.status();
+    if (again->digest == report->digest) return report;
+    const std::string who = "seed " + std::to_string(request.seed) + " of " + target.name();
+    return absl::DataLossError(WhyTwoDigests(target.experiment, who, *report, *again));
+  }
+
+  [[nodiscard]] absl::StatusOr<scenarios::SeedFile> AsFound(const FuzzTarget& target, const sim::Report& report) const {
+    const absl::StatusOr<Experiment> drawn = ForSeed(target.experiment, report.seed);
+    if (!drawn.ok()) return drawn.status();
+    return scenarios::SeedFileOf(drawn->scenario, report, OwnInput(*drawn), version_);
+  }
+
+  // Such a violation is only counted.
+  [[nodiscard]] bool HasKnownSymptom(const FuzzTarget& target, const sim::Report& report) const {
+    if (!report.violation || report.as_expected) return false;
+    const FuzzResults::Kind kind{target.name(), report.violation->monitor};
+    const bool has_symptom = !HasSpareRuns(target) || !report.violation->details.signature.empty();
+    if (!has_symptom) return !results_.WouldShrink(kind, "");
+    const absl::StatusOr<scenarios::SeedFile> as_found = AsFound(target, report);
+    return as_found.ok() && !results_.WouldShrink(kind, SymptomOf(*as_found));
+  }
 
   // If shrinking is interrupted, the run is not counted, and a resumed campaign repeats it.
   absl::Status Hear(std::uint64_t run, sim::Report report) {
-    if (report.violation && !report.as_expected) {
+    const FuzzTarget& target = plan_.TargetOf(run);
+    const bool is_known = HasKnownSymptom(target, report);
+    if (is_known) {
+      ++results_.further[{target.name(), report.violation->monitor}];
+    } else if (report.violation && !report.as_expected) {
       const absl::Status done = LookInto(run, report);
-      if (absl::IsCancelled(done)) callbacks_.leave(plan_.TargetOf(run), report);
+      if (absl::IsCancelled(done)) callbacks_.leave(target, report);
       if (!done.ok()) return done;
     }
-    const FuzzTarget& target = plan_.TargetOf(run);
+    if (HasRates(target)) {
+      const absl::StatusOr<Experiment> drawn = ForSeed(target.experiment, report.seed);
+      if (drawn.ok()) (*callbacks_.rates)[target.name()].Add(drawn->scenario.plan, is_known);
+    }
     if (callbacks_.count) callbacks_.count(target, report);
     results_.Add(target.protocol, report);
     results_.AddToTarget(target.name(), target.experiment.scenario.plan.violates, report);
@@ -97,20 +140,12 @@ class Piece {
     return absl::OkStatus();
   }
 
-  // Shrinks and stores the violation, if it is one of the first of its kind.
+  // Shrinks and stores the violation.
   absl::Status LookInto(std::uint64_t run, const sim::Report& report) {
     const FuzzTarget& target = plan_.TargetOf(run);
-    const FuzzResults::Kind kind{target.name(), report.violation->monitor};
-    const auto only_count = [&] {
-      ++results_.further[kind];
-      return absl::OkStatus();
-    };
-    const bool has_symptom = !HasSpareRuns(target) || !report.violation->details.signature.empty();
-    if (!has_symptom && !results_.WouldShrink(kind, "")) return only_count();
-    const absl::StatusOr<Experiment> drawn = ForSeed(target.experiment, report.seed);
-    if (!drawn.ok()) return drawn.status();
-    const scenarios::SeedFile as_found = scenarios::SeedFileOf(drawn->scenario, report, OwnInput(*drawn), version_);
-    if (!results_.WouldShrink(kind, SymptomOf(as_found))) return only_count();
+    const absl::StatusOr<scenarios::SeedFile> file = AsFound(target, report);
+    if (!file.ok()) return file.status();
+    const scenarios::SeedFile& as_found = *file;
     if (absl::Status kept = corpus_.KeepSeed(plan_.Name(), run, as_found); !kept.ok()) return kept;
     if (plan_.shrink_events == 0) return KeepUnshrunk(run, report, as_found);
     if (callbacks_.announce) callbacks_.announce(target, report, corpus_.SeedPath(plan_.Name(), run));

@@ -2,11 +2,13 @@
 // resumed and sharded across machines.
 //
 // With T targets, run n uses target n mod T and seed first + n / T. Each of N shards takes one run in N. So a run
-// depends only on its number, and sharding or resuming a campaign does not change its results.
+// depends only on its number, and sharding or resuming a campaign does not change its results. Only the choice of
+// the runs may depend on earlier ones: see FuzzCallbacks::rates.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -15,6 +17,7 @@
 #include "tools/experiments/experiment.h"
 #include "tools/fuzzing/corpus.h"
 #include "tools/fuzzing/fuzz_results.h"
+#include "tools/fuzzing/repeat_rates.h"
 #include "tools/shrinking/shrinker.h"
 
 namespace tools {
@@ -67,6 +70,8 @@ struct FuzzCallbacks {
   // Gets a violation and the path of its seed file, before it is shrunk.
   std::function<void(const FuzzTarget&, const sim::Report&, const std::string&)> announce{};
   std::function<void(const ShrinkOutcome&)> shrinking{};  // called between the shrinker's runs, before `progress`
+  // By the target's name. The piece adds its runs of programs, and skips seeds accordingly. Null: it skips none.
+  std::map<std::string, RepeatRates>* rates = nullptr;
 };
 
 // Runs the next piece of the campaign, up to run number `until`. On return, `results` holds all work done so far and

@@ -233,6 +233,8 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
     text += "  unsupported " + Count(runs, "run") + ": " + reason + "\n";
   text += AssertionLines(results.assertions) + SpanLines(results.spans, nullptr);
   text += "  repeated    " + Grouped(results.repeated) + " runs, to the same digests\n";
+  if (results.skipped > 0)
+    text += "  skipped     " + Count(results.skipped, "seed") + " with faults that keep showing a known symptom\n";
   text += CoverageText(results, style, verbose);
   if (verbose) text += UnmetText(results);
   for (const auto& [run, finding] : results.findings) {
@@ -260,6 +262,7 @@ std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldW
   WriteAssertions(results.assertions, out);
   more(out);
   WriteSpanTotals(results.spans, out);
+  if (results.skipped > 0) out.Whole("skipped", results.skipped);
   out.EndObject();
   return out.Take() + "\n";
 }

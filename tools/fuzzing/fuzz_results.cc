@@ -214,6 +214,7 @@ std::string PrintFuzzResults(const FuzzResults& results) {
   proto.set_violated(results.violated);
   proto.set_inconclusive(results.inconclusive);
   proto.set_missed(results.missed);
+  proto.set_skipped(results.skipped);
   proto.set_repeated_runs(results.repeated);
   proto.set_digests(core::ToHex(results.digests));
   for (const auto& [name, total] : results.judged) {
@@ -297,6 +298,7 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
   results.violated = proto.violated();
   results.inconclusive = proto.inconclusive();
   results.missed = proto.missed();
+  results.skipped = proto.skipped();
   results.repeated = proto.repeated_runs();
   const absl::StatusOr<core::Fingerprint> digests = FromHex(proto.digests());
   if (!digests.ok()) return absl::InvalidArgumentError(where.Error("digests", std::string(digests.status().message())));
@@ -356,6 +358,7 @@ absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b) {
   joined.violated += b.violated;
   joined.inconclusive += b.inconclusive;
   joined.missed += b.missed;
+  joined.skipped += b.skipped;
   joined.repeated += b.repeated;
   joined.digests = Sum(a.digests, b.digests);
   for (const auto& [name, total] : b.judged) {

@@ -79,6 +79,7 @@ struct FuzzResults {
   std::map<std::string, std::uint64_t> unsupported{};  // runs of programs, by reason
   sim::AssertionCounts assertions{};
   SpanTotals spans{};
+  std::uint64_t skipped = 0;  // seeds, which are not among `runs`; see repeat_rates.h
 
   void Add(const std::string& protocol, const sim::Report& report);
   // Counts the run for its target. `expected` is the invariant that the scenario expects to be violated, or empty.

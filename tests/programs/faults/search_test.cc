@@ -6,7 +6,9 @@
 #include "tests/harness/workspace.h"
 #include "tests/programs/faults/register_store.h"
 #include "tools/experiments/casting.h"
+#include "tools/fuzzing/fuzz.h"
 #include "tools/fuzzing/fuzz_results.h"
+#include "tools/fuzzing/repeat_rates.h"
 #include "tools/fuzzing/symptom.h"
 
 namespace search_test {
@@ -70,7 +72,87 @@ TEST(SwarmOfPrograms, SomeRunsDeposeOneLeaderAfterAnother) {
     }
     runs += rounds.size() >= 4 ? 1 : 0;
   }
-  EXPECT_NEAR(runs, 40, 15);
+  EXPECT_NEAR(runs, 26, 13);
+}
+
+TEST(SwarmOfPrograms, AThirdOfTheRunsOfAClusterHaveHandovers) {
+  const auto count = [](const std::vector<std::string>& sets) {
+    const tools::Experiment swarm = tools::PrepareOn("", "etcd:random", sets, "").value();
+    std::ptrdiff_t runs = 0;
+    for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+      const sim::Plan plan = tools::ForSeed(swarm, seed).value().scenario.plan;
+      runs += std::ranges::count(plan.faults, "handover", &sim::FaultPlan::kind);
+    }
+    return runs;
+  };
+  EXPECT_NEAR(count({"cluster.nodes=3"}), 35, 14);
+  EXPECT_EQ(count({"cluster.nodes=2"}), 0);
+  EXPECT_EQ(count({"cluster.nodes=3", "swarm.without=pause"}), 0);
+}
+
+TEST(Handovers, OfProgramsReplayFromTheirWindows) {
+  const harness::Workspace folder;
+  folder.Write("s.txtpb",
+               "run { duration: '3s' } cluster { programs { nodes: 3 " + register_store::Command("server correct") +
+                   " } }" +
+                   register_store::Fault("handover", register_store::Param("pace", "100ms"), "at: '0s' lasts: '3s'"));
+  EXPECT_THAT(folder.Exits(0, "run s.txtpb --allow-programs --save s.seed"),
+              testing::ContainsRegex("pause +[0-9]+ window"));
+  EXPECT_THAT(folder.Exits(0, "replay s.seed --allow-programs"), testing::HasSubstr("digest equal"));
+}
+
+sim::Plan PlanWith(const std::string& kind, std::vector<core::Parameter> params = {}) {
+  sim::Plan plan;
+  plan.faults.push_back({.kind = kind, .at = {}, .every = {}, .targets = {}, .params = std::move(params)});
+  return plan;
+}
+
+TEST(RepeatRates, SkipMostSeedsWithTheFaultsOfAFrequentSymptomAndNoOthers) {
+  const sim::Plan power = PlanWith("crash"), kill = PlanWith("crash", {{"keeps", "all"}}), pause = PlanWith("pause");
+  tools::RepeatRates rates;
+  const auto skipped = [&rates](const sim::Plan& plan) {
+    int seeds = 0;
+    for (std::uint64_t seed = 1; seed <= 1000; ++seed) seeds += rates.Skips(plan, seed) ? 1 : 0;
+    return seeds;
+  };
+  EXPECT_EQ(skipped(power), 0);
+  for (int run = 0; run < 100; ++run) {
+    rates.Add(power, run % 2 == 0);
+    rates.Add(kill, false);
+    rates.Add(pause, true);
+  }
+  EXPECT_NEAR(skipped(power), 740, 60);
+  EXPECT_EQ(skipped(PlanWith("handover")), skipped(power));
+  EXPECT_EQ(skipped(kill), 0);
+  EXPECT_NEAR(skipped(pause), 950, 30);
+}
+
+TEST(RepeatRates, OnlyACampaignWithoutANumberOfRunsSkipsSeeds) {
+  const harness::Workspace folder;
+  folder.Write("s.txtpb", "swarm {} cluster { kernel { tcp_splits: '0%' } programs { nodes: 1 " +
+                              register_store::Command("server no_file_sync") +
+                              " } } run { duration: '1s' } workload { client { " +
+                              register_store::Command("client correct") + " } }");
+  const std::string counted = "fuzz s.txtpb --allow-programs --keep-going --shrink-events 0 --runs 24 --format json";
+  EXPECT_THAT(folder.Exits(1, counted), testing::HasSubstr(R"("runs":"24")"));
+
+  scenarios::AllowPrograms(true);
+  const absl::Cleanup forbid = [] { scenarios::AllowPrograms(false); };
+  const tools::FuzzPlan plan{
+      .targets = {{"s", "programs", tools::PrepareOn("", folder.Path("s.txtpb"), {}, "").value()}}, .shrink_events = 0};
+  std::map<std::string, tools::RepeatRates> rates;
+  const tools::FuzzCallbacks callbacks{.enough = [] { return false; },
+                                       .progress = [](std::uint64_t /*made*/) {},
+                                       .discover = [](const tools::Discovery& /*found*/) { return true; },
+                                       .leave = {},
+                                       .rates = &rates};
+  const tools::Corpus corpus = tools::Corpus::Open(folder.Path("timed")).value();
+  tools::FuzzResults results = tools::Nothing(plan, "0", "test");
+  for (std::uint64_t until = 4; until <= 40; until += 4)
+    ASSERT_TRUE(tools::FuzzPiece(plan, until, 1, corpus, "0", results, callbacks).ok());
+  EXPECT_GT(results.skipped, 0U);
+  EXPECT_EQ(results.runs + results.skipped, 40U);
+  EXPECT_EQ(tools::ParseFuzzResults(tools::PrintFuzzResults(results), "f").value().skipped, results.skipped);
 }
 
 TEST(SwarmOfPrograms, KeepsWhatTheScenarioSets) {
