@@ -44,7 +44,7 @@ std::string WhyTwoDigests(const Experiment& experiment, const std::string& who, 
                           const sim::Report& second) {
   std::string text = "not deterministic: " + who + " gave digest " + core::ToHex(first.digest) + ", then " +
                      core::ToHex(second.digest) + "\n  ";
-  const RunRequest request{.seed = first.seed, .trail = true};
+  const RunRequest request{.seed = first.seed, .trail = true, .extras = {.confirms = false}};
   const absl::StatusOr<sim::Report> one = RunNearby(experiment, request), other = Run(experiment, request);
   const bool differ = one.ok() && other.ok() && one->digest != other->digest;
   text += differ ? FirstDifference(scenarios::ExpectedOf(*one), scenarios::ExpectedOf(*other))

@@ -133,7 +133,7 @@ TEST(RepeatRates, OnlyACampaignWithoutANumberOfRunsSkipsSeeds) {
                               register_store::Command("server no_file_sync") +
                               " } } run { duration: '1s' } workload { client { " +
                               register_store::Command("client correct") + " } }");
-  const std::string counted = "fuzz s.txtpb --allow-programs --keep-going --shrink-events 0 --runs 24 --format json";
+  const std::string counted = "fuzz s.txtpb --allow-programs --keep-going --no-shrink --runs 24 --format json";
   EXPECT_THAT(folder.Exits(1, counted), testing::HasSubstr(R"("runs":"24")"));
 
   scenarios::AllowPrograms(true);
