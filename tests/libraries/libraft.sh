@@ -36,7 +36,9 @@ case $2 in
     for file in "$example"/defects/*.seed; do
       defect=$(basename "$file" .seed)
       wants 0 REPRODUCED "$unmodified" replay "$file"
-      wants 0 FIXED env LIBRAFT_CORRECT="$defect" "$corrected" replay "$file" --expect holds
+      # Once its elections end, that run goes on to show a second defect.
+      if [ "$defect" = demoted-abstains ]; then also=,old-term-commit; else also=; fi
+      wants 0 FIXED env LIBRAFT_CORRECT="$defect$also" "$corrected" replay "$file" --expect holds
       wants 0 '' env LIBRAFT_CORRECT="all,-$defect" "$corrected" replay "$file" --expect violated
       # The defect also shows when the library gets every tick.
       sed '0,/protocol: "libraft"/s//& config { key: "idle_ticks" value: "on" }/' "$file" >ticking.seed

@@ -84,7 +84,8 @@ TEST(Coordination, FuzzBreaksTheUnsafeLocksAndExplainShowsTheFault) {
         Faultline("fuzz --runs 100 --max-violations 2 --protocol " + protocol + " --corpus " + corpus.Path("c"));
     EXPECT_EQ(found.code, 1);
     EXPECT_THAT(found.out, ContainsRegex("VIOLATED  mutual-exclusion[^\n]*\n[^\n]*\n  shrunk  [0-9]+ -> [1-3] fault"));
-    EXPECT_THAT(Faultline("explain --no-odds " + corpus.Path("c") + "/violations/mutual-exclusion-*/smallest.seed").out,
+    const std::string files = corpus.Path("c") + "/violations/mutual-exclusion-*/smallest.seed";
+    EXPECT_THAT(Faultline("explain --no-odds $(ls " + files + " | head -n 1)").out,
                 ContainsRegex("fault begins: [a-z_]+.*served the holder"));
   }
 }
