@@ -392,7 +392,7 @@ void Engine::Await(std::uint32_t window, const NodeControl& control) {
 void Engine::Match(const Triggers::Occurrence& occurrence) {
   triggers_.Arm(now());
   triggers_.Match(occurrence, [&](std::uint32_t place) { Fire(place, occurrence.node); });
-  if (handovers_.awaits_moment() && !plan_->programs)
+  if (handovers_.awaits_moment())
     ShowToHandovers({static_cast<std::uint32_t>(occurrence.kind), occurrence.type, occurrence.node});
 }
 

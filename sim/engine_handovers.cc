@@ -9,8 +9,7 @@
 namespace sim {
 
 void Engine::ScheduleLink() {
-  // Programs have better moments than the facts and messages of their machines.
-  triggers_.WatchAll(handovers_.awaits_moment() && !plan_->programs);
+  triggers_.WatchAll(handovers_.awaits_moment());
   if (const std::optional<core::TrueTime> due = handovers_.due()) scheduler_.PushLast(*due, kLink, 0, 0);
 }
 

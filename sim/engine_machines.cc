@@ -52,8 +52,11 @@ bool Engine::MatchAction(const Triggers::Occurrence& action, std::string_view te
   bool begins_now = false;
   triggers_.Arm(now());
   triggers_.MatchIf(action, counts, [&](std::uint32_t place) { begins_now |= Fire(place, action.node); });
-  static_assert(programs::kActionNames.size() <= Handovers::kGroups);
-  if (handovers_.awaits_moment()) ShowToHandovers({action.type, core::FingerprintOf(ShapeOf(text)).high, action.node});
+  // Each action is a group of its own, after those of facts and messages.
+  constexpr auto kFirstGroup = static_cast<std::uint32_t>(Triggers::Kind::kAction);
+  static_assert(kFirstGroup + programs::kActionNames.size() <= Handovers::kGroups);
+  if (handovers_.awaits_moment())
+    ShowToHandovers({kFirstGroup + action.type, core::FingerprintOf(ShapeOf(text)).high, action.node});
   return begins_now;
 }
 

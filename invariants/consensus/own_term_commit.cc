@@ -12,7 +12,7 @@ namespace invariants::own_term_commit {
 namespace {
 
 struct OwnTermCommit {
-  static constexpr Traits kTraits = kBackstop;
+  static constexpr Traits kTraits = kBackstop | kInCausalOrder;
   static constexpr std::string_view kNoOccasion = "no leader was the first to announce a commit";
 
   ByNode<core::Epoch> led;  // the last term
