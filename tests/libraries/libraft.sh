@@ -36,8 +36,10 @@ case $2 in
     for file in "$example"/defects/*.seed; do
       defect=$(basename "$file" .seed)
       wants 0 REPRODUCED "$unmodified" replay "$file"
-      # Once its elections end, that run goes on to show a second defect.
-      if [ "$defect" = demoted-abstains ]; then also=,old-term-commit; else also=; fi
+      case $defect in # these runs go on to a commit that own-term-commit rejects
+        demoted-abstains | late-ack | late-configuration | pre-vote-deadlock | restart-configuration) also=,old-term-commit ;;
+        *) also= ;;
+      esac
       wants 0 FIXED env LIBRAFT_CORRECT="$defect$also" "$corrected" replay "$file" --expect holds
       wants 0 '' env LIBRAFT_CORRECT="all,-$defect" "$corrected" replay "$file" --expect violated
       # The defect also shows when the library gets every tick.
