@@ -56,7 +56,7 @@ struct Linearizability {
     if (f.reason != facts::AbandonReason::kFailed || !it.is_write) return Ruling::Noted();
     writes_failed = true;
     if (!keys[it.key].WriteFailed(it.value))
-      return Ruling::Broken("on key ", it.key, " ", it.value, " was read, although its write failed")
+      return Ruling::Broken("on key ", it.key, ", the value ", it.value, " was read, although its write failed")
           .With(DetailsOf(it.key, it.value, std::nullopt));
     return Ruling::Noted();
   }
@@ -70,11 +70,11 @@ struct Linearizability {
     return details;
   }
   static std::string Explain(std::uint64_t key, const consistency::UniqueRegister::Clash& clash) {
-    const std::string where = "on key " + core::Text(key) + " ";
-    const std::string value = clash.value ? core::Text(*clash.value) : "nothing";
+    const std::string where = "on key " + core::Text(key) + ", ";
+    const std::string value = clash.value ? "the value " + core::Text(*clash.value) : "nothing";
     if (!clash.other && !clash.value) return where + "a read returned no value, although a write had completed before";
     if (!clash.other) return where + value + " was read, but it was never written or was overwritten long before";
-    const std::string other = *clash.other ? core::Text(**clash.other) : "nothing";
+    const std::string other = *clash.other ? "the value " + core::Text(**clash.other) : "nothing";
     return where + other + " was there before " + value +
            " and after it: an operation on each value was called after one on the other had returned";
   }
