@@ -152,6 +152,7 @@ void ReportPrograms(Cluster& cluster, sim::Report& report) {
   report.programs->moments = cluster.moments.Take();
   const sim::programs::ProgramsPlan& plan = *cluster.setup.plan.programs;
   report.programs->storm_began = cluster.storm_began;
+  report.programs->has_written = cluster.has_written;
   report.programs->attacked_first_start = plan.attacks_first_start;
   if (cluster.lost_unsynced)
     report.programs->file_system =

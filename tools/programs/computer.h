@@ -239,6 +239,7 @@ struct Cluster {
   std::uint64_t operations_planned = 0;  // the operator takes them in this order
   core::Duration storm_began{};
   bool lost_unsynced = false;  // a power failure has met a change that was not durable
+  bool has_written = false;    // see ProgramsReport
   std::string unsupported{};
   absl::Status error{};
   Moments moments{};

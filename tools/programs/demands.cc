@@ -19,12 +19,22 @@ std::string MissingText(const sim::programs::Evidence& evidence) {
   return evidence.commonest_error.empty() ? text : text + "; the commonest error: " + evidence.commonest_error;
 }
 
+std::string WhyIdle(const sim::Report& report) {
+  const sim::programs::ProgramsReport& programs = *report.programs;
+  if (std::ranges::all_of(programs.nodes, &sim::programs::NodeReport::left_early))
+    return "every program exited with status 0 before any fault";
+  if (programs.evidence.empty() && programs.assertions.empty() && !programs.has_written && report.messages.sent == 0)
+    return "no program sent, wrote or asserted anything; add workload.client or workload.test";
+  return "";
+}
+
 }  // namespace
 
 Demands DemandsOf(const sim::Plan& plan, const sim::Report& report) {
   if (!report.programs) return {};
   const auto is_aimed = [](const sim::FaultPlan& fault) { return fault.when.has_value(); };
   Demands demands{
+      .why_idle = WhyIdle(report),
       .withstands_cuts = !report.programs->evidence.empty() && plan.nodes > 1,
       .judges_effects = true,
       .needs_effect = !plan.pooled && (plan.typed_faults > 0 || std::ranges::none_of(plan.faults, is_aimed))};
@@ -32,8 +42,6 @@ Demands DemandsOf(const sim::Plan& plan, const sim::Report& report) {
     if (evidence.missing())
       demands.missing.push_back({MissingText(evidence), evidence.kind != sim::programs::Evidence::Kind::kOperation});
   }
-  if (std::ranges::all_of(report.programs->nodes, &sim::programs::NodeReport::left_early))
-    demands.why_idle = "every program exited with status 0 before any fault";
   return demands;
 }
 

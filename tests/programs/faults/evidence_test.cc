@@ -69,6 +69,15 @@ TEST(Evidence, AFaultBeforeTheFirstStartTestsNoProgram) {
   }
 }
 
+TEST(Evidence, WithoutClientsAProgramMustStillDoSomething) {
+  for (const std::string& faults : {std::string(), Fault("crash")}) {
+    EXPECT_THAT(Verdict(Trial{"command: 'sleep 999'", "", faults}.Run()),
+                StartsWith("inconclusive: no program sent, wrote or asserted anything"));
+    for (const std::string writes : {"echo x", "echo x >>file"})
+      EXPECT_EQ(Verdict(Trial{"command: \"sh -c '" + writes + "; exec sleep 999'\"", "", faults}.Run()), "holds");
+  }
+}
+
 TEST(Evidence, ServersThatNeedNoPacketWithstandAPartition) {
   const Trial trial{.more = Fault("partition"), .sets = {"store.nodes=3", "workload.reads=100%"}};
   EXPECT_EQ(Verdict(trial.Run()), "holds");
