@@ -96,9 +96,13 @@ apt-config dump | grep -E '^Acquire::https?::Proxy' >"$fresh/etc/apt/apt.conf.d/
 echo 'visitor:x:1000:1000::/home/visitor:/bin/sh' >>"$fresh/etc/passwd"
 mkdir -p "$fresh/srv/faultline" "$fresh/home/visitor"
 git -C "$tree" archive HEAD | tar -x -C "$fresh/srv/faultline"
-chown 1000:1000 "$fresh/home/visitor"
+cp -R "$fresh/srv/faultline" "$fresh/home/visitor"
+chown -R 1000:1000 "$fresh/home/visitor"
 
-step "visitor, nothing installed: tools/run" 3 as_visitor /srv/faultline/tools/run
+step "visitor, in root's tree: tools/run" 3 as_visitor /srv/faultline/tools/run
+step "visitor, nothing installed: tools/run" 3 as_visitor /home/visitor/faultline/tools/run
+cp "$fresh/step.log" "$fresh/told.log"
+step "visitor is told what to install" 0 grep 'apt-get install.* cmake' "$fresh/told.log"
 step "root, nothing installed: tools/run" 0 as_root /srv/faultline/tools/run
 cold_run=$used
 step "root: tools/test" 0 as_root /srv/faultline/tools/test
