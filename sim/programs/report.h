@@ -55,7 +55,7 @@ struct ProgramsReport {
   bool attacked_first_start = false;
   std::string_view file_system{};  // empty: no power failure met an unsynced change
   std::optional<MaelstromFigures> maelstrom{};
-  bool has_written = false;  // some member has changed a file or printed a line
+  bool has_written = false;  // some member has changed a file or printed something
 };
 
 // An empty report if the nodes are no programs.

@@ -73,6 +73,7 @@ void Computer::Print(int stream, std::string_view bytes) {
   if (stream == sim::programs::kAssertionsStream) return assertions_.Read(bytes);
   if (stream == sim::programs::kOperatorStream) return task_.Print(bytes);
   if (stream == 1 && behaviour_->TakeOutput(bytes)) return;
+  if (is_member()) cluster_.has_written = true;
   console_.Print(stream, bytes, now().time_since_epoch(), [this](const std::string& line) { ObserveLine(line); });
 }
 

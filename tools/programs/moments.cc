@@ -75,14 +75,13 @@ void Computer::Observe(const sim::programs::FileAction& file) {
   if (!is_member()) return;
   Reach({.node = node_, .action = file.action, .text = path, .offset = file.offset, .size = file.size});
   const bool changes = file.action != Action::kSyncBegan && file.action != Action::kSynced;
-  cluster_.has_written = cluster_.has_written || changes;
+  if (changes && !work_.installed) cluster_.has_written = true;  // otherwise `setup` has changed it
   if (changes && now() < life_.recovers_until) Reach({.node = node_, .action = Action::kRecovering, .text = path});
 }
 
 void Computer::ObserveLine(const std::string& line) {
   Record([&] { return acts::Logs{line}; });
   if (!is_member()) return;
-  cluster_.has_written = true;
   if (!work_.plan.ready_line.empty() && sim::MatchesPattern(work_.plan.ready_line, line)) work_.has_logged_ready = true;
   Reach({.node = node_, .action = Action::kLogged, .text = line});
   if (cluster_.moments.CountAsRare(line)) Reach({.node = node_, .action = Action::kLoggedRarely, .text = line});

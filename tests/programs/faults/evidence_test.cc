@@ -71,9 +71,11 @@ TEST(Evidence, AFaultBeforeTheFirstStartTestsNoProgram) {
 
 TEST(Evidence, WithoutClientsAProgramMustStillDoSomething) {
   for (const std::string& faults : {std::string(), Fault("crash")}) {
-    EXPECT_THAT(Verdict(Trial{"command: 'sleep 999'", "", faults}.Run()),
-                StartsWith("inconclusive: no program sent, wrote or asserted anything"));
-    for (const std::string writes : {"echo x", "echo x >>file"})
+    for (const std::string setup : {"", "setup: 'touch file'"}) {
+      EXPECT_THAT(Verdict(Trial{"command: 'sleep 999' " + setup, "", faults}.Run()),
+                  StartsWith("inconclusive: no program sent, wrote or asserted anything"));
+    }
+    for (const std::string writes : {"printf x", "echo x >>file"})
       EXPECT_EQ(Verdict(Trial{"command: \"sh -c '" + writes + "; exec sleep 999'\"", "", faults}.Run()), "holds");
   }
 }
