@@ -2,8 +2,9 @@
 
     python3 generate.py PREFIX/include/faultline EARLIER.txt... >RELEASE.txt
 
-Declarations that an earlier list has are left out. Parameter types are copied as written, so they must be looked up in
-the scope of their function. A function template gets a call only if any type would do for its parameters.
+Only the headers for authors count, and declarations that an earlier list has are left out. Parameter types are copied
+as written, so they must be looked up in the scope of their function. A function template gets a call only if any type
+would do for its parameters.
 """
 import re
 import sys
@@ -13,8 +14,10 @@ from typing import Iterator
 
 from clang import cindex  # type: ignore
 
-# The headers that include this one form a second unit, since it released `Share` and `Finding` for other types.
-APART = "fuzz_results.h"
+# The table "Headers for authors" in docs/compatibility.md.
+OFFERED = re.compile(r"(protocols/core/(env|types|pool|text|needs|clients|healthy|order|quorum|check|facts|facts/\w+)"
+                     r"|protocols/foreign/(node|bytes|raft_process)|invariants/invariant"
+                     r"|tools/(bind|conformance/suite|rapidcheck))\.h")
 # Arguments from samples.h, by parameter or by Template.parameter. A template without a sample is only named.
 SAMPLES = {name: sample for sample, names in {
     "sample::T": "T V Key Value Content Record Timer CountsOf.Process",
@@ -116,11 +119,6 @@ def members(record: cindex.Cursor, scope: str, samples: Samples) -> Iterator[Ite
         return
     scope += f"; {record.spelling}" + (f"<{', '.join(own.values())}>" if own else "")
     functions = children(record, FUNCTIONS | {"DESTRUCTOR"})
-    if record.location.file.name.endswith(".pb.h"):  # protoc derives the other members from these getters
-        for getter in functions:
-            if re.fullmatch(r"[a-z]\w*\(\)", getter.displayname) and getter.is_const_method() and not hidden(getter):
-                yield scope, "name", getter.spelling
-        return
     parts = children(record, {"CXX_BASE_SPECIFIER", "FIELD_DECL"})
     aggregate = not any(map(hidden, parts)) and not any(
         f.is_virtual_method() or children(f, {"CXX_OVERRIDE_ATTR"}) or f.spelling.split("<")[0] == record.spelling
@@ -165,7 +163,7 @@ def unit_items(root: Path, headers: dict[str, str]) -> Iterator[Item]:
     for path, text in headers.items():
         yield "", "header", path
         for macro in re.findall(r"^#define (\w+)", text, re.MULTILINE):
-            if f"#undef {macro}" not in text and not path.endswith(".pb.h"):
+            if f"#undef {macro}" not in text:
                 yield "", "macro", macro
                 yield path, "declares", macro
     code = "".join(f"#include <{path}>\n" for path in ("rapidcheck.h", *headers))  # tools/rapidcheck.h needed it first
@@ -181,42 +179,34 @@ def unit_items(root: Path, headers: dict[str, str]) -> Iterator[Item]:
                 yield path, "declares", re.split(r"\W", text)[0]
 
 
-def units(root: Path) -> tuple[dict[str, str], dict[str, str]]:
-    first = {str(path.relative_to(root)): path.read_text() for path in sorted(root.rglob("*.h"))}
-    second: dict[str, str] = {}
-    while more := [path for path, text in first.items()
-                   if path.endswith(APART) or any(f'#include "{other}"' in text for other in second)]:
-        second |= {path: first.pop(path) for path in more}
-    return first, second
+def offered_headers(root: Path) -> dict[str, str]:
+    paths = (str(path.relative_to(root)) for path in sorted(root.rglob("*.h")))
+    return {path: (root / path).read_text() for path in paths if OFFERED.fullmatch(path)}
 
 
-def listed(path: str) -> Iterator[tuple[str, Item]]:
-    unit = scope = ""
+def listed(path: str) -> Iterator[Item]:
+    scope = ""
     for line in Path(path).read_text().splitlines():
         word, _, rest = line.strip().partition(" ")
-        if word == "unit":
-            unit, scope = rest, ""
-        elif word == "in":
-            scope = rest
+        if word in ("unit", "in"):
+            scope = rest if word == "in" else ""
         else:
-            yield from ((unit, (scope, word, text)) for text in rest.split("; "))
+            yield from ((scope, word, text) for text in rest.split("; "))
 
 
 def main() -> None:
     root = Path(sys.argv[1]).resolve()
-    known = {entry for path in sys.argv[2:] for entry in listed(path)}
-    print("# Written by generate.py. Never edit it.")
-    for unit, headers in zip("12", units(root)):
-        print("unit", unit)
-        scopes: dict[str, list[str]] = defaultdict(list)
-        for scope, word, text in sorted({item for item in unit_items(root, headers) if (unit, item) not in known}):
-            lines = scopes[scope]
-            if lines and lines[-1].startswith(f" {word} ") and len(lines[-1] + text) <= 118:
-                lines[-1] += f"; {text}"
-            else:
-                lines.append(f" {word} {text}")
-        for scope, lines in scopes.items():
-            print(*([f"in {scope}"] if scope else []), *lines, sep="\n")
+    known = {item for path in sys.argv[2:] for item in listed(path)}
+    scopes: dict[str, list[str]] = defaultdict(list)
+    for scope, word, text in sorted(set(unit_items(root, offered_headers(root))) - known):
+        lines = scopes[scope]
+        if lines and lines[-1].startswith(f" {word} ") and len(lines[-1] + text) <= 118:
+            lines[-1] += f"; {text}"
+        else:
+            lines.append(f" {word} {text}")
+    print("# Written by generate.py. Never edit it.\nunit 1")
+    for scope, lines in scopes.items():
+        print(*([f"in {scope}"] if scope else []), *lines, sep="\n")
 
 
 if __name__ == "__main__":
