@@ -21,7 +21,7 @@ import new_code
 TIDY = "clang-tidy-22"  # earlier versions also examine system headers, which takes half as long again
 # The analyser's default of 225,000 steps for each function would take most of the time.
 FLAGS = ["-std=c++20", "-w", "-ferror-limit=0", "-Xclang", "-analyzer-config", "-Xclang", "max-nodes=3000",
-         "-DFAULTLINE_EXACT_INCLUDES", '-DDRIVE_SYMBOL="drive"', '-DHUNTED_PROTOCOL="raft"', '-DFAULTLINE_RELEASE="0"']
+         "-DFAULTLINE_EXACT_INCLUDES", '-DHUNTED_PROTOCOL="raft"', '-DFAULTLINE_RELEASE="0"']
 DIAGNOSTIC = re.compile(r"^(.+?):(\d+):\d+: (warning|error): (.*)$", re.MULTILINE)
 MARKER = 0  # stands for a line number
 

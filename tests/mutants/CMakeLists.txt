@@ -8,12 +8,8 @@ add_subdirectory(values)
 option(FAULTLINE_MUTANTS_OF_COLLECTORS "Mutants of protocols can carry collectors too" OFF)
 
 # The code that all hunters share, compiled once. It omits the bindings, which would link in the unpatched protocol.
-add_library(faultline_hunter STATIC EXCLUDE_FROM_ALL hunter.cc guidance.cc $<TARGET_OBJECTS:faultline_tools>)
+add_library(faultline_hunter STATIC EXCLUDE_FROM_ALL hunter.cc $<TARGET_OBJECTS:faultline_tools>)
 target_link_libraries(faultline_hunter PUBLIC faultline_harness faultline_fuzz_proto CLI11::CLI11 Threads::Threads)
-# guidance.cc takes the calls of sim::internal::Drive.
-set(drive _ZN3sim8internal5DriveERNS0_7WatchedERKNS_4PlanENS_5ShapeERKNS_10RunOptionsE)
-target_compile_definitions(faultline_hunter PRIVATE DRIVE_SYMBOL="${drive}")
-target_link_options(faultline_hunter INTERFACE LINKER:--wrap=${drive})
 
 # The engine's headers, precompiled for each optimisation level. Of protocols/, they include only the files that match
 # ENGINE_SOURCES. Warnings are off: a mutant may leave code unused.

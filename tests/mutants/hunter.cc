@@ -1,7 +1,7 @@
 // Hunter: searches for the bug of one mutant. It is linked once per mutant, with the one file that is compiled against
 // the patched headers.
 //
-//   HUNTER [--runs N] [--seconds S] [--bases B] [--shrink EVENTS] [--search HOW] [--story FILE]… SCENARIO…
+//   HUNTER [--runs N] [--seconds S] [--bases B] [--shrink EVENTS] [--story FILE]… SCENARIO…
 //
 // A hunt runs the scenarios in turn, run i with seed base + i. It ends at a violation, after N runs, or after S seconds
 // of CPU. The time to a kill is random, so there are B hunts, from widely spaced base seeds. With --shrink, each
@@ -38,7 +38,6 @@
 #include "protocols/core/params.h"
 #include "scenarios/format/seed_file.h"
 #include "tests/harness/in_child.h"
-#include "tests/mutants/guidance.h"
 #include "tools/binding/catalog.h"
 #include "tools/experiments/experiment.h"
 #include "tools/shrinking/shrinker.h"
@@ -56,7 +55,6 @@ struct Orders {
   std::uint64_t seconds = 600;
   std::uint64_t bases = 5;
   std::uint64_t shrink_events = 0;  // 0: do not shrink
-  hunter::Search search = hunter::Search::kSeeds;
   std::vector<std::string> stories;
   std::vector<std::string> scenarios;
 };
@@ -152,15 +150,14 @@ bool IsSkipped(const tools::Experiment& experiment, const absl::Status& status) 
 void MakeRuns(const std::vector<tools::Experiment>& experiments, std::uint64_t base, const Orders& orders, Told& told) {
   constexpr std::uint64_t kBetweenSigns = 5'000;
   std::uint64_t next_sign = kBetweenSigns;
-  hunter::Guide guide(orders.search);
   while (told.runs < orders.runs && told.cpu_ms < 1000 * orders.seconds && told.killer[0] == '\0') {
     const tools::Experiment& experiment = experiments[told.runs % experiments.size()];
     const std::uint64_t seed = base + told.runs;
     ++told.runs;
     LimitCpu();
-    const absl::StatusOr<sim::Report> report = guide.Run(experiment, seed);
+    const absl::StatusOr<sim::Report> report = tools::Run(experiment, {.seed = seed});
     if (!IsSkipped(experiment, report.status())) JudgeRun(report, told);
-    told.cpu_ms = CpuMilliseconds() - guide.repeated_microseconds() / 1000;
+    told.cpu_ms = CpuMilliseconds();
     if (told.cpu_ms < next_sign) continue;
     next_sign = told.cpu_ms + kBetweenSigns;
     std::fprintf(stderr, "%s: hunt %llu of %llu, %llu runs\n", program_invocation_short_name,
@@ -285,7 +282,7 @@ void TellStory(const std::string& file) {
 
 [[noreturn]] void RefuseArguments(const std::string& mistake) {
   Refuse("error: " + mistake +
-         "\n  usage: HUNTER [--runs N] [--seconds S] [--bases B] [--shrink EVENTS] [--search HOW]\n"
+         "\n  usage: HUNTER [--runs N] [--seconds S] [--bases B] [--shrink EVENTS]\n"
          "                [--story FILE]... SCENARIO...\n"
          "  tests/mutants/hunt runs this program for you; see its --help");
 }
@@ -295,13 +292,6 @@ void TakeCount(const std::string& name, const std::string& text, std::uint64_t m
   if (!count.ok() || *count == 0 || *count > most)
     RefuseArguments(name + ": want 1 to " + std::to_string(most) + ", got \"" + text + "\"");
   into = *count;
-}
-
-hunter::Search ParseSearch(const std::string& text) {
-  if (text == "restarts") return hunter::Search::kRestarts;
-  if (text == "coverage") return hunter::Search::kCoverage;
-  if (text != "seeds") RefuseArguments("--search: want seeds, restarts or coverage, got \"" + text + "\"");
-  return hunter::Search::kSeeds;
 }
 
 Orders ParseOrders(const std::vector<std::string>& arguments) {
@@ -322,8 +312,6 @@ Orders ParseOrders(const std::vector<std::string>& arguments) {
       TakeCount(name, value, 1000, orders.bases);
     } else if (name == "--shrink") {
       TakeCount(name, value, 1'000'000'000, orders.shrink_events);
-    } else if (name == "--search") {
-      orders.search = ParseSearch(value);
     } else if (name == "--story") {
       orders.stories.push_back(value);
     } else {
@@ -331,8 +319,6 @@ Orders ParseOrders(const std::vector<std::string>& arguments) {
     }
   }
   if (orders.scenarios.empty()) RefuseArguments("name a scenario to hunt in, such as \"swarm\"");
-  if (orders.shrink_events > 0 && orders.search != hunter::Search::kSeeds)
-    RefuseArguments("--shrink needs --search seeds: a seed alone does not reproduce a guided run");
   return orders;
 }
 
