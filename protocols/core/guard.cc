@@ -19,6 +19,7 @@
 #include "protocols/core/call_stack.h"
 #include "protocols/core/check.h"
 #include "protocols/core/handler.h"
+#include "protocols/core/os.h"
 #include "protocols/core/watchdog.h"
 
 namespace core::crashes {
@@ -36,6 +37,7 @@ constexpr std::array<FatalSignal, 6> kFatalSignals{{{SIGSEGV, "SIGSEGV"},
                                                     {SIGABRT, "SIGABRT"}}};
 constexpr const char* kOverflow = "overflows its stack";
 constexpr std::size_t kStackReserve = std::size_t{128} << 10;
+constexpr std::uintptr_t kFarFromAnyStack = UINTPTR_MAX / 2;
 constexpr std::uint32_t kTicksOfPatience = std::chrono::seconds(10) / kWatchdogTick;
 
 // Of a fixed size, because a crash may have happened within the allocator.
@@ -76,16 +78,6 @@ class SignalStack {
   std::vector<char> memory_ = std::vector<char>(kStackReserve);
   stack_t before_{};
 };
-
-std::uintptr_t FindStackEnd() {
-  pthread_attr_t attributes;
-  if (::pthread_getattr_np(::pthread_self(), &attributes) != 0) return UINTPTR_MAX / 2;
-  void* end = nullptr;
-  std::size_t size = 0;
-  ::pthread_attr_getstack(&attributes, &end, &size);
-  ::pthread_attr_destroy(&attributes);
-  return reinterpret_cast<std::uintptr_t>(end);
-}
 
 bool IsNearStackEnd(const void* address) {
   return reinterpret_cast<std::uintptr_t>(address) + kStackReserve - guarded.stack_end < 2 * kStackReserve;
@@ -149,15 +141,15 @@ void OnExit() {
 void PrepareThread() {
   CatchSignals();
   [[maybe_unused]] static const int kExitIsReported = std::atexit(OnExit);
-  [[maybe_unused]] thread_local const Ticker ticker(CLOCK_THREAD_CPUTIME_ID);
-  if (guarded.stack_end == 0) guarded.stack_end = FindStackEnd();
+  [[maybe_unused]] thread_local const os::Ticker ticker(os::Ticker::Clock::kThreadTime, kWatchdogTick);
+  if (guarded.stack_end == 0) guarded.stack_end = os::StackEnd().value_or(kFarFromAnyStack);
 }
 
 // The jump restores no signal mask.
 void UnblockTicks() {
   sigset_t ticks;
-  ::sigemptyset(&ticks);
-  ::sigaddset(&ticks, SIGVTALRM);
+  sigemptyset(&ticks);
+  sigaddset(&ticks, SIGVTALRM);
   ::pthread_sigmask(SIG_UNBLOCK, &ticks, nullptr);
 }
 
@@ -165,7 +157,7 @@ void UnblockTicks() {
 void ProbeHeap() {
   constexpr std::size_t kUncached = 4096;  // smaller blocks may need no lock
   guarded.probes_heap = true;
-  const Ticker ticker(CLOCK_MONOTONIC);
+  const os::Ticker ticker(os::Ticker::Clock::kRealTime, kWatchdogTick);
   void* volatile block = std::malloc(kUncached);
   std::free(block);
   guarded.probes_heap = false;

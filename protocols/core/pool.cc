@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/core/sanitizer.h"
+#include "protocols/core/os.h"
 
 namespace core::internal {
 
@@ -108,7 +108,7 @@ bool IsBypassed() {
 #if defined(__SANITIZE_ADDRESS__)
   return false;
 #else
-  return HasAddressSanitizer();
+  return os::HasAddressSanitizer();
 #endif
 }
 

@@ -1,17 +1,11 @@
 #include "protocols/core/watchdog.h"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <array>
 #include <atomic>
-#include <csignal>
-#include <cstdlib>
-#include <cstring>
 
 #include "protocols/core/handler.h"
-#include "protocols/core/sanitizer.h"
+#include "protocols/core/os.h"
 
 namespace core::crashes {
 namespace {
@@ -33,36 +27,7 @@ bool IsConvicted(const std::string_view* handler) {
          std::ranges::any_of(convicted_handlers, [handler](const auto& one) { return one == handler; });
 }
 
-// A number of /proc/self/status (proc(5)); 0 if there is none.
-std::int64_t ProcessStatus(const char* key) {
-  std::array<char, 4096> text{};
-  const int file = ::open("/proc/self/status", O_RDONLY | O_CLOEXEC);
-  if (file < 0) return 0;
-  const char* line = ::read(file, text.data(), text.size() - 1) > 0 ? std::strstr(text.data(), key) : nullptr;
-  ::close(file);
-  return line == nullptr ? 0 : std::strtoll(line + std::strlen(key), nullptr, 10);
-}
-
-std::int64_t ResidentBytes() { return ProcessStatus("\nVmRSS:") * 1024; }
-
 }  // namespace
-
-bool IsDebugged() { return ProcessStatus("\nTracerPid:") != 0; }
-
-Ticker::Ticker(clockid_t clock) {
-  sigevent event{};
-  event.sigev_notify = SIGEV_THREAD_ID;
-  event.sigev_signo = SIGVTALRM;
-  event._sigev_un._tid = ::gettid();
-  const timespec tick{0, std::chrono::nanoseconds(kWatchdogTick).count()};
-  const itimerspec period{tick, tick};
-  runs_ = !IsDebugged() && ::timer_create(clock, &event, &timer_) == 0;
-  if (runs_) ::timer_settime(timer_, 0, &period, nullptr);
-}
-
-Ticker::~Ticker() {
-  if (runs_) ::timer_delete(timer_);
-}
 
 void Watchdog::Tick() {
   if (running.ticks == 0) {
@@ -70,15 +35,15 @@ void Watchdog::Tick() {
     *this = {};
   }
   ticks_ = ++running.ticks;
-  if (ticks_ == 2) resident_ = ResidentBytes();
-  if (ticks_ > 2) grown_ = ResidentBytes() - resident_;
+  if (ticks_ == 2) resident_ = os::ResidentBytes();
+  if (ticks_ > 2) grown_ = os::ResidentBytes() - resident_;
   if (due_at_ == 0 && IsDue()) due_at_ = ticks_;
 }
 
 bool Watchdog::IsDue() const {
   if (ticks_ > kBriefTicks && grown_ > kMostGrowth) return true;
   if (ticks_ >= kMarginOfConvicted * slowest_call && IsConvicted(running.handler)) return true;
-  return ticks_ >= kMostTicks * (internal::HasAddressSanitizer() ? kSanitizerSlowdown : 1);
+  return ticks_ >= kMostTicks * (os::HasAddressSanitizer() ? kSanitizerSlowdown : 1);
 }
 
 std::uint32_t Watchdog::overdue() const { return running.ticks == 0 || due_at_ == 0 ? 0 : ticks_ - due_at_ + 1; }

@@ -7,24 +7,10 @@
 
 #include <chrono>
 #include <cstdint>
-#include <ctime>
 
 namespace core::crashes {
 
 inline constexpr std::chrono::milliseconds kWatchdogTick{5};
-
-// Sends SIGVTALRM to this thread at every tick of `clock`, unless a debugger is attached.
-class Ticker {
- public:
-  explicit Ticker(clockid_t clock);
-  ~Ticker();
-  Ticker(const Ticker&) = delete;
-  Ticker& operator=(const Ticker&) = delete;
-
- private:
-  timer_t timer_{};
-  bool runs_ = false;
-};
 
 class Watchdog {
  public:
@@ -44,7 +30,5 @@ class Watchdog {
   std::uint32_t due_at_ = 0;               // the tick at which that call became overdue; 0: it has not
   std::int64_t resident_ = 0, grown_ = 0;  // bytes: at its second tick, and since then
 };
-
-bool IsDebugged();
 
 }  // namespace core::crashes

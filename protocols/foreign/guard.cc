@@ -5,10 +5,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "protocols/core/guard.h"
-
-// From LeakSanitizer, if it is linked. Memory owned by the frames that a crash jumps over is never freed.
-extern "C" [[gnu::weak]] void __lsan_disable();  // NOLINT
-extern "C" [[gnu::weak]] void __lsan_enable();   // NOLINT
+#include "protocols/core/os.h"
 
 namespace foreign {
 namespace {
@@ -42,10 +39,8 @@ std::string DescribeCrash(const core::crashes::Crash& crash) {
 void ReportCrashes() { core::crashes::CatchSignals(); }
 
 std::optional<std::string> Guard(absl::FunctionRef<void()> call) {
-  if (&__lsan_disable != nullptr) __lsan_disable();
-  const absl::Cleanup enable = [] {
-    if (&__lsan_enable != nullptr) __lsan_enable();
-  };
+  core::os::BeginIgnoringLeaks();  // memory owned by the frames that a crash jumps over is never freed
+  const absl::Cleanup enable = core::os::EndIgnoringLeaks;
   const auto crash = core::crashes::Guard(core::crashes::Guarded::kLibrary, call);
   if (!crash) return std::nullopt;
   return DescribeCrash(*crash);

@@ -5,6 +5,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
+#include "protocols/core/os.h"
 #include "scenarios/format/command_words.h"
 #include "scenarios/format/placeholders.h"
 #include "scenarios/format/program_trust.h"
@@ -27,9 +28,9 @@ bool LiesBelow(const std::string& path, std::string_view folder) { return path.s
 std::string PathOfCompanion(const std::string& program) {
   if (program != "faultline-node") return program;
   std::error_code unknown;
-  const std::filesystem::path folder = std::filesystem::read_symlink("/proc/self/exe", unknown).parent_path();
+  const std::filesystem::path folder = std::filesystem::path(core::os::ProgramPath()).parent_path();
   const std::string searched = ":" + std::string(sim::programs::kDefaultPath) + ":";
-  if (unknown || absl::StrContains(searched, ":" + folder.string() + ":")) return program;
+  if (folder.empty() || absl::StrContains(searched, ":" + folder.string() + ":")) return program;
   return std::filesystem::exists(folder / program, unknown) ? (folder / program).string() : program;
 }
 

@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/core/check.h"
-#include "protocols/core/watchdog.h"
+#include "protocols/core/os.h"
 #include "sim/observers/breakpoint.h"
 #include "sim/programs/capture.h"
 #include "sim/programs/machine.h"
@@ -63,7 +63,7 @@ absl::Status BreakAt(Experiment experiment, std::uint64_t seed, std::uint64_t ev
   sim::Plan& plan = experiment.scenario.plan;
   plan.max_events = std::min(plan.max_events, std::max<std::uint64_t>(event, 1));
   if (!experiment.protocol->ways.has_handlers) return WriteCores(experiment, seed, event, file);
-  sim::Breakpoint asked{event, core::crashes::IsDebugged()};
+  sim::Breakpoint asked{event, core::os::IsDebugged()};
   if (asked.traps && FAULTLINE_IS_OPTIMISED && !internal::has_unoptimised_protocol)
     TellDebugging("note: this build is optimised; to step through handlers, use -DCMAKE_BUILD_TYPE=Debug");
   const absl::StatusOr<sim::Report> report = RunTo(experiment, seed, asked);

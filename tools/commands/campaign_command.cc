@@ -12,6 +12,7 @@
 
 #include "absl/strings/match.h"
 #include "protocols/core/check.h"
+#include "protocols/core/os.h"
 #include "scenarios/format/program_trust.h"
 #include "scenarios/format/text.h"
 #include "tools/commands.h"
@@ -184,8 +185,7 @@ bool IsChoiceOfMerge(const std::string& argument) {
 
 // Slurm's nodes share our files, but our folder need not be on their PATH.
 absl::Status ChooseProgram(const std::string& typed, Options& options) {
-  std::error_code unknown;
-  const std::string own = options.engine == "slurm" ? std::filesystem::read_symlink("/proc/self/exe", unknown) : "";
+  const std::string own = options.engine == "slurm" ? core::os::ProgramPath() : "";
   if (typed.starts_with('-')) return Want("--program", "a path that does not begin with -", typed);
   options.fleet.program = !typed.empty() ? ShellQuoted(typed) : !own.empty() ? ShellQuoted(own) : ProgramName();
   return CheckText("--program", options.fleet.program);

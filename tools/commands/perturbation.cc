@@ -2,17 +2,16 @@
 
 #include <fcntl.h>
 #include <spawn.h>
-#include <sys/personality.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
 #include <cerrno>
 #include <cstring>
-#include <filesystem>
 #include <fstream>
 
 #include "protocols/core/fingerprint.h"
+#include "protocols/core/os.h"
 
 extern char** environ;
 
@@ -24,12 +23,10 @@ constexpr std::size_t kPadding = 9999;
 // Turns off address randomisation in this process for the object's lifetime, so that a child inherits the setting.
 class FixedAddresses {
  public:
-  explicit FixedAddresses(bool wanted) : before_(wanted ? ::personality(kAsk) : -1) {
-    if (before_ != -1 && ::personality(static_cast<unsigned long>(before_) | ADDR_NO_RANDOMIZE) == -1) before_ = -1;
-    refused_ = wanted && before_ == -1;
-  }
+  explicit FixedAddresses(bool wanted)
+      : before_(wanted ? core::os::RandomiseAddresses(false) : std::nullopt), refused_(wanted && !before_) {}
   ~FixedAddresses() {
-    if (before_ != -1) ::personality(static_cast<unsigned long>(before_));
+    if (before_) core::os::RandomiseAddresses(*before_);
   }
   FixedAddresses(const FixedAddresses&) = delete;
   FixedAddresses& operator=(const FixedAddresses&) = delete;
@@ -37,8 +34,7 @@ class FixedAddresses {
   bool refused() const { return refused_; }
 
  private:
-  static constexpr unsigned long kAsk = 0xffffffff;
-  int before_;
+  std::optional<bool> before_;
   bool refused_ = false;
 };
 
@@ -123,7 +119,7 @@ absl::StatusOr<ChildResult> RunChild(const std::string& program, const std::vect
   words.insert(words.end(), arguments.begin(), arguments.end());
   std::vector<std::string> environment = EnvironmentOf(way);
   std::array<int, 2> pipe{};
-  if (::pipe2(pipe.data(), O_CLOEXEC) != 0)
+  if (!core::os::MakePipe(pipe))
     return absl::UnavailableError(std::string("cannot make a pipe: ") + std::strerror(errno));
   FileActions actions;
   ::posix_spawn_file_actions_addopen(actions.get(), STDIN_FILENO, "/dev/null", O_RDONLY, 0);
@@ -145,13 +141,12 @@ absl::StatusOr<ChildResult> RunChild(const std::string& program, const std::vect
 }
 
 std::string OwnProgram() {
-  std::error_code error;
-  const std::filesystem::path self = std::filesystem::read_symlink("/proc/self/exe", error);
-  return error ? "/proc/self/exe" : self.string();
+  const std::string path = core::os::ProgramPath();
+  return path.empty() ? core::os::ProgramImage() : path;
 }
 
 std::string OwnFingerprint() {
-  std::ifstream file("/proc/self/exe", std::ios::binary);
+  std::ifstream file(core::os::ProgramImage(), std::ios::binary);
   std::string piece(std::size_t{1} << 20, '\0');
   core::Fingerprint all;
   while (file) {
