@@ -8,7 +8,7 @@
 #include <system_error>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/escaping.h"
+#include "protocols/core/hex.h"
 #include "protocols/tracing/base64.h"
 
 namespace tracing::inline shipped {
@@ -142,7 +142,7 @@ bool TraceReader::CountMessage() {
 
 std::string TraceReader::ReadId(std::size_t size) {
   const std::string text = ReadString();
-  if (text.size() % 2 == 0 && IsHexadecimal(text)) return absl::HexStringToBytes(text);
+  if (std::optional<std::string> bytes = core::DecodeHex(text)) return *std::move(bytes);
   std::optional<std::string> bytes = base64_ids_ ? DecodeBase64(text) : std::nullopt;
   if (bytes && bytes->size() == size) return *std::move(bytes);
   Fail("want an id of hexadecimal digits, got " + Quoted(text));
@@ -157,7 +157,7 @@ std::string TraceReader::ReadShortId(std::size_t size) {
     return "";
   }
   if (digits.find_first_not_of('0') == digits.npos) return "";
-  return absl::HexStringToBytes(std::string(2 * size - digits.size(), '0').append(digits));
+  return *core::DecodeHex(std::string(2 * size - digits.size(), '0').append(digits));
 }
 
 std::uint64_t TraceReader::ReadMicroseconds() {

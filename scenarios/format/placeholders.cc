@@ -4,8 +4,8 @@
 #include <optional>
 #include <vector>
 
-#include "absl/strings/escaping.h"
 #include "absl/strings/str_replace.h"
+#include "protocols/core/hex.h"
 #include "protocols/core/nearest.h"
 #include "scenarios/format/text.h"
 
@@ -136,10 +136,7 @@ class Expander {
     if (placeholder == "folder") return std::string(sim::programs::kNodeFolder);
     if (placeholder == "scenario") return std::string(sim::programs::kScenarioFolder);
     if (placeholder == "backend" && viewpoint_.has_backend) return Property("address", viewpoint_.members);
-    if (std::string_view digits = placeholder; TakeWord(digits) == "bytes") {
-      if (digits.size() % 2 != 0 || digits.find_first_not_of("0123456789abcdefABCDEF") != digits.npos) return {};
-      return absl::HexStringToBytes(std::string(digits));
-    }
+    if (std::string_view digits = placeholder; TakeWord(digits) == "bytes") return core::DecodeHex(digits);
     const std::size_t dot = placeholder.find('.');
     if (dot == placeholder.npos) return Property(placeholder, node);
     const std::optional<std::uint32_t> other = NodeNamed(placeholder.substr(0, dot));
