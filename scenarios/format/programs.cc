@@ -101,6 +101,7 @@ void ReadKernel(const Scenario& scenario, std::uint32_t edition, FieldReader& re
   constexpr std::uint32_t kLargestDiskMebibytes = 1 << 20, kMostMappedFiles = 65'530;  // vm.max_map_count
   constexpr sim::programs::KernelPlan kUsual{.tcp_splits = {sim::Ratio::kBillion / 50}};
   sim::programs::KernelPlan kernel = edition == 1 ? sim::programs::kFirstKernel : kUsual;
+  if (edition != 0) kernel.edition = edition;
   const auto* const model = std::ranges::find(kDiskModelNames, from.file_system());
   if (model != kDiskModelNames.end()) {
     kernel.file_system = static_cast<sim::programs::DiskModel>(model - kDiskModelNames.begin());

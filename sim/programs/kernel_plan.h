@@ -15,7 +15,7 @@ enum class DiskModel : std::uint8_t { kOrdered, kExt4, kXfs, kPosix };
 inline constexpr std::array<std::string_view, 4> kDiskModelNames{"ordered", "ext4", "xfs", "posix"};
 
 // A seed file names the edition of its kernel, since a program takes another course if it finds a new facility.
-inline constexpr std::uint32_t kKernelEdition = 2;
+inline constexpr std::uint32_t kKernelEdition = 3;
 
 struct KernelPlan {
   DiskModel file_system = DiskModel::kExt4;
@@ -29,6 +29,8 @@ struct KernelPlan {
   Ip first_ip = kFirstIp;
 
   [[nodiscard]] bool is_first_edition() const { return edition == 1; }
+  // Earlier editions give "/dev/fd/0" as AT_EXECFN, and lack /proc/PID/auxv.
+  [[nodiscard]] bool has_true_auxiliary_vector() const { return edition >= 3; }
 };
 
 // The kernel of commit 92c520c9.

@@ -43,6 +43,12 @@ struct Image {
   std::vector<std::string> environment{};
   std::array<char, 16> random{};  // AT_RANDOM
   bool traps_cpuid = false;
+  std::string name{};  // AT_EXECFN; if it is empty, the real kernel's name stays
+
+  // The vector follows the arguments and the environment on a new stack (System V ABI for AMD64, §3.4.1).
+  [[nodiscard]] Address AuxiliaryVectorOn(Address stack) const {
+    return stack + sizeof(Address) * (arguments.size() + environment.size() + 3);
+  }
 };
 
 // A stack_t without padding.

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 
 #include <bit>
+#include <climits>
 #include <cstring>
 #include <system_error>
 
@@ -87,7 +88,22 @@ void ForgetOldImage(Thread& thread) {
   ++kernel.context.changes;
 }
 
+// The name is the path as it was given, also for a script. execveat(2), "NOTES", has the forms with a descriptor.
+std::string ExecutedName(int folder, const std::string& path) {
+  if (folder == AT_FDCWD || path.starts_with('/')) return path;
+  return "/dev/fd/" + std::to_string(folder) + (path.empty() ? "" : "/") + path;
+}
+
+std::string ReadAuxiliaryVector(Memory& memory, Address vector) {
+  for (std::string bytes;;) {
+    const auto entry = memory.Get<Elf64_auxv_t>(vector + bytes.size());
+    bytes.append(reinterpret_cast<const char*>(&entry), sizeof entry);
+    if (entry.a_type == AT_NULL) return bytes;
+  }
+}
+
 void ReplaceImage(Call& call, int folder, const std::string& path, int flags, Image image) {
+  if (path.size() >= PATH_MAX) throw Errno{ENAMETOOLONG};
   if (image.arguments.empty()) image.arguments.emplace_back();
   const FileRef binary =
       FindBinary(call, call.kernel.files.OpenExecutable(call, folder, path, flags), path, image.arguments);
@@ -95,6 +111,7 @@ void ReplaceImage(Call& call, int folder, const std::string& path, int flags, Im
   if (image.backing < 0) throw Errno{-image.backing};
   call.context.FillRandom(image.random);
   image.traps_cpuid = !call.context.settings.is_first_edition();
+  if (call.context.settings.has_true_auxiliary_vector()) image.name = ExecutedName(folder, path);
   std::unique_ptr<Cpu> cpu = call.kernel.loader.Load(image);
   if (const rlim_t stack = call.process.limits[RLIMIT_STACK].rlim_cur; stack > kStackBytes) cpu->LimitStack(stack);
   for (const Mapping& mapping : cpu->Mappings()) {
@@ -102,6 +119,7 @@ void ReplaceImage(Call& call, int folder, const std::string& path, int flags, Im
       call.kernel.executed.insert(mapping.path);
   }
   ForgetOldImage(call.thread);
+  call.process.auxiliary_vector = ReadAuxiliaryVector(*cpu, image.AuxiliaryVectorOn(cpu->stack()));
   call.thread.cpu = std::move(cpu);
   call.thread.name = path.substr(path.rfind('/') + 1, Thread::kMostNameBytes);
   call.process.executable = binary->Name();

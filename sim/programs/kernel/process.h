@@ -39,6 +39,7 @@ struct Inherited {
   std::string executable;  // its path in the simulated machine
   std::vector<std::string> arguments;
   std::vector<std::string> environment;
+  std::string auxiliary_vector;  // its bytes at the start of the program
   std::array<SignalAction, NSIG> actions{};
   std::array<rlimit, RLIM_NLIMITS> limits{};
   int group = 0;

@@ -97,12 +97,22 @@ struct Launch {
   }
 };
 
-// The vector follows the arguments and the environment (System V ABI for AMD64, §3.4.1).
-void RewriteAuxiliaryVector(Cpu& cpu, const Image& image) {
-  for (Address at = cpu.stack() + 8 * (image.arguments.size() + image.environment.size() + 3);; at += 16) {
+// The real kernel has left no room for the name on the stack, and making room would move every address there. So the
+// name goes into the unused end of the process's own copy of the vDSO.
+Address PlaceName(TracedThread& thread, std::string name) {
+  name.resize((name.size() / sizeof(Address) + 1) * sizeof(Address), '\0');
+  const Address place = kGadgetAddress - name.size();
+  CHECK(place >= kVdsoAddress + kVdsoImage.size());
+  thread.WriteReadOnly(place, name);
+  return place;
+}
+
+void RewriteAuxiliaryVector(TracedThread& cpu, const Image& image) {
+  for (Address at = image.AuxiliaryVectorOn(cpu.stack());; at += 16) {
     const auto [type, value] = cpu.Get<std::array<std::uint64_t, 2>>(at);
     if (type == AT_NULL) return;
     if (type == AT_SYSINFO_EHDR) cpu.Put(at + 8, kVdsoAddress);
+    if (type == AT_EXECFN && !image.name.empty()) cpu.Put(at + 8, PlaceName(cpu, image.name));
     if (type == AT_RANDOM) cpu.Put(value, image.random);
     if (type >= AT_UID && type <= AT_EGID) cpu.Put<std::uint64_t>(at + 8, kUser);
   }

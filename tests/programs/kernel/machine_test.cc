@@ -42,6 +42,13 @@ TEST(TracedMachine, TheSeedDecidesScheduleAndRandomness) {
   EXPECT_NE(first.machine->digest(), other.machine->digest());
 }
 
+TEST(TracedMachine, TheSecondEditionKeepsItsAuxiliaryVector) {
+  MachinePlan plan = Shell("LD_SHOW_AUXV=1 /bin/true; test -e /proc/self/auxv; echo missing=$?");
+  EXPECT_THAT(LoneMachine(plan).RunFor(), testing::ContainsRegex("AT_EXECFN: +/bin/true\n.*missing=0"));
+  plan.kernel.edition = 2;
+  EXPECT_THAT(LoneMachine(plan).RunFor(), testing::ContainsRegex("AT_EXECFN: +/dev/fd/0\n.*missing=1"));
+}
+
 TEST(TracedMachine, CpuidHidesRdrandWhereItCanBeTrapped) {
   std::ostringstream flags;
   flags << std::ifstream("/proc/cpuinfo").rdbuf();
