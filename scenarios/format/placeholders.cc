@@ -1,10 +1,14 @@
 #include "scenarios/format/placeholders.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <optional>
 #include <vector>
 
+#include "absl/strings/escaping.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 #include "protocols/core/hex.h"
 #include "protocols/core/nearest.h"
 #include "scenarios/format/text.h"
@@ -34,6 +38,26 @@ std::optional<std::string> WithoutQuotes(std::string_view text) {
   if (text.size() < 2 || !IsQuotationMark(text[0]) || text.find(text[0], 1) != text.size() - 1) return std::nullopt;
   return absl::StrReplaceAll(std::string(text.substr(1, text.size() - 2)),
                              {{"\\n", "\n"}, {"\\t", "\t"}, {"\\\\", "\\"}});
+}
+
+// "9.6" gives {9, 6}, and a name that is no version gives nothing.
+std::vector<std::uint32_t> VersionOf(const std::string& name) {
+  std::vector<std::uint32_t> version;
+  for (const absl::string_view number : absl::StrSplit(name, '.')) {
+    if (!absl::SimpleAtoi(number, &version.emplace_back())) return {};
+  }
+  return version;
+}
+
+// Without any version, the result is `folder` itself. The scenario then loads, and its program is not installed.
+std::string NewestVersionIn(const std::filesystem::path& folder) {
+  std::pair<std::vector<std::uint32_t>, std::string> newest{{}, folder};
+  std::error_code error, ignored;
+  for (std::filesystem::directory_iterator entry(folder, error), end; entry != end; entry.increment(error)) {
+    const std::vector<std::uint32_t> version = VersionOf(entry->path().filename());
+    if (!version.empty() && entry->is_directory(ignored)) newest = std::max(newest, {version, entry->path()});
+  }
+  return newest.second;
 }
 
 class Expander {
@@ -137,6 +161,8 @@ class Expander {
     if (placeholder == "scenario") return std::string(sim::programs::kScenarioFolder);
     if (placeholder == "backend" && viewpoint_.has_backend) return Property("address", viewpoint_.members);
     if (std::string_view digits = placeholder; TakeWord(digits) == "bytes") return core::DecodeHex(digits);
+    if (std::string_view folder = placeholder; TakeWord(folder) == "newest" && folder.starts_with('/'))
+      return NewestVersionIn(folder);
     const std::size_t dot = placeholder.find('.');
     if (dot == placeholder.npos) return Property(placeholder, node);
     const std::optional<std::uint32_t> other = NodeNamed(placeholder.substr(0, dot));

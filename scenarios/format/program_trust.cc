@@ -68,13 +68,18 @@ std::string IdentityOf(Program program) {
   return PrintText(program);
 }
 
+bool IsProgramScenario(const EmbeddedFile& file) {
+  return file.path.starts_with(kProgramsFolder) && file.path.ends_with(kScenarioEnding);
+}
+
 // The tests load every built-in scenario and variant, so errors are ignored here.
 std::set<std::string> BuiltInIdentities() {
   std::set<std::string> identities;
-  for (const std::string& name : ProgramScenarios()) {
+  for (const EmbeddedFile& file : EmbeddedFiles()) {  // including the earlier forms in released/
+    if (!IsProgramScenario(file)) continue;
     Scenario written;
     Locations where;
-    ParseText(*BuiltInProgramFile(name + std::string(kScenarioEnding)), name, written, where).IgnoreError();
+    ParseText(file.bytes, std::string(file.path), written, where).IgnoreError();
     for (int i = -1; i < written.variants_size(); ++i) {
       Scenario scenario = written;
       ChooseVariant(i < 0 ? "" : written.variants(i).name(), scenario, where).IgnoreError();
@@ -165,7 +170,7 @@ bool ProgramsAreAllowed() { return programs_are_allowed; }
 std::vector<std::string> ProgramScenarios() {
   std::vector<std::string> names;
   for (const EmbeddedFile& file : EmbeddedFiles()) {
-    if (file.path.starts_with(kProgramsFolder) && file.path.ends_with(kScenarioEnding))
+    if (IsProgramScenario(file) && file.path.find('/', kProgramsFolder.size()) == file.path.npos)
       names.push_back(std::filesystem::path(file.path).stem().string());
   }
   return names;

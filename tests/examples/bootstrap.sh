@@ -26,7 +26,7 @@ for word do
   case " $ABSENT " in *" $word "*) echo "install $word" >>"$CALLS" ;; *) continue ;; esac
   if [ "$word" = etcd-server ]; then word=etcd; fi
   order=
-  if [ "$word" = postgresql-15 ]; then word=postgresql order="19 21"; fi
+  if [ "$word" = postgresql ]; then order="19 21"; fi
   update-rc.d "$word" defaults $order
   invoke-rc.d --skip-systemd-native "$word" start
   deb-systemd-helper enable "$word.service"
@@ -46,7 +46,7 @@ try() {
 calls() {
   [ "$(grep -cE "$2" "$CALLS")" = "$1" ] || { echo "want $1 times $2 in:" && cat "$CALLS" && exit 1; }
 }
-servers='etcd-server zookeeper redis-server redis-sentinel nats-server postgresql-15'
+servers='etcd-server zookeeper redis-server redis-sentinel nats-server postgresql'
 activation='start|enable|defaults($| )'
 
 try 0 "$servers python3 libseccomp-dev"

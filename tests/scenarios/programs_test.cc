@@ -47,6 +47,16 @@ TEST(Placeholders, DescribeTheNodeAndItsCluster) {
     EXPECT_EQ(Expanded(text), wanted);
 }
 
+TEST(Placeholders, NewestComparesVersionsByTheirNumbers) {
+  const harness::TemporaryFolder folder;
+  const std::string text = "{{newest " + folder.Path("db") + "}}/bin";
+  EXPECT_EQ(*ExpandPlaceholders(text, {}, 4096), folder.Path("db/bin"));
+  for (const char* name : {"db/9.6", "db/15.2", "db/15.10", "db/16.old", "db/tools"})
+    std::filesystem::create_directories(folder.Path(name));
+  std::ofstream(folder.Path("db/17")) << "a file";
+  EXPECT_EQ(*ExpandPlaceholders(text, {}, 4096), folder.Path("db/15.10/bin"));
+}
+
 TEST(Placeholders, AnyBytesCanBeWrittenLiterally) {
   const std::string letters = "{}'\\\xff";
   Words texts{""};

@@ -84,7 +84,8 @@ std::vector<std::string> ShippedScenarios() {
   constexpr std::string_view kEnding = ".txtpb";
   std::vector<std::string> names;
   for (const scenarios::EmbeddedFile& file : scenarios::EmbeddedFiles()) {
-    if (file.path.ends_with(kEnding)) names.push_back(std::filesystem::path(file.path).stem().string());
+    if (file.path.ends_with(kEnding) && !file.path.starts_with("programs/released/"))
+      names.push_back(std::filesystem::path(file.path).stem().string());
   }
   return names;
 }
