@@ -4,6 +4,7 @@
 #include <optional>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "google/protobuf/descriptor.h"
 #include "protocols/core/nearest.h"
 #include "protocols/core/params.h"
@@ -48,8 +49,7 @@ bool IsMessage(const FieldDescriptor& field) { return field.cpp_type() == FieldD
 absl::StatusOr<Message*> Element(Message& message, const FieldDescriptor& list, std::uint64_t index) {
   const Reflection& reflection = *message.GetReflection();
   const auto size = static_cast<std::uint64_t>(reflection.FieldSize(message, &list));
-  if (index > size)
-    return Bad(list.name() + " has " + std::to_string(size) + " elements; the next is [" + std::to_string(size) + "]");
+  if (index > size) return Bad(absl::StrCat(list.name(), " has ", size, " elements; the next is [", size, "]"));
   if (index == size) return reflection.AddMessage(&message, &list);
   return reflection.MutableRepeatedMessage(&message, &list, static_cast<int>(index));
 }
@@ -76,7 +76,7 @@ absl::Status SetText(Message& message, const FieldDescriptor& field, const Step&
   if (!step.index) reflection.ClearField(&message, &field);  // the one value replaces them all
   const auto size = static_cast<std::uint64_t>(reflection.FieldSize(message, &field));
   const std::uint64_t index = step.index.value_or(0);
-  if (index > size) return Bad(field.name() + " has " + std::to_string(size) + " elements");
+  if (index > size) return Bad(absl::StrCat(field.name(), " has ", size, " elements"));
   if (index == size) {
     reflection.AddString(&message, &field, value);
   } else {
@@ -105,7 +105,7 @@ absl::Status SetFlag(Message& message, const FieldDescriptor& field, const std::
 }
 
 absl::Status SetValue(Message& message, const FieldDescriptor& field, const Step& step, const std::string& value) {
-  if (step.index && !field.is_repeated()) return Bad(field.name() + " is not a list");
+  if (step.index && !field.is_repeated()) return Bad(absl::StrCat(field.name(), " is not a list"));
   if (value.empty() && !step.index) {
     message.GetReflection()->ClearField(&message, &field);
     return absl::OkStatus();
@@ -121,7 +121,7 @@ absl::Status SetValue(Message& message, const FieldDescriptor& field, const Step
     default:
       break;
   }
-  return Bad("name one field of it: " + field.name() + "." + field.message_type()->field(0)->name());
+  return Bad(absl::StrCat("name one field of it: ", field.name(), ".", field.message_type()->field(0)->name()));
 }
 
 // The names with which a path may begin in this message.
@@ -142,7 +142,8 @@ absl::Status Descend(Message& message, std::string_view path, const std::string&
   const Descriptor& type = *message.GetDescriptor();
   const FieldDescriptor* field = type.FindFieldByName(step->name);
   if (field == nullptr) {
-    return Bad(type.name() + " has no field \"" + step->name + "\"" + core::DidYouMean(step->name, NamesIn(message)));
+    return Bad(absl::StrCat(type.name(), " has no field \"", step->name, "\"",
+                            core::DidYouMean(step->name, NamesIn(message))));
   }
   if (dot == std::string_view::npos) return SetValue(message, *field, *step, value);
   const std::string_view rest = path.substr(dot + 1);

@@ -140,7 +140,7 @@ void TextReader::ReadField(Message& message, const std::string& prefix, const To
   const FieldDescriptor* field = message.GetDescriptor()->FindFieldByName(std::string(name.text));
   if (field == nullptr) field = ReadUnknown(message, prefix, name);
   if (field == nullptr) return Skip(name);
-  const std::string path = prefix + field->name();
+  const std::string path = absl::StrCat(prefix, field->name());
   if (!ReadSeparator(path, name, field->cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE)) return Skip(name);
   if (!tokens_.next().Is('[')) return ReadValue(message, *field, prefix, name);
   if (!field->is_repeated()) {
@@ -163,7 +163,8 @@ void TextReader::ReadField(Message& message, const std::string& prefix, const To
 const FieldDescriptor* TextReader::ReadUnknown(const Message& message, const std::string& prefix, const Token& name) {
   const Descriptor& type = *message.GetDescriptor();
   const std::vector<std::string> known = FieldNames(type);
-  Mistake(name, std::string(name.text), type.name() + " has no such field" + core::DidYouMean(name.text, known));
+  Mistake(name, std::string(name.text),
+          absl::StrCat(type.name(), " has no such field", core::DidYouMean(name.text, known)));
   const std::string nearest(core::Nearest(name.text, known));
   const FieldDescriptor* field = nearest.empty() ? nullptr : type.FindFieldByName(nearest);
   if (field == nullptr || (!field->is_repeated() && locations_.where.contains(prefix + nearest))) return nullptr;
@@ -184,7 +185,7 @@ bool TextReader::ReadSeparator(const std::string& path, const Token& name, bool 
 
 // `at` is the position to report: the field's name, or the value itself within a list.
 void TextReader::ReadValue(Message& message, const FieldDescriptor& field, const std::string& prefix, const Token& at) {
-  const std::string list = prefix + field.name();
+  const std::string list = absl::StrCat(prefix, field.name());
   const int before = field.is_repeated() ? message.GetReflection()->FieldSize(message, &field) : 0;
   const std::string path = field.is_repeated() ? absl::StrCat(list, "[", before, "]") : list;
   if (!locations_.where.emplace(path, At(locations_.file, at)).second)
@@ -198,7 +199,7 @@ void TextReader::ReadBlock(Message& message, const FieldDescriptor& field, const
                            const std::string& path, const Token& at) {
   const Token open = tokens_.Take();
   if (!open.Is('{') && !open.Is('<'))
-    return Lose(at, path, "want a block, as in " + field.name() + " { ... }, got " + Got(open));
+    return Lose(at, path, absl::StrCat("want a block, as in ", field.name(), " { ... }, got ", Got(open)));
   const google::protobuf::Reflection& reflection = *message.GetReflection();
   Message& inner =
       *(field.is_repeated() ? reflection.AddMessage(&message, &field) : reflection.MutableMessage(&message, &field));
@@ -346,7 +347,7 @@ void TextReader::Skip(const Token& name) {
 std::vector<std::string> FieldNames(const Descriptor& type) {
   std::vector<std::string> names;
   names.reserve(static_cast<std::size_t>(type.field_count()));
-  for (int i = 0; i < type.field_count(); ++i) names.push_back(type.field(i)->name());
+  for (int i = 0; i < type.field_count(); ++i) names.emplace_back(type.field(i)->name());
   return names;
 }
 

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
 #include "protocols/core/fingerprint.h"
 #include "scenarios/format/tier_block.h"
 
@@ -56,8 +57,8 @@ void RefuseOtherFields(const Tier::Policy& from, const Kind& kind, const Policy*
   std::vector<const google::protobuf::FieldDescriptor*> fields;
   Tier::Policy::GetReflection()->ListFields(from, &fields);
   for (const auto* field : fields) {
-    if (known.find(" " + field->name() + " ") == std::string::npos)
-      block.In(field->name()).Problem("this policy of type \"" + from.type() + "\" has no such setting");
+    if (known.find(absl::StrCat(" ", field->name(), " ")) == std::string::npos)
+      block.In(std::string(field->name())).Problem("this policy of type \"" + from.type() + "\" has no such setting");
   }
 }
 

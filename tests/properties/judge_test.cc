@@ -203,7 +203,7 @@ RC_GTEST_PROP(Commands, ChangeNoFileButTheOutputsThatTheyWereGiven, ()) {
 
 void AddFields(const google::protobuf::Descriptor& block, std::set<std::string>& fields) {
   for (int i = 0; i < block.field_count(); ++i) {
-    if (!fields.insert(block.field(i)->full_name()).second) continue;
+    if (!fields.emplace(block.field(i)->full_name()).second) continue;
     if (block.field(i)->message_type() != nullptr) AddFields(*block.field(i)->message_type(), fields);
   }
 }
@@ -213,7 +213,7 @@ void RemoveSetFields(const google::protobuf::Message& message, std::set<std::str
   std::vector<const google::protobuf::FieldDescriptor*> set;
   reflection.ListFields(message, &set);
   for (const google::protobuf::FieldDescriptor* field : set) {
-    fields.erase(field->full_name());
+    fields.erase(std::string(field->full_name()));
     if (field->message_type() == nullptr) continue;
     if (!field->is_repeated()) RemoveSetFields(reflection.GetMessage(message, field), fields);
     for (int i = 0; field->is_repeated() && i < reflection.FieldSize(message, field); ++i)

@@ -78,8 +78,9 @@ inline const TypedValues& ValuesOf(const google::protobuf::FieldDescriptor& fiel
     }
     return by_field;
   }();
-  const auto found = kByField.find(field.containing_type()->name() + "." + field.name());
-  if (found == kByField.end()) throw std::logic_error("typed_values.h has no row for " + field.full_name());
+  const auto found = kByField.find(absl::StrCat(field.containing_type()->name(), ".", field.name()));
+  if (found == kByField.end())
+    throw std::logic_error(absl::StrCat("typed_values.h has no row for ", field.full_name()));
   return *found->second;
 }
 
@@ -123,7 +124,7 @@ class Typist {
       const google::protobuf::FieldDescriptor& field = *block.field(i);
       const TypedValues& row = ValuesOf(field);
       if (dice_(100) >= row.percent) continue;
-      const std::string path = prefix + field.name() + (field.is_repeated() ? "[0]" : "");
+      const std::string path = absl::StrCat(prefix, field.name(), field.is_repeated() ? "[0]" : "");
       if (field.message_type() != nullptr) {
         TypeBlock(*field.message_type(), path + ".");
         if (field.name() == "exporters" && dice_.OneIn(8)) Offer({{prefix + "exporters[1].standby=true"}, ""});

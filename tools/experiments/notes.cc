@@ -44,7 +44,7 @@ class NoteTaker {
     const google::protobuf::Reflection& reflection = *message.GetReflection();
     for (int i = 0; i < message.GetDescriptor()->field_count(); ++i) {
       const google::protobuf::FieldDescriptor* field = message.GetDescriptor()->field(i);
-      const std::string path = prefix + field->name();
+      const std::string path = absl::StrCat(prefix, field->name());
       if (field->message_type() == nullptr) {
         if (ZeroIsDefault(*field) && !reflection.HasField(message, field) && IsTyped(path))
           Add(path, "0 means the default, which ran instead");

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "google/protobuf/descriptor.h"
 #include "google/protobuf/message.h"
 #include "invariants/traits.h"
@@ -84,7 +85,7 @@ void AddSettings(Message& message, const std::string& prefix, std::vector<Settin
   std::vector<const FieldDescriptor*> fields;
   reflection.ListFields(message, &fields);
   for (const FieldDescriptor* field : fields) {
-    const std::string path = prefix + field->name();
+    const std::string path = absl::StrCat(prefix, field->name());
     if (field->is_repeated() || IsFixed(path)) continue;
     // Without it, a violation after a trial's last event could replace the backstop's.
     if (path == "run.until" && invariants::HasTraits(ValueOf(message, *field), invariants::kBackstop)) continue;
