@@ -8,13 +8,19 @@ string(STRIP "${FAULTLINE_VERSION}" FAULTLINE_VERSION)
 project(faultline VERSION ${FAULTLINE_VERSION} LANGUAGES CXX)
 
 # As a subproject, faultline builds no tests and leaves the parent's flags unchanged (tools/cmake/program.cmake).
-option(FAULTLINE_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
+include(CMakeDependentOption)
+cmake_dependent_option(FAULTLINE_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL} LINUX OFF)
 option(FAULTLINE_BENCHMARKS "Build the benchmarks" ${PROJECT_IS_TOP_LEVEL})
 option(FAULTLINE_UNITY "Compile sources together: a first build is a third quicker, a change of one of them slower" ON)
 set(FAULTLINE_SANITIZE "" CACHE STRING "Sanitizers for every target, e.g. address,undefined")
 
 set(FAULTLINE_PROFILE "" CACHE STRING "generate or use: optimise by what runs execute (tools/profiled)")
 set(FAULTLINE_COUNTS "${PROJECT_SOURCE_DIR}/build/counts" CACHE PATH "Where what they execute is counted")
+
+# Announces a feature that this build lacks. tools/run repeats these lines.
+function(faultline_leaves_out feature reason)
+  message(STATUS "faultline leaves out ${feature}: ${reason}")
+endfunction()
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -69,7 +75,14 @@ if(NOT PROJECT_IS_TOP_LEVEL)
   set(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL ON)  # the parent project must link our dependencies too
 endif()
 find_package(absl CONFIG REQUIRED)
-find_package(Protobuf 3.21 REQUIRED)
+# Since Protobuf 22, generated code needs parts of Abseil that only Protobuf's own package file names. Debian's 3.21 has
+# no such file, and the file would clash with the targets of a parent project that has used CMake's module.
+if(NOT TARGET protobuf::libprotobuf)
+  find_package(Protobuf CONFIG QUIET)
+endif()
+if(NOT TARGET protobuf::libprotobuf OR NOT Protobuf_VERSION VERSION_GREATER_EQUAL 3.21)
+  find_package(Protobuf 3.21 REQUIRED)
+endif()
 find_package(CLI11 CONFIG REQUIRED)
 find_package(Threads REQUIRED)
 
@@ -86,7 +99,10 @@ faultline_proto(faultline_fuzz_proto tools/fuzzing/fuzz.proto)
 add_library(faultline_options INTERFACE)
 if(PROJECT_IS_TOP_LEVEL)
   target_compile_options(faultline_options INTERFACE -Wall -Wextra)
-  if(NOT FAULTLINE_PROFILE)  # profile-guided inlining causes false warnings
+  # A newer compiler has new warnings, which must never stop a user. `tools/bootstrap --with ci` and .ci/run create this
+  # file. Profile-guided inlining causes false warnings.
+  file(GLOB DEVELOPER CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/build/developer)
+  if(DEVELOPER AND NOT FAULTLINE_PROFILE)
     target_compile_options(faultline_options INTERFACE -Werror)
   endif()
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
@@ -96,6 +112,9 @@ if(PROJECT_IS_TOP_LEVEL)
 endif()
 
 file(GLOB CORE CONFIGURE_DEPENDS protocols/core/*.cc)
+if(NOT LINUX)
+  list(FILTER CORE EXCLUDE REGEX "/hooks\\.cc$")  # they need the linker's option --wrap
+endif()
 add_library(faultline_core STATIC ${CORE})
 target_link_libraries(faultline_core PUBLIC $<BUILD_INTERFACE:faultline_options> absl::btree absl::inlined_vector absl::status absl::statusor absl::strings absl::time
   absl::symbolize)
@@ -182,6 +201,9 @@ target_link_libraries(faultline PRIVATE faultline_scenarios faultline_protocols 
 include(tools/cmake/moved_headers.cmake)
 include(tools/cmake/program.cmake)
 faultline_reads_zstd(faultline)
+if(NOT FAULTLINE_ZSTD_LIBRARY)
+  faultline_leaves_out("traces that are compressed with zstd" "libzstd was not found (Debian: libzstd-dev)")
+endif()
 include(tools/cmake/runtime.cmake)
 
 # Statically linked programs, for tools/package. Abseil's archives depend on one another, so they are linked as a group.
@@ -201,7 +223,7 @@ function(faultline_static_program name)
   endforeach()
   target_link_libraries(${name} PRIVATE ${ABSL_ARCHIVES} ${arg_LIBRARIES} libprotobuf.a libz.a -Wl,--end-group)
 endfunction()
-if(ABSL_ARCHIVE)
+if(ABSL_ARCHIVE AND LINUX)
   faultline_static_program(faultline_static OBJECTS bindings invariants tools main LIBRARIES ${YAML_LIBRARY}
     PARTS scenarios protocols consistency tracer sim core fuzz_proto scenario_proto otlp_proto)
   faultline_reads_zstd(faultline_static)

@@ -1,7 +1,12 @@
 # find_package(faultline): provides the libraries, and faultline_program to build your own programs with them.
 include(CMakeFindDependencyMacro)
 find_dependency(absl CONFIG)
-find_dependency(Protobuf)
+if(NOT TARGET protobuf::libprotobuf)
+  find_package(Protobuf CONFIG QUIET)  # as faultline's own build does
+endif()
+if(NOT TARGET protobuf::libprotobuf)
+  find_dependency(Protobuf)
+endif()
 find_dependency(CLI11 CONFIG)
 find_dependency(Threads)
 include(${CMAKE_CURRENT_LIST_DIR}/faultlineTargets.cmake)

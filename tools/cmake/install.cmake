@@ -15,7 +15,9 @@ endforeach()
 
 install(TARGETS faultline)
 # `tools/run` builds neither. An exported target must exist, so faultlineConfig.cmake looks for the library itself.
-install(TARGETS faultline-node faultline_runtime OPTIONAL)
+if(TARGET faultline-node)
+  install(TARGETS faultline-node faultline_runtime OPTIONAL)
+endif()
 install(TARGETS faultline_core faultline_otlp_proto faultline_scenario_proto faultline_fuzz_proto faultline_protocols
     faultline_sim faultline_consistency faultline_scenarios faultline_invariants faultline_tools faultline_bindings
     faultline_main faultline_tracer

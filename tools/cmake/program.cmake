@@ -65,6 +65,9 @@ endfunction()
 # recover, it reports each place only once, so a second run would hold.
 function(faultline_catches_crashes name)
   target_compile_options(${name} PRIVATE -fno-sanitize-recover=undefined)
+  if(APPLE)  # its linker has no --wrap
+    return()
+  endif()
   target_link_options(${name} PRIVATE LINKER:--wrap=__assert_fail,--wrap=exit,--wrap=_Znwm)
   foreach(size 1 2 4 8 16 _n)
     target_link_options(${name} PRIVATE LINKER:--wrap=__asan_report_load${size},--wrap=__asan_report_store${size})
@@ -73,14 +76,21 @@ function(faultline_catches_crashes name)
 endfunction()
 
 # Links zstd, if it is installed (Debian: libzstd-dev), so that the program can read compressed traces. Our references
-# to it are weak (protocols/tracing/files/zstd.cc). Weak references pull nothing from an archive, hence -u.
+# to it are weak (protocols/tracing/files/zstd.cc). Those pull nothing from an archive, hence -u, and they do not make a
+# shared library needed. Apple's linker must be told that they may stay undefined.
 function(faultline_reads_zstd name)
-  find_library(ZSTD_ARCHIVE libzstd.a)
-  if(ZSTD_ARCHIVE)
-    foreach(function createDStream freeDStream decompressStream isError)
+  find_library(FAULTLINE_ZSTD_LIBRARY NAMES libzstd.a zstd NAMES_PER_DIR)
+  foreach(function createDStream freeDStream decompressStream isError)
+    if(APPLE)
+      target_link_options(${name} PRIVATE LINKER:-U,_ZSTD_${function})
+    elseif(FAULTLINE_ZSTD_LIBRARY)
       target_link_options(${name} PRIVATE LINKER:-u,ZSTD_${function})
-    endforeach()
-    target_link_libraries(${name} PRIVATE ${ZSTD_ARCHIVE})
+    endif()
+  endforeach()
+  if(FAULTLINE_ZSTD_LIBRARY MATCHES "\\.so$")
+    target_link_libraries(${name} PRIVATE -Wl,--push-state,--no-as-needed ${FAULTLINE_ZSTD_LIBRARY} -Wl,--pop-state)
+  elseif(FAULTLINE_ZSTD_LIBRARY)
+    target_link_libraries(${name} PRIVATE ${FAULTLINE_ZSTD_LIBRARY})
   endif()
 endfunction()
 

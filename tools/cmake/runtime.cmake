@@ -1,6 +1,13 @@
 # The runtime for real sockets and disks, and faultline-node. The target `faultline` needs neither. Without Boost's
 # headers (Debian: libboost-dev), or in a parent project, they are built only on request.
+if(NOT LINUX)
+  faultline_leaves_out("faultline-node and the runtime" "they need Linux")
+  return()
+endif()
 find_path(BOOST_HEADERS boost/beast/http.hpp)
+if(NOT BOOST_HEADERS)
+  faultline_leaves_out("faultline-node and the runtime" "Boost's headers were not found (Debian: libboost-dev)")
+endif()
 if(NOT BOOST_HEADERS OR NOT PROJECT_IS_TOP_LEVEL)
   set(ON_REQUEST EXCLUDE_FROM_ALL)
 endif()
