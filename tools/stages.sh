@@ -84,28 +84,48 @@ lock() {
 
 unlock() { exec 9>&-; }
 
-# If $first_build is set, it is printed as the expected duration of a first build.
+processors() { nproc 2>/dev/null || getconf _NPROCESSORS_ONLN; }
+
+# The active conda environment is used if it has a compiler, which then hides the system's. Conda's `base` has none.
+environment=
+if [ -n "${CONDA_PREFIX-}" ] && [ -x "$CONDA_PREFIX/bin/g++" ]; then environment=$CONDA_PREFIX; fi
+
+# configure PRESET: an environment's libraries and the system's were built for different compilers, so they never mix
+configure() {
+  set -- --fresh --preset "$1"
+  if [ -n "$environment" ]; then
+    set -- "$@" "-DCMAKE_PREFIX_PATH=$environment" "-DCMAKE_FIND_ROOT_PATH=$environment"
+    for kind in INCLUDE LIBRARY PACKAGE; do set -- "$@" "-DCMAKE_FIND_ROOT_PATH_MODE_$kind=ONLY"; done
+  elif [ -n "${CONDA_PREFIX-}" ] && [ -d /usr/include/absl ]; then
+    set -- "$@" "-DCMAKE_IGNORE_PREFIX_PATH=$CONDA_PREFIX" "-DCMAKE_PROGRAM_PATH=/usr/bin"
+  fi
+  cmake "$@"
+}
+
+# If $first_build is set, it is printed as the expected processor minutes.
 #
-# build "[2/3] " PRESET TARGET…: configures once, and again when the presets change or the tree has moved
+# build "[2/3] " PRESET TARGET…: configures once, and again when the presets, the tree's path or the environment change
 build() {
   preset=$2 folder="$root/build/$2" build_log="$logs/build-$2.log"
   begin "$1" build
   shift 2
   lock
-  if ! [ -f "$folder/.ninja_log" ] && [ -n "${first_build-}" ]; then
-    say "$label$name: the first build takes about $first_build; this machine has $(nproc) processors"
-  fi
   rm -f "$build_log"
   stamp="$folder/configured"
-  if ! [ -f "$stamp" ] || [ "$(cat "$stamp")" != "$root" ] ||
+  if ! [ -f "$stamp" ] || [ "$(cat "$stamp")" != "$root$environment" ] ||
     [ -n "$(find "$root/CMakePresets.json" -newer "$stamp")" ]; then
     rm -f "$stamp"
-    cd_work "$build_log" cmake --fresh --preset "$preset" ||
+    cd_work "$build_log" configure "$preset" ||
       fail "cannot configure $preset" "$build_log" "$needed"
-    printf '%s\n' "$root" >"$stamp"
+    printf '%s\n' "$root$environment" >"$stamp"
+    if on_terminal; then printf '\r\033[K' >&2; fi
+    sed -n 's/^-- faultline leaves out /      left out    /p' "$build_log" >&2
+  fi
+  if [ -n "${first_build-}" ]; then
+    say "$label$name: the first time, this takes about $first_build processor minutes; this machine has $(processors) processors"
   fi
   # Ninja would start more compilers than there are processors, and each takes up to a gigabyte.
-  cd_work "$build_log" cmake --build "$folder" --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}" --target "$@" ||
+  cd_work "$build_log" cmake --build "$folder" --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(processors)}" --target "$@" ||
     fail "cannot build $preset" "$build_log" "full log: $build_log"
   steps=$(sed -n '/\] Re-/d; s/^\[\([0-9]*\)\/[0-9]*\] .*/\1/p' "$build_log" | tail -n 1)
   finish "$preset, ${steps:-0} steps"
@@ -122,6 +142,9 @@ cd_work() {
   return "$outcome"
 }
 
+with_conda="On any Linux, and without root, take the compiler and the libraries from conda-forge:
+  micromamba create -y -f '$root/tools/environment.yml' && micromamba activate faultline"
 needed="Needed: CMake 3.25, Ninja, a C++20 compiler, pkg-config, Abseil, Protobuf 3.21 with protoc, CLI11, yaml-cpp,
 GoogleTest with gMock, RapidCheck and Google Benchmark; libseccomp to run whole programs; Boost's headers for servers.
-On Debian 12 and later tools/bootstrap installs them."
+On Debian 12 and 13, tools/bootstrap installs them.
+$with_conda"

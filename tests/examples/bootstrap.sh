@@ -7,7 +7,8 @@ set -eu
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir "$work/tools" "$work/bin"
-cp "$1/tools/bootstrap" "$1/tools/stages.sh" "$1/tools/without_services" "$work/tools"
+cp "$1/tools/bootstrap" "$1/tools/stages.sh" "$1/tools/without_services" "$1/tools/run" "$1/tools/environment.yml" "$work/tools"
+unset CONDA_PREFIX
 export CALLS="$work/calls" MOCKS="$work/bin" PATH="$work/bin:$PATH"
 
 mock() {
@@ -52,6 +53,7 @@ activation='start|enable|defaults($| )'
 try 0 "$servers python3 libseccomp-dev"
 calls 1 '^install'
 calls 1 '^install libseccomp-dev'
+[ ! -e "$work/build/developer" ]
 
 for with in programs ci; do
   try 0 "$servers" --with "$with"
@@ -60,10 +62,44 @@ for with in programs ci; do
   calls 12 'defaults-disabled|update-state'
 done
 
+[ -e "$work/build/developer" ]
+
 # The helpers work as usual for any other package, and installed servers are left alone.
 try 0 python3 --with programs
 calls 4 "$activation"
 calls 0 'etcd|redis|nats'
+
+# run STATUS: calls tools/run on a system that lacks Abseil, and adds its output to the calls
+run() {
+  status=0
+  : >"$CALLS"
+  ABSENT=libabsl-dev "$work/tools/run" >>"$CALLS" 2>&1 </dev/null || status=$?
+  [ "$status" = "$1" ] || { echo "tools/run: exit status $status, want $1" && cat "$CALLS" && exit 1; }
+}
+mock cmake 'echo "cmake $*" >>"$CALLS"; mkdir -p build/release; cp "$MOCKS/id" build/release/faultline
+echo "-- faultline leaves out a feature: its reason"'
+: >"$work/CMakePresets.json"
+export CONDA_PREFIX="$work/an environment"
+mkdir -p "$CONDA_PREFIX/bin" "$CONDA_PREFIX/conda-meta"
+run 0 # an environment without a compiler is not used
+calls 1 '^install libabsl-dev'
+calls 1 'left out +a feature: its reason'
+calls 1 'takes about [0-9]+ processor minutes'
+mock id 'echo 1000'
+mock sudo 'exit 1'
+run 3
+calls 1 'micromamba create .*tools/environment.yml'
+cp "$MOCKS/id" "$CONDA_PREFIX/bin/g++"
+run 3
+calls 1 'micromamba install .* libabseil'
+sed -n 's/^  - //p' "$work/tools/environment.yml" | while read -r name; do : >"$CONDA_PREFIX/conda-meta/$name-1.json"; done
+run 0
+calls 1 'cmake --fresh .*ROOT_PATH=.*an environment'
+calls 0 '^install'
+run 0
+calls 0 'cmake --fresh|takes about'
+unset CONDA_PREFIX
+mock id 'echo 0'
 
 export INTERRUPT=yes
 try 143 "$servers" --with programs

@@ -1,0 +1,30 @@
+# A compiler and the libraries that faultline needs, from conda-forge. This works on any Linux, and needs no root:
+#
+#   micromamba create -y -f tools/environment.yml      or: conda env create -f tools/environment.yml
+#   micromamba activate faultline
+#   tools/run
+name: faultline
+channels:
+  - conda-forge
+  - nodefaults
+dependencies:
+  - gxx
+  - binutils
+  - cmake
+  - ninja
+  - pkg-config
+  - libabseil
+  - libprotobuf
+  - cli11
+  - yaml-cpp
+  - zlib
+  - zstd
+  - libseccomp
+  - libboost-headers
+  - gtest
+  - gmock
+  - rapidcheck
+  - benchmark
+  - patch
+  - curl
+  - ccache
