@@ -67,7 +67,9 @@ std::atomic<bool> has_jumped;
 class SignalStack {
  public:
   SignalStack() {
-    const stack_t stack{.ss_sp = memory_.data(), .ss_flags = 0, .ss_size = memory_.size()};
+    stack_t stack{};  // systems order its fields differently
+    stack.ss_sp = memory_.data();
+    stack.ss_size = memory_.size();
     ::sigaltstack(&stack, &before_);
   }
   ~SignalStack() { ::sigaltstack(&before_, nullptr); }

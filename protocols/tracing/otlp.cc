@@ -36,8 +36,8 @@ std::string ReadBytes(TraceReader& in) {
 }
 
 // An enum value is a name that `parse` knows, or any integer, quoted or not.
-template <class Enum>
-Enum ReadEnum(TraceReader& in, bool (*parse)(google::protobuf::ConstStringParam, Enum*)) {
+template <class Enum, class Name>
+Enum ReadEnum(TraceReader& in, bool (*parse)(Name, Enum*)) {
   if (in.Peek() != TraceReader::Kind::kString) return static_cast<Enum>(in.ReadInt32());
   const std::string name = in.ReadString();
   std::int32_t number = 0;

@@ -1,11 +1,22 @@
 #include "protocols/tracing/otlp_response.h"
 
 #include "google/protobuf/unknown_field_set.h"
+#include "protocols/core/check.h"
 #include "protocols/tracing/json.h"
 
 namespace tracing::inline shipped {
 
 constexpr int kMessageField = 2;  // of both ExportTracePartialSuccess and google.rpc.Status
+
+namespace {
+
+std::string BytesOfFields(const google::protobuf::UnknownFieldSet& fields) {
+  std::string bytes;
+  CHECK(fields.SerializeToString(&bytes));
+  return bytes;
+}
+
+}  // namespace
 
 std::string SuccessBody(OtlpEncoding encoding, std::uint64_t rejected) {
   if (rejected == 0) return encoding == OtlpEncoding::kJson ? "{}" : "";
@@ -16,10 +27,8 @@ std::string SuccessBody(OtlpEncoding encoding, std::uint64_t rejected) {
   google::protobuf::UnknownFieldSet response, partial;
   partial.AddVarint(kRejectedSpansField, rejected);
   partial.AddLengthDelimited(kMessageField, why);
-  partial.SerializeToString(response.AddLengthDelimited(kPartialSuccessField));
-  std::string body;
-  response.SerializeToString(&body);
-  return body;
+  response.AddLengthDelimited(kPartialSuccessField, BytesOfFields(partial));
+  return BytesOfFields(response);
 }
 
 std::string FailureBody(OtlpEncoding encoding, const std::string& text) {
@@ -33,9 +42,7 @@ std::string FailureBody(OtlpEncoding encoding, const std::string& text) {
   }
   google::protobuf::UnknownFieldSet status;
   status.AddLengthDelimited(kMessageField, text);
-  std::string body;
-  status.SerializeToString(&body);
-  return body;
+  return BytesOfFields(status);
 }
 
 }  // namespace tracing::inline shipped

@@ -13,6 +13,7 @@
 #include "google/protobuf/descriptor.h"
 #include "google/protobuf/io/tokenizer.h"
 #include "google/protobuf/text_format.h"
+#include "protocols/core/check.h"
 #include "protocols/core/nearest.h"
 #include "protocols/core/params.h"
 #include "scenarios/format/placeholders.h"
@@ -436,7 +437,7 @@ std::string PrintText(const Message& message) {
   std::string text;
   TextFormat::Printer printer;
   printer.SetUseUtf8StringEscaping(true);
-  printer.PrintToString(message, &text);
+  CHECK(printer.PrintToString(message, &text));
   return text;
 }
 

@@ -106,8 +106,8 @@ std::string_view Without(std::string_view prefix, std::string_view text) {
 }
 
 // Reads an enum value such as "SpanKind.SERVER", "KIND_SERVER" or "Server". `prefix` is that of OTLP's names.
-template <class Enum>
-Enum ReadName(TraceReader& in, std::string_view prefix, bool (*parse)(google::protobuf::ConstStringParam, Enum*)) {
+template <class Enum, class Name>
+Enum ReadName(TraceReader& in, std::string_view prefix, bool (*parse)(Name, Enum*)) {
   const std::string text = in.ReadString();
   const std::string_view name = Without("KIND_", Without("SpanKind.", text));
   Enum value{};

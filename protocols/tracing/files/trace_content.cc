@@ -1,5 +1,7 @@
 #include "protocols/tracing/files/trace_content.h"
 
+#include <zlib.h>
+
 #include <algorithm>
 #include <optional>
 #include <utility>
