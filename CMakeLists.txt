@@ -34,7 +34,7 @@ if(CCACHE AND NOT FAULTLINE_PROFILE)
     CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
 endif()
 
-# No fused multiply-add anywhere: arm64 would contract by default (docs/internals.md).
+# No fused multiply-add anywhere: arm64 would contract by default (docs/development/internals.md).
 add_compile_options(-ffp-contract=off)
 # On our largest sources GCC spends a fifth of its time in its garbage collector, unless its heap may first grow to 750
 # MB. With a larger heap, machines with little memory cannot compile two sources at a time.

@@ -1,4 +1,4 @@
-// Invariants: checks that run on facts as they are announced. docs/writing-a-protocol.md explains how to write one.
+// Invariants: checks that run on facts as they are announced. To write one, see docs/protocols/writing-a-protocol.md.
 //
 // An invariant (`Rule` in the code) is an aggregate with one `Ruling On(NodeId, const F&)` for each fact that it
 // handles. Checks that need the whole run go into `std::vector<Ruling> AtEnd()`. Both may take a last parameter `const

@@ -39,7 +39,7 @@ struct DestinationCounts {
   std::map<std::pair<std::string, std::string>, std::uint64_t> lost;  // by tier, or "application", and by reason
 };
 
-// docs/collectors.md defines each.
+// docs/collectors/tiers.md defines each.
 struct TraceCounts {
   // At the backend. Each trace is in one of these five.
   std::uint64_t whole = 0;

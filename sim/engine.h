@@ -66,7 +66,7 @@ class NodeControl {
   // Called before Crash for each file other than the journal. The file keeps its first `survivors` records.
   virtual void CrashFile(std::uint32_t /*node*/, std::uint32_t /*file*/, std::uint64_t /*survivors*/) {}
 
-  // Whether nodes support graceful shutdown (docs/writing-a-protocol.md). If not, Drain and Stop do not reach the node.
+  // Whether nodes support graceful shutdown (docs/protocols/writing-a-protocol.md). If not, they get no Drain or Stop.
   virtual bool can_drain() const = 0;
   virtual void Drain(std::uint32_t node) = 0;
   virtual bool HasDrained(std::uint32_t node) const = 0;

@@ -1,5 +1,5 @@
 // Check: decides whether a model and a consistency allow a history. This is the entry point of the folder;
-// docs/histories.md has the definitions.
+// docs/guides/histories.md has the definitions.
 //
 // The check is a pure function without clocks, threads or randomness: equal histories get equal results, including the
 // text. Limits are therefore counted in steps and bytes, not in seconds.

@@ -1,4 +1,4 @@
-// Guarantees: checks for histories of locks, transfers, sagas and barriers (docs/histories.md).
+// Guarantees: checks for histories of locks, transfers, sagas and barriers (docs/guides/histories.md).
 //
 // None needs a search. Each reports only certain violations: overlapping operations may have happened in either order,
 // and an operation with an unknown outcome may or may not have happened.

@@ -1,4 +1,4 @@
-// Workload: one kind of object that clients can use, such as a queue (docs/workloads.md).
+// Workload: one kind of object that clients can use, such as a queue (docs/servers/workloads.md).
 //
 // A workload is one file of this folder. It has a Generator of the calls and the final reads, a checker of the history,
 // and edits for the shrinker. Client programs, Maelstrom nodes and nodes written as structs all use it, through

@@ -7,7 +7,7 @@
 // collector refuse exports without reading them.
 //
 // Tiers of further collectors may sit between the applications and this cluster, which is then their backend
-// (docs/collectors.md).
+// (docs/collectors/tiers.md).
 #pragma once
 
 #include <cstdint>

@@ -18,8 +18,8 @@ struct Topology;
 }
 
 // A batch processor and an OTLP exporter. The batch and queue defaults are an SDK's (OpenTelemetry specification,
-// "Batching processor"). The retry defaults are those of the Collector's exporters. docs/collectors.md lists both
-// sets.
+// "Batching processor"). The retry defaults are those of the Collector's exporters. docs/collectors/traces.md lists
+// both sets.
 struct ExporterConfig {
   core::Duration schedule_delay = std::chrono::seconds(5);
   std::uint32_t max_batch = 512;   // spans

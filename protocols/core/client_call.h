@@ -1,4 +1,4 @@
-// ClientCall and ClientResult: an operation of one of the built-in workloads, and its result (docs/workloads.md).
+// ClientCall and ClientResult: an operation of a built-in workload, and its result (docs/servers/workloads.md).
 //
 // A node with `using Request = core::ClientCall` and `using Reply = core::ClientResult` serves whichever workload the
 // scenario's `workload.model` names. faultline then generates the calls, makes the final reads and checks the results.

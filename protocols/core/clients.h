@@ -1,5 +1,5 @@
 // Finds the functions that generate and describe a protocol's client requests, and that keep client state
-// (docs/writing-a-protocol.md). They are static functions of the node, or of a type `Clients` that several
+// (docs/protocols/writing-a-protocol.md). They are static functions of the node, or of a type `Clients` that several
 // protocols share.
 #pragma once
 

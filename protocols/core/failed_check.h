@@ -10,7 +10,7 @@ struct FailedCheck : std::logic_error {
   using std::logic_error::logic_error;
 };
 
-// The engine has detected that a node violates the contract in docs/writing-a-protocol.md.
+// The engine has detected that a node violates the contract in docs/protocols/writing-a-protocol.md.
 struct BrokenContract : std::logic_error {
   using std::logic_error::logic_error;
 };

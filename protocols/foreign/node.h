@@ -1,4 +1,4 @@
-// Node: runs a foreign library as a node. docs/wrapping-a-library.md explains how to write its wrapper.
+// Node: runs a foreign library as a node. docs/protocols/wrapping-a-library.md explains how to write its wrapper.
 //
 // The wrapper is an ordinary class with pointers and callbacks, derived from `Process`. It has its own heap, lives from
 // one start to the next crash, and is then rebuilt from its records. Each step runs under a guard, so a crash of the
@@ -27,7 +27,7 @@
 
 namespace foreign {
 
-// `P` names the types of a node (docs/writing-a-protocol.md), and `Wrapper`, `State` and `kExtraFiles`.
+// `P` names the types of a node (docs/protocols/writing-a-protocol.md), and `Wrapper`, `State` and `kExtraFiles`.
 template <class P>
 struct Node;
 

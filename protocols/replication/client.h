@@ -59,7 +59,7 @@ std::optional<Request<M>> RequestFor(const core::Order& order, const core::Membe
   return request;
 }
 
-// The static functions that the engine's clients use to make requests (docs/writing-a-protocol.md).
+// The static functions that the engine's clients use to make requests (docs/protocols/writing-a-protocol.md).
 template <machines::Machine M>
 struct Clients {
   // Mostly commands; see the machine's RandomCommand. `draw.changes` and `draw.transfers` are the shares of operator

@@ -2,7 +2,7 @@
 // stopped, and restart when the window ends.
 //
 // A node that finishes early stops early. Only the process stops, not the machine, so its written records survive. In
-// `Stop` it may report the work that it abandons (docs/writing-a-protocol.md), unless it is paused.
+// `Stop` it may report the work that it abandons (docs/protocols/writing-a-protocol.md), unless it is paused.
 #include "sim/fault.h"
 
 namespace sim::faults::of_shutdown {

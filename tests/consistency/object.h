@@ -1,6 +1,6 @@
 // Object: one key of a model as a plain value, and the sequential effect of each operation on it.
 //
-// It is written only from the table in docs/histories.md. It shares no code with the checkers' states,
+// It is written only from the table in docs/guides/histories.md. It shares no code with the checkers' states,
 // since it is used to test them.
 #pragma once
 

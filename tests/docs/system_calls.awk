@@ -1,4 +1,4 @@
-# Prints the tables of docs/system-calls.md. The input is the sources of sim/programs/, named from that folder.
+# Prints the tables of docs/servers/system-calls.md. The input is the sources of sim/programs/, named from that folder.
 #
 # A function Add…Calls fills the kernel's table. Each of its statements names calls as SYS_NAME, or loops over an array
 # of them. The seccomp filter names the calls that it leaves to the real kernel as SCMP_SYS(NAME).

@@ -3,7 +3,7 @@
 #
 #   tables.sh PROGRAM TREE [--write]
 #
-# A table stands between the lines <!-- table:NAME --> and <!-- end --> of docs/NAME.md.
+# A table stands between the lines <!-- table:NAME --> and <!-- end --> of the page NAME.md.
 # shellcheck disable=SC2016  # awk programs and Markdown
 set -eu
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd -P)
@@ -92,8 +92,9 @@ table() {
 }
 
 status=0
-for name in commands faults invariants protocols system-calls; do
-  page=$tree/docs/$name.md
+for path in reference/commands reference/faults reference/invariants protocols/protocols servers/system-calls; do
+  name=${path#*/}
+  page=$tree/docs/$path.md
   table "$name" >"$scratch/table"
   if ! grep -q '^| `' "$scratch/table"; then
     echo "$program lists no $name"
@@ -104,12 +105,12 @@ for name in commands faults invariants protocols system-calls; do
     !inside
     $0 == marker { print "\n" table; inside = 1; ++found }
     END { exit inside || found != 1 }' "$scratch/table" "$page" >"$scratch/page"; then
-    echo "docs/$name.md: want one line <!-- table:$name -->, and <!-- end --> after it"
+    echo "docs/$path.md: want one line <!-- table:$name -->, and <!-- end --> after it"
     status=1
   elif [ "${3-}" = --write ]; then
     cmp -s "$scratch/page" "$page" || cat "$scratch/page" >"$page"
   elif ! diff "$page" "$scratch/page"; then
-    echo "docs/$name.md: the table is out of date: run tests/docs/tables.sh $program $tree --write"
+    echo "docs/$path.md: the table is out of date: run tests/docs/tables.sh $program $tree --write"
     status=1
   fi
 done

@@ -29,12 +29,12 @@ rejects() {
 }
 
 tables || fail 'rejects the unchanged pages'
-rejects docs/commands.md '/^| `fuzz` /d' 'commands.md: the table is out of date'
-rejects docs/faults.md '/^| `crash` /p' 'faults.md: the table is out of date'
-rejects docs/protocols.md 's/^| `raft` /| `rift` /' 'protocols.md: the table is out of date'
-rejects docs/invariants.md 's/at most one leader/one leader/' 'invariants.md: the table is out of date'
-rejects docs/faults.md '/<!-- table:/d' 'want one line'
-rejects docs/faults.md '/<!-- end/d' 'want one line'
+rejects docs/reference/commands.md '/^| `fuzz` /d' 'commands.md: the table is out of date'
+rejects docs/reference/faults.md '/^| `crash` /p' 'faults.md: the table is out of date'
+rejects docs/protocols/protocols.md 's/^| `raft` /| `rift` /' 'protocols.md: the table is out of date'
+rejects docs/reference/invariants.md 's/at most one leader/one leader/' 'invariants.md: the table is out of date'
+rejects docs/reference/faults.md '/<!-- table:/d' 'want one line'
+rejects docs/reference/faults.md '/<!-- end/d' 'want one line'
 rule=invariants/consensus/election_safety.cc
 rejects "$rule" 's/facts::LeaderElected/facts::Crashed/' 'invariants.md: the table is out of date'
 rejects "$rule" '/^REGISTER_INVARIANT/d' 'no file registers facts for election-safety'
@@ -44,5 +44,5 @@ rejects "$calls" '/table.SYS_fdatasync/d' 'system-calls.md: the table is out of 
 rejects "$calls" 's/table.SYS_sync. = .*/table[SYS_sync] = AlwaysReturns<-EPERM>;/' 'system-calls.md: the table is out of date'
 rejects "$calls" 's/table.SYS_sync./table[162]/' 'cannot tell which call'
 
-sed '/^| `crash` /d' "$tree/docs/faults.md" >"$copy/docs/faults.md"
-{ tables --write && cmp "$tree/docs/faults.md" "$copy/docs/faults.md"; } || fail '--write does not restore a row'
+sed '/^| `crash` /d' "$tree/docs/reference/faults.md" >"$copy/docs/reference/faults.md"
+{ tables --write && cmp "$tree/docs/reference/faults.md" "$copy/docs/reference/faults.md"; } || fail '--write does not restore a row'

@@ -1,12 +1,12 @@
 #!/bin/sh
-# Checks that the listing in docs/scenarios.md matches the comments of scenarios/scenario.proto.
+# Checks that the listing in docs/reference/scenarios.md matches the comments of scenarios/scenario.proto.
 #
 #   fields.sh TREE            check
 #   fields.sh TREE --write    rewrite the listing
 # shellcheck disable=SC2016
 set -eu
 cd "$1"
-page=docs/scenarios.md
+page=docs/reference/scenarios.md
 wanted=$(mktemp)
 trap 'rm -f "$wanted"' EXIT
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Rejects sources of nondeterminism by name in protocols/, sim/ and invariants/. docs/internals.md gives the reason for
+# Rejects sources of nondeterminism by name in protocols/, sim/ and invariants/. docs/development/internals.md gives the reason for
 # each.
 #
 #   words.sh TREE

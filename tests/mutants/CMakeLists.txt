@@ -1,5 +1,5 @@
 # Mutants of protocols. Each <protocol>/*.patch plants one bug in the protocol's sources, and is built into a program,
-# its hunter (docs/testing.md). No hunter is part of `all`: tests/mutants/hunt builds those that it needs.
+# its hunter (docs/development/testing.md). No hunter is part of `all`: tests/mutants/hunt builds those that it needs.
 add_subdirectory(consistency)
 add_subdirectory(values)
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Checks that every patch still applies to the sources, and that its header has the format in docs/testing.md.
+# Checks that every patch still applies to the sources, and that its header has the format in docs/development/testing.md.
 #
 #   lint.sh TREE
 #

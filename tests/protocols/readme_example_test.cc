@@ -1,5 +1,5 @@
-// The example of docs/writing-a-protocol.md, compiled and checked in a storm. The page quotes the lines between the
-// two markers.
+// The example of docs/protocols/writing-a-protocol.md, compiled and checked in a storm. The page quotes the lines
+// between the two markers.
 #include <algorithm>
 #include <fstream>
 #include <map>
@@ -12,7 +12,7 @@
 #include "sim/world.h"
 #include "tests/paths.h"
 
-// [quoted in docs/writing-a-protocol.md]
+// [quoted in docs/protocols/writing-a-protocol.md]
 // The highest number. Each node stores the highest number that it has received. It periodically sends that number to a
 // random node, so that all nodes learn it (anti-entropy; Demers et al., "Epidemic Algorithms", §1.3).
 namespace highest {
@@ -148,11 +148,11 @@ std::string ReadFile(const std::string& path) {
 
 TEST(ReadmeExample, MatchesTheQuotationInTheReadme) {
   const std::string source = ReadFile("tests/protocols/readme_example_test.cc");
-  const std::string begin = "// [quoted in docs/writing-a-protocol.md]\n";
+  const std::string begin = "// [quoted in docs/protocols/writing-a-protocol.md]\n";
   const std::size_t from = source.find(begin) + begin.size();
   const std::string quoted = source.substr(from, source.find("// [end of the quotation]\n") - from);
-  EXPECT_NE(ReadFile("docs/writing-a-protocol.md").find("```cpp\n" + quoted + "```\n"), std::string::npos)
-      << "docs/writing-a-protocol.md must quote the example as it stands here";
+  EXPECT_NE(ReadFile("docs/protocols/writing-a-protocol.md").find("```cpp\n" + quoted + "```\n"), std::string::npos)
+      << "docs/protocols/writing-a-protocol.md must quote the example as it stands here";
 }
 
 TEST(ReadmeExample, TheQuotedInvariantIsTheLedgers) {
@@ -160,8 +160,8 @@ TEST(ReadmeExample, TheQuotedInvariantIsTheLedgers) {
   const std::size_t from = source.find("using invariants::Ruling;");
   ASSERT_NE(from, std::string::npos);
   const std::string quoted = source.substr(from, source.find("\n}  // namespace") - from);
-  EXPECT_NE(ReadFile("docs/writing-a-protocol.md").find("```cpp\n" + quoted + "```\n"), std::string::npos)
-      << "docs/writing-a-protocol.md must quote the ledger's invariant as it stands";
+  EXPECT_NE(ReadFile("docs/protocols/writing-a-protocol.md").find("```cpp\n" + quoted + "```\n"), std::string::npos)
+      << "docs/protocols/writing-a-protocol.md must quote the ledger's invariant as it stands";
 }
 
 }  // namespace

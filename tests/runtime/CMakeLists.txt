@@ -9,7 +9,7 @@ foreach(script ${scripts})
 endforeach()
 
 add_test(NAME node.guide
-  COMMAND sh ${PROJECT_SOURCE_DIR}/tests/docs/guide.sh running $<TARGET_FILE:faultline> $<TARGET_FILE:faultline-node> curl)
+  COMMAND sh ${PROJECT_SOURCE_DIR}/tests/docs/guide.sh protocols/running $<TARGET_FILE:faultline> $<TARGET_FILE:faultline-node> curl)
 set_tests_properties(node.guide PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
 
 # A user's protocol and invariant, for `check`.

@@ -21,7 +21,7 @@ class Client:
         self.connections = [http.client.HTTPConnection(LOOPBACK, node.port, timeout=60) for node in nodes]
 
     def call(self, connection, method, path, body=None):
-        """Returns the outcome, as the field `ok` of a history (docs/histories.md), and the answer."""
+        """Returns the outcome, as the field `ok` of a history (docs/guides/histories.md), and the answer."""
         try:
             connection.request(method, path, body, {"Content-Type": "application/json", "Faultline-Seen": self.seen})
             response = connection.getresponse()

@@ -1,4 +1,4 @@
-"""Only new spans use up the quota, they stay readable, and they fit the memory and disk that docs/running.md states."""
+"""Only new spans use up the quota, they stay readable, and they fit the memory and disk that the manual states."""
 
 import itertools
 import re
@@ -10,7 +10,7 @@ from pathlib import Path
 from cluster import PROTOCOLS, Cluster, eventually
 from guards import MIB, Case, export, find, post, span, store
 
-MANUAL = " ".join((Path(__file__).parents[2] / "docs/running.md").read_text().split())
+MANUAL = " ".join((Path(__file__).parents[2] / "docs/protocols/running.md").read_text().split())
 WITH_LOG, WITHOUT_LOG = PROTOCOLS[:3], PROTOCOLS[3:]
 
 

@@ -210,7 +210,7 @@ TEST_F(FirstScenario, TheRecipesForCiFuzzFromTheFirstDay) {
                           " | sed 's/--for [0-9a-z]*/--runs 3/; s/faultline /$PROGRAM /g' | sh -e");
   };
   const auto both = [&](int code, const std::string& said) {
-    for (const harness::Result& result : {play("ci.md", "/^faultline replay tests/p"),
+    for (const harness::Result& result : {play("guides/ci.md", "/^faultline replay tests/p"),
                                           play("examples/github-workflow.yml", R"(s/.*run: \(\$PROGRAM\)/\1/p)")}) {
       EXPECT_EQ(result.code, code) << result.out;
       EXPECT_THAT(result.out, HasSubstr(said));

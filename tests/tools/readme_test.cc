@@ -105,7 +105,9 @@ std::vector<std::string> Pages() {
   }
   std::erase(pages, "docs/tutorial.md");  // it compiles code, so its own test plays it against an installation
   // These need servers, so tests/docs/guide.sh plays them.
-  for (const char* guide : {"docs/own-server.md", "docs/programs.md", "docs/running.md"}) std::erase(pages, guide);
+  for (const char* guide : {"docs/servers/own-server.md", "docs/servers/programs.md", "docs/protocols/running.md"}) {
+    std::erase(pages, guide);
+  }
   std::sort(pages.begin(), pages.end());
   return pages;
 }

@@ -1,6 +1,6 @@
 // Conformance: the requirements that the simulator places on every protocol, whatever the protocol guarantees to its
 // users. `FAULTLINE_CONFORMANCE(Name, Case)`, at the end of this file, instantiates them as GoogleTest tests;
-// docs/writing-a-protocol.md shows how.
+// docs/protocols/writing-a-protocol.md shows how.
 //
 // * The same seed gives the same run.
 // * A copy of a running world continues like the original and does not affect it.

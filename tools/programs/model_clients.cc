@@ -1,4 +1,4 @@
-// Servers with client programs that perform the calls of `workload.model` (docs/workloads.md has their lines).
+// Servers with client programs that perform the calls of `workload.model` (docs/servers/workloads.md has their lines).
 #include <string>
 #include <utility>
 

@@ -1,4 +1,4 @@
-// The smallest wrapper, around a library of a few lines that has a bug. docs/wrapping-a-library.md explains it.
+// The smallest wrapper, around a library of a few lines that has a bug (docs/protocols/wrapping-a-library.md).
 #include <chrono>
 #include <cstdint>
 #include <variant>

@@ -1,4 +1,4 @@
-// Facts of locks, barriers, atomic commit and sagas (docs/protocols.md).
+// Facts of locks, barriers, atomic commit and sagas (docs/protocols/protocols.md).
 //
 // A fact with a `revision` is an event of a replicated table. Every replica announces it, and does so again after a
 // restart. Revisions grow with the log, so an invariant checks an event the first time that it sees its revision.

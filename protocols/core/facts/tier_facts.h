@@ -1,4 +1,4 @@
-// Facts of the collectors between applications and their backend (docs/collectors.md).
+// Facts of the collectors between applications and their backend (docs/collectors/tiers.md).
 #pragma once
 
 #include <array>

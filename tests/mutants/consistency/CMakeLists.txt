@@ -1,5 +1,5 @@
 # Mutants of the consistency checkers: each *.patch plants a bug in one checker, and the checkers' tests must fail
-# (docs/testing.md).
+# (docs/development/testing.md).
 #
 # To keep the build cheap, a mutant's killer compiles only the patched source. It reuses the test objects of
 # consistency_test. Each of the other sources gets its own object here, whereas the product has one object for all.

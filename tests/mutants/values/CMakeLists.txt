@@ -1,5 +1,5 @@
 # Mutants of value types: each *.patch plants a bug in a building block of the protocols, and the one test file that it
-# names must fail (docs/testing.md).
+# names must fail (docs/development/testing.md).
 #
 # A mutant's killer is that test, compiled with the patched header first on the include path. Each killer takes seconds
 # to compile, so by default only mutants with "Sample: yes" get one. Every patch is always applied, to check that it

@@ -14,8 +14,8 @@ set_tests_properties(server.segments PROPERTIES TIMEOUT 600)
 
 # The guides that need servers.
 set(GUIDE sh ${CMAKE_SOURCE_DIR}/tests/docs/guide.sh)
-add_test(NAME server.own_server COMMAND ${GUIDE} own-server ${FAULTLINE_PROGRAM} redis-server python3)
-add_test(NAME server.programs_guide COMMAND ${GUIDE} programs ${FAULTLINE_PROGRAM} etcd nats-server python3)
+add_test(NAME server.own_server COMMAND ${GUIDE} servers/own-server ${FAULTLINE_PROGRAM} redis-server python3)
+add_test(NAME server.programs_guide COMMAND ${GUIDE} servers/programs ${FAULTLINE_PROGRAM} etcd nats-server python3)
 set_tests_properties(server.own_server server.programs_guide PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 
 function(faultline_defect scenario)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Finds a row of docs/defects.md again with plain `fuzz`, and replays it.
+# Finds a row of docs/findings/defects.md again with plain `fuzz`, and replays it.
 #
 #   defect.sh PROGRAM SCENARIO PATTERN…      each PATTERN matches the finding's seed file
 set -eu
