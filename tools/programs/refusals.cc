@@ -117,8 +117,9 @@ std::vector<RefusedField> RefusedFields(const sim::Plan& plan, bool has_traces, 
   refuse_if(plan.disk.torn != usual.torn, "cluster.disk.torn", kHaveFiles);
   refuse_if(!plan.disk.sync, "cluster.disk.no_sync", "they decide when to sync");
   refuse_if(plan.clock.uncertainty.count() != 0, "cluster.clock.uncertainty", "their clocks have no error bounds");
-  refuse_if(plan.workload.mix.changes != sim::Ratio{}, "workload.changes", "their clients only read and write");
-  refuse_if(plan.workload.mix.transfers != sim::Ratio{}, "workload.transfers", "their clients only read and write");
+  refuse_if(plan.workload.mix.changes != sim::Ratio{}, "workload.changes", "declare it in a program's `operations`");
+  refuse_if(plan.workload.mix.transfers != sim::Ratio{}, "workload.transfers",
+            "declare it in a program's `operations`");
   refuse_if(plan.serve_within.count() != 0, "run.serve_within", "majority-serves is not checked");
   refuse_if(plan.max_pending != 0, "run.max_pending", "bounded-queues is not checked");
   return refused;
