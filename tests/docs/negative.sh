@@ -67,6 +67,12 @@ rejects pages README.md 'It prints:\n\n    output' 'needs a fence'
 rejects pages README.md '```console\noutput\n```' 'output without a command'
 rejects pages README.md '```sh\n$ faultline list\n```' 'is not played'
 rejects pages README.md '```sh' 'not closed'
+table='| a | b |\n| --- | ---: |\n| 1 | 2 |'
+accepts pages README.md "$table\n\n$table"
+accepts pages README.md '```diagram\n|--write--|\n```'
+rejects pages README.md "$table\n\n| 3 | 4 |" ':5: the row is not part of a table'
+rejects pages README.md "$table\n\n| 3 | 4 |\n| 5 | 6 |\n\n$table" ':5: the row is not part of a table'
+rejects pages README.md 'Text.\n| 3 | 4 |\nText.' ':2: the row is not part of a table'
 accepts pages README.md "$(seq 120)"
 rejects pages README.md "$(seq 121)" 'too many lines'
 exit "$status"

@@ -4,6 +4,7 @@
 #   pages.sh TREE
 #
 # Every fence names its language. Only `console` is for output, and such a block begins with a command after `$ `.
+# A table begins with a heading and a rule. Markdown shows rows without them as plain text.
 set -eu
 cd "$1"
 max_readme_lines=120
@@ -17,11 +18,15 @@ pages() {
 # shellcheck disable=SC2016  # an awk program
 pages ! -path './tests/released/*/*' -exec awk '
   function fail(message) { print FILENAME ":" FNR ": " message; failed = 1 }
-  function end_page() { if (fence) { print fence ": the block is not closed"; failed = 1 } fence = language = "" }
+  function end_table() { if (first_row) { print first_row ": the row is not part of a table"; failed = 1 } first_row = "" }
+  function end_page() { if (fence) { print fence ": the block is not closed"; failed = 1 } fence = language = ""; end_table() }
   FNR == 1 { end_page(); previous = "" }
   previous ~ /^ *```console$/ && !/^ *\$ / { fail("output without a command") }
   /^ *\$ / && language != "console" { fail("a command outside a console block is not played") }
   !fence && (/^ *~~~/ || previous == "" && /^    /) { fail("a block needs a fence of backticks") }
+  /^ *\|( *:?-+:? *\|)+$/ { first_row = "" }
+  { end_table() }
+  !fence && /^ *\|/ && previous !~ /^ *\|/ { first_row = FILENAME ":" FNR }
   { previous = $0 }
   !sub(/^ *```/, "") { next }
   fence { fence = language = ""; next }
