@@ -1,5 +1,5 @@
 // Durability: after healing, every server returns the last acknowledged write of each key, or a write that may have
-// followed it. tools/programs/final_reader.h makes the reads.
+// followed it. tools/programs/clients/final_reader.h makes the reads.
 //
 // A fault that destroys synced data leaves a loss undecided, since the number of copies is unknown.
 #include "invariants/invariant.h"

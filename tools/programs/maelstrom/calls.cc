@@ -3,7 +3,7 @@
 #include <string>
 
 #include "absl/functional/function_ref.h"
-#include "tools/programs/call_json.h"
+#include "tools/programs/clients/call_json.h"
 #include "tools/programs/console.h"
 #include "tools/programs/maelstrom/operations.h"
 

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "tools/programs/call_json.h"
-#include "tools/programs/client_program.h"
+#include "tools/programs/clients/call_json.h"
+#include "tools/programs/clients/client_program.h"
 
 namespace tools::programs {
 namespace {

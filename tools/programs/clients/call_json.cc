@@ -1,4 +1,4 @@
-#include "tools/programs/call_json.h"
+#include "tools/programs/clients/call_json.h"
 
 #include "absl/strings/str_cat.h"
 

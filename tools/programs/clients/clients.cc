@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "tools/programs/client_program.h"
-#include "tools/programs/final_reader.h"
+#include "tools/programs/clients/client_program.h"
+#include "tools/programs/clients/final_reader.h"
 
 namespace tools::programs {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/programs/final_reader.h"
+#include "tools/programs/clients/final_reader.h"
 
 #include <algorithm>
 #include <chrono>

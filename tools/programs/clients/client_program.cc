@@ -1,4 +1,4 @@
-#include "tools/programs/client_program.h"
+#include "tools/programs/clients/client_program.h"
 
 #include <chrono>
 #include <utility>
