@@ -1,5 +1,5 @@
 // HTTP/1.1, OTLP over it, and the recognition of processed spans.
-#include "tools/programs/otlp_http.h"
+#include "tools/programs/collectors/otlp_http.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -11,7 +11,7 @@
 #include "protocols/tracing/files/zstd.h"
 #include "protocols/tracing/otlp.h"
 #include "protocols/tracing/span_builder.h"
-#include "tools/programs/sent_spans.h"
+#include "tools/programs/collectors/sent_spans.h"
 
 namespace otlp_http_test {
 namespace {

@@ -11,8 +11,8 @@
 #include "protocols/collector/traffic.h"
 #include "sim/programs/endpoint.h"
 #include "tools/programs/behaviour.h"
+#include "tools/programs/collectors/sent_spans.h"
 #include "tools/programs/evidence.h"
-#include "tools/programs/sent_spans.h"
 
 namespace tools::programs {
 

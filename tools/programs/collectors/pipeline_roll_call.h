@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "tools/programs/otlp_http.h"
-#include "tools/programs/pipeline.h"
+#include "tools/programs/collectors/otlp_http.h"
+#include "tools/programs/collectors/pipeline.h"
 
 namespace tools::programs {
 

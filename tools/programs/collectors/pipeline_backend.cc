@@ -4,9 +4,9 @@
 // listens on the port of gRPC, so that it can explain that mistake.
 #include <variant>
 
-#include "tools/programs/otlp_http.h"
-#include "tools/programs/pipeline.h"
-#include "tools/programs/pipeline_roll_call.h"
+#include "tools/programs/collectors/otlp_http.h"
+#include "tools/programs/collectors/pipeline.h"
+#include "tools/programs/collectors/pipeline_roll_call.h"
 
 namespace tools::programs {
 namespace {

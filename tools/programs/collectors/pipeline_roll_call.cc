@@ -1,4 +1,4 @@
-#include "tools/programs/pipeline_roll_call.h"
+#include "tools/programs/collectors/pipeline_roll_call.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "tools/programs/otlp_http.h"
+#include "tools/programs/collectors/otlp_http.h"
 
 #include <algorithm>
 #include <chrono>

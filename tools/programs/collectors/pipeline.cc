@@ -1,4 +1,4 @@
-#include "tools/programs/pipeline.h"
+#include "tools/programs/collectors/pipeline.h"
 
 #include <algorithm>
 #include <chrono>
@@ -7,7 +7,7 @@
 #include "invariants/pipeline_view.h"
 #include "invariants/span_ledger.h"
 #include "tools/binding/bound.h"
-#include "tools/programs/otlp_http.h"
+#include "tools/programs/collectors/otlp_http.h"
 #include "tools/programs/program.h"
 #include "tools/programs/workload.h"
 

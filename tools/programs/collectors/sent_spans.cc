@@ -1,4 +1,4 @@
-#include "tools/programs/sent_spans.h"
+#include "tools/programs/collectors/sent_spans.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "tools/programs/http.h"
+#include "tools/programs/collectors/http.h"
 
 #include <algorithm>
 #include <charconv>

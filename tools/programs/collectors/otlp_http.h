@@ -9,7 +9,7 @@
 
 #include "protocols/core/types.h"
 #include "protocols/tracing/span.h"
-#include "tools/programs/http.h"
+#include "tools/programs/collectors/http.h"
 
 namespace tools::programs::otlp {
 
