@@ -1,5 +1,5 @@
 // The final reads of a workload.
-#include "tools/binding/final_calls.h"
+#include "tools/workloads/final_calls.h"
 
 #include <chrono>
 

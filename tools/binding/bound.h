@@ -14,9 +14,9 @@
 #include "sim/run.h"
 #include "tools/binding/catalog.h"
 #include "tools/binding/fact_types.h"
-#include "tools/binding/workload_driver.h"
 #include "tools/histories/history_recorder.h"
 #include "tools/tallies/span_tally.h"
+#include "tools/workloads/workload_driver.h"
 
 namespace tools::internal {
 

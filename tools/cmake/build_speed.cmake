@@ -83,7 +83,7 @@ if(FAULTLINE_UNITY)
     if(folder MATCHES "/tools/programs/(clients|collectors)$")
       set(group programs)
     endif()
-    if(group MATCHES "support|histories|tallies|binding|fact_logs")
+    if(group MATCHES "support|histories|tallies|workloads|binding|fact_logs")
       set(group base)
     endif()
     if(source MATCHES "commands/(command_line|pages)")  # so that a change of a command does not compile CLI11 again

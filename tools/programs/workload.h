@@ -10,9 +10,9 @@
 #include "sim/programs/plan.h"
 #include "sim/workload.h"
 #include "tools/binding/catalog.h"
-#include "tools/binding/workload_driver.h"
 #include "tools/programs/behaviour.h"
 #include "tools/programs/evidence.h"
+#include "tools/workloads/workload_driver.h"
 
 namespace tools::programs {
 

@@ -1,4 +1,4 @@
-#include "tools/binding/final_calls.h"
+#include "tools/workloads/final_calls.h"
 
 #include <algorithm>
 #include <chrono>

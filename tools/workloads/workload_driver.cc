@@ -1,11 +1,11 @@
-#include "tools/binding/workload_driver.h"
+#include "tools/workloads/workload_driver.h"
 
 #include <algorithm>
 #include <map>
 
 #include "invariants/workloads/workload.h"
-#include "tools/binding/final_calls.h"
 #include "tools/histories/history_recorder.h"
+#include "tools/workloads/final_calls.h"
 
 namespace tools {
 namespace {
