@@ -9,13 +9,13 @@
 #include <utility>
 #include <vector>
 
-#include "tools/experiments/suspects.h"
+#include "tools/experiments/risky_settings.h"
 
 namespace tools {
 namespace {
 
-bool IsAbout(const SuspectSetting& suspect, const std::string& monitor) {
-  return std::ranges::count(suspect.monitors, monitor) > 0;
+bool IsAbout(const RiskySetting& risk, const std::string& monitor) {
+  return std::ranges::count(risk.monitors, monitor) > 0;
 }
 
 class ControlRuns {
@@ -26,45 +26,45 @@ class ControlRuns {
   [[nodiscard]] bool HasFailed(const sim::MonitorReport& monitor) const {
     return report_.violation ? monitor.outcome == sim::Outcome::kViolated : monitor.undecided;
   }
-  [[nodiscard]] bool Concerns(const SuspectSetting& suspect, const sim::Report& run) const {
+  [[nodiscard]] bool Concerns(const RiskySetting& risk, const sim::Report& run) const {
     return std::ranges::any_of(run.monitors, [&](const sim::MonitorReport& monitor) {
-      return HasFailed(monitor) && IsAbout(suspect, monitor.name);
+      return HasFailed(monitor) && IsAbout(risk, monitor.name);
     });
   }
 
-  bool FailsWithoutFaults(const SuspectSetting& suspect) {
+  bool FailsWithoutFaults(const RiskySetting& risk) {
     if (!without_faults_) {
       Experiment calm = experiment_;
       calm.scenario.plan.faults.clear();
       calm.scenario.plan.windows.reset();
       without_faults_ = report_.windows.empty() ? report_ : RunControl(std::move(calm), request_.seed);
     }
-    return Concerns(suspect, *without_faults_);
+    return Concerns(risk, *without_faults_);
   }
 
   // Any change to a run can make a rare failure disappear by chance, but hardly those of several seeds.
-  [[nodiscard]] bool CuresOtherSeeds(const SuspectSetting& suspect) const {
+  [[nodiscard]] bool CuresOtherSeeds(const RiskySetting& risk) const {
     constexpr std::uint64_t kTried = 8;
     constexpr int kEnough = 2;
     int cured = 0;
     for (std::uint64_t step = 1; step <= kTried && cured < kEnough; ++step) {
-      if (!Concerns(suspect, RunControl(experiment_, request_.seed + step))) continue;
-      if (!IsCuredBy({&suspect, 1}, request_.seed + step)) return false;
+      if (!Concerns(risk, RunControl(experiment_, request_.seed + step))) continue;
+      if (!IsCuredBy({&risk, 1}, request_.seed + step)) return false;
       ++cured;
     }
     return cured == kEnough;
   }
 
   // Longer timeouts need more time to settle, which must not hide the cure of a violation.
-  [[nodiscard]] bool IsCuredBy(std::span<const SuspectSetting> suspects, std::uint64_t seed) const {
+  [[nodiscard]] bool IsCuredBy(std::span<const RiskySetting> risks, std::uint64_t seed) const {
     Experiment cured = experiment_;
-    for (const SuspectSetting& suspect : suspects) suspect.cure(cured);
+    for (const RiskySetting& risk : risks) risk.cure(cured);
     cured.scenario.plan.settles_until_done |= report_.violation.has_value();
     const sim::Report control = RunControl(std::move(cured), seed);
     const auto still_fails = [&](const sim::MonitorReport& monitor) {
-      const auto about = [&](const SuspectSetting& suspect) { return IsAbout(suspect, monitor.name); };
+      const auto about = [&](const RiskySetting& risk) { return IsAbout(risk, monitor.name); };
       const bool has_failed = monitor.outcome == sim::Outcome::kViolated || monitor.undecided;
-      return has_failed && !IsBesideViolation(monitor.name) && std::ranges::any_of(suspects, about);
+      return has_failed && !IsBesideViolation(monitor.name) && std::ranges::any_of(risks, about);
     };
     return !control.monitors.empty() && control.cut_short.empty() && !control.violation &&
            std::ranges::none_of(control.monitors, still_fails);
@@ -100,22 +100,22 @@ void AddHints(const Experiment& experiment, const RunRequest& request, sim::Repo
   if (!experiment.protocol->efforts.spare_runs || !report.cut_short.empty() ||
       std::ranges::none_of(report.monitors, has_failed))
     return;
-  std::vector<SuspectSetting> suspects = SuspectSettingsOf(experiment);
-  std::erase_if(suspects, [&](const SuspectSetting& suspect) { return !controls.Concerns(suspect, report); });
-  const auto is_harmful = [&](const SuspectSetting& suspect) {
-    return suspect.needs_faults || controls.FailsWithoutFaults(suspect);
+  std::vector<RiskySetting> risks = RiskySettingsOf(experiment);
+  std::erase_if(risks, [&](const RiskySetting& risk) { return !controls.Concerns(risk, report); });
+  const auto is_harmful = [&](const RiskySetting& risk) {
+    return risk.needs_faults || controls.FailsWithoutFaults(risk);
   };
-  std::vector<SuspectSetting> causes;
-  std::ranges::copy_if(suspects, std::back_inserter(causes), [&](const SuspectSetting& suspect) {
-    return controls.IsCuredBy({&suspect, 1}, request.seed) &&
-           (is_harmful(suspect) || (report.violation && controls.CuresOtherSeeds(suspect)));
+  std::vector<RiskySetting> causes;
+  std::ranges::copy_if(risks, std::back_inserter(causes), [&](const RiskySetting& risk) {
+    return controls.IsCuredBy({&risk, 1}, request.seed) &&
+           (is_harmful(risk) || (report.violation && controls.CuresOtherSeeds(risk)));
   });
   // Each of several settings may be enough to cause the failure.
-  if (causes.empty() && suspects.size() > 1) {
-    std::erase_if(suspects, std::not_fn(is_harmful));
-    if (suspects.size() > 1 && controls.IsCuredBy(suspects, request.seed)) causes = suspects;
+  if (causes.empty() && risks.size() > 1) {
+    std::erase_if(risks, std::not_fn(is_harmful));
+    if (risks.size() > 1 && controls.IsCuredBy(risks, request.seed)) causes = risks;
   }
-  for (const SuspectSetting& cause : causes) {
+  for (const RiskySetting& cause : causes) {
     for (sim::MonitorReport& monitor : report.monitors) {
       if (has_failed(monitor) && IsAbout(cause, monitor.name)) monitor.explanation += "; " + cause.text;
     }

@@ -1,4 +1,4 @@
-// Suspects: the settings of a scenario that can keep a correct protocol from satisfying some invariants.
+// Risky settings: the settings of a scenario that can keep a correct protocol from satisfying some invariants.
 #pragma once
 
 #include <functional>
@@ -10,13 +10,13 @@
 
 namespace tools {
 
-struct SuspectSetting {
+struct RiskySetting {
   std::vector<std::string_view> monitors;
   std::string text;                       // names the setting
   std::function<void(Experiment&)> cure;  // makes the setting harmless
   bool needs_faults = false;              // it may do no harm in a run without faults
 };
 
-std::vector<SuspectSetting> SuspectSettingsOf(const Experiment& experiment);
+std::vector<RiskySetting> RiskySettingsOf(const Experiment& experiment);
 
 }  // namespace tools

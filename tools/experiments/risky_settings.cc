@@ -1,4 +1,4 @@
-#include "tools/experiments/suspects.h"
+#include "tools/experiments/risky_settings.h"
 
 #include <algorithm>
 #include <chrono>
@@ -56,12 +56,12 @@ void RemoveRevision(const core::Parameter& changed, sim::Plan& plan) {
   if (plan.windows) std::erase_if(*plan.windows, makes_it);
 }
 
-class SuspectFinder {
+class RiskFinder {
  public:
-  explicit SuspectFinder(const Experiment& experiment)
+  explicit RiskFinder(const Experiment& experiment)
       : experiment_(experiment), protocol_(*experiment.protocol), plan_(experiment.scenario.plan) {}
 
-  std::vector<SuspectSetting> Find() {
+  std::vector<RiskySetting> Find() {
     const auto& cluster = experiment_.scenario.proto.cluster();
     LookAtProtocol();
     // The callers' links have the settings of cluster.network, unless they have a block of their own.
@@ -70,7 +70,7 @@ class SuspectFinder {
     LookAtLinks("cluster.network", &sim::Plan::peer, has_own ? &sim::Plan::peer : callers);
     if (has_own) LookAtLinks(experiment_.traffic ? "cluster.exports" : "cluster.clients", callers, callers);
     experiment_.traffic ? LookAtExporters(*experiment_.traffic) : LookAtClients();
-    return std::move(suspects_);
+    return std::move(risks_);
   }
 
  private:
@@ -84,12 +84,12 @@ class SuspectFinder {
       if (revisions.insert(changed.key + "=" + changed.value).second) LookAtRevision(changed);
     }
     if (const auto drift = NeedsOf(plan_).drift; drift && std::uint64_t{*drift} * 1000 < plan_.clock.max_drift_ppb) {
-      suspects_.push_back({invariants::NamesWithAny(invariants::kOfFreshReads),
-                           "cluster.clock.drift is above the drift that the protocol assumes",
-                           OnPlan([](sim::Plan& plan) { plan.clock.max_drift_ppb = 0; }), true});
+      risks_.push_back({invariants::NamesWithAny(invariants::kOfFreshReads),
+                        "cluster.clock.drift is above the drift that the protocol assumes",
+                        OnPlan([](sim::Plan& plan) { plan.clock.max_drift_ppb = 0; }), true});
     }
     if (plan_.nodes > kManyNodes) {
-      suspects_.push_back(
+      risks_.push_back(
           {{"bounded-queues"},
            "with this many cluster.nodes, broadcasts may need a higher run.max_pending",
            OnPlan([](sim::Plan& plan) { plan.max_pending = std::uint64_t{100} * plan.nodes * plan.nodes; })});
@@ -99,12 +99,12 @@ class SuspectFinder {
   void LookAtRevision(const core::Parameter& changed) {
     sim::Plan later = plan_;
     SetParameter(changed, later);
-    const std::size_t first = suspects_.size();
+    const std::size_t first = risks_.size();
     LookAtParameters(later);
-    for (SuspectSetting& suspect : std::span(suspects_).subspan(first)) {
-      suspect.text = "after change_parameter, " + suspect.text;
-      suspect.cure = OnPlan([changed](sim::Plan& plan) { RemoveRevision(changed, plan); });
-      suspect.needs_faults = true;
+    for (RiskySetting& risk : std::span(risks_).subspan(first)) {
+      risk.text = "after change_parameter, " + risk.text;
+      risk.cure = OnPlan([changed](sim::Plan& plan) { RemoveRevision(changed, plan); });
+      risk.needs_faults = true;
     }
   }
 
@@ -114,12 +114,12 @@ class SuspectFinder {
     if (!needs.obstacle.empty()) OfProgress("cluster.config." + std::string(needs.obstacle), WithoutObstacle(plan));
     const auto batch = std::ranges::find(plan.config, "max_batch", &core::Parameter::key);
     if (batch != plan.config.end() && core::ParseCount(batch->value).value_or(UINT64_MAX) <= kSmallBatch) {
-      suspects_.push_back({{"updates-spread"},
-                           "cluster.config.max_batch may be too small to catch up on this load",
-                           OnPlan([](sim::Plan& cured) {
-                             SetParameter({"max_batch", ""}, cured);
-                           }),
-                           true});
+      risks_.push_back({{"updates-spread"},
+                        "cluster.config.max_batch may be too small to catch up on this load",
+                        OnPlan([](sim::Plan& cured) {
+                          SetParameter({"max_batch", ""}, cured);
+                        }),
+                        true});
     }
     sim::Plan answering = plan;
     if (!plan.disk.sync) answering.disk.sync_latency = {};  // no answer waits for the disk
@@ -158,9 +158,9 @@ class SuspectFinder {
     const core::Duration request = RequestAmong(plan_.workload.clients, plan_, NeedsOf(plan_));
     const core::Duration timeout = plan_.workload.timeout;
     if (timeout < request || timeout >= std::min(request * 3 / 2, sim::RequestOf(plan_).longest)) return;
-    suspects_.push_back({invariants::NamesWithAny(invariants::kOfService),
-                         "many requests take longer than workload.timeout",
-                         OnPlan([request](sim::Plan& plan) { plan.workload.timeout = kAmple * request; })});
+    risks_.push_back({invariants::NamesWithAny(invariants::kOfService),
+                      "many requests take longer than workload.timeout",
+                      OnPlan([request](sim::Plan& plan) { plan.workload.timeout = kAmple * request; })});
   }
 
   // Exporters belong to the system under test, so their settings excuse nothing.
@@ -189,10 +189,10 @@ class SuspectFinder {
       if (!tier.assemble) continue;
       look_at(tier.assemble->fetch_timeout, tier.name + ".assemble.fetch_timeout",
               OnTier(place, [=](Tier& cured) { cured.assemble->fetch_timeout = ample; }));
-      suspects_.push_back({{"skew-tolerance"},
-                           "clocks differ by more than " + tier.name + ".assemble.max_clock_skew",
-                           OnTier(place, [](Tier& cured) { cured.assemble->max_clock_skew = std::chrono::years(1); }),
-                           true});
+      risks_.push_back({{"skew-tolerance"},
+                        "clocks differ by more than " + tier.name + ".assemble.max_clock_skew",
+                        OnTier(place, [](Tier& cured) { cured.assemble->max_clock_skew = std::chrono::years(1); }),
+                        true});
     }
   }
 
@@ -201,17 +201,17 @@ class SuspectFinder {
   }
   void OfProgress(std::string text, Cure cure) {
     constexpr invariants::Traits kLiveness = invariants::kOfHealedCore | invariants::kOfService | invariants::kOfPace;
-    suspects_.push_back({invariants::NamesWithAny(kLiveness), std::move(text), std::move(cure)});
+    risks_.push_back({invariants::NamesWithAny(kLiveness), std::move(text), std::move(cure)});
   }
 
   const Experiment& experiment_;
   const Protocol& protocol_;
   const sim::Plan& plan_;
-  std::vector<SuspectSetting> suspects_;
+  std::vector<RiskySetting> risks_;
 };
 
 }  // namespace
 
-std::vector<SuspectSetting> SuspectSettingsOf(const Experiment& experiment) { return SuspectFinder(experiment).Find(); }
+std::vector<RiskySetting> RiskySettingsOf(const Experiment& experiment) { return RiskFinder(experiment).Find(); }
 
 }  // namespace tools
