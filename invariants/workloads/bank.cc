@@ -16,10 +16,10 @@ class Bank final : public Generator {
  public:
   using Generator::Generator;
 
-  Call Draw(std::uint32_t /*client*/, const Dice& dice) override {
-    if (dice.reads()) return {Function::kRead};
-    const std::uint64_t from = dice.key() % accounts(), to = (from + 1 + dice.below(accounts() - 1)) % accounts();
-    return {Function::kTransfer, from, 1 + static_cast<std::int64_t>(dice.below(kInitialBalance)),
+  Call Draw(std::uint32_t /*client*/, const CallDraws& draw) override {
+    if (draw.reads()) return {Function::kRead};
+    const std::uint64_t from = draw.key() % accounts(), to = (from + 1 + draw.below(accounts() - 1)) % accounts();
+    return {Function::kTransfer, from, 1 + static_cast<std::int64_t>(draw.below(kInitialBalance)),
             static_cast<std::int64_t>(to)};
   }
   // A seed file may name accounts that a smaller bank lacks.

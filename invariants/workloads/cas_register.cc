@@ -10,9 +10,9 @@ class Registers final : public Generator {
  public:
   using Generator::Generator;
 
-  Call Draw(std::uint32_t /*client*/, const Dice& dice) override {
-    if (dice.reads()) return {Function::kRead, dice.key()};
-    return {dice.below(2) == 0 ? Function::kWrite : Function::kCas, dice.key()};
+  Call Draw(std::uint32_t /*client*/, const CallDraws& draw) override {
+    if (draw.reads()) return {Function::kRead, draw.key()};
+    return {draw.below(2) == 0 ? Function::kWrite : Function::kCas, draw.key()};
   }
   void Complete(std::uint32_t /*client*/, Call& call) override {
     if (call.function != Function::kRead) call.value = Unique();

@@ -22,14 +22,14 @@ class Locks final : public Generator {
  public:
   using Generator::Generator;
 
-  Call Draw(std::uint32_t client, const Dice& dice) override {
+  Call Draw(std::uint32_t client, const CallDraws& draw) override {
     Client& state = clients_[client];
     if (const std::optional<std::uint64_t> key = std::exchange(state.in_doubt, std::nullopt)) {
       std::ranges::replace(keys_, *key, next_key_++);
       state.release.reset();
     }
     return state.release ? Call{Function::kRelease, state.release->key}
-                         : Call{Function::kAcquire, keys_[dice.key() % keys_.size()]};
+                         : Call{Function::kAcquire, keys_[draw.key() % keys_.size()]};
   }
   void Complete(std::uint32_t client, Call& call) override {
     Client& state = clients_[client];

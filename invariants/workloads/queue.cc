@@ -22,8 +22,8 @@ class Queues final : public Generator {
  public:
   using Generator::Generator;
 
-  Call Draw(std::uint32_t /*client*/, const Dice& dice) override {
-    return {dice.reads() ? Function::kDequeue : Function::kEnqueue, dice.key()};
+  Call Draw(std::uint32_t /*client*/, const CallDraws& draw) override {
+    return {draw.reads() ? Function::kDequeue : Function::kEnqueue, draw.key()};
   }
   void Complete(std::uint32_t /*client*/, Call& call) override {
     if (call.function == Function::kEnqueue) call.value = Unique();

@@ -18,8 +18,8 @@ class Sets final : public Generator {
  public:
   using Generator::Generator;
 
-  Call Draw(std::uint32_t /*client*/, const Dice& dice) override {
-    return {dice.reads() ? Function::kRead : Function::kAdd, dice.key()};
+  Call Draw(std::uint32_t /*client*/, const CallDraws& draw) override {
+    return {draw.reads() ? Function::kRead : Function::kAdd, draw.key()};
   }
   void Complete(std::uint32_t /*client*/, Call& call) override {
     if (call.function == Function::kAdd) call.value = Unique();

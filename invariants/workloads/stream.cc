@@ -25,19 +25,19 @@ class Streams final : public Generator {
  public:
   using Generator::Generator;
 
-  Call Draw(std::uint32_t client, const Dice& dice) override {
-    if (!dice.reads()) return {Function::kSend, dice.key()};
-    if (!settings().is_kafka) return Of(Function::kPoll, dice.key());
+  Call Draw(std::uint32_t client, const CallDraws& draw) override {
+    if (!draw.reads()) return {Function::kSend, draw.key()};
+    if (!settings().is_kafka) return Of(Function::kPoll, draw.key());
     const std::map<std::uint64_t, std::int64_t>& offsets = offsets_[client];
-    const std::uint64_t choice = dice.below(8);
+    const std::uint64_t choice = draw.below(8);
     Call call{choice == 0 ? Function::kCommitted : choice <= 2 ? Function::kCommit : Function::kPoll};
-    for (std::uint64_t left = 1 + dice.below(Call::kMostSteps); left > 0; --left) {
-      const std::uint64_t key = dice.key();
+    for (std::uint64_t left = 1 + draw.below(Call::kMostSteps); left > 0; --left) {
+      const std::uint64_t key = draw.key();
       const bool fits = call.function != Function::kCommit || (offsets.contains(key) && offsets.at(key) > 0);
       if (fits && std::ranges::count(call.steps, key, &Call::Step::key) == 0)
         call.steps.push_back({call.function, key});
     }
-    return call.steps.empty() ? Of(Function::kPoll, dice.key()) : call;
+    return call.steps.empty() ? Of(Function::kPoll, draw.key()) : call;
   }
   void Complete(std::uint32_t client, Call& call) override {
     if (call.function == Function::kSend) call.value = Unique();

@@ -18,13 +18,13 @@ class Transactions final : public Generator {
  public:
   using Generator::Generator;
 
-  Call Draw(std::uint32_t /*client*/, const Dice& dice) override {
+  Call Draw(std::uint32_t /*client*/, const CallDraws& draw) override {
     Call call{Function::kTxn};
-    for (std::uint64_t left = 1 + dice.below(Call::kMostSteps); left > 0; --left) {
-      const std::uint64_t one = dice.key(), drawn = std::min(one, dice.key());
+    for (std::uint64_t left = 1 + draw.below(Call::kMostSteps); left > 0; --left) {
+      const std::uint64_t one = draw.key(), drawn = std::min(one, draw.key());
       Slot& slot = slots_.try_emplace(drawn, Slot{drawn}).first->second;
       if (slot.writes == kWritesOfAKey) slot = {next_key_++};
-      const bool reads = dice.reads();
+      const bool reads = draw.reads();
       slot.writes += reads ? 0 : 1;
       call.steps.push_back({reads ? Function::kRead : kWrites, slot.key});
     }

@@ -31,8 +31,8 @@ struct Settings {
   bool is_kafka = false;  // polls have several keys, and consumers commit their offsets
 };
 
-// Each call makes a new draw.
-struct Dice {
+// The random draws for a client's next call. Each use of a member makes a new draw.
+struct CallDraws {
   absl::FunctionRef<std::uint64_t(std::uint64_t)> below;
   absl::FunctionRef<std::uint64_t()> key;  // below Settings::keys
   absl::FunctionRef<bool()> reads;
@@ -44,7 +44,7 @@ class Generator {
   virtual ~Generator() = default;
 
   // The function and the keys of a client's next call. Seed files store this much.
-  virtual Call Draw(std::uint32_t client, const Dice& dice) = 0;
+  virtual Call Draw(std::uint32_t client, const CallDraws& draw) = 0;
   // Adds the values that must be unique, or that earlier results decide.
   virtual void Complete(std::uint32_t client, Call& call) = 0;
   virtual void Learn(std::uint32_t /*client*/, const Call& /*call*/, const Result& /*result*/) {}
