@@ -1,6 +1,6 @@
-// The engine turns the links of a chain (handovers.h) into windows.
+// The engine turns the steps of a chain (handovers.h) into windows.
 //
-// A replay has those windows from its start, and has no chain. It must be the same run. So a link is no counted event,
+// A replay has those windows from its start, and has no chain. It must be the same run. So a step is no counted event,
 // draws no rank, and its windows get the order that they would have had from the start.
 #include <utility>
 
@@ -20,14 +20,14 @@ void Engine::ShowToHandovers(const Handovers::Moment& moment) {
 void Engine::AddLink() {
   if (handovers_.due() != physics_.now) return;  // a moment came first
   const auto served = clients_.size() > 0 ? std::optional(requests().answered) : std::nullopt;
-  Handovers::Link link = handovers_.Advance(*plan_, served, physics_, chooser_);
-  if (link.ends_absence && absence_) {
+  Handovers::Step step = handovers_.Advance(*plan_, served, physics_, chooser_);
+  if (step.ends_absence && absence_) {
     windows_[*absence_].window.end = now() + Handovers::kLead;
     ScheduleLate(kFaultEnd, *absence_);
     absence_.reset();
   }
-  if (link.absence) absence_ = AddWindow(*std::move(link.absence), link.place);
-  if (link.restart) ScheduleLate(kFaultEnd, AddWindow(*std::move(link.restart), link.place));
+  if (step.absence) absence_ = AddWindow(*std::move(step.absence), step.place);
+  if (step.restart) ScheduleLate(kFaultEnd, AddWindow(*std::move(step.restart), step.place));
   ScheduleLink();
 }
 

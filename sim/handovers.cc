@@ -27,9 +27,9 @@ std::uint64_t RoleOf(std::uint32_t node, const Roles& roles) {
 
 }  // namespace
 
-class Handovers::Dice {
+class Handovers::Draws {
  public:
-  Dice(Handovers& chain, core::Chooser& chooser) : chain_(chain), chooser_(chooser) {}
+  Draws(Handovers& chain, core::Chooser& chooser) : chain_(chain), chooser_(chooser) {}
 
   std::uint64_t operator()(std::uint64_t bound) {
     constexpr auto kAct = static_cast<std::uint32_t>(FaultScope::Act::kTick);
@@ -60,28 +60,28 @@ void Handovers::TakePeriods(std::vector<ActiveFault>& windows) {
   due_ = core::TrueTime{period().begin};
 }
 
-// A kind is owed its share of the links so far, and that share is spread over its occurrences.
+// A kind is owed its share of the steps so far, and that share is spread over its occurrences.
 bool Handovers::Observe(const Moment& moment, const Physics& physics, core::Chooser& chooser) {
   constexpr std::uint64_t kScale = 1000;
-  if (physics.now == linked_at_ || !Contains(period().nodes, core::NodeId{moment.node})) return false;
+  if (physics.now == stepped_at_ || !Contains(period().nodes, core::NodeId{moment.node})) return false;
   const std::array kind{std::uint64_t{moment.group}, moment.kind, RoleOf(moment.node, physics.roles)};
   std::uint32_t& occurrences = occurrences_[core::FingerprintOf(kind).high % kKindCounts];
   std::uint32_t& kinds = kinds_[moment.group];
   if (kinds == 0) ++groups_;
   if (occurrences++ == 0 || kinds == 0) ++kinds;
 
-  const std::uint64_t links = kScale * Dice::CountOf(physics.now - began_ + pace_) / Dice::CountOf(pace_);
+  const std::uint64_t steps = kScale * Draws::CountOf(physics.now - began_ + pace_) / Draws::CountOf(pace_);
   const std::uint64_t odds = kScale * groups_ * kinds * occurrences;
-  Dice dice(*this, chooser);
-  if (dice(odds) >= std::min(links, odds / 4)) return false;  // the limit leaves later occurrences a chance
-  const core::Duration delay = dice.Chance(30) ? dice.UpTo(answer_) : core::Duration{};  // for the moment's messages
+  Draws draw(*this, chooser);
+  if (draw(odds) >= std::min(steps, odds / 4)) return false;  // the limit leaves later occurrences a chance
+  const core::Duration delay = draw.Chance(30) ? draw.UpTo(answer_) : core::Duration{};  // for the moment's messages
   due_ = std::min(physics.now + delay, last_due());
   actor_ = core::NodeId{moment.node};
   awaits_moment_ = false;
   return true;
 }
 
-Handovers::Link Handovers::Advance(const Plan& plan, std::optional<std::uint64_t> served, Physics& physics,
+Handovers::Step Handovers::Advance(const Plan& plan, std::optional<std::uint64_t> served, Physics& physics,
                                    core::Chooser& chooser) {
   if (!periods_.back().begun) BeginPeriod(plan, physics, chooser);
   if (physics.now >= last_due() || period().nodes.empty()) {
@@ -89,12 +89,12 @@ Handovers::Link Handovers::Advance(const Plan& plan, std::optional<std::uint64_t
     return {.ends_absence = true};
   }
   if (served) AdaptPace(*served, physics.now);
-  Dice dice(*this, chooser);
-  Link link = DrawLink(physics, dice);
-  linked_at_ = physics.now;
+  Draws draw(*this, chooser);
+  Step step = DrawStep(physics, draw);
+  stepped_at_ = physics.now;
   due_ = std::min(physics.now + kLongestWait * pace_, last_due());
   awaits_moment_ = true;
-  return link;
+  return step;
 }
 
 void Handovers::BeginPeriod(const Plan& plan, Physics& physics, core::Chooser& chooser) {
@@ -118,7 +118,7 @@ void Handovers::EndPeriod(core::TrueTime now) {
   if (!periods_.empty()) due_ = std::max(core::TrueTime{period().begin}, now + kLead);
 }
 
-// A cluster that cannot recover between the links promises nothing, so it can break no promise.
+// A cluster that cannot recover between the steps promises nothing, so it can break no promise.
 void Handovers::AdaptPace(std::uint64_t served, core::TrueTime now) {
   if (std::exchange(served_, served) == served) {
     if (now - served_at_ < kLongestWait * pace_) return;
@@ -127,49 +127,49 @@ void Handovers::AdaptPace(std::uint64_t served, core::TrueTime now) {
   served_at_ = now;
 }
 
-// The other links only restart the node of their moment.
-Handovers::Link Handovers::DrawLink(const Physics& physics, Dice& dice) {
-  Link link{.ends_absence = dice.Chance(70), .place = periods_.back().place};
+// The other steps only restart the node of their moment.
+Handovers::Step Handovers::DrawStep(const Physics& physics, Draws& draw) {
+  Step step{.ends_absence = draw.Chance(70), .place = periods_.back().place};
   const Nodes& members = period().nodes;
-  Nodes pivots{actor_ ? *actor_ : members[dice(members.size())]};
+  Nodes pivots{actor_ ? *actor_ : members[draw(members.size())]};
   actor_.reset();
-  if (link.ends_absence) {
+  if (step.ends_absence) {
     // Sometimes nobody leaves, so that laggards catch up.
-    Nodes leaving = dice.Chance(15) ? Nodes{} : DrawMinority(physics.roles.leader, dice);
+    Nodes leaving = draw.Chance(15) ? Nodes{} : DrawMinority(physics.roles.leader, draw);
     if (!absent_.empty() && !leaving.empty()) {
       pivots = members;
       std::erase_if(pivots, [&](core::NodeId node) { return Contains(absent_, node) || Contains(leaving, node); });
     }
-    if (!dice.Chance(70)) pivots.clear();
+    if (!draw.Chance(70)) pivots.clear();
     absent_ = std::move(leaving);
     if (!absent_.empty()) {
       // A paused node keeps its old beliefs, and one that is cut off acts on them.
-      const std::uint64_t way = dice(100);
-      link.absence = WindowOf(way < 45   ? "pause"
+      const std::uint64_t way = draw(100);
+      step.absence = WindowOf(way < 45   ? "pause"
                               : way < 75 ? "partition"
                                          : "crash",
                               absent_, physics.now, period().end);
-      if (link.absence->kind == "crash") link.absence->params = {dice.Keeps()};
+      if (step.absence->kind == "crash") step.absence->params = {draw.Keeps()};
     }
   }
   if (!pivots.empty()) {
-    const core::Duration down = dice.Magnitude(pace_ / 1000, pace_ / 6);  // too brief to be missed
+    const core::Duration down = draw.Magnitude(pace_ / 1000, pace_ / 6);  // too brief to be missed
     const core::Duration end = std::min(physics.now.time_since_epoch() + down, period().end);
-    link.restart = WindowOf("crash", std::move(pivots), physics.now, end);
-    link.restart->params = {dice.Keeps()};
+    step.restart = WindowOf("crash", std::move(pivots), physics.now, end);
+    step.restart->params = {draw.Keeps()};
   }
-  return link;
+  return step;
 }
 
 // A largest minority of nodes that are present. It mostly has the leader.
-Handovers::Nodes Handovers::DrawMinority(std::optional<std::uint32_t> leader, Dice& dice) const {
+Handovers::Nodes Handovers::DrawMinority(std::optional<std::uint32_t> leader, Draws& draw) const {
   const auto members = static_cast<std::uint32_t>(period().nodes.size());
   Nodes present = period().nodes, minority;
   std::erase_if(present, [this](core::NodeId node) { return Contains(absent_, node); });
   while (minority.size() < members - core::Majority(members)) {
-    auto chosen = leader && minority.empty() && dice.Chance(75) ? std::ranges::find(present, core::NodeId{*leader})
+    auto chosen = leader && minority.empty() && draw.Chance(75) ? std::ranges::find(present, core::NodeId{*leader})
                                                                 : present.end();
-    if (chosen == present.end()) chosen = present.begin() + static_cast<std::ptrdiff_t>(dice(present.size()));
+    if (chosen == present.end()) chosen = present.begin() + static_cast<std::ptrdiff_t>(draw(present.size()));
     minority.push_back(*chosen);
     present.erase(chosen);
   }

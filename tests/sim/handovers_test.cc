@@ -121,22 +121,22 @@ TEST(Handovers, SlowDownForAClusterThatServesNothing) {
   EXPECT_LT(report.windows.size(), 1000U);  // of about 3,500 at that pace
 }
 
-TEST(Handovers, ARareKindOfMomentEndsAsManyLinksAsACommonOne) {
+TEST(Handovers, ARareKindOfMomentEndsAsManyStepsAsACommonOne) {
   FaultBench bench(1);
   bench.plan.storm = 1h;
   bench.plan.faults = {Chain(0s, 1h, "1s")};
   std::vector<ActiveFault> windows = DrawWindows(bench.plan, bench.chooser);
   Handovers chain;
   chain.TakePeriods(windows);
-  std::map<std::uint64_t, int> links;
+  std::map<std::uint64_t, int> steps;
   for (int tick = 0; tick < 1'000'000; ++tick) {
     bench.physics.now = core::TrueTime{tick * 1ms};
     if (chain.due() <= bench.physics.now) chain.Advance(bench.plan, std::nullopt, bench.physics, bench.chooser);
     const std::uint64_t kind = tick % 200 == 0 ? 1 : 0;
-    if (chain.awaits_moment() && chain.Observe({0, kind, 0}, bench.physics, bench.chooser)) ++links[kind];
+    if (chain.awaits_moment() && chain.Observe({0, kind, 0}, bench.physics, bench.chooser)) ++steps[kind];
   }
-  EXPECT_NEAR(links[0], 500, 110);
-  EXPECT_NEAR(links[1], 500, 110);
+  EXPECT_NEAR(steps[0], 500, 110);
+  EXPECT_NEAR(steps[1], 500, 110);
 }
 
 TEST(Handovers, TakeNoTrigger) {
