@@ -14,6 +14,19 @@ namespace {
 
 enum Parameters { kPace };
 
+// In per cent. No value was measured alone. tests/programs/servers/finds.py measures the search with all of them.
+struct HandoverChances {
+  std::uint64_t delayed_step = 30;   // the step waits a little, so that the messages of its moment may arrive
+  std::uint64_t ends_absence = 70;   // otherwise the step only restarts one node
+  std::uint64_t nobody_leaves = 15;  // no new absence follows, so that lagging nodes catch up
+  std::uint64_t pivots_restart = 70;
+  std::uint64_t leader_leaves = 75;  // otherwise the leader is as likely to leave as any other node
+  // One draw chooses between these two and a crash, which has the remaining chance.
+  std::uint64_t absent_by_pause = 45;      // the nodes keep their outdated state
+  std::uint64_t absent_by_partition = 30;  // the nodes also act on their outdated state
+};
+constexpr HandoverChances kHandoverChances;
+
 constexpr std::size_t kKindCounts = 2048;  // kinds with the same hash share a count
 constexpr std::int64_t kLongestWait = 3;   // for a moment, in paces
 constexpr std::int64_t kMostSlowdown = 8;  // of the pace
@@ -42,6 +55,11 @@ class Handovers::Draws {
   }
   // A crash may be a kill or a power failure.
   core::Parameter Keeps() { return {"keeps", std::array{"random", "synced", "all"}[(*this)(3)]}; }
+  const char* KindOfAbsence() {
+    const std::uint64_t drawn = (*this)(100);
+    if (drawn < kHandoverChances.absent_by_pause) return "pause";
+    return drawn < kHandoverChances.absent_by_pause + kHandoverChances.absent_by_partition ? "partition" : "crash";
+  }
 
   static std::uint64_t CountOf(core::Duration length) { return static_cast<std::uint64_t>(length.count()); }
 
@@ -74,7 +92,7 @@ bool Handovers::Observe(const Moment& moment, const Physics& physics, core::Choo
   const std::uint64_t odds = kScale * groups_ * kinds * occurrences;
   Draws draw(*this, chooser);
   if (draw(odds) >= std::min(steps, odds / 4)) return false;  // the limit leaves later occurrences a chance
-  const core::Duration delay = draw.Chance(30) ? draw.UpTo(answer_) : core::Duration{};  // for the moment's messages
+  const core::Duration delay = draw.Chance(kHandoverChances.delayed_step) ? draw.UpTo(answer_) : core::Duration{};
   due_ = std::min(physics.now + delay, last_due());
   actor_ = core::NodeId{moment.node};
   awaits_moment_ = false;
@@ -129,26 +147,20 @@ void Handovers::AdaptPace(std::uint64_t served, core::TrueTime now) {
 
 // The other steps only restart the node of their moment.
 Handovers::Step Handovers::DrawStep(const Physics& physics, Draws& draw) {
-  Step step{.ends_absence = draw.Chance(70), .place = periods_.back().place};
+  Step step{.ends_absence = draw.Chance(kHandoverChances.ends_absence), .place = periods_.back().place};
   const Nodes& members = period().nodes;
   Nodes pivots{actor_ ? *actor_ : members[draw(members.size())]};
   actor_.reset();
   if (step.ends_absence) {
-    // Sometimes nobody leaves, so that laggards catch up.
-    Nodes leaving = draw.Chance(15) ? Nodes{} : DrawMinority(physics.roles.leader, draw);
+    Nodes leaving = draw.Chance(kHandoverChances.nobody_leaves) ? Nodes{} : DrawMinority(physics.roles.leader, draw);
     if (!absent_.empty() && !leaving.empty()) {
       pivots = members;
       std::erase_if(pivots, [&](core::NodeId node) { return Contains(absent_, node) || Contains(leaving, node); });
     }
-    if (!draw.Chance(70)) pivots.clear();
+    if (!draw.Chance(kHandoverChances.pivots_restart)) pivots.clear();
     absent_ = std::move(leaving);
     if (!absent_.empty()) {
-      // A paused node keeps its old beliefs, and one that is cut off acts on them.
-      const std::uint64_t way = draw(100);
-      step.absence = WindowOf(way < 45   ? "pause"
-                              : way < 75 ? "partition"
-                                         : "crash",
-                              absent_, physics.now, period().end);
+      step.absence = WindowOf(draw.KindOfAbsence(), absent_, physics.now, period().end);
       if (step.absence->kind == "crash") step.absence->params = {draw.Keeps()};
     }
   }
@@ -167,8 +179,9 @@ Handovers::Nodes Handovers::DrawMinority(std::optional<std::uint32_t> leader, Dr
   Nodes present = period().nodes, minority;
   std::erase_if(present, [this](core::NodeId node) { return Contains(absent_, node); });
   while (minority.size() < members - core::Majority(members)) {
-    auto chosen = leader && minority.empty() && draw.Chance(75) ? std::ranges::find(present, core::NodeId{*leader})
-                                                                : present.end();
+    auto chosen = leader && minority.empty() && draw.Chance(kHandoverChances.leader_leaves)
+                      ? std::ranges::find(present, core::NodeId{*leader})
+                      : present.end();
     if (chosen == present.end()) chosen = present.begin() + static_cast<std::ptrdiff_t>(draw(present.size()));
     minority.push_back(*chosen);
     present.erase(chosen);

@@ -19,6 +19,33 @@ namespace {
 
 using namespace std::chrono_literals;
 
+// In per cent. No value was measured alone. tests/programs/servers/finds.py measures the search with all of them.
+struct ProgramChances {
+  // These are drawn for each fault.
+  std::uint32_t later_occurrence = 60;  // the trigger may skip the first occurrences of its action
+  std::uint32_t delayed_trigger = 35;
+  std::uint32_t cuts_outsiders = 15;  // a partition also cuts off the clients
+  // These are drawn for a run with independent faults.
+  std::uint32_t restarts = 70;
+  std::uint32_t isolations = 50;  // a run without restarts always has isolations
+  std::uint32_t crash_in_recovery = 25;
+  std::uint32_t crash_in_first_start = 10;
+  std::uint32_t last_crash = 60;
+  std::uint32_t pair_with_restart = 40;  // otherwise the pair is an isolation and a nuisance
+  std::uint32_t crash_after_rename = 25;
+  // These are drawn for each operation that a program declares.
+  std::uint32_t omits_operation = 30;
+  std::uint32_t operates_all_nodes = 40;  // otherwise the operation targets one node of the program
+  // These are drawn for a run with failovers.
+  std::uint32_t fault_before_failover = 50;
+  std::uint32_t clock_step_of_deposed = 35;
+  std::uint32_t fault_after_election = 50;
+  std::uint32_t last_crash_after_failovers = 30;
+  // This is drawn for a run with handovers.
+  std::uint32_t nuisance_in_handovers = 30;
+};
+constexpr ProgramChances kProgramChances;
+
 // The texts but `kind` and `parameter` are alternatives, separated by "|". An empty action stands for any time.
 struct ProgramFault {
   const char* kind;
@@ -103,9 +130,11 @@ std::string DrawTriggerAt(std::string action, Stream& draw) {
   constexpr std::uint64_t kLatest = 8;
   if (action.empty() || action.find('+') != std::string::npos) return action;
   const bool is_rare = action == "LeaderElected";
-  if (const std::uint64_t nth = draw.Magnitude(1, kLatest); nth > 1 && !is_rare && draw.Chance(60))
+  if (const std::uint64_t nth = draw.Magnitude(1, kLatest);
+      nth > 1 && !is_rare && draw.Chance(kProgramChances.later_occurrence))
     absl::StrAppend(&action, " #", nth);
-  if (draw.Chance(35)) absl::StrAppend(&action, " +", core::FormatDuration(draw.Length(100us, 200ms)));
+  if (draw.Chance(kProgramChances.delayed_trigger))
+    absl::StrAppend(&action, " +", core::FormatDuration(draw.Length(100us, 200ms)));
   return action;
 }
 
@@ -176,7 +205,8 @@ class ProgramStorm {
     fault.set_lasts(RangeText(lasts / 2, lasts));
     Aim(kind, fault);
     if (kind.parameter != nullptr) AddParameter(kind.parameter, kind.values, fault);
-    if (fault.kind() == "partition" && draw_.Chance(15)) AddParameter("outsiders", "true", fault);
+    if (fault.kind() == "partition" && draw_.Chance(kProgramChances.cuts_outsiders))
+      AddParameter("outsiders", "true", fault);
     return &fault;
   }
 
@@ -219,8 +249,8 @@ void DrawProgramFaults(core::Chooser& chooser, core::Duration storm, Scenario& s
   Stream draw(chooser, "kinds");
   const bool is_alone = MembersOf(scenario.cluster()) == 1 && !scenario.has_traces();
   // Maelstrom nodes are written to keep their state in memory, so only a scenario's own faults end them.
-  const bool restarts = scenario.workload().maelstrom().empty() && (draw.Chance(70) || is_alone);
-  const bool isolates = !restarts || (draw.Chance(50) && !is_alone);
+  const bool restarts = scenario.workload().maelstrom().empty() && (draw.Chance(kProgramChances.restarts) || is_alone);
+  const bool isolates = !restarts || (draw.Chance(kProgramChances.isolations) && !is_alone);
 
   ProgramStorm faults(chooser, storm, scenario);
   const bool has_fixed_times = AllowsFixedTimes(scenario);
@@ -228,9 +258,11 @@ void DrawProgramFaults(core::Chooser& chooser, core::Duration storm, Scenario& s
   if (restarts) {
     const core::Between brief{storm / 2000, storm / 6};
     faults.AddRecurring(1 + draw(3), kRestarts, {storm / 14, storm / 2}, brief);
-    if (draw.Chance(25)) faults.AddRecurring(1, {&kCrashInRecovery, 1}, {storm / 8, storm / 4}, brief);
-    if (draw.Chance(10) && has_fixed_times && !has_set_up) faults.Add({&kCrashInFirstStart, 1}, brief);
-    if (draw.Chance(60)) faults.AddLastCrash();
+    if (draw.Chance(kProgramChances.crash_in_recovery))
+      faults.AddRecurring(1, {&kCrashInRecovery, 1}, {storm / 8, storm / 4}, brief);
+    if (draw.Chance(kProgramChances.crash_in_first_start) && has_fixed_times && !has_set_up)
+      faults.Add({&kCrashInFirstStart, 1}, brief);
+    if (draw.Chance(kProgramChances.last_crash)) faults.AddLastCrash();
   }
   if (isolates) {
     // The servers' timeouts are unknown, so the lengths vary widely. Short pauses depose one leader after another.
@@ -238,7 +270,7 @@ void DrawProgramFaults(core::Chooser& chooser, core::Duration storm, Scenario& s
     faults.AddRecurring(of_leader, {&kLeaderCutOff, 1}, {storm / 100, storm / 4}, {storm / 20, storm / 2});
     faults.AddRecurring(1 + draw(2) - of_leader, kIsolations, {storm / 20, storm / 3}, {storm / 20, storm / 2});
     for (std::uint64_t pairs = has_fixed_times ? draw(3) : 0; pairs > 0; --pairs) {
-      if (restarts && draw.Chance(40)) {
+      if (restarts && draw.Chance(kProgramChances.pair_with_restart)) {
         faults.AddPair(kNuisances, kRestarts);
       } else {
         faults.AddPair(kIsolations, kNuisances);
@@ -246,7 +278,7 @@ void DrawProgramFaults(core::Chooser& chooser, core::Duration storm, Scenario& s
     }
   }
   faults.AddRecurring(draw(3), kNuisances, {storm / 10, storm / 3}, {storm / 8, storm / 2});
-  if (restarts && draw.Chance(25))
+  if (restarts && draw.Chance(kProgramChances.crash_after_rename))
     faults.AddRecurring(1, {&kCrashAfterRename, 1}, {storm / 14, storm / 4}, {storm / 2000, storm / 20});
 }
 
@@ -267,14 +299,14 @@ void DrawOperations(core::Chooser& chooser, core::Duration storm, Scenario& scen
         scenario.cluster().programs_size() == 1 ? MembersOf(scenario.cluster()) : program.nodes();
     for (const auto& operation : program.operations()) {
       Stream draw(chooser, "operation " + operation.name());
-      if (draw.Chance(30)) continue;
+      if (draw.Chance(kProgramChances.omits_operation)) continue;
       auto& fault = *scenario.add_faults();
       const core::Duration every = draw.Length(storm / 8, storm / 2), lasts = draw.Length(storm / 100, storm / 5);
       const std::string one = nodes == MembersOf(scenario.cluster()) ? "any" : absl::StrCat("n", first + draw(nodes));
       fault.set_kind("operation");
       fault.set_every(RangeText(every / 2, every * 3 / 2));
       fault.set_lasts(RangeText(lasts / 2, lasts));
-      fault.add_targets(draw.Chance(40) ? NameOfProgram(program) : one);
+      fault.add_targets(draw.Chance(kProgramChances.operates_all_nodes) ? NameOfProgram(program) : one);
       fault.add_params()->set_key("name");
       fault.mutable_params(0)->set_value(operation.name());
     }
@@ -287,11 +319,14 @@ void DrawFailovers(core::Chooser& chooser, core::Duration storm, Scenario& scena
   Stream draw(chooser, "rounds");
   const core::Duration round = draw.Length(storm / 8, storm / 4), lead = round / 5;
   ProgramStorm faults(chooser, storm, scenario);
-  if (draw.Chance(50)) faults.AddToRounds(kBeforeFailover, round, {}, {lead, 2 * lead});
+  if (draw.Chance(kProgramChances.fault_before_failover))
+    faults.AddToRounds(kBeforeFailover, round, {}, {lead, 2 * lead});
   faults.AddToRounds(kDepositions, round, lead, {4 * lead, 9 * lead / 2});
-  if (draw.Chance(35)) faults.AddToRounds({&kClockOfDeposed, 1}, round, 3 * lead / 2, {round, round});
-  if (draw.Chance(50)) faults.AddToRounds(kAfterElection, round, lead, {lead / 4, 4 * lead});
-  if (draw.Chance(30)) faults.AddLastCrash();
+  if (draw.Chance(kProgramChances.clock_step_of_deposed))
+    faults.AddToRounds({&kClockOfDeposed, 1}, round, 3 * lead / 2, {round, round});
+  if (draw.Chance(kProgramChances.fault_after_election))
+    faults.AddToRounds(kAfterElection, round, lead, {lead / 4, 4 * lead});
+  if (draw.Chance(kProgramChances.last_crash_after_failovers)) faults.AddLastCrash();
 }
 
 // A pace that is too slow only wastes cheap idle time. One that is too fast lets no leader finish its election.
@@ -300,7 +335,8 @@ void DrawHandovers(core::Chooser& chooser, core::Duration storm, Scenario& scena
   const core::Duration pace = draw.Length(800ms, 2s);
   AddHandovers({std::min(pace, storm / 10), storm}, pace, scenario);
   ProgramStorm faults(chooser, storm, scenario);
-  if (draw.Chance(30)) faults.AddRecurring(1, kNuisances, {storm / 10, storm / 3}, {storm / 8, storm / 2});
+  if (draw.Chance(kProgramChances.nuisance_in_handovers))
+    faults.AddRecurring(1, kNuisances, {storm / 10, storm / 3}, {storm / 8, storm / 2});
 }
 
 }  // namespace scenarios
