@@ -28,8 +28,8 @@ struct HandoverChances {
 constexpr HandoverChances kHandoverChances;
 
 constexpr std::size_t kKindCounts = 2048;  // kinds with the same hash share a count
-constexpr std::int64_t kLongestWait = 3;   // for a moment, in paces
-constexpr std::int64_t kMostSlowdown = 8;  // of the pace
+constexpr std::int64_t kLongestWait = 3;   // a step waits at most this many paces for a moment
+constexpr std::int64_t kMostSlowdown = 8;  // the pace grows by at most this factor
 
 bool Contains(const core::List<core::NodeId>& nodes, core::NodeId node) { return std::ranges::count(nodes, node) > 0; }
 
@@ -78,7 +78,16 @@ void Handovers::TakePeriods(std::vector<ActiveFault>& windows) {
   due_ = core::TrueTime{period().begin};
 }
 
-// A kind is owed its share of the steps so far, and that share is spread over its occurrences.
+// Each kind of moment should trigger equally many steps. So a moment's chance is inversely proportional to its kind's
+// count. The same event counts as another kind at a leader, a candidate and a follower.
+//
+// Suppose that the pace calls for 10 steps by now, and that one group has two kinds. Each kind should get 5 steps:
+//
+//   kind        occurrences   chance
+//   heartbeat   1,000         5 in 1,000
+//   vote        50            5 in 50
+//
+// No chance exceeds 1 in 4. Otherwise the first vote of an election would take the step, and never a later vote.
 bool Handovers::Observe(const Moment& moment, const Physics& physics, core::Chooser& chooser) {
   constexpr std::uint64_t kScale = 1000;
   if (physics.now == stepped_at_ || !Contains(period().nodes, core::NodeId{moment.node})) return false;
@@ -91,7 +100,7 @@ bool Handovers::Observe(const Moment& moment, const Physics& physics, core::Choo
   const std::uint64_t steps = kScale * Draws::CountOf(physics.now - began_ + pace_) / Draws::CountOf(pace_);
   const std::uint64_t odds = kScale * groups_ * kinds * occurrences;
   Draws draw(*this, chooser);
-  if (draw(odds) >= std::min(steps, odds / 4)) return false;  // the limit leaves later occurrences a chance
+  if (draw(odds) >= std::min(steps, odds / 4)) return false;
   const core::Duration delay = draw.Chance(kHandoverChances.delayed_step) ? draw.UpTo(answer_) : core::Duration{};
   due_ = std::min(physics.now + delay, last_due());
   actor_ = core::NodeId{moment.node};
@@ -136,7 +145,8 @@ void Handovers::EndPeriod(core::TrueTime now) {
   if (!periods_.empty()) due_ = std::max(core::TrueTime{period().begin}, now + kLead);
 }
 
-// A cluster that cannot recover between the steps promises nothing, so it can break no promise.
+// A cluster that cannot recover between the steps acknowledges nothing, so it can lose nothing. The pace therefore
+// grows while no request is served: a pace of 1 s becomes 1.5 s after 3 s without service.
 void Handovers::AdaptPace(std::uint64_t served, core::TrueTime now) {
   if (std::exchange(served_, served) == served) {
     if (now - served_at_ < kLongestWait * pace_) return;
@@ -145,7 +155,8 @@ void Handovers::AdaptPace(std::uint64_t served, core::TrueTime now) {
   served_at_ = now;
 }
 
-// The other steps only restart the node of their moment.
+// If one minority replaces another, the pivots are the nodes in neither. In any other step, the node of the moment
+// takes their place, or a random node if no moment came.
 Handovers::Step Handovers::DrawStep(const Physics& physics, Draws& draw) {
   Step step{.ends_absence = draw.Chance(kHandoverChances.ends_absence), .place = periods_.back().place};
   const Nodes& members = period().nodes;
@@ -165,7 +176,8 @@ Handovers::Step Handovers::DrawStep(const Physics& physics, Draws& draw) {
     }
   }
   if (!pivots.empty()) {
-    const core::Duration down = draw.Magnitude(pace_ / 1000, pace_ / 6);  // too brief to be missed
+    // The restart should end before the other nodes detect a failure.
+    const core::Duration down = draw.Magnitude(pace_ / 1000, pace_ / 6);
     const core::Duration end = std::min(physics.now.time_since_epoch() + down, period().end);
     step.restart = WindowOf("crash", std::move(pivots), physics.now, end);
     step.restart->params = {draw.Keeps()};
@@ -173,7 +185,7 @@ Handovers::Step Handovers::DrawStep(const Physics& physics, Draws& draw) {
   return step;
 }
 
-// A largest minority of nodes that are present. It mostly has the leader.
+// Draws a largest minority, such as two of five members, from the nodes that are present.
 Handovers::Nodes Handovers::DrawMinority(std::optional<std::uint32_t> leader, Draws& draw) const {
   const auto members = static_cast<std::uint32_t>(period().nodes.size());
   Nodes present = period().nodes, minority;

@@ -1,8 +1,16 @@
-// A read of a list shows all of its earlier versions, so the longest read orders the appends (Elle, §4.3.2). An append
-// that no read shows comes after those.
+// Infers the dependencies between transactions that append to lists and read them (Elle, §4.3.2).
 //
-// A transaction's own appends are cut from the end of its reads. A store may hold them back until the commit, and then
-// put other appends before them.
+// A read of a list shows all of its earlier versions, so the longest read orders the appends. An append that no read
+// shows comes after those. For example, these five transactions use one key:
+//
+//   T1 appends 1     T2 appends 2     T3 appends 3     T4 reads [1]     T5 reads [1,2]
+//
+//   write-write   T1 -> T2, T2 -> T3   the longest read has 1 before 2, and lacks 3
+//   write-read    T1 -> T4, T2 -> T5   a reader follows the writer of its last element
+//   read-write    T4 -> T2, T5 -> T3   a reader precedes the writer of the next element
+//
+// A transaction's own appends are cut from the end of its reads: if T3 then reads [1,2,3], it has seen the version
+// [1,2]. A store may hold the 3 back until the commit, and put other appends before it.
 #include <algorithm>
 
 #include "invariants/consistency/inference.h"
@@ -33,9 +41,9 @@ class ListInference {
     Version version{};
     // Indices into `writes_`: the reader's own writes are [own, end), and those from `later` follow the read.
     std::uint32_t own = 0, later = 0, end = 0;
-    bool is_cut = true;  // it ended with the reader's earlier appends
+    bool is_cut = true;  // the list ended with the reader's earlier appends, which `version` omits
   };
-  // Where the latest scan has seen an append.
+  // A place names the last scan that saw an append, and the element's position in that scan's list.
   struct Place {
     std::uint32_t scan = 0;
     std::uint32_t position = 0;
@@ -63,6 +71,7 @@ class ListInference {
     return list == kNull ? Version() : in_.history.values.list(list);
   }
 
+  // Cuts off the reader's own appends, and compares the rest with the same transaction's previous read.
   void AddToReads(ListRead read) {
     const auto appended = std::span(writes_.all).subspan(read.own, read.later - read.own);
     const auto value_of = [this](Access write) { return in_.StepOf(write).value; };
@@ -84,7 +93,7 @@ class ListInference {
     reads_.push_back(read);
   }
 
-  // Any other read proves that some transaction saw a version which never committed (Elle, §4.3.1).
+  // Each read must be a prefix of the longest. Of [1,3] and [1,2,3], one version never committed (Elle, §4.3.1).
   bool IsPrefix(const ListRead& read, const ListRead& longest) {
     const auto common =
         static_cast<std::size_t>(std::ranges::mismatch(read.version, longest.version).in1 - read.version.begin());
@@ -101,7 +110,11 @@ class ListInference {
     return false;
   }
 
-  // Checks each element, and orders the appends. Another scan orders the first `known` ones.
+  // Checks each element, and adds write-write edges between successive appends. The first `known` elements get their
+  // edges from the scan of the longest read.
+  //
+  // Suppose that the list is [1,2,3], and that the append of 2 has an unknown outcome. The edge 1 -> 3 always holds.
+  // The edges 1 -> 2 and 2 -> 3 hold only at levels that forbid reads of uncommitted data.
   void Scan(const ListRead& read, std::size_t known) {
     ++scan_;
     order_.clear();
@@ -122,7 +135,7 @@ class ListInference {
     }
   }
 
-  // Returns its append, or kNone.
+  // Returns the index of the element's append in `writes_`, or kNone if the element is garbage or a duplicate.
   std::uint32_t CheckElement(Access read, ValueId element) {
     const std::uint32_t found = writes_.Find(element);
     if (found == kNone) {
@@ -146,7 +159,7 @@ class ListInference {
     return found;
   }
 
-  // Elle, §6.1.
+  // Each value is appended once, so a list such as [1,2,1] is an anomaly (Elle, §6.1).
   void FoundDuplicate(Access read, Access write) {
     in_.Found(Class::kReadUncommitted, [&] {
       return Anomaly{.name = "duplicate elements",
@@ -156,7 +169,8 @@ class ListInference {
     });
   }
 
-  // The latest scan must cover the read.
+  // Reports the reader's own appends within its version: a later append is a future read, and one that was also cut
+  // off is a duplicate. The version must be a prefix of the list that was scanned last.
   void CheckOwnAppends(const ListRead& read) {
     for (std::uint32_t own = read.own; own < read.end; ++own) {
       if (!IsSeen(own) || places_[own].position >= read.version.size()) continue;
@@ -165,6 +179,7 @@ class ListInference {
     }
   }
 
+  // Adds the write-read and read-write edges. The reads are sorted prefixes, so equal sizes mean equal versions.
   void AddReads(const ListRead& longest) {
     for (auto first = reads_.begin(); first != reads_.end();) {
       const std::size_t size = first->version.size();
@@ -182,7 +197,7 @@ class ListInference {
     }
   }
 
-  // `readers_` have read the longest version.
+  // An append that the longest version lacks follows that version's last writer, and its readers in `readers_`.
   void AddUnseenAppends(Access longest) {
     unseen_.clear();
     for (std::uint32_t write = 0; write < writes_.all.size(); ++write) {
@@ -202,10 +217,10 @@ class ListInference {
 
   Inference& in_;
   std::uint32_t scan_ = 0;
-  // These are of one key. They are members so that all keys share their memory.
+  // The fields below describe the current key. They are members so that the next key reuses their memory.
   Writes writes_;
-  std::vector<Place> places_;         // by write
-  std::vector<std::uint32_t> order_;  // of the latest scan: the write of each element, or kNone
+  std::vector<Place> places_;         // each write has one place
+  std::vector<std::uint32_t> order_;  // each element of the latest scan has its write here, or kNone
   std::vector<ListRead> reads_;
   std::vector<Inference::Reader> readers_;
   std::vector<Access> unseen_;

@@ -25,14 +25,15 @@ std::optional<FinalCalls::Task> FinalCalls::Next(core::TrueTime now) {
   const core::Duration spent = now - *began_;
   if (has_changed_ && spent >= times_.for_all) return std::nullopt;
   std::optional<Task> task = has_changed_ ? NextRead(now) : NextChange();
-  // It grows, since the retries at a server that never recovers would cost more than the storm.
+  // The pause before a retry grows: it is 100 ms at first, and 3 s after a minute. With a fixed pause, a server that
+  // never recovers would cost more events than the storm.
   const core::Duration before_retry = std::max<core::Duration>(std::chrono::milliseconds(100), spent / 20);
   if (task) task->pause = succeeded_ ? std::chrono::milliseconds(1) : before_retry;
   succeeded_ = false;
   return task;
 }
 
-// After a failure the key's state is unknown, so the changes begin again with another.
+// After a failure the key's state is unknown, so the changes begin again with another key.
 FinalCalls::Task FinalCalls::NextChange() {
   if (changes_.empty() || !succeeded_) {
     const std::vector<core::ClientCall> all = generator_.Changes(unused_key_);
@@ -64,7 +65,7 @@ void FinalCalls::End(const core::ClientResult& result, bool is_answer, bool is_s
   }
   Server& server = servers_[turn_];
   server.has_answered |= is_answer;
-  // A result that moves the read on is progress, even if it is empty, like that of a poll which skips a compaction.
+  // A read may need several calls. Even an empty result can advance it, as when a poll skips compacted offsets.
   std::optional<core::ClientCall> rest =
       result.is_served() ? generator_.Continue(server.reads.front(), result) : std::nullopt;
   if (is_stale && !server.stale_since) server.stale_since = now;
@@ -91,6 +92,8 @@ std::string FinalCalls::Missed() const {
   return "";
 }
 
+// In some systems only the leader serves. So if exactly one server has finished, any answer is enough from the others.
+// A server that has returned a stale result does serve, and must catch up.
 bool FinalCalls::MayRefuse(const Server& server) const {
   const bool only_one_serves =
       std::ranges::count_if(servers_, [](const Server& one) { return one.reads.empty(); }) == 1;

@@ -1,4 +1,15 @@
-// FinalCalls: the calls of one client after the storm; see workload_driver.h.
+// FinalCalls: chooses the calls with which one client tests the healed cluster. workload_driver.h sends them.
+//
+// The client first changes an unused key, which shows that the cluster accepts writes. It then reads the 100 most
+// recently changed keys through each server, which shows lost writes. Suppose that a storm has added to the set 0:
+//
+//   call           server   result
+//   add to set 1   any      ok
+//   read set 1     n0       timeout, so the client pauses and turns to the next server
+//   read set 1     n1       ok
+//   read set 0     n1       ok, and n1 has finished
+//   read set 1     n0       ok
+//   read set 0     n0       stale, so the client repeats it until n0 has had its time to catch up
 #pragma once
 
 #include <cstdint>
@@ -14,30 +25,30 @@ namespace tools {
 class FinalCalls {
  public:
   struct Times {
-    core::Duration for_all{};
-    core::Duration to_catch_up{};  // 0: a stale read is wrong at once
-    core::Duration to_serve{};     // after one server has served all reads
+    core::Duration for_all{};      // the reads stop this long after the first task
+    core::Duration to_catch_up{};  // a server may return stale results for this long
+    core::Duration to_serve{};     // once a server has finished, those that may refuse are tried for this long
   };
   struct Task {
     core::ClientCall call{};
-    std::optional<std::uint32_t> server{};  // unset: any, and the call is not complete yet
-    bool is_final = false;
-    core::Duration pause{};  // before the next one
+    std::optional<std::uint32_t> server{};  // a change has no server, and the caller must complete its call
+    bool is_final = false;                  // a stale result of this read is a violation
+    core::Duration pause{};                 // the client waits this long before the next task
   };
 
   FinalCalls(const invariants::workloads::Generator& generator, Times times) : generator_(generator), times_(times) {}
 
   void AddServer(std::uint32_t node) { servers_.push_back({node}); }
-  // Its disk was damaged, so it may refuse to serve.
+  // A fault has damaged the node's disk, so the node may refuse to serve.
   void Excuse(std::uint32_t node) { excused_.push_back(node); }
-  // Every call of the run passes here, so that its keys are known.
+  // The driver passes every call of the run, so that the changed keys and an unused key are known.
   void Note(const core::ClientCall& call);
 
-  // Nothing: all are done, or their time is over. A task without a result counts as failed.
+  // Returns no task once the reads are done or their time is over. A task counts as failed unless End gets its result.
   std::optional<Task> Next(core::TrueTime now);
-  // For the latest task.
+  // Takes the result of the latest task. `is_answer` says that the result came from a server, not just from a client.
   void End(const core::ClientResult& result, bool is_answer, bool is_stale, core::TrueTime now);
-  // Why a server has not served its reads; empty: none had to.
+  // Returns why the final reads are incomplete, or an empty text if every server has served them or may refuse.
   [[nodiscard]] std::string Missed() const;
 
  private:
@@ -55,16 +66,16 @@ class FinalCalls {
 
   const invariants::workloads::Generator& generator_;
   Times times_;
-  std::vector<std::uint64_t> keys_;  // the latest last
+  std::vector<std::uint64_t> keys_;  // the most recently changed key comes last
   std::uint64_t unused_key_ = 0;
   std::deque<core::ClientCall> changes_;
   std::vector<Server> servers_;
   std::vector<std::uint32_t> excused_;
-  std::size_t turn_ = 0;  // in `servers_`
+  std::size_t turn_ = 0;  // this index into `servers_` names the server that is being read
   std::optional<core::TrueTime> began_, first_finished_;
-  bool has_changed_ = false;
-  bool succeeded_ = true;  // the latest task
-  bool was_final_ = false;
+  bool has_changed_ = false;  // all changes have succeeded, so the reads have begun
+  bool succeeded_ = true;     // the latest task has succeeded
+  bool was_final_ = false;    // the latest read had `is_final`
 };
 
 }  // namespace tools

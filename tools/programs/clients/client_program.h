@@ -1,7 +1,12 @@
 // ClientProgram: a program that performs the operations which the engine's clients generate and time.
 //
-// It has one operation at a time. If it is late, only the newest operation waits for it, and only until that one times
-// out too. A program that stays stuck is restarted, as Jepsen replaces a crashed client.
+// The program performs one operation at a time. While it is late, only the newest operation waits, and only until its
+// own timeout. A program that stays stuck is restarted, as Jepsen replaces a crashed client. With a timeout of 1 s:
+//
+//   0.0 s   operation 1 is sent to the program, which prints no result
+//   1.1 s   operation 2 waits
+//   2.2 s   operation 3 replaces operation 2, which is never sent
+//   3.3 s   operation 4 finds the program stuck, restarts it, and is sent
 #pragma once
 
 #include <cstdint>
@@ -32,19 +37,21 @@ class ClientProgram : public LineProgram {
     core::RequestId id;
     Request request;
     core::TrueTime asked;
-    std::optional<std::uint32_t> heard_from{};  // last; the server that was asked may redirect the client
+    // This server was the last to send data to the client. After a redirect, it is not the server that was asked.
+    std::optional<std::uint32_t> heard_from{};
   };
 
-  // Shows that the servers are ready. It gets the id 0, and is no part of the history.
+  // Returns the request whose success shows that the servers are ready. It gets the id 0, and the history omits it.
   [[nodiscard]] virtual Request FirstRequest() const = 0;
-  // The program gets the task now. Returns its own fields of the line, such as `"f":"read","key":3`.
+  // The task is about to be sent. Returns the workload's fields of its line, such as `"f":"read","key":3`.
   virtual std::string Begin(const Task& task) = 0;
+  // A server has sent data to the client during the task.
   virtual void OnHeard(const Task& /*task*/) {}
-  // Reads or skips a field of a result other than its id, type and error. Without a task, it is not called.
+  // Reads or skips a field of a result other than its id, type and error.
   virtual void ReadField(const Task& task, std::string_view name, tracing::JsonReader& in) = 0;
-  // The fields that were read belong to the task. Returns why they do not fit it, or completes the reply.
+  // Completes the reply with the fields from ReadField. Returns why they do not fit the task, or an empty text.
   virtual std::string_view TakeFields(const Task& task, Reply& reply) = 0;
-  // Not called for the first requests.
+  // The task has its result. Tasks from FirstRequest end without this call.
   virtual void End(const Task& task, const Reply& reply) = 0;
 
   [[nodiscard]] const sim::Plan& plan() const { return plan_; }
@@ -65,8 +72,8 @@ class ClientProgram : public LineProgram {
   EvidenceLog& evidence_;
   const sim::Plan& plan_;
   core::Duration timeout_;
-  std::optional<Task> current_;  // the program has it
-  std::optional<Task> waiting_;
+  std::optional<Task> current_;  // this operation was sent to the program and has no result yet
+  std::optional<Task> waiting_;  // this operation is sent when the current one ends
   FirstWrites first_writes_;
 };
 
