@@ -6,6 +6,8 @@
 #include <span>
 #include <utility>
 
+#include "protocols/core/check.h"
+
 namespace consistency::isolation {
 namespace {
 
@@ -66,6 +68,7 @@ class Components {
       if (low_[root] == kNone) Enter(root);
       while (!path_.empty()) Advance();
     }
+    CHECK(open_.empty());
     return std::move(components_);
   }
 
@@ -186,6 +189,10 @@ bool CutToInnerCycle(std::vector<Dependency>& walk) {
 }  // namespace
 
 void DependencyGraph::Add(const Dependency& dependency) {
+  CHECK(dependency.from.transaction < nodes_);
+  CHECK(dependency.to.transaction < nodes_);
+  CHECK((dependency.kind == Kind::kRelay) == (dependency.from.transaction >= transactions_));
+  CHECK(dependency.reason == kNone || dependency.reason < reasons.size());
   if (dependency.from.transaction != dependency.to.transaction) edges_.push_back(dependency);
 }
 
@@ -209,12 +216,18 @@ std::vector<Dependency> DependencyGraph::ShortestCycle(Grade grade) const {
   std::vector<Dependency> cycle;
   for (const std::uint32_t edge : CycleSearch(walks, transactions_).Shortest()) {
     if (edges_[edge].kind == Kind::kRelay) {
+      CHECK(!cycle.empty());  // a walk starts at a transaction
       cycle.back().to = edges_[edge].to;
     } else {
       cycle.push_back(edges_[edge]);
     }
   }
   while (CutToInnerCycle(cycle)) {
+  }
+  // The cycle is the proof of a violation, so it must be closed and rely only on orders that the grade respects.
+  for (std::size_t place = 0; place < cycle.size(); ++place) {
+    CHECK(cycle[place].to.transaction == cycle[(place + 1) % cycle.size()].from.transaction);
+    CHECK(cycle[place].order <= grade.order);
   }
   return cycle;
 }

@@ -4,6 +4,8 @@
 #include <set>
 #include <span>
 
+#include "protocols/core/check.h"
+
 namespace sim::programs::files {
 namespace {
 
@@ -26,6 +28,7 @@ Change PartOf(const Change& write, Range range) {
 // Moves the parts of the first `count` changes that lie outside the range behind the others. Returns how many stay in
 // front. A resize or a hole needs all earlier writes, so these stay whole.
 std::size_t PutRangeFirst(std::vector<Change>& pending, std::size_t count, Range range) {
+  CHECK(count <= pending.size());
   std::size_t whole = count;
   while (whole > 0 && pending[whole - 1].kind == Change::Kind::kWrite) --whole;
   std::vector<Change> inside, outside;
@@ -198,6 +201,7 @@ Duration Disk::Advance() {
 
 void Disk::Journal(Operation operation) {
   operation.sequence = ++sequence_;
+  CHECK(operation.sequence > committed_);  // a new operation is not durable yet
   journal_.push_back(std::move(operation));
   const Duration interval = model() <= DiskModel::kExt4 ? kCommitAfter : kXfsCommitAfter;
   commit_at_ = std::min(commit_at_, journal_.size() < kMostOperations ? context_.now + interval : context_.now);
@@ -206,6 +210,8 @@ void Disk::Journal(Operation operation) {
 
 void Disk::AddPending(Inode& inode, Change change) {
   Stored& stored = inode.stored;
+  CHECK(inode.store == Store::kDisk);
+  CHECK(stored.pending.empty() || stored.pending.back().sequence <= sequence_);  // WriteData searches by sequence
   if (stored.pending.empty()) {
     dirty_[inode.number] = inode.weak_from_this();
     stored.write_back_at = context_.now + (model() == DiskModel::kOrdered ? kWriteBackAfter : kRealWriteBackAfter);
@@ -226,12 +232,15 @@ void Disk::RewriteFailedPages(Inode& inode, Range range) {
 }
 
 void Disk::Commit(std::uint64_t up_to) {
+  CHECK(up_to <= sequence_);
   committed_ = std::max(committed_, up_to);
   auto operation = journal_.begin();
   for (; operation != journal_.end() && operation->sequence <= up_to; ++operation) {
     if (operation->kind == Operation::Kind::kFlush) WriteData(*operation->inode, operation->sequence, operation->range);
   }
   journal_.erase(journal_.begin(), operation);
+  // A power failure undoes the journal, so no committed operation may remain there.
+  CHECK(journal_.empty() || journal_.front().sequence > committed_);
   if (journal_.empty()) commit_at_ = kNever;
 }
 
@@ -247,6 +256,8 @@ std::vector<const Inode*> Disk::Operation::Subjects() const {
 }
 
 void Disk::CommitOnly(const std::vector<bool>& chosen) {
+  CHECK(model() == DiskModel::kPosix);  // the other models commit in order
+  CHECK(chosen.size() == journal_.size());
   auto is_chosen = chosen.begin();
   for (Operation& operation : std::exchange(journal_, {})) {
     if (!*is_chosen++) {
@@ -285,13 +296,19 @@ bool Disk::WriteData(Inode& inode, std::uint64_t up_to, Range range) const {
   for (const Change& change : std::span(pending).first(count)) {
     const bool writes = change.kind == Change::Kind::kWrite;
     if (writes ? !stored.pages.Overwrites(change.range) : change.sequence > committed_) needs_metadata = true;
+    CHECK(change.sequence <= up_to);
+    CHECK(CostOf(change) <= stored.dirty_bytes);
+    CHECK(stored.dirty_bytes <= inode.usage->dirty_bytes);
     stored.pages.Apply(change);
     if (writes) stored.pages.ShareEqualPages(inode.cache, change.range);
     stored.dirty_bytes -= CostOf(change);
     inode.usage->dirty_bytes -= CostOf(change);
   }
   pending.erase(pending.begin(), pending.begin() + static_cast<std::ptrdiff_t>(count));
+  // A sync of a whole file leaves no earlier change for a power failure to lose.
+  if (range.size() >= kMostFileBytes) CHECK(pending.empty() || pending.front().sequence > up_to);
   if (pending.empty()) {
+    CHECK(stored.dirty_bytes == 0);
     pending = std::vector<Change>();
     stored.write_back_at = kNever;
     stored.has_delayed_blocks = false;

@@ -1,6 +1,8 @@
 // The tables of TCP: which block gets a segment, which ports are free, and which timer comes next.
 #include "sim/programs/net/tcp.h"
 
+#include "protocols/core/check.h"
+
 namespace sim::programs::net {
 namespace {
 
@@ -15,6 +17,7 @@ template <class Table>
 void ChangeKey(Table& table, std::uint64_t id, std::uint64_t& key, std::uint64_t new_key) {
   if (key == new_key) return;
   auto entry = table.extract({key, id});
+  CHECK(!entry.empty());
   entry.key().first = key = new_key;
   table.insert(std::move(entry));
 }
@@ -23,6 +26,18 @@ void ChangeKey(Table& table, std::uint64_t id, std::uint64_t& key, std::uint64_t
 bool MaySharePort(const Tcb& newcomer, const Tcb& owner) {
   if (newcomer.options.reuse_port != 0 && owner.options.reuse_port != 0) return true;
   return newcomer.options.reuse_address != 0 && owner.options.reuse_address != 0 && owner.state != TcpState::kListen;
+}
+
+// RFC 9293 §3.3.1. A mistake in these numbers would lose or repeat bytes, which would look like a bug of the program.
+void CheckSequenceNumbers(const TcpSender& out, const TcpReceiver& in) {
+  CHECK(out.initial <= out.unacknowledged);
+  CHECK(out.unacknowledged <= out.next);
+  // Each unacknowledged byte is kept for a retransmission. A SYN or a FIN takes one more number.
+  CHECK(out.next - out.unacknowledged <= out.bytes.size() + 1);
+  CHECK(out.next == (out.flight.empty() ? out.unacknowledged : out.flight.back().end));
+  CHECK(out.flight.size() <= kCongestionWindow);
+  CHECK(in.acknowledged <= in.next);
+  CHECK(in.next <= in.window_end + 1);  // a FIN needs no room
 }
 
 }  // namespace
@@ -78,6 +93,8 @@ void Tcp::Forget() {
 
 void Tcp::Refile(Tcb& block) {
   const bool is_closed = block.state == TcpState::kClosed;
+  CHECK(by_address_.size() == by_timer_.size());
+  if (!is_closed && block.state != TcpState::kListen) CheckSequenceNumbers(block.out, block.in);
   if (is_closed && !block.held_) {
     by_timer_.erase(by_timer_.find({block.timer_key_, block.id_}));
     by_address_.erase(by_address_.find({block.address_key_, block.id_}));
