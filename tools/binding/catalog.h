@@ -92,8 +92,8 @@ struct Protocol {
   std::vector<const FactType*> fact_types{}, span_fact_types{};
   // The invariants::FactTag of each fact that no node announces in a validated configuration.
   std::function<std::vector<const char*>(const sim::Plan&)> silent{};
-  Efforts efforts{};
-  OwnWays ways{};
+  DefaultBudgets efforts{};
+  Overrides ways{};
   bool takes_calls = false;  // its requests are those of `workload.model`
 };
 

@@ -30,8 +30,8 @@ namespace story {
 struct Story;
 }
 
-// How many runs the commands make unless they are told.
-struct Efforts {
+// The commands make this many runs unless an option sets the number.
+struct DefaultBudgets {
   std::optional<std::uint64_t> fuzz_runs{};     // none: the command's own default
   std::optional<std::uint64_t> runs_per_job{};  // between two saves of a campaign; likewise
   std::uint64_t suggested_seeds = 100;          // in the hint after a single run
@@ -47,8 +47,8 @@ struct RefusedField {
   std::string reason;
 };
 
-// Other ways to do a step. Where a function is null, the usual way applies.
-struct OwnWays {
+// An override replaces a step of a command. Where a function is null, the command's own step applies.
+struct Overrides {
   using SeedFile = faultline::scenarios::SeedFile;
 
   bool has_handlers = true;           // a debugger can stop in them; false: the nodes have logs instead

@@ -35,8 +35,8 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 // Those of the slowest target.
-const Efforts& EffortsOf(const FuzzPlan& plan) {
-  static const Efforts usual;
+const DefaultBudgets& EffortsOf(const FuzzPlan& plan) {
+  static const DefaultBudgets usual;
   for (const FuzzTarget& target : plan.targets) {
     if (!target.experiment.protocol->efforts.spare_runs) return target.experiment.protocol->efforts;
   }

@@ -108,7 +108,7 @@ class RunSession {
   int Run();
 
  private:
-  [[nodiscard]] const OwnWays& ways() const { return experiment_.protocol->ways; }
+  [[nodiscard]] const Overrides& ways() const { return experiment_.protocol->ways; }
   void Hear(const sim::Report& report);
   void PrintOne(const sim::Report& report);
   void PrintDrawn(const sim::Report& report);

@@ -1,6 +1,6 @@
 // Hints: names the settings that a failure depends on, after control runs have shown that it does.
 //
-// A setting is a suspect if it can keep a correct protocol from satisfying the failed invariant. It is named only if
+// A setting is risky if it can keep a correct protocol from satisfying the failed invariant. It is named only if
 // the invariant holds once the setting is harmless. Unless it does harm only during faults, the run must also fail
 // without any fault, or the same change must cure other seeds that fail.
 #pragma once

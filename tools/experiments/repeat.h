@@ -11,7 +11,7 @@
 namespace tools {
 
 // Repeating this many events takes about 50 ms.
-inline constexpr std::uint64_t kCheapEvents = Efforts{}.repeated_events;
+inline constexpr std::uint64_t kCheapEvents = DefaultBudgets{}.repeated_events;
 
 // Repeats at most `kCheapEvents` events of the run, and returns whether they are the same. Also true if the run could
 // not be repeated.

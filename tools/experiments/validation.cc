@@ -83,7 +83,7 @@ void CheckParameters(NameCheck& check, const std::string& path, const std::strin
 // belongs to a single node.
 template <class Faults>
 void CheckTriggers(NameCheck& check, const std::string& list, const Faults& faults, const Vocabulary& known,
-                   const OwnWays& ways) {
+                   const Overrides& ways) {
   if (std::ranges::none_of(faults, [](const auto& fault) { return fault.when.has_value(); })) return;
   std::vector<std::string> all = known.facts;
   all.insert(all.end(), known.messages.begin(), known.messages.end());

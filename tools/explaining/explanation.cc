@@ -360,7 +360,7 @@ class Explainer {
   const ExplainHow& how_;
   const Question& question_ = how_.question;
   // Questions about programs are answered like those about protocols.
-  const decltype(OwnWays::tell) tell_ = question_.empty() ? experiment_.protocol->ways.tell : nullptr;
+  const decltype(Overrides::tell) tell_ = question_.empty() ? experiment_.protocol->ways.tell : nullptr;
   Experiment drawn_;  // by a swarm
   RecordedHistory recorded_;
   story::Story notes_;

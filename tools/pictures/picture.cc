@@ -183,7 +183,7 @@ absl::StatusOr<PicturedRun> DepictHolding(Experiment experiment, RunRequest requ
   return run;
 }
 
-std::uint64_t OddsRunsFor(const Efforts& efforts, const sim::Report& report, const PictureOptions& options) {
+std::uint64_t OddsRunsFor(const DefaultBudgets& efforts, const sim::Report& report, const PictureOptions& options) {
   constexpr std::uint64_t kRuns = 100;
   return options.odds.value_or(efforts.spare_runs && report.violation->event <= options.odds_up_to_events ? kRuns : 0);
 }
@@ -356,7 +356,7 @@ absl::StatusOr<Picture> Depict(const Experiment& experiment, std::uint64_t seed,
   picture.settings = SettingsOf(*drawn);
   picture.runs.push_back(*std::move(run));
   if (!report->violation || !fits) return picture;
-  const Efforts& efforts = experiment.protocol->efforts;
+  const DefaultBudgets& efforts = experiment.protocol->efforts;
   if (!options.odds && efforts.spare_runs && OddsRunsFor(efforts, *report, options) == 0) {
     picture.notes.emplace_back("The odds of so long a run take time: `view --odds 100` counts them.");
   }
