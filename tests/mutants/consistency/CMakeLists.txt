@@ -7,10 +7,10 @@ find_program(PATCH patch REQUIRED)
 find_package(GTest CONFIG REQUIRED)
 
 # Example histories take no time; random histories take a second or two.
-set(RANDOM_HISTORIES "*Agreement.*:AgreementOfRegisters.*:*Proof.*:*ProofOfRegisters.*")
+set(RANDOM_HISTORIES "*Agreement.*:AgreementOfRegisters.*:*Proof.*:*ProofOfRegisters.*:Isolation.*")
 # Excluded: tests of the oracle, the notation and the comparison itself, which do not exercise a checker. Also excluded
-# are the fingerprint of all output, which any change would alter, and the isolation checker, which has no mutant.
-set(OTHERS "Oracle*:Judgements*:Notation*:RandomHistory*:AgreementBurglars*:ProofOfLongHistories.SequentialAndCausal*:Isolation*")
+# is the fingerprint of all output, which any change would alter.
+set(OTHERS "Oracle*:Judgements*:Notation*:RandomHistory*:AgreementBurglars*:ProofOfLongHistories.SequentialAndCausal*")
 
 add_library(faultline_checkers OBJECT EXCLUDE_FROM_ALL ${CONSISTENCY})
 target_link_libraries(faultline_checkers PUBLIC faultline_core GTest::gmock)
