@@ -1,4 +1,4 @@
-"""Negative tests of tidy.py, scripts.py and .ci/run. Each test plants mistakes in a small tree of its own."""
+"""Negative tests of tidy.py, scripts.py, seams.py and .ci/run. Each test plants mistakes in its own small tree."""
 import os
 import shutil
 import subprocess
@@ -6,6 +6,8 @@ import sys
 import tempfile
 import unittest
 from pathlib import Path
+
+import seams
 
 ROOT = Path(__file__).resolve().parents[2]
 FINDING = "typedef int Number;\n"
@@ -93,6 +95,32 @@ class Scripts(Tree):
         self.write("old.js", "absent();\n")
         self.write("a.js", "Math.abs(1);\n")
         self.expect(self.command, 0, "tsc: 1 files, passed")
+
+
+class Seams(Tree):
+    command = [sys.executable, str(ROOT / "tests/lint/seams.py"), ".", "bin/faultline"]
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.write("bin/faultline", """#!/bin/sh\necho '{"invariants": [{"name": "progress"}]}'\n""")
+        for entry in seams.MAY_NAME_INVARIANTS | seams.MAY_ASK_FOR_PROGRAMS:
+            names = '"progress"\n' if entry in seams.MAY_NAME_INVARIANTS else ""
+            asks = "if (plan.programs)\n" if entry in seams.MAY_ASK_FOR_PROGRAMS else ""
+            self.write(entry + "a.cc" if entry.endswith("/") else entry, names + asks)
+
+    def test_listed_files_and_comments_pass(self) -> None:
+        self.write("sim/a.cc", 'Key("restart");  // "progress" needs spare_runs\n')
+        self.expect(self.command, 0)
+
+    def test_each_special_case_in_another_file_is_rejected(self) -> None:
+        cases = ['"progress"', 'monitor == "restart"', "kOfCompleteness", "if (plan.programs)", "HasPrograms(scenario)",
+                 "return !plan_->programs;", "ways.has_handlers", "efforts.spare_runs"]
+        self.write("tools/programs_history.cc", "\n".join(cases))
+        self.expect(self.command, 1, *(f"history.cc:{line + 1}: .*add the file" for line in range(len(cases))))
+
+    def test_a_needless_entry_is_rejected(self) -> None:
+        self.write("tools/seam/programs.cc", "")
+        self.expect(self.command, 1, "tools/seam/programs.cc: no longer needed")
 
 
 class Runner(Tree):

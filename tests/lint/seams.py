@@ -1,52 +1,113 @@
-"""Counts how often generic code names an invariant, or asks whether the nodes are programs.
+"""Rejects generic code that names an invariant, or asks whether the nodes are programs, unless its file is listed here.
 
     seams.py TREE PROGRAM
 
 An invariant declares its traits (invariants/traits.h), and tools/seam/programs.cc says what differs for programs.
+Prefer those. If the right behaviour needs a special case, list its file with the reason: never change behaviour to pass
+this check. An entry that ends with "/" covers a folder. An entry that is no longer needed is rejected too.
 """
 import json
 import pathlib
 import re
 import subprocess
 import sys
-from collections.abc import Iterator
 
-MOST_NAMES = 15
-MOST_CONDITIONS = 25
-OF_PROGRAMS = re.compile(r"program|story|explaining/losses|/seam/|/script|paired_|pipeline_model|platform|confirmation"
-                         r"|commands/exports")
-CONDITION = re.compile(
-    r"(?:(?:\.|->)programs(?= \?| &&| \|\||\)| != )|HasPrograms\(|programs\(\)\.empty\(|programs::kProtocol"
-    r"|programs\.nodes\.empty).*")
+MAY_NAME_INVARIANTS = {
+    "scenarios/format/programs.cc": "a known gap in linearizability implies one in durability",
+    "sim/node_crash.cc": "the engine itself reports a violation of no-crash",
+    "sim/node_crash.h": "it defines kNoCrash",
+    "sim/run.cc": "no-crash can hold without any fact",
+    "tools/commands/fuzz_command.cc": "JUnit has the totals of spans in the test of completeness",
+    "tools/commands/run_command.cc": "it measures a whole outage, and adds the totals of spans to JUnit",
+    "tools/comparing/pipeline_model.cc": "it translates the invariants of real collectors into those of the model",
+    "tools/experiments/released_edits.cc": "the released function Excuse applies only to progress",
+    "tools/experiments/risky_settings.cc": "a setting names the invariants that it can break",
+    "tools/experiments/validation.cc": "a scenario that names span-delivery must set max_dropped",
+    "tools/fuzzing/stored_signature.cc": "stored crashes and assertions have signatures of their own",
+    "tools/programs/collectors/pipeline.cc": "a known gap in span-integrity must not end the run",
+    "tools/views/report_text.cc": "lost spans are shown beside completeness, even if that holds",
+    "tools/views/span_report.h": "it defines kOfCompleteness",
+}
+MAY_ASK_FOR_PROGRAMS = {
+    "scenarios/format/load.cc": "a cluster has either a protocol or programs",
+    "scenarios/format/platform.cc": "only programs depend on the real machine's files",
+    "scenarios/format/programs.cc": "it loads programs, and rejects their fields in other scenarios",
+    "scenarios/format/programs.h": "it defines HasPrograms",
+    "scenarios/format/seed_file.cc": "seed files of programs also have a platform, operations and client machines",
+    "scenarios/swarm/swarm.cc": "programs have their own swarm, and this layer is below the catalog",
+    "sim/engine.cc": "the storm waits until programs are ready, and their actions trigger faults",
+    "sim/engine_nodes.cc": "a program has no journal, and its machine's clock survives a restart",
+    "sim/model/network.cc": "only programs have TCP connections to reset, and machines for their clients",
+    "sim/model/physics.cc": "only programs need the state of a machine",
+    "sim/programs/": "this folder is the simulated kernel",
+    "sim/run.cc": "a crash in the simulated kernel is a bug of faultline, not a violation of no-crash",
+    "tools/binding/seam.h": "it declares the differences",
+    "tools/commands/break_at.cc": "programs get core files in place of a breakpoint",
+    "tools/commands/campaign_command.cc": "containers need another seccomp profile to run programs",
+    "tools/commands/compare_command.cc": "real collectors are compared with their model, not with other protocols",
+    "tools/commands/explain_command.cc": "odds and ablations need many runs, so programs get them only on request",
+    "tools/commands/exports.cc": "only programs have packets and disks to export",
+    "tools/commands/fuzz_command.cc": "a campaign with programs has smaller budgets, and its pictures have no twin",
+    "tools/commands/margin_command.cc": "a margin of programs tries one seed by default, since runs are slow",
+    "tools/commands/replay_command.cc": "programs get remarks on their platform, and no hint for a debugger",
+    "tools/commands/run_command.cc": "programs get a hint about their logs, and none for a debugger",
+    "tools/comparing/paired_run.cc": "its field `programs` is one side of the comparison",
+    "tools/experiments/confirmation.cc": "it compares the logs of two runs of programs",
+    "tools/experiments/experiment.cc": "a swarm of programs draws no changes of members or transfers to report",
+    "tools/experiments/hints.cc": "control runs of programs would take too long",
+    "tools/experiments/validation.cc": "programs need no workload.model, and have a backend in place of tiers",
+    "tools/fuzzing/fuzz.cc": "violations by programs are confirmed and counted by symptom, and get no ablation",
+    "tools/fuzzing/fuzz_report.cc": "programs have no parameters to cover, and no handler to debug",
+    "tools/fuzzing/symptom.cc": "a symptom names the program in place of a protocol",
+    "tools/pictures/picture.cc": "odds need many runs, so programs get them only on request",
+    "tools/programs/": "this folder runs programs",
+    "tools/seam/programs.cc": "it defines the differences",
+    "tools/shrinking/programs/": "this folder shrinks runs of programs",
+    "tools/shrinking/reduce.cc": "the windows of programs are described in other words",
+    "tools/views/report_json.cc": "a report of programs has more fields",
+    "tools/views/report_text.cc": "a report of programs quotes a log, and has a line about their processes",
+}
+
+ASKS_FOR_PROGRAMS = re.compile(
+    r"(?:\.|->)programs(?=\s+(?:\?|&&|\|\||[=!]=)|\))|![\w.>()-]*(?:\.|->)programs;|HasPrograms\(|programs::kProtocol"
+    r"|programs(?:\(\)|\.nodes)\.empty|programs_size\(\) (?:>|[=!]=) 0|\bhas_handlers\b|\bspare_runs\b")
 # Parameters of faults, fields of JSON and Maelstrom's workloads have these names too.
 HOMONYMS = {"assertions", "availability", "echo", "restart", "unique-ids"}
 
 
-def matches(tree: pathlib.Path, pattern: re.Pattern[str], skipped: re.Pattern[str] | None) -> Iterator[str]:
-    for folder in ("sim", "scenarios", "tools"):
-        for path in sorted((tree / folder).rglob("*")):
-            name = path.relative_to(tree).as_posix()
-            if path.suffix not in (".h", ".cc") or (skipped and skipped.search(name)):
-                continue
-            for number, line in enumerate(path.read_text().splitlines(), 1):
-                for found in pattern.findall(line.split("//")[0]):
-                    yield f"{name}:{number}: {found}"
+def naming(invariants: set[str]) -> re.Pattern[str]:
+    return re.compile(f'"(?:{"|".join(invariants - HOMONYMS)})"|monitor\\S* [=!]= "(?:{"|".join(HOMONYMS)})"'
+                      r"|\b(?:kOfCompleteness|kNoCrash)\b")
 
 
-def check(what: str, found: list[str], most: int) -> bool:
-    print(f"{len(found)} {what}; at most {most} are allowed")
-    print("".join(f"  {place}\n" for place in found), end="")
-    return 0 < len(found) <= most
+def read_code(tree: pathlib.Path) -> dict[str, str]:
+    """Returns the text of each source, without its comments."""
+    return {path.relative_to(tree).as_posix(): re.sub(r"(?<!\S)//.*", "", path.read_text())
+            for folder in ("sim", "scenarios", "tools")
+            for path in sorted((tree / folder).rglob("*")) if path.suffix in (".h", ".cc")}
+
+
+def problems(code: dict[str, str], pattern: re.Pattern[str], allowed: dict[str, str], table: str) -> list[str]:
+    found, needed = [], set()
+    for name, text in code.items():
+        entries = {entry for entry in allowed if entry == name or (entry.endswith("/") and name.startswith(entry))}
+        for match in pattern.finditer(text):
+            needed |= entries
+            if not entries:
+                line = 1 + text.count("\n", 0, match.start())
+                found.append(f"{name}:{line}: {match[0]}: add the file and its reason to {table}")
+    return found + [f"{entry}: no longer needed in {table}" for entry in allowed if entry not in needed]
 
 
 def main() -> int:
-    tree = pathlib.Path(sys.argv[1])
+    code = read_code(pathlib.Path(sys.argv[1]))
     listed = subprocess.run([sys.argv[2], "list", "invariants", "--format", "json"], check=True, capture_output=True)
-    names = [item["name"] for item in json.loads(listed.stdout)["invariants"]]
-    named = re.compile(f'"(?:{"|".join(set(names) - HOMONYMS)})"|monitor\\S* [=!]= "(?:{"|".join(HOMONYMS)})"')
-    results = [check("names of invariants", list(matches(tree, named, None)), MOST_NAMES),
-               check("conditions on programs", list(matches(tree, CONDITION, OF_PROGRAMS)), MOST_CONDITIONS)]
-    return 0 if all(results) else 1
+    invariants = {item["name"] for item in json.loads(listed.stdout)["invariants"]}
+    found = (problems(code, naming(invariants), MAY_NAME_INVARIANTS, "MAY_NAME_INVARIANTS")
+             + problems(code, ASKS_FOR_PROGRAMS, MAY_ASK_FOR_PROGRAMS, "MAY_ASK_FOR_PROGRAMS"))
+    for problem in found:
+        print(f"{problem} (tests/lint/seams.py)")
+    return 1 if found else 0
 
 
 if __name__ == "__main__":
