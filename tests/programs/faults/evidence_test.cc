@@ -1,5 +1,6 @@
 // A run of programs holds only if they did their work.
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "tests/harness/workspace.h"
 #include "tests/programs/faults/register_store.h"
 
@@ -52,14 +53,28 @@ TEST(Evidence, OnlyAServerCanAcknowledge) {
               HasSubstr("no server had sent it anything"));
 }
 
+// The server is correct. Before it starts, its script runs a child that ends in the given way.
 TEST(Evidence, ACrashOfAnyProcessCounts) {
-  const auto after = [](const std::string& child) {
-    return Trial{.server = "command: \"sh -c '\\\"$1\\\" \\\"" + child +
-                           "\\\"; exec \\\"$0\\\" server correct' '" GUESTS "/register_store' '" GUESTS "/scripted'\""}
-        .Run();
-  };
-  EXPECT_EQ(Verdict(after("abort")), "no-crash: n0 has a process (scripted) that dies of SIGABRT");
-  EXPECT_EQ(Verdict(after("exit 1")), "holds");
+  const std::string scenario = R"(
+    cluster {
+      programs {
+        nodes: 1
+        recovery_timeout: "1s"
+        command: "sh start.sh '$GUESTS/scripted' '$END' '$GUESTS/register_store'"
+        files { path: "start.sh" text: '"$1" "$2"; exec "$3" server correct' }
+      }
+      kernel { tcp_splits: "0%" }
+    }
+    workload { think: "40ms..120ms" client { command: "'$GUESTS/register_store' client correct" } }
+    run { duration: "2s" }
+  )";
+  const sim::Report aborted = RunScenario(absl::StrReplaceAll(scenario, {{"$END", "abort"}}));
+  ASSERT_EQ(aborted.outcome, sim::Outcome::kViolated);
+  EXPECT_EQ(aborted.violation->monitor, "no-crash");
+  EXPECT_EQ(aborted.violation->node, core::NodeId{0});
+  EXPECT_THAT(aborted.violation->explanation, AllOf(HasSubstr("scripted"), HasSubstr("SIGABRT")));
+
+  EXPECT_EQ(RunScenario(absl::StrReplaceAll(scenario, {{"$END", "exit 1"}})).outcome, sim::Outcome::kHolds);
 }
 
 TEST(Evidence, AFaultBeforeTheFirstStartTestsNoProgram) {

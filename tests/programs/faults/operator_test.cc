@@ -1,4 +1,6 @@
 // The set-up of programs, their operations, test programs, and damage to synced files.
+#include <csignal>
+
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/seed_file.h"
 #include "tests/programs/faults/register_store.h"
@@ -12,6 +14,7 @@ using register_store::Command;
 using register_store::Fault;
 using register_store::LogOf;
 using register_store::Param;
+using register_store::RunScenario;
 using register_store::Scripted;
 using register_store::Trial;
 using register_store::Verdict;
@@ -107,12 +110,32 @@ TEST(Operation, TakesTheNodesInTurn) {
   EXPECT_THAT(LogOf(report, 1), ContainsRegex("1\\.[0-9]+s  -- operator: begins move"));
 }
 
+// The version "aborts" calls abort() after five requests. So a SIGABRT shows that the server runs the new version.
 TEST(Operation, RestartsWithOtherVariablesAlsoThroughACrash) {
+  const std::string scenario = R"(
+    cluster {
+      programs {
+        nodes: 1
+        recovery_timeout: "1s"
+        command: "'$GUESTS/register_store' server {{version}}"
+        variables { key: "version" values: ["correct", "aborts"] }
+        operations { name: "upgrade" set: "version=aborts" }
+      }
+      kernel { tcp_splits: "0%" }
+    }
+    workload { think: "40ms..120ms" timeout: "300ms" client { command: "'$GUESTS/register_store' client correct" } }
+    run { duration: "2s" }
+  )";
+  EXPECT_EQ(RunScenario(scenario).outcome, sim::Outcome::kHolds);
+
   const std::string upgrade = Fault("operation", Param("name", "upgrade"), "at: '100ms' lasts: '300ms'");
   for (const std::string& faults : {upgrade, upgrade + Fault("crash", "", "at: '200ms' lasts: '500ms'"),
                                     Fault("change_parameter", Param("set", "version=aborts"))}) {
-    const Trial trial{.server = kVersions + " operations { name: 'upgrade' set: 'version=aborts' }", .more = faults};
-    EXPECT_THAT(Verdict(trial.Run()), HasSubstr("tired")) << faults;
+    SCOPED_TRACE(faults);
+    const sim::Report report = RunScenario(scenario + faults);
+    ASSERT_EQ(report.outcome, sim::Outcome::kViolated);
+    EXPECT_EQ(report.violation->monitor, "restart");  // the server dies soon after each start
+    EXPECT_EQ(report.violation->details.exit_status, -SIGABRT);
   }
 }
 

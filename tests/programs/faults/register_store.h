@@ -9,6 +9,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/escaping.h"
+#include "absl/strings/str_replace.h"
 #include "scenarios/format/program_trust.h"
 #include "sim/programs/report.h"
 #include "tests/programs/guests.h"
@@ -25,6 +26,14 @@ inline std::string Scripted(const std::vector<std::string>& starts) {
   std::string command = "'" GUESTS "/scripted'";
   for (const std::string& steps : starts) command += " '" + steps + "'";
   return "command: \"" + absl::CEscape(command) + "\"";
+}
+
+// Runs a whole scenario, in which $GUESTS stands for the folder of the guests.
+inline sim::Report RunScenario(const std::string& text) {
+  scenarios::AllowPrograms(true);
+  const absl::Cleanup forbid = [] { scenarios::AllowPrograms(false); };
+  auto loaded = scenarios::ParseScenario(absl::StrReplaceAll(text, {{"$GUESTS", GUESTS}}), {}, {}).value();
+  return tools::Run(tools::Prepare(std::move(loaded), "").value(), {}).value();
 }
 
 // The store is n0, unless `before` has other programs.
