@@ -248,6 +248,6 @@ if(FAULTLINE_TESTS)
   enable_testing()
   add_subdirectory(tests)
   if(FAULTLINE_BENCHMARKS)
-    add_subdirectory(tests/benchmarks)  # from here, so that the target tests/all is tests alone
+    add_subdirectory(tests/benchmarks)
   endif()
 endif()

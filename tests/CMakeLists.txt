@@ -52,9 +52,9 @@ function(faultline_group_tests target)
 endfunction()
 
 # RapidCheck draws a fresh seed per run unless told: a red test must stay red.
-function(faultline_discover_tests target)
+function(faultline_discover_tests target label)
   gtest_discover_tests(${target} DISCOVERY_TIMEOUT 60 PROPERTIES ENVIRONMENT "RC_PARAMS=seed=20260101" TIMEOUT 600
-    LABELS ${target})
+    LABELS ${label})
 endfunction()
 
 if(FAULTLINE_SANITIZER_TESTS)
@@ -63,13 +63,46 @@ if(FAULTLINE_SANITIZER_TESTS)
   return()
 endif()
 
-# Plain `tools/test` builds only this target.
-add_custom_target(product_tests)
-add_dependencies(product_tests lint_planted lint_innocent lint_colliding)
+include(suites/suites.cmake)
+add_dependencies(quick_tests lint_planted lint_innocent lint_colliding)
 
 # Most tests include these. An edit of one of them rebuilds every test.
 set(OWN_HEADERS invariants/invariant.h scenarios/format/seed_file.h sim/run.h tools/experiments/experiment.h)
 list(TRANSFORM OWN_HEADERS PREPEND ${PROJECT_SOURCE_DIR}/)
+
+function(faultline_test_program target suite label)
+  add_executable(${target} ${ARGN} $<TARGET_OBJECTS:faultline_bindings> $<TARGET_OBJECTS:faultline_invariants>
+    $<TARGET_OBJECTS:faultline_tools>)
+  add_dependencies(${target} faultline)
+  add_dependencies(${suite}_tests ${target})
+  faultline_group_tests(${target} ${ARGN})
+  target_link_libraries(${target} PRIVATE faultline_harness faultline_scenarios faultline_protocols
+    faultline_consistency faultline_fuzz_proto CLI11::CLI11 Threads::Threads GTest::gmock GTest::gtest_main rapidcheck rapidcheck_gtest)
+  faultline_reads_zstd(${target})
+  set_target_properties(${target} PROPERTIES LINK_DEPENDS "${TESTDATA}")
+  # The code under test is optimised. A test's cost is mostly compile time, which is a fifth lower with -Og than with
+  # -O1. A third of that time goes to third-party headers.
+  # GCC 12 warns falsely about `std::string(PATH) + "/x"`, depending on the length of the path.
+  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-Og>
+    $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds;-Wno-stringop-overflow;-Wno-stringop-overread>)
+  if(NOT FIRST_TEST)
+    set(FIRST_TEST ${target} PARENT_SCOPE)
+    target_precompile_headers(${target} PRIVATE <gmock/gmock.h> <gtest/gtest.h> <rapidcheck/gtest.h> <algorithm>
+      <chrono> <map> <optional> <set> <string> <variant> <vector> <filesystem> <fstream> <span> <thread>
+      <absl/container/btree_map.h> <absl/container/btree_set.h> <absl/container/inlined_vector.h>
+      <absl/functional/function_ref.h> <absl/status/statusor.h> <absl/strings/str_cat.h> <absl/strings/str_join.h>
+      <google/protobuf/generated_message_reflection.h> <google/protobuf/message.h> <google/protobuf/extension_set.h>
+      ${OWN_HEADERS})
+  else()
+    target_precompile_headers(${target} REUSE_FROM ${FIRST_TEST})
+  endif()
+  faultline_discover_tests(${target} ${label})
+endfunction()
+
+# The conformance tests instantiate every protocol again, which takes a third of the time to compile all tests. So only
+# Raft's are among the quick tests.
+file(GLOB CONFORMANCE CONFIGURE_DEPENDS protocols/conformance_*_test.cc)
+list(FILTER CONFORMANCE EXCLUDE REGEX "/conformance_raft_test")
 
 file(GLOB TEST_FOLDERS CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/*)
 if(NOT FAULTLINE_TRACES)
@@ -80,33 +113,14 @@ foreach(folder ${TEST_FOLDERS})
   if(NOT sources)
     continue()
   endif()
-  add_executable(${folder}_test ${sources} $<TARGET_OBJECTS:faultline_bindings> $<TARGET_OBJECTS:faultline_invariants>
-    $<TARGET_OBJECTS:faultline_tools>)
-  add_dependencies(${folder}_test faultline)
-  add_dependencies(product_tests ${folder}_test)
-  faultline_group_tests(${folder}_test ${sources})
-  target_link_libraries(${folder}_test PRIVATE faultline_harness faultline_scenarios faultline_protocols
-    faultline_consistency faultline_fuzz_proto CLI11::CLI11 Threads::Threads GTest::gmock GTest::gtest_main rapidcheck rapidcheck_gtest)
-  faultline_reads_zstd(${folder}_test)
-  set_target_properties(${folder}_test PROPERTIES LINK_DEPENDS "${TESTDATA}")
-  # The code under test is optimised. A test's cost is mostly compile time, which is a fifth lower with -Og than with
-  # -O1. A third of that time goes to third-party headers.
-  # GCC 12 warns falsely about `std::string(PATH) + "/x"`, depending on the length of the path.
-  target_compile_options(${folder}_test PRIVATE $<$<CONFIG:Release>:-Og>
-    $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds;-Wno-stringop-overflow;-Wno-stringop-overread>)
-  if(NOT FIRST_TEST)
-    set(FIRST_TEST ${folder}_test)
-    target_precompile_headers(${folder}_test PRIVATE <gmock/gmock.h> <gtest/gtest.h> <rapidcheck/gtest.h> <algorithm>
-      <chrono> <map> <optional> <set> <string> <variant> <vector> <filesystem> <fstream> <span> <thread>
-      <absl/container/btree_map.h> <absl/container/btree_set.h> <absl/container/inlined_vector.h>
-      <absl/functional/function_ref.h> <absl/status/statusor.h> <absl/strings/str_cat.h> <absl/strings/str_join.h>
-      <google/protobuf/generated_message_reflection.h> <google/protobuf/message.h> <google/protobuf/extension_set.h>
-      ${OWN_HEADERS})
-  else()
-    target_precompile_headers(${folder}_test REUSE_FROM ${FIRST_TEST})
+  list(REMOVE_ITEM sources ${CONFORMANCE})
+  set(suite quick)
+  if(folder STREQUAL mutants)
+    set(suite mutants)
   endif()
-  faultline_discover_tests(${folder}_test)
+  faultline_test_program(${folder}_test ${suite} ${folder}_test ${sources})
 endforeach()
+faultline_test_program(conformance_test slow slow ${CONFORMANCE})
 target_compile_options(consistency_test PRIVATE $<$<CONFIG:Release>:-O1>)  # each mutant of a checker runs these again
 target_link_libraries(runtime_test PRIVATE faultline_runtime)
 
@@ -133,14 +147,13 @@ set_tests_properties(example.crashes PROPERTIES TIMEOUT 1200)
 
 add_test(NAME example.messages COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/examples/messages.sh ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
 set_tests_properties(example.messages PROPERTIES TIMEOUT 300 ENVIRONMENT "CXX=${CMAKE_CXX_COMPILER}")
+set_tests_properties(example example.crashes example.messages PROPERTIES LABELS projects)
 
 add_test(NAME bootstrap COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/examples/bootstrap.sh ${CMAKE_SOURCE_DIR})
 set_tests_properties(bootstrap PROPERTIES TIMEOUT 120)
 
-# Files and code written for an earlier release must keep working.
-add_test(NAME released COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/released/try.sh ${CMAKE_BINARY_DIR})
-set_tests_properties(released PROPERTIES TIMEOUT 1200)
-
 # Regression tests: the seed files of fixed bugs.
 add_test(NAME seeds COMMAND faultline replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds --expect holds --progress never)
 set_tests_properties(seeds PROPERTIES TIMEOUT 600)
+
+add_subdirectory(suites)

@@ -13,7 +13,7 @@ faultline_docs_test(tables_negative tables_negative.sh $<TARGET_FILE:faultline> 
 faultline_docs_test(distribution ../examples/distribution.sh ${CMAKE_BINARY_DIR})
 set_tests_properties(docs.distribution PROPERTIES SKIP_RETURN_CODE 77)
 faultline_docs_test(tutorial tutorial.sh ${CMAKE_BINARY_DIR})
-set_tests_properties(docs.tutorial PROPERTIES TIMEOUT 1200)
+set_tests_properties(docs.tutorial PROPERTIES TIMEOUT 1200 LABELS projects)
 
 # readme_test.cc has a case for each page. ctest lists the cases when the program is linked, so a new page must relink it.
 file(GLOB PAGES CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/*.md)

@@ -112,7 +112,7 @@ foreach(header ${PROTOCOL_HEADERS})  # as the command line knows them
   # time, because they build in this folder.
   add_test(NAME mutants.protocols.${protocol} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/hunt --sample --protocol ${protocol}
     --build ${CMAKE_BINARY_DIR})
-  set_tests_properties(mutants.protocols.${protocol} PROPERTIES LABELS mutants TIMEOUT 600 RESOURCE_LOCK mutants)
+  set_tests_properties(mutants.protocols.${protocol} PROPERTIES TIMEOUT 600 RESOURCE_LOCK mutants)
 endforeach()
 
 add_test(NAME mutants.lint COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/lint.sh ${CMAKE_SOURCE_DIR})
@@ -122,3 +122,5 @@ add_test(NAME mutants.row COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/row_test.sh)
 add_test(NAME mutants.found COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/found_test.sh)
 add_test(NAME mutants.killers COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/killers_test.sh)
 set_tests_properties(mutants.lint mutants.lint_burglars mutants.row mutants.found PROPERTIES TIMEOUT 120)
+
+faultline_suite(mutants)

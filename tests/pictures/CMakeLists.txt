@@ -7,3 +7,5 @@ foreach(name page pipeline markup exports jaeger)
   add_test(NAME picture.${name} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/try.sh ${PROJECT_BINARY_DIR} ${name})
   set_tests_properties(picture.${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 600)
 endforeach()
+
+faultline_suite(browsers)

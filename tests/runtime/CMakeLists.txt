@@ -22,3 +22,5 @@ foreach(program facts_ledger facts_ledger_server)
 endforeach()
 set_property(TEST node.facts APPEND PROPERTY ENVIRONMENT
   LEDGER=$<TARGET_FILE:facts_ledger> LEDGER_SERVER=$<TARGET_FILE:facts_ledger_server>)
+
+faultline_suite(servers)

@@ -34,7 +34,7 @@ function(faultline_sanitized_tests name folder)
   add_executable(${name} ${sources})
   faultline_group_tests(${name} ${sources})
   target_link_libraries(${name} PRIVATE ${ARGN} GTest::gmock GTest::gtest_main rapidcheck rapidcheck_gtest)
-  faultline_discover_tests(${name})
+  faultline_discover_tests(${name} ${name})
 endfunction()
 faultline_sanitized_tests(runtime_test runtime faultline_runtime)
 
@@ -61,7 +61,7 @@ faultline_group_tests(readers_test ${READERS})
 target_link_libraries(readers_test PRIVATE faultline_invariants faultline_tools GTest::gmock GTest::gtest_main rapidcheck
   rapidcheck_gtest)
 faultline_reads_zstd(readers_test)
-faultline_discover_tests(readers_test)
+faultline_discover_tests(readers_test readers_test)
 
 # The sanitizers see the simulated kernel and the tracer, but not the traced guests, whose memory only ptrace reaches.
 if(FAULTLINE_TRACES)

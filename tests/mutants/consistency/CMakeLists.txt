@@ -41,7 +41,7 @@ function(faultline_killer name source verdict)
   add_test(NAME mutants.consistency.${name} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/../kill.sh ${name}
     $<TARGET_FILE:mutant_${name}> ${verdict} ${CMAKE_CURRENT_SOURCE_DIR}/killers.tsv
     "-${RANDOM_HISTORIES}:${OTHERS}" "${RANDOM_HISTORIES}")
-  set_tests_properties(mutants.consistency.${name} PROPERTIES LABELS mutants TIMEOUT 400
+  set_tests_properties(mutants.consistency.${name} PROPERTIES TIMEOUT 400
     ENVIRONMENT "FAULTLINE_HISTORIES=10000")
 endfunction()
 
@@ -65,3 +65,5 @@ endforeach()
 
 # The control: the tests must pass without a bug.
 faultline_killer(nothing ${CMAKE_SOURCE_DIR}/invariants/consistency/search.cc survives)
+
+faultline_suite(mutants)

@@ -26,7 +26,7 @@ function(faultline_killer_of_values name planted verdict)
   add_test(NAME mutants.values.${name} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/../kill.sh ${name}
     $<TARGET_FILE:mutant_of_values_${name}> ${verdict} ${CMAKE_CURRENT_SOURCE_DIR}/killers.tsv "*")
   # Shrinking the failing case is unnecessary here.
-  set_tests_properties(mutants.values.${name} PROPERTIES LABELS mutants TIMEOUT 400
+  set_tests_properties(mutants.values.${name} PROPERTIES TIMEOUT 400
     ENVIRONMENT "RC_PARAMS=seed=20260101 noshrink=1")
 endfunction()
 
@@ -73,4 +73,6 @@ faultline_killer_of_values(nothing ${CMAKE_SOURCE_DIR} survives $<FILTER:$<TARGE
 
 add_custom_target(mutants_of_values ALL DEPENDS ${PLANTED})
 add_test(NAME mutants.values.table COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/table.sh ${CMAKE_CURRENT_SOURCE_DIR})
-set_tests_properties(mutants.values.table PROPERTIES LABELS mutants TIMEOUT 60)
+set_tests_properties(mutants.values.table PROPERTIES TIMEOUT 60)
+
+faultline_suite(mutants)

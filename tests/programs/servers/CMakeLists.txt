@@ -3,20 +3,37 @@ foreach(scenario etcd nats redis_cluster redis_sentinel zookeeper)
   add_test(NAME server.${scenario} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/shipped.sh ${FAULTLINE_PROGRAM} ${scenario})
   set_tests_properties(server.${scenario} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()
-foreach(script causes maelstrom pcap store workloads)
-  add_test(NAME server.${script} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/${script}.sh ${FAULTLINE_PROGRAM})
-  set_tests_properties(server.${script} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
-endforeach()
-
-add_test(NAME server.segments COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/segments.sh ${FAULTLINE_PROGRAM}
-  $<TARGET_FILE_DIR:guest_segment_store>)
-set_tests_properties(server.segments PROPERTIES TIMEOUT 600)
+function(faultline_server_scripts)
+  foreach(script ${ARGN})
+    add_test(NAME server.${script} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/${script}.sh ${FAULTLINE_PROGRAM})
+    set_tests_properties(server.${script} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+  endforeach()
+endfunction()
+faultline_server_scripts(maelstrom pcap workloads)
 
 # The guides that need servers.
 set(GUIDE sh ${CMAKE_SOURCE_DIR}/tests/docs/guide.sh)
 add_test(NAME server.own_server COMMAND ${GUIDE} servers/own-server ${FAULTLINE_PROGRAM} redis-server python3)
 add_test(NAME server.programs_guide COMMAND ${GUIDE} servers/programs ${FAULTLINE_PROGRAM} etcd nats-server python3)
 set_tests_properties(server.own_server server.programs_guide PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+
+foreach(property useless_subjects collector_configurations)
+  add_test(NAME server.${property} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${property}.py ${FAULTLINE_PROGRAM})
+  set_tests_properties(server.${property} PROPERTIES TIMEOUT 600)
+endforeach()
+
+# The real runtime, as a whole program.
+add_test(NAME server.faultline_node COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/shipped.sh ${FAULTLINE_PROGRAM} faultline_node)
+set_tests_properties(server.faultline_node PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+faultline_suite(servers)
+
+# The searches, which take many runs each.
+faultline_server_scripts(causes store)
+
+add_test(NAME server.segments COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/segments.sh ${FAULTLINE_PROGRAM}
+  $<TARGET_FILE_DIR:guest_segment_store>)
+set_tests_properties(server.segments PROPERTIES TIMEOUT 600)
+add_dependencies(searches_tests guest_segment_store)
 
 function(faultline_defect scenario)
   add_test(NAME server.defect.${scenario} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/defect.sh ${FAULTLINE_PROGRAM} ${scenario} ${ARGN})
@@ -26,17 +43,9 @@ set(WRONG_READ "monitor: .(durability|linearizability)")
 faultline_defect(nats ${WRONG_READ} "kind: .(crash|hazard)")
 faultline_defect(redis_sentinel ${WRONG_READ} "kind: .partition")
 
-foreach(property useless_subjects collector_configurations)
-  add_test(NAME server.${property} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${property}.py ${FAULTLINE_PROGRAM})
-  set_tests_properties(server.${property} PROPERTIES TIMEOUT 600)
-endforeach()
-
 add_test(NAME server.models COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/models.py ${FAULTLINE_PROGRAM})
 set_tests_properties(server.models PROPERTIES TIMEOUT 900)
 
-# The real runtime, as a whole program.
-add_test(NAME server.faultline_node COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/shipped.sh ${FAULTLINE_PROGRAM} faultline_node)
-set_tests_properties(server.faultline_node PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 function(faultline_search_of_runtime name node scenario verdict runs)
   add_test(NAME server.runtime.${name} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/runtime.sh ${FAULTLINE_PROGRAM}
     $<TARGET_FILE:${node}> ${scenario} ${verdict} ${runs})
@@ -68,3 +77,4 @@ foreach(patch ${patches})
   # Another compiler or Python gives other runs, so the limit is generous.
   faultline_search_of_runtime(${name} node_${name} ${scenario} caught 200)
 endforeach()
+faultline_suite(searches)

@@ -1,0 +1,5 @@
+# The tests of a GoogleTest program are known only after the build. So ctest itself labels them, when it reads this
+# folder, which must be the last.
+set_directory_properties(PROPERTIES TEST_INCLUDE_FILES ${CMAKE_CURRENT_SOURCE_DIR}/label_slow.cmake)
+
+add_test(NAME suites COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/check.sh ${CMAKE_CTEST_COMMAND} ${PROJECT_BINARY_DIR})
