@@ -1,5 +1,6 @@
 """Negative tests of tidy.py, scripts.py, seams.py and .ci/run. Each test plants mistakes in its own small tree."""
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -130,6 +131,7 @@ class Runner(Tree):
             self.write(name, (ROOT / name).read_text())
         for name in ("tools/bootstrap", "tools/determinism", "tests/pictures/install", "tests/campaigns/install",
                      "tests/runtime/install", "tests/lint/install", "tests/lint/format.sh", "tests/fuzzers/hunt",
+                     "tests/systems/macos", "tests/libraries/determinism", "tests/pictures/determinism",
                      "bin/python3", "bin/ctest"):
             self.write(name, "#!/bin/sh\n")
         self.write("bin/cmake", '#!/bin/sh\n[ "$1" != --fresh ] || { mkdir "build/$3"; : >"build/$3/.ninja_log"; }\n')
@@ -138,9 +140,16 @@ class Runner(Tree):
     def test_only_optional_stages_are_dropped_and_every_skip_is_named(self) -> None:
         self.environment["CI_MINUTES"] = "0"
         self.write("tests/lint/format.sh", "#!/bin/sh\necho 'SKIPPED: a part'\n")
-        self.expect([".ci/run"], 0, "asan: passed", "tsan: passed", "skipped in format: a part",
-                    "skipped in tests: test a.b", "skipped stage clang:", "skipped stage asan-ubsan:",
+        self.expect([".ci/run"], 0, "asan: passed", "compilers: passed", "skipped in format: a part",
+                    "skipped in tests: test a.b", "skipped stage mutants:", "skipped stage asan-ubsan:",
                     r"100% tests passed\n.*\n$")
+
+    def test_all_drops_no_stage_and_no_suite(self) -> None:
+        self.environment["CI_MINUTES"] = "0"
+        self.write("tools/test", '#!/bin/sh\necho "ran ,$2,"\necho " 1/1 Test  #7: a.b ....   Passed   12.50 sec"\n')
+        suites = re.findall(r"foreach\(suite (quick .*)\)", (ROOT / "tests/suites/suites.cmake").read_text())[0]
+        self.expect([".ci/run", "--all"], 0, r"\n(\d+) of \1 stages ran", r"tsan +\d+ s +\d+ processor s",
+                    "12.50 s  a.b, in tests", *(f"ran .*,{suite}," for suite in suites.split()))
 
     def test_a_failed_step_fails_its_stage_and_later_stages_run(self) -> None:
         self.write("tests/lint/install", "#!/bin/sh\nexit 1\n")
