@@ -1,14 +1,16 @@
 #!/bin/sh
 # Checks that the README's two commands work on a freshly installed machine.
 #
-#   tests/fresh_root.sh [KEEP]     as root, with debootstrap and git; KEEP: a folder to leave the root in
+#   tests/fresh_root.sh [--all] [12|13|conda] [KEEP]     as root, with debootstrap and git
 #
-# Makes a minimal Debian 12 in a temporary folder, copies the committed tree (git archive HEAD), and types a new user's
-# commands there. An unprivileged user goes first, and must be told which packages are missing. Then root runs the
+# Makes a minimal Debian 12 (the default) or 13 in a temporary folder or in KEEP, clones the repository, and types a new
+# user's commands there. An unprivileged user goes first, and must be told which packages are missing. Then root runs the
 # commands, and then the first user again, in the tree that root built. The packages made there are run in otherwise
-# empty roots. Last, the first user runs real servers with the installed package.
+# empty roots. Last, the first user runs real servers with the installed package. With --all, root also runs
+# `tools/test --all`.
 #
-# With --all as the first argument, root also runs `tools/test --all`.
+# With `conda`, no package of Debian is added. The unprivileged user runs both commands in the environment of
+# tools/environment.yml, which this machine's micromamba creates.
 #
 # This takes up to an hour and needs a network, so it is not a CTest test. MIRROR replaces the mirror deb.debian.org.
 set -eu
@@ -22,6 +24,13 @@ done
 
 all=no
 if [ "${1-}" = --all ]; then all=yes && shift; fi
+system=12 codename=bookworm
+case ${1-} in
+  12 | bookworm) shift ;;
+  13 | trixie) system=13 codename=trixie && shift ;;
+  conda) system=conda && shift ;;
+  -* | [0-9] | [0-9][0-9]) echo "usage: tests/fresh_root.sh [--all] [12|13|conda] [KEEP]" >&2 && exit 3 ;;
+esac
 if [ $# -gt 0 ]; then
   fresh=$1
   mkdir -p "$fresh"
@@ -83,19 +92,32 @@ as_visitor() { in_fresh /home/visitor setpriv --reuid 1000 --regid 1000 --clear-
 same_digest() { inside "$1" / "$2" run flagship --format json | grep -oF "${digest:?}"; }
 digest=$(sed -n 's/^  digest *//p' "$tree/README.md")
 
+# Whether the last step printed that digest.
+printed_digest() {
+  cp "$fresh/step.log" "$fresh/told.log"
+  step "it prints the README's digest" 0 grep -F "${digest:?}" "$fresh/told.log"
+}
+
+conclude() {
+  echo
+  cat "$report"
+  echo "processor time from nothing: tools/run $cold_run s, tools/test $cold_test s"
+  exit $((failures > 0))
+}
+
 # Warn early: uncommitted changes are not tested.
 if [ -n "$(git -C "$tree" status --porcelain)" ]; then
   echo "fresh_root.sh: uncommitted changes are not tested" >&2
 fi
 
 : >"$report"
-step "minimal Debian 12" 0 debootstrap --variant=minbase bookworm "$fresh" "$mirror"
+step "minimal Debian $codename" 0 debootstrap --variant=minbase "$codename" "$fresh" "$mirror"
 [ "$failures" -eq 0 ] || exit 3
 cp /etc/resolv.conf "$fresh/etc/resolv.conf"
 apt-config dump | grep -E '^Acquire::https?::Proxy' >"$fresh/etc/apt/apt.conf.d/00proxy" || :
 echo 'visitor:x:1000:1000::/home/visitor:/bin/sh' >>"$fresh/etc/passwd"
 mkdir -p "$fresh/srv/faultline" "$fresh/home/visitor"
-git -C "$tree" archive HEAD | tar -x -C "$fresh/srv/faultline"
+git clone --quiet "file://$tree" "$fresh/srv/faultline"
 cp -R "$fresh/srv/faultline" "$fresh/home/visitor"
 chown -R 1000:1000 "$fresh/home/visitor"
 
@@ -103,8 +125,22 @@ step "visitor, in root's tree: tools/run" 3 as_visitor /srv/faultline/tools/run
 step "visitor, nothing installed: tools/run" 3 as_visitor /home/visitor/faultline/tools/run
 cp "$fresh/step.log" "$fresh/told.log"
 step "visitor is told what to install" 0 grep 'apt-get install.* cmake' "$fresh/told.log"
+if [ "$system" = conda ]; then
+  prefix=/home/visitor/environment
+  in_environment() { as_visitor env CONDA_PREFIX="$prefix" PATH="$prefix/bin:/usr/bin:/bin" "$@"; }
+  step "visitor is told about conda-forge" 0 grep environment.yml "$fresh/told.log"
+  step "the environment" 0 micromamba create -y -f "$fresh/srv/faultline/tools/environment.yml" -p "$fresh$prefix" \
+    --relocate-prefix "$prefix"
+  step "visitor, in the environment: tools/run" 0 in_environment /home/visitor/faultline/tools/run
+  cold_run=$used
+  printed_digest
+  step "visitor, in the environment: tools/test" 0 in_environment /home/visitor/faultline/tools/test
+  cold_test=$((cold_run + used))
+  conclude
+fi
 step "root, nothing installed: tools/run" 0 as_root /srv/faultline/tools/run
 cold_run=$used
+printed_digest
 step "root: tools/test" 0 as_root /srv/faultline/tools/test
 cold_test=$((cold_run + used))                # alone, tools/test would have built the program too
 if [ "$all" = yes ]; then step "root: tools/test --all" 0 as_root /srv/faultline/tools/test --all; fi
@@ -116,7 +152,7 @@ step "visitor: tools/test" 0 as_visitor /srv/faultline/tools/test
 
 packages=$fresh/srv/faultline/build/packages
 bare=$fresh/srv/bare empty=$fresh/srv/empty   # a minimal Debian; a folder with only the program
-step "another minimal Debian 12" 0 debootstrap --variant=minbase bookworm "$bare" "$mirror"
+step "another minimal Debian $codename" 0 debootstrap --variant=minbase "$codename" "$bare" "$mirror"
 cp "$packages"/faultline_*.deb "$bare"
 step "second Debian: dpkg --install the package" 0 inside "$bare" /root sh -c 'dpkg --install /faultline_*.deb'
 step "second Debian: the README's digest" 0 same_digest "$bare" faultline
@@ -133,8 +169,4 @@ for scenario in etcd zookeeper redis_sentinel nats postgres maelstrom; do
   step "visitor: faultline run $scenario" 0 as_visitor faultline run "$scenario"
 done
 step "visitor: the tutorial, with the package" 0 as_visitor sh /srv/faultline/tests/docs/tutorial.sh
-
-echo
-cat "$report"
-echo "processor time from nothing: tools/run $cold_run s, tools/test $cold_test s"
-[ "$failures" -eq 0 ] || exit 1
+conclude
