@@ -29,9 +29,13 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 find_program(CCACHE ccache)
 if(CCACHE AND NOT FAULTLINE_PROFILE)
-  # Checkouts share objects compiled without debug information. Precompiled headers need the sloppiness settings.
+  # Checkouts share objects compiled without debug information or precompiled headers. Those headers need the
+  # sloppiness settings.
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}
     CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
+  if(CMAKE_CXX_COMPILER_ID MATCHES Clang)  # it would refuse a cached header after a source's time has changed
+    list(APPEND CMAKE_CXX_COMPILE_OPTIONS_CREATE_PCH -Xclang -fno-pch-timestamp)
+  endif()
 endif()
 
 # No fused multiply-add anywhere: arm64 would contract by default (docs/development/internals.md).

@@ -57,13 +57,11 @@ if(FAULTLINE_UNITY)
   foreach(part core protocols sim consistency invariants scenarios)
     set_target_properties(faultline_${part} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 33)
   endforeach()
-  if(NOT CCACHE)  # precompiled headers would fill the cache
-    faultline_precompile(bind_header FOR bindings HEADERS ${PROJECT_SOURCE_DIR}/tools/bind.h)
-    faultline_precompile(tools_header FOR tools main HEADERS ${PROJECT_SOURCE_DIR}/tools/experiments/experiment.h
-      ${PROJECT_SOURCE_DIR}/scenarios/format/seed_file.h ${PROJECT_SOURCE_DIR}/invariants/invariant.h
-      ${PROJECT_SOURCE_DIR}/sim/fault.h <absl/strings/str_cat.h> <absl/strings/str_join.h> <absl/strings/str_split.h>
-      <condition_variable> <filesystem> <fstream> <mutex> <thread>)
-  endif()
+  faultline_precompile(bind_header FOR bindings HEADERS ${PROJECT_SOURCE_DIR}/tools/bind.h)
+  faultline_precompile(tools_header FOR tools main HEADERS ${PROJECT_SOURCE_DIR}/tools/experiments/experiment.h
+    ${PROJECT_SOURCE_DIR}/scenarios/format/seed_file.h ${PROJECT_SOURCE_DIR}/invariants/invariant.h
+    ${PROJECT_SOURCE_DIR}/sim/fault.h <absl/strings/str_cat.h> <absl/strings/str_join.h> <absl/strings/str_split.h>
+    <condition_variable> <filesystem> <fstream> <mutex> <thread>)
   # Mutants of tiers, and of the coordination service, replace one of these objects.
   set_source_files_properties(protocols/collector/tiers/node.cc protocols/coordination/service.cc PROPERTIES
     SKIP_UNITY_BUILD_INCLUSION ON)
