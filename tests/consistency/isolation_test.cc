@@ -3,6 +3,7 @@
 #include <cstdlib>
 #include <map>
 #include <set>
+#include <sstream>
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -60,6 +61,74 @@ std::map<std::string, int> CompareAll(std::string_view name, std::uint64_t histo
   }
   testing::Test::RecordProperty("results", testing::PrintToString(seen));
   return seen;
+}
+
+// Each text is a transaction on the lists a and b. All transactions overlap and commit, unless a word says otherwise:
+//
+//   a+1      appends 1 to a
+//   a=12     reads a as [1,2]
+//   aborts   the transaction fails
+//   later    it begins after the others have ended
+//   p0       it belongs to the process of the first transaction
+History ListHistory(const std::vector<std::string>& transactions) {
+  History history;
+  history.keys = {"a", "b"};
+  for (const std::string& text : transactions) {
+    const auto number = static_cast<std::uint32_t>(history.operations.size());
+    Operation transaction{.process = number,
+                          .function = Function::kTransaction,
+                          .called = number,
+                          .line = 1 + number,
+                          .first_step = static_cast<std::uint32_t>(history.steps.size())};
+    std::istringstream words(text);
+    for (std::string word; words >> word;) {
+      if (word == "aborts") transaction.outcome = Outcome::kRefused;
+      if (word == "later") transaction.called += 100;
+      if (word == "p0") transaction.process = 0;
+      if (word[1] != '+' && word[1] != '=') continue;
+      std::vector<ValueId> list;
+      for (const char digit : word.substr(2)) list.push_back(history.values.Integer(digit - '0'));
+      const std::uint32_t key = word[0] == 'a' ? 0 : 1;
+      history.steps.push_back(word[1] == '+' ? Step{Function::kAppend, key, list.at(0)}
+                                             : Step{Function::kRead, key, history.values.List(list)});
+      ++transaction.steps;
+    }
+    transaction.returned = transaction.called + 10;
+    history.operations.push_back(transaction);
+  }
+  return history;
+}
+
+TEST(Anomalies, EachIsFoundFromItsLevelOn) {
+  struct Example {
+    std::string anomaly, forbidden_by, allowed_by;
+    std::vector<std::string> transactions;
+  };
+  const std::vector<Example> examples{
+      {"G0", "read-uncommitted", "", {"a+1 b+1", "a+2 b+2", "a=12 b=21"}},
+      {"garbage read", "read-uncommitted", "", {"a+1", "a=19"}},
+      {"duplicate elements", "read-uncommitted", "", {"a+1", "a=11"}},
+      {"G1a", "read-committed", "read-uncommitted", {"a+1 aborts", "a=1"}},
+      {"G1b", "read-committed", "read-uncommitted", {"a+1 a+2", "a=1"}},
+      {"G1c", "read-committed", "read-uncommitted", {"a+1 b=1", "b+1 a=1"}},
+      {"future read", "read-committed", "read-uncommitted", {"a=1 a+1"}},
+      {"internal", "read-committed", "read-uncommitted", {"a+1 a="}},
+      {"incompatible order", "read-committed", "read-uncommitted", {"a+1", "a+2", "a=2", "a=12"}},
+      {"internal", "snapshot-isolation", "read-committed", {"a+1", "a= a=1"}},
+      {"lost update", "snapshot-isolation", "read-committed", {"a= a+1", "a= a+2"}},
+      {"G-single", "snapshot-isolation", "read-committed", {"a+1 b+1", "a= b=1", "a=1"}},
+      {"G-nonadjacent", "snapshot-isolation", "read-committed", {"a+1", "b+1", "a=1 b=", "a= b=1"}},
+      {"G2-item", "serializable", "snapshot-isolation", {"a= b+1", "b= a+1"}},
+      {"G-single-process", "strong-session-snapshot-isolation", "serializable", {"a+1", "later p0 a="}},
+      {"G-single-realtime", "strong-snapshot-isolation", "strong-session-serializable", {"a+1", "later a="}},
+  };
+  const Model& model = *FindModel("txn-list-append");
+  for (const Example& example : examples) {
+    const History history = ListHistory(example.transactions);
+    EXPECT_EQ(Compare(history, model, *FindConsistency(example.forbidden_by), true), example.anomaly);
+    if (example.allowed_by.empty()) continue;
+    EXPECT_EQ(Compare(history, model, *FindConsistency(example.allowed_by), true), "holds");
+  }
 }
 
 TEST(Isolation, AgreesWithTheOracleOnLists) {

@@ -7,10 +7,10 @@ find_program(PATCH patch REQUIRED)
 find_package(GTest CONFIG REQUIRED)
 
 # Example histories take no time; random histories take a second or two.
-set(RANDOM_HISTORIES "*Agreement.*:AgreementOfRegisters.*:*Proof.*:*ProofOfRegisters.*:Isolation.*")
+set(RANDOM_HISTORIES "*Agreement.*:AgreementOfRegisters.*:*Proof.*:*ProofOfRegisters.*")
 # Excluded: tests of the oracle, the notation and the comparison itself, which do not exercise a checker. Also excluded
-# is the fingerprint of all output, which any change would alter.
-set(OTHERS "Oracle*:Judgements*:Notation*:RandomHistory*:AgreementBurglars*:ProofOfLongHistories.SequentialAndCausal*")
+# are the fingerprint of all output, which any change would alter, and the slow random histories of transactions.
+set(OTHERS "Oracle*:Judgements*:Notation*:RandomHistory*:AgreementBurglars*:ProofOfLongHistories.SequentialAndCausal*:Isolation*")
 
 add_library(faultline_checkers OBJECT EXCLUDE_FROM_ALL ${CONSISTENCY})
 target_link_libraries(faultline_checkers PUBLIC faultline_core GTest::gmock)
