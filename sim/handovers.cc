@@ -14,7 +14,8 @@ namespace {
 
 enum Parameters { kPace };
 
-// In per cent. No value was measured alone. tests/programs/servers/finds.py measures the search with all of them.
+// The chances are in per cent. They are estimates: no measurement of a single value is on record.
+// tests/programs/servers/finds.py measures the search as a whole.
 struct HandoverChances {
   std::uint64_t delayed_step = 30;   // the step waits a little, so that the messages of its moment may arrive
   std::uint64_t ends_absence = 70;   // otherwise the step only restarts one node

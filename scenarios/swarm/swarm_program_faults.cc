@@ -19,12 +19,13 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// In per cent. No value was measured alone. tests/programs/servers/finds.py measures the search with all of them.
+// The chances are in per cent. They are estimates: no measurement of a single value is on record.
+// tests/programs/servers/finds.py measures the search as a whole.
 struct ProgramChances {
   // These are drawn for each fault.
   std::uint32_t later_occurrence = 60;  // the trigger may skip the first occurrences of its action
   std::uint32_t delayed_trigger = 35;
-  std::uint32_t cuts_outsiders = 15;  // a partition also cuts off the clients
+  std::uint32_t cuts_outsiders = 15;  // a partition also separates its victims from the clients
   // These are drawn for a run with independent faults.
   std::uint32_t restarts = 70;
   std::uint32_t isolations = 50;  // a run without restarts always has isolations

@@ -12,7 +12,8 @@
 namespace scenarios {
 namespace {
 
-// In per cent. No value was measured alone. tests/mutants/fuzz measures the search with all of them.
+// The chances are in per cent. They are estimates: no measurement of a single value is on record.
+// tests/mutants/fuzz measures the search as a whole.
 struct SequenceChances {
   std::uint32_t repeats_pattern = 50;  // all sequences of the run have one pattern, with other times
   // These are drawn for each pattern.
