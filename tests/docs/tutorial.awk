@@ -1,7 +1,7 @@
 # Follows a page in the current folder, as its reader would. Every fenced block is a step:
 #
 #   cpp, cmake, python, textproto
-#                a whole file, which the comment in its first line names
+#                a whole file, which the comment in its first line names; without that comment, an excerpt that is no step
 #   diff         "--- FILE", then a line that occurs once in the file after "-", and its replacement after "+"
 #   console      commands after "$ ", which must exit with 0, and their output; a backslash continues a command
 #
@@ -17,7 +17,7 @@
 }
 block == "" || (skipped != "" && block ~ "^```(" skipped ")$") { next }
 block ~ /^```(cpp|cmake|python|textproto)$/ {
-  if (file == "") file = $2
+  if (file == "") file = /^(#|\/\/) / ? $2 : "/dev/null"
   print >file
   next
 }
