@@ -1,10 +1,25 @@
-# Code written for an earlier release must keep compiling.
+# Files and code written for an earlier release must keep working.
 function(faultline_released_test name script)
   add_test(NAME released.${name} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${ARGN})
   set_tests_properties(released.${name} PROPERTIES TIMEOUT 1200 ENVIRONMENT "CXX=${CMAKE_CXX_COMPILER}")
 endfunction()
 
+faultline_released_test(files try.sh ${PROJECT_BINARY_DIR})
+faultline_released_test(installation installation.sh ${PROJECT_BINARY_DIR})
 faultline_released_test(headers headers.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 faultline_released_test(names names/check.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 faultline_released_test(negative negative.sh)
+faultline_suite(slow)
+
+if(FAULTLINE_TRACES)
+  faultline_released_test(programs programs.sh $<TARGET_FILE:faultline>)
+  set_tests_properties(released.programs PROPERTIES SKIP_RETURN_CODE 77)
+  faultline_suite(servers)
+endif()
+
 faultline_released_test(namespaces namespaces.sh ${PROJECT_BINARY_DIR})
+faultline_released_test(project.e9ab0c9 project.sh ${PROJECT_BINARY_DIR} example)
+foreach(release 2879d015 92c520c9 3a7a8fac)
+  faultline_released_test(project.${release} project.sh ${PROJECT_BINARY_DIR} ${release}/example)
+endforeach()
+faultline_suite(projects)

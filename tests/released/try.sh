@@ -1,5 +1,5 @@
 #!/bin/sh
-# Tries the files and the outside projects of earlier releases with today's build.
+# Tries the files of earlier releases with today's build.
 #
 #   try.sh BUILD      BUILD is the folder of a build of faultline
 set -eu
@@ -21,7 +21,7 @@ corrected() {
   [ "$(grep -c 'a listed correction of applications' out)" = $# ] || fail "$(cat out)"
 }
 
-cp -R "$here/seeds" "$here/corpus" "$here/example" "$here/2879d015" "$here/92c520c9" "$work"
+cp -R "$here/seeds" "$here/corpus" "$here/2879d015" "$here/92c520c9" "$here/3a7a8fac" "$work"
 cd "$work"
 # DIVERGED is no failure: the same verdict, by other steps.
 "$build/faultline" replay seeds corpus/violations --progress never >out || :
@@ -47,22 +47,11 @@ grep -q '^[0-9]* files: [0-9]* reproduced$' out || fail "$(cat out)"
 grep -q 'missing_span.seed .*now reports trace-completeness at event' out || fail "$(cat out)"
 "$build/faultline" merge joined corpus >out || [ $? = 1 ] || fail "$(cat out)"
 grep -q '^fuzz  *6 runs  0 as expected  6 violated' out || fail "$(cat out)"
-cd ..
+"$build/faultline" check fact_logs >out || fail "$(cat out)"
+grep -q '^raft kv  holds  48 facts, 3 nodes' out || fail "$(cat out)"
 
-cmake --install "$build" --prefix "$work/installed" >log || fail "$(cat log)"
-headers=$work/installed/include/faultline
-[ ! -e "$headers/tools/programs/computer.h" ] || fail "an internal header is installed"
-released=$(sed -n 's/;//g; s/^ header //p' "$here"/names/*.txt)
-for header in $released; do
-  [ -f "$headers/$header" ] || fail "$header is not installed"
-done
-for project in example 2879d015/example; do
-  cd "$work/$project"
-  cmake -B build -G Ninja -DCMAKE_BUILD_TYPE=Release -DCMAKE_CXX_FLAGS_RELEASE='-O0 -DNDEBUG' \
-    -DCMAKE_PREFIX_PATH="$work/installed" -DFETCHCONTENT_FULLY_DISCONNECTED=ON >log || fail "$(cat log)"
-  cmake --build build >log || fail "$(tail -n 40 log)"
-  code=0
-  build/ledger fuzz ledger.txtpb --runs 200 --progress never >out || code=$?
-  [ "$code" = 1 ] || fail "$project: fuzz gave $code: $(cat out)"
-  grep -q 'VIOLATED  never-goes-back' out || fail "$project: $(cat out)"
-done
+cd ../3a7a8fac
+"$build/faultline" replay seeds corpus/violations --progress never >out || fail "$(cat out)"
+grep -qx '6 files: 6 reproduced' out || fail "$(cat out)"
+"$build/faultline" merge joined corpus --sightings sightings.txtpb >out || [ $? = 1 ] || fail "$(cat out)"
+grep -q '^fuzz  *10 runs  9 as expected  1 violated' out || fail "$(cat out)"
