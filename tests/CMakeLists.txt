@@ -100,8 +100,8 @@ function(faultline_test_program target suite label)
 endfunction()
 
 # The conformance tests instantiate every protocol again, which takes a third of the time to compile all tests. So only
-# Raft's are among the quick tests.
-file(GLOB CONFORMANCE CONFIGURE_DEPENDS protocols/conformance_*_test.cc)
+# Raft's are among the quick tests. The storms run in the same worlds.
+file(GLOB_RECURSE CONFORMANCE CONFIGURE_DEPENDS protocols/conformance_*_test.cc protocols/*storm_test.cc)
 list(FILTER CONFORMANCE EXCLUDE REGEX "/conformance_raft_test")
 
 file(GLOB TEST_FOLDERS CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/*)

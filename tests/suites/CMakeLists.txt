@@ -2,4 +2,7 @@
 # folder, which must be the last.
 set_directory_properties(PROPERTIES TEST_INCLUDE_FILES ${CMAKE_CURRENT_SOURCE_DIR}/label_slow.cmake)
 
-add_test(NAME suites COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/check.sh ${CMAKE_CTEST_COMMAND} ${PROJECT_BINARY_DIR})
+if(FAULTLINE_TRACES)  # the list also has tests of whole programs
+  add_test(NAME suites COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/check.sh ${CMAKE_CTEST_COMMAND} ${PROJECT_BINARY_DIR})
+  faultline_suite(slow)
+endif()

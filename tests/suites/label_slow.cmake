@@ -2,7 +2,17 @@
 file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/slow.txt lines REGEX "^ *[0-9]")
 foreach(line ${lines})
   string(REGEX MATCH "([0-9]+) +(.*)" line "${line}")
-  set_tests_properties("${CMAKE_MATCH_2}" PROPERTIES LABELS slow COST ${CMAKE_MATCH_1})
+  set("cost of ${CMAKE_MATCH_2}" ${CMAKE_MATCH_1})
+  list(APPEND tests "${CMAKE_MATCH_2}")
+endforeach()
+# Versions of CMake add a parameter to a test's name in different ways.
+get_cmake_property(lists VARIABLES)
+list(FILTER lists INCLUDE REGEX "_test_TESTS$")
+foreach(test IN LISTS tests ${lists})
+  string(REGEX REPLACE "(<|  #).*" "" cost "cost of ${test}")
+  if(DEFINED "${cost}")
+    set_tests_properties("${test}" PROPERTIES LABELS slow COST "${${cost}}")
+  endif()
 endforeach()
 
 # A failing test stands in for each program that is not built. It must fail only that program's suite.
