@@ -49,15 +49,21 @@ std::vector<std::uint32_t> VersionOf(const std::string& name) {
   return version;
 }
 
-// Without any version, the result is `folder` itself. The scenario then loads, and its program is not installed.
-std::string NewestVersionIn(const std::filesystem::path& folder) {
-  std::pair<std::vector<std::uint32_t>, std::string> newest{{}, folder};
+// "/opt/db/*/bin/server" gives "/opt/db/17/bin", if 17 is the highest version that has the file. If none has it, the
+// star stays: the scenario then loads, and its program is not installed.
+std::optional<std::string> FolderOfNewest(std::string_view pattern) {
+  namespace fs = std::filesystem;
+  constexpr std::string_view kVersion = "/*/";
+  const std::size_t star = pattern.find(kVersion);
+  if (!pattern.starts_with('/') || star == pattern.npos) return std::nullopt;
+  std::pair<std::vector<std::uint32_t>, fs::path> newest{{}, pattern};
   std::error_code error, ignored;
-  for (std::filesystem::directory_iterator entry(folder, error), end; entry != end; entry.increment(error)) {
+  for (fs::directory_iterator entry(pattern.substr(0, star + 1), error), end; entry != end; entry.increment(error)) {
     const std::vector<std::uint32_t> version = VersionOf(entry->path().filename());
-    if (!version.empty() && entry->is_directory(ignored)) newest = std::max(newest, {version, entry->path()});
+    const fs::path file = entry->path() / fs::path(pattern.substr(star + kVersion.size())).relative_path();
+    if (!version.empty() && fs::exists(file, ignored)) newest = std::max(newest, {version, file});
   }
-  return newest.second;
+  return newest.second.parent_path().string();
 }
 
 class Expander {
@@ -141,6 +147,8 @@ class Expander {
     }
     if (placeholder == "end") return Fail("this {{end}} closes no {{each}}");
     if (placeholder.starts_with("each ")) return Fail("want {{end}} before the next {{each}}");
+    if (placeholder.starts_with("newest "))
+      return Fail("want an absolute path with /*/ for the version after `newest`");
     if (placeholder == "backend") return Fail("only a scenario with `traces` has a {{backend}}");
     std::vector<std::string> known(kPlaceholderWords.begin(), kPlaceholderWords.end());
     for (const core::Parameter& variable : viewpoint_.variables) known.push_back(variable.key);
@@ -161,8 +169,7 @@ class Expander {
     if (placeholder == "scenario") return std::string(sim::programs::kScenarioFolder);
     if (placeholder == "backend" && viewpoint_.has_backend) return Property("address", viewpoint_.members);
     if (std::string_view digits = placeholder; TakeWord(digits) == "bytes") return core::DecodeHex(digits);
-    if (std::string_view folder = placeholder; TakeWord(folder) == "newest" && folder.starts_with('/'))
-      return NewestVersionIn(folder);
+    if (std::string_view pattern = placeholder; TakeWord(pattern) == "newest") return FolderOfNewest(pattern);
     const std::size_t dot = placeholder.find('.');
     if (dot == placeholder.npos) return Property(placeholder, node);
     const std::optional<std::uint32_t> other = NodeNamed(placeholder.substr(0, dot));

@@ -5,7 +5,7 @@
 //   {{n2.address}} {{redis.name}}        another node, or the first node of a program
 //   {{each peers ","}}...{{end}}         once for each node of a set, which is "this node" inside
 //   {{"{{"}} {{bytes 00ff}}              literal text and literal bytes
-//   {{newest /usr/lib/postgresql}}       the folder of the highest installed version: /usr/lib/postgresql/17
+//   {{newest /opt/db/*/bin/server}}      the folder of that file in the highest version: /opt/db/17/bin
 //   {{snapshot_count}}                   a variable of the program
 #pragma once
 

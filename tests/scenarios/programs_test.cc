@@ -47,14 +47,18 @@ TEST(Placeholders, DescribeTheNodeAndItsCluster) {
     EXPECT_EQ(Expanded(text), wanted);
 }
 
-TEST(Placeholders, NewestComparesVersionsByTheirNumbers) {
+TEST(Placeholders, NewestIsTheHighestVersionThatHasTheFile) {
   const harness::TemporaryFolder folder;
-  const std::string text = "{{newest " + folder.Path("db") + "}}/bin";
-  EXPECT_EQ(*ExpandPlaceholders(text, {}, 4096), folder.Path("db/bin"));
-  for (const char* name : {"db/9.6", "db/15.2", "db/15.10", "db/16.old", "db/tools"})
-    std::filesystem::create_directories(folder.Path(name));
-  std::ofstream(folder.Path("db/17")) << "a file";
+  const std::string text = "{{newest " + folder.Path("db/*/bin/server") + "}}";
+  EXPECT_EQ(*ExpandPlaceholders(text, {}, 4096), folder.Path("db/*/bin"));
+  for (const std::string name : {"db/9.6", "db/15.2", "db/15.10", "db/16.old", "db/tools"}) {
+    std::filesystem::create_directories(folder.Path(name + "/bin"));
+    std::ofstream(folder.Path(name + "/bin/server")) << "a program";
+  }
+  std::filesystem::create_directories(folder.Path("db/17/bin"));  // only the clients are installed
   EXPECT_EQ(*ExpandPlaceholders(text, {}, 4096), folder.Path("db/15.10/bin"));
+  for (const char* wrong : {"{{newest db/*/server}}", "{{newest /opt/db}}"})
+    EXPECT_THAT(Expanded(wrong), HasSubstr("want an absolute path with /*/"));
 }
 
 TEST(Placeholders, AnyBytesCanBeWrittenLiterally) {
