@@ -3,6 +3,7 @@
 set_directory_properties(PROPERTIES TEST_INCLUDE_FILES ${CMAKE_CURRENT_SOURCE_DIR}/label_slow.cmake)
 
 if(FAULTLINE_TRACES)  # the list also has tests of whole programs
-  add_test(NAME suites COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/check.sh ${CMAKE_CTEST_COMMAND} ${PROJECT_BINARY_DIR})
-  faultline_suite(slow)
+  add_test(NAME suites.slow_list COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/check.sh ${CMAKE_CTEST_COMMAND} ${PROJECT_BINARY_DIR})
 endif()
+add_test(NAME suites.selection COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/selection.sh ${PROJECT_SOURCE_DIR})
+faultline_suite(slow)

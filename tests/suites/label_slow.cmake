@@ -15,6 +15,11 @@ foreach(test IN LISTS tests ${lists})
   endif()
 endforeach()
 
+# `tools/test tests/protocols` selects this label.
+foreach(test IN LISTS conformance_test_TESTS)
+  set_tests_properties("${test}" PROPERTIES LABELS protocols_test)
+endforeach()
+
 # A failing test stands in for each program that is not built. It must fail only that program's suite.
 set_tests_properties(conformance_test_NOT_BUILT PROPERTIES LABELS slow)
 set_tests_properties(mutants_test_NOT_BUILT PROPERTIES LABELS mutants)
