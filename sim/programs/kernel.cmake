@@ -11,7 +11,7 @@ if(NOT LINUX OR NOT CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64 OR NOT CMAKE_SIZEOF_V
   faultline_leaves_out("whole programs as nodes" "they need x86-64 Linux")
 elseif(FAULTLINE_SECCOMP_LIBRARY AND FAULTLINE_SECCOMP_INCLUDE)
   set(FAULTLINE_TRACES ON)
-elseif(FAULTLINE_TESTS)
+elseif(FAULTLINE_TESTS AND DEVELOPER)
   message(FATAL_ERROR "libseccomp was not found (Debian: libseccomp-dev), and the tests of programs need it")
 else()
   faultline_leaves_out("whole programs as nodes" "libseccomp was not found (Debian: libseccomp-dev)")
