@@ -492,8 +492,8 @@ absl::Status ReadRecheck(FuzzOptions& options, const std::string& typed) {
 void DescribeFuzz(Command& command) {
   FuzzOptions& options = command.Runs(&FuzzCommand);
   command.Add("SCENARIO", options.scenarios,
-              "files, or names from `faultline list scenarios` (default: swarm); all: every shipped scenario on "
-              "every protocol that can run it");
+              "files, or names from `faultline list scenarios` (default: swarm); all: every shipped scenario "
+              "without programs, on every correct protocol that can run it");
   command.Add("--protocol NAME", options.protocols, "run them on this protocol; may be given several times");
   command.AddSets(options.sets);
   command.AddAllowPrograms();
