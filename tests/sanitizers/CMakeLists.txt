@@ -70,11 +70,17 @@ if(FAULTLINE_TRACES)
 endif()
 
 # The fuzzers steer by the coverage of the readers. Counting it in other code adds a third to the compile time.
-foreach(target readers_test programs_test raft_binding)
+# All tools count it, because they share a precompiled header with their readers.
+foreach(target readers_test programs_test runtime_test raft_binding faultline_invariants faultline_sim faultline_kernel
+    faultline_tracer)
   if(TARGET ${target})
     target_compile_options(${target} PRIVATE -fno-sanitize=fuzzer-no-link)
   endif()
 endforeach()
+set_property(SOURCE ${PROJECT_SOURCE_DIR}/protocols/collector/tiers/node.cc TARGET_DIRECTORY faultline_protocols
+  APPEND PROPERTY COMPILE_OPTIONS -fno-sanitize=fuzzer-no-link)
+target_precompile_headers(readers_test PRIVATE <gmock/gmock.h> <rapidcheck/gtest.h> <filesystem> <fstream>
+  ${PROJECT_SOURCE_DIR}/scenarios/format/seed_file.h)
 
 add_executable(planted_bugs planted_bugs.cc)
 target_link_libraries(planted_bugs PRIVATE faultline_core)
