@@ -18,9 +18,11 @@ const Phrase& PhraseAt(const std::array<Phrase, kSize>& phrases, Enum value) {
   return phrases.at(static_cast<std::size_t>(value));
 }
 
+constexpr Phrase kNoWords{};  // GCC 16.2 crashes on these braces in a variable template
+
 // The facts whose fields need no words.
 template <class F>
-constexpr Phrase kPlain{};
+constexpr Phrase kPlain = kNoWords;
 template <>
 constexpr Phrase kPlain<facts::SpanConfirmed>{"gets the acknowledgement of", "span"};
 template <>
