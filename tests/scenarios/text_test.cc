@@ -73,7 +73,11 @@ constexpr std::string_view kOnlyProtobufRefuses[] = {
 
 class FirstError : public google::protobuf::io::ErrorCollector {
  public:
+#if GOOGLE_PROTOBUF_VERSION >= 4022000
+  void RecordError(int /*line*/, google::protobuf::io::ColumnNumber /*column*/, absl::string_view message) override {
+#else
   void AddError(int /*line*/, google::protobuf::io::ColumnNumber /*column*/, const std::string& message) override {
+#endif
     if (text.empty()) text = message;
   }
   std::string text;

@@ -7,6 +7,8 @@
 #include <fstream>
 #include <string>
 
+#include <cstdint>
+
 #include "tests/programs/guests/sockets.h"
 
 namespace sockets {
