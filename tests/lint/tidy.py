@@ -44,6 +44,8 @@ def unit_of(path: str) -> str:
         return path
     if path == "sim/programs/unavailable.cc":  # it stands in for the tracer, and defines the same functions
         return path
+    if Path(path).match("conformance_*_test.cc"):  # their names clash, and each attempt to join them takes long
+        return path
     parts = Path(path).parent.parts or (".",)
     return "/".join(parts[:{"tests": 2, "tools": 2, "docs": len(parts)}.get(parts[0], 1)])
 
