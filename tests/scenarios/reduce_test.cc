@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "absl/strings/ascii.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "scenarios/format/seed_file.h"
@@ -10,6 +11,14 @@
 
 namespace scenarios::reduce_test {
 namespace {
+
+// Later versions of Protobuf begin ShortDebugString with a random prefix.
+std::string OneLine(const google::protobuf::Message& message) {
+  std::string text = PrintText(message);
+  std::ranges::replace(text, '\n', ' ');
+  absl::RemoveExtraAsciiWhitespace(&text);
+  return text;
+}
 
 using namespace std::chrono_literals;
 using testing::ElementsAre;
@@ -76,9 +85,9 @@ TEST(Reduce, RemovesExactlyTheGivenParts) {
 TEST(Reduce, WithoutSettingsOnlyTheirDefaultsAreLeft) {
   const SeedFile none = WithoutParts(BigStorm(), Part::kSetting, 0, 99);
   const auto& scenario = none.scenario();
-  EXPECT_EQ(scenario.cluster().ShortDebugString(), "protocol: \"raft\" nodes: 5");
-  EXPECT_EQ(scenario.workload().ShortDebugString(), "clients: 9");
-  EXPECT_EQ(scenario.run().ShortDebugString(), "duration: \"30s\" settle: \"10s\"");
+  EXPECT_EQ(OneLine(scenario.cluster()), "protocol: \"raft\" nodes: 5");
+  EXPECT_EQ(OneLine(scenario.workload()), "clients: 9");
+  EXPECT_EQ(OneLine(scenario.run()), "duration: \"30s\" settle: \"10s\"");
 }
 
 TEST(Reduce, EndingTheStormEarlierCutsWindowsAndRequests) {
@@ -195,9 +204,8 @@ TEST(Reduce, ShortensClientAndExporterTimeoutsOnlyOnADefaultNetwork) {
   EXPECT_EQ(less[0].scenario().workload().clients(), 1u);
   EXPECT_FALSE(less[0].scenario().has_traces());
   EXPECT_TRUE(less[0].has_requests());
-  EXPECT_EQ(less[1].scenario().traces().generated().ShortDebugString(),
-            "services: 1 every: \"500ms\" depth: 1 fan_out: 1");
-  EXPECT_EQ(less[2].scenario().traces().exporter().ShortDebugString(),
+  EXPECT_EQ(OneLine(less[1].scenario().traces().generated()), "services: 1 every: \"500ms\" depth: 1 fan_out: 1");
+  EXPECT_EQ(OneLine(less[2].scenario().traces().exporter()),
             "schedule_delay: \"10ms\" timeout: \"100ms\" initial_backoff: \"50ms\" max_backoff: \"50ms\"");
 }
 
