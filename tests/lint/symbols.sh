@@ -40,7 +40,7 @@ function reject(kind) {
   if (symbol ~ /^std::(.*::)?random_device::/ || symbol ~ "^(" entropy ")$") reject("entropy")
   if (symbol ~ /^std::.*_Prime_rehash_policy/) reject("unordered container")
   if (symbol ~ /^std::(_Hash|_Fnv_hash)_bytes/) reject("std::hash")
-  if (symbol ~ /MixingHashState|raw_hash_set|HashtablezInfo|ShouldInsertBackwards/) reject("Abseil hash")
+  if (symbol ~ /MixingHashState|raw_hash_set|HashtablezInfo|ShouldInsertBackwards|::hash_internal::|::PrepareInsert/) reject("Abseil hash")
   if (symbol ~ "^(" environment ")$" || symbol ~ /^std::locale::locale\(char const\*\)/) reject("environment")
 }
 END {
