@@ -26,18 +26,46 @@ std::string WithProgramName(const std::string& help) {
       help, {{"  faultline ", "  " + name}, {"`faultline ", "`" + name}, {"<(faultline ", "<(" + name}});
 }
 
-// The parser leaves two empty lines between groups of options.
-struct HelpFormatter : CLI::Formatter {
-  std::string make_help(const CLI::App* app, std::string name, CLI::AppFormatMode mode) const override {
-    return absl::StrReplaceAll(CLI::Formatter::make_help(app, std::move(name), mode), {{"\n\n\n", "\n\n"}});
+// Versions of CLI11 lay out the help differently, and the later ones break the lines of examples.
+std::string HelpOf(const CLI::App* command, const std::string& name, CLI::AppFormatMode /*mode*/) {
+  constexpr std::size_t kColumn = 30;
+  std::vector<std::pair<std::string, std::string>> groups{{"Arguments", ""}, {"Options", ""}};
+  const auto add_row = [&](const std::string& heading, const std::string& term, const std::string& meaning) {
+    auto group = std::ranges::find_if(groups, [&](const auto& one) { return one.first == heading; });
+    if (group == groups.end()) group = groups.insert(group, {heading, ""});
+    const std::string left = "  " + term, next_line = "\n" + std::string(kColumn, ' ');
+    group->second += left + (left.size() < kColumn ? std::string(kColumn - left.size(), ' ') : next_line) +
+                     absl::StrReplaceAll(meaning, {{"\n", next_line}}) + "\n";
+  };
+  std::string help = command->get_description() + "\nUsage: " + name + " [OPTIONS]";
+  for (const CLI::Option* option : command->get_options()) {
+    if (option->get_positional()) {
+      const std::string word = option->get_name(true) + (option->get_items_expected_max() > 1 ? "..." : "");
+      help += option->get_required() ? " " + word : " [" + word + "]";
+      add_row("Arguments", option->get_name(true), option->get_description());
+    } else if (!option->get_group().empty()) {
+      add_row(option->get_group() == "OPTIONS" ? "Options" : option->get_group(),
+              option->get_name(false, true) + " " + option->get_option_text(), option->get_description());
+    }
   }
-};
+  const std::vector<const CLI::App*> commands = command->get_subcommands({});
+  for (const CLI::App* one : commands) add_row(one->get_group(), one->get_name(), one->get_description());
+  help += commands.empty() ? "\n" : " [COMMAND]\n";
+  for (const auto& [heading, rows] : groups) {
+    if (!rows.empty()) help.append("\n").append(heading).append(":\n").append(rows);
+  }
+  return help + "\n" + command->get_footer() + "\n";
+}
 
 void AddArgument(CLI::App& parser, const Argument& argument) {
   const std::string help = WithProgramName(argument.help);
   const auto add = [&]<class T>(T* target) {
     if constexpr (std::is_same_v<T, bool>) {
       return parser.add_flag(argument.name, *target, help);
+    } else if constexpr (std::is_same_v<T, std::optional<std::string>>) {
+      // Later versions of CLI11 would take an empty value for none.
+      return parser.add_option_function<std::string>(
+          argument.name, [target](const std::string& value) { *target = value; }, help);
     } else {
       return parser.add_option(argument.name, *target, help);
     }
@@ -177,9 +205,7 @@ Invocation ParseAnd(int argc, char** argv, Invocation (*execute)(const Command&)
   }
   CLI::App root("A deterministic simulator for distributed systems: same scenario, same seed, same run.",
                 ProgramName());
-  root.formatter(std::make_shared<HelpFormatter>());
-  root.get_formatter()->label("SUBCOMMAND", "COMMAND");
-  root.get_formatter()->label("Positionals", "Arguments");
+  root.formatter_fn(HelpOf);
   const bool optimised = FAULTLINE_IS_OPTIMISED && !internal::has_unoptimised_protocol;
   root.set_version_flag("--version", "faultline " + std::string(Version()) + (optimised ? "" : " (unoptimised)"));
   root.footer(WithProgramName(
