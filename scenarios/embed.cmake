@@ -16,7 +16,9 @@ function(faultline_embed output namespace function folder)
   endif()
   foreach(file ${ARGN})
     file(RELATIVE_PATH path ${folder} ${file})
-    string(APPEND declarations "asm(R\"(
+    file(SHA256 ${file} hash)
+    string(APPEND declarations "static_assert(true, \"${hash}\");
+asm(R\"(
   .section ${section}
   .balign 16
   .global ${label}_${number}
@@ -53,6 +55,8 @@ std::span<const scenarios::EmbeddedFile> @function@() {
 
 }  // namespace @namespace@
 " @ONLY)
-  # The build system cannot see that .incbin reads the files, so declare the dependency. A unity build would lose it.
-  set_source_files_properties(${output} PROPERTIES OBJECT_DEPENDS "${ARGN}" SKIP_UNITY_BUILD_INCLUSION ON)
+  # Neither the build system nor ccache's depend mode sees that .incbin reads the files. So the source has their hashes,
+  # and is generated again when one changes.
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${ARGN})
+  set_source_files_properties(${output} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 endfunction()

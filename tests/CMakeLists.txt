@@ -157,6 +157,9 @@ set_tests_properties(example example.crashes example.messages PROPERTIES LABELS 
 add_test(NAME bootstrap COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/examples/bootstrap.sh ${CMAKE_SOURCE_DIR})
 set_tests_properties(bootstrap PROPERTIES TIMEOUT 120)
 
+add_test(NAME embedding COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/examples/embedding.sh ${CMAKE_SOURCE_DIR})
+set_tests_properties(embedding PROPERTIES LABELS slow)
+
 # Regression tests: the seed files of fixed bugs.
 add_test(NAME seeds COMMAND faultline replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds --expect holds --progress never)
 set_tests_properties(seeds PROPERTIES TIMEOUT 600)
