@@ -26,8 +26,8 @@ struct ProcListing {
     inode.task = task;
     inode.list = list;
   }
-  void AddFile(const char* name, std::string (*generate)(Call&, Thread&)) {
-    if (Wants(name)) Add(name, S_IFREG | 0444).generate = generate;
+  void AddFile(const char* name, std::string (*generate)(Call&, Thread&), mode_t permissions = 0444) {
+    if (Wants(name)) Add(name, S_IFREG | permissions).generate = generate;
   }
   void AddLink(const char* name, const std::string& target) {
     if (Wants(name)) Add(name, S_IFLNK | 0777).text = target;
@@ -123,6 +123,7 @@ std::string MapsText(Call& call, Thread& thread) {
   for (const Mapping& mapping : thread.cpu->Mappings()) {
     const std::string name = MappedName(state, mapping);
     if (name.starts_with("[v")) continue;  // the real kernel's own pages
+    if (mapping.begin == Image::kNameAddress) continue;
     const std::string line =
         Printed("%08lx-%08lx %s %08lx 00:00 %lu ", mapping.begin, mapping.end, mapping.permissions.c_str(),
                 mapping.offset, name.starts_with('/') ? NumberAt(*state.root, name) : 0);
@@ -240,7 +241,8 @@ void ListThread(ProcListing& listing) {
         "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\ncancelled_write_bytes: 0\n");
   });
   if (listing.call.context.settings.has_true_auxiliary_vector())
-    listing.AddFile("auxv", [](Call&, Thread& thread) { return thread.process.auxiliary_vector; });
+    listing.AddFile(
+        "auxv", [](Call&, Thread& thread) { return thread.process.auxiliary_vector; }, 0400);
 }
 
 void ListThreads(ProcListing& listing) {

@@ -38,6 +38,10 @@ struct Mapping {
 };
 
 struct Image {
+  // The real kernel leaves no room for `name` on the stack, and making room would move every address there. So the name
+  // has a mapping of its own, which /proc/PID/maps omits.
+  static constexpr Address kNameAddress = 0x6EFF'FFFF'C000;
+
   int backing = -1;  // a real descriptor of an ELF file
   std::vector<std::string> arguments{};
   std::vector<std::string> environment{};

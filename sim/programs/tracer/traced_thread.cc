@@ -14,7 +14,6 @@
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
-#include "protocols/core/check.h"
 
 namespace sim::programs {
 namespace {
@@ -85,15 +84,6 @@ void TracedThread::Write(Address address, std::string_view bytes) {
   const iovec ours{const_cast<char*>(bytes.data()), bytes.size()};
   const iovec theirs{std::bit_cast<void*>(address), bytes.size()};
   if (!bytes.empty()) CheckCopy(process_vm_writev(id_, &ours, 1, &theirs, 1, 0), bytes.size());
-}
-
-void TracedThread::WriteReadOnly(Address address, std::string_view words) {
-  std::array<char, sizeof(void*)> word{};
-  CHECK(words.size() % word.size() == 0);
-  for (std::size_t at = 0; at < words.size(); at += word.size()) {
-    words.copy(word.data(), word.size(), at);
-    Trace(PTRACE_POKETEXT, address + at, std::bit_cast<void*>(word));
-  }
 }
 
 // --- the program's own instructions ------------------------------------------------

@@ -39,8 +39,6 @@ class TracedThread final : public Cpu {
 
   void Read(Address address, std::span<char> bytes) override;
   void Write(Address address, std::string_view bytes) override;
-  // Writes whole words into a private mapping that the program itself cannot write.
-  void WriteReadOnly(Address address, std::string_view words);
 
   Stop Resume(Duration monotonic, Duration wall) override;
   void Return(Result result) override { registers_.rax = static_cast<std::uint64_t>(result); }

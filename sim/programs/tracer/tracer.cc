@@ -97,14 +97,19 @@ struct Launch {
   }
 };
 
-// The real kernel has left no room for the name on the stack, and making room would move every address there. So the
-// name goes into the unused end of the process's own copy of the vDSO.
-Address PlaceName(TracedThread& thread, std::string name) {
-  name.resize((name.size() / sizeof(Address) + 1) * sizeof(Address), '\0');
-  const Address place = kGadgetAddress - name.size();
-  CHECK(place >= kVdsoAddress + kVdsoImage.size());
-  thread.WriteReadOnly(place, name);
-  return place;
+void Demand(Result result, std::string_view facility) {
+  if (result < 0) KernelRefuses(facility, static_cast<int>(-result));
+}
+
+// The name is writable, as on Linux: programs pass it to dirname(3).
+Address PlaceName(TracedThread& thread, const std::string& name) {
+  const std::string_view bytes(name.c_str(), name.size() + 1);
+  CHECK(Image::kNameAddress + bytes.size() < kVdsoAddress);
+  Demand(thread.Native(SYS_mmap, {Image::kNameAddress, bytes.size(), PROT_READ | PROT_WRITE,
+                                  MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED}),
+         "private memory");
+  thread.Write(Image::kNameAddress, bytes);
+  return Image::kNameAddress;
 }
 
 void RewriteAuxiliaryVector(TracedThread& cpu, const Image& image) {
@@ -116,10 +121,6 @@ void RewriteAuxiliaryVector(TracedThread& cpu, const Image& image) {
     if (type == AT_RANDOM) cpu.Put(value, image.random);
     if (type >= AT_UID && type <= AT_EGID) cpu.Put<std::uint64_t>(at + 8, kUser);
   }
-}
-
-void Demand(Result result, std::string_view facility) {
-  if (result < 0) KernelRefuses(facility, static_cast<int>(-result));
 }
 
 }  // namespace
