@@ -42,6 +42,7 @@ std::optional<std::string> WithoutQuotes(std::string_view text) {
 
 // "9.6" gives {9, 6}, and a name that is no version gives nothing.
 std::vector<std::uint32_t> VersionOf(const std::string& name) {
+  if (name.find_first_not_of("0123456789.") != std::string::npos) return {};
   std::vector<std::uint32_t> version;
   for (const absl::string_view number : absl::StrSplit(name, '.')) {
     if (!absl::SimpleAtoi(number, &version.emplace_back())) return {};

@@ -51,7 +51,7 @@ TEST(Placeholders, NewestIsTheHighestVersionThatHasTheFile) {
   const harness::TemporaryFolder folder;
   const std::string text = "{{newest " + folder.Path("db/*/bin/server") + "}}";
   EXPECT_EQ(*ExpandPlaceholders(text, {}, 4096), folder.Path("db/*/bin"));
-  for (const std::string name : {"db/9.6", "db/15.2", "db/15.10", "db/16.old", "db/tools"}) {
+  for (const std::string name : {"db/9.6", "db/15.2", "db/15.10", "db/16.old", "db/+16", "db/16 ", "db/tools"}) {
     std::filesystem::create_directories(folder.Path(name + "/bin"));
     std::ofstream(folder.Path(name + "/bin/server")) << "a program";
   }
