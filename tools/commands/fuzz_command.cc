@@ -35,7 +35,7 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 // Those of the slowest target.
-const DefaultBudgets& EffortsOf(const FuzzPlan& plan) {
+const DefaultBudgets& DefaultBudgetsOf(const FuzzPlan& plan) {
   static const DefaultBudgets usual;
   for (const FuzzTarget& target : plan.targets) {
     if (!target.experiment.protocol->efforts.spare_runs) return target.experiment.protocol->efforts;
@@ -226,7 +226,7 @@ bool FuzzSession::Goes() const {
 
 std::uint64_t FuzzSession::Until() const {
   const ShardProgress& share = results_.shares.front();
-  const std::optional<std::uint64_t> per_job = EffortsOf(plan_).runs_per_job;
+  const std::optional<std::uint64_t> per_job = DefaultBudgetsOf(plan_).runs_per_job;
   const std::uint64_t runs = per_job ? *per_job * options_.jobs : kRunsOfAPiece;
   const std::uint64_t piece = share.Upcoming(runs - 1) + 1;
   return options_.runs ? std::min(piece, *options_.runs) : piece;
@@ -439,7 +439,7 @@ int FuzzCommand(const FuzzOptions& given) {
   if (const absl::Status outputs = CheckOutputs({{"--junit", given.junit}}, inputs); !outputs.ok())
     return PrintErrors(outputs);
   FuzzOptions options = given;
-  if (const auto runs = EffortsOf(*plan).fuzz_runs; runs && options.default_runs)
+  if (const auto runs = DefaultBudgetsOf(*plan).fuzz_runs; runs && options.default_runs)
     options.runs = std::max(*runs, options.shards);
   if (options.seeds_each) options.runs = *options.seeds_each * plan->targets.size();
   absl::StatusOr<Corpus> corpus = Corpus::Open(options.corpus);
