@@ -84,6 +84,7 @@ struct Counterfactual {
   std::size_t place = 0;
   std::uint32_t without = 0;
   bool is_avoidable = false;  // a fault, although a run without any has the violation under another load
+  std::uint32_t errors = 0;   // runs without it and without a verdict, such as when a program fails before any fault
 };
 struct Counterfactuals {
   std::uint32_t seeds = 0;

@@ -33,6 +33,7 @@ std::string Arrow(std::uint64_t from, std::uint64_t to, const char* one, const c
 // Classifies a part by how often the violation occurs without it: never, less often, or as often.
 std::string_view AblationLabel(const Counterfactual& part, const Counterfactuals& ablation) {
   constexpr std::uint32_t kFew = 3;  // with fewer violations, zero is often chance
+  if (part.errors > 0 && part.without < ablation.with_all) return "unknown";
   if (part.without == 0 && part.is_avoidable) return "avoidable";
   if (part.without == 0 && ablation.with_all < kFew) return "too rare to tell";
   if (part.without == 0) return "necessary";
@@ -313,7 +314,9 @@ std::string CauseText(const scenarios::SeedFile& file, const Counterfactuals& ab
     line.resize(std::max<std::size_t>(line.size(), 40), ' ');
     text += line + "  " + std::string(AblationLabel(part, ablation)) + " (violated by " + std::to_string(part.without) +
             " of " + std::to_string(ablation.seeds) + " seeds without it, " + std::to_string(ablation.with_all) +
-            " with it)\n";
+            " with it";
+    if (part.errors > 0) text += "; " + std::to_string(part.errors) + " ended with an error without it";
+    text += ")\n";
   }
   if (ablation.more > 0) text += "  and " + Grouped(ablation.more) + " more\n";
   for (std::size_t i = 0; i < scenarios::CountParts(file, Part::kSetting); ++i) {
@@ -353,6 +356,7 @@ std::string ShrinkJson(const ShrinkOutcome& outcome, const std::string& file, co
     out.Text("ablation", AblationLabel(part, ablation));
     out.Text("worth", AblationLabel(part, ablation));  // the released name
     out.Whole("violated_without", part.without);
+    if (part.errors > 0) out.Whole("errors_without", part.errors);
     out.EndObject();
   }
   out.EndArray();

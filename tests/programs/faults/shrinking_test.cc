@@ -81,6 +81,14 @@ TEST_F(ShrinkingPrograms, ALostWriteNeedsOneWriteAndACrashAtItsReply) {
   ExpectReplays(outcome);
 }
 
+TEST_F(ShrinkingPrograms, AFaultIsNotNecessaryIfTheProgramFailsToStartWithoutIt) {
+  const Trial trial{.server = "command: \"sh -c 'sleep 0.8; kill -SEGV $$'\"",
+                    .client = "",
+                    .more = Fault("pause", "", "at: '200ms' lasts: '100ms'")};
+  EXPECT_THAT(Cause(Shrunk(Found(trial))),
+              AllOf(HasSubstr("unknown"), HasSubstr("3 ended with an error"), Not(HasSubstr("necessary"))));
+}
+
 TEST_F(ShrinkingPrograms, TimesOfTheResultCountFromTheStormAfterASetUp) {
   Trial trial = LostWrite();
   trial.server += " setup: 'sleep 3'";

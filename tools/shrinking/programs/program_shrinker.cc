@@ -261,13 +261,17 @@ Counterfactuals AblatePrograms(const SeedFile& file, const std::string& monitor,
   ShrinkOutcome unused;
   trials::Driver driver(options, unused, 1);
   driver.set_limit(UINT64_MAX);
+  std::vector<std::uint32_t> errors;  // with all parts, then without each
   const auto count = [&](const SeedFile& version, std::uint32_t first_seed) {
     std::uint32_t violated = 0;
+    errors.push_back(0);
     const auto run = [&](std::size_t i) {
       const SeedFile seeded = trials::WithSeed(version, trials::SeedOf(file) + first_seed + i);
-      return TryPrograms(seeded, {.stop = options.stop}).report.violation;
+      return TryPrograms(seeded, {.stop = options.stop});
     };
-    driver.TryInOrder(seeds - first_seed, run, [&](std::size_t /*i*/, const std::optional<sim::Violation>& found) {
+    driver.TryInOrder(seeds - first_seed, run, [&](std::size_t /*i*/, const ProgramTrial& trial) {
+      if (!trial.status.ok()) ++errors.back();
+      const std::optional<sim::Violation>& found = trial.report.violation;
       if (found && (found->monitor == monitor || (JudgesReads(found->monitor) && JudgesReads(monitor)))) ++violated;
       return false;
     });
@@ -276,6 +280,7 @@ Counterfactuals AblatePrograms(const SeedFile& file, const std::string& monitor,
   Counterfactuals ablation{seeds, 1 + count(file, 1), {}, 0};
   driver.AblateParts(
       file, kMostParts, [&](const SeedFile& version) { return count(version, 0); }, ablation);
+  for (std::size_t i = 0; i < ablation.parts.size(); ++i) ablation.parts[i].errors = errors[i + 1];
   return ablation;
 }
 
