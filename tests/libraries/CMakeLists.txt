@@ -4,7 +4,7 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 add_compile_options($<$<CONFIG:Release>:-O2>)
 
 function(faultline_skip_library name package)
-  add_test(NAME library.${name} COMMAND sh -c "echo 'skipped: ${name} is not installed (Debian: ${package})'; exit 77")
+  add_test(NAME library.${name} COMMAND sh -c "echo 'skipped: it needs ${package}, the version of Debian 12'; exit 77")
   set_tests_properties(library.${name} PROPERTIES SKIP_RETURN_CODE 77)
 endfunction()
 

@@ -9,6 +9,8 @@ foreach(suite servers searches projects)
   add_dependencies(${suite}_tests faultline-node)
 endforeach()
 
+set(PYTHON_TEST sh ${CMAKE_CURRENT_LIST_DIR}/python.sh)
+
 # Puts the tests and programs that the current folder has defined so far into SUITE, unless an earlier call took them.
 function(faultline_suite suite)
   get_directory_property(taken FAULTLINE_IN_SUITES)

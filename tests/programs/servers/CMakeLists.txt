@@ -18,8 +18,8 @@ add_test(NAME server.programs_guide COMMAND ${GUIDE} servers/programs ${FAULTLIN
 set_tests_properties(server.own_server server.programs_guide PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 
 foreach(property useless_subjects collector_configurations)
-  add_test(NAME server.${property} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${property}.py ${FAULTLINE_PROGRAM})
-  set_tests_properties(server.${property} PROPERTIES TIMEOUT 600)
+  add_test(NAME server.${property} COMMAND ${PYTHON_TEST} ${CMAKE_CURRENT_SOURCE_DIR}/${property}.py ${FAULTLINE_PROGRAM})
+  set_tests_properties(server.${property} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()
 
 # The real runtime, as a whole program.
@@ -43,8 +43,8 @@ set(WRONG_READ "monitor: .(durability|linearizability)")
 faultline_defect(nats ${WRONG_READ} "kind: .(crash|hazard)")
 faultline_defect(redis_sentinel ${WRONG_READ} "kind: .partition")
 
-add_test(NAME server.models COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/models.py ${FAULTLINE_PROGRAM})
-set_tests_properties(server.models PROPERTIES TIMEOUT 900)
+add_test(NAME server.models COMMAND ${PYTHON_TEST} ${CMAKE_CURRENT_SOURCE_DIR}/models.py ${FAULTLINE_PROGRAM})
+set_tests_properties(server.models PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77)
 
 function(faultline_search_of_runtime name node scenario verdict runs)
   add_test(NAME server.runtime.${name} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/runtime.sh ${FAULTLINE_PROGRAM}
