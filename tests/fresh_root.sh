@@ -6,7 +6,7 @@
 # Makes a minimal Debian 12 (the default) or 13 in a temporary folder or in KEEP, clones the repository, and types a new
 # user's commands there. An unprivileged user goes first, and must be told which packages are missing. Then root runs the
 # commands, and then the first user again, in the tree that root built. The packages made there are run in otherwise
-# empty roots. Last, the first user runs real servers with the installed package. With --all, root also runs
+# empty roots. Last, the first user runs real servers with the installed package. --all adds
 # `tools/test --all`.
 #
 # With `conda`, no package of Debian is added. The unprivileged user runs both commands in the environment of
@@ -136,6 +136,7 @@ if [ "$system" = conda ]; then
   printed_digest
   step "visitor, in the environment: tools/test" 0 in_environment /home/visitor/faultline/tools/test
   cold_test=$((cold_run + used))
+  if [ "$all" = yes ]; then step "visitor: tools/test --all" 0 in_environment /home/visitor/faultline/tools/test --all; fi
   conclude
 fi
 step "root, nothing installed: tools/run" 0 as_root /srv/faultline/tools/run

@@ -38,4 +38,7 @@ runs derived mutants_test --suites mutants
 runs 'short storm' slow_tests --suites quick,slow -- -LE sim_test
 runs 'short storm' conformance_test tests/protocols
 runs etcd servers_tests etcd
+runs '' servers_tests --suites servers -- --quiet
+runs long slow_tests '' -- -R long
+runs short quick_tests ''
 if tools/test --suites absent; then exit 1; fi
