@@ -132,7 +132,7 @@ class Runner(Tree):
         for name in ("tools/bootstrap", "tools/determinism", "tests/pictures/install", "tests/campaigns/install",
                      "tests/runtime/install", "tests/lint/install", "tests/lint/format.sh", "tests/fuzzers/hunt",
                      "tests/systems/macos", "tests/libraries/determinism", "tests/pictures/determinism",
-                     "bin/python3", "bin/ctest"):
+                     "tools/sysroot", "bin/micromamba", "bin/python3", "bin/ctest"):
             self.write(name, "#!/bin/sh\n")
         self.write("bin/cmake", '#!/bin/sh\n[ "$1" != --fresh ] || { mkdir "build/$3"; : >"build/$3/.ninja_log"; }\n')
         self.write("tools/test", "#!/bin/sh\nprintf '100%% tests passed\\n\\t 7 - a.b (Skipped)\\n'\n")
@@ -150,6 +150,10 @@ class Runner(Tree):
         suites = re.findall(r"foreach\(suite (quick .*)\)", (ROOT / "tests/suites/suites.cmake").read_text())[0]
         self.expect([".ci/run", "--all"], 0, r"\n(\d+) of \1 stages ran", r"tsan +\d+ s +\d+ processor s",
                     "12.50 s  a.b, in tests", *(f"ran .*,{suite}," for suite in suites.split()))
+
+    def test_a_stage_that_checked_nothing_has_not_passed(self) -> None:
+        self.write("tools/sysroot", "#!/bin/sh\nexit 3\n")
+        self.expect([".ci/run", "arm64"], 0, "arm64: skipped", "skipped in arm64: all", r"\n0 of \d+ stages ran")
 
     def test_a_failed_step_fails_its_stage_and_later_stages_run(self) -> None:
         self.write("tests/lint/install", "#!/bin/sh\nexit 1\n")
