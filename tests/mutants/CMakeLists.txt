@@ -115,12 +115,15 @@ foreach(header ${PROTOCOL_HEADERS})  # as the command line knows them
   set_tests_properties(mutants.protocols.${protocol} PROPERTIES TIMEOUT 600 RESOURCE_LOCK mutants)
 endforeach()
 
-add_test(NAME mutants.lint COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/lint.sh ${CMAKE_SOURCE_DIR})
 add_test(NAME mutants.lint_burglars COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/lint_burglars.sh
   ${CMAKE_CURRENT_BINARY_DIR}/burglars)
 add_test(NAME mutants.row COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/row_test.sh)
 add_test(NAME mutants.found COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/found_test.sh)
 add_test(NAME mutants.killers COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/killers_test.sh)
-set_tests_properties(mutants.lint mutants.lint_burglars mutants.row mutants.found PROPERTIES TIMEOUT 120)
+set_tests_properties(mutants.lint_burglars mutants.row mutants.found PROPERTIES TIMEOUT 120)
 
 faultline_suite(mutants)
+
+# Any change of a protocol may outdate a patch, so every run of CI checks that they all apply.
+add_test(NAME mutants.lint COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/lint.sh ${CMAKE_SOURCE_DIR})
+set_tests_properties(mutants.lint PROPERTIES TIMEOUT 300 LABELS slow)
