@@ -10,6 +10,13 @@ check_linker_flag(CXX -fuse-ld=gold HAS_GOLD)
 if(HAS_GOLD AND NOT FAULTLINE_SANITIZE)
   add_link_options(-fuse-ld=gold)
 endif()
+# gold warns of the symbols of clang's sanitizers, and the default linker takes five times as long as lld.
+if(FAULTLINE_SANITIZE AND CMAKE_CXX_COMPILER_ID MATCHES Clang)
+  check_linker_flag(CXX -fuse-ld=lld HAS_LLD)
+  if(HAS_LLD)
+    add_link_options(-fuse-ld=lld)
+  endif()
+endif()
 
 # Paths go into a header that only the tests that need them include. All other tests then compile identically in every
 # checkout, so ccache finds them.
