@@ -155,7 +155,7 @@ add_test(NAME example COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/examples/try.sh ${C
 set_tests_properties(example PROPERTIES TIMEOUT 1200)
 
 add_test(NAME example.crashes COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/examples/crashes.sh ${CMAKE_BINARY_DIR})
-set_tests_properties(example.crashes PROPERTIES TIMEOUT 1200)
+set_tests_properties(example.crashes PROPERTIES TIMEOUT 1200 SKIP_RETURN_CODE 77)
 
 add_test(NAME example.messages COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/examples/messages.sh ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
 set_tests_properties(example.messages PROPERTIES TIMEOUT 300 ENVIRONMENT "CXX=${CMAKE_CXX_COMPILER}")

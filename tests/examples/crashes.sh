@@ -3,6 +3,7 @@
 #
 #   crashes.sh BUILD [BUILT]      BUILD is a build of faultline; BUILT, if given, one of the project in crashes/
 set -eu
+sh "$(dirname "$0")/../suites/python.sh" --version
 project=$(CDPATH='' cd -- "$(dirname -- "$0")/crashes" && pwd -P)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
