@@ -7,6 +7,11 @@
 # instructions.
 foreach(part scenario_proto fuzz_proto scenarios tools main)
   target_compile_options(faultline_${part} PRIVATE $<$<CONFIG:Release>:-O1>)
+  # Under GCC's sanitizers, it has the same checks as calls instead of inline code.
+  if(FAULTLINE_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    target_compile_options(faultline_${part} PRIVATE
+      "$<$<CONFIG:RelWithDebInfo>:-Og;--param=asan-instrumentation-with-call-threshold=0>")
+  endif()
 endforeach()
 # Readers of traces gain nothing from -O3.
 foreach(part protocols otlp_proto)
