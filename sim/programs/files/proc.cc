@@ -240,9 +240,8 @@ void ListThread(ProcListing& listing) {
     return std::string(
         "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\ncancelled_write_bytes: 0\n");
   });
-  if (listing.call.context.settings.has_true_auxiliary_vector())
-    listing.AddFile(
-        "auxv", [](Call&, Thread& thread) { return thread.process.auxiliary_vector; }, 0400);
+  const auto vector = [](Call&, Thread& thread) { return thread.process.auxiliary_vector; };
+  if (listing.call.context.settings.has_true_auxiliary_vector()) listing.AddFile("auxv", vector, 0400);
 }
 
 void ListThreads(ProcListing& listing) {
