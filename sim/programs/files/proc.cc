@@ -26,8 +26,8 @@ struct ProcListing {
     inode.task = task;
     inode.list = list;
   }
-  void AddFile(const char* name, std::string (*generate)(Call&, Thread&), mode_t permissions = 0444) {
-    if (Wants(name)) Add(name, S_IFREG | permissions).generate = generate;
+  void AddFile(const char* name, std::string (*generate)(Call&, Thread&)) {
+    if (Wants(name)) Add(name, S_IFREG | 0444).generate = generate;
   }
   void AddLink(const char* name, const std::string& target) {
     if (Wants(name)) Add(name, S_IFLNK | 0777).text = target;
@@ -240,8 +240,8 @@ void ListThread(ProcListing& listing) {
     return std::string(
         "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\ncancelled_write_bytes: 0\n");
   });
-  const auto vector = [](Call&, Thread& thread) { return thread.process.auxiliary_vector; };
-  if (listing.call.context.settings.has_true_auxiliary_vector()) listing.AddFile("auxv", vector, 0400);
+  if (listing.call.context.settings.has_true_auxiliary_vector())
+    listing.AddFile("auxv", [](Call&, Thread& thread) { return thread.process.auxiliary_vector; });
 }
 
 void ListThreads(ProcListing& listing) {

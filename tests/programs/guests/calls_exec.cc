@@ -2,7 +2,6 @@
 #include <fcntl.h>
 #include <libgen.h>
 #include <sys/auxv.h>
-#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -23,8 +22,6 @@ void ShowVector() {
   SAY(bytes > 16 && memcmp(file, static_cast<void*>(end + 1), bytes) == 0 && file[bytes / 8 - 2] == AT_NULL);
   SAY(puts(__builtin_bit_cast(const char*, getauxval(AT_EXECFN))) >= 0);
   SAY(puts(dirname(__builtin_bit_cast(char*, getauxval(AT_EXECFN)))) >= 0);  // it writes into the name
-  struct stat status {};
-  SAY(stat("/proc/self/auxv", &status) == 0 && status.st_mode == (S_IFREG | 0400));
 }
 
 void Execute(int folder, const std::string& path, int flags = 0) {
