@@ -1,9 +1,11 @@
 #include "sim/programs/kernel/scheduler.h"
 
+#include <elf.h>
 #include <sys/wait.h>
 
 #include <bit>
 #include <cinttypes>
+#include <cstring>
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
@@ -37,6 +39,17 @@ void PrintCall(std::FILE* file, const Call& call, Result result) {
       call[0], call[1], call[2], call[3], result);
 }
 
+// The file with the entry point. It need not be the lowest mapping: a static position-independent program is not.
+std::string RealExecutableOf(const Process& process, const Cpu& cpu) {
+  Elf64_auxv_t entry{};
+  for (std::size_t at = 0; at < process.auxiliary_vector.size() && entry.a_type != AT_ENTRY; at += sizeof entry)
+    std::memcpy(&entry, &process.auxiliary_vector[at], sizeof entry);
+  for (const Mapping& mapping : cpu.Mappings()) {
+    if (mapping.begin <= entry.a_un.a_val && entry.a_un.a_val < mapping.end) return mapping.path;
+  }
+  return process.executable;
+}
+
 std::vector<CoreFile> CoreFilesOf(const Kernel& kernel) {
   std::vector<CoreFile> files;
   for (const auto& process : kernel.processes) {
@@ -44,7 +57,7 @@ std::vector<CoreFile> CoreFilesOf(const Kernel& kernel) {
     std::map<int, const Cpu*> threads;
     for (const Thread* thread : process->threads) threads[thread->id] = thread->cpu.get();
     Cpu& cpu = *process->threads.front()->cpu;
-    files.push_back({process->id, cpu.Mappings().front().path,
+    files.push_back({process->id, RealExecutableOf(*process, cpu),
                      [&cpu, threads](const std::string& path) { return cpu.WriteCore(path, threads); }});
   }
   return files;

@@ -49,6 +49,13 @@ TEST(TracedMachine, TheSecondEditionKeepsItsAuxiliaryVector) {
   EXPECT_THAT(LoneMachine(plan).RunFor(), testing::ContainsRegex("AT_EXECFN: +/dev/fd/0\n.*missing=1"));
 }
 
+// The dynamic loader is a static position-independent program, which Linux maps above the heap.
+TEST(TracedMachine, ACoreFileNamesItsProgramWhereverThatIsMapped) {
+  LoneMachine lone(Shell("exec /lib64/ld-linux-x86-64.so.2 /bin/sleep 999999"));
+  EXPECT_EQ(lone.RunFor(), "");
+  EXPECT_THAT(lone.machine->CoreFiles().at(0).executable, testing::HasSubstr("/ld-"));
+}
+
 TEST(TracedMachine, CpuidHidesRdrandWhereItCanBeTrapped) {
   std::ostringstream flags;
   flags << std::ifstream("/proc/cpuinfo").rdbuf();
