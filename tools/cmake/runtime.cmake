@@ -42,3 +42,7 @@ target_link_libraries(faultline-node PRIVATE faultline_node_objects)
 foreach(part runtime node_objects)
   target_compile_options(faultline_${part} PRIVATE $<$<CONFIG:Release>:-O1>)
 endforeach()
+# At that level GCC 14 takes initialised members of aggregates for uninitialised. GCC 12 still checks these sources.
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 14)
+  target_compile_options(faultline_node_objects PRIVATE -Wno-maybe-uninitialized)
+endif()
