@@ -1,8 +1,12 @@
 # Real servers and Python. Outside CI, a test is skipped if its server is missing (tools/bootstrap --with programs).
-foreach(scenario etcd nats redis_cluster redis_sentinel zookeeper)
-  add_test(NAME server.${scenario} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/shipped.sh ${FAULTLINE_PROGRAM} ${scenario})
-  set_tests_properties(server.${scenario} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+function(faultline_shipped_server name)
+  add_test(NAME server.${name} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/shipped.sh ${FAULTLINE_PROGRAM} ${ARGN})
+  set_tests_properties(server.${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+endfunction()
+foreach(scenario etcd faultline_node nats redis_cluster redis_sentinel)
+  faultline_shipped_server(${scenario} ${scenario})
 endforeach()
+faultline_shipped_server(zookeeper zookeeper 0)  # its random faults take minutes, and are among the searches
 function(faultline_server_scripts)
   foreach(script ${ARGN})
     add_test(NAME server.${script} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/${script}.sh ${FAULTLINE_PROGRAM})
@@ -22,13 +26,11 @@ foreach(property useless_subjects collector_configurations)
   set_tests_properties(server.${property} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()
 
-# The real runtime, as a whole program.
-add_test(NAME server.faultline_node COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/shipped.sh ${FAULTLINE_PROGRAM} faultline_node)
-set_tests_properties(server.faultline_node PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 faultline_suite(servers)
 
 # The searches, which take many runs each.
 faultline_server_scripts(causes store)
+faultline_shipped_server(zookeeper.random zookeeper)
 
 add_test(NAME server.segments COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/segments.sh ${FAULTLINE_PROGRAM}
   $<TARGET_FILE_DIR:guest_segment_store>)

@@ -2,7 +2,7 @@
 # Runs a built-in scenario of real programs. Its clients must be served and judged under each of its faults. Then seeds
 # with random faults run twice, in other folders and with other --jobs: all must be supported, with equal results.
 #
-#   shipped.sh PROGRAM SCENARIO [SEEDS [OPTION…]]
+#   shipped.sh PROGRAM SCENARIO [SEEDS [OPTION…]]      with 0 seeds, only the first run is made
 set -eu
 program=$(realpath "$1") scenario=$2 seeds=${3:-2}
 shift $(($# < 3 ? $# : 3))
@@ -25,6 +25,7 @@ for line in 'partition +1 window +[1-9]' 'pause +1 window +1 effect' 'crash +2 w
   grep -Eq "$line" out || fail "no line matches /$line/"
 done
 
+[ "$seeds" != 0 ] || exit 0
 for jobs in 1 2; do
   mkdir "folder$jobs"
   # A server may really have a defect, so only the statuses above 2 are failures.
