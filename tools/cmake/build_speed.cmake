@@ -7,7 +7,7 @@
 # instructions.
 foreach(part scenario_proto fuzz_proto scenarios tools main)
   target_compile_options(faultline_${part} PRIVATE $<$<CONFIG:Release>:-O1>)
-  # Under GCC's sanitizers, it has the same checks as calls instead of inline code.
+  # GCC's sanitizers then call a function for each check, which compiles quicker than inline checks.
   if(FAULTLINE_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
     target_compile_options(faultline_${part} PRIVATE
       "$<$<CONFIG:RelWithDebInfo>:-Og;--param=asan-instrumentation-with-call-threshold=0>")
