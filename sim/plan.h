@@ -112,6 +112,7 @@ struct DiskPlan {
   Ratio persist{500'000'000};  // not kPrefix: chance that a record which was not durable survives
   Ratio torn{};                // fraction of the survivors that are torn (kPrefix: chance that the last is)
   DiskBudget budget = DiskBudget::kQuorum;
+  core::Duration write_back{};  // without `sync`: the longest time that a record is only in memory; 0: that of a sync
 };
 
 // Offset and drift are drawn once per node.

@@ -186,7 +186,7 @@ std::uint32_t Resolver::FindRegion(const std::string& path, const std::string& n
 void Resolver::ReadDisk(const faultline::scenarios::Disk& from, sim::DiskPlan& to) {
   to.sync_latency = *ParseLatency("1ms..5ms");
   ReadPlainFields(*this, "cluster.disk", from, {"no_sync", "order", "budget"}, to);
-  to.sync = !from.no_sync();
+  to.sync = !from.no_sync() && to.write_back == core::Duration{};
   if (from.order() == "barrier") to.order = sim::DiskOrder::kBarrier;
   if (from.order() == "arbitrary") to.order = sim::DiskOrder::kArbitrary;
   if (!from.order().empty() && from.order() != "prefix" && to.order == sim::DiskOrder::kPrefix) {

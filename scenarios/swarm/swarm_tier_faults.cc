@@ -33,7 +33,8 @@ bool IsCalm(const Scenario& scenario) {
 }
 
 TierFaults DrawLimit(Stream& draw, const Scenario& scenario) {
-  if (!IsCalm(scenario) || scenario.cluster().disk().no_sync()) return TierFaults::kAny;
+  const faultline::scenarios::Disk& disk = scenario.cluster().disk();
+  if (!IsCalm(scenario) || disk.no_sync() || !disk.write_back().empty()) return TierFaults::kAny;
   const int regions = scenario.cluster().regions_size();
   if (draw.Chance(regions > 1 ? 30 : 4) && regions <= 3) return TierFaults::kDiskLoss;
   const std::uint64_t percent = draw(100);

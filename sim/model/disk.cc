@@ -93,7 +93,9 @@ std::uint64_t Disk::Crash(std::uint64_t written, Keeps keeps, const DiskAccess& 
   CHECK(written >= acknowledged_);
   std::uint64_t survivors = durable_;
   if (keeps == Keeps::kAll) survivors = written;
-  if (keeps == Keeps::kRandom && written > durable_) survivors = SurvivorsOfPowerFailure(written, access);
+  const bool only_in_memory = write_back && access.plan.write_back.count() > 0;
+  if (keeps == Keeps::kRandom && written > durable_ && !only_in_memory)
+    survivors = SurvivorsOfPowerFailure(written, access);
   // A record dropped by a failed sync lies beyond the watermark, so it ends the journal like one lost in the crash.
   for (const BadRecord& bad : damage_) {
     if (bad.record >= durable_) survivors = std::min(survivors, bad.record);

@@ -193,7 +193,11 @@ inline bool Disk::BeginSync(std::uint64_t written, const DiskAccess& access, cor
   };
   ++counts_.syncs;
   // Linux writes a page back after 30 s (vm.dirty_expire_centisecs). A record waits for at most two such syncs.
-  *latency = write_back ? std::chrono::seconds(15) : access.plan.sync_latency.Sample(draw);
+  if (write_back) {
+    *latency = (access.plan.write_back.count() > 0 ? access.plan.write_back : std::chrono::seconds(30)) / 2;
+  } else {
+    *latency = access.plan.sync_latency.Sample(draw);
+  }
   if (slow > 0 && latency->count() > 0) {
     ++access.effects[slow_kind];
     *latency *= 1 + static_cast<std::int64_t>(slow);

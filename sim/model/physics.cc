@@ -46,6 +46,7 @@ Physics::Physics(const Plan& plan, std::uint32_t members, std::uint32_t nodes, s
   unreplicated = std::min(plan.unreplicated, members);
   quorum = std::max(quorum, unreplicated);
   for (const RegionPlan& region : plan.regions) zones.push_back(region.name);
+  for (Disk& disk : disks) disk.write_back = plan.disk.write_back > core::Duration{};
   for (const TierPlan& tier : tiers) {
     if (tier.disk_faults) std::fill_n(may_damage.begin() + tier.first, tier.nodes, 1);
     for (std::uint32_t node = tier.first; tier.write_back && node < tier.first + tier.nodes; ++node)

@@ -75,6 +75,18 @@ class NoteTaker {
     if (cluster.has_exports() && !MayHaveTraces()) Add("cluster.exports", "has no effect without a `traces` block");
     if (plan_.disk.order == sim::DiskOrder::kPrefix && !scenario_.has_swarm())
       Unused("cluster.disk.persist", "while cluster.disk.order is prefix");
+    NoteUnsyncedWindow();
+  }
+
+  // A record waits for the sync in progress, and then for its own.
+  void NoteUnsyncedWindow() {
+    if (plan_.disk.sync || plan_.disk.write_back.count() > 0) return;
+    const core::Duration window = 2 * plan_.disk.sync_latency.Longest();
+    if (window >= std::chrono::seconds(1)) return;
+    const bool is_drawn = scenario_.has_swarm() && scenario_.cluster().disk().sync_latency().empty();
+    Add("cluster.disk.no_sync",
+        absl::StrCat("a power failure loses only the last ", is_drawn ? "milliseconds" : core::FormatDuration(window),
+                     " of writes; for fsync off as on Linux, set cluster.disk.write_back=30s"));
   }
   void NoteLink(const std::string& path, const sim::LinkPlan& link) {
     if (link.reorder == sim::Ratio{}) Unused(path + ".reorder_delay", "without " + path + ".reorder");

@@ -115,7 +115,8 @@ std::vector<RefusedField> RefusedFields(const sim::Plan& plan, bool has_traces, 
   refuse_if(plan.disk.order != usual.order, "cluster.disk.order", kHaveFiles);
   refuse_if(plan.disk.persist != usual.persist, "cluster.disk.persist", kHaveFiles);
   refuse_if(plan.disk.torn != usual.torn, "cluster.disk.torn", kHaveFiles);
-  refuse_if(!plan.disk.sync, "cluster.disk.no_sync", "they decide when to sync");
+  refuse_if(!plan.disk.sync, plan.disk.write_back.count() > 0 ? "cluster.disk.write_back" : "cluster.disk.no_sync",
+            "they decide when to sync");
   refuse_if(plan.clock.uncertainty.count() != 0, "cluster.clock.uncertainty", "their clocks have no error bounds");
   refuse_if(plan.workload.mix.changes != sim::Ratio{}, "workload.changes", "declare it in a program's `operations`");
   refuse_if(plan.workload.mix.transfers != sim::Ratio{}, "workload.transfers",

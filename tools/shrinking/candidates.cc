@@ -29,7 +29,7 @@ void ResetTiming(SeedFile& file) {
   cluster.clear_network();
   cluster.clear_clients();
   cluster.clear_exports();
-  if (!cluster.disk().no_sync()) cluster.clear_disk();
+  if (!cluster.disk().no_sync() && cluster.disk().write_back().empty()) cluster.clear_disk();
   for (int i = cluster.config_size(); i-- > 0;) {
     if (core::ParseBetween(cluster.config(i).value()).ok()) cluster.mutable_config()->DeleteSubrange(i, 1);
   }
