@@ -47,8 +47,9 @@ struct Application {
     SkipRecorded(env);
     ArmRecorded(env);
     if (!IsService(env)) return;
-    service = tracing::Service::Named("service-" + std::to_string(ServiceNumber(env)));
     const Traffic& traffic = *env.config().traffic;
+    const auto make = traffic.generated.rich ? tracing::Service::Rich : tracing::Service::Named;
+    service = make("service-" + std::to_string(ServiceNumber(env)));
     service.span_size = traffic.generated.span_size;
     arrivals.until = env.now();
     next_draw = static_cast<std::uint64_t>(env.now().time_since_epoch().count());
@@ -280,7 +281,8 @@ struct Application {
                                 .start_nanos = Nanos(env),
                                 .name = ServiceNumber(env),
                                 .kind = 2,  // server
-                                .trace_state = tracing::FormatTracestate(received->state)};
+                                .trace_state = tracing::FormatTracestate(received->state),
+                                .details = tree.Details(generated)};
     env.Announce(facts::ChildStarted{ToFact(span.trace), id.value, span.parent.value, origin, env.wall()});
     received->context.parent = id;
     CallOthers(tree, *std::move(received), {origin.request, id.value}, env);
@@ -305,6 +307,7 @@ struct Application {
       call.origin = origin;
       env.Send(core::NodeId{first + child.Callee(ServiceNumber(env), generated)}, std::move(call));
     };
+    if (generated.rich) AddHop(ServiceNumber(env), context.state);
     Call headers = InjectIntoCall(std::move(context), ServiceNumber(env));
     for (std::uint32_t number = 1; number < calls; ++number) send(number, headers);
     send(0, std::move(headers));

@@ -20,6 +20,10 @@ Call InjectIntoCall(tracing::PropagatedContext propagated, std::uint32_t service
   return call;
 }
 
+void AddHop(std::uint32_t service, tracing::Tracestate& state) {
+  tracing::SetTracestateMember(state, "hop" + std::to_string(service % kHopKeys), std::to_string(service));
+}
+
 std::optional<tracing::PropagatedContext> ExtractFromCall(const Call& call) {
   thread_local std::array<tracing::Header, 2> carrier{{{"traceparent", ""}, {"tracestate", ""}}};
   carrier[0].value = call.traceparent;

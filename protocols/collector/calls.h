@@ -11,6 +11,10 @@ namespace collector::inline shipped {
 
 // A call with only its headers. A service that received no tracestate starts one, which names it: "entry=3".
 Call InjectIntoCall(tracing::PropagatedContext propagated, std::uint32_t service);
+// A rich service writes "hop3=11" to the tracestate. Services share the keys, so some replace an earlier member.
+inline constexpr std::uint32_t kHopKeys = 8;
+void AddHop(std::uint32_t service, tracing::Tracestate& state);
+
 // Nothing if the call has no valid traceparent.
 std::optional<tracing::PropagatedContext> ExtractFromCall(const Call& call);
 

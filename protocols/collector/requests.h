@@ -28,6 +28,7 @@ struct CallTree {
   [[nodiscard]] std::uint32_t Callee(std::uint32_t caller, const GeneratedConfig& config) const;
   [[nodiscard]] bool Fails(const GeneratedConfig& config) const;
   [[nodiscard]] core::Duration Work(const GeneratedConfig& config) const;
+  [[nodiscard]] std::uint64_t Details(const GeneratedConfig& config) const { return config.rich ? key | 1 : 0; }
 };
 
 // Valid ids that look random.

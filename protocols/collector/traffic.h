@@ -52,6 +52,7 @@ struct GeneratedConfig {
   std::uint32_t span_size = 0;         // bytes; 0: no padding
   std::uint32_t failed_traces = 0;     // parts per billion of the requests in which one operation fails
   std::uint32_t slow_traces = 0;       // parts per billion of the requests whose root takes `slow_work`
+  bool rich = false;                   // see tracing/span_details.h; each caller also writes to the tracestate
 };
 
 // Collectors between the applications and the cluster. Their nodes come after the cluster's, before the applications.

@@ -11,11 +11,11 @@
 #include "protocols/core/wire.h"
 #include "protocols/tracing/otlp.pb.h"
 #include "protocols/tracing/span_content.h"
+#include "protocols/tracing/span_details.h"
 
 namespace tracing::inline shipped {
 namespace {
 
-using faultline::otlp::KeyValue;
 using faultline::otlp::ResourceSpans;
 using faultline::otlp::Span;
 
@@ -68,6 +68,17 @@ std::size_t WithPrefix(std::size_t length) {
   return 1 + google::protobuf::io::CodedOutputStream::VarintSize64(length) + length;
 }
 
+// The fields after the times. The result is valid until the next call.
+const Span& RestOf(const GeneratedSpan& span) {
+  if (span.details == 0 && !span.failed) return Span::default_instance();
+  thread_local Span rest;
+  rest.Clear();
+  rest.set_start_time_unix_nano(span.start_nanos);  // for its events
+  AddSpanDetails(span.details, span.failed, rest);
+  rest.clear_start_time_unix_nano();
+  return rest;
+}
+
 void Encode(const GeneratedSpan& span, std::string& out) {
   const WireIds ids(span);
   PutBytes(Span::kTraceIdFieldNumber, ids.trace(), out);
@@ -78,33 +89,18 @@ void Encode(const GeneratedSpan& span, std::string& out) {
   PutNumber(Span::kKindFieldNumber, span.kind, out);
   PutTime(Span::kStartTimeUnixNanoFieldNumber, span.start_nanos, out);
   PutTime(Span::kEndTimeUnixNanoFieldNumber, span.end_nanos, out);
-  if (!span.failed) return;
-  PutLength(Span::kStatusFieldNumber, 2, out);
-  PutNumber(faultline::otlp::Status::kCodeFieldNumber, faultline::otlp::Status::STATUS_CODE_ERROR, out);
+  if (span.details != 0 || span.failed) RestOf(span).AppendToString(&out);
 }
 
-const Span& SpanWithError() {
-  static const Span failed = [] {
-    Span span;
-    span.mutable_status()->set_code(faultline::otlp::Status::STATUS_CODE_ERROR);
-    return span;
-  }();
-  return failed;
-}
-
-void Name(std::string_view service, ResourceSpans& resource_spans) {
-  KeyValue& attribute = *resource_spans.mutable_resource()->add_attributes();
-  attribute.set_key("service.name");
-  attribute.mutable_value()->set_string_value(std::string(service));
+Service ServiceOf(std::string name, bool rich) {
+  const ResourceSpans envelope = EnvelopeOfService(name, rich);
+  return {std::move(name), SurroundingsOf(envelope, envelope.scope_spans(0)), 0, rich};
 }
 
 }  // namespace
 
-Service Service::Named(std::string name) {
-  ResourceSpans resource_spans;
-  Name(name, resource_spans);
-  return {std::move(name), SurroundingsOf(resource_spans, *resource_spans.add_scope_spans())};
-}
+Service Service::Named(std::string name) { return ServiceOf(std::move(name), false); }
+Service Service::Rich(std::string name) { return ServiceOf(std::move(name), true); }
 
 Batch EncodeSpans(const Service& service, std::span<const GeneratedSpan> spans) {
   std::vector<SpanSummary> summaries;
@@ -117,13 +113,14 @@ Batch EncodeSpans(const Service& service, std::span<const GeneratedSpan> spans) 
 Batch EncodeSummarised(const Service& service, std::span<const GeneratedSpan> spans,
                        std::span<const SpanSummary> summaries) {
   if (spans.empty()) return {};  // "senders should not make empty envelopes" (OTLP specification)
-  ResourceSpans resource;
-  Name(service.name, resource);
-  std::string envelope = resource.SerializeAsString(), bytes, one;
+  ResourceSpans resource = EnvelopeOfService(service.name, service.rich);
+  std::string bytes = resource.scope_spans(0).SerializeAsString();
+  resource.clear_scope_spans();
+  std::string envelope = resource.SerializeAsString(), one;
   constexpr std::size_t kUsualSpan = 80, kMostPrefix = 5;
   bytes.reserve(envelope.size() + 2 * kMostPrefix + spans.size() * (kUsualSpan + kMostPrefix));
   Padding padding;
-  std::size_t padded = 0;
+  std::size_t padded = bytes.size();
   for (const GeneratedSpan& span : spans) {
     one.clear();
     Encode(span, one);
@@ -152,7 +149,7 @@ SpanSummary SummaryOf(const Service& service, const GeneratedSpan& span) {
                     .kind = span.kind,
                     .start_nanos = span.start_nanos,
                     .end_nanos = span.end_nanos},
-                   span.failed ? SpanWithError() : Span::default_instance(), service.surroundings);
+                   RestOf(span), service.surroundings);
 }
 
 }  // namespace tracing::inline shipped

@@ -19,7 +19,8 @@ struct GeneratedSpan {
   std::uint32_t name{};  // written as "op-7"
   std::uint32_t kind{};  // OTLP's number: 1 internal, 2 server, 3 client, 4 producer, 5 consumer
   std::string trace_state{};
-  bool failed{};  // its status is ERROR
+  bool failed{};            // its status is ERROR
+  std::uint64_t details{};  // see span_details.h
   bool operator==(const GeneratedSpan&) const = default;
 };
 
@@ -28,10 +29,14 @@ struct Service {
   std::string name;
   core::Fingerprint surroundings;
   std::uint32_t span_size{};  // a span is padded to this many bytes, if at least 5 are missing; below 2 MiB
+  bool rich{};                // see span_details.h
 
   static Service Named(std::string name);
+  static Service Rich(std::string name);
   // Keeps an export below Batch::kMaxBytes.
-  [[nodiscard]] std::size_t MostSpansInExport() const { return Batch::kMaxBytes / (std::size_t{span_size} + 128); }
+  [[nodiscard]] std::size_t MostSpansInExport() const {
+    return Batch::kMaxBytes / (std::size_t{span_size} + (rich ? 512 : 128));
+  }
 };
 
 // One export of this service. Equal arguments give equal bytes. Without spans, it is the empty batch.

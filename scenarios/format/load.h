@@ -49,6 +49,7 @@ struct GeneratedPlan {
   std::uint32_t span_size = 0;
   std::uint32_t failed_traces = 0;
   std::uint32_t slow_traces = 0;
+  bool rich = false;
 };
 
 // Mirrors collector::ExporterConfig.

@@ -60,9 +60,9 @@ std::shared_ptr<const collector::Traffic> MakeTraffic(const scenarios::TracesPla
   auto traffic = std::make_shared<collector::Traffic>();
   traffic->recorded = std::move(recorded);
   traffic->speed = plan.speed;
-  traffic->generated = {g.services,  g.every,         g.depth,      g.fan_out,       g.work,
-                        g.slow,      g.slow_work,     g.shared_ids, g.early_reports, g.spans_per_second,
-                        g.span_size, g.failed_traces, g.slow_traces};
+  traffic->generated = {g.services,  g.every,         g.depth,       g.fan_out,       g.work,
+                        g.slow,      g.slow_work,     g.shared_ids,  g.early_reports, g.spans_per_second,
+                        g.span_size, g.failed_traces, g.slow_traces, g.rich};
   if (plan.topology) {
     const collector::tiers::Tier& first = plan.topology->tiers.front();
     traffic->tiers = {plan.topology, plan.topology->nodes(), first.nodes.count / first.regions, first.regions};

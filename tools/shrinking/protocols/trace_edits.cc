@@ -32,7 +32,7 @@ void OmitKindOfSpan(Traces& traces, Dice& dice) {
   if (!traces.has_generated()) return;
   Generated& generated = *traces.mutable_generated();
   for (const auto clear : {&Generated::clear_slow, &Generated::clear_slow_traces, &Generated::clear_failed_traces,
-                           &Generated::clear_early_reports, &Generated::clear_shared_ids}) {
+                           &Generated::clear_early_reports, &Generated::clear_shared_ids, &Generated::clear_rich}) {
     if (dice.OneIn(2)) (generated.*clear)();
   }
   if (generated.slow().empty() && generated.slow_traces().empty()) generated.clear_slow_work();
