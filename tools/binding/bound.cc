@@ -91,7 +91,15 @@ std::string RefusesOrder(const BoundProtocol& bound, const sim::Plan& plan, core
                       " must vote: give cluster.config.least_voters a lower value");
 }
 
-Vocabulary VocabularyOf(const Names& names) {
+bool IsOnlyForWitness(std::string_view fact) {
+  return std::ranges::count(core::kTypeNames<facts::OnlyForWitness>, fact) > 0;
+}
+
+// Those facts come last in a collector's list. A user's protocol may have its own of the same names.
+Vocabulary VocabularyOf(Names names) {
+  constexpr auto& kHidden = core::kTypeNames<facts::OnlyForWitness>;
+  if (names.facts.size() > kHidden.size() && std::ranges::equal(names.facts.last(kHidden.size()), kHidden))
+    names.facts = names.facts.first(names.facts.size() - kHidden.size());
   return {{names.facts.begin(), names.facts.end()},
           {names.messages.begin(), names.messages.end()},
           {names.states.begin(), names.states.end()}};
@@ -236,6 +244,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   report.spans = std::move(spans);
   if (tiers) {
     ReportTiers(tier_counts, report);
+    std::erase_if(report.announced, [](const auto& fact) { return IsOnlyForWitness(fact.first); });
   } else {
     std::erase_if(report.announced, [](const auto& fact) {
       return std::ranges::count(core::kTypeNames<facts::OfTiers>, fact.first) > 0;

@@ -143,7 +143,7 @@ bool PhraseFact(const sim::EntrySource& fact, sim::Entry& entry) {
                                f::SpanAcknowledged, f::SpanDropped, f::SpanAccepted, f::SpanForwarded, f::SpanDiscarded,
                                f::SpanFiled, f::ReportMerged, f::CollectorLevel, f::ExportAttempted, f::AttemptEnded,
                                f::TraceDecided, f::TraceFinalized, f::TraceFetched, f::TraceRouted, f::SpanAdjusted,
-                               f::CollectorStarted>(fact, entry);
+                               f::CollectorStarted, f::QueueChanged, f::ProcessorChanged>(fact, entry);
 }
 
 }  // namespace tools

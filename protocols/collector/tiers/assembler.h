@@ -61,8 +61,10 @@ struct Assembler {
     Spans kept, buffered;
     for (const tracing::SpanRef& span : arrived) {
       if (const auto known = decided.find(span.summary().trace); known != decided.end()) {
+        context.Announce(ProcessorChange::kFollowed, span);
         context.Follow(known->second.keep, {span}, kept);
       } else if (Buffer(span, context.now)) {
+        context.Announce(ProcessorChange::kUndecided, span);
         buffered.push_back(span);
       } else {
         context.Discard(span, DiscardReason::kDuplicate);

@@ -15,6 +15,7 @@
 namespace collector::inline shipped::tiers {
 
 using facts::DiscardReason;
+using ProcessorChange = facts::ProcessorChanged::Change;
 using Spans = core::List<tracing::SpanRef>;
 
 inline constexpr core::LocalTime kNever = core::LocalTime::max();
@@ -110,6 +111,16 @@ struct Context {
   void Follow(bool keep, Spans spans, Spans& kept) const {
     keep ? MoveTo(kept, std::move(spans)) : Discard(spans, DiscardReason::kSampledOut);
   }
+  void Announce(ProcessorChange change, const tracing::SpanRef& span) const {
+    env.Announce(facts::ProcessorChanged{change, ToFact(span.summary().trace), span.summary().content, 1});
+  }
+  void Announce(ProcessorChange change, TraceId trace) const {
+    env.Announce(facts::ProcessorChanged{change, ToFact(trace)});
+  }
+  void Announce(ProcessorChange change, std::size_t spans) const {
+    if (spans > 0) env.Announce(facts::ProcessorChanged{.change = change, .spans = spans});
+  }
+
   void AnnounceDecision(TraceId trace, bool keep) const {
     env.Announce(facts::TraceDecided{ToFact(trace), keep, {env.self(), NewNumber()}});
   }

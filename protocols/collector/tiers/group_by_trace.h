@@ -15,6 +15,7 @@ struct GroupByTrace {
   void Add(Spans spans, const Context& context) {
     const GroupByTraceConfig& config = *context.tier.groupbytrace;
     for (tracing::SpanRef& span : spans) {
+      context.Announce(ProcessorChange::kGrouped, span);
       pending.Add(std::move(span), context.now + config.wait_duration);
       if (pending.traces.size() > config.num_traces)
         context.Discard(pending.Take(pending.oldest()), DiscardReason::kEvicted);
@@ -25,6 +26,7 @@ struct GroupByTrace {
   Spans Tick(const Context& context) {
     Spans released;
     while (pending.due() <= context.now) {
+      context.Announce(ProcessorChange::kUngrouped, pending.oldest());
       if (!context.tier.tail_sampling) context.AnnounceDecision(pending.oldest(), true);
       MoveTo(released, pending.Take(pending.oldest()));
     }

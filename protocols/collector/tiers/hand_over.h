@@ -55,8 +55,10 @@ struct HandOver {
   }
 
   Route RouteOf(std::uint32_t shard, const Context& context) const {
-    return {
-        context.tier.forwarding, {context.tier.nodes.first + shards[shard].known.owner, 1}, context.tier.destinations};
+    return {context.tier.forwarding,
+            {context.tier.nodes.first + shards[shard].known.owner, 1},
+            context.tier.destinations,
+            {static_cast<std::uint32_t>(context.tier.exporters.size()), shard}};
   }
 
   std::uint64_t SpansToForward() const {
@@ -157,7 +159,9 @@ struct HandOver {
     shard.unconfirmed = true;
     shard.decisions = sampler.Decisions();
     core::EraseIf(shard.decisions, [&](const Sampled& decision) { return !belongs(decision.trace); });
-    Forward(number, sampler.TakePendingIf(belongs), context);
+    const Spans undecided = sampler.TakePendingIf(belongs);
+    for (const tracing::SpanRef& span : undecided) context.Announce(ProcessorChange::kHandedOver, span);
+    Forward(number, undecided, context);
   }
 
   // A denial that lasts is no reordered heartbeat: the owner has forgotten a transfer that it confirmed.

@@ -254,8 +254,15 @@ struct Pipeline {
   void Batch(Spans spans, const Context& context) {
     const auto& config = context.tier.batch;
     if (!config) return FanOut(spans, {}, context);
+    context.Announce(ProcessorChange::kBatched, spans.size());
     batcher.Add(std::move(spans), context.now, *config);
-    while (batcher.IsReady(context.now, *config)) process.outbox.Add(batcher.Cut(*config));
+    while (batcher.IsReady(context.now, *config)) CutBatch(context);
+  }
+
+  void CutBatch(const Context& context) {
+    Spans batch = batcher.Cut(*context.tier.batch);
+    context.Announce(ProcessorChange::kCut, batch.size());
+    process.outbox.Add(std::move(batch));
   }
   void FanOut(const Spans& spans, Ticket ticket, const Context& context) {
     for (std::uint32_t place = 0; place < exporters.size(); ++place) {
@@ -300,7 +307,7 @@ struct Pipeline {
     const auto& sampling = context.tier.tail_sampling;
     if (sampling && !sampling->drop_pending_traces_on_shutdown)
       BatchByTrace(sampler.DecideUntil(kNever, context), context);
-    while (!batcher.spans.empty()) process.outbox.Add(batcher.Cut(*context.tier.batch));
+    while (!batcher.spans.empty()) CutBatch(context);
     Advance(context);
   }
   static bool FlushesEverything(const Tier& tier) {

@@ -67,6 +67,7 @@ struct SendingQueue {
     spans += batch.spans().size();
     context.BeginPart(ticket);
     blocked.push_back({0, std::move(batch), ticket});
+    Announce({Change::kOffered}, blocked.back(), route, context);
     Dispatch(route, context);
   }
 
@@ -74,7 +75,7 @@ struct SendingQueue {
   void Restore(const Enqueued& record, const Route& route, const Context& context) {
     context.Copy(record.batch, route.destinations);
     spans += record.batch.spans().size();
-    Push({record.request, record.batch}, route);
+    Push({record.request, record.batch}, route, context);
   }
   // The requests that were in flight go to the end of the queue, as in exporterhelper's persistent queue.
   void Start(const Route& route, const Context& context) {
@@ -182,12 +183,28 @@ struct SendingQueue {
   }
 
  private:
+  using Change = facts::QueueChanged::Change;
+
+  static void Announce(facts::QueueChanged fact, const Route& route, const Context& context) {
+    fact.exporter = static_cast<std::uint16_t>(route.name.exporter);
+    fact.queue = static_cast<std::uint16_t>(route.name.queue);
+    context.env.Announce(fact);
+  }
+  static void Announce(facts::QueueChanged fact, const Request& request, const Route& route, const Context& context) {
+    fact.request = request.number;
+    fact.spans = request.batch.spans().size();
+    fact.bytes = request.batch.encoded_size();
+    fact.deadline = request.ticket.deadline;
+    Announce(fact, route, context);
+  }
+
   static Request Pop(core::Queue<Request>& from) {
     Request first = std::move(from.front());
     from.pop_front();
     return first;
   }
-  void Push(Request request, const Route& route) {
+  void Push(Request request, const Route& route, const Context& context) {
+    Announce({Change::kQueued}, request, route, context);
     ++requests;
     room.Take(request.number, request.batch, request.ticket, route.config);
     waiting.push_back(std::move(request));
@@ -210,12 +227,13 @@ struct SendingQueue {
       room.WriteDeletions(context);
       if (config.persistent) context.Write({Enqueued{request.number, route.name, request.batch}});
       if (!config.caller_waits()) context.EndPart(std::exchange(request.ticket, {}), {});
-      Push(std::move(request), route);
+      Push(std::move(request), route, context);
     }
   }
   void Reject(const Request& request, DiscardReason reason, const Route& route, const Context& context) {
     spans -= request.batch.spans().size();
     context.Discard(request.batch, route.destinations, reason);
+    Announce({Change::kRejected, reason}, request, route, context);
     context.EndPart(request.ticket, {reason});
   }
 
@@ -256,6 +274,7 @@ struct SendingQueue {
     consumer.sequence = context.NewNumber() * kConnections + static_cast<std::uint64_t>(&consumer - consumers.data());
     consumer.due = std::min(context.now + route.config.timeout, request.ticket.deadline);
     consumer.relayed = false;
+    Announce({.change = Change::kAttempted, .sequence = consumer.sequence}, request, route, context);
     context.env.Announce(
         facts::ExportAttempted{request.number, context.now, retry.ShortestWait(), retry.max_elapsed_time});
     if (route.receivers.count == 0) return;
@@ -317,6 +336,9 @@ struct SendingQueue {
     Forget(*std::exchange(consumer, {}).request, result, route, context);
   }
   void Forget(const Request& request, CallResult result, const Route& route, const Context& context) {
+    Announce({Change::kEnded, result.failure}, request, route, context);
+    for (const auto& part : request.parts)
+      Announce({.change = Change::kReleased, .request = part.request, .spans = part.spans}, route, context);
     spans -= request.batch.spans().size();
     if (request.parts.empty())
       room.Release(request.number, request.batch.spans().size(), result, route.config, context);

@@ -77,9 +77,11 @@ struct TailSampler {
     for (tracing::SpanRef& span : spans) {
       const TraceId trace = span.summary().trace;
       if (const std::optional<bool> keep = Recall(trace)) {
+        context.Announce(ProcessorChange::kFollowed, span);
         context.Follow(*keep, {span}, kept);
         continue;
       }
+      context.Announce(ProcessorChange::kUndecided, span);
       if (pending.Add(std::move(span), if_first)) Admit(trace, context);
       DecideEarly(trace, kept, context);
     }

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <variant>
 
@@ -179,9 +180,50 @@ struct TraceRouted {
   operator SpanAdjusted() const { return {}; }  // NOLINT(google-explicit-constructor)
 };
 
-using OfTiers =
-    std::variant<CollectorStarted, DeliveryPromised, SpanAccepted, SpanForwarded, SpanFiled, SpanDiscarded,
-                 CollectorLevel, ExportAttempted, AttemptEnded, TraceDecided, TraceFinalized, SpanAdjusted,
-                 ReplicaStarted, ReportMerged, DecisionsCached, TraceFetched, CollectorDrained, TraceRouted>;
+// These two say where a span is inside a collector. They prove nothing: the witness (tools/witness/) keeps its own
+// accounts of them, with the engine's clock and the scenario's settings.
+struct QueueChanged {
+  static constexpr bool kOptional = true;
+  enum class Change : std::uint8_t {
+    kOffered,    // a caller wants a place for a request
+    kRejected,   // it gets none
+    kQueued,     // it gets one, or the request was on disk
+    kAttempted,  // a consumer sends a request, which may be merged from several
+    kEnded,      // that request is delivered or given up
+    kReleased,   // these spans of a queued request have ended as part of a merged one
+  };
+  Change change{};
+  std::optional<DiscardReason> failure{};
+  std::uint16_t exporter{}, queue{};  // the queues of a hand-over count as one more exporter
+  std::uint64_t request{}, spans{}, bytes{};
+  std::uint64_t sequence{};                     // of an attempt
+  core::LocalTime deadline{};                   // of the caller
+  operator SpanAdjusted() const { return {}; }  // NOLINT(google-explicit-constructor)
+};
+
+struct ProcessorChanged {
+  static constexpr bool kOptional = true;
+  enum class Change : std::uint8_t {
+    kGrouped,     // groupbytrace holds this span
+    kUngrouped,   // it releases this trace
+    kUndecided,   // this span waits for a decision
+    kFollowed,    // this span follows an earlier one
+    kHandedOver,  // this undecided trace goes to a peer
+    kBatched,     // the batch processor takes this many spans
+    kCut,         // it releases this many
+  };
+  Change change{};
+  TraceId trace{};
+  Fingerprint content{};
+  std::uint64_t spans{};
+  operator SpanAdjusted() const { return {}; }  // NOLINT(google-explicit-constructor)
+};
+
+using OnlyForWitness = std::variant<QueueChanged, ProcessorChanged>;
+
+using OfTiers = std::variant<CollectorStarted, DeliveryPromised, SpanAccepted, SpanForwarded, SpanFiled, SpanDiscarded,
+                             CollectorLevel, ExportAttempted, AttemptEnded, TraceDecided, TraceFinalized, SpanAdjusted,
+                             ReplicaStarted, ReportMerged, DecisionsCached, TraceFetched, CollectorDrained, TraceRouted,
+                             QueueChanged, ProcessorChanged>;
 
 }  // namespace facts
