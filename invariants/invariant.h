@@ -395,7 +395,8 @@ struct Announcer {
   bool describes_requests;
   bool has_tiers;
   bool has_backlogs;
-  std::string_view of_workload{};  // the invariant that the clients tell their own facts
+  std::string_view of_workload{};       // the invariant that the clients tell their own facts
+  std::span<const FactTag> supplied{};  // facts that neither the nodes nor the engine announce; see OnSupplied
 };
 
 // The monitors of one run, independent of the node type. A seat is a monitor with its name.
@@ -432,6 +433,8 @@ class Seats {
     const core::List<Listener>& listeners = engine_facts_[fact.index()];
     if (!listeners.empty()) TellEngineFact(listeners, node, fact);
   }
+  // `index` is the place of the fact's type in Announcer::supplied.
+  void OnSupplied(core::NodeId node, std::size_t index, const void* fact) { Tell(supplied_[index], node, fact); }
   void AtEnd();
   // Calls `f(name, monitor)` with each monitor as AtEnd would leave it.
   void PreviewEnd(absl::FunctionRef<void(const std::string&, const Monitor&)> f) const;
@@ -487,6 +490,7 @@ class Seats {
   std::vector<FactTag> silent_;
   std::vector<Seat> seats_;
   std::array<core::List<Listener>, std::variant_size_v<facts::Engine>> engine_facts_;
+  core::List<core::List<Listener>> supplied_;
   std::size_t broken_ = kNone;
   std::size_t wanted_ = kNone;
   core::NodeId broken_at_{};
@@ -502,9 +506,10 @@ class Panel : public internal::Seats {
  public:
   // Selects the invariants whose facts N announces. `silent` lists the facts that it cannot announce in this run's
   // configuration. Without `has_tiers`, all of facts::OfTiers are silent too. `of_workload` names one more invariant.
-  explicit Panel(const std::vector<FactTag>& silent = {}, bool has_tiers = false, std::string_view of_workload = {})
+  explicit Panel(const std::vector<FactTag>& silent = {}, bool has_tiers = false, std::string_view of_workload = {},
+                 std::span<const FactTag> supplied = {})
       : Seats({kTags, !std::is_same_v<typename N::Request, core::None>, facts::DescribesRequests<N>, has_tiers,
-               facts::HasBacklogs<N>, of_workload},
+               facts::HasBacklogs<N>, of_workload, supplied},
               silent) {
     AddSelectedListeners(node_facts_.data());
   }

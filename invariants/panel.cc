@@ -32,7 +32,7 @@ bool IsAnnounced(FactTag tag, const Announcer& announcer) {
       !announcer.describes_requests) {
     return false;
   }
-  return Holds(announcer.facts, tag) || Holds(kTagsOf<facts::Engine>, tag);
+  return Holds(announcer.facts, tag) || Holds(kTagsOf<facts::Engine>, tag) || Holds(announcer.supplied, tag);
 }
 
 // Why no node announces this fact in the run, in terms that the scenario's author knows.
@@ -70,7 +70,7 @@ struct Selection {
   std::vector<FactTag> silent;
   std::size_t catalogue_size;           // a library that is loaded later may register more
   std::vector<Invariant> invariants{};  // by seat
-  std::vector<Route> of_engine{}, of_nodes{};
+  std::vector<Route> of_engine{}, of_nodes{}, supplied{};
 };
 
 Selection Select(const Announcer& announcer, const std::vector<FactTag>& silent) {
@@ -87,6 +87,7 @@ Selection Select(const Announcer& announcer, const std::vector<FactTag>& silent)
     };
     add_routes(kTagsOf<facts::Engine>, selection.of_engine);
     add_routes(announcer.facts, selection.of_nodes);
+    add_routes(announcer.supplied, selection.supplied);
     selection.invariants.push_back(invariant);
   }
   return selection;
@@ -94,8 +95,9 @@ Selection Select(const Announcer& announcer, const std::vector<FactTag>& silent)
 
 // The facts are a constant of the node's type, so their address identifies them.
 auto KeyOf(const Announcer& announcer) {
-  const auto& [facts, has_clients, describes_requests, has_tiers, has_backlogs, of_workload] = announcer;
-  return std::tuple(facts.data(), facts.size(), has_clients, describes_requests, has_tiers, has_backlogs, of_workload);
+  const auto& [facts, has_clients, describes_requests, has_tiers, has_backlogs, of_workload, supplied] = announcer;
+  return std::tuple(facts.data(), facts.size(), has_clients, describes_requests, has_tiers, has_backlogs, of_workload,
+                    supplied.data());
 }
 
 // Selecting takes longer than a short run, and a program has few kinds of runs. The result is valid until the next
@@ -120,6 +122,9 @@ Seats::Seats(const Announcer& announcer, const std::vector<FactTag>& silent) : a
     seats_.push_back({std::string(invariant.name), invariant.make(), false, (invariant.traits & kBackstop) != 0});
   for (const auto& [fact, seat, handler] : selection.of_engine)
     engine_facts_[fact].push_back({seat, seats_[seat].monitor.get(), handler});
+  supplied_.resize(announcer.supplied.size());
+  for (const auto& [fact, seat, handler] : selection.supplied)
+    supplied_[fact].push_back({seat, seats_[seat].monitor.get(), handler});
   for (std::size_t seat = 0; seat < seats_.size(); ++seat) {
     if (const core::TrueTime* at = seats_[seat].monitor->alarm()) alarms_.push_back({seat, at});
   }
@@ -141,6 +146,8 @@ Seats::Seats(const Seats& other)
   for (const Seat& seat : other.seats_)
     seats_.push_back({seat.name, seat.monitor->Clone(), seat.passed, seat.backstop});
   FindListeners(kTagsOf<facts::Engine>, engine_facts_.data());
+  supplied_.resize(announcer_.supplied.size());
+  FindListeners(announcer_.supplied, supplied_.data());
   for (const Alarm& alarm : other.alarms_) alarms_.push_back({alarm.seat, seats_[alarm.seat].monitor->alarm()});
 }
 
@@ -162,6 +169,7 @@ void Seats::AddObserver(Monitor& observer, std::span<const FactTag> facts, core:
     }
   };
   add(facts, listeners);
+  add(announcer_.supplied, supplied_.data());
   add(kTagsOf<facts::Engine>, engine_facts_.data());
   add(kTagsOf<std::variant<Breach>>, &breach_listeners_);
 }

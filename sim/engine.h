@@ -114,6 +114,20 @@ class NodeClocks final : public core::Clocks, public core::Admission {
   std::uint32_t node_;
 };
 
+// Remembers the refusal that a fault demanded in one step.
+class NotedAdmission final : public core::Admission {
+ public:
+  explicit NotedAdmission(const NodeClocks& faults) : faults_(faults) {}
+  std::optional<core::Refusal> Refuse(core::Chooser& chooser) const override {
+    return refusal_ = faults_.Refuse(chooser);
+  }
+  [[nodiscard]] const std::optional<core::Refusal>& refusal() const { return refusal_; }
+
+ private:
+  const NodeClocks& faults_;
+  mutable std::optional<core::Refusal> refusal_;
+};
+
 class NodeDevices final : public core::Devices {
  public:
   NodeDevices(Physics& physics, std::uint32_t node) : physics_(physics), node_(node) {}

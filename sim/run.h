@@ -89,6 +89,9 @@ class Watcher {
   // The source of the requests to nodes that take core::ClientCall.
   auto& calls() requires requires(Panel& panel) { panel.calls(); }
   { return panel_.calls(); }
+  // See world.h.
+  auto& steps() requires requires(Panel& panel) { panel.witness_of_steps(); }
+  { return panel_.witness_of_steps(); }
   // A line about event number `event`, which happens at `now`.
   template <class MakeText>
   void Note(std::uint64_t event, core::Duration now, MakeText&& make) {

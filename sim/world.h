@@ -10,6 +10,7 @@
 //
 // A message from a node to itself arrives immediately and is lost only if the node crashes. Observers receive facts
 // and, optionally, a line of text per event and the time before each event (`OnTime`). They change nothing.
+// An observer with `steps()` also sees the cause and the effects of each step of a node with kUsesDevices.
 #pragma once
 
 #include <any>
@@ -37,6 +38,7 @@
 #include "protocols/core/text.h"
 #include "protocols/core/variants.h"
 #include "sim/engine.h"
+#include "sim/lifecycle.h"
 #include "sim/slab.h"
 #include "sim/timers.h"
 #include "sim/transport.h"
@@ -274,6 +276,7 @@ class World : public Engine {
 
     bool can_drain() const override { return kDrains; }
     [[gnu::cold]] void Drain(std::uint32_t node) override {
+      TellCause(observer_, Lifecycle::kDrain);
       if constexpr (kDrains)
         world_.RunNode(node, observer_, [node](N& n, core::Env<N>& env) {
           FAULTLINE_HANDLER(node, core::crashes::kShutdown, n.Drain(env));
@@ -287,6 +290,8 @@ class World : public Engine {
       return drained;
     }
     [[gnu::cold]] void Stop(std::uint32_t node) override {
+      if constexpr (requires { observer_.steps(); })
+        TellCause(observer_, HasDrained(node) ? Lifecycle::kStopDrained : Lifecycle::kStopAtDeadline);
       if constexpr (kDrains)
         world_.RunNode(node, observer_, [node](N& n, core::Env<N>& env) {
           FAULTLINE_HANDLER(node, core::crashes::kShutdown, n.Stop(env));
@@ -421,6 +426,12 @@ class World : public Engine {
     if constexpr (requires { observer.OnTime(core::TrueTime{}); }) observer.OnTime(physics_.now);
   }
 
+  template <class Observer, class... Cause>
+  [[gnu::always_inline]] static void TellCause([[maybe_unused]] Observer& observer,
+                                               [[maybe_unused]] const Cause&... cause) {
+    if constexpr (requires { observer.steps(); }) observer.steps().OnCause(cause...);
+  }
+
   // A busy node handles the next event in its inbox instead. Dispatch has only this caller, so it is inlined into Step.
   template <class Observer>
   [[gnu::always_inline]] bool Handle(const Event& popped, Observer& observer) {
@@ -494,9 +505,14 @@ class World : public Engine {
       CommitProcessStep(node, observer);
     } else if constexpr (requires { requires N::kUsesDevices; }) {
       const NodeDevices devices(physics_, node);
+      const NotedAdmission admission(clocks);
       node_context.devices = &devices;
+      node_context.admission = &admission;
       step(host.node, env);
+      if constexpr (requires { observer.steps(); })
+        observer.steps().OnStep(node_context, effects_, admission.refusal());
       node_context.devices = nullptr;
+      node_context.admission = nullptr;
       if (!effects_.empty()) CommitStep(node, observer);
       if (devices.killed_for()) KillAfterStep(node, *devices.killed_for(), observer);
     } else {
@@ -553,6 +569,7 @@ class World : public Engine {
 
   template <class Observer>
   [[gnu::noinline]] void StartNode(std::uint32_t node, Observer& observer) {
+    TellCause(observer, Lifecycle::kStart);
     RunNode(node, observer,
             [node](N& n, core::Env<N>& env) { FAULTLINE_HANDLER(node, core::crashes::kStart, n.Start(env)); });
   }
@@ -763,6 +780,7 @@ class World : public Engine {
           core::VisitInline(
               [&](const auto& message) __attribute__((always_inline)) {
                 digest_.Absorb(message);
+                TellCause(observer, from, message);
                 const std::string_view& name = core::internal::kTypeName<std::remove_cvref_t<decltype(message)>>;
                 if (core::Usually(!ignored)) FAULTLINE_HANDLER(to, name, n.On(from, message, env));
                 std::destroy_at(&message);  // the variant's destructor would dispatch on the type again
@@ -816,6 +834,7 @@ class World : public Engine {
     const typename N::Timer timer = slot.timer;
     Absorb(event, 0);
     digest_.Absorb(timer);
+    TellCause(observer, timer);
     Note(observer, [&] { return EntrySource{Entry::Kind::kTimer, event.to, ValueAt(timer)}; });
     RunNode(event.to, observer,
             [&](N& n, core::Env<N>& env) { FAULTLINE_HANDLER(event.to, core::crashes::kTimers, n.On(timer, env)); });
