@@ -7,6 +7,7 @@
 #include "protocols/core/facts/pipeline_facts.h"
 #include "protocols/core/facts/read_facts.h"
 #include "protocols/core/facts/tier_facts.h"
+#include "protocols/core/facts/witness_facts.h"
 #include "protocols/core/facts/workload_facts.h"
 
 namespace invariants::internal {
@@ -45,6 +46,9 @@ std::string WhySilent(FactTag tag, std::string_view name) {
   if (IsOf<facts::Timely>(tag)) return "no stable leader is promised with these links, disks and settings";
   if (IsOf<facts::Calm>(tag)) return "no steady service is promised with these links, disks, clients and settings";
   if (IsOf<facts::LeasesHold>(tag)) return "no lease is promised with these clocks, disks and settings";
+  if (IsOf<facts::EveryMemberServes>(tag))
+    return "no service by every member is promised with these links, clients and settings";
+  if (Holds(kTagsOf<facts::OfWitness>, tag)) return "the run has no simulated collectors";
   if (IsOf<facts::SkewAllowed>(tag)) return "expect.max_clock_skew is not set";
   if (IsOf<facts::CounterAccessed>(tag)) return "no lock guards a counter on a reliable disk";
   if (IsOf<facts::DeliveryPromised>(tag)) return "no tier is durable";

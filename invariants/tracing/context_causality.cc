@@ -9,6 +9,7 @@
 #include <variant>
 
 #include "invariants/invariant.h"
+#include "invariants/span_ledger.h"
 #include "invariants/span_stamps.h"
 #include "protocols/core/fingerprint_map.h"
 #include "protocols/core/list.h"
@@ -29,6 +30,7 @@ struct ContextCausality {
   core::FingerprintMap<std::monostate> brought;  // earlier contexts that no call has used, by receiving node
   core::FingerprintMap<Started> started;
   std::uint64_t forget_at = kAlwaysKept;  // a size of `started`
+  SpanSet stored;
 
   static core::Fingerprint Key(core::NodeId node, const facts::TraceId& trace, std::uint64_t parent) {
     return core::FingerprintOf(std::pair(node, std::pair(trace, parent)));
@@ -61,7 +63,9 @@ struct ContextCausality {
     if (span->parent == f.parent) return Ruling::Noted();
     return Ruling::Broken(core::Text(node) + " emitted a span whose parent differs from the one it was started with");
   }
-  Ruling On(core::NodeId node, const facts::SpanStored& f) {
+  // span-integrity demands the same ids of every further copy.
+  Ruling On(core::NodeId node, const facts::SpanStored& f, const LogViews& logs) {
+    if (!stored.Mark(logs.ledger().span())) return Ruling::Noted();
     const Started* span = started.Find(KeyOfSpan(f.trace, f.span));
     if (span == nullptr) return Ruling::Noted();  // the span comes from a recorded trace, or is forgotten
     if (span->parent == f.parent) return Ruling::Fine();

@@ -1,23 +1,31 @@
 // Span integrity: every stored span was emitted by an application, and is unchanged.
+//
+// Collectors count a span under a summary from its birth, whatever becomes of its bytes. So where a witness decodes the
+// bytes, only its comparisons count as checks.
 #include "invariants/invariant.h"
 #include "invariants/span_ledger.h"
 #include "protocols/core/facts/pipeline_facts.h"
+#include "protocols/core/facts/witness_facts.h"
 #include "protocols/core/text.h"
 
 namespace invariants::span_integrity {
 namespace {
 
-// Never zero. It misses one in 2^32 changes of the ids.
+// Never zero. It misses about one in 2^32 changes of the ids.
 template <class F>
 std::uint32_t ChecksumOfIds(const F& f) {
-  core::Fingerprint ids;
-  for (const std::uint64_t id : {f.trace.high, f.trace.low, f.span, f.parent}) ids.Mix(id);
-  return std::max(static_cast<std::uint32_t>(ids.high ^ ids.low), 1U);
+  // Multiply-shift hashing (Dietzfelbinger, 1996), with arbitrary odd factors. No product waits for another.
+  const std::uint64_t sum = f.trace.high * 0x9E3779B97F4A7C15 + f.trace.low * 0xC2B2AE3D27D4EB4F +
+                            f.span * 0xD6E8FEB86659FD93 + f.parent * 0x8EBC6AF09C88C6E3;
+  return std::max(static_cast<std::uint32_t>(sum >> 32), 1U);
 }
 
 struct SpanIntegrity {
+  using OptionalFacts = std::variant<facts::SpanDecoded>;
+
   // The content identifies a span and covers every field. A store also announces the ids, which are compared too.
   core::List<std::uint32_t> checksums;  // by span; 0: nobody emitted it
+  bool has_witness{};
 
   Ruling On(core::NodeId, const facts::SpanEmitted& f, const LogViews& logs) {
     const std::uint32_t span = logs.ledger().span();
@@ -28,9 +36,17 @@ struct SpanIntegrity {
   Ruling On(core::NodeId node, const facts::SpanStored& f, const LogViews& logs) const {
     const std::uint32_t emitted = logs.ledger().span() < checksums.size() ? checksums[logs.ledger().span()] : 0;
     if (emitted == 0) return Ruling::Broken(node, " stored a span that nobody emitted");
-    if (emitted == ChecksumOfIds(f)) return Ruling::Fine();
+    if (emitted == ChecksumOfIds(f)) return Ruling::Fine(has_witness ? 0 : 1);
     return Ruling::Broken(node, " stored a span whose ids differ from those it was emitted with");
   }
+  Ruling On(core::NodeId node, const facts::SpanDecoded& f) {
+    has_witness = true;
+    if (f.field.empty()) return Ruling::Fine();
+    return Ruling::Broken(core::Text(node) + " stores a span whose " + std::string(f.field) + " is " +
+                          std::string(f.found) + ", but its application meant " + std::string(f.meant))
+        .With({.span = f.content});
+  }
+
   static Ruling On(core::NodeId /*node*/, const facts::SpanAltered& f) {
     constexpr std::array kHow{", which no application sent", " with another name",     " with another kind",
                               " with another start time",    " with another end time", " with another status code"};
@@ -47,7 +63,8 @@ void Rejected(Story& story) {
   story(6, facts::SpanEmitted{{1, 1}, {0, 1}, 1, 0});
   story(0, facts::SpanStored{{1, 1}, {0, 1}, 1, 5});
 }
-REGISTER_INVARIANT("span-integrity", SpanIntegrity, "every stored span was emitted, and is unchanged",
+REGISTER_INVARIANT("span-integrity", SpanIntegrity,
+                   "every stored span was emitted, and its decoded fields are those that its application meant",
                    "OTLP specification: receivers forward data unchanged", facts::SpanEmitted, facts::SpanStored,
                    facts::SpanAltered);
 

@@ -1,0 +1,63 @@
+// Configured waits: an exporter or a processor waits as long as its settings say.
+//
+// A pause or a slow processor makes timers late, which is no fault of the node. So a wait is too long only if the node
+// ends a step without a timer that is due in time.
+#include <array>
+#include <chrono>
+#include <cstdint>
+#include <string>
+
+#include "invariants/invariant.h"
+#include "protocols/core/facts/witness_facts.h"
+
+namespace invariants::configured_waits {
+namespace {
+
+// By facts::WaitKind.
+constexpr std::array kWaits{"to end a span",
+                            "to export a finished span",
+                            "for the answer to an export",
+                            "to retry an export",
+                            "to give a queued request to a free consumer",
+                            "to reconnect to a receiver that listens",
+                            "to release a batch",
+                            "to release a grouped trace",
+                            "to decide about a trace"};
+
+struct ConfiguredWaits {
+  static constexpr Traits kTraits = kBackstop;
+  static constexpr std::string_view kNoOccasion = "no exporter or processor waited";
+  static constexpr std::chrono::microseconds kRounding{1};  // of a drifting clock
+
+  static Ruling On(core::NodeId node, const facts::WaitEnded& f) {
+    if (f.waited + kRounding >= f.least) return Ruling::Fine();
+    const auto kind = static_cast<std::uint32_t>(f.kind);
+    return Ruling::Broken(core::Texts(node, " waited ", f.waited, " ", kWaits.at(kind), ", but had to wait ", f.least),
+                          ViolationKind(2 * kind));
+  }
+
+  static Ruling On(core::NodeId node, const facts::WaitContinues& f) {
+    if (f.until - kRounding <= f.most) return Ruling::Fine();
+    const auto kind = static_cast<std::uint32_t>(f.kind);
+    const std::string how = f.until == core::Duration::max() ? "without a timer" : core::Text(f.until);
+    return Ruling::Broken(
+        core::Text(node) + " waits " + how + core::Texts(" ", kWaits.at(kind), ", but its settings allow ", f.most),
+        ViolationKind(2 * kind + 1));
+  }
+};
+
+void BatchFor(Story& story, int milliseconds) {
+  story(3, facts::WaitContinues{facts::WaitKind::kBatch, std::chrono::milliseconds(milliseconds),
+                                std::chrono::milliseconds(200)});
+}
+void Accepted(Story& story) { BatchFor(story, 200); }
+void Rejected(Story& story) { BatchFor(story, 201); }
+
+REGISTER_INVARIANT(
+    "configured-waits", ConfiguredWaits,
+    "no batch, timeout, back-off or decision comes later than its settings allow, or before its minimum",
+    "OpenTelemetry specification, batching processor; OTLP specification, throttling; Collector, processors",
+    facts::WaitEnded, facts::WaitContinues);
+
+}  // namespace
+}  // namespace invariants::configured_waits
