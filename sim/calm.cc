@@ -18,16 +18,6 @@ bool MayHaveQueuesLeft(const Physics& physics) {
   return false;
 }
 
-bool HasPatientClients(const Plan& plan) {
-  constexpr std::int64_t kRounds =
-      3;  // a request may wait for the round before its own, and be resent after reordering
-  const WorkloadPlan& workload = plan.workload;
-  if (workload.sticky || IsLossy(plan.client) || plan.client.bandwidth != 0) return false;
-  if (workload.clients > std::min<std::uint64_t>(plan.needs.room, plan.needs.clients.value_or(UINT32_MAX)))
-    return false;
-  return workload.timeout >= kRounds * RequestOf(plan).longest + plan.needs.request;
-}
-
 // A pipeline repeats all entries behind one that was overtaken (Ongaro's thesis, §10.2.2).
 bool DeliversOnceInOrder(const Plan& plan) {
   const LinkPlan& link = plan.peer;
@@ -38,6 +28,16 @@ bool DeliversOnceInOrder(const Plan& plan) {
 }
 
 }  // namespace
+
+bool HasPatientClients(const Plan& plan) {
+  constexpr std::int64_t kRounds =
+      3;  // a request may wait for the round before its own, and be resent after reordering
+  const WorkloadPlan& workload = plan.workload;
+  if (workload.sticky || IsLossy(plan.client) || plan.client.bandwidth != 0) return false;
+  if (workload.clients > std::min<std::uint64_t>(plan.needs.room, plan.needs.clients.value_or(UINT32_MAX)))
+    return false;
+  return workload.timeout >= kRounds * RequestOf(plan).longest + plan.needs.request;
+}
 
 bool CanBeCalm(const Plan& plan) {
   const OperationMix& mix = plan.workload.mix;

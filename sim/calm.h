@@ -14,6 +14,9 @@ namespace sim {
 // Whether clients load a timely cluster, and give it no orders.
 bool CanBeCalm(const Plan& plan);
 
+// Whether the clients' links, timeouts and number let every request succeed.
+bool HasPatientClients(const Plan& plan);
+
 // Call it when no fault is open. The effects of earlier faults may last until `aftermath`. Empty: they may last longer.
 std::optional<facts::Calm> CalmAfter(core::TrueTime aftermath, const Plan& plan, const Physics& physics);
 

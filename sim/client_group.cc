@@ -45,7 +45,9 @@ RequestDraw ClientGroup::DrawOf(std::uint32_t client, core::Chooser& chooser) {
 
 bool ClientGroup::Answer(std::uint32_t client, std::uint32_t replica, bool served) {
   ++(served ? counts_.answered : counts_.refused);
-  return clients_[client].Answered(served, replica, sticky());
+  const bool ends_probe = clients_[client].Answered(served, replica, sticky());
+  if (served && plan_->workload.roaming && !sticky()) clients_[client].target.reset();
+  return ends_probe;
 }
 
 bool ClientGroup::TimeOut(std::uint32_t client, std::uint32_t sequence) {

@@ -163,6 +163,7 @@ struct WorkloadPlan {
   bool idle_in_gaps = true;
   std::string model{};        // of invariants/workloads; empty: the node type or the program defines the requests
   std::string consistency{};  // that the model checks; empty: its default
+  bool roaming = false;       // a served client picks a random node for its next request
 };
 
 // A fault as the scenario specifies it. Its windows are drawn from this.

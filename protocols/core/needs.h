@@ -33,6 +33,8 @@ struct Needs {
   std::string_view obstacle{};
   // The interval of an idle cluster's messages. Checked by messages-per-request. 0: the protocol has no such budget.
   Duration heartbeat{};
+  // A client may ask any member, and need not find a leader. Checked by member-serves.
+  bool every_member_serves = false;
 
   // The parameter `name` allows an answer to take this long. The strictest such parameter is kept.
   Needs& AnswerWithin(Duration allowed, std::string_view name) {

@@ -25,6 +25,7 @@
 #include "protocols/convergence/replica.h"
 #include "protocols/convergence/stability.h"
 #include "protocols/core/env.h"
+#include "protocols/core/needs.h"
 #include "protocols/core/pool.h"
 #include "protocols/machines/key_value.h"
 #include "protocols/machines/machine.h"
@@ -64,6 +65,11 @@ struct Config {
     f("ticks", &Config::ticks, "the events that a node's own clock entry counts; deliveries is a known mistake");
   }
 
+  static core::Needs Needs() {
+    core::Needs needs;
+    needs.every_member_serves = true;
+    return needs;
+  }
   std::uint32_t Electorate() const { return convergence::ElectorateOf(*this); }
   core::Duration RecoveryTimeout() const { return pause.max * (2 * nodes + 4); }
   core::Duration Patience() const { return RecoveryTimeout(); }  // the released name

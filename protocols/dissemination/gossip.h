@@ -56,6 +56,7 @@ struct Config {
   core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
   [[nodiscard]] core::Needs Needs() const {
     core::Needs needs;
+    needs.every_member_serves = true;
     if (rumours.value_or(0) > 4 * nodes) needs.obstacle = "rumours sends each update to every peer many times";
     return needs;
   }

@@ -101,6 +101,7 @@ struct Config {
   core::Needs Needs() const {
     core::Needs needs = replication::NeedsOf(*this, reads == Reads::kLease ? std::optional(max_drift) : std::nullopt);
     needs.room = std::min<std::uint64_t>(needs.room, alpha);
+    needs.every_member_serves = true;
     return needs;
   }
 

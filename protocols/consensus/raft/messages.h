@@ -93,7 +93,9 @@ struct Config {
   core::Duration Lease() const { return replication::LeaseFor(election_timeout.min, max_drift); }
 
   core::Needs Needs() const {
-    return replication::NeedsOf(*this, reads == Reads::kLease ? std::optional(max_drift) : std::nullopt);
+    core::Needs needs = replication::NeedsOf(*this, reads == Reads::kLease ? std::optional(max_drift) : std::nullopt);
+    needs.every_member_serves = true;
+    return needs;
   }
 
   // Draws a configuration for a network with this typical `round_trip`. Weaker read modes are drawn less often.

@@ -49,6 +49,7 @@ struct Config {
   core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
   [[nodiscard]] core::Needs Needs() const {
     core::Needs needs;
+    needs.every_member_serves = true;
     if (silence <= 2) needs.obstacle = "silence is below 3, so live members are excluded";
     return needs.AnswerWithin(pause.min, "pause");
   }
