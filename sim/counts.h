@@ -12,6 +12,23 @@
 
 namespace sim {
 
+// docs/collectors/tiers.md defines each.
+struct TraceCounts {
+  // At the backend. Each trace is in one of these five.
+  std::uint64_t whole = 0;
+  std::uint64_t sampled_out = 0;
+  std::uint64_t partial = 0;
+  std::uint64_t lost = 0;
+  std::uint64_t in_flight = 0;
+  // At the tier that decides.
+  std::uint64_t split = 0;
+  std::uint64_t late = 0;
+  std::uint64_t undecided = 0;
+  std::uint64_t decided_twice = 0;
+  std::uint64_t contradicted = 0;
+  std::uint64_t decided_too_early = 0;
+};
+
 struct SpanCounts {
   std::uint64_t read = 0;        // spans in the input, repeats included
   std::uint64_t traces = 0;      // distinct trace ids emitted
@@ -28,6 +45,7 @@ struct SpanCounts {
   std::uint64_t children = 0;        // spans whose parent is in the run
   std::uint64_t early_children = 0;  // of those, the ones that are stamped before their parent
   core::Duration most_early{};       // the largest such difference
+  TraceCounts fates{};               // without tiers
 };
 
 // The fate of the distinct spans on their way through the tiers to one destination. Each span is counted once.
@@ -37,22 +55,6 @@ struct DestinationCounts {
   std::uint64_t sampled_out = 0;
   std::uint64_t in_flight = 0;
   std::map<std::pair<std::string, std::string>, std::uint64_t> lost;  // by tier, or "application", and by reason
-};
-
-// docs/collectors/tiers.md defines each.
-struct TraceCounts {
-  // At the backend. Each trace is in one of these five.
-  std::uint64_t whole = 0;
-  std::uint64_t sampled_out = 0;
-  std::uint64_t partial = 0;
-  std::uint64_t lost = 0;
-  std::uint64_t in_flight = 0;
-  // At the tier that decides.
-  std::uint64_t split = 0;
-  std::uint64_t late = 0;
-  std::uint64_t undecided = 0;
-  std::uint64_t decided_twice = 0;
-  std::uint64_t contradicted = 0;
 };
 
 struct TierCounts {
@@ -65,6 +67,7 @@ struct TierCounts {
   // From a trace's first span at the tier to its first decision.
   core::Duration mean_decision{};
   core::Duration longest_decision{};
+  std::vector<std::string> decided_too_early{};  // the ids of the first few such traces
 };
 
 // The outcomes of the transactions of an atomic commit protocol.

@@ -510,7 +510,7 @@ class World : public Engine {
       node_context.admission = &admission;
       step(host.node, env);
       if constexpr (requires { observer.steps(); })
-        observer.steps().OnStep(node_context, effects_, admission.refusal());
+        observer.steps().OnStep(node_context, effects_, admission.refusal(), devices.killed_for().has_value());
       node_context.devices = nullptr;
       node_context.admission = nullptr;
       if (!effects_.empty()) CommitStep(node, observer);

@@ -36,6 +36,7 @@
 #include "tools/histories/history_recorder.h"
 #include "tools/support/optimisation.h"
 #include "tools/tallies/span_tally.h"
+#include "tools/witness/witness.h"
 
 namespace tools {
 
@@ -202,7 +203,7 @@ auto PanelOf(const ClientsRun& run) {
   if constexpr (core::ServesCalls<Node>) {
     return PanelOfCalls<Node>(run);
   } else {
-    return Recording<invariants::Panel<Node>>(run.recorder, run.silent);
+    return Recording<invariants::Panel<Node>>(run.recorder, run.silent, false, std::string_view(), run.supplied);
   }
 }
 
@@ -210,6 +211,7 @@ template <class Node, class Config>
 [[gnu::cold]] sim::Report PlayClients(const ClientsRun& run) {
   auto panel = PanelOf<Node>(run);
   for (invariants::Monitor* observer : run.observers) panel.AddObserver(*observer);
+  SupplyPromises(run, panel);
   return sim::Run<Node>(run.plan, ConfigOf<Config>(*run.plan), run.shape, panel, run.options,
                         Revise<typename Node::Config>);
 }
@@ -252,7 +254,8 @@ template <class Node>
   using Config = typename Node::Config;
   const sim::Plan& plan = *run.plan;
   const Config config{ConfigOf<decltype(Config::substrate)>(plan), plan.nodes, run.traffic, run.assignment, plan.storm};
-  Tally<invariants::Panel<Node>> panel(run.silent, run.tiers != nullptr);
+  witness::Witnessed<Tally<invariants::Panel<Node>>> panel(run.silent, run.tiers != nullptr, {}, run.supplied);
+  panel.SetWitness(run.witness);
   panel.TallyTiers(run.tiers);
   if constexpr (core::AlternativeOf<facts::TransactionPrepared, typename Node::Fact>) {
     if (run.transactions != nullptr) panel.AddObserver(*run.transactions);

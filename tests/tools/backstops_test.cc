@@ -36,9 +36,10 @@ void ElectTwo(Panel& panel) {
 
 TEST(Backstops, AreInTheCatalogue) {
   EXPECT_THAT(invariants::NamesWithAny(invariants::kBackstop),
-              testing::ElementsAre("complete-drain", "exclusive-lease", "leader-under-load", "messages-per-request",
-                                   "no-lost-update", "own-term-commit", "served-share", "swim-no-false-suspicion",
-                                   "trace-affinity"));
+              testing::ElementsAre("call-tree", "complete-drain", "configured-limits", "configured-waits",
+                                   "exclusive-lease", "fresh-routing", "justified-loss", "leader-under-load",
+                                   "member-serves", "messages-per-request", "no-lost-update", "own-term-commit",
+                                   "sampling-policy", "served-share", "swim-no-false-suspicion", "trace-affinity"));
 }
 
 TEST(Backstops, YieldToALaterViolationEvenIfItIsAKnownGap) {
@@ -77,6 +78,17 @@ bool Checks(const std::string& name, const std::vector<std::string>& sets, const
   if (monitor == report.monitors.end()) return false;
   EXPECT_EQ(monitor->outcome, sim::Outcome::kHolds) << monitor->explanation;
   return true;
+}
+
+TEST(Backstops, CheckEachMemberAndEachSuspicionOnATimelyNetwork) {
+  for (const std::string protocol :
+       {"raft", "multi_paxos", "zab", "gossip", "causal_broadcast", "virtual_synchrony", "swim"}) {
+    const char* const name = protocol == "swim" ? "swim-no-false-suspicion" : "member-serves";
+    std::vector<std::string> sets{"cluster.protocol=" + protocol, "workload.roaming=true", "run.settle=20 timeouts"};
+    EXPECT_TRUE(Checks(name, sets)) << protocol;
+    sets.emplace_back("cluster.network.loss=1%");
+    EXPECT_FALSE(Checks(name, sets)) << protocol;
+  }
 }
 
 TEST(Backstops, CheckSustainedHarmOnlyWhereNothingExcusesIt) {

@@ -7,12 +7,16 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/collector/tiers/topology.h"
+#include "protocols/core/facts/member_facts.h"
+#include "protocols/core/facts/witness_facts.h"
+#include "sim/calm.h"
 #include "sim/time_bounds.h"
 #include "sim/timeliness.h"
 #include "tools/binding/backstops.h"
 #include "tools/binding/observer.h"
 #include "tools/histories/workload_recorder.h"
 #include "tools/tallies/transaction_tally.h"
+#include "tools/witness/witness.h"
 
 namespace tools::internal {
 
@@ -147,6 +151,18 @@ using WorkloadObserver =
                           facts::OrchestratorRecovered, facts::StepApplied, facts::StepCompensated, facts::SagaEnded,
                           facts::PartyArrived, facts::PartyCounted, facts::PartyPassed, facts::PartyGaveUp>>;
 
+// A change of members or of the leader rightly fails requests. A rare late heartbeat fails too few to matter.
+bool PromisesEveryMember(const sim::Plan& plan) {
+  if (!plan.needs.every_member_serves || !plan.disk.sync || !sim::HasPatientClients(plan)) return false;
+  const sim::OperationMix& mix = plan.workload.mix;
+  const bool has_orders = plan.elects && (mix.changes != sim::Ratio{} || mix.transfers != sim::Ratio{});
+  if (has_orders || !sim::Revisions(plan).empty() || !plan.needs.obstacle.empty()) return false;
+  constexpr std::uint32_t kMostDriftPerBillion = 100'000'000;  // as for a stable leader
+  const core::Duration answer = sim::AnswerOf(plan).typical + plan.clock.timer_slack.Longest();
+  return answer <= plan.needs.answer.value_or(core::Duration::max()) &&
+         plan.clock.max_drift_ppb <= kMostDriftPerBillion && !sim::IsLossy(plan.peer) && plan.peer.bandwidth == 0;
+}
+
 // One client makes them all, one after the other. The probes follow, and need their usual time.
 core::Duration MakeTimeForFinalReads(sim::Plan& plan) {
   const core::Duration time = 2 * plan.settle_needed + std::chrono::seconds(10);
@@ -175,12 +191,21 @@ sim::Report PlayObserved(const Job& job, const WorldOfClients& world, ClientsRun
 
 }  // namespace
 
+void SupplyPromises(const ClientsRun& run, invariants::internal::Seats& panel) {
+  const facts::EveryMemberServes promise{run.plan->patience};
+  if (!run.supplied.empty()) panel.OnSupplied(facts::kNobody, 0, &promise);
+}
+
 absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients& world) {
   if (absl::Status status = world.config.check(*job.plan); !status.ok()) return status;
   const Cluster cluster = world.config.cluster(*job.plan);
   const auto plan = PlanOf(job, cluster, world.config.patience(*job.plan));
   if (absl::Status status = CheckServiceRule(*plan); !status.ok()) return status;
   HintAtServiceRule(*plan);
+  // A failure detector has no leader to keep, but owes its accuracy on the same timely network.
+  if (std::ranges::count(world.facts, invariants::TagOf<facts::MemberAccused>()) > 0 && !plan->elects &&
+      sim::Revisions(*plan).empty())
+    plan->answer_within = cluster.needs.answer;
   plan->settle_needed = sim::SettleNeeded(*plan);
   ClientsRun run{{plan, {plan->nodes, plan->nodes}, OptionsOf(job), invariants::NotPromised(cluster.promise)}};
   std::optional<WorkloadDriver> driver;
@@ -189,6 +214,8 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
   run.silent.insert(run.silent.end(), cluster.silent.begin(), cluster.silent.end());
   if (!sim::IsTimely(*plan)) run.silent.push_back(invariants::TagOf<facts::Timely>());
   SilenceUnpromised(*plan, run.silent);
+  if (!world.takes_calls && PromisesEveryMember(*plan))
+    run.supplied = core::internal::kTagsOf<std::variant<facts::EveryMemberServes>>;
   std::optional<HistoryRecorder> recorder;
   if (world.describes_requests && job.history != nullptr && WorkloadOf(world.facts).empty())
     run.recorder = &recorder.emplace(world.tells_stores);
@@ -237,12 +264,18 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   TallyObserver counting({&transactions});
   run.transactions = &counting;
   run.observer = job.span_observer;
+  std::optional<witness::Witness> witness;
+  if (job.extras.has_witness) {
+    run.witness = &witness.emplace(*job.traffic, *assignment, plan->nodes);
+    run.supplied = witness::Witness::Facts();
+  }
   sim::Report report = world.play(run);
   DropIdleBackstops(*plan, report);
   if (const auto counts = transactions.Counts(core::TrueTime{report.simulated}); counts.begun > 0)
     report.transactions = counts;
   report.spans = std::move(spans);
   if (tiers) {
+    if (witness) witness->CountEarlyDecisions(tier_counts);
     ReportTiers(tier_counts, report);
     std::erase_if(report.announced, [](const auto& fact) { return IsOnlyForWitness(fact.first); });
   } else {

@@ -18,6 +18,10 @@
 #include "tools/tallies/span_tally.h"
 #include "tools/workloads/workload_driver.h"
 
+namespace tools::witness {
+class Witness;
+}
+
 namespace tools::internal {
 
 // The properties of the cluster that follow from a protocol's configuration.
@@ -48,7 +52,8 @@ struct PreparedRun {
   std::shared_ptr<const sim::Plan> plan;
   sim::Shape shape;
   sim::RunOptions options;
-  std::vector<invariants::FactTag> silent;  // facts that cannot be announced in it
+  std::vector<invariants::FactTag> silent;          // facts that cannot be announced in it
+  std::span<const invariants::FactTag> supplied{};  // see invariants::Panel
 };
 
 struct ClientsRun : PreparedRun {
@@ -56,6 +61,9 @@ struct ClientsRun : PreparedRun {
   std::vector<invariants::Monitor*> observers{};
   WorkloadDriver* driver = nullptr;  // for nodes that take core::ClientCall
 };
+// Gives the panel the facts of `run.supplied`.
+void SupplyPromises(const ClientsRun& run, invariants::internal::Seats& panel);
+
 struct WorldOfClients {
   Configuration config;
   bool describes_requests;
@@ -75,6 +83,7 @@ struct CollectorsRun : PreparedRun {
 
   invariants::Monitor* transactions = nullptr;  // counts them, if the protocol has any
   invariants::Monitor* observer = nullptr;
+  witness::Witness* witness = nullptr;
 };
 void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const CollectorsRun& run);
 struct WorldOfCollectors {

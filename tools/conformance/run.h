@@ -13,6 +13,7 @@
 #include "sim/run.h"
 #include "tools/histories/history_recorder.h"
 #include "tools/tallies/span_tally.h"
+#include "tools/witness/witness.h"
 
 namespace harness {
 
@@ -24,7 +25,7 @@ struct PanelOf {
 };
 template <class Substrate>
 struct PanelOf<collector::NodeOf<Substrate>> {
-  using Type = tools::Tally<invariants::Panel<collector::NodeOf<Substrate>>>;
+  using Type = tools::witness::Witnessed<tools::Tally<invariants::Panel<collector::NodeOf<Substrate>>>>;
   static Type Make(const std::vector<invariants::FactTag>& silent) { return Type(silent); }
 };
 

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "protocols/core/facts/tier_facts.h"
+#include "protocols/core/facts/witness_facts.h"
 #include "protocols/core/fingerprint_map.h"
 #include "protocols/tracing/span.h"
 #include "tools/binding/observer.h"
@@ -19,7 +20,8 @@ class SubjectFinder {
   using Facts = std::variant<invariants::Breach, facts::SpanEmitted, facts::ChildStarted, facts::SpanConfirmed,
                              facts::SpanDropped, facts::SpanAcknowledged, facts::SpanStored, facts::SpanAccepted,
                              facts::SpanForwarded, facts::SpanFiled, facts::SpanDiscarded, facts::ReportMerged,
-                             facts::TraceDecided, facts::TraceFinalized, facts::TraceRouted>;
+                             facts::TraceDecided, facts::TraceFinalized, facts::TraceRouted, facts::CallMade,
+                             facts::SpanDecoded, facts::DecisionSeen, facts::TraceReopened>;
 
   void On(core::NodeId node, const invariants::Breach& breach, core::TrueTime /*now*/) {
     breach_ = {invariants::Find(breach.invariant)->make(), std::string(breach.invariant), node, CurrentEvent()};
@@ -109,6 +111,8 @@ class SubjectFinder {
   [[nodiscard]] std::optional<SpanSubject> SubjectOf(const F& f) const {
     if constexpr (std::is_same_v<F, facts::SpanEmitted> || std::is_same_v<F, facts::ChildStarted>) {
       return SpanSubject{f.trace, f.span};
+    } else if constexpr (std::is_same_v<F, facts::CallMade>) {
+      return f.context.parent == 0 ? std::nullopt : std::optional(SpanSubject{f.context.trace, f.span});
     } else if constexpr (requires { f.content; }) {
       return Alone(spans_.Find(KeyOf(f.content)));
     } else {

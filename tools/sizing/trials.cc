@@ -342,8 +342,9 @@ Trial Trials::Simulate(std::vector<std::string> sets) {
   Trial trial{.seed = scenario->seed, .sets = std::move(sets), .load = scenario->plan.storm};
   const auto experiment = Prepare(*std::move(scenario), "");
   if (!experiment.ok()) return Fail(experiment.status());
-  const auto report =
-      tools::Run(*experiment, {.seed = trial.seed, .stop = &StopRequested(), .extras = {.seeks_causes = false}});
+  const auto report = tools::Run(
+      *experiment,
+      {.seed = trial.seed, .stop = &StopRequested(), .extras = {.seeks_causes = false, .has_witness = false}});
   if (!report.ok()) return Fail(report.status());
   CountSpans(*report, trial);
   trial.struck = Struck(experiment->scenario.plan, *report);

@@ -1,0 +1,252 @@
+// The witness judges a run by the scenario's settings. Here the nodes get other settings, and so behave as a bug would.
+#include <array>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_split.h"
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+#include "protocols/collector/plain_backend.h"
+#include "protocols/tracing/otlp.h"
+#include "protocols/tracing/span_builder.h"
+#include "tests/harness/workspace.h"
+#include "tools/bind.h"
+#include "tools/conformance/run.h"
+#include "tools/experiments/experiment.h"
+#include "tools/witness/headers.h"
+
+RUN_OF_PROGRAM(collector::NodeOf<collector::PlainBackend>);
+
+namespace witness_test {
+namespace {
+
+using testing::AllOf;
+using testing::HasSubstr;
+using Traffic = std::shared_ptr<const collector::Traffic>;
+
+Traffic traffic_of_nodes;
+
+sim::Report PlayWithOtherTraffic(const tools::internal::CollectorsRun& prepared) {
+  tools::internal::CollectorsRun run = prepared;
+  run.traffic = traffic_of_nodes;
+  return tools::internal::PlayCollectors<collector::NodeOf<collector::PlainBackend>>(run);
+}
+
+// "justified-loss: n1 dropped …"; empty if nothing is violated.
+std::string ViolationOf(tools::Experiment experiment, const Traffic& of_nodes) {
+  traffic_of_nodes = of_nodes;
+  tools::Protocol protocol = *experiment.protocol;
+  protocol.collect = [](const tools::Job& job) {
+    return tools::internal::RunWithCollectors(
+        job, {tools::internal::kConfiguration<collector::PlainBackend>, PlayWithOtherTraffic});
+  };
+  experiment.protocol = &protocol;
+  const sim::Report report = tools::Run(experiment, {.seed = 1, .extras = {.seeks_causes = false}}).value();
+  return report.violation ? report.violation->monitor + ": " + report.violation->explanation : "";
+}
+
+class Witness : public testing::Test, public harness::Workspace {
+ protected:
+  [[nodiscard]] tools::Experiment Prepared(const std::string& text, const std::vector<std::string>& sets = {}) const {
+    Write("witness.txtpb", text);
+    return tools::Prepare(tools::Load(Path("witness.txtpb"), sets, "").value(), "").value();
+  }
+
+  // In `traces`, "<a|b>" is a for the witness and b for the nodes. With b for both, the invariant must not be violated.
+  [[nodiscard]] std::string Deviating(const std::string& invariant, const std::string& traces,
+                                      const std::string& rest = "") const {
+    const std::vector<std::string> parts = absl::StrSplit(traces, absl::ByAnyChar("<|>"));
+    const auto with = [&](const std::string& value) {
+      return Prepared("traces { " + parts.at(0) + value + parts.at(3) + " } " + rest,
+                      {"traces.generated.services=3", "run.duration=10s", "run.until=" + invariant});
+    };
+    const tools::Experiment of_nodes = with(parts.at(2));
+    EXPECT_THAT(ViolationOf(of_nodes, of_nodes.traffic), testing::Not(testing::StartsWith(invariant)));
+    const std::string violation = ViolationOf(with(parts.at(1)), of_nodes.traffic);
+    EXPECT_THAT(violation, testing::StartsWith(invariant));
+    return violation;
+  }
+  [[nodiscard]] std::string InTier(const std::string& invariant, const std::string& tier,
+                                   const std::string& rest = "") const {
+    return Deviating(invariant,
+                     "generated { rich: true failed_traces: '30%' slow: '20%' } exporter { schedule_delay: '100ms' } "
+                     "tiers { name: 'a' " +
+                         tier + " }",
+                     rest);
+  }
+  [[nodiscard]] std::string InSampler(const std::string& invariant, const std::string& sampler) const {
+    return InTier(invariant, "tail_sampling { decision_wait: '1s' " + sampler + " }");
+  }
+};
+
+constexpr const char* kLoss = "justified-loss";
+constexpr const char* kWaits = "configured-waits";
+constexpr const char* kLimits = "configured-limits";
+constexpr const char* kPolicy = "sampling-policy";
+constexpr const char* kDown = "faults { kind: 'crash' at: '1s' lasts: '8s' targets: 'all' }";
+constexpr const char* kSilent = "faults { kind: 'pause' at: '1s' lasts: '8s' targets: 'all' }";
+
+TEST_F(Witness, ComparesGeneratedSpansWithTheLoad) {
+  EXPECT_THAT(Deviating("span-integrity", "generated { failed_traces: '<50|0>%' }"),
+              HasSubstr("status code is 0, but its application meant 2"));
+  EXPECT_THAT(Deviating("span-integrity", "generated { rich: <true|false> }"), HasSubstr("attribute is empty"));
+  EXPECT_THAT(Deviating("call-tree", "generated { rich: <true|false> }"),
+              HasSubstr(R"(adds "hop0=0", but passed on "entry=0")"));
+  EXPECT_THAT(Deviating(kWaits, "generated { work: '<1|2>s' }"), HasSubstr("to end a span"));
+  EXPECT_THAT(Deviating(kLimits, "generated { shared_ids: <false|true> }"), HasSubstr("reports of one span is 2"));
+}
+
+// The schema gives the list of fields, so a new one cannot be forgotten.
+TEST_F(Witness, NamesEachFieldThatIsMissingFromTheBytes) {
+  const tracing::GeneratedSpan span{{1, 2}, {3}, {4}, 5, 6, 7, 2, "a=1", true, UINT64_MAX};
+  const tracing::Batch whole = tracing::EncodeSpans(tracing::Service::Rich("shop"), {&span, 1});
+  tools::Experiment experiment = Prepared("traces { generated { services: 1 } } run { duration: '1s' }");
+  const auto replaying = [&](const std::string& bytes) {
+    auto traffic = std::make_shared<collector::Traffic>(*experiment.traffic);
+    traffic->recorded = {{{}, tracing::Batch::FromOwn(bytes, {whole.spans().front()}, "shop")}};
+    return traffic;
+  };
+  experiment.traffic = replaying(std::string(whole.bytes()));
+  EXPECT_EQ(ViolationOf(experiment, replaying(tracing::Decode(whole).SerializeAsString())), "");
+  for (std::size_t level = 0; level < 3; ++level) {
+    for (int number = 0;; ++number) {
+      auto request = tracing::Decode(whole);
+      auto* const resource = request.mutable_resource_spans(0);
+      const std::array<google::protobuf::Message*, 3> levels{resource, resource->mutable_scope_spans(0),
+                                                             resource->mutable_scope_spans(0)->mutable_spans(0)};
+      google::protobuf::Message& message = *levels.at(level);
+      if (number == message.GetDescriptor()->field_count()) break;
+      message.GetReflection()->ClearField(&message, message.GetDescriptor()->field(number));
+      const std::string name(message.GetDescriptor()->field(number)->name());
+      EXPECT_THAT(ViolationOf(experiment, replaying(request.SerializeAsString())),
+                  AllOf(HasSubstr("span-integrity"),
+                        HasSubstr(name.ends_with("spans") ? "readable spans is 0" : name.substr(0, name.size() - 1))));
+    }
+  }
+}
+
+TEST_F(Witness, DamagedHeadersBlameNoService) {
+  for (const std::string mode : {"strip", "truncate", "parent", "tracestate"}) {
+    Write("damage.txtpb",
+          "traces { generated { services: 12 rich: true depth: 5 } } expect { holds: 'call-tree' } faults { kind: "
+          "'header_damage' "
+          "every: '1s' lasts: '1s' targets: 'application' params { key: 'mode' value: '" +
+              mode + "' } }");
+    Exits(0, "run damage.txtpb");
+  }
+}
+
+TEST_F(Witness, JudgesTheExporterOfAnSdk) {
+  EXPECT_THAT(Deviating(kLoss, "exporter { max_queue: <9|8> }"),
+              HasSubstr("(queue_full), but the queue would have held only 9 of 9"));
+  EXPECT_THAT(Deviating(kLimits, "exporter { max_queue: <8|9> }", kSilent), HasSubstr("queue is 9"));
+  EXPECT_THAT(Deviating(kLimits, "exporter { max_batch: <8|9> }"), HasSubstr("batch is 9"));
+  EXPECT_THAT(Deviating(kWaits, "exporter { max_batch: <8|9> }"), HasSubstr("to export a finished span"));
+  EXPECT_THAT(Deviating(kWaits, "exporter { schedule_delay: '<1|2>s' }"), HasSubstr("to export a finished span"));
+  EXPECT_THAT(Deviating(kWaits, "exporter { timeout: '<1|2>s' }", kSilent),
+              HasSubstr("answer to an export, but its settings allow 1.0"));
+  EXPECT_THAT(Deviating(kWaits, "exporter { timeout: '<2|1>s' }", kSilent),
+              HasSubstr("answer to an export, but had to wait 2.0"));
+  EXPECT_THAT(Deviating(kWaits, "exporter { initial_backoff: '<4|1>s' }", kDown),
+              HasSubstr("to retry an export, but had to wait"));
+  EXPECT_THAT(Deviating(kLoss, "exporter { initial_backoff: '100ms' give_up: '<5|1>s' }", kDown),
+              HasSubstr("(gave_up)"));
+  EXPECT_THAT(Deviating(kLimits, "exporter { initial_backoff: '100ms' give_up: '<1|5>s' }", kDown),
+              HasSubstr("export that has ended"));
+}
+
+TEST_F(Witness, JudgesASendingQueue) {
+  EXPECT_THAT(InTier(kLoss, "batch {} exporters { sending_queue { queue_size: <3|2> } }", kDown),
+              HasSubstr("only 3 of 3"));
+  EXPECT_THAT(InTier(kLoss, "exporters { sending_queue { queue_size: 2 block_on_overflow: <true|false> } }", kDown),
+              HasSubstr("block_on_overflow"));
+  EXPECT_THAT(InTier(kLoss, "exporters { retry_on_failure { enabled: <true|false> } }", kDown), HasSubstr("(gave_up)"));
+  EXPECT_THAT(InTier(kLimits, "exporters { sending_queue { num_consumers: <2|3> } }", kDown),
+              HasSubstr("in flight is 3"));
+  EXPECT_THAT(InTier(kWaits, "exporters { sending_queue { num_consumers: <3|2> } }", kDown),
+              HasSubstr("free consumer"));
+  EXPECT_THAT(InTier(kWaits, "exporters { timeout: '<1|2>s' }", kSilent), HasSubstr("for the answer"));
+  EXPECT_THAT(InTier(kWaits, "exporters { type: '<otlp_http|otlp>' }", kDown), HasSubstr("to reconnect"));
+}
+
+TEST_F(Witness, JudgesProcessorsAndTheReceiver) {
+  EXPECT_THAT(InTier(kWaits, "batch { timeout: '<1|2>s' }"), HasSubstr("to release a batch"));
+  EXPECT_THAT(InTier(kLimits, "batch { send_batch_size: 2 send_batch_max_size: <2|3> }"), HasSubstr("batch is 3"));
+  EXPECT_THAT(InTier(kWaits, "groupbytrace { wait_duration: '<2|1>s' }"), HasSubstr("grouped trace, but had to wait"));
+  EXPECT_THAT(InTier(kLoss, "groupbytrace { num_traces: <5|4> }"),
+              HasSubstr("at most 4 newer traces were in memory, and num_traces is 5"));
+  EXPECT_THAT(InTier(kLimits, "groupbytrace { num_traces: <4|5> }"), HasSubstr("undecided traces is 5"));
+  EXPECT_THAT(InTier(kLoss, "max_span_size: <1000|150>"), HasSubstr("(rejected)"));
+  EXPECT_THAT(InTier(kLoss, "memory_limiter { limit_mib: <9|1> span_bytes: 20000 }", kDown),
+              HasSubstr("refused an export, but its spans needed"));
+}
+
+TEST_F(Witness, JudgesWhenAndHowLongADecisionIsMade) {
+  const std::string half = " policies { probabilistic: '50%' } ";
+  EXPECT_THAT(InTier(kWaits, "tail_sampling { decision_wait: '<3|2>s'" + half + "}"),
+              HasSubstr("to decide about a trace, but had to wait 3.0"));
+  EXPECT_THAT(InTier(kWaits, "tail_sampling { decision_wait: '<2|3>s'" + half + "}"),
+              HasSubstr("to decide about a trace, but its settings allow 3.0"));
+  EXPECT_THAT(InSampler(kPolicy, "decision_cache { sampled_cache_size: <100|2> }" + half),
+              HasSubstr("forgot its decision"));
+  EXPECT_THAT(InSampler(kPolicy, "num_traces: <1000|50>" + half), HasSubstr("forgot its decision"));
+  EXPECT_THAT(InTier(kWaits, "assemble { late_spans: true quiet: '<2|1>s'" + half + "}"),
+              HasSubstr("to decide about a trace"));
+  EXPECT_THAT(InTier(kPolicy, "assemble { late_spans: true policies { latency: '<1|9>s' } }"),
+              HasSubstr("but its policies keep"));
+}
+
+TEST_F(Witness, EvaluatesEachKindOfPolicy) {
+  for (const std::string policy :
+       {"'probabilistic' sampling_percentage: '<50|0>'", "'latency' threshold_ms: <10|11>",
+        "'span_count' min_spans: <2|3>", "'status_code' status_codes: '<ERROR|OK>'",
+        "'string_attribute' key: 'route' values: '/cart' invert_match: <false|true>",
+        "'numeric_attribute' key: 'items' min_value: '<50|60>'",
+        "'boolean_attribute' key: 'cached' value: <true|false>", "'trace_state' key: 'hop1' values: '<1|2>'",
+        "'rate_limiting' spans_per_second: <10|9>", "'bytes_limiting' bytes_per_second: <5000|500>",
+        "'composite' max_total_spans_per_second: <10|9> sub_policy { type: 'always_sample' }",
+        "'<and|not>' sub_policy { type: 'trace_flags' }"}) {
+    SCOPED_TRACE(policy);
+    EXPECT_THAT(InSampler(kPolicy, "policy { type: " + policy + " }"), HasSubstr("but its policies"));
+  }
+}
+
+TEST_F(Witness, JudgesABalancersList) {
+  EXPECT_THAT(
+      InTier("fresh-routing",
+             "exporters { type: 'loadbalancing' resolver { interval: '<1s|1h>' } } } tiers { name: 'b' nodes: 2",
+             "faults { kind: 'crash' at: '1s' lasts: '5s' targets: 'tier:b/0' }"),
+      HasSubstr("which has not been ready for 1."));
+}
+
+TEST_F(Witness, NamesTheWantedTracesThatADecisionCameTooEarlyFor) {
+  Write("late.txtpb",
+        "traces { generated { services: 3 slow: '10%' slow_work: '4s' } exporter { schedule_delay: '100ms' } "
+        "tiers { name: 'a' tail_sampling { decision_wait: '1s' policies { latency: '3s' } } } }");
+  const auto counts = [&](const std::string& wait) {
+    const auto experiment =
+        tools::Prepare(tools::Load(Path("late.txtpb"), {"a.tail_sampling.decision_wait=" + wait}, "").value(), "");
+    return tools::Run(experiment.value(), {.seed = 1}).value().tiers.value();
+  };
+  const sim::TierCounts hasty = counts("1s"), patient = counts("9s");
+  EXPECT_EQ(patient.traces.decided_too_early, 0U);
+  EXPECT_EQ(hasty.traces.decided_too_early, patient.traces.whole);
+  ASSERT_FALSE(hasty.decided_too_early.empty());
+  EXPECT_THAT(Exits(0, "run late.txtpb"), HasSubstr("such as " + hasty.decided_too_early.front()));
+}
+
+TEST(ReadContext, AcceptsOnlyValidHeaders) {
+  const std::string valid = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+  const facts::WireContext context = tools::witness::ReadContext(valid, "a=1,b=2");
+  EXPECT_EQ(context.trace, (facts::TraceId{0x0af7651916cd43dd, 0x8448eb211c80319c}));
+  EXPECT_EQ(context.parent, 0xb7ad6b7169203331);
+  EXPECT_EQ(context.flags, 1);
+  EXPECT_EQ(context.state, "a=1,b=2");
+  EXPECT_EQ(tools::witness::ReadContext(valid, "a=1=").state, "");
+  for (std::size_t at = 0; at < valid.size(); ++at)
+    EXPECT_EQ(tools::witness::ReadContext(std::string(valid).replace(at, 1, "A"), "").parent, 0U) << at;
+}
+
+}  // namespace
+}  // namespace witness_test

@@ -1,0 +1,108 @@
+// AdmissionAccount: the exports and spans that one collector may turn away, and the memory that it may need
+// (opentelemetry-collector, receiver/otlpreceiver and processor/memorylimiterprocessor).
+#pragma once
+
+#include <algorithm>
+#include <bit>
+#include <cstdint>
+#include <optional>
+
+#include "protocols/tracing/span_ref.h"
+#include "tools/witness/receiver_states.h"
+
+namespace tools::witness {
+
+// The refusal that only a fault allows.
+inline LossGround GroundOfInjected(const collector::ExportRefused& refusal, const Step& step) {
+  return LossGround::If(Ground::kSetting, step.injected && (step.injected->permanent || !refusal.permanent));
+}
+
+class AdmissionAccount {
+ public:
+  explicit AdmissionAccount(const tiers::Tier& tier) : tier_(&tier) {}
+
+  void BeginStep(const Moment& moment) {
+    accepted_ = 0;
+    has_read_export_ = false;
+    if (moment.step.Is(sim::Lifecycle::kStart)) {
+      level_ = {};
+      owes_error_ = false;
+    }
+    if (moment.step.cause != Step::Cause::kExport) return;
+    largest_export_ = std::max<std::uint64_t>(largest_export_, moment.step.request.batch.encoded_size());
+    memory_before_ = std::min(level_.memory, MostMemoryOf(level_.owed));
+    if (tier_->memory_limiter && memory_before_ >= SoftLimit()) last_full_ = moment.now;
+  }
+
+  void On(const facts::SpanAccepted& f) { accepted_ += static_cast<std::uint64_t>(std::popcount(f.destinations)); }
+  void On(const facts::CollectorLevel& f) { level_ = f; }  // hop-conservation checks its count
+  // Without a processor or a standby, the caller of an exporter is the sender itself.
+  void FailedPermanently(bool caller_waits) {
+    may_pass_on_error_ = true;
+    owes_error_ |= caller_waits && !tier_->decides() && !tier_->batch &&
+                   std::ranges::none_of(tier_->exporters, &tiers::ExporterConfig::standby);
+  }
+  // Call it when no exporter holds a caller. A sender that is not told would retry (OTLP specification, "Failures").
+  void TellHiddenError(const Moment& moment) {
+    if (std::exchange(owes_error_, false) && !moment.is_draining) moment.TellAmount(Amount::kHiddenErrors, 1, 0);
+  }
+
+  [[nodiscard]] LossGround GroundOfKill() const {
+    if (tier_->memory.container_limit == 0) return {Ground::kSetting};
+    return {Ground::kMemory, MostMemoryOf(level_.owed + accepted_), tier_->memory.container_limit};
+  }
+
+  // A replica rejects a span again when it answers, so those of earlier exports count too.
+  LossGround GroundOfRejection(const core::Fingerprint& content, const Step& step) {
+    if (step.cause == Step::Cause::kExport && !std::exchange(has_read_export_, true)) {
+      if (!tier_->replicates()) invalid_ = {};
+      for (const tracing::SpanRef& span : tracing::Split(step.request.batch)) {
+        const bool is_oversized = tier_->max_span_size > 0 && span.encoded_size() > tier_->max_span_size;
+        if (is_oversized || !span.summary().valid) invalid_.TryEmplace(span.summary().content);
+      }
+    }
+    return LossGround::If(Ground::kInvalidSpan, invalid_.Find(content) != nullptr);
+  }
+
+  // A refusal of an export that was read passes on the error of an exporter.
+  void EndStep(const Moment& moment) {
+    const Step& step = moment.step;
+    for (const auto& [to, refusal] : step.refusals) {
+      if (step.cause == Step::Cause::kExport && accepted_ == 0 && refusal->sequence == step.request.sequence) {
+        moment.Tell(facts::RefusalSeen{refusal->permanent, GroundOfRefusal(*refusal, moment)});
+      } else if (refusal->permanent) {
+        owes_error_ = false;
+        moment.Tell(facts::RefusalSeen{true, LossGround::If(Ground::kPermanentError, may_pass_on_error_)});
+      }
+    }
+  }
+
+ private:
+  [[nodiscard]] std::uint64_t SoftLimit() const { return tier_->memory_limiter->soft_limit * tier_->memory.span_bytes; }
+  // At worst, each span is a trace of its own and as large as a whole export.
+  [[nodiscard]] std::uint64_t MostMemoryOf(std::uint64_t spans) const {
+    return tier_->memory.HeapOf(spans, spans * largest_export_, spans);
+  }
+
+  [[nodiscard]] LossGround GroundOfRefusal(const collector::ExportRefused& refusal, const Moment& moment) const {
+    const bool is_too_large = moment.step.request.batch.encoded_size() > tier_->max_export_bytes;
+    if (is_too_large || (moment.is_draining && !refusal.permanent)) return {Ground::kSetting, 1};
+    const auto& limiter = tier_->memory_limiter;
+    if (moment.step.injected || !limiter || (refusal.permanent && !limiter->permanent))
+      return GroundOfInjected(refusal, moment.step);
+    const bool was_full = last_full_ && moment.now - *last_full_ <= limiter->check_interval;
+    return {Ground::kMemory, was_full ? SoftLimit() : memory_before_, SoftLimit()};
+  }
+
+  const tiers::Tier* tier_;
+  facts::CollectorLevel level_;
+  std::uint64_t largest_export_{};  // bytes
+  std::optional<LocalTime> last_full_;
+  bool may_pass_on_error_ = false, owes_error_ = false;
+  core::FingerprintMap<core::None> invalid_;
+  // Of the current step.
+  std::uint64_t accepted_{}, memory_before_{};
+  bool has_read_export_ = false;
+};
+
+}  // namespace tools::witness

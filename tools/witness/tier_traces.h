@@ -1,0 +1,96 @@
+// TierTraces: the spans that have reached any collector of the tier that samples, gathered by trace.
+#pragma once
+
+#include <cstdint>
+#include <set>
+
+#include "invariants/recent_map.h"
+#include "protocols/tracing/span_ref.h"
+#include "sim/counts.h"
+#include "tools/witness/policy_oracle.h"
+
+namespace tools::witness {
+
+class TierTraces {
+ public:
+  explicit TierTraces(const tiers::Tier& tier) : oracle_(tier) {}
+
+  [[nodiscard]] const PolicyOracle& oracle() const { return oracle_; }
+
+  void Receive(const tracing::Batch& batch) {
+    constexpr std::uint64_t kMostFraming = 15;  // the tags and lengths of a resource, a scope and a span
+    const std::vector<PlacedSpan>* const decoded =
+        oracle_.reads_content() ? &DecodedExport::OfThread().Read(batch) : nullptr;
+    const core::List<tracing::SpanRef> located =
+        oracle_.reads_sizes() ? tracing::Split(batch) : core::List<tracing::SpanRef>();
+    for (std::size_t i = 0; i < batch.spans().size(); ++i) {
+      const tracing::SpanSummary& summary = batch.spans()[i];
+      Gathered& span = spans_.TryEmplace(summary.content).first->read;
+      span = {.start = summary.start_nanos,
+              .end = summary.end_nanos,
+              .has_root = summary.parent.value == 0,
+              .is_unknown = summary.start_nanos == 0 || std::max(summary.start_nanos, summary.end_nanos) > INT64_MAX};
+      if (decoded != nullptr && i < decoded->size()) oracle_.ReadContent((*decoded)[i], span);
+      if (located.empty()) continue;
+      span.bytes = located[i].encoded_size();
+      span.envelope_bytes = located[i].envelope_size() + kMostFraming;
+    }
+  }
+
+  // A received span reaches a sampler or an assembler.
+  Gathered Enter(const facts::ProcessorChanged& f) {
+    Span* const span = spans_.Find(f.content);
+    const Gathered read = span != nullptr ? span->read : Gathered{.is_unknown = true};
+    if (span != nullptr && std::exchange(span->has_entered, true)) return read;
+    Trace& trace = *traces_.TryEmplace(core::FingerprintOf(f.trace)).first;
+    oracle_.Add(read, trace.spans);
+    if (!trace.was_unwanted) return read;
+    if (WantedWith(f.trace, trace.spans) == Truth::kYes) {
+      decided_too_early_.insert(f.trace);
+    } else {
+      decided_too_early_.erase(f.trace);
+    }
+    return read;
+  }
+
+  // Null if the trace is forgotten, or some of its spans may be.
+  const Gathered* AllOf(const facts::TraceId& id) {
+    const Trace* const trace = traces_.Find(core::FingerprintOf(id));
+    return trace != nullptr && spans_.older.empty() ? &trace->spans : nullptr;
+  }
+
+  void Dropped(const facts::TraceId& id) {
+    Trace* const trace = traces_.Find(core::FingerprintOf(id));
+    if (trace != nullptr && WantedWith(id, trace->spans) == Truth::kNo) trace->was_unwanted = true;
+  }
+
+  // The traces that were dropped before the span arrived for which the policies want them.
+  void CountEarlyDecisions(sim::TierCounts& counts) const {
+    constexpr std::size_t kMostNamed = 100;
+    counts.traces.decided_too_early += decided_too_early_.size();
+    for (const facts::TraceId& trace : decided_too_early_) {
+      if (counts.decided_too_early.size() < kMostNamed) counts.decided_too_early.push_back(core::Text(trace));
+    }
+  }
+
+ private:
+  struct Span {
+    Gathered read;
+    bool has_entered{};
+  };
+  struct Trace {
+    Gathered spans;
+    bool was_unwanted{};  // when it was dropped
+  };
+
+  [[nodiscard]] Truth WantedWith(const facts::TraceId& id, const Gathered& spans) const {
+    return oracle_.Evaluate({id, spans}).wanted();
+  }
+
+  PolicyOracle oracle_;
+  invariants::RecentMap<Span> spans_;
+  invariants::RecentMap<Trace> traces_;
+  std::set<facts::TraceId> decided_too_early_;
+};
+
+}  // namespace tools::witness

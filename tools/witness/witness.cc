@@ -1,0 +1,146 @@
+#include "tools/witness/witness.h"
+
+#include <algorithm>
+#include <array>
+#include <deque>
+#include <vector>
+
+#include "protocols/collector/tiers/messages.h"
+#include "tools/witness/collector_account.h"
+#include "tools/witness/sdk_account.h"
+#include "tools/witness/service_account.h"
+#include "tools/witness/stored_spans.h"
+
+namespace tools::witness {
+namespace {
+
+// The timers of one process. One that is set for a range counts with its longest time.
+class Timetable {
+ public:
+  Moment Enter(const Step& step, invariants::internal::Seats& panel) {
+    const LocalTime now = step.context->clocks->Local();
+    if (step.Is(sim::Lifecycle::kStart)) *this = {};
+    if (now > next_) lateness_ += now - next_;
+    is_draining_ |= step.Is(sim::Lifecycle::kDrain);
+    if (step.cause == Step::Cause::kTimer) Set(step.timer, kNever);
+    for (const auto& [timer, after] : step.timers) Set(timer, after ? now + after->max : kNever);
+    LocalTime wakes = kNever;
+    for (const LocalTime due : timers_) wakes = std::min(wakes, due);
+    next_ = std::max(wakes, now);
+    // A process that is stopped is not to blame for its waits. One that calls itself drained abandons them.
+    if (step.Is(sim::Lifecycle::kStopAtDeadline)) wakes = now;
+    if (step.Is(sim::Lifecycle::kStopDrained)) wakes = kNever;
+    return {step, panel, now, wakes, lateness_, is_draining_};
+  }
+
+ private:
+  void Set(std::uint32_t timer, LocalTime due) {
+    if (timer >= timers_.size()) timers_.resize(timer + 1, kNever);
+    timers_[timer] = due;
+  }
+
+  core::List<LocalTime> timers_;
+  LocalTime next_ = kNever;  // from then on, the node is late
+  Duration lateness_{};
+  bool is_draining_ = false;
+};
+
+struct ApplicationAccount {
+  std::optional<ServiceAccount> service;
+  std::optional<SdkAccount> sdk;
+};
+
+}  // namespace
+
+class Witness::Accounts {
+ public:
+  Accounts(const collector::Traffic& traffic, const collector::Assignment& assignment, std::uint32_t backend)
+      : traffic_(traffic),
+        assignment_(assignment),
+        backend_(backend),
+        stored_(traffic, meant_),
+        timetables_(traffic.tiers.nodes + assignment.applications()),
+        applications_(assignment.applications()) {
+    if (!traffic.tiers.topology) return;
+    collectors_.reserve(traffic.tiers.nodes);
+    for (const tiers::Tier& tier : traffic.tiers.topology->tiers) {
+      TierTraces* const traces = tier.tail_sampling || tier.assemble ? &tier_traces_.emplace_back(tier) : nullptr;
+      for (std::uint32_t member = 0; member < tier.nodes.count; ++member) collectors_.emplace_back(tier, traces);
+    }
+  }
+
+  void Judge(const Step& step, invariants::internal::Seats& panel) {
+    if (core::Number(step.context->self) < backend_) return JudgeBackend({step, panel});
+    const std::uint32_t place = core::Number(step.context->self) - backend_;
+    const Moment moment = timetables_[place].Enter(step, panel);
+    if (place >= traffic_.tiers.nodes) return JudgeApplication(place - traffic_.tiers.nodes, moment);
+    collectors_[place].Judge(moment);
+    for (const tiers::TierRecord* record : step.records) {
+      const auto* const entry = record->content.get() != nullptr ? &record->content.get()->value : nullptr;
+      if (const auto* filed = std::get_if<tiers::Filed>(entry)) stored_.Judge(filed->batch, moment);
+      if (const auto* update = std::get_if<tiers::Update>(entry)) stored_.Judge(update->batch, moment);
+    }
+  }
+
+  void CountEarlyDecisions(sim::TierCounts& counts) const {
+    for (const TierTraces& traces : tier_traces_) traces.CountEarlyDecisions(counts);
+  }
+
+ private:
+  // The cluster stores an export as one value, without reading or changing its bytes.
+  void JudgeBackend(const Moment& moment) {
+    if (moment.step.refusals.empty()) stored_.Judge(moment.step.request.batch, moment);
+    for (const auto& [to, refusal] : moment.step.refusals)
+      moment.Tell(facts::RefusalSeen{refusal->permanent, GroundOfInjected(*refusal, moment.step)});
+  }
+
+  void JudgeApplication(std::uint32_t number, const Moment& moment) {
+    ApplicationAccount& account = applications_[number];
+    if (moment.step.Is(sim::Lifecycle::kStart)) Start(number, account);
+    if (account.service) account.service->Judge(moment);
+    if (account.sdk) account.sdk->Judge(moment);
+  }
+
+  void Start(std::uint32_t number, ApplicationAccount& account) {
+    const bool is_service = number >= assignment_.replaying;
+    if (is_service) account.service.emplace(traffic_.generated, number - assignment_.replaying, meant_);
+    // An export without spans ends without any sign.
+    const auto is_empty = [&](std::uint32_t recorded) { return traffic_.recorded[recorded].batch.spans().empty(); };
+    if (std::ranges::any_of(assignment_.recorded[number], is_empty)) return;
+    const auto& [topology, nodes, entries, regions] = traffic_.tiers;
+    const tiers::Nodes collectors =
+        topology ? tiers::Nodes{backend_ + number % regions, entries, regions} : tiers::Nodes{0, backend_};
+    const bool fails_over = collectors.count > 1 && !(topology && traffic_.exporter.one_endpoint);
+    account.sdk.emplace(traffic_.exporter, SdkAccount::Role{collectors, is_service, fails_over});
+  }
+
+  const collector::Traffic& traffic_;
+  const collector::Assignment& assignment_;
+  std::uint32_t backend_;
+  MeantSpans meant_;
+  StoredSpans stored_;
+  std::vector<Timetable> timetables_;  // of the collectors of tiers, then of the applications
+  std::vector<ApplicationAccount> applications_;
+  std::deque<TierTraces> tier_traces_;
+  std::vector<CollectorAccount> collectors_;
+};
+
+Witness::Witness(const collector::Traffic& traffic, const collector::Assignment& assignment, std::uint32_t backend)
+    : backend_(backend), accounts_(std::make_unique<Accounts>(traffic, assignment, backend)) {}
+Witness::~Witness() = default;
+
+std::span<const invariants::FactTag> Witness::Facts() { return core::internal::kTagsOf<facts::OfWitness>; }
+
+void Witness::Judge(Step& step, invariants::internal::Seats& panel) {
+  accounts_->Judge(step, panel);
+  step.claims.clear();
+  step.calls.clear();
+  step.exports.clear();
+  step.refusals.clear();
+  step.records.clear();
+  step.timers.clear();
+}
+
+void Witness::CountEarlyDecisions(sim::TierCounts& counts) const { accounts_->CountEarlyDecisions(counts); }
+
+}  // namespace tools::witness

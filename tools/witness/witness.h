@@ -1,0 +1,134 @@
+// Witness: evidence about applications and collectors that does not rest on their own word.
+//
+// It sees each step as the engine does: the messages, the timers, the node's clocks and the state of its peers. From
+// those and the scenario's settings it keeps its own accounts, and supplies the invariants with the facts of
+// protocols/core/facts/witness_facts.h. It calls none of the components that it watches.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <variant>
+
+#include "invariants/invariant.h"
+#include "protocols/collector/traffic.h"
+#include "protocols/core/variants.h"
+#include "sim/counts.h"
+#include "tools/witness/step.h"
+
+namespace tools::witness {
+
+class Witness {
+ public:
+  // The first `backend` nodes are the cluster.
+  Witness(const collector::Traffic& traffic, const collector::Assignment& assignment, std::uint32_t backend);
+  Witness(const Witness&) = delete;
+  Witness& operator=(const Witness&) = delete;
+  ~Witness();
+
+  // The panel must have been made with these as its supplied facts.
+  static std::span<const invariants::FactTag> Facts();
+
+  // Of the cluster's steps, only the arrival of an export matters.
+  [[nodiscard]] bool Watches(core::NodeId node, Step::Cause cause) const {
+    return core::Number(node) >= backend_ || cause == Step::Cause::kExport;
+  }
+  // Empties the step's lists.
+  void Judge(Step& step, invariants::internal::Seats& panel);
+
+  void CountEarlyDecisions(sim::TierCounts& counts) const;
+
+ private:
+  class Accounts;
+  std::uint32_t backend_;
+  std::unique_ptr<Accounts> accounts_;
+};
+
+// A panel for collector::NodeOf that shows each step to a witness.
+template <class Panel>
+class Witnessed : public Panel {
+ public:
+  using Panel::Panel;
+  using Visited = Witnessed;  // see sim::Watcher
+
+  void SetWitness(Witness* witness) { witness_ = witness; }
+  Witnessed& witness_of_steps() { return *this; }
+
+  void OnCause(sim::Lifecycle lifecycle) { Note(Step::Cause::kLifecycle, lifecycle, step_.lifecycle); }
+  template <class... Timers>
+  void OnCause(const std::variant<Timers...>& timer) {
+    Note(Step::Cause::kTimer, NumberOf(timer), step_.timer);
+  }
+  template <class M>
+  static void OnCause(core::NodeId /*from*/, const M& /*m*/) {}
+  void OnCause(core::NodeId /*from*/, const collector::Call& m) { Note(Step::Cause::kCall, m, step_.call); }
+  void OnCause(core::NodeId /*from*/, const collector::ExportAnswer& m) { Note(Step::Cause::kAnswer, m, step_.answer); }
+  void OnCause(core::NodeId /*from*/, const collector::ExportRefused& m) {
+    Note(Step::Cause::kRefusal, m, step_.refusal);
+  }
+  void OnCause(core::NodeId from, const collector::Export& m) {
+    step_.from = from;
+    Note(Step::Cause::kExport, m, step_.request);
+  }
+
+  template <class Effects>
+  void OnStep(const core::NodeContext& context, const Effects& effects, const std::optional<core::Refusal>& injected,
+              bool is_killed) {
+    step_.is_killed = is_killed;
+    if (witness_ != nullptr && witness_->Watches(context.self, step_.cause)) Show(context, effects, injected);
+    step_.cause = Step::Cause::kOther;
+  }
+
+ private:
+  template <class T>
+  void Note(Step::Cause cause, const T& value, T& field) {
+    step_.cause = cause;
+    field = value;
+  }
+
+  // A tier has one timer.
+  template <class Timer>
+  static std::uint32_t NumberOf(const Timer& timer) {
+    const auto* own = std::get_if<collector::ApplicationTimer>(&timer);
+    return own != nullptr ? static_cast<std::uint32_t>(own->kind) : 0;
+  }
+
+  template <class Sent, class M>
+  static void Collect(const Sent& sent, core::List<Step::Sent<M>>& list) {
+    if (const M* message = std::get_if<M>(&sent.message)) list.push_back({sent.to, message});
+  }
+
+  template <class Effects>
+  [[gnu::noinline]] void Show(const core::NodeContext& context, const Effects& effects,
+                              const std::optional<core::Refusal>& injected) {
+    step_.context = &context;
+    step_.injected = injected;
+    for (const auto& fact : effects.announced) {
+      std::optional<Step::Claim> claim;
+      core::Visit(
+          [&]<class F>(const F& f) {
+            if constexpr (core::AlternativeOf<const F*, Step::Claim>) claim.emplace(&f);
+          },
+          fact);
+      if (claim) step_.claims.push_back(*claim);
+    }
+    for (const auto* list : {&effects.sent_unsynced, &effects.sent}) {
+      for (const auto& sent : *list) {
+        Collect(sent, step_.calls);
+        Collect(sent, step_.exports);
+        Collect(sent, step_.refusals);
+      }
+    }
+    for (const auto& record : effects.written) {
+      if (const auto* own = std::get_if<collector::tiers::TierRecord>(&record)) step_.records.push_back(own);
+    }
+    for (const auto& change : effects.timers) step_.timers.push_back({NumberOf(change.timer), change.after});
+    witness_->Judge(step_, *this);
+  }
+
+  Witness* witness_ = nullptr;
+  Step step_;
+};
+
+}  // namespace tools::witness
