@@ -66,13 +66,32 @@ sim::SpanCounts SpanTally::Counts(const Logs& logs) const {
   const invariants::SpanLedger& ledger = logs.ledger();
   sim::SpanCounts counts = Counts();
   invariants::SpanSet incomplete;
-  LostSpans(ledger).ForEach([&](std::uint32_t span) {
+  const invariants::SpanSet lost = LostSpans(ledger);
+  if (!ledger.has_tiers) counts.fates = FatesOfTraces(lost, ledger);
+  lost.ForEach([&](std::uint32_t span) {
     ++counts.lost;
     counts.incomplete_traces += incomplete.Mark(ledger.index().TraceOf(span)) ? 1 : 0;
   });
   counts.children = ledger.stamps.counts.children;
   counts.early_children = ledger.stamps.counts.early;
   counts.most_early = ledger.stamps.counts.most_early;
+  return counts;
+}
+
+sim::TraceCounts SpanTally::FatesOfTraces(const invariants::SpanSet& lost, const invariants::SpanLedger& ledger) const {
+  invariants::SpanSet arrived = acknowledged_;
+  for (const invariants::SpanSet& store : stored_.values) arrived.Add(store);
+  invariants::SpanSet with_lost, with_arrived, in_flight;  // traces
+  emitted_.ForEach([&](std::uint32_t span) {
+    invariants::SpanSet& absent = lost.Has(span) ? with_lost : in_flight;
+    (arrived.Has(span) ? with_arrived : absent).Mark(ledger.index().TraceOf(span));
+  });
+  sim::TraceCounts counts;
+  traces_.ForEach([&](std::uint32_t trace) {
+    std::uint64_t& incomplete = with_arrived.Has(trace) ? counts.partial : counts.lost;
+    std::uint64_t& ended = with_lost.Has(trace) ? incomplete : counts.whole;
+    ++(in_flight.Has(trace) ? counts.in_flight : ended);
+  });
   return counts;
 }
 

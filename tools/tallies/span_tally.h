@@ -68,6 +68,8 @@ class SpanTally {
   [[nodiscard]] sim::SpanCounts Counts(const Logs& logs) const;
 
  private:
+  [[nodiscard]] sim::TraceCounts FatesOfTraces(const invariants::SpanSet& lost,
+                                               const invariants::SpanLedger& ledger) const;
   [[nodiscard]] invariants::SpanSet LostSpans(const invariants::SpanLedger& ledger) const;
 
   Logs own_logs_;

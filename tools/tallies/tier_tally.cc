@@ -163,6 +163,7 @@ void AddTierCounts(const sim::TierCounts& run, sim::TierCounts& sum) {
   }
   for (const auto& [name, field] : kTraceCountFields) sum.traces.*field += run.traces.*field;
   for (const auto& [verdict, traces] : run.verdicts) sum.verdicts[verdict] += traces;
+  sum.traces.decided_too_early += run.traces.decided_too_early;
   sum.tiers = run.tiers;
   sum.decides = run.decides;
   if (run.decisions == 0) return;

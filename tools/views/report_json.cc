@@ -219,6 +219,7 @@ std::string ReportJson(const sim::Report& report) {
   if (!report.notes.empty()) Write(report.notes, out);
   if (report.behind) Write(*report.behind, out);
   if (report.programs) WritePrograms(*report.programs, out);
+  if (report.spans && !report.tiers) WriteTraceFates(report.spans->fates, out);
   out.EndObject();
   return out.Take();
 }

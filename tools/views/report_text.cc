@@ -322,6 +322,8 @@ std::string LoadLines(const sim::Plan& plan, const sim::Report& report) {
             "\n";
   }
   if (report.spans) text += report.tiers ? TierLines(*report.tiers) : SpansLines(*report.spans);
+  if (report.spans && report.spans->fates.partial + report.spans->fates.lost > 0)
+    text += Label("traces") + TraceFatesText(report.spans->fates) + "\n";
   if (report.spans) text += SpanLines(SpanTotals::Of(*report.spans), &plan);
   if (report.spans && report.spans->broken_traces > 0)
     text += Label("broken") + Count(report.spans->broken_traces, "trace") + ", by damaged headers\n";

@@ -45,6 +45,12 @@ std::string TierNodesText(std::vector<sim::TierPlan> tiers) {
   });
 }
 
+std::string EarlyDecisionsText(const sim::TierCounts& counts) {
+  const std::string text =
+      Count(counts.traces.decided_too_early, "trace") + " dropped before a span that the policies want";
+  return counts.decided_too_early.empty() ? text : text + ", such as " + counts.decided_too_early.front();
+}
+
 bool HasTiers(const SweepColumn& column) { return !column.counts.destinations.empty(); }
 
 // The rows of a scenario without tiers.
@@ -71,7 +77,7 @@ std::vector<std::pair<std::string, std::string>> DescribeTiers(const sim::TierCo
       lines.emplace_back("", absl::StrCat("  ", Grouped(spans), " lost at ", cause.first, ": ", cause.second));
     }
   }
-  lines.emplace_back("traces", TraceCountsText(counts.traces, 0, kTraceFates));
+  lines.emplace_back("traces", TraceFatesText(counts.traces));
   if (!counts.decides) return lines;
   lines.emplace_back("", TraceCountsText(counts.traces, kTraceFates, kTraceCountFields.size()));
   std::string decisions = absl::StrCat(Count(counts.decisions, "trace"), ", after ", Rounded(counts.mean_decision),
@@ -79,6 +85,7 @@ std::vector<std::pair<std::string, std::string>> DescribeTiers(const sim::TierCo
   for (const auto& [verdict, traces] : counts.verdicts)
     absl::StrAppend(&decisions, "; ", Grouped(traces), " ", WithBlanks(verdict));
   lines.emplace_back("decided", decisions);
+  if (counts.traces.decided_too_early > 0) lines.emplace_back("too early", EarlyDecisionsText(counts));
   return lines;
 }
 
@@ -111,6 +118,20 @@ void WriteTiers(const sim::TierCounts& counts, FieldWriter& out) {
   out.Time("mean_decision_ns", counts.mean_decision);
   out.Time("longest_decision_ns", counts.longest_decision);
   for (const auto& [verdict, traces] : counts.verdicts) out.Whole(verdict, traces);
+  out.Whole("decided_too_early", counts.traces.decided_too_early);
+  out.Key("decided_too_early_ids");
+  out.BeginArray();
+  for (const std::string& id : counts.decided_too_early) out.String(id);
+  out.EndArray();
+  out.EndObject();
+}
+
+std::string TraceFatesText(const sim::TraceCounts& counts) { return TraceCountsText(counts, 0, kTraceFates); }
+
+void WriteTraceFates(const sim::TraceCounts& counts, FieldWriter& out) {
+  out.Key("traces");
+  out.BeginObject();
+  for (const auto& [name, field] : std::span(kTraceCountFields).first(kTraceFates)) out.Whole(name, counts.*field);
   out.EndObject();
 }
 

@@ -15,6 +15,10 @@ namespace tools {
 std::vector<std::pair<std::string, std::string>> DescribeTiers(const sim::TierCounts& counts);
 void WriteTiers(const sim::TierCounts& counts, FieldWriter& out);
 
+// Only the five fates, which a run without tiers has too.
+std::string TraceFatesText(const sim::TraceCounts& counts);
+void WriteTraceFates(const sim::TraceCounts& counts, FieldWriter& out);
+
 struct SweepColumn {
   std::string name;
   Summary summary;
