@@ -107,7 +107,10 @@ struct SendingQueue {
   // For an outer queue: gives `offer` a copy of each new attempt, and ends the attempts that have a result.
   template <class OfferToMembers>
   void Relay(const Route& route, const Context& context, OfferToMembers offer) {
-    for (bool ended = true; std::exchange(ended, false); Dispatch(route, context)) {
+    // Dispatch may begin an attempt although none has ended, when a batch is due.
+    const auto is_new = [](const Consumer& consumer) { return consumer.sequence != 0 && !consumer.relayed; };
+    for (bool ended = true; std::exchange(ended, false) || std::ranges::any_of(consumers, is_new);
+         Dispatch(route, context)) {
       for (Consumer& consumer : consumers) {
         if (consumer.sequence == 0) continue;
         if (!std::exchange(consumer.relayed, true)) {
