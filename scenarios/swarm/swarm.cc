@@ -7,8 +7,10 @@
 
 #include "protocols/core/chooser.h"
 #include "scenarios/format/latency.h"
+#include "scenarios/swarm/swarm_applications.h"
 #include "scenarios/swarm/swarm_config.h"
 #include "scenarios/swarm/swarm_faults.h"
+#include "scenarios/swarm/swarm_open_tiers.h"
 #include "scenarios/swarm/swarm_programs.h"
 #include "scenarios/swarm/swarm_stream.h"
 #include "scenarios/swarm/swarm_tiers.h"
@@ -77,7 +79,11 @@ class Swarm {
     if (scenario_.has_workload()) DrawClients(*scenario_.mutable_workload());
     if (scenario_.has_traces()) DrawTraces(*scenario_.mutable_traces());
     DrawRun();
-    DrawFaults(chooser_, Conditions(), scenario_);
+    if (scenario_.has_traces() && !protocol_.is_compared) {
+      DrawStormWithApplications(chooser_, Conditions(), given_, scenario_);
+    } else {
+      DrawFaults(chooser_, Conditions(), scenario_);
+    }
     scenario_.clear_swarm();
     return std::move(scenario_);
   }
@@ -340,6 +346,9 @@ void Swarm::DrawClients(faultline::scenarios::Workload& workload) {
   if (workload.think().empty()) workload.set_think(RangeText(think / 5, think));
   if (workload.timeout().empty()) workload.set_timeout(core::FormatDuration(DrawTimeout(draw)));
   DrawMix(workload);
+  // Clients that stay with a good member would never notice a bad one.
+  const bool roams = features_.Has(SwarmFeature::kCalmStart) && Of("roaming").Chance(50);
+  if (roams && needs_.every_member_serves && !workload.sticky()) workload.set_roaming(true);
 }
 
 // Frequent reads of few keys expose the most anomalies, and frequent writes cause them.
@@ -385,9 +394,11 @@ void Swarm::DrawGenerated(Stream& draw, faultline::scenarios::Traces& traces) {
 void Swarm::DrawTraces(faultline::scenarios::Traces& traces) {
   Stream draw = Of("traces");
   DrawGenerated(draw, traces);
+  if (!protocol_.is_compared) DrawSpanForms(chooser_, given_, scenario_);
   const Duration schedule = std::max<Duration>(draw.Length(timeout_ / 20, 2 * timeout_), 1ms);
   const Duration timeout = DrawTimeout(draw);
   DrawExporter(draw, schedule, timeout, traces);
+  if (scenario_.swarm().explore() && !traces.tiers().empty()) DrawOpenTierSettings(Of("open tiers"), scenario_);
   if (!scenario_.swarm().tiers() || !traces.tiers().empty()) return;
   DrawTiers(Of("tiers"), timeout, protocol_.has_log, scenario_);
   traces.mutable_exporter()->MergeFrom(given_.traces().exporter());

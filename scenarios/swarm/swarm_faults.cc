@@ -120,6 +120,7 @@ class Storm {
     if (Holds(SwarmFeature::kStandingFault)) DrawStandingFault();
     if (Holds(SwarmFeature::kLateCopies)) DrawLateCopies();
     if (!Holds(SwarmFeature::kCalmStart)) DrawRoughNetwork();
+    if (!Holds(SwarmFeature::kCalmStart)) DrawCopiesOfOneType();
     DrawBlackout();
     DrawReplacement();
   }
@@ -240,6 +241,19 @@ class Storm {
     Fault& fault = AddToAllLinks("packet_duplication", late);
     SetFaultParameter("chance", "60%", fault);
     SetFaultParameter("after", RangeText({}, late), fault);
+  }
+
+  // A rare message, such as a vote or a snapshot, is seldom among random copies. Here each one returns many timeouts
+  // late.
+  void DrawCopiesOfOneType() {
+    Stream draw = Of("copies of one type");
+    if (!draw.Chance(8) || conditions_.names.messages.empty() || !Allows("packet_duplication")) return;
+    if (scenario_.cluster().network().fifo()) return;  // a late copy would block the link
+    const Duration late = draw.Length(conditions_.storm / 10, conditions_.storm / 2);
+    Fault& fault = AddToAllLinks("packet_duplication", late);
+    SetFaultParameter(sim::kMessageParameter.name, draw.OneOf(conditions_.names.messages), fault);
+    SetFaultParameter("chance", "100%", fault);
+    SetFaultParameter("after", RangeText(late / 4, late), fault);
   }
 
   // For the whole storm, some packets are lost, or arrive or are repeated several timeouts late. If only one type of

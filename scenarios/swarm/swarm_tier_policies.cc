@@ -38,6 +38,28 @@ void DrawByContent(Stream& draw, Tier::Policy& policy) {
   policy.set_invert_match(draw.Chance(50));
 }
 
+// The bounds are values that spans have (protocols/tracing/span_details.cc).
+void DrawByDetail(Stream& draw, Tier::Policy& policy) {
+  struct Condition {
+    std::string_view type, key, value;
+  };
+  const auto [type, key, value] = draw.OneOf(std::array<Condition, 6>{{{"numeric_attribute", "items", ""},
+                                                                       {"boolean_attribute", "cached", ""},
+                                                                       {"string_attribute", "route", "/cart"},
+                                                                       {"trace_state", "hop0", "0"},
+                                                                       {"status_code", "", ""},
+                                                                       {"trace_flags", "", ""}}});
+  policy.set_type(std::string(type));
+  policy.set_key(std::string(key));
+  if (!value.empty()) policy.add_values(std::string(value));
+  if (type.ends_with("_attribute")) policy.set_invert_match(draw.Chance(25));
+  if (type == "status_code") policy.add_status_codes(draw.Chance(50) ? "OK" : "UNSET");
+  if (type == "boolean_attribute") policy.set_value(draw.Chance(50));
+  if (type != "numeric_attribute") return;
+  policy.set_min_value(std::to_string(draw(10)));
+  policy.set_max_value(std::to_string(10 + draw(10)));
+}
+
 Tier::Policy& Add(const char* type, Tier::TailSampling& sampling) {
   Tier::Policy& policy = *sampling.add_policy();
   policy.set_type(type);
@@ -47,9 +69,16 @@ Tier::Policy& Add(const char* type, Tier::TailSampling& sampling) {
 void DrawList(Stream& draw, DrawCondition condition, Tier::TailSampling& sampling) {
   condition(draw, draw.Chance(20) ? *Add("not", sampling).add_sub_policy() : *sampling.add_policy());
   if (draw.Chance(25)) {
-    Tier::Policy& both = Add("and", sampling);
-    condition(draw, *both.add_sub_policy());
+    constexpr std::uint32_t kNoLimit = 1'000'000;
+    Tier::Policy& both = Add(draw.Chance(50) ? "and" : "composite", sampling);
+    if (both.type() == "composite") both.set_max_total_spans_per_second(kNoLimit);
+    Tier::Policy& first = *both.add_sub_policy();
+    if (draw.Chance(40)) first.set_type("not");
+    condition(draw, first.type().empty() ? first : *first.add_sub_policy());
     DrawById(draw, *both.add_sub_policy());
+    for (Tier::Policy& part : *both.mutable_sub_policy()) {
+      if (both.type() == "composite") part.set_percent(50);
+    }
   }
   if (draw.Chance(25)) condition(draw, *Add("drop", sampling).add_sub_policy());
   if (sampling.policy_size() > 1) sampling.set_sample_on_first_match(draw.Chance(30));
@@ -61,6 +90,10 @@ void DrawList(Stream& draw, DrawCondition condition, Tier::TailSampling& samplin
 void DrawPoliciesById(Stream& draw, faultline::scenarios::Tier::TailSampling& sampling) {
   if (draw.Chance(50)) return swarm_tier_policies::DrawList(draw, swarm_tier_policies::DrawById, sampling);
   sampling.mutable_policies()->set_probabilistic("50%");
+}
+
+void DrawPoliciesByDetail(Stream& draw, faultline::scenarios::Tier::TailSampling& sampling) {
+  swarm_tier_policies::DrawList(draw, swarm_tier_policies::DrawByDetail, sampling);
 }
 
 void DrawPoliciesByContent(Stream& draw, faultline::scenarios::Tier::TailSampling& sampling) {

@@ -12,4 +12,7 @@ void DrawPoliciesById(Stream& draw, faultline::scenarios::Tier::TailSampling& sa
 // These may decide differently about two parts of a trace. They reveal a split trace or a forgotten decision.
 void DrawPoliciesByContent(Stream& draw, faultline::scenarios::Tier::TailSampling& sampling);
 
+// The same for the fields that only rich spans have.
+void DrawPoliciesByDetail(Stream& draw, faultline::scenarios::Tier::TailSampling& sampling);
+
 }  // namespace scenarios

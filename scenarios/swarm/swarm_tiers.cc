@@ -67,7 +67,7 @@ class TierDrawer {
 
   RequestBound DrawLoad() {
     constexpr std::uint32_t kDefaultBatch = 512;
-    constexpr std::uint32_t kSpanWithResource = 200;  // bytes
+    constexpr std::uint32_t kSpanWithResource = 200, kRichDetails = 400;  // bytes
     if (!traces_.source().empty() || !traces_.exporter().like().empty()) return {};
     faultline::scenarios::Generated& generated = *traces_.mutable_generated();
     if (draw_.Chance(20)) generated.set_early_reports(true);
@@ -84,7 +84,8 @@ class TierDrawer {
       if (traces_.exporter().max_batch() == 0) traces_.mutable_exporter()->set_max_batch(Size(8, 16));
     }
     const std::uint32_t batch = traces_.exporter().max_batch();
-    return {batch > 0 ? batch : kDefaultBatch, generated.span_size() + kSpanWithResource};
+    return {batch > 0 ? batch : kDefaultBatch,
+            generated.span_size() + kSpanWithResource + (generated.rich() ? kRichDetails : 0)};
   }
 
   Tier& AddTier(const char* name) {
@@ -94,7 +95,7 @@ class TierDrawer {
     tier.set_nodes(draw_.OneOf(std::array{1U, 1U, 2U, 2U, 2U, 3U, 3U, 4U}));
     tier.set_durable(conditions_.durable);
     if (draw_.Chance(10) && traces_.source().empty() && traces_.generated().span_size() == 0)
-      tier.set_max_span_size(kRootSpanSize);
+      tier.set_max_span_size(traces_.generated().rich() ? 3 * kRootSpanSize : kRootSpanSize);
     return tier;
   }
 
@@ -171,7 +172,7 @@ class TierDrawer {
     if (Has(TierFaults::kRestarts) && draw_.Chance(30)) {
       sampling.mutable_policies()->set_latency(Time(2ms, 50ms));
     } else {
-      DrawPoliciesByContent(draw_, sampling);
+      traces_.generated().rich() ? DrawPoliciesByDetail(draw_, sampling) : DrawPoliciesByContent(draw_, sampling);
     }
     if (!conditions_.durable && draw_.Chance(30)) sampling.set_maximum_trace_size_bytes(Size(200, 1000));
     DrawLastingMemory(sampling);
