@@ -35,9 +35,9 @@ jobs:
           cmake --build build
       - run: $PROGRAM replay tests/seeds --expect holds --allow-empty --junit replay.xml
       - if: github.event_name == 'pull_request'
-        run: $PROGRAM fuzz *.txtpb --for 5m --junit fuzz.xml
+        run: $PROGRAM fuzz *.txtpb --explore --for 5m --junit fuzz.xml
       - if: github.event_name == 'schedule'
-        run: $PROGRAM fuzz *.txtpb --for 2h --keep-going --seed "$(date +%Y%m%d)000000" --junit fuzz.xml
+        run: $PROGRAM fuzz *.txtpb --explore --for 2h --keep-going --seed "$(date +%Y%m%d)000000" --junit fuzz.xml
       - if: always()
         uses: actions/upload-artifact@v6
         with: {name: found, path: "found/violations\nreplay.xml\nfuzz.xml"}

@@ -41,6 +41,33 @@ constexpr const char* kCalm = " --set faults= --set cluster.network.loss=0%";
 constexpr const char* kWrongClock = " --protocol causal_broadcast --set cluster.config.ticks=deliveries";
 constexpr std::uint64_t kSecond = 1'000'000'000;
 
+TEST_F(FirstScenario, FuzzSaysWhatItLeftUntriedUnlessItExplores) {
+  EXPECT_THAT(Exits(0, "fuzz first.txtpb --runs 2 --verbose"),
+              AllOf(HasSubstr("only the seed changed"), ContainsRegex("kinds of faults: [a-z_ ]* disk_full ")));
+  EXPECT_THAT(Exits(0, "fuzz first.txtpb --runs 2 --format json"), HasSubstr(R"("untried_faults":["bandwidth",)"));
+  const std::string explored = Exits(0, "fuzz first.txtpb --runs 40 --explore");
+  EXPECT_THAT(explored, Not(HasSubstr("untried")));
+  EXPECT_GT(std::stoi(Found("of ([0-9]+) kinds", explored)), 20);
+}
+
+TEST_F(FirstScenario, CountsWholePartialAndLostTracesApart) {
+  const std::string json = Json(0, kSmallQueue);
+  const std::string fates = json.substr(json.rfind(R"("traces":{)"));
+  EXPECT_GT(std::min({Number("whole", fates), Number("partial", fates), Number("lost", fates)}), 0U);
+  EXPECT_EQ(Number("partial", fates) + Number("lost", fates), Number("incomplete_traces", json));
+  EXPECT_EQ(Number("whole", fates) + Number("incomplete_traces", json), Number("traces", json));
+}
+
+TEST_F(FirstScenario, WithoutFsyncAPowerFailureLosesSecondsOfWrites) {
+  Write("off.txtpb", R"(cluster { protocol: "zab" nodes: 5 } workload { requests: 5 }
+                        faults { kind: "crash" at: "12s" lasts: "1s" targets: "all" })");
+  EXPECT_THAT(Exits(0, "run off.txtpb --set cluster.disk.no_sync=true --format json"),
+              HasSubstr("only the last 10ms of writes"));
+  EXPECT_THAT(Exits(1, "run off.txtpb --set cluster.disk.write_back=30s --format json"),
+              Not(HasSubstr("only the last")));
+  Exits(0, "run off.txtpb --set cluster.disk.write_back=2s");
+}
+
 // --- the time to settle ---
 
 TEST_F(FirstScenario, IsDecidedByDefault) {

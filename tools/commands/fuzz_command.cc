@@ -18,6 +18,7 @@
 #include "tools/experiments/verdict.h"
 #include "tools/fuzzing/fuzz.h"
 #include "tools/fuzzing/fuzz_report.h"
+#include "tools/fuzzing/untried.h"
 #include "tools/pictures/page.h"
 #include "tools/support/build_info.h"
 #include "tools/support/exit_code.h"
@@ -143,6 +144,18 @@ std::string PageOfCause(const scenarios::SeedFile& smallest, std::uint32_t jobs)
   if (!StopRequested())
     std::fprintf(stderr, "note: no view.html: %s\n", std::string(picture.status().message()).c_str());
   return "";
+}
+
+// What no target tries.
+std::optional<Untried> UntriedByAll(const FuzzPlan& plan) {
+  std::optional<Untried> all;
+  for (const FuzzTarget& target : plan.targets) {
+    const std::optional<Untried> own = UntriedBy(target.experiment);
+    if (!own) return std::nullopt;
+    if (!all) all = own;
+    std::erase_if(all->faults, [&](const std::string& kind) { return std::ranges::count(own->faults, kind) == 0; });
+  }
+  return all;
 }
 
 class FuzzSession {
@@ -375,10 +388,13 @@ std::string FuzzSession::NeverChecked() const {
 }
 
 int FuzzSession::Conclude(int code) {
+  const std::optional<Untried> untried = UntriedByAll(plan_);
   if (options_.output.json) {
-    Print(FuzzJson(results_));
+    Print(FuzzJson(
+        results_, [](FieldWriter&) {}, untried));
   } else if (!options_.output.quiet || code != kAsExpected) {
     Print(FuzzText(results_, style_, options_.output.verbose));
+    if (untried && results_.findings.empty()) Print(UntriedText(*untried, options_.output.verbose));
   }
   if (const absl::Status written = WriteJUnit(""); !written.ok()) return PrintErrors(written);
   if (StopRequested()) {
@@ -496,6 +512,8 @@ void DescribeFuzz(Command& command) {
               "without programs, on every correct protocol that can run it");
   command.Add("--protocol NAME", options.protocols, "run them on this protocol; may be given several times");
   command.AddSets(options.sets);
+  auto& explore = command.Variable<bool>();
+  command.Add("--explore", explore, "let each seed draw more faults, and the settings that the scenario leaves open");
   command.AddAllowPrograms();
   command.Group("Runs");
   command.AddCount("--runs", options.runs, "total number of runs (default: 1000; with programs: 200)");
@@ -535,6 +553,8 @@ void DescribeFuzz(Command& command) {
   command.AddOutput(options.output, "also print the coverage and its gaps, and the scenarios that `all` leaves out");
   command.Then([&] {
     constexpr std::uint64_t kDefaultRuns = 1000;
+    if (explore && !options.scenarios.empty())
+      options.sets.insert(options.sets.begin(), {"swarm.explore=true", "expect.pooled=true"});
     if (keep_going) options.max_causes = 0;
     options.default_shrink_events = !shrink_events;
     options.shrink_events = no_shrink ? 0 : shrink_events.value_or(options.shrink_events);
@@ -552,6 +572,7 @@ void DescribeFuzz(Command& command) {
       "4 a repeated run gave another digest.\n"
       "Examples:\n"
       "  faultline fuzz --for 10m\n"
+      "  faultline fuzz collectors.txtpb --explore\n"
       "  faultline fuzz all --seeds 1..1000 --keep-going\n"
       "  faultline fuzz --protocol raft --runs 100000 --shard 3/16 --corpus shard-3 --keep-going");
 }

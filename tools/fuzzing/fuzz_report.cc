@@ -170,6 +170,13 @@ void WriteFindings(FieldWriter& out, const FuzzResults& results) {
   out.EndArray();
 }
 
+void WriteNames(FieldWriter& out, std::string_view key, const std::vector<std::string>& names) {
+  out.Key(key);
+  out.BeginArray();
+  for (const std::string& name : names) out.String(name);
+  out.EndArray();
+}
+
 void WriteReasons(FieldWriter& out, std::string_view key, const std::map<std::string, std::uint64_t>& reasons) {
   out.Key(key);
   out.BeginArray();
@@ -253,6 +260,11 @@ std::string FuzzJson(const FuzzResults& results) {
 }
 
 std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldWriter&)>& more) {
+  return FuzzJson(results, more, std::nullopt);
+}
+
+std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldWriter&)>& more,
+                     const std::optional<Untried>& untried) {
   FieldWriter out;
   out.BeginObject();
   WriteTotals(out, results);
@@ -263,6 +275,10 @@ std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldW
   more(out);
   WriteSpanTotals(results.spans, out);
   if (results.skipped > 0) out.Whole("skipped", results.skipped);
+  if (untried) {
+    WriteNames(out, "untried_faults", untried->faults);
+    WriteNames(out, "untried_settings", untried->settings);
+  }
   out.EndObject();
   return out.Take() + "\n";
 }

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "tools/fuzzing/fuzz.h"
+#include "tools/fuzzing/untried.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/terminal.h"
 
@@ -26,6 +27,8 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
 std::string FuzzJson(const FuzzResults& results);
 // `more` writes further fields of the object.
 std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldWriter&)>& more);
+std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldWriter&)>& more,
+                     const std::optional<Untried>& untried);
 
 // The content of stats.json, for monitoring: the results, the speed of this process, and the time.
 std::string StatsJson(const FuzzResults& results, std::uint64_t runs, double seconds);
