@@ -28,9 +28,18 @@ void ParameterCoverage::Add(const std::vector<core::Parameter>& drawn) {
   for (const core::Parameter& parameter : drawn) {
     if (const auto value = ClassOf(parameter.value)) values.push_back(parameter.key + "=" + *value);
   }
+  // The pairs that begin with a value follow it closely in the map, so a short walk replaces each search.
+  std::ranges::sort(values);
+  std::string pair;
   for (std::size_t i = 0; i < values.size(); ++i) {
-    ++met[values[i]];
-    for (std::size_t j = 0; j < i; ++j) ++met[PairOf(values[i], values[j])];
+    auto at = met.try_emplace(values[i]).first;
+    ++at->second;
+    for (std::size_t j = i + 1; j < values.size(); ++j) {
+      pair.assign(values[i]).append(" ").append(values[j]);
+      while (at != met.end() && at->first < pair) ++at;
+      if (at == met.end() || at->first != pair) at = met.emplace_hint(at, pair, 0);
+      ++at->second;
+    }
   }
 }
 
