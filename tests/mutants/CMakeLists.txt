@@ -38,7 +38,7 @@ function(faultline_mutant header name planted)
   set(BINDING ${BINDING_OF_${protocol}})
   set(WITHOUT_COLLECTORS "")
   set(world ${CMAKE_CURRENT_BINARY_DIR}/${protocol}/planted_with_collectors.cc)
-  if(BINDING MATCHES "NodeOf" AND NOT FAULTLINE_MUTANTS_OF_COLLECTORS AND NOT "${ARGN}" MATCHES "/protocols/collector/")
+  if(BINDING MATCHES "NodeOf" AND NOT FAULTLINE_MUTANTS_OF_COLLECTORS AND NOT "${ARGN}" MATCHES "/protocols/(collector|tracing)/")
     set(world ${CMAKE_CURRENT_BINARY_DIR}/${protocol}/planted.cc)
     set(WITHOUT_COLLECTORS "
 template <>
@@ -51,7 +51,13 @@ absl::StatusOr<sim::Report> tools::internal::RunCollectors<collector::NodeOf<${p
   endif()
   configure_file(planted.cc.in ${world} @ONLY)
   add_executable(${target} EXCLUDE_FROM_ALL ${ARGN} $<TARGET_OBJECTS:faultline_invariants>)
-  if("${ARGN}" MATCHES "/protocols/collector/tiers/")  # all tiers are in node.cc; use the program's bindings
+  if("${ARGN}" MATCHES "/protocols/(collector|tracing)/[a-z_/]*\\.cc")
+    # The original shares its object with other sources, and the linker takes the first definition. calls.cc may have
+    # inlined the original.
+    target_sources(${target} PRIVATE ${CMAKE_SOURCE_DIR}/protocols/collector/calls.cc
+      $<TARGET_OBJECTS:mutant_${protocol}_nothing> $<TARGET_OBJECTS:faultline_bindings>)
+    target_link_options(${target} PRIVATE -Wl,--allow-multiple-definition)
+  elseif("${ARGN}" MATCHES "/protocols/collector/tiers/")  # all tiers are in node.cc; use the program's bindings
     target_sources(${target} PRIVATE ${CMAKE_SOURCE_DIR}/protocols/collector/tiers/node.cc
       $<TARGET_OBJECTS:mutant_${protocol}_nothing> $<TARGET_OBJECTS:faultline_bindings>)
   else()

@@ -115,5 +115,14 @@ for folder in "$mutants"/*/; do
   [ "$samples" -le "$most_samples" ] ||
     reject "$mutants/$protocol" "$samples patches have \"Sample: yes\": want $most_samples at most, since every test run builds them"
 done
+# Each mutant in the manual's table of guarantees must claim to break the invariant of its row.
+guarantees=docs/reference/guarantees.md
+if [ -f "$guarantees" ]; then
+  tr -d '`' <"$guarantees" | awk -F ' *[|] *' '$4 ~ /\// { print $3, $4 }' >"$planted/rows"
+  while read -r invariant mutant; do
+    grep -Eqs "^Breaks: ([a-z-]+, )*${invariant}[,. ]" "$mutants/$mutant"_*.patch ||
+      reject "$guarantees" "want a mutant $mutant with \"Breaks: $invariant\""
+  done <"$planted/rows"
+fi
 [ "$found" = 1 ] || reject "$mutants" "there is no <protocol>/*.patch: this lint was given the wrong folder"
 exit "$rejected"
