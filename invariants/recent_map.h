@@ -9,7 +9,7 @@
 
 namespace invariants {
 
-inline constexpr std::size_t kRecentKeys = 65'536;
+inline constexpr std::size_t kRecentKeys = 16'384;
 
 template <class V, std::size_t kKept = kRecentKeys>
 struct RecentMap {

@@ -86,7 +86,8 @@ void Accepted(Story& story) { DropAtLevel(story, 11); }
 void Rejected(Story& story) { DropAtLevel(story, 10); }
 
 REGISTER_INVARIANT(
-    "justified-loss", JustifiedLoss, "each drop and refusal follows from the settings and from what the engine saw",
+    "justified-loss", JustifiedLoss,
+    "each drop and refusal follows from the settings and from the engine's observations",
     "OpenTelemetry specification, batching processor; OTLP specification, failures; Collector, exporterhelper",
     facts::DropSeen, facts::RefusalSeen);
 

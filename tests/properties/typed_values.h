@@ -30,6 +30,7 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"Scenario.expect", 25},
     {"Scenario.swarm", 4},
     {"Swarm.without", 80, "pause|crash|nothing"},
+    {"Swarm.explore", 30, "true"},
     {"Swarm.tiers", 50, "true|false"},
 
     {"Cluster.network", 60},
@@ -48,6 +49,7 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"Link.queue", 30, "0|2|64"},
     {"Link.overflow", 60, "tail|random|backpressure"},
     {"Disk.sync_latency Disk.read_latency", 40, "0s|200us|10ms..30ms|400ms|3s"},
+    {"Disk.write_back", 2, "30s|100ms", "*"},
     {"Disk.no_sync", 3, "true", "*"},
     {"Disk.torn Disk.persist", 25, "0%|30%|100%"},
     {"Disk.order", 30, "prefix|barrier|arbitrary"},
@@ -64,7 +66,7 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"Workload.keys", 25, "0|1|3|100000"},
     {"Workload.reads Workload.hot", 20, "0%|90%|100%"},
     {"Workload.changes Workload.transfers", 10, "2%|30%"},
-    {"Workload.sticky", 12, "true"},
+    {"Workload.sticky Workload.roaming", 12, "true"},
 
     {"Traces.source", 2, "sdk-shop-json|sdk-shop-proto", "skew-tolerance"},
     {"Traces.speed", 10, "1|10|1000"},
@@ -75,7 +77,7 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"Generated.slow Generated.slow_traces Generated.failed_traces", 15, "5%|100%"},
     {"Generated.spans_per_second", 15, "1|20|60"},
     {"Generated.span_size", 10, "1|100|2000"},
-    {"Generated.shared_ids Generated.early_reports", 8, "true"},
+    {"Generated.shared_ids Generated.early_reports Generated.rich", 8, "true"},
     {"Exporter.schedule_delay", 70, "10ms|200ms|1s|30s"},
     {"Exporter.max_batch Exporter.max_queue", 15, "0|1|8|100000"},
     {"Exporter.timeout Otlp.timeout", 80, "5ms|100ms|500ms|500ms|2s"},

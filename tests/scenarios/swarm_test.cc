@@ -82,11 +82,13 @@ TEST(Swarm, FaultKindsAreDrawnWithTheDocumentedFrequencies) {
   std::ptrdiff_t chains = 0;
   for (std::uint64_t seed = 1, counted = 0; counted < kSeeds; ++seed) {
     if (SwarmFeatures::Of(seed).Has(SwarmFeature::kSequences)) continue;
-    ++counted;
     const Scenario drawn = Drawn(kOpen, seed);
+    if (drawn.traces().exporter().give_up() != drawn.traces().exporter().deadline()) continue;  // it has a mild storm
+    ++counted;
     chains += std::ranges::count(drawn.faults(), "handover", &faultline::scenarios::Fault::kind);
     std::set<std::string> taking_part;
     for (const auto& fault : drawn.faults()) {
+      if (fault.kind() == "export_refusal" || fault.kind() == "header_damage") continue;  // drawn with the applications
       if (fault.at().empty()) taking_part.insert(fault.kind());  // skips the power failure at the end
     }
     for (const std::string& kind : taking_part) ++runs[kind];
@@ -207,10 +209,27 @@ TEST(Swarm, FaultKindsThatBreakProtocolAssumptionsAreNeverDrawn) {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     const Scenario drawn = Drawn(kOpen, seed);
     for (const auto& fault : drawn.faults()) {
-      const int kind = sim::FindFaultKind(fault.kind());
-      EXPECT_EQ(sim::FaultKinds()[static_cast<std::size_t>(kind)]->beyond, "");
+      const sim::FaultKind& kind = *sim::FaultKinds()[static_cast<std::size_t>(sim::FindFaultKind(fault.kind()))];
+      EXPECT_TRUE(kind.beyond.empty() || (kind.traits.needs_traces && drawn.has_traces())) << kind.name;
     }
   }
+}
+
+TEST(Swarm, DrawsTheApplicationsButNoLossThatTheScenarioForbids) {
+  const auto drawn_with = [](const std::string& blocks) {
+    std::set<std::string> seen;
+    for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+      const Scenario drawn = Drawn(kOpen + " traces {} " + blocks, seed);
+      if (drawn.traces().generated().rich()) seen.insert("rich");
+      if (!drawn.traces().exporter().give_up().empty()) seen.insert("give_up");
+      for (const auto& fault : drawn.faults()) {
+        if (std::ranges::count(fault.targets(), "application") > 0) seen.insert(fault.kind());
+      }
+    }
+    return seen;
+  };
+  EXPECT_EQ(drawn_with(""), (std::set<std::string>{"crash", "give_up", "header_damage", "rich", "shutdown"}));
+  EXPECT_EQ(drawn_with("expect { max_dropped: '0%' }"), std::set<std::string>{"header_damage"});
 }
 
 // Leaving out one kind must not change the draws of the others.

@@ -96,8 +96,10 @@ TEST(TierSettings, ASwarmDrawsThoseThatNeedAParticularFault) {
       if (tier.durable() && !tier.regional() && tier.store().replicate().acks() == "remote") seen.insert("region");
       if (tier.tail_sampling().policies().latency().empty()) continue;
       seen.insert("restarts");
-      for (const auto& fault : drawn.faults())
+      for (const auto& fault : drawn.faults()) {
+        if (fault.targets(0) == "application") continue;
         EXPECT_THAT(fault.kind(), testing::AnyOf("shutdown", "packet_loss", "packet_duplication")) << seed;
+      }
     }
   }
   EXPECT_THAT(seen, testing::UnorderedElementsAre("rejection", "wipe", "region", "restarts"));

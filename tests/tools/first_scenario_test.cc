@@ -59,7 +59,7 @@ TEST_F(FirstScenario, CountsWholePartialAndLostTracesApart) {
 }
 
 TEST_F(FirstScenario, WithoutFsyncAPowerFailureLosesSecondsOfWrites) {
-  Write("off.txtpb", R"(cluster { protocol: "zab" nodes: 5 } workload { requests: 5 }
+  Write("off.txtpb", R"(cluster { protocol: "zab" nodes: 5 } workload { requests: 5 think: "1s" }
                         faults { kind: "crash" at: "12s" lasts: "1s" targets: "all" })");
   EXPECT_THAT(Exits(0, "run off.txtpb --set cluster.disk.no_sync=true --format json"),
               HasSubstr("only the last 10ms of writes"));

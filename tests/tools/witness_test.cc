@@ -199,13 +199,13 @@ TEST_F(Witness, JudgesWhenAndHowLongADecisionIsMade) {
 
 TEST_F(Witness, EvaluatesEachKindOfPolicy) {
   for (const std::string policy :
-       {"'probabilistic' sampling_percentage: '<50|0>'", "'latency' threshold_ms: <10|11>",
+       {"'probabilistic' sampling_percentage: '<50|0>'", "'latency' threshold_ms: <3|4>",
         "'span_count' min_spans: <2|3>", "'status_code' status_codes: '<ERROR|OK>'",
         "'string_attribute' key: 'route' values: '/cart' invert_match: <false|true>",
         "'numeric_attribute' key: 'items' min_value: '<50|60>'",
         "'boolean_attribute' key: 'cached' value: <true|false>", "'trace_state' key: 'hop1' values: '<1|2>'",
         "'rate_limiting' spans_per_second: <10|9>", "'bytes_limiting' bytes_per_second: <5000|500>",
-        "'composite' max_total_spans_per_second: <10|9> sub_policy { type: 'always_sample' }",
+        "'composite' max_total_spans_per_second: <10|9> sub_policy { type: 'always_sample' percent: 100 }",
         "'<and|not>' sub_policy { type: 'trace_flags' }"}) {
     SCOPED_TRACE(policy);
     EXPECT_THAT(InSampler(kPolicy, "policy { type: " + policy + " }"), HasSubstr("but its policies"));
@@ -233,7 +233,7 @@ TEST_F(Witness, NamesTheWantedTracesThatADecisionCameTooEarlyFor) {
   EXPECT_EQ(patient.traces.decided_too_early, 0U);
   EXPECT_EQ(hasty.traces.decided_too_early, patient.traces.whole);
   ASSERT_FALSE(hasty.decided_too_early.empty());
-  EXPECT_THAT(Exits(0, "run late.txtpb"), HasSubstr("such as " + hasty.decided_too_early.front()));
+  EXPECT_THAT(Exits(2, "run late.txtpb"), HasSubstr("such as " + hasty.decided_too_early.front()));
 }
 
 TEST(ReadContext, AcceptsOnlyValidHeaders) {

@@ -146,7 +146,7 @@ std::string PageOfCause(const scenarios::SeedFile& smallest, std::uint32_t jobs)
   return "";
 }
 
-// What no target tries.
+// Keeps only the kinds of faults that no target has.
 std::optional<Untried> UntriedByAll(const FuzzPlan& plan) {
   std::optional<Untried> all;
   for (const FuzzTarget& target : plan.targets) {

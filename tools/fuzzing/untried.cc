@@ -32,7 +32,7 @@ std::optional<Untried> UntriedBy(const Experiment& experiment) {
 }
 
 std::string UntriedText(const Untried& untried, bool verbose) {
-  std::string text = "  untried     only the seed changed; --explore also draws what the scenario leaves open:\n";
+  std::string text = "  untried     only the seed changed; --explore also varies\n";
   const std::string indent(14, ' ');
   if (!untried.faults.empty()) {
     absl::StrAppend(&text, indent, untried.faults.size(),

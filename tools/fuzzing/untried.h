@@ -1,4 +1,4 @@
-// Untried: what a campaign leaves out because its scenario has no swarm, so that only the seed changes.
+// Untried: the faults and settings that a campaign leaves out because its scenario has no swarm.
 #pragma once
 
 #include <cstddef>

@@ -25,7 +25,7 @@ enum class Truth : std::uint8_t { kNo, kUnknown, kYes };
 inline Truth TruthOf(bool holds) { return holds ? Truth::kYes : Truth::kNo; }
 inline Truth Not(Truth truth) { return truth == Truth::kUnknown ? truth : TruthOf(truth == Truth::kNo); }
 
-// What policies can ask about some spans of one trace.
+// A summary of some spans of one trace, which answers every policy.
 struct Gathered {
   static constexpr std::size_t kPolicies = 128;  // a condition with a higher number is unknown
 
@@ -42,7 +42,7 @@ class PolicyOracle {
   using Policy = tiers::Policy;
   using Type = Policy::Type;
 
-  // The bounds of what a limiter has let through, in billionths.
+  // The bounds of the amount that a limiter has let through, in billionths.
   struct Usage {
     __int128 least{}, most{};
     LocalTime since{};

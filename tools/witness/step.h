@@ -17,7 +17,7 @@ namespace tools::witness {
 struct Step {
   enum class Cause : std::uint8_t { kOther, kLifecycle, kTimer, kCall, kExport, kAnswer, kRefusal };
 
-  // The node's own account of what it did.
+  // The node's own account of its actions.
   using Claim = std::variant<const facts::SpanEmitted*, const facts::SpanConfirmed*, const facts::SpanDropped*,
                              const facts::ExporterLevel*, const facts::ChildStarted*, const facts::SpanAccepted*,
                              const facts::SpanDiscarded*, const facts::CollectorLevel*, const facts::AttemptEnded*,

@@ -89,7 +89,7 @@ class TierTraces {
 
   PolicyOracle oracle_;
   invariants::RecentMap<Span> spans_;
-  invariants::RecentMap<Trace> traces_;
+  invariants::RecentMap<Trace, 2 * invariants::kRecentKeys> traces_;  // a late span comes long after its trace began
   std::set<facts::TraceId> decided_too_early_;
 };
 

@@ -1,4 +1,4 @@
-// Facts of a witness: what the engine saw of an application or a collector, beside what its settings allow. No node
+// Facts of a witness: the engine's observations of an application or a collector, beside its configured limits. No node
 // announces them (tools/witness/). Times are on the node's own clock, and texts live only during the call.
 #pragma once
 
@@ -39,7 +39,7 @@ struct SpanDecoded {
   core::Fingerprint content;  // under which the collectors count it
   std::uint64_t span{};
   WireContext context{};  // without flags
-  // The first field that is not what the application meant; empty: none.
+  // The first field that differs from the application's intent; empty: none.
   std::string_view field{}, meant{}, found{};
 };
 
