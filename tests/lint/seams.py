@@ -59,6 +59,7 @@ MAY_ASK_FOR_PROGRAMS = {
     "tools/fuzzing/fuzz.cc": "violations by programs are confirmed and counted by symptom, and get no ablation",
     "tools/fuzzing/fuzz_report.cc": "programs have no parameters to cover, and no handler to debug",
     "tools/fuzzing/symptom.cc": "a symptom names the program in place of a protocol",
+    "tools/fuzzing/untried.cc": "a swarm of programs draws other faults and settings than those listed here",
     "tools/pictures/picture.cc": "odds need many runs, so programs get them only on request",
     "tools/programs/": "this folder runs programs",
     "tools/seam/programs.cc": "it defines the differences",

@@ -218,8 +218,9 @@ TEST(Swarm, FaultKindsThatBreakProtocolAssumptionsAreNeverDrawn) {
 TEST(Swarm, DrawsTheApplicationsButNoLossThatTheScenarioForbids) {
   const auto drawn_with = [](const std::string& blocks) {
     std::set<std::string> seen;
+    const std::string text = kOpen + " traces {} " + blocks;
     for (std::uint64_t seed = 1; seed <= 200; ++seed) {
-      const Scenario drawn = Drawn(kOpen + " traces {} " + blocks, seed);
+      const Scenario drawn = Drawn(text, seed);
       if (drawn.traces().generated().rich()) seen.insert("rich");
       if (!drawn.traces().exporter().give_up().empty()) seen.insert("give_up");
       for (const auto& fault : drawn.faults()) {
