@@ -21,7 +21,7 @@ class SubjectFinder {
                              facts::SpanDropped, facts::SpanAcknowledged, facts::SpanStored, facts::SpanAccepted,
                              facts::SpanForwarded, facts::SpanFiled, facts::SpanDiscarded, facts::ReportMerged,
                              facts::TraceDecided, facts::TraceFinalized, facts::TraceRouted, facts::CallMade,
-                             facts::SpanDecoded, facts::DecisionSeen, facts::TraceReopened>;
+                             facts::SpanDecoded, facts::DecisionSeen, facts::TraceReopened, facts::RefusalSeen>;
 
   void On(core::NodeId node, const invariants::Breach& breach, core::TrueTime /*now*/) {
     breach_ = {invariants::Find(breach.invariant)->make(), std::string(breach.invariant), node, CurrentEvent()};
@@ -113,6 +113,8 @@ class SubjectFinder {
       return SpanSubject{f.trace, f.span};
     } else if constexpr (std::is_same_v<F, facts::CallMade>) {
       return f.context.parent == 0 ? std::nullopt : std::optional(SpanSubject{f.context.trace, f.span});
+    } else if constexpr (std::is_same_v<F, facts::RefusalSeen>) {
+      return std::nullopt;  // the spans that the same step accepts are not the refused ones
     } else if constexpr (requires { f.content; }) {
       return Alone(spans_.Find(KeyOf(f.content)));
     } else {

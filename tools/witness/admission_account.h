@@ -64,12 +64,16 @@ class AdmissionAccount {
     return LossGround::If(Ground::kInvalidSpan, invalid_.Find(content) != nullptr);
   }
 
-  // A refusal of an export that was read passes on the error of an exporter.
+  // A refusal of an export that was read passes on the error of an exporter. Accepted spans do not prove that it was
+  // read: they may belong to older work that was due in the same step.
   void EndStep(const Moment& moment) {
     const Step& step = moment.step;
     for (const auto& [to, refusal] : step.refusals) {
-      if (step.cause == Step::Cause::kExport && accepted_ == 0 && refusal->sequence == step.request.sequence) {
-        moment.Tell(facts::RefusalSeen{refusal->permanent, GroundOfRefusal(*refusal, moment)});
+      const bool has_just_arrived =
+          step.cause == Step::Cause::kExport && to == step.from && refusal->sequence == step.request.sequence;
+      const LossGround ground = has_just_arrived ? GroundOfRefusal(*refusal, moment) : LossGround{};
+      if (has_just_arrived && (accepted_ == 0 || ground.seen >= ground.needed)) {
+        moment.Tell(facts::RefusalSeen{refusal->permanent, ground});
       } else if (refusal->permanent) {
         owes_error_ = false;
         moment.Tell(facts::RefusalSeen{true, LossGround::If(Ground::kPermanentError, may_pass_on_error_)});
