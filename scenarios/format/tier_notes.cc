@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/core/check.h"
+#include "protocols/core/params.h"
 #include "scenarios/format/tiers.h"
 
 namespace scenarios {
@@ -129,7 +130,8 @@ void Check(const Typed<Tier::Batch>& batch, const tiers::BatchConfig& used) {
     batch.NoEffect({"send_batch_size"}, "with a timeout of 0s, a batch never waits");
 }
 
-void Check(const Typed<Tier::SendingQueue>& queue, const tiers::QueueConfig& used, const sim::TierPlan& tier) {
+void Check(const Typed<Tier::SendingQueue>& queue, const tiers::QueueConfig& used, const sim::TierPlan& tier,
+           const std::string& unsynced) {
   if (!used.enabled) {
     return queue.NoEffect(
         {"queue_size", "num_consumers", "storage", "sizer", "block_on_overflow", "wait_for_result", "batch", "fsync"},
@@ -139,9 +141,12 @@ void Check(const Typed<Tier::SendingQueue>& queue, const tiers::QueueConfig& use
     queue.Differs("queue_size", "0 means the default, which ran instead", "it refuses 0");
   if (!used.persistent) queue.NoEffect({"fsync"}, "the queue has no storage");
   if (used.persistent) queue.NoEffect({"wait_for_result"}, "the queue has storage");
-  if (used.persistent && used.fsync && !queue->has_fsync())
+  const bool may_sync = used.persistent && unsynced.empty();
+  if (used.persistent && used.fsync && !may_sync)
+    queue.Note({"storage"}, "runs without fsync, because " + unsynced + " applies to every disk");
+  if (may_sync && used.fsync && !queue->has_fsync())
     queue.Differs("storage", "syncs every request", "its fsync is off by default, so a power failure loses spans");
-  if (used.persistent && !used.fsync && !tier.write_back)
+  if (may_sync && !used.fsync && !tier.write_back)
     queue.Note({"storage"}, "runs with fsync, because another component of the tier syncs the disk");
   if (used.num_consumers > used.queue_size && !used.batch)
     queue.Note({"num_consumers"}, absl::StrCat("is limited to queue_size, ", used.queue_size));
@@ -174,14 +179,20 @@ struct Hop {
   const sim::TierPlan& from;
   const tiers::Tier* to;  // null: the backend
   bool like_collector;
+  std::string unsynced;  // the setting that turns fsync off everywhere, if any
 };
+
+std::string UnsyncedBy(const faultline::scenarios::Disk& disk) {
+  if (core::ParseDuration(disk.write_back()).value_or(core::Duration{}).count() > 0) return "cluster.disk.write_back";
+  return disk.no_sync() ? "cluster.disk.no_sync" : "";
+}
 
 // `sender` is an exporter, or a balancer's `protocol.otlp`.
 template <class Sender>
 void CheckSender(const Typed<Sender>& sender, const tiers::QueueConfig& used, const Hop& hop) {
   sender.NoEffect({"tls", "headers"}, "simulated links need no authentication");
   if (sender->compression() != "none") sender.NotModelled({"compression"}, "an export has its uncompressed size");
-  Check(sender.In("sending_queue", sender->sending_queue()), used, hop.from);
+  Check(sender.In("sending_queue", sender->sending_queue()), used, hop.from, hop.unsynced);
   Check(sender.In("retry_on_failure", sender->retry_on_failure()), used.retry, hop.to);
 }
 
@@ -201,7 +212,7 @@ void CheckBalancer(const Typed<Tier::Exporter>& exporter, const tiers::ExporterC
   if (two_levels) {
     CheckSender(exporter.In("protocol.otlp", exporter->protocol().otlp()), used.queue, hop);
     return CheckSender(exporter, used.outer.value_or(tiers::QueueConfig{.retry = {.enabled = false}, .enabled = false}),
-                       {hop.from, nullptr, false});
+                       {hop.from, nullptr, false, hop.unsynced});
   }
   CheckSender(exporter, used.queue, hop);
   if (exporter->has_sending_queue() || exporter->has_retry_on_failure() || !exporter->timeout().empty()) {
@@ -253,7 +264,8 @@ void Check(const Typed<Tier>& tier, const tiers::Tier& used, const sim::TierPlan
     const auto next =
         std::ranges::find(topology.tiers, exporter.receivers.first, [](const auto& each) { return each.nodes.first; });
     Check(tier.In(FieldReader::Element("exporters", i), tier->exporters(i)), exporter,
-          {placed, next == topology.tiers.end() ? nullptr : &*next, tier->like() == "collector"});
+          {placed, next == topology.tiers.end() ? nullptr : &*next, tier->like() == "collector",
+           UnsyncedBy(scenario.cluster().disk())});
   }
   if (used.replicates()) Check(tier.In("store.replicate", tier->store().replicate()), used);
 }

@@ -182,6 +182,27 @@ TEST_F(Witness, JudgesProcessorsAndTheReceiver) {
               HasSubstr("refused an export, but its spans needed"));
 }
 
+TEST_F(Witness, ARefusalMayShareItsStepWithOlderWork) {
+  Write("busy.txtpb",
+        "traces { source: 'sdk-shop-json' tiers { name: 'a' releases_per_second: 5 batch { send_batch_size: 10 } "
+        "memory_limiter { limit_mib: 2 span_bytes: 30000 status: 500 } exporters {} exporters { standby: true } } } "
+        "cluster { clock { timer_slack: '0s..50ms' } } expect { holds: 'justified-loss' }");
+  Exits(0, "run busy.txtpb --seeds 1..20");
+}
+
+TEST_F(Witness, ARunThatEndsEarlyCountsItsStoredSpans) {
+  EXPECT_THAT(Exits(0, "run full_queues"), HasSubstr("4 430 of 10 616 stored, 4 430 acknowledged"));
+}
+
+TEST_F(Witness, ANoteSaysThatTheDisksOverrideAQueuesFsync) {
+  Write("queue.txtpb",
+        "traces { generated { services: 3 } "
+        "tiers { name: 'a' exporters { sending_queue { storage: 'file_storage' } } } } "
+        "cluster { disk { write_back: '30s' } }");
+  EXPECT_THAT(Exits(0, "run queue.txtpb"), AllOf(HasSubstr("without fsync, because cluster.disk.write_back"),
+                                                 testing::Not(HasSubstr("syncs every request"))));
+}
+
 TEST_F(Witness, JudgesWhenAndHowLongADecisionIsMade) {
   const std::string half = " policies { probabilistic: '50%' } ";
   EXPECT_THAT(InTier(kWaits, "tail_sampling { decision_wait: '<3|2>s'" + half + "}"),

@@ -6,6 +6,15 @@
 #include "invariants/span_ledger.h"
 
 namespace tools {
+namespace {
+
+invariants::SpanSet UnionOf(const auto& stores) {
+  invariants::SpanSet all;
+  for (const invariants::SpanSet& store : stores) all.Add(store);
+  return all;
+}
+
+}  // namespace
 
 SpanTally::SpanTally() = default;
 SpanTally::SpanTally(const SpanTally&) = default;
@@ -65,6 +74,11 @@ sim::SpanCounts SpanTally::Counts() const {
 sim::SpanCounts SpanTally::Counts(const Logs& logs) const {
   const invariants::SpanLedger& ledger = logs.ledger();
   sim::SpanCounts counts = Counts();
+  if (core_.empty()) {  // the run ended before the healing chose a core
+    invariants::SpanSet kept = UnionOf(stored_.values);
+    kept.Intersect(acknowledged_);
+    counts.stored = kept.Count();
+  }
   invariants::SpanSet incomplete;
   const invariants::SpanSet lost = LostSpans(ledger);
   if (!ledger.has_tiers) counts.fates = FatesOfTraces(lost, ledger);
@@ -79,8 +93,8 @@ sim::SpanCounts SpanTally::Counts(const Logs& logs) const {
 }
 
 sim::TraceCounts SpanTally::FatesOfTraces(const invariants::SpanSet& lost, const invariants::SpanLedger& ledger) const {
-  invariants::SpanSet arrived = acknowledged_;
-  for (const invariants::SpanSet& store : stored_.values) arrived.Add(store);
+  invariants::SpanSet arrived = UnionOf(stored_.values);
+  arrived.Add(acknowledged_);
   invariants::SpanSet with_lost, with_arrived, in_flight;  // traces
   emitted_.ForEach([&](std::uint32_t span) {
     invariants::SpanSet& absent = lost.Has(span) ? with_lost : in_flight;
