@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "protocols/core/fingerprint_map.h"
 #include "protocols/tracing/span_ref.h"
 #include "tools/witness/receiver_states.h"
 

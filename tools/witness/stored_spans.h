@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "protocols/collector/traffic.h"
+#include "protocols/core/fingerprint_map.h"
 #include "protocols/tracing/decision.h"
 #include "protocols/tracing/span_details.h"
 #include "tools/witness/decoded_export.h"
