@@ -203,6 +203,11 @@ TEST_F(Witness, ANoteSaysThatTheDisksOverrideAQueuesFsync) {
                                                  testing::Not(HasSubstr("syncs every request"))));
 }
 
+TEST_F(Witness, ACampaignThatLosesEverySpanIsInconclusive) {
+  Write("useless.txtpb", "traces { generated { services: 3 } tiers { name: 'g' max_span_size: 1 } }");
+  Exits(2, "fuzz useless.txtpb --explore --runs 5");
+}
+
 TEST_F(Witness, JudgesWhenAndHowLongADecisionIsMade) {
   const std::string half = " policies { probabilistic: '50%' } ";
   EXPECT_THAT(InTier(kWaits, "tail_sampling { decision_wait: '<3|2>s'" + half + "}"),

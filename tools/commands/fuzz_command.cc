@@ -369,7 +369,11 @@ int FuzzSession::Run() {
   if (const absl::Status saved = corpus_.WriteResults(plan_.Name(), results_); !saved.ok()) return PrintErrors(saved);
   const std::string unchecked = NeverChecked();
   if (!unchecked.empty()) PrintNote("inconclusive: no run checked " + unchecked + " (expect.holds)");
-  const int of_pool = unchecked.empty() ? kAsExpected : kInconclusive;
+  // Faults may destroy the few spans of one run, but a pipeline that loses those of every run has shown nothing.
+  const bool lost_all = plan_.targets.size() == 1 && results_.runs > 1 && CodeOf(results_) == kAsExpected &&
+                        results_.spans.lost > 0 && results_.spans.lost == results_.spans.spans;
+  if (lost_all) PrintNote("inconclusive: every span of every run was lost");
+  const int of_pool = unchecked.empty() && !lost_all ? kAsExpected : kInconclusive;
   const int code = Conclude(Worse(CodeOf(results_), of_pool));
   return code == kUnexpected && !options_.violations_fail ? Worse(CodeWithoutViolations(results_), of_pool) : code;
 }
