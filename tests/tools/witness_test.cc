@@ -205,7 +205,13 @@ TEST_F(Witness, ANoteSaysThatTheDisksOverrideAQueuesFsync) {
 
 TEST_F(Witness, ACampaignThatLosesEverySpanIsInconclusive) {
   Write("useless.txtpb", "traces { generated { services: 3 } tiers { name: 'g' max_span_size: 1 } }");
-  Exits(2, "fuzz useless.txtpb --explore --runs 5");
+  Write("useful.txtpb", "traces { generated { services: 3 } tiers { name: 'g' } }");
+  const auto names_it = AllOf(HasSubstr("no evidence useless"), testing::Not(HasSubstr("no evidence useful")));
+  EXPECT_THAT(Exits(2, "fuzz useless.txtpb useful.txtpb --explore --runs 8 --corpus both"), names_it);
+  EXPECT_THAT(Exits(2, "merge merged both"), names_it);
+  Exits(0, "fuzz useful.txtpb --explore --runs 4");
+  EXPECT_THAT(Exits(2, "run useless.txtpb --set swarm.explore=true --set expect.pooled=true --seeds 1..4"),
+              HasSubstr("every run lost every span"));
 }
 
 TEST_F(Witness, JudgesWhenAndHowLongADecisionIsMade) {

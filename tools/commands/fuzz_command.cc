@@ -369,11 +369,7 @@ int FuzzSession::Run() {
   if (const absl::Status saved = corpus_.WriteResults(plan_.Name(), results_); !saved.ok()) return PrintErrors(saved);
   const std::string unchecked = NeverChecked();
   if (!unchecked.empty()) PrintNote("inconclusive: no run checked " + unchecked + " (expect.holds)");
-  // Faults may destroy the few spans of one run, but a pipeline that loses those of every run has shown nothing.
-  const bool lost_all = plan_.targets.size() == 1 && results_.runs > 1 && CodeOf(results_) == kAsExpected &&
-                        results_.spans.lost > 0 && results_.spans.lost == results_.spans.spans;
-  if (lost_all) PrintNote("inconclusive: every span of every run was lost");
-  const int of_pool = unchecked.empty() && !lost_all ? kAsExpected : kInconclusive;
+  const int of_pool = unchecked.empty() ? kAsExpected : kInconclusive;
   const int code = Conclude(Worse(CodeOf(results_), of_pool));
   return code == kUnexpected && !options_.violations_fail ? Worse(CodeWithoutViolations(results_), of_pool) : code;
 }
@@ -439,8 +435,11 @@ std::vector<TestCase> FuzzSession::TestCases() const {
   AddUnsupported("fuzz", results_.unsupported, cases);
   if (results_.missed > 0)
     cases.push_back({"fuzz", "expected violation", "missed in " + std::to_string(results_.missed) + " runs", "", ""});
-  if (CodeWithoutViolations(results_) == kInconclusive)
+  if (const std::vector<std::string> useless = results_.UselessTargets(); !useless.empty()) {
+    cases.push_back({"fuzz", "verdict", "", "inconclusive: " + useless.front() + " lost every span", ""});
+  } else if (CodeWithoutViolations(results_) == kInconclusive) {
     cases.push_back({"fuzz", "verdict", "", "inconclusive in " + Count(results_.inconclusive, "run"), ""});
+  }
   return cases;
 }
 

@@ -114,6 +114,7 @@ class RunSession {
   void PrintDrawn(const sim::Report& report);
   void Keep(const sim::Report& report);
   void ShowProgress();
+  [[nodiscard]] std::string DoubtAboutPool() const;
   void Conclude();
   void ShowViolation();
   void ShowStory();
@@ -229,16 +230,21 @@ void RunSession::ShowProgress() {
   progress_.Show(line);
 }
 
+// `pooled` allows one run to make no checks of an invariant, or to lose every span, but not all runs. Empty: no doubt.
+std::string RunSession::DoubtAboutPool() const {
+  if (!plan_.pooled || !many() || summary_.violated + summary_.excused >= summary_.runs) return "";
+  if (summary_.spans.runs == summary_.runs && summary_.spans.AreAllLost()) return "every run lost every span";
+  const std::vector<std::string> unchecked = summary_.NeverChecked();
+  return unchecked.empty() ? "" : "no run checked " + absl::StrJoin(unchecked, ", ");
+}
+
 void RunSession::Conclude() {
-  // `pooled` allows an invariant to make no checks in one run, but not in all of them.
-  const std::string unchecked = plan_.pooled && many() && summary_.violated + summary_.excused < summary_.runs
-                                    ? absl::StrJoin(summary_.NeverChecked(), ", ")
-                                    : "";
-  if (!unchecked.empty()) Worsen(kInconclusive);
+  const std::string doubt = DoubtAboutPool();
+  if (!doubt.empty()) Worsen(kInconclusive);
   const bool speak = text() && summary_.runs != 0 && (!options_.output.quiet || exit_code_ != kAsExpected);
   if (speak && kept_ && kept_->violation) ShowViolation();
   if (speak && many()) Print((kept_ ? "\n" : "") + (brief() ? BriefSummaryText : SummaryText)(plan_, summary_, style_));
-  if (speak && !unchecked.empty()) Print("inconclusive  no run checked " + unchecked + "\n");
+  if (speak && !doubt.empty()) Print("inconclusive  " + doubt + "\n");
   WriteFiles();
   if (const auto& shown = kept_ ? kept_ : unexpected_ ? unexpected_ : first_) Export(shown->seed, &*shown);
   Recheck();

@@ -223,7 +223,7 @@ int CodeOf(const FuzzResults& results) {
 int CodeWithoutViolations(const FuzzResults& results) {
   // As in `run`, an inconclusive run is not a success. Runs that need not make progress count as expected.
   const std::uint64_t told = results.as_expected + results.violated + results.missed;
-  return results.runs == 0 || told < results.runs ? kInconclusive : kAsExpected;
+  return results.runs == 0 || told < results.runs || !results.UselessTargets().empty() ? kInconclusive : kAsExpected;
 }
 
 std::string FuzzText(const FuzzResults& results, const Style& style, bool verbose) {
@@ -234,6 +234,10 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
   if (results.missed > 0)
     text += "  " + style.Bad("missed") + "      " + Grouped(results.missed) +
             " runs without the violation that their scenario expects\n";
+  for (const std::string& target : results.UselessTargets()) {
+    text += "  " + style.Doubtful("no evidence") + " " + scenarios::Printable(target) +
+            " lost every span in each run that passed\n";
+  }
   for (const auto& [reason, runs] : results.known_gaps)
     text += "  known gap   " + Grouped(runs) + " of them: " + scenarios::Printable(reason) + "\n";
   for (const auto& [reason, runs] : results.unsupported)
@@ -279,6 +283,7 @@ std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldW
     WriteNames(out, "untried_faults", untried->faults);
     WriteNames(out, "untried_settings", untried->settings);
   }
+  if (const auto useless = results.UselessTargets(); !useless.empty()) WriteNames(out, "lost_every_span", useless);
   out.EndObject();
   return out.Take() + "\n";
 }

@@ -82,6 +82,11 @@ void PrintTargets(const FuzzResults& results, Proto& proto) {
     added.set_runs(canary.runs);
     added.set_found(canary.found);
   }
+  for (const auto& [target, runs] : results.lost_all) {
+    auto& added = *proto.add_lost_all();
+    added.set_name(target);
+    added.set_runs(runs);
+  }
 }
 
 void PrintAssertions(const sim::AssertionCounts& counts, Proto& proto) {
@@ -122,6 +127,7 @@ void ParseTargets(const Proto& proto, FuzzResults& results) {
     for (const auto& trait : one.trait()) traits.with[trait.name()] = trait.runs();
   }
   for (const auto& one : proto.canary()) results.canaries[{one.target(), one.monitor()}] = {one.runs(), one.found()};
+  for (const auto& one : proto.lost_all()) results.lost_all[one.name()] = one.runs();
 }
 
 }  // namespace
@@ -164,11 +170,23 @@ void FuzzResults::Add(const std::string& protocol, const sim::Report& report) {
 
 void FuzzResults::AddToTarget(const std::string& target, const std::string& expected, const sim::Report& report) {
   if (report.violation && !report.as_expected) traits[{target, report.violation->monitor}].Add(report);
-  if (report.outcome == sim::Outcome::kHolds) traits[{target, ""}].Add(report);
+  if (report.outcome == sim::Outcome::kHolds) {
+    traits[{target, ""}].Add(report);
+    if (report.spans && SpanTotals::Of(*report.spans).AreAllLost()) ++lost_all[target];
+  }
   if (expected.empty()) return;
   Canary& canary = canaries[{target, expected}];
   ++canary.runs;
   canary.found += report.violation && report.as_expected;
+}
+
+std::vector<std::string> FuzzResults::UselessTargets() const {
+  std::vector<std::string> useless;
+  for (const auto& [target, lossy] : lost_all) {
+    const auto passed = traits.find({target, ""});
+    if (lossy > 1 && passed != traits.end() && passed->second.runs == lossy) useless.push_back(target);
+  }
+  return useless;
 }
 
 std::vector<std::uint64_t> FuzzResults::Shrunk(const Kind& kind) const {
@@ -380,6 +398,7 @@ absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b) {
     FuzzResults::Canary& sum = joined.canaries[kind];
     sum = {sum.runs + canary.runs, sum.found + canary.found};
   }
+  for (const auto& [target, runs] : b.lost_all) joined.lost_all[target] += runs;
   sim::AddAssertionCounts(b.assertions, joined.assertions);
   joined.spans.Add(b.spans);
   KeepFirstOfEachKind(joined);

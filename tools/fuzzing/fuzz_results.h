@@ -79,11 +79,15 @@ struct FuzzResults {
   std::map<std::string, std::uint64_t> unsupported{};  // runs of programs, by reason
   sim::AssertionCounts assertions{};
   SpanTotals spans{};
-  std::uint64_t skipped = 0;  // seeds, which are not among `runs`; see repeat_rates.h
+  std::uint64_t skipped = 0;                        // seeds, which are not among `runs`; see repeat_rates.h
+  std::map<std::string, std::uint64_t> lost_all{};  // by target: the runs that passed, and lost every span
 
   void Add(const std::string& protocol, const sim::Report& report);
   // Counts the run for its target. `expected` is the invariant that the scenario expects to be violated, or empty.
   void AddToTarget(const std::string& target, const std::string& expected, const sim::Report& report);
+  // The targets that passed several runs, and lost every span in each. Faults may destroy the few spans of one run, but
+  // such a target has shown nothing.
+  [[nodiscard]] std::vector<std::string> UselessTargets() const;
   // The numbers of the shrunk runs of a kind, in ascending order.
   std::vector<std::uint64_t> Shrunk(const Kind& kind) const;
   // Whether a violation after all of `findings` is shrunk, and not only counted.
