@@ -3,6 +3,7 @@
 #include <string_view>
 
 #include "protocols/tracing/otlp.h"
+#include "protocols/tracing/span_content.h"
 
 namespace collector::inline shipped::tiers {
 namespace {
@@ -49,7 +50,8 @@ void ReadReport(const otlp::Span& span, const tracing::SpanSummary& summary, Key
 }  // namespace
 
 core::List<KeyedReport> ReportsOf(const tracing::Batch& batch) {
-  const otlp::ExportTraceServiceRequest request = tracing::Decode(batch);
+  thread_local otlp::ExportTraceServiceRequest request;     // keeps its memory for the next batch
+  tracing::DecodeRequest(batch.unpadded_bytes(), request);  // cannot fail: making the batch decoded the same bytes
   core::List<KeyedReport> reports;
   auto summary = batch.spans().begin();
   for (const otlp::ResourceSpans& resource : request.resource_spans()) {
