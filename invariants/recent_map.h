@@ -22,7 +22,11 @@ struct RecentMap {
   }
   // Returns the key's value, and whether it is new.
   std::pair<V*, bool> TryEmplace(const core::Fingerprint& key) {
-    if (newer.size() >= kKept) older = std::exchange(newer, {});
+    if (newer.size() >= kKept) {
+      std::swap(newer, older);
+      const core::FingerprintMap<V> empty;
+      newer = empty;  // a copy keeps the memory, which a move would free
+    }
     if (V* const value = older.Find(key)) return {value, false};
     return newer.TryEmplace(key);
   }

@@ -162,7 +162,6 @@ TEST(SpanLedger, ReusesTheRecordsThatNoSpanHas) {
 }
 
 // The peak memory of a run at 10,000 spans a second. Its samplers reach their full size within 3 s.
-// The witness has bounded windows of traces, which take about a minute to fill.
 long PeakBytes(const char* duration) {
   const pid_t child = fork();
   if (child == 0) {
@@ -179,7 +178,7 @@ long PeakBytes(const char* duration) {
 }
 
 TEST(LongRun, KeepsFewBytesOfASettledSpan) {
-  EXPECT_LT((PeakBytes("run.duration=126s") - PeakBytes("run.duration=66s")) / 600'000, 64);
+  EXPECT_LT((PeakBytes("run.duration=46s") - PeakBytes("run.duration=6s")) / 400'000, 64);
 }
 
 TEST(Column, AgreesWithAMapWhilePagesWidenAndEmpty) {

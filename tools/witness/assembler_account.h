@@ -41,7 +41,7 @@ class AssemblerAccount {
   void Decide(const facts::TraceDecided& f, const Moment& moment) {
     if (last_.verdict == facts::TraceVerdict::kUnknown)
       return moment.Tell(facts::DecisionSeen{f.trace, f.keep, true, last_.spans});
-    if (!f.keep) tier_->Dropped(f.trace);
+    if (!f.keep) tier_->DroppedByAssembler(f.trace);
     const Gathered* const all = tier_->AllOf(f.trace);
     if (all == nullptr || all->spans != last_.spans) return;
     const bool is_adjusted =

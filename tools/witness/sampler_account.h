@@ -62,11 +62,11 @@ class SamplerAccount {
   }
 
   void Decide(const facts::TraceDecided& f, const Moment& moment) {
-    if (!f.keep) tier_->Dropped(f.trace);
     if (ingested_ && ingested_->trace != f.trace) ExpectNoDecision(moment);
     const PolicyOracle::Result at_once = TakeIngested(moment);
     const TraceMemory::Trace* const trace = memory_.Find(f.trace);
     if (trace == nullptr) return;
+    if (!f.keep) tier_->DroppedBySampler(f.trace, trace->spans);
     const Truth is_early = std::max(at_once.keeps, at_once.drops);
     if (is_early == Truth::kNo && !moment.is_draining) TellWaited(f.trace, *trace, moment);
     const Truth wanted = config_->span_ingest

@@ -1,4 +1,7 @@
 // TierTraces: the spans that have reached any collector of the tier that samples, gathered by trace.
+//
+// Assemblers decide together, so each of their traces is gathered from its first span. A sampler's account gathers its
+// own traces, and one comes here only when it is dropped.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +16,7 @@ namespace tools::witness {
 
 class TierTraces {
  public:
-  explicit TierTraces(const tiers::Tier& tier) : oracle_(tier) {}
+  explicit TierTraces(const tiers::Tier& tier) : oracle_(tier), assembles_(tier.assemble.has_value()) {}
 
   [[nodiscard]] const PolicyOracle& oracle() const { return oracle_; }
 
@@ -42,10 +45,12 @@ class TierTraces {
     Span* const span = spans_.Find(f.content);
     const Gathered read = span != nullptr ? span->read : Gathered{.is_unknown = true};
     if (span != nullptr && std::exchange(span->has_entered, true)) return read;
-    Trace& trace = *traces_.TryEmplace(core::FingerprintOf(f.trace)).first;
-    oracle_.Add(read, trace.spans);
-    if (!trace.was_unwanted) return read;
-    if (WantedWith(f.trace, trace.spans) == Truth::kYes) {
+    const core::Fingerprint key = core::FingerprintOf(f.trace);
+    Trace* const trace = assembles_ ? traces_.TryEmplace(key).first : traces_.Find(key);
+    if (trace == nullptr) return read;
+    oracle_.Add(read, trace->spans);
+    if (!trace->was_unwanted) return read;
+    if (WantedWith(f.trace, trace->spans) == Truth::kYes) {
       decided_too_early_.insert(f.trace);
     } else {
       decided_too_early_.erase(f.trace);
@@ -59,7 +64,12 @@ class TierTraces {
     return trace != nullptr && spans_.older.empty() ? &trace->spans : nullptr;
   }
 
-  void Dropped(const facts::TraceId& id) {
+  void DroppedBySampler(const facts::TraceId& id, const Gathered& spans) {
+    if (WantedWith(id, spans) != Truth::kNo) return;
+    const auto [trace, is_new] = traces_.TryEmplace(core::FingerprintOf(id));
+    if (is_new) *trace = {spans, true};
+  }
+  void DroppedByAssembler(const facts::TraceId& id) {
     Trace* const trace = traces_.Find(core::FingerprintOf(id));
     if (trace != nullptr && WantedWith(id, trace->spans) == Truth::kNo) trace->was_unwanted = true;
   }
@@ -88,6 +98,7 @@ class TierTraces {
   }
 
   PolicyOracle oracle_;
+  bool assembles_;
   invariants::RecentMap<Span> spans_;
   invariants::RecentMap<Trace, 2 * invariants::kRecentKeys> traces_;  // a late span comes long after its trace began
   std::set<facts::TraceId> decided_too_early_;
