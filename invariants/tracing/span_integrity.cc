@@ -42,7 +42,7 @@ struct SpanIntegrity {
   Ruling On(core::NodeId node, const facts::SpanDecoded& f) {
     has_witness = true;
     if (f.field.empty()) return Ruling::Fine();
-    return Ruling::Broken(core::Text(node) + " stores a span whose " + std::string(f.field) + " is " +
+    return Ruling::Broken(core::Text(node) + " has a span whose " + std::string(f.field) + " is " +
                           std::string(f.found) + ", but its application meant " + std::string(f.meant))
         .With({.span = f.content});
   }

@@ -14,6 +14,7 @@
 #include "tools/bind.h"
 #include "tools/conformance/run.h"
 #include "tools/experiments/experiment.h"
+#include "tools/explaining/protocol_story.h"
 #include "tools/witness/headers.h"
 
 RUN_OF_PROGRAM(collector::NodeOf<collector::PlainBackend>);
@@ -33,8 +34,8 @@ sim::Report PlayWithOtherTraffic(const tools::internal::CollectorsRun& prepared)
   return tools::internal::PlayCollectors<collector::NodeOf<collector::PlainBackend>>(run);
 }
 
-// "justified-loss: n1 dropped …"; empty if nothing is violated.
-std::string ViolationOf(tools::Experiment experiment, const Traffic& of_nodes) {
+sim::Report RunDeviating(tools::Experiment experiment, const Traffic& of_nodes,
+                         invariants::Monitor* observer = nullptr) {
   traffic_of_nodes = of_nodes;
   tools::Protocol protocol = *experiment.protocol;
   protocol.collect = [](const tools::Job& job) {
@@ -42,7 +43,12 @@ std::string ViolationOf(tools::Experiment experiment, const Traffic& of_nodes) {
         job, {tools::internal::kConfiguration<collector::PlainBackend>, PlayWithOtherTraffic});
   };
   experiment.protocol = &protocol;
-  const sim::Report report = tools::Run(experiment, {.seed = 1, .extras = {.seeks_causes = false}}).value();
+  return tools::Run(experiment, {.seed = 1, .extras = {.seeks_causes = false}, .span_observer = observer}).value();
+}
+
+// "justified-loss: n1 dropped …"; empty if nothing is violated.
+std::string ViolationOf(const tools::Experiment& experiment, const Traffic& of_nodes) {
+  const sim::Report report = RunDeviating(experiment, of_nodes);
   return report.violation ? report.violation->monitor + ": " + report.violation->explanation : "";
 }
 
@@ -170,6 +176,29 @@ TEST_F(Witness, JudgesASendingQueue) {
   EXPECT_THAT(InTier(kWaits, "exporters { type: '<otlp_http|otlp>' }", kDown), HasSubstr("to reconnect"));
 }
 
+TEST_F(Witness, ComparesAPersistentQueueWithItsDisk) {
+  EXPECT_THAT(InTier(kLimits, "exporters { sending_queue { storage: '<file_storage|>' } }"),
+              HasSubstr("differs from its disk"));
+}
+
+TEST_F(Witness, AStandbyGetsExactlyTheFailedRequests) {
+  const auto waiting = [&](const std::string& choice) {
+    return InTier(kLimits,
+                  "exporters { retry_on_failure { enabled: false } sending_queue { wait_for_result: " + choice +
+                      " } } exporters { standby: true }",
+                  kDown);
+  };
+  EXPECT_THAT(waiting("<false|true>"), HasSubstr("had not failed them"));
+  EXPECT_THAT(waiting("<true|false>"), HasSubstr("its standby did not get"));
+}
+
+TEST_F(Witness, ASpanIsJudgedEvenIfItsDamageGetsItSampledOut) {
+  EXPECT_THAT(Deviating("span-integrity",
+                        "generated { failed_traces: '<50|0>%' } "
+                        "tiers { name: 'a' tail_sampling { policies { status_code: 'ERROR' } } }"),
+              HasSubstr("has a span whose status code is 0"));
+}
+
 TEST_F(Witness, JudgesProcessorsAndTheReceiver) {
   EXPECT_THAT(InTier(kWaits, "batch { timeout: '<1|2>s' }"), HasSubstr("to release a batch"));
   EXPECT_THAT(InTier(kLimits, "batch { send_batch_size: 2 send_batch_max_size: <2|3> }"), HasSubstr("batch is 3"));
@@ -188,6 +217,23 @@ TEST_F(Witness, ARefusalMayShareItsStepWithOlderWork) {
         "memory_limiter { limit_mib: 2 span_bytes: 30000 status: 500 } exporters {} exporters { standby: true } } } "
         "cluster { clock { timer_slack: '0s..50ms' } } expect { holds: 'justified-loss' }");
   Exits(0, "run busy.txtpb --seeds 1..20");
+}
+
+TEST_F(Witness, TheStoryOfARefusalIsAboutNoAcceptedSpan) {
+  const auto with_limit = [&](const std::string& mib) {
+    return Prepared(
+        "traces { generated { services: 3 } exporter { schedule_delay: '100ms' } tiers { name: 'a' "
+        "memory_limiter { span_bytes: 20000 limit_mib: " +
+            mib + " } } } " + kDown,
+        {"run.duration=10s", "run.until=justified-loss"});
+  };
+  const tools::Experiment meant = with_limit("9");
+  const Traffic of_nodes = with_limit("1").traffic;
+  tools::story::Subjects subjects;
+  const auto run = [&](invariants::Monitor* observer) { return RunDeviating(meant, of_nodes, observer); };
+  const sim::Report report = tools::story::FindSubject(run, {}, subjects).value();
+  EXPECT_THAT(report.violation.value_or(sim::Violation{}).explanation, HasSubstr("refused an export"));
+  EXPECT_FALSE(subjects.found.has_value());
 }
 
 TEST_F(Witness, ARunThatEndsEarlyCountsItsStoredSpans) {

@@ -9,13 +9,16 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "invariants/span_ledger.h"
 #include "tools/witness/admission_account.h"
 #include "tools/witness/assembler_account.h"
+#include "tools/witness/journal_account.h"
 #include "tools/witness/queue_account.h"
 #include "tools/witness/sampler_account.h"
+#include "tools/witness/standby_account.h"
 
 namespace tools::witness {
 
@@ -25,6 +28,8 @@ class CollectorAccount {
   CollectorAccount(const tiers::Tier& tier, TierTraces* traces) : tier_(&tier), traces_(traces), admission_(tier) {
     if (tier.assemble) assembler_.emplace(*tier.assemble, *traces);
   }
+
+  [[nodiscard]] bool samples_by_content() const { return traces_ != nullptr && traces_->oracle().reads_content(); }
 
   void Judge(const Moment& moment) {
     const Step& step = moment.step;
@@ -37,6 +42,7 @@ class CollectorAccount {
     }
     moment.ForEachClaim([&](const auto& f) { On(f, moment); });
     admission_.EndStep(moment);
+    journal_.EndStep(moment);
     if (!step.is_killed) AwaitWork(moment);
   }
 
@@ -53,6 +59,8 @@ class CollectorAccount {
     queues_.clear();
     first_queues_.clear();
     batched_.clear();
+    journal_ = {};
+    AddStandbys();
     for (const tiers::ExporterConfig& exporter : tier_->exporters) receivers_.emplace_back(exporter, moment);
     for (std::size_t place = 0; place < receivers_.size(); ++place)
       AddQueues(tier_->exporters[place], receivers_[place]);
@@ -71,6 +79,23 @@ class CollectorAccount {
     if (exporter.outer) queues_.emplace_back(*exporter.outer, QueueAccount::Role{.is_outer = true});
   }
 
+  void AddStandbys() {
+    standbys_.clear();
+    const auto& exporters = tier_->exporters;
+    for (std::uint32_t place = 1; place < exporters.size(); ++place) {
+      if (!exporters[place].standby) continue;
+      if (StandbyAccount::CanFollow(exporters[place - 1]) && StandbyAccount::CanFollow(exporters[place]))
+        standbys_.emplace_back(*tier_, place);
+    }
+  }
+
+  // The queues that the callers of this exporter enter.
+  [[nodiscard]] std::span<const QueueAccount> EntranceOf(std::uint32_t exporter) const {
+    const std::size_t end = first_queues_[exporter + 1];
+    const std::size_t begin = tier_->exporters[exporter].outer ? end - 1 : first_queues_[exporter];
+    return std::span(queues_).subspan(begin, end - begin);
+  }
+
   template <class F>
   static void On(const F& /*f*/, const Moment& /*moment*/) {}
   void On(const facts::SpanAccepted& f, const Moment& /*moment*/) { admission_.On(f); }
@@ -85,14 +110,23 @@ class CollectorAccount {
   void On(const facts::QueueChanged& f, const Moment& moment) {
     QueueAccount& queue = queues_.at(first_queues_.at(f.exporter) + f.queue);
     if (f.change == facts::QueueChanged::Change::kOffered && queue.role().member) TellRoutes(queue.role(), moment);
+    const bool is_behind_outer = queue.role().member && tier_->exporters[f.exporter].outer;
     if (f.failure && f.failure != DiscardReason::kOutOfMemory) {
       Explain(*f.failure, f.spans, queue.GroundOf(f, moment), moment);
       if (f.failure == DiscardReason::kRefused || f.failure == DiscardReason::kTooLarge)
         admission_.FailedPermanently(queue.AnswersCaller(f));
-      if (queue.role().member && tier_->exporters[f.exporter].outer)
-        queues_[first_queues_[f.exporter + 1U] - 1].MemberFailed(*f.failure);
+      if (is_behind_outer) queues_[first_queues_[f.exporter + 1U] - 1].MemberFailed(*f.failure);
     }
+    for (StandbyAccount& standby : standbys_) {
+      if (!is_behind_outer) standby.On(f, queue.CallersWait());
+    }
+    queue.is_persistent() ? ChangePersistent(queue, f, moment) : queue.On(f, moment);
+  }
+
+  void ChangePersistent(QueueAccount& queue, const facts::QueueChanged& f, const Moment& moment) {
+    const bool held = queue.Holds(f.request);
     queue.On(f, moment);
+    if (held != queue.Holds(f.request)) held ? journal_.Left(f.request, moment) : journal_.Entered(f.request);
   }
 
   void TellRoutes(const QueueAccount::Role& role, const Moment& moment) {
@@ -145,6 +179,8 @@ class CollectorAccount {
   // A processor stands still while an exporter blocks it. A shutdown flushes or drops, which complete-drain judges.
   void AwaitWork(const Moment& moment) {
     for (QueueAccount& queue : queues_) queue.EndStep(moment);
+    for (const StandbyAccount& standby : standbys_)
+      standby.EndStep(std::ranges::any_of(EntranceOf(standby.primary()), &QueueAccount::HoldsCaller), moment);
     const bool may_work = !moment.is_draining && std::ranges::none_of(queues_, &QueueAccount::HoldsCaller);
     if (sampler_) sampler_->EndStep(may_work, moment);
     if (assembler_) assembler_->EndStep(moment);
@@ -224,7 +260,9 @@ class CollectorAccount {
   std::vector<ReceiverStates> receivers_;  // by exporter
   std::vector<QueueAccount> queues_;
   std::vector<std::size_t> first_queues_;  // by exporter
-  std::uint64_t listed_ = UINT64_MAX;      // the members, as the balancer of the next request says
+  std::vector<StandbyAccount> standbys_;
+  JournalAccount journal_;
+  std::uint64_t listed_ = UINT64_MAX;  // the members, as the balancer of the next request says
   std::array<Discarded, facts::kDiscardReasonNames.size()> unexplained_{};
   bool has_discarded_ = false;
 };

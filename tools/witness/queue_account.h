@@ -23,6 +23,9 @@ class QueueAccount {
   QueueAccount(const tiers::QueueConfig& config, Role role) : config_(&config), role_(role) {}
 
   [[nodiscard]] const Role& role() const { return role_; }
+  [[nodiscard]] bool is_persistent() const { return config_->persistent; }
+  [[nodiscard]] bool Holds(std::uint64_t request) const { return places_.contains(request); }
+  [[nodiscard]] bool CallersWait() const { return !config_->enabled || config_->wait_for_result; }
   [[nodiscard]] bool HoldsCaller() const { return offered_ > 0 || (CallersWait() && !places_.empty()); }
 
   // Whether this end of a request is all of its caller's result. A merged request has no deadline.
@@ -122,7 +125,6 @@ class QueueAccount {
     bool member_failed{}, member_refused{};
   };
 
-  [[nodiscard]] bool CallersWait() const { return !config_->enabled || config_->wait_for_result; }
   [[nodiscard]] std::uint32_t Consumers() const {
     return config_->enabled ? config_->num_consumers : tiers::kMostConsumers;
   }

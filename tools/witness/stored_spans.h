@@ -1,4 +1,4 @@
-// StoredSpans: compares each export that reaches a store with the spans that the applications meant.
+// StoredSpans: compares each export that reaches a store or a sampler with the spans that were meant.
 //
 // A recent generated span is compared field by field with its MeantSpan. Any other must have the fingerprint that it
 // was emitted with, which covers every field too.

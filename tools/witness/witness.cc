@@ -75,8 +75,11 @@ class Witness::Accounts {
     const Moment moment = timetables_[place].Enter(step, panel);
     if (place >= traffic_.tiers.nodes) return JudgeApplication(place - traffic_.tiers.nodes, moment);
     collectors_[place].Judge(moment);
+    // A damaged span may be sampled out for its damage, and then never reach a store.
+    if (step.cause == Step::Cause::kExport && collectors_[place].samples_by_content())
+      stored_.Judge(step.request.batch, moment);
     for (const tiers::TierRecord* record : step.records) {
-      const auto* const entry = record->content.get() != nullptr ? &record->content.get()->value : nullptr;
+      const auto* const entry = EntryOf(*record);
       if (const auto* filed = std::get_if<tiers::Filed>(entry)) stored_.Judge(filed->batch, moment);
       if (const auto* update = std::get_if<tiers::Update>(entry)) stored_.Judge(update->batch, moment);
     }

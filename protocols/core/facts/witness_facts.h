@@ -34,7 +34,7 @@ struct CallMade {
   std::string_view own_member{};  // that the service means to put into the tracestate, such as "entry=3"
 };
 
-// A span has reached this store, and its bytes say this.
+// A span has reached this store, or a sampler that reads it, and its bytes say this.
 struct SpanDecoded {
   core::Fingerprint content;  // under which the collectors count it
   std::uint64_t span{};
@@ -117,7 +117,10 @@ struct AmountSeen {
     kSpanReports,
     kAttempts,
     kAttemptsAtOne,
-    kHiddenErrors
+    kHiddenErrors,
+    kUnjournaled,
+    kNeedlessFailovers,
+    kMissedFailovers
   };
   Kind kind{};
   std::uint64_t amount{}, most{};
