@@ -165,6 +165,23 @@ RequestBound DrawTierExporter(Stream& draw, const TierConditions& conditions, Re
   return swarm_tier_exporters::Drawer(draw, conditions, offered, tier).Draw(receiver);
 }
 
+// The standby is the exporter as drawn, so the tier keeps its promises. A queue that holds its callers never fails them
+// in time for a standby.
+void DrawFailover(Stream& draw, faultline::scenarios::Tier& tier) {
+  if (tier.exporters_size() != 1 || tier.exporters(0).sending_queue().block_on_overflow()) return;
+  faultline::scenarios::Tier::Exporter& primary = *tier.mutable_exporters(0);
+  *tier.add_exporters() = primary;
+  tier.mutable_exporters(1)->set_standby(true);
+  if (draw.Chance(50)) primary.set_type(primary.type().empty() ? "otlp_http" : "otlp");
+  if (swarm_tier_exporters::HoldsCallers(primary)) {
+    primary.mutable_retry_on_failure()->set_enabled(false);
+  } else {
+    primary.mutable_sending_queue()->clear_sizer();
+    primary.mutable_sending_queue()->clear_batch();
+    primary.mutable_sending_queue()->set_queue_size(static_cast<std::uint32_t>(draw.Magnitude(1, 4)));
+  }
+}
+
 void ExtendTierTimeouts(core::Duration timeout, faultline::scenarios::Traces& traces) {
   core::Duration needed = timeout;
   for (int place = traces.tiers_size(); place-- > 0;) {

@@ -29,9 +29,12 @@ void DrawByContent(Stream& draw, Tier::Policy& policy) {
   if (type == "latency") policy.set_threshold_ms(amount);
   if (type == "latency" && draw.Chance(30)) policy.set_upper_threshold_ms(4 * amount);
   if (type == "span_count") policy.set_min_spans(2 + amount / 20);
+  if (type == "span_count" && draw.Chance(30)) policy.set_max_spans(policy.min_spans() + amount % 3);
   if (type == "status_code") policy.add_status_codes("ERROR");
   if (type == "rate_limiting") policy.set_spans_per_second(amount);
   if (type == "bytes_limiting") policy.set_bytes_per_second(100 * amount);
+  if (type.ends_with("_limiting") && draw.Chance(30))
+    policy.set_burst_capacity(3 * (policy.spans_per_second() + policy.bytes_per_second()));
   if (type != "string_attribute") return;
   policy.set_key("service.name");
   policy.add_values("service-1");
@@ -56,8 +59,9 @@ void DrawByDetail(Stream& draw, Tier::Policy& policy) {
   if (type == "status_code") policy.add_status_codes(draw.Chance(50) ? "OK" : "UNSET");
   if (type == "boolean_attribute") policy.set_value(draw.Chance(50));
   if (type != "numeric_attribute") return;
-  policy.set_min_value(std::to_string(draw(10)));
-  policy.set_max_value(std::to_string(10 + draw(10)));
+  const std::uint64_t bound = 1 + draw(90);
+  if (draw.Chance(70)) policy.set_min_value(std::to_string(bound));
+  if (draw.Chance(40) || policy.min_value().empty()) policy.set_max_value(std::to_string(bound + 10));
 }
 
 Tier::Policy& Add(const char* type, Tier::TailSampling& sampling) {

@@ -46,6 +46,7 @@ class TierDrawer {
       if (place == 0 && archive != nullptr) DrawTierExporter(draw_, conditions_, offered, tier, archive);
     }
     if (draw_.Chance(10)) gateway.mutable_store();
+    if (draw_.Chance(15)) DrawFailover(draw_, gateway);
     ExtendTierTimeouts(conditions_.timeout, traces_);
   }
 
@@ -70,6 +71,8 @@ class TierDrawer {
     constexpr std::uint32_t kSpanWithResource = 200, kRichDetails = 400;  // bytes
     if (!traces_.source().empty() || !traces_.exporter().like().empty()) return {};
     faultline::scenarios::Generated& generated = *traces_.mutable_generated();
+    // Only samplers that never stop get policies that read a span's details.
+    if (draw_.Chance(50) && !conditions_.may_stop()) generated.set_rich(true);
     if (draw_.Chance(20)) generated.set_early_reports(true);
     if (draw_.Chance(10)) generated.set_shared_ids(true);
     if (generated.failed_traces().empty()) generated.set_failed_traces("30%");
