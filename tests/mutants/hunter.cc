@@ -1,12 +1,12 @@
 // Hunter: searches for the bug of one mutant. It is linked once per mutant, with the one file that is compiled against
 // the patched headers.
 //
-//   HUNTER [--runs N] [--seconds S] [--bases B] [--shrink EVENTS] [--story FILE]… SCENARIO…
+//   HUNTER [--runs N] [--seconds S] [--bases B] [--shrink EVENTS] [--until INVARIANT] [--story FILE]… SCENARIO…
 //
 // A hunt runs the scenarios in turn, run i with seed base + i. It ends at a violation, after N runs, or after S seconds
 // of CPU. The time to a kill is random, so there are B hunts, from widely spaced base seeds. With --shrink, each
 // violation is shrunk with a budget of EVENTS events. Then the hunter runs each --story, a conversation that the mutant
-// should fail.
+// should fail. With --until, runs and hunts go on past the violations of all other invariants.
 //
 // All runs take place in child processes, because a mutant may fail a CHECK or loop forever. Both end the child and
 // count as a kill. The output, which tests/mutants/hunt reads, has one line per hunt, shrunk cause and conversation:
@@ -55,6 +55,7 @@ struct Orders {
   std::uint64_t seconds = 600;
   std::uint64_t bases = 5;
   std::uint64_t shrink_events = 0;  // 0: do not shrink
+  std::string until;                // empty: any violation kills
   std::vector<std::string> stories;
   std::vector<std::string> scenarios;
 };
@@ -114,10 +115,11 @@ Told WhatIsToldBy(Work&& work) {
 // --- hunts ------------------------------------------------------------------------
 
 // Overrides the protocol, because a scenario may have been written for another one.
-std::vector<tools::Experiment> Load(const std::vector<std::string>& scenarios) {
-  const std::vector<std::string> sets{"cluster.protocol=" + std::string(hunter::Protocol()), std::string(kMostEvents)};
+std::vector<tools::Experiment> Load(const Orders& orders) {
+  std::vector<std::string> sets{"cluster.protocol=" + std::string(hunter::Protocol()), std::string(kMostEvents)};
+  if (!orders.until.empty()) sets.push_back("run.until=" + orders.until);
   std::vector<tools::Experiment> experiments;
-  for (const std::string& scenario : scenarios) {
+  for (const std::string& scenario : orders.scenarios) {
     auto loaded = scenarios::LoadScenario(scenario, sets);
     if (!loaded.ok()) Refuse(std::string(loaded.status().message()));
     auto experiment = tools::Prepare(*std::move(loaded), "");
@@ -147,6 +149,10 @@ bool IsSkipped(const tools::Experiment& experiment, const absl::Status& status) 
   return absl::IsUnimplemented(status) && !experiment.scenario.proto.has_traces();
 }
 
+bool ViolatesAnother(const absl::StatusOr<sim::Report>& report, const std::string& until) {
+  return !until.empty() && report.ok() && report->violation && report->violation->monitor != until;
+}
+
 void MakeRuns(const std::vector<tools::Experiment>& experiments, std::uint64_t base, const Orders& orders, Told& told) {
   constexpr std::uint64_t kBetweenSigns = 5'000;
   std::uint64_t next_sign = kBetweenSigns;
@@ -156,7 +162,7 @@ void MakeRuns(const std::vector<tools::Experiment>& experiments, std::uint64_t b
     ++told.runs;
     LimitCpu();
     const absl::StatusOr<sim::Report> report = tools::Run(experiment, {.seed = seed});
-    if (!IsSkipped(experiment, report.status())) JudgeRun(report, told);
+    if (!IsSkipped(experiment, report.status()) && !ViolatesAnother(report, orders.until)) JudgeRun(report, told);
     told.cpu_ms = CpuMilliseconds();
     if (told.cpu_ms < next_sign) continue;
     next_sign = told.cpu_ms + kBetweenSigns;
@@ -283,7 +289,7 @@ void TellStory(const std::string& file) {
 [[noreturn]] void RefuseArguments(const std::string& mistake) {
   Refuse("error: " + mistake +
          "\n  usage: HUNTER [--runs N] [--seconds S] [--bases B] [--shrink EVENTS]\n"
-         "                [--story FILE]... SCENARIO...\n"
+         "                [--until INVARIANT] [--story FILE]... SCENARIO...\n"
          "  tests/mutants/hunt runs this program for you; see its --help");
 }
 
@@ -312,6 +318,8 @@ Orders ParseOrders(const std::vector<std::string>& arguments) {
       TakeCount(name, value, 1000, orders.bases);
     } else if (name == "--shrink") {
       TakeCount(name, value, 1'000'000'000, orders.shrink_events);
+    } else if (name == "--until") {
+      orders.until = value;
     } else if (name == "--story") {
       orders.stories.push_back(value);
     } else {
@@ -326,7 +334,7 @@ Orders ParseOrders(const std::vector<std::string>& arguments) {
 
 int main(int argc, char** argv) {
   const Orders orders = ParseOrders({argv + 1, argv + argc});
-  const std::vector<tools::Experiment> experiments = Load(orders.scenarios);
+  const std::vector<tools::Experiment> experiments = Load(orders);
   for (std::uint64_t b = 0; b < orders.bases; ++b) Hunt(experiments, 1 + b * kBetweenBases, orders);
   for (const std::string& story : orders.stories) TellStory(story);
   return std::fflush(stdout) == 0 ? tools::kAsExpected : tools::kCouldNotRun;
